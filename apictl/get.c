@@ -2,6 +2,7 @@
 #include "apictl/publish.h"
 #include "apictl/table.h"
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -10,11 +11,11 @@
 static char *age(struct cli *cli, const struct json *api)
 {
 	const char *text = json_str(json_path(api, "metadata", "creationTimestamp", NULL));
-	struct tm tm = { 0 };
+	int64_t created_s;
 
-	if (!text || !strptime(text, "%Y-%m-%dT%H:%M:%SZ", &tm))
+	if (!clock_parse(text, &created_s))
 		return arena_dup(cli->arena, "<unknown>");
-	return age_text(cli->arena, cli->now_s - (int64_t)timegm(&tm));
+	return age_text(cli->arena, cli->now_s - created_s);
 }
 
 static void add_row(struct cli *cli, struct table *t, const struct json *api, bool with_namespace)

@@ -47,3 +47,29 @@ char *clock_rfc3339(struct arena *a, int64_t ms)
 		(void)strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%SZ", &tm);
 	return arena_dup(a, text);
 }
+
+char *clock_date(struct arena *a, int64_t s)
+{
+	char *text = clock_rfc3339(a, s * 1000);
+
+	text[strcspn(text, "T")] = '\0';
+	return text;
+}
+
+bool clock_parse(const char *text, int64_t *ret_s)
+{
+	struct tm tm = { 0 };
+	const char *rest = text ? strptime(text, "%Y-%m-%d", &tm) : NULL;
+	const int day = tm.tm_mday;
+	int64_t s;
+
+	if (rest && *rest)
+		rest = strptime(rest, "T%H:%M:%SZ", &tm);
+	if (!rest || *rest)
+		return false;
+	s = timegm(&tm);
+	if (s < 0 || tm.tm_mday != day) /* timegm makes March 2 of February 30 */
+		return false;
+	*ret_s = s;
+	return true;
+}

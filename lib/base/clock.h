@@ -2,6 +2,7 @@
 #ifndef LIB_BASE_CLOCK_H
 #define LIB_BASE_CLOCK_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct clock_ops {
@@ -15,5 +16,9 @@ struct clock_ops clock_real(void);
 
 struct arena;
 char *clock_rfc3339(struct arena *a, int64_t ms); /* "2026-11-23T12:00:00Z" */
+char *clock_date(struct arena *a, int64_t s);	  /* "2026-11-23" */
+
+/* Either form as Unix time; a date is its first second in UTC. False: NULL, or no such time. */
+bool clock_parse(const char *text, int64_t *ret_s);
 
 #endif
