@@ -28,6 +28,9 @@ static const struct step {
 	{ REASON_REGISTRY_DENIED,
 		"correct the registry's password, then wait; see kubectl describe api ", "" },
 	{ REASON_UNAVAILABLE, "see why its pods do not start: kubectl describe pod -l app=", "" },
+	{ REASON_TARGET_ENDPOINT_NOT_READY,
+		"correct the TargetEndpoint whose pods do not start; see kubectl describe api ",
+		"" },
 	{ "Rejected", /* lib/svc/pass.c: such as an object of the gateway's name */
 		"correct what \"deployed\" names, then wait: kubectl wait --for=condition=Ready api/",
 		"" },
