@@ -8,6 +8,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/str.h"
 #include "lib/bus/ops.h"
 #include "lib/json/json.h"
 #include "lib/svc/log.h"
@@ -62,6 +63,21 @@ void events_free(struct events *e)
 	free(e);
 }
 
+/* A header is ASCII, and names have any letter: percent-encoded, as the NATS binding of CloudEvents
+ * has it. */
+static const char *header_text(struct arena *a, const char *text)
+{
+	struct str s;
+
+	str_init(&s, a, 3 * strlen(text) + 1);
+	for (const unsigned char *c = (const unsigned char *)text; *c; c++)
+		if (*c <= ' ' || *c > '~' || *c == '"' || *c == '%')
+			str_addf(&s, "%%%02X", *c);
+		else
+			str_addc(&s, (char)*c);
+	return s.ptr;
+}
+
 void events_add(struct events *e, const struct txn_event *event, const struct clock_ops *clock)
 {
 	struct arena *a = arena_new();
@@ -77,7 +93,7 @@ void events_add(struct events *e, const struct txn_event *event, const struct cl
 		.id = arena_dupn(a, sha256_hex(a, seed, strlen(seed)), ID_DIGITS),
 		.ce_type = arena_printf(a, "com.wso2.apim.portal.%s", event->what),
 		.ce_source = "/apim.wso2.com/portal-svc",
-		.ce_subject = arena_dup(a, event->subject) };
+		.ce_subject = header_text(a, event->subject) };
 	w->message.ce_id = w->message.id;
 	STAILQ_INSERT_TAIL(&e->list, w, next);
 	e->n++;
