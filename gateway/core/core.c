@@ -12,6 +12,7 @@
 #include "gateway/core/mock.h"
 #include "gateway/core/revoked.h"
 #include "gateway/core/throttle.h"
+#include "gateway/core/usage.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -223,6 +224,22 @@ static struct span copied(struct arena *a, const char *text)
 	return (struct span){ n > 0 ? arena_dupn(a, text, n) : "", n };
 }
 
+/* A token that is expired or revoked counts for its application, if its signature was verified. */
+static bool caller_is_known(struct decision *d)
+{
+	const bool is_known = caller_is_authenticated(d);
+	const struct token *t = d->user.signer && !d->token ? &d->user : d->token;
+	struct span key;
+
+	if (!t)
+		return is_known;
+	key = usage_key_id(t->id);
+	if (key.n > 0)
+		d->verdict->key_id = (struct span){ arena_dupn(d->a, key.at, key.n), key.n };
+	d->verdict->application_id = copied(d->a, t->application_id ? t->application_id : "");
+	return is_known;
+}
+
 static bool may_use_operation(struct decision *d)
 {
 	const struct contract_operation *op = d->verdict->operation;
@@ -316,10 +333,15 @@ void core_decide(
 		!client_is_known(&d))
 		return;
 	if (ret->operation->secured && !certificate_suffices(&d) &&
-		(!caller_is_authenticated(&d) || !may_use_operation(&d)))
+		(!caller_is_known(&d) || !may_use_operation(&d)))
 		return;
 	if (body_is_admitted(d.a, core->contract, r, ret) && is_within_limits(&d))
 		forward(&d);
+}
+
+const struct deprecation *core_deprecation(const struct core *core, const struct contract_api *api)
+{
+	return revoked_deprecation(core->live, api->base_path);
 }
 
 void core_charge(struct core *core, const struct verdict *v, int64_t bytes, int64_t now_s)

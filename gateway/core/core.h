@@ -14,6 +14,7 @@
 #include "gateway/core/contract.h"
 
 struct credentials;
+struct deprecation;
 struct err;
 struct introspection;
 struct revoked;
@@ -49,6 +50,9 @@ void core_set_credentials(struct core *core, const struct credentials *credentia
  * answers those who need not. */
 void core_set_revoked(struct core *core, const struct revoked *revoked);
 void core_set_live(struct core *core, const struct revoked *live);
+
+/* NULL: the portal has not deprecated the API. Valid until the next core_set_live. */
+const struct deprecation *core_deprecation(const struct core *core, const struct contract_api *api);
 
 struct span {
 	const char *at;
@@ -153,6 +157,8 @@ struct verdict {
 	const struct contract_operation *operation;
 	struct span subject;	 /* claim sub, or the user's name */
 	struct span application; /* application name or id */
+	struct span application_id;
+	struct span key_id; /* see usage_key_id; also of a genuine token that was refused */
 	struct span
 		token; /* a JWT that was verified, in the request; empty: none. Shown to nobody */
 	bool sandbox;

@@ -4,6 +4,12 @@
 
 #include "gateway/core/core.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/base/vec.h"
+
+enum {
+	MAX_TIME_DIGITS = 12,
+};
 
 /* Open addressing; at least half of the slots are free. */
 struct set {
@@ -16,6 +22,7 @@ struct revoked {
 	struct set keys;
 	size_t n;
 	bool api_is_blocked;
+	struct vec deprecations; /* struct deprecation * */
 };
 
 /* ---- sets of texts ---- */
@@ -143,19 +150,41 @@ static bool equals(struct span s, const char *text)
 	return s.n == strlen(text) && memcmp(s.at, text, s.n) == 0;
 }
 
-static bool blocks(struct span entry, const char *api)
+/* Cuts the first word off. */
+static struct span next_word(struct span *left)
 {
-	static const char kind[] = "api:";
-	size_t kind_n = sizeof(kind) - 1;
-	size_t n = word_length(entry);
-	struct span rest = { entry.at + n, entry.n - n };
+	const struct span word = { left->at, word_length(*left) };
 
-	if (!api || n <= kind_n || memcmp(entry.at, kind, kind_n) != 0 ||
-		!equals((struct span){ entry.at + kind_n, n - kind_n }, api))
-		return false;
-	for (; rest.n > 0 && is_blank(*rest.at); rest.n--)
-		rest.at++;
-	return equals(rest, "blocked");
+	left->at += word.n;
+	for (left->n -= word.n; left->n > 0 && is_blank(*left->at); left->n--)
+		left->at++;
+	return word;
+}
+
+static bool next_time(struct span *left, int64_t *ret)
+{
+	const struct span word = next_word(left);
+
+	*ret = 0;
+	for (size_t i = 0; i < word.n; i++) {
+		if (i == MAX_TIME_DIGITS || word.at[i] < '0' || word.at[i] > '9')
+			return false;
+		*ret = *ret * 10 + (word.at[i] - '0');
+	}
+	return word.n > 0;
+}
+
+static void read_api_state(struct arena *a, struct revoked *r, struct span state)
+{
+	struct deprecation *d = arena_alloc(a, sizeof(*d));
+
+	if (equals(state, "blocked")) {
+		r->api_is_blocked = true;
+	} else if (equals(next_word(&state), "deprecated") && next_time(&state, &d->since_s) &&
+		   next_time(&state, &d->sunset_s)) {
+		d->base_path = arena_dupn(a, state.at, state.n);
+		vec_add(a, &r->deprecations, d);
+	}
 }
 
 static bool is_key(struct span *entry)
@@ -168,6 +197,7 @@ static bool is_key(struct span *entry)
 
 struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, const char *api)
 {
+	const char *own = api ? arena_printf(a, "api:%s", api) : NULL;
 	struct revoked *r = arena_alloc(a, sizeof(*r));
 	struct span left = { text, n };
 	struct span entry;
@@ -175,10 +205,13 @@ struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, c
 	set_init(&r->ids, a, occurrences(text, n, '\n') + 1);
 	set_init(&r->keys, a, occurrences(text, n, '*'));
 	while (next_entry(&left, &entry)) {
-		if (word_length(entry) < entry.n)
-			r->api_is_blocked = r->api_is_blocked || blocks(entry, api);
-		else
-			add(r, is_key(&entry) ? &r->keys : &r->ids, entry);
+		if (word_length(entry) == entry.n) {
+			struct set *to = is_key(&entry) ? &r->keys : &r->ids;
+
+			add(r, to, entry);
+		} else if (own && equals(next_word(&entry), own)) {
+			read_api_state(a, r, entry);
+		}
 	}
 	return r;
 }
@@ -188,14 +221,15 @@ struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, c
 bool revoked_has(const struct revoked *r, const char *id)
 {
 	struct span wanted = { id, strlen(id) };
-	const char *dot;
 
 	if (!r || r->n == 0)
 		return false;
 	if (set_has(&r->ids, wanted))
 		return true;
-	dot = r->keys.slots && wanted.n > 0 ? memchr(id, '.', wanted.n) : NULL;
-	return dot && set_has(&r->keys, (struct span){ id, (size_t)(dot - id) });
+	for (const char *dot = strchr(id, '.'); dot && r->keys.slots; dot = strchr(dot + 1, '.'))
+		if (set_has(&r->keys, (struct span){ id, (size_t)(dot - id) }))
+			return true;
+	return false;
 }
 
 bool revoked_has_key(const struct revoked *r, const char *key_id)
@@ -211,4 +245,14 @@ bool revoked_blocks_api(const struct revoked *r)
 size_t revoked_count(const struct revoked *r)
 {
 	return r ? r->n : 0;
+}
+
+const struct deprecation *revoked_deprecation(const struct revoked *r, const char *base_path)
+{
+	if (!r)
+		return NULL;
+	vec_foreach (const struct deprecation *, d, &r->deprecations)
+		if (str_eq(d->base_path, *base_path ? base_path : "/"))
+			return d;
+	return NULL;
 }

@@ -5,8 +5,11 @@
  * - The user's list: each line is the `jti` of a token.
  * - The live state of the portal: besides,
  *
- *     <key id>.*                       every token of that key; its jti is "<key id>.<random>"
+ *     <key id>.*                       every token of that key; its jti is "<key id>.…"
+ *     <key id>.<secret>.*              those of one secret: "<key id>.<secret>.<random>"
  *     api:<namespace>/<API> blocked    calls of that API are refused
+ *     api:<namespace>/<API> deprecated <since> <sunset> <base path>
+ *                                      its responses have headers; Unix times, sunset 0: none
  *
  *   Other lines of more than one word are skipped: a newer portal may write them.
  *
@@ -18,6 +21,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 struct arena;
 struct revoked;
@@ -35,5 +39,14 @@ bool revoked_has(const struct revoked *r, const char *id); /* the token, or its 
 bool revoked_has_key(const struct revoked *r, const char *key_id);
 bool revoked_blocks_api(const struct revoked *r);
 size_t revoked_count(const struct revoked *r); /* tokens and keys */
+
+struct deprecation {
+	const char *base_path;
+	int64_t since_s;
+	int64_t sunset_s; /* 0: none */
+};
+
+/* Of the document with this base path; NULL: it is not deprecated. */
+const struct deprecation *revoked_deprecation(const struct revoked *r, const char *base_path);
 
 #endif

@@ -3,7 +3,8 @@
 #include <string.h>
 
 enum {
-	MAGIC = 0x75736731, /* the number at its end is the layout's */
+	MAGIC = 0x75736732, /* the number at its end is the layout's */
+	CLIENT_ID_BYTES = 28,
 };
 
 struct head {
@@ -11,22 +12,47 @@ struct head {
 	uint32_t lost;
 };
 
-enum text {
-	API,
-	VERSION,
-	OPERATION,
-	APPLICATION,
-	TEXTS
-};
+static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, api),
+	offsetof(struct usage, version), offsetof(struct usage, operation),
+	offsetof(struct usage, application), offsetof(struct usage, application_id),
+	offsetof(struct usage, key_id), offsetof(struct usage, method),
+	offsetof(struct usage, path) };
 
 /* The texts follow without anything between them. */
 struct record {
+	struct verdict_limit limit;
+	uint32_t fault;
 	uint32_t ms;
 	uint32_t backend_ms;
 	uint16_t status;
 	uint16_t sandbox;
-	uint16_t length[TEXTS];
+	uint16_t length[USAGE_TEXTS];
 };
+
+struct span usage_text(const struct usage *u, size_t i)
+{
+	struct span text;
+
+	memcpy(&text, (const char *)u + text_offsets[i], sizeof(text));
+	return text;
+}
+
+void usage_set_text(struct usage *u, size_t i, struct span text)
+{
+	memcpy((char *)u + text_offsets[i], &text, sizeof(text));
+}
+
+/* An API key is "<client id>-k.<random>", a token "<client id>[-<number>].<secret>.<random>". */
+struct span usage_key_id(const char *jti)
+{
+	const bool is_client = jti && (jti[0] == 'P' || jti[0] == 'S') && jti[1] == '_' &&
+			       strcspn(jti, "-.") == CLIENT_ID_BYTES;
+	const char *last = is_client ? strrchr(jti, '.') : NULL;
+
+	if (!last)
+		return (struct span){ "", 0 };
+	return (struct span){ jti, last[-1] == 'k' ? strlen(jti) : (size_t)(last - jti) };
+}
 
 size_t usage_begin(uint32_t lost, char to[USAGE_MAX_DATAGRAM])
 {
@@ -49,22 +75,24 @@ static uint16_t bounded(struct span s)
 
 size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
 {
-	const struct span texts[TEXTS] = { u->api, u->version, u->operation, u->application };
-	struct record r = {
-		.ms = u->ms, .backend_ms = u->backend_ms, .status = u->status, .sandbox = u->sandbox
-	};
+	struct record r = { .limit = u->limit,
+		.fault = u->fault,
+		.ms = u->ms,
+		.backend_ms = u->backend_ms,
+		.status = u->status,
+		.sandbox = u->sandbox };
 	size_t size = sizeof(r);
 	char *at = to + n;
 
-	for (size_t i = 0; i < TEXTS; i++)
-		size += r.length[i] = bounded(texts[i]);
+	for (size_t i = 0; i < USAGE_TEXTS; i++)
+		size += r.length[i] = bounded(usage_text(u, i));
 	if (n > USAGE_MAX_DATAGRAM || size > USAGE_MAX_DATAGRAM - n)
 		return n;
 	memcpy(at, &r, sizeof(r));
 	at += sizeof(r);
-	for (size_t i = 0; i < TEXTS; at += r.length[i++])
+	for (size_t i = 0; i < USAGE_TEXTS; at += r.length[i++])
 		if (r.length[i] > 0)
-			memcpy(at, texts[i].at, r.length[i]);
+			memcpy(at, usage_text(u, i).at, r.length[i]);
 	return n + size;
 }
 
@@ -81,25 +109,25 @@ bool usage_read(struct usage_reader *r, const char *bytes, size_t n)
 
 bool usage_next(struct usage_reader *r, struct usage *ret)
 {
-	struct span *const texts[TEXTS] = { &ret->api, &ret->version, &ret->operation,
-		&ret->application };
 	struct record record;
 
 	if ((size_t)(r->end - r->at) < sizeof(record))
 		return false;
 	memcpy(&record, r->at, sizeof(record));
 	r->at += sizeof(record);
-	*ret = (struct usage){ .ms = record.ms,
+	*ret = (struct usage){ .limit = record.limit,
+		.fault = record.fault,
+		.ms = record.ms,
 		.backend_ms = record.backend_ms,
 		.status = record.status,
 		.sandbox = record.sandbox == 1 };
-	for (size_t i = 0; i < TEXTS; i++) {
+	for (size_t i = 0; i < USAGE_TEXTS; i++) {
 		if (record.length[i] > USAGE_MAX_TEXT ||
 			record.length[i] > (size_t)(r->end - r->at)) {
 			r->at = r->end;
 			return false;
 		}
-		*texts[i] = (struct span){ r->at, record.length[i] };
+		usage_set_text(ret, i, (struct span){ r->at, record.length[i] });
 		r->at += record.length[i];
 	}
 	return true;

@@ -15,7 +15,7 @@
 
 enum {
 	USAGE_MAX_TEXT = 256,
-	USAGE_MAX_DATAGRAM = 16 * 1024,
+	USAGE_MAX_DATAGRAM = 32 * 1024,
 };
 
 /* One request. */
@@ -24,11 +24,29 @@ struct usage {
 	struct span version;
 	struct span operation;
 	struct span application;
+	struct span application_id;
+	struct span key_id;
+	struct span method; /* of the operation, and its path as the document has it */
+	struct span path;
+	struct verdict_limit limit;
+	uint32_t fault; /* 0: none */
 	uint32_t ms;
 	uint32_t backend_ms;
 	uint16_t status;
 	bool sandbox;
 };
+
+enum {
+	USAGE_TEXTS = 8,
+};
+
+/* The texts of a usage, in a fixed order; i < USAGE_TEXTS. */
+struct span usage_text(const struct usage *u, size_t i);
+void usage_set_text(struct usage *u, size_t i, struct span text);
+
+/* The part of a jti of the portal that all tokens of one secret or API key have in common. Empty
+ * for NULL and for ids of other issuers, which differ from token to token. */
+struct span usage_key_id(const char *jti);
 
 /* Begins a datagram: `lost` requests could not be told since the last one. Returns its length. */
 size_t usage_begin(uint32_t lost, char to[USAGE_MAX_DATAGRAM]);

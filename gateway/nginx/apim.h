@@ -12,6 +12,7 @@
  *   peer.c      connections to backends: choice, keep-alive, TLS checks
  *   hook.c      what scripts of the contract change
  *   cors.c      what answers say about origins
+ *   deprecation.c  headers of an API that the portal has deprecated
  *   body.c      bodies as a whole, for operations that validate them or show them to hooks
  *   answer.c    answers of backends: hooks, and holding what is judged or shown as a whole
  *   cache.c     answers that are kept for the next caller
@@ -285,6 +286,10 @@ bool header_is_credential(const struct apim *m, const struct verdict *v, const c
 /* ---- cors.c ---- */
 
 bool cors_add_headers(ngx_http_request_t *r, const struct cors *c);
+
+/* ---- deprecation.c ---- */
+
+bool deprecation_add_headers(ngx_http_request_t *r, const struct ctx *ctx);
 
 /* ---- revoked.c ---- */
 

@@ -188,7 +188,7 @@ static ngx_int_t header_filter(ngx_http_request_t *r)
 		end_connection(r);
 	hide_server(r);
 	ctx = ctx_get(r);
-	if (ctx && !cors_add_headers(r, &ctx->verdict.cors))
+	if (ctx && (!cors_add_headers(r, &ctx->verdict.cors) || !deprecation_add_headers(r, ctx)))
 		return NGX_ERROR;
 	if (ctx && ctx->is_grpc && (ctx->is_page || !r->upstream) && !grpc_answer(r, ctx))
 		return NGX_ERROR;

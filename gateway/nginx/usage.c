@@ -84,6 +84,10 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	const struct verdict *v = &ctx->verdict;
 	struct usage u = {
 		.application = v->application,
+		.application_id = v->application_id,
+		.key_id = v->key_id,
+		.limit = v->limit,
+		.fault = (uint32_t)ctx->fault,
 		.status = (uint16_t)status,
 		.sandbox = v->sandbox,
 		.ms = (uint32_t)ngx_min(ms, UINT32_MAX),
@@ -94,6 +98,8 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	u.api = text_span(v->api->title);
 	u.version = text_span(v->api->version);
 	u.operation = text_span(v->operation ? v->operation->id : NULL);
+	u.method = text_span(v->operation ? method_name(v->operation->method) : NULL);
+	u.path = text_span(v->operation ? v->path->template : NULL);
 	u.backend_ms = (uint32_t)ngx_min(log_upstream_ms(r), UINT32_MAX);
 	n_waiting = write_record(&u);
 	n_records++;

@@ -17,6 +17,7 @@ struct line {
 	uint64_t ms;
 	uint64_t backend_ms;
 	uint32_t most_ms;
+	struct verdict_limit quota; /* when least of it remained; reset_s is Unix time */
 };
 
 struct tally {
@@ -84,10 +85,8 @@ static uint64_t hash_of(const struct usage *u)
 	uint64_t h = UINT64_C(0xcbf29ce484222325);
 	uint32_t kind = (uint32_t)u->status << 1 | u->sandbox;
 
-	h = mix(h, u->api.at, u->api.n);
-	h = mix(h, u->version.at, u->version.n);
-	h = mix(h, u->operation.at, u->operation.n);
-	h = mix(h, u->application.at, u->application.n);
+	for (size_t i = 0; i < USAGE_TEXTS; i++)
+		h = mix(h, usage_text(u, i).at, usage_text(u, i).n);
 	h = mix(h, &kind, sizeof(kind));
 	return h ^ h >> 32;
 }
@@ -101,9 +100,13 @@ static bool is_about(const struct line *l, const struct usage *u, uint64_t hash)
 {
 	const struct usage *k = &l->key;
 
-	return l->hash == hash && k->status == u->status && k->sandbox == u->sandbox &&
-	       same(k->api, u->api) && same(k->version, u->version) &&
-	       same(k->operation, u->operation) && same(k->application, u->application);
+	if (l->hash != hash || k->status != u->status || k->sandbox != u->sandbox ||
+		k->fault != u->fault)
+		return false;
+	for (size_t i = 0; i < USAGE_TEXTS; i++)
+		if (!same(usage_text(k, i), usage_text(u, i)))
+			return false;
+	return true;
 }
 
 static struct span keep(struct arena *a, struct span s)
@@ -125,10 +128,8 @@ static struct line *line_of(struct tally *t, const struct usage *u)
 		return NULL;
 	l = arena_alloc(t->arena, sizeof(*l));
 	l->key = *u;
-	l->key.api = keep(t->arena, u->api);
-	l->key.version = keep(t->arena, u->version);
-	l->key.operation = keep(t->arena, u->operation);
-	l->key.application = keep(t->arena, u->application);
+	for (size_t k = 0; k < USAGE_TEXTS; k++)
+		usage_set_text(&l->key, k, keep(t->arena, usage_text(u, k)));
 	l->hash = hash;
 	t->slots[i] = l;
 	vec_add(t->arena, &t->lines, l);
@@ -164,12 +165,17 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 	l->backend_ms += u->backend_ms;
 	if (u->ms > l->most_ms)
 		l->most_ms = u->ms;
+	if (u->limit.count > 0 &&
+		(l->quota.count == 0 || u->limit.remaining <= l->quota.remaining)) {
+		l->quota = u->limit;
+		l->quota.reset_s = now_ms / 1000 + (uint32_t)u->limit.reset_s;
+	}
 }
 
 /* ---- telling ---- */
 
 enum {
-	LONGEST_LINE = 4 * 6 * USAGE_MAX_TEXT + 512, /* all of it escaped */
+	LONGEST_LINE = USAGE_TEXTS * 6 * USAGE_MAX_TEXT + 1024, /* all of it escaped */
 };
 
 struct out {
@@ -197,6 +203,28 @@ static void add_number(struct out *o, const char *key, uint64_t n)
 	o->at = text_number(o->at, o->end, n);
 }
 
+static void add_if_known(struct out *o, const struct line *l)
+{
+	const struct usage *k = &l->key;
+
+	if (k->application_id.n > 0)
+		add_text(o, ",\"applicationId\":", k->application_id);
+	if (k->key_id.n > 0)
+		add_text(o, ",\"keyId\":", k->key_id);
+	if (k->path.n > 0) {
+		add_text(o, ",\"method\":", k->method);
+		add_text(o, ",\"path\":", k->path);
+	}
+	if (k->fault != 0)
+		add_number(o, ",\"fault\":", k->fault);
+	if (l->quota.count > 0) {
+		add_number(o, ",\"quota\":{\"limit\":", (uint64_t)l->quota.count);
+		add_number(o, ",\"remaining\":", (uint64_t)l->quota.remaining);
+		add_number(o, ",\"resets\":", (uint64_t)l->quota.reset_s);
+		add(o, "}");
+	}
+}
+
 static const char *line_text(struct arena *a, const struct line *l)
 {
 	const struct usage *k = &l->key;
@@ -213,7 +241,9 @@ static const char *line_text(struct arena *a, const struct line *l)
 	add_number(&o, ",\"latencyMs\":{\"sum\":", l->ms);
 	add_number(&o, ",\"max\":", l->most_ms);
 	add_number(&o, "},\"backendLatencyMs\":{\"sum\":", l->backend_ms);
-	add(&o, "}}");
+	add(&o, "}");
+	add_if_known(&o, l);
+	add(&o, "}");
 	return arena_dupn(a, line, (size_t)(o.at - line));
 }
 

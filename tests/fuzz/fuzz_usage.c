@@ -23,9 +23,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		return 0;
 	written = usage_begin(r.lost, again);
 	while (usage_next(&r, &u)) {
-		if (!is_within(u.api, data, n) || !is_within(u.version, data, n) ||
-			!is_within(u.operation, data, n) || !is_within(u.application, data, n))
-			abort();
+		for (size_t i = 0; i < USAGE_TEXTS; i++)
+			if (!is_within(usage_text(&u, i), data, n))
+				abort();
 		written = usage_write(&u, again, written);
 		if (written > n)
 			abort();

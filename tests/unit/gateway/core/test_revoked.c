@@ -141,6 +141,35 @@ static void lines_of_a_newer_portal_are_skipped(void **state UNUSED)
 	assert_false(revoked_has(r, "k1.one"));
 }
 
+static void one_secret_of_a_key_can_be_revoked(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct revoked *r = live(a, "k.1.*\nother.*\n");
+
+	assert_true(revoked_has(r, "k.1.abc"));
+	assert_false(revoked_has(r, "k.2.abc"));
+	assert_false(revoked_has(r, "k.12.abc"));
+	assert_true(revoked_has(r, "other.2.abc"));
+}
+
+static void documents_are_deprecated_one_by_one(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *text =
+		"api:a/b deprecated 10 20 /v1\napi:a/c deprecated 1 2 /v2\napi:a/b deprecated 5 0 /\n"
+		"api:a/b deprecated soon 0 /v3\napi:a/b deprecated 99999999999999999999 0 /v4\napi:a/b deprecated\n";
+	const struct revoked *r = revoked_read_live(a, text, strlen(text), "a/b");
+
+	assert_int_equal(revoked_deprecation(r, "/v1")->since_s, 10);
+	assert_int_equal(revoked_deprecation(r, "/v1")->sunset_s, 20);
+	assert_int_equal(revoked_deprecation(r, "")->since_s, 5);
+	assert_null(revoked_deprecation(r, "/v2"));
+	assert_null(revoked_deprecation(r, "/v3"));
+	assert_null(revoked_deprecation(r, "/v4"));
+	assert_null(revoked_deprecation(NULL, "/v1"));
+	assert_false(revoked_blocks_api(r));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -152,6 +181,8 @@ int main(void)
 		cmocka_unit_test(a_user_s_list_has_ids_only),
 		cmocka_unit_test(only_the_gateway_s_own_api_is_blocked),
 		cmocka_unit_test(lines_of_a_newer_portal_are_skipped),
+		cmocka_unit_test(one_secret_of_a_key_can_be_revoked),
+		cmocka_unit_test(documents_are_deprecated_one_by_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

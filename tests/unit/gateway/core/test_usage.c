@@ -100,6 +100,18 @@ static void what_is_no_datagram_of_ours_is_refused(void **state UNUSED)
 	}
 }
 
+#define CLIENT "P_BNV5HRCRYHI4T4HYUTJ4TPQ2Ua"
+
+static void tokens_of_one_secret_have_one_key_id(void **state UNUSED)
+{
+	assert_int_equal(usage_key_id(CLIENT ".2.random").n, strlen(CLIENT ".2"));
+	assert_int_equal(usage_key_id(CLIENT "-17.2.random").n, strlen(CLIENT "-17.2"));
+	assert_int_equal(usage_key_id(CLIENT "-k.random").n, strlen(CLIENT "-k.random"));
+	assert_int_equal(usage_key_id("AT.of.another.issuer").n, 0);
+	assert_int_equal(usage_key_id("").n, 0);
+	assert_int_equal(usage_key_id(NULL).n, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -107,6 +119,7 @@ int main(void)
 		cmocka_unit_test(a_long_text_is_cut_between_two_characters),
 		cmocka_unit_test(what_does_not_fit_is_not_written),
 		cmocka_unit_test(what_is_no_datagram_of_ours_is_refused),
+		cmocka_unit_test(tokens_of_one_secret_have_one_key_id),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
