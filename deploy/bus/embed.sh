@@ -5,7 +5,8 @@ HERE=$(dirname "$(readlink -f "$0")")
 manifest=$HERE/../controller-artifacts/10-nats.yaml
 fresh=$(mktemp)
 trap 'rm -f "$fresh"' EXIT
-awk -v conf="$HERE/nats.conf" '
+awk -v conf="$HERE/nats.conf" -v hash="$(sha256sum <"$HERE/nats.conf" | cut -c1-16)" '
+	/config-hash: / { sub(/".*"/, "\"" hash "\"") }
 	/^    # begin deploy\/bus\/nats.conf$/ {
 		print
 		while ((getline line < conf) > 0)

@@ -56,7 +56,7 @@ data:
     http: 0.0.0.0:8222
     max_payload: 128KB
 
-    # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 400 MB.
+    # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 656 MB.
     jetstream { store_dir: /data, max_mem: 16MB, max_file: 900MB, sync_interval: always }
 
     # Three servers instead of one:
@@ -81,6 +81,7 @@ data:
               "$JS.API.STREAM.CREATE.WORK", "$JS.API.STREAM.UPDATE.WORK",
               "$JS.API.STREAM.CREATE.EVT", "$JS.API.STREAM.UPDATE.EVT",
               "$JS.API.STREAM.CREATE.USAGE", "$JS.API.STREAM.UPDATE.USAGE",
+              "$JS.API.STREAM.CREATE.TOTALS", "$JS.API.STREAM.UPDATE.TOTALS",
               "$JS.API.STREAM.CREATE.DLQ", "$JS.API.STREAM.UPDATE.DLQ",
               "$JS.API.STREAM.NAMES",
               "$JS.API.CONSUMER.CREATE.WORK.*", "$JS.API.CONSUMER.DELETE.WORK.*"
@@ -128,9 +129,12 @@ data:
             subscribe: ["_INBOX.builder-svc.>"]
         } }
 
-        # The API portal: events about subscriptions and keys.
+        # The API portal: events about subscriptions and keys; totals of usage.
         { user: portal-svc, password: $PORTAL_SVC_PASSWORD, permissions: {
-            publish: ["evt.portal.>"]
+            publish: [
+              "evt.portal.>", "totals.>",
+              "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS"
+            ]
             subscribe: ["_INBOX.portal-svc.>"]
         } }
 
@@ -195,6 +199,12 @@ spec:
           podSelector:
             matchExpressions: [{key: apim.wso2.com/gateway, operator: Exists}]
       ports: [{port: client}]
+    # The API portal, in its own namespace.
+    - from:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels: {app.kubernetes.io/name: portal-svc}
+      ports: [{port: client}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -212,7 +222,10 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: nats, app.kubernetes.io/part-of: apim-operator}
-      annotations: {kubectl.kubernetes.io/default-container: nats}
+      annotations:
+        kubectl.kubernetes.io/default-container: nats
+        # The server reads its configuration when it starts: a change has to restart it.
+        apim.wso2.com/config-hash: "84dfa4a4ee3815c4"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false

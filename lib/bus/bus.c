@@ -158,6 +158,14 @@ void bus_free(struct bus *b)
 	close_library();
 }
 
+void bus_log_in(struct bus *b, const char *user, const char *password)
+{
+	if (natsOptions_SetUserInfo(b->options, user, password) != NATS_OK)
+		abort(); /* out of memory */
+	link_close(b);
+	b->next_open_us = 0;
+}
+
 bool bus_connected(struct bus *b)
 {
 	struct err err;

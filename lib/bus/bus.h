@@ -24,6 +24,9 @@ struct bus_options {
 struct bus *bus_new(const struct bus_options *options, struct err *err) MUST_CHECK;
 void bus_free(struct bus *b); /* flushes what is buffered; accepts NULL */
 
+/* Connects anew with other credentials. Calls that are in progress in fibers fail. */
+void bus_log_in(struct bus *b, const char *user, const char *password);
+
 struct bus_ops bus_ops(struct bus *b);
 
 /* Connected at this moment. Also begins anew after a server refused our credentials for good. */

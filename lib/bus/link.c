@@ -150,6 +150,7 @@ static natsStatus add_headers(natsMsg *msg, const struct bus_message *m)
 	const bool event = m->ce_type != NULL;
 	const char *const headers[][2] = {
 		{ "Nats-Msg-Id", m->id },
+		{ "Nats-Expected-Last-Subject-Sequence", m->replaces },
 		{ "traceparent", m->traceparent },
 		{ "ce-specversion", event ? "1.0" : NULL },
 		{ "ce-type", m->ce_type },

@@ -39,6 +39,7 @@ struct bus_message {
 	const char *ce_id;	 /* ce-id, */
 	const char *ce_subject;	 /* ce-subject; content-type is application/json then */
 	const char *traceparent; /* W3C trace context or NULL */
+	const char *replaces;	 /* Nats-Expected-Last-Subject-Sequence or NULL */
 };
 
 struct bus_ops {

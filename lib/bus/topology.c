@@ -38,6 +38,7 @@ static const struct stream streams[] = {
 		{ "evt.api.>", "evt.build.>", "evt.deploy.>", "evt.endpoint.>", "evt.portal.>" },
 		-1, 64 * MIB, 7 * DAY_S },
 	{ BUS_STREAM_USAGE, { "evt.usage.>" }, 10000, 64 * MIB, DAY_S },
+	{ BUS_STREAM_TOTALS, { "totals.>" }, 1, 256 * MIB, 91 * DAY_S },
 	{ "DLQ",
 		{ "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.>",
 			"$JS.EVENT.ADVISORY.CONSUMER.MSG_TERMINATED.>" },

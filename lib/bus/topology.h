@@ -8,6 +8,7 @@
  *                            CloudEvents for people and other systems, 7 days
  * USAGE evt.usage.>          the same about calls of APIs, a day; apart, so that busy gateways push
  *                            out neither the others nor, beyond a bound for each API, each other's
+ * TOTALS totals.>            one message per subject, 91 days: usage as the portal has added it up
  * DLQ   advisories           what was delivered too often or terminated, 14 days
  */
 #ifndef LIB_BUS_TOPOLOGY_H
@@ -18,6 +19,7 @@
 #define BUS_STREAM_WORK "WORK"
 #define BUS_STREAM_EVENTS "EVT"
 #define BUS_STREAM_USAGE "USAGE"
+#define BUS_STREAM_TOTALS "TOTALS"
 
 enum {
 	BUS_ACK_WAIT_S = 10,

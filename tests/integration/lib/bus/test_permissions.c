@@ -285,6 +285,9 @@ static void who_tells_what_is_as_designed(void **state)
 	is_allowed(portal, "evt.portal.subscription.created");
 	is_denied(portal, "evt.api.accepted.shop.x");
 	is_denied(portal, "cr.api.shop.x");
+	is_allowed(portal, "totals.cursor");
+	is_denied(portal, "evt.usage.shop.x");
+	is_denied(portal, "$JS.API.DIRECT.GET.WORK");
 	bus_free(portal);
 	is_allowed(api, "build.request.shop.x");
 	is_allowed(api, "evt.api.accepted.shop.x");
@@ -315,6 +318,7 @@ static void gateways_tell_usage_and_nothing_else(void **state)
 	is_denied(gateway, "$JS.API.STREAM.MSG.GET.USAGE");
 	is_denied(gateway, "$JS.API.STREAM.PURGE.USAGE");
 	is_denied(gateway, "$JS.API.CONSUMER.CREATE.USAGE.x");
+	is_denied(gateway, "totals.cursor");
 	is_denied(api, "evt.usage.shop.x");
 	bus_free(gateway);
 	bus_free(api);

@@ -1,0 +1,229 @@
+#include "lib/bus/store.h"
+
+#include <inttypes.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/fiber.h"
+#include "lib/base/str.h"
+#include "lib/base/vec.h"
+#include "lib/bus/link.h"
+#include "lib/json/json.h"
+
+enum {
+	SILENCE_S = 5,
+	MAX_RECORDS = 50000,	     /* cnats queues 65,536 messages of a subscription */
+	WRONG_LAST_SEQUENCE = 10071, /* JetStream error */
+};
+
+/* Requests with an inbox of their own, so that fibers do not take each other's replies. */
+struct exchange {
+	struct bus *bus;
+	struct arena *arena;
+	const char *inbox;   /* the number of a request follows */
+	const char *subject; /* of the last request */
+	natsSubscription *replies;
+	natsMsg *reply; /* the last one */
+};
+
+static void exchange_end(struct exchange *x)
+{
+	natsMsg_Destroy(x->reply);
+	natsSubscription_Destroy(x->replies);
+	arena_free(x->arena);
+}
+
+static bool exchange_begin(struct exchange *x, struct err *err)
+{
+	struct bus *b = x->bus;
+	natsStatus s;
+
+	x->arena = arena_new();
+	x->inbox = arena_printf(x->arena, "%s%" PRIu64 ".", b->answer_inbox, ++b->serial);
+	if (!link_up(b, err))
+		return false;
+	s = natsConnection_SubscribeSync(
+		&x->replies, b->connection, arena_printf(x->arena, "%s*", x->inbox));
+	return s == NATS_OK || err_set(err, ERR_UNAVAILABLE, "bus: %s", natsStatus_GetText(s));
+}
+
+static bool exchange_send(struct exchange *x, size_t number, struct bus_message m, struct err *err)
+{
+	x->subject = m.subject;
+	m.n = strlen(m.data);
+	return link_send(x->bus, &m, arena_printf(x->arena, "%s%zu", x->inbox, number), err);
+}
+
+static bool exchange_next(struct exchange *x, struct err *err)
+{
+	const int64_t deadline_us = link_now_us() + SILENCE_S * INT64_C(1000000);
+	uint64_t queued = 0;
+	natsStatus s;
+
+	natsMsg_Destroy(x->reply);
+	x->reply = NULL;
+	while (fiber_inside() && natsSubscription_QueuedMsgs(x->replies, &queued) == NATS_OK &&
+		queued == 0 && link_now_us() < deadline_us)
+		fiber_wait();
+	s = natsSubscription_NextMsg(&x->reply, x->replies, fiber_inside() ? 1 : SILENCE_S * 1000);
+	if (s == NATS_OK)
+		return true;
+	if (!link_up(x->bus, err) || link_denied(x->bus, x->subject, err))
+		return false;
+	return err_set(err, ERR_UNAVAILABLE, "bus: %s: %s", x->subject, natsStatus_GetText(s));
+}
+
+static const char *reply_header(const struct exchange *x, const char *name)
+{
+	const char *value = NULL;
+
+	return natsMsgHeader_Get(x->reply, name, &value) == NATS_OK ? value : NULL;
+}
+
+static int64_t reply_number(const struct exchange *x, const char *name)
+{
+	const char *text = reply_header(x, name);
+
+	return text ? strtoll(text, NULL, 10) : 0;
+}
+
+/* The server appends its header to those of the publisher, who may have sent one of this name. */
+static int64_t reply_sequence(const struct exchange *x)
+{
+	const char **values = NULL;
+	int64_t sequence = 0;
+	int n = 0;
+
+	if (natsMsgHeader_Values(x->reply, "Nats-Sequence", &values, &n) == NATS_OK && n > 0)
+		sequence = strtoll(values[n - 1], NULL, 10);
+	free(values);
+	return sequence;
+}
+
+static char *reply_text(const struct exchange *x, struct arena *a)
+{
+	const int n = natsMsg_GetDataLength(x->reply);
+
+	return arena_dupn(a, n > 0 ? natsMsg_GetData(x->reply) : "", (size_t)n);
+}
+
+/* The next reply of the JetStream API; NULL: there is none, or it is an error. */
+static const struct json *exchange_next_json(struct exchange *x, struct err *err)
+{
+	const char *text = exchange_next(x, err) ? reply_text(x, x->arena) : NULL;
+	const struct json *reply = text ? json_parse(x->arena, text, strlen(text), err) : NULL;
+	const struct json *error = json_get(reply, "error");
+
+	if (!error)
+		return reply;
+	err_set(err,
+		json_get_int(error, "err_code", 0) == WRONG_LAST_SEQUENCE ? ERR_CONFLICT
+									  : ERR_UNAVAILABLE,
+		"bus: %s: %s", x->subject, json_text(x->arena, error));
+	return NULL;
+}
+
+/* ---- reading ---- */
+
+/* Records have a sequence number. A reply without one ends them: 204 after some, 404 for none. */
+static bool get_direct(struct bus *b, struct arena *a, const char *stream,
+	const struct json *request, struct vec *ret, bool *ret_more, struct err *err)
+{
+	AUTO(exchange_end) struct exchange x = { .bus = b };
+	const struct bus_message m = { .subject = arena_printf(a, "$JS.API.DIRECT.GET.%s", stream),
+		.data = json_text(a, request) };
+	int64_t status;
+
+	if (!exchange_begin(&x, err) || !exchange_send(&x, 0, m, err))
+		return false;
+	for (;;) {
+		struct bus_record *r;
+
+		if (!exchange_next(&x, err))
+			return false;
+		if (!reply_header(&x, "Nats-Sequence"))
+			break;
+		r = arena_alloc(a, sizeof(*r));
+		*r = (struct bus_record){ .subject = arena_dup(a, reply_header(&x, "Nats-Subject")),
+			.text = reply_text(&x, a),
+			.ce_subject = arena_dup(a, reply_header(&x, "ce-subject")),
+			.sequence = reply_sequence(&x) };
+		vec_add(a, ret, r);
+	}
+	*ret_more = reply_number(&x, "Nats-Num-Pending") > 0;
+	status = reply_number(&x, "Status");
+	return status == 204 || status == 404 ||
+	       err_set(err, ERR_UNAVAILABLE,
+		       "bus: stream %s cannot be read (status %" PRId64
+		       "): NATS 2.11 or later is needed",
+		       stream, status);
+}
+
+bool bus_read(struct bus *b, struct arena *a, const struct bus_range *range, struct vec *ret,
+	bool *ret_more, struct err *err)
+{
+	struct json *request = json_format(a, "{'next_by_subj':%s,'batch':%d,'max_bytes':%l}",
+		range->filter, MAX_RECORDS, (int64_t)range->max_bytes);
+
+	if (range->since_s > 0)
+		json_set_str(a, request, "start_time", clock_rfc3339(a, range->since_s * 1000));
+	else
+		json_set_int(a, request, "seq", range->after + 1);
+	return get_direct(b, a, range->stream, request, ret, ret_more, err);
+}
+
+bool bus_read_last(struct bus *b, struct arena *a, const char *stream, const struct vec *subjects,
+	struct vec *ret, struct err *err)
+{
+	bool more;
+
+	return get_direct(b, a, stream,
+		json_format(a, "{'multi_last':%j}", json_of_texts(a, subjects)), ret, &more, err);
+}
+
+bool bus_last_sequence(struct bus *b, const char *stream, int64_t *ret, struct err *err)
+{
+	AUTO(exchange_end) struct exchange x = { .bus = b };
+	struct bus_message m = { .data = "" };
+	const struct json *info;
+
+	if (!exchange_begin(&x, err))
+		return false;
+	m.subject = arena_printf(x.arena, "$JS.API.STREAM.INFO.%s", stream);
+	if (!exchange_send(&x, 0, m, err) || !(info = exchange_next_json(&x, err)))
+		return false;
+	*ret = json_get_int(json_get(info, "state"), "last_seq", 0);
+	return true;
+}
+
+/* ---- writing ---- */
+
+bool bus_write(struct bus *b, const struct vec *records, struct err *err)
+{
+	AUTO(exchange_end) struct exchange x = { .bus = b };
+
+	if (!exchange_begin(&x, err))
+		return false;
+	for (size_t i = 0; i < records->n; i++) {
+		const struct bus_record *r = records->at[i];
+		const struct bus_message m = { .subject = r->subject,
+			.data = r->text,
+			.replaces = arena_printf(x.arena, "%" PRId64, r->sequence) };
+
+		if (!exchange_send(&x, i, m, err))
+			return false;
+	}
+	for (size_t left = records->n; left > 0; left--) {
+		const struct json *stored = exchange_next_json(&x, err);
+		size_t i;
+
+		if (!stored)
+			return false;
+		i = strtoul(natsMsg_GetSubject(x.reply) + strlen(x.inbox), NULL, 10);
+		if (i < records->n)
+			((struct bus_record *)records->at[i])->sequence =
+				json_get_int(stored, "seq", 0);
+	}
+	return true;
+}
