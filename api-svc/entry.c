@@ -42,28 +42,14 @@ static void add_once(struct arena *a, struct json *list, const char *text)
 
 /* ---- how callers prove who they are ---- */
 
-static void add_accepted(
-	const struct entry *e, const struct contract_operation *op, struct json *list)
-{
-	static const char *const words[] = {
-		[SCHEME_BASIC] = "basic", [SCHEME_OAUTH] = "oauth", [SCHEME_API_KEY] = "apiKey"
-	};
-
-	if (op->n_issuers > 0)
-		add_once(e->a, list, "jwt");
-	for (size_t i = 0; i < op->n_schemes; i++)
-		add_once(e->a, list, words[e->contract->schemes[op->schemes[i]].type]);
-}
-
-static struct json *security(const struct entry *e)
+static struct json *security(const struct entry *e, const struct json *operations)
 {
 	const char *key = security_type_name(SECURITY_APIKEY);
 	struct json *list = json_array(e->a);
 
-	for (size_t i = 0; e->api && i < e->api->n_paths; i++)
-		for (size_t k = 0; k < e->api->paths[i].n_operations; k++)
-			if (e->api->paths[i].operations[k].secured)
-				add_accepted(e, &e->api->paths[i].operations[k], list);
+	json_foreach (operation, operations)
+		json_foreach (way, json_get(operation, "security"))
+			add_once(e->a, list, json_str(way));
 	/* Without a contract, what all documents name together. */
 	for (size_t i = 0; !e->api && i < e->in->n_securities; i++) {
 		const char *type = e->in->securities[i].type;
@@ -207,12 +193,14 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 		in->name));
 	set_listener(&e, spec);
 	set_list(e.a, spec, "tags", tags(&e));
-	set_list(e.a, spec, "security", security(&e));
 	set_list(e.a, spec, "scopes", scopes(&e));
 	if (e.api) {
 		json_set(e.a, spec, "limit", operations_limit(e.a, &e.api->tier));
-		set_list(e.a, spec, "operations", operations_listed(e.a, e.api, e.root));
+		set_list(e.a, spec, "operations", operations_listed(e.a, contract, e.api, e.root));
+		if (!str_eq_nocase(e.api->auth_header, "authorization"))
+			json_set_str(e.a, spec, "authHeader", e.api->auth_header);
 	}
+	set_list(e.a, spec, "security", security(&e, json_get(spec, "operations")));
 	json_set_str(e.a, spec, "document", document(&e));
 	if (strlen(json_text(e.a, spec)) > ENTRY_MAX_BYTES)
 		json_remove(spec, "document");

@@ -193,6 +193,7 @@ static void withhold_credentials(struct inputs *in)
 	in->conf.mounts = mounts;
 	in->conf.backend_jwt = false;
 	in->conf.usage = false;
+	in->conf.portal_usage = false;
 }
 
 static void read_conf(const struct world *w, struct inputs *in)

@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs.h"
 #include "api-svc/workload.h"
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -27,9 +28,25 @@ static const char *password(const struct inputs *in)
 	return json_str(json_path(secret, "data", BUS_USER, NULL));
 }
 
+static bool portal_wants_usage(const struct inputs *in)
+{
+	return in->conf.portal_usage &&
+	       world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+}
+
+/* For the portal alone, a missing password neither stops an API nor restarts its pods. */
+static bool usage_is_on(const struct inputs *in)
+{
+	struct child recorded;
+
+	return in->conf.usage ||
+	       (portal_wants_usage(in) && (password(in) || world_child(in->world, KIND_SECRET,
+								   secret_name(in), &recorded)));
+}
+
 void observe_need(const struct inputs *in, struct needs *n)
 {
-	if (in->conf.usage)
+	if (in->conf.usage || portal_wants_usage(in))
 		need_input(n, KIND_SECRET, in->world->system_ns, BUS_SECRET);
 }
 
@@ -46,7 +63,7 @@ void observe_check(struct inputs *in)
 
 void observe_apply(struct plan *p, const struct inputs *in)
 {
-	if (in->conf.usage)
+	if (usage_is_on(in) && password(in))
 		plan_apply(p,
 			json_format(p->arena,
 				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
@@ -59,7 +76,7 @@ void observe_delete_unused(struct plan *p, const struct inputs *in)
 {
 	struct child recorded;
 
-	if (!in->conf.usage && world_child(p->world, KIND_SECRET, secret_name(in), &recorded))
+	if (!usage_is_on(in) && world_child(p->world, KIND_SECRET, secret_name(in), &recorded))
 		plan_delete(p, (struct ref){ KIND_SECRET, in->ns, secret_name(in) }, NULL);
 }
 
@@ -99,12 +116,12 @@ void observe_environment(const struct inputs *in, struct vec *ret)
 {
 	if (in->conf.tracing.endpoint)
 		add_tracing(in, ret);
-	if (in->conf.usage)
+	if (usage_is_on(in))
 		add_usage(in, ret);
 }
 
 void observe_fill(const struct inputs *in, struct workload *ret)
 {
-	if (in->conf.usage)
+	if (usage_is_on(in))
 		ret->usage_secret = secret_name(in);
 }

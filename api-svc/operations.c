@@ -62,8 +62,31 @@ static struct json *scopes(struct arena *a, const struct contract_operation *op)
 	return op->n_scopes > 0 ? list : NULL;
 }
 
-static struct json *listed(struct arena *a, const struct contract_path *path,
-	const struct contract_operation *op, const struct json *root)
+static void set_security(struct arena *a, const struct contract *c,
+	const struct contract_operation *op, struct json *json)
+{
+	static const char *const words[] = {
+		[SCHEME_BASIC] = "basic", [SCHEME_OAUTH] = "oauth", [SCHEME_API_KEY] = "apiKey"
+	};
+	struct json *ways = json_array(a);
+
+	if (op->n_issuers > 0)
+		json_add_str(a, ways, "jwt");
+	for (size_t i = 0; i < op->n_schemes; i++) {
+		const struct contract_scheme *s = &c->schemes[op->schemes[i]];
+
+		json_add_str(a, ways, words[s->type]);
+		if (s->type == SCHEME_API_KEY)
+			json_set(a, json, "apiKey",
+				json_format(a, "{'name':%s,'in':%s,'required':%b}", s->name,
+					s->in_query ? "query" : "header", op->key_too));
+	}
+	json_set(a, json, "security", ways);
+}
+
+static struct json *listed(struct arena *a, const struct contract *c,
+	const struct contract_path *path, const struct contract_operation *op,
+	const struct json *root)
 {
 	struct json *json =
 		json_format(a, "{'method':%s,'path':%s}", method_name(op->method), path->template);
@@ -71,19 +94,21 @@ static struct json *listed(struct arena *a, const struct contract_path *path,
 	json_set_str(a, json, "summary", summary(a, written(a, root, path->template, op->method)));
 	json_set(a, json, "scopes", scopes(a, op));
 	json_set(a, json, "limit", operations_limit(a, &op->tier));
-	if (!op->secured)
+	if (op->secured)
+		set_security(a, c, op, json);
+	else
 		json_set_bool(a, json, "open", true);
 	return json;
 }
 
-struct json *operations_listed(
-	struct arena *a, const struct contract_api *api, const struct json *root)
+struct json *operations_listed(struct arena *a, const struct contract *c,
+	const struct contract_api *api, const struct json *root)
 {
 	struct json *list = json_array(a);
 
 	for (size_t i = 0; i < api->n_paths; i++)
 		for (size_t k = 0; k < api->paths[i].n_operations; k++)
 			json_add(list,
-				listed(a, &api->paths[i], &api->paths[i].operations[k], root));
+				listed(a, c, &api->paths[i], &api->paths[i].operations[k], root));
 	return list;
 }

@@ -4,14 +4,15 @@
 #define API_SVC_OPERATIONS_H
 
 struct arena;
+struct contract;
 struct contract_api;
 struct json;
 struct tier;
 
 /* [{method, path, summary, scopes, limit, open}], in the order of the contract. root: of the
  * document. */
-struct json *operations_listed(
-	struct arena *a, const struct contract_api *api, const struct json *root);
+struct json *operations_listed(struct arena *a, const struct contract *c,
+	const struct contract_api *api, const struct json *root);
 
 /* {name, count, seconds, bytes}; NULL: there is no limit. */
 struct json *operations_limit(struct arena *a, const struct tier *tier);

@@ -50,7 +50,21 @@ static struct json *with_access(struct arena *a, struct json *spec, const struct
 	json_set(a, spec, "roles",
 		str_eq(from->visibility, "roles") ? json_of_texts(a, &from->roles) : NULL);
 	json_set_bool(a, spec, "approval", from->approval);
+	json_set_str(a, spec, "sunset", from->sunset);
 	return spec;
+}
+
+/* The time when the state became DEPRECATED stays until the API is published again. */
+static void set_deprecated(struct json *spec, const struct inputs *in, size_t i)
+{
+	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
+	const char *state = in->api.portal.state;
+
+	if (str_eq(state, "DEPRECATED") || str_eq(state, "RETIRED"))
+		json_set_int(in->arena, spec, "deprecated",
+			json_get_int(json_get(live, "spec"), "deprecated", in->world->now_s));
+	else
+		json_remove(spec, "deprecated");
 }
 
 /* Told once: as long as the listed API had the text of its document. */
@@ -74,6 +88,7 @@ static struct json *wanted(
 	if (!stage->is_valid || (live && !stage->is_built))
 		return json_dup(p->arena, json_get(live, "spec"));
 	spec = entry_spec(in, i, stage->contract);
+	json_set_str(p->arena, spec, "digest", stage->digest);
 	if (!json_get(spec, "document"))
 		tell_without_document(p, in, i, live);
 	return spec;
@@ -84,14 +99,15 @@ static void list(struct plan *p, const struct inputs *in, const struct portal_st
 	for (size_t i = 0; i < in->api.definitions.n; i++) {
 		struct json *spec = wanted(p, in, stage, i);
 
-		if (spec)
-			plan_apply(p,
-				json_format(p->arena,
-					"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI',"
-					"'metadata':{'name':%s},'spec':%j}",
-					name_of(in, i),
-					with_access(p->arena, spec, &in->api.portal)),
-				0);
+		if (!spec)
+			continue;
+		set_deprecated(spec, in, i);
+		plan_apply(p,
+			json_format(p->arena,
+				"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI',"
+				"'metadata':{'name':%s},'spec':%j}",
+				name_of(in, i), with_access(p->arena, spec, &in->api.portal)),
+			0);
 	}
 }
 

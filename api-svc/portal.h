@@ -23,6 +23,7 @@ struct portal_stage {
 	bool is_valid;			 /* the documents, and all that they name */
 	bool is_built;			 /* an image has what they want now */
 	const struct contract *contract; /* NULL: spec.image is used */
+	const char *digest;		 /* of that image; NULL: not known */
 };
 
 /* After the summary of conditions: what is missing of the portal is no unfinished work. */

@@ -251,6 +251,7 @@ static void list_in_portal(struct plan *p, const struct inputs *in, const struct
 		&(struct portal_stage){
 			.is_valid = is_true(p, COND_ACCEPTED) && !in->not_resolved.reason,
 			.is_built = image->ref != NULL,
+			.digest = image->digest,
 			.contract = build->contract });
 }
 

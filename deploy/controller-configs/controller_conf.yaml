@@ -60,6 +60,8 @@ data:
   # Whether gateways tell the bus how APIs are used (evt.usage.<namespace>.<api>), and every how many seconds.
   usageEvents: "false"
   # usageSeconds: "5"
+  # With the API portal they publish usage in any case, unless this is false.
+  # portalUsage: "true"
   # Whether gateways send traces to a collector of OpenTelemetry, where that is, and for which part of the calls.
   tracingEnabled: "false"
   # tracingEndpoint: http://collector.observability:4318

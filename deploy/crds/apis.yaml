@@ -148,7 +148,7 @@ spec:
                   description: Host of the Ingress. Asks for an Ingress, whatever the operator's mode is.
                 portal:
                   type: object
-                  description: How the portal lists the API, where one is installed. The gateway is not affected.
+                  description: How the portal lists the API, where one is installed. A change builds no image.
                   properties:
                     state:
                       type: string
@@ -168,6 +168,10 @@ spec:
                     approval:
                       type: boolean
                       description: A subscription waits until a publisher accepts it. Default false.
+                    sunset:
+                      type: string
+                      format: date
+                      description: The day on which a deprecated API ends, as "2027-06-30". Responses have it in header Sunset.
             status:
               type: object
               description: What is. Only the operator writes it.

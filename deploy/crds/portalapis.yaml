@@ -51,6 +51,10 @@ spec:
                   description: Who finds it in the portal. With roles, those in the field roles.
                 roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
                 approval: {type: boolean, description: A subscription waits until the publisher accepts it.}
+                deprecated: {type: integer, format: int64, description: "When it was deprecated, in Unix time."}
+                sunset: {type: string, format: date, description: The day on which a deprecated API ends.}
+                digest: {type: string, description: Of the gateway's image that has these operations.}
+                authHeader: {type: string, description: "The header with tokens and passwords; missing: Authorization."}
                 policies:
                   type: array
                   description: Tiers that a subscription can have.
@@ -98,6 +102,14 @@ spec:
                           count: {type: integer, format: int64}
                           seconds: {type: integer, format: int64}
                           bytes: {type: integer, format: int64}
+                      security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "As the API's, for this operation alone."}
+                      apiKey:
+                        type: object
+                        description: Where an API key is sent.
+                        properties:
+                          name: {type: string}
+                          in: {type: string, enum: [header, query]}
+                          required: {type: boolean, description: It is needed in addition to other credentials.}
                       open: {type: boolean, description: No credentials are needed.}
                 api: {type: string, description: The API of this namespace whose gateway serves it.}
                 project: {type: string, description: The ConfigMap with the project that was imported.}

@@ -60,6 +60,7 @@ static const struct field portal_fields[] = {
 	{ "visibility", offsetof(struct api_portal, visibility), FIELD_STRING, 0, 0, 0 },
 	{ "roles", offsetof(struct api_portal, roles), FIELD_STRINGS, 0, 0, 0 },
 	{ "approval", offsetof(struct api_portal, approval), FIELD_BOOL, 0, 0, 0 },
+	{ "sunset", offsetof(struct api_portal, sunset), FIELD_STRING, 0, 0, 0 },
 };
 
 static bool vec_has(const struct vec *v, const char *text)

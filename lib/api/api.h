@@ -31,6 +31,7 @@ struct api_portal {
 	const char *visibility; /* "public", "signedIn" or "roles": */
 	struct vec roles;	/* const char * */
 	bool approval;		/* a subscription waits for the publisher */
+	const char *sunset;	/* "2027-06-30", when a deprecated API ends; NULL: not known */
 };
 
 struct api {

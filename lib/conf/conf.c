@@ -47,6 +47,7 @@ static const struct conf defaults = {
 	.jwt_header = "X-JWT-Assertion",
 	.tracing = { .ratio = "0.1", .port = 4318 },
 	.usage_seconds = 5,
+	.portal_usage = true,
 	.backend_jwt_issuer = "wso2.org/products/am",
 	.backend_jwt_dialect = "http://wso2.org/claims",
 	.backend_jwt_ms = 900000,

@@ -179,6 +179,7 @@ struct conf {
 	struct conf_tracing tracing;
 	bool usage;		/* how APIs are used is published on the bus, */
 	int64_t usage_seconds;	/* so often */
+	bool portal_usage;	/* it is published, too, while a portal is installed */
 	bool validate_requests; /* bodies against the documents' schemas */
 	bool validate_responses;
 	int64_t hook_ms; /* what one run of a hook may take */

@@ -101,6 +101,7 @@ const struct conf_key conf_keys[] = {
 	PLAIN(APIM, "tracingJaegerHost", CONF_HOST, tracing.host),
 	RANGE(APIM, "tracingJaegerPort", tracing.port, 1, MAX_PORT),
 	PLAIN(APIM, "usageEvents", CONF_BOOL, usage),
+	PLAIN(APIM, "portalUsage", CONF_BOOL, portal_usage),
 	RANGE(APIM, "usageSeconds", usage_seconds, 1, MAX_SECONDS),
 	IGNORED(APIM, "enabledAPIKeyIssuer", "true"),
 	IGNORED(APIM, "apiKeyKeystorePath", NULL),

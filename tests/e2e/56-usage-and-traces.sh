@@ -30,13 +30,13 @@ jq -n --arg at "$HOST_IP:$port" --arg out "$TMP/spans" '{receivers: {otlp: {prot
 otelcol --config "$TMP/otel.json" >"$TMP/otel.log" 2>&1 &
 afterwards "kill $!"
 
-afterwards "ks patch configmap apim-config --type=merge -p '{\"data\": {\"usageEvents\": \"false\", \"usageSeconds\": \"default\", \"tracingEnabled\": \"false\", \"tracingEndpoint\": \"\", \"tracingSampleRatio\": \"default\"}}'"
-ks patch configmap apim-config --type=merge -p '{"data": {"usageEvents": "true", "usageSeconds": "1", "tracingEnabled": "true",
+afterwards "ks patch configmap apim-config --type=merge -p '{\"data\": {\"usageEvents\": \"false\", \"portalUsage\": \"true\", \"usageSeconds\": \"default\", \"tracingEnabled\": \"false\", \"tracingEndpoint\": \"\", \"tracingSampleRatio\": \"default\"}}'"
+ks patch configmap apim-config --type=merge -p '{"data": {"usageEvents": "true", "portalUsage": "false", "usageSeconds": "1", "tracingEnabled": "true",
 	"tracingEndpoint": "http://'"$HOST_IP:$port"'", "tracingSampleRatio": "1"}}' >/dev/null
 has_user() { [[ $(k get secret told-usage -o jsonpath='{.data.username}' | base64 -d) == gateway ]]; }
 within 20 "the gateway gets a user of the bus" has_user
 same "and nothing else of the bus" '["password","username"]' "$(k get secret told-usage -o json | jq -c '.data | keys')"
-configured() { k get deployment told -o json | jq -e 'any(.spec.template.spec.containers[].env[]?; .name == "GATEWAY_USAGE_URL")'; }
+configured() { k get deployment told -o json | jq -e 'any(.spec.template.spec.containers[].env[]?; .name == "GATEWAY_USAGE_SECONDS" and .value == "1")'; }
 within 20 "its Deployment is another one" configured
 rolled() { k rollout status deployment/told --timeout=1s && (($(pods_of told | wc -l) == 1)); }
 within 90 "which is rolled out" rolled

@@ -204,6 +204,27 @@ static void gateways_get_keys_and_roll_only_for_one_that_they_lack(void **state 
 	assert_non_null(strstr(variable(third, "PORTAL_KEYS"), "four"));
 }
 
+static void the_time_of_a_deprecation_stays(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = test_world_new(a);
+	const struct json *spec;
+
+	test_world_root(t, KIND_API, "shop", "store");
+	test_world_add(t,
+		"{kind: API, metadata: {name: store, namespace: shop, uid: u, generation: 1}, spec: "
+		"{definition: {swaggerConfigmapNames: [one]}, replicas: 1, portal: {state: DEPRECATED, sunset: '2030-06-30'}}}");
+	test_world_add(t, PORTAL);
+	add_document(t, "one", "");
+	spec = json_get(test_applied(decide(t), KIND_PORTAL_API, "store"), "spec");
+	assert_int_equal(json_get_int(spec, "deprecated", -1), t->world.now_s);
+	assert_string_equal(json_get_str(spec, "sunset"), "2030-06-30");
+	test_world_add(t,
+		"{kind: PortalAPI, metadata: {name: store, namespace: shop}, spec: {deprecated: 7}}");
+	spec = json_get(test_applied(decide(t), KIND_PORTAL_API, "store"), "spec");
+	assert_int_equal(json_get_int(spec, "deprecated", -1), 7);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -213,6 +234,7 @@ int main(void)
 		cmocka_unit_test(a_document_that_the_api_lost_is_listed_until_the_rest_is_built),
 		cmocka_unit_test(a_damaged_announcement_takes_nothing_from_a_gateway),
 		cmocka_unit_test(gateways_get_keys_and_roll_only_for_one_that_they_lack),
+		cmocka_unit_test(the_time_of_a_deprecation_stays),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
