@@ -49,8 +49,18 @@ spec:
                     type: object
                     properties:
                       type: {type: string, enum: [PRODUCTION, SANDBOX]}
-                      generation: {type: integer, format: int64, description: Of the consumer secret.}
-                      changed: {type: integer, format: int64, description: When the generation began, in Unix time.}
+                      generation: {type: integer, format: int64, description: Of the newest consumer secret.}
+                      changed: {type: integer, format: int64, description: "When the generation began, in Unix time. Read only if secrets is missing."}
+                      secrets:
+                        type: array
+                        description: The generations that are accepted, oldest first. Times are Unix times.
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: object
+                          properties:
+                            generation: {type: integer, format: int64}
+                            issued: {type: integer, format: int64}
+                            expires: {type: integer, format: int64, description: 0 for a secret that does not expire.}
                       validitySeconds: {type: integer, format: int64, description: Of access tokens.}
                       callbackUrl: {type: string}
                       ownerGroups:

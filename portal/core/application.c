@@ -29,6 +29,46 @@ bool key_type_parse(const char *text, enum key_type *ret)
 	return false;
 }
 
+/* ---- secrets ---- */
+
+bool secret_is_live(const struct key_secret *s, int64_t now_s)
+{
+	return s->expires_s == 0 || now_s < s->expires_s;
+}
+
+void key_remove_secret(struct client_key *k, size_t i)
+{
+	k->n_secrets--;
+	memmove(&k->secrets[i], &k->secrets[i + 1], (k->n_secrets - i) * sizeof(k->secrets[0]));
+}
+
+bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s)
+{
+	for (size_t i = 0; i < k->n_secrets && k->n_secrets == KEY_MAX_SECRETS; i++)
+		if (!secret_is_live(&k->secrets[i], now_s))
+			key_remove_secret(k, i);
+	if (k->n_secrets == KEY_MAX_SECRETS)
+		return false;
+	k->secrets[k->n_secrets++] = (struct key_secret){ ++k->generation, now_s, expires_s };
+	return true;
+}
+
+void key_replace_secret(struct client_key *k, int64_t now_s)
+{
+	for (size_t i = 0; i < k->n_secrets; i++)
+		if (secret_is_live(&k->secrets[i], now_s + SECRET_GRACE_S))
+			k->secrets[i].expires_s = now_s + SECRET_GRACE_S;
+	while (!key_add_secret(k, now_s, 0))
+		key_remove_secret(k, 0);
+}
+
+const char *secret_id(
+	struct arena *a, const char *application_id, enum key_type type, int64_t generation)
+{
+	return arena_printf(
+		a, "%s.%lld", client_id(a, application_id, type), (long long)generation);
+}
+
 /* ---- reading ---- */
 
 static const char *text_or(const struct json *object, const char *key, const char *otherwise)
@@ -38,15 +78,34 @@ static const char *text_or(const struct json *object, const char *key, const cha
 	return text ? text : otherwise;
 }
 
+static void decode_secrets(const struct json *k, struct client_key *ret)
+{
+	const int64_t changed_s = json_get_int(k, "changed", 0);
+
+	json_foreach (s, json_get(k, "secrets"))
+		if (ret->n_secrets < KEY_MAX_SECRETS)
+			ret->secrets[ret->n_secrets++] =
+				(struct key_secret){ json_get_int(s, "generation", 1),
+					json_get_int(s, "issued", 0),
+					json_get_int(s, "expires", 0) };
+	if (json_get(k, "secrets"))
+		return;
+	/* As earlier versions stored it. */
+	if (ret->generation > 1)
+		ret->secrets[ret->n_secrets++] =
+			(struct key_secret){ ret->generation - 1, 0, changed_s + SECRET_GRACE_S };
+	ret->secrets[ret->n_secrets++] = (struct key_secret){ ret->generation, changed_s, 0 };
+}
+
 static void decode_key(struct arena *a, const struct json *k, struct client_key *ret)
 {
 	*ret = (struct client_key){ .exists = true,
 		.generation = json_get_int(k, "generation", 1),
-		.changed_s = json_get_int(k, "changed", 0),
 		.validity_s = json_get_int(k, "validitySeconds", TOKEN_LIFE_S),
 		.callback = text_or(k, "callbackUrl", ""),
 		.groups = json_texts(a, json_get(k, "ownerGroups")),
 		.revoked_before_s = json_get_int(k, "revokedBefore", 0) };
+	decode_secrets(k, ret);
 }
 
 static void decode_long_key(struct arena *a, const struct json *k, struct vec *ret)
@@ -100,12 +159,16 @@ void application_decode(struct arena *a, const struct json *object, struct appli
 
 static struct json *key_json(struct arena *a, enum key_type type, const struct client_key *k)
 {
+	struct json *secrets = json_array(a);
 	struct json *json;
 
+	for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
+		json_add(secrets, json_format(a, "{'generation':%l,'issued':%l,'expires':%l}",
+					  s->generation, s->issued_s, s->expires_s));
 	json = json_format(a,
-		"{'type':%s,'generation':%l,'changed':%l,'validitySeconds':%l,'callbackUrl':%s,"
+		"{'type':%s,'generation':%l,'secrets':%j,'validitySeconds':%l,'callbackUrl':%s,"
 		"'ownerGroups':%j}",
-		key_type_name(type), k->generation, k->changed_s, k->validity_s,
+		key_type_name(type), k->generation, secrets, k->validity_s,
 		k->callback ? k->callback : "",
 		k->groups.n > 0 ? json_of_texts(a, &k->groups) : NULL);
 	if (k->revoked_before_s > 0)

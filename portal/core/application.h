@@ -19,7 +19,8 @@ enum {
 	APPLICATION_MAX_SUBSCRIPTIONS = 1000,
 	APPLICATION_MAX_API_KEYS = 100,
 	KEY_ID_CHARACTERS = 28,
-	SECRET_GRACE_S = 3600, /* how long the former consumer secret is accepted */
+	SECRET_GRACE_S = 3600, /* how long a secret is accepted after regenerate-secret */
+	KEY_MAX_SECRETS = 2,
 };
 
 enum key_type {
@@ -31,17 +32,33 @@ enum key_type {
 const char *key_type_name(enum key_type t);		   /* "PRODUCTION" */
 bool key_type_parse(const char *text, enum key_type *ret); /* any case */
 
+struct key_secret {
+	int64_t generation; /* from 1 */
+	int64_t issued_s;
+	int64_t expires_s; /* 0: never */
+};
+
 /* An OAuth client: its id names application and type, its secret is derived (token/seal.h). */
 struct client_key {
 	bool exists;
-	int64_t generation; /* of the secret; from 1 */
-	int64_t changed_s;  /* when that generation began */
+	int64_t generation;			    /* the last one that was issued */
+	struct key_secret secrets[KEY_MAX_SECRETS]; /* not revoked, oldest first */
+	size_t n_secrets;
 	int64_t validity_s; /* of tokens */
 	const char *callback;
 	struct vec groups; /* const char *: the owner's, when the secret was last changed; for
 			      scopes that need one */
 	int64_t revoked_before_s; /* tokens that were issued earlier are refused; 0: none */
 };
+
+bool secret_is_live(const struct key_secret *s, int64_t now_s);
+
+/* Takes the place of an expired one if need be. False: all places have live secrets. */
+bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s);
+void key_remove_secret(struct client_key *k, size_t i);
+
+/* Adds one without an end. Of the others the newest stays, for SECRET_GRACE_S at most. */
+void key_replace_secret(struct client_key *k, int64_t now_s);
 
 /* A long-lived key for APIs whose document accepts them. */
 struct long_key {
@@ -93,5 +110,9 @@ bool subscription_is_active(const struct subscription *s, enum key_type type);
 const char *client_id(struct arena *a, const char *application_id, enum key_type type);
 bool client_id_parse(struct arena *a, const char *text, const char **ret_application_id,
 	enum key_type *ret_type);
+
+/* How pages and usage name a secret: "<client id>.<generation>". */
+const char *secret_id(
+	struct arena *a, const char *application_id, enum key_type type, int64_t generation);
 
 #endif

@@ -46,15 +46,6 @@ static bool has_no_limits(struct txn *t)
 	return true;
 }
 
-static void announce(struct txn *t, const struct application *app, enum key_type type,
-	const char *id, const char *what)
-{
-	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
-		json_format(t->arena,
-			"{'id':%s,'application':%s,'name':%s,'owner':%s,'type':%s,'user':%s}", id,
-			app->id, app->name, app->owner, key_type_name(type), t->caller.user));
-}
-
 void rest_api_key_generate(struct txn *t)
 {
 	const struct long_key *key;
@@ -70,7 +61,7 @@ void rest_api_key_generate(struct txn *t)
 	if (!key)
 		return;
 	application_write(t, &app);
-	announce(t, &app, type, key->id, "apikey.generated");
+	long_key_announce(t, &app, type, key->id, "apikey.generated");
 	web_reply_json(t->arena, &t->response, 200,
 		json_format(t->arena, "{'apikey':%s,'validityTime':%l}", text, validity_s));
 }
@@ -92,6 +83,6 @@ void rest_api_key_revoke(struct txn *t)
 	if (!id)
 		return;
 	application_write(t, &app);
-	announce(t, &app, type, id, "apikey.revoked");
+	long_key_announce(t, &app, type, id, "apikey.revoked");
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
 }

@@ -133,7 +133,8 @@ void rest_token_generate(struct txn *t)
 		fault_reply(t, 400, "revokeToken: send that token to /oauth2/revoke");
 		return;
 	}
-	if (!str_empty(secret) && !client_secret_is_valid(t, &app, type, secret)) {
+	if (!str_empty(secret) &&
+		!(request.generation = client_secret_generation(t, &app, type, secret))) {
 		if (!t->incomplete)
 			fault_reply(t, 400,
 				"consumerSecret is not the key's: read it from .../keys/%s, or leave it out",
@@ -183,15 +184,6 @@ void rest_key_update(struct txn *t)
 	reply(t, &app, type);
 }
 
-static void announce(struct txn *t, const struct application *app, enum key_type type)
-{
-	txn_event(t, "key.generated", arena_printf(t->arena, "%s/%s", app->owner, app->name),
-		json_format(t->arena,
-			"{'application':%s,'name':%s,'owner':%s,'type':%s,'consumerKey':%s,'user':%s}",
-			app->id, app->name, app->owner, key_type_name(type),
-			client_id(t->arena, app->id, type), t->caller.user));
-}
-
 void rest_key_generate(struct txn *t)
 {
 	const char *id =
@@ -221,7 +213,7 @@ void rest_key_generate(struct txn *t)
 		return;
 	json_set(t->arena, v, "token", token_view(t->arena, &token));
 	application_write(t, &app);
-	announce(t, &app, type);
+	key_announce(t, &app, type, "key.generated");
 	web_reply_json(t->arena, &t->response, 200, v);
 }
 
@@ -234,7 +226,7 @@ static void regenerate(struct txn *t, struct application *app, enum key_type typ
 	if (!secret)
 		return;
 	application_write(t, app);
-	announce(t, app, type);
+	key_announce(t, app, type, "key.generated");
 	web_reply_json(t->arena, &t->response, 200,
 		json_format(t->arena, "{'consumerKey':%s,'consumerSecret':%s}",
 			client_id(t->arena, app->id, type), secret));

@@ -73,6 +73,25 @@ void application_announce(struct txn *t, const struct application *app, const ch
 			app->name, app->owner, t->caller.user));
 }
 
+void key_announce(
+	struct txn *t, const struct application *app, enum key_type type, const char *what)
+{
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
+		json_format(t->arena,
+			"{'application':%s,'name':%s,'owner':%s,'type':%s,'consumerKey':%s,'user':%s}",
+			app->id, app->name, app->owner, key_type_name(type),
+			client_id(t->arena, app->id, type), t->caller.user));
+}
+
+void long_key_announce(struct txn *t, const struct application *app, enum key_type type,
+	const char *id, const char *what)
+{
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
+		json_format(t->arena,
+			"{'id':%s,'application':%s,'name':%s,'owner':%s,'type':%s,'user':%s}", id,
+			app->id, app->name, app->owner, key_type_name(type), t->caller.user));
+}
+
 static bool revoke_tokens(struct txn *t, struct application *app)
 {
 	for (int type = 0; type < KEY_TYPES; type++)
@@ -256,17 +275,21 @@ struct subscription *subscription_add(
 	return s;
 }
 
-void key_renew(struct txn *t, struct application *app, enum key_type type)
+struct client_key *key_prepare(struct txn *t, struct application *app, enum key_type type)
 {
 	struct client_key *k = &app->keys[type];
 
 	if (!k->exists)
 		*k = (struct client_key){ .exists = true, .validity_s = TOKEN_LIFE_S };
-	k->generation++;
-	k->changed_s = t->now_s;
 	/* Scopes may need a group of the owner, who is known only now. */
 	if (str_eq(app->owner, t->caller.user))
 		k->groups = t->caller.groups;
+	return k;
+}
+
+void key_renew(struct txn *t, struct application *app, enum key_type type)
+{
+	key_replace_secret(key_prepare(t, app, type), t->now_s);
 }
 
 /* ---- fields ---- */

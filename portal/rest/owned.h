@@ -54,6 +54,15 @@ struct subscription *subscription_add(
 /* "PRODUCTION" or "SANDBOX" of a request. False: the response is set. */
 bool key_type_read(struct txn *t, const char *text, enum key_type *ret) MUST_CHECK;
 
+/* Note the events "key.…" and "apikey.…". */
+void key_announce(
+	struct txn *t, const struct application *app, enum key_type type, const char *what);
+void long_key_announce(struct txn *t, const struct application *app, enum key_type type,
+	const char *id, const char *what);
+
+/* The key that is about to get a secret; made if it is missing. */
+struct client_key *key_prepare(struct txn *t, struct application *app, enum key_type type);
+
 /* A new secret for the key, or a new key. */
 void key_renew(struct txn *t, struct application *app, enum key_type type);
 

@@ -29,12 +29,13 @@ const char *access_key_id(struct txn *t, const struct application *app, enum key
 	return revoked_s == 0 ? id : arena_printf(t->arena, "%s-%lld", id, (long long)revoked_s);
 }
 
-char *access_new_id(struct txn *t, const struct application *app, enum key_type type)
+static char *access_new_id(
+	struct txn *t, const struct application *app, enum key_type type, int64_t generation)
 {
 	uint64_t bits[2] = { t->clock->random(t->clock->self), t->clock->random(t->clock->self) };
 
-	return arena_printf(t->arena, "%s.%s", access_key_id(t, app, type),
-		base64url_encode(t->arena, bits, sizeof(bits)));
+	return arena_printf(t->arena, "%s.%lld.%s", access_key_id(t, app, type),
+		(long long)generation, base64url_encode(t->arena, bits, sizeof(bits)));
 }
 
 /* ---- issuing ---- */
@@ -73,7 +74,7 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 {
 	const struct keyring *k = keyring_get(t);
 	const struct client_key *key = &app->keys[type];
-	const char *jti = access_new_id(t, app, type);
+	const char *jti = access_new_id(t, app, type, request->generation);
 	struct vec apis = claims_apis(t, app, type, &request->resources);
 	struct json *claims;
 
@@ -96,8 +97,10 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 bool access_token_issue(struct txn *t, const struct application *app, enum key_type type,
 	const char *scope, struct access_token *ret)
 {
-	return access_token_issue_for(
-		t, app, type, &(struct access_request){ .scope = scope }, ret);
+	return access_token_issue_for(t, app, type,
+		&(struct access_request){
+			.scope = scope, .generation = app->keys[type].generation },
+		ret);
 }
 
 bool access_has_resource(

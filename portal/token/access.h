@@ -39,6 +39,7 @@ struct access_request {
 	struct vec resources; /* const char *: URLs of APIs that the token is for (RFC 8707); none:
 				 for all */
 	int64_t life_s;	      /* 0: the key's own */
+	int64_t generation;   /* of the secret whose revocation ends the token; 0: none */
 };
 
 /* The same, as a client asks. */
@@ -54,10 +55,7 @@ bool access_has_resource(
 const struct json *access_token_read(
 	struct txn *t, const char *text, struct application *ret_app, enum key_type *ret_type);
 
-/* The jti of a new token of that key: "<key id>.<random>". */
-char *access_new_id(struct txn *t, const struct application *app, enum key_type type);
-
-/* All ids of tokens that the key gets now begin with it, and a dot. */
+/* Tokens that the key gets now have the jti "<key id>.<generation>.<random>". */
 const char *access_key_id(struct txn *t, const struct application *app, enum key_type type);
 
 #endif

@@ -20,7 +20,13 @@ static char *secret_of(
 
 char *client_secret(struct txn *t, const struct application *app, enum key_type type)
 {
-	return secret_of(t, app, type, app->keys[type].generation);
+	const struct client_key *k = &app->keys[type];
+	int64_t generation = k->generation;
+
+	for (size_t i = 0; i < k->n_secrets; i++)
+		if (secret_is_live(&k->secrets[i], t->now_s))
+			generation = k->secrets[i].generation;
+	return secret_of(t, app, type, generation);
 }
 
 static bool is_equal(const char *expected, const char *secret)
@@ -29,16 +35,19 @@ static bool is_equal(const char *expected, const char *secret)
 	       CRYPTO_memcmp(expected, secret, SEAL_MAC_CHARACTERS) == 0;
 }
 
-bool client_secret_is_valid(
+int64_t client_secret_generation(
 	struct txn *t, const struct application *app, enum key_type type, const char *secret)
 {
 	const struct client_key *k = &app->keys[type];
 
-	if (!k->exists)
-		return false;
-	return is_equal(client_secret(t, app, type), secret) ||
-	       (k->generation > 1 && t->now_s < k->changed_s + SECRET_GRACE_S &&
-		       is_equal(secret_of(t, app, type, k->generation - 1), secret));
+	for (size_t i = k->exists ? k->n_secrets : 0; i > 0; i--) {
+		const struct key_secret *s = &k->secrets[i - 1];
+
+		if (secret_is_live(s, t->now_s) &&
+			is_equal(secret_of(t, app, type, s->generation), secret))
+			return s->generation;
+	}
+	return 0;
 }
 
 static bool read_application(
@@ -66,18 +75,19 @@ bool client_find(
 	return read_application(t, object, *ret_type, ret_app);
 }
 
-bool client_find_by_secret(struct txn *t, const char *id, const char *secret,
+int64_t client_find_by_secret(struct txn *t, const char *id, const char *secret,
 	struct application *ret_app, enum key_type *ret_type)
 {
+	const int64_t generation = client_find(t, id, ret_app, ret_type)
+					   ? client_secret_generation(t, ret_app, *ret_type, secret)
+					   : 0;
 	const struct json *object;
 
-	if (client_find(t, id, ret_app, ret_type) &&
-		client_secret_is_valid(t, ret_app, *ret_type, secret))
-		return true;
-	if (t->incomplete || !ret_app->id ||
-		!txn_get(t, (struct ref){ KIND_PORTAL_APPLICATION, t->portal->ns, ret_app->id },
-			&object))
-		return false;
-	return read_application(t, object, *ret_type, ret_app) &&
-	       client_secret_is_valid(t, ret_app, *ret_type, secret);
+	if (generation > 0 || t->incomplete || !ret_app->id)
+		return generation;
+	if (!txn_get(t, (struct ref){ KIND_PORTAL_APPLICATION, t->portal->ns, ret_app->id },
+		    &object) ||
+		!read_application(t, object, *ret_type, ret_app))
+		return 0;
+	return client_secret_generation(t, ret_app, *ret_type, secret);
 }

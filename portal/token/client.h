@@ -11,11 +11,11 @@
 
 struct txn;
 
-/* The current secret of an application's key; 43 characters. NULL: as seal_mac. */
+/* The newest live secret of an application's key; 43 characters. NULL: as seal_mac. */
 char *client_secret(struct txn *t, const struct application *app, enum key_type type);
 
-/* Whether it is the current secret, or the former one in its last hour (SECRET_GRACE_S). */
-bool client_secret_is_valid(struct txn *t, const struct application *app, enum key_type type,
+/* Which of the live secrets it is; 0: none. */
+int64_t client_secret_generation(struct txn *t, const struct application *app, enum key_type type,
 	const char *secret) MUST_CHECK;
 
 /* The application's key of that client id, as far as this replica knows it. False: there is none,
@@ -23,9 +23,9 @@ bool client_secret_is_valid(struct txn *t, const struct application *app, enum k
 bool client_find(struct txn *t, const char *id, struct application *ret_app,
 	enum key_type *ret_type) MUST_CHECK;
 
-/* The same, and whether the secret is right. A wrong one is looked at again with the application as
- * the API server has it: another replica may have changed it a moment ago. */
-bool client_find_by_secret(struct txn *t, const char *id, const char *secret,
+/* The same, with the generation of the secret, or 0. A wrong one is looked at again with the
+ * application as the API server has it: another replica may have changed it a moment ago. */
+int64_t client_find_by_secret(struct txn *t, const char *id, const char *secret,
 	struct application *ret_app, enum key_type *ret_type) MUST_CHECK;
 
 #endif

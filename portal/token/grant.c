@@ -30,6 +30,7 @@ static int64_t asked_life_s(const struct txn *t)
 static void grant_client_credentials(struct txn *t, const struct oauth_client *c)
 {
 	struct access_request request = { .scope = oauth_field(t, "scope"),
+		.generation = c->generation,
 		.life_s = asked_life_s(t) };
 	struct access_token token;
 

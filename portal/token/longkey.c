@@ -82,11 +82,21 @@ static bool revoke(struct txn *t, const char *id, int64_t expires_s)
 	return marks_set(t, MARK_REVOKED, (struct mark){ id, 1, expires_s });
 }
 
+bool long_key_revoke_id(struct txn *t, struct application *app, const char *id, int64_t expires_s)
+{
+	struct vec kept = { .n = 0 };
+
+	vec_foreach (struct long_key *, key, &app->long_keys)
+		if (!str_eq(key->id, id))
+			vec_add(t->arena, &kept, key);
+	app->long_keys = kept;
+	return revoke(t, id, expires_s);
+}
+
 const char *long_key_revoke(
 	struct txn *t, struct application *app, enum key_type type, const char *text)
 {
 	const struct keyring *k = keyring_get(t);
-	struct vec kept = { .n = 0 };
 	const struct json *claims;
 	const char *id;
 
@@ -100,11 +110,7 @@ const char *long_key_revoke(
 		return NULL;
 	}
 	id = json_get_str(claims, "jti");
-	vec_foreach (struct long_key *, key, &app->long_keys)
-		if (!str_eq(key->id, id))
-			vec_add(t->arena, &kept, key);
-	app->long_keys = kept;
-	return revoke(t, id, json_get_int(claims, "exp", 0)) ? id : NULL;
+	return long_key_revoke_id(t, app, id, json_get_int(claims, "exp", 0)) ? id : NULL;
 }
 
 bool long_keys_revoke_for(struct txn *t, struct application *app, const struct subscription *s)

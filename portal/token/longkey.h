@@ -29,6 +29,10 @@ const struct long_key *long_key_issue(struct txn *t, struct application *app, en
 const char *long_key_revoke(
 	struct txn *t, struct application *app, enum key_type type, const char *text) MUST_CHECK;
 
+/* The same for a key that is known to be the application's. False: return at once. */
+bool long_key_revoke_id(
+	struct txn *t, struct application *app, const char *id, int64_t expires_s) MUST_CHECK;
+
 /* Those that were made since the application subscribed, and so name the subscription. False:
  * return at once. */
 bool long_keys_revoke_for(

@@ -157,13 +157,15 @@ bool marks_get(struct txn *t, enum mark_type type, const char *id, int64_t *ret)
 
 bool marks_revoked(struct txn *t, const char *jti, bool *ret)
 {
-	const char *all = arena_printf(t->arena, "%.*s.*", (int)strcspn(jti, "."), jti);
-	int64_t one;
-	int64_t key;
+	int64_t value;
 
-	if (!marks_get(t, MARK_REVOKED, jti, &one) || !marks_get(t, MARK_REVOKED, all, &key))
+	if (!marks_get(t, MARK_REVOKED, jti, &value))
 		return false;
-	*ret = one != 0 || key != 0;
+	for (const char *dot = strchr(jti, '.'); dot && value == 0; dot = strchr(dot + 1, '.'))
+		if (!marks_get(t, MARK_REVOKED,
+			    arena_printf(t->arena, "%.*s.*", (int)(dot - jti), jti), &value))
+			return false;
+	*ret = value != 0;
 	return true;
 }
 

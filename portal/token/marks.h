@@ -45,7 +45,8 @@ bool marks_get(struct txn *t, enum mark_type type, const char *id, int64_t *ret)
 /* Writes it in this transaction. False: return at once; the response is set if there is no room. */
 bool marks_set(struct txn *t, enum mark_type type, struct mark mark) MUST_CHECK;
 
-/* Whether a token of that jti is revoked: itself, or all of its key. False: return at once. */
+/* Whether a token of that jti is revoked: itself, or all of its key or secret. False: return at
+ * once. */
 bool marks_revoked(struct txn *t, const char *jti, bool *ret) MUST_CHECK;
 
 #endif

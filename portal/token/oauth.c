@@ -106,10 +106,11 @@ bool oauth_client_read(struct txn *t, struct oauth_client *ret)
 	if (!fields_are_single(t) || !credentials_read(t, &ret->id, &secret))
 		return false;
 	ret->is_rest = rest_client_is_valid(t, ret->id, secret);
-	ok = ret->is_rest ||
-	     (!t->incomplete && client_find_by_secret(t, ret->id, secret, &ret->app, &ret->type));
+	if (!ret->is_rest && !t->incomplete)
+		ret->generation = client_find_by_secret(t, ret->id, secret, &ret->app, &ret->type);
+	ok = ret->is_rest || ret->generation > 0;
 	if (!ok && !t->incomplete)
 		oauth_refuse(t, 401, "invalid_client",
-			"unknown client id, or its secret is wrong: the portal shows the current one");
+			"unknown client id, or its secret is wrong, expired or revoked: see the application in the portal");
 	return ok && !t->incomplete;
 }

@@ -17,6 +17,7 @@ struct oauth_client {
 	bool is_rest; /* made by /client-registration, for the REST API; else an application's: */
 	struct application app;
 	enum key_type type;
+	int64_t generation; /* of the secret that it sent */
 };
 
 /* NULL: absent or empty, which is the same (section 3.2). */

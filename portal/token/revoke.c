@@ -24,6 +24,16 @@ bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type 
 	return true;
 }
 
+bool client_secret_revoke(struct txn *t, struct application *app, enum key_type type, size_t i)
+{
+	struct client_key *k = &app->keys[type];
+	const char *tokens = arena_printf(t->arena, "%s.%lld.*", access_key_id(t, app, type),
+		(long long)k->secrets[i].generation);
+
+	key_remove_secret(k, i);
+	return marks_set(t, MARK_REVOKED, (struct mark){ tokens, 1, t->now_s + ACCESS_MAX_LIFE_S });
+}
+
 /* ---- POST /oauth2/revoke (RFC 7009) ---- */
 
 static void done(struct txn *t)

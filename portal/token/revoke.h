@@ -15,4 +15,8 @@ struct txn;
  * subscriptions of their time. Changes app, which the caller writes. False: return at once. */
 bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type type) MUST_CHECK;
 
+/* Secret number i of the key, and the tokens that were fetched with it. Otherwise the same. */
+bool client_secret_revoke(
+	struct txn *t, struct application *app, enum key_type type, size_t i) MUST_CHECK;
+
 #endif

@@ -58,7 +58,8 @@ static void object_and_back_is_the_same(void **state)
 		"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalApplication',"
 		"'metadata':{'namespace':'wso2','name':%s},'spec':{'owner':'admin',"
 		"'name':'default-apictl-app','number':2,'policy':'Unlimited','description':'',"
-		"'tokenType':'JWT','keys':[{'type':'SANDBOX','generation':3,'changed':1700000000,"
+		"'tokenType':'JWT','keys':[{'type':'SANDBOX','generation':3,"
+		"'secrets':[{'generation':3,'issued':1700000000,'expires':0}],"
 		"'validitySeconds':60,'callbackUrl':'',"
 		"'revokedBefore':5}],'apiKeys':[{'id':'k1','type':'PRODUCTION',"
 		"'issued':1,'expires':0}],'subscriptions':[{'id':'s1','api':'a1',"
@@ -89,6 +90,21 @@ static void blocked_subscription_lets_nothing_through(void **state)
 	assert_true(subscription_is_active(&s, KEY_PRODUCTION));
 }
 
+static void key_of_an_earlier_version_keeps_both_secrets(void **state)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct key_secret expected[] = { { 2, 0, 100 + SECRET_GRACE_S }, { 3, 100, 0 } };
+	struct application app;
+
+	(void)state;
+	application_decode(a,
+		json_format(
+			a, "{'spec':{'keys':[{'type':'SANDBOX','generation':3,'changed':100}]}}"),
+		&app);
+	assert_int_equal(app.keys[KEY_SANDBOX].n_secrets, 2);
+	assert_memory_equal(app.keys[KEY_SANDBOX].secrets, expected, sizeof(expected));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -96,6 +112,7 @@ int main(void)
 		cmocka_unit_test(client_id_has_one_spelling),
 		cmocka_unit_test(object_and_back_is_the_same),
 		cmocka_unit_test(blocked_subscription_lets_nothing_through),
+		cmocka_unit_test(key_of_an_earlier_version_keeps_both_secrets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -121,7 +121,7 @@ static void secret_from_another_replica_is_good_at_once(void **state)
 	struct scene *s = *state;
 	struct application app = scene_application(s);
 
-	app.keys[KEY_PRODUCTION].generation = 3;
+	key_replace_secret(&app.keys[KEY_PRODUCTION], s->memory.now_ms / 1000);
 	scene_store(s, &app);
 	assert_int_equal(scene_post(s, "/oauth2/token", scene_client(s, APPLICATION),
 				 "grant_type=client_credentials")

@@ -114,7 +114,7 @@ static const char *asked;
 
 static void check_secret(struct txn *t)
 {
-	valid = client_secret_is_valid(t, &app, KEY_PRODUCTION, asked);
+	valid = client_secret_generation(t, &app, KEY_PRODUCTION, asked) > 0;
 	if (!t->incomplete)
 		t->response.status = 200;
 }
@@ -132,10 +132,11 @@ static void former_secret_is_valid_for_an_hour(void **state)
 	struct client_key *k = &app.keys[KEY_PRODUCTION];
 
 	app = (struct application){ .id = "0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa" };
-	*k = (struct client_key){ .exists = true, .changed_s = s->memory.now_ms / 1000 };
-	for (k->generation = 1; k->generation < 3; k->generation++)
+	*k = (struct client_key){ .exists = true };
+	while (k->generation < 3) {
+		key_replace_secret(k, s->memory.now_ms / 1000);
 		(void)scene_run(s, note_secret);
-	(void)scene_run(s, note_secret);
+	}
 	assert_true(is_valid(s, secrets[2]));
 	assert_true(is_valid(s, secrets[1]));
 	assert_false(is_valid(s, secrets[0]));
