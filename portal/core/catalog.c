@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -106,6 +107,13 @@ static const char *text_or(const struct json *spec, const char *key, const char 
 	return text ? text : otherwise;
 }
 
+const char *visibility_name(enum visibility v)
+{
+	static const char *const names[] = { "public", "signedIn", "roles" };
+
+	return names[v];
+}
+
 static enum visibility visibility_of(const struct json *spec)
 {
 	const char *word = json_get_str(spec, "visibility");
@@ -149,12 +157,52 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.limit = json_get(spec, "limit"),
 		.operations = json_get(spec, "operations"),
 		.api = { KIND_API, r.ns, json_get_str(spec, "api") },
+		.digest = json_get_str(spec, "digest"),
+		.auth_header = text_or(spec, "authHeader", "Authorization"),
+		.deprecated_s = json_get_int(spec, "deprecated", 0),
 		.document = r };
+	e->usage_id = e->id;
+	(void)clock_parse(json_get_str(spec, "sunset"), &e->sunset_s);
 	(void)lifecycle_parse(json_get_str(spec, "state"), &e->state);
 	if (e->api.name)
 		e->own_state = own_state(a, object, e->state);
 	if (e->policies.n == 0) /* a client of the original crashes without one */
 		vec_add(a, &e->policies, arena_dup(a, "Unlimited"));
+}
+
+bool entry_is_deprecated(const struct entry *e)
+{
+	return e->state == STATE_DEPRECATED || e->state == STATE_RETIRED;
+}
+
+/* ---- what publishers set ---- */
+
+struct json *entry_settings(struct arena *a, const struct entry *e)
+{
+	return json_format(a, "{'audience':{'visibility':%s,'roles':%j},'approval':%b,'sunset':%s}",
+		visibility_name(e->visibility), json_of_texts(a, &e->roles), e->approval,
+		e->sunset_s > 0 ? clock_date(a, e->sunset_s) : "");
+}
+
+static const struct json *setting_in_force(const struct entry *e, const char *name)
+{
+	const struct json *declared = json_get(e->declared, name);
+	const struct json *set = json_get(e->overrides, name);
+
+	return json_equal(json_get(set, "over"), declared) ? json_get(set, "value") : declared;
+}
+
+static void apply_overrides(struct arena *a, struct entry *e)
+{
+	const struct json *audience;
+
+	e->declared = entry_settings(a, e);
+	audience = setting_in_force(e, "audience");
+	e->visibility = visibility_of(audience);
+	e->roles = json_texts(a, json_get(audience, "roles"));
+	e->approval = json_is_true(setting_in_force(e, "approval"));
+	if (!clock_parse(json_str(setting_in_force(e, "sunset")), &e->sunset_s))
+		e->sunset_s = 0;
 }
 
 /* ---- all of them ---- */
@@ -177,6 +225,9 @@ static bool gather(void *arg, const char *text, size_t n)
 		return true;
 	entry_decode(a, object, e);
 	if (!e->api.name && str_eq(e->document.ns, g->catalog->ns)) {
+		const char *overrides = meta_annotation(object, CATALOG_SETTINGS);
+
+		e->overrides = overrides ? json_parse(a, overrides, strlen(overrides), &err) : NULL;
 		e->id = e->document.name;
 		e->import = e->document;
 		e->is_state = meta_annotation(object, CATALOG_STATE_OF) != NULL;
@@ -216,8 +267,11 @@ static void join(struct entry *running, const struct entry *import)
 	running->id = import->id;
 	running->import = import->import;
 	running->is_state = import->is_state;
-	if (!import->own_state || str_eq(import->own_state, running->own_state))
+	if (!import->own_state || str_eq(import->own_state, running->own_state)) {
 		running->state = import->state;
+		running->deprecated_s = import->deprecated_s;
+	}
+	running->overrides = import->overrides;
 	if (import->is_state)
 		return;
 	running->provider = import->provider;
@@ -255,6 +309,9 @@ static void compute(struct catalog *c)
 	}
 	vec_foreach (struct entry *, e, &g.running)
 		vec_add(c->arena, &c->entries, e);
+	vec_foreach (struct entry *, e, &c->entries)
+		if (e->overrides)
+			apply_overrides(c->arena, e);
 	if (c->entries.n > 0)
 		qsort(c->entries.at, c->entries.n, sizeof(void *), by_title);
 }

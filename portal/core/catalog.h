@@ -24,6 +24,11 @@
  * the portal. That change holds until the API has another own_state. */
 #define CATALOG_STATE_OVER "apim.wso2.com/state-over"
 
+/* Annotation of a PortalAPI of the portal, JSON: what publishers have set, as {"<setting>":
+ * {"value": …, "over": …}}. A value holds while that of spec.portal, or of the import, equals
+ * "over". */
+#define CATALOG_SETTINGS "apim.wso2.com/settings"
+
 struct arena;
 struct catalog;
 struct indexer;
@@ -70,13 +75,25 @@ struct entry {
 	struct ref document;	       /* the PortalAPI whose spec.document is the OpenAPI text */
 	struct ref import;	       /* the imported PortalAPI; name NULL: none */
 	bool is_state;		       /* the import is one of CATALOG_STATE_OF */
-	int64_t created_s;
+	const char *usage_id;	       /* as id, but an import does not change it */
+	const char *digest;	       /* of the gateway's image; NULL: not known */
+	const char *auth_header;
+	int64_t deprecated_s;	      /* 0: it is not, or the time is not known */
+	int64_t sunset_s;	      /* 0: none */
+	const struct json *overrides; /* CATALOG_SETTINGS, or NULL */
+	const struct json *declared;  /* entry_settings without them; NULL: the same */
 };
 
 /* An entry as the PortalAPI alone has it. */
 void entry_decode(struct arena *a, const struct json *object, struct entry *e);
 
-const char *lifecycle_name(enum lifecycle s); /* "PUBLISHED" */
+/* {audience: {visibility, roles}, approval, sunset}; sunset is a date or "". */
+struct json *entry_settings(struct arena *a, const struct entry *e);
+
+bool entry_is_deprecated(const struct entry *e); /* or retired */
+
+const char *visibility_name(enum visibility v); /* "signedIn" */
+const char *lifecycle_name(enum lifecycle s);	/* "PUBLISHED" */
 bool lifecycle_parse(const char *text, enum lifecycle *ret);
 
 /* The state after an action as clients name it: "Deploy as a Prototype", "Re-Publish". False: not

@@ -51,6 +51,10 @@ void people_chore(struct txn *t);
  * subscribed to it already. */
 bool people_may_see(const struct caller *c, const struct entry *e);
 
+/* Whether the caller may read it by its id: also when it is deprecated or retired, so that
+ * its subscribers learn of that. */
+bool people_may_open(const struct caller *c, const struct entry *e);
+
 extern const struct route_table people_routes;
 
 #endif

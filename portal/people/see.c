@@ -30,3 +30,8 @@ bool people_may_see(const struct caller *c, const struct entry *e)
 		return true;
 	return (e->state == STATE_PUBLISHED || e->state == STATE_PROTOTYPED) && is_visible(c, e);
 }
+
+bool people_may_open(const struct caller *c, const struct entry *e)
+{
+	return people_may_see(c, e) || (entry_is_deprecated(e) && is_visible(c, e));
+}

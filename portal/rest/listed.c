@@ -46,7 +46,7 @@ const struct entry *api_listed(struct txn *t, const char *id)
 	if (!e && name_is_subdomain(id) &&
 		!txn_get(t, (struct ref){ KIND_PORTAL_API, t->portal->ns, id }, &unknown))
 		return NULL;
-	if (e && people_may_see(&t->caller, e))
+	if (e && people_may_open(&t->caller, e))
 		return e;
 	fault_reply(t, 404, "there is no API \"%.200s\"", id);
 	return NULL;

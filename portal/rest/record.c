@@ -33,14 +33,13 @@ static const char *store_name(struct txn *t, const char *id)
 
 static struct json *spec_of(struct arena *a, const struct entry *e)
 {
-	static const char *const words[] = { "public", "signedIn", "roles" };
-
 	return json_format(a,
 		"{'title':%s,'version':%s,'context':%s,'description':%s,'provider':%s,'state':%s,"
 		"'visibility':%s,'roles':%j,'policies':%j,'tags':%j}",
 		e->title, e->version, e->context, e->description, e->provider,
-		lifecycle_name(e->state), words[e->visibility], json_of_texts(a, &e->roles),
-		json_of_texts(a, &e->policies), json_of_texts(a, &e->tags));
+		lifecycle_name(e->state), visibility_name(e->visibility),
+		json_of_texts(a, &e->roles), json_of_texts(a, &e->policies),
+		json_of_texts(a, &e->tags));
 }
 
 static struct json *history_of(struct arena *a, const struct json *object)
@@ -61,12 +60,13 @@ static bool open_id(struct txn *t, struct record *r)
 		!have)
 		return false;
 	r->history = history_of(t->arena, r->object);
+	r->overrides = meta_annotation(r->object, CATALOG_SETTINGS);
 	return true;
 }
 
 bool record_open(struct txn *t, const struct entry *e, struct record *ret)
 {
-	*ret = (struct record){ .id = e->id, .entry = e };
+	*ret = (struct record){ .id = e->id, .entry = e, .deprecated_s = e->deprecated_s };
 	if (!open_id(t, ret))
 		return false;
 	ret->spec = ret->object && !e->is_state ? json_dup(t->arena, json_get(ret->object, "spec"))
@@ -219,6 +219,8 @@ void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
 	if (str_eq(before, after))
 		return;
 	json_set_str(t->arena, r->spec, "state", after);
+	if (state != STATE_RETIRED)
+		r->deprecated_s = state == STATE_DEPRECATED ? t->now_s : 0;
 	json_add(r->history,
 		json_format(t->arena,
 			"{'previousState':%s,'postState':%s,'user':%s,'updatedTime':%s}", before,
@@ -257,6 +259,8 @@ void record_write(struct txn *t, const struct record *r)
 	struct json *annotations =
 		json_format(t->arena, "{%s:%s}", HISTORY, history_text(t, r->history));
 
+	json_set_str(t->arena, annotations, CATALOG_SETTINGS, r->overrides);
+	json_set_int(t->arena, r->spec, "deprecated", r->deprecated_s);
 	if (!json_get(r->spec, "project") && r->entry)
 		json_set_str(t->arena, annotations, CATALOG_STATE_OF,
 			arena_printf(t->arena, "%s/%s", r->entry->api.ns, r->entry->api.name));

@@ -25,7 +25,9 @@ struct record {
 	const char *id;
 	const struct entry *entry; /* NULL: a new API */
 	struct json *spec;
-	struct json *history; /* of states, the newest last */
+	struct json *history;  /* of states, the newest last */
+	const char *overrides; /* CATALOG_SETTINGS; NULL: none */
+	int64_t deprecated_s;
 
 	/* as it is stored; NULL: not yet */
 	const struct json *object;

@@ -1,5 +1,5 @@
-/* GET /gateway/live: what every gateway asks every two seconds. A line is the jti of a revoked
- * token, "<key id>.*" for all tokens of a key, or "api:<namespace>/<API> blocked". */
+/* GET /gateway/live: what every gateway asks every two seconds. gateway/core/revoked.h has the
+ * format. */
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -59,9 +59,13 @@ static bool api_is_blocked(const struct vec *entries, const struct entry *e)
 
 static void add_apis(struct str *s, const struct vec *entries)
 {
-	vec_foreach (const struct entry *, e, entries)
+	vec_foreach (const struct entry *, e, entries) {
 		if (api_is_blocked(entries, e))
 			str_addf(s, "api:%s/%s blocked\n", e->api.ns, e->api.name);
+		if (e->api.name && entry_is_deprecated(e) && !strchr(e->context, '\n'))
+			str_addf(s, "api:%s/%s deprecated %lld %lld %s\n", e->api.ns, e->api.name,
+				(long long)e->deprecated_s, (long long)e->sunset_s, e->context);
+	}
 }
 
 static void make(struct txn *t, struct live_cache *c, const struct vec *revoked)
