@@ -148,6 +148,7 @@ static void begin(struct job *j, struct web_exchange *x, const struct web_reques
 		.request = request,
 		.now_s = now_s(d),
 		.clock = &d->options.clock,
+		.usage = &d->options.usage,
 		.fetch = &d->options.fetch };
 	if (!fiber_start(j->fiber, run, j))
 		end(j);

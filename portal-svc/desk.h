@@ -31,6 +31,7 @@ struct desk_options {
 	struct events *events; /* where those of successful requests go */
 	struct clock_ops clock;
 	struct fetch_ops fetch; /* to other servers */
+	struct totals_ops usage;
 };
 
 struct desk_figures {

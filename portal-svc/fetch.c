@@ -105,6 +105,7 @@ static void ask(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
 	const struct http_request q = { .whom = f->url,
 		.url = f->url,
 		.method = f->method,
+		.head = str_eq(f->method, "HEAD"),
 		.plain_http = f->plain_http,
 		.headers = f->headers ? f->headers : headers,
 		.body = f->form };

@@ -20,6 +20,7 @@
 #include "portal-svc/fetch.h"
 #include "portal-svc/routes.h"
 #include "portal-svc/tls.h"
+#include "portal-svc/totals.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/route.h"
@@ -52,6 +53,7 @@ struct serving {
 	struct portal portal;
 	struct events *events;
 	struct fetcher *fetcher;
+	struct totals *totals;
 	struct desk *desk;
 	struct web_server *server;
 	int64_t figures_us;
@@ -130,11 +132,12 @@ static void publish_figures(struct serving *s)
 	add(&text, "requests_failed_total", desk_figures(s->desk)->failed);
 	add(&text, "events_waiting", events_waiting(s->events));
 	add(&text, "events_dropped_total", events_dropped(s->events));
+	add(&text, "usage_failures_total", totals_failures(s->totals));
 	kube_stats(s->kube, add_request, &text);
 	probe_metrics(s->probe, text.ptr, text.len);
 }
 
-/* The bus is needed for events only: without it the portal stays ready. */
+/* The bus is needed for events and usage only: without it the portal stays ready. */
 static void publish_health(struct serving *s)
 {
 	const char *trouble = kube_watch_error(s->watch);
@@ -148,16 +151,20 @@ static void publish_health(struct serving *s)
 
 /* ---- the message bus ---- */
 
+static const char *bus_user(const struct serving *s)
+{
+	return s->options.nats_user ? s->options.nats_user : "portal-svc";
+}
+
 static bool open_bus(struct serving *s, struct err *err)
 {
 	const struct options *o = &s->options;
 	struct bus_options bus = { .url = o->nats_url,
-		.user = o->nats_user ? o->nats_user : "portal-svc",
-		.password = o->nats_password ? o->nats_password : s->bus_password,
+		.user = bus_user(s),
+		.password = o->nats_password,
 		.name = "portal-svc",
 		.ca_file = o->nats_ca };
 
-	bus_free(s->bus);
 	s->bus = bus_new(&bus, err);
 	return s->bus != NULL;
 }
@@ -167,13 +174,12 @@ static void use_bus_password(void *arg, struct txn *t)
 {
 	struct serving *s = arg;
 	const char *password = chore_bus_password(t);
-	struct err err;
 
 	if (!password || strlen(password) >= BUS_PASSWORD_MAX || str_eq(password, s->bus_password))
 		return;
 	memcpy(s->bus_password, password, strlen(password) + 1);
-	if (!open_bus(s, &err))
-		log_error("no events are published", kv_str("err", err.msg));
+	if (!s->options.nats_password)
+		bus_log_in(s->bus, bus_user(s), password);
 }
 
 static void use_certificate(
@@ -222,7 +228,10 @@ static void set_chores(struct serving *s)
 
 static void turn(struct serving *s)
 {
-	const bool busy = desk_turn(s->desk) > 0;
+	/* Usage of APIs and applications that are not listed yet would be dropped. */
+	const bool is_adding =
+		totals_turn(s->totals, kube_watch_synced(s->watch) && bus_connected(s->bus));
+	const bool busy = desk_turn(s->desk) > 0 || is_adding;
 	const int wait_ms = web_server_wait_ms(s->server, busy ? BUSY_MS : TURN_MS);
 	struct err err;
 
@@ -242,7 +251,7 @@ static void finish(struct serving *s)
 {
 	const int64_t end_us = now_us(s) + LAST_REQUESTS_US;
 
-	while (desk_turn(s->desk) > 0 && now_us(s) < end_us)
+	while ((desk_turn(s->desk) > 0 || totals_turn(s->totals, false)) && now_us(s) < end_us)
 		kube_turn(s->kube, BUSY_MS);
 	desk_abandon(s->desk);
 	web_server_run(s->server);
@@ -273,11 +282,13 @@ static bool open_server(struct serving *s, struct err *err)
 		return false;
 	s->events = events_new();
 	s->fetcher = fetcher_new(s->clock);
+	s->totals = totals_new(s->bus, &s->portal, s->clock);
 	s->desk = desk_new(&(struct desk_options){ .portal = &s->portal,
 		.router = &portal_router,
 		.kube = kube_ops(s->kube),
 		.events = s->events,
 		.clock = s->clock,
+		.usage = totals_ops(s->totals),
 		.fetch = fetch_ops(s->fetcher) });
 	handler = (struct web_handler){ s->desk, desk_max_body, desk_handle };
 	s->server = web_server_new(fd, &handler, err);
@@ -306,6 +317,7 @@ static void close_all(struct serving *s)
 {
 	web_server_free(s->server);
 	desk_free(s->desk);
+	totals_free(s->totals);
 	fetcher_free(s->fetcher);
 	events_free(s->events);
 	kube_watch_free(s->watch);

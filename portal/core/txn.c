@@ -56,6 +56,19 @@ const struct txn_fetch *txn_fetch(struct txn *t, struct txn_fetch wanted)
 	return NULL;
 }
 
+const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s)
+{
+	if (!t->totals.done) {
+		t->totals = (struct txn_totals){ .filter = filter, .since_s = since_s };
+		t->incomplete = true;
+		return NULL;
+	}
+	if (!t->totals.failure)
+		return &t->totals.texts;
+	fault_reply(t, 503, "%s", t->totals.failure);
+	return NULL;
+}
+
 static struct txn_change *change(struct txn *t, enum change_type type, struct ref ref)
 {
 	struct txn_change *c = arena_alloc(t->arena, sizeof(*c));
@@ -91,7 +104,7 @@ void txn_event(struct txn *t, const char *what, const char *subject, struct json
 {
 	struct txn_event *e = arena_alloc(t->arena, sizeof(*e));
 
-	*e = (struct txn_event){ what, subject, data };
+	*e = (struct txn_event){ what, arena_dup(t->arena, subject), data };
 	vec_add(t->arena, &t->events, e);
 }
 
@@ -137,6 +150,10 @@ static void fetch_all(struct txn *t)
 			continue;
 		t->fetch->fetch(t->fetch->self, t->arena, f);
 		f->done = true;
+	}
+	if (t->totals.filter && !t->totals.done) {
+		t->usage->read(t->usage->self, t->arena, &t->totals);
+		t->totals.done = true;
 	}
 }
 

@@ -23,6 +23,7 @@ struct json;
 struct kube_ops;
 struct portal;
 struct router;
+struct totals_ops;
 struct txn;
 
 typedef void txn_fn(struct txn *t);
@@ -47,6 +48,22 @@ enum {
 	TXN_MAX_PARAMS = 4
 };
 
+/* Stored totals of usage: see portal/usage/total.h. */
+struct txn_totals {
+	const char *filter; /* of subjects; NULL: none are wanted */
+	int64_t since_s;
+
+	bool done;
+	const char *failure; /* why they are not there, for people; NULL: they are */
+	struct vec texts;    /* const char *, by subject */
+};
+
+struct totals_ops {
+	void *self;
+	/* Fills failure or texts. */
+	void (*read)(void *self, struct arena *a, struct txn_totals *wanted);
+};
+
 struct txn {
 	/* for handlers */
 	struct arena *arena;
@@ -64,10 +81,12 @@ struct txn {
 	struct vec fetches; /* struct txn_fetch * */
 	struct vec changes; /* struct txn_change * */
 	struct vec events;  /* struct txn_event * */
-	bool incomplete;    /* something has to be read first */
+	struct txn_totals totals;
+	bool incomplete; /* something has to be read first */
 
 	const struct clock_ops *clock;
 	const struct fetch_ops *fetch;
+	const struct totals_ops *usage;
 };
 
 struct txn_read {
@@ -128,6 +147,10 @@ bool txn_get(struct txn *t, struct ref ref, const struct json **ret) MUST_CHECK;
 /* The response to an HTTP request. NULL: it has to be made first; return at once, the handler runs
  * again. It is known again by url and form. */
 const struct txn_fetch *txn_fetch(struct txn *t, struct txn_fetch wanted);
+
+/* The totals that were written since then; one filter for a transaction. NULL: return at once; the
+ * handler runs again, or the response is set. */
+const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s);
 
 /* Writes, carried out in this order after the handler has returned. body has kind, apiVersion,
  * metadata.namespace and name. */

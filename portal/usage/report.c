@@ -1,0 +1,155 @@
+#include "portal/usage/report.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/base/vec.h"
+#include "lib/json/json.h"
+#include "portal/usage/total.h"
+
+enum {
+	HOURS = 24,
+	MAX_HOURLY_DAYS = 2,
+	OUTCOMES = 4,
+};
+
+static const char *const outcomes[OUTCOMES] = { "ok", "request", "gateway", "backend" };
+
+struct report {
+	struct arena *arena;
+	int64_t since_s;
+	int64_t days;
+	int64_t step_s;
+	uint64_t series[TOTAL_DAYS][OUTCOMES];
+	struct json *keys;
+	struct json *rows;
+	struct arena *row_arena; /* each addition leaves a number behind */
+	struct json *row;	 /* NULL: none yet */
+};
+
+int64_t report_since(int64_t now_s, int64_t days)
+{
+	return (now_s / TOTAL_DAY_S - days + 1) * TOTAL_DAY_S;
+}
+
+static void row_end(struct report *r)
+{
+	if (!r->row)
+		return;
+	json_foreach (key, json_get(r->row, "keys")) {
+		int64_t used_s;
+
+		if (json_int(key, &used_s) && used_s > json_get_int(r->keys, json_key(key), 0))
+			json_set_int(r->arena, r->keys, json_key(key), used_s);
+	}
+	json_remove(r->row, "keys");
+	json_add(r->rows, json_dup(r->arena, r->row));
+	arena_reset(r->row_arena);
+}
+
+static void row_choose(struct report *r, const struct json *total)
+{
+	const char *api = json_get_str(total, "api");
+	const char *application = json_get_str(total, "application");
+
+	if (r->row && str_eq(api, json_get_str(r->row, "api")) &&
+		str_eq(application, json_get_str(r->row, "application")))
+		return;
+	row_end(r);
+	r->row = json_format(r->row_arena,
+		"{'api':%s,'title':%s,'version':%s,'application':%s,"
+		"'calls':{'ok':0,'request':0,'gateway':0,'backend':0},'operations':{},'yesterday':{},'errors':{}}",
+		api, json_get_str(total, "title"), json_get_str(total, "version"), application);
+}
+
+static void row_count(struct report *r, const char *member, const struct json *counts)
+{
+	struct json *sums = json_sub(r->row_arena, r->row, member);
+	int64_t n;
+
+	json_foreach (count, counts)
+		if (json_key(count) && json_int(count, &n))
+			total_count(r->row_arena, sums, json_key(count), n);
+}
+
+/* Days come in their order. */
+static void row_keep_latest(struct report *r, const struct json *total)
+{
+	struct arena *a = r->row_arena;
+	const struct json *lowest = json_get(total, "lowest");
+
+	json_foreach (key, json_get(total, "keys"))
+		if (json_key(key))
+			json_set(a, json_sub(a, r->row, "keys"), json_key(key), json_dup(a, key));
+	json_set(a, r->row, "quota", json_dup(a, json_get(total, "quota")));
+	if (json_get_int(lowest, "remaining", INT64_MAX) <
+		json_get_int(json_get(r->row, "lowest"), "remaining", INT64_MAX))
+		json_set(a, r->row, "lowest", json_dup(a, lowest));
+}
+
+static void add_total(struct report *r, const char *text)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct err ignored;
+	const struct json *total = json_parse(a, text, strlen(text), &ignored);
+	int64_t day_s;
+	int64_t day;
+
+	if (!clock_parse(json_get_str(total, "day"), &day_s) || day_s < r->since_s)
+		return;
+	day = (day_s - r->since_s) / TOTAL_DAY_S;
+	if (day >= r->days)
+		return;
+	row_choose(r, total);
+	for (int hour = 0; hour < HOURS; hour++) {
+		const struct json *calls =
+			json_path(total, "hours", arena_printf(a, "%02d", hour), NULL);
+		uint64_t *point = r->series[r->days > MAX_HOURLY_DAYS ? day : day * HOURS + hour];
+
+		for (int i = 0; i < OUTCOMES; i++)
+			point[i] += (uint64_t)json_get_int(calls, outcomes[i], 0);
+		row_count(r, "calls", calls);
+	}
+	row_count(r, "operations", json_get(total, "operations"));
+	row_count(r, "errors", json_get(total, "errors"));
+	if (day == r->days - 2)
+		row_count(r, "yesterday", json_get(total, "operations"));
+	row_keep_latest(r, total);
+}
+
+static struct json *series_json(const struct report *r)
+{
+	struct json *list = json_array(r->arena);
+
+	for (int64_t i = 0; i < r->days * TOTAL_DAY_S / r->step_s; i++) {
+		struct json *point =
+			json_format(r->arena, "{'from':%l}", r->since_s + i * r->step_s);
+
+		for (int k = 0; k < OUTCOMES; k++)
+			json_set_int(r->arena, point, outcomes[k], (int64_t)r->series[i][k]);
+		json_add(list, point);
+	}
+	return list;
+}
+
+struct json *report_make(struct arena *a, const struct vec *totals, int64_t now_s, int64_t days)
+{
+	AUTO(arena_auto) struct arena *row_arena = arena_new();
+	struct report r = { .arena = a,
+		.since_s = report_since(now_s, days),
+		.days = days,
+		.step_s = days > MAX_HOURLY_DAYS ? TOTAL_DAY_S : TOTAL_DAY_S / HOURS,
+		.keys = json_object(a),
+		.rows = json_array(a),
+		.row_arena = row_arena };
+	struct json *report = json_object(a);
+
+	vec_foreach (const char *, text, totals)
+		add_total(&r, text);
+	row_end(&r);
+	json_set(a, report, "series", series_json(&r));
+	json_set(a, report, "keys", r.keys);
+	json_set(a, report, "rows", r.rows);
+	return report;
+}

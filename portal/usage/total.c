@@ -1,0 +1,220 @@
+#include "portal/usage/total.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+
+#define MAX_COUNT INT64_C(100000000000000) /* lib/json writes larger numbers with an exponent */
+
+enum {
+	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors and keys each, with their numbers */
+	NUMBER_BYTES = 20,
+	HOUR_S = 3600,
+	FAULT_BAD_RESPONSE = 500,
+	FAULT_BACKEND_FIRST = 101503,
+	FAULT_BACKEND_LAST = 101505,
+	FAULT_API_BLOCKED = 900907,
+};
+
+const char *total_filter(struct arena *a, const char *api, const char *application)
+{
+	return arena_printf(a, "totals.%s.%s.*", api, application);
+}
+
+/* ---- events ---- */
+
+static struct vec entries_of_gateway(struct arena *a, struct portal *p, const char *gateway)
+{
+	char *name = arena_dup(a, gateway);
+	const char *ns = strsep(&name, "/");
+	struct vec entries = { .n = 0 };
+
+	vec_foreach (struct entry *, e, catalog_entries(p->catalog))
+		if (name && str_eq(e->api.name, name) && str_eq(e->api.ns, ns))
+			vec_add(a, &entries, e);
+	return entries;
+}
+
+/* During a rollout some pods have the former title or version. */
+static const struct entry *entry_of_line(const struct vec *entries, const struct json *line)
+{
+	const struct entry *found = entries->n == 1 ? entries->at[0] : NULL;
+
+	vec_foreach (const struct entry *, e, entries)
+		if (str_eq(e->title, json_get_str(line, "api")) &&
+			(!found || str_eq(e->version, json_get_str(line, "version"))))
+			found = e;
+	return found;
+}
+
+/* By keyId: applicationId is a number that other issuers give as well. */
+static void identify_caller(struct arena *a, const struct portal *p, struct usage_line *l)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const char *key = json_get_str(l->json, "keyId");
+	const char *dot = key ? strchr(key, '.') : NULL;
+	const char *application;
+	enum key_type type;
+
+	l->application = TOTAL_OTHERS;
+	if (!dot ||
+		!client_id_parse(a, arena_dupn(a, key, strcspn(key, "-.")), &application, &type) ||
+		!indexer_get(p->applications, scratch, p->ns, application))
+		return;
+	l->application = application;
+	l->key = dot[-1] == 'k' ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));
+}
+
+void usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
+	int64_t now_s, struct vec *ret)
+{
+	struct err ignored;
+	const struct json *json = json_parse(a, event->text, strlen(event->text), &ignored);
+	const struct vec entries = entries_of_gateway(a, p, event->gateway);
+	int64_t time_s;
+
+	if (!clock_parse(json_get_str(json, "to"), &time_s) || time_s > now_s + TOTAL_DAY_S ||
+		time_s < now_s - TOTAL_DAYS * TOTAL_DAY_S)
+		return;
+	json_foreach (line, json_get(json, "usage")) {
+		const struct entry *e = entry_of_line(&entries, line);
+		struct usage_line *l;
+
+		if (!e || json_get_int(line, "count", 0) <= 0)
+			continue;
+		l = arena_alloc(a, sizeof(*l));
+		*l = (struct usage_line){ .api = arena_dup(a, e->usage_id),
+			.time_s = time_s,
+			.position = event->position,
+			.json = line };
+		identify_caller(a, p, l);
+		l->subject = arena_printf(
+			a, "totals.%s.%s.%s", l->api, l->application, clock_date(a, time_s));
+		vec_add(a, ret, l);
+	}
+}
+
+/* ---- totals ---- */
+
+void total_count(struct arena *a, struct json *counts, const char *name, int64_t n)
+{
+	const int64_t sum = json_get_int(counts, name, 0) + n;
+
+	json_set_int(a, counts, name, sum < MAX_COUNT ? sum : MAX_COUNT);
+}
+
+/* As JSON, at most. */
+static size_t member_bytes(const char *name)
+{
+	size_t n = NUMBER_BYTES;
+
+	for (; *name; name++)
+		n += (unsigned char)*name < ' ' || *name == '"' || *name == '\\' ? sizeof("u0000")
+										 : 1;
+	return n;
+}
+
+static const char *name_within_bounds(const struct json *object, const char *name)
+{
+	size_t n = member_bytes(name);
+
+	if (json_get(object, name))
+		return name;
+	json_foreach (member, object)
+		n += member_bytes(json_key(member));
+	return n <= MAX_NAMES_BYTES ? name : TOTAL_OTHERS;
+}
+
+static const char *outcome_of(int64_t status, int64_t fault)
+{
+	if (status < 400)
+		return "ok";
+	if (status < 500)
+		return fault == FAULT_API_BLOCKED ? "gateway" : "request";
+	return fault == 0 || fault == FAULT_BAD_RESPONSE ||
+			       (fault >= FAULT_BACKEND_FIRST && fault <= FAULT_BACKEND_LAST)
+		       ? "backend"
+		       : "gateway";
+}
+
+static void add_calls(struct arena *a, struct json *total, const struct usage_line *l)
+{
+	const int64_t n = json_get_int(l->json, "count", 0);
+	const long long status = json_get_int(l->json, "status", 0);
+	const long long fault = json_get_int(l->json, "fault", 0);
+	const char *outcome = outcome_of(status, fault);
+	const char *method = json_get_str(l->json, "method");
+	const char *path = json_get_str(l->json, "path");
+	const char *hour = arena_printf(a, "%02d", (int)(l->time_s % TOTAL_DAY_S / HOUR_S));
+	struct json *operations = json_sub(a, total, "operations");
+	struct json *errors = json_sub(a, total, "errors");
+	struct json *keys = json_sub(a, total, "keys");
+
+	total_count(a, json_sub(a, json_sub(a, total, "hours"), hour), outcome, n);
+	if (method && path)
+		total_count(a, operations,
+			name_within_bounds(operations, arena_printf(a, "%s %s", method, path)), n);
+	if (status >= 400)
+		total_count(a, errors,
+			name_within_bounds(
+				errors, arena_printf(a, "%s %lld %lld", outcome, status, fault)),
+			n);
+	if (l->key && json_get_int(keys, l->key, 0) < l->time_s)
+		json_set_int(a, keys, name_within_bounds(keys, l->key), l->time_s);
+}
+
+static void add_quota(struct arena *a, struct json *total, const struct json *seen)
+{
+	const int64_t remaining = json_get_int(seen, "remaining", 0);
+	const int64_t resets_s = json_get_int(seen, "resets", 0);
+	const struct json *last = json_get(total, "quota");
+	const struct json *quota = json_format(a, "{'limit':%l,'remaining':%l,'resets':%l}",
+		json_get_int(seen, "limit", 0), remaining, resets_s);
+
+	if (remaining < json_get_int(json_get(total, "lowest"), "remaining", INT64_MAX))
+		json_set(a, total, "lowest", json_dup(a, quota));
+	/* Lines of one window come in any order, and round its end differently. */
+	if (llabs(resets_s - json_get_int(last, "resets", 0)) > 2 ||
+		remaining < json_get_int(last, "remaining", INT64_MAX))
+		json_set(a, total, "quota", json_dup(a, quota));
+}
+
+static struct json *total_new(struct arena *a, const struct usage_line *l)
+{
+	const char *title = json_get_str(l->json, "api");
+	const char *version = json_get_str(l->json, "version");
+
+	return json_format(a, "{'api':%s,'title':%s,'version':%s,'application':%s,'day':%s}",
+		l->api, arena_printf(a, "%.200s", title ? title : ""),
+		arena_printf(a, "%.200s", version ? version : ""), l->application,
+		clock_date(a, l->time_s));
+}
+
+const char *total_add(struct arena *a, const char *stored, const struct vec *lines)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct usage_line *last = lines->at[lines->n - 1];
+	struct err ignored;
+	struct json *total = stored ? json_parse(scratch, stored, strlen(stored), &ignored) : NULL;
+	const int64_t position = json_get_int(total, "position", 0);
+
+	if (last->position <= position)
+		return NULL;
+	if (!json_is_object(total))
+		total = total_new(scratch, last);
+	vec_foreach (const struct usage_line *, l, lines) {
+		if (l->position <= position)
+			continue;
+		add_calls(scratch, total, l);
+		if (json_get(l->json, "quota"))
+			add_quota(scratch, total, json_get(l->json, "quota"));
+	}
+	json_set_int(scratch, total, "position", last->position);
+	return json_text(a, total);
+}

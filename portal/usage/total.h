@@ -1,0 +1,64 @@
+/* Usage of one API by one application on one day (UTC), added up from the events of gateways.
+ *
+ * A total is JSON on subject totals.<usage id of the API>.<application>.<day>:
+ *
+ *     api, title, version, application, day
+ *     position    of the last event in it, so that no event counts twice
+ *     hours       {"13": {ok, request, gateway, backend}}: calls by where they failed
+ *     operations  {"GET /orders": calls}
+ *     errors      {"<where> <status> <fault>": calls}
+ *     keys        {"<id of a secret or API key>": Unix time of its last call}
+ *     quota       {limit, remaining, resets} at the last call; lowest: the same when least remained
+ *
+ * Any gateway can publish anything, so a total has bounds: it stays below the bus's 64 kB.
+ */
+#ifndef PORTAL_USAGE_TOTAL_H
+#define PORTAL_USAGE_TOTAL_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#define TOTAL_OTHERS "others" /* callers without a key of the portal; names beyond the bounds */
+
+enum {
+	TOTAL_DAYS = 90,
+	TOTAL_DAY_S = 24 * 3600,
+};
+
+struct arena;
+struct json;
+struct portal;
+struct vec;
+
+/* One line of an event. */
+struct usage_line {
+	const char *subject; /* of its total */
+	const char *api;
+	const char *application;
+	const char *key; /* NULL: none */
+	int64_t time_s;
+	int64_t position;
+	const struct json *json;
+};
+
+struct usage_event {
+	const char *gateway; /* "<namespace>/<API>" */
+	const char *text;
+	int64_t position; /* greater than that of every earlier event */
+};
+
+/* Appends struct usage_line * to ret. Skips what is damaged, older than TOTAL_DAYS, from the
+ * future, or of an API that is not listed. */
+void usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
+	int64_t now_s, struct vec *ret);
+
+/* stored (NULL: none yet) with the lines of its subject, oldest first. NULL: it has them all. */
+const char *total_add(struct arena *a, const char *stored, const struct vec *lines);
+
+/* Of the totals of an API and an application; either may be "*". */
+const char *total_filter(struct arena *a, const char *api, const char *application);
+
+/* Adds n to a member of an object. */
+void total_count(struct arena *a, struct json *counts, const char *name, int64_t n);
+
+#endif
