@@ -30,10 +30,23 @@ static bool is_plain(const char *text, char least)
 
 static bool is_method(const char *method)
 {
-	static const char *const methods[] = { "GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS" };
+	static const char *const methods[] = { "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE",
+		"OPTIONS" };
 
 	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
 		if (str_eq(method, methods[i]))
+			return true;
+	return false;
+}
+
+/* libcurl resolves "..", which would reach other documents of the same gateway. */
+static bool leaves_base_path(struct arena *a, const char *path)
+{
+	static const char *const parents[] = { "/../", "/%2e./", "/.%2e/", "/%2e%2e/" };
+	const char *segments = arena_printf(a, "%.*s/", (int)strcspn(path, "?#"), path);
+
+	for (size_t i = 0; i < ARRAY_LEN(parents); i++)
+		if (strcasestr(segments, parents[i]))
 			return true;
 	return false;
 }
@@ -99,7 +112,9 @@ static struct json *answered_headers(struct arena *a, const struct vec *lines)
 static void reply(struct txn *t, const struct txn_fetch *f)
 {
 	if (f->status == 0) {
-		fault_reply(t, 502, "%s", f->body);
+		fault_reply(t, 502,
+			"the portal got no complete response from the gateway (%s): try again, or use the curl line",
+			f->body);
 		return;
 	}
 	web_reply_json(t->arena, &t->response, 200,
@@ -114,7 +129,7 @@ static const struct entry *called(struct txn *t)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
 
-	if (!e || !people_may_see(&t->caller, e))
+	if (!e || !people_may_open(&t->caller, e))
 		fault_reply(t, 404, "there is no API \"%.100s\"", t->params[0]);
 	else if (!e->api.name)
 		fault_reply(t, 409, "no gateway serves %s %s yet", e->title, e->version);
@@ -138,12 +153,16 @@ void site_call(struct txn *t)
 		return;
 	if (!is_method(method)) {
 		fault_reply(t, 400,
-			"method is \"%.20s\": use GET, POST, PUT, PATCH, DELETE or OPTIONS",
+			"method is \"%.20s\": use GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS",
 			method ? method : "");
 		return;
 	}
 	if (!path || *path != '/' || strlen(path) > MAX_PATH || !is_plain(path, '!')) {
 		fault_reply(t, 400, "path begins with / and has no blanks: write them as %%20");
+		return;
+	}
+	if (leaves_base_path(t->arena, path)) {
+		fault_reply(t, 400, "path has a segment \"..\": use a path below the base path");
 		return;
 	}
 	wanted.headers = read_headers(t);

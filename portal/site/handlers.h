@@ -11,4 +11,19 @@ void site_llms(struct txn *t);	 /* texts.c, as the following */
 void site_markdown(struct txn *t);
 void site_backstage(struct txn *t);
 
+/* keys.c */
+void site_application(struct txn *t);
+void site_secret_add(struct txn *t);
+void site_key_revoke(struct txn *t);
+
+/* usage.c */
+void site_application_usage(struct txn *t);
+void site_api_usage(struct txn *t);
+void site_impact(struct txn *t);
+
+/* publisher.c */
+void site_settings(struct txn *t);
+void site_settings_change(struct txn *t);
+void site_requests(struct txn *t);
+
 #endif

@@ -13,8 +13,9 @@
 
 enum {
 	MAX_WORDS = 8,
-	MAX_APIS = 60,	    /* that a search returns */
-	MAX_OPERATIONS = 5, /* of an API that a search returns */
+	MAX_DESCRIPTION = 400, /* bytes, in the result of a search */
+	MAX_APIS = 60,	       /* that a search returns */
+	MAX_OPERATIONS = 5,    /* of an API that a search returns */
 };
 
 struct words {
@@ -69,12 +70,13 @@ static bool operation_fits(const struct entry *e, const struct json *o, const st
 	return own;
 }
 
-static struct json *operations(struct arena *a, const struct entry *e, const struct words *words)
+static struct json *operations(
+	struct arena *a, const struct entry *e, const struct words *words, size_t most)
 {
 	struct json *list = json_array(a);
 
 	json_foreach (o, e->operations)
-		if (json_len(list) < MAX_OPERATIONS && operation_fits(e, o, words))
+		if (json_len(list) < most && operation_fits(e, o, words))
 			json_add(list, json_dup(a, o));
 	return list;
 }
@@ -91,9 +93,11 @@ static struct json *shown(struct arena *a, const struct entry *e)
 {
 	return json_format(a,
 		"{'id':%s,'title':%s,'version':%s,'context':%s,'description':%s,'state':%s,"
-		"'provider':%s,'hasGateway':%b,'tags':%j}",
-		e->id, e->title, e->version, e->context, e->description, lifecycle_name(e->state),
-		e->provider, e->api.name != NULL, json_of_texts(a, &e->tags));
+		"'provider':%s,'hasGateway':%b,'tags':%j,'deprecated':%l,'sunset':%l}",
+		e->id, e->title, e->version, e->context,
+		arena_printf(a, "%.*s", MAX_DESCRIPTION, e->description), lifecycle_name(e->state),
+		e->provider, e->api.name != NULL, json_of_texts(a, &e->tags), e->deprecated_s,
+		e->sunset_s);
 }
 
 void site_search(struct txn *t)
@@ -106,9 +110,10 @@ void site_search(struct txn *t)
 		struct json *found;
 		struct json *api;
 
-		if (!people_may_see(&t->caller, e))
+		if (!(e->state == STATE_DEPRECATED ? people_may_open(&t->caller, e)
+						   : people_may_see(&t->caller, e)))
 			continue;
-		found = operations(t->arena, e, &words);
+		found = operations(t->arena, e, &words, total < MAX_APIS ? MAX_OPERATIONS : 1);
 		if ((json_len(found) == 0 && !api_fits(e, &words)) || total++ >= MAX_APIS)
 			continue;
 		api = shown(t->arena, e);
@@ -124,7 +129,7 @@ void site_api(struct txn *t)
 	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
 	struct json *api;
 
-	if (!e || !people_may_see(&t->caller, e)) {
+	if (!e || !people_may_open(&t->caller, e)) {
 		fault_reply(t, 404, "there is no API \"%.100s\"%s", t->params[0],
 			t->caller.user ? "" : " that everybody may see: sign in");
 		return;
@@ -135,6 +140,9 @@ void site_api(struct txn *t)
 	json_set(t->arena, api, "security", json_of_texts(t->arena, &e->security));
 	json_set(t->arena, api, "policies", json_of_texts(t->arena, &e->policies));
 	json_set(t->arena, api, "limit", e->limit ? json_dup(t->arena, e->limit) : NULL);
+	json_set_str(t->arena, api, "description", e->description);
+	json_set_str(t->arena, api, "digest", e->digest);
+	json_set_str(t->arena, api, "authHeader", e->auth_header);
 	json_set_bool(t->arena, api, "approval", e->approval);
 	web_reply_json(t->arena, &t->response, 200, api);
 }

@@ -1,5 +1,5 @@
-/* What the pages for developers need beside the REST API: search over operations, and calls to
- * gateways, which a browser may not make itself. */
+/* What the pages need beside the REST API: search over operations, calls to gateways, keys, usage,
+ * and the settings of publishers. */
 #ifndef PORTAL_SITE_SITE_H
 #define PORTAL_SITE_SITE_H
 

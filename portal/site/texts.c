@@ -65,15 +65,16 @@ void site_markdown(struct txn *t)
 	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
 	struct str text;
 
-	if (!e || !people_may_see(&t->caller, e)) {
+	if (!e || !people_may_open(&t->caller, e)) {
 		fault_reply(t, 404, "there is no API \"%.100s\"", t->params[0]);
 		return;
 	}
 	str_init(&text, t->arena, MAX_TEXT);
 	str_addf(&text,
-		"# %s %s\n\n%s\n\nBase path: `%s`. OpenAPI document: %s\n\n## Operations\n\n",
+		"# %s %s%s\n\n%s\n\nBase path: `%s`. OpenAPI document: %s\n\n## Operations\n\n",
 		plain(t->arena, e->title), plain(t->arena, e->version),
-		plain(t->arena, e->description), e->context, document_url(t, e));
+		entry_is_deprecated(e) ? " (deprecated)" : "", plain(t->arena, e->description),
+		e->context, document_url(t, e));
 	json_foreach (o, e->operations)
 		add_operation(t->arena, &text, o);
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
@@ -93,7 +94,7 @@ static const char *name_of(struct arena *a, const struct entry *e)
 
 static const char *lifecycle_of(const struct entry *e)
 {
-	if (e->state == STATE_DEPRECATED || e->state == STATE_RETIRED)
+	if (entry_is_deprecated(e))
 		return "deprecated";
 	return e->state == STATE_PUBLISHED || e->state == STATE_BLOCKED ? "production"
 									: "experimental";

@@ -30,7 +30,7 @@ start_portal() {
 	port=$(free_port) probe_port=$(free_port)
 	portal=http://127.0.0.1:$port probe=http://127.0.0.1:$probe_port
 	setpriv --pdeathsig KILL -- env PORTAL_LISTEN="${2:-127.0.0.1:$port}" LISTEN_PORT="$probe_port" PORTAL_URL="${3:-$portal}" POD_NAME="$name" \
-		NATS_URL="nats://127.0.0.1:$(free_port)" "$bin/portal-svc" >"$TMP/$name.log" 2>&1 &
+		NATS_URL="nats://${bus:-127.0.0.1:$(free_port)}" "$bin/portal-svc" >"$TMP/$name.log" 2>&1 &
 	portal_pid=$!
 	eventually curl -sf "$probe/readyz" || { cat "$TMP/$name.log"; exit 1; }
 }
@@ -43,6 +43,25 @@ start_nginx() {
 	setpriv --pdeathsig TERM -- nginx -c "$1/nginx.conf" -e stderr 2>"$1/nginx.log" &
 	nginx_pid=$!
 }
+
+# run_gateway PORT [VARIABLE=VALUE…]: $TMP/contract.json, as api-svc runs it for API default/online-store; sets $gateway.
+run_gateway() {
+	setpriv --pdeathsig TERM -- env GATEWAY_CONTRACT="$TMP/contract.json" GATEWAY_RUN_DIR="$TMP/run" GATEWAY_MODULE="$bin/../gateway/ngx_http_apim_module.so" \
+		GATEWAY_CREDENTIALS_DIR="$TMP/credentials" GATEWAY_TLS_DIR="$TMP/tls" GATEWAY_BIND=127.0.0.1 GATEWAY_HTTP_PORT="$1" \
+		GATEWAY_HTTPS_PORT="$(free_port)" GATEWAY_METRICS_PORT="$(free_port)" GATEWAY_PRE_STOP_SECONDS=0 GATEWAY_NGINX="${GATEWAY_NGINX:-/usr/sbin/nginx}" \
+		API_NAMESPACE=default API_NAME=online-store "${@:2}" "$bin/gateway" >"$TMP/gateway.log" 2>&1 &
+	gateway=$!
+	eventually curl -sf "http://127.0.0.1:$1/health" || { cat "$TMP/gateway.log"; exit 1; }
+}
+
+# start_streams: the bus with its users, and a watcher that makes its streams. Source services.sh before this file.
+start_streams() {
+	start_bus
+	bus_pid=$!
+	start watcher env NATS_URL="nats://$bus" NATS_USER=watcher NATS_PASSWORD="$WATCHER_PASSWORD" POD_NAME=watcher-0 LISTEN_PORT=-1 "$bin/watcher"
+}
+
+admin_password() { k get secret wso2apim-admin -n wso2 -o 'jsonpath={.data.password}' | base64 -d; }
 
 # ask METHOD PATH [CURL OPTION…]: prints the response's body; its status is in $TMP/status.
 ask() {

@@ -43,15 +43,7 @@ cat >"$TMP/conf.json" <<END
 END
 "$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.json" --out "$TMP" >"$TMP/compile.log" 2>&1 || { cat "$TMP/compile.log"; exit 1; }
 http=$(free_port) keys=$(curl -sf --max-time 10 "$portal/oauth2/jwks")
-start_gateway() {
-	setpriv --pdeathsig TERM -- env GATEWAY_CONTRACT="$TMP/contract.json" GATEWAY_RUN_DIR="$TMP/run" GATEWAY_MODULE="$bin/../gateway/ngx_http_apim_module.so" \
-		GATEWAY_CREDENTIALS_DIR="$TMP/credentials" GATEWAY_TLS_DIR="$TMP/tls" GATEWAY_BIND=127.0.0.1 GATEWAY_WORKERS=2 GATEWAY_HTTP_PORT="$http" \
-		GATEWAY_HTTPS_PORT="$(free_port)" GATEWAY_METRICS_PORT="$(free_port)" GATEWAY_PRE_STOP_SECONDS=0 GATEWAY_NGINX="${GATEWAY_NGINX:-/usr/sbin/nginx}" \
-		PORTAL_LIVE_URL="$portal/gateway/live" PORTAL_ISSUER="$portal/oauth2/token" PORTAL_KEYS="$keys" API_NAMESPACE=default API_NAME=online-store \
-		"$bin/gateway" >"$TMP/gateway.log" 2>&1 &
-	gateway=$!
-	eventually curl -sf "http://127.0.0.1:$http/health" || { cat "$TMP/gateway.log"; exit 1; }
-}
+start_gateway() { run_gateway "$http" GATEWAY_WORKERS=2 PORTAL_LIVE_URL="$portal/gateway/live" PORTAL_ISSUER="$portal/oauth2/token" PORTAL_KEYS="$keys"; }
 has_ended() { ! kill -0 "$1"; }
 stop() {
 	kill "$1" || true

@@ -13,7 +13,9 @@
 #include "portal/core/txn.h"
 #include "portal/project/project.h"
 #include "portal/rest/rest.h"
+#include "portal/site/site.h"
 #include "portal/token/keyring.h"
+#include "portal/token/routes.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
 
@@ -24,6 +26,7 @@ struct scene {
 	struct clock_ops clock;
 	struct portal portal;
 	struct vec events; /* struct txn_event *, of the last request */
+	struct vec totals; /* const char *: the usage that is stored */
 };
 
 struct answer {
@@ -48,15 +51,22 @@ static inline void as(const char *user, enum role role)
 	scene_caller = (struct caller){ .user = user, .role = role };
 }
 
+static inline void scene_read_totals(void *self, struct arena *a UNUSED, struct txn_totals *wanted)
+{
+	wanted->texts = ((struct scene *)self)->totals;
+}
+
 static inline struct answer scene_send(
 	struct scene *s, struct portal *replica, const struct web_request *request)
 {
-	static const struct route_table *const tables[] = { &rest_routes };
-	static const struct router router = { tables, 1, scene_identify };
+	static const struct route_table *const tables[] = { &rest_routes, &site_routes,
+		&token_routes };
+	static const struct router router = { tables, ARRAY_LEN(tables), scene_identify };
 	struct txn t = { .arena = s->a,
 		.portal = replica,
 		.router = &router,
 		.request = request,
+		.usage = &(struct totals_ops){ s, scene_read_totals },
 		.clock = &s->clock,
 		.now_s = s->memory.now_ms / 1000 };
 	struct answer answer;

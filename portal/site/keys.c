@@ -1,0 +1,151 @@
+/* An application and its keys. Only the response that makes a secret contains it. */
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/catalog.h"
+#include "portal/core/fault.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/rest/owned.h"
+#include "portal/site/handlers.h"
+#include "portal/token/client.h"
+#include "portal/token/longkey.h"
+#include "portal/token/revoke.h"
+
+enum {
+	DAY_S = 24 * 3600,
+	MAX_DAYS = 3660,
+};
+
+static struct json *keys_json(struct arena *a, const struct application *app)
+{
+	struct json *list = json_array(a);
+
+	for (enum key_type type = 0; type < KEY_TYPES; type++) {
+		const struct client_key *k = &app->keys[type];
+
+		for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
+			json_add(list,
+				json_format(a,
+					"{'id':%s,'kind':'secret','keyType':%s,'consumerKey':%s,'issued':%l,'expires':%l}",
+					secret_id(a, app->id, type, s->generation),
+					key_type_name(type), client_id(a, app->id, type),
+					s->issued_s, s->expires_s));
+	}
+	vec_foreach (const struct long_key *, k, &app->long_keys)
+		json_add(list,
+			json_format(a,
+				"{'id':%s,'kind':'apiKey','keyType':%s,'issued':%l,'expires':%l}",
+				k->id, key_type_name(k->type), k->issued_s, k->expires_s));
+	return list;
+}
+
+static struct json *subscriptions_json(struct txn *t, const struct application *app)
+{
+	struct json *list = json_array(t->arena);
+
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+		if (e)
+			json_add(list,
+				json_format(t->arena,
+					"{'id':%s,'status':%s,'policy':%s,"
+					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j}}",
+					s->id, s->status, s->policy, e->id, e->title, e->version,
+					lifecycle_name(e->state), e->sunset_s,
+					json_of_texts(t->arena, &e->security)));
+	}
+	return list;
+}
+
+void site_application(struct txn *t)
+{
+	struct application app;
+
+	if (application_open(t, t->params[0], &app))
+		web_reply_json(t->arena, &t->response, 200,
+			json_format(t->arena,
+				"{'id':%s,'name':%s,'owner':%s,'keys':%j,'subscriptions':%j}",
+				app.id, app.name, app.owner, keys_json(t->arena, &app),
+				subscriptions_json(t, &app)));
+}
+
+static bool read_expiry(struct txn *t, int64_t *ret_s)
+{
+	const struct json *v = json_get(t->json, "validityDays");
+	int64_t days = 0;
+
+	if (v && (!json_int(v, &days) || days < 0 || days > MAX_DAYS)) {
+		fault_reply(t, 400,
+			"validityDays is %.50s: use 1 to %d, or 0 for a secret that does not expire",
+			json_text(t->arena, v), MAX_DAYS);
+		return false;
+	}
+	*ret_s = days > 0 ? t->now_s + days * DAY_S : 0;
+	return true;
+}
+
+void site_secret_add(struct txn *t)
+{
+	const char *type_name = json_get_str(t->json, "keyType");
+	struct application app;
+	enum key_type type;
+	int64_t expires_s;
+	const char *secret;
+
+	if (!key_type_read(t, type_name ? type_name : "PRODUCTION", &type) ||
+		!read_expiry(t, &expires_s) || !application_open(t, t->params[0], &app))
+		return;
+	if (!key_add_secret(key_prepare(t, &app, type), t->now_s, expires_s)) {
+		fault_reply(t, 409,
+			"application \"%s\" has two live secrets: revoke the one that is no longer used",
+			app.name);
+		return;
+	}
+	secret = client_secret(t, &app, type);
+	if (!secret)
+		return;
+	application_write(t, &app);
+	key_announce(t, &app, type, "key.generated");
+	web_reply_json(t->arena, &t->response, 201,
+		json_format(t->arena, "{'id':%s,'consumerKey':%s,'consumerSecret':%s,'expires':%l}",
+			secret_id(t->arena, app.id, type, app.keys[type].generation),
+			client_id(t->arena, app.id, type), secret, expires_s));
+	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
+}
+
+static bool revoke_key(struct txn *t, struct application *app, const char *id)
+{
+	for (enum key_type type = 0; type < KEY_TYPES; type++)
+		for (size_t i = 0; i < app->keys[type].n_secrets; i++) {
+			if (!str_eq(id, secret_id(t->arena, app->id, type,
+						app->keys[type].secrets[i].generation)))
+				continue;
+			if (!client_secret_revoke(t, app, type, i))
+				return false;
+			key_announce(t, app, type, "key.revoked");
+			return true;
+		}
+	vec_foreach (const struct long_key *, k, &app->long_keys) {
+		if (!str_eq(id, k->id))
+			continue;
+		if (!long_key_revoke_id(t, app, id, k->expires_s))
+			return false;
+		long_key_announce(t, app, k->type, id, "apikey.revoked");
+		return true;
+	}
+	fault_reply(t, 404, "application \"%s\" has no key \"%.100s\": it may be revoked already",
+		app->name, id);
+	return false;
+}
+
+void site_key_revoke(struct txn *t)
+{
+	struct application app;
+
+	if (!application_open(t, t->params[0], &app) || !revoke_key(t, &app, t->params[1]))
+		return;
+	application_write(t, &app);
+	t->response.status = 204;
+}

@@ -1,0 +1,144 @@
+/* What publishers set for an API, and the subscriptions that wait for them. */
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/rest/listed.h"
+#include "portal/rest/record.h"
+#include "portal/site/handlers.h"
+
+enum {
+	MAX_REQUESTS = 1000,
+};
+
+void site_settings(struct txn *t)
+{
+	const struct entry *e = api_listed(t, t->params[0]);
+
+	if (e)
+		web_reply_json(t->arena, &t->response, 200, entry_settings(t->arena, e));
+}
+
+/* Each returns the remedy, or NULL for a valid value. */
+
+static const char *check_audience(const struct json *v)
+{
+	const char *visibility = json_get_str(v, "visibility");
+	const struct json *roles = json_get(v, "roles");
+
+	if (str_eq(visibility, "public") || str_eq(visibility, "signedIn"))
+		return NULL;
+	if (!str_eq(visibility, "roles"))
+		return "give it visibility public, signedIn or roles";
+	json_foreach (role, roles)
+		if (!name_is_title(json_str(role)))
+			return "a role is the name of a group, of 1 to 200 bytes";
+	return json_is_array(roles) && json_len(roles) > 0 ? NULL
+							   : "name at least one group in roles";
+}
+
+static const char *check_sunset(struct txn *t, const char *text)
+{
+	int64_t day_s;
+
+	if (str_eq(text, ""))
+		return NULL;
+	if (!clock_parse(text, &day_s) || !str_eq(text, clock_date(t->arena, day_s)))
+		return "use a date such as \"2030-06-30\", or \"\" for none";
+	return day_s > t->now_s ? NULL : "use a day after today";
+}
+
+static const char *check_setting(struct txn *t, const struct json *v)
+{
+	if (str_eq(json_key(v), "audience"))
+		return check_audience(v);
+	if (str_eq(json_key(v), "approval"))
+		return json_is_bool(v) ? NULL : "use true or false";
+	if (str_eq(json_key(v), "sunset"))
+		return check_sunset(t, json_str(v));
+	return "the settings are audience, approval and sunset";
+}
+
+void site_settings_change(struct txn *t)
+{
+	struct arena *a = t->arena;
+	const struct entry *e = api_listed(t, t->params[0]);
+	struct json *overrides = json_object(a);
+	const struct json *declared;
+	struct json *settings;
+	struct record r;
+
+	if (!e || !record_open(t, e, &r))
+		return;
+	settings = entry_settings(a, e);
+	declared = e->declared ? e->declared : json_dup(a, settings);
+	json_foreach (v, t->json) {
+		const char *remedy =
+			json_equal(v, json_get(settings, json_key(v))) ? NULL : check_setting(t, v);
+
+		if (remedy) {
+			fault_reply(t, 400, "%.50s is %.200s: %s", json_key(v), json_text(a, v),
+				remedy);
+			return;
+		}
+		json_set(a, settings, json_key(v), json_dup(a, v));
+	}
+	json_foreach (v, settings)
+		if (!json_equal(v, json_get(declared, json_key(v))))
+			json_set(a, overrides, json_key(v),
+				json_format(a, "{'value':%j,'over':%j}", v,
+					json_get(declared, json_key(v))));
+	r.overrides = json_text(a, overrides);
+	record_write(t, &r);
+	txn_event(t, "api.settings", e->id,
+		json_format(a, "{'id':%s,'name':%s,'version':%s,'settings':%j,'user':%s}", e->id,
+			e->title, e->version, settings, t->caller.user));
+	web_reply_json(a, &t->response, 200, settings);
+}
+
+/* ---- subscriptions that wait ---- */
+
+struct requests {
+	struct txn *t;
+	struct json *list;
+};
+
+static bool add_requests(void *arg, const char *text, size_t n)
+{
+	const struct requests *all = arg;
+	struct arena *a = all->t->arena;
+	struct application app;
+	struct err impossible;
+
+	if (!memmem(text, n, "ON_HOLD", strlen("ON_HOLD")))
+		return true;
+	application_decode(a, json_parse(a, text, n, &impossible), &app);
+	vec_foreach (const struct subscription *, s, &app.subscriptions) {
+		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
+
+		if (e && str_eq(s->status, "ON_HOLD"))
+			json_add(all->list,
+				json_format(a,
+					"{'id':%s,'name':%s,'owner':%s,'since':%l,'api':{'id':%s,'title':%s,'version':%s}}",
+					s->id, app.name, app.owner, s->since_s, e->id, e->title,
+					e->version));
+	}
+	return json_len(all->list) < MAX_REQUESTS;
+}
+
+void site_requests(struct txn *t)
+{
+	struct requests all = { t, json_array(t->arena) };
+
+	indexer_each(t->portal->applications, NULL, add_requests, &all);
+	web_reply_json(
+		t->arena, &t->response, 200, json_format(t->arena, "{'requests':%j}", all.list));
+}

@@ -1,0 +1,81 @@
+#!/usr/bin/env bash
+# test_portal_usage.sh: replicas add up usage on a real bus, each event once, whatever happens to them or to it.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/shell.sh
+. "$(dirname "$0")/shell.sh"
+# shellcheck source=tests/integration/services.sh
+. tests/integration/services.sh
+# shellcheck source=tests/integration/portal.sh
+. tests/integration/portal.sh
+
+for name in one two three; do
+	echo "{apiVersion: wso2.com/v1alpha1, kind: PortalAPI, metadata: {name: $name}, spec: {title: $name, version: v1, api: store}}" | sed '1i ---'
+done | k apply -f - >"$TMP/objects.log" || exit 1
+start_streams
+
+sign_in() {
+	eventually admin_password
+	ask POST /auth/password -c "$TMP/jar" -H "Origin: $portal" -d user=admin --data-urlencode "password=$(admin_password)"
+}
+as_user() { nats --no-context -s "nats://$bus" --user "$1" --password "$2" --inbox-prefix "_INBOX.$1" "${@:3}"; }
+# publish TEXT [OPTION…]: as the gateway of API default/store.
+publish() { as_user gateway "$GATEWAY_PASSWORD" request evt.usage.default.store -H ce-subject:default/store --raw "${@:2}" "$1" | grep -c '"seq"'; }
+# event TITLE [DAYS_AGO]: three calls.
+event() { printf '{"to": "%s", "usage": [{"api": "%s", "version": "v1", "status": 200, "count": 3}]}' "$(date -u -d "-${2:-0} days" +%FT%TZ)" "$1"; }
+usage() { ask GET "/api/portal/v1/apis/$(ask GET "/api/portal/v1/apis?q=$1" -b "$TMP/jar" | jq -r '.apis[0].id')/usage?days=90" -b "$TMP/jar"; }
+has_calls() { same "$2" "$(usage "$1" | jq '[.rows[].calls.ok] | add')"; }
+cursor() { as_user portal-svc "$PORTAL_SVC_PASSWORD" publish totals.cursor "$1"; }
+eventually publish 'no JSON' || exit 1
+
+start_portal first
+first=$portal_pid
+start_portal second
+disown "$first" "$portal_pid" # a test kills them
+sign_in >/dev/null
+
+test_1_two_replicas_count_each_event_once() {
+	publish "$(event one)" --count 50
+	publish "$(event one 80)"
+	eventually has_calls one 153
+}
+
+# As after a crash between the totals and the cursor.
+test_2_events_that_are_read_again_count_once() {
+	cursor '{"after": 0}'
+	publish "$(event two)"
+	eventually has_calls two 3
+	has_calls one 153
+}
+
+test_3_a_bus_that_hangs_delays_no_other_request() {
+	kill -STOP "$bus_pid"
+	trap 'kill -CONT "$bus_pid"' EXIT
+	usage one >"$TMP/hanging" &
+	curl -sf --max-time 4 "$portal/oauth2/jwks"
+	wait $!
+	grep 'usage cannot be read now' "$TMP/hanging"
+	kill -CONT "$bus_pid"
+	eventually has_calls one 153
+}
+
+test_4_replicas_that_are_killed_lose_nothing() {
+	publish "$(event three)" --count 20
+	kill -KILL "$first" "$portal_pid"
+	publish "$(event three)" --count 20
+	start_portal third
+	eventually has_calls three 120
+}
+
+test_5_counting_goes_on_when_the_stream_of_events_is_lost() {
+	cursor '{"after": 90}' # without a lease to wait for
+	kill "$bus_pid"
+	eventually grep 'Server Exiting' "$TMP/nats.log"
+	rm -r "$TMP"/bus/jetstream/*/streams/USAGE
+	start nats nats-server -c "$TMP/nats.conf"
+	eventually publish "$(event one)"
+	start_portal fourth
+	eventually has_calls one 156
+}
+
+run_tests

@@ -1,0 +1,125 @@
+/* Two secrets at a time, each with its own end and its own tokens. */
+#include "tests/unit/portal/rest/scene.h"
+
+static const char *new_application(struct scene *s)
+{
+	return text_of(ask(s, "POST", "/api/am/store/v1/applications", "{'name':'till'}").json,
+		"applicationId");
+}
+
+static struct answer add(struct scene *s, const char *app, const char *body)
+{
+	return ask(s, "POST", arena_printf(s->a, "/api/portal/v1/applications/%s/keys", app), body);
+}
+
+static int revoke_key(struct scene *s, const char *app, const struct json *key)
+{
+	return ask(s, "DELETE",
+		arena_printf(
+			s->a, "/api/portal/v1/applications/%s/keys/%s", app, text_of(key, "id")),
+		NULL)
+		.status;
+}
+
+static struct answer as_client(struct scene *s, const struct json *key, const char *path,
+	const char *name, const char *value)
+{
+	struct web_request r = scene_request(s, "POST", path);
+
+	web_add(s->a, &r.headers, "Content-Type", "application/x-www-form-urlencoded");
+	web_add(s->a, &r.form, "client_id", text_of(key, "consumerKey"));
+	web_add(s->a, &r.form, "client_secret", text_of(key, "consumerSecret"));
+	web_add(s->a, &r.form, name, value);
+	return scene_send(s, &s->portal, &r);
+}
+
+static const char *token_of(struct scene *s, const struct json *key)
+{
+	return json_get_str(as_client(s, key, "/token", "grant_type", "client_credentials").json,
+		"access_token");
+}
+
+static bool is_active(struct scene *s, const struct json *key, const char *token)
+{
+	return json_get_bool(
+		as_client(s, key, "/oauth2/introspect", "token", token).json, "active", false);
+}
+
+static void secret_is_replaced_without_an_outage(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *first = add(s, app, "{}").json;
+	const struct json *second = add(s, app, "{}").json;
+	const char *tokens[2];
+
+	assert_int_equal(add(s, app, "{}").status, 409);
+	s->memory.now_ms += 7 * 86400 * 1000LL;
+	tokens[0] = token_of(s, first);
+	tokens[1] = token_of(s, second);
+	assert_true(is_active(s, second, tokens[0]));
+	assert_int_equal(revoke_key(s, app, first), 204);
+	assert_true(has_event(s, "key.revoked"));
+	assert_null(token_of(s, first));
+	assert_false(is_active(s, second, tokens[0]));
+	assert_true(is_active(s, second, tokens[1]));
+	assert_int_equal(revoke_key(s, app, first), 404);
+}
+
+static void revoked_secret_never_returns(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *first = add(s, app, "{}").json;
+
+	assert_int_equal(revoke_key(s, app, first), 204);
+	assert_null(token_of(s, first));
+	assert_non_null(token_of(s, add(s, app, "{}").json));
+	assert_null(token_of(s, first));
+}
+
+static void expired_secret_is_refused_and_makes_room(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *lasting = add(s, app, "{}").json;
+	const struct json *brief = add(s, app, "{'validityDays':1}").json;
+
+	assert_int_equal(add(s, app, "{'validityDays':-1}").status, 400);
+	assert_non_null(token_of(s, brief));
+	s->memory.now_ms += 86400 * 1000LL;
+	assert_null(token_of(s, brief));
+	assert_int_equal(add(s, app, "{}").status, 201);
+	assert_non_null(token_of(s, lasting));
+}
+
+static void keys_are_listed_without_secrets_and_revoked_by_id(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *secret = add(s, app, "{}").json;
+	const struct json *api_key;
+	struct answer shown;
+
+	ask(s, "POST",
+		arena_printf(
+			s->a, "/api/am/store/v1/applications/%s/api-keys/PRODUCTION/generate", app),
+		"{}");
+	shown = ask(s, "GET", arena_printf(s->a, "/api/portal/v1/applications/%s", app), NULL);
+	assert_null(strstr(shown.text, text_of(secret, "consumerSecret")));
+	api_key = json_at(json_get(shown.json, "keys"), 1);
+	assert_int_equal(revoke_key(s, app, api_key), 204);
+	assert_non_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, text_of(api_key, "id")));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		SCENE_TEST(secret_is_replaced_without_an_outage),
+		SCENE_TEST(revoked_secret_never_returns),
+		SCENE_TEST(expired_secret_is_refused_and_makes_room),
+		SCENE_TEST(keys_are_listed_without_secrets_and_revoked_by_id),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,94 @@
+/* What publishers set, and what subscribers and gateways notice of it. */
+#include "tests/unit/portal/rest/scene.h"
+
+static struct answer set(struct scene *s, const char *api, const char *body)
+{
+	as("pat", ROLE_PUBLISHER);
+	return ask(s, "PATCH", arena_printf(s->a, "/api/portal/v1/apis/%s/settings", api), body);
+}
+
+static struct answer open_as_subscriber(struct scene *s, const char *api)
+{
+	as("ann", ROLE_SUBSCRIBER);
+	return ask(s, "GET", arena_printf(s->a, "/api/portal/v1/apis/%s", api), NULL);
+}
+
+static void declare(struct scene *s, const char *spec)
+{
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop','name':'a0'},"
+		       "'spec':{'title':'Shop','version':'v1','api':'a0',%s}}",
+		       spec));
+}
+
+static void setting_holds_until_the_api_declares_another(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", "");
+
+	assert_int_equal(
+		set(s, api, "{'audience':{'visibility':'roles','roles':['staff']}}").status, 200);
+	assert_int_equal(set(s, api, "{'approval':true}").status, 200);
+	assert_int_equal(open_as_subscriber(s, api).status, 404);
+	declare(s, "'sunset':'2030-01-01'");
+	assert_int_equal(open_as_subscriber(s, api).status, 404);
+	declare(s, "'visibility':'public'");
+	assert_true(json_get_bool(open_as_subscriber(s, api).json, "approval", false));
+}
+
+static void invalid_settings_are_refused(void **state)
+{
+	static const char *const bodies[] = { "{'audience':'public'}",
+		"{'audience':{'visibility':'roles'}}",
+		"{'audience':{'visibility':'roles','roles':[1]}}", "{'approval':'yes'}",
+		"{'sunset':'2030-02-30'}", "{'sunset':'2020-01-01'}", "{'sunset':7}",
+		"{'visibility':'public'}" };
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", "");
+
+	for (size_t i = 0; i < ARRAY_LEN(bodies); i++)
+		assert_int_equal(set(s, api, bodies[i]).status, 400);
+}
+
+static void deprecation_reaches_gateways_and_subscribers(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", "");
+
+	ask(s, "POST",
+		arena_printf(s->a,
+			"/api/am/publisher/v1/apis/change-lifecycle?apiId=%s&action=Deprecate",
+			api),
+		"{}");
+	s->memory.now_ms += 5000;
+	assert_int_equal(set(s, api, "{'sunset':'2030-01-01'}").status, 200);
+	assert_string_equal(ask(s, "GET", "/gateway/live", NULL).text,
+		"api:shop/a0 deprecated 1797000000 1893456000 /a0\n");
+	assert_string_equal(text_of(open_as_subscriber(s, api).json, "state"), "DEPRECATED");
+	as(NULL, ROLE_NONE);
+	assert_int_equal(
+		json_get_int(ask(s, "GET", "/api/portal/v1/apis", NULL).json, "total", -1), 0);
+}
+
+static void console_stays_below_the_base_path(void **state)
+{
+	struct scene *s = *state;
+	const char *call =
+		arena_printf(s->a, "/api/portal/v1/apis/%s/call", put_running(s, "Shop", "v1", ""));
+
+	assert_int_equal(
+		ask(s, "POST", call, "{'method':'GET','path':'/../hidden/x'}").status, 400);
+	assert_int_equal(ask(s, "POST", call, "{'method':'GET','path':'/..?a'}").status, 400);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		SCENE_TEST(setting_holds_until_the_api_declares_another),
+		SCENE_TEST(invalid_settings_are_refused),
+		SCENE_TEST(deprecation_reaches_gateways_and_subscribers),
+		SCENE_TEST(console_stays_below_the_base_path),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

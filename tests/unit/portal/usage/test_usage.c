@@ -1,0 +1,167 @@
+/* From events of gateways to totals, and from totals to reports. */
+#include "lib/bus/topology.h"
+#include "portal/usage/total.h"
+#include "tests/unit/portal/rest/scene.h"
+
+#define APPLICATION "0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa"
+#define CLIENT "P_BNV5HRCRYHI4T4HYUTJ4TPQ2Ua"
+#define USAGE "/api/portal/v1/applications/" APPLICATION "/usage"
+#define KEY "'keyId':'" CLIENT "-17.2'"
+#define TODAY "2026-12-11T13:30:00Z"
+#define YESTERDAY "2026-12-10T23:59:59Z"
+
+static const char *put_both(struct scene *s)
+{
+	put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalApplication','metadata':{'namespace':'wso2','name':'" APPLICATION
+	       "'},"
+	       "'spec':{'name':'till','owner':'ann'}}");
+	return put_running(s, "Shop", "v1",
+		",'operations':[{'method':'GET','path':'/a/{id}'},{'method':'GET','path':'/b'}]");
+}
+
+static struct vec *lines_of(struct scene *s, int64_t position, const char *time, const char *lines)
+{
+	const struct usage_event event = { "shop/a0",
+		json_text(s->a, json_format(s->a, arena_printf(s->a, "{'to':'%s','usage':[%s]}",
+							  time, lines))),
+		position };
+	struct vec *read = arena_alloc(s->a, sizeof(*read));
+
+	usage_event_read(s->a, &s->portal, &event, s->memory.now_ms / 1000, read);
+	return read;
+}
+
+static void store(struct scene *s, const char *time, const char *lines)
+{
+	vec_add(s->a, &s->totals,
+		arena_dup(s->a, total_add(s->a, NULL, lines_of(s, 1, time, lines))));
+}
+
+static void assert_json(struct scene *s, const struct json *found, const char *expected)
+{
+	assert_string_equal(
+		json_canonical(s->a, found), json_canonical(s->a, json_format(s->a, expected)));
+}
+
+static const struct json *of_first_row(struct answer report, const char *member)
+{
+	return json_get(json_first(json_get(report.json, "rows")), member);
+}
+
+static void errors_are_split_by_their_cause(void **state)
+{
+	struct scene *s = *state;
+	struct answer report;
+
+	put_both(s);
+	store(s, TODAY,
+		"{" KEY ",'count':1,'status':302},{" KEY ",'count':2,'status':404},"
+		"{" KEY ",'count':4,'status':429,'fault':900804},{" KEY
+		",'count':8,'status':500,'fault':103500},"
+		"{" KEY ",'count':16,'status':500,'fault':101504},{" KEY
+		",'count':32,'status':503}");
+	report = ask(s, "GET", USAGE "?days=1", NULL);
+	assert_json(s, json_at(json_get(report.json, "series"), 13),
+		"{'from':1796994000,'ok':1,'request':6,'gateway':8,'backend':48}");
+	assert_int_equal(json_get_int(of_first_row(report, "errors"), "request 429 900804", 0), 4);
+	assert_json(s, json_get(report.json, "keys"), "{'" CLIENT ".2':1796995800}");
+}
+
+static void report_has_the_days_asked_for_and_the_quota(void **state)
+{
+	struct scene *s = *state;
+	struct answer report;
+
+	put_both(s);
+	store(s, "2026-09-13T00:00:00Z",
+		"{" KEY ",'count':1,'quota':{'limit':9,'remaining':1,'resets':10}}");
+	store(s, TODAY,
+		"{" KEY ",'count':2,'quota':{'limit':9,'remaining':5,'resets':99}},{" KEY
+		",'count':2,'quota':{'limit':9,'remaining':7,'resets':99}}");
+	report = ask(s, "GET", USAGE "?days=90", NULL);
+	assert_int_equal(json_get_int(of_first_row(report, "calls"), "ok", 0), 5);
+	assert_int_equal(json_get_int(of_first_row(report, "quota"), "remaining", 0), 5);
+	assert_int_equal(json_get_int(of_first_row(report, "lowest"), "remaining", 0), 1);
+	assert_int_equal(
+		json_get_int(of_first_row(ask(s, "GET", USAGE "?days=89", NULL), "calls"), "ok", 0),
+		4);
+	assert_int_equal(ask(s, "GET", USAGE "?days=91", NULL).status, 400);
+	assert_int_equal(ask(s, "GET", USAGE "?days=", NULL).status, 400);
+}
+
+static void event_that_is_read_again_counts_once(void **state)
+{
+	struct scene *s = *state;
+	struct vec *lines;
+	const char *total;
+
+	put_both(s);
+	lines = lines_of(s, 5, TODAY, "{'count':1}");
+	total = total_add(s->a, NULL, lines);
+	assert_null(total_add(s->a, total, lines));
+	vec_add(s->a, lines, lines_of(s, 6, TODAY, "{'count':10}")->at[0]);
+	assert_non_null(strstr(total_add(s->a, total, lines), "\"ok\":11}"));
+}
+
+static void foreign_keys_and_damaged_events_count_for_no_application(void **state)
+{
+	struct scene *s = *state;
+	const struct vec *lines;
+
+	assert_int_equal(lines_of(s, 1, TODAY, "{'count':1}")->n, 0);
+	put_both(s);
+	assert_int_equal(lines_of(s, 1, TODAY, "7,[],{'count':-1},{'count':'1'}")->n, 0);
+	assert_int_equal(lines_of(s, 1, "2031-01-01T00:00:00Z", "{'count':1}")->n, 0);
+	lines = lines_of(s, 1, TODAY,
+		"{'count':1,'keyId':'.'},{'count':1,'keyId':'P_ANV5HRCRYHI4T4HYUTJ4TPQ2Ua.1'}");
+	assert_int_equal(lines->n, 2);
+	vec_foreach (const struct usage_line *, l, lines)
+		assert_string_equal(l->application, TOTAL_OTHERS);
+}
+
+static void total_always_fits_into_a_message(void **state)
+{
+	struct scene *s = *state;
+	struct vec lines = { .n = 0 };
+
+	put_both(s);
+	for (int i = 0; i < 1000; i++)
+		vec_add(s->a, &lines,
+			lines_of(s, 1, TODAY,
+				arena_printf(s->a,
+					"{'keyId':'" CLIENT
+					"-k.%0100d','count':99999999999999,'status':500,'fault':%d,'method':'GET','path':'/%0200d'}",
+					i, i, i))
+				->at[0]);
+	assert_true(strlen(total_add(s->a, NULL, &lines)) < BUS_MAX_MESSAGE - 8 * 1024);
+}
+
+static void removed_operation_names_its_callers(void **state)
+{
+	struct scene *s = *state;
+	const char *impact = arena_printf(s->a, "/api/portal/v1/apis/%s/impact", put_both(s));
+	const char *document =
+		"openapi: 3.0.0\r\ninfo: {title: Shop, version: v1}\r\npaths: {'/a/{key}': {get: {}}, /b: {put: {}}}";
+
+	store(s, YESTERDAY, "{" KEY ",'count':3,'method':'GET','path':'/b'}");
+	store(s, TODAY, "{" KEY ",'count':4,'method':'GET','path':'/b'}");
+	assert_json(s, upload(s, "POST", impact, document, strlen(document)).json,
+		"{'removed':[{'method':'GET','path':'/b','callers':"
+		"[{'application':'" APPLICATION
+		"','name':'till','owner':'ann','calls':7,'yesterday':3}]}]}");
+	assert_int_equal(upload(s, "POST", impact, "[", 1).status, 400);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		SCENE_TEST(errors_are_split_by_their_cause),
+		SCENE_TEST(report_has_the_days_asked_for_and_the_quota),
+		SCENE_TEST(event_that_is_read_again_counts_once),
+		SCENE_TEST(foreign_keys_and_damaged_events_count_for_no_application),
+		SCENE_TEST(total_always_fits_into_a_message),
+		SCENE_TEST(removed_operation_names_its_callers),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
