@@ -38,7 +38,7 @@ static void add_headers(struct txn *t)
 {
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 	web_reply_header(t->arena, &t->response, "Content-Security-Policy",
-		"default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; "
+		"default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; "
 		"frame-ancestors 'none'; base-uri 'none'");
 	web_reply_header(t->arena, &t->response, "X-Content-Type-Options", "nosniff");
 }
@@ -49,9 +49,10 @@ void page_reply(struct txn *t, int status, const char *title, const char *html)
 		arena_printf(t->arena,
 			"<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\">"
 			"<meta name=\"viewport\" content=\"width=device-width\"><title>%s</title>\n"
-			"<style>body{font:1rem/1.5 system-ui,sans-serif;max-width:24rem;margin:15vh auto;"
-			"padding:0 1rem}input,button{font:inherit;width:100%%;box-sizing:border-box;"
-			"padding:.4rem;margin:.2rem 0 1rem}</style>\n<h1>%s</h1>\n%s\n",
+			"<link rel=\"icon\" href=\"/devportal/icon.svg\">"
+			"<link rel=\"stylesheet\" href=\"/devportal/style.css\">\n"
+			"<header><a class=\"brand\" href=\"/devportal/\">API portal</a></header>\n"
+			"<main class=\"narrow\"><h1>%s</h1>\n%s\n</main>\n",
 			title, title, html));
 	add_headers(t);
 }

@@ -23,7 +23,7 @@ static void show_form(struct txn *t, int status, const char *to, const char *tro
 			"autofocus></label>\n"
 			"<label>Password<input name=\"password\" type=\"password\" "
 			"autocomplete=\"current-password\" required></label>\n"
-			"<button>Sign in</button></form>",
+			"<button class=\"main\">Sign in</button></form>",
 			trouble ? arena_printf(a, "<p role=\"alert\">%s</p>\n", trouble) : "",
 			html_text(a, to)));
 }

@@ -1,18 +1,23 @@
 """What people do at the portal's pages, in a real Chromium: devportal.py TEST. test_devportal.sh runs it."""
+import json
 import os
 import pathlib
+import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 
 from selenium import webdriver
+from selenium.common.exceptions import StaleElementReferenceException, TimeoutException
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.remote.webelement import WebElement
+from selenium.webdriver.support import expected_conditions
 from selenium.webdriver.support.ui import WebDriverWait
 
 PORTAL = os.environ["PORTAL"]
-PATIENCE_S = 20
+PATIENCE_S = 60
 MAX_CLICKS = 6
 
 
@@ -23,10 +28,10 @@ class Person:
         options = webdriver.ChromeOptions()
         options.accept_insecure_certs = True
         for argument in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--window-size=1200,900",
+                         "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
                          f"--user-data-dir={tempfile.mkdtemp(dir=os.environ['TMP'])}"):
             options.add_argument(argument)
-        if "NODE" in os.environ:
-            options.add_argument(f"--host-resolver-rules=MAP wso2apim {os.environ['NODE']}")
+        options.add_argument(f"--host-resolver-rules=MAP wso2apim {os.environ.get('NODE', '127.0.0.1')}, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
         self.driver = webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=options)
         self.clicks = 0
@@ -39,7 +44,39 @@ class Person:
         def find(driver: webdriver.Chrome) -> WebElement | None:
             found = [e for e in driver.find_elements(By.XPATH, f"//body//{kind}[contains(normalize-space(.), \"{text}\")]") if e.is_displayed()]
             return found[-1] if found else None
-        return WebDriverWait(self.driver, PATIENCE_S, 0.05).until(find, f"{text!r} is not on the page:\n{self.text()}")
+        return self.wait(repr(text), find)
+
+    def wait(self, what: str, condition: Callable, pause_s: float = 0.1):
+        try:
+            return WebDriverWait(self.driver, PATIENCE_S, pause_s, [StaleElementReferenceException]).until(condition)
+        except TimeoutException:
+            raise AssertionError(f"never: {what}; the page has:\n{self.text()}\n{self.driver.get_log('browser')}") from None
+
+    def see_in_usage(self, text: str) -> None:
+        """Calls are counted a few seconds later."""
+        def is_counted(driver: webdriver.Chrome) -> bool:
+            driver.refresh()
+            return text in self.see("Usage", "section[not(contains(., 'Loading'))]").text
+        self.wait(repr(text), is_counted, 1)
+
+    def confirm(self) -> str:
+        question = self.wait("a question", expected_conditions.alert_is_present())
+        text = str(question.text)
+        question.accept()
+        return text
+
+    def value_of(self, name: str) -> str:
+        return str(self.see(name, "dt").find_element(By.XPATH, "following-sibling::dd/code").text)
+
+    def get_key(self, application: str) -> None:
+        self.click("A new one", "option")
+        self.see("Name of the application", "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, application, Keys.ENTER)
+
+    def send(self, path: str, expected: str) -> None:
+        """Opens the operation, and leaves it open."""
+        self.click(path, "summary")
+        self.click("Send", f"details[summary[contains(., '{path}')]]//button")
+        self.see(expected, f"details[summary[contains(., '{path}')]]")
 
     def text(self) -> str:
         return str(self.driver.find_element(By.TAG_NAME, "body").text)
@@ -61,17 +98,36 @@ class Person:
         self.driver.execute_script(pathlib.Path("build/tools/axe/axe.min.js").read_text(encoding="utf-8"))
         for scheme in ("dark", "light"):
             self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
-            result = self.driver.execute_async_script("axe.run().then(arguments[0])")
+            result = self.driver.execute_async_script("axe.run({rules: {'target-size': {enabled: true}}}).then(arguments[0])")
             assert len(result["passes"]) > 10, result
             assert not result["violations"], "\n".join(f"{name}, {scheme}: {v['help']}: {[node['html'][:200] for node in v['nodes']]}"
                                                        for v in result["violations"])
 
     def picture(self, name: str) -> None:
         for width in (390, 1200):
-            self.driver.set_window_size(width, 1000)
+            self.resize(width, 1000)
             assert self.driver.execute_script("return document.documentElement.scrollWidth <= innerWidth"), f"{name} is wider than {width} pixels"
             self.check(name)
+            self.resize(width, self.driver.execute_script("return document.body.scrollHeight"))
             self.driver.save_screenshot(str(pathlib.Path(os.environ["SHOTS"]) / f"{name}-{width}.png"))
+        self.driver.execute_cdp_cmd("Emulation.clearDeviceMetricsOverride", {})
+
+    def resize(self, width: int, height: int) -> None:
+        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
+
+
+def curl(*arguments: str) -> str:
+    return subprocess.run(["curl", "-sk", "--max-time", "20", *arguments], capture_output=True, text=True, check=True).stdout
+
+
+def token_of(person: Person) -> str:
+    """With the secret that the page has just shown."""
+    secret = person.value_of("Consumer secret")
+    return json.loads(curl(f"{PORTAL}/oauth2/token", "-u", f"{person.value_of('Consumer key')}:{secret}", "-d", "grant_type=client_credentials"))["access_token"]
+
+
+def is_accepted(token: str) -> bool:
+    return " 200 OK" in curl("-i", os.environ["GATEWAY"] + "/store/products", "-H", f"Authorization: Bearer {token}")
 
 
 def first_answer(person: Person) -> None:
@@ -83,14 +139,14 @@ def first_answer(person: Person) -> None:
     person.sign_in()
     person.see("Online-Store", "h1")
     person.click("Get a key", "button")
-    person.see("Your token is ready")
-    person.click("/products", "summary")
-    person.click("Send", "details[contains(., '/products')]//button")
-    person.see("200 in")
+    person.see("Copy the secret now")
+    person.send("/products", "200 in")
     person.see("<img src=x onerror=", "pre")
     assert person.driver.title == "Online-Store v1.0.0", person.driver.title
     assert person.clicks <= MAX_CLICKS, f"{person.clicks} clicks"
     assert time.monotonic() - since < 60
+    person.send("/page", "<script>")
+    assert person.driver.title == "Online-Store v1.0.0", person.driver.title
     person.click("Applications", "a")
     person.see("My application", "h2")
 
@@ -102,11 +158,17 @@ def sample(person: Person) -> None:
     person.sign_in()
     person.write("input[type=search]", os.environ["TITLE"] + " products")
     person.click("/products", "a[not(contains(., '{'))]")
-    person.click("Get a key", "button")
-    person.see("Your token is ready")
+    person.see("gateway image sha256:")
+    person.click("Send", "details[@open]//button")
+    person.see("Get a key first")
+    person.get_key(os.environ["TITLE"])
+    person.see("Copy the secret now")
     person.click("Send", "details[@open]//button")
     person.see("200 in")
     person.see("Apples", "pre")
+    person.click(os.environ["TITLE"], "section//a")
+    person.see("Secret 1")
+    person.see_in_usage("Succeeded\n1")
 
 
 def search(person: Person) -> None:
@@ -119,7 +181,7 @@ def search(person: Person) -> None:
 
 
 def addresses(person: Person) -> None:
-    for path in ("/", "/devportal/apis", "/publisher/apis"):
+    for path in ("/", "/devportal/apis"):
         person.go(path)
         person.see("Find an API", "h1")
     person.see("Online-Store", "a").click()
@@ -127,10 +189,12 @@ def addresses(person: Person) -> None:
     person.go(person.driver.current_url.removeprefix(PORTAL) + "/overview")
     person.see("What the shop sells.")
     person.go("/devportal/apis/unknown")
-    person.see("there is no API")
+    person.see("There is no API")
+    person.go("/publisher/apis")
+    person.see("You are not signed in")
 
 
-def pictures(person: Person) -> None:
+def keys_and_usage(person: Person) -> None:
     person.go("/devportal")
     person.see("Online-Store", "a")
     person.picture("catalogue")
@@ -138,13 +202,80 @@ def pictures(person: Person) -> None:
     person.see("What the shop sells.")
     person.picture("api")
     person.click("Sign in", "a")
+    person.see("Password", "label")
+    person.check("sign-in")
     person.sign_in()
-    person.see("Get a key", "button")
-    person.click("/orders", "summary")
+    person.get_key("Café <i>till</i>")
+    first = token_of(person)
+    secret = person.value_of("Consumer secret")
+    assert all(is_accepted(first) for _ in range(5))
+    person.send("/orders", "The token lacks the scope")
+    person.click("Responses and error codes", "summary")
     person.picture("console")
-    person.go("/devportal/applications")
-    person.see("Applications", "h1")
-    person.picture("applications")
+
+    person.click("Café <i>till</i>", "a")
+    person.see("Secret 1")
+    person.see_in_usage("Succeeded\n5\nErrors: your request\n1")
+    person.see("The token lacks the scope", "td")
+    person.see("of 10,000", "td")
+    person.see("UTC", "tr[contains(., 'Secret 1')]")
+    assert secret not in person.driver.page_source
+    person.click("Add a key", "button")
+    second = token_of(person)
+    person.see("not yet", "tr[contains(., 'Secret 2')]")
+    person.picture("application")
+    person.click("Add a key", "button")
+    person.see("has two live secrets")
+    assert is_accepted(first) and is_accepted(second)
+    person.click("Revoke", "tr[contains(., 'Secret 1')]//button")
+    person.confirm()
+    person.wait("the first secret's token is refused", lambda _: not is_accepted(first))
+    assert is_accepted(second)
+    person.see_in_usage("401, code 900901")
+    person.click("Applications", "a")
+    person.see("Subscribed to 1 API")
+    person.check("applications")
+
+
+def publisher(person: Person) -> None:
+    person.go("/publisher/apis")
+    person.click("Sign in", "main//a")
+    person.sign_in()
+    person.click("Stock", "a")
+    person.click("Wait for approval", "option")
+    person.driver.execute_script("document.querySelector('input[type=date]').value = '2099-01-01'")  # typing depends on the locale
+    person.click("Save", "button")
+    person.see("Saved.")
+    api = person.driver.current_url.rsplit("/", 1)[1]
+    person.click("The page that developers see", "a")
+    person.see("<b>Not bold</b>")
+    person.get_key("Scanner")
+    person.see("has to approve")
+    person.click("Manage", "nav/a")
+    person.see("Scanner", "td")
+    person.check("publisher")
+    person.click("Approve", "button")
+    person.see("No subscription waits")
+    person.go(f"/devportal/apis/{api}")
+    person.click("Get a key", "button")
+    person.see("Copy the API key now")
+    person.send("/shelves", "200 in")
+
+    person.go(f"/publisher/apis/{api}/overview")
+    person.see_in_usage("Scanner (admin)")
+    person.write("input[type=file]", os.environ["TMP"] + "/swagger/store.yaml")
+    person.click("Compare", "button")
+    person.see("Scanner (admin)", "table[@aria-label='Removed operations']")
+    person.picture("manage")
+    person.click("Deprecate", "button")
+    assert "Scanner (admin)" in person.confirm()
+    person.see("Deprecated, ends 1 Jan 2099")
+    shelves = os.environ["GATEWAY"] + "/stock/shelves"
+    person.wait("header Deprecation", lambda _: "\nDeprecation: @" in curl("-i", shelves))
+    assert "\nSunset: Thu, 01 Jan 2099 00:00:00 GMT" in curl("-i", shelves)
+    assert "Deprecation" not in curl("-i", os.environ["GATEWAY"] + "/store/products")
+    person.go(f"/devportal/apis/{api}")
+    person.see("ends on 1 Jan 2099")
 
 
 def main() -> None:
@@ -152,7 +283,7 @@ def main() -> None:
     try:
         globals()[sys.argv[1]](person)
         told = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and "/auth/me" not in entry["message"]
-                and "/apis/unknown" not in entry["message"]]
+                and "/apis/unknown" not in entry["message"] and "status of 409" not in entry["message"]]
         assert not told, told
     finally:
         person.driver.quit()

@@ -1,39 +1,35 @@
 // Finding an API or an operation.
 import {el, show} from './dom.js'
 import {get, person, portal, signInLink} from './server.js'
+import {operationName, stateMark} from './words.js'
 
 const WAIT_MS = 120 // while somebody types
 
-export function stateMark(state) {
-	const words = {CREATED: 'Not published', PROTOTYPED: 'Prototype', BLOCKED: 'Blocked', DEPRECATED: 'Deprecated', RETIRED: 'Retired'}
-	return words[state] && el('span', {class: state === 'PROTOTYPED' ? 'mark' : 'mark warn'}, words[state])
+function operationLink(api, operation) {
+	return el('a', {href: `/devportal/apis/${api.id}#${encodeURI(`${operation.method} ${operation.path}`)}`}, operationName(operation))
 }
 
-export function operationLink(api, operation) {
-	return el('a', {href: `/devportal/apis/${api.id}#${operation.method} ${operation.path}`},
-		el('span', {class: 'method'}, operation.method), el('span', {class: 'path'}, operation.path))
-}
-
-function item(api) {
+function item(api, below) {
 	return el('li', {},
-		el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api.state)),
+		el('h2', {}, el('a', {href: `${below}/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api)),
 		api.description && el('p', {}, api.description),
 		api.operations.length > 0 && el('ul', {class: 'found'}, api.operations.map(operation =>
 			el('li', {}, operationLink(api, operation), ' ', el('span', {class: 'soft'}, operation.summary)))))
 }
 
 function nothing(query, who) {
-	if (query) return el('p', {}, `No API and no operation has “${query}”. Try a part of a word, or a path such as /orders.`)
+	if (query) return el('p', {}, `No API and no operation has “${query}”. Try a part of a word, or a path such as /orders.`, !who && ' More APIs may be shown when you have signed in.')
 	return el('div', {class: 'panel'},
 		el('p', {}, who ? 'There is no API yet.' : 'No API is public. Those of your company are shown when you have signed in.'),
 		who ? el('p', {}, 'A publisher adds one with ', el('code', {}, 'kubectl apply'), ' or ', el('code', {}, 'apictl add api'), '.')
 			: el('a', {class: 'main', href: signInLink()}, 'Sign in'))
 }
 
-export async function cataloguePage(main) {
+// The search field and its results. below: where the pages of the APIs are.
+export async function finder(below) {
 	const query = new URLSearchParams(location.search).get('q') ?? ''
 	const list = el('ul', {class: 'apis'})
-	const count = el('p', {class: 'soft', role: 'status'})
+	const count = el('div', {class: 'soft', role: 'status'})
 	let asked
 	let timer
 
@@ -41,9 +37,9 @@ export async function cataloguePage(main) {
 		asked?.abort()
 		asked = new AbortController()
 		const found = await get(portal(`/apis?q=${encodeURIComponent(text)}`), asked.signal)
-		show(list, found.apis.map(item))
+		show(list, found.apis.map(api => item(api, below)))
 		if (!found.total) show(count, nothing(text, await person()))
-		else if (found.total > found.apis.length) show(count, `${found.apis.length} of ${found.total}: another word finds fewer.`)
+		else if (found.total > found.apis.length) show(count, `${found.apis.length} of ${found.total} APIs. Type a word to narrow the list.`)
 		else show(count, found.total === 1 ? '1 API' : `${found.total} APIs`)
 	}
 
@@ -55,6 +51,10 @@ export async function cataloguePage(main) {
 		}, WAIT_MS)
 	}})
 	await find(query)
-	show(main, el('h1', {}, 'Find an API'), input, count, list)
+	return [input, count, list]
+}
+
+export async function cataloguePage(main) {
+	show(main, el('h1', {}, 'Find an API'), await finder('/devportal/apis'))
 	return 'APIs'
 }

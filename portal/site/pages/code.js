@@ -3,9 +3,9 @@
 const quoted = text => `'${text.replaceAll("'", "'\\''")}'`
 
 export function curl(request) {
-	const lines = [`curl -k${request.method === 'GET' ? '' : ` -X ${request.method}`} ${quoted(request.url)}`]
+	const lines = [`curl -k${request.method === 'GET' ? '' : request.method === 'HEAD' ? ' -I' : ` -X ${request.method}`} ${quoted(request.url)}`]
 	for (const [name, value] of Object.entries(request.headers)) lines.push(`-H ${quoted(`${name}: ${value}`)}`)
-	if (request.body) lines.push(`-d ${quoted(request.body)}`)
+	if (request.body) lines.push(`--data-raw ${quoted(request.body)}`)
 	return lines.join(' \\\n  ')
 }
 

@@ -18,10 +18,36 @@ export function show(place, ...children) {
 
 // A button that copies a text and says so.
 export function copyButton(text) {
-	const button = el('button', {type: 'button', onclick: async () => {
-		await navigator.clipboard.writeText(text())
-		button.textContent = 'Copied'
+	const button = el('button', {type: 'button', class: 'small', onclick: async () => {
+		const value = await text()
+		try {
+			await navigator.clipboard.writeText(value)
+			button.textContent = 'Copied'
+		} catch {
+			prompt('The browser does not let this page copy. Copy it from here:', value)
+		}
 		setTimeout(() => { button.textContent = 'Copy' }, 2000)
 	}}, 'Copy')
 	return button
 }
+
+// facts(['Name', 'value', element], …): pairs without a value are left out.
+export function facts(...pairs) {
+	return el('dl', {}, pairs.filter(pair => pair?.[1]).map(([name, ...value]) => [el('dt', {}, name), el('dd', {}, value)]))
+}
+
+// rows: lists of cells. Columns of numbers are aligned. On a phone a row is a block, and each cell has its column's name.
+export function table(name, columns, rows) {
+	const style = i => typeof rows[0]?.[i] === 'number' && 'number'
+	return el('table', {'aria-label': name},
+		el('thead', {}, el('tr', {}, columns.map((column, i) => el('th', {scope: 'col', class: style(i)}, column)))),
+		el('tbody', {}, rows.map(row => el('tr', {}, row.map((cell, i) =>
+			el('td', {'data-column': columns[i], class: style(i)}, el('div', {}, typeof cell === 'number' ? cell.toLocaleString('en') : cell)))))))
+}
+
+// options: [value, text] each.
+export function select(properties, options, chosen) {
+	return el('select', properties, options.map(([value, text]) => el('option', {value, selected: value === chosen}, text)))
+}
+
+export const soft = (...children) => el('p', {class: 'soft'}, children)

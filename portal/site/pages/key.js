@@ -1,28 +1,114 @@
-// From nothing to a token: application, subscription, key. Each step is taken only if it is missing.
-import {ask, get, store} from './server.js'
+// From nothing to a key: application, subscription, secret. Each step is taken only if it is missing.
+import {form} from './action.js'
+import {copyButton, el, facts, select, show, soft} from './dom.js'
+import {ask, get, getAll, person, portal, signInLink, store} from './server.js'
+import {DAY_S, now} from './words.js'
 
-export const DEFAULT_NAME = 'My application'
-
-export async function applications() {
-	return (await get(store('/applications?limit=100'))).list
+const DEFAULT_NAME = 'My application'
+const DEFAULT_DAYS = 365
+const CONSOLE_S = 600
+const OBSTACLES = {
+	ON_HOLD: 'A publisher has to approve the subscription first. Come back then to get the key.',
+	REJECTED: 'A publisher has rejected the subscription. Ask them why.',
 }
 
-async function subscribe(application, api) {
-	const all = (await get(store(`/subscriptions?applicationId=${application}&limit=1000`))).list
-	return all.find(subscription => subscription.apiId === api.id) ??
-		ask('POST', store('/subscriptions'), {applicationId: application, apiId: api.id, throttlingPolicy: api.policies[0]})
+export const isLive = key => !key.expires || key.expires > now()
+export const takesTokens = ways => ways.includes('jwt') || ways.includes('oauth')
+export const createApplication = async name => (await ask('POST', store('/applications'), {name})).applicationId
+
+const copyable = value => [el('code', {}, value.length > 60 ? `${value.slice(0, 40)}…` : value), ' ', copyButton(() => value)]
+const issueApiKey = async (application, seconds, type = 'PRODUCTION') =>
+	(await ask('POST', store(`/applications/${application}/api-keys/${type}/generate`), {validityPeriod: seconds})).apikey
+
+// Makes a key of kind 'secret' or 'apiKey', and returns the only view that there will be of it. days 0: no end.
+export async function newKey(application, kind, days, keyType = 'PRODUCTION') {
+	const once = noun => el('p', {}, el('strong', {}, `Copy the ${noun} now: it is not shown again.`), days > 0 && ` It expires in ${days} days.`)
+	if (kind === 'apiKey') return [once('API key'), facts(['API key', copyable(await issueApiKey(application, days * DAY_S || -1, keyType))])]
+	const {consumerKey, consumerSecret} = await ask('POST', portal(`/applications/${application}/keys`), {keyType, validityDays: days})
+	return [once('secret'), facts(['Consumer key', copyable(consumerKey)], ['Consumer secret', copyable(consumerSecret)]),
+		soft('Your program fetches tokens with both: ', el('code', {}, `curl -k ${location.origin}/oauth2/token -u KEY:SECRET -d grant_type=client_credentials`))]
 }
 
-// Returns {application, waits, consumerKey, consumerSecret}; waits: the publisher has to accept the subscription first.
-export async function getKey(api, id, name) {
-	const application = id || (await ask('POST', store('/applications'), {name, throttlingPolicy: 'Unlimited'})).applicationId
-	const subscription = await subscribe(application, api)
-	const keys = (await get(store(`/applications/${application}/keys`))).list
-	const key = keys.find(key => key.keyType === 'PRODUCTION') ??
-		await ask('POST', store(`/applications/${application}/generate-keys`), {keyType: 'PRODUCTION', grantTypesToBeSupported: ['client_credentials'], validityTime: 3600})
-	return {application, waits: subscription.status === 'ON_HOLD', consumerKey: key.consumerKey, consumerSecret: key.consumerSecret}
+// Short-lived credentials for the consoles of one API. Event "change": they are another application's now.
+export class Credentials extends EventTarget {
+	#api
+	#kept = {}
+	application = null
+
+	constructor(api) {
+		super()
+		this.#api = api
+	}
+
+	use(application) {
+		this.application = application
+		this.#kept = {}
+		this.dispatchEvent(new Event('change'))
+	}
+
+	// kind: 'token' or 'apiKey'. Undefined without an application.
+	async get(kind) {
+		const kept = this.#kept
+		if (this.application && !(kept[kind]?.until > now())) kept[kind] = {until: now() + CONSOLE_S / 2, text: await this.#issue(kind)}
+		return kept[kind]?.text
+	}
+
+	async #issue(kind) {
+		if (kind === 'apiKey') return issueApiKey(this.application, CONSOLE_S)
+		const scopes = [...new Set(this.#api.operations.flatMap(operation => operation.scopes ?? []))]
+		return (await ask('POST', store(`/applications/${this.application}/keys/PRODUCTION/generate-token`), {validityPeriod: CONSOLE_S, scopes})).accessToken
+	}
 }
 
-export async function getToken(application, seconds, scopes = []) {
-	return (await ask('POST', store(`/applications/${application}/keys/PRODUCTION/generate-token`), {validityPeriod: seconds, scopes})).accessToken
+const kindFor = api => takesTokens(api.security) ? 'secret' : 'apiKey'
+const hasKey = (application, api) => application.keys.some(key => key.kind === kindFor(api) && key.keyType === 'PRODUCTION' && isLive(key))
+const obstacle = status => el('p', {}, OBSTACLES[status] ?? 'A publisher has blocked the subscription. Ask them why.')
+const ready = application => el('p', {}, 'You can send the requests below as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
+
+async function getKey(api, id, tier, credentials) {
+	const application = await get(portal(`/applications/${id}`))
+	const known = application.subscriptions.find(subscription => subscription.api.id === api.id)
+	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, throttlingPolicy: tier})
+	if (status !== 'UNBLOCKED') return obstacle(status)
+	// An API key opens only the APIs that were subscribed to when it was made.
+	const key = kindFor(api) === 'secret' && hasKey(application, api) ? soft('Its secret works for this API with the next token that your program fetches.')
+		: await newKey(id, kindFor(api), DEFAULT_DAYS)
+	credentials.use(id)
+	return [ready(application), key]
+}
+
+// Somebody who comes back can send at once.
+async function resume(api, subscription, credentials) {
+	if (subscription.status !== 'UNBLOCKED') return obstacle(subscription.status)
+	const application = await get(portal(`/applications/${subscription.applicationId}`))
+	if (!hasKey(application, api)) return el('p', {}, `${application.name} is subscribed, and has no key yet.`)
+	credentials.use(application.id)
+	return ready(application)
+}
+
+export async function keyPanel(api, credentials) {
+	const panel = (...children) => el('section', {class: 'panel', 'aria-label': 'Key'}, children)
+	const isOpen = ['PUBLISHED', 'PROTOTYPED'].includes(api.state)
+	if (!api.hasGateway || !api.security.some(way => way !== 'basic') || !(isOpen || api.state === 'DEPRECATED')) return null
+	if (!await person()) return panel(el('p', {}, 'Sign in for a key, and to send requests from this page.'), el('a', {class: 'main', href: signInLink()}, isOpen ? 'Get a key' : 'Sign in'))
+	const [own, subscriptions] = await Promise.all([getAll(store('/applications?')), getAll(store(`/subscriptions?apiId=${api.id}`))])
+	const known = subscriptions.find(subscription => subscription.status === 'UNBLOCKED') ?? subscriptions[0]
+	const state = el('div', {}, known ? await resume(api, known, credentials) : api.approval && soft('A publisher approves each subscription to this API.'))
+	if (!isOpen) return known && panel(state)
+
+	const name = el('input', {value: own.length ? '' : DEFAULT_NAME, maxlength: 70, required: true})
+	const naming = el('label', {}, 'Name of the application', name)
+	const showNaming = () => { naming.hidden = name.disabled = choice.value !== '' }
+	const choice = select({onchange: showNaming}, [...own.map(application => [application.applicationId, application.name]), ['', 'A new one']], known?.applicationId)
+	const tier = select({}, api.policies.map(policy => [policy, policy]))
+	showNaming()
+	return panel(form([el('label', {}, 'Application', choice), naming, api.policies.length > 1 && el('label', {}, 'Tier', tier)], 'Get a key', async () => {
+		if (!choice.value) {
+			choice.prepend(el('option', {value: await createApplication(name.value.trim())}, name.value))
+			choice.selectedIndex = 0
+			showNaming()
+		}
+		show(state)
+		return getKey(api, choice.value, tier.value, credentials)
+	}, 'row'), state)
 }

@@ -9,8 +9,11 @@ export class Refusal extends Error {
 
 export async function ask(method, path, body, signal) {
 	const headers = {Accept: 'application/json', 'X-Requested-With': 'devportal'}
-	if (body !== undefined) headers['Content-Type'] = 'application/json'
-	const response = await fetch(path, {method, headers, signal, body: body === undefined ? undefined : JSON.stringify(body)})
+	const isJson = body !== undefined && !(body instanceof FormData)
+	if (isJson) headers['Content-Type'] = 'application/json'
+	const response = await fetch(path, {method, headers, signal, body: isJson ? JSON.stringify(body) : body}).catch(error => {
+		throw error.name === 'AbortError' ? error : new Refusal(0, 'The portal cannot be reached. Check your connection and try again.')
+	})
 	const text = await response.text()
 	let value = null
 	try {
@@ -25,6 +28,17 @@ export async function ask(method, path, body, signal) {
 export const get = (path, signal) => ask('GET', path, undefined, signal)
 export const store = path => `/api/am/store/v1${path}`
 export const portal = path => `/api/portal/v1${path}`
+export const publisher = path => `/api/am/publisher/v1${path}`
+
+// All pages of a list; the path has a query.
+export async function getAll(path) {
+	const all = []
+	for (;;) {
+		const {list, pagination} = await get(`${path}&limit=1000&offset=${all.length}`)
+		all.push(...list)
+		if (!list.length || all.length >= pagination.total) return all
+	}
+}
 
 let known // a promise: {user, role, groups}, or null
 
@@ -37,4 +51,5 @@ export function person() {
 	return known
 }
 
-export const signInLink = () => `/auth/login?to=${encodeURIComponent(location.pathname + location.search)}`
+export const isPublisher = async () => ['publisher', 'admin'].includes((await person())?.role)
+export const signInLink = () => `/auth/login?to=${encodeURIComponent(location.pathname + location.search + location.hash)}`

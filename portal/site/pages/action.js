@@ -1,0 +1,37 @@
+// Buttons and forms that ask the portal, and show its refusal beside them.
+import {el, show} from './dom.js'
+import {signInLink} from './server.js'
+
+export function failure(error) {
+	if (error.status === 401) return el('p', {class: 'bad', role: 'alert'}, 'You are not signed in. ', el('a', {href: signInLink()}, 'Sign in'))
+	return el('p', {class: 'bad', role: 'alert'}, error.message[0].toUpperCase() + error.message.slice(1))
+}
+
+// A disabled button would lose the keyboard's focus, so a second press is ignored instead.
+function guarded(act, outcome) {
+	return async event => {
+		const control = event.currentTarget
+		event.preventDefault()
+		if (control.hasAttribute('aria-busy')) return
+		control.setAttribute('aria-busy', 'true')
+		show(outcome)
+		try {
+			show(outcome, await act())
+		} catch (error) {
+			show(outcome, failure(error))
+		}
+		control.removeAttribute('aria-busy')
+		if (!control.isConnected && document.activeElement === document.body) document.getElementById('main').focus({preventScroll: true})
+	}
+}
+
+// act may return what to show. question: asked first.
+export function button(text, act, question) {
+	const outcome = el('div', {class: 'outcome'})
+	return [el('button', {type: 'button', onclick: guarded(() => !question || confirm(question) ? act() : null, outcome)}, text), outcome]
+}
+
+export function form(fields, text, act, style) {
+	const outcome = el('div', {'aria-live': 'polite'})
+	return [el('form', {class: style, onsubmit: guarded(act, outcome)}, fields, el('button', {class: 'main'}, text)), outcome]
+}

@@ -1,0 +1,96 @@
+// One application: its usage, its keys, and the APIs that it may call.
+import {button, form} from './action.js'
+import {copyButton, el, facts, select, show, soft, table} from './dom.js'
+import {isLive, newKey} from './key.js'
+import {ask, get, portal, store} from './server.js'
+import {callsOf, readUsage, usageView} from './usage.js'
+import {day, DAY_S, moment, now, stateMark, SUBSCRIPTION_STATES} from './words.js'
+
+const DAYS = 90
+const WARN_S = 30 * DAY_S
+
+// ---- usage ----
+
+const apiName = row => row.api ? el('a', {href: `/devportal/apis/${row.api}`}, `${row.title} ${row.version}`) : `${row.title} ${row.version} (deleted)`
+const share = (remaining, limit) => `${remaining.toLocaleString('en')} of ${limit.toLocaleString('en')}`
+
+function quotaText(quota) {
+	if (!quota) return 'no limit'
+	return quota.resets > now() ? `${share(quota.remaining, quota.limit)} until ${moment(quota.resets)}` : share(quota.limit, quota.limit)
+}
+
+const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', 'Calls', 'Errors', 'Quota left', 'Lowest in this period'], report.rows.map(row =>
+	[apiName(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok, quotaText(row.quota), row.lowest ? `${share(row.lowest.remaining, row.lowest.limit)} on ${day(row.lowest.resets)}` : '–']))]
+
+// ---- keys ----
+
+function keyName(key) {
+	const name = key.kind === 'secret' ? `Secret ${key.id.split('.')[1]}` : `API key ${key.id.slice(-4)}`
+	return key.keyType === 'SANDBOX' ? `${name} (sandbox)` : name
+}
+
+function expiry(key) {
+	if (!key.expires) return 'never'
+	return key.expires > now() + WARN_S ? day(key.expires) : el('span', {class: 'bad'}, isLive(key) ? moment(key.expires) : `expired on ${day(key.expires)}`)
+}
+
+function lastUsed(key, usage) {
+	const place = el('span', {}, '…')
+	usage.then(({keys}) => show(place, keys[key.id] ? moment(keys[key.id]) : key.issued > now() - DAYS * DAY_S ? 'not yet' : `not in ${DAYS} days`), () => show(place, 'not known'))
+	return place
+}
+
+function keysView({id, keys}, usage, again) {
+	const consumerKey = (name, type) => {
+		const text = keys.find(key => key.consumerKey && key.keyType === type)?.consumerKey
+		return text && [name, el('code', {}, text), ' ', copyButton(() => text)]
+	}
+	if (!keys.length) return soft('It has no key. Add one below.')
+	return [facts(consumerKey('Consumer key', 'PRODUCTION'), consumerKey('For the sandbox', 'SANDBOX')),
+		table('Keys', ['Key', 'Created', 'Expires', 'Last call', 'Action'], keys.map(key => [keyName(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, usage),
+			button('Revoke', () => ask('DELETE', portal(`/applications/${id}/keys/${key.id}`)).then(again), `Revoke ${keyName(key)}? Programs that use it are refused within 5 seconds.`)]))]
+}
+
+function keyForm({id, subscriptions}, again) {
+	const takesApiKeys = subscriptions.some(({api}) => api.security.includes('apiKey'))
+	const kind = select({}, [['secret', 'Secret, to fetch tokens'], ['apiKey', 'API key']])
+	const type = select({}, [['PRODUCTION', 'Production'], ['SANDBOX', 'Sandbox']])
+	const days = select({}, [[30, 'In 30 days'], [90, 'In 90 days'], [365, 'In a year'], [0, 'Never']], 365)
+	return form([takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days)], 'Add a key', async () => {
+		const key = await newKey(id, kind.value, Number(days.value), type.value)
+		await again().catch(() => {}) // the key has to be shown in any case
+		return el('div', {class: 'panel'}, key)
+	}, 'row')
+}
+
+// ---- the page ----
+
+function subscriptionsView({subscriptions}, again) {
+	if (!subscriptions.length) return soft('It may call no API yet. ', el('a', {href: '/devportal/'}, 'Find one'), ' and press “Get a key”.')
+	return table('Subscriptions', ['API', 'Tier', 'State', 'Action'], subscriptions.map(({id, api, policy, status}) => [
+		[['BLOCKED', 'CREATED'].includes(api.state) ? `${api.title} ${api.version}` : apiName({...api, api: api.id}), ' ', stateMark(api)], policy, SUBSCRIPTION_STATES[status],
+		button('Unsubscribe', () => ask('DELETE', store(`/subscriptions/${id}`)).then(again),
+			`Unsubscribe from ${api.title}? All tokens of the application are revoked, and its API keys for this API. Its secrets stay.`)]))
+}
+
+export async function applicationPage(main, id) {
+	const path = `/applications/${id}`
+	const application = await get(portal(path))
+	const usage = readUsage(path, DAYS)
+	const keys = el('div', {})
+	const subscriptions = el('div', {})
+	const again = () => get(portal(path)).then(fill)
+	function fill(current) {
+		show(keys, keysView(current, usage, again))
+		show(subscriptions, subscriptionsView(current, again))
+	}
+	fill(application)
+	show(main, el('h1', {}, application.name),
+		usageView({path, days: DAYS, first: usage, column: 'API', nameOf: apiName, details: byApi, empty: 'No calls in this period. A call is counted within half a minute.'}),
+		el('h2', {}, 'Keys'), soft('To replace a key without an outage: add a second one, give it to your program, and revoke the first when it makes no more calls.'),
+		keys, keyForm(application, again),
+		el('h2', {}, 'Subscriptions'), subscriptions,
+		el('div', {class: 'foot'}, button('Delete this application', () => ask('DELETE', store(path)).then(() => location.assign('/devportal/applications')),
+			`Delete ${application.name}? All its keys and tokens are revoked.`)))
+	return application.name
+}

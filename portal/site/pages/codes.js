@@ -1,0 +1,40 @@
+// What a caller can do about an error. The codes are those of gateway/core/fault.c.
+
+// code: [status, cause and remedy]
+const FAULTS = {
+	400: [400, 'The path or the body does not match the document. The response names the field.'],
+	500: [500, 'The response of the backend does not match the document. Tell the publisher.'],
+	101503: [500, 'The backend cannot be reached. Retry later; tell the publisher if it lasts.'],
+	101504: [500, 'The backend did not answer in time. Retry if the call is safe to repeat.'],
+	101505: [500, 'The address of the backend is wrong. Tell the publisher.'],
+	103500: [500, 'A script of the API failed. Send the publisher the X-Request-ID of the response.'],
+	900800: [429, 'All callers together have reached the limit of the API. Wait, then retry.'],
+	900802: [429, 'All callers together have reached the limit of the operation. Wait, then retry.'],
+	900803: [429, 'Your application has reached its limit. Send fewer calls.'],
+	900804: [429, 'Your subscription or address has reached its limit. Send fewer calls, or ask for a higher tier.'],
+	900809: [500, 'A rate limit of the API is not defined. Tell the publisher.'],
+	900900: [500, 'The gateway cannot check credentials now. Retry later; tell the administrator if it lasts.'],
+	900901: [401, 'The token or key is expired, revoked, or from an issuer that this API does not trust. Get a new one.'],
+	900902: [401, 'The request has no credentials. Send them as in the example.'],
+	900907: [401, 'The publisher has blocked or retired the API. Use another version, or ask the publisher.'],
+	900908: [403, 'The token or key was issued without a subscription to this API. Subscribe, then get a new one.'],
+	900910: [403, 'The token lacks the scope. Fetch it with scope=…; some scopes need a group.'],
+	900911: [401, 'User name or password is wrong. The publisher has the list of users.'],
+	900917: [401, 'The operation does not accept this kind of credentials. Send them as in the example.'],
+}
+
+export function remedy(status, code) {
+	if (code === 900901 && status === 403) return 'The API has no backend for this type of key. Use the other type, production or sandbox.'
+	if (FAULTS[code]) return FAULTS[code][1]
+	if (status === 404) return 'Nothing exists at this path. Check the path and the ids in it.'
+	if (status === 499) return 'Your program closed the connection before the response. Give it a longer timeout.'
+	if (status < 500) return 'The request was refused. Compare it with the description of the operation.'
+	return `The ${code ? 'gateway' : 'backend'} failed. Retry later; tell the publisher if it lasts.`
+}
+
+// [status, code, remedy] for each that the gateway may answer to an operation.
+export function faultsOf(api, operation) {
+	const byToken = operation.security.some(way => way !== 'basic')
+	return [!operation.open && 900902, byToken && 900901, operation.security.includes('basic') && 900911, byToken && 900908, operation.scopes && 900910,
+		api.limit && 900800, operation.limit && 900802, 900804, 101503, 101504].filter(Boolean).map(code => [String(FAULTS[code][0]), String(code), FAULTS[code][1]])
+}

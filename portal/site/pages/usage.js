@@ -1,0 +1,56 @@
+// Calls over time, and errors with their remedies.
+import {failure} from './action.js'
+import {remedy} from './codes.js'
+import {el, select, show, soft, table} from './dom.js'
+import {get, portal} from './server.js'
+import {counted, day, DAY_S, moment} from './words.js'
+
+const OUTCOMES = {ok: 'Succeeded', request: 'Your request', gateway: 'Gateway', backend: 'Backend'}
+const PERIODS = [[2, 'Yesterday and today'], [7, '7 days'], [30, '30 days'], [90, '90 days']]
+
+export const sum = numbers => numbers.reduce((all, n) => all + n, 0)
+export const callsOf = counts => sum(Object.keys(OUTCOMES).map(outcome => counts[outcome]))
+export const readUsage = (path, days) => get(portal(`${path}/usage?days=${days}`))
+
+function chart(series, names) {
+	const when = series[1].from - series[0].from < DAY_S ? moment : day
+	const most = Math.max(...series.map(callsOf))
+	const part = (point, outcome) => {
+		const element = el('div', {class: outcome})
+		element.style.height = `${100 * point[outcome] / most}%`
+		return point[outcome] > 0 && element
+	}
+	const outcomes = Object.keys(names)
+	return [
+		el('dl', {class: 'figures'}, outcomes.map(outcome => el('div', {class: outcome}, el('dt', {}, outcome === 'ok' ? names.ok : `Errors: ${names[outcome].toLowerCase()}`),
+			el('dd', {}, sum(series.map(point => point[outcome])).toLocaleString('en'))))),
+		el('div', {class: 'chart', role: 'img', 'aria-label': 'Calls over time; the table below has the numbers'},
+			series.map(point => el('div', {title: `${when(point.from)}: ${counted(callsOf(point), 'call')}`}, outcomes.map(outcome => part(point, outcome))))),
+		el('p', {class: 'axis soft'}, el('span', {}, day(series[0].from)), el('span', {}, `highest: ${counted(most, 'call')}`), el('span', {}, 'today')),
+		el('details', {}, el('summary', {}, 'The chart as a table'), table('Calls over time', ['From', ...Object.values(names)],
+			series.filter(callsOf).reverse().map(point => [when(point.from), ...outcomes.map(outcome => point[outcome])]))),
+	]
+}
+
+function errors(rows, names, column, nameOf) {
+	const lines = rows.flatMap(row => Object.entries(row.errors).map(([error, n]) => {
+		const [where, status, code] = error.split(' ')
+		return status ? [nameOf(row), names[where], Number(code) ? `${status}, code ${code}` : status, n, remedy(Number(status), Number(code))] : [nameOf(row), '', 'others', n, '']
+	})).sort((x, y) => y[3] - x[3])
+	return lines.length > 0 && [el('h3', {}, 'Errors'), table('Errors', [column, 'Cause', 'Status', 'Calls', 'What the caller can do'], lines.slice(0, 100))]
+}
+
+// first: the promise of the report for so many days. A row is named by nameOf, in that column; details(report) adds tables.
+export function usageView({path, days, first, column, nameOf, details, empty, request = OUTCOMES.request}) {
+	const names = {...OUTCOMES, request}
+	const place = el('div', {})
+	const fill = promise => {
+		const own = el('div', {}, soft('Loading…'))
+		show(place, own)
+		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), errors(report.rows, names, column, nameOf)] : soft(empty)),
+			error => show(own, failure(error)))
+	}
+	fill(first)
+	return el('section', {'aria-label': 'Usage'},
+		el('div', {class: 'heading'}, el('h2', {}, 'Usage'), select({'aria-label': 'Period', onchange: event => fill(readUsage(path, event.target.value))}, PERIODS, days)), place)
+}

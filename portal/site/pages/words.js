@@ -1,0 +1,27 @@
+// Times, limits and states as people read them. Days are those of UTC, as in the totals of usage.
+import {el} from './dom.js'
+
+export const DAY_S = 86400
+export const now = () => Date.now() / 1000
+export const day = seconds => new Date(seconds * 1000).toLocaleDateString('en-GB', {dateStyle: 'medium', timeZone: 'UTC'})
+export const moment = seconds => `${new Date(seconds * 1000).toLocaleString('en-GB', {dateStyle: 'medium', timeStyle: 'short', timeZone: 'UTC'})} UTC`
+export const counted = (n, noun) => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`
+
+export function limitText(limit) {
+	if (!limit) return null
+	const time = {1: 'second', 60: 'minute', 3600: 'hour', [DAY_S]: 'day'}[limit.seconds] ?? `${limit.seconds} seconds`
+	return `${limit.bytes ? counted(limit.bytes, 'byte') : counted(limit.count, 'call')} per ${time}`
+}
+
+const WAYS = {jwt: 'an access token', oauth: 'an access token', basic: 'user name and password', apiKey: 'an API key'}
+export const waysText = (ways, between = ', or ') => [...new Set(ways.map(way => WAYS[way] ?? way))].join(between)
+
+export const SUBSCRIPTION_STATES = {UNBLOCKED: 'Active', ON_HOLD: 'Waits for approval', BLOCKED: 'Blocked', PROD_ONLY_BLOCKED: 'Production is blocked', REJECTED: 'Rejected'}
+
+export function stateMark({state, sunset}) {
+	const words = {CREATED: 'Not published', PROTOTYPED: 'Prototype', BLOCKED: 'Blocked', DEPRECATED: sunset ? `Deprecated, ends ${day(sunset)}` : 'Deprecated', RETIRED: 'Retired'}
+	return words[state] && el('span', {class: state === 'PROTOTYPED' ? 'mark' : 'mark warn'}, words[state])
+}
+
+export const apiHeading = api => el('h1', {}, api.title, ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api))
+export const operationName = ({method, path}) => [el('span', {class: 'method'}, method), ' ', el('span', {class: 'path'}, path)]
