@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What the portal costs, to bench/results/portal.md. Takes two minutes; trust the medians.
+# What the portal costs, to bench/results/portal.md. Takes three minutes; trust the medians.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 make -s build/release/bin/portal-svc
@@ -27,4 +27,10 @@ cc -std=c17 -D_GNU_SOURCE -O2 -I. bench/portal/search.c build/release/obj/portal
 	echo 'A real API server, portal-svc behind its nginx, and clients on the same machine, without TLS.'
 	echo
 	bench/portal/serve.sh
+	echo
+	echo '## The catalogue in a browser'
+	echo
+	echo '1,000 APIs with 20 operations each; headless Chromium on the same machine, with TLS.'
+	echo
+	bench/portal/pages.sh
 } >bench/results/portal.md
