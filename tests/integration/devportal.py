@@ -226,6 +226,7 @@ def keys_and_usage(person: Person) -> None:
     person.picture("application")
     person.click("Add a key", "button")
     person.see("has two live secrets")
+    person.see("Copy the secret now")
     assert is_accepted(first) and is_accepted(second)
     person.click("Revoke", "tr[contains(., 'Secret 1')]//button")
     person.confirm()

@@ -56,11 +56,11 @@ function keyForm({id, subscriptions}, again) {
 	const kind = select({}, [['secret', 'Secret, to fetch tokens'], ['apiKey', 'API key']])
 	const type = select({}, [['PRODUCTION', 'Production'], ['SANDBOX', 'Sandbox']])
 	const days = select({}, [[30, 'In 30 days'], [90, 'In 90 days'], [365, 'In a year'], [0, 'Never']], 365)
-	return form([takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days)], 'Add a key', async () => {
-		const key = await newKey(id, kind.value, Number(days.value), type.value)
-		await again().catch(() => {}) // the key has to be shown in any case
-		return el('div', {class: 'panel'}, key)
-	}, 'row')
+	const shown = el('div', {'aria-live': 'polite'}) // stays when the button is pressed again
+	return [form([takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days)], 'Add a key', async () => {
+		shown.prepend(el('div', {class: 'panel'}, await newKey(id, kind.value, Number(days.value), type.value)))
+		await again()
+	}, 'row'), shown]
 }
 
 // ---- the page ----

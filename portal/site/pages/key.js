@@ -65,16 +65,16 @@ const hasKey = (application, api) => application.keys.some(key => key.kind === k
 const obstacle = status => el('p', {}, OBSTACLES[status] ?? 'A publisher has blocked the subscription. Ask them why.')
 const ready = application => el('p', {}, 'You can send the requests below as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
 
+// Returns [a sentence, the view of a new key if one was made].
 async function getKey(api, id, tier, credentials) {
 	const application = await get(portal(`/applications/${id}`))
 	const known = application.subscriptions.find(subscription => subscription.api.id === api.id)
 	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, throttlingPolicy: tier})
-	if (status !== 'UNBLOCKED') return obstacle(status)
+	if (status !== 'UNBLOCKED') return [obstacle(status)]
 	// An API key opens only the APIs that were subscribed to when it was made.
-	const key = kindFor(api) === 'secret' && hasKey(application, api) ? soft('Its secret works for this API with the next token that your program fetches.')
-		: await newKey(id, kindFor(api), DEFAULT_DAYS)
+	const key = kindFor(api) === 'secret' && hasKey(application, api) ? null : await newKey(id, kindFor(api), DEFAULT_DAYS)
 	credentials.use(id)
-	return [ready(application), key]
+	return [[ready(application), !key && soft('Its secret works for this API with the next token that your program fetches.')], key]
 }
 
 // Somebody who comes back can send at once.
@@ -101,6 +101,7 @@ export async function keyPanel(api, credentials) {
 	const showNaming = () => { naming.hidden = name.disabled = choice.value !== '' }
 	const choice = select({onchange: showNaming}, [...own.map(application => [application.applicationId, application.name]), ['', 'A new one']], known?.applicationId)
 	const tier = select({}, api.policies.map(policy => [policy, policy]))
+	const secret = el('div', {}) // stays when the button is pressed again
 	showNaming()
 	return panel(form([el('label', {}, 'Application', choice), naming, api.policies.length > 1 && el('label', {}, 'Tier', tier)], 'Get a key', async () => {
 		if (!choice.value) {
@@ -108,7 +109,8 @@ export async function keyPanel(api, credentials) {
 			choice.selectedIndex = 0
 			showNaming()
 		}
-		show(state)
-		return getKey(api, choice.value, tier.value, credentials)
-	}, 'row'), state)
+		const [text, key] = await getKey(api, choice.value, tier.value, credentials)
+		show(state, text)
+		if (key) show(secret, key)
+	}, 'row'), el('div', {'aria-live': 'polite'}, state, secret))
 }
