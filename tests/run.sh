@@ -41,14 +41,17 @@ stage "conformance of the gateway" "${make[@]}" conformance
 if [[ -n ${FULL:-} ]]; then
 	stage "tokens of Keycloak" "${make[@]}" conformance CASES=keycloak
 	stage "people of Keycloak at the portal" "${make[@]}" sign-in
-	stage "simulation: 10,000 more seeds" "${make[@]}" -j2 soak FROM=1001 SEEDS=10000
-	stage "sanitizers: conformance of the gateway" "${sanitized[@]}" conformance
+	stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j2 conformance
 	stage "sanitizers: integration, real servers" "${sanitized[@]}" -j2 integration
 	stage "valgrind: no leak on SIGTERM" "${make[@]}" leaks
-	stage "fuzzers, a minute each" "${make[@]}" -j2 fuzz TIME=60
 fi
 stage_join "scenarios on the cluster"
-[[ -z ${FULL:-} ]] || stage "scenarios with sanitized services" tests/e2e/sanitized.sh
+if [[ -n ${FULL:-} ]]; then
+	stage_begin "scenarios with sanitized services" tests/e2e/sanitized.sh
+	stage "simulation: 10,000 more seeds" nice "${make[@]}" -j2 soak FROM=1001 SEEDS=10000
+	stage "fuzzers, a minute each" nice "${make[@]}" -j2 fuzz TIME=60
+	stage_join "scenarios with sanitized services"
+fi
 
 printf '  %-50s %5s\n' "in all" "$(minutes $((SECONDS - stages_started)))"
 
