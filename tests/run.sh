@@ -9,11 +9,11 @@ STAGE_LOGS=$PWD/build/logs/test
 rm -rf "$STAGE_LOGS"
 programs=(nats etcd kubernetes coredns kaniko metrics-server metallb kstatus otel)
 counterparts=(moto axe)
-STAGES=13
+STAGES=12
 if [[ -n ${FULL:-} ]]; then
 	programs+=(contour)
 	counterparts+=(keycloak)
-	STAGES=21
+	STAGES=20
 fi
 # shellcheck source=deploy/stage.sh
 . deploy/stage.sh
