@@ -5,6 +5,7 @@
 #
 #   CLUSTER=existing   the cluster of $KUBECONFIG instead of the local one
 #   FULL=1             the long versions, and the scenarios that only a full run has ("# full: why"); those run by name as well
+#   WITHOUT=62         not those whose name begins so
 #   LANES=3            how many run side by side
 #   B=build/release    where load, apictl and images.env are
 set -euo pipefail
@@ -33,6 +34,7 @@ is_marked() { grep -q "^# $1: " "$2"; }
 side_by_side=() alone=() long=()
 for scenario in "$here"/[0-9][0-9]-*.sh; do
 	[[ ${scenario##*/} == *$pattern* ]] || continue
+	[[ -z ${WITHOUT:-} || ${scenario##*/} != "$WITHOUT"* ]] || continue
 	[[ -n ${FULL:-}$pattern ]] || ! is_marked full "$scenario" || continue
 	if is_marked alone "$scenario"; then
 		alone+=("$scenario")

@@ -38,7 +38,8 @@ install_from "$san"
 loosen
 status=0
 (($#)) || set -- ""
-for pattern in "$@"; do tests/e2e/run.sh "$pattern" || status=$?; done
+# The upgrade would replace the sanitized services, and their reports with them.
+for pattern in "$@"; do WITHOUT=62-upgrade tests/e2e/run.sh "$pattern" || status=$?; done
 found=$(reports)
 if [[ -n $found ]]; then
 	echo "not ok - sanitizers report nothing"
