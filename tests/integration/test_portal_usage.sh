@@ -9,7 +9,7 @@ set -uo pipefail
 # shellcheck source=tests/integration/portal.sh
 . tests/integration/portal.sh
 
-for name in one two three; do
+for name in one two three many{0..9}; do
 	echo "{apiVersion: wso2.com/v1alpha1, kind: PortalAPI, metadata: {name: $name}, spec: {title: $name, version: v1, api: store}}" | sed '1i ---'
 done | k apply -f - >"$TMP/objects.log" || exit 1
 start_streams
@@ -67,14 +67,26 @@ test_4_replicas_that_are_killed_lose_nothing() {
 	eventually has_calls three 120
 }
 
-test_5_counting_goes_on_when_the_stream_of_events_is_lost() {
+# More events than one round reads, and more totals than one batch writes.
+test_5_a_backlog_is_added_up_in_parts() {
+	local days
 	cursor '{"after": 90}' # without a lease to wait for
+	for days in {1..45}; do
+		publish "$(event many "$days" | jq -c '.usage |= [range(1000) as $i | .[0] | .api += "\($i % 10)"]')"
+	done
+	start_portal fourth
+	eventually has_calls many0 13500
+	eventually has_calls many9 13500
+}
+
+test_6_counting_goes_on_when_the_stream_of_events_is_lost() {
+	cursor '{"after": 90}'
 	kill "$bus_pid"
 	eventually grep 'Server Exiting' "$TMP/nats.log"
 	rm -r "$TMP"/bus/jetstream/*/streams/USAGE
 	start nats nats-server -c "$TMP/nats.conf"
 	eventually publish "$(event one)"
-	start_portal fourth
+	start_portal fifth
 	eventually has_calls one 156
 }
 
