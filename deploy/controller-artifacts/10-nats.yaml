@@ -56,7 +56,7 @@ data:
     http: 0.0.0.0:8222
     max_payload: 128KB
 
-    # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 656 MB.
+    # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 592 MB.
     jetstream { store_dir: /data, max_mem: 16MB, max_file: 900MB, sync_interval: always }
 
     # Three servers instead of one:
@@ -225,7 +225,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "84dfa4a4ee3815c4"
+        apim.wso2.com/config-hash: "17a55f15ca42299a"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false

@@ -16,7 +16,8 @@
 enum {
 	MAX_LIST = 5,
 	/* JetStream errors */
-	STREAM_DIFFERS = 10058,
+	STREAM_UNKNOWN = 10059,
+	NO_STORAGE = 10047,
 	SUBJECTS_OVERLAP = 10065,
 	CONSUMER_DIFFERS = 10012,
 	CONSUMER_UNKNOWN = 10014,
@@ -38,12 +39,15 @@ static const struct stream streams[] = {
 		{ "evt.api.>", "evt.build.>", "evt.deploy.>", "evt.endpoint.>", "evt.portal.>" },
 		-1, 64 * MIB, 7 * DAY_S },
 	{ BUS_STREAM_USAGE, { "evt.usage.>" }, 10000, 64 * MIB, DAY_S },
-	{ BUS_STREAM_TOTALS, { "totals.>" }, 1, 256 * MIB, 91 * DAY_S },
 	{ "DLQ",
 		{ "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.>",
 			"$JS.EVENT.ADVISORY.CONSUMER.MSG_TERMINATED.>" },
 		-1, 16 * MIB, 14 * DAY_S },
 };
+
+/* Only the portal needs it. Its size leaves room for a second WORK: see ensure_stream, and the
+ * first release, which creates streams that exist. */
+static const struct stream totals = { BUS_STREAM_TOTALS, { "totals.>" }, 1, 192 * MIB, 91 * DAY_S };
 
 struct consumer {
 	const char *name;
@@ -81,27 +85,21 @@ static const char *stream_config(struct arena *a, const struct stream *s, int re
 		s->max_age_s * NS_PER_S, BUS_MAX_MESSAGE, DEDUPLICATION_S * NS_PER_S, replicas);
 }
 
-/* *ret_taken: another stream has some of its subjects. */
+/* *ret_code: the JetStream error, or 0. */
 static bool ensure_stream(
-	struct bus *b, const struct stream *s, int replicas, bool *ret_taken, struct err *err)
+	struct bus *b, const struct stream *s, int replicas, int64_t *ret_code, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *config = stream_config(a, s, replicas);
 	const struct json *answer;
-	int64_t code;
-	bool ok;
 
-	*ret_taken = false;
-
-	/* Creating what is there with the same configuration is a success. */
-	if (link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.CREATE.%s", s->name), config,
-		    &answer, &code, err))
+	/* The server reserves storage for a stream that is to be created, even if it exists. */
+	if (link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.UPDATE.%s", s->name), config,
+		    &answer, ret_code, err))
 		return true;
-	ok = code == STREAM_DIFFERS &&
-	     link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.UPDATE.%s", s->name), config,
-		     &answer, &code, err);
-	*ret_taken = !ok && code == SUBJECTS_OVERLAP;
-	return ok;
+	return *ret_code == STREAM_UNKNOWN &&
+	       link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.CREATE.%s", s->name), config,
+		       &answer, ret_code, err);
 }
 
 /* The first other stream that has some of its subjects; NULL: the server does not say. */
@@ -140,14 +138,13 @@ static bool ensure_streams(
 	struct bus *b, int replicas, const struct stream **ret_taken, struct err *err)
 {
 	bool done[ARRAY_LEN(streams)] = { false };
-	bool is_taken;
+	int64_t code = 0;
 
 	for (size_t round = 0; round < ARRAY_LEN(streams); round++) {
 		*ret_taken = NULL;
 		for (size_t i = 0; i < ARRAY_LEN(streams); i++) {
-			done[i] =
-				done[i] || ensure_stream(b, &streams[i], replicas, &is_taken, err);
-			if (!done[i] && !is_taken)
+			done[i] = done[i] || ensure_stream(b, &streams[i], replicas, &code, err);
+			if (!done[i] && code != SUBJECTS_OVERLAP)
 				return err_wrap(err, "stream %s", streams[i].name);
 			if (!done[i] && !*ret_taken)
 				*ret_taken = &streams[i];
@@ -195,6 +192,17 @@ static bool ensure_consumer(struct bus *b, const struct consumer *c, struct err 
 	return link_ask_api(b, a, create, config, &answer, &code, err);
 }
 
+static bool ensure_totals(struct bus *b, int replicas, struct err *err)
+{
+	int64_t code;
+
+	if (ensure_stream(b, &totals, replicas, &code, err))
+		return true;
+	if (err->code == ERR_DENIED || code == NO_STORAGE || code == SUBJECTS_OVERLAP)
+		err->code = ERR_CONFLICT;
+	return err_wrap(err, "stream %s, without which the portal shows no usage", totals.name);
+}
+
 bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
 {
 	const struct stream *without;
@@ -206,5 +214,6 @@ bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
 	for (size_t i = 0; i < ARRAY_LEN(consumers); i++)
 		if (!ensure_consumer(b, &consumers[i], err))
 			return err_wrap(err, "consumer %s", consumers[i].name);
-	return !without || taken(b, without, ERR_CONFLICT, err);
+	return ensure_totals(b, replicas, err) &&
+	       (!without || taken(b, without, ERR_CONFLICT, err));
 }

@@ -29,7 +29,7 @@ enum {
 /* Creates or updates all streams and consumers; idempotent. `replicas`: of the streams, 1 or 3.
  * ERR_CONFLICT: a stream that is not ours has subjects of one of ours and takes what is published
  * there, as after the way back from a newer version; WORK and its consumers are as they should be,
- * so wakes go on. err says which stream and what to do. */
+ * so wakes go on. err says which stream and what to do. The same if the server refuses TOTALS. */
 bool bus_ensure_topology(struct bus *b, int replicas, struct err *err) MUST_CHECK;
 
 #endif

@@ -26,6 +26,7 @@ event() { printf '{"to": "%s", "usage": [{"api": "%s", "version": "v1", "status"
 usage() { ask GET "/api/portal/v1/apis/$(ask GET "/api/portal/v1/apis?q=$1" -b "$TMP/jar" | jq -r '.apis[0].id')/usage?days=90" -b "$TMP/jar"; }
 has_calls() { same "$2" "$(usage "$1" | jq '[.rows[].calls.ok] | add')"; }
 cursor() { as_user portal-svc "$PORTAL_SVC_PASSWORD" publish totals.cursor "$1"; }
+has_wakes() { as_user security-svc "$SECURITY_SVC_PASSWORD" request --raw "\$JS.API.CONSUMER.INFO.WORK.security-svc" '' </dev/null | jq -e '.num_pending > 0'; }
 eventually publish 'no JSON' || exit 1
 
 start_portal first
@@ -88,6 +89,20 @@ test_6_counting_goes_on_when_the_stream_of_events_is_lost() {
 	eventually publish "$(event one)"
 	start_portal fifth
 	eventually has_calls one 156
+}
+
+test_7_a_bus_without_room_for_totals_serves_the_operator() {
+	local bus
+	bus=127.0.0.1:$(free_port)
+	sed "s|^listen:.*|listen: $bus|; s|$TMP/bus|$TMP/small|; s|max_file: [0-9]*MB|max_file: 450MB|" "$TMP/nats.conf" >"$TMP/small.conf"
+	start small nats-server -c "$TMP/small.conf"
+	# The second watcher finds the streams of the first.
+	for name in first second; do
+		k create namespace "$name"
+		start "watcher-$name" env NATS_URL="nats://$bus" NATS_USER=watcher NATS_PASSWORD="$WATCHER_PASSWORD" POD_NAME=watcher SYSTEM_NAMESPACE="$name" LISTEN_PORT=-1 "$bin/watcher"
+		eventually grep 'stream TOTALS, without which' "$TMP/watcher-$name.log"
+	done
+	eventually has_wakes
 }
 
 run_tests
