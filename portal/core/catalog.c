@@ -232,6 +232,10 @@ static bool gather(void *arg, const char *text, size_t n)
 		e->import = e->document;
 		e->is_state = meta_annotation(object, CATALOG_STATE_OF) != NULL;
 		e->own_state = meta_annotation(object, CATALOG_STATE_OVER);
+		if (meta_annotation(object, CATALOG_JOINED)) {
+			e->visibility = VISIBLE_TO_ROLES;
+			e->roles = (struct vec){ .n = 0 };
+		}
 		vec_add(a, &g->imported, e);
 	} else {
 		vec_add(a, &g->running, e);

@@ -29,6 +29,10 @@
  * "over". */
 #define CATALOG_SETTINGS "apim.wso2.com/settings"
 
+/* Annotation of an import that has joined a running API, whose visibility it then has. Without
+ * that API only publishers see it: its own visibility may be wider. */
+#define CATALOG_JOINED "apim.wso2.com/joined"
+
 struct arena;
 struct catalog;
 struct indexer;

@@ -266,6 +266,9 @@ void record_write(struct txn *t, const struct record *r)
 			arena_printf(t->arena, "%s/%s", r->entry->api.ns, r->entry->api.name));
 	if (r->entry && r->entry->api.name)
 		json_set_str(t->arena, annotations, CATALOG_STATE_OVER, r->entry->own_state);
+	if ((r->entry && r->entry->api.name) ||
+		(!r->changed_store && meta_annotation(r->object, CATALOG_JOINED)))
+		json_set_str(t->arena, annotations, CATALOG_JOINED, "true");
 	/* First, as it decides who was first: the loser's project must not stay. */
 	write_object(t, r->object,
 		json_format(t->arena,

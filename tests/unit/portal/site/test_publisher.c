@@ -81,6 +81,21 @@ static void console_stays_below_the_base_path(void **state)
 	assert_int_equal(ask(s, "POST", call, "{'method':'GET','path':'/..?a'}").status, 400);
 }
 
+static void deleting_an_api_does_not_publish_its_import(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", ",'visibility':'roles','roles':['staff']");
+
+	assert_int_equal(
+		import_project(s, "overwrite=true", "Shop", "v1", "PUBLISHED").status, 200);
+	portal_learn(&s->portal, (struct ref){ KIND_PORTAL_API, "shop", "a0" }, NULL);
+	assert_int_equal(open_as_subscriber(s, api).status, 404);
+	assert_int_equal(set(s, api, "{'approval':true}").status, 200);
+	assert_int_equal(open_as_subscriber(s, api).status, 404);
+	assert_int_equal(set(s, api, "{'audience':{'visibility':'signedIn'}}").status, 200);
+	assert_int_equal(open_as_subscriber(s, api).status, 200);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -88,6 +103,7 @@ int main(void)
 		SCENE_TEST(invalid_settings_are_refused),
 		SCENE_TEST(deprecation_reaches_gateways_and_subscribers),
 		SCENE_TEST(console_stays_below_the_base_path),
+		SCENE_TEST(deleting_an_api_does_not_publish_its_import),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
