@@ -71,6 +71,20 @@ void site_application(struct txn *t)
 				subscriptions_json(t, &app)));
 }
 
+/* A misspelt field would make a secret for production that never expires. */
+static bool fields_are_known(struct txn *t)
+{
+	json_foreach (v, t->json)
+		if (!str_eq(json_key(v), "validityDays") &&
+			!(str_eq(json_key(v), "keyType") && json_is_str(v))) {
+			fault_reply(t, 400,
+				"%.50s: the fields are keyType (a string) and validityDays (a number)",
+				json_key(v));
+			return false;
+		}
+	return true;
+}
+
 static bool read_expiry(struct txn *t, int64_t *ret_s)
 {
 	const struct json *v = json_get(t->json, "validityDays");
@@ -94,8 +108,9 @@ void site_secret_add(struct txn *t)
 	int64_t expires_s;
 	const char *secret;
 
-	if (!key_type_read(t, type_name ? type_name : "PRODUCTION", &type) ||
-		!read_expiry(t, &expires_s) || !application_open(t, t->params[0], &app))
+	if (!application_open(t, t->params[0], &app) || !fields_are_known(t) ||
+		!key_type_read(t, type_name ? type_name : "PRODUCTION", &type) ||
+		!read_expiry(t, &expires_s))
 		return;
 	if (!key_add_secret(key_prepare(t, &app, type), t->now_s, expires_s)) {
 		fault_reply(t, 409,

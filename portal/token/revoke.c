@@ -31,6 +31,8 @@ bool client_secret_revoke(struct txn *t, struct application *app, enum key_type 
 		(long long)k->secrets[i].generation);
 
 	key_remove_secret(k, i);
+	if (k->n_secrets == 0) /* tokens of secrets that were replaced may still be valid */
+		return client_tokens_revoke(t, app, type);
 	return marks_set(t, MARK_REVOKED, (struct mark){ tokens, 1, t->now_s + ACCESS_MAX_LIFE_S });
 }
 

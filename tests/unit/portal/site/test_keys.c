@@ -86,6 +86,7 @@ static void expired_secret_is_refused_and_makes_room(void **state)
 	const struct json *brief = add(s, app, "{'validityDays':1}").json;
 
 	assert_int_equal(add(s, app, "{'validityDays':-1}").status, 400);
+	assert_int_equal(add(s, app, "{'validitydays':1}").status, 400);
 	assert_non_null(token_of(s, brief));
 	s->memory.now_ms += 86400 * 1000LL;
 	assert_null(token_of(s, brief));
@@ -112,6 +113,25 @@ static void keys_are_listed_without_secrets_and_revoked_by_id(void **state)
 	assert_non_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, text_of(api_key, "id")));
 }
 
+static void last_secret_ends_the_tokens_of_earlier_ones(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const char *token = token_of(s, add(s, app, "{}").json);
+	struct answer shown;
+
+	for (int i = 0; i < 2; i++)
+		ask(s, "POST",
+			arena_printf(s->a,
+				"/api/am/store/v1/applications/%s/keys/PRODUCTION/regenerate-secret",
+				app),
+			"{}");
+	shown = ask(s, "GET", arena_printf(s->a, "/api/portal/v1/applications/%s", app), NULL);
+	json_foreach (key, json_get(shown.json, "keys"))
+		assert_int_equal(revoke_key(s, app, key), 204);
+	assert_false(is_active(s, add(s, app, "{}").json, token));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -119,6 +139,7 @@ int main(void)
 		SCENE_TEST(revoked_secret_never_returns),
 		SCENE_TEST(expired_secret_is_refused_and_makes_room),
 		SCENE_TEST(keys_are_listed_without_secrets_and_revoked_by_id),
+		SCENE_TEST(last_secret_ends_the_tokens_of_earlier_ones),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
