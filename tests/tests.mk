@@ -1,7 +1,8 @@
 # ---- integration: against real servers, started and stopped by tests/integration/with-*.sh ----
 # Every test file has servers of its own, so any number of them can run at once.
 integration_c  := $(patsubst %,$B/%.log,$(call matching,$(INTEGRATION)))
-integration_sh := $(patsubst %,$B/%.log,$(call matching,$(wildcard tests/integration/test_*.sh)))
+# make try runs the ordinary build only.
+integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(wildcard tests/integration/test_*.sh))))
 .PHONY: integration $(integration_c) $(integration_sh)
 integration: $(integration_sh) $(integration_c) ## tests against a real API server and message bus (T=text: as for unit)
 	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null

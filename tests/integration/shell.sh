@@ -16,6 +16,9 @@ trap 'rm -rf "$TMP"' EXIT
 export HOME=$TMP KUBECACHEDIR=$TMP/kubectl-cache
 unset XDG_CONFIG_HOME
 
+# AddressSanitizer reserves terabytes and keeps freed memory, so bounds of memory hold only without it.
+is_sanitized() { [[ ${APICTL:-} == */san-* ]]; }
+
 # expect TEXT CMD…: CMD succeeds and prints exactly TEXT.
 expect() {
 	local want=$1 got

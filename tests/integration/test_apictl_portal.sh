@@ -90,7 +90,7 @@ test_a_folder_that_is_no_project_is_not_read_to_its_end() {
 	mkdir big many
 	truncate -s 60M big/{1..20}
 	touch many/{1..1001}
-	refuses 1 'big: has more than 1000 files or 8 MB' bash -c 'ulimit -v 900000; apictl import-api -f big -e k8s'
+	refuses 1 'big: has more than 1000 files or 8 MB' bash -c "$(is_sanitized || echo 'ulimit -v 900000;') apictl import-api -f big -e k8s"
 	refuses 1 'many: has more than 1000 files or 8 MB' apictl import-api -f many -e k8s
 }
 

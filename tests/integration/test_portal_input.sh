@@ -34,7 +34,7 @@ test_body_of_100_mb_is_refused_at_once() {
 	status_is 413
 	ask POST "$import" -H 'Transfer-Encoding: chunked' -F "file=@$TMP/large" >/dev/null
 	status_is 413
-	(($(memory_mb) < 64))
+	is_sanitized || (($(memory_mb) < 64))
 }
 
 test_parallel_uploads_without_credentials_take_little_memory() {
@@ -48,7 +48,7 @@ test_parallel_uploads_without_credentials_take_little_memory() {
 	sort "$TMP/uploads" | uniq -c
 	fails grep -vE '401|429|503' "$TMP/uploads"
 	grep 401 "$TMP/uploads"
-	(($(memory_mb) < 128)) || { echo "$(memory_mb) MB"; return 1; }
+	is_sanitized || (($(memory_mb) < 128)) || { echo "$(memory_mb) MB"; return 1; }
 	# What they held is free again.
 	ask POST "$import" -F "file=@$TMP/allowed" >/dev/null
 	status_is 401
