@@ -113,7 +113,7 @@ static void reply(struct txn *t, const struct txn_fetch *f)
 {
 	if (f->status == 0) {
 		fault_reply(t, 502,
-			"the portal got no complete response from the gateway (%s): try again, or use the curl line",
+			"no response within 5 seconds and 256 kB: the backend may be slow or down; the curl line has no such limits (%s)",
 			f->body);
 		return;
 	}

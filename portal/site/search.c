@@ -55,13 +55,31 @@ static bool operation_has(const struct json *o, const char *word)
 	       has(json_get_str(o, "method"), word);
 }
 
+/* A path as a program calls it, with or without the base path: "/store/products/501". */
+static bool operation_serves(const struct entry *e, const struct json *o, const char *path)
+{
+	const char *template = *path == '/' ? json_get_str(o, "path") : NULL;
+
+	if (!template)
+		return false;
+	if (str_starts(path, e->context) && path[strlen(e->context)] == '/')
+		path += strlen(e->context);
+	while (*path && (*template == '{' || *template == *path)) {
+		const bool is_parameter = *template == '{';
+
+		template += is_parameter ? strcspn(template, "/") : 1;
+		path += is_parameter ? strcspn(path, "/") : 1;
+	}
+	return !*template && !*path;
+}
+
 /* Each word is in the operation or in its API, and at least one in the operation. */
 static bool operation_fits(const struct entry *e, const struct json *o, const struct words *words)
 {
 	bool own = false;
 
 	for (size_t i = 0; i < words->n; i++) {
-		bool here = operation_has(o, words->at[i]);
+		bool here = operation_has(o, words->at[i]) || operation_serves(e, o, words->at[i]);
 
 		if (!here && !api_has(e, words->at[i]))
 			return false;
@@ -131,7 +149,9 @@ void site_api(struct txn *t)
 
 	if (!e || !people_may_open(&t->caller, e)) {
 		fault_reply(t, 404, "there is no API \"%.100s\"%s", t->params[0],
-			t->caller.user ? "" : " that everybody may see: sign in");
+			t->caller.user
+				? " that you may see: it may be deleted, blocked or restricted to some groups"
+				: " that everybody may see: sign in");
 		return;
 	}
 	api = shown(t->arena, e);

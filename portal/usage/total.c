@@ -16,6 +16,7 @@ enum {
 	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors and keys each, with their numbers */
 	NUMBER_BYTES = 20,
 	HOUR_S = 3600,
+	STATUS_CLIENT_GAVE_UP = 499, /* while the gateway waited for the backend */
 	FAULT_BAD_RESPONSE = 500,
 	FAULT_BACKEND_FIRST = 101503,
 	FAULT_BACKEND_LAST = 101505,
@@ -135,7 +136,7 @@ static const char *outcome_of(int64_t status, int64_t fault)
 {
 	if (status < 400)
 		return "ok";
-	if (status < 500)
+	if (status < STATUS_CLIENT_GAVE_UP)
 		return fault == FAULT_API_BLOCKED ? "gateway" : "request";
 	return fault == 0 || fault == FAULT_BAD_RESPONSE ||
 			       (fault >= FAULT_BACKEND_FIRST && fault <= FAULT_BACKEND_LAST)

@@ -160,7 +160,7 @@ def sample(person: Person) -> None:
     person.click("/products", "a[not(contains(., '{'))]")
     person.see("gateway image sha256:")
     person.click("Send", "details[@open]//button")
-    person.see("Get a key first")
+    person.see("This call needs a key")
     person.get_key(os.environ["TITLE"])
     person.see("Copy the secret now")
     person.click("Send", "details[@open]//button")
@@ -261,6 +261,10 @@ def publisher(person: Person) -> None:
     person.click("Get a key", "button")
     person.see("Copy the API key now")
     person.send("/shelves", "200 in")
+    person.click("Get a key", "button")
+    person.see("It has a key already")
+    person.click("Scanner", "a")
+    assert person.see("API key", "table").text.count("Revoke") == 1
 
     person.go(f"/publisher/apis/{api}/overview")
     person.see_in_usage("Scanner (admin)")

@@ -2,9 +2,10 @@
 import {el, show} from './dom.js'
 import {signInLink} from './server.js'
 
+// The portal's messages begin in lower case, some of them with a name that has to stay so.
 export function failure(error) {
 	if (error.status === 401) return el('p', {class: 'bad', role: 'alert'}, 'You are not signed in. ', el('a', {href: signInLink()}, 'Sign in'))
-	return el('p', {class: 'bad', role: 'alert'}, error.message[0].toUpperCase() + error.message.slice(1))
+	return el('p', {class: 'bad', role: 'alert'}, error.message.replace(/^(there|the|no|an?|usage|application|too) /, word => word[0].toUpperCase() + word.slice(1)))
 }
 
 // A disabled button would lose the keyboard's focus, so a second press is ignored instead.

@@ -23,7 +23,7 @@ export async function apiPage(main, id) {
 	const context = {api, root: root ?? {}, address: address ?? `https://GATEWAY${api.context.replace(/\/$/, '')}`, credentials}
 	const views = api.operations.map(operation => operationView(context, {security: operation.open ? [] : api.security, ...operation}))
 	show(main, apiHeading(api), notice(api),
-		api.description.split(/\n\s*\n/).filter(Boolean).map(text => el('p', {}, text)),
+		api.description.split(/\n\s*\n/).filter(Boolean).map(text => el('p', {class: 'lines'}, text)),
 		facts(
 			['Address', address ? [el('code', {}, address), ' ', copyButton(() => address)] : api.hasGateway ? 'none outside of the cluster' : 'no gateway serves it yet'],
 			['Callers send', api.hasGateway && (waysText(api.security) || 'nothing: it is open')],

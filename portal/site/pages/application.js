@@ -1,7 +1,7 @@
 // One application: its usage, its keys, and the APIs that it may call.
 import {button, form} from './action.js'
 import {copyButton, el, facts, select, show, soft, table} from './dom.js'
-import {isLive, newKey} from './key.js'
+import {isLive, isOfConsole, newKey} from './key.js'
 import {ask, get, portal, store} from './server.js'
 import {callsOf, readUsage, usageView} from './usage.js'
 import {day, DAY_S, moment, now, stateMark, SUBSCRIPTION_STATES} from './words.js'
@@ -40,7 +40,8 @@ function lastUsed(key, usage) {
 	return place
 }
 
-function keysView({id, keys}, usage, again) {
+function keysView({id, keys: all}, usage, again) {
+	const keys = all.filter(key => !isOfConsole(key))
 	const consumerKey = (name, type) => {
 		const text = keys.find(key => key.consumerKey && key.keyType === type)?.consumerKey
 		return text && [name, el('code', {}, text), ' ', copyButton(() => text)]
@@ -68,7 +69,7 @@ function keyForm({id, subscriptions}, again) {
 function subscriptionsView({subscriptions}, again) {
 	if (!subscriptions.length) return soft('It may call no API yet. ', el('a', {href: '/devportal/'}, 'Find one'), ' and press “Get a key”.')
 	return table('Subscriptions', ['API', 'Tier', 'State', 'Action'], subscriptions.map(({id, api, policy, status}) => [
-		[['BLOCKED', 'CREATED'].includes(api.state) ? `${api.title} ${api.version}` : apiName({...api, api: api.id}), ' ', stateMark(api)], policy, SUBSCRIPTION_STATES[status],
+		[['BLOCKED', 'CREATED'].includes(api.state) ? `${api.title} ${api.version}` : apiName({...api, api: api.id}), ' ', stateMark(api)], policy, api.state === 'RETIRED' ? 'Ended' : SUBSCRIPTION_STATES[status],
 		button('Unsubscribe', () => ask('DELETE', store(`/subscriptions/${id}`)).then(again),
 			`Unsubscribe from ${api.title}? All tokens of the application are revoked, and its API keys for this API. Its secrets stay.`)]))
 }

@@ -2,7 +2,7 @@
 
 // code: [status, cause and remedy]
 const FAULTS = {
-	400: [400, 'The path or the body does not match the document. The response names the field.'],
+	400: [400, 'The path has a character that is not allowed, or the body does not match the document.'],
 	500: [500, 'The response of the backend does not match the document. Tell the publisher.'],
 	101503: [500, 'The backend cannot be reached. Retry later; tell the publisher if it lasts.'],
 	101504: [500, 'The backend did not answer in time. Retry if the call is safe to repeat.'],
@@ -27,7 +27,7 @@ export function remedy(status, code) {
 	if (code === 900901 && status === 403) return 'The API has no backend for this type of key. Use the other type, production or sandbox.'
 	if (FAULTS[code]) return FAULTS[code][1]
 	if (status === 404) return 'Nothing exists at this path. Check the path and the ids in it.'
-	if (status === 499) return 'Your program closed the connection before the response. Give it a longer timeout.'
+	if (status === 499) return 'The backend had not answered when the caller stopped waiting. Wait longer; tell the publisher if it lasts.'
 	if (status < 500) return 'The request was refused. Compare it with the description of the operation.'
 	return `The ${code ? 'gateway' : 'backend'} failed. Retry later; tell the publisher if it lasts.`
 }

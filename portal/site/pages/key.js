@@ -9,24 +9,26 @@ const DEFAULT_DAYS = 365
 const CONSOLE_S = 600
 const OBSTACLES = {
 	ON_HOLD: 'A publisher has to approve the subscription first. Come back then to get the key.',
-	REJECTED: 'A publisher has rejected the subscription. Ask them why.',
+	REJECTED: 'A publisher has rejected the subscription. To ask again, unsubscribe on the page of the application first.',
 }
 
 export const isLive = key => !key.expires || key.expires > now()
+export const isOfConsole = key => key.kind === 'apiKey' && key.expires - key.issued === CONSOLE_S
 export const takesTokens = ways => ways.includes('jwt') || ways.includes('oauth')
 export const createApplication = async name => (await ask('POST', store('/applications'), {name})).applicationId
 
+const scopesOf = api => [...new Set(api.operations.flatMap(operation => operation.scopes ?? []))]
 const copyable = value => [el('code', {}, value.length > 60 ? `${value.slice(0, 40)}…` : value), ' ', copyButton(() => value)]
 const issueApiKey = async (application, seconds, type = 'PRODUCTION') =>
 	(await ask('POST', store(`/applications/${application}/api-keys/${type}/generate`), {validityPeriod: seconds})).apikey
 
 // Makes a key of kind 'secret' or 'apiKey', and returns the only view that there will be of it. days 0: no end.
-export async function newKey(application, kind, days, keyType = 'PRODUCTION') {
+export async function newKey(application, kind, days, keyType, scopes = []) {
 	const once = noun => el('p', {}, el('strong', {}, `Copy the ${noun} now: it is not shown again.`), days > 0 && ` It expires in ${days} days.`)
 	if (kind === 'apiKey') return [once('API key'), facts(['API key', copyable(await issueApiKey(application, days * DAY_S || -1, keyType))])]
 	const {consumerKey, consumerSecret} = await ask('POST', portal(`/applications/${application}/keys`), {keyType, validityDays: days})
 	return [once('secret'), facts(['Consumer key', copyable(consumerKey)], ['Consumer secret', copyable(consumerSecret)]),
-		soft('Your program fetches tokens with both: ', el('code', {}, `curl -k ${location.origin}/oauth2/token -u KEY:SECRET -d grant_type=client_credentials`))]
+		soft('Your program fetches tokens with both: ', el('code', {}, `curl -k ${location.origin}/oauth2/token -u KEY:SECRET -d grant_type=client_credentials`, scopes.length > 0 && ` -d 'scope=${scopes.join(' ').replaceAll("'", '%27')}'`))]
 }
 
 // Short-lived credentials for the consoles of one API. Event "change": they are another application's now.
@@ -55,13 +57,12 @@ export class Credentials extends EventTarget {
 
 	async #issue(kind) {
 		if (kind === 'apiKey') return issueApiKey(this.application, CONSOLE_S)
-		const scopes = [...new Set(this.#api.operations.flatMap(operation => operation.scopes ?? []))]
-		return (await ask('POST', store(`/applications/${this.application}/keys/PRODUCTION/generate-token`), {validityPeriod: CONSOLE_S, scopes})).accessToken
+		return (await ask('POST', store(`/applications/${this.application}/keys/PRODUCTION/generate-token`), {validityPeriod: CONSOLE_S, scopes: scopesOf(this.#api)})).accessToken
 	}
 }
 
 const kindFor = api => takesTokens(api.security) ? 'secret' : 'apiKey'
-const hasKey = (application, api) => application.keys.some(key => key.kind === kindFor(api) && key.keyType === 'PRODUCTION' && isLive(key))
+const hasKey = (application, api) => application.keys.some(key => key.kind === kindFor(api) && key.keyType === 'PRODUCTION' && isLive(key) && !isOfConsole(key))
 const obstacle = status => el('p', {}, OBSTACLES[status] ?? 'A publisher has blocked the subscription. Ask them why.')
 const ready = application => el('p', {}, 'You can send the requests below as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
 
@@ -72,9 +73,9 @@ async function getKey(api, id, tier, credentials) {
 	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, throttlingPolicy: tier})
 	if (status !== 'UNBLOCKED') return [obstacle(status)]
 	// An API key opens only the APIs that were subscribed to when it was made.
-	const key = kindFor(api) === 'secret' && hasKey(application, api) ? null : await newKey(id, kindFor(api), DEFAULT_DAYS)
+	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, kindFor(api), DEFAULT_DAYS, 'PRODUCTION', scopesOf(api))
 	credentials.use(id)
-	return [[ready(application), !key && soft('Its secret works for this API with the next token that your program fetches.')], key]
+	return [[ready(application), !key && soft('It has a key already. If you do not have that key, add another on the page of the application.')], key]
 }
 
 // Somebody who comes back can send at once.

@@ -4,7 +4,7 @@ import {el, select, show, soft, table} from './dom.js'
 import {decisions, requirePublisher} from './publisher.js'
 import {ask, get, getAll, portal, publisher} from './server.js'
 import {callsOf, readUsage, sum, usageView} from './usage.js'
-import {apiHeading, counted, operationName, SUBSCRIPTION_STATES} from './words.js'
+import {apiHeading, counted, DAY_S, operationName, SUBSCRIPTION_STATES} from './words.js'
 
 const DAYS = 7
 
@@ -50,7 +50,7 @@ function settingsForm(id, settings, again) {
 	const showGroups = () => { groups.hidden = roles.disabled = visibility.value !== 'roles' }
 	const visibility = select({onchange: showGroups}, [['public', 'Everybody'], ['signedIn', 'People who have signed in'], ['roles', 'Members of some groups']], settings.audience.visibility)
 	const approval = select({}, [['', 'Work at once'], ['yes', 'Wait for approval']], settings.approval ? 'yes' : '')
-	const sunset = el('input', {type: 'date', value: settings.sunset})
+	const sunset = el('input', {type: 'date', value: settings.sunset, min: !settings.sunset && new Date(Date.now() + DAY_S * 1000).toISOString().slice(0, 10)})
 	showGroups()
 	return form([el('label', {}, 'Visible to', visibility), groups, el('label', {}, 'New subscriptions', approval), el('label', {}, 'End date, once deprecated', sunset)], 'Save', async () => {
 		const audience = {visibility: visibility.value, roles: roles.disabled ? [] : roles.value.split(',').map(role => role.trim()).filter(Boolean)}

@@ -111,7 +111,7 @@ function consoleView(context, operation, written) {
 
 	async function send() {
 		await renew()
-		if (fields.some(field => field.secret?.value === '')) throw new Error('Get a key first: the button is at the top of this page.')
+		if (fields.some(field => field.secret?.value === '')) throw new Error('This call needs a key and an active subscription. See the top of this page.')
 		const {method, path, headers, body} = requestOf(address, operation, fields)
 		return responseView(await ask('POST', portal(`/apis/${api.id}/call`), {method, path, headers, body}))
 	}
@@ -126,7 +126,7 @@ function content(context, operation) {
 	const written = operationOf(context.root, operation.path, operation.method)
 	const documented = Object.entries(written.responses ?? {}).map(([status, response]) => [status, '–', resolve(context.root, response).description ?? ''])
 	return el('div', {},
-		written.description && el('p', {}, written.description),
+		written.description && el('p', {class: 'lines'}, written.description),
 		soft(operation.open ? 'Needs no credentials' : `Needs ${waysText(operation.security, operation.apiKey?.required ? ' and ' : ', or ')}`,
 			operation.scopes && ` with scope ${operation.scopes.join(' or ')}`, '.', operation.limit && ` Limit: ${limitText(operation.limit)}.`),
 		consoleView(context, operation, written),

@@ -12,8 +12,8 @@ export async function requirePublisher() {
 // The buttons for a subscription in this state.
 export function decisions(id, status, name, again) {
 	const decide = what => () => ask('POST', publisher(`/subscriptions/${what}-subscription?subscriptionId=${id}`), {}).then(again)
-	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name}? Its tokens and API keys for this API are revoked within 5 seconds.`)
-	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), ' ', button('Reject', decide('block'))]
+	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name}? Its tokens and API keys for this API are revoked within 5 seconds. Its owner can subscribe with another application, unless new subscriptions wait for approval.`)
+	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), ' ', button('Reject', decide('block'), `Reject the subscription of ${name}?`)]
 	return button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock'))
 }
 

@@ -39,6 +39,7 @@ static int setup(void **state)
 	       "'name':'store'},'spec':{'title':'Store','version':'v1','context':'/store','api':'store',"
 	       "'description':'Fruit and shoes','operations':["
 	       "{'method':'GET','path':'/products','summary':'All products'},"
+	       "{'method':'GET','path':'/shops/{id}/open'},"
 	       "{'method':'POST','path':'/orders','summary':'Order something'}]}}");
 	put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'staff',"
 	       "'name':'pay'},'spec':{'title':'Payroll','version':'v1','context':'/','api':'pay',"
@@ -86,6 +87,8 @@ static void search_finds_apis_and_operations(void **state)
 	assert_string_equal(found(s, "SHOES"), "Store:");
 	assert_string_equal(found(s, "order"), "Store: POST /orders");
 	assert_string_equal(found(s, "store products"), "Store: GET /products");
+	assert_string_equal(found(s, "/store/products"), "Store: GET /products");
+	assert_string_equal(found(s, "/shops/7/open"), "Store: GET /shops/{id}/open");
 	assert_string_equal(found(s, "store payroll"), "");
 }
 

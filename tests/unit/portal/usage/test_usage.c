@@ -59,7 +59,7 @@ static void errors_are_split_by_their_cause(void **state)
 		"{" KEY ",'count':4,'status':429,'fault':900804},{" KEY
 		",'count':8,'status':500,'fault':103500},"
 		"{" KEY ",'count':16,'status':500,'fault':101504},{" KEY
-		",'count':32,'status':503}");
+		",'count':31,'status':503},{" KEY ",'count':1,'status':499}");
 	report = ask(s, "GET", USAGE "?days=1", NULL);
 	assert_json(s, json_at(json_get(report.json, "series"), 13),
 		"{'from':1796994000,'ok':1,'request':6,'gateway':8,'backend':48}");
