@@ -27,6 +27,7 @@ paths:
         - name: productId
           in: path
           required: true
+          example: 101
           schema:
             type: integer
       responses:
