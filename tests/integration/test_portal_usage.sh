@@ -102,6 +102,7 @@ test_7_a_bus_without_room_for_totals_serves_the_operator() {
 		start "watcher-$name" env NATS_URL="nats://$bus" NATS_USER=watcher NATS_PASSWORD="$WATCHER_PASSWORD" POD_NAME=watcher SYSTEM_NAMESPACE="$name" LISTEN_PORT=-1 "$bin/watcher"
 		eventually grep 'stream TOTALS, without which' "$TMP/watcher-$name.log"
 	done
+	k apply -f deploy/samples/scenario-19/apikey-security.yaml
 	eventually has_wakes
 }
 

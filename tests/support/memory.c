@@ -105,6 +105,7 @@ static bool publish(void *self, const struct bus_message *message, struct err *e
 		return false;
 	*copy = *message;
 	copy->subject = arena_dup(m->arena, message->subject);
+	copy->ce_subject = arena_dup(m->arena, message->ce_subject);
 	copy->data = arena_dupn(m->arena, message->data, message->n);
 	vec_add(m->arena, &m->published, copy);
 	return true;
