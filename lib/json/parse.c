@@ -28,6 +28,11 @@ static bool check(struct arena *a, const cJSON *v, int depth, struct err *err)
 		size_t n;
 		const cJSON **members = json_sorted(a, v, &n);
 
+		/* Writing repairs such a key, which can make it equal to another. */
+		for (size_t i = 0; i < n; i++)
+			if (!utf8_ok(members[i]->string, strlen(members[i]->string)))
+				return err_set(err, ERR_INVALID, "key \"%s\" is not UTF-8",
+					utf8_repair(a, members[i]->string));
 		for (size_t i = 1; i < n; i++)
 			if (str_eq(members[i - 1]->string, members[i]->string))
 				return err_set(err, ERR_INVALID, "duplicate key \"%s\"",

@@ -43,6 +43,7 @@ static void an_error_names_line_and_column(void **state UNUSED)
 static void duplicate_keys_are_refused(void **state UNUSED)
 {
 	refused("{\"a\":{\"k\":1,\"k\":2}}", "duplicate key \"k\"");
+	refused("{\"k\":1,\"k\xf1\":2}", "key \"k\" is not UTF-8");
 }
 
 static void numbers_that_others_read_otherwise_are_refused(void **state UNUSED)
