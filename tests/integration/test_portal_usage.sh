@@ -36,7 +36,9 @@ disown "$first" "$portal_pid" # a test kills them
 sign_in >/dev/null
 
 test_1_two_replicas_count_each_event_once() {
-	publish "$(event one)" --count 50
+	publish "$(event one)" -H Nats-Sequence:999999 # not the server's: it must not move the cursor
+	eventually has_calls one 3
+	publish "$(event one)" --count 49
 	publish "$(event one 80)"
 	eventually has_calls one 153
 }
@@ -53,7 +55,9 @@ test_3_a_bus_that_hangs_delays_no_other_request() {
 	kill -STOP "$bus_pid"
 	trap 'kill -CONT "$bus_pid"' EXIT
 	usage one >"$TMP/hanging" &
-	curl -sf --max-time 4 "$portal/oauth2/jwks"
+	for _ in {1..50}; do
+		curl -sf --max-time 4 -o /dev/null "$portal/oauth2/jwks"
+	done
 	wait $!
 	grep 'usage cannot be read now' "$TMP/hanging"
 	kill -CONT "$bus_pid"
