@@ -53,7 +53,7 @@ make_bridge() {
 	ip addr add "$HOST_IP/24" dev "$BRIDGE"
 	ip link set "$BRIDGE" up
 	# On a host that forwards nothing by default (as with Docker), nodes could not reach each other over the bridge.
-	if iptables -w -S FORWARD 2>/dev/null | grep -qxF -- '-P FORWARD DROP'; then
+	if iptables -w -S FORWARD 2>/dev/null | grep >/dev/null -xF -- '-P FORWARD DROP'; then
 		iptables -w -I FORWARD -i "$BRIDGE" -o "$BRIDGE" -j ACCEPT
 	fi
 }

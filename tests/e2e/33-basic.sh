@@ -14,7 +14,7 @@ now "a user whose Secret has its hash" by 200 'keeper:of pets'
 now "nobody else: 401, 900911" fault 401 900911 petstore-basic /petstorebasic/v1/pet/55 -u admin:wrong
 now "a token is no user: 401, 900917" fault 401 900917 petstore-basic /petstorebasic/v1/pet/55 -H "Authorization: Bearer $TOKEN"
 now "nothing at all: 401, 900902" fault 401 900902 petstore-basic /petstorebasic/v1/pet/55
-in_contract() { k get configmap,deployment -o json | grep -q 'of pets\|8c6976e5b5410415bde908bd4dee15dfb167a9c873fc4bb8a81f6f2ab448a918'; }
+in_contract() { k get configmap,deployment -o json | grep >/dev/null 'of pets\|8c6976e5b5410415bde908bd4dee15dfb167a9c873fc4bb8a81f6f2ab448a918'; }
 leaked() { ! in_contract; }
 now "no ConfigMap or Deployment holds a password or its hash" leaked
 

@@ -17,7 +17,7 @@ within 120 "with them the API is ready" ready petstore-hooks
 
 # answer CODE PATH [HEADER]: the answer has that header.
 answer() {
-	secured "$1" petstore-hooks "/petstorehooks/v1$2" -D "$TMP/head" && { [[ -z ${3-} ]] || tr -d '\r' <"$TMP/head" | grep -qi "^$3\$"; }
+	secured "$1" petstore-hooks "/petstorehooks/v1$2" -D "$TMP/head" && { [[ -z ${3-} ]] || tr -d '\r' <"$TMP/head" | grep >/dev/null -i "^$3\$"; }
 }
 within 60 "what the request's hook set, the answer's hook sees" answer 200 /pet/55 'X-Served-For: admin@carbon.super'
 now "an operation's own hook changes its answers" answer 200 /store/inventory 'Cache-Control: max-age=60'

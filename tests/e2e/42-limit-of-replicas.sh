@@ -54,7 +54,7 @@ passing() {
 	passed=$(grep -c 200 "$TMP/codes")
 	((passed >= $1 && passed <= $1 + $(unasked) - before && $(grep -c 429 "$TMP/codes") == 100 - passed))
 }
-served() { metrics "$1" | grep -q '^gateway_requests_total{.*status="[24]'; }
+served() { metrics "$1" | grep >/dev/null '^gateway_requests_total{.*status="[24]'; }
 all_served() {
 	local pod
 	for pod in $(pods_of shared); do served "${pod#pod/}" || return 1; done

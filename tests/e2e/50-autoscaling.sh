@@ -28,7 +28,7 @@ same "no pod was replaced for it" "$template" "$(template_of hello-world)"
 same "nothing was built for it" "$jobs" "$(jobs_of hello-world)"
 
 no_limits
-allowed() { k get configmap policy-configmap -o yaml | grep -q 1000000 && ready hello-world; }
+allowed() { k get configmap policy-configmap -o yaml | grep >/dev/null 1000000 && ready hello-world; }
 quietly_within 120 "limits do not stand in the way" allowed
 template=$(template_of hello-world) jobs=$(jobs_of hello-world)
 has_address() { [[ $(address hello-world) =~ ^[0-9] ]]; }

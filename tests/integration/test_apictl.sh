@@ -97,7 +97,7 @@ test_get_prints_a_table() {
 		{"type": "Ready", "status": "False", "reason": "BuildRunning", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}'
 	same 'NAME READY REASON ENDPOINT REPLICAS AGE
 store False BuildRunning 172.30.1.10 1' "$("$apictl" get apis | sed -E 's/ +/ /g; s/ [0-9]+s$//')"
-	"$apictl" get apis -A | grep -q '^NAMESPACE  *NAME '
+	"$apictl" get apis -A | grep >/dev/null '^NAMESPACE  *NAME '
 	"$apictl" get api store
 	expect_failure 1 'Error from server (NotFound): apis.wso2.com "nobody" not found' "$apictl" get api nobody
 }
@@ -202,9 +202,9 @@ test_mistakes_on_the_command_line_end_with_2() {
 	expect_failure 2 "error: unknown flag --frmo-file
 See 'apictl add api --help'." "$apictl" add api -n store --frmo-file=x
 	fails "$apictl" nonsense
-	"$apictl" --help | grep -q 'add *api'
-	"$apictl" add api --help | grep -q -- --from-file=FILE
-	"$apictl" version | grep -q '^apictl '
+	"$apictl" --help | grep >/dev/null 'add *api'
+	"$apictl" add api --help | grep >/dev/null -- --from-file=FILE
+	"$apictl" version | grep >/dev/null '^apictl '
 	expect_failure 1 'error: no document is given; name one with --from-file=FILE' "$apictl" add api -n store
 }
 
@@ -239,7 +239,7 @@ test_kubectl_finds_it_as_a_plugin() {
 configmap/store-swagger created
 api.wso2.com/store created' kubectl add api store "--from-file=$TMP/products_swagger.yaml" -n plugin
 	expect 'configmap/store-swagger configured' kubectl update api store "--from-file=$TMP/next.yaml"
-	kubectl apim get apis | grep -q '^store '
+	kubectl apim get apis | grep >/dev/null '^store '
 }
 
 test_the_bus_gets_passwords_with_the_rights_of_its_own_account() {

@@ -91,7 +91,7 @@ test_running_apis_of_the_same_name_are_told_apart_by_id() {
 	same '' "$(<"$TMP/warnings")"
 	same production/travel "$(jq -rR 'split(".")[1] | gsub("-"; "+") | gsub("_"; "/") | @base64d | fromjson | .subscribedAPIs[].gateway // empty' "$TMP/token")"
 	apictl export-api -n "$id" -e k8s
-	unzip -p '.wso2apictl/exported/apis/k8s/Train Travel API_1.1.0.zip' '*/Meta-information/api.yaml' | grep -q 'context: /travel'
+	unzip -p '.wso2apictl/exported/apis/k8s/Train Travel API_1.1.0.zip' '*/Meta-information/api.yaml' | grep >/dev/null 'context: /travel'
 	apictl export-apis -e k8s
 	same 2 "$(find .wso2apictl/exported/migration -name 'Train Travel API_1.1.0*.zip' | wc -l)"
 	apictl change-status api -a Block -n "$id" -e k8s

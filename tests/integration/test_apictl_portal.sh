@@ -111,7 +111,7 @@ test_help_for_one_command_and_for_mistakes() {
 	same "$(apictl add api -h)" "$(apictl help add api)"
 	same "$(apictl list --help)" "$(apictl --help list)"
 	fails grep -e --insecure <(apictl help set)
-	apictl help login | grep -q -e --insecure
+	apictl help login | grep >/dev/null -e --insecure
 	refuses 2 'unknown command "list": expected list envs, list apis, list apps' apictl list
 	refuses 2 'unknown command "add pods": expected add api' apictl add pods
 	refuses 2 "kubectl's commands work too" apictl get pods
@@ -191,7 +191,7 @@ test_environments_of_either_original_client() {
 	same 'old https://wso2apim:32001 https://wso2apim:32003/token https://wso2apim:32001
 new https://portal:9443 https://portal:8243/token https://portal:9443' "$(apictl list envs \
 		--format '{{.Name}} {{.RegistrationEndpoint}} {{.TokenEndpoint}} {{.AdminEndpoint}}')"
-	apictl list envs | head -1 | grep -q '^NAME  *API MANAGER ENDPOINT  *REGISTRATION ENDPOINT  *TOKEN ENDPOINT'
+	apictl list envs | head -1 | grep >/dev/null '^NAME  *API MANAGER ENDPOINT  *REGISTRATION ENDPOINT  *TOKEN ENDPOINT'
 	refuses 1 'already exists' apictl add-env -e old --apim=https://wso2apim
 	expect "Successfully removed environment 'old'
 Execute 'apictl add-env --help' to see how to add a new environment" apictl remove-env -e old
@@ -507,7 +507,7 @@ test_values_of_the_environment_are_merged() {
 	same '["for tests", "{\"endpoint_type\":\"http\",\"production_endpoints\":{\"url\":\"http://right\",\"config\":{\"retryDelay\":1}}}", true, "se${cret}"]' \
 		"$(python3 -c 'import json, yaml; a = yaml.safe_load(open("api.yaml"))
 print(json.dumps([a["description"], a["endpointConfig"], a["endpointAuthDigest"], a["endpointUTPassword"]]))')"
-	sent Meta-information/endpoint_certificates.yaml | grep -q 'certificate: MII'
+	sent Meta-information/endpoint_certificates.yaml | grep >/dev/null 'certificate: MII'
 	fails sent api_params.yaml
 }
 
@@ -534,7 +534,7 @@ Total number of APIs exported: 1
 API export path: $HOME/.wso2apictl/exported/migration/k8s/tenant-default/apis
 Command: export-apis execution completed !" apictl export-apis -e k8s
 	expect 'No APIs available to be exported..!' apictl export-apis -e k8s
-	apictl export-apis -e k8s --force | grep -q 'exported: 1'
+	apictl export-apis -e k8s --force | grep >/dev/null 'exported: 1'
 	expect 'Online-Store API deleted successfully!' apictl delete api -n Online-Store -v v1.0.0 -e k8s
 	apictl import-api -f k8s/Online-Store_v1.0.0.zip -e k8s
 	refuses 1 'API "Nothing" is not in portal k8s' apictl export-api -n Nothing -e k8s

@@ -72,7 +72,7 @@ round_without_a_write() {
 }
 test_token_writes_nothing_to_the_api_server() { eventually round_without_a_write; }
 
-is_live() { curl -s "$1/gateway/live" | grep -qxF "$2"; }
+is_live() { curl -s "$1/gateway/live" | grep >/dev/null -xF "$2"; }
 test_revocation_reaches_the_other_replica_and_outlives_both() {
 	local t jti portal probe portal_pid
 	t=$(token "$one") jti=$(payload "$t" | jq -r .jti)

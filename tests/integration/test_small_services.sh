@@ -28,7 +28,7 @@ exists() { k get "$@"; }
 gone() { ! k get "$@"; }
 is() { [[ $(k get "$1" "$2" "${@:5}" -o "jsonpath=$3") == "$4" ]]; }
 policies() { k get configmap policy-configmap -o 'jsonpath={.data.policies\.yaml}'; }
-has_policy() { policies | grep -q "\"$1\":"; }
+has_policy() { policies | grep >/dev/null "\"$1\":"; }
 has_no_policy() { ! has_policy "$1"; }
 versions() { k get securities,ratelimitings,targetendpoints,configmaps,secrets,deployments,services,hpa -o 'jsonpath={range .items[*]}{.kind}/{.metadata.name} {.metadata.resourceVersion}{"\n"}{end}'; }
 
@@ -76,7 +76,7 @@ test_1_a_security_waits_for_its_secret_and_follows_it() {
 	openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=i -days 365 -out "$TMP/cert.pem" 2>/dev/null
 	k create secret generic petstore-cert --from-file=server.pem="$TMP/cert.pem"
 	eventually condition security petstore Ready True Ready
-	k get secret petstore-security -o 'jsonpath={.data.security\.json}' | base64 -d | grep -q 'BEGIN PUBLIC KEY'
+	k get secret petstore-security -o 'jsonpath={.data.security\.json}' | base64 -d | grep >/dev/null 'BEGIN PUBLIC KEY'
 	openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=i -days 10 -out "$TMP/cert.pem" 2>/dev/null
 	k create secret generic petstore-cert --from-file=server.pem="$TMP/cert.pem" --dry-run=client -o yaml | k replace -f -
 	eventually condition security petstore CertificatesValid True CertificateExpiresSoon
@@ -116,7 +116,7 @@ test_2_then_the_installation_gets_a_secret_once() {
 }
 
 default_policy() { k get secret default-security-jwt-security -n wso2-system -o 'jsonpath={.data.security\.json}' | base64 -d; }
-default_policy_has() { default_policy | grep -q "$1"; }
+default_policy_has() { default_policy | grep >/dev/null "$1"; }
 default_policy_lacks() { ! default_policy_has "$1"; }
 announce_portal() {
 	k create configmap portal -n wso2-system --from-literal=issuer=https://wso2apim:32001/oauth2/token \
@@ -211,12 +211,12 @@ test_5_then_a_change_of_one_limit_is_no_news_to_the_others() {
 	k delete ratelimitings --all
 	eventually gone configmap policy-configmap
 }
-has_count() { policies | grep -q "count: $1"; }
+has_count() { policies | grep >/dev/null "count: $1"; }
 # Another one than a-keeper keeps the documents, and its status says so.
 another_keeper() {
 	local now
 	now=$(k get configmap policy-configmap-keeper -o 'jsonpath={.data.keeper}')
-	[[ $now != a-keeper ]] && k get ratelimiting "$now" -o 'jsonpath={.status.children}' | grep -q policy-configmap
+	[[ $now != a-keeper ]] && k get ratelimiting "$now" -o 'jsonpath={.status.children}' | grep >/dev/null policy-configmap
 }
 settled_status() { [[ $(k get ratelimiting "$1" -o 'jsonpath={.metadata.generation}') == "$(k get ratelimiting "$1" -o 'jsonpath={.status.observedGeneration}')" ]]; }
 

@@ -24,7 +24,7 @@ reuse='id=${stage_pid[quick]}
 	[[ ${found:-} == yes ]] || { echo "the process id was not used again"; exit 9; }'
 
 test_a_status_outlives_its_process_id() {
-	job "stage_begin quick true; $reuse; stage_join quick; echo joined" | grep -qx joined
+	job "stage_begin quick true; $reuse; stage_join quick; echo joined" | grep >/dev/null -x joined
 	job "stage_begin quick bash -c 'exit 7'; $reuse; stage_join quick; echo joined" >"$TMP/out" || true
 	fails grep -qx joined "$TMP/out"
 	grep -q 'exit status 7' "$TMP/out"
@@ -32,14 +32,14 @@ test_a_status_outlives_its_process_id() {
 
 test_a_process_that_has_the_id_of_an_ended_stage_is_not_waited_for() {
 	timeout 20 bash -c "$(declare -f job); job '$(printf %s "stage_begin quick true; $reuse" | sed "s/'/'\\\\''/g")
-		echo \$((id - 1)) >/proc/sys/kernel/ns_last_pid; sleep 60 & stage_join quick; echo joined; kill %sleep'" | grep -qx joined
+		echo \$((id - 1)) >/proc/sys/kernel/ns_last_pid; sleep 60 & stage_join quick; echo joined; kill %sleep'" | grep >/dev/null -x joined
 }
 
 test_a_status_may_arrive_in_parts() {
 	job 'stage_begin slow true
 		exec {parts}< <(printf "0 "; sleep 1.5; echo 1)
 		stage_status[slow]=$parts
-		stage_join slow; echo joined' | grep -qx joined
+		stage_join slow; echo joined' | grep >/dev/null -x joined
 }
 
 test_a_stage_that_is_killed_has_failed() {
