@@ -54,13 +54,18 @@ passing() {
 	passed=$(grep -c 200 "$TMP/codes")
 	((passed >= $1 && passed <= $1 + $(unasked) - before && $(grep -c 429 "$TMP/codes") == 100 - passed))
 }
-served() { metrics "$1" | grep >/dev/null '^gateway_requests_total{.*status="[24]'; }
-all_served() {
+all_served() { # PATH
 	local pod
-	for pod in $(pods_of shared); do served "${pod#pod/}" || return 1; done
+	for pod in $(staying); do metrics "$pod" | grep "^gateway_requests_total{.*operation=\"GET $1\"" || return 1; done
 }
+# kube-proxy learns of a pod some time after it is ready.
+all_reached() {
+	for _ in {1..15}; do request 401 shared /shared/1.0.0/products || return 1; done
+	all_served /products
+}
+quietly_within 120 "the Service reaches all five" all_reached
 now "of a hundred calls exactly sixty pass" passing 60 /products/151
-now "all five pods took part" all_served
+now "all five pods took part" all_served /products/151
 now "no more pass" passing 0 /products/151
 
 young() { ((60 - $(date +%-S) > 25)); }
