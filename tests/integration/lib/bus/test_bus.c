@@ -1,5 +1,6 @@
 /* What we rely on, pinned on the server that is deployed. */
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -247,7 +248,7 @@ static void a_waiting_message_is_fetched_in_less_than_a_millisecond(void **state
 		if (link_now_us() - began < best_us)
 			best_us = link_now_us() - began;
 		assert_non_null(d);
-		assert_in_range(time(NULL) - d->stored_s, 0, 5);
+		assert_in_range(clock_real().now_ms(NULL) / 1000 - d->stored_s, 0, 5);
 		acks(b, d);
 	}
 	print_message("fetch of a waiting message: %d us at best\n", (int)best_us);
