@@ -109,8 +109,8 @@ static bool builds_already(
 	const struct scene *s, const struct world_list *all, const struct object *notes)
 {
 	vec_foreach (const struct object *, job, &all->items)
-		if (is_going(s, job) && str_eq(job->ref.ns, notes->ref.ns) &&
-			str_eq(notes_of(s, job), notes->ref.name))
+		if (str_eq(job->ref.ns, notes->ref.ns) &&
+			str_eq(notes_of(s, job), notes->ref.name) && is_going(s, job))
 			return true;
 	return false;
 }
