@@ -131,6 +131,13 @@ static void run(
 
 static char *expected[SCRIPTS];
 
+static int shown_length(const char *line)
+{
+	size_t n = strcspn(line, "\n");
+
+	return n < 200 ? (int)n : 200;
+}
+
 /* The first line in which two dumps differ, from a little before where they do. */
 static void describe_difference(const char *have, const char *want, char *why, size_t n)
 {
@@ -143,8 +150,8 @@ static void describe_difference(const char *have, const char *want, char *why, s
 			line = at + 1;
 	from = at > line + 60 ? at - 60 : line;
 	(void)snprintf(why, n, "the end differs, %.50s: \"%.*s\", without trouble \"%.*s\"",
-		have + line, (int)strcspn(have + from, "\n") % 200, have + from,
-		(int)strcspn(want + from, "\n") % 200, want + from);
+		have + line, shown_length(have + from), have + from, shown_length(want + from),
+		want + from);
 }
 
 static bool run_seed(const struct options *o, uint64_t seed, struct result *ret)
