@@ -309,9 +309,20 @@ static void still_built(struct plan *p)
 		before ? json_get_str(before, "message") : "the image for this content is in use");
 }
 
+/* builder-svc last noted a build that is queued, waits or has failed. */
+static bool is_build_open(struct plan *p, const struct inputs *in)
+{
+	const struct json *map =
+		world_get(p->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(p->arena, in->name));
+	struct build_result result;
+
+	return build_result_read(p->arena, map, &result) && result.state != BUILD_READY;
+}
+
 void build_decide(struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image)
 {
 	struct image image = running(p);
+	bool built;
 
 	if (in->api.image) {
 		*ret_image = (struct image){ in->api.image, NULL, NULL };
@@ -329,8 +340,10 @@ void build_decide(struct plan *p, struct inputs *in, const struct build *b, stru
 	if (already_running(in, b, &image) &&
 		!str_eq(plan_condition_get(p, COND_BUILT)->status, "True"))
 		still_built(p);
-	if (str_eq(plan_condition_get(p, COND_BUILT)->status, "True"))
+	built = str_eq(plan_condition_get(p, COND_BUILT)->status, "True");
+	if (built)
 		*ret_image = image;
-	else
+	/* After an edit is undone, the running image serves, and the edit's build must end. */
+	if (!built || is_build_open(p, in))
 		plan_wake(p, "build.request", "input hash %.12s", b->input_hash);
 }

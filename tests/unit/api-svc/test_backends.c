@@ -148,6 +148,32 @@ static void the_first_gateway_waits_for_no_backend(void **state UNUSED)
 	the_gateway_is_replaced(decide_once_built(store(a, "{}")));
 }
 
+static void an_undone_edit_ends_its_queued_build(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = store(a, ready);
+	const struct plan *p = decide_once_built(t);
+	struct json *api = json_dup(a, t->world.root);
+
+	assert_null(strstr(plan_json(a, p), "build.request"));
+	json_set(a, json_sub(a, api, "status"), "image", json_dup(a, json_get(p->status, "image")));
+	t = store(a, ready);
+	((struct object *)t->cluster.at[0])->json = api;
+	test_world_add(t,
+		json_text(a,
+			json_format(a,
+				"{'kind':'ConfigMap','metadata':{'name':'store-dockerfile','namespace':'shop',"
+				"'annotations':{'" ANNOTATION_BUILD_RESULT "':%s}}}",
+				build_result_text(
+					a, &(struct build_result){ .state = BUILD_QUEUED,
+						   .input_hash = &DIGEST[strlen("sha256:")],
+						   .image = "i",
+						   .since = 1 }))));
+	p = test_world_run(t, api_needs, api_reconcile);
+	assert_string_equal(plan_condition_get(p, COND_BUILT)->status, "True");
+	assert_non_null(strstr(plan_json(a, p), "build.request"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -155,6 +181,7 @@ int main(void)
 		cmocka_unit_test(a_backend_that_is_ready_holds_nothing_up),
 		cmocka_unit_test(a_backend_that_is_called_already_holds_nothing_up),
 		cmocka_unit_test(the_first_gateway_waits_for_no_backend),
+		cmocka_unit_test(an_undone_edit_ends_its_queued_build),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
