@@ -224,10 +224,12 @@ static void apply_request(struct plan *p, const struct inputs *in, const struct 
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':{}},"
 		"'data':{'Dockerfile':%s}}",
 		names_dockerfile(p->arena, in->name), b->dockerfile);
+	struct json *annotations =
+		json_sub(p->arena, json_sub(p->arena, map, "metadata"), "annotations");
 
-	json_set_str(p->arena,
-		json_sub(p->arena, json_sub(p->arena, map, "metadata"), "annotations"),
-		ANNOTATION_BUILD, build_request_text(p->arena, request));
+	json_set_str(
+		p->arena, annotations, ANNOTATION_BUILD, build_request_text(p->arena, request));
+	json_set_str(p->arena, annotations, ANNOTATION_TRACE, p->traceparent);
 	plan_apply(p, map, 0);
 }
 

@@ -11,6 +11,7 @@
 #include "api-svc/replicas.h"
 #include "api-svc/rollout.h"
 #include "api-svc/tiers.h"
+#include "api-svc/transitions.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -201,15 +202,6 @@ static void set_status(struct plan *p, const struct inputs *in, const struct ima
 	json_set_int(p->arena, p->status, "replicas", in->api.replicas);
 }
 
-static void cloud_event(
-	struct plan *p, const char *what, const struct condition *c, const struct image *image)
-{
-	plan_cloud_event(p, what,
-		json_prune(json_format(p->arena,
-			"{'reason':%s,'message':%s,'image':%s,'digest':%s}", c->reason, c->message,
-			image ? image->ref : NULL, image ? image->digest : NULL)));
-}
-
 /* Deletes what former pods and builds of the API mounted, once there are none. */
 static void clean_up(struct plan *p, const struct inputs *in, const struct image *image)
 {
@@ -222,26 +214,6 @@ static void clean_up(struct plan *p, const struct inputs *in, const struct image
 	if (!rollout_keeps_mounts(p, in))
 		mounts_delete_unused(p, in);
 	observe_delete_unused(p, in);
-}
-
-/* To subscribers: whether the API is accepted, and how its rollout goes. */
-static void publish_transitions(struct plan *p, const struct image *image)
-{
-	const struct condition *accepted = plan_condition_get(p, COND_ACCEPTED);
-	const struct condition *programmed = plan_condition_get(p, COND_PROGRAMMED);
-
-	if (plan_changed(p, COND_ACCEPTED) && !str_eq(accepted->status, "Unknown"))
-		cloud_event(p, str_eq(accepted->status, "True") ? "api.accepted" : "api.rejected",
-			accepted, NULL);
-	if (!plan_changed(p, COND_PROGRAMMED) || str_eq(programmed->reason, REASON_NOT_STARTED))
-		return;
-	if (str_eq(programmed->status, "True"))
-		cloud_event(p, "deploy.ready", programmed, image);
-	else
-		cloud_event(p,
-			str_eq(programmed->status, "Unknown") ? "deploy.progressing"
-							      : "deploy.degraded",
-			programmed, image);
 }
 
 static void list_in_portal(struct plan *p, const struct inputs *in, const struct build *build,
@@ -290,6 +262,6 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	list_in_portal(p, &in, &build, &image);
 	plan_announce(p, announced);
 	plan_warn_configuration(p, &in.conf_findings);
-	publish_transitions(p, &image);
+	transitions_publish(p, &in, build.contract);
 	return true;
 }

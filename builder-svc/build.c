@@ -24,6 +24,7 @@ enum {
 		15 *
 		1000,  /* who frees a place calls the next one; this is for calls that are lost */
 	GONE_MS = 200, /* until a deleted Job has gone */
+	TRACEPARENT_LENGTH = 55,
 	WAIT_MIN_S = 1,
 	WAIT_MAX_S = 30,
 	RETRY_MIN_S = 10,
@@ -71,6 +72,16 @@ static bool note(const struct scene *s, struct plan *p, struct build_result r)
 	return true;
 }
 
+static struct json *image_ready_data(const struct scene *s, const char *digest, const char *source)
+{
+	return json_format(s->arena,
+		"{'image':%s,'digest':%s,'reference':%s,'inputHash':%s,'source':%s}",
+		s->request.image, digest,
+		digest ? arena_printf(s->arena, "%s@%s", s->request.image, digest)
+		       : s->request.image,
+		s->request.input_hash, source);
+}
+
 static void tell_ready(
 	const struct scene *s, struct plan *p, const char *digest, const char *source)
 {
@@ -85,9 +96,7 @@ static void tell_ready(
 		built ? "Image %s is built, digest %s"
 		      : "Image %s exists, digest %s, nothing to build",
 		s->request.image, digest);
-	plan_cloud_event(p, "build.image-ready",
-		json_format(p->arena, "{'image':%s,'digest':%s,'inputHash':%s,'source':%s}",
-			s->request.image, digest, s->request.input_hash, source));
+	plan_cloud_event(p, "build.image-ready", image_ready_data(s, digest, source));
 }
 
 /* What stops a build from beginning; the runtime's message comes back after requeue_ms. */
@@ -254,6 +263,9 @@ static bool image_is_known(const struct scene *s, struct plan *p)
 {
 	if (!scene_is_ready(s))
 		return false;
+	/* The result is written before its event is published. */
+	plan_cloud_event_if_missing(
+		p, "build.image-ready", image_ready_data(s, s->result.digest, s->result.source));
 	if (is_asked(s->w))
 		plan_wake(p, "build.result", "image is ready");
 	return true;
@@ -601,6 +613,16 @@ static void call_next(const struct scene *s, struct plan *p)
 		plan_wake_other(p, "build.request", *api, "a place is free");
 }
 
+/* A queued build is woken by the end of another API's build, which has another trace. */
+static void continue_trace(const struct scene *s, struct plan *p)
+{
+	const char *trace = meta_annotation(s->config_map, ANNOTATION_TRACE);
+
+	if (trace && strlen(trace) == TRACEPARENT_LENGTH &&
+		strspn(trace, "0123456789abcdef-") == TRACEPARENT_LENGTH)
+		p->traceparent = trace;
+}
+
 bool build_reconcile(const struct world *w, struct plan *p, struct err *err)
 {
 	struct scene s;
@@ -608,6 +630,7 @@ bool build_reconcile(const struct world *w, struct plan *p, struct err *err)
 	(void)err;
 	scene_read(p->arena, w, &s);
 	p->keep_status = true;
+	continue_trace(&s, p);
 	for (size_t i = 0; i < ARRAY_LEN(rules); i++)
 		if (rules[i](&s, p))
 			break;

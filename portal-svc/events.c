@@ -93,6 +93,7 @@ void events_add(struct events *e, const struct txn_event *event, const struct cl
 		.id = arena_dupn(a, sha256_hex(a, seed, strlen(seed)), ID_DIGITS),
 		.ce_type = arena_printf(a, "com.wso2.apim.portal.%s", event->what),
 		.ce_source = "/apim.wso2.com/portal-svc",
+		.ce_time_ms = clock->now_ms(clock->self),
 		.ce_subject = header_text(a, event->subject) };
 	w->message.ce_id = w->message.id;
 	STAILQ_INSERT_TAIL(&e->list, w, next);

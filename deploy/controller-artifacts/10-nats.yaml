@@ -108,7 +108,7 @@ data:
             publish: [
               "$JS.API.CONSUMER.MSG.NEXT.WORK.endpoint-svc", "$JS.API.CONSUMER.INFO.WORK.endpoint-svc",
               "$JS.ACK.WORK.endpoint-svc.>",
-              "evt.endpoint.>"
+              "evt.endpoint.>", "$JS.API.DIRECT.GET.EVT"
             ]
             subscribe: ["_INBOX.endpoint-svc.>"]
         } }
@@ -116,7 +116,7 @@ data:
             publish: [
               "$JS.API.CONSUMER.MSG.NEXT.WORK.api-svc", "$JS.API.CONSUMER.INFO.WORK.api-svc",
               "$JS.ACK.WORK.api-svc.>",
-              "build.request.>", "evt.api.>", "evt.deploy.>"
+              "build.request.>", "evt.api.>", "evt.deploy.>", "$JS.API.DIRECT.GET.EVT"
             ]
             subscribe: ["_INBOX.api-svc.>"]
         } }
@@ -124,7 +124,7 @@ data:
             publish: [
               "$JS.API.CONSUMER.MSG.NEXT.WORK.builder-svc", "$JS.API.CONSUMER.INFO.WORK.builder-svc",
               "$JS.ACK.WORK.builder-svc.>",
-              "build.result.>", "build.request.>", "evt.build.>"
+              "build.result.>", "build.request.>", "evt.build.>", "$JS.API.DIRECT.GET.EVT"
             ]
             subscribe: ["_INBOX.builder-svc.>"]
         } }
@@ -225,7 +225,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "17a55f15ca42299a"
+        apim.wso2.com/config-hash: "40575d55320164d2"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false

@@ -141,12 +141,14 @@ static bool is_hopeless(const struct err *err)
 static bool publish(struct publisher *p, const char *data, struct collector *c)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct clock_ops clock = clock_real();
 	struct bus_message m = { .subject = p->subject,
 		.data = data,
 		.n = strlen(data),
 		.id = arena_printf(a, "%016" PRIx64 "-%" PRIu64, p->run, ++p->serial),
 		.ce_type = "com.wso2.apim.usage",
 		.ce_source = "/apim.wso2.com/gateway",
+		.ce_time_ms = clock.now_ms(clock.self),
 		.ce_subject = p->about };
 	struct err err;
 

@@ -193,6 +193,7 @@ struct bus_ops bus_ops(struct bus *b)
 		.working = pull_working,
 		.term = pull_term,
 		.publish = publish,
+		.last_event = event_read_last,
 	};
 }
 

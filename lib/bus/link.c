@@ -144,14 +144,24 @@ static natsStatus add_header(natsMsg *msg, const char *key, const char *value)
 	return is_clean(value, true) ? natsMsgHeader_Set(msg, key, value) : NATS_INVALID_ARG;
 }
 
+static const char *format_time(struct arena *a, int64_t ms)
+{
+	return arena_printf(a, "%.19s.%03dZ", clock_rfc3339(a, ms), (int)(ms % 1000));
+}
+
 /* CloudEvents 1.0, NATS binding, binary mode. */
 static natsStatus add_headers(natsMsg *msg, const struct bus_message *m)
 {
 	const bool event = m->ce_type != NULL;
+	AUTO(arena_auto) struct arena *a = event ? arena_new() : NULL;
 	const char *const headers[][2] = {
 		{ "Nats-Msg-Id", m->id },
 		{ "Nats-Expected-Last-Subject-Sequence", m->replaces },
 		{ "traceparent", m->traceparent },
+		{ "tracestate", m->tracestate },
+		{ "ce-traceparent", event ? m->traceparent : NULL },
+		{ "ce-tracestate", event ? m->tracestate : NULL },
+		{ "ce-time", event ? format_time(a, m->ce_time_ms) : NULL },
 		{ "ce-specversion", event ? "1.0" : NULL },
 		{ "ce-type", m->ce_type },
 		{ "ce-source", m->ce_source },
@@ -244,15 +254,22 @@ static bool wait_answer(struct bus *b, const char *subject, const char *inbox, u
 	return err_set(err, ERR_TIMEOUT, "bus: no answer to %s in %d ms", subject, timeout_ms);
 }
 
-bool link_ask(struct bus *b, struct arena *a, const struct bus_message *m, int timeout_ms,
-	const char **ret_bytes, size_t *ret_n, struct err *err)
+bool link_request(struct bus *b, struct arena *a, const struct bus_message *m, int timeout_ms,
+	natsMsg **ret, struct err *err)
 {
 	char *inbox = arena_printf(a, "%s%" PRIu64, b->answer_inbox, ++b->serial);
 	unsigned int session = link_session(b);
+
+	return link_send(b, m, inbox, err) &&
+	       wait_answer(b, m->subject, inbox, session, timeout_ms, ret, err);
+}
+
+bool link_ask(struct bus *b, struct arena *a, const struct bus_message *m, int timeout_ms,
+	const char **ret_bytes, size_t *ret_n, struct err *err)
+{
 	natsMsg *answer = NULL;
 
-	if (!link_send(b, m, inbox, err) ||
-		!wait_answer(b, m->subject, inbox, session, timeout_ms, &answer, err))
+	if (!link_request(b, a, m, timeout_ms, &answer, err))
 		return false;
 	*ret_n = (size_t)natsMsg_GetDataLength(answer);
 	*ret_bytes = arena_dupn(a, natsMsg_GetData(answer), *ret_n);

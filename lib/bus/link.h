@@ -64,7 +64,11 @@ bool link_denied(struct bus *b, const char *subject, struct err *err);
 bool link_send(
 	struct bus *b, const struct bus_message *m, const char *reply, struct err *err) MUST_CHECK;
 
-/* Sends and waits for the answer, whose bytes are copied into the arena and NUL-terminated. */
+/* Sends and waits for the answer, which the caller destroys. */
+bool link_request(struct bus *b, struct arena *a, const struct bus_message *m, int timeout_ms,
+	natsMsg **ret, struct err *err) MUST_CHECK;
+
+/* The same; the answer's bytes are copied into the arena and NUL-terminated. */
 bool link_ask(struct bus *b, struct arena *a, const struct bus_message *m, int timeout_ms,
 	const char **ret_bytes, size_t *ret_n, struct err *err) MUST_CHECK;
 
@@ -83,5 +87,10 @@ bool pull_nak(void *self, const struct delivery *d, int64_t delay_ms, struct err
 bool pull_working(void *self, const struct delivery *d, struct err *err) MUST_CHECK;
 bool pull_term(void *self, const struct delivery *d, struct err *err) MUST_CHECK;
 bool publish(void *self, const struct bus_message *m, struct err *err) MUST_CHECK;
+
+/* lib/bus/event.c: a message in the JSON format of CloudEvents, and ops->last_event. */
+const struct json *event_decode(struct arena *a, natsMsg *msg);
+bool event_read_last(void *self, struct arena *a, const char *filter, const struct json **ret,
+	struct err *err) MUST_CHECK;
 
 #endif

@@ -15,6 +15,7 @@
 
 struct arena;
 struct err;
+struct json;
 struct vec;
 
 /* One message in hand; lives in the arena it was fetched into. */
@@ -38,7 +39,9 @@ struct bus_message {
 	const char *ce_source;	 /* ce-source, */
 	const char *ce_id;	 /* ce-id, */
 	const char *ce_subject;	 /* ce-subject; content-type is application/json then */
+	int64_t ce_time_ms;	 /* Unix time of a CloudEvent */
 	const char *traceparent; /* W3C trace context or NULL */
+	const char *tracestate;	 /* the same */
 	const char *replaces;	 /* Nats-Expected-Last-Subject-Sequence or NULL */
 };
 
@@ -65,6 +68,11 @@ struct bus_ops {
 
 	/* Returns once the stream has stored it. A duplicate id is success. */
 	bool (*publish)(void *self, const struct bus_message *m, struct err *err) MUST_CHECK;
+
+	/* The newest event of stream EVT whose subject matches, in the JSON format of CloudEvents;
+	 * *ret is NULL if none does. NULL: this bus stores no events. */
+	bool (*last_event)(void *self, struct arena *a, const char *filter, const struct json **ret,
+		struct err *err) MUST_CHECK;
 };
 
 #endif

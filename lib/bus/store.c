@@ -108,7 +108,7 @@ static char *reply_text(const struct exchange *x, struct arena *a)
 	return arena_dupn(a, n > 0 ? natsMsg_GetData(x->reply) : "", (size_t)n);
 }
 
-/* The next reply of the JetStream API; NULL: there is none, or it is an error. */
+/* The next reply of the JetStream API; NULL after a timeout or an error. */
 static const struct json *exchange_next_json(struct exchange *x, struct err *err)
 {
 	const char *text = exchange_next(x, err) ? reply_text(x, x->arena) : NULL;
@@ -127,11 +127,12 @@ static const struct json *exchange_next_json(struct exchange *x, struct err *err
 /* ---- reading ---- */
 
 /* Records have a sequence number. A reply without one ends them: 204 after some, 404 for none. */
-static bool get_direct(struct bus *b, struct arena *a, const char *stream,
+static bool get_direct(struct bus *b, struct arena *a, const struct bus_range *range,
 	const struct json *request, struct vec *ret, bool *ret_more, struct err *err)
 {
 	AUTO(exchange_end) struct exchange x = { .bus = b };
-	const struct bus_message m = { .subject = arena_printf(a, "$JS.API.DIRECT.GET.%s", stream),
+	const struct bus_message m = { .subject = arena_printf(
+					       a, "$JS.API.DIRECT.GET.%s", range->stream),
 		.data = json_text(a, request) };
 	int64_t status;
 
@@ -148,7 +149,8 @@ static bool get_direct(struct bus *b, struct arena *a, const char *stream,
 		*r = (struct bus_record){ .subject = arena_dup(a, reply_header(&x, "Nats-Subject")),
 			.text = reply_text(&x, a),
 			.ce_subject = arena_dup(a, reply_header(&x, "ce-subject")),
-			.sequence = reply_sequence(&x) };
+			.sequence = reply_sequence(&x),
+			.event = range->as_events ? event_decode(a, x.reply) : NULL };
 		vec_add(a, ret, r);
 	}
 	*ret_more = reply_number(&x, "Nats-Num-Pending") > 0;
@@ -157,7 +159,7 @@ static bool get_direct(struct bus *b, struct arena *a, const char *stream,
 	       err_set(err, ERR_UNAVAILABLE,
 		       "bus: stream %s cannot be read (status %" PRId64
 		       "): NATS 2.11 or later is needed",
-		       stream, status);
+		       range->stream, status);
 }
 
 bool bus_read(struct bus *b, struct arena *a, const struct bus_range *range, struct vec *ret,
@@ -170,7 +172,7 @@ bool bus_read(struct bus *b, struct arena *a, const struct bus_range *range, str
 		json_set_str(a, request, "start_time", clock_rfc3339(a, range->since_s * 1000));
 	else
 		json_set_int(a, request, "seq", range->after + 1);
-	return get_direct(b, a, range->stream, request, ret, ret_more, err);
+	return get_direct(b, a, range, request, ret, ret_more, err);
 }
 
 bool bus_read_last(struct bus *b, struct arena *a, const char *stream, const struct vec *subjects,
@@ -178,7 +180,7 @@ bool bus_read_last(struct bus *b, struct arena *a, const char *stream, const str
 {
 	bool more;
 
-	return get_direct(b, a, stream,
+	return get_direct(b, a, &(struct bus_range){ .stream = stream },
 		json_format(a, "{'multi_last':%j}", json_of_texts(a, subjects)), ret, &more, err);
 }
 

@@ -17,6 +17,7 @@ struct bus_record {
 	const char *text;
 	const char *ce_subject; /* NULL: none */
 	int64_t sequence;
+	const struct json *event; /* in the JSON format of CloudEvents, with as_events */
 };
 
 struct bus_range {
@@ -25,6 +26,7 @@ struct bus_range {
 	int64_t after;	    /* a sequence number */
 	int64_t since_s;    /* stored at this Unix time or later; 0: by `after` */
 	size_t max_bytes;
+	bool as_events;
 };
 
 /* Appends struct bus_record * to ret, oldest first. *ret_more: others did not fit. */

@@ -35,6 +35,7 @@ struct plan *plan_new(struct arena *a, const struct world *w)
 	p->arena = a;
 	p->world = w;
 	p->status = json_object(a);
+	p->traceparent = w->traceparent;
 	return p;
 }
 
@@ -214,11 +215,18 @@ void plan_cloud_event(struct plan *p, const char *what, struct json *data)
 		json_format(p->arena, "{'kind':%s,'namespace':%s,'name':%s,'generation':%l}",
 			kind_info(root->kind)->kind, root->ns, root->name,
 			meta_generation(p->world->root)));
+	json_set_str(p->arena, json_sub(p->arena, data, "object"), "uid", meta_uid(p->world->root));
 	add_message(p, (struct plan_message){
 			       .subject = subject_for(p->arena, prefix, root->ns, root->name),
 			       .ce_type = arena_printf(p->arena, "com.wso2.apim.%s", what),
 			       .data = data,
 		       });
+}
+
+void plan_cloud_event_if_missing(struct plan *p, const char *what, struct json *data)
+{
+	plan_cloud_event(p, what, data);
+	((struct plan_message *)p->messages.at[p->messages.n - 1])->if_missing = true;
 }
 
 void plan_requeue(struct plan *p, int64_t after_ms)

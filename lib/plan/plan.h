@@ -50,6 +50,7 @@ struct plan_message {
 	const char *cause;	 /* of a wake about the root; NULL for a CloudEvent */
 	const char *ce_type;	 /* of a CloudEvent; NULL for a wake */
 	const struct json *data; /* of a CloudEvent */
+	bool if_missing;	 /* the CloudEvent was probably published before */
 };
 
 struct plan_delete {
@@ -78,7 +79,8 @@ struct plan {
 			     */
 	bool retrying;	    /* somebody tries again by itself: what is not Ready is Reconciling, not
 			       Stalled */
-	bool keep_status;   /* do not write status: another service owns it */
+	const char *traceparent; /* of messages; at first that of the world */
+	bool keep_status;	 /* do not write status: another service owns it */
 };
 
 struct plan *plan_new(struct arena *a, const struct world *w);
@@ -112,6 +114,10 @@ void plan_wake_other(struct plan *p, const char *prefix, struct ref other, const
 
 /* A CloudEvent `evt.<what>.<ns>.<name>` about the root; takes data (an object). */
 void plan_cloud_event(struct plan *p, const char *what, struct json *data);
+
+/* The same for an event that a failed reconcile may have lost: it is published only if the stream
+ * lacks it. */
+void plan_cloud_event_if_missing(struct plan *p, const char *what, struct json *data);
 
 void plan_requeue(struct plan *p, int64_t after_ms);
 

@@ -20,6 +20,7 @@ struct err;
 struct json;
 struct kube_apply;
 struct plan;
+struct plan_message;
 struct service;
 struct vec;
 struct wake;
@@ -97,5 +98,9 @@ void runtime_keep_alive(struct runtime *rt);
 
 /* A new W3C traceparent. */
 const char *runtime_trace(struct runtime *rt, struct arena *a);
+
+/* Publishes one CloudEvent of the plan, unless the stream has it already. */
+bool runtime_cloud_event(struct runtime *rt, const struct plan *p, const struct plan_message *m,
+	struct err *err) MUST_CHECK;
 
 #endif

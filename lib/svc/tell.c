@@ -36,7 +36,7 @@ static void fill_wake(const struct plan *p, const struct plan_message *m, struct
 		.generation = meta_generation(w->root),
 		.resource_version = meta_version(w->root),
 		.cause = m->cause,
-		.traceparent = w->traceparent,
+		.traceparent = p->traceparent,
 		.system_mark = w->system_mark,
 	};
 
@@ -47,34 +47,13 @@ static void fill_wake(const struct plan *p, const struct plan_message *m, struct
 	wake_encode(p->arena, &wake, &ret->data, &ret->n);
 }
 
-static void fill_cloud_event(struct runtime *rt, const struct plan *p, const struct plan_message *m,
-	struct bus_message *ret)
-{
-	const char *data = json_text(p->arena, m->data);
-
-	ret->data = data;
-	ret->n = strlen(data);
-	ret->id = id_of(p, m->ce_type, data);
-	ret->ce_type = m->ce_type;
-	ret->ce_id = ret->id;
-	ret->ce_source = arena_printf(p->arena, "/apim.wso2.com/%s", rt->service->name);
-	ret->ce_subject =
-		arena_printf(p->arena, "%s/%s", p->world->root_ref.ns, p->world->root_ref.name);
-}
-
-static bool publish(
+static bool publish_wake(
 	struct runtime *rt, const struct plan *p, const struct plan_message *m, struct err *err)
 {
-	struct bus_message message = { .subject = m->subject,
-		.traceparent = p->world->traceparent };
+	struct bus_message message = { .subject = m->subject, .traceparent = p->traceparent };
 
-	if (m->ce_type)
-		fill_cloud_event(rt, p, m, &message);
-	else
-		fill_wake(p, m, &message);
-	if (!rt->bus.publish(rt->bus.self, &message, err))
-		return err_wrap(err, "publish %s", m->subject);
-	return true;
+	fill_wake(p, m, &message);
+	return rt->bus.publish(rt->bus.self, &message, err);
 }
 
 static struct json *event_json(struct runtime *rt, const struct plan *p, const struct plan_event *e)
@@ -99,12 +78,18 @@ static struct json *event_json(struct runtime *rt, const struct plan *p, const s
 		rt->service->name, rt->instance, now, now));
 }
 
+/* CloudEvents first: a wake makes another service publish the events that follow them. */
 bool runtime_publish(struct runtime *rt, const struct plan *p, struct err *err)
 {
 	vec_foreach (const struct plan_message *, m, &p->messages) {
 		runtime_keep_alive(rt);
-		if (!publish(rt, p, m, err))
-			return false;
+		if (m->ce_type && !runtime_cloud_event(rt, p, m, err))
+			return err_wrap(err, "publish %s", m->subject);
+	}
+	vec_foreach (const struct plan_message *, m, &p->messages) {
+		runtime_keep_alive(rt);
+		if (!m->ce_type && !publish_wake(rt, p, m, err))
+			return err_wrap(err, "publish %s", m->subject);
 	}
 	return true;
 }

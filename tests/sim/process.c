@@ -391,7 +391,7 @@ struct process *process_new(struct sim *s, enum role role, const char *name)
 	p->run = watches ? run_watcher : run_service;
 	p->rt = (struct runtime){ .service = p->service,
 		.kube = inside_kube(p),
-		.bus = { p, fetch, ack, nak, working, term, publish },
+		.bus = { p, fetch, ack, nak, working, term, publish, NULL },
 		.clock = { p, now_ms, monotonic_us, random_bits },
 		.system_ns = SYSTEM_NS,
 		.instance = name,

@@ -113,7 +113,7 @@ static bool publish(void *self, const struct bus_message *message, struct err *e
 
 struct bus_ops memory_bus(struct memory *m)
 {
-	return (struct bus_ops){ m, fetch, settle, nak, settle, settle, publish };
+	return (struct bus_ops){ m, fetch, settle, nak, settle, settle, publish, NULL };
 }
 
 static int64_t now_ms(void *self)

@@ -458,24 +458,27 @@ static const char *transcript(struct sim *s)
 	return copy;
 }
 
-/* What a subscriber can rely on: where it is published, and the names of its data. */
-static const char *event_text(struct arena *a, const struct json *m)
+/* What a subscriber can rely on: where it is published, and the names of its data. Members that
+ * were added since the release are left out. */
+static const char *event_text(struct arena *a, const struct json *m, const struct json *released)
 {
 	const char *data = json_canonical(a, json_get(m, "data")); /* sorted */
 	const char *members = "";
 	struct err ignored;
 
 	json_foreach (v, json_parse(a, data, strlen(data), &ignored))
-		members = arena_printf(a, "%s %s", members, json_key(v));
+		if (json_get(json_get(released, "data"), json_key(v)))
+			members = arena_printf(a, "%s %s", members, json_key(v));
 	return arena_printf(a, "%s: %s from %s about %s has%s", json_get_str(m, "subject"),
 		json_get_str(m, "type"), json_get_str(m, "source"), json_get_str(m, "about"),
 		members);
 }
 
-static bool was_published(struct arena *a, const char *event)
+static bool was_published(struct arena *a, const struct json *released)
 {
 	json_foreach (m, tap.messages)
-		if (json_get_str(m, "type") && str_eq(event_text(a, m), event))
+		if (json_get_str(m, "type") &&
+			str_eq(event_text(a, m, released), event_text(a, released, released)))
 			return true;
 	return false;
 }
@@ -759,8 +762,8 @@ static void events_have_their_subjects_types_and_members(void **state)
 		if (!json_get_str(m, "type"))
 			continue;
 		events++;
-		if (!was_published(s->arena, event_text(s->arena, m)))
-			fail_msg("not published: %s", event_text(s->arena, m));
+		if (!was_published(s->arena, m))
+			fail_msg("not published: %s", event_text(s->arena, m, m));
 	}
 	assert_true(events > 0);
 }

@@ -1,0 +1,111 @@
+/* Identity and trace context of CloudEvents. Services keep no state, so the object's last events
+ * are read from the stream: they show a repetition, and the previous event of a change. */
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/msg/wake.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+#include "lib/svc/runtime.h"
+#include "lib/svc/service.h"
+
+enum {
+	ID_DIGITS = 20,
+	TRACE_PREFIX = 35, /* version and trace id of a traceparent */
+};
+
+struct history {
+	const struct json *last;	  /* about the object */
+	const struct json *last_of_group; /* with the same first word: build, deploy, ... */
+};
+
+static bool history_read(
+	struct runtime *rt, const struct plan *p, const struct plan_message *m, struct history *ret)
+{
+	struct arena *a = p->arena;
+	const struct ref root = p->world->root_ref;
+	const char *what = m->subject + strlen("evt.");
+	const char *group = arena_printf(a, "evt.%.*s.*", (int)strcspn(what, "."), what);
+	struct err ignored; /* the event is more important than its link */
+
+	if (!rt->bus.last_event ||
+		!rt->bus.last_event(rt->bus.self, a, subject_for(a, "evt.*.*", root.ns, root.name),
+			&ret->last, &ignored))
+		return false;
+	return !ret->last ||
+	       rt->bus.last_event(rt->bus.self, a, subject_for(a, group, root.ns, root.name),
+		       &ret->last_of_group, &ignored);
+}
+
+static bool event_is_repeated(
+	const struct plan *p, const struct plan_message *m, const struct history *h)
+{
+	/* A deleted object has no uid, so any later event is about another one of its name. */
+	const struct json *before = p->world->root ? h->last_of_group : h->last;
+	const struct json *data = json_get(before, "data");
+
+	if (!str_eq(json_get_str(before, "type"), m->ce_type))
+		return false;
+	if (!m->if_missing)
+		return json_equal(data, m->data);
+	/* The object may have a later generation by now. */
+	json_foreach (member, data)
+		if (!str_eq(json_key(member), "object") &&
+			!json_equal(member, json_get(m->data, json_key(member))))
+			return false;
+	return true;
+}
+
+/* Replicas that decide from the same version of the object make the same id. */
+static const char *event_id(
+	const struct plan *p, const struct plan_message *m, const struct history *h)
+{
+	const struct world *w = p->world;
+	const struct json *identity = json_format(p->arena, "[%s,%j,%s,%s]", m->ce_type, m->data,
+		w->root ? meta_version(w->root) : w->traceparent,
+		json_get_str(h->last_of_group, "id"));
+
+	return arena_dupn(p->arena, json_sha256(p->arena, identity), ID_DIGITS);
+}
+
+/* Each event is a span of the change's trace. Its span id is the beginning of its own id. */
+static void set_trace(const struct plan *p, const struct history *h, struct bus_message *ret)
+{
+	const char *trace = arena_printf(p->arena, "%.*s", TRACE_PREFIX, p->traceparent);
+	const char *before = json_get_str(h->last, "traceparent");
+	const char *previous = json_get_str(h->last, "id");
+
+	ret->traceparent = arena_printf(p->arena, "%s-%.16s-01", trace, ret->id);
+	if (before && previous && str_starts(before, trace))
+		ret->tracestate = arena_printf(p->arena, "previous=%s", previous);
+}
+
+bool runtime_cloud_event(
+	struct runtime *rt, const struct plan *p, const struct plan_message *m, struct err *err)
+{
+	const struct ref root = p->world->root_ref;
+	const char *data = json_text(p->arena, m->data);
+	struct history h = { 0 };
+	struct bus_message message = {
+		.subject = m->subject,
+		.data = data,
+		.n = strlen(data),
+		.ce_type = m->ce_type,
+		.ce_source = arena_printf(p->arena, "/apim.wso2.com/%s", rt->service->name),
+		.ce_subject = arena_printf(p->arena, "%s/%s", root.ns, root.name),
+		.ce_time_ms = rt->clock.now_ms(rt->clock.self),
+	};
+	const bool is_known = history_read(rt, p, m, &h);
+
+	if (is_known && event_is_repeated(p, m, &h))
+		return true;
+	/* Without any event of the object, this one has expired with the others. */
+	if (m->if_missing && (!is_known || !h.last))
+		return true;
+	message.id = message.ce_id = event_id(p, m, &h);
+	if (p->traceparent)
+		set_trace(p, &h, &message);
+	return rt->bus.publish(rt->bus.self, &message, err);
+}
