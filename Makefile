@@ -71,7 +71,7 @@ portal_obj := $(call obj,$(foreach d,$(PORTAL),$(call src,portal/$d)))
 
 .PHONY: all
 all: services tools ## build everything: services, apictl, toolkit, gateway
-services: $(SERVICES:%=$B/bin/%) $B/bin/portal-svc
+services: $(SERVICES:%=$B/bin/%) $B/bin/portal-svc $B/bin/bus-access
 tools: $B/bin/apictl $(PLUGINS:%=$B/bin/%) $B/man/apictl.1 $B/bin/toolkit gateway
 .PHONY: services tools gateway
 
@@ -108,7 +108,7 @@ $B/bin/$1: $B/obj/$1/main.o $$(call obj,$$(call src,$1)) $B/libcore.a $B/libgate
 	@echo "  LD   $$@"
 	$$(Q)$$(CC) $$(ALL_LDFLAGS) $$(filter %.o,$$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $$@ $$(LDLIBS)
 endef
-$(foreach p,$(SERVICES) portal-svc apictl,$(eval $(call program,$p)))
+$(foreach p,$(SERVICES) portal-svc bus-access apictl,$(eval $(call program,$p)))
 $B/bin/portal-svc: $(portal_obj)
 $B/bin/apictl: $(call obj,$(call src,portal/project) portal/core/catalog.c portal/core/indexer.c)
 

@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs.h"
 #include "api-svc/workload.h"
+#include "lib/api/bus.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -10,8 +11,6 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* Made by the bus (apictl system init): the passwords of all of its users. */
-#define BUS_SECRET "apim-bus-credentials"
 #define BUS_USER "gateway"
 
 static char *secret_name(const struct inputs *in)
@@ -20,12 +19,17 @@ static char *secret_name(const struct inputs *in)
 }
 
 /* Base64, as it stands there; NULL: not there. */
-static const char *password(const struct inputs *in)
+static const char *bus_entry(const struct inputs *in, const char *key)
 {
 	const struct json *secret =
 		world_get(in->world, KIND_SECRET, in->world->system_ns, BUS_SECRET);
 
-	return json_str(json_path(secret, "data", BUS_USER, NULL));
+	return json_str(json_path(secret, "data", key, NULL));
+}
+
+static const char *password(const struct inputs *in)
+{
+	return bus_entry(in, BUS_USER);
 }
 
 static bool portal_wants_usage(const struct inputs *in)
@@ -63,12 +67,14 @@ void observe_check(struct inputs *in)
 
 void observe_apply(struct plan *p, const struct inputs *in)
 {
+	const char *ca = bus_entry(in, BUS_CA);
+
 	if (usage_is_on(in) && password(in))
 		plan_apply(p,
-			json_format(p->arena,
+			json_prune(json_format(p->arena,
 				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
-				"'data':{'username':'Z2F0ZXdheQ==','password':%s}}",
-				secret_name(in), password(in)),
+				"'data':{'username':'Z2F0ZXdheQ==','password':%s,'ca.crt':%s}}",
+				secret_name(in), password(in), str_empty(ca) ? NULL : ca)),
 			0);
 }
 

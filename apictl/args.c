@@ -68,7 +68,15 @@ static const struct flag_row rows[] = {
 	{ "limit", 'l', NUMBER(limit), "N", "how many to list" },
 	{ "format", 0, TEXT(format), "FORMAT", "see above" },
 
-	{ "namespace", 0, TEXT(ns), "NAMESPACE", "default: that of the kubeconfig" },
+	{ "since", 0, TEXT(since), "TIME", "as 30m, 1h, 2d or 2026-12-24T18:00:00Z; default: 1h" },
+	{ "follow", 'f', YES(follow), "go on printing new events" },
+	{ "api", 0, TEXT(api), "NAME", "only events of APIs with this name" },
+	{ "output", 'o', TEXT(output), "FORMAT", "text or json" },
+	{ "namespaces", 0, LIST(namespaces), "A,B",
+		"namespaces whose events may be read; '*': all" },
+	{ "dry-run", 0, YES(dry_run), "print the object instead of applying it" },
+
+	{ "namespace", 0, TEXT(ns), "NAMESPACE", "default: as above, or that of the kubeconfig" },
 	{ "all-namespaces", 'A', YES(all_namespaces), "all namespaces" },
 	{ "kubeconfig", 0, TEXT(kubeconfig), "FILE", "how to reach the cluster" },
 	{ "context", 0, TEXT(context), "NAME", "context of the kubeconfig" },

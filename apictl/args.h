@@ -77,6 +77,14 @@ struct args {
 	bool skip_keys;
 	bool with_keys;
 
+	/* events */
+	const char *since;
+	const char *api;
+	const char *output;
+	struct vec namespaces; /* const char *: each may have several, between commas */
+	bool follow;
+	bool dry_run;
+
 	/* lists */
 	const char *format;
 	struct vec queries; /* const char * */

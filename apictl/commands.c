@@ -82,6 +82,42 @@ const struct command commands[] = {
 			"  apictl delete api -n Online-Store -v v1.0.0 -e k8s",
 	},
 	{
+		.verb = "events",
+		.noun = "grant",
+		.run = grant_run,
+		.cluster = true,
+		.flags = "namespaces namespace dry-run",
+		.operand = "NAME",
+		.arguments = "NAME --namespaces=A,B",
+		.about = "let a program read the events of some namespaces",
+		.more = "Applies an EventSubscriber. The operator creates Secret NAME-events with address, user and\n"
+			"password in --namespace. Its default here is the first of --namespaces.\n\n"
+			"  apictl events grant chat --namespaces shop,billing",
+	},
+	{
+		.verb = "events",
+		.noun = "revoke",
+		.run = revoke_run,
+		.cluster = true,
+		.flags = "",
+		.operand = "NAME",
+		.arguments = "NAME",
+		.about = "end that access",
+		.more = "Deletes the EventSubscriber with its connections, consumers and Secret.",
+	},
+	{
+		.verb = "events",
+		.run = events_run,
+		.kubectl = true,
+		.flags = "since follow api output namespace all-namespaces",
+		.arguments = "[--since=TIME] [--follow] [--api=NAME]",
+		.about = "print the events of builds and rollouts",
+		.more = "Without --namespace, it prints those of all namespaces. -o json prints one CloudEvent per line.\n\n"
+			"With the variables of a subscriber's Secret (NATS_URL, NATS_USER, NATS_PASSWORD, NATS_CA_PEM),\n"
+			"it needs no cluster. Otherwise it runs kubectl port-forward, with an administrator's rights.\n\n"
+			"  apictl events --since 1h --follow --api shop",
+	},
+	{
 		.verb = "system",
 		.noun = "init",
 		.run = system_init_run,

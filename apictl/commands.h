@@ -67,6 +67,10 @@ command_fn status_run; /* how far an API is, and what to do next */
 command_fn system_init_run; /* makes the passwords of the message bus, unless they exist.
 			       Idempotent, and safe to run twice at once */
 
+command_fn events_run; /* prints stored events, and with --follow new ones */
+command_fn grant_run;  /* applies an EventSubscriber and waits for its Secret */
+command_fn revoke_run; /* deletes it */
+
 /* ---- this machine ---- */
 
 command_fn set_run; /* changes the settings that are given; prints the mode when none is */

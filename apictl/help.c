@@ -7,7 +7,7 @@ const char *help_common_flags(const struct command *c)
 {
 	if (c->local)
 		return "help";
-	if (!c->cluster)
+	if (!c->cluster && !c->kubectl)
 		return "insecure verbose help";
 	return c->run_portal ? FLAGS_EVERYWHERE : "kubeconfig context help";
 }

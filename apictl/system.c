@@ -3,21 +3,18 @@
 
 #include "apictl/commands.h"
 #include "apictl/publish.h"
+#include "lib/api/bus.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-#define CREDENTIALS "apim-bus-credentials"
-
-/* What the portal may read, which runs in another namespace: its own password and no other. */
 #define PORTAL_USER "portal-svc"
-#define PORTAL_CREDENTIALS "apim-bus-portal"
 
 /* Users of the bus, as in deploy/bus/nats.conf. */
 static const char *const users[] = { "watcher", "security-svc", "ratelimit-svc", "endpoint-svc",
-	"api-svc", "builder-svc", PORTAL_USER, "gateway", "observer" };
+	"api-svc", "builder-svc", PORTAL_USER, "gateway", "observer", "bus-access" };
 
 enum {
 	ATTEMPTS = 5
@@ -64,11 +61,14 @@ static struct json *secret_body(struct cli *cli, const struct json *live, struct
 {
 	struct json *body = json_format(cli->arena,
 		"{'apiVersion':'v1','kind':'Secret','type':'Opaque','metadata':{'name':%s,'namespace':%s}}",
-		CREDENTIALS, cli->ns);
+		BUS_SECRET, cli->ns);
 
 	/* After a change by another client this is a conflict, and the Secret is read again. */
 	json_set_str(cli->arena, json_sub(cli->arena, body, "metadata"), "resourceVersion",
 		meta_version(live));
+	if (!live)
+		json_set(cli->arena, json_sub(cli->arena, body, "metadata"), "annotations",
+			json_format(cli->arena, "{'" BUS_ANNOTATION_TLS "':'required'}"));
 	json_set(cli->arena, body, "data", data);
 	return body;
 }
@@ -90,7 +90,7 @@ static bool ensure_credentials(struct cli *cli, const char **ret_what, struct er
 	struct json *data;
 	size_t added;
 
-	if (!publish_get(cli, KIND_SECRET, CREDENTIALS, &live, err))
+	if (!publish_get(cli, KIND_SECRET, BUS_SECRET, &live, err))
 		return false;
 	data = json_get(live, "data") ? json_dup(cli->arena, json_get(live, "data"))
 				      : json_object(cli->arena);
@@ -105,12 +105,12 @@ static bool copy_for_portal(struct cli *cli, struct err *err)
 	struct kube_apply step = { .manager = APICTL, .force = true };
 	const struct json *live = NULL;
 
-	if (!publish_get(cli, KIND_SECRET, CREDENTIALS, &live, err))
+	if (!publish_get(cli, KIND_SECRET, BUS_SECRET, &live, err))
 		return false;
 	step.body = json_format(cli->arena,
 		"{'apiVersion':'v1','kind':'Secret','type':'Opaque','metadata':{'name':%s,'namespace':%s},"
 		"'data':{'password':%s}}",
-		PORTAL_CREDENTIALS, cli->ns, json_get_str(json_get(live, "data"), PORTAL_USER));
+		BUS_PORTAL_SECRET, cli->ns, json_get_str(json_get(live, "data"), PORTAL_USER));
 	return cli->kube.apply(cli->kube.self, cli->arena, &step, 1, err);
 }
 
@@ -123,7 +123,7 @@ bool system_init_run(struct cli *cli, const struct args *args, struct err *err)
 		cli->ns = str_empty(ns) ? "wso2-system" : ns;
 	for (int i = 0; !ensure_credentials(cli, &what, err); i++)
 		if (err->code != ERR_CONFLICT || i == ATTEMPTS)
-			return err_wrap(err, "secret %s/" CREDENTIALS, cli->ns);
-	(void)fprintf(cli->out, "secret/" CREDENTIALS " %s\n", what);
+			return err_wrap(err, "secret %s/" BUS_SECRET, cli->ns);
+	(void)fprintf(cli->out, "secret/" BUS_SECRET " %s\n", what);
 	return copy_for_portal(cli, err);
 }

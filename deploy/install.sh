@@ -15,7 +15,7 @@ out=${OUT:-$HERE/../build/deploy}
 apply() { "$kubectl" apply -f "$out/$1" | sed '/unchanged$/d'; }
 apply crds
 "$kubectl" wait --for=condition=Established --timeout=60s crd/apis.wso2.com crd/targetendpoints.wso2.com crd/securities.wso2.com crd/ratelimitings.wso2.com \
-	crd/portalapis.wso2.com crd/portalapplications.wso2.com >/dev/null
+	crd/portalapis.wso2.com crd/portalapplications.wso2.com crd/eventsubscribers.wso2.com >/dev/null
 apply controller-artifacts
 # APIs of an installation from before this key may use images of any repository, and keep their credentials.
 if before=$("$kubectl" get configmap controller-config -n wso2-system -o json 2>/dev/null) && [[ $before != *imagesWithCredentials* ]]; then

@@ -1,5 +1,6 @@
 #include "portal-svc/chores.h"
 
+#include "lib/api/bus.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -14,7 +15,6 @@
 #include "portal/token/keyring.h"
 
 #define SERVICE "wso2apim"
-#define BUS_SECRET "apim-bus-portal"
 
 static void done(struct txn *t)
 {
@@ -118,16 +118,16 @@ void chore_announce(struct txn *t)
 
 /* ---- the message bus ---- */
 
-const char *chore_bus_password(struct txn *t)
+const char *chore_bus_entry(struct txn *t, const char *key)
 {
-	const struct ref ref = { KIND_SECRET, t->portal->system_ns, BUS_SECRET };
+	const struct ref ref = { KIND_SECRET, t->portal->system_ns, BUS_PORTAL_SECRET };
 	const struct json *live;
 
-	return txn_get(t, ref, &live) ? data_entry(t->arena, live, "password", NULL) : NULL;
+	return txn_get(t, ref, &live) ? data_entry(t->arena, live, key, NULL) : NULL;
 }
 
 void chore_bus(struct txn *t)
 {
-	(void)chore_bus_password(t);
+	(void)chore_bus_entry(t, "password");
 	done(t);
 }

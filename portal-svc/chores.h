@@ -21,8 +21,8 @@ const char *chore_tls_entry(struct txn *t, const char *secret, const char *key);
 #define ANNOUNCEMENT "portal"
 void chore_announce(struct txn *t);
 
-/* Reads our password on the message bus: chore_bus_password has it then, or NULL. */
+/* Reads our Secret for the message bus: chore_bus_entry has its entries then, or NULL. */
 void chore_bus(struct txn *t);
-const char *chore_bus_password(struct txn *t);
+const char *chore_bus_entry(struct txn *t, const char *key);
 
 #endif

@@ -3,8 +3,10 @@
 #include <malloc.h>
 #include <stdlib.h>
 
+#include "lib/api/bus.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 #include "lib/bus/bus.h"
@@ -37,7 +39,6 @@ enum {
 	LAST_REQUESTS_US = 8 * 1000 * 1000, /* after SIGTERM; Kubernetes waits longer */
 	METRICS_MAX = 64 * 1024,
 	WATCHES = 5,
-	BUS_PASSWORD_MAX = 256,
 	MINUTE_S = 60,
 };
 
@@ -49,7 +50,7 @@ struct serving {
 	struct kube_watch *watch;
 	struct watch_spec specs[WATCHES];
 	struct bus *bus;
-	char bus_password[BUS_PASSWORD_MAX];
+	unsigned char bus_login[SHA256_BYTES]; /* of the password and CA in use */
 	struct portal portal;
 	struct events *events;
 	struct fetcher *fetcher;
@@ -151,35 +152,45 @@ static void publish_health(struct serving *s)
 
 /* ---- the message bus ---- */
 
-static const char *bus_user(const struct serving *s)
+/* The options go before what the portal's Secret has. */
+static struct bus_options bus_options_of(
+	const struct options *o, const char *password, const char *ca)
 {
-	return s->options.nats_user ? s->options.nats_user : "portal-svc";
+	return (struct bus_options){ .url = o->nats_url,
+		.user = o->nats_user ? o->nats_user : "portal-svc",
+		.password = o->nats_password ? o->nats_password : password,
+		.name = "portal-svc",
+		.ca_file = o->nats_ca,
+		.ca_pem = o->nats_ca_pem ? o->nats_ca_pem : ca };
 }
 
 static bool open_bus(struct serving *s, struct err *err)
 {
-	const struct options *o = &s->options;
-	struct bus_options bus = { .url = o->nats_url,
-		.user = bus_user(s),
-		.password = o->nats_password,
-		.name = "portal-svc",
-		.ca_file = o->nats_ca };
+	const struct bus_options bus = bus_options_of(&s->options, NULL, NULL);
 
 	s->bus = bus_new(&bus, err);
 	return s->bus != NULL;
 }
 
 /* Chores have no request to answer: what they found is used here. */
-static void use_bus_password(void *arg, struct txn *t)
+static void use_bus_login(void *arg, struct txn *t)
 {
 	struct serving *s = arg;
-	const char *password = chore_bus_password(t);
+	const struct bus_options bus = bus_options_of(
+		&s->options, chore_bus_entry(t, "password"), chore_bus_entry(t, BUS_CA));
+	unsigned char login[SHA256_BYTES];
+	const char *text;
+	struct err err;
 
-	if (!password || strlen(password) >= BUS_PASSWORD_MAX || str_eq(password, s->bus_password))
+	if (!bus.password)
 		return;
-	memcpy(s->bus_password, password, strlen(password) + 1);
-	if (!s->options.nats_password)
-		bus_log_in(s->bus, bus_user(s), password);
+	text = arena_printf(t->arena, "%s %s", bus.password, bus.ca_pem ? bus.ca_pem : "");
+	sha256(text, strlen(text), login);
+	if (memcmp(login, s->bus_login, sizeof(login)) == 0)
+		return;
+	memcpy(s->bus_login, login, sizeof(login));
+	if (!bus_reconnect(s->bus, &bus, &err))
+		log_error("Secret " BUS_PORTAL_SECRET " not used", kv_str("err", err.msg));
 }
 
 static void use_certificate(
@@ -218,7 +229,7 @@ static void set_chores(struct serving *s)
 		{ "password of the administrator", MINUTE_S, people_chore, NULL, NULL },
 		{ "keys of tokens", MINUTE_S, token_chore, NULL, NULL },
 		{ "states of APIs", MINUTE_S, record_chore, NULL, NULL },
-		{ "account on the message bus", MINUTE_S, chore_bus, use_bus_password, s },
+		{ "account on the message bus", MINUTE_S, chore_bus, use_bus_login, s },
 	};
 
 	desk_set_chores(s->desk, chores, ARRAY_LEN(chores));

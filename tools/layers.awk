@@ -19,7 +19,7 @@ BEGIN {
 	may["lib/svc"] = "lib/"
 	may["security-svc"] = may["ratelimit-svc"] = may["endpoint-svc"] = may["builder-svc"] = "lib/"
 	may["api-svc"] = "lib/ toolkit gateway/core/contract.h"
-	may["watcher"] = "lib/"
+	may["watcher"] = may["bus-access"] = "lib/"
 	may["portal-svc"] = "lib/ portal/"
 	may["portal/web"] = "lib/base lib/json"
 	may["portal/core"] = "lib/base lib/json lib/api lib/kube/ops.h portal/web"
@@ -35,7 +35,7 @@ BEGIN {
 	may["gateway/usage"] = "gateway/core gateway/nginx/text.h lib/base lib/json lib/api lib/msg lib/bus"
 	may["gateway/hook"] = "lib/base lib/json gateway/core/core.h"
 	may["gateway/nginx"] = may["gateway/module"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/hook/hook.h lib/base lib/json lib/x509"
-	may["apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/plan/reasons.h portal/project portal/core/catalog.h portal/core/indexer.h toolkit/toolkit.h"
+	may["apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan/reasons.h portal/project portal/core/catalog.h portal/core/indexer.h toolkit/toolkit.h"
 
 	internal["gateway/core/decision.h"] = 1
 
@@ -45,7 +45,7 @@ BEGIN {
 	foreign["curl/"] = "lib/http lib/kube"
 	foreign["nats/"] = "lib/bus"
 	foreign["nats.h"] = "lib/bus"
-	foreign["openssl/"] = "lib/base lib/x509 lib/kube portal/token gateway/core gateway/nginx gateway/module gateway/launcher"
+	foreign["openssl/"] = "lib/base lib/x509 lib/kube lib/bus portal/token gateway/core gateway/nginx gateway/module gateway/launcher"
 	foreign["lua.h"] = foreign["lauxlib.h"] = foreign["lualib.h"] = "gateway/hook"
 	foreign["zip.h"] = "portal/project"
 	foreign["expat.h"] = "gateway/core portal/token"

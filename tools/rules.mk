@@ -3,7 +3,7 @@
 files = $(wildcard $(shell git ls-files -co --exclude-standard -- $1))
 SOURCES := $(or $(call files,'*.[ch]' '*.[ch]pp'),$(error git ls-files lists no sources))
 SCRIPTS := $(call files,'*.sh' .ci/run deploy/local/kubectl)
-HEADERS := $(wildcard lib/*/*.h *-svc/*.h watcher/*.h portal/*/*.h toolkit/*.h gateway/core/*.h gateway/hook/*.h gateway/schema/*.h apictl/*.h)
+HEADERS := $(wildcard lib/*/*.h *-svc/*.h watcher/*.h bus-access/*.h portal/*/*.h toolkit/*.h gateway/core/*.h gateway/hook/*.h gateway/schema/*.h apictl/*.h)
 
 # clang-tidy, ruff and mypy check only files added since this commit: older files are not rewritten for them.
 ADDED_SINCE := 687bd54

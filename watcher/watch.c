@@ -84,9 +84,10 @@ static void tell_figures(struct watcher *w)
 static bool bus_goes_on(struct watcher *w)
 {
 	int64_t now_us = w->turn.clock.monotonic_us(w->turn.clock.self);
+	struct err err;
 
-	if (!bus_connected(w->bus))
-		return outage_goes_on(&w->outage, "no connection", bus_is_refused(w->bus), now_us);
+	if (!bus_wait_connected(w->bus, 0, &err))
+		return outage_goes_on(&w->outage, err.msg, bus_is_refused(w->bus), now_us);
 	outage_ends(&w->outage, now_us);
 	return true;
 }
@@ -167,7 +168,8 @@ static bool open_all(struct watcher *w, struct err *err)
 		.user = o->nats_user,
 		.password = o->nats_password,
 		.name = "watcher",
-		.ca_file = o->nats_ca };
+		.ca_file = o->nats_ca,
+		.ca_pem = o->nats_ca_pem };
 
 	if (!parse_number("relist-seconds", o->relist_seconds, 1, 86400, &w->turn.relist_s, err) ||
 		!parse_number("bus-replicas", o->bus_replicas, 1, 5, &w->bus_replicas, err) ||

@@ -10,7 +10,36 @@ metadata:
   labels: {app.kubernetes.io/name: nats, app.kubernetes.io/part-of: apim-operator}
 automountServiceAccountToken: false
 ---
-# For the init container, which makes the passwords of the bus unless they exist.
+# For bus-access. It creates the Secrets of subscribers and replaces them, but cannot read any.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: apim-nats
+  labels: {app.kubernetes.io/name: nats, app.kubernetes.io/part-of: apim-operator}
+rules:
+  - apiGroups: [wso2.com]
+    resources: [eventsubscribers]
+    verbs: [list, watch]
+  - apiGroups: [wso2.com]
+    resources: [eventsubscribers/status]
+    verbs: [patch]
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: apim-nats
+  labels: {app.kubernetes.io/name: nats, app.kubernetes.io/part-of: apim-operator}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: apim-nats
+subjects:
+  - {kind: ServiceAccount, name: nats, namespace: wso2-system}
+---
+# The passwords, certificate and settings of the bus, which are created unless they exist.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -20,11 +49,15 @@ metadata:
 rules:
   # The right to create cannot be limited to a name, because a name that does not exist yet is not in the URL.
   - apiGroups: [""]
-    resources: [secrets]
+    resources: [secrets, configmaps]
     verbs: [create]
   - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [bus-config]
+    verbs: [get, patch]
+  - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [apim-bus-credentials, apim-bus-portal]
+    resourceNames: [apim-bus-credentials, apim-bus-portal, apim-bus-tls]
     verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -71,85 +104,122 @@ data:
     #   ]
     # }
 
-    authorization {
-      timeout: 5
-      users: [
-        # Says what is to be looked at again; keeps the streams and consumers as they should be. Reads nothing.
-        { user: watcher, password: $WATCHER_PASSWORD, permissions: {
-            publish: [
-              "cr.>", "job.>",
-              "$JS.API.STREAM.CREATE.WORK", "$JS.API.STREAM.UPDATE.WORK",
-              "$JS.API.STREAM.CREATE.EVT", "$JS.API.STREAM.UPDATE.EVT",
-              "$JS.API.STREAM.CREATE.USAGE", "$JS.API.STREAM.UPDATE.USAGE",
-              "$JS.API.STREAM.CREATE.TOTALS", "$JS.API.STREAM.UPDATE.TOTALS",
-              "$JS.API.STREAM.CREATE.DLQ", "$JS.API.STREAM.UPDATE.DLQ",
-              "$JS.API.STREAM.NAMES",
-              "$JS.API.CONSUMER.CREATE.WORK.*", "$JS.API.CONSUMER.DELETE.WORK.*"
-            ]
-            subscribe: ["_INBOX.watcher.>"]
-        } }
+    # bus-access writes both included files. For a server without it, remove the two lines.
+    include ../nats-access/tls.conf
 
-        # Each of the five takes and acknowledges what its own consumer brings.
-        { user: security-svc, password: $SECURITY_SVC_PASSWORD, permissions: {
-            publish: [
-              "$JS.API.CONSUMER.MSG.NEXT.WORK.security-svc", "$JS.API.CONSUMER.INFO.WORK.security-svc",
-              "$JS.ACK.WORK.security-svc.>"
-            ]
-            subscribe: ["_INBOX.security-svc.>"]
-        } }
-        { user: ratelimit-svc, password: $RATELIMIT_SVC_PASSWORD, permissions: {
-            publish: [
-              "$JS.API.CONSUMER.MSG.NEXT.WORK.ratelimit-svc", "$JS.API.CONSUMER.INFO.WORK.ratelimit-svc",
-              "$JS.ACK.WORK.ratelimit-svc.>"
-            ]
-            subscribe: ["_INBOX.ratelimit-svc.>"]
-        } }
-        { user: endpoint-svc, password: $ENDPOINT_SVC_PASSWORD, permissions: {
-            publish: [
-              "$JS.API.CONSUMER.MSG.NEXT.WORK.endpoint-svc", "$JS.API.CONSUMER.INFO.WORK.endpoint-svc",
-              "$JS.ACK.WORK.endpoint-svc.>",
-              "evt.endpoint.>", "$JS.API.DIRECT.GET.EVT"
-            ]
-            subscribe: ["_INBOX.endpoint-svc.>"]
-        } }
-        { user: api-svc, password: $API_SVC_PASSWORD, permissions: {
-            publish: [
-              "$JS.API.CONSUMER.MSG.NEXT.WORK.api-svc", "$JS.API.CONSUMER.INFO.WORK.api-svc",
-              "$JS.ACK.WORK.api-svc.>",
-              "build.request.>", "evt.api.>", "evt.deploy.>", "$JS.API.DIRECT.GET.EVT"
-            ]
-            subscribe: ["_INBOX.api-svc.>"]
-        } }
-        { user: builder-svc, password: $BUILDER_SVC_PASSWORD, permissions: {
-            publish: [
-              "$JS.API.CONSUMER.MSG.NEXT.WORK.builder-svc", "$JS.API.CONSUMER.INFO.WORK.builder-svc",
-              "$JS.ACK.WORK.builder-svc.>",
-              "build.result.>", "build.request.>", "evt.build.>", "$JS.API.DIRECT.GET.EVT"
-            ]
-            subscribe: ["_INBOX.builder-svc.>"]
-        } }
+    authorization { timeout: 5 }
+    system_account: SYSTEM
 
-        # The API portal: events about subscriptions and keys; totals of usage.
-        { user: portal-svc, password: $PORTAL_SVC_PASSWORD, permissions: {
-            publish: [
-              "evt.portal.>", "totals.>",
-              "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS"
-            ]
-            subscribe: ["_INBOX.portal-svc.>"]
-        } }
+    accounts {
+      APIM {
+        jetstream: enabled
+        # For the accounts below, which this file and bus-access define.
+        exports: [
+          { stream: "evt.>" }
+          { stream: "mirror.>" }
+          { service: "$JS.API.CONSUMER.CREATE.EVT" }
+          { service: "$JS.API.CONSUMER.CREATE.EVT.>" }
+          { service: "$JS.FC.>" }
+          { service: "$JS.API.DIRECT.GET.EVT", response_type: stream }
+        ]
+        users: [
+          # Says what is to be looked at again; keeps the streams and consumers as they should be. Reads nothing.
+          { user: watcher, password: $WATCHER_PASSWORD, permissions: {
+              publish: [
+                "cr.>", "job.>",
+                "$JS.API.STREAM.CREATE.WORK", "$JS.API.STREAM.UPDATE.WORK",
+                "$JS.API.STREAM.CREATE.EVT", "$JS.API.STREAM.UPDATE.EVT",
+                "$JS.API.STREAM.CREATE.USAGE", "$JS.API.STREAM.UPDATE.USAGE",
+                "$JS.API.STREAM.CREATE.TOTALS", "$JS.API.STREAM.UPDATE.TOTALS",
+                "$JS.API.STREAM.CREATE.DLQ", "$JS.API.STREAM.UPDATE.DLQ",
+                "$JS.API.STREAM.NAMES",
+                "$JS.API.CONSUMER.CREATE.WORK.*", "$JS.API.CONSUMER.DELETE.WORK.*"
+              ]
+              subscribe: ["_INBOX.watcher.>"]
+          } }
 
-        # Gateways, those of all namespaces: they tell how APIs are used, if that is asked for.
-        { user: gateway, password: $GATEWAY_PASSWORD, permissions: {
-            publish: ["evt.usage.>"]
-            subscribe: ["_INBOX.gateway.>"]
-        } }
+          # Each of the five takes and acknowledges what its own consumer brings.
+          { user: security-svc, password: $SECURITY_SVC_PASSWORD, permissions: {
+              publish: [
+                "$JS.API.CONSUMER.MSG.NEXT.WORK.security-svc", "$JS.API.CONSUMER.INFO.WORK.security-svc",
+                "$JS.ACK.WORK.security-svc.>"
+              ]
+              subscribe: ["_INBOX.security-svc.>"]
+          } }
+          { user: ratelimit-svc, password: $RATELIMIT_SVC_PASSWORD, permissions: {
+              publish: [
+                "$JS.API.CONSUMER.MSG.NEXT.WORK.ratelimit-svc", "$JS.API.CONSUMER.INFO.WORK.ratelimit-svc",
+                "$JS.ACK.WORK.ratelimit-svc.>"
+              ]
+              subscribe: ["_INBOX.ratelimit-svc.>"]
+          } }
+          { user: endpoint-svc, password: $ENDPOINT_SVC_PASSWORD, permissions: {
+              publish: [
+                "$JS.API.CONSUMER.MSG.NEXT.WORK.endpoint-svc", "$JS.API.CONSUMER.INFO.WORK.endpoint-svc",
+                "$JS.ACK.WORK.endpoint-svc.>",
+                "evt.endpoint.>", "$JS.API.DIRECT.GET.EVT"
+              ]
+              subscribe: ["_INBOX.endpoint-svc.>"]
+          } }
+          { user: api-svc, password: $API_SVC_PASSWORD, permissions: {
+              publish: [
+                "$JS.API.CONSUMER.MSG.NEXT.WORK.api-svc", "$JS.API.CONSUMER.INFO.WORK.api-svc",
+                "$JS.ACK.WORK.api-svc.>",
+                "build.request.>", "evt.api.>", "evt.deploy.>", "$JS.API.DIRECT.GET.EVT"
+              ]
+              subscribe: ["_INBOX.api-svc.>"]
+          } }
+          { user: builder-svc, password: $BUILDER_SVC_PASSWORD, permissions: {
+              publish: [
+                "$JS.API.CONSUMER.MSG.NEXT.WORK.builder-svc", "$JS.API.CONSUMER.INFO.WORK.builder-svc",
+                "$JS.ACK.WORK.builder-svc.>",
+                "build.result.>", "build.request.>", "evt.build.>", "$JS.API.DIRECT.GET.EVT"
+              ]
+              subscribe: ["_INBOX.builder-svc.>"]
+          } }
 
-        # For people and other systems: the events, as they happen.
-        { user: observer, password: $OBSERVER_PASSWORD, permissions: {
-            publish: { deny: ">" }
-            subscribe: ["evt.>"]
-        } }
-      ]
+          # The API portal: events about subscriptions and keys; totals of usage.
+          { user: portal-svc, password: $PORTAL_SVC_PASSWORD, permissions: {
+              publish: [
+                "evt.portal.>", "totals.>",
+                "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS"
+              ]
+              subscribe: ["_INBOX.portal-svc.>"]
+          } }
+
+          # Gateways, those of all namespaces: they tell how APIs are used, if that is asked for.
+          { user: gateway, password: $GATEWAY_PASSWORD, permissions: {
+              publish: ["evt.usage.>"]
+              subscribe: ["_INBOX.gateway.>"]
+          } }
+        ]
+      }
+
+      # For administrators and `apictl events`: all events, live and stored.
+      OBSERVER {
+        imports: [
+          { stream: { account: APIM, subject: "evt.>" } }
+          { service: { account: APIM, subject: "$JS.API.DIRECT.GET.EVT" } }
+        ]
+        users: [
+          { user: observer, password: $OBSERVER_PASSWORD, permissions: {
+              publish: ["$JS.API.DIRECT.GET.EVT"]
+              subscribe: ["evt.>", "_INBOX.>"]
+          } }
+        ]
+      }
+
+      SYSTEM {
+        users: [
+          { user: bus-access, password: $BUS_ACCESS_PASSWORD, permissions: {
+              publish: ["$SYS.REQ.SERVER.*.RELOAD"]
+              subscribe: ["_INBOX.bus-access.>"]
+          } }
+        ]
+      }
+
+      # An account for each EventSubscriber.
+      include ../nats-access/subscribers.conf
     }
     # end deploy/bus/nats.conf
 ---
@@ -178,7 +248,7 @@ spec:
     - {name: client, port: 4222, targetPort: client}
     - {name: monitor, port: 8222, targetPort: monitor}
 ---
-# Only the operator's own pods speak to the bus (where the cluster's network honours policies).
+# The pods that may connect to the bus, where the cluster's network enforces policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -198,6 +268,12 @@ spec:
         - namespaceSelector: {}
           podSelector:
             matchExpressions: [{key: apim.wso2.com/gateway, operator: Exists}]
+      ports: [{port: client}]
+    # Subscribers of events.
+    - from:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels: {apim.wso2.com/events: subscriber}
       ports: [{port: client}]
     # The API portal, in its own namespace.
     - from:
@@ -225,7 +301,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "40575d55320164d2"
+        apim.wso2.com/config-hash: "6e9a28b70a43fe65"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false
@@ -253,6 +329,29 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
           volumeMounts:
             - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+          resources:
+            requests: {cpu: 10m, memory: 16Mi}
+            limits: {memory: 64Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+        - name: prepare
+          image: 172.30.0.1:5000/operator:latest
+          command: [/usr/bin/bus-access, prepare]
+          terminationMessagePolicy: FallbackToLogsOnError
+          env:
+            - {name: NATS_URL, value: "nats://127.0.0.1:4222"}
+            - name: NATS_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: apim-bus-credentials, key: bus-access}
+            - name: SYSTEM_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+          volumeMounts:
+            - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            - {name: access, mountPath: /etc/nats-access}
+            - {name: data, mountPath: /data}
           resources:
             requests: {cpu: 10m, memory: 16Mi}
             limits: {memory: 64Mi}
@@ -290,6 +389,9 @@ spec:
             - name: GATEWAY_PASSWORD
               valueFrom:
                 secretKeyRef: {name: apim-bus-credentials, key: gateway}
+            - name: BUS_ACCESS_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: apim-bus-credentials, key: bus-access}
             # For people: may read evt.>
             - name: OBSERVER_PASSWORD
               valueFrom:
@@ -306,6 +408,7 @@ spec:
             periodSeconds: 10
           volumeMounts:
             - {name: config, mountPath: /etc/nats, readOnly: true}
+            - {name: access, mountPath: /etc/nats-access, readOnly: true}
             - {name: data, mountPath: /data}
           resources:
             requests: {cpu: 200m, memory: 64Mi}
@@ -314,10 +417,34 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+        - name: bus-access
+          image: 172.30.0.1:5000/operator:latest
+          command: [/usr/bin/bus-access]
+          terminationMessagePolicy: FallbackToLogsOnError
+          env:
+            - {name: NATS_URL, value: "nats://127.0.0.1:4222"}
+            - name: NATS_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: apim-bus-credentials, key: bus-access}
+            - name: SYSTEM_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+          volumeMounts:
+            - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            - {name: access, mountPath: /etc/nats-access}
+          resources:
+            requests: {cpu: 10m, memory: 16Mi}
+            limits: {memory: 64Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
       volumes:
+        - name: access
+          emptyDir: {medium: Memory, sizeLimit: 16Mi}
         - name: config
           configMap: {name: nats-config}
-        # Mounted into the init container alone.
+        # The server itself has no token.
         - name: token
           projected:
             sources:

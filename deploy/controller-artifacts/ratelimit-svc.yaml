@@ -83,6 +83,9 @@ spec:
             - name: NATS_PASSWORD
               valueFrom:
                 secretKeyRef: {name: apim-bus-credentials, key: ratelimit-svc}
+            - name: NATS_CA_PEM
+              valueFrom:
+                secretKeyRef: {name: apim-bus-credentials, key: ca.crt}
             - name: SYSTEM_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}

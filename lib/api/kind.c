@@ -32,6 +32,8 @@ static const struct kind_info kinds[KIND_COUNT] = {
 	[KIND_PORTAL_API] = { "PortalAPI", "wso2.com/v1alpha1", "portalapis", NULL },
 	[KIND_PORTAL_APPLICATION] = { "PortalApplication", "wso2.com/v1alpha1",
 		"portalapplications", NULL },
+	[KIND_EVENT_SUBSCRIBER] = { "EventSubscriber", "wso2.com/v1alpha1", "eventsubscribers",
+		NULL },
 };
 
 const struct kind_info *kind_info(enum kind kind)

@@ -29,6 +29,7 @@ enum kind {
 	KIND_LEASE,
 	KIND_PORTAL_API,	 /* an API as the portal lists it */
 	KIND_PORTAL_APPLICATION, /* of the portal: an application, its keys and subscriptions */
+	KIND_EVENT_SUBSCRIBER,	 /* cluster-scoped: ref.ns is NULL */
 	KIND_COUNT,
 };
 

@@ -1,6 +1,7 @@
 #include "lib/bus/bus.h"
 
 #include <inttypes.h>
+#include <openssl/crypto.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -19,6 +20,7 @@ enum {
 	OUTAGE_BUFFER = 64 * 1024,
 	FLUSH_MS = 1000,
 	CLOSE_MS = 1000,
+	POLL_US = 20 * 1000,
 };
 
 /* cnats wants handlers: without the first it prints to stderr, without the second it does not
@@ -60,10 +62,13 @@ static natsStatus set_options(natsOptions *n, const struct bus_options *o)
 	TRY(natsOptions_SetSendAsap(n, true));
 	TRY(natsOptions_SetErrorHandler(n, ignore_error, NULL));
 	TRY(natsOptions_SetRetryOnFailedConnect(n, true, ignore_connected, NULL));
-	if (!o->ca_file)
+	if (o->is_local)
+		return natsOptions_SkipServerVerification(n, true);
+	if (!o->ca_file && str_empty(o->ca_pem))
 		return NATS_OK;
 	TRY(natsOptions_SetSecure(n, true));
-	return natsOptions_LoadCATrustedCertificates(n, o->ca_file);
+	return o->ca_file ? natsOptions_LoadCATrustedCertificates(n, o->ca_file)
+			  : natsOptions_SetCATrustedCertificates(n, o->ca_pem);
 }
 
 static bool is_token(const char *text)
@@ -95,6 +100,13 @@ static void name_inboxes(struct bus *b, const char *name)
 	b->answer_inbox = arena_printf(b->arena, "%s%016" PRIx64 ".a.", b->inbox_root, ours);
 }
 
+/* Threads of cnats release their OpenSSL state after nats_CloseAndWait has returned. OpenSSL's own
+ * cleanup at exit would race with that, and crash. This has to precede every use of OpenSSL. */
+__attribute__((constructor)) static void skip_openssl_cleanup(void)
+{
+	(void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+}
+
 /* cnats has threads and timers of its own per process; they go with the last bus. */
 static unsigned int buses;
 
@@ -118,7 +130,6 @@ static void close_library(void)
 struct bus *bus_new(const struct bus_options *options, struct err *err)
 {
 	struct bus *b;
-	natsStatus s;
 
 	if (!check_options(options, err))
 		return NULL;
@@ -130,13 +141,9 @@ struct bus *bus_new(const struct bus_options *options, struct err *err)
 	b->arena = arena_new();
 	b->consumer = arena_dup(b->arena, options->consumer);
 	name_inboxes(b, options->name);
-	s = natsStatistics_Create(&b->statistics);
-	if (s == NATS_OK)
-		s = natsOptions_Create(&b->options);
-	if (s == NATS_OK)
-		s = set_options(b->options, options);
-	if (s != NATS_OK) {
-		err_set(err, ERR_INVALID, "bus options: %s", natsStatus_GetText(s));
+	if (natsStatistics_Create(&b->statistics) != NATS_OK)
+		abort();
+	if (!bus_reconnect(b, options, err)) {
 		bus_free(b);
 		return NULL;
 	}
@@ -158,12 +165,41 @@ void bus_free(struct bus *b)
 	close_library();
 }
 
-void bus_log_in(struct bus *b, const char *user, const char *password)
+void bus_auto(struct bus **b)
 {
-	if (natsOptions_SetUserInfo(b->options, user, password) != NATS_OK)
-		abort(); /* out of memory */
+	bus_free(*b);
+}
+
+bool bus_reconnect(struct bus *b, const struct bus_options *options, struct err *err)
+{
+	natsOptions *fresh = NULL;
+	natsStatus s = natsOptions_Create(&fresh);
+
+	if (s == NATS_OK)
+		s = set_options(fresh, options);
+	if (s != NATS_OK) {
+		natsOptions_Destroy(fresh);
+		return err_set(err, ERR_INVALID, "bus options: %s",
+			s == NATS_SSL_ERROR ? "the CA certificate cannot be read as PEM"
+					    : natsStatus_GetText(s));
+	}
 	link_close(b);
+	natsOptions_Destroy(b->options);
+	b->options = fresh;
 	b->next_open_us = 0;
+	return true;
+}
+
+bool bus_wait_connected(struct bus *b, int timeout_ms, struct err *err)
+{
+	const int64_t deadline_us = link_now_us() + timeout_ms * INT64_C(1000);
+
+	while (!link_up(b, err)) {
+		if (link_now_us() >= deadline_us)
+			return false;
+		link_pause(link_now_us() + POLL_US);
+	}
+	return true;
 }
 
 bool bus_connected(struct bus *b)

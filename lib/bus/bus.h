@@ -18,21 +18,29 @@ struct bus_options {
 	const char *name; /* connection name and inbox prefix `_INBOX.<name>`: the service's name */
 	const char *consumer; /* durable of stream WORK that fetch reads; NULL: publishes only */
 	const char *ca_file;  /* TLS when set */
+	const char *ca_pem;   /* the same as text; empty counts as not set */
+	bool is_local;	      /* the connection stays on loopback or in a tunnel: any certificate is
+				 accepted */
 };
 
 /* Succeeds without a server: only bad options fail. */
 struct bus *bus_new(const struct bus_options *options, struct err *err) MUST_CHECK;
 void bus_free(struct bus *b); /* flushes what is buffered; accepts NULL */
 
-/* Connects anew with other credentials. Calls that are in progress in fibers fail. */
-void bus_log_in(struct bus *b, const char *user, const char *password);
+/* Connects anew with other credentials or another CA. Calls that are in progress in fibers fail. */
+bool bus_reconnect(struct bus *b, const struct bus_options *options, struct err *err) MUST_CHECK;
+void bus_auto(struct bus **b); /* for AUTO */
+
+/* Fails with the reason why there is no connection after timeout_ms. */
+bool bus_wait_connected(struct bus *b, int timeout_ms, struct err *err) MUST_CHECK;
 
 struct bus_ops bus_ops(struct bus *b);
 
 /* Connected at this moment. Also begins anew after a server refused our credentials for good. */
 bool bus_connected(struct bus *b);
 
-/* The server has refused our user or password, and there was no connection since. */
+/* The server has refused our user or password, or its TLS is not as we expect, and there was no
+ * connection since. */
 bool bus_is_refused(const struct bus *b);
 
 /* Grows with every (re)connection: a changed number means that messages may have been missed. 0:

@@ -80,19 +80,32 @@ static void open_connection(struct bus *b)
 	link_close(b);
 }
 
+static bool is_tls_failure(natsStatus s)
+{
+	return s == NATS_SSL_ERROR || s == NATS_SECURE_CONNECTION_WANTED ||
+	       s == NATS_SECURE_CONNECTION_REQUIRED;
+}
+
 bool link_is_refused(const struct bus *b)
 {
-	return b->failure == NATS_CONNECTION_AUTH_FAILED || b->failure == NATS_NOT_PERMITTED;
+	return b->failure == NATS_CONNECTION_AUTH_FAILED || b->failure == NATS_NOT_PERMITTED ||
+	       is_tls_failure(b->failure);
 }
 
 static bool not_connected(struct bus *b, struct err *err)
 {
 	const char *why = "";
+	natsStatus last =
+		b->connection ? natsConnection_GetLastError(b->connection, &why) : NATS_OK;
 
-	if (b->failure != NATS_OK)
+	if (is_tls_failure(last))
+		b->failure = last;
+	if (b->failure == NATS_SSL_ERROR)
+		why = "TLS handshake failed: check the CA certificate and the host name";
+	else if (b->failure == NATS_CONNECTION_AUTH_FAILED)
+		why = "Authentication Violation: user or password are wrong, or the access was revoked";
+	else if (b->failure != NATS_OK)
 		why = natsStatus_GetText(b->failure);
-	else if (b->connection)
-		(void)natsConnection_GetLastError(b->connection, &why);
 	return err_set(err, link_is_refused(b) ? ERR_DENIED : ERR_UNAVAILABLE,
 		"bus: is not connected: %s", str_empty(why) ? "still connecting" : why);
 }

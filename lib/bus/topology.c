@@ -37,7 +37,7 @@ static const struct stream streams[] = {
 	{ BUS_STREAM_WORK, { "cr.>", "job.>", "build.>" }, 1, 256 * MIB, 0 },
 	{ BUS_STREAM_EVENTS,
 		{ "evt.api.>", "evt.build.>", "evt.deploy.>", "evt.endpoint.>", "evt.portal.>" },
-		-1, 64 * MIB, 7 * DAY_S },
+		-1, 64 * MIB, BUS_EVENTS_KEPT_S },
 	{ BUS_STREAM_USAGE, { "evt.usage.>" }, 10000, 64 * MIB, DAY_S },
 	{ "DLQ",
 		{ "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.>",

@@ -23,6 +23,7 @@
 
 enum {
 	BUS_ACK_WAIT_S = 10,
+	BUS_EVENTS_KEPT_S = 7 * 24 * 60 * 60,
 	BUS_MAX_MESSAGE = 64 * 1024,
 };
 

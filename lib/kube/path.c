@@ -57,9 +57,11 @@ bool path_object(
 {
 	struct str s;
 
+	if (!ref.ns && ref.kind != KIND_EVENT_SUBSCRIBER)
+		ref.ns = ""; /* refused below */
 	str_init(&s, a, PATH_MAX_BYTES);
 	if (!check_segment("name", ref.name, MAX_NAME, err) ||
-		!add_collection(&s, ref.kind, ref.ns ? ref.ns : "", err))
+		!add_collection(&s, ref.kind, ref.ns, err))
 		return false;
 	str_addc(&s, '/');
 	str_add_url(&s, ref.name);

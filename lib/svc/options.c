@@ -25,6 +25,7 @@ static const struct option_row rows[] = {
 	{ "nats-user", "NATS_USER", NULL, "user on the bus", AT(nats_user) },
 	{ NULL, "NATS_PASSWORD", NULL, "password on the bus", AT(nats_password) },
 	{ "nats-ca", "NATS_CA", NULL, "CA file: use TLS to the bus", AT(nats_ca) },
+	{ NULL, "NATS_CA_PEM", NULL, "the same as text", AT(nats_ca_pem) },
 	{ "system-namespace", "SYSTEM_NAMESPACE", "wso2-system",
 		"namespace of the operator's configuration", AT(system_namespace) },
 	{ "pod-name", "POD_NAME", "local", "who we are, in events and leases", AT(pod_name) },
@@ -41,6 +42,9 @@ static const struct option_row rows[] = {
 		"portal-svc: where people reach it, and issuer of its tokens", AT(portal_url) },
 	{ "portal-namespace", "PORTAL_NAMESPACE", "wso2", "portal-svc: namespace of its objects",
 		AT(portal_namespace) },
+	{ "access-dir", "ACCESS_DIR", "/etc/nats-access",
+		"bus-access: folder of the files that nats.conf includes", AT(access_dir) },
+	{ "store-dir", "STORE_DIR", "/data", "bus-access: store_dir of nats.conf", AT(store_dir) },
 };
 
 static const char **field(struct options *o, size_t row)

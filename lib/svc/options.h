@@ -11,6 +11,7 @@ struct options {
 	const char *nats_user;
 	const char *nats_password;
 	const char *nats_ca;
+	const char *nats_ca_pem;
 	const char *system_namespace;
 	const char *pod_name;
 	const char *listen_port;
@@ -20,6 +21,8 @@ struct options {
 	const char *portal_listen;  /* portal-svc: path of a Unix socket, or 127.0.0.1:port */
 	const char *portal_url;	    /* portal-svc: where people reach it */
 	const char *portal_namespace;
+	const char *access_dir; /* bus-access: files that nats.conf includes */
+	const char *store_dir;	/* bus-access: store_dir of nats.conf */
 };
 
 enum options_result {

@@ -21,7 +21,7 @@ bool outage_goes_on(struct outage *o, const char *why, bool refused, int64_t now
 	if (!refused || now_us - o->refused_us < OUTAGE_REFUSED_MS * US_PER_MS)
 		return true;
 	log_error(
-		"message bus refuses user or password, exiting: a restart reads Secret apim-bus-credentials again",
+		"message bus refuses user or password, or TLS fails, exiting: a restart reads Secret apim-bus-credentials again",
 		kv_str("err", why));
 	return false;
 }

@@ -74,7 +74,8 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 		.password = o->nats_password,
 		.name = s->name,
 		.consumer = s->name,
-		.ca_file = o->nats_ca };
+		.ca_file = o->nats_ca,
+		.ca_pem = o->nats_ca_pem };
 	long port;
 
 	if (!parse_port(o->listen_port, &port, err))

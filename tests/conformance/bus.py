@@ -9,7 +9,7 @@ import subprocess
 from world import HERE, PATIENCE, free_port, wait
 
 ROOT = HERE.parents[1]
-USERS = ("WATCHER", "SECURITY_SVC", "RATELIMIT_SVC", "ENDPOINT_SVC", "API_SVC", "BUILDER_SVC", "PORTAL_SVC", "GATEWAY", "OBSERVER")
+USERS = ("WATCHER", "SECURITY_SVC", "RATELIMIT_SVC", "ENDPOINT_SVC", "API_SVC", "BUILDER_SVC", "PORTAL_SVC", "GATEWAY", "OBSERVER", "BUS_ACCESS")
 
 
 def program(name):
@@ -87,6 +87,7 @@ class Bus:
         self.folder.mkdir()
         self.port, self.process = free_port(), None
         text = (ROOT / "deploy/bus/nats.conf").read_text()
+        text = "\n".join(line for line in text.splitlines() if "include ../" not in line)
         assert "store_dir: /data" in text
         (self.folder / "nats.conf").write_text(text.replace("store_dir: /data", f'store_dir: "{self.folder}/store"'))
         self.url = f"nats://127.0.0.1:{self.port}"

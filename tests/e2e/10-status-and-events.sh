@@ -5,16 +5,7 @@
 story "status and events tell what happens"
 backend
 
-# The bus answers inside the cluster; kubectl brings it here.
-kubectl -n "$SYSTEM" port-forward service/nats :4222 >"$TMP/forward" 2>&1 &
-afterwards "kill $!"
-forwarded() { sed -n 's/^Forwarding from 127.0.0.1:\([0-9]*\) .*/\1/p' "$TMP/forward" | grep .; }
-quietly_within 20 "the bus can be reached" forwarded
-password=$(ks get secret apim-bus-credentials -o jsonpath='{.data.observer}' | base64 -d)
-nats --no-context -s "nats://127.0.0.1:$(forwarded | head -n 1)" --user observer --password "$password" sub 'evt.>' >"$TMP/events" 2>&1 &
-afterwards "kill $!"
-subscribed() { grep -i subscrib "$TMP/events"; }
-quietly_within 20 "nats sub listens" subscribed
+observe 'evt.>'
 
 document seen '!/products' | give seen-swagger
 api seen

@@ -12,15 +12,7 @@ api told
 within 120 "the API is ready" ready told
 jobs=$(jobs_of told)
 
-kubectl -n "$SYSTEM" port-forward service/nats :4222 >"$TMP/forward" 2>&1 &
-afterwards "kill $!"
-forwarded() { sed -n 's/^Forwarding from 127.0.0.1:\([0-9]*\) .*/\1/p' "$TMP/forward" | grep .; }
-quietly_within 20 "the bus can be reached" forwarded
-password=$(ks get secret apim-bus-credentials -o jsonpath='{.data.observer}' | base64 -d)
-nats --no-context -s "nats://127.0.0.1:$(forwarded | head -n 1)" --user observer --password "$password" sub "evt.usage.$NS.*" >"$TMP/events" 2>&1 &
-afterwards "kill $!"
-subscribed() { grep -i subscrib "$TMP/events"; }
-quietly_within 20 "nats sub listens" subscribed
+observe "evt.usage.$NS.*"
 
 # Below the range that the kernel gives to outgoing connections.
 port=$((15000 + RANDOM % 17000))
@@ -35,7 +27,7 @@ ks patch configmap apim-config --type=merge -p '{"data": {"usageEvents": "true",
 	"tracingEndpoint": "http://'"$HOST_IP:$port"'", "tracingSampleRatio": "1"}}' >/dev/null
 has_user() { [[ $(k get secret told-usage -o jsonpath='{.data.username}' | base64 -d) == gateway ]]; }
 within 20 "the gateway gets a user of the bus" has_user
-same "and nothing else of the bus" '["password","username"]' "$(k get secret told-usage -o json | jq -c '.data | keys')"
+same "and nothing else of the bus" '["password","username"]' "$(k get secret told-usage -o json | jq -c '.data | keys - ["ca.crt"]')"
 configured() { k get deployment told -o json | jq -e 'any(.spec.template.spec.containers[].env[]?; .name == "GATEWAY_USAGE_SECONDS" and .value == "1")'; }
 within 20 "its Deployment is another one" configured
 rolled() { k rollout status deployment/told --timeout=1s && (($(pods_of told | wc -l) == 1)); }
@@ -49,6 +41,7 @@ counted() {
 }
 both_are_told() { cat "$TMP/events" && (($(counted 'GET /products' 200) >= 1)) && (($(counted 'GET /secret' 401) == 1)); }
 within 20 "both calls are on the bus, with operation and status" both_are_told
+now "the events follow their schema" tests/event_schemas.py usage < <(grep '^{' "$TMP/events")
 now "on the API's subject" grep -F "evt.usage.$NS.told" "$TMP/events"
 now "as CloudEvents" grep -F 'ce-type: com.wso2.apim.usage' "$TMP/events"
 

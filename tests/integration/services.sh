@@ -35,15 +35,20 @@ condition() { # KIND NAME TYPE STATUS REASON [NAMESPACE]
 exists() { k get "$@"; }
 gone() { ! k get "$@"; }
 
-start_bus() {
+export_bus_passwords() {
 	local user name=
 	"$bin/apictl" system init >/dev/null
-	for user in "${services[@]}" portal-svc gateway observer; do
+	for user in "${services[@]}" portal-svc gateway observer bus-access; do
 		name=${user^^}
 		export "${name//-/_}_PASSWORD=$(k get secret -n wso2-system apim-bus-credentials -o json | jq -r --arg user "$user" '.data[$user] | @base64d')"
 	done
+}
+
+# Without bus-access: no TLS and no subscribers.
+start_bus() {
+	export_bus_passwords
 	bus=127.0.0.1:$(free_port)
-	sed "s|^listen:.*|listen: $bus|; /^http:/d; s|store_dir: /data|store_dir: $TMP/bus|" deploy/bus/nats.conf >"$TMP/nats.conf"
+	sed "s|^listen:.*|listen: $bus|; /^http:/d; /include \.\./d; s|store_dir: /data|store_dir: $TMP/bus|" deploy/bus/nats.conf >"$TMP/nats.conf"
 	start nats nats-server -c "$TMP/nats.conf"
 }
 

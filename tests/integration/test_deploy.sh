@@ -226,7 +226,8 @@ test_no_service_may_do_anothers_part() {
 		builder-svc patch deployments.apps
 		nats get secrets wso2-system docker-secret
 		nats list secrets wso2-system
-		nats create secrets
+		nats get secrets
+		nats patch secrets
 	END
 	fails k auth can-i patch apis.wso2.com --subresource=status -q --as=system:serviceaccount:wso2-system:builder-svc
 	fails k auth can-i create pods --subresource=exec -q --as=system:serviceaccount:wso2-system:builder-svc

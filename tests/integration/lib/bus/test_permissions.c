@@ -84,6 +84,7 @@ static void set_passwords(void)
 		{ "BUILDER_SVC_PASSWORD", "builder-svc-secret" },
 		{ "PORTAL_SVC_PASSWORD", "portal-svc-secret" },
 		{ "GATEWAY_PASSWORD", "gateway-secret" },
+		{ "BUS_ACCESS_PASSWORD", "bus-access-secret" },
 		{ "OBSERVER_PASSWORD", "observer-secret" } };
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
@@ -102,6 +103,8 @@ static const char *own_conf(struct arena *a, const char *dir)
 	if (!in || !out)
 		fail_msg("run this from the root of the tree");
 	(void)!fread(text, 1, sizeof(text) - 1, in);
+	while ((at = strstr(text, "include ../")) != NULL)
+		*at = '#';
 	at = strstr(text, store);
 	if (!at)
 		fail_msg("%s names no %s", shipped, store);

@@ -1,0 +1,212 @@
+/* bus-access: gives the NATS server beside it a certificate and the accounts of subscribers. */
+#include <stdio.h>
+
+#include "bus-access/access.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/bus/admin.h"
+#include "lib/json/json.h"
+#include "lib/kube/kube.h"
+#include "lib/svc/file.h"
+#include "lib/svc/log.h"
+#include "lib/svc/options.h"
+#include "lib/svc/signals.h"
+
+enum {
+	EXIT_USAGE = 2,
+	TURN_MS = 200,
+	RETRY_MS = 250,
+	RESYNC_MS = 30 * 1000,
+	CONNECT_MS = 2000,
+};
+
+static const char about[] =
+	"manages TLS and the subscribers of the NATS server in its pod.\n"
+	"\"" BUS_ACCESS " prepare\" writes the server's files once, before it starts";
+
+struct loop {
+	struct options options;
+	struct kube *kube;
+	struct bus *system;   /* with the system account */
+	struct access loaded; /* of the last reconcile that the server has loaded */
+	int64_t due_ms;	      /* monotonic */
+	int64_t backoff_ms;
+};
+
+static int64_t monotonic_ms(void)
+{
+	const struct clock_ops clock = clock_real();
+
+	return clock.monotonic_us(clock.self) / 1000;
+}
+
+static struct access access_new(const struct loop *l)
+{
+	const struct clock_ops clock = clock_real();
+
+	return (struct access){ .arena = arena_new(),
+		.options = &l->options,
+		.kube = kube_ops(l->kube),
+		.now_s = clock.now_ms(clock.self) / 1000 };
+}
+
+static void access_free(struct access *x)
+{
+	arena_free(x->arena);
+}
+
+/* A cluster without the definition has no subscribers. */
+static bool accounts_write(struct access *x, struct err *err)
+{
+	const struct kube_query query = { .kind = KIND_EVENT_SUBSCRIBER };
+	struct vec all = { 0 };
+
+	if (!x->kube.list(x->kube.self, x->arena, &query, &all, err) && err->code != ERR_NOT_FOUND)
+		return false;
+	vec_foreach (struct object *, o, &all)
+		if (!meta_deleting(o->json))
+			vec_add(x->arena, &x->subscribers, o);
+	return file_replace(x->arena,
+		arena_printf(x->arena, "%s/subscribers.conf", x->options->access_dir),
+		accounts_text(x), err);
+}
+
+static bool prepare(const struct loop *l, struct err *err)
+{
+	AUTO(access_free) struct access x = access_new(l);
+
+	return tls_sync(&x, true, err) && accounts_write(&x, err) && store_prepare(&x, err);
+}
+
+static bool access_has(const struct access *x, const struct json *subscriber)
+{
+	vec_foreach (const struct object *, o, &x->subscribers)
+		if (str_eq(meta_uid(o->json), meta_uid(subscriber)))
+			return true;
+	return false;
+}
+
+static bool server_reload(struct loop *l, const struct access *x, struct err *err)
+{
+	struct access before = l->loaded;
+
+	if (!bus_wait_connected(l->system, CONNECT_MS, err))
+		return false;
+	before.arena = x->arena;
+	if (l->loaded.arena && str_eq(x->certificate, before.certificate) &&
+		str_eq(accounts_text(x), accounts_text(&before)))
+		return true;
+	vec_foreach (const struct object *, o, &before.subscribers)
+		if (!access_has(x, o->json) && !subscriber_delete_stream(x, o->json, err))
+			log_error("stream of a deleted subscriber stays until the next restart",
+				kv_str("name", o->ref.name), kv_str("err", err->msg));
+	if (!bus_reload(l->system, err))
+		return false;
+	log_info("server reloaded", kv_int("subscribers", (int64_t)x->subscribers.n));
+	return true;
+}
+
+/* Returns whether all is done. Wrong settings for TLS do not delay the end of an access. */
+static bool reconcile(struct loop *l)
+{
+	struct access x = access_new(l);
+	struct err tls_failure;
+	struct err err;
+	const bool has_tls = tls_sync(&x, false, &tls_failure);
+	bool done = has_tls;
+
+	if (!has_tls)
+		log_error("TLS settings not applied", kv_str("err", tls_failure.msg));
+	if (!accounts_write(&x, &err) || !server_reload(l, &x, &err)) {
+		log_error("reconcile failed, requeued", kv_str("err", err.msg));
+		access_free(&x);
+		return false;
+	}
+	access_free(&l->loaded);
+	l->loaded = x;
+	vec_foreach (const struct object *, o, &x.subscribers)
+		done &= subscriber_reconcile(&x, o->json, has_tls ? NULL : &tls_failure);
+	return done;
+}
+
+static void on_change(void *arg, size_t watch UNUSED, enum watch_event event,
+	const struct json *object, const char *version UNUSED)
+{
+	struct loop *l = arg;
+	const int64_t observed = json_get_int(json_get(object, "status"), "observedGeneration", -1);
+
+	if (event == WATCH_DELETE ||
+		(event == WATCH_UPSERT && observed != meta_generation(object))) {
+		l->due_ms = 0;
+		l->backoff_ms = RETRY_MS;
+	}
+}
+
+static void reconcile_and_requeue(struct loop *l)
+{
+	const bool done = reconcile(l);
+
+	l->due_ms = monotonic_ms() + (done ? RESYNC_MS : l->backoff_ms);
+	if (done)
+		l->backoff_ms = RETRY_MS;
+	else if (2 * l->backoff_ms < RESYNC_MS)
+		l->backoff_ms *= 2;
+}
+
+static bool serve(struct loop *l, struct err *err)
+{
+	const struct bus_options options = { .url = l->options.nats_url,
+		.user = BUS_ACCESS,
+		.password = l->options.nats_password,
+		.name = BUS_ACCESS,
+		.is_local = true };
+	const struct watch_spec spec = { .kind = KIND_EVENT_SUBSCRIBER, .optional = true };
+	struct kube_watch *watch;
+	bool ok = true;
+
+	l->system = bus_new(&options, err);
+	if (!l->system)
+		return false;
+	watch = kube_watch_new(l->kube, &spec, 1, on_change, l);
+	while (ok && !signals_stop_requested()) {
+		if (monotonic_ms() >= l->due_ms)
+			reconcile_and_requeue(l);
+		ok = kube_watch_run(watch, TURN_MS, err);
+	}
+	kube_watch_free(watch);
+	access_free(&l->loaded);
+	bus_free(l->system);
+	return ok;
+}
+
+int main(int argc, char **argv)
+{
+	const int prepares = argc > 1 && str_eq(argv[1], "prepare");
+	struct loop l = { .backoff_ms = RETRY_MS };
+	const enum options_result parsed =
+		options_parse(BUS_ACCESS, about, argc - prepares, argv + prepares, &l.options);
+	enum log_level level;
+	struct err err;
+	bool ok;
+
+	if (parsed != OPTIONS_RUN)
+		return parsed == OPTIONS_EXIT_OK ? EXIT_SUCCESS : EXIT_USAGE;
+	if (!l.options.nats_password || !log_level_parse(l.options.log_level, &level)) {
+		(void)fputs(BUS_ACCESS
+			": expected NATS_PASSWORD, and a log level of error, info or debug\n",
+			stderr);
+		return EXIT_USAGE;
+	}
+	log_open(BUS_ACCESS, level);
+	signals_setup();
+	l.kube = kube_new(&(struct kube_options){ .kubeconfig = l.options.kubeconfig,
+				  .user_agent = BUS_ACCESS },
+		&err);
+	ok = l.kube && (prepares ? prepare(&l, &err) : serve(&l, &err));
+	if (!ok)
+		log_error("cannot start", kv_str("err", err.msg));
+	kube_free(l.kube);
+	return ok ? EXIT_SUCCESS : EXIT_FAILURE;
+}

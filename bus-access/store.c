@@ -1,0 +1,60 @@
+#include <errno.h>
+#include <ftw.h>
+#include <glob.h>
+#include <stdio.h>
+
+#include "bus-access/access.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/svc/options.h"
+
+#define GLOBAL_ACCOUNT "$G"
+
+enum {
+	OPEN_FOLDERS = 8,
+};
+
+static const char *account_folder(const struct access *x, const char *account)
+{
+	return arena_printf(x->arena, "%s/jetstream/%s", x->options->store_dir, account);
+}
+
+/* Earlier releases used the global account, which cannot export. If both folders exist, an earlier
+ * release has run in between, and ours has the longer history. */
+static bool adopt_global_account(const struct access *x, struct err *err)
+{
+	const char *former = account_folder(x, GLOBAL_ACCOUNT);
+
+	if (rename(former, account_folder(x, OPERATOR_ACCOUNT)) == 0 || errno == ENOENT ||
+		errno == ENOTEMPTY || errno == EEXIST)
+		return true;
+	return err_set(err, ERR_UNAVAILABLE, "rename %s: %s", former, strerrordesc_np(errno));
+}
+
+static bool folder_is_in_use(const struct access *x, const char *folder)
+{
+	vec_foreach (const struct object *, subscriber, &x->subscribers)
+		if (str_ends(folder, meta_uid(subscriber->json)))
+			return true;
+	return false;
+}
+
+static int remove_entry(
+	const char *path, const struct stat *st UNUSED, int type UNUSED, struct FTW *at UNUSED)
+{
+	return remove(path);
+}
+
+bool store_prepare(const struct access *x, struct err *err)
+{
+	glob_t found = { 0 };
+
+	if (glob(account_folder(x, ACCOUNT_PREFIX "*"), 0, NULL, &found) == 0)
+		for (size_t i = 0; i < found.gl_pathc; i++)
+			if (!folder_is_in_use(x, found.gl_pathv[i]))
+				(void)nftw(found.gl_pathv[i], remove_entry, OPEN_FOLDERS,
+					FTW_DEPTH | FTW_PHYS);
+	globfree(&found);
+	return adopt_global_account(x, err);
+}

@@ -1,0 +1,165 @@
+#include "bus-access/access.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/bus/admin.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "lib/svc/log.h"
+#include "lib/svc/options.h"
+
+enum {
+	CONNECT_MS = 2000,
+};
+
+/* ---- the stream ---- */
+
+static struct bus *admin_connect(const struct access *x, const struct account *c, struct err *err)
+{
+	const struct bus_options options = { .url = x->options->nats_url,
+		.user = c->admin,
+		.password = c->admin_password,
+		.name = BUS_ACCESS,
+		.is_local = true };
+	struct bus *b = bus_new(&options, err);
+
+	if (b && bus_wait_connected(b, CONNECT_MS, err))
+		return b;
+	bus_free(b);
+	return NULL;
+}
+
+static bool stream_ensure(const struct access *x, const struct account *c, struct err *err)
+{
+	AUTO(bus_auto) struct bus *b = admin_connect(x, c, err);
+
+	return b && bus_ensure_mirror(b, c->stored, c->deliver, err);
+}
+
+bool subscriber_delete_stream(
+	const struct access *x, const struct json *subscriber, struct err *err)
+{
+	const struct account c = account_of(x, subscriber);
+	AUTO(bus_auto) struct bus *b = admin_connect(x, &c, err);
+
+	return b && bus_delete_mirror(b, err);
+}
+
+/* ---- the Secret ---- */
+
+static struct json *secret_manifest(
+	const struct access *x, const struct json *subscriber, const struct account *c)
+{
+	struct arena *a = x->arena;
+	const struct kind_info *kind = kind_info(KIND_EVENT_SUBSCRIBER);
+	const char *name = ref_of(subscriber).name;
+	const char *scheme = x->requires_tls ? "tls" : "nats";
+
+	return json_prune(json_format(a,
+		"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'namespace':%s,"
+		"'labels':{'" LABEL_OWNER "':%s},"
+		"'ownerReferences':[{'apiVersion':%s,'kind':%s,'name':%s,'uid':%s}]},"
+		"'stringData':{'NATS_URL':%s,'NATS_EXTERNAL_URL':%s,'NATS_USER':%s,"
+		"'NATS_PASSWORD':%s,'NATS_CA_PEM':%s}}",
+		arena_printf(a, "%s-events", name),
+		json_get_str(json_get(subscriber, "spec"), "secretNamespace"), name,
+		kind->api_version, kind->kind, name, meta_uid(subscriber),
+		arena_printf(a, "%s://nats.%s:4222", scheme, x->options->system_namespace),
+		x->external_address ? arena_printf(a, "%s://%s", scheme, x->external_address)
+				    : NULL,
+		c->user, c->password, x->ca));
+}
+
+/* We may not read Secrets of other namespaces, so `status` records the one that we created. */
+static bool secret_ensure(const struct access *x, const struct json *manifest, struct json *status,
+	const struct json **ret_created, struct err *err)
+{
+	struct arena *a = x->arena;
+	const struct json *recorded = json_get(status, "secret");
+	const char *hash = json_sha256(a, manifest);
+	const struct ref ref = ref_of(manifest);
+
+	if (recorded && !str_eq(json_get_str(recorded, "hash"), hash)) {
+		if (!x->kube.remove(x->kube.self, a, ref, json_get_str(recorded, "uid"), err) &&
+			err->code != ERR_CONFLICT)
+			return false;
+		json_remove(status, "secret");
+	}
+	if (x->kube.create(x->kube.self, a, manifest, BUS_ACCESS, ret_created, err)) {
+		json_set(a, status, "secret",
+			json_format(a, "{'uid':%s,'hash':%s}", meta_uid(*ret_created), hash));
+		return true;
+	}
+	if (err->code != ERR_CONFLICT)
+		return false;
+	return json_get(status, "secret") ||
+	       err_set(err, ERR_CONFLICT,
+		       "%s exists already: delete it, or give the EventSubscriber another name",
+		       ref_text(a, ref));
+}
+
+/* ---- the status ---- */
+
+static struct plan *status_begin(const struct access *x, const struct json *subscriber)
+{
+	struct arena *a = x->arena;
+	struct world *w = arena_alloc(a, sizeof(*w));
+	struct plan *p;
+
+	*w = (struct world){
+		.arena = a, .root_ref = ref_of(subscriber), .root = subscriber, .now_s = x->now_s
+	};
+	p = plan_new(a, w);
+	json_set(a, p->status, "secret",
+		json_dup(a, json_path(subscriber, "status", "secret", NULL)));
+	return p;
+}
+
+static bool status_write(const struct access *x, const struct plan *p, struct err *err)
+{
+	const struct kind_info *kind = kind_info(KIND_EVENT_SUBSCRIBER);
+	const struct world *w = p->world;
+	const struct json *status = plan_status_json(p, NULL, NULL);
+	struct kube_apply apply = { .manager = BUS_ACCESS, .force = true, .status = true };
+
+	if (json_equal(status, json_get(w->root, "status")))
+		return true;
+	log_info("subscriber reconciled", kv_str("name", w->root_ref.name),
+		kv_str("result", plan_condition_get(p, COND_READY)->message));
+	apply.body = json_format(x->arena,
+		"{'apiVersion':%s,'kind':%s,'metadata':{'name':%s,'uid':%s},'status':%j}",
+		kind->api_version, kind->kind, w->root_ref.name, meta_uid(w->root), status);
+	return x->kube.apply(x->kube.self, x->arena, &apply, 1, err);
+}
+
+bool subscriber_reconcile(
+	const struct access *x, const struct json *subscriber, const struct err *tls_failure)
+{
+	const struct account c = account_of(x, subscriber);
+	const struct json *secret = secret_manifest(x, subscriber, &c);
+	struct plan *p = status_begin(x, subscriber);
+	const struct json *created = NULL;
+	struct err why;
+
+	if (!stream_ensure(x, &c, &why))
+		plan_condition(p, COND_READY, "False", "StreamUnavailable", "%s", why.msg);
+	else if (tls_failure)
+		plan_condition(p, COND_READY, "False", REASON_INVALID_CONFIGURATION, "%s",
+			tls_failure->msg);
+	else if (!secret_ensure(x, secret, p->status, &created, &why))
+		plan_condition(p, COND_READY, "False", "SecretNotCreated", "%s", why.msg);
+	else
+		plan_condition(p, COND_READY, "True", "Granted",
+			"%s has the address, user and password",
+			ref_text(x->arena, ref_of(secret)));
+	if (status_write(x, p, &why))
+		return str_eq(plan_condition_get(p, COND_READY)->status, "True");
+	log_error("status update failed", kv_str("err", why.msg));
+	/* Without its record, the Secret would count as somebody else's. */
+	if (created &&
+		!x->kube.remove(x->kube.self, x->arena, ref_of(secret), meta_uid(created), &why))
+		log_error("unrecorded Secret not deleted", kv_str("err", why.msg));
+	return false;
+}

@@ -1,0 +1,230 @@
+#include <arpa/inet.h>
+#include <limits.h>
+#include <stdio.h>
+
+#include "bus-access/access.h"
+#include "lib/api/bus.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/svc/file.h"
+#include "lib/svc/options.h"
+#include "lib/x509/chain.h"
+#include "lib/x509/make.h"
+#include "lib/x509/pair.h"
+
+#define SETTINGS "bus-config"
+#define CERTIFICATE "apim-bus-tls"
+/* On a certificate that we generated: its names, and its hash, which a replacement changes. */
+#define ANNOTATION_NAMES "apim.wso2.com/generated-for"
+#define ANNOTATION_HASH "apim.wso2.com/generated-hash"
+
+enum {
+	MAX_PORT = 65535,
+};
+
+static const char *base64_text(struct arena *a, const char *text)
+{
+	return base64_encode(a, text, strlen(text));
+}
+
+/* metadata has the members beside name and namespace. Creating fails if another replica was first.
+ */
+static bool object_write(const struct access *x, struct object *o, struct json *metadata,
+	const struct json *data, struct err *err)
+{
+	struct arena *a = x->arena;
+	struct kube_apply apply = { .manager = BUS_ACCESS, .force = true };
+
+	json_set_str(a, metadata, "name", o->ref.name);
+	json_set_str(a, metadata, "namespace", o->ref.ns);
+	json_set_str(a, metadata, "resourceVersion", meta_version(o->json));
+	apply.body = json_format(a, "{'apiVersion':'v1','kind':%s,'metadata':%j,'data':%j}",
+		kind_info(o->ref.kind)->kind, metadata, data);
+	if (!o->json)
+		return x->kube.create(x->kube.self, a, apply.body, BUS_ACCESS, &o->json, err);
+	if (!x->kube.apply(x->kube.self, a, &apply, 1, err))
+		return false;
+	o->json = apply.live;
+	return true;
+}
+
+/* ---- settings ---- */
+
+static const char *setting_get(const struct object *settings, const char *key)
+{
+	const char *value = json_get_str(json_get(settings->json, "data"), key);
+
+	return str_empty(value) ? NULL : value;
+}
+
+/* The default is recorded, because the Secret that it comes from can be created again. */
+static bool read_requirement(
+	struct access *x, struct object *settings, const struct json *credentials, struct err *err)
+{
+	struct arena *a = x->arena;
+	const char *tls = setting_get(settings, "tls");
+
+	if (!tls) {
+		tls = meta_annotation(credentials, BUS_ANNOTATION_TLS) ? "required" : "optional";
+		if (!object_write(
+			    x, settings, json_object(a), json_format(a, "{'tls':%s}", tls), err))
+			return false;
+	}
+	x->requires_tls = str_eq(tls, "required");
+	return x->requires_tls || str_eq(tls, "optional") ||
+	       err_set(err, ERR_INVALID, "%s: tls is \"%.40s\": use \"required\" or \"optional\"",
+		       ref_text(a, settings->ref), tls);
+}
+
+/* The host of host:port as a name in a certificate; NULL: the address is malformed. */
+static const char *address_to_name(struct arena *a, const char *address)
+{
+	const char *colon = strrchr(address, ':');
+	char *end = NULL;
+	const long port = colon ? strtol(colon + 1, &end, 10) : 0;
+	struct in_addr ip;
+	const char *host;
+
+	if (port < 1 || port > MAX_PORT || *end)
+		return NULL;
+	host = arena_dupn(a, address, (size_t)(colon - address));
+	if (!name_is_subdomain(host))
+		return NULL;
+	return arena_printf(a, "%s:%s", inet_pton(AF_INET, host, &ip) == 1 ? "IP" : "DNS", host);
+}
+
+static const char *read_names(struct access *x, const struct object *settings, struct err *err)
+{
+	struct arena *a = x->arena;
+	const char *ns = settings->ref.ns;
+	const char *names = arena_printf(a,
+		"DNS:nats.%s,DNS:nats.%s.svc,DNS:nats.%s.svc.cluster.local,DNS:localhost,IP:127.0.0.1",
+		ns, ns, ns);
+	const char *external;
+
+	x->external_address = setting_get(settings, "externalAddress");
+	if (!x->external_address)
+		return names;
+	external = address_to_name(a, x->external_address);
+	if (external)
+		return arena_printf(a, "%s,%s", names, external);
+	err_set(err, ERR_INVALID,
+		"%s: externalAddress is \"%.100s\": use host:port, as in events.example.com:4222",
+		ref_text(a, settings->ref), x->external_address);
+	return NULL;
+}
+
+/* ---- the certificate ---- */
+
+static bool certificate_is_outdated(struct arena *a, const struct json *secret, const char *names)
+{
+	const char *pem = data_entry(a, secret, "tls.crt", NULL);
+
+	return pem &&
+	       str_eq(meta_annotation(secret, ANNOTATION_HASH), sha256_hex(a, pem, strlen(pem))) &&
+	       !str_eq(meta_annotation(secret, ANNOTATION_NAMES), names);
+}
+
+static bool certificate_ensure(
+	const struct access *x, struct object *secret, const char *names, struct err *err)
+{
+	struct arena *a = x->arena;
+	char *pem;
+	char *key;
+
+	if (secret->json && !certificate_is_outdated(a, secret->json, names))
+		return true;
+	return cert_make(a, "apim message bus", names, &pem, &key, err) &&
+	       object_write(x, secret,
+		       json_format(a,
+			       "{'annotations':{'" ANNOTATION_NAMES "':%s,'" ANNOTATION_HASH
+			       "':%s}}",
+			       names, sha256_hex(a, pem, strlen(pem))),
+		       json_format(a, "{'tls.crt':%s,'tls.key':%s,'ca.crt':%s}",
+			       base64_text(a, pem), base64_text(a, key), base64_text(a, pem)),
+		       err);
+}
+
+/* Certificate and key share a file, so the server never reads a mixed pair. */
+static bool certificate_install(struct access *x, const struct json *secret, struct err *err)
+{
+	struct arena *a = x->arena;
+	const char *key = data_entry(a, secret, "tls.key", NULL);
+	const char *ca = data_entry(a, secret, "ca.crt", NULL);
+	const char *pem = data_entry(a, secret, "tls.crt", NULL);
+	const char *file = arena_printf(a, "%s/server.pem", x->options->access_dir);
+
+	if (!pem || !key || !ca)
+		return err_set(
+			err, ERR_INVALID, "expected the entries tls.crt, tls.key and ca.crt");
+	x->certificate = pem;
+	x->ca = chain_pem(a, ca, strlen(ca), err);
+	return x->ca && pair_is_valid(pem, key, err) &&
+	       file_replace(a, file, arena_printf(a, "%s\n%s", pem, key), err) &&
+	       file_replace(a, arena_printf(a, "%s/tls.conf", x->options->access_dir),
+		       arena_printf(a,
+			       "tls { cert_file: \"%s\", key_file: \"%s\", timeout: 4 }\nallow_non_tls: %s\n",
+			       file, file, x->requires_tls ? "false" : "true"),
+		       err);
+}
+
+/* cnats 3.4 uses TLS only with a server that requires it. */
+static bool ca_publish(const struct access *x, struct object *secret, struct err *err)
+{
+	struct arena *a = x->arena;
+	const char *ca = base64_text(a, x->requires_tls ? x->ca : "");
+
+	return !secret->json || str_eq(json_get_str(json_get(secret->json, "data"), BUS_CA), ca) ||
+	       object_write(
+		       x, secret, json_object(a), json_format(a, "{'" BUS_CA "':%s}", ca), err);
+}
+
+/* Whether the server that runs was started with a requirement. */
+static bool read_running_requirement(struct access *x, struct err *err)
+{
+	const char *path = arena_printf(x->arena, "%s/tls.conf", x->options->access_dir);
+	FILE *f = fopen(path, "re");
+	char line[PATH_MAX];
+
+	if (!f)
+		return err_set(err, ERR_NOT_FOUND,
+			"%s is missing: run \"" BUS_ACCESS " prepare\" first", path);
+	x->requires_tls = true;
+	while (fgets(line, sizeof(line), f))
+		if (str_eq(line, "allow_non_tls: true\n"))
+			x->requires_tls = false;
+	(void)fclose(f);
+	return true;
+}
+
+bool tls_sync(struct access *x, bool before_start, struct err *err)
+{
+	const char *ns = x->options->system_namespace;
+	struct object all[] = {
+		{ .ref = { KIND_CONFIG_MAP, ns, SETTINGS } },
+		{ .ref = { KIND_SECRET, ns, CERTIFICATE } },
+		{ .ref = { KIND_SECRET, ns, BUS_SECRET } },
+		{ .ref = { KIND_SECRET, ns, BUS_PORTAL_SECRET } },
+	};
+	struct object *settings = &all[0];
+	struct object *certificate = &all[1];
+	struct object *credentials = &all[2];
+	struct object *portal = &all[3];
+	const char *names;
+
+	if (!x->kube.get(x->kube.self, x->arena, all, ARRAY_LEN(all), err))
+		return false;
+	if (!(before_start ? read_requirement(x, settings, credentials->json, err)
+			   : read_running_requirement(x, err)))
+		return false;
+	names = read_names(x, settings, err);
+	if (!names || !certificate_ensure(x, certificate, names, err))
+		return false;
+	if (!certificate_install(x, certificate->json, err))
+		return err_wrap(err, "%s", ref_text(x->arena, certificate->ref));
+	return ca_publish(x, credentials, err) && ca_publish(x, portal, err);
+}

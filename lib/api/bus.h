@@ -1,0 +1,17 @@
+/* The objects in the operator's namespace that give access to the message bus. */
+#ifndef LIB_API_BUS_H
+#define LIB_API_BUS_H
+
+/* The passwords of the users in deploy/bus/nats.conf. `apictl system init` creates it. */
+#define BUS_SECRET "apim-bus-credentials"
+
+/* The portal runs in another namespace and may read only this one, with its own password. */
+#define BUS_PORTAL_SECRET "apim-bus-portal"
+
+/* An entry of both: the CA certificate. Empty if the server does not require TLS. */
+#define BUS_CA "ca.crt"
+
+/* On a BUS_SECRET that no release without TLS created: the default for the setting `tls`. */
+#define BUS_ANNOTATION_TLS "apim.wso2.com/default-tls"
+
+#endif

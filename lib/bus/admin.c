@@ -1,0 +1,90 @@
+#include "lib/bus/admin.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/bus/link.h"
+#include "lib/bus/topology.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_SERVER_ID = 128,
+	/* A bound in bytes would reserve that much storage for each subscriber. */
+	MIRROR_MESSAGES = 10000,
+	MIRROR_CONSUMERS = 100,
+	/* JetStream errors */
+	MIRROR_DIFFERS = 10055,
+	STREAM_UNKNOWN = 10059,
+};
+
+bool bus_reload(struct bus *b, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	char id[MAX_SERVER_ID] = "";
+	const struct json *answer;
+	int64_t code;
+
+	if (!link_up(b, err))
+		return false;
+	(void)natsConnection_GetConnectedServerId(b->connection, id, sizeof(id));
+	/* The service imports of a new account work only after a second reload (NATS 2.15). */
+	for (int i = 0; i < 2; i++)
+		if (!link_ask_api(b, a, arena_printf(a, "$SYS.REQ.SERVER.%s.RELOAD", id), "",
+			    &answer, &code, err))
+			return false;
+	return true;
+}
+
+/* Not by lib/json alone, which writes the nanoseconds of max_age with an exponent. */
+static const char *mirror_config(struct arena *a, const struct json *filters, const char *deliver)
+{
+	struct json *sources = json_array(a);
+	const struct json *mirror;
+
+	json_foreach (filter, filters)
+		json_add(sources, json_format(a, "{'src':%j}", filter));
+	mirror = json_format(a,
+		"{'name':%s,'external':{'api':%s,'deliver':%s},'subject_transforms':%j}",
+		BUS_STREAM_EVENTS, BUS_ORIGIN_API, deliver, sources);
+	return arena_printf(a,
+		"{\"name\":\"" BUS_STREAM_EVENTS "\",\"storage\":\"file\",\"allow_direct\":true,"
+		"\"max_age\":%d000000000,\"max_msgs\":%d,\"max_consumers\":%d,\"mirror\":%s}",
+		BUS_EVENTS_KEPT_S, MIRROR_MESSAGES, MIRROR_CONSUMERS, json_text(a, mirror));
+}
+
+static bool mirror_is_connected(const struct json *mirror, struct err *err)
+{
+	const char *why = json_get_str(json_get(mirror, "error"), "description");
+
+	return (!why && json_get_int(mirror, "active", -1) >= 0) ||
+	       err_set(err, ERR_UNAVAILABLE, "the subscriber's stream receives no events: %s",
+		       why ? why : "it is still connecting");
+}
+
+bool bus_ensure_mirror(
+	struct bus *b, const struct json *filters, const char *deliver, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *config = mirror_config(a, filters, deliver);
+	const struct json *info;
+	int64_t code;
+
+	if (link_ask_api(
+		    b, a, "$JS.API.STREAM.UPDATE." BUS_STREAM_EVENTS, config, &info, &code, err))
+		return mirror_is_connected(json_get(info, "mirror"), err);
+	if (code != STREAM_UNKNOWN && (code != MIRROR_DIFFERS || !bus_delete_mirror(b, err)))
+		return false;
+	return link_ask_api(b, a, "$JS.API.STREAM.CREATE." BUS_STREAM_EVENTS, config, &info, &code,
+		       err) &&
+	       mirror_is_connected(json_get(info, "mirror"), err);
+}
+
+bool bus_delete_mirror(struct bus *b, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *answer;
+	int64_t code;
+
+	return link_ask_api(
+		       b, a, "$JS.API.STREAM.DELETE." BUS_STREAM_EVENTS, "", &answer, &code, err) ||
+	       code == STREAM_UNKNOWN;
+}

@@ -1,0 +1,22 @@
+/* Administration of the server: its configuration, and the streams of subscribers' accounts. */
+#ifndef LIB_BUS_ADMIN_H
+#define LIB_BUS_ADMIN_H
+
+#include "lib/bus/bus.h"
+
+/* A subscriber's account imports the operator's JetStream API under this prefix. */
+#define BUS_ORIGIN_API "origin"
+
+/* Makes the server read its configuration again. For a user of the system account. */
+bool bus_reload(struct bus *b, struct err *err) MUST_CHECK;
+
+/* Makes stream EVT of the user's account a mirror of the operator's, with the subjects in the list
+ * `filters`. `deliver` is the imported prefix on which events arrive. The server cannot change
+ * filters, so a stream with others is replaced. ERR_UNAVAILABLE until the mirror is connected. */
+bool bus_ensure_mirror(
+	struct bus *b, const struct json *filters, const char *deliver, struct err *err) MUST_CHECK;
+
+/* With its consumers. */
+bool bus_delete_mirror(struct bus *b, struct err *err) MUST_CHECK;
+
+#endif
