@@ -152,7 +152,7 @@ static enum operator_mode mode_in_use(const struct inputs *in)
 	const char *type = json_get_str(json_get(service, "spec"), "type");
 	struct child recorded;
 
-	if (world_child(in->world, KIND_SERVICE, in->name, &recorded) && *recorded.state)
+	if (world_child(in->world, KIND_SERVICE, in->name, &recorded) && !str_empty(recorded.state))
 		return OPERATOR_DEFAULT; /* only a load balancer has addresses */
 	if (!type)
 		return in->conf.mode;
