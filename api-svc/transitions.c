@@ -23,6 +23,11 @@ static bool condition_is_true(const struct plan *p, const char *type)
 	return c && str_eq(c->status, "True");
 }
 
+static bool condition_was_true(const struct plan *p, const char *type)
+{
+	return str_eq(json_get_str(status_condition(p->world->root, type), "status"), "True");
+}
+
 /* ---- addresses ---- */
 
 static bool path_is_http_only(const struct contract *contract, const char *path)
@@ -89,11 +94,17 @@ static void add_addresses(struct json *data, const struct plan *p, const struct 
 	struct arena *a = p->arena;
 	const char *inside = arena_printf(a, "%s.%s.svc", in->name, in->ns);
 	const char *endpoint = json_get_str(p->status, "endpoint");
+	const bool current = condition_is_true(p, COND_BUILT);
 	const bool exposed = endpoint && condition_is_true(p, COND_EXPOSED);
 	const char *address = exposed ? arena_dupn(a, endpoint, strcspn(endpoint, ",")) : inside;
 
 	json_set_str(a, data, "address", address);
 	json_set_bool(a, data, "exposed", exposed);
+	json_set_bool(a, data, "current", current);
+	json_set(a, data, "urls", json_array(a));
+	json_set(a, data, "clusterUrls", json_array(a));
+	if (!current) /* the documents are newer than the image, and so are their base paths */
+		return;
 	json_set(a, data, "urls",
 		list_urls(in, contract, address, exposed ? route_origin(in) : NULL));
 	json_set(a, data, "clusterUrls", list_urls(in, contract, inside, NULL));
@@ -121,6 +132,9 @@ static const char *rollout_event(const struct plan *p, const struct condition *p
 {
 	const bool ready = str_eq(programmed->status, "True");
 
+	/* An edit was undone before its rollout: the gateway that runs is current again. */
+	if (ready && condition_is_true(p, COND_BUILT) && !condition_was_true(p, COND_BUILT))
+		return "deploy.ready";
 	if (!plan_changed(p, COND_PROGRAMMED))
 		return ready && condition_is_true(p, COND_EXPOSED) && address_has_changed(p)
 			       ? "deploy.exposed"
@@ -132,6 +146,19 @@ static const char *rollout_event(const struct plan *p, const struct condition *p
 	return str_eq(programmed->status, "Unknown") ? "deploy.progressing" : "deploy.degraded";
 }
 
+/* Another error is another rejection. */
+static bool verdict_has_changed(const struct plan *p, const struct condition *accepted)
+{
+	const char *before =
+		json_get_str(status_condition(p->world->root, COND_ACCEPTED), "message");
+
+	if (str_eq(accepted->status, "Unknown"))
+		return false;
+	return plan_changed(p, COND_ACCEPTED) ||
+	       (str_eq(accepted->status, "False") &&
+		       !str_eq(before, utf8_repair(p->arena, accepted->message)));
+}
+
 void transitions_publish(struct plan *p, const struct inputs *in, const struct contract *contract)
 {
 	const struct condition *accepted = plan_condition_get(p, COND_ACCEPTED);
@@ -139,7 +166,7 @@ void transitions_publish(struct plan *p, const struct inputs *in, const struct c
 	const char *what = rollout_event(p, programmed);
 	struct json *data;
 
-	if (plan_changed(p, COND_ACCEPTED) && !str_eq(accepted->status, "Unknown"))
+	if (verdict_has_changed(p, accepted))
 		plan_cloud_event(p,
 			condition_is_true(p, COND_ACCEPTED) ? "api.accepted" : "api.rejected",
 			condition_data(p, accepted, NULL));

@@ -42,8 +42,9 @@ static bool history_read(
 static bool event_is_repeated(
 	const struct plan *p, const struct plan_message *m, const struct history *h)
 {
-	/* A deleted object has no uid, so any later event is about another one of its name. */
-	const struct json *before = p->world->root ? h->last_of_group : h->last;
+	/* These end a change. After any later event, the same again ends another one. */
+	const bool is_final = str_ends(m->ce_type, ".deploy.ready") || !p->world->root;
+	const struct json *before = is_final ? h->last : h->last_of_group;
 	const struct json *data = json_get(before, "data");
 
 	if (!str_eq(json_get_str(before, "type"), m->ce_type))

@@ -174,6 +174,21 @@ static void an_undone_edit_ends_its_queued_build(void **state UNUSED)
 	assert_non_null(strstr(plan_json(a, p), "build.request"));
 }
 
+static void a_rollout_that_ends_during_the_next_build_is_not_current(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = store(a, ready);
+	const struct plan_message *last;
+	const struct plan *p;
+
+	run_gateway(t, NULL);
+	p = test_world_run(t, api_needs, api_reconcile);
+	last = p->messages.at[p->messages.n - 1];
+	assert_string_equal(last->subject, "evt.deploy.ready.shop.store");
+	assert_false(json_get_bool(last->data, "current", true));
+	assert_int_equal(json_len(json_get(last->data, "urls")), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -182,6 +197,7 @@ int main(void)
 		cmocka_unit_test(a_backend_that_is_called_already_holds_nothing_up),
 		cmocka_unit_test(the_first_gateway_waits_for_no_backend),
 		cmocka_unit_test(an_undone_edit_ends_its_queued_build),
+		cmocka_unit_test(a_rollout_that_ends_during_the_next_build_is_not_current),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -140,6 +140,18 @@ static void each_api_of_one_name_is_removed_once(void **state UNUSED)
 	assert_int_equal(s.n, 3);
 }
 
+static void an_undone_edit_is_ready_again(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct stream s = { .arena = a };
+
+	reconcile(&s, "deploy.ready", "1", TRACE_A);
+	reconcile(&s, "api.rejected", "2", TRACE_B);
+	reconcile(&s, "deploy.ready", "3", TRACE_B);
+	reconcile(&s, "deploy.ready", "4", TRACE_B);
+	assert_int_equal(s.n, 3);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -149,6 +161,7 @@ int main(void)
 		cmocka_unit_test(an_event_links_to_the_previous_of_its_change),
 		cmocka_unit_test(a_lost_event_is_published_later_and_an_expired_one_is_not),
 		cmocka_unit_test(each_api_of_one_name_is_removed_once),
+		cmocka_unit_test(an_undone_edit_is_ready_again),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
