@@ -9,10 +9,18 @@
 #ifndef GATEWAY_LAUNCHER_BUILD_H
 #define GATEWAY_LAUNCHER_BUILD_H
 
+#include <stdbool.h>
+
 struct settings;
 
 /* Exit status. */
 int build(struct settings *s, const char *in, const char *out);
+
+/* Whether the path is a document or a folder of documents, and not the output of toolkit build. */
+bool build_is_needed(const char *path);
+
+/* Compiles them into a temporary folder, and calls run with settings for it. */
+int build_and_run(struct settings *s, const char *path, int (*run)(struct settings *s));
 
 /* Loads the contract of the settings and checks the configuration, without starting anything. */
 int build_check(struct settings *s);

@@ -18,6 +18,9 @@ static const char help[] =
 	"Serves the APIs of a contract.\n"
 	"\n"
 	"  gateway [DIR]             serve, until SIGTERM\n"
+	"  gateway DOCUMENTS         the same for an OpenAPI document or a folder of them, compiled with\n"
+	"                            GATEWAY_CONF (/etc/gateway/conf.yaml) and GATEWAY_POLICY\n"
+	"                            (/etc/gateway/policies.yaml)\n"
 	"  gateway --prepare [DIR]   write nginx.conf and what it needs, for nginx -e stderr -c\n"
 	"  gateway --check [DIR]     load the contract and check the configuration, as at the start\n"
 	"  gateway --prove [DIR]     start on a free local port and let toolkit prove it\n"
@@ -102,6 +105,8 @@ int main(int argc, char **argv)
 	at = run == serve ? 1 : 2;
 	if (argc > at + 1 || (argc > at && argv[at][0] == '-'))
 		return misuse();
+	if (argc > at && run != prepare_only && build_is_needed(argv[at]))
+		return build_and_run(&s, argv[at], run);
 	if (argc > at && !settings_of_directory(&s, argv[at], &err)) {
 		(void)fprintf(stderr, "gateway: %s\n", err.msg);
 		return EXIT_USAGE;

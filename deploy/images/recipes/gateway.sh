@@ -1,8 +1,9 @@
 # shellcheck shell=bash disable=SC2154
-# What runs in front of an API: nginx, our module, the launcher. An API's image adds one file, its contract.
+# What runs in front of an API: nginx, our module, the launcher, and the toolkit for a start from a document.
+# An API's image adds one file, its contract.
 gateway_files() { # ROOT: also part of the toolkit's image, where every build is proved
 	local module=$B/gateway/ngx_http_apim_module.so
-	rootfs_program "$1" /usr/sbin/nginx=/usr/sbin/nginx "$B/bin/gateway" \
+	rootfs_program "$1" /usr/sbin/nginx=/usr/sbin/nginx "$B/bin/gateway" "$B/bin/toolkit" \
 		"$module=/usr/lib/nginx/modules/${module##*/}"
 }
 
