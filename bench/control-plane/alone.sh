@@ -33,8 +33,14 @@ install_operator
 k apply -f deploy/controller-configs >/dev/null
 k patch configmap controller-config -n wso2-system --type=merge -p "{\"data\":{\"dockerRegistry\":\"http://$registry/gateways\"}}" >/dev/null
 start_bus
+# replicas.py empties the queues between its runs.
+# shellcheck disable=SC2016 # a subject
+sed -i 's/"cr.>",/& "$JS.API.STREAM.PURGE.WORK",/' "$TMP/nats.conf"
+eventually grep 'Server is ready' "$TMP/nats.log" && kill -HUP $!
 for service in "${services[@]}"; do
 	start_service "$service"
 done
 disown -a # those that are killed need no mention
-PIDS=$(pgrep -P $$ | tr '\n' ' ') TMP=$TMP python3 "$here/alone.py" "$@"
+script=alone.py
+[[ ${1:-} != replicas ]] || script=replicas.py
+PIDS=$(pgrep -P $$ | tr '\n' ' ') TMP=$TMP python3 "$here/$script" "$@"

@@ -84,7 +84,7 @@ metadata:
   namespace: wso2-system
   labels: {app.kubernetes.io/name: security-svc, app.kubernetes.io/part-of: apim-operator}
 spec:
-  replicas: 1
+  # No replicas: applying this again does not undo kubectl scale or an autoscaler.
   selector:
     matchLabels: {app.kubernetes.io/name: security-svc}
   template:
