@@ -8,11 +8,13 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 STAGE_LOGS=$PWD/build/logs/test
 rm -rf "$STAGE_LOGS"
 programs=(nats etcd kubernetes coredns kaniko metrics-server metallb kstatus otel)
-counterparts=(moto axe)
+counterparts=(moto axe helm clients)
+packages=(chromium-driver python3-selenium python3-jsonschema)
 STAGES=12
 if [[ -n ${FULL:-} ]]; then
 	programs+=(contour)
 	counterparts+=(keycloak)
+	packages+=(podman qemu-user-static)
 	STAGES=20
 fi
 # shellcheck source=deploy/stage.sh
@@ -23,7 +25,7 @@ make=(make --no-print-directory)
 # shellcheck disable=SC2054 # a list of sanitizers has a comma
 sanitized=(make --no-print-directory SAN=address,undefined)
 
-stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium
+stage "Debian packages" deploy/local/apt.sh "${packages[@]}"
 stage_begin "Kubernetes and other programs" deploy/local/build.sh "${programs[@]}"
 stage "build" "${make[@]}" -j2 all
 stage "unit and golden tests" "${make[@]}" -j2 unit golden

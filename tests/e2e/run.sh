@@ -5,7 +5,7 @@
 #
 #   CLUSTER=existing   the cluster of $KUBECONFIG instead of the local one
 #   FULL=1             the long versions, and the scenarios that only a full run has ("# full: why"); those run by name as well
-#   WITHOUT=62         not those whose name begins so
+#   WITHOUT='62|66'    not those whose name begins so
 #   LANES=3            how many run side by side
 #   B=build/release    where load, apictl and images.env are
 set -euo pipefail
@@ -19,7 +19,7 @@ trap 'rm -rf "$out"' EXIT
 # The lines of a scenario are printed together, when it has ended.
 run_scenario() {
 	local name since=$SECONDS log status=0
-	name=$(basename "$1" .sh)
+	name=$(basename "$1" .sh)${2:-}
 	log=$out/$name.log
 	"$1" >"$log" 2>&1 </dev/null || status=$?
 	if ((status != 0)) && ! grep -q '^not ok - ' "$log"; then
@@ -29,12 +29,20 @@ run_scenario() {
 	flock "$out" cat "$log"
 }
 
+# Often, because some scenarios wipe the bus. The first release has fewer members in its events.
+check_events() { # AFTER
+	[[ $1 == *-upgrade ]] || run_scenario "$here/schemas.sh" "-after-$1"
+	SINCE=$(date -u +%FT%TZ)
+}
+
 is_marked() { grep -q "^# $1: " "$2"; }
 
+SINCE=$(date -u +%FT%TZ)
+export SINCE
 side_by_side=() alone=() long=()
 for scenario in "$here"/[0-9][0-9]-*.sh; do
 	[[ ${scenario##*/} == *$pattern* ]] || continue
-	[[ -z ${WITHOUT:-} || ${scenario##*/} != "$WITHOUT"* ]] || continue
+	[[ -z ${WITHOUT:-} || ! ${scenario##*/} =~ ^($WITHOUT) ]] || continue
 	[[ -n ${FULL:-}$pattern ]] || ! is_marked full "$scenario" || continue
 	if is_marked alone "$scenario"; then
 		alone+=("$scenario")
@@ -49,7 +57,11 @@ for scenario in "${long[@]}" "${side_by_side[@]}"; do
 	run_scenario "$scenario" &
 done
 wait
-for scenario in "${alone[@]}"; do run_scenario "$scenario"; done
+check_events side-by-side
+for scenario in "${alone[@]}"; do
+	run_scenario "$scenario"
+	check_events "$(basename "$scenario" .sh)"
+done
 
 count() { cat "$out"/*.log | grep -c "$1" || true; }
 passed=$(count '^ok - ') failed=$(count '^not ok - ')

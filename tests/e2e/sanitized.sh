@@ -20,6 +20,8 @@ loosen() {
 		k set env "deployment/$service" ASAN_OPTIONS=detect_leaks=0 >/dev/null
 		k set resources "deployment/$service" --limits=memory=512Mi >/dev/null
 	done
+	k set env statefulset/nats -c bus-access ASAN_OPTIONS=detect_leaks=0:quarantine_size_mb=4 >/dev/null
+	k rollout status --timeout=180s statefulset/nats >/dev/null
 	for service in "${services[@]}"; do k rollout status --timeout=180s "deployment/$service" >/dev/null; done
 }
 
@@ -28,7 +30,7 @@ reports() {
 	for service in "${services[@]}"; do
 		k logs -l "app.kubernetes.io/name=$service" --tail=-1 --prefix 2>/dev/null
 		k logs -l "app.kubernetes.io/name=$service" --tail=-1 --prefix --previous 2>/dev/null || true
-	done | grep -E 'AddressSanitizer|runtime error|UndefinedBehavior' || true
+	done | cat - <(k logs nats-0 -c bus-access --previous 2>/dev/null) | grep -E 'AddressSanitizer|runtime error|UndefinedBehavior' || true
 }
 
 cp "$release/images.env" "$san/images.env"
@@ -38,8 +40,8 @@ install_from "$san"
 loosen
 status=0
 (($#)) || set -- ""
-# The upgrade would replace the sanitized services, and their reports with them.
-for pattern in "$@"; do WITHOUT=62-upgrade tests/e2e/run.sh "$pattern" || status=$?; done
+# These two would replace the sanitized services, and their reports with them.
+for pattern in "$@"; do WITHOUT='62-upgrade|66-packages' tests/e2e/run.sh "$pattern" || status=$?; done
 found=$(reports)
 if [[ -n $found ]]; then
 	echo "not ok - sanitizers report nothing"
