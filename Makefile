@@ -97,7 +97,7 @@ clang_or_gcc = $(if $(findstring clang,$(CC)),$1,$2)
 $B/obj/%.o: %.cpp
 	@mkdir -p $(@D)
 	@echo "  CXX  $<"
-	$(Q)$(CCACHE) $(call clang_or_gcc,clang++,g++) -std=c++17 -Wall -Wextra $(call clang_or_gcc,,-Wno-maybe-uninitialized) $(WERROR) $(OPT) $(HARDEN) \
+	$(Q)$(CCACHE) $(call clang_or_gcc,clang++,$(CXX)) -std=c++17 -Wall -Wextra $(call clang_or_gcc,,-Wno-maybe-uninitialized) $(WERROR) $(OPT) $(HARDEN) \
 		$(SANFLAGS) $(if $(SAN),$(call clang_or_gcc,-fno-sanitize=function$(comma)vptr$(comma)pointer-overflow)) $(CFLAGS) -DVALIJSON_USE_EXCEPTIONS=1 \
 		-ffile-prefix-map=$(CURDIR)=. -I. -MMD -MP -c $< -o $@
 
@@ -193,6 +193,22 @@ up: ## the same up to the running operator
 	$(Q)deploy/up.sh
 down: ## stop the local cluster and leave nothing behind
 	$(Q)deploy/local/down.sh
+
+# ---- packages: docs/install.md ----
+DIST := $(BUILD)/dist
+.PHONY: dist dist-images dist-apictl push
+dist: dist-images ## the archive of images, the Helm chart, and apictl as one file, in build/dist
+	$(Q)$(MAKE) --no-print-directory dist-apictl
+dist-images:
+	$(Q)deploy/local/apt.sh skopeo && $(MAKE) --no-print-directory -j$$(nproc) all build/tools/helm
+	$(Q)B=$B deploy/dist/images.sh $(DIST)
+	$(Q)deploy/dist/chart.sh $(DIST)/apim-images/digests.yaml $(DIST)
+dist-apictl:
+	$(Q)deploy/dist/apictl.sh amd64 $(DIST) && deploy/dist/apictl.sh arm64 $(DIST)
+push: ## build all images and the chart, and push the images to REGISTRY=registry.example/apim
+	$(if $(REGISTRY),,$(error REGISTRY is missing: run make push REGISTRY=registry.example/apim))
+	$(Q)$(MAKE) --no-print-directory dist-images
+	$(Q)$(DIST)/apim-images/push.sh '$(REGISTRY)'
 
 .PHONY: help clean
 help: ## this list

@@ -45,12 +45,7 @@ flock 8
 
 digest_of() { # NAME: builds and pushes if need be; prints IMAGE@DIGEST
 	local name=$1 dir=$work/$1 tag digest
-	mkdir -p "$dir"
-	rootfs_new "$dir/root"
-	{
-		printf 'FROM scratch\nCOPY root/ /\n'
-		"recipe_$name" "$dir/root"
-	} >"$dir/Dockerfile"
+	rootfs_context "$name" "$dir"
 	tag=$(content_hash "$dir")
 	digest=$(manifest_digest "$path$name" "$tag" || true)
 	if [[ -z $digest ]]; then

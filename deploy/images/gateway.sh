@@ -20,11 +20,7 @@ trap 'rm -rf "$work"' EXIT
 . "$IMAGES/buildah.sh"
 export STORAGE_DRIVER=vfs
 
-rootfs_new "$work/context/root"
-{
-	printf 'FROM scratch\nCOPY root/ /\n'
-	recipe_gateway "$work/context/root"
-} >"$work/context/Dockerfile"
+rootfs_context gateway "$work/context"
 rootfs_file "$work/context/root" "$contract" /etc/gateway/contract.json
 "${buildah[@]}" bud -q --isolation chroot --timestamp 0 -t gateway "$work/context" >/dev/null
 "${buildah[@]}" push -q gateway "$image"

@@ -4,6 +4,7 @@
 #   rootfs_new DIR              an empty system: passwd, CA certificates, name service, temporary folder
 #   rootfs_program DIR FILE...  programs (or FILE=PATH) into /usr/bin, with their libraries
 #   rootfs_file DIR FILE PATH   one file
+#   rootfs_context NAME DIR     the build context of an image, by its recipe
 rootfs_new() {
 	local root=$1
 	rm -rf "$root"
@@ -41,4 +42,12 @@ rootfs_program() {
 
 rootfs_file() {
 	install -D -m 644 "$2" "$1$3"
+}
+
+rootfs_context() {
+	rootfs_new "$2/root"
+	{
+		printf 'FROM scratch\nCOPY root/ /\n'
+		"recipe_$1" "$2/root"
+	} >"$2/Dockerfile"
 }

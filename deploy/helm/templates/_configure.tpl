@@ -1,0 +1,43 @@
+{{- define "apim.registry" }}
+  {{- $address := required "registry.address is missing: add --set registry.address=registry.example/apim" .Values.registry.address }}
+  {{- $address | trimPrefix "http://" | trimPrefix "https://" | trimSuffix "/" }}
+{{- end }}
+
+{{- /* Sets the entries of a ConfigMap. toJson writes large numbers without an exponent. */}}
+{{- define "apim.setData" }}
+  {{- range $key, $value := .entries }}
+    {{- $_ := set $.object.data $key (kindIs "string" $value | ternary $value (toJson $value)) }}
+  {{- end }}
+{{- end }}
+
+{{- /* Changes .object as .Values ask, and prints nothing. */}}
+{{- define "apim.configure" }}
+  {{- $o := .object }}
+  {{- $registry := .Values.registry }}
+  {{- $id := printf "%s/%s" $o.kind $o.metadata.name }}
+  {{- if has $o.kind (list "CustomResourceDefinition" "Namespace") }}
+    {{- /* Deleting them would delete every API, key and application. */}}
+    {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
+  {{- else if eq $o.kind "Security" }}
+    {{- /* Its kind does not exist before the installation. Afterwards it is the administrator's. */}}
+    {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/hook" "post-install")) }}
+  {{- else if eq $id "ConfigMap/controller-config" }}
+    {{- $_ := set $o.data "dockerRegistry" ($registry.address | trimPrefix "https://" | trimSuffix "/") }}
+    {{- include "apim.setData" (dict "object" $o "entries" .Values.config) }}
+  {{- else if eq $id "ConfigMap/apim-config" }}
+    {{- include "apim.setData" (dict "object" $o "entries" .Values.gatewayConfig) }}
+  {{- else if eq $id "Secret/docker-secret" }}
+    {{- $_ := set $o "data" (dict "username" (b64enc $registry.username) "password" (b64enc $registry.password)) }}
+  {{- else if and (eq $o.kind "ServiceAccount") $registry.username }}
+    {{- $_ := set $o "imagePullSecrets" (list (dict "name" "apim-registry")) }}
+  {{- else if and (eq $id "StatefulSet/nats") .Values.storageClass }}
+    {{- $_ := set (first $o.spec.volumeClaimTemplates).spec "storageClassName" .Values.storageClass }}
+  {{- else if eq $id "Deployment/builder-svc" }}
+    {{- $container := first $o.spec.template.spec.containers }}
+    {{- $_ := set $container "env" (append $container.env (dict "name" "BUILD_PARALLELISM" "value" (toString .Values.buildParallelism))) }}
+  {{- else if eq $id "Deployment/wso2apim" }}
+    {{- range (first $o.spec.template.spec.containers).env }}
+      {{- if eq .name "PORTAL_URL" }}{{ $_ := set . "value" $.Values.portal.url }}{{ end }}
+    {{- end }}
+  {{- end }}
+{{- end }}

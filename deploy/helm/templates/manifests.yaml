@@ -1,0 +1,20 @@
+{{- /* The plain manifests are the only description of the objects. This template applies the values to them. */ -}}
+{{- $digests := .Files.Get "digests.yaml" | required "this chart is not packaged: run make push, and install build/dist/apim-operator-*.tgz" | fromYaml }}
+{{- range $path, $_ := .Files.Glob "manifests/*/*.yaml" }}
+  {{- if or $.Values.portal.enabled (not (contains "/api-portal/" $path)) }}
+    {{- $text := $.Files.Get $path }}
+    {{- range $name, $digest := $digests }}
+      {{- $image := printf "%s/%s@%s" (include "apim.registry" $) $name $digest }}
+      {{- $text = replace (printf "172.30.0.1:5000/%s:latest" $name) $image $text }}
+    {{- end }}
+    {{- range splitList "\n---\n" $text }}
+      {{- $object := printf "%s\n" . | fromYaml }}
+      {{- /* The namespace of the release exists already. */}}
+      {{- if and $object (not (and (eq $object.kind "Namespace") (eq $object.metadata.name $.Release.Namespace))) }}
+        {{- include "apim.configure" (dict "object" $object "Values" $.Values) }}
+---
+{{ toYaml $object }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,13 @@
+{{- if .Values.registry.username }}
+{{- $host := include "apim.registry" . | splitList "/" | first }}
+{{- $auths := dict "auths" (dict $host (pick .Values.registry "username" "password")) }}
+{{- range .Values.portal.enabled | ternary (list "wso2-system" "wso2") (list "wso2-system") }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: apim-registry, namespace: {{ . }}}
+type: kubernetes.io/dockerconfigjson
+data:
+  .dockerconfigjson: {{ toJson $auths | b64enc }}
+{{- end }}
+{{- end }}

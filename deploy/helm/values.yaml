@@ -1,0 +1,21 @@
+registry:
+  # Required. Where push.sh put the images, as registry.example/apim; with http:// in front if it has no TLS.
+  # The images of gateways are pushed there too, unless config.dockerRegistry names another repository.
+  address: ""
+  username: ""
+  password: ""
+
+portal:
+  enabled: true
+  # Where people reach it. It is also the issuer of its tokens.
+  url: https://wso2apim:32001
+
+# Entries of the ConfigMaps controller-config and apim-config, as {operatorMode: ingress}.
+config: {}
+gatewayConfig: {}
+
+# Images that are built at a time in the whole cluster.
+buildParallelism: 4
+
+# For the volume of the message bus. Empty: the cluster's default. It cannot be changed later.
+storageClass: ""
