@@ -34,6 +34,7 @@ start_pod() {
 	eventually fails nats_port_is_open
 	start_server
 	start bus-access env NATS_URL="nats://$bus" NATS_PASSWORD="$BUS_ACCESS_PASSWORD" "$bin/bus-access" --kubeconfig "$TMP/nats.kubeconfig"
+	sidecar=$!
 	NATS_CA_PEM=$(entry apim-bus-credentials wso2-system ca.crt) start_service watcher
 	watcher=$!
 	eventually publish api.accepted nowhere probe
@@ -227,7 +228,7 @@ test_upgrade_keeps_streams_and_clients_without_tls() {
 	NATS_URL=nats://$bus NATS_USER=observer NATS_PASSWORD=$OBSERVER_PASSWORD sees kept/store -n kept
 	(subscribe kept && eventually sees kept/store)
 	# Back, and forward again.
-	stop "$server"
+	for pid in "$watcher" "$sidecar" "$server"; do stop "$pid"; done
 	start_released
 	eventually plain stream add EVT --subjects 'evt.deploy.>' --defaults
 	stop $!
