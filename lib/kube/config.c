@@ -6,8 +6,10 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/base/vec.h"
 #include "lib/json/json.h"
 #include "lib/kube/kube.h"
+#include "lib/kube/plugin.h"
 #include "lib/yaml/yaml.h"
 
 enum {
@@ -67,6 +69,18 @@ static bool read_text(struct arena *a, const char *path, const char **ret, struc
 struct source {
 	struct arena *arena;
 	const char *path;
+	const struct json *root;
+};
+
+/* A context, cluster or user, and the file that has it. */
+struct entry {
+	const struct source *source;
+	const struct json *json;
+};
+
+struct files {
+	const char *paths;
+	struct vec sources; /* struct source * */
 };
 
 static const char *relative_to(const struct source *s, const char *file)
@@ -95,20 +109,19 @@ static bool read_pem(const struct source *s, const struct json *from, const char
 	return str_empty(file) || read_text(s->arena, relative_to(s, file), ret, err);
 }
 
-/* The entry called `name` in one of the lists, and in it the member `what`:
- * clusters[name=x].cluster. */
-static bool find(const struct source *s, const struct json *root, const char *what,
-	const char *name, const struct json **ret, struct err *err)
+/* clusters[name=x].cluster of the first file that has it, and likewise for users and contexts. */
+static bool entry_find(const struct files *files, const char *what, const char *name,
+	struct entry *ret, struct err *err)
 {
-	const struct json *list = json_get(root, arena_printf(s->arena, "%ss", what));
-
-	json_foreach (entry, list)
-		if (str_eq(json_get_str(entry, "name"), name)) {
-			*ret = json_get(entry, what);
-			return true;
-		}
-	return err_set(
-		err, ERR_NOT_FOUND, "%s: no %s is called \"%s\"", s->path, what, name ? name : "");
+	vec_foreach (const struct source *, s, &files->sources)
+		json_foreach (item, json_get(s->root, arena_printf(s->arena, "%ss", what)))
+			if (str_eq(json_get_str(item, "name"), name)) {
+				*ret = (struct entry){ s, json_get(item, what) };
+				return true;
+			}
+	err_set(err, ERR_NOT_FOUND, "%s: no %s is called \"%s\"", files->paths, what,
+		name ? name : "");
+	return false;
 }
 
 static const char *without_slash(struct arena *a, const char *url)
@@ -128,9 +141,8 @@ static bool read_cluster(const struct source *s, const struct json *cluster,
 	if (str_empty(server) ||
 		(!str_starts(server, "https://") && !str_starts(server, "http://")))
 		return err_set(err, ERR_INVALID, "%s: cluster.server must be a URL", s->path);
-	if (!str_empty(json_get_str(cluster, "tls-server-name")))
-		return err_set(
-			err, ERR_INVALID, "%s: cluster.tls-server-name is not supported", s->path);
+	if (str_starts(server, "https://") && !str_empty(json_get_str(cluster, "tls-server-name")))
+		ret->server_name = json_get_str(cluster, "tls-server-name");
 	ret->server = without_slash(s->arena, server);
 	ret->insecure = json_get_bool(cluster, "insecure-skip-tls-verify", false);
 	ret->proxy = json_get_str(cluster, "proxy-url");
@@ -140,13 +152,13 @@ static bool read_cluster(const struct source *s, const struct json *cluster,
 static bool read_user(
 	const struct source *s, const struct json *user, struct kube_config *ret, struct err *err)
 {
-	static const char *const refused[] = { "exec", "auth-provider", "username" };
+	static const char *const refused[] = { "auth-provider", "username" };
 	const char *file = json_get_str(user, "tokenFile");
 
 	for (size_t i = 0; i < ARRAY_LEN(refused); i++)
 		if (json_get(user, refused[i]))
 			return err_set(err, ERR_INVALID,
-				"%s: user.%s is not supported: use a client certificate or a token",
+				"%s: user.%s is not supported: use a client certificate, a token or user.exec",
 				s->path, refused[i]);
 	if (!str_empty(file))
 		ret->token_file = relative_to(s, file);
@@ -171,44 +183,84 @@ static bool credentials_are_safe(
 	return true;
 }
 
-static bool read_context(const struct source *s, const struct json *root, const char *name,
-	struct kube_config *ret, struct err *err)
+/* A command without a slash is searched on the PATH. */
+static bool run_plugin(const struct entry *user, const struct entry *cluster, struct kube_config *c,
+	struct err *err)
 {
-	const struct json *context = NULL;
-	const struct json *cluster = NULL;
-	const struct json *user = NULL;
+	const struct source *s = user->source;
+	const struct json *exec = json_get(user->json, "exec");
+	const char *command = json_get_str(exec, "command");
+
+	if (!json_is_object(exec) || c->token || c->token_file || c->cert)
+		return true;
+	if (str_empty(command))
+		return err_set(err, ERR_INVALID, "%s: user.exec.command is missing", s->path);
+	return plugin_run(s->arena, strchr(command, '/') ? relative_to(s, command) : command, exec,
+		       cluster->json, c, err) ||
+	       err_wrap(err, "%s: user.exec: %s", s->path, command);
+}
+
+static bool read_context(
+	const struct files *files, const char *name, struct kube_config *ret, struct err *err)
+{
+	struct entry context;
+	struct entry cluster;
+	struct entry user;
+	const char *user_name;
 	const char *ns;
 
-	if (!find(s, root, "context", name, &context, err) ||
-		!find(s, root, "cluster", json_get_str(context, "cluster"), &cluster, err))
+	if (!entry_find(files, "context", name, &context, err) ||
+		!entry_find(
+			files, "cluster", json_get_str(context.json, "cluster"), &cluster, err) ||
+		!read_cluster(cluster.source, cluster.json, ret, err))
 		return false;
-	if (!str_empty(json_get_str(context, "user")) &&
-		!find(s, root, "user", json_get_str(context, "user"), &user, err))
-		return false;
-	ns = json_get_str(context, "namespace");
+	ns = json_get_str(context.json, "namespace");
 	ret->ns = str_empty(ns) ? "default" : ns;
-	return read_cluster(s, cluster, ret, err) && read_user(s, user, ret, err) &&
-	       credentials_are_safe(s, ret, err);
+	user_name = json_get_str(context.json, "user");
+	return str_empty(user_name) || (entry_find(files, "user", user_name, &user, err) &&
+					       read_user(user.source, user.json, ret, err) &&
+					       run_plugin(&user, &cluster, ret, err) &&
+					       credentials_are_safe(cluster.source, ret, err));
+}
+
+/* Files of a list may be missing or empty, as long as one exists. */
+static bool files_read(struct arena *a, struct files *files, struct err *err)
+{
+	char *rest = arena_dup(a, files->paths);
+
+	for (const char *path; (path = strtok_r(rest, ":", &rest)) != NULL;) {
+		struct source *s = arena_alloc(a, sizeof(*s));
+		const char *text;
+
+		if (!read_text(a, path, &text, err)) {
+			if (err->code == ERR_NOT_FOUND)
+				continue;
+			return false;
+		}
+		*s = (struct source){ a, path,
+			*text ? yaml_parse(a, text, strlen(text), NULL, err) : json_object(a) };
+		if (!s->root)
+			return err_wrap(err, "%s", path);
+		vec_add(a, &files->sources, s);
+	}
+	return files->sources.n > 0 ||
+	       err_set(err, ERR_NOT_FOUND, "%s: %s", files->paths, strerror(ENOENT));
 }
 
 bool config_from_file(struct arena *a, const char *path, const char *context,
 	struct kube_config *ret, struct err *err)
 {
-	const struct source s = { a, arena_dup(a, path) };
+	struct files files = { .paths = path };
 	struct kube_config c = { 0 };
-	const struct json *root;
-	const char *text;
 
-	if (!read_text(a, path, &text, err))
+	if (!files_read(a, &files, err))
 		return false;
-	root = yaml_parse(a, text, strlen(text), NULL, err);
-	if (!root)
-		return err_wrap(err, "%s", path);
-	if (!context)
-		context = json_get_str(root, "current-context");
+	vec_foreach (const struct source *, s, &files.sources)
+		if (str_empty(context))
+			context = json_get_str(s->root, "current-context");
 	if (str_empty(context))
 		return err_set(err, ERR_INVALID, "%s: has no current-context", path);
-	if (!read_context(&s, root, context, &c, err))
+	if (!read_context(&files, context, &c, err))
 		return false;
 	*ret = c;
 	return true;
@@ -262,9 +314,6 @@ bool config_load(struct arena *a, const struct kube_options *options, struct kub
 	const char *port = getenv("KUBERNETES_SERVICE_PORT");
 	const char *home = getenv("HOME");
 
-	if (named && strchr(named, ':'))
-		return err_set(err, ERR_INVALID,
-			"KUBECONFIG: \"%s\" names several files, one is supported", named);
 	if (!str_empty(named))
 		return config_from_file(a, named, options->context, ret, err);
 	if (host && *host && exists(arena_printf(a, "%s/token", pod_dir)))

@@ -13,13 +13,14 @@ struct err;
 struct kube_options;
 
 struct kube_config {
-	const char *server;	/* "https://host:port[/prefix]", without a slash at the end */
-	const char *ns;		/* default namespace, never NULL */
-	const char *ca;		/* PEM; NULL: the system's trust store */
-	const char *cert;	/* client certificate, PEM, or NULL */
-	const char *key;	/* its private key, PEM */
-	const char *token;	/* bearer token or NULL */
-	const char *token_file; /* where to read it instead, again and again; or NULL */
+	const char *server;	 /* "https://host:port[/prefix]", without a slash at the end */
+	const char *server_name; /* in the server's certificate; NULL: the host of `server` */
+	const char *ns;		 /* default namespace, never NULL */
+	const char *ca;		 /* PEM; NULL: the system's trust store */
+	const char *cert;	 /* client certificate, PEM, or NULL */
+	const char *key;	 /* its private key, PEM */
+	const char *token;	 /* bearer token or NULL */
+	const char *token_file;	 /* where to read it instead, again and again; or NULL */
 	const char
 		*proxy; /* URL; "": none; NULL: what the environment says (HTTPS_PROXY, NO_PROXY) */
 	bool insecure;	/* the server's certificate is not verified */
@@ -29,8 +30,8 @@ struct kube_config {
 bool config_load(struct arena *a, const struct kube_options *options, struct kube_config *ret,
 	struct err *err) MUST_CHECK;
 
-/* context NULL: current-context. Refused rather than ignored: exec and auth-provider plugins,
- * tls-server-name. */
+/* context NULL: current-context. `path` may list several files between colons, which are merged as
+ * kubectl does it. Runs the credential plugin of the user. */
 bool config_from_file(struct arena *a, const char *path, const char *context,
 	struct kube_config *ret, struct err *err) MUST_CHECK;
 

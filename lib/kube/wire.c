@@ -38,6 +38,7 @@ struct transfer {
 	struct wire *wire;
 	CURL *easy;
 	struct curl_slist *headers;
+	struct curl_slist *connect_to;
 	char error[CURL_ERROR_SIZE];
 };
 
@@ -211,14 +212,34 @@ static void add_header(struct transfer *t, struct arena *mem, const char *name, 
 	t->headers = longer;
 }
 
+/* libcurl verifies the host of the URL, so tls-server-name goes there and the address elsewhere. */
+static const char *set_server(struct transfer *t, struct arena *mem)
+{
+	const struct kube_config *c = t->wire->config;
+	const char *address;
+	size_t n;
+
+	if (!c->server_name)
+		return c->server;
+	address = c->server + strlen("https://");
+	n = strcspn(address, "/");
+	t->connect_to = curl_slist_append(NULL, arena_printf(mem, "::%.*s", (int)n, address));
+	if (!t->connect_to)
+		abort();
+	SET(t->easy, CURLOPT_CONNECT_TO, t->connect_to);
+	add_header(t, mem, "Host", arena_dupn(mem, address, n));
+	return arena_printf(mem, "https://%s%s", c->server_name, address + n);
+}
+
 static void set_request(struct transfer *t, const struct request *r)
 {
 	AUTO(arena_auto) struct arena *mem = arena_new();
 	const struct wire *w = t->wire;
 	const struct clock_ops clock = clock_real();
 	const char *token = token_get(w->token, clock.monotonic_us(clock.self));
+	const char *server = set_server(t, mem);
 
-	SET(t->easy, CURLOPT_URL, arena_printf(mem, "%s%s", w->config->server, r->path));
+	SET(t->easy, CURLOPT_URL, arena_printf(mem, "%s%s", server, r->path));
 	SET(t->easy, CURLOPT_PATH_AS_IS, 1L);
 	SET(t->easy, CURLOPT_USERAGENT, w->user_agent);
 	SET(t->easy, CURLOPT_TIMEOUT_MS, (long)r->timeout_ms);
@@ -356,6 +377,7 @@ void exchange_free(struct exchange *x)
 	check_multi(curl_multi_remove_handle(t->wire->multi, t->easy));
 	curl_easy_cleanup(t->easy);
 	curl_slist_free_all(t->headers);
+	curl_slist_free_all(t->connect_to);
 	buffer_free(&t->x.body);
 	free(t);
 }

@@ -120,10 +120,9 @@ static void what_we_cannot_do_is_refused_by_name(void **state)
 		const char *user;
 		const char *word;
 	} cases[] = {
-		{ "server: 'https://h'", "exec: {command: aws}", "user.exec" },
+		{ "server: 'https://h'", "exec: {args: [a]}", "user.exec.command" },
 		{ "server: 'https://h'", "auth-provider: {name: gcp}", "user.auth-provider" },
 		{ "server: 'https://h'", "username: a, password: b", "user.username" },
-		{ "server: 'https://h', tls-server-name: x", "", "tls-server-name" },
 		{ "server: 'ftp://h'", "", "cluster.server" },
 		{ "server: ''", "", "cluster.server" },
 		{ "", "", "cluster.server" },
@@ -209,7 +208,7 @@ static void the_environment_says_where_to_look(void **state)
 
 	setenv("KUBECONFIG", "/one:/two", 1);
 	assert_false(config_load(f->a, &none, &f->c, &f->err));
-	assert_non_null(strstr(f->err.msg, "several files"));
+	assert_non_null(strstr(f->err.msg, "/one:/two: No such file"));
 	assert_true(config_load(f->a, &named, &f->c, &f->err));
 	assert_string_equal(f->c.server, "http://named");
 	setenv("KUBECONFIG", named.kubeconfig, 1);

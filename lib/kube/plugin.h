@@ -1,0 +1,21 @@
+/* Credential plugins of a kubeconfig (`user.exec`), as EKS, GKE and AKS use them.
+ *
+ * A plugin runs once for a client, which suits a command line. Its credentials are not renewed. */
+#ifndef LIB_KUBE_PLUGIN_H
+#define LIB_KUBE_PLUGIN_H
+
+#include <stdbool.h>
+
+#include "lib/base/attr.h"
+
+struct arena;
+struct err;
+struct json;
+struct kube_config;
+
+/* Sets token or client certificate of `config`, which has the cluster's settings already. The
+ * plugin has the terminal and no deadline, because it may ask a person to sign in. */
+bool plugin_run(struct arena *a, const char *command, const struct json *exec,
+	const struct json *cluster, struct kube_config *config, struct err *err) MUST_CHECK;
+
+#endif
