@@ -149,6 +149,22 @@ test_8_what_administrators_mount_is_copied_and_goes_with_the_entry() {
 	eventually condition api moving ResolvedRefs True Resolved
 }
 
+# Here, because this server has the kinds of Istio and OpenShift by now. Errors name the case by its file.
+test_9_manifests_of_all_golden_plans_pass_a_dry_run() {
+	local plan
+	mkdir "$TMP/golden"
+	for plan in tests/golden/*-svc/*/plan.json; do
+		jq '.apply[].body | .metadata.namespace = "golden" | del(.metadata.uid, .metadata.resourceVersion)
+			| if has("data, decoded") then .stringData = .["data, decoded"] | del(.["data, decoded"]) else . end' \
+			"$plan" >"$TMP/golden/${plan//\//-}"
+	done
+	k create namespace golden
+	k apply -f tests/e2e/crds/knative-services.yaml
+	k wait --for=condition=Established --timeout=120s crd/services.serving.knative.dev
+	k create --dry-run=server --validate=strict -f "$TMP/golden" >"$TMP/accepted"
+	same "$(jq -s length "$TMP"/golden/*)" "$(wc -l <"$TMP/accepted")"
+}
+
 test_9_nobody_was_refused_anything() {
 	local service
 	for service in watcher api-svc; do
