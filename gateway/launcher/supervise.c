@@ -14,6 +14,7 @@
 #include "gateway/launcher/prepare.h"
 #include "gateway/launcher/settings.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 
 static void signals_of_interest(sigset_t *ret)
 {
@@ -114,6 +115,7 @@ enum phase {
 	SERVING,
 	BEFORE_RELOAD, /* answers end their connections, so that none is in use when workers change
 			*/
+	RELOADING,     /* until nginx has read its configuration, which has no time limit */
 	AFTER_RELOAD,  /* until the new workers have taken over */
 	BEFORE_STOP,
 	STOPPING,
@@ -121,6 +123,7 @@ enum phase {
 
 enum {
 	RELOAD_MS = 1000,
+	RELOAD_POLL_MS = 50,
 	LOOK_MS = 1000, /* between two looks at what is mounted */
 };
 
@@ -173,13 +176,37 @@ static void stop(struct supervisor *v)
 	(void)kill(v->nginx, SIGQUIT);
 }
 
+/* nginx does not report the end of a reload. Its master process blocks SIGHUP while it works, so
+ * the signal is pending or blocked until then. */
+static bool nginx_is_reloading(pid_t nginx)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	FILE *status = fopen(arena_printf(a, "/proc/%d/status", (int)nginx), "re");
+	unsigned long long signals = 0;
+	char line[128];
+
+	if (!status)
+		return false;
+	while (fgets(line, sizeof(line), status))
+		if (str_starts(line, "ShdPnd:") || str_starts(line, "SigBlk:"))
+			signals |= strtoull(strchr(line, ':') + 1, NULL, 16);
+	(void)fclose(status);
+	return (signals & 1ULL << (SIGHUP - 1)) != 0;
+}
+
 /* The time of the phase is over. */
 static void go_on(struct supervisor *v)
 {
 	switch (v->phase) {
 	case BEFORE_RELOAD:
 		(void)kill(v->nginx, SIGHUP);
-		enter(v, AFTER_RELOAD, GATEWAY_RELOADING, RELOAD_MS);
+		enter(v, RELOADING, GATEWAY_RELOADING, RELOAD_POLL_MS);
+		return;
+	case RELOADING:
+		if (nginx_is_reloading(v->nginx))
+			v->until_ms = now_ms() + RELOAD_POLL_MS;
+		else
+			enter(v, AFTER_RELOAD, GATEWAY_RELOADING, RELOAD_MS);
 		return;
 	case AFTER_RELOAD:
 		serve(v);

@@ -1,10 +1,13 @@
 """Stories of listeners, their keys, and of clients' certificates."""
+import http.client
+import os
 import shutil
 import signal
 import socket
 import ssl
 import struct
 import subprocess
+import time
 from pathlib import Path
 
 from compiled import compile_documents, curl, document
@@ -142,6 +145,32 @@ def a_renewed_key_is_used_within_seconds_and_without_a_failure(world, _):
         wait("requests", lambda: load.done > 100)
     assert not load.failures, load.failures[:3]
     gateway.err_path.write_text("")  # the refusal was wanted
+    return gateway
+
+
+@story
+def answers_end_their_connections_for_as_long_as_a_reload_takes(world, _):
+    """A worker that ends closes a connection after the answer in hand, even if that answer has promised to keep it."""
+    gateway = world.gateway().start()
+    master = int((gateway.folder / "run/nginx.pid").read_text())
+
+    def closes():
+        connection = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
+        connection.request("GET", "/store/v1.0.0/files/a")
+        response = connection.getresponse()
+        response.read()
+        connection.close()
+        return response.will_close
+
+    os.kill(master, signal.SIGSTOP)
+    try:
+        gateway.process.send_signal(signal.SIGHUP)
+        wait("the reload's beginning", closes)
+        time.sleep(3)  # longer than the launcher's fixed pauses
+        assert closes()
+    finally:
+        os.kill(master, signal.SIGCONT)
+    wait("its end", lambda: not closes())
     return gateway
 
 
