@@ -588,6 +588,10 @@ static void upgrade_next_api(struct index *ix, int64_t now)
 		judge_root(ix, n->root);
 		return;
 	}
+	/* Another round: the former api-svc may have taken some wakes before it ended. */
+	for (struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next)
+		if (n->root)
+			n->root->told_outdated = false;
 }
 
 static void tell_next_of_portal(struct index *ix, int64_t now)

@@ -94,10 +94,12 @@ all_upgraded() {
 	local name
 	for name in "${apis[@]}"; do
 		echo "$name: $(digest "$name")"
+		# The release's api-svc may build once more before it ends.
+		[[ $(k get api "$name" -o 'jsonpath={.status.dependencies}') == *"$(image toolkit)"* ]] || return 1
 		[[ $(digest "$name") != "${first[$name]}" ]] && ready "$name" && k rollout status "deployment/$name" --timeout=1s || return 1
 	done
 }
-within 900 "every gateway is built with the new images and rolled out" all_upgraded
+within 480 "every gateway is built with the new images and rolled out" all_upgraded
 for name in "${apis[@]}"; do same "$name no longer owns its document" "" "$(owners "$name")"; done
 now "the API key still works" request 200 petstore-key /petstorekey/v1/pet/55 -H "X-Pet-Key: $key"
 now "another one is issued" request 200 petstore-key /apikey -u 'keeper:of pets'

@@ -551,7 +551,7 @@ static void an_upgraded_api_is_left_alone_after_a_restart(void **state)
 }
 
 /* During an upgrade an api-svc of the release before may take the wake. */
-static void an_api_that_still_names_other_images_is_woken_at_the_next_comparison(void **state)
+static void an_api_that_still_names_other_images_is_woken_again(void **state)
 {
 	SCENE;
 
@@ -562,7 +562,6 @@ static void an_api_that_still_names_other_images_is_woken_at_the_next_comparison
 	wakes(s, "the operator has other images");
 	passes(s, INDEX_UPGRADE_MS);
 	is_quiet(s);
-	index_compare_all(s->index);
 	passes(s, INDEX_UPGRADE_MS);
 	wakes(s, "the operator has other images");
 }
@@ -594,7 +593,7 @@ int main(void)
 		IN_A_SCENE(who_stops_leading_keeps_only_the_dead_to_tell),
 		IN_A_SCENE(after_an_upgrade_apis_are_woken_one_by_one),
 		IN_A_SCENE(an_upgraded_api_is_left_alone_after_a_restart),
-		IN_A_SCENE(an_api_that_still_names_other_images_is_woken_at_the_next_comparison),
+		IN_A_SCENE(an_api_that_still_names_other_images_is_woken_again),
 		IN_A_SCENE(tick_tells_how_long_there_is_nothing_to_do),
 		IN_A_SCENE(objects_that_make_no_sense_are_survived),
 		IN_A_SCENE(many_objects_take_few_megabytes),
