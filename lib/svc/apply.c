@@ -90,13 +90,14 @@ static bool is_still_marked(const struct json *live, const struct json *wanted)
 }
 
 /* Somebody changed it since the record. What others may add (a note on a ConfigMap) is no reason to
- * write. */
+ * write. An addition to a spec is one: it may be our own, from a reconcile whose status was not
+ * written. */
 static bool is_spoilt(const struct plan *p, const struct item *it, const struct json *wanted)
 {
 	return it->live &&
 	       !str_eq(it->record.version, child_version(p->arena, it->ref.kind, it->live)) &&
-	       (world_has_moved(p->world, it->ref) || !contains(it->live, wanted) ||
-		       is_still_marked(it->live, wanted));
+	       (world_has_moved(p->world, it->ref) || json_get(wanted, "spec") ||
+		       !contains(it->live, wanted) || is_still_marked(it->live, wanted));
 }
 
 static void judge(struct plan *p, struct item *it)
