@@ -43,6 +43,7 @@ test_wrong_values_are_named() {
 	done <<-'END'
 		registry.address= registry.address is missing
 		registry.adress=x adress
+		registry.username=u registry.password is missing
 		portal.enabled=yes enabled
 		buildParallelism=0 buildParallelism
 	END
@@ -78,6 +79,12 @@ test_scaling_outlasts_kubectl_apply() {
 	kubectl apply -f deploy/controller-artifacts -f deploy/api-portal
 	expect '3 3 3 3 3 3' kubectl get deployments -A -l app.kubernetes.io/name!=watcher -o 'jsonpath={.items[*].spec.replicas}'
 	kubectl apply --dry-run=server -f deploy/autoscaling/hpa.yaml
+}
+
+# After the test of scaling, which installs with kubectl.
+test_taking_over_with_helm_keeps_the_replicas() {
+	helm install other "$chart" --set registry.address=r.example --take-ownership --force-conflicts --no-hooks
+	expect "3 r.example/operator@$digest" kubectl get deployment api-svc -n wso2-system -o 'jsonpath={.spec.replicas} {..image}'
 }
 
 test_paths_of_the_original_tutorial_exist() {
