@@ -97,6 +97,7 @@ stage_end() { # NAME STATUS SECONDS
 	fi
 	printf '  %-50s failed after %s (exit status %s)\n' "$count$name" "$(minutes "$took")" "$status" >&2
 	tail -n 25 "$(stage_log "$name")" >&2
+	grep -a -m 3 -A 5 '^not ok' "$(stage_log "$name")" >&2 || true
 	echo "log: $(stage_log "$name")" >&2
 	exit 1
 }
