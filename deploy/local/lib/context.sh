@@ -22,6 +22,8 @@ fill() {
 	if [[ $name == kaniko ]]; then
 		cp /etc/ssl/certs/ca-certificates.crt "$dir"
 		echo '{}' >"$dir/config.json"
+		mkdir "$dir/links"
+		for name in append docker-credential-{ecr-login,acr-env}; do ln -s executor "$dir/links/$name"; done
 	fi
 }
 

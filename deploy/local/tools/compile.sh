@@ -18,7 +18,7 @@ for package in k8s.io/component-base/version k8s.io/client-go/pkg/version; do
 	stamps+=" -X $package.gitVersion=$kubernetes -X $package.gitMajor=1 -X $package.gitMinor=${minor%.*}"
 	stamps+=" -X $package.gitTreeState=clean -X $package.gitCommit=go-module -X $package.buildDate=1970-01-01T00:00:00Z"
 done
-stamps+=" -X github.com/GoogleContainerTools/kaniko/pkg/version.version=$(version_of github.com/GoogleContainerTools/kaniko)"
+stamps+=" -X github.com/osscontainertools/kaniko/pkg/version.version=$(version_of github.com/osscontainertools/kaniko)"
 stamps+=" -X main.version=$(version_of github.com/nats-io/natscli)"
 stamps+=" -X go.universe.tf/metallb/internal/version.version=$(version_of go.universe.tf/metallb)"
 stamps+=" -X github.com/projectcontour/contour/internal/build.Version=$(version_of github.com/projectcontour/contour)"
@@ -26,12 +26,12 @@ stamps+=" -X github.com/projectcontour/contour/internal/build.Version=$(version_
 # Kaniko without its build contexts in clouds and git: see kaniko/contexts.go.
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-go mod download github.com/GoogleContainerTools/kaniko # without it, Go names no folder
-cp -r --no-preserve=mode "$(go list -m -f '{{.Dir}}' github.com/GoogleContainerTools/kaniko)" "$work/kaniko"
+go mod download github.com/osscontainertools/kaniko # without it, Go names no folder
+cp -r --no-preserve=mode "$(go list -m -f '{{.Dir}}' github.com/osscontainertools/kaniko)" "$work/kaniko"
 rm "$work"/kaniko/pkg/buildcontext/{gcs,s3,azureblob,git}.go
 cp kaniko/contexts.go "$work/kaniko/pkg/buildcontext/"
 cp go.mod go.sum "$work"
-go mod edit -replace="github.com/GoogleContainerTools/kaniko=$work/kaniko" "$work/go.mod"
+go mod edit -replace="github.com/osscontainertools/kaniko=$work/kaniko" "$work/go.mod"
 
 # Nobody debugs these programs, and debugging information takes a tenth of the time.
 flags=(-modfile="$work/go.mod" -trimpath -buildvcs=false -gcflags=all=-dwarf=false)

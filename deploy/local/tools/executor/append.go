@@ -1,0 +1,87 @@
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"github.com/google/go-containerregistry/pkg/v1/types"
+	"github.com/osscontainertools/kaniko/cmd/executor/cmd"
+	"github.com/osscontainertools/kaniko/pkg/config"
+	"github.com/osscontainertools/kaniko/pkg/executor"
+	"github.com/osscontainertools/kaniko/pkg/image/remote"
+	"github.com/osscontainertools/kaniko/pkg/logging"
+	"github.com/spf13/cobra"
+)
+
+// addFile returns the image with one more layer, which has the content of file at path.
+func addFile(image v1.Image, file, path string) (v1.Image, error) {
+	content, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	var archive bytes.Buffer
+	writer := tar.NewWriter(&archive)
+	if err := writer.WriteHeader(&tar.Header{Name: strings.TrimPrefix(path, "/"), Mode: 0o644, Size: int64(len(content))}); err != nil {
+		return nil, err
+	}
+	_, _ = writer.Write(content) // a buffer does not fail
+	_ = writer.Close()
+	kind := types.DockerLayer
+	if manifest, _ := image.MediaType(); manifest == types.OCIManifestSchema1 {
+		kind = types.OCILayer
+	}
+	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(archive.Bytes())), nil }
+	layer, err := tarball.LayerFromOpener(open, tarball.WithMediaType(kind))
+	if err != nil {
+		return nil, err
+	}
+	return mutate.AppendLayers(image, layer)
+}
+
+func pushWithFile(options *config.KanikoOptions, base, file, path string) error {
+	image, err := remote.RetrieveRemoteImage(base, options.RegistryOptions, options.CustomPlatform)
+	if err != nil {
+		return fmt.Errorf("error pulling image %s: %w", base, err)
+	}
+	if image, err = addFile(image, file, path); err != nil {
+		return err
+	}
+	digestFile := options.DigestFile
+	options.DigestFile = ""
+	if err := executor.DoPush(image, options); err != nil {
+		return fmt.Errorf("error pushing image: %w", err)
+	}
+	digest, err := image.Digest()
+	if err != nil || digestFile == "" {
+		return err
+	}
+	return os.WriteFile(digestFile, []byte(digest.String()), 0o644)
+}
+
+// appendCommand does what "FROM base" and "COPY file path" do, without root: it unpacks nothing. It takes Kaniko's flags.
+func appendCommand() *cobra.Command {
+	options := &config.KanikoOptions{}
+	command := &cobra.Command{
+		Use:                "append BASE FILE PATH",
+		Args:               cobra.ExactArgs(3),
+		SilenceUsage:       true,
+		SilenceErrors:      true,
+		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true}, // such as --verbosity
+		RunE: func(_ *cobra.Command, args []string) error {
+			if err := logging.Configure(logging.DefaultLevel, logging.FormatColor, false); err != nil {
+				return err
+			}
+			cmd.ValidateFlags(options)
+			return pushWithFile(options, args[0], args[1], args[2])
+		},
+	}
+	cmd.AddKanikoOptionsFlags(command, options)
+	return command
+}
