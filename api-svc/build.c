@@ -18,6 +18,10 @@
 #include "lib/plan/world.h"
 #include "toolkit/conf.h"
 
+enum {
+	QUEUED_S = 60, /* the end of another build usually comes first */
+};
+
 /* As the last pass left it. */
 static const struct json *built_before(const struct world *w)
 {
@@ -26,26 +30,11 @@ static const struct json *built_before(const struct world *w)
 	return str_eq(json_get_str(c, "status"), "True") ? c : NULL;
 }
 
-/* The gateway has made a step and nothing else has happened: what was built is still what is
- * wanted. */
-static bool only_the_workload_moved(const struct world *w)
-{
-	if (w->moved.n == 0 || meta_generation(w->root) != json_get_int(json_get(w->root, "status"),
-								   "observedGeneration", 0))
-		return false;
-	vec_foreach (const struct ref *, r, &w->moved)
-		if (r->kind != KIND_DEPLOYMENT && r->kind != KIND_SERVICE && r->kind != KIND_HPA)
-			return false;
-	return true;
-}
-
 void build_need(const struct world *w, struct needs *n)
 {
 	const char *name = names_dockerfile(w->arena, w->root_ref.name);
 	struct child c;
 
-	if (built_before(w) && only_the_workload_moved(w))
-		return;
 	if (world_child(w, KIND_CONFIG_MAP, name, &c))
 		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, name);
 }
@@ -311,16 +300,6 @@ static void still_built(struct plan *p)
 		before ? json_get_str(before, "message") : "the image for this content is in use");
 }
 
-/* builder-svc last noted a build that is queued, waits or has failed. */
-static bool is_build_open(struct plan *p, const struct inputs *in)
-{
-	const struct json *map =
-		world_get(p->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(p->arena, in->name));
-	struct build_result result;
-
-	return build_result_read(p->arena, map, &result) && result.state != BUILD_READY;
-}
-
 void build_decide(struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image)
 {
 	struct image image = running(p);
@@ -345,7 +324,24 @@ void build_decide(struct plan *p, struct inputs *in, const struct build *b, stru
 	built = str_eq(plan_condition_get(p, COND_BUILT)->status, "True");
 	if (built)
 		*ret_image = image;
-	/* After an edit is undone, the running image serves, and the edit's build must end. */
-	if (!built || is_build_open(p, in))
-		plan_wake(p, "build.request", "input hash %.12s", b->input_hash);
+}
+
+/* builder-svc has no status in which it could ask for a requeue. A build that an edit has left
+ * behind must end, too. */
+void build_follow(struct plan *p, const struct inputs *in)
+{
+	const struct json *map =
+		world_get(p->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(p->arena, in->name));
+	const struct condition *built = plan_condition_get(p, COND_BUILT);
+	struct build_result result = { .state = BUILD_READY };
+	struct build_request request;
+	const bool noted = build_result_read(p->arena, map, &result);
+	const bool is_open = result.state != BUILD_READY ||
+			     (build_request_read(p->arena, map, &request) &&
+				     !(noted && build_answers(p->arena, &result, &request)));
+
+	if (!is_open && !str_eq(built->reason, REASON_BUILD_PENDING))
+		return;
+	plan_wake(p, "build.request", "the image is not built yet");
+	plan_revisit(p, result.since > 0 ? QUEUED_S : PLAN_POLL_S);
 }

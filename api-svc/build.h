@@ -35,4 +35,7 @@ bool build_compile(struct inputs *in, struct build *ret);
 void build_decide(
 	struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image);
 
+/* Requests the build again until builder-svc has answered with an image. */
+void build_follow(struct plan *p, const struct inputs *in);
+
 #endif

@@ -117,7 +117,10 @@ void documents_need_orphans(const struct world *w, struct needs *n)
 		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
 	for (size_t i = 0; i < count; i++)
 		if (orphan(w, i))
-			need_list(n, KIND_API, w->root_ref.ns, NULL);
+			need_query(n, &(struct world_list){ .kind = KIND_API,
+					      .ns = w->root_ref.ns,
+					      .containing = arena_printf(
+						      n->arena, "\"%s-", w->root_ref.name) });
 }
 
 static bool is_named(const struct world *w, const char *config_map)

@@ -253,6 +253,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	} else {
 		blocked(p);
 	}
+	build_follow(p, &in);
 	if (image.ref && in.conf.deploy)
 		rollout_apply(p, &in, &image);
 	rollout_judge(p, &in);

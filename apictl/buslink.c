@@ -43,7 +43,7 @@ static bool read_password(
 	struct arena *a, const struct args *args, const char **ret, struct err *err)
 {
 	const struct kube_options options = { args->kubeconfig, args->context,
-		"apictl/" APIM_VERSION, 0 };
+		"apictl/" APIM_VERSION, 0, 0 };
 	struct object secret = { .ref = { KIND_SECRET, system_namespace(), BUS_SECRET } };
 	struct kube *kube = kube_new(&options, err);
 	const bool ok = kube && kube_ops(kube).get(kube_ops(kube).self, a, &secret, 1, err);

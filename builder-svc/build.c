@@ -17,23 +17,20 @@
 #include "lib/plan/world.h"
 
 enum {
-	RUNNING_MS = 30 * 1000, /* the Job's end wakes us; this is for pods that never start */
-	STARTING_MS = 2 * 1000, /* until the Job has a pod, or an Event that says why not */
 	ENDING_MS = 1000, /* its pod has ended, they say, but the server does not show it yet */
-	QUEUED_MS =
-		15 *
-		1000,  /* who frees a place calls the next one; this is for calls that are lost */
-	GONE_MS = 200, /* until a deleted Job has gone */
+	GONE_MS = 200,	  /* until a deleted Job has gone */
 	TRACEPARENT_LENGTH = 55,
-	WAIT_MIN_S = 1,
-	WAIT_MAX_S = 30,
 	RETRY_MIN_S = 10,
 	RETRY_MAX_S = 300,
 };
 
 void build_needs(const struct world *w, struct needs *n)
 {
-	scene_needs(w, n);
+	struct scene s;
+
+	scene_read(n->arena, w, &s);
+	scene_needs(&s, n);
+	turn_needs(&s, n);
 }
 
 /* ---- what is told ---- */
@@ -45,7 +42,6 @@ static bool note(const struct scene *s, struct plan *p, struct build_result r)
 {
 	const struct ref *root = &s->w->root_ref;
 	struct json *annotations = json_object(p->arena);
-	struct json *labels = NULL;
 	char *text;
 
 	r.input_hash = s->request.input_hash;
@@ -59,15 +55,12 @@ static bool note(const struct scene *s, struct plan *p, struct build_result r)
 	if (str_eq(text, meta_annotation(s->config_map, ANNOTATION_BUILD_RESULT)))
 		return false;
 	json_set_str(p->arena, annotations, ANNOTATION_BUILD_RESULT, text);
-	if (r.since > 0)
-		labels = json_format(
-			p->arena, "{'" LABEL_BUILD_STATE "':%s}", build_state_name(r.state));
 	plan_apply(p,
 		json_prune(json_format(p->arena,
 			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s,"
-			"'uid':%s,'resourceVersion':%s,'annotations':%j,'labels':%j}}",
+			"'uid':%s,'resourceVersion':%s,'annotations':%j}}",
 			scene_notes_name(p->arena, root->name), root->ns, meta_uid(s->config_map),
-			s->notes_version, annotations, labels)),
+			s->notes_version, annotations)),
 		PLAN_FOREIGN);
 	return true;
 }
@@ -85,7 +78,7 @@ static struct json *image_ready_data(const struct scene *s, const char *digest, 
 static void tell_ready(
 	const struct scene *s, struct plan *p, const char *digest, const char *source)
 {
-	const char *job = s->job ? s->job->ref.name : s->built_by;
+	const char *job = s->job ? s->job->ref.name : NULL;
 	struct build_result r = { .state = BUILD_READY, .digest = digest, .source = source };
 	bool built = str_eq(source, "build");
 
@@ -99,15 +92,12 @@ static void tell_ready(
 	plan_cloud_event(p, "build.image-ready", image_ready_data(s, digest, source));
 }
 
-/* What stops a build from beginning; the runtime's message comes back after requeue_ms. */
-static void tell_waiting(const struct scene *s, struct plan *p, const char *reason,
-	const char *message, int64_t requeue_ms)
+/* What stops a build from beginning. api-svc repeats its request until it is answered. */
+static void tell_waiting(
+	const struct scene *s, struct plan *p, const char *reason, const char *message)
 {
 	struct build_result r = { .state = BUILD_WAITING, .reason = reason, .message = message };
 
-	/* With it the Job leaves its place to others. */
-	if (s->job && !s->holds_place)
-		r.job_uid = meta_uid(s->job->json);
 	/* Failures before this are not forgotten: they set the pace of what follows. */
 	if (s->answered)
 		r.attempts = s->result.attempts;
@@ -115,7 +105,6 @@ static void tell_waiting(const struct scene *s, struct plan *p, const char *reas
 		plan_wake(p, "build.result", "build waits: %s", reason);
 		plan_event(p, "Warning", reason, "%s", message);
 	}
-	plan_requeue(p, requeue_ms);
 }
 
 /* ---- time ---- */
@@ -138,13 +127,6 @@ static int64_t spread(const struct scene *s, int64_t ms, int64_t attempt)
 	return ms + ms / 5 * digest[0] / 255;
 }
 
-static int64_t wait_ms(const struct scene *s)
-{
-	int64_t attempt = s->w->attempt;
-
-	return spread(s, 1000 * doubled(WAIT_MIN_S, attempt - 1, WAIT_MAX_S), attempt);
-}
-
 /* Another configuration is worth another attempt at once. */
 static bool is_due(const struct scene *s)
 {
@@ -154,11 +136,6 @@ static bool is_due(const struct scene *s)
 static bool has_failed_before(const struct scene *s)
 {
 	return s->answered && s->result.state == BUILD_FAILED;
-}
-
-static void requeue_until_due(const struct scene *s, struct plan *p)
-{
-	plan_requeue(p, 1000 * (s->result.retry_at - s->w->now_s));
 }
 
 /* ---- the registry's answer ---- */
@@ -182,7 +159,7 @@ static bool is_open(const struct scene *s)
 /* Complete, and nobody knows what came of it. */
 static bool is_unexplained(const struct scene *s)
 {
-	return is_complete(s) && verdict_digest(s->arena, s->pods) == NULL;
+	return is_complete(s) && !s->digest;
 }
 
 bool build_asks_registry(const struct scene *s)
@@ -194,7 +171,8 @@ bool build_asks_registry(const struct scene *s)
 
 bool build_lacks_token(const struct scene *s)
 {
-	return is_open(s) && s->lacks_token && (is_unexplained(s) || may_start(s));
+	return is_open(s) && s->lacks_token &&
+	       (is_unexplained(s) || may_start(s) || (s->is_queued && turn_has_come(s)));
 }
 
 static bool registry_has_it(const struct scene *s)
@@ -282,10 +260,8 @@ static bool job_is_going(const struct scene *s, struct plan *p)
 /* The pod tells of success before the Job controller has counted it. */
 static bool build_succeeded(const struct scene *s, struct plan *p)
 {
-	const char *digest = s->built_digest;
+	const char *digest = s->digest;
 
-	if (!digest && s->job)
-		digest = verdict_digest(s->arena, s->pods);
 	if (!digest && is_complete(s) && registry_has_it(s))
 		digest = json_get_str(s->w->observed, "digest");
 	if (!digest)
@@ -295,36 +271,30 @@ static bool build_succeeded(const struct scene *s, struct plan *p)
 	return true;
 }
 
-/* A note that it cannot start is no longer true. */
-static void tell_running(const struct scene *s, struct plan *p)
+static void tell_pending(const struct scene *s, struct plan *p, int64_t since, const char *message)
 {
-	if (!s->answered || s->result.state != BUILD_WAITING || s->pods->items.n == 0)
-		return;
-	(void)note(s, p,
-		(struct build_result){ .state = BUILD_QUEUED,
-			.reason = REASON_BUILD_PENDING,
-			.message =
-				arena_printf(p->arena, "Job %s builds the image", s->job->ref.name),
-			.attempts = s->result.attempts });
-	plan_wake(p, "build.result", "build runs");
+	if (note(s, p,
+		    (struct build_result){ .state = BUILD_QUEUED,
+			    .reason = REASON_BUILD_PENDING,
+			    .message = message,
+			    .since = since,
+			    .attempts = s->answered ? s->result.attempts : 0 }))
+		plan_wake(p, "build.result", "build %s", since ? "is queued" : "runs");
 }
 
 static bool build_runs(const struct scene *s, struct plan *p)
 {
-	if (!s->job || !scene_is_unfinished(s->arena, s->job->json))
+	if (!s->job || !s->pods || !scene_is_unfinished(s->arena, s->job->json))
 		return false;
 	if (s->hindrance)
 		tell_waiting(s, p, REASON_BUILD_PENDING,
-			arena_printf(p->arena, "Job %s: %s", s->job->ref.name, s->hindrance),
-			RUNNING_MS);
-	else if (s->pods)
-		tell_running(s, p);
+			arena_printf(p->arena, "Job %s: %s", s->job->ref.name, s->hindrance));
+	else if (s->answered && (s->result.since > 0 ||
+					(s->result.state == BUILD_WAITING && s->pods->items.n > 0)))
+		tell_pending(s, p, 0,
+			arena_printf(p->arena, "Job %s builds the image", s->job->ref.name));
 	if (job_has_moved(s->w))
 		plan_requeue(p, ENDING_MS);
-	else if (s->pods && s->pods->items.n == 0 && !s->hindrance)
-		plan_requeue(p, STARTING_MS);
-	else
-		plan_requeue(p, RUNNING_MS);
 	return true;
 }
 
@@ -368,7 +338,6 @@ static void tell_failed(const struct scene *s, struct plan *p)
 			"{'image':%s,'inputHash':%s,'job':%s,'reason':%s,'message':%s,'attempts':%l}",
 			s->request.image, s->request.input_hash, r.job, r.reason, r.message,
 			attempts));
-	plan_requeue(p, delay_ms);
 }
 
 /* Noted once; when its time has come the Job makes room for the next one. */
@@ -376,7 +345,7 @@ static bool build_failed(const struct scene *s, struct plan *p)
 {
 	bool noted;
 
-	if (!s->job || is_complete(s))
+	if (!s->job || s->is_queued || is_complete(s))
 		return false;
 	noted = has_failed_before(s) && str_eq(s->result.job_uid, meta_uid(s->job->json));
 	if (!noted) {
@@ -384,8 +353,6 @@ static bool build_failed(const struct scene *s, struct plan *p)
 	} else if (is_due(s)) {
 		plan_delete(p, s->job->ref, meta_uid(s->job->json));
 		plan_requeue(p, GONE_MS);
-	} else {
-		requeue_until_due(s, p);
 	}
 	return true;
 }
@@ -394,19 +361,14 @@ static bool configuration_is_incomplete(const struct scene *s, struct plan *p)
 {
 	if (!s->trouble)
 		return false;
-	if (s->is_foreign)
-		plan_requeue(p, wait_ms(s));
-	else
-		tell_waiting(s, p, s->trouble_reason, s->trouble, wait_ms(s));
+	if (!s->is_foreign)
+		tell_waiting(s, p, s->trouble_reason, s->trouble);
 	return true;
 }
 
-static bool retry_is_not_due(const struct scene *s, struct plan *p)
+static bool retry_is_not_due(const struct scene *s, struct plan *p UNUSED)
 {
-	if (!has_failed_before(s) || is_due(s))
-		return false;
-	requeue_until_due(s, p);
-	return true;
+	return !s->is_queued && has_failed_before(s) && !is_due(s);
 }
 
 /* Where the registry is named, and what else may be wrong there. */
@@ -439,7 +401,7 @@ static bool registry_does_not_answer(const struct scene *s, struct plan *p)
 	} else {
 		message = arena_printf(p->arena, "%s: check %s", message, registry_setting(s));
 	}
-	tell_waiting(s, p, reason, message, wait_ms(s));
+	tell_waiting(s, p, reason, message);
 	return true;
 }
 
@@ -499,31 +461,13 @@ static bool image_has_vanished(const struct scene *s, struct plan *p)
 	return true;
 }
 
-static bool others_come_first(const struct scene *s, struct plan *p)
-{
-	struct build_result r = {
-		.state = BUILD_QUEUED, .reason = REASON_BUILD_PENDING, .since = turn_waits_since(s)
-	};
-
-	if (turn_has_come(s))
-		return false;
-	r.message = arena_printf(p->arena,
-		"%zu images are built at a time, this one waits its turn", turn_places(s));
-	if (s->answered)
-		r.attempts = s->result.attempts;
-	if (note(s, p, r))
-		plan_wake(p, "build.result", "build is queued");
-	plan_requeue(p, spread(s, QUEUED_MS, s->w->attempt));
-	return true;
-}
-
 /* A Job of another request has the name, and nobody needs it any more; or one of an API that had
  * the name before, which the garbage collector is about to take. */
 static bool name_is_taken(const struct scene *s, struct plan *p)
 {
 	const struct object *job = s->in_the_way;
 
-	if (!job)
+	if (!job || s->is_queued)
 		return false;
 	if (scene_is_ours(s, job) && !meta_deleting(job->json) &&
 		!scene_is_unfinished(s->arena, job->json))
@@ -532,17 +476,31 @@ static bool name_is_taken(const struct scene *s, struct plan *p)
 	return true;
 }
 
-/* Whatever becomes of the create: a namespace whose quota refuses Jobs keeps no place from others.
- */
-static void leave_the_queue(const struct scene *s, struct plan *p)
+static void tell_started(const struct scene *s, struct plan *p, const char *job)
 {
-	if (!s->answered || s->result.state != BUILD_QUEUED || s->result.since == 0)
-		return;
-	(void)note(s, p,
-		(struct build_result){ .state = BUILD_QUEUED,
-			.reason = REASON_BUILD_PENDING,
-			.message = "its turn has come",
-			.attempts = s->result.attempts });
+	plan_event(p, "Normal", "BuildStarted", "Job %s builds image %s", job, s->request.image);
+	plan_cloud_event(p, "build.started",
+		json_format(p->arena, "{'image':%s,'inputHash':%s,'job':%s}", s->request.image,
+			s->request.input_hash, job));
+}
+
+/* The note about a Job follows in a reconcile of its own, since the write of the Job may be
+ * refused. */
+static bool build_is_queued(const struct scene *s, struct plan *p)
+{
+	if (!s->is_queued)
+		return false;
+	if (!turn_has_come(s)) {
+		tell_pending(s, p, s->answered && s->result.since ? s->result.since : s->w->now_s,
+			arena_printf(p->arena, "queued: at most %zu builds run at the same time",
+				turn_places(s)));
+		return true;
+	}
+	credentials(s, p);
+	turn_take(s, p);
+	tell_started(s, p, s->job->ref.name);
+	plan_wake(p, "build.request", "the Job is resumed");
+	return true;
 }
 
 static bool build_starts(const struct scene *s, struct plan *p)
@@ -556,16 +514,15 @@ static bool build_starts(const struct scene *s, struct plan *p)
 		.plain_http = s->conf.registry.insecure,
 		.credentials = s->docker_config ? CREDENTIALS_SECRET : NULL,
 		.arguments = s->conf.kaniko_arguments,
+		.queued_at = turn_has_come(s) ? 0 : s->w->now_s,
 	};
 
-	leave_the_queue(s, p);
 	credentials(s, p);
 	plan_apply(p, job_manifest(p->arena, &j), PLAN_CREATE);
-	plan_event(p, "Normal", "BuildStarted", "Job %s builds image %s", j.name, s->request.image);
-	plan_cloud_event(p, "build.started",
-		json_format(p->arena, "{'image':%s,'inputHash':%s,'job':%s}", s->request.image,
-			s->request.input_hash, j.name));
-	plan_requeue(p, STARTING_MS);
+	if (j.queued_at)
+		plan_wake(p, "build.request", "the Job is queued");
+	else
+		tell_started(s, p, j.name);
 	return true;
 }
 
@@ -583,12 +540,12 @@ static bool (*const rules[])(const struct scene *, struct plan *) = {
 	image_is_in_the_registry,
 	image_has_vanished,
 	name_is_taken,
-	others_come_first,
+	build_is_queued,
 	build_starts,
 };
 
-/* Of a build that waited for its turn the note was written just before, so that its version is not
- * known: uid alone fences this one. */
+/* A note may have been written just before, so that its version is not known: uid alone fences this
+ * one. */
 void build_show_refusal(const struct world *w, const struct err *refusal, struct plan *p)
 {
 	struct scene s;
@@ -599,18 +556,8 @@ void build_show_refusal(const struct world *w, const struct err *refusal, struct
 		return;
 	s.notes_version = NULL;
 	tell_waiting(&s, p, REASON_BUILD_PENDING,
-		arena_printf(
-			p->arena, "the build is refused: %s", refusal_text(p->arena, refusal->msg)),
-		0);
-}
-
-/* Whoever comes next does not wait until it looks by itself. */
-static void call_next(const struct scene *s, struct plan *p)
-{
-	struct vec next = turn_next(s);
-
-	vec_foreach (const struct ref *, api, &next)
-		plan_wake_other(p, "build.request", *api, "a place is free");
+		arena_printf(p->arena, "the build is refused: %s",
+			refusal_text(p->arena, refusal->msg)));
 }
 
 /* A queued build is woken by the end of another API's build, which has another trace. */
@@ -634,7 +581,6 @@ bool build_reconcile(const struct world *w, struct plan *p, struct err *err)
 	for (size_t i = 0; i < ARRAY_LEN(rules); i++)
 		if (rules[i](&s, p))
 			break;
-	if (turn_frees_a_place(&s))
-		call_next(&s, p);
+	turn_update(&s, p);
 	return true;
 }

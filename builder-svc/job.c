@@ -292,7 +292,15 @@ struct json *job_manifest(struct arena *a, const struct job *j)
 		"'annotations':{}},'spec':{'backoffLimit':0,'activeDeadlineSeconds':%d,"
 		"'ttlSecondsAfterFinished':%d,'template':%j}}",
 		j->name, labels(a, j), JOB_DEADLINE_S, KEEP_FINISHED_S, pod_template(a, j));
+	struct json *meta = json_sub(a, job, "metadata");
 
-	annotate(a, j, json_sub(a, json_sub(a, job, "metadata"), "annotations"));
+	annotate(a, j, json_sub(a, meta, "annotations"));
+	json_set_str(a, json_sub(a, meta, "labels"), LABEL_BUILD_STATE,
+		j->queued_at ? "queued" : "running");
+	if (j->queued_at) {
+		json_set_bool(a, json_sub(a, job, "spec"), "suspend", true);
+		json_set_str(a, json_sub(a, meta, "annotations"), ANNOTATION_QUEUED_AT,
+			arena_printf(a, "%lld", (long long)j->queued_at));
+	}
 	return job;
 }

@@ -9,6 +9,7 @@
 #define BUILDER_SVC_JOB_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "lib/base/vec.h"
 
@@ -21,13 +22,18 @@ struct json;
 #define ANNOTATION_IMAGE "apim.wso2.com/image"	    /* where to */
 #define ANNOTATION_FORCE "apim.wso2.com/force"	    /* build_force(); absent: not forced */
 
+/* "queued": suspended; "running"; "idle": it has ended or cannot start, and takes no place. */
+#define LABEL_BUILD_STATE "apim.wso2.com/build-state"
+#define ANNOTATION_QUEUED_AT "apim.wso2.com/queued-at" /* seconds since 1970 */
+
 struct job {
 	const char *name;
 	const char *api;
 	const struct build_request *request;
 	const char *force; /* "": not forced */
 	const char *kaniko_image;
-	bool plain_http; /* the registry speaks no TLS */
+	int64_t queued_at; /* 0: it runs at once */
+	bool plain_http;   /* the registry speaks no TLS */
 	const char
 		*credentials; /* Secret with .dockerconfigjson in the API's namespace; NULL: none */
 	struct vec arguments; /* const char *: of the administrator, last */

@@ -19,7 +19,6 @@ static const struct service builder_svc = {
 	.observe = build_observe,
 	.reconcile = build_reconcile,
 	.show_refusal = build_show_refusal,
-	.settles = true,
 };
 
 int main(int argc, char **argv)

@@ -1,7 +1,6 @@
 #include "builder-svc/scene.h"
 
 #include "builder-svc/job.h"
-#include "builder-svc/turn.h"
 #include "builder-svc/verdict.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
@@ -143,19 +142,14 @@ static void collect_jobs(struct scene *s)
 	const struct ref *root = &w->root_ref;
 	const struct world_list *own =
 		world_list(w, KIND_JOB, root->ns, jobs_of(s->arena, root->name));
-	const struct world_list *all = turn_jobs(w);
 
-	s->looked = all || (s->job_name && world_find(w, KIND_JOB, root->ns, s->job_name));
+	s->looked = s->job_name && world_find(w, KIND_JOB, root->ns, s->job_name);
 	vec_foreach (struct object *, o, &w->objects)
 		if (o->ref.kind == KIND_JOB && o->json)
 			add_job(s, o);
 	if (own)
 		vec_foreach (struct object *, job, &own->items)
 			add_job(s, job);
-	if (all)
-		vec_foreach (struct object *, job, &all->items)
-			if (scene_is_ours(s, job))
-				add_job(s, job);
 }
 
 static bool is_of_another_job(const struct json *pod, const struct json *job)
@@ -180,33 +174,6 @@ static const struct world_list *pods_of_this(struct scene *s, const struct world
 	return own;
 }
 
-/* The Job that we were told of, with the end of its pod; NULL: none. */
-static const struct ref *told_job(const struct world *w)
-{
-	vec_foreach (const struct ref *, r, &w->moved)
-		if (r->kind == KIND_JOB && str_eq(r->ns, w->root_ref.ns))
-			return r;
-	return NULL;
-}
-
-/* A pod says what it has built and for which request: one that has succeeded needs no Job to speak
- * for it. */
-static void read_success(struct scene *s)
-{
-	const struct ref *job = told_job(s->w);
-	const struct world_list *pods =
-		job ? world_list(s->w, KIND_POD, job->ns, pods_of(s->arena, job->name)) : NULL;
-	struct world_list own = { .kind = KIND_POD };
-
-	if (!s->wanted || !pods)
-		return;
-	vec_foreach (struct object *, pod, &pods->items)
-		if (job_is_for(s->arena, pod->json, &s->request))
-			vec_add(s->arena, &own.items, pod);
-	s->built_digest = verdict_digest(s->arena, &own);
-	s->built_by = job->name;
-}
-
 /* The Job controller reports the refusal of a pod in Events of the Job alone. */
 static const char *refused_pods_of(struct arena *a, const struct json *job)
 {
@@ -226,7 +193,8 @@ static void read_hindrance(struct scene *s)
 	if (lacks_pod(s))
 		s->hindrance = verdict_refusal(s->arena, s->job->ref.name,
 			world_list(w, KIND_EVENT, w->root_ref.ns, NULL));
-	s->holds_place = scene_is_unfinished(s->arena, s->job->json) &&
+	s->digest = verdict_digest(s->arena, s->pods);
+	s->holds_place = !s->digest && scene_is_unfinished(s->arena, s->job->json) &&
 			 (!s->hindrance || verdict_awaits_node(s->pods));
 }
 
@@ -245,7 +213,8 @@ static void read_jobs(struct scene *s)
 		else if (str_eq(job->ref.ns, w->root_ref.ns) && str_eq(job->ref.name, s->job_name))
 			s->in_the_way = job;
 	}
-	if (!s->job)
+	s->is_queued = s->job && json_is_true(json_path(s->job->json, "spec", "suspend", NULL));
+	if (!s->job || s->is_queued)
 		return;
 	pods = world_list(w, KIND_POD, w->root_ref.ns, pods_of(s->arena, s->job->ref.name));
 	s->pods = pods ? pods_of_this(s, pods) : NULL;
@@ -397,7 +366,6 @@ void scene_read(struct arena *a, const struct world *w, struct scene *ret)
 	struct scene s = { .arena = a, .w = w };
 
 	read_notes(&s);
-	read_success(&s);
 	read_jobs(&s);
 	s.configured = s.wanted && conf_is_read(w);
 	if (s.configured) {
@@ -414,7 +382,7 @@ void scene_read(struct arena *a, const struct world *w, struct scene *ret)
 
 static void need_leftovers(const struct world *w, struct needs *n)
 {
-	need_list(n, KIND_API, w->root_ref.ns, NULL);
+	need_query(n, &(struct world_list){ .kind = KIND_API, .ns = w->root_ref.ns, .limit = 1 });
 	need_child(n, KIND_SECRET, w->root_ref.ns, CREDENTIALS_SECRET);
 	if (w->root)
 		return;
@@ -442,72 +410,42 @@ static bool job_says_enough(const struct scene *s)
 	const char *state = child_state(s->arena, KIND_JOB, s->job->json);
 
 	if (str_eq(state, "Complete"))
-		return !s->pods || verdict_digest(s->arena, s->pods);
-	return str_empty(state);
-}
-
-/* Nothing was ever noted for this API, and nobody says that it has a Job: there is none to read.
- * Should there be one all the same, its name is taken, and the next attempt looks. */
-static bool is_first_build(const struct scene *s)
-{
-	return s->w->attempt == 1 && s->w->moved.n == 0 && !s->noted;
+		return !s->pods || s->digest;
+	return str_empty(state) && !s->is_queued;
 }
 
 static void need_job(const struct scene *s, struct needs *n)
 {
-	const struct world *w = s->w;
-	const char *ns = w->root_ref.ns;
+	const char *ns = s->w->root_ref.ns;
 
-	if (is_first_build(s))
-		turn_needs_jobs(n);
-	else
-		need_child(n, KIND_JOB, ns, s->job_name);
+	need_child(n, KIND_JOB, ns, s->job_name);
 	if (!s->looked)
 		return;
-	/* Back to what was built before: that Job may still be there, under its own name. */
+	/* The Job of an earlier request may still be there, under its own name. */
 	if (!s->job && s->noted)
-		need_recent_list(n, KIND_JOB, ns, jobs_of(n->arena, w->root_ref.name), NULL);
-	if (s->job)
+		need_recent_list(n, KIND_JOB, ns, jobs_of(n->arena, s->w->root_ref.name), NULL);
+	if (s->job && !s->is_queued)
 		need_recent_list(n, KIND_POD, ns, pods_of(n->arena, s->job->ref.name), NULL);
-	if (lacks_pod(s) && !str_eq(child_state(s->arena, KIND_JOB, s->job->json), "Complete"))
+	if (s->job && lacks_pod(s) &&
+		!str_eq(child_state(s->arena, KIND_JOB, s->job->json), "Complete"))
 		need_recent_list(n, KIND_EVENT, ns, NULL, refused_pods_of(n->arena, s->job->json));
-	if (s->job && job_says_enough(s))
-		return;
-	if (!s->job)
-		turn_needs(s, n);
-	/* Whose turn has not come needs to know no more. */
-	if (s->answered && s->result.state == BUILD_QUEUED && !s->job && !turn_has_come(s))
-		return;
-	need_configuration(s, n);
+	if (!s->job || !job_says_enough(s))
+		need_configuration(s, n);
 }
 
-void scene_needs(const struct world *w, struct needs *n)
+void scene_needs(const struct scene *s, struct needs *n)
 {
-	struct arena *a = n->arena;
+	const struct world *w = s->w;
 	const char *ns = w->root_ref.ns;
-	const char *told = told_job(w) ? pods_of(a, told_job(w)->name) : NULL;
-	struct scene s;
+	const char *notes = dockerfile_name(n->arena, w);
 
-	need_kept_child(n, KIND_CONFIG_MAP, ns, dockerfile_name(a, w));
-	scene_read(a, w, &s);
-	if (!w->root) {
-		need_list(n, KIND_JOB, ns, jobs_of(a, w->root_ref.name));
+	need_child(n, KIND_CONFIG_MAP, ns, notes);
+	if (!w->root)
 		need_leftovers(w, n);
-		turn_needs_successors(&s, n);
+	if (!world_find(w, KIND_CONFIG_MAP, ns, notes) || scene_is_ready(s))
 		return;
-	}
-	if (!world_find(w, KIND_CONFIG_MAP, ns, dockerfile_name(a, w)) || scene_is_ready(&s))
-		return;
-	if (!s.wanted) {
-		need_recent_list(n, KIND_JOB, ns, jobs_of(a, w->root_ref.name), NULL);
-		turn_needs_successors(&s, n);
-		return;
-	}
-	if (told)
-		need_recent_list(n, KIND_POD, ns, told, NULL);
-	if (told && !world_list(w, KIND_POD, ns, told))
-		return;
-	if (!s.built_digest)
-		need_job(&s, n);
-	turn_needs_successors(&s, n);
+	if (s->wanted)
+		need_job(s, n);
+	else
+		need_list(n, KIND_JOB, ns, jobs_of(n->arena, w->root_ref.name));
 }

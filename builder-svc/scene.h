@@ -42,14 +42,14 @@ struct scene {
 	bool answered; /* result is about this request */
 	struct build_result result;
 
-	const char *built_digest; /* what a pod says that has built this request; NULL: none */
-	const char *built_by;	  /* its Job */
-	const char *job_name;	  /* of the request's Job, existing or not; NULL: not wanted */
-	bool looked;		  /* for that Job */
+	const char *job_name; /* of the request's Job, existing or not; NULL: not wanted */
+	bool looked;	      /* for that Job */
 	const struct object *in_the_way; /* another request's, or API's, of that name; NULL: none */
 	struct vec jobs;		 /* struct object *: those known */
 	const struct object *job;	 /* the one that is for this request; NULL: none */
 	const struct world_list *pods;	 /* of that Job; NULL: not asked for */
+	bool is_queued;			 /* the Job is suspended */
+	const char *digest;		 /* that its pod has built; NULL: none */
 	const char *hindrance; /* why none of its pods starts; NULL: one does, or it is too early */
 	bool holds_place; /* the Job is one of those under way: it runs, or waits for room on a node
 			   */
@@ -74,7 +74,7 @@ struct scene {
 void scene_read(struct arena *a, const struct world *w, struct scene *ret);
 
 /* Everything that has to be read for the scene to be whole. */
-void scene_needs(const struct world *w, struct needs *n);
+void scene_needs(const struct scene *s, struct needs *n);
 
 /* Of a token: what ANNOTATION_GOT_WITH says. */
 char *scene_got_with(const struct scene *s);

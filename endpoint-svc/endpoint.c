@@ -50,7 +50,7 @@ static void need_leftovers(const struct world *w, const struct target_endpoint *
 		if (!is_part(workload[i], te) && world_child(w, workload[i], name, &recorded))
 			need_child(n, workload[i], w->root_ref.ns, name);
 		if (te->mode == MODE_SIDECAR && world_child(w, workload[i], name, &recorded))
-			former_need_callers(n);
+			former_need_callers(w, n);
 	}
 }
 

@@ -19,9 +19,10 @@ enum {
 
 /* ---- who calls ---- */
 
-void former_need_callers(struct needs *n)
+void former_need_callers(const struct world *w, struct needs *n)
 {
-	need_recent_list(n, KIND_API, NULL, NULL, NULL);
+	need_query(n, &(struct world_list){ .kind = KIND_API,
+			      .containing = arena_printf(n->arena, "\"%s\"", w->root_ref.name) });
 }
 
 static const char *version_read(const struct json *api, struct ref te)
@@ -95,7 +96,7 @@ void former_need(const struct world *w, const struct target_endpoint *te, struct
 	need_child(n, KIND_SERVICE, w->root_ref.ns, w->root_ref.name);
 	json_foreach (port, live_ports(w))
 		if (is_former(te, port))
-			former_need_callers(n);
+			former_need_callers(w, n);
 }
 
 /* The number that pods have given that name so far; 0: none. */

@@ -18,7 +18,7 @@ struct target_port;
 struct world;
 
 /* All APIs, to see whether one of them still calls. Asked for only while something is kept. */
-void former_need_callers(struct needs *n);
+void former_need_callers(const struct world *w, struct needs *n);
 
 /* A gateway may still call what the TargetEndpoint was before its last edit. Needs the callers. */
 bool former_is_called(const struct plan *p);

@@ -3,6 +3,10 @@
  * A short name belongs to one object of a list: to the one that is called so, else to who had it
  * first. Who had it stands in an annotation of the policy document, which is written by one at a
  * time; where it says nothing, the oldest object has it.
+ *
+ * The oldest object, the keeper, records the documents as its children. The watcher sees only the
+ * metadata of ConfigMaps: without a status that records their versions, it could not tell an edit
+ * by hand from our own write.
  */
 #ifndef RATELIMIT_SVC_LIVE_H
 #define RATELIMIT_SVC_LIVE_H

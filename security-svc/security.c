@@ -19,7 +19,6 @@
 enum {
 	MAX_NAME = 244, /* so that <name>-security is a name, too */
 	WARN_S = SECURITY_WARN_DAYS * 86400,
-	MAX_SLEEP_S = 30 * 86400, /* a bus that lost the appointment is no reason to miss the day */
 };
 
 static bool uses_certificate(const struct security *s, const struct security_entry *e)
@@ -119,11 +118,6 @@ static void certificates(struct plan *p, const struct compiled *c)
 		worst ? worst : REASON_VALID, "%s", s.ptr);
 }
 
-static int64_t least(int64_t x, int64_t y)
-{
-	return x < y ? x : y;
-}
-
 /* Nothing but time changes what a certificate is worth: wake up at the next such moment. */
 static void look_again(struct plan *p, const struct compiled *c)
 {
@@ -134,8 +128,7 @@ static void look_again(struct plan *p, const struct compiled *c)
 			cert->not_after };
 
 		for (size_t i = 0; i < ARRAY_LEN(moments); i++)
-			if (moments[i] > now)
-				plan_requeue(p, least(moments[i] - now, MAX_SLEEP_S) * 1000);
+			plan_revisit(p, moments[i] - now);
 	}
 }
 
@@ -206,7 +199,6 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	operator_keep_secret(p);
 	plan_summarize(p, required);
 	plan_announce(p, told);
-	/* After the summary: it is no sign of unfinished work. */
 	look_again(p, &c);
 	return true;
 }

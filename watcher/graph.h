@@ -82,6 +82,12 @@ struct root {
 	int64_t traced_generation; /* that the trace was made for */
 	int64_t waiting_until_us;
 	int64_t since_us; /* of the event that made it due */
+	struct requeue {
+		int64_t at_s; /* status.requeue; 0: there is none */
+		int64_t interval_s;
+		int64_t due_s;	 /* at_s, or the next repetition */
+		int64_t repeats; /* requests so far */
+	} requeue;
 	uint64_t trace[3];
 	size_t n_edges;
 	struct edge *edges;
@@ -117,6 +123,7 @@ struct index {
 	size_t n_images;
 	int64_t upgrade_us;   /* not before then another outdated API */
 	int64_t portal_us;    /* not before then another API is told of the portal */
+	int64_t requeue_s;    /* no requeue is requested before then */
 	uint64_t system_mark; /* the last change in it */
 	unsigned int listed;  /* bit set: listed at least once */
 	bool leading;

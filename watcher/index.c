@@ -12,6 +12,7 @@
 #include "lib/plan/world.h"
 #include "watcher/graph.h"
 #include "watcher/judge.h"
+#include "watcher/requeue.h"
 
 enum {
 	MAX_RECORDS = 4096, /* of one object; a world is smaller */
@@ -186,6 +187,7 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->ready = is_ready(object);
 	r->outdated = n->kind == KIND_API && api_is_outdated(ix, object);
 	r->patient = false;
+	requeue_read(ix, r, object);
 	graph_not_waiting(ix, r);
 	read_records(ix, r, object, json_get_str(json_get(object, "metadata"), "namespace"));
 }
@@ -627,10 +629,11 @@ int index_tick(struct index *ix, int most)
 		r->patient = true;
 		judge_root(ix, r);
 	}
-	if (judge_is_active(ix))
+	if (judge_is_active(ix)) {
 		upgrade_next_api(ix, now);
-	if (judge_is_active(ix))
 		tell_next_of_portal(ix, now);
+		requeue_tick(ix);
+	}
 	if (judge_is_active(ix) && ix->n_due > 0)
 		return 0;
 	if (r && r->waiting_until_us - now < (int64_t)most * US_PER_MS)

@@ -9,6 +9,7 @@
  *   - a child is not as it was recorded (spec or readiness);
  *   - ConfigMap `portal` of the operator's namespace changed: one API at a time;
  *   - it was reconciled with other images of the operator than the present ones: one API at a time;
+ *   - status.requeue is due;
  *   - a complete comparison begins (index_compare_all) and it is not Ready, or Reconciling.
  * and a Job's owner when the Job, or already its pod, ends. Each cause is told once; what was not
  * yet said to be told (index_told) is told again. Only an object that changed, or that records an

@@ -79,7 +79,7 @@ static const char *cause(
 		return edge_words(a, first, moved - 1);
 	if (r->outdated)
 		return "the operator has other images";
-	return "not settled yet";
+	return r->requeue.repeats > 0 ? "requeue" : "not settled yet";
 }
 
 /* ---- messages ---- */
@@ -95,7 +95,7 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 	const struct node *n = r->node;
 	const struct edge *first = NULL;
 	struct wake *w = &ret->wake;
-	uint64_t moved = 0;
+	uint64_t moved = (uint64_t)r->requeue.repeats;
 
 	w->ref = *node_ref(a, n);
 	for (size_t i = 0; i < r->n_edges; i++) {

@@ -165,7 +165,8 @@ static bool see_to_topology(struct turn *w)
 
 	if (!anew && now_us(w) < w->topology_us)
 		return true;
-	if (!ensure_topology(w))
+	w->lacks_topology = !ensure_topology(w);
+	if (w->lacks_topology)
 		return false;
 	w->topology_us = now_us(w) + TOPOLOGY_EVERY_S * (int64_t)US_PER_S;
 	w->session = session;

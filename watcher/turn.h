@@ -51,6 +51,7 @@ struct turn {
 	struct figures figures;
 	unsigned int session; /* of the bus, for which the topology was seen to */
 	bool topology_due;
+	bool lacks_topology;	/* stream WORK or a consumer cannot be created */
 	unsigned int relisting; /* watches (bits) whose new list is not complete */
 	int64_t topology_us;	/* next look at it */
 	int64_t relist_us;

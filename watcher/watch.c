@@ -101,6 +101,8 @@ static void tell_health(struct watcher *w)
 		trouble = trouble ? trouble : "not every kind is listed yet";
 	} else if (!bus_connected(w->bus)) {
 		trouble = "no connection to the bus";
+	} else if (w->turn.lacks_topology && lease_leads(&w->turn.lease)) {
+		trouble = w->turn.trouble;
 	}
 	probe_alive(w->probe);
 	probe_ready(w->probe, trouble == NULL, trouble);

@@ -133,7 +133,7 @@ data:
                 "$JS.API.STREAM.CREATE.TOTALS", "$JS.API.STREAM.UPDATE.TOTALS",
                 "$JS.API.STREAM.CREATE.DLQ", "$JS.API.STREAM.UPDATE.DLQ",
                 "$JS.API.STREAM.NAMES",
-                "$JS.API.CONSUMER.CREATE.WORK.*", "$JS.API.CONSUMER.DELETE.WORK.*"
+                "$JS.API.CONSUMER.CREATE.WORK.*", "$JS.API.CONSUMER.DELETE.WORK.*", "$JS.API.CONSUMER.INFO.WORK.*"
               ]
               subscribe: ["_INBOX.watcher.>"]
           } }
@@ -301,7 +301,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "6e9a28b70a43fe65"
+        apim.wso2.com/config-hash: "1a177c290b1ad607"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false

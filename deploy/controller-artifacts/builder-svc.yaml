@@ -22,11 +22,11 @@ rules:
   # Reads the build's inputs, notes its result beside them; lists those that wait, by label.
   - apiGroups: [""]
     resources: [configmaps]
-    verbs: [get, list, patch]
+    verbs: [get, patch]
   # Lists them to hold how many run at a time.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, list, create, delete]
+    verbs: [get, list, create, patch, delete]
   # How a build ended, and the last lines of its log: both stand in the pod's status.
   - apiGroups: [""]
     resources: [pods]

@@ -187,6 +187,18 @@ spec:
                         type: integer
                         format: int64
                         description: The metadata.generation that this condition speaks of.
+                requeue:
+                  type: object
+                  description: The next reconcile that happens without a change. Absent when none is needed.
+                  properties:
+                    at:
+                      type: string
+                      format: date-time
+                      description: When it is due.
+                    intervalSeconds:
+                      type: integer
+                      format: int64
+                      description: It is repeated at this interval until the status changes.
                 dependencies:
                   type: array
                   description: >-

@@ -32,6 +32,9 @@ struct bus {
 	uint64_t serial;
 	int64_t next_open_us; /* monotonic; not before then */
 	int64_t next_pull_us;
+	int64_t resume_at[5]; /* for each consumer of WORK: the first sequence that is not
+				 acknowledged */
+	unsigned int resume_session;
 };
 
 /* What came, if anything. */

@@ -1,6 +1,7 @@
 #include "lib/bus/topology.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -85,6 +86,14 @@ static const char *stream_config(struct arena *a, const struct stream *s, int re
 		s->max_age_s * NS_PER_S, BUS_MAX_MESSAGE, DEDUPLICATION_S * NS_PER_S, replicas);
 }
 
+/* A WORK that was created anew counts from 1. */
+static void forget_beyond(struct bus *b, const struct stream *s, int64_t last)
+{
+	for (size_t i = 0; s == &streams[0] && i < ARRAY_LEN(b->resume_at); i++)
+		if (b->resume_at[i] > last + 1)
+			b->resume_at[i] = 0;
+}
+
 /* *ret_code: the JetStream error, or 0. */
 static bool ensure_stream(
 	struct bus *b, const struct stream *s, int replicas, int64_t *ret_code, struct err *err)
@@ -95,8 +104,11 @@ static bool ensure_stream(
 
 	/* The server reserves storage for a stream that is to be created, even if it exists. */
 	if (link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.UPDATE.%s", s->name), config,
-		    &answer, ret_code, err))
+		    &answer, ret_code, err)) {
+		forget_beyond(b, s, json_get_int(json_get(answer, "state"), "last_seq", 0));
 		return true;
+	}
+	forget_beyond(b, s, 0);
 	return *ret_code == STREAM_UNKNOWN &&
 	       link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.CREATE.%s", s->name), config,
 		       &answer, ret_code, err);
@@ -155,41 +167,62 @@ static bool ensure_streams(
 	return true;
 }
 
-/* A postponed message counts as pending until it is acknowledged, and one may be postponed for
- * weeks: with max_ack_pending, a service would receive nothing new after so many. What is in hand
- * is bounded by the size of a fetch. */
-static const char *consumer_config(struct arena *a, const struct consumer *c)
+/* start: the first sequence to deliver; 0: all. Messages of failed reconciles count as pending, so
+ * max_ack_pending would stop a service. */
+static bool create_consumer(struct bus *b, struct arena *a, const struct consumer *c, int64_t start,
+	int64_t *ret_code, struct err *err)
 {
-	return arena_printf(a,
+	const char *policy =
+		start > 0
+			? arena_printf(a, "\"by_start_sequence\",\"opt_start_seq\":%" PRId64, start)
+			: "\"all\"";
+	/* Action "": create, or update what may be updated. */
+	const char *config = arena_printf(a,
 		"{\"stream_name\":\"" BUS_STREAM_WORK "\",\"action\":\"\",\"config\":{"
 		"\"name\":\"%s\",\"durable_name\":\"%s\",\"filter_subjects\":[%s],"
-		"\"deliver_policy\":\"all\",\"ack_policy\":\"explicit\",\"replay_policy\":\"instant\","
+		"\"deliver_policy\":%s,\"ack_policy\":\"explicit\",\"replay_policy\":\"instant\","
 		"\"ack_wait\":%" PRId64 ",\"max_deliver\":-1,\"max_ack_pending\":-1}}",
-		c->name, c->name, string_list(a, c->subjects), BUS_ACK_WAIT_S * NS_PER_S);
+		c->name, c->name, string_list(a, c->subjects), policy, BUS_ACK_WAIT_S * NS_PER_S);
+	const struct json *answer;
+
+	return link_ask_api(b, a,
+		arena_printf(a, "$JS.API.CONSUMER.CREATE." BUS_STREAM_WORK ".%s", c->name), config,
+		&answer, ret_code, err);
 }
 
+/* A consumer that was deleted, or cannot be updated, starts behind the last acknowledged message
+ * that this process knows of. Older wakes would be harmless, but many. */
 static bool ensure_consumer(struct bus *b, const struct consumer *c, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *config = consumer_config(a, c);
-	const char *create =
-		arena_printf(a, "$JS.API.CONSUMER.CREATE." BUS_STREAM_WORK ".%s", c->name);
+	int64_t *resume = &b->resume_at[c - consumers];
+	int64_t start = *resume;
 	const struct json *answer;
+	struct err ignored;
 	int64_t code;
 
-	/* Action "": create, or update what may be updated. */
-	if (link_ask_api(b, a, create, config, &answer, &code, err))
+	_Static_assert(ARRAY_LEN(consumers) == ARRAY_LEN(b->resume_at), "one for each consumer");
+	if (link_ask_api(b, a,
+		    arena_printf(a, "$JS.API.CONSUMER.INFO." BUS_STREAM_WORK ".%s", c->name), "",
+		    &answer, &code, &ignored)) {
+		const int64_t acked = json_get_int(json_get(answer, "ack_floor"), "stream_seq", 0);
+
+		start = json_get_int(json_get(answer, "config"), "opt_start_seq", 0);
+		*resume = acked > 0 ? acked + 1 : start;
+	} else if (ignored.code == ERR_TIMEOUT) {
+		*err = ignored;
+		return false;
+	}
+	if (create_consumer(b, a, c, start, &code, err))
 		return true;
 	if (code != CONSUMER_DIFFERS)
 		return false;
-	/* What cannot be updated is made anew: "deliver all" brings every wake back, which is
-	 * harmless. */
 	if (!link_ask_api(b, a,
 		    arena_printf(a, "$JS.API.CONSUMER.DELETE." BUS_STREAM_WORK ".%s", c->name), "",
 		    &answer, &code, err) &&
 		code != CONSUMER_UNKNOWN)
 		return false;
-	return link_ask_api(b, a, create, config, &answer, &code, err);
+	return create_consumer(b, a, c, *resume, &code, err);
 }
 
 static bool ensure_totals(struct bus *b, int replicas, struct err *err)
@@ -207,6 +240,9 @@ bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
 {
 	const struct stream *without;
 
+	if (b->resume_session != bus_session(b)) /* the server may have lost its disk */
+		memset(b->resume_at, 0, sizeof(b->resume_at));
+	b->resume_session = bus_session(b);
 	if (!ensure_streams(b, replicas, &without, err))
 		return false;
 	if (without == &streams[0])

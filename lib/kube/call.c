@@ -1,6 +1,7 @@
 #include "lib/kube/call.h"
 
 #include "lib/base/fiber.h"
+#include "lib/base/str.h"
 #include "lib/kube/client.h"
 #include "lib/kube/status.h"
 
@@ -21,6 +22,8 @@ struct batch {
 
 static void begin(struct batch *b, struct call *c)
 {
+	if (c->request.timeout_ms == 0 && !str_eq(c->request.method, "GET"))
+		c->request.timeout_ms = b->kube->write_timeout_ms;
 	if (c->request.timeout_ms == 0)
 		c->request.timeout_ms = b->kube->timeout_ms;
 	c->exchange = wire_start(b->kube->calls, &c->request);

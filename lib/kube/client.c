@@ -28,6 +28,7 @@ struct kube *kube_new(const struct kube_options *options, struct err *err)
 	k->clock = clock_real();
 	k->user_agent = arena_dup(a, options->user_agent ? options->user_agent : "kube");
 	k->timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : DEFAULT_TIMEOUT_MS;
+	k->write_timeout_ms = options->write_timeout_ms;
 	k->listen = -1;
 	token_init(&k->token, &k->config);
 	k->calls = wire_new(&k->config, &k->token, k->user_agent, MAX_CONNECTIONS);

@@ -19,6 +19,7 @@ struct kube {
 	struct clock_ops clock;
 	const char *user_agent;
 	int timeout_ms;
+	int write_timeout_ms;
 	int listen;	    /* see kube_listen */
 	struct wire *calls; /* watches have connections of their own */
 };

@@ -22,7 +22,8 @@ struct kube_options {
 	const char *kubeconfig; /* NULL: look as above */
 	const char *context;	/* NULL: current-context */
 	const char *user_agent;
-	int timeout_ms; /* of one call; 0: 10 s */
+	int timeout_ms;	      /* of one call; 0: 10 s */
+	int write_timeout_ms; /* of a call other than GET; 0: the same */
 };
 
 struct kube *kube_new(const struct kube_options *options, struct err *err) MUST_CHECK;

@@ -1,5 +1,7 @@
 #include "lib/kube/list.h"
 
+#include <string.h>
+
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -53,9 +55,13 @@ void list_complete(struct arena *a, struct json *object, enum kind kind)
 static bool on_item(void *arg, const char *text, size_t n, struct err *err)
 {
 	struct listing *l = arg;
-	struct json *v = json_parse(l->arena, text, n, err);
+	const char *wanted = l->query->containing;
 	struct object *o;
+	struct json *v;
 
+	if (wanted && !memmem(text, n, wanted, strlen(wanted)))
+		return true;
+	v = json_parse(l->arena, text, n, err);
 	if (!v)
 		return false;
 	if (l->found.n == MAX_OBJECTS)
@@ -114,7 +120,8 @@ static bool fetch_all(struct listing *l, struct err *err)
 
 	for (;;) {
 		if (fetch_page(l, &status, err)) {
-			if (str_empty(l->token))
+			if (str_empty(l->token) ||
+				(l->query->limit > 0 && l->found.n >= l->query->limit))
 				return true;
 			continue;
 		}
@@ -130,7 +137,9 @@ static bool fetch_all(struct listing *l, struct err *err)
 bool list_all(struct kube *k, struct arena *a, const struct kube_query *q, struct vec *ret,
 	struct err *err)
 {
-	struct listing l = { .kube = k, .arena = a, .query = q, .limit = LIST_PAGE };
+	struct listing l = {
+		.kube = k, .arena = a, .query = q, .limit = q->limit > 0 ? (int)q->limit : LIST_PAGE
+	};
 
 	if (!fetch_all(&l, err))
 		return err_wrap(err, "list %s", kind_info(q->kind)->plural);

@@ -41,6 +41,9 @@ struct kube_query {
 	/* As they were a moment ago: the server answers at once, from what it has in memory. With
 	 * false it first makes sure that nothing newer exists, which may take it 100 ms. */
 	bool recent;
+	/* Both bound the memory of a list that is not recent; a recent one has no pages. */
+	size_t limit;		/* the first so many suffice; 0: all */
+	const char *containing; /* objects without this text may be left out; NULL: none */
 };
 
 struct kube_ops {

@@ -235,6 +235,17 @@ void plan_requeue(struct plan *p, int64_t after_ms)
 		p->requeue_ms = after_ms;
 }
 
+void plan_revisit(struct plan *p, int64_t after_s)
+{
+	if (after_s > 0 && (p->revisit_s == 0 || after_s < p->revisit_s))
+		p->revisit_s = after_s;
+}
+
+bool plan_has_status(const struct plan *p)
+{
+	return p->world->root && !meta_deleting(p->world->root) && !p->keep_status;
+}
+
 /* ---- status ---- */
 
 /* What is Unknown may only be waiting for what is False. */
@@ -280,6 +291,25 @@ static struct json *condition_json(const struct plan *p, const struct condition 
 		c->type, c->status, c->reason, c->message, since, meta_generation(p->world->root));
 }
 
+/* The watcher repeats a requeue at its interval, so polling writes no status. Neither does a
+ * distant date that stays the same. */
+static struct json *requeue_json(const struct plan *p)
+{
+	const struct json *stored = json_path(p->world->root, "status", "requeue", NULL);
+	int64_t after_s = (p->requeue_ms + 999) / 1000;
+	const char *at;
+
+	if (after_s == 0 || (p->revisit_s > 0 && p->revisit_s < after_s))
+		after_s = p->revisit_s;
+	if (after_s == 0)
+		return NULL;
+	at = clock_rfc3339(p->arena, (p->world->now_s + after_s) * 1000);
+	if (json_get_int(stored, "intervalSeconds", 0) == after_s ||
+		(after_s > 60 && str_eq(json_get_str(stored, "at"), at)))
+		return json_dup(p->arena, stored);
+	return json_format(p->arena, "{'at':%s,'intervalSeconds':%l}", at, after_s);
+}
+
 struct json *plan_status_json(
 	const struct plan *p, const struct json *dependencies, const struct json *children)
 {
@@ -290,6 +320,7 @@ struct json *plan_status_json(
 		json_add(conditions, condition_json(p, c));
 	json_set_int(p->arena, status, "observedGeneration", meta_generation(p->world->root));
 	json_set(p->arena, status, "conditions", conditions);
+	json_set(p->arena, status, "requeue", requeue_json(p));
 	json_set(p->arena, status, "dependencies", json_dup(p->arena, dependencies));
 	json_set(p->arena, status, "children", json_dup(p->arena, children));
 	return status;

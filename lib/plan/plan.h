@@ -31,6 +31,9 @@ enum plan_apply_flags {
 	PLAN_DISOWNED = 1 << 4,	  /* removes the owner reference to the root that an earlier release
 				     applied to somebody else's object. The body has the object's uid
 				     and nothing else. With PLAN_FOREIGN */
+	PLAN_FORCED = 1 << 5,	  /* takes over fields of other managers. With PLAN_FOREIGN */
+	PLAN_OPTIONAL = 1 << 6,	  /* a refusal or a conflict is logged and stops nothing. With
+				     PLAN_FOREIGN or PLAN_CREATE */
 };
 
 struct plan_apply {
@@ -77,6 +80,7 @@ struct plan {
 	struct vec events;     /* struct plan_event * */
 	int64_t requeue_ms; /* 0: done; otherwise look again after so long even if nothing happens
 			     */
+	int64_t revisit_s;  /* the same, without making the object Reconciling */
 	bool retrying;	    /* somebody tries again by itself: what is not Ready is Reconciling, not
 			       Stalled */
 	const char *traceparent; /* of messages; at first that of the world */
@@ -119,7 +123,18 @@ void plan_cloud_event(struct plan *p, const char *what, struct json *data);
  * lacks it. */
 void plan_cloud_event_if_missing(struct plan *p, const char *what, struct json *data);
 
+/* Both ask for another reconcile: status.requeue has its time, and the watcher requests it (ADR
+ * 44). The earliest counts. A plan without a status can only requeue, and its message is
+ * redelivered. */
 void plan_requeue(struct plan *p, int64_t after_ms);
+void plan_revisit(struct plan *p, int64_t after_s);
+
+enum {
+	PLAN_POLL_S = 5, /* for states that the watcher does not see: pods, quotas, registries */
+};
+
+/* The root exists, and this service writes its status. */
+bool plan_has_status(const struct plan *p);
 
 /* Adds the conditions that sum up: Ready = all of `required` (a NULL-terminated list of types)
  * True, in that order, with the reason and message of the first that is False, else of the first

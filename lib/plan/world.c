@@ -107,7 +107,7 @@ void need_kept_child(struct needs *n, enum kind kind, const char *ns, const char
 	need(n, REF_KEPT, (struct ref){ kind, ns, name });
 }
 
-static void add_list(struct needs *n, const struct world_list *wanted)
+void need_query(struct needs *n, const struct world_list *wanted)
 {
 	struct world_list *l;
 
@@ -122,13 +122,17 @@ static void add_list(struct needs *n, const struct world_list *wanted)
 
 void need_list(struct needs *n, enum kind kind, const char *ns, const char *selector)
 {
-	add_list(n, &(struct world_list){ .kind = kind, .ns = ns, .selector = selector });
+	need_query(n, &(struct world_list){ .kind = kind, .ns = ns, .selector = selector });
 }
 
 void need_recent_list(
 	struct needs *n, enum kind kind, const char *ns, const char *selector, const char *fields)
 {
-	add_list(n, &(struct world_list){ kind, ns, selector, fields, true, { 0 } });
+	need_query(n, &(struct world_list){ .kind = kind,
+			      .ns = ns,
+			      .selector = selector,
+			      .fields = fields,
+			      .recent = true });
 }
 
 bool world_child(const struct world *w, enum kind kind, const char *name, struct child *ret)

@@ -43,6 +43,8 @@ struct world_list {
 	const char *fields;   /* NULL: all */
 	bool recent;	      /* as of a moment ago, from the server's memory */
 	struct vec items;     /* struct object * */
+	size_t limit;	      /* these two as in struct kube_query */
+	const char *containing;
 };
 
 /* NULL only if it was not asked for; ->json is NULL if it does not exist. */
@@ -102,6 +104,9 @@ void need_list(struct needs *n, enum kind kind, const char *ns, const char *sele
  * what is relied on. fields: a field selector or NULL. */
 void need_recent_list(
 	struct needs *n, enum kind kind, const char *ns, const char *selector, const char *fields);
+
+/* Any list. A world has one list for each kind, namespace and selector. */
+void need_query(struct needs *n, const struct world_list *wanted);
 
 /* ---- what status remembers of the last pass ---- */
 

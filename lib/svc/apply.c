@@ -12,6 +12,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/svc/log.h"
 #include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
@@ -220,7 +221,8 @@ static bool prepare(struct runtime *rt, struct plan *p, struct item *it, struct 
 	it->apply = (struct kube_apply){
 		.body = body,
 		.manager = manager_of(rt, p, it),
-		.force = it->live && !(it->plan->flags & PLAN_FOREIGN),
+		.force = (it->live && !(it->plan->flags & PLAN_FOREIGN)) ||
+			 (it->plan->flags & PLAN_FORCED),
 	};
 	return true;
 }
@@ -239,6 +241,20 @@ static bool create(struct runtime *rt, struct plan *p, struct item *it, struct e
 	}
 	*err = failure;
 	return err_wrap(err, "create %s", ref_text(p->arena, it->ref));
+}
+
+static bool write_alone(struct runtime *rt, struct plan *p, struct item *it, struct err *err)
+{
+	if (it->plan->flags & PLAN_CREATE
+			? create(rt, p, it, err)
+			: prepare(rt, p, it, err) &&
+				  rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, err))
+		return true;
+	if (!(it->plan->flags & PLAN_OPTIONAL) || err->code == ERR_TIMEOUT ||
+		err->code == ERR_UNAVAILABLE)
+		return false;
+	log_info("optional write skipped", kv_str("err", err->msg));
+	return true;
 }
 
 /* A conflict on what we believed to be new: there is one already. Either we wrote it and died
@@ -285,7 +301,7 @@ static bool write_all(
 	size_t count = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!items[i].write || (items[i].plan->flags & PLAN_CREATE))
+		if (!items[i].write || (items[i].plan->flags & (PLAN_CREATE | PLAN_OPTIONAL)))
 			continue;
 		if (!prepare(rt, p, &items[i], err))
 			return false;
@@ -396,7 +412,8 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct json **ret_childre
 	if (!look(rt, p, items, n, err) || !write_all(rt, p, items, n, err))
 		return false;
 	for (size_t i = 0; i < n; i++)
-		if ((items[i].plan->flags & PLAN_CREATE) && !create(rt, p, &items[i], err))
+		if (items[i].write && (items[i].plan->flags & (PLAN_CREATE | PLAN_OPTIONAL)) &&
+			!write_alone(rt, p, &items[i], err))
 			return false;
 	if (!delete_all(rt, p, err))
 		return false;

@@ -124,7 +124,6 @@ static void add_counts(struct runtime_counts *to, const struct runtime_counts *m
 	to->passes_failed += more->passes_failed;
 	to->applied += more->applied;
 	to->remembered += more->remembered;
-	to->settled += more->settled;
 	to->unchanged += more->unchanged;
 }
 
@@ -150,6 +149,7 @@ static void turn(struct task *t, struct fiber *begin)
 		t->state = RUNNING;
 		waits = fiber_start(begin, run, t);
 	} else {
+		runtime_keep_alive(&t->rt);
 		waits = fiber_resume(t->fiber);
 	}
 	t->log = log_context_get();

@@ -10,7 +10,7 @@
 #include "lib/svc/service.h"
 
 enum {
-	MAX_ROUNDS = 8,	    /* each answers a question that the one before raised */
+	MAX_ROUNDS = 12,    /* each answers a question that the one before raised */
 	MAX_OBJECTS = 2000, /* of one world */
 };
 
@@ -182,8 +182,8 @@ static bool read_lists(
 			continue;
 		runtime_keep_alive(rt);
 		if (!rt->kube.list(rt->kube.self, w->arena,
-			    &(struct kube_query){
-				    l->kind, l->ns, l->selector, l->fields, l->recent },
+			    &(struct kube_query){ l->kind, l->ns, l->selector, l->fields, l->recent,
+				    l->limit, l->containing },
 			    &l->items, err))
 			return false;
 		vec_add(w->arena, &w->lists, l);
@@ -213,13 +213,7 @@ static bool read_root(struct runtime *rt, struct world *w, const struct wake *wa
 			     (struct memo_hint){ .recorded = wake->resource_version });
 
 	rt->counts.remembered += known;
-	if (known)
-		return true;
-	if (!get(rt, w, ret, 1, err))
-		return false;
-	if (rt->service->settles)
-		memo_put(rt->memo, w->arena, ret, 0, rt->clock.now_ms(rt->clock.self));
-	return true;
+	return known || get(rt, w, ret, 1, err);
 }
 
 bool runtime_gather(struct runtime *rt, const struct wake *wake, struct world *w, struct err *err)

@@ -13,8 +13,12 @@
  * cluster may be set back to a backup.
  *
  * An object on its way to Ready is looked at several times: it is kept as the service that writes
- * its status left it, or as one that waits for its end has read it, and taken while the wake names
+ * its status left it, and taken while the wake names
  * the same version.
+ *
+ * A watch of the operator's namespace in each process would be simpler. It would need the right to
+ * list the Secrets there, which no service has, and it would not cover the inputs of other
+ * namespaces.
  */
 #ifndef LIB_SVC_MEMO_H
 #define LIB_SVC_MEMO_H

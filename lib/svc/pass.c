@@ -7,9 +7,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "lib/svc/later.h"
 #include "lib/svc/log.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 
@@ -33,7 +31,8 @@ static void refusal_to_conditions(struct plan *p, const char *reason, const stru
 	retract_events(p);
 	plan_condition(p, COND_PROGRAMMED, "False", reason, "%s", refusal->msg);
 	p->requeue_ms = 0;
-	p->retrying = refusal->code == ERR_DENIED;
+	p->retrying = refusal->code != ERR_INVALID;
+	plan_revisit(p, PLAN_POLL_S);
 	plan_summarize(p, required);
 	if (plan_changed(p, COND_PROGRAMMED))
 		plan_event(p, "Warning", reason, "%s", refusal->msg);
@@ -48,8 +47,9 @@ static bool report(struct runtime *rt, struct plan *p, const struct json *childr
 	return true;
 }
 
-/* Users learn it from the object's own status, or as the service decides. */
-static void show_refusal(struct runtime *rt, struct plan *refused, const struct err *refusal)
+/* Users learn it from the object's own status, or as the service decides. True: the next attempt is
+ * arranged. */
+static bool show_refusal(struct runtime *rt, struct plan *refused, const struct err *refusal)
 {
 	const struct world *w = refused->world;
 	const char *reason = refusal->code == ERR_DENIED ? "Forbidden" : "Rejected";
@@ -60,14 +60,14 @@ static void show_refusal(struct runtime *rt, struct plan *refused, const struct 
 	bool shown;
 
 	if (!w->root)
-		return;
+		return false;
 	if (rt->service->show_refusal) {
 		rt->service->show_refusal(w, refusal, own);
 		shown = runtime_apply(rt, own, &children, &err) && report(rt, own, children, &err);
 	} else if (refused->keep_status) {
 		plan_event(own, "Warning", reason, "%s", refusal->msg);
 		runtime_events(rt, own);
-		shown = true;
+		return false;
 	} else {
 		refusal_to_conditions(refused, reason, refusal);
 		shown = runtime_status(rt, refused, recorded, &err);
@@ -76,10 +76,16 @@ static void show_refusal(struct runtime *rt, struct plan *refused, const struct 
 	}
 	if (!shown && err.code != ERR_ENDING)
 		log_error("refused write not shown to users", kv_str("err", err.msg));
+	return shown;
 }
 
-static bool pass(struct runtime *rt, struct world *w, const struct wake *wake,
-	int64_t *ret_requeue_ms, struct err *err)
+struct result {
+	int64_t requeue_ms;
+	bool is_stored; /* a status has the time of the next reconcile, so the message is done */
+};
+
+static bool pass(struct runtime *rt, struct world *w, const struct wake *wake, struct result *ret,
+	struct err *err)
 {
 	struct plan *p = plan_new(w->arena, w);
 	struct json *children = NULL;
@@ -92,36 +98,12 @@ static bool pass(struct runtime *rt, struct world *w, const struct wake *wake,
 		return err_wrap(err, "reconcile");
 	if (!runtime_apply(rt, p, &children, err)) {
 		if (err->code == ERR_INVALID || err->code == ERR_DENIED)
-			show_refusal(rt, p, err);
+			ret->is_stored = show_refusal(rt, p, err);
 		return false;
 	}
 	if (!report(rt, p, children, err))
 		return false;
-	*ret_requeue_ms = p->requeue_ms;
-	return true;
-}
-
-/* What this pass means for messages that are handed back, its own among them. */
-static void remember(struct runtime *rt, const struct world *w, int64_t requeue_ms)
-{
-	if (!rt->service->settles)
-		return;
-	if (requeue_ms == 0) {
-		later_settle(rt->later, w->arena, w->root_ref);
-		memo_forget(rt->memo, w->arena, w->root_ref);
-		vec_foreach (const struct need *, need, &w->needed)
-			if (need->role == REF_KEPT)
-				memo_forget(rt->memo, w->arena, need->ref);
-	} else if (rt->in_hand) {
-		later_add(rt->later, w->arena, rt->in_hand->id, w->root_ref);
-	}
-}
-
-static bool is_settled(struct runtime *rt, unsigned int attempt)
-{
-	if (attempt <= 1 || !rt->in_hand || !later_is_settled(rt->later, rt->in_hand->id))
-		return false;
-	rt->counts.settled++;
+	*ret = (struct result){ p->requeue_ms, plan_has_status(p) };
 	return true;
 }
 
@@ -150,25 +132,22 @@ struct outcome runtime_pass(
 	};
 	struct err err = { .code = ERR_NONE };
 	int64_t start = rt->clock.monotonic_us(rt->clock.self);
-	int64_t requeue_ms = 0;
+	struct result result = { 0 };
 	struct outcome o = { false, 0 };
 
-	if (is_settled(rt, attempt))
-		return o;
 	w.traceparent = str_empty(wake->traceparent) ? runtime_trace(rt, a) : wake->traceparent;
 	rt->kept_alive_us = start;
 	log_context(ref_text(a, wake->ref), w.traceparent);
-	if (pass(rt, &w, wake, &requeue_ms, &err)) {
+	if (pass(rt, &w, wake, &result, &err)) {
 		rt->counts.passes_done++;
-		remember(rt, &w, requeue_ms);
-		o = (struct outcome){ requeue_ms > 0, requeue_ms };
+		o = (struct outcome){ result.requeue_ms > 0, result.requeue_ms };
 		log_info("looked at", kv_str("cause", wake->cause),
 			kv_int("moved", (int64_t)wake->moved.n),
 			kv_int("us", rt->clock.monotonic_us(rt->clock.self) - start),
-			kv_int("again_ms", requeue_ms));
+			kv_int("again_ms", result.requeue_ms));
 	} else {
 		o = not_done(rt, wake, &err, attempt);
 	}
 	log_context(NULL, NULL);
-	return o;
+	return result.is_stored ? (struct outcome){ false, 0 } : o;
 }

@@ -12,7 +12,6 @@
 #include "lib/json/json.h"
 #include "lib/kube/kube.h"
 #include "lib/svc/batch.h"
-#include "lib/svc/later.h"
 #include "lib/svc/log.h"
 #include "lib/svc/memo.h"
 #include "lib/svc/metrics.h"
@@ -24,7 +23,8 @@
 
 enum {
 	FETCH_MS = 1000,
-	TROUBLE_MS = 500, /* pause when the bus does not answer */
+	WRITE_MS = 35 * 1000, /* an admission webhook may take 30 s */
+	TROUBLE_MS = 500,     /* pause when the bus does not answer */
 	FIGURES_EVERY_US = 10 * 1000 * 1000,
 };
 
@@ -68,7 +68,9 @@ static void wait_for_answers(void *kube, int timeout_ms)
 static bool loop_open(struct loop *l, const struct service *s, struct arena *life, struct err *err)
 {
 	const struct options *o = &l->options;
-	struct kube_options kube = { .kubeconfig = o->kubeconfig, .user_agent = s->name };
+	struct kube_options kube = {
+		.kubeconfig = o->kubeconfig, .user_agent = s->name, .write_timeout_ms = WRITE_MS
+	};
 	struct bus_options bus = { .url = o->nats_url,
 		.user = o->nats_user,
 		.password = o->nats_password,
@@ -92,8 +94,7 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 		.system_ns = o->system_namespace,
 		.instance = o->pod_name,
 		.env = read_env(life, s->env),
-		.memo = memo_new(),
-		.later = later_new() };
+		.memo = memo_new() };
 	l->batch = batch_new(&l->rt, (struct batch_wait){ wait_for_answers, l->kube }, l->probe);
 	return true;
 }
@@ -103,7 +104,6 @@ static void loop_close(struct loop *l)
 	batch_free(l->batch);
 	arena_free(l->memory);
 	memo_free(l->rt.memo);
-	later_free(l->rt.later);
 	bus_free(l->bus);
 	kube_free(l->kube);
 	probe_free(l->probe);

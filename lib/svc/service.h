@@ -30,16 +30,12 @@ struct service {
 	const char *const *env;
 
 	/* What must be read before reconcile can decide, given what was read so far. Called again
-	 * with the larger world until it asks for nothing new, at most seven rounds. Pure. */
+	 * with the larger world until it asks for nothing new, at most eleven rounds. Pure. */
 	void (*needs)(const struct world *w, struct needs *n);
 
 	/* Decides. Reads only w, allocates only from p->arena, writes only p. A missing or invalid
 	 * input is a condition, not an error; false is for our own bugs. Pure. */
 	bool (*reconcile)(const struct world *w, struct plan *p, struct err *err) MUST_CHECK;
-
-	/* A pass that asks for no further look has seen all that there will be: what earlier ones
-	 * wanted to look at later is settled as well. */
-	bool settles;
 
 	/* How many objects are looked at at a time: more than one where no two objects write the
 	 * same third one. 0: one. */
@@ -51,7 +47,7 @@ struct service {
 
 	/* Optional: how users learn that the API server refused a write of the plan (a quota, an
 	 * admission webhook, a missing permission). p is a new plan over the same world, carried
-	 * out in place of the refused one; the message is delivered again later. Pure. NULL:
+	 * out in place of the refused one; the service arranges the next attempt. Pure. NULL:
 	 * condition Programmed, or an Event if another service owns the status (keep_status). */
 	void (*show_refusal)(const struct world *w, const struct err *refusal, struct plan *p);
 };

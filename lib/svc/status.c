@@ -55,7 +55,7 @@ bool runtime_status(
 	struct kube_apply apply = { .manager = rt->service->name, .force = true, .status = true };
 	struct json *status;
 
-	if (!w->root || meta_deleting(w->root) || p->keep_status)
+	if (!plan_has_status(p))
 		return true;
 	status = plan_status_json(p, dependencies(p), children);
 	if (json_equal(status, json_get(w->root, "status"))) {

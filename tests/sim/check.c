@@ -279,6 +279,7 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	json_set(a, status, "dependencies",
 		without(a, json_get(status, "dependencies"), "resourceVersion"));
 	json_remove(status, "children");
+	json_remove(json_sub(a, status, "requeue"), "intervalSeconds");
 	return o;
 }
 

@@ -224,6 +224,11 @@ static bool is_new_generation(const struct change *c)
 	return c->after && (!c->before || meta_generation(c->before) != meta_generation(c->after));
 }
 
+static bool job_may_run(const struct json *job)
+{
+	return job && !json_is_true(json_path(job, "spec", "suspend", NULL));
+}
+
 void controllers_see(struct sim *s, const struct change *c)
 {
 	const char *uid = meta_uid(c->after);
@@ -234,7 +239,7 @@ void controllers_see(struct sim *s, const struct change *c)
 		return;
 	}
 	see_owners(s, c);
-	if (c->ref.kind == KIND_JOB && !c->before)
+	if (c->ref.kind == KIND_JOB && job_may_run(c->after) && !job_may_run(c->before))
 		later(s, soon(s, 5, 1500), pod_begins, c->ref, uid, 0);
 	if (c->ref.kind == KIND_DEPLOYMENT && is_new_generation(c))
 		later(s, soon(s, 5, 300), rollout_begins, c->ref, uid, meta_generation(c->after));

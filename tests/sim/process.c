@@ -13,7 +13,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/svc/batch.h"
-#include "lib/svc/later.h"
 #include "lib/svc/log.h"
 #include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
@@ -274,8 +273,7 @@ static const struct service services[] = {
 	[ROLE_BUILDER] = { .needs = build_needs,
 		.reconcile = build_reconcile,
 		.show_refusal = build_show_refusal,
-		.observe = observe,
-		.settles = true },
+		.observe = observe },
 	[ROLE_SECURITY] = { .needs = security_needs, .reconcile = security_reconcile },
 	[ROLE_RATELIMIT] = { .needs = ratelimit_needs, .reconcile = ratelimit_reconcile },
 	[ROLE_ENDPOINT] = { .needs = endpoint_needs, .reconcile = endpoint_reconcile },
@@ -290,7 +288,6 @@ static void run_service(void *arg)
 	p->rt.memo = memo_new();
 	p->pass_due_us = INT64_MAX;
 	p->batch = batch_new(&p->rt, (struct batch_wait){ wait_for_passes, p }, NULL);
-	p->rt.later = later_new();
 	for (;;) {
 		struct vec deliveries = { .n = 0 };
 
@@ -410,8 +407,6 @@ static void bury(struct process *p)
 	p->alive = false;
 	memo_free(p->rt.memo);
 	p->rt.memo = NULL;
-	later_free(p->rt.later);
-	p->rt.later = NULL;
 	turn_fini(&p->turn);
 	p->turn = (struct turn){ .relist_s = 0 };
 	feeds_free(p->feeds);

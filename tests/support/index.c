@@ -22,6 +22,11 @@ static const enum kind watched[] = { KIND_API, KIND_TARGET_ENDPOINT, KIND_SECURI
 	KIND_JOB, KIND_INGRESS, KIND_ROUTE, KIND_VIRTUAL_SERVICE, KIND_ISTIO_GATEWAY,
 	KIND_REFERENCE_GRANT, KIND_POD };
 
+static int64_t scene_ms(void *self)
+{
+	return scene_us(self) / 1000;
+}
+
 static void make_index(struct scene *s)
 {
 	unsigned int kinds = 0;
@@ -40,7 +45,7 @@ int index_begin(void **state)
 	s->arena = a;
 	s->version = 100;
 	s->now_us = 1000000;
-	s->clock = (struct clock_ops){ s, NULL, scene_us, scene_random };
+	s->clock = (struct clock_ops){ s, scene_ms, scene_us, scene_random };
 	make_index(s);
 	*state = s;
 	return 0;

@@ -186,16 +186,17 @@ bool store_selects(const char *selector, const struct json *object)
 
 	while (term && *term) {
 		size_t n = strcspn(term, ",");
-		size_t key = strcspn(term, "=,");
+		size_t key = strcspn(term, "!=,");
+		const bool negated = term[key] == '!';
+		const size_t value = key + 1 + negated;
 		char name[256];
 		const char *have;
 
 		(void)snprintf(name, sizeof(name), "%.*s", (int)key, term);
 		have = meta_label(object, name);
-		if (!have)
-			return false;
-		if (key < n && (strlen(have) != n - key - 1 ||
-				       strncmp(have, term + key + 1, n - key - 1) != 0))
+		if (negated == (have && (key == n || (strlen(have) == n - value &&
+							     strncmp(have, term + value,
+								     n - value) == 0))))
 			return false;
 		term += n + (term[n] == ',');
 	}
@@ -261,6 +262,8 @@ static bool list(
 		o = arena_alloc(a, sizeof(*o));
 		*o = (struct object){ .ref = x->ref, .json = json };
 		vec_add(a, ret, o);
+		if (ret->n == q->limit)
+			break;
 	}
 	return true;
 }

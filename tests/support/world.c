@@ -9,6 +9,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/yaml/yaml.h"
+#include "tests/support/store.h"
 
 enum {
 	ROUNDS = 8, /* as the runtime */
@@ -117,24 +118,6 @@ static const struct json *stored(const struct test_world *t, struct ref ref)
 	return found;
 }
 
-/* "key=value,key=value": all of them. */
-static bool selected(struct arena *a, const struct json *object, const char *selector)
-{
-	char *rest = arena_dup(a, selector ? selector : "");
-	char *save = NULL;
-
-	for (char *term = strtok_r(rest, ",", &save); term; term = strtok_r(NULL, ",", &save)) {
-		char *equals = strchr(term, '=');
-
-		if (!equals)
-			broken("selector \"%s\": only key=value is known here", selector);
-		*equals = '\0';
-		if (!str_eq(meta_label(object, term), equals + 1))
-			return false;
-	}
-	return true;
-}
-
 static bool is_unserved(const struct test_world *t, enum kind kind)
 {
 	json_foreach (name, t->unserved)
@@ -188,8 +171,7 @@ static bool take_lists(struct test_world *t, const struct needs *n)
 			continue;
 		vec_foreach (struct object *, o, &t->cluster)
 			if (o->ref.kind == l->kind && (!l->ns || str_eq(o->ref.ns, l->ns)) &&
-				selected(w->arena, o->json, l->selector) &&
-				stored(t, o->ref) == o->json)
+				store_selects(l->selector, o->json) && stored(t, o->ref) == o->json)
 				vec_add(w->arena, &l->items, o);
 		vec_add(w->arena, &w->lists, l);
 		grew = true;

@@ -12,13 +12,13 @@ static void an_absent_image_gets_one_job(void **state)
 {
 	struct fixture *f = *state;
 
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_non_null(the_job(f));
 	assert_string_equal(meta_label(the_job(f), LABEL_INPUT_HASH),
 		"aaaaaaaabbbbbbbbccccccccddddddddeeeeeeee");
 	assert_int_equal(memory_published(&f->memory, "evt.build.started."), 1);
 	assert_int_equal(registry.asked, 1);
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_int_equal(registry.asked, 1);
 	assert_int_equal(memory_published(&f->memory, "evt.build.started."), 1);
 }
@@ -93,24 +93,25 @@ static void a_failed_build_is_told_and_tried_again_later(void **state)
 	job_ends(f, "online-store-kaniko", "Failed",
 		"{'exitCode':1,'message':'INFO[0000] fine\\nerror building image: proof failed'}");
 	o = look(f);
-	assert_true(o.again && o.delay_ms >= 10000 && o.delay_ms <= 12000);
+	assert_false(o.again);
 	assert_true(result(f, &r));
 	assert_int_equal(r.state, BUILD_FAILED);
 	assert_string_equal(r.reason, REASON_BUILD_FAILED);
 	assert_string_equal(r.message, "error building image: proof failed");
 	assert_int_equal(r.attempts, 1);
+	assert_in_range(r.retry_at - f->memory.now_ms / 1000, 10, 12);
 	assert_int_equal(memory_published(&f->memory, "evt.build.failed."), 1);
 	/* Looked at again too early: nothing happens, nothing is told twice. */
 	f->memory.now_ms += 3000;
 	o = look(f);
-	assert_true(o.again && o.delay_ms <= 9000);
+	assert_false(o.again);
 	assert_non_null(the_job(f));
 	assert_int_equal(memory_published(&f->memory, "evt.build.failed."), 1);
 	/* Due: the failed Job makes room, then the next one starts. */
 	f->memory.now_ms += 9000;
 	assert_true(look(f).again);
 	assert_null(the_job(f));
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_non_null(the_job(f));
 	assert_int_equal(memory_published(&f->memory, "evt.build.started."), 2);
 	/* The second failure waits twice as long. */
@@ -157,8 +158,8 @@ static void a_strangers_job_of_the_name_does_not_stop_us(void **state)
 
 	memory_put(&f->memory, "{'kind':'Job','metadata':{'namespace':'shop','name':"
 			       "'online-store-kaniko'},'spec':{'x':1}}");
-	assert_true(look(f).again);
-	assert_true(look_again(f, 2).again);
+	assert_false(look(f).again);
+	assert_false(look_again(f, 2).again);
 	assert_non_null(memory_get(&f->memory, KIND_JOB, "shop", "online-store-kaniko-aaaaaaaa"));
 }
 
@@ -169,7 +170,7 @@ static void a_build_costs_few_requests(void **state)
 
 	f->memory.reads = 0;
 	(void)look(f);
-	assert_true(f->memory.reads <= 8);
+	assert_true(f->memory.reads <= 9);
 	job_succeeds(f);
 	f->memory.reads = 0;
 	(void)look(f);
@@ -191,13 +192,14 @@ static void no_more_jobs_run_than_allowed(void **state)
 				"{'kind':'Job','metadata':{'namespace':'other','name':'j%d','labels':"
 				"{'app.kubernetes.io/part-of':'apim.wso2.com'}},'spec':{'x':1}}",
 				i));
-	assert_true(look(f).again);
-	assert_null(the_job(f));
+	assert_false(look(f).again);
+	assert_true(json_is_true(json_path(the_job(f), "spec", "suspend", NULL)));
+	(void)look(f);
 	assert_true(result(f, &r));
 	assert_int_equal(r.state, BUILD_QUEUED);
 	memory_delete(&f->memory, KIND_JOB, "other", "j1");
 	(void)look(f);
-	assert_non_null(the_job(f));
+	assert_false(json_get_bool(json_get(the_job(f), "spec"), "suspend", true));
 }
 
 static void a_job_made_meanwhile_is_found_by_its_name(void **state)
@@ -212,7 +214,7 @@ static void a_job_made_meanwhile_is_found_by_its_name(void **state)
 		json_sub(f->arena, json_sub(f->arena, unlisted, "metadata"), "labels"),
 		LABEL_OWNER_KIND, "unlisted");
 	memory_put(&f->memory, json_text(f->arena, unlisted));
-	assert_true(look_again(f, 2).again);
+	assert_false(look_again(f, 2).again);
 	assert_null(memory_get(&f->memory, KIND_JOB, "shop", "online-store-kaniko-aaaaaaaa"));
 }
 

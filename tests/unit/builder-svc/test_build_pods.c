@@ -46,7 +46,7 @@ static void a_pod_that_has_succeeded_speaks_for_its_job(void **state)
 	assert_int_equal(r.state, BUILD_READY);
 	assert_string_equal(r.digest, DIGEST);
 	assert_string_equal(r.job, "online-store-kaniko");
-	assert_int_equal(f->memory.reads, 4); /* API, ConfigMap, pods, who waits */
+	assert_int_equal(f->memory.reads, 5); /* API, ConfigMap, Job, pods, the queue */
 }
 
 static void a_pod_that_has_built_something_else_says_nothing(void **state)
@@ -72,7 +72,7 @@ static void a_pod_of_an_earlier_job_of_the_name_says_nothing(void **state)
 		"[{'kind':'Job','name':'online-store-kaniko','uid':'an earlier one','controller':true}]},"
 		"'status':{'containerStatuses':[{'state':{'terminated':{'exitCode':0,'message':'" DIGEST
 		"'}}}]}}");
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_false(result(f, &r));
 }
 
@@ -86,7 +86,7 @@ static void a_pod_that_cannot_start_is_told(void **state)
 		"{'kind':'Pod','metadata':{'namespace':'shop','name':'p','labels':"
 		"{'batch.kubernetes.io/job-name':'online-store-kaniko'}},'status':{'containerStatuses':"
 		"[{'state':{'waiting':{'reason':'ImagePullBackOff','message':'no such image'}}}]}}");
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_true(result(f, &r));
 	assert_int_equal(r.state, BUILD_WAITING);
 	assert_string_equal(r.message, "Job online-store-kaniko: ImagePullBackOff: no such image");

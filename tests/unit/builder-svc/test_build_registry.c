@@ -62,7 +62,7 @@ static void another_registry_gets_the_image_too(void **state)
 		json_sub(f->arena, json_sub(f->arena, map, "metadata"), "annotations"),
 		ANNOTATION_BUILD, build_request_text(f->arena, &r));
 	memory_put(&f->memory, json_text(f->arena, map));
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_int_equal(registry.asked, 2);
 	assert_non_null(memory_get(&f->memory, KIND_JOB, "shop", "online-store-kaniko-aaaaaaaa"));
 }
@@ -90,7 +90,7 @@ static void a_silent_registry_is_told_once_and_asked_again(void **state)
 	registry.says =
 		"{\"error\":\"unavailable\",\"message\":\"registry reg:5000 cannot be reached\"}";
 	o = look(f);
-	assert_true(o.again && o.delay_ms <= 1200);
+	assert_false(o.again);
 	assert_null(the_job(f));
 	assert_true(result(f, &r));
 	assert_int_equal(r.state, BUILD_WAITING);
@@ -122,7 +122,7 @@ static void no_registry_names_the_remedy(void **state)
 	struct build_result r;
 
 	memory_delete(&f->memory, KIND_CONFIG_MAP, "wso2-system", "controller-config");
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_true(result(f, &r));
 	assert_string_equal(r.reason, REASON_REGISTRY_NOT_CONFIGURED);
 	assert_non_null(
@@ -159,7 +159,7 @@ static void a_failure_with_credentials_is_told_without_them(void **state)
 	(void)look(f);
 	job_ends(f, "online-store-kaniko", "Failed",
 		"{'exitCode':1,'message':'no push with s3cret'}");
-	assert_true(look(f).delay_ms >= 10000);
+	assert_false(look(f).again);
 	assert_true(result(f, &r));
 	assert_int_equal(r.state, BUILD_FAILED);
 	assert_string_equal(r.message, "no push with ***");
@@ -176,7 +176,7 @@ static void an_image_of_another_api_is_neither_trusted_nor_pushed(void **state)
 	registry.says = "{\"present\":true,\"digest\":\"" DIGEST "\"}";
 	for (size_t i = 0; i < ARRAY_LEN(images); i++) {
 		request_at(f, images[i], HASH_A, i == 1);
-		assert_true(look(f).again);
+		assert_false(look(f).again);
 		assert_int_equal(registry.asked, 0);
 		assert_null(the_job(f));
 		/* api-svc, which the watcher wakes, writes the request anew: nothing to tell. */
@@ -263,7 +263,7 @@ static void a_complete_job_whose_image_vanished_is_repeated(void **state)
 	job_ends(f, "online-store-kaniko", "Complete", "{'exitCode':0}");
 	assert_true(look(f).again);
 	assert_null(the_job(f));
-	assert_true(look(f).again);
+	assert_false(look(f).again);
 	assert_non_null(the_job(f));
 }
 

@@ -99,6 +99,12 @@ static const struct json *job(struct fixture *f, const char *ns, const char *nam
 	return memory_get(&f->memory, KIND_JOB, ns, name);
 }
 
+static bool runs(struct fixture *f, const char *ns, const char *name)
+{
+	return job(f, ns, name) &&
+	       !json_is_true(json_path(job(f, ns, name), "spec", "suspend", NULL));
+}
+
 /* Kubelet shows it; the Job controller has not counted it yet. is_told: by a wake that names the
  * Job; otherwise it is somebody else's wake that meets it. */
 static void pod_ends(struct fixture *f, const char *ns, const char *api, bool is_told)
@@ -146,7 +152,11 @@ static void one_builds_and_one_waits(struct fixture *f)
 	asks(f, "shop", "a", "aaaaaaaa");
 	asks(f, "shop", "b", "bbbbbbbb");
 	(void)look(f, "shop", "a", 1);
-	assert_true(look(f, "shop", "b", 1).again);
+	assert_false(look(f, "shop", "b", 1).again);
+	assert_non_null(job(f, "shop", "b-kaniko"));
+	assert_int_equal(memory_published(&f->memory, "build.request.shop.b"), 1);
+	assert_false(look(f, "shop", "b", 1).again);
+	f->memory.published.n = 0;
 }
 
 static void ends_and_the_next_one_begins(bool is_told)
@@ -155,12 +165,12 @@ static void ends_and_the_next_one_begins(bool is_told)
 
 	one_builds_and_one_waits(&f);
 	assert_int_equal(state_of(&f, "shop", "b"), BUILD_QUEUED);
-	assert_null(job(&f, "shop", "b-kaniko"));
+	assert_false(runs(&f, "shop", "b-kaniko"));
 	pod_ends(&f, "shop", "a", is_told);
 	assert_int_equal(memory_published(&f.memory, "build.request.shop.b"), 1);
 	/* The place is free although the Job is not counted as ended. */
 	(void)look(&f, "shop", "b", 1);
-	assert_non_null(job(&f, "shop", "b-kaniko"));
+	assert_true(runs(&f, "shop", "b-kaniko"));
 	end(&f);
 }
 
@@ -183,7 +193,7 @@ static void nobody_is_called_while_nobody_waits(void **state UNUSED)
 	asks(&f, "shop", "b", "bbbbbbbb");
 	(void)look(&f, "shop", "a", 1);
 	(void)look(&f, "shop", "b", 1);
-	assert_non_null(job(&f, "shop", "b-kaniko"));
+	assert_true(runs(&f, "shop", "b-kaniko"));
 	pod_ends(&f, "shop", "a", true);
 	assert_int_equal(memory_published(&f.memory, "build.request."), 0);
 	end(&f);
@@ -203,6 +213,7 @@ static void the_namespace_with_fewer_builds_is_called_first(void **state UNUSED)
 	(void)look(&f, "many", "c", 1);
 	f.memory.now_ms += 60000;
 	(void)look(&f, "one", "d", 1);
+	f.memory.published.n = 0;
 	pod_ends(&f, "many", "a", true);
 	assert_int_equal(memory_published(&f.memory, "build.request.one.d"), 1);
 	assert_int_equal(memory_published(&f.memory, "build.request.many.c"), 0);
@@ -218,9 +229,9 @@ static void who_comes_late_does_not_take_the_place_of_one_that_waits(void **stat
 	f.memory.now_ms += 2000;
 	asks(&f, "shop", "late", "cccccccc");
 	(void)look(&f, "shop", "late", 1);
-	assert_null(job(&f, "shop", "late-kaniko"));
+	assert_false(runs(&f, "shop", "late-kaniko"));
 	(void)look(&f, "shop", "b", 1);
-	assert_non_null(job(&f, "shop", "b-kaniko"));
+	assert_true(runs(&f, "shop", "b-kaniko"));
 	end(&f);
 }
 
@@ -266,21 +277,20 @@ static void who_may_not_make_jobs_keeps_no_place_from_others(void **state UNUSED
 	asks(&f, "shop", "a", "aaaaaaaa");
 	asks(&f, "poor", "b", "bbbbbbbb");
 	(void)look(&f, "shop", "a", 1);
-	(void)look(&f, "poor", "b", 1);
 	pod_ends(&f, "shop", "a", true);
 	refused = f.rt;
 	refused.kube.create = create_refused;
 	log_open("test", LOG_ERROR);
-	assert_true(runtime_pass(&refused, f.arena, &wake, 1).again);
+	assert_false(runtime_pass(&refused, f.arena, &wake, 1).again);
 	assert_string_equal(note_of(&f, "poor", "b").message,
 		"the build is refused: exceeded quota: few, requested: count/jobs.batch=1, used: "
 		"count/jobs.batch=3, limited: count/jobs.batch=3; raise the quota or free a part of it, or "
 		"build the image elsewhere and name it in spec.image");
-	assert_int_equal(memory_published(&f.memory, "build.result.poor.b"), 2);
+	assert_int_equal(memory_published(&f.memory, "build.result.poor.b"), 1);
 	f.memory.now_ms += 2000;
 	asks(&f, "shop", "c", "cccccccc");
 	(void)look(&f, "shop", "c", 1);
-	assert_non_null(job(&f, "shop", "c-kaniko"));
+	assert_true(runs(&f, "shop", "c-kaniko"));
 	end(&f);
 }
 
@@ -304,23 +314,24 @@ static void a_build_that_cannot_start_leaves_its_place(void **state UNUSED)
 	assert_int_equal(state_of(&f, "shop", "a"), BUILD_WAITING);
 	assert_int_equal(memory_published(&f.memory, "build.request.shop.b"), 1);
 	(void)look(&f, "shop", "b", 2);
-	assert_non_null(job(&f, "shop", "b-kaniko"));
+	assert_true(runs(&f, "shop", "b-kaniko"));
 	/* Nobody is called for the same place again. */
 	asks(&f, "shop", "c", "cccccccc");
 	(void)look(&f, "shop", "c", 1);
+	f.memory.published.n = 0;
 	(void)look(&f, "shop", "a", 3);
 	assert_int_equal(memory_published(&f.memory, "build.request.shop.c"), 0);
-	assert_null(job(&f, "shop", "c-kaniko"));
+	assert_false(runs(&f, "shop", "c-kaniko"));
 	/* It starts after all, and counts again: two builds are under way. */
 	pod_waits(&f, "a", "{'containerStatuses':[{'state':{'running':{}}}]}");
 	(void)look(&f, "shop", "a", 4);
 	assert_string_equal(note_of(&f, "shop", "a").message, "Job a-kaniko builds the image");
 	pod_ends(&f, "shop", "b", true);
 	(void)look(&f, "shop", "c", 2);
-	assert_null(job(&f, "shop", "c-kaniko"));
+	assert_false(runs(&f, "shop", "c-kaniko"));
 	pod_ends(&f, "shop", "a", true);
 	(void)look(&f, "shop", "c", 3);
-	assert_non_null(job(&f, "shop", "c-kaniko"));
+	assert_true(runs(&f, "shop", "c-kaniko"));
 	end(&f);
 }
 
@@ -335,7 +346,7 @@ static void a_build_that_waits_for_a_node_keeps_its_place(void **state UNUSED)
 	(void)look(&f, "shop", "a", 2);
 	assert_int_equal(state_of(&f, "shop", "a"), BUILD_WAITING);
 	(void)look(&f, "shop", "b", 2);
-	assert_null(job(&f, "shop", "b-kaniko"));
+	assert_false(runs(&f, "shop", "b-kaniko"));
 	end(&f);
 }
 
@@ -344,12 +355,12 @@ static void a_label_alone_does_not_wait(void **state UNUSED)
 	struct fixture f;
 
 	start(&f, "1");
-	memory_put(&f.memory,
-		"{'kind':'ConfigMap','metadata':{'namespace':'bad','name':'x-dockerfile','labels':"
-		"{'apim.wso2.com/build-state':'queued'}}}");
+	memory_put(&f.memory, "{'kind':'Job','metadata':{'namespace':'bad','name':'x','labels':"
+			      "{'apim.wso2.com/build-state':'queued'}}}");
 	asks(&f, "shop", "a", "aaaaaaaa");
 	(void)look(&f, "shop", "a", 1);
-	assert_non_null(job(&f, "shop", "a-kaniko"));
+	(void)look(&f, "shop", "a", 1);
+	assert_true(runs(&f, "shop", "a-kaniko"));
 	end(&f);
 }
 
@@ -361,7 +372,7 @@ static void a_request_keeps_the_name_of_its_job_when_it_had_to_wait(void **state
 	one_builds_and_one_waits(&f);
 	pod_ends(&f, "shop", "a", true);
 	(void)look(&f, "shop", "b", 2);
-	assert_non_null(job(&f, "shop", "b-kaniko"));
+	assert_true(runs(&f, "shop", "b-kaniko"));
 	assert_null(job(&f, "shop", "b-kaniko-bbbbbbbb"));
 	/* The next request has another one, even when nobody remembers the first Job. */
 	pod_ends(&f, "shop", "b", true);
@@ -370,8 +381,8 @@ static void a_request_keeps_the_name_of_its_job_when_it_had_to_wait(void **state
 	asks(&f, "shop", "b", "cccccccc");
 	(void)look(&f, "shop", "b", 1);
 	(void)look(&f, "shop", "b", 2);
-	assert_non_null(job(&f, "shop", "b-kaniko-cccccccc"));
-	assert_null(job(&f, "shop", "b-kaniko"));
+	assert_true(runs(&f, "shop", "b-kaniko-cccccccc"));
+	assert_false(runs(&f, "shop", "b-kaniko"));
 	end(&f);
 }
 
@@ -451,6 +462,26 @@ static void of_two_replicas_that_decide_at_the_same_time_one_makes_the_job(void 
 	end(&f);
 }
 
+static void a_long_queue_of_one_namespace_hides_no_other(void **state UNUSED)
+{
+	struct fixture f;
+
+	start(&f, "2");
+	for (int i = 0; i < 120; i++) {
+		const char *api = arena_printf(f.arena, "a%d", i);
+
+		asks(&f, "many", api, "aaaaaaaa");
+		(void)look(&f, "many", api, 1);
+	}
+	asks(&f, "one", "d", "dddddddd");
+	(void)look(&f, "one", "d", 1);
+	f.memory.published.n = 0;
+	pod_ends(&f, "many", "a0", true);
+	assert_int_equal(memory_published(&f.memory, "build.request."), 1);
+	assert_int_equal(memory_published(&f.memory, "build.request.one.d"), 1);
+	end(&f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -469,6 +500,7 @@ int main(void)
 		cmocka_unit_test(
 			a_replica_that_slept_makes_no_second_job_when_the_first_name_became_free),
 		cmocka_unit_test(of_two_replicas_that_decide_at_the_same_time_one_makes_the_job),
+		cmocka_unit_test(a_long_queue_of_one_namespace_hides_no_other),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -70,11 +70,11 @@ static void the_next_look_is_when_that_changes(void **state UNUSED)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct test_world *t = petstore(a);
 
-	assert_int_equal(at(t, FROM_S - 5)->requeue_ms, 5000);
-	assert_int_equal(at(t, TO_S - 7)->requeue_ms, 7000);
-	assert_int_equal(at(t, TO_S - 40 * DAY_S)->requeue_ms, 10LL * DAY_S * 1000);
-	assert_int_equal(at(t, FROM_S)->requeue_ms, 30LL * DAY_S * 1000);
-	assert_int_equal(at(t, TO_S)->requeue_ms, 0);
+	assert_int_equal(at(t, FROM_S - 5)->revisit_s, 5);
+	assert_int_equal(at(t, TO_S - 7)->revisit_s, 7);
+	assert_int_equal(at(t, TO_S - 40 * DAY_S)->revisit_s, 10LL * DAY_S);
+	assert_int_equal(at(t, FROM_S)->revisit_s, TO_S - FROM_S - 30LL * DAY_S);
+	assert_int_equal(at(t, TO_S)->revisit_s, 0);
 }
 
 static void an_appointment_is_no_unfinished_work(void **state UNUSED)

@@ -33,7 +33,7 @@ static uint64_t number(void *self UNUSED)
 static void start(struct scene *s, const char *listed)
 {
 	*s = (struct scene){ .arena = arena_new(), .now_us = 1000 };
-	s->clock = (struct clock_ops){ s, NULL, now_us, number };
+	s->clock = (struct clock_ops){ s, now_us, now_us, number };
 	s->index = index_new(&s->clock, KINDS, "wso2-system");
 	index_lead(s->index, true);
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)

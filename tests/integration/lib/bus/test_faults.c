@@ -90,6 +90,22 @@ static void a_connection_lost_during_a_fetch_ends_it(void **state)
 }
 
 /* On a connection that the main thread does not use meanwhile, while it waits in fetch. */
+static void a_recreated_consumer_skips_acknowledged_messages(void **state)
+{
+	MEMORY(a);
+	BUS(b, "api-svc");
+	struct err err;
+
+	publishes(*state, "cr.api.shop.old", "old", NULL);
+	acks(b, expect(b, a, "old", 5000));
+	assert_true(bus_ensure_topology(*state, 1, &err));
+	assert_non_null(asks_api(*state, a, "$JS.API.CONSUMER.DELETE.WORK.api-svc", NULL));
+	publishes(*state, "cr.api.shop.new", "new", NULL);
+	assert_true(bus_ensure_topology(*state, 1, &err));
+	assert_true(bus_ensure_topology(*state, 1, &err));
+	acks(b, expect(b, a, "new", 5000));
+}
+
 static void *delete_consumer(void *admin)
 {
 	MEMORY(a);
@@ -173,6 +189,7 @@ int main(void)
 		ON_A_SERVER(a_killed_server_loses_nothing_and_the_session_number_grows),
 		ON_A_SERVER(a_wiped_server_is_made_whole_and_the_consumer_goes_on),
 		ON_A_SERVER(a_connection_lost_during_a_fetch_ends_it),
+		ON_A_SERVER(a_recreated_consumer_skips_acknowledged_messages),
 		ON_A_SERVER(a_consumer_deleted_during_a_fetch_ends_it_and_comes_back),
 		ON_A_SERVER(an_ack_for_a_consumer_that_is_gone_fails_soon),
 		ON_A_SERVER(a_hanging_server_is_a_timeout_and_then_a_new_session),

@@ -31,7 +31,6 @@ static const struct service keeper = {
 	.about = "test",
 	.needs = keeper_needs,
 	.reconcile = keeper_reconcile,
-	.settles = true,
 };
 
 static unsigned int reads_of_a_pass(struct copier *f, const char *moved)

@@ -138,7 +138,7 @@ static void what_could_not_be_written_is_not_announced_as_ready(void **state UNU
 	start(a);
 	refusal = ERR_INVALID;
 	for (int i = 0; i < 3; i++)
-		assert_true(look(&ready, a).again);
+		assert_false(look(&ready, a).again);
 	assert_int_equal(events_with(COND_READY), 0);
 	assert_int_equal(events_with("Rejected"), 1);
 	assert_string_equal(json_get_str(condition(COND_READY), "status"), "False");
@@ -154,11 +154,11 @@ static void a_refused_write_stalls_and_a_forbidden_one_is_tried_again(void **sta
 
 	start(a);
 	refusal = ERR_INVALID;
-	assert_true(look(&rollout, a).again);
+	assert_false(look(&rollout, a).again);
 	assert_string_equal(json_get_str(condition(COND_STALLED), "status"), "True");
 	assert_null(condition(COND_RECONCILING));
 	refusal = ERR_DENIED;
-	assert_true(look(&rollout, a).again);
+	assert_false(look(&rollout, a).again);
 	assert_string_equal(json_get_str(condition(COND_RECONCILING), "status"), "True");
 	assert_null(condition(COND_STALLED));
 }
@@ -181,11 +181,30 @@ static void a_service_shows_a_refused_write_in_its_own_way(void **state UNUSED)
 
 	start(a);
 	refusal = ERR_DENIED;
-	assert_true(look(&noting, a).again);
+	assert_false(look(&noting, a).again);
 	note = memory_get(&memory, KIND_CONFIG_MAP, "shop", "note");
 	assert_non_null(strstr(json_str(json_path(note, "data", "why", NULL)), "webhook says no"));
 	assert_int_equal(memory_published(&memory, "build.result.shop.s"), 1);
 	assert_int_equal(events_with("Forbidden"), 0);
+}
+
+static void a_lasting_refusal_is_requeued_without_further_writes(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct ref root = { KIND_SECURITY, "shop", "s" };
+	unsigned int writes;
+
+	start(a);
+	refusal = ERR_DENIED;
+	assert_false(look(&ready, a).again);
+	assert_non_null(json_path(store_get(&memory.store, root), "status", "requeue", "at", NULL));
+	writes = memory.writes;
+	memory.now_ms += 7000;
+	assert_false(look(&ready, a).again);
+	assert_int_equal(memory.writes, writes);
+	refusal = ERR_NONE;
+	assert_false(look(&ready, a).again);
+	assert_null(json_path(store_get(&memory.store, root), "status", "requeue", NULL));
 }
 
 int main(void)
@@ -195,6 +214,7 @@ int main(void)
 		cmocka_unit_test(a_refused_write_stalls_and_a_forbidden_one_is_tried_again),
 		cmocka_unit_test(a_service_without_a_status_of_its_own_leaves_an_event),
 		cmocka_unit_test(a_service_shows_a_refused_write_in_its_own_way),
+		cmocka_unit_test(a_lasting_refusal_is_requeued_without_further_writes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

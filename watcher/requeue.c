@@ -1,0 +1,79 @@
+#include "watcher/requeue.h"
+
+#include "lib/base/clock.h"
+#include "lib/json/json.h"
+#include "watcher/graph.h"
+#include "watcher/judge.h"
+
+enum {
+	MAX_INTERVAL_S = 3600, /* a lost request for a distant date is repeated after so long */
+};
+
+void requeue_read(struct index *ix, struct root *r, const struct json *object)
+{
+	const struct json *stored = json_path(object, "status", "requeue", NULL);
+	const char *at = json_get_str(stored, "at");
+	int64_t interval_s = json_get_int(stored, "intervalSeconds", 0);
+	int64_t at_s = 0;
+
+	(void)clock_parse(at, &at_s);
+	if (interval_s < 1 || interval_s > MAX_INTERVAL_S)
+		interval_s = MAX_INTERVAL_S;
+	if (at_s != r->requeue.at_s || interval_s != r->requeue.interval_s)
+		r->requeue = (struct requeue){ at_s, interval_s, at_s, 0 };
+	if (at_s > 0) {
+		const int64_t next_s = ix->clock->now_ms(ix->clock->self) / 1000 + 1;
+
+		ix->requeue_s = next_s < ix->requeue_s ? next_s : ix->requeue_s;
+	}
+}
+
+/* Grows with the delay. A new failure goes before one that has lasted for hours. */
+static double root_urgency(const struct root *r, int64_t now_s)
+{
+	const struct requeue *q = &r->requeue;
+	const double asked = (double)(q->repeats + 1);
+
+	return (double)(now_s - q->due_s + 1) / (double)q->interval_s / (asked * asked);
+}
+
+/* most is sorted by urgency, and ends with NULL unless it is full. */
+static void keep_most_urgent(struct root *most[REQUEUES_PER_S], struct root *r, int64_t now_s)
+{
+	for (size_t i = 0; r && i < REQUEUES_PER_S; i++) {
+		struct root *other = most[i];
+
+		if (other && root_urgency(other, now_s) >= root_urgency(r, now_s))
+			continue;
+		most[i] = r;
+		r = other;
+	}
+}
+
+void requeue_tick(struct index *ix)
+{
+	const int64_t now_s = ix->clock->now_ms(ix->clock->self) / 1000;
+	struct root *most[REQUEUES_PER_S] = { NULL };
+	int64_t next_s = INT64_MAX;
+
+	if (now_s < ix->requeue_s)
+		return;
+	for (enum kind kind = KIND_API; kind <= KIND_RATE_LIMITING; kind++)
+		for (struct node *n = ix->nodes[kind]; n; n = n->hh.next) {
+			struct root *r = n->root;
+
+			if (!r || r->gone || r->deleting || r->requeue.at_s <= 0)
+				continue;
+			if (r->requeue.due_s < next_s)
+				next_s = r->requeue.due_s;
+			if (r->requeue.due_s <= now_s)
+				keep_most_urgent(most, r, now_s);
+		}
+	ix->requeue_s = next_s > now_s ? next_s : now_s + 1;
+	for (size_t i = 0; i < REQUEUES_PER_S && most[i]; i++) {
+		most[i]->requeue.due_s = now_s + most[i]->requeue.interval_s;
+		most[i]->requeue.repeats++;
+		most[i]->forced = true;
+		judge_root(ix, most[i]);
+	}
+}
