@@ -57,8 +57,8 @@ PKG_gateway/hook := $(call pc,lua5.4)
 # Of these two a program needs little, and would be the only one to have them in memory. (Sanitizers want to stand in between.)
 SCHEMA_SHARED := -lre2 -lstdc++
 SCHEMA_LDLIBS := $(if $(SAN),$(SCHEMA_SHARED),-l:libre2.a -l:libstdc++.a -static-libgcc)
-LDLIBS      := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcurl libcrypto libssl libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip lua5.4 expat 2>/dev/null) -lm -lpthread
-CORE_LDLIBS := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcrypto libcjson yaml-0.1 lua5.4 expat 2>/dev/null) -lm
+LDLIBS      := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcurl libcrypto libssl libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip lua5.4 expat zlib 2>/dev/null) -lm -lpthread
+CORE_LDLIBS := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcrypto libcjson yaml-0.1 lua5.4 expat zlib 2>/dev/null) -lm
 
 src     = $(filter-out %/main.c,$(wildcard $1/*.c))
 obj     = $(patsubst %.c,$B/obj/%.o,$1)

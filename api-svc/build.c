@@ -1,5 +1,7 @@
 #include "api-svc/build.h"
 
+#include "api-svc/definitions.h"
+#include "api-svc/diagnostics.h"
 #include "api-svc/dockerfile.h"
 #include "api-svc/inputs.h"
 #include "api-svc/mounts.h"
@@ -30,8 +32,9 @@ static const struct json *built_before(const struct world *w)
 	return str_eq(json_get_str(c, "status"), "True") ? c : NULL;
 }
 
-void build_need(const struct world *w, struct needs *n)
+void build_need(const struct inputs *in, struct needs *n)
 {
+	const struct world *w = in->world;
 	const char *name = names_dockerfile(w->arena, w->root_ref.name);
 	struct child c;
 
@@ -118,7 +121,7 @@ static bool has_wrong_variable(struct inputs *in, const struct contract *c)
 		in->api.env.n > 0 ? toolkit_wrong_variable(in->arena, c, variable, in) : NULL;
 
 	if (wrong)
-		problem(in, &in->not_accepted, REASON_INVALID_ENV,
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_ENV,
 			"spec.environmentVariables: the value of %.200s is not valid, expected %s",
 			wrong,
 			strstr(wrong, "_endpoint_")
@@ -134,8 +137,8 @@ bool build_compile(struct inputs *in, struct build *ret)
 	const struct conf_registry *r = &in->conf.registry;
 
 	if (!c) {
-		in->not_accepted = (struct problem){ REASON_INVALID_DEFINITION,
-			inputs_errors(in->arena, &in->diagnostics) };
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s",
+			diagnostics_errors(in->arena, &in->diagnostics));
 		return false;
 	}
 	in->compiled = true;
@@ -156,20 +159,16 @@ bool build_compile(struct inputs *in, struct build *ret)
 
 /* ---- the inputs of a build ---- */
 
-static void apply_definitions(struct plan *p, const struct inputs *in)
+static void apply_definitions(
+	struct plan *p, const struct inputs *in, struct build_request *request)
 {
 	for (size_t i = 0; i < in->n_documents; i++) {
-		const char *text = toolkit_canonical(
-			p->arena, &in->documents[i], in->endpoints, in->n_endpoints);
-		struct json *data = json_object(p->arena);
+		const char *entry;
+		struct json *copy = definitions_copy(in, i, &entry);
 
-		json_set_str(p->arena, data, in->definitions[i].key, text);
-		plan_apply(p,
-			json_format(p->arena,
-				"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s},'data':%j}",
-				names_processed(p->arena, in->name, in->definitions[i].config_map),
-				data),
-			0);
+		vec_add(p->arena, &request->definitions, arena_dup(p->arena, ref_of(copy).name));
+		vec_add(p->arena, &request->entries, arena_dup(p->arena, entry));
+		plan_apply(p, copy, 0);
 	}
 }
 
@@ -199,11 +198,6 @@ static void fill_request(
 		.attempt = in->api.update_timestamp,
 		.mounts = mounts_of_build(in),
 	};
-	for (size_t i = 0; i < in->n_documents; i++) {
-		vec_add(p->arena, &ret->definitions,
-			names_processed(p->arena, in->name, in->definitions[i].config_map));
-		vec_add(p->arena, &ret->entries, arena_dup(p->arena, in->definitions[i].key));
-	}
 }
 
 static void apply_request(struct plan *p, const struct inputs *in, const struct build *b,
@@ -266,7 +260,7 @@ static void build_one(
 	struct build_result result;
 
 	fill_request(p, in, b, &request);
-	apply_definitions(p, in);
+	apply_definitions(p, in, &request);
 	apply_conf(p, in);
 	apply_request(p, in, b, &request);
 	if (build_result_read(p->arena, map, &result) &&

@@ -14,7 +14,6 @@ struct inputs;
 struct needs;
 struct plan;
 struct problem;
-struct world;
 
 struct build {
 	const struct contract *contract; /* NULL: nothing was compiled */
@@ -25,9 +24,9 @@ struct build {
 };
 
 /* The note on <api>-dockerfile, once there is one. */
-void build_need(const struct world *w, struct needs *n);
+void build_need(const struct inputs *in, struct needs *n);
 
-/* False: in->not_accepted says what is wrong with the documents. */
+/* False: a problem says what is wrong with the documents. */
 bool build_compile(struct inputs *in, struct build *ret);
 
 /* Conditions Built and PoliciesResolved, and the inputs of a build if one is needed. *ret_image is

@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
+#include "api-svc/pod.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -20,7 +21,7 @@ static void read_one(const struct world *w, struct inputs *in, const char *secre
 	if (!o)
 		return;
 	if (!o->json) {
-		problem(in, &in->not_resolved, REASON_SECRET_NOT_FOUND,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECRET_NOT_FOUND,
 			"Secret \"%s\" of spec.definition.endpointCertificates not found in namespace \"%s\"; create it "
 			"with the backend's certificate in the entry %s",
 			secret, in->ns, entry);
@@ -28,7 +29,7 @@ static void read_one(const struct world *w, struct inputs *in, const char *secre
 	}
 	c.bytes = data_entry(w->arena, o->json, entry, &c.n);
 	if (!c.bytes) {
-		problem(in, &in->not_resolved, REASON_INVALID_SECRET,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
 			"Secret \"%s\" of spec.definition.endpointCertificates has no entry %s, expected a "
 			"certificate there",
 			secret, entry);
@@ -37,7 +38,7 @@ static void read_one(const struct world *w, struct inputs *in, const char *secre
 	if (chain_pem(w->arena, c.bytes, c.n, &err))
 		in->certificates[in->n_certificates++] = c;
 	else
-		problem(in, &in->not_resolved, REASON_INVALID_SECRET,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
 			"Secret \"%s\" of spec.definition.endpointCertificates, entry %s: %s",
 			secret, entry, err.msg);
 }
@@ -51,20 +52,21 @@ static void check_signing_key(const struct world *w, struct inputs *in)
 	if (!in->conf.backend_jwt || !o)
 		return;
 	if (!o->json)
-		problem(in, &in->not_resolved, REASON_SECRET_NOT_FOUND,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECRET_NOT_FOUND,
 			"Secret \"" BACKEND_JWT_SECRET
 			"\" not found in namespace \"%s\", but enabledJwtGenerator of apim-config asks "
 			"gateways to sign; create it with an RSA key in the entry tls.key",
 			in->ns);
 	else if (!data_entry(w->arena, o->json, "tls.key", &n))
-		problem(in, &in->not_resolved, REASON_INVALID_SECRET,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
 			"Secret \"" BACKEND_JWT_SECRET
 			"\" in namespace \"%s\" has no entry tls.key, expected an RSA key there",
 			in->ns);
 }
 
-void certificates_read(const struct world *w, struct inputs *in)
+void certificates_read(struct inputs *in)
 {
+	const struct world *w = in->world;
 	const struct vec *names = &in->api.endpoint_certificates;
 
 	check_signing_key(w, in);
@@ -79,4 +81,11 @@ void certificates_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_SECRET, in->ns, secret);
 	if (in->conf.backend_jwt)
 		need_input(n, KIND_SECRET, in->ns, BACKEND_JWT_SECRET);
+}
+
+/* Without the Secret the gateway runs, and trusts no client. */
+void certificates_fill(const struct inputs *in, struct pod *pod)
+{
+	if (in->scan.asks_for_client_certificates)
+		pod_mount_secret(pod, "clients", CLIENT_TRUST_SECRET, true);
 }

@@ -5,12 +5,14 @@
 
 struct inputs;
 struct needs;
-struct world;
+struct pod;
 
 /* Fills in->certificates; what is missing or unreadable is a problem of ResolvedRefs. */
-void certificates_read(const struct world *w, struct inputs *in);
+void certificates_read(struct inputs *in);
 
 /* Asks for what certificates_read looks for. */
 void certificates_need(const struct inputs *in, struct needs *n);
+
+void certificates_fill(const struct inputs *in, struct pod *pod);
 
 #endif

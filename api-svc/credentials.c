@@ -2,7 +2,7 @@
 
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
-#include "api-svc/workload.h"
+#include "api-svc/pod.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -54,8 +54,9 @@ static bool contains(const struct vec *names, const char *name)
 	return false;
 }
 
-void credentials_need(const struct world *w, struct needs *n)
+void credentials_need(const struct inputs *in, struct needs *n)
 {
+	const struct world *w = in->world;
 	struct vec copies = recorded(w);
 
 	vec_foreach (const char *, security, &copies)
@@ -99,7 +100,27 @@ void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	}
 }
 
-void credentials_fill(const struct inputs *in, struct workload *ret)
+/* The gateway reads them again when they change: Kubernetes renews mounted Secrets in place. */
+void credentials_fill(const struct inputs *in, struct pod *pod)
 {
-	ret->credentials = wanted(in);
+	const struct vec used = wanted(in);
+	struct arena *a = in->arena;
+	struct json *sources = json_array(a);
+
+	vec_foreach (const char *, security, &used)
+		json_add(sources,
+			json_format(a, "{'secret':{'name':%s,'items':[{'key':%s,'path':%s}]}}",
+				names_credentials(a, in->name, security), SECURITY_POLICY_KEY,
+				arena_printf(a, "%s.json", security)));
+	if (in->conf.backend_jwt)
+		json_add(sources,
+			json_format(a,
+				"{'secret':{'name':%s,'items':[{'key':'tls.key','path':'backend-jwt.key'}]}}",
+				BACKEND_JWT_SECRET));
+	if (json_len(sources) > 0)
+		pod_mount(pod,
+			json_format(a,
+				"{'name':'credentials','projected':{'defaultMode':%d,'sources':%j}}",
+				0440, sources),
+			"/etc/gateway/credentials", NULL);
 }

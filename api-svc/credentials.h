@@ -14,15 +14,14 @@
 struct inputs;
 struct needs;
 struct plan;
-struct workload;
-struct world;
+struct pod;
 
-void credentials_need(const struct world *w, struct needs *n);
+void credentials_need(const struct inputs *in, struct needs *n);
 
 /* rolled_out: no pod is left, or will start, that mounts others than the documents want now. */
 void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
 /* What the gateway mounts. */
-void credentials_fill(const struct inputs *in, struct workload *ret);
+void credentials_fill(const struct inputs *in, struct pod *pod);
 
 #endif

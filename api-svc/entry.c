@@ -6,10 +6,8 @@
 #include "lib/api/published.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
-#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/yaml/yaml.h"
 
 enum {
 	GATEWAY_PORT = 9095,
@@ -139,14 +137,14 @@ static const char *description(const struct entry *e)
 }
 
 /* `version: 1.10` was meant as a text. */
-static const char *document(const struct entry *e)
+static const char *document(struct arena *a, const struct entry *e)
 {
-	struct json *copy = published_document(e->a, e->root, e->scanned->base_path);
-	struct json *info = json_sub(e->a, copy, "info");
+	struct json *copy = published_document(a, e->root, e->scanned->base_path);
+	struct json *info = json_sub(a, copy, "info");
 
-	json_set_str(e->a, info, "title", e->scanned->title);
-	json_set_str(e->a, info, "version", e->scanned->version);
-	return json_text(e->a, copy);
+	json_set_str(a, info, "title", e->scanned->title);
+	json_set_str(a, info, "version", e->scanned->version);
+	return json_text(a, copy);
 }
 
 static void find_in_contract(struct entry *e)
@@ -176,15 +174,15 @@ static void set_listener(const struct entry *e, struct json *spec)
 
 struct json *entry_spec(const struct inputs *in, size_t number, const struct contract *contract)
 {
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct toolkit_document *from = &in->documents[number];
 	struct entry e = { .a = in->arena,
 		.in = in,
 		.scanned = &in->scan.documents[number],
 		.contract = contract };
-	struct err ignored; /* it was read before */
 	struct json *spec;
 
-	e.root = yaml_parse(in->arena, from->text, from->n, NULL, &ignored);
+	e.root = from->root;
 	find_in_contract(&e);
 	spec = json_prune(json_format(in->arena,
 		"{'title':%s,'version':%s,'context':%s,'description':%s,'policies':['Unlimited'],'api':%s}",
@@ -201,8 +199,11 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 			json_set_str(e.a, spec, "authHeader", e.api->auth_header);
 	}
 	set_list(e.a, spec, "security", security(&e, json_get(spec, "operations")));
-	json_set_str(e.a, spec, "document", document(&e));
-	if (strlen(json_text(e.a, spec)) > ENTRY_MAX_BYTES)
+	if (from->n <= 3 * (size_t)ENTRY_MAX_BYTES)
+		json_set_str(e.a, spec, "document", document(scratch, &e));
+	if (strlen(json_text(scratch, spec)) > ENTRY_MAX_BYTES)
 		json_remove(spec, "document");
+	if (!json_get(spec, "document") && strlen(json_text(scratch, spec)) > ENTRY_MAX_BYTES)
+		json_remove(spec, "operations");
 	return spec;
 }

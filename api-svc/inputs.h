@@ -2,7 +2,7 @@
  * Securities, TargetEndpoints, configuration.
  *
  * Filled as far as the world goes, so that `needs` can use it round after round. What is wrong is a
- * problem of the condition it belongs to; the first of each counts.
+ * problem of the condition it belongs to.
  */
 #ifndef API_SVC_INPUTS_H
 #define API_SVC_INPUTS_H
@@ -23,7 +23,14 @@ struct needs;
 struct policies;
 struct world;
 
+enum problem_kind {
+	PROBLEM_INVALID,    /* Accepted is False */
+	PROBLEM_UNRESOLVED, /* ResolvedRefs is False */
+	PROBLEM_TOLERATED,  /* so it is here, but the gateway is rolled out all the same */
+};
+
 struct problem {
+	enum problem_kind kind;
 	const char *reason; /* NULL: there is none */
 	const char *message;
 };
@@ -31,7 +38,9 @@ struct problem {
 /* One OpenAPI document as found in its ConfigMap. */
 struct definition {
 	const char *config_map;
-	const char *key; /* file name in it */
+	const char *key;   /* file name in it */
+	const char *bytes; /* as stored: text or gzip */
+	size_t n;
 };
 
 /* A TargetEndpoint that is not in the gateway's pod. */
@@ -78,30 +87,23 @@ struct inputs {
 	bool compiled;
 	struct toolkit_diagnostics diagnostics; /* of the compilation */
 
-	struct problem not_accepted;
-	struct problem not_resolved;
-	/* ResolvedRefs is False as well, but the gateway is rolled out all the same. */
-	struct problem not_blocking;
+	struct vec problems; /* struct problem * */
 };
-
-/* Reads w as far as it goes. */
-void inputs_read(const struct world *w, struct inputs *ret);
-
-/* Asks for what inputs_read looks for, and found so far. */
-void inputs_need(const struct inputs *in, struct needs *n);
 
 /* The API is made with this object of the configuration: only what the mode looks at, a change of
  * the rest is no news. */
 bool inputs_use(const struct inputs *in, enum conf_object o);
 
-/* Sets a problem, unless there is one: the first of a condition stays. */
-void problem(struct inputs *in, struct problem *p, const char *reason, const char *fmt, ...)
-	PRINTF_LIKE(4, 5);
+void inputs_problem(struct inputs *in, enum problem_kind kind, const char *reason, const char *fmt,
+	...) PRINTF_LIKE(4, 5);
 
-/* Errors of a diagnostics list as one message of bounded length. */
-char *inputs_errors(struct arena *a, const struct toolkit_diagnostics *d);
+/* All problems of that kind as one, with the reason of the first. */
+struct problem inputs_problems(const struct inputs *in, enum problem_kind kind);
 
-/* The same of its warnings, the gravest first, and the code of the first; NULL: there are none. */
-char *inputs_warnings(struct arena *a, const struct toolkit_diagnostics *d, const char **ret_code);
+/* No problem keeps the API from being built and rolled out. */
+bool inputs_are_valid(const struct inputs *in);
+
+/* A problem: spec.image may not see that object. */
+void inputs_withhold(struct inputs *in, const char *what, const char *name);
 
 #endif

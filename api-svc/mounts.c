@@ -1,7 +1,10 @@
 #include "api-svc/mounts.h"
 
+#include <string.h>
+
 #include "api-svc/inputs.h"
-#include "api-svc/workload.h"
+#include "api-svc/names.h"
+#include "api-svc/pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -10,7 +13,11 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
+/* On pods: of mounted contents that only a new pod sees. */
+#define ANNOTATION_MOUNTS "apim.wso2.com/mounts"
+
 enum {
+	CONFIGURATION_TEXT = 128 * 1024,
 	HASH_DIGITS = 16,
 	MAX_HASHED = 64 * 1024,
 };
@@ -18,6 +25,19 @@ enum {
 static const struct json *source(const struct inputs *in, const struct conf_mount *m)
 {
 	return world_get(in->world, m->kind, m->ns, m->name);
+}
+
+static const struct json *live_template(const struct inputs *in)
+{
+	return json_path(
+		world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name), "spec", "template", NULL);
+}
+
+/* A typing error in the namespace's own configuration takes no mount from a gateway. Among the live
+ * ones may be Secrets. */
+static bool mounts_are_kept(const struct inputs *in)
+{
+	return in->own_findings.all.n > 0 && live_template(in) && !in->no_credentials;
 }
 
 void mounts_need(const struct inputs *in, struct needs *n)
@@ -33,7 +53,7 @@ void mounts_check(struct inputs *in)
 		const struct object *o = world_find(in->world, m->kind, m->ns, m->name);
 
 		if (o && !o->json)
-			problem(in, &in->not_resolved,
+			inputs_problem(in, PROBLEM_UNRESOLVED,
 				m->kind == KIND_SECRET ? REASON_SECRET_NOT_FOUND
 						       : REASON_CONFIG_MAP_NOT_FOUND,
 				"%s \"%s\" not found in namespace \"%s\"; ConfigMap \"%s\" mounts it: create it, or remove it there",
@@ -78,10 +98,12 @@ void mounts_apply(struct plan *p, const struct inputs *in)
 			copy(p, in, m);
 }
 
-void mounts_delete_unused(struct plan *p, const struct inputs *in)
+void mounts_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	const char *prefix = arena_printf(p->arena, "%s" CONF_MOUNT_COPY, in->name);
 
+	if (!rolled_out || mounts_are_kept(in))
+		return;
 	json_foreach (c, json_path(p->world->root, "status", "children", NULL)) {
 		enum kind kind = kind_by_name(json_get_str(c, "kind"));
 		const char *name = json_get_str(c, "name");
@@ -141,31 +163,88 @@ static const char *hash(const struct inputs *in)
 			  : arena_dupn(in->arena, sha256_hex(in->arena, s.ptr, s.len), HASH_DIGITS);
 }
 
-void mounts_fill(const struct inputs *in, struct workload *ret)
+static bool is_mount(const struct json *v)
+{
+	const char *name = json_get_str(v, "name");
+
+	return name && str_starts(name, "mount-");
+}
+
+/* Without what the API server adds. */
+static struct json *volume_as_applied(struct arena *a, const struct json *live)
+{
+	struct json *volume = json_dup(a, live);
+
+	json_remove(json_sub(a, volume, json_get(volume, "secret") ? "secret" : "configMap"),
+		"defaultMode");
+	return volume;
+}
+
+static void keep_mounts(const struct inputs *in, struct pod *pod)
+{
+	const struct json *spec = json_get(live_template(in), "spec");
+	struct arena *a = in->arena;
+
+	json_foreach (v, json_get(spec, "volumes"))
+		if (is_mount(v))
+			json_add(pod->volumes, volume_as_applied(a, v));
+	json_foreach (c, json_get(spec, "containers")) {
+		if (!str_eq(json_get_str(c, "name"), names_gateway_container(a, in->name)))
+			continue;
+		json_foreach (m, json_get(c, "volumeMounts"))
+			if (is_mount(m))
+				json_add(pod->mounts, json_dup(a, m));
+		json_set(a, pod->gateway, "envFrom", json_dup(a, json_get(c, "envFrom")));
+	}
+	json_set(a, pod->spec, "hostAliases", json_dup(a, json_get(spec, "hostAliases")));
+	json_set_str(a, pod->annotations, ANNOTATION_MOUNTS,
+		meta_annotation(live_template(in), ANNOTATION_MOUNTS));
+}
+
+void mounts_fill(const struct inputs *in, struct pod *pod)
 {
 	struct arena *a = in->arena;
-	struct json *volumes = json_array(a);
-	struct json *mounts = json_array(a);
 	struct json *env_from = json_array(a);
+	size_t number = 0;
 
+	if (mounts_are_kept(in)) {
+		keep_mounts(in, pod);
+		return;
+	}
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts) {
 		const char *object = conf_mount_name(a, m, in->name);
-		const char *name = arena_printf(a, "mount-%zu", json_len(volumes) + 1);
 
 		if (m->kaniko)
 			continue;
-		if (!m->path) {
+		if (m->path)
+			pod_mount(pod, volume(a, m, arena_printf(a, "mount-%zu", ++number), object),
+				m->path, m->sub_path);
+		else
 			json_add(env_from, variables(a, m, object));
-			continue;
-		}
-		json_add(volumes, volume(a, m, name, object));
-		json_add(mounts, json_prune(json_format(a,
-					 "{'name':%s,'mountPath':%s,'subPath':%s,'readOnly':true}",
-					 name, m->path, m->sub_path)));
 	}
-	ret->volumes = volumes;
-	ret->volume_mounts = mounts;
-	ret->env_from = env_from;
-	ret->host_aliases = in->conf.host_aliases;
-	ret->mounts_hash = hash(in);
+	json_set(a, pod->gateway, "envFrom", json_len(env_from) > 0 ? env_from : NULL);
+	json_set(a, pod->spec, "hostAliases", json_dup(a, in->conf.host_aliases));
+	json_set_str(a, pod->annotations, ANNOTATION_MOUNTS, hash(in));
+}
+
+/* The namespace's own mgw-deployment-configs: its people see the API, not operator-status. */
+void mounts_judge(struct plan *p, const struct inputs *in)
+{
+	bool keeps = mounts_are_kept(in);
+	struct str s;
+
+	str_init(&s, p->arena, CONFIGURATION_TEXT);
+	vec_foreach (const struct finding *, x, &in->own_findings.all) {
+		/* After it stands what a gateway without former mounts gets. */
+		const char *end = keeps ? strrchr(x->message, ';') : NULL;
+
+		str_addf(&s, "; %s: %.*s", x->path,
+			(int)(end ? (size_t)(end - x->message) : strlen(x->message)), x->message);
+	}
+	if (s.len > 0)
+		plan_condition(p, COND_CONFIGURATION_VALID, "False", REASON_INVALID_CONFIGURATION,
+			"ConfigMap \"%s\" of namespace \"%s\" has errors%s%.900s",
+			conf_object_name(CONF_MOUNTS), in->ns,
+			keeps ? ", and the gateway keeps its mounts until they are corrected" : "",
+			s.ptr);
 }

@@ -7,15 +7,17 @@
 #ifndef API_SVC_MOUNTS_H
 #define API_SVC_MOUNTS_H
 
+#include <stdbool.h>
+
 struct inputs;
 struct json;
 struct needs;
 struct plan;
-struct workload;
+struct pod;
 
 void mounts_need(const struct inputs *in, struct needs *n);
 
-/* What is missing becomes in->not_resolved. */
+/* What is missing becomes a problem. */
 void mounts_check(struct inputs *in);
 
 /* Copies what has to be copied. Before the build is asked for. */
@@ -23,12 +25,15 @@ void mounts_apply(struct plan *p, const struct inputs *in);
 
 /* Deletes copies that this plan does not apply. Only when the rollout is complete: until then a
  * Deployment may start pods that mount them. */
-void mounts_delete_unused(struct plan *p, const struct inputs *in);
+void mounts_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
 
 /* What the build sees, as struct build_request has it; NULL: nothing. */
 const struct json *mounts_of_build(const struct inputs *in);
 
 /* What the gateway sees. */
-void mounts_fill(const struct inputs *in, struct workload *ret);
+void mounts_fill(const struct inputs *in, struct pod *pod);
+
+/* Condition ConfigurationValid. */
+void mounts_judge(struct plan *p, const struct inputs *in);
 
 #endif

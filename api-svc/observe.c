@@ -1,7 +1,7 @@
 #include "api-svc/observe.h"
 
 #include "api-svc/inputs.h"
-#include "api-svc/workload.h"
+#include "api-svc/pod.h"
 #include "lib/api/bus.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
@@ -59,7 +59,7 @@ void observe_check(struct inputs *in)
 	if (in->conf.usage &&
 		world_find(in->world, KIND_SECRET, in->world->system_ns, BUS_SECRET) &&
 		!password(in))
-		problem(in, &in->not_resolved, REASON_SECRET_NOT_FOUND,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECRET_NOT_FOUND,
 			"Secret \"" BUS_SECRET "\" in namespace \"%s\" has no entry \"" BUS_USER
 			"\"; ConfigMap \"apim-config\" wants usage to be published: apply deploy/controller-artifacts again, or set usageEvents to false",
 			in->world->system_ns);
@@ -78,56 +78,44 @@ void observe_apply(struct plan *p, const struct inputs *in)
 			0);
 }
 
-void observe_delete_unused(struct plan *p, const struct inputs *in)
+void observe_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct child recorded;
 
-	if (!usage_is_on(in) && world_child(p->world, KIND_SECRET, secret_name(in), &recorded))
+	if (rolled_out && !usage_is_on(in) &&
+		world_child(p->world, KIND_SECRET, secret_name(in), &recorded))
 		plan_delete(p, (struct ref){ KIND_SECRET, in->ns, secret_name(in) }, NULL);
 }
 
-static void add(const struct inputs *in, struct vec *ret, const char *name, const char *value)
-{
-	struct workload_env *e = arena_alloc(in->arena, sizeof(*e));
-
-	*e = (struct workload_env){ name, value };
-	vec_add(in->arena, ret, e);
-}
-
-static void add_tracing(const struct inputs *in, struct vec *ret)
+static void add_tracing(const struct inputs *in, struct pod *pod)
 {
 	const struct conf_tracing *t = &in->conf.tracing;
 
-	add(in, ret, "OTEL_EXPORTER_OTLP_ENDPOINT", t->endpoint);
-	add(in, ret, "OTEL_SERVICE_NAME", in->name);
-	add(in, ret, "OTEL_RESOURCE_ATTRIBUTES",
+	pod_add_variable(pod, "OTEL_EXPORTER_OTLP_ENDPOINT", t->endpoint);
+	pod_add_variable(pod, "OTEL_SERVICE_NAME", in->name);
+	pod_add_variable(pod, "OTEL_RESOURCE_ATTRIBUTES",
 		arena_printf(in->arena, "k8s.namespace.name=%s,k8s.deployment.name=%s", in->ns,
 			in->name));
-	add(in, ret, "OTEL_TRACES_SAMPLER", "parentbased_traceidratio");
-	add(in, ret, "OTEL_TRACES_SAMPLER_ARG", t->ratio);
+	pod_add_variable(pod, "OTEL_TRACES_SAMPLER", "parentbased_traceidratio");
+	pod_add_variable(pod, "OTEL_TRACES_SAMPLER_ARG", t->ratio);
 }
 
-static void add_usage(const struct inputs *in, struct vec *ret)
+static void add_usage(const struct inputs *in, struct pod *pod)
 {
 	struct arena *a = in->arena;
 
-	add(in, ret, "GATEWAY_USAGE_URL",
+	pod_mount_secret(pod, "usage", secret_name(in), false);
+	pod_add_variable(pod, "GATEWAY_USAGE_URL",
 		arena_printf(a, "nats://nats.%s:4222", in->world->system_ns));
-	add(in, ret, "GATEWAY_USAGE_API", arena_printf(a, "%s/%s", in->ns, in->name));
-	add(in, ret, "GATEWAY_USAGE_SECONDS",
+	pod_add_variable(pod, "GATEWAY_USAGE_API", arena_printf(a, "%s/%s", in->ns, in->name));
+	pod_add_variable(pod, "GATEWAY_USAGE_SECONDS",
 		arena_printf(a, "%lld", (long long)in->conf.usage_seconds));
 }
 
-void observe_environment(const struct inputs *in, struct vec *ret)
+void observe_fill(const struct inputs *in, struct pod *pod)
 {
 	if (in->conf.tracing.endpoint)
-		add_tracing(in, ret);
+		add_tracing(in, pod);
 	if (usage_is_on(in))
-		add_usage(in, ret);
-}
-
-void observe_fill(const struct inputs *in, struct workload *ret)
-{
-	if (usage_is_on(in))
-		ret->usage_secret = secret_name(in);
+		add_usage(in, pod);
 }

@@ -4,15 +4,17 @@
 #ifndef API_SVC_OBSERVE_H
 #define API_SVC_OBSERVE_H
 
+#include <stdbool.h>
+
 struct inputs;
 struct needs;
 struct plan;
 struct vec;
-struct workload;
+struct pod;
 
 void observe_need(const struct inputs *in, struct needs *n);
 
-/* What is missing becomes in->not_resolved. */
+/* What is missing becomes a problem. */
 void observe_check(struct inputs *in);
 
 /* Applies the Secret that gateways log in to the bus with. */
@@ -20,11 +22,8 @@ void observe_apply(struct plan *p, const struct inputs *in);
 
 /* Deletes that Secret if usage is not published. Only when the rollout is complete: until then a
  * Deployment may start pods that mount it. */
-void observe_delete_unused(struct plan *p, const struct inputs *in);
+void observe_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* Appends struct workload_env *. */
-void observe_environment(const struct inputs *in, struct vec *ret);
-
-void observe_fill(const struct inputs *in, struct workload *ret);
+void observe_fill(const struct inputs *in, struct pod *pod);
 
 #endif

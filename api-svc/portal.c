@@ -5,7 +5,7 @@
 #include "api-svc/entry.h"
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
-#include "api-svc/workload.h"
+#include "api-svc/pod.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -153,15 +153,6 @@ void portal_apply(struct plan *p, const struct inputs *in, const struct portal_s
 static const char *const variables[] = { "PORTAL_LIVE_URL", "PORTAL_CA", "API_NAMESPACE",
 	"API_NAME", "PORTAL_ISSUER", KEYS };
 
-static void add(const struct inputs *in, struct vec *ret, const char *name, const char *value)
-{
-	struct workload_env *e = arena_alloc(in->arena, sizeof(*e));
-
-	*e = (struct workload_env){ name, value };
-	if (value)
-		vec_add(in->arena, ret, e);
-}
-
 static const struct json *live_container(const struct inputs *in)
 {
 	const char *name = names_gateway_container(in->arena, in->name);
@@ -196,10 +187,10 @@ static const char *keys(const struct inputs *in, const char *announced)
 }
 
 /* New pods without a list of what is revoked would accept it. */
-static void keep(const struct inputs *in, struct vec *ret)
+static void keep(const struct inputs *in, struct pod *pod)
 {
 	for (size_t i = 0; i < ARRAY_LEN(variables); i++)
-		add(in, ret, variables[i], live_value(in, variables[i]));
+		pod_add_variable(pod, variables[i], live_value(in, variables[i]));
 }
 
 static bool read_trust(const struct inputs *in, struct portal_trust *ret)
@@ -214,20 +205,20 @@ static bool read_trust(const struct inputs *in, struct portal_trust *ret)
 	return ret->ca != NULL;
 }
 
-void portal_environment(const struct inputs *in, struct vec *ret)
+void portal_fill(const struct inputs *in, struct pod *pod)
 {
 	struct portal_trust t;
 
 	if (!config_map(in))
 		return;
 	if (!read_trust(in, &t)) {
-		keep(in, ret);
+		keep(in, pod);
 	} else if (t.live_url) {
 		const char *known = keys(in, t.jwks);
 		const char *const values[] = { t.live_url, t.ca, in->ns, in->name,
 			known ? t.issuer : NULL, known };
 
 		for (size_t i = 0; i < ARRAY_LEN(variables); i++)
-			add(in, ret, variables[i], values[i]);
+			pod_add_variable(pod, variables[i], values[i]);
 	}
 }

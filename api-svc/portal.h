@@ -15,7 +15,7 @@ struct contract;
 struct inputs;
 struct needs;
 struct plan;
-struct vec;
+struct pod;
 
 void portal_need(const struct inputs *in, struct needs *n);
 
@@ -29,8 +29,8 @@ struct portal_stage {
 /* After the summary of conditions: what is missing of the portal is no unfinished work. */
 void portal_apply(struct plan *p, const struct inputs *in, const struct portal_stage *stage);
 
-/* Adds variables of the gateway's container (struct workload_env *). While the ConfigMap is damaged
+/* Adds variables of the gateway's container. While the ConfigMap is damaged
  * they stay as the live Deployment has them. */
-void portal_environment(const struct inputs *in, struct vec *ret);
+void portal_fill(const struct inputs *in, struct pod *pod);
 
 #endif

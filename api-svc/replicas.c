@@ -1,7 +1,7 @@
 #include "api-svc/replicas.h"
 
 #include "api-svc/inputs.h"
-#include "api-svc/workload.h"
+#include "api-svc/pod.h"
 #include "lib/api/api.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -11,7 +11,12 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 
+/* Of all pods of a namespace that share a limit with others. */
+#define LABEL_REPLICA "apim.wso2.com/replica"
+#define ANNOTATION_REPLICAS "apim.wso2.com/replicas" /* another key rolls the pods */
+
 enum {
+	REPLICAS_PORT = 9798, /* the gateway's own choice, by UDP */
 	VERSION_DIGITS = 16,
 };
 
@@ -69,15 +74,49 @@ void replicas_check(struct inputs *in)
 			in->world->system_ns);
 }
 
-void replicas_fill(const struct inputs *in, struct workload *ret)
+static void add_field_variable(struct pod *pod, const char *name, const char *path)
 {
-	const char *k = can_be_several(in) ? key(in) : NULL;
+	if (!pod_has_variable(pod, name))
+		json_add(pod->env, json_format(pod->arena,
+					   "{'name':%s,'valueFrom':{'fieldRef':{'fieldPath':%s}}}",
+					   name, path));
+}
+
+void replicas_fill(const struct inputs *in, struct pod *pod)
+{
+	const char *k = can_be_several(in) && !in->no_credentials ? key(in) : NULL;
+	struct arena *a = in->arena;
 
 	if (!k)
 		return;
-	ret->replicas_host = in->name;
-	ret->replicas_version =
-		arena_dupn(in->arena, sha256_hex(in->arena, k, strlen(k)), VERSION_DIGITS);
+	json_set_str(a, pod->labels, LABEL_REPLICA, "true");
+	json_set_str(a, pod->annotations, ANNOTATION_REPLICAS,
+		arena_dupn(a, sha256_hex(a, k, strlen(k)), VERSION_DIGITS));
+	json_set_str(a, pod->spec, "hostname", in->name);
+	json_set_str(a, pod->spec, "subdomain", API_REPLICAS);
+	json_add(pod->ports,
+		json_format(a, "{'name':'replicas','containerPort':%d,'protocol':'UDP'}",
+			REPLICAS_PORT));
+	pod_mount_secret(pod, "replicas", API_REPLICAS, false);
+	add_field_variable(pod, "GATEWAY_INSTANCE", "metadata.name"); /* all have one host name */
+	if (pod_has_variable(pod, "GATEWAY_REPLICAS") ||
+		pod_has_variable(pod, "GATEWAY_REPLICAS_ADDRESS"))
+		return;
+	pod_add_variable(pod, "GATEWAY_REPLICAS", arena_printf(a, "%s." API_REPLICAS, in->name));
+	add_field_variable(pod, "GATEWAY_REPLICAS_ADDRESS", "status.podIP");
+}
+
+/* Pods that have a host's name in common have <host>.<this Service> in common as well (Kubernetes'
+ * DNS specification, 2.4.1), so one Service does for all gateways of a namespace. Also of pods that
+ * are not ready: they have to meet before they serve. */
+static struct json *headless_service(struct arena *a)
+{
+	return json_format(a,
+		"{'apiVersion':'v1','kind':'Service','metadata':{'name':'" API_REPLICAS "'},"
+		"'spec':{'clusterIP':'None','publishNotReadyAddresses':true,"
+		"'selector':{'" LABEL_REPLICA "':'true'},"
+		"'ports':[{'name':'replicas','port':%d,'targetPort':%d,'protocol':'UDP'}]}}",
+		REPLICAS_PORT, REPLICAS_PORT);
 }
 
 void replicas_apply(struct plan *p, const struct inputs *in)
@@ -92,5 +131,5 @@ void replicas_apply(struct plan *p, const struct inputs *in)
 			"'},'type':'Opaque','data':{'key':%s}}",
 			k),
 		PLAN_UNOWNED | PLAN_UNRECORDED);
-	plan_apply(p, workload_replicas_service(p->arena), PLAN_UNOWNED | PLAN_UNRECORDED);
+	plan_apply(p, headless_service(p->arena), PLAN_UNOWNED | PLAN_UNRECORDED);
 }

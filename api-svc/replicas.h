@@ -14,7 +14,7 @@
 struct inputs;
 struct needs;
 struct plan;
-struct workload;
+struct pod;
 
 void replicas_need(const struct inputs *in, struct needs *n);
 
@@ -23,7 +23,7 @@ void replicas_need(const struct inputs *in, struct needs *n);
 void replicas_check(struct inputs *in);
 
 /* What the pods are told. */
-void replicas_fill(const struct inputs *in, struct workload *ret);
+void replicas_fill(const struct inputs *in, struct pod *pod);
 
 /* As soon as an API is accepted, so that the next ones of the namespace find them. */
 void replicas_apply(struct plan *p, const struct inputs *in);

@@ -1,16 +1,11 @@
 #include "api-svc/rollout.h"
 
 #include "api-svc/backends.h"
-#include "api-svc/credentials.h"
 #include "api-svc/expose.h"
 #include "api-svc/inputs.h"
-#include "api-svc/mounts.h"
 #include "api-svc/names.h"
-#include "api-svc/observe.h"
-#include "api-svc/portal.h"
-#include "api-svc/replicas.h"
+#include "api-svc/pod.h"
 #include "api-svc/workload.h"
-#include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -22,8 +17,6 @@
  * yet. */
 #define ANNOTATION_SPEC "apim.wso2.com/spec"
 
-#define ENV_LOG_LEVEL "GATEWAY_LOG_LEVEL"
-
 static const char *endpoint_pending = "<pending>";
 
 static void need_recorded(const struct world *w, struct needs *n, enum kind kind)
@@ -34,10 +27,12 @@ static void need_recorded(const struct world *w, struct needs *n, enum kind kind
 		need_child(n, kind, w->root_ref.ns, c.name);
 }
 
-void rollout_need(const struct world *w, struct needs *n)
+void rollout_need(const struct inputs *in, struct needs *n)
 {
+	const struct world *w = in->world;
 	struct child service;
 
+	need_input(n, KIND_SECRET, in->ns, PULL_SECRET);
 	need_recorded(w, n, KIND_DEPLOYMENT);
 	/* Its address is recorded; a Service that changes is read by the runtime. */
 	if (world_child(w, KIND_SERVICE, w->root_ref.name, &service) && str_empty(service.state))
@@ -56,46 +51,6 @@ static int64_t replicas(const struct plan *p, const struct inputs *in)
 {
 	return json_get_int(
 		json_get(live(p, KIND_DEPLOYMENT), "spec"), "replicas", in->api.replicas);
-}
-
-/* The gateway's own words for logLevel; NULL: what it does anyway. */
-static const char *log_level(const struct conf *c)
-{
-	static const char *const levels[][2] = { { "ERROR", "error" }, { "WARN", "warn" },
-		{ "DEBUG", "info" }, { "TRACE", "info" } };
-
-	for (size_t i = 0; i < ARRAY_LEN(levels); i++)
-		if (str_eq(c->log_level, levels[i][0]))
-			return levels[i][1];
-	return NULL;
-}
-
-static bool api_says(const struct inputs *in, const char *name)
-{
-	vec_foreach (const struct api_env *, e, &in->api.env)
-		if (str_eq(e->name, name))
-			return true;
-	return false;
-}
-
-/* What the API says goes before what the operator's configuration says. */
-static struct workload_env *environment(struct arena *a, const struct inputs *in, size_t *ret_n)
-{
-	struct workload_env level = { ENV_LOG_LEVEL, log_level(&in->conf) };
-	struct workload_env *env;
-	struct vec ours = { 0 };
-
-	if (level.value)
-		vec_add(a, &ours, &level);
-	observe_environment(in, &ours);
-	portal_environment(in, &ours);
-	env = arena_alloc(a, (in->api.env.n + ours.n + 1) * sizeof(*env));
-	vec_foreach (const struct api_env *, e, &in->api.env)
-		env[(*ret_n)++] = (struct workload_env){ e->name, e->value };
-	vec_foreach (const struct workload_env *, e, &ours)
-		if (!api_says(in, e->name))
-			env[(*ret_n)++] = *e;
-	return env;
 }
 
 static const char *image_by_digest(struct arena *a, const struct image *image)
@@ -132,95 +87,18 @@ static struct vec pull_secrets(
 	return ret;
 }
 
-static bool is_mount(const struct json *v)
+static void set_image(
+	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
 {
-	const char *name = json_get_str(v, "name");
+	const struct vec names = pull_secrets(p, in, image);
+	struct json *secrets = json_array(p->arena);
 
-	return name && str_starts(name, "mount-");
-}
-
-/* Without what the API server adds. */
-static struct json *volume_as_applied(struct arena *a, const struct json *live)
-{
-	struct json *volume = json_dup(a, live);
-
-	json_remove(json_sub(a, volume, json_get(volume, "secret") ? "secret" : "configMap"),
-		"defaultMode");
-	return volume;
-}
-
-bool rollout_keeps_mounts(const struct plan *p, const struct inputs *in)
-{
-	/* Among the live ones may be Secrets. */
-	return in->own_findings.all.n > 0 && live(p, KIND_DEPLOYMENT) && !in->no_credentials;
-}
-
-/* A typing error in the namespace's own configuration takes no mount from a gateway. */
-static void keep_mounts(const struct plan *p, struct workload *ret)
-{
-	const struct json *template = json_path(live(p, KIND_DEPLOYMENT), "spec", "template", NULL);
-	const struct json *spec = json_get(template, "spec");
-	struct json *volumes = json_array(p->arena);
-	struct json *mounts = json_array(p->arena);
-
-	json_foreach (v, json_get(spec, "volumes"))
-		if (is_mount(v))
-			json_add(volumes, volume_as_applied(p->arena, v));
-	json_foreach (c, json_get(spec, "containers")) {
-		if (!str_eq(json_get_str(c, "name"), names_gateway_container(p->arena, ret->api)))
-			continue;
-		json_foreach (m, json_get(c, "volumeMounts"))
-			if (is_mount(m))
-				json_add(mounts, json_dup(p->arena, m));
-		ret->env_from = json_get(c, "envFrom");
-	}
-	ret->volumes = volumes;
-	ret->volume_mounts = mounts;
-	ret->host_aliases = json_get(spec, "hostAliases");
-	ret->mounts_hash = meta_annotation(template, ANNOTATION_MOUNTS);
-}
-
-static void fill(
-	struct plan *p, const struct inputs *in, const struct image *image, struct workload *ret)
-{
-	const struct conf *c = &in->conf;
-	int64_t least = in->api.replicas > 0 ? in->api.replicas : 1;
-
-	*ret = (struct workload){
-		.api = in->name,
-		.image = image_by_digest(p->arena, image),
-		.image_is_immutable = image->digest != NULL,
-		.pull_secrets = pull_secrets(p, in, image),
-		.replicas = replicas(p, in),
-		.min_replicas = least,
-		.max_replicas = c->max_replicas > least ? c->max_replicas : least,
-		.metrics = c->metrics,
-		.cpu_percent = c->cpu_percent,
-		.request_cpu = c->gateway.request_cpu,
-		.request_memory = c->gateway.request_memory,
-		.limit_cpu = c->gateway.limit_cpu,
-		.limit_memory = c->gateway.limit_memory,
-		.readiness_delay_s = c->readiness.delay_s,
-		.readiness_period_s = c->readiness.period_s,
-		.liveness_delay_s = c->liveness.delay_s,
-		.liveness_period_s = c->liveness.period_s,
-		.http_port = c->http_port,
-		.https_port = c->https_port,
-		.metrics_port = 9797,
-		.observable = c->observability,
-		.load_balancer = c->mode == OPERATOR_DEFAULT,
-		.sidecars = in->sidecars,
-		.client_trust = in->scan.asks_for_client_certificates,
-		.backend_jwt = in->conf.backend_jwt,
-	};
-	ret->env = environment(p->arena, in, &ret->n_env);
-	mounts_fill(in, ret);
-	if (rollout_keeps_mounts(p, in))
-		keep_mounts(p, ret);
-	observe_fill(in, ret);
-	if (!in->no_credentials)
-		replicas_fill(in, ret);
-	credentials_fill(in, ret);
+	vec_foreach (const char *, name, &names)
+		json_add(secrets, json_format(p->arena, "{'name':%s}", name));
+	json_set(p->arena, pod->spec, "imagePullSecrets", names.n > 0 ? secrets : NULL);
+	json_set_str(p->arena, pod->gateway, "image", image_by_digest(p->arena, image));
+	json_set_str(p->arena, pod->gateway, "imagePullPolicy",
+		image->digest ? "IfNotPresent" : "Always");
 }
 
 static const char *spec_hash(struct arena *a, const struct json *deployment)
@@ -231,23 +109,8 @@ static const char *spec_hash(struct arena *a, const struct json *deployment)
 	return arena_dupn(a, json_sha256(a, spec), 16);
 }
 
-/* The gateway's Service has the API's name, and Kubernetes would refuse it only after the build.
- * One that exists has a name that this server accepts. */
-static void check_name(struct inputs *in)
-{
-	struct child service;
-
-	if (in->conf.deploy && !name_is_service(in->name) &&
-		!world_child(in->world, KIND_SERVICE, in->name, &service))
-		problem(in, &in->not_accepted, REASON_INVALID_FIELD,
-			"metadata.name: \"%s\" cannot be the name of the gateway's Service: create the API again with at most 63 lower-case letters, digits and \"-\", a letter first",
-			in->name);
-}
-
 void rollout_check(struct inputs *in)
 {
-	check_name(in);
-	replicas_check(in);
 	if (in->api.replicas > in->conf.max_replicas)
 		finding_add(&in->findings, FINDING_ADJUSTED, "spec.replicas",
 			"is %lld, more than the autoscaler's %lld of the configuration (mgwMaxReplicas); that is raised to it",
@@ -265,23 +128,23 @@ static bool scales(const struct plan *p, const char *autoscaler)
 	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), "Available");
 }
 
-void rollout_apply(struct plan *p, const struct inputs *in, const struct image *image)
+void rollout_apply(
+	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
 {
 	struct json *deployment;
 	struct json *autoscaler;
-	struct workload w;
 
 	if (backends_hold_rollout(p, in, live(p, KIND_DEPLOYMENT)))
 		return;
-	fill(p, in, image, &w);
-	deployment = workload_deployment(p->arena, &w);
+	set_image(p, in, image, pod);
+	deployment = workload_deployment(in, pod, replicas(p, in));
 	backends_annotate(in, deployment);
 	json_set_str(p->arena,
 		json_sub(p->arena, json_sub(p->arena, deployment, "metadata"), "annotations"),
 		ANNOTATION_SPEC, spec_hash(p->arena, deployment));
 	plan_apply(p, deployment, 0);
-	plan_apply(p, workload_service(p->arena, &w), 0);
-	autoscaler = workload_hpa(p->arena, &w);
+	plan_apply(p, workload_service(in), 0);
+	autoscaler = workload_hpa(in);
 	if (scales(p, ref_of(autoscaler).name))
 		plan_apply(p, autoscaler, 0);
 	expose_apply(p, in);

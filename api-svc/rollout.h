@@ -7,7 +7,7 @@
 struct inputs;
 struct needs;
 struct plan;
-struct world;
+struct pod;
 
 /* The image to run. */
 struct image {
@@ -17,16 +17,14 @@ struct image {
 };
 
 /* Children that the last pass recorded, to look at their status. */
-void rollout_need(const struct world *w, struct needs *n);
+void rollout_need(const struct inputs *in, struct needs *n);
 
 /* Fields that ask for more than the configuration allows become findings. */
 void rollout_check(struct inputs *in);
 
 /* Applies Deployment, Service, HPA, and what brings requests to them, for the image. */
-void rollout_apply(struct plan *p, const struct inputs *in, const struct image *image);
-
-/* The namespace's own mgw-deployment-configs has errors: the gateway keeps the mounts it has. */
-bool rollout_keeps_mounts(const struct plan *p, const struct inputs *in);
+void rollout_apply(
+	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod);
 
 /* Conditions Programmed and Exposed and status.endpoint, from the live objects. Call after
  * rollout_apply if that is called at all. */

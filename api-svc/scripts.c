@@ -21,18 +21,18 @@ static void add_entry(struct inputs *in, const char *map, const struct json *ent
 	const char *text = json_str(entry);
 
 	if (!str_ends(name, ".lua") || !text)
-		problem(in, &in->not_accepted, REASON_INVALID_DEFINITION,
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
 			"ConfigMap \"%s\" of spec.definition.hooks, entry \"%.100s\": expected scripts, as "
 			"\"tenant.lua\"",
 			map, name);
 	else if (is_taken(in, name))
-		problem(in, &in->not_accepted, REASON_INVALID_DEFINITION,
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
 			"ConfigMap \"%s\" of spec.definition.hooks, entry \"%.100s\": another one has a script "
 			"of that name",
 			map, name);
 	else
 		in->scripts[in->n_scripts++] =
-			(struct toolkit_document){ name, text, strlen(text) };
+			(struct toolkit_document){ .name = name, text, strlen(text) };
 }
 
 static const struct json *find(const struct world *w, struct inputs *in, const char *map)
@@ -40,15 +40,16 @@ static const struct json *find(const struct world *w, struct inputs *in, const c
 	const struct object *o = world_find(w, KIND_CONFIG_MAP, in->ns, map);
 
 	if (o && !o->json)
-		problem(in, &in->not_resolved, REASON_CONFIG_MAP_NOT_FOUND,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_CONFIG_MAP_NOT_FOUND,
 			"ConfigMap \"%s\" of spec.definition.hooks not found in namespace \"%s\"; create it with "
 			"the scripts as its entries",
 			map, in->ns);
 	return o ? json_get(o->json, "data") : NULL;
 }
 
-void scripts_find(const struct world *w, struct inputs *in)
+void scripts_find(struct inputs *in)
 {
+	const struct world *w = in->world;
 	size_t n = 0;
 
 	vec_foreach (const char *, map, &in->api.hooks)

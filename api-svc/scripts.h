@@ -5,9 +5,8 @@
 
 struct inputs;
 struct needs;
-struct world;
 
-void scripts_find(const struct world *w, struct inputs *in);
+void scripts_find(struct inputs *in);
 void scripts_need(const struct inputs *in, struct needs *n);
 
 #endif

@@ -2,6 +2,8 @@
 
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
+#include "api-svc/pod.h"
+#include "api-svc/workload.h"
 #include "lib/api/finding.h"
 #include "lib/api/grant.h"
 #include "lib/api/targetendpoint.h"
@@ -12,7 +14,6 @@
 #include "lib/plan/world.h"
 
 enum {
-	METRICS_PORT = 9797,
 	/* A gateway that is told to end serves on for up to 24 s; its backend must outlast it. */
 	LINGER_S = 25,
 };
@@ -35,7 +36,8 @@ bool targets_have_port(const struct inputs *in, int64_t port)
 
 static const char *who_has_port(const struct inputs *in, int64_t port)
 {
-	if (port == in->conf.http_port || port == in->conf.https_port || port == METRICS_PORT)
+	if (port == in->conf.http_port || port == in->conf.https_port ||
+		port == GATEWAY_METRICS_PORT)
 		return "the gateway";
 	return container_with_port(in->sidecars, port);
 }
@@ -56,7 +58,7 @@ static bool fits(struct inputs *in, const struct target_endpoint *te)
 
 		if (!other)
 			continue;
-		problem(in, &in->not_resolved, REASON_SIDECAR_CONFLICT,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SIDECAR_CONFLICT,
 			"TargetEndpoint \"%s\" runs in the gateway's pod and listens on port %lld there, which %s "
 			"uses; choose another targetPort, or mode privateJet",
 			te->name, (long long)p->target_port, other);
@@ -64,7 +66,7 @@ static bool fits(struct inputs *in, const struct target_endpoint *te)
 	}
 	if (!is_name_taken(in, te->container_name))
 		return true;
-	problem(in, &in->not_resolved, REASON_SIDECAR_CONFLICT,
+	inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SIDECAR_CONFLICT,
 		"TargetEndpoint \"%s\" runs in the gateway's pod, which has a container \"%s\" already; "
 		"choose another spec.deploy.name",
 		te->name, te->container_name);
@@ -95,7 +97,7 @@ static bool is_usable(
 	struct findings f;
 
 	if (!object_exists(o)) {
-		problem(in, &in->not_resolved, REASON_TARGET_ENDPOINT_NOT_FOUND,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_TARGET_ENDPOINT_NOT_FOUND,
 			"TargetEndpoint \"%s\" not found in namespace \"%s\"; create it, or write a URL with its scheme",
 			ref.name, ref.ns);
 		return false;
@@ -104,7 +106,7 @@ static bool is_usable(
 	target_endpoint_decode(in->arena, o->json, ret, &f);
 	if (!findings_fatal(&f))
 		return true;
-	problem(in, &in->not_resolved, REASON_TARGET_ENDPOINT_INVALID,
+	inputs_problem(in, PROBLEM_UNRESOLVED, REASON_TARGET_ENDPOINT_INVALID,
 		"TargetEndpoint \"%s\" in namespace \"%s\": %s", ref.name, ref.ns,
 		findings_fatal_text(&f));
 	return false;
@@ -128,7 +130,7 @@ static bool is_permitted(const struct world *w, const struct inputs *in, struct 
 
 static void not_permitted(struct inputs *in, struct ref ref)
 {
-	problem(in, &in->not_resolved, REASON_REF_NOT_PERMITTED,
+	inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 		"TargetEndpoint \"%s\" is in namespace \"%s\", which does not permit APIs of namespace \"%s\" to "
 		"name it; create a ReferenceGrant in \"%s\" (from group wso2.com, kind API, namespace %s, to group "
 		"wso2.com, kind TargetEndpoint), or let the operator's administrator add \"%s\" to "
@@ -170,16 +172,20 @@ static void read_target(const struct world *w, struct inputs *in, const char *na
 		use(w, in, name, is_known(in, ref), &te);
 }
 
-void targets_read(const struct world *w, struct inputs *in)
+void targets_read(struct inputs *in)
 {
+	const struct world *w = in->world;
+
 	in->endpoints = arena_alloc(w->arena, in->scan.endpoints.n * sizeof(*in->endpoints) + 1);
 	in->sidecars = json_array(w->arena);
 	for (size_t i = 0; i < in->scan.endpoints.n; i++)
 		read_target(w, in, in->scan.endpoints.at[i]);
 }
 
-void targets_need(const struct world *w, const struct inputs *in, struct needs *n)
+void targets_need(const struct inputs *in, struct needs *n)
 {
+	const struct world *w = in->world;
+
 	for (size_t i = 0; i < in->scan.endpoints.n; i++) {
 		struct ref ref = names_target_endpoint(w->arena, in->ns, in->scan.endpoints.at[i]);
 
@@ -189,4 +195,9 @@ void targets_need(const struct world *w, const struct inputs *in, struct needs *
 		if (!str_eq(ref.ns, in->ns) && !is_shared(&in->conf, ref.ns))
 			need_input(n, KIND_REFERENCE_GRANT, ref.ns, ALL_NAMES);
 	}
+}
+
+void targets_fill(const struct inputs *in, struct pod *pod)
+{
+	pod->sidecars = json_dup(in->arena, in->sidecars);
 }

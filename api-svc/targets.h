@@ -8,16 +8,18 @@
 
 struct inputs;
 struct needs;
-struct world;
+struct pod;
 
 /* Fills in->endpoints and in->sidecars from in->scan. What is missing, not permitted or does not
- * fit beside the gateway becomes in->not_resolved. */
-void targets_read(const struct world *w, struct inputs *in);
+ * fit beside the gateway becomes a problem. */
+void targets_read(struct inputs *in);
 
 /* After targets_read: a backend in the gateway's pod listens there. */
 bool targets_have_port(const struct inputs *in, int64_t port);
 
 /* Asks for what targets_read looks for. */
-void targets_need(const struct world *w, const struct inputs *in, struct needs *n);
+void targets_need(const struct inputs *in, struct needs *n);
+
+void targets_fill(const struct inputs *in, struct pod *pod);
 
 #endif

@@ -131,14 +131,15 @@ static void add_missing(const struct world *w, struct inputs *in, const char *ti
 {
 	vec_add(w->arena, &in->missing_tiers, (void *)(uintptr_t)tier);
 	if (!in->api.image && was_built_with(w, in, tier))
-		problem(in, &in->not_resolved, REASON_POLICY_NOT_FOUND,
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_POLICY_NOT_FOUND,
 			"throttling tier \"%s\" has no policy any more; the gateway goes on with the one that it was built "
 			"with: %s",
 			tier, remedy(w, in->ns, &tier, 1));
 }
 
-void tiers_read(const struct world *w, struct inputs *in)
+void tiers_read(struct inputs *in)
 {
+	const struct world *w = in->world;
 	const struct toolkit_names *tiers = &in->scan.tiers;
 	struct policies *all = arena_alloc(w->arena, sizeof(*all));
 	struct policies defaults;
@@ -160,8 +161,9 @@ void tiers_read(const struct world *w, struct inputs *in)
 	in->policies = all;
 }
 
-void tiers_need(const struct world *w, const struct inputs *in, struct needs *n)
+void tiers_need(const struct inputs *in, struct needs *n)
 {
+	const struct world *w = in->world;
 	const struct toolkit_names *tiers = &in->scan.tiers;
 	struct policies defaults;
 	struct policy p;
@@ -203,7 +205,7 @@ void tiers_judge(struct plan *p, const struct inputs *in)
 			str_addf(&s, "%s\"%s\"", s.len > 0 ? ", " : "", name);
 	plan_condition(p, COND_POLICIES_RESOLVED, "False", REASON_POLICY_NOT_FOUND,
 		"no policy for throttling tier %s; %s: %s", s.ptr,
-		str_eq(in->not_resolved.reason, REASON_POLICY_NOT_FOUND)
+		str_eq(inputs_problems(in, PROBLEM_UNRESOLVED).reason, REASON_POLICY_NOT_FOUND)
 			? "the gateway goes on with what it was built with"
 			: "calls under it are answered 500 until there is",
 		remedy(p->world, in->ns, (const char *const *)in->missing_tiers.at,

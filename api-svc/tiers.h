@@ -11,15 +11,14 @@
 struct inputs;
 struct needs;
 struct plan;
-struct world;
 
 /* Fills in->policies and in->missing_tiers from what documents name. A tier that the last build had
  * a policy for is a problem of ResolvedRefs when that is gone: the last image serves on. Any other
  * that is missing is built in all the same, and its calls are refused by the gateway. */
-void tiers_read(const struct world *w, struct inputs *in);
+void tiers_read(struct inputs *in);
 
 /* Asks for what tiers_read looks for. */
-void tiers_need(const struct world *w, const struct inputs *in, struct needs *n);
+void tiers_need(const struct inputs *in, struct needs *n);
 
 /* Condition PoliciesResolved; none if documents name no tier. */
 void tiers_judge(struct plan *p, const struct inputs *in);

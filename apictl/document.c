@@ -7,6 +7,7 @@
 #include "apictl/path.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/gzip.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
@@ -90,11 +91,17 @@ bool document_read(struct arena *a, const char *path, struct document *ret, stru
 			strerror(errno)); // NOLINT(concurrency-mt-unsafe)
 	if (S_ISDIR(st.st_mode) && !find_in_project(a, path, &d.path, err))
 		return false;
-	if (!path_read(a, d.path, &d.text, &d.n, err) || !path_check_text(d.path, d.text, d.n, err))
+	if (!path_read(a, d.path, &d.text, &d.n, err))
+		return false;
+	if (!gzip_unpack(a, &d.text, &d.n, TOOLKIT_MAX_DOCUMENT_BYTES, err))
+		return err_wrap(err, "%s", d.path);
+	if (!path_check_text(d.path, d.text, d.n, err))
 		return false;
 	if (d.n > DOCUMENT_MAX)
+		d.packed = gzip_pack(a, d.text, d.n, &d.packed_n);
+	if (d.packed_n > DOCUMENT_MAX)
 		return err_set(err, ERR_INVALID,
-			"%s: larger than %d bytes, which is what a ConfigMap can hold; split the API or leave out examples",
+			"%s: larger than %d bytes even in gzip, which is what a ConfigMap can hold; split the API or leave out examples",
 			d.path, DOCUMENT_MAX);
 	if (strspn(d.text, " \t\r\n") == d.n)
 		return err_set(
@@ -114,7 +121,7 @@ static bool compiles(struct arena *a, const struct vec *documents, struct err *e
 	size_t n = 0;
 
 	vec_foreach (const struct document *, d, documents)
-		texts[n++] = (struct toolkit_document){ d->path, d->text, d->n };
+		texts[n++] = (struct toolkit_document){ .name = d->path, d->text, d->n };
 	toolkit_scan(a, texts, n, &scan);
 	vec_foreach (const struct toolkit_diagnostic *, d, &scan.diagnostics.list)
 		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));

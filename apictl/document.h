@@ -21,6 +21,8 @@ struct document {
 	const char *key;  /* file name, as the key of a ConfigMap's entry */
 	const char *text;
 	size_t n;
+	const char *packed; /* gzip, if the text is too large for a ConfigMap; else NULL */
+	size_t packed_n;
 };
 
 /* A file, or the folder of an API Manager project. Refused, with what to do about it: missing,

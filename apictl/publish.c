@@ -6,6 +6,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -135,21 +136,19 @@ static bool apply(struct cli *cli, struct json *body, const struct json *live, s
 }
 
 static struct json *configmap_body(
-	struct cli *cli, const char *name, const char *key, const char *text)
+	struct cli *cli, const char *name, const char *key, const struct document *d)
 {
-	struct json *body = json_format(cli->arena,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s},'data':{}}",
-		name, cli->ns);
-
-	json_set_str(cli->arena, json_sub(cli->arena, body, "data"), key, text);
-	return body;
+	return json_format(cli->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s},%s:{%s:%s}}",
+		name, cli->ns, d->packed ? "binaryData" : "data", key,
+		d->packed ? base64_encode(cli->arena, d->packed, d->packed_n) : d->text);
 }
 
 /* Marked as created by apictl, so that it is deleted with the API. */
 static bool create_document(
 	struct cli *cli, const char *name, const struct document *d, struct err *err)
 {
-	struct json *body = configmap_body(cli, name, d->key, d->text);
+	struct json *body = configmap_body(cli, name, d->key, d);
 	struct json *metadata = json_sub(cli->arena, body, "metadata");
 
 	json_set_str(cli->arena, json_sub(cli->arena, metadata, "annotations"),
@@ -163,7 +162,7 @@ static bool replace_document(
 	struct cli *cli, const struct json *live, const struct document *d, struct err *err)
 {
 	struct ref ref = ref_of(live);
-	struct json *body = configmap_body(cli, ref.name, d->key, d->text);
+	struct json *body = configmap_body(cli, ref.name, d->key, d);
 	struct json *metadata = json_sub(cli->arena, body, "metadata");
 
 	json_set(cli->arena, metadata, "labels",
@@ -177,14 +176,14 @@ static bool replace_document(
 bool publish_document(struct cli *cli, const char *name, const struct document *d,
 	const struct json *live, struct err *err)
 {
-	const struct json *data = json_get(live, "data");
+	const struct json *data = json_get(live, d->packed ? "binaryData" : "data");
 
 	if (!live)
 		return create_document(cli, name, d, err);
 	/* Another key would stand beside the one that another field manager owns. */
-	if (json_len(data) == 1 && !json_len(json_get(live, "binaryData")))
-		return apply(cli, configmap_body(cli, name, json_key(json_first(data)), d->text),
-			live, err);
+	if (json_len(data) == 1 && !json_len(json_get(live, d->packed ? "data" : "binaryData")))
+		return apply(
+			cli, configmap_body(cli, name, json_key(json_first(data)), d), live, err);
 	return replace_document(cli, live, d, err);
 }
 

@@ -124,13 +124,15 @@ char *toolkit_canonical(struct arena *a, const struct toolkit_document *d,
 	const struct toolkit_endpoint_ref *endpoints, size_t n_endpoints)
 {
 	struct rewriting w = { .a = a, .endpoints = endpoints, .n = n_endpoints };
-	struct json *root;
+	struct toolkit_document parsed = *d;
+	const struct json *root;
 	struct json *copy;
 	struct err ignored;
 
-	if (d->n > TOOLKIT_MAX_DOCUMENT_BYTES)
+	if (!toolkit_parse(a, &parsed, &ignored))
 		return NULL;
-	root = yaml_parse(a, d->text, d->n, &w.lines, &ignored);
+	root = parsed.root;
+	w.lines = parsed.lines;
 	if (!json_is_object(root))
 		return NULL;
 	copy = with_texts(&w, root, rewritten(&w, root));

@@ -84,7 +84,8 @@ bool folder_make(const char *path, struct err *err)
 
 static bool is_document(const char *name)
 {
-	return str_ends(name, ".yaml") || str_ends(name, ".yml") || str_ends(name, ".json");
+	return str_ends(name, ".yaml") || str_ends(name, ".yml") || str_ends(name, ".json") ||
+	       str_ends(name, ".gz");
 }
 
 static bool is_script(const char *name)

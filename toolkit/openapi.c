@@ -2,6 +2,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/gzip.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
@@ -28,23 +29,31 @@ static void tell_syntax(struct reader *r, const char *message)
 	}
 }
 
-static struct json *parse(struct reader *r, const struct toolkit_document *d)
+bool toolkit_parse(struct arena *a, struct toolkit_document *d, struct err *err)
 {
-	struct yaml_lines *lines = NULL;
-	struct json *root;
+	if (d->root)
+		return true;
+	if (!gzip_unpack(a, &d->text, &d->n, TOOLKIT_MAX_DOCUMENT_BYTES, err))
+		return false;
+	if (d->n > TOOLKIT_MAX_DOCUMENT_BYTES)
+		return err_set(err, ERR_LIMIT, "the document has %zu bytes, the limit is %d", d->n,
+			TOOLKIT_MAX_DOCUMENT_BYTES);
+	d->root = yaml_parse(a, d->text, d->n, &d->lines, err);
+	return d->root != NULL;
+}
+
+static const struct json *parse(struct reader *r, const struct toolkit_document *given)
+{
+	struct toolkit_document d = *given;
 	struct err err;
 
-	if (d->n > TOOLKIT_MAX_DOCUMENT_BYTES) {
-		refuse(r, "LimitExceeded", (struct place){ .path = "" },
-			"the document has %zu bytes, the limit is %d", d->n,
-			TOOLKIT_MAX_DOCUMENT_BYTES);
-		return NULL;
-	}
-	root = yaml_parse(r->a, d->text, d->n, &lines, &err);
-	r->lines = lines;
-	if (!root)
+	if (toolkit_parse(r->a, &d, &err))
+		r->lines = d.lines;
+	else if (d.n > TOOLKIT_MAX_DOCUMENT_BYTES)
+		refuse(r, "LimitExceeded", (struct place){ .path = "" }, "%s", err.msg);
+	else
 		tell_syntax(r, err.msg);
-	return root;
+	return d.root;
 }
 
 /* ---- which OpenAPI ---- */

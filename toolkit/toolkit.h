@@ -26,10 +26,11 @@ struct contract_assertion;
 struct err;
 struct json;
 struct policies;
+struct yaml_lines;
 
 enum {
 	TOOLKIT_MAX_DOCUMENTS = 1000,
-	TOOLKIT_MAX_DOCUMENT_BYTES = 5 * 1024 * 1024,
+	TOOLKIT_MAX_DOCUMENT_BYTES = 10 * 1024 * 1024,
 	TOOLKIT_MAX_DIAGNOSTICS = 200, /* further ones are counted, not kept */
 };
 
@@ -67,7 +68,12 @@ struct toolkit_document {
 	const char *name; /* of the ConfigMap or file, for messages */
 	const char *text;
 	size_t n;
+	const struct json *root; /* of toolkit_parse; NULL: each function parses the text */
+	struct yaml_lines *lines;
 };
+
+/* Parses the text once for all later calls. False: toolkit_scan will say what is wrong with it. */
+bool toolkit_parse(struct arena *a, struct toolkit_document *d, struct err *err);
 
 /* A certificate or public key as lib/x509 reads it. The dates count for a bare public key, a
  * certificate brings its own. */

@@ -47,6 +47,7 @@ BEGIN {
 	foreign["nats.h"] = "lib/bus"
 	foreign["openssl/"] = "lib/base lib/x509 lib/kube lib/bus portal/token gateway/core gateway/nginx gateway/module gateway/launcher"
 	foreign["lua.h"] = foreign["lauxlib.h"] = foreign["lualib.h"] = "gateway/hook"
+	foreign["zlib.h"] = "lib/base"
 	foreign["zip.h"] = "portal/project"
 	foreign["expat.h"] = "gateway/core portal/token"
 	foreign["protobuf-c/"] = "lib/msg"

@@ -151,12 +151,13 @@ struct json *json_prune(struct json *v)
 
 struct json *json_format(struct arena *a, const char *template, ...)
 {
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct json *v;
 	struct err err;
 	struct str s;
 	va_list ap;
 
-	str_init(&s, a, JSON_MAX_TEXT);
+	str_init(&s, scratch, JSON_MAX_TEXT);
 	va_start(ap, template);
 	for (const char *p = template; *p; p++) {
 		if (*p != '%') {
@@ -179,7 +180,7 @@ struct json *json_format(struct arena *a, const char *template, ...)
 		case 'j': {
 			const struct json *sub = va_arg(ap, const struct json *);
 
-			str_add(&s, sub ? json_text(a, sub) : "null");
+			str_add(&s, sub ? json_text(scratch, sub) : "null");
 			break;
 		}
 		default:

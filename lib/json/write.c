@@ -120,7 +120,8 @@ char *json_canonical(struct arena *a, const struct json *v)
 
 char *json_sha256(struct arena *a, const struct json *v)
 {
-	const char *text = json_canonical(a, v);
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const char *text = json_canonical(scratch, v);
 
 	return sha256_hex(a, text, strlen(text));
 }

@@ -15,8 +15,15 @@
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 
+/* What a service keeps from one round of needs to the next, and for reconcile. */
+struct context {
+	struct arena *arena; /* lasts as long as the reconcile */
+	void *data;
+};
+
 struct world {
-	struct arena *arena;
+	struct arena *arena;	 /* for needs: released after each round */
+	struct context *context; /* NULL: nothing is kept */
 	struct ref root_ref;	 /* the object that a message told us to look at */
 	const struct json *root; /* NULL: it does not exist (any more) */
 	struct vec objects;	 /* struct object *: everything else that was asked for by name */

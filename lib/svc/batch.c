@@ -44,7 +44,7 @@ struct batch {
 	struct fiber *fibers[BATCH_MAX];
 	struct task tasks[BATCH_MAX];
 	size_t n;
-	size_t documents; /* bytes that passes under way decide about */
+	struct budget budget;
 };
 
 size_t batch_size(const struct service *s)
@@ -192,7 +192,7 @@ static void add_task(struct batch *b, const struct delivery *d)
 	}
 	t->rt.counts = (struct runtime_counts){ 0 };
 	t->rt.in_hand = d;
-	t->rt.all_documents = &b->documents;
+	t->rt.all = &b->budget;
 	t->rt.kept_alive_us = t->rt.clock.monotonic_us(t->rt.clock.self);
 	b->n++;
 }
@@ -244,6 +244,7 @@ static bool give_turns(struct batch *b)
 {
 	size_t left = 0;
 	bool some_ended = false;
+	const size_t read_before = b->budget.read;
 
 	for (struct task *t = b->tasks; t < b->tasks + b->n; t++) {
 		if (t->state == DONE)
@@ -256,7 +257,7 @@ static bool give_turns(struct batch *b)
 		left += t->state != DONE;
 	}
 	/* Who was waiting for the one that ended can begin now. */
-	if (left > 0 && !some_ended)
+	if (left > 0 && !some_ended && b->budget.read >= read_before)
 		b->wait.wait(b->wait.arg, TURN_MS);
 	return left > 0;
 }

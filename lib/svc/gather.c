@@ -216,6 +216,33 @@ static bool read_root(struct runtime *rt, struct world *w, const struct wake *wa
 	return known || get(rt, w, ret, 1, err);
 }
 
+/* Of what the service allocates, only the names and its context remain. */
+static void ask_service(struct runtime *rt, const struct world *w, struct needs *ret)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct needs asked = { .arena = scratch };
+	struct world view = *w;
+	struct arena *a = w->arena;
+
+	view.arena = scratch;
+	rt->service->needs(&view, &asked);
+	vec_foreach (const struct need *, x, &asked.refs) {
+		struct need *copy = arena_alloc(a, sizeof(*copy));
+
+		*copy = (struct need){
+			{ x->ref.kind, arena_dup(a, x->ref.ns), arena_dup(a, x->ref.name) }, x->role
+		};
+		vec_add(a, &ret->refs, copy);
+	}
+	vec_foreach (struct world_list *, l, &asked.lists) {
+		l->ns = arena_dup(a, l->ns);
+		l->selector = arena_dup(a, l->selector);
+		l->fields = arena_dup(a, l->fields);
+		l->containing = arena_dup(a, l->containing);
+		need_query(ret, l);
+	}
+}
+
 bool runtime_gather(struct runtime *rt, const struct wake *wake, struct world *w, struct err *err)
 {
 	struct object root = { .ref = wake->ref };
@@ -229,11 +256,14 @@ bool runtime_gather(struct runtime *rt, const struct wake *wake, struct world *w
 	if (!read_root(rt, w, wake, &root, err))
 		return false;
 	w->root = root.json;
+	w->context = arena_alloc(w->arena, sizeof(*w->context));
+	w->context->arena = w->arena;
+	runtime_wait_to_read(rt);
 	for (int round = 0; round < MAX_ROUNDS; round++) {
 		struct needs n = { .arena = w->arena };
 		bool grew = false;
 
-		rt->service->needs(w, &n);
+		ask_service(rt, w, &n);
 		need_moved_children(w, &n);
 		if (!read_objects(rt, w, &n, &grew, err) || !read_lists(rt, w, &n, &grew, err))
 			return false;

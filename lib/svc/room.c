@@ -4,8 +4,10 @@
 #include "lib/svc/runtime.h"
 
 enum {
-	/* Deciding about a document takes up to a hundred times its size until the pass ends. */
-	MAX_DOCUMENTS = 256 * 1024,
+	/* A parsed document takes some twenty times its size until the reconcile ends. */
+	MAX_PARSED = 1024 * 1024,
+	MAX_READ = 16 * 1024 * 1024,
+	UNREAD = 1024 * 1024, /* the most that a ConfigMap holds */
 };
 
 static size_t text_bytes(const struct json *texts)
@@ -24,29 +26,45 @@ static size_t document_bytes(const struct world *w)
 	vec_foreach (const struct object *, o, &w->objects)
 		if (o->ref.kind == KIND_CONFIG_MAP)
 			n += text_bytes(json_get(o->json, "data")) +
-			     text_bytes(json_get(o->json, "binaryData"));
+			     (json_get(o->json, "binaryData") ? MAX_PARSED : 0) /* perhaps gzip */;
 	return n;
+}
+
+static void budget_take(struct runtime *rt, size_t *own, size_t *all, size_t bytes, size_t max)
+{
+	/* A reconcile that waits occupies nothing, so that two never wait for each other. */
+	*all -= *own;
+	*own = 0;
+	while (bytes > 0 && *all > 0 && *all + bytes > max) {
+		runtime_keep_alive(rt);
+		fiber_wait();
+	}
+	*own = bytes;
+	*all += bytes;
+}
+
+void runtime_wait_to_read(struct runtime *rt)
+{
+	if (rt->all)
+		budget_take(rt, &rt->own.read, &rt->all->read, UNREAD, MAX_READ);
 }
 
 void runtime_wait_for_room(struct runtime *rt, const struct world *w)
 {
-	size_t bytes = document_bytes(w);
+	const size_t bytes = document_bytes(w);
 
-	if (!rt->all_documents || bytes == rt->documents)
+	if (!rt->all)
 		return;
-	/* A pass that waits occupies nothing, so that two of them never wait for each other. */
-	runtime_leave_room(rt);
-	while (*rt->all_documents > 0 && *rt->all_documents + bytes > MAX_DOCUMENTS) {
-		runtime_keep_alive(rt);
-		fiber_wait();
-	}
-	rt->documents = bytes;
-	*rt->all_documents += bytes;
+	/* A large one has parsed its documents already: it must not let others in meanwhile. */
+	if (bytes > 2 * rt->own.parsed)
+		budget_take(rt, &rt->own.parsed, &rt->all->parsed, bytes, MAX_PARSED);
+	budget_take(rt, &rt->own.read, &rt->all->read, 0, MAX_READ);
 }
 
 void runtime_leave_room(struct runtime *rt)
 {
-	if (rt->all_documents)
-		*rt->all_documents -= rt->documents;
-	rt->documents = 0;
+	if (!rt->all)
+		return;
+	budget_take(rt, &rt->own.read, &rt->all->read, 0, MAX_READ);
+	budget_take(rt, &rt->own.parsed, &rt->all->parsed, 0, MAX_PARSED);
 }

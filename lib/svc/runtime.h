@@ -25,6 +25,12 @@ struct vec;
 struct wake;
 struct world;
 
+/* Bytes of ConfigMaps. */
+struct budget {
+	size_t read; /* being read, or waiting to be parsed */
+	size_t parsed;
+};
+
 struct runtime {
 	const struct service *service;
 	struct kube_ops kube;
@@ -37,10 +43,8 @@ struct runtime {
 	const struct delivery
 		*in_hand; /* kept alive with bus.working during a long pass; NULL in tests */
 	int64_t kept_alive_us;
-	size_t documents;      /* bytes of ConfigMaps that this pass decides about */
-	size_t *all_documents; /* the same of all passes that take turns; NULL: there are no others
-				*/
-
+	struct budget own;  /* this reconcile's part of */
+	struct budget *all; /* that of all that take turns; NULL: there are no others */
 	struct runtime_counts {
 		uint64_t passes_done;
 		uint64_t passes_failed;
@@ -87,6 +91,7 @@ struct outcome runtime_fate(struct runtime *rt, const struct err *err, unsigned 
 
 /* Memory for passes that take turns: one that has read large documents waits here until others
  * have ended. One that is larger than all together may be runs without others. */
+void runtime_wait_to_read(struct runtime *rt);
 void runtime_wait_for_room(struct runtime *rt, const struct world *w);
 void runtime_leave_room(struct runtime *rt); /* once the pass' memory is free */
 

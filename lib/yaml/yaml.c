@@ -341,6 +341,11 @@ static struct json *value(struct reader *r, const yaml_event_t *e, int depth)
 {
 	const yaml_char_t *anchor = NULL;
 
+	if (r->lines && r->lines->n >= YAML_MAX_VALUES) {
+		refuse(r, &e->start_mark, ERR_LIMIT,
+			"more than 750,000 values: split the document, or leave out examples");
+		return NULL;
+	}
 	if (e->type == YAML_SCALAR_EVENT)
 		anchor = e->data.scalar.anchor;
 	else if (e->type == YAML_MAPPING_START_EVENT)

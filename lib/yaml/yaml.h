@@ -18,6 +18,10 @@ struct err;
 struct json;
 struct yaml_lines;
 
+enum {
+	YAML_MAX_VALUES = 750 * 1000, /* where lines are asked for; each takes some 130 bytes */
+};
+
 /* NULL on failure. ret_lines may be NULL. */
 struct json *yaml_parse(struct arena *a, const char *text, size_t n, struct yaml_lines **ret_lines,
 	struct err *err) MUST_CHECK;

@@ -40,7 +40,7 @@ static void print_all(struct arena *a, const struct toolkit_diagnostics *list)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct toolkit_document document = { "doc", (const char *)data, n };
+	struct toolkit_document document = { .name = "doc", (const char *)data, n };
 	struct toolkit_inputs in = { .documents = &document,
 		.n_documents = 1,
 		.securities = securities,

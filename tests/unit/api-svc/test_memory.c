@@ -24,7 +24,7 @@
 enum {
 	KB = 1000,
 	MIB = 1024 * 1024,
-	LIMIT_MIB = 256, /* deploy/controller-artifacts/api-svc.yaml */
+	LIMIT_MIB = 128, /* half of that in deploy/controller-artifacts/api-svc.yaml */
 	OTHERS_MIB = 32, /* the program, its libraries and connections, the memo */
 };
 
@@ -207,7 +207,7 @@ static void sixty_four_apis_of_200_kb_fit(void **state UNUSED)
 
 static void one_api_of_900_kb_fits_beside_others(void **state UNUSED)
 {
-	fits(4, 900 * KB);
+	fits(32, 900 * KB);
 }
 
 int main(void)

@@ -1,5 +1,5 @@
 /* What gateways and builds mount themselves is what lib/conf/mounts.c reserves. */
-#include "api-svc/workload.h"
+#include "api-svc/names.h"
 #include "builder-svc/job.h"
 #include "lib/api/build.h"
 #include "lib/api/finding.h"
@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
 #include "lib/json/json.h"
+#include "tests/support/served.h"
 #include "tests/support/unit.h"
 
 static bool is_free(struct arena *a, const char *path, const char *context)
@@ -37,16 +38,18 @@ static void assert_reserved(struct arena *a, const struct json *workload, const 
 static void no_mount_takes_a_path_of_the_gateway(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct workload w = { .api = "store",
-		.image = "gateway:1",
-		.client_trust = true,
-		.backend_jwt = true,
-		.usage_secret = "store-usage",
-		.replicas_host = "store" };
+	struct served *s = served_new(a);
 
-	vec_add(a, &w.credentials, arena_dup(a, "users"));
-	assert_true(is_free(a, "/mine", "default"));
-	assert_reserved(a, workload_deployment(a, &w), "default");
+	served_configure(s, "apim-config", "{'enabledJwtGenerator':'true','usageEvents':'true'}");
+	memory_put(&s->memory,
+		"{'kind':'Secret','metadata':{'namespace':'wso2-system','name':'apim-bus-credentials'},'data':{'gateway':'eA=='}}");
+	served_put(s, "Secret", BACKEND_JWT_SECRET, "'data':{'tls.key':'eA=='}");
+	memory_put(&s->memory,
+		"{'kind':'Secret','metadata':{'namespace':'shop','name':'mgw-replicas','labels':{'app.kubernetes.io/part-of':'apim.wso2.com'}},'data':{'key':'eA=='}}");
+	served_document(s, "v1", "x-wso2-mutual-ssl: optional");
+	served_settle(s);
+	assert_int_equal(json_len(json_path(served_template(s), "spec", "volumes", NULL)), 5);
+	assert_reserved(a, served_get(s, KIND_DEPLOYMENT, "store"), "default");
 }
 
 static void no_mount_takes_a_path_of_the_build(void **state UNUSED)

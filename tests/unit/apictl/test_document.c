@@ -118,8 +118,8 @@ static void a_file_that_no_configmap_can_hold_is_refused(void **state)
 	(void)state;
 	memset(text, '#', DOCUMENT_MAX + 1);
 	memcpy(text, GOOD, strlen(GOOD));
-	assert_false(document_read(a, file(a, "big.yaml", text, DOCUMENT_MAX + 1), &doc, &err));
-	assert_non_null(strstr(err.msg, "larger than"));
+	assert_true(document_read(a, file(a, "big.yaml", text, DOCUMENT_MAX + 1), &doc, &err));
+	assert_in_range(doc.packed_n, 1, DOCUMENT_MAX / 100);
 	text[strlen(GOOD) - 1] = '\n';
 	assert_true(document_read(a, file(a, "big.yaml", text, DOCUMENT_MAX), &doc, &err));
 }

@@ -117,8 +117,9 @@ static void a_failed_build_is_told_and_tried_again_later(void **state)
 	/* The second failure waits twice as long. */
 	job_ends(f, "online-store-kaniko", "Failed", "{'exitCode':1,'message':'again'}");
 	o = look(f);
-	assert_true(o.delay_ms >= 20000);
+	assert_false(o.again);
 	assert_true(result(f, &r));
+	assert_true(r.retry_at - f->memory.now_ms / 1000 >= 20);
 	assert_int_equal(r.attempts, 2);
 }
 

@@ -236,7 +236,7 @@ static void limits_are_errors_not_crashes(void **state)
 	(void)state;
 	assert_null(toolkit_compile(a, &none, &d));
 	assert_int_equal(d.errors, 1);
-	str_init(&s, a, 8 * 1024 * 1024);
+	str_init(&s, a, 2 * TOOLKIT_MAX_DOCUMENT_BYTES);
 	str_add(&s, HEAD BACKEND "paths:\n");
 	for (int i = 0; i <= CONTRACT_MAX_OPERATIONS; i++)
 		str_addf(&s, "  /p%d: {get: {}}\n", i);

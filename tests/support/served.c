@@ -1,0 +1,143 @@
+#include "tests/support/served.h"
+
+#include "api-svc/reconcile.h"
+#include "lib/api/build.h"
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "lib/msg/wake.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "lib/svc/log.h"
+#include "lib/svc/service.h"
+#include "tests/support/unit.h"
+
+static const struct service api_svc = {
+	.name = "api-svc", .needs = api_needs, .reconcile = api_reconcile
+};
+
+struct served *served_new(struct arena *a)
+{
+	struct served *s = arena_alloc(a, sizeof(*s));
+
+	s->arena = a;
+	memory_init(&s->memory, a);
+	s->rt = (struct runtime){ .service = &api_svc,
+		.kube = memory_kube(&s->memory),
+		.bus = memory_bus(&s->memory),
+		.clock = memory_clock(&s->memory),
+		.system_ns = "wso2-system",
+		.env = json_format(a, "{'TOOLKIT_IMAGE':'t:1','RUNTIME_IMAGE':'g:1'}") };
+	log_open("test", LOG_ERROR);
+	served_configure(s, "controller-config",
+		"{'dockerRegistry':'http://reg:5000/gw','operatorMode':'clusterIP'}");
+	served_spec(s, "{'definition':{'configmapName':'doc'},'replicas':1}");
+	served_document(s, "v1", "");
+	return s;
+}
+
+void served_put(struct served *s, const char *kind, const char *name, const char *members)
+{
+	memory_put(
+		&s->memory, arena_printf(s->arena,
+				    "{'kind':'%s','metadata':{'namespace':'shop','name':'%s'},%s}",
+				    kind, name, members));
+}
+
+void served_spec(struct served *s, const char *spec)
+{
+	served_put(s, "API", "store", arena_printf(s->arena, "'spec':%s", spec));
+}
+
+void served_configure(struct served *s, const char *config_map, const char *data)
+{
+	memory_put(&s->memory,
+		arena_printf(s->arena,
+			"{'kind':'ConfigMap','metadata':{'namespace':'wso2-system','name':'%s'},'data':%s}",
+			config_map, data));
+}
+
+const char *served_text(struct served *s, const char *version, const char *more)
+{
+	return arena_printf(s->arena,
+		"openapi: 3.0.0\ninfo: {title: t, version: %s}\nx-wso2-basePath: /%s\n"
+		"paths: {/x: {get: {responses: {default: {description: ok}}}}}\n%s%s%s\n",
+		version, version,
+		strstr(more, "security:") ? "" : "x-wso2-disable-security: true\n",
+		strstr(more, "urls:")
+			? ""
+			: "x-wso2-production-endpoints: {urls: [\"http://products\"]}\n",
+		more);
+}
+
+void served_document(struct served *s, const char *version, const char *more)
+{
+	served_put(s, "ConfigMap", "doc",
+		arena_printf(s->arena, "'data':{'a.yaml':%s}",
+			json_text(s->arena, json_string(s->arena, served_text(s, version, more)))));
+}
+
+void served_reconcile(struct served *s)
+{
+	const struct wake wake = { .ref = { KIND_API, "shop", "store" }, .cause = "test" };
+
+	assert_false(runtime_pass(&s->rt, s->arena, &wake, 1).again);
+}
+
+static void answer_build(struct served *s)
+{
+	struct arena *a = s->arena;
+	struct build_request r;
+
+	if (build_request_read(a, served_get(s, KIND_CONFIG_MAP, "store-dockerfile"), &r))
+		memory_put(&s->memory,
+			json_text(a,
+				json_format(a,
+					"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'store-dockerfile','annotations':{%s:%s}}}",
+					ANNOTATION_BUILD_RESULT,
+					build_result_text(
+						a, &(struct build_result){ .state = BUILD_READY,
+							   .input_hash = r.input_hash,
+							   .image = r.image,
+							   .force = build_force(a, &r),
+							   .digest = arena_printf(
+								   a, "sha256:%s", r.input_hash),
+							   .source = "build" }))));
+}
+
+void served_settle(struct served *s)
+{
+	served_reconcile(s);
+	answer_build(s);
+	served_reconcile(s);
+	if (served_template(s))
+		served_put(s, "Deployment", "store",
+			"'status':{'observedGeneration':1000,'replicas':1,'updatedReplicas':1,'availableReplicas':1,"
+			"'conditions':[{'type':'Progressing','reason':'NewReplicaSetAvailable'}]}");
+	served_reconcile(s);
+}
+
+const struct json *served_get(struct served *s, enum kind kind, const char *name)
+{
+	return memory_get(&s->memory, kind, "shop", name);
+}
+
+const struct json *served_status(struct served *s, const char *member)
+{
+	return json_path(served_get(s, KIND_API, "store"), "status", member, NULL);
+}
+
+const struct json *served_template(struct served *s)
+{
+	return json_path(served_get(s, KIND_DEPLOYMENT, "store"), "spec", "template", NULL);
+}
+
+void served_says(struct served *s, const char *type, const char *text)
+{
+	const struct json *c = status_condition(served_get(s, KIND_API, "store"), type);
+	const char *found = c ? arena_printf(s->arena, "%s %s: %s", json_get_str(c, "status"),
+					json_get_str(c, "reason"), json_get_str(c, "message"))
+			      : "absent";
+
+	if (!strstr(found, text))
+		fail_msg("%s is \"%s\", expected \"%s\"", type, found, text);
+}

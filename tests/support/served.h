@@ -1,0 +1,37 @@
+/* API "shop/store" with the document in ConfigMap "doc", reconciled by api-svc over memory. */
+#ifndef TESTS_SUPPORT_SERVED_H
+#define TESTS_SUPPORT_SERVED_H
+
+#include "lib/svc/runtime.h"
+#include "tests/support/memory.h"
+
+struct served {
+	struct arena *arena;
+	struct memory memory;
+	struct runtime rt;
+};
+
+struct served *served_new(struct arena *a);
+
+/* Merge JSON with single quotes into an object. members: what stands beside its metadata. */
+void served_put(struct served *s, const char *kind, const char *name, const char *members);
+void served_spec(struct served *s, const char *spec);
+void served_configure(struct served *s, const char *config_map, const char *data);
+
+/* An open API. more: further lines of YAML. */
+const char *served_text(struct served *s, const char *version, const char *more);
+void served_document(struct served *s, const char *version, const char *more);
+
+void served_reconcile(struct served *s);
+
+/* Reconciles, and plays builder-svc and the Deployment controller, until the API is rolled out. */
+void served_settle(struct served *s);
+
+const struct json *served_get(struct served *s, enum kind kind, const char *name);
+const struct json *served_status(struct served *s, const char *member);
+const struct json *served_template(struct served *s); /* of the gateway's pods */
+
+/* Fails unless "<status> <reason>: <message>" of the condition contains the text. */
+void served_says(struct served *s, const char *type, const char *text);
+
+#endif
