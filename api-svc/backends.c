@@ -49,10 +49,18 @@ static bool is_ready(const struct json *target_endpoint)
 	       str_eq(json_get_str(c, "status"), "True");
 }
 
+/* A message may quote the backend's log, which is not for another namespace. */
+static const char *backend_message(
+	const struct plan *p, const struct backend *b, const struct json *condition)
+{
+	return json_get_str(
+		condition, str_eq(b->ref.ns, p->world->root_ref.ns) ? "message" : "reason");
+}
+
 static void tell(struct plan *p, const struct backend *b, const struct json *target_endpoint)
 {
 	const struct json *c = status_condition(target_endpoint, COND_PROGRAMMED);
-	const char *message = json_get_str(c, "message");
+	const char *message = backend_message(p, b, c);
 
 	plan_condition(p, COND_PROGRAMMED,
 		str_eq(json_get_str(c, "status"), "False") ? "False" : "Unknown",
@@ -76,4 +84,19 @@ bool backends_hold_rollout(struct plan *p, const struct inputs *in, const struct
 		return true;
 	}
 	return false;
+}
+
+void backends_judge(struct plan *p, const struct inputs *in)
+{
+	vec_foreach (const struct backend *, b, &in->backends) {
+		const struct json *c = status_condition(
+			world_get(p->world, b->ref.kind, b->ref.ns, b->ref.name), COND_PROGRAMMED);
+
+		if (!str_eq(json_get_str(c, "status"), "False"))
+			continue;
+		plan_condition(p, COND_BACKENDS_READY, "False", REASON_TARGET_ENDPOINT_NOT_READY,
+			"TargetEndpoint \"%s/%s\": %s", b->ref.ns, b->ref.name,
+			backend_message(p, b, c));
+		return;
+	}
 }

@@ -21,4 +21,7 @@ void backends_annotate(const struct inputs *in, struct json *deployment);
  * Deployment has to stay as it is. */
 bool backends_hold_rollout(struct plan *p, const struct inputs *in, const struct json *live);
 
+/* Condition BackendsReady, if one has failed. */
+void backends_judge(struct plan *p, const struct inputs *in);
+
 #endif

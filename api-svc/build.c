@@ -15,6 +15,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -186,6 +187,17 @@ static void apply_conf(struct plan *p, const struct inputs *in)
 		0);
 }
 
+/* The registry may have pruned the image that runs: builder-svc asks it. */
+static const char *unpulled_digest(const struct inputs *in)
+{
+	const struct failure f = deployment_failure(in->world);
+
+	if (!str_eq(f.reason, REASON_IMAGE_PULL_FAILED) ||
+		!str_eq(f.container, names_gateway_container(in->arena, in->name)))
+		return NULL;
+	return json_str(json_path(in->world->root, "status", "image", "digest", NULL));
+}
+
 static void fill_request(
 	struct plan *p, const struct inputs *in, const struct build *b, struct build_request *ret)
 {
@@ -197,6 +209,7 @@ static void fill_request(
 		.override = in->api.override,
 		.attempt = in->api.update_timestamp,
 		.mounts = mounts_of_build(in),
+		.unpulled = unpulled_digest(in),
 	};
 }
 
@@ -280,7 +293,7 @@ static bool already_running(
 	const struct inputs *in, const struct build *b, const struct image *image)
 {
 	return image->digest && str_eq(image->input_hash, b->input_hash) &&
-	       str_eq(image->ref, b->image) && !in->api.override &&
+	       str_eq(image->ref, b->image) && !unpulled_digest(in) && !in->api.override &&
 	       str_empty(in->api.update_timestamp);
 }
 
@@ -328,13 +341,16 @@ void build_follow(struct plan *p, const struct inputs *in)
 		world_get(p->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(p->arena, in->name));
 	const struct condition *built = plan_condition_get(p, COND_BUILT);
 	struct build_result result = { .state = BUILD_READY };
-	struct build_request request;
+	struct build_request request = { 0 };
 	const bool noted = build_result_read(p->arena, map, &result);
 	const bool is_open = result.state != BUILD_READY ||
 			     (build_request_read(p->arena, map, &request) &&
 				     !(noted && build_answers(p->arena, &result, &request)));
 
-	if (!is_open && !str_eq(built->reason, REASON_BUILD_PENDING))
+	if (!is_open &&
+		!(request.unpulled && str_eq(request.unpulled, result.digest) &&
+			unpulled_digest(in)) &&
+		!str_eq(built->reason, REASON_BUILD_PENDING))
 		return;
 	plan_wake(p, "build.request", "the image is not built yet");
 	plan_revisit(p, result.since > 0 ? QUEUED_S : PLAN_POLL_S);

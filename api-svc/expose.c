@@ -192,6 +192,8 @@ void expose_need(const struct inputs *in, struct needs *n)
 		if (!is_served(in, r))
 			continue;
 		need_rivals(in, r, n);
+		if (r->kind == KIND_INGRESS)
+			need_input(n, KIND_SECRET, in->ns, in->conf.ingress.tls_secret);
 		if (r->kind == KIND_VIRTUAL_SERVICE)
 			need_input(n, KIND_ISTIO_GATEWAY, gateway.ns, gateway.name);
 	}
@@ -269,6 +271,11 @@ static bool refuse(struct plan *p, const struct route *r, const struct inputs *i
 			"Istio's Gateway \"%s\" not found in namespace \"%s\"; create it, or correct gatewayName in "
 			"ConfigMap istio-configs",
 			gateway.name, gateway.ns);
+	} else if (r->kind == KIND_INGRESS && in->conf.ingress.tls_secret &&
+		   !world_get(in->world, KIND_SECRET, in->ns, in->conf.ingress.tls_secret)) {
+		plan_condition(p, COND_EXPOSED, "False", REASON_SECRET_NOT_FOUND,
+			"Secret \"%s\" not found in namespace \"%s\"; create it with the certificate of %s, or correct tlsSecretName in ConfigMap ingress-configs",
+			in->conf.ingress.tls_secret, in->ns, r->host);
 	} else {
 		return false;
 	}
@@ -344,8 +351,9 @@ bool expose_judge(struct plan *p, const struct inputs *in)
 	}
 	vec_foreach (const struct route *, r, &wanted) {
 		judge_one(p, r, in);
-		json_set_str(p->arena, p->status, "endpoint", r->host);
 		c = plan_condition_get(p, COND_EXPOSED);
+		json_set_str(p->arena, p->status, "endpoint",
+			str_eq(c->reason, REASON_BASE_PATH_CONFLICT) ? "<pending>" : r->host);
 		if (!str_eq(c->status, "True"))
 			break;
 	}

@@ -1,12 +1,15 @@
 #include "api-svc/reconcile.h"
 
+#include "api-svc/backends.h"
 #include "api-svc/build.h"
 #include "api-svc/certificates.h"
 #include "api-svc/credentials.h"
 #include "api-svc/definitions.h"
 #include "api-svc/documents.h"
+#include "api-svc/expiry.h"
 #include "api-svc/expose.h"
 #include "api-svc/inputs.h"
+#include "api-svc/issuers.h"
 #include "api-svc/mounts.h"
 #include "api-svc/observe.h"
 #include "api-svc/pod.h"
@@ -38,7 +41,7 @@ enum {
 
 static const char *const announced[] = { COND_ACCEPTED, COND_RESOLVED_REFS, COND_BUILT,
 	COND_PROGRAMMED, COND_READY, COND_POLICIES_RESOLVED, COND_CONFIGURATION_VALID,
-	COND_UNUSED_FIELDS, NULL };
+	COND_UNUSED_FIELDS, COND_BACKENDS_READY, COND_KEYS_AVAILABLE, NULL };
 
 /* One part of a gateway. Each function may be NULL. */
 struct aspect {
@@ -58,10 +61,11 @@ static const struct aspect aspects[] = {
 	{ .read = setup_read, .need = setup_need, .fill = setup_fill },
 	{ .read = definitions_read, .need = definitions_need, .judge = warnings_judge },
 	{ .need = documents_need, .finish = documents_apply },
-	{ .read = securities_read, .need = securities_need },
+	{ .read = securities_read, .need = securities_need, .judge = expiry_judge },
+	{ .need = issuers_need, .judge = issuers_judge },
 	{ .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
 	{ .read = tiers_read, .need = tiers_need, .judge = tiers_judge },
-	{ .read = targets_read, .need = targets_need, .fill = targets_fill },
+	{ .read = targets_read, .need = targets_need, .fill = targets_fill, .judge = backends_judge },
 	{ .read = mounts_check, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
 	  .judge = mounts_judge, .finish = mounts_delete_unused },
 	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill },

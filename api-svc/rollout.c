@@ -9,6 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -34,6 +35,7 @@ void rollout_need(const struct inputs *in, struct needs *n)
 
 	need_input(n, KIND_SECRET, in->ns, PULL_SECRET);
 	need_recorded(w, n, KIND_DEPLOYMENT);
+	deployment_need_pods(w, n);
 	/* Its address is recorded; a Service that changes is read by the runtime. */
 	if (world_child(w, KIND_SERVICE, w->root_ref.name, &service) && str_empty(service.state))
 		need_recorded(w, n, KIND_SERVICE);
@@ -125,7 +127,21 @@ static bool scales(const struct plan *p, const char *autoscaler)
 	struct child c;
 
 	return world_child(p->world, KIND_HPA, autoscaler, &c) ||
-	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), "Available");
+	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), "Available") ||
+	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), REASON_SCALED_TO_ZERO);
+}
+
+/* Earlier releases set no terminationMessagePolicy. It comes with the next rollout, and causes
+ * none. */
+static struct json *avoid_rollout(struct plan *p, struct json *deployment)
+{
+	struct json *former = json_dup(p->arena, deployment);
+
+	deployment_drop_log_policy(p->arena, json_sub(p->arena, former, "spec"));
+	return str_eq(spec_hash(p->arena, former),
+		       meta_annotation(live(p, KIND_DEPLOYMENT), ANNOTATION_SPEC))
+		       ? former
+		       : deployment;
 }
 
 void rollout_apply(
@@ -137,7 +153,7 @@ void rollout_apply(
 	if (backends_hold_rollout(p, in, live(p, KIND_DEPLOYMENT)))
 		return;
 	set_image(p, in, image, pod);
-	deployment = workload_deployment(in, pod, replicas(p, in));
+	deployment = avoid_rollout(p, workload_deployment(in, pod, replicas(p, in)));
 	backends_annotate(in, deployment);
 	json_set_str(p->arena,
 		json_sub(p->arena, json_sub(p->arena, deployment, "metadata"), "annotations"),
@@ -159,7 +175,7 @@ static const char *wanted(const struct plan *p)
 	return NULL;
 }
 
-static void judge_deployment(struct plan *p)
+static void judge_deployment(struct plan *p, const struct inputs *in)
 {
 	const struct json *d = live(p, KIND_DEPLOYMENT);
 	const char *want = wanted(p);
@@ -171,6 +187,11 @@ static void judge_deployment(struct plan *p)
 	else if (!d || (want && !str_eq(want, meta_annotation(d, ANNOTATION_SPEC))))
 		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
 			"the gateway's Deployment is being rolled out");
+	else if (str_eq(state, REASON_SCALED_TO_ZERO) && in->api.replicas == 0)
+		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
+			"spec.replicas is 0: no gateway runs");
+	else if (deployment_report(p))
+		return;
 	else if (str_eq(state, "Available"))
 		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
 			"the gateway is rolled out and available");
@@ -223,14 +244,16 @@ static void judge_service(struct plan *p, const struct inputs *in)
 	} else {
 		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
 		plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING,
-			"the Service waits for a load balancer to give it an address");
+			"the Service waits for a load balancer to give it an address; if the cluster has none, set operatorMode to ingress or clusterIP in ConfigMap controller-config");
 	}
 }
 
 void rollout_judge(struct plan *p, const struct inputs *in)
 {
 	if (!plan_condition_get(p, COND_PROGRAMMED))
-		judge_deployment(p);
+		judge_deployment(p, in);
+	if (str_eq(plan_condition_get(p, COND_PROGRAMMED)->reason, REASON_PROGRESSING))
+		plan_revisit(p, PLAN_POLL_S);
 	if (!expose_judge(p, in))
 		judge_service(p, in);
 }

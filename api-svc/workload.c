@@ -38,7 +38,7 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 {
 	const struct conf *c = &in->conf;
 	struct arena *a = in->arena;
-	const struct json *id = json_number(a, 10001);
+	const struct json *id = c->cluster_user_ids ? NULL : json_number(a, 10001);
 
 	*ret = (struct pod){ .arena = a,
 		.labels = gateway_labels(in),
@@ -54,6 +54,7 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 		DRAIN_S, id);
 	ret->gateway = json_format(a,
 		"{'name':%s,'resources':%j,'startupProbe':%j,'readinessProbe':%j,'livenessProbe':%j,"
+		"'terminationMessagePolicy':'FallbackToLogsOnError',"
 		"'securityContext':{'runAsNonRoot':true,'runAsUser':%j,'runAsGroup':%j,"
 		"'allowPrivilegeEscalation':false,'readOnlyRootFilesystem':true,"
 		"'capabilities':{'drop':['ALL']}}}",

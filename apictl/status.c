@@ -94,6 +94,9 @@ static void add_remarks(struct cli *cli, struct table *t, const struct json *api
 		const char *bad;
 		const char *title;
 	} remarks[] = {
+		{ COND_BACKENDS_READY, "False", "backends" },
+		{ COND_KEYS_AVAILABLE, "False", "keys" },
+		{ COND_CERTIFICATES_VALID, "False", "certificates" },
 		{ COND_POLICIES_RESOLVED, "False", "policies" },
 		{ COND_CONFIGURATION_VALID, "False", "settings" },
 		{ COND_DOCUMENT_WARNINGS, "True", "warnings" },

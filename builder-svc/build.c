@@ -1,7 +1,7 @@
 #include "builder-svc/build.h"
 
 #include "builder-svc/job.h"
-#include "builder-svc/refusal.h"
+#include "builder-svc/note.h"
 #include "builder-svc/scene.h"
 #include "builder-svc/turn.h"
 #include "builder-svc/verdict.h"
@@ -20,8 +20,6 @@ enum {
 	ENDING_MS = 1000, /* its pod has ended, they say, but the server does not show it yet */
 	GONE_MS = 200,	  /* until a deleted Job has gone */
 	TRACEPARENT_LENGTH = 55,
-	RETRY_MIN_S = 10,
-	RETRY_MAX_S = 300,
 };
 
 void build_needs(const struct world *w, struct needs *n)
@@ -33,99 +31,7 @@ void build_needs(const struct world *w, struct needs *n)
 	turn_needs(&s, n);
 }
 
-/* ---- what is told ---- */
-
-/* Writes the result beside the request, if it says something new. uid: a ConfigMap that was deleted
- * meanwhile is not made again by this; resourceVersion: nor is a request answered that was not
- * read. */
-static bool note(const struct scene *s, struct plan *p, struct build_result r)
-{
-	const struct ref *root = &s->w->root_ref;
-	struct json *annotations = json_object(p->arena);
-	char *text;
-
-	r.input_hash = s->request.input_hash;
-	r.image = s->request.image;
-	r.force = *build_force(p->arena, &s->request) ? build_force(p->arena, &s->request) : NULL;
-	/* Even of an image that needed none: whoever slept must not make the next request's Job
-	 * the first. */
-	if (!r.job)
-		r.job = s->job_name;
-	text = build_result_text(p->arena, &r);
-	if (str_eq(text, meta_annotation(s->config_map, ANNOTATION_BUILD_RESULT)))
-		return false;
-	json_set_str(p->arena, annotations, ANNOTATION_BUILD_RESULT, text);
-	plan_apply(p,
-		json_prune(json_format(p->arena,
-			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s,"
-			"'uid':%s,'resourceVersion':%s,'annotations':%j}}",
-			scene_notes_name(p->arena, root->name), root->ns, meta_uid(s->config_map),
-			s->notes_version, annotations)),
-		PLAN_FOREIGN);
-	return true;
-}
-
-static struct json *image_ready_data(const struct scene *s, const char *digest, const char *source)
-{
-	return json_format(s->arena,
-		"{'image':%s,'digest':%s,'reference':%s,'inputHash':%s,'source':%s}",
-		s->request.image, digest,
-		digest ? arena_printf(s->arena, "%s@%s", s->request.image, digest)
-		       : s->request.image,
-		s->request.input_hash, source);
-}
-
-static void tell_ready(
-	const struct scene *s, struct plan *p, const char *digest, const char *source)
-{
-	const char *job = s->job ? s->job->ref.name : NULL;
-	struct build_result r = { .state = BUILD_READY, .digest = digest, .source = source };
-	bool built = str_eq(source, "build");
-
-	r.job = built ? job : NULL;
-	if (!note(s, p, r))
-		return;
-	plan_event(p, "Normal", built ? REASON_BUILD_SUCCEEDED : REASON_IMAGE_EXISTS,
-		built ? "Image %s is built, digest %s"
-		      : "Image %s exists, digest %s, nothing to build",
-		s->request.image, digest);
-	plan_cloud_event(p, "build.image-ready", image_ready_data(s, digest, source));
-}
-
-/* What stops a build from beginning. api-svc repeats its request until it is answered. */
-static void tell_waiting(
-	const struct scene *s, struct plan *p, const char *reason, const char *message)
-{
-	struct build_result r = { .state = BUILD_WAITING, .reason = reason, .message = message };
-
-	/* Failures before this are not forgotten: they set the pace of what follows. */
-	if (s->answered)
-		r.attempts = s->result.attempts;
-	if (note(s, p, r)) {
-		plan_wake(p, "build.result", "build waits: %s", reason);
-		plan_event(p, "Warning", reason, "%s", message);
-	}
-}
-
 /* ---- time ---- */
-
-static int64_t doubled(int64_t s, int64_t times, int64_t max)
-{
-	while (times-- > 0 && s < max)
-		s *= 2;
-	return s < max ? s : max;
-}
-
-/* Up to a fifth more, so that many do not come back in step; the same for the same object and
- * attempt. */
-static int64_t spread(const struct scene *s, int64_t ms, int64_t attempt)
-{
-	char *text = arena_printf(s->arena, "%s/%lld", meta_uid(s->w->root), (long long)attempt);
-	unsigned char digest[SHA256_BYTES];
-
-	sha256(text, strlen(text), digest);
-	return ms + ms / 5 * digest[0] / 255;
-}
 
 /* Another configuration is worth another attempt at once. */
 static bool is_due(const struct scene *s)
@@ -148,12 +54,12 @@ static bool is_complete(const struct scene *s)
 /* The next thing to do may be a Job. */
 static bool may_start(const struct scene *s)
 {
-	return !s->job && (!has_failed_before(s) || is_due(s));
+	return !s->job && (!s->answered || is_due(s));
 }
 
 static bool is_open(const struct scene *s)
 {
-	return s->configured && !s->trouble && !scene_is_ready(s);
+	return s->configured && !s->trouble && (!scene_is_ready(s) || scene_is_doubted(s));
 }
 
 /* Complete, and nobody knows what came of it. */
@@ -162,22 +68,64 @@ static bool is_unexplained(const struct scene *s)
 	return is_complete(s) && !s->digest;
 }
 
+/* A credential helper runs only in the Job. A forced build that may not replace its tag takes the
+ * image that is there, which has the same inputs. */
 bool build_asks_registry(const struct scene *s)
 {
-	if (!is_open(s))
-		return false;
-	return is_unexplained(s) || (may_start(s) && !*build_force(s->arena, &s->request));
+	const bool is_forced =
+		*build_force(s->arena, &s->request) &&
+		!(has_failed_before(s) && verdict_is_immutable_tag(s->result.message));
+
+	return is_open(s) && !s->login.has_helper &&
+	       (scene_is_doubted(s) || is_unexplained(s) || (may_start(s) && !is_forced));
 }
 
 bool build_lacks_token(const struct scene *s)
 {
 	return is_open(s) && s->lacks_token &&
-	       (is_unexplained(s) || may_start(s) || (s->is_queued && turn_has_come(s)));
+	       (scene_is_doubted(s) || is_unexplained(s) || may_start(s) ||
+		       (s->is_queued && turn_has_come(s)));
 }
 
 static bool registry_has_it(const struct scene *s)
 {
 	return json_get_bool(s->w->observed, "present", false);
+}
+
+static struct json *token_annotations(const struct scene *s, struct plan *p)
+{
+	struct json *annotations = json_object(p->arena);
+
+	json_set_str(p->arena, annotations, ANNOTATION_EXPIRES_AT,
+		arena_printf(p->arena, "%lld", (long long)json_get_int(s->token, "expiresAt", 0)));
+	json_set_str(p->arena, annotations, ANNOTATION_GOT_WITH, scene_got_with(s));
+	return annotations;
+}
+
+/* Credentials for Jobs and gateways of the namespace. A Secret of that name that is not ours is the
+ * user's choice. */
+static void credentials(const struct scene *s, struct plan *p)
+{
+	const struct json *live =
+		world_get(s->w, KIND_SECRET, s->w->root_ref.ns, CREDENTIALS_SECRET);
+	const char *have = data_entry(s->arena, live, ".dockerconfigjson", NULL);
+	struct json *data = json_object(p->arena);
+	struct json *secret;
+
+	if (!s->docker_config || str_eq(have, s->docker_config))
+		return;
+	if (live && !str_eq(meta_label(live, LABEL_PART_OF), PART_OF))
+		return;
+	json_set_str(p->arena, data, ".dockerconfigjson",
+		base64_encode(p->arena, s->docker_config, strlen(s->docker_config)));
+	secret = json_format(p->arena,
+		"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},"
+		"'type':'kubernetes.io/dockerconfigjson','data':%j}",
+		CREDENTIALS_SECRET, data);
+	if (s->token)
+		json_set(p->arena, json_sub(p->arena, secret, "metadata"), "annotations",
+			token_annotations(s, p));
+	plan_apply(p, secret, PLAN_UNOWNED);
 }
 
 /* ---- the rules: the first that decides ends the list ---- */
@@ -237,13 +185,28 @@ static bool is_asked(const struct world *w)
 	return w->attempt <= 1 && !job_has_moved(w);
 }
 
+/* The finished Job goes, too: its pod still names the digest. */
+static bool image_is_pruned(const struct scene *s, struct plan *p)
+{
+	if (!scene_is_doubted(s))
+		return false;
+	if (!json_get_bool(s->w->observed, "absent", false)) {
+		credentials(s, p); /* the gateways' may be out of date */
+		return true;
+	}
+	if (s->job)
+		plan_delete(p, s->job->ref, meta_uid(s->job->json));
+	note_waiting(s, p, REASON_IMAGE_MISSING,
+		arena_printf(p->arena, "the registry no longer has image %s; it is built again",
+			s->request.image));
+	return true;
+}
+
 static bool image_is_known(const struct scene *s, struct plan *p)
 {
 	if (!scene_is_ready(s))
 		return false;
-	/* The result is written before its event is published. */
-	plan_cloud_event_if_missing(
-		p, "build.image-ready", image_ready_data(s, s->result.digest, s->result.source));
+	note_ready_again(s, p);
 	if (is_asked(s->w))
 		plan_wake(p, "build.result", "image is ready");
 	return true;
@@ -267,19 +230,29 @@ static bool build_succeeded(const struct scene *s, struct plan *p)
 	if (!digest)
 		return false;
 	plan_wake(p, "build.result", "image is built");
-	tell_ready(s, p, digest, "build");
+	note_ready(s, p, digest, "build");
 	return true;
 }
 
-static void tell_pending(const struct scene *s, struct plan *p, int64_t since, const char *message)
+static bool text_forbids_root(const char *refusal)
 {
-	if (note(s, p,
-		    (struct build_result){ .state = BUILD_QUEUED,
-			    .reason = REASON_BUILD_PENDING,
-			    .message = message,
-			    .since = since,
-			    .attempts = s->answered ? s->result.attempts : 0 }))
-		plan_wake(p, "build.result", "build %s", since ? "is queued" : "runs");
+	static const char *const signs[] = { "PodSecurity", "security context constraint", "runAs",
+		"as root", "capabilities" };
+
+	for (size_t i = 0; refusal && i < ARRAY_LEN(signs); i++)
+		if (strstr(refusal, signs[i]))
+			return true;
+	return false;
+}
+
+static bool root_is_refused(const struct scene *s, struct plan *p)
+{
+	if (!s->job || job_is_rootless(s->job->json) || !text_forbids_root(s->hindrance))
+		return false;
+	note_rootless(s, p);
+	plan_delete(p, s->job->ref, meta_uid(s->job->json));
+	plan_requeue(p, GONE_MS);
+	return true;
 }
 
 static bool build_runs(const struct scene *s, struct plan *p)
@@ -287,57 +260,15 @@ static bool build_runs(const struct scene *s, struct plan *p)
 	if (!s->job || !s->pods || !scene_is_unfinished(s->arena, s->job->json))
 		return false;
 	if (s->hindrance)
-		tell_waiting(s, p, REASON_BUILD_PENDING,
+		note_waiting(s, p, REASON_BUILD_PENDING,
 			arena_printf(p->arena, "Job %s: %s", s->job->ref.name, s->hindrance));
 	else if (s->answered && (s->result.since > 0 ||
 					(s->result.state == BUILD_WAITING && s->pods->items.n > 0)))
-		tell_pending(s, p, 0,
+		note_pending(s, p, 0,
 			arena_printf(p->arena, "Job %s builds the image", s->job->ref.name));
 	if (job_has_moved(s->w))
 		plan_requeue(p, ENDING_MS);
 	return true;
-}
-
-static const char *failure_reason(const struct scene *s)
-{
-	json_foreach (c, json_path(s->job->json, "status", "conditions", NULL))
-		if (str_eq(json_get_str(c, "reason"), "DeadlineExceeded"))
-			return REASON_BUILD_DEADLINE;
-	if (s->pods)
-		vec_foreach (const struct object *, pod, &s->pods->items)
-			if (str_eq(json_str(json_path(pod->json, "status", "reason", NULL)),
-				    "DeadlineExceeded"))
-				return REASON_BUILD_DEADLINE;
-	return REASON_BUILD_FAILED;
-}
-
-static void tell_failed(const struct scene *s, struct plan *p)
-{
-	int64_t attempts = s->answered ? s->result.attempts + 1 : 1;
-	int64_t delay_ms =
-		spread(s, 1000 * doubled(RETRY_MIN_S, attempts - 1, RETRY_MAX_S), attempts);
-	struct build_result r = {
-		.state = BUILD_FAILED,
-		.reason = failure_reason(s),
-		.message = s->pods && s->pods->items.n == 0 && s->hindrance
-				   ? s->hindrance
-				   : verdict_failure(s->arena, s->pods, &s->login),
-		.job = s->job->ref.name,
-		.job_uid = meta_uid(s->job->json),
-		.attempts = attempts,
-		.retry_at = s->w->now_s + delay_ms / 1000,
-		.config = s->fingerprint,
-	};
-
-	(void)note(s, p, r);
-	plan_wake(p, "build.result", "build failed");
-	plan_event(p, "Warning", r.reason, "Job %s failed (attempt %lld): %s", r.job,
-		(long long)attempts, r.message);
-	plan_cloud_event(p, "build.failed",
-		json_format(p->arena,
-			"{'image':%s,'inputHash':%s,'job':%s,'reason':%s,'message':%s,'attempts':%l}",
-			s->request.image, s->request.input_hash, r.job, r.reason, r.message,
-			attempts));
 }
 
 /* Noted once; when its time has come the Job makes room for the next one. */
@@ -349,7 +280,7 @@ static bool build_failed(const struct scene *s, struct plan *p)
 		return false;
 	noted = has_failed_before(s) && str_eq(s->result.job_uid, meta_uid(s->job->json));
 	if (!noted) {
-		tell_failed(s, p);
+		note_failed(s, p);
 	} else if (is_due(s)) {
 		plan_delete(p, s->job->ref, meta_uid(s->job->json));
 		plan_requeue(p, GONE_MS);
@@ -362,13 +293,13 @@ static bool configuration_is_incomplete(const struct scene *s, struct plan *p)
 	if (!s->trouble)
 		return false;
 	if (!s->is_foreign)
-		tell_waiting(s, p, s->trouble_reason, s->trouble);
+		note_waiting(s, p, s->trouble_reason, s->trouble);
 	return true;
 }
 
 static bool retry_is_not_due(const struct scene *s, struct plan *p UNUSED)
 {
-	return !s->is_queued && has_failed_before(s) && !is_due(s);
+	return !s->is_queued && s->answered && !is_due(s);
 }
 
 /* Where the registry is named, and what else may be wrong there. */
@@ -398,47 +329,18 @@ static bool registry_does_not_answer(const struct scene *s, struct plan *p)
 		reason = REASON_REGISTRY_DENIED;
 		message = arena_printf(p->arena, "%s: correct Secret \"%s/%s\"", message,
 			s->w->system_ns, s->conf.registry.secret);
+	} else if (json_get_bool(s->w->observed, "untrusted", false)) {
+		message = arena_printf(p->arena,
+			"%s; put its CA into caCertificate of ConfigMap docker-registry-config",
+			message);
+	} else if (json_get_int(s->w->observed, "retryAfter", 0) > 0) {
+		message = arena_printf(
+			p->arena, "%s; it is asked again after its Retry-After", message);
 	} else {
 		message = arena_printf(p->arena, "%s: check %s", message, registry_setting(s));
 	}
-	tell_waiting(s, p, reason, message);
+	note_waiting(s, p, reason, message);
 	return true;
-}
-
-static struct json *token_annotations(const struct scene *s, struct plan *p)
-{
-	struct json *annotations = json_object(p->arena);
-
-	json_set_str(p->arena, annotations, ANNOTATION_EXPIRES_AT,
-		arena_printf(p->arena, "%lld", (long long)json_get_int(s->token, "expiresAt", 0)));
-	json_set_str(p->arena, annotations, ANNOTATION_GOT_WITH, scene_got_with(s));
-	return annotations;
-}
-
-/* Credentials for Jobs and gateways of the namespace. A Secret of that name that is not ours is the
- * user's choice. */
-static void credentials(const struct scene *s, struct plan *p)
-{
-	const struct json *live =
-		world_get(s->w, KIND_SECRET, s->w->root_ref.ns, CREDENTIALS_SECRET);
-	const char *have = data_entry(s->arena, live, ".dockerconfigjson", NULL);
-	struct json *data = json_object(p->arena);
-	struct json *secret;
-
-	if (!s->docker_config || str_eq(have, s->docker_config))
-		return;
-	if (live && !str_eq(meta_label(live, LABEL_PART_OF), PART_OF))
-		return;
-	json_set_str(p->arena, data, ".dockerconfigjson",
-		base64_encode(p->arena, s->docker_config, strlen(s->docker_config)));
-	secret = json_format(p->arena,
-		"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},"
-		"'type':'kubernetes.io/dockerconfigjson','data':%j}",
-		CREDENTIALS_SECRET, data);
-	if (s->token)
-		json_set(p->arena, json_sub(p->arena, secret, "metadata"), "annotations",
-			token_annotations(s, p));
-	plan_apply(p, secret, PLAN_UNOWNED);
 }
 
 static bool image_is_in_the_registry(const struct scene *s, struct plan *p)
@@ -447,7 +349,7 @@ static bool image_is_in_the_registry(const struct scene *s, struct plan *p)
 		return false;
 	credentials(s, p);
 	plan_wake(p, "build.result", "image exists");
-	tell_ready(s, p, json_get_str(s->w->observed, "digest"), "registry");
+	note_ready(s, p, json_get_str(s->w->observed, "digest"), "registry");
 	return true;
 }
 
@@ -476,14 +378,6 @@ static bool name_is_taken(const struct scene *s, struct plan *p)
 	return true;
 }
 
-static void tell_started(const struct scene *s, struct plan *p, const char *job)
-{
-	plan_event(p, "Normal", "BuildStarted", "Job %s builds image %s", job, s->request.image);
-	plan_cloud_event(p, "build.started",
-		json_format(p->arena, "{'image':%s,'inputHash':%s,'job':%s}", s->request.image,
-			s->request.input_hash, job));
-}
-
 /* The note about a Job follows in a reconcile of its own, since the write of the Job may be
  * refused. */
 static bool build_is_queued(const struct scene *s, struct plan *p)
@@ -491,14 +385,14 @@ static bool build_is_queued(const struct scene *s, struct plan *p)
 	if (!s->is_queued)
 		return false;
 	if (!turn_has_come(s)) {
-		tell_pending(s, p, s->answered && s->result.since ? s->result.since : s->w->now_s,
+		note_pending(s, p, s->answered && s->result.since ? s->result.since : s->w->now_s,
 			arena_printf(p->arena, "queued: at most %zu builds run at the same time",
 				turn_places(s)));
 		return true;
 	}
 	credentials(s, p);
 	turn_take(s, p);
-	tell_started(s, p, s->job->ref.name);
+	note_started(s, p, s->job->ref.name);
 	plan_wake(p, "build.request", "the Job is resumed");
 	return true;
 }
@@ -515,23 +409,36 @@ static bool build_starts(const struct scene *s, struct plan *p)
 		.credentials = s->docker_config ? CREDENTIALS_SECRET : NULL,
 		.arguments = s->conf.kaniko_arguments,
 		.queued_at = turn_has_come(s) ? 0 : s->w->now_s,
+		.ca = s->conf.registry.ca,
+		.registry = s->image.registry,
+		.limit_memory = s->conf.build_limit_memory,
+		.service_account = s->conf.build_service_account,
+		.cluster_user_ids = s->conf.cluster_user_ids,
 	};
+
+	if (s->result.rootless || s->conf.cluster_user_ids) {
+		j.rootless = data_entry(p->arena, s->config_map, "Dockerfile", NULL);
+		j.kaniko_image =
+			json_get_str(s->w->env, "KANIKO_IMAGE"); /* kanikoImg lacks "append" */
+	}
 
 	credentials(s, p);
 	plan_apply(p, job_manifest(p->arena, &j), PLAN_CREATE);
 	if (j.queued_at)
 		plan_wake(p, "build.request", "the Job is queued");
 	else
-		tell_started(s, p, j.name);
+		note_started(s, p, j.name);
 	return true;
 }
 
 static bool (*const rules[])(const struct scene *, struct plan *) = {
 	nothing_is_wanted,
 	outdated_builds_end,
+	image_is_pruned,
 	image_is_known,
 	job_is_going,
 	build_succeeded,
+	root_is_refused,
 	build_runs,
 	build_failed,
 	configuration_is_incomplete,
@@ -555,9 +462,12 @@ void build_show_refusal(const struct world *w, const struct err *refusal, struct
 	if (!s.wanted)
 		return;
 	s.notes_version = NULL;
-	tell_waiting(&s, p, REASON_BUILD_PENDING,
-		arena_printf(p->arena, "the build is refused: %s",
-			refusal_text(p->arena, refusal->msg)));
+	if (!s.result.rootless && text_forbids_root(refusal->msg))
+		note_rootless(&s, p);
+	else
+		note_waiting(&s, p, REASON_BUILD_PENDING,
+			arena_printf(p->arena, "the build is refused: %s",
+				failure_of_refusal(p->arena, refusal->msg)));
 }
 
 /* A queued build is woken by the end of another API's build, which has another trace. */

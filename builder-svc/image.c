@@ -97,8 +97,8 @@ static struct login split(struct arena *a, const char *auth)
 	char *colon = text ? strchr(text, ':') : NULL;
 
 	if (!colon)
-		return (struct login){ NULL, NULL };
-	return (struct login){ arena_dupn(a, text, (size_t)(colon - text)), colon + 1 };
+		return (struct login){ .username = NULL, NULL };
+	return (struct login){ .username = arena_dupn(a, text, (size_t)(colon - text)), colon + 1 };
 }
 
 static struct login login_of(struct arena *a, const struct json *entry)
@@ -109,8 +109,8 @@ static struct login login_of(struct arena *a, const struct json *entry)
 	if (!str_empty(auth))
 		return split(a, auth);
 	if (str_empty(username))
-		return (struct login){ NULL, NULL };
-	return (struct login){ username, json_get_str(entry, "password") };
+		return (struct login){ .username = NULL, NULL };
+	return (struct login){ .username = username, json_get_str(entry, "password") };
 }
 
 /* "https://index.docker.io/v1/" names "index.docker.io". */
@@ -125,12 +125,19 @@ static const char *registry_of_key(struct arena *a, const char *key)
 struct login image_login(
 	struct arena *a, const struct image *image, const struct json *docker_config)
 {
+	struct login login = { 0 };
+
 	json_foreach (entry, json_get(docker_config, "auths")) {
 		const char *registry = registry_of_key(a, json_key(entry));
 
 		if (str_eq(registry, image->registry) ||
-			(is_docker_hub(registry) && is_docker_hub(image->registry)))
-			return login_of(a, entry);
+			(is_docker_hub(registry) && is_docker_hub(image->registry))) {
+			login = login_of(a, entry);
+			login.identity_token = json_get_str(entry, "identitytoken");
+			break;
+		}
 	}
-	return (struct login){ NULL, NULL };
+	login.has_helper = json_path(docker_config, "credHelpers", image->registry, NULL) ||
+			   (!login.username && json_get(docker_config, "credsStore"));
+	return login;
 }

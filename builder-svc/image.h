@@ -20,6 +20,9 @@ struct image {
 struct login {
 	const char *username; /* NULL: anonymous */
 	const char *password;
+	const char *identity_token; /* an OAuth2 refresh token; NULL: none */
+	bool has_helper;	    /* a program in the build's image supplies the credentials */
+	const char *ca;		    /* PEM: the registry's own authority; NULL: none */
 };
 
 /* `[registry/]repository:tag`. ERR_INVALID says which part is wrong. Everything that passes may

@@ -3,6 +3,7 @@
 #include "lib/api/build.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
+#include "lib/api/resources.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -10,6 +11,8 @@
 #include "lib/plan/reasons.h"
 
 #define DOCKER_CONFIG "/kaniko/.docker" /* Kaniko's folder for credentials of registries */
+#define CA_FOLDER "/kaniko/registry"
+#define ANNOTATION_CA "apim.wso2.com/registry-ca" /* mounted by the downward API */
 
 enum {
 	NAME_MAX_CHARS = 63, /* of a label and of a container */
@@ -109,6 +112,10 @@ static struct json *arguments(struct arena *a, const struct job *j)
 		json_add_str(a, args,
 			arena_printf(
 				a, "--build-arg=CONTRACT_SHA256=%s", j->request->contract_sha256));
+	if (j->ca)
+		json_add_str(a, args,
+			arena_printf(
+				a, "--registry-certificate=%s=" CA_FOLDER "/ca.crt", j->registry));
 	if (j->plain_http) {
 		json_add_str(a, args, "--insecure");
 		json_add_str(a, args, "--insecure-pull");
@@ -174,6 +181,12 @@ static void add_volumes(
 		json_format(
 			a, "{'secret':{'secretName':%s}}", arena_printf(a, "%s-mgw-conf", j->api)),
 		"/usr/wso2/mgwconf", NULL);
+	if (j->ca)
+		add_volume(a, volumes, mounts, "registry-ca",
+			json_format(a,
+				"{'downwardAPI':{'items':[{'path':'ca.crt','fieldRef':{'fieldPath':%s}}]}}",
+				"metadata.annotations['" ANNOTATION_CA "']"),
+			CA_FOLDER, NULL);
 	if (j->credentials && !mounts_docker_config(j))
 		add_volume(a, volumes, mounts, "docker-config",
 			json_format(a,
@@ -211,6 +224,14 @@ static struct json *mount_what_administrators_want(
 	return env_from;
 }
 
+static struct json *build_resources(struct arena *a, const struct job *j)
+{
+	struct resources r = { .limit_memory = j->limit_memory };
+
+	resources_default(&r, &(struct resources){ "100m", "128Mi", "2000m", "1Gi" });
+	return resources_json(a, &r);
+}
+
 /* Kaniko unpacks images over its own root: it must be root there and may give files away, and a RUN
  * may change its user. It needs nothing else. A quota of limits.cpu admits no container without
  * that limit; where a gateway has room, its build has. */
@@ -220,15 +241,59 @@ static struct json *container(
 	struct json *c = json_format(a,
 		"{'name':%s,'image':%s,'imagePullPolicy':'IfNotPresent','args':%j,'volumeMounts':%j,"
 		"'terminationMessagePolicy':'FallbackToLogsOnError',"
-		"'resources':{'requests':{'cpu':'100m','memory':'128Mi'},'limits':{'cpu':'2000m','memory':'1Gi'}},"
+		"'resources':%j,"
 		"'securityContext':{'runAsUser':0,'allowPrivilegeEscalation':false,'capabilities':{"
 		"'drop':['ALL'],'add':['CHOWN','DAC_OVERRIDE','FOWNER','SETGID','SETUID']}}}",
-		container_name(a, j->api), j->kaniko_image, arguments(a, j), mounts);
+		container_name(a, j->api), j->kaniko_image, arguments(a, j), mounts,
+		build_resources(a, j));
 
 	if (json_len(env_from) > 0)
 		json_set(a, c, "envFrom", env_from);
 	return c;
 }
+
+/* ---- without root ---- */
+
+bool job_is_rootless(const struct json *job)
+{
+	return json_path(job, "spec", "template", "spec", "initContainers", NULL) != NULL;
+}
+
+/* The image after that FROM of the Dockerfile. */
+static const char *stage_image(struct arena *a, const char *dockerfile, const char *from)
+{
+	const char *at = strstr(dockerfile, from);
+
+	at = at ? at + strlen(from) : "";
+	return arena_dupn(a, at, strcspn(at, " \n"));
+}
+
+/* Turns Kaniko's container into the second stage, and returns the first as init containers. */
+static struct json *split_stages(
+	struct arena *a, const struct job *j, struct json *second, struct json *volumes)
+{
+	struct json *mounts = json_dup(a, json_get(second, "volumeMounts"));
+
+	json_add(volumes, json_format(a, "{'name':'out','emptyDir':{}}"));
+	json_add(mounts, json_format(a, "{'name':'out','mountPath':'/out'}"));
+	json_set(a, second, "volumeMounts", mounts);
+	json_set(a, second, "command",
+		json_format(a,
+			"['/kaniko/append',%s,'/out/contract.json','/etc/gateway/contract.json']",
+			stage_image(a, j->rootless, "\nFROM ")));
+	json_set(a, second, "securityContext",
+		json_format(a,
+			"{'runAsNonRoot':true,'runAsUser':%j,'allowPrivilegeEscalation':false,'capabilities':{'drop':['ALL']}}",
+			j->cluster_user_ids ? NULL : json_number(a, 10001)));
+	return json_format(a,
+		"[{'name':'compile','image':%s,'command':['/usr/bin/build-gateway','/usr/wso2','/out'],"
+		"'env':[{'name':'CONTRACT_SHA256','value':%s}],'terminationMessagePolicy':'FallbackToLogsOnError',"
+		"'volumeMounts':%j,'resources':%j,'securityContext':%j}]",
+		stage_image(a, j->rootless, "FROM "), j->request->contract_sha256, mounts,
+		json_get(second, "resources"), json_get(second, "securityContext"));
+}
+
+/* ---- the Job ---- */
 
 static struct json *labels(struct arena *a, const struct job *j)
 {
@@ -259,6 +324,7 @@ static struct json *pod_annotations(struct arena *a, const struct job *j)
 	struct json *annotations = json_object(a);
 
 	json_set_str(a, annotations, "sidecar.istio.io/inject", "false");
+	json_set_str(a, annotations, ANNOTATION_CA, j->ca);
 	annotate(a, j, annotations);
 	return annotations;
 }
@@ -268,10 +334,12 @@ static struct json *pod_template(struct arena *a, const struct job *j)
 	struct json *volumes = json_array(a);
 	struct json *mounts = json_array(a);
 	struct json *pull = json_array(a);
-	struct json *env_from;
+	struct json *kaniko;
+	struct json *first;
 
 	add_volumes(a, j, volumes, mounts);
-	env_from = mount_what_administrators_want(a, j, volumes, mounts);
+	kaniko = container(a, j, mounts, mount_what_administrators_want(a, j, volumes, mounts));
+	first = j->rootless ? split_stages(a, j, kaniko, volumes) : NULL;
 	if (j->credentials)
 		json_add(pull, json_format(a, "{'name':%s}", j->credentials));
 	return json_format(a,
@@ -280,9 +348,9 @@ static struct json *pod_template(struct arena *a, const struct job *j)
 		"'automountServiceAccountToken':false,'enableServiceLinks':false,"
 		"'terminationGracePeriodSeconds':1,"
 		"'securityContext':{'seccompProfile':{'type':'RuntimeDefault'}},"
-		"'imagePullSecrets':%j,'containers':[%j],'volumes':%j}}",
-		labels(a, j), pod_annotations(a, j), POD_DEADLINE_S, pull,
-		container(a, j, mounts, env_from), volumes);
+		"'imagePullSecrets':%j,'serviceAccountName':%s,'initContainers':%j,'containers':[%j],'volumes':%j}}",
+		labels(a, j), pod_annotations(a, j), POD_DEADLINE_S, pull, j->service_account,
+		first, kaniko, volumes);
 }
 
 struct json *job_manifest(struct arena *a, const struct job *j)

@@ -37,6 +37,14 @@ struct job {
 	const char
 		*credentials; /* Secret with .dockerconfigjson in the API's namespace; NULL: none */
 	struct vec arguments; /* const char *: of the administrator, last */
+	const char *registry; /* host and port */
+	/* NULL: none, or the default. */
+	const char *ca;
+	const char *limit_memory;
+	const char *service_account;
+	const char *
+		rootless; /* the Dockerfile, whose two stages then run as two containers (ADR 45) */
+	bool cluster_user_ids;
 };
 
 struct json *job_manifest(struct arena *a, const struct job *j);
@@ -49,6 +57,8 @@ const char *job_name(struct arena *a, const char *api);
 const char *job_name_by_attempt(struct arena *a, const char *api, const struct build_request *r);
 const char *job_name_by_hash(struct arena *a, const char *api, const struct build_request *r);
 const char *job_name_by_all(struct arena *a, const char *api, const struct build_request *r);
+
+bool job_is_rootless(const struct json *job);
 
 /* As much of the input hash as a label holds. */
 const char *job_hash_label(struct arena *a, const char *input_hash);

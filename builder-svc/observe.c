@@ -38,7 +38,7 @@ static struct json *failure(struct arena *a, const struct err *why)
 void build_observe_by(struct world *w, registry_look_fn *look)
 {
 	struct scene s;
-	struct registry_answer answer;
+	struct registry_answer answer = { 0 };
 	struct err why = { .code = ERR_NONE };
 
 	scene_read(w->arena, w, &s);
@@ -53,12 +53,17 @@ void build_observe_by(struct world *w, registry_look_fn *look)
 	}
 	if (!build_asks_registry(&s))
 		return;
+	if (scene_is_doubted(&s))
+		s.image.tag = s.result.digest;
 	if (look(w->arena, &s.image, s.conf.registry.insecure, s.login, &answer, &why))
-		w->observed =
-			json_prune(json_format(w->arena, "{'present':%b,'digest':%s,'token':%j}",
-				answer.present, answer.digest, s.token));
+		w->observed = json_prune(json_format(w->arena,
+			"{'present':%b,'absent':%b,'digest':%s,'token':%j}", answer.present,
+			!answer.present && !answer.is_hidden, answer.digest, s.token));
 	else
-		w->observed = failure(w->arena, &why);
+		w->observed = json_format(w->arena,
+			"{'error':%s,'message':%s,'untrusted':%b,'retryAfter':%d}",
+			err_code_name(why.code), why.msg, answer.is_untrusted,
+			answer.retry_after_s);
 }
 
 bool build_observe(struct world *w, struct err *err)

@@ -11,6 +11,8 @@
 enum {
 	MAX_URL = 8 * 1024,
 	REQUEST_MS = 3000,
+	RETRY_AFTER_S = 60, /* after a 429 without a number of seconds */
+	MAX_RETRY_AFTER_S = 6 * 3600,
 	MAX_BODY = 4 * 1024 * 1024, /* what the distribution specification allows for a manifest */
 };
 
@@ -34,7 +36,29 @@ struct session {
 	bool plain_http;
 	struct login login;
 	bool has_token; /* the token service has accepted the login */
+	struct registry_answer *answer;
 };
+
+static bool exchange(
+	struct session *s, struct http_request q, struct http_response *ret, struct err *err)
+{
+	const char *header;
+	long seconds;
+
+	q.whom = arena_printf(s->arena, "registry %s", s->image->host);
+	q.plain_http = s->plain_http;
+	if (!http_ask(s->arena, s->http, &q, ret, err)) {
+		s->answer->is_untrusted = ret->is_untrusted;
+		return false;
+	}
+	if (ret->status != 429)
+		return true;
+	header = http_header(ret, "Retry-After");
+	seconds = header ? strtol(header, NULL, 10) : 0;
+	s->answer->retry_after_s =
+		seconds > 0 && seconds <= MAX_RETRY_AFTER_S ? (int)seconds : RETRY_AFTER_S;
+	return err_set(err, ERR_UNAVAILABLE, "%s limits the rate of requests (HTTP 429)", q.whom);
+}
 
 static bool request(struct session *s, const char *url, bool head, const char *authorization,
 	struct http_response *ret, struct err *err)
@@ -42,15 +66,9 @@ static bool request(struct session *s, const char *url, bool head, const char *a
 	const char *const headers[] = { accepted,
 		authorization ? arena_printf(s->arena, "Authorization: %s", authorization) : NULL,
 		NULL };
-	struct http_request q = {
-		.whom = arena_printf(s->arena, "registry %s", s->image->host),
-		.url = url,
-		.head = head,
-		.plain_http = s->plain_http,
-		.headers = headers,
-	};
 
-	return http_ask(s->arena, s->http, &q, ret, err);
+	return exchange(
+		s, (struct http_request){ .url = url, .head = head, .headers = headers }, ret, err);
 }
 
 /* ---- credentials ---- */
@@ -68,6 +86,9 @@ static const char *basic(const struct session *s)
 
 static bool denied(const struct session *s, struct err *err)
 {
+	if (s->login.identity_token)
+		return err_set(err, ERR_DENIED, "registry %s refuses the identitytoken for %s",
+			s->image->host, s->image->repository);
 	if (!s->login.username)
 		return err_set(err, ERR_DENIED,
 			"registry %s asks for a user and a password for %s, none is configured",
@@ -95,6 +116,21 @@ static const char *token_url(const struct session *s, const struct challenge *c)
 	return url.overflow ? NULL : url.ptr;
 }
 
+/* An identity token is exchanged by OAuth2, with the query as a form. */
+static bool request_token(struct session *s, const struct challenge *c, const char *url,
+	struct http_response *ret, struct err *err)
+{
+	struct str form;
+
+	if (str_empty(s->login.identity_token))
+		return request(s, url, false, basic(s), ret, err);
+	str_init(&form, s->arena, MAX_BODY);
+	str_addf(&form, "%s&client_id=builder-svc&grant_type=refresh_token&refresh_token=",
+		url + strlen(c->realm) + 1);
+	str_add_url(&form, s->login.identity_token);
+	return exchange(s, (struct http_request){ .url = c->realm, .body = form.ptr }, ret, err);
+}
+
 static bool bearer(struct session *s, const struct challenge *c, const char **ret_authorization,
 	struct err *err)
 {
@@ -107,7 +143,7 @@ static bool bearer(struct session *s, const struct challenge *c, const char **re
 		return err_set(err, ERR_LIMIT,
 			"registry %s: the address of its token service is too long",
 			s->image->host);
-	if (!request(s, url, false, basic(s), &r, err))
+	if (!request_token(s, c, url, &r, err))
 		return err_wrap(err, "token service");
 	if (r.status == 401 || r.status == 403)
 		return denied(s, err);
@@ -169,7 +205,8 @@ static bool ask(struct session *s, bool head, struct http_response *ret, struct 
  * create it. The first push creates it, so nothing can be said before. */
 static bool is_hidden(const struct session *s, const struct http_response *r)
 {
-	return (r->status == 401 || r->status == 403) && s->has_token && s->login.username;
+	return (r->status == 401 || r->status == 403) && s->has_token &&
+	       (s->login.username || s->login.identity_token);
 }
 
 static bool judge(struct session *s, const struct http_response *r, struct registry_answer *ret,
@@ -178,7 +215,7 @@ static bool judge(struct session *s, const struct http_response *r, struct regis
 	const char *digest = http_header(r, "Docker-Content-Digest");
 
 	if (r->status == 404 || is_hidden(s, r)) {
-		*ret = (struct registry_answer){ false, NULL };
+		*ret = (struct registry_answer){ .is_hidden = r->status != 404 };
 		return true;
 	}
 	if (r->status == 401 || r->status == 403)
@@ -186,7 +223,7 @@ static bool judge(struct session *s, const struct http_response *r, struct regis
 	if (r->status != 200)
 		return err_set(err, ERR_UNAVAILABLE, "registry %s answered HTTP %ld for %s:%s",
 			s->image->host, r->status, s->image->repository, s->image->tag);
-	*ret = (struct registry_answer){ true, digest };
+	*ret = (struct registry_answer){ .present = true, digest };
 	if (is_digest(digest))
 		return true;
 	if (r->body.len == 0)
@@ -207,8 +244,12 @@ static bool needs_get(const struct http_response *r)
 bool registry_look(struct arena *a, const struct image *image, bool plain_http, struct login login,
 	struct registry_answer *ret, struct err *err)
 {
-	AUTO(http_auto) struct http *http = http_new(&registry_http);
-	struct session s = { a, http, image, NULL, plain_http, login, false };
+	const struct http_options options = { .agent = registry_http.agent,
+		.timeout_ms = REQUEST_MS,
+		.max_body = MAX_BODY,
+		.ca = login.ca };
+	AUTO(http_auto) struct http *http = http_new(&options);
+	struct session s = { a, http, image, NULL, plain_http, login, false, ret };
 	struct http_response r;
 
 	if (!http)

@@ -22,6 +22,10 @@ extern const struct http_options registry_http;
 struct registry_answer {
 	bool present;
 	const char *digest; /* "sha256:…" when present */
+	bool is_hidden;	    /* not present, but the registry did not say 404 */
+	/* Of a failure: */
+	bool is_untrusted; /* its certificate was refused */
+	int retry_after_s; /* it limits the rate; 0: not so */
 };
 
 /* Not present: also a repository that the registry hides from a user whose login it accepted, as

@@ -60,6 +60,11 @@ static void read_notes(struct scene *s)
 	}
 }
 
+bool scene_is_doubted(const struct scene *s)
+{
+	return scene_is_ready(s) && str_eq(s->request.unpulled, s->result.digest);
+}
+
 bool scene_is_ready(const struct scene *s)
 {
 	return s->answered && s->result.state == BUILD_READY;
@@ -187,15 +192,16 @@ static bool lacks_pod(const struct scene *s)
 
 static void read_hindrance(struct scene *s)
 {
-	const struct world *w = s->w;
+	const char *refusal =
+		failure_last_event(world_list(s->w, KIND_EVENT, s->w->root_ref.ns, NULL));
+	const struct failure f = verdict_trouble(s->arena, s->pods);
 
-	s->hindrance = verdict_trouble(s->arena, s->pods);
-	if (lacks_pod(s))
-		s->hindrance = verdict_refusal(s->arena, s->job->ref.name,
-			world_list(w, KIND_EVENT, w->root_ref.ns, NULL));
+	s->hindrance = lacks_pod(s) && refusal
+			       ? failure_of_refused_pod(s->arena, refusal, s->job->ref.name)
+			       : f.message;
 	s->digest = verdict_digest(s->arena, s->pods);
 	s->holds_place = !s->digest && scene_is_unfinished(s->arena, s->job->json) &&
-			 (!s->hindrance || verdict_awaits_node(s->pods));
+			 (!s->hindrance || str_eq(f.reason, REASON_UNSCHEDULABLE));
 }
 
 static void read_jobs(struct scene *s)
@@ -301,6 +307,7 @@ static void read_credentials(struct scene *s)
 		read_token(s);
 	if (s->docker_config)
 		s->login = login_by(s, s->docker_config);
+	s->login.ca = r->ca;
 }
 
 static void judge_conf(struct scene *s)
@@ -429,7 +436,7 @@ static void need_job(const struct scene *s, struct needs *n)
 	if (s->job && lacks_pod(s) &&
 		!str_eq(child_state(s->arena, KIND_JOB, s->job->json), "Complete"))
 		need_recent_list(n, KIND_EVENT, ns, NULL, refused_pods_of(n->arena, s->job->json));
-	if (!s->job || !job_says_enough(s))
+	if (!s->job || !job_says_enough(s) || scene_is_doubted(s))
 		need_configuration(s, n);
 }
 
@@ -442,7 +449,8 @@ void scene_needs(const struct scene *s, struct needs *n)
 	need_child(n, KIND_CONFIG_MAP, ns, notes);
 	if (!w->root)
 		need_leftovers(w, n);
-	if (!world_find(w, KIND_CONFIG_MAP, ns, notes) || scene_is_ready(s))
+	if (!world_find(w, KIND_CONFIG_MAP, ns, notes) ||
+		(scene_is_ready(s) && !scene_is_doubted(s)))
 		return;
 	if (s->wanted)
 		need_job(s, n);

@@ -82,6 +82,9 @@ char *scene_got_with(const struct scene *s);
 /* No work is left: the image is known to exist. */
 bool scene_is_ready(const struct scene *s);
 
+/* It is ready, but gateways cannot pull it. */
+bool scene_is_doubted(const struct scene *s);
+
 /* Made for this API, not for an earlier one of its name. */
 bool scene_is_ours(const struct scene *s, const struct object *job);
 

@@ -62,7 +62,7 @@ static bool job_is_idle(const struct scene *s)
 
 static bool job_leaves_place(const struct scene *s)
 {
-	return s->job && s->pods && !s->holds_place && !job_is_idle(s);
+	return !scene_is_ready(s) && s->job && s->pods && !s->holds_place && !job_is_idle(s);
 }
 
 static bool place_is_freed(const struct scene *s)

@@ -1,15 +1,14 @@
 #include "builder-svc/verdict.h"
 
 #include "builder-svc/image.h"
-#include "builder-svc/refusal.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/failure.h"
 #include "lib/plan/world.h"
 
 enum {
-	MAX_MESSAGE = 1000,
 	MAX_LOG = 8 * 1024, /* kubelet cuts a termination message at 4 kB, */
 	LOG_CUT = 2048,	    /* and one that it takes from the log here, in the middle of a line */
 	DIGEST_CHARS = 7 + 2 * SHA256_BYTES,
@@ -46,24 +45,6 @@ const char *verdict_digest(struct arena *a, const struct world_list *pods)
 
 /* ---- the log ---- */
 
-/* Colours and other control characters but line breaks. */
-static char *plain(struct arena *a, const char *text)
-{
-	struct str s;
-
-	str_init(&s, a, MAX_LOG);
-	for (const char *p = text; *p; p++) {
-		if (p[0] == '\033' && p[1] == '[') {
-			p += 2 + strcspn(p + 2, "ABCDEFGHJKSTfmnsu");
-			if (*p == '\0')
-				break;
-		} else if (*p == '\n' || (unsigned char)*p >= ' ') {
-			str_addc(&s, *p);
-		}
-	}
-	return s.ptr;
-}
-
 static const char *without(struct arena *a, const char *text, const char *secret)
 {
 	const char *hit;
@@ -89,6 +70,7 @@ static const char *without_login(struct arena *a, const char *text, const struct
 		return text;
 	pair = arena_printf(a, "%s:%s", login->username, login->password ? login->password : "");
 	text = without(a, text, login->password);
+	text = without(a, text, login->identity_token);
 	return without(a, text, base64_encode(a, pair, strlen(pair)));
 }
 
@@ -104,7 +86,8 @@ static bool is_usage(const char *line)
 /* Progress is of no interest to somebody who wants to know why it stopped. */
 static bool is_progress(const char *line)
 {
-	return str_starts(line, "INFO[") || *line == '\0' || *line == '\n' || is_usage(line);
+	return str_starts(line, "INFO[") || str_starts(line, "WARN[") || *line == '\0' ||
+	       *line == '\n' || is_usage(line);
 }
 
 static const char *complaints(struct arena *a, const char *log)
@@ -124,134 +107,85 @@ static const char *complaints(struct arena *a, const char *log)
 	return s.len > 0 ? s.ptr : NULL;
 }
 
-/* Whole lines from the end, as many as fit. */
-static const char *tail(struct arena *a, const char *text)
-{
-	size_t n = strlen(text);
-	const char *from = text;
-	const char *line;
-
-	while (n > 0 && text[n - 1] == '\n')
-		n--;
-	if (n > MAX_MESSAGE) {
-		from = text + n - MAX_MESSAGE;
-		line = memchr(from, '\n', MAX_MESSAGE - 1);
-		if (line)
-			from = line + 1;
-		while (((unsigned char)*from & 0xc0) == 0x80)
-			from++;
-	}
-	return arena_dupn(a, from, (size_t)(text + n - from));
-}
-
 static const char *useful(struct arena *a, const char *log, const struct login *login)
 {
 	const char *first_break = strlen(log) >= LOG_CUT ? strchr(log, '\n') : NULL;
-	const char *text = without_login(a, plain(a, first_break ? first_break + 1 : log), login);
+	const char *text =
+		without_login(a, failure_plain(a, first_break ? first_break + 1 : log), login);
 	const char *chosen = complaints(a, text);
 
-	return tail(a, chosen ? chosen : text);
+	return failure_tail(a, chosen ? chosen : text);
 }
 
-static const char *reason_and_message(struct arena *a, const struct json *v)
+struct failure verdict_trouble(struct arena *a, const struct world_list *pods)
 {
-	const char *message = json_get_str(v, "message");
+	const struct object *pod = pods && pods->items.n > 0 ? pods->items.at[0] : NULL;
 
-	return arena_printf(a, "%s%s%s", json_get_str(v, "reason"), message ? ": " : "",
-		message ? message : "");
+	return failure_of_pod(a, pod ? pod->json : NULL, NULL);
 }
 
-static bool is_starting(const char *reason)
+bool verdict_is_immutable_tag(const char *message)
 {
-	return str_eq(reason, "ContainerCreating") || str_eq(reason, "PodInitializing");
+	return message &&
+	       (strcasestr(message, "immutab") || strstr(message, "does not allow updating"));
 }
 
-/* Condition PodScheduled while no node takes the pod. */
-static const struct json *unscheduled(const struct object *pod)
+static const char *push_remedy(const char *log)
 {
-	const struct json *c = status_condition(pod->json, "PodScheduled");
+	static const char *const remedies[][2] = {
+		{ "NAME_UNKNOWN",
+			"; create that repository, or set singleRepository in ConfigMap docker-registry-config" },
+		{ "x509: ",
+			"; put the registry's CA into caCertificate of ConfigMap docker-registry-config" },
+		{ "TOOMANYREQUESTS",
+			"; the registry limits the rate: wait, or lower BUILD_PARALLELISM" },
+		{ "error pushing",
+			"; check the quota of the repository, and that the operator's user may push to it" },
+		{ "push permissions",
+			"; check that the repository exists, and that the operator's user may push to it" },
+	};
 
-	return str_eq(json_get_str(c, "status"), "False") && json_get_str(c, "reason") ? c : NULL;
+	for (size_t i = 0; i < ARRAY_LEN(remedies); i++)
+		if (strstr(log, remedies[i][0]))
+			return remedies[i][1];
+	return "";
 }
 
-bool verdict_awaits_node(const struct world_list *pods)
+static const char *exit_message(
+	struct arena *a, struct ref pod, const struct json *end, const struct login *login)
 {
-	if (pods)
-		vec_foreach (const struct object *, pod, &pods->items)
-			if (unscheduled(pod))
-				return true;
-	return false;
-}
+	const char *log = json_get_str(end, "message");
+	const char *reason = json_get_str(end, "reason");
 
-const char *verdict_trouble(struct arena *a, const struct world_list *pods)
-{
-	if (!pods)
-		return NULL;
-	vec_foreach (const struct object *, pod, &pods->items) {
-		const struct json *waiting = json_get(container_state(pod), "waiting");
-		const char *reason = json_get_str(waiting, "reason");
-
-		if (reason && !is_starting(reason))
-			return tail(a, plain(a, reason_and_message(a, waiting)));
-		if (unscheduled(pod))
-			return tail(a, plain(a, reason_and_message(a, unscheduled(pod))));
-	}
-	return NULL;
-}
-
-/* Each attempt has another pod, and would be news: "store-kaniko-x7k2p" becomes "store-kaniko". */
-static const char *without_pod_names(struct arena *a, const char *text, const char *job)
-{
-	const char *stem = arena_printf(a, "%s-", job);
-	const char *hit;
-	struct str s;
-
-	str_init(&s, a, MAX_LOG);
-	while ((hit = strstr(text, stem))) {
-		str_addn(&s, text, (size_t)(hit - text) + strlen(job));
-		text = hit + strlen(stem);
-		text += strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789");
-	}
-	str_add(&s, text);
-	return s.ptr;
-}
-
-const char *verdict_refusal(struct arena *a, const char *job, const struct world_list *events)
-{
-	const struct json *last = NULL;
-
-	if (events)
-		vec_foreach (const struct object *, e, &events->items) {
-			const char *at = json_get_str(e->json, "lastTimestamp");
-			const char *before = json_get_str(last, "lastTimestamp");
-
-			if (!last || (at && before && strcmp(at, before) > 0))
-				last = e->json;
-		}
-	if (!json_get_str(last, "message"))
-		return NULL;
-	return refusal_text(
-		a, tail(a, plain(a, without_pod_names(a, json_get_str(last, "message"), job))));
+	if (str_eq(reason, "OOMKilled"))
+		return "the build ran out of memory (OOMKilled); raise buildLimitMemory in ConfigMap controller-config";
+	if (str_empty(log))
+		return arena_printf(a, "%s, exit code %lld", reason ? reason : "Error",
+			(long long)json_get_int(end, "exitCode", 0));
+	/* Other builds of Kaniko than ours write the digest before they push. */
+	if (str_starts(log, "sha256:"))
+		return arena_printf(a,
+			"the image was built, but its push failed; see kubectl logs -n %s %s",
+			pod.ns, pod.name);
+	log = useful(a, log, login);
+	return arena_printf(a, "%s%s", log, push_remedy(log));
 }
 
 const char *verdict_failure(
 	struct arena *a, const struct world_list *pods, const struct login *login)
 {
-	const char *trouble = verdict_trouble(a, pods);
+	const char *trouble = verdict_trouble(a, pods).message;
 
-	if (pods)
-		vec_foreach (const struct object *, pod, &pods->items) {
-			const struct json *end = terminated(pod);
-			const char *message = json_get_str(end, "message");
+	for (size_t i = 0; pods && i < pods->items.n; i++) {
+		const struct object *pod = pods->items.at[i];
+		const struct json *end = terminated(pod);
 
-			if (json_get_int(end, "exitCode", 0) == 0)
-				continue;
-			if (!str_empty(message))
-				return useful(a, message, login);
-			if (json_get_str(end, "reason"))
-				return arena_printf(a, "%s, exit code %lld",
-					json_get_str(end, "reason"),
-					(long long)json_get_int(end, "exitCode", 0));
-		}
+		if (!end)
+			end = json_path(json_first(json_path(pod->json, "status",
+						"initContainerStatuses", NULL)),
+				"state", "terminated", NULL);
+		if (json_get_int(end, "exitCode", 0) != 0)
+			return exit_message(a, pod->ref, end, login);
+	}
 	return trouble ? trouble : "the pod and its log are gone";
 }

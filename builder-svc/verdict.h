@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/failure.h"
+
 struct arena;
 struct login;
 struct world_list;
@@ -18,14 +20,10 @@ const char *verdict_digest(struct arena *a, const struct world_list *pods);
 const char *verdict_failure(
 	struct arena *a, const struct world_list *pods, const struct login *login);
 
-/* Why a pod that should run does not: "ImagePullBackOff: …"; NULL while there is nothing to
- * complain of. */
-const char *verdict_trouble(struct arena *a, const struct world_list *pods);
+/* Why the pod does not start. */
+struct failure verdict_trouble(struct arena *a, const struct world_list *pods);
 
-/* Why the Job controller may not make a pod for that Job, by its Events; NULL: it may. */
-const char *verdict_refusal(struct arena *a, const char *job, const struct world_list *events);
-
-/* No node has room for the pod at the moment. */
-bool verdict_awaits_node(const struct world_list *pods);
+/* The failure is a registry's refusal to replace a tag. */
+bool verdict_is_immutable_tag(const char *message);
 
 #endif

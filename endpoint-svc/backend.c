@@ -5,6 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
+#include "lib/plan/deployment.h"
 
 enum {
 	HASH_DIGITS = 16,
@@ -92,14 +93,20 @@ static const char *hash_of(struct arena *a, const struct json *spec)
 	return arena_dupn(a, json_sha256(a, spec), HASH_DIGITS);
 }
 
-/* The spec with pods' labels as they are now, unless the live object differs in nothing but labels
- * that earlier releases copied: those go with the next rollout, and cause none. */
+/* What earlier releases wrote differently goes with the next rollout, and causes none: the labels
+ * that they copied, and no terminationMessagePolicy. */
 static struct json *spec_of(struct arena *a, const struct backend *b,
 	struct json *(*make)(struct arena *, const struct backend *, struct json *))
 {
-	struct json *former = make(a, b, former_pod_labels(a, b));
+	struct json *former[] = { make(a, b, former_pod_labels(a, b)),
+		make(a, b, pod_labels(a, b)) };
 
-	return str_eq(b->live_hash, hash_of(a, former)) ? former : make(a, b, pod_labels(a, b));
+	for (size_t i = 0; i < ARRAY_LEN(former); i++) {
+		deployment_drop_log_policy(a, former[i]);
+		if (str_eq(b->live_hash, hash_of(a, former[i])))
+			return former[i];
+	}
+	return make(a, b, pod_labels(a, b));
 }
 
 static struct json *deployment_spec(

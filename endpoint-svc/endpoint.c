@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
 #include "lib/json/json.h"
+#include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/verdict.h"
@@ -73,6 +74,7 @@ void endpoint_needs(const struct world *w, struct needs *n)
 		w->root_ref.ns, w->root_ref.name);
 	if (te.mode != MODE_SERVERLESS)
 		former_need(w, &te, n);
+	deployment_need_pods(w, n);
 }
 
 static void read_conf(struct plan *p, struct conf *ret)
@@ -125,6 +127,10 @@ static void program(struct plan *p, const struct json *deployment)
 
 	if (live && changes)
 		plan_requeue(p, LOOK_AGAIN_MS);
+	if (!live)
+		plan_revisit(p, PLAN_POLL_S);
+	if (!changes && deployment_report(p))
+		return;
 	if (!changes && str_eq(state, "Available"))
 		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
 			"Deployment \"%s\" is available", name);
@@ -166,8 +172,8 @@ static void run(struct plan *p, const struct target_endpoint *te, const struct c
 		.replicas = json_get_int(json_get(live, "spec"), "replicas", te->min_replicas) };
 	struct json *deployment = backend_deployment(p->arena, &b);
 
-	program(p, deployment);
 	plan_apply(p, deployment, 0);
+	program(p, deployment);
 	plan_apply(p, backend_service(p->arena, &b), 0);
 	plan_apply(p, backend_hpa(p->arena, &b), 0);
 }

@@ -10,7 +10,7 @@ BEGIN {
 	may["lib/yaml"] = "lib/base lib/json"
 	may["lib/x509"] = "lib/base"
 	may["lib/api"] = "lib/base lib/json"
-	may["lib/conf"] = "lib/base lib/json lib/yaml lib/api"
+	may["lib/conf"] = "lib/base lib/json lib/yaml lib/api lib/x509"
 	may["lib/msg"] = "lib/base lib/api"
 	may["lib/plan"] = "lib/base lib/json lib/api lib/msg"
 	may["lib/http"] = "lib/base"

@@ -63,6 +63,8 @@ void figures_publish(const struct figures *f, struct probe *p, struct arena *a,
 	add(&s, "leader", leading);
 	add(&s, "objects", known.objects);
 	add(&s, "roots", known.roots);
+	add(&s, "problems", known.problems);
+	add(&s, "certificates_expiring", known.expiring);
 	add(&s, "records", known.records);
 	add(&s, "index_bytes", known.bytes);
 	add(&s, "wakes_due", known.due);

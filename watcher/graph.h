@@ -72,7 +72,9 @@ struct root {
 	bool gone;    /* a tombstone: deleted, to be told */
 	bool deleting;
 	bool ready;
-	bool forced; /* due whatever was told */
+	bool has_problem;
+	bool expires; /* a certificate, soon or already */
+	bool forced;  /* due whatever was told */
 	bool told_deleting;
 	bool outdated; /* reconciled with other images of the operator */
 	bool told_outdated;

@@ -155,6 +155,14 @@ static bool is_ready(const struct json *object)
 	return ready;
 }
 
+static bool certificate_expires(const struct json *object)
+{
+	const char *reason =
+		json_get_str(status_condition(object, COND_CERTIFICATES_VALID), "reason");
+
+	return str_eq(reason, REASON_CERT_EXPIRES_SOON) || str_eq(reason, REASON_CERT_EXPIRED);
+}
+
 static void set_uid(char uid[UID_SIZE], const struct json *object)
 {
 	(void)snprintf(
@@ -185,6 +193,8 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->observed = json_get_int(json_get(object, "status"), "observedGeneration", 0);
 	r->deleting = meta_deleting(object);
 	r->ready = is_ready(object);
+	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
+	r->expires = certificate_expires(object);
 	r->outdated = n->kind == KIND_API && api_is_outdated(ix, object);
 	r->patient = false;
 	requeue_read(ix, r, object);
@@ -648,7 +658,11 @@ struct index_figures index_figures(const struct index *ix)
 	for (size_t kind = 0; kind < KIND_COUNT; kind++) {
 		for (const struct node *n = ix->nodes[kind]; n; n = n->hh.next) {
 			f.objects += n->present;
-			f.roots += n->root && !n->root->gone;
+			if (!n->root || n->root->gone)
+				continue;
+			f.roots++;
+			f.problems += n->root->has_problem;
+			f.expiring += n->root->expires;
 		}
 		f.bytes += ix->nodes[kind]
 				   ? HASH_OVERHEAD(hh, ix->nodes[kind]) -

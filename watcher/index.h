@@ -110,11 +110,13 @@ void index_told(struct index *ix, const struct index_message *m);
 /* ---- figures ---- */
 
 struct index_figures {
-	size_t objects; /* known to exist */
-	size_t roots;	/* of our four kinds */
-	size_t records; /* inputs and children recorded by them */
-	size_t due;	/* messages that wait to be told */
-	size_t bytes;	/* of our own structures */
+	size_t objects;	 /* known to exist */
+	size_t roots;	 /* of our four kinds */
+	size_t problems; /* roots with status.problem */
+	size_t expiring; /* roots with a certificate that expires soon, or has */
+	size_t records;	 /* inputs and children recorded by them */
+	size_t due;	 /* messages that wait to be told */
+	size_t bytes;	 /* of our own structures */
 };
 
 struct index_figures index_figures(const struct index *ix);

@@ -68,6 +68,10 @@ rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [referencegrants]
     verbs: [list]
+  # Why a Deployment is not available.
+  - apiGroups: [""]
+    resources: [pods, events]
+    verbs: [list]
   # Events on the objects that it looks after.
   - apiGroups: [""]
     resources: [events]

@@ -39,6 +39,10 @@ rules:
   - apiGroups: [serving.knative.dev]
     resources: [services]
     verbs: [get, create, patch, delete]
+  # Why a Deployment is not available.
+  - apiGroups: [""]
+    resources: [pods, events]
+    verbs: [list]
   # Events on the objects that it looks after.
   - apiGroups: [""]
     resources: [events]

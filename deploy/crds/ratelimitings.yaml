@@ -28,6 +28,7 @@ spec:
         - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
         - {name: Reason, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+        - {name: Problem, type: string, jsonPath: .status.problem}
       schema:
         openAPIV3Schema:
           type: object
@@ -174,6 +175,9 @@ spec:
                         type: integer
                         format: int64
                         description: The metadata.generation that this condition speaks of.
+                problem:
+                  type: string
+                  description: The message of the first condition that needs attention, shortened. Absent when all is well.
                 requeue:
                   type: object
                   description: The next reconcile that happens without a change. Absent when none is needed.

@@ -19,3 +19,6 @@ buildParallelism: 4
 
 # For the volume of the message bus. Empty: the cluster's default. It cannot be changed later.
 storageClass: ""
+
+# Pods name no user or group, and images are built without root, as SCC restricted-v2 demands.
+openshift: false

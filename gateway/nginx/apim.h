@@ -319,6 +319,9 @@ void jwks_refresh(struct apim *m, const struct contract_issuer *s);
 /* Every URL has been asked once: before that, good tokens could be refused. */
 bool jwks_are_tried(const struct apim *m);
 
+/* Why this worker cannot fetch the keys of an issuer other than the portal; NULL: it can. */
+const char *jwks_error(const struct apim *m);
+
 /* ---- client.c ---- */
 
 bool client_is_tls(const ngx_http_request_t *r);

@@ -13,7 +13,7 @@ enum {
 	REFRESH_MS = 300 * 1000,
 	LEAST_MS = 5000, /* between two fetches, whatever tokens say */
 	FIRST_RETRY_MS = 1000,
-	LONGEST_RETRY_MS = 60 * 1000,
+	LONGEST_RETRY_MS = 15 * 1000,
 	TIMEOUT_MS = 5000,
 };
 
@@ -26,6 +26,7 @@ struct fetcher {
 	ngx_msec_t started;    /* the last one */
 	ngx_msec_t retry_ms;
 	bool was_tried;
+	char error[512]; /* of the last fetch, with the URL; empty: none */
 };
 
 struct fetchers {
@@ -49,6 +50,7 @@ static void failed(struct fetcher *f, const char *why)
 {
 	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "keys of issuer \"%s\" at \"%s\": %s",
 		issuer_of(f)->issuer, issuer_of(f)->jwks_url, why);
+	(void)snprintf(f->error, sizeof(f->error), "%.250s: %.250s", issuer_of(f)->jwks_url, why);
 	plan(f, f->retry_ms);
 	f->retry_ms = ngx_min(2 * f->retry_ms, LONGEST_RETRY_MS);
 }
@@ -72,6 +74,7 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 		return;
 	}
 	f->retry_ms = FIRST_RETRY_MS;
+	f->error[0] = '\0';
 	plan(f, REFRESH_MS);
 }
 
@@ -232,4 +235,15 @@ bool jwks_are_tried(const struct apim *m)
 		if (!m->fetchers->at[i].was_tried)
 			return false;
 	return true;
+}
+
+const char *jwks_error(const struct apim *m)
+{
+	for (size_t i = 0; m->fetchers && i < m->fetchers->n; i++) {
+		const struct fetcher *f = &m->fetchers->at[i];
+
+		if (f->error[0] && !str_eq(issuer_of(f)->issuer, m->first_issuer))
+			return f->error;
+	}
+	return NULL;
 }

@@ -434,6 +434,18 @@ static void add_live(struct out *o, const struct apim *m)
 	add_value(o, n->failures);
 }
 
+/* api-svc reads it, from the beginning of the response. */
+static void add_keys(struct out *o, const struct apim *m)
+{
+	if (!jwks_error(m))
+		return;
+	add_head(o, "gateway_issuer_keys_error", "gauge",
+		"The last fetch of an issuer's keys failed.");
+	add_label(o, "gateway_issuer_keys_error{error", jwks_error(m));
+	add(o, "}");
+	add_value(o, 1);
+}
+
 static void add_process(struct out *o, const struct apim *m)
 {
 #if (NGX_STAT_STUB)
@@ -459,7 +471,7 @@ static void add_process(struct out *o, const struct apim *m)
 static size_t most_bytes(const struct apim *m)
 {
 	const struct contract *c = m->contract;
-	size_t n = 16 * 1024;
+	size_t n = 18 * 1024;
 
 	for (size_t i = 0; i < c->n_apis; i++)
 		n += 2 * (128 + 2 * (strlen(c->apis[i].title) + strlen(c->apis[i].version)));
@@ -489,6 +501,7 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 	if (!(r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)))
 		return NGX_HTTP_NOT_ALLOWED;
 	ctx->is_quiet = true;
+	add_keys(&o, m);
 	add_requests(&o, m);
 	add_duration(&o, numbers_of(m));
 	add_faults(&o, numbers_of(m));

@@ -89,6 +89,7 @@ bool build_request_read(struct arena *a, const struct json *config_map, struct b
 		.override = json_get_bool(n, "override", false),
 		.attempt = json_get_str(n, "attempt"),
 		.mounts = json_get(n, "mounts"),
+		.unpulled = json_get_str(n, "unpulled"),
 	};
 
 	if (!is_hash(r.input_hash) || str_empty(r.image))
@@ -123,6 +124,7 @@ char *build_request_text(struct arena *a, const struct build_request *r)
 		r->input_hash, r->contract_sha256, r->image, names_list(a, &r->definitions),
 		names_list(a, &r->entries), r->generation, r->attempt, r->mounts);
 
+	json_set_str(a, n, "unpulled", r->unpulled);
 	if (r->override)
 		json_set_bool(a, n, "override", true);
 	return json_canonical(a, json_prune(n));
@@ -145,6 +147,7 @@ bool build_result_read(struct arena *a, const struct json *config_map, struct bu
 		.attempts = json_get_int(n, "attempts", 0),
 		.retry_at = json_get_int(n, "retryAt", 0),
 		.config = json_get_str(n, "config"),
+		.rootless = json_get_bool(n, "rootless", false),
 	};
 
 	if (!is_hash(r.input_hash) || !state_by_name(json_get_str(n, "state"), &r.state))
@@ -164,6 +167,8 @@ char *build_result_text(struct arena *a, const struct build_result *r)
 		build_state_name(r->state), r->input_hash, r->force, r->image, r->digest, r->source,
 		r->reason, r->message, r->job, r->job_uid, r->config);
 
+	if (r->rootless)
+		json_set_bool(a, n, "rootless", true);
 	if (r->since > 0)
 		json_set_int(a, n, "since", r->since);
 	if (r->attempts > 0)

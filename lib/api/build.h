@@ -37,6 +37,7 @@ struct build_request {
 	   [{"kind":"Secret","name":…,"path":…,"subPath":…}], ConfigMaps and Secrets of the API's
 	   namespace; without a path as environment. NULL: none. */
 	const struct json *mounts;
+	const char *unpulled; /* a digest that gateways cannot pull; NULL: none */
 };
 
 enum build_state {
@@ -63,6 +64,7 @@ struct build_result {
 	int64_t attempts;   /* failed ones */
 	int64_t retry_at;   /* seconds since 1970 */
 	const char *config; /* fingerprint of the registry settings in use */
+	bool rootless;	    /* the namespace has refused a build that runs as root */
 };
 
 /* Both are false when the object has no such annotation or a damaged one. NULL

@@ -312,6 +312,7 @@ struct json *target_endpoint_container(
 	return json_format(a,
 		"{'name':%s,'image':%s,'ports':%j,'resources':%j,'readinessProbe':"
 		"{'tcpSocket':{'port':%l},'periodSeconds':%d,'failureThreshold':%d},"
+		"'terminationMessagePolicy':'FallbackToLogsOnError',"
 		"'lifecycle':{'preStop':{'sleep':{'seconds':%d}}}}",
 		te->container_name, te->image, container_ports(a, te),
 		resources_json(a, &te->resources), target_endpoint_port(te)->target_port,

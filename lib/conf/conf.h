@@ -74,6 +74,8 @@ struct conf_registry {
 	bool insecure;	     /* plain http */
 	const char *secret;  /* in the system namespace, for the push */
 	bool secret_is_userpass; /* it holds username and password, not .dockerconfigjson */
+	const char *ca;		 /* PEM of a private authority; NULL: none */
+	bool is_single;		 /* all images are tags of one repository */
 	struct vec pull_secrets; /* const char *: Secrets in the API's namespace */
 	/* const char *: repositories of images that may see credentials; "own": the one above,
 	 * "*": every one. */
@@ -140,6 +142,9 @@ struct conf {
 	const char *toolkit_image;
 	const char *runtime_image;
 	const char *kaniko_image;
+	const char *build_limit_memory; /* NULL: the default */
+	const char *build_service_account;
+	bool cluster_user_ids; /* pods name no user: OpenShift assigns one */
 
 	struct resources gateway; /* complete */
 	struct resources backend; /* complete; for what a TargetEndpoint does not say */

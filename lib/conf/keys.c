@@ -52,6 +52,9 @@ const struct conf_key conf_keys[] = {
 	PLAIN(CONTROLLER, "mgwToolkitImg", CONF_IMAGE, toolkit_image),
 	PLAIN(CONTROLLER, "mgwRuntimeImg", CONF_IMAGE, runtime_image),
 	PLAIN(CONTROLLER, "kanikoImg", CONF_IMAGE, kaniko_image),
+	PLAIN(CONTROLLER, "buildLimitMemory", CONF_QUANTITY, build_limit_memory),
+	PLAIN(CONTROLLER, "buildServiceAccount", CONF_NAME, build_service_account),
+	PLAIN(CONTROLLER, "clusterAssignsUserIds", CONF_BOOL, cluster_user_ids),
 	READ(CONTROLLER, "dockerRegistry"),
 	RANGE(CONTROLLER, "hpaMaxReplicas", max_replicas, 1, MAX_REPLICAS),
 	RANGE(CONTROLLER, "hpaTargetAverageUtilizationCPU", cpu_percent, 1, 1000),
@@ -123,6 +126,8 @@ const struct conf_key conf_keys[] = {
 
 	READ(REGISTRY, "registryType"),
 	READ(REGISTRY, "repositoryName"),
+	READ(REGISTRY, "caCertificate"),
+	PLAIN(REGISTRY, "singleRepository", CONF_BOOL, registry.is_single),
 	READ(REGISTRY, "imagePullSecretNames"),
 
 	READ(HPA, "hpaVersion"),

@@ -4,10 +4,12 @@
 #include "lib/api/name.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/conf/read.h"
 #include "lib/json/json.h"
+#include "lib/x509/chain.h"
 
 static const struct registry_form {
 	const char *name;
@@ -186,6 +188,18 @@ static void read_images_with_credentials(struct conf_read *r, struct vec *ret)
 			is_repository, text, ret);
 }
 
+static const char *read_ca(struct conf_read *r)
+{
+	const char *text = conf_text(r, CONF_REGISTRY, "caCertificate");
+	struct err err;
+	const char *pem = text ? chain_pem(r->arena, text, strlen(text), &err) : NULL;
+
+	if (text && !pem)
+		finding_add(r->findings, FINDING_INVALID_FIELD,
+			"docker-registry-config.caCertificate", "%s", err.msg);
+	return pem;
+}
+
 void conf_read_registry(struct conf_read *r, struct conf_registry *ret)
 {
 	const char *pull = conf_text(r, CONF_REGISTRY, "imagePullSecretNames");
@@ -193,6 +207,7 @@ void conf_read_registry(struct conf_read *r, struct conf_registry *ret)
 	if (pull)
 		conf_split_names(r, "docker-registry-config.imagePullSecretNames", "a Secret",
 			name_is_subdomain, pull, &ret->pull_secrets);
+	ret->ca = read_ca(r);
 	read_images_with_credentials(r, &ret->images_with_credentials);
 	if (!read_new_form(r, ret))
 		read_old_form(r, ret);
@@ -209,7 +224,7 @@ enum {
 static char *image_stem(
 	struct arena *a, const struct conf_registry *r, struct ref api, const char *tag_base)
 {
-	if (r->type != REGISTRY_AMAZON_ECR)
+	if (r->type != REGISTRY_AMAZON_ECR && !r->is_single)
 		return arena_printf(a, "%s/%s.%s:%s", r->repository, api.ns, api.name, tag_base);
 	return arena_printf(a, "%s:%.*s", r->repository, TAG_MAX - 1 - HASH_DIGITS,
 		arena_printf(a, "%s.%s-%s", api.ns, api.name, tag_base));

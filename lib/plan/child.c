@@ -60,7 +60,7 @@ static const char *deployment_state(const struct json *d)
 	if (str_eq(why, "ProgressDeadlineExceeded"))
 		return "Stuck";
 	if (json_get_int(json_get(d, "spec"), "replicas", 1) == 0)
-		return "Available";
+		return "ScaledToZero";
 	if (!str_eq(why, "NewReplicaSetAvailable"))
 		return "Progressing";
 	if (json_get_int(status, "updatedReplicas", 0) != replicas)

@@ -291,6 +291,43 @@ static struct json *condition_json(const struct plan *p, const struct condition 
 		c->type, c->status, c->reason, c->message, since, meta_generation(p->world->root));
 }
 
+/* The cause stands first, and the remedy last. */
+static char *without_middle(struct arena *a, const char *text)
+{
+	enum {
+		HALF = 150
+	};
+	const size_t n = strlen(text);
+	const char *end;
+
+	if (n <= HALF + HALF)
+		return arena_dup(a, text);
+	end = text + n - HALF;
+	return arena_printf(a, "%.*s ...%s", HALF, text, end + strcspn(end, " "));
+}
+
+/* For `kubectl get`: the first condition that needs attention, on one line. */
+static char *problem_text(const struct plan *p)
+{
+	static const char *const types[] = { COND_READY, COND_BACKENDS_READY, COND_KEYS_AVAILABLE,
+		COND_CERTIFICATES_VALID, COND_POLICIES_RESOLVED, COND_CONFIGURATION_VALID,
+		COND_EXPOSED };
+
+	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
+		const struct condition *c = find(p, types[i]);
+		char *text;
+
+		if (!c || (!str_eq(c->status, "False") &&
+				  !str_eq(c->reason, REASON_CERT_EXPIRES_SOON)))
+			continue;
+		text = without_middle(p->arena, c->message);
+		for (char *end = text; (end = strchr(end, '\n'));)
+			*end = ' ';
+		return text;
+	}
+	return NULL;
+}
+
 /* The watcher repeats a requeue at its interval, so polling writes no status. Neither does a
  * distant date that stays the same. */
 static struct json *requeue_json(const struct plan *p)
@@ -320,6 +357,7 @@ struct json *plan_status_json(
 		json_add(conditions, condition_json(p, c));
 	json_set_int(p->arena, status, "observedGeneration", meta_generation(p->world->root));
 	json_set(p->arena, status, "conditions", conditions);
+	json_set_str(p->arena, status, "problem", problem_text(p));
 	json_set(p->arena, status, "requeue", requeue_json(p));
 	json_set(p->arena, status, "dependencies", json_dup(p->arena, dependencies));
 	json_set(p->arena, status, "children", json_dup(p->arena, children));

@@ -22,6 +22,8 @@
 #define COND_DOCUMENT_WARNINGS                                                                     \
 	"DocumentWarnings" /* the gateway does something else than a document seems to ask; the    \
 			      reason is the warning's code; never part of Ready */
+#define COND_BACKENDS_READY "BackendsReady" /* False or absent; never part of Ready */
+#define COND_KEYS_AVAILABLE "KeysAvailable" /* of issuers with a jwksURL; never part of Ready */
 #define COND_READY "Ready"
 #define COND_RECONCILING "Reconciling" /* kstatus */
 #define COND_STALLED "Stalled"	       /* kstatus */
@@ -57,11 +59,18 @@
 #define REASON_REGISTRY_UNAVAILABLE "RegistryUnavailable"
 #define REASON_REGISTRY_DENIED "RegistryDenied"
 #define REASON_REGISTRY_NOT_CONFIGURED "RegistryNotConfigured"
+#define REASON_IMAGE_MISSING "ImageMissing"
 #define REASON_INTERCEPTOR "InterceptorNotSupported"
 /* Programmed */
 #define REASON_APPLIED "Applied"
 #define REASON_PROGRESSING "Progressing"
 #define REASON_UNAVAILABLE "Unavailable"
+#define REASON_POD_REFUSED "PodRefused"
+#define REASON_UNSCHEDULABLE "Unschedulable"
+#define REASON_IMAGE_PULL_FAILED "ImagePullFailed"
+#define REASON_CONTAINER_FAILED "ContainerFailed"
+#define REASON_SCALED_TO_ZERO "ScaledToZero"
+#define REASON_WEBHOOK_UNAVAILABLE "WebhookUnavailable"
 #define REASON_NO_WORKLOAD "NoWorkload"
 #define REASON_NOT_STARTED "NotStarted"
 #define REASON_TARGET_ENDPOINT_NOT_READY "TargetEndpointNotReady"

@@ -139,8 +139,8 @@ const struct json *status_condition(const struct json *object, const char *type)
 const char *child_version(struct arena *a, enum kind kind, const struct json *object);
 
 /* Readiness in a word, changing a handful of times in a life: Job "", "Complete", "Failed";
- * Deployment "Progressing", "Available", "Stuck" (progress deadline exceeded); Service and
- * Ingress their external addresses joined by a comma; Route "", "Admitted", "Rejected";
+ * Deployment "Progressing", "Available", "ScaledToZero", "Stuck" (progress deadline exceeded);
+ * Service and Ingress their external addresses joined by a comma; Route "", "Admitted", "Rejected";
  * KnativeService "", "Ready", "Failed"; others "".
  */
 const char *child_state(struct arena *a, enum kind kind, const struct json *object);

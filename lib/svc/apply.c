@@ -177,11 +177,12 @@ static bool fence(struct plan *p, struct item *it, struct err *err)
 	if (!it->live || (it->plan->flags & PLAN_FOREIGN))
 		return true;
 	if (!is_ours(p, it) && is_a_predecessors(p, it))
-		return err_set(err, ERR_CONFLICT, "%s goes with a %s of the same name that is gone",
+		return err_set(err, ERR_CONFLICT,
+			"%s still belongs to a deleted %s of the same name",
 			ref_text(p->arena, it->ref), kind_info(p->world->root_ref.kind)->kind);
 	if (!is_ours(p, it))
 		return err_set(err, ERR_INVALID,
-			"%s exists and is not ours: rename or delete it, its name is needed for %s \"%s\"",
+			"%s already exists and is not managed by this operator: delete it, or give %s \"%s\" another name",
 			ref_text(p->arena, it->ref), kind_info(p->world->root_ref.kind)->kind,
 			p->world->root_ref.name);
 	if (!(it->plan->flags & PLAN_UNOWNED) && theirs > meta_generation(p->world->root))

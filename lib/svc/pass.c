@@ -1,9 +1,12 @@
+#include <string.h>
+
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/bus/ops.h"
 #include "lib/json/json.h"
 #include "lib/msg/wake.h"
+#include "lib/plan/failure.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -24,18 +27,37 @@ static void retract_events(struct plan *p)
 	p->events.n = n;
 }
 
+/* `apply Service "a/b": 403 from the API server: …` */
+static const char *refusal_message(struct arena *a, const struct err *refusal)
+{
+	if (!strstr(refusal->msg, " from the API server: "))
+		return refusal->msg;
+	return arena_printf(a, "cannot %.*s: %s", (int)strcspn(refusal->msg, ":"), refusal->msg,
+		failure_of_refusal(a, refusal->msg));
+}
+
+static const char *refusal_reason(const struct err *refusal)
+{
+	if (failure_is_webhooks(refusal->msg))
+		return REASON_WEBHOOK_UNAVAILABLE;
+	if (refusal->code == ERR_DENIED)
+		return "Forbidden";
+	return refusal->code == ERR_INVALID ? "Rejected" : NULL;
+}
+
 static void refusal_to_conditions(struct plan *p, const char *reason, const struct err *refusal)
 {
+	const char *message = refusal_message(p->arena, refusal);
 	static const char *const required[] = { COND_PROGRAMMED, NULL };
 
 	retract_events(p);
-	plan_condition(p, COND_PROGRAMMED, "False", reason, "%s", refusal->msg);
+	plan_condition(p, COND_PROGRAMMED, "False", reason, "%s", message);
 	p->requeue_ms = 0;
 	p->retrying = refusal->code != ERR_INVALID;
 	plan_revisit(p, PLAN_POLL_S);
 	plan_summarize(p, required);
 	if (plan_changed(p, COND_PROGRAMMED))
-		plan_event(p, "Warning", reason, "%s", refusal->msg);
+		plan_event(p, "Warning", reason, "%s", message);
 }
 
 /* All that follows the writes of children. */
@@ -52,7 +74,7 @@ static bool report(struct runtime *rt, struct plan *p, const struct json *childr
 static bool show_refusal(struct runtime *rt, struct plan *refused, const struct err *refusal)
 {
 	const struct world *w = refused->world;
-	const char *reason = refusal->code == ERR_DENIED ? "Forbidden" : "Rejected";
+	const char *reason = refusal_reason(refusal);
 	const struct json *recorded = json_path(w->root, "status", "children", NULL);
 	struct plan *own = plan_new(w->arena, w);
 	struct err err = { .code = ERR_NONE };
@@ -97,7 +119,7 @@ static bool pass(struct runtime *rt, struct world *w, const struct wake *wake, s
 	if (!rt->service->reconcile(w, p, err))
 		return err_wrap(err, "reconcile");
 	if (!runtime_apply(rt, p, &children, err)) {
-		if (err->code == ERR_INVALID || err->code == ERR_DENIED)
+		if (refusal_reason(err))
 			ret->is_stored = show_refusal(rt, p, err);
 		return false;
 	}

@@ -110,9 +110,13 @@ struct probe *probe_new(int port, struct err *err)
 	pthread_mutex_init(&p->lock, NULL);
 	memcpy(p->reason, "starting\n", sizeof("starting\n"));
 	atomic_store(&p->last_turn_s, now_s());
-	p->daemon = MHD_start_daemon(MHD_USE_INTERNAL_POLLING_THREAD, (uint16_t)port, NULL, NULL,
-		answer, p, MHD_OPTION_CONNECTION_LIMIT, (unsigned int)MAX_CONNECTIONS,
-		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned int)IDLE_TIMEOUT_S, MHD_OPTION_END);
+	/* IPv4 alone where the kernel has no IPv6. */
+	for (int dual = 1; dual >= 0 && !p->daemon; dual--)
+		p->daemon = MHD_start_daemon(
+			MHD_USE_INTERNAL_POLLING_THREAD | (dual ? MHD_USE_DUAL_STACK : 0),
+			(uint16_t)port, NULL, NULL, answer, p, MHD_OPTION_CONNECTION_LIMIT,
+			(unsigned int)MAX_CONNECTIONS, MHD_OPTION_CONNECTION_TIMEOUT,
+			(unsigned int)IDLE_TIMEOUT_S, MHD_OPTION_END);
 	if (p->daemon)
 		return p;
 	err_set(err, ERR_UNAVAILABLE, "cannot listen on port %d for probes and metrics", port);

@@ -242,7 +242,7 @@ static bool look(struct arena *a, const struct image *image, bool plain_http, st
 	*ret = (struct registry_answer){ .present = false };
 	vec_foreach (const char *, have, &s->images)
 		if (str_eq(have, ref))
-			*ret = (struct registry_answer){ true, inside_digest(a, ref) };
+			*ret = (struct registry_answer){ .present = true, inside_digest(a, ref) };
 	return true;
 }
 

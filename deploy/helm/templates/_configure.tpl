@@ -15,6 +15,10 @@
   {{- $o := .object }}
   {{- $registry := .Values.registry }}
   {{- $id := printf "%s/%s" $o.kind $o.metadata.name }}
+  {{- if and .Values.openshift (has $o.kind (list "Deployment" "StatefulSet")) }}
+    {{- $pod := $o.spec.template.spec }}
+    {{- $_ := set $pod "securityContext" (omit $pod.securityContext "runAsUser" "runAsGroup" "fsGroup") }}
+  {{- end }}
   {{- if has $o.kind (list "CustomResourceDefinition" "Namespace") }}
     {{- /* Deleting them would delete every API, key and application. */}}
     {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
@@ -23,6 +27,7 @@
     {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/hook" "post-install")) }}
   {{- else if eq $id "ConfigMap/controller-config" }}
     {{- $_ := set $o.data "dockerRegistry" ($registry.address | trimPrefix "https://" | trimSuffix "/") }}
+    {{- if .Values.openshift }}{{ $_ := set $o.data "clusterAssignsUserIds" "true" }}{{ end }}
     {{- include "apim.setData" (dict "object" $o "entries" .Values.config) }}
   {{- else if eq $id "ConfigMap/apim-config" }}
     {{- include "apim.setData" (dict "object" $o "entries" .Values.gatewayConfig) }}

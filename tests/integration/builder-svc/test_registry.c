@@ -35,9 +35,9 @@ struct fixture {
 	char *digest;
 };
 
-static const struct login anonymous = { NULL, NULL };
-static const struct login right = { "user", "s3cret" };
-static const struct login wrong = { "user", "guess" };
+static const struct login anonymous = { .username = NULL, NULL };
+static const struct login right = { .username = "user", "s3cret" };
+static const struct login wrong = { .username = "user", "guess" };
 
 static char *sh(struct arena *a, const char *command)
 {
@@ -396,9 +396,11 @@ static void amazons_token_opens_its_registry(void **state)
 	if (!get_token(&f, amazon, credentials, &token, &err))
 		fail_msg("%s", err.msg);
 	assert_true(token.expires_at > 0);
-	assert_true(look(&f, "v1", (struct login){ ECR_USER, token.password }, &answer, &err));
+	assert_true(look(
+		&f, "v1", (struct login){ .username = ECR_USER, token.password }, &answer, &err));
 	assert_string_equal(answer.digest, f.digest);
-	assert_true(look(&f, "v2", (struct login){ ECR_USER, token.password }, &answer, &err));
+	assert_true(look(
+		&f, "v2", (struct login){ .username = ECR_USER, token.password }, &answer, &err));
 	assert_false(answer.present);
 
 	/* The signature is what counts. */

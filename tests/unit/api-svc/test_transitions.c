@@ -82,7 +82,8 @@ static void an_ingress_gives_host_and_scheme(void **state UNUSED)
 		"{kind: ConfigMap, metadata: {name: controller-config, namespace: wso2-system}, "
 		"data: {operatorMode: ingress}}\n---\n"
 		"{kind: ConfigMap, metadata: {name: ingress-configs, namespace: wso2-system}, "
-		"data: {ingressHostName: apis.example, tlsSecretName: tls}}");
+		"data: {ingressHostName: apis.example, tlsSecretName: tls}}\n---\n"
+		"{kind: Secret, metadata: {name: tls, namespace: shop}}");
 	assert_string_equal(roll_out(t, BALANCER("192.0.2.1")),
 		"evt.deploy.ready.shop.store https://apis.example/t");
 }

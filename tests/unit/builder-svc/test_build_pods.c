@@ -89,7 +89,8 @@ static void a_pod_that_cannot_start_is_told(void **state)
 	assert_false(look(f).again);
 	assert_true(result(f, &r));
 	assert_int_equal(r.state, BUILD_WAITING);
-	assert_string_equal(r.message, "Job online-store-kaniko: ImagePullBackOff: no such image");
+	assert_string_equal(r.message,
+		"Job online-store-kaniko: the image cannot be pulled: no such image; check its name, and imagePullSecretNames in ConfigMap docker-registry-config");
 }
 
 static void pod_is_refused(struct fixture *f, const char *name, const char *time, const char *why)
@@ -105,7 +106,7 @@ static void pod_is_refused(struct fixture *f, const char *name, const char *time
 /* The Job controller reports it nowhere else, and tries again with a pod of another name. */
 static void a_pod_that_is_refused_is_told_within_seconds(void **state)
 {
-	static const char *const pods[] = { "x7k2p", "bbbbb", "c0ffe" };
+	static const char *const pods[] = { "x7k2p", "bbbbb", "c4ff2" };
 	struct fixture *f = *state;
 	struct build_result r;
 
@@ -124,8 +125,7 @@ static void a_pod_that_is_refused_is_told_within_seconds(void **state)
 	assert_int_equal(r.state, BUILD_WAITING);
 	assert_string_equal(r.message,
 		"Job online-store-kaniko: admission webhook \"w\" denied the request: Pod online-store-kaniko is "
-		"root; permit the build in the policy of that webhook, or build the image elsewhere and name it in "
-		"spec.image");
+		"root; permit it in the policy of that webhook");
 	assert_int_equal(memory_published(&f->memory, "build.result."), 1);
 }
 

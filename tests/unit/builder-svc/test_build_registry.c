@@ -2,6 +2,7 @@
 #include "builder-svc/scene.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -267,6 +268,57 @@ static void a_complete_job_whose_image_vanished_is_repeated(void **state)
 	assert_non_null(the_job(f));
 }
 
+static void the_registry_is_left_alone_until_its_retry_after(void **state)
+{
+	struct fixture *f = *state;
+
+	registry.says = "{\"error\":\"unavailable\",\"message\":\"429\",\"retryAfter\":120}";
+	(void)look(f);
+	registry.says = "{\"present\":false}";
+	f->memory.now_ms += 119000;
+	(void)look(f);
+	assert_int_equal(registry.asked, 1);
+	assert_null(the_job(f));
+	f->memory.now_ms += 1000;
+	(void)look(f);
+	assert_non_null(the_job(f));
+}
+
+static void a_forced_build_of_an_immutable_tag_takes_the_image_that_is_there(void **state)
+{
+	struct fixture *f = *state;
+	struct build_result r;
+
+	request(f, HASH_A, true);
+	registry.says = "{\"present\":true,\"digest\":\"" DIGEST "\"}";
+	(void)look(f);
+	job_ends(f, "online-store-kaniko", "Failed",
+		"{'exitCode':1,'message':'PRECONDITION: configured as immutable'}");
+	for (int i = 0; i < 3; i++, f->memory.now_ms += 15000)
+		(void)look(f);
+	assert_true(result(f, &r));
+	assert_string_equal(r.source, "registry");
+}
+
+static void with_a_credential_helper_only_the_job_asks(void **state)
+{
+	static const char config[] = "{\"credHelpers\":{\"reg:5000\":\"acr-env\"}}";
+	struct fixture *f = *state;
+
+	memory_put(&f->memory,
+		"{'kind':'ConfigMap','metadata':{'namespace':'wso2-system','name':'controller-config'},"
+		"'data':{'imagePushSecretName':'push','buildServiceAccount':'builder'}}");
+	memory_put(&f->memory,
+		arena_printf(f->arena,
+			"{'kind':'Secret','metadata':{'namespace':'wso2-system','name':'push'},'data':{'.dockerconfigjson':'%s'}}",
+			base64_encode(f->arena, config, strlen(config))));
+	(void)look(f);
+	assert_int_equal(registry.asked, 0);
+	assert_string_equal(json_str(json_path(the_job(f), "spec", "template", "spec",
+				    "serviceAccountName", NULL)),
+		"builder");
+}
+
 int main(void)
 {
 #define OF_A_BUILD(test) cmocka_unit_test_setup_teardown(test, build_begin, build_end)
@@ -285,6 +337,9 @@ int main(void)
 		OF_A_BUILD(a_secret_of_the_user_is_left_alone),
 		OF_A_BUILD(a_complete_job_without_digest_asks_the_registry),
 		OF_A_BUILD(a_complete_job_whose_image_vanished_is_repeated),
+		OF_A_BUILD(the_registry_is_left_alone_until_its_retry_after),
+		OF_A_BUILD(a_forced_build_of_an_immutable_tag_takes_the_image_that_is_there),
+		OF_A_BUILD(with_a_credential_helper_only_the_job_asks),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

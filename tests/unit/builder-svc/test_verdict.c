@@ -107,7 +107,7 @@ static void a_line_that_kubelet_cut_is_left_out(void **state)
 static void the_password_is_struck_out(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct login l = { "user", "s3cret-word" };
+	struct login l = { .username = "user", "s3cret-word" };
 
 	(void)state;
 	assert_string_equal(
@@ -129,7 +129,7 @@ static void without_a_log_the_state_speaks(void **state)
 			pod(a, json_format(
 				       a, "{'waiting':{'reason':'ErrImagePull','message':'no'}}")),
 			&anonymous),
-		"ErrImagePull: no");
+		"the image cannot be pulled: no; check its name, and imagePullSecretNames in ConfigMap docker-registry-config");
 }
 
 static void a_pod_on_its_way_is_no_trouble(void **state)
@@ -139,14 +139,16 @@ static void a_pod_on_its_way_is_no_trouble(void **state)
 	struct object *o = arena_alloc(a, sizeof(*o));
 
 	(void)state;
-	assert_null(verdict_trouble(a, NULL));
-	assert_null(verdict_trouble(a, pod(a, json_format(a, "{'running':{}}"))));
+	assert_null(verdict_trouble(a, NULL).message);
+	assert_null(verdict_trouble(a, pod(a, json_format(a, "{'running':{}}"))).message);
 	assert_null(verdict_trouble(
-		a, pod(a, json_format(a, "{'waiting':{'reason':'ContainerCreating'}}"))));
+		a, pod(a, json_format(a, "{'waiting':{'reason':'ContainerCreating'}}")))
+			    .message);
 	o->json = json_format(a, "{'status':{'conditions':[{'type':'PodScheduled','status':'False',"
 				 "'reason':'Unschedulable','message':'0/1 nodes'}]}}");
 	vec_add(a, &l->items, o);
-	assert_string_equal(verdict_trouble(a, l), "Unschedulable: 0/1 nodes");
+	assert_string_equal(verdict_trouble(a, l).message,
+		"no node takes the pod: 0/1 nodes; add nodes, or change its resources or placement");
 }
 
 int main(void)

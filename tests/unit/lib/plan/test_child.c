@@ -58,7 +58,7 @@ static void a_deployment_scaled_to_zero_is_available(void **state UNUSED)
 	assert_string_equal(state_of(a, KIND_DEPLOYMENT,
 				    "{'metadata':{'generation':1},'spec':{'replicas':0},"
 				    "'status':{'observedGeneration':1}}"),
-		"Available");
+		"ScaledToZero");
 }
 
 static void a_job_is_complete_failed_or_neither(void **state UNUSED)

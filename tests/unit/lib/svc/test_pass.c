@@ -127,7 +127,8 @@ static void an_object_of_somebody_else_is_not_taken_over(void **state UNUSED)
 			memory_get(&f.memory, KIND_CONFIG_MAP, "shop", "copy"), "data", "k", NULL)),
 		"theirs");
 	assert_string_equal(json_get_str(copier_ready(&f), "reason"), "Rejected");
-	assert_non_null(strstr(json_get_str(copier_ready(&f), "message"), "not ours"));
+	assert_non_null(
+		strstr(json_get_str(copier_ready(&f), "message"), "not managed by this operator"));
 }
 
 static void an_older_generation_cannot_overwrite_a_newer_one(void **state UNUSED)

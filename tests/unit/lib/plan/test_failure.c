@@ -1,7 +1,7 @@
-#include "builder-svc/refusal.h"
 #include "lib/base/arena.h"
 #include "lib/base/attr.h"
 #include "lib/base/str.h"
+#include "lib/plan/failure.h"
 #include "tests/support/unit.h"
 
 static void a_refusal_is_the_api_servers_reason_and_a_remedy(void **state UNUSED)
@@ -16,10 +16,10 @@ static void a_refusal_is_the_api_servers_reason_and_a_remedy(void **state UNUSED
 		{ "Error creating: pods \"a-kaniko-x7k2p\" is forbidden: violates PodSecurity "
 		  "\"restricted:latest\": allowPrivilegeEscalation != false",
 			"violates PodSecurity \"restricted:latest\": allowPrivilegeEscalation != false; "
-			"label the namespace pod-security.kubernetes.io/enforce=baseline" },
+			"set spec.deploy.restricted" },
 		{ "create Job \"shop/a-kaniko\": 400 from the API server: admission webhook "
 		  "\"policy.example\" denied the request: no root",
-			"admission webhook \"policy.example\" denied the request: no root; permit the build" },
+			"admission webhook \"policy.example\" denied the request: no root; permit it" },
 		{ "create Job \"shop/a-kaniko\": 403 from the API server: jobs.batch is forbidden: User \"x\" "
 		  "cannot create resource \"jobs\"",
 			"User \"x\" cannot create resource \"jobs\"; apply deploy/controller-artifacts" },
@@ -28,7 +28,7 @@ static void a_refusal_is_the_api_servers_reason_and_a_remedy(void **state UNUSED
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		const char *text = refusal_text(a, cases[i][0]);
+		const char *text = failure_of_refusal(a, cases[i][0]);
 
 		if (!str_starts(text, cases[i][1]))
 			fail_msg("%s", text);

@@ -1,0 +1,79 @@
+#include "api-svc/expiry.h"
+
+#include "api-svc/inputs.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "lib/x509/cert.h"
+
+enum {
+	DAY_S = 24 * 60 * 60,
+	WARN_S = 30 * DAY_S, /* as security-svc has it */
+};
+
+struct expiry {
+	int64_t at_s; /* 0: never */
+	const char *kind;
+	const char *name;
+};
+
+static void keep_earlier(struct expiry *first, struct expiry other)
+{
+	if (other.at_s > 0 && (first->at_s == 0 || other.at_s < first->at_s))
+		*first = other;
+}
+
+static struct expiry first_expiry(const struct inputs *in)
+{
+	struct expiry first = { 0 };
+
+	for (const struct toolkit_security *s = in->securities;
+		s < in->securities + in->n_securities; s++)
+		for (size_t i = 0; i < s->n_issuers; i++)
+			for (size_t k = 0; k < s->issuers[i].n_keys; k++)
+				keep_earlier(
+					&first, (struct expiry){ s->issuers[i].keys[k].not_after,
+							"Security", s->name });
+	for (size_t i = 0; i < in->n_certificates; i++) {
+		const struct toolkit_certificate *c = &in->certificates[i];
+		struct err ignored;
+		struct cert read;
+
+		if (cert_read(in->arena, c->bytes, c->n, &read, &ignored))
+			keep_earlier(&first, (struct expiry){ read.not_after, "Secret", c->name });
+	}
+	return first;
+}
+
+/* The message changes once a day, and each change is an Event. */
+void expiry_judge(struct plan *p, const struct inputs *in)
+{
+	const struct expiry e = first_expiry(in);
+	const int64_t left_s = e.at_s - p->world->now_s;
+	const int64_t days = (left_s + DAY_S - 1) / DAY_S;
+	const char *reason = left_s > 0 ? REASON_CERT_EXPIRES_SOON : REASON_CERT_EXPIRED;
+	const char *message;
+
+	if (e.at_s == 0 || left_s > WARN_S) {
+		plan_revisit(p, left_s - WARN_S);
+		return;
+	}
+	message = arena_printf(p->arena,
+		"a certificate of %s \"%s\" %s %s; replace it in its Secret", e.kind, e.name,
+		left_s > 0 ? arena_printf(p->arena, "expires within %lld day%s, at",
+				     (long long)days, days == 1 ? "" : "s")
+			   : "expired at",
+		clock_rfc3339(p->arena, e.at_s * 1000));
+	plan_condition(
+		p, COND_CERTIFICATES_VALID, left_s > 0 ? "True" : "False", reason, "%s", message);
+	if (!str_eq(message, json_get_str(status_condition(p->world->root, COND_CERTIFICATES_VALID),
+				     "message")))
+		plan_event(p, "Warning", reason, "%s", message);
+	if (left_s > 0)
+		plan_revisit(p, left_s - (days - 1) * DAY_S);
+}

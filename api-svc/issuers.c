@@ -1,0 +1,102 @@
+#include "api-svc/issuers.h"
+
+#include <string.h>
+
+#include "api-svc/inputs.h"
+#include "api-svc/workload.h"
+#include "lib/api/portal.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	SCRAPE_S = 20,
+};
+
+/* Gateways get the portal's keys with their pods. */
+static bool keys_are_fetched(const struct inputs *in)
+{
+	const struct json *map =
+		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+	struct portal_trust portal = { 0 };
+	struct err ignored;
+
+	if (map && !portal_trust_read(in->arena, map, &portal, &ignored))
+		portal.issuer = NULL;
+	for (const struct toolkit_security *s = in->securities;
+		s < in->securities + in->n_securities; s++)
+		for (size_t i = 0; i < s->n_issuers; i++)
+			if (s->issuers[i].jwks_url && !str_eq(s->issuers[i].issuer, portal.issuer))
+				return true;
+	return false;
+}
+
+static const char *pods_selector(const struct world *w)
+{
+	return arena_printf(w->arena, LABEL_GATEWAY "=%s", w->root_ref.name);
+}
+
+void issuers_need(const struct inputs *in, struct needs *n)
+{
+	if (keys_are_fetched(in) && world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name))
+		need_recent_list(n, KIND_POD, in->ns, pods_selector(in->world), NULL);
+}
+
+const char *issuers_metrics_url(const struct world *w)
+{
+	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
+
+	if (!pods)
+		return NULL;
+	vec_foreach (const struct object *, pod, &pods->items) {
+		const char *ip = json_get_str(json_get(pod->json, "status"), "podIP");
+
+		if (ip && !meta_deleting(pod->json) &&
+			str_eq(json_get_str(status_condition(pod->json, "Ready"), "status"),
+				"True"))
+			return arena_printf(w->arena,
+				strchr(ip, ':') ? "http://[%s]:%d/metrics" : "http://%s:%d/metrics",
+				ip, GATEWAY_METRICS_PORT);
+	}
+	return NULL;
+}
+
+/* A label's value is escaped like a JSON string. */
+static const char *fetch_error(struct arena *a, const char *metrics)
+{
+	static const char series[] = "\ngateway_issuer_keys_error{error=";
+	const char *from = strstr(metrics, series);
+	const char *to = from ? strstr(from, "} 1\n") : NULL;
+	struct err ignored;
+
+	if (!to)
+		return NULL;
+	from += strlen(series);
+	return json_str(json_parse(a, from, (size_t)(to - from), &ignored));
+}
+
+void issuers_judge(struct plan *p, const struct inputs *in)
+{
+	const char *metrics = json_get_str(p->world->observed, "metrics");
+	const char *error = metrics ? fetch_error(in->arena, metrics) : NULL;
+
+	if (!world_list(p->world, KIND_POD, in->ns, pods_selector(p->world)))
+		return;
+	plan_revisit(p, SCRAPE_S);
+	if (error)
+		plan_condition(p, COND_KEYS_AVAILABLE, "False", "FetchFailed",
+			"the gateway cannot fetch the keys at %.600s; check jwksURL of the Security, and mount a private CA at /etc/gateway/trust",
+			error);
+	else if (metrics)
+		plan_condition(p, COND_KEYS_AVAILABLE, "True", "Fetched",
+			"the gateway has the keys of all issuers");
+	else if (p->world->observed)
+		plan_condition(p, COND_KEYS_AVAILABLE, "Unknown", "GatewayUnreachable",
+			"%s; let namespace \"%s\" reach port %d of its pods",
+			json_get_str(p->world->observed, "error"), p->world->system_ns,
+			GATEWAY_METRICS_PORT);
+}

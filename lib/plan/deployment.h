@@ -1,0 +1,24 @@
+/* Why the root's Deployment, a gateway or a backend, is not available. It has the root's name. */
+#ifndef LIB_PLAN_DEPLOYMENT_H
+#define LIB_PLAN_DEPLOYMENT_H
+
+#include "lib/plan/failure.h"
+
+struct needs;
+struct plan;
+struct world;
+
+/* Asks for its pods and their Events while it is not available. */
+void deployment_need_pods(const struct world *w, struct needs *n);
+
+struct failure deployment_failure(const struct world *w);
+
+/* Asks for another reconcile while the Deployment is not available. True: it has failed, and
+ * condition Programmed says why. Call after the Deployment is in the plan. */
+bool deployment_report(struct plan *p);
+
+/* Removes terminationMessagePolicy from a Deployment's spec, which is then as release 1 wrote it.
+ */
+void deployment_drop_log_policy(struct arena *a, struct json *spec);
+
+#endif

@@ -1,0 +1,230 @@
+#include "lib/plan/failure.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	MAX_MESSAGE = 1000,
+	MAX_LOG = 8 * 1024,
+};
+
+char *failure_plain(struct arena *a, const char *text)
+{
+	struct str s;
+
+	str_init(&s, a, MAX_LOG);
+	for (const char *p = text; *p; p++) {
+		if (p[0] == '\033' && p[1] == '[') {
+			p += 2 + strcspn(p + 2, "ABCDEFGHJKSTfmnsu");
+			if (*p == '\0')
+				break;
+		} else if (*p == '\n' || (unsigned char)*p >= ' ') {
+			str_addc(&s, *p);
+		}
+	}
+	return s.ptr;
+}
+
+const char *failure_tail(struct arena *a, const char *text)
+{
+	size_t n = strlen(text);
+	const char *from = text;
+	const char *line;
+
+	while (n > 0 && text[n - 1] == '\n')
+		n--;
+	if (n > MAX_MESSAGE) {
+		from = text + n - MAX_MESSAGE;
+		line = memchr(from, '\n', MAX_MESSAGE - 1);
+		if (line)
+			from = line + 1;
+		while (((unsigned char)*from & 0xc0) == 0x80)
+			from++;
+	}
+	return arena_dupn(a, from, (size_t)(text + n - from));
+}
+
+/* What follows the marker; all of it without one. */
+static const char *text_after(const char *text, const char *marker)
+{
+	const char *at = strstr(text, marker);
+
+	return at ? at + strlen(marker) : text;
+}
+
+static const char *first_sentence(struct arena *a, const char *text)
+{
+	const char *end = strstr(text, ". ");
+
+	return arena_printf(
+		a, "%.*s", end && end - text < MAX_MESSAGE ? (int)(end - text) : MAX_MESSAGE, text);
+}
+
+static const char *member_text(const struct json *object, const char *key)
+{
+	const char *text = json_get_str(object, key);
+
+	return text ? text : "";
+}
+
+/* ---- refused writes ---- */
+
+bool failure_is_webhooks(const char *text)
+{
+	return strstr(text, "failed calling webhook") != NULL;
+}
+
+static const char *refusal_remedy(const char *text)
+{
+	static const char *const remedies[][2] = {
+		{ "failed calling webhook", "repair that webhook, or delete its configuration" },
+		{ "security context constraint",
+			"set clusterAssignsUserIds to \"true\" in ConfigMap controller-config" },
+		{ "PodSecurity",
+			"set spec.deploy.restricted of its TargetEndpoints, or label the namespace pod-security.kubernetes.io/enforce=baseline" },
+		{ "quota", "raise the quota or free a part of it" },
+		{ "usage per ", "change the resources, or the namespace's LimitRange" },
+		{ "range is full",
+			"the cluster has no node ports or addresses left: choose operatorMode ingress, or let APIs share a gateway" },
+		{ "Too long",
+			"a ConfigMap or Secret holds 1 MiB: compress the document with gzip, or split the API" },
+		{ "serviceaccount \"", "create that ServiceAccount in this namespace" },
+		{ "\" cannot ",
+			"apply deploy/controller-artifacts, which has the permissions of the operator" },
+		{ "admission webhook", "permit it in the policy of that webhook" },
+		{ "AdmissionPolicy", "permit it in that policy" },
+		{ " is invalid: ", "correct the setting that this value comes from" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(remedies); i++)
+		if (strstr(text, remedies[i][0]))
+			return remedies[i][1];
+	return "change what refuses it";
+}
+
+const char *failure_of_refusal(struct arena *a, const char *text)
+{
+	static const char *const markers[] = { "from the API server: ", "Error creating: ",
+		" is forbidden: ", "Internal error occurred: " };
+
+	for (size_t i = 0; i < ARRAY_LEN(markers); i++)
+		text = text_after(text, markers[i]);
+	return arena_printf(
+		a, "%.*s; %s", MAX_MESSAGE, failure_plain(a, text), refusal_remedy(text));
+}
+
+const char *failure_of_refused_pod(struct arena *a, const char *text, const char *owner)
+{
+	const char *stem = arena_printf(a, "%s-", owner);
+	struct str s;
+
+	str_init(&s, a, MAX_LOG);
+	for (const char *hit; (hit = strstr(text, stem));) {
+		const char *suffix = hit + strlen(stem);
+		/* Kubernetes generates names from these characters. */
+		const size_t n = strspn(suffix, "bcdfghjklmnpqrstvwxz2456789-");
+		const bool is_generated = n >= 5;
+
+		str_addn(&s, text, (size_t)(suffix - text) - is_generated);
+		text = is_generated ? suffix + n : suffix;
+	}
+	str_add(&s, text);
+	return failure_of_refusal(a, s.ptr);
+}
+
+/* ---- pods ---- */
+
+const char *failure_last_event(const struct world_list *events)
+{
+	const struct json *last = NULL;
+
+	if (!events)
+		return NULL;
+	vec_foreach (const struct object *, e, &events->items)
+		if (!last || strcmp(member_text(e->json, "lastTimestamp"),
+				     member_text(last, "lastTimestamp")) > 0)
+			last = e->json;
+	return json_get_str(last, "message");
+}
+
+static const char *crash_message(
+	struct arena *a, struct ref pod, const char *container, const struct json *end)
+{
+	const char *log = failure_tail(a, failure_plain(a, member_text(end, "message")));
+	const char *remedy =
+		arena_printf(a, "see kubectl logs -n %s %s -c %s", pod.ns, pod.name, container);
+
+	if (str_eq(json_get_str(end, "reason"), "OOMKilled"))
+		return arena_printf(a,
+			"container %s ran out of memory (OOMKilled); raise its memory limit",
+			container);
+	if (strcasestr(log, "address already in use"))
+		remedy =
+			"two containers of the pod listen on one port: change the sidecar's port, or use mode privateJet";
+	return arena_printf(a, "container %s exits with code %lld%s%s; %s", container,
+		(long long)json_get_int(end, "exitCode", 0), *log ? ": " : "", log, remedy);
+}
+
+static struct failure container_failure(
+	struct arena *a, const struct json *pod, const struct json *status)
+{
+	const struct json *waiting = json_path(status, "state", "waiting", NULL);
+	const struct json *end = json_path(status, "lastState", "terminated", NULL);
+	const char *name = member_text(status, "name");
+	const char *reason = member_text(waiting, "reason");
+	const char *words = failure_tail(a, member_text(waiting, "message"));
+
+	if (json_get_bool(status, "ready", false))
+		return (struct failure){ 0 };
+	/* kubelet alternates between ErrImagePull and ImagePullBackOff. */
+	if (strstr(reason, "Image"))
+		return (struct failure){ REASON_IMAGE_PULL_FAILED,
+			arena_printf(a,
+				"the image cannot be pulled: %s; check its name, and imagePullSecretNames in ConfigMap docker-registry-config",
+				text_after(text_after(words, "ErrImagePull: "), " desc = ")),
+			name };
+	if (strstr(reason, "Error"))
+		return (struct failure){ REASON_CONTAINER_FAILED,
+			arena_printf(a,
+				"container %s cannot start: %s; correct its image or what it mounts",
+				name, words),
+			name };
+	if (end)
+		return (struct failure){ REASON_CONTAINER_FAILED,
+			crash_message(a, ref_of(pod), name, end), name };
+	return (struct failure){ 0 };
+}
+
+struct failure failure_of_pod(
+	struct arena *a, const struct json *pod, const struct world_list *events)
+{
+	static const char *const lists[] = { "initContainerStatuses", "containerStatuses" };
+	const struct json *scheduled = status_condition(pod, "PodScheduled");
+	const char *warning = failure_last_event(events);
+
+	if (str_eq(json_get_str(scheduled, "status"), "False"))
+		return (struct failure){ REASON_UNSCHEDULABLE,
+			arena_printf(a,
+				"no node takes the pod: %s; add nodes, or change its resources or placement",
+				first_sentence(a, member_text(scheduled, "message"))),
+			NULL };
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_foreach (status, json_path(pod, "status", lists[i], NULL)) {
+			const struct failure f = container_failure(a, pod, status);
+
+			if (f.reason)
+				return f;
+		}
+	if (!warning)
+		return (struct failure){ 0 };
+	return (struct failure){ REASON_CONTAINER_FAILED,
+		arena_printf(a,
+			"the pod does not become ready: %.*s; see kubectl describe pod -n %s %s",
+			MAX_MESSAGE, warning, ref_of(pod).ns, ref_of(pod).name),
+		NULL };
+}

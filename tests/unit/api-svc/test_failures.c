@@ -1,0 +1,97 @@
+/* What an API says when its gateway does not run. tests/e2e/67-failures.sh has the same on a
+ * cluster. */
+#include "lib/api/build.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/json/json.h"
+#include "tests/support/gateway.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+static struct served *with_pod(struct arena *a, const char *hash, const char *container)
+{
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	served_put(s, "Deployment", "store",
+		"'status':{'availableReplicas':0,'conditions':[{'type':'Progressing','reason':'ReplicaSetUpdated',"
+		"'message':'ReplicaSet store-new is progressing.'}]}");
+	memory_put(&s->memory,
+		arena_printf(a,
+			"{'kind':'Pod','metadata':{'namespace':'shop','name':'p','labels':{'app':'store',"
+			"'apim.wso2.com/gateway':'store','pod-template-hash':'%s'}},'status':{'containerStatuses':[{'name':'mgwstore',%s}]}}",
+			hash, container));
+	served_reconcile(s);
+	return s;
+}
+
+#define CRASH "'lastState':{'terminated':{'exitCode':3,'message':'one\\ntwo\\n'}}"
+
+static void a_crash_is_shown_with_its_last_lines(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = with_pod(a, "new", CRASH);
+
+	served_says(s, "Reconciling", "True ContainerFailed");
+	assert_string_equal(json_str(served_status(s, "problem")),
+		"container mgwstore exits with code 3: one two; see kubectl logs -n shop p -c mgwstore");
+	served_settle(s);
+	assert_null(served_status(s, "problem"));
+	assert_null(served_status(s, "requeue"));
+}
+
+static void a_pod_of_the_former_rollout_is_not_blamed(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	served_says(with_pod(a, "old", CRASH), "Ready", "Unknown Progressing");
+}
+
+static void the_registry_is_asked_for_an_image_that_cannot_be_pulled(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = with_pod(
+		a, "new", "'state':{'waiting':{'reason':'ErrImagePull','message':'not found'}}");
+	struct build_request request;
+
+	served_says(s, "Ready", "False ImagePullFailed: the image cannot be pulled: not found");
+	assert_true(build_request_read(
+		a, served_get(s, KIND_CONFIG_MAP, "store-dockerfile"), &request));
+	assert_string_equal(request.unpulled, json_get_str(served_status(s, "image"), "digest"));
+}
+
+static void the_end_of_a_certificate_is_announced_each_day(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *pem = test_file(a, "tests/data/wso2am300.pem", NULL);
+	int requeues = 0;
+
+	served_put(s, "Secret", "ca",
+		arena_printf(
+			a, "'data':{'certificate.crt':'%s'}", base64_encode(a, pem, strlen(pem))));
+	served_spec(s, "{'definition':{'endpointCertificates':['ca']}}");
+	served_settle(s);
+	served_says(s, "CertificatesValid", "absent");
+	for (; served_status(s, "requeue") && requeues < 100; requeues++) {
+		s->memory.now_ms +=
+			1000 * json_get_int(served_status(s, "requeue"), "intervalSeconds", 0);
+		served_reconcile(s);
+		served_says(s, "CertificatesValid",
+			requeues < 30 ? arena_printf(a, "expires within %d day", 30 - requeues)
+				      : "False CertificateExpired");
+	}
+	assert_int_equal(requeues, 31);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_crash_is_shown_with_its_last_lines),
+		cmocka_unit_test(a_pod_of_the_former_rollout_is_not_blamed),
+		cmocka_unit_test(the_registry_is_asked_for_an_image_that_cannot_be_pulled),
+		cmocka_unit_test(the_end_of_a_certificate_is_announced_each_day),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
