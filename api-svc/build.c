@@ -231,11 +231,9 @@ static void apply_request(struct plan *p, const struct inputs *in, const struct 
 
 /* ---- what became of it ---- */
 
-/* What status says is running; nothing if it says nothing. */
-static struct image running(const struct plan *p)
+/* status.image, or an entry of status.history. */
+static struct image image_of(const struct json *i)
 {
-	const struct json *i = json_path(p->world->root, "status", "image", NULL);
-
 	return (struct image){ json_get_str(i, "ref"), json_get_str(i, "digest"),
 		json_get_str(i, "inputHash") };
 }
@@ -309,13 +307,19 @@ static void still_built(struct plan *p)
 
 void build_decide(struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image)
 {
-	struct image image = running(p);
+	struct image image = image_of(json_path(p->world->root, "status", "image", NULL));
 	bool built;
 
 	if (in->api.image) {
 		*ret_image = (struct image){ in->api.image, NULL, NULL };
 		plan_condition(p, COND_BUILT, "True", REASON_IMAGE_PROVIDED,
 			"spec.image is used, nothing is built");
+		return;
+	}
+	if (in->rollback) {
+		*ret_image = image_of(in->rollback);
+		plan_condition(p, COND_BUILT, "True", REASON_IMAGE_PROVIDED,
+			"spec.rollbackTo is used, nothing is built");
 		return;
 	}
 	if (!b->image) {

@@ -61,6 +61,7 @@ struct inputs {
 	struct findings conf_findings; /* of the operator's configuration; never fatal */
 	struct findings own_findings;  /* of the namespace's own mgw-deployment-configs */
 	enum mode mode;
+	const struct json *rollback; /* the entry of status.history that is to run; NULL: none */
 	bool no_credentials; /* spec.image is of a repository whose images may not see any */
 
 	struct definition *definitions;

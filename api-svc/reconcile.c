@@ -8,6 +8,7 @@
 #include "api-svc/documents.h"
 #include "api-svc/expiry.h"
 #include "api-svc/expose.h"
+#include "api-svc/history.h"
 #include "api-svc/inputs.h"
 #include "api-svc/issuers.h"
 #include "api-svc/mounts.h"
@@ -19,6 +20,7 @@
 #include "api-svc/scripts.h"
 #include "api-svc/securities.h"
 #include "api-svc/setup.h"
+#include "api-svc/sizing.h"
 #include "api-svc/targets.h"
 #include "api-svc/tiers.h"
 #include "api-svc/transitions.h"
@@ -59,6 +61,8 @@ struct aspect {
 /* clang-format off */
 static const struct aspect aspects[] = {
 	{ .read = setup_read, .need = setup_need, .fill = setup_fill },
+	{ .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
+	{ .read = history_read, .finish = history_record },
 	{ .read = definitions_read, .need = definitions_need, .judge = warnings_judge },
 	{ .need = documents_need, .finish = documents_apply },
 	{ .read = securities_read, .need = securities_need, .judge = expiry_judge },
@@ -75,7 +79,7 @@ static const struct aspect aspects[] = {
 	{ .need = portal_need, .fill = portal_fill },
 	{ .read = replicas_check, .need = replicas_need, .apply = replicas_apply, .fill = replicas_fill },
 	{ .need = build_need, .judge = build_follow },
-	{ .read = rollout_check, .need = rollout_need, .judge = rollout_judge },
+	{ .need = rollout_need, .judge = rollout_judge },
 	{ .need = expose_need },
 };
 /* clang-format on */
@@ -214,8 +218,8 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		rollout_apply(p, &in, &image, &pod);
 	}
 	ASPECTS_CALL(judge, p, &in);
-	ASPECTS_CALL(finish, p, &in, image.ref && in.conf.deploy && is_true(p, COND_PROGRAMMED));
 	set_status(p, &in, &image);
+	ASPECTS_CALL(finish, p, &in, image.ref && in.conf.deploy && is_true(p, COND_PROGRAMMED));
 	plan_summarize(p, required);
 	list_in_portal(p, &in, &build, &image);
 	plan_announce(p, announced);

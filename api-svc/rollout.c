@@ -111,14 +111,6 @@ static const char *spec_hash(struct arena *a, const struct json *deployment)
 	return arena_dupn(a, json_sha256(a, spec), 16);
 }
 
-void rollout_check(struct inputs *in)
-{
-	if (in->api.replicas > in->conf.max_replicas)
-		finding_add(&in->findings, FINDING_ADJUSTED, "spec.replicas",
-			"is %lld, more than the autoscaler's %lld of the configuration (mgwMaxReplicas); that is raised to it",
-			(long long)in->api.replicas, (long long)in->conf.max_replicas);
-}
-
 /* An autoscaler looks for its gateway's figures at once, and complains while there are none: it
  * comes when the gateway is there. */
 static bool scales(const struct plan *p, const char *autoscaler)
@@ -129,6 +121,26 @@ static bool scales(const struct plan *p, const char *autoscaler)
 	return world_child(p->world, KIND_HPA, autoscaler, &c) ||
 	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), "Available") ||
 	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), REASON_SCALED_TO_ZERO);
+}
+
+/* The reconcile is about to overwrite somebody's edit, such as `kubectl rollout undo`. */
+static void warn_of_edit(struct plan *p, const struct inputs *in)
+{
+	const struct json *d = live(p, KIND_DEPLOYMENT);
+	struct child recorded;
+
+	if (!d || !world_child(p->world, KIND_DEPLOYMENT, in->name, &recorded) ||
+		str_eq(recorded.version, child_version(p->arena, KIND_DEPLOYMENT, d)))
+		return;
+	json_foreach (manager, json_path(d, "metadata", "managedFields", NULL))
+		if (str_eq(json_get_str(manager, "operation"), "Update") &&
+			json_path(manager, "fieldsV1", "f:spec", "f:template", "f:spec",
+				"f:containers", NULL)) {
+			plan_event(p, "Warning", "DeploymentEdited",
+				"the operator restores its own fields of the Deployment. For the former image run apictl rollback %s -n %s; for resources set spec.resources of the API",
+				in->name, in->ns);
+			return;
+		}
 }
 
 /* Earlier releases set no terminationMessagePolicy. It comes with the next rollout, and causes
@@ -152,6 +164,7 @@ void rollout_apply(
 
 	if (backends_hold_rollout(p, in, live(p, KIND_DEPLOYMENT)))
 		return;
+	warn_of_edit(p, in);
 	set_image(p, in, image, pod);
 	deployment = avoid_rollout(p, workload_deployment(in, pod, replicas(p, in)));
 	backends_annotate(in, deployment);

@@ -98,11 +98,11 @@ struct json *workload_service(const struct inputs *in)
 	if (in->conf.observability)
 		json_add(ports, service_port(a, "metrics", GATEWAY_METRICS_PORT));
 	return json_format(a,
-		"{'apiVersion':'v1','kind':'Service','metadata':{'name':%s,'labels':%j},"
-		"'spec':{'type':%s,'selector':%j,'ports':%j}}",
-		in->name, gateway_labels(in),
+		"{'apiVersion':'v1','kind':'Service','metadata':{'name':%s,'labels':%j,'annotations':%j},"
+		"'spec':{'type':%s,'selector':%j,'ports':%j,'ipFamilyPolicy':%s}}",
+		in->name, gateway_labels(in), in->api.service_annotations,
 		in->conf.mode == OPERATOR_DEFAULT ? "LoadBalancer" : "ClusterIP",
-		gateway_labels(in), ports);
+		gateway_labels(in), ports, in->api.dual_stack ? "PreferDualStack" : NULL);
 }
 
 struct json *workload_hpa(const struct inputs *in)
@@ -114,5 +114,6 @@ struct json *workload_hpa(const struct inputs *in)
 		"'spec':{'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':%s},"
 		"'minReplicas':%l,'maxReplicas':%l,'metrics':%j}}",
 		arena_printf(in->arena, "%s-hpa", in->name), in->name, least,
-		in->conf.max_replicas > least ? in->conf.max_replicas : least, in->conf.metrics);
+		in->api.max_replicas > 0 ? in->api.max_replicas : in->conf.max_replicas,
+		in->conf.metrics);
 }

@@ -25,6 +25,8 @@ static const struct flag_row rows[] = {
 	{ "replicas", 0, NUMBER(replicas), "N", "gateway pods to start with" },
 	{ "mode", 'm', TEXT(mode), "MODE", "see above" },
 	{ "override", 0, YES(override), "replace what exists, and build even if the image exists" },
+	{ "to", 0, TEXT(to), "DIGEST", "a digest of apictl history, or its beginning" },
+	{ "end", 0, YES(end), "follow the documents again" },
 
 	{ "apim", 0, TEXT(apim), "URL", "the portal; the other URLs follow from it" },
 	{ "token", 0, TEXT(token), "URL", "token endpoint" },

@@ -37,6 +37,8 @@ struct args {
 	const char *kubeconfig;
 	const char *context;
 	bool override;
+	const char *to; /* a digest */
+	bool end;
 	bool all_namespaces;
 
 	/* the portal */

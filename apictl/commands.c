@@ -68,6 +68,27 @@ const struct command commands[] = {
 			"  apictl status online-store\n  apictl status online-store -n shop",
 	},
 	{
+		.verb = "history",
+		.run = history_run,
+		.cluster = true,
+		.flags = "name namespace",
+		.required = "name",
+		.arguments = "NAME",
+		.about = "list the last ten images of an API",
+		.more = "Column DOCUMENT names the ConfigMap that keeps the image's document.\n\n  apictl history online-store",
+	},
+	{
+		.verb = "rollback",
+		.run = rollback_run,
+		.cluster = true,
+		.flags = "name namespace to end",
+		.required = "name",
+		.arguments = "NAME [--to=DIGEST | --end]",
+		.about = "run a former image of an API",
+		.more = "Each call goes one image further back. Edits have no effect until the rollback is ended.\n\n"
+			"  apictl rollback online-store\n  apictl rollback online-store --end",
+	},
+	{
 		.verb = "delete",
 		.noun = "api",
 		.plural = "apis",

@@ -100,6 +100,7 @@ static void add_remarks(struct cli *cli, struct table *t, const struct json *api
 		{ COND_POLICIES_RESOLVED, "False", "policies" },
 		{ COND_CONFIGURATION_VALID, "False", "settings" },
 		{ COND_DOCUMENT_WARNINGS, "True", "warnings" },
+		{ COND_ROLLED_BACK, "True", "rolled back" },
 		{ COND_UNUSED_FIELDS, "True", "unused" },
 	};
 

@@ -3,6 +3,7 @@
 #include "apictl/publish.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 
 static bool same_number(
@@ -52,6 +53,10 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 	if (spec &&
 		!publish_api(cli, publish_api_body(cli->arena, cli, args, &names, api), api, err))
 		return false;
+	if (!str_empty(json_str(json_path(api, "spec", "rollbackTo", NULL))))
+		(void)fprintf(stderr,
+			"warning: the API is rolled back; this edit waits for apictl rollback %s -n %s --end\n",
+			args->name, cli->ns);
 	publish_name_next_step(cli, args->name);
 	return true;
 }

@@ -31,6 +31,7 @@ static const struct watch_spec watches[] = {
 	{ .kind = KIND_DEPLOYMENT, .selector = OURS },
 	{ .kind = KIND_SERVICE, .selector = OURS },
 	{ .kind = KIND_HPA, .selector = OURS },
+	{ .kind = KIND_PDB, .selector = OURS },
 	{ .kind = KIND_INGRESS, .selector = OURS },
 	{ .kind = KIND_ROUTE, .selector = OURS, .optional = true },
 	{ .kind = KIND_VIRTUAL_SERVICE, .selector = OURS, .optional = true },

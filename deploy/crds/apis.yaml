@@ -147,6 +147,107 @@ spec:
                 ingressHostname:
                   type: string
                   description: Host of the Ingress. Asks for an Ingress, whatever the operator's mode is.
+                rollbackTo:
+                  type: string
+                  description: The first digits of a digest in status.history. That image runs, and edits of the documents wait.
+                resources:
+                  type: object
+                  description: Of the gateway container, up to the administrator's maximum.
+                  properties:
+                    requests:
+                      type: object
+                      description: What a node reserves.
+                      properties:
+                        cpu:
+                          x-kubernetes-int-or-string: true
+                          description: Such as 500m or 2.
+                        memory:
+                          x-kubernetes-int-or-string: true
+                          description: Such as 256Mi.
+                    limits:
+                      type: object
+                      description: The most that it may use.
+                      properties:
+                        cpu:
+                          x-kubernetes-int-or-string: true
+                          description: Such as 500m or 2.
+                        memory:
+                          x-kubernetes-int-or-string: true
+                          description: Such as 256Mi.
+                autoscaling:
+                  type: object
+                  description: Of the gateway. Its minimum is spec.replicas.
+                  properties:
+                    maxReplicas:
+                      type: integer
+                      description: The most pods, up to the administrator's maximum.
+                      minimum: 1
+                    cpuPercent:
+                      type: integer
+                      description: Of the requested CPU. Replaces the metrics of the configuration.
+                      minimum: 1
+                      maximum: 1000
+                placement:
+                  type: object
+                  description: Where the gateway's pods run.
+                  properties:
+                    nodeSelector:
+                      type: object
+                      description: As in a pod.
+                      additionalProperties:
+                        type: string
+                    affinity:
+                      type: object
+                      description: As in a pod.
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      description: As in a pod, for the taints that the administrator lists in toleratedTaints.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        properties:
+                          key:
+                            type: string
+                            description: Of the taint.
+                          operator:
+                            type: string
+                            description: Equal or Exists.
+                          value:
+                            type: string
+                            description: Of the taint.
+                          effect:
+                            type: string
+                            description: Of the taint.
+                          tolerationSeconds:
+                            type: integer
+                            description: With effect NoExecute.
+                    spreadOver:
+                      type: array
+                      description: Node labels, as topology.kubernetes.io/zone. Pods are spread over their values where possible.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                disruptionBudget:
+                  type: object
+                  description: Asks for a PodDisruptionBudget.
+                  properties:
+                    maxUnavailable:
+                      type: integer
+                      description: Pods that may be evicted at a time.
+                      minimum: 1
+                service:
+                  type: object
+                  description: The gateway's Service.
+                  properties:
+                    annotations:
+                      type: object
+                      description: For example those that ask for an internal load balancer.
+                      additionalProperties:
+                        type: string
+                    dualStack:
+                      type: boolean
+                      description: An IPv4 and an IPv6 address, where the cluster has both.
                 portal:
                   type: object
                   description: How the portal lists the API, where one is installed. A change builds no image.
@@ -283,6 +384,32 @@ spec:
                 mode:
                   type: string
                   description: The mode in effect.
+                history:
+                  type: array
+                  description: The last ten images that were rolled out, the newest first.
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    properties:
+                      digest:
+                        type: string
+                        description: For spec.rollbackTo.
+                      ref:
+                        type: string
+                        description: Repository and tag.
+                      inputHash:
+                        type: string
+                        description: As in status.image.
+                      time:
+                        type: string
+                        description: When it was rolled out.
+                        format: date-time
+                      documents:
+                        type: array
+                        description: ConfigMaps with its documents, in gzip.
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: string
                 endpoint:
                   type: string
                   description: Address under which the gateway can be reached from outside, or <pending>.

@@ -112,6 +112,15 @@ spec:
                 issuer:
                   type: string
                   description: The iss claim that tokens must carry. JWT, apiKey.
+                jwksURL:
+                  type: string
+                  description: As in securityConfig, for a single entry.
+                validateSubscription:
+                  type: boolean
+                  description: As in securityConfig, for a single entry.
+                validateAllowedAPIs:
+                  type: boolean
+                  description: As in securityConfig, for a single entry.
                 audience:
                   type: string
                   description: The aud claim that tokens must carry; not checked when absent. JWT, apiKey.

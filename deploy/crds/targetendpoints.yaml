@@ -70,7 +70,7 @@ spec:
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
-                    required: [name, port, targetPort]
+                    required: [name, port]
                     properties:
                       name:
                         type: string
@@ -117,6 +117,9 @@ spec:
                     memoryLimit:
                       type: string
                       description: Memory limit.
+                    restricted:
+                      type: boolean
+                      description: Run the container as Pod Security restricted demands. Its image needs a numeric user other than 0.
                 mode:
                   type: string
                   description: privateJet (default), sidecar or serverless. Upper and lower case do not matter.

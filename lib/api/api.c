@@ -7,12 +7,9 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-enum {
-	MAX_SUFFIX = 20, /* of updateTimeStamp in a Job's name */
-};
-
 /* Fields as the schemas have them, before they are made one model. */
 struct written {
+	struct api api;
 	const char *configmap;
 	struct vec configmaps;
 	const char *type;
@@ -21,47 +18,51 @@ struct written {
 	const char *mode;
 };
 
-static const struct field spec_fields[] = {
-	{ "replicas", offsetof(struct api, replicas), FIELD_INT, FIELD_REQUIRED, 0, INT32_MAX },
-	{ "version", offsetof(struct api, version), FIELD_STRING, 0, 0, 0 },
-	{ "image", offsetof(struct api, image), FIELD_STRING, 0, 0, 0 },
-	{ "ingressHostname", offsetof(struct api, ingress_hostname), FIELD_STRING, FIELD_NAME, 0,
-		0 },
-	{ "updateTimeStamp", offsetof(struct api, update_timestamp), FIELD_STRING, 0, 0, 0 },
-	{ "override", offsetof(struct api, override), FIELD_BOOL, 0, 0, 0 },
+/* clang-format off */
+const struct spec_field api_fields[] = {
+	SPEC_FIELD("definition.configmapName", configmap, EFFECT_BUILD, FIELD_STRING, FIELD_NAME),
+	SPEC_FIELD("definition.swaggerConfigmapNames", configmaps, EFFECT_BUILD, FIELD_STRINGS, FIELD_NAME),
+	SPEC_FIELD("definition.endpointCertificates", api.endpoint_certificates, EFFECT_BUILD, FIELD_STRINGS, FIELD_NAME),
+	SPEC_FIELD("definition.hooks", api.hooks, EFFECT_BUILD, FIELD_STRINGS, FIELD_NAME),
+	SPEC_FIELD("definition.type", type, EFFECT_NOTHING, FIELD_STRING),
+	SPEC_FIELD("definition.interceptors.ballerina", api.ballerina, EFFECT_REFUSAL, FIELD_STRINGS),
+	SPEC_FIELD("definition.interceptors.java", api.java, EFFECT_REFUSAL, FIELD_STRINGS),
+	SPEC_FIELD("interceptorConfName", interceptor, EFFECT_REFUSAL, FIELD_STRING),
+	SPEC_FIELD("replicas", api.replicas, EFFECT_UPDATE, FIELD_INT, FIELD_REQUIRED, 0, INT32_MAX),
+	SPEC_FIELD("mode", mode, EFFECT_BUILD, FIELD_STRING),
+	SPEC_FIELD("version", api.version, EFFECT_BUILD, FIELD_STRING),
+	SPEC_FIELD("environmentVariables", env, EFFECT_ROLLOUT, FIELD_STRINGS),
+	SPEC_FIELD("image", api.image, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("rollbackTo", api.rollback_to, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("override", api.override, EFFECT_BUILD, FIELD_BOOL),
+	SPEC_FIELD("updateTimeStamp", api.update_timestamp, EFFECT_BUILD, FIELD_STRING),
+	SPEC_FIELD("ingressHostname", api.ingress_hostname, EFFECT_UPDATE, FIELD_STRING),
+	SPEC_FIELD("resources.requests.cpu", api.resources.request_cpu, EFFECT_ROLLOUT, FIELD_QUANTITY),
+	SPEC_FIELD("resources.requests.memory", api.resources.request_memory, EFFECT_ROLLOUT, FIELD_QUANTITY),
+	SPEC_FIELD("resources.limits.cpu", api.resources.limit_cpu, EFFECT_ROLLOUT, FIELD_QUANTITY),
+	SPEC_FIELD("resources.limits.memory", api.resources.limit_memory, EFFECT_ROLLOUT, FIELD_QUANTITY),
+	SPEC_FIELD("autoscaling.maxReplicas", api.max_replicas, EFFECT_UPDATE, FIELD_INT, 0, 1, INT32_MAX),
+	SPEC_FIELD("autoscaling.cpuPercent", api.cpu_percent, EFFECT_UPDATE, FIELD_INT, 0, 1, 1000),
+	SPEC_FIELD("placement.nodeSelector", api.node_selector, EFFECT_ROLLOUT, FIELD_OBJECT),
+	SPEC_FIELD("placement.affinity", api.affinity, EFFECT_ROLLOUT, FIELD_OBJECT),
+	SPEC_FIELD("placement.tolerations", api.tolerations, EFFECT_ROLLOUT, FIELD_LIST),
+	SPEC_FIELD("placement.spreadOver", api.spread_over, EFFECT_ROLLOUT, FIELD_STRINGS),
+	SPEC_FIELD("disruptionBudget.maxUnavailable", api.max_unavailable, EFFECT_UPDATE, FIELD_INT, 0, 1, INT32_MAX),
+	SPEC_FIELD("service.annotations", api.service_annotations, EFFECT_UPDATE, FIELD_OBJECT),
+	SPEC_FIELD("service.dualStack", api.dual_stack, EFFECT_UPDATE, FIELD_BOOL),
+	SPEC_FIELD("portal.state", api.portal.state, EFFECT_UPDATE, FIELD_STRING),
+	SPEC_FIELD("portal.visibility", api.portal.visibility, EFFECT_UPDATE, FIELD_STRING),
+	SPEC_FIELD("portal.roles", api.portal.roles, EFFECT_UPDATE, FIELD_STRINGS),
+	SPEC_FIELD("portal.approval", api.portal.approval, EFFECT_UPDATE, FIELD_BOOL),
+	SPEC_FIELD("portal.sunset", api.portal.sunset, EFFECT_UPDATE, FIELD_STRING),
+	SPEC_UNUSED("apiEndPoint", FIELD_STRING),
+	{ .field.key = NULL },
 };
+/* clang-format on */
 
-static const struct field definition_fields[] = {
-	{ "endpointCertificates", offsetof(struct api, endpoint_certificates), FIELD_STRINGS,
-		FIELD_NAME, 0, 0 },
-	{ "hooks", offsetof(struct api, hooks), FIELD_STRINGS, FIELD_NAME, 0, 0 },
-};
-
-static const struct field interceptor_fields[] = {
-	{ "ballerina", offsetof(struct api, ballerina), FIELD_STRINGS, 0, 0, 0 },
-	{ "java", offsetof(struct api, java), FIELD_STRINGS, 0, 0, 0 },
-};
-
-static const struct field written_spec[] = {
-	{ "interceptorConfName", offsetof(struct written, interceptor), FIELD_STRING, 0, 0, 0 },
-	{ "environmentVariables", offsetof(struct written, env), FIELD_STRINGS, 0, 0, 0 },
-	{ "mode", offsetof(struct written, mode), FIELD_STRING, 0, 0, 0 },
-};
-
-static const struct field written_definition[] = {
-	{ "configmapName", offsetof(struct written, configmap), FIELD_STRING, FIELD_NAME, 0, 0 },
-	{ "swaggerConfigmapNames", offsetof(struct written, configmaps), FIELD_STRINGS, FIELD_NAME,
-		0, 0 },
-	{ "type", offsetof(struct written, type), FIELD_STRING, 0, 0, 0 },
-};
-
-static const struct field portal_fields[] = {
-	{ "state", offsetof(struct api_portal, state), FIELD_STRING, 0, 0, 0 },
-	{ "visibility", offsetof(struct api_portal, visibility), FIELD_STRING, 0, 0, 0 },
-	{ "roles", offsetof(struct api_portal, roles), FIELD_STRINGS, 0, 0, 0 },
-	{ "approval", offsetof(struct api_portal, approval), FIELD_BOOL, 0, 0, 0 },
-	{ "sunset", offsetof(struct api_portal, sunset), FIELD_STRING, 0, 0, 0 },
-};
+const struct resources api_resource_paths = { "spec.resources.requests.cpu",
+	"spec.resources.requests.memory", "spec.resources.limits.cpu",
+	"spec.resources.limits.memory" };
 
 static bool vec_has(const struct vec *v, const char *text)
 {
@@ -159,14 +160,12 @@ static void check_word(struct findings *f, const char *path, const char *word,
 			expected);
 }
 
-static void decode_portal(const struct json *portal, struct api_portal *ret, struct findings *f)
+static void check_portal(const struct api_portal *ret, struct findings *f)
 {
 	static const char *const states[] = { "CREATED", "PROTOTYPED", "PUBLISHED", "BLOCKED",
 		"DEPRECATED", "RETIRED", NULL };
 	static const char *const visibilities[] = { "public", "signedIn", "roles", NULL };
 
-	*ret = (struct api_portal){ .state = "PUBLISHED", .visibility = "signedIn" };
-	fields_read(f, "spec.portal", portal, portal_fields, ARRAY_LEN(portal_fields), ret);
 	check_word(f, "spec.portal.state", ret->state, states,
 		"CREATED, PROTOTYPED, PUBLISHED, BLOCKED, DEPRECATED or RETIRED");
 	check_word(f, "spec.portal.visibility", ret->visibility, visibilities,
@@ -204,34 +203,32 @@ static void check(const struct api *api, struct findings *f)
 	if (api->image && !name_is_image(api->image))
 		finding_add(f, FINDING_INVALID_FIELD, "spec.image",
 			"is not an image reference, expected registry/repository:tag");
-	if (api->update_timestamp && (!name_is_label(api->update_timestamp) ||
-					     strlen(api->update_timestamp) > MAX_SUFFIX))
-		finding_add(f, FINDING_ADJUSTED, "spec.updateTimeStamp",
-			"cannot be part of a Job's name; a content hash is used for that");
+	if (api->ingress_hostname && !name_is_subdomain(api->ingress_hostname))
+		finding_add(f, FINDING_INVALID_FIELD, "spec.ingressHostname",
+			"\"%.64s\" is not a host name: write it like api.corp.example, in lower case, without https:// and path",
+			api->ingress_hostname);
+	if (api->image && api->rollback_to)
+		finding_add(f, FINDING_INVALID_FIELD, "spec.rollbackTo",
+			"cannot stand beside spec.image: remove one of them");
+	resources_check(&api->resources, &api_resource_paths, f);
 }
 
 void api_decode(struct arena *a, const struct json *object, struct api *ret, struct findings *f)
 {
 	const struct json *spec = json_get(object, "spec");
 	const struct json *definition = json_get(spec, "definition");
-	const struct json *interceptors = json_get(definition, "interceptors");
-	struct written w = { 0 };
+	struct written w = { .api = { .replicas = 1,
+				     .portal = {
+					     .state = "PUBLISHED", .visibility = "signedIn" } } };
 
-	*ret = (struct api){ .replicas = 1 };
-	fields_read(f, "spec", spec, spec_fields, ARRAY_LEN(spec_fields), ret);
-	fields_read(f, "spec", spec, written_spec, ARRAY_LEN(written_spec), &w);
-	fields_read(f, "spec.definition", definition, definition_fields,
-		ARRAY_LEN(definition_fields), ret);
-	fields_read(f, "spec.definition", definition, written_definition,
-		ARRAY_LEN(written_definition), &w);
-	fields_read(f, "spec.definition.interceptors", interceptors, interceptor_fields,
-		ARRAY_LEN(interceptor_fields), ret);
+	spec_read(f, spec, api_fields, &w);
+	*ret = w.api;
 	if (w.interceptor)
 		vec_add(a, &ret->ballerina, arena_dup(a, w.interceptor));
 	decode_definitions(a, definition, &w, ret, f);
 	decode_envs(a, &w, ret, f);
 	decode_mode(&w, ret, f);
-	decode_portal(json_get(spec, "portal"), &ret->portal, f);
+	check_portal(&ret->portal, f);
 	note_unused(spec, ret, f);
 	check(ret, f);
 }
@@ -266,4 +263,22 @@ const char *api_interceptor(const struct api *api)
 	if (api->ballerina.n > 0)
 		return api->ballerina.at[0];
 	return api->java.n > 0 ? api->java.at[0] : NULL;
+}
+
+const struct json *api_history_find(const struct json *object, const char *digest)
+{
+	const struct json *found = NULL;
+	size_t n = 0;
+
+	json_foreach (entry, json_path(object, "status", "history", NULL)) {
+		const char *whole = json_get_str(entry, "digest");
+		const char *colon = whole ? strchr(whole, ':') : NULL;
+
+		if (colon && !str_empty(digest) &&
+			(str_starts(whole, digest) || str_starts(colon + 1, digest))) {
+			found = entry;
+			n++;
+		}
+	}
+	return n == 1 ? found : NULL;
 }

@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include "lib/api/mode.h"
+#include "lib/api/resources.h"
 #include "lib/base/vec.h"
 
 struct arena;
@@ -53,7 +54,26 @@ struct api {
 	const char *image; /* ready-made: nothing is built */
 	const char *ingress_hostname;
 	const char *update_timestamp;
+	const char *rollback_to; /* the beginning of a digest in status.history */
+
+	/* NULL or 0: as the operator's configuration says. */
+	struct resources resources;
+	int64_t max_replicas;
+	int64_t cpu_percent;
+	int64_t max_unavailable;
+	const struct json *node_selector;
+	const struct json *affinity;
+	const struct json *tolerations;
+	struct vec spread_over; /* const char *: topology keys */
+	const struct json *service_annotations;
+	bool dual_stack;
 };
+
+extern const struct resources api_resource_paths;
+
+/* The entry of the API's status.history whose digest begins so, with or without "sha256:". NULL:
+ * there is none, or several. */
+const struct json *api_history_find(const struct json *object, const char *digest);
 
 /* object: the whole API object. */
 void api_decode(struct arena *a, const struct json *object, struct api *ret, struct findings *f);

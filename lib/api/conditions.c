@@ -29,7 +29,7 @@ struct bandwidth {
 	const char *unit;
 };
 
-static const struct field bandwidth_fields[] = {
+const struct field bandwidth_fields[] = {
 	{ "dataAmount", offsetof(struct bandwidth, amount), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
 	{ "dataUnit", offsetof(struct bandwidth, unit), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
 };
@@ -79,7 +79,7 @@ struct header {
 	const char *value;
 };
 
-static const struct field header_fields[] = {
+const struct field header_fields[] = {
 	{ "headerName", offsetof(struct header, name), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
 	{ "headerValue", offsetof(struct header, value), FIELD_STRING, 0, 0, 0 },
 };
@@ -116,7 +116,7 @@ struct ip {
 	bool negation;
 };
 
-static const struct field ip_fields[] = {
+const struct field ip_fields[] = {
 	{ "type", offsetof(struct ip, type), FIELD_STRING, 0, 0, 0 },
 	{ "specificIp", offsetof(struct ip, specific), FIELD_STRING, 0, 0, 0 },
 	{ "startIp", offsetof(struct ip, start), FIELD_STRING, 0, 0, 0 },
@@ -172,7 +172,7 @@ struct claim {
 	const char *value;
 };
 
-static const struct field claim_fields[] = {
+const struct field claim_fields[] = {
 	{ "claimUrl", offsetof(struct claim, name), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
 	{ "attribute", offsetof(struct claim, value), FIELD_STRING, 0, 0, 0 },
 };

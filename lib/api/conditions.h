@@ -11,6 +11,8 @@
 #ifndef LIB_API_CONDITIONS_H
 #define LIB_API_CONDITIONS_H
 
+#include "lib/api/field.h"
+
 struct arena;
 struct findings;
 struct json;
@@ -23,5 +25,11 @@ void conditions_read(
 
 /* The same, into an object. */
 void conditions_put(struct arena *a, const struct policy *p, struct json *to);
+
+/* Parts of the table of kind RateLimiting. */
+extern const struct field bandwidth_fields[2];
+extern const struct field header_fields[2];
+extern const struct field ip_fields[5];
+extern const struct field claim_fields[2];
 
 #endif

@@ -1,5 +1,7 @@
 #include "lib/api/field.h"
 
+#include <string.h>
+
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -122,6 +124,18 @@ static void read_value(const struct reader *r, const struct json *v)
 	case FIELD_INT:
 		read_int(r, v);
 		return;
+	case FIELD_QUANTITY:
+		read_string(r, json_is_num(v) ? json_string(r->findings->arena,
+							json_text(r->findings->arena, v))
+					      : v);
+		return;
+	case FIELD_OBJECT:
+	case FIELD_LIST:
+		if (r->field->type == FIELD_LIST ? json_is_array(v) : json_is_object(v))
+			*(const struct json **)r->target = v;
+		else
+			wrong_type(r, v, r->field->type == FIELD_LIST ? "a list" : "an object");
+		return;
 	case FIELD_BOOL:
 		read_bool(r, v);
 		return;
@@ -142,5 +156,24 @@ void fields_read(struct findings *f, const char *path, const struct json *object
 			read_value(&r, json_get(object, fields[i].key));
 		else if (fields[i].flags & FIELD_REQUIRED)
 			finding_add(f, FINDING_INVALID_FIELD, r.path, "is missing");
+	}
+}
+
+void spec_read(
+	struct findings *f, const struct json *spec, const struct spec_field *table, void *ret)
+{
+	for (; table->field.key; table++) {
+		struct field leaf = table->field;
+		const struct json *object = spec;
+		const char *path = "spec";
+
+		for (const char *dot; (dot = strchr(leaf.key, '.')); leaf.key = dot + 1) {
+			const char *key = arena_dupn(f->arena, leaf.key, (size_t)(dot - leaf.key));
+
+			object = json_get(object, key);
+			path = field_path(f, path, key);
+		}
+		if (!(leaf.flags & FIELD_BY_HAND))
+			fields_read(f, path, object, &leaf, 1, ret);
 	}
 }

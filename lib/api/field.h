@@ -14,15 +14,19 @@ struct findings;
 struct json;
 
 enum field_type {
-	FIELD_STRING,  /* const char * */
-	FIELD_STRINGS, /* struct vec of const char * */
-	FIELD_INT,     /* int64_t in [min, max] */
-	FIELD_BOOL,    /* bool */
+	FIELD_STRING,	/* const char * */
+	FIELD_STRINGS,	/* struct vec of const char * */
+	FIELD_INT,	/* int64_t in [min, max] */
+	FIELD_BOOL,	/* bool */
+	FIELD_QUANTITY, /* const char *, of a string or a whole number */
+	FIELD_OBJECT,	/* const struct json *, passed on to Kubernetes */
+	FIELD_LIST,	/* the same */
 };
 
 enum field_flags {
 	FIELD_REQUIRED = 1 << 0,
-	FIELD_NAME = 1 << 1, /* strings must be names that objects can have */
+	FIELD_NAME = 1 << 1,	/* strings must be names that objects can have */
+	FIELD_BY_HAND = 1 << 2, /* listed, but not read: the decoder looks at it, or nothing does */
 };
 
 struct field {
@@ -41,6 +45,45 @@ enum {
 /* path: of the object, for findings ("spec.deploy"). object may be NULL or of any type. */
 void fields_read(struct findings *f, const char *path, const struct json *object,
 	const struct field *fields, size_t n, void *ret);
+
+/* ---- the spec of a kind ---- */
+
+/* The most that an edit causes. */
+enum effect {
+	EFFECT_NOTHING,
+	EFFECT_UPDATE, /* of other objects; no pod is replaced */
+	EFFECT_ROLLOUT,
+	EFFECT_BUILD,
+	EFFECT_REFUSAL,
+};
+
+/* A row of a kind's table, which ends with a row without a key. tests/unit/lib/api/test_tables.c
+ * checks schema and manual against it. */
+struct spec_field {
+	struct field field; /* key: a path below spec, as "deploy.name" */
+	enum effect effect;
+	const struct field
+		*members; /* of an object or of a list's items, which the decoder reads itself */
+	size_t n_members;
+};
+
+/* Rows of a decoder that reads into its struct written. After the effect come the type, flags and
+ * bounds. */
+/* clang-format off */
+#define SPEC_FIELD(path, member, effect_, ...) \
+	{ .field = { .key = (path), offsetof(struct written, member), __VA_ARGS__ }, (effect_) }
+#define SPEC_UNUSED(path, type) { .field = { .key = (path), 0, (type), FIELD_BY_HAND } }
+#define SPEC_GROUP(path, effect, fields) \
+	{ { .key = (path), .flags = FIELD_BY_HAND }, (effect), (fields), ARRAY_LEN(fields) }
+/* clang-format on */
+
+extern const struct spec_field api_fields[];
+extern const struct spec_field rate_limiting_fields[];
+extern const struct spec_field security_fields[];
+extern const struct spec_field target_endpoint_fields[];
+
+void spec_read(
+	struct findings *f, const struct json *spec, const struct spec_field *table, void *ret);
 
 /* The member is there and neither null nor "". */
 bool field_given(const struct json *object, const char *key);

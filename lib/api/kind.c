@@ -17,6 +17,7 @@ static const struct kind_info kinds[KIND_COUNT] = {
 	[KIND_DEPLOYMENT] = { "Deployment", "apps/v1", "deployments", NULL },
 	[KIND_HPA] = { "HorizontalPodAutoscaler", "autoscaling/v2", "horizontalpodautoscalers",
 		NULL },
+	[KIND_PDB] = { "PodDisruptionBudget", "policy/v1", "poddisruptionbudgets", NULL },
 	[KIND_JOB] = { "Job", "batch/v1", "jobs", NULL },
 	[KIND_INGRESS] = { "Ingress", "networking.k8s.io/v1", "ingresses", NULL },
 	[KIND_ROUTE] = { "Route", "route.openshift.io/v1", "routes", NULL },

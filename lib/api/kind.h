@@ -17,6 +17,7 @@ enum kind {
 	KIND_SERVICE,
 	KIND_DEPLOYMENT,
 	KIND_HPA,
+	KIND_PDB,
 	KIND_JOB,
 	KIND_INGRESS,
 	KIND_ROUTE,	      /* of OpenShift */

@@ -12,20 +12,25 @@ struct written {
 	const char *type;
 	const char *time_unit;
 	int64_t unit_time;
+	int64_t count;
 	bool stop;
 };
 
-static const struct field spec_fields[] = {
-	{ "type", offsetof(struct written, type), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
-	{ "timeUnit", offsetof(struct written, time_unit), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
-	{ "unitTime", offsetof(struct written, unit_time), FIELD_INT, FIELD_REQUIRED, 1,
-		INT32_MAX },
-	{ "stopOnQuotaReach", offsetof(struct written, stop), FIELD_BOOL, 0, 0, 0 },
+/* clang-format off */
+const struct spec_field rate_limiting_fields[] = {
+	SPEC_FIELD("type", type, EFFECT_BUILD, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_FIELD("timeUnit", time_unit, EFFECT_BUILD, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_FIELD("unitTime", unit_time, EFFECT_BUILD, FIELD_INT, FIELD_REQUIRED, 1, INT32_MAX),
+	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_BUILD, FIELD_BOOL),
+	SPEC_FIELD("requestCount.limit", count, EFFECT_BUILD, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
+	SPEC_GROUP("bandwidth.", EFFECT_BUILD, bandwidth_fields),
+	SPEC_GROUP("conditions.headerCondition.", EFFECT_BUILD, header_fields),
+	SPEC_GROUP("conditions.ipCondition.", EFFECT_BUILD, ip_fields),
+	SPEC_GROUP("conditions.jwtClaimsCondition.", EFFECT_BUILD, claim_fields),
+	SPEC_UNUSED("description", FIELD_STRING),
+	{ .field.key = NULL },
 };
-
-static const struct field count_fields[] = {
-	{ "limit", offsetof(struct policy, count), FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX },
-};
+/* clang-format on */
 
 static const struct type_name {
 	const char *type;
@@ -57,9 +62,8 @@ void rate_limiting_decode(
 
 	(void)a;
 	*ret = (struct rate_limiting){ .policy = { .name = name ? name : "" } };
-	fields_read(f, "spec", spec, spec_fields, ARRAY_LEN(spec_fields), &w);
-	fields_read(f, "spec.requestCount", json_get(spec, "requestCount"), count_fields,
-		ARRAY_LEN(count_fields), &ret->policy);
+	spec_read(f, spec, rate_limiting_fields, &w);
+	ret->policy.count = w.count;
 	decode_type(&w, ret, f);
 	ret->policy.unit_time = w.unit_time;
 	ret->policy.time_unit = policy_time_unit(w.time_unit);

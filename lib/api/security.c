@@ -39,6 +39,19 @@ static const struct field entry_fields[] = {
 		0, 0, 0 },
 };
 
+struct written {
+	const char *type;
+};
+
+/* clang-format off */
+const struct spec_field security_fields[] = {
+	SPEC_FIELD("type", type, EFFECT_BUILD, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_GROUP("securityConfig[].", EFFECT_BUILD, entry_fields),
+	SPEC_GROUP("", EFFECT_BUILD, entry_fields),
+	{ .field.key = NULL },
+};
+/* clang-format on */
+
 /* Which types use which field; a field that its type does not use is reported. */
 static const struct use {
 	const char *key;
@@ -73,10 +86,11 @@ static enum security_type type_by_name(const char *text)
 
 static void decode_type(const struct json *spec, struct security *ret, struct findings *f)
 {
-	static const struct field field = { "type", 0, FIELD_STRING, FIELD_REQUIRED, 0, 0 };
-	const char *text = NULL;
+	struct written w = { 0 };
+	const char *text;
 
-	fields_read(f, "spec", spec, &field, 1, &text);
+	spec_read(f, spec, security_fields, &w);
+	text = w.type;
 	ret->type = type_by_name(text);
 	if (text && ret->type == SECURITY_UNKNOWN)
 		finding_add(f, FINDING_UNKNOWN_TYPE, "spec.type",

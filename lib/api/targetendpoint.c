@@ -19,6 +19,7 @@ enum {
 
 /* Fields as the schemas have them, before they are made one model. */
 struct written {
+	struct target_endpoint te;
 	const char *application_protocol;
 	const char *protocol;
 	const char *mode;
@@ -28,40 +29,37 @@ struct written {
 	int64_t min_replicas;
 };
 
-static const struct field spec_fields[] = {
-	{ "applicationProtocol", offsetof(struct written, application_protocol), FIELD_STRING, 0, 0,
-		0 },
-	{ "protocol", offsetof(struct written, protocol), FIELD_STRING, 0, 0, 0 },
-	{ "mode", offsetof(struct written, mode), FIELD_STRING, 0, 0, 0 },
-	{ "port", offsetof(struct written, port), FIELD_INT, 0, 0, MAX_PORT },
-	{ "targetPort", offsetof(struct written, target_port), FIELD_INT, 0, 0, MAX_PORT },
-};
-
 static const struct field port_fields[] = {
 	{ "name", offsetof(struct target_port, name), FIELD_STRING, 0, 0, 0 },
 	{ "port", offsetof(struct target_port, port), FIELD_INT, 0, 0, MAX_PORT },
 	{ "targetPort", offsetof(struct target_port, target_port), FIELD_INT, 0, 0, MAX_PORT },
 };
 
-static const struct field count_fields[] = {
-	{ "count", offsetof(struct written, count), FIELD_INT, 0, INT32_MIN, INT32_MAX },
-	{ "minReplicas", offsetof(struct written, min_replicas), FIELD_INT, 0, INT32_MIN,
-		INT32_MAX },
+/* clang-format off */
+const struct spec_field target_endpoint_fields[] = {
+	SPEC_FIELD("applicationProtocol", application_protocol, EFFECT_BUILD, FIELD_STRING),
+	SPEC_FIELD("protocol", protocol, EFFECT_BUILD, FIELD_STRING),
+	SPEC_FIELD("mode", mode, EFFECT_BUILD, FIELD_STRING),
+	SPEC_FIELD("port", port, EFFECT_BUILD, FIELD_INT, 0, 0, MAX_PORT),
+	SPEC_FIELD("targetPort", target_port, EFFECT_BUILD, FIELD_INT, 0, 0, MAX_PORT),
+	SPEC_GROUP("ports[].", EFFECT_BUILD, port_fields),
+	SPEC_FIELD("deploy.count", count, EFFECT_UPDATE, FIELD_INT, 0, INT32_MIN, INT32_MAX),
+	SPEC_FIELD("deploy.minReplicas", min_replicas, EFFECT_UPDATE, FIELD_INT, 0, INT32_MIN, INT32_MAX),
+	SPEC_FIELD("deploy.maxReplicas", te.max_replicas, EFFECT_UPDATE, FIELD_INT, 0, INT32_MIN, INT32_MAX),
+	SPEC_FIELD("deploy.name", te.container_name, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("deploy.dockerImage", te.image, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("deploy.requestCPU", te.resources.request_cpu, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("deploy.reqMemory", te.resources.request_memory, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("deploy.cpuLimit", te.resources.limit_cpu, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("deploy.memoryLimit", te.resources.limit_memory, EFFECT_ROLLOUT, FIELD_STRING),
+	SPEC_FIELD("deploy.restricted", te.restricted, EFFECT_ROLLOUT, FIELD_BOOL),
+	SPEC_UNUSED("type", FIELD_STRING),
+	SPEC_UNUSED("hostname", FIELD_STRING),
+	SPEC_UNUSED("endpointName", FIELD_STRING),
+	SPEC_UNUSED("endpointSecurity", FIELD_OBJECT),
+	{ .field.key = NULL },
 };
-
-static const struct field deploy_fields[] = {
-	{ "name", offsetof(struct target_endpoint, container_name), FIELD_STRING, 0, 0, 0 },
-	{ "dockerImage", offsetof(struct target_endpoint, image), FIELD_STRING, 0, 0, 0 },
-	{ "maxReplicas", offsetof(struct target_endpoint, max_replicas), FIELD_INT, 0, INT32_MIN,
-		INT32_MAX },
-};
-
-static const struct field resource_fields[] = {
-	{ "requestCPU", offsetof(struct resources, request_cpu), FIELD_STRING, 0, 0, 0 },
-	{ "reqMemory", offsetof(struct resources, request_memory), FIELD_STRING, 0, 0, 0 },
-	{ "cpuLimit", offsetof(struct resources, limit_cpu), FIELD_STRING, 0, 0, 0 },
-	{ "memoryLimit", offsetof(struct resources, limit_memory), FIELD_STRING, 0, 0, 0 },
-};
+/* clang-format on */
 
 static const struct resources resource_paths = {
 	.request_cpu = "spec.deploy.requestCPU",
@@ -250,16 +248,13 @@ void target_endpoint_decode(
 	struct ref self = ref_of(object);
 	struct written w = { 0 };
 
-	*ret = (struct target_endpoint){ .name = self.name ? self.name : "",
+	w.te = (struct target_endpoint){ .name = self.name ? self.name : "",
 		.ns = self.ns ? self.ns : "" };
 	if (!json_is_object(deploy))
 		finding_add(f, FINDING_INVALID_FIELD, "spec.deploy", "is %s, expected an object",
 			deploy ? json_type_name(deploy) : "missing");
-	fields_read(f, "spec", spec, spec_fields, ARRAY_LEN(spec_fields), &w);
-	fields_read(f, "spec.deploy", deploy, count_fields, ARRAY_LEN(count_fields), &w);
-	fields_read(f, "spec.deploy", deploy, deploy_fields, ARRAY_LEN(deploy_fields), ret);
-	fields_read(f, "spec.deploy", deploy, resource_fields, ARRAY_LEN(resource_fields),
-		&ret->resources);
+	spec_read(f, spec, target_endpoint_fields, &w);
+	*ret = w.te;
 	decode_protocol(&w, ret, f);
 	decode_ports(a, spec, &w, ret, f);
 	decode_mode(&w, ret, f);
@@ -309,7 +304,7 @@ static struct json *container_ports(struct arena *a, const struct target_endpoin
 struct json *target_endpoint_container(
 	struct arena *a, const struct target_endpoint *te, int linger_s)
 {
-	return json_format(a,
+	struct json *container = json_format(a,
 		"{'name':%s,'image':%s,'ports':%j,'resources':%j,'readinessProbe':"
 		"{'tcpSocket':{'port':%l},'periodSeconds':%d,'failureThreshold':%d},"
 		"'terminationMessagePolicy':'FallbackToLogsOnError',"
@@ -317,6 +312,13 @@ struct json *target_endpoint_container(
 		te->container_name, te->image, container_ports(a, te),
 		resources_json(a, &te->resources), target_endpoint_port(te)->target_port,
 		PROBE_PERIOD_S, PROBE_FAILURES, linger_s);
+
+	if (te->restricted)
+		json_set(a, container, "securityContext",
+			json_format(a,
+				"{'runAsNonRoot':true,'allowPrivilegeEscalation':false,"
+				"'capabilities':{'drop':['ALL']},'seccompProfile':{'type':'RuntimeDefault'}}"));
+	return container;
 }
 
 const struct target_port *target_endpoint_port(const struct target_endpoint *te)

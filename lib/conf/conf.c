@@ -386,9 +386,10 @@ static void add_unquoted(struct arena *a, struct vec *ret, const char *text, siz
 
 /* One entry per line, with or without "- " in front, or `"a","b"` as in the original; "#" begins a
  * comment. */
-static void read_list(const struct conf_read *r, const char *key, struct vec *ret)
+static void read_list(
+	const struct conf_read *r, enum conf_object o, const char *key, struct vec *ret)
 {
-	const char *text = conf_text(r, CONF_APIM, key);
+	const char *text = conf_text(r, o, key);
 
 	while (text && *text) {
 		size_t n;
@@ -515,8 +516,9 @@ static void read_all(
 	read_exposure_of_all(&r, &c);
 	read_deploy(&r, &c);
 	read_shared_endpoints(&r, &c);
-	read_list(&r, "jwtAudience", &c.backend_jwt_audience);
-	read_list(&r, "jwtRestrictedClaims", &c.backend_jwt_restricted);
+	read_list(&r, CONF_CONTROLLER, "toleratedTaints", &c.tolerated_taints);
+	read_list(&r, CONF_APIM, "jwtAudience", &c.backend_jwt_audience);
+	read_list(&r, CONF_APIM, "jwtRestrictedClaims", &c.backend_jwt_restricted);
 	read_autoscaling(&r, &c);
 	read_kaniko(&r, &c);
 	conf_read_exposure(&r, &c);

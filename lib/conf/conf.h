@@ -147,7 +147,10 @@ struct conf {
 	bool cluster_user_ids; /* pods name no user: OpenShift assigns one */
 
 	struct resources gateway; /* complete */
-	struct resources backend; /* complete; for what a TargetEndpoint does not say */
+	const char *max_cpu;	  /* that an API may ask for; NULL: the limit above */
+	const char *max_memory;
+	struct vec tolerated_taints; /* const char *: keys that an API may tolerate */
+	struct resources backend;    /* complete; for what a TargetEndpoint does not say */
 
 	struct conf_probe startup; /* no key: every second, without delay */
 	struct conf_probe readiness;

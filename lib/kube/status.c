@@ -55,10 +55,15 @@ static bool has_cause(const struct json *status, const char *member, const char 
 
 static enum err_code code_of(int http, const struct json *status)
 {
+	const char *message = json_get_str(status, "message");
+
 	/* The object of that name is another one than the uid in the request says: as if somebody
 	 * had tried to change a uid. */
 	if (http == 422 && has_cause(status, "field", "metadata.uid"))
 		return ERR_CONFLICT;
+	/* Server-side apply answers a field that the kind does not have with 500. */
+	if (http == 500 && message && str_starts(message, "failed to create typed patch object"))
+		return ERR_INVALID;
 	if (http == 403 && has_cause(status, "reason", "NamespaceTerminating"))
 		return ERR_ENDING;
 	return status_code(http);

@@ -98,6 +98,7 @@ static const char *refusal_remedy(const char *text)
 			"apply deploy/controller-artifacts, which has the permissions of the operator" },
 		{ "admission webhook", "permit it in the policy of that webhook" },
 		{ "AdmissionPolicy", "permit it in that policy" },
+		{ "typed patch object", "correct that field in spec.placement" },
 		{ " is invalid: ", "correct the setting that this value comes from" },
 	};
 

@@ -311,14 +311,15 @@ static char *problem_text(const struct plan *p)
 {
 	static const char *const types[] = { COND_READY, COND_BACKENDS_READY, COND_KEYS_AVAILABLE,
 		COND_CERTIFICATES_VALID, COND_POLICIES_RESOLVED, COND_CONFIGURATION_VALID,
-		COND_EXPOSED };
+		COND_EXPOSED, COND_ROLLED_BACK };
 
 	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
 		const struct condition *c = find(p, types[i]);
 		char *text;
 
 		if (!c || (!str_eq(c->status, "False") &&
-				  !str_eq(c->reason, REASON_CERT_EXPIRES_SOON)))
+				  !str_eq(c->reason, REASON_CERT_EXPIRES_SOON) &&
+				  !str_eq(c->type, COND_ROLLED_BACK)))
 			continue;
 		text = without_middle(p->arena, c->message);
 		for (char *end = text; (end = strchr(end, '\n'));)

@@ -24,6 +24,7 @@
 			      reason is the warning's code; never part of Ready */
 #define COND_BACKENDS_READY "BackendsReady" /* False or absent; never part of Ready */
 #define COND_KEYS_AVAILABLE "KeysAvailable" /* of issuers with a jwksURL; never part of Ready */
+#define COND_ROLLED_BACK "RolledBack"	    /* True or absent; never part of Ready */
 #define COND_READY "Ready"
 #define COND_RECONCILING "Reconciling" /* kstatus */
 #define COND_STALLED "Stalled"	       /* kstatus */

@@ -170,6 +170,12 @@ static bool is_recorded(const struct json *root, struct ref ref)
 	return false;
 }
 
+/* Which of them exist depends on what happened before. */
+static bool is_history(const struct slot *x)
+{
+	return x->ref.kind == KIND_JOB || strstr(x->ref.name, "-history-");
+}
+
 static void check_child(struct sim *s, const struct slot *x)
 {
 	if (!str_eq(meta_label(x->json, LABEL_PART_OF), PART_OF))
@@ -182,7 +188,7 @@ static void check_child(struct sim *s, const struct slot *x)
 		if (!str_eq(meta_uid(root), json_get_str(o, "uid")))
 			sim_violated(s, "%s has outlived %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
-		else if (x->ref.kind != KIND_JOB && !is_recorded(root, x->ref))
+		else if (!is_history(x) && !is_recorded(root, x->ref))
 			sim_violated(s, "%s is no recorded child of %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
 	}
@@ -279,6 +285,7 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	json_set(a, status, "dependencies",
 		without(a, json_get(status, "dependencies"), "resourceVersion"));
 	json_remove(status, "children");
+	json_remove(status, "history");
 	json_remove(json_sub(a, status, "requeue"), "intervalSeconds");
 	return o;
 }
@@ -295,7 +302,7 @@ char *check_dump(struct sim *s, struct arena *a)
 
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
-			if (x->json && is_judged(s, kind) && kind != KIND_JOB)
+			if (x->json && is_judged(s, kind) && !is_history(x))
 				vec_add(a, &lines,
 					arena_printf(a, "%s %s", ref_text(a, x->ref),
 						json_canonical(a, plain(a, x))));

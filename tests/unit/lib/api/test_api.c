@@ -182,7 +182,7 @@ static void a_timestamp_that_no_job_can_be_named_after_is_accepted(void **state 
 	AUTO(release) struct fixture x = decoded("{" ONE ",'updateTimeStamp':'Mon Jan 1'}");
 
 	assert_null(findings_fatal(&x.findings));
-	assert_true(findings_have(&x.findings, FINDING_ADJUSTED));
+	assert_false(findings_have(&x.findings, FINDING_ADJUSTED));
 }
 
 static void the_document_decides_the_mode_of_one(void **state UNUSED)

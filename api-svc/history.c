@@ -1,0 +1,82 @@
+#include "api-svc/history.h"
+
+#include <string.h>
+
+#include "api-svc/definitions.h"
+#include "api-svc/inputs.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	KEPT = 10,
+};
+
+void history_read(struct inputs *in)
+{
+	if (!in->api.rollback_to)
+		return;
+	in->rollback = api_history_find(in->world->root, in->api.rollback_to);
+	if (in->rollback)
+		in->api.definitions = json_texts(in->arena, json_get(in->rollback, "documents"));
+	else
+		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.rollbackTo",
+			"\"%.80s\" does not name one digest of status.history: remove it, or see apictl history %s -n %s",
+			in->api.rollback_to, in->name, in->ns);
+}
+
+/* A quota of ConfigMaps must not stop an API for the sake of its history. */
+static struct json *save_documents(struct plan *p, const struct inputs *in, const char *digest)
+{
+	const char *colon = strchr(digest, ':');
+	struct json *names = json_array(p->arena);
+
+	for (size_t i = 0; i < in->n_documents; i++) {
+		const char *name = arena_printf(p->arena, "%s-history-%.12s-%zu", in->name,
+			colon ? colon + 1 : digest, i + 1);
+
+		plan_apply(p, definitions_packed(in, i, name), PLAN_CREATE | PLAN_OPTIONAL);
+		json_add_str(p->arena, names, name);
+	}
+	return names;
+}
+
+static void delete_documents(struct plan *p, const struct inputs *in, const struct json *entry)
+{
+	json_foreach (name, json_get(entry, "documents"))
+		plan_delete(p, (struct ref){ KIND_CONFIG_MAP, in->ns, json_str(name) }, NULL);
+}
+
+void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	struct arena *a = p->arena;
+	const struct json *before = json_path(p->world->root, "status", "history", NULL);
+	struct json *newest = json_dup(a, json_get(p->status, "image"));
+	const char *digest = json_get_str(newest, "digest");
+	struct json *history = json_array(a);
+
+	json_set(a, p->status, "history", json_dup(a, before));
+	if (in->rollback)
+		plan_condition(p, COND_ROLLED_BACK, "True", COND_ROLLED_BACK,
+			"rolled back to the image of %s; edits of documents, issuers and limits wait for apictl rollback %s -n %s --end",
+			json_get_str(in->rollback, "time"), in->name, in->ns);
+	if (in->rollback || !rolled_out || !digest ||
+		str_eq(digest, json_get_str(json_first(before), "digest")))
+		return;
+	json_set_str(a, newest, "time", clock_rfc3339(a, p->world->now_s * 1000));
+	json_set(a, newest, "documents", save_documents(p, in, digest));
+	json_add(history, newest);
+	json_foreach (entry, before) {
+		if (str_eq(digest, json_get_str(entry, "digest")))
+			continue;
+		if (json_len(history) < KEPT)
+			json_add(history, json_dup(a, entry));
+		else
+			delete_documents(p, in, entry);
+	}
+	json_set(a, p->status, "history", history);
+}

@@ -1,0 +1,184 @@
+/* Every field of an API is edited, and has the effect that its table names. */
+#include "lib/api/build.h"
+#include "lib/api/field.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "tests/support/gateway.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+/* The field, its new value, and a spec that comes before. %s is the first digest. */
+static const char *const edits[][3] = {
+	{ "definition.configmapName", "'other'" },
+	{ "definition.swaggerConfigmapNames", "['doc','other']" },
+	{ "definition.endpointCertificates", "['ca']" },
+	{ "definition.hooks", "['other-hooks']" },
+	{ "definition.type", "'swagger'" },
+	{ "definition.interceptors.ballerina", "['x']" },
+	{ "definition.interceptors.java", "['x']" },
+	{ "interceptorConfName", "'x'" },
+	{ "replicas", "2" },
+	{ "mode", "'sidecar'" },
+	{ "version", "'v9'", "{'definition':{'swaggerConfigmapNames':['doc','other']}}" },
+	{ "environmentVariables", "['A=b']" },
+	{ "image", "'other:1'" },
+	{ "rollbackTo", "%s", "{'definition':{'configmapName':'other'}}" },
+	{ "override", "true" },
+	{ "updateTimeStamp", "'2026-01-01T00:00:00Z'" },
+	{ "ingressHostname", "'api.example'" },
+	{ "resources.requests.cpu", "1" },
+	{ "resources.requests.memory", "'64Mi'" },
+	{ "resources.limits.cpu", "'500m'" },
+	{ "resources.limits.memory", "'64Mi'" },
+	{ "autoscaling.maxReplicas", "1" },
+	{ "autoscaling.cpuPercent", "80" },
+	{ "placement.nodeSelector", "{'a':'b'}" },
+	{ "placement.affinity", "{'nodeAffinity':{}}" },
+	{ "placement.tolerations", "[{'key':'edge'}]" },
+	{ "placement.spreadOver", "['zone']" },
+	{ "disruptionBudget.maxUnavailable", "1" },
+	{ "service.annotations", "{'a':'b'}" },
+	{ "service.dualStack", "true" },
+	{ "portal.state", "'BLOCKED'" },
+	{ "portal.visibility", "'public'" },
+	{ "portal.roles", "['b']", "{'portal':{'visibility':'roles','roles':['a']}}" },
+	{ "portal.approval", "true" },
+	{ "portal.sunset", "'2030-01-01'" },
+	{ "apiEndPoint", "'x'" },
+};
+
+static struct served *with_all_inputs(struct arena *a)
+{
+	const char *pem = test_file(a, "tests/data/wso2am300.pem", NULL);
+	struct served *s = served_new(a);
+
+	served_configure(s, "controller-config", "{'toleratedTaints':'edge'}");
+	served_configure(s, "portal", "{}");
+	served_put(s, "Secret", "ca",
+		arena_printf(
+			a, "'data':{'certificate.crt':'%s'}", base64_encode(a, pem, strlen(pem))));
+	served_put(s, "ConfigMap", "other",
+		arena_printf(a, "'data':{'b.yaml':%s}",
+			json_text(a, json_string(a, served_text(s, "v2", "")))));
+	served_put(s, "ConfigMap", "hooks", "'data':{'a.lua':'local a = 1'}");
+	served_put(s, "ConfigMap", "other-hooks", "'data':{'a.lua':'local a = 2'}");
+	served_put(s, "TargetEndpoint", "pets",
+		"'spec':{'protocol':'https','deploy':{'dockerImage':'pets:1'}},"
+		"'status':{'observedGeneration':1,'conditions':[{'type':'Programmed','status':'True'}]}");
+	served_document(
+		s, "v1", "x-apim-request-hook: a.lua\nx-wso2-production-endpoints: {urls: [pets]}");
+	served_spec(s, "{'definition':{'hooks':['hooks']}}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	return s;
+}
+
+/* A list whose element e changes with effect e. */
+static struct json *outcome_of(struct served *s)
+{
+	struct json *applied = json_object(s->arena);
+	struct build_request r;
+
+	assert_true(build_request_read(
+		s->arena, served_get(s, KIND_CONFIG_MAP, "store-dockerfile"), &r));
+	json_foreach (child, served_status(s, "children"))
+		if (!str_eq(json_get_str(child, "kind"), "ConfigMap"))
+			json_set_str(s->arena, applied, json_get_str(child, "applied"), "");
+	return json_format(s->arena, "[0,%j,%j,[%s,%s],%j]", applied, served_template(s), r.image,
+		build_force(s->arena, &r),
+		json_get(json_first(served_status(s, "conditions")), "status"));
+}
+
+static int effect_of(const char *const edit[3])
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = with_all_inputs(a);
+	struct json *spec =
+		json_format(a, edit[1], json_get_str(served_status(s, "image"), "digest"));
+	char *path = arena_printf(a, ".%s", edit[0]);
+	const struct json *before;
+	int effect = EFFECT_REFUSAL;
+
+	for (char *dot; (dot = strrchr(path, '.')); *dot = '\0')
+		spec = json_format(a, "{%s:%j}", dot + 1, spec);
+	served_spec(s, edit[2] ? edit[2] : "{}");
+	served_settle(s);
+	before = outcome_of(s);
+	served_spec(s, json_text(a, spec));
+	served_settle(s);
+	while (effect > 0 && json_equal(json_at(before, effect), json_at(outcome_of(s), effect)))
+		effect--;
+	return effect;
+}
+
+static void each_field_has_the_effect_of_its_row(void **state UNUSED)
+{
+	for (size_t i = 0; api_fields[i].field.key; i++) {
+		if (i >= ARRAY_LEN(edits) || !str_eq(edits[i][0], api_fields[i].field.key))
+			fail_msg("add an edit of %s to this test", api_fields[i].field.key);
+		if (effect_of(edits[i]) != (int)api_fields[i].effect)
+			fail_msg("%s has effect %d, expected %d", edits[i][0], effect_of(edits[i]),
+				api_fields[i].effect);
+	}
+}
+
+static void the_administrators_maximum_holds(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_configure(s, "controller-config", "{'resourceMaxMemory':'1Gi'}");
+	served_spec(s,
+		"{'replicas':200,'autoscaling':{'maxReplicas':300},'resources':{'requests':{'memory':'8Gi'},'limits':{'cpu':0}}}");
+	served_settle(s);
+	assert_int_equal(json_get_int(json_get(served_get(s, KIND_DEPLOYMENT, "store"), "spec"),
+				 "replicas", 0),
+		5);
+	assert_int_equal(json_get_int(json_get(served_get(s, KIND_HPA, "store-hpa"), "spec"),
+				 "maxReplicas", 0),
+		5);
+	assert_non_null(strstr(json_canonical(a, served_template(s)),
+		"\"limits\":{\"cpu\":\"2000m\",\"memory\":\"1Gi\"}"));
+	served_says(s, "UnusedFields", "is 8Gi, but resourceMaxMemory");
+	served_spec(s, "{'placement':{'tolerations':[{'operator':'Exists'}]}}");
+	served_reconcile(s);
+	served_says(s, "Accepted", "is not listed in toleratedTaints");
+}
+
+static void ten_images_are_kept_and_run_without_the_present_document(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const struct json *oldest;
+	size_t saved = 0;
+
+	for (int i = 1; i <= 12; i++) {
+		served_document(s, arena_printf(a, "v%d", i), "");
+		served_settle(s);
+	}
+	vec_foreach (const struct slot *, x, &s->memory.store.slots[KIND_CONFIG_MAP])
+		saved += x->json && str_starts(x->ref.name, "store-history-");
+	assert_int_equal(saved, 10);
+	oldest = json_at(served_status(s, "history"), 9);
+	memory_delete(&s->memory, KIND_CONFIG_MAP, "shop", "doc");
+	served_spec(s, arena_printf(a, "{'rollbackTo':'%.19s','ingressHostname':'api.example'}",
+			       json_get_str(oldest, "digest")));
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_non_null(strstr(json_text(a, served_template(s)), json_get_str(oldest, "digest")));
+	assert_non_null(strstr(
+		json_text(a, served_get(s, KIND_INGRESS, "api-operator-ingress-store")), "\"/v3"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(each_field_has_the_effect_of_its_row),
+		cmocka_unit_test(the_administrators_maximum_holds),
+		cmocka_unit_test(ten_images_are_kept_and_run_without_the_present_document),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
