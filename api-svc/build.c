@@ -104,11 +104,18 @@ static char *input_hash(struct arena *a, const struct build *b)
 	return sha256_hex(a, text, strlen(text));
 }
 
+struct lookup {
+	const struct inputs *in;
+	struct json *asked; /* the names that a gateway reads, as keys */
+};
+
 /* Kubernetes replaces "$(NAME)" in a value when it starts the container. */
 static const char *variable(const void *self, const char *name)
 {
-	const struct inputs *in = self;
+	const struct lookup *l = self;
+	const struct inputs *in = l->in;
 
+	json_set_bool(in->arena, l->asked, name, true);
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		if (str_eq(e->name, name))
 			return strstr(e->value, "$(") ? NULL : e->value;
@@ -118,8 +125,9 @@ static const char *variable(const void *self, const char *name)
 /* The gateway would end at its start, again and again. Values may hold passwords. */
 static bool has_wrong_variable(struct inputs *in, const struct contract *c)
 {
+	const struct lookup l = { in, json_object(in->arena) };
 	const char *wrong =
-		in->api.env.n > 0 ? toolkit_wrong_variable(in->arena, c, variable, in) : NULL;
+		in->api.env.n > 0 ? toolkit_wrong_variable(in->arena, c, variable, &l) : NULL;
 
 	if (wrong)
 		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_ENV,
@@ -128,6 +136,14 @@ static bool has_wrong_variable(struct inputs *in, const struct contract *c)
 			strstr(wrong, "_endpoint_")
 				? "a URL that begins with http:// or https://"
 				: "no control characters, and no \":\" in a user name");
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (!wrong &&
+			(strstr(e->name, "_prod_") || strstr(e->name, "_sand_") ||
+				strstr(e->name, "_endpoint_")) &&
+			!json_get(l.asked, e->name))
+			finding_add(&in->findings, FINDING_UNUSED, "spec.environmentVariables",
+				"%.100s names no endpoint of the documents; toolkit show lists them",
+				e->name);
 	return wrong != NULL;
 }
 

@@ -149,7 +149,7 @@ static struct json *avoid_rollout(struct plan *p, struct json *deployment)
 {
 	struct json *former = json_dup(p->arena, deployment);
 
-	deployment_drop_log_policy(p->arena, json_sub(p->arena, former, "spec"));
+	deployment_drop(p->arena, json_sub(p->arena, former, "spec"), "terminationMessagePolicy");
 	return str_eq(spec_hash(p->arena, former),
 		       meta_annotation(live(p, KIND_DEPLOYMENT), ANNOTATION_SPEC))
 		       ? former

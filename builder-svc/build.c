@@ -255,6 +255,18 @@ static bool root_is_refused(const struct scene *s, struct plan *p)
 	return true;
 }
 
+/* The remedy for a pod that cannot start is often a setting, and a Job cannot be edited. */
+static bool hindered_job_is_outdated(const struct scene *s, struct plan *p)
+{
+	const char *config = s->job ? meta_annotation(s->job->json, ANNOTATION_CONFIG) : NULL;
+
+	if (!s->hindrance || !config || str_eq(config, s->fingerprint))
+		return false;
+	plan_delete(p, s->job->ref, meta_uid(s->job->json));
+	plan_requeue(p, GONE_MS);
+	return true;
+}
+
 static bool build_runs(const struct scene *s, struct plan *p)
 {
 	if (!s->job || !s->pods || !scene_is_unfinished(s->arena, s->job->json))
@@ -409,6 +421,7 @@ static bool build_starts(const struct scene *s, struct plan *p)
 		.credentials = s->docker_config ? CREDENTIALS_SECRET : NULL,
 		.arguments = s->conf.kaniko_arguments,
 		.queued_at = turn_has_come(s) ? 0 : s->w->now_s,
+		.config = s->fingerprint,
 		.ca = s->conf.registry.ca,
 		.registry = s->image.registry,
 		.limit_memory = s->conf.build_limit_memory,
@@ -439,6 +452,7 @@ static bool (*const rules[])(const struct scene *, struct plan *) = {
 	job_is_going,
 	build_succeeded,
 	root_is_refused,
+	hindered_job_is_outdated,
 	build_runs,
 	build_failed,
 	configuration_is_incomplete,

@@ -365,6 +365,7 @@ struct json *job_manifest(struct arena *a, const struct job *j)
 	annotate(a, j, json_sub(a, meta, "annotations"));
 	json_set_str(a, json_sub(a, meta, "labels"), LABEL_BUILD_STATE,
 		j->queued_at ? "queued" : "running");
+	json_set_str(a, json_sub(a, meta, "annotations"), ANNOTATION_CONFIG, j->config);
 	if (j->queued_at) {
 		json_set_bool(a, json_sub(a, job, "spec"), "suspend", true);
 		json_set_str(a, json_sub(a, meta, "annotations"), ANNOTATION_QUEUED_AT,

@@ -26,7 +26,10 @@ struct json;
 #define LABEL_BUILD_STATE "apim.wso2.com/build-state"
 #define ANNOTATION_QUEUED_AT "apim.wso2.com/queued-at" /* seconds since 1970 */
 
+#define ANNOTATION_CONFIG "apim.wso2.com/config" /* fingerprint of the configuration */
+
 struct job {
+	const char *config;
 	const char *name;
 	const char *api;
 	const struct build_request *request;

@@ -418,7 +418,7 @@ static bool job_says_enough(const struct scene *s)
 
 	if (str_eq(state, "Complete"))
 		return !s->pods || s->digest;
-	return str_empty(state) && !s->is_queued;
+	return str_empty(state) && !s->is_queued && !s->hindrance;
 }
 
 static void need_job(const struct scene *s, struct needs *n)

@@ -130,11 +130,13 @@ bool verdict_is_immutable_tag(const char *message)
 	       (strcasestr(message, "immutab") || strstr(message, "does not allow updating"));
 }
 
-static const char *push_remedy(const char *log)
+static const char *log_remedy(const char *log)
 {
 	static const char *const remedies[][2] = {
 		{ "NAME_UNKNOWN",
 			"; create that repository, or set singleRepository in ConfigMap docker-registry-config" },
+		{ "exit status 137",
+			"; it probably ran out of memory: raise buildLimitMemory in ConfigMap controller-config" },
 		{ "x509: ",
 			"; put the registry's CA into caCertificate of ConfigMap docker-registry-config" },
 		{ "TOOMANYREQUESTS",
@@ -168,7 +170,9 @@ static const char *exit_message(
 			"the image was built, but its push failed; see kubectl logs -n %s %s",
 			pod.ns, pod.name);
 	log = useful(a, log, login);
-	return arena_printf(a, "%s%s", log, push_remedy(log));
+	if (strstr(log, "error pushing")) /* the lines before it are those of a good build */
+		log = strstr(log, "error pushing");
+	return arena_printf(a, "%s%s", log, log_remedy(log));
 }
 
 const char *verdict_failure(

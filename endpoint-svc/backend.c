@@ -102,7 +102,7 @@ static struct json *spec_of(struct arena *a, const struct backend *b,
 		make(a, b, pod_labels(a, b)) };
 
 	for (size_t i = 0; i < ARRAY_LEN(former); i++) {
-		deployment_drop_log_policy(a, former[i]);
+		deployment_drop(a, former[i], "terminationMessagePolicy");
 		if (str_eq(b->live_hash, hash_of(a, former[i])))
 			return former[i];
 	}

@@ -51,7 +51,7 @@ static void apply(
 	struct plan *p, const char *map, const struct vec *all, const char *key, const char *text)
 {
 	struct json *body = json_format(p->arena,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':{}},"
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s},"
 		"'data':{}}",
 		map);
 

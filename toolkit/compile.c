@@ -67,7 +67,9 @@ static int by_base_path(const void *x, const void *y)
 
 static struct place place_in(const struct model *m, const char *path)
 {
-	return (struct place){ .path = path, .around = m->reader.root };
+	return (struct place){
+		.path = path, .at = json_get(m->reader.root, path), .around = m->reader.root
+	};
 }
 
 static void check_pair(struct model *m, const struct model *other)

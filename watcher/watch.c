@@ -33,6 +33,7 @@ struct watcher {
 	struct kube_watch *watch;
 	struct turn turn;
 	long bus_replicas;
+	bool watch_fails;
 	int64_t figures_us;
 	struct outage outage; /* of the bus */
 };
@@ -104,6 +105,9 @@ static void tell_health(struct watcher *w)
 	} else if (w->turn.lacks_topology && lease_leads(&w->turn.lease)) {
 		trouble = w->turn.trouble;
 	}
+	if (kube_watch_error(w->watch) && !w->watch_fails)
+		log_error("watch failed, will retry", kv_str("err", kube_watch_error(w->watch)));
+	w->watch_fails = kube_watch_error(w->watch) != NULL;
 	probe_alive(w->probe);
 	probe_ready(w->probe, trouble == NULL, trouble);
 }

@@ -323,6 +323,9 @@ static void refused(struct feed *f)
 	if (x->status == 401)
 		(void)token_refused(&f->kube->token, kube_now_us(f->kube));
 	status_err(x->status, x->body.ptr, x->body.n, &err);
+	if (x->status == HTTP_NOT_FOUND && kind_is_ours(f->spec.kind))
+		err_wrap(&err, "CRD %s.wso2.com is missing, apply deploy/crds",
+			kind_info(f->spec.kind)->plural);
 	fail(f, &err, must_begin_anew(f, x->status));
 }
 

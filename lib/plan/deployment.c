@@ -147,7 +147,7 @@ bool deployment_report(struct plan *p)
 	return true;
 }
 
-void deployment_drop_log_policy(struct arena *a, struct json *spec)
+void deployment_drop(struct arena *a, struct json *spec, const char *member)
 {
 	struct json *pod = json_sub(a, json_sub(a, spec, "template"), "spec");
 	struct json *containers = json_array(a);
@@ -155,7 +155,7 @@ void deployment_drop_log_policy(struct arena *a, struct json *spec)
 	json_foreach (container, json_get(pod, "containers")) {
 		struct json *copy = json_dup(a, container);
 
-		json_remove(copy, "terminationMessagePolicy");
+		json_remove(copy, member);
 		json_add(containers, copy);
 	}
 	json_set(a, pod, "containers", containers);

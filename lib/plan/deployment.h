@@ -17,8 +17,8 @@ struct failure deployment_failure(const struct world *w);
  * condition Programmed says why. Call after the Deployment is in the plan. */
 bool deployment_report(struct plan *p);
 
-/* Removes terminationMessagePolicy from a Deployment's spec, which is then as release 1 wrote it.
+/* Removes that member from each container of a Deployment's spec.
  */
-void deployment_drop_log_policy(struct arena *a, struct json *spec);
+void deployment_drop(struct arena *a, struct json *spec, const char *member);
 
 #endif

@@ -299,11 +299,15 @@ static char *without_middle(struct arena *a, const char *text)
 	};
 	const size_t n = strlen(text);
 	const char *end;
+	const char *blank;
 
 	if (n <= HALF + HALF)
 		return arena_dup(a, text);
 	end = text + n - HALF;
-	return arena_printf(a, "%.*s ...%s", HALF, text, end + strcspn(end, " "));
+	blank = text + HALF;
+	while (blank > text + HALF / 2 && *blank != ' ')
+		blank--;
+	return arena_printf(a, "%.*s ...%s", (int)(blank - text), text, end + strcspn(end, " "));
 }
 
 /* For `kubectl get`: the first condition that needs attention, on one line. */

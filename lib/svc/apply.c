@@ -9,6 +9,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -265,6 +266,13 @@ static bool resolve_conflict(struct runtime *rt, struct plan *p, struct item *it
 	struct object o = { .ref = it->ref };
 	struct err again = { .code = ERR_NONE };
 
+	/* Kubernetes before 1.30 has no preStop.sleep. Backends then end without draining. */
+	if (err->code == ERR_INVALID && it->ref.kind == KIND_DEPLOYMENT &&
+		strstr(err->msg, ".lifecycle.preStop")) {
+		deployment_drop(p->arena, json_sub(p->arena, it->apply.body, "spec"), "lifecycle");
+		if (rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, err))
+			return true;
+	}
 	/* What is remembered of it is old, and would be as old the next time. */
 	if (err->code == ERR_CONFLICT)
 		memo_forget(rt->memo, p->arena, it->ref);

@@ -53,11 +53,22 @@ static void other_values_are_accepted(void **state UNUSED)
 		assert_string_equal(accepted(a, good[i])->status, "True");
 }
 
+static void a_misspelt_endpoint_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	assert_non_null(
+		strstr(accepted(a, "t_v2_prod_endpoint_0=http://b")->message, "names no endpoint"));
+	assert_string_equal(accepted(a, "t_v1_prod_endpoint_0=http://b")->reason, REASON_VALID);
+	assert_string_equal(accepted(a, "t_v1_prod_basic_username=u")->reason, REASON_VALID);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_value_with_which_no_gateway_starts_is_refused),
 		cmocka_unit_test(other_values_are_accepted),
+		cmocka_unit_test(a_misspelt_endpoint_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
