@@ -26,6 +26,10 @@ build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/g
 sign-in: services | build/tools/keycloak ## people of two realms of Keycloak at the portal
 	$(Q)APICTL=$B/bin/apictl tests/integration/keycloak.sh
 
+.PHONY: versions
+versions: services $B/bin/apictl ## the services against the oldest and the newest API server
+	$(Q)tests/integration/versions.sh
+
 .PHONY: leaks
 leaks: services ## every service under valgrind
 	$(Q)B=$B tests/integration/leaks.sh

@@ -150,6 +150,15 @@ api() {
 		spec: ({definition: {type: "swagger", configmapName: ($name + "-swagger")}, replicas: 1} + $more)}' | k apply -f - >/dev/null
 }
 
+# edit API JSON: merged into its spec.
+edit() { k patch api "$1" --type=merge -p "{\"spec\": $2}" >/dev/null; }
+
+# set_key KEY VALUE: in controller-config, until the story ends.
+set_key() {
+	afterwards "ks patch configmap controller-config --type=merge -p '{\"data\": {\"$1\": null}}'; unconfigure"
+	ks patch configmap controller-config --type=merge -p "{\"data\": {\"$1\": \"$2\"}}" >/dev/null
+}
+
 # sample FILE: a manifest of deploy/samples with the images that were built.
 sample() { sed -E "s#172.30.0.1:5000/products:latest#$(image products)#; s#172.30.0.1:5000/samples:latest#$(image samples)#" "deploy/samples/$1"; }
 
@@ -189,6 +198,22 @@ is() {
 }
 
 ready() { is "$1" Ready 'True *'; }
+
+# has_problem API PATTERN: column PROBLEM of kubectl get apis matches.
+has_problem() {
+	local seen
+	seen=$(k get api "$1" -o jsonpath='{.status.problem}')
+	echo "# $1: $seen"
+	# shellcheck disable=SC2053
+	[[ $seen == $2 ]]
+}
+
+# reports SECONDS SENTENCE API PATTERN: within and has_problem; prints the message and how long it took.
+reports() {
+	local began=$SECONDS
+	within "$1" "$2" has_problem "$3" "$4"
+	echo "$(<"$TMP/seen") ($((SECONDS - began)) s)"
+}
 
 target_ready() { k wait --for=condition=Ready --timeout=1s "targetendpoint/$1"; }
 
