@@ -45,7 +45,8 @@ class Controllers:
         self.kube.request("PATCH", f"{path}/status", {"status": status}, "application/merge-patch+json")
 
     def job(self, job):
-        self.once(job, 0.05, self.pod_begins)
+        if not job["spec"].get("suspend"):
+            self.once(job, 0.05, self.pod_begins)
         return ["made"]
 
     def pod_begins(self, job):
