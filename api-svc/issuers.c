@@ -93,7 +93,7 @@ void issuers_judge(struct plan *p, const struct inputs *in)
 			error);
 	else if (metrics)
 		plan_condition(p, COND_KEYS_AVAILABLE, "True", "Fetched",
-			"the gateway has the keys of all issuers");
+			"the gateway reports no failed fetch of keys");
 	else if (p->world->observed)
 		plan_condition(p, COND_KEYS_AVAILABLE, "Unknown", "GatewayUnreachable",
 			"%s; let namespace \"%s\" reach port %d of its pods",

@@ -257,7 +257,8 @@ static void judge_service(struct plan *p, const struct inputs *in)
 	} else {
 		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
 		plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING,
-			"the Service waits for a load balancer to give it an address; if the cluster has none, set operatorMode to ingress or clusterIP in ConfigMap controller-config");
+			"the Service waits for a load balancer to give it an address; see kubectl describe service -n %s %s. A cluster without load balancers needs another operatorMode",
+			in->ns, in->name);
 	}
 }
 

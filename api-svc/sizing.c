@@ -43,6 +43,17 @@ static void read_resources(struct inputs *in)
 	c->gateway = r;
 }
 
+/* With less, kubelet reports a full disk or a process that has stopped. */
+static void check_memory(struct inputs *in)
+{
+	const char *limit = in->api.resources.limit_memory;
+	double bytes;
+
+	if (limit && quantity_parse(limit, &bytes) && bytes > 0 && bytes < 16 * 1024 * 1024)
+		finding_add(&in->findings, FINDING_INVALID_FIELD, api_resource_paths.limit_memory,
+			"is %s, but a gateway needs at least 16Mi: write it like 128Mi", limit);
+}
+
 static void cap_replicas(struct inputs *in, int64_t *value, const char *path)
 {
 	if (*value <= in->conf.max_replicas)
@@ -66,6 +77,7 @@ void sizing_read(struct inputs *in)
 	struct api *api = &in->api;
 
 	read_resources(in);
+	check_memory(in);
 	if (api->max_replicas > 0 && api->max_replicas < api->replicas)
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.autoscaling.maxReplicas",
 			"is %lld, expected at least spec.replicas (%lld)",

@@ -115,6 +115,7 @@ bool add_run(struct cli *cli, const struct args *args, struct err *err)
 		return false;
 	body = publish_api_body(cli->arena, cli, args, &add.configmaps, add.api);
 	if (make_configmaps(cli, &add, err) && publish_api(cli, body, add.api, err)) {
+		publish_warn_of_rollback(add.api);
 		publish_name_next_step(cli, args->name);
 		return true;
 	}

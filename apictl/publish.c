@@ -192,6 +192,14 @@ bool publish_api(struct cli *cli, struct json *body, const struct json *live, st
 	return live ? apply(cli, body, live, err) : create(cli, body, err);
 }
 
+void publish_warn_of_rollback(const struct json *api)
+{
+	if (!str_empty(json_str(json_path(api, "spec", "rollbackTo", NULL))))
+		(void)fprintf(stderr,
+			"warning: the API is rolled back; this edit waits for apictl rollback %s -n %s --end\n",
+			ref_of(api).name, ref_of(api).ns);
+}
+
 void publish_name_next_step(const struct cli *cli, const char *name)
 {
 	(void)fflush(cli->out);

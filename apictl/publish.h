@@ -45,6 +45,9 @@ bool publish_document(struct cli *cli, const char *name, const struct document *
 bool publish_api(
 	struct cli *cli, struct json *body, const struct json *live, struct err *err) MUST_CHECK;
 
+/* An edit of an API that is rolled back has no effect yet. api may be NULL. */
+void publish_warn_of_rollback(const struct json *api);
+
 /* Tells a person at a terminal how to follow what the operator makes of it. */
 void publish_name_next_step(const struct cli *cli, const char *name);
 

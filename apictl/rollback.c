@@ -55,11 +55,32 @@ static bool set_rollback(
 	return cli->kube.apply(cli->kube.self, cli->arena, &step, 1, err);
 }
 
-/* An image that never became ready is not in the history: the one before it is the first there. */
+/* An edit that is refused or still being built is undone by the image that runs. An image that
+ * never became ready is not in the history: the one before it is the first there. */
 static const struct json *former_entry(const struct json *api)
 {
-	return running_entry(api) ? json_next(running_entry(api))
-				  : json_first(json_path(api, "status", "history", NULL));
+	const struct json *running = running_entry(api);
+
+	if (!running)
+		return json_first(json_path(api, "status", "history", NULL));
+	return str_eq(json_get_str(api_condition(api, "Built"), "status"), "True")
+		       ? json_next(running)
+		       : running;
+}
+
+static bool check_documents(struct cli *cli, const struct json *entry, struct err *err)
+{
+	json_foreach (name, json_get(entry, "documents")) {
+		const struct json *saved = NULL;
+
+		if (!publish_get(cli, KIND_CONFIG_MAP, json_str(name), &saved, err))
+			return false;
+		if (!saved)
+			return err_set(err, ERR_INVALID,
+				"ConfigMap \"%s\" with that image's document was deleted, or refused by a quota; set spec.image to %s instead",
+				json_str(name), json_get_str(entry, "ref"));
+	}
+	return true;
 }
 
 bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
@@ -86,7 +107,8 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"api \"%s\" has no %s image; see apictl history %s -n %s", args->name,
 			args->to ? "such" : "former", args->name, cli->ns);
-	if (!set_rollback(cli, api, json_get_str(entry, "digest"), err))
+	if (!check_documents(cli, entry, err) ||
+		!set_rollback(cli, api, json_get_str(entry, "digest"), err))
 		return false;
 	(void)fprintf(cli->out,
 		"api.wso2.com/%s rolled back to %.19s of %s\nedits wait until: apictl rollback %s -n %s --end\n",

@@ -3,8 +3,6 @@
 #include "apictl/publish.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/base/str.h"
-#include "lib/json/json.h"
 
 static bool same_number(
 	const struct args *args, size_t documents, size_t definitions, struct err *err)
@@ -53,10 +51,7 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 	if (spec &&
 		!publish_api(cli, publish_api_body(cli->arena, cli, args, &names, api), api, err))
 		return false;
-	if (!str_empty(json_str(json_path(api, "spec", "rollbackTo", NULL))))
-		(void)fprintf(stderr,
-			"warning: the API is rolled back; this edit waits for apictl rollback %s -n %s --end\n",
-			args->name, cli->ns);
+	publish_warn_of_rollback(api);
 	publish_name_next_step(cli, args->name);
 	return true;
 }

@@ -424,6 +424,7 @@ static bool build_starts(const struct scene *s, struct plan *p)
 		.config = s->fingerprint,
 		.ca = s->conf.registry.ca,
 		.registry = s->image.registry,
+		.limit_cpu = s->conf.build_limit_cpu,
 		.limit_memory = s->conf.build_limit_memory,
 		.service_account = s->conf.build_service_account,
 		.cluster_user_ids = s->conf.cluster_user_ids,

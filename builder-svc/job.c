@@ -226,7 +226,7 @@ static struct json *mount_what_administrators_want(
 
 static struct json *build_resources(struct arena *a, const struct job *j)
 {
-	struct resources r = { .limit_memory = j->limit_memory };
+	struct resources r = { .limit_cpu = j->limit_cpu, .limit_memory = j->limit_memory };
 
 	resources_default(&r, &(struct resources){ "100m", "128Mi", "2000m", "1Gi" });
 	return resources_json(a, &r);

@@ -43,6 +43,7 @@ struct job {
 	const char *registry; /* host and port */
 	/* NULL: none, or the default. */
 	const char *ca;
+	const char *limit_cpu;
 	const char *limit_memory;
 	const char *service_account;
 	const char *

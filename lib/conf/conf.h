@@ -143,6 +143,7 @@ struct conf {
 	const char *runtime_image;
 	const char *kaniko_image;
 	const char *build_limit_memory; /* NULL: the default */
+	const char *build_limit_cpu;
 	const char *build_service_account;
 	bool cluster_user_ids; /* pods name no user: OpenShift assigns one */
 

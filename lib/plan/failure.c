@@ -88,7 +88,8 @@ static const char *refusal_remedy(const char *text)
 		{ "PodSecurity",
 			"set spec.deploy.restricted of its TargetEndpoints, or label the namespace pod-security.kubernetes.io/enforce=baseline" },
 		{ "quota", "raise the quota or free a part of it" },
-		{ "usage per ", "change the resources, or the namespace's LimitRange" },
+		{ "usage per ",
+			"change the LimitRange or the resources; a build has buildLimitCPU and buildLimitMemory of ConfigMap controller-config" },
 		{ "range is full",
 			"the cluster has no node ports or addresses left: choose operatorMode ingress, or let APIs share a gateway" },
 		{ "Too long",
@@ -99,6 +100,8 @@ static const char *refusal_remedy(const char *text)
 		{ "admission webhook", "permit it in the policy of that webhook" },
 		{ "AdmissionPolicy", "permit it in that policy" },
 		{ "typed patch object", "correct that field in spec.placement" },
+		{ "metadata.annotations: ",
+			"correct that annotation, for example in spec.service.annotations" },
 		{ " is invalid: ", "correct the setting that this value comes from" },
 	};
 
@@ -225,7 +228,11 @@ struct failure failure_of_pod(
 		return (struct failure){ 0 };
 	return (struct failure){ REASON_CONTAINER_FAILED,
 		arena_printf(a,
-			"the pod does not become ready: %.*s; see kubectl describe pod -n %s %s",
-			MAX_MESSAGE, warning, ref_of(pod).ns, ref_of(pod).name),
+			"the pod does not become ready: %.*s; %ssee kubectl describe pod -n %s %s",
+			MAX_MESSAGE, warning,
+			strstr(warning, "probe failed: dial tcp")
+				? "check targetPort of the TargetEndpoint, or "
+				: "",
+			ref_of(pod).ns, ref_of(pod).name),
 		NULL };
 }

@@ -315,7 +315,7 @@ static char *problem_text(const struct plan *p)
 {
 	static const char *const types[] = { COND_READY, COND_BACKENDS_READY, COND_KEYS_AVAILABLE,
 		COND_CERTIFICATES_VALID, COND_POLICIES_RESOLVED, COND_CONFIGURATION_VALID,
-		COND_EXPOSED, COND_ROLLED_BACK };
+		COND_ROLLED_BACK, COND_EXPOSED };
 
 	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
 		const struct condition *c = find(p, types[i]);
@@ -362,8 +362,10 @@ struct json *plan_status_json(
 		json_add(conditions, condition_json(p, c));
 	json_set_int(p->arena, status, "observedGeneration", meta_generation(p->world->root));
 	json_set(p->arena, status, "conditions", conditions);
-	json_set_str(p->arena, status, "problem", problem_text(p));
-	json_set(p->arena, status, "requeue", requeue_json(p));
+	if (kind_is_ours(p->world->root_ref.kind)) {
+		json_set_str(p->arena, status, "problem", problem_text(p));
+		json_set(p->arena, status, "requeue", requeue_json(p));
+	}
 	json_set(p->arena, status, "dependencies", json_dup(p->arena, dependencies));
 	json_set(p->arena, status, "children", json_dup(p->arena, children));
 	return status;

@@ -170,6 +170,15 @@ static bool is_a_predecessors(const struct plan *p, const struct item *it)
 	       str_eq(json_get_str(owner, "name"), p->world->root_ref.name);
 }
 
+static const char *owner_text(struct arena *a, const struct json *object)
+{
+	const struct json *owner = controller(object);
+
+	return owner ? arena_printf(a, "belongs to %s \"%s\"", json_get_str(owner, "kind"),
+			       json_get_str(owner, "name"))
+		     : "is not managed by this operator";
+}
+
 static bool fence(struct plan *p, struct item *it, struct err *err)
 {
 	const char *text = meta_annotation(it->live, ANNOTATION_GENERATION);
@@ -183,9 +192,9 @@ static bool fence(struct plan *p, struct item *it, struct err *err)
 			ref_text(p->arena, it->ref), kind_info(p->world->root_ref.kind)->kind);
 	if (!is_ours(p, it))
 		return err_set(err, ERR_INVALID,
-			"%s already exists and is not managed by this operator: delete it, or give %s \"%s\" another name",
-			ref_text(p->arena, it->ref), kind_info(p->world->root_ref.kind)->kind,
-			p->world->root_ref.name);
+			"%s already exists and %s: delete it, or give %s \"%s\" another name",
+			ref_text(p->arena, it->ref), owner_text(p->arena, it->live),
+			kind_info(p->world->root_ref.kind)->kind, p->world->root_ref.name);
 	if (!(it->plan->flags & PLAN_UNOWNED) && theirs > meta_generation(p->world->root))
 		return err_set(err, ERR_CONFLICT, "%s was written for generation %lld already",
 			ref_text(p->arena, it->ref), theirs);
@@ -256,6 +265,17 @@ static bool write_alone(struct runtime *rt, struct plan *p, struct item *it, str
 		err->code == ERR_UNAVAILABLE)
 		return false;
 	log_info("optional write skipped", kv_str("err", err->msg));
+	return true;
+}
+
+/* Those that have exactly these of PLAN_CREATE and PLAN_OPTIONAL. */
+static bool write_each(
+	struct runtime *rt, struct plan *p, struct item *items, unsigned int flags, struct err *err)
+{
+	for (struct item *it = items; it < items + p->applies.n; it++)
+		if (it->write && (it->plan->flags & (PLAN_CREATE | PLAN_OPTIONAL)) == flags &&
+			!write_alone(rt, p, it, err))
+			return false;
 	return true;
 }
 
@@ -418,12 +438,12 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct json **ret_childre
 		judge(p, &items[i]);
 		rt->counts.unchanged += !items[i].write;
 	}
-	if (!look(rt, p, items, n, err) || !write_all(rt, p, items, n, err))
+	/* An optional object is created first: the status of a refused plan may name it. */
+	if (!write_each(rt, p, items, PLAN_OPTIONAL | PLAN_CREATE, err) ||
+		!look(rt, p, items, n, err) || !write_all(rt, p, items, n, err) ||
+		!write_each(rt, p, items, PLAN_CREATE, err) ||
+		!write_each(rt, p, items, PLAN_OPTIONAL, err))
 		return false;
-	for (size_t i = 0; i < n; i++)
-		if (items[i].write && (items[i].plan->flags & (PLAN_CREATE | PLAN_OPTIONAL)) &&
-			!write_alone(rt, p, &items[i], err))
-			return false;
 	if (!delete_all(rt, p, err))
 		return false;
 	for (size_t i = 0; i < n; i++)

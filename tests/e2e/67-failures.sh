@@ -86,13 +86,13 @@ k apply -f - >/dev/null <<END
 ---
 {apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: idp}, spec: {type: JWT, issuer: idp, jwksURL: "http://products/absent"}}
 END
-document pets '!/products' | sed 's|"http://products[^"]*"|pets|' | give pets-swagger
-api pets
-reports 30 "the backend's image cannot be pulled" pets 'TargetEndpoint *pets*cannot be pulled*absent:2*'
+document pets '!/products' | sed 's|"http://products[^"]*"|pets|' | give zoo-swagger
+api zoo
+reports 30 "the backend's image cannot be pulled" zoo 'TargetEndpoint *pets*cannot be pulled*absent:2*'
 # Another gateway listens on the same ports, without declaring them.
 target pets "{\"mode\": \"sidecar\", \"deploy\": {\"dockerImage\": \"$(k get api store -o jsonpath='{.status.image.ref}')\"}}"
-reports 180 "a sidecar takes a port of the gateway" pets '*two containers of the pod listen on one port*'
-k delete api pets store rival >/dev/null
+reports 180 "a sidecar takes a port of the gateway" zoo '*two containers of the pod listen on one port*'
+k delete api zoo store rival >/dev/null
 
 { document keys && echo 'security: [{idp: []}]'; } | give keys-swagger
 api keys

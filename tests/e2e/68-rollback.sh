@@ -41,3 +41,12 @@ saved=$(k get configmap "store-history-${good:7:12}-1" -o jsonpath='{.binaryData
 same "the former document is kept" "$(<"$TMP/good.yaml")" "$saved"
 now "the rollback is ended" apictl rollback store --end
 within 60 "the edit counts again" request 404 store /store/1.0.0/products
+
+quietly_within 60 "the API is ready" ready store
+running=$(digest store)
+echo 'paths: [' | give store-swagger
+quietly_within 60 "a broken document is refused" is store Accepted 'False *'
+apictl rollback store >/dev/null
+same "a refused edit is undone by the image that runs" "$running" "$(k get api store -o jsonpath='{.spec.rollbackTo}')"
+k delete configmap "store-history-${good:7:12}-1" >/dev/null
+now "a rollback without its saved document is refused" grep 'set spec.image to' <(apictl rollback store --to "$good" 2>&1)

@@ -38,6 +38,7 @@ is() { [[ $(k get "$1" "$2" -o "jsonpath=$3") == "$4" ]]; }
 
 test_1_an_ingress_of_networking_v1_is_made() {
 	k apply -f - <<<'{apiVersion: v1, kind: Secret, metadata: {name: tls}, type: kubernetes.io/tls, data: {tls.crt: "", tls.key: ""}}'
+	k create secret generic tls
 	configure ingress-configs ingressHostName=api.example.com tlsSecretName=tls "ingress.properties=nginx.ingress.kubernetes.io/cors-allow-origin: https://shop.example:8443"
 	configure controller-config operatorMode=ingress
 	api store /store/v1
@@ -61,6 +62,8 @@ test_2_a_base_path_has_one_owner_in_all_namespaces() {
 	k get events -n market | grep BasePathConflict
 	k delete api store
 	eventually exists ingress api-operator-ingress-stall -n market
+	eventually condition api stall Exposed False SecretNotFound market
+	k create secret generic tls -n market
 	eventually condition api stall Exposed False AddressPending market
 	k delete api stall -n market
 }
@@ -154,7 +157,7 @@ test_9_manifests_of_all_golden_plans_pass_a_dry_run() {
 	local plan
 	mkdir "$TMP/golden"
 	for plan in tests/golden/*-svc/*/plan.json; do
-		jq '.apply[].body | .metadata.namespace = "golden" | del(.metadata.uid, .metadata.resourceVersion)
+		jq '.apply[] | select(.foreign and .body.kind == "Job" | not).body | .metadata.namespace = "golden" | del(.metadata.uid, .metadata.resourceVersion)
 			| if has("data, decoded") then .stringData = .["data, decoded"] | del(.["data, decoded"]) else . end' \
 			"$plan" >"$TMP/golden/${plan//\//-}"
 	done

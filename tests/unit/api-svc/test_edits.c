@@ -145,6 +145,9 @@ static void the_administrators_maximum_holds(void **state UNUSED)
 	served_spec(s, "{'placement':{'tolerations':[{'operator':'Exists'}]}}");
 	served_reconcile(s);
 	served_says(s, "Accepted", "is not listed in toleratedTaints");
+	served_spec(s, "{'resources':{'requests':{'memory':'1m'},'limits':{'memory':'128m'}}}");
+	served_reconcile(s);
+	served_says(s, "Accepted", "is 128m, but a gateway needs at least 16Mi");
 }
 
 static void ten_images_are_kept_and_run_without_the_present_document(void **state UNUSED)

@@ -335,7 +335,8 @@ static void a_list_longer_than_a_page_is_complete(void **state)
 
 	apply_many(f, 1200);
 	ok(f, f->ops.list(f->ops.self, f->a,
-		      &(struct kube_query){ KIND_CONFIG_MAP, "default", "pages=yes", NULL, false },
+		      &(struct kube_query){
+			      .kind = KIND_CONFIG_MAP, "default", "pages=yes", NULL, false },
 		      &all, &f->err));
 	assert_int_equal(all.n, 1200);
 	vec_foreach (struct object *, o, &all) {
@@ -344,6 +345,15 @@ static void a_list_longer_than_a_page_is_complete(void **state)
 		assert_string_equal(json_get_str(o->json, "kind"), "ConfigMap");
 		assert_string_equal(json_get_str(o->json, "apiVersion"), "v1");
 	}
+	all.n = 0;
+	ok(f, f->ops.list(f->ops.self, f->a,
+		      &(struct kube_query){ .kind = KIND_CONFIG_MAP, .limit = 7 }, &all, &f->err));
+	assert_int_equal(all.n, 7);
+	all.n = 0;
+	ok(f, f->ops.list(f->ops.self, f->a,
+		      &(struct kube_query){ .kind = KIND_CONFIG_MAP, .containing = "page-119" },
+		      &all, &f->err));
+	assert_int_equal(all.n, 10);
 }
 
 static void a_list_of_all_namespaces_and_one_of_nothing(void **state)
@@ -356,7 +366,8 @@ static void a_list_of_all_namespaces_and_one_of_nothing(void **state)
 		      &f->err));
 	assert_true(all.n >= 1); /* default/kubernetes */
 	ok(f, f->ops.list(f->ops.self, f->a,
-		      &(struct kube_query){ KIND_JOB, "default", "a=b,c in (d, e)", NULL, false },
+		      &(struct kube_query){
+			      .kind = KIND_JOB, "default", "a=b,c in (d, e)", NULL, false },
 		      &none, &f->err));
 	assert_int_equal(none.n, 0);
 	fails(f,

@@ -120,7 +120,8 @@ static void an_object_of_somebody_else_is_not_taken_over(void **state UNUSED)
 	memory_delete(&f.memory, KIND_CONFIG_MAP, "shop", "copy");
 	memory_put(&f.memory,
 		"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'copy',"
-		"'ownerReferences':[{'uid':'other','controller':true}]},'data':{'k':'theirs'}}");
+		"'ownerReferences':[{'kind':'TargetEndpoint','name':'x','uid':'other',"
+		"'controller':true}]},'data':{'k':'theirs'}}");
 	copier_look(&f, "copy");
 	assert_string_equal(
 		json_str(json_path(
@@ -128,7 +129,7 @@ static void an_object_of_somebody_else_is_not_taken_over(void **state UNUSED)
 		"theirs");
 	assert_string_equal(json_get_str(copier_ready(&f), "reason"), "Rejected");
 	assert_non_null(
-		strstr(json_get_str(copier_ready(&f), "message"), "not managed by this operator"));
+		strstr(json_get_str(copier_ready(&f), "message"), "belongs to TargetEndpoint"));
 }
 
 static void an_older_generation_cannot_overwrite_a_newer_one(void **state UNUSED)
