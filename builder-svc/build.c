@@ -212,6 +212,20 @@ static bool image_is_known(const struct scene *s, struct plan *p)
 	return true;
 }
 
+/* The Job from before a forced build names a digest that the tag has left. */
+static bool force_has_ended(const struct scene *s, struct plan *p)
+{
+	const struct build_result *r = &s->result;
+
+	if (!s->noted || r->state != BUILD_READY || *build_force(p->arena, &s->request) ||
+		!str_eq(r->input_hash, s->request.input_hash) ||
+		!str_eq(r->image, s->request.image))
+		return false;
+	plan_wake(p, "build.result", "image exists");
+	note_ready(s, p, r->digest, "registry");
+	return true;
+}
+
 static bool job_is_going(const struct scene *s, struct plan *p)
 {
 	if (!s->job || !meta_deleting(s->job->json))
@@ -450,6 +464,7 @@ static bool (*const rules[])(const struct scene *, struct plan *) = {
 	outdated_builds_end,
 	image_is_pruned,
 	image_is_known,
+	force_has_ended,
 	job_is_going,
 	build_succeeded,
 	root_is_refused,

@@ -255,11 +255,37 @@ static void any_single_fault_is_survived(void **state)
 	}
 }
 
+static void removing_override_keeps_the_forced_image(void **state)
+{
+	static const char forced[] =
+		"sha256:6666666666666666666666666666666666666666666666666666666666666666";
+	struct build_request wanted;
+	struct fixture *f = *state;
+	struct build_result r;
+
+	look(f);
+	job_succeeds(f);
+	look(f);
+	request(f, HASH_A, true);
+	look(f);
+	assert_true(build_request_read(f->arena,
+		memory_get(&f->memory, KIND_CONFIG_MAP, "shop", "online-store-dockerfile"),
+		&wanted));
+	job_ends(f, job_name_by_all(f->arena, "online-store", &wanted), "Complete",
+		arena_printf(f->arena, "{'exitCode':0,'message':'%s'}", forced));
+	look(f);
+	request(f, HASH_A, false);
+	look(f);
+	assert_true(result(f, &r));
+	assert_string_equal(r.digest, forced);
+}
+
 int main(void)
 {
 #define OF_A_BUILD(test) cmocka_unit_test_setup_teardown(test, build_begin, build_end)
 	const struct CMUnitTest tests[] = {
 		OF_A_BUILD(an_absent_image_gets_one_job),
+		OF_A_BUILD(removing_override_keeps_the_forced_image),
 		OF_A_BUILD(a_finished_job_makes_the_image_ready),
 		OF_A_BUILD(a_lost_result_message_is_sent_again),
 		OF_A_BUILD(a_newer_request_ends_the_build_of_the_older),
