@@ -28,7 +28,7 @@ chaos() {
 		sleep 1
 	done
 }
-children() { k get deployment,service,hpa,configmap,secret -l "apim.wso2.com/owner=$1" -o name | sort; }
+children() { k get deployment,service,hpa,configmap,secret -l "apim.wso2.com/owner=$1" -o name | sed "s|-history-.*|-history|" | sort -u; }
 
 backend
 quietly_within 120 "the operator runs" operator_ready

@@ -19,6 +19,7 @@ gateway=$(template_of hello-world)
 pods=$(pods_of hello-world)
 jobs=$(jobs_of hello-world)
 
+k create secret generic mgw-ingress-tls >/dev/null
 kubectl apply -f deploy/samples/scenario-17/ingress-configs.yaml >/dev/null
 mode ingress
 shown() { [[ $(k get ingress --no-headers | awk '{ print $1, $3, $4, $5 }') == "$1" ]]; }

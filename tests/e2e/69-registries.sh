@@ -48,7 +48,7 @@ rm "$TMP/HEAD-limited"
 reports 90 "a repository that has to be created" store '*does not exist*singleRepository*'
 rm "$TMP/PUT-unknown"
 set_key buildLimitMemory 40Mi
-{ document store '!/products' && echo "x-values: [$(printf '0,%.0s' {1..450000})]"; } | give store-swagger
+{ document store '!/products' /large && echo "x-values: [$(printf '0,%.0s' {1..450000})]"; } | give store-swagger
 reports 90 "a build that runs out of memory" store '*out of memory*buildLimitMemory*'
 set_key buildLimitMemory 1Gi
 document store '!/products' | give store-swagger

@@ -33,7 +33,7 @@ CLEANUP=() # commands, run in reverse order however the story ends
 k() { kubectl -n "$NS" "$@"; }
 ks() { kubectl -n "$SYSTEM" "$@"; }
 # Deletes ConfigMaps of the operator and the record of their last valid values: the defaults are back.
-unconfigure() { ks delete configmap "$@" operator-status --ignore-not-found >/dev/null; }
+unconfigure() { ks delete configmap "$@" operator-status --ignore-not-found --wait=false >/dev/null; }
 
 finish() {
 	local status=$? i
