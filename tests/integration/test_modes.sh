@@ -38,7 +38,6 @@ is() { [[ $(k get "$1" "$2" -o "jsonpath=$3") == "$4" ]]; }
 
 test_1_an_ingress_of_networking_v1_is_made() {
 	k apply -f - <<<'{apiVersion: v1, kind: Secret, metadata: {name: tls}, type: kubernetes.io/tls, data: {tls.crt: "", tls.key: ""}}'
-	k create secret generic tls
 	configure ingress-configs ingressHostName=api.example.com tlsSecretName=tls "ingress.properties=nginx.ingress.kubernetes.io/cors-allow-origin: https://shop.example:8443"
 	configure controller-config operatorMode=ingress
 	api store /store/v1
