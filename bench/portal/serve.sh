@@ -23,7 +23,7 @@ nginx_pid=$!
 start() { # NAME
 	local since=${EPOCHREALTIME/./}
 	start_portal "$1" "$run/http.sock"
-	took_ms=$(((${EPOCHREALTIME/./} - since) / 1000))
+	took_ms=$(((portal_ready_us - since) / 1000))
 	sleep 3
 	memory_mb=$(awk '/^VmRSS/ { print int($2 / 1024) }' "/proc/$portal_pid/status")
 }
@@ -31,7 +31,6 @@ start() { # NAME
 echo '| what | goal | measured |'
 echo '|---|---|---|'
 start empty
-eventually k get secret -n wso2 wso2apim-admin
 echo "| start to ready, without applications | 1 s | $took_ms ms |"
 echo "| memory, idle | 25 MB | $memory_mb MB |"
 kill "$portal_pid"

@@ -33,6 +33,9 @@ start_portal() {
 		NATS_URL="nats://${bus:-127.0.0.1:$(free_port)}" "$bin/portal-svc" >"$TMP/$name.log" 2>&1 &
 	portal_pid=$!
 	eventually curl -sf "$probe/readyz" || { cat "$TMP/$name.log"; exit 1; }
+	portal_ready_us=${EPOCHREALTIME/./}
+	# The first replica writes them after it is ready.
+	eventually k get secret -n wso2 wso2apim-keys wso2apim-admin || exit 1
 }
 
 # start_nginx FOLDER PORT OTHER_PORT: the nginx.conf of the image in front of the replica whose socket is FOLDER/http.sock; sets $nginx_pid.
