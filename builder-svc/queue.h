@@ -2,7 +2,7 @@
  * the one whose namespace has the fewest under way goes first, then the one that waits longest: a
  * namespace with fifty builds does not keep another's one waiting.
  *
- * Pure; made for one decision.
+ * Kubernetes holds the waiting Jobs, but has no order for them. Pure; made for one decision.
  */
 #ifndef BUILDER_SVC_QUEUE_H
 #define BUILDER_SVC_QUEUE_H

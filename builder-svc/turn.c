@@ -147,7 +147,6 @@ static void wake_next(const struct scene *s, struct plan *p)
 
 void turn_update(const struct scene *s, struct plan *p)
 {
-
 	if (job_leaves_place(s))
 		set_state(s, p, "idle", PLAN_OPTIONAL);
 	else if (s->holds_place && !str_eq(meta_label(s->job->json, LABEL_BUILD_STATE), "running"))
