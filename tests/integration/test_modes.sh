@@ -153,10 +153,13 @@ test_8_what_administrators_mount_is_copied_and_goes_with_the_entry() {
 
 # Here, because this server has the kinds of Istio and OpenShift by now. Errors name the case by its file.
 test_9_manifests_of_all_golden_plans_pass_a_dry_run() {
-	local plan
+	local plan minor
+	# The services drop preStop.sleep where the server refuses it.
+	minor=$(k get --raw /version | jq -r '.gitVersion | split(".")[1]')
 	mkdir "$TMP/golden"
 	for plan in tests/golden/*-svc/*/plan.json; do
-		jq '.apply[] | select(.foreign and .body.kind == "Job" | not).body | .metadata.namespace = "golden" | del(.metadata.uid, .metadata.resourceVersion)
+		jq --argjson minor "$minor" '.apply[] | select(.foreign and .body.kind == "Job" | not).body | .metadata.namespace = "golden" | del(.metadata.uid, .metadata.resourceVersion)
+			| del(.spec.template.spec.containers[]?.lifecycle | select($minor < 30 and .preStop.sleep))
 			| if has("data, decoded") then .stringData = .["data, decoded"] | del(.["data, decoded"]) else . end' \
 			"$plan" >"$TMP/golden/${plan//\//-}"
 	done
