@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Five pods of one gateway behind a Service: a limit counts for all of them together, also when one is replaced or comes. (Five at least
 # are five at most: no autoscaler comes between.)
-# long: it waits for minutes
+# alone: it raises the most replicas of all gateways
 # full: it waits for minutes
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
@@ -78,6 +78,8 @@ within 120 "a pod that takes another's place is known to the others" meet 5
 now "it knows what was passed" passing 0 /products/151
 now "of another operation sixty pass" passing 60 /products/301
 
+afterwards "unconfigure hpa-configs"
+ks create configmap hpa-configs --from-literal=mgwMaxReplicas=6 >/dev/null
 k patch api shared --type=merge -p '{"spec": {"replicas": 6}}' >/dev/null
 within 120 "a sixth one comes" meet 6
 now "it knows what was passed" passing 0 /products/301
