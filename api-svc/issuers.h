@@ -13,7 +13,7 @@ struct world;
 
 void issuers_need(const struct inputs *in, struct needs *n);
 
-/* The metrics of a ready pod; NULL: there is none, or no issuer has a jwksURL. */
+/* The metrics URL of a ready pod. Returns NULL if no pod is ready or no issuer has a jwksURL. */
 const char *issuers_metrics_url(const struct world *w);
 
 /* The effect (scrape.c): w->observed becomes {"metrics":…} or {"error":…}. */

@@ -29,8 +29,8 @@ static bool note(const struct scene *s, struct plan *p, struct build_result r)
 	r.input_hash = s->request.input_hash;
 	r.image = s->request.image;
 	r.force = *build_force(p->arena, &s->request) ? build_force(p->arena, &s->request) : NULL;
-	/* Even of an image that needed none: whoever slept must not make the next request's Job
-	 * the first. */
+	/* Record a Job name even if nothing was built.
+	 * A replica with stale data must not give the next Job the first Job's name. */
 	if (!r.job)
 		r.job = s->job_name;
 	r.rootless = r.rootless || s->result.rootless;

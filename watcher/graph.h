@@ -74,7 +74,7 @@ struct root {
 	bool ready;
 	bool has_problem;
 	bool expires; /* a certificate, soon or already */
-	bool forced;  /* due whatever was told */
+	bool forced;  /* reconcile even if nothing changed */
 	bool told_deleting;
 	bool outdated; /* reconciled with other images of the operator */
 	bool told_outdated;
@@ -85,7 +85,7 @@ struct root {
 	int64_t waiting_until_us;
 	int64_t since_us; /* of the event that made it due */
 	struct requeue {
-		int64_t at_s; /* status.requeue; 0: there is none */
+		int64_t at_s; /* status.requeue.at, or 0 if unset */
 		int64_t interval_s;
 		int64_t due_s;	 /* at_s, or the next repetition */
 		int64_t repeats; /* requests so far */

@@ -71,8 +71,8 @@ struct api {
 
 extern const struct resources api_resource_paths;
 
-/* The entry of the API's status.history whose digest begins so, with or without "sha256:". NULL:
- * there is none, or several. */
+/* The entry of the API's status.history with this digest prefix; "sha256:" is optional.
+ * Returns NULL unless exactly one entry matches. */
 const struct json *api_history_find(const struct json *object, const char *digest);
 
 /* object: the whole API object. */

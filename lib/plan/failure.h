@@ -28,7 +28,7 @@ const char *failure_of_refused_pod(struct arena *a, const char *text, const char
 struct failure failure_of_pod(
 	struct arena *a, const struct json *pod, const struct world_list *events);
 
-/* The message of the latest Event; NULL: there is none. */
+/* The message of the latest Event. Returns NULL if there are no Events. */
 const char *failure_last_event(const struct world_list *events);
 
 /* Without colours and other control characters but line breaks. */
