@@ -299,14 +299,21 @@ static void operations_compare(
 	}
 }
 
+static const struct model_operation *path_operation(
+	const struct model_path *path, enum method method)
+{
+	vec_foreach (const struct model_operation *, op, &path->operations)
+		if (op->method == method)
+			return op;
+	return NULL;
+}
+
 static const struct model_operation *operation_find(
 	const struct model *m, const struct vec *shapes, const char *shape, enum method method)
 {
 	vec_foreach (const struct model_path *, path, &m->paths)
-		if (str_eq(shapes->at[path_i], shape))
-			vec_foreach (const struct model_operation *, op, &path->operations)
-				if (op->method == method)
-					return op;
+		if (str_eq(shapes->at[path_i], shape) && path_operation(path, method))
+			return path_operation(path, method);
 	return NULL;
 }
 
@@ -364,15 +371,6 @@ static void shadows_compare(struct diff *d, const struct model *fresh, const str
 				"hides %s %.200s: calls that match both paths get 405",
 				method_name(op->method), old->template);
 	}
-}
-
-static const struct model_operation *path_operation(
-	const struct model_path *path, enum method method)
-{
-	vec_foreach (const struct model_operation *, op, &path->operations)
-		if (op->method == method)
-			return op;
-	return NULL;
 }
 
 /* Until a path has its own, GET answers for HEAD, and the gateway answers OPTIONS for everybody. */
