@@ -105,18 +105,18 @@ static void add_key(
 		vec_add(c->arena, &c->out->certs, dates);
 }
 
-/* Other Securities trust what their owners name. */
+/* Other Securities trust what their owners name. An unreadable certificate is a problem, which
+ * keeps the whole policy from being written. */
 static bool entry_is_ignored(struct compiler *c, const struct security_entry *e)
 {
-	struct compiled scratch = { 0 };
-	struct compiler quiet = { .arena = c->arena, .world = c->world, .out = &scratch };
 	struct cert cert;
 
 	if (c->out->policy.type != SECURITY_JWT || !e->certificate ||
 		!operator_ignores_sample(c->world))
 		return false;
-	str_init(&quiet.problems, c->arena, MAX_PROBLEMS);
-	if (!read_cert(&quiet, e->certificate, &cert) || !str_eq(cert.key_id, SECURITY_SAMPLE_KEY))
+	if (!read_cert(c, e->certificate, &cert))
+		return true;
+	if (!str_eq(cert.key_id, SECURITY_SAMPLE_KEY))
 		return false;
 	c->out->ignored = e->certificate;
 	return true;

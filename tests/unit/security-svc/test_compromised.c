@@ -203,6 +203,20 @@ static void a_new_installation_trusts_only_the_portal(void **state UNUSED)
 	assert_string_equal(policy(a, p), "{\"entries\":[],\"type\":\"jwt\"}");
 }
 
+static void a_new_installation_reports_a_missing_certificate_once(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct json *objects = newly_installed(a);
+	struct plan *p;
+
+	json_set_str(a, json_sub(a, (struct json *)(uintptr_t)json_first(objects), "spec"),
+		"certificate", "absent");
+	p = reconciled(a, objects, true);
+	assert_string_equal(plan_condition_get(p, COND_RESOLVED_REFS)->message,
+		"Secret \"absent\" in namespace \"" NS "\" not found");
+	assert_string_equal(policy(a, p), "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -212,6 +226,7 @@ int main(void)
 		cmocka_unit_test(a_command_without_an_address_changes_no_gateway),
 		cmocka_unit_test(the_released_conditions_stay_as_they_were),
 		cmocka_unit_test(a_new_installation_trusts_only_the_portal),
+		cmocka_unit_test(a_new_installation_reports_a_missing_certificate_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
