@@ -364,6 +364,20 @@ static void mandatory_client_certificates_need_their_secret(void **state UNUSED)
 	served_says(s, "Stalled", "or a damaged one");
 }
 
+static void a_promoted_image_has_the_title_and_version_of_its_document(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	served_spec(s, arena_printf(a, "{'image':'staging%s'}",
+			       strrchr(json_get_str(served_status(s, "image"), "ref"), ':')));
+	served_settle(s);
+	assert_true(str_starts(json_get_str(served_status(s, "image"), "ref"), "staging:"));
+	assert_true(str_eq(json_get_str(served_status(s, "image"), "title"), "t"));
+	assert_true(str_eq(json_get_str(served_status(s, "image"), "version"), "v1"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -380,6 +394,7 @@ int main(void)
 		cmocka_unit_test(a_backend_from_a_variable_changes_the_revision),
 		cmocka_unit_test(a_backend_without_its_service_shows_on_the_api),
 		cmocka_unit_test(mandatory_client_certificates_need_their_secret),
+		cmocka_unit_test(a_promoted_image_has_the_title_and_version_of_its_document),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -665,6 +665,26 @@ static void only_a_load_balancer_gets_a_traffic_policy(void **state UNUSED)
 	assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"externalTrafficPolicy\":\"Local\"");
 }
 
+static void the_hash_of_a_copy_of_credentials_is_salted(void **state UNUSED)
+{
+	static const char policy[] =
+		"{\"type\":\"basic\",\"entries\":[{\"username\":\"u\",\"password\":\"@sha256:{00}\"}]}";
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = isolated(a);
+	const char *hashes[2];
+
+	served_document(s, "v1", "security: [{staff: []}]");
+	for (size_t i = 0; i < 2; i++) {
+		served_put(s, "Secret", "staff-security",
+			arena_printf(a, "'data':{'security.json':'%s'}",
+				base64_encode(a, policy, strlen(policy))));
+		served_settle(s);
+		hashes[i] = recorded_hash(s, "store-credentials-staff");
+		memory_delete(&s->memory, KIND_SECRET, "shop", "staff-security");
+	}
+	assert_string_not_equal(hashes[0], hashes[1]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -698,6 +718,7 @@ int main(void)
 		cmocka_unit_test(an_affinity_stays_in_its_namespace),
 		cmocka_unit_test(only_listed_annotations_reach_the_service),
 		cmocka_unit_test(only_a_load_balancer_gets_a_traffic_policy),
+		cmocka_unit_test(the_hash_of_a_copy_of_credentials_is_salted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

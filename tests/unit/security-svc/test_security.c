@@ -282,6 +282,22 @@ static void a_secret_that_no_api_key_needs_is_created_again_after_a_while(void *
 	}
 }
 
+static void the_hash_of_a_policy_with_passwords_is_salted(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = test_world_new(a);
+	const struct plan *p;
+
+	test_world_add(t,
+		"{kind: Security, metadata: {name: staff, namespace: online, generation: 1, uid: u}, spec: {type: basic, credentials: users}}");
+	test_world_add(t,
+		"{kind: Secret, metadata: {name: users, namespace: online, uid: hidden}, data: {username: eA==, password: eA==}}");
+	test_world_root(t, KIND_SECURITY, "online", "staff");
+	p = at(t, FROM_S);
+	assert_int_equal(p->applies.n, 1);
+	assert_true(str_eq(((const struct plan_apply *)p->applies.at[0])->salt, "hidden"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -296,6 +312,7 @@ int main(void)
 		cmocka_unit_test(one_that_it_has_is_never_written),
 		cmocka_unit_test(a_secret_that_api_keys_are_signed_with_is_not_replaced),
 		cmocka_unit_test(a_secret_that_no_api_key_needs_is_created_again_after_a_while),
+		cmocka_unit_test(the_hash_of_a_policy_with_passwords_is_salted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -123,6 +123,8 @@ static void catalogue_is_there_as_text(void **state)
 	assert_non_null(strstr(text_at(s, "/llms.txt"),
 		arena_printf(s->a, "- [Store v1](https://portal%s): Fruit and shoes\n", markdown)));
 	assert_non_null(strstr(text_at(s, markdown), "- `POST /orders`: Order something\n"));
+	assert_non_null(
+		strstr(text_at(s, arena_printf(s->a, APIS "/%s", id)), "\"namespace\":\"shop\""));
 	assert_non_null(strstr(entities, "\"name\":\"store-v1\""));
 	assert_null(strstr(entities, "payroll"));
 }
