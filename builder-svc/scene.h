@@ -40,7 +40,7 @@ struct scene {
 	const struct json *config_map; /* <api>-dockerfile */
 	const char *notes_version;     /* its resourceVersion, as precondition of a result */
 	bool wanted;		       /* the API exists and asks for an image */
-	bool has_image;		       /* spec.image: a request is left from before */
+	bool has_image;		       /* the API has spec.image */
 	struct build_request request;
 	bool noted;    /* there is a result, of this request or an earlier one */
 	bool answered; /* result is about this request */

@@ -18,7 +18,7 @@ broken() {
 	same "$what: not Ready for the same reason" "$(condition sound "$type")" "$(condition sound Ready)"
 	reason=$(condition sound "$type")
 	reason=${reason#* }
-	within 30 "$what: it is told in an event" told sound "${reason%%:*}" 1
+	within 30 "$what: an event reports it" told sound "${reason%%:*}" 1
 	now "$what: the gateway goes on serving" request 200 sound /sound/1.0.0/products
 	same "$what: no Job" "$jobs" "$(jobs_of sound)"
 	same "$what: no pod was touched" "$pods" "$(pods_of sound)"

@@ -51,7 +51,7 @@ document unbuilt '!/products' /unbuilt | give unbuilt-swagger
 api unbuilt
 within 60 "a failed build: Built is False with the last lines of the log" is unbuilt Built 'False BuildFailed:*expected 0000*'
 echo "# $(condition unbuilt Built | tail -n 1)"
-within 30 "and it is told" told unbuilt BuildFailed 1
+within 30 "an event reports the failed build" told unbuilt BuildFailed 1
 within 60 "it is tried again" told unbuilt BuildStarted 2
 unconfigure kaniko-arguments
 within 180 "mended, the API becomes ready by itself" ready unbuilt

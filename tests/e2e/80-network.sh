@@ -62,7 +62,7 @@ untrack_gateways() {
 	for ip in $(gateway_ips); do
 		node=$(cut -d. -f3 <<<"$ip")
 		quietly_within 30 "the gateway at $ip has rules" has_rules "$node" "$ip"
-		in_node "$node" conntrack -D -s "$ip" >/dev/null 2>&1 || true # fails if there is none
+		in_node "$node" conntrack -D -s "$ip" >/dev/null 2>&1 || true # conntrack fails if the address has no entry
 	done
 }
 
