@@ -4,7 +4,7 @@
 
 #include "toolkit/toolkit.h"
 
-/* Each is an error. So is what keeps a version from being read. */
+/* A change that breaks only some callers is a warning. An unreadable version is an error. */
 void toolkit_diff(struct arena *a, const struct toolkit_document *before,
 	const struct toolkit_document *after, struct toolkit_diagnostics *ret);
 

@@ -44,7 +44,7 @@ static const char help[] =
 	"  toolkit check FILE|DIR|-... [--format text|json|sarif|github] [--strict]\n"
 	"      say what is wrong with documents and which objects they name; files may be\n"
 	"        Kubernetes manifests; with --strict a warning fails, too\n"
-	"  toolkit diff OLD NEW [--format text|json|sarif|github]\n"
+	"  toolkit diff OLD NEW [--strict] [--format text|json|sarif|github]\n"
 	"        name the changes of a document that break its callers, and fail if there are any\n"
 	"  toolkit show CONTRACT\n"
 	"      print a contract for people\n"

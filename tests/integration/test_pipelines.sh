@@ -25,7 +25,13 @@ paths:
       parameters: [{name: mode, in: query, schema: {enum: [fast, safe], maxLength: 9}}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Order'}}}}
       responses: {200: {content: {text/json: {schema: {$ref: '#/components/schemas/Order'}}}}}
+  /search:
+    get:
+      security: [key: []]
+      parameters: [{name: size, in: cookie, schema: {default: 20, oneOf: [{type: string}, {type: boolean}]}}]
+      responses: {202: {headers: {Location: {}}, content: {text/plain: {schema: {enum: [open, paid]}}}}}
 components:
+  securitySchemes: {key: {type: apiKey, in: header, name: X-Key}}
   schemas:
     Order: {allOf: [properties: {count: {type: integer}, next: {$ref: '#/components/schemas/Order'}}]}
 END
@@ -48,14 +54,14 @@ test_the_documented_commands_pass_and_fail() {
 	git update-ref refs/remotes/origin/main HEAD
 	documented 1,3
 	echo 'x-wso2-typo: 1' >>apis/store.yaml
-	fails_with 1 'apis/store.yaml:17: warning' documented 1
+	fails_with 1 'apis/store.yaml:23: warning' documented 1
 	sed -i '/delete:/d' apis/store.yaml
 	git -c user.name=test -c user.email=test@example.com commit -qam second
 	fails_with 1 'delete: was removed' documented 3
 	echo 'x-apim-request-hook: if (' >>apis/store.yaml
 	fails documented 2
 	same 'warning UnknownExtension error InvalidHook' "$(jq -r '.runs[0].results[] | .level, .ruleId' toolkit.sarif | xargs)"
-	fails_with 1 '::warning file=apis/store.yaml,line=16,title=UnknownExtension::' toolkit check apis --format github
+	fails_with 1 '::warning file=apis/store.yaml,line=22,title=UnknownExtension::' toolkit check apis --format github
 }
 
 test_documents_with_one_base_path_are_refused_and_help_is_no_file() {
@@ -103,7 +109,26 @@ s/allOf/required: [count], &/|NowRequired
 s/, safe//|ValuesNarrowed
 s/maxLength: 9/maxLength: 8/|ValuesNarrowed
 s/integer/string/|TypeChanged
-s/count/amount/|PropertyRemoved
+s/count/amount/|BehaviorChanged,PropertyRemoved
+s/integer/&, nullable: true/|TypeChanged
+s/integer/&, multipleOf: 5/|ConstraintChanged
+s/integer/&, writeOnly: true/|PropertyRemoved
+s/integer/&, description: more, example: 1/|
+s/maxLength: 9/&, pattern: ^f/|ConstraintChanged
+s/maxLength: 9/&, type: string/|TypeChanged
+s/default: 20/default: 10/|BehaviorChanged
+s/name: mode/name: speed/|BehaviorChanged
+s/in: query/&, explode: false/|EncodingChanged
+s/in: query/&, style: form/|
+s/\bid\b/number/; s/in: path/&, schema: {type: integer}/|TypeChanged
+s/open, paid/&, lost/|ValuesWidened
+s/Location/Link/|PropertyRemoved
+s/, {type: boolean}//|TypeChanged
+s/{type: boolean}/&, {type: array}/|
+s/{type: boolean}/{type: boolean, const: true}/|ConstraintChanged
+s/name: X-Key/name: X-Other/|SecurityChanged
+s/    put:/&\n      x-wso2-throttling-tier: gold/|BehaviorChanged
+s,#/components/schemas/Order.}}}}}$,other.yaml'}}}}},|NotCompared,PropertyRemoved,TypeChanged
 s/text.json/text\/xml/|MediaTypeRemoved
 s/200/201/|ResponseRemoved
 s,^paths:,&\n  /orders/new: {post: {}},|OperationRemoved

@@ -1,0 +1,210 @@
+#include "toolkit/diff_message.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* ---- parameters, request bodies, responses and their headers ---- */
+
+static void contents_compare(
+	struct diff *d, const struct json *old, struct place p, bool is_request)
+{
+	json_foreach (media, json_is_object(old) ? old : NULL) {
+		const struct place now = inside(d->fresh, p, json_key(media));
+
+		if (!now.at) {
+			refuse(d->fresh, "MediaTypeRemoved", now, "was removed");
+			continue;
+		}
+		if (!diff_values_are_equal(
+			    d, json_get(media, "encoding"), json_get(now.at, "encoding")))
+			refuse(d->fresh, "EncodingChanged", inside(d->fresh, now, "encoding"),
+				"changed");
+		diff_schemas(
+			d, json_get(media, "schema"), inside(d->fresh, now, "schema"), is_request);
+	}
+}
+
+static void carriers_compare(
+	struct diff *d, const struct json *old, struct place p, bool is_request)
+{
+	bool was_required, is_required;
+
+	old = reference_followed(d->a, d->old->root, old);
+	p.at = reference_followed(d->a, d->fresh->root, p.at);
+	was_required = json_get_bool(old, "required", false);
+	is_required = json_get_bool(p.at, "required", false);
+	if (is_request && is_required && !was_required)
+		refuse(d->fresh, "NowRequired", p, "is now required");
+	if (!old || !p.at)
+		return;
+	if (!is_request && was_required && !is_required)
+		refuse(d->fresh, "PropertyRemoved", p, "may now be missing");
+	if (json_get(old, "type")) /* a parameter of Swagger 2 is its own schema */
+		diff_schemas(d, old, p, is_request);
+	diff_schemas(d, json_get(old, "schema"), inside(d->fresh, p, "schema"), is_request);
+	contents_compare(d, json_get(old, "content"), inside(d->fresh, p, "content"), is_request);
+}
+
+/* ---- parameters ---- */
+
+static const char *parameter_encoding(struct arena *a, const struct json *p)
+{
+	const char *in = json_get_str(p, "in"), *style = json_get_str(p, "style");
+	const char *format = json_get_str(p, "collectionFormat");
+
+	if (!style)
+		style = str_eq(in, "query") || str_eq(in, "cookie") ? "form" : "simple";
+	return arena_printf(a, "%s %d %s %d", style,
+		json_get_bool(p, "explode", str_eq(style, "form")), format ? format : "csv",
+		json_get(p, "content") != NULL);
+}
+
+/* Callers see where a path's parameter stands, not its name. */
+static size_t parameter_position(
+	struct arena *a, const struct model_operation *op, const char *name)
+{
+	const char *end = strstr(op->place.path, arena_printf(a, "{%s}", name));
+	size_t position = 0;
+
+	for (const char *c = op->place.path; end && c <= end; c++)
+		position += *c == '/' || *c == '{';
+	return position;
+}
+
+/* The same for parameters that callers cannot tell apart. NULL: malformed. */
+static const char *parameter_key(
+	struct arena *a, const struct model_operation *op, const struct json *p)
+{
+	const char *in = json_get_str(p, "in"), *name = json_get_str(p, "name");
+	char *key;
+
+	if (!in || !name)
+		return NULL;
+	if (str_eq(in, "path"))
+		return arena_printf(a, "path %zu", parameter_position(a, op, name));
+	if (str_eq(in, "body"))
+		return in;
+	key = arena_printf(a, "%s %s", in, name);
+	for (char *c = key; str_eq(in, "header") && *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	return key;
+}
+
+/* The operation's own goes before its path's. */
+static const struct json *parameter_find(
+	struct reader *r, const struct model_operation *op, const char *key)
+{
+	for (int i = 0; key && i < 2; i++)
+		json_foreach (v, json_get(i ? op->item.at : op->place.at, "parameters")) {
+			const struct json *p = reference_followed(r->a, r->root, v);
+
+			if (str_eq(parameter_key(r->a, op, p), key))
+				return p;
+		}
+	return NULL;
+}
+
+static void parameter_compare(struct diff *d, const struct model_operation *old,
+	const struct model_operation *fresh, const char *key)
+{
+	const struct json *before = parameter_find(d->old, old, key);
+	const struct json *now = parameter_find(d->fresh, fresh, key);
+	const struct place p = { .path = arena_printf(d->a, "%s.parameters.%s", fresh->place.path,
+					 json_get_str(now ? now : before, "name")),
+		.at = now,
+		.around = fresh->place.at };
+
+	if (str_starts(key, "path ") && (!before || !now))
+		return;
+	if (!now)
+		warn(d->fresh, "BehaviorChanged", p, "was removed; callers may still send it");
+	else if (before && !str_eq(parameter_encoding(d->a, before), parameter_encoding(d->a, now)))
+		refuse(d->fresh, "EncodingChanged", p,
+			"has another style, explode, collectionFormat or content");
+	carriers_compare(d, before, p, true);
+}
+
+static void parameter_keys_add(
+	struct reader *r, const struct model_operation *op, struct json *keys)
+{
+	for (int i = 0; i < 2; i++)
+		json_foreach (v, json_get(i ? op->item.at : op->place.at, "parameters")) {
+			const char *key =
+				parameter_key(r->a, op, reference_followed(r->a, r->root, v));
+
+			if (key)
+				json_set_bool(r->a, keys, key, true);
+		}
+}
+
+/* ---- responses ---- */
+
+static void headers_compare(struct diff *d, const struct json *old, struct place headers)
+{
+	json_foreach (header, json_is_object(old) ? old : NULL) {
+		struct place now = inside(d->fresh, headers, json_key(header));
+
+		json_foreach (v, json_is_object(headers.at) ? headers.at : NULL)
+			if (str_eq_nocase(json_key(v), json_key(header)))
+				now.at = v;
+		if (!now.at)
+			refuse(d->fresh, "PropertyRemoved", now, "was removed");
+		carriers_compare(d, header, now, false);
+	}
+}
+
+static void responses_compare(struct diff *d, const struct json *old, struct place responses)
+{
+	json_foreach (response, json_is_object(old) ? old : NULL) {
+		struct place now = inside(d->fresh, responses, json_key(response));
+
+		if (!now.at && json_key(response)[0] == '2')
+			refuse(d->fresh, "ResponseRemoved", now, "was removed");
+		now.at = reference_followed(d->a, d->fresh->root, now.at);
+		carriers_compare(d, response, now, false);
+		if (now.at)
+			headers_compare(d,
+				json_get(reference_followed(d->a, d->old->root, response),
+					"headers"),
+				inside(d->fresh, now, "headers"));
+	}
+}
+
+/* Swagger 2 lists media types at the operation, or else at the root. */
+static void media_lists_compare(
+	struct diff *d, const struct json *old, struct place operation, const char *name)
+{
+	const struct json *before = json_get(json_get(old, name) ? old : d->old->root, name);
+	struct place now = inside(d->fresh, operation, name);
+
+	if (!now.at)
+		now = inside(d->fresh, (struct place){ .path = "", .at = d->fresh->root }, name);
+	json_foreach (type, now.at ? before : NULL)
+		if (!diff_list_has(now.at, type))
+			refuse(d->fresh, "MediaTypeRemoved", now, "no longer has %.100s",
+				json_text(d->a, type));
+}
+
+void diff_messages(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	const struct json *old_body = json_get(old->place.at, "requestBody");
+	const struct place body = inside(d->fresh, fresh->place, "requestBody");
+	struct json *keys = json_object(d->a);
+
+	parameter_keys_add(d->old, old, keys);
+	parameter_keys_add(d->fresh, fresh, keys);
+	json_foreach (key, keys)
+		parameter_compare(d, old, fresh, json_key(key));
+	if (old_body && !body.at)
+		warn(d->fresh, "BehaviorChanged", body, "was removed; callers may still send it");
+	carriers_compare(d, old_body, body, true);
+	responses_compare(d, json_get(old->place.at, "responses"),
+		inside(d->fresh, fresh->place, "responses"));
+	media_lists_compare(d, old->place.at, fresh->place, "consumes");
+	media_lists_compare(d, old->place.at, fresh->place, "produces");
+}

@@ -1,0 +1,11 @@
+/* The part of `toolkit diff` that compares parameters, request bodies and responses. */
+#ifndef TOOLKIT_DIFF_MESSAGE_H
+#define TOOLKIT_DIFF_MESSAGE_H
+
+#include "toolkit/diff_schema.h"
+
+/* Both documents are Swagger 2, or both are OpenAPI 3. */
+void diff_messages(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
+
+#endif
