@@ -1,5 +1,7 @@
 #include "security-svc/compile.h"
 
+#include "lib/api/field.h"
+#include "lib/api/finding.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -20,6 +22,7 @@ struct compiler {
 	struct arena *arena;
 	const struct world *world;
 	struct compiled *out;
+	struct findings *findings;
 	struct str problems;
 };
 
@@ -93,6 +96,11 @@ static void add_key(
 
 	if (!read_cert(c, secret, &cert))
 		return;
+	if (cert.has_other_keys)
+		finding_add(c->findings, FINDING_UNUSED,
+			field_path(c->findings, from->path, "certificate"),
+			"only the first certificate in Secret \"%s\" is used; give each of the others its own Secret and entry of securityConfig",
+			secret);
 	c->out->has_certificates = true;
 	*k = (struct security_key){ cert.key_id, cert.public_key_pem, cert.not_before,
 		cert.not_after };
@@ -308,9 +316,10 @@ static void add_portal(struct compiler *c, const struct portal_trust *portal)
 	vec_add(c->arena, &c->out->policy.entries, e);
 }
 
-void compile(struct arena *a, const struct world *w, const struct security *s, struct compiled *ret)
+void compile(struct arena *a, const struct world *w, const struct security *s, struct findings *f,
+	struct compiled *ret)
 {
-	struct compiler c = { .arena = a, .world = w, .out = ret };
+	struct compiler c = { .arena = a, .world = w, .out = ret, .findings = f };
 
 	*ret = (struct compiled){ .policy = { .type = s->type } };
 	str_init(&c.problems, a, MAX_PROBLEMS);

@@ -10,6 +10,7 @@
 #include "lib/base/vec.h"
 
 struct arena;
+struct findings;
 struct json;
 struct portal_trust;
 struct world;
@@ -33,8 +34,8 @@ struct compiled {
 	bool has_certificates;		/* any, with dates or without */
 };
 
-/* Everything is in the world. */
-void compile(
-	struct arena *a, const struct world *w, const struct security *s, struct compiled *ret);
+/* Everything is in the world. Adds findings only for what has no effect. */
+void compile(struct arena *a, const struct world *w, const struct security *s, struct findings *f,
+	struct compiled *ret);
 
 #endif

@@ -167,16 +167,14 @@ static void mark_outdated(struct plan *p)
 			live);
 }
 
-static void compile_and_apply(struct plan *p, const struct security *s, struct compiled *ret)
+static void judge_and_apply(struct plan *p, const struct compiled *c)
 {
-	compile(p->arena, p->world, s, ret);
-	resolved(p, ret);
-	certificates(p, ret);
-	compromised_judge(p, ret);
-	if (!ret->problem)
-		plan_apply_secret(p,
-			secret_manifest(p->arena, p->world->root_ref.name, &ret->policy),
-			ret->credentials);
+	resolved(p, c);
+	certificates(p, c);
+	compromised_judge(p, c);
+	if (!c->problem)
+		plan_apply_secret(p, secret_manifest(p->arena, p->world->root_ref.name, &c->policy),
+			c->credentials);
 }
 
 bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
@@ -195,8 +193,10 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	findings_init(&f, p->arena);
 	security_decode(p->arena, w->root, &s, &f);
 	check_name(w, &f);
+	if (!findings_fatal(&f))
+		compile(p->arena, w, &s, &f, &c);
 	if (plan_accept(p, &f))
-		compile_and_apply(p, &s, &c);
+		judge_and_apply(p, &c);
 	else
 		plan_block(p, later, COND_ACCEPTED);
 	if (findings_fatal(&f) || c.problem)

@@ -103,12 +103,45 @@ static bool read_certificate(struct arena *a, X509 *x, struct cert *ret, struct 
 	return read_key(a, key, ret, err);
 }
 
+/* The certificates that follow x, as long as each is the issuer of the one before. */
+static size_t chain_length(BIO *in, const X509 *x)
+{
+	AUTO(x509_auto) X509 *last = NULL;
+	size_t n = 0;
+
+	for (;; n++) {
+		const X509 *child = last ? last : x;
+		const X509_NAME *issuer = X509_get_issuer_name(child);
+		X509 *next = PEM_read_bio_X509(in, NULL, NULL, NULL);
+		const bool is_issuer = next &&
+				       X509_NAME_cmp(issuer, X509_get_subject_name(child)) != 0 &&
+				       X509_NAME_cmp(issuer, X509_get_subject_name(next)) == 0;
+
+		X509_free(last);
+		last = next;
+		if (!is_issuer)
+			return n;
+	}
+}
+
+static size_t pem_count(const char *bytes, size_t n)
+{
+	static const char begin[] = "-----BEGIN ";
+	size_t count = 0;
+
+	for (const char *at = bytes;
+		(at = memmem(at, n - (size_t)(at - bytes), begin, sizeof(begin) - 1)); at++)
+		count++;
+	return count;
+}
+
 static bool read_pem(
 	struct arena *a, const void *bytes, size_t n, struct cert *ret, struct err *err)
 {
 	AUTO(bio_auto) BIO *in = BIO_new_mem_buf(bytes, (int)n);
 	AUTO(x509_auto) X509 *x = in ? PEM_read_bio_X509(in, NULL, NULL, NULL) : NULL;
 
+	ret->has_other_keys = x && pem_count(bytes, n) > 1 + chain_length(in, x);
 	return x ? read_certificate(a, x, ret, err)
 		 : err_set(err, ERR_INVALID, "malformed PEM certificate");
 }
@@ -120,6 +153,7 @@ static bool read_public(
 	AUTO(key_auto) EVP_PKEY *key = in ? PEM_read_bio_PUBKEY(in, NULL, NULL, NULL) : NULL;
 
 	ret->subject = "";
+	ret->has_other_keys = pem_count(bytes, n) > 1;
 	return key ? read_key(a, key, ret, err)
 		   : err_set(err, ERR_INVALID, "malformed PEM public key");
 }

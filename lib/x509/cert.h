@@ -20,6 +20,7 @@ struct cert {
 	const char *subject; /* one line, RFC 2253 */
 	int64_t not_before;  /* seconds since 1970; 0 and 0 for a bare public key */
 	int64_t not_after;
+	bool has_other_keys; /* the file has more than this certificate and its chain */
 };
 
 /* Accepts PEM (certificate, or PUBLIC KEY), a PEM chain (the first certificate counts) and raw DER

@@ -1,12 +1,14 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "security-svc/observe.h"
 #include "security-svc/security.h"
+#include "tests/support/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 
@@ -298,6 +300,40 @@ static void the_hash_of_a_policy_with_passwords_is_salted(void **state UNUSED)
 	assert_true(str_eq(((const struct plan_apply *)p->applies.at[0])->salt, "hidden"));
 }
 
+static void a_second_certificate_in_a_secret_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = test_world_new(a);
+	const char *pem = test_file(a, "tests/data/wso2am300.pem", NULL);
+	size_t n;
+	const char *both = arena_printf(
+		a, "%s%s", base64_decode(a, CERTIFICATE, strlen(CERTIFICATE), &n), pem);
+
+	assert_string_equal(test_condition(at(petstore(a), FROM_S), COND_UNUSED_FIELDS), "");
+	test_world_add(t,
+		arena_printf(a,
+			"{kind: Security, metadata: {name: s, namespace: n}, spec: {type: JWT, issuer: i, certificate: c}}\n"
+			"---\n{kind: Secret, metadata: {name: c, namespace: n}, data: {a: %s}}",
+			base64_encode(a, both, strlen(both))));
+	test_world_root(t, KIND_SECURITY, "n", "s");
+	assert_string_equal(
+		test_condition(at(t, FROM_S), COND_UNUSED_FIELDS), "True FieldsIgnored");
+	assert_string_equal(test_condition(at(t, FROM_S), COND_READY), "True Ready");
+}
+
+static void a_second_audience_of_a_key_manager_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = test_world_new(a);
+
+	test_world_add(t,
+		"{kind: Security, metadata: {name: s, namespace: n}, spec: {type: Oauth, securityConfig: ["
+		"{endpoint: 'https://k', credentials: c, audience: a}, {endpoint: 'https://k', credentials: c, audience: b}]}}");
+	test_world_root(t, KIND_SECURITY, "n", "s");
+	assert_string_equal(
+		test_condition(at(t, FROM_S), COND_UNUSED_FIELDS), "True FieldsIgnored");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -313,6 +349,8 @@ int main(void)
 		cmocka_unit_test(a_secret_that_api_keys_are_signed_with_is_not_replaced),
 		cmocka_unit_test(a_secret_that_no_api_key_needs_is_created_again_after_a_while),
 		cmocka_unit_test(the_hash_of_a_policy_with_passwords_is_salted),
+		cmocka_unit_test(a_second_certificate_in_a_secret_is_reported),
+		cmocka_unit_test(a_second_audience_of_a_key_manager_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

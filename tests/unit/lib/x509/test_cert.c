@@ -167,6 +167,53 @@ static void keys_of_other_kinds_are_refused(void **state)
 	refuses(pem, strlen(pem), "X25519, expected RSA");
 }
 
+/* Signed by the name `issuer`. */
+static char *certificate_pem(struct arena *a, const char *subject, const char *issuer)
+{
+	EVP_PKEY *key = EVP_EC_gen("P-256");
+	BIO *b = BIO_new(BIO_s_mem());
+	X509 *x = X509_new();
+
+	X509_NAME_add_entry_by_txt(X509_get_subject_name(x), "CN", MBSTRING_ASC,
+		(const unsigned char *)subject, -1, -1, 0);
+	X509_NAME_add_entry_by_txt(X509_get_issuer_name(x), "CN", MBSTRING_ASC,
+		(const unsigned char *)issuer, -1, -1, 0);
+	X509_gmtime_adj(X509_getm_notBefore(x), 0);
+	X509_gmtime_adj(X509_getm_notAfter(x), 1);
+	X509_set_pubkey(x, key);
+	assert_true(X509_sign(x, key, EVP_sha256()) > 0);
+	assert_int_equal(PEM_write_bio_X509(b, x), 1);
+	X509_free(x);
+	EVP_PKEY_free(key);
+	return bio_text(a, b);
+}
+
+static bool has_others(struct arena *a, const char *first, const char *second)
+{
+	const char *text = arena_printf(a, "%s%s", first, second);
+	struct cert c = { 0 };
+	struct err err;
+
+	assert_true(cert_read(a, text, strlen(text), &c, &err));
+	return c.has_other_keys;
+}
+
+static void only_the_chain_may_follow_a_certificate(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *leaf = certificate_pem(a, "leaf", "ca"), *ca = certificate_pem(a, "ca", "ca");
+	const char *key = public_pem(a, EVP_EC_gen("P-256"));
+
+	assert_false(has_others(a, leaf, ""));
+	assert_false(has_others(a, leaf, ca));
+	assert_true(has_others(a, leaf, certificate_pem(a, "leaf", "ca")));
+	assert_true(has_others(a, ca, certificate_pem(a, "ca", "ca")));
+	assert_true(has_others(a, ca, leaf));
+	assert_true(has_others(a, leaf, key));
+	assert_false(has_others(a, key, ""));
+	assert_true(has_others(a, key, key));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -177,6 +224,7 @@ int main(void)
 		cmocka_unit_test(other_things_are_named),
 		cmocka_unit_test(size_is_bounded),
 		cmocka_unit_test(keys_of_other_kinds_are_refused),
+		cmocka_unit_test(only_the_chain_may_follow_a_certificate),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
