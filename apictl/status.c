@@ -1,6 +1,7 @@
 /* status: how far an API is, from what the operator writes into its status and the portal blocks.
  */
 #include "apictl/commands.h"
+#include "apictl/freshness.h"
 #include "apictl/lock.h"
 #include "apictl/publish.h"
 #include "apictl/table.h"
@@ -174,6 +175,14 @@ static bool is_current(const struct json *api)
 		       json_get_int(json_get(api, "metadata"), "generation", 0);
 }
 
+static bool refuse_unseen(const char *object, struct err *err)
+{
+	return err_set(err, ERR_INVALID,
+		"the operator has not seen the last change of %s yet: try again, or see whether it "
+		"runs: kubectl get pods -n wso2-system",
+		object);
+}
+
 static bool refuse_blocked(const struct entry *e, struct ref api, struct err *err)
 {
 	if (e->state == STATE_BLOCKED)
@@ -192,6 +201,7 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 	const struct json *api = NULL;
 	struct table t = { .columns = 3, .keeps_empty = true };
 	const struct json *c;
+	struct freshness freshness;
 	struct entry blocked;
 	struct err unknown;
 	bool is_known;
@@ -199,10 +209,10 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
 		return false;
 	if (!is_current(api))
-		return err_set(err, ERR_INVALID,
-			"the operator has not seen the last change of api \"%s\" yet: try again, or see whether it "
-			"runs: kubectl get pods -n wso2-system",
-			args->name);
+		return refuse_unseen(arena_printf(cli->arena, "api \"%s\"", args->name), err);
+	/* A user who may read only APIs still gets their status. */
+	if (freshness_check(cli, api, &freshness, &unknown) && freshness.unseen.kind != KIND_NONE)
+		return refuse_unseen(ref_text(cli->arena, freshness.unseen), err);
 	c = obstacle(api);
 	is_known = lock_find(cli, ref_of(api), &blocked, &unknown);
 	add_conditions(cli, &t, api);

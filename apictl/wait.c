@@ -21,6 +21,7 @@ struct outcome {
 	const char *reason;
 	const char *message;
 	const struct json *api;	    /* NULL: it is deleted */
+	struct vec warnings;	    /* const struct json *: each has a reason and a message */
 	struct freshness freshness; /* empty unless it was checked */
 };
 
@@ -32,8 +33,38 @@ static const struct json *condition_if(
 	return str_eq(json_get_str(c, member), value) ? c : NULL;
 }
 
-static const char *const warnings[] = { COND_UNUSED_FIELDS, COND_DOCUMENT_WARNINGS,
-	COND_KEY_COMPROMISED };
+/* Conditions that leave an object Ready, although a part of it has no effect or is unsafe. */
+static const struct {
+	const char *type;
+	const char *status;
+	bool is_on_api; /* the API repeats that of its Security */
+} warnings[] = {
+	{ COND_UNUSED_FIELDS, "True", false },
+	{ COND_DOCUMENT_WARNINGS, "True", false },
+	{ COND_KEY_COMPROMISED, "True", true },
+	{ COND_CERTIFICATES_VALID, "False", false },
+	{ COND_KEYS_AVAILABLE, "Unknown", false },
+};
+
+/* Objects of other namespaces are not the team's to correct. */
+static void outcome_add_warnings(struct arena *a, struct outcome *o, const struct json *object)
+{
+	const struct ref ref = ref_of(object);
+
+	for (size_t i = 0; i < ARRAY_LEN(warnings) && str_eq(ref.ns, ref_of(o->api).ns); i++) {
+		const struct json *c =
+			condition_if(object, warnings[i].type, "status", warnings[i].status);
+		const char *message = json_get_str(c, "message");
+
+		if (!c || (object != o->api && warnings[i].is_on_api))
+			continue;
+		if (object != o->api)
+			message = arena_printf(a, "%s: %s", ref_text(a, ref), message);
+		vec_add(a, &o->warnings,
+			json_format(a, "{'reason':%s,'message':%s}", json_get_str(c, "reason"),
+				message));
+	}
+}
 
 static const struct json *api_refusal(const struct json *api, enum wait_goal goal)
 {
@@ -99,11 +130,15 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 		return true;
 	if (!freshness_check(cli, api, &ret->freshness, err))
 		return false;
-	vec_foreach (const struct json *, input, &ret->freshness.inputs)
+	outcome_add_warnings(cli->arena, ret, api);
+	vec_foreach (const struct json *, input, &ret->freshness.inputs) {
 		outcome_add_input(cli->arena, ret, input);
-	for (size_t i = 0; goal == WAIT_STRICT && i < ARRAY_LEN(warnings); i++)
-		if (str_eq(ret->state, "ready") && api_condition(api, warnings[i]))
-			outcome_set(ret, "refused", api_condition(api, warnings[i]));
+		outcome_add_warnings(cli->arena, ret, input);
+	}
+	if (!str_eq(ret->state, "ready"))
+		ret->warnings.n = 0;
+	if (goal == WAIT_STRICT && ret->warnings.n > 0)
+		outcome_set(ret, "refused", ret->warnings.at[--ret->warnings.n]);
 	if (!api_condition(api, COND_READY))
 		ret->freshness.unseen = ref_of(api);
 	if (ret->freshness.unseen.kind == KIND_NONE)
@@ -148,10 +183,8 @@ static void outcome_print(
 			(void)fprintf(stderr,
 				"warning: you may not read %s in namespace \"%s\", so their edits are not awaited\n",
 				kind_info(kind)->plural, cli->ns);
-	for (size_t i = 0; str_eq(o->state, "ready") && i < ARRAY_LEN(warnings); i++)
-		if (api_condition(o->api, warnings[i]))
-			(void)fprintf(stderr, "warning: %s\n",
-				json_get_str(api_condition(o->api, warnings[i]), "message"));
+	vec_foreach (const struct json *, warning, &o->warnings)
+		(void)fprintf(stderr, "warning: %s\n", json_get_str(warning, "message"));
 	if (str_eq(o->state, "ready"))
 		cli_print(cli, "api.wso2.com/%s is ready", name);
 	if (!cli->report)

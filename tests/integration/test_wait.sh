@@ -41,7 +41,7 @@ unseen_by() {
 	local status=0
 	eventually becomes_ready
 	kill -STOP "${pids[$1]}"
-	{ "${@:3}" && reports "timeout NotReconciled: *$2*"; } || status=$?
+	{ "${@:3}" && reports "timeout NotReconciled: *$2*" && { apictl status store 2>&1 || true; } | grep "not seen the last change of $2"; } || status=$?
 	kill -CONT "${pids[$1]}"
 	return "$status"
 }
@@ -132,6 +132,19 @@ test_5b_strict_refuses_what_has_no_effect() {
 	reports 'refused *' --strict
 	apictl wait api/store 2>&1 >/dev/null | grep '^warning: .*apiEndPoint'
 	k patch api store --type=merge -p '{"spec": {"apiEndPoint": null}}'
+	eventually becomes_ready
+}
+
+test_5c_strict_refuses_what_has_no_effect_in_an_object_of_the_api() {
+	object Security staff '{type: basic, credentials: users, issuer: x}'
+	eventually becomes_ready
+	reports 'refused FieldsIgnored: Security "default/staff": spec.issuer*' --strict
+	apictl wait api/store 2>&1 >/dev/null | grep '^warning: Security "default/staff"'
+	object Security staff '{type: basic, credentials: users}'
+	object TargetEndpoint products '{port: 81, ports: [{name: http, port: 80}], deploy: {dockerImage: "products:2"}}'
+	eventually becomes_ready
+	reports 'refused FieldsIgnored: TargetEndpoint "default/products": spec.port*' --strict
+	object TargetEndpoint products '{port: 80, deploy: {dockerImage: "products:2"}}'
 	eventually becomes_ready
 }
 
