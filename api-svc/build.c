@@ -8,6 +8,7 @@
 #include "api-svc/names.h"
 #include "api-svc/rollout.h"
 #include "api-svc/targets.h"
+#include "api-svc/variables.h"
 #include "gateway/core/contract.h"
 #include "lib/api/build.h"
 #include "lib/api/security.h"
@@ -107,49 +108,6 @@ static char *input_hash(struct arena *a, const struct build *b)
 	return sha256_hex(a, text, strlen(text));
 }
 
-struct lookup {
-	const struct inputs *in;
-	struct json *asked; /* the names that a gateway reads, as keys */
-};
-
-/* Kubernetes replaces "$(NAME)" in a value when it starts the container. */
-static const char *variable(const void *self, const char *name)
-{
-	const struct lookup *l = self;
-	const struct inputs *in = l->in;
-
-	json_set_bool(in->arena, l->asked, name, true);
-	vec_foreach (const struct api_env *, e, &in->api.env)
-		if (str_eq(e->name, name))
-			return strstr(e->value, "$(") ? NULL : e->value;
-	return NULL;
-}
-
-/* The gateway would end at its start, again and again. Values may hold passwords. */
-static bool has_wrong_variable(struct inputs *in, const struct contract *c)
-{
-	const struct lookup l = { in, json_object(in->arena) };
-	const char *wrong =
-		in->api.env.n > 0 ? toolkit_wrong_variable(in->arena, c, variable, &l) : NULL;
-
-	if (wrong)
-		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_ENV,
-			"spec.environmentVariables: the value of %.200s is not valid, expected %s",
-			wrong,
-			strstr(wrong, "_endpoint_")
-				? "a URL that begins with http:// or https://"
-				: "no control characters, and no \":\" in a user name");
-	vec_foreach (const struct api_env *, e, &in->api.env)
-		if (!wrong &&
-			(strstr(e->name, "_prod_") || strstr(e->name, "_sand_") ||
-				strstr(e->name, "_endpoint_")) &&
-			!json_get(l.asked, e->name))
-			finding_add(&in->findings, FINDING_UNUSED, "spec.environmentVariables",
-				"%.100s matches no endpoint of the documents; toolkit show lists the endpoints",
-				e->name);
-	return wrong != NULL;
-}
-
 static bool bundle_and_stage_make(
 	struct inputs *in, const struct toolkit_inputs *inputs, struct build *ret)
 {
@@ -200,7 +158,7 @@ void build_compile(struct inputs *in, struct build *ret)
 		return;
 	}
 	in->compiled = true;
-	if (has_wrong_variable(in, c))
+	if (!variables_check(in, c))
 		return;
 	ret->contract = c;
 	if (r->type != REGISTRY_NONE && r->repository)

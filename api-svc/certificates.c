@@ -3,12 +3,12 @@
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod.h"
+#include "gateway/core/assertion.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/chain.h"
@@ -51,21 +51,28 @@ static void read_one(const struct world *w, struct inputs *in, const char *secre
 static void check_signing_key(const struct world *w, struct inputs *in)
 {
 	const struct object *o = world_find(w, KIND_SECRET, in->ns, BACKEND_JWT_SECRET);
+	const char *key;
+	struct err err;
 	size_t n;
 
 	if (!in->conf.backend_jwt || !o)
 		return;
+	key = data_entry(w->arena, o->json, "tls.key", &n);
 	if (!o->json)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECRET_NOT_FOUND,
 			"Secret \"" BACKEND_JWT_SECRET
 			"\" not found in namespace \"%s\", but enabledJwtGenerator of apim-config needs it to "
 			"sign backend JWTs; create it with an RSA key in the entry tls.key",
 			in->ns);
-	else if (!data_entry(w->arena, o->json, "tls.key", &n))
+	else if (!key)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
 			"Secret \"" BACKEND_JWT_SECRET
 			"\" in namespace \"%s\" has no entry tls.key, expected an RSA key there",
 			in->ns);
+	else if (!assertion_key_check(key, n, &err))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
+			"Secret \"" BACKEND_JWT_SECRET "\" in namespace \"%s\", entry tls.key: %s",
+			in->ns, err.msg);
 }
 
 static void listener_check(struct inputs *in, const char *name)
@@ -105,67 +112,17 @@ void certificates_read(struct inputs *in)
 		read_one(w, in, secret);
 }
 
-static bool clients_need_certificates(const struct inputs *in)
-{
-	for (size_t i = 0; in->scanned && i < in->n_documents; i++)
-		if (str_eq_nocase(
-			    json_get_str(in->documents[i].root, "x-wso2-mutual-ssl"), "mandatory"))
-			return true;
-	return false;
-}
-
-/* The launcher joins these files, so a damaged one spoils all. */
-static bool secret_has_authority(struct arena *a, const struct json *secret)
-{
-	bool found = false;
-
-	json_foreach (file, json_get(secret, "data")) {
-		const char *key = json_key(file);
-		const char *text = data_entry(a, secret, key, NULL);
-		struct err ignored;
-
-		if ((!str_ends(key, ".crt") && !str_ends(key, ".pem")) || !text ||
-			!strstr(text, "-----BEGIN CERTIFICATE-----"))
-			continue;
-		if (!chain_pem(a, text, strlen(text), &ignored))
-			return false;
-		found = true;
-	}
-	return found;
-}
-
-void certificates_judge(struct plan *p, const struct inputs *in)
-{
-	const struct json *secret = world_get(p->world, KIND_SECRET, in->ns, CLIENT_TRUST_SECRET);
-
-	if (!clients_need_certificates(in) || secret_has_authority(p->arena, secret))
-		return;
-	plan_condition(p, COND_CERTIFICATES_VALID, "False",
-		secret ? REASON_INVALID_SECRET : REASON_SECRET_NOT_FOUND,
-		"x-wso2-mutual-ssl is mandatory, but Secret \"" CLIENT_TRUST_SECRET
-		"\" %s, so every call gets 401; create it: "
-		"kubectl create secret generic " CLIENT_TRUST_SECRET " -n %s --from-file=ca.crt",
-		secret ? "has no entry *.crt or *.pem with a PEM certificate, or a damaged one"
-		       : "is missing",
-		in->ns);
-}
-
 void certificates_need(const struct inputs *in, struct needs *n)
 {
 	vec_foreach (const char *, secret, &in->api.endpoint_certificates)
 		need_input(n, KIND_SECRET, in->ns, secret);
 	need_input(n, KIND_SECRET, in->ns, in->api.tls_secret);
-	if (clients_need_certificates(in))
-		need_input(n, KIND_SECRET, in->ns, CLIENT_TRUST_SECRET);
 	if (in->conf.backend_jwt)
 		need_input(n, KIND_SECRET, in->ns, BACKEND_JWT_SECRET);
 }
 
-/* Without the Secret the gateway runs, and trusts no client. */
 void certificates_fill(const struct inputs *in, struct pod *pod)
 {
-	if (in->scan.asks_for_client_certificates)
-		pod_mount_secret(pod, "clients", CLIENT_TRUST_SECRET, true);
 	if (!in->api.tls_secret || in->no_credentials)
 		return;
 	/* The administrator may have mounted a certificate for all gateways at the usual place. */

@@ -5,7 +5,6 @@
 
 struct inputs;
 struct needs;
-struct plan;
 struct pod;
 
 /* Fills in->certificates; what is missing or unreadable is a problem of ResolvedRefs. */
@@ -14,7 +13,6 @@ void certificates_read(struct inputs *in);
 /* Asks for what certificates_read looks for. */
 void certificates_need(const struct inputs *in, struct needs *n);
 
-void certificates_judge(struct plan *p, const struct inputs *in);
 void certificates_fill(const struct inputs *in, struct pod *pod);
 
 #endif

@@ -1,6 +1,7 @@
 #include "api-svc/expiry.h"
 
 #include "api-svc/inputs.h"
+#include "api-svc/names.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -50,11 +51,40 @@ static struct expiry first_expiry(const struct inputs *in)
 		if (cert_read(in->arena, c->bytes, c->n, &read, &ignored))
 			keep_earlier(&first, (struct expiry){ read.not_after, "Secret", c->name });
 	}
+	vec_foreach (const char *, pem, &in->client_authorities)
+		if (cert_read(in->arena, pem, strlen(pem), &read, &ignored))
+			keep_earlier(&first,
+				(struct expiry){ read.not_after, "Secret", CLIENT_TRUST_SECRET });
 	return first;
 }
 
+/* Since when one of its keys is valid. A rotation may add the next key early. */
+static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
+{
+	int64_t start_s = issuer->n_keys > 0 && !issuer->jwks_url ? INT64_MAX : 0;
+
+	for (size_t k = 0; k < issuer->n_keys; k++)
+		if (issuer->keys[k].not_before < start_s)
+			start_s = issuer->keys[k].not_before;
+	return start_s;
+}
+
+static void security_judge_start(struct plan *p, const struct toolkit_security *s)
+{
+	for (size_t i = 0; i < s->n_issuers; i++) {
+		const int64_t start_s = issuer_start_s(&s->issuers[i]);
+
+		if (start_s <= p->world->now_s)
+			continue;
+		plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_CERT_NOT_YET_VALID,
+			"no certificate of issuer %.200s in Security \"%s\" is valid before %s, so its tokens get 401; wait, or replace the certificate in its Secret",
+			s->issuers[i].issuer, s->name, clock_rfc3339(p->arena, start_s * 1000));
+		plan_revisit(p, start_s - p->world->now_s);
+	}
+}
+
 /* The message changes once a day, and each change is an Event. */
-void expiry_judge(struct plan *p, const struct inputs *in)
+static void first_expiry_judge(struct plan *p, const struct inputs *in)
 {
 	const struct expiry e = first_expiry(in);
 	const int64_t left_s = e.at_s - p->world->now_s;
@@ -79,4 +109,11 @@ void expiry_judge(struct plan *p, const struct inputs *in)
 		plan_event(p, "Warning", reason, "%s", message);
 	if (left_s > 0)
 		plan_revisit(p, left_s - (days - 1) * DAY_S);
+}
+
+void expiry_judge(struct plan *p, const struct inputs *in)
+{
+	first_expiry_judge(p, in);
+	for (size_t i = 0; i < in->n_securities; i++)
+		security_judge_start(p, &in->securities[i]);
 }

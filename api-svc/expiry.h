@@ -1,5 +1,5 @@
-/* Condition CertificatesValid, if a certificate of an issuer or of a backend has expired or expires
- * soon. */
+/* Condition CertificatesValid, if a certificate of an issuer, a backend or a CA of clients is
+ * outside its dates or expires soon. */
 #ifndef API_SVC_EXPIRY_H
 #define API_SVC_EXPIRY_H
 

@@ -79,6 +79,7 @@ struct inputs {
 	struct vec backends; /* struct backend *: of the same TargetEndpoints */
 	struct toolkit_certificate *certificates;
 	size_t n_certificates;
+	struct vec client_authorities;	  /* const char *: PEM, of Secret gateway-clients */
 	const char *tls_certificate;	  /* PEM, of spec.tlsSecretName */
 	struct toolkit_document *scripts; /* hooks that documents may name */
 	size_t n_scripts;

@@ -96,27 +96,42 @@ void logins_fill(const struct inputs *in, struct pod *pod)
 	json_set_str(a, pod->annotations, ANNOTATION_LOGINS, versions);
 }
 
-static bool login_is_used(struct arena *a, const struct login *login, const struct contract *c)
+/* The last Secret that lists an endpoint's URLs wins. NULL: none does. */
+static const char *endpoint_secret(const struct inputs *in, const struct contract_endpoint *e)
 {
-	for (size_t i = 0; i < c->n_endpoints; i++)
-		if (login_is_for(a, login, &c->endpoints[i]))
-			return true;
-	return false;
+	const char *last = NULL;
+	struct login login;
+	struct err err;
+
+	vec_foreach (const char *, name, &in->api.backend_secrets)
+		if (login_of(in, name, &login, &err) && login_is_for(in->arena, &login, e))
+			last = name;
+	return last;
+}
+
+static void secret_note_unused(struct inputs *in, const char *name, const struct contract *c)
+{
+	const char *winner = NULL;
+	struct login login;
+	struct err err;
+
+	if (!login_of(in, name, &login, &err))
+		return;
+	for (size_t i = 0; i < c->n_endpoints && !str_eq(winner, name); i++)
+		if (login_is_for(in->arena, &login, &c->endpoints[i]))
+			winner = endpoint_secret(in, &c->endpoints[i]);
+	if (!winner)
+		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
+			"no backend gets Secret \"%s\": list all URLs of an endpoint in its entry backends",
+			name);
+	else if (!str_eq(winner, name))
+		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
+			"Secret \"%s\" replaces Secret \"%s\", because it lists the same backends; remove one of them",
+			winner, name);
 }
 
 void logins_note_unused(struct inputs *in, const struct contract *contract)
 {
-	struct login login;
-	struct err err;
-
-	if (!contract)
-		return;
-	vec_foreach (const struct api_env *, e, &in->api.env)
-		if (strstr(e->name, "_endpoint_"))
-			return; /* the contract does not have the URLs that count */
 	vec_foreach (const char *, name, &in->api.backend_secrets)
-		if (login_of(in, name, &login, &err) && !login_is_used(in->arena, &login, contract))
-			finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
-				"no backend gets Secret \"%s\": list all URLs of an endpoint in its entry backends",
-				name);
+		secret_note_unused(in, name, contract);
 }

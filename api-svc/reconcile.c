@@ -3,6 +3,7 @@
 #include "api-svc/backends.h"
 #include "api-svc/build.h"
 #include "api-svc/certificates.h"
+#include "api-svc/clients.h"
 #include "api-svc/credentials.h"
 #include "api-svc/definitions.h"
 #include "api-svc/documents.h"
@@ -78,8 +79,8 @@ static const struct aspect aspects[] = {
 	  .judge = mounts_judge, .finish = mounts_finish },
 	{ .read = isolation_check },
 	{ .read = logins_read, .need = logins_need, .fill = logins_fill },
-	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill,
-	  .judge = certificates_judge },
+	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .judge = clients_judge },
+	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill },
 	{ .read = scripts_find, .need = scripts_need },
 	{ .read = observe_check, .need = observe_need, .apply = observe_apply, .fill = observe_fill,
 	  .finish = observe_delete_unused },
@@ -181,13 +182,13 @@ static void blocked(struct plan *p)
 static const struct condition *hindrance(const struct plan *p, const struct inputs *in)
 {
 	static const char *const types[] = { COND_EXPOSED, COND_CERTIFICATES_VALID,
-		COND_POLICIES_RESOLVED, COND_KEYS_AVAILABLE, COND_BACKENDS_READY };
+		COND_POLICIES_RESOLVED, COND_KEYS_AVAILABLE, COND_BACKENDS_READY,
+		COND_CONFIGURATION_VALID };
 
 	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
 		const struct condition *c = plan_condition_get(p, types[i]);
 
-		if (c && str_eq(c->status, "False") && !str_eq(c->reason, REASON_ADDRESS_PENDING) &&
-			!str_eq(c->reason, REASON_NOT_ADMITTED))
+		if (c && str_eq(c->status, "False") && !str_eq(c->reason, REASON_ADDRESS_PENDING))
 			return c;
 	}
 	return history_holds_edits(in) ? plan_condition_get(p, COND_ROLLED_BACK) : NULL;
@@ -224,7 +225,6 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	inputs_read(w, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
-	logins_note_unused(&in, build.contract);
 	judge_inputs(p, &in);
 	if (inputs_are_valid(&in)) {
 		ASPECTS_CALL(apply, p, &in);

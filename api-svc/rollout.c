@@ -41,6 +41,10 @@ void rollout_need(const struct inputs *in, struct needs *n)
 	/* Its address is recorded; a Service that changes is read by the runtime. */
 	if (world_child(w, KIND_SERVICE, w->root_ref.name, &service) && str_empty(service.state))
 		need_recorded(w, n, KIND_SERVICE);
+	/* A backend's Service of this name would select the gateway's pods. Once it is read, the
+	 * runtime refuses the plan before it writes the Deployment. */
+	if (!world_child(w, KIND_SERVICE, w->root_ref.name, &service))
+		need_child(n, KIND_SERVICE, in->ns, in->name);
 }
 
 static const struct json *live(const struct plan *p, enum kind kind)

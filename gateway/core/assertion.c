@@ -83,18 +83,38 @@ static bool name_key(EVP_PKEY *key, char *ret)
 	return true;
 }
 
-bool assertions_take_key(struct assertions *s, const char *pem, size_t n, struct err *err)
+static EVP_PKEY *signing_key_read(const char *pem, size_t n, char *ret_id, struct err *err)
 {
 	EVP_PKEY *key = n <= ASSERTION_MAX_KEY_BYTES ? read_key(pem, n) : NULL;
 
-	if (!key)
-		return err_set(err, ERR_INVALID, "expected an unencrypted PEM private key");
-	if (!EVP_PKEY_is_a(key, "RSA") || EVP_PKEY_get_bits(key) < CONTRACT_MIN_RSA_BITS ||
-		!name_key(key, s->id)) {
-		EVP_PKEY_free(key);
-		return err_set(err, ERR_INVALID, "expected an RSA key of %d bits or more",
+	if (key && EVP_PKEY_is_a(key, "RSA") && EVP_PKEY_get_bits(key) >= CONTRACT_MIN_RSA_BITS &&
+		name_key(key, ret_id))
+		return key;
+	if (key)
+		err_set(err, ERR_INVALID, "expected an RSA key of %d bits or more",
 			CONTRACT_MIN_RSA_BITS);
-	}
+	else
+		err_set(err, ERR_INVALID, "expected an unencrypted PEM private key");
+	EVP_PKEY_free(key);
+	return NULL;
+}
+
+bool assertion_key_check(const char *pem, size_t n, struct err *err)
+{
+	char id[2 * SHA256_BYTES];
+	EVP_PKEY *key = signing_key_read(pem, n, id, err);
+	const bool is_usable = key != NULL;
+
+	EVP_PKEY_free(key);
+	return is_usable;
+}
+
+bool assertions_take_key(struct assertions *s, const char *pem, size_t n, struct err *err)
+{
+	EVP_PKEY *key = signing_key_read(pem, n, s->id, err);
+
+	if (!key)
+		return false;
 	EVP_PKEY_free(s->key);
 	s->key = key;
 	cache_clear(s->made);

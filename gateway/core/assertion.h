@@ -37,6 +37,9 @@ void assertions_free(struct assertions *s); /* accepts NULL */
 bool assertions_take_key(
 	struct assertions *s, const char *pem, size_t n, struct err *err) MUST_CHECK;
 
+/* Whether assertions_take_key would take it. */
+bool assertion_key_check(const char *pem, size_t n, struct err *err) MUST_CHECK;
+
 /* For a verdict that forwards a secured operation. False: there is no key yet. */
 bool assertion_for(struct assertions *s, struct arena *a, const struct verdict *v, int64_t now_s,
 	struct span *ret) MUST_CHECK;

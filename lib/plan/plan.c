@@ -260,14 +260,15 @@ static bool is_worse(const struct condition *x, const struct condition *y)
 	return str_eq(x->status, "False") && str_eq(y->status, "Unknown");
 }
 
-/* An object that is applied a moment later can make the condition True. */
+/* An object that is applied or becomes valid a moment later can make the condition True. */
 static bool condition_awaits_object(const struct world *w, const struct condition *c)
 {
 	static const char *const reasons[] = { REASON_DEFINITION_NOT_FOUND, REASON_SECRET_NOT_FOUND,
 		REASON_CONFIG_MAP_NOT_FOUND, REASON_SECURITY_NOT_FOUND, REASON_SECURITY_NOT_READY,
 		REASON_TARGET_ENDPOINT_NOT_FOUND, REASON_TARGET_ENDPOINT_NOT_READY,
 		REASON_POLICY_NOT_FOUND, REASON_REGISTRY_NOT_CONFIGURED, REASON_GATEWAY_NOT_FOUND,
-		REASON_SERVICE_NOT_FOUND, REASON_FETCH_FAILED };
+		REASON_SERVICE_NOT_FOUND, REASON_FETCH_FAILED, REASON_NOT_ADMITTED,
+		REASON_CERT_NOT_YET_VALID };
 
 	for (size_t i = 0; i < ARRAY_LEN(reasons); i++)
 		if (str_eq(c->reason, reasons[i]))

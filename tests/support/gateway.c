@@ -157,6 +157,19 @@ char *test_key_pem(struct arena *a, struct evp_pkey_st *key)
 	return pem;
 }
 
+char *test_key_private_base64(struct arena *a, struct evp_pkey_st *key)
+{
+	BIO *b = BIO_new(BIO_s_mem());
+	char *at = NULL, *text;
+	long n;
+
+	assert_int_equal(PEM_write_bio_PrivateKey(b, key, NULL, NULL, 0, NULL, NULL), 1);
+	n = BIO_get_mem_data(b, &at);
+	text = base64_encode(a, at, (size_t)n);
+	BIO_free(b);
+	return text;
+}
+
 char *test_key_json(struct arena *a, struct evp_pkey_st *key, int64_t not_before, int64_t not_after)
 {
 	const char *pem = test_key_pem(a, key);

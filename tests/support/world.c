@@ -9,6 +9,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/yaml/yaml.h"
+#include "tests/support/gateway.h"
 #include "tests/support/store.h"
 
 enum {
@@ -82,8 +83,13 @@ void test_world_add(struct test_world *t, const char *yaml)
 {
 	struct arena *a = t->world.arena;
 	struct err err = { .code = ERR_NONE };
-	struct json *all = yaml_parse_all(a, yaml, strlen(yaml), &err);
+	const char *key = strstr(yaml, "$RSA_KEY");
+	struct json *all;
 
+	if (key)
+		yaml = arena_printf(a, "%.*s%s%s", (int)(key - yaml), yaml,
+			test_key_private_base64(a, test_key(0)), key + strlen("$RSA_KEY"));
+	all = yaml_parse_all(a, yaml, strlen(yaml), &err);
 	if (!all)
 		broken("%s", err.msg);
 	json_foreach (doc, all) {

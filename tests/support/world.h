@@ -31,7 +31,7 @@ struct test_world *test_world_new(struct arena *a);
 /* Objects as YAML (JSON is YAML), any number of documents. The first document may be one with the
  * only member `world`: {root: {kind, namespace, name}, now: "2026-11-23T12:00:00Z", woken: (the
  * same), attempt: 1, moved: [{kind, namespace, name}], env: {…}, observed: {…},
- * unserved: [Route]}. */
+ * unserved: [Route]}. The first "$RSA_KEY" becomes a new private key, as data of a Secret. */
 void test_world_add(struct test_world *t, const char *yaml);
 
 void test_world_root(struct test_world *t, enum kind kind, const char *ns, const char *name);

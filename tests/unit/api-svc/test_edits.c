@@ -339,31 +339,6 @@ static void a_backend_without_its_service_shows_on_the_api(void **state UNUSED)
 	served_says(s, "Reconciling", "Service pets not found");
 }
 
-static void mandatory_client_certificates_need_their_secret(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-	const char *pem = test_file(a, "tests/data/wso2am300.pem", NULL);
-	const char *encoded = base64_encode(a, pem, strlen(pem));
-
-	served_document(s, "v1", "x-wso2-mutual-ssl: mandatory");
-	served_settle(s);
-	served_says(s, "Reconciling", "Secret \"gateway-clients\" is missing");
-	served_put(s, "Secret", "gateway-clients",
-		arena_printf(a, "'data':{'ca.cer':'%s','a.crt':'eA=='}", encoded));
-	served_settle(s);
-	served_says(s, "Stalled", "has no entry *.crt or *.pem");
-	served_put(
-		s, "Secret", "gateway-clients", arena_printf(a, "'data':{'ca.crt':'%s'}", encoded));
-	served_settle(s);
-	served_says(s, "CertificatesValid", "absent");
-	served_says(s, "Stalled", "absent");
-	served_put(s, "Secret", "gateway-clients",
-		arena_printf(a, "'data':{'cut.pem':'%s'}", base64_encode(a, pem, strlen(pem) / 2)));
-	served_settle(s);
-	served_says(s, "Stalled", "or a damaged one");
-}
-
 static void a_promoted_image_has_the_title_and_version_of_its_document(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -376,6 +351,29 @@ static void a_promoted_image_has_the_title_and_version_of_its_document(void **st
 	assert_true(str_starts(json_get_str(served_status(s, "image"), "ref"), "staging:"));
 	assert_true(str_eq(json_get_str(served_status(s, "image"), "title"), "t"));
 	assert_true(str_eq(json_get_str(served_status(s, "image"), "version"), "v1"));
+}
+
+static void mounts_that_are_refused_stall_the_api(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	served_put(s, "ConfigMap", "mgw-deployment-configs", "'data':{'mgwConfigMaps':'[oops'}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "Stalled", "True InvalidConfiguration");
+}
+
+static void no_pod_joins_a_service_that_has_the_name_of_the_api(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_put(s, "Service", "store", "'spec':{'selector':{'app':'store'}}");
+	served_settle(s);
+	served_says(s, "Programmed", "False Rejected");
+	assert_null(served_template(s));
 }
 
 int main(void)
@@ -393,8 +391,9 @@ int main(void)
 		cmocka_unit_test(a_missing_tier_is_late_and_then_stalls),
 		cmocka_unit_test(a_backend_from_a_variable_changes_the_revision),
 		cmocka_unit_test(a_backend_without_its_service_shows_on_the_api),
-		cmocka_unit_test(mandatory_client_certificates_need_their_secret),
 		cmocka_unit_test(a_promoted_image_has_the_title_and_version_of_its_document),
+		cmocka_unit_test(mounts_that_are_refused_stall_the_api),
+		cmocka_unit_test(no_pod_joins_a_service_that_has_the_name_of_the_api),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

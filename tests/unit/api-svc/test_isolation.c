@@ -685,6 +685,23 @@ static void the_hash_of_a_copy_of_credentials_is_salted(void **state UNUSED)
 	assert_string_not_equal(hashes[0], hashes[1]);
 }
 
+static void a_secret_that_a_variable_or_another_secret_displaces_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	use_login(s, "store", "http://products", "x");
+	set_variable(s, "t_v1_prod_endpoint_0=http://moved");
+	served_says(s, "UnusedFields", "no backend gets Secret \"login\"");
+	use_login(s, "store", "http://moved", "x");
+	served_says(s, "UnusedFields", "absent");
+	served_put(s, "Secret", "later",
+		"'data':{'api':'c3RvcmU=','backends':'aHR0cDovL21vdmVk','username':'eA==','password':'eA=='}");
+	served_spec(s, "{'backendSecrets':['login','later']}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "Secret \"later\" replaces");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -719,6 +736,7 @@ int main(void)
 		cmocka_unit_test(only_listed_annotations_reach_the_service),
 		cmocka_unit_test(only_a_load_balancer_gets_a_traffic_policy),
 		cmocka_unit_test(the_hash_of_a_copy_of_credentials_is_salted),
+		cmocka_unit_test(a_secret_that_a_variable_or_another_secret_displaces_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
 #include "lib/json/json.h"
+#include "tests/support/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
@@ -43,7 +44,9 @@ static void no_mount_takes_a_path_of_the_gateway(void **state UNUSED)
 	served_configure(s, "apim-config", "{'enabledJwtGenerator':'true','usageEvents':'true'}");
 	memory_put(&s->memory,
 		"{'kind':'Secret','metadata':{'namespace':'wso2-system','name':'apim-bus-credentials'},'data':{'gateway':'eA=='}}");
-	served_put(s, "Secret", BACKEND_JWT_SECRET, "'data':{'tls.key':'eA=='}");
+	served_put(s, "Secret", BACKEND_JWT_SECRET,
+		arena_printf(
+			a, "'data':{'tls.key':'%s'}", test_key_private_base64(a, test_key(0))));
 	memory_put(&s->memory,
 		"{'kind':'Secret','metadata':{'namespace':'shop','name':'mgw-replicas','labels':{'app.kubernetes.io/part-of':'apim.wso2.com'}},'data':{'key':'eA=='}}");
 	served_document(s, "v1", "x-wso2-mutual-ssl: optional");

@@ -83,7 +83,7 @@ static struct plan *configured(struct test_world *t, const char *data)
 		"{kind: Secret, metadata: {name: apim-bus-credentials, namespace: wso2-system}, data: "
 		"{gateway: eA==}}");
 	test_world_add(t,
-		"{kind: Secret, metadata: {name: gateway-backend-jwt, namespace: prod}, data: {tls.key: eA==}}");
+		"{kind: Secret, metadata: {name: gateway-backend-jwt, namespace: prod}, data: {tls.key: $RSA_KEY}}");
 	test_world_add(t,
 		"{kind: ConfigMap, metadata: {name: apim-config, namespace: wso2-system}, "
 		"data: {usageEvents: 'true', enabledJwtGenerator: 'true'}}");

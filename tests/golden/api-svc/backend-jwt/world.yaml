@@ -47,4 +47,4 @@ data:
 apiVersion: v1
 kind: Secret
 metadata: {name: gateway-backend-jwt, namespace: shop, uid: uid-key, resourceVersion: "6"}
-data: {tls.key: bm90IHJlYWQgaGVyZQ==}
+data: {tls.key: $RSA_KEY}
