@@ -5,6 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/model.h"
+#include "toolkit/spelling.h"
 
 /* What [corsConfiguration] of the original says where a document says nothing. */
 static const char *const default_origins[] = { "*" };
@@ -134,7 +135,7 @@ static void read_member(struct reader *r, struct place p, struct contract_cors *
 	else if (is_spelling(key, "corsconfigurationenabled"))
 		*is_on = read_flag(r, p);
 	else
-		warn(r, "UnknownField", p, "unknown field, ignored; check its spelling");
+		field_warn_unknown(r, p);
 }
 
 static void add_defaults(

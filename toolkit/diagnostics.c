@@ -84,6 +84,18 @@ bool is_reported(const struct reader *r, const char *code)
 	return false;
 }
 
+bool is_reported_at(const struct reader *r, const char *code, const char *key)
+{
+	vec_foreach (const struct toolkit_diagnostic *, d, &r->diagnostics->list) {
+		const char *dot = strrchr(d->path, '.');
+
+		if (str_eq(d->code, code) && str_eq(d->document, r->document) &&
+			str_eq(dot ? dot + 1 : d->path, key))
+			return true;
+	}
+	return false;
+}
+
 struct place settled(struct reader *r, struct place p)
 {
 	if (p.key)

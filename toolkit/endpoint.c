@@ -5,6 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/model.h"
+#include "toolkit/spelling.h"
 
 enum {
 	MAX_IGNORED = 200, /* bytes of URLs in one message */
@@ -179,15 +180,7 @@ static void check_members(struct reader *r, struct place p)
 	static const char *const known[] = { "urls", "type", "securityConfig",
 		"advanceEndpointConfig", "name" };
 
-	json_foreach (v, p.at) {
-		bool found = false;
-
-		for (size_t i = 0; i < ARRAY_LEN(known); i++)
-			found = found || str_eq(json_key(v), known[i]);
-		if (!found)
-			warn(r, "UnknownField", member(r, p, v),
-				"unknown field, ignored; check its spelling");
-	}
+	fields_check(r, p, known, ARRAY_LEN(known));
 }
 
 /* How many of the URLs count. */

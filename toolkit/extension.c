@@ -1,9 +1,11 @@
+#include <strings.h>
 
 #include "gateway/core/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/model.h"
+#include "toolkit/spelling.h"
 
 enum {
 	ROOT = 1 << LEVEL_ROOT,
@@ -86,7 +88,7 @@ static void scopes_read(const struct found *f)
 
 /* Those without a reader depend on each other and are read with their subject, or have no meaning
  * for the gateway. */
-static const struct {
+static const struct extension {
 	const char *name;
 	unsigned int levels;
 	void (*read)(const struct found *f);
@@ -117,32 +119,66 @@ static const struct {
 	{ "x-wso2-mutual-ssl", ROOT, NULL },
 };
 
+static const struct extension *extension_find(
+	const char *name, bool (*matches)(const char *, const char *))
+{
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
+		if (matches(name, extensions[i].name))
+			return &extensions[i];
+	return NULL;
+}
+
+static bool name_has_our_prefix(const char *name)
+{
+	return strncasecmp(name, "x-wso2-", 7) == 0 || strncasecmp(name, "x-apim-", 7) == 0;
+}
+
+bool extension_is_ours(const char *name)
+{
+	return key_is_extension(name) &&
+	       (name_has_our_prefix(name) || extension_find(name, str_eq));
+}
+
+const char *extension_levels(const char *name)
+{
+	const struct extension *e = extension_find(name, str_eq);
+
+	if (!e || e->levels == (ROOT | OPERATION))
+		return "root or the operation";
+	return e->levels == ROOT ? "root" : "operation";
+}
+
+static void extension_warn_unknown(struct reader *r, struct place p)
+{
+	const char *name = json_key(p.at);
+	const struct extension *meant = extension_find(name, word_is_close);
+
+	if ((!meant && !name_has_our_prefix(name)) || is_reported_at(r, "UnknownExtension", name))
+		return;
+	if (meant)
+		warn(r, "UnknownExtension", p, "unknown extension, ignored; did you mean %s?",
+			meant->name);
+	else
+		warn(r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
+}
+
 static void extension_read(const struct found *f, enum level level)
 {
-	struct reader *r = f->r;
-	const struct place p = f->p;
-	const char *name = json_key(p.at);
+	const struct extension *e = extension_find(json_key(f->p.at), str_eq);
 
-	for (size_t i = 0; i < ARRAY_LEN(extensions); i++) {
-		if (!str_eq(extensions[i].name, name))
-			continue;
-		if (!(extensions[i].levels & 1U << level))
-			warn(r, "ExtensionIgnored", p, "is ignored here; move it to the %s",
-				extensions[i].levels == OPERATION ? "operation"
-				: extensions[i].levels == ROOT	  ? "root"
-								  : "root or the operation");
-		else if (extensions[i].read)
-			extensions[i].read(f);
-		return;
-	}
-	if (str_starts(name, "x-wso2-") || str_starts(name, "x-apim-"))
-		warn(r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
+	if (!e)
+		extension_warn_unknown(f->r, f->p);
+	else if (!(e->levels & 1U << level))
+		warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
+			extension_levels(e->name));
+	else if (e->read)
+		e->read(f);
 }
 
 void extensions_read(struct model *m, struct model_operation *op, struct place p, enum level level)
 {
 	json_foreach (v, p.at)
-		if (json_key(v)[0] == 'x' && json_key(v)[1] == '-')
+		if (key_is_extension(json_key(v)))
 			extension_read(
 				&(struct found){ &m->reader, m, op, member(&m->reader, p, v) },
 				level);

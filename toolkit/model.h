@@ -45,6 +45,8 @@ void warn(struct reader *r, const char *code, struct place p, const char *fmt, .
 
 /* For warnings that would otherwise be repeated at each operation of a document. */
 bool is_reported(const struct reader *r, const char *code);
+bool is_reported_at(
+	const struct reader *r, const char *code, const char *key); /* at any such member */
 
 /* The member of a place, with its path; for one that json_foreach found; for an element of a list.
  */
@@ -173,7 +175,13 @@ void models_check(struct reader *whole, const struct vec *models);
 
 /* paths.c */
 void read_paths(struct reader *r, struct model *m, struct place root);
+enum method method_of(const char *key); /* of a path item; METHOD_OTHER: no operation */
 char *path_decode(struct arena *a, const char *text); /* "%20" → " ". NULL: broken */
+
+/* misplaced.c: warns if the member is a setting; of the settings inside the members of the root, a
+ * path item or an operation. */
+bool misplaced_warn(struct reader *r, struct place p);
+void misplaced_check_below(struct reader *r, struct place p);
 
 /* join.c: makes one path of those that match the same requests. */
 void paths_join(struct reader *r, struct model *m);
@@ -247,6 +255,8 @@ enum level {
 };
 void extensions_read(struct model *m, struct model_operation *op, struct place p,
 	enum level level); /* op: at LEVEL_OPERATION */
+bool extension_is_ours(const char *name);
+const char *extension_levels(const char *name); /* for messages: "root or the operation" */
 bool extensions_are_equal(const struct json *x, const struct json *y);
 struct model_tier tier_of(
 	struct reader *r, const struct model *m, struct place p); /* m NULL: of the root */

@@ -7,6 +7,7 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "toolkit/model.h"
+#include "toolkit/spelling.h"
 
 /* ---- the text ---- */
 
@@ -196,6 +197,29 @@ static void references_check(struct reader *r, const struct json *v)
 		references_check(r, child);
 }
 
+static void root_check_fields(struct reader *r, struct place root)
+{
+	static const char *const known[] = { "openapi", "swagger", "info", "servers", "paths",
+		"components", "security", "tags", "externalDocs", "webhooks", "jsonSchemaDialect",
+		"$schema", "$defs", "host", "basePath", "schemes", "consumes", "produces",
+		"definitions", "parameters", "responses", "securityDefinitions",
+		"securitySchemes" };
+	static const char *const of_swagger2[] = { "host", "basePath", "securityDefinitions" };
+
+	fields_check_extensible(r, root, known, ARRAY_LEN(known));
+	json_foreach (v, root.at)
+		if (r->swagger2 ? str_eq(json_key(v), "servers")
+				: word_is_among(json_key(v), of_swagger2, ARRAY_LEN(of_swagger2)))
+			warn(r, "UnknownField", member(r, root, v),
+				"is a field of %s, ignored; use %s",
+				r->swagger2 ? "OpenAPI 3" : "Swagger 2",
+				r->swagger2 ? "host and basePath"
+				: str_eq(json_key(v), "securityDefinitions")
+					? "components.securitySchemes"
+					: "servers");
+	misplaced_check_below(r, root);
+}
+
 struct model *model_read(
 	struct arena *a, const struct toolkit_document *d, struct toolkit_diagnostics *diagnostics)
 {
@@ -226,5 +250,6 @@ struct model *model_read(
 	read_named_endpoints(r, m, root);
 	read_paths(r, m, root);
 	references_check(r, root.at);
+	root_check_fields(r, root);
 	return m;
 }

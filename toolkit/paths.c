@@ -5,6 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/model.h"
+#include "toolkit/spelling.h"
 
 enum {
 	MAX_REF_ITEMS = 1000, /* paths that are references: each is read in full */
@@ -113,15 +114,8 @@ static void operation_check_fields(struct reader *r, struct place p)
 		"operationId", "parameters", "requestBody", "responses", "callbacks", "deprecated",
 		"security", "servers", "consumes", "produces", "schemes" };
 
-	json_foreach (v, p.at) {
-		bool is_known = str_starts(json_key(v), "x-") || str_starts(json_key(v), "X-");
-
-		for (size_t i = 0; i < ARRAY_LEN(known); i++)
-			is_known |= str_eq(known[i], json_key(v));
-		if (!is_known)
-			warn(r, "UnknownField", member(r, p, v),
-				"unknown field, ignored; check its spelling");
-	}
+	fields_check_extensible(r, p, known, ARRAY_LEN(known));
+	misplaced_check_below(r, p);
 }
 
 static void read_operation(struct reader *r, struct model *m, struct root *root, struct place item,
@@ -183,7 +177,7 @@ static const struct {
 	{ "options", METHOD_OPTIONS },
 };
 
-static enum method method_of(const char *key)
+enum method method_of(const char *key)
 {
 	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
 		if (str_eq(methods[i].key, key))
@@ -197,13 +191,13 @@ static void check_other(struct reader *r, struct place p)
 		"$ref" };
 	const char *key = json_key(p.at);
 
-	for (size_t i = 0; i < ARRAY_LEN(known); i++)
-		if (str_eq(known[i], key))
-			return;
+	if (word_is_among(key, known, ARRAY_LEN(known)) || key_is_extension(key) ||
+		misplaced_warn(r, p))
+		return;
 	if (str_eq(key, "trace"))
 		warn(r, "NotSupported", p,
 			"the gateway does not route TRACE; remove this operation");
-	else if (!str_starts(key, "x-"))
+	else
 		warn(r, "UnknownField", p, "is not an HTTP method, ignored; check its spelling");
 }
 
@@ -219,6 +213,8 @@ static void check_beside(struct reader *r, struct place p)
 			str_eq(key, "servers"))
 			refuse(r, "InvalidDocument", member(r, p, v),
 				"is not allowed next to \"$ref\"; move it into the referenced path item");
+		else
+			check_other(r, member(r, p, v));
 	}
 }
 
@@ -290,6 +286,7 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 	}
 	extensions_read(m, NULL, item, LEVEL_PATH);
 	check_parameters(r, item, path);
+	misplaced_check_below(r, item);
 	if (path->operations.n == 0)
 		return;
 	vec_add(r->a, &m->paths, path);
@@ -390,6 +387,8 @@ void read_paths(struct reader *r, struct model *m, struct place root)
 	json_foreach (v, paths.at)
 		if (!str_starts(json_key(v), "x-"))
 			read_item(r, m, &inherited, member(r, paths, v));
+		else
+			(void)misplaced_warn(r, member(r, paths, v));
 	if (m->paths.n == 0 && r->diagnostics->errors == errors)
 		refuse(r, "NoPaths", paths, "no path has an operation; add one, such as get");
 	if (m->paths.n > 1)

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/model.h"
+#include "toolkit/spelling.h"
 
 enum {
 	MAX_MS = 24 * 3600 * 1000,
@@ -13,19 +14,6 @@ enum {
 	DEFAULT_PERCENT = 50,
 	DEFAULT_RESET_MS = 10000,
 };
-
-static void check_known(struct reader *r, struct place p, const char *const *known, size_t n)
-{
-	json_foreach (v, p.at) {
-		size_t i = 0;
-
-		while (i < n && !str_eq(known[i], json_key(v)))
-			i++;
-		if (i == n)
-			warn(r, "UnknownField", member(r, p, v),
-				"unknown field, ignored; check its spelling");
-	}
-}
 
 /* The member as an object; absent: false; anything else is told. */
 static bool object_in(struct reader *r, struct place p, const char *key, struct place *ret)
@@ -121,7 +109,7 @@ void read_login(struct reader *r, struct place p, struct contract_endpoint *ret)
 
 	if (!object_in(r, p, "securityConfig", &config))
 		return;
-	check_known(r, config, known, ARRAY_LEN(known));
+	fields_check(r, config, known, ARRAY_LEN(known));
 	if (!json_get_str(config.at, "type") ||
 		!str_eq_nocase(json_get_str(config.at, "type"), "basic")) {
 		refuse(r, "EndpointSecurityNotSupported", inside(r, config, "type"),
@@ -148,7 +136,7 @@ static void read_retry(struct reader *r, struct place p, struct contract_endpoin
 
 	if (!object_in(r, p, "retryConfig", &retry))
 		return;
-	check_known(r, retry, known, ARRAY_LEN(known));
+	fields_check(r, retry, known, ARRAY_LEN(known));
 	number_in(r, retry, "count", 0, CONTRACT_MAX_RETRIES, &ret->retries);
 	codes_in(r, retry, "statusCodes", &ret->retry_codes);
 	for (size_t i = 2; i < ARRAY_LEN(known); i++)
@@ -179,7 +167,7 @@ static void read_window(struct reader *r, struct place p, struct contract_breake
 
 	if (!object_in(r, p, "rollingWindow", &window))
 		return;
-	check_known(r, window, known, ARRAY_LEN(known));
+	fields_check(r, window, known, ARRAY_LEN(known));
 	number_in(r, window, "requestVolumeThreshold", 1, 1000000, &b->volume);
 	number_in(r, window, "timeWindowInMillis", 1, MAX_MS, &b->window_ms);
 	b->bucket_ms = b->window_ms / 10 + (b->window_ms < 10);
@@ -200,7 +188,7 @@ static void read_breaker(struct reader *r, struct place p, struct contract_endpo
 		return;
 	*b = (struct contract_breaker){ DEFAULT_WINDOW_MS, DEFAULT_BUCKET_MS, DEFAULT_VOLUME,
 		DEFAULT_PERCENT, DEFAULT_RESET_MS, { 0 } };
-	check_known(r, breaker, known, ARRAY_LEN(known));
+	fields_check(r, breaker, known, ARRAY_LEN(known));
 	read_window(r, breaker, b);
 	read_threshold(r, breaker, b);
 	number_in(r, breaker, "resetTimeInMillis", 1, MAX_MS, &b->reset_ms);
@@ -216,7 +204,7 @@ void read_resilience(struct reader *r, struct place p, struct contract_endpoint 
 
 	if (!object_in(r, p, "advanceEndpointConfig", &config))
 		return;
-	check_known(r, config, known, ARRAY_LEN(known));
+	fields_check(r, config, known, ARRAY_LEN(known));
 	number_in(r, config, "timeoutInMillis", 1, MAX_MS, &ret->timeout_ms);
 	read_retry(r, config, ret);
 	read_breaker(r, config, ret);

@@ -78,6 +78,41 @@ test_what_is_missing_hides_nothing() {
 	fails_with 1 'found no OpenAPI document' toolkit check pod.yaml
 }
 
+# edits_warn: each line of the input is a sed script for the document, "|", and the codes of its warnings.
+edits_warn() {
+	local edit codes
+	repository
+	while IFS='|' read -r edit codes; do
+		sed "$edit" apis/store.yaml >new.yaml
+		fails cmp -s apis/store.yaml new.yaml
+		same "$edit 0 [$codes]" "$edit $(toolkit check new.yaml --format json | jq -j '.errors, " ", [.diagnostics[].code]' -c | tr -d '"')"
+	done
+}
+
+test_misspelt_and_misplaced_settings_warn() {
+	edits_warn <<'END'
+$aSecurity: [staff: []]|UnknownField
+$awso2-mutual-ssl: mandatory|UnknownField
+$abasePath: /other|UnknownField
+$aX-WSO2-Mutual-SSL: mandatory|UnknownExtension
+$ax-wso-transports: [https]|UnknownExtension
+$ax-ws02-throttling-tier: gold|UnknownExtension
+s/^    [pg][ue]t:/&\n      x-scopes: [admin]/;s/delete: {/&x-scopes: [admin], /|UnknownExtension
+s/delete: {/&X-Scope: admin, x-throttle-tier: gold, /|UnknownExtension,UnknownExtension
+$ax-ms-endpoints: 1\nx-aws-cors: 1\nX-Logo: 1\nx-scopes-bindings: 1\ntags: []|
+s/version: v1/&, x-wso2-mutual-ssl: mandatory/|ExtensionIgnored
+s/^components:/&\n  security: [staff: []]/|ExtensionIgnored
+s/securitySchemes: {/&security: [staff: []], /|ExtensionIgnored
+s/^paths:/&\n  x-wso2-mutual-ssl: mandatory/|ExtensionIgnored
+s/responses: {/&security: [staff: []], /|ExtensionIgnored
+s/200: {/&x-apim-request-hook: a.lua, /|ExtensionIgnored
+s/in: path/&, x-scope: admin/|ExtensionIgnored
+s,^paths:,&\n  /b: {$ref: '#/paths/~1search'\, security: [staff: []]},|ExtensionIgnored
+s/count:/security: {enum: [a]}, x-wso2-id: {}, &/; s/Location/x-wso2-id/|
+s/^components:/&\n  parameters: {x-scope: {name: x-scope, in: header}}/|
+END
+}
+
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
