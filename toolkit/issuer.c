@@ -121,6 +121,10 @@ static void note_key(struct issuers *s, struct reader *r, const struct model_nam
 				n->name);
 		return;
 	}
+	if (key_header_is_invalid(n))
+		refuse(r, "InvalidSecurity", n->place,
+			"the gateway cannot read an API key from a header named \"%.100s\"; correct the name in the scheme",
+			n->place_name);
 	vec_add(s->a, &s->keys, (void *)(uintptr_t)n);
 }
 

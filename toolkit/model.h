@@ -219,8 +219,16 @@ struct model_security *security_of(
 bool is_secured(struct reader *r, struct place root, struct place operation);
 const struct vec *scopes_of(
 	struct reader *r, struct place operation, const struct model_security *s);
-void security_warn(struct reader *r, const struct model_operation *op);
+struct place schemes_place(struct reader *r);
+struct place scheme_declared(struct reader *r, const char *name); /* with its $ref followed */
+bool key_header_is_invalid(const struct model_name *n);
 void check_application_security(struct reader *r, struct place p);
+
+/* security_warning.c */
+void security_warn(struct reader *r, const struct model_operation *op);
+void security_warn_document(struct reader *r, const struct model *m);
+/* struct model_security *, each once: those of the secured operations, or of the open ones. */
+struct vec security_lists(struct arena *a, const struct model *m, bool secured);
 
 /* trust.c: PEM texts, sorted, each once; what cannot be read is told. */
 const char **trust_read(struct reader *whole, const struct toolkit_inputs *in, size_t *ret_n);

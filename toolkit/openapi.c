@@ -249,6 +249,7 @@ struct model *model_read(
 	check_application_security(r, root);
 	read_named_endpoints(r, m, root);
 	read_paths(r, m, root);
+	security_warn_document(r, m);
 	references_check(r, root.at);
 	root_check_fields(r, root);
 	return m;

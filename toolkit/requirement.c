@@ -6,6 +6,7 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "toolkit/spelling.h"
 
 /* ---- names ---- */
 
@@ -71,11 +72,8 @@ static const char *scheme_remedy(struct arena *a, const struct model_name *n)
 /* One message for a scheme, however many operations name it. */
 static struct place scheme_place(struct reader *r, const struct model_name *n)
 {
-	struct place p = { .path = "", .at = r->root };
+	const struct place p = inside(r, schemes_place(r), n->name);
 
-	p = r->swagger2 ? inside(r, p, "securityDefinitions")
-			: inside(r, inside(r, p, "components"), "securitySchemes");
-	p = inside(r, p, n->name);
 	return p.at ? p : n->place;
 }
 
@@ -119,6 +117,32 @@ static bool names_share_header(const struct model_name *x, const struct model_na
 	       !security_is_key(x->security) && !security_is_key(y->security);
 }
 
+static void shared_header_warn(
+	struct reader *r, const struct model_name *x, const struct model_name *y)
+{
+	if (!is_reported(r, "SchemesShareHeader"))
+		warn(r, "SchemesShareHeader", x->place,
+			"uses the same header as \"%.100s\", so either one suffices; "
+			"write them as two entries",
+			y->name);
+}
+
+static bool name_is_declared_without_key(const struct model_name *n)
+{
+	return n->scheme && !word_is_close(n->scheme, "apiKey");
+}
+
+void requirements_check(struct reader *r, const struct model_security *s)
+{
+	if (s->names.n > CONTRACT_MAX_REQUIREMENTS)
+		return; /* reported by security_of */
+	vec_foreach (const struct model_name *, x, &s->names)
+		vec_foreach (const struct model_name *, y, &s->names)
+			if (x != y && x->entry == y->entry && name_is_declared_without_key(x) &&
+				name_is_declared_without_key(y))
+				shared_header_warn(r, x, y);
+}
+
 /* Such an entry would let any token of the default Security around what the others require. */
 static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
 {
@@ -152,12 +176,8 @@ void requirements_resolve(
 			/* A token of the default Security would replace y's. */
 			if (x->stands_in && x->security != y->security)
 				name_refuse(r, x);
-			else if (!x->stands_in && !y->stands_in &&
-				 !is_reported(r, "SchemesShareHeader"))
-				warn(r, "SchemesShareHeader", x->place,
-					"uses the same header as \"%.100s\", so either one suffices; "
-					"write them as two entries",
-					y->name);
+			else if (!x->stands_in && !y->stands_in)
+				shared_header_warn(r, x, y);
 		}
 }
 

@@ -116,4 +116,10 @@ void toolkit_check(struct arena *a, const struct toolkit_document *documents, si
 
 	models_check(&whole, &models);
 	scripts_check(a, &models);
+	vec_foreach (struct model *, m, &models) {
+		const struct vec lists = security_lists(a, m, true);
+
+		vec_foreach (const struct model_security *, s, &lists)
+			requirements_check(&m->reader, s);
+	}
 }

@@ -1,20 +1,28 @@
+#include "gateway/core/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/model.h"
+#include "toolkit/spelling.h"
 
-/* What the document itself says about a name; NULL: nothing. */
-static const struct json *declared(struct reader *r, const char *name)
+struct place schemes_place(struct reader *r)
 {
-	const struct json *all =
-		r->swagger2 ? json_get(r->root, "securityDefinitions")
-			    : json_path(r->root, "components", "securitySchemes", NULL);
-	const struct json *scheme = json_get(all, name);
+	const struct place root = { .path = "", .at = r->root };
+
+	return r->swagger2 ? inside(r, root, "securityDefinitions")
+			   : inside(r, inside(r, root, "components"), "securitySchemes");
+}
+
+struct place scheme_declared(struct reader *r, const char *name)
+{
+	const struct place root = { .path = "", .at = r->root };
+	struct place p = inside(r, schemes_place(r), name);
 
 	/* The original's operator wrote them at the root. */
-	if (!scheme)
-		scheme = json_path(r->root, "securitySchemes", name, NULL);
-	return reference_followed(r->a, r->root, scheme);
+	if (!p.at)
+		p = inside(r, inside(r, root, "securitySchemes"), name);
+	p.at = reference_followed(r->a, r->root, p.at);
+	return p;
 }
 
 /* "oauth2", "apiKey", "basic", "bearer", "jwt", … */
@@ -81,7 +89,7 @@ static void add_names(struct reader *r, struct model_security *s, struct place e
 {
 	json_foreach (v, entry.at) {
 		struct model_name *name = arena_alloc(r->a, sizeof(*name));
-		const struct json *scheme = declared(r, json_key(v));
+		const struct json *scheme = scheme_declared(r, json_key(v)).at;
 
 		name->place = member(r, entry, v);
 		name->name = json_key(v);
@@ -134,33 +142,6 @@ struct model_security *security_of(struct reader *r, struct place p)
 	return s;
 }
 
-void security_warn(struct reader *r, const struct model_operation *op)
-{
-	const struct model_security *s = op->security;
-
-	if (!op->secured && json_len(json_get(op->place.at, "security")) > 0 &&
-		!json_get(op->place.at, "x-wso2-disable-security") &&
-		!str_eq(json_get_str(op->place.at, "x-auth-type"), "None"))
-		warn(r, "SecurityNotUsable", inside(r, op->place, "security"),
-			"is ignored, and the operation is open, because the root has x-wso2-disable-security: true; "
-			"add x-wso2-disable-security: false to the operation");
-	if (!s || !op->secured || !json_is_array(s->place.at))
-		return;
-	if (s->names.n == 0 || s->has_empty_entry)
-		warn(r, "SecurityNotUsable", s->place,
-			"%s; x-wso2-disable-security: true opens an operation",
-			s->names.n == 0 ? "names no security, so the default Security applies"
-					: "{} does not make credentials optional");
-	if (json_get(op->place.at, "x-wso2-scopes") || json_get(r->root, "x-wso2-scopes") ||
-		json_get(op->place.at, "x-scope"))
-		return;
-	vec_foreach (const struct model_name *, n, &s->names)
-		if (n->scopes.n > 1 && !is_reported(r, "AnyScopeSuffices"))
-			warn(r, "AnyScopeSuffices", n->place,
-				"any one of the listed scopes is enough; add x-wso2-scopes: all to require all, or "
-				"x-wso2-scopes: any to confirm this");
-}
-
 const struct vec *scopes_of(
 	struct reader *r, struct place operation, const struct model_security *s)
 {
@@ -204,8 +185,15 @@ bool is_secured(struct reader *r, struct place root, struct place operation)
 	return above != 1;
 }
 
+bool key_header_is_invalid(const struct model_name *n)
+{
+	return n->in == KEY_IN_HEADER && !str_empty(n->place_name) &&
+	       !header_name_is_valid(span_of(n->place_name));
+}
+
 void check_application_security(struct reader *r, struct place p)
 {
+	static const char *const known[] = { "security-types", "optional" };
 	struct place ext = inside(r, p, "x-wso2-application-security");
 	struct place types = inside(r, ext, "security-types");
 	size_t i = 0;
@@ -217,6 +205,7 @@ void check_application_security(struct reader *r, struct place p)
 			"expected {security-types: […], optional: false}");
 		return;
 	}
+	fields_check(r, ext, known, ARRAY_LEN(known));
 	json_foreach (v, types.at) {
 		struct place at = element(r, types, i++, v);
 

@@ -113,6 +113,33 @@ s/^components:/&\n  parameters: {x-scope: {name: x-scope, in: header}}/|
 END
 }
 
+test_security_without_effect_warns() {
+	edits_warn <<'END'
+s/delete: {.*/delete: {x-scope: admin}/;/ security: /d;$ax-wso2-disable-security: true|SecurityNotUsable
+s/security: \[.*/x-auth-type: Application/;$ax-wso2-disable-security: true|SecurityNotUsable
+s/security: \[.*/x-auth-type: None/;$ax-wso2-disable-security: true|
+s/^    put:/&\n      x-auth-type: None/|SecurityNotUsable
+s/^    put:/&\n      x-auth-type: None/;s/staff: \[write\]/default: [], api_key: []/|
+s/^    put:/&\n      x-auth-type: none/|UnknownValue
+/ security: /d;$asecurity: [staff: []]\nx-wso2-disable-security: true|SecurityNotUsable
+/ security: /d;$asecurity: [default: []]\nx-wso2-disable-security: true|
+/ security: /d;$asecurity: [staff: []]|
+s/staff: \[write\]/{a: [], b: []}/;s/securitySchemes: {/&a: {type: oauth2}, b: {type: http, scheme: basic}, /|SchemesShareHeader
+s/staff: \[write\]/{a: [], key: []}/;s/securitySchemes: {/&a: {type: oauth2}, /|
+s/^    put:/&\n      x-scope: read/|ScopeDropped
+s/^    put:/&\n      x-scope: write/|
+s/key: \[\]/key: [admin]/|ScopeDropped
+s/in: header/in: Query/|UnknownValue
+s/type: apiKey/type: apikey/|UnknownValue
+s/name: X-Key/nam: X-Key/|UnknownValue
+s/name: X-Key/name: API Key/|UnknownValue
+s/in: header, name: X-Key/in: query, name: API Key/|
+s/securitySchemes: {/&staf: {type: oauth2}, /|SchemeNotDeclared
+s/staff: \[write\]/keys: []/|
+$ax-wso2-application-security: {optinal: true}|UnknownField
+END
+}
+
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
