@@ -120,22 +120,59 @@ static bool is_spelling(const char *key, const char *name)
 	return *name == '\0';
 }
 
+enum field {
+	ORIGINS,
+	METHODS,
+	HEADERS,
+	CREDENTIALS,
+	ENABLED,
+	N_FIELDS
+};
+
+/* N_FIELDS: unknown. */
+static enum field field_of(const char *key)
+{
+	static const char *const names[N_FIELDS] = { "accesscontrolalloworigins",
+		"accesscontrolallowmethods", "accesscontrolallowheaders",
+		"accesscontrolallowcredentials", "corsconfigurationenabled" };
+	enum field f = ORIGINS;
+
+	while (f < N_FIELDS && !is_spelling(key, names[f]))
+		f++;
+	return f;
+}
+
 static void read_member(struct reader *r, struct place p, struct contract_cors *c, bool *is_on)
 {
-	const char *key = json_key(p.at);
+	const enum field f = field_of(json_key(p.at));
 
-	if (is_spelling(key, "accesscontrolalloworigins"))
+	if (f == ORIGINS)
 		read_list(r, p, is_origin, &c->origins);
-	else if (is_spelling(key, "accesscontrolallowmethods"))
+	else if (f == METHODS)
 		read_list(r, p, is_method, &c->methods);
-	else if (is_spelling(key, "accesscontrolallowheaders"))
+	else if (f == HEADERS)
 		read_list(r, p, is_header, &c->headers);
-	else if (is_spelling(key, "accesscontrolallowcredentials"))
+	else if (f == CREDENTIALS)
 		c->credentials = read_flag(r, p);
-	else if (is_spelling(key, "corsconfigurationenabled"))
+	else if (f == ENABLED)
 		*is_on = read_flag(r, p);
 	else
 		field_warn_unknown(r, p);
+}
+
+static void spellings_check(struct reader *r, struct place p)
+{
+	const struct json *earlier[N_FIELDS + 1] = { 0 };
+
+	json_foreach (v, p.at) {
+		const enum field f = field_of(json_key(v));
+
+		if (f < N_FIELDS && earlier[f])
+			warn(r, "DuplicateName", member(r, p, earlier[f]),
+				"is ignored, because %.100s is the same field; remove one of them",
+				json_key(v));
+		earlier[f] = v;
+	}
 }
 
 static void add_defaults(
@@ -164,6 +201,7 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 	}
 	json_foreach (v, p.at)
 		read_member(r, member(r, p, v), c, &is_on);
+	spellings_check(r, p);
 	add_defaults(r, default_origins, ARRAY_LEN(default_origins), &c->origins);
 	add_defaults(r, default_methods, ARRAY_LEN(default_methods), &c->methods);
 	add_defaults(r, default_headers, ARRAY_LEN(default_headers), &c->headers);

@@ -422,6 +422,19 @@ struct model_endpoint *endpoint_of_servers(
 	return e;
 }
 
+static void named_endpoint_read(
+	struct reader *r, struct model *m, struct place list, struct place p)
+{
+	const struct json *first = json_first(list.at);
+
+	while (!json_get(first, p.key))
+		first = json_next(first);
+	if (json_get(first, p.key) != p.at)
+		warn(r, "DuplicateName", p,
+			"is ignored, because an earlier endpoint has the same name; rename or remove one of them");
+	(void)endpoint_of_value(r, m, p);
+}
+
 void read_named_endpoints(struct reader *r, struct model *m, struct place root)
 {
 	struct place list = inside(r, root, "x-wso2-endpoints");
@@ -441,6 +454,6 @@ void read_named_endpoints(struct reader *r, struct model *m, struct place root)
 			refuse(r, "InvalidEndpoint", entry,
 				"expected \"- inventory: {urls: [http://…]}\", with the endpoint's name as the key");
 		else
-			(void)endpoint_of_value(r, m, member(r, entry, json_first(v)));
+			named_endpoint_read(r, m, list, member(r, entry, json_first(v)));
 	}
 }

@@ -1,6 +1,7 @@
 #include <strings.h>
 
 #include "gateway/core/header.h"
+#include "lib/api/mode.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -34,6 +35,17 @@ static void tier_check(const struct found *f)
 	if (!text_of(f->r, f->p.at))
 		refuse(f->r, "InvalidDocument", f->p, "%s, expected the name of a policy",
 			json_type_name(f->p.at));
+	else if (str_eq(json_str(f->p.at), "") && !is_reported_at(f->r, "PolicyNotFound", f->p.key))
+		warn(f->r, "PolicyNotFound", f->p,
+			"is empty; write the name of a RateLimiting, or Unlimited");
+}
+
+/* A warning, because the operator reads the mode only of an API's only document. */
+static void mode_check(const struct found *f)
+{
+	if (!json_is_str(f->p.at) || mode_parse(json_str(f->p.at)) == MODE_UNKNOWN)
+		warn(f->r, "UnknownValue", f->p,
+			"is not a mode; write privateJet, sidecar, shared or serverless");
 }
 
 /* Scripts of prototypes: code from a document is not run here. */
@@ -45,6 +57,7 @@ static void script_warn(const struct found *f)
 
 static void cache_read(const struct found *f)
 {
+	static const char *const known[] = { "enabled", "cacheTimeoutInSeconds" };
 	struct place seconds = inside(f->r, f->p, "cacheTimeoutInSeconds");
 	const struct json *enabled = json_get(f->p.at, "enabled");
 	int64_t n = 900;
@@ -52,6 +65,10 @@ static void cache_read(const struct found *f)
 	if (!json_is_object(f->p.at) || (enabled && !json_is_bool(enabled)))
 		refuse(f->r, "InvalidDocument", f->p,
 			"expected {enabled: true, cacheTimeoutInSeconds: 900}");
+	else if (!enabled)
+		warn(f->r, "UnknownValue", inside(f->r, f->p, "enabled"),
+			"is missing, so nothing is cached; write true or false");
+	fields_check(f->r, f->p, known, ARRAY_LEN(known));
 	if (!json_is_true(enabled))
 		return;
 	if (seconds.at && (!json_int(seconds.at, &n) || n < 1 || n > CONTRACT_MAX_CACHE_SECONDS))
@@ -95,7 +112,7 @@ static const struct extension {
 } extensions[] = {
 	{ "x-wso2-scopes", ROOT | OPERATION, scopes_read },
 	{ "x-wso2-basePath", ROOT, NULL },
-	{ "x-wso2-mode", ROOT, NULL },
+	{ "x-wso2-mode", ROOT, mode_check },
 	{ "x-wso2-owner", ROOT, NULL },
 	{ "x-wso2-auth-header", ROOT, auth_header_read },
 	{ "x-wso2-endpoints", ROOT, NULL },
@@ -196,10 +213,24 @@ bool extensions_are_equal(const struct json *x, const struct json *y)
 	return true;
 }
 
+static void tiers_compare(struct reader *r, struct place operation)
+{
+	const char *used = text_of(r, json_get(operation.at, "x-throttling-tier"));
+	const struct place p = inside(r, operation, "x-wso2-throttling-tier");
+
+	if (used && p.at && !str_eq(used, text_of(r, p.at)) &&
+		!is_reported_at(r, "TierDropped", p.key))
+		warn(r, "TierDropped", p,
+			"is ignored, because the operation has x-throttling-tier \"%.100s\"; remove one of them",
+			used);
+}
+
 struct model_tier tier_of(struct reader *r, const struct model *m, struct place p)
 {
 	static const char *const names[] = { "x-throttling-tier", "x-wso2-throttling-tier" };
 
+	if (m && !m->tier.name)
+		tiers_compare(r, p);
 	for (size_t i = !m; i < ARRAY_LEN(names); i++) {
 		const char *name = text_of(r, json_get(p.at, names[i]));
 

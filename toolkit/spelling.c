@@ -64,7 +64,7 @@ void field_warn_unknown(struct reader *r, struct place p)
 void fields_check(struct reader *r, struct place p, const char *const *known, size_t n)
 {
 	json_foreach (v, p.at)
-		if (!word_is_among(json_key(v), known, n))
+		if (json_is_object(p.at) && !word_is_among(json_key(v), known, n))
 			field_warn_unknown(r, member(r, p, v));
 }
 

@@ -140,6 +140,22 @@ $ax-wso2-application-security: {optinal: true}|UnknownField
 END
 }
 
+test_values_without_effect_warn() {
+	edits_warn <<'END'
+s/delete: {/&x-throttling-tier: Unlimited, x-wso2-throttling-tier: gold, /|TierDropped
+s/delete: {/&x-throttling-tier: gold, x-wso2-throttling-tier: gold, /|
+s/delete: {/&x-wso2-throttling-tier: "", /|PolicyNotFound
+$ax-wso2-response-cache: {cacheTimeoutInSeconds: 5}|UnknownValue
+$ax-wso2-response-cache: {enabled: true, cacheTimeoutSeconds: 5}|UnknownField
+$ax-wso2-response-cache: {enabled: false, cacheTimeoutInSeconds: 5}|
+$ax-wso2-cors: {accessControlAllowMethods: [GET], access-control-allow-methods: [PUT]}|DuplicateName
+$ax-wso2-endpoints: [e: {urls: ['http://one']}, e: {urls: ['http://two']}]|DuplicateName
+$ax-wso2-mode: sidcar|UnknownValue
+$ax-wso2-mode: [sidecar]|UnknownValue
+$ax-wso2-mode: Sidecar|
+END
+}
+
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
