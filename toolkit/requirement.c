@@ -88,6 +88,16 @@ static void name_refuse(struct reader *r, const struct model_name *n)
 			scheme_object_name(r->a, n->name));
 }
 
+static void token_scheme_warn(struct reader *r, const struct model_name *n)
+{
+	/* API Manager exports this name, and it states the intention. */
+	if (!str_eq(n->name, "default"))
+		warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+			"there is no Security \"%s\", so tokens of the default Security are accepted; "
+			"create that Security, or rename the scheme to \"default\" to confirm this",
+			scheme_object_name(r->a, n->name));
+}
+
 static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
 {
 	n->security = security_find(in, n->name);
@@ -96,6 +106,8 @@ static void name_resolve(struct reader *r, const struct toolkit_inputs *in, stru
 	if (!n->security && scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
 		n->stands_in = scheme_security_type(n) != NULL;
+		if (n->security && !n->stands_in)
+			token_scheme_warn(r, n);
 	}
 	if (n->security && n->stands_in)
 		warn(r, "DefaultSecurityUsed", scheme_place(r, n),
