@@ -38,6 +38,7 @@ struct hook_compiler {
 	struct arena *a;
 	const struct toolkit_inputs *in;
 	struct hooks *box; /* where texts are tried; NULL before the first one */
+	bool *is_named;	   /* for each of in->scripts */
 	struct vec found;  /* struct model_script *, usable */
 };
 
@@ -71,6 +72,7 @@ static bool look_up(
 			"there is no script \"%.200s\"; put it into a ConfigMap of spec.definition.hooks, or "
 			"write the script itself here",
 			s->text);
+	k->is_named[d - k->in->scripts] = true;
 	*ret_name = arena_printf(k->a, "script \"%.200s\"", d->name);
 	s->text = arena_dupn(k->a, d->text, d->n);
 	return strlen(s->text) == d->n ||
@@ -108,6 +110,7 @@ static void check(struct hook_compiler *k, struct reader *r, struct model_script
 
 static void check_all(struct hook_compiler *k, const struct vec *models)
 {
+	k->is_named = arena_alloc(k->a, (k->in->n_scripts + 1) * sizeof(*k->is_named));
 	vec_foreach (struct model *, m, models) {
 		check(k, &m->reader, m->hooks.request);
 		check(k, &m->reader, m->hooks.response);
@@ -117,6 +120,17 @@ static void check_all(struct hook_compiler *k, const struct vec *models)
 				check(k, &m->reader, op->hooks.response);
 			}
 	}
+}
+
+static void unnamed_warn(const struct hook_compiler *k, struct reader *whole)
+{
+	if (whole->diagnostics->errors > 0)
+		return; /* an unreadable document may name them */
+	for (size_t i = 0; i < k->in->n_scripts; i++)
+		if (!k->is_named[i])
+			warn(whole, "HookNotUsed", (struct place){ .path = k->in->scripts[i].name },
+				"never runs, because no document names this script; name it in x-apim-request-hook or "
+				"x-apim-response-hook, or remove it");
 }
 
 static int by_text(const void *x, const void *y)
@@ -171,6 +185,7 @@ struct contract_scripts scripts_compile(
 
 	check_all(&k, models);
 	hooks_free(k.box);
+	unnamed_warn(&k, whole);
 	number(&k, &ret);
 	check_bounds(whole, &ret);
 	return ret;

@@ -156,6 +156,15 @@ $ax-wso2-mode: Sidecar|
 END
 }
 
+test_a_script_that_no_document_names_warns() {
+	repository
+	sed -i '/security: \[/s/.*/      x-wso2-disable-security: true/' apis/store.yaml
+	echo 'return' >apis/tenant.lua
+	fails_with 0 'warning: tenant.lua: never runs' toolkit build apis out
+	echo 'x-apim-request-hook: tenant.lua' >>apis/store.yaml
+	same '' "$(toolkit build apis out 2>&1 >/dev/null)"
+}
+
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
