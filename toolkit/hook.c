@@ -191,12 +191,14 @@ struct contract_scripts scripts_compile(
 	return ret;
 }
 
-void scripts_check(struct arena *a, const struct vec *models)
+void scripts_check(struct reader *whole, const struct vec *models, const struct toolkit_inputs *in)
 {
-	const struct toolkit_inputs in = { .settings.hook_kilobytes = SCRIPT_MAX_KILOBYTES };
-	struct hook_compiler k = { .a = a, .in = &in, .skips_names = true };
+	struct toolkit_inputs widest = *in;
+	struct hook_compiler k = { .a = whole->a, .in = &widest, .skips_names = !in->scripts };
 
+	widest.settings.hook_kilobytes = SCRIPT_MAX_KILOBYTES;
 	check_all(&k, models);
+	unnamed_warn(&k, whole);
 	hooks_free(k.box);
 }
 

@@ -1,5 +1,7 @@
 #include "toolkit/manifest.h"
 
+#include "lib/api/api.h"
+#include "lib/api/finding.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -7,6 +9,8 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "toolkit/model.h"
+#include "toolkit/spec.h"
+#include "toolkit/spelling.h"
 
 struct manifest {
 	const char *file;
@@ -40,51 +44,179 @@ static const char *manifest_meta(const struct manifest *m, const char *key)
 	return json_get_str(json_get(m->object, "metadata"), key);
 }
 
-static bool document_find(struct reader *r, const struct vec *manifests, const struct manifest *api,
-	const char *name, struct toolkit_document *ret)
+/* "API store" */
+static struct place manifest_place(struct arena *a, const struct manifest *m)
 {
+	const char *kind = json_get_str(m->object, "kind");
+	const char *name = manifest_meta(m, "name");
+
+	return (struct place){ .path = arena_printf(a, "%.64s %.253s", kind ? kind : "object",
+				       name ? name : "without a name"),
+		.at = m->object };
+}
+
+/* ---- an API and its ConfigMaps ---- */
+
+/* An API, and the manifests around it. */
+struct api_manifest {
+	struct reader *r;
+	const struct vec *all;
+	const struct manifest *manifest;
+	struct api api;
+};
+
+static bool configmaps_are_equal(const struct json *x, const struct json *y)
+{
+	static const char *const keys[] = { "data", "binaryData" };
+
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		if (json_get(x, keys[i]) != json_get(y, keys[i]) &&
+			!json_equal(json_get(x, keys[i]), json_get(y, keys[i])))
+			return false;
+	return true;
+}
+
+/* The last one of that name, which kubectl apply leaves in the cluster. */
+static const struct manifest *configmap_find(const struct api_manifest *k, const char *name)
+{
+	const struct manifest *found = NULL;
+
+	vec_foreach (const struct manifest *, m, k->all) {
+		if (!str_eq(json_get_str(m->object, "kind"), "ConfigMap") ||
+			!str_eq(manifest_meta(m, "name"), name) ||
+			!str_eq(manifest_meta(m, "namespace"),
+				manifest_meta(k->manifest, "namespace")))
+			continue;
+		if (found && !configmaps_are_equal(found->object, m->object))
+			warn(k->r, "DuplicateName", manifest_place(k->r->a, m),
+				"is among the manifests twice with different data, and only the last is checked; rename or remove one of them");
+		found = m;
+	}
+	return found;
+}
+
+static bool document_find(
+	const struct api_manifest *k, const char *name, struct toolkit_document *ret)
+{
+	struct reader *r = k->r;
 	const struct place p = { .path = arena_printf(r->a, "ConfigMap %s", name) };
+	const struct manifest *m = configmap_find(k, name);
 	const char *key;
 	size_t count;
 
-	vec_foreach (const struct manifest *, m, manifests) {
-		if (!str_eq(json_get_str(m->object, "kind"), "ConfigMap") ||
-			!str_eq(manifest_meta(m, "name"), name) ||
-			!str_eq(manifest_meta(m, "namespace"), manifest_meta(api, "namespace")))
-			continue;
-		ret->name = arena_printf(r->a, "%s#%s", m->file, name);
-		return data_only_entry(r->a, m->object, &key, &ret->text, &ret->n, &count) ||
-		       refuse(r, "InvalidDocument", p, "has %zu entries, expected one document",
-			       count);
-	}
-	return refuse(r, "DefinitionNotFound", p,
-		"is not among the manifests for the namespace of its API; add it or correct the name");
+	if (!m)
+		return refuse(r, "DefinitionNotFound", p,
+			"is not among the manifests for the namespace of its API; add it or correct the name");
+	ret->name = arena_printf(r->a, "%s#%s", m->file, name);
+	return data_only_entry(r->a, m->object, &key, &ret->text, &ret->n, &count) ||
+	       refuse(r, "InvalidDocument", p, "has %zu entries, expected one document", count);
 }
 
-static void api_check(struct arena *a, const struct vec *manifests, const struct manifest *api,
-	struct toolkit_diagnostics *ret)
+/* Sets no scripts if one of their ConfigMaps is not among the manifests. */
+static void scripts_find(const struct api_manifest *k, struct toolkit_inputs *ret)
 {
-	const struct json *definition = json_path(api->object, "spec", "definition", NULL);
-	const char *single = json_get_str(definition, "configmapName");
-	struct vec names = json_texts(a, json_get(definition, "swaggerConfigmapNames"));
-	struct toolkit_document *documents = arena_alloc(a, (names.n + 1) * sizeof(*documents));
-	struct reader r = { .a = a, .diagnostics = ret, .document = api->file };
-	struct toolkit_scan scan;
-	size_t n = 0;
+	struct toolkit_document *scripts;
+	struct vec entries = { 0 };
 
-	if (names.n == 0 && single)
-		vec_add(a, &names, arena_dup(a, single));
-	vec_foreach (const char *, name, &names)
-		n += document_find(&r, manifests, api, name, &documents[n]);
+	vec_foreach (const char *, name, &k->api.hooks) {
+		const struct manifest *m = configmap_find(k, name);
+
+		if (!m)
+			return;
+		json_foreach (entry, json_get(m->object, "data"))
+			if (json_key(entry) && json_is_str(entry))
+				vec_add(k->r->a, &entries, (void *)(uintptr_t)entry);
+	}
+	ret->scripts = scripts = arena_alloc(k->r->a, (entries.n + 1) * sizeof(*scripts));
+	vec_foreach (const struct json *, entry, &entries)
+		scripts[ret->n_scripts++] = (struct toolkit_document){ .name = json_key(entry),
+			.text = json_str(entry),
+			.n = strlen(json_str(entry)) };
+}
+
+static void documents_check(const struct api_manifest *k, struct toolkit_scan *ret)
+{
+	struct arena *a = k->r->a;
+	struct toolkit_document *documents =
+		arena_alloc(a, (k->api.definitions.n + 1) * sizeof(*documents));
+	struct toolkit_inputs in = { .documents = documents };
+
+	vec_foreach (const char *, name, &k->api.definitions)
+		in.n_documents += document_find(k, name, &documents[in.n_documents]);
 	/* An API with an image of its own is not compiled. */
-	if (str_empty(json_str(json_path(api->object, "spec", "image", NULL))))
-		toolkit_check(a, documents, n, &scan);
-	else
-		toolkit_scan(a, documents, n, &scan);
-	vec_foreach (void *, d, &scan.diagnostics.list)
-		vec_add(a, &ret->list, d);
-	ret->errors += scan.diagnostics.errors;
-	ret->warnings += scan.diagnostics.warnings;
+	if (k->api.image) {
+		toolkit_scan(a, documents, in.n_documents, ret);
+		return;
+	}
+	if (in.n_documents > 0 && in.n_documents == k->api.definitions.n)
+		scripts_find(k, &in);
+	toolkit_check_inputs(a, &in, ret);
+}
+
+static void diagnostics_add(struct reader *r, const struct toolkit_diagnostics *more)
+{
+	vec_foreach (struct toolkit_diagnostic *, d, &more->list) {
+		if (!*d->document)
+			d->document = r->document;
+		vec_add(r->a, &r->diagnostics->list, d);
+	}
+	r->diagnostics->errors += more->errors;
+	r->diagnostics->warnings += more->warnings;
+}
+
+static void api_check(struct reader *r, const struct vec *manifests, const struct manifest *m)
+{
+	struct api_manifest k = { .r = r, .all = manifests, .manifest = m };
+	const struct place p = manifest_place(r->a, m);
+	struct toolkit_scan scan;
+	struct findings f;
+
+	findings_init(&f, r->a);
+	api_decode(r->a, m->object, &k.api, &f);
+	if (api_interceptor(&k.api))
+		refuse(r, "InterceptorNotSupported", p,
+			"names the interceptor \"%.100s\", which cannot run here; write the same in Lua as a hook instead",
+			api_interceptor(&k.api));
+	documents_check(&k, &scan);
+	diagnostics_add(r, &scan.diagnostics);
+	findings_init(&f, r->a); /* spec_check reports those of the decoder */
+	(void)api_effective_mode(&k.api, scan.n_documents == 1 ? scan.documents[0].mode : NULL, &f);
+	findings_report(r, p, &f);
+}
+
+/* ---- all objects ---- */
+
+/* The operator's kind that the object has, or probably should have; else KIND_NONE. */
+static enum kind kind_meant(struct arena *a, const char *version, const char *kind)
+{
+	const char *slash = strchr(version, '/');
+
+	if (slash && !word_is_close(arena_dupn(a, version, (size_t)(slash - version)), "wso2.com"))
+		return KIND_NONE;
+	for (enum kind k = KIND_API; kind_is_ours(k); k++)
+		if (word_is_close(kind, kind_info(k)->kind))
+			return k;
+	return KIND_NONE;
+}
+
+/* KIND_NONE: not an object of the operator. */
+static enum kind manifest_kind(struct reader *r, const struct manifest *m)
+{
+	const char *version = json_get_str(m->object, "apiVersion");
+	const char *kind = json_get_str(m->object, "kind");
+	const enum kind meant = version ? kind_meant(r->a, version, kind) : KIND_NONE;
+	const struct kind_info *info = kind_info(meant);
+
+	if (!version || !kind)
+		warn(r, "NotChecked", manifest_place(r->a, m),
+			"lacks apiVersion or kind, and is not checked; add them, or move an OpenAPI document to a file of its own");
+	else if (str_eq(version, info->api_version) && str_eq(kind, info->kind))
+		return meant;
+	else if (meant != KIND_NONE)
+		warn(r, "NotChecked", manifest_place(r->a, m),
+			"the operator does not read this kind of %.64s; write apiVersion: %s and kind: %s",
+			version, info->api_version, info->kind);
+	return KIND_NONE;
 }
 
 size_t manifests_check(
@@ -92,11 +224,16 @@ size_t manifests_check(
 {
 	size_t n = 0;
 
-	vec_foreach (const struct manifest *, m, manifests)
-		if (str_eq(json_get_str(m->object, "kind"), "API") &&
-			str_eq(json_get_str(m->object, "apiVersion"), "wso2.com/v1alpha1")) {
-			api_check(a, manifests, m, ret);
+	vec_foreach (const struct manifest *, m, manifests) {
+		struct reader r = { .a = a, .diagnostics = ret, .document = m->file };
+		const enum kind kind = manifest_kind(&r, m);
+
+		if (kind != KIND_NONE)
+			spec_check(&r, manifest_place(a, m), kind);
+		if (kind == KIND_API) {
+			api_check(&r, manifests, m);
 			n++;
 		}
+	}
 	return n;
 }

@@ -7,8 +7,8 @@
 /* Adds the file's objects to a list of struct manifest. False: it holds no Kubernetes objects. */
 bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests);
 
-/* Checks the documents of each API together, and adds to *ret. A document is called
- * "FILE#CONFIGMAP". Returns the number of APIs. */
+/* Checks the operator's objects, and the documents of each API together. Adds to *ret. A document
+ * is called "FILE#CONFIGMAP". Returns the number of APIs. */
 size_t manifests_check(
 	struct arena *a, const struct vec *manifests, struct toolkit_diagnostics *ret);
 

@@ -252,7 +252,7 @@ bool security_is_optional(struct reader *r, struct place root, struct place oper
 struct model_hooks hooks_of(struct reader *r, struct place p);
 struct contract_scripts scripts_compile(
 	struct reader *whole, const struct vec *models, const struct toolkit_inputs *in);
-void scripts_check(struct arena *a, const struct vec *models); /* those in the documents */
+void scripts_check(struct reader *whole, const struct vec *models, const struct toolkit_inputs *in);
 struct contract_hooks scripts_placed(const struct model_hooks *h);
 
 /* extension.c: everything x-wso2-* that is not read elsewhere. */

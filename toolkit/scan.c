@@ -108,18 +108,25 @@ void toolkit_scan(struct arena *a, const struct toolkit_document *documents, siz
 	(void)scan(a, documents, n, ret);
 }
 
-void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,
-	struct toolkit_scan *ret)
+void toolkit_check_inputs(
+	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
 {
 	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
-	struct vec models = scan(a, documents, n, ret);
+	struct vec models = scan(a, in->documents, in->n_documents, ret);
 
 	models_check(&whole, &models);
-	scripts_check(a, &models);
+	scripts_check(&whole, &models, in);
 	vec_foreach (struct model *, m, &models) {
 		const struct vec lists = security_lists(a, m, true);
 
 		vec_foreach (const struct model_security *, s, &lists)
 			requirements_check(&m->reader, s);
 	}
+}
+
+void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,
+	struct toolkit_scan *ret)
+{
+	toolkit_check_inputs(
+		a, &(struct toolkit_inputs){ .documents = documents, .n_documents = n }, ret);
 }

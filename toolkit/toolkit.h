@@ -204,6 +204,10 @@ void toolkit_scan(struct arena *a, const struct toolkit_document *documents, siz
 void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,
 	struct toolkit_scan *ret);
 
+/* The same for in->documents. Unless in->scripts is NULL, they are all scripts of the API. */
+void toolkit_check_inputs(
+	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
+
 /* ---- compiling ---- */
 
 /* NULL when there is any error. The contract's keys are PEM only; contract_load makes them usable.

@@ -35,7 +35,7 @@ components:
   schemas:
     Order: {allOf: [properties: {count: {type: integer}, next: {$ref: '#/components/schemas/Order'}}]}
 END
-	echo '{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: store}}}' >api.yaml
+	echo '{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {replicas: 1, definition: {configmapName: store}}}' >api.yaml
 	printf 'resources: [api.yaml]\nconfigMapGenerator: [{name: store, files: [apis/store.yaml], options: {disableNameSuffixHash: true}}]\n' >kustomization.yaml
 	git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm first
 }
@@ -163,6 +163,53 @@ test_a_script_that_no_document_names_warns() {
 	fails_with 0 'warning: tenant.lua: never runs' toolkit build apis out
 	echo 'x-apim-request-hook: tenant.lua' >>apis/store.yaml
 	same '' "$(toolkit build apis out 2>&1 >/dev/null)"
+}
+
+test_manifests_are_checked_as_the_operator_reads_them() {
+	local edit codes
+	repository
+	cat api.yaml - >all.yaml <<'END'
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: store}, data: {a.yaml: "{openapi: 3.0.0, info: {title: T, version: v1},
+  x-wso2-basePath: /t, x-wso2-production-endpoints: 'http://b', paths: {/a: {get: {}}}}"}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: hooks}, data: {a.lua: return}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: s}, spec: {type: basic, securityConfig: [credentials: c]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: r}, spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 1}}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: TargetEndpoint, metadata: {name: t}, spec: {applicationProtocol: http, ports: [{name: p, port: 80, targetPort: 80}], deploy: {name: t, dockerImage: t}}}
+END
+	toolkit check all.yaml --strict
+	while IFS='|' read -r edit codes; do
+		sed "$edit" all.yaml >new.yaml
+		fails cmp -s all.yaml new.yaml
+		same "$edit [$codes]" "$edit $(toolkit check new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done <<'END'
+s/configmapName: store/swaggerConfigMapNames: [store]/|InvalidObject,UnknownField
+s/configmapName: store/swaggerConfigmapNames: store/|InvalidObject
+s/configmapName: store/swaggerConfigmapNames: []/|InvalidObject
+s/configmapName: store/&, swaggerConfigmapNames: [store]/|FieldIgnored
+s/configmapName: store/&, interceptors: {java: [j]}/|InterceptorNotSupported
+s/paths:/x-wso2-mode: sidcar, &/|InvalidObject,UnknownValue
+s/type: basic/type: JTW/|InvalidObject
+s/credentials: c/{&, audiense: a}/|UnknownField
+s/timeUnit: min/timeUnit: often/|InvalidObject
+s/port: 80/port: 80000/|InvalidObject
+s/v1alpha1, kind: Security/v1alpha2, kind: Security/|NotChecked
+s/kind: API/kind: Api/|NotChecked
+$a---\n{apiVersion: apigateway.example/v1, kind: API}|
+$a---\nopenapi: 3.0.0|NotChecked
+$a---\na: [|NotYaml
+$a---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: store}, data: {a.yaml: "a: ["}}|DuplicateName,NotYaml
+s/paths:/x-apim-request-hook: a.lua, &/|HookNotFound
+s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks]/|
+s/paths:/x-apim-request-hook: b.lua, &/;s/configmapName: store/&, hooks: [hooks]/|HookNotFound
+s/paths:/x-apim-request-hook: b.lua, &/;s/configmapName: store/&, hooks: [hooks, elsewhere]/|
+s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks]/;s/return/if (/|InvalidHook
+s/configmapName: store/&, hooks: [hooks]/|HookNotUsed
+END
 }
 
 test_each_breaking_change_has_its_code() {
