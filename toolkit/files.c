@@ -65,8 +65,15 @@ static bool is_script(const char *name)
 	return str_ends(name, ".lua");
 }
 
+/* The names that a walk collects. */
+struct listing {
+	bool (*is_wanted)(const char *name);
+	struct vec files;
+	struct vec broken_links;
+};
+
 static bool walk(struct arena *a, const char *folder, const char *below, int depth,
-	bool (*is_wanted)(const char *), struct vec *names, struct err *err)
+	struct listing *l, struct err *err)
 {
 	const char *path = *below ? arena_printf(a, "%s/%s", folder, below) : folder;
 	AUTO(close_folder) DIR *d = opendir(path);
@@ -81,12 +88,17 @@ static bool walk(struct arena *a, const char *folder, const char *below, int dep
 				    : arena_dup(a, e->d_name);
 		struct stat st;
 
-		if (e->d_name[0] == '.' || stat(arena_printf(a, "%s/%s", folder, name), &st) != 0)
+		if (e->d_name[0] == '.')
 			continue;
-		if (S_ISDIR(st.st_mode) && !walk(a, folder, name, depth + 1, is_wanted, names, err))
+		if (stat(arena_printf(a, "%s/%s", folder, name), &st) != 0) {
+			if (l->is_wanted(e->d_name))
+				vec_add(a, &l->broken_links, name);
+			continue;
+		}
+		if (S_ISDIR(st.st_mode) && !walk(a, folder, name, depth + 1, l, err))
 			return false;
-		if (S_ISREG(st.st_mode) && is_wanted(e->d_name))
-			vec_add(a, names, name);
+		if (S_ISREG(st.st_mode) && l->is_wanted(e->d_name))
+			vec_add(a, &l->files, name);
 	}
 	return true;
 }
@@ -117,29 +129,37 @@ static bool read_all(struct arena *a, const char *folder, struct vec *names,
 bool documents_read(struct arena *a, const char *folder, struct toolkit_document **ret,
 	size_t *ret_n, struct err *err)
 {
-	struct vec names = { 0 };
+	struct listing l = { .is_wanted = is_document };
 
-	if (!walk(a, folder, "", 0, is_document, &names, err))
+	if (!walk(a, folder, "", 0, &l, err))
 		return false;
-	if (names.n == 0 || names.n > TOOLKIT_MAX_DOCUMENTS)
+	if (l.files.n == 0 || l.files.n > TOOLKIT_MAX_DOCUMENTS)
 		return err_set(err, ERR_INVALID,
 			"%s: %zu OpenAPI documents (*.yaml, *.yml, *.json), "
 			"expected 1 to %d",
-			folder, names.n, TOOLKIT_MAX_DOCUMENTS);
-	*ret_n = names.n;
-	return read_all(a, folder, &names, ret, err);
+			folder, l.files.n, TOOLKIT_MAX_DOCUMENTS);
+	*ret_n = l.files.n;
+	return read_all(a, folder, &l.files, ret, err);
 }
 
 bool scripts_read(struct arena *a, const char *folder, struct toolkit_document **ret, size_t *ret_n,
 	struct err *err)
 {
-	struct vec names = { 0 };
+	struct listing l = { .is_wanted = is_script };
 
-	if (!walk(a, folder, "", 0, is_script, &names, err))
+	if (!walk(a, folder, "", 0, &l, err))
 		return false;
-	if (names.n > SCRIPT_MAX)
+	if (l.files.n > SCRIPT_MAX)
 		return err_set(err, ERR_LIMIT, "%s: %zu scripts (*.lua), the limit is %d", folder,
-			names.n, SCRIPT_MAX);
-	*ret_n = names.n;
-	return read_all(a, folder, &names, ret, err);
+			l.files.n, SCRIPT_MAX);
+	*ret_n = l.files.n;
+	return read_all(a, folder, &l.files, ret, err);
+}
+
+struct vec broken_links_find(struct arena *a, const char *folder)
+{
+	struct listing l = { .is_wanted = is_document };
+	struct err ignored;
+
+	return walk(a, folder, "", 0, &l, &ignored) ? l.broken_links : (struct vec){ 0 };
 }

@@ -22,6 +22,9 @@ bool folder_make(const char *path, struct err *err) MUST_CHECK; /* also when it 
 bool documents_read(struct arena *a, const char *folder, struct toolkit_document **ret,
 	size_t *ret_n, struct err *err) MUST_CHECK;
 
+/* const char *: the names that documents_read skips because they lead to no file. */
+struct vec broken_links_find(struct arena *a, const char *folder);
+
 /* Every *.lua below a folder, in the same way; there may be none. */
 bool scripts_read(struct arena *a, const char *folder, struct toolkit_document **ret, size_t *ret_n,
 	struct err *err) MUST_CHECK;

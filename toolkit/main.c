@@ -16,6 +16,7 @@
 #include "toolkit/diff.h"
 #include "toolkit/files.h"
 #include "toolkit/manifest.h"
+#include "toolkit/model.h"
 #include "toolkit/prove.h"
 #include "toolkit/report.h"
 #include "toolkit/show.h"
@@ -324,6 +325,25 @@ static bool document_read(
 	return ret->text != NULL;
 }
 
+static char *path_join(struct arena *a, const char *folder, const char *name)
+{
+	return arena_printf(a, "%s%s%s", folder, str_ends(folder, "/") ? "" : "/", name);
+}
+
+static void broken_links_warn(struct arena *a, const char *folder, struct toolkit_diagnostics *ret)
+{
+	const struct vec links = broken_links_find(a, folder);
+
+	vec_foreach (const char *, name, &links) {
+		struct reader r = {
+			.a = a, .diagnostics = ret, .document = path_join(a, folder, name)
+		};
+
+		warn(&r, "NotChecked", (struct place){ .path = "" },
+			"is a symbolic link without a target; correct or remove it");
+	}
+}
+
 /* Adds a file, or those below a folder, to a list of struct toolkit_document. */
 static bool path_read(struct arena *a, const char *path, struct vec *files, struct err *err)
 {
@@ -337,8 +357,7 @@ static bool path_read(struct arena *a, const char *path, struct vec *files, stru
 		return false;
 	for (size_t i = 0; i < n; i++) {
 		if (is_folder)
-			found[i].name = arena_printf(
-				a, "%s%s%s", path, str_ends(path, "/") ? "" : "/", found[i].name);
+			found[i].name = path_join(a, path, found[i].name);
 		vec_add(a, files, &found[i]);
 	}
 	return true;
@@ -358,7 +377,8 @@ static void scan_print(const struct toolkit_scan *scan)
 	print_names("names throttling tier: ", &scan->tiers);
 }
 
-static int files_check(struct arena *a, const struct options *o, const struct vec *files)
+static int files_check(
+	struct arena *a, const struct options *o, char **paths, const struct vec *files)
 {
 	struct toolkit_document *documents = arena_alloc(a, (files->n + 1) * sizeof(*documents));
 	struct vec manifests = { 0 };
@@ -373,6 +393,8 @@ static int files_check(struct arena *a, const struct options *o, const struct ve
 		return misuse("check accepts at most 1000 documents");
 	toolkit_check(a, documents, n, &scan);
 	apis = manifests_check(a, &manifests, &scan.diagnostics);
+	for (; *paths; paths++)
+		broken_links_warn(a, *paths, &scan.diagnostics);
 	status = diagnostics_report(a, o, &scan.diagnostics);
 	if (str_eq(o->format, "text"))
 		scan_print(&scan);
@@ -400,7 +422,7 @@ static int check(struct arena *a, int argc, char **argv)
 	for (int i = optind; i < argc; i++)
 		if (!path_read(a, argv[i], &files, &err))
 			unread = fail(status_of(&err), &err);
-	status = files_check(a, &o, &files);
+	status = files_check(a, &o, argv + optind, &files);
 	return unread ? unread : status;
 }
 

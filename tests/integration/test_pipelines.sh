@@ -212,6 +212,14 @@ s/configmapName: store/&, hooks: [hooks]/|HookNotUsed
 END
 }
 
+test_a_link_without_a_target_warns() {
+	repository
+	ln -s gone apis/notes.txt
+	toolkit check apis --strict
+	ln -s gone.yaml apis/shop.yaml
+	fails_with 1 'apis/shop.yaml: warning: is a symbolic link without a target' toolkit check apis --strict
+}
+
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
