@@ -502,19 +502,6 @@ struct contract *toolkit_compile(
 	return ret->errors > 0 ? NULL : checked(&k, emit(&k));
 }
 
-const char *toolkit_wrong_variable(struct arena *a, const struct contract *c,
-	const char *(*get)(const void *self, const char *name), const void *self)
-{
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const char *text = toolkit_contract_text(tmp, c);
-	struct err err = { .msg = "" };
-	struct contract *copy = contract_load(tmp, text, strlen(text), &err);
-
-	if (!copy || contract_override(tmp, copy, &(struct environment){ get, self }, &err))
-		return NULL;
-	return arena_dupn(a, err.msg, strcspn(err.msg, ":"));
-}
-
 char *toolkit_contract_text(struct arena *a, const struct contract *c)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new(); /* the tree is ten times the text */

@@ -215,11 +215,6 @@ void toolkit_check_inputs(
 struct contract *toolkit_compile(struct arena *a, const struct toolkit_inputs *in,
 	struct toolkit_diagnostics *ret) MUST_CHECK;
 
-/* The name of a variable with which no gateway of that contract starts; NULL: there is none. get
- * returns a variable's value, or NULL. */
-const char *toolkit_wrong_variable(struct arena *a, const struct contract *c,
-	const char *(*get)(const void *self, const char *name), const void *self);
-
 /* As it is written: canonical JSON. */
 char *toolkit_contract_text(struct arena *a, const struct contract *c);
 
