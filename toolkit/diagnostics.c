@@ -44,7 +44,8 @@ static void add(struct reader *r, enum toolkit_severity severity, const char *co
 	if (is_known(list, r->document, code, p.path))
 		return;
 	*(severity == TOOLKIT_ERROR ? &list->errors : &list->warnings) += 1;
-	if ((severity == TOOLKIT_ERROR ? list->errors : list->warnings) > TOOLKIT_MAX_DIAGNOSTICS)
+	if ((severity == TOOLKIT_ERROR ? list->errors : list->warnings) > TOOLKIT_MAX_DIAGNOSTICS &&
+		is_reported(r, code))
 		return;
 	(void)vsnprintf(message, sizeof(message), fmt, ap);
 	d = arena_alloc(r->a, sizeof(*d));

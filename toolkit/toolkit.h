@@ -31,7 +31,8 @@ struct yaml_lines;
 enum {
 	TOOLKIT_MAX_DOCUMENTS = 1000,
 	TOOLKIT_MAX_DOCUMENT_BYTES = 10 * 1024 * 1024,
-	TOOLKIT_MAX_DIAGNOSTICS = 200, /* of each severity; further ones are counted, not kept */
+	/* Of each severity. Further ones are only counted, except the first of each code. */
+	TOOLKIT_MAX_DIAGNOSTICS = 200,
 };
 
 /* ---- diagnostics ---- */

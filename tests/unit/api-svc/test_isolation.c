@@ -702,6 +702,20 @@ static void a_secret_that_a_variable_or_another_secret_displaces_is_reported(voi
 	served_says(s, "UnusedFields", "Secret \"later\" replaces");
 }
 
+static void many_warnings_do_not_hide_a_password_in_a_document(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = isolated(a);
+	const char *text = "x-wso2-production-endpoints: {urls: [\"http://b\"], "
+			   "securityConfig: {type: basic, username: u, password: sesame}}";
+
+	for (int i = 0; i < 300; i++)
+		text = arena_printf(a, "x-wso2-unknown%d: 1\n%s", i, text);
+	served_document(s, "v1", text);
+	served_settle(s);
+	served_says(s, "Accepted", "refuses a password in a document");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -737,6 +751,7 @@ int main(void)
 		cmocka_unit_test(only_a_load_balancer_gets_a_traffic_policy),
 		cmocka_unit_test(the_hash_of_a_copy_of_credentials_is_salted),
 		cmocka_unit_test(a_secret_that_a_variable_or_another_secret_displaces_is_reported),
+		cmocka_unit_test(many_warnings_do_not_hide_a_password_in_a_document),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
