@@ -141,6 +141,37 @@ static bool template_shadows(struct arena *a, const char *added, const char *old
 	return wins && !*added && !*old;
 }
 
+/* Whether each fixed segment of `added` is a valid value of the old path's parameter there. */
+static bool template_takes_calls(
+	struct diff *d, const char *added, const char *old, const struct model_operation *op)
+{
+	while (*added && *old) {
+		const size_t n = strcspn(old + 1, "/");
+		const char *name = old[1] == '{' && strcspn(old + 1, "}") == n - 1
+					   ? arena_dupn(d->a, old + 2, n - 2)
+					   : NULL;
+		const char *text = segment_take(d->a, &added);
+
+		old += 1 + n;
+		if (name && !strchr(text, '*') && !path_parameter_may_be(d->old, op, name, text))
+			return false;
+	}
+	return true;
+}
+
+static void takeover_compare(struct diff *d, const struct model_path *old,
+	const struct model_operation *op, const struct model_operation *now)
+{
+	const struct toolkit_diagnostics *found = d->fresh->diagnostics;
+	const size_t before = found->errors + found->warnings;
+
+	operations_compare(d, op, now);
+	if (found->errors + found->warnings > before)
+		warn(d->fresh, "PathShadowed", now->place,
+			"takes calls from %.200s, so it is compared with that operation",
+			old->template);
+}
+
 /* The first matching path decides, also if it lacks the method. */
 static void shadows_compare(struct diff *d, const struct model *fresh, const struct vec *shapes,
 	const struct vec *added, const struct model_path *old, const struct model_operation *op)
@@ -148,12 +179,13 @@ static void shadows_compare(struct diff *d, const struct model *fresh, const str
 	vec_foreach (const struct model_path *, path, added) {
 		const struct model_operation *now;
 
-		if (!template_shadows(d->a, path->template, old->template))
+		if (!template_shadows(d->a, path->template, old->template) ||
+			!template_takes_calls(d, path->template, old->template, op))
 			continue;
 		now = operation_find(
 			fresh, shapes, contract_template_shape(d->a, path->template), op->method);
 		if (now)
-			operations_compare(d, op, now);
+			takeover_compare(d, old, op, now);
 		else
 			refuse(d->fresh, "OperationRemoved", path->place,
 				"hides %s %.200s: calls that match both paths get 405",

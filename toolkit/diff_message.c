@@ -63,6 +63,16 @@ static const char *parameter_encoding(struct arena *a, const struct json *p)
 		json_get(p, "content") != NULL);
 }
 
+static bool flag_is_lost(const struct json *old, const struct json *fresh)
+{
+	static const char *const flags[] = { "allowEmptyValue", "allowReserved" };
+
+	for (size_t i = 0; i < ARRAY_LEN(flags); i++)
+		if (json_get_bool(old, flags[i], false) && !json_get_bool(fresh, flags[i], false))
+			return true;
+	return false;
+}
+
 /* Callers see where a path's parameter stands, not its name. */
 static size_t parameter_position(
 	struct arena *a, const struct model_operation *op, const char *name)
@@ -113,8 +123,9 @@ static void parameter_compare(struct diff *d, const struct model_operation *old,
 {
 	const struct json *before = parameter_find(d->old, old, key);
 	const struct json *now = parameter_find(d->fresh, fresh, key);
-	const struct place p = { .path = arena_printf(d->a, "%s.parameters.%s", fresh->place.path,
-					 json_get_str(now ? now : before, "name")),
+	const char *name = json_get_str(now ? now : before, "name");
+	const struct place p = { .path = arena_printf(
+					 d->a, "%s.parameters.%s", fresh->place.path, name),
 		.at = now,
 		.around = fresh->place.at };
 
@@ -125,7 +136,28 @@ static void parameter_compare(struct diff *d, const struct model_operation *old,
 	else if (before && !str_eq(parameter_encoding(d->a, before), parameter_encoding(d->a, now)))
 		refuse(d->fresh, "EncodingChanged", p,
 			"has another style, explode, collectionFormat or content");
+	else if (before && flag_is_lost(before, now))
+		refuse(d->fresh, "EncodingChanged", p, "has lost allowEmptyValue or allowReserved");
+	else if (str_starts(key, "path ") && !str_eq(json_get_str(before, "name"), name) &&
+		 parameter_position(d->a, old, name) > 0)
+		warn(d->fresh, "BehaviorChanged", p, "stands at another place in the path");
 	carriers_compare(d, before, p, true);
+}
+
+bool path_parameter_may_be(
+	struct reader *r, const struct model_operation *op, const char *name, const char *text)
+{
+	const struct json *p = parameter_find(
+		r, op, arena_printf(r->a, "path %zu", parameter_position(r->a, op, name)));
+	const struct vec parts = parts_of(r, r->swagger2 ? p : json_get(p, "schema"));
+	const char *type = json_str(parts_get(&parts, "type", NULL));
+	const struct json *values = parts_values(r->a, &parts);
+
+	if (str_eq(type, "integer") || str_eq(type, "number"))
+		return text[strspn(text, "0123456789+-.eE")] == '\0';
+	if (str_eq(json_str(parts_get(&parts, "format", NULL)), "uuid"))
+		return strlen(text) == strlen("00000000-0000-0000-0000-000000000000");
+	return !values || !str_eq(type, "string") || diff_list_has(values, json_string(r->a, text));
 }
 
 static void parameter_keys_add(
@@ -157,21 +189,41 @@ static void headers_compare(struct diff *d, const struct json *old, struct place
 	}
 }
 
+/* The response that describes a status: its own, that of its range, or for an error the default. */
+static const struct json *response_find(const struct json *responses, const char *status)
+{
+	const char range[] = { status[0], 'X', 'X', '\0' };
+
+	if (json_get(responses, status))
+		return json_get(responses, status);
+	if (json_get(responses, range))
+		return json_get(responses, range);
+	return status[0] == '4' || status[0] == '5' ? json_get(responses, "default") : NULL;
+}
+
+static void response_compare(
+	struct diff *d, const struct json *old, struct place responses, const char *status)
+{
+	const struct json *before =
+		reference_followed(d->a, d->old->root, response_find(old, status));
+	struct place now = inside(d->fresh, responses, status);
+
+	now.at = response_find(responses.at, status);
+	if (!now.at && status[0] == '2')
+		refuse(d->fresh, "ResponseRemoved", now, "was removed");
+	now.at = reference_followed(d->a, d->fresh->root, now.at);
+	carriers_compare(d, before, now, false);
+	if (now.at)
+		headers_compare(d, json_get(before, "headers"), inside(d->fresh, now, "headers"));
+}
+
 static void responses_compare(struct diff *d, const struct json *old, struct place responses)
 {
-	json_foreach (response, json_is_object(old) ? old : NULL) {
-		struct place now = inside(d->fresh, responses, json_key(response));
-
-		if (!now.at && json_key(response)[0] == '2')
-			refuse(d->fresh, "ResponseRemoved", now, "was removed");
-		now.at = reference_followed(d->a, d->fresh->root, now.at);
-		carriers_compare(d, response, now, false);
-		if (now.at)
-			headers_compare(d,
-				json_get(reference_followed(d->a, d->old->root, response),
-					"headers"),
-				inside(d->fresh, now, "headers"));
-	}
+	json_foreach (v, json_is_object(old) ? old : NULL)
+		response_compare(d, old, responses, json_key(v));
+	json_foreach (v, json_is_object(responses.at) ? responses.at : NULL)
+		if (!json_get(old, json_key(v)))
+			response_compare(d, old, responses, json_key(v));
 }
 
 /* Swagger 2 lists media types at the operation, or else at the root. */

@@ -8,4 +8,8 @@
 void diff_messages(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 
+/* False if the type, format or enum of the parameter rules the text out. */
+bool path_parameter_may_be(
+	struct reader *r, const struct model_operation *op, const char *name, const char *text);
+
 #endif

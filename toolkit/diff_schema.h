@@ -7,23 +7,9 @@
 #ifndef TOOLKIT_DIFF_SCHEMA_H
 #define TOOLKIT_DIFF_SCHEMA_H
 
-#include "toolkit/model.h"
+#include "toolkit/diff_parts.h"
 
-struct diff {
-	struct arena *a;
-	struct reader *old;
-	struct reader *fresh;
-	void *compared; /* a tree of tsearch(3): schemas may refer to themselves */
-};
-
-/* An absent schema allows every value. */
 void diff_schemas(struct diff *d, const struct json *old, struct place fresh, bool is_request);
-
-/* Follows `$ref` and ignores descriptions and examples. */
-bool diff_values_are_equal(const struct diff *d, const struct json *old, const struct json *fresh);
-
-bool diff_list_has(const struct json *list, const struct json *wanted);
-
-void diff_release(struct diff *d);
+void comparison_run(const struct comparison *c);
 
 #endif

@@ -276,12 +276,57 @@ s/200/201/|ResponseRemoved
 s,^paths:,&\n  /orders/new: {post: {}},|OperationRemoved
 s,^paths:,&\n  /{x}/new: {get: {}}\n  /orders/{y}/z: {get: {}},|
 s/    delete:/    options: {}\n&/|SecurityChanged
-s/allOf/additionalProperties: false, &/|ValuesNarrowed
+s/allOf/additionalProperties: false, &/|PropertyRemoved,ValuesNarrowed
 s/version: v1/version: v2/|IdentityChanged
 $ax-wso2-cors: {}|
 s/x-wso2-production-endpoints/x-wso2-sandbox-endpoints/|BackendRemoved
 s/delete: {/&x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}, /|BackendRemoved
 $ax-wso2-transports: [https]|TransportRemoved
+END
+}
+
+test_subtypes_alternatives_and_new_paths_are_compared() {
+	local edit codes
+	repository
+	sed '/^paths:/q' apis/store.yaml | cat - /dev/fd/3 3<<'END' >old.yaml
+  /pets/{id}/{part}:
+    parameters: [{name: id, in: path, schema: {type: integer}}, {name: part, in: path, allowReserved: true}]
+    put:
+      requestBody:
+        content:
+          a/pet: {schema: {$ref: '#/components/schemas/Pet'}}
+          a/closed: {schema: {additionalProperties: false, properties: {age: {}}}}
+          a/pay: {schema: {oneOf: [{properties: {iban: {}}, required: [iban]}, {properties: {card: {}}, required: [card]}]}}
+          a/word: {schema: {anyOf: [{const: x, title: X}, {const: y, title: Y}]}}
+          a/one: {schema: {type: boolean}}
+      responses: {400: {content: {a/error: {schema: {type: object}}}}}
+components:
+  schemas:
+    Pet: {discriminator: {propertyName: kind}}
+    Cat: {allOf: [$ref: '#/components/schemas/Pet', properties: {lives: {type: number}}]}
+END
+	while IFS='|' read -r edit codes; do
+		sed "$edit" old.yaml >new.yaml
+		fails cmp -s old.yaml new.yaml
+		same "$edit [$codes]" "$edit $(toolkit diff old.yaml new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done <<'END'
+s/type: number/type: string/|TypeChanged
+s/Cat:/Kitten:/|TypeChanged
+s/Cat:/Kitten:/; s/propertyName: kind/&, mapping: {Cat: Kitten}/|
+/Cat:/{p; s/Cat/Dog/}|
+s/propertyName: kind/propertyName: type/|ConstraintChanged
+s/properties: {age: {}}/allOf: [&]/|PropertyRemoved
+s/, required: .iban.//|NotCompared
+s/oneOf: ./&{type: string}, /|
+s/{const: x, title: X}, {const: y, title: Y}/{const: y}, {const: x}/|
+s/{type: boolean}/{oneOf: [&, {type: array}]}/|
+s/{type: boolean}/{oneOf: [{type: string}, {type: array}]}/|TypeChanged
+s/400/4XX/|
+s/400/default/; s/type: object/type: string/|TypeChanged
+s/, allowReserved: true//|EncodingChanged
+s,^paths:,&\n  /pets/search/{part}: {get: {}},|
+s,^paths:,&\n  /pets/7/{part}: {get: {}},|OperationRemoved
+s,^paths:,&\n  /pets/7/{part}: {put: {}},|BehaviorChanged,PathShadowed
 END
 }
 

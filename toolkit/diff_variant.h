@@ -1,0 +1,11 @@
+/* The part of `toolkit diff` that compares oneOf, anyOf and the subtypes of a discriminator. */
+#ifndef TOOLKIT_DIFF_VARIANT_H
+#define TOOLKIT_DIFF_VARIANT_H
+
+#include "toolkit/diff_parts.h"
+
+/* Returns false if only the new schema has alternatives: its other keywords are then no measure of
+ * the change. */
+bool variants_compare(const struct comparison *c);
+
+#endif
