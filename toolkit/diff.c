@@ -47,6 +47,9 @@ static void security_compare(
 		refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
 			old->secured ? "other credentials or scopes"
 				     : "credentials now, but needed none before");
+	else if (old->secured && !fresh->secured)
+		warn(d->fresh, "OperationOpened", fresh->place,
+			"needs no credentials any more; check that everybody may call it");
 }
 
 static void backends_compare(
@@ -122,13 +125,18 @@ static const char *segment_take(struct arena *a, const char **template)
 	return pattern;
 }
 
+static bool template_is_rest(const char *template)
+{
+	return str_eq(template, "/*") || str_eq(template, "/**");
+}
+
 /* Some URL matches both, and the first segment that differs is narrower in `added`. */
 static bool template_shadows(struct arena *a, const char *added, const char *old)
 {
 	bool wins = false;
 
 	while (*added && *old) {
-		const bool is_rest = str_eq(old, "/*") || str_eq(old, "/**");
+		const bool is_rest = template_is_rest(old);
 		const char *x = segment_take(a, &added), *y = segment_take(a, &old);
 		const bool is_narrower = fnmatch(y, x, 0) == 0;
 
@@ -138,7 +146,8 @@ static bool template_shadows(struct arena *a, const char *added, const char *old
 			return false;
 		wins = wins || !str_eq(x, y);
 	}
-	return wins && !*added && !*old;
+	/* A wildcard also matches an empty rest. */
+	return !*added && (template_is_rest(old) || (wins && !*old));
 }
 
 /* Whether each fixed segment of `added` is a valid value of the old path's parameter there. */

@@ -232,6 +232,9 @@ test_each_breaking_change_has_its_code() {
 	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
 	sed 's/{get:/{head: {}, get:/' open.yaml >new.yaml
 	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
+	sed 's,/\*:,/more/*:,' open.yaml >rest.yaml
+	cat rest.yaml - <<<'  /more: {post: {}}' >new.yaml
+	fails_with 1 'hides GET /more/*' toolkit diff rest.yaml new.yaml
 	printf 'x-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}\n' | cat apis/store.yaml - >either.yaml
 	sed 's/optional: true/optional: false/' either.yaml >new.yaml
 	fails_with 1 'needs other credentials' toolkit diff either.yaml new.yaml
@@ -246,6 +249,7 @@ s/count:/note: {}, count:/; s/staff:/other: [], staff:/|
 s,/store,/shop,|BasePathChanged
 s/security: true/security: false/|SecurityChanged
 s/write/admin/|SecurityChanged
+s/security: .key: .../x-wso2-disable-security: true/|OperationOpened
 s/in: query/&, required: true/|NowRequired
 s/allOf/required: [count], &/|NowRequired
 s/, safe//|ValuesNarrowed
