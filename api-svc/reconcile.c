@@ -183,7 +183,7 @@ static const struct condition *hindrance(const struct plan *p, const struct inpu
 {
 	static const char *const types[] = { COND_EXPOSED, COND_CERTIFICATES_VALID,
 		COND_POLICIES_RESOLVED, COND_KEYS_AVAILABLE, COND_BACKENDS_READY,
-		COND_CONFIGURATION_VALID };
+		COND_CONFIGURATION_VALID, COND_REPLICAS_AVAILABLE };
 
 	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
 		const struct condition *c = plan_condition_get(p, types[i]);

@@ -289,6 +289,8 @@ void rollout_judge(struct plan *p, const struct inputs *in)
 		judge_deployment(p, in);
 	if (str_eq(plan_condition_get(p, COND_PROGRAMMED)->reason, REASON_PROGRESSING))
 		plan_revisit(p, PLAN_POLL_S);
+	if (wanted(p))
+		deployment_report_replicas(p, in->api.replicas);
 	if (!expose_judge(p, in))
 		judge_service(p, in);
 }

@@ -103,6 +103,7 @@ static void add_remarks(struct cli *cli, struct table *t, const struct json *api
 		const char *title;
 	} remarks[] = {
 		{ COND_BACKENDS_READY, "False", "backends" },
+		{ COND_REPLICAS_AVAILABLE, "False", "replicas" },
 		{ COND_KEYS_AVAILABLE, "False", "keys" },
 		{ COND_CERTIFICATES_VALID, "False", "certificates" },
 		{ COND_POLICIES_RESOLVED, "False", "policies" },

@@ -178,6 +178,7 @@ static void run(struct plan *p, const struct target_endpoint *te, const struct c
 
 	plan_apply(p, deployment, 0);
 	program(p, deployment);
+	deployment_report_replicas(p, te->min_replicas);
 	plan_apply(p, backend_service(p->arena, &b), 0);
 	plan_apply(p, backend_hpa(p->arena, &b), 0);
 }
@@ -351,6 +352,7 @@ bool endpoint_reconcile(const struct world *w, struct plan *p, struct err *err)
 	decide(p, &te, &f);
 	plan_summarize(p, required);
 	plan_qualify_ready(p, plan_condition_get(p, COND_BACKENDS_READY));
+	plan_qualify_ready(p, plan_condition_get(p, COND_REPLICAS_AVAILABLE));
 	former_tell(p);
 	plan_announce(p, told);
 	tell_others(p);

@@ -216,9 +216,9 @@ bool deployment_report(struct plan *p)
 {
 	const struct world *w = p->world;
 	const struct failure f = deployment_failure(w);
-	const bool is_late =
-		str_eq(json_get_str(status_condition(live_deployment(w), "Progressing"), "reason"),
-			"ProgressDeadlineExceeded");
+	const char *progress =
+		json_get_str(status_condition(live_deployment(w), "Progressing"), "reason");
+	const bool is_late = str_eq(progress, "ProgressDeadlineExceeded");
 
 	if (str_eq(child_state(p->arena, KIND_DEPLOYMENT, live_deployment(w)),
 		    REASON_SCALED_TO_ZERO)) {
@@ -229,6 +229,12 @@ bool deployment_report(struct plan *p)
 	}
 	if (deployment_lacks_pods(w))
 		plan_revisit(p, PLAN_POLL_S);
+	if (str_eq(progress, "DeploymentPaused")) {
+		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
+			"the Deployment is paused; continue with kubectl rollout resume deployment -n %s %s",
+			w->root_ref.ns, w->root_ref.name);
+		return true;
+	}
 	if (!f.reason)
 		return old_pods_report(p);
 	if (str_eq(f.reason, REASON_POD_REFUSED))
@@ -237,6 +243,26 @@ bool deployment_report(struct plan *p)
 	plan_condition(p, COND_PROGRAMMED, "False", is_late ? REASON_UNAVAILABLE : f.reason, "%s",
 		f.message);
 	return true;
+}
+
+void deployment_report_replicas(struct plan *p, int64_t minimum)
+{
+	const struct world *w = p->world;
+	const struct json *d = live_deployment(w);
+	const int64_t available = json_get_int(json_get(d, "status"), "availableReplicas", 0);
+	const char *refusal = json_get_str(status_condition(d, "ReplicaFailure"), "message");
+
+	if (available >= minimum || !str_eq(child_state(p->arena, KIND_DEPLOYMENT, d), "Available"))
+		return;
+	plan_condition(p, COND_REPLICAS_AVAILABLE, "False", REASON_TOO_FEW_REPLICAS,
+		"%lld of at least %lld pods are available; %s", (long long)available,
+		(long long)minimum,
+		refusal ? failure_of_refused_pod(p->arena, refusal, w->root_ref.name)
+			: arena_printf(p->arena, "see kubectl describe pod -n %s -l %s",
+				  w->root_ref.ns, pods_selector(w)));
+	plan_revisit(p, PLAN_POLL_S);
+	if (refusal)
+		retry_refused_pod(p);
 }
 
 void deployment_drop(struct arena *a, struct json *spec, const char *member)

@@ -2,6 +2,8 @@
 #ifndef LIB_PLAN_DEPLOYMENT_H
 #define LIB_PLAN_DEPLOYMENT_H
 
+#include <stdint.h>
+
 #include "lib/plan/failure.h"
 
 struct needs;
@@ -17,6 +19,10 @@ struct failure deployment_failure(const struct world *w);
  * failed or old pods still get new connections, and condition Programmed says so. Call after the
  * Deployment is in the plan. */
 bool deployment_report(struct plan *p);
+
+/* ReplicasAvailable is False while a rolled-out Deployment has fewer pods than the minimum. The
+ * autoscaler adds them some seconds after the minimum is raised. */
+void deployment_report_replicas(struct plan *p, int64_t minimum);
 
 /* Removes that member from each container of a Deployment's spec.
  */

@@ -22,7 +22,8 @@
 #define COND_DOCUMENT_WARNINGS                                                                     \
 	"DocumentWarnings" /* the gateway does something else than a document seems to ask; the    \
 			      reason is the warning's code; never part of Ready */
-#define COND_BACKENDS_READY "BackendsReady"   /* False or absent; never part of Ready */
+#define COND_BACKENDS_READY "BackendsReady"	    /* False or absent; never part of Ready */
+#define COND_REPLICAS_AVAILABLE "ReplicasAvailable" /* False or absent; never part of Ready */
 #define COND_KEYS_AVAILABLE "KeysAvailable"   /* of issuers with a jwksURL; never part of Ready */
 #define COND_KEY_COMPROMISED "KeyCompromised" /* True or absent; never part of Ready */
 #define COND_ROLLED_BACK "RolledBack"	      /* True or absent; never part of Ready */
@@ -68,6 +69,7 @@
 #define REASON_PROGRESSING "Progressing"
 #define REASON_UNAVAILABLE "Unavailable"
 #define REASON_POD_REFUSED "PodRefused"
+#define REASON_TOO_FEW_REPLICAS "TooFewReplicas"
 #define REASON_UNSCHEDULABLE "Unschedulable"
 #define REASON_IMAGE_PULL_FAILED "ImagePullFailed"
 #define REASON_PRIVATE_KEY_IS_PUBLIC "PrivateKeyIsPublic"

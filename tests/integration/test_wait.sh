@@ -74,6 +74,13 @@ test_2_no_edit_is_missed_that_the_operator_has_not_seen() {
 	eventually becomes_ready
 }
 
+test_2a_more_replicas_are_awaited() {
+	object TargetEndpoint products '{port: 80, deploy: {dockerImage: "products:2", minReplicas: 3}}'
+	eventually reports 'timeout TooFewReplicas: TargetEndpoint "default/products": 1 of at least 3*'
+	object TargetEndpoint products '{port: 80, deploy: {dockerImage: "products:2"}}'
+	eventually becomes_ready
+}
+
 test_3_a_broken_security_is_refused_with_its_own_message() {
 	users other=x
 	eventually reports 'refused InvalidSecret: Security "default/staff": *password*'
@@ -161,6 +168,7 @@ test_6_flags_that_do_not_fit_are_refused() {
 }
 
 test_7_an_update_and_a_deletion_are_awaited() {
+	k patch deployment store --subresource=status --type=merge -p '{"status": {"replicas": 2, "updatedReplicas": 2, "readyReplicas": 2, "availableReplicas": 2}}'
 	same 'ready configured' "$(apictl update api store --replicas=2 --wait --timeout=120 -o json | jq -r '.state, .changes[].action' | xargs)"
 	same 2 "$(k get api store -o 'jsonpath={.status.replicas}')"
 	fails apictl delete api store --wait --timeout=0 2>"$TMP/said"

@@ -154,6 +154,21 @@ static void rollout_begins(struct sim *s, struct task *t)
 	later(s, soon(s, 200, 4000), rollout_ends, t->ref, t->uid, t->number);
 }
 
+/* There is no load, so an autoscaler only enforces its minimum. */
+static void autoscaler_scales(struct sim *s, struct task *t)
+{
+	const struct json *spec = json_get(store_get(&s->store, t->ref), "spec");
+	const struct ref target = { KIND_DEPLOYMENT, t->ref.ns,
+		json_get_str(json_get(spec, "scaleTargetRef"), "name") };
+	const int64_t minimum = json_get_int(spec, "minReplicas", 1);
+	struct json *d = target.name ? json_dup(s->arena, store_get(&s->store, target)) : NULL;
+
+	if (!d || json_get_int(json_get(d, "spec"), "replicas", 1) >= minimum)
+		return;
+	json_set_int(s->arena, json_sub(s->arena, d, "spec"), "replicas", minimum);
+	store_update(&s->store, target, d, controller);
+}
+
 /* ---- Services ---- */
 
 static void address_is_given(struct sim *s, struct task *t)
@@ -243,6 +258,13 @@ void controllers_see(struct sim *s, const struct change *c)
 		later(s, soon(s, 5, 1500), pod_begins, c->ref, uid, 0);
 	if (c->ref.kind == KIND_DEPLOYMENT && is_new_generation(c))
 		later(s, soon(s, 5, 300), rollout_begins, c->ref, uid, meta_generation(c->after));
+	if (c->ref.kind == KIND_HPA)
+		later(s, soon(s, 5, 15000), autoscaler_scales, c->ref, uid, 0);
+	if (c->ref.kind == KIND_DEPLOYMENT && !c->before)
+		later(s, soon(s, 5, 15000), autoscaler_scales,
+			(struct ref){ KIND_HPA, c->ref.ns,
+				arena_printf(s->arena, "%s-hpa", c->ref.name) },
+			NULL, 0);
 	if (c->ref.kind == KIND_SERVICE && str_eq(type, "LoadBalancer") && !c->before)
 		later(s, soon(s, 50, 2000), address_is_given, c->ref, uid, 0);
 }

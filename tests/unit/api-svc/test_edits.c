@@ -376,6 +376,41 @@ static void no_pod_joins_a_service_that_has_the_name_of_the_api(void **state UNU
 	assert_null(served_template(s));
 }
 
+static void more_replicas_are_awaited_beside_ready(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	served_spec(s, "{'replicas':4}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "Reconciling", "True TooFewReplicas: 1 of at least 4 pods");
+	served_put(s, "Deployment", "store",
+		"'status':{'conditions':[{'type':'Progressing','reason':'NewReplicaSetAvailable'},"
+		"{'type':'ReplicaFailure','message':'exceeded quota: q'}]}");
+	s->memory.now_ms += 301000;
+	served_reconcile(s);
+	served_says(s, "Stalled", "exceeded quota: q");
+	served_put(s, "Deployment", "store",
+		"'status':{'replicas':4,'updatedReplicas':4,'availableReplicas':4}");
+	served_reconcile(s);
+	served_says(s, "Stalled", "absent");
+	served_says(s, "Reconciling", "absent");
+}
+
+static void a_paused_deployment_is_named_as_the_cause(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	served_put(s, "Deployment", "store",
+		"'status':{'conditions':[{'type':'Progressing','reason':'DeploymentPaused'}]}");
+	served_reconcile(s);
+	served_says(s, "Ready", "kubectl rollout resume");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -394,6 +429,8 @@ int main(void)
 		cmocka_unit_test(a_promoted_image_has_the_title_and_version_of_its_document),
 		cmocka_unit_test(mounts_that_are_refused_stall_the_api),
 		cmocka_unit_test(no_pod_joins_a_service_that_has_the_name_of_the_api),
+		cmocka_unit_test(more_replicas_are_awaited_beside_ready),
+		cmocka_unit_test(a_paused_deployment_is_named_as_the_cause),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
