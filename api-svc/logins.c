@@ -130,8 +130,39 @@ static void secret_note_unused(struct inputs *in, const char *name, const struct
 			winner, name);
 }
 
+/* A mount or "$(NAME)" may supply a password that is not known here. */
+static bool variables_are_known(const struct inputs *in)
+{
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		if (!m->path && !m->kaniko)
+			return false;
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (strstr(e->value, "$("))
+			return false;
+	return true;
+}
+
+static void endpoint_note_login(struct inputs *in, const struct contract_endpoint *e)
+{
+	const char *secret = endpoint_secret(in, e);
+	struct login login;
+	struct err err;
+
+	if (secret && login_of(in, secret, &login, &err) &&
+		(e->password || (e->username && !str_eq(e->username, login.username))))
+		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
+			"Secret \"%s\" replaces the user name or password that a document or variable sets for endpoint %.100s; remove one of them",
+			secret, e->name);
+	else if (!secret && e->username && !e->password && variables_are_known(in))
+		finding_add(&in->findings, FINDING_ADJUSTED, "spec.backendSecrets",
+			"endpoint %.100s has a user name but no password, so an empty one is sent; add a Secret for it",
+			e->name);
+}
+
 void logins_note_unused(struct inputs *in, const struct contract *contract)
 {
 	vec_foreach (const char *, name, &in->api.backend_secrets)
 		secret_note_unused(in, name, contract);
+	for (size_t i = 0; i < contract->n_endpoints; i++)
+		endpoint_note_login(in, &contract->endpoints[i]);
 }

@@ -716,6 +716,19 @@ static void many_warnings_do_not_hide_a_password_in_a_document(void **state UNUS
 	served_says(s, "Accepted", "refuses a password in a document");
 }
 
+static void a_user_name_that_is_replaced_or_lacks_its_password_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	set_variable(s, "t_v1_prod_basic_username=other");
+	served_says(s, "UnusedFields", "user name but no password");
+	use_login(s, "store", "http://products", "x");
+	served_says(s, "UnusedFields", "replaces the user name or password");
+	set_variable(s, "t_v1_prod_basic_username=x");
+	served_says(s, "UnusedFields", "absent");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -752,6 +765,7 @@ int main(void)
 		cmocka_unit_test(the_hash_of_a_copy_of_credentials_is_salted),
 		cmocka_unit_test(a_secret_that_a_variable_or_another_secret_displaces_is_reported),
 		cmocka_unit_test(many_warnings_do_not_hide_a_password_in_a_document),
+		cmocka_unit_test(a_user_name_that_is_replaced_or_lacks_its_password_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
