@@ -28,14 +28,18 @@ static const struct json *clients_secret(const struct inputs *in)
 
 static const char *clients_problem(const struct inputs *in, const char *mode, const char *effect)
 {
+	if (in->damaged_authority)
+		return arena_printf(in->arena,
+			"Secret \"" CLIENT_TRUST_SECRET
+			"\" has a damaged certificate in entry %.100s, so new pods do not start; correct or remove that entry",
+			in->damaged_authority);
 	return arena_printf(in->arena,
 		"x-wso2-mutual-ssl is %s, but Secret \"" CLIENT_TRUST_SECRET
 		"\" %s, so %s; create it: "
 		"kubectl create secret generic " CLIENT_TRUST_SECRET " -n %s --from-file=ca.crt",
 		mode,
-		clients_secret(in)
-			? "has no entry *.crt or *.pem with a PEM certificate, or a damaged one"
-			: "is missing",
+		clients_secret(in) ? "has no entry *.crt or *.pem with a PEM certificate"
+				   : "is missing",
 		effect, in->ns);
 }
 
@@ -59,13 +63,12 @@ static bool entry_read(struct inputs *in, const char *key)
 
 void clients_read(struct inputs *in)
 {
-	bool are_intact = true;
-
 	if (!in->scan.asks_for_client_certificates)
 		return;
 	json_foreach (file, json_get(clients_secret(in), "data"))
-		are_intact = entry_read(in, json_key(file)) && are_intact;
-	if (!are_intact)
+		if (!entry_read(in, json_key(file)))
+			in->damaged_authority = json_key(file);
+	if (in->damaged_authority)
 		in->client_authorities.n = 0;
 	if (in->client_authorities.n == 0 && !clients_are_mandatory(in))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.definition", "%s",

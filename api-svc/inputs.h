@@ -80,6 +80,7 @@ struct inputs {
 	struct toolkit_certificate *certificates;
 	size_t n_certificates;
 	struct vec client_authorities;	  /* const char *: PEM, of Secret gateway-clients */
+	const char *damaged_authority;	  /* an entry of that Secret; NULL: none */
 	const char *tls_certificate;	  /* PEM, of spec.tlsSecretName */
 	struct toolkit_document *scripts; /* hooks that documents may name */
 	size_t n_scripts;
