@@ -373,6 +373,21 @@ static bool get_token(struct fixture *f, const char *amazon, const char *credent
 	return ecr_token_get(f->arena, &place, &key, ret, err);
 }
 
+/* moto loads its ECR service at the first request, which a busy machine stretches beyond the
+ * timeout of one attempt. */
+static bool await_token(struct fixture *f, const char *amazon, const char *credentials,
+	struct ecr_token *ret, struct err *err)
+{
+	for (int i = 0; i < 40; i++) {
+		*err = (struct err){ .code = ERR_NONE };
+		if (get_token(f, amazon, credentials, ret, err))
+			return true;
+		if (err->code != ERR_UNAVAILABLE && err->code != ERR_TIMEOUT)
+			break;
+	}
+	return false;
+}
+
 static void amazons_token_opens_its_registry(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -393,7 +408,7 @@ static void amazons_token_opens_its_registry(void **state)
 	amazon = run_amazon(&f);
 	credentials = make_user(&f, amazon);
 
-	if (!get_token(&f, amazon, credentials, &token, &err))
+	if (!await_token(&f, amazon, credentials, &token, &err))
 		fail_msg("%s", err.msg);
 	assert_true(token.expires_at > 0);
 	assert_true(look(
@@ -404,11 +419,11 @@ static void amazons_token_opens_its_registry(void **state)
 	assert_false(answer.present);
 
 	/* The signature is what counts. */
-	assert_false(get_token(&f, amazon, arena_printf(a, "%sX", credentials), &token, &err));
+	assert_false(await_token(&f, amazon, arena_printf(a, "%sX", credentials), &token, &err));
 	assert_int_equal(err.code, ERR_DENIED);
 	assert_non_null(strstr(err.msg, "Amazon refuses access key \"AKIA"));
 	assert_null(strstr(err.msg, strrchr(credentials, ' ') + 1));
-	assert_false(get_token(&f, amazon,
+	assert_false(await_token(&f, amazon,
 		"aws_access_key_id=AKIAUNKNOWN\naws_secret_access_key=x\n", &token, &err));
 	assert_int_equal(err.code, ERR_DENIED);
 	stop(&f);
@@ -425,10 +440,10 @@ static void a_temporary_key_brings_its_session(void **state)
 	struct ecr_token token;
 
 	(void)state;
-	if (!get_token(&f, amazon, credentials, &token, &err))
+	if (!await_token(&f, amazon, credentials, &token, &err))
 		fail_msg("%s", err.msg);
 	assert_string_equal(token.password, ECR_PASSWORD);
-	assert_false(get_token(&f, amazon, arena_printf(a, "%sX", credentials), &token, &err));
+	assert_false(await_token(&f, amazon, arena_printf(a, "%sX", credentials), &token, &err));
 	assert_int_equal(err.code, ERR_DENIED);
 	stop(&f);
 }
