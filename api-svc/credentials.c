@@ -5,13 +5,10 @@
 #include "api-svc/pod.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
-#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
-
-#define ANNOTATION_KEY_CLAIMS "apim.wso2.com/key-claims"
 
 /* The Security that a recorded child is a copy of; NULL: it is something else. */
 static const char *copied(const struct world *w, const struct json *child)
@@ -103,33 +100,6 @@ void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	}
 }
 
-/* The claims of API keys are in the mounted file, too. But a change of them must not be Ready
- * before it is in force, so it replaces the pods. NULL: all are the defaults. */
-static const char *key_claims_hash(const struct inputs *in, const struct vec *used)
-{
-	struct arena *a = in->arena;
-	struct json *claims = json_array(a);
-
-	vec_foreach (const char *, security, used) {
-		const struct json *secret = world_get(
-			in->world, KIND_SECRET, in->ns, security_policy_name(a, security));
-		struct security_policy policy;
-		struct err ignored;
-		size_t n = 0;
-		const char *text = data_entry(a, secret, SECURITY_POLICY_KEY, &n);
-
-		if (!text || !security_policy_read(a, text, n, &policy, &ignored) ||
-			policy.type != SECURITY_APIKEY)
-			continue;
-		vec_foreach (const struct security_policy_entry *, e, &policy.entries)
-			if (e->issuer || e->audience || e->validate_allowed_apis)
-				json_add(
-					claims, json_format(a, "[%s,%s,%s,%b]", security, e->issuer,
-							e->audience, e->validate_allowed_apis));
-	}
-	return json_len(claims) > 0 ? json_sha256(a, claims) : NULL;
-}
-
 /* The gateway reads them again when they change: Kubernetes renews mounted Secrets in place. */
 void credentials_fill(const struct inputs *in, struct pod *pod)
 {
@@ -137,7 +107,6 @@ void credentials_fill(const struct inputs *in, struct pod *pod)
 	struct arena *a = in->arena;
 	struct json *sources = json_array(a);
 
-	json_set_str(a, pod->annotations, ANNOTATION_KEY_CLAIMS, key_claims_hash(in, &used));
 	vec_foreach (const char *, security, &used)
 		json_add(sources,
 			json_format(a, "{'secret':{'name':%s,'items':[{'key':%s,'path':%s}]}}",

@@ -96,24 +96,13 @@ static void copy(struct plan *p, const struct inputs *in, const struct conf_moun
 }
 
 /* A ConfigMap with one mount as a folder and another as a variable is copied once. */
-static bool is_planned(const struct plan *p, enum kind kind, const char *name)
-{
-	vec_foreach (const struct plan_apply *, x, &p->applies) {
-		struct ref ref = ref_of(x->body);
-
-		if (ref.kind == kind && str_eq(ref.name, name))
-			return true;
-	}
-	return false;
-}
-
 void mounts_apply(struct plan *p, const struct inputs *in)
 {
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts) {
 		const char *name = conf_mount_name(p->arena, m, in->name);
 		struct child c;
 
-		if (m->copied && !is_planned(p, m->mounted_as, name) &&
+		if (m->copied && !plan_apply_find(p, m->mounted_as, name) &&
 			(inputs_are_valid(in) || world_child(p->world, m->mounted_as, name, &c)))
 			copy(p, in, m);
 	}
@@ -132,7 +121,7 @@ void mounts_finish(struct plan *p, const struct inputs *in, bool rolled_out)
 		const char *name = json_get_str(c, "name");
 
 		if ((kind == KIND_CONFIG_MAP || kind == KIND_SECRET) && name &&
-			str_starts(name, prefix) && !is_planned(p, kind, name))
+			str_starts(name, prefix) && !plan_apply_find(p, kind, name))
 			plan_delete(p, (struct ref){ kind, in->ns, name }, NULL);
 	}
 }

@@ -29,6 +29,7 @@
 #include "api-svc/targets.h"
 #include "api-svc/tiers.h"
 #include "api-svc/transitions.h"
+#include "api-svc/volumes.h"
 #include "api-svc/warnings.h"
 #include "api-svc/workload.h"
 #include "lib/base/arena.h"
@@ -90,6 +91,7 @@ static const struct aspect aspects[] = {
 	{ .need = rollout_need, .judge = rollout_judge },
 	{ .need = expose_need },
 	{ .apply = firewall_apply },
+	{ .need = volumes_need, .finish = volumes_record },
 };
 /* clang-format on */
 

@@ -184,10 +184,16 @@ void rollout_apply(
 /* What this plan wants the Deployment to be; NULL if it says nothing about it. */
 static const char *wanted(const struct plan *p)
 {
-	vec_foreach (const struct plan_apply *, x, &p->applies)
-		if (str_eq(json_get_str(x->body, "kind"), "Deployment"))
-			return meta_annotation(x->body, ANNOTATION_SPEC);
-	return NULL;
+	const struct plan_apply *x = plan_apply_find(p, KIND_DEPLOYMENT, p->world->root_ref.name);
+
+	return x ? meta_annotation(x->body, ANNOTATION_SPEC) : NULL;
+}
+
+bool rollout_is_starting(const struct plan *p)
+{
+	const char *want = wanted(p);
+
+	return want && !str_eq(want, meta_annotation(live(p, KIND_DEPLOYMENT), ANNOTATION_SPEC));
 }
 
 /* The launcher exits with this code for nothing else, and no retry helps. */
@@ -208,7 +214,7 @@ static void judge_deployment(struct plan *p, const struct inputs *in)
 	if (!d && !want)
 		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_NOT_STARTED,
 			"no gateway was started yet");
-	else if (!d || (want && !str_eq(want, meta_annotation(d, ANNOTATION_SPEC))))
+	else if (!d || rollout_is_starting(p))
 		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
 			"the gateway's Deployment is being rolled out");
 	else if (str_eq(state, REASON_SCALED_TO_ZERO) && in->api.replicas == 0)

@@ -26,6 +26,9 @@ void rollout_need(const struct inputs *in, struct needs *n);
 void rollout_apply(
 	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod);
 
+/* The plan changes the spec of the Deployment. */
+bool rollout_is_starting(const struct plan *p);
+
 /* Conditions Programmed and Exposed and status.endpoint, from the live objects. Call after
  * rollout_apply if that is called at all. */
 void rollout_judge(struct plan *p, const struct inputs *in);

@@ -403,6 +403,18 @@ spec:
                   x-kubernetes-list-type: atomic
                   items:
                     type: string
+                volumes:
+                  type: object
+                  description: The Secrets and ConfigMaps that the gateway's pods mount.
+                  properties:
+                    hashes:
+                      type: object
+                      description: A salted hash of the contents of each.
+                      additionalProperties:
+                        type: string
+                    changedAt:
+                      type: string
+                      description: When contents changed. Present while a pod may still have the old ones.
                 history:
                   type: array
                   description: The last ten images that were rolled out, the newest first.

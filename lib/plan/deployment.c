@@ -65,6 +65,29 @@ static const char *new_pods_selector(const struct world *w)
 		    : NULL;
 }
 
+void deployment_need_all_pods(const struct world *w, struct needs *n)
+{
+	if (live_deployment(w))
+		need_recent_list(n, KIND_POD, w->root_ref.ns, pods_selector(w), NULL);
+}
+
+bool deployment_pods_are_newer(const struct world *w, int64_t than_s)
+{
+	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
+	int64_t created_s;
+
+	if (!pods)
+		return false;
+	vec_foreach (const struct object *, pod, &pods->items)
+		if (!meta_deleting(pod->json) &&
+			clock_parse(json_str(json_path(
+					    pod->json, "metadata", "creationTimestamp", NULL)),
+				&created_s) &&
+			created_s <= than_s)
+			return false;
+	return true;
+}
+
 /* ---- pods of the previous rollout ---- */
 
 /* A Deployment's status does not count terminating pods. The root's status shows whether an earlier
@@ -128,7 +151,8 @@ static bool old_pods_report(struct plan *p)
 
 	if (deleted_s == 0)
 		return false;
-	p->draining = true;
+	plan_settling(p, REASON_DRAINING,
+		"pods of the previous rollout still answer on open connections; waiting for them to stop");
 	plan_revisit(p, DRAIN_POLL_S);
 	if (p->world->now_s >= deleted_s + UNROUTED_S)
 		return false;
@@ -166,7 +190,7 @@ void deployment_need_pods(const struct world *w, struct needs *n)
 	int64_t created_s;
 
 	if (deployment_may_drain(w))
-		need_recent_list(n, KIND_POD, w->root_ref.ns, pods_selector(w), NULL);
+		deployment_need_all_pods(w, n);
 	if (!deployment_lacks_pods(w) || !new_pods_selector(w))
 		return;
 	need_recent_list(n, KIND_POD, w->root_ref.ns, new_pods_selector(w), NULL);

@@ -106,6 +106,17 @@ void plan_apply_secret(struct plan *p, struct json *body, const struct json *sou
 	((struct plan_apply *)p->applies.at[p->applies.n - 1])->salt = meta_uid(source);
 }
 
+const struct plan_apply *plan_apply_find(const struct plan *p, enum kind kind, const char *name)
+{
+	vec_foreach (const struct plan_apply *, x, &p->applies) {
+		const struct ref ref = ref_of(x->body);
+
+		if (ref.kind == kind && str_eq(ref.name, name))
+			return x;
+	}
+	return NULL;
+}
+
 void plan_delete(struct plan *p, struct ref ref, const char *uid)
 {
 	struct plan_delete *d = arena_alloc(p->arena, sizeof(*d));
@@ -305,6 +316,12 @@ static int64_t condition_grace_s(const struct world *w, const struct condition *
 	return (failing_s > reconciling_s ? failing_s : reconciling_s) + PLAN_LATE_S - w->now_s;
 }
 
+void plan_settling(struct plan *p, const char *reason, const char *message)
+{
+	if (!p->settling.type)
+		p->settling = (struct condition){ COND_RECONCILING, "True", reason, message };
+}
+
 void plan_summarize(struct plan *p, const char *const *required)
 {
 	const struct condition *first = NULL;
@@ -325,9 +342,8 @@ void plan_summarize(struct plan *p, const char *const *required)
 	remove_condition(p, COND_STALLED);
 	if (!first) {
 		set_condition(p, (struct condition){ COND_READY, "True", "Ready", "" });
-		if (p->draining)
-			plan_condition(p, COND_RECONCILING, "True", REASON_DRAINING,
-				"pods of the previous rollout still answer on open connections; waiting for them to stop");
+		if (p->settling.type)
+			set_condition(p, p->settling);
 		return;
 	}
 	waits = waits || str_eq(first->status, "Unknown");

@@ -84,9 +84,9 @@ struct plan {
 	int64_t revisit_s;  /* the same, without making the object Reconciling */
 	bool retrying;	    /* somebody tries again by itself: what is not Ready is Reconciling, not
 			       Stalled */
-	bool draining;	    /* old pods still answer: what is Ready is Reconciling, too */
-	const char *traceparent; /* of messages; at first that of the world */
-	bool keep_status;	 /* do not write status: another service owns it */
+	struct condition settling; /* see plan_settling; type NULL: none */
+	const char *traceparent;   /* of messages; at first that of the world */
+	bool keep_status;	   /* do not write status: another service owns it */
 };
 
 struct plan *plan_new(struct arena *a, const struct world *w);
@@ -100,6 +100,9 @@ void plan_apply(struct plan *p, struct json *body, unsigned int flags);
  * the hash is salted with the source's uid, which they cannot read. source may be NULL. */
 void plan_apply_secret(struct plan *p, struct json *body, const struct json *source);
 void plan_delete(struct plan *p, struct ref ref, const char *uid);
+
+/* NULL: the plan does not apply that object. */
+const struct plan_apply *plan_apply_find(const struct plan *p, enum kind kind, const char *name);
 
 /* Sets or replaces a condition. The summary Ready, Reconciling and Stalled are computed
  * (plan_summarize). */
@@ -139,6 +142,10 @@ enum {
 	PLAN_POLL_S = 5, /* for states that the watcher does not see: pods, quotas, registries */
 	PLAN_LATE_S = 300,
 };
+
+/* The former state may still answer, and time alone ends that: a root that is Ready is Reconciling,
+ * too. The first call counts. */
+void plan_settling(struct plan *p, const char *reason, const char *message);
 
 /* The root exists, and this service writes its status. */
 bool plan_has_status(const struct plan *p);

@@ -114,33 +114,6 @@ static void a_key_that_cannot_sign_backend_jwts_is_refused(void **state UNUSED)
 	served_says(s, "Ready", "True");
 }
 
-static const struct json *pods_for_keys(
-	struct served *s, const char *audience, const char *password)
-{
-	struct arena *a = s->arena;
-	const char *text = json_text(a,
-		json_format(a,
-			"{'type':%s,'entries':[{'audience':%s,'key':'00','username':'u','password':%s}]}",
-			security_type_name(SECURITY_APIKEY), audience, password));
-
-	put_entry(s, "keys-security", SECURITY_POLICY_KEY, base64_encode(a, text, strlen(text)));
-	served_says(s, "Ready", "True");
-	return json_dup(a, served_template(s));
-}
-
-static void a_new_audience_of_api_keys_replaces_the_pods_and_a_password_does_not(
-	void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct served *s = served_new(a);
-	const struct json *first;
-
-	served_document(s, "v1", "security: [keys: []]");
-	first = pods_for_keys(s, "one", "a");
-	assert_true(json_equal(first, pods_for_keys(s, "one", "b")));
-	assert_false(json_equal(first, pods_for_keys(s, "two", "b")));
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -149,8 +122,6 @@ int main(void)
 		cmocka_unit_test(an_expired_authority_of_clients_stalls_the_api),
 		cmocka_unit_test(an_issuer_needs_one_certificate_that_is_valid_already),
 		cmocka_unit_test(a_key_that_cannot_sign_backend_jwts_is_refused),
-		cmocka_unit_test(
-			a_new_audience_of_api_keys_replaces_the_pods_and_a_password_does_not),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
