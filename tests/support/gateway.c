@@ -157,7 +157,7 @@ char *test_key_pem(struct arena *a, struct evp_pkey_st *key)
 	return pem;
 }
 
-char *test_key_private_base64(struct arena *a, struct evp_pkey_st *key)
+char *test_key_private_pem(struct arena *a, struct evp_pkey_st *key)
 {
 	BIO *b = BIO_new(BIO_s_mem());
 	char *at = NULL, *text;
@@ -165,9 +165,16 @@ char *test_key_private_base64(struct arena *a, struct evp_pkey_st *key)
 
 	assert_int_equal(PEM_write_bio_PrivateKey(b, key, NULL, NULL, 0, NULL, NULL), 1);
 	n = BIO_get_mem_data(b, &at);
-	text = base64_encode(a, at, (size_t)n);
+	text = arena_dupn(a, at, (size_t)n);
 	BIO_free(b);
 	return text;
+}
+
+char *test_key_private_base64(struct arena *a, struct evp_pkey_st *key)
+{
+	const char *pem = test_key_private_pem(a, key);
+
+	return base64_encode(a, pem, strlen(pem));
 }
 
 char *test_key_json(struct arena *a, struct evp_pkey_st *key, int64_t not_before, int64_t not_after)

@@ -15,6 +15,7 @@ struct evp_pkey_st;
 /* A 2048-bit RSA key made once per program and number; freed at exit. */
 struct evp_pkey_st *test_key(size_t number);
 char *test_key_pem(struct arena *a, struct evp_pkey_st *key);
+char *test_key_private_pem(struct arena *a, struct evp_pkey_st *key);
 char *test_key_private_base64(struct arena *a, struct evp_pkey_st *key); /* of its PEM */
 char *test_key_json(
 	struct arena *a, struct evp_pkey_st *key, int64_t not_before, int64_t not_after);

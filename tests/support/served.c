@@ -141,3 +141,34 @@ void served_says(struct served *s, const char *type, const char *text)
 	if (!strstr(found, text))
 		fail_msg("%s is \"%s\", expected \"%s\"", type, found, text);
 }
+
+struct served *served_isolated(struct arena *a)
+{
+	struct served *s = served_new(a);
+
+	served_configure(
+		s, "controller-config", "{'tenantIsolation':'true','imagesWithCredentials':'own'}");
+	served_put(s, "Secret", "payroll", "'data':{'username':'eA==','password':'eA=='}");
+	served_put(s, "ConfigMap", "mine", "'data':{'list':''}");
+	return s;
+}
+
+void served_assert_has(struct served *s, const struct json *v, const char *text)
+{
+	assert_non_null(v);
+	if (!strstr(json_canonical(s->arena, v), text))
+		fail_msg("no %s in %s", text, json_canonical(s->arena, v));
+}
+
+void served_assert_lacks(struct served *s, const struct json *v, const char *text)
+{
+	assert_non_null(v);
+	if (strstr(json_canonical(s->arena, v), text))
+		fail_msg("%s in %s", text, json_canonical(s->arena, v));
+}
+
+void served_variable(struct served *s, const char *entry)
+{
+	served_spec(s, arena_printf(s->arena, "{'environmentVariables':['%s']}", entry));
+	served_settle(s);
+}

@@ -13,10 +13,16 @@ struct served {
 
 struct served *served_new(struct arena *a);
 
+/* With tenantIsolation, Secret "payroll" and ConfigMap "mine". */
+struct served *served_isolated(struct arena *a);
+
 /* Merge JSON with single quotes into an object. members: what stands beside its metadata. */
 void served_put(struct served *s, const char *kind, const char *name, const char *members);
 void served_spec(struct served *s, const char *spec);
 void served_configure(struct served *s, const char *config_map, const char *data);
+
+/* Replaces spec.environmentVariables with one entry, and settles. */
+void served_variable(struct served *s, const char *entry);
 
 /* An open API. more: further lines of YAML. */
 const char *served_text(struct served *s, const char *version, const char *more);
@@ -33,5 +39,9 @@ const struct json *served_template(struct served *s); /* of the gateway's pods *
 
 /* Fails unless "<status> <reason>: <message>" of the condition contains the text. */
 void served_says(struct served *s, const char *type, const char *text);
+
+/* Search the canonical JSON of v. */
+void served_assert_has(struct served *s, const struct json *v, const char *text);
+void served_assert_lacks(struct served *s, const struct json *v, const char *text);
 
 #endif

@@ -25,22 +25,9 @@ struct fixture {
 	struct verdict verdict;
 };
 
-static char *private_pem(struct arena *a, EVP_PKEY *key)
-{
-	BIO *out = BIO_new(BIO_s_mem());
-	char *text;
-	long n;
-
-	assert_int_equal(PEM_write_bio_PrivateKey(out, key, NULL, NULL, 0, NULL, NULL), 1);
-	n = BIO_get_mem_data(out, &text);
-	text = arena_dupn(a, text, (size_t)n);
-	BIO_free(out);
-	return text;
-}
-
 static void take(struct fixture *f, EVP_PKEY *key)
 {
-	const char *pem = private_pem(f->a, key);
+	const char *pem = test_key_private_pem(f->a, key);
 	struct err err = { .msg = "" };
 
 	if (!assertions_take_key(f->assertions, pem, strlen(pem), &err))
@@ -246,8 +233,9 @@ static void keys_that_are_not_fit_change_nothing(void **state UNUSED)
 	take(&f, test_key(0));
 	first = made(&f, NOW);
 	for (int i = 0; i < 4; i++) {
-		const char *texts[] = { "", "no key", private_pem(f.a, test_key_of("P-256")),
-			private_pem(f.a, test_key_of("RSA-1024")) };
+		const char *texts[] = { "", "no key",
+			test_key_private_pem(f.a, test_key_of("P-256")),
+			test_key_private_pem(f.a, test_key_of("RSA-1024")) };
 		struct err err = { .msg = "" };
 
 		assert_false(assertions_take_key(f.assertions, texts[i], strlen(texts[i]), &err));
