@@ -211,7 +211,7 @@ static void check_one_key_manager(const struct security *s, struct findings *f)
 	const struct security_entry *last = first ? s->entries.at[s->entries.n - 1] : NULL;
 
 	vec_foreach (const struct security_entry *, e, &s->entries)
-		if (!str_eq(e->audience, last->audience))
+		if (e->audience && !str_eq(e->audience, last->audience))
 			finding_add(f, FINDING_UNUSED, field_path(f, e->path, "audience"),
 				"is ignored, because that of the last entry is used; use the same one in all entries");
 	vec_foreach (const struct security_entry *, e, &s->entries)

@@ -240,6 +240,21 @@ static void passwords_are_hashed_unless_they_are_hashes(void **state UNUSED)
 		assert_null(security_password(a, wrong[i]));
 }
 
+static void only_an_audience_that_is_written_can_be_ignored(void **state UNUSED)
+{
+	AUTO(release)
+	struct fixture last = decoded(
+		"{'type':'Oauth','securityConfig':[{'endpoint':'https://k','credentials':'s'},"
+		"{'endpoint':'https://k','credentials':'s','audience':'a'}]}");
+	AUTO(release)
+	struct fixture first = decoded(
+		"{'type':'Oauth','securityConfig':[{'endpoint':'https://k','credentials':'s','audience':'a'},"
+		"{'endpoint':'https://k','credentials':'s'}]}");
+
+	assert_int_equal(last.findings.all.n, 0);
+	assert_int_equal(first.findings.all.n, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -255,6 +270,7 @@ int main(void)
 		cmocka_unit_test(a_policy_survives_the_trip_through_its_secret),
 		cmocka_unit_test(a_damaged_policy_is_refused_without_quoting_it),
 		cmocka_unit_test(passwords_are_hashed_unless_they_are_hashes),
+		cmocka_unit_test(only_an_audience_that_is_written_can_be_ignored),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
