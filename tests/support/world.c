@@ -86,6 +86,7 @@ void test_world_add(struct test_world *t, const char *yaml)
 	const char *key = strstr(yaml, "$RSA_KEY");
 	struct json *all;
 
+	t->has_random_key = t->has_random_key || key;
 	if (key)
 		yaml = arena_printf(a, "%.*s%s%s", (int)(key - yaml), yaml,
 			test_key_private_base64(a, test_key(0)), key + strlen("$RSA_KEY"));
@@ -273,6 +274,8 @@ char *test_world_text(struct test_world *t, const struct plan *p)
 		json_add(applies, copy);
 	}
 	json_set(a, out, "apply", applies);
+	if (t->has_random_key)
+		json_set_str(a, json_sub(a, out, "status"), "volumes", "(hashes of a random key)");
 	json_set(a, out, "asked", asked_json(a, t));
 	return sorted_pretty(a, out);
 }

@@ -23,6 +23,7 @@ struct test_world {
 	struct vec cluster; /* struct object *: what there is; world gets what is asked for */
 	const struct json *unserved; /* kinds that the server does not know */
 	struct vec asked;	     /* struct need *: in the order of asking */
+	bool has_random_key;
 };
 
 /* No objects; now is 2026-11-23T12:00:00Z, the system namespace "wso2-system". */
