@@ -78,10 +78,6 @@ void sizing_read(struct inputs *in)
 
 	read_resources(in);
 	check_memory(in);
-	if (api->max_replicas > 0 && api->max_replicas < api->replicas)
-		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.autoscaling.maxReplicas",
-			"is %lld, expected at least spec.replicas (%lld)",
-			(long long)api->max_replicas, (long long)api->replicas);
 	cap_replicas(in, &api->replicas, "spec.replicas");
 	cap_replicas(in, &api->max_replicas, "spec.autoscaling.maxReplicas");
 	if (api->cpu_percent > 0)

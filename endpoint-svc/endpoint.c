@@ -98,15 +98,12 @@ static void read_conf(struct plan *p, struct conf *ret)
 }
 
 /* What the TargetEndpoint does not say is the configuration's. */
-static void complete(struct target_endpoint *te, const struct conf *conf, struct findings *f)
+static void complete(struct target_endpoint *te, const struct conf *conf)
 {
 	resources_default(&te->resources, &conf->backend);
 	te->confined = conf->tenant_isolation;
 	if (te->max_replicas == 0)
 		te->max_replicas = conf->backend_max_replicas;
-	else if (te->max_replicas < te->min_replicas)
-		finding_add(f, FINDING_ADJUSTED, "spec.deploy.maxReplicas",
-			"is below the minimum; %lld is used instead", (long long)te->min_replicas);
 	if (te->max_replicas < te->min_replicas)
 		te->max_replicas = te->min_replicas;
 }
@@ -318,7 +315,7 @@ static void decide(struct plan *p, struct target_endpoint *te, struct findings *
 
 	if (has_workload) {
 		read_conf(p, &conf);
-		complete(te, &conf, f);
+		complete(te, &conf);
 	}
 	if (!plan_accept(p, f)) {
 		plan_block(p, later, COND_ACCEPTED);

@@ -209,6 +209,10 @@ static void check(const struct api *api, struct findings *f)
 	if (api->image && api->rollback_to)
 		finding_add(f, FINDING_INVALID_FIELD, "spec.rollbackTo",
 			"cannot be set together with spec.image: remove one of them");
+	if (api->max_replicas > 0 && api->max_replicas < api->replicas)
+		finding_add(f, FINDING_INVALID_FIELD, "spec.autoscaling.maxReplicas",
+			"is %lld, expected at least spec.replicas (%lld)",
+			(long long)api->max_replicas, (long long)api->replicas);
 	resources_check(&api->resources, &api_resource_paths, f);
 }
 

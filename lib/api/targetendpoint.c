@@ -181,6 +181,9 @@ static void decode_replicas(const struct written *w, struct target_endpoint *ret
 		ret->min_replicas = ret->mode == MODE_SERVERLESS ? 0 : 1;
 	if (ret->max_replicas < 0)
 		ret->max_replicas = 0;
+	if (ret->max_replicas > 0 && ret->max_replicas < ret->min_replicas)
+		finding_add(f, FINDING_ADJUSTED, "spec.deploy.maxReplicas",
+			"is below the minimum; %lld is used instead", (long long)ret->min_replicas);
 }
 
 /* Service and container get names from here that the API server would refuse later. */

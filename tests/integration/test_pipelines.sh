@@ -197,6 +197,8 @@ s/type: basic/type: JTW/|InvalidObject
 s/credentials: c/{&, audiense: a}/|UnknownField
 s/timeUnit: min/timeUnit: often/|InvalidObject
 s/port: 80/port: 80000/|InvalidObject
+s/replicas: 1/replicas: 3, autoscaling: {maxReplicas: 2}/|InvalidObject
+s/dockerImage: t/&, minReplicas: 3, maxReplicas: 2/|FieldIgnored
 s/v1alpha1, kind: Security/v1alpha2, kind: Security/|NotChecked
 s/kind: API/kind: Api/|NotChecked
 $a---\n{apiVersion: apigateway.example/v1, kind: API}|
