@@ -98,11 +98,29 @@ static void token_scheme_warn(struct reader *r, const struct model_name *n)
 			scheme_object_name(r->a, n->name));
 }
 
+/* Swagger 2 has no bearer scheme: authors declare an API key in header Authorization instead. */
+static void type_mismatch_warn(struct reader *r, const struct model_name *n)
+{
+	const char *declared = scheme_security_type(n);
+	const char *type = n->security->type;
+	const bool takes_tokens = !security_is_key(n->security) && !str_eq_nocase(type, "basic");
+
+	if (n->place_name && str_eq_nocase(n->place_name, "Authorization"))
+		return;
+	if (declared ? !str_eq_nocase(declared, type) : scheme_may_use_default(n) && !takes_tokens)
+		warn(r, "SecurityTypeDiffers", scheme_place(r, n),
+			"is declared as %.32s, but Security \"%s\" is of type %s and decides which credentials are accepted; "
+			"change one of the types",
+			n->scheme, n->security->name, type);
+}
+
 static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
 {
 	n->security = security_find(in, n->name);
 	if (!n->security)
 		n->security = security_find(in, scheme_object_name(r->a, n->name));
+	if (n->security)
+		type_mismatch_warn(r, n);
 	if (!n->security && scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
 		n->stands_in = scheme_security_type(n) != NULL;

@@ -1,9 +1,12 @@
 #include "api-svc/reconcile.h"
+#include "lib/api/security.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
+#include "tests/support/served.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 
@@ -94,6 +97,42 @@ static void a_password_is_said_before_a_thousand_trifles(void **state UNUSED)
 	assert_null(strstr(message(p), "secret;"));
 }
 
+static void policy_put(struct served *s, const char *secret, const struct json *policy)
+{
+	const char *text = json_text(s->arena, policy);
+
+	served_put(s, "Secret", secret,
+		arena_printf(s->arena, "'data':{'" SECURITY_POLICY_KEY "':'%s'}",
+			base64_encode(s->arena, text, strlen(text))));
+}
+
+static void a_scheme_of_another_type_than_its_security_is_reported(void **state UNUSED)
+{
+	static const char *const rows[][2] = {
+		{ "type: apiKey, in: header, name: k", "absent" },
+		{ "type: http, scheme: basic", "True SecurityTypeDiffers" },
+		{ "type: http, scheme: bearer", "True SecurityTypeDiffers" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct served *s = served_new(a);
+
+		policy_put(s, "keys-security",
+			json_format(a, "{'type':%s,'entries':[{'key':'00'}]}",
+				security_type_name(SECURITY_APIKEY)));
+		policy_put(s, "default-security-jwt-security",
+			json_format(a, "{'type':'jwt','entries':[]}"));
+		served_document(s, "v1",
+			arena_printf(a,
+				"security: [keys: []]\ncomponents: {securitySchemes: {keys: {%s}}}",
+				rows[i][0]));
+		served_settle(s);
+		served_says(s, "Ready", "True");
+		served_says(s, "DocumentWarnings", rows[i][1]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -101,6 +140,7 @@ int main(void)
 		cmocka_unit_test(a_warning_is_said_once),
 		cmocka_unit_test(another_warning_is_said_as_well),
 		cmocka_unit_test(a_password_is_said_before_a_thousand_trifles),
+		cmocka_unit_test(a_scheme_of_another_type_than_its_security_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
