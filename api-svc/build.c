@@ -47,6 +47,17 @@ void build_need(const struct inputs *in, struct needs *n)
 		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, name);
 }
 
+bool build_may_have_image(const struct inputs *in)
+{
+	const struct json *map = world_get(
+		in->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(in->arena, in->name));
+	struct build_result result;
+
+	return in->api.image || json_path(in->world->root, "status", "image", NULL) ||
+	       in->api.rollback_to ||
+	       (build_result_read(in->arena, map, &result) && result.state == BUILD_READY);
+}
+
 static struct contract_words words(struct arena *a, const struct vec *from)
 {
 	struct contract_words to = { arena_alloc(a, (from->n + 1) * sizeof(*to.at)), 0 };

@@ -27,6 +27,9 @@ struct build {
 /* The note on <api>-dockerfile, once there is one. */
 void build_need(const struct inputs *in, struct needs *n);
 
+/* False: build_decide will not yield an image. */
+bool build_may_have_image(const struct inputs *in);
+
 /* Reports what is wrong as problems of the inputs. */
 void build_compile(struct inputs *in, struct build *ret);
 

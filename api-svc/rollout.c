@@ -3,6 +3,7 @@
 #include <sysexits.h>
 
 #include "api-svc/backends.h"
+#include "api-svc/build.h"
 #include "api-svc/expose.h"
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
@@ -43,7 +44,7 @@ void rollout_need(const struct inputs *in, struct needs *n)
 		need_recorded(w, n, KIND_SERVICE);
 	/* A backend's Service of this name would select the gateway's pods. Once it is read, the
 	 * runtime refuses the plan before it writes the Deployment. */
-	if (!world_child(w, KIND_SERVICE, w->root_ref.name, &service))
+	if (!world_child(w, KIND_SERVICE, w->root_ref.name, &service) && build_may_have_image(in))
 		need_child(n, KIND_SERVICE, in->ns, in->name);
 }
 
