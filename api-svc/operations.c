@@ -1,6 +1,5 @@
 #include "api-svc/operations.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "gateway/core/contract.h"
@@ -29,11 +28,7 @@ struct json *operations_limit(struct arena *a, const struct tier *tier)
 static const struct json *written(
 	struct arena *a, const struct json *root, const char *path, enum method method)
 {
-	char *name = arena_dup(a, method_name(method));
-
-	for (char *c = name; *c; c++)
-		*c = (char)tolower((unsigned char)*c);
-	return json_path(root, "paths", path, name, NULL);
+	return json_path(root, "paths", path, str_lower(a, method_name(method)), NULL);
 }
 
 /* The summary, or the first line of the description. */

@@ -38,14 +38,10 @@ struct bodies {
 static const char *media_type(struct arena *a, const char *key)
 {
 	size_t n = strcspn(key, ";");
-	char *type;
 
 	while (n > 0 && isspace((unsigned char)key[n - 1]))
 		n--;
-	type = arena_dupn(a, key, n);
-	for (char *c = type; *c; c++)
-		*c = (char)tolower((unsigned char)*c);
-	return type;
+	return str_lower(a, arena_dupn(a, key, n));
 }
 
 /* What a body of that type could be JSON by. */

@@ -1,4 +1,3 @@
-#include <ctype.h>
 
 #include "gateway/core/assertion.h"
 #include "gateway/core/body.h"
@@ -366,15 +365,6 @@ static void put_path(struct compiler *k, const struct model_path *from, struct c
 	}
 }
 
-static const char *lower(struct arena *a, const char *text)
-{
-	char *copy = arena_dup(a, text);
-
-	for (char *c = copy; *c; c++)
-		*c = (char)tolower((unsigned char)*c);
-	return copy;
-}
-
 static void put_api(struct compiler *k, const struct model *from, struct contract_api *to)
 {
 	*to = from->contract;
@@ -382,7 +372,7 @@ static void put_api(struct compiler *k, const struct model *from, struct contrac
 	to->version = from->version;
 	to->base_path = from->base_path;
 	to->auth_header =
-		lower(k->a, to->auth_header ? to->auth_header : k->in->settings.auth_header);
+		str_lower(k->a, to->auth_header ? to->auth_header : k->in->settings.auth_header);
 	to->tier = limits_tier(&k->limits, &from->tier);
 	to->hooks = scripts_placed(&from->hooks);
 	to->paths = arena_alloc(k->a, from->paths.n * sizeof(*to->paths));

@@ -1,6 +1,5 @@
 #include "toolkit/diff_message.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -99,9 +98,7 @@ static const char *parameter_key(
 	if (str_eq(in, "body"))
 		return in;
 	key = arena_printf(a, "%s %s", in, name);
-	for (char *c = key; str_eq(in, "header") && *c; c++)
-		*c = (char)tolower((unsigned char)*c);
-	return key;
+	return str_eq(in, "header") ? str_lower(a, key) : key;
 }
 
 /* The operation's own goes before its path's. */

@@ -1,7 +1,5 @@
 #include "toolkit/issuer.h"
 
-#include <ctype.h>
-
 #include "gateway/core/jwks.h"
 #include "gateway/core/signature.h"
 #include "lib/base/arena.h"
@@ -409,9 +407,8 @@ static void put_key_place(struct issuers *s, struct contract_scheme *to)
 		if (!str_eq(n->security->name, to->security) || str_empty(n->place_name))
 			continue;
 		to->in = n->in;
-		to->name = arena_dup(s->a, n->place_name);
-		for (char *c = (char *)(uintptr_t)to->name; n->in != KEY_IN_QUERY && *c; c++)
-			*c = (char)tolower((unsigned char)*c);
+		to->name = n->in == KEY_IN_QUERY ? arena_dup(s->a, n->place_name)
+						 : str_lower(s->a, n->place_name);
 	}
 }
 

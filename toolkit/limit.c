@@ -1,7 +1,6 @@
 #include "toolkit/limit.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <stdlib.h>
 
 #include "lib/api/policies.h"
@@ -61,15 +60,6 @@ static int by_name(const void *x, const void *y)
 	return strcmp(((const struct limit *)x)->name, ((const struct limit *)y)->name);
 }
 
-static const char *lower(struct arena *a, const char *text)
-{
-	char *copy = arena_dup(a, text);
-
-	for (char *c = copy; c && *c; c++)
-		*c = (char)tolower((unsigned char)*c);
-	return copy;
-}
-
 static void add(struct arena *a, struct limits *l, enum policy_list list, const struct policy *p)
 {
 	l->lists[list][l->n[list]++] = (struct limit){
@@ -79,7 +69,7 @@ static void add(struct arena *a, struct limits *l, enum policy_list list, const 
 		.units = p->unit_time,
 		.over_quota = p->over_quota,
 		.bytes = p->bytes,
-		.header = lower(a, p->header),
+		.header = str_lower(a, p->header),
 		.header_value = p->header_value,
 		.address_first = p->address_first,
 		.address_last = p->address_last,

@@ -1,6 +1,5 @@
 #include "portal/rest/sketch.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -23,15 +22,6 @@ static const char *either(const struct json *first, const struct json *second, c
 }
 
 /* ---- api.yaml ---- */
-
-static const char *lower(struct arena *a, const char *text)
-{
-	char *copy = arena_dup(a, text);
-
-	for (char *c = copy; c && *c; c++)
-		*c = (char)tolower((unsigned char)*c);
-	return copy;
-}
 
 static bool policies_are_names(struct txn *t, const struct json *policies)
 {
@@ -59,7 +49,7 @@ static void set_access(struct arena *a, struct json *api, const struct json *fie
 	if (json_len(tiers) > 0)
 		json_set(a, api, "availableTiers", tiers);
 	if (visibility)
-		json_set_str(a, api, "visibility", lower(a, visibility));
+		json_set_str(a, api, "visibility", str_lower(a, visibility));
 	if (json_get(fields, "visibleRoles"))
 		json_set(a, api, "visibleRoles", json_dup(a, json_get(fields, "visibleRoles")));
 	if (json_get(fields, "tags"))
