@@ -37,7 +37,7 @@ static const char *contents_hash(struct arena *a, const struct json *object, con
 	return arena_dupn(a, json_sha256(a, contents), HASH_DIGITS);
 }
 
-/* A copy whose source is missing is neither read nor written, and keeps its hash. */
+/* An object of the operator keeps its hash while the plan does not write it. */
 static void source_add(const struct plan *p, const struct inputs *in, enum kind kind,
 	const char *name, struct json *hashes)
 {
@@ -51,18 +51,20 @@ static void source_add(const struct plan *p, const struct inputs *in, enum kind 
 
 	if (copy)
 		json_set_str(a, hashes, key, contents_hash(a, copy->body, copy->salt));
-	else if (read)
+	else if (read && !str_eq(meta_label(read->json, LABEL_PART_OF), PART_OF))
 		json_set_str(a, hashes, key, contents_hash(a, read->json, meta_uid(read->json)));
 	else
 		json_set_str(a, hashes, key, json_get_str(recorded(in, "hashes"), key));
 }
 
-static struct json *volumes_hash(const struct plan *p, const struct inputs *in)
+/* Old pods keep their volumes until the rollout ends, and stay if the edit is undone. */
+static struct json *volumes_hash(const struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	const struct plan_apply *wanted = plan_apply_find(p, KIND_DEPLOYMENT, in->name);
 	const struct json *deployment =
 		wanted ? wanted->body : world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
-	struct json *hashes = json_object(p->arena);
+	const struct json *kept = rolled_out ? NULL : recorded(in, "hashes");
+	struct json *hashes = kept ? json_dup(p->arena, kept) : json_object(p->arena);
 
 	json_foreach (v, json_path(deployment, "spec", "template", "spec", "volumes", NULL)) {
 		source_add(p, in, KIND_SECRET, json_get_str(json_get(v, "secret"), "secretName"),
@@ -104,10 +106,10 @@ static int64_t pending_since_s(
 	return 0;
 }
 
-void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
+void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct arena *a = p->arena;
-	const struct json *hashes = volumes_hash(p, in);
+	const struct json *hashes = volumes_hash(p, in, rolled_out);
 	const int64_t since_s = pending_since_s(p, in, hashes);
 
 	if (json_len(hashes) > 0)

@@ -144,6 +144,48 @@ static void the_pods_of_the_same_edit_end_the_wait(void **state UNUSED)
 	served_says(s, "Reconciling", "absent");
 }
 
+static void a_volume_of_old_pods_counts_while_a_rollout_fails(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = running(a, "security: [keys: []]");
+
+	served_document(s, "v1", "");
+	served_spec(s, "{'image':'reg:5000/gw/other:1'}");
+	served_reconcile(s);
+	served_put(s, "Deployment", "store",
+		"'status':{'conditions':[{'type':'Progressing','reason':'ProgressDeadlineExceeded'}]}");
+	reconcile_after(s, 200);
+	served_says(s, "Ready", "False");
+	served_document(s, "v1", "security: [keys: []]");
+	served_spec(s, "{'image':null}");
+	password_set(s, "b");
+	served_says(s, "Reconciling", "True VolumesSyncing");
+	served_document(s, "v1", "");
+	served_settle(s);
+	assert_null(json_path(
+		served_status(s, "volumes"), "hashes", "Secret/store-credentials-keys", NULL));
+}
+
+static void an_invalid_edit_and_its_undoing_change_no_volume(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = running(a, "");
+
+	served_spec(s, "{'replicas':2}");
+	memory_put(&s->memory,
+		arena_printf(a,
+			"{'kind':'Secret','metadata':{'namespace':'wso2-system','name':'" SECURITY_KEYS_SECRET
+			"'},'data':{'key':'%s'}}",
+			base64_encode(a, (char[32]){ 0 }, 32)));
+	served_settle(s);
+	assert_non_null(
+		json_path(served_status(s, "volumes"), "hashes", "Secret/mgw-replicas", NULL));
+	served_document(s, "v1", "x-apim-request-hook: absent.lua");
+	served_settle(s);
+	served_says(s, "Ready", "False");
+	assert_null(json_get(served_status(s, "volumes"), "changedAt"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -154,6 +196,8 @@ int main(void)
 		cmocka_unit_test(the_first_authority_of_clients_is_awaited),
 		cmocka_unit_test(a_folder_of_the_administrator_is_awaited),
 		cmocka_unit_test(the_pods_of_the_same_edit_end_the_wait),
+		cmocka_unit_test(a_volume_of_old_pods_counts_while_a_rollout_fails),
+		cmocka_unit_test(an_invalid_edit_and_its_undoing_change_no_volume),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
