@@ -29,6 +29,7 @@
 #include "api-svc/targets.h"
 #include "api-svc/tiers.h"
 #include "api-svc/transitions.h"
+#include "api-svc/variables.h"
 #include "api-svc/volumes.h"
 #include "api-svc/warnings.h"
 #include "api-svc/workload.h"
@@ -79,6 +80,7 @@ static const struct aspect aspects[] = {
 	{ .read = mounts_check, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
 	  .judge = mounts_judge, .finish = mounts_finish },
 	{ .read = isolation_check },
+	{ .read = variables_read },
 	{ .read = logins_read, .need = logins_need, .fill = logins_fill },
 	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .judge = clients_judge },
 	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill },

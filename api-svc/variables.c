@@ -3,6 +3,7 @@
 #include "api-svc/inputs.h"
 #include "api-svc/logins.h"
 #include "gateway/core/endpoint.h"
+#include "gateway/core/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -52,6 +53,16 @@ static void variables_note_unused(struct inputs *in, const struct json *asked)
 			finding_add(&in->findings, FINDING_UNUSED, "spec.environmentVariables",
 				"%.100s matches no endpoint of the documents; toolkit show lists the endpoints",
 				e->name);
+}
+
+void variables_read(struct inputs *in)
+{
+	struct err err;
+
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (value_is_known(e) && !setting_check(e->name, e->value, &err))
+			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
+				"%s", err.msg);
 }
 
 static bool urls_are_known(const struct inputs *in)

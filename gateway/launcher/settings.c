@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "gateway/core/setting.h"
 #include "lib/base/err.h"
 
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-";
@@ -53,39 +54,25 @@ static const struct {
 	const char *variable;
 	size_t offset;
 	unsigned int otherwise;
-	unsigned int most;
 } numbers[] = {
-#define NUMBER(variable, member, otherwise, most)                                                  \
+#define NUMBER(variable, member, otherwise)                                                        \
 	{                                                                                          \
-		variable, offsetof(struct settings, member), otherwise, most                       \
+		variable, offsetof(struct settings, member), otherwise                             \
 	}
-	NUMBER("GATEWAY_WORKERS", workers, 0, 256),
-	NUMBER("GATEWAY_REVISION_HEADER", revision_header, 0, 1),
-	NUMBER("GATEWAY_PRE_STOP_SECONDS", pre_stop_s, 4, 3600),
-	NUMBER("GATEWAY_DRAIN_SECONDS", drain_s, 20, 3600),
-	NUMBER("GATEWAY_LIMIT_COUNTERS", limit_counters, 65536, 16 * 1024 * 1024),
-	NUMBER("GATEWAY_TRUSTED_PROXIES", trusted_proxies, 0, 16),
-	NUMBER("GATEWAY_CLIENT_BUDGET", client_budget, 100, 100000),
-	NUMBER("GATEWAY_REPLICAS_PORT", replicas_port, 9798, UINT16_MAX),
-	NUMBER("GATEWAY_HTTPS_ONLY", https_only, 0, 1),
-	NUMBER("GATEWAY_HTTP_PORT", http_port, 0, UINT16_MAX),
-	NUMBER("GATEWAY_HTTPS_PORT", https_port, 0, UINT16_MAX),
-	NUMBER("GATEWAY_METRICS_PORT", metrics_port, 0, UINT16_MAX),
-	NUMBER("GATEWAY_TOKEN_PORT", token_port, 0, UINT16_MAX),
+	NUMBER("GATEWAY_WORKERS", workers, 0),
+	NUMBER("GATEWAY_REVISION_HEADER", revision_header, 0),
+	NUMBER("GATEWAY_PRE_STOP_SECONDS", pre_stop_s, 4),
+	NUMBER("GATEWAY_DRAIN_SECONDS", drain_s, 20),
+	NUMBER("GATEWAY_LIMIT_COUNTERS", limit_counters, 65536),
+	NUMBER("GATEWAY_TRUSTED_PROXIES", trusted_proxies, 0),
+	NUMBER("GATEWAY_CLIENT_BUDGET", client_budget, 100),
+	NUMBER("GATEWAY_REPLICAS_PORT", replicas_port, 9798),
+	NUMBER("GATEWAY_HTTPS_ONLY", https_only, 0),
+	NUMBER("GATEWAY_HTTP_PORT", http_port, 0),
+	NUMBER("GATEWAY_HTTPS_PORT", https_port, 0),
+	NUMBER("GATEWAY_METRICS_PORT", metrics_port, 0),
+	NUMBER("GATEWAY_TOKEN_PORT", token_port, 0),
 };
-
-static bool read_number(const char *variable, const char *text, unsigned int most,
-	unsigned int *ret, struct err *err)
-{
-	size_t n = strspn(text, "0123456789");
-	unsigned long value = strtoul(text, NULL, 10);
-
-	if (n == 0 || n > 9 || text[n] != '\0' || value > most)
-		return err_set(err, ERR_INVALID, "%s: \"%.100s\", expected a number up to %u",
-			variable, text, most);
-	*ret = (unsigned int)value;
-	return true;
-}
 
 static bool text_ok(const char *text, const char *allowed)
 {
@@ -113,6 +100,8 @@ bool settings_read(struct settings *ret, struct err *err)
 		const char *text = getenv(texts[i].variable);
 
 		*to = text ? text : texts[i].otherwise;
+		if (text && !setting_check(texts[i].variable, text, err))
+			return false;
 		if (*to && !text_ok(*to, texts[i].allowed))
 			return err_set(err, ERR_INVALID, "%s: \"%.100s\", expected only %s",
 				texts[i].variable, *to, texts[i].allowed);
@@ -121,9 +110,9 @@ bool settings_read(struct settings *ret, struct err *err)
 		unsigned int *to = (unsigned int *)((char *)ret + numbers[i].offset);
 		const char *text = getenv(numbers[i].variable);
 
-		*to = numbers[i].otherwise;
-		if (text && !read_number(numbers[i].variable, text, numbers[i].most, to, err))
+		if (text && !setting_check(numbers[i].variable, text, err))
 			return false;
+		*to = text ? (unsigned int)strtoul(text, NULL, 10) : numbers[i].otherwise;
 	}
 	ret->module = module_find(ret->module);
 	if (ret->replicas && !ret->replicas_address)

@@ -64,12 +64,24 @@ static void a_misspelt_endpoint_is_reported(void **state UNUSED)
 		strstr(accepted(a, "t_v1_prod_basic_username=u")->message, "matches no endpoint"));
 }
 
+static void a_setting_that_the_launcher_refuses_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	assert_non_null(
+		strstr(accepted(a, "GATEWAY_REVISION_HEADER=true")->message, "expected 0 or 1"));
+	assert_string_equal(accepted(a, "GATEWAY_LOG_LEVEL=warning")->reason, REASON_INVALID_ENV);
+	assert_string_equal(accepted(a, "GATEWAY_WORKERS=256")->reason, REASON_VALID);
+	assert_string_equal(accepted(a, "GATEWAY_WORKERS=$(N)")->reason, REASON_VALID);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_value_with_which_no_gateway_starts_is_refused),
 		cmocka_unit_test(other_values_are_accepted),
 		cmocka_unit_test(a_misspelt_endpoint_is_reported),
+		cmocka_unit_test(a_setting_that_the_launcher_refuses_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

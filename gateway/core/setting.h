@@ -1,0 +1,15 @@
+/* The values that a gateway accepts in its GATEWAY_* variables. api-svc checks them before a
+ * rollout, and the launcher at its start. */
+#ifndef GATEWAY_CORE_SETTING_H
+#define GATEWAY_CORE_SETTING_H
+
+#include <stdbool.h>
+
+#include "lib/base/attr.h"
+
+struct err;
+
+/* Checks the numbers and the log level. Any other variable is valid. */
+bool setting_check(const char *variable, const char *text, struct err *err) MUST_CHECK;
+
+#endif
