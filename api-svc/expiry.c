@@ -58,6 +58,15 @@ static struct expiry first_expiry(const struct inputs *in)
 	return first;
 }
 
+/* Of the first certificate; 0: it cannot be read. */
+static int64_t certificate_start_s(struct arena *a, const char *pem)
+{
+	struct err ignored;
+	struct cert read;
+
+	return cert_read(a, pem, strlen(pem), &read, &ignored) ? read.not_before : 0;
+}
+
 /* Since when one of its keys is valid. A rotation may add the next key early. */
 static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
 {
@@ -69,18 +78,47 @@ static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
 	return start_s;
 }
 
-static void security_judge_start(struct plan *p, const struct toolkit_security *s)
+/* Since when one of the clients' authorities is valid. An entry may have several. */
+static int64_t authorities_start_s(const struct inputs *in)
 {
-	for (size_t i = 0; i < s->n_issuers; i++) {
-		const int64_t start_s = issuer_start_s(&s->issuers[i]);
+	int64_t start_s = in->client_authorities.n > 0 ? INT64_MAX : 0;
 
-		if (start_s <= p->world->now_s)
-			continue;
-		plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_CERT_NOT_YET_VALID,
-			"no certificate of issuer %.200s in Security \"%s\" is valid before %s, so its tokens get 401; wait, or replace the certificate in its Secret",
-			s->issuers[i].issuer, s->name, clock_rfc3339(p->arena, start_s * 1000));
-		plan_revisit(p, start_s - p->world->now_s);
-	}
+	vec_foreach (const char *, pem, &in->client_authorities)
+		for (const char *at = pem; (at = strstr(at, "-----BEGIN CERTIFICATE-----")); at++) {
+			const int64_t own_s = certificate_start_s(in->arena, at);
+
+			start_s = own_s < start_s ? own_s : start_s;
+		}
+	return start_s;
+}
+
+static void start_judge(struct plan *p, int64_t start_s, const char *owner, const char *effect)
+{
+	if (start_s <= p->world->now_s)
+		return;
+	plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_CERT_NOT_YET_VALID,
+		"no certificate of %s is valid before %s, so %s; wait, or replace the certificate in its Secret",
+		owner, clock_rfc3339(p->arena, start_s * 1000), effect);
+	plan_revisit(p, start_s - p->world->now_s);
+}
+
+static void starts_judge(struct plan *p, const struct inputs *in)
+{
+	struct arena *a = p->arena;
+
+	if (in->tls_certificate)
+		start_judge(p, certificate_start_s(a, in->tls_certificate),
+			arena_printf(a, "Secret \"%s\"", in->api.tls_secret),
+			"clients refuse the gateway");
+	start_judge(p, authorities_start_s(in), "Secret \"" CLIENT_TRUST_SECRET "\"",
+		"no client certificate is trusted");
+	for (const struct toolkit_security *s = in->securities;
+		s < in->securities + in->n_securities; s++)
+		for (size_t i = 0; i < s->n_issuers; i++)
+			start_judge(p, issuer_start_s(&s->issuers[i]),
+				arena_printf(a, "issuer %.200s in Security \"%s\"",
+					s->issuers[i].issuer, s->name),
+				"its tokens get 401");
 }
 
 /* The message changes once a day, and each change is an Event. */
@@ -114,6 +152,5 @@ static void first_expiry_judge(struct plan *p, const struct inputs *in)
 void expiry_judge(struct plan *p, const struct inputs *in)
 {
 	first_expiry_judge(p, in);
-	for (size_t i = 0; i < in->n_securities; i++)
-		security_judge_start(p, &in->securities[i]);
+	starts_judge(p, in);
 }

@@ -1,8 +1,11 @@
 /* Certificates and keys that only a running gateway would find unusable. */
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
+#include "lib/x509/cert.h"
+#include "lib/x509/make.h"
 #include "tests/support/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
@@ -114,6 +117,36 @@ static void a_key_that_cannot_sign_backend_jwts_is_refused(void **state UNUSED)
 	served_says(s, "Ready", "True");
 }
 
+static void the_first_day_of_other_certificates_is_awaited(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *older = test_file(a, "tests/data/wso2am300.pem", NULL);
+	char *pem, *key, *both;
+	struct cert made, old;
+	struct err err;
+
+	assert_true(cert_make(a, "store", "DNS:store", &pem, &key, &err));
+	assert_true(cert_read(a, pem, strlen(pem), &made, &err));
+	assert_true(cert_read(a, older, strlen(older), &old, &err));
+	s->memory.now_ms = 1000 * old.not_before + DAY_MS;
+	served_document(s, "v1", "x-wso2-mutual-ssl: mandatory");
+	put_entry(s, "gateway-clients", "ca.crt", base64_encode(a, pem, strlen(pem)));
+	served_says(s, "Reconciling",
+		"CertificateNotYetValid: no certificate of Secret \"gateway-clients\"");
+	both = arena_printf(a, "%s%s", pem, older);
+	put_entry(s, "gateway-clients", "ca.crt", base64_encode(a, both, strlen(both)));
+	served_says(s, "CertificatesValid", "absent");
+	served_spec(s, "{'tlsSecretName':'tls'}");
+	put_entry(s, "tls", "tls.key", base64_encode(a, key, strlen(key)));
+	put_entry(s, "tls", "tls.crt", base64_encode(a, pem, strlen(pem)));
+	served_says(s, "Reconciling", "CertificateNotYetValid: no certificate of Secret \"tls\"");
+	served_document(s, "v1", "");
+	s->memory.now_ms = 1000 * made.not_before;
+	served_settle(s);
+	served_says(s, "CertificatesValid", "absent");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -122,6 +155,7 @@ int main(void)
 		cmocka_unit_test(an_expired_authority_of_clients_stalls_the_api),
 		cmocka_unit_test(an_issuer_needs_one_certificate_that_is_valid_already),
 		cmocka_unit_test(a_key_that_cannot_sign_backend_jwts_is_refused),
+		cmocka_unit_test(the_first_day_of_other_certificates_is_awaited),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
