@@ -1,5 +1,5 @@
 /* The values that a gateway accepts in its GATEWAY_* variables. api-svc checks them before a
- * rollout, and the launcher at its start. */
+ * rollout. At the start, the launcher checks the numbers and nginx the log level. */
 #ifndef GATEWAY_CORE_SETTING_H
 #define GATEWAY_CORE_SETTING_H
 

@@ -100,8 +100,6 @@ bool settings_read(struct settings *ret, struct err *err)
 		const char *text = getenv(texts[i].variable);
 
 		*to = text ? text : texts[i].otherwise;
-		if (text && !setting_check(texts[i].variable, text, err))
-			return false;
 		if (*to && !text_ok(*to, texts[i].allowed))
 			return err_set(err, ERR_INVALID, "%s: \"%.100s\", expected only %s",
 				texts[i].variable, *to, texts[i].allowed);
