@@ -18,6 +18,7 @@ enum {
 	/* kube-proxy updates its rules once a second, and a timestamp is rounded down. */
 	UNROUTED_S = 2,
 	DRAIN_POLL_S = 1,
+	STALE_DEADLINE_S = 10,
 };
 
 static const struct json *live_deployment(const struct world *w)
@@ -236,6 +237,21 @@ static void retry_refused_pod(struct plan *p)
 					p->arena, p->world->now_s / RETRY_S * RETRY_S * 1000));
 }
 
+/* After an undo, the controller observes the new generation a moment before it removes the former
+ * rollout's ProgressDeadlineExceeded. */
+static bool deadline_is_stale(const struct world *w)
+{
+	const struct json *progress = status_condition(live_deployment(w), "Progressing");
+	const struct json *programmed = status_condition(w->root, COND_PROGRAMMED);
+	int64_t exceeded_s;
+	int64_t started_s;
+
+	return str_eq(json_get_str(programmed, "status"), "Unknown") &&
+	       clock_parse(json_get_str(progress, "lastUpdateTime"), &exceeded_s) &&
+	       clock_parse(json_get_str(programmed, "lastTransitionTime"), &started_s) &&
+	       exceeded_s <= started_s && w->now_s < started_s + STALE_DEADLINE_S;
+}
+
 bool deployment_report(struct plan *p)
 {
 	const struct world *w = p->world;
@@ -257,6 +273,11 @@ bool deployment_report(struct plan *p)
 		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
 			"the Deployment is paused; continue with kubectl rollout resume deployment -n %s %s",
 			w->root_ref.ns, w->root_ref.name);
+		return true;
+	}
+	if (is_late && deadline_is_stale(w)) {
+		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
+			"the Deployment is being rolled out");
 		return true;
 	}
 	if (!f.reason)

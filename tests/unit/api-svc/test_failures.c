@@ -192,6 +192,27 @@ static void an_image_with_other_documents_stalls_at_once(void **state UNUSED)
 		s, "Stalled", "True ImageMismatch: spec.image reg:5000/gw/test.store:1 has other");
 }
 
+static void the_deadline_of_the_former_rollout_is_not_blamed(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	served_put(s, "Deployment", "store",
+		arena_printf(a,
+			"'status':{'conditions':[{'type':'Progressing','reason':'ProgressDeadlineExceeded','lastUpdateTime':'%s'}]}",
+			clock_rfc3339(a, s->memory.now_ms)));
+	reconcile_after(s, 60);
+	served_says(s, "Stalled", "True Unavailable");
+	served_spec(s, "{'environmentVariables':['A=b']}");
+	reconcile_after(s, 1);
+	served_put(s, "Deployment", "store", "'status':{'observedGeneration':99}");
+	reconcile_after(s, 1);
+	served_says(s, "Ready", "Unknown Progressing");
+	reconcile_after(s, 10);
+	served_says(s, "Stalled", "True Unavailable");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -204,6 +225,7 @@ int main(void)
 		cmocka_unit_test(a_missing_object_is_late_before_the_api_is_stalled),
 		cmocka_unit_test(a_broken_default_security_is_not_replaced_by_the_operators),
 		cmocka_unit_test(an_image_with_other_documents_stalls_at_once),
+		cmocka_unit_test(the_deadline_of_the_former_rollout_is_not_blamed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
