@@ -185,6 +185,30 @@ static void property_compare(const struct comparison *c, const char *name)
 			"was removed; callers may still send it");
 }
 
+static void former_rule_compare(struct comparison property, struct vec rule)
+{
+	property.old = rule;
+	if (json_len(parts_first(&rule)) > 0)
+		comparison_run(&property);
+}
+
+/* The old schema had a rule for this name if it described a map. Patterns are not evaluated. */
+static void added_property_compare(const struct comparison *c, const char *name)
+{
+	const struct comparison property = comparison_below(c, "properties", name);
+
+	if (property.old.n > 0 || property_is_left_out(c, &property.fresh))
+		return;
+	if (!c->is_request && parts_are_closed(&c->old))
+		warn(c->d->fresh, "ValuesWidened", property.place,
+			"is new, but additionalProperties: false promised no other properties");
+	former_rule_compare(
+		property, parts_below(c->d->old, &c->old, "additionalProperties", NULL));
+	vec_foreach (const struct json *, part, &c->old)
+		json_foreach (rule, json_get(part, "patternProperties"))
+			former_rule_compare(property, parts_of(c->d->old, rule));
+}
+
 static void required_compare(const struct comparison *c, const struct json *name)
 {
 	const struct comparison property = comparison_below(c, "properties", json_str(name));
@@ -208,6 +232,10 @@ static void members_compare(const struct comparison *c)
 		json_foreach (property, json_get(part, "properties"))
 			if (json_key(property))
 				property_compare(c, json_key(property));
+	vec_foreach (const struct json *, part, &c->fresh)
+		json_foreach (property, json_get(part, "properties"))
+			if (json_key(property))
+				added_property_compare(c, json_key(property));
 	vec_foreach (const struct json *, part, RECEIVER(c))
 		json_foreach (name, json_get(part, "required"))
 			if (json_str(name))

@@ -305,7 +305,10 @@ test_subtypes_alternatives_and_new_paths_are_compared() {
           a/pay: {schema: {oneOf: [{properties: {iban: {}}, required: [iban]}, {properties: {card: {}}, required: [card]}]}}
           a/word: {schema: {anyOf: [{const: x, title: X}, {const: y, title: Y}]}}
           a/one: {schema: {type: boolean}}
-      responses: {400: {content: {a/error: {schema: {type: object}}}}}
+          a/map: {schema: {type: object, additionalProperties: {type: array}}}
+          a/open: {schema: {type: object, additionalProperties: true}}
+          a/keys: {schema: {type: object, patternProperties: {^x: {type: array}}}}
+      responses: {400: {content: {a/error: {schema: {type: object}}}}, 200: {content: {a/out: {schema: {type: object, additionalProperties: {maxItems: 1}}}, a/shut: {schema: {type: object, additionalProperties: false}}}}}
 components:
   schemas:
     Pet: {discriminator: {propertyName: kind}}
@@ -327,12 +330,19 @@ s/oneOf: ./&{type: string}, /|
 s/{const: x, title: X}, {const: y, title: Y}/{const: y}, {const: x}/|
 s/{type: boolean}/{oneOf: [&, {type: array}]}/|
 s/{type: boolean}/{oneOf: [{type: string}, {type: array}]}/|TypeChanged
+/a.map:/s/additionalProperties/properties: {x: {type: integer}}, &/|TypeChanged
+/a.map:/s/additionalProperties/properties: {x: {type: array, maxItems: 1}}, &/|ValuesNarrowed
+/a.map:/s/additionalProperties/properties: {x: {type: array}}, &/|
+/a.open:/s/additionalProperties/properties: {x: {type: integer}}, &/|
+/a.keys:/s/patternProperties/properties: {x: {type: array, maxItems: 1}}, &/|ValuesNarrowed
+s/additionalProperties: {maxItems/properties: {x: {maxItems: 2}}, &/|ValuesWidened
+s/additionalProperties: false}/properties: {x: {}}, &/|ValuesWidened
 s/400/4XX/|
-s/400/default/; s/type: object/type: string/|TypeChanged
+/400/{s/400/default/; s/type: object/type: string/}|TypeChanged
 s/, allowReserved: true//|EncodingChanged
 s,^paths:,&\n  /pets/search/{part}: {get: {}},|
 s,^paths:,&\n  /pets/7/{part}: {get: {}},|OperationRemoved
-s,^paths:,&\n  /pets/7/{part}: {put: {}},|BehaviorChanged,PathShadowed
+s,^paths:,&\n  /pets/7/{part}: {put: {}},|BehaviorChanged,PathShadowed,ResponseRemoved
 END
 }
 
