@@ -89,8 +89,11 @@ void issuers_judge(struct plan *p, const struct inputs *in)
 	plan_revisit(p, SCRAPE_S);
 	if (error)
 		plan_condition(p, COND_KEYS_AVAILABLE, "False", REASON_FETCH_FAILED,
-			"the gateway cannot fetch the keys at %.600s; check jwksURL of the Security, and mount a private CA at /etc/gateway/trust",
-			error);
+			"the gateway cannot fetch the keys at %.600s; check jwksURL of the Security%s",
+			error,
+			str_starts(error, "https:")
+				? ", and mount a private CA at /etc/gateway/trust"
+				: "");
 	else if (metrics)
 		plan_condition(p, COND_KEYS_AVAILABLE, "True", "Fetched",
 			"the gateway reports no failed JWKS fetch");
