@@ -5,7 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-bool change_check_args(const struct args *args, struct err *err)
+bool change_check_args(command_fn *run, const struct args *args, struct err *err)
 {
 	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
 		return err_set(
@@ -13,6 +13,8 @@ bool change_check_args(const struct args *args, struct err *err)
 	if (args->environment && (args->dry_run || args->wait || args->output))
 		return err_set(err, ERR_INVALID,
 			"--dry-run, --wait and --output are for a cluster: remove them or --environment");
+	if (args->strict && !args->wait && run != wait_run)
+		return err_set(err, ERR_INVALID, "--strict needs --wait: add that flag");
 	return !args->dry_run || !args->wait ||
 	       err_set(err, ERR_INVALID, "--dry-run and --wait exclude each other");
 }
@@ -21,6 +23,8 @@ static enum wait_goal change_goal(command_fn *run, const struct args *args)
 {
 	if (run == delete_run)
 		return WAIT_DELETION;
+	if (args->strict)
+		return WAIT_STRICT;
 	return run == rollback_run && !args->end ? WAIT_ROLLBACK : WAIT_EDIT;
 }
 

@@ -5,7 +5,7 @@
 #include "apictl/commands.h"
 
 /* ERR_INVALID if these flags do not fit together. */
-bool change_check_args(const struct args *args, struct err *err) MUST_CHECK;
+bool change_check_args(command_fn *run, const struct args *args, struct err *err) MUST_CHECK;
 
 /* Runs the command as those flags ask. With -o json it prints one object, also after a failure. */
 bool change_run(

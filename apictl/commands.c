@@ -8,7 +8,7 @@
 #include "lib/json/json.h"
 
 #define CHANGE_FLAGS "dry-run wait timeout output"
-#define API_FLAGS "name version namespace from-file replicas mode override " CHANGE_FLAGS
+#define API_FLAGS "name version namespace from-file replicas mode override strict " CHANGE_FLAGS
 #define ONE_API "environment name version provider"
 
 /* The order is that of --help. Of several rows with the same verb, the first is shown for

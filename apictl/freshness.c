@@ -7,6 +7,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/world.h"
 
 struct check {
 	struct cli *cli;
@@ -41,6 +42,24 @@ static void check_generation(struct check *c, const struct json *object)
 	if (json_get_int(json_get(object, "status"), "observedGeneration", 0) <
 		meta_generation(object))
 		check_note_unseen(c, ref_of(object));
+}
+
+/* kubectl rollout restart starts a rollout without an edit of the Deployment's owner. */
+static bool check_deployment(struct check *c, const struct json *owner)
+{
+	json_foreach (child, json_path(owner, "status", "children", NULL)) {
+		struct object o = { .ref = { kind_by_name(json_get_str(child, "kind")),
+					    ref_of(owner).ns, json_get_str(child, "name") } };
+
+		if (o.ref.kind != KIND_DEPLOYMENT)
+			continue;
+		if (!check_get(c, &o))
+			return check_may_skip(c, o.ref);
+		if (!str_eq(child_version(c->cli->arena, o.ref.kind, o.json),
+			    json_get_str(child, "version")))
+			check_note_unseen(c, o.ref);
+	}
+	return true;
 }
 
 static struct ref dependency_ref(const struct json *dependency)
@@ -141,6 +160,7 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 	if (live && (ref.kind == KIND_TARGET_ENDPOINT || ref.kind == KIND_RATE_LIMITING)) {
 		check_generation(c, live);
 		vec_add(a, &c->result->inputs, json_dup(a, live));
+		return check_deployment(c, live);
 	}
 	return true;
 }
@@ -155,5 +175,5 @@ bool freshness_check(
 	json_foreach (dependency, json_path(api, "status", "dependencies", NULL))
 		if (!check_dependency(&c, dependency))
 			return false;
-	return true;
+	return check_deployment(&c, api);
 }

@@ -2,7 +2,8 @@
  *
  * Only an edit of the API itself changes its generation. Every other input is compared with the
  * version in status.dependencies. A Security or RateLimiting reaches the API through an object that
- * another service writes, so its own status is checked in the same way.
+ * another service writes, so its own status is checked in the same way. A Deployment is compared
+ * with the version in status.children.
  */
 #ifndef APICTL_FRESHNESS_H
 #define APICTL_FRESHNESS_H

@@ -287,7 +287,7 @@ static int apictl(struct arena *a, int argc, char **argv)
 	if (words == 2 && is_help(argv[1]))
 		return print_verb_help(c->verb);
 	if (!args_parse(a, argc - words, argv + words, c->flags, &args, &err) ||
-		(c->reports && !change_check_args(&args, &err)))
+		(c->reports && !change_check_args(c->run, &args, &err)))
 		return c->kubectl && set_mode_is_kubernetes(a) ? run_kubectl(a, argc, argv)
 							       : usage_error(err.msg, c);
 	if (args.help) {

@@ -22,6 +22,7 @@ struct outcome {
 	const char *message;
 	const struct json *api;	    /* NULL: it is deleted */
 	struct vec warnings;	    /* const struct json *: each has a reason and a message */
+	bool is_warned;		    /* refused only for a warning: the change is live */
 	struct freshness freshness; /* empty unless it was checked */
 };
 
@@ -137,7 +138,8 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	}
 	if (!str_eq(ret->state, "ready"))
 		ret->warnings.n = 0;
-	if (goal == WAIT_STRICT && ret->warnings.n > 0)
+	ret->is_warned = goal == WAIT_STRICT && ret->warnings.n > 0;
+	if (ret->is_warned)
 		outcome_set(ret, "refused", ret->warnings.at[--ret->warnings.n]);
 	if (!api_condition(api, COND_READY))
 		ret->freshness.unseen = ref_of(api);
@@ -220,8 +222,9 @@ bool wait_for(
 		outcome_print(cli, cli->arena, name, &o);
 		if (str_eq(o.state, "refused"))
 			return err_set(err, ERR_INVALID,
-				"the last change of api \"%s\" is refused (%s): %s", name, o.reason,
-				o.message);
+				"the last change of api \"%s\" %s (%s): %s", name,
+				o.is_warned ? "is rolled out, but has a warning" : "is refused",
+				o.reason, o.message);
 		return !str_eq(o.state, "timeout") ||
 		       err_set(err, ERR_INVALID, "api \"%s\" is not %s after %lld s (%s): %s", name,
 			       goal == WAIT_DELETION ? "deleted" : "ready", (long long)seconds,

@@ -74,6 +74,13 @@ test_2_no_edit_is_missed_that_the_operator_has_not_seen() {
 	eventually becomes_ready
 }
 
+test_2_restarts_are_not_missed() {
+	unseen_by api-svc 'Deployment "default/store"' k rollout restart deployment store
+	eventually reports 'timeout Progressing: *'
+	unseen_by endpoint-svc 'Deployment "default/products"' k rollout restart deployment products
+	eventually becomes_ready
+}
+
 test_2a_more_replicas_are_awaited() {
 	object TargetEndpoint products '{port: 80, deploy: {dockerImage: "products:2", minReplicas: 3}}'
 	eventually reports 'timeout TooFewReplicas: TargetEndpoint "default/products": 1 of at least 3*'
@@ -137,6 +144,8 @@ test_5b_strict_refuses_what_has_no_effect() {
 	k patch api store --type=merge -p '{"spec": {"apiEndPoint": "x"}}'
 	eventually becomes_ready
 	reports 'refused *' --strict
+	fails apictl update api store --replicas=1 --wait --strict 2>"$TMP/said"
+	grep 'is rolled out, but has a warning (FieldsIgnored)' "$TMP/said"
 	apictl wait api/store 2>&1 >/dev/null | grep '^warning: .*apiEndPoint'
 	k patch api store --type=merge -p '{"spec": {"apiEndPoint": null}}'
 	eventually becomes_ready
@@ -157,12 +166,14 @@ test_5c_strict_refuses_what_has_no_effect_in_an_object_of_the_api() {
 
 test_6_flags_that_do_not_fit_are_refused() {
 	local flags status
-	for flags in '--dry-run --wait' '-o yaml' '-e portal -v 1 --dry-run'; do
+	for flags in '--dry-run --wait' '--wait --strict' '-o yaml' '-e portal -v 1 --dry-run'; do
 		status=0
 		# shellcheck disable=SC2086 # several words
 		apictl delete api store $flags || status=$?
 		same 2 "$status"
 	done
+	fails apictl update api store --replicas=1 --strict 2>"$TMP/said"
+	grep -e '--strict needs --wait' "$TMP/said"
 	exists api store
 	expect_failure 1 'error: /nonexistent: No such file or directory' apictl wait store --kubeconfig=/nonexistent
 }
