@@ -118,7 +118,8 @@ void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out)
 				since_s ? clock_rfc3339(a, since_s * 1000) : NULL)));
 	if (!since_s)
 		return;
-	plan_revisit(p, since_s + SYNC_S - p->world->now_s);
+	/* Only the next reconcile lists the pods. */
+	plan_revisit(p, recorded(in, "changedAt") ? since_s + SYNC_S - p->world->now_s : 1);
 	plan_settling(p, REASON_VOLUMES_SYNCING,
 		arena_printf(a,
 			"a mounted Secret or ConfigMap has changed, and pods may use its old contents until %s; "
