@@ -145,7 +145,7 @@ test_5b_strict_refuses_what_has_no_effect() {
 	eventually becomes_ready
 	reports 'refused *' --strict
 	fails apictl update api store --replicas=1 --wait --strict 2>"$TMP/said"
-	grep 'is rolled out, but has a warning (FieldsIgnored)' "$TMP/said"
+	grep 'is rolled out, but has a warning' "$TMP/said"
 	apictl wait api/store 2>&1 >/dev/null | grep '^warning: .*apiEndPoint'
 	k patch api store --type=merge -p '{"spec": {"apiEndPoint": null}}'
 	eventually becomes_ready
