@@ -93,7 +93,7 @@ static const struct aspect aspects[] = {
 	{ .need = rollout_need, .judge = rollout_judge },
 	{ .need = expose_need },
 	{ .apply = firewall_apply },
-	{ .need = volumes_need, .finish = volumes_record },
+	{ .read = volumes_read, .need = volumes_need, .finish = volumes_record },
 };
 /* clang-format on */
 

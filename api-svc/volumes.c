@@ -1,6 +1,7 @@
 #include "api-svc/volumes.h"
 
 #include "api-svc/inputs.h"
+#include "api-svc/names.h"
 #include "api-svc/rollout.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -16,6 +17,27 @@ enum {
 	SYNC_S = 100,
 	HASH_DIGITS = 16,
 };
+
+/* kubelet stops watching an immutable object, and gives its cached contents to new pods, too. */
+static void immutable_warn(struct inputs *in, enum kind kind, const char *name)
+{
+	if (name && json_get_bool(world_get(in->world, kind, in->ns, name), "immutable", false))
+		finding_add(&in->findings, FINDING_ADJUSTED,
+			arena_printf(in->arena, "%s \"%s\"", kind_info(kind)->kind, name),
+			"is immutable, so pods would not get a replacement of the same name; create it again without immutable (docs/pipelines.md)");
+}
+
+void volumes_read(struct inputs *in)
+{
+	immutable_warn(in, KIND_SECRET, in->api.tls_secret);
+	immutable_warn(in, KIND_SECRET, CLIENT_TRUST_SECRET);
+	immutable_warn(in, KIND_SECRET, BACKEND_JWT_SECRET);
+	vec_foreach (const char *, name, &in->api.backend_secrets)
+		immutable_warn(in, KIND_SECRET, name);
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		if (!m->copied && !m->kaniko)
+			immutable_warn(in, m->kind, m->name);
+}
 
 static const struct json *recorded(const struct inputs *in, const char *member)
 {

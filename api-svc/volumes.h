@@ -9,6 +9,9 @@ struct inputs;
 struct needs;
 struct plan;
 
+/* Warns of immutable objects that the pods read. */
+void volumes_read(struct inputs *in);
+
 void volumes_need(const struct inputs *in, struct needs *n);
 
 /* Writes status.volumes. Call it after all copies are in the plan. */

@@ -186,6 +186,22 @@ static void an_invalid_edit_and_its_undoing_change_no_volume(void **state UNUSED
 	assert_null(json_get(served_status(s, "volumes"), "changedAt"));
 }
 
+static void an_immutable_object_of_the_pods_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = running(a, "x-wso2-mutual-ssl: optional");
+
+	served_put(s, "ConfigMap", "mgw-deployment-configs",
+		"'data':{'mgwConfigMaps':'[{name: mine, mountLocation: /mine}]'}");
+	served_put(s, "ConfigMap", "mine", "'immutable':true");
+	served_put(s, "Secret", "gateway-clients", "'immutable':true");
+	served_put(s, "ConfigMap", "doc", "'immutable':true");
+	served_settle(s);
+	served_says(s, "UnusedFields", "ConfigMap \"mine\": is immutable");
+	served_says(s, "UnusedFields", "Secret \"gateway-clients\": is immutable");
+	assert_null(strstr(json_text(a, served_status(s, "conditions")), "\"doc"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -198,6 +214,7 @@ int main(void)
 		cmocka_unit_test(the_pods_of_the_same_edit_end_the_wait),
 		cmocka_unit_test(a_volume_of_old_pods_counts_while_a_rollout_fails),
 		cmocka_unit_test(an_invalid_edit_and_its_undoing_change_no_volume),
+		cmocka_unit_test(an_immutable_object_of_the_pods_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
