@@ -1,12 +1,15 @@
 #include "apictl/freshness.h"
 
 #include "apictl/commands.h"
+#include "lib/api/finding.h"
 #include "lib/api/policies.h"
 #include "lib/api/security.h"
+#include "lib/api/targetendpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 struct check {
@@ -59,6 +62,25 @@ static bool check_deployment(struct check *c, const struct json *owner)
 			    json_get_str(child, "version")))
 			check_note_unseen(c, o.ref);
 	}
+	return true;
+}
+
+/* The operator polls the Service of a TargetEndpoint without an image only once a minute. */
+static bool check_service(struct check *c, const struct json *object)
+{
+	struct object o = { .ref = { KIND_SERVICE, ref_of(object).ns, ref_of(object).name } };
+	struct target_endpoint te;
+	struct findings f;
+
+	findings_init(&f, c->cli->arena);
+	target_endpoint_decode(c->cli->arena, object, &te, &f);
+	if (findings_fatal(&f) || target_endpoint_has_workload(&te) || te.mode == MODE_SIDECAR ||
+		status_condition(object, COND_BACKENDS_READY))
+		return true;
+	if (!check_get(c, &o))
+		return check_may_skip(c, o.ref);
+	if (!target_endpoint_fits_service(&te, o.json))
+		check_note_unseen(c, o.ref);
 	return true;
 }
 
@@ -160,9 +182,9 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 	if (live && (ref.kind == KIND_TARGET_ENDPOINT || ref.kind == KIND_RATE_LIMITING)) {
 		check_generation(c, live);
 		vec_add(a, &c->result->inputs, json_dup(a, live));
-		return check_deployment(c, live);
 	}
-	return true;
+	return !live || ref.kind != KIND_TARGET_ENDPOINT ||
+	       (check_deployment(c, live) && check_service(c, live));
 }
 
 bool freshness_check(

@@ -17,6 +17,7 @@
 enum {
 	/* After a change of the Deployment its own progress wakes us. Should the change turn out to
 	 * be none (100m written as 0.1), nothing would: look once more. */
+	SERVICE_POLL_S = 60,
 	LOOK_AGAIN_MS = 2000,
 	NOT_SERVED_MS = 30 * 1000, /* between two looks whether Knative is there by now */
 };
@@ -250,19 +251,7 @@ static void remove_leftovers(struct plan *p, const struct target_endpoint *te)
 	}
 }
 
-/* Without a cluster IP, a Service translates no port. */
-static bool service_has_port(const struct json *service, int64_t port)
-{
-	const struct json *spec = json_get(service, "spec");
-
-	json_foreach (p, json_get(spec, "ports"))
-		if (json_get_int(p, "port", 0) == port)
-			return true;
-	return str_empty(json_get_str(spec, "clusterIP")) ||
-	       str_eq(json_get_str(spec, "clusterIP"), "None");
-}
-
-/* The watcher sees only our own Services, so a wrong one is polled. Our own is being deleted. */
+/* The watcher sees only our own Services, so this one is polled. Our own is being deleted. */
 static void judge_service(struct plan *p, const struct target_endpoint *te)
 {
 	const struct json *service = world_get(p->world, KIND_SERVICE, te->ns, te->name);
@@ -272,13 +261,11 @@ static void judge_service(struct plan *p, const struct target_endpoint *te)
 		plan_condition(p, COND_BACKENDS_READY, "False", REASON_SERVICE_NOT_FOUND,
 			"Service \"%s\" not found in namespace \"%s\"; create it, or set spec.deploy.dockerImage",
 			te->name, te->ns);
-	else if (!service_has_port(service, port))
+	else if (!target_endpoint_fits_service(te, service))
 		plan_condition(p, COND_BACKENDS_READY, "False", REASON_SERVICE_NOT_FOUND,
 			"Service \"%s\" has no port %lld; add it there, or correct the TargetEndpoint's port",
 			te->name, (long long)port);
-	else
-		return;
-	plan_revisit(p, PLAN_POLL_S);
+	plan_revisit(p, plan_condition_get(p, COND_BACKENDS_READY) ? PLAN_POLL_S : SERVICE_POLL_S);
 }
 
 /* The backend runs elsewhere, or in the gateway's pod. */

@@ -286,6 +286,18 @@ bool target_endpoint_is_sidecar(const struct target_endpoint *te, enum mode of_a
 	       (te->mode == MODE_SIDECAR || of_api == MODE_SIDECAR);
 }
 
+/* Without a cluster IP, a Service translates no port. */
+bool target_endpoint_fits_service(const struct target_endpoint *te, const struct json *service)
+{
+	const struct json *spec = json_get(service, "spec");
+	const char *address = json_get_str(spec, "clusterIP");
+
+	json_foreach (p, json_get(spec, "ports"))
+		if (json_get_int(p, "port", 0) == target_endpoint_port(te)->port)
+			return true;
+	return service && (str_empty(address) || str_eq(address, "None"));
+}
+
 const char *target_endpoint_port_name(
 	const struct target_endpoint *te, const struct target_port *port)
 {

@@ -69,4 +69,7 @@ char *target_endpoint_url(struct arena *a, const struct target_endpoint *te);
 /* Where a gateway in the same pod finds it: "http://localhost:9090". */
 char *target_endpoint_local_url(struct arena *a, const struct target_endpoint *te);
 
+/* Gateways reach a backend without an image through that Service. service may be NULL. */
+bool target_endpoint_fits_service(const struct target_endpoint *te, const struct json *service);
+
 #endif

@@ -164,6 +164,20 @@ test_5c_strict_refuses_what_has_no_effect_in_an_object_of_the_api() {
 	eventually becomes_ready
 }
 
+test_5d_the_service_of_a_backend_without_an_image_is_read() {
+	local before
+	before=$(k get configmap store -o 'jsonpath={.data.api\.yaml}')
+	store_document() { k create configmap store --from-file=api.yaml=/dev/stdin --dry-run=client -o json | k replace -f -; }
+	k create service clusterip own --tcp=80
+	object TargetEndpoint own '{port: 80, deploy: {}}'
+	store_document <<<"${before/products/own}"
+	unseen_by endpoint-svc 'Service "default/own"' k patch service own --type=json -p '[{"op": "replace", "path": "/spec/ports/0/port", "value": 81}]'
+	k delete service own
+	fails reports 'ready *'
+	store_document <<<"$before"
+	eventually becomes_ready
+}
+
 test_6_flags_that_do_not_fit_are_refused() {
 	local flags status
 	for flags in '--dry-run --wait' '--wait --strict' '-o yaml' '-e portal -v 1 --dry-run'; do
