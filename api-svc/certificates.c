@@ -92,7 +92,8 @@ static void listener_check(struct inputs *in, const char *name)
 			"Secret \"%s\" of spec.tlsSecretName not found; create it: kubectl create "
 			"secret tls %s -n %s --cert=FILE --key=FILE",
 			name, name, in->ns);
-	else if (!in->tls_certificate || !key || !pair_is_valid(in->tls_certificate, key, &err))
+	else if (!in->tls_certificate || !key || !pair_is_valid(in->tls_certificate, key, &err) ||
+		 !pair_chain_is_loadable(in->tls_certificate, &err))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
 			"Secret \"%s\" of spec.tlsSecretName: %s", name, err.msg);
 	else if (in->no_credentials)

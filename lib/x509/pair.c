@@ -2,10 +2,14 @@
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 #include <string.h>
 
 #include "lib/base/err.h"
+
+enum {
+	SECURITY_BITS = 112, /* level 2: RSA with 2048 bits, no SHA-1 */
+};
 
 static int no_password(char *buffer UNUSED, int n UNUSED, int writes UNUSED, void *arg UNUSED)
 {
@@ -31,5 +35,38 @@ bool pair_is_valid(const char *certificate, const char *key, struct err *err)
 	X509_free(x);
 	BIO_free(of_key);
 	BIO_free(of_certificate);
+	return ok;
+}
+
+/* OpenSSL ignores the signature of a self-signed certificate. */
+static bool certificate_is_strong(X509 *x)
+{
+	const EVP_PKEY *key = X509_get0_pubkey(x);
+	int bits = 0;
+
+	return key && EVP_PKEY_get_security_bits(key) >= SECURITY_BITS &&
+	       ((X509_get_extension_flags(x) & EXFLAG_SS) ||
+		       (X509_get_signature_info(x, NULL, NULL, &bits, NULL) == 1 &&
+			       bits >= SECURITY_BITS));
+}
+
+bool pair_chain_is_loadable(const char *certificates, struct err *err)
+{
+	BIO *in = BIO_new_mem_buf(certificates, -1);
+	bool ok = true;
+	int n = 1;
+
+	for (X509 *x; ok && (x = PEM_read_bio_X509(in, NULL, no_password, NULL)); n++) {
+		ok = certificate_is_strong(x) ||
+		     err_set(err, ERR_INVALID,
+			     "certificate %d of tls.crt is too weak, expected at least RSA with 2048 bits or P-256, and SHA-256",
+			     n);
+		X509_free(x);
+	}
+	if (ok && ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE)
+		ok = err_set(err, ERR_INVALID,
+			"certificate %d of tls.crt is damaged; copy it again in full", n);
+	ERR_clear_error();
+	BIO_free(in);
 	return ok;
 }

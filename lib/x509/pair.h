@@ -11,4 +11,7 @@ struct err;
 /* Both are PEM; of a chain the first certificate counts. The key is never quoted. */
 bool pair_is_valid(const char *certificate, const char *key, struct err *err) MUST_CHECK;
 
+/* nginx can load each certificate of tls.crt, at OpenSSL's default security level. */
+bool pair_chain_is_loadable(const char *certificates, struct err *err) MUST_CHECK;
+
 #endif
