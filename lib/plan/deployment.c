@@ -92,14 +92,14 @@ bool deployment_pods_are_newer(const struct world *w, int64_t than_s)
 /* ---- pods of the previous rollout ---- */
 
 /* A Deployment's status does not count terminating pods. The root's status shows whether an earlier
- * reconcile saw them stop. */
+ * reconcile saw them stop. A new Deployment may follow one that was just deleted. */
 static bool deployment_may_drain(const struct world *w)
 {
 	const struct json *d = live_deployment(w);
 	struct child recorded;
 
 	if (!str_eq(child_state(w->arena, KIND_DEPLOYMENT, d), "Available") ||
-		meta_generation(d) <= 1 || !new_template_hash(w))
+		!new_template_hash(w))
 		return false;
 	return status_condition(w->root, COND_RECONCILING) ||
 	       !str_eq(json_get_str(status_condition(w->root, COND_PROGRAMMED), "status"),

@@ -95,7 +95,7 @@ static struct served *with_terminating_pod(struct arena *a, const char *hash)
 				       "'deletionTimestamp':'%s','deletionGracePeriodSeconds':40}}",
 				       clock_rfc3339(a, s->memory.now_ms + 40000)));
 	memory_put(&s->memory,
-		"{'kind':'Deployment','metadata':{'namespace':'shop','name':'store','generation':2},"
+		"{'kind':'Deployment','metadata':{'namespace':'shop','name':'store','generation':1},"
 		"'status':{'availableReplicas':1,'conditions':[{'type':'Progressing',"
 		"'reason':'NewReplicaSetAvailable','message':'ReplicaSet store-new has progressed.'}]}}");
 	served_reconcile(s);
