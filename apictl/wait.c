@@ -132,6 +132,10 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	if (!freshness_check(cli, api, &ret->freshness, err))
 		return false;
 	outcome_add_warnings(cli->arena, ret, api);
+	if (json_get_int(json_get(api, "spec"), "replicas", 1) == 0)
+		vec_add(cli->arena, &ret->warnings,
+			json_format(cli->arena, "{'reason':%s,'message':%s}", REASON_SCALED_TO_ZERO,
+				"spec.replicas is 0, so no gateway is started; set it to 1 or more"));
 	vec_foreach (const struct json *, input, &ret->freshness.inputs) {
 		outcome_add_input(cli->arena, ret, input);
 		outcome_add_warnings(cli->arena, ret, input);

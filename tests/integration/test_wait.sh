@@ -147,7 +147,9 @@ test_5b_strict_refuses_what_has_no_effect() {
 	fails apictl update api store --replicas=1 --wait --strict 2>"$TMP/said"
 	grep 'is rolled out, but has a warning' "$TMP/said"
 	apictl wait api/store 2>&1 >/dev/null | grep '^warning: .*apiEndPoint'
-	k patch api store --type=merge -p '{"spec": {"apiEndPoint": null}}'
+	k patch api store --type=merge -p '{"spec": {"apiEndPoint": null, "replicas": 0}}'
+	eventually reports 'refused ScaledToZero: *' --strict
+	k patch api store --type=merge -p '{"spec": {"replicas": 1}}'
 	eventually becomes_ready
 }
 
