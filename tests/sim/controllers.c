@@ -154,6 +154,11 @@ static void rollout_begins(struct sim *s, struct task *t)
 	later(s, soon(s, 200, 4000), rollout_ends, t->ref, t->uid, t->number);
 }
 
+static int64_t replicas_of(const struct json *deployment)
+{
+	return json_get_int(json_get(deployment, "spec"), "replicas", 1);
+}
+
 /* There is no load, so an autoscaler only enforces its minimum. */
 static void autoscaler_scales(struct sim *s, struct task *t)
 {
@@ -163,7 +168,7 @@ static void autoscaler_scales(struct sim *s, struct task *t)
 	const int64_t minimum = json_get_int(spec, "minReplicas", 1);
 	struct json *d = target.name ? json_dup(s->arena, store_get(&s->store, target)) : NULL;
 
-	if (!d || json_get_int(json_get(d, "spec"), "replicas", 1) >= minimum)
+	if (!d || replicas_of(d) >= minimum)
 		return;
 	json_set_int(s->arena, json_sub(s->arena, d, "spec"), "replicas", minimum);
 	store_update(&s->store, target, d, controller);
@@ -260,7 +265,8 @@ void controllers_see(struct sim *s, const struct change *c)
 		later(s, soon(s, 5, 300), rollout_begins, c->ref, uid, meta_generation(c->after));
 	if (c->ref.kind == KIND_HPA)
 		later(s, soon(s, 5, 15000), autoscaler_scales, c->ref, uid, 0);
-	if (c->ref.kind == KIND_DEPLOYMENT && !c->before)
+	if (c->ref.kind == KIND_DEPLOYMENT &&
+		(!c->before || replicas_of(c->after) < replicas_of(c->before)))
 		later(s, soon(s, 5, 15000), autoscaler_scales,
 			(struct ref){ KIND_HPA, c->ref.ns,
 				arena_printf(s->arena, "%s-hpa", c->ref.name) },
