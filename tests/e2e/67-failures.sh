@@ -33,10 +33,12 @@ edit store '{"placement": {"nodeSelector": null, "affinity": {"nodeAfinity": {}}
 reports 30 "a misspelt member of the affinity" store '*nodeAfinity*spec.placement'
 edit store "{\"placement\": null, \"image\": \"$REGISTRY/shop.absent:1\"}"
 reports 30 "the image cannot be pulled" store 'the image cannot be pulled: *absent:1*'
+set_key tenantIsolation false
 # shellcheck disable=SC2016 # Kubernetes expands it, so api-svc cannot refuse it
 edit store '{"image": null, "environmentVariables": ["A=loud", "GATEWAY_LOG_LEVEL=$(A)"]}'
 reports 30 "the gateway exits, with its last lines" store 'container mgwstore exits with code 1*invalid log level*'
 edit store '{"environmentVariables": null}'
+set_key tenantIsolation true
 recovers
 
 k scale deployment store --replicas=0 >/dev/null
