@@ -142,6 +142,12 @@ void served_says(struct served *s, const char *type, const char *text)
 		fail_msg("%s is \"%s\", expected \"%s\"", type, found, text);
 }
 
+void served_reconcile_after(struct served *s, int64_t seconds)
+{
+	s->memory.now_ms += 1000 * seconds;
+	served_reconcile(s);
+}
+
 struct served *served_isolated(struct arena *a)
 {
 	struct served *s = served_new(a);

@@ -29,6 +29,7 @@ const char *served_text(struct served *s, const char *version, const char *more)
 void served_document(struct served *s, const char *version, const char *more);
 
 void served_reconcile(struct served *s);
+void served_reconcile_after(struct served *s, int64_t seconds);
 
 /* Reconciles, and plays builder-svc and the Deployment controller, until the API is rolled out. */
 void served_settle(struct served *s);

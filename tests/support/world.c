@@ -284,13 +284,9 @@ char *test_world_text(struct test_world *t, const struct plan *p)
 
 const struct json *test_applied(const struct plan *p, enum kind kind, const char *name)
 {
-	vec_foreach (const struct plan_apply *, apply, &p->applies) {
-		struct ref r = ref_of(apply->body);
+	const struct plan_apply *apply = plan_apply_find(p, kind, name);
 
-		if (r.kind == kind && str_eq(r.name, name))
-			return apply->body;
-	}
-	return NULL;
+	return apply ? apply->body : NULL;
 }
 
 const char *test_condition(const struct plan *p, const char *type)

@@ -147,6 +147,21 @@ static void the_first_day_of_other_certificates_is_awaited(void **state UNUSED)
 	served_says(s, "CertificatesValid", "absent");
 }
 
+static void a_truncated_chain_of_the_gateway_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	char *pem, *key;
+	struct err err;
+
+	assert_true(cert_make(a, "store", "DNS:store", &pem, &key, &err));
+	pem = arena_printf(a, "%s%.200s", pem, pem);
+	served_spec(s, "{'tlsSecretName':'tls'}");
+	put_entry(s, "tls", "tls.key", base64_encode(a, key, strlen(key)));
+	put_entry(s, "tls", "tls.crt", base64_encode(a, pem, strlen(pem)));
+	served_says(s, "Stalled", "certificate 2 of tls.crt is damaged");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -156,6 +171,7 @@ int main(void)
 		cmocka_unit_test(an_issuer_needs_one_certificate_that_is_valid_already),
 		cmocka_unit_test(a_key_that_cannot_sign_backend_jwts_is_refused),
 		cmocka_unit_test(the_first_day_of_other_certificates_is_awaited),
+		cmocka_unit_test(a_truncated_chain_of_the_gateway_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -102,12 +102,6 @@ static struct served *with_terminating_pod(struct arena *a, const char *hash)
 	return s;
 }
 
-static void reconcile_after(struct served *s, int64_t seconds)
-{
-	s->memory.now_ms += 1000 * seconds;
-	served_reconcile(s);
-}
-
 static void a_rollout_ends_when_old_pods_have_stopped(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -115,14 +109,14 @@ static void a_rollout_ends_when_old_pods_have_stopped(void **state UNUSED)
 
 	served_says(s, "Ready", "Unknown Progressing");
 	assert_int_equal(json_get_int(served_status(s, "requeue"), "intervalSeconds", 0), 1);
-	reconcile_after(s, 2);
+	served_reconcile_after(s, 2);
 	served_says(s, "Ready", "True");
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_says(s, "Reconciling", "True Draining");
 	served_put(s, "Pod", "p",
 		"'status':{'containerStatuses':[{'name':'sidecar','state':{'running':{'startedAt':'x'}}},"
 		"{'name':'mgwstore','state':{'terminated':{'exitCode':0}}}]}");
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_says(s, "Reconciling", "absent");
 	assert_null(served_status(s, "requeue"));
 	assert_string_equal(
@@ -134,7 +128,7 @@ static void a_pod_of_a_lost_node_or_of_this_rollout_delays_nothing(void **state 
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = with_terminating_pod(a, "old");
 
-	reconcile_after(s, 41);
+	served_reconcile_after(s, 41);
 	served_says(s, "Reconciling", "absent");
 	served_says(with_terminating_pod(a, "new"), "Reconciling", "absent");
 }
@@ -147,16 +141,17 @@ static void a_missing_object_is_late_before_the_api_is_stalled(void **state UNUS
 	served_spec(s, "{'definition':{'endpointCertificates':['ca']}}");
 	served_reconcile(s);
 	served_says(s, "Ready", "False SecretNotFound");
-	reconcile_after(s, 200);
+	served_reconcile_after(s, 200);
 	served_says(s, "Reconciling", "True SecretNotFound");
 	served_says(s, "Stalled", "absent");
-	reconcile_after(s, json_get_int(served_status(s, "requeue"), "intervalSeconds", 0) - 200);
+	served_reconcile_after(
+		s, json_get_int(served_status(s, "requeue"), "intervalSeconds", 0) - 200);
 	served_says(s, "Stalled", "True SecretNotFound");
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_says(s, "Stalled", "True SecretNotFound");
 	served_spec(s, "{'definition':{'configmapName':'next'}}");
 	served_reconcile(s);
-	reconcile_after(s, 299);
+	served_reconcile_after(s, 299);
 	served_says(s, "Reconciling", "True DefinitionNotFound");
 }
 
@@ -202,14 +197,14 @@ static void the_deadline_of_the_former_rollout_is_not_blamed(void **state UNUSED
 		arena_printf(a,
 			"'status':{'conditions':[{'type':'Progressing','reason':'ProgressDeadlineExceeded','lastUpdateTime':'%s'}]}",
 			clock_rfc3339(a, s->memory.now_ms)));
-	reconcile_after(s, 60);
+	served_reconcile_after(s, 60);
 	served_says(s, "Stalled", "True Unavailable");
 	served_spec(s, "{'environmentVariables':['A=b']}");
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_put(s, "Deployment", "store", "'status':{'observedGeneration':99}");
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_says(s, "Ready", "Unknown Progressing");
-	reconcile_after(s, 10);
+	served_reconcile_after(s, 10);
 	served_says(s, "Stalled", "True Unavailable");
 }
 

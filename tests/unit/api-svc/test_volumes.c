@@ -30,12 +30,6 @@ static void pod_create(struct served *s)
 			clock_rfc3339(s->arena, s->memory.now_ms)));
 }
 
-static void reconcile_after(struct served *s, int64_t seconds)
-{
-	s->memory.now_ms += 1000 * seconds;
-	served_reconcile(s);
-}
-
 static struct served *running(struct arena *a, const char *more)
 {
 	struct served *s = served_new(a);
@@ -43,7 +37,7 @@ static struct served *running(struct arena *a, const char *more)
 	served_document(s, "v1", more);
 	password_set(s, "a");
 	pod_create(s);
-	reconcile_after(s, 10);
+	served_reconcile_after(s, 10);
 	served_says(s, "Ready", "True");
 	served_says(s, "Reconciling", "absent");
 	return s;
@@ -58,10 +52,10 @@ static void a_new_password_is_awaited_without_a_rollout(void **state UNUSED)
 	password_set(s, "b");
 	assert_true(json_equal(before, served_template(s)));
 	served_says(s, "Ready", "True");
-	reconcile_after(s, 99);
+	served_reconcile_after(s, 99);
 	served_says(s, "Reconciling", "True VolumesSyncing");
 	assert_int_equal(json_get_int(served_status(s, "requeue"), "intervalSeconds", 0), 1);
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_says(s, "Reconciling", "absent");
 	assert_null(served_status(s, "requeue"));
 }
@@ -73,7 +67,7 @@ static void each_edit_starts_the_wait_again_and_never_stalls(void **state UNUSED
 
 	for (int i = 0; i < 6; i++) {
 		password_set(s, i % 2 ? "a" : "b");
-		reconcile_after(s, 90);
+		served_reconcile_after(s, 90);
 		served_says(s, "Reconciling", "True VolumesSyncing");
 	}
 }
@@ -85,10 +79,10 @@ static void new_pods_end_the_wait(void **state UNUSED)
 
 	password_set(s, "b");
 	pod_create(s);
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_says(s, "Reconciling", "True VolumesSyncing");
 	pod_create(s);
-	reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
 	served_says(s, "Reconciling", "absent");
 }
 
@@ -154,7 +148,7 @@ static void a_volume_of_old_pods_counts_while_a_rollout_fails(void **state UNUSE
 	served_reconcile(s);
 	served_put(s, "Deployment", "store",
 		"'status':{'conditions':[{'type':'Progressing','reason':'ProgressDeadlineExceeded'}]}");
-	reconcile_after(s, 200);
+	served_reconcile_after(s, 200);
 	served_says(s, "Ready", "False");
 	served_document(s, "v1", "security: [keys: []]");
 	served_spec(s, "{'image':null}");
