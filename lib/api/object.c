@@ -62,6 +62,14 @@ bool meta_deleting(const struct json *object)
 	return json_path(object, "metadata", "deletionTimestamp", NULL) != NULL;
 }
 
+const struct json *meta_controller(const struct json *object)
+{
+	json_foreach (owner, json_path(object, "metadata", "ownerReferences", NULL))
+		if (json_get_bool(owner, "controller", false))
+			return owner;
+	return NULL;
+}
+
 const char *meta_label(const struct json *object, const char *key)
 {
 	return json_str(json_path(object, "metadata", "labels", key, NULL));

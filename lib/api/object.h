@@ -47,6 +47,7 @@ bool version_before(const char *x, const char *y);
 
 int64_t meta_generation(const struct json *object);
 bool meta_deleting(const struct json *object);
+const struct json *meta_controller(const struct json *object); /* that owner reference */
 const char *meta_label(const struct json *object, const char *key);
 const char *meta_annotation(const struct json *object, const char *key);
 

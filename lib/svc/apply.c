@@ -147,27 +147,19 @@ static bool look(struct runtime *rt, struct plan *p, struct item *items, size_t 
 	return true;
 }
 
-static const struct json *controller(const struct json *object)
-{
-	json_foreach (o, json_path(object, "metadata", "ownerReferences", NULL))
-		if (json_get_bool(o, "controller", false))
-			return o;
-	return NULL;
-}
-
 /* Ours to take over: controlled by the root, or an unowned object that carries our label. */
 static bool is_ours(const struct plan *p, const struct item *it)
 {
 	if (it->plan->flags & PLAN_UNOWNED)
 		return str_eq(meta_label(it->live, LABEL_PART_OF), PART_OF);
-	return str_eq(json_get_str(controller(it->live), "uid"), meta_uid(p->world->root));
+	return str_eq(json_get_str(meta_controller(it->live), "uid"), meta_uid(p->world->root));
 }
 
 /* A child of an object that had the root's name before it: the garbage collector is about to take
  * it. */
 static bool is_a_predecessors(const struct plan *p, const struct item *it)
 {
-	const struct json *owner = controller(it->live);
+	const struct json *owner = meta_controller(it->live);
 
 	return kind_by_name(json_get_str(owner, "kind")) == p->world->root_ref.kind &&
 	       str_eq(json_get_str(owner, "name"), p->world->root_ref.name);
@@ -175,7 +167,7 @@ static bool is_a_predecessors(const struct plan *p, const struct item *it)
 
 static const char *owner_text(struct arena *a, const struct json *object)
 {
-	const struct json *owner = controller(object);
+	const struct json *owner = meta_controller(object);
 
 	return owner ? arena_printf(a, "belongs to %s \"%s\"", json_get_str(owner, "kind"),
 			       json_get_str(owner, "name"))
@@ -306,6 +298,10 @@ static bool resolve_conflict(struct runtime *rt, struct plan *p, struct item *it
 	if (!rt->kube.get(rt->kube.self, p->arena, &o, 1, err))
 		return false;
 	it->live = o.json;
+	/* The plan assumed that the name is free, and the next one may choose another. */
+	if (it->looked && it->live && !is_ours(p, it))
+		return err_set(
+			err, ERR_CONFLICT, "%s was created meanwhile", ref_text(p->arena, it->ref));
 	if (!prepare(rt, p, it, err))
 		return false;
 	if (rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, &again))

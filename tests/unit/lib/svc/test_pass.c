@@ -415,6 +415,42 @@ static void an_event_ends_with_a_whole_character(void **state UNUSED)
 	assert_null(strstr(text, "\ufffd"));
 }
 
+static struct copier *racing;
+
+/* Another root creates the child between the read and the write. */
+static bool reconcile_and_lose_the_race(const struct world *w, struct plan *p, struct err *err)
+{
+	memory_put(&racing->memory,
+		"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'copy','ownerReferences':"
+		"[{'kind':'Security','name':'t','uid':'other','controller':true}]},'data':{'k':'theirs'}}");
+	return copier.reconcile(w, p, err);
+}
+
+static void need_the_copy_too(const struct world *w, struct needs *n)
+{
+	copier.needs(w, n);
+	need_child(n, KIND_CONFIG_MAP, "shop", "copy");
+}
+
+static void a_name_that_is_taken_after_the_read_is_retried_before_it_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct service service = copier;
+	struct copier f;
+
+	service.needs = need_the_copy_too;
+	service.reconcile = reconcile_and_lose_the_race;
+	copier_start(&f, a);
+	copier_put_original(&f);
+	f.rt.service = &service;
+	racing = &f;
+	assert_true(copier_look(&f, NULL).again);
+	assert_null(copier_ready(&f));
+	copier_look(&f, NULL);
+	assert_string_equal(json_get_str(copier_ready(&f), "reason"), "Rejected");
+	assert_string_equal(copied(&f), "theirs");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -438,6 +474,8 @@ int main(void)
 		cmocka_unit_test(the_transition_time_moves_only_with_the_status),
 		cmocka_unit_test(what_roots_share_is_written_once),
 		cmocka_unit_test(an_event_ends_with_a_whole_character),
+		cmocka_unit_test(
+			a_name_that_is_taken_after_the_read_is_retried_before_it_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
