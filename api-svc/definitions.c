@@ -122,10 +122,34 @@ void definitions_read(struct inputs *in)
 		in->scan.n_documents == 1 ? in->scan.documents[0].mode : NULL, &in->findings);
 }
 
+static bool copy_is_recorded(const struct inputs *in, const char *name)
+{
+	struct child c;
+
+	return world_child(in->world, KIND_CONFIG_MAP, name, &c);
+}
+
 void definitions_need(const struct inputs *in, struct needs *n)
 {
-	vec_foreach (const char *, map, &in->api.definitions)
+	vec_foreach (const char *, map, &in->api.definitions) {
+		const char *usual = names_processed(in->arena, in->name, map);
+		const char *spare = names_processed_long(in->arena, in->name, map);
+
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
+		if (!in->api.image && !in->rollback && !str_eq(usual, spare) &&
+			!copy_is_recorded(in, usual) && !copy_is_recorded(in, spare))
+			need_child(n, KIND_CONFIG_MAP, in->ns, usual);
+	}
+}
+
+const char *definitions_copy_name(const struct inputs *in, const char *config_map)
+{
+	const char *usual = names_processed(in->arena, in->name, config_map);
+	const char *spare = names_processed_long(in->arena, in->name, config_map);
+	const char *owner = json_get_str(
+		meta_controller(world_get(in->world, KIND_CONFIG_MAP, in->ns, usual)), "name");
+
+	return copy_is_recorded(in, spare) || (owner && !str_eq(owner, in->name)) ? spare : usual;
 }
 
 struct json *definitions_packed(const struct inputs *in, size_t i, const char *name)
@@ -143,7 +167,7 @@ struct json *definitions_packed(const struct inputs *in, size_t i, const char *n
 struct json *definitions_copy(const struct inputs *in, size_t i, const char **ret_entry)
 {
 	const struct definition *d = &in->definitions[i];
-	const char *name = names_processed(in->arena, in->name, d->config_map);
+	const char *name = definitions_copy_name(in, d->config_map);
 
 	if (d->n > MAX_READABLE || !utf8_ok(d->bytes, d->n) || memchr(d->bytes, '\0', d->n)) {
 		*ret_entry = PACKED_ENTRY;

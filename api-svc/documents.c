@@ -1,5 +1,6 @@
 #include "api-svc/documents.h"
 
+#include "api-svc/definitions.h"
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
 #include "lib/api/apictl.h"
@@ -19,7 +20,7 @@ enum {
 static bool is_copy_of_definition(const struct inputs *in, const char *copy)
 {
 	vec_foreach (const char *, map, &in->api.definitions)
-		if (str_eq(copy, names_processed(in->arena, in->name, map)))
+		if (str_eq(copy, definitions_copy_name(in, map)))
 			return true;
 	return false;
 }

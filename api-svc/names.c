@@ -36,6 +36,11 @@ char *names_processed(struct arena *a, const char *api, const char *definition)
 {
 	if (is_named_after(definition, api))
 		return arena_printf(a, "%s-mgw", definition);
+	return names_processed_long(a, api, definition);
+}
+
+char *names_processed_long(struct arena *a, const char *api, const char *definition)
+{
 	return arena_printf(a, "%s-mgw-%s", api, definition);
 }
 

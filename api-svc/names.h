@@ -23,6 +23,7 @@ char *names_gateway_conf(struct arena *a, const char *api); /* Secret <api>-mgw-
 /* ConfigMap <cm>-mgw where the document's ConfigMap is called after the API, as apictl calls it;
  * else <api>-mgw-<cm>, since other APIs may be made from it, too. */
 char *names_processed(struct arena *a, const char *api, const char *definition);
+char *names_processed_long(struct arena *a, const char *api, const char *definition);
 
 /* The other way round; NULL: no document has a copy of that name. */
 char *names_document(struct arena *a, const char *api, const char *processed);

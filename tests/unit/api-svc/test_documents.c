@@ -147,12 +147,55 @@ static void all_others_stay(void **state UNUSED)
 		}
 }
 
+/* ---- a document of two APIs ---- */
+
+static struct plan *store_beside_v2(struct arena *a, const char *children, const char *copy_owner)
+{
+	struct test_world *t = test_world_new(a);
+
+	test_world_add(t,
+		arena_printf(a,
+			"kind: API\nmetadata: {name: store, namespace: shop, uid: u, generation: 2}\n"
+			"spec: {definition: {configmapName: store-v2}, replicas: 1}\n"
+			"status: {children: [%s]}\n"
+			"---\nkind: ConfigMap\nmetadata: {name: controller-config, namespace: wso2-system}\n"
+			"data: {dockerRegistry: registry.example/apim}\n" DOCUMENT("store-v2", ""),
+			children));
+	if (copy_owner)
+		test_world_add(t,
+			arena_printf(a,
+				"kind: ConfigMap\nmetadata: {name: store-v2-mgw, namespace: shop, "
+				"ownerReferences: [{kind: API, name: %s, uid: other, controller: true}]}\n",
+				copy_owner));
+	test_world_root(t, KIND_API, "shop", "store");
+	return test_world_run(t, api_needs, api_reconcile);
+}
+
+static void assert_copy(const struct plan *p, const char *written, const char *not_written)
+{
+	assert_non_null(test_applied(p, KIND_CONFIG_MAP, written));
+	assert_null(test_applied(p, KIND_CONFIG_MAP, not_written));
+}
+
+static void a_copy_avoids_the_name_that_another_api_has(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *recorded =
+		"{kind: ConfigMap, name: store-mgw-store-v2, version: '5', applied: b}";
+
+	assert_copy(store_beside_v2(a, "", NULL), "store-v2-mgw", "store-mgw-store-v2");
+	assert_copy(store_beside_v2(a, "", "store"), "store-v2-mgw", "store-mgw-store-v2");
+	assert_copy(store_beside_v2(a, "", "store-v2"), "store-mgw-store-v2", "store-v2-mgw");
+	assert_copy(store_beside_v2(a, recorded, NULL), "store-mgw-store-v2", "store-v2-mgw");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_pods_mount_stays_until_the_rollout_is_complete),
 		cmocka_unit_test(documents_of_apictl_go_with_their_api),
 		cmocka_unit_test(all_others_stay),
+		cmocka_unit_test(a_copy_avoids_the_name_that_another_api_has),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
