@@ -92,18 +92,21 @@ static void outcome_set(struct outcome *o, const char *state, const struct json 
 	o->message = json_get_str(condition, "message");
 }
 
-/* The API's conditions count a Security. They do not count the rollout of a backend. */
+/* The API's conditions count a Security, but lack its cause. They do not count the rollout of a
+ * backend. */
 static void outcome_add_input(struct arena *a, struct outcome *o, const struct json *input)
 {
 	const struct ref ref = ref_of(input);
 	const struct json *stalled = condition_if(input, COND_STALLED, "status", "True");
 	const struct json *hindrance = object_hindrance(input);
 
-	if (str_eq(o->state, "refused") ||
-		(ref.kind == KIND_SECURITY && !str_eq(o->reason, REASON_SECURITY_NOT_READY)))
+	if (ref.kind == KIND_SECURITY ? !str_eq(o->reason, REASON_SECURITY_NOT_READY)
+				      : str_eq(o->state, "refused"))
 		return;
 	if (stalled)
 		outcome_set(o, "refused", stalled);
+	else if (hindrance && ref.kind == KIND_SECURITY)
+		outcome_set(o, o->state, hindrance);
 	else if (hindrance && ref.kind == KIND_TARGET_ENDPOINT && str_eq(o->state, "ready"))
 		outcome_set(o, "timeout", hindrance);
 	else

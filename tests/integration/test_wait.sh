@@ -54,7 +54,7 @@ test_1_objects_may_arrive_in_any_order() {
 	object TargetEndpoint products '{port: 80, deploy: {dockerImage: "products:1"}}'
 	eventually condition security staff Reconciling True SecretNotFound
 	eventually condition api store Reconciling True SecurityNotReady
-	reports 'timeout *'
+	reports 'timeout SecretNotFound: Security "default/staff": *"users"*'
 	users password=first
 	lacks_tier() { roll_out && reports 'timeout PolicyNotFound: *'; }
 	eventually lacks_tier
