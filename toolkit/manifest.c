@@ -2,6 +2,7 @@
 
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
+#include "lib/api/name.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -44,6 +45,13 @@ static const char *manifest_meta(const struct manifest *m, const char *key)
 	return json_get_str(json_get(m->object, "metadata"), key);
 }
 
+static bool manifest_is(
+	const struct manifest *m, const char *kind, const char *name, const char *ns)
+{
+	return str_eq(json_get_str(m->object, "kind"), kind) &&
+	       str_eq(manifest_meta(m, "name"), name) && str_eq(manifest_meta(m, "namespace"), ns);
+}
+
 /* "API store" */
 static struct place manifest_place(struct arena *a, const struct manifest *m)
 {
@@ -82,10 +90,7 @@ static const struct manifest *configmap_find(const struct api_manifest *k, const
 	const struct manifest *found = NULL;
 
 	vec_foreach (const struct manifest *, m, k->all) {
-		if (!str_eq(json_get_str(m->object, "kind"), "ConfigMap") ||
-			!str_eq(manifest_meta(m, "name"), name) ||
-			!str_eq(manifest_meta(m, "namespace"),
-				manifest_meta(k->manifest, "namespace")))
+		if (!manifest_is(m, "ConfigMap", name, manifest_meta(k->manifest, "namespace")))
 			continue;
 		if (found && !configmaps_are_equal(found->object, m->object))
 			warn(k->r, "DuplicateName", manifest_place(k->r->a, m),
@@ -173,6 +178,9 @@ static void api_check(struct reader *r, const struct vec *manifests, const struc
 
 	findings_init(&f, r->a);
 	api_decode(r->a, m->object, &k.api, &f);
+	if (manifest_meta(m, "name") && !name_is_service(manifest_meta(m, "name")))
+		refuse(r, "InvalidObject", p,
+			"the name cannot be that of the gateway's Service; use at most 63 lower-case letters, digits and \"-\", starting with a letter");
 	if (api_interceptor(&k.api))
 		refuse(r, "InterceptorNotSupported", p,
 			"names the interceptor \"%.100s\", which cannot run here; write the same in Lua as a hook instead",
@@ -219,6 +227,24 @@ static enum kind manifest_kind(struct reader *r, const struct manifest *m)
 	return KIND_NONE;
 }
 
+/* kubectl applies both without a warning. */
+static void duplicate_check(struct reader *r, const struct vec *manifests, const struct manifest *m)
+{
+	for (size_t i = 0; manifests->at[i] != m; i++) {
+		const struct manifest *earlier = manifests->at[i];
+
+		if (manifest_is(earlier, json_get_str(m->object, "kind"), manifest_meta(m, "name"),
+			    manifest_meta(m, "namespace")) &&
+			!json_equal(
+				json_get(earlier->object, "spec"), json_get(m->object, "spec"))) {
+			warn(r, "DuplicateName", manifest_place(r->a, m),
+				"is in %s, too, with another spec, and only the last one applies; rename or remove one of them",
+				earlier->file);
+			return;
+		}
+	}
+}
+
 size_t manifests_check(
 	struct arena *a, const struct vec *manifests, struct toolkit_diagnostics *ret)
 {
@@ -228,8 +254,10 @@ size_t manifests_check(
 		struct reader r = { .a = a, .diagnostics = ret, .document = m->file };
 		const enum kind kind = manifest_kind(&r, m);
 
-		if (kind != KIND_NONE)
-			spec_check(&r, manifest_place(a, m), kind);
+		if (kind == KIND_NONE)
+			continue;
+		spec_check(&r, manifest_place(a, m), kind);
+		duplicate_check(&r, manifests, m);
 		if (kind == KIND_API) {
 			api_check(&r, manifests, m);
 			n++;

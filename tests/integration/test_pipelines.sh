@@ -201,6 +201,10 @@ s/replicas: 1/replicas: 3, autoscaling: {maxReplicas: 2}/|InvalidObject
 s/dockerImage: t/&, minReplicas: 3, maxReplicas: 2/|FieldIgnored
 s/v1alpha1, kind: Security/v1alpha2, kind: Security/|NotChecked
 s/kind: API/kind: Api/|NotChecked
+0,/name: store/s//name: 1store.x/|InvalidObject
+/kind: Security/{p;s/^/---\n/}|
+/kind: Security/{p;s/credentials: c/credentials: d/;s/^/---\n/}|DuplicateName
+/kind: Security/{p;s/credentials: c/credentials: d/;s/name: s/&, namespace: other/;s/^/---\n/}|
 $a---\n{apiVersion: apigateway.example/v1, kind: API}|
 $a---\nopenapi: 3.0.0|NotChecked
 $a---\na: [|NotYaml
