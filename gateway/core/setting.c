@@ -9,21 +9,22 @@
 
 static const struct {
 	const char *variable;
+	unsigned int otherwise;
 	unsigned int most;
 } numbers[] = {
-	{ "GATEWAY_WORKERS", 256 },
-	{ "GATEWAY_REVISION_HEADER", 1 },
-	{ "GATEWAY_PRE_STOP_SECONDS", 3600 },
-	{ "GATEWAY_DRAIN_SECONDS", 3600 },
-	{ "GATEWAY_LIMIT_COUNTERS", 16 * 1024 * 1024 },
-	{ "GATEWAY_TRUSTED_PROXIES", 16 },
-	{ "GATEWAY_CLIENT_BUDGET", 100000 },
-	{ "GATEWAY_REPLICAS_PORT", UINT16_MAX },
-	{ "GATEWAY_HTTPS_ONLY", 1 },
-	{ "GATEWAY_HTTP_PORT", UINT16_MAX },
-	{ "GATEWAY_HTTPS_PORT", UINT16_MAX },
-	{ "GATEWAY_METRICS_PORT", UINT16_MAX },
-	{ "GATEWAY_TOKEN_PORT", UINT16_MAX },
+	{ "GATEWAY_WORKERS", 0, 256 },
+	{ "GATEWAY_REVISION_HEADER", 0, 1 },
+	{ "GATEWAY_PRE_STOP_SECONDS", 4, 3600 },
+	{ "GATEWAY_DRAIN_SECONDS", 20, 3600 },
+	{ "GATEWAY_LIMIT_COUNTERS", 65536, 16 * 1024 * 1024 },
+	{ "GATEWAY_TRUSTED_PROXIES", 0, 16 },
+	{ "GATEWAY_CLIENT_BUDGET", 100, 100000 },
+	{ "GATEWAY_REPLICAS_PORT", 9798, UINT16_MAX },
+	{ "GATEWAY_HTTPS_ONLY", 0, 1 },
+	{ "GATEWAY_HTTP_PORT", 0, UINT16_MAX },
+	{ "GATEWAY_HTTPS_PORT", 0, UINT16_MAX },
+	{ "GATEWAY_METRICS_PORT", 0, UINT16_MAX },
+	{ "GATEWAY_TOKEN_PORT", 0, UINT16_MAX },
 };
 
 static bool number_check(const char *variable, const char *text, unsigned int most, struct err *err)
@@ -57,4 +58,15 @@ bool setting_check(const char *variable, const char *text, struct err *err)
 		if (str_eq(variable, numbers[i].variable))
 			return number_check(variable, text, numbers[i].most, err);
 	return !str_eq(variable, "GATEWAY_LOG_LEVEL") || log_level_check(variable, text, err);
+}
+
+bool setting_read_number(const char *variable, const char *text, unsigned int *ret, struct err *err)
+{
+	for (size_t i = 0; i < ARRAY_LEN(numbers); i++) {
+		if (!str_eq(variable, numbers[i].variable))
+			continue;
+		*ret = text ? (unsigned int)strtoul(text, NULL, 10) : numbers[i].otherwise;
+		return !text || number_check(variable, text, numbers[i].most, err);
+	}
+	return err_set(err, ERR_INVALID, "%s: is not a number of the gateway", variable);
 }

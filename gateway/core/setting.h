@@ -12,4 +12,8 @@ struct err;
 /* Checks the numbers and the log level. Any other variable is valid. */
 bool setting_check(const char *variable, const char *text, struct err *err) MUST_CHECK;
 
+/* text NULL: the default. Fails for a variable that setting_check does not know as a number. */
+bool setting_read_number(
+	const char *variable, const char *text, unsigned int *ret, struct err *err) MUST_CHECK;
+
 #endif

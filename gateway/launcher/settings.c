@@ -53,25 +53,20 @@ static const struct {
 static const struct {
 	const char *variable;
 	size_t offset;
-	unsigned int otherwise;
 } numbers[] = {
-#define NUMBER(variable, member, otherwise)                                                        \
-	{                                                                                          \
-		variable, offsetof(struct settings, member), otherwise                             \
-	}
-	NUMBER("GATEWAY_WORKERS", workers, 0),
-	NUMBER("GATEWAY_REVISION_HEADER", revision_header, 0),
-	NUMBER("GATEWAY_PRE_STOP_SECONDS", pre_stop_s, 4),
-	NUMBER("GATEWAY_DRAIN_SECONDS", drain_s, 20),
-	NUMBER("GATEWAY_LIMIT_COUNTERS", limit_counters, 65536),
-	NUMBER("GATEWAY_TRUSTED_PROXIES", trusted_proxies, 0),
-	NUMBER("GATEWAY_CLIENT_BUDGET", client_budget, 100),
-	NUMBER("GATEWAY_REPLICAS_PORT", replicas_port, 9798),
-	NUMBER("GATEWAY_HTTPS_ONLY", https_only, 0),
-	NUMBER("GATEWAY_HTTP_PORT", http_port, 0),
-	NUMBER("GATEWAY_HTTPS_PORT", https_port, 0),
-	NUMBER("GATEWAY_METRICS_PORT", metrics_port, 0),
-	NUMBER("GATEWAY_TOKEN_PORT", token_port, 0),
+	{ "GATEWAY_WORKERS", offsetof(struct settings, workers) },
+	{ "GATEWAY_REVISION_HEADER", offsetof(struct settings, revision_header) },
+	{ "GATEWAY_PRE_STOP_SECONDS", offsetof(struct settings, pre_stop_s) },
+	{ "GATEWAY_DRAIN_SECONDS", offsetof(struct settings, drain_s) },
+	{ "GATEWAY_LIMIT_COUNTERS", offsetof(struct settings, limit_counters) },
+	{ "GATEWAY_TRUSTED_PROXIES", offsetof(struct settings, trusted_proxies) },
+	{ "GATEWAY_CLIENT_BUDGET", offsetof(struct settings, client_budget) },
+	{ "GATEWAY_REPLICAS_PORT", offsetof(struct settings, replicas_port) },
+	{ "GATEWAY_HTTPS_ONLY", offsetof(struct settings, https_only) },
+	{ "GATEWAY_HTTP_PORT", offsetof(struct settings, http_port) },
+	{ "GATEWAY_HTTPS_PORT", offsetof(struct settings, https_port) },
+	{ "GATEWAY_METRICS_PORT", offsetof(struct settings, metrics_port) },
+	{ "GATEWAY_TOKEN_PORT", offsetof(struct settings, token_port) },
 };
 
 static bool text_ok(const char *text, const char *allowed)
@@ -106,11 +101,9 @@ bool settings_read(struct settings *ret, struct err *err)
 	}
 	for (size_t i = 0; i < ARRAY_LEN(numbers); i++) {
 		unsigned int *to = (unsigned int *)((char *)ret + numbers[i].offset);
-		const char *text = getenv(numbers[i].variable);
 
-		if (text && !setting_check(numbers[i].variable, text, err))
+		if (!setting_read_number(numbers[i].variable, getenv(numbers[i].variable), to, err))
 			return false;
-		*to = text ? (unsigned int)strtoul(text, NULL, 10) : numbers[i].otherwise;
 	}
 	ret->module = module_find(ret->module);
 	if (ret->replicas && !ret->replicas_address)
