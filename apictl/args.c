@@ -78,7 +78,7 @@ static const struct flag_row rows[] = {
 	{ "namespaces", 0, LIST(namespaces), "A,B",
 		"namespaces whose events may be read; '*': all" },
 	{ "timeout", 0, NUMBER(timeout), "SECONDS", "how long to wait; default 600" },
-	{ "strict", 0, YES(strict), "fail also if the API has a warning" },
+	{ "strict", 0, YES(strict), "fail also on a warning, and wait for an address" },
 	{ "dry-run", 0, YES(dry_run), "show what would change, and change nothing" },
 	{ "wait", 0, YES(wait), "end when the change is rolled out or refused" },
 

@@ -148,6 +148,9 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	ret->is_warned = goal == WAIT_STRICT && ret->warnings.n > 0;
 	if (ret->is_warned)
 		outcome_set(ret, "refused", ret->warnings.at[--ret->warnings.n]);
+	if (goal == WAIT_STRICT && str_eq(ret->state, "ready") &&
+		condition_if(api, COND_EXPOSED, "reason", REASON_ADDRESS_PENDING))
+		outcome_set(ret, "timeout", api_condition(api, COND_EXPOSED));
 	if (!api_condition(api, COND_READY))
 		ret->freshness.unseen = ref_of(api);
 	if (ret->freshness.unseen.kind == KIND_NONE)

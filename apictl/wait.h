@@ -12,7 +12,7 @@ struct err;
 
 enum wait_goal {
 	WAIT_EDIT,     /* the last edit answers; a rollback that holds it back is a refusal */
-	WAIT_STRICT,   /* the same, and a warning is a refusal */
+	WAIT_STRICT,   /* the same with an address, and a warning is a refusal */
 	WAIT_ROLLBACK, /* the image of spec.rollbackTo answers */
 	WAIT_DELETION, /* the API and its gateway's Deployment and Service are gone */
 };

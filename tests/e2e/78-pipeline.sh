@@ -24,7 +24,7 @@ cat >"$repo/manifests.yaml" <<END
 END
 write_document '!/products'
 now "the first apply ends ready" documented 1,3
-within 60 "the API gets an address" is store Exposed 'True *'
+now "with an address" is store Exposed 'True *'
 within 30 "and answers at the URL in its status" documented 3,4
 
 backend_is() { k get deployment/products service/products -o jsonpath='{.items[*].metadata.uid}'; }

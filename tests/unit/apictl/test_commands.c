@@ -591,6 +591,21 @@ static void a_missing_password_is_added_and_the_others_stay(void **state)
 	assert_non_null(data_entry(f->arena, live, "observer", NULL));
 }
 
+static void a_strict_wait_needs_an_address(void **state)
+{
+	struct fixture *f = *state;
+	struct args args = { .name = "store" };
+
+	memory_put(&f->memory,
+		"{'kind':'API','metadata':{'namespace':'shop','name':'store'},'spec':{'replicas':1},"
+		"'status':{'observedGeneration':1,'conditions':[{'type':'Ready','status':'True'},"
+		"{'type':'Exposed','status':'False','reason':'AddressPending','message':'none yet'}]}}");
+	assert_true(run(f, wait_run, &args));
+	args.strict = true;
+	assert_false(run(f, wait_run, &args));
+	assert_non_null(strstr(f->err.msg, "is not ready after 0 s (AddressPending): none yet"));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -623,6 +638,7 @@ int main(void)
 		TEST(passwords_differ_and_read_as_words),
 		TEST(the_portal_gets_its_own_password_alone),
 		TEST(a_missing_password_is_added_and_the_others_stay),
+		TEST(a_strict_wait_needs_an_address),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
