@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs.h"
+#include "api-svc/metrics.h"
 #include "api-svc/workload.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
@@ -35,34 +36,15 @@ static bool keys_are_fetched(const struct inputs *in)
 	return false;
 }
 
-static const char *pods_selector(const struct world *w)
+static bool keys_are_checked(const struct inputs *in)
 {
-	return arena_printf(w->arena, LABEL_GATEWAY "=%s", w->root_ref.name);
+	return keys_are_fetched(in) && world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
 }
 
 void issuers_need(const struct inputs *in, struct needs *n)
 {
-	if (keys_are_fetched(in) && world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name))
-		need_recent_list(n, KIND_POD, in->ns, pods_selector(in->world), NULL);
-}
-
-const char *issuers_metrics_url(const struct world *w)
-{
-	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
-
-	if (!pods)
-		return NULL;
-	vec_foreach (const struct object *, pod, &pods->items) {
-		const char *ip = json_get_str(json_get(pod->json, "status"), "podIP");
-
-		if (ip && !meta_deleting(pod->json) &&
-			str_eq(json_get_str(status_condition(pod->json, "Ready"), "status"),
-				"True"))
-			return arena_printf(w->arena,
-				strchr(ip, ':') ? "http://[%s]:%d/metrics" : "http://%s:%d/metrics",
-				ip, GATEWAY_METRICS_PORT);
-	}
-	return NULL;
+	if (keys_are_checked(in))
+		metrics_need(in->world, n);
 }
 
 /* A label's value is escaped like a JSON string. */
@@ -81,10 +63,10 @@ static const char *fetch_error(struct arena *a, const char *metrics)
 
 void issuers_judge(struct plan *p, const struct inputs *in)
 {
-	const char *metrics = json_get_str(p->world->observed, "metrics");
+	const char *metrics = json_str(json_first(json_get(p->world->observed, "metrics")));
 	const char *error = metrics ? fetch_error(in->arena, metrics) : NULL;
 
-	if (!world_list(p->world, KIND_POD, in->ns, pods_selector(p->world)))
+	if (!keys_are_checked(in))
 		return;
 	plan_revisit(p, SCRAPE_S);
 	if (error)

@@ -1,5 +1,5 @@
 /* api-svc: takes an API from its documents to a running gateway. */
-#include "api-svc/issuers.h"
+#include "api-svc/metrics.h"
 #include "api-svc/reconcile.h"
 #include "lib/svc/service.h"
 
@@ -10,7 +10,7 @@ static const struct service api_svc = {
 	.about = "reconciles APIs into running gateways",
 	.env = env,
 	.needs = api_needs,
-	.observe = issuers_scrape,
+	.observe = metrics_scrape,
 	.reconcile = api_reconcile,
 	.passes = 64,
 };

@@ -1,6 +1,10 @@
 #include "api-svc/replicas.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "api-svc/inputs.h"
+#include "api-svc/metrics.h"
 #include "api-svc/pod.h"
 #include "lib/api/api.h"
 #include "lib/api/security.h"
@@ -9,6 +13,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 /* Of all pods of a namespace that share a limit with others. */
@@ -18,6 +23,7 @@
 enum {
 	REPLICAS_PORT = 9798, /* the gateway's own choice, by UDP */
 	VERSION_DIGITS = 16,
+	MAX_SHARING = 32, /* SHARE_MEMBERS of the gateway */
 };
 
 static bool can_be_several(const struct inputs *in)
@@ -25,8 +31,20 @@ static bool can_be_several(const struct inputs *in)
 	return in->conf.deploy && (in->api.replicas > 1 || in->conf.max_replicas > 1);
 }
 
+/* The stored status shows that a rollout has not been reported as complete yet. */
+static bool replicas_may_be_joining(const struct inputs *in)
+{
+	const struct json *d = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
+
+	return json_get_int(json_get(d, "status"), "availableReplicas", 0) > 1 &&
+	       (status_condition(in->world->root, COND_RECONCILING) ||
+		       status_condition(in->world->root, COND_STALLED));
+}
+
 void replicas_need(const struct inputs *in, struct needs *n)
 {
+	if (replicas_may_be_joining(in))
+		metrics_need(in->world, n);
 	if (can_be_several(in)) {
 		need_input(n, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
 		need_input(n, KIND_SECRET, in->ns, API_REPLICAS);
@@ -132,4 +150,29 @@ void replicas_apply(struct plan *p, const struct inputs *in)
 			k),
 		PLAN_UNOWNED | PLAN_UNRECORDED);
 	plan_apply(p, headless_service(p->arena), PLAN_UNOWNED | PLAN_UNRECORDED);
+}
+
+/* A pod that shares no limits has no such series. */
+static bool pod_lacks_replicas(const char *metrics, size_t expected)
+{
+	static const char series[] = "\ngateway_limit_replicas{state=\"here\"} ";
+	const char *at = strstr(metrics, series);
+
+	return at && strtoul(at + strlen(series), NULL, 10) < expected;
+}
+
+void replicas_await(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	const size_t ready = metrics_pods(in->world).n;
+
+	if (!rolled_out || ready > MAX_SHARING || !replicas_may_be_joining(in) ||
+		!metrics_have_new_pods(in->world))
+		return;
+	json_foreach (metrics, json_get(in->world->observed, "metrics"))
+		if (pod_lacks_replicas(json_str(metrics), ready)) {
+			plan_settling(p, REASON_REPLICAS_JOINING,
+				"new pods have not found each other through DNS yet, so they count rate limits separately");
+			plan_revisit(p, 1);
+			return;
+		}
 }

@@ -11,6 +11,8 @@
 #ifndef API_SVC_REPLICAS_H
 #define API_SVC_REPLICAS_H
 
+#include <stdbool.h>
+
 struct inputs;
 struct needs;
 struct plan;
@@ -27,5 +29,8 @@ void replicas_fill(const struct inputs *in, struct pod *pod);
 
 /* As soon as an API is accepted, so that the next ones of the namespace find them. */
 void replicas_apply(struct plan *p, const struct inputs *in);
+
+/* Pods that start together may get a cached DNS response that lacks the others. */
+void replicas_await(struct plan *p, const struct inputs *in, bool rolled_out);
 
 #endif

@@ -378,10 +378,10 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 			"The last fetch of an issuer's keys failed.");
 		sample_add(&o, 1, "error", jwks_error(m), NULL);
 	}
+	limits_add(&o, m);
 	requests_add(&o, m->contract, c);
 	failures_add(&o, m, c);
 	caches_add(&o, m, c);
-	limits_add(&o, m);
 	exports_add(&o, m, c);
 	process_add(&o, m, c);
 	return response_send(r, NGX_HTTP_OK, span_of("text/plain; version=0.0.4; charset=utf-8"),

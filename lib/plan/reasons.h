@@ -102,9 +102,10 @@
 #define REASON_NONE_IGNORED "NoFieldsIgnored"
 #define REASON_BLOCKED "Blocked"	  /* waits for an earlier condition of the same object */
 #define REASON_STILL_CALLED "StillCalled" /* Reconciling: gateways are not replaced yet */
-#define REASON_VOLUMES_SYNCING "VolumesSyncing" /* Reconciling: pods may have old files */
-#define REASON_DRAINING "Draining"		/* Reconciling: old pods have not stopped yet */
-#define REASON_NOT_SUPPORTED "NotSupported"	/* valid, but this version cannot do it */
+#define REASON_VOLUMES_SYNCING "VolumesSyncing"	  /* Reconciling: pods may have old files */
+#define REASON_REPLICAS_JOINING "ReplicasJoining" /* Reconciling: limits are not shared yet */
+#define REASON_DRAINING "Draining"		  /* Reconciling: old pods have not stopped yet */
+#define REASON_NOT_SUPPORTED "NotSupported"	  /* valid, but this version cannot do it */
 #define REASON_INVALID_CONFIGURATION "InvalidConfiguration"
 #define REASON_DOCUMENT_TOO_LARGE "DocumentTooLarge" /* an event: for the portal */
 #define REASON_OBJECTS_IGNORED "ObjectsIgnored"	     /* DocumentWarnings: spec.image has its own */

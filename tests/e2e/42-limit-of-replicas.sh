@@ -36,7 +36,8 @@ meet() {
 	done
 	((n == $1)) && k rollout status deployment/shared --timeout=1s
 }
-within 120 "five pods know of each other" meet 5
+now "apictl wait ends" "$B/bin/apictl" wait api/shared -n "$NS" --timeout=120
+now "then five pods know of each other" meet 5
 
 # unasked: calls that pods let through because another one did not answer in time: none, unless the machine is busy with something else.
 unasked() {
