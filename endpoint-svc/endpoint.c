@@ -207,19 +207,27 @@ static void program_serverless(struct plan *p, const struct json *service)
 			"Knative Service \"%s\" is rolling out", name);
 }
 
+static bool knative_is_missing(const struct world *w)
+{
+	const struct object *o =
+		world_find(w, KIND_KNATIVE_SERVICE, w->root_ref.ns, w->root_ref.name);
+
+	return o && o->no_kind;
+}
+
 static void run_serverless(
 	struct plan *p, const struct target_endpoint *te, const struct conf *conf)
 {
 	const struct world *w = p->world;
-	const struct object *o =
-		world_find(w, KIND_KNATIVE_SERVICE, w->root_ref.ns, w->root_ref.name);
+	const struct json *live =
+		world_get(w, KIND_KNATIVE_SERVICE, w->root_ref.ns, w->root_ref.name);
 	const struct backend b = { .te = te,
 		.labels = json_path(w->root, "metadata", "labels", NULL),
 		.pull_secrets = &conf->registry.pull_secrets,
-		.live_hash = meta_annotation(o ? o->json : NULL, ANNOTATION_SPEC_HASH) };
+		.live_hash = meta_annotation(live, ANNOTATION_SPEC_HASH) };
 	struct json *service;
 
-	if (o && o->no_kind) {
+	if (knative_is_missing(w)) {
 		plan_condition(p, COND_PROGRAMMED, "False", REASON_KIND_NOT_SERVED,
 			"mode serverless needs Knative Serving, which this cluster does not have; install it, or choose "
 			"privateJet or sidecar");
@@ -239,7 +247,8 @@ static void remove_leftovers(struct plan *p, const struct target_endpoint *te)
 {
 	const struct world *w = p->world;
 
-	if (te->mode == MODE_SIDECAR && former_is_called(p))
+	if ((te->mode == MODE_SIDECAR && former_is_called(p)) ||
+		(te->mode == MODE_SERVERLESS && knative_is_missing(w)))
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(workload); i++) {
 		struct ref r = { workload[i], w->root_ref.ns,

@@ -481,6 +481,24 @@ static void what_becomes_a_sidecar_runs_on_until_gateways_have_one(void **state 
 	assert_int_equal(decide(t)->deletes.n, 1);
 }
 
+static void without_knative_the_former_workload_stays(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = test_world_new(a);
+	struct plan *p;
+
+	test_world_add(t,
+		"world: {root: {kind: TargetEndpoint, namespace: online, name: p}, unserved: [KnativeService]}\n"
+		"---\n{kind: TargetEndpoint, metadata: {name: p, namespace: online, uid: u, generation: 2},"
+		" spec: {port: 80, mode: serverless, deploy: {dockerImage: 'p:1'}},"
+		" status: {children: [{kind: Deployment, name: p, version: v, applied: h}]}}\n"
+		"---\n{kind: Deployment, metadata: {name: p, namespace: online, uid: d,"
+		" ownerReferences: [{kind: TargetEndpoint, name: p, uid: u, controller: true}]}}\n");
+	p = decide(t);
+	assert_string_equal(test_condition(p, COND_PROGRAMMED), "False KindNotServed");
+	assert_int_equal(p->deletes.n, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -505,6 +523,7 @@ int main(void)
 		cmocka_unit_test(a_port_whose_name_goes_leads_to_its_number),
 		cmocka_unit_test(somebody_elses_service_says_nothing_about_ports),
 		cmocka_unit_test(what_becomes_a_sidecar_runs_on_until_gateways_have_one),
+		cmocka_unit_test(without_knative_the_former_workload_stays),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
