@@ -53,6 +53,19 @@ static void decode_type(const struct written *w, struct rate_limiting *ret, stru
 			w->type);
 }
 
+/* Names of tiers are case-sensitive, and only the full name replaces one of these. */
+static void check_alias(struct arena *a, const struct rate_limiting *l, struct findings *f)
+{
+	const char *alias = rate_limiting_alias(a, l->policy.name);
+
+	if (l->list == POLICY_SUBSCRIPTION && alias &&
+		(str_eq_nocase(alias, POLICY_DEFAULT) ||
+			str_eq_nocase(alias, POLICY_UNAUTHENTICATED)))
+		finding_add(f, FINDING_ADJUSTED, "metadata.name",
+			"does not replace the built-in tier; name the object \"%s\" for that, or give it another prefix",
+			alias);
+}
+
 void rate_limiting_decode(
 	struct arena *a, const struct json *object, struct rate_limiting *ret, struct findings *f)
 {
@@ -60,11 +73,11 @@ void rate_limiting_decode(
 	const char *name = ref_of(object).name;
 	struct written w = { .stop = true };
 
-	(void)a;
 	*ret = (struct rate_limiting){ .policy = { .name = name ? name : "" } };
 	spec_read(f, spec, rate_limiting_fields, &w);
 	ret->policy.count = w.count;
 	decode_type(&w, ret, f);
+	check_alias(a, ret, f);
 	ret->policy.unit_time = w.unit_time;
 	ret->policy.time_unit = policy_time_unit(w.time_unit);
 	ret->policy.over_quota = !w.stop;
