@@ -302,18 +302,28 @@ static int64_t condition_since_s(const struct world *w, const char *type, const 
 		       : w->now_s;
 }
 
-/* Seconds until a False condition makes the root Stalled. */
-static int64_t condition_grace_s(const struct world *w, const struct condition *c)
+/* How long the condition may be False while the rest of an apply arrives. */
+static int64_t condition_patience_s(const struct plan *p, const struct condition *c)
 {
+	if (p->name_is_taken || str_eq(c->reason, REASON_BASE_PATH_CONFLICT))
+		return PLAN_PRUNE_S;
+	return condition_awaits_object(p->world, c) ? PLAN_LATE_S : 0;
+}
+
+/* Seconds until a False condition makes the root Stalled. */
+static int64_t condition_grace_s(const struct plan *p, const struct condition *c)
+{
+	const struct world *w = p->world;
 	const struct json *stalled = status_condition(w->root, COND_STALLED);
+	const int64_t patience_s = condition_patience_s(p, c);
 	const int64_t failing_s = condition_since_s(w, c->type, "False");
 	const int64_t reconciling_s = condition_since_s(w, COND_RECONCILING, "True");
 
-	if (!condition_awaits_object(w, c) ||
+	if (patience_s == 0 ||
 		(str_eq(json_get_str(stalled, "reason"), c->reason) &&
 			json_get_int(stalled, "observedGeneration", 0) == meta_generation(w->root)))
 		return 0;
-	return (failing_s > reconciling_s ? failing_s : reconciling_s) + PLAN_LATE_S - w->now_s;
+	return (failing_s > reconciling_s ? failing_s : reconciling_s) + patience_s - w->now_s;
 }
 
 void plan_settling(struct plan *p, const char *reason, const char *message)
@@ -348,7 +358,7 @@ void plan_summarize(struct plan *p, const char *const *required)
 	}
 	waits = waits || str_eq(first->status, "Unknown");
 	if (!waits) {
-		const int64_t grace_s = condition_grace_s(p->world, first);
+		const int64_t grace_s = condition_grace_s(p, first);
 
 		waits = grace_s > 0;
 		plan_revisit(p, grace_s);
@@ -366,7 +376,7 @@ void plan_qualify_ready(struct plan *p, const struct condition *c)
 
 	if (!c || !ready || !str_eq(ready->status, "True"))
 		return;
-	grace_s = condition_grace_s(p->world, c);
+	grace_s = condition_grace_s(p, c);
 	plan_revisit(p, grace_s);
 	set_condition(p, (struct condition){ grace_s > 0 ? COND_RECONCILING : COND_STALLED, "True",
 				 c->reason, c->message });

@@ -84,6 +84,7 @@ struct plan {
 	int64_t revisit_s;  /* the same, without making the object Reconciling */
 	bool retrying;	    /* somebody tries again by itself: what is not Ready is Reconciling, not
 			       Stalled */
+	bool name_is_taken; /* the runtime found a child's name on an object of another owner */
 	struct condition settling; /* see plan_settling; type NULL: none */
 	const char *traceparent;   /* of messages; at first that of the world */
 	bool keep_status;	   /* do not write status: another service owns it */
@@ -141,6 +142,7 @@ void plan_revisit(struct plan *p, int64_t after_s);
 enum {
 	PLAN_POLL_S = 5, /* for states that the watcher does not see: pods, quotas, registries */
 	PLAN_LATE_S = 300,
+	PLAN_PRUNE_S = 15, /* tools prune after they have applied */
 };
 
 /* The former state may still answer, and time alone ends that: a root that is Ready is Reconciling,
@@ -154,7 +156,8 @@ bool plan_has_status(const struct plan *p);
  * True, in that order, with the reason and message of the first that is False, else of the first
  * that is not True; kstatus' Reconciling (something is Unknown or will be tried again) and Stalled
  * (a required condition is False and only a change by the user helps), never both. A missing object
- * may only be late: it is Reconciling for PLAN_LATE_S. A later call replaces the summary. */
+ * may only be late: it is Reconciling for PLAN_LATE_S. An object in the way may be about
+ * to be pruned: it is Reconciling for PLAN_PRUNE_S. A later call replaces the summary. */
 void plan_summarize(struct plan *p, const char *const *required);
 
 /* After plan_summarize. c is no part of Ready, but callers do not get what was applied: Reconciling

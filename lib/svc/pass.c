@@ -127,6 +127,7 @@ static bool pass(struct runtime *rt, struct world *w, const struct wake *wake, s
 	if (!runtime_apply(rt, p, &applied, err)) {
 		if (denied_after_deletion(w, err))
 			err->code = ERR_ENDING;
+		p->name_is_taken = applied.name_is_taken;
 		if (refusal_reason(err))
 			ret->is_stored = show_refusal(rt, p, err,
 				applied.name_is_taken ? err->msg : refusal_message(w->arena, err));

@@ -374,6 +374,10 @@ static void no_pod_joins_a_service_that_has_the_name_of_the_api(void **state UNU
 	served_settle(s);
 	served_says(s, "Programmed", "False Rejected");
 	assert_null(served_template(s));
+	/* The same apply may prune the Service. */
+	served_says(s, "Reconciling", "True Rejected");
+	served_reconcile_after(s, 15);
+	served_says(s, "Stalled", "True Rejected");
 }
 
 static void more_replicas_are_awaited_beside_ready(void **state UNUSED)
