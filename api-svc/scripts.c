@@ -2,37 +2,18 @@
 
 #include "api-svc/inputs.h"
 #include "lib/base/arena.h"
-#include "lib/base/str.h"
+#include "lib/base/err.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-static bool is_taken(const struct inputs *in, const char *name)
-{
-	for (size_t i = 0; i < in->n_scripts; i++)
-		if (str_eq(in->scripts[i].name, name))
-			return true;
-	return false;
-}
-
 static void add_entry(struct inputs *in, const char *map, const struct json *entry)
 {
-	const char *name = json_key(entry);
-	const char *text = json_str(entry);
+	struct err err;
 
-	if (!str_ends(name, ".lua") || !text)
+	if (!toolkit_script_add(in->scripts, &in->n_scripts, entry, &err))
 		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
-			"ConfigMap \"%s\" of spec.definition.hooks, entry \"%.100s\": expected a Lua script "
-			"with a name such as \"tenant.lua\"",
-			map, name);
-	else if (is_taken(in, name))
-		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
-			"ConfigMap \"%s\" of spec.definition.hooks, entry \"%.100s\": another ConfigMap has a "
-			"script with the same name; rename one of them",
-			map, name);
-	else
-		in->scripts[in->n_scripts++] =
-			(struct toolkit_document){ .name = name, text, strlen(text) };
+			"ConfigMap \"%s\" of spec.definition.hooks, %s", map, err.msg);
 }
 
 static const struct json *find(const struct world *w, struct inputs *in, const char *map)

@@ -71,6 +71,25 @@ static struct place place_in(const struct model *m, const char *path)
 	};
 }
 
+/* The gateway chooses the document by the longest base path, and then looks no further. */
+static void check_hidden(struct model *m, const struct model *other)
+{
+	struct arena *a = m->reader.a;
+
+	if (!m->base_path || !other->base_path ||
+		!str_starts(other->base_path, arena_printf(a, "%s/", m->base_path)))
+		return;
+	const char *rest = other->base_path + strlen(m->base_path);
+	const size_t n = strlen(rest);
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		if (str_starts(p->template, rest) &&
+			(p->template[n] == '/' || p->template[n] == '\0'))
+			warn(&m->reader, "Unreachable", p->place,
+				"is unreachable, because calls below %.200s/ go to %.200s; move the path there, or change a base path",
+				other->base_path, other->reader.document);
+}
+
 static void check_pair(struct model *m, const struct model *other)
 {
 	if (m->base_path && str_eq(m->base_path, other->base_path))
@@ -163,6 +182,8 @@ void models_check(struct reader *whole, const struct vec *models)
 	vec_foreach (struct model *, m, models) {
 		for (size_t i = 0; i < m_i; i++)
 			check_pair(m, models->at[i]);
+		vec_foreach (const struct model *, other, models)
+			check_hidden(m, other);
 		check_health(m);
 		check_every_operation_has_one(m);
 		vec_foreach (const struct model_path *, p, &m->paths)

@@ -31,6 +31,26 @@ struct model_hooks hooks_of(struct reader *r, struct place p)
 		script_of(r, p, "x-apim-response-hook") };
 }
 
+bool toolkit_script_add(
+	struct toolkit_document *scripts, size_t *n, const struct json *entry, struct err *err)
+{
+	const char *name = json_key(entry);
+	const char *text = json_str(entry);
+
+	if (!str_ends(name, ".lua") || !text)
+		return err_set(err, ERR_INVALID,
+			"entry \"%.100s\": expected a Lua script with a name such as \"tenant.lua\"",
+			name);
+	for (size_t i = 0; i < *n; i++)
+		if (str_eq(scripts[i].name, name))
+			return err_set(err, ERR_INVALID,
+				"entry \"%.100s\": another ConfigMap has a script with the same name; rename one of them",
+				name);
+	scripts[(*n)++] =
+		(struct toolkit_document){ .name = name, .text = text, .n = strlen(text) };
+	return true;
+}
+
 /* ---- together ---- */
 
 struct hook_compiler {

@@ -121,22 +121,25 @@ static bool document_find(
 static void scripts_find(const struct api_manifest *k, struct toolkit_inputs *ret)
 {
 	struct toolkit_document *scripts;
-	struct vec entries = { 0 };
+	struct vec maps = { 0 };
+	size_t n = 0;
+	struct err err;
 
 	vec_foreach (const char *, name, &k->api.hooks) {
 		const struct manifest *m = configmap_find(k, name);
 
 		if (!m)
 			return;
-		json_foreach (entry, json_get(m->object, "data"))
-			if (json_key(entry) && json_is_str(entry))
-				vec_add(k->r->a, &entries, (void *)(uintptr_t)entry);
+		vec_add(k->r->a, &maps, (void *)(uintptr_t)m);
+		n += json_len(json_get(m->object, "data"));
 	}
-	ret->scripts = scripts = arena_alloc(k->r->a, (entries.n + 1) * sizeof(*scripts));
-	vec_foreach (const struct json *, entry, &entries)
-		scripts[ret->n_scripts++] = (struct toolkit_document){ .name = json_key(entry),
-			.text = json_str(entry),
-			.n = strlen(json_str(entry)) };
+	ret->scripts = scripts = arena_alloc(k->r->a, (n + 1) * sizeof(*scripts));
+	vec_foreach (const struct manifest *, m, &maps)
+		json_foreach (entry, json_get(m->object, "data"))
+			if (json_key(entry) &&
+				!toolkit_script_add(scripts, &ret->n_scripts, entry, &err))
+				refuse(k->r, "InvalidHook", manifest_place(k->r->a, m), "%s",
+					err.msg);
 }
 
 static void documents_check(const struct api_manifest *k, struct toolkit_scan *ret)

@@ -209,6 +209,10 @@ void toolkit_check(struct arena *a, const struct toolkit_document *documents, si
 void toolkit_check_inputs(
 	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
 
+/* Appends an entry of a ConfigMap of hooks to scripts, which has room for it. */
+bool toolkit_script_add(struct toolkit_document *scripts, size_t *n, const struct json *entry,
+	struct err *err) MUST_CHECK;
+
 /* ---- compiling ---- */
 
 /* NULL when there is any error. The contract's keys are PEM only; contract_load makes them usable.

@@ -71,6 +71,20 @@ test_documents_with_one_base_path_are_refused_and_help_is_no_file() {
 	fails_with 0 'toolkit diff OLD NEW' toolkit check --help
 }
 
+test_a_base_path_that_hides_an_operation_of_another_document_warns() {
+	local base
+	repository
+	at() { echo "{openapi: 3.0.0, info: {title: '$1', version: v1}, x-wso2-basePath: $1, x-wso2-production-endpoints: 'http://b', paths: {$2: {get: {}}}}"; }
+	at /v1 /products/top >first.yaml
+	for base in /v1/products /v1/products/top; do
+		at "$base" /a >second.yaml
+		fails_with 1 "calls below $base/ go to second.yaml" toolkit check first.yaml second.yaml --strict
+		fails_with 1 "calls below $base/ go to second.yaml" toolkit check second.yaml first.yaml --strict
+	done
+	at /v1/product /a >second.yaml
+	toolkit check first.yaml second.yaml --strict
+}
+
 test_what_is_missing_hides_nothing() {
 	repository
 	fails_with 3 'ConfigMap store: is not among' toolkit check deleted.yaml api.yaml
@@ -196,6 +210,9 @@ s/paths:/x-wso2-mode: sidcar, &/|InvalidObject,UnknownValue
 s/type: basic/type: JTW/|InvalidObject
 s/credentials: c/{&, audiense: a}/|UnknownField
 s/timeUnit: min/timeUnit: often/|InvalidObject
+s/name: r}, spec: {type: advance/name: default-v2}, spec: {type: subscription/|FieldIgnored
+s/name: r}, spec: {type: advance/name: default}, spec: {type: subscription/|
+s/name: r}/name: default-v2}/|
 s/port: 80/port: 80000/|InvalidObject
 s/replicas: 1/replicas: 3, autoscaling: {maxReplicas: 2}/|InvalidObject
 s/dockerImage: t/&, minReplicas: 3, maxReplicas: 2/|FieldIgnored
@@ -215,6 +232,8 @@ s/paths:/x-apim-request-hook: b.lua, &/;s/configmapName: store/&, hooks: [hooks]
 s/paths:/x-apim-request-hook: b.lua, &/;s/configmapName: store/&, hooks: [hooks, elsewhere]/|
 s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks]/;s/return/if (/|InvalidHook
 s/configmapName: store/&, hooks: [hooks]/|HookNotUsed
+s/configmapName: store/&, hooks: [hooks]/;s/a.lua: return/a.txt: return/|InvalidHook
+s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks, more]/;/name: hooks/{p;s/name: hooks/name: more/;s/^/---\n/}|InvalidHook
 END
 }
 
