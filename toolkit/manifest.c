@@ -1,5 +1,6 @@
 #include "toolkit/manifest.h"
 
+#include "gateway/core/setting.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
@@ -142,6 +143,37 @@ static void scripts_find(const struct api_manifest *k, struct toolkit_inputs *re
 					err.msg);
 }
 
+static bool url_variable_is_read(struct arena *a, const struct toolkit_inputs *in, const char *name)
+{
+	const struct toolkit_names read = toolkit_url_variables(a, in->documents, in->n_documents);
+
+	for (size_t i = 0; i < read.n; i++)
+		if (str_eq(read.at[i], name))
+			return true;
+	return false;
+}
+
+/* In a cluster, the calls would go to the document's own backend before a gate fails. */
+static void variables_check(const struct api_manifest *k, const struct toolkit_inputs *in)
+{
+	struct arena *a = k->r->a;
+	const struct place p = { .path = arena_printf(a, "%s, spec.environmentVariables",
+					 manifest_place(a, k->manifest).path) };
+	struct err err;
+
+	vec_foreach (const struct api_env *, e, &k->api.env) {
+		AUTO(arena_auto) struct arena *scratch = arena_new();
+
+		if (!strstr(e->value, "$(") && !setting_check(e->name, e->value, &err))
+			refuse(k->r, "InvalidObject", p, "%s", err.msg);
+		else if (strstr(e->name, "_endpoint_") && in->n_documents == k->api.definitions.n &&
+			 !url_variable_is_read(scratch, in, e->name))
+			warn(k->r, "FieldIgnored", p,
+				"%.100s matches no endpoint of the documents; its name changes with their title and version",
+				e->name);
+	}
+}
+
 static void documents_check(const struct api_manifest *k, struct toolkit_scan *ret)
 {
 	struct arena *a = k->r->a;
@@ -151,6 +183,7 @@ static void documents_check(const struct api_manifest *k, struct toolkit_scan *r
 
 	vec_foreach (const char *, name, &k->api.definitions)
 		in.n_documents += document_find(k, name, &documents[in.n_documents]);
+	variables_check(k, &in);
 	/* An API with an image of its own is not compiled. */
 	if (k->api.image) {
 		toolkit_scan(a, documents, in.n_documents, ret);

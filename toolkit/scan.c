@@ -1,3 +1,4 @@
+#include "gateway/core/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "toolkit/model.h"
@@ -129,4 +130,30 @@ void toolkit_check(struct arena *a, const struct toolkit_document *documents, si
 {
 	toolkit_check_inputs(
 		a, &(struct toolkit_inputs){ .documents = documents, .n_documents = n }, ret);
+}
+
+static void url_variables_add(struct arena *a, const struct model_endpoint *e, struct vec *to)
+{
+	for (size_t i = 0; e && e->contract.name && i < e->targets.n; i++) {
+		char *name = arena_printf(a, "%s_endpoint_%zu", e->contract.name, i);
+
+		vec_add(a, to, name);
+		vec_add(a, to, endpoint_variable_for_shells(a, name));
+	}
+}
+
+struct toolkit_names toolkit_url_variables(
+	struct arena *a, const struct toolkit_document *documents, size_t n)
+{
+	struct toolkit_scan ignored;
+	const struct vec models = scan(a, documents, n, &ignored);
+	struct vec all = { 0 };
+
+	vec_foreach (const struct model *, m, &models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations) {
+				url_variables_add(a, op->production, &all);
+				url_variables_add(a, op->sandbox, &all);
+			}
+	return names(a, &all);
 }

@@ -209,6 +209,10 @@ void toolkit_check(struct arena *a, const struct toolkit_document *documents, si
 void toolkit_check_inputs(
 	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
 
+/* The environment variables that replace a URL of these documents, in each spelling. */
+struct toolkit_names toolkit_url_variables(
+	struct arena *a, const struct toolkit_document *documents, size_t n);
+
 /* Appends an entry of a ConfigMap of hooks to scripts, which has room for it. */
 bool toolkit_script_add(struct toolkit_document *scripts, size_t *n, const struct json *entry,
 	struct err *err) MUST_CHECK;

@@ -211,12 +211,18 @@ static const char *looked_up(struct arena *a, const struct environment *env, con
 	*ret_variable = variable;
 	if (value || !strpbrk(variable, "-."))
 		return value;
-	variable = arena_dup(a, variable);
-	for (char *c = variable; *c; c++)
+	*ret_variable = endpoint_variable_for_shells(a, variable);
+	return env->get(env->self, *ret_variable);
+}
+
+char *endpoint_variable_for_shells(struct arena *a, const char *variable)
+{
+	char *ret = arena_dup(a, variable);
+
+	for (char *c = ret; *c; c++)
 		if (*c == '-' || *c == '.')
 			*c = '_';
-	*ret_variable = variable;
-	return env->get(env->self, variable);
+	return ret;
 }
 
 static bool override_urls(struct arena *a, struct contract_endpoint *e,

@@ -57,6 +57,9 @@ bool login_read(struct arena *a, const char *backends, const char *username, con
 /* Scheme, host and port of every URL of the endpoint are those of one of the login's backends. */
 bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e);
 
+/* The second spelling of a variable, with "_" for "-" and ".". */
+char *endpoint_variable_for_shells(struct arena *a, const char *variable);
+
 struct environment {
 	const char *(*get)(
 		const void *self, const char *name); /* NULL: there is no such variable */

@@ -210,6 +210,11 @@ s/paths:/x-wso2-mode: sidcar, &/|InvalidObject,UnknownValue
 s/type: basic/type: JTW/|InvalidObject
 s/credentials: c/{&, audiense: a}/|UnknownField
 s/timeUnit: min/timeUnit: often/|InvalidObject
+s/replicas: 1/&, environmentVariables: ['T_v1_prod_endpoint_0=http:\/\/c', GATEWAY_WORKERS=2]/|
+s/replicas: 1/&, environmentVariables: ['T_v1_prod_endpoint_1=http:\/\/c']/|FieldIgnored
+s/replicas: 1/&, image: 'i:1', environmentVariables: ['T_v2_prod_endpoint_0=http:\/\/c']/|FieldIgnored
+s/replicas: 1/&, environmentVariables: ['a_b_prod_endpoint_0=http:\/\/c']/;s/x-wso2-production-endpoints: /x-wso2-endpoints: [a-b: {urls: [t]}], &/;s/'http:..b'/'#\/x-wso2-endpoints\/a-b'/|
+s/replicas: 1/&, environmentVariables: [GATEWAY_WORKERS=two]/|InvalidObject
 s/name: r}, spec: {type: advance/name: default-v2}, spec: {type: subscription/|FieldIgnored
 s/name: r}, spec: {type: advance/name: default}, spec: {type: subscription/|
 s/name: r}/name: default-v2}/|
