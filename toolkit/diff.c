@@ -50,6 +50,9 @@ static void security_compare(
 	else if (old->secured && !fresh->secured)
 		warn(d->fresh, "OperationOpened", fresh->place,
 			"needs no credentials any more; check that everybody may call it");
+	else if (fresh->optional && !old->optional)
+		warn(d->fresh, "OperationOpened", fresh->place,
+			"a client certificate is enough now; check that its holders may call it");
 }
 
 static void backends_compare(
@@ -280,6 +283,10 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 		x->transport.client_cert != CLIENT_CERT_MANDATORY)
 		refuse(d->fresh, "SecurityChanged", inside(d->fresh, root, "x-wso2-mutual-ssl"),
 			"callers now need a client certificate");
+	if (x->transport.client_cert == CLIENT_CERT_MANDATORY &&
+		y->transport.client_cert != CLIENT_CERT_MANDATORY)
+		warn(d->fresh, "OperationOpened", inside(d->fresh, root, "x-wso2-mutual-ssl"),
+			"callers need no client certificate any more; check that they may call without one");
 	if (y->transport.only != TRANSPORT_BOTH && y->transport.only != x->transport.only)
 		refuse(d->fresh, "TransportRemoved", inside(d->fresh, root, "x-wso2-transports"),
 			"the API is no longer served over one of http and https");

@@ -268,6 +268,11 @@ test_each_breaking_change_has_its_code() {
 	printf 'x-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}\n' | cat apis/store.yaml - >either.yaml
 	sed 's/optional: true/optional: false/' either.yaml >new.yaml
 	fails_with 1 'needs other credentials' toolkit diff either.yaml new.yaml
+	fails_with 1 'a client certificate is enough now' toolkit diff new.yaml either.yaml --strict
+	cat open.yaml - <<<'x-wso2-mutual-ssl: mandatory' >mutual.yaml
+	fails_with 1 'no client certificate any more' toolkit diff mutual.yaml open.yaml --strict
+	sed s/mandatory/optional/ mutual.yaml >new.yaml
+	fails_with 1 'no client certificate any more' toolkit diff mutual.yaml new.yaml --strict
 	while IFS='|' read -r edit codes; do
 		sed "$edit" apis/store.yaml >new.yaml
 		fails cmp -s apis/store.yaml new.yaml
