@@ -114,6 +114,23 @@ static void outcome_add_input(struct arena *a, struct outcome *o, const struct j
 	o->message = arena_printf(a, "%s: %s", ref_text(a, ref), o->message);
 }
 
+static char *denial_text(struct arena *a, const struct cli *cli, enum kind kind)
+{
+	return arena_printf(a,
+		"you may not read %s in namespace \"%s\", so their edits are not awaited",
+		kind_info(kind)->plural, cli->ns);
+}
+
+/* Many pipelines are meant to have no right to Secrets. */
+static void outcome_add_denials(struct cli *cli, struct outcome *o)
+{
+	for (enum kind kind = KIND_NONE; kind < KIND_COUNT; kind++)
+		if (o->freshness.denied[kind] && kind != KIND_SECRET)
+			vec_add(cli->arena, &o->warnings,
+				json_format(cli->arena, "{'reason':'Forbidden','message':%s}",
+					denial_text(cli->arena, cli, kind)));
+}
+
 static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal, bool is_last,
 	struct outcome *ret, struct err *err)
 {
@@ -135,6 +152,7 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	if (!freshness_check(cli, api, &ret->freshness, err))
 		return false;
 	outcome_add_warnings(cli->arena, ret, api);
+	outcome_add_denials(cli, ret);
 	if (json_get_int(json_get(api, "spec"), "replicas", 1) == 0)
 		vec_add(cli->arena, &ret->warnings,
 			json_format(cli->arena, "{'reason':%s,'message':%s}", REASON_SCALED_TO_ZERO,
@@ -190,11 +208,8 @@ static void outcome_print(
 {
 	static const char *const members[] = { "image", "revision", "endpoint", "urls" };
 
-	for (enum kind kind = KIND_NONE; kind < KIND_COUNT; kind++)
-		if (o->freshness.denied[kind])
-			(void)fprintf(stderr,
-				"warning: you may not read %s in namespace \"%s\", so their edits are not awaited\n",
-				kind_info(kind)->plural, cli->ns);
+	if (o->freshness.denied[KIND_SECRET])
+		(void)fprintf(stderr, "note: %s\n", denial_text(a, cli, KIND_SECRET));
 	vec_foreach (const struct json *, warning, &o->warnings)
 		(void)fprintf(stderr, "warning: %s\n", json_get_str(warning, "message"));
 	if (str_eq(o->state, "ready"))

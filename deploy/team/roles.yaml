@@ -24,6 +24,12 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, list, watch, create, update, patch, delete]
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get]
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get]
 ---
 # Beside Kubernetes' role edit or admin: a Security can send the namespace's Secrets to a URL.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -104,7 +104,9 @@ test_4_a_user_who_may_not_read_secrets_is_warned() {
 	sed "/client-certificate-data/d; s|client-key-data:.*|token: $(k create token pipeline)|" "$KUBECONFIG" >"$TMP/pipeline"
 	eventually reports 'ready *' --kubeconfig="$TMP/pipeline"
 	apictl wait api/store --kubeconfig="$TMP/pipeline" 2>"$TMP/warned"
-	grep 'warning: you may not read secrets in namespace "default"' "$TMP/warned"
+	grep 'note: you may not read secrets in namespace "default"' "$TMP/warned"
+	grep 'warning: you may not read deployments in namespace "default"' "$TMP/warned"
+	reports 'refused Forbidden: you may not read deployments*' --strict --kubeconfig="$TMP/pipeline"
 	fails apictl update api store --replicas=2 --dry-run --kubeconfig="$TMP/pipeline" -o json >"$TMP/result"
 	jq -e '.state == "failed" and (.message | contains("forbidden"))' "$TMP/result"
 }
