@@ -6,6 +6,7 @@
 #include "api-svc/inputs.h"
 #include "api-svc/mounts.h"
 #include "api-svc/names.h"
+#include "api-svc/reach.h"
 #include "api-svc/rollout.h"
 #include "api-svc/targets.h"
 #include "api-svc/variables.h"
@@ -171,6 +172,7 @@ void build_compile(struct inputs *in, struct build *ret)
 	in->compiled = true;
 	if (!variables_check(in, c))
 		return;
+	reach_check(in, c);
 	ret->contract = c;
 	if (r->type != REGISTRY_NONE && r->repository)
 		ret->image = conf_image(in->arena, r, in->world->root_ref,

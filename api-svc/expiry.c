@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
+#include "api-svc/routes.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -11,6 +12,7 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/cert.h"
+#include "lib/x509/pair.h"
 
 enum {
 	DAY_S = 24 * 60 * 60,
@@ -29,8 +31,19 @@ static void keep_earlier(struct expiry *first, struct expiry other)
 		*first = other;
 }
 
+/* NULL: the API has no Ingress, or its Secret is missing or that of spec.tlsSecretName. */
+static const struct json *ingress_secret(const struct inputs *in)
+{
+	const char *name = in->conf.ingress.tls_secret;
+
+	return name && !in->api.tls_secret && routes_want_ingress(in)
+		       ? world_get(in->world, KIND_SECRET, in->ns, name)
+		       : NULL;
+}
+
 static struct expiry first_expiry(const struct inputs *in)
 {
+	const char *front = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
 	struct expiry first = { 0 };
 	struct err ignored;
 	struct cert read;
@@ -38,6 +51,9 @@ static struct expiry first_expiry(const struct inputs *in)
 	if (in->tls_certificate && cert_read(in->arena, in->tls_certificate,
 					   strlen(in->tls_certificate), &read, &ignored))
 		first = (struct expiry){ read.not_after, "Secret", in->api.tls_secret };
+	if (front && cert_read(in->arena, front, strlen(front), &read, &ignored))
+		keep_earlier(&first,
+			(struct expiry){ read.not_after, "Secret", in->conf.ingress.tls_secret });
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
@@ -149,8 +165,21 @@ static void first_expiry_judge(struct plan *p, const struct inputs *in)
 		plan_revisit(p, left_s - (days - 1) * DAY_S);
 }
 
+static void ingress_pair_judge(struct plan *p, const struct inputs *in)
+{
+	const struct json *secret = ingress_secret(in);
+	const char *certificate = data_entry(in->arena, secret, "tls.crt", NULL);
+	const char *key = data_entry(in->arena, secret, "tls.key", NULL);
+	struct err err = { .msg = "expected the entries tls.crt and tls.key" };
+
+	if (secret && !(certificate && key && pair_is_valid(certificate, key, &err)))
+		plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_INVALID_SECRET,
+			"Secret \"%s\" of the Ingress: %s", in->conf.ingress.tls_secret, err.msg);
+}
+
 void expiry_judge(struct plan *p, const struct inputs *in)
 {
 	first_expiry_judge(p, in);
 	starts_judge(p, in);
+	ingress_pair_judge(p, in);
 }

@@ -1,5 +1,7 @@
 #include "api-svc/routes.h"
 
+#include <string.h>
+
 #include "api-svc/inputs.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -7,14 +9,14 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-static bool wants_ingress(const struct inputs *in)
+bool routes_want_ingress(const struct inputs *in)
 {
 	return in->conf.mode == OPERATOR_INGRESS || in->api.ingress_hostname;
 }
 
 bool routes_are_wanted(const struct inputs *in)
 {
-	return wants_ingress(in) || in->conf.mode == OPERATOR_ROUTE ||
+	return routes_want_ingress(in) || in->conf.mode == OPERATOR_ROUTE ||
 	       in->conf.mode == OPERATOR_ISTIO;
 }
 
@@ -26,9 +28,28 @@ bool routes_allow_http(const struct inputs *in)
 		return true;
 	if (c->mode == OPERATOR_DEFAULT)
 		return false;
-	return (wants_ingress(in) && str_eq(c->ingress.port, "http")) ||
+	return (routes_want_ingress(in) && str_eq(c->ingress.port, "http")) ||
 	       (c->mode == OPERATOR_ROUTE && str_eq(c->route.port, "http")) ||
 	       (c->mode == OPERATOR_ISTIO && !c->istio.tls);
+}
+
+bool routes_ingress_calls_https(const struct inputs *in)
+{
+	return routes_want_ingress(in) &&
+	       !(routes_allow_http(in) && str_eq(in->conf.ingress.port, "http"));
+}
+
+char *routes_url_path(struct arena *a, const char *base_path)
+{
+	struct str s;
+
+	str_init(&s, a, 3 * strlen(base_path) + 1);
+	for (const char *c = base_path; *c; c++)
+		if (strchr("/:@!$&'()*+,;=", *c))
+			str_addc(&s, *c);
+		else
+			str_add_url(&s, (const char[]){ *c, '\0' });
+	return s.ptr;
 }
 
 static const char *const all_paths[] = { "" };
@@ -65,6 +86,7 @@ static void add_ingress(const struct inputs *in, const char *const *paths, struc
 	const struct conf_ingress *c = &in->conf.ingress;
 	const char *host = in->api.ingress_hostname ? in->api.ingress_hostname : c->host;
 	const char *name = arena_printf(a, "%s-%s", c->resource, in->name);
+	const char *port = routes_ingress_calls_https(in) ? "https" : "http";
 	struct json *list = json_array(a);
 	struct json *body;
 
@@ -72,12 +94,16 @@ static void add_ingress(const struct inputs *in, const char *const *paths, struc
 		json_add(list,
 			json_format(a,
 				"{'path':%s,'pathType':'Prefix','backend':{'service':{'name':%s,'port':{'name':%s}}}}",
-				paths[i], in->name, routes_allow_http(in) ? c->port : "https"));
+				paths[i], in->name, port));
 	body = json_format(a,
 		"{'apiVersion':'networking.k8s.io/v1','kind':'Ingress',"
 		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"
 		"'spec':{'rules':[{'host':%s,'http':{'paths':%j}}]}}",
 		name, arena_printf(a, "%.63s", in->name), c->annotations, host, list);
+	/* The administrator's annotations are for the port that httpsOnly has closed. */
+	if (!str_eq(port, c->port))
+		json_set_str(a, json_sub(a, json_sub(a, body, "metadata"), "annotations"),
+			"nginx.ingress.kubernetes.io/backend-protocol", "HTTPS");
 	if (c->tls_secret || in->conf.https_only)
 		json_set(a, json_sub(a, body, "spec"), "tls",
 			json_prune(json_format(
@@ -197,7 +223,7 @@ void routes_wanted(const struct inputs *in, struct vec *ret)
 
 	if (!paths || in->scan.n_documents < in->n_documents)
 		return;
-	if (wants_ingress(in))
+	if (routes_want_ingress(in))
 		add_ingress(in, paths, ret);
 	if (in->conf.mode == OPERATOR_ROUTE)
 		add_routes(in, paths, ret);

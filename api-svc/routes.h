@@ -24,10 +24,17 @@ struct route {
 
 /* The configuration or the API asks for such objects, whatever its documents say. */
 bool routes_are_wanted(const struct inputs *in);
+bool routes_want_ingress(const struct inputs *in);
 
 /* The gateway has a port without TLS. With httpsOnly it has one only inside the cluster, for a
  * proxy that is configured to call it. */
 bool routes_allow_http(const struct inputs *in);
+
+/* The API has an Ingress, whose backend is the gateway's https port. */
+bool routes_ingress_calls_https(const struct inputs *in);
+
+/* A base path as it stands in a URL. */
+char *routes_url_path(struct arena *a, const char *base_path);
 
 /* Adds struct route *; none as long as a base path is not known. */
 void routes_wanted(const struct inputs *in, struct vec *ret);

@@ -60,7 +60,7 @@ static const char *route_origin(const struct inputs *in)
 		return NULL;
 	r = routes.at[0];
 	if (r->kind == KIND_INGRESS)
-		tls = in->conf.ingress.tls_secret != NULL;
+		tls = json_path(r->body, "spec", "tls", NULL) != NULL;
 	else if (r->kind == KIND_ROUTE)
 		tls = in->conf.route.termination != NULL;
 	else if (tls && in->conf.istio.tls_port != HTTPS_PORT)
@@ -77,13 +77,13 @@ static struct json *list_urls(const struct inputs *in, const struct contract *co
 	for (size_t i = 0; in->scanned && i < in->scan.n_documents && i < MAX_URLS; i++) {
 		const char *path = in->scan.documents[i].base_path;
 
-		if (path && strlen(path) <= MAX_PATH)
+		if (path && strlen(routes_url_path(in->arena, path)) <= MAX_PATH)
 			json_add_str(in->arena, urls,
 				arena_printf(in->arena, "%s%s",
 					route ? route
 					      : service_origin(in, host,
 							path_is_http_only(contract, path)),
-					path));
+					routes_url_path(in->arena, path)));
 	}
 	return urls;
 }

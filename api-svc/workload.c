@@ -94,6 +94,20 @@ static struct json *service_port(struct arena *a, const char *name, int64_t port
 		a, "{'name':%s,'port':%l,'targetPort':%l,'protocol':'TCP'}", name, port, port);
 }
 
+/* Contour reads the protocol of a backend from its Service, and not from the Ingress. */
+static const struct json *service_annotations(const struct inputs *in)
+{
+	static const char key[] = "projectcontour.io/upstream-protocol.tls";
+	const struct json *own = in->api.service_annotations;
+	struct json *all;
+
+	if (!routes_ingress_calls_https(in) || json_get(own, key))
+		return own;
+	all = own ? json_dup(in->arena, own) : json_object(in->arena);
+	json_set_str(in->arena, all, key, "https");
+	return all;
+}
+
 struct json *workload_service(const struct inputs *in)
 {
 	struct arena *a = in->arena;
@@ -108,7 +122,7 @@ struct json *workload_service(const struct inputs *in)
 	return json_format(a,
 		"{'apiVersion':'v1','kind':'Service','metadata':{'name':%s,'labels':%j,'annotations':%j},"
 		"'spec':{'type':%s,'selector':%j,'ports':%j,'ipFamilyPolicy':%s,'externalTrafficPolicy':%s}}",
-		in->name, gateway_labels(in), in->api.service_annotations,
+		in->name, gateway_labels(in), service_annotations(in),
 		is_balanced ? "LoadBalancer" : "ClusterIP", gateway_labels(in), ports,
 		in->api.dual_stack ? "PreferDualStack" : NULL,
 		is_balanced && in->conf.keep_client_address ? "Local" : NULL);

@@ -91,5 +91,10 @@ no_request_failed "no request through the controller failed meanwhile"
 mode default
 within 20 "in the default mode its Ingress with a host of its own stays" k get ingress api-operator-ingress-two
 now "and the common one goes" gone ingress api-operator-ingress-rival
+https_only true
+calls_https() { k get ingress api-operator-ingress-two -o yaml | grep 'name: https'; }
+within 30 "with httpsOnly, that Ingress calls the gateway's TLS port" calls_https
+now "the API has no warning" "$B/bin/apictl" wait api/two -n "$NS" --timeout=120 --strict
+within 30 "and is reached" gets /two/1.0.0/products Apples "own.$host"
 nobody() { through 000 /one/1.0.0/products; } # its certificate is gone, too
 within 30 "with which the controller knows the host no more" nobody

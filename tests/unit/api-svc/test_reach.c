@@ -1,0 +1,103 @@
+/* An Ingress, Route or VirtualService that exists, but brings no call to the document. */
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+#define INGRESS "api-operator-ingress-store"
+
+static struct served *exposed(struct arena *a, const char *mode, const char *ingress_configs)
+{
+	struct served *s = served_new(a);
+
+	served_configure(s, "controller-config", arena_printf(a, "{'operatorMode':'%s'}", mode));
+	served_configure(s, "ingress-configs", ingress_configs);
+	served_settle(s);
+	return s;
+}
+
+static void documents_that_the_proxy_cannot_reach_warn(void **state UNUSED)
+{
+	static const char *const cases[][4] = {
+		{ "ingress", "{}", "x-wso2-transports: [https]", "absent" },
+		{ "ingress", "{}", "x-wso2-transports: [http]", "calls the https port" },
+		{ "ingress", "{'ingressTransportMode':'http'}", "x-wso2-transports: [https]",
+			"calls the http port" },
+		{ "ingress", "{}", "x-wso2-mutual-ssl: mandatory", "ends TLS" },
+		{ "ingress",
+			"{'ingress.properties':'nginx.ingress.kubernetes.io/ssl-passthrough: true'}",
+			"x-wso2-mutual-ssl: mandatory", "absent" },
+		{ "route", "{}", "x-wso2-transports: [https]", "calls the http port" },
+		{ "istio", "{}", "x-wso2-mutual-ssl: mandatory", "calls the http port" },
+		{ "default", "{}", "x-wso2-mutual-ssl: mandatory", "absent" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = exposed(a, cases[i][0], cases[i][1]);
+
+		served_document(s, "v1", cases[i][2]);
+		served_settle(s);
+		served_says(s, "UnusedFields", cases[i][3]);
+	}
+}
+
+static void proxies_are_configured_for_the_port_that_they_call(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = exposed(
+		a, "default", "{'ingressTransportMode':'http','ingress.properties':'a: b'}");
+
+	served_spec(s, "{'ingressHostname':'shop.example'}");
+	served_settle(s);
+	served_assert_lacks(s, served_get(s, KIND_SERVICE, "store"), "upstream-protocol");
+	served_configure(s, "apim-config", "{'httpsOnly':'true'}");
+	served_settle(s);
+	served_assert_has(s, served_get(s, KIND_INGRESS, INGRESS), "backend-protocol\":\"HTTPS");
+	served_assert_has(s, served_get(s, KIND_SERVICE, "store"),
+		"projectcontour.io/upstream-protocol.tls\":\"https");
+}
+
+static const char *url_through_ingress(struct served *s)
+{
+	served_settle(s);
+	served_put(s, "Ingress", INGRESS,
+		"'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}");
+	served_reconcile(s);
+	return json_str(json_first(served_status(s, "urls")));
+}
+
+static void urls_can_be_called_as_they_are(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = exposed(a, "ingress", "{'ingressHostName':'a.example'}");
+
+	assert_string_equal(url_through_ingress(s), "http://a.example/v1");
+	served_configure(s, "apim-config", "{'httpsOnly':'true'}");
+	assert_string_equal(url_through_ingress(s), "https://a.example/v1");
+	served_document(s, "a%20b:%C3%B6", "");
+	assert_string_equal(url_through_ingress(s), "https://a.example/a%20b:%C3%B6");
+	served_says(s, "UnusedFields", "need percent-encoding");
+}
+
+static void a_damaged_certificate_of_the_ingress_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = exposed(a, "ingress", "{'tlsSecretName':'front'}");
+
+	served_put(s, "Secret", "front", "'data':{'tls.crt':'eA==','tls.key':'eA=='}");
+	served_settle(s);
+	served_says(s, "Stalled", "True InvalidSecret: Secret \"front\" of the Ingress");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(documents_that_the_proxy_cannot_reach_warn),
+		cmocka_unit_test(proxies_are_configured_for_the_port_that_they_call),
+		cmocka_unit_test(urls_can_be_called_as_they_are),
+		cmocka_unit_test(a_damaged_certificate_of_the_ingress_is_reported),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
