@@ -297,7 +297,19 @@ static bool is_wanted(const struct plan *p, struct ref ref)
 	return false;
 }
 
-static void delete_the_rest(struct plan *p, const struct inputs *in)
+/* While a new host is refused, callers keep the former one, as long as that is allowed. */
+static bool is_former_host(
+	const struct inputs *in, const struct vec *wanted, const struct json *live)
+{
+	const struct route former = routes_read(in->arena, live);
+
+	vec_foreach (const struct route *, r, wanted)
+		if (r->kind == former.kind && str_eq(r->name, former.name))
+			return !str_eq(r->host, former.host) && !forbidden_path(in, &former);
+	return false;
+}
+
+static void delete_the_rest(struct plan *p, const struct inputs *in, const struct vec *wanted)
 {
 	json_foreach (c, json_path(p->world->root, "status", "children", NULL))
 		for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
@@ -305,7 +317,7 @@ static void delete_the_rest(struct plan *p, const struct inputs *in)
 			const struct json *live = world_get(p->world, ref.kind, ref.ns, ref.name);
 
 			if (kind_by_name(json_get_str(c, "kind")) == kinds[i] && live &&
-				!is_wanted(p, ref))
+				!is_wanted(p, ref) && !is_former_host(in, wanted, live))
 				plan_delete(p, ref, meta_uid(live));
 		}
 }
@@ -325,7 +337,7 @@ void expose_apply(struct plan *p, const struct inputs *in)
 		if (!world_child(p->world, r->kind, r->name, &c))
 			plan_requeue(p, LOOK_AGAIN_MS);
 	}
-	delete_the_rest(p, in);
+	delete_the_rest(p, in, &wanted);
 }
 
 /* ---- judge ---- */

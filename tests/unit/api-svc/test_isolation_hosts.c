@@ -1,17 +1,26 @@
 /* The rules of docs/security.md for hosts, paths and the Service. */
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
 #define INGRESS "api-operator-ingress-store"
 
+static const char *ingress_host(struct served *s)
+{
+	const struct json *rules =
+		json_path(served_get(s, KIND_INGRESS, INGRESS), "spec", "rules", NULL);
+
+	return json_get_str(json_first(rules), "host");
+}
+
 static bool gets_ingress(struct served *s, const char *host)
 {
 	served_spec(s, arena_printf(s->arena, "{'ingressHostname':'%s'}", host));
 	served_settle(s);
-	return served_get(s, KIND_INGRESS, INGRESS) != NULL;
+	return str_eq(ingress_host(s), host);
 }
 
 static void a_host_needs_an_entry_for_the_namespace(void **state UNUSED)
@@ -29,10 +38,17 @@ static void a_host_needs_an_entry_for_the_namespace(void **state UNUSED)
 			"{'allowedHosts':'{shop: [shop.example], bank: [bank.example]}'}");
 		assert_true(gets_ingress(s, "shop.example"));
 		assert_false(gets_ingress(s, "bank.example"));
-		assert_null(served_get(s, KIND_VIRTUAL_SERVICE, "store"));
+		assert_true(str_eq(ingress_host(s), "shop.example"));
+		served_assert_lacks(s,
+			json_format(a, "[%j]", served_get(s, KIND_VIRTUAL_SERVICE, "store")),
+			"bank.example");
 		served_says(s, "Exposed", "namespace \"shop\" may not serve bank.example/v1");
 		served_says(s, "Stalled", "True RefNotPermitted");
 		assert_string_equal(json_str(served_status(s, "endpoint")), "<pending>");
+		served_configure(s, "controller-config", "{'allowedHosts':'bank: [shop.example]'}");
+		served_settle(s);
+		assert_null(served_get(s, KIND_INGRESS, INGRESS));
+		assert_null(served_get(s, KIND_VIRTUAL_SERVICE, "store"));
 	}
 }
 
