@@ -5,6 +5,7 @@
 #include "api-svc/inputs.h"
 #include "api-svc/routes.h"
 #include "gateway/core/contract.h"
+#include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -54,11 +55,36 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 			proxy);
 }
 
+static bool proxy_is_trusted(const struct inputs *in)
+{
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (str_eq(e->name, "GATEWAY_TRUSTED_PROXIES"))
+			return !str_eq(e->value, "0");
+	return routes_trusted_proxies(in) > 0;
+}
+
+static void limits_check(struct inputs *in, enum kind kind)
+{
+	for (enum policy_list list = 0; list < POLICY_LISTS && !proxy_is_trusted(in); list++)
+		vec_foreach (const struct policy *, limit, &in->policies->lists[list])
+			if (limit->address_first)
+				finding_add(&in->findings, FINDING_ADJUSTED,
+					arena_printf(in->arena, "RateLimiting \"%s\"", limit->name),
+					"its ipCondition sees the proxy's address for calls through the %s; ask the "
+					"operator's administrator to set trustedProxies in ConfigMap controller-config",
+					kind_info(kind)->kind);
+}
+
 void reach_check(struct inputs *in, const struct contract *c)
 {
 	struct vec routes = { 0 };
 
 	routes_wanted(in, &routes);
-	for (size_t i = 0; routes.n > 0 && i < c->n_apis; i++)
-		document_check(in, ((const struct route *)routes.at[0])->kind, &c->apis[i]);
+	if (routes.n == 0)
+		return;
+	const enum kind kind = ((const struct route *)routes.at[0])->kind;
+
+	for (size_t i = 0; i < c->n_apis; i++)
+		document_check(in, kind, &c->apis[i]);
+	limits_check(in, kind);
 }

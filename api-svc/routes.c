@@ -39,6 +39,12 @@ bool routes_ingress_calls_https(const struct inputs *in)
 	       !(routes_allow_http(in) && str_eq(in->conf.ingress.port, "http"));
 }
 
+int64_t routes_trusted_proxies(const struct inputs *in)
+{
+	return in->conf.trusted_proxies >= 0 ? in->conf.trusted_proxies
+					     : in->conf.mode != OPERATOR_DEFAULT;
+}
+
 char *routes_url_path(struct arena *a, const char *base_path)
 {
 	struct str s;

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "lib/api/kind.h"
 #include "lib/base/vec.h"
@@ -32,6 +33,9 @@ bool routes_allow_http(const struct inputs *in);
 
 /* The API has an Ingress, whose backend is the gateway's https port. */
 bool routes_ingress_calls_https(const struct inputs *in);
+
+/* Key trustedProxies, or the default of the operator's mode. */
+int64_t routes_trusted_proxies(const struct inputs *in);
 
 /* A base path as it stands in a URL. */
 char *routes_url_path(struct arena *a, const char *base_path);

@@ -182,8 +182,7 @@ static const char *log_level(const struct conf *c)
 
 void setup_fill(const struct inputs *in, struct pod *pod)
 {
-	const int64_t proxies = in->conf.trusted_proxies >= 0 ? in->conf.trusted_proxies
-							      : in->conf.mode != OPERATOR_DEFAULT;
+	const int64_t proxies = routes_trusted_proxies(in);
 
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		pod_add_variable(pod, e->name, e->value);

@@ -90,6 +90,25 @@ static void a_damaged_certificate_of_the_ingress_is_reported(void **state UNUSED
 	served_says(s, "Stalled", "True InvalidSecret: Secret \"front\" of the Ingress");
 }
 
+static void a_limit_by_address_needs_a_trusted_proxy(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = exposed(a, "default", "{}");
+
+	served_put(s, "RateLimiting", "office",
+		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':2},"
+		"'conditions':{'ipCondition':{'type':'IPSPECIFIC','specificIp':'192.0.2.7'}}}");
+	served_document(s, "v1", "x-wso2-throttling-tier: office");
+	served_settle(s);
+	served_says(s, "UnusedFields", "absent");
+	served_spec(s, "{'ingressHostname':'shop.example'}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "RateLimiting \"office\"");
+	served_configure(s, "controller-config", "{'trustedProxies':'1'}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "absent");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -97,6 +116,7 @@ int main(void)
 		cmocka_unit_test(proxies_are_configured_for_the_port_that_they_call),
 		cmocka_unit_test(urls_can_be_called_as_they_are),
 		cmocka_unit_test(a_damaged_certificate_of_the_ingress_is_reported),
+		cmocka_unit_test(a_limit_by_address_needs_a_trusted_proxy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
