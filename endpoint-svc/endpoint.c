@@ -118,7 +118,7 @@ static const struct json *live_deployment(const struct plan *p)
 	return world_get(w, KIND_DEPLOYMENT, w->root_ref.ns, w->root_ref.name);
 }
 
-static void program(struct plan *p, const struct json *deployment)
+static void program(struct plan *p, const struct target_endpoint *te, const struct json *deployment)
 {
 	const struct json *live = live_deployment(p);
 	const char *state = child_state(p->arena, KIND_DEPLOYMENT, live);
@@ -141,7 +141,8 @@ static void program(struct plan *p, const struct json *deployment)
 			name);
 	else
 		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
-			"Deployment \"%s\" is rolling out", name);
+			"Deployment \"%s\" is rolling out; a pod is ready when port %lld accepts connections",
+			name, (long long)target_endpoint_port(te)->target_port);
 }
 
 /* They lead to names: while pods are replaced, each is asked at the number that it has itself. */
@@ -175,7 +176,7 @@ static void run(struct plan *p, const struct target_endpoint *te, const struct c
 	struct json *deployment = backend_deployment(p->arena, &b);
 
 	plan_apply(p, deployment, 0);
-	program(p, deployment);
+	program(p, te, deployment);
 	deployment_report_replicas(p, te->min_replicas);
 	plan_apply(p, backend_service(p->arena, &b), 0);
 	plan_apply(p, backend_hpa(p->arena, &b), 0);
