@@ -17,7 +17,6 @@
 struct arena;
 struct world;
 
-#define ANNOTATION_SHORT_NAMES "apim.wso2.com/short-names"
 /* In the status of an application or subscription limit. No document names such a limit, so no API
  * would notice that an invalid edit has lifted it. */
 #define LIVE_LAST_VALID "lastValidSpec"

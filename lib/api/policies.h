@@ -19,6 +19,9 @@ struct json;
  * long as nobody made a RateLimiting of these types. */
 #define CALLER_POLICIES_CONFIG_MAP "policy-configmap-callers"
 #define POLICIES_KEY "policies.yaml"
+/* On POLICIES_CONFIG_MAP: the object behind each alias, as {"resourcePolicies/five": "five-req"}.
+ */
+#define ANNOTATION_SHORT_NAMES "apim.wso2.com/short-names"
 
 /* Subscription policies of those who name none: tokens without a subscription, and addresses that
  * call open operations. */

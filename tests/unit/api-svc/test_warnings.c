@@ -1,4 +1,5 @@
 #include "api-svc/reconcile.h"
+#include "lib/api/policies.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
@@ -133,6 +134,33 @@ static void a_scheme_of_another_type_than_its_security_is_reported(void **state 
 	}
 }
 
+static void a_tier_that_is_only_an_alias_warns(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *limit =
+		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':2}}";
+	struct policies all = { 0 };
+	struct json *map;
+
+	policies_put(a, &all, POLICY_RESOURCE,
+		&(struct policy){
+			.name = "orders", .count = 9, .unit_time = 1, .time_unit = "min" });
+	served_put(s, "ConfigMap", POLICIES_CONFIG_MAP, "'data':{}");
+	map = json_dup(a, served_get(s, KIND_CONFIG_MAP, POLICIES_CONFIG_MAP));
+	json_set_str(a, json_sub(a, map, "data"), POLICIES_KEY, policies_yaml(a, &all));
+	json_set_str(a, json_sub(a, json_sub(a, map, "metadata"), "annotations"),
+		"apim.wso2.com/short-names", "{\"resourcePolicies/orders\":\"orders-bulk\"}");
+	store_update(&s->memory.store, ref_of(map), map, "user");
+	served_document(s, "v1", "x-wso2-throttling-tier: orders");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "UnusedFields", "the alias of RateLimiting \"orders-bulk\"");
+	served_put(s, "RateLimiting", "orders", limit);
+	served_settle(s);
+	served_says(s, "UnusedFields", "absent");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -141,6 +169,7 @@ int main(void)
 		cmocka_unit_test(another_warning_is_said_as_well),
 		cmocka_unit_test(a_password_is_said_before_a_thousand_trifles),
 		cmocka_unit_test(a_scheme_of_another_type_than_its_security_is_reported),
+		cmocka_unit_test(a_tier_that_is_only_an_alias_warns),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
