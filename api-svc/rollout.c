@@ -4,6 +4,7 @@
 
 #include "api-svc/backends.h"
 #include "api-svc/build.h"
+#include "api-svc/drift.h"
 #include "api-svc/expose.h"
 #include "api-svc/inputs.h"
 #include "api-svc/names.h"
@@ -137,28 +138,6 @@ static bool scales(const struct plan *p, const char *autoscaler)
 	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), REASON_SCALED_TO_ZERO);
 }
 
-/* The reconcile is about to overwrite somebody's edit, such as `kubectl rollout undo`. */
-static void warn_of_edit(struct plan *p, const struct inputs *in)
-{
-	const struct json *d = live(p, KIND_DEPLOYMENT);
-	struct child recorded;
-
-	if (!d || !world_child(p->world, KIND_DEPLOYMENT, in->name, &recorded) ||
-		str_eq(recorded.version, child_version(p->arena, KIND_DEPLOYMENT, d)))
-		return;
-	json_foreach (manager, json_path(d, "metadata", "managedFields", NULL))
-		if (str_eq(json_get_str(manager, "operation"), "Update") &&
-			json_path(manager, "fieldsV1", "f:spec", "f:template", "f:spec",
-				"f:containers", NULL)) {
-			plan_event(p, "Warning", "DeploymentEdited",
-				"the Deployment was edited, and the operator reverted the edit. To run the previous "
-				"image use apictl rollback %s -n %s; to change resources set spec.resources of the "
-				"API",
-				in->name, in->ns);
-			return;
-		}
-}
-
 void rollout_apply(
 	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
 {
@@ -167,7 +146,7 @@ void rollout_apply(
 
 	if (backends_hold_rollout(p, in, live(p, KIND_DEPLOYMENT)))
 		return;
-	warn_of_edit(p, in);
+	drift_announce(p, in, live(p, KIND_DEPLOYMENT));
 	set_image(p, in, image, pod);
 	deployment = workload_deployment(in, pod, replicas(p, in));
 	backends_annotate(in, deployment);
@@ -175,6 +154,8 @@ void rollout_apply(
 		json_sub(p->arena, json_sub(p->arena, deployment, "metadata"), "annotations"),
 		ANNOTATION_SPEC, spec_hash(p->arena, deployment));
 	plan_apply(p, deployment, 0);
+	if (!rollout_is_starting(p))
+		drift_judge(p, in, live(p, KIND_DEPLOYMENT), deployment);
 	plan_apply(p, workload_service(in), 0);
 	autoscaler = workload_hpa(in);
 	if (scales(p, ref_of(autoscaler).name))

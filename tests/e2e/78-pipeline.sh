@@ -41,6 +41,11 @@ same "then no old pod can answer on an open connection" 0 "$(k get pods -l app=s
 same "pruning has kept the backend" "$before" "$(backend_is)"
 same "the former ConfigMap and its copy are gone" "" "$(k get configmaps -o name | grep -F "$former" || true)"
 
+k set env deployment/store GATEWAY_WORKERS=1 >/dev/null
+now "a variable that was added by hand is refused" grep '"reason":"DeploymentEdited"' <(apictl wait api/store -n "$NS" --timeout=120 -o json)
+k set env deployment/store GATEWAY_WORKERS- >/dev/null
+now "until it is removed" documented 3
+
 now "a rollback is awaited" apictl rollback store -n "$NS" --wait --timeout=120
 now "then the former version answers" request 404 store /store/1.0.0/products/101
 now "a later wait is refused, because edits are held back" grep '"state":"refused"' <(apictl wait api/store -n "$NS" --timeout=120 -o json)
