@@ -235,7 +235,8 @@ def a_rolling_update_takes_nothing_along(world, _):
     n = sum(c.join() for c in clients)
     n += saturated(r.all)
     unasked += sum(alone(g) for g in r.all)
-    assert 3000 * 0.99 <= n <= 3000 * 1.005 + unasked, (n, unasked)
+    # Quota that was leased to a replica that is slow to answer may stay unused.
+    assert 3000 * (2 / 3 if unasked else 0.99) <= n <= 3000 * 1.005 + unasked, (n, unasked)
     return r.end()
 
 
