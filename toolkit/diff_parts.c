@@ -174,19 +174,66 @@ bool parts_are_closed(const struct vec *parts)
 	return json_is_bool(more) && !json_is_true(more);
 }
 
+static bool part_is_nullable(const struct json *part)
+{
+	return json_is_true(json_get(part, "nullable")) ||
+	       json_is_true(json_get(part, "x-nullable"));
+}
+
+static bool part_allows_type(struct arena *a, const struct json *part, const char *name)
+{
+	const struct json *type = json_get(part, "type");
+
+	return !type || diff_list_has(type, json_string(a, name)) ||
+	       (str_eq(name, "integer") && diff_list_has(type, json_string(a, "number"))) ||
+	       (str_eq(name, "null") && part_is_nullable(part));
+}
+
+/* People write nullable beside the allOf or $ref that it is meant for. */
+static bool parts_allow_type(struct arena *a, const struct vec *parts, const char *name)
+{
+	bool all = true;
+
+	vec_foreach (const struct json *, part, parts) {
+		if (str_eq(name, "null") && part_is_nullable(part) &&
+			(!json_get(part, "type") || json_get(part, "allOf") ||
+				json_get(part, "$ref")))
+			return true;
+		all = all && part_allows_type(a, part, name);
+	}
+	return all;
+}
+
+/* The types that all parts allow; "none" if they contradict each other. */
+static struct json *types_in_common(struct arena *a, const struct vec *parts)
+{
+	struct json *types = json_array(a);
+
+	vec_foreach (const struct json *, part, parts) {
+		const struct json *type = json_get(part, "type");
+
+		json_foreach (v, json_is_str(type) ? json_format(a, "[%j]", type) : type)
+			if (json_str(v) && !diff_list_has(types, v) &&
+				parts_allow_type(a, parts, json_str(v)))
+				json_add_str(a, types, json_str(v));
+	}
+	if (json_len(types) == 0)
+		json_add_str(a, types, "none");
+	return types;
+}
+
 struct json *parts_types(struct arena *a, const struct vec *parts)
 {
-	const struct json *type = parts_get(parts, "type", NULL);
-	struct json *types = json_is_array(type) ? json_dup(a, type) : json_array(a);
+	const bool is_typed = parts_get(parts, "type", NULL) != NULL;
+	struct json *types = is_typed ? types_in_common(a, parts) : json_array(a);
 
-	if (json_is_str(type))
-		json_add_str(a, types, json_str(type));
-	else if (!type && parts_get(parts, "properties", NULL))
+	if (!is_typed && parts_get(parts, "properties", NULL))
 		json_add_str(a, types, "object");
-	else if (!type && parts_get(parts, "items", NULL))
+	else if (!is_typed && parts_get(parts, "items", NULL))
 		json_add_str(a, types, "array");
 	if (json_len(types) > 0 &&
-		(parts_have_flag(parts, "nullable") || parts_have_flag(parts, "x-nullable")))
+		(parts_have_flag(parts, "nullable") || parts_have_flag(parts, "x-nullable")) &&
+		parts_allow_type(a, parts, "null"))
 		json_add_str(a, types, "null");
 	return types;
 }

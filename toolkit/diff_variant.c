@@ -158,11 +158,25 @@ static const struct json *old_equal_to(
 	return NULL;
 }
 
+/* A second alternative of the same shape is new, too. */
+static bool alternative_is_kept(const struct diff *d, const struct json *old,
+	const struct json *fresh, const struct json *one)
+{
+	const struct json *former = old_equal_to(d, old, one);
+	long more = 0;
+
+	json_foreach (v, former ? fresh : NULL)
+		more += diff_values_are_equal(d, former, v);
+	json_foreach (v, old)
+		more -= diff_values_are_equal(d, v, one);
+	return former && more <= 0;
+}
+
 static void overlaps_check(
 	const struct comparison *c, const struct json *old, const struct json *fresh)
 {
 	json_foreach (changed, fresh)
-		json_foreach (other, old_equal_to(c->d, old, changed) ? NULL : fresh)
+		json_foreach (other, alternative_is_kept(c->d, old, fresh, changed) ? NULL : fresh)
 			if (other != changed && !schemas_are_disjoint(c->d->fresh, changed, other))
 				warn(c->d->fresh, "NotCompared",
 					inside(c->d->fresh, c->place, "oneOf"),

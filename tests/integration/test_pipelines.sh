@@ -360,6 +360,11 @@ s/propertyName: kind/propertyName: type/|ConstraintChanged
 s/properties: {age: {}}/allOf: [&]/|PropertyRemoved
 s/, required: .iban.//|NotCompared
 s/oneOf: ./&{type: string}, /|
+s/oneOf: ./&{properties: {card: {}}, required: [card]}, /|NotCompared
+s/{type: number}/{allOf: [&, {type: integer}]}/|TypeChanged
+s/{type: number}/{allOf: [&, {type: string}]}/|TypeChanged
+s/{type: number}/{allOf: [&, {type: [number, string]}]}/|
+s/{type: number}/{type: number, nullable: true, allOf: [&]}/|
 s/{const: x, title: X}, {const: y, title: Y}/{const: y}, {const: x}/|
 s/{type: boolean}/{oneOf: [&, {type: array}]}/|
 s/{type: boolean}/{oneOf: [{type: string}, {type: array}]}/|TypeChanged
