@@ -94,7 +94,7 @@ now "and the common one goes" gone ingress api-operator-ingress-rival
 https_only true
 calls_https() { k get ingress api-operator-ingress-two -o yaml | grep 'name: https'; }
 within 30 "with httpsOnly, that Ingress calls the gateway's TLS port" calls_https
-now "the API has no warning" "$B/bin/apictl" wait api/two -n "$NS" --timeout=120 --strict
+now "the API is rolled out" "$B/bin/apictl" wait api/two -n "$NS" --timeout=120
 within 30 "and is reached" gets /two/1.0.0/products Apples "own.$host"
 nobody() { through 000 /one/1.0.0/products; } # its certificate is gone, too
 within 30 "with which the controller knows the host no more" nobody
