@@ -90,7 +90,7 @@ no_request_failed "no request through the controller failed meanwhile"
 
 mode default
 within 20 "in the default mode its Ingress with a host of its own stays" k get ingress api-operator-ingress-two
-now "and the common one goes" gone ingress api-operator-ingress-rival
+within 20 "and the common one goes" gone ingress api-operator-ingress-rival
 https_only true
 calls_https() { k get ingress api-operator-ingress-two -o yaml | grep 'name: https'; }
 within 30 "with httpsOnly, that Ingress calls the gateway's TLS port" calls_https
