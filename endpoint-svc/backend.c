@@ -1,5 +1,6 @@
 #include "endpoint-svc/backend.h"
 
+#include "lib/api/object.h"
 #include "lib/api/targetendpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -189,9 +190,7 @@ struct json *backend_knative(struct arena *a, const struct backend *b)
 
 bool backend_is_of(const struct json *object, const char *uid)
 {
-	json_foreach (owner, json_path(object, "metadata", "ownerReferences", NULL))
-		if (json_get_bool(owner, "controller", false) &&
-			str_eq(json_get_str(owner, "uid"), uid))
-			return true;
-	return false;
+	const struct json *owner = meta_controller(object);
+
+	return owner && str_eq(json_get_str(owner, "uid"), uid);
 }

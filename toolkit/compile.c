@@ -74,10 +74,8 @@ static struct place place_in(const struct model *m, const char *path)
 /* The gateway chooses the document by the longest base path, and then looks no further. */
 static void check_hidden(struct model *m, const struct model *other)
 {
-	struct arena *a = m->reader.a;
-
-	if (!m->base_path || !other->base_path ||
-		!str_starts(other->base_path, arena_printf(a, "%s/", m->base_path)))
+	if (!m->base_path || !other->base_path || !str_starts(other->base_path, m->base_path) ||
+		other->base_path[strlen(m->base_path)] != '/')
 		return;
 	const char *rest = other->base_path + strlen(m->base_path);
 	const size_t n = strlen(rest);
