@@ -309,7 +309,34 @@ static bool is_former_host(
 	return false;
 }
 
-static void delete_the_rest(struct plan *p, const struct inputs *in, const struct vec *wanted)
+/* An OpenShift Route has one base path, so a former path is an object of its own. */
+static bool is_former_path(const struct inputs *in, const struct json *live)
+{
+	const struct route former = routes_read(in->arena, live);
+
+	return former.kind == KIND_ROUTE && in->conf.mode == OPERATOR_ROUTE &&
+	       str_eq(former.host, in->conf.route.host) && !forbidden_path(in, &former);
+}
+
+/* The route with the paths that its live object has claimed, as far as they are still allowed. */
+static struct route with_former_paths(const struct inputs *in, const struct route *r)
+{
+	const struct json *live = world_get(in->world, r->kind, in->ns, r->name);
+	const struct route former = live ? routes_read(in->arena, live) : *r;
+	struct route all = *r;
+
+	for (size_t i = 0; i < former.n_paths; i++) {
+		const struct route more = routes_extend(in, &all, former.paths[i]);
+
+		if (has_claim(live, claim_key(in->arena, r->host, former.paths[i])) &&
+			!forbidden_path(in, &more))
+			all = more;
+	}
+	return all;
+}
+
+static void delete_the_rest(
+	struct plan *p, const struct inputs *in, const struct vec *wanted, bool rolled_out)
 {
 	json_foreach (c, json_path(p->world->root, "status", "children", NULL))
 		for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
@@ -317,27 +344,29 @@ static void delete_the_rest(struct plan *p, const struct inputs *in, const struc
 			const struct json *live = world_get(p->world, ref.kind, ref.ns, ref.name);
 
 			if (kind_by_name(json_get_str(c, "kind")) == kinds[i] && live &&
-				!is_wanted(p, ref) && !is_former_host(in, wanted, live))
+				!is_wanted(p, ref) && !is_former_host(in, wanted, live) &&
+				(rolled_out || !is_former_path(in, live)))
 				plan_delete(p, ref, meta_uid(live));
 		}
 }
 
-void expose_apply(struct plan *p, const struct inputs *in)
+void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct vec wanted = { 0 };
 
 	routes_wanted(in, &wanted);
 	vec_foreach (const struct route *, r, &wanted) {
+		const struct route served = rolled_out ? *r : with_former_paths(in, r);
 		struct rival rival;
 		struct child c;
 
 		if (!is_served(in, r) || forbidden_path(in, r) || has_rival(in, r, &rival))
 			continue;
-		plan_apply(p, with_claims(p, in, r), 0);
+		plan_apply(p, with_claims(p, in, &served), 0);
 		if (!world_child(p->world, r->kind, r->name, &c))
 			plan_requeue(p, LOOK_AGAIN_MS);
 	}
-	delete_the_rest(p, in, &wanted);
+	delete_the_rest(p, in, &wanted, rolled_out);
 }
 
 /* ---- judge ---- */

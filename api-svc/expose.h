@@ -26,8 +26,9 @@ struct plan;
 
 void expose_need(const struct inputs *in, struct needs *n);
 
-/* Applies what the mode wants and deletes what it does not. */
-void expose_apply(struct plan *p, const struct inputs *in);
+/* Applies what the mode wants and deletes what it does not. Until the gateway is rolled out, old
+ * pods serve the former base paths, so those stay. */
+void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
 /* Condition Exposed and status.endpoint, if the mode has objects; false if the Service is to be
  * judged instead. Call after expose_apply. */

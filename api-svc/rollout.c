@@ -126,16 +126,20 @@ static const char *spec_hash(struct arena *a, const struct json *deployment)
 	return arena_dupn(a, json_sha256(a, spec), 16);
 }
 
+static bool deployment_is_complete(const struct plan *p)
+{
+	const char *state = child_state(p->arena, KIND_DEPLOYMENT, live(p, KIND_DEPLOYMENT));
+
+	return str_eq(state, "Available") || str_eq(state, REASON_SCALED_TO_ZERO);
+}
+
 /* An autoscaler looks for its gateway's figures at once, and complains while there are none: it
  * comes when the gateway is there. */
 static bool scales(const struct plan *p, const char *autoscaler)
 {
-	const struct json *deployment = live(p, KIND_DEPLOYMENT);
 	struct child c;
 
-	return world_child(p->world, KIND_HPA, autoscaler, &c) ||
-	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), "Available") ||
-	       str_eq(child_state(p->arena, KIND_DEPLOYMENT, deployment), REASON_SCALED_TO_ZERO);
+	return world_child(p->world, KIND_HPA, autoscaler, &c) || deployment_is_complete(p);
 }
 
 void rollout_apply(
@@ -160,7 +164,7 @@ void rollout_apply(
 	autoscaler = workload_hpa(in);
 	if (scales(p, ref_of(autoscaler).name))
 		plan_apply(p, autoscaler, 0);
-	expose_apply(p, in);
+	expose_apply(p, in, !rollout_is_starting(p) && deployment_is_complete(p));
 }
 
 /* What this plan wants the Deployment to be; NULL if it says nothing about it. */

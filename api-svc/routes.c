@@ -86,7 +86,7 @@ static void add(const struct inputs *in, struct vec *ret, struct route route)
 
 /* ---- Ingress ---- */
 
-static void add_ingress(const struct inputs *in, const char *const *paths, struct vec *ret)
+static struct route ingress_for(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;
 	const struct conf_ingress *c = &in->conf.ingress;
@@ -96,7 +96,7 @@ static void add_ingress(const struct inputs *in, const char *const *paths, struc
 	struct json *list = json_array(a);
 	struct json *body;
 
-	for (size_t i = 0; i < in->scan.n_documents; i++)
+	for (size_t i = 0; i < n; i++)
 		json_add(list,
 			json_format(a,
 				"{'path':%s,'pathType':'Prefix','backend':{'service':{'name':%s,'port':{'name':%s}}}}",
@@ -114,7 +114,7 @@ static void add_ingress(const struct inputs *in, const char *const *paths, struc
 		json_set(a, json_sub(a, body, "spec"), "tls",
 			json_prune(json_format(
 				a, "[{'hosts':[%s],'secretName':%s}]", host, c->tls_secret)));
-	add(in, ret, (struct route){ KIND_INGRESS, name, host, paths, in->scan.n_documents, body });
+	return (struct route){ KIND_INGRESS, name, host, paths, n, body };
 }
 
 /* ---- Route ---- */
@@ -180,13 +180,13 @@ static struct json *destination(const struct inputs *in, int64_t port)
 }
 
 /* Istio's prefix is one of characters: "/store" would also take "/storefront". */
-static struct json *http_route(const struct inputs *in, const char *const *paths)
+static struct json *http_route(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;
 	struct json *matches = json_array(a);
 	struct json *route;
 
-	for (size_t i = 0; i < in->scan.n_documents; i++) {
+	for (size_t i = 0; i < n; i++) {
 		if (str_eq(paths[i], "/")) {
 			json_add(matches, json_format(a, "{'uri':{'prefix':'/'}}"));
 			continue;
@@ -201,7 +201,7 @@ static struct json *http_route(const struct inputs *in, const char *const *paths
 	return route;
 }
 
-static void add_virtual_service(const struct inputs *in, const char *const *paths, struct vec *ret)
+static struct route virtual_service_for(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;
 	const struct conf_istio *c = &in->conf.istio;
@@ -217,10 +217,9 @@ static void add_virtual_service(const struct inputs *in, const char *const *path
 			json_format(a, "[{'match':[{'port':%l,'sniHosts':[%s]}],'route':%j}]",
 				c->tls_port, host, destination(in, in->conf.https_port)));
 	else
-		json_set(a, spec, "http", json_format(a, "[%j]", http_route(in, paths)));
-	add(in, ret,
-		(struct route){ KIND_VIRTUAL_SERVICE, in->name, host, c->tls ? all_paths : paths,
-			c->tls ? 1 : in->scan.n_documents, body });
+		json_set(a, spec, "http", json_format(a, "[%j]", http_route(in, paths, n)));
+	return (struct route){ KIND_VIRTUAL_SERVICE, in->name, host, c->tls ? all_paths : paths,
+		c->tls ? 1 : n, body };
 }
 
 void routes_wanted(const struct inputs *in, struct vec *ret)
@@ -230,11 +229,27 @@ void routes_wanted(const struct inputs *in, struct vec *ret)
 	if (!paths || in->scan.n_documents < in->n_documents)
 		return;
 	if (routes_want_ingress(in))
-		add_ingress(in, paths, ret);
+		add(in, ret, ingress_for(in, paths, in->scan.n_documents));
 	if (in->conf.mode == OPERATOR_ROUTE)
 		add_routes(in, paths, ret);
 	if (in->conf.mode == OPERATOR_ISTIO)
-		add_virtual_service(in, paths, ret);
+		add(in, ret, virtual_service_for(in, paths, in->scan.n_documents));
+}
+
+struct route routes_extend(const struct inputs *in, const struct route *r, const char *path)
+{
+	const char **paths = arena_alloc(in->arena, (r->n_paths + 1) * sizeof(*paths));
+
+	for (size_t i = 0; i < r->n_paths; i++) {
+		if (str_eq(r->paths[i], path))
+			return *r;
+		paths[i] = r->paths[i];
+	}
+	paths[r->n_paths] = path;
+	if (r->kind == KIND_ROUTE || !*path)
+		return *r;
+	return r->kind == KIND_INGRESS ? ingress_for(in, paths, r->n_paths + 1)
+				       : virtual_service_for(in, paths, r->n_paths + 1);
 }
 
 /* ---- objects that exist ---- */

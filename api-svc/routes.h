@@ -43,6 +43,9 @@ char *routes_url_path(struct arena *a, const char *base_path);
 /* Adds struct route *; none as long as a base path is not known. */
 void routes_wanted(const struct inputs *in, struct vec *ret);
 
+/* The route with one more base path. An OpenShift Route has only one, and stays as it is. */
+struct route routes_extend(const struct inputs *in, const struct route *r, const char *path);
+
 /* Host and paths of an existing Ingress, Route or VirtualService. */
 struct route routes_read(struct arena *a, const struct json *object);
 

@@ -248,6 +248,41 @@ static void only_a_load_balancer_gets_a_traffic_policy(void **state UNUSED)
 		s, served_get(s, KIND_SERVICE, "store"), "\"externalTrafficPolicy\":\"Local\"");
 }
 
+static const struct json *routes_of(struct served *s)
+{
+	return json_format(s->arena, "[%j,%j,%j,%j]", served_get(s, KIND_INGRESS, INGRESS),
+		served_get(s, KIND_VIRTUAL_SERVICE, "store"),
+		served_get(s, KIND_ROUTE, "api-operator-route-store-v1"),
+		served_get(s, KIND_ROUTE, "api-operator-route-store-v2"));
+}
+
+static void a_former_base_path_stays_until_the_rollout_ends(void **state UNUSED)
+{
+	static const char *const modes[] = { "ingress", "route", "istio" };
+
+	for (size_t i = 0; i < ARRAY_LEN(modes); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_isolated(a);
+
+		served_configure(
+			s, "controller-config", arena_printf(a, "{'operatorMode':'%s'}", modes[i]));
+		served_spec(s, "{'image':'reg:5000/gw/test.store:1'}");
+		served_settle(s);
+		served_document(s, "v2", "");
+		served_reconcile(s);
+		served_assert_has(s, routes_of(s), "\"/v1\"");
+		served_put(s, "Deployment", "store", "'status':{'replicas':2}");
+		served_reconcile(s);
+		served_assert_has(s, routes_of(s), "\"/v1\"");
+		served_assert_has(s, routes_of(s), "\"/v2\"");
+		served_assert_lacks(s, routes_of(s), "/v1//");
+		served_settle(s);
+		served_says(s, "Programmed", "True");
+		served_assert_lacks(s, routes_of(s), "\"/v1\"");
+		served_assert_has(s, routes_of(s), "\"/v2\"");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -260,6 +295,7 @@ int main(void)
 		cmocka_unit_test(a_router_ends_tls_and_keeps_the_port_that_it_calls),
 		cmocka_unit_test(only_listed_annotations_reach_the_service),
 		cmocka_unit_test(only_a_load_balancer_gets_a_traffic_policy),
+		cmocka_unit_test(a_former_base_path_stays_until_the_rollout_ends),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
