@@ -15,6 +15,7 @@
 
 /* On pods: of mounted contents that only a new pod sees. */
 #define ANNOTATION_MOUNTS "apim.wso2.com/mounts"
+#define REVOKED_FOLDER "/etc/gateway/revoked"
 
 enum {
 	CONFIGURATION_TEXT = 128 * 1024,
@@ -34,7 +35,8 @@ static const struct json *live_template(const struct inputs *in)
 }
 
 /* A typing error in the namespace's own configuration takes no mount from a gateway. Among the live
- * ones may be Secrets. With tenant isolation it must not hold back the administrator's mounts. */
+ * ones may be Secrets. With tenant isolation it must not hold back the administrator's mounts:
+ * see own_mounts_keep. */
 static bool mounts_are_kept(const struct inputs *in)
 {
 	return in->own_findings.all.n > 0 && live_template(in) && !in->no_credentials &&
@@ -48,12 +50,101 @@ void mounts_need(const struct inputs *in, struct needs *n)
 		need_input(n, m->kind, m->ns, m->name);
 }
 
+static const struct json *live_gateway(const struct inputs *in)
+{
+	json_foreach (c, json_path(live_template(in), "spec", "containers", NULL))
+		if (str_eq(json_get_str(c, "name"), names_gateway_container(in->arena, in->name)))
+			return c;
+	return NULL;
+}
+
+static bool is_mount(const struct json *v)
+{
+	const char *name = json_get_str(v, "name");
+
+	return name && str_starts(name, "mount-");
+}
+
+/* The entry that made a mount of the live gateway; NULL: none of the API's namespace. */
+static struct conf_mount *live_own_mount(const struct inputs *in, const struct json *mount)
+{
+	const char *copy = arena_printf(in->arena, "%s" CONF_MOUNT_COPY, in->name);
+
+	json_foreach (v, json_path(live_template(in), "spec", "volumes", NULL)) {
+		const char *secret = json_get_str(json_get(v, "secret"), "secretName");
+		const char *name = secret ? secret : json_get_str(json_get(v, "configMap"), "name");
+		const enum kind kind = secret ? KIND_SECRET : KIND_CONFIG_MAP;
+		struct conf_mount *m;
+
+		if (!is_mount(v) || !str_eq(json_get_str(v, "name"), json_get_str(mount, "name")) ||
+			!name || str_starts(name, copy))
+			continue;
+		m = arena_alloc(in->arena, sizeof(*m));
+		*m = (struct conf_mount){ .kind = kind,
+			.mounted_as = kind,
+			.name = name,
+			.ns = in->ns,
+			.path = json_get_str(mount, "mountPath"),
+			.sub_path = json_get_str(mount, "subPath") };
+		return m;
+	}
+	return NULL;
+}
+
+/* Otherwise a typing error would drop the list of revoked tokens. */
+static void own_mounts_keep(struct inputs *in)
+{
+	struct conf former = { 0 };
+	struct findings ignored;
+
+	json_foreach (mount, json_get(live_gateway(in), "volumeMounts")) {
+		struct conf_mount *m = live_own_mount(in, mount);
+
+		if (m)
+			vec_add(in->arena, &former.mounts, m);
+	}
+	findings_init(&ignored, in->arena);
+	conf_add_own_mounts(in->arena, &in->conf, &former, &ignored);
+}
+
+/* The entry that a gateway reads from a mount; NULL: any. */
+static const char *expected_entry(const struct conf_mount *m)
+{
+	if (m->sub_path || m->kaniko)
+		return m->sub_path;
+	if (str_eq(m->path, REVOKED_FOLDER))
+		return "list";
+	return str_eq(m->path, "/etc/gateway/tls") ? "tls.crt" : NULL;
+}
+
+static void entries_check(struct inputs *in, const struct conf_mount *m, const struct json *object)
+{
+	const char *what = arena_printf(in->arena, "%s \"%s\"", kind_info(m->kind)->kind, m->name);
+	const char *key = expected_entry(m);
+
+	if (key && !json_path(object, "data", key, NULL) &&
+		!json_path(object, "binaryData", key, NULL))
+		finding_add(&in->findings, FINDING_ADJUSTED, what,
+			"has no entry \"%.100s\", so its mount at %s has no effect; add or rename the entry",
+			key, m->path);
+	else if (m->path && str_starts(m->path, REVOKED_FOLDER "/") &&
+		 !str_eq(m->path, REVOKED_FOLDER "/list"))
+		finding_add(&in->findings, FINDING_ADJUSTED, what,
+			"is mounted at %s, but a gateway reads only " REVOKED_FOLDER
+			"/list; correct mountLocation",
+			m->path);
+}
+
 void mounts_check(struct inputs *in)
 {
+	if (in->conf.tenant_isolation && in->own_findings.all.n > 0 && !in->no_credentials)
+		own_mounts_keep(in);
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts) {
 		const struct object *o = world_find(in->world, m->kind, m->ns, m->name);
 
-		if (o && !o->json)
+		if (o && o->json)
+			entries_check(in, m, o->json);
+		else if (o)
 			inputs_problem(in, PROBLEM_UNRESOLVED,
 				m->kind == KIND_SECRET ? REASON_SECRET_NOT_FOUND
 						       : REASON_CONFIG_MAP_NOT_FOUND,
@@ -177,13 +268,6 @@ static const char *hash(const struct inputs *in)
 			  : arena_dupn(in->arena, sha256_hex(in->arena, s.ptr, s.len), HASH_DIGITS);
 }
 
-static bool is_mount(const struct json *v)
-{
-	const char *name = json_get_str(v, "name");
-
-	return name && str_starts(name, "mount-");
-}
-
 /* Without what the API server adds. */
 static struct json *volume_as_applied(struct arena *a, const struct json *live)
 {
@@ -197,19 +281,16 @@ static struct json *volume_as_applied(struct arena *a, const struct json *live)
 static void keep_mounts(const struct inputs *in, struct pod *pod)
 {
 	const struct json *spec = json_get(live_template(in), "spec");
+	const struct json *gateway = live_gateway(in);
 	struct arena *a = in->arena;
 
 	json_foreach (v, json_get(spec, "volumes"))
 		if (is_mount(v))
 			json_add(pod->volumes, volume_as_applied(a, v));
-	json_foreach (c, json_get(spec, "containers")) {
-		if (!str_eq(json_get_str(c, "name"), names_gateway_container(a, in->name)))
-			continue;
-		json_foreach (m, json_get(c, "volumeMounts"))
-			if (is_mount(m))
-				json_add(pod->mounts, json_dup(a, m));
-		json_set(a, pod->gateway, "envFrom", json_dup(a, json_get(c, "envFrom")));
-	}
+	json_foreach (m, json_get(gateway, "volumeMounts"))
+		if (is_mount(m))
+			json_add(pod->mounts, json_dup(a, m));
+	json_set(a, pod->gateway, "envFrom", json_dup(a, json_get(gateway, "envFrom")));
 	json_set(a, pod->spec, "hostAliases", json_dup(a, json_get(spec, "hostAliases")));
 	json_set_str(a, pod->annotations, ANNOTATION_MOUNTS,
 		meta_annotation(live_template(in), ANNOTATION_MOUNTS));
@@ -259,6 +340,8 @@ void mounts_judge(struct plan *p, const struct inputs *in)
 		plan_condition(p, COND_CONFIGURATION_VALID, "False", REASON_INVALID_CONFIGURATION,
 			"ConfigMap \"%s\" of namespace \"%s\" has errors%s%.900s",
 			conf_object_name(CONF_MOUNTS), in->ns,
-			keeps ? ", and the gateway keeps its mounts until they are corrected" : "",
+			live_template(in) && !in->no_credentials
+				? ", and the gateway keeps its mounts until they are corrected"
+				: "",
 			s.ptr);
 }

@@ -339,6 +339,47 @@ static void the_hash_of_a_copy_of_credentials_is_salted(void **state UNUSED)
 	assert_string_not_equal(hashes[0], hashes[1]);
 }
 
+static void an_error_of_the_namespace_keeps_its_revoked_tokens(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_isolated(a);
+	const struct json *before;
+
+	set_own_mounts(s, "mgwConfigMaps", "[{name: mine, mountLocation: /etc/gateway/revoked}]");
+	before = json_dup(a, served_template(s));
+	set_own_mounts(s, "mgwConfigMaps", "[{name: mine, mountLocaton: /etc/gateway/revoked}]");
+	served_says(s, "ConfigurationValid", "the gateway keeps its mounts");
+	assert_true(json_equal(before, served_template(s)));
+	mount_revoked_everywhere(s);
+	served_settle(s);
+	served_assert_has(s, served_template(s), "store-mount-configmap-revoked");
+	served_assert_lacks(s, served_template(s), "\"mine\"");
+}
+
+static void a_mount_without_the_expected_entry_is_a_warning(void **state UNUSED)
+{
+	static const char *const rows[][2] = {
+		{ "/etc/gateway/revoked", "has no entry \"list\"" },
+		{ "/etc/gateway/tls", "has no entry \"tls.crt\"" },
+		{ "/etc/gateway/trust/a.pem, subPath: ca", "has no entry \"ca\"" },
+		{ "/etc/gateway/trust", "absent" },
+		{ "/etc/gateway/revoked/list, subPath: tokens", "absent" },
+		{ "/etc/gateway/revoked/tokens, subPath: tokens",
+			"reads only /etc/gateway/revoked/list" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_isolated(a);
+
+		served_put(s, "ConfigMap", "other", "'data':{'tokens':'one'}");
+		set_own_mounts(s, "mgwConfigMaps",
+			arena_printf(a, "[{name: other, mountLocation: %s}]", rows[i][0]));
+		served_says(s, "Ready", "True");
+		served_says(s, "UnusedFields", rows[i][1]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -361,6 +402,8 @@ int main(void)
 		cmocka_unit_test(no_api_logs_at_level_debug),
 		cmocka_unit_test(an_affinity_stays_in_its_namespace),
 		cmocka_unit_test(the_hash_of_a_copy_of_credentials_is_salted),
+		cmocka_unit_test(an_error_of_the_namespace_keeps_its_revoked_tokens),
+		cmocka_unit_test(a_mount_without_the_expected_entry_is_a_warning),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
