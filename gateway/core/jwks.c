@@ -196,7 +196,9 @@ bool jwks_url_parse(struct arena *a, const char *url, struct contract_target *re
 				"contains a character that is not allowed in a URL");
 	if (!contract_target_parse(a, arena_dupn(a, url, n), ret, err))
 		return false;
-	*ret_path = arena_printf(a, "%s%s", *ret->path ? ret->path : "/", query);
+	/* A target's path loses its last slash, but to an issuer that is another URL. */
+	*ret_path = arena_printf(
+		a, "%s%s%s", ret->path, !*ret->path || url[n - 1] == '/' ? "/" : "", query);
 	return true;
 }
 

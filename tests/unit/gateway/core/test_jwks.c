@@ -188,6 +188,8 @@ static void a_url_is_a_place_and_a_path(void **state)
 	assert_string_equal(path, "/keys?p=one");
 	assert_true(jwks_url_parse(a, "http://issuer.example:8080", &at, &path, &err));
 	assert_string_equal(path, "/");
+	assert_true(jwks_url_parse(a, "https://issuer.example/o/jwks/", &at, &path, &err));
+	assert_string_equal(path, "/o/jwks/");
 	assert_false(jwks_url_parse(a, "ftp://issuer.example/keys", &at, &path, &err));
 	assert_false(jwks_url_parse(a, "https://issuer.example/keys?a b", &at, &path, &err));
 	assert_false(jwks_url_parse(a, "https://issuer.example/keys?a\r\nX: y", &at, &path, &err));
