@@ -297,8 +297,10 @@ static void put_jwks(struct issuers *s, const struct toolkit_security *security,
 	if (jwks_url_parse(s->a, url, &ignored, &path, &err))
 		to->jwks_url = url;
 	else
-		bad_key(s, security->name, number,
-			arena_printf(s->a, "jwksURL \"%.200s\": %s", url, err.msg));
+		refuse(s->whole, "InvalidKey",
+			(struct place){ .path = arena_printf(
+						s->a, "Security %s, jwksURL", security->name) },
+			"%s", err.msg);
 }
 
 static void put_issuer(struct issuers *s, const struct toolkit_security *security, size_t number,

@@ -1,5 +1,7 @@
 #include "toolkit/spec.h"
 
+#include "gateway/core/contract.h"
+#include "gateway/core/jwks.h"
 #include "lib/api/api.h"
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
@@ -7,6 +9,7 @@
 #include "lib/api/security.h"
 #include "lib/api/targetendpoint.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/spelling.h"
@@ -24,6 +27,21 @@ void findings_report(struct reader *r, struct place object, const struct finding
 	}
 }
 
+static void security_check(const struct json *object, struct findings *f)
+{
+	struct security security = { 0 };
+	struct contract_target target;
+	const char *path;
+	struct err err;
+
+	security_decode(f->arena, object, &security, f);
+	vec_foreach (const struct security_entry *, e, &security.entries)
+		if (e->jwks_url && security_is_url(e->jwks_url) &&
+			!jwks_url_parse(f->arena, e->jwks_url, &target, &path, &err))
+			finding_add(f, FINDING_INVALID_FIELD, field_path(f, e->path, "jwksURL"),
+				"%s", err.msg);
+}
+
 /* Returns the fields of the kind. */
 static const struct spec_field *object_decode(
 	const struct json *object, enum kind kind, struct findings *f)
@@ -33,7 +51,7 @@ static const struct spec_field *object_decode(
 		return api_fields;
 	}
 	if (kind == KIND_SECURITY) {
-		security_decode(f->arena, object, &(struct security){ 0 }, f);
+		security_check(object, f);
 		return security_fields;
 	}
 	if (kind == KIND_RATE_LIMITING) {
