@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/spelling.h"
@@ -16,7 +17,7 @@ enum {
 /* ---- visited pairs ---- */
 
 struct visit {
-	const void *ids[5];
+	unsigned char id[SHA256_BYTES];
 };
 
 static int by_visit(const void *x, const void *y)
@@ -29,10 +30,11 @@ static void visit_leave(void *visit)
 	(void)visit; /* it is the arena's */
 }
 
-static bool visit_is_first(struct arena *a, void **tree, struct visit visit)
+static bool visit_is_first(struct arena *a, void **tree, const void *const *ids, size_t n)
 {
-	struct visit *kept;
+	struct visit visit, *kept;
 
+	sha256(ids, n * sizeof(*ids), visit.id);
 	if (tfind(&visit, tree, by_visit))
 		return false;
 	kept = arena_alloc(a, sizeof(*kept));
@@ -57,6 +59,11 @@ bool keyword_is_annotation(const char *keyword)
 	       word_is_among(keyword, words, ARRAY_LEN(words));
 }
 
+bool schema_is_false(const struct json *schema)
+{
+	return json_is_bool(schema) && !json_is_true(schema);
+}
+
 bool diff_list_has(const struct json *list, const struct json *wanted)
 {
 	json_foreach (v, list)
@@ -71,11 +78,35 @@ static bool member_counts(const struct json *v)
 	return !keyword_is_annotation(json_key(v)) || json_is_object(v);
 }
 
+static bool schema_has_constraint(const struct json *schema)
+{
+	json_foreach (v, schema)
+		if (!keyword_is_annotation(json_key(v)))
+			return true;
+	return false;
+}
+
+/* Follows `$ref` as far as no other keyword stands beside it. NULL: no object. */
+static const struct json *schema_followed(struct reader *r, const struct json *v)
+{
+	if (!reference_followed(r->a, r->root, v))
+		return NULL;
+	while (json_get_str(v, "$ref") && !schema_has_constraint(v))
+		v = reference_target(r->a, r->root, json_get_str(v, "$ref"));
+	return v;
+}
+
+static const struct json *schema_target(struct reader *r, const struct json *v)
+{
+	const char *ref = json_get_str(v, "$ref");
+
+	return ref ? reference_target(r->a, r->root, ref) : NULL;
+}
+
 static bool values_are_equal(
 	const struct diff *d, void **seen, const struct json *x, const struct json *y, int depth)
 {
-	const struct json *old = reference_followed(d->a, d->old->root, x);
-	const struct json *fresh = reference_followed(d->a, d->fresh->root, y);
+	const struct json *old = schema_followed(d->old, x), *fresh = schema_followed(d->fresh, y);
 
 	if (json_is_array(x) && json_is_array(y) && json_len(x) == json_len(y)) {
 		y = json_first(y);
@@ -88,8 +119,11 @@ static bool values_are_equal(
 	}
 	if (!old || !fresh || depth > MAX_DEPTH)
 		return x == y || json_equal(x, y);
-	if (!visit_is_first(d->a, seen, (struct visit){ { old, fresh } }))
+	if (!visit_is_first(d->a, seen, (const void *[]){ old, fresh }, 2))
 		return true;
+	if (!values_are_equal(
+		    d, seen, schema_target(d->old, old), schema_target(d->fresh, fresh), depth + 1))
+		return false;
 	json_foreach (v, fresh)
 		if (member_counts(v) && !json_get(old, json_key(v)))
 			return false;
@@ -111,28 +145,21 @@ bool diff_values_are_equal(const struct diff *d, const struct json *old, const s
 
 /* ---- parts ---- */
 
-static bool schema_has_constraint(const struct json *schema)
-{
-	json_foreach (v, schema)
-		if (!keyword_is_annotation(json_key(v)))
-			return true;
-	return false;
-}
-
 static void parts_add(struct reader *r, struct vec *parts, const struct json *schema, int depth)
 {
-	const struct json *target = reference_followed(r->a, r->root, schema);
+	const struct json *own = schema_is_false(schema) ? schema : schema_followed(r, schema);
 	const char *ref = json_get_str(schema, "$ref");
 
-	if (ref && !target)
+	if (ref && !own)
 		warn(r, "NotCompared", (struct place){ .path = ref, .at = schema },
 			"is not in this document; bundle the document into one file");
-	if (!target || parts->n >= MAX_PARTS || depth > MAX_DEPTH)
+	if (!own || parts->n >= MAX_PARTS || depth > MAX_DEPTH)
 		return;
-	vec_add(r->a, parts, (void *)(uintptr_t)target);
-	if (ref && schema_has_constraint(schema)) /* OpenAPI 3.1 allows keywords beside $ref */
-		vec_add(r->a, parts, (void *)(uintptr_t)schema);
-	json_foreach (part, json_get(target, "allOf"))
+	/* OpenAPI 3.1 allows keywords beside $ref. */
+	parts_add(r, parts, schema_target(r, own), depth + 1);
+	if (parts->n < MAX_PARTS)
+		vec_add(r->a, parts, (void *)(uintptr_t)own);
+	json_foreach (part, json_get(own, "allOf"))
 		parts_add(r, parts, part, depth + 1);
 }
 
@@ -167,11 +194,20 @@ struct vec parts_below(
 	return below;
 }
 
+bool parts_allow_nothing(const struct vec *parts)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (schema_is_false(part))
+			return true;
+	return false;
+}
+
 bool parts_are_closed(const struct vec *parts)
 {
-	const struct json *more = parts_get(parts, "additionalProperties", NULL);
-
-	return json_is_bool(more) && !json_is_true(more);
+	vec_foreach (const struct json *, part, parts)
+		if (schema_is_false(json_get(part, "additionalProperties")))
+			return true;
+	return false;
 }
 
 static bool part_is_nullable(const struct json *part)
@@ -253,11 +289,6 @@ const struct json *parts_values(struct arena *a, const struct vec *parts)
 	return one ? json_format(a, "[%j]", one) : parts_get(parts, "enum", NULL);
 }
 
-static const void *parts_last(const struct vec *parts)
-{
-	return parts->n > 0 ? parts->at[parts->n - 1] : NULL;
-}
-
 const struct json *parts_first(const struct vec *parts)
 {
 	return parts->n > 0 ? parts->at[0] : NULL;
@@ -265,8 +296,13 @@ const struct json *parts_first(const struct vec *parts)
 
 bool comparison_is_new(const struct comparison *c)
 {
-	const struct visit visit = { { parts_first(&c->old), parts_last(&c->old),
-		parts_first(&c->fresh), parts_last(&c->fresh), c->is_request ? c->d : NULL } };
+	const void *ids[2 * MAX_PARTS + 1];
+	size_t n = 0;
 
-	return c->depth <= MAX_DEPTH && visit_is_first(c->d->a, &c->d->compared, visit);
+	vec_foreach (const struct json *, part, &c->old)
+		ids[n++] = part;
+	ids[n++] = c->is_request ? c->d : NULL;
+	vec_foreach (const struct json *, part, &c->fresh)
+		ids[n++] = part;
+	return c->depth <= MAX_DEPTH && visit_is_first(c->d->a, &c->d->compared, ids, n);
 }

@@ -17,6 +17,7 @@ void diff_release(struct diff *d);
 /* Follows `$ref` and ignores descriptions and examples. */
 bool diff_values_are_equal(const struct diff *d, const struct json *old, const struct json *fresh);
 bool diff_list_has(const struct json *list, const struct json *wanted);
+bool schema_is_false(const struct json *schema);
 bool keyword_is_annotation(const char *keyword);
 
 /* name may be NULL. An absent schema has no parts, and allows every value. */
@@ -26,6 +27,7 @@ struct vec parts_below(
 const struct json *parts_get(const struct vec *parts, const char *keyword, const char *name);
 const struct json *parts_first(const struct vec *parts);
 bool parts_have_flag(const struct vec *parts, const char *keyword);
+bool parts_allow_nothing(const struct vec *parts); /* one is the schema `false` */
 bool parts_are_closed(const struct vec *parts);
 bool parts_require(const struct vec *parts, const struct json *name);
 struct json *parts_types(struct arena *a, const struct vec *parts); /* empty: any type */
@@ -40,6 +42,7 @@ struct comparison {
 	struct vec fresh;
 	bool is_request;
 	int depth;
+	const struct comparison *outer; /* of the schemas whose alternatives these are, or NULL */
 };
 
 #define SENDER(c) ((c)->is_request ? &(c)->old : &(c)->fresh)

@@ -6,6 +6,10 @@
 #include "toolkit/diff_variant.h"
 #include "toolkit/spelling.h"
 
+enum {
+	MAX_NESTED_ALTERNATIVES = 3, /* alternatives may refer to themselves */
+};
+
 static const char *const bounds[] = { "maximum", "maxLength", "maxItems", "maxProperties",
 	"minimum", "minLength", "minItems", "minProperties" };
 
@@ -113,7 +117,7 @@ static bool sender_has_constraint(const struct comparison *c, const struct json 
 				  : diff_values_are_equal(c->d, constraint, own))
 			return true;
 	}
-	return json_is_bool(constraint) && !json_is_true(constraint) &&
+	return schema_is_false(constraint) &&
 	       (str_eq(json_key(constraint), "uniqueItems") ||
 		       str_starts(json_key(constraint), "exclusive"));
 }
@@ -134,6 +138,50 @@ static void others_compare(const struct comparison *c, const struct json *receiv
 			constraint_report(c, json_key(v));
 }
 
+static bool part_restricts(const struct json *part, const char *keyword)
+{
+	const struct json *rule = json_get(part, keyword);
+
+	return schema_is_false(rule) || json_len(rule) > 0;
+}
+
+static bool parts_restrict(const struct vec *parts, const char *keyword)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (part_restricts(part, keyword))
+			return true;
+	return false;
+}
+
+/* These keywords of an outer schema also apply to what its alternatives do not declare. */
+static bool receiver_restricts(const struct comparison *c, const char *unevaluated)
+{
+	return c && (parts_restrict(RECEIVER(c), unevaluated) ||
+			    receiver_restricts(c->outer, unevaluated));
+}
+
+/* Some keywords exempt members from the rule for the rest. The receiver has to exempt them, too. */
+static void exemptions_compare(const struct comparison *c)
+{
+	static const char *const rows[][3] = {
+		{ "patternProperties", "additionalProperties", "unevaluatedProperties" },
+		{ "additionalProperties", "unevaluatedProperties", "unevaluatedProperties" },
+		{ "prefixItems", "items", "unevaluatedItems" },
+		{ "items", "unevaluatedItems", "unevaluatedItems" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct json *sent = parts_get(SENDER(c), rows[i][0], NULL);
+
+		if (sent && !schema_is_false(sent) && !parts_get(RECEIVER(c), rows[i][0], NULL) &&
+			(parts_restrict(RECEIVER(c), rows[i][1]) ||
+				receiver_restricts(c, rows[i][2])))
+			refuse(c->d->fresh, "ConstraintChanged", c->place,
+				"has %s %s, so %s applies to other values",
+				c->is_request ? "lost its" : "new", rows[i][0], rows[i][1]);
+	}
+}
+
 /* ---- schemas inside schemas ---- */
 
 static struct comparison comparison_below(
@@ -141,7 +189,8 @@ static struct comparison comparison_below(
 {
 	struct comparison below = { c->d, inside(c->d->fresh, c->place, name ? name : keyword),
 		parts_below(c->d->old, &c->old, keyword, name),
-		parts_below(c->d->fresh, &c->fresh, keyword, name), c->is_request, c->depth + 1 };
+		parts_below(c->d->fresh, &c->fresh, keyword, name), c->is_request, c->depth + 1,
+		NULL };
 
 	below.place.at = parts_first(&below.fresh);
 	return below;
@@ -156,13 +205,10 @@ static bool property_is_left_out(const struct comparison *c, const struct vec *p
 /* additionalProperties looks only at the properties beside it, not at those of other parts. */
 static bool parts_reject(const struct vec *parts, const char *name)
 {
-	vec_foreach (const struct json *, part, parts) {
-		const struct json *more = json_get(part, "additionalProperties");
-
-		if (json_is_bool(more) && !json_is_true(more) &&
+	vec_foreach (const struct json *, part, parts)
+		if (schema_is_false(json_get(part, "additionalProperties")) &&
 			!json_path(part, "properties", name, NULL))
 			return true;
-	}
 	return false;
 }
 
@@ -192,21 +238,49 @@ static void former_rule_compare(struct comparison property, struct vec rule)
 		comparison_run(&property);
 }
 
-/* The old schema had a rule for this name if it described a map. Patterns are not evaluated. */
+static void alternatives_rules_compare(
+	const struct comparison *property, const struct vec *old, const char *name, int depth)
+{
+	struct reader *r = property->d->old;
+	const struct vec lists = parts_lists(r->a, old);
+
+	vec_foreach (const struct json *, list, &lists)
+		json_foreach (alternative, depth < MAX_NESTED_ALTERNATIVES ? list : NULL) {
+			const struct vec parts = parts_of(r, alternative);
+
+			former_rule_compare(*property, parts_below(r, &parts, "properties", name));
+			alternatives_rules_compare(property, &parts, name, depth + 1);
+		}
+}
+
+static void former_rules_compare(
+	const struct comparison *property, const struct vec *old, const char *name)
+{
+	struct reader *r = property->d->old;
+
+	former_rule_compare(*property, parts_below(r, old, "properties", name));
+	former_rule_compare(*property, parts_below(r, old, "additionalProperties", NULL));
+	vec_foreach (const struct json *, part, old)
+		json_foreach (rule, json_get(part, "patternProperties"))
+			former_rule_compare(*property, parts_of(r, rule));
+}
+
+/* The old schema had a rule for this name if it described a map, or if a schema around it or one of
+ * its alternatives declared the name. Patterns are not evaluated. */
 static void added_property_compare(const struct comparison *c, const char *name)
 {
 	const struct comparison property = comparison_below(c, "properties", name);
 
 	if (property.old.n > 0 || property_is_left_out(c, &property.fresh))
 		return;
-	if (!c->is_request && parts_are_closed(&c->old))
+	if (!c->is_request &&
+		(parts_are_closed(&c->old) || receiver_restricts(c, "unevaluatedProperties")))
 		warn(c->d->fresh, "ValuesWidened", property.place,
-			"is new, but additionalProperties: false promised no other properties");
-	former_rule_compare(
-		property, parts_below(c->d->old, &c->old, "additionalProperties", NULL));
-	vec_foreach (const struct json *, part, &c->old)
-		json_foreach (rule, json_get(part, "patternProperties"))
-			former_rule_compare(property, parts_of(c->d->old, rule));
+			"is new, but the old schema promised no other properties");
+	for (const struct comparison *at = c; at; at = c->is_request ? at->outer : NULL)
+		former_rules_compare(&property, &at->old, name);
+	if (c->is_request)
+		alternatives_rules_compare(&property, &c->old, name, 0);
 }
 
 static void required_compare(const struct comparison *c, const struct json *name)
@@ -225,9 +299,9 @@ static void members_compare(const struct comparison *c)
 	const struct comparison items = comparison_below(c, "items", NULL);
 	const struct comparison more = comparison_below(c, "additionalProperties", NULL);
 
-	if (c->is_request && parts_are_closed(&c->fresh) && !parts_are_closed(&c->old))
-		refuse(c->d->fresh, "ValuesNarrowed", c->place,
-			"no longer accepts other properties than its own");
+	if (parts_are_closed(RECEIVER(c)) && !parts_are_closed(SENDER(c)))
+		values_report(c, "no longer accepts other properties than its own",
+			"may now have other properties than its own");
 	vec_foreach (const struct json *, part, &c->old)
 		json_foreach (property, json_get(part, "properties"))
 			if (json_key(property))
@@ -241,18 +315,22 @@ static void members_compare(const struct comparison *c)
 			if (json_str(name))
 				required_compare(c, name);
 	comparison_run(&items);
-	if (!parts_are_closed(SENDER(c)))
+	if (!parts_are_closed(RECEIVER(c)))
 		comparison_run(&more);
 }
 
 void comparison_run(const struct comparison *c)
 {
-	if (RECEIVER(c)->n == 0 || !comparison_is_new(c) || !variants_compare(c))
+	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)) || !comparison_is_new(c) ||
+		!variants_compare(c))
 		return;
+	if (parts_allow_nothing(RECEIVER(c)))
+		values_report(c, "no longer accepts any value", "may now have a value");
 	types_compare(c);
 	enums_compare(c);
 	defaults_compare(c);
 	members_compare(c);
+	exemptions_compare(c);
 	vec_foreach (const struct json *, part, RECEIVER(c)) {
 		bounds_compare(c, part);
 		others_compare(c, part);

@@ -12,7 +12,8 @@ static void variant_compare(const struct comparison *c, const char *name, const 
 {
 	struct comparison below = { c->d, inside(c->d->fresh, c->place, name),
 		parts_of(c->d->old, c->is_request ? sent : taken),
-		parts_of(c->d->fresh, c->is_request ? taken : sent), c->is_request, c->depth + 1 };
+		parts_of(c->d->fresh, c->is_request ? taken : sent), c->is_request, c->depth + 1,
+		c };
 
 	below.place.at = parts_first(&below.fresh);
 	if (taken)
@@ -212,8 +213,7 @@ static void alternatives_compare(
 	overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, taken);
 }
 
-/* Several parts may each have alternatives. They are paired in their order. */
-static struct vec parts_lists(struct arena *a, const struct vec *parts)
+struct vec parts_lists(struct arena *a, const struct vec *parts)
 {
 	static const char *const keywords[] = { "oneOf", "anyOf" };
 	struct vec lists = { 0 };

@@ -4,6 +4,9 @@
 
 #include "toolkit/diff_parts.h"
 
+/* The oneOf and anyOf of all parts. Those of two schemas are paired in this order. */
+struct vec parts_lists(struct arena *a, const struct vec *parts);
+
 /* Returns false if only the new schema has alternatives: its other keywords are then no measure of
  * the change. */
 bool variants_compare(const struct comparison *c);

@@ -190,6 +190,8 @@ void paths_join(struct reader *r, struct model *m);
  * this document. */
 const struct json *reference_followed(
 	struct arena *a, const struct json *root, const struct json *v);
+/* One step of that: the value that a `$ref` names, or NULL. */
+const struct json *reference_target(struct arena *a, const struct json *root, const char *ref);
 
 /* endpoint.c; owner is what environment variables call the endpoint when it has no name itself:
  * "Store_v1", "Store_v1_listProducts". */

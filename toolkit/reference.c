@@ -56,7 +56,7 @@ static const struct json *child(const struct json *v, const char *token)
 	return json_at(v, (size_t)strtoul(token, NULL, 10));
 }
 
-static const struct json *pointed_at(struct arena *a, const struct json *root, const char *ref)
+const struct json *reference_target(struct arena *a, const struct json *root, const char *ref)
 {
 	const struct json *v = root;
 
@@ -80,7 +80,7 @@ const struct json *reference_followed(
 
 		if (!ref)
 			return v;
-		v = i < MAX_REFS ? pointed_at(a, root, ref) : NULL;
+		v = i < MAX_REFS ? reference_target(a, root, ref) : NULL;
 	}
 	return NULL;
 }

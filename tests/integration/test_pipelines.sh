@@ -7,6 +7,7 @@ APISERVER=none # no server is needed
 . "$(dirname "$0")/shell.sh"
 PATH=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")"):$PWD/build/tools/bin:$PATH
 page=$PWD/docs/pipelines.md
+schema_changes=$PWD/tests/integration/schema_changes.py
 
 repository() {
 	cd "$(mktemp -d -p "$TMP")" || return
@@ -208,6 +209,7 @@ s/configmapName: store/&, swaggerConfigmapNames: [store]/|FieldIgnored
 s/configmapName: store/&, interceptors: {java: [j]}/|InterceptorNotSupported
 s/paths:/x-wso2-mode: sidcar, &/|InvalidObject,UnknownValue
 s/type: basic/type: JTW/|InvalidObject
+s,type: basic.*c.,type: JWT\, securityConfig: [{issuer: i\, jwksURL: "https://idp:port/keys"}],|InvalidObject
 s/credentials: c/{&, audiense: a}/|UnknownField
 s/timeUnit: min/timeUnit: often/|InvalidObject
 s/replicas: 1/&, environmentVariables: ['T_v1_prod_endpoint_0=http:\/\/c', GATEWAY_WORKERS=2]/|
@@ -382,6 +384,10 @@ s,^paths:,&\n  /pets/search/{part}: {get: {}},|
 s,^paths:,&\n  /pets/7/{part}: {get: {}},|OperationRemoved
 s,^paths:,&\n  /pets/7/{part}: {put: {}},|BehaviorChanged,PathShadowed,ResponseRemoved
 END
+}
+
+test_a_silent_diff_agrees_with_a_validator() {
+	"$schema_changes" toolkit "${SCHEMA_SEEDS:-1500}"
 }
 
 run_tests "$@"
