@@ -8,7 +8,7 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 STAGE_LOGS=$PWD/build/logs/test
 rm -rf "$STAGE_LOGS"
 programs=(nats etcd kubernetes coredns kaniko metrics-server metallb kstatus otel)
-counterparts=(moto axe helm clients)
+counterparts=(moto axe helm clients validator)
 packages=(chromium-driver python3-selenium python3-jsonschema)
 STAGES=12
 if [[ -n ${FULL:-} ]]; then

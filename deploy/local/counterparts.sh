@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|linters|helm|clients|kube-router...]: installs programs of others that tests use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|linters|helm|clients|validator|kube-router...]: installs programs of others that tests use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   helm      packages and installs the chart: from conda-forge
 #   clients   the NATS clients of examples/events: from PyPI and npm
+#   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
 set -euo pipefail
@@ -21,6 +22,7 @@ MOTO=(moto==5.2.5 flask==3.1.3 flask-cors==6.0.5)
 AXE=4.14.1
 AXE_SHA256=e6b0ce02b84d892e2e33e403485e7f3d6c29e2be6df65daf44d89ba564139745
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
+VALIDATOR=jsonschema==4.26.0
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/inventory/package.json")
@@ -65,6 +67,7 @@ install_axe() { # FOLDER
 	rm "$1.tgz"
 }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
+install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
 install_helm() { # FOLDER
 	curl -fsS --retry 2 --connect-timeout 10 -o "$1.conda" "$CONDA_FORGE/$HELM.conda"
 	sha256sum -c --quiet <<<"$HELM_SHA256  $1.conda"
@@ -105,6 +108,7 @@ for name in "${names[@]}"; do
 	moto) key=$(key_of "${MOTO[@]}" "$(python3 -V)") ;;
 	axe) key=$(key_of "$AXE_SHA256") ;;
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
+	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	kube-router)
@@ -112,7 +116,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe linters helm clients kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe linters helm clients validator kube-router)" >&2
 		exit 2
 		;;
 	esac

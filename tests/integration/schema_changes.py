@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Holds `toolkit diff` against a JSON Schema validator.
 
 Usage: schema_changes.py TOOLKIT SEEDS

@@ -7,7 +7,7 @@ APISERVER=none # no server is needed
 . "$(dirname "$0")/shell.sh"
 PATH=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")"):$PWD/build/tools/bin:$PATH
 page=$PWD/docs/pipelines.md
-schema_changes=$PWD/tests/integration/schema_changes.py
+schema_changes=("$PWD/build/tools/validator/bin/python" "$PWD/tests/integration/schema_changes.py")
 
 repository() {
 	cd "$(mktemp -d -p "$TMP")" || return
@@ -387,7 +387,7 @@ END
 }
 
 test_a_silent_diff_agrees_with_a_validator() {
-	"$schema_changes" toolkit "${SCHEMA_SEEDS:-1500}"
+	"${schema_changes[@]}" toolkit "${SCHEMA_SEEDS:-1500}"
 }
 
 run_tests "$@"
