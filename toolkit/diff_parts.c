@@ -202,12 +202,13 @@ bool parts_allow_nothing(const struct vec *parts)
 	return false;
 }
 
-bool parts_are_closed(const struct vec *parts)
+size_t parts_closed(const struct vec *parts)
 {
+	size_t n = 0;
+
 	vec_foreach (const struct json *, part, parts)
-		if (schema_is_false(json_get(part, "additionalProperties")))
-			return true;
-	return false;
+		n += schema_is_false(json_get(part, "additionalProperties"));
+	return n;
 }
 
 static bool part_is_nullable(const struct json *part)

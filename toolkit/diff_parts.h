@@ -28,7 +28,7 @@ const struct json *parts_get(const struct vec *parts, const char *keyword, const
 const struct json *parts_first(const struct vec *parts);
 bool parts_have_flag(const struct vec *parts, const char *keyword);
 bool parts_allow_nothing(const struct vec *parts); /* one is the schema `false` */
-bool parts_are_closed(const struct vec *parts);
+size_t parts_closed(const struct vec *parts);	   /* those with additionalProperties: false */
 bool parts_require(const struct vec *parts, const struct json *name);
 struct json *parts_types(struct arena *a, const struct vec *parts); /* empty: any type */
 const struct json *parts_values(

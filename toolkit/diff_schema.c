@@ -274,7 +274,7 @@ static void added_property_compare(const struct comparison *c, const char *name)
 	if (property.old.n > 0 || property_is_left_out(c, &property.fresh))
 		return;
 	if (!c->is_request &&
-		(parts_are_closed(&c->old) || receiver_restricts(c, "unevaluatedProperties")))
+		(parts_closed(&c->old) > 0 || receiver_restricts(c, "unevaluatedProperties")))
 		warn(c->d->fresh, "ValuesWidened", property.place,
 			"is new, but the old schema promised no other properties");
 	for (const struct comparison *at = c; at; at = c->is_request ? at->outer : NULL)
@@ -299,7 +299,7 @@ static void members_compare(const struct comparison *c)
 	const struct comparison items = comparison_below(c, "items", NULL);
 	const struct comparison more = comparison_below(c, "additionalProperties", NULL);
 
-	if (parts_are_closed(RECEIVER(c)) && !parts_are_closed(SENDER(c)))
+	if (parts_closed(RECEIVER(c)) > parts_closed(SENDER(c)))
 		values_report(c, "no longer accepts other properties than its own",
 			"may now have other properties than its own");
 	vec_foreach (const struct json *, part, &c->old)
@@ -315,7 +315,7 @@ static void members_compare(const struct comparison *c)
 			if (json_str(name))
 				required_compare(c, name);
 	comparison_run(&items);
-	if (!parts_are_closed(RECEIVER(c)))
+	if (parts_closed(RECEIVER(c)) == 0)
 		comparison_run(&more);
 }
 

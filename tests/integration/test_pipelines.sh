@@ -360,6 +360,7 @@ s/Cat:/Kitten:/; s/propertyName: kind/&, mapping: {Cat: Kitten}/|
 /Cat:/{p; s/Cat/Dog/}|
 s/propertyName: kind/propertyName: type/|ConstraintChanged
 s/properties: {age: {}}/allOf: [&]/|PropertyRemoved
+s/properties: {age: {}}/&, allOf: [additionalProperties: false]/|PropertyRemoved,ValuesNarrowed
 s/, required: .iban.//|NotCompared
 s/oneOf: ./&{type: string}, /|
 s/oneOf: ./&{properties: {card: {}}, required: [card]}, /|NotCompared
