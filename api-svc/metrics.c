@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/workload.h"
+#include "gateway/core/share.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -11,7 +12,6 @@
 
 enum {
 	NEW_S = 60, /* twice the TTL of kubeadm's CoreDNS */
-	MAX_URLS = 32,
 };
 
 static const char *pods_selector(const struct world *w)
@@ -77,7 +77,7 @@ struct vec metrics_urls(const struct world *w)
 	struct vec ret = { 0 };
 
 	vec_foreach (const struct json *, pod, &pods)
-		if (pod_is_new(w, pod) && ret.n < MAX_URLS)
+		if (pod_is_new(w, pod) && ret.n < SHARE_MEMBERS)
 			vec_add(w->arena, &ret, pod_url(w->arena, pod));
 	if (ret.n == 0 && pods.n > 0)
 		vec_add(w->arena, &ret, pod_url(w->arena, pods.at[0]));

@@ -6,6 +6,7 @@
 #include "api-svc/inputs.h"
 #include "api-svc/metrics.h"
 #include "api-svc/pod.h"
+#include "gateway/core/share.h"
 #include "lib/api/api.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -23,7 +24,6 @@
 enum {
 	REPLICAS_PORT = 9798, /* the gateway's own choice, by UDP */
 	VERSION_DIGITS = 16,
-	MAX_SHARING = 32, /* SHARE_MEMBERS of the gateway */
 };
 
 static bool can_be_several(const struct inputs *in)
@@ -165,7 +165,7 @@ void replicas_await(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	const size_t ready = metrics_pods(in->world).n;
 
-	if (!rolled_out || ready > MAX_SHARING || !replicas_may_be_joining(in) ||
+	if (!rolled_out || ready > SHARE_MEMBERS || !replicas_may_be_joining(in) ||
 		!metrics_have_new_pods(in->world))
 		return;
 	json_foreach (metrics, json_get(in->world->observed, "metrics"))

@@ -18,7 +18,7 @@ BEGIN {
 	may["lib/bus"] = "lib/base lib/json"
 	may["lib/svc"] = "lib/"
 	may["security-svc"] = may["ratelimit-svc"] = may["endpoint-svc"] = may["builder-svc"] = "lib/"
-	may["api-svc"] = "lib/ toolkit gateway/core/assertion.h gateway/core/contract.h gateway/core/endpoint.h gateway/core/setting.h"
+	may["api-svc"] = "lib/ toolkit gateway/core/assertion.h gateway/core/contract.h gateway/core/endpoint.h gateway/core/setting.h gateway/core/share.h"
 	may["watcher"] = may["bus-access"] = "lib/"
 	may["portal-svc"] = "lib/ portal/"
 	may["portal/web"] = "lib/base lib/json"
