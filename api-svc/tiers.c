@@ -140,15 +140,11 @@ static void add_missing(const struct world *w, struct inputs *in, const char *ti
 }
 
 /* The deletion of RateLimiting "orders" gives its name to "orders-bulk". */
-static void alias_warn(struct inputs *in, const char *tier)
+static void alias_warn(struct inputs *in, const struct json *holders, const char *tier)
 {
 	const struct world *w = in->world;
-	const char *text = meta_annotation(
-		world_get(w, KIND_CONFIG_MAP, in->ns, POLICIES_CONFIG_MAP), ANNOTATION_SHORT_NAMES);
-	struct err ignored;
-	const char *holder =
-		json_get_str(text ? json_parse(w->arena, text, strlen(text), &ignored) : NULL,
-			arena_printf(w->arena, "%s/%s", policy_list_key(POLICY_RESOURCE), tier));
+	const char *holder = json_get_str(
+		holders, arena_printf(w->arena, "%s/%s", policy_list_key(POLICY_RESOURCE), tier));
 
 	if (holder && !world_get(w, KIND_RATE_LIMITING, in->ns, tier))
 		finding_add(&in->findings, FINDING_ADJUSTED,
@@ -161,6 +157,8 @@ void tiers_read(struct inputs *in)
 {
 	const struct world *w = in->world;
 	const struct toolkit_names *tiers = &in->scan.tiers;
+	const struct json *holders = policies_alias_holders(
+		w->arena, world_get(w, KIND_CONFIG_MAP, in->ns, POLICIES_CONFIG_MAP));
 	struct policies *all = arena_alloc(w->arena, sizeof(*all));
 	struct policies defaults;
 	struct policies callers;
@@ -169,7 +167,7 @@ void tiers_read(struct inputs *in)
 	for (size_t i = 0; i < tiers->n; i++) {
 		struct policy p;
 
-		alias_warn(in, tiers->at[i]);
+		alias_warn(in, holders, tiers->at[i]);
 		if (find(w, in, &defaults, tiers->at[i], &p))
 			policies_put(w->arena, all, POLICY_RESOURCE, &p);
 		else

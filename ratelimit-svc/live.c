@@ -76,16 +76,6 @@ static const char *name_key(struct arena *a, const struct live *l)
 	return arena_printf(a, "%s/%s", policy_list_key(l->object.list), l->alias);
 }
 
-/* Who had each short name when the document was written: {"resourcePolicies/five": "five-req"}. */
-static const struct json *holders(struct arena *a, const struct world *w)
-{
-	const struct json *map = world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, POLICIES_CONFIG_MAP);
-	const char *text = map ? meta_annotation(map, ANNOTATION_SHORT_NAMES) : NULL;
-	struct err ignored;
-
-	return text ? json_parse(a, text, strlen(text), &ignored) : NULL;
-}
-
 static bool is_older(const struct live *a, const struct live *b)
 {
 	int order = strcmp(a->created ? a->created : "", b->created ? b->created : "");
@@ -120,7 +110,8 @@ static const struct live *winner(const struct vec *all, const struct live *l, co
 
 void live_collect(struct arena *a, const struct world *w, struct vec *ret)
 {
-	const struct json *had = holders(a, w);
+	const struct json *had = policies_alias_holders(
+		a, world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, POLICIES_CONFIG_MAP));
 
 	*ret = (struct vec){ 0 };
 	collect(a, w, ret);

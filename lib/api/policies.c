@@ -3,6 +3,7 @@
 #include "lib/api/conditions.h"
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
+#include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -264,4 +265,12 @@ bool policies_read(
 		return err_set(err, ERR_INVALID, "%s", findings_fatal_text(&f));
 	*ret = p;
 	return true;
+}
+
+const struct json *policies_alias_holders(struct arena *a, const struct json *config_map)
+{
+	const char *text = meta_annotation(config_map, ANNOTATION_SHORT_NAMES);
+	struct err ignored;
+
+	return text ? json_parse(a, text, strlen(text), &ignored) : NULL;
 }

@@ -23,6 +23,9 @@ struct json;
  */
 #define ANNOTATION_SHORT_NAMES "apim.wso2.com/short-names"
 
+/* That annotation, parsed; NULL if the ConfigMap has none. */
+const struct json *policies_alias_holders(struct arena *a, const struct json *config_map);
+
 /* Subscription policies of those who name none: tokens without a subscription, and addresses that
  * call open operations. */
 #define POLICY_DEFAULT "Default"
