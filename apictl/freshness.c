@@ -47,21 +47,40 @@ static void check_generation(struct check *c, const struct json *object)
 		check_note_unseen(c, ref_of(object));
 }
 
-/* kubectl rollout restart starts a rollout without an edit of the Deployment's owner. */
-static bool check_deployment(struct check *c, const struct json *owner)
+/* Others may add to these objects, so only the loss of one, or of its address, counts. */
+static bool child_is_lost(struct arena *a, const struct object *live, const struct json *child)
 {
-	json_foreach (child, json_path(owner, "status", "children", NULL)) {
-		struct object o = { .ref = { kind_by_name(json_get_str(child, "kind")),
-					    ref_of(owner).ns, json_get_str(child, "name") } };
+	if (!live->json)
+		return !live->no_kind;
+	return !str_empty(json_get_str(child, "state")) &&
+	       str_empty(child_state(a, live->ref.kind, live->json));
+}
 
-		if (o.ref.kind != KIND_DEPLOYMENT)
-			continue;
-		if (!check_get(c, &o))
-			return check_may_skip(c, o.ref);
-		if (!str_eq(child_version(c->cli->arena, o.ref.kind, o.json),
-			    json_get_str(child, "version")))
-			check_note_unseen(c, o.ref);
-	}
+/* kubectl rollout restart and kubectl delete change a child without an edit of its owner. */
+static bool check_child(struct check *c, const char *ns, const struct json *child)
+{
+	struct arena *a = c->cli->arena;
+	const enum kind kind = kind_by_name(json_get_str(child, "kind"));
+	const bool is_route =
+		kind == KIND_INGRESS || kind == KIND_ROUTE || kind == KIND_VIRTUAL_SERVICE;
+	struct object o = { .ref = { kind, ns, json_get_str(child, "name") } };
+
+	if (kind != KIND_DEPLOYMENT && kind != KIND_SERVICE && !is_route)
+		return true;
+	if (!check_get(c, &o))
+		return is_route ? c->err->code == ERR_DENIED : check_may_skip(c, o.ref);
+	if (kind == KIND_DEPLOYMENT
+			? !str_eq(child_version(a, kind, o.json), json_get_str(child, "version"))
+			: child_is_lost(a, &o, child))
+		check_note_unseen(c, o.ref);
+	return true;
+}
+
+static bool check_children(struct check *c, const struct json *owner)
+{
+	json_foreach (child, json_path(owner, "status", "children", NULL))
+		if (!check_child(c, ref_of(owner).ns, child))
+			return false;
 	return true;
 }
 
@@ -184,7 +203,7 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 		vec_add(a, &c->result->inputs, json_dup(a, live));
 	}
 	return !live || ref.kind != KIND_TARGET_ENDPOINT ||
-	       (check_deployment(c, live) && check_service(c, live));
+	       (check_children(c, live) && check_service(c, live));
 }
 
 bool freshness_check(
@@ -197,5 +216,5 @@ bool freshness_check(
 	json_foreach (dependency, json_path(api, "status", "dependencies", NULL))
 		if (!check_dependency(&c, dependency))
 			return false;
-	return check_deployment(&c, api);
+	return check_children(&c, api);
 }

@@ -30,6 +30,9 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses]
+    verbs: [get]
 ---
 # Beside Kubernetes' role edit or admin: a Security can send the namespace's Secrets to a URL.
 apiVersion: rbac.authorization.k8s.io/v1

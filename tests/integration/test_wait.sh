@@ -81,6 +81,11 @@ test_2_restarts_are_not_missed() {
 	eventually becomes_ready
 }
 
+test_2_a_deleted_service_is_not_missed() {
+	unseen_by api-svc 'Service "default/store"' k delete service store --wait=false
+	eventually becomes_ready
+}
+
 test_2a_more_replicas_are_awaited() {
 	object TargetEndpoint products '{port: 80, deploy: {dockerImage: "products:2", minReplicas: 3}}'
 	eventually reports 'timeout TooFewReplicas: TargetEndpoint "default/products": 1 of at least 3*'
