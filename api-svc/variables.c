@@ -48,7 +48,7 @@ static void variables_note_unused(struct inputs *in, const struct json *asked)
 {
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		if ((strstr(e->name, "_prod_") || strstr(e->name, "_sand_") ||
-			    strstr(e->name, "_endpoint_")) &&
+			    setting_looks_like_endpoint(e->name)) &&
 			!json_get(asked, e->name))
 			finding_add(&in->findings, FINDING_UNUSED, "spec.environmentVariables",
 				"%.100s matches no endpoint of the documents; toolkit show lists the endpoints",

@@ -166,7 +166,8 @@ static void variables_check(const struct api_manifest *k, const struct toolkit_i
 
 		if (!strstr(e->value, "$(") && !setting_check(e->name, e->value, &err))
 			refuse(k->r, "InvalidObject", p, "%s", err.msg);
-		else if (strstr(e->name, "_endpoint_") && in->n_documents == k->api.definitions.n &&
+		else if (setting_looks_like_endpoint(e->name) &&
+			 in->n_documents == k->api.definitions.n &&
 			 !url_variable_is_read(scratch, in, e->name))
 			warn(k->r, "FieldIgnored", p,
 				"%.100s matches no endpoint of the documents; its name changes with their title and version",

@@ -70,3 +70,9 @@ bool setting_read_number(const char *variable, const char *text, unsigned int *r
 	}
 	return err_set(err, ERR_INVALID, "%s: is not a number of the gateway", variable);
 }
+
+bool setting_looks_like_endpoint(const char *name)
+{
+	return strstr(name, "_endpoint_") || strcasestr(name, "_prod_endpoint_") ||
+	       strcasestr(name, "_sand_endpoint_");
+}

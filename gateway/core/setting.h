@@ -16,4 +16,7 @@ bool setting_check(const char *variable, const char *text, struct err *err) MUST
 bool setting_read_number(
 	const char *variable, const char *text, unsigned int *ret, struct err *err) MUST_CHECK;
 
+/* The name is meant to set the URL of a backend, although its case may be wrong. */
+bool setting_looks_like_endpoint(const char *name);
+
 #endif

@@ -59,6 +59,8 @@ static void a_misspelt_endpoint_is_reported(void **state UNUSED)
 
 	assert_non_null(strstr(
 		accepted(a, "t_v2_prod_endpoint_0=http://b")->message, "matches no endpoint"));
+	assert_non_null(strstr(
+		accepted(a, "T_V1_PROD_ENDPOINT_0=http://b")->message, "matches no endpoint"));
 	assert_string_equal(accepted(a, "t_v1_prod_endpoint_0=http://b")->reason, REASON_VALID);
 	assert_null(
 		strstr(accepted(a, "t_v1_prod_basic_username=u")->message, "matches no endpoint"));
