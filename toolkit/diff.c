@@ -40,6 +40,50 @@ static bool security_is_kept(const struct model_operation *old, const struct mod
 	       (old->contract.all_scopes || !fresh->contract.all_scopes || fresh->scopes->n < 2);
 }
 
+/* A scheme of Swagger 2 is its own flow. */
+static bool flow_is_kept(const struct json *old, const struct json *fresh)
+{
+	static const char *const keys[] = { "flow", "authorizationUrl", "tokenUrl", "refreshUrl",
+		"openIdConnectUrl" };
+
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		if (json_get(old, keys[i]) &&
+			!json_equal(json_get(old, keys[i]), json_get(fresh, keys[i])))
+			return false;
+	return fresh != NULL;
+}
+
+static void flows_compare(struct diff *d, const char *name)
+{
+	const struct json *old = scheme_declared(d->old, name).at;
+	const struct place fresh = scheme_declared(d->fresh, name);
+
+	if (!old || !fresh.at || d->old->swagger2 != d->fresh->swagger2)
+		return;
+	if (!flow_is_kept(old, fresh.at))
+		refuse(d->fresh, "SecurityChanged", fresh, "has another flow or URL for tokens");
+	json_foreach (flow, json_get(old, "flows"))
+		if (json_key(flow) &&
+			!flow_is_kept(flow, json_path(fresh.at, "flows", json_key(flow), NULL)))
+			refuse(d->fresh, "SecurityChanged", fresh,
+				"has lost or changed flows.%.64s, by which callers get tokens",
+				json_key(flow));
+}
+
+/* Once for each scheme that an operation names. */
+static void schemes_compare(struct diff *d, const struct model *old)
+{
+	struct json *used = json_object(d->a);
+
+	vec_foreach (const struct model_path *, path, &old->paths)
+		vec_foreach (const struct model_operation *, op, &path->operations)
+			json_foreach (entry, op->security ? op->security->place.at : NULL)
+				json_foreach (scheme, json_is_object(entry) ? entry : NULL)
+					json_set_bool(d->a, used, json_key(scheme), true);
+	json_foreach (scheme, used)
+		flows_compare(d, json_key(scheme));
+}
+
 static void security_compare(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
@@ -304,6 +348,7 @@ void toolkit_diff(struct arena *a, const struct toolkit_document *before,
 	*ret = (struct toolkit_diagnostics){ 0 }; /* warnings are for `check` */
 	d = (struct diff){ a, &old->reader, &fresh->reader, NULL };
 	roots_compare(&d, old, fresh);
+	schemes_compare(&d, old);
 	added = paths_added(a, old, fresh);
 	vec_foreach (const struct model_path *, path, &fresh->paths)
 		vec_add(a, &shapes, contract_template_shape(a, path->template));

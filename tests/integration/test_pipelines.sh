@@ -214,6 +214,7 @@ s/credentials: c/{&, audiense: a}/|UnknownField
 s/timeUnit: min/timeUnit: often/|InvalidObject
 s/replicas: 1/&, environmentVariables: ['T_v1_prod_endpoint_0=http:\/\/c', GATEWAY_WORKERS=2]/|
 s/replicas: 1/&, environmentVariables: ['T_v1_prod_endpoint_1=http:\/\/c']/|FieldIgnored
+s/replicas: 1/&, environmentVariables: ['T_V1_PROD_ENDPOINT_0=http:\/\/c']/|FieldIgnored
 s/replicas: 1/&, image: 'i:1', environmentVariables: ['T_v2_prod_endpoint_0=http:\/\/c']/|FieldIgnored
 s/replicas: 1/&, environmentVariables: ['a_b_prod_endpoint_0=http:\/\/c']/;s/x-wso2-production-endpoints: /x-wso2-endpoints: [a-b: {urls: [t]}], &/;s/'http:..b'/'#\/x-wso2-endpoints\/a-b'/|
 s/replicas: 1/&, environmentVariables: [GATEWAY_WORKERS=two]/|InvalidObject
@@ -271,6 +272,12 @@ test_each_breaking_change_has_its_code() {
 	sed 's/optional: true/optional: false/' either.yaml >new.yaml
 	fails_with 1 'needs other credentials' toolkit diff either.yaml new.yaml
 	fails_with 1 'a client certificate is enough now' toolkit diff new.yaml either.yaml --strict
+	sed 's,securitySchemes: {,&staff: {type: oauth2\, flows: {password: {tokenUrl: "https://a/t"}}}\, ,' apis/store.yaml >flows.yaml
+	sed 's/flows: {/&implicit: {}, /' flows.yaml | toolkit diff flows.yaml - --strict
+	sed 's/password:/implicit:/' flows.yaml >new.yaml
+	fails_with 1 'has lost or changed flows.password' toolkit diff flows.yaml new.yaml
+	sed 's,//a/t,//b/t,' flows.yaml >new.yaml
+	fails_with 1 'has lost or changed flows.password' toolkit diff flows.yaml new.yaml
 	cat open.yaml - <<<'x-wso2-mutual-ssl: mandatory' >mutual.yaml
 	fails_with 1 'no client certificate any more' toolkit diff mutual.yaml open.yaml --strict
 	sed s/mandatory/optional/ mutual.yaml >new.yaml
