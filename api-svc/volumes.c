@@ -145,6 +145,7 @@ void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out)
 	plan_settling(p, REASON_VOLUMES_SYNCING,
 		arena_printf(a,
 			"a mounted Secret or ConfigMap has changed, and pods may use its old contents until %s; "
-			"to be done sooner, run kubectl rollout restart deployment -n %s %s",
-			clock_rfc3339(a, (since_s + SYNC_S) * 1000), in->ns, in->name));
+			"to be done sooner, replace the pods that were created until %s: kubectl rollout restart deployment -n %s %s",
+			clock_rfc3339(a, (since_s + SYNC_S) * 1000),
+			clock_rfc3339(a, since_s * 1000), in->ns, in->name));
 }

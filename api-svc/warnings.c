@@ -60,7 +60,7 @@ void warnings_judge(struct plan *p, const struct inputs *in)
 		code = REASON_OBJECTS_IGNORED;
 		text = arena_printf(p->arena,
 			"spec.image %s does not have the tag of these documents. It does not start if it has other "
-			"documents. If an earlier release built it, it starts and ignores %s",
+			"documents, or has them in another order. If an earlier release built it, it starts and ignores %s",
 			in->api.image, ignored_objects(p->arena, in));
 	}
 	if (!code)

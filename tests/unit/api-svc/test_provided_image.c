@@ -62,7 +62,7 @@ static void an_image_is_said_to_ignore_the_objects_of_the_namespace(void **state
 	assert_string_equal(test_condition(p, "DocumentWarnings"), "True ObjectsIgnored");
 	assert_string_equal(plan_condition_get(p, "DocumentWarnings")->message,
 		"spec.image " TESTED
-		" does not have the tag of these documents. It does not start if it has other documents. "
+		" does not have the tag of these documents. It does not start if it has other documents, or has them in another order. "
 		"If an earlier release built it, it starts and ignores ConfigMap \"doc\", Security \"issuer\", "
 		"Security \"manager\", TargetEndpoint \"products\", RateLimiting \"gold\"");
 	assert_int_equal(test_events(p, "ObjectsIgnored"), 1);
