@@ -33,6 +33,16 @@ stage_create() {
 	END
 }
 call() { request "$1" store "/store$2" -H "Authorization: Bearer $3"; }
+# labels_of API: the labels of its image, as the registry has them.
+labels_of() {
+	local ref url config
+	ref=$(k get api "$1" -o jsonpath='{.status.image.ref}')
+	url=${ref%:*}
+	url=http://${url/\//\/v2\/}
+	config=$(curl -fsS -H 'Accept: application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json' \
+		"$url/manifests/$(digest "$1")" | jq -r .config.digest)
+	curl -fsS "$url/blobs/$config" | jq '.config.Labels | with_entries(.key |= ltrimstr("org.opencontainers.image."))'
+}
 # page_run N: the Nth block of commands of the page.
 page_run() { awk -v n="$1" '/^```/ { fences++; next } fences == 2 * n - 1' docs/promotion.md | bash -euo pipefail; }
 export FROM=$staging TO=$production PATH=$TREE/$B/bin:$PATH
@@ -54,6 +64,8 @@ within 180 "production builds the same documents" ready store
 same "and gets the same digest" "$tested" "$(digest store)"
 same "the status names document, version and builder" "store 1.0.0 apim-operator" \
 	"$(k get api store -o json | jq -r '.status.image | "\(.title) \(.version) \(.builtBy | split(" ")[0])"')"
+same "and so do the image's labels" "store 1.0.0 apim-operator" \
+	"$(labels_of store | jq -r '"\(.title) \(.version) \(.vendor | split(" ")[0])"')"
 now "the page's commands promote the image" page_run 1
 now "production runs staging's image" grep "/$staging.store:.*@$tested" <(k get deployment store -o yaml)
 within 60 "production's token reaches production's backend" call 200 /inventory/301 "$production_token"
