@@ -197,7 +197,7 @@ void publish_warn_of_rollback(const struct json *api)
 {
 	if (!str_empty(json_str(json_path(api, "spec", "rollbackTo", NULL))))
 		(void)fprintf(stderr,
-			"warning: the API is rolled back; this edit waits for apictl rollback %s -n %s --end\n",
+			"warning: the API is rolled back; other documents than those that run wait for apictl rollback %s -n %s --end\n",
 			ref_of(api).name, ref_of(api).ns);
 }
 
@@ -224,6 +224,9 @@ static void add_definition(
 		return;
 	}
 	json_set(a, definition, "swaggerConfigmapNames", json_of_texts(a, configmaps));
+	/* An apply cannot remove a field that the creation of the API has set. */
+	if (!json_len(before) && json_path(live, "spec", "definition", "configmapName", NULL))
+		json_set_str(a, definition, "configmapName", "");
 }
 
 struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args,

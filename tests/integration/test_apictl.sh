@@ -57,6 +57,13 @@ api.wso2.com/store configured' "$apictl" add api -n store "--from-file=$TMP/next
 	diff "$TMP/next.yaml" <(k get configmap store-swagger -o json | jq -rj '.data[]')
 }
 
+test_override_with_a_second_document_empties_the_former_field() {
+	new_namespace longer
+	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
+	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml" "--from-file=$TMP/next.yaml" --override
+	same '' "$(spec store | jq -r '.definition.configmapName // ""')"
+}
+
 test_several_documents_and_a_namespace() {
 	k create namespace pets
 	expect 'creating configmap with swagger definition
