@@ -1,5 +1,6 @@
 #include "toolkit/diff_message.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -8,23 +9,41 @@
 
 /* ---- parameters, request bodies, responses and their headers ---- */
 
+static void media_compare(struct diff *d, const struct json *old, struct place now, bool is_request)
+{
+	if (!diff_values_are_equal(d, json_get(old, "encoding"), json_get(now.at, "encoding")))
+		refuse(d->fresh, "EncodingChanged", inside(d->fresh, now, "encoding"), "changed");
+	diff_schemas(d, json_get(old, "schema"), inside(d->fresh, now, "schema"), is_request);
+}
+
+/* The most specific media type applies, so a new one takes over from a range that has it. */
 static void contents_compare(
 	struct diff *d, const struct json *old, struct place p, bool is_request)
 {
 	json_foreach (media, json_is_object(old) ? old : NULL) {
 		const struct place now = inside(d->fresh, p, json_key(media));
 
-		if (!now.at) {
+		if (now.at)
+			media_compare(d, media, now, is_request);
+		else
 			refuse(d->fresh, "MediaTypeRemoved", now, "was removed");
-			continue;
-		}
-		if (!diff_values_are_equal(
-			    d, json_get(media, "encoding"), json_get(now.at, "encoding")))
-			refuse(d->fresh, "EncodingChanged", inside(d->fresh, now, "encoding"),
-				"changed");
-		diff_schemas(
-			d, json_get(media, "schema"), inside(d->fresh, now, "schema"), is_request);
+		json_foreach (added, json_is_object(p.at) ? p.at : NULL)
+			if (!json_get(old, json_key(added)) &&
+				fnmatch(json_key(media), json_key(added), 0) == 0)
+				media_compare(
+					d, media, inside(d->fresh, p, json_key(added)), is_request);
 	}
+}
+
+/* Of a parameter or a response's header. */
+static const char *carrier_encoding(struct arena *a, const struct json *p)
+{
+	const char *in = json_get_str(p, "in"), *style = json_get_str(p, "style");
+
+	if (!style)
+		style = str_eq(in, "query") || str_eq(in, "cookie") ? "form" : "simple";
+	return arena_printf(a, "%s %d %d", style,
+		json_get_bool(p, "explode", str_eq(style, "form")), json_get(p, "content") != NULL);
 }
 
 static void carriers_compare(
@@ -48,19 +67,15 @@ static void carriers_compare(
 	contents_compare(d, json_get(old, "content"), inside(d->fresh, p, "content"), is_request);
 }
 
-/* ---- parameters ---- */
-
-static const char *parameter_encoding(struct arena *a, const struct json *p)
+static void styles_compare(struct diff *d, const struct json *old, struct place p)
 {
-	const char *in = json_get_str(p, "in"), *style = json_get_str(p, "style");
-	const char *format = json_get_str(p, "collectionFormat");
-
-	if (!style)
-		style = str_eq(in, "query") || str_eq(in, "cookie") ? "form" : "simple";
-	return arena_printf(a, "%s %d %s %d", style,
-		json_get_bool(p, "explode", str_eq(style, "form")), format ? format : "csv",
-		json_get(p, "content") != NULL);
+	old = reference_followed(d->a, d->old->root, old);
+	p.at = reference_followed(d->a, d->fresh->root, p.at);
+	if (old && p.at && !str_eq(carrier_encoding(d->a, old), carrier_encoding(d->a, p.at)))
+		refuse(d->fresh, "EncodingChanged", p, "has another style, explode or content");
 }
+
+/* ---- parameters ---- */
 
 static bool flag_is_lost(const struct json *old, const struct json *fresh)
 {
@@ -130,14 +145,12 @@ static void parameter_compare(struct diff *d, const struct model_operation *old,
 		return;
 	if (!now)
 		warn(d->fresh, "BehaviorChanged", p, "was removed; callers may still send it");
-	else if (before && !str_eq(parameter_encoding(d->a, before), parameter_encoding(d->a, now)))
-		refuse(d->fresh, "EncodingChanged", p,
-			"has another style, explode, collectionFormat or content");
 	else if (before && flag_is_lost(before, now))
 		refuse(d->fresh, "EncodingChanged", p, "has lost allowEmptyValue or allowReserved");
 	else if (str_starts(key, "path ") && !str_eq(json_get_str(before, "name"), name) &&
 		 parameter_position(d->a, old, name) > 0)
 		warn(d->fresh, "BehaviorChanged", p, "stands at another place in the path");
+	styles_compare(d, before, p);
 	carriers_compare(d, before, p, true);
 }
 
@@ -182,6 +195,7 @@ static void headers_compare(struct diff *d, const struct json *old, struct place
 				now.at = v;
 		if (!now.at)
 			refuse(d->fresh, "PropertyRemoved", now, "was removed");
+		styles_compare(d, header, now);
 		carriers_compare(d, header, now, false);
 	}
 }
@@ -198,11 +212,22 @@ static const struct json *response_find(const struct json *responses, const char
 	return status[0] == '4' || status[0] == '5' ? json_get(responses, "default") : NULL;
 }
 
+/* Without a successful response, the default describes that, too. */
+static const struct json *former_response_find(const struct json *responses, const char *status)
+{
+	const struct json *found = response_find(responses, status);
+
+	json_foreach (v, json_is_object(responses) ? responses : NULL)
+		if (json_key(v)[0] == '2')
+			return found;
+	return found || status[0] != '2' ? found : json_get(responses, "default");
+}
+
 static void response_compare(
 	struct diff *d, const struct json *old, struct place responses, const char *status)
 {
 	const struct json *before =
-		reference_followed(d->a, d->old->root, response_find(old, status));
+		reference_followed(d->a, d->old->root, former_response_find(old, status));
 	struct place now = inside(d->fresh, responses, status);
 
 	now.at = response_find(responses.at, status);
@@ -223,17 +248,19 @@ static void responses_compare(struct diff *d, const struct json *old, struct pla
 			response_compare(d, old, responses, json_key(v));
 }
 
-/* Swagger 2 lists media types at the operation, or else at the root. */
+/* Swagger 2 lists media types at the operation, or else at the root. Without a list, people mean
+ * JSON. */
 static void media_lists_compare(
 	struct diff *d, const struct json *old, struct place operation, const char *name)
 {
 	const struct json *before = json_get(json_get(old, name) ? old : d->old->root, name);
+	const struct json *implied = json_format(d->a, "['application/json']");
 	struct place now = inside(d->fresh, operation, name);
 
 	if (!now.at)
 		now = inside(d->fresh, (struct place){ .path = "", .at = d->fresh->root }, name);
-	json_foreach (type, now.at ? before : NULL)
-		if (!diff_list_has(now.at, type))
+	json_foreach (type, before ? before : implied)
+		if (!diff_list_has(now.at ? now.at : implied, type))
 			refuse(d->fresh, "MediaTypeRemoved", now, "no longer has %.100s",
 				json_text(d->a, type));
 }

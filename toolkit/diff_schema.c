@@ -16,10 +16,10 @@ static const char *const bounds[] = { "maximum", "maxLength", "maxItems", "maxPr
 /* The last four belong to a parameter of Swagger 2, which is its own schema. */
 static bool keyword_has_rule(const char *keyword)
 {
-	static const char *const words[] = { "additionalProperties", "allOf", "anyOf", "default",
-		"discriminator", "enum", "items", "nullable", "oneOf", "properties", "readOnly",
-		"required", "type", "writeOnly", "allowEmptyValue", "collectionFormat", "in",
-		"name" };
+	static const char *const words[] = { "additionalProperties", "allOf", "anyOf",
+		"contentEncoding", "contentMediaType", "default", "discriminator", "enum", "items",
+		"nullable", "oneOf", "properties", "readOnly", "required", "type", "writeOnly",
+		"xml", "allowEmptyValue", "collectionFormat", "in", "name" };
 
 	return word_is_among(keyword, words, ARRAY_LEN(words)) ||
 	       word_is_among(keyword, bounds, ARRAY_LEN(bounds));
@@ -106,6 +106,45 @@ static void defaults_compare(const struct comparison *c)
 	if (c->is_request && old && !json_equal(old, parts_get(&c->fresh, "default", NULL)))
 		warn(c->d->fresh, "BehaviorChanged", c->place, "no longer has the default %.100s",
 			json_text(c->d->a, old));
+}
+
+static const char *parts_encoded_format(const struct vec *parts)
+{
+	const char *format = json_str(parts_get(parts, "format", NULL));
+
+	return str_eq(format, "byte") || str_eq(format, "binary") ? format : NULL;
+}
+
+static const char *parts_collection_format(const struct vec *parts)
+{
+	const char *format = json_str(parts_get(parts, "collectionFormat", NULL));
+
+	return format ? format : "csv";
+}
+
+/* The keyword by which the two write a value differently; NULL: none. Unlike a constraint, it must
+ * neither come nor go. */
+static const char *encodings_differ(const struct comparison *c)
+{
+	static const char *const keywords[] = { "xml", "contentEncoding", "contentMediaType" };
+
+	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
+		if (!diff_values_are_equal(c->d, parts_get(&c->old, keywords[i], NULL),
+			    parts_get(&c->fresh, keywords[i], NULL)))
+			return keywords[i];
+	if (!str_eq(parts_encoded_format(&c->old), parts_encoded_format(&c->fresh)))
+		return "format";
+	return str_eq(parts_collection_format(&c->old), parts_collection_format(&c->fresh))
+		       ? NULL
+		       : "collectionFormat";
+}
+
+static void encodings_compare(const struct comparison *c)
+{
+	const char *keyword = encodings_differ(c);
+
+	if (keyword)
+		refuse(c->d->fresh, "EncodingChanged", c->place, "has another %s", keyword);
 }
 
 static bool sender_has_constraint(const struct comparison *c, const struct json *constraint)
@@ -327,6 +366,7 @@ void comparison_run(const struct comparison *c)
 	if (parts_allow_nothing(RECEIVER(c)))
 		values_report(c, "no longer accepts any value", "may now have a value");
 	types_compare(c);
+	encodings_compare(c);
 	enums_compare(c);
 	defaults_compare(c);
 	members_compare(c);

@@ -394,6 +394,40 @@ s,^paths:,&\n  /pets/7/{part}: {put: {}},|BehaviorChanged,PathShadowed,ResponseR
 END
 }
 
+test_encodings_and_fallbacks_are_compared() {
+	local file edit codes
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >2.yaml <<'END'
+{swagger: '2.0', info: {title: S, version: v1}, basePath: /s, x-wso2-production-endpoints: 'http://b', produces: [text/csv],
+ paths: {/p: {post: {parameters: [{name: m, in: query, type: array, items: {type: array, collectionFormat: pipes}}],
+  responses: {200: {headers: {X-L: {type: array, collectionFormat: tsv}}}}}}}}
+END
+	cat >3.yaml <<'END'
+{openapi: 3.0.3, info: {title: S, version: v1}, x-wso2-basePath: /s, x-wso2-production-endpoints: 'http://b',
+ paths: {/p: {post: {requestBody: {content: {text/*: {schema: {xml: {name: a}}}}},
+  responses: {default: {headers: {X-L: {explode: false}}, content: {a/b: {schema: {type: string}}}}}}}}}
+END
+	while IFS='|' read -r file edit codes; do
+		sed "$edit" "$file.yaml" >new.yaml
+		fails cmp -s "$file.yaml" new.yaml
+		same "$edit [$codes]" "$edit $(toolkit diff "$file.yaml" new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done <<'END'
+2|s/pipes/ssv/|EncodingChanged
+2|s/tsv/csv/|EncodingChanged
+2|s/type: array, items/collectionFormat: csv, &/|
+2|s/produces: .text.csv.,//|MediaTypeRemoved
+2|s/produces/consumes: [text\/xml], &/|MediaTypeRemoved
+2|s/produces/consumes: [application\/json], &/|
+3|s/explode: false/explode: true/|EncodingChanged
+3|s/explode: false/style: simple/|
+3|s/xml: {name: a}//|EncodingChanged
+3|s/type: string/&, format: byte/|EncodingChanged
+3|s/type: string/&, format: date/|
+3|s/text.\*:/text\/xml: {schema: {xml: {name: a}, maxLength: 1}}, &/|ValuesNarrowed
+3|s/default:/200: {headers: {X-L: {}}, content: {a\/b: {schema: {type: integer}}}}, &/|TypeChanged
+END
+}
+
 test_a_silent_diff_agrees_with_a_validator() {
 	"${schema_changes[@]}" toolkit "${SCHEMA_SEEDS:-1500}"
 }
