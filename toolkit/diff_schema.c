@@ -6,10 +6,6 @@
 #include "toolkit/diff_variant.h"
 #include "toolkit/spelling.h"
 
-enum {
-	MAX_NESTED_ALTERNATIVES = 3, /* alternatives may refer to themselves */
-};
-
 static const char *const bounds[] = { "maximum", "maxLength", "maxItems", "maxProperties",
 	"minimum", "minLength", "minItems", "minProperties" };
 
@@ -277,18 +273,30 @@ static void former_rule_compare(struct comparison property, struct vec rule)
 		comparison_run(&property);
 }
 
+static bool vec_holds(const struct vec *all, const void *item)
+{
+	vec_foreach (const void *, have, all)
+		if (have == item)
+			return true;
+	return false;
+}
+
+/* Each list once: an alternative may include the schema that lists it. */
 static void alternatives_rules_compare(
-	const struct comparison *property, const struct vec *old, const char *name, int depth)
+	const struct comparison *property, const struct vec *old, const char *name)
 {
 	struct reader *r = property->d->old;
-	const struct vec lists = parts_lists(r->a, old);
+	struct vec lists = parts_lists(r->a, old);
 
-	vec_foreach (const struct json *, list, &lists)
-		json_foreach (alternative, depth < MAX_NESTED_ALTERNATIVES ? list : NULL) {
+	for (size_t i = 0; i < lists.n; i++)
+		json_foreach (alternative, (const struct json *)lists.at[i]) {
 			const struct vec parts = parts_of(r, alternative);
+			const struct vec nested = parts_lists(r->a, &parts);
 
 			former_rule_compare(*property, parts_below(r, &parts, "properties", name));
-			alternatives_rules_compare(property, &parts, name, depth + 1);
+			vec_foreach (void *, list, &nested)
+				if (!vec_holds(&lists, list))
+					vec_add(r->a, &lists, list);
 		}
 }
 
@@ -319,7 +327,7 @@ static void added_property_compare(const struct comparison *c, const char *name)
 	for (const struct comparison *at = c; at; at = c->is_request ? at->outer : NULL)
 		former_rules_compare(&property, &at->old, name);
 	if (c->is_request)
-		alternatives_rules_compare(&property, &c->old, name, 0);
+		alternatives_rules_compare(&property, &c->old, name);
 }
 
 static void required_compare(const struct comparison *c, const struct json *name)
