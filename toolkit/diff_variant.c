@@ -204,13 +204,18 @@ static const struct json *alternative_find(
 static void alternatives_compare(
 	const struct comparison *c, const struct json *sent, const struct json *taken)
 {
+	struct comparison lists = { .d = c->d };
 	size_t i = 0;
 
 	json_foreach (one, sent)
 		variant_compare(c, json_key(taken), one, alternative_find(c, taken, one, i++));
 	if (!c->is_request || !str_eq(json_key(taken), "oneOf"))
 		return;
-	overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, taken);
+	/* Each subtype includes the list of its parent. */
+	vec_add(c->d->a, &lists.old, (void *)(uintptr_t)sent);
+	vec_add(c->d->a, &lists.fresh, (void *)(uintptr_t)taken);
+	if (comparison_is_new(&lists))
+		overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, taken);
 }
 
 struct vec parts_lists(struct arena *a, const struct vec *parts)
