@@ -40,10 +40,13 @@ static bool check_get(struct check *c, struct object *o)
 	return c->cli->kube.get(c->cli->kube.self, c->cli->arena, o, 1, c->err);
 }
 
-static void check_generation(struct check *c, const struct json *object)
+static void check_observed(struct check *c, const struct json *object)
 {
-	if (json_get_int(json_get(object, "status"), "observedGeneration", 0) <
-		meta_generation(object))
+	const struct json *status = json_get(object, "status");
+	const char *labels = json_get_str(status, STATUS_OBSERVED_LABELS);
+
+	if (json_get_int(status, "observedGeneration", 0) < meta_generation(object) ||
+		(labels && !str_eq(labels, labels_version(c->cli->arena, object))))
 		check_note_unseen(c, ref_of(object));
 }
 
@@ -135,7 +138,7 @@ static bool check_rate_limitings(struct check *c)
 	if (!c->cli->kube.list(c->cli->kube.self, c->cli->arena, &query, &all, c->err))
 		return check_may_skip(c, (struct ref){ query.kind, query.ns, ALL_NAMES });
 	vec_foreach (const struct object *, o, &all) {
-		check_generation(c, o->json);
+		check_observed(c, o->json);
 		/* Limits of callers apply to every API of the namespace. */
 		if (!str_eq_nocase(json_str(json_path(o->json, "spec", "type", NULL)), "advance"))
 			vec_add(c->cli->arena, &c->result->inputs,
@@ -151,7 +154,7 @@ static bool check_security(struct check *c, const struct json *security, const s
 	const struct json *status = json_get(security, "status");
 	const struct json *ignored;
 
-	check_generation(c, security);
+	check_observed(c, security);
 	json_foreach (child, json_get(status, "children"))
 		if (str_eq(json_get_str(child, "kind"), "Secret") &&
 			str_eq(json_get_str(child, "name"), json_get_str(secret, "name")) &&
@@ -199,7 +202,7 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 	if (source_is_missing && is_owned_by_security(live))
 		check_note_unseen(c, source.ref);
 	if (live && (ref.kind == KIND_TARGET_ENDPOINT || ref.kind == KIND_RATE_LIMITING)) {
-		check_generation(c, live);
+		check_observed(c, live);
 		vec_add(a, &c->result->inputs, json_dup(a, live));
 	}
 	return !live || ref.kind != KIND_TARGET_ENDPOINT ||
@@ -212,7 +215,7 @@ bool freshness_check(
 	struct check c = { cli, ret, err };
 
 	*ret = (struct freshness){ .unseen.kind = KIND_NONE };
-	check_generation(&c, api);
+	check_observed(&c, api);
 	json_foreach (dependency, json_path(api, "status", "dependencies", NULL))
 		if (!check_dependency(&c, dependency))
 			return false;

@@ -343,6 +343,8 @@ bool endpoint_reconcile(const struct world *w, struct plan *p, struct err *err)
 		return true;
 	findings_init(&f, p->arena);
 	target_endpoint_decode(p->arena, w->root, &te, &f);
+	json_set_str(
+		p->arena, p->status, STATUS_OBSERVED_LABELS, labels_version(p->arena, w->root));
 	decide(p, &te, &f);
 	plan_summarize(p, required);
 	plan_qualify_ready(p, plan_condition_get(p, COND_BACKENDS_READY));

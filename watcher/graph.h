@@ -81,6 +81,11 @@ struct root {
 	int64_t generation;
 	int64_t observed;
 	int64_t told_generation;
+	struct labels { /* fingerprints; 0 unless it is a TargetEndpoint */
+		uint64_t live;
+		uint64_t observed;
+		uint64_t told;
+	} labels;
 	int64_t traced_generation; /* that the trace was made for */
 	int64_t waiting_until_us;
 	int64_t since_us; /* of the event that made it due */

@@ -167,6 +167,18 @@ static void node_count(struct index *ix, const struct node *n, int sign)
 	ix->n_expiring += (size_t)(r && r->expires ? sign : 0);
 }
 
+/* Until a status has a record, the labels that were seen first count as observed. */
+static void read_labels(struct index *ix, struct labels *labels, const struct json *object)
+{
+	const char *recorded = json_str(json_path(object, "status", STATUS_OBSERVED_LABELS, NULL));
+
+	labels->live = graph_fingerprint(labels_version(ix->scratch, object));
+	if (recorded || labels->observed == 0)
+		labels->observed = recorded ? graph_fingerprint(recorded) : labels->live;
+	if (labels->live == labels->observed)
+		labels->told = 0;
+}
+
 static void update_root(struct index *ix, struct node *n, const struct json *object)
 {
 	struct root *r = graph_root(ix, n);
@@ -182,11 +194,14 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 		r->told_generation = 0;
 		r->told_deleting = false;
 		r->told_outdated = false;
+		r->labels = (struct labels){ 0 };
 		r->traced_generation = 0;
 		r->trace[0] = r->trace[1] = 0;
 	}
 	r->generation = meta_generation(object);
 	r->observed = json_get_int(json_get(object, "status"), "observedGeneration", 0);
+	if (n->kind == KIND_TARGET_ENDPOINT)
+		read_labels(ix, &r->labels, object);
 	r->deleting = meta_deleting(object);
 	r->ready = is_ready(object);
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;

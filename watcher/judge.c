@@ -105,7 +105,8 @@ bool judge_is_moved(const struct index *ix, const struct edge *e)
 
 static bool is_current(const struct root *r)
 {
-	return !r->gone && !r->deleting && r->generation == r->observed;
+	return !r->gone && !r->deleting && r->generation == r->observed &&
+	       r->labels.live == r->labels.observed;
 }
 
 bool judge_is_settled(const struct index *ix, const struct root *r)
@@ -161,7 +162,8 @@ static bool edges_want(struct index *ix, struct root *r, int *ret_wait_ms)
 static bool root_wants(const struct root *r)
 {
 	return r->forced || r->gone || (r->deleting && !r->told_deleting) ||
-	       (r->generation != r->observed && r->told_generation != r->generation);
+	       (r->generation != r->observed && r->told_generation != r->generation) ||
+	       (r->labels.live != r->labels.observed && r->labels.told != r->labels.live);
 }
 
 void judge_root(struct index *ix, struct root *r)

@@ -75,6 +75,8 @@ static const char *cause(
 		return "being deleted";
 	if (r->generation != r->observed)
 		return arena_printf(a, "generation %" PRId64, r->generation);
+	if (r->labels.live != r->labels.observed)
+		return "labels changed";
 	if (first)
 		return edge_words(a, first, moved - 1);
 	if (r->outdated)
@@ -187,6 +189,7 @@ static void told_root(struct index *ix, struct root *r)
 		if (judge_is_moved(ix, &r->edges[i]))
 			r->edges[i].told = judge_knowledge(&r->edges[i]);
 	r->told_generation = r->generation;
+	r->labels.told = r->labels.live;
 	r->told_deleting = r->deleting;
 	r->told_outdated = r->outdated;
 	r->forced = false;

@@ -18,6 +18,7 @@ enum {
 static void forget_told(struct root *r)
 {
 	r->told_generation = 0;
+	r->labels.told = 0;
 	r->told_deleting = false;
 	r->told_outdated = false;
 	for (size_t i = 0; i < r->n_edges; i++)

@@ -165,6 +165,9 @@ spec:
                   type: integer
                   format: int64
                   description: The metadata.generation that this status speaks of.
+                observedLabels:
+                  type: string
+                  description: A hash of the metadata.labels that were reconciled.
                 conditions:
                   type: array
                   description: >-

@@ -27,6 +27,13 @@ const char *child_version(struct arena *a, enum kind kind, const struct json *ob
 	return arena_dupn(a, json_sha256(a, spec), VERSION_DIGITS);
 }
 
+const char *labels_version(struct arena *a, const struct json *object)
+{
+	const struct json *labels = json_path(object, "metadata", "labels", NULL);
+
+	return arena_dupn(a, json_sha256(a, labels ? labels : json_object(a)), VERSION_DIGITS);
+}
+
 const struct json *status_condition(const struct json *object, const char *type)
 {
 	json_foreach (c, json_path(object, "status", "conditions", NULL))

@@ -132,6 +132,12 @@ bool world_child(const struct world *w, enum kind kind, const char *name, struct
 /* The condition of that type in the object's status; NULL: it has none. */
 const struct json *status_condition(const struct json *object, const char *type);
 
+/* An edit of labels raises no generation. A TargetEndpoint passes its labels on, so its status has
+ * the labels_version() that was reconciled. A status of an earlier release has none. */
+#define STATUS_OBSERVED_LABELS "observedLabels"
+
+const char *labels_version(struct arena *a, const struct json *object);
+
 /* ---- how a child is judged, by watcher (live) and services (recorded) alike ---- */
 
 /* What a person could have changed: a hash over spec (without a Deployment's replicas), or, for

@@ -81,6 +81,13 @@ test_2_restarts_are_not_missed() {
 	eventually becomes_ready
 }
 
+test_2_a_label_of_a_backend_is_rolled_out() {
+	unseen_by endpoint-svc 'TargetEndpoint "default/products"' k label targetendpoint products may-reach=database
+	eventually reports 'timeout Progressing: TargetEndpoint "default/products": *'
+	same database "$(k get deployment products -o 'jsonpath={.spec.template.metadata.labels.may-reach}')"
+	eventually becomes_ready
+}
+
 test_2_a_deleted_service_is_not_missed() {
 	unseen_by api-svc 'Service "default/store"' k delete service store --wait=false
 	eventually becomes_ready
