@@ -122,40 +122,46 @@ static bool pod_is_serving(const struct world *w, const struct json *pod)
 	return false;
 }
 
-/* When the last old pod that still serves was deleted; 0: there is none. A pod of a lost node stays
- * for ever, so none counts beyond its grace period. */
-static int64_t old_pods_deleted_s(const struct world *w)
+struct draining {
+	bool is_serving;       /* a deleted pod */
+	int64_t old_deleted_s; /* of the last such pod with another template; 0: there is none */
+};
+
+/* A pod of a lost node stays for ever, so none counts beyond its grace period. */
+static struct draining deleted_pods(const struct world *w)
 {
 	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
-	int64_t last_s = 0;
+	struct draining found = { 0 };
 
 	if (!pods)
-		return 0;
+		return found;
 	vec_foreach (const struct object *, pod, &pods->items) {
 		const struct json *meta = json_get(pod->json, "metadata");
 		int64_t at_s;
 
 		if (!clock_parse(json_get_str(meta, "deletionTimestamp"), &at_s) ||
-			at_s < w->now_s || !pod_is_serving(w, pod->json) ||
-			str_eq(meta_label(pod->json, "pod-template-hash"), new_template_hash(w)))
+			at_s < w->now_s || !pod_is_serving(w, pod->json))
 			continue;
+		found.is_serving = true;
 		at_s -= json_get_int(meta, "deletionGracePeriodSeconds", 0);
-		last_s = at_s > last_s ? at_s : last_s;
+		if (at_s > found.old_deleted_s &&
+			!str_eq(meta_label(pod->json, "pod-template-hash"), new_template_hash(w)))
+			found.old_deleted_s = at_s;
 	}
-	return last_s;
+	return found;
 }
 
 /* True: Services may still route to an old pod, and condition Programmed is Unknown. */
 static bool old_pods_report(struct plan *p)
 {
-	const int64_t deleted_s = old_pods_deleted_s(p->world);
+	const struct draining pods = deleted_pods(p->world);
 
-	if (deleted_s == 0)
+	if (!pods.is_serving)
 		return false;
 	plan_settling(p, REASON_DRAINING,
 		"pods of the previous rollout still answer on open connections; waiting for them to stop");
 	plan_revisit(p, DRAIN_POLL_S);
-	if (p->world->now_s >= deleted_s + UNROUTED_S)
+	if (p->world->now_s >= pods.old_deleted_s + UNROUTED_S)
 		return false;
 	plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
 		"the new pods are ready; waiting for the Service to stop routing to the old ones");

@@ -123,14 +123,13 @@ static void a_rollout_ends_when_old_pods_have_stopped(void **state UNUSED)
 		json_text(a, served_status(s, "urls")), "[\"https://store.shop.svc:9095/v1\"]");
 }
 
-static void a_pod_of_a_lost_node_or_of_this_rollout_delays_nothing(void **state UNUSED)
+static void a_pod_of_a_lost_node_delays_nothing(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = with_terminating_pod(a, "old");
 
 	served_reconcile_after(s, 41);
 	served_says(s, "Reconciling", "absent");
-	served_says(with_terminating_pod(a, "new"), "Reconciling", "absent");
 }
 
 static void a_missing_object_is_late_before_the_api_is_stalled(void **state UNUSED)
@@ -208,6 +207,16 @@ static void the_deadline_of_the_former_rollout_is_not_blamed(void **state UNUSED
 	served_says(s, "Stalled", "True Unavailable");
 }
 
+/* It may have older mounted files than its successor. */
+static void a_deleted_pod_of_this_rollout_is_awaited_while_ready(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = with_terminating_pod(a, "new");
+
+	served_says(s, "Ready", "True");
+	served_says(s, "Reconciling", "True Draining");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -216,11 +225,12 @@ int main(void)
 		cmocka_unit_test(the_registry_is_asked_for_an_image_that_cannot_be_pulled),
 		cmocka_unit_test(the_end_of_a_certificate_is_announced_each_day),
 		cmocka_unit_test(a_rollout_ends_when_old_pods_have_stopped),
-		cmocka_unit_test(a_pod_of_a_lost_node_or_of_this_rollout_delays_nothing),
+		cmocka_unit_test(a_pod_of_a_lost_node_delays_nothing),
 		cmocka_unit_test(a_missing_object_is_late_before_the_api_is_stalled),
 		cmocka_unit_test(a_broken_default_security_is_not_replaced_by_the_operators),
 		cmocka_unit_test(an_image_with_other_documents_stalls_at_once),
 		cmocka_unit_test(the_deadline_of_the_former_rollout_is_not_blamed),
+		cmocka_unit_test(a_deleted_pod_of_this_rollout_is_awaited_while_ready),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
