@@ -139,8 +139,10 @@ static bool check_rate_limitings(struct check *c)
 		return check_may_skip(c, (struct ref){ query.kind, query.ns, ALL_NAMES });
 	vec_foreach (const struct object *, o, &all) {
 		check_observed(c, o->json);
-		/* Limits of callers apply to every API of the namespace. */
-		if (!str_eq_nocase(json_str(json_path(o->json, "spec", "type", NULL)), "advance"))
+		/* Limits of callers apply to every API of the namespace, and so does one that was
+		 * meant to. */
+		if (!str_eq_nocase(json_str(json_path(o->json, "spec", "type", NULL)), "advance") ||
+			str_eq_nocase(o->ref.name, POLICY_UNAUTHENTICATED))
 			vec_add(c->cli->arena, &c->result->inputs,
 				json_dup(c->cli->arena, o->json));
 	}

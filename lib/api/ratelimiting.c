@@ -66,6 +66,21 @@ static void check_alias(struct arena *a, const struct rate_limiting *l, struct f
 			alias);
 }
 
+/* A document may well name an `advance` tier "default". */
+static void check_type(const struct rate_limiting *l, struct findings *f)
+{
+	const bool is_misplaced =
+		str_eq_nocase(l->policy.name, POLICY_UNAUTHENTICATED)
+			? l->list == POLICY_APPLICATION || l->list == POLICY_RESOURCE
+			: l->list == POLICY_APPLICATION &&
+				  str_eq_nocase(l->policy.name, POLICY_DEFAULT);
+
+	if (is_misplaced)
+		finding_add(f, FINDING_ADJUSTED, "spec.type",
+			"is not subscription, so \"%s\" does not replace the built-in tier; change the type or the name",
+			l->policy.name);
+}
+
 void rate_limiting_decode(
 	struct arena *a, const struct json *object, struct rate_limiting *ret, struct findings *f)
 {
@@ -78,6 +93,7 @@ void rate_limiting_decode(
 	ret->policy.count = w.count;
 	decode_type(&w, ret, f);
 	check_alias(a, ret, f);
+	check_type(ret, f);
 	ret->policy.unit_time = w.unit_time;
 	ret->policy.time_unit = policy_time_unit(w.time_unit);
 	ret->policy.over_quota = !w.stop;

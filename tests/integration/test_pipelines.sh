@@ -221,6 +221,9 @@ s/replicas: 1/&, environmentVariables: [GATEWAY_WORKERS=two]/|InvalidObject
 s/name: r}, spec: {type: advance/name: default-v2}, spec: {type: subscription/|FieldIgnored
 s/name: r}, spec: {type: advance/name: default}, spec: {type: subscription/|
 s/name: r}/name: default-v2}/|
+s/name: r}/name: default}/|
+s/name: r}/name: unauthenticated}/|FieldIgnored
+s/name: r}, spec: {type: advance/name: default}, spec: {type: application/|FieldIgnored
 s/port: 80/port: 80000/|InvalidObject
 s/replicas: 1/replicas: 3, autoscaling: {maxReplicas: 2}/|InvalidObject
 s/dockerImage: t/&, minReplicas: 3, maxReplicas: 2/|FieldIgnored
