@@ -281,7 +281,8 @@ static bool vec_holds(const struct vec *all, const void *item)
 	return false;
 }
 
-/* Each list once: an alternative may include the schema that lists it. */
+/* Each list once: an alternative may include the schema that lists it. A subtype has no rules from
+ * its siblings. */
 static void alternatives_rules_compare(
 	const struct comparison *property, const struct vec *old, const char *name)
 {
@@ -289,7 +290,9 @@ static void alternatives_rules_compare(
 	struct vec lists = parts_lists(r->a, old);
 
 	for (size_t i = 0; i < lists.n; i++)
-		json_foreach (alternative, (const struct json *)lists.at[i]) {
+		json_foreach (alternative, parts_are_alternative(r, old, lists.at[i])
+						   ? NULL
+						   : (const struct json *)lists.at[i]) {
 			const struct vec parts = parts_of(r, alternative);
 			const struct vec nested = parts_lists(r->a, &parts);
 

@@ -230,6 +230,24 @@ struct vec parts_lists(struct arena *a, const struct vec *parts)
 	return lists;
 }
 
+bool parts_are_alternative(struct reader *r, const struct vec *parts, const struct json *list)
+{
+	json_foreach (v, list)
+		vec_foreach (const struct json *, part, parts)
+			if (reference_followed(r->a, r->root, v) == part)
+				return true;
+	return false;
+}
+
+/* A subtype includes its parent's list, which an outer comparison is going through. */
+static bool lists_are_in_progress(
+	const struct comparison *c, const struct json *sent, const struct json *taken)
+{
+	return c && ((parts_alternatives(SENDER(c)) == sent &&
+			     parts_alternatives(RECEIVER(c)) == taken) ||
+			    lists_are_in_progress(c->outer, sent, taken));
+}
+
 /* A request's schema has become one of several alternatives. */
 static bool schema_is_wrapped(const struct comparison *c, const struct json *taken)
 {
@@ -261,7 +279,8 @@ bool variants_compare(const struct comparison *c)
 		refuse(c->d->fresh, "ConstraintChanged", c->place, "has %s oneOf or anyOf",
 			c->is_request ? "another" : "lost a");
 	for (size_t i = 0; i < sent.n && i < taken.n; i++)
-		if (n_subtypes < json_len(sent.at[i]) || sent.n > 1)
+		if ((n_subtypes < json_len(sent.at[i]) || sent.n > 1) &&
+			!lists_are_in_progress(c->outer, sent.at[i], taken.at[i]))
 			alternatives_compare(c, sent.at[i], taken.at[i]);
 	return true;
 }

@@ -397,6 +397,21 @@ s,^paths:,&\n  /pets/7/{part}: {put: {}},|BehaviorChanged,PathShadowed,ResponseR
 END
 }
 
+test_subtypes_that_include_their_parent_are_compared_apart() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	jq -n 'def ref: {"$ref": "#/components/schemas/\(.)"};
+		{openapi: "3.0.3", info: {title: "S", version: "v1"}, "x-wso2-basePath": "/s", "x-wso2-production-endpoints": "http://b",
+		paths: {"/p": {post: {requestBody: {content: {"a/b": {schema: ("Pet" | ref)}}}}}},
+		components: {schemas: ({Pet: {oneOf: [range(100) | "S\(.)" | ref]}} + ([range(100) | {"S\(.)": {allOf: [("Pet" | ref),
+			{required: ["kind"], properties: {kind: {enum: [.]}, "p\(.)": {type: "string"}}}]}}] | add))}}' >old.json
+	changed() { jq ".components.schemas.S99.allOf[1].properties.$1 = {type: \"integer\"}" old.json >new.json; }
+	changed p1
+	toolkit diff old.json new.json --strict
+	changed p99
+	{ toolkit diff old.json new.json --format json || true; } >found.json
+	jq -e '[.diagnostics[] | [.code, (.path | endswith("schema.oneOf.p99") and length < 99)]] == [["TypeChanged", true]]' found.json
+}
+
 test_encodings_and_fallbacks_are_compared() {
 	local file edit codes
 	cd "$(mktemp -d -p "$TMP")" || return
