@@ -1,12 +1,12 @@
 #include "toolkit/diff.h"
 
-#include <fnmatch.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/diff_message.h"
+#include "toolkit/diff_path.h"
 #include "toolkit/diff_schema.h"
 
 /* ---- operations ---- */
@@ -146,73 +146,28 @@ static const struct model_operation *path_operation(
 	return NULL;
 }
 
-static const struct model_operation *operation_find(
-	const struct model *m, const struct vec *shapes, const char *shape, enum method method)
+/* Paths of one shape are joined, so there is at most one. */
+static const struct model_path *path_find(
+	const struct model *m, const struct vec *shapes, const char *shape)
 {
 	vec_foreach (const struct model_path *, path, &m->paths)
-		if (str_eq(shapes->at[path_i], shape) && path_operation(path, method))
-			return path_operation(path, method);
+		if (str_eq(shapes->at[path_i], shape))
+			return path;
 	return NULL;
 }
 
-/* Returns the template's first segment as a pattern for fnmatch, and moves *template behind it. */
-static const char *segment_take(struct arena *a, const char **template)
+/* Until a path has its own, GET answers for HEAD, and the gateway answers OPTIONS for everybody. */
+static void implied_compare(
+	struct diff *d, const struct model_path *old, const struct model_path *fresh)
 {
-	char *pattern = arena_dupn(a, *template + 1, strcspn(*template + 1, "/"));
-	size_t n = 0;
+	const struct model_operation *head = path_operation(fresh, METHOD_HEAD);
+	const struct model_operation *options = path_operation(fresh, METHOD_OPTIONS);
+	const struct model_operation *get = path_operation(old, METHOD_GET);
 
-	*template += 1 + strlen(pattern);
-	for (const char *c = pattern; *c; c++) {
-		const char *end = *c == '{' ? strchr(c, '}') : NULL;
-
-		pattern[n++] = (char)(end ? '*' : *c);
-		c = end ? end : c;
-	}
-	pattern[n] = '\0';
-	return pattern;
-}
-
-static bool template_is_rest(const char *template)
-{
-	return str_eq(template, "/*") || str_eq(template, "/**");
-}
-
-/* Some URL matches both, and the first segment that differs is narrower in `added`. */
-static bool template_shadows(struct arena *a, const char *added, const char *old)
-{
-	bool wins = false;
-
-	while (*added && *old) {
-		const bool is_rest = template_is_rest(old);
-		const char *x = segment_take(a, &added), *y = segment_take(a, &old);
-		const bool is_narrower = fnmatch(y, x, 0) == 0;
-
-		if (is_rest)
-			return true;
-		if (!is_narrower && (!wins || fnmatch(x, y, 0) != 0))
-			return false;
-		wins = wins || !str_eq(x, y);
-	}
-	/* A wildcard also matches an empty rest. */
-	return !*added && (template_is_rest(old) || (wins && !*old));
-}
-
-/* Whether each fixed segment of `added` is a valid value of the old path's parameter there. */
-static bool template_takes_calls(
-	struct diff *d, const char *added, const char *old, const struct model_operation *op)
-{
-	while (*added && *old) {
-		const size_t n = strcspn(old + 1, "/");
-		const char *name = old[1] == '{' && strcspn(old + 1, "}") == n - 1
-					   ? arena_dupn(d->a, old + 2, n - 2)
-					   : NULL;
-		const char *text = segment_take(d->a, &added);
-
-		old += 1 + n;
-		if (name && !strchr(text, '*') && !path_parameter_may_be(d->old, op, name, text))
-			return false;
-	}
-	return true;
+	if (head && get && !path_operation(old, METHOD_HEAD))
+		security_compare(d, get, head);
+	if (options && !path_operation(old, METHOD_OPTIONS))
+		security_compare(d, &(struct model_operation){ .secured = false }, options);
 }
 
 static void takeover_compare(struct diff *d, const struct model_path *old,
@@ -229,40 +184,43 @@ static void takeover_compare(struct diff *d, const struct model_path *old,
 }
 
 /* The first matching path decides, also if it lacks the method. */
-static void shadows_compare(struct diff *d, const struct model *fresh, const struct vec *shapes,
-	const struct vec *added, const struct model_path *old, const struct model_operation *op)
+static void shadow_compare(
+	struct diff *d, const struct model_path *old, const struct model_path *added)
 {
-	vec_foreach (const struct model_path *, path, added) {
-		const struct model_operation *now;
+	bool takes_calls = false;
 
-		if (!template_shadows(d->a, path->template, old->template) ||
-			!template_takes_calls(d, path->template, old->template, op))
+	vec_foreach (const struct model_operation *, op, &old->operations) {
+		const struct model_operation *now = path_operation(added, op->method);
+
+		if (!template_takes_calls(d->old, added->template, old->template, op))
 			continue;
-		now = operation_find(
-			fresh, shapes, contract_template_shape(d->a, path->template), op->method);
+		takes_calls = true;
 		if (now)
 			takeover_compare(d, old, op, now);
 		else
-			refuse(d->fresh, "OperationRemoved", path->place,
+			refuse(d->fresh, "OperationRemoved", added->place,
 				"hides %s %.200s: calls that match both paths get 405",
 				method_name(op->method), old->template);
 	}
+	if (takes_calls)
+		implied_compare(d, old, added);
 }
 
-/* Until a path has its own, GET answers for HEAD, and the gateway answers OPTIONS for everybody. */
-static void implied_compare(struct diff *d, const struct model *fresh, const struct vec *shapes,
-	const struct model_path *old)
+/* fresh: NULL if the path was removed. */
+static void paths_compare(
+	struct diff *d, const struct model_path *old, const struct model_path *fresh)
 {
-	const char *shape = contract_template_shape(d->a, old->template);
-	const struct model_operation *head = operation_find(fresh, shapes, shape, METHOD_HEAD);
-	const struct model_operation *options =
-		operation_find(fresh, shapes, shape, METHOD_OPTIONS);
-	const struct model_operation *get = path_operation(old, METHOD_GET);
+	if (fresh)
+		implied_compare(d, old, fresh);
+	vec_foreach (const struct model_operation *, op, &old->operations) {
+		const struct model_operation *now =
+			fresh ? path_operation(fresh, op->method) : NULL;
 
-	if (head && get && !path_operation(old, METHOD_HEAD))
-		security_compare(d, get, head);
-	if (options && !path_operation(old, METHOD_OPTIONS))
-		security_compare(d, &(struct model_operation){ .secured = false }, options);
+		if (now)
+			operations_compare(d, op, now);
+		else
+			refuse(d->old, "OperationRemoved", op->place, "was removed");
+	}
 }
 
 static struct vec paths_added(struct arena *a, const struct model *old, const struct model *fresh)
@@ -352,18 +310,12 @@ void toolkit_diff(struct arena *a, const struct toolkit_document *before,
 	added = paths_added(a, old, fresh);
 	vec_foreach (const struct model_path *, path, &fresh->paths)
 		vec_add(a, &shapes, contract_template_shape(a, path->template));
-	vec_foreach (const struct model_path *, path, &old->paths)
-		implied_compare(&d, fresh, &shapes, path);
-	vec_foreach (const struct model_path *, path, &old->paths)
-		vec_foreach (const struct model_operation *, op, &path->operations) {
-			const struct model_operation *now = operation_find(fresh, &shapes,
-				contract_template_shape(a, path->template), op->method);
-
-			shadows_compare(&d, fresh, &shapes, &added, path, op);
-			if (now)
-				operations_compare(&d, op, now);
-			else
-				refuse(d.old, "OperationRemoved", op->place, "was removed");
-		}
+	vec_foreach (const struct model_path *, path, &old->paths) {
+		vec_foreach (const struct model_path *, other, &added)
+			if (template_shadows(other->template, path->template))
+				shadow_compare(&d, path, other);
+		paths_compare(&d, path,
+			path_find(fresh, &shapes, contract_template_shape(a, path->template)));
+	}
 	diff_release(&d);
 }

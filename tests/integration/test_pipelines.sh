@@ -268,6 +268,11 @@ test_each_breaking_change_has_its_code() {
 	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
 	sed 's/{get:/{head: {}, get:/' open.yaml >new.yaml
 	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
+	cat head.yaml - <<<'  /{name}.json: {get: {}}' >part.yaml
+	cat part.yaml - <<<'  /report-{id}: {get: {x-wso2-disable-security: true}}' >new.yaml
+	fails_with 1 'needs no credentials any more' toolkit diff part.yaml new.yaml --strict
+	cat part.yaml - <<<'  /a.json: {get: {}, head: {x-wso2-disable-security: true}}' >new.yaml
+	fails_with 1 'needs no credentials any more' toolkit diff part.yaml new.yaml --strict
 	sed 's,/\*:,/more/*:,' open.yaml >rest.yaml
 	cat rest.yaml - <<<'  /more: {post: {}}' >new.yaml
 	fails_with 1 'hides GET /more/*' toolkit diff rest.yaml new.yaml
