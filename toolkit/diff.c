@@ -102,12 +102,12 @@ static void security_compare(
 static void backends_compare(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
-	if (old->is_mocked)
+	if (old->is_mocked && (fresh->is_mocked || fresh->production))
 		return;
 	if (fresh->is_mocked)
 		refuse(d->fresh, "BackendRemoved", fresh->place,
 			"is mocked now: examples answer instead of the backend");
-	else if (old->production && !fresh->production)
+	else if ((old->production || old->is_mocked) && !fresh->production)
 		refuse(d->fresh, "BackendRemoved", fresh->place,
 			"has no production backend any more");
 	else if (old->sandbox && !fresh->sandbox)
@@ -278,6 +278,9 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 	if (!cors_is_kept(x->cors, y->cors))
 		refuse(d->fresh, "CorsNarrowed", inside(d->fresh, root, "x-wso2-cors"),
 			"browsers lose an origin, a method, a header or their credentials");
+	if (y->cors && !x->cors)
+		warn(d->fresh, "BehaviorChanged", inside(d->fresh, root, "x-wso2-cors"),
+			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
 	if (!str_eq(x->auth_header, y->auth_header))
 		refuse(d->fresh, "SecurityChanged", inside(d->fresh, root, "x-wso2-auth-header"),
 			"callers must now send credentials in another header");

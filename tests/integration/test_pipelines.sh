@@ -262,6 +262,10 @@ test_each_breaking_change_has_its_code() {
 	cat apis/store.yaml - <<<'x-wso2-cors: {}' >cors.yaml
 	fails_with 1 'browsers lose an origin' toolkit diff cors.yaml apis/store.yaml
 	sed '/^paths:/q' apis/store.yaml >head.yaml
+	cat head.yaml - <<<'  /m: {get: {x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}}}' >mock.yaml
+	sed s/MOCKED_OAS/ENDPOINT/ mock.yaml | toolkit diff mock.yaml - --strict
+	sed 's/MOCKED_OAS/ENDPOINT/; s/-production-/-sandbox-/' mock.yaml >new.yaml
+	fails_with 1 'has no production backend' toolkit diff mock.yaml new.yaml
 	cat head.yaml - <<<'  /*: {get: {x-wso2-disable-security: true}}' >open.yaml
 	cat open.yaml - <<<'  /more: {get: {x-wso2-disable-security: true}}' | toolkit diff open.yaml -
 	cat open.yaml - <<<'  /more: {get: {}}' >new.yaml
@@ -334,7 +338,7 @@ s,^paths:,&\n  /{x}/new: {get: {}}\n  /orders/{y}/z: {get: {}},|
 s/    delete:/    options: {}\n&/|SecurityChanged
 s/allOf/additionalProperties: false, &/|PropertyRemoved,ValuesNarrowed
 s/version: v1/version: v2/|IdentityChanged
-$ax-wso2-cors: {}|
+$ax-wso2-cors: {}|BehaviorChanged
 s/x-wso2-production-endpoints/x-wso2-sandbox-endpoints/|BackendRemoved
 s/delete: {/&x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}, /|BackendRemoved
 $ax-wso2-transports: [https]|TransportRemoved
