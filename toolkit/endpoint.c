@@ -373,6 +373,24 @@ static const char *without_credentials(struct reader *r, const char *url)
 	return arena_printf(r->a, "%.*s://%.80s", (int)strcspn(url, ":"), url, url_host(url));
 }
 
+void servers_check_passwords(struct reader *r, struct place p)
+{
+	const struct place servers = inside(r, p, "servers");
+	struct reader quiet = *r; /* other faults of an unused server do not count */
+	struct vec urls;
+
+	quiet.diagnostics = &(struct toolkit_diagnostics){ 0 };
+	urls = absolute_urls(&quiet, servers);
+	vec_foreach (const char *, url, &urls) {
+		const char *login = strstr(url, "://") + 3;
+
+		if (memchr(login, ':', (size_t)(url_host(url) - login)))
+			warn(r, "PasswordInDocument", servers,
+				"has a password for %s, which becomes part of the image; remove it",
+				without_credentials(r, url));
+	}
+}
+
 static void warn_of_ignored(
 	struct reader *r, struct place servers, const struct vec *urls, const char *backend)
 {

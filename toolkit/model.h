@@ -203,6 +203,7 @@ struct model_endpoint *endpoint_of_extension(
 	struct reader *r, struct model *m, struct place p, enum key_type type, const char *owner);
 struct model_endpoint *endpoint_of_servers(
 	struct reader *r, struct model *m, struct place p, const char *owner);
+void servers_check_passwords(struct reader *r, struct place p); /* also of unused servers */
 char *owner_name(struct arena *a, const struct model *m, const char *operation); /* NULL: the API */
 
 /* resilience.c: securityConfig and advanceEndpointConfig of an endpoint */

@@ -148,6 +148,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 		op->security = root->security;
 	op->scopes = scopes_of(r, p, op->security);
 	check_parameters(r, p, path);
+	servers_check_passwords(r, p);
 	op->tier = tier_of(r, m, p);
 	op->hooks = hooks_of(r, p);
 	op->item = item;
@@ -286,6 +287,7 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 	}
 	extensions_read(m, NULL, item, LEVEL_PATH);
 	check_parameters(r, item, path);
+	servers_check_passwords(r, item);
 	misplaced_check_below(r, item);
 	if (path->operations.n == 0)
 		return;
@@ -377,6 +379,7 @@ void read_paths(struct reader *r, struct model *m, struct place root)
 	const char *owner = owner_name(r->a, m, NULL);
 	size_t errors = r->diagnostics->errors;
 
+	servers_check_passwords(r, root);
 	inherited.security = security_of(r, root);
 	inherited.production = endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
 	if (!inherited.production && !json_get(root.at, "x-wso2-production-endpoints"))

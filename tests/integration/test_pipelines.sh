@@ -165,6 +165,10 @@ $ax-wso2-response-cache: {enabled: true, cacheTimeoutSeconds: 5}|UnknownField
 $ax-wso2-response-cache: {enabled: false, cacheTimeoutInSeconds: 5}|
 $ax-wso2-cors: {accessControlAllowMethods: [GET], access-control-allow-methods: [PUT]}|DuplicateName
 $ax-wso2-endpoints: [e: {urls: ['http://one']}, e: {urls: ['http://two']}]|DuplicateName
+$aservers: [url: 'http://u:sesame@unused']|PasswordInDocument
+$aservers: [{url: 'http://{login}@unused', variables: {login: {default: 'u:sesame'}}}]|PasswordInDocument
+s/delete: {/&x-wso2-production-endpoints: 'http:\/\/c', servers: [url: 'http:\/\/u:sesame@unused'], /|PasswordInDocument
+$aservers: [url: 'http://unused:8080/a:b@c', url: 'http://{undeclared}', 7]|
 $ax-wso2-mode: sidcar|UnknownValue
 $ax-wso2-mode: [sidecar]|UnknownValue
 $ax-wso2-mode: Sidecar|
