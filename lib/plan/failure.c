@@ -102,6 +102,7 @@ static const char *refusal_remedy(const char *text)
 		{ "typed patch object", "correct that field in spec.placement" },
 		{ "metadata.annotations: ",
 			"correct that annotation, for example in spec.service.annotations" },
+		{ "when `immutable` is set", "delete it, and the operator creates it again" },
 		{ " is invalid: ", "correct the setting that this value comes from" },
 	};
 

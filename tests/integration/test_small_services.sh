@@ -153,8 +153,12 @@ test_3_limits_are_rendered_and_edits_by_hand_are_not_kept() {
 	has_policy five
 	k patch configmap policy-configmap --type=merge -p '{"data":{"policies.yaml":"mine"}}'
 	eventually has_policy five-req
+	k patch configmap policy-configmap --type=merge -p '{"immutable":true,"data":{"policies.yaml":"mine"}}'
+	eventually condition ratelimiting five-req Ready False Rejected
+	k get ratelimiting five-req -o 'jsonpath={.status.problem}' | grep 'delete it'
 	k delete configmap policy-configmap
 	eventually has_policy five-req
+	eventually condition ratelimiting five-req Ready True Ready
 }
 
 test_4_a_short_name_belongs_to_one() {
