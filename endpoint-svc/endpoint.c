@@ -3,6 +3,7 @@
 #include "endpoint-svc/backend.h"
 #include "endpoint-svc/former.h"
 #include "lib/api/finding.h"
+#include "lib/api/name.h"
 #include "lib/api/targetendpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -54,6 +55,8 @@ static void need_leftovers(const struct world *w, const struct target_endpoint *
 		if (te->mode == MODE_SIDECAR && world_child(w, workload[i], name, &recorded))
 			former_need_callers(w, n);
 	}
+	if (!is_part(KIND_DEPLOYMENT, te) && name_is_service(w->root_ref.name))
+		former_need_pods(w, n);
 }
 
 void endpoint_needs(const struct world *w, struct needs *n)
@@ -259,6 +262,8 @@ static void remove_leftovers(struct plan *p, const struct target_endpoint *te)
 		if (!is_part(workload[i], te) && backend_is_of(live, meta_uid(w->root)))
 			plan_delete(p, r, meta_uid(live));
 	}
+	if (!is_part(KIND_DEPLOYMENT, te))
+		former_await_pods(p);
 }
 
 /* The watcher sees only our own Services, so this one is polled. Our own is being deleted. */

@@ -15,6 +15,7 @@ enum {
 	DRAINED_S = 60,
 	LOOK_AGAIN_MS = 10 * 1000,
 	MAX_FORMER = 16,
+	DRAIN_POLL_S = 1,
 };
 
 /* ---- who calls ---- */
@@ -152,6 +153,53 @@ const char *former_name(
 			return arena_printf(
 				p->arena, "%.9s-%lld", port->name, (long long)port->port);
 	return port->name;
+}
+
+/* ---- pods of a deleted Deployment ---- */
+
+static const char *pods_selector(const struct world *w)
+{
+	return arena_printf(w->arena, LABEL_TARGET_ENDPOINT "=%s", w->root_ref.name);
+}
+
+void former_need_pods(const struct world *w, struct needs *n)
+{
+	struct child recorded;
+
+	if (status_condition(w->root, COND_RECONCILING) ||
+		world_child(w, KIND_DEPLOYMENT, w->root_ref.name, &recorded))
+		need_recent_list(n, KIND_POD, w->root_ref.ns, pods_selector(w), NULL);
+}
+
+/* Knative's pods have our label, too. A pod of a lost node counts only for its grace period. */
+static bool pod_is_left(const struct world *w, const struct json *pod)
+{
+	int64_t end_s;
+
+	if (meta_label(pod, "serving.knative.dev/service") ||
+		(clock_parse(
+			 json_str(json_path(pod, "metadata", "deletionTimestamp", NULL)), &end_s) &&
+			end_s < w->now_s))
+		return false;
+	json_foreach (status, json_path(pod, "status", "containerStatuses", NULL))
+		if (json_path(status, "state", "running", NULL))
+			return true;
+	return false;
+}
+
+void former_await_pods(struct plan *p)
+{
+	const struct world *w = p->world;
+	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
+
+	if (!pods)
+		return;
+	vec_foreach (const struct object *, pod, &pods->items)
+		if (pod_is_left(w, pod->json)) {
+			plan_settling(p, REASON_DRAINING,
+				"pods of the former Deployment still run; waiting for them to stop");
+			plan_revisit(p, DRAIN_POLL_S);
+		}
 }
 
 void former_tell(struct plan *p)

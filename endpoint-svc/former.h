@@ -34,6 +34,10 @@ struct json *former_ports(struct plan *p, const struct target_endpoint *te);
 const char *former_name(
 	const struct plan *p, const struct json *kept, const struct target_port *port);
 
+/* For a TargetEndpoint that has no Deployment any more: it is Reconciling until those pods stop. */
+void former_need_pods(const struct world *w, struct needs *n);
+void former_await_pods(struct plan *p);
+
 /* After plan_summarize: while it is called as it was, it is Ready and Reconciling, and looked at
  * again. (An appointment may be lost; what is Reconciling is not forgotten.) */
 void former_tell(struct plan *p);

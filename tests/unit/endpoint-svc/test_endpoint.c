@@ -499,6 +499,39 @@ static void without_knative_the_former_workload_stays(void **state UNUSED)
 	assert_int_equal(p->deletes.n, 0);
 }
 
+/* more: of the metadata of a pod that runs. */
+static const char *reconciling_with_pod(struct arena *a, const char *more)
+{
+	struct test_world *t = test_world_new(a);
+
+	test_world_add(t,
+		"{kind: TargetEndpoint, metadata: {name: products, namespace: online, uid: u, generation: 2}, "
+		"spec: {mode: sidecar, deploy: {dockerImage: 'p:1'}}, "
+		"status: {conditions: [{type: Reconciling, status: 'True', reason: StillCalled}]}}");
+	test_world_add(t,
+		arena_printf(a,
+			"{kind: Pod, metadata: {name: p, namespace: online, %s}, status: {containerStatuses: [{state: {running: {}}}]}}",
+			more));
+	test_world_root(t, KIND_TARGET_ENDPOINT, "online", "products");
+	return test_condition(decide(t), COND_RECONCILING);
+}
+
+static void pods_of_a_deleted_deployment_are_awaited(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+#define OURS "labels: {" LABEL_TARGET_ENDPOINT ": products"
+	assert_string_equal(reconciling_with_pod(a, OURS "}"), "True Draining");
+	assert_string_equal(
+		reconciling_with_pod(a, OURS "}, deletionTimestamp: '2026-11-23T12:00:20Z'"),
+		"True Draining");
+	assert_string_equal(
+		reconciling_with_pod(a, OURS "}, deletionTimestamp: '2026-11-23T11:59:00Z'"), "");
+	assert_string_equal(
+		reconciling_with_pod(a, OURS ", serving.knative.dev/service: products}"), "");
+#undef OURS
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -524,6 +557,7 @@ int main(void)
 		cmocka_unit_test(somebody_elses_service_says_nothing_about_ports),
 		cmocka_unit_test(what_becomes_a_sidecar_runs_on_until_gateways_have_one),
 		cmocka_unit_test(without_knative_the_former_workload_stays),
+		cmocka_unit_test(pods_of_a_deleted_deployment_are_awaited),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
