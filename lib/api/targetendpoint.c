@@ -170,15 +170,25 @@ static void decode_mode(const struct written *w, struct target_endpoint *ret, st
 static void decode_replicas(const struct written *w, struct target_endpoint *ret,
 	const struct json *deploy, struct findings *f)
 {
-	bool both = field_given(deploy, "count") && field_given(deploy, "minReplicas") &&
-		    ret->mode != MODE_SIDECAR;
+	const bool has_min = field_given(deploy, "minReplicas");
+	const char *key = has_min ? "minReplicas" : "count";
+	const int64_t least = ret->mode == MODE_SERVERLESS ? 0 : 1;
 
-	ret->min_replicas = field_given(deploy, "minReplicas") ? w->min_replicas : w->count;
-	if (both)
+	ret->min_replicas = has_min ? w->min_replicas : w->count;
+	if (has_min && field_given(deploy, "count") && ret->mode != MODE_SIDECAR)
 		finding_add(f, FINDING_UNUSED, "spec.deploy.count",
 			"is ignored, because minReplicas is set");
-	if (ret->min_replicas < 1)
-		ret->min_replicas = ret->mode == MODE_SERVERLESS ? 0 : 1;
+	if (ret->min_replicas < least && field_given(deploy, key) &&
+		target_endpoint_has_workload(ret))
+		finding_add(f, FINDING_ADJUSTED, field_path(f, "spec.deploy", key),
+			"is %lld, expected at least %lld, which is used instead",
+			(long long)ret->min_replicas, (long long)least);
+	if (ret->max_replicas < 0 && target_endpoint_has_workload(ret))
+		finding_add(f, FINDING_ADJUSTED, "spec.deploy.maxReplicas",
+			"is %lld, expected at least 1; the default is used instead",
+			(long long)ret->max_replicas);
+	if (ret->min_replicas < least)
+		ret->min_replicas = least;
 	if (ret->max_replicas < 0)
 		ret->max_replicas = 0;
 	if (ret->max_replicas > 0 && ret->max_replicas < ret->min_replicas)

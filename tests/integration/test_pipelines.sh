@@ -231,6 +231,10 @@ s/name: r}, spec: {type: advance/name: default}, spec: {type: application/|Field
 s/port: 80/port: 80000/|InvalidObject
 s/replicas: 1/replicas: 3, autoscaling: {maxReplicas: 2}/|InvalidObject
 s/dockerImage: t/&, minReplicas: 3, maxReplicas: 2/|FieldIgnored
+s/dockerImage: t/&, minReplicas: -2/|FieldIgnored
+s/dockerImage: t/&, minReplicas: 0/|FieldIgnored
+s/dockerImage: t/&, count: -1/|FieldIgnored
+s/dockerImage: t/&, maxReplicas: -3/|FieldIgnored
 s/v1alpha1, kind: Security/v1alpha2, kind: Security/|NotChecked
 s/kind: API/kind: Api/|NotChecked
 0,/name: store/s//name: 1store.x/|InvalidObject
