@@ -141,8 +141,14 @@ static void parameter_compare(struct diff *d, const struct model_operation *old,
 		.at = now,
 		.around = fresh->place.at };
 
-	if (str_starts(key, "path ") && (!before || !now))
+	if (str_starts(key, "path ") && !now)
 		return;
+	if (str_starts(key, "path ") && !before) /* undeclared, it took any text */
+		before = json_format(d->a,
+			d->old->swagger2
+				? "{'name':%s,'in':'path','required':true,'type':'string'}"
+				: "{'name':%s,'in':'path','required':true,'schema':{'type':'string'}}",
+			name);
 	if (!now)
 		warn(d->fresh, "BehaviorChanged", p, "was removed; callers may still send it");
 	else if (before && flag_is_lost(before, now))
@@ -231,7 +237,7 @@ static void response_compare(
 	struct place now = inside(d->fresh, responses, status);
 
 	now.at = response_find(responses.at, status);
-	if (!now.at && status[0] == '2')
+	if (!now.at && (status[0] == '2' || status[0] == '3'))
 		refuse(d->fresh, "ResponseRemoved", now, "was removed");
 	now.at = reference_followed(d->a, d->fresh->root, now.at);
 	carriers_compare(d, before, now, false);

@@ -280,6 +280,12 @@ test_each_breaking_change_has_its_code() {
 	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
 	sed 's/{get:/{head: {}, get:/' open.yaml >new.yaml
 	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
+	cat head.yaml - <<<'  /go/{id}: {get: {responses: {302: {}}}}' >go.yaml
+	sed s/302/404/ go.yaml >new.yaml
+	fails_with 1 'responses.302: was removed' toolkit diff go.yaml new.yaml
+	sed 's/get: {/&parameters: [{name: id, in: path, required: true, schema: {type: integer}}], /' go.yaml >new.yaml
+	fails_with 1 'changed its type' toolkit diff go.yaml new.yaml
+	sed s/integer/string/ new.yaml | toolkit diff go.yaml - --strict
 	cat head.yaml - <<<'  /{name}.json: {get: {}}' >part.yaml
 	cat part.yaml - <<<'  /report-{id}: {get: {x-wso2-disable-security: true}}' >new.yaml
 	fails_with 1 'needs no credentials any more' toolkit diff part.yaml new.yaml --strict
@@ -341,6 +347,7 @@ s/    put:/&\n      x-wso2-throttling-tier: gold/|BehaviorChanged
 s,#/components/schemas/Order.}}}}}$,other.yaml'}}}}},|NotCompared,PropertyRemoved,TypeChanged
 s/text.json/text\/xml/|MediaTypeRemoved
 s/200/201/|ResponseRemoved
+s/202: {/302: {}, &/|
 s,^paths:,&\n  /orders/new: {post: {}},|OperationRemoved
 s,^paths:,&\n  /{x}/new: {get: {}}\n  /orders/{y}/z: {get: {}},|
 s/    delete:/    options: {}\n&/|SecurityChanged
