@@ -59,30 +59,64 @@ static bool child_is_lost(struct arena *a, const struct object *live, const stru
 	       str_empty(child_state(a, live->ref.kind, live->json));
 }
 
-/* kubectl rollout restart and kubectl delete change a child without an edit of its owner. */
-static bool check_child(struct check *c, const char *ns, const struct json *child)
+/* A Deployment that was created again has the same version, but no pods yet. */
+static bool deployment_is_as_recorded(
+	struct arena *a, const struct json *live, const struct json *child)
+{
+	return str_eq(child_version(a, KIND_DEPLOYMENT, live), json_get_str(child, "version")) &&
+	       str_eq(child_state(a, KIND_DEPLOYMENT, live), json_get_str(child, "state"));
+}
+
+static int64_t owner_min_replicas(struct arena *a, const struct json *owner)
+{
+	struct target_endpoint te;
+	struct findings ignored;
+
+	if (ref_of(owner).kind == KIND_API)
+		return json_get_int(json_get(owner, "status"), "replicas", 0);
+	findings_init(&ignored, a);
+	target_endpoint_decode(a, owner, &te, &ignored);
+	return te.min_replicas;
+}
+
+/* The loss of some of its pods wakes no reconcile. */
+static void check_replicas(struct check *c, const struct json *owner, const struct json *live)
+{
+	struct arena *a = c->cli->arena;
+	const long long available = json_get_int(json_get(live, "status"), "availableReplicas", 0);
+	const long long minimum = owner_min_replicas(a, owner);
+
+	if (live && available < minimum)
+		c->result->too_few_replicas = arena_printf(a,
+			"%s has %lld of at least %lld pods available; see kubectl describe pod",
+			ref_text(a, ref_of(live)), available, minimum);
+}
+
+/* kubectl rollout restart, scale and delete change a child without an edit of its owner. */
+static bool check_child(struct check *c, const struct json *owner, const struct json *child)
 {
 	struct arena *a = c->cli->arena;
 	const enum kind kind = kind_by_name(json_get_str(child, "kind"));
 	const bool is_route =
 		kind == KIND_INGRESS || kind == KIND_ROUTE || kind == KIND_VIRTUAL_SERVICE;
-	struct object o = { .ref = { kind, ns, json_get_str(child, "name") } };
+	struct object o = { .ref = { kind, ref_of(owner).ns, json_get_str(child, "name") } };
 
 	if (kind != KIND_DEPLOYMENT && kind != KIND_SERVICE && !is_route)
 		return true;
 	if (!check_get(c, &o))
 		return is_route ? c->err->code == ERR_DENIED : check_may_skip(c, o.ref);
-	if (kind == KIND_DEPLOYMENT
-			? !str_eq(child_version(a, kind, o.json), json_get_str(child, "version"))
-			: child_is_lost(a, &o, child))
+	if (kind == KIND_DEPLOYMENT ? !deployment_is_as_recorded(a, o.json, child)
+				    : child_is_lost(a, &o, child))
 		check_note_unseen(c, o.ref);
+	if (kind == KIND_DEPLOYMENT)
+		check_replicas(c, owner, o.json);
 	return true;
 }
 
 static bool check_children(struct check *c, const struct json *owner)
 {
 	json_foreach (child, json_path(owner, "status", "children", NULL))
-		if (!check_child(c, ref_of(owner).ns, child))
+		if (!check_child(c, owner, child))
 			return false;
 	return true;
 }

@@ -3,7 +3,7 @@
  * Only an edit of the API itself changes its generation. Every other input is compared with the
  * version in status.dependencies. A Security or RateLimiting reaches the API through an object that
  * another service writes, so its own status is checked in the same way. A Deployment is compared
- * with the version in status.children.
+ * with the version and state in status.children.
  */
 #ifndef APICTL_FRESHNESS_H
 #define APICTL_FRESHNESS_H
@@ -22,7 +22,8 @@ struct freshness {
 	struct ref
 		unseen; /* an object whose last edit is not in the status; kind KIND_NONE: none */
 	struct vec inputs; /* const struct json *: Securities, RateLimitings and TargetEndpoints */
-	bool denied[KIND_COUNT]; /* kinds of the API's namespace that the user may not read */
+	bool denied[KIND_COUNT];      /* kinds of the API's namespace that the user may not read */
+	const char *too_few_replicas; /* a message about a Deployment; NULL: none */
 };
 
 /* An object that the user may not read is skipped, except a ConfigMap of the API's namespace.

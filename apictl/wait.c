@@ -161,6 +161,10 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 		outcome_add_input(cli->arena, ret, input);
 		outcome_add_warnings(cli->arena, ret, input);
 	}
+	if (str_eq(ret->state, "ready") && ret->freshness.too_few_replicas)
+		outcome_set(ret, "timeout",
+			json_format(cli->arena, "{'reason':%s,'message':%s}",
+				REASON_TOO_FEW_REPLICAS, ret->freshness.too_few_replicas));
 	if (!str_eq(ret->state, "ready"))
 		ret->warnings.n = 0;
 	ret->is_warned = goal == WAIT_STRICT && ret->warnings.n > 0;

@@ -88,6 +88,22 @@ test_2_a_label_of_a_backend_is_rolled_out() {
 	eventually becomes_ready
 }
 
+# As when it was deleted and created again: the same spec, but no pod.
+test_2_a_deployment_that_lost_its_pods_is_not_missed() {
+	pods() { k patch deployment "$1" --subresource=status --type=merge -p "{\"status\": {\"replicas\": $2, \"updatedReplicas\": $2, \"readyReplicas\": $2, \"availableReplicas\": $2}}"; }
+	unseen_by api-svc 'Deployment "default/store"' pods store 0
+	pods store 1
+	k patch api store --type=merge -p '{"spec": {"replicas": 2}}'
+	lacks_a_pod() { roll_out && reports 'timeout TooFewReplicas: *'; }
+	eventually lacks_a_pod
+	pods store 2
+	eventually reports 'ready *'
+	pods store 1
+	reports 'timeout TooFewReplicas: *1 of at least 2*'
+	k patch api store --type=merge -p '{"spec": {"replicas": 1}}'
+	eventually becomes_ready
+}
+
 test_2_a_deleted_service_is_not_missed() {
 	unseen_by api-svc 'Service "default/store"' k delete service store --wait=false
 	eventually becomes_ready
