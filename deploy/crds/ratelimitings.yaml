@@ -63,6 +63,7 @@ spec:
                   type: integer
                   format: int64
                   minimum: 1
+                  maximum: 2147483647
                   description: Length of a period, in timeUnit.
                 requestCount:
                   type: object
