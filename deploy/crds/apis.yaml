@@ -122,7 +122,6 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
-                  maximum: 2147483647
                   description: Gateway pods to start with and the least that the autoscaler keeps.
                 updateTimeStamp:
                   type: string
@@ -185,7 +184,6 @@ spec:
                       type: integer
                       description: The most pods, up to the administrator's maximum.
                       minimum: 1
-                      maximum: 2147483647
                     cpuPercent:
                       type: integer
                       description: Of the requested CPU. Replaces the metrics of the configuration.
@@ -240,7 +238,6 @@ spec:
                       type: integer
                       description: Pods that may be evicted at a time.
                       minimum: 1
-                      maximum: 2147483647
                 tlsSecretName:
                   type: string
                   description: A Secret of type kubernetes.io/tls with the certificate that callers see.

@@ -63,7 +63,6 @@ spec:
                   type: integer
                   format: int64
                   minimum: 1
-                  maximum: 2147483647
                   description: Length of a period, in timeUnit.
                 requestCount:
                   type: object

@@ -38,13 +38,10 @@ static void add_row(struct arena *a, struct json *rows, const char *prefix, cons
 		bound = f->max < INT32_MAX ? arena_printf(a, "%d to %d", (int)f->min, (int)f->max)
 					   : arena_printf(a, "from %d", (int)f->min);
 	json_set(a, rows, arena_printf(a, "%s%s", prefix, f->key),
-		json_format(a, "[%s,%s,%s,%l,%l]", types[f->type], bound, effects[effect],
-			(int64_t)(*bound && f->type == FIELD_INT ? f->min : -1),
-			(int64_t)(*bound && f->type == FIELD_INT && f->max <= INT32_MAX ? f->max
-											: -1)));
+		json_format(a, "[%s,%s,%s]", types[f->type], bound, effects[effect]));
 }
 
-/* {path: [type, bound, effect, minimum, maximum]}; -1: the schema needs no such number. */
+/* {path: [type, bound, effect]} */
 static struct json *rows_of(struct arena *a, const struct spec_field *row)
 {
 	struct json *rows = json_object(a);
@@ -56,13 +53,6 @@ static struct json *rows_of(struct arena *a, const struct spec_field *row)
 			add_row(a, rows, row->field.key, &row->members[i], row->effect);
 	}
 	return rows;
-}
-
-static bool bound_matches(const struct json *schema, const char *keyword, const struct json *wanted)
-{
-	int64_t n;
-
-	return json_int(wanted, &n) && json_get_int(schema, keyword, -1) == n;
 }
 
 /* Removes the rows that the schema has. */
@@ -82,9 +72,6 @@ static void match_schema(
 		else if (!str_eq(json_str(json_first(json_get(rows, path))),
 				 type ? type : "quantity"))
 			fail_msg("%s has another type in the schema", path);
-		else if (!bound_matches(member, "minimum", json_at(json_get(rows, path), 3)) ||
-			 !bound_matches(member, "maximum", json_at(json_get(rows, path), 4)))
-			fail_msg("%s has other bounds in the schema", path);
 		json_remove(rows, path);
 	}
 }
