@@ -123,8 +123,10 @@ static bool pod_is_serving(const struct world *w, const struct json *pod)
 }
 
 struct draining {
-	bool is_serving;       /* a deleted pod */
-	int64_t old_deleted_s; /* of the last such pod with another template; 0: there is none */
+	/* A deleted pod still answers. */
+	bool is_serving;
+	/* When the last serving pod of an older template was deleted; 0: there is none. */
+	int64_t old_deleted_s;
 };
 
 /* A pod of a lost node stays for ever, so none counts beyond its grace period. */
