@@ -40,6 +40,7 @@ ALL_LDFLAGS := -pie -Wl,-z,relro,-z,now,-z,noexecstack,--as-needed $(SANFLAGS)
 
 # What each layer may see; everything else is compiled without these include paths.
 pc = $(shell pkg-config --cflags $1 2>/dev/null | sed 's/-I/-isystem /g')
+pkg_of = $(PKG_$(subst $(space),/,$(wordlist 1,2,$(subst /, ,$(dir $1)))))
 PKG_lib/json    := $(call pc,libcjson)
 PKG_lib/base    := $(call pc,libcrypto)
 PKG_lib/yaml    := $(call pc,yaml-0.1)
@@ -60,7 +61,9 @@ SCHEMA_LDLIBS := $(if $(SAN),$(SCHEMA_SHARED),-l:libre2.a -l:libstdc++.a -static
 LDLIBS      := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcurl libcrypto libssl libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip lua5.4 expat zlib 2>/dev/null) -lm -lpthread
 CORE_LDLIBS := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcrypto libcjson yaml-0.1 lua5.4 expat zlib 2>/dev/null) -lm
 
-src     = $(filter-out %/main.c,$(wildcard $1/*.c))
+# A component's sources are in its folder and in the sub-folders of that.
+below   = $(if $(wildcard $1),$(sort $(shell find $(wildcard $1) -name '$2')))
+src     = $(filter-out %/main.c,$(call below,$1,*.c))
 obj     = $(patsubst %.c,$B/obj/%.o,$1)
 lib_obj := $(call obj,$(foreach l,$(LIBS),$(call src,lib/$l))) $B/gen/proto/wake.pb-c.o
 # The toolkit, the gateway's core and what they stand on: no network code is linked into them.
@@ -83,7 +86,7 @@ $B/libgateway.a: $(pure_obj)
 $B/obj/%.o: %.c | $B/gen/proto/wake.pb-c.h
 	@mkdir -p $(@D)
 	@echo "  CC   $<"
-	$(Q)$(COMPILE) $(ALL_CFLAGS) $(if $(filter tests/%,$<),,$(CONV)) $(PKG_$(patsubst %/,%,$(dir $<))) $(if $(filter tests/%,$<),$(TEST_CFLAGS)) -c $< -o $@
+	$(Q)$(COMPILE) $(ALL_CFLAGS) $(if $(filter tests/%,$<),,$(CONV)) $(call pkg_of,$<) $(if $(filter tests/%,$<),$(TEST_CFLAGS)) -c $< -o $@
 
 $B/gen/proto/%.pb-c.c $B/gen/proto/%.pb-c.h: proto/%.proto
 	@mkdir -p $(@D)
@@ -129,10 +132,10 @@ include gateway/nginx/module.mk
 # One program has all test files of a kind; each file runs in a process of its own (tests/runner.c).
 LINK_TEST := $(CC) $(ALL_LDFLAGS) $(if $(shell command -v mold),-fuse-ld=mold)
 TEST_CFLAGS := -Wno-conversion -Wno-missing-prototypes $(call pc,cmocka)
-UNIT        := $(wildcard tests/unit/*/*.c tests/unit/*/*/*.c)
+UNIT        := $(call below,tests/unit,*.c)
 GOLDEN      := tests/golden/golden.c
-INTEGRATION := $(wildcard tests/integration/*/*.c tests/integration/*/*/*.c)
-support_obj := $(call obj,$(wildcard tests/support/*.c))
+INTEGRATION := $(call below,tests/integration,*.c)
+support_obj := $(call obj,$(call src,tests/support))
 service_obj := $(call obj,$(foreach s,$(SERVICES) portal-svc apictl,$(call src,$s))) $(portal_obj)
 
 # What main is called in a test file; tests/runner.c calls it.

@@ -34,8 +34,8 @@ compiler='^(_GLOBAL_OFFSET_TABLE_|__stack_chk_fail|__(mem|str|v?snprintf)[a-z]*_
 foreign='^(protobuf_c_.*|apim__v1__.*)$'
 process_memory='^(malloc|calloc|free)$' # of the watcher's index, which lives as long as the process
 
-objects() { # FOLDER → its object files without main.o
-	find "$build/obj/$1" -maxdepth 1 -name '*.o' ! -name main.o 2>/dev/null | sort
+objects() { # FOLDER → the object files of its sources, without main.o
+	find "$1" -name '*.c' ! -name main.c | sed "s|.*|$build/obj/&|; s/c\$/o/" | sort
 }
 
 exports() { nm --defined-only --extern-only "$@" 2>/dev/null | awk 'NF == 3 { print $3 }'; }

@@ -3,7 +3,7 @@
 files = $(wildcard $(shell git ls-files -co --exclude-standard -- $1))
 SOURCES := $(or $(call files,'*.[ch]' '*.[ch]pp'),$(error git ls-files lists no sources))
 SCRIPTS := $(call files,'*.sh' .ci/run deploy/local/kubectl)
-HEADERS := $(wildcard lib/*/*.h *-svc/*.h watcher/*.h bus-access/*.h portal/*/*.h toolkit/*.h gateway/core/*.h gateway/hook/*.h gateway/schema/*.h apictl/*.h)
+HEADERS := $(call below,lib *-svc watcher bus-access portal toolkit gateway/core gateway/hook gateway/schema apictl,*.h)
 
 # clang-tidy, ruff and mypy check only files added since this commit: older files are not rewritten for them.
 ADDED_SINCE := 687bd54
@@ -43,7 +43,7 @@ $(SCRIPT_LOGS): $B/shellcheck/%.log: %
 # In tests the static analyzer does not see that a failed assertion ends the test.
 $(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy
 	@tools/check.sh $@ clang-tidy --quiet --header-filter='/($(subst $(space),|,$(ADDED_H)))$$' $(if $(filter tests/%,$*),--checks='-clang-analyzer-*') \
-		$*.c -- $(STD) -I. -I$B/gen $(PKG_$(patsubst %/,%,$(dir $*))) $(TEST_CFLAGS) $(NGINX_INC)
+		$*.c -- $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
 $B/ruff.log: $(ADDED_PY) | build/tools/linters
 	@tools/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
 $B/mypy.log: $(filter-out tests/%,$(ADDED_PY)) | build/tools/linters
