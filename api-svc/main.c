@@ -1,6 +1,6 @@
 /* api-svc: takes an API from its documents to a running gateway. */
-#include "api-svc/metrics.h"
 #include "api-svc/reconcile.h"
+#include "api-svc/status/metrics.h"
 #include "lib/svc/service.h"
 
 static const char *const env[] = { "TOOLKIT_IMAGE", "RUNTIME_IMAGE", "KANIKO_IMAGE", NULL };

@@ -12,7 +12,7 @@ shift
 # Files that exist to have an effect, and their one reason.
 effects=(
 	security-svc/observe.o  # random bytes, between gather and reconcile
-	api-svc/scrape.o        # HTTP to a gateway, for its metrics
+	api-svc/status/scrape.o # HTTP to a gateway, for its metrics
 	builder-svc/observe.o   # asks the registry between gather and reconcile
 	builder-svc/registry.o  # HTTP to the registry
 	builder-svc/ecr.o       # HTTP to Amazon, for a token

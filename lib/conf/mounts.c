@@ -43,8 +43,8 @@ static const struct json *read_list(struct conf_read *r, const char *key)
 }
 
 /* Paths that gateways, or the Jobs that build them, use themselves. A mount there or above hides
- * them, and Kubernetes refuses a pod with two mounts at one path. tests/unit/api-svc/test_mounts.c
- * holds the manifests against this list. */
+ * them, and Kubernetes refuses a pod with two mounts at one path.
+ * tests/unit/api-svc/pod/test_mounts.c holds the manifests against this list. */
 static const struct reserved {
 	const char *path;
 	bool in_builds_only; /* builds unpack the gateway's image: its paths are theirs, too */

@@ -1,0 +1,90 @@
+#include "api-svc/expose/reach.h"
+
+#include <string.h>
+
+#include "api-svc/expose/routes.h"
+#include "api-svc/inputs/inputs.h"
+#include "gateway/core/contract.h"
+#include "lib/api/policies.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static bool proxy_calls_http(const struct inputs *in, enum kind kind)
+{
+	if (kind == KIND_INGRESS)
+		return !routes_ingress_calls_https(in);
+	return kind == KIND_ROUTE ? str_eq(in->conf.route.port, "http") : !in->conf.istio.tls;
+}
+
+/* Ingress controllers have annotations such as "nginx.ingress.kubernetes.io/ssl-passthrough". */
+static bool proxy_ends_tls(const struct inputs *in, enum kind kind)
+{
+	if (kind == KIND_ROUTE)
+		return !str_eq(in->conf.route.termination, "passthrough");
+	if (kind == KIND_VIRTUAL_SERVICE)
+		return !in->conf.istio.tls;
+	json_foreach (annotation, in->conf.ingress.annotations)
+		if (strstr(json_key(annotation), "passthrough"))
+			return false;
+	return true;
+}
+
+static void document_check(struct inputs *in, enum kind kind, const struct contract_api *api)
+{
+	const bool calls_http = proxy_calls_http(in, kind);
+	const bool is_mutual = api->transport.client_cert == CLIENT_CERT_MANDATORY;
+	const char *proxy = kind_info(kind)->kind;
+	const char *place = arena_printf(in->arena, "base path %.200s/", api->base_path);
+
+	if (calls_http ? is_mutual || api->transport.only == TRANSPORT_HTTPS
+		       : api->transport.only == TRANSPORT_HTTP)
+		finding_add(&in->findings, FINDING_ADJUSTED, place,
+			"the %s calls the %s port, where this document is not served; change x-wso2-transports "
+			"and x-wso2-mutual-ssl, or ask the operator's administrator for the other port",
+			proxy, calls_http ? "http" : "https");
+	else if (is_mutual && proxy_ends_tls(in, kind))
+		finding_add(&in->findings, FINDING_ADJUSTED, place,
+			"the %s ends TLS, so no client certificate reaches the gateway; remove x-wso2-mutual-ssl, "
+			"or ask the operator's administrator to pass TLS through",
+			proxy);
+	else if (proxy_ends_tls(in, kind) &&
+		 !str_eq(routes_url_path(in->arena, api->base_path), api->base_path))
+		finding_add(&in->findings, FINDING_ADJUSTED, place,
+			"has characters that need percent-encoding, so the %s may not match it; choose another base path",
+			proxy);
+}
+
+static bool proxy_is_trusted(const struct inputs *in)
+{
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (str_eq(e->name, "GATEWAY_TRUSTED_PROXIES"))
+			return !str_eq(e->value, "0");
+	return routes_trusted_proxies(in) > 0;
+}
+
+static void limits_check(struct inputs *in, enum kind kind)
+{
+	for (enum policy_list list = 0; list < POLICY_LISTS && !proxy_is_trusted(in); list++)
+		vec_foreach (const struct policy *, limit, &in->policies->lists[list])
+			if (limit->address_first)
+				finding_add(&in->findings, FINDING_ADJUSTED,
+					arena_printf(in->arena, "RateLimiting \"%s\"", limit->name),
+					"its ipCondition sees the proxy's address for calls through the %s; ask the "
+					"operator's administrator to set trustedProxies in ConfigMap controller-config",
+					kind_info(kind)->kind);
+}
+
+void reach_check(struct inputs *in, const struct contract *c)
+{
+	struct vec routes = { 0 };
+
+	routes_wanted(in, &routes);
+	if (routes.n == 0)
+		return;
+	const enum kind kind = ((const struct route *)routes.at[0])->kind;
+
+	for (size_t i = 0; i < c->n_apis; i++)
+		document_check(in, kind, &c->apis[i]);
+	limits_check(in, kind);
+}

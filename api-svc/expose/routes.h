@@ -1,0 +1,55 @@
+/* The objects that bring requests from outside to a gateway: Ingress, Routes, VirtualService. Pure
+ * builders: equal input, equal manifest. */
+#ifndef API_SVC_EXPOSE_ROUTES_H
+#define API_SVC_EXPOSE_ROUTES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "lib/api/kind.h"
+#include "lib/base/vec.h"
+
+struct arena;
+struct inputs;
+struct json;
+
+struct route {
+	enum kind kind;
+	const char *name;
+	const char *host;
+	const char *const *paths; /* base paths, "/" for the root; "" alone: all of the host */
+	size_t n_paths;
+	const struct json *body; /* the manifest */
+};
+
+/* The configuration or the API asks for such objects, whatever its documents say. */
+bool routes_are_wanted(const struct inputs *in);
+bool routes_want_ingress(const struct inputs *in);
+
+/* The gateway has a port without TLS. With httpsOnly it has one only inside the cluster, for a
+ * proxy that is configured to call it. */
+bool routes_allow_http(const struct inputs *in);
+
+/* The API has an Ingress, whose backend is the gateway's https port. */
+bool routes_ingress_calls_https(const struct inputs *in);
+
+/* Key trustedProxies, or the default of the operator's mode. */
+int64_t routes_trusted_proxies(const struct inputs *in);
+
+/* A base path as it stands in a URL. */
+char *routes_url_path(struct arena *a, const char *base_path);
+
+/* Adds struct route *; none as long as a base path is not known. */
+void routes_wanted(const struct inputs *in, struct vec *ret);
+
+/* The route with one more base path. An OpenShift Route has only one, and stays as it is. */
+struct route routes_extend(const struct inputs *in, const struct route *r, const char *path);
+
+/* Host and paths of an existing Ingress, Route or VirtualService. */
+struct route routes_read(struct arena *a, const struct json *object);
+
+/* The host that the configuration gives to all APIs. */
+const char *routes_common_host(const struct inputs *in, enum kind kind);
+
+#endif

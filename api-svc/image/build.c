@@ -1,0 +1,408 @@
+#include "api-svc/image/build.h"
+
+#include "api-svc/expose/reach.h"
+#include "api-svc/image/dockerfile.h"
+#include "api-svc/inputs/definitions.h"
+#include "api-svc/inputs/diagnostics.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/target_endpoints.h"
+#include "api-svc/inputs/variables.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/mounts.h"
+#include "api-svc/rollout/rollout.h"
+#include "gateway/core/contract.h"
+#include "lib/api/build.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/deployment.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "toolkit/bundle.h"
+#include "toolkit/conf.h"
+
+enum {
+	QUEUED_S = 60,		/* the end of another build usually comes first */
+	MAX_STAGE = 200 * 1024, /* all annotations of a pod may have 256 KiB */
+};
+
+/* As the last pass left it. */
+static const struct json *built_before(const struct world *w)
+{
+	const struct json *c = status_condition(w->root, COND_BUILT);
+
+	return str_eq(json_get_str(c, "status"), "True") ? c : NULL;
+}
+
+void build_need(const struct inputs *in, struct needs *n)
+{
+	const struct world *w = in->world;
+	const char *name = names_dockerfile(w->arena, w->root_ref.name);
+	struct child c;
+
+	if (world_child(w, KIND_CONFIG_MAP, name, &c))
+		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, name);
+}
+
+bool build_may_have_image(const struct inputs *in)
+{
+	const struct json *map = world_get(
+		in->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(in->arena, in->name));
+	struct build_result result;
+
+	return in->api.image || json_path(in->world->root, "status", "image", NULL) ||
+	       in->api.rollback_to ||
+	       (build_result_read(in->arena, map, &result) && result.state == BUILD_READY);
+}
+
+static struct contract_words words(struct arena *a, const struct vec *from)
+{
+	struct contract_words to = { arena_alloc(a, (from->n + 1) * sizeof(*to.at)), 0 };
+
+	vec_foreach (const char *, word, from)
+		to.at[to.n++] = word;
+	return to;
+}
+
+static const struct contract_assertion *backend_jwt(const struct inputs *in)
+{
+	struct contract_assertion *s = arena_alloc(in->arena, sizeof(*s));
+
+	if (!in->conf.backend_jwt)
+		return NULL;
+	*s = (struct contract_assertion){
+		.issuer = in->conf.backend_jwt_issuer,
+		.audience = words(in->arena, &in->conf.backend_jwt_audience),
+		.dialect = in->conf.backend_jwt_dialect,
+		.restricted = words(in->arena, &in->conf.backend_jwt_restricted),
+		.lifetime_s = (uint32_t)(in->conf.backend_jwt_ms / 1000),
+	};
+	return s;
+}
+
+static struct toolkit_inputs compile_inputs(const struct inputs *in)
+{
+	struct toolkit_settings s = toolkit_settings_default();
+
+	s.default_security = DEFAULT_SECURITY;
+	s.jwt_header = in->conf.jwt_header;
+	s.verify_hostname = in->conf.verify_hostname;
+	s.limit_headers = in->conf.limit_headers;
+	s.hook_ms = (uint32_t)in->conf.hook_ms;
+	s.hook_kilobytes = (uint32_t)in->conf.hook_kilobytes;
+	s.validate_requests = in->conf.validate_requests;
+	s.validate_responses = in->conf.validate_responses;
+	s.token_cache_entries = in->conf.token_cache ? (uint32_t)in->conf.token_cache_entries : 0;
+	s.token_cache_s = (in->conf.token_cache_ms + 999) / 1000;
+	s.http_port = (uint16_t)in->conf.http_port;
+	s.https_port = (uint16_t)in->conf.https_port;
+	if (targets_have_port(in, s.token_port))
+		s.token_port = 0; /* backends in the pod were there first */
+	return (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
+		in->n_securities, in->endpoints, in->n_endpoints, in->policies, s, in->certificates,
+		in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in) };
+}
+
+static const char *version(const struct inputs *in)
+{
+	return in->scan.n_documents > 0 ? in->scan.documents[0].version : NULL;
+}
+
+/* Everything that shapes the image, and nothing that does not. */
+static char *input_hash(struct arena *a, const struct build *b)
+{
+	char *text = arena_printf(a, "%s\n%s", b->documents_sha256, b->dockerfile);
+
+	return sha256_hex(a, text, strlen(text));
+}
+
+static bool bundle_and_stage_make(
+	struct inputs *in, const struct toolkit_inputs *inputs, struct build *ret)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct err err;
+	const char *bundle = bundle_text(scratch, inputs, &err);
+
+	if (!bundle) {
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
+			"%s; divide the operations among several APIs", err.msg);
+		return false;
+	}
+	ret->documents_sha256 = sha256_hex(in->arena, bundle, strlen(bundle));
+	ret->stage = arena_dup(in->arena, stage_text(scratch, inputs));
+	if (strlen(ret->stage) <= MAX_STAGE)
+		return true;
+	inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_FIELD,
+		"the API's certificates, issuers and limits take %zu kB when packed, the limit is %d kB; "
+		"remove certificates from spec.definition.endpointCertificates, or mount them at /etc/gateway/trust",
+		strlen(ret->stage) / 1024, MAX_STAGE / 1024);
+	return false;
+}
+
+/* Any other spec.image may be of an earlier release, and need not fit the documents. */
+static bool image_has_these_documents(const struct inputs *in, const struct build *b)
+{
+	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
+
+	return str_ends(name, arena_printf(in->arena, "-%.12s", b->input_hash));
+}
+
+void build_compile(struct inputs *in, struct build *ret)
+{
+	const struct toolkit_inputs inputs = compile_inputs(in);
+	const struct conf_registry *r = &in->conf.registry;
+	const struct contract *c;
+
+	if (!bundle_and_stage_make(in, &inputs, ret))
+		return;
+	ret->dockerfile = dockerfile_text(in, ret->documents_sha256);
+	ret->input_hash = input_hash(in->arena, ret);
+	if (in->api.image && !image_has_these_documents(in, ret))
+		return;
+	c = toolkit_compile(in->arena, &inputs, &in->diagnostics);
+	if (!c) {
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s",
+			diagnostics_errors(in->arena, &in->diagnostics));
+		return;
+	}
+	in->compiled = true;
+	if (!variables_check(in, c))
+		return;
+	reach_check(in, c);
+	ret->contract = c;
+	if (r->type != REGISTRY_NONE && r->repository)
+		ret->image = conf_image(in->arena, r, in->world->root_ref,
+			api_tag_base(in->arena, &in->api, version(in)), ret->input_hash);
+}
+
+/* ---- the inputs of a build ---- */
+
+static void apply_definitions(
+	struct plan *p, const struct inputs *in, struct build_request *request)
+{
+	for (size_t i = 0; i < in->n_documents; i++) {
+		const char *entry;
+		struct json *copy = definitions_copy(in, i, &entry);
+
+		vec_add(p->arena, &request->definitions, arena_dup(p->arena, ref_of(copy).name));
+		vec_add(p->arena, &request->entries, arena_dup(p->arena, entry));
+		plan_apply(p, copy, 0);
+	}
+}
+
+static void apply_conf(struct plan *p, const struct inputs *in)
+{
+	struct toolkit_inputs inputs = compile_inputs(in);
+	const char *text = json_pretty(p->arena, toolkit_conf_json(p->arena, &inputs));
+
+	plan_apply(p,
+		json_format(p->arena,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
+			"'data':{'" GATEWAY_CONF_KEY "':%s}}",
+			names_gateway_conf(p->arena, in->name),
+			base64_encode(p->arena, text, strlen(text))),
+		0);
+}
+
+/* The registry may have pruned the image that runs: builder-svc asks it. */
+static const char *unpulled_digest(const struct inputs *in)
+{
+	const struct failure f = deployment_failure(in->world);
+
+	if (!str_eq(f.reason, REASON_IMAGE_PULL_FAILED) ||
+		!str_eq(f.container, names_gateway_container(in->arena, in->name)))
+		return NULL;
+	return json_str(json_path(in->world->root, "status", "image", "digest", NULL));
+}
+
+static void fill_request(
+	struct plan *p, const struct inputs *in, const struct build *b, struct build_request *ret)
+{
+	*ret = (struct build_request){
+		.input_hash = b->input_hash,
+		.documents_sha256 = b->documents_sha256,
+		.image = b->image,
+		.generation = meta_generation(p->world->root),
+		.override = in->api.override,
+		.attempt = in->api.update_timestamp,
+		.mounts = mounts_of_build(in),
+		.unpulled = unpulled_digest(in),
+	};
+}
+
+static void apply_request(struct plan *p, const struct inputs *in, const struct build *b,
+	const struct build_request *request)
+{
+	struct json *map = json_format(p->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':{}},"
+		"'data':{'Dockerfile':%s}}",
+		names_dockerfile(p->arena, in->name), b->dockerfile);
+	struct json *annotations =
+		json_sub(p->arena, json_sub(p->arena, map, "metadata"), "annotations");
+
+	json_set_str(
+		p->arena, annotations, ANNOTATION_BUILD, build_request_text(p->arena, request));
+	json_set_str(p->arena, annotations, ANNOTATION_TRACE, p->traceparent);
+	plan_apply(p, map, 0);
+}
+
+/* ---- what became of it ---- */
+
+/* status.image, or an entry of status.history. */
+static struct image image_of(const struct json *i)
+{
+	return (struct image){ json_get_str(i, "ref"), json_get_str(i, "digest"),
+		json_get_str(i, "inputHash") };
+}
+
+static void built_by_result(struct plan *p, const struct build_result *r)
+{
+	switch (r->state) {
+	case BUILD_READY:
+		if (str_eq(r->source, "registry"))
+			plan_condition(p, COND_BUILT, "True", REASON_IMAGE_EXISTS,
+				"the registry has the image for this content");
+		else
+			plan_condition(p, COND_BUILT, "True", REASON_BUILD_SUCCEEDED,
+				"the image for this content was built and pushed");
+		return;
+	case BUILD_QUEUED:
+		plan_condition(p, COND_BUILT, "Unknown", REASON_BUILD_PENDING, "%s",
+			r->message ? r->message : "waiting for other builds to finish");
+		return;
+	case BUILD_WAITING:
+	case BUILD_FAILED:
+		p->retrying = true;
+		plan_condition(p, COND_BUILT, "False", r->reason ? r->reason : REASON_BUILD_FAILED,
+			"%s", r->message ? r->message : "");
+		return;
+	}
+}
+
+static void build_one(
+	struct plan *p, const struct inputs *in, const struct build *b, struct image *image)
+{
+	const char *note = names_dockerfile(p->arena, in->name);
+	const struct json *map = world_get(p->world, KIND_CONFIG_MAP, in->ns, note);
+	struct build_request request;
+	struct build_result result;
+
+	fill_request(p, in, b, &request);
+	apply_definitions(p, in, &request);
+	apply_conf(p, in);
+	apply_request(p, in, b, &request);
+	if (build_result_read(p->arena, map, &result) &&
+		build_answers(p->arena, &result, &request)) {
+		built_by_result(p, &result);
+		if (result.state == BUILD_READY)
+			*image = (struct image){ result.image ? result.image : b->image,
+				result.digest, b->input_hash };
+		return;
+	}
+	plan_condition(p, COND_BUILT, "Unknown", REASON_BUILD_PENDING,
+		"waiting for the build of image %s", b->image);
+}
+
+/* What was built once stays built, whatever happened to the note about it since. */
+static bool already_running(
+	const struct inputs *in, const struct build *b, const struct image *image)
+{
+	return image->digest && str_eq(image->input_hash, b->input_hash) &&
+	       str_eq(image->ref, b->image) && !unpulled_digest(in) && !in->api.override &&
+	       str_empty(in->api.update_timestamp);
+}
+
+/* What Built says when no note tells of the build: as before, if it said so before. */
+static void still_built(struct plan *p)
+{
+	const struct json *before = built_before(p->world);
+
+	plan_condition(p, COND_BUILT, "True",
+		before ? json_get_str(before, "reason") : REASON_IMAGE_EXISTS, "%s",
+		before ? json_get_str(before, "message") : "the image for this content is in use");
+}
+
+void build_decide(struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image)
+{
+	struct image image = image_of(json_path(p->world->root, "status", "image", NULL));
+	bool built;
+
+	if (in->api.image) {
+		*ret_image = (struct image){ in->api.image, NULL, NULL };
+		plan_condition(p, COND_BUILT, "True", REASON_IMAGE_PROVIDED,
+			"spec.image is used, nothing is built");
+		return;
+	}
+	if (in->rollback) {
+		*ret_image = image_of(in->rollback);
+		plan_condition(p, COND_BUILT, "True", REASON_IMAGE_PROVIDED,
+			"spec.rollbackTo is used, nothing is built");
+		return;
+	}
+	if (!b->image) {
+		plan_condition(p, COND_BUILT, "False", REASON_REGISTRY_NOT_CONFIGURED,
+			"no registry is configured; set dockerRegistry in ConfigMap controller-config, namespace %s",
+			p->world->system_ns);
+		return;
+	}
+	build_one(p, in, b, &image);
+	if (already_running(in, b, &image) &&
+		!str_eq(plan_condition_get(p, COND_BUILT)->status, "True"))
+		still_built(p);
+	built = str_eq(plan_condition_get(p, COND_BUILT)->status, "True");
+	if (built)
+		*ret_image = image;
+}
+
+void build_record(struct plan *p, const struct inputs *in, const struct image *image)
+{
+	struct json *status =
+		json_dup(p->arena, json_path(p->world->root, "status", "image", NULL));
+
+	if (image->ref)
+		status = json_prune(json_format(p->arena, "{'ref':%s,'digest':%s,'inputHash':%s}",
+			image->ref, image->digest, image->input_hash));
+	if (image->ref && (image->digest || in->compiled)) {
+		json_set_str(p->arena, status, "title", in->scan.documents[0].title);
+		json_set_str(p->arena, status, "version", version(in));
+		json_set_str(p->arena, status, "builtBy",
+			in->rollback ? json_get_str(in->rollback, "builtBy") : BUILT_BY);
+	}
+	json_set(p->arena, p->status, "image", status);
+}
+
+/* builder-svc has no status in which it could ask for a requeue. A build that an edit has left
+ * behind must end, too. */
+void build_follow(struct plan *p, const struct inputs *in)
+{
+	const struct json *map =
+		world_get(p->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(p->arena, in->name));
+	const struct condition *built = plan_condition_get(p, COND_BUILT);
+	struct build_result result = { .state = BUILD_READY };
+	struct build_request request = { 0 };
+	const bool noted = build_result_read(p->arena, map, &result);
+	const bool is_open = result.state != BUILD_READY ||
+			     (build_request_read(p->arena, map, &request) &&
+				     !(noted && build_answers(p->arena, &result, &request)));
+
+	if (rollout_pulls_like_a_build(in) &&
+		!str_eq(json_get_str(status_condition(p->world->root, COND_PROGRAMMED), "status"),
+			"True"))
+		plan_wake(p, "build.request", "spec.image may need the pull password");
+	if (!is_open && noted && in->conf.build_namespace &&
+		!str_eq(result.build_namespace, in->conf.build_namespace)) {
+		plan_wake(p, "build.request", "the namespace may still have the push password");
+		plan_revisit(p, QUEUED_S);
+	}
+	if (!is_open &&
+		!(request.unpulled && str_eq(request.unpulled, result.digest) &&
+			unpulled_digest(in)) &&
+		!str_eq(built->reason, REASON_BUILD_PENDING))
+		return;
+	plan_wake(p, "build.request", "the image is not built yet");
+	plan_revisit(p, result.since > 0 ? QUEUED_S : PLAN_POLL_S);
+}

@@ -1,0 +1,47 @@
+/* From documents to an image: what is to be built, and what became of it.
+ *
+ * The documents are compiled here too, so that a mistake is a condition and never reaches a pod.
+ * The hash of their bundle decides whether there is anything to build (ADR 6).
+ */
+#ifndef API_SVC_IMAGE_BUILD_H
+#define API_SVC_IMAGE_BUILD_H
+
+#include <stdbool.h>
+
+struct contract;
+struct image;
+struct inputs;
+struct needs;
+struct plan;
+struct problem;
+
+struct build {
+	const struct contract *contract; /* NULL: nothing was compiled */
+	const char *documents_sha256;
+	const char *stage; /* see toolkit/bundle.h */
+	const char *dockerfile;
+	const char *input_hash;
+	const char *image; /* full name with tag; NULL: no registry is configured */
+};
+
+/* The note on <api>-dockerfile, once there is one. */
+void build_need(const struct inputs *in, struct needs *n);
+
+/* False: build_decide will not yield an image. */
+bool build_may_have_image(const struct inputs *in);
+
+/* Reports what is wrong as problems of the inputs. */
+void build_compile(struct inputs *in, struct build *ret);
+
+/* Conditions Built and PoliciesResolved, and the inputs of a build if one is needed. *ret_image is
+ * what to run: NULL ref as long as there is nothing. */
+void build_decide(
+	struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image);
+
+/* Sets status.image. Without an image it stays as it was. */
+void build_record(struct plan *p, const struct inputs *in, const struct image *image);
+
+/* Requests the build again until builder-svc has answered with an image. */
+void build_follow(struct plan *p, const struct inputs *in);
+
+#endif

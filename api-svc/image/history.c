@@ -1,0 +1,143 @@
+#include "api-svc/image/history.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/definitions.h"
+#include "api-svc/inputs/inputs.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	KEPT = 10,
+	HASH_DIGITS = 16,
+};
+
+/* The entry that spec.image names. Another API's image does not match, even with an equal digest.
+ */
+static const struct json *entry_of_image(const struct inputs *in)
+{
+	const char *at = strchr(in->api.image, '@');
+	const struct json *entry = at ? api_history_find(in->world->root, at + 1) : NULL;
+	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
+	const char *ref = json_get_str(entry, "ref");
+
+	return ref && (str_eq(ref, name) || str_starts(ref, arena_printf(in->arena, "%s:", name)))
+		       ? entry
+		       : NULL;
+}
+
+/* A former image needs the Securities and backends that its own documents name. */
+void history_read(struct inputs *in)
+{
+	in->rollback = in->api.image ? entry_of_image(in)
+				     : api_history_find(in->world->root, in->api.rollback_to);
+	vec_foreach (char *, map, &in->api.definitions)
+		vec_add(in->arena, &in->sources, map);
+	vec_foreach (char *, map, &in->api.hooks)
+		vec_add(in->arena, &in->sources, map);
+	if (in->rollback) {
+		in->api.definitions = json_texts(in->arena, json_get(in->rollback, "documents"));
+	} else if (in->api.rollback_to && !in->api.image) {
+		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.rollbackTo",
+			"\"%.80s\" does not match exactly one digest in status.history: correct it, or run apictl rollback %s -n %s --end",
+			in->api.rollback_to, in->name, in->ns);
+	}
+}
+
+void history_need(const struct inputs *in, struct needs *n)
+{
+	if (!in->rollback)
+		return;
+	vec_foreach (const char *, map, &in->sources)
+		need_input(n, KIND_CONFIG_MAP, in->ns, map);
+}
+
+static const char *sources_hash(const struct inputs *in)
+{
+	struct json *hashes = json_array(in->arena);
+
+	vec_foreach (const char *, name, &in->sources) {
+		const struct json *map = world_get(in->world, KIND_CONFIG_MAP, in->ns, name);
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		json_add_str(in->arena, hashes,
+			json_sha256(a, json_format(a, "[%j,%j]", json_get(map, "data"),
+					       json_get(map, "binaryData"))));
+	}
+	return arena_dupn(in->arena, json_sha256(in->arena, hashes), HASH_DIGITS);
+}
+
+/* What ends the rollback, to follow "until you". */
+static const char *rollback_end(const struct inputs *in)
+{
+	return in->api.image ? "remove spec.image"
+			     : arena_printf(in->arena, "run apictl rollback %s -n %s --end",
+				       in->name, in->ns);
+}
+
+bool history_holds_edits(const struct inputs *in)
+{
+	return in->rollback && !str_eq(json_get_str(in->rollback, "sourcesHash"), sources_hash(in));
+}
+
+/* A quota of ConfigMaps must not stop an API for the sake of its history. */
+static struct json *save_documents(struct plan *p, const struct inputs *in, const char *digest)
+{
+	const char *colon = strchr(digest, ':');
+	struct json *names = json_array(p->arena);
+
+	for (size_t i = 0; i < in->n_documents; i++) {
+		const char *name = arena_printf(p->arena, "%s-history-%.12s-%zu", in->name,
+			colon ? colon + 1 : digest, i + 1);
+
+		plan_apply(p, definitions_packed(in, i, name), PLAN_CREATE | PLAN_OPTIONAL);
+		json_add_str(p->arena, names, name);
+	}
+	return names;
+}
+
+static void delete_documents(struct plan *p, const struct inputs *in, const struct json *entry)
+{
+	json_foreach (name, json_get(entry, "documents"))
+		plan_delete(p, (struct ref){ KIND_CONFIG_MAP, in->ns, json_str(name) }, NULL);
+}
+
+void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	struct arena *a = p->arena;
+	const struct json *before = json_path(p->world->root, "status", "history", NULL);
+	struct json *newest = json_dup(a, json_get(p->status, "image"));
+	const char *digest = json_get_str(newest, "digest");
+	struct json *history = json_array(a);
+
+	json_set(a, p->status, "history", json_dup(a, before));
+	if (in->rollback)
+		plan_condition(p, COND_ROLLED_BACK, "True", COND_ROLLED_BACK,
+			"rolled back to the image of %s; edits of documents and hooks wait until you %s",
+			json_get_str(in->rollback, "time"), rollback_end(in));
+	if (in->rollback || !rolled_out || !digest)
+		return;
+	/* An edit of descriptions changes the sources, but not the image. */
+	if (str_eq(digest, json_get_str(json_first(before), "digest"))) {
+		newest = json_dup(a, json_first(before));
+	} else {
+		json_set_str(a, newest, "time", clock_rfc3339(a, p->world->now_s * 1000));
+		json_set(a, newest, "documents", save_documents(p, in, digest));
+	}
+	json_set_str(a, newest, "sourcesHash", sources_hash(in));
+	json_add(history, newest);
+	json_foreach (entry, before) {
+		if (str_eq(digest, json_get_str(entry, "digest")))
+			continue;
+		if (json_len(history) < KEPT)
+			json_add(history, json_dup(a, entry));
+		else
+			delete_documents(p, in, entry);
+	}
+	json_set(a, p->status, "history", history);
+}

@@ -1,0 +1,21 @@
+/* status.history and spec.rollbackTo. A rollback reads the documents that were saved with the
+ * image, so that routes, sidecars and credentials fit it. */
+#ifndef API_SVC_IMAGE_HISTORY_H
+#define API_SVC_IMAGE_HISTORY_H
+
+#include <stdbool.h>
+
+struct inputs;
+struct needs;
+struct plan;
+
+void history_read(struct inputs *in);
+void history_need(const struct inputs *in, struct needs *n);
+
+/* There is a rollback, and the API's documents or hooks are not those of its image. */
+bool history_holds_edits(const struct inputs *in);
+
+/* Call after status.image is set. */
+void history_record(struct plan *p, const struct inputs *in, bool rolled_out);
+
+#endif

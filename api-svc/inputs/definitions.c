@@ -1,0 +1,184 @@
+#include "api-svc/inputs/definitions.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/diagnostics.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/gzip.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+#define PACKED_ENTRY "openapi.gz"
+
+enum {
+	MAX_READABLE = 256 * 1024,     /* the copy of a larger document is packed */
+	MAX_MEMORY = 64 * 1024 * 1024, /* beyond it no further document is parsed */
+};
+
+struct parsed {
+	struct toolkit_document *documents;
+	struct toolkit_scan scan;
+	const char *error; /* NULL: they were scanned */
+};
+
+static void ambiguous(struct inputs *in, const char *map, size_t entries)
+{
+	if (entries == 0)
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
+			"ConfigMap \"%s\" has no entry, expected one that holds the OpenAPI document",
+			map);
+	else if (entries == 1)
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
+			"ConfigMap \"%s\": its entry is not valid base64", map);
+	else
+		inputs_problem(in, PROBLEM_INVALID, REASON_AMBIGUOUS_DEFINITION,
+			"ConfigMap \"%s\" has %zu entries, expected one; give each document a ConfigMap of its own "
+			"and list them in spec.definition.swaggerConfigmapNames",
+			map, entries);
+}
+
+static void find_document(struct inputs *in, const char *map)
+{
+	const struct object *o = world_find(in->world, KIND_CONFIG_MAP, in->ns, map);
+	struct definition d = { .config_map = map };
+	size_t entries = 0;
+
+	if (!o)
+		return;
+	if (!o->json)
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_DEFINITION_NOT_FOUND,
+			"ConfigMap \"%s\" not found in namespace \"%s\"; create it with the OpenAPI document as its "
+			"only entry, or correct spec.definition",
+			map, in->ns);
+	else if (data_only_entry(in->arena, o->json, &d.key, &d.bytes, &d.n, &entries))
+		in->definitions[in->n_documents++] = d;
+	else
+		ambiguous(in, map, entries);
+}
+
+static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
+{
+	struct parsed *ret = arena_alloc(a, sizeof(*ret));
+	size_t n = 0;
+
+	ret->documents = arena_alloc(a, in->n_documents * sizeof(*ret->documents));
+	for (size_t before = arena_used(a); n < in->n_documents; n++) {
+		const struct definition *from = &in->definitions[n];
+		struct toolkit_document *d = &ret->documents[n];
+		struct err err;
+
+		*d = (struct toolkit_document){ .name = arena_dup(a, from->config_map),
+			.text = arena_dupn(a, from->bytes, from->n),
+			.n = from->n };
+		if (arena_used(a) - before > MAX_MEMORY)
+			err_set(&err, ERR_LIMIT,
+				"the documents are too large for one gateway: split them among several APIs");
+		else if (toolkit_parse(a, d, &err) || d->n <= MAX_READABLE)
+			continue; /* the scan parses a small broken one again, for its diagnostics
+				   */
+		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", d->name, err.msg);
+		return ret;
+	}
+	toolkit_scan(a, ret->documents, n, &ret->scan);
+	return ret;
+}
+
+static void scan_documents(struct inputs *in)
+{
+	struct context own = { .arena = in->arena };
+	struct context *context = in->world->context ? in->world->context : &own;
+	const struct parsed *parsed;
+
+	if (!context->data)
+		context->data = parse_documents(context->arena, in);
+	parsed = context->data;
+	in->documents = parsed->documents;
+	in->scan = parsed->scan;
+	in->scanned = !parsed->error;
+	if (parsed->error)
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s", parsed->error);
+	else if (in->scan.diagnostics.errors > 0)
+		inputs_problem(in, PROBLEM_INVALID,
+			in->scan.has_interceptors ? REASON_INTERCEPTOR : REASON_INVALID_DEFINITION,
+			"%s", diagnostics_errors(in->arena, &in->scan.diagnostics));
+}
+
+void definitions_read(struct inputs *in)
+{
+	const size_t n = in->api.definitions.n;
+
+	in->definitions = arena_alloc(in->arena, (n + 1) * sizeof(*in->definitions));
+	vec_foreach (const char *, map, &in->api.definitions)
+		find_document(in, map);
+	if (n > 0 && in->n_documents == n)
+		scan_documents(in);
+	in->mode = api_effective_mode(&in->api,
+		in->scan.n_documents == 1 ? in->scan.documents[0].mode : NULL, &in->findings);
+}
+
+static bool copy_is_recorded(const struct inputs *in, const char *name)
+{
+	struct child c;
+
+	return world_child(in->world, KIND_CONFIG_MAP, name, &c);
+}
+
+void definitions_need(const struct inputs *in, struct needs *n)
+{
+	vec_foreach (const char *, map, &in->api.definitions) {
+		const char *usual = names_processed(in->arena, in->name, map);
+		const char *spare = names_processed_long(in->arena, in->name, map);
+
+		need_input(n, KIND_CONFIG_MAP, in->ns, map);
+		if (!in->api.image && !in->rollback && !str_eq(usual, spare) &&
+			!copy_is_recorded(in, usual) && !copy_is_recorded(in, spare))
+			need_child(n, KIND_CONFIG_MAP, in->ns, usual);
+	}
+}
+
+const char *definitions_copy_name(const struct inputs *in, const char *config_map)
+{
+	const char *usual = names_processed(in->arena, in->name, config_map);
+	const char *spare = names_processed_long(in->arena, in->name, config_map);
+	const char *owner = json_get_str(
+		meta_controller(world_get(in->world, KIND_CONFIG_MAP, in->ns, usual)), "name");
+
+	return copy_is_recorded(in, spare) || (owner && !str_eq(owner, in->name)) ? spare : usual;
+}
+
+struct json *definitions_packed(const struct inputs *in, size_t i, const char *name)
+{
+	struct definition d = in->definitions[i];
+
+	if (!gzip_is_packed(d.bytes, d.n))
+		d.bytes = gzip_pack(in->arena, d.bytes, d.n, &d.n);
+	return json_format(in->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s},'binaryData':{'" PACKED_ENTRY
+		"':%s}}",
+		name, base64_encode(in->arena, d.bytes, d.n));
+}
+
+struct json *definitions_copy(const struct inputs *in, size_t i, const char **ret_entry)
+{
+	const struct definition *d = &in->definitions[i];
+	const char *name = definitions_copy_name(in, d->config_map);
+
+	if (d->n > MAX_READABLE || !utf8_ok(d->bytes, d->n) || memchr(d->bytes, '\0', d->n)) {
+		*ret_entry = PACKED_ENTRY;
+		return definitions_packed(in, i, name);
+	}
+	/* The toolkit finds documents by their extension. */
+	*ret_entry =
+		str_ends(d->key, ".yaml") || str_ends(d->key, ".yml") || str_ends(d->key, ".json")
+			? d->key
+			: "openapi.json";
+	return json_format(in->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s},'data':{%s:%s}}",
+		name, *ret_entry, arena_dupn(in->arena, d->bytes, d->n));
+}

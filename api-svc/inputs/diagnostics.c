@@ -1,0 +1,106 @@
+#include "api-svc/inputs/diagnostics.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "toolkit/toolkit.h"
+
+enum {
+	MESSAGE_MAX = 1000
+};
+
+/* `ConfigMap "store-swagger", line 12, paths./products.get: what is wrong` */
+static char *error_text(struct arena *a, const struct toolkit_diagnostic *d)
+{
+	struct str s;
+
+	str_init(&s, a, MESSAGE_MAX);
+	if (!str_empty(d->document))
+		str_addf(&s, "ConfigMap \"%s\", ", d->document);
+	if (d->line > 0)
+		str_addf(&s, "line %zu, ", d->line);
+	if (!str_empty(d->path))
+		str_addf(&s, "%s, ", d->path);
+	if (s.len > 0)
+		str_cut(&s, s.len - 2);
+	str_addf(&s, "%s%s", s.len > 0 ? ": " : "", d->message);
+	return s.ptr;
+}
+
+/* What may let in callers whom the author meant to keep out, or gives a password away. It comes
+ * first: the text has a limit. */
+static bool is_grave(const struct toolkit_diagnostic *d)
+{
+	static const char *const codes[] = { "UnknownExtension", "ExtensionIgnored",
+		"PasswordInDocument", "SecurityNotUsable" };
+
+	for (size_t i = 0; i < ARRAY_LEN(codes); i++)
+		if (str_eq(d->code, codes[i]))
+			return true;
+	return false;
+}
+
+/* Condition PoliciesResolved has the missing tiers. */
+static bool is_told_elsewhere(const struct toolkit_diagnostic *d)
+{
+	return d->severity == TOOLKIT_WARNING && str_eq(d->code, "PolicyNotFound");
+}
+
+static struct vec ordered(
+	struct arena *a, const struct toolkit_diagnostics *d, enum toolkit_severity severity)
+{
+	struct vec ret = { 0 };
+
+	for (int grave = 1; grave >= 0; grave--)
+		vec_foreach (struct toolkit_diagnostic *, x, &d->list)
+			if (x->severity == severity && is_grave(x) == grave &&
+				!is_told_elsewhere(x))
+				vec_add(a, &ret, x);
+	return ret;
+}
+
+static char *joined(struct arena *a, const struct vec *list, size_t not_kept)
+{
+	size_t left = list->n + not_kept;
+	struct str s;
+
+	str_init(&s, a, 4 * (size_t)MESSAGE_MAX);
+	vec_foreach (const struct toolkit_diagnostic *, x, list) {
+		const char *text = error_text(a, x);
+
+		if (s.len > 0 && s.len + strlen(text) > MESSAGE_MAX)
+			break;
+		str_addf(&s, "%s%s", s.len ? "; " : "", text);
+		left--;
+	}
+	if (left > 0)
+		str_addf(&s, "; and %zu more", left);
+	return s.ptr;
+}
+
+/* Of diagnostics the first TOOLKIT_MAX_DIAGNOSTICS are kept, and all are counted. */
+static size_t not_kept(const struct toolkit_diagnostics *d, enum toolkit_severity severity)
+{
+	size_t n = severity == TOOLKIT_ERROR ? d->errors : d->warnings;
+
+	vec_foreach (const struct toolkit_diagnostic *, x, &d->list)
+		n -= x->severity == severity;
+	return n;
+}
+
+char *diagnostics_errors(struct arena *a, const struct toolkit_diagnostics *d)
+{
+	struct vec errors = ordered(a, d, TOOLKIT_ERROR);
+
+	return joined(a, &errors, not_kept(d, TOOLKIT_ERROR));
+}
+
+char *diagnostics_warnings(
+	struct arena *a, const struct toolkit_diagnostics *d, const char **ret_code)
+{
+	struct vec warnings = ordered(a, d, TOOLKIT_WARNING);
+
+	*ret_code = warnings.n > 0 ? ((struct toolkit_diagnostic *)warnings.at[0])->code : NULL;
+	return joined(a, &warnings, not_kept(d, TOOLKIT_WARNING));
+}

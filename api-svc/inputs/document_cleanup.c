@@ -1,0 +1,163 @@
+#include "api-svc/inputs/document_cleanup.h"
+
+#include "api-svc/inputs/definitions.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "lib/api/apictl.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+enum {
+	/* `kubectl replace --force` deletes an API and creates it again up to a second later. */
+	REPLACED_MS = 3000,
+};
+
+/* ---- documents that the API no longer names ---- */
+
+static bool is_copy_of_definition(const struct inputs *in, const char *copy)
+{
+	vec_foreach (const char *, map, &in->api.definitions)
+		if (str_eq(copy, definitions_copy_name(in, map)))
+			return true;
+	return false;
+}
+
+/* The ConfigMap that a recorded child was copied from; NULL: the child is no copy of a document, or
+ * of one that the API names. */
+static const char *former_document(const struct inputs *in, const struct json *child)
+{
+	const char *name = json_get_str(child, "name");
+
+	if (kind_by_name(json_get_str(child, "kind")) != KIND_CONFIG_MAP ||
+		is_copy_of_definition(in, name))
+		return NULL;
+	return names_document(in->arena, in->name, name);
+}
+
+void documents_need(const struct inputs *in, struct needs *n)
+{
+	json_foreach (child, json_path(in->world->root, "status", "children", NULL))
+		need_child(n, KIND_CONFIG_MAP, in->ns, former_document(in, child));
+}
+
+static bool is_owned_by(const struct json *object, const char *uid)
+{
+	json_foreach (owner, json_path(object, "metadata", "ownerReferences", NULL))
+		if (str_eq(json_get_str(owner, "uid"), uid))
+			return true;
+	return false;
+}
+
+static void disown(struct plan *p, const struct inputs *in, const char *config_map)
+{
+	const struct json *live = world_get(p->world, KIND_CONFIG_MAP, in->ns, config_map);
+
+	if (is_owned_by(live, meta_uid(p->world->root)))
+		plan_apply(p,
+			json_format(p->arena,
+				"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'uid':%s}}",
+				config_map, meta_uid(live)),
+			PLAN_FOREIGN | PLAN_DISOWNED);
+}
+
+void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	vec_foreach (const char *, map, &in->api.definitions)
+		disown(p, in, map);
+	json_foreach (child, json_path(p->world->root, "status", "children", NULL)) {
+		const char *document = former_document(in, child);
+
+		if (!document)
+			continue;
+		disown(p, in, document);
+		if (rolled_out && !in->rollback)
+			plan_delete(p,
+				(struct ref){
+					KIND_CONFIG_MAP, in->ns, json_get_str(child, "name") },
+				NULL);
+	}
+}
+
+/* ---- an API that was deleted ---- */
+
+/* The i-th name that apictl can have given: the only document, then those of several. */
+static const char *candidate(const struct world *w, size_t i)
+{
+	return i == 0 ? apictl_document_name(w->arena, w->root_ref.name, 0, 1)
+		      : apictl_document_name(w->arena, w->root_ref.name, i - 1, 2);
+}
+
+static const struct json *orphan(const struct world *w, size_t i)
+{
+	const struct json *live = world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
+
+	return apictl_created(live) ? live : NULL;
+}
+
+/* Numbers have no gaps: so many candidates, the first that does not exist included. */
+static size_t count_candidates(const struct world *w)
+{
+	size_t n = 1;
+
+	while (world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, n)))
+		n++;
+	return n;
+}
+
+void documents_need_orphans(const struct world *w, struct needs *n)
+{
+	size_t count = count_candidates(w);
+
+	need_child(
+		n, KIND_CONFIG_MAP, w->root_ref.ns, names_dockerfile(w->arena, w->root_ref.name));
+	/* Twice as many in each round, since there are few rounds. */
+	for (size_t i = 0; i <= 2 * count; i++)
+		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
+	for (size_t i = 0; i < count; i++)
+		if (orphan(w, i))
+			need_query(n, &(struct world_list){ .kind = KIND_API,
+					      .ns = w->root_ref.ns,
+					      .containing = arena_printf(
+						      n->arena, "\"%s-", w->root_ref.name) });
+}
+
+static bool is_named(const struct world *w, const char *config_map)
+{
+	const struct world_list *apis = world_list(w, KIND_API, w->root_ref.ns, NULL);
+
+	vec_foreach (const struct object *, api, &apis->items)
+		if (apictl_api_names(api->json, config_map))
+			return true;
+	return false;
+}
+
+/* After `kubectl delete --cascade=orphan` what was made for the API stays, without an owner. */
+static bool is_kept_on_purpose(const struct world *w)
+{
+	const struct json *made = world_get(
+		w, KIND_CONFIG_MAP, w->root_ref.ns, names_dockerfile(w->arena, w->root_ref.name));
+
+	return made && json_len(json_path(made, "metadata", "ownerReferences", NULL)) == 0;
+}
+
+void documents_delete_orphans(struct plan *p)
+{
+	const struct world *w = p->world;
+	size_t count = count_candidates(w);
+
+	if (is_kept_on_purpose(w))
+		return;
+	for (size_t i = 0; i < count; i++) {
+		const struct json *live = orphan(w, i);
+
+		if (!live || is_named(w, candidate(w, i)))
+			continue;
+		if (w->attempt > 1)
+			plan_delete(p, ref_of(live), meta_uid(live));
+		else
+			plan_requeue(p, REPLACED_MS);
+	}
+}

@@ -1,0 +1,82 @@
+#include "api-svc/inputs/inputs.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/plan/reasons.h"
+
+enum {
+	MESSAGE_MAX = 1000
+};
+
+void inputs_problem(
+	struct inputs *in, enum problem_kind kind, const char *reason, const char *fmt, ...)
+{
+	struct problem *p = arena_alloc(in->arena, sizeof(*p));
+	char text[2 * MESSAGE_MAX];
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	*p = (struct problem){ kind, reason, arena_dup(in->arena, text) };
+	vec_add(in->arena, &in->problems, p);
+}
+
+struct problem inputs_problems(const struct inputs *in, enum problem_kind kind)
+{
+	struct problem all = { .kind = kind };
+
+	vec_foreach (const struct problem *, p, &in->problems) {
+		if (p->kind != kind)
+			continue;
+		if (!all.message)
+			all = *p;
+		else if (strlen(all.message) + strlen(p->message) < MESSAGE_MAX &&
+			 !strstr(all.message, p->message))
+			all.message = arena_printf(in->arena, "%s. %s", all.message, p->message);
+	}
+	return all;
+}
+
+bool inputs_are_valid(const struct inputs *in)
+{
+	vec_foreach (const struct problem *, p, &in->problems)
+		if (p->kind != PROBLEM_TOLERATED)
+			return false;
+	return !findings_fatal(&in->findings);
+}
+
+void inputs_withhold(struct inputs *in, const char *what, const char *name)
+{
+	inputs_problem(in, PROBLEM_TOLERATED, REASON_REF_NOT_PERMITTED,
+		"%s \"%s\": image %s gets no credentials; ask the operator's administrator to add its "
+		"repository to imagesWithCredentials in ConfigMap \"%s\", or remove spec.image",
+		what, name, in->api.image, conf_object_name(CONF_CONTROLLER));
+}
+
+bool inputs_use(const struct inputs *in, enum conf_object o)
+{
+	switch (o) {
+	case CONF_KANIKO:
+	case CONF_ANALYTICS:
+		return false;
+	case CONF_INGRESS:
+		return in->conf.mode == OPERATOR_INGRESS || in->api.ingress_hostname;
+	case CONF_ROUTE:
+		return in->conf.mode == OPERATOR_ROUTE;
+	case CONF_ISTIO:
+		return in->conf.mode == OPERATOR_ISTIO;
+	case CONF_CONTROLLER:
+	case CONF_APIM:
+	case CONF_REGISTRY:
+	case CONF_HPA:
+	case CONF_MOUNTS:
+	case CONF_OBJECTS:
+		break;
+	}
+	return true;
+}

@@ -1,0 +1,115 @@
+/* Everything that one API is made from, looked up in the world: its own fields, documents,
+ * Securities, TargetEndpoints, configuration.
+ *
+ * Filled as far as the world goes, so that `needs` can use it round after round. What is wrong is a
+ * problem of the condition it belongs to.
+ */
+#ifndef API_SVC_INPUTS_INPUTS_H
+#define API_SVC_INPUTS_INPUTS_H
+
+#include <stdbool.h>
+
+#include "lib/api/api.h"
+#include "lib/api/finding.h"
+#include "lib/api/mode.h"
+#include "lib/api/object.h"
+#include "lib/base/attr.h"
+#include "lib/base/vec.h"
+#include "lib/conf/conf.h"
+#include "toolkit/toolkit.h"
+
+struct json;
+struct needs;
+struct policies;
+struct world;
+
+enum problem_kind {
+	PROBLEM_INVALID,    /* Accepted is False */
+	PROBLEM_UNRESOLVED, /* ResolvedRefs is False */
+	PROBLEM_TOLERATED,  /* so it is here, but the gateway is rolled out all the same */
+};
+
+struct problem {
+	enum problem_kind kind;
+	const char *reason; /* NULL: there is none */
+	const char *message;
+};
+
+/* One OpenAPI document as found in its ConfigMap. */
+struct definition {
+	const char *config_map;
+	const char *key;   /* file name in it */
+	const char *bytes; /* as stored: text or gzip */
+	size_t n;
+};
+
+/* A TargetEndpoint that is not in the gateway's pod. */
+struct backend {
+	struct ref ref;
+	const char *url;
+};
+
+struct inputs {
+	const struct world *world;
+	struct arena *arena;
+	const char *ns;
+	const char *name;
+
+	struct api api;
+	struct findings findings; /* of the API's own fields */
+	struct conf conf;
+	struct findings conf_findings; /* of the operator's configuration; never fatal */
+	struct findings own_findings;  /* of the namespace's own mgw-deployment-configs */
+	enum mode mode;
+	const struct json *rollback; /* the entry of status.history that is to run; NULL: none */
+	struct vec sources;	     /* const char *: the ConfigMaps that spec.definition names */
+	bool no_credentials; /* spec.image is of a repository whose images may not see any */
+
+	struct definition *definitions;
+	struct toolkit_document *documents; /* parallel to definitions */
+	size_t n_documents;		    /* those that were found */
+	struct toolkit_scan scan;	    /* empty as long as a document is missing */
+	bool scanned;
+
+	struct toolkit_security *securities;
+	size_t n_securities;
+	struct vec compromised; /* const char *: those that trust SECURITY_SAMPLE_KEY */
+	struct toolkit_endpoint_ref *endpoints;
+	size_t n_endpoints;
+	struct vec backends; /* struct backend *: of the same TargetEndpoints */
+	struct toolkit_certificate *certificates;
+	size_t n_certificates;
+	struct vec client_authorities;	  /* const char *: PEM, of Secret gateway-clients */
+	const char *damaged_authority;	  /* an entry of that Secret; NULL: none */
+	const char *tls_certificate;	  /* PEM, of spec.tlsSecretName */
+	struct toolkit_document *scripts; /* hooks that documents may name */
+	size_t n_scripts;
+	struct json *sidecars; /* containers of TargetEndpoints that run in the gateway's pod */
+
+	const struct policies
+		*policies;	  /* of the tiers that documents name, and of all that tokens may */
+	struct vec missing_tiers; /* const char * */
+
+	bool compiled;
+	struct toolkit_diagnostics diagnostics; /* of the compilation */
+
+	struct vec problems; /* struct problem * */
+};
+
+/* The API is made with this object of the configuration: only what the mode looks at, a change of
+ * the rest is no news. */
+bool inputs_use(const struct inputs *in, enum conf_object o);
+
+void inputs_problem(struct inputs *in, enum problem_kind kind, const char *reason, const char *fmt,
+	...) PRINTF_LIKE(4, 5);
+
+/* All problems of that kind as one, with the reason of the first. */
+struct problem inputs_problems(const struct inputs *in, enum problem_kind kind);
+
+/* No problem keeps the API from being built and rolled out. */
+bool inputs_are_valid(const struct inputs *in);
+
+/* A problem: spec.image may not see that object. */
+void inputs_withhold(struct inputs *in, const char *what, const char *name);
+
+#endif

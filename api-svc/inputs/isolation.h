@@ -1,0 +1,13 @@
+/* What the administrator's strict settings refuse in an API (docs/security.md).
+ *
+ * tenantIsolation is also read by lib/conf (mounts, hosts) and expose.c (claims).
+ */
+#ifndef API_SVC_INPUTS_ISOLATION_H
+#define API_SVC_INPUTS_ISOLATION_H
+
+struct inputs;
+
+/* Each refusal is a finding or a problem. Call it after documents and mounts are read. */
+void isolation_check(struct inputs *in);
+
+#endif

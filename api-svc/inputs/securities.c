@@ -1,0 +1,239 @@
+#include "api-svc/inputs/securities.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "gateway/core/contract.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+static const char *policy_secret(const struct world *w, const char *security)
+{
+	return security_policy_name(w->arena, security);
+}
+
+/* The compiled policy of a Security: the namespace's own, else, for a default one that the
+ * namespace does not have, the operator's. */
+static const struct json *find_policy(const struct world *w, const char *ns, const char *security)
+{
+	const char *secret = policy_secret(w, security);
+	const struct json *own = world_get(w, KIND_SECRET, ns, secret);
+
+	if (own || !str_eq(security, DEFAULT_SECURITY) || world_get(w, KIND_SECURITY, ns, security))
+		return own;
+	return world_get(w, KIND_SECRET, w->system_ns, secret);
+}
+
+static void fill_issuer(
+	struct arena *a, const struct security_policy_entry *e, struct toolkit_issuer *ret)
+{
+	struct toolkit_key *keys = arena_alloc(a, e->keys.n * sizeof(*keys) + 1);
+	size_t n = 0;
+
+	vec_foreach (const struct security_key *, k, &e->keys)
+		keys[n++] =
+			(struct toolkit_key){ k->pem, strlen(k->pem), k->not_before, k->not_after };
+	*ret = (struct toolkit_issuer){ e->issuer, e->audience, e->validate_subscription, keys, n,
+		e->jwks_url, e->jwks_ca };
+}
+
+static bool policy_trusts_sample(const struct security_policy *policy)
+{
+	vec_foreach (const struct security_policy_entry *, e, &policy->entries)
+		vec_foreach (const struct security_key *, k, &e->keys)
+			if (policy->type == SECURITY_JWT && str_eq(k->id, SECURITY_SAMPLE_KEY))
+				return true;
+	return false;
+}
+
+static bool read_policy(struct inputs *in, const char *name, const struct json *secret,
+	struct toolkit_security *ret)
+{
+	const struct world *w = in->world;
+	struct err err = { .code = ERR_NONE };
+	struct security_policy policy;
+	struct toolkit_issuer *issuers;
+	const char *text;
+	size_t i = 0;
+	size_t n = 0;
+
+	text = data_entry(w->arena, secret, SECURITY_POLICY_KEY, &n);
+	if (!text || !security_policy_read(w->arena, text, n, &policy, &err))
+		return false;
+	if (policy_trusts_sample(&policy))
+		vec_add(w->arena, &in->compromised, arena_dup(w->arena, name));
+	issuers = arena_alloc(w->arena, policy.entries.n * sizeof(*issuers) + 1);
+	if (policy.type == SECURITY_JWT)
+		vec_foreach (const struct security_policy_entry *, e, &policy.entries)
+			fill_issuer(w->arena, e, &issuers[i++]);
+	*ret = (struct toolkit_security){ .name = name,
+		.type = security_type_name(policy.type),
+		.issuers = issuers,
+		.n_issuers = i };
+	if (policy.type == SECURITY_OAUTH && policy.entries.n > 0) {
+		const struct security_policy_entry *e = policy.entries.at[0];
+
+		ret->endpoint = e->endpoint;
+		ret->audience = e->audience;
+	}
+	return true;
+}
+
+/* A pod can only mount Secrets of its own namespace. */
+static void check_mountable(
+	const struct world *w, struct inputs *in, const struct toolkit_security *s)
+{
+	if (!str_eq(s->type, security_type_name(SECURITY_JWT)) &&
+		!world_get(w, KIND_SECRET, in->ns, policy_secret(w, s->name)))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+			"Security \"%s\" of namespace \"%s\" is of type %s: credentials cannot be used from "
+			"another namespace; create the Security in namespace \"%s\"",
+			s->name, w->system_ns, s->type, in->ns);
+}
+
+static void security_not_ready(
+	struct inputs *in, enum problem_kind kind, const char *name, const char *ns)
+{
+	inputs_problem(in, kind, REASON_SECURITY_NOT_READY,
+		"Security \"%s\" in namespace \"%s\" is not ready; see kubectl describe security %s "
+		"-n %s",
+		name, ns, name, ns);
+}
+
+static void missing_security(const struct world *w, struct inputs *in, const char *name)
+{
+	const struct object *o = world_find(w, KIND_SECURITY, in->ns, name);
+
+	if (!o)
+		return;
+	if (o->json)
+		security_not_ready(in, PROBLEM_UNRESOLVED, name, in->ns);
+	else
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECURITY_NOT_FOUND,
+			"Security \"%s\" not found in namespace \"%s\"%s", name, in->ns,
+			str_eq(name, DEFAULT_SECURITY)
+				? " or in the operator's namespace; apply deploy/controller-configs"
+				: "; create it or correct the document");
+}
+
+static void read_security(const struct world *w, struct inputs *in, const char *name, bool required)
+{
+	const struct json *secret = find_policy(w, in->ns, name);
+
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (str_eq(in->securities[i].name, name))
+			return;
+	if (secret && read_policy(in, name, secret, &in->securities[in->n_securities]))
+		check_mountable(w, in, &in->securities[in->n_securities++]);
+	else if (required || world_get(w, KIND_SECURITY, in->ns, name))
+		missing_security(w, in, name);
+	if (meta_annotation(secret, ANNOTATION_OUTDATED))
+		security_not_ready(in, PROBLEM_TOLERATED, name,
+			json_get_str(json_get(secret, "metadata"), "namespace"));
+}
+
+static const char *compromised_in_use(const struct inputs *in, const struct contract *c)
+{
+	if (!c) /* spec.image without the tag of the documents */
+		return in->compromised.n > 0 ? in->compromised.at[0] : NULL;
+	vec_foreach (const char *, name, &in->compromised)
+		for (size_t i = 0; i < c->n_issuers; i++)
+			if (str_eq(c->issuers[i].security, name))
+				return name;
+	return NULL;
+}
+
+void securities_warn(struct plan *p, const struct inputs *in, const struct contract *contract)
+{
+	const struct json *before = status_condition(p->world->root, COND_KEY_COMPROMISED);
+	const char *name = inputs_are_valid(in) ? compromised_in_use(in, contract) : NULL;
+
+	if (name)
+		plan_condition(p, COND_KEY_COMPROMISED, "True", REASON_PRIVATE_KEY_IS_PUBLIC,
+			"anybody can sign tokens for this API: Security \"%s\" trusts the sample certificate; see kubectl describe security %s -n %s",
+			name, name,
+			json_str(json_path(find_policy(p->world, in->ns, name), "metadata",
+				"namespace", NULL)));
+	else if (!inputs_are_valid(in) && before)
+		plan_condition(p, COND_KEY_COMPROMISED, "True", REASON_PRIVATE_KEY_IS_PUBLIC, "%s",
+			json_get_str(before, "message"));
+}
+
+static const struct json *bound_schemes(const struct inputs *in)
+{
+	return json_path(in->world->root, "status", "boundSchemes", NULL);
+}
+
+/* A scheme that once had its own Security never falls back to the default. */
+static bool scheme_is_bound(const struct inputs *in, const char *name)
+{
+	json_foreach (bound, bound_schemes(in))
+		if (str_eq(json_str(bound), name))
+			return true;
+	return false;
+}
+
+void securities_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
+{
+	const bool is_known = in->scanned && in->scan.diagnostics.errors == 0 && !in->rollback;
+	struct json *bound =
+		is_known ? json_array(p->arena) : json_dup(p->arena, bound_schemes(in));
+
+	for (size_t i = 0; is_known && i < in->scan.schemes.n; i++) {
+		const char *name = in->scan.schemes.at[i];
+
+		if (scheme_is_bound(in, name) || find_policy(in->world, in->ns, name))
+			json_add(bound, json_string(p->arena, name));
+	}
+	if (json_len(bound) > 0)
+		json_set(p->arena, p->status, "boundSchemes", bound);
+}
+
+void securities_read(struct inputs *in)
+{
+	const struct world *w = in->world;
+	const struct toolkit_scan *s = &in->scan;
+
+	in->securities = arena_alloc(
+		w->arena, (s->securities.n + s->schemes.n + 1) * sizeof(*in->securities));
+	for (size_t i = 0; i < s->securities.n; i++)
+		read_security(w, in, s->securities.at[i], true);
+	for (size_t i = 0; i < s->schemes.n; i++)
+		read_security(w, in, s->schemes.at[i], scheme_is_bound(in, s->schemes.at[i]));
+	if (s->needs_default_security)
+		read_security(w, in, DEFAULT_SECURITY, true);
+	for (size_t i = 0; i < in->n_securities && in->no_credentials; i++)
+		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
+			inputs_withhold(in, "Security", in->securities[i].name);
+}
+
+static void need_security(
+	const struct world *w, const struct inputs *in, struct needs *n, const char *name)
+{
+	const char *secret = policy_secret(w, name);
+
+	need_input(n, KIND_SECRET, in->ns, secret);
+	if (str_eq(name, DEFAULT_SECURITY))
+		need_input(n, KIND_SECRET, w->system_ns, secret);
+	/* To explain why there is no policy. The default never replaces a broken Security. */
+	if (world_find(w, KIND_SECRET, in->ns, secret) &&
+		!world_get(w, KIND_SECRET, in->ns, secret))
+		need_input(n, KIND_SECURITY, in->ns, name);
+}
+
+void securities_need(const struct inputs *in, struct needs *n)
+{
+	for (size_t i = 0; i < in->scan.securities.n; i++)
+		need_security(in->world, in, n, in->scan.securities.at[i]);
+	for (size_t i = 0; i < in->scan.schemes.n; i++)
+		need_security(in->world, in, n, in->scan.schemes.at[i]);
+	if (in->scan.needs_default_security)
+		need_security(in->world, in, n, DEFAULT_SECURITY);
+}

@@ -1,0 +1,22 @@
+/* The Securities that documents name, as security-svc has compiled them. */
+#ifndef API_SVC_INPUTS_SECURITIES_H
+#define API_SVC_INPUTS_SECURITIES_H
+
+#include <stdbool.h>
+
+struct contract;
+struct inputs;
+struct needs;
+struct plan;
+
+void securities_read(struct inputs *in);
+void securities_need(const struct inputs *in, struct needs *n);
+
+/* Condition KeyCompromised. contract may be NULL. A refused API keeps its gateway, and so the
+ * condition.
+ */
+void securities_warn(struct plan *p, const struct inputs *in, const struct contract *contract);
+
+void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);
+
+#endif

@@ -1,0 +1,232 @@
+#include "api-svc/inputs/tiers.h"
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/stage.h"
+#include "lib/api/name.h"
+#include "lib/api/object.h"
+#include "lib/api/policies.h"
+#include "lib/api/ratelimiting.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "lib/yaml/yaml.h"
+#include "toolkit/bundle.h"
+
+enum {
+	MESSAGE_MAX = 1000,
+};
+
+/* The policies of a document of ratelimit-svc; false when there is none that can be read. */
+static bool read_document(
+	const struct world *w, const char *ns, const char *map, struct policies *ret)
+{
+	const struct json *o = world_get(w, KIND_CONFIG_MAP, ns, map);
+	const struct json *document;
+	const char *text;
+	struct err ignored;
+	size_t n = 0;
+
+	text = o ? data_entry(w->arena, o, POLICIES_KEY, &n) : NULL;
+	document = text ? yaml_parse(w->arena, text, n, NULL, &ignored) : NULL;
+	return document && policies_read(w->arena, document, ret, &ignored);
+}
+
+/* The policy of a RateLimiting. ret_why: why it gives none; NULL: there is no such object. */
+static bool read_object(const struct world *w, const char *ns, const char *name, struct policy *ret,
+	const char **ret_why)
+{
+	const struct json *o = world_get(w, KIND_RATE_LIMITING, ns, name);
+	const struct finding *fatal;
+	struct rate_limiting limiting;
+	struct findings f;
+
+	*ret_why = NULL;
+	if (!o || meta_deleting(o))
+		return false;
+	findings_init(&f, w->arena);
+	rate_limiting_decode(w->arena, o, &limiting, &f);
+	fatal = findings_fatal(&f);
+	if (fatal)
+		*ret_why = arena_printf(
+			w->arena, "is not valid (%s %.200s)", fatal->path, fatal->message);
+	else if (limiting.list != POLICY_RESOURCE)
+		*ret_why = "is not of type advance";
+	*ret = limiting.policy;
+	return !*ret_why;
+}
+
+/* What gives the tiers their policies. */
+static const char *remedy(const struct world *w, const char *ns, const char *const *tiers, size_t n)
+{
+	bool is_missing = false;
+	struct policy ignored;
+	const char *why;
+	struct str s;
+
+	str_init(&s, w->arena, MESSAGE_MAX);
+	for (size_t i = 0; i < n; i++) {
+		(void)read_object(w, ns, tiers[i], &ignored, &why);
+		is_missing = is_missing || !why;
+		if (why)
+			str_addf(&s, "%scorrect RateLimiting \"%s\" in namespace \"%s\", which %s",
+				s.len > 0 ? "; " : "", tiers[i], ns, why);
+	}
+	if (is_missing)
+		str_addf(&s,
+			"%screate a RateLimiting of type advance with that name in namespace \"%s\"",
+			s.len > 0 ? "; " : "", ns);
+	return arena_printf(w->arena, "%s, or correct the tier", s.ptr);
+}
+
+static bool is_built_in(const struct policies *defaults, const char *name)
+{
+	return policies_get(defaults, POLICY_RESOURCE, name) != NULL;
+}
+
+static bool find(const struct world *w, const struct inputs *in, const struct policies *defaults,
+	const char *name, struct policy *ret)
+{
+	const struct policy *p = policies_get(defaults, POLICY_RESOURCE, name);
+	struct policies all;
+	const char *why;
+
+	if (!p && read_object(w, in->ns, name, ret, &why))
+		return true;
+	if (!p && read_document(w, in->ns, POLICIES_CONFIG_MAP, &all))
+		p = policies_get(&all, POLICY_RESOURCE, name);
+	if (!p)
+		return false;
+	*ret = *p;
+	ret->name = name;
+	return true;
+}
+
+static void copy_list(
+	struct arena *a, const struct policies *from, enum policy_list list, struct policies *to)
+{
+	vec_foreach (const struct policy *, p, &from->lists[list])
+		policies_put(a, to, list, p);
+}
+
+/* The gateway has a policy for it, and must not lose its calls when the RateLimiting is deleted.
+ * A gateway of an earlier release has no stage: its policies are those of its build. */
+static bool was_built_with(const struct world *w, const struct inputs *in, const char *tier)
+{
+	const struct json *conf =
+		world_get(w, KIND_SECRET, in->ns, names_gateway_conf(w->arena, in->name));
+	struct toolkit_inputs built = { .policies = NULL };
+	const char *text = stage_of_deployment(in);
+	size_t n = text ? strlen(text) : 0;
+	struct err ignored;
+
+	if (!text && conf && !in->api.image)
+		text = data_entry(w->arena, conf, GATEWAY_CONF_KEY, &n);
+	return text && stage_read(w->arena, text, n, &built, &ignored) && built.policies &&
+	       policies_get(built.policies, POLICY_RESOURCE, tier);
+}
+
+static void add_missing(const struct world *w, struct inputs *in, const char *tier)
+{
+	vec_add(w->arena, &in->missing_tiers, (void *)(uintptr_t)tier);
+	if (was_built_with(w, in, tier))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_POLICY_NOT_FOUND,
+			"throttling tier \"%s\" has no policy any more; the gateway keeps its last one: %s",
+			tier, remedy(w, in->ns, &tier, 1));
+}
+
+/* The deletion of RateLimiting "orders" gives its name to "orders-bulk". */
+static void alias_warn(struct inputs *in, const struct json *holders, const char *tier)
+{
+	const struct world *w = in->world;
+	const char *holder = json_get_str(
+		holders, arena_printf(w->arena, "%s/%s", policy_list_key(POLICY_RESOURCE), tier));
+
+	if (holder && !world_get(w, KIND_RATE_LIMITING, in->ns, tier))
+		finding_add(&in->findings, FINDING_ADJUSTED,
+			arena_printf(w->arena, "throttling tier \"%s\"", tier),
+			"is only the alias of RateLimiting \"%.253s\"; write that name, or create RateLimiting \"%s\"",
+			holder, tier);
+}
+
+void tiers_read(struct inputs *in)
+{
+	const struct world *w = in->world;
+	const struct toolkit_names *tiers = &in->scan.tiers;
+	const struct json *holders = policies_alias_holders(
+		w->arena, world_get(w, KIND_CONFIG_MAP, in->ns, POLICIES_CONFIG_MAP));
+	struct policies *all = arena_alloc(w->arena, sizeof(*all));
+	struct policies defaults;
+	struct policies callers;
+
+	policies_defaults(w->arena, &defaults);
+	for (size_t i = 0; i < tiers->n; i++) {
+		struct policy p;
+
+		alias_warn(in, holders, tiers->at[i]);
+		if (find(w, in, &defaults, tiers->at[i], &p))
+			policies_put(w->arena, all, POLICY_RESOURCE, &p);
+		else
+			add_missing(w, in, tiers->at[i]);
+	}
+	if (!read_document(w, in->ns, CALLER_POLICIES_CONFIG_MAP, &callers))
+		callers = defaults;
+	copy_list(w->arena, &callers, POLICY_APPLICATION, all);
+	copy_list(w->arena, &callers, POLICY_SUBSCRIPTION, all);
+	in->policies = all;
+}
+
+void tiers_need(const struct inputs *in, struct needs *n)
+{
+	const struct world *w = in->world;
+	const struct toolkit_names *tiers = &in->scan.tiers;
+	struct policies defaults;
+	struct policy p;
+	const char *why;
+
+	if (!in->scanned)
+		return;
+	policies_defaults(w->arena, &defaults);
+	need_input(n, KIND_CONFIG_MAP, in->ns, CALLER_POLICIES_CONFIG_MAP);
+	for (size_t i = 0; i < tiers->n; i++) {
+		const char *name = tiers->at[i];
+
+		if (is_built_in(&defaults, name) || !name_is_subdomain(name))
+			continue;
+		need_input(n, KIND_RATE_LIMITING, in->ns, name);
+		if (world_find(w, KIND_RATE_LIMITING, in->ns, name) &&
+			!read_object(w, in->ns, name, &p, &why))
+			need_input(n, KIND_CONFIG_MAP, in->ns, POLICIES_CONFIG_MAP);
+		if (world_find(w, KIND_CONFIG_MAP, in->ns, POLICIES_CONFIG_MAP) &&
+			!find(w, in, &defaults, name, &p))
+			need_child(n, KIND_SECRET, in->ns, names_gateway_conf(w->arena, in->name));
+	}
+}
+
+void tiers_judge(struct plan *p, const struct inputs *in)
+{
+	struct str s;
+
+	if (in->scan.tiers.n == 0)
+		return;
+	if (in->missing_tiers.n == 0) {
+		plan_condition(p, COND_POLICIES_RESOLVED, "True", REASON_RESOLVED,
+			"every throttling tier has its policy");
+		return;
+	}
+	str_init(&s, p->arena, MESSAGE_MAX);
+	vec_foreach (const char *, name, &in->missing_tiers)
+		if (s.len + strlen(name) + 8 < MESSAGE_MAX)
+			str_addf(&s, "%s\"%s\"", s.len > 0 ? ", " : "", name);
+	plan_condition(p, COND_POLICIES_RESOLVED, "False", REASON_POLICY_NOT_FOUND,
+		"no policy for throttling tier %s; %s: %s", s.ptr,
+		str_eq(inputs_problems(in, PROBLEM_UNRESOLVED).reason, REASON_POLICY_NOT_FOUND)
+			? "the gateway keeps its last limits"
+			: "calls in that tier get status 500",
+		remedy(p->world, in->ns, (const char *const *)in->missing_tiers.at,
+			in->missing_tiers.n));
+}

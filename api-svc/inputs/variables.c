@@ -1,0 +1,93 @@
+#include "api-svc/inputs/variables.h"
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/backend_logins.h"
+#include "gateway/core/endpoint.h"
+#include "gateway/core/setting.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+
+struct lookup {
+	const struct inputs *in;
+	struct json *asked; /* the names that a gateway reads, as keys */
+};
+
+/* Kubernetes replaces "$(NAME)" in a value when it starts the container. */
+static bool value_is_known(const struct api_env *e)
+{
+	return !strstr(e->value, "$(");
+}
+
+static const char *variable_get(const void *self, const char *name)
+{
+	const struct lookup *l = self;
+	const struct inputs *in = l->in;
+
+	json_set_bool(in->arena, l->asked, name, true);
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (str_eq(e->name, name))
+			return value_is_known(e) ? e->value : NULL;
+	return NULL;
+}
+
+/* err may quote a password, so only the variable's name is taken from it. */
+static void variable_refuse(struct inputs *in, const struct err *err)
+{
+	const char *name = arena_dupn(in->arena, err->msg, strcspn(err->msg, ":"));
+
+	inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_ENV,
+		"spec.environmentVariables: the value of %.200s is not valid, expected %s", name,
+		strstr(name, "_endpoint_") ? "a URL that begins with http:// or https://"
+					   : "no control characters, and no \":\" in a user name");
+}
+
+static void variables_note_unused(struct inputs *in, const struct json *asked)
+{
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if ((strstr(e->name, "_prod_") || strstr(e->name, "_sand_") ||
+			    setting_looks_like_endpoint(e->name)) &&
+			!json_get(asked, e->name))
+			finding_add(&in->findings, FINDING_UNUSED, "spec.environmentVariables",
+				"%.100s matches no endpoint of the documents; toolkit show lists the endpoints",
+				e->name);
+}
+
+void variables_read(struct inputs *in)
+{
+	struct err err;
+
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (value_is_known(e) && !setting_check(e->name, e->value, &err))
+			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
+				"%s", err.msg);
+}
+
+static bool urls_are_known(const struct inputs *in)
+{
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (strstr(e->name, "_endpoint_") && !value_is_known(e))
+			return false;
+	return true;
+}
+
+bool variables_check(struct inputs *in, const struct contract *c)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct lookup l = { in, json_object(in->arena) };
+	const char *text = in->api.env.n > 0 ? toolkit_contract_text(scratch, c) : NULL;
+	struct err err = { .msg = "" };
+	struct contract *copy = text ? contract_load(scratch, text, strlen(text), &err) : NULL;
+
+	if (copy && !contract_override(
+			    scratch, copy, &(struct environment){ variable_get, &l }, &err)) {
+		variable_refuse(in, &err);
+		return false;
+	}
+	variables_note_unused(in, l.asked);
+	if (urls_are_known(in))
+		logins_note_unused(in, copy ? copy : c);
+	return true;
+}

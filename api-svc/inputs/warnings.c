@@ -1,0 +1,71 @@
+#include "api-svc/inputs/warnings.h"
+
+#include "api-svc/inputs/diagnostics.h"
+#include "api-svc/inputs/inputs.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	IGNORED_TEXT = 1000,
+};
+
+static void add_ignored(struct str *s, size_t *left_out, enum kind kind, const char *name)
+{
+	size_t before = s->len;
+
+	str_addf(s, "%s%s \"%s\"", before > 0 ? ", " : "", kind_info(kind)->kind, name);
+	*left_out += s->len == before;
+}
+
+/* What an image has in it when the operator builds it. Credentials are mounted, but the URL of the
+ * key manager that gets them is in the image. */
+static const char *ignored_objects(struct arena *a, const struct inputs *in)
+{
+	size_t left_out = 0;
+	struct str s;
+
+	str_init(&s, a, IGNORED_TEXT);
+	vec_foreach (const char *, map, &in->api.definitions)
+		add_ignored(&s, &left_out, KIND_CONFIG_MAP, map);
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (in->securities[i].n_issuers > 0 || in->securities[i].endpoint)
+			add_ignored(&s, &left_out, KIND_SECURITY, in->securities[i].name);
+	for (size_t i = 0; i < in->n_endpoints; i++)
+		add_ignored(&s, &left_out, KIND_TARGET_ENDPOINT, in->endpoints[i].name);
+	for (size_t i = 0; i < in->scan.tiers.n; i++)
+		if (world_get(in->world, KIND_RATE_LIMITING, in->ns, in->scan.tiers.at[i]))
+			add_ignored(&s, &left_out, KIND_RATE_LIMITING, in->scan.tiers.at[i]);
+	vec_foreach (const char *, map, &in->api.hooks)
+		add_ignored(&s, &left_out, KIND_CONFIG_MAP, map);
+	vec_foreach (const char *, secret, &in->api.endpoint_certificates)
+		add_ignored(&s, &left_out, KIND_SECRET, secret);
+	return left_out > 0 ? arena_printf(a, "%s and %zu more", s.ptr, left_out) : s.ptr;
+}
+
+/* A pass that compiled nothing knows of no others than before. Other warnings are news, also when
+ * the first is the same. */
+void warnings_judge(struct plan *p, const struct inputs *in)
+{
+	const struct json *before = status_condition(p->world->root, COND_DOCUMENT_WARNINGS);
+	const char *code = json_get_str(before, "reason");
+	const char *text = json_get_str(before, "message");
+
+	if (in->compiled) {
+		text = diagnostics_warnings(p->arena, &in->diagnostics, &code);
+	} else if (in->api.image && in->scanned && !in->rollback) {
+		code = REASON_OBJECTS_IGNORED;
+		text = arena_printf(p->arena,
+			"spec.image %s does not have the tag of these documents. It does not start if it has other "
+			"documents, or has them in another order. If an earlier release built it, it starts and ignores %s",
+			in->api.image, ignored_objects(p->arena, in));
+	}
+	if (!code)
+		return;
+	plan_condition(p, COND_DOCUMENT_WARNINGS, "True", code, "%s", text);
+	if (!str_eq(text, json_get_str(before, "message")))
+		plan_event(p, "Warning", code, "%s", text);
+}

@@ -1,0 +1,23 @@
+/* spec.backendSecrets: the user names and passwords that a gateway sends to backends.
+ *
+ * The Secret decides, not the API: its entries name the API that may use it and the backends that
+ * may get it. The gateway compares the backends (gateway/core/endpoint.h), because documents,
+ * variables and images all may change a URL. The pod template holds only references.
+ */
+#ifndef API_SVC_POD_BACKEND_LOGINS_H
+#define API_SVC_POD_BACKEND_LOGINS_H
+
+struct contract;
+struct inputs;
+struct needs;
+struct pod;
+
+void logins_read(struct inputs *in);
+void logins_need(const struct inputs *in, struct needs *n);
+void logins_fill(const struct inputs *in, struct pod *pod);
+
+/* Adds a finding for each Secret that no endpoint gets, and each login that is replaced or
+ * incomplete. The URLs of the contract are final. */
+void logins_note_unused(struct inputs *in, const struct contract *contract);
+
+#endif

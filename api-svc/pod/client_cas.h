@@ -1,0 +1,19 @@
+/* Secret gateway-clients: the CAs that clients' certificates have to chain to. It is mounted, so
+ * only a running gateway would notice that it is unusable. */
+#ifndef API_SVC_POD_CLIENT_CAS_H
+#define API_SVC_POD_CLIENT_CAS_H
+
+struct inputs;
+struct needs;
+struct plan;
+struct pod;
+
+/* Fills in->client_authorities, and adds a finding for each entry that the gateway skips. */
+void clients_read(struct inputs *in);
+void clients_need(const struct inputs *in, struct needs *n);
+void clients_fill(const struct inputs *in, struct pod *pod);
+
+/* CertificatesValid is False if client certificates are mandatory and none can be trusted. */
+void clients_judge(struct plan *p, const struct inputs *in);
+
+#endif

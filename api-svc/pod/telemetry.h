@@ -1,0 +1,29 @@
+/* What a gateway tells about its calls, if the operator's configuration wants it: traces to a
+ * collector, usage to the bus. All of it is environment and one Secret: neither is part of the
+ * image. */
+#ifndef API_SVC_POD_TELEMETRY_H
+#define API_SVC_POD_TELEMETRY_H
+
+#include <stdbool.h>
+
+struct inputs;
+struct needs;
+struct plan;
+struct vec;
+struct pod;
+
+void observe_need(const struct inputs *in, struct needs *n);
+
+/* What is missing becomes a problem. */
+void observe_check(struct inputs *in);
+
+/* Applies the Secret that gateways log in to the bus with. */
+void observe_apply(struct plan *p, const struct inputs *in);
+
+/* Deletes that Secret if usage is not published. Only when the rollout is complete: until then a
+ * Deployment may start pods that mount it. */
+void observe_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
+
+void observe_fill(const struct inputs *in, struct pod *pod);
+
+#endif

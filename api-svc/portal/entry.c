@@ -1,0 +1,209 @@
+#include "api-svc/portal/entry.h"
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/portal/operations.h"
+#include "gateway/core/contract.h"
+#include "lib/api/published.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	GATEWAY_PORT = 9095,
+	MAX_DESCRIPTION = 32 * 1024,
+};
+
+/* An entry in the making. */
+struct entry {
+	struct arena *a;
+	const struct inputs *in;
+	const struct toolkit_scanned *scanned;
+	const struct json *root; /* of the document */
+	const struct contract *contract;
+	const struct contract_api *api; /* what the contract has of the document; NULL: nothing */
+};
+
+static bool has_text(const struct json *list, const char *text)
+{
+	json_foreach (v, list)
+		if (str_eq(json_str(v), text))
+			return true;
+	return false;
+}
+
+static void add_once(struct arena *a, struct json *list, const char *text)
+{
+	if (!has_text(list, text))
+		json_add_str(a, list, text);
+}
+
+/* ---- how callers prove who they are ---- */
+
+static struct json *security(const struct entry *e, const struct json *operations)
+{
+	const char *key = security_type_name(SECURITY_APIKEY);
+	struct json *list = json_array(e->a);
+
+	json_foreach (operation, operations)
+		json_foreach (way, json_get(operation, "security"))
+			add_once(e->a, list, json_str(way));
+	/* Without a contract, what all documents name together. */
+	for (size_t i = 0; !e->api && i < e->in->n_securities; i++) {
+		const char *type = e->in->securities[i].type;
+
+		add_once(e->a, list, str_eq(type, key) ? "apiKey" : type);
+	}
+	return list;
+}
+
+/* ---- scopes ---- */
+
+/* "admin, partner" */
+static struct json *roles(struct arena *a, const char *text)
+{
+	static const char between[] = ", ";
+	struct json *list = json_array(a);
+
+	for (text = text ? text : ""; *text; text += strspn(text, between)) {
+		size_t n = strcspn(text, between);
+
+		if (n > 0)
+			json_add_str(a, list, arena_dupn(a, text, n));
+		text += n;
+	}
+	return list;
+}
+
+static void add_scope(struct arena *a, struct json *list, const char *name, const char *description,
+	const char *bound)
+{
+	struct json *scope;
+
+	json_foreach (s, list)
+		if (str_eq(json_get_str(s, "name"), name))
+			return;
+	scope = json_format(a, "{'name':%s,'description':%s}", name, description);
+	if (bound)
+		json_set(a, scope, "roles", roles(a, bound));
+	json_add(list, scope);
+}
+
+/* A flow of OpenAPI 3, or a scheme of Swagger 2. */
+static void add_declared(struct arena *a, const struct json *flow, struct json *list)
+{
+	json_foreach (s, json_get(flow, "scopes"))
+		add_scope(a, list, json_key(s), json_str(s),
+			json_get_str(json_get(flow, "x-scopes-bindings"), json_key(s)));
+}
+
+static struct json *scopes(const struct entry *e)
+{
+	struct json *list = json_array(e->a);
+
+	json_foreach (scheme, json_path(e->root, "components", "securitySchemes", NULL))
+		json_foreach (flow, json_get(scheme, "flows"))
+			add_declared(e->a, flow, list);
+	json_foreach (scheme, json_get(e->root, "securityDefinitions"))
+		add_declared(e->a, scheme, list);
+	for (size_t i = 0; e->api && i < e->api->n_paths; i++)
+		for (size_t k = 0; k < e->api->paths[i].n_operations; k++) {
+			const struct contract_operation *op = &e->api->paths[i].operations[k];
+
+			for (size_t n = 0; n < op->n_scopes; n++)
+				add_scope(e->a, list, op->scopes[n], NULL, NULL);
+		}
+	return list;
+}
+
+/* ---- the rest ---- */
+
+static struct json *tags(const struct entry *e)
+{
+	struct json *list = json_array(e->a);
+
+	json_foreach (tag, json_get(e->root, "tags"))
+		if (json_get_str(tag, "name"))
+			add_once(e->a, list, json_get_str(tag, "name"));
+	return list;
+}
+
+static const char *description(const struct entry *e)
+{
+	const char *text = json_get_str(json_get(e->root, "info"), "description");
+
+	return text && strlen(text) > MAX_DESCRIPTION ? arena_dupn(e->a, text, MAX_DESCRIPTION)
+						      : text;
+}
+
+/* `version: 1.10` was meant as a text. */
+static const char *document(struct arena *a, const struct entry *e)
+{
+	struct json *copy = published_document(a, e->root, e->scanned->base_path);
+	struct json *info = json_sub(a, copy, "info");
+
+	json_set_str(a, info, "title", e->scanned->title);
+	json_set_str(a, info, "version", e->scanned->version);
+	return json_text(a, copy);
+}
+
+static void find_in_contract(struct entry *e)
+{
+	for (size_t i = 0; e->contract && i < e->contract->n_apis; i++)
+		if (str_eq(e->contract->apis[i].base_path, e->scanned->base_path))
+			e->api = &e->contract->apis[i];
+}
+
+static void set_list(struct arena *a, struct json *spec, const char *key, struct json *list)
+{
+	if (json_len(list) > 0)
+		json_set(a, spec, key, list);
+}
+
+/* Where the gateway serves it; nothing is said of the usual https and 9095. */
+static void set_listener(const struct entry *e, struct json *spec)
+{
+	const bool is_http = e->api && e->api->transport.only == TRANSPORT_HTTP;
+
+	if (is_http)
+		json_set_str(e->a, spec, "scheme", "http");
+	if (is_http || (e->contract && e->contract->https_port != GATEWAY_PORT))
+		json_set_int(e->a, spec, "port",
+			is_http ? e->contract->http_port : e->contract->https_port);
+}
+
+struct json *entry_spec(const struct inputs *in, size_t number, const struct contract *contract)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct toolkit_document *from = &in->documents[number];
+	struct entry e = { .a = in->arena,
+		.in = in,
+		.scanned = &in->scan.documents[number],
+		.contract = contract };
+	struct json *spec;
+
+	e.root = from->root;
+	find_in_contract(&e);
+	spec = json_prune(json_format(in->arena,
+		"{'title':%s,'version':%s,'context':%s,'description':%s,'policies':['Unlimited'],'api':%s}",
+		e.scanned->title, e.scanned->version,
+		str_empty(e.scanned->base_path) ? "/" : e.scanned->base_path, description(&e),
+		in->name));
+	set_listener(&e, spec);
+	set_list(e.a, spec, "tags", tags(&e));
+	set_list(e.a, spec, "scopes", scopes(&e));
+	if (e.api) {
+		json_set(e.a, spec, "limit", operations_limit(e.a, &e.api->tier));
+		set_list(e.a, spec, "operations", operations_listed(e.a, contract, e.api, e.root));
+		if (!str_eq_nocase(e.api->auth_header, "authorization"))
+			json_set_str(e.a, spec, "authHeader", e.api->auth_header);
+	}
+	set_list(e.a, spec, "security", security(&e, json_get(spec, "operations")));
+	if (from->n <= 3 * (size_t)ENTRY_MAX_BYTES)
+		json_set_str(e.a, spec, "document", document(scratch, &e));
+	if (strlen(json_text(scratch, spec)) > ENTRY_MAX_BYTES)
+		json_remove(spec, "document");
+	if (!json_get(spec, "document") && strlen(json_text(scratch, spec)) > ENTRY_MAX_BYTES)
+		json_remove(spec, "operations");
+	return spec;
+}

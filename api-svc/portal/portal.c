@@ -1,0 +1,224 @@
+#include "api-svc/portal/portal.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/pod.h"
+#include "api-svc/portal/entry.h"
+#include "lib/api/portal.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "lib/x509/chain.h"
+
+enum {
+	SERVED_MS = 10 * 60 * 1000, /* between two looks whether the kind is served by now */
+};
+
+static const struct json *config_map(const struct inputs *in)
+{
+	return world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+}
+
+static const char *name_of(const struct inputs *in, size_t i)
+{
+	return names_portal_api(in->arena, in->name, i);
+}
+
+/* ---- what is listed ---- */
+
+void portal_need(const struct inputs *in, struct needs *n)
+{
+	need_input(n, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+	json_foreach (c, json_path(in->world->root, "status", "children", NULL))
+		if (kind_by_name(json_get_str(c, "kind")) == KIND_PORTAL_API)
+			need_kept_child(n, KIND_PORTAL_API, in->ns, json_get_str(c, "name"));
+	for (size_t i = 0; config_map(in) && i < in->api.definitions.n; i++)
+		need_kept_child(n, KIND_PORTAL_API, in->ns, name_of(in, i));
+}
+
+/* What spec.portal says has an effect whatever becomes of the documents. */
+static struct json *with_access(struct arena *a, struct json *spec, const struct api_portal *from)
+{
+	json_set_str(a, spec, "state", from->state);
+	json_set_str(a, spec, "visibility", from->visibility);
+	json_set(a, spec, "roles",
+		str_eq(from->visibility, "roles") ? json_of_texts(a, &from->roles) : NULL);
+	json_set_bool(a, spec, "approval", from->approval);
+	json_set_str(a, spec, "sunset", from->sunset);
+	return spec;
+}
+
+/* The time when the state became DEPRECATED stays until the API is published again. */
+static void set_deprecated(struct json *spec, const struct inputs *in, size_t i)
+{
+	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
+	const char *state = in->api.portal.state;
+
+	if (str_eq(state, "DEPRECATED") || str_eq(state, "RETIRED"))
+		json_set_int(in->arena, spec, "deprecated",
+			json_get_int(json_get(live, "spec"), "deprecated", in->world->now_s));
+	else
+		json_remove(spec, "deprecated");
+}
+
+/* Told once: as long as the listed API had the text of its document. */
+static void tell_without_document(
+	struct plan *p, const struct inputs *in, size_t i, const struct json *live)
+{
+	if (!live || json_path(live, "spec", "document", NULL))
+		plan_event(p, "Warning", REASON_DOCUMENT_TOO_LARGE,
+			"the portal lists the API of ConfigMap \"%s\" without its document, which has more "
+			"than %d bytes as JSON: split it into several documents",
+			in->definitions[i].config_map, ENTRY_MAX_BYTES);
+}
+
+/* NULL: the document is not to be listed yet. */
+static struct json *wanted(
+	struct plan *p, const struct inputs *in, const struct portal_stage *stage, size_t i)
+{
+	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
+	struct json *spec;
+
+	if (!stage->is_valid || (live && !stage->is_built))
+		return json_dup(p->arena, json_get(live, "spec"));
+	spec = entry_spec(in, i, stage->contract);
+	json_set_str(p->arena, spec, "digest", stage->digest);
+	if (!json_get(spec, "document"))
+		tell_without_document(p, in, i, live);
+	return spec;
+}
+
+static void list(struct plan *p, const struct inputs *in, const struct portal_stage *stage)
+{
+	for (size_t i = 0; i < in->api.definitions.n; i++) {
+		struct json *spec = wanted(p, in, stage, i);
+
+		if (!spec)
+			continue;
+		set_deprecated(spec, in, i);
+		plan_apply(p,
+			json_format(p->arena,
+				"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI',"
+				"'metadata':{'name':%s},'spec':%j}",
+				name_of(in, i), with_access(p->arena, spec, &in->api.portal)),
+			0);
+	}
+}
+
+/* Listed for a document that the API no longer has, or for a portal that is gone. */
+static void delete_others(struct plan *p, const struct inputs *in)
+{
+	size_t n = config_map(in) ? in->api.definitions.n : 0;
+
+	json_foreach (c, json_path(in->world->root, "status", "children", NULL)) {
+		const char *name = json_get_str(c, "name");
+		size_t i = 0;
+
+		if (kind_by_name(json_get_str(c, "kind")) != KIND_PORTAL_API ||
+			!world_get(in->world, KIND_PORTAL_API, in->ns, name))
+			continue;
+		while (i < n && !str_eq(name, name_of(in, i)))
+			i++;
+		if (i == n)
+			plan_delete(p, (struct ref){ KIND_PORTAL_API, in->ns, name }, NULL);
+	}
+}
+
+void portal_apply(struct plan *p, const struct inputs *in, const struct portal_stage *stage)
+{
+	const struct object *first = world_find(in->world, KIND_PORTAL_API, in->ns, name_of(in, 0));
+
+	if (findings_fatal(&in->findings))
+		return;
+	if (config_map(in) && first && first->no_kind) {
+		plan_requeue(p, SERVED_MS);
+		return;
+	}
+	if (config_map(in))
+		list(p, in, stage);
+	if (stage->is_built || !config_map(in))
+		delete_others(p, in);
+}
+
+/* ---- what the gateway asks ---- */
+
+#define KEYS "PORTAL_KEYS"
+
+static const char *const variables[] = { "PORTAL_LIVE_URL", "PORTAL_CA", "API_NAMESPACE",
+	"API_NAME", "PORTAL_ISSUER", KEYS };
+
+static const struct json *live_container(const struct inputs *in)
+{
+	const char *name = names_gateway_container(in->arena, in->name);
+
+	json_foreach (c, json_path(world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name), "spec",
+				 "template", "spec", "containers", NULL))
+		if (str_eq(json_get_str(c, "name"), name))
+			return c;
+	return NULL;
+}
+
+static const char *live_value(const struct inputs *in, const char *name)
+{
+	json_foreach (e, json_get(live_container(in), "env"))
+		if (str_eq(json_get_str(e, "name"), name))
+			return json_get_str(e, "value");
+	return NULL;
+}
+
+/* With them, pods that start while the portal is away know its keys. The next key is published long
+ * before it signs, so what the pods have stays until the key that signs is not among it: most
+ * rotations roll nothing. */
+static const char *keys(const struct inputs *in, const char *announced)
+{
+	const char *live = live_value(in, KEYS);
+	struct err ignored;
+	const struct json *set =
+		announced ? json_parse(in->arena, announced, strlen(announced), &ignored) : NULL;
+	const char *signs = json_get_str(json_at(json_get(set, "keys"), 0), "kid");
+
+	return !signs || (live && strstr(live, signs)) ? live : announced;
+}
+
+/* New pods without a list of what is revoked would accept it. */
+static void keep(const struct inputs *in, struct pod *pod)
+{
+	for (size_t i = 0; i < ARRAY_LEN(variables); i++)
+		pod_add_variable(pod, variables[i], live_value(in, variables[i]));
+}
+
+static bool read_trust(const struct inputs *in, struct portal_trust *ret)
+{
+	struct err ignored; /* condition ResolvedRefs of the default Security says what is wrong */
+
+	if (!portal_trust_read(in->arena, config_map(in), ret, &ignored))
+		return false;
+	if (!ret->ca)
+		return true;
+	ret->ca = chain_pem(in->arena, ret->ca, strlen(ret->ca), &ignored);
+	return ret->ca != NULL;
+}
+
+void portal_fill(const struct inputs *in, struct pod *pod)
+{
+	struct portal_trust t;
+
+	if (!config_map(in))
+		return;
+	if (!read_trust(in, &t)) {
+		keep(in, pod);
+	} else if (t.live_url) {
+		const char *known = keys(in, t.jwks);
+		const char *const values[] = { t.live_url, t.ca, in->ns, in->name,
+			known ? t.issuer : NULL, known };
+
+		for (size_t i = 0; i < ARRAY_LEN(variables); i++)
+			pod_add_variable(pod, variables[i], values[i]);
+	}
+}

@@ -1,0 +1,104 @@
+#include "api-svc/rollout/backend_wait.h"
+
+#include "api-svc/inputs/inputs.h"
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+/* URLs between blanks. A Deployment of an earlier release has none. */
+#define ANNOTATION_BACKENDS "apim.wso2.com/backends"
+
+enum {
+	URLS_TEXT = 64 * 1024,
+};
+
+void backends_annotate(const struct inputs *in, struct json *deployment)
+{
+	struct json *metadata = json_sub(in->arena, deployment, "metadata");
+	struct str s;
+
+	if (!in->compiled)
+		return; /* nobody knows what that calls */
+	str_init(&s, in->arena, URLS_TEXT);
+	vec_foreach (const struct backend *, b, &in->backends)
+		str_addf(&s, "%s%s", s.len > 0 ? " " : "", b->url);
+	json_set_str(in->arena, json_sub(in->arena, metadata, "annotations"), ANNOTATION_BACKENDS,
+		s.ptr);
+}
+
+static bool has_word(const char *words, const char *word)
+{
+	size_t n = strlen(word);
+
+	for (const char *at = words; (at = strstr(at, word)); at += n)
+		if ((at == words || at[-1] == ' ') && (at[n] == ' ' || at[n] == '\0'))
+			return true;
+	return false;
+}
+
+static bool is_ready(const struct json *target_endpoint)
+{
+	const struct json *c = status_condition(target_endpoint, COND_PROGRAMMED);
+
+	return json_get_int(json_get(target_endpoint, "status"), "observedGeneration", 0) ==
+		       meta_generation(target_endpoint) &&
+	       str_eq(json_get_str(c, "status"), "True");
+}
+
+/* A message may quote the backend's log, which is not for another namespace. */
+static const char *backend_message(
+	const struct plan *p, const struct backend *b, const struct json *condition)
+{
+	return json_get_str(
+		condition, str_eq(b->ref.ns, p->world->root_ref.ns) ? "message" : "reason");
+}
+
+static void tell(struct plan *p, const struct backend *b, const struct json *target_endpoint)
+{
+	const struct json *c = status_condition(target_endpoint, COND_PROGRAMMED);
+	const char *message = backend_message(p, b, c);
+
+	plan_condition(p, COND_PROGRAMMED,
+		str_eq(json_get_str(c, "status"), "False") ? "False" : "Unknown",
+		REASON_TARGET_ENDPOINT_NOT_READY,
+		"the rollout waits until TargetEndpoint \"%s\" in namespace \"%s\" is ready%s%s",
+		b->ref.name, b->ref.ns, str_empty(message) ? "" : ": ", message ? message : "");
+}
+
+bool backends_hold_rollout(struct plan *p, const struct inputs *in, const struct json *live)
+{
+	const char *called = meta_annotation(live, ANNOTATION_BACKENDS);
+
+	if (!called || !in->compiled)
+		return false;
+	vec_foreach (const struct backend *, b, &in->backends) {
+		const struct json *te = world_get(p->world, b->ref.kind, b->ref.ns, b->ref.name);
+
+		if (has_word(called, b->url) || is_ready(te))
+			continue;
+		tell(p, b, te);
+		return true;
+	}
+	return false;
+}
+
+void backends_judge(struct plan *p, const struct inputs *in)
+{
+	vec_foreach (const struct backend *, b, &in->backends) {
+		const struct json *te = world_get(p->world, b->ref.kind, b->ref.ns, b->ref.name);
+		const struct json *c = status_condition(te, COND_BACKENDS_READY);
+
+		if (!c)
+			c = status_condition(te, COND_PROGRAMMED);
+		if (!str_eq(json_get_str(c, "status"), "False"))
+			continue;
+		plan_condition(p, COND_BACKENDS_READY, "False", REASON_TARGET_ENDPOINT_NOT_READY,
+			"TargetEndpoint \"%s/%s\": %s", b->ref.ns, b->ref.name,
+			backend_message(p, b, c));
+		return;
+	}
+}

@@ -1,0 +1,288 @@
+#include "api-svc/rollout/rollout.h"
+
+#include <sysexits.h>
+
+#include "api-svc/expose/expose.h"
+#include "api-svc/image/build.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/pod.h"
+#include "api-svc/pod/workload.h"
+#include "api-svc/rollout/backend_wait.h"
+#include "api-svc/rollout/drift.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/deployment.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+/* On the Deployment: hash of what we want it to be. A live one with another hash is not rolled out
+ * yet. */
+#define ANNOTATION_SPEC "apim.wso2.com/spec"
+
+static const char *endpoint_pending = "<pending>";
+
+static void need_recorded(const struct world *w, struct needs *n, enum kind kind)
+{
+	struct child c;
+
+	if (world_child(w, kind, w->root_ref.name, &c))
+		need_child(n, kind, w->root_ref.ns, c.name);
+}
+
+void rollout_need(const struct inputs *in, struct needs *n)
+{
+	const struct world *w = in->world;
+	struct child service;
+
+	need_input(n, KIND_SECRET, in->ns, PULL_SECRET);
+	need_recorded(w, n, KIND_DEPLOYMENT);
+	deployment_need_pods(w, n);
+	/* Its address is recorded; a Service that changes is read by the runtime. */
+	if (world_child(w, KIND_SERVICE, w->root_ref.name, &service) && str_empty(service.state))
+		need_recorded(w, n, KIND_SERVICE);
+	/* A backend's Service of this name would select the gateway's pods. Once it is read, the
+	 * runtime refuses the plan before it writes the Deployment. */
+	if (!world_child(w, KIND_SERVICE, w->root_ref.name, &service) && build_may_have_image(in))
+		need_child(n, KIND_SERVICE, in->ns, in->name);
+}
+
+static const struct json *live(const struct plan *p, enum kind kind)
+{
+	const struct ref *root = &p->world->root_ref;
+
+	return world_get(p->world, kind, root->ns, root->name);
+}
+
+/* The autoscaler owns the replicas once the Deployment exists. */
+static int64_t replicas(const struct plan *p, const struct inputs *in)
+{
+	return json_get_int(
+		json_get(live(p, KIND_DEPLOYMENT), "spec"), "replicas", in->api.replicas);
+}
+
+static const char *image_by_digest(struct arena *a, const struct image *image)
+{
+	const char *colon = strrchr(image->ref, ':');
+	const char *slash = strrchr(image->ref, '/');
+
+	if (!image->digest)
+		return image->ref;
+	/* A colon before the last slash belongs to the registry's port. */
+	if (!colon || (slash && colon < slash))
+		colon = image->ref + strlen(image->ref);
+	return arena_printf(a, "%.*s@%s", (int)(colon - image->ref), image->ref, image->digest);
+}
+
+static void add_pull_secret(struct arena *a, const char *name, struct vec *ret)
+{
+	vec_foreach (const char *, have, ret)
+		if (str_eq(have, name))
+			return;
+	vec_add(a, ret, arena_dup(a, name));
+}
+
+/* Without buildNamespace, the Secret has the push password. */
+bool rollout_pulls_like_a_build(const struct inputs *in)
+{
+	return in->api.image && in->conf.build_namespace && !in->no_credentials;
+}
+
+/* What builder-svc wrote for its own images, and what the administrator names for all. */
+static struct vec pull_secrets(
+	const struct plan *p, const struct inputs *in, const struct image *image)
+{
+	struct vec ret = { 0 };
+
+	if ((image->digest || rollout_pulls_like_a_build(in)) &&
+		world_get(p->world, KIND_SECRET, in->ns, PULL_SECRET))
+		add_pull_secret(p->arena, PULL_SECRET, &ret);
+	vec_foreach (const char *, name, &in->conf.registry.pull_secrets)
+		add_pull_secret(p->arena, name, &ret);
+	return ret;
+}
+
+static void set_image(
+	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
+{
+	const struct vec names = pull_secrets(p, in, image);
+	struct json *secrets = json_array(p->arena);
+
+	vec_foreach (const char *, name, &names)
+		json_add(secrets, json_format(p->arena, "{'name':%s}", name));
+	json_set(p->arena, pod->spec, "imagePullSecrets", names.n > 0 ? secrets : NULL);
+	json_set_str(p->arena, pod->gateway, "image", image_by_digest(p->arena, image));
+	json_set_str(p->arena, pod->gateway, "imagePullPolicy",
+		image->digest ? "IfNotPresent" : "Always");
+}
+
+static const char *spec_hash(struct arena *a, const struct json *deployment)
+{
+	struct json *spec = json_prune(json_dup(a, json_get(deployment, "spec")));
+
+	json_remove(spec, "replicas");
+	return arena_dupn(a, json_sha256(a, spec), 16);
+}
+
+static bool deployment_is_complete(const struct plan *p)
+{
+	const char *state = child_state(p->arena, KIND_DEPLOYMENT, live(p, KIND_DEPLOYMENT));
+
+	return str_eq(state, "Available") || str_eq(state, REASON_SCALED_TO_ZERO);
+}
+
+/* An autoscaler looks for its gateway's figures at once, and complains while there are none: it
+ * comes when the gateway is there. */
+static bool scales(const struct plan *p, const char *autoscaler)
+{
+	struct child c;
+
+	return world_child(p->world, KIND_HPA, autoscaler, &c) || deployment_is_complete(p);
+}
+
+void rollout_apply(
+	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
+{
+	struct json *deployment;
+	struct json *autoscaler;
+
+	if (backends_hold_rollout(p, in, live(p, KIND_DEPLOYMENT)))
+		return;
+	drift_announce(p, in, live(p, KIND_DEPLOYMENT));
+	set_image(p, in, image, pod);
+	deployment = workload_deployment(in, pod, replicas(p, in));
+	backends_annotate(in, deployment);
+	json_set_str(p->arena,
+		json_sub(p->arena, json_sub(p->arena, deployment, "metadata"), "annotations"),
+		ANNOTATION_SPEC, spec_hash(p->arena, deployment));
+	plan_apply(p, deployment, 0);
+	if (!rollout_is_starting(p))
+		drift_judge(p, in, live(p, KIND_DEPLOYMENT), deployment);
+	plan_apply(p, workload_service(in), 0);
+	autoscaler = workload_hpa(in);
+	if (scales(p, ref_of(autoscaler).name))
+		plan_apply(p, autoscaler, 0);
+	expose_apply(p, in, !rollout_is_starting(p) && deployment_is_complete(p));
+}
+
+/* What this plan wants the Deployment to be; NULL if it says nothing about it. */
+static const char *wanted(const struct plan *p)
+{
+	const struct plan_apply *x = plan_apply_find(p, KIND_DEPLOYMENT, p->world->root_ref.name);
+
+	return x ? meta_annotation(x->body, ANNOTATION_SPEC) : NULL;
+}
+
+bool rollout_is_starting(const struct plan *p)
+{
+	const char *want = wanted(p);
+
+	return want && !str_eq(want, meta_annotation(live(p, KIND_DEPLOYMENT), ANNOTATION_SPEC));
+}
+
+/* The launcher exits with this code for nothing else, and no retry helps. */
+static bool image_has_other_documents(const struct inputs *in)
+{
+	const struct failure f = deployment_failure(in->world);
+
+	return f.exit_code == EX_CONFIG &&
+	       str_eq(f.container, names_gateway_container(in->arena, in->name));
+}
+
+static void judge_deployment(struct plan *p, const struct inputs *in)
+{
+	const struct json *d = live(p, KIND_DEPLOYMENT);
+	const char *want = wanted(p);
+	const char *state = child_state(p->arena, KIND_DEPLOYMENT, d);
+
+	if (!d && !want)
+		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_NOT_STARTED,
+			"no gateway was started yet");
+	else if (!d || rollout_is_starting(p))
+		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
+			"the gateway's Deployment is being rolled out");
+	else if (str_eq(state, REASON_SCALED_TO_ZERO) && in->api.replicas == 0)
+		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
+			"spec.replicas is 0: no gateway runs");
+	else if (want && in->api.image && image_has_other_documents(in))
+		plan_condition(p, COND_PROGRAMMED, "False", REASON_IMAGE_MISMATCH,
+			"spec.image %s has other documents or hooks than the API, so it does not start; apply the "
+			"documents that it was built from, or change spec.image",
+			in->api.image);
+	else if (deployment_report(p))
+		return;
+	else if (str_eq(state, "Available"))
+		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
+			"the gateway is rolled out and available");
+	else if (str_eq(state, "Stuck"))
+		plan_condition(p, COND_PROGRAMMED, "False", REASON_UNAVAILABLE,
+			"the gateway's Deployment exceeded its progress deadline; see kubectl describe pod -n %s -l app=%s",
+			p->world->root_ref.ns, p->world->root_ref.name);
+	else
+		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
+			"the gateway's pods are starting; see kubectl get pods -n %s -l app=%s",
+			p->world->root_ref.ns, p->world->root_ref.name);
+}
+
+/* As read, or as recorded if nothing was said to have changed; NULL: there is no Service. */
+static const char *service_addresses(const struct plan *p)
+{
+	const struct ref *root = &p->world->root_ref;
+	const struct object *seen = world_find(p->world, KIND_SERVICE, root->ns, root->name);
+	struct child recorded;
+
+	if (object_exists(seen))
+		return child_state(p->arena, KIND_SERVICE, seen->json);
+	if (!seen && world_child(p->world, KIND_SERVICE, root->name, &recorded))
+		return recorded.state;
+	return NULL;
+}
+
+static void judge_service(struct plan *p, const struct inputs *in)
+{
+	const struct json *s = live(p, KIND_SERVICE);
+	const char *address = service_addresses(p);
+	const char *type = json_get_str(json_get(s, "spec"), "type");
+	/* The live one may still be of another mode. */
+	bool internal = wanted(p) || !type ? in->conf.mode != OPERATOR_DEFAULT
+					   : !str_eq(type, "LoadBalancer");
+
+	if (!address && !wanted(p)) {
+		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
+		plan_condition(p, COND_EXPOSED, "Unknown", REASON_NOT_STARTED,
+			"no gateway was started yet");
+	} else if (internal) {
+		json_set_str(p->arena, p->status, "endpoint",
+			arena_printf(p->arena, "%s.%s.svc", in->name, in->ns));
+		plan_condition(p, COND_EXPOSED, "True", REASON_CLUSTER_INTERNAL,
+			"reachable inside the cluster");
+	} else if (!str_empty(address)) {
+		json_set_str(p->arena, p->status, "endpoint", address);
+		plan_condition(p, COND_EXPOSED, "True", REASON_ADDRESS_ASSIGNED,
+			"the load balancer has the address %s", address);
+	} else if (!address) {
+		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
+		plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING,
+			"the gateway has no Service yet; see condition " COND_PROGRAMMED);
+	} else {
+		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
+		plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING,
+			"the Service waits for a load balancer address; see kubectl describe service -n %s "
+			"%s. A cluster without load balancers needs another operatorMode",
+			in->ns, in->name);
+	}
+}
+
+void rollout_judge(struct plan *p, const struct inputs *in)
+{
+	if (!plan_condition_get(p, COND_PROGRAMMED))
+		judge_deployment(p, in);
+	if (str_eq(plan_condition_get(p, COND_PROGRAMMED)->reason, REASON_PROGRESSING))
+		plan_revisit(p, PLAN_POLL_S);
+	if (wanted(p))
+		deployment_report_replicas(p, in->api.replicas);
+	if (!expose_judge(p, in))
+		judge_service(p, in);
+}

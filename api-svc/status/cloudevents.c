@@ -1,0 +1,196 @@
+#include "api-svc/status/cloudevents.h"
+
+#include "api-svc/expose/routes.h"
+#include "api-svc/inputs/inputs.h"
+#include "gateway/core/contract.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	MAX_URLS = 50, /* with MAX_PATH, both lists fit into a message */
+	MAX_PATH = 256,
+	HTTPS_PORT = 443,
+};
+
+static bool condition_is_true(const struct plan *p, const char *type)
+{
+	const struct condition *c = plan_condition_get(p, type);
+
+	return c && str_eq(c->status, "True");
+}
+
+static bool condition_was_true(const struct plan *p, const char *type)
+{
+	return str_eq(json_get_str(status_condition(p->world->root, type), "status"), "True");
+}
+
+/* ---- addresses ---- */
+
+static bool path_is_http_only(const struct contract *contract, const char *path)
+{
+	for (size_t i = 0; contract && i < contract->n_apis; i++)
+		if (str_eq(contract->apis[i].base_path, path))
+			return contract->apis[i].transport.only == TRANSPORT_HTTP;
+	return false;
+}
+
+static const char *service_origin(const struct inputs *in, const char *host, bool http)
+{
+	const bool ipv6 = strchr(host, ':') != NULL;
+
+	return arena_printf(in->arena, "%s://%s%s%s:%lld", http ? "http" : "https", ipv6 ? "[" : "",
+		host, ipv6 ? "]" : "",
+		(long long)(http ? in->conf.http_port : in->conf.https_port));
+}
+
+/* NULL: callers reach the Service itself. */
+static const char *route_origin(const struct inputs *in)
+{
+	struct vec routes = { 0 };
+	const struct route *r;
+	bool tls = in->conf.istio.tls;
+
+	if (routes_are_wanted(in))
+		routes_wanted(in, &routes);
+	if (routes.n == 0)
+		return NULL;
+	r = routes.at[0];
+	if (r->kind == KIND_INGRESS)
+		tls = json_path(r->body, "spec", "tls", NULL) != NULL;
+	else if (r->kind == KIND_ROUTE)
+		tls = in->conf.route.termination != NULL;
+	else if (tls && in->conf.istio.tls_port != HTTPS_PORT)
+		return arena_printf(
+			in->arena, "https://%s:%lld", r->host, (long long)in->conf.istio.tls_port);
+	return arena_printf(in->arena, "%s://%s", tls ? "https" : "http", r->host);
+}
+
+static struct json *list_urls(const struct inputs *in, const struct contract *contract,
+	const char *host, const char *route)
+{
+	struct json *urls = json_array(in->arena);
+
+	for (size_t i = 0; in->scanned && i < in->scan.n_documents && i < MAX_URLS; i++) {
+		const char *path = in->scan.documents[i].base_path;
+
+		if (path && strlen(routes_url_path(in->arena, path)) <= MAX_PATH)
+			json_add_str(in->arena, urls,
+				arena_printf(in->arena, "%s%s",
+					route ? route
+					      : service_origin(in, host,
+							path_is_http_only(contract, path)),
+					routes_url_path(in->arena, path)));
+	}
+	return urls;
+}
+
+static void add_addresses(struct json *data, const struct plan *p, const struct inputs *in,
+	const struct contract *contract)
+{
+	struct arena *a = p->arena;
+	const char *inside = arena_printf(a, "%s.%s.svc", in->name, in->ns);
+	const char *endpoint = json_get_str(p->status, "endpoint");
+	const bool current = condition_is_true(p, COND_BUILT);
+	const bool exposed = endpoint && condition_is_true(p, COND_EXPOSED);
+	const char *address = exposed ? arena_dupn(a, endpoint, strcspn(endpoint, ",")) : inside;
+
+	json_set_str(a, data, "address", address);
+	json_set_bool(a, data, "exposed", exposed);
+	json_set_bool(a, data, "current", current);
+	json_set(a, data, "urls", json_array(a));
+	json_set(a, data, "clusterUrls", json_array(a));
+	if (!current) /* the documents are newer than the image, and so are their base paths */
+		return;
+	json_set(a, data, "urls",
+		list_urls(in, contract, address, exposed ? route_origin(in) : NULL));
+	json_set(a, data, "clusterUrls", list_urls(in, contract, inside, NULL));
+}
+
+/* Until an edit is rolled out, the gateway answers at the URLs that it had. */
+static void set_status_urls(
+	struct plan *p, const struct inputs *in, const struct contract *contract)
+{
+	const struct json *urls = json_path(p->world->root, "status", "urls", NULL);
+
+	if (condition_is_true(p, COND_BUILT) && condition_is_true(p, COND_PROGRAMMED)) {
+		struct json *data = json_object(p->arena);
+
+		add_addresses(data, p, in, contract);
+		urls = json_get(data, "urls");
+	}
+	if (condition_is_true(p, COND_EXPOSED) && json_len(urls) > 0)
+		json_set(p->arena, p->status, "urls", json_dup(p->arena, urls));
+}
+
+/* ---- events ---- */
+
+static struct json *condition_data(
+	const struct plan *p, const struct condition *c, const struct json *image)
+{
+	return json_prune(json_format(p->arena, "{'reason':%s,'message':%s,'image':%s,'digest':%s}",
+		c->reason, c->message, json_get_str(image, "ref"), json_get_str(image, "digest")));
+}
+
+static bool address_has_changed(const struct plan *p)
+{
+	const struct json *before = json_get(p->world->root, "status");
+
+	return plan_changed(p, COND_EXPOSED) ||
+	       !str_eq(json_get_str(p->status, "endpoint"), json_get_str(before, "endpoint"));
+}
+
+/* NULL: the rollout has not changed. */
+static const char *rollout_event(const struct plan *p, const struct condition *programmed)
+{
+	const bool ready = str_eq(programmed->status, "True");
+
+	/* An edit was undone before its rollout: the gateway that runs is current again. */
+	if (ready && condition_is_true(p, COND_BUILT) && !condition_was_true(p, COND_BUILT))
+		return "deploy.ready";
+	if (!plan_changed(p, COND_PROGRAMMED))
+		return ready && condition_is_true(p, COND_EXPOSED) && address_has_changed(p)
+			       ? "deploy.exposed"
+			       : NULL;
+	if (str_eq(programmed->reason, REASON_NOT_STARTED))
+		return NULL;
+	if (ready)
+		return "deploy.ready";
+	return str_eq(programmed->status, "Unknown") ? "deploy.progressing" : "deploy.degraded";
+}
+
+/* Another error is another rejection. */
+static bool verdict_has_changed(const struct plan *p, const struct condition *accepted)
+{
+	const char *before =
+		json_get_str(status_condition(p->world->root, COND_ACCEPTED), "message");
+
+	if (str_eq(accepted->status, "Unknown"))
+		return false;
+	return plan_changed(p, COND_ACCEPTED) ||
+	       (str_eq(accepted->status, "False") &&
+		       !str_eq(before, utf8_repair(p->arena, accepted->message)));
+}
+
+void transitions_publish(struct plan *p, const struct inputs *in, const struct contract *contract)
+{
+	const struct condition *accepted = plan_condition_get(p, COND_ACCEPTED);
+	const struct condition *programmed = plan_condition_get(p, COND_PROGRAMMED);
+	const char *what = rollout_event(p, programmed);
+	struct json *data;
+
+	set_status_urls(p, in, contract);
+	if (verdict_has_changed(p, accepted))
+		plan_cloud_event(p,
+			condition_is_true(p, COND_ACCEPTED) ? "api.accepted" : "api.rejected",
+			condition_data(p, accepted, NULL));
+	if (!what)
+		return;
+	data = condition_data(p, programmed, json_get(p->status, "image"));
+	if (condition_is_true(p, COND_PROGRAMMED))
+		add_addresses(data, p, in, contract);
+	plan_cloud_event(p, what, data);
+}

@@ -1,0 +1,185 @@
+#include "api-svc/status/expiry.h"
+
+#include "api-svc/expose/routes.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "lib/x509/cert.h"
+#include "lib/x509/pair.h"
+
+enum {
+	DAY_S = 24 * 60 * 60,
+	WARN_S = 30 * DAY_S, /* as security-svc has it */
+};
+
+struct expiry {
+	int64_t at_s; /* 0: never */
+	const char *kind;
+	const char *name;
+};
+
+static void keep_earlier(struct expiry *first, struct expiry other)
+{
+	if (other.at_s > 0 && (first->at_s == 0 || other.at_s < first->at_s))
+		*first = other;
+}
+
+/* NULL: the API has no Ingress, or its Secret is missing or that of spec.tlsSecretName. */
+static const struct json *ingress_secret(const struct inputs *in)
+{
+	const char *name = in->conf.ingress.tls_secret;
+
+	return name && !in->api.tls_secret && routes_want_ingress(in)
+		       ? world_get(in->world, KIND_SECRET, in->ns, name)
+		       : NULL;
+}
+
+static struct expiry first_expiry(const struct inputs *in)
+{
+	const char *front = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
+	struct expiry first = { 0 };
+	struct err ignored;
+	struct cert read;
+
+	if (in->tls_certificate && cert_read(in->arena, in->tls_certificate,
+					   strlen(in->tls_certificate), &read, &ignored))
+		first = (struct expiry){ read.not_after, "Secret", in->api.tls_secret };
+	if (front && cert_read(in->arena, front, strlen(front), &read, &ignored))
+		keep_earlier(&first,
+			(struct expiry){ read.not_after, "Secret", in->conf.ingress.tls_secret });
+	for (const struct toolkit_security *s = in->securities;
+		s < in->securities + in->n_securities; s++)
+		for (size_t i = 0; i < s->n_issuers; i++)
+			for (size_t k = 0; k < s->issuers[i].n_keys; k++)
+				keep_earlier(
+					&first, (struct expiry){ s->issuers[i].keys[k].not_after,
+							"Security", s->name });
+	for (size_t i = 0; i < in->n_certificates; i++) {
+		const struct toolkit_certificate *c = &in->certificates[i];
+
+		if (cert_read(in->arena, c->bytes, c->n, &read, &ignored))
+			keep_earlier(&first, (struct expiry){ read.not_after, "Secret", c->name });
+	}
+	vec_foreach (const char *, pem, &in->client_authorities)
+		if (cert_read(in->arena, pem, strlen(pem), &read, &ignored))
+			keep_earlier(&first,
+				(struct expiry){ read.not_after, "Secret", CLIENT_TRUST_SECRET });
+	return first;
+}
+
+/* Of the first certificate; 0: it cannot be read. */
+static int64_t certificate_start_s(struct arena *a, const char *pem)
+{
+	struct err ignored;
+	struct cert read;
+
+	return cert_read(a, pem, strlen(pem), &read, &ignored) ? read.not_before : 0;
+}
+
+/* Since when one of its keys is valid. A rotation may add the next key early. */
+static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
+{
+	int64_t start_s = issuer->n_keys > 0 && !issuer->jwks_url ? INT64_MAX : 0;
+
+	for (size_t k = 0; k < issuer->n_keys; k++)
+		if (issuer->keys[k].not_before < start_s)
+			start_s = issuer->keys[k].not_before;
+	return start_s;
+}
+
+/* Since when one of the clients' authorities is valid. An entry may have several. */
+static int64_t authorities_start_s(const struct inputs *in)
+{
+	int64_t start_s = in->client_authorities.n > 0 ? INT64_MAX : 0;
+
+	vec_foreach (const char *, pem, &in->client_authorities)
+		for (const char *at = pem; (at = strstr(at, "-----BEGIN CERTIFICATE-----")); at++) {
+			const int64_t own_s = certificate_start_s(in->arena, at);
+
+			start_s = own_s < start_s ? own_s : start_s;
+		}
+	return start_s;
+}
+
+static void start_judge(struct plan *p, int64_t start_s, const char *owner, const char *effect)
+{
+	if (start_s <= p->world->now_s)
+		return;
+	plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_CERT_NOT_YET_VALID,
+		"no certificate of %s is valid before %s, so %s; wait, or replace the certificate in its Secret",
+		owner, clock_rfc3339(p->arena, start_s * 1000), effect);
+	plan_revisit(p, start_s - p->world->now_s);
+}
+
+static void starts_judge(struct plan *p, const struct inputs *in)
+{
+	struct arena *a = p->arena;
+
+	if (in->tls_certificate)
+		start_judge(p, certificate_start_s(a, in->tls_certificate),
+			arena_printf(a, "Secret \"%s\"", in->api.tls_secret),
+			"clients refuse the gateway");
+	start_judge(p, authorities_start_s(in), "Secret \"" CLIENT_TRUST_SECRET "\"",
+		"no client certificate is trusted");
+	for (const struct toolkit_security *s = in->securities;
+		s < in->securities + in->n_securities; s++)
+		for (size_t i = 0; i < s->n_issuers; i++)
+			start_judge(p, issuer_start_s(&s->issuers[i]),
+				arena_printf(a, "issuer %.200s in Security \"%s\"",
+					s->issuers[i].issuer, s->name),
+				"its tokens get 401");
+}
+
+/* The message changes once a day, and each change is an Event. */
+static void first_expiry_judge(struct plan *p, const struct inputs *in)
+{
+	const struct expiry e = first_expiry(in);
+	const int64_t left_s = e.at_s - p->world->now_s;
+	const int64_t days = (left_s + DAY_S - 1) / DAY_S;
+	const char *reason = left_s > 0 ? REASON_CERT_EXPIRES_SOON : REASON_CERT_EXPIRED;
+	const char *message;
+
+	if (e.at_s == 0 || left_s > WARN_S) {
+		plan_revisit(p, left_s - WARN_S);
+		return;
+	}
+	message = arena_printf(p->arena,
+		"a certificate of %s \"%s\" %s %s; replace it in its Secret", e.kind, e.name,
+		left_s > 0 ? arena_printf(p->arena, "expires within %lld day%s, at",
+				     (long long)days, days == 1 ? "" : "s")
+			   : "expired at",
+		clock_rfc3339(p->arena, e.at_s * 1000));
+	plan_condition(
+		p, COND_CERTIFICATES_VALID, left_s > 0 ? "True" : "False", reason, "%s", message);
+	if (!str_eq(message, json_get_str(status_condition(p->world->root, COND_CERTIFICATES_VALID),
+				     "message")))
+		plan_event(p, "Warning", reason, "%s", message);
+	if (left_s > 0)
+		plan_revisit(p, left_s - (days - 1) * DAY_S);
+}
+
+static void ingress_pair_judge(struct plan *p, const struct inputs *in)
+{
+	const struct json *secret = ingress_secret(in);
+	const char *certificate = data_entry(in->arena, secret, "tls.crt", NULL);
+	const char *key = data_entry(in->arena, secret, "tls.key", NULL);
+	struct err err = { .msg = "expected the entries tls.crt and tls.key" };
+
+	if (secret && !(certificate && key && pair_is_valid(certificate, key, &err)))
+		plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_INVALID_SECRET,
+			"Secret \"%s\" of the Ingress: %s", in->conf.ingress.tls_secret, err.msg);
+}
+
+void expiry_judge(struct plan *p, const struct inputs *in)
+{
+	first_expiry_judge(p, in);
+	starts_judge(p, in);
+	ingress_pair_judge(p, in);
+}

@@ -1,0 +1,11 @@
+/* Condition CertificatesValid, if a certificate of an issuer, a backend or a CA of clients is
+ * outside its dates or expires soon. */
+#ifndef API_SVC_STATUS_EXPIRY_H
+#define API_SVC_STATUS_EXPIRY_H
+
+struct inputs;
+struct plan;
+
+void expiry_judge(struct plan *p, const struct inputs *in);
+
+#endif
