@@ -67,7 +67,7 @@ struct aspect {
  * variables: another one rolls every gateway. */
 /* clang-format off */
 static const struct aspect aspects[] = {
-	{ .read = setup_read, .need = setup_need, .fill = setup_fill },
+	{ .read = configuration_read, .need = configuration_need, .fill = configuration_fill },
 	{ .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
 	{ .read = history_read, .need = history_need, .finish = history_record },
 	{ .read = definitions_read, .need = definitions_need, .judge = warnings_judge },
@@ -85,15 +85,15 @@ static const struct aspect aspects[] = {
 	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .judge = clients_judge },
 	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill },
 	{ .read = scripts_find, .need = scripts_need },
-	{ .read = observe_check, .need = observe_need, .apply = observe_apply, .fill = observe_fill,
-	  .finish = observe_delete_unused },
+	{ .read = telemetry_check, .need = telemetry_need, .apply = telemetry_apply, .fill = telemetry_fill,
+	  .finish = telemetry_delete_unused },
 	{ .need = portal_need, .fill = portal_fill },
-	{ .read = replicas_check, .need = replicas_need, .apply = replicas_apply, .fill = replicas_fill,
-	  .finish = replicas_await },
+	{ .read = peers_check, .need = peers_need, .apply = peers_apply, .fill = peers_fill,
+	  .finish = peers_await },
 	{ .need = build_need, .judge = build_follow },
 	{ .need = rollout_need, .judge = rollout_judge },
 	{ .need = expose_need },
-	{ .apply = firewall_apply },
+	{ .apply = networkpolicy_apply },
 	{ .read = volumes_read, .need = volumes_need, .finish = volumes_record },
 };
 /* clang-format on */
@@ -256,6 +256,6 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	list_in_portal(p, &in, &build, &image);
 	plan_announce(p, announced);
 	plan_warn_configuration(p, &in.conf_findings);
-	transitions_publish(p, &in, build.contract);
+	cloudevents_publish(p, &in, build.contract);
 	return true;
 }

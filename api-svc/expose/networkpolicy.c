@@ -41,7 +41,7 @@ static struct json *policy_manifest(const struct inputs *in)
 		pods);
 }
 
-void firewall_apply(struct plan *p, const struct inputs *in)
+void networkpolicy_apply(struct plan *p, const struct inputs *in)
 {
 	struct child recorded;
 

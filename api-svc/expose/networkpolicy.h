@@ -7,6 +7,6 @@
 struct inputs;
 struct plan;
 
-void firewall_apply(struct plan *p, const struct inputs *in);
+void networkpolicy_apply(struct plan *p, const struct inputs *in);
 
 #endif

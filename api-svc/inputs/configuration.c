@@ -147,7 +147,7 @@ static void check_name(struct inputs *in)
 			in->name);
 }
 
-void setup_read(struct inputs *in)
+void configuration_read(struct inputs *in)
 {
 	findings_init(&in->findings, in->arena);
 	api_decode(in->arena, in->world->root, &in->api, &in->findings);
@@ -160,7 +160,7 @@ void setup_read(struct inputs *in)
 			api_interceptor(&in->api));
 }
 
-void setup_need(const struct inputs *in, struct needs *n)
+void configuration_need(const struct inputs *in, struct needs *n)
 {
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
 		if (inputs_use(in, o))
@@ -180,7 +180,7 @@ static const char *log_level(const struct conf *c)
 	return NULL;
 }
 
-void setup_fill(const struct inputs *in, struct pod *pod)
+void configuration_fill(const struct inputs *in, struct pod *pod)
 {
 	const int64_t proxies = routes_trusted_proxies(in);
 

@@ -6,8 +6,8 @@ struct inputs;
 struct needs;
 struct pod;
 
-void setup_read(struct inputs *in);
-void setup_need(const struct inputs *in, struct needs *n);
-void setup_fill(const struct inputs *in, struct pod *pod);
+void configuration_read(struct inputs *in);
+void configuration_need(const struct inputs *in, struct needs *n);
+void configuration_fill(const struct inputs *in, struct pod *pod);
 
 #endif

@@ -41,7 +41,7 @@ static bool replicas_may_be_joining(const struct inputs *in)
 		       status_condition(in->world->root, COND_STALLED));
 }
 
-void replicas_need(const struct inputs *in, struct needs *n)
+void peers_need(const struct inputs *in, struct needs *n)
 {
 	if (replicas_may_be_joining(in))
 		metrics_need(in->world, n);
@@ -80,7 +80,7 @@ static const char *key(const struct inputs *in)
 	return base64_encode(in->arena, text, strlen(text));
 }
 
-void replicas_check(struct inputs *in)
+void peers_check(struct inputs *in)
 {
 	const struct object *secret =
 		world_find(in->world, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
@@ -100,7 +100,7 @@ static void add_field_variable(struct pod *pod, const char *name, const char *pa
 					   name, path));
 }
 
-void replicas_fill(const struct inputs *in, struct pod *pod)
+void peers_fill(const struct inputs *in, struct pod *pod)
 {
 	const char *k = can_be_several(in) && !in->no_credentials ? key(in) : NULL;
 	struct arena *a = in->arena;
@@ -137,7 +137,7 @@ static struct json *headless_service(struct arena *a)
 		REPLICAS_PORT, REPLICAS_PORT);
 }
 
-void replicas_apply(struct plan *p, const struct inputs *in)
+void peers_apply(struct plan *p, const struct inputs *in)
 {
 	const char *k = can_be_several(in) ? key(in) : NULL;
 
@@ -161,7 +161,7 @@ static bool pod_lacks_replicas(const char *metrics, size_t expected)
 	return at && strtoul(at + strlen(series), NULL, 10) < expected;
 }
 
-void replicas_await(struct plan *p, const struct inputs *in, bool rolled_out)
+void peers_await(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	const size_t ready = metrics_pods(in->world).n;
 

@@ -18,19 +18,19 @@ struct needs;
 struct plan;
 struct pod;
 
-void replicas_need(const struct inputs *in, struct needs *n);
+void peers_need(const struct inputs *in, struct needs *n);
 
 /* With an installation's secret that is none, nothing is shared: a finding of the configuration.
  * One that is not there yet comes by itself (security-svc/operator.h). */
-void replicas_check(struct inputs *in);
+void peers_check(struct inputs *in);
 
 /* What the pods are told. */
-void replicas_fill(const struct inputs *in, struct pod *pod);
+void peers_fill(const struct inputs *in, struct pod *pod);
 
 /* As soon as an API is accepted, so that the next ones of the namespace find them. */
-void replicas_apply(struct plan *p, const struct inputs *in);
+void peers_apply(struct plan *p, const struct inputs *in);
 
 /* Pods that start together may get a cached DNS response that lacks the others. */
-void replicas_await(struct plan *p, const struct inputs *in, bool rolled_out);
+void peers_await(struct plan *p, const struct inputs *in, bool rolled_out);
 
 #endif

@@ -49,13 +49,13 @@ static bool usage_is_on(const struct inputs *in)
 								   secret_name(in), &recorded)));
 }
 
-void observe_need(const struct inputs *in, struct needs *n)
+void telemetry_need(const struct inputs *in, struct needs *n)
 {
 	if (in->conf.usage || portal_wants_usage(in))
 		need_input(n, KIND_SECRET, in->world->system_ns, BUS_SECRET);
 }
 
-void observe_check(struct inputs *in)
+void telemetry_check(struct inputs *in)
 {
 	if (in->conf.usage &&
 		world_find(in->world, KIND_SECRET, in->world->system_ns, BUS_SECRET) &&
@@ -85,7 +85,7 @@ static struct json *credentials(const struct inputs *in)
 		str_empty(ca) ? NULL : ca);
 }
 
-void observe_apply(struct plan *p, const struct inputs *in)
+void telemetry_apply(struct plan *p, const struct inputs *in)
 {
 	if (usage_is_on(in) && password(in))
 		plan_apply(p,
@@ -96,7 +96,7 @@ void observe_apply(struct plan *p, const struct inputs *in)
 			0);
 }
 
-void observe_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out)
+void telemetry_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct child recorded;
 
@@ -130,7 +130,7 @@ static void add_usage(const struct inputs *in, struct pod *pod)
 		arena_printf(a, "%lld", (long long)in->conf.usage_seconds));
 }
 
-void observe_fill(const struct inputs *in, struct pod *pod)
+void telemetry_fill(const struct inputs *in, struct pod *pod)
 {
 	if (in->conf.tracing.endpoint)
 		add_tracing(in, pod);

@@ -12,18 +12,18 @@ struct plan;
 struct vec;
 struct pod;
 
-void observe_need(const struct inputs *in, struct needs *n);
+void telemetry_need(const struct inputs *in, struct needs *n);
 
 /* What is missing becomes a problem. */
-void observe_check(struct inputs *in);
+void telemetry_check(struct inputs *in);
 
 /* Applies the Secret that gateways log in to the bus with. */
-void observe_apply(struct plan *p, const struct inputs *in);
+void telemetry_apply(struct plan *p, const struct inputs *in);
 
 /* Deletes that Secret if usage is not published. Only when the rollout is complete: until then a
  * Deployment may start pods that mount it. */
-void observe_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
+void telemetry_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
 
-void observe_fill(const struct inputs *in, struct pod *pod);
+void telemetry_fill(const struct inputs *in, struct pod *pod);
 
 #endif

@@ -175,7 +175,7 @@ static bool verdict_has_changed(const struct plan *p, const struct condition *ac
 		       !str_eq(before, utf8_repair(p->arena, accepted->message)));
 }
 
-void transitions_publish(struct plan *p, const struct inputs *in, const struct contract *contract)
+void cloudevents_publish(struct plan *p, const struct inputs *in, const struct contract *contract)
 {
 	const struct condition *accepted = plan_condition_get(p, COND_ACCEPTED);
 	const struct condition *programmed = plan_condition_get(p, COND_PROGRAMMED);

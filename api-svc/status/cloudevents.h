@@ -7,6 +7,6 @@ struct inputs;
 struct plan;
 
 /* After conditions and status are decided. contract is NULL if nothing was compiled. */
-void transitions_publish(struct plan *p, const struct inputs *in, const struct contract *contract);
+void cloudevents_publish(struct plan *p, const struct inputs *in, const struct contract *contract);
 
 #endif
