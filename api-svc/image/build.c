@@ -9,7 +9,6 @@
 #include "api-svc/inputs/variables.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/mounts.h"
-#include "api-svc/rollout/rollout.h"
 #include "gateway/core/contract.h"
 #include "lib/api/build.h"
 #include "lib/api/security.h"
@@ -389,7 +388,7 @@ void build_follow(struct plan *p, const struct inputs *in)
 			     (build_request_read(p->arena, map, &request) &&
 				     !(noted && build_answers(p->arena, &result, &request)));
 
-	if (rollout_pulls_like_a_build(in) &&
+	if (inputs_use_build_pull_secret(in) &&
 		!str_eq(json_get_str(status_condition(p->world->root, COND_PROGRAMMED), "status"),
 			"True"))
 		plan_wake(p, "build.request", "spec.image may need the pull password");

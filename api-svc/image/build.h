@@ -9,11 +9,17 @@
 #include <stdbool.h>
 
 struct contract;
-struct image;
 struct inputs;
 struct needs;
 struct plan;
 struct problem;
+
+/* The image to run. */
+struct image {
+	const char *ref;	/* registry/repository:tag or what the user wrote; NULL: none yet */
+	const char *digest;	/* NULL: not known (provided by the user) */
+	const char *input_hash; /* NULL: provided by the user */
+};
 
 struct build {
 	const struct contract *contract; /* NULL: nothing was compiled */

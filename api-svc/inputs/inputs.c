@@ -80,3 +80,8 @@ bool inputs_use(const struct inputs *in, enum conf_object o)
 	}
 	return true;
 }
+
+bool inputs_use_build_pull_secret(const struct inputs *in)
+{
+	return in->api.image && in->conf.build_namespace && !in->no_credentials;
+}

@@ -112,4 +112,7 @@ bool inputs_are_valid(const struct inputs *in);
 /* A problem: spec.image may not see that object. */
 void inputs_withhold(struct inputs *in, const char *what, const char *name);
 
+/* spec.image gets the pull password that builder-svc copies to the namespace. */
+bool inputs_use_build_pull_secret(const struct inputs *in);
+
 #endif

@@ -5,7 +5,6 @@
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
-#include "api-svc/rollout/rollout.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"

@@ -85,18 +85,13 @@ static void add_pull_secret(struct arena *a, const char *name, struct vec *ret)
 }
 
 /* Without buildNamespace, the Secret has the push password. */
-bool rollout_pulls_like_a_build(const struct inputs *in)
-{
-	return in->api.image && in->conf.build_namespace && !in->no_credentials;
-}
-
 /* What builder-svc wrote for its own images, and what the administrator names for all. */
 static struct vec pull_secrets(
 	const struct plan *p, const struct inputs *in, const struct image *image)
 {
 	struct vec ret = { 0 };
 
-	if ((image->digest || rollout_pulls_like_a_build(in)) &&
+	if ((image->digest || inputs_use_build_pull_secret(in)) &&
 		world_get(p->world, KIND_SECRET, in->ns, PULL_SECRET))
 		add_pull_secret(p->arena, PULL_SECRET, &ret);
 	vec_foreach (const char *, name, &in->conf.registry.pull_secrets)

@@ -4,20 +4,11 @@
 
 #include <stdbool.h>
 
+struct image;
 struct inputs;
 struct needs;
 struct plan;
 struct pod;
-
-/* The image to run. */
-struct image {
-	const char *ref;	/* registry/repository:tag or what the user wrote; NULL: none yet */
-	const char *digest;	/* NULL: not known (provided by the user) */
-	const char *input_hash; /* NULL: provided by the user */
-};
-
-/* spec.image gets the pull password that builder-svc copies to the namespace. */
-bool rollout_pulls_like_a_build(const struct inputs *in);
 
 /* Children that the last pass recorded, to look at their status. */
 void rollout_need(const struct inputs *in, struct needs *n);
