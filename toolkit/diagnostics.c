@@ -4,7 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
-#include "toolkit/model.h"
+#include "toolkit/openapi/model.h"
 
 /* Keys and values of documents may have line ends, which would begin a message of their own. */
 static const char *one_line(struct arena *a, const char *text)

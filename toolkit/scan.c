@@ -1,8 +1,8 @@
 #include "gateway/core/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
-#include "toolkit/model.h"
-#include "toolkit/requirement.h"
+#include "toolkit/compile/requirement.h"
+#include "toolkit/openapi/model.h"
 
 /* Names as they are found, with repetitions. */
 struct found {

@@ -1,8 +1,8 @@
 /* JSON bodies against a schema: the one door to the C++ library that judges them.
  *
- * The dialect is what the compiler makes of all versions of OpenAPI (toolkit/schema.c): JSON Schema
- * draft 7 with `$ref` into the schema's own `definitions` only, and patterns of RE2. schema_new
- * refuses everything else by name, so a keyword is enforced or an error, never ignored.
+ * The dialect is what the compiler makes of all versions of OpenAPI (toolkit/compile/schema.c):
+ * JSON Schema draft 7 with `$ref` into the schema's own `definitions` only, and patterns of RE2.
+ * schema_new refuses everything else by name, so a keyword is enforced or an error, never ignored.
  *
  * A client chooses bodies, so what one costs is bounded: its bytes, its nesting, the number of
  * steps that it is judged in, the errors that are told. Patterns take time linear in the text.

@@ -10,7 +10,7 @@
 #include "lib/base/str.h"
 #include "tests/support/gateway.h"
 #include "tests/support/unit.h"
-#include "toolkit/files.h"
+#include "toolkit/cli/files.h"
 
 static int is_case(const struct dirent *e)
 {

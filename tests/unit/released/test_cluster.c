@@ -26,7 +26,7 @@
 #include "tests/sim/sim.h"
 #include "tests/support/gateway.h"
 #include "tests/support/unit.h"
-#include "toolkit/files.h"
+#include "toolkit/cli/files.h"
 
 static const char folder[] = "tests/released";
 

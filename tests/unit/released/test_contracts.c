@@ -11,7 +11,7 @@
 #include "lib/json/json.h"
 #include "tests/support/gateway.h"
 #include "tests/support/unit.h"
-#include "toolkit/files.h"
+#include "toolkit/cli/files.h"
 
 static const char folder[] = "tests/released";
 

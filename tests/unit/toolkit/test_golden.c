@@ -12,8 +12,8 @@
 #include "tests/support/golden.h"
 #include "tests/support/unit.h"
 #include "toolkit/bundle.h"
+#include "toolkit/cli/files.h"
 #include "toolkit/conf.h"
-#include "toolkit/files.h"
 #include "toolkit/toolkit.h"
 
 static void read_inputs(struct arena *a, const char *folder, struct toolkit_inputs *in)

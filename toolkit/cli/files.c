@@ -1,0 +1,165 @@
+#include "toolkit/cli/files.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "gateway/core/script.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/file.h"
+#include "lib/base/str.h"
+#include "lib/base/vec.h"
+
+enum {
+	MAX_DEPTH = 8
+};
+
+static bool failed(struct err *err, const char *path)
+{
+	return err_set(err, errno == ENOENT ? ERR_NOT_FOUND : ERR_UNAVAILABLE, "%s: %s", path,
+		strerrordesc_np(errno));
+}
+
+static void close_folder(DIR **d)
+{
+	if (*d)
+		(void)closedir(*d);
+}
+
+bool file_write(struct arena *a, const char *path, const char *text, size_t n, struct err *err)
+{
+	const char *fresh = arena_printf(a, "%s.new", path);
+	FILE *f = fopen(fresh, "wbe");
+	bool ok;
+
+	if (!f)
+		return failed(err, fresh);
+	ok = fwrite(text, 1, n, f) == n;
+	ok = fclose(f) == 0 && ok;
+	if (!ok || rename(fresh, path) != 0) {
+		failed(err, path);
+		(void)unlink(fresh);
+		return false;
+	}
+	return true;
+}
+
+bool folder_make(const char *path, struct err *err)
+{
+	return mkdir(path, 0755) == 0 || errno == EEXIST || failed(err, path);
+}
+
+static bool is_document(const char *name)
+{
+	const char *end = strrchr(name, '.');
+
+	return end && (str_eq_nocase(end, ".yaml") || str_eq_nocase(end, ".yml") ||
+			      str_eq_nocase(end, ".json") || str_eq_nocase(end, ".gz"));
+}
+
+static bool is_script(const char *name)
+{
+	return str_ends(name, ".lua");
+}
+
+/* The names that a walk collects. */
+struct listing {
+	bool (*is_wanted)(const char *name);
+	struct vec files;
+	struct vec broken_links;
+};
+
+static bool walk(struct arena *a, const char *folder, const char *below, int depth,
+	struct listing *l, struct err *err)
+{
+	const char *path = *below ? arena_printf(a, "%s/%s", folder, below) : folder;
+	AUTO(close_folder) DIR *d = opendir(path);
+	const struct dirent *e;
+
+	if (!d)
+		return failed(err, path);
+	if (depth > MAX_DEPTH)
+		return err_set(err, ERR_LIMIT, "%s: folders nested too deeply", path);
+	while ((e = readdir(d))) {
+		char *name = *below ? arena_printf(a, "%s/%s", below, e->d_name)
+				    : arena_dup(a, e->d_name);
+		struct stat st;
+
+		if (e->d_name[0] == '.')
+			continue;
+		if (stat(arena_printf(a, "%s/%s", folder, name), &st) != 0) {
+			if (l->is_wanted(e->d_name))
+				vec_add(a, &l->broken_links, name);
+			continue;
+		}
+		if (S_ISDIR(st.st_mode) && !walk(a, folder, name, depth + 1, l, err))
+			return false;
+		if (S_ISREG(st.st_mode) && l->is_wanted(e->d_name))
+			vec_add(a, &l->files, name);
+	}
+	return true;
+}
+
+static int by_text(const void *x, const void *y)
+{
+	return strcmp(*(const char *const *)x, *(const char *const *)y);
+}
+
+static bool read_all(struct arena *a, const char *folder, struct vec *names,
+	struct toolkit_document **ret, struct err *err)
+{
+	struct toolkit_document *list = arena_alloc(a, (names->n + 1) * sizeof(*list));
+
+	if (names->n > 1)
+		qsort(names->at, names->n, sizeof(void *), by_text);
+	for (size_t i = 0; i < names->n; i++) {
+		list[i].name = names->at[i];
+		list[i].text = file_read(a, arena_printf(a, "%s/%s", folder, list[i].name),
+			TOOLKIT_MAX_DOCUMENT_BYTES, &list[i].n, err);
+		if (!list[i].text)
+			return false;
+	}
+	*ret = list;
+	return true;
+}
+
+bool documents_read(struct arena *a, const char *folder, struct toolkit_document **ret,
+	size_t *ret_n, struct err *err)
+{
+	struct listing l = { .is_wanted = is_document };
+
+	if (!walk(a, folder, "", 0, &l, err))
+		return false;
+	if (l.files.n == 0 || l.files.n > TOOLKIT_MAX_DOCUMENTS)
+		return err_set(err, ERR_INVALID,
+			"%s: %zu OpenAPI documents (*.yaml, *.yml, *.json), "
+			"expected 1 to %d",
+			folder, l.files.n, TOOLKIT_MAX_DOCUMENTS);
+	*ret_n = l.files.n;
+	return read_all(a, folder, &l.files, ret, err);
+}
+
+bool scripts_read(struct arena *a, const char *folder, struct toolkit_document **ret, size_t *ret_n,
+	struct err *err)
+{
+	struct listing l = { .is_wanted = is_script };
+
+	if (!walk(a, folder, "", 0, &l, err))
+		return false;
+	if (l.files.n > SCRIPT_MAX)
+		return err_set(err, ERR_LIMIT, "%s: %zu scripts (*.lua), the limit is %d", folder,
+			l.files.n, SCRIPT_MAX);
+	*ret_n = l.files.n;
+	return read_all(a, folder, &l.files, ret, err);
+}
+
+struct vec broken_links_find(struct arena *a, const char *folder)
+{
+	struct listing l = { .is_wanted = is_document };
+	struct err ignored;
+
+	return walk(a, folder, "", 0, &l, &ignored) ? l.broken_links : (struct vec){ 0 };
+}

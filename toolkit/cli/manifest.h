@@ -1,0 +1,15 @@
+/* OpenAPI documents inside rendered Kubernetes manifests. */
+#ifndef TOOLKIT_CLI_MANIFEST_H
+#define TOOLKIT_CLI_MANIFEST_H
+
+#include "toolkit/toolkit.h"
+
+/* Adds the file's objects to a list of struct manifest. False: it holds no Kubernetes objects. */
+bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests);
+
+/* Checks the operator's objects, and the documents of each API together. Adds to *ret. A document
+ * is called "FILE#CONFIGMAP". Returns the number of APIs. */
+size_t manifests_check(
+	struct arena *a, const struct vec *manifests, struct toolkit_diagnostics *ret);
+
+#endif

@@ -1,0 +1,115 @@
+#include "toolkit/cli/manifest_spec.h"
+
+#include "gateway/core/contract.h"
+#include "gateway/core/jwks.h"
+#include "lib/api/api.h"
+#include "lib/api/field.h"
+#include "lib/api/finding.h"
+#include "lib/api/ratelimiting.h"
+#include "lib/api/security.h"
+#include "lib/api/targetendpoint.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "toolkit/lint/spelling.h"
+
+void findings_report(struct reader *r, struct place object, const struct findings *f)
+{
+	vec_foreach (const struct finding *, x, &f->all) {
+		const struct place p = { .path = arena_printf(
+						 r->a, "%s, %s", object.path, x->path) };
+
+		if (finding_is_fatal(x->kind))
+			refuse(r, "InvalidObject", p, "%s", x->message);
+		else
+			warn(r, "FieldIgnored", p, "%s", x->message);
+	}
+}
+
+static void security_check(const struct json *object, struct findings *f)
+{
+	struct security security = { 0 };
+	struct contract_target target;
+	const char *path;
+	struct err err;
+
+	security_decode(f->arena, object, &security, f);
+	vec_foreach (const struct security_entry *, e, &security.entries)
+		if (e->jwks_url && security_is_url(e->jwks_url) &&
+			!jwks_url_parse(f->arena, e->jwks_url, &target, &path, &err))
+			finding_add(f, FINDING_INVALID_FIELD, field_path(f, e->path, "jwksURL"),
+				"%s", err.msg);
+}
+
+/* Returns the fields of the kind. */
+static const struct spec_field *object_decode(
+	const struct json *object, enum kind kind, struct findings *f)
+{
+	if (kind == KIND_API) {
+		api_decode(f->arena, object, &(struct api){ 0 }, f);
+		return api_fields;
+	}
+	if (kind == KIND_SECURITY) {
+		security_check(object, f);
+		return security_fields;
+	}
+	if (kind == KIND_RATE_LIMITING) {
+		rate_limiting_decode(f->arena, object, &(struct rate_limiting){ 0 }, f);
+		return rate_limiting_fields;
+	}
+	target_endpoint_decode(f->arena, object, &(struct target_endpoint){ 0 }, f);
+	return target_endpoint_fields;
+}
+
+/* "ports[].name" becomes {ports: {name: {}}}. */
+static void tree_add(struct arena *a, struct json *tree, const char *path)
+{
+	while (*path) {
+		const size_t n = strcspn(path, "[].");
+
+		tree = json_sub(a, tree, arena_dupn(a, path, n));
+		path += n + strspn(path + n, "[].");
+	}
+}
+
+static const struct json *tree_of(struct arena *a, const struct spec_field *row)
+{
+	struct json *tree = json_object(a);
+
+	for (; row->field.key; row++) {
+		tree_add(a, tree, row->field.key);
+		for (size_t i = 0; i < row->n_members; i++)
+			tree_add(a, tree,
+				arena_printf(a, "%s%s", row->field.key, row->members[i].key));
+	}
+	return tree;
+}
+
+static void unknown_fields_check(struct reader *r, struct place p, const struct json *tree)
+{
+	size_t i = 0;
+
+	if (json_len(tree) == 0)
+		return;
+	json_foreach (v, p.at)
+		if (json_is_array(p.at))
+			unknown_fields_check(r, element(r, p, i++, v), tree);
+		else if (json_get(tree, json_key(v)))
+			unknown_fields_check(r, member(r, p, v), json_get(tree, json_key(v)));
+		else
+			field_warn_unknown(r, member(r, p, v));
+}
+
+void spec_check(struct reader *r, struct place object, enum kind kind)
+{
+	const struct place spec = { .path = arena_printf(r->a, "%s, spec", object.path),
+		.at = json_get(object.at, "spec") };
+	const struct spec_field *fields;
+	struct findings f;
+
+	findings_init(&f, r->a);
+	fields = object_decode(object.at, kind, &f);
+	findings_report(r, object, &f);
+	unknown_fields_check(r, spec, tree_of(r->a, fields));
+}

@@ -1,0 +1,16 @@
+/* The spec of an object among manifests, as the operator decodes it. */
+#ifndef TOOLKIT_CLI_MANIFEST_SPEC_H
+#define TOOLKIT_CLI_MANIFEST_SPEC_H
+
+#include "lib/api/kind.h"
+#include "toolkit/openapi/model.h"
+
+struct findings;
+
+/* object.path names the object in messages: "API store". */
+void findings_report(struct reader *r, struct place object, const struct findings *f);
+
+/* Reports the decoder's findings and unknown fields. kind: one for which kind_is_ours holds. */
+void spec_check(struct reader *r, struct place object, enum kind kind);
+
+#endif

@@ -1,0 +1,13 @@
+/* Diagnostics for programs. */
+#ifndef TOOLKIT_CLI_REPORT_H
+#define TOOLKIT_CLI_REPORT_H
+
+#include "toolkit/toolkit.h"
+
+char *report_json(struct arena *a, const struct toolkit_diagnostics *list);
+char *report_sarif(struct arena *a, const struct toolkit_diagnostics *list); /* version 2.1.0 */
+
+/* A workflow command of GitHub Actions, which annotates the line in a pull request. */
+char *report_github(struct arena *a, const struct toolkit_diagnostic *d);
+
+#endif

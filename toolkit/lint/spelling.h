@@ -1,0 +1,22 @@
+/* Names that the compiler does not know, and those that were probably meant. */
+#ifndef TOOLKIT_LINT_SPELLING_H
+#define TOOLKIT_LINT_SPELLING_H
+
+#include "toolkit/openapi/model.h"
+
+bool word_is_among(const char *word, const char *const *words, size_t n);
+
+/* Equal but for case and a slip of the keyboard. Accepts NULL as word. */
+bool word_is_close(const char *word, const char *known);
+
+bool key_is_extension(const char *key); /* "x-…" or "X-…" */
+
+void field_warn_unknown(struct reader *r, struct place p);
+
+/* Warns of each other member of the object. */
+void fields_check(struct reader *r, struct place p, const char *const *known, size_t n);
+
+/* The same for an object of OpenAPI, which may have extensions. */
+void fields_check_extensible(struct reader *r, struct place p, const char *const *known, size_t n);
+
+#endif

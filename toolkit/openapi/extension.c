@@ -1,0 +1,246 @@
+#include <strings.h>
+
+#include "gateway/core/header.h"
+#include "lib/api/mode.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/model.h"
+
+enum {
+	ROOT = 1 << LEVEL_ROOT,
+	OPERATION = 1 << LEVEL_OPERATION
+};
+
+/* An extension where it stands. Its reader writes into m->contract or op->contract. */
+struct found {
+	struct reader *r;
+	struct model *m;
+	struct model_operation *op; /* NULL at the root */
+	struct place p;
+};
+
+static void interceptor_refuse(const struct found *f)
+{
+	f->m->has_interceptors = true;
+	refuse(f->r, "InterceptorNotSupported", f->p,
+		"Ballerina and Java interceptors cannot run here; write the same in Lua as %s instead",
+		str_eq(json_key(f->p.at), "x-wso2-request-interceptor") ? "x-apim-request-hook"
+									: "x-apim-response-hook");
+}
+
+static void tier_check(const struct found *f)
+{
+	if (!text_of(f->r, f->p.at))
+		refuse(f->r, "InvalidDocument", f->p, "%s, expected the name of a policy",
+			json_type_name(f->p.at));
+	else if (str_eq(json_str(f->p.at), "") && !is_reported_at(f->r, "PolicyNotFound", f->p.key))
+		warn(f->r, "PolicyNotFound", f->p,
+			"is empty; write the name of a RateLimiting, or Unlimited");
+}
+
+/* A warning, because the operator reads the mode only of an API's only document. */
+static void mode_check(const struct found *f)
+{
+	if (!json_is_str(f->p.at) || mode_parse(json_str(f->p.at)) == MODE_UNKNOWN)
+		warn(f->r, "UnknownValue", f->p,
+			"is not a mode; write privateJet, sidecar, shared or serverless");
+}
+
+/* Scripts of prototypes: code from a document is not run here. */
+static void script_warn(const struct found *f)
+{
+	warn(f->r, "NotSupported", f->p,
+		"mock scripts are not supported; add examples and set x-wso2-endpoint-implementation-type: MOCKED_OAS");
+}
+
+static void cache_read(const struct found *f)
+{
+	static const char *const known[] = { "enabled", "cacheTimeoutInSeconds" };
+	struct place seconds = inside(f->r, f->p, "cacheTimeoutInSeconds");
+	const struct json *enabled = json_get(f->p.at, "enabled");
+	int64_t n = 900;
+
+	if (!json_is_object(f->p.at) || (enabled && !json_is_bool(enabled)))
+		refuse(f->r, "InvalidDocument", f->p,
+			"expected {enabled: true, cacheTimeoutInSeconds: 900}");
+	else if (!enabled)
+		warn(f->r, "UnknownValue", inside(f->r, f->p, "enabled"),
+			"is missing, so nothing is cached; write true or false");
+	fields_check(f->r, f->p, known, ARRAY_LEN(known));
+	if (!json_is_true(enabled))
+		return;
+	if (seconds.at && (!json_int(seconds.at, &n) || n < 1 || n > CONTRACT_MAX_CACHE_SECONDS))
+		refuse(f->r, "InvalidDocument", seconds, "expected seconds from 1 to %d",
+			CONTRACT_MAX_CACHE_SECONDS);
+	f->m->contract.cache_s = (uint32_t)n;
+}
+
+static void cors_read(const struct found *f)
+{
+	f->m->contract.cors = cors_of(f->r, f->p);
+}
+
+static void auth_header_read(const struct found *f)
+{
+	const char *name = json_str(f->p.at);
+
+	if (str_empty(name) || strlen(name) > 128)
+		refuse(f->r, "InvalidDocument", f->p, "expected a header name");
+	else if (!header_name_is_valid(span_of(name)))
+		refuse(f->r, "InvalidDocument", f->p, "\"%.100s\" is not a valid header name",
+			name);
+	f->m->contract.auth_header = name;
+}
+
+static void scopes_read(const struct found *f)
+{
+	const char *word = json_str(f->p.at);
+
+	if (!str_eq(word, "all") && !str_eq(word, "any"))
+		refuse(f->r, "InvalidSecurity", f->p, "expected all or any");
+	(f->op ? &f->op->contract : &f->m->inherited)->all_scopes = str_eq(word, "all");
+}
+
+/* Those without a reader depend on each other and are read with their subject, or have no meaning
+ * for the gateway. */
+static const struct extension {
+	const char *name;
+	unsigned int levels;
+	void (*read)(const struct found *f);
+} extensions[] = {
+	{ "x-wso2-scopes", ROOT | OPERATION, scopes_read },
+	{ "x-wso2-basePath", ROOT, NULL },
+	{ "x-wso2-mode", ROOT, mode_check },
+	{ "x-wso2-owner", ROOT, NULL },
+	{ "x-wso2-auth-header", ROOT, auth_header_read },
+	{ "x-wso2-endpoints", ROOT, NULL },
+	{ "x-wso2-production-endpoints", ROOT | OPERATION, NULL },
+	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, NULL },
+	{ "x-wso2-disable-security", ROOT | OPERATION, NULL },
+	{ "x-wso2-application-security", ROOT | OPERATION, NULL },
+	{ "x-auth-type", OPERATION, NULL },
+	{ "x-scope", OPERATION, NULL },
+	{ "x-wso2-throttling-tier", ROOT | OPERATION, tier_check },
+	{ "x-throttling-tier", OPERATION, tier_check },
+	{ "x-wso2-request-interceptor", ROOT | OPERATION, interceptor_refuse },
+	{ "x-wso2-response-interceptor", ROOT | OPERATION, interceptor_refuse },
+	{ "x-apim-request-hook", ROOT | OPERATION, NULL },
+	{ "x-apim-response-hook", ROOT | OPERATION, NULL },
+	{ "x-wso2-cors", ROOT, cors_read },
+	{ "x-wso2-response-cache", ROOT, cache_read },
+	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, NULL },
+	{ "x-mediation-script", OPERATION, script_warn },
+	{ "x-wso2-transports", ROOT, NULL },
+	{ "x-wso2-mutual-ssl", ROOT, NULL },
+};
+
+static const struct extension *extension_find(
+	const char *name, bool (*matches)(const char *, const char *))
+{
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
+		if (matches(name, extensions[i].name))
+			return &extensions[i];
+	return NULL;
+}
+
+static bool name_has_our_prefix(const char *name)
+{
+	return strncasecmp(name, "x-wso2-", 7) == 0 || strncasecmp(name, "x-apim-", 7) == 0;
+}
+
+bool extension_is_ours(const char *name)
+{
+	return key_is_extension(name) &&
+	       (name_has_our_prefix(name) || extension_find(name, str_eq));
+}
+
+const char *extension_levels(const char *name)
+{
+	const struct extension *e = extension_find(name, str_eq);
+
+	if (!e || e->levels == (ROOT | OPERATION))
+		return "root or the operation";
+	return e->levels == ROOT ? "root" : "operation";
+}
+
+static void extension_warn_unknown(struct reader *r, struct place p)
+{
+	const char *name = json_key(p.at);
+	const struct extension *meant = extension_find(name, word_is_close);
+
+	if ((!meant && !name_has_our_prefix(name)) || is_reported_at(r, "UnknownExtension", name))
+		return;
+	if (meant)
+		warn(r, "UnknownExtension", p, "unknown extension, ignored; did you mean %s?",
+			meant->name);
+	else
+		warn(r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
+}
+
+static void extension_read(const struct found *f, enum level level)
+{
+	const struct extension *e = extension_find(json_key(f->p.at), str_eq);
+
+	if (!e)
+		extension_warn_unknown(f->r, f->p);
+	else if (!(e->levels & 1U << level))
+		warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
+			extension_levels(e->name));
+	else if (e->read)
+		e->read(f);
+}
+
+void extensions_read(struct model *m, struct model_operation *op, struct place p, enum level level)
+{
+	json_foreach (v, p.at)
+		if (key_is_extension(json_key(v)))
+			extension_read(
+				&(struct found){ &m->reader, m, op, member(&m->reader, p, v) },
+				level);
+}
+
+bool extensions_are_equal(const struct json *x, const struct json *y)
+{
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++) {
+		const struct json *a = json_get(x, extensions[i].name);
+		const struct json *b = json_get(y, extensions[i].name);
+
+		if (a != b && !json_equal(a, b))
+			return false;
+	}
+	return true;
+}
+
+static void tiers_compare(struct reader *r, struct place operation)
+{
+	const char *used = text_of(r, json_get(operation.at, "x-throttling-tier"));
+	const struct place p = inside(r, operation, "x-wso2-throttling-tier");
+
+	if (used && p.at && !str_eq(used, text_of(r, p.at)) &&
+		!is_reported_at(r, "TierDropped", p.key))
+		warn(r, "TierDropped", p,
+			"is ignored, because the operation has x-throttling-tier \"%.100s\"; remove one of them",
+			used);
+}
+
+struct model_tier tier_of(struct reader *r, const struct model *m, struct place p)
+{
+	static const char *const names[] = { "x-throttling-tier", "x-wso2-throttling-tier" };
+
+	if (m && !m->tier.name)
+		tiers_compare(r, p);
+	for (size_t i = !m; i < ARRAY_LEN(names); i++) {
+		const char *name = text_of(r, json_get(p.at, names[i]));
+
+		if (!name)
+			continue;
+		if (!m || !m->tier.name)
+			return (struct model_tier){ name, inside(r, p, names[i]) };
+		warn(r, "TierDropped", inside(r, p, names[i]),
+			"is ignored, because the throttling tier at the root applies to the whole API; remove one of them");
+		break;
+	}
+	return (struct model_tier){ 0 };
+}

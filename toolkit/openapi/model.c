@@ -1,0 +1,257 @@
+#include "toolkit/openapi/model.h"
+
+#include <ctype.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/gzip.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+#include "toolkit/lint/spelling.h"
+
+/* ---- the text ---- */
+
+/* The parser's message begins with the line, which a diagnostic has a place of its own for. */
+static void tell_syntax(struct reader *r, const char *message)
+{
+	size_t before = r->diagnostics->list.n;
+	size_t line = 0;
+	char *end;
+
+	if (str_starts(message, "line ")) {
+		line = strtoul(message + strlen("line "), &end, 10);
+		message = str_starts(end, ", ") ? end + 2 : end;
+	}
+	refuse(r, "NotYaml", (struct place){ .path = "" }, "%s", message);
+	if (r->diagnostics->list.n > before) {
+		struct toolkit_diagnostic *told = r->diagnostics->list.at[before];
+
+		told->line = line;
+	}
+}
+
+bool toolkit_parse(struct arena *a, struct toolkit_document *d, struct err *err)
+{
+	if (d->root)
+		return true;
+	if (!gzip_unpack(a, &d->text, &d->n, TOOLKIT_MAX_DOCUMENT_BYTES, err))
+		return false;
+	if (d->n > TOOLKIT_MAX_DOCUMENT_BYTES)
+		return err_set(err, ERR_LIMIT, "the document has %zu bytes, the limit is %d", d->n,
+			TOOLKIT_MAX_DOCUMENT_BYTES);
+	d->root = yaml_parse(a, d->text, d->n, &d->lines, err);
+	return d->root != NULL;
+}
+
+static const struct json *parse(struct reader *r, const struct toolkit_document *given)
+{
+	struct toolkit_document d = *given;
+	struct err err;
+
+	if (toolkit_parse(r->a, &d, &err))
+		r->lines = d.lines;
+	else if (d.n > TOOLKIT_MAX_DOCUMENT_BYTES)
+		refuse(r, "LimitExceeded", (struct place){ .path = "" }, "%s", err.msg);
+	else
+		tell_syntax(r, err.msg);
+	return d.root;
+}
+
+/* ---- which OpenAPI ---- */
+
+static bool read_kind(struct reader *r, struct place root)
+{
+	struct place openapi = inside(r, root, "openapi");
+	struct place swagger = inside(r, root, "swagger");
+	const char *version = text_of(r, openapi.at ? openapi.at : swagger.at);
+
+	if (openapi.at && swagger.at)
+		return refuse(r, "UnsupportedVersion", openapi,
+			"the document has both \"openapi\" and \"swagger\"; remove one of them");
+	if (!openapi.at && !swagger.at)
+		return refuse(r, "UnsupportedVersion", root,
+			"the document has neither \"openapi: 3.x\" nor \"swagger: '2.0'\"; is it an OpenAPI "
+			"document?");
+	r->swagger2 = swagger.at != NULL;
+	if (!version)
+		version = "(not a string)";
+	if (r->swagger2 ? str_eq(version, "2.0") || str_eq(version, "2")
+			: str_starts(version, "3.0") || str_starts(version, "3.1"))
+		return true;
+	return refuse(r, "UnsupportedVersion", r->swagger2 ? swagger : openapi,
+		"version \"%.40s\" is not supported, expected OpenAPI 3.0 or 3.1 or Swagger 2.0",
+		version);
+}
+
+static const char *read_info(struct reader *r, struct place info, const char *key)
+{
+	struct place p = inside(r, info, key);
+	const char *text = text_of(r, p.at);
+
+	if (!str_empty(text) && strlen(text) <= CONTRACT_MAX_TEXT)
+		return text;
+	refuse(r, "InvalidDocument", p, "%s, expected a string",
+		!text	? json_type_name(p.at)
+		: *text ? "too long"
+			: "empty");
+	return "";
+}
+
+/* ---- base path ---- */
+
+/* "https://host:1/a/b" → "/a/b". */
+static const char *path_of_url(struct arena *a, const char *url)
+{
+	const char *authority = strstr(url, "://");
+	const char *path = authority ? strchr(authority + 3, '/') : url;
+
+	if (str_starts(url, "//"))
+		path = strchr(url + 2, '/');
+	if (!path)
+		return "/";
+	return *path == '/' ? path : arena_printf(a, "/%s", path);
+}
+
+static const char *with_version(struct arena *a, const char *text, const char *version)
+{
+	static const char mark[] = "{version}";
+	const char *from = text;
+	const char *at;
+	struct str s;
+
+	str_init(&s, a, (size_t)2 * CONTRACT_MAX_TEXT);
+	while ((at = strstr(from, mark))) {
+		str_addn(&s, from, (size_t)(at - from));
+		str_add(&s, version);
+		from = at + sizeof(mark) - 1;
+	}
+	str_add(&s, from);
+	return s.ptr;
+}
+
+/* Where the base path comes from, and its text; NULL: wrong, and told. */
+static const char *find_base_path(
+	struct reader *r, struct model *m, struct place root, struct place *ret)
+{
+	const char *url;
+
+	*ret = inside(r, root, "x-wso2-basePath");
+	if (ret->at) {
+		const char *text = text_of(r, ret->at);
+
+		if (str_empty(text)) {
+			refuse(r, "InvalidBasePath", *ret,
+				"is not a string, expected a path such as \"/store\"");
+			return NULL;
+		}
+		text = with_version(r->a, text, m->version);
+		return *text == '/' ? text : arena_printf(r->a, "/%s", text);
+	}
+	*ret = inside(r, root, r->swagger2 ? "basePath" : "servers");
+	url = r->swagger2 ? text_of(r, ret->at) : server_url(r, root);
+	if (url)
+		return path_of_url(r->a, url);
+	if (!r->swagger2 && json_len(ret->at) > 0)
+		return NULL; /* told by server_url */
+	*ret = root;
+	warn(r, "BasePathMissing", root,
+		"no x-wso2-basePath and no %s: the API is served below \"/\"",
+		r->swagger2 ? "basePath" : "servers");
+	return "/";
+}
+
+static const char *read_base_path(struct reader *r, struct model *m, struct place root)
+{
+	const char *text = find_base_path(r, m, root, &m->base_path_place);
+	char *path = text ? path_decode(r->a, text) : NULL;
+	struct err err = { .msg = "invalid percent-encoding" };
+	size_t n;
+
+	if (path) {
+		n = strlen(path);
+		while (n > 0 && path[n - 1] == '/')
+			path[--n] = '\0';
+		if (contract_base_path_ok(path, &err))
+			return path;
+	}
+	if (text)
+		refuse(r, "InvalidBasePath", m->base_path_place, "base path \"%.100s\": %s", text,
+			err.msg);
+	return NULL;
+}
+
+/* With validation they are errors, which should not come as a surprise. */
+static void references_check(struct reader *r, const struct json *v)
+{
+	const char *ref = json_get_str(v, "$ref");
+
+	if (ref &&
+		(str_starts(ref, "#/components/schemas/") || str_starts(ref, "#/definitions/")) &&
+		!reference_followed(r->a, r->root, v))
+		warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
+			"there is no such schema; add it or correct the $ref");
+	if (ref && *ref != '#' && !is_reported(r, "UnresolvedReference"))
+		warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
+			"other files are not read; bundle the document into one file");
+	json_foreach (child, v)
+		references_check(r, child);
+}
+
+static void root_check_fields(struct reader *r, struct place root)
+{
+	static const char *const known[] = { "openapi", "swagger", "info", "servers", "paths",
+		"components", "security", "tags", "externalDocs", "webhooks", "jsonSchemaDialect",
+		"$schema", "$defs", "host", "basePath", "schemes", "consumes", "produces",
+		"definitions", "parameters", "responses", "securityDefinitions",
+		"securitySchemes" };
+	static const char *const of_swagger2[] = { "host", "basePath", "securityDefinitions" };
+
+	fields_check_extensible(r, root, known, ARRAY_LEN(known));
+	json_foreach (v, root.at)
+		if (r->swagger2 ? str_eq(json_key(v), "servers")
+				: word_is_among(json_key(v), of_swagger2, ARRAY_LEN(of_swagger2)))
+			warn(r, "UnknownField", member(r, root, v),
+				"is a field of %s, ignored; use %s",
+				r->swagger2 ? "OpenAPI 3" : "Swagger 2",
+				r->swagger2 ? "host and basePath"
+				: str_eq(json_key(v), "securityDefinitions")
+					? "components.securitySchemes"
+					: "servers");
+	misplaced_check_below(r, root);
+}
+
+struct model *model_read(
+	struct arena *a, const struct toolkit_document *d, struct toolkit_diagnostics *diagnostics)
+{
+	struct model *m = arena_alloc(a, sizeof(*m));
+	struct reader *r = &m->reader;
+	struct place root = { .path = "" };
+
+	*r = (struct reader){ .a = a, .diagnostics = diagnostics, .document = d->name };
+	root.at = r->root = parse(r, d);
+	if (!root.at)
+		return NULL;
+	if (!json_is_object(root.at)) {
+		refuse(r, "InvalidDocument", root, "%s, expected an OpenAPI document (an object)",
+			json_type_name(root.at));
+		return NULL;
+	}
+	if (!read_kind(r, root))
+		return NULL;
+	m->title = read_info(r, inside(r, root, "info"), "title");
+	m->version = read_info(r, inside(r, root, "info"), "version");
+	m->mode = json_get_str(root.at, "x-wso2-mode");
+	m->base_path = read_base_path(r, m, root);
+	m->tier = tier_of(r, NULL, root);
+	m->hooks = hooks_of(r, root);
+	m->contract.transport = transport_of(r, root);
+	extensions_read(m, NULL, root, LEVEL_ROOT);
+	check_application_security(r, root);
+	read_named_endpoints(r, m, root);
+	read_paths(r, m, root);
+	security_warn_document(r, m);
+	references_check(r, root.at);
+	root_check_fields(r, root);
+	return m;
+}
