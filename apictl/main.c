@@ -3,10 +3,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "apictl/args.h"
-#include "apictl/change.h"
-#include "apictl/commands.h"
-#include "apictl/help.h"
+#include "apictl/cli/args.h"
+#include "apictl/cli/commands.h"
+#include "apictl/cli/help.h"
+#include "apictl/cluster/change.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"

@@ -1,0 +1,121 @@
+/* The commands: a table, and a function for each. A function reads its flags, speaks to the API
+ * server or to a portal, and prints what users of kubectl and of the original clients expect.
+ *
+ * A command checks all it can before it changes anything. False means that it failed: err says why
+ * and what to do; its code chooses the words around it (main.c).
+ */
+#ifndef APICTL_CLI_COMMANDS_H
+#define APICTL_CLI_COMMANDS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include "apictl/cli/args.h"
+#include "lib/base/attr.h"
+#include "lib/kube/ops.h"
+
+struct arena;
+struct err;
+struct json;
+
+struct cli {
+	struct arena *arena;
+	struct kube_ops kube; /* unset for commands that need no cluster */
+	const char *ns;	      /* of --namespace or the kubeconfig */
+	FILE *out;
+	int64_t now_s;
+	void (*pause)(int ms); /* NULL: the command waits for nothing */
+	bool dry_run;	       /* the API server stores no write */
+	struct json *report;   /* with -o json: the object that is printed at the end */
+	struct json *changes;  /* with it: a list of the writes */
+	bool is_misused;       /* out: the command line is wrong (exit status 2) */
+};
+
+typedef bool command_fn(struct cli *cli, const struct args *args, struct err *err);
+
+struct command {
+	const char *verb;
+	const char *noun;   /* NULL: none */
+	const char *plural; /* of the noun, also understood */
+	command_fn *run;
+	command_fn *run_portal; /* instead of run if --environment is given; NULL: run */
+	bool cluster;		/* run needs an API server */
+	bool local;		/* run reaches no server */
+	bool reports;		/* runs through change_run (change.h) */
+	bool kubectl;		/* kubectl has the same command, with more flags */
+	const char *flags;	/* that it knows, separated by spaces */
+	const char *required;	/* of these */
+	const char *operand;   /* what the one word after it is: "ENV", also given as --environment;
+				  NULL: there is none */
+	bool takes_words;      /* run looks at the words after it */
+	const char *arguments; /* for usage */
+	const char *about;
+	const char *more; /* for --help of the command */
+};
+
+extern const struct command commands[];
+extern const size_t commands_n;
+
+/* Fails like err_set, for a wrong command line. */
+bool cli_misused(struct cli *cli, struct err *err, const char *fmt, ...) PRINTF_LIKE(3, 4);
+
+/* Prints a line, unless the output is JSON. */
+void cli_print(struct cli *cli, const char *fmt, ...) PRINTF_LIKE(2, 3);
+
+/* Lists a write in the JSON output. action: created, configured, unchanged or deleted. */
+void cli_record(struct cli *cli, struct ref ref, const char *action);
+
+/* ---- the cluster ---- */
+
+command_fn add_run;    /* makes ConfigMaps with the documents, then an API that names them */
+command_fn update_run; /* replaces the documents (and, when given, replicas or mode) of an API */
+command_fn delete_run; /* removes an API and the ConfigMaps that add_run made for it, except those
+			  that another API names */
+command_fn get_run;    /* prints APIs as a table, all of a namespace or those named */
+command_fn status_run; /* how far an API is, and what to do next */
+command_fn wait_run;
+command_fn history_run;
+command_fn rollback_run;
+command_fn system_init_run; /* makes the passwords of the message bus, unless they exist.
+			       Idempotent, and safe to run twice at once */
+
+command_fn events_run; /* prints stored events, and with --follow new ones */
+command_fn grant_run;  /* applies an EventSubscriber and waits for its Secret */
+command_fn revoke_run; /* deletes it */
+
+/* ---- this machine ---- */
+
+command_fn set_run; /* changes the settings that are given; prints the mode when none is */
+command_fn version_run;
+command_fn init_run;	   /* makes a project folder from an OpenAPI document */
+command_fn completion_run; /* prints a script for bash or zsh */
+command_fn manual_run;	   /* prints the manual page */
+
+/* True when `set --mode k8s` was said: what is not ours is for kubectl then. */
+bool set_mode_is_kubernetes(struct arena *a);
+
+/* ---- environments ---- */
+
+command_fn env_add_run;
+command_fn env_remove_run;
+command_fn env_list_run;
+command_fn login_run;
+command_fn logout_run;
+
+/* ---- a portal ---- */
+
+command_fn import_api_run;
+command_fn export_api_run;
+command_fn export_apis_run;
+command_fn list_apis_run;
+command_fn delete_portal_api_run;
+command_fn change_status_run;
+command_fn get_keys_run;
+command_fn import_app_run;
+command_fn export_app_run;
+command_fn list_apps_run;
+command_fn delete_app_run;
+
+#endif

@@ -1,0 +1,185 @@
+#include "apictl/cluster/document.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <sys/stat.h>
+
+#include "apictl/local/path.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/gzip.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+#include "toolkit/toolkit.h"
+
+/* ---- files ---- */
+
+static bool folder_has_files(const char *path)
+{
+	AUTO(dir_auto) DIR *d = opendir(path);
+	const struct dirent *entry;
+
+	if (!d)
+		return false;
+	/* Only this thread reads this stream. */
+	while ((entry = readdir(d)) != NULL) // NOLINT(concurrency-mt-unsafe)
+		if (entry->d_name[0] != '.')
+			return true;
+	return false;
+}
+
+/* Where the document stands in the folder of an API Manager project. */
+static bool find_in_project(struct arena *a, const char *folder, const char **ret, struct err *err)
+{
+	const char *interceptors = arena_printf(a, "%s/Interceptors", folder);
+	const char *path = arena_printf(a, "%s/Meta-information/swagger.yaml", folder);
+	struct stat st;
+
+	if (folder_has_files(interceptors))
+		return err_set(err, ERR_INVALID,
+			"%s: the gateway runs no interceptors; remove them from the project, and write hooks "
+			"instead (x-apim-request-hook of the document)",
+			interceptors);
+	if (stat(path, &st) != 0)
+		return err_set(err, ERR_INVALID,
+			"%s: the folder has no Meta-information/swagger.yaml; name the OpenAPI file itself",
+			folder);
+	*ret = path;
+	return true;
+}
+
+/* ---- content ---- */
+
+static const char *entry_key(struct arena *a, const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	char *key = arena_dup(a, slash ? slash + 1 : path);
+
+	for (char *p = key; *p; p++)
+		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.",
+			    *p))
+			*p = '-';
+	return key;
+}
+
+static uint32_t utf16_unit(const unsigned char *at, bool is_big_endian)
+{
+	return (uint32_t)at[!is_big_endian] << 8 | at[is_big_endian];
+}
+
+static void utf8_add(struct str *s, uint32_t c)
+{
+	static const unsigned char first[] = { 0x00, 0xc0, 0xe0, 0xf0 };
+	int more = (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
+
+	str_addc(s, (char)(first[more] | c >> 6 * more));
+	while (more-- > 0)
+		str_addc(s, (char)(0x80 | (c >> 6 * more & 0x3f)));
+}
+
+/* libyaml reads UTF-16 with a byte-order mark, but a ConfigMap's data is UTF-8. A surrogate without
+ * its partner becomes invalid UTF-8, which path_check_text refuses. */
+static void utf16_convert(struct arena *a, struct document *d)
+{
+	const unsigned char *bytes = (const unsigned char *)d->text;
+	const bool is_big_endian = d->n > 0 && bytes[0] == 0xfe;
+	struct str s;
+
+	if (d->n < 2 || d->n % 2 != 0 || utf16_unit(bytes, is_big_endian) != 0xfeff)
+		return;
+	str_init(&s, a, 2 * d->n);
+	for (size_t i = 2; i < d->n; i += 2) {
+		uint32_t c = utf16_unit(bytes + i, is_big_endian);
+		const uint32_t next = i + 2 < d->n ? utf16_unit(bytes + i + 2, is_big_endian) : 0;
+
+		if ((c & 0xfc00) == 0xd800 && (next & 0xfc00) == 0xdc00) {
+			c = 0x10000 + ((c & 0x3ff) << 10 | (next & 0x3ff));
+			i += 2;
+		}
+		utf8_add(&s, c);
+	}
+	d->text = s.ptr;
+	d->n = s.len;
+}
+
+static bool is_openapi(struct arena *a, const struct document *d, struct err *err)
+{
+	const struct json *root = yaml_parse(a, d->text, d->n, NULL, err);
+
+	if (!root)
+		return err_wrap(err, "%s", d->path);
+	if (!json_get(root, "openapi") && !json_get(root, "swagger"))
+		return err_set(err, ERR_INVALID,
+			"%s: not an OpenAPI document: it has neither openapi nor swagger at the top level",
+			d->path);
+	if (!json_len(json_get(root, "paths")))
+		return err_set(err, ERR_INVALID,
+			"%s: paths is empty or missing; a gateway needs at least one operation to serve",
+			d->path);
+	return true;
+}
+
+bool document_read(struct arena *a, const char *path, struct document *ret, struct err *err)
+{
+	struct document d = { .path = path };
+	struct stat st;
+
+	if (stat(path, &st) != 0)
+		return err_set(err, ERR_INVALID, "%s: %s; check the path given with --from-file",
+			path,
+			strerror(errno)); // NOLINT(concurrency-mt-unsafe)
+	if (S_ISDIR(st.st_mode) && !find_in_project(a, path, &d.path, err))
+		return false;
+	if (!path_read(a, d.path, &d.text, &d.n, err))
+		return false;
+	if (!gzip_unpack(a, &d.text, &d.n, TOOLKIT_MAX_DOCUMENT_BYTES, err))
+		return err_wrap(err, "%s", d.path);
+	utf16_convert(a, &d);
+	if (!path_check_text(d.path, d.text, d.n, err))
+		return false;
+	if (d.n > DOCUMENT_MAX)
+		d.packed = gzip_pack(a, d.text, d.n, &d.packed_n);
+	if (d.packed_n > DOCUMENT_MAX)
+		return err_set(err, ERR_INVALID,
+			"%s: larger than %d bytes even when compressed, the limit of a ConfigMap; split the API or leave out examples",
+			d.path, DOCUMENT_MAX);
+	if (strspn(d.text, " \t\r\n") == d.n)
+		return err_set(
+			err, ERR_INVALID, "%s: is empty; expected an OpenAPI document", d.path);
+	if (!is_openapi(a, &d, err))
+		return false;
+	d.key = entry_key(a, d.path);
+	*ret = d;
+	return true;
+}
+
+/* With the operator's compiler, which would refuse them seconds later. */
+static bool compiles(struct arena *a, const struct vec *documents, struct err *err)
+{
+	struct toolkit_document *texts = arena_alloc(a, (documents->n + 1) * sizeof(*texts));
+	struct toolkit_scan scan;
+	size_t n = 0;
+
+	vec_foreach (const struct document *, d, documents)
+		texts[n++] = (struct toolkit_document){ .name = d->path, d->text, d->n };
+	toolkit_scan(a, texts, n, &scan);
+	vec_foreach (const struct toolkit_diagnostic *, d, &scan.diagnostics.list)
+		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));
+	return !scan.diagnostics.errors ||
+	       err_set(err, ERR_INVALID,
+		       "the operator would reject this API: correct the %zu error%s above; nothing was changed",
+		       scan.diagnostics.errors, scan.diagnostics.errors == 1 ? "" : "s");
+}
+
+bool document_read_all(struct arena *a, const struct vec *paths, struct vec *ret, struct err *err)
+{
+	for (size_t i = 0; i < paths->n; i++) {
+		struct document *d = arena_alloc(a, sizeof(*d));
+
+		if (!document_read(a, paths->at[i], d, err))
+			return false;
+		vec_add(a, ret, d);
+	}
+	return compiles(a, ret, err);
+}

@@ -1,0 +1,217 @@
+#include <time.h>
+
+#include "apictl/cli/commands.h"
+#include "apictl/events/connection.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/bus/store.h"
+#include "lib/bus/topology.h"
+#include "lib/json/json.h"
+#include "lib/msg/wake.h"
+
+#define TYPE_PREFIX "com.wso2.apim."
+
+enum {
+	BATCH_BYTES = 1024 * 1024,
+	POLL_MS = 250,
+	RECONNECT_MS = 2000,
+	MAX_DIGITS = 6,
+	DAY_S = 24 * 60 * 60,
+};
+
+struct reader {
+	struct cli *cli;
+	const struct args *args;
+	struct bus_range range; /* of the events that are not printed yet */
+	size_t printed;
+	bool has_read;
+	bool is_reconnecting;
+};
+
+/* ---- flags ---- */
+
+/* "90s", "1h30m", "2d" */
+static bool duration_parse(const char *text, int64_t *ret_s)
+{
+	static const char units[] = "smhd";
+	static const int64_t seconds[] = { 1, 60, 3600, DAY_S };
+
+	for (*ret_s = 0; *text;) {
+		const size_t digits = strspn(text, "0123456789");
+		const char *unit = strchr(units, text[digits]);
+
+		if (digits == 0 || digits > MAX_DIGITS || !unit || !*unit)
+			return false;
+		*ret_s += strtoll(text, NULL, 10) * seconds[unit - units];
+		text += digits + 1;
+	}
+	return true;
+}
+
+/* A date, or RFC 3339. A fraction of a second is dropped. */
+static bool time_parse(struct arena *a, const char *text, int64_t *ret_s)
+{
+	struct tm tm = { 0 };
+	const char *zone = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
+	const char *end = zone ? strptime(zone + strspn(zone, ".0123456789"), "%z", &tm) : NULL;
+
+	if (!end || *end)
+		return clock_parse(text, ret_s);
+	if (!clock_parse(arena_printf(a, "%.*sZ", (int)(zone - text), text), ret_s))
+		return false;
+	*ret_s -= tm.tm_gmtoff;
+	return true;
+}
+
+static bool read_flags(
+	struct cli *cli, const struct args *args, struct bus_range *ret, struct err *err)
+{
+	const char *since = args->since ? args->since : "1h";
+	int64_t duration;
+
+	*ret = (struct bus_range){ .stream = BUS_STREAM_EVENTS,
+		.filter = "evt.>",
+		.max_bytes = BATCH_BYTES,
+		.as_events = true };
+	if (duration_parse(since, &duration))
+		ret->since_s = cli->now_s - duration;
+	else if (!time_parse(cli->arena, since, &ret->since_s))
+		return cli_misused(cli, err,
+			"--since is \"%.40s\": use a form like 30m, 1h, 2d or 2026-12-24T18:00:00Z",
+			since);
+	if (ret->since_s > cli->now_s + DAY_S)
+		return cli_misused(cli, err, "--since is \"%.40s\", which is in the future", since);
+	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
+		return cli_misused(
+			cli, err, "--output is \"%.40s\": use text or json", args->output);
+	if (args->ns && !name_is_label(args->ns))
+		return cli_misused(cli, err,
+			"--namespace: \"%.80s\" is not the name of a namespace", args->ns);
+	if (args->api && !name_is_subdomain(args->api))
+		return cli_misused(cli, err,
+			"--api is \"%.80s\": use a name that kubectl get apis prints", args->api);
+	if (args->ns || args->api)
+		ret->filter = subject_for(cli->arena, "evt.*.*", args->ns ? args->ns : "*",
+			args->api ? args->api : "*");
+	return true;
+}
+
+/* ---- printing ---- */
+
+static const char *attribute_get(const struct json *event, const char *name)
+{
+	const char *text = json_get_str(event, name);
+
+	return text ? text : "-";
+}
+
+static const char *event_summary(struct arena *a, const struct json *data)
+{
+	const char *user = json_get_str(data, "user");
+	const char *const texts[] = { json_str(json_first(json_get(data, "urls"))),
+		json_get_str(data, "message"), json_get_str(data, "reference"),
+		json_get_str(data, "image"), user ? arena_printf(a, "by %s", user) : NULL };
+
+	for (size_t i = 0; i < ARRAY_LEN(texts); i++)
+		if (texts[i])
+			return texts[i];
+	return "";
+}
+
+/* Messages quote documents and build logs, whose control characters must not reach a terminal. */
+static const char *event_line(struct arena *a, const struct json *event)
+{
+	const char *type = attribute_get(event, "type");
+	char *line = arena_printf(a, "%.19sZ  %-18s  %s  %s", attribute_get(event, "time"),
+		str_starts(type, TYPE_PREFIX) ? type + strlen(TYPE_PREFIX) : type,
+		attribute_get(event, "subject"), event_summary(a, json_get(event, "data")));
+
+	for (char *c = line; *c; c++)
+		if ((unsigned char)*c < ' ')
+			*c = ' ';
+	return line;
+}
+
+static bool print_batch(struct reader *r, struct bus *bus, bool *ret_more, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const bool as_json = str_eq(r->args->output, "json");
+	struct vec records = { 0 };
+
+	if (!bus_read(bus, a, &r->range, &records, ret_more, err))
+		return false;
+	vec_foreach (const struct bus_record *, record, &records) {
+		r->range.since_s = 0;
+		r->range.after = record->sequence;
+		if (r->args->api && str_starts(record->subject, "evt.endpoint."))
+			continue;
+		(void)fprintf(r->cli->out, "%s\n",
+			as_json ? json_text(a, record->event) : event_line(a, record->event));
+		r->printed++;
+	}
+	return fflush(r->cli->out) == 0 || err_set(err, ERR_ENDING, "standard output is closed");
+}
+
+/* ---- following ---- */
+
+/* A bus that has lost its storage numbers its events from 1 again. */
+static bool check_position(struct reader *r, struct bus *bus, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct bus_range from_last = { .stream = r->range.stream,
+		.filter = "evt.>",
+		.after = r->range.after - 1,
+		.max_bytes = 1 };
+	struct vec found = { 0 };
+	bool more;
+
+	if (r->range.after > 0 && !bus_read(bus, a, &from_last, &found, &more, err))
+		return false;
+	if (found.n == 0)
+		r->range.after = 0;
+	return true;
+}
+
+/* Reads for as long as one connection lasts. */
+static bool read_events(struct reader *r, struct err *err)
+{
+	AUTO(buslink_close) struct buslink link = { 0 };
+	bool more = true;
+
+	if (!buslink_open(&link, r->args, err) || !check_position(r, link.bus, err))
+		return false;
+	while (more || r->args->follow) {
+		if (!more)
+			r->cli->pause(POLL_MS);
+		if (!print_batch(r, link.bus, &more, err))
+			return false;
+		r->has_read = true;
+		r->is_reconnecting = false;
+	}
+	return true;
+}
+
+bool events_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	struct reader r = { .cli = cli, .args = args };
+
+	if (!read_flags(cli, args, &r.range, err))
+		return false;
+	while (!read_events(&r, err)) {
+		if (err->code == ERR_ENDING)
+			exit(EXIT_FAILURE); /* as after SIGPIPE, which cnats ignores */
+		if (!args->follow || !r.has_read || (err->code == ERR_DENIED && r.is_reconnecting))
+			return false;
+		if (!r.is_reconnecting)
+			(void)fprintf(stderr, "warning: %s; reconnecting\n", err->msg);
+		r.is_reconnecting = true;
+		cli->pause(RECONNECT_MS);
+	}
+	if (r.printed == 0)
+		(void)fprintf(
+			stderr, "No events found since %s.\n", args->since ? args->since : "1h");
+	return true;
+}
