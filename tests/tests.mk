@@ -1,39 +1,39 @@
-# ---- integration: against real servers, started and stopped by tests/integration/with-*.sh ----
+# ---- integration: against real servers, started and stopped by tests/integration/support/with-*.sh ----
 # Every test file has servers of its own, so any number of them can run at once.
 integration_c  := $(patsubst %,$B/%.log,$(call matching,$(INTEGRATION)))
 # make try runs the ordinary build only.
-integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(wildcard tests/integration/test_*.sh))))
+integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(call below,tests/integration,test_*.sh))))
 .PHONY: integration $(integration_c) $(integration_sh)
 integration: $(integration_sh) $(integration_c) ## tests against a real API server and message bus (T=text: as for unit)
 	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
 $(integration_c): $B/%.log: $B/tests/integration-tests
-	@tools/check.sh $@ tests/integration/with-apiserver.sh tests/integration/with-nats.sh $< $* $T
+	@tools/check.sh $@ tests/integration/support/with-apiserver.sh tests/integration/support/with-nats.sh $< $* $T
 $(integration_sh): $B/%.log: services $B/bin/apictl
 	@tools/check.sh $@ env APICTL=$B/bin/apictl $*
-$B/tests/integration/test_pipelines.sh.log $B/tests/integration/test_try.sh.log $B/tests/integration/test_portal_gateway.sh.log $B/tests/integration/test_devportal.sh.log: gateway $B/bin/toolkit
+$B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
 build/tools/moto build/tools/keycloak build/tools/axe build/tools/linters build/tools/helm build/tools/clients build/tools/validator: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
 $B/tests/integration/builder-svc/test_registry.c.log: | build/tools/moto
-$B/tests/integration/test_devportal.sh.log: | build/tools/axe
-$B/tests/integration/test_pipelines.sh.log: | build/tools/validator
-$B/tests/integration/test_packages.sh.log: | build/tools/helm
-$B/tests/integration/test_subscribers.sh.log: build/examples/wait | build/tools/clients
+$B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe
+$B/tests/integration/toolkit/test_pipelines.sh.log: | build/tools/validator
+$B/tests/integration/deploy/test_packages.sh.log: | build/tools/helm
+$B/tests/integration/operator/test_subscribers.sh.log: build/examples/wait | build/tools/clients
 build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/go.*)
 	$(Q)deploy/local/go.sh && . deploy/local/env.sh && cd examples/events/wait && CGO_ENABLED=0 go build -buildvcs=false -o $(CURDIR)/$@ .
 
 .PHONY: sign-in
 sign-in: services | build/tools/keycloak ## people of two realms of Keycloak at the portal
-	$(Q)APICTL=$B/bin/apictl tests/integration/keycloak.sh
+	$(Q)APICTL=$B/bin/apictl tests/integration/portal/keycloak.sh
 
 .PHONY: versions
 versions: services $B/bin/apictl ## the services against the oldest and the newest API server
-	$(Q)tests/integration/versions.sh
+	$(Q)tests/integration/operator/versions.sh
 
 .PHONY: leaks
 leaks: services ## every service under valgrind
-	$(Q)B=$B tests/integration/leaks.sh
+	$(Q)B=$B tests/integration/operator/leaks.sh
 
 # ---- fuzzing: make fuzz T=stream TIME=60; a fuzzer is tests/fuzz/fuzz_<name>.c, its corpus tests/fuzz/corpus/<name>/ ----
 FUZZERS := $(patsubst tests/fuzz/fuzz_%.c,%,$(wildcard tests/fuzz/fuzz_*.c))

@@ -9,7 +9,7 @@ ROOT=$(readlink -f "$here/../..")
 export AUDIT_LOG=${AUDIT_LOG:-$(mktemp)}
 export APISERVER_FLAGS="--audit-policy-file=$here/audit.yaml --audit-log-path=$AUDIT_LOG --audit-log-maxsize=2000 --service-cluster-ip-range=10.96.0.0/16"
 if [[ -z ${APISERVER:-} ]]; then
-	exec "$ROOT/tests/integration/with-apiserver.sh" "$here/alone.sh" "$@"
+	exec "$ROOT/tests/integration/support/with-apiserver.sh" "$here/alone.sh" "$@"
 fi
 cd "$ROOT" || exit 1
 TMP=$(mktemp -d)
@@ -18,8 +18,8 @@ for dir in "${KUBEBUILDER_ASSETS:-}" "$ROOT/build/tools/bin"; do
 	[[ -z $dir || ! -x $dir/kubectl ]] || PATH=$dir:$PATH
 done
 export HOME=$TMP
-# shellcheck source=tests/integration/services.sh
-. tests/integration/services.sh
+# shellcheck source=tests/integration/support/services.sh
+. tests/integration/support/services.sh
 
 registry=127.0.0.1:$(free_port)
 cat >"$TMP/registry.yml" <<-END

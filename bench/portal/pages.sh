@@ -2,11 +2,11 @@
 # The catalogue of 1,000 APIs in Chromium: a real API server, and portal-svc behind its nginx with TLS. Prints a table. run.sh runs it.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
-[[ -n ${APISERVER:-} ]] || exec "$here/../../tests/integration/with-apiserver.sh" "$here/pages.sh"
-# shellcheck source=tests/integration/shell.sh
-. "$here/../../tests/integration/shell.sh"
-# shellcheck source=tests/integration/portal.sh
-. tests/integration/portal.sh
+[[ -n ${APISERVER:-} ]] || exec "$here/../../tests/integration/support/with-apiserver.sh" "$here/pages.sh"
+# shellcheck source=tests/integration/support/shell.sh
+. "$here/../../tests/integration/support/shell.sh"
+# shellcheck source=tests/integration/support/portal.sh
+. tests/integration/support/portal.sh
 
 jq -nc 'range(1000) | {apiVersion: "wso2.com/v1alpha1", kind: "PortalAPI", metadata: {name: "api-\(.)"},
 	spec: {title: "Service \(.)", version: "v1", context: "/service-\(.)", api: "api-\(.)", visibility: "public", description: ("What it does. " * 70),

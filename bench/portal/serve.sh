@@ -6,12 +6,12 @@ set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 ROOT=$(readlink -f "$here/../..")
 cd "$ROOT"
-[[ -n ${APISERVER:-} ]] || exec tests/integration/with-apiserver.sh "$here/serve.sh"
+[[ -n ${APISERVER:-} ]] || exec tests/integration/support/with-apiserver.sh "$here/serve.sh"
 TMP=$(mktemp -d)
 trap 'rm -rf "$TMP"' EXIT
 export HOME=$TMP PATH=$ROOT/build/tools/bin:$PATH
-# shellcheck source=tests/integration/portal.sh
-. tests/integration/portal.sh
+# shellcheck source=tests/integration/support/portal.sh
+. tests/integration/support/portal.sh
 
 run=$TMP/run front=$(free_port)
 mkdir "$run"

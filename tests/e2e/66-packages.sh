@@ -73,7 +73,7 @@ now "apictl for arm64 runs" qemu-aarch64-static build/dist/apictl-linux-arm64 ev
 kubectl delete eventsubscriber "$NS" >/dev/null
 now "apictl needs no other file" chroot "$TMP/bin" /apictl version
 now "and reads events" apictl events
-now "it passes the tests of subscribers" env STATIC_APICTL="$TMP/bin/apictl" tests/integration/test_subscribers.sh
+now "it passes the tests of subscribers" env STATIC_APICTL="$TMP/bin/apictl" tests/integration/operator/test_subscribers.sh
 
 # In the node's network, which has free ports and reaches the sample's backend.
 podman() { command podman --root "$TMP/podman" --runroot "$TMP/podman-run" --tmpdir "$TMP/podman-tmp" --storage-driver vfs --runtime runc --events-backend none \

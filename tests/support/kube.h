@@ -1,4 +1,4 @@
-/* A client of the API server that tests/integration/with-apiserver.sh runs for us. */
+/* A client of the API server that tests/integration/support/with-apiserver.sh runs for us. */
 #ifndef TESTS_SUPPORT_KUBE_H
 #define TESTS_SUPPORT_KUBE_H
 

@@ -20,7 +20,7 @@ static const char *from_harness(const char *name)
 
 	if (!value) {
 		(void)fprintf(stderr,
-			"SKIPPED: %s is not set; run this by tests/integration/with-nats.sh\n",
+			"SKIPPED: %s is not set; run this by tests/integration/support/with-nats.sh\n",
 			name);
 		exit(getenv("CI") ? 1 : 77);
 	}

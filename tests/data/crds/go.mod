@@ -1,4 +1,4 @@
-// Where the definitions of other projects' kinds come from: tests/integration/test_modes.sh applies them.
+// Where the definitions of other projects' kinds come from: tests/integration/operator/test_modes.sh applies them.
 module crds
 
 go 1.24.0

@@ -1,0 +1,120 @@
+#!/usr/bin/env bash
+# test_packages.sh: the Helm chart and the kustomizations against a real API server. tests/e2e/66-packages.sh runs what they install.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+PATH=$TREE/build/tools/helm/bin:$PATH
+digest=sha256:$(printf '%064d' 0)
+images=(operator portal toolkit gateway nats kaniko)
+
+normalize() {
+	/usr/bin/python3 -c 'import json, sys, yaml; print(json.dumps([o for o in yaml.safe_load_all(sys.stdin) if o]))' |
+		jq -S 'sort_by(.kind, .metadata.namespace, .metadata.name)'
+}
+
+plain_manifests() {
+	for name in "${images[@]}"; do echo "$name=registry.example/apim/$name@$digest"; done >"$TMP/images.env"
+	deploy/render.sh registry.example/apim "$TMP/images.env" "$TMP/plain" >&2
+	awk 'FNR == 1 { print "---" } 1' "$TMP"/plain/*/*.yaml | normalize
+}
+
+test_the_chart_has_the_plain_manifests() {
+	DOCKER_REGISTRY=registry.example/apim plain_manifests >"$TMP/wanted"
+	helm template apim "$chart" --kube-version 1.27.0 --set registry.address=https://registry.example/apim/ | normalize |
+		jq -S 'del(.[].metadata.annotations | select(tojson | test("helm.sh/"))) | del(.. | objects | select(.name == "BUILD_PARALLELISM"))' |
+		diff "$TMP/wanted" -
+}
+
+test_an_overlay_has_the_plain_manifests() {
+	plain_manifests >"$TMP/wanted"
+	mkdir "$TMP/overlay"
+	cp -r deploy "$TMP/overlay"
+	printf '%s\n' "${images[@]}" | jq -Rn --arg digest "$digest" '{resources: ["deploy", "deploy/api-portal"],
+		images: [inputs | {name: "172.30.0.1:5000/\(.)", newName: "registry.example/apim/\(.)", $digest}]}' >"$TMP/overlay/kustomization.yaml"
+	kubectl kustomize "$TMP/overlay" | normalize | diff "$TMP/wanted" -
+}
+
+test_an_overlay_keeps_the_earlier_defaults() {
+	mkdir "$TMP/earlier"
+	cp -r deploy "$TMP/earlier"
+	echo '{resources: [deploy], components: [deploy/earlier-defaults]}' >"$TMP/earlier/kustomization.yaml"
+	settings() { normalize | jq -S 'map(select(.metadata.name | IN("controller-config", "apim-config")).data)'; }
+	diff <(settings <tests/data/released-configuration.yaml) <(kubectl kustomize "$TMP/earlier" | settings)
+	fails grep -x '  name: services' <(kubectl kustomize "$TMP/earlier")
+}
+
+test_wrong_values_are_named() {
+	local value named
+	while read -r value named; do
+		fails helm template apim "$chart" --set registry.address=r.example --set "$value" 2>"$TMP/error"
+		grep "$named" "$TMP/error"
+	done <<-'END'
+		registry.address= registry.address is missing
+		registry.adress=x adress
+		registry.username=u registry.password is missing
+		registry.pullUsername=u registry.pullPassword is missing
+		portal.enabled=yes enabled
+		buildParallelism=0 buildParallelism
+	END
+}
+
+test_helm_installs_upgrades_and_uninstalls() {
+	tar -xf "$chart" -C "$TMP"
+	sed -i 's/name: Message,/name: Former,/' "$TMP/apim-operator/manifests/crds/eventsubscribers.yaml"
+	columns() { kubectl get crd eventsubscribers.wso2.com -o 'jsonpath={..additionalPrinterColumns[2].name}'; }
+	helm install apim "$TMP/apim-operator" -n wso2-system --create-namespace --set registry.address=r.example,portal.enabled=false,storageClass=fast,bindNamespaces=false
+	expect Former columns
+	kubectl get security default-security-jwt -n wso2-system
+	fails kubectl get namespace wso2
+	fails kubectl get clusterrolebinding apim-binder
+	kubectl get validatingadmissionpolicy apim-binder
+	expect fast kubectl get statefulset nats -n wso2-system -o 'jsonpath={..storageClassName}'
+	kubectl scale deployment api-svc -n wso2-system --replicas=3
+
+	helm upgrade apim "$chart" -n wso2-system --reuse-values -f - <<<'{portal: {enabled: true, url: "https://p.example"}, config: {hpaMaxReplicas: 2000000}}'
+	expect Message columns
+	expect 3 kubectl get deployment api-svc -n wso2-system -o 'jsonpath={.spec.replicas}'
+	expect 2000000 kubectl get configmap controller-config -n wso2-system -o 'jsonpath={.data.hpaMaxReplicas}'
+	expect https://p.example kubectl get deployment wso2apim -n wso2 -o 'jsonpath={..env[?(@.name=="PORTAL_URL")].value}'
+
+	limit() { kubectl get configmap controller-config -n wso2-system -o 'jsonpath={.data.imagesWithCredentials}'; }
+	expect own limit
+	kubectl patch configmap controller-config -n wso2-system -p '{"data": {"imagesWithCredentials": null, "networkPolicies": null}}'
+	helm upgrade apim "$chart" -n wso2-system --reuse-values >"$TMP/notes"
+	grep -F 'imagesWithCredentials of ConfigMap controller-config stays unset; a new installation has "own"' "$TMP/notes"
+	expect '' limit
+	fails kubectl get networkpolicy services -n wso2-system
+	helm upgrade apim "$chart" -n wso2-system --reuse-values --set newDefaults=true
+	expect own limit
+	kubectl get networkpolicy services -n wso2-system
+
+	helm uninstall apim -n wso2-system
+	fails kubectl get deployment api-svc -n wso2-system
+	expect Message columns
+	expect Active kubectl get namespace wso2 -o 'jsonpath={.status.phase}'
+}
+
+test_scaling_outlasts_kubectl_apply() {
+	kubectl apply -f deploy/controller-artifacts -f deploy/api-portal
+	kubectl scale deployments -n wso2-system -l app.kubernetes.io/name!=watcher --replicas=3
+	kubectl scale deployment wso2apim -n wso2 --replicas=3
+	kubectl apply -f deploy/controller-artifacts -f deploy/api-portal
+	expect '3 3 3 3 3 3' kubectl get deployments -A -l app.kubernetes.io/name!=watcher -o 'jsonpath={.items[*].spec.replicas}'
+	kubectl apply --dry-run=server -f deploy/autoscaling/hpa.yaml
+}
+
+# After the test of scaling, which installs with kubectl.
+test_taking_over_with_helm_keeps_the_replicas() {
+	helm install other "$chart" --set registry.address=r.example --take-ownership --force-conflicts --no-hooks
+	expect "3 r.example/operator@$digest" kubectl get deployment api-svc -n wso2-system -o 'jsonpath={.spec.replicas} {..image}'
+}
+
+test_paths_of_the_original_tutorial_exist() {
+	ls scenarios/scenario-1/products_{dep,swagger}.yaml k8s-artifacts/api-portal/portal.yaml
+}
+
+printf "%s: $digest\n" "${images[@]}" >"$TMP/digests.yaml"
+deploy/dist/chart.sh "$TMP/digests.yaml" "$TMP" >/dev/null || exit 1
+chart=$(echo "$TMP"/apim-operator-*.tgz)
+run_tests

@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# test_portal_people.sh: people sign in at the portal, with and without an OpenID provider.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+# shellcheck source=tests/integration/support/portal.sh
+. tests/integration/support/portal.sh
+# shellcheck source=tests/integration/support/browser.sh
+. tests/integration/support/browser.sh
+
+provider_port=$(free_port)
+provider=https://127.0.0.1:$provider_port
+PROVIDER_CA=$TMP/provider.crt
+openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=provider -addext 'subjectAltName=IP:127.0.0.1' \
+	-keyout "$TMP/provider.key" -out "$PROVIDER_CA" 2>/dev/null
+setpriv --pdeathsig KILL -- python3 tests/integration/support/openid_double.py "$provider_port" "$PROVIDER_CA" "$TMP/provider.key" 2>"$TMP/provider.log" &
+eventually curl -sf --cacert "$PROVIDER_CA" "$provider/keys"
+start_portal one
+k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret' >"$TMP/secret.log"
+
+with_provider() {
+	connect "issuer=$provider" clientId=portal "ca.crt=$(cat "$PROVIDER_CA")" 'publishers=api-makers' 'admins=admins' "$@"
+}
+administrator() { k get secret wso2apim-admin -n wso2 -o 'jsonpath={.data.password}' | base64 -d; }
+
+test_administrator_signs_in_without_a_provider() {
+	k delete configmap portal-people -n wso2 --ignore-not-found
+	eventually k get secret wso2apim-admin -n wso2
+	browse root "$portal/auth/login?to=/auth/me" | grep 'action="/auth/password"'
+	expect '{"user":"admin","role":"admin","groups":[]}' browse root "$portal/auth/password" -H "Origin: $portal" -d user=admin \
+		--data-urlencode "password=$(administrator)" -d to=/auth/me
+	expect '{"user":"admin","role":"admin","groups":[]}' program admin "$(administrator)"
+	expect 'wrong user name or password' program admin admin
+}
+
+test_people_sign_in_at_the_provider() {
+	with_provider
+	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' sign_in ann ann
+	expect '{"user":"bob","role":"subscriber","groups":["sales"]}' sign_in bob bob
+	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' me ann
+	expect 'Signed out here, too' sign_out ann
+	same 'sign in, or send a token from /oauth2/token as "Authorization: Bearer"' "$(me ann | jq -r .description)"
+	# Whoever has this name would own what the portal's own user has made.
+	sign_in admin admin | grep 'is reserved for the portal'
+}
+
+test_personal_token_is_a_password_for_programs() {
+	local token id
+	with_provider
+	sign_in ann ann
+	token=$(personal_token ann)
+	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' program ann "$token"
+	expect 'wrong user name or password' program ann ann
+	fails grep -r -e "${token#apim_pat_}" <(k get secrets,configmaps -n wso2 -o yaml)
+	# All that ann has, from other tests too.
+	for id in $(browse ann "$portal/auth/token" | sed -n 's/.*name="id" value="\([^"]*\)".*/\1/p'); do
+		browse ann "$portal/auth/token/revoke" -H "Origin: $portal" -d "id=$id"
+	done
+	expect 'wrong user name or password' program ann "$token"
+	# As an administrator ends all tokens of a person: docs/portal-people.md.
+	token=$(personal_token ann)
+	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' program ann "$token"
+	k delete configmap -n wso2 "portal-tokens-$(printf %s ann | sha256sum | cut -c1-32)"
+	expect 'wrong user name or password' program ann "$token"
+}
+
+test_apictl_signs_in_with_a_personal_token() {
+	local HOME=$TMP/ann
+	mkdir "$HOME"
+	with_provider
+	sign_in ann ann
+	"$bin/apictl" add-env -e k8s --apim "$portal" --token "$portal/oauth2/token"
+	personal_token ann | "$bin/apictl" login k8s -u ann --password-stdin
+	"$bin/apictl" list apis -e k8s
+	fails "$bin/apictl" login k8s -u ann --password-stdin <<<ann
+}
+
+test_host_that_is_not_listed_is_named() {
+	with_provider
+	curl -s --max-time 10 -H 'Host: portal.example.com' "$portal/auth/login" | grep '&quot;portal.example.com&quot; is not a known host name'
+	with_provider hosts=portal.example.com
+	curl -si --max-time 10 -H 'Host: portal.example.com' "$portal/auth/login" | grep -i '^location: .*redirect_uri=http%3A%2F%2Fportal.example.com%2Fauth%2Fcallback'
+}
+
+test_wrong_settings_are_explained() {
+	connect "issuer=$provider" clientId=portal
+	browse eve "$portal/auth/login" | grep 'The OpenID provider is unreachable.'
+	connect "issuer=http://127.0.0.1:$(free_port)" clientId=portal
+	browse eve "$portal/auth/login" | grep 'The OpenID provider is unreachable.'
+	connect "issuer=$provider" clientId=another "ca.crt=$(cat "$PROVIDER_CA")"
+	sign_in ann ann | grep 'invalid_client). Check clientId in ConfigMap portal-people'
+}
+
+run_tests
