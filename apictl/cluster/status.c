@@ -33,7 +33,7 @@ static const struct step {
 	{ REASON_TARGET_ENDPOINT_NOT_READY,
 		"correct the TargetEndpoint whose pods do not start; see kubectl describe api ",
 		"" },
-	{ "Rejected", /* lib/svc/pass.c: such as an object of the gateway's name */
+	{ "Rejected", /* lib/svc/reconcile.c: such as an object of the gateway's name */
 		"correct what \"deployed\" names, then wait: kubectl wait --for=condition=Ready api/",
 		"" },
 	{ REASON_POLICY_NOT_FOUND,

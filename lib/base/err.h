@@ -1,7 +1,7 @@
 /* One way to fail: functions return false and fill a struct err that lives on the caller's stack.
  *
  * A success never touches the err. The code decides what becomes of the event in hand
- * (lib/svc/fate.c); the message is "path: what is wrong, what is expected", lower case, no full
+ * (lib/svc/retry.c); the message is "path: what is wrong, what is expected", lower case, no full
  * stop, never a secret.
  */
 #ifndef LIB_BASE_ERR_H

@@ -13,8 +13,8 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/log.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 
@@ -290,9 +290,9 @@ static bool resolve_conflict(struct runtime *rt, struct plan *p, struct item *it
 		if (rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, err))
 			return true;
 	}
-	/* What is remembered of it is old, and would be as old the next time. */
+	/* The cached copy is stale, and would cause the same conflict again. */
 	if (err->code == ERR_CONFLICT)
-		memo_forget(rt->memo, p->arena, it->ref);
+		object_cache_forget(rt->cache, p->arena, it->ref);
 	if (err->code != ERR_CONFLICT || it->live || (it->plan->flags & PLAN_FOREIGN))
 		return err_wrap(err, "apply %s", ref_text(p->arena, it->ref));
 	if (!rt->kube.get(rt->kube.self, p->arena, &o, 1, err))
@@ -318,7 +318,8 @@ static void read_again(struct runtime *rt, const struct world *w, const struct i
 		if (!ref_eq(o->ref, it->ref))
 			continue;
 		o->json = it->live;
-		memo_put(rt->memo, w->arena, o, w->system_mark, rt->clock.now_ms(rt->clock.self));
+		object_cache_put(
+			rt->cache, w->arena, o, w->system_mark, rt->clock.now_ms(rt->clock.self));
 	}
 }
 

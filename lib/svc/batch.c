@@ -110,7 +110,7 @@ static bool finish(struct task *t, struct outcome o, struct err *err)
 static void run(void *arg)
 {
 	struct task *t = arg;
-	struct outcome o = runtime_pass(&t->rt, t->arena, &t->wake, t->delivery->attempt);
+	struct outcome o = runtime_reconcile(&t->rt, t->arena, &t->wake, t->delivery->attempt);
 	struct err err = { .code = ERR_NONE };
 
 	t->rt.in_hand = NULL;
@@ -120,10 +120,10 @@ static void run(void *arg)
 
 static void add_counts(struct runtime_counts *to, const struct runtime_counts *more)
 {
-	to->passes_done += more->passes_done;
-	to->passes_failed += more->passes_failed;
+	to->succeeded += more->succeeded;
+	to->failed += more->failed;
 	to->applied += more->applied;
-	to->remembered += more->remembered;
+	to->cached += more->cached;
 	to->unchanged += more->unchanged;
 }
 

@@ -5,8 +5,8 @@
 #include "lib/json/json.h"
 #include "lib/msg/wake.h"
 #include "lib/plan/world.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/denied.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 
@@ -90,7 +90,7 @@ static const char *recorded_child(const struct world *w, struct ref ref)
 static bool is_known(
 	struct runtime *rt, struct world *w, const struct need *need, struct object *ret)
 {
-	struct memo_hint hint = { recorded(w, need->ref), mark_of(w, need->ref),
+	struct object_cache_hint hint = { recorded(w, need->ref), mark_of(w, need->ref),
 		rt->clock.now_ms(rt->clock.self) };
 
 	ret->ref = need->ref;
@@ -98,9 +98,9 @@ static bool is_known(
 		return false;
 	if (need->role == REF_KEPT && !(hint.recorded = recorded_child(w, need->ref)))
 		return false;
-	if (!memo_get(rt->memo, w->arena, ret, hint))
+	if (!object_cache_get(rt->cache, w->arena, ret, hint))
 		return false;
-	rt->counts.remembered++;
+	rt->counts.cached++;
 	return true;
 }
 
@@ -116,10 +116,11 @@ static void remember(
 	struct runtime *rt, struct world *w, const struct needs *n, const struct object *o)
 {
 	if (is_kept(n, o->ref))
-		memo_put(rt->memo, w->arena, o, w->system_mark, rt->clock.now_ms(rt->clock.self));
+		object_cache_put(
+			rt->cache, w->arena, o, w->system_mark, rt->clock.now_ms(rt->clock.self));
 }
 
-/* Read at once, for the world and for the memo. */
+/* Read at once, for the world and for the cache. */
 static bool read_batch(struct runtime *rt, struct world *w, const struct needs *n,
 	struct object *batch, size_t count, struct err *err)
 {
@@ -127,14 +128,14 @@ static bool read_batch(struct runtime *rt, struct world *w, const struct needs *
 
 	for (size_t i = 0; i < count; i++)
 		if (is_kept(n, batch[i].ref))
-			memo_expect(rt->memo, w->arena, batch[i].ref);
+			object_cache_expect(rt->cache, w->arena, batch[i].ref);
 	ok = get_reachable(rt, w, batch, count, err);
 	for (size_t i = 0; i < count; i++) {
 		if (ok) {
 			vec_add(w->arena, &w->objects, &batch[i]);
 			remember(rt, w, n, &batch[i]);
 		} else if (is_kept(n, batch[i].ref)) {
-			memo_forget(rt->memo, w->arena, batch[i].ref);
+			object_cache_forget(rt->cache, w->arena, batch[i].ref);
 		}
 	}
 	return ok;
@@ -149,7 +150,7 @@ static bool take_expected(struct runtime *rt, struct world *w, const struct need
 	size_t count = 0;
 
 	for (size_t i = 0; i < n_expected; i++) {
-		while (memo_is_expected(rt->memo, w->arena, expected[i]->ref))
+		while (object_cache_is_expected(rt->cache, w->arena, expected[i]->ref))
 			fiber_wait();
 		if (is_known(rt, w, expected[i], &found[i]))
 			vec_add(w->arena, &w->objects, &found[i]);
@@ -182,7 +183,7 @@ static bool read_objects(
 			remember(rt, w, n, &known[n_known]);
 			vec_add(w->arena, &w->objects, &known[n_known++]);
 		} else if (need->role == REF_INPUT && fiber_inside() &&
-			   memo_is_expected(rt->memo, w->arena, r)) {
+			   object_cache_is_expected(rt->cache, w->arena, r)) {
 			expected[n_expected++] = need;
 		} else {
 			batch[count++].ref = r;
@@ -231,10 +232,10 @@ static bool read_root(struct runtime *rt, struct world *w, const struct wake *wa
 	struct object *ret, struct err *err)
 {
 	bool known = w->attempt == 1 && !str_empty(wake->resource_version) &&
-		     memo_get(rt->memo, w->arena, ret,
-			     (struct memo_hint){ .recorded = wake->resource_version });
+		     object_cache_get(rt->cache, w->arena, ret,
+			     (struct object_cache_hint){ .recorded = wake->resource_version });
 
-	rt->counts.remembered += known;
+	rt->counts.cached += known;
 	return known || get(rt, w, ret, 1, err);
 }
 

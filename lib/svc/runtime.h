@@ -14,7 +14,7 @@
 #include "lib/kube/ops.h"
 
 struct arena;
-struct memo;
+struct object_cache;
 struct err;
 struct json;
 struct kube_apply;
@@ -39,18 +39,18 @@ struct runtime {
 	const char *system_ns;
 	const char *instance; /* pod name, for events */
 	const struct json *env;
-	struct memo *memo; /* of inputs; NULL: none */
+	struct object_cache *cache; /* of inputs; NULL: none */
 	const struct delivery
 		*in_hand; /* kept alive with bus.working during a long pass; NULL in tests */
 	int64_t kept_alive_us;
 	struct budget own;  /* this reconcile's part of */
 	struct budget *all; /* that of all that take turns; NULL: there are no others */
 	struct runtime_counts {
-		uint64_t passes_done;
-		uint64_t passes_failed;
+		uint64_t succeeded;
+		uint64_t failed;
 		uint64_t applied;
-		uint64_t remembered; /* inputs that needed no read */
-		uint64_t unchanged;  /* children and statuses that needed no write */
+		uint64_t cached;    /* inputs that needed no read */
+		uint64_t unchanged; /* children and statuses that needed no write */
 	} counts;
 };
 
@@ -62,7 +62,7 @@ struct outcome {
 
 /* gather → reconcile → carry out. Never fails: an error becomes an outcome (and is logged, once,
  * here). */
-struct outcome runtime_pass(
+struct outcome runtime_reconcile(
 	struct runtime *rt, struct arena *a, const struct wake *wake, unsigned int attempt);
 
 /* ---- the steps, one file each ---- */
@@ -93,7 +93,7 @@ MUST_CHECK bool runtime_publish(struct runtime *rt, const struct plan *p, struct
 void runtime_events(struct runtime *rt, const struct plan *p);
 
 /* What an error means for the message: the one place that decides. */
-struct outcome runtime_fate(struct runtime *rt, const struct err *err, unsigned int attempt);
+struct outcome runtime_retry(struct runtime *rt, const struct err *err, unsigned int attempt);
 
 /* Memory for passes that take turns: one that has read large documents waits here until others
  * have ended. One that is larger than all together may be runs without others. */

@@ -12,8 +12,8 @@
 #include "lib/json/json.h"
 #include "lib/kube/kube.h"
 #include "lib/svc/batch.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/log.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/metrics.h"
 #include "lib/svc/options.h"
 #include "lib/svc/outage.h"
@@ -97,7 +97,7 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 		.system_ns = o->system_namespace,
 		.instance = o->pod_name,
 		.env = read_env(life, s->env),
-		.memo = memo_new() };
+		.cache = object_cache_new() };
 	l->batch = batch_new(&l->rt, (struct batch_wait){ wait_for_answers, l->kube }, l->probe);
 	return true;
 }
@@ -106,7 +106,7 @@ static void loop_close(struct loop *l)
 {
 	batch_free(l->batch);
 	arena_free(l->memory);
-	memo_free(l->rt.memo);
+	object_cache_free(l->rt.cache);
 	bus_free(l->bus);
 	kube_free(l->kube);
 	probe_free(l->probe);
@@ -181,7 +181,7 @@ int service_main(const struct service *s, int argc, char **argv)
 		kv_str("bus", l.options.nats_url));
 	while (ok && !signals_stop_requested())
 		ok = loop_once(&l);
-	log_info("stopped", kv_int("passes", (int64_t)l.rt.counts.passes_done));
+	log_info("stopped", kv_int("passes", (int64_t)l.rt.counts.succeeded));
 	loop_close(&l);
 	return ok ? 0 : 1;
 }

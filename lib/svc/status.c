@@ -5,7 +5,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "lib/svc/memo.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 
@@ -42,9 +42,9 @@ static void remember_root(struct runtime *rt, const struct plan *p, const struct
 	const struct object root = { .ref = p->world->root_ref, .json = live };
 
 	if (ready && str_eq(ready->status, "True"))
-		memo_forget(rt->memo, p->arena, root.ref);
+		object_cache_forget(rt->cache, p->arena, root.ref);
 	else
-		memo_put(rt->memo, p->arena, &root, 0, rt->clock.now_ms(rt->clock.self));
+		object_cache_put(rt->cache, p->arena, &root, 0, rt->clock.now_ms(rt->clock.self));
 }
 
 bool runtime_status(

@@ -13,8 +13,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/svc/batch.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/log.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 #include "ratelimit-svc/ratelimit.h"
@@ -285,7 +285,7 @@ static void run_service(void *arg)
 	struct process *p = arg;
 	struct err err = { .code = ERR_NONE };
 
-	p->rt.memo = memo_new();
+	p->rt.cache = object_cache_new();
 	p->pass_due_us = INT64_MAX;
 	p->batch = batch_new(&p->rt, (struct batch_wait){ wait_for_passes, p }, NULL);
 	for (;;) {
@@ -405,8 +405,8 @@ static void bury(struct process *p)
 	p->batch = NULL;
 	fiber_drop(p->fiber);
 	p->alive = false;
-	memo_free(p->rt.memo);
-	p->rt.memo = NULL;
+	object_cache_free(p->rt.cache);
+	p->rt.cache = NULL;
 	turn_fini(&p->turn);
 	p->turn = (struct turn){ .relist_s = 0 };
 	feeds_free(p->feeds);

@@ -9,8 +9,8 @@
 #include "lib/msg/wake.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/log.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/service.h"
 
 struct test_registry registry;
@@ -96,7 +96,7 @@ int build_end(void **state)
 {
 	struct fixture *f = *state;
 
-	memo_free(f->rt.memo);
+	object_cache_free(f->rt.cache);
 	arena_free(f->arena);
 	return 0;
 }
@@ -105,7 +105,7 @@ struct outcome look_again(struct fixture *f, unsigned int attempt)
 {
 	struct wake wake = { .ref = { KIND_API, "shop", "online-store" }, .cause = "test" };
 
-	return runtime_pass(&f->rt, f->arena, &wake, attempt);
+	return runtime_reconcile(&f->rt, f->arena, &wake, attempt);
 }
 
 struct outcome look(struct fixture *f)

@@ -97,7 +97,7 @@ struct outcome copier_look(struct copier *c, const char *moved)
 
 	if (moved)
 		vec_add(c->arena, &wake.moved, &ref);
-	return runtime_pass(&c->rt, c->arena, &wake, 1);
+	return runtime_reconcile(&c->rt, c->arena, &wake, 1);
 }
 
 void copier_put_original(struct copier *c)

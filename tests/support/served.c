@@ -80,7 +80,7 @@ void served_reconcile(struct served *s)
 {
 	const struct wake wake = { .ref = { KIND_API, "shop", "store" }, .cause = "test" };
 
-	assert_false(runtime_pass(&s->rt, s->arena, &wake, 1).again);
+	assert_false(runtime_reconcile(&s->rt, s->arena, &wake, 1).again);
 }
 
 static void answer_build(struct served *s)

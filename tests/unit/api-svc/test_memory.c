@@ -14,8 +14,8 @@
 #include "lib/msg/wake.h"
 #include "lib/plan/world.h"
 #include "lib/svc/batch.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/log.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 #include "tests/support/memory.h"
@@ -177,7 +177,7 @@ static size_t needed(int apis, size_t bytes)
 		.instance = "api-svc-0",
 		.env = json_format(a,
 			"{'TOOLKIT_IMAGE':'toolkit:1','RUNTIME_IMAGE':'gateway:1','KANIKO_IMAGE':'kaniko:1'}"),
-		.memo = memo_new() };
+		.cache = object_cache_new() };
 	rt.kube.get = get;
 	rt.kube.apply = apply;
 	b = batch_new(&rt, (struct batch_wait){ no_wait, NULL }, NULL);
@@ -185,10 +185,10 @@ static size_t needed(int apis, size_t bytes)
 	before = in_use();
 	most = before;
 	batch_handle(b, &deliveries);
-	assert_int_equal(rt.counts.passes_done, apis);
+	assert_int_equal(rt.counts.succeeded, apis);
 	assert_non_null(memory_get(&memory, KIND_CONFIG_MAP, "shop", "store-0-dockerfile"));
 	batch_free(b);
-	memo_free(rt.memo);
+	object_cache_free(rt.cache);
 	return (most - before) / MIB;
 }
 

@@ -5,7 +5,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "lib/svc/memo.h"
+#include "lib/svc/cache.h"
 #include "tests/support/builder.h"
 #include "tests/support/unit.h"
 
@@ -170,7 +170,7 @@ static void a_build_costs_few_requests(void **state)
 {
 	struct fixture *f = *state;
 
-	f->rt.memo = memo_new(); /* it keeps the configuration */
+	f->rt.cache = object_cache_new(); /* it keeps the configuration */
 	f->memory.reads = 0;
 	(void)look(f);
 	assert_true(f->memory.reads <= 9);

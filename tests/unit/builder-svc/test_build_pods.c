@@ -4,7 +4,7 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "lib/msg/wake.h"
-#include "lib/svc/memo.h"
+#include "lib/svc/cache.h"
 #include "tests/support/builder.h"
 #include "tests/support/unit.h"
 
@@ -14,7 +14,7 @@ static struct outcome look_after_the_end(struct fixture *f, const char *job)
 	struct ref ref = { KIND_JOB, "shop", job };
 
 	vec_add(f->arena, &wake.moved, &ref);
-	return runtime_pass(&f->rt, f->arena, &wake, 1);
+	return runtime_reconcile(&f->rt, f->arena, &wake, 1);
 }
 
 /* As kubelet shows it a second before the Job controller has counted it. */
@@ -37,7 +37,7 @@ static void a_pod_that_has_succeeded_speaks_for_its_job(void **state)
 	struct fixture *f = *state;
 	struct build_result r;
 
-	f->rt.memo = memo_new(); /* it keeps the configuration */
+	f->rt.cache = object_cache_new(); /* it keeps the configuration */
 	(void)look(f);
 	pod_succeeds(f,
 		json_text(f->arena,

@@ -91,7 +91,7 @@ static struct outcome look(struct fixture *f, const char *ns, const char *api, u
 {
 	struct wake wake = { .ref = { KIND_API, ns, api }, .cause = "test" };
 
-	return runtime_pass(&f->rt, f->arena, &wake, attempt);
+	return runtime_reconcile(&f->rt, f->arena, &wake, attempt);
 }
 
 static const struct json *job(struct fixture *f, const char *ns, const char *name)
@@ -127,7 +127,7 @@ static void pod_ends(struct fixture *f, const char *ns, const char *api, bool is
 				json_dup(f->arena, json_get(template, "annotations")))));
 	if (is_told)
 		vec_add(f->arena, &wake.moved, &ref);
-	(void)runtime_pass(&f->rt, f->arena, &wake, 1);
+	(void)runtime_reconcile(&f->rt, f->arena, &wake, 1);
 }
 
 static struct build_result note_of(struct fixture *f, const char *ns, const char *api)
@@ -302,7 +302,7 @@ static void who_may_not_make_jobs_keeps_no_place_from_others(void **state UNUSED
 	refused = f.rt;
 	refused.kube.create = create_refused;
 	log_open("test", LOG_ERROR);
-	assert_false(runtime_pass(&refused, f.arena, &wake, 1).again);
+	assert_false(runtime_reconcile(&refused, f.arena, &wake, 1).again);
 	assert_string_equal(note_of(&f, "poor", "b").message,
 		"the build is refused: exceeded quota: few, requested: count/jobs.batch=1, used: "
 		"count/jobs.batch=3, limited: count/jobs.batch=3; raise the quota or delete something that counts against it");
@@ -431,7 +431,7 @@ static void looks_and_sleeps(
 	sleeper.kube = rt.kube;
 	sleeper.meanwhile = meanwhile;
 	rt.kube.create = create_late;
-	(void)runtime_pass(&rt, f->arena, &wake, 1);
+	(void)runtime_reconcile(&rt, f->arena, &wake, 1);
 }
 
 static size_t jobs(struct fixture *f)

@@ -9,8 +9,8 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/batch.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/log.h"
-#include "lib/svc/memo.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 #include "tests/support/memory.h"
@@ -150,7 +150,7 @@ static void passes_over_different_objects_take_turns(void **state UNUSED)
 	batch_handle(f.batch, &f.deliveries);
 	assert_string_equal(story, "+a +b +c -a -b -c +d -d ");
 	assert_string_equal(f.settled, "ack cr.a; ack cr.b; ack cr.c; ack cr.d; ");
-	assert_int_equal(f.rt.counts.passes_done, 4);
+	assert_int_equal(f.rt.counts.succeeded, 4);
 	end(&f);
 }
 
@@ -204,7 +204,7 @@ static void a_failure_and_nonsense_do_not_stop_the_others(void **state UNUSED)
 	comes(&f, "cr.b", "b");
 	batch_handle(f.batch, &f.deliveries);
 	assert_string_equal(f.settled, "term cr.nonsense; nak cr.broken; ack cr.b; ");
-	assert_int_equal(f.rt.counts.passes_failed, 1);
+	assert_int_equal(f.rt.counts.failed, 1);
 	end(&f);
 }
 
@@ -244,7 +244,7 @@ static const struct service readers = {
 
 static void read_by_three(struct fixture *f)
 {
-	f->rt.memo = memo_new();
+	f->rt.cache = object_cache_new();
 	f->rt.kube.get = slow_get;
 	batch_free(f->batch);
 	f->batch = batch_new(&f->rt, (struct batch_wait){ no_wait, NULL }, NULL);
@@ -253,7 +253,7 @@ static void read_by_three(struct fixture *f)
 	comes(f, "cr.b", "b");
 	comes(f, "cr.c", "c");
 	batch_handle(f->batch, &f->deliveries);
-	memo_free(f->rt.memo);
+	object_cache_free(f->rt.cache);
 }
 
 static void what_several_need_is_read_once(void **state UNUSED)

@@ -61,7 +61,7 @@ static bool reconcile_again(struct arena *a, const char *root, void (*happens)(v
 		.instance = "api-svc-0" };
 
 	meanwhile = happens;
-	return runtime_pass(&rt, a, &wake, 1).again;
+	return runtime_reconcile(&rt, a, &wake, 1).again;
 }
 
 static const struct json *document(void)

@@ -7,7 +7,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "lib/svc/memo.h"
+#include "lib/svc/cache.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 #include "tests/support/copier.h"
@@ -47,7 +47,7 @@ static void an_input_is_read_again_only_when_something_says_so(void **state UNUS
 	struct copier f;
 
 	copier_start(&f, a);
-	f.rt.memo = memo_new();
+	f.rt.cache = object_cache_new();
 	copier_put_original(&f);
 	assert_int_equal(reads_of_a_pass(&f, NULL), 2);
 	f.memory.now_ms += 3600000;
@@ -59,7 +59,7 @@ static void an_input_is_read_again_only_when_something_says_so(void **state UNUS
 		json_str(json_path(
 			memory_get(&f.memory, KIND_CONFIG_MAP, "shop", "copy"), "data", "k", NULL)),
 		"w");
-	memo_free(f.rt.memo);
+	object_cache_free(f.rt.cache);
 }
 
 static unsigned int reads_when_told_of_version(struct copier *f, const char *version)
@@ -69,7 +69,7 @@ static unsigned int reads_when_told_of_version(struct copier *f, const char *ver
 	};
 	unsigned int before = f->memory.reads;
 
-	assert_false(runtime_pass(&f->rt, f->arena, &wake, 1).again);
+	assert_false(runtime_reconcile(&f->rt, f->arena, &wake, 1).again);
 	return f->memory.reads - before;
 }
 
@@ -79,7 +79,7 @@ static void an_object_that_nobody_has_written_since_we_did_is_not_read_again(voi
 	struct copier f;
 
 	copier_start(&f, a);
-	f.rt.memo = memo_new();
+	f.rt.cache = object_cache_new();
 	copier_look(&f, NULL); /* the original is missing: not Ready */
 	assert_int_equal(reads_when_told_of_version(&f, meta_version(copier_root(&f))), 0);
 	assert_int_equal(reads_when_told_of_version(&f, "999"), 1);
@@ -88,7 +88,7 @@ static void an_object_that_nobody_has_written_since_we_did_is_not_read_again(voi
 	assert_string_equal(json_get_str(copier_ready(&f), "status"), "True");
 	/* Done with: it need not be kept. */
 	assert_int_equal(reads_when_told_of_version(&f, meta_version(copier_root(&f))), 1);
-	memo_free(f.rt.memo);
+	object_cache_free(f.rt.cache);
 }
 
 static void an_object_that_changed_behind_the_wake_is_read_in_the_next_attempt(void **state UNUSED)
@@ -99,17 +99,17 @@ static void an_object_that_changed_behind_the_wake_is_read_in_the_next_attempt(v
 	struct ref original = { KIND_CONFIG_MAP, "shop", "original" };
 
 	copier_start(&f, a);
-	f.rt.memo = memo_new();
+	f.rt.cache = object_cache_new();
 	copier_look(&f, NULL);
 	wake.resource_version = meta_version(copier_root(&f));
 	vec_add(a, &wake.moved, &original);
 	copier_put_original(&f);
 	memory_put(&f.memory,
 		"{'kind':'Security','metadata':{'namespace':'shop','name':'s','labels':{'a':'b'}}}");
-	assert_true(runtime_pass(&f.rt, a, &wake, 1).again);
-	assert_false(runtime_pass(&f.rt, a, &wake, 2).again);
+	assert_true(runtime_reconcile(&f.rt, a, &wake, 1).again);
+	assert_false(runtime_reconcile(&f.rt, a, &wake, 2).again);
 	assert_string_equal(json_get_str(copier_ready(&f), "status"), "True");
-	memo_free(f.rt.memo);
+	object_cache_free(f.rt.cache);
 }
 
 static void an_input_that_status_does_not_know_is_believed_for_a_moment_only(void **state UNUSED)
@@ -118,7 +118,7 @@ static void an_input_that_status_does_not_know_is_believed_for_a_moment_only(voi
 	struct copier f;
 
 	copier_start(&f, a);
-	f.rt.memo = memo_new();
+	f.rt.cache = object_cache_new();
 	copier_put_original(&f);
 	copier_look(&f, NULL);
 	memory_put(&f.memory,
@@ -126,9 +126,9 @@ static void an_input_that_status_does_not_know_is_believed_for_a_moment_only(voi
 	assert_int_equal(reads_of_a_pass(&f, NULL), 1);
 	memory_put(&f.memory,
 		"{'kind':'Security','metadata':{'namespace':'shop','name':'s'},'status':{'dependencies':[]}}");
-	f.memory.now_ms += MEMO_NEW_MS + 1;
+	f.memory.now_ms += OBJECT_CACHE_NEW_MS + 1;
 	assert_int_equal(reads_of_a_pass(&f, NULL), 2);
-	memo_free(f.rt.memo);
+	object_cache_free(f.rt.cache);
 }
 
 static void another_replica_that_read_something_newer_is_believed(void **state UNUSED)
@@ -137,14 +137,14 @@ static void another_replica_that_read_something_newer_is_believed(void **state U
 	struct copier f;
 
 	copier_start(&f, a);
-	f.rt.memo = memo_new();
+	f.rt.cache = object_cache_new();
 	copier_put_original(&f);
 	copier_look(&f, NULL);
 	memory_put(&f.memory,
 		"{'kind':'Security','metadata':{'namespace':'shop','name':'s'},'status':{'dependencies':"
 		"[{'kind':'ConfigMap','namespace':'shop','name':'original','resourceVersion':'999'}]}}");
 	assert_int_equal(reads_of_a_pass(&f, NULL), 2);
-	memo_free(f.rt.memo);
+	object_cache_free(f.rt.cache);
 }
 
 static void a_kept_child_is_not_read_again_for_what_others_did(void **state UNUSED)
@@ -156,7 +156,7 @@ static void a_kept_child_is_not_read_again_for_what_others_did(void **state UNUS
 	copier_put_original(&f);
 	copier_look(&f, NULL); /* the copier records its copy */
 	f.rt.service = &keeper;
-	f.rt.memo = memo_new();
+	f.rt.cache = object_cache_new();
 	assert_int_equal(reads_of_a_pass(&f, NULL), 2);
 	assert_int_equal(reads_of_a_pass(&f, "somebody"), 1);
 	/* Nothing moved: whoever asks may have written it. */
@@ -167,7 +167,7 @@ static void a_kept_child_is_not_read_again_for_what_others_did(void **state UNUS
 		"{'kind':'Security','metadata':{'namespace':'shop','name':'s'},'status':{'children':"
 		"[{'kind':'ConfigMap','name':'copy','version':'999','applied':'x'}]}}");
 	assert_int_equal(reads_of_a_pass(&f, "somebody"), 2);
-	memo_free(f.rt.memo);
+	object_cache_free(f.rt.cache);
 }
 
 static void a_conflict_ends_what_is_remembered(void **state UNUSED)
@@ -177,7 +177,7 @@ static void a_conflict_ends_what_is_remembered(void **state UNUSED)
 
 	copier_start(&f, a);
 	f.rt.service = &sharer;
-	f.rt.memo = memo_new();
+	f.rt.cache = object_cache_new();
 	assert_false(copier_look(&f, NULL).again);
 	memory_delete(&f.memory, KIND_CONFIG_MAP, "shop", "shared");
 	memory_put(&f.memory, "{'kind':'Security','metadata':{'namespace':'shop','name':'s'},"
@@ -185,7 +185,7 @@ static void a_conflict_ends_what_is_remembered(void **state UNUSED)
 	assert_true(copier_look(&f, NULL).again);
 	assert_false(copier_look(&f, NULL).again);
 	assert_non_null(memory_get(&f.memory, KIND_CONFIG_MAP, "shop", "shared"));
-	memo_free(f.rt.memo);
+	object_cache_free(f.rt.cache);
 }
 
 int main(void)

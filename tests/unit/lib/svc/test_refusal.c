@@ -109,7 +109,7 @@ static struct outcome look(const struct service *s, struct arena *a)
 	rt.kube.self = memory.kube.self;
 	rt.kube.get = memory.kube.get;
 	rt.kube.apply = apply_unless_refused;
-	return runtime_pass(&rt, a, &wake, 1);
+	return runtime_reconcile(&rt, a, &wake, 1);
 }
 
 static const struct json *condition(const char *type)

@@ -1,4 +1,4 @@
-#include "lib/svc/memo.h"
+#include "lib/svc/cache.h"
 
 #include <uthash.h>
 
@@ -17,20 +17,20 @@ struct entry {
 	bool expected; /* nothing is known yet */
 };
 
-struct memo {
+struct object_cache {
 	struct entry *entries; /* oldest first */
 };
 
-struct memo *memo_new(void)
+struct object_cache *object_cache_new(void)
 {
-	struct memo *c = calloc(1, sizeof(*c));
+	struct object_cache *c = calloc(1, sizeof(*c));
 
 	if (!c)
 		abort();
 	return c;
 }
 
-static void drop(struct memo *c, struct entry *e)
+static void drop(struct object_cache *c, struct entry *e)
 {
 	HASH_DEL(c->entries, e);
 	free(e->key);
@@ -39,7 +39,7 @@ static void drop(struct memo *c, struct entry *e)
 	free(e);
 }
 
-void memo_free(struct memo *c)
+void object_cache_free(struct object_cache *c)
 {
 	struct entry *e;
 	struct entry *next;
@@ -51,7 +51,7 @@ void memo_free(struct memo *c)
 	free(c);
 }
 
-static struct entry *find(struct memo *c, struct arena *a, struct ref ref)
+static struct entry *find(struct object_cache *c, struct arena *a, struct ref ref)
 {
 	const char *key = ref_text(a, ref);
 	struct entry *e;
@@ -60,16 +60,17 @@ static struct entry *find(struct memo *c, struct arena *a, struct ref ref)
 	return e;
 }
 
-static bool is_current(const struct entry *e, const struct memo_hint *hint)
+static bool is_current(const struct entry *e, const struct object_cache_hint *hint)
 {
 	if (hint->recorded)
 		return str_eq(hint->recorded, e->version);
 	if (hint->mark)
-		return e->mark >= hint->mark && hint->now_ms - e->read_ms <= MEMO_MARKED_MS;
-	return hint->now_ms - e->read_ms <= MEMO_NEW_MS;
+		return e->mark >= hint->mark && hint->now_ms - e->read_ms <= OBJECT_CACHE_MARKED_MS;
+	return hint->now_ms - e->read_ms <= OBJECT_CACHE_NEW_MS;
 }
 
-bool memo_get(struct memo *c, struct arena *a, struct object *o, struct memo_hint hint)
+bool object_cache_get(
+	struct object_cache *c, struct arena *a, struct object *o, struct object_cache_hint hint)
 {
 	struct entry *e = c ? find(c, a, o->ref) : NULL;
 	struct err err = { .code = ERR_NONE };
@@ -89,7 +90,7 @@ static char *dup_or_die(const char *text)
 	return copy;
 }
 
-void memo_forget(struct memo *c, struct arena *a, struct ref ref)
+void object_cache_forget(struct object_cache *c, struct arena *a, struct ref ref)
 {
 	struct entry *e = c ? find(c, a, ref) : NULL;
 
@@ -106,7 +107,7 @@ static struct json *without_managed_fields(struct arena *a, const struct json *o
 	return copy;
 }
 
-static struct entry *add(struct memo *c, struct arena *a, struct ref ref)
+static struct entry *add(struct object_cache *c, struct arena *a, struct ref ref)
 {
 	struct entry *e = calloc(1, sizeof(*e));
 
@@ -114,28 +115,28 @@ static struct entry *add(struct memo *c, struct arena *a, struct ref ref)
 		abort();
 	e->key = dup_or_die(ref_text(a, ref));
 	HASH_ADD_KEYPTR(hh, c->entries, e->key, strlen(e->key), e);
-	if (HASH_COUNT(c->entries) > MEMO_ENTRIES)
+	if (HASH_COUNT(c->entries) > OBJECT_CACHE_ENTRIES)
 		drop(c, c->entries);
 	return e;
 }
 
-void memo_expect(struct memo *c, struct arena *a, struct ref ref)
+void object_cache_expect(struct object_cache *c, struct arena *a, struct ref ref)
 {
 	if (!c)
 		return;
-	memo_forget(c, a, ref);
+	object_cache_forget(c, a, ref);
 	add(c, a, ref)->expected = true;
 }
 
-bool memo_is_expected(struct memo *c, struct arena *a, struct ref ref)
+bool object_cache_is_expected(struct object_cache *c, struct arena *a, struct ref ref)
 {
 	const struct entry *e = c ? find(c, a, ref) : NULL;
 
 	return e && e->expected;
 }
 
-void memo_put(
-	struct memo *c, struct arena *a, const struct object *o, uint64_t mark, int64_t now_ms)
+void object_cache_put(struct object_cache *c, struct arena *a, const struct object *o,
+	uint64_t mark, int64_t now_ms)
 {
 	/* The text of a large object must not stay in the pass' memory. */
 	AUTO(arena_auto) struct arena *own = arena_new();
@@ -147,7 +148,7 @@ void memo_put(
 	text = o->json ? json_text(own, without_managed_fields(own, o->json)) : NULL;
 	if (e)
 		drop(c, e);
-	if (text && strlen(text) > MEMO_BYTES)
+	if (text && strlen(text) > OBJECT_CACHE_BYTES)
 		return;
 	e = add(c, a, o->ref);
 	e->text = dup_or_die(text);

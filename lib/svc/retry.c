@@ -26,7 +26,7 @@ static int64_t backoff(unsigned int attempt, int64_t first_ms, int64_t most_ms)
 	return ms < most_ms ? ms : most_ms;
 }
 
-struct outcome runtime_fate(struct runtime *rt, const struct err *err, unsigned int attempt)
+struct outcome runtime_retry(struct runtime *rt, const struct err *err, unsigned int attempt)
 {
 	switch (err->code) {
 	case ERR_NONE:

@@ -142,10 +142,10 @@ static bool pass(struct runtime *rt, struct world *w, const struct wake *wake, s
 static struct outcome not_done(
 	struct runtime *rt, const struct wake *wake, const struct err *err, unsigned int attempt)
 {
-	struct outcome o = runtime_fate(rt, err, attempt);
+	struct outcome o = runtime_retry(rt, err, attempt);
 
 	if (!o.again) {
-		rt->counts.passes_done++;
+		rt->counts.succeeded++;
 		log_info(
 			"reconcile skipped", kv_str("cause", wake->cause), kv_str("why", err->msg));
 		return o;
@@ -155,14 +155,14 @@ static struct outcome not_done(
 			kv_int("attempt", attempt));
 		return o;
 	}
-	rt->counts.passes_failed++;
+	rt->counts.failed++;
 	log_error("reconcile failed", kv_str("cause", wake->cause), kv_str("err", err->msg),
 		kv_str("code", err_code_name(err->code)), kv_int("attempt", attempt),
 		kv_int("again_ms", o.delay_ms));
 	return o;
 }
 
-struct outcome runtime_pass(
+struct outcome runtime_reconcile(
 	struct runtime *rt, struct arena *a, const struct wake *wake, unsigned int attempt)
 {
 	struct world w = {
@@ -177,7 +177,7 @@ struct outcome runtime_pass(
 	rt->kept_alive_us = start;
 	log_context(ref_text(a, wake->ref), w.traceparent);
 	if (pass(rt, &w, wake, &result, &err)) {
-		rt->counts.passes_done++;
+		rt->counts.succeeded++;
 		o = (struct outcome){ result.requeue_ms > 0, result.requeue_ms };
 		log_info("reconciled", kv_str("cause", wake->cause),
 			kv_int("moved", (int64_t)wake->moved.n),
