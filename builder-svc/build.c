@@ -140,6 +140,15 @@ static void shared_ends(struct plan *p, enum kind kind, const char *name)
 		plan_delete(p, o->ref, meta_uid(o->json));
 }
 
+static void pull_password_write(const struct scene *s, struct plan *p)
+{
+	if (s->pull_config)
+		login_write(p, (struct ref){ KIND_SECRET, s->w->root_ref.ns, CREDENTIALS_SECRET },
+			s->pull_config, NULL);
+	else
+		shared_ends(p, KIND_SECRET, CREDENTIALS_SECRET);
+}
+
 /* Another reconcile follows when the Job is gone. */
 static bool job_delete(struct plan *p, const struct object *job)
 {
@@ -152,9 +161,11 @@ static bool job_delete(struct plan *p, const struct object *job)
 
 static bool provided_image_gets_pull_password(const struct scene *s, struct plan *p)
 {
-	if (scene_only_pulls(s))
-		login_write(p, (struct ref){ KIND_SECRET, s->w->root_ref.ns, CREDENTIALS_SECRET },
-			s->pull_config, NULL);
+	if (!scene_only_pulls(s))
+		return false;
+	pull_password_write(s, p);
+	if (s->noted)
+		note_build_namespace(s, p);
 	return false;
 }
 
@@ -195,14 +206,9 @@ static bool outdated_builds_end(const struct scene *s, struct plan *p)
 /* It replaces a push password from before buildNamespace was set. */
 static bool gateways_get_pull_password(const struct scene *s, struct plan *p)
 {
-	const struct ref secret = { KIND_SECRET, s->w->root_ref.ns, CREDENTIALS_SECRET };
-
 	if (!s->conf.build_namespace || s->trouble)
 		return false;
-	if (s->pull_config)
-		login_write(p, secret, s->pull_config, NULL);
-	else
-		shared_ends(p, KIND_SECRET, CREDENTIALS_SECRET);
+	pull_password_write(s, p);
 	if (!s->lacks_pull_config || (scene_is_ready(s) && !scene_is_doubted(s)))
 		return false;
 	note_waiting(s, p, REASON_REGISTRY_NOT_CONFIGURED,

@@ -20,21 +20,12 @@ enum {
 /* Writes the result beside the request, if it says something new. uid: a ConfigMap that was deleted
  * meanwhile is not made again by this; resourceVersion: nor is a request answered that was not
  * read. */
-static bool note(const struct scene *s, struct plan *p, struct build_result r)
+static bool result_write(const struct scene *s, struct plan *p, struct build_result r)
 {
 	const struct ref *root = &s->w->root_ref;
 	struct json *annotations = json_object(p->arena);
 	char *text;
 
-	r.input_hash = s->request.input_hash;
-	r.image = s->request.image;
-	r.force = *build_force(p->arena, &s->request) ? build_force(p->arena, &s->request) : NULL;
-	/* Record a Job name even if nothing was built.
-	 * A replica with stale data must not give the next Job the first Job's name. */
-	if (!r.job)
-		r.job = s->job_name;
-	r.rootless = r.rootless || s->result.rootless;
-	r.build_namespace = s->trouble ? s->result.build_namespace : s->conf.build_namespace;
 	text = build_result_text(p->arena, &r);
 	if (str_eq(text, meta_annotation(s->config_map, ANNOTATION_BUILD_RESULT)))
 		return false;
@@ -47,6 +38,28 @@ static bool note(const struct scene *s, struct plan *p, struct build_result r)
 			s->notes_version, annotations)),
 		PLAN_FOREIGN);
 	return true;
+}
+
+static bool note(const struct scene *s, struct plan *p, struct build_result r)
+{
+	r.input_hash = s->request.input_hash;
+	r.image = s->request.image;
+	r.force = *build_force(p->arena, &s->request) ? build_force(p->arena, &s->request) : NULL;
+	/* Record a Job name even if nothing was built.
+	 * A replica with stale data must not give the next Job the first Job's name. */
+	if (!r.job)
+		r.job = s->job_name;
+	r.rootless = r.rootless || s->result.rootless;
+	r.build_namespace = s->trouble ? s->result.build_namespace : s->conf.build_namespace;
+	return result_write(s, p, r);
+}
+
+void note_build_namespace(const struct scene *s, struct plan *p)
+{
+	struct build_result r = s->result;
+
+	r.build_namespace = s->conf.build_namespace;
+	(void)result_write(s, p, r);
 }
 
 static struct json *image_ready_data(const struct scene *s, const char *digest, const char *source)

@@ -14,5 +14,6 @@ void note_started(const struct scene *s, struct plan *p, const char *job);
 void note_failed(const struct scene *s, struct plan *p);
 void note_rootless(const struct scene *s, struct plan *p);
 void note_ready_again(const struct scene *s, struct plan *p);
+void note_build_namespace(const struct scene *s, struct plan *p);
 
 #endif

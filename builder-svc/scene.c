@@ -61,15 +61,14 @@ static void read_notes(struct scene *s)
 		       !str_empty(json_str(json_path(w->root, "spec", "image", NULL)));
 	s->wanted = w->root && !meta_deleting(w->root) && !meta_deleting(s->config_map) &&
 		    build_request_read(s->arena, s->config_map, &s->request);
-	if (s->wanted && build_result_read(s->arena, s->config_map, &s->result)) {
-		s->noted = true;
-		s->answered = build_answers(s->arena, &s->result, &s->request);
-	}
+	s->noted = build_result_read(s->arena, s->config_map, &s->result);
+	s->answered = s->wanted && s->noted && build_answers(s->arena, &s->result, &s->request);
 }
 
 bool scene_only_pulls(const struct scene *s)
 {
-	return s->has_image && !s->wanted && s->conf.build_namespace;
+	return (s->has_image || (s->noted && !meta_deleting(s->w->root))) && !s->wanted &&
+	       s->conf.build_namespace && s->conf.registry.type != REGISTRY_NONE;
 }
 
 bool scene_is_doubted(const struct scene *s)

@@ -87,7 +87,7 @@ void scene_needs(const struct scene *s, struct needs *n);
 /* Of a token: what ANNOTATION_GOT_WITH says. */
 char *scene_got_with(const struct scene *s);
 
-/* The API has never asked for a build, and gets the pull password for its spec.image. */
+/* The API requests no build, and gets the pull password for the image that it runs. */
 bool scene_only_pulls(const struct scene *s);
 
 /* No work is left: the image is known to exist. */

@@ -374,34 +374,82 @@ void build_record(struct plan *p, const struct inputs *in, const struct image *i
 	json_set(p->arena, p->status, "image", status);
 }
 
-/* builder-svc has no status in which it could ask for a requeue. A build that an edit has left
- * behind must end, too. */
-void build_follow(struct plan *p, const struct inputs *in)
+/* ---- keeping builder-svc at work ---- */
+
+/* ConfigMap <api>-dockerfile as it was read. */
+struct build_record {
+	bool has_request;
+	bool has_result;
+	bool is_answered; /* the result is about the request */
+	struct build_request request;
+	struct build_result result;
+};
+
+static struct build_record record_read(const struct plan *p, const struct inputs *in)
 {
 	const struct json *map =
 		world_get(p->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(p->arena, in->name));
-	const struct condition *built = plan_condition_get(p, COND_BUILT);
-	struct build_result result = { .state = BUILD_READY };
-	struct build_request request = { 0 };
-	const bool noted = build_result_read(p->arena, map, &result);
-	const bool is_open = result.state != BUILD_READY ||
-			     (build_request_read(p->arena, map, &request) &&
-				     !(noted && build_answers(p->arena, &result, &request)));
+	struct build_record r = { .has_request = false };
+
+	r.has_request = build_request_read(p->arena, map, &r.request);
+	r.has_result = build_result_read(p->arena, map, &r.result);
+	r.is_answered =
+		r.has_request && r.has_result && build_answers(p->arena, &r.result, &r.request);
+	return r;
+}
+
+/* Of a stored request that this plan does not renew. While the inputs are invalid, its image may
+ * still turn out to be the right one. An attempt then runs to its end, but is not repeated. */
+static bool request_is_obsolete(const struct inputs *in, const struct build_record *r)
+{
+	if (in->api.image || in->api.rollback_to)
+		return true;
+	return r->is_answered &&
+	       (r->result.state == BUILD_FAILED || r->result.state == BUILD_WAITING);
+}
+
+/* The result stays, because it has the digest if the same image is requested again. */
+static void request_withdraw(struct plan *p, const struct inputs *in)
+{
+	plan_apply(p,
+		json_format(p->arena,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s}}",
+			names_dockerfile(p->arena, in->name)),
+		0);
+	plan_wake(p, "build.request", "the request is withdrawn");
+}
+
+static bool request_is_open(
+	const struct plan *p, const struct inputs *in, const struct build_record *r)
+{
+	if (str_eq(plan_condition_get(p, COND_BUILT)->reason, REASON_BUILD_PENDING))
+		return true;
+	if ((r->has_result && r->result.state != BUILD_READY) ||
+		(r->has_request && !r->is_answered))
+		return true;
+	return r->request.unpulled && str_eq(r->request.unpulled, r->result.digest) &&
+	       unpulled_digest(in);
+}
+
+/* builder-svc has no status in which it could ask for a requeue, so api-svc repeats the request. */
+void build_follow(struct plan *p, const struct inputs *in)
+{
+	const struct build_record r = record_read(p, in);
+	const bool is_renewed =
+		plan_apply_find(p, KIND_CONFIG_MAP, names_dockerfile(p->arena, in->name));
 
 	if (inputs_use_build_pull_secret(in) &&
 		!str_eq(json_get_str(status_condition(p->world->root, COND_PROGRAMMED), "status"),
 			"True"))
 		plan_wake(p, "build.request", "spec.image may need the pull password");
-	if (!is_open && noted && in->conf.build_namespace &&
-		!str_eq(result.build_namespace, in->conf.build_namespace)) {
+	if (r.has_request && !is_renewed && request_is_obsolete(in, &r)) {
+		request_withdraw(p, in);
+	} else if ((r.has_request || is_renewed) && request_is_open(p, in, &r)) {
+		plan_wake(p, "build.request", "the image is not built yet");
+		plan_revisit(p, r.result.since > 0 ? QUEUED_S : PLAN_POLL_S);
+	} else if (r.has_result && in->conf.build_namespace &&
+		   !str_eq(r.result.build_namespace, in->conf.build_namespace)) {
 		plan_wake(p, "build.request", "the namespace may still have the push password");
 		plan_revisit(p, QUEUED_S);
 	}
-	if (!is_open &&
-		!(request.unpulled && str_eq(request.unpulled, result.digest) &&
-			unpulled_digest(in)) &&
-		!str_eq(built->reason, REASON_BUILD_PENDING))
-		return;
-	plan_wake(p, "build.request", "the image is not built yet");
-	plan_revisit(p, result.since > 0 ? QUEUED_S : PLAN_POLL_S);
 }

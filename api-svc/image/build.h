@@ -47,7 +47,8 @@ void build_decide(
 /* Sets status.image. Without an image it stays as it was. */
 void build_record(struct plan *p, const struct inputs *in, const struct image *image);
 
-/* Requests the build again until builder-svc has answered with an image. */
+/* Requests the build again until builder-svc has answered with an image. Withdraws a request
+ * that the API does not need. */
 void build_follow(struct plan *p, const struct inputs *in);
 
 #endif

@@ -92,16 +92,15 @@ static struct served *with_all_inputs(struct arena *a)
 static struct json *outcome_of(struct served *s)
 {
 	struct json *applied = json_object(s->arena);
-	struct build_request r;
+	struct build_result r;
 
-	assert_true(build_request_read(
+	assert_true(build_result_read(
 		s->arena, served_get(s, KIND_CONFIG_MAP, "store-dockerfile"), &r));
 	json_foreach (child, served_status(s, "children"))
 		if (!str_eq(json_get_str(child, "kind"), "ConfigMap"))
 			json_set_str(s->arena, applied, json_get_str(child, "applied"), "");
 	return json_format(s->arena, "[0,%j,%j,[%s,%s],%j]", applied, served_template(s), r.image,
-		build_force(s->arena, &r),
-		json_get(json_first(served_status(s, "conditions")), "status"));
+		r.force, json_get(json_first(served_status(s, "conditions")), "status"));
 }
 
 static int effect_of(const char *const edit[3])

@@ -369,6 +369,40 @@ static void an_api_with_an_image_of_its_own_gets_no_result(void **state)
 	assert_int_equal(memory_published(&f->memory, "build.result."), 0);
 }
 
+static void request_withdraw(struct fixture *f)
+{
+	struct json *map =
+		json_dup(f->arena, get(f, KIND_CONFIG_MAP, "shop", "online-store-dockerfile"));
+
+	json_remove(json_sub(f->arena, json_sub(f->arena, map, "metadata"), "annotations"),
+		ANNOTATION_BUILD);
+	store_update(&f->memory.store, ref_of(map), map, "user");
+}
+
+static void a_withdrawn_request_stops_its_job(void **state)
+{
+	struct fixture *f = *state;
+
+	settle(f);
+	assert_true(job_runs(f));
+	request_withdraw(f);
+	settle(f);
+	assert_null(job(f));
+}
+
+static void an_earlier_push_password_is_replaced_without_a_request(void **state)
+{
+	struct fixture *f = *state;
+	struct build_result r;
+
+	build_before_the_setting(f);
+	request_withdraw(f);
+	settle(f);
+	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
+	assert_true(result(f, &r));
+	assert_string_equal(r.build_namespace, "builds");
+}
+
 int main(void)
 {
 #define OF_A_BUILD(test) cmocka_unit_test_setup_teardown(test, begin, build_end)
@@ -388,6 +422,8 @@ int main(void)
 		OF_A_BUILD(an_earlier_push_password_is_removed_if_there_is_no_other),
 		OF_A_BUILD(a_deleted_api_takes_its_job_and_not_that_of_its_namesake),
 		OF_A_BUILD(a_namespace_that_builds_nothing_gets_the_pull_password),
+		OF_A_BUILD(a_withdrawn_request_stops_its_job),
+		OF_A_BUILD(an_earlier_push_password_is_replaced_without_a_request),
 		OF_A_BUILD(an_api_with_an_image_of_its_own_gets_no_result),
 	};
 
