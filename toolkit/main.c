@@ -19,7 +19,7 @@
 #include "toolkit/cli/report.h"
 #include "toolkit/cli/show.h"
 #include "toolkit/diff/diff.h"
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 #include "toolkit/toolkit.h"
 
 enum {
@@ -339,7 +339,7 @@ static void broken_links_warn(struct arena *a, const char *folder, struct toolki
 			.a = a, .diagnostics = ret, .document = path_join(a, folder, name)
 		};
 
-		warn(&r, "NotChecked", (struct place){ .path = "" },
+		reader_warn(&r, "NotChecked", (struct place){ .path = "" },
 			"is a symbolic link without a target; correct or remove it");
 	}
 }

@@ -1,8 +1,11 @@
 #include "gateway/core/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "toolkit/compile/compile.h"
 #include "toolkit/compile/requirement.h"
+#include "toolkit/compile/scripts.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/openapi/openapi.h"
 
 /* Names as they are found, with repetitions. */
 struct found {
@@ -89,7 +92,7 @@ static struct vec scan(struct arena *a, const struct toolkit_document *documents
 	*ret = (struct toolkit_scan){ 0 };
 	ret->documents = arena_alloc(a, (n + 1) * sizeof(*ret->documents));
 	for (size_t i = 0; i < n && i < TOOLKIT_MAX_DOCUMENTS; i++) {
-		struct model *m = model_read(a, &documents[i], &ret->diagnostics);
+		struct model *m = openapi_read(a, &documents[i], &ret->diagnostics);
 
 		if (!m)
 			continue;
@@ -115,10 +118,10 @@ void toolkit_check_inputs(
 	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
 	struct vec models = scan(a, in->documents, in->n_documents, ret);
 
-	models_check(&whole, &models);
+	compile_check_models(&whole, &models);
 	scripts_check(&whole, &models, in);
 	vec_foreach (struct model *, m, &models) {
-		const struct vec lists = security_lists(a, m, true);
+		const struct vec lists = model_security_lists(a, m, true);
 
 		vec_foreach (const struct model_security *, s, &lists)
 			requirements_check(&m->reader, s);

@@ -12,7 +12,7 @@
 #include "lib/yaml/yaml.h"
 #include "toolkit/cli/manifest_spec.h"
 #include "toolkit/lint/spelling.h"
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 
 struct manifest {
 	const char *file;
@@ -94,7 +94,7 @@ static const struct manifest *configmap_find(const struct api_manifest *k, const
 		if (!manifest_is(m, "ConfigMap", name, manifest_meta(k->manifest, "namespace")))
 			continue;
 		if (found && !configmaps_are_equal(found->object, m->object))
-			warn(k->r, "DuplicateName", manifest_place(k->r->a, m),
+			reader_warn(k->r, "DuplicateName", manifest_place(k->r->a, m),
 				"is among the manifests twice with different data, and only the last is checked; rename or remove one of them");
 		found = m;
 	}
@@ -111,11 +111,12 @@ static bool document_find(
 	size_t count;
 
 	if (!m)
-		return refuse(r, "DefinitionNotFound", p,
+		return reader_refuse(r, "DefinitionNotFound", p,
 			"is not among the manifests for the namespace of its API; add it or correct the name");
 	ret->name = arena_printf(r->a, "%s#%s", m->file, name);
 	return data_only_entry(r->a, m->object, &key, &ret->text, &ret->n, &count) ||
-	       refuse(r, "InvalidDocument", p, "has %zu entries, expected one document", count);
+	       reader_refuse(
+		       r, "InvalidDocument", p, "has %zu entries, expected one document", count);
 }
 
 /* Sets no scripts if one of their ConfigMaps is not among the manifests. */
@@ -139,7 +140,7 @@ static void scripts_find(const struct api_manifest *k, struct toolkit_inputs *re
 		json_foreach (entry, json_get(m->object, "data"))
 			if (json_key(entry) &&
 				!toolkit_script_add(scripts, &ret->n_scripts, entry, &err))
-				refuse(k->r, "InvalidHook", manifest_place(k->r->a, m), "%s",
+				reader_refuse(k->r, "InvalidHook", manifest_place(k->r->a, m), "%s",
 					err.msg);
 }
 
@@ -165,11 +166,11 @@ static void variables_check(const struct api_manifest *k, const struct toolkit_i
 		AUTO(arena_auto) struct arena *scratch = arena_new();
 
 		if (!strstr(e->value, "$(") && !setting_check(e->name, e->value, &err))
-			refuse(k->r, "InvalidObject", p, "%s", err.msg);
+			reader_refuse(k->r, "InvalidObject", p, "%s", err.msg);
 		else if (setting_looks_like_endpoint(e->name) &&
 			 in->n_documents == k->api.definitions.n &&
 			 !url_variable_is_read(scratch, in, e->name))
-			warn(k->r, "FieldIgnored", p,
+			reader_warn(k->r, "FieldIgnored", p,
 				"%.100s matches no endpoint of the documents; its name changes with their title and version",
 				e->name);
 	}
@@ -216,10 +217,10 @@ static void api_check(struct reader *r, const struct vec *manifests, const struc
 	findings_init(&f, r->a);
 	api_decode(r->a, m->object, &k.api, &f);
 	if (manifest_meta(m, "name") && !name_is_service(manifest_meta(m, "name")))
-		refuse(r, "InvalidObject", p,
+		reader_refuse(r, "InvalidObject", p,
 			"the name cannot be that of the gateway's Service; use at most 63 lower-case letters, digits and \"-\", starting with a letter");
 	if (api_interceptor(&k.api))
-		refuse(r, "InterceptorNotSupported", p,
+		reader_refuse(r, "InterceptorNotSupported", p,
 			"names the interceptor \"%.100s\", which cannot run here; write the same in Lua as a hook instead",
 			api_interceptor(&k.api));
 	documents_check(&k, &scan);
@@ -253,12 +254,12 @@ static enum kind manifest_kind(struct reader *r, const struct manifest *m)
 	const struct kind_info *info = kind_info(meant);
 
 	if (!version || !kind)
-		warn(r, "NotChecked", manifest_place(r->a, m),
+		reader_warn(r, "NotChecked", manifest_place(r->a, m),
 			"lacks apiVersion or kind, and is not checked; add them, or move an OpenAPI document to a file of its own");
 	else if (str_eq(version, info->api_version) && str_eq(kind, info->kind))
 		return meant;
 	else if (meant != KIND_NONE)
-		warn(r, "NotChecked", manifest_place(r->a, m),
+		reader_warn(r, "NotChecked", manifest_place(r->a, m),
 			"the operator does not read this kind of %.64s; write apiVersion: %s and kind: %s",
 			version, info->api_version, info->kind);
 	return KIND_NONE;
@@ -274,7 +275,7 @@ static void duplicate_check(struct reader *r, const struct vec *manifests, const
 			    manifest_meta(m, "namespace")) &&
 			!json_equal(
 				json_get(earlier->object, "spec"), json_get(m->object, "spec"))) {
-			warn(r, "DuplicateName", manifest_place(r->a, m),
+			reader_warn(r, "DuplicateName", manifest_place(r->a, m),
 				"is in %s, too, with another spec, and only the last one applies; rename or remove one of them",
 				earlier->file);
 			return;

@@ -21,9 +21,9 @@ void findings_report(struct reader *r, struct place object, const struct finding
 						 r->a, "%s, %s", object.path, x->path) };
 
 		if (finding_is_fatal(x->kind))
-			refuse(r, "InvalidObject", p, "%s", x->message);
+			reader_refuse(r, "InvalidObject", p, "%s", x->message);
 		else
-			warn(r, "FieldIgnored", p, "%s", x->message);
+			reader_warn(r, "FieldIgnored", p, "%s", x->message);
 	}
 }
 
@@ -94,11 +94,11 @@ static void unknown_fields_check(struct reader *r, struct place p, const struct 
 		return;
 	json_foreach (v, p.at)
 		if (json_is_array(p.at))
-			unknown_fields_check(r, element(r, p, i++, v), tree);
+			unknown_fields_check(r, place_element(r, p, i++, v), tree);
 		else if (json_get(tree, json_key(v)))
-			unknown_fields_check(r, member(r, p, v), json_get(tree, json_key(v)));
+			unknown_fields_check(r, place_member(r, p, v), json_get(tree, json_key(v)));
 		else
-			field_warn_unknown(r, member(r, p, v));
+			field_warn_unknown(r, place_member(r, p, v));
 }
 
 void spec_check(struct reader *r, struct place object, enum kind kind)

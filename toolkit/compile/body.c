@@ -7,6 +7,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/compile/schema.h"
+#include "toolkit/openapi/reference.h"
 
 /* What a contract_body will be made of. */
 struct media {
@@ -62,12 +63,12 @@ static void add_media(struct bodies *b, struct reader *r, struct body *to, struc
 		if (str_eq(other->type, type))
 			m = other;
 	if (!body_type_ok(type)) {
-		refuse(r, "InvalidDocument", p,
+		reader_refuse(r, "InvalidDocument", p,
 			"\"%.100s\" is not a media type such as application/json", type);
 		return;
 	}
 	if (!m && to->types.n >= BODY_MAX_TYPES) {
-		refuse(r, "LimitExceeded", p,
+		reader_refuse(r, "LimitExceeded", p,
 			"more than %d media types; remove some, or use a range such as image/*",
 			BODY_MAX_TYPES);
 		return;
@@ -112,7 +113,7 @@ static struct place followed(struct reader *r, struct place p)
 	const struct json *at = reference_followed(r->a, r->root, p.at);
 
 	if (json_get(p.at, "$ref") && !at)
-		refuse(r, "InvalidDocument", inside(r, p, "$ref"),
+		reader_refuse(r, "InvalidDocument", place_get(r, p, "$ref"),
 			"\"%.100s\" does not exist in this document; correct the $ref",
 			json_get_str(p.at, "$ref"));
 	p.around = p.at;
@@ -122,12 +123,12 @@ static struct place followed(struct reader *r, struct place p)
 
 static void read_content(struct bodies *b, struct reader *r, struct place owner, struct body *to)
 {
-	struct place content = inside(r, owner, "content");
+	struct place content = place_get(r, owner, "content");
 
 	json_foreach (v, content.at) {
-		struct place p = member(r, content, v);
+		struct place p = place_member(r, content, v);
 
-		add_media(b, r, to, p, json_key(v), inside(r, p, "schema"));
+		add_media(b, r, to, p, json_key(v), place_get(r, p, "schema"));
 	}
 }
 
@@ -155,11 +156,11 @@ static void read_types(struct bodies *b, struct reader *r, struct place operatio
 static bool find_body_parameter(
 	struct reader *r, struct place owner, struct place *ret, bool *ret_form)
 {
-	struct place list = inside(r, owner, "parameters");
+	struct place list = place_get(r, owner, "parameters");
 	size_t i = 0;
 
 	json_foreach (v, list.at) {
-		struct place p = followed(r, element(r, list, i++, v));
+		struct place p = followed(r, place_element(r, list, i++, v));
 		const char *in = json_get_str(p.at, "in");
 
 		*ret_form = *ret_form || str_eq(in, "formData");
@@ -183,7 +184,7 @@ static bool request_of_swagger2(
 	if (!p.at && !form)
 		return false;
 	body->required &= json_get_bool(p.at, "required", false);
-	read_types(b, r, op->place, "consumes", inside(r, p, "schema"), body);
+	read_types(b, r, op->place, "consumes", place_get(r, p, "schema"), body);
 	return true;
 }
 
@@ -193,7 +194,7 @@ static bool request_of_swagger2(
 static bool read_request(
 	struct bodies *b, struct reader *r, const struct model_operation *op, struct body *body)
 {
-	struct place p = inside(r, op->place, "requestBody");
+	struct place p = place_get(r, op->place, "requestBody");
 
 	if (r->swagger2)
 		return request_of_swagger2(b, r, op, body);
@@ -203,21 +204,6 @@ static bool read_request(
 	body->required &= json_get_bool(p.at, "required", false);
 	read_content(b, r, p, body);
 	return true;
-}
-
-bool answer_status(const char *key, uint16_t *ret)
-{
-	bool is_range = key[0] >= '1' && key[0] <= '5' && strcasecmp(key + 1, "XX") == 0;
-
-	*ret = 0;
-	if (str_eq(key, "default"))
-		return true;
-	if (is_range)
-		*ret = (uint16_t)(key[0] - '0');
-	else if (strlen(key) == 3 && strspn(key, "0123456789") == 3 && key[0] >= '1' &&
-		 key[0] <= '5')
-		*ret = (uint16_t)strtoul(key, NULL, 10);
-	return *ret > 0;
 }
 
 static int by_status(const void *x, const void *y)
@@ -234,7 +220,7 @@ static void read_answer(struct bodies *b, struct reader *r, const struct model_o
 	struct body *body = NULL;
 	uint16_t status;
 
-	if (!answer_status(json_key(p.at), &status))
+	if (!model_status_parse(json_key(p.at), &status))
 		return; /* an extension, or nothing that is ever answered */
 	vec_foreach (struct body *, have, &to->answers)
 		if (have->status == status)
@@ -248,9 +234,9 @@ static void read_answer(struct bodies *b, struct reader *r, const struct model_o
 	if (!r->swagger2)
 		read_content(b, r, p, body);
 	else if (json_get(p.at, "schema"))
-		read_types(b, r, op->place, "produces", inside(r, p, "schema"), body);
+		read_types(b, r, op->place, "produces", place_get(r, p, "schema"), body);
 	if (to->answers.n > BODY_MAX_ANSWERS)
-		refuse(r, "LimitExceeded", p,
+		reader_refuse(r, "LimitExceeded", p,
 			"more than %d responses; remove some, or use a range such as 4XX",
 			BODY_MAX_ANSWERS);
 }
@@ -265,7 +251,7 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 	request->required = true;
 	for (size_t i = 0; i <= op->twins.n; i++) {
 		const struct model_operation *one = i == 0 ? op : op->twins.at[i - 1];
-		const struct place responses = inside(r, one->place, "responses");
+		const struct place responses = place_get(r, one->place, "responses");
 
 		if (b->settings->validate_requests && read_request(b, r, one, request))
 			to->request = request;
@@ -274,7 +260,7 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 		/* An example is the document's own. */
 		if (b->settings->validate_responses && !op->is_mocked)
 			json_foreach (v, responses.at)
-				read_answer(b, r, one, member(r, responses, v), to);
+				read_answer(b, r, one, place_member(r, responses, v), to);
 	}
 	(void)body_compile(b, r, request, true);
 	vec_foreach (struct body *, body, &to->answers)

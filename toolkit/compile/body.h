@@ -5,9 +5,6 @@
 
 #include "toolkit/openapi/model.h"
 
-/* "200" → 200, "2XX" → 2, "default" → 0. False: no status. */
-bool answer_status(const char *key, uint16_t *ret);
-
 /* Bodies of all documents; each schema is kept once. */
 struct bodies;
 

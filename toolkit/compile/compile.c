@@ -1,4 +1,6 @@
 
+#include "toolkit/compile/compile.h"
+
 #include "gateway/core/assertion.h"
 #include "gateway/core/body.h"
 #include "gateway/core/endpoint.h"
@@ -11,7 +13,10 @@
 #include "toolkit/compile/body.h"
 #include "toolkit/compile/issuer.h"
 #include "toolkit/compile/limit.h"
+#include "toolkit/compile/scripts.h"
+#include "toolkit/compile/trust.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/openapi/openapi.h"
 
 struct compiler {
 	struct arena *a;
@@ -83,7 +88,7 @@ static void check_hidden(struct model *m, const struct model *other)
 	vec_foreach (const struct model_path *, p, &m->paths)
 		if (str_starts(p->template, rest) &&
 			(p->template[n] == '/' || p->template[n] == '\0'))
-			warn(&m->reader, "Unreachable", p->place,
+			reader_warn(&m->reader, "Unreachable", p->place,
 				"is unreachable, because calls below %.200s/ go to %.200s; move the path there, or change a base path",
 				other->base_path, other->reader.document);
 }
@@ -91,12 +96,12 @@ static void check_hidden(struct model *m, const struct model *other)
 static void check_pair(struct model *m, const struct model *other)
 {
 	if (m->base_path && str_eq(m->base_path, other->base_path))
-		refuse(&m->reader, "DuplicateBasePath", m->base_path_place,
+		reader_refuse(&m->reader, "DuplicateBasePath", m->base_path_place,
 			"\"%.200s/\" is also the base path of %.200s; change one of them",
 			m->base_path, other->reader.document);
 	if (*m->title && *m->version && str_eq(m->title, other->title) &&
 		str_eq(m->version, other->version))
-		refuse(&m->reader, "DuplicateApi", place_in(m, "info"),
+		reader_refuse(&m->reader, "DuplicateApi", place_in(m, "info"),
 			"has the same title and version as %.200s; change one of them",
 			other->reader.document);
 }
@@ -110,14 +115,14 @@ static void check_health(struct model *m)
 		return;
 	if (strncmp(m->base_path, health, n) == 0 &&
 		(m->base_path[n] == '/' || m->base_path[n] == '\0'))
-		refuse(&m->reader, "InvalidBasePath", m->base_path_place,
+		reader_refuse(&m->reader, "InvalidBasePath", m->base_path_place,
 			"\"/health\" is reserved for the gateway; choose another base path");
 	if (*m->base_path)
 		return;
 	vec_foreach (const struct model_path *, p, &m->paths)
 		if (strncmp(p->template, health, n) == 0 &&
 			(p->template[n] == '/' || p->template[n] == '\0'))
-			warn(&m->reader, "Unreachable", p->place,
+			reader_warn(&m->reader, "Unreachable", p->place,
 				"with base path \"/\" this path is unreachable: the gateway serves /health itself");
 }
 
@@ -130,7 +135,7 @@ static void check_key_path(struct compiler *k, const struct contract *c)
 		issues = issues || c->schemes[i].type == SCHEME_API_KEY;
 	vec_foreach (struct model *, m, &k->models)
 		if (issues && m->base_path && str_eq(m->base_path, "/apikey"))
-			warn(&m->reader, "InvalidBasePath", m->base_path_place,
+			reader_warn(&m->reader, "InvalidBasePath", m->base_path_place,
 				"the gateway issues API keys at \"/apikey\", so only the paths below it reach this API; choose another base path");
 }
 
@@ -154,7 +159,7 @@ static void check_every_operation_has_one(struct model *m)
 			all++;
 			missing += !op->production && !op->sandbox && !op->is_mocked;
 			if (!op->secured && !op->production && op->sandbox && !op->is_mocked)
-				warn(&m->reader, "NoEndpoint", op->place,
+				reader_warn(&m->reader, "NoEndpoint", op->place,
 					"every call gets 403, because an open operation never uses the sandbox; %s",
 					remedy);
 		}
@@ -162,18 +167,18 @@ static void check_every_operation_has_one(struct model *m)
 	if (missing == 0 || has_endpoint_errors(m))
 		return;
 	if (missing == all) {
-		refuse(&m->reader, "NoEndpoint", place_in(m, ""),
+		reader_refuse(&m->reader, "NoEndpoint", place_in(m, ""),
 			"no operation has an endpoint; %s at the root", remedy);
 		return;
 	}
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
 			if (!op->production && !op->sandbox && !op->is_mocked)
-				refuse(&m->reader, "NoEndpoint", op->place,
+				reader_refuse(&m->reader, "NoEndpoint", op->place,
 					"no endpoint; %s here or at the root", remedy);
 }
 
-void models_check(struct reader *whole, const struct vec *models)
+void compile_check_models(struct reader *whole, const struct vec *models)
 {
 	size_t operations = 0;
 
@@ -188,7 +193,7 @@ void models_check(struct reader *whole, const struct vec *models)
 			operations += p->operations.n;
 	}
 	if (operations > CONTRACT_MAX_OPERATIONS)
-		refuse(whole, "LimitExceeded", (struct place){ .path = "" },
+		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "" },
 			"%zu operations in all documents, the limit is %d", operations,
 			CONTRACT_MAX_OPERATIONS);
 }
@@ -212,11 +217,11 @@ static void resolve_target(struct compiler *k, struct model *m, struct model_tar
 		return;
 	t->url = url_of(k, t->name);
 	if (!t->url)
-		refuse(&m->reader, "TargetEndpointNotFound", t->place,
+		reader_refuse(&m->reader, "TargetEndpointNotFound", t->place,
 			"there is no TargetEndpoint \"%.200s\"; create it or write a URL", t->name);
 	else if (!contract_target_parse(k->a, t->url, &parsed, &err))
-		refuse(&m->reader, "InvalidEndpoint", t->place, "TargetEndpoint \"%.200s\": %s",
-			t->name, err.msg);
+		reader_refuse(&m->reader, "InvalidEndpoint", t->place,
+			"TargetEndpoint \"%.200s\": %s", t->name, err.msg);
 }
 
 static void mark_used(struct model *m)
@@ -301,7 +306,8 @@ static void check_hostnames(struct compiler *k)
 		for (size_t u = 0; u < k->endpoints[i]->n_urls; u++)
 			https = https || strncasecmp(k->endpoints[i]->urls[u], "https:", 6) == 0;
 	if (https && !k->in->settings.verify_hostname)
-		warn(&k->whole, "HostnameNotVerified", (struct place){ .path = "verifyHostname" },
+		reader_warn(&k->whole, "HostnameNotVerified",
+			(struct place){ .path = "verifyHostname" },
 			"host names of https backends are not verified; set verifyHostname to true");
 }
 
@@ -324,9 +330,9 @@ static void check_backend_jwt(struct compiler *k)
 	const struct contract_assertion *s = k->in->backend_jwt;
 
 	if (s && (s->lifetime_s < ASSERTION_MIN_S || s->lifetime_s > ASSERTION_MAX_S))
-		refuse(&k->whole, "LimitExceeded", (struct place){ .path = "backendJwt.seconds" },
-			"is %u, expected %d to %d", s->lifetime_s, ASSERTION_MIN_S,
-			ASSERTION_MAX_S);
+		reader_refuse(&k->whole, "LimitExceeded",
+			(struct place){ .path = "backendJwt.seconds" }, "is %u, expected %d to %d",
+			s->lifetime_s, ASSERTION_MIN_S, ASSERTION_MAX_S);
 }
 
 static void put_settings(const struct toolkit_settings *s, struct contract *c)
@@ -417,7 +423,7 @@ static void put_token_port(struct compiler *k, struct contract *c)
 		port != c->metrics_port)
 		c->token_port = (uint16_t)port;
 	else
-		warn(&k->whole, "PortTaken", (struct place){ .path = "tokenPort" },
+		reader_warn(&k->whole, "PortTaken", (struct place){ .path = "tokenPort" },
 			"the port for the key manager's /token, /authorize, /revoke and /userinfo is in use; they are served on port %u only",
 			c->https_port);
 }
@@ -471,7 +477,7 @@ static struct contract *checked(struct compiler *k, struct contract *c)
 		if (contract_load(tmp, text, strlen(text), &err))
 			return c;
 	}
-	refuse(&k->whole, "Internal", (struct place){ .path = "" },
+	reader_refuse(&k->whole, "Internal", (struct place){ .path = "" },
 		"internal error, please report it: the gateway rejects the compiled contract: %s",
 		err.msg);
 	return NULL;
@@ -480,13 +486,13 @@ static struct contract *checked(struct compiler *k, struct contract *c)
 static void read_documents(struct compiler *k)
 {
 	if (k->in->n_documents == 0 || k->in->n_documents > TOOLKIT_MAX_DOCUMENTS) {
-		refuse(&k->whole, "LimitExceeded", (struct place){ .path = "" },
+		reader_refuse(&k->whole, "LimitExceeded", (struct place){ .path = "" },
 			"%zu OpenAPI documents, expected 1 to %d", k->in->n_documents,
 			TOOLKIT_MAX_DOCUMENTS);
 		return;
 	}
 	for (size_t i = 0; i < k->in->n_documents; i++) {
-		struct model *m = model_read(k->a, &k->in->documents[i], k->diagnostics);
+		struct model *m = openapi_read(k->a, &k->in->documents[i], k->diagnostics);
 
 		if (m)
 			vec_add(k->a, &k->models, m);
@@ -500,7 +506,7 @@ struct contract *toolkit_compile(
 
 	k.whole = (struct reader){ .a = a, .diagnostics = ret, .document = "" };
 	read_documents(&k);
-	models_check(&k.whole, &k.models);
+	compile_check_models(&k.whole, &k.models);
 	check_backend_jwt(&k);
 	resolve_endpoints(&k);
 	k.trust = trust_read(&k.whole, in, &k.n_trust);

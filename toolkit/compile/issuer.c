@@ -10,6 +10,7 @@
 #include "lib/x509/chain.h"
 #include "toolkit/compile/keymanager.h"
 #include "toolkit/compile/requirement.h"
+#include "toolkit/openapi/security.h"
 
 enum {
 	MAX_WEIGHT = 1000 * 1000,
@@ -84,11 +85,11 @@ static void accept(
 	if (is_scheme(security, &type))
 		insert(s->a, set, security);
 	else if (!str_eq_nocase(security->type, "jwt"))
-		refuse(r, "SecurityNotSupported", p,
+		reader_refuse(r, "SecurityNotSupported", p,
 			"Security \"%.100s\" is of type %.40s, which is not supported, expected JWT, Oauth, basic or apiKey",
 			name, security->type);
 	else if (security->n_issuers == 0)
-		refuse(r, "SecurityNotUsable", p,
+		reader_refuse(r, "SecurityNotUsable", p,
 			"Security \"%.100s\" has no trusted issuer; add one to its spec.securityConfig, or name another Security",
 			name);
 	else
@@ -103,7 +104,7 @@ static void accept_default(
 	if (security_find(s->in, name))
 		accept(s, r, p, set, name);
 	else
-		refuse(r, "SecurityNotFound", p,
+		reader_refuse(r, "SecurityNotFound", p,
 			"needs the default Security \"%.100s\", which does not exist", name);
 }
 
@@ -114,13 +115,13 @@ static void note_key(struct issuers *s, struct reader *r, const struct model_nam
 		if (have->security != n->security)
 			continue;
 		if (have->in != n->in || !str_eq(have->place_name, n->place_name))
-			refuse(r, "SecurityNotSupported", n->place,
+			reader_refuse(r, "SecurityNotSupported", n->place,
 				"another document expects API key \"%.100s\" in another header, query parameter or cookie; make \"in\" and \"name\" the same",
 				n->name);
 		return;
 	}
-	if (key_header_is_invalid(n))
-		refuse(r, "InvalidSecurity", n->place,
+	if (security_key_header_is_invalid(n))
+		reader_refuse(r, "InvalidSecurity", n->place,
 			"the gateway cannot read an API key from a header named \"%.100s\"; correct the name in the scheme",
 			n->place_name);
 	vec_add(s->a, &s->keys, (void *)(uintptr_t)n);
@@ -158,19 +159,19 @@ static bool has_listed_type(const struct accepted *set, const char *listed)
 /* The extension says types, `security` says whom: they have to mean the same. */
 static void check_types(struct reader *r, struct place p, const struct accepted *set)
 {
-	struct place ext = inside(r, p, "x-wso2-application-security");
-	struct place types = inside(r, ext, "security-types");
+	struct place ext = place_get(r, p, "x-wso2-application-security");
+	struct place types = place_get(r, ext, "security-types");
 
 	if (json_len(types.at) == 0 || set->has_stand_in)
 		return;
 	json_foreach (v, types.at)
 		if (!has_listed_type(set, json_str(v)))
-			refuse(r, "SecurityNotUsable", types,
+			reader_refuse(r, "SecurityNotUsable", types,
 				"lists \"%.40s\", but `security` names no Security of that type; add one, or remove the type",
 				json_str(v) ? json_str(v) : json_type_name(v));
 	for (size_t i = 0; i < set->n_securities; i++)
 		if (!lists(types.at, set->securities[i]))
-			refuse(r, "SecurityNotUsable", types,
+			reader_refuse(r, "SecurityNotUsable", types,
 				"does not list the type of Security \"%.100s\", which `security` names; add that type",
 				set->securities[i]->name);
 }
@@ -205,7 +206,7 @@ static void use(struct issuers *s, struct reader *r, const struct model_operatio
 	if (op->secured && security && s->weight <= MAX_WEIGHT) {
 		s->weight += security->names.n * (security->names.n + op->scopes->n);
 		if (s->weight > MAX_WEIGHT)
-			refuse(r, "LimitExceeded", security->place,
+			reader_refuse(r, "LimitExceeded", security->place,
 				"has too many names and scopes for this many operations; "
 				"list only what each operation needs");
 	}
@@ -236,7 +237,7 @@ static bool bad_key(struct issuers *s, const char *security, size_t issuer, cons
 {
 	struct place p = { .path = arena_printf(s->a, "%s.issuers[%zu].keys", security, issuer) };
 
-	return refuse(s->whole, "InvalidKey", p, "%s", why);
+	return reader_refuse(s->whole, "InvalidKey", p, "%s", why);
 }
 
 static bool read_key(struct issuers *s, const char *security, size_t issuer,
@@ -277,7 +278,7 @@ static void put_jwks_ca(struct issuers *s, const struct toolkit_security *securi
 		return;
 	to->jwks_ca = chain_pem(s->a, pem, strlen(pem), &err);
 	if (!to->jwks_ca)
-		refuse(s->whole, "InvalidCertificate",
+		reader_refuse(s->whole, "InvalidCertificate",
 			(struct place){ .path = arena_printf(s->a, "%s.issuers[%zu].jwksCa",
 						security->name, number) },
 			"%s", err.msg);
@@ -297,7 +298,7 @@ static void put_jwks(struct issuers *s, const struct toolkit_security *security,
 	if (jwks_url_parse(s->a, url, &ignored, &path, &err))
 		to->jwks_url = url;
 	else
-		refuse(s->whole, "InvalidKey",
+		reader_refuse(s->whole, "InvalidKey",
 			(struct place){ .path = arena_printf(
 						s->a, "Security %s, jwksURL", security->name) },
 			"%s", err.msg);
@@ -345,7 +346,7 @@ static void put_issuers(struct issuers *s)
 	for (size_t i = 0; i < s->used.n_securities; i++)
 		n += s->used.securities[i]->n_issuers;
 	if (n > CONTRACT_MAX_ISSUERS)
-		refuse(s->whole, "LimitExceeded", (struct place){ .path = "securities" },
+		reader_refuse(s->whole, "LimitExceeded", (struct place){ .path = "securities" },
 			"%zu issuers, the limit is %d", n, CONTRACT_MAX_ISSUERS);
 	s->list = arena_alloc(s->a, (n + 1) * sizeof(*s->list));
 	for (size_t i = 0; i < s->used.n_securities; i++)
@@ -355,7 +356,7 @@ static void put_issuers(struct issuers *s)
 
 static bool bad_scheme(struct issuers *s, const char *security, const char *code, const char *why)
 {
-	return refuse(s->whole, code, (struct place){ .path = security }, "%s", why);
+	return reader_refuse(s->whole, code, (struct place){ .path = security }, "%s", why);
 }
 
 static bool put_key_manager(
@@ -373,7 +374,8 @@ static bool put_key_manager(
 	to->is_soap = m.is_soap;
 	to->audience = str_empty(from->audience) || m.is_soap ? NULL : from->audience;
 	if (str_empty(from->audience) != m.is_soap)
-		warn(s->whole, "AudienceNotChecked", (struct place){ .path = from->name }, "%s",
+		reader_warn(s->whole, "AudienceNotChecked", (struct place){ .path = from->name },
+			"%s",
 			m.is_soap
 				? "audience has no effect with external: false; remove it"
 				: "this Security accepts tokens that were issued for any service; set its audience");
@@ -431,7 +433,7 @@ static void put_schemes(struct issuers *s)
 	}
 	check_one_key_manager(s);
 	if (s->n_schemes > CONTRACT_MAX_SCHEMES)
-		refuse(s->whole, "LimitExceeded", (struct place){ .path = "securities" },
+		reader_refuse(s->whole, "LimitExceeded", (struct place){ .path = "securities" },
 			"%zu Securities of other types than JWT, the limit is %d", s->n_schemes,
 			CONTRACT_MAX_SCHEMES);
 }

@@ -100,12 +100,12 @@ static void check(const struct vec *models, const struct limits *l)
 		struct reader *r = &m->reader;
 
 		if (is_tier(&m->tier) && !limits_find(l, LIMIT_RESOURCE, m->tier.name))
-			warn(r, "PolicyNotFound", m->tier.place, missing, m->tier.name);
+			reader_warn(r, "PolicyNotFound", m->tier.place, missing, m->tier.name);
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (const struct model_operation *, op, &p->operations)
 				if (is_tier(&op->tier) &&
 					!limits_find(l, LIMIT_RESOURCE, op->tier.name))
-					warn(r, "PolicyNotFound", op->tier.place, missing,
+					reader_warn(r, "PolicyNotFound", op->tier.place, missing,
 						op->tier.name);
 	}
 }

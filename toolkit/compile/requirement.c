@@ -7,6 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/security.h"
 
 /* ---- names ---- */
 
@@ -72,7 +73,7 @@ static const char *scheme_remedy(struct arena *a, const struct model_name *n)
 /* One message for a scheme, however many operations name it. */
 static struct place scheme_place(struct reader *r, const struct model_name *n)
 {
-	const struct place p = inside(r, schemes_place(r), n->name);
+	const struct place p = place_get(r, security_schemes_place(r), n->name);
 
 	return p.at ? p : n->place;
 }
@@ -80,10 +81,11 @@ static struct place scheme_place(struct reader *r, const struct model_name *n)
 static void name_refuse(struct reader *r, const struct model_name *n)
 {
 	if (scheme_security_type(n))
-		refuse(r, "SecurityNotFound", scheme_place(r, n), "\"%.100s\" is of type %s; %s",
-			n->name, scheme_security_type(n), scheme_remedy(r->a, n));
+		reader_refuse(r, "SecurityNotFound", scheme_place(r, n),
+			"\"%.100s\" is of type %s; %s", n->name, scheme_security_type(n),
+			scheme_remedy(r->a, n));
 	else
-		refuse(r, "SecurityNotFound", scheme_place(r, n),
+		reader_refuse(r, "SecurityNotFound", scheme_place(r, n),
 			"there is no Security \"%s\"; create it or correct the name",
 			scheme_object_name(r->a, n->name));
 }
@@ -92,7 +94,7 @@ static void token_scheme_warn(struct reader *r, const struct model_name *n)
 {
 	/* API Manager exports this name, and it states the intention. */
 	if (!str_eq(n->name, "default"))
-		warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
 			"there is no Security \"%s\", so tokens of the default Security are accepted; "
 			"create that Security, or rename the scheme to \"default\" to confirm this",
 			scheme_object_name(r->a, n->name));
@@ -108,7 +110,7 @@ static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 	if (n->place_name && str_eq_nocase(n->place_name, "Authorization"))
 		return;
 	if (declared ? !str_eq_nocase(declared, type) : scheme_may_use_default(n) && !takes_tokens)
-		warn(r, "SecurityTypeDiffers", scheme_place(r, n),
+		reader_warn(r, "SecurityTypeDiffers", scheme_place(r, n),
 			"is declared as %.32s, but Security \"%s\" is of type %s and decides which credentials are accepted; "
 			"change one of the types",
 			n->scheme, n->security->name, type);
@@ -128,13 +130,13 @@ static void name_resolve(struct reader *r, const struct toolkit_inputs *in, stru
 			token_scheme_warn(r, n);
 	}
 	if (n->security && n->stands_in)
-		warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
 			"this scheme has no Security, so callers need another listed scheme or a token of the "
 			"default Security; to accept %s, %s",
 			str_eq(n->scheme, "apiKey") ? "API keys" : "passwords",
 			scheme_remedy(r->a, n));
 	else if (!n->security && scheme_may_use_default(n) && !n->stands_in)
-		refuse(r, "SecurityNotFound", n->place,
+		reader_refuse(r, "SecurityNotFound", n->place,
 			"needs the default Security \"%.100s\", which does not exist",
 			in->settings.default_security);
 	else if (!n->security)
@@ -150,8 +152,8 @@ static bool names_share_header(const struct model_name *x, const struct model_na
 static void shared_header_warn(
 	struct reader *r, const struct model_name *x, const struct model_name *y)
 {
-	if (!is_reported(r, "SchemesShareHeader"))
-		warn(r, "SchemesShareHeader", x->place,
+	if (!reader_has_reported(r, "SchemesShareHeader"))
+		reader_warn(r, "SchemesShareHeader", x->place,
 			"uses the same header as \"%.100s\", so either one suffices; "
 			"write them as two entries",
 			y->name);

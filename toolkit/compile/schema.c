@@ -5,6 +5,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/openapi/reference.h"
 
 enum {
 	MAX_DEFINITIONS = 1000, /* of one schema */
@@ -50,7 +51,7 @@ static struct json *reference(struct lowering *l, struct place p, const char *re
 
 	if (!str_starts(ref, "#/") || !reference_followed(a, l->r->root, p.at)) {
 		l->failed = true;
-		refuse(l->r, "InvalidSchema", inside(l->r, p, "$ref"),
+		reader_refuse(l->r, "InvalidSchema", place_get(l->r, p, "$ref"),
 			"\"%.100s\" does not refer to a schema of this document; correct the $ref",
 			ref);
 		return o;
@@ -63,7 +64,7 @@ static struct json *reference(struct lowering *l, struct place p, const char *re
 	vec_add(a, &l->pending, (void *)(uintptr_t)ref);
 	if (++l->n > MAX_DEFINITIONS && !l->failed) {
 		l->failed = true;
-		refuse(l->r, "LimitExceeded", p, "the schema refers to more than %d others",
+		reader_refuse(l->r, "LimitExceeded", p, "the schema refers to more than %d others",
 			MAX_DEFINITIONS);
 	}
 	return o;
@@ -128,7 +129,7 @@ static struct json *lower_list(struct lowering *l, struct place p)
 	size_t i = 0;
 
 	json_foreach (v, p.at) {
-		json_add(list, lower(l, element(l->r, p, i, v)));
+		json_add(list, lower(l, place_element(l->r, p, i, v)));
 		i++;
 	}
 	return list;
@@ -139,7 +140,7 @@ static struct json *lower_map(struct lowering *l, struct place p)
 	struct json *map = json_object(l->r->a);
 
 	json_foreach (v, p.at)
-		json_append(l->r->a, map, json_key(v), lower(l, member(l->r, p, v)));
+		json_append(l->r->a, map, json_key(v), lower(l, place_member(l->r, p, v)));
 	return map;
 }
 
@@ -172,7 +173,7 @@ static void lower_keyword(
 
 	if (k->treatment == REFUSED || !is_formed(p.at, k->treatment)) {
 		l->failed = true;
-		refuse(l->r, "InvalidSchema", p, "%s",
+		reader_refuse(l->r, "InvalidSchema", p, "%s",
 			k->treatment == REFUSED
 				? arena_printf(a, "cannot be enforced; %s", k->remedy)
 				: arena_printf(a, "%s, expected %s", json_type_name(p.at),
@@ -299,7 +300,7 @@ static void lower_items(struct lowering *l, struct place p, struct json *o)
 		return;
 	json_remove(o, "additionalItems");
 	if (json_get(p.at, "items"))
-		json_set(l->r->a, o, "additionalItems", lower(l, inside(l->r, p, "items")));
+		json_set(l->r->a, o, "additionalItems", lower(l, place_get(l->r, p, "items")));
 }
 
 static const struct keyword *keyword_named(const char *name)
@@ -318,7 +319,7 @@ static void lower_members(struct lowering *l, struct place p, struct json *o)
 		const struct keyword *k = keyword_named(json_key(v));
 
 		if (k && !(has_prefix && str_eq(k->name, "items")))
-			lower_keyword(l, member(l->r, p, v), k, o);
+			lower_keyword(l, place_member(l->r, p, v), k, o);
 	}
 	lower_type(l, p.at, o);
 	lower_bound(l, p.at, "maximum", "exclusiveMaximum", o);
@@ -338,7 +339,8 @@ static struct json *lower(struct lowering *l, struct place p)
 		return json_dup(a, p.at);
 	if (!json_is_object(p.at)) {
 		l->failed = true;
-		refuse(l->r, "InvalidSchema", p, "%s, expected a schema", json_type_name(p.at));
+		reader_refuse(
+			l->r, "InvalidSchema", p, "%s, expected a schema", json_type_name(p.at));
 		return o;
 	}
 	if (ref && !l->is_31)
@@ -378,8 +380,8 @@ static bool is_taken(struct lowering *l, struct place p, const char *text)
 	struct schema *s = schema_new(text, strlen(text), why, sizeof(why));
 
 	if (!s)
-		refuse(l->r, "InvalidSchema", p, "%s; correct the schema, or switch validation off",
-			why);
+		reader_refuse(l->r, "InvalidSchema", p,
+			"%s; correct the schema, or switch validation off", why);
 	schema_free(s);
 	return s != NULL;
 }

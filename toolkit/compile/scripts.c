@@ -1,35 +1,11 @@
-/* x-apim-request-hook and x-apim-response-hook: a script, or the name of one. */
-#include "gateway/hook/hook.h"
+#include "toolkit/compile/scripts.h"
 
+#include "gateway/hook/hook.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/openapi/model.h"
-
-static struct model_script *script_of(struct reader *r, struct place p, const char *key)
-{
-	struct place at = inside(r, p, key);
-	struct model_script *s;
-
-	if (!at.at)
-		return NULL;
-	if (!json_is_str(at.at) || str_empty(json_str(at.at))) {
-		refuse(r, "InvalidHook", at,
-			"expected a Lua script, or the name of one such as \"tenant.lua\"");
-		return NULL;
-	}
-	s = arena_alloc(r->a, sizeof(*s));
-	s->place = at;
-	s->text = json_str(at.at);
-	return s;
-}
-
-struct model_hooks hooks_of(struct reader *r, struct place p)
-{
-	return (struct model_hooks){ script_of(r, p, "x-apim-request-hook"),
-		script_of(r, p, "x-apim-response-hook") };
-}
 
 bool toolkit_script_add(
 	struct toolkit_document *scripts, size_t *n, const struct json *entry, struct err *err)
@@ -88,15 +64,15 @@ static bool look_up(
 		return true;
 	d = script_named(k->in, s->text);
 	if (!d)
-		return refuse(r, "HookNotFound", s->place,
+		return reader_refuse(r, "HookNotFound", s->place,
 			"there is no script \"%.200s\"; put it into a ConfigMap of spec.definition.hooks, or "
 			"write the script itself here",
 			s->text);
 	k->is_named[d - k->in->scripts] = true;
 	*ret_name = arena_printf(k->a, "script \"%.200s\"", d->name);
 	s->text = arena_dupn(k->a, d->text, d->n);
-	return strlen(s->text) == d->n ||
-	       refuse(r, "InvalidHook", s->place, "%s: contains a NUL byte; remove it", *ret_name);
+	return strlen(s->text) == d->n || reader_refuse(r, "InvalidHook", s->place,
+						  "%s: contains a NUL byte; remove it", *ret_name);
 }
 
 static bool compiles(struct hook_compiler *k, const char *text, struct err *err)
@@ -119,11 +95,11 @@ static void check(struct hook_compiler *k, struct reader *r, struct model_script
 	if (!s || (k->skips_names && is_name(s->text)) || !look_up(k, r, s, &name))
 		return;
 	if (strlen(s->text) > SCRIPT_MAX_BYTES)
-		refuse(r, "LimitExceeded", s->place, "%s: has %zu bytes, the limit is %d", name,
-			strlen(s->text), SCRIPT_MAX_BYTES);
+		reader_refuse(r, "LimitExceeded", s->place, "%s: has %zu bytes, the limit is %d",
+			name, strlen(s->text), SCRIPT_MAX_BYTES);
 	else if (!script_asks(s->text, k->in->settings.hook_kilobytes, &bytes, &err) ||
 		 !compiles(k, s->text, &err))
-		refuse(r, "InvalidHook", s->place, "%s, %s", name, err.msg);
+		reader_refuse(r, "InvalidHook", s->place, "%s, %s", name, err.msg);
 	else
 		vec_add(k->a, &k->found, s);
 }
@@ -148,7 +124,8 @@ static void unnamed_warn(const struct hook_compiler *k, struct reader *whole)
 		return; /* an unreadable document may name them */
 	for (size_t i = 0; i < k->in->n_scripts; i++)
 		if (!k->is_named[i])
-			warn(whole, "HookNotUsed", (struct place){ .path = k->in->scripts[i].name },
+			reader_warn(whole, "HookNotUsed",
+				(struct place){ .path = k->in->scripts[i].name },
 				"never runs, because no document names this script; name it in x-apim-request-hook or "
 				"x-apim-response-hook, or remove it");
 }
@@ -184,14 +161,14 @@ static void check_bounds(struct reader *whole, const struct contract_scripts *s)
 	for (size_t i = 0; i < s->n; i++)
 		bytes += strlen(s->at[i].text);
 	if (s->n > SCRIPT_MAX || bytes > SCRIPT_MAX_ALL_BYTES)
-		refuse(whole, "LimitExceeded", p,
+		reader_refuse(whole, "LimitExceeded", p,
 			"there are %zu different hooks with %zu bytes in total, the limits are %d hooks and %d bytes",
 			s->n, bytes, SCRIPT_MAX, SCRIPT_MAX_ALL_BYTES);
 	if (s->ms < SCRIPT_MIN_MS || s->ms > SCRIPT_MAX_MS)
-		refuse(whole, "LimitExceeded", (struct place){ .path = "hookMilliseconds" },
+		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "hookMilliseconds" },
 			"is %u, expected %d to %d", s->ms, SCRIPT_MIN_MS, SCRIPT_MAX_MS);
 	if (s->kilobytes < SCRIPT_MIN_KILOBYTES || s->kilobytes > SCRIPT_MAX_KILOBYTES)
-		refuse(whole, "LimitExceeded", (struct place){ .path = "hookKilobytes" },
+		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "hookKilobytes" },
 			"is %u, expected %d to %d", s->kilobytes, SCRIPT_MIN_KILOBYTES,
 			SCRIPT_MAX_KILOBYTES);
 }

@@ -1,8 +1,11 @@
+#include "toolkit/compile/trust.h"
+
+#include "gateway/core/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/x509/chain.h"
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 
 static int by_text(const void *x, const void *y)
 {
@@ -16,7 +19,7 @@ const char **trust_read(struct reader *whole, const struct toolkit_inputs *in, s
 	size_t n = 0;
 
 	if (in->n_certificates > CONTRACT_MAX_TRUST)
-		refuse(whole, "LimitExceeded", (struct place){ .path = "certificates" },
+		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "certificates" },
 			"%zu certificates for backends, the limit is %d", in->n_certificates,
 			CONTRACT_MAX_TRUST);
 	for (size_t i = 0; i < in->n_certificates; i++) {
@@ -28,7 +31,7 @@ const char **trust_read(struct reader *whole, const struct toolkit_inputs *in, s
 		if (pem)
 			all[n++] = pem;
 		else
-			refuse(whole, "InvalidCertificate", p, "%s", err.msg);
+			reader_refuse(whole, "InvalidCertificate", p, "%s", err.msg);
 	}
 	if (n > 1)
 		qsort(all, n, sizeof(*all), by_text);

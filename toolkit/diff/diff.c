@@ -8,6 +8,8 @@
 #include "toolkit/diff/message.h"
 #include "toolkit/diff/path.h"
 #include "toolkit/diff/schema.h"
+#include "toolkit/openapi/openapi.h"
+#include "toolkit/openapi/security.h"
 
 /* ---- operations ---- */
 
@@ -55,17 +57,18 @@ static bool flow_is_kept(const struct json *old, const struct json *fresh)
 
 static void flows_compare(struct diff *d, const char *name)
 {
-	const struct json *old = scheme_declared(d->old, name).at;
-	const struct place fresh = scheme_declared(d->fresh, name);
+	const struct json *old = security_scheme_declared(d->old, name).at;
+	const struct place fresh = security_scheme_declared(d->fresh, name);
 
 	if (!old || !fresh.at || d->old->swagger2 != d->fresh->swagger2)
 		return;
 	if (!flow_is_kept(old, fresh.at))
-		refuse(d->fresh, "SecurityChanged", fresh, "has another flow or URL for tokens");
+		reader_refuse(
+			d->fresh, "SecurityChanged", fresh, "has another flow or URL for tokens");
 	json_foreach (flow, json_get(old, "flows"))
 		if (json_key(flow) &&
 			!flow_is_kept(flow, json_path(fresh.at, "flows", json_key(flow), NULL)))
-			refuse(d->fresh, "SecurityChanged", fresh,
+			reader_refuse(d->fresh, "SecurityChanged", fresh,
 				"has lost or changed flows.%.64s, by which callers get tokens",
 				json_key(flow));
 }
@@ -88,14 +91,14 @@ static void security_compare(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
 	if (fresh->secured && !security_is_kept(old, fresh))
-		refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
+		reader_refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
 			old->secured ? "other credentials or scopes"
 				     : "credentials now, but needed none before");
 	else if (old->secured && !fresh->secured)
-		warn(d->fresh, "OperationOpened", fresh->place,
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"needs no credentials any more; check that everybody may call it");
 	else if (fresh->optional && !old->optional)
-		warn(d->fresh, "OperationOpened", fresh->place,
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"a client certificate is enough now; check that its holders may call it");
 }
 
@@ -105,13 +108,14 @@ static void backends_compare(
 	if (old->is_mocked && (fresh->is_mocked || fresh->production))
 		return;
 	if (fresh->is_mocked)
-		refuse(d->fresh, "BackendRemoved", fresh->place,
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
 			"is mocked now: examples answer instead of the backend");
 	else if ((old->production || old->is_mocked) && !fresh->production)
-		refuse(d->fresh, "BackendRemoved", fresh->place,
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
 			"has no production backend any more");
 	else if (old->sandbox && !fresh->sandbox)
-		refuse(d->fresh, "BackendRemoved", fresh->place, "has no sandbox backend any more");
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"has no sandbox backend any more");
 }
 
 /* Their effect on callers depends on other objects, or on a script. */
@@ -123,7 +127,8 @@ static void settings_compare(struct diff *d, const struct json *old, struct plac
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		if (!diff_values_are_equal(
 			    d, json_get(old, names[i]), json_get(fresh.at, names[i])))
-			warn(d->fresh, "BehaviorChanged", inside(d->fresh, fresh, names[i]),
+			reader_warn(d->fresh, "BehaviorChanged",
+				place_get(d->fresh, fresh, names[i]),
 				"changed; check that callers can cope with it");
 }
 
@@ -178,7 +183,7 @@ static void takeover_compare(struct diff *d, const struct model_path *old,
 
 	operations_compare(d, op, now);
 	if (found->errors + found->warnings > before)
-		warn(d->fresh, "PathShadowed", now->place,
+		reader_warn(d->fresh, "PathShadowed", now->place,
 			"takes calls from %.200s, so it is compared with that operation",
 			old->template);
 }
@@ -198,7 +203,7 @@ static void shadow_compare(
 		if (now)
 			takeover_compare(d, old, op, now);
 		else
-			refuse(d->fresh, "OperationRemoved", added->place,
+			reader_refuse(d->fresh, "OperationRemoved", added->place,
 				"hides %s %.200s: calls that match both paths get 405",
 				method_name(op->method), old->template);
 	}
@@ -219,7 +224,7 @@ static void paths_compare(
 		if (now)
 			operations_compare(d, op, now);
 		else
-			refuse(d->old, "OperationRemoved", op->place, "was removed");
+			reader_refuse(d->old, "OperationRemoved", op->place, "was removed");
 	}
 }
 
@@ -267,40 +272,44 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 
 	settings_compare(d, d->old->root, root);
 	if (d->old->swagger2 != d->fresh->swagger2)
-		refuse(d->fresh, "NotCompared", root,
+		reader_refuse(d->fresh, "NotCompared", root,
 			"parameters and bodies of Swagger 2 cannot be compared with those of OpenAPI 3; convert the old document first");
 	if (!str_eq(old->base_path, fresh->base_path))
-		refuse(d->fresh, "BasePathChanged", root, "the base path changed from %s/ to %s/",
-			old->base_path, fresh->base_path);
+		reader_refuse(d->fresh, "BasePathChanged", root,
+			"the base path changed from %s/ to %s/", old->base_path, fresh->base_path);
 	if (!str_eq(old->title, fresh->title) || !str_eq(old->version, fresh->version))
-		warn(d->fresh, "IdentityChanged", inside(d->fresh, root, "info"),
+		reader_warn(d->fresh, "IdentityChanged", place_get(d->fresh, root, "info"),
 			"title or version changed; subscriptions and endpoint variables that name the former ones no longer match");
 	if (!cors_is_kept(x->cors, y->cors))
-		refuse(d->fresh, "CorsNarrowed", inside(d->fresh, root, "x-wso2-cors"),
+		reader_refuse(d->fresh, "CorsNarrowed", place_get(d->fresh, root, "x-wso2-cors"),
 			"browsers lose an origin, a method, a header or their credentials");
 	if (y->cors && !x->cors)
-		warn(d->fresh, "BehaviorChanged", inside(d->fresh, root, "x-wso2-cors"),
+		reader_warn(d->fresh, "BehaviorChanged", place_get(d->fresh, root, "x-wso2-cors"),
 			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
 	if (!str_eq(x->auth_header, y->auth_header))
-		refuse(d->fresh, "SecurityChanged", inside(d->fresh, root, "x-wso2-auth-header"),
+		reader_refuse(d->fresh, "SecurityChanged",
+			place_get(d->fresh, root, "x-wso2-auth-header"),
 			"callers must now send credentials in another header");
 	if (y->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		x->transport.client_cert != CLIENT_CERT_MANDATORY)
-		refuse(d->fresh, "SecurityChanged", inside(d->fresh, root, "x-wso2-mutual-ssl"),
+		reader_refuse(d->fresh, "SecurityChanged",
+			place_get(d->fresh, root, "x-wso2-mutual-ssl"),
 			"callers now need a client certificate");
 	if (x->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		y->transport.client_cert != CLIENT_CERT_MANDATORY)
-		warn(d->fresh, "OperationOpened", inside(d->fresh, root, "x-wso2-mutual-ssl"),
+		reader_warn(d->fresh, "OperationOpened",
+			place_get(d->fresh, root, "x-wso2-mutual-ssl"),
 			"callers need no client certificate any more; check that they may call without one");
 	if (y->transport.only != TRANSPORT_BOTH && y->transport.only != x->transport.only)
-		refuse(d->fresh, "TransportRemoved", inside(d->fresh, root, "x-wso2-transports"),
+		reader_refuse(d->fresh, "TransportRemoved",
+			place_get(d->fresh, root, "x-wso2-transports"),
 			"the API is no longer served over one of http and https");
 }
 
 void toolkit_diff(struct arena *a, const struct toolkit_document *before,
 	const struct toolkit_document *after, struct toolkit_diagnostics *ret)
 {
-	struct model *old = model_read(a, before, ret), *fresh = model_read(a, after, ret);
+	struct model *old = openapi_read(a, before, ret), *fresh = openapi_read(a, after, ret);
 	struct vec shapes = { 0 }, added;
 	struct diff d;
 

@@ -6,14 +6,16 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/openapi/reference.h"
 
 /* ---- parameters, request bodies, responses and their headers ---- */
 
 static void media_compare(struct diff *d, const struct json *old, struct place now, bool is_request)
 {
 	if (!diff_values_are_equal(d, json_get(old, "encoding"), json_get(now.at, "encoding")))
-		refuse(d->fresh, "EncodingChanged", inside(d->fresh, now, "encoding"), "changed");
-	diff_schemas(d, json_get(old, "schema"), inside(d->fresh, now, "schema"), is_request);
+		reader_refuse(d->fresh, "EncodingChanged", place_get(d->fresh, now, "encoding"),
+			"changed");
+	diff_schemas(d, json_get(old, "schema"), place_get(d->fresh, now, "schema"), is_request);
 }
 
 /* The most specific media type applies, so a new one takes over from a range that has it. */
@@ -21,17 +23,17 @@ static void contents_compare(
 	struct diff *d, const struct json *old, struct place p, bool is_request)
 {
 	json_foreach (media, json_is_object(old) ? old : NULL) {
-		const struct place now = inside(d->fresh, p, json_key(media));
+		const struct place now = place_get(d->fresh, p, json_key(media));
 
 		if (now.at)
 			media_compare(d, media, now, is_request);
 		else
-			refuse(d->fresh, "MediaTypeRemoved", now, "was removed");
+			reader_refuse(d->fresh, "MediaTypeRemoved", now, "was removed");
 		json_foreach (added, json_is_object(p.at) ? p.at : NULL)
 			if (!json_get(old, json_key(added)) &&
 				fnmatch(json_key(media), json_key(added), 0) == 0)
-				media_compare(
-					d, media, inside(d->fresh, p, json_key(added)), is_request);
+				media_compare(d, media, place_get(d->fresh, p, json_key(added)),
+					is_request);
 	}
 }
 
@@ -56,15 +58,16 @@ static void carriers_compare(
 	was_required = json_get_bool(old, "required", false);
 	is_required = json_get_bool(p.at, "required", false);
 	if (is_request && is_required && !was_required)
-		refuse(d->fresh, "NowRequired", p, "is now required");
+		reader_refuse(d->fresh, "NowRequired", p, "is now required");
 	if (!old || !p.at)
 		return;
 	if (!is_request && was_required && !is_required)
-		refuse(d->fresh, "PropertyRemoved", p, "may now be missing");
+		reader_refuse(d->fresh, "PropertyRemoved", p, "may now be missing");
 	if (json_get(old, "type")) /* a parameter of Swagger 2 is its own schema */
 		diff_schemas(d, old, p, is_request);
-	diff_schemas(d, json_get(old, "schema"), inside(d->fresh, p, "schema"), is_request);
-	contents_compare(d, json_get(old, "content"), inside(d->fresh, p, "content"), is_request);
+	diff_schemas(d, json_get(old, "schema"), place_get(d->fresh, p, "schema"), is_request);
+	contents_compare(
+		d, json_get(old, "content"), place_get(d->fresh, p, "content"), is_request);
 }
 
 static void styles_compare(struct diff *d, const struct json *old, struct place p)
@@ -72,7 +75,8 @@ static void styles_compare(struct diff *d, const struct json *old, struct place 
 	old = reference_followed(d->a, d->old->root, old);
 	p.at = reference_followed(d->a, d->fresh->root, p.at);
 	if (old && p.at && !str_eq(carrier_encoding(d->a, old), carrier_encoding(d->a, p.at)))
-		refuse(d->fresh, "EncodingChanged", p, "has another style, explode or content");
+		reader_refuse(
+			d->fresh, "EncodingChanged", p, "has another style, explode or content");
 }
 
 /* ---- parameters ---- */
@@ -150,12 +154,14 @@ static void parameter_compare(struct diff *d, const struct model_operation *old,
 				: "{'name':%s,'in':'path','required':true,'schema':{'type':'string'}}",
 			name);
 	if (!now)
-		warn(d->fresh, "BehaviorChanged", p, "was removed; callers may still send it");
+		reader_warn(
+			d->fresh, "BehaviorChanged", p, "was removed; callers may still send it");
 	else if (before && flag_is_lost(before, now))
-		refuse(d->fresh, "EncodingChanged", p, "has lost allowEmptyValue or allowReserved");
+		reader_refuse(d->fresh, "EncodingChanged", p,
+			"has lost allowEmptyValue or allowReserved");
 	else if (str_starts(key, "path ") && !str_eq(json_get_str(before, "name"), name) &&
 		 parameter_position(d->a, old, name) > 0)
-		warn(d->fresh, "BehaviorChanged", p, "stands at another place in the path");
+		reader_warn(d->fresh, "BehaviorChanged", p, "stands at another place in the path");
 	styles_compare(d, before, p);
 	carriers_compare(d, before, p, true);
 }
@@ -194,13 +200,13 @@ static void parameter_keys_add(
 static void headers_compare(struct diff *d, const struct json *old, struct place headers)
 {
 	json_foreach (header, json_is_object(old) ? old : NULL) {
-		struct place now = inside(d->fresh, headers, json_key(header));
+		struct place now = place_get(d->fresh, headers, json_key(header));
 
 		json_foreach (v, json_is_object(headers.at) ? headers.at : NULL)
 			if (str_eq_nocase(json_key(v), json_key(header)))
 				now.at = v;
 		if (!now.at)
-			refuse(d->fresh, "PropertyRemoved", now, "was removed");
+			reader_refuse(d->fresh, "PropertyRemoved", now, "was removed");
 		styles_compare(d, header, now);
 		carriers_compare(d, header, now, false);
 	}
@@ -234,15 +240,16 @@ static void response_compare(
 {
 	const struct json *before =
 		reference_followed(d->a, d->old->root, former_response_find(old, status));
-	struct place now = inside(d->fresh, responses, status);
+	struct place now = place_get(d->fresh, responses, status);
 
 	now.at = response_find(responses.at, status);
 	if (!now.at && (status[0] == '2' || status[0] == '3'))
-		refuse(d->fresh, "ResponseRemoved", now, "was removed");
+		reader_refuse(d->fresh, "ResponseRemoved", now, "was removed");
 	now.at = reference_followed(d->a, d->fresh->root, now.at);
 	carriers_compare(d, before, now, false);
 	if (now.at)
-		headers_compare(d, json_get(before, "headers"), inside(d->fresh, now, "headers"));
+		headers_compare(
+			d, json_get(before, "headers"), place_get(d->fresh, now, "headers"));
 }
 
 static void responses_compare(struct diff *d, const struct json *old, struct place responses)
@@ -261,13 +268,13 @@ static void media_lists_compare(
 {
 	const struct json *before = json_get(json_get(old, name) ? old : d->old->root, name);
 	const struct json *implied = json_format(d->a, "['application/json']");
-	struct place now = inside(d->fresh, operation, name);
+	struct place now = place_get(d->fresh, operation, name);
 
 	if (!now.at)
-		now = inside(d->fresh, (struct place){ .path = "", .at = d->fresh->root }, name);
+		now = place_get(d->fresh, (struct place){ .path = "", .at = d->fresh->root }, name);
 	json_foreach (type, before ? before : implied)
 		if (!diff_list_has(now.at ? now.at : implied, type))
-			refuse(d->fresh, "MediaTypeRemoved", now, "no longer has %.100s",
+			reader_refuse(d->fresh, "MediaTypeRemoved", now, "no longer has %.100s",
 				json_text(d->a, type));
 }
 
@@ -275,7 +282,7 @@ void diff_messages(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
 	const struct json *old_body = json_get(old->place.at, "requestBody");
-	const struct place body = inside(d->fresh, fresh->place, "requestBody");
+	const struct place body = place_get(d->fresh, fresh->place, "requestBody");
 	struct json *keys = json_object(d->a);
 
 	parameter_keys_add(d->old, old, keys);
@@ -283,10 +290,11 @@ void diff_messages(
 	json_foreach (key, keys)
 		parameter_compare(d, old, fresh, json_key(key));
 	if (old_body && !body.at)
-		warn(d->fresh, "BehaviorChanged", body, "was removed; callers may still send it");
+		reader_warn(d->fresh, "BehaviorChanged", body,
+			"was removed; callers may still send it");
 	carriers_compare(d, old_body, body, true);
 	responses_compare(d, json_get(old->place.at, "responses"),
-		inside(d->fresh, fresh->place, "responses"));
+		place_get(d->fresh, fresh->place, "responses"));
 	media_lists_compare(d, old->place.at, fresh->place, "consumes");
 	media_lists_compare(d, old->place.at, fresh->place, "produces");
 }

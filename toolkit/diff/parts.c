@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/reference.h"
 
 enum {
 	MAX_DEPTH = 100,
@@ -151,7 +152,7 @@ static void parts_add(struct reader *r, struct vec *parts, const struct json *sc
 	const char *ref = json_get_str(schema, "$ref");
 
 	if (ref && !own)
-		warn(r, "NotCompared", (struct place){ .path = ref, .at = schema },
+		reader_warn(r, "NotCompared", (struct place){ .path = ref, .at = schema },
 			"is not in this document; bundle the document into one file");
 	if (!own || parts->n >= MAX_PARTS || depth > MAX_DEPTH)
 		return;

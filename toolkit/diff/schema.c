@@ -6,6 +6,8 @@
 #include "toolkit/diff/variant.h"
 #include "toolkit/lint/spelling.h"
 
+static comparison_fn comparison_run;
+
 static const char *const bounds[] = { "maximum", "maxLength", "maxItems", "maxProperties",
 	"minimum", "minLength", "minItems", "minProperties" };
 
@@ -35,7 +37,8 @@ static void types_compare(const struct comparison *c)
 				     (str_eq(json_str(type), "integer") &&
 					     diff_list_has(taken, json_string(a, "number"))));
 	if (!fit && json_len(taken) > 0)
-		refuse(c->d->fresh, "TypeChanged", c->place, "changed its type, which was %s",
+		reader_refuse(c->d->fresh, "TypeChanged", c->place,
+			"changed its type, which was %s",
 			json_len(old) == 0
 				? "any"
 				: json_text(a, json_len(old) > 1 ? old : json_first(old)));
@@ -45,9 +48,9 @@ static void types_compare(const struct comparison *c)
 static void values_report(const struct comparison *c, const char *narrowed, const char *widened)
 {
 	if (c->is_request)
-		refuse(c->d->fresh, "ValuesNarrowed", c->place, "%s", narrowed);
+		reader_refuse(c->d->fresh, "ValuesNarrowed", c->place, "%s", narrowed);
 	else
-		warn(c->d->fresh, "ValuesWidened", c->place, "%s", widened);
+		reader_warn(c->d->fresh, "ValuesWidened", c->place, "%s", widened);
 }
 
 static bool parts_keep_bound(const struct vec *parts, const char *keyword, double bound)
@@ -100,8 +103,8 @@ static void defaults_compare(const struct comparison *c)
 	const struct json *old = parts_get(&c->old, "default", NULL);
 
 	if (c->is_request && old && !json_equal(old, parts_get(&c->fresh, "default", NULL)))
-		warn(c->d->fresh, "BehaviorChanged", c->place, "no longer has the default %.100s",
-			json_text(c->d->a, old));
+		reader_warn(c->d->fresh, "BehaviorChanged", c->place,
+			"no longer has the default %.100s", json_text(c->d->a, old));
 }
 
 static const char *parts_encoded_format(const struct vec *parts)
@@ -140,7 +143,7 @@ static void encodings_compare(const struct comparison *c)
 	const char *keyword = encodings_differ(c);
 
 	if (keyword)
-		refuse(c->d->fresh, "EncodingChanged", c->place, "has another %s", keyword);
+		reader_refuse(c->d->fresh, "EncodingChanged", c->place, "has another %s", keyword);
 }
 
 static bool sender_has_constraint(const struct comparison *c, const struct json *constraint)
@@ -159,7 +162,7 @@ static bool sender_has_constraint(const struct comparison *c, const struct json 
 
 static void constraint_report(const struct comparison *c, const char *keyword)
 {
-	refuse(c->d->fresh, "ConstraintChanged", c->place,
+	reader_refuse(c->d->fresh, "ConstraintChanged", c->place,
 		c->is_request ? "has a new or changed %s, which requests of today may not meet"
 			      : "has lost or changed its %s, which callers may rely on",
 		keyword);
@@ -211,7 +214,7 @@ static void exemptions_compare(const struct comparison *c)
 		if (sent && !schema_is_false(sent) && !parts_get(RECEIVER(c), rows[i][0], NULL) &&
 			(parts_restrict(RECEIVER(c), rows[i][1]) ||
 				receiver_restricts(c, rows[i][2])))
-			refuse(c->d->fresh, "ConstraintChanged", c->place,
+			reader_refuse(c->d->fresh, "ConstraintChanged", c->place,
 				"has %s %s, so %s applies to other values",
 				c->is_request ? "lost its" : "new", rows[i][0], rows[i][1]);
 	}
@@ -222,7 +225,7 @@ static void exemptions_compare(const struct comparison *c)
 static struct comparison comparison_below(
 	const struct comparison *c, const char *keyword, const char *name)
 {
-	struct comparison below = { c->d, inside(c->d->fresh, c->place, name ? name : keyword),
+	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name ? name : keyword),
 		parts_below(c->d->old, &c->old, keyword, name),
 		parts_below(c->d->fresh, &c->fresh, keyword, name), c->is_request, c->depth + 1,
 		NULL };
@@ -254,15 +257,15 @@ static void property_compare(const struct comparison *c, const char *name)
 	if (property_is_left_out(c, &property.old))
 		return;
 	if (c->is_request && parts_reject(&c->fresh, name) && !parts_reject(&c->old, name))
-		refuse(c->d->fresh, "PropertyRemoved", property.place,
+		reader_refuse(c->d->fresh, "PropertyRemoved", property.place,
 			"is refused by additionalProperties: false, which knows only the properties beside it");
 	else if (parts_get(&c->fresh, "properties", name) &&
 		 !property_is_left_out(c, &property.fresh))
 		comparison_run(&property);
 	else if (!c->is_request)
-		refuse(c->d->fresh, "PropertyRemoved", property.place, "was removed");
+		reader_refuse(c->d->fresh, "PropertyRemoved", property.place, "was removed");
 	else
-		warn(c->d->fresh, "BehaviorChanged", property.place,
+		reader_warn(c->d->fresh, "BehaviorChanged", property.place,
 			"was removed; callers may still send it");
 }
 
@@ -325,7 +328,7 @@ static void added_property_compare(const struct comparison *c, const char *name)
 		return;
 	if (!c->is_request &&
 		(parts_closed(&c->old) > 0 || receiver_restricts(c, "unevaluatedProperties")))
-		warn(c->d->fresh, "ValuesWidened", property.place,
+		reader_warn(c->d->fresh, "ValuesWidened", property.place,
 			"is new, but the old schema promised no other properties");
 	for (const struct comparison *at = c; at; at = c->is_request ? at->outer : NULL)
 		former_rules_compare(&property, &at->old, name);
@@ -339,7 +342,7 @@ static void required_compare(const struct comparison *c, const struct json *name
 
 	if (!property_is_left_out(c, RECEIVER(&property)) &&
 		(!parts_require(SENDER(c), name) || property_is_left_out(c, SENDER(&property))))
-		refuse(c->d->fresh, c->is_request ? "NowRequired" : "PropertyRemoved",
+		reader_refuse(c->d->fresh, c->is_request ? "NowRequired" : "PropertyRemoved",
 			property.place, "%s",
 			c->is_request ? "is now required" : "may now be missing");
 }
@@ -369,10 +372,10 @@ static void members_compare(const struct comparison *c)
 		comparison_run(&more);
 }
 
-void comparison_run(const struct comparison *c)
+static void comparison_run(const struct comparison *c)
 {
 	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)) || !comparison_is_new(c) ||
-		!variants_compare(c))
+		!variants_compare(c, comparison_run))
 		return;
 	if (parts_allow_nothing(RECEIVER(c)))
 		values_report(c, "no longer accepts any value", "may now have a value");

@@ -10,6 +10,5 @@
 #include "toolkit/diff/parts.h"
 
 void diff_schemas(struct diff *d, const struct json *old, struct place fresh, bool is_request);
-void comparison_run(const struct comparison *c);
 
 #endif

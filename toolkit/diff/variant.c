@@ -5,21 +5,21 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "toolkit/diff/schema.h"
+#include "toolkit/openapi/reference.h"
 
-static void variant_compare(const struct comparison *c, const char *name, const struct json *sent,
-	const struct json *taken)
+static void variant_compare(const struct comparison *c, comparison_fn *compare, const char *name,
+	const struct json *sent, const struct json *taken)
 {
-	struct comparison below = { c->d, inside(c->d->fresh, c->place, name),
+	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name),
 		parts_of(c->d->old, c->is_request ? sent : taken),
 		parts_of(c->d->fresh, c->is_request ? taken : sent), c->is_request, c->depth + 1,
 		c };
 
 	below.place.at = parts_first(&below.fresh);
 	if (taken)
-		comparison_run(&below);
+		compare(&below);
 	else
-		refuse(c->d->fresh, "TypeChanged", below.place, "%s",
+		reader_refuse(c->d->fresh, "TypeChanged", below.place, "%s",
 			c->is_request ? "lost an alternative" : "has a new alternative");
 }
 
@@ -95,19 +95,20 @@ static const struct json *subtypes_of(struct reader *r, const struct json *paren
 }
 
 /* Returns the number of subtypes that the sender has. */
-static size_t subtypes_compare(const struct comparison *c)
+static size_t subtypes_compare(const struct comparison *c, comparison_fn *compare)
 {
 	const struct json *old = parts_parent(&c->old), *fresh = parts_parent(&c->fresh);
 	const struct json *before, *after;
 
 	if (parts_parent(RECEIVER(c)) && !str_eq(parent_property(old), parent_property(fresh)))
-		refuse(c->d->fresh, "ConstraintChanged", c->place, "has another discriminator");
+		reader_refuse(
+			c->d->fresh, "ConstraintChanged", c->place, "has another discriminator");
 	if (!old || !fresh)
 		return 0;
 	before = subtypes_of(c->d->old, old);
 	after = subtypes_of(c->d->fresh, fresh);
 	json_foreach (sent, c->is_request ? before : after)
-		variant_compare(c, json_key(sent), sent,
+		variant_compare(c, compare, json_key(sent), sent,
 			json_get(c->is_request ? after : before, json_key(sent)));
 	return json_len(c->is_request ? before : after);
 }
@@ -179,8 +180,8 @@ static void overlaps_check(
 	json_foreach (changed, fresh)
 		json_foreach (other, alternative_is_kept(c->d, old, fresh, changed) ? NULL : fresh)
 			if (other != changed && !schemas_are_disjoint(c->d->fresh, changed, other))
-				warn(c->d->fresh, "NotCompared",
-					inside(c->d->fresh, c->place, "oneOf"),
+				reader_warn(c->d->fresh, "NotCompared",
+					place_get(c->d->fresh, c->place, "oneOf"),
 					"has a new or changed alternative that may overlap with another; check that no request matches two");
 }
 
@@ -201,14 +202,15 @@ static const struct json *alternative_find(
 									       : json_at(taken, i);
 }
 
-static void alternatives_compare(
-	const struct comparison *c, const struct json *sent, const struct json *taken)
+static void alternatives_compare(const struct comparison *c, comparison_fn *compare,
+	const struct json *sent, const struct json *taken)
 {
 	struct comparison lists = { .d = c->d };
 	size_t i = 0;
 
 	json_foreach (one, sent)
-		variant_compare(c, json_key(taken), one, alternative_find(c, taken, one, i++));
+		variant_compare(
+			c, compare, json_key(taken), one, alternative_find(c, taken, one, i++));
 	if (!c->is_request || !str_eq(json_key(taken), "oneOf"))
 		return;
 	/* Each subtype includes the list of its parent. */
@@ -263,24 +265,24 @@ static bool schema_is_wrapped(const struct comparison *c, const struct json *tak
 	return false;
 }
 
-bool variants_compare(const struct comparison *c)
+bool variants_compare(const struct comparison *c, comparison_fn *compare)
 {
 	const struct vec sent = parts_lists(c->d->a, SENDER(c));
 	const struct vec taken = parts_lists(c->d->a, RECEIVER(c));
 	const size_t n_old = c->is_request ? sent.n : taken.n, n_fresh = sent.n + taken.n - n_old;
-	const size_t n_subtypes = subtypes_compare(c);
+	const size_t n_subtypes = subtypes_compare(c, compare);
 
 	if (n_old == 0 && n_fresh > 0) {
 		if (!schema_is_wrapped(c, parts_alternatives(&c->fresh)))
-			refuse(c->d->fresh, "TypeChanged", c->place, "has alternatives now");
+			reader_refuse(c->d->fresh, "TypeChanged", c->place, "has alternatives now");
 		return false;
 	}
 	if (taken.n > sent.n)
-		refuse(c->d->fresh, "ConstraintChanged", c->place, "has %s oneOf or anyOf",
+		reader_refuse(c->d->fresh, "ConstraintChanged", c->place, "has %s oneOf or anyOf",
 			c->is_request ? "another" : "lost a");
 	for (size_t i = 0; i < sent.n && i < taken.n; i++)
 		if ((n_subtypes < json_len(sent.at[i]) || sent.n > 1) &&
 			!lists_are_in_progress(c->outer, sent.at[i], taken.at[i]))
-			alternatives_compare(c, sent.at[i], taken.at[i]);
+			alternatives_compare(c, compare, sent.at[i], taken.at[i]);
 	return true;
 }

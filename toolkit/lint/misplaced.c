@@ -1,7 +1,9 @@
-/* Settings that are indented too deeply, and so stand where nothing reads them. */
+#include "toolkit/lint/misplaced.h"
+
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 
 static bool member_is_setting(const struct json *v)
@@ -20,7 +22,7 @@ static bool member_is_opaque(const struct json *v)
 		"pathItems", "paths" };
 	const char *key = json_key(v);
 
-	return key && (key_is_extension(key) || method_of(key) != METHOD_OTHER ||
+	return key && (key_is_extension(key) || model_method_of(key) != METHOD_OTHER ||
 			      word_is_among(key, keys, ARRAY_LEN(keys)));
 }
 
@@ -41,8 +43,8 @@ bool misplaced_warn(struct reader *r, struct place p)
 
 	if (!member_is_setting(p.at))
 		return false;
-	if (!is_reported_at(r, "ExtensionIgnored", key))
-		warn(r, "ExtensionIgnored", p,
+	if (!reader_has_reported_at(r, "ExtensionIgnored", key))
+		reader_warn(r, "ExtensionIgnored", p,
 			"is ignored here; check its indentation, and move it to the %s",
 			extension_levels(key));
 	return true;
@@ -54,11 +56,11 @@ static void children_check(struct reader *r, struct place p, bool is_read)
 
 	json_foreach (v, p.at) {
 		if (!is_read && member_is_setting(v))
-			(void)misplaced_warn(r, member(r, p, v));
+			(void)misplaced_warn(r, place_member(r, p, v));
 		else if (value_hides_setting(v))
 			children_check(r,
-				settled(r, json_is_array(p.at) ? element(r, p, i, v)
-							       : member(r, p, v)),
+				place_settle(r, json_is_array(p.at) ? place_element(r, p, i, v)
+								    : place_member(r, p, v)),
 				false);
 		i++;
 	}

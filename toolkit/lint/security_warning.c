@@ -1,9 +1,11 @@
-/* Security settings that are valid, but do not have the effect that they suggest. */
+#include "toolkit/lint/security_warning.h"
+
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/openapi/security.h"
 
 enum {
 	MAX_COMPARED_SCHEMES = 64, /* each is compared with every name of every operation */
@@ -20,60 +22,58 @@ static bool security_is_deliberate(const struct model_security *s)
 	return s->names.n > 0;
 }
 
-static bool security_is_own(const struct model_operation *op)
-{
-	return op->security && json_get(op->place.at, "security");
-}
-
 static void opened_by_root_warn(struct reader *r, struct place p)
 {
-	warn(r, "SecurityNotUsable", p,
+	reader_warn(r, "SecurityNotUsable", p,
 		"is ignored, and the operation is open, because the root has x-wso2-disable-security: true; "
 		"add x-wso2-disable-security: false to the operation");
 }
 
 static void open_operation_check(struct reader *r, const struct model_operation *op)
 {
-	const struct place type = inside(r, op->place, "x-auth-type");
-	const struct place scope = inside(r, op->place, "x-scope");
+	const struct place type = place_get(r, op->place, "x-auth-type");
+	const struct place scope = place_get(r, op->place, "x-scope");
 	const struct place other = scope.at ? scope : type;
 
 	if (json_get(op->place.at, "x-wso2-disable-security"))
 		return;
 	if (str_eq(json_str(type.at), "None")) {
-		if (security_is_own(op) && security_is_deliberate(op->security) &&
-			!is_reported_at(r, "SecurityNotUsable", type.key))
-			warn(r, "SecurityNotUsable", type,
+		if (model_security_is_own(op) && security_is_deliberate(op->security) &&
+			!reader_has_reported_at(r, "SecurityNotUsable", type.key))
+			reader_warn(r, "SecurityNotUsable", type,
 				"None opens the operation, so its `security` is ignored; remove one of them");
 	} else if (json_len(json_get(op->place.at, "security")) > 0) {
-		opened_by_root_warn(r, inside(r, op->place, "security"));
+		opened_by_root_warn(r, place_get(r, op->place, "security"));
 	} else if (other.at &&
-		   !str_eq_nocase(text_of(r, other.at) ? text_of(r, other.at) : "", "None") &&
-		   !is_reported_at(r, "SecurityNotUsable", other.key)) {
+		   !str_eq_nocase(
+			   reader_text(r, other.at) ? reader_text(r, other.at) : "", "None") &&
+		   !reader_has_reported_at(r, "SecurityNotUsable", other.key)) {
 		opened_by_root_warn(r, other);
 	}
 }
 
 static void auth_type_check(struct reader *r, const struct model_operation *op)
 {
-	const struct place p = inside(r, op->place, "x-auth-type");
+	const struct place p = place_get(r, op->place, "x-auth-type");
 	const char *type = json_str(p.at);
 
 	if (word_is_close(type, "None") && !str_eq(type, "None") &&
-		!is_reported_at(r, "UnknownValue", p.key))
-		warn(r, "UnknownValue", p, "\"%s\" does not open the operation; write None", type);
+		!reader_has_reported_at(r, "UnknownValue", p.key))
+		reader_warn(r, "UnknownValue", p, "\"%s\" does not open the operation; write None",
+			type);
 }
 
 /* To replace the scopes of the root is the purpose of x-scope. */
 static void scope_check(struct reader *r, const struct model_operation *op)
 {
-	const struct place p = inside(r, op->place, "x-scope");
+	const struct place p = place_get(r, op->place, "x-scope");
 
-	if (!json_is_str(p.at) || !security_is_own(op))
+	if (!json_is_str(p.at) || !model_security_is_own(op))
 		return;
 	vec_foreach (const char *, scope, &op->security->scopes)
-		if (!str_eq(scope, json_str(p.at)) && !is_reported_at(r, "ScopeDropped", p.key))
-			warn(r, "ScopeDropped", p,
+		if (!str_eq(scope, json_str(p.at)) &&
+			!reader_has_reported_at(r, "ScopeDropped", p.key))
+			reader_warn(r, "ScopeDropped", p,
 				"replaces the scopes of `security`, so \"%.100s\" is ignored; remove one of them",
 				scope);
 }
@@ -85,7 +85,7 @@ static void list_check(struct reader *r, const struct model_operation *op)
 	if (!s || !json_is_array(s->place.at))
 		return;
 	if (s->names.n == 0 || s->has_empty_entry)
-		warn(r, "SecurityNotUsable", s->place,
+		reader_warn(r, "SecurityNotUsable", s->place,
 			"%s; x-wso2-disable-security: true opens an operation",
 			s->names.n == 0 ? "names no security, so the default Security applies"
 					: "{} does not make credentials optional");
@@ -93,13 +93,13 @@ static void list_check(struct reader *r, const struct model_operation *op)
 		json_get(op->place.at, "x-scope"))
 		return;
 	vec_foreach (const struct model_name *, n, &s->names)
-		if (n->scopes.n > 1 && !is_reported(r, "AnyScopeSuffices"))
-			warn(r, "AnyScopeSuffices", n->place,
+		if (n->scopes.n > 1 && !reader_has_reported(r, "AnyScopeSuffices"))
+			reader_warn(r, "AnyScopeSuffices", n->place,
 				"any one of the listed scopes is enough; add x-wso2-scopes: all to require all, or "
 				"x-wso2-scopes: any to confirm this");
 }
 
-void security_warn(struct reader *r, const struct model_operation *op)
+void security_warning_check(struct reader *r, const struct model_operation *op)
 {
 	if (!op->secured) {
 		open_operation_check(r, op);
@@ -115,21 +115,21 @@ void security_warn(struct reader *r, const struct model_operation *op)
 static void key_scheme_check(struct reader *r, const struct model_name *n)
 {
 	static const char *const places[] = { "header", "query", "cookie" };
-	const struct place scheme = scheme_declared(r, n->name);
-	const struct place in = inside(r, scheme, "in");
+	const struct place scheme = security_scheme_declared(r, n->name);
+	const struct place in = place_get(r, scheme, "in");
 
 	if (in.at && !word_is_among(json_str(in.at), places, ARRAY_LEN(places)))
-		warn(r, "UnknownValue", in,
+		reader_warn(r, "UnknownValue", in,
 			"is ignored, so the key is read from a header; write header, query or cookie");
 	if (str_empty(n->place_name))
-		warn(r, "UnknownValue", inside(r, scheme, "name"),
+		reader_warn(r, "UnknownValue", place_get(r, scheme, "name"),
 			"is missing, so the key is read from the header api_key; name the header, query parameter or cookie");
-	else if (key_header_is_invalid(n))
-		warn(r, "UnknownValue", inside(r, scheme, "name"),
+	else if (security_key_header_is_invalid(n))
+		reader_warn(r, "UnknownValue", place_get(r, scheme, "name"),
 			"\"%.100s\" is not a valid header name; write one such as X-API-Key",
 			n->place_name);
-	if (n->scopes.n > 0 && !is_reported_at(r, "ScopeDropped", n->name))
-		warn(r, "ScopeDropped", n->place,
+	if (n->scopes.n > 0 && !reader_has_reported_at(r, "ScopeDropped", n->name))
+		reader_warn(r, "ScopeDropped", n->place,
 			"API keys have no scopes, so these are not checked; remove them, or list them for a scheme with tokens");
 }
 
@@ -138,7 +138,8 @@ static void scheme_check(struct reader *r, const struct model_name *n)
 	if (str_eq(n->scheme, "apiKey"))
 		key_scheme_check(r, n);
 	else if (word_is_close(n->scheme, "apiKey"))
-		warn(r, "UnknownValue", inside(r, scheme_declared(r, n->name), "type"),
+		reader_warn(r, "UnknownValue",
+			place_get(r, security_scheme_declared(r, n->name), "type"),
 			"\"%s\" is not a type, so \"in\" and \"name\" are ignored; write apiKey",
 			n->scheme);
 }
@@ -156,28 +157,12 @@ static void unused_scheme_check(struct reader *r, const char *scheme, const stru
 				similar = n;
 		}
 	if (similar)
-		warn(r, "SchemeNotDeclared", similar->place,
+		reader_warn(r, "SchemeNotDeclared", similar->place,
 			"is not a declared scheme, and the scheme \"%.100s\" is not used; give both the same name",
 			scheme);
 }
 
 /* ---- the document ---- */
-
-struct vec security_lists(struct arena *a, const struct model *m, bool secured)
-{
-	struct vec lists = { 0 };
-	bool has_inherited = false;
-
-	vec_foreach (const struct model_path *, p, &m->paths)
-		vec_foreach (const struct model_operation *, op, &p->operations) {
-			if (!op->security || op->secured != secured ||
-				(has_inherited && !security_is_own(op)))
-				continue;
-			has_inherited |= !security_is_own(op);
-			vec_add(a, &lists, op->security);
-		}
-	return lists;
-}
 
 static const struct model_security *root_list_find(const struct reader *r, const struct vec *lists)
 {
@@ -189,15 +174,15 @@ static const struct model_security *root_list_find(const struct reader *r, const
 	return NULL;
 }
 
-void security_warn_document(struct reader *r, const struct model *m)
+void security_warning_check_document(struct reader *r, const struct model *m)
 {
-	const struct vec open = security_lists(r->a, m, false);
+	const struct vec open = model_security_lists(r->a, m, false);
 	const struct model_security *ignored = root_list_find(r, &open);
-	struct vec lists = security_lists(r->a, m, true);
+	struct vec lists = model_security_lists(r->a, m, true);
 	size_t compared = 0;
 
 	if (ignored && security_is_deliberate(ignored) && !root_list_find(r, &lists))
-		warn(r, "SecurityNotUsable", ignored->place,
+		reader_warn(r, "SecurityNotUsable", ignored->place,
 			"secures no operation, because x-wso2-disable-security or x-auth-type opens each one that inherits it; "
 			"remove one of them");
 	vec_foreach (const struct model_security *, s, &lists)
@@ -205,7 +190,7 @@ void security_warn_document(struct reader *r, const struct model *m)
 			scheme_check(r, n);
 	vec_foreach (void *, s, &open)
 		vec_add(r->a, &lists, s);
-	json_foreach (scheme, schemes_place(r).at)
+	json_foreach (scheme, security_schemes_place(r).at)
 		if (json_key(scheme) && compared++ < MAX_COMPARED_SCHEMES)
 			unused_scheme_check(r, json_key(scheme), &lists);
 }

@@ -58,19 +58,19 @@ bool key_is_extension(const char *key)
 
 void field_warn_unknown(struct reader *r, struct place p)
 {
-	warn(r, "UnknownField", p, "unknown field, ignored; check its spelling");
+	reader_warn(r, "UnknownField", p, "unknown field, ignored; check its spelling");
 }
 
 void fields_check(struct reader *r, struct place p, const char *const *known, size_t n)
 {
 	json_foreach (v, p.at)
 		if (json_is_object(p.at) && !word_is_among(json_key(v), known, n))
-			field_warn_unknown(r, member(r, p, v));
+			field_warn_unknown(r, place_member(r, p, v));
 }
 
 void fields_check_extensible(struct reader *r, struct place p, const char *const *known, size_t n)
 {
 	json_foreach (v, p.at)
 		if (!key_is_extension(json_key(v)) && !word_is_among(json_key(v), known, n))
-			field_warn_unknown(r, member(r, p, v));
+			field_warn_unknown(r, place_member(r, p, v));
 }

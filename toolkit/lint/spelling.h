@@ -2,7 +2,7 @@
 #ifndef TOOLKIT_LINT_SPELLING_H
 #define TOOLKIT_LINT_SPELLING_H
 
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 
 bool word_is_among(const char *word, const char *const *words, size_t n);
 

@@ -1,3 +1,5 @@
+#include "toolkit/openapi/cors.h"
+
 #include <ctype.h>
 
 #include "gateway/core/header.h"
@@ -5,7 +7,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 
 /* What [corsConfiguration] of the original says where a document says nothing. */
 static const char *const default_origins[] = { "*" };
@@ -20,22 +22,22 @@ static bool is_origin(struct reader *r, struct place p, const char *word)
 	const char *host = strstr(word, "://");
 
 	if (strpbrk(word, " ,\t"))
-		return refuse(r, "InvalidCors", p,
+		return reader_refuse(r, "InvalidCors", p,
 			"\"%.100s\" is not an origin, expected one such as \"https://shop.example\" or \"*\"",
 			word);
 	if (!str_eq(word, "*") && !str_eq(word, "null") &&
 		(!host || host == word || !host[3] || strpbrk(host + 3, "/?#")))
-		warn(r, "InvalidCors", p,
+		reader_warn(r, "InvalidCors", p,
 			"\"%.100s\" matches no browser's Origin header: write scheme://host[:port], as in \"https://shop.example\"",
 			word);
 	else if (host && strchr(host, '*'))
-		warn(r, "InvalidCors", p,
+		reader_warn(r, "InvalidCors", p,
 			"\"%.100s\" is compared literally and matches no browser's Origin header: list each origin",
 			word);
 	else if (strpbrk(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") ||
 		 (str_starts(word, "https:") && str_ends(word, ":443")) ||
 		 (str_starts(word, "http:") && str_ends(word, ":80")))
-		warn(r, "InvalidCors", p,
+		reader_warn(r, "InvalidCors", p,
 			"\"%.100s\" matches no browser's Origin header: write it in lower case, without the default port",
 			word);
 	return true;
@@ -45,16 +47,17 @@ static bool is_method(struct reader *r, struct place p, const char *word)
 {
 	if (str_eq(word, "*") || method_parse(word, strlen(word)) != METHOD_OTHER)
 		return true;
-	return refuse(r, "InvalidCors", p,
+	return reader_refuse(r, "InvalidCors", p,
 		"\"%.100s\" is not an HTTP method, expected one such as \"GET\"", word);
 }
 
 static bool is_header(struct reader *r, struct place p, const char *word)
 {
 	if (!header_name_is_valid(span_of(word)))
-		return refuse(r, "InvalidCors", p, "\"%.100s\" is not a valid header name", word);
+		return reader_refuse(
+			r, "InvalidCors", p, "\"%.100s\" is not a valid header name", word);
 	if (strchr(word, '*') && !str_eq(word, "*"))
-		warn(r, "InvalidCors", p,
+		reader_warn(r, "InvalidCors", p,
 			"\"%.100s\" is compared literally: list each header, or write \"*\"", word);
 	return true;
 }
@@ -83,16 +86,16 @@ static void read_list(
 	size_t n = 0;
 
 	if (!json_is_array(p.at) || json_len(p.at) == 0 || json_len(p.at) > CONTRACT_MAX_CORS) {
-		refuse(r, "InvalidCors", p, "expected a list of 1 to %d strings",
+		reader_refuse(r, "InvalidCors", p, "expected a list of 1 to %d strings",
 			CONTRACT_MAX_CORS);
 		return;
 	}
 	json_foreach (v, p.at) {
 		const char *word = json_str(v);
-		struct place at = element(r, p, n, v);
+		struct place at = place_element(r, p, n, v);
 
 		if (str_empty(word) || strlen(word) > 512)
-			refuse(r, "InvalidCors", at, "expected a string of 1 to 512 bytes");
+			reader_refuse(r, "InvalidCors", at, "expected a string of 1 to 512 bytes");
 		else if (is_right(r, at, word))
 			texts[n++] = word;
 	}
@@ -102,7 +105,7 @@ static void read_list(
 static bool read_flag(struct reader *r, struct place p)
 {
 	if (!json_is_bool(p.at))
-		return refuse(
+		return reader_refuse(
 			r, "InvalidCors", p, "%s, expected true or false", json_type_name(p.at));
 	return str_eq(json_text(r->a, p.at), "true");
 }
@@ -168,7 +171,7 @@ static void spellings_check(struct reader *r, struct place p)
 		const enum field f = field_of(json_key(v));
 
 		if (f < N_FIELDS && earlier[f])
-			warn(r, "DuplicateName", member(r, p, earlier[f]),
+			reader_warn(r, "DuplicateName", place_member(r, p, earlier[f]),
 				"is ignored, because %.100s is the same field; remove one of them",
 				json_key(v));
 		earlier[f] = v;
@@ -194,13 +197,13 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 	bool is_on = true;
 
 	if (!json_is_object(p.at)) {
-		refuse(r, "InvalidCors", p,
+		reader_refuse(r, "InvalidCors", p,
 			"%s, expected an object with accessControlAllowOrigins and the other CORS fields",
 			json_type_name(p.at));
 		return NULL;
 	}
 	json_foreach (v, p.at)
-		read_member(r, member(r, p, v), c, &is_on);
+		read_member(r, place_member(r, p, v), c, &is_on);
 	spellings_check(r, p);
 	add_defaults(r, default_origins, ARRAY_LEN(default_origins), &c->origins);
 	add_defaults(r, default_methods, ARRAY_LEN(default_methods), &c->methods);
@@ -208,7 +211,7 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 	for (size_t i = 0; i < c->origins.n; i++)
 		if (is_on && errors == r->diagnostics->errors && c->credentials &&
 			str_eq(c->origins.at[i], "*"))
-			refuse(r, "InvalidCors", p,
+			reader_refuse(r, "InvalidCors", p,
 				"credentials for every origin would let any web page act as the user; list the origins "
 				"in accessControlAllowOrigins");
 	return is_on ? c : NULL;

@@ -1,3 +1,5 @@
+#include "toolkit/openapi/endpoint.h"
+
 #include <ctype.h>
 
 #include "lib/base/arena.h"
@@ -5,6 +7,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/endpoint_config.h"
 #include "toolkit/openapi/model.h"
 
 enum {
@@ -45,7 +48,7 @@ static const char *filled(struct reader *r, struct place server, const char *url
 		name_n = strcspn(++url, "}");
 		value = default_of(r, json_get(variables, arena_dupn(r->a, url, name_n)));
 		if (!value || url[name_n] != '}') {
-			refuse(r, "InvalidEndpoint", inside(r, server, "url"),
+			reader_refuse(r, "InvalidEndpoint", place_get(r, server, "url"),
 				"server variable \"%.*s\" has no default; add one",
 				(int)(name_n < 100 ? name_n : 100), url);
 			return NULL;
@@ -61,7 +64,7 @@ static const char *swagger_url(struct reader *r, struct place root)
 {
 	const char *scheme = json_str(json_first(json_get(root.at, "schemes")));
 	const char *host = json_get_str(root.at, "host");
-	const char *base = text_of(r, json_get(root.at, "basePath"));
+	const char *base = reader_text(r, json_get(root.at, "basePath"));
 
 	if (!host)
 		return NULL;
@@ -73,12 +76,12 @@ static const char *swagger_url(struct reader *r, struct place root)
 
 static struct place server_at(struct reader *r, struct place servers, size_t i)
 {
-	return element(r, servers, i, json_at(servers.at, i));
+	return place_element(r, servers, i, json_at(servers.at, i));
 }
 
-const char *server_url(struct reader *r, struct place p)
+const char *endpoint_server_url(struct reader *r, struct place p)
 {
-	struct place servers = inside(r, p, "servers");
+	struct place servers = place_get(r, p, "servers");
 	struct place first;
 
 	if (r->swagger2)
@@ -88,7 +91,7 @@ const char *server_url(struct reader *r, struct place p)
 	first = server_at(r, servers, 0);
 	if (json_is_array(servers.at) && json_get_str(first.at, "url"))
 		return filled(r, first, json_get_str(first.at, "url"));
-	refuse(r, "InvalidEndpoint", servers, "expected a list of objects with \"url\"");
+	reader_refuse(r, "InvalidEndpoint", servers, "expected a list of objects with \"url\"");
 	return NULL;
 }
 
@@ -129,7 +132,7 @@ static const char *without_etcd(struct reader *r, struct place p, const char *te
 
 	if (!str_starts(text, "etcd(") || !comma || !str_ends(text, ")"))
 		return text;
-	warn(r, "NotSupported", p,
+	reader_warn(r, "NotSupported", p,
 		"discovery through etcd is not supported: the default URL is used");
 	do
 		comma++;
@@ -150,13 +153,13 @@ static struct model_target *target_of_text(
 		t.url = text;
 		if (contract_target_parse(r->a, text, &parsed, &err))
 			return keep(r, m, t);
-		refuse(r, "InvalidEndpoint", p, "%s", err.msg);
+		reader_refuse(r, "InvalidEndpoint", p, "%s", err.msg);
 		return NULL;
 	}
 	t.name = text;
 	if (is_object_name(text))
 		return keep(r, m, t);
-	refuse(r, "InvalidEndpoint", p,
+	reader_refuse(r, "InvalidEndpoint", p,
 		"\"%.100s\" is neither a URL (http://…, https://…) nor the name of a TargetEndpoint",
 		text);
 	return NULL;
@@ -186,16 +189,16 @@ static void check_members(struct reader *r, struct place p)
 /* How many of the URLs count. */
 static size_t read_type(struct reader *r, struct place p, size_t urls, bool *ret_failover)
 {
-	struct place at = inside(r, p, "type");
+	struct place at = place_get(r, p, "type");
 	const char *type = json_str(at.at);
 
 	*ret_failover = urls > 1 && str_eq(type, "failover");
 	if (at.at && !str_eq(type, "http") && !str_eq(type, "load_balance") &&
 		!str_eq(type, "failover"))
-		refuse(r, "InvalidEndpoint", at, "expected http, load_balance or failover");
+		reader_refuse(r, "InvalidEndpoint", at, "expected http, load_balance or failover");
 	if (urls < 2 || !str_eq(type, "http"))
 		return urls;
-	warn(r, "UrlsIgnored", inside(r, p, "urls"),
+	reader_warn(r, "UrlsIgnored", place_get(r, p, "urls"),
 		"%zu URLs: type http uses the first; write load_balance or failover to use all",
 		urls);
 	return 1;
@@ -208,13 +211,13 @@ static void read_urls(
 	size_t i = 0;
 
 	json_foreach (v, urls.at) {
-		struct place at = element(r, urls, i, v);
+		struct place at = place_element(r, urls, i, v);
 		struct model_target *t = NULL;
 
 		if (json_is_str(v))
 			t = target_of_text(r, m, at, json_str(v));
 		else
-			refuse(r, "InvalidEndpoint", at, "expected a URL");
+			reader_refuse(r, "InvalidEndpoint", at, "expected a URL");
 		if (t && i < n)
 			vec_add(r->a, &e->targets, t);
 		i++;
@@ -223,21 +226,21 @@ static void read_urls(
 
 static struct model_endpoint *endpoint_of_object(struct reader *r, struct model *m, struct place p)
 {
-	struct place urls = inside(r, p, "urls");
+	struct place urls = place_get(r, p, "urls");
 	size_t n = json_is_array(urls.at) ? json_len(urls.at) : 0;
 	struct model_endpoint *e;
 
 	check_members(r, p);
 	if (n == 0 || n > CONTRACT_MAX_TARGETS) {
-		refuse(r, "InvalidEndpoint", urls, "expected a list of 1 to %d URLs",
+		reader_refuse(r, "InvalidEndpoint", urls, "expected a list of 1 to %d URLs",
 			CONTRACT_MAX_TARGETS);
 		return NULL;
 	}
 	e = endpoint_new(r, m, p);
 	n = read_type(r, p, n, &e->contract.failover);
 	read_urls(r, m, urls, n, e);
-	read_login(r, p, &e->contract);
-	read_resilience(r, p, &e->contract);
+	endpoint_config_read_login(r, p, &e->contract);
+	endpoint_config_read_resilience(r, p, &e->contract);
 	return e->targets.n > 0 ? e : NULL;
 }
 
@@ -245,14 +248,14 @@ static struct model_endpoint *endpoint_of_object(struct reader *r, struct model 
 static struct place named(struct reader *r, const char *name)
 {
 	struct place root = { .path = "", .at = r->root };
-	struct place list = inside(r, root, "x-wso2-endpoints");
+	struct place list = place_get(r, root, "x-wso2-endpoints");
 	size_t i = 0;
 
 	json_foreach (v, list.at) {
-		struct place entry = element(r, list, i++, v);
+		struct place entry = place_element(r, list, i++, v);
 
 		if (json_is_object(v) && json_get(v, name))
-			return inside(r, entry, name);
+			return place_get(r, entry, name);
 	}
 	return (struct place){ .path = "" };
 }
@@ -266,7 +269,7 @@ static struct model_endpoint *endpoint_of_value(struct reader *r, struct model *
 
 		target = named(r, name);
 		if (!target.at) {
-			refuse(r, "EndpointNotFound", p,
+			reader_refuse(r, "EndpointNotFound", p,
 				"\"%.100s\" is not defined in x-wso2-endpoints; add it there or correct the name",
 				json_str(p.at));
 			return NULL;
@@ -276,7 +279,7 @@ static struct model_endpoint *endpoint_of_value(struct reader *r, struct model *
 		return endpoint_of_text(r, m, target, json_str(target.at));
 	if (json_is_object(target.at))
 		return endpoint_of_object(r, m, target);
-	refuse(r, "InvalidEndpoint", target,
+	reader_refuse(r, "InvalidEndpoint", target,
 		"%s, expected an object with \"urls\" or the name of a TargetEndpoint",
 		json_type_name(target.at));
 	return NULL;
@@ -295,7 +298,7 @@ static char *plain(struct arena *a, const char *text, const char *kept)
 	return copy;
 }
 
-char *owner_name(struct arena *a, const struct model *m, const char *operation)
+char *endpoint_owner_name(struct arena *a, const struct model *m, const char *operation)
 {
 	const char *api = arena_printf(a, "%.100s_%.50s", m->title, m->version);
 
@@ -324,7 +327,7 @@ struct model_endpoint *endpoint_of_extension(
 
 	if (!json_get(p.at, keys[type]))
 		return NULL;
-	e = endpoint_of_value(r, m, inside(r, p, keys[type]));
+	e = endpoint_of_value(r, m, place_get(r, p, keys[type]));
 	if (text && str_starts(text, reference))
 		owner = plain(r->a, text + sizeof(reference) - 1, "_-.");
 	set_name(r, e, type, owner);
@@ -373,9 +376,9 @@ static const char *without_credentials(struct reader *r, const char *url)
 	return arena_printf(r->a, "%.*s://%.80s", (int)strcspn(url, ":"), url, url_host(url));
 }
 
-void servers_check_passwords(struct reader *r, struct place p)
+void endpoint_check_servers(struct reader *r, struct place p)
 {
-	const struct place servers = inside(r, p, "servers");
+	const struct place servers = place_get(r, p, "servers");
 	struct reader quiet = *r; /* other faults of an unused server do not count */
 	struct vec urls;
 
@@ -385,7 +388,7 @@ void servers_check_passwords(struct reader *r, struct place p)
 		const char *login = strstr(url, "://") + 3;
 
 		if (memchr(login, ':', (size_t)(url_host(url) - login)))
-			warn(r, "PasswordInDocument", servers,
+			reader_warn(r, "PasswordInDocument", servers,
 				"has a password for %s, which becomes part of the image; remove it",
 				without_credentials(r, url));
 	}
@@ -402,7 +405,7 @@ static void warn_of_ignored(
 			str_addf(&ignored, "%s%s", ignored.len > 0 ? ", " : "",
 				without_credentials(r, url));
 	if (ignored.len > 0)
-		warn(r, "UrlsIgnored", servers,
+		reader_warn(r, "UrlsIgnored", servers,
 			"requests go to %s only, not to %s; list several backends in "
 			"x-wso2-production-endpoints",
 			without_credentials(r, backend), ignored.ptr);
@@ -427,8 +430,8 @@ static const char *backend_of_servers(struct reader *r, struct place servers)
 struct model_endpoint *endpoint_of_servers(
 	struct reader *r, struct model *m, struct place p, const char *owner)
 {
-	struct place servers = inside(r, p, r->swagger2 ? "host" : "servers");
-	const char *url = server_url(r, p);
+	struct place servers = place_get(r, p, r->swagger2 ? "host" : "servers");
+	const char *url = endpoint_server_url(r, p);
 	struct model_endpoint *e;
 
 	if (!r->swagger2 && url)
@@ -448,30 +451,30 @@ static void named_endpoint_read(
 	while (!json_get(first, p.key))
 		first = json_next(first);
 	if (json_get(first, p.key) != p.at)
-		warn(r, "DuplicateName", p,
+		reader_warn(r, "DuplicateName", p,
 			"is ignored, because an earlier endpoint has the same name; rename or remove one of them");
 	(void)endpoint_of_value(r, m, p);
 }
 
-void read_named_endpoints(struct reader *r, struct model *m, struct place root)
+void endpoint_read_named(struct reader *r, struct model *m, struct place root)
 {
-	struct place list = inside(r, root, "x-wso2-endpoints");
+	struct place list = place_get(r, root, "x-wso2-endpoints");
 	size_t i = 0;
 
 	if (!list.at)
 		return;
 	if (!json_is_array(list.at)) {
-		refuse(r, "InvalidEndpoint", list, "%s, expected a list: \"- name: {urls: […]}\"",
-			json_type_name(list.at));
+		reader_refuse(r, "InvalidEndpoint", list,
+			"%s, expected a list: \"- name: {urls: […]}\"", json_type_name(list.at));
 		return;
 	}
 	json_foreach (v, list.at) {
-		struct place entry = element(r, list, i++, v);
+		struct place entry = place_element(r, list, i++, v);
 
 		if (!json_is_object(v) || json_len(v) != 1)
-			refuse(r, "InvalidEndpoint", entry,
+			reader_refuse(r, "InvalidEndpoint", entry,
 				"expected \"- inventory: {urls: [http://…]}\", with the endpoint's name as the key");
 		else
-			named_endpoint_read(r, m, list, member(r, entry, json_first(v)));
+			named_endpoint_read(r, m, list, place_member(r, entry, json_first(v)));
 	}
 }

@@ -1,10 +1,12 @@
+#include "toolkit/openapi/endpoint_config.h"
+
 #include <math.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 
 enum {
 	MAX_MS = 24 * 3600 * 1000,
@@ -18,18 +20,18 @@ enum {
 /* The member as an object; absent: false; anything else is told. */
 static bool object_in(struct reader *r, struct place p, const char *key, struct place *ret)
 {
-	*ret = inside(r, p, key);
+	*ret = place_get(r, p, key);
 	if (!ret->at)
 		return false;
 	return json_is_object(ret->at) ||
-	       refuse(r, "InvalidEndpoint", *ret, "%s, expected an object",
+	       reader_refuse(r, "InvalidEndpoint", *ret, "%s, expected an object",
 		       json_type_name(ret->at));
 }
 
 static void number_in(
 	struct reader *r, struct place p, const char *key, int64_t min, int64_t max, uint32_t *ret)
 {
-	struct place at = inside(r, p, key);
+	struct place at = place_get(r, p, key);
 	int64_t n;
 
 	if (!at.at)
@@ -37,7 +39,7 @@ static void number_in(
 	if (json_int(at.at, &n) && n >= min && n <= max)
 		*ret = (uint32_t)n;
 	else
-		refuse(r, "InvalidEndpoint", at, "expected an integer from %lld to %lld",
+		reader_refuse(r, "InvalidEndpoint", at, "expected an integer from %lld to %lld",
 			(long long)min, (long long)max);
 }
 
@@ -49,14 +51,14 @@ static int by_number(const void *x, const void *y)
 /* Sorted, each once. */
 static void codes_in(struct reader *r, struct place p, const char *key, struct contract_codes *ret)
 {
-	struct place list = inside(r, p, key);
+	struct place list = place_get(r, p, key);
 	size_t n = 0;
 	size_t i = 0;
 
 	if (!list.at)
 		return;
 	if (!json_is_array(list.at) || json_len(list.at) > CONTRACT_MAX_CODES) {
-		refuse(r, "InvalidEndpoint", list, "expected a list of up to %d statuses",
+		reader_refuse(r, "InvalidEndpoint", list, "expected a list of up to %d statuses",
 			CONTRACT_MAX_CODES);
 		return;
 	}
@@ -67,7 +69,7 @@ static void codes_in(struct reader *r, struct place p, const char *key, struct c
 		if (json_int(v, &status) && status >= 100 && status <= 599)
 			ret->at[n++] = (uint16_t)status;
 		else
-			refuse(r, "InvalidEndpoint", element(r, list, i, v),
+			reader_refuse(r, "InvalidEndpoint", place_element(r, list, i, v),
 				"expected an HTTP status code, 100 to 599");
 		i++;
 	}
@@ -83,26 +85,26 @@ static void codes_in(struct reader *r, struct place p, const char *key, struct c
 static const char *login_text(
 	struct reader *r, struct place p, const char *key, const char *refused)
 {
-	struct place at = inside(r, p, key);
-	const char *text = text_of(r, at.at);
+	struct place at = place_get(r, p, key);
+	const char *text = reader_text(r, at.at);
 
 	if (!at.at || json_is_null(at.at))
 		return NULL;
 	if (!text || strlen(text) > 256) {
-		refuse(r, "InvalidEndpoint", at, "expected a string of at most 256 bytes");
+		reader_refuse(r, "InvalidEndpoint", at, "expected a string of at most 256 bytes");
 		return NULL;
 	}
 	for (const char *c = text; *c; c++) {
 		if ((unsigned char)*c >= ' ' && *c != 0x7f && !strchr(refused, *c))
 			continue;
-		refuse(r, "InvalidEndpoint", at,
+		reader_refuse(r, "InvalidEndpoint", at,
 			"contains a control character, or a colon in the user name; remove it");
 		return NULL;
 	}
 	return text;
 }
 
-void read_login(struct reader *r, struct place p, struct contract_endpoint *ret)
+void endpoint_config_read_login(struct reader *r, struct place p, struct contract_endpoint *ret)
 {
 	static const char *const known[] = { "type", "username", "password" };
 	struct place config;
@@ -112,16 +114,17 @@ void read_login(struct reader *r, struct place p, struct contract_endpoint *ret)
 	fields_check(r, config, known, ARRAY_LEN(known));
 	if (!json_get_str(config.at, "type") ||
 		!str_eq_nocase(json_get_str(config.at, "type"), "basic")) {
-		refuse(r, "EndpointSecurityNotSupported", inside(r, config, "type"),
+		reader_refuse(r, "EndpointSecurityNotSupported", place_get(r, config, "type"),
 			"expected basic: no other credentials for backends are supported");
 		return;
 	}
 	ret->username = login_text(r, config, "username", ":");
 	ret->password = login_text(r, config, "password", "");
 	if (str_empty(ret->username))
-		refuse(r, "InvalidEndpoint", inside(r, config, "username"), "expected a string");
+		reader_refuse(r, "InvalidEndpoint", place_get(r, config, "username"),
+			"expected a string");
 	if (ret->password)
-		warn(r, "PasswordInDocument", inside(r, config, "password"),
+		reader_warn(r, "PasswordInDocument", place_get(r, config, "password"),
 			"becomes part of the image; remove it and use spec.backendSecrets of the API "
 			"(without Kubernetes: the gateway's variable <name>_basic_password)");
 }
@@ -141,14 +144,14 @@ static void read_retry(struct reader *r, struct place p, struct contract_endpoin
 	codes_in(r, retry, "statusCodes", &ret->retry_codes);
 	for (size_t i = 2; i < ARRAY_LEN(known); i++)
 		if (json_get(retry.at, known[i]))
-			warn(r, "NotSupported", inside(r, retry, known[i]),
+			reader_warn(r, "NotSupported", place_get(r, retry, known[i]),
 				"has no effect: the gateway retries without a delay");
 }
 
 /* failureThreshold is a part of one. */
 static void read_threshold(struct reader *r, struct place p, struct contract_breaker *b)
 {
-	struct place at = inside(r, p, "failureThreshold");
+	struct place at = place_get(r, p, "failureThreshold");
 	double part;
 
 	if (!at.at)
@@ -156,7 +159,7 @@ static void read_threshold(struct reader *r, struct place p, struct contract_bre
 	if (json_num(at.at, &part) && part >= 0 && part <= 1)
 		b->percent = (uint32_t)lround(part * 100);
 	else
-		refuse(r, "InvalidEndpoint", at, "expected a number from 0 to 1");
+		reader_refuse(r, "InvalidEndpoint", at, "expected a number from 0 to 1");
 }
 
 static void read_window(struct reader *r, struct place p, struct contract_breaker *b)
@@ -173,7 +176,7 @@ static void read_window(struct reader *r, struct place p, struct contract_breake
 	b->bucket_ms = b->window_ms / 10 + (b->window_ms < 10);
 	number_in(r, window, "bucketSizeInMillis", 1, MAX_MS, &b->bucket_ms);
 	if (b->bucket_ms > b->window_ms || b->window_ms / b->bucket_ms > CONTRACT_MAX_BUCKETS)
-		refuse(r, "InvalidEndpoint", inside(r, window, "bucketSizeInMillis"),
+		reader_refuse(r, "InvalidEndpoint", place_get(r, window, "bucketSizeInMillis"),
 			"expected 1 to %d buckets in timeWindowInMillis", CONTRACT_MAX_BUCKETS);
 }
 
@@ -196,7 +199,8 @@ static void read_breaker(struct reader *r, struct place p, struct contract_endpo
 	ret->breaker = b;
 }
 
-void read_resilience(struct reader *r, struct place p, struct contract_endpoint *ret)
+void endpoint_config_read_resilience(
+	struct reader *r, struct place p, struct contract_endpoint *ret)
 {
 	static const char *const known[] = { "timeoutInMillis", "retryConfig", "circuitBreaker",
 		"poolConfig" };
@@ -209,6 +213,6 @@ void read_resilience(struct reader *r, struct place p, struct contract_endpoint 
 	read_retry(r, config, ret);
 	read_breaker(r, config, ret);
 	if (json_get(config.at, "poolConfig"))
-		warn(r, "NotSupported", inside(r, config, "poolConfig"),
+		reader_warn(r, "NotSupported", place_get(r, config, "poolConfig"),
 			"has no effect: each worker keeps up to 100 idle connections to a backend");
 }

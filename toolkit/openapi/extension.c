@@ -1,3 +1,5 @@
+#include "toolkit/openapi/extension.h"
+
 #include <strings.h>
 
 #include "gateway/core/header.h"
@@ -6,11 +8,12 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/cors.h"
 #include "toolkit/openapi/model.h"
 
 enum {
-	ROOT = 1 << LEVEL_ROOT,
-	OPERATION = 1 << LEVEL_OPERATION
+	ROOT = 1 << EXTENSION_AT_ROOT,
+	OPERATION = 1 << EXTENSION_AT_OPERATION
 };
 
 /* An extension where it stands. Its reader writes into m->contract or op->contract. */
@@ -24,7 +27,7 @@ struct found {
 static void interceptor_refuse(const struct found *f)
 {
 	f->m->has_interceptors = true;
-	refuse(f->r, "InterceptorNotSupported", f->p,
+	reader_refuse(f->r, "InterceptorNotSupported", f->p,
 		"Ballerina and Java interceptors cannot run here; write the same in Lua as %s instead",
 		str_eq(json_key(f->p.at), "x-wso2-request-interceptor") ? "x-apim-request-hook"
 									: "x-apim-response-hook");
@@ -32,11 +35,12 @@ static void interceptor_refuse(const struct found *f)
 
 static void tier_check(const struct found *f)
 {
-	if (!text_of(f->r, f->p.at))
-		refuse(f->r, "InvalidDocument", f->p, "%s, expected the name of a policy",
+	if (!reader_text(f->r, f->p.at))
+		reader_refuse(f->r, "InvalidDocument", f->p, "%s, expected the name of a policy",
 			json_type_name(f->p.at));
-	else if (str_eq(json_str(f->p.at), "") && !is_reported_at(f->r, "PolicyNotFound", f->p.key))
-		warn(f->r, "PolicyNotFound", f->p,
+	else if (str_eq(json_str(f->p.at), "") &&
+		 !reader_has_reported_at(f->r, "PolicyNotFound", f->p.key))
+		reader_warn(f->r, "PolicyNotFound", f->p,
 			"is empty; write the name of a RateLimiting, or Unlimited");
 }
 
@@ -44,35 +48,35 @@ static void tier_check(const struct found *f)
 static void mode_check(const struct found *f)
 {
 	if (!json_is_str(f->p.at) || mode_parse(json_str(f->p.at)) == MODE_UNKNOWN)
-		warn(f->r, "UnknownValue", f->p,
+		reader_warn(f->r, "UnknownValue", f->p,
 			"is not a mode; write privateJet, sidecar, shared or serverless");
 }
 
 /* Scripts of prototypes: code from a document is not run here. */
 static void script_warn(const struct found *f)
 {
-	warn(f->r, "NotSupported", f->p,
+	reader_warn(f->r, "NotSupported", f->p,
 		"mock scripts are not supported; add examples and set x-wso2-endpoint-implementation-type: MOCKED_OAS");
 }
 
 static void cache_read(const struct found *f)
 {
 	static const char *const known[] = { "enabled", "cacheTimeoutInSeconds" };
-	struct place seconds = inside(f->r, f->p, "cacheTimeoutInSeconds");
+	struct place seconds = place_get(f->r, f->p, "cacheTimeoutInSeconds");
 	const struct json *enabled = json_get(f->p.at, "enabled");
 	int64_t n = 900;
 
 	if (!json_is_object(f->p.at) || (enabled && !json_is_bool(enabled)))
-		refuse(f->r, "InvalidDocument", f->p,
+		reader_refuse(f->r, "InvalidDocument", f->p,
 			"expected {enabled: true, cacheTimeoutInSeconds: 900}");
 	else if (!enabled)
-		warn(f->r, "UnknownValue", inside(f->r, f->p, "enabled"),
+		reader_warn(f->r, "UnknownValue", place_get(f->r, f->p, "enabled"),
 			"is missing, so nothing is cached; write true or false");
 	fields_check(f->r, f->p, known, ARRAY_LEN(known));
 	if (!json_is_true(enabled))
 		return;
 	if (seconds.at && (!json_int(seconds.at, &n) || n < 1 || n > CONTRACT_MAX_CACHE_SECONDS))
-		refuse(f->r, "InvalidDocument", seconds, "expected seconds from 1 to %d",
+		reader_refuse(f->r, "InvalidDocument", seconds, "expected seconds from 1 to %d",
 			CONTRACT_MAX_CACHE_SECONDS);
 	f->m->contract.cache_s = (uint32_t)n;
 }
@@ -87,10 +91,10 @@ static void auth_header_read(const struct found *f)
 	const char *name = json_str(f->p.at);
 
 	if (str_empty(name) || strlen(name) > 128)
-		refuse(f->r, "InvalidDocument", f->p, "expected a header name");
+		reader_refuse(f->r, "InvalidDocument", f->p, "expected a header name");
 	else if (!header_name_is_valid(span_of(name)))
-		refuse(f->r, "InvalidDocument", f->p, "\"%.100s\" is not a valid header name",
-			name);
+		reader_refuse(f->r, "InvalidDocument", f->p,
+			"\"%.100s\" is not a valid header name", name);
 	f->m->contract.auth_header = name;
 }
 
@@ -99,7 +103,7 @@ static void scopes_read(const struct found *f)
 	const char *word = json_str(f->p.at);
 
 	if (!str_eq(word, "all") && !str_eq(word, "any"))
-		refuse(f->r, "InvalidSecurity", f->p, "expected all or any");
+		reader_refuse(f->r, "InvalidSecurity", f->p, "expected all or any");
 	(f->op ? &f->op->contract : &f->m->inherited)->all_scopes = str_eq(word, "all");
 }
 
@@ -170,34 +174,37 @@ static void extension_warn_unknown(struct reader *r, struct place p)
 	const char *name = json_key(p.at);
 	const struct extension *meant = extension_find(name, word_is_close);
 
-	if ((!meant && !name_has_our_prefix(name)) || is_reported_at(r, "UnknownExtension", name))
+	if ((!meant && !name_has_our_prefix(name)) ||
+		reader_has_reported_at(r, "UnknownExtension", name))
 		return;
 	if (meant)
-		warn(r, "UnknownExtension", p, "unknown extension, ignored; did you mean %s?",
-			meant->name);
+		reader_warn(r, "UnknownExtension", p,
+			"unknown extension, ignored; did you mean %s?", meant->name);
 	else
-		warn(r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
+		reader_warn(
+			r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
 }
 
-static void extension_read(const struct found *f, enum level level)
+static void extension_read(const struct found *f, enum extension_level level)
 {
 	const struct extension *e = extension_find(json_key(f->p.at), str_eq);
 
 	if (!e)
 		extension_warn_unknown(f->r, f->p);
 	else if (!(e->levels & 1U << level))
-		warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
+		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
 			extension_levels(e->name));
 	else if (e->read)
 		e->read(f);
 }
 
-void extensions_read(struct model *m, struct model_operation *op, struct place p, enum level level)
+void extensions_read(
+	struct model *m, struct model_operation *op, struct place p, enum extension_level level)
 {
 	json_foreach (v, p.at)
 		if (key_is_extension(json_key(v)))
-			extension_read(
-				&(struct found){ &m->reader, m, op, member(&m->reader, p, v) },
+			extension_read(&(struct found){ &m->reader, m, op,
+					       place_member(&m->reader, p, v) },
 				level);
 }
 
@@ -215,32 +222,56 @@ bool extensions_are_equal(const struct json *x, const struct json *y)
 
 static void tiers_compare(struct reader *r, struct place operation)
 {
-	const char *used = text_of(r, json_get(operation.at, "x-throttling-tier"));
-	const struct place p = inside(r, operation, "x-wso2-throttling-tier");
+	const char *used = reader_text(r, json_get(operation.at, "x-throttling-tier"));
+	const struct place p = place_get(r, operation, "x-wso2-throttling-tier");
 
-	if (used && p.at && !str_eq(used, text_of(r, p.at)) &&
-		!is_reported_at(r, "TierDropped", p.key))
-		warn(r, "TierDropped", p,
+	if (used && p.at && !str_eq(used, reader_text(r, p.at)) &&
+		!reader_has_reported_at(r, "TierDropped", p.key))
+		reader_warn(r, "TierDropped", p,
 			"is ignored, because the operation has x-throttling-tier \"%.100s\"; remove one of them",
 			used);
 }
 
-struct model_tier tier_of(struct reader *r, const struct model *m, struct place p)
+struct model_tier extension_tier_of(struct reader *r, const struct model *m, struct place p)
 {
 	static const char *const names[] = { "x-throttling-tier", "x-wso2-throttling-tier" };
 
 	if (m && !m->tier.name)
 		tiers_compare(r, p);
 	for (size_t i = !m; i < ARRAY_LEN(names); i++) {
-		const char *name = text_of(r, json_get(p.at, names[i]));
+		const char *name = reader_text(r, json_get(p.at, names[i]));
 
 		if (!name)
 			continue;
 		if (!m || !m->tier.name)
-			return (struct model_tier){ name, inside(r, p, names[i]) };
-		warn(r, "TierDropped", inside(r, p, names[i]),
+			return (struct model_tier){ name, place_get(r, p, names[i]) };
+		reader_warn(r, "TierDropped", place_get(r, p, names[i]),
 			"is ignored, because the throttling tier at the root applies to the whole API; remove one of them");
 		break;
 	}
 	return (struct model_tier){ 0 };
+}
+
+static struct model_script *script_of(struct reader *r, struct place p, const char *key)
+{
+	struct place at = place_get(r, p, key);
+	struct model_script *s;
+
+	if (!at.at)
+		return NULL;
+	if (!json_is_str(at.at) || str_empty(json_str(at.at))) {
+		reader_refuse(r, "InvalidHook", at,
+			"expected a Lua script, or the name of one such as \"tenant.lua\"");
+		return NULL;
+	}
+	s = arena_alloc(r->a, sizeof(*s));
+	s->place = at;
+	s->text = json_str(at.at);
+	return s;
+}
+
+struct model_hooks extension_hooks_of(struct reader *r, struct place p)
+{
+	return (struct model_hooks){ script_of(r, p, "x-apim-request-hook"),
+		script_of(r, p, "x-apim-response-hook") };
 }

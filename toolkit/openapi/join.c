@@ -1,12 +1,12 @@
-/* Paths that differ only in the names of parameters, a fragment or a query match the same requests.
- * They become one path. Two operations of one method become one if the gateway treats them alike.
- */
+#include "toolkit/openapi/join.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 
 struct shape {
@@ -58,11 +58,11 @@ static void operation_join(struct reader *r, struct model_path *to, struct model
 			continue;
 		vec_add(r->a, &have->twins, op);
 		if (operations_difference(have, op))
-			refuse(r, "DuplicatePath", op->place,
+			reader_refuse(r, "DuplicatePath", op->place,
 				"matches the same requests as %.200s, but differs in its %s; make them equal, or remove one",
 				have->place.path, operations_difference(have, op));
-		else if (!is_reported(r, "OperationsJoined"))
-			warn(r, "OperationsJoined", op->place,
+		else if (!reader_has_reported(r, "OperationsJoined"))
+			reader_warn(r, "OperationsJoined", op->place,
 				"matches the same requests as %.200s; such operations count as one in logs and rate limits",
 				have->place.path);
 		return;
@@ -70,7 +70,7 @@ static void operation_join(struct reader *r, struct model_path *to, struct model
 	vec_add(r->a, &to->operations, op);
 }
 
-void paths_join(struct reader *r, struct model *m)
+void join_paths(struct reader *r, struct model *m)
 {
 	struct shape *shapes = arena_alloc(r->a, (m->paths.n + 1) * sizeof(*shapes));
 	size_t n = 0, kept = 0;

@@ -1,5 +1,3 @@
-/* x-wso2-endpoint-implementation-type: MOCKED_OAS. Operations that the examples of their responses
- * answer, without a backend. */
 #include "gateway/core/mock.h"
 
 #include <ctype.h>
@@ -8,21 +6,22 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "toolkit/compile/body.h"
+#include "toolkit/openapi/mock.h"
+#include "toolkit/openapi/reference.h"
 
 static const char name[] = "x-wso2-endpoint-implementation-type";
 
 bool mock_is_asked(struct reader *r, struct place root, struct place operation)
 {
-	struct place p = inside(r, operation, name);
+	struct place p = place_get(r, operation, name);
 
 	if (!p.at)
-		p = inside(r, root, name);
+		p = place_get(r, root, name);
 	if (!p.at || str_eq(json_str(p.at), "ENDPOINT"))
 		return false;
 	if (str_eq(json_str(p.at), "MOCKED_OAS"))
 		return true;
-	refuse(r, "InvalidDocument", p, "expected MOCKED_OAS or ENDPOINT");
+	reader_refuse(r, "InvalidDocument", p, "expected MOCKED_OAS or ENDPOINT");
 	return false;
 }
 
@@ -74,12 +73,12 @@ static void add(struct reader *r, struct model_operation *op, struct place p,
 		e->body = body_text(r, type, value);
 	for (const char *c = type; *c; c++)
 		if (*c < ' ' || *c > '~') {
-			refuse(r, "InvalidDocument", p, "expected a media type");
+			reader_refuse(r, "InvalidDocument", p, "expected a media type");
 			return;
 		}
 	if (strlen(e->body) > MOCK_MAX_BYTES || op->examples.n >= MOCK_MAX_EXAMPLES ||
 		strlen(type) > CONTRACT_MAX_TEXT || strlen(called) > CONTRACT_MAX_TEXT)
-		refuse(r, "LimitExceeded", p,
+		reader_refuse(r, "LimitExceeded", p,
 			"the examples exceed the limit of %d bytes or %d examples; remove some",
 			MOCK_MAX_BYTES, MOCK_MAX_EXAMPLES);
 	else
@@ -98,7 +97,7 @@ static void read_media(
 	struct reader *r, struct model_operation *op, struct place p, const struct response *of)
 {
 	const char *type = json_key(p.at);
-	struct place examples = inside(r, p, "examples");
+	struct place examples = place_get(r, p, "examples");
 	const struct json *one = json_get(p.at, "example");
 
 	if (!one && !examples.at)
@@ -109,7 +108,7 @@ static void read_media(
 		const struct json *e = reference_followed(r->a, r->root, v);
 
 		if (json_get(e, "value"))
-			add(r, op, member(r, examples, v), of, type, json_key(v),
+			add(r, op, place_member(r, examples, v), of, type, json_key(v),
 				json_get(e, "value"));
 	}
 }
@@ -140,7 +139,7 @@ static int headers_compare(const void *x, const void *y)
 
 static void read_headers(struct reader *r, struct place p, struct response *ret)
 {
-	struct place list = inside(r, p, "headers");
+	struct place list = place_get(r, p, "headers");
 
 	ret->headers = arena_alloc(r->a, MOCK_MAX_HEADERS * sizeof(*ret->headers));
 	json_foreach (v, list.at) {
@@ -152,7 +151,7 @@ static void read_headers(struct reader *r, struct place p, struct response *ret)
 		if (!why && ret->n_headers == MOCK_MAX_HEADERS)
 			why = "the limit is 32 headers per response";
 		if (why)
-			warn(r, "NotSupported", member(r, list, v),
+			reader_warn(r, "NotSupported", place_member(r, list, v),
 				"this header is left out of mock responses: %s", why);
 		else
 			ret->headers[ret->n_headers++] =
@@ -164,13 +163,13 @@ static void read_headers(struct reader *r, struct place p, struct response *ret)
 static void read_swagger2(
 	struct reader *r, struct model_operation *op, struct place p, const struct response *of)
 {
-	struct place examples = inside(r, p, "examples");
+	struct place examples = place_get(r, p, "examples");
 	const struct json *one = schema_example(r, json_get(p.at, "schema"));
 	const struct json *types = json_get(op->place.at, "produces");
 	const char *type;
 
 	json_foreach (v, examples.at)
-		add(r, op, member(r, examples, v), of, json_key(v), "", v);
+		add(r, op, place_member(r, examples, v), of, json_key(v), "", v);
 	if (examples.at || !one) {
 		if (!examples.at && !json_get(p.at, "schema"))
 			add(r, op, p, of, "", "", NULL);
@@ -193,11 +192,11 @@ static void read_response(
 		return;
 	}
 	read_headers(r, p, &of);
-	content = inside(r, p, "content");
+	content = place_get(r, p, "content");
 	if (json_is_object(p.at) && json_len(content.at) == 0)
 		add(r, op, p, &of, "", "", NULL);
 	json_foreach (v, content.at)
-		read_media(r, op, member(r, content, v), &of);
+		read_media(r, op, place_member(r, content, v), &of);
 }
 
 /* 200, 201, …, 2XX, then the others: what an operation usually answers stands first. */
@@ -218,21 +217,21 @@ static int by_rank(const void *x, const void *y)
 	return order ? order : strcmp(a->name, b->name);
 }
 
-void read_examples(struct reader *r, struct model_operation *op)
+void mock_read_examples(struct reader *r, struct model_operation *op)
 {
-	struct place list = inside(r, op->place, "responses");
+	struct place list = place_get(r, op->place, "responses");
 
 	json_foreach (v, list.at) {
 		uint16_t status;
 
-		if (answer_status(json_key(v), &status) && status != 0 && status / 100 != 1 &&
+		if (model_status_parse(json_key(v), &status) && status != 0 && status / 100 != 1 &&
 			status != 1)
-			read_response(r, op, member(r, list, v), status);
+			read_response(r, op, place_member(r, list, v), status);
 	}
 	if (op->examples.n > 1)
 		qsort(op->examples.at, op->examples.n, sizeof(void *), by_rank);
 	if (op->examples.n == 0)
-		refuse(r, "NoExample", op->place,
+		reader_refuse(r, "NoExample", op->place,
 			"is mocked, but no response has an example; add one, or set %s: ENDPOINT",
 			name);
 }

@@ -1,8 +1,7 @@
-/* One OpenAPI document as the compiler sees it: versions, spellings and inheritance are resolved,
- * names are not.
+/* One OpenAPI document as the compiler sees it. Versions, spellings and inheritance are resolved.
+ * Names of Securities, TargetEndpoints, tiers and scripts are not.
  *
- * Between reading (openapi.c, endpoint.c, security.c, extension.c) and what uses it (scan.c,
- * compile.c, canonical.c).
+ * openapi_read (openapi.h) builds a model. The compiler, the scan and the diff use it.
  */
 #ifndef TOOLKIT_OPENAPI_MODEL_H
 #define TOOLKIT_OPENAPI_MODEL_H
@@ -12,52 +11,9 @@
 
 #include "gateway/core/contract.h"
 #include "lib/base/vec.h"
-#include "toolkit/toolkit.h"
+#include "toolkit/openapi/reader.h"
 
-struct json;
 struct operation_bodies;
-struct yaml_lines;
-
-/* Where the reader stands: what messages need. */
-struct reader {
-	struct arena *a;
-	struct toolkit_diagnostics *diagnostics;
-	const char *document;
-	const struct json *root;
-	const struct yaml_lines *lines;
-	bool swagger2;
-};
-
-/* A place in the document: "paths./products.get" and the value there. */
-struct place {
-	const char *path;
-	const char
-		*key; /* not NULL: the last step, joined to the path only when somebody reads it */
-	const struct json *at;	   /* NULL: absent */
-	const struct json *around; /* gives the line when the value is absent */
-};
-
-/* Adds a diagnostic; the same code at the same path is kept once. Errors return false. */
-bool refuse(struct reader *r, const char *code, struct place p, const char *fmt, ...)
-	PRINTF_LIKE(4, 5);
-void warn(struct reader *r, const char *code, struct place p, const char *fmt, ...)
-	PRINTF_LIKE(4, 5);
-
-/* For warnings that would otherwise be repeated at each operation of a document. */
-bool is_reported(const struct reader *r, const char *code);
-bool is_reported_at(
-	const struct reader *r, const char *code, const char *key); /* at any such member */
-
-/* The member of a place, with its path; for one that json_foreach found; for an element of a list.
- */
-struct place settled(
-	struct reader *r, struct place p); /* joined, for places that many are inside of */
-struct place inside(struct reader *r, struct place p, const char *key);
-struct place member(struct reader *r, struct place p, const struct json *v);
-struct place element(struct reader *r, struct place p, size_t i, const struct json *v);
-
-/* A text; a number or boolean counts as it was written (`version: 1.10`). NULL if it is neither. */
-const char *text_of(struct reader *r, const struct json *v);
 
 /* One place of a backend as the document names it. */
 struct model_target {
@@ -109,8 +65,8 @@ struct model_tier {
 /* A script as a document has it. */
 struct model_script {
 	struct place place;
-	const char *text;			/* hook.c: its name until it is looked up */
-	const struct contract_script *contract; /* hook.c: what became of it */
+	const char *text;			/* scripts.c: its name until it is looked up */
+	const struct contract_script *contract; /* scripts.c: what became of it */
 };
 
 struct model_hooks {
@@ -162,114 +118,16 @@ struct model {
 	struct vec endpoints; /* struct model_endpoint * */
 };
 
-/* Reads one document. NULL if it is no OpenAPI document at all; otherwise whatever could be read,
- * with the errors told. */
-struct model *model_read(
-	struct arena *a, const struct toolkit_document *d, struct toolkit_diagnostics *diagnostics);
+/* The method for a key of a path item; METHOD_OTHER if the key names no operation. */
+enum method model_method_of(const char *key);
 
-/* compile.c: what is wrong with the documents together, and operations without an endpoint. whole:
- * for what belongs to no document. */
-void models_check(struct reader *whole, const struct vec *models);
+/* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
+bool model_status_parse(const char *key, uint16_t *ret);
 
-/* ---- parts of reading, one file each ---- */
-
-/* paths.c */
-void read_paths(struct reader *r, struct model *m, struct place root);
-enum method method_of(const char *key); /* of a path item; METHOD_OTHER: no operation */
-char *path_decode(struct arena *a, const char *text); /* "%20" → " ". NULL: broken */
-
-/* misplaced.c: warns if the member is a setting; of the settings inside the members of the root, a
- * path item or an operation. */
-bool misplaced_warn(struct reader *r, struct place p);
-void misplaced_check_below(struct reader *r, struct place p);
-
-/* join.c: makes one path of those that match the same requests. */
-void paths_join(struct reader *r, struct model *m);
-
-/* reference.c: an object with its `$ref` followed, one behind the other; NULL: not an object of
- * this document. */
-const struct json *reference_followed(
-	struct arena *a, const struct json *root, const struct json *v);
-/* One step of that: the value that a `$ref` names, or NULL. */
-const struct json *reference_target(struct arena *a, const struct json *root, const char *ref);
-
-/* endpoint.c; owner is what environment variables call the endpoint when it has no name itself:
- * "Store_v1", "Store_v1_listProducts". */
-enum key_type {
-	KEY_PRODUCTION,
-	KEY_SANDBOX
-};
-struct model_endpoint *endpoint_of_extension(
-	struct reader *r, struct model *m, struct place p, enum key_type type, const char *owner);
-struct model_endpoint *endpoint_of_servers(
-	struct reader *r, struct model *m, struct place p, const char *owner);
-void servers_check_passwords(struct reader *r, struct place p); /* also of unused servers */
-char *owner_name(struct arena *a, const struct model *m, const char *operation); /* NULL: the API */
-
-/* resilience.c: securityConfig and advanceEndpointConfig of an endpoint */
-void read_login(struct reader *r, struct place p, struct contract_endpoint *ret);
-void read_resilience(struct reader *r, struct place p, struct contract_endpoint *ret);
-void read_named_endpoints(
-	struct reader *r, struct model *m, struct place root); /* x-wso2-endpoints, used or not */
-
-/* The URL of servers[0] with its variables filled in, or what Swagger 2 says at its root; NULL:
- * none. Only the first is told about when it is wrong. */
-const char *server_url(struct reader *r, struct place p);
-
-/* security.c */
-struct model_security *security_of(
-	struct reader *r, struct place p); /* NULL: the place has no `security` */
-bool is_secured(struct reader *r, struct place root, struct place operation);
-const struct vec *scopes_of(
-	struct reader *r, struct place operation, const struct model_security *s);
-struct place schemes_place(struct reader *r);
-struct place scheme_declared(struct reader *r, const char *name); /* with its $ref followed */
-bool key_header_is_invalid(const struct model_name *n);
-void check_application_security(struct reader *r, struct place p);
-
-/* security_warning.c */
-void security_warn(struct reader *r, const struct model_operation *op);
-void security_warn_document(struct reader *r, const struct model *m);
 /* struct model_security *, each once: those of the secured operations, or of the open ones. */
-struct vec security_lists(struct arena *a, const struct model *m, bool secured);
+struct vec model_security_lists(struct arena *a, const struct model *m, bool secured);
 
-/* trust.c: PEM texts, sorted, each once; what cannot be read is told. */
-const char **trust_read(struct reader *whole, const struct toolkit_inputs *in, size_t *ret_n);
-
-/* cors.c: x-wso2-cors; NULL: absent, off, or wrong and told. */
-struct contract_cors *cors_of(struct reader *r, struct place p);
-
-/* mock.c: whether examples answer; those of an operation */
-bool mock_is_asked(struct reader *r, struct place root, struct place operation);
-void read_examples(struct reader *r, struct model_operation *op);
-
-/* transport.c: x-wso2-transports, x-wso2-mutual-ssl */
-struct contract_transport transport_of(struct reader *r, struct place root);
-
-/* x-wso2-application-security.optional, of the operation before that of the root: a client
- * certificate is enough. */
-bool security_is_optional(struct reader *r, struct place root, struct place operation);
-
-/* hook.c: what stands at the root or an operation; all of them, looked up and tried; what became of
- * them. */
-struct model_hooks hooks_of(struct reader *r, struct place p);
-struct contract_scripts scripts_compile(
-	struct reader *whole, const struct vec *models, const struct toolkit_inputs *in);
-void scripts_check(struct reader *whole, const struct vec *models, const struct toolkit_inputs *in);
-struct contract_hooks scripts_placed(const struct model_hooks *h);
-
-/* extension.c: everything x-wso2-* that is not read elsewhere. */
-enum level {
-	LEVEL_ROOT,
-	LEVEL_PATH,
-	LEVEL_OPERATION
-};
-void extensions_read(struct model *m, struct model_operation *op, struct place p,
-	enum level level); /* op: at LEVEL_OPERATION */
-bool extension_is_ours(const char *name);
-const char *extension_levels(const char *name); /* for messages: "root or the operation" */
-bool extensions_are_equal(const struct json *x, const struct json *y);
-struct model_tier tier_of(
-	struct reader *r, const struct model *m, struct place p); /* m NULL: of the root */
+/* The operation has a `security` of its own, and does not inherit the root's. */
+bool model_security_is_own(const struct model_operation *op);
 
 #endif

@@ -1,4 +1,4 @@
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/openapi.h"
 
 #include <ctype.h>
 
@@ -8,7 +8,16 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
+#include "toolkit/lint/misplaced.h"
+#include "toolkit/lint/security_warning.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/endpoint.h"
+#include "toolkit/openapi/extension.h"
+#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/paths.h"
+#include "toolkit/openapi/reference.h"
+#include "toolkit/openapi/security.h"
+#include "toolkit/openapi/transport.h"
 
 /* ---- the text ---- */
 
@@ -23,7 +32,7 @@ static void tell_syntax(struct reader *r, const char *message)
 		line = strtoul(message + strlen("line "), &end, 10);
 		message = str_starts(end, ", ") ? end + 2 : end;
 	}
-	refuse(r, "NotYaml", (struct place){ .path = "" }, "%s", message);
+	reader_refuse(r, "NotYaml", (struct place){ .path = "" }, "%s", message);
 	if (r->diagnostics->list.n > before) {
 		struct toolkit_diagnostic *told = r->diagnostics->list.at[before];
 
@@ -52,7 +61,7 @@ static const struct json *parse(struct reader *r, const struct toolkit_document 
 	if (toolkit_parse(r->a, &d, &err))
 		r->lines = d.lines;
 	else if (d.n > TOOLKIT_MAX_DOCUMENT_BYTES)
-		refuse(r, "LimitExceeded", (struct place){ .path = "" }, "%s", err.msg);
+		reader_refuse(r, "LimitExceeded", (struct place){ .path = "" }, "%s", err.msg);
 	else
 		tell_syntax(r, err.msg);
 	return d.root;
@@ -62,15 +71,15 @@ static const struct json *parse(struct reader *r, const struct toolkit_document 
 
 static bool read_kind(struct reader *r, struct place root)
 {
-	struct place openapi = inside(r, root, "openapi");
-	struct place swagger = inside(r, root, "swagger");
-	const char *version = text_of(r, openapi.at ? openapi.at : swagger.at);
+	struct place openapi = place_get(r, root, "openapi");
+	struct place swagger = place_get(r, root, "swagger");
+	const char *version = reader_text(r, openapi.at ? openapi.at : swagger.at);
 
 	if (openapi.at && swagger.at)
-		return refuse(r, "UnsupportedVersion", openapi,
+		return reader_refuse(r, "UnsupportedVersion", openapi,
 			"the document has both \"openapi\" and \"swagger\"; remove one of them");
 	if (!openapi.at && !swagger.at)
-		return refuse(r, "UnsupportedVersion", root,
+		return reader_refuse(r, "UnsupportedVersion", root,
 			"the document has neither \"openapi: 3.x\" nor \"swagger: '2.0'\"; is it an OpenAPI "
 			"document?");
 	r->swagger2 = swagger.at != NULL;
@@ -79,19 +88,19 @@ static bool read_kind(struct reader *r, struct place root)
 	if (r->swagger2 ? str_eq(version, "2.0") || str_eq(version, "2")
 			: str_starts(version, "3.0") || str_starts(version, "3.1"))
 		return true;
-	return refuse(r, "UnsupportedVersion", r->swagger2 ? swagger : openapi,
+	return reader_refuse(r, "UnsupportedVersion", r->swagger2 ? swagger : openapi,
 		"version \"%.40s\" is not supported, expected OpenAPI 3.0 or 3.1 or Swagger 2.0",
 		version);
 }
 
 static const char *read_info(struct reader *r, struct place info, const char *key)
 {
-	struct place p = inside(r, info, key);
-	const char *text = text_of(r, p.at);
+	struct place p = place_get(r, info, key);
+	const char *text = reader_text(r, p.at);
 
 	if (!str_empty(text) && strlen(text) <= CONTRACT_MAX_TEXT)
 		return text;
-	refuse(r, "InvalidDocument", p, "%s, expected a string",
+	reader_refuse(r, "InvalidDocument", p, "%s, expected a string",
 		!text	? json_type_name(p.at)
 		: *text ? "too long"
 			: "empty");
@@ -136,26 +145,26 @@ static const char *find_base_path(
 {
 	const char *url;
 
-	*ret = inside(r, root, "x-wso2-basePath");
+	*ret = place_get(r, root, "x-wso2-basePath");
 	if (ret->at) {
-		const char *text = text_of(r, ret->at);
+		const char *text = reader_text(r, ret->at);
 
 		if (str_empty(text)) {
-			refuse(r, "InvalidBasePath", *ret,
+			reader_refuse(r, "InvalidBasePath", *ret,
 				"is not a string, expected a path such as \"/store\"");
 			return NULL;
 		}
 		text = with_version(r->a, text, m->version);
 		return *text == '/' ? text : arena_printf(r->a, "/%s", text);
 	}
-	*ret = inside(r, root, r->swagger2 ? "basePath" : "servers");
-	url = r->swagger2 ? text_of(r, ret->at) : server_url(r, root);
+	*ret = place_get(r, root, r->swagger2 ? "basePath" : "servers");
+	url = r->swagger2 ? reader_text(r, ret->at) : endpoint_server_url(r, root);
 	if (url)
 		return path_of_url(r->a, url);
 	if (!r->swagger2 && json_len(ret->at) > 0)
 		return NULL; /* told by server_url */
 	*ret = root;
-	warn(r, "BasePathMissing", root,
+	reader_warn(r, "BasePathMissing", root,
 		"no x-wso2-basePath and no %s: the API is served below \"/\"",
 		r->swagger2 ? "basePath" : "servers");
 	return "/";
@@ -164,7 +173,7 @@ static const char *find_base_path(
 static const char *read_base_path(struct reader *r, struct model *m, struct place root)
 {
 	const char *text = find_base_path(r, m, root, &m->base_path_place);
-	char *path = text ? path_decode(r->a, text) : NULL;
+	char *path = text ? paths_decode(r->a, text) : NULL;
 	struct err err = { .msg = "invalid percent-encoding" };
 	size_t n;
 
@@ -176,8 +185,8 @@ static const char *read_base_path(struct reader *r, struct model *m, struct plac
 			return path;
 	}
 	if (text)
-		refuse(r, "InvalidBasePath", m->base_path_place, "base path \"%.100s\": %s", text,
-			err.msg);
+		reader_refuse(r, "InvalidBasePath", m->base_path_place, "base path \"%.100s\": %s",
+			text, err.msg);
 	return NULL;
 }
 
@@ -189,10 +198,10 @@ static void references_check(struct reader *r, const struct json *v)
 	if (ref &&
 		(str_starts(ref, "#/components/schemas/") || str_starts(ref, "#/definitions/")) &&
 		!reference_followed(r->a, r->root, v))
-		warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
+		reader_warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
 			"there is no such schema; add it or correct the $ref");
-	if (ref && *ref != '#' && !is_reported(r, "UnresolvedReference"))
-		warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
+	if (ref && *ref != '#' && !reader_has_reported(r, "UnresolvedReference"))
+		reader_warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
 			"other files are not read; bundle the document into one file");
 	json_foreach (child, v)
 		references_check(r, child);
@@ -211,7 +220,7 @@ static void root_check_fields(struct reader *r, struct place root)
 	json_foreach (v, root.at)
 		if (r->swagger2 ? str_eq(json_key(v), "servers")
 				: word_is_among(json_key(v), of_swagger2, ARRAY_LEN(of_swagger2)))
-			warn(r, "UnknownField", member(r, root, v),
+			reader_warn(r, "UnknownField", place_member(r, root, v),
 				"is a field of %s, ignored; use %s",
 				r->swagger2 ? "OpenAPI 3" : "Swagger 2",
 				r->swagger2 ? "host and basePath"
@@ -221,7 +230,7 @@ static void root_check_fields(struct reader *r, struct place root)
 	misplaced_check_below(r, root);
 }
 
-struct model *model_read(
+struct model *openapi_read(
 	struct arena *a, const struct toolkit_document *d, struct toolkit_diagnostics *diagnostics)
 {
 	struct model *m = arena_alloc(a, sizeof(*m));
@@ -233,24 +242,24 @@ struct model *model_read(
 	if (!root.at)
 		return NULL;
 	if (!json_is_object(root.at)) {
-		refuse(r, "InvalidDocument", root, "%s, expected an OpenAPI document (an object)",
-			json_type_name(root.at));
+		reader_refuse(r, "InvalidDocument", root,
+			"%s, expected an OpenAPI document (an object)", json_type_name(root.at));
 		return NULL;
 	}
 	if (!read_kind(r, root))
 		return NULL;
-	m->title = read_info(r, inside(r, root, "info"), "title");
-	m->version = read_info(r, inside(r, root, "info"), "version");
+	m->title = read_info(r, place_get(r, root, "info"), "title");
+	m->version = read_info(r, place_get(r, root, "info"), "version");
 	m->mode = json_get_str(root.at, "x-wso2-mode");
 	m->base_path = read_base_path(r, m, root);
-	m->tier = tier_of(r, NULL, root);
-	m->hooks = hooks_of(r, root);
+	m->tier = extension_tier_of(r, NULL, root);
+	m->hooks = extension_hooks_of(r, root);
 	m->contract.transport = transport_of(r, root);
-	extensions_read(m, NULL, root, LEVEL_ROOT);
-	check_application_security(r, root);
-	read_named_endpoints(r, m, root);
-	read_paths(r, m, root);
-	security_warn_document(r, m);
+	extensions_read(m, NULL, root, EXTENSION_AT_ROOT);
+	security_check_types(r, root);
+	endpoint_read_named(r, m, root);
+	paths_read(r, m, root);
+	security_warning_check_document(r, m);
 	references_check(r, root.at);
 	root_check_fields(r, root);
 	return m;

@@ -1,11 +1,22 @@
+#include "toolkit/openapi/paths.h"
+
 #include <ctype.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/lint/misplaced.h"
+#include "toolkit/lint/security_warning.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/endpoint.h"
+#include "toolkit/openapi/extension.h"
+#include "toolkit/openapi/join.h"
+#include "toolkit/openapi/mock.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reference.h"
+#include "toolkit/openapi/security.h"
+#include "toolkit/openapi/transport.h"
 
 enum {
 	MAX_REF_ITEMS = 1000, /* paths that are references: each is read in full */
@@ -21,7 +32,7 @@ struct root {
 	size_t references;
 };
 
-char *path_decode(struct arena *a, const char *text)
+char *paths_decode(struct arena *a, const char *text)
 {
 	char *out = arena_alloc(a, strlen(text) + 1);
 	size_t n = 0;
@@ -51,7 +62,7 @@ char *path_decode(struct arena *a, const char *text)
 static void choose_endpoints(struct reader *r, struct model *m, struct place item,
 	const struct root *root, struct model_operation *op)
 {
-	const char *owner = owner_name(r->a, m, op->id);
+	const char *owner = endpoint_owner_name(r->a, m, op->id);
 
 	op->production = endpoint_of_extension(r, m, op->place, KEY_PRODUCTION, owner);
 	if (!op->production && json_get(op->place.at, "servers"))
@@ -92,7 +103,7 @@ static void matrix_mark(struct reader *r, const struct json *parameter, struct m
 /* Parameters are the backend's business; a reference that leads nowhere is a slip all the same. */
 static void check_parameters(struct reader *r, struct place p, struct model_path *path)
 {
-	struct place list = inside(r, p, "parameters");
+	struct place list = place_get(r, p, "parameters");
 	size_t i = 0;
 
 	json_foreach (v, list.at) {
@@ -100,7 +111,7 @@ static void check_parameters(struct reader *r, struct place p, struct model_path
 
 		matrix_mark(r, reference_followed(r->a, r->root, v), path);
 		if (ref && str_starts(ref, "#") && !reference_followed(r->a, r->root, v))
-			warn(r, "UnresolvedReference", element(r, list, i, v),
+			reader_warn(r, "UnresolvedReference", place_element(r, list, i, v),
 				"\"%.100s\" does not exist in this document; correct the $ref",
 				ref);
 		i++;
@@ -124,66 +135,45 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	struct model_operation *op = arena_alloc(r->a, sizeof(*op));
 
 	if (!json_is_object(p.at)) {
-		refuse(r, "InvalidDocument", p, "%s, expected an operation (an object)",
+		reader_refuse(r, "InvalidDocument", p, "%s, expected an operation (an object)",
 			json_type_name(p.at));
 		return;
 	}
 	if (json_get(p.at, "$ref")) {
-		refuse(r, "InvalidDocument", inside(r, p, "$ref"),
+		reader_refuse(r, "InvalidDocument", place_get(r, p, "$ref"),
 			"an operation cannot be a $ref; put the $ref on the path item instead");
 		return;
 	}
 	if (++root->operations > CONTRACT_MAX_OPERATIONS) {
-		refuse(r, "LimitExceeded", root->place, "more than %d operations; split the API",
-			CONTRACT_MAX_OPERATIONS);
+		reader_refuse(r, "LimitExceeded", root->place,
+			"more than %d operations; split the API", CONTRACT_MAX_OPERATIONS);
 		return;
 	}
-	op->place = p = settled(r, p);
+	op->place = p = place_settle(r, p);
 	op->method = method;
 	op->id = id_of(r, p, method_name(method), path->template);
-	op->secured = is_secured(r, root->place, p);
-	op->optional = op->secured && security_is_optional(r, root->place, p);
+	op->secured = security_is_required(r, root->place, p);
+	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
 	op->security = security_of(r, p);
 	if (!op->security)
 		op->security = root->security;
-	op->scopes = scopes_of(r, p, op->security);
+	op->scopes = security_scopes_of(r, p, op->security);
 	check_parameters(r, p, path);
-	servers_check_passwords(r, p);
-	op->tier = tier_of(r, m, p);
-	op->hooks = hooks_of(r, p);
+	endpoint_check_servers(r, p);
+	op->tier = extension_tier_of(r, m, p);
+	op->hooks = extension_hooks_of(r, p);
 	op->item = item;
 	op->is_mocked = mock_is_asked(r, root->place, p);
 	if (op->is_mocked)
-		read_examples(r, op);
+		mock_read_examples(r, op);
 	else
 		choose_endpoints(r, m, item, root, op);
-	check_application_security(r, p);
+	security_check_types(r, p);
 	op->contract = m->inherited;
-	extensions_read(m, op, p, LEVEL_OPERATION);
-	security_warn(r, op);
+	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
+	security_warning_check(r, op);
 	operation_check_fields(r, p);
 	vec_add(r->a, &path->operations, op);
-}
-
-static const struct {
-	const char *key;
-	enum method method;
-} methods[] = {
-	{ "get", METHOD_GET },
-	{ "head", METHOD_HEAD },
-	{ "post", METHOD_POST },
-	{ "put", METHOD_PUT },
-	{ "delete", METHOD_DELETE },
-	{ "patch", METHOD_PATCH },
-	{ "options", METHOD_OPTIONS },
-};
-
-enum method method_of(const char *key)
-{
-	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
-		if (str_eq(methods[i].key, key))
-			return methods[i].method;
-	return METHOD_OTHER;
 }
 
 static void check_other(struct reader *r, struct place p)
@@ -196,10 +186,11 @@ static void check_other(struct reader *r, struct place p)
 		misplaced_warn(r, p))
 		return;
 	if (str_eq(key, "trace"))
-		warn(r, "NotSupported", p,
+		reader_warn(r, "NotSupported", p,
 			"the gateway does not route TRACE; remove this operation");
 	else
-		warn(r, "UnknownField", p, "is not an HTTP method, ignored; check its spelling");
+		reader_warn(
+			r, "UnknownField", p, "is not an HTTP method, ignored; check its spelling");
 }
 
 /* ---- path items ---- */
@@ -210,31 +201,31 @@ static void check_beside(struct reader *r, struct place p)
 	json_foreach (v, p.at) {
 		const char *key = json_key(v);
 
-		if (method_of(key) != METHOD_OTHER || str_starts(key, "x-") ||
+		if (model_method_of(key) != METHOD_OTHER || str_starts(key, "x-") ||
 			str_eq(key, "servers"))
-			refuse(r, "InvalidDocument", member(r, p, v),
+			reader_refuse(r, "InvalidDocument", place_member(r, p, v),
 				"is not allowed next to \"$ref\"; move it into the referenced path item");
 		else
-			check_other(r, member(r, p, v));
+			check_other(r, place_member(r, p, v));
 	}
 }
 
 static bool follow(struct reader *r, struct root *root, struct place *p)
 {
 	const char *ref = json_get_str(p->at, "$ref");
-	struct place place = inside(r, *p, "$ref");
+	struct place place = place_get(r, *p, "$ref");
 
 	if (!ref)
 		return true;
 	if (++root->references > MAX_REF_ITEMS)
-		return refuse(r, "LimitExceeded", root->place,
+		return reader_refuse(r, "LimitExceeded", root->place,
 			"more than %d paths are a $ref; write some of them inline", MAX_REF_ITEMS);
 	check_beside(r, *p);
 	p->around = p->at;
 	p->at = reference_followed(r->a, r->root, p->at);
 	if (p->at)
 		return true;
-	return refuse(r, "InvalidDocument", place,
+	return reader_refuse(r, "InvalidDocument", place,
 		"\"%.100s\" does not refer to a path item of this document; %s", ref,
 		str_starts(ref, "#") ? "correct the $ref" : "bundle the document into one file");
 }
@@ -242,21 +233,21 @@ static bool follow(struct reader *r, struct root *root, struct place *p)
 static bool read_template(struct reader *r, struct place p, const char *key, const char **ret)
 {
 	/* Publishers add a fragment or a query to describe one operation several times. */
-	char *template = path_decode(r->a, arena_dupn(r->a, key, strcspn(key, "#?")));
+	char *template = paths_decode(r->a, arena_dupn(r->a, key, strcspn(key, "#?")));
 	struct err err = { .msg = "invalid percent-encoding, or an encoded slash" };
 	size_t n = template ? strlen(template) : 0;
 
-	if (strchr(key, '?') && !is_reported(r, "QueryInPath"))
-		warn(r, "QueryInPath", p,
+	if (strchr(key, '?') && !reader_has_reported(r, "QueryInPath"))
+		reader_warn(r, "QueryInPath", p,
 			"the query string is ignored in routing; declare it as query parameters");
 	if (strstr(key, "/:"))
-		warn(r, "NotSupported", p,
+		reader_warn(r, "NotSupported", p,
 			"\":name\" is matched literally; write a parameter as {name}");
 	/* A slash at the end is ignored when matching, and two stars mean the same as one. */
 	if (n > 1 && (template[n - 1] == '/' || str_ends(template, "/**")))
 		template[n - 1] = '\0';
 	if (!template || !contract_template_ok(template, &err))
-		return refuse(r, "InvalidTemplate", p, "%s", err.msg);
+		return reader_refuse(r, "InvalidTemplate", p, "%s", err.msg);
 	*ret = template;
 	return true;
 }
@@ -268,9 +259,9 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 
 	if (!read_template(r, p, json_key(p.at), &path->template))
 		return;
-	path->place = p = settled(r, p);
+	path->place = p = place_settle(r, p);
 	if (!json_is_object(p.at)) {
-		refuse(r, "InvalidDocument", p, "%s, expected a path item (an object)",
+		reader_refuse(r, "InvalidDocument", p, "%s, expected a path item (an object)",
 			json_type_name(p.at));
 		return;
 	}
@@ -278,16 +269,16 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 	if (!follow(r, root, &item))
 		return;
 	json_foreach (v, item.at) {
-		enum method method = method_of(json_key(v));
+		enum method method = model_method_of(json_key(v));
 
 		if (method == METHOD_OTHER)
-			check_other(r, member(r, item, v));
+			check_other(r, place_member(r, item, v));
 		else
-			read_operation(r, m, root, item, member(r, item, v), path, method);
+			read_operation(r, m, root, item, place_member(r, item, v), path, method);
 	}
-	extensions_read(m, NULL, item, LEVEL_PATH);
+	extensions_read(m, NULL, item, EXTENSION_AT_PATH);
 	check_parameters(r, item, path);
-	servers_check_passwords(r, item);
+	endpoint_check_servers(r, item);
 	misplaced_check_below(r, item);
 	if (path->operations.n == 0)
 		return;
@@ -340,7 +331,7 @@ static void make_ids_unique(struct reader *r, const struct model *m)
 
 		if (!str_eq(all[i - 1].op->id, op->id))
 			continue;
-		warn(r, "DuplicateOperationId", inside(r, op->place, "operationId"),
+		reader_warn(r, "DuplicateOperationId", place_get(r, op->place, "operationId"),
 			"\"%.100s\" is also the operationId of another operation and is ignored here; make it unique",
 			op->id);
 		op->id =
@@ -349,7 +340,8 @@ static void make_ids_unique(struct reader *r, const struct model *m)
 	all = sorted_by_id(r, m, &n);
 	for (size_t i = 1; i < n; i++)
 		if (str_eq(all[i - 1].op->id, all[i].op->id))
-			refuse(r, "InvalidDocument", inside(r, all[i].op->place, "operationId"),
+			reader_refuse(r, "InvalidDocument",
+				place_get(r, all[i].op->place, "operationId"),
 				"\"%.100s\" is used twice; make it unique", all[i].op->id);
 }
 
@@ -364,22 +356,23 @@ static int by_template(const void *x, const void *y)
 static bool has_paths(struct reader *r, struct place paths)
 {
 	if (!json_is_object(paths.at))
-		return refuse(r, "NoPaths", paths, "%s, expected an object with at least one path",
+		return reader_refuse(r, "NoPaths", paths,
+			"%s, expected an object with at least one path",
 			paths.at ? json_type_name(paths.at) : "missing");
 	json_foreach (v, paths.at)
 		if (!str_starts(json_key(v), "x-"))
 			return true;
-	return refuse(r, "NoPaths", paths, "empty, expected at least one path");
+	return reader_refuse(r, "NoPaths", paths, "empty, expected at least one path");
 }
 
-void read_paths(struct reader *r, struct model *m, struct place root)
+void paths_read(struct reader *r, struct model *m, struct place root)
 {
-	struct place paths = inside(r, root, "paths");
+	struct place paths = place_get(r, root, "paths");
 	struct root inherited = { .place = root };
-	const char *owner = owner_name(r->a, m, NULL);
+	const char *owner = endpoint_owner_name(r->a, m, NULL);
 	size_t errors = r->diagnostics->errors;
 
-	servers_check_passwords(r, root);
+	endpoint_check_servers(r, root);
 	inherited.security = security_of(r, root);
 	inherited.production = endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
 	if (!inherited.production && !json_get(root.at, "x-wso2-production-endpoints"))
@@ -389,14 +382,15 @@ void read_paths(struct reader *r, struct model *m, struct place root)
 		return;
 	json_foreach (v, paths.at)
 		if (!str_starts(json_key(v), "x-"))
-			read_item(r, m, &inherited, member(r, paths, v));
+			read_item(r, m, &inherited, place_member(r, paths, v));
 		else
-			(void)misplaced_warn(r, member(r, paths, v));
+			(void)misplaced_warn(r, place_member(r, paths, v));
 	if (m->paths.n == 0 && r->diagnostics->errors == errors)
-		refuse(r, "NoPaths", paths, "no path has an operation; add one, such as get");
+		reader_refuse(
+			r, "NoPaths", paths, "no path has an operation; add one, such as get");
 	if (m->paths.n > 1)
 		qsort(m->paths.at, m->paths.n, sizeof(void *), by_template);
-	paths_join(r, m);
+	join_paths(r, m);
 	if (r->diagnostics->errors == errors)
 		make_ids_unique(r, m);
 }

@@ -1,10 +1,11 @@
+#include "toolkit/openapi/reader.h"
+
 #include <stdarg.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
-#include "toolkit/openapi/model.h"
 
 /* Keys and values of documents may have line ends, which would begin a message of their own. */
 static const char *one_line(struct arena *a, const char *text)
@@ -39,13 +40,13 @@ static void add(struct reader *r, enum toolkit_severity severity, const char *co
 	struct toolkit_diagnostic *d;
 	char message[1024];
 
-	p = settled(r, p);
+	p = place_settle(r, p);
 	p.path = one_line(r->a, p.path);
 	if (is_known(list, r->document, code, p.path))
 		return;
 	*(severity == TOOLKIT_ERROR ? &list->errors : &list->warnings) += 1;
 	if ((severity == TOOLKIT_ERROR ? list->errors : list->warnings) > TOOLKIT_MAX_DIAGNOSTICS &&
-		is_reported(r, code))
+		reader_has_reported(r, code))
 		return;
 	(void)vsnprintf(message, sizeof(message), fmt, ap);
 	d = arena_alloc(r->a, sizeof(*d));
@@ -58,7 +59,7 @@ static void add(struct reader *r, enum toolkit_severity severity, const char *co
 	vec_add(r->a, &list->list, d);
 }
 
-bool refuse(struct reader *r, const char *code, struct place p, const char *fmt, ...)
+bool reader_refuse(struct reader *r, const char *code, struct place p, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -68,7 +69,7 @@ bool refuse(struct reader *r, const char *code, struct place p, const char *fmt,
 	return false;
 }
 
-void warn(struct reader *r, const char *code, struct place p, const char *fmt, ...)
+void reader_warn(struct reader *r, const char *code, struct place p, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -77,7 +78,7 @@ void warn(struct reader *r, const char *code, struct place p, const char *fmt, .
 	va_end(ap);
 }
 
-bool is_reported(const struct reader *r, const char *code)
+bool reader_has_reported(const struct reader *r, const char *code)
 {
 	vec_foreach (const struct toolkit_diagnostic *, d, &r->diagnostics->list)
 		if (str_eq(d->code, code) && str_eq(d->document, r->document))
@@ -85,7 +86,7 @@ bool is_reported(const struct reader *r, const char *code)
 	return false;
 }
 
-bool is_reported_at(const struct reader *r, const char *code, const char *key)
+bool reader_has_reported_at(const struct reader *r, const char *code, const char *key)
 {
 	vec_foreach (const struct toolkit_diagnostic *, d, &r->diagnostics->list) {
 		const char *dot = strrchr(d->path, '.');
@@ -97,7 +98,7 @@ bool is_reported_at(const struct reader *r, const char *code, const char *key)
 	return false;
 }
 
-struct place settled(struct reader *r, struct place p)
+struct place place_settle(struct reader *r, struct place p)
 {
 	if (p.key)
 		p.path = *p.path ? arena_printf(r->a, "%s.%s", p.path, p.key) : p.key;
@@ -105,28 +106,28 @@ struct place settled(struct reader *r, struct place p)
 	return p;
 }
 
-struct place inside(struct reader *r, struct place p, const char *key)
+struct place place_get(struct reader *r, struct place p, const char *key)
 {
 	return (struct place){
-		.path = settled(r, p).path,
+		.path = place_settle(r, p).path,
 		.key = key,
 		.at = json_get(p.at, key),
 		.around = p.at ? p.at : p.around,
 	};
 }
 
-struct place member(struct reader *r, struct place p, const struct json *v)
+struct place place_member(struct reader *r, struct place p, const struct json *v)
 {
-	return (struct place){ .path = settled(r, p).path, .key = json_key(v), .at = v };
+	return (struct place){ .path = place_settle(r, p).path, .key = json_key(v), .at = v };
 }
 
-struct place element(struct reader *r, struct place p, size_t i, const struct json *v)
+struct place place_element(struct reader *r, struct place p, size_t i, const struct json *v)
 {
-	return (struct place){ .path = arena_printf(r->a, "%s[%zu]", settled(r, p).path, i),
+	return (struct place){ .path = arena_printf(r->a, "%s[%zu]", place_settle(r, p).path, i),
 		.at = v };
 }
 
-const char *text_of(struct reader *r, const struct json *v)
+const char *reader_text(struct reader *r, const struct json *v)
 {
 	if (json_is_null(v))
 		return NULL;

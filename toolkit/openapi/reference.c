@@ -1,9 +1,10 @@
+#include "toolkit/openapi/reference.h"
+
 #include <ctype.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "toolkit/openapi/model.h"
 
 enum {
 	MAX_REFS = 10, /* one behind the other */

@@ -1,26 +1,29 @@
+#include "toolkit/openapi/security.h"
+
 #include "gateway/core/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reference.h"
 
-struct place schemes_place(struct reader *r)
+struct place security_schemes_place(struct reader *r)
 {
 	const struct place root = { .path = "", .at = r->root };
 
-	return r->swagger2 ? inside(r, root, "securityDefinitions")
-			   : inside(r, inside(r, root, "components"), "securitySchemes");
+	return r->swagger2 ? place_get(r, root, "securityDefinitions")
+			   : place_get(r, place_get(r, root, "components"), "securitySchemes");
 }
 
-struct place scheme_declared(struct reader *r, const char *name)
+struct place security_scheme_declared(struct reader *r, const char *name)
 {
 	const struct place root = { .path = "", .at = r->root };
-	struct place p = inside(r, schemes_place(r), name);
+	struct place p = place_get(r, security_schemes_place(r), name);
 
 	/* The original's operator wrote them at the root. */
 	if (!p.at)
-		p = inside(r, inside(r, root, "securitySchemes"), name);
+		p = place_get(r, place_get(r, root, "securitySchemes"), name);
 	p.at = reference_followed(r->a, r->root, p.at);
 	return p;
 }
@@ -38,7 +41,7 @@ static void add_scopes(struct reader *r, struct vec *scopes, struct place p)
 	size_t i = 0;
 
 	if (!json_is_array(p.at)) {
-		refuse(r, "InvalidSecurity", p, "%s, expected a list of scopes",
+		reader_refuse(r, "InvalidSecurity", p, "%s, expected a list of scopes",
 			json_type_name(p.at));
 		return;
 	}
@@ -46,7 +49,7 @@ static void add_scopes(struct reader *r, struct vec *scopes, struct place p)
 		const char *scope = json_str(v);
 
 		if (str_empty(scope) || strpbrk(scope, " \t\r\n") || strlen(scope) > 1024)
-			refuse(r, "InvalidSecurity", element(r, p, i, v),
+			reader_refuse(r, "InvalidSecurity", place_element(r, p, i, v),
 				"expected a scope (one word)");
 		else
 			vec_add(r->a, scopes, arena_dup(r->a, scope));
@@ -89,9 +92,9 @@ static void add_names(struct reader *r, struct model_security *s, struct place e
 {
 	json_foreach (v, entry.at) {
 		struct model_name *name = arena_alloc(r->a, sizeof(*name));
-		const struct json *scheme = scheme_declared(r, json_key(v)).at;
+		const struct json *scheme = security_scheme_declared(r, json_key(v)).at;
 
-		name->place = member(r, entry, v);
+		name->place = place_member(r, entry, v);
 		name->name = json_key(v);
 		name->entry = i;
 		read_scheme(scheme, name);
@@ -106,13 +109,13 @@ static void add_names(struct reader *r, struct model_security *s, struct place e
 static void check_scopes(struct reader *r, const struct vec *scopes, struct place p)
 {
 	if (scopes->n > CONTRACT_MAX_SCOPES)
-		refuse(r, "LimitExceeded", p, "%zu scopes, the limit is %d", scopes->n,
+		reader_refuse(r, "LimitExceeded", p, "%zu scopes, the limit is %d", scopes->n,
 			CONTRACT_MAX_SCOPES);
 }
 
 struct model_security *security_of(struct reader *r, struct place p)
 {
-	struct place list = inside(r, p, "security");
+	struct place list = place_get(r, p, "security");
 	struct model_security *s;
 	size_t i = 0;
 
@@ -121,38 +124,39 @@ struct model_security *security_of(struct reader *r, struct place p)
 	s = arena_alloc(r->a, sizeof(*s));
 	s->place = list;
 	if (!json_is_array(list.at)) {
-		refuse(r, "InvalidSecurity", list, "%s, expected a list: \"- name: []\"",
+		reader_refuse(r, "InvalidSecurity", list, "%s, expected a list: \"- name: []\"",
 			json_type_name(list.at));
 		return s;
 	}
 	json_foreach (v, list.at) {
-		struct place entry = element(r, list, i++, v);
+		struct place entry = place_element(r, list, i++, v);
 
 		s->has_empty_entry |= json_is_object(v) && json_len(v) == 0;
 		if (json_is_object(v))
 			add_names(r, s, entry, i);
 		else
-			refuse(r, "InvalidSecurity", entry, "%s, expected \"name: []\"",
+			reader_refuse(r, "InvalidSecurity", entry, "%s, expected \"name: []\"",
 				json_type_name(v));
 	}
 	if (s->names.n > CONTRACT_MAX_REQUIREMENTS)
-		refuse(r, "LimitExceeded", list, "more than %d names", CONTRACT_MAX_REQUIREMENTS);
+		reader_refuse(
+			r, "LimitExceeded", list, "more than %d names", CONTRACT_MAX_REQUIREMENTS);
 	sort_unique(&s->scopes);
 	check_scopes(r, &s->scopes, list);
 	return s;
 }
 
-const struct vec *scopes_of(
+const struct vec *security_scopes_of(
 	struct reader *r, struct place operation, const struct model_security *s)
 {
-	struct place p = inside(r, operation, "x-scope");
+	struct place p = place_get(r, operation, "x-scope");
 	struct vec *scopes = arena_alloc(r->a, sizeof(*scopes));
 	const char *scope = json_str(p.at);
 
 	if (!p.at)
 		return s ? &s->scopes : scopes;
 	if (str_empty(scope) || strpbrk(scope, " \t\r\n") || strlen(scope) > 1024)
-		refuse(r, "InvalidSecurity", p, "expected a scope (one word)");
+		reader_refuse(r, "InvalidSecurity", p, "expected a scope (one word)");
 	else
 		vec_add(r->a, scopes, arena_dup(r->a, scope));
 	return scopes;
@@ -161,19 +165,19 @@ const struct vec *scopes_of(
 /* -1: not said. */
 static int disabled(struct reader *r, struct place p)
 {
-	struct place at = inside(r, p, "x-wso2-disable-security");
+	struct place at = place_get(r, p, "x-wso2-disable-security");
 
 	if (!at.at)
 		return -1;
 	if (!json_is_bool(at.at)) {
-		refuse(r, "InvalidSecurity", at, "%s, expected true or false",
+		reader_refuse(r, "InvalidSecurity", at, "%s, expected true or false",
 			json_type_name(at.at));
 		return -1;
 	}
 	return json_get_bool(p.at, "x-wso2-disable-security", false);
 }
 
-bool is_secured(struct reader *r, struct place root, struct place operation)
+bool security_is_required(struct reader *r, struct place root, struct place operation)
 {
 	int here = disabled(r, operation);
 	int above = disabled(r, root);
@@ -185,33 +189,33 @@ bool is_secured(struct reader *r, struct place root, struct place operation)
 	return above != 1;
 }
 
-bool key_header_is_invalid(const struct model_name *n)
+bool security_key_header_is_invalid(const struct model_name *n)
 {
 	return n->in == KEY_IN_HEADER && !str_empty(n->place_name) &&
 	       !header_name_is_valid(span_of(n->place_name));
 }
 
-void check_application_security(struct reader *r, struct place p)
+void security_check_types(struct reader *r, struct place p)
 {
 	static const char *const known[] = { "security-types", "optional" };
-	struct place ext = inside(r, p, "x-wso2-application-security");
-	struct place types = inside(r, ext, "security-types");
+	struct place ext = place_get(r, p, "x-wso2-application-security");
+	struct place types = place_get(r, ext, "security-types");
 	size_t i = 0;
 
 	if (!ext.at)
 		return;
 	if (!json_is_object(ext.at) || (types.at && !json_is_array(types.at))) {
-		refuse(r, "InvalidSecurity", ext,
+		reader_refuse(r, "InvalidSecurity", ext,
 			"expected {security-types: […], optional: false}");
 		return;
 	}
 	fields_check(r, ext, known, ARRAY_LEN(known));
 	json_foreach (v, types.at) {
-		struct place at = element(r, types, i++, v);
+		struct place at = place_element(r, types, i++, v);
 
 		if (!str_eq(json_str(v), "oauth2") && !str_eq(json_str(v), "jwt") &&
 			!str_eq(json_str(v), "basic_auth") && !str_eq(json_str(v), "api_key"))
-			refuse(r, "SecurityNotSupported", at,
+			reader_refuse(r, "SecurityNotSupported", at,
 				"\"%.40s\" is not supported yet, expected oauth2, basic_auth or api_key",
 				json_str(v) ? json_str(v) : json_type_name(v));
 	}

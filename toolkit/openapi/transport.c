@@ -1,6 +1,8 @@
+#include "toolkit/openapi/transport.h"
+
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 
 static void read_transports(struct reader *r, struct place p, struct contract_transport *ret)
 {
@@ -14,7 +16,7 @@ static void read_transports(struct reader *r, struct place p, struct contract_tr
 		all = all && (str_eq(json_str(v), "http") || str_eq(json_str(v), "https"));
 	}
 	if (!all || (!http && !https))
-		refuse(r, "InvalidDocument", p, "expected a list of http and https");
+		reader_refuse(r, "InvalidDocument", p, "expected a list of http and https");
 	if (http != https)
 		ret->only = http ? TRANSPORT_HTTP : TRANSPORT_HTTPS;
 }
@@ -24,14 +26,14 @@ static enum client_cert read_mutual_ssl(struct reader *r, struct place p)
 	if (str_eq(json_str(p.at), "mandatory"))
 		return CLIENT_CERT_MANDATORY;
 	if (!str_eq(json_str(p.at), "optional"))
-		refuse(r, "InvalidDocument", p, "expected mandatory or optional");
+		reader_refuse(r, "InvalidDocument", p, "expected mandatory or optional");
 	return CLIENT_CERT_OPTIONAL;
 }
 
 struct contract_transport transport_of(struct reader *r, struct place root)
 {
-	struct place transports = inside(r, root, "x-wso2-transports");
-	struct place mutual_ssl = inside(r, root, "x-wso2-mutual-ssl");
+	struct place transports = place_get(r, root, "x-wso2-transports");
+	struct place mutual_ssl = place_get(r, root, "x-wso2-mutual-ssl");
 	struct contract_transport t = { 0 };
 
 	if (transports.at)
@@ -40,7 +42,7 @@ struct contract_transport transport_of(struct reader *r, struct place root)
 		t.client_cert = read_mutual_ssl(r, mutual_ssl);
 	if (t.client_cert == CLIENT_CERT_MANDATORY && t.only == TRANSPORT_HTTP) {
 		t.only = TRANSPORT_BOTH;
-		warn(r, "TransportAdded", transports,
+		reader_warn(r, "TransportAdded", transports,
 			"https is served as well, since a client certificate is mandatory");
 	}
 	return t;
@@ -49,26 +51,26 @@ struct contract_transport transport_of(struct reader *r, struct place root)
 /* -1: not said. */
 static int optional(struct reader *r, struct place root, struct place p)
 {
-	struct place at = inside(r, inside(r, p, "x-wso2-application-security"), "optional");
+	struct place at = place_get(r, place_get(r, p, "x-wso2-application-security"), "optional");
 
 	if (!at.at)
 		return -1;
 	if (!json_is_bool(at.at)) {
-		refuse(r, "InvalidSecurity", at, "%s, expected true or false",
+		reader_refuse(r, "InvalidSecurity", at, "%s, expected true or false",
 			json_type_name(at.at));
 		return 0;
 	}
 	if (!json_get_bool(json_get(p.at, "x-wso2-application-security"), "optional", false))
 		return 0;
 	if (!str_eq(json_get_str(root.at, "x-wso2-mutual-ssl"), "mandatory")) {
-		refuse(r, "InvalidSecurity", at,
+		reader_refuse(r, "InvalidSecurity", at,
 			"cannot be true without x-wso2-mutual-ssl: mandatory; set that, or set this to false");
 		return 0;
 	}
 	return 1;
 }
 
-bool security_is_optional(struct reader *r, struct place root, struct place operation)
+bool transport_certificate_suffices(struct reader *r, struct place root, struct place operation)
 {
 	int here = optional(r, root, operation);
 

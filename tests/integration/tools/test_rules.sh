@@ -43,7 +43,7 @@ test_a_reason_or_code_that_the_manual_lacks_is_found() {
 	mkdir docs toolkit
 	echo '#define REASON_A "ByMacro"' >lib/base/a.h
 	echo 'plan_event(p, "Warning", "ByCall", "%s is gone", "Secret");' >lib/base/a.c
-	echo 'warn(r, "OfCompiler", p, "is ignored");' >toolkit/a.c
+	echo 'reader_warn(r, "OfCompiler", p, "is ignored");' >toolkit/a.c
 	echo 'Only a row counts: `ByMacro`' | tee docs/messages.md >docs/messages-documents.md
 	fails make -s check-messages >"$TMP/out"
 	same 'ByCall ByMacro OfCompiler' "$(sed -n 's/.*: \(\w*\) is not in docs.*/\1/p' "$TMP/out" | xargs)"

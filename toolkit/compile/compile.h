@@ -1,0 +1,11 @@
+/* Builds the contract. toolkit.h declares toolkit_compile. */
+#ifndef TOOLKIT_COMPILE_COMPILE_H
+#define TOOLKIT_COMPILE_COMPILE_H
+
+#include "toolkit/openapi/model.h"
+
+/* Reports conflicts between the documents (struct model *), and operations without an endpoint.
+ * `whole` receives the diagnostics that belong to no document. */
+void compile_check_models(struct reader *whole, const struct vec *models);
+
+#endif

@@ -1,0 +1,10 @@
+/* Security settings that are valid, but do not have the effect that they suggest. */
+#ifndef TOOLKIT_LINT_SECURITY_WARNING_H
+#define TOOLKIT_LINT_SECURITY_WARNING_H
+
+#include "toolkit/openapi/model.h"
+
+void security_warning_check(struct reader *r, const struct model_operation *op);
+void security_warning_check_document(struct reader *r, const struct model *m);
+
+#endif

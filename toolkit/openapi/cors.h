@@ -1,0 +1,10 @@
+/* x-wso2-cors. */
+#ifndef TOOLKIT_OPENAPI_CORS_H
+#define TOOLKIT_OPENAPI_CORS_H
+
+#include "toolkit/openapi/model.h"
+
+/* Returns NULL if CORS is absent or off, or after reporting an error. */
+struct contract_cors *cors_of(struct reader *r, struct place p);
+
+#endif

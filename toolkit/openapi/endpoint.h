@@ -1,0 +1,33 @@
+/* Backends: x-wso2-production-endpoints, x-wso2-sandbox-endpoints, x-wso2-endpoints and `servers`.
+ */
+#ifndef TOOLKIT_OPENAPI_ENDPOINT_H
+#define TOOLKIT_OPENAPI_ENDPOINT_H
+
+#include "toolkit/openapi/model.h"
+
+enum key_type {
+	KEY_PRODUCTION,
+	KEY_SANDBOX
+};
+
+/* The name of an endpoint in environment variables, unless it has its own: "Store_v1", or
+ * "Store_v1_listProducts". operation is NULL for the root. */
+char *endpoint_owner_name(struct arena *a, const struct model *m, const char *operation);
+
+/* These return NULL if the place has no usable endpoint. */
+struct model_endpoint *endpoint_of_extension(
+	struct reader *r, struct model *m, struct place p, enum key_type type, const char *owner);
+struct model_endpoint *endpoint_of_servers(
+	struct reader *r, struct model *m, struct place p, const char *owner);
+
+/* Reads x-wso2-endpoints, also the entries that no operation uses. */
+void endpoint_read_named(struct reader *r, struct model *m, struct place root);
+
+/* Reports passwords in the URLs of `servers`, also of unused ones. */
+void endpoint_check_servers(struct reader *r, struct place p);
+
+/* The URL of servers[0] with its variables filled in, or that of the root in Swagger 2. Returns
+ * NULL if there is none, or after reporting an invalid one. */
+const char *endpoint_server_url(struct reader *r, struct place p);
+
+#endif

@@ -1,0 +1,30 @@
+/* The table of all extensions, and the readers of those without a file of their own. */
+#ifndef TOOLKIT_OPENAPI_EXTENSION_H
+#define TOOLKIT_OPENAPI_EXTENSION_H
+
+#include "toolkit/openapi/model.h"
+
+enum extension_level {
+	EXTENSION_AT_ROOT,
+	EXTENSION_AT_PATH,
+	EXTENSION_AT_OPERATION
+};
+
+/* Reads the extensions of p, and warns of unknown and misplaced ones. op is NULL unless p is an
+ * operation. */
+void extensions_read(
+	struct model *m, struct model_operation *op, struct place p, enum extension_level level);
+
+bool extension_is_ours(const char *name);
+
+/* For messages: "root or the operation". */
+const char *extension_levels(const char *name);
+
+/* Two operations have the same values for all extensions of the table. */
+bool extensions_are_equal(const struct json *x, const struct json *y);
+
+/* m is NULL if p is the root. */
+struct model_tier extension_tier_of(struct reader *r, const struct model *m, struct place p);
+struct model_hooks extension_hooks_of(struct reader *r, struct place p);
+
+#endif

@@ -1,0 +1,65 @@
+#include "toolkit/openapi/model.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static const struct {
+	const char *key;
+	enum method method;
+} methods[] = {
+	{ "get", METHOD_GET },
+	{ "head", METHOD_HEAD },
+	{ "post", METHOD_POST },
+	{ "put", METHOD_PUT },
+	{ "delete", METHOD_DELETE },
+	{ "patch", METHOD_PATCH },
+	{ "options", METHOD_OPTIONS },
+};
+
+enum method model_method_of(const char *key)
+{
+	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
+		if (str_eq(methods[i].key, key))
+			return methods[i].method;
+	return METHOD_OTHER;
+}
+
+bool model_status_parse(const char *key, uint16_t *ret)
+{
+	bool is_range = key[0] >= '1' && key[0] <= '5' && strcasecmp(key + 1, "XX") == 0;
+
+	*ret = 0;
+	if (str_eq(key, "default"))
+		return true;
+	if (is_range)
+		*ret = (uint16_t)(key[0] - '0');
+	else if (strlen(key) == 3 && strspn(key, "0123456789") == 3 && key[0] >= '1' &&
+		 key[0] <= '5')
+		*ret = (uint16_t)strtoul(key, NULL, 10);
+	return *ret > 0;
+}
+
+bool model_security_is_own(const struct model_operation *op)
+{
+	return op->security && json_get(op->place.at, "security");
+}
+
+struct vec model_security_lists(struct arena *a, const struct model *m, bool secured)
+{
+	struct vec lists = { 0 };
+	bool has_inherited = false;
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations) {
+			if (!op->security || op->secured != secured ||
+				(has_inherited && !model_security_is_own(op)))
+				continue;
+			has_inherited |= !model_security_is_own(op);
+			vec_add(a, &lists, op->security);
+		}
+	return lists;
+}

@@ -1,0 +1,12 @@
+/* The document as a whole: its OpenAPI version, title and base path. */
+#ifndef TOOLKIT_OPENAPI_OPENAPI_H
+#define TOOLKIT_OPENAPI_OPENAPI_H
+
+#include "toolkit/openapi/model.h"
+
+/* Returns NULL if the text is no OpenAPI document. Otherwise the model has all that could be read,
+ * and the diagnostics have the errors. */
+struct model *openapi_read(
+	struct arena *a, const struct toolkit_document *d, struct toolkit_diagnostics *diagnostics);
+
+#endif

@@ -1,0 +1,16 @@
+/* `$ref` within one document. */
+#ifndef TOOLKIT_OPENAPI_REFERENCE_H
+#define TOOLKIT_OPENAPI_REFERENCE_H
+
+struct arena;
+struct json;
+
+/* Follows a chain of references to an object. Returns NULL if it does not end at an object of this
+ * document. */
+const struct json *reference_followed(
+	struct arena *a, const struct json *root, const struct json *v);
+
+/* One step of that: the value that a `$ref` names, or NULL. */
+const struct json *reference_target(struct arena *a, const struct json *root, const char *ref);
+
+#endif

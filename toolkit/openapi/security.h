@@ -1,0 +1,25 @@
+/* `security`, the declared schemes, and the extensions that open an operation. */
+#ifndef TOOLKIT_OPENAPI_SECURITY_H
+#define TOOLKIT_OPENAPI_SECURITY_H
+
+#include "toolkit/openapi/model.h"
+
+/* Returns NULL if the place has no `security`. */
+struct model_security *security_of(struct reader *r, struct place p);
+
+bool security_is_required(struct reader *r, struct place root, struct place operation);
+
+/* const char *: x-scope, or else the scopes of s, which may be NULL. */
+const struct vec *security_scopes_of(
+	struct reader *r, struct place operation, const struct model_security *s);
+
+/* components.securitySchemes or securityDefinitions; one scheme of it, with its $ref followed. */
+struct place security_schemes_place(struct reader *r);
+struct place security_scheme_declared(struct reader *r, const char *name);
+
+bool security_key_header_is_invalid(const struct model_name *n);
+
+/* Checks x-wso2-application-security. */
+void security_check_types(struct reader *r, struct place p);
+
+#endif
