@@ -1,11 +1,7 @@
 #include "apictl/cli/commands.h"
 
-#include <stdarg.h>
-
 #include "lib/base/arena.h"
-#include "lib/base/err.h"
 #include "lib/base/version.h"
-#include "lib/json/json.h"
 
 #define CHANGE_FLAGS "dry-run wait timeout output"
 #define API_FLAGS "name version namespace from-file replicas mode override strict " CHANGE_FLAGS
@@ -401,37 +397,4 @@ bool version_run(struct cli *cli, const struct args *args, struct err *err)
 	(void)err;
 	(void)fprintf(cli->out, "apictl %s\n", APIM_VERSION);
 	return true;
-}
-
-bool cli_misused(struct cli *cli, struct err *err, const char *fmt, ...)
-{
-	va_list ap;
-
-	cli->is_misused = true;
-	va_start(ap, fmt);
-	(void)vsnprintf(err->msg, sizeof(err->msg), fmt, ap);
-	va_end(ap);
-	err->code = ERR_INVALID;
-	return false;
-}
-
-void cli_record(struct cli *cli, struct ref ref, const char *action)
-{
-	if (cli->report)
-		json_add(cli->changes,
-			json_format(cli->arena, "{'kind':%s,'namespace':%s,'name':%s,'action':%s}",
-				kind_info(ref.kind)->kind, ref.ns, ref.name, action));
-}
-
-void cli_print(struct cli *cli, const char *fmt, ...)
-{
-	va_list ap;
-
-	if (cli->report)
-		return;
-	va_start(ap, fmt);
-	(void)vfprintf(cli->out, fmt, ap);
-	va_end(ap);
-	(void)fputc('\n', cli->out);
-	(void)fflush(cli->out);
 }

@@ -1,6 +1,7 @@
 #include "apictl/cli/listing.h"
 
-#include "apictl/cli/commands.h"
+#include "apictl/cli/args.h"
+#include "apictl/cli/cli.h"
 #include "apictl/cli/table.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "apictl/cli/commands.h"
+#include "apictl/cli/cli.h"
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
 #include "portal/core/catalog.h"

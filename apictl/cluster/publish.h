@@ -5,7 +5,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "apictl/cli/commands.h"
+#include "apictl/cli/args.h"
+#include "apictl/cli/cli.h"
 #include "apictl/cluster/document.h"
 #include "lib/api/apictl.h"
 #include "lib/base/attr.h"

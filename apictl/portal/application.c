@@ -2,8 +2,8 @@
 #include "apictl/cli/commands.h"
 #include "apictl/cli/listing.h"
 #include "apictl/local/path.h"
-#include "apictl/portal/client.h"
 #include "apictl/portal/lookup.h"
+#include "apictl/portal/session.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"
@@ -129,20 +129,20 @@ static bool delete (struct portal *p, const struct args *args, struct err *err)
 
 bool list_apps_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, list, err);
+	return session_run(cli, args, list, err);
 }
 
 bool export_app_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, export, err);
+	return session_run(cli, args, export, err);
 }
 
 bool import_app_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, import, err);
+	return session_run(cli, args, import, err);
 }
 
 bool delete_app_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, delete, err);
+	return session_run(cli, args, delete, err);
 }

@@ -2,10 +2,10 @@
 
 #include <limits.h>
 
-#include "apictl/cli/commands.h"
+#include "apictl/cli/args.h"
+#include "apictl/cli/cli.h"
 #include "apictl/local/path.h"
 #include "apictl/local/trust.h"
-#include "apictl/portal/login.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -384,19 +384,9 @@ static bool get_bearer_again(struct portal *p, struct err *err)
 	       get_bearer(p, err);
 }
 
-bool portal_run(struct cli *cli, const struct args *args, portal_fn *fn, struct err *err)
+bool portal_authorize(struct portal *p, struct err *err)
 {
-	struct portal p;
-	bool ok;
-
-	if (!portal_connect(cli, args, args->environment, &p, err))
-		return false;
-	ok = config_credentials(cli->arena, p.env.name, &p.who, err) &&
-	     (p.who.client_id || login_ask(&p, err)) &&
-	     (get_bearer(&p, err) || (err->code == ERR_DENIED && get_bearer_again(&p, err))) &&
-	     fn(&p, args, err);
-	portal_close(&p);
-	return ok;
+	return get_bearer(p, err) || (err->code == ERR_DENIED && get_bearer_again(p, err));
 }
 
 void portal_close(struct portal *p)

@@ -53,17 +53,14 @@ struct portal_response {
 	const struct json *json; /* NULL: the body is something else */
 };
 
-typedef bool portal_fn(struct portal *p, const struct args *args, struct err *err);
-
-/* Signs in if nobody has, gets an access token and calls fn. */
-bool portal_run(
-	struct cli *cli, const struct args *args, portal_fn *fn, struct err *err) MUST_CHECK;
-
 /* Without credentials and token. On failure there is nothing to close. */
 bool portal_connect(struct cli *cli, const struct args *args, const char *environment,
 	struct portal *ret, struct err *err) MUST_CHECK;
 
 void portal_close(struct portal *p);
+
+/* Gets an access token with p->who. */
+bool portal_authorize(struct portal *p, struct err *err) MUST_CHECK;
 
 bool portal_ask(struct portal *p, const struct portal_request *q, struct portal_response *ret,
 	struct err *err) MUST_CHECK;

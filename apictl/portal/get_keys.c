@@ -1,7 +1,7 @@
 /* get-keys: from the name of an API to an access token for it. */
 #include "apictl/cli/commands.h"
-#include "apictl/portal/client.h"
 #include "apictl/portal/lookup.h"
+#include "apictl/portal/session.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"
@@ -237,5 +237,5 @@ static bool get_keys(struct portal *p, const struct args *args, struct err *err)
 
 bool get_keys_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, get_keys, err);
+	return session_run(cli, args, get_keys, err);
 }

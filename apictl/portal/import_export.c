@@ -2,8 +2,8 @@
 #include "apictl/cli/args.h"
 #include "apictl/cli/commands.h"
 #include "apictl/local/path.h"
-#include "apictl/portal/client.h"
 #include "apictl/portal/lookup.h"
+#include "apictl/portal/session.h"
 #include "apictl/project/folder.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -273,15 +273,15 @@ static bool export_all(struct portal *portal, const struct args *args, struct er
 
 bool import_api_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, import, err);
+	return session_run(cli, args, import, err);
 }
 
 bool export_api_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, export_one, err);
+	return session_run(cli, args, export_one, err);
 }
 
 bool export_apis_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, export_all, err);
+	return session_run(cli, args, export_all, err);
 }

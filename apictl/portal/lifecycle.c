@@ -1,8 +1,8 @@
 /* list apis, change-status api, delete api -e: APIs of a portal. */
 #include "apictl/cli/commands.h"
 #include "apictl/cli/listing.h"
-#include "apictl/portal/client.h"
 #include "apictl/portal/lookup.h"
+#include "apictl/portal/session.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"
@@ -84,17 +84,17 @@ static bool delete (struct portal *p, const struct args *args, struct err *err)
 
 bool list_apis_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, list, err);
+	return session_run(cli, args, list, err);
 }
 
 bool change_status_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return portal_run(cli, args, change, err);
+	return session_run(cli, args, change, err);
 }
 
 bool delete_portal_api_run(struct cli *cli, const struct args *args, struct err *err)
 {
 	if (!args->name)
 		return cli_misused(cli, err, "--name is missing: add --name=NAME");
-	return portal_run(cli, args, delete, err);
+	return session_run(cli, args, delete, err);
 }

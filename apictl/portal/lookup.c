@@ -3,7 +3,7 @@
 #include <ctype.h>
 
 #include "apictl/cli/args.h"
-#include "apictl/cli/commands.h"
+#include "apictl/cli/cli.h"
 #include "apictl/portal/client.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
