@@ -136,7 +136,7 @@ UNIT        := $(call below,tests/unit,*.c)
 GOLDEN      := tests/golden/golden.c
 INTEGRATION := $(call below,tests/integration,*.c)
 support_obj := $(call obj,$(call src,tests/support))
-service_obj := $(call obj,$(foreach s,$(SERVICES) portal-svc apictl,$(call src,$s))) $(portal_obj)
+service_obj := $(call obj,$(foreach s,$(SERVICES) portal-svc bus-access apictl,$(call src,$s))) $(portal_obj)
 
 # What main is called in a test file; tests/runner.c calls it.
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): ALL_CFLAGS += -Dmain=$(subst .,_,$(subst -,_,$(subst /,_,$<)))
@@ -184,7 +184,7 @@ check: all $(UNIT_LOGS) $(GOLDEN_LOGS) $(RULE_LOGS) ## what to run every few min
 	$(Q)$(no_history) awk -f tools/count.awk $(filter %.log,$^)
 check-rules: $(RULE_LOGS) ## rules and linters alone
 	$(Q)$(no_history) awk -f tools/count.awk -v all=1 $^
-test: ## what every change must pass: all of check, real servers, sanitizers, a cluster (FULL=1: also what finds rare faults)
+test: ## what every change must pass: all of check, real servers, sanitizers, a cluster (FULL=part: see HACKING.md)
 	$(Q)tests/run.sh
 try: ## a first look without a cluster: the gateway with a sample API on this machine
 	$(Q)B=$B deploy/try.sh

@@ -4,13 +4,14 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 name=${1:?which folder}
 out=tests/released/$name/contracts
+images=tests/released/$name/images
 B=build/release
 MIN_BYTES=1700 # of a contract that is kept: smaller ones have nothing that larger ones do not have
-make --no-print-directory -j2 $B/bin/toolkit $B/tests/unit-tests
+make --no-print-directory -j2 all $B/tests/unit-tests
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 rm -rf "tests/released/$name"
-mkdir -p "$out"
+mkdir -p "$out" "$images"
 
 compile() { # NAME FOLDER CONF [POLICY]
 	$B/bin/toolkit compile --swagger "$2" --conf "$3" ${4:+--policy "$4"} --out "$tmp/out" >/dev/null 2>"$tmp/messages" || { cat "$tmp/messages"; return 1; }
@@ -28,13 +29,18 @@ for contract in tests/golden/toolkit/*/contract.json; do
 done
 
 RECORD=$name $B/tests/unit-tests tests/unit/released/test_cluster.c
-# The samples' contracts, from what api-svc gave to their builds.
+# The samples' contracts and images, from what api-svc gave to their builds and pods.
 cluster=tests/released/$name/settled.json
 for api in $(jq -r '.objects[].object | select(.kind == "API").metadata.name' "$cluster"); do
 	mkdir "$tmp/sample-$api"
 	jq -r --arg name "$api-swagger-mgw" '.objects[].object | select(.metadata.name == $name).data[]' "$cluster" >"$tmp/sample-$api/swagger.json"
 	jq -r --arg name "$api-mgw-conf" '.objects[].object | select(.metadata.name == $name).data[] | @base64d' "$cluster" >"$tmp/$api.conf"
 	compile "sample-$api" "$tmp/sample-$api" "$tmp/$api.conf"
+	$B/bin/toolkit bundle --swagger "$tmp/sample-$api" --conf "$tmp/$api.conf" --out "$tmp/out" >/dev/null
+	cp "$tmp/out/documents.jsonl" "$images/$api.jsonl"
+	jq -j --arg name "$api" '.objects[].object | select(.kind == "Deployment" and .metadata.name == $name) |
+		.spec.template.metadata.annotations."apim.wso2.com/stage"' "$cluster" >"$images/$api.stage"
 done
 RECORD=$name $B/tests/unit-tests tests/unit/released/test_contracts.c
+tests/integration/support/with-apiserver.sh tests/released/record_servers.sh "tests/released/$name" >"$tmp/messages" 2>&1 || { cat "$tmp/messages"; exit 1; }
 du -sh "tests/released/$name"

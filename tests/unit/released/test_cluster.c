@@ -29,6 +29,7 @@
 #include "toolkit/cli/files.h"
 
 static const char folder[] = "tests/released";
+static const char *version; /* the folder in it that is tested or recorded */
 
 enum {
 	SEED = 1, /* two builds at a time */
@@ -290,7 +291,7 @@ static const char *cluster_text(struct sim *s)
 	return text.ptr;
 }
 
-static void write_file(struct arena *a, const char *version, const char *name, const char *text)
+static void write_file(struct arena *a, const char *name, const char *text)
 {
 	struct err err = { .msg = "" };
 
@@ -299,7 +300,7 @@ static void write_file(struct arena *a, const char *version, const char *name, c
 		fail_msg("%s", err.msg);
 }
 
-static const struct json *read_file(struct arena *a, const char *version, const char *name)
+static const struct json *read_file(struct arena *a, const char *name)
 {
 	size_t n;
 	const char *text = test_file(a, arena_printf(a, "%s/%s/%s", folder, version, name), &n);
@@ -335,9 +336,9 @@ static void resume(struct sim *s, const struct slot *x)
 		controllers_see(s, &c);
 }
 
-static const struct json *load_cluster(struct sim *s, const char *version, const char *name)
+static const struct json *load_cluster(struct sim *s, const char *name)
 {
-	const struct json *file = read_file(s->arena, version, name);
+	const struct json *file = read_file(s->arena, name);
 
 	s->now_us = json_get_int(file, "now", 0) * US_PER_S;
 	s->store.now_us = s->now_us;
@@ -422,9 +423,15 @@ static size_t builds(struct sim *s)
 	return n;
 }
 
-/* Images of the first release hold a contract, and present ones hold documents (ADR 48): each API
- * is built and rolled out once. It is reached as before, and lets in the same callers. */
-static void gateways_are_replaced_once(struct sim *s, const struct json *file)
+/* Images of format 1 hold a contract, and later ones hold documents (ADR 48). Each API of format 1
+ * is therefore built and rolled out once. */
+static size_t rollouts_expected(void)
+{
+	return str_starts(version, "1-") ? 1 : 0;
+}
+
+/* Each API is reached as before, and lets in the same callers. */
+static void gateways_are_taken_over(struct sim *s, const struct json *file)
 {
 	json_foreach (item, json_get(file, "objects")) {
 		const struct json *was = json_get(item, "object");
@@ -432,13 +439,13 @@ static void gateways_are_replaced_once(struct sim *s, const struct json *file)
 		const struct json *is = store_get(&s->store, ref);
 
 		if (ref.kind == KIND_API)
-			assert_int_equal(rollouts(s, ref.name), 1);
+			assert_int_equal(rollouts(s, ref.name), rollouts_expected());
 		if (ref.kind == KIND_SERVICE || ref.kind == KIND_HPA)
 			is_the_same(s, ref, "spec", json_get(was, "spec"), json_get(is, "spec"));
 		if (ref.kind == KIND_SECRET)
 			is_the_same(s, ref, "data", json_get(was, "data"), json_get(is, "data"));
 	}
-	assert_true(builds(s) <= s->store.slots[KIND_API].n);
+	assert_true(builds(s) <= rollouts_expected() * s->store.slots[KIND_API].n);
 }
 
 /* ---- what scripts and subscribers are told ---- */
@@ -476,19 +483,24 @@ static const char *transcript(struct sim *s)
 }
 
 /* What a subscriber can rely on: where it is published, and the names of its data. Members that
- * were added since the release are left out. */
+ * were added since the release are left out. So is the object's name: timing decides which API has
+ * an event such as deploy.exposed. */
 static const char *event_text(struct arena *a, const struct json *m, const struct json *released)
 {
 	const char *data = json_canonical(a, json_get(m, "data")); /* sorted */
+	const char *subject = json_get_str(m, "subject");
+	const char *about = json_get_str(m, "about");
+	const char *name = strchr(about, '/') + 1;
 	const char *members = "";
 	struct err ignored;
 
+	assert_true(str_ends(subject, name));
 	json_foreach (v, json_parse(a, data, strlen(data), &ignored))
 		if (json_get(json_get(released, "data"), json_key(v)))
 			members = arena_printf(a, "%s %s", members, json_key(v));
-	return arena_printf(a, "%s: %s from %s about %s has%s", json_get_str(m, "subject"),
-		json_get_str(m, "type"), json_get_str(m, "source"), json_get_str(m, "about"),
-		members);
+	return arena_printf(a, "%.*s*: %s from %s about %.*s* has%s",
+		(int)(strlen(subject) - strlen(name)), subject, json_get_str(m, "type"),
+		json_get_str(m, "source"), (int)(name - about), about, members);
 }
 
 static bool was_published(struct arena *a, const struct json *released)
@@ -536,24 +548,22 @@ static const char *messages_text(struct arena *a)
 static void record(void **state)
 {
 	struct sim *s = *state;
-	const char *version = getenv("RECORD");
 
+	version = getenv("RECORD");
 	run_for(s, 30 * US_PER_S);
 	put_samples(s);
 	for (int i = 0; i < 1000 && !a_build_waits(s); i++)
 		run_for(s, 50 * US_PER_MS);
 	assert_true(a_build_waits(s));
-	write_file(s->arena, version, "building.json", cluster_text(s));
+	write_file(s->arena, "building.json", cluster_text(s));
 	run_for(s, SETTLE_US);
 	all_are_ready(s);
-	write_file(s->arena, version, "settled.json", cluster_text(s));
-	write_file(s->arena, version, "messages.json", messages_text(s->arena));
-	write_file(s->arena, version, "apictl.txt", transcript(s));
+	write_file(s->arena, "settled.json", cluster_text(s));
+	write_file(s->arena, "messages.json", messages_text(s->arena));
+	write_file(s->arena, "apictl.txt", transcript(s));
 }
 
 /* ---- tests, each for every version ---- */
-
-static const char *version; /* that is looked at */
 
 static bool is_first_about_its_object(const struct json *message)
 {
@@ -569,7 +579,7 @@ static void nothing_differs_from_what_statuses_record(void **state)
 {
 	struct sim *s = *state;
 
-	(void)load_cluster(s, version, "settled.json");
+	(void)load_cluster(s, "settled.json");
 	run_for(s, SETTLE_US);
 	assert_true(s->bus.has_topology);
 	json_foreach (m, tap.messages)
@@ -584,9 +594,9 @@ static void no_api_owns_its_documents_any_more(void **state)
 {
 	struct sim *s = *state;
 
-	(void)load_cluster(s, version, "settled.json");
+	(void)load_cluster(s, "settled.json");
 	run_for(s, SETTLE_US);
-	gateways_are_replaced_once(s, read_file(s->arena, version, "settled.json"));
+	gateways_are_taken_over(s, read_file(s->arena, "settled.json"));
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_CONFIG_MAP])
 		if (str_ends(x->ref.name, "-swagger") &&
 			json_len(json_path(x->json, "metadata", "ownerReferences", NULL)) > 0)
@@ -604,7 +614,7 @@ static void gateways_get_the_images_of_the_release(void **state)
 		s->processes[i]->rt.env = json_format(s->arena,
 			"{'TOOLKIT_IMAGE':'toolkit:2','RUNTIME_IMAGE':'gateway:2','KANIKO_IMAGE':'kaniko:2',"
 			"'BUILD_PARALLELISM':'2'}");
-	file = load_cluster(s, version, "settled.json");
+	file = load_cluster(s, "settled.json");
 	before = s->images.n;
 	run_for(s, SETTLE_US);
 	all_are_ready(s);
@@ -643,17 +653,17 @@ static void the_portal_replaces_each_gateway_once(void **state)
 	struct err err;
 	size_t built;
 
-	(void)load_cluster(s, version, "settled.json");
+	(void)load_cluster(s, "settled.json");
 	run_for(s, SETTLE_US);
-	each_is_replaced(s, 1); /* by the upgrade */
+	each_is_replaced(s, rollouts_expected());
 	built = builds(s);
 	put_all(s, announcement);
 	run_for(s, SETTLE_US);
-	each_is_replaced(s, 2);
+	each_is_replaced(s, rollouts_expected() + 1);
 	assert_true(k.remove(k.self, s->arena, (struct ref){ KIND_CONFIG_MAP, SYSTEM_NS, "portal" },
 		NULL, &err));
 	run_for(s, SETTLE_US);
-	each_is_replaced(s, 3);
+	each_is_replaced(s, rollouts_expected() + 2);
 	assert_int_equal(builds(s), built);
 }
 
@@ -661,7 +671,7 @@ static void a_build_under_way_is_finished(void **state)
 {
 	struct sim *s = *state;
 
-	(void)load_cluster(s, version, "building.json");
+	(void)load_cluster(s, "building.json");
 	run_for(s, SETTLE_US);
 	all_are_ready(s);
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_JOB])
@@ -674,7 +684,7 @@ static void wakes_are_read(void **state)
 	struct sim *s = *state;
 	size_t wakes = 0;
 
-	json_foreach (m, read_file(s->arena, version, "messages.json")) {
+	json_foreach (m, read_file(s->arena, "messages.json")) {
 		const char *text = json_get_str(m, "bytes");
 		size_t n;
 		const void *bytes = text ? base64_decode(s->arena, text, strlen(text), &n) : NULL;
@@ -704,10 +714,10 @@ static size_t untaken(const struct sim *s)
 static void every_object_is_reconciled(void **state)
 {
 	struct sim *s = *state;
-	const struct json *file = load_cluster(s, version, "settled.json");
+	const struct json *file = load_cluster(s, "settled.json");
 
 	js_ensure_topology(&s->bus);
-	json_foreach (m, read_file(s->arena, version, "messages.json")) {
+	json_foreach (m, read_file(s->arena, "messages.json")) {
 		const char *text = json_get_str(m, "bytes");
 		struct bus_message x = { .subject = json_get_str(m, "subject") };
 
@@ -720,13 +730,13 @@ static void every_object_is_reconciled(void **state)
 	run_for(s, SETTLE_US);
 	assert_int_equal(untaken(s), 0);
 	all_are_ready(s);
-	gateways_are_replaced_once(s, file);
+	gateways_are_taken_over(s, file);
 }
 
 /* What people had applied: the Securities, or everything else. */
 static void apply_again(struct sim *s, bool securities)
 {
-	json_foreach (item, json_get(read_file(s->arena, version, "settled.json"), "objects")) {
+	json_foreach (item, json_get(read_file(s->arena, "settled.json"), "objects")) {
 		struct json *object = json_dup(s->arena, json_get(item, "object"));
 
 		if (meta_label(object, LABEL_MANAGED_BY) ||
@@ -740,6 +750,15 @@ static void apply_again(struct sim *s, bool securities)
 	}
 }
 
+/* Causes deploy.exposed. */
+static void address_change(struct sim *s)
+{
+	const struct ref service = { KIND_SERVICE, "default", "applied" };
+
+	store_set_status(&s->store, service, meta_uid(store_get(&s->store, service)),
+		json_format(s->arena, "{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}"), "test");
+}
+
 static void events_have_their_subjects_types_and_members(void **state)
 {
 	struct sim *s = *state;
@@ -750,7 +769,9 @@ static void events_have_their_subjects_types_and_members(void **state)
 	run_for(s, 5 * US_PER_S); /* an API is rejected until its Security is there */
 	apply_again(s, true);
 	run_for(s, SETTLE_US);
-	json_foreach (m, read_file(s->arena, version, "messages.json")) {
+	address_change(s);
+	run_for(s, 30 * US_PER_S);
+	json_foreach (m, read_file(s->arena, "messages.json")) {
 		if (!json_get_str(m, "type"))
 			continue;
 		events++;
@@ -764,7 +785,7 @@ static void apictl_prints_what_scripts_parse(void **state)
 {
 	struct sim *s = *state;
 
-	(void)load_cluster(s, version, "settled.json");
+	(void)load_cluster(s, "settled.json");
 	assert_string_equal(transcript(s),
 		test_file(s->arena, arena_printf(s->arena, "%s/%s/apictl.txt", folder, version),
 			NULL));

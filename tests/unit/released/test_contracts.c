@@ -1,9 +1,10 @@
 /* Contracts that released toolkits compiled: a gateway loads each of them and decides as the
  * released gateway did.
  *
- * tests/released/<version>/contracts has <name>.json, and <name>.verdicts with what the gateway of
- * that version decided about the requests below. RECORD=<version> writes the latter. */
-#include <dirent.h>
+ * tests/released/<version>/contracts has <name>.json. images/ has <name>.jsonl, the file of an
+ * image, and <name>.stage, which its pod had. <name>.verdicts is what the gateway of that version
+ * decided about the requests below. RECORD=<version> writes the latter. */
+#include <glob.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -11,9 +12,9 @@
 #include "lib/json/json.h"
 #include "tests/support/gateway.h"
 #include "tests/support/unit.h"
+#include "toolkit/bundle.h"
 #include "toolkit/cli/files.h"
-
-static const char folder[] = "tests/released";
+#include "toolkit/toolkit.h"
 
 /* The token in tests/data is from 2019, the certificate of its issuer is good until 2029. */
 enum {
@@ -135,71 +136,69 @@ static const char *verdicts(struct arena *a, const struct contract *c)
 	return s.ptr;
 }
 
-static void check_contract(const char *version, const char *name, bool record)
+/* As a gateway does at its start. */
+static const char *image_compile(struct arena *a, const char *stem)
+{
+	struct toolkit_diagnostics diagnostics = { 0 };
+	struct toolkit_inputs in = { 0 };
+	struct err err = { .msg = "" };
+	const char *stage = test_file(a, arena_printf(a, "%s.stage", stem), NULL);
+	const struct contract *c;
+
+	if (!stage_read(a, stage, strlen(stage), &in, &err) ||
+		!bundle_read(a, test_file(a, arena_printf(a, "%s.jsonl", stem), NULL), &in, &err))
+		fail_msg("%s is not read: %s", stem, err.msg);
+	c = toolkit_compile(a, &in, &diagnostics);
+	if (!c)
+		fail_msg("%s does not compile", stem);
+	return toolkit_contract_text(a, c);
+}
+
+static void check_file(const char *path, bool record)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *stem = arena_printf(a, "%s/%s/contracts/%.*s", folder, version,
-		(int)(strlen(name) - strlen(".json")), name);
-	const char *text = test_file(a, arena_printf(a, "%s.json", stem), NULL);
+	const char *stem = arena_dupn(a, path, (size_t)(strrchr(path, '.') - path));
+	const char *text =
+		str_ends(path, ".jsonl") ? image_compile(a, stem) : test_file(a, path, NULL);
 	const char *file = arena_printf(a, "%s.verdicts", stem);
 	struct err err = { .msg = "" };
 	struct contract *c = contract_load(a, text, strlen(text), &err);
 	const char *have;
 
 	if (!c)
-		fail_msg("%s.json is not loaded: %s", stem, err.msg);
+		fail_msg("%s is not loaded: %s", path, err.msg);
 	have = verdicts(a, c);
 	if (record && !file_write(a, file, have, strlen(have), &err))
 		fail_msg("%s", err.msg);
 	assert_string_equal(have, test_file(a, file, NULL));
 }
 
-static size_t check_version(const char *version, bool record)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct dirent **entries;
-	size_t found = 0;
-	int n = scandir(
-		arena_printf(a, "%s/%s/contracts", folder, version), &entries, NULL, alphasort);
-
-	for (int i = 0; i < n; i++) {
-		if (str_ends(entries[i]->d_name, ".json")) {
-			check_contract(version, entries[i]->d_name, record);
-			found++;
-		}
-		free(entries[i]);
-	}
-	if (n >= 0)
-		free(entries);
-	return found;
-}
-
-static void a_gateway_decides_by_each_released_contract_as_it_did(void **state)
+static void check_files(const char *pattern)
 {
 	const char *record = getenv("RECORD");
-	struct dirent **entries;
-	int n = scandir(folder, &entries, NULL, alphasort);
-	size_t versions = 0;
+	glob_t files;
 
-	(void)state;
-	assert_true(n > 0);
-	for (int i = 0; i < n; i++) {
-		const char *version = entries[i]->d_name;
+	assert_int_equal(glob(pattern, 0, NULL, &files), 0);
+	for (size_t i = 0; i < files.gl_pathc; i++)
+		check_file(files.gl_pathv[i], record && strstr(files.gl_pathv[i], record));
+	globfree(&files);
+}
 
-		if (entries[i]->d_type == DT_DIR && version[0] != '.') {
-			assert_true(check_version(version, str_eq(record, version)) > 0);
-			versions++;
-		}
-		free(entries[i]);
-	}
-	free(entries);
-	assert_true(versions > 0);
+static void a_gateway_decides_by_each_released_contract_as_it_did(void **state UNUSED)
+{
+	check_files("tests/released/*/contracts/*.json");
+}
+
+static void a_gateway_decides_by_each_released_image_as_it_did(void **state UNUSED)
+{
+	check_files("tests/released/*/images/*.jsonl");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_gateway_decides_by_each_released_contract_as_it_did),
+		cmocka_unit_test(a_gateway_decides_by_each_released_image_as_it_did),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,137 @@
+#!/usr/bin/env bash
+# record_servers.sh FOLDER: uses the portal and bus-access of this tree against real servers, and writes what they stored to
+# FOLDER/portal.json and FOLDER/subscriber.json. record.sh calls it.
+# shellcheck disable=SC2016,SC2154 # programs of jq; variables of portal.sh
+set -euo pipefail
+out=${1:?which folder}
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../integration/support/shell.sh"
+# shellcheck source=tests/integration/support/services.sh
+. tests/integration/support/services.sh
+# shellcheck source=tests/integration/support/portal.sh
+. tests/integration/support/portal.sh
+# shellcheck source=tests/integration/support/browser.sh
+. tests/integration/support/browser.sh
+
+# ---- the servers ----
+
+install_operator
+export_bus_passwords
+export BUS_ACCESS_PASSWORD=test-value-of-no-bus ACCESS_DIR=$TMP/nats-access STORE_DIR=$TMP/bus
+bus=localhost:$(free_port)
+mkdir "$TMP/nats" "$ACCESS_DIR"
+sed "s|^listen:.*|listen: 127.0.0.1:${bus#*:}|; /^http:/d; /^include.*monitoring/d; /^include.*tls/d; s|store_dir: /data|store_dir: $STORE_DIR|" \
+	deploy/bus/nats.conf >"$TMP/nats/nats.conf"
+k create configmap bus-config -n wso2-system --from-literal=tls=optional
+NATS_PASSWORD=$BUS_ACCESS_PASSWORD "$bin/bus-access" prepare --kubeconfig "$KUBECONFIG"
+start nats nats-server -c "$TMP/nats/nats.conf"
+start bus-access env LISTEN_PORT=-1 NATS_URL="nats://$bus" NATS_PASSWORD="$BUS_ACCESS_PASSWORD" "$bin/bus-access" --kubeconfig "$KUBECONFIG"
+start_service watcher
+
+provider_port=$(free_port)
+PROVIDER_CA=$TMP/provider.crt
+openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=provider -addext 'subjectAltName=IP:127.0.0.1' \
+	-keyout "$TMP/provider.key" -out "$PROVIDER_CA" 2>/dev/null
+start provider python3 tests/integration/support/openid_double.py "$provider_port" "$PROVIDER_CA" "$TMP/provider.key"
+start_portal portal
+k patch secret wso2apim-keys -n wso2 -p '{"stringData": {"master": "test-value-of-no-portal-32-bytes"}}'
+k patch secret wso2apim-admin -n wso2 -p '{"stringData": {"password": "test-value-of-no-admin"}}'
+k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret'
+connect "issuer=https://127.0.0.1:$provider_port" clientId=portal "ca.crt=$(cat "$PROVIDER_CA")" publishers=api-makers
+k apply -f - <<END
+apiVersion: wso2.com/v1alpha1
+kind: PortalAPI
+metadata: {name: store, namespace: default}
+spec: {title: Store, version: v1, context: /store, state: PUBLISHED, api: store, operations: [{method: GET, path: /products}]}
+END
+
+# ---- a subscriber of events ----
+
+eventually "$bin/apictl" events grant team --namespaces default,shop -n default
+jq -n --arg password "$BUS_ACCESS_PASSWORD" --argjson subscriber "$(k get eventsubscriber team -o json)" \
+	--argjson secret "$(k get secret team-events -o json)" --arg stream "$(cd "$STORE_DIR" && find . -path '*/subscriber-*' -name EVT)" \
+	'{busAccessPassword: $password, $subscriber, secret: $secret.data | map_values(@base64d) | del(.NATS_CA_PEM), $stream}' >"$out/subscriber.json"
+
+# ---- a person of the provider, with an application ----
+
+signed_in() { sign_in bob bob | grep subscriber; }
+eventually signed_in
+personal=$(personal_token bob)
+json=(-H 'Content-Type: application/json')
+program=$(ask POST /client-registration/v0.17/register -u "bob:$personal" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
+rest=$(ask POST /oauth2/token -u "$program" -d grant_type=password -d username=bob -d "password=$personal" -d scope=apim:subscribe | jq -er .access_token)
+store() { ask POST "/api/am/store/v1/$1" -H "Authorization: Bearer $rest" "${json[@]}" -d "$2"; }
+api=$(ask GET /api/am/store/v1/apis -H "Authorization: Bearer $rest" | jq -er '.list[0].id')
+
+# application NAME TOKEN_TYPE: sets $application and $client.
+application() {
+	application=$(store applications '{"name": "'"$1"'", "throttlingPolicy": "Unlimited", "tokenType": "'"$2"'"}' | jq -er .applicationId)
+	store subscriptions '{"applicationId": "'"$application"'", "apiId": "'"$api"'", "throttlingPolicy": "Unlimited"}' | jq -e .subscriptionId
+	client=$(store "applications/$application/generate-keys" '{"keyType": "PRODUCTION"}' | jq -er '.consumerKey + ":" + .consumerSecret')
+}
+token() { ask POST /oauth2/token -u "$client" -d grant_type=client_credentials | jq -er .access_token; }
+api_key() { store "applications/$application/api-keys/PRODUCTION/generate" '{}' | jq -er .apikey; }
+
+application deleted JWT
+api_key >/dev/null
+ask DELETE "/api/am/store/v1/applications/$application" -H "Authorization: Bearer $rest"
+application opaque OAUTH
+opaque=$(token) opaque_client=$client
+application till JWT
+valid=$(token) revoked=$(token)
+ask POST /oauth2/revoke -u "$client" -d "token=$revoked"
+api_key >/dev/null
+store "applications/$application/api-keys/PRODUCTION/revoke" '{"apikey": "'"$(api_key)"'"}'
+
+# ---- usage ----
+
+as_user() { nats --no-context -s "nats://$bus" --user "$1" --password "$2" --inbox-prefix "_INBOX.$1" request --raw "${@:3}"; }
+for days_ago in 3 0; do
+	as_user gateway "$GATEWAY_PASSWORD" evt.usage.default.store -H ce-subject:default/store "$(jq -n --arg to "$(date -u -d "-$days_ago days" +%FT%TZ)" \
+		--arg key "${client%%:*}-1.1" '{$to, usage: ([{status: 200, count: 7}, {status: 429, fault: 900804, count: 2, quota: {limit: 7, remaining: 0, resets: 1}}] |
+		map(. + {api: "Store", version: "v1", method: "GET", path: "/products", keyId: $key}))}')"
+done
+usage=/api/portal/v1/applications/$application/usage
+is_counted() { ask GET "$usage" -H "Authorization: Bearer $rest" | jq -e '[.rows[].calls.ok] | add == 14'; }
+eventually is_counted
+totals() {
+	local sequence
+	for sequence in {1..30}; do
+		as_user portal-svc "$PORTAL_SVC_PASSWORD" '$JS.API.DIRECT.GET.TOTALS' "{\"seq\": $sequence}" 2>/dev/null | jq -cR 'fromjson? | select(.hours)'
+	done | jq -s .
+}
+
+# ---- requests that a later portal must answer alike ----
+
+# dialog NAME MEMBERS METHOD PATH AUTHORIZATION [FIELD=VALUE...]: MEMBERS is a jq filter for the part of the response that stays.
+dialog() {
+	local field fields=()
+	for field in "${@:6}"; do fields+=(--data-urlencode "$field"); done
+	ask "$3" "$4" -H "Authorization: $5" "${fields[@]}" >/dev/null
+	jq -cRs --arg name "$1" --arg method "$3" --arg path "$4" --arg authorization "$5" --argjson status "$(<"$TMP/status")" \
+		'{$name, $method, $path, $authorization, form: ($ARGS.positional | map(capture("(?<key>[^=]*)=(?<value>.*)")) | from_entries), $status,
+		 response: ('"$2"')}' --args "${@:6}" <"$TMP/body"
+}
+basic() { echo "Basic $(printf %s "$1" | base64 -w0)"; }
+dialogs() {
+	local path
+	for path in apis applications "applications/$application" "applications/$application/keys" "subscriptions?applicationId=$application"; do
+		dialog "the store's $path" fromjson GET "/api/am/store/v1/$path" "Bearer $rest"
+	done
+	dialog "usage" fromjson GET "$usage" "Bearer $rest"
+	dialog "the list for gateways" . GET /gateway/live ""
+	dialog "a valid token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$valid"
+	dialog "a revoked token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$revoked"
+	dialog "an opaque token" fromjson POST /oauth2/introspect "$(basic "$opaque_client")" "token=$opaque"
+	dialog "a client's secret" 'fromjson | {token_type}' POST /oauth2/token "$(basic "$client")" grant_type=client_credentials
+	dialog "a personal token" 'fromjson | {scope}' POST /oauth2/token "$(basic "$program")" grant_type=password username=bob "password=$personal" scope=apim:subscribe
+}
+
+# Private keys stay out of the repository: the test makes new ones, and signs the recorded claims again.
+objects() {
+	{ k get portalapis,portalapplications --all-namespaces -o json && k get configmaps,secrets -n wso2 -o json; } | jq -s '[.[].items[] |
+		del(.metadata.managedFields, .metadata.annotations."kubectl.kubernetes.io/last-applied-configuration") |
+		select(.type != "kubernetes.io/tls") | if .data then .data |= with_entries(select(.key | test("\\.(pem|key)$") | not)) else . end]'
+}
+jq -n --arg url "$portal" --argjson objects "$(objects)" --argjson totals "$(totals)" --argjson dialogs "$(dialogs | jq -s .)" \
+	'{now: (now | floor), $url, $objects, $totals, $dialogs}' >"$out/portal.json"
