@@ -16,7 +16,7 @@ B=${B:-build/release}
 if [[ $CLUSTER == local ]]; then
 	# shellcheck source=deploy/local/env.sh
 	. deploy/local/env.sh
-	export KUBECONFIG=$ADMIN_CONF PATH=$TOOLS_BIN:$PATH APIM_CACHE=$CACHE # HOME is going to be another
+	export KUBECONFIG=$ADMIN_CONF PATH=$TOOLS_BIN:$TREE/build/tools/helm/bin:$PATH APIM_CACHE=$CACHE # HOME is going to be another
 fi
 : "${KUBECONFIG:?names the cluster}"
 SYSTEM=wso2-system
@@ -321,6 +321,22 @@ operator_ready() {
 	done
 }
 
+# operator_install [TREE IMAGES]: from the manifests of this tree, or of another.
+operator_install() {
+	REGISTRY=$LOCAL_REGISTRY DOCKER_REGISTRY=http://$LOCAL_REGISTRY IMAGES=${2:-$B/images.env} OUT=$TMP/deploy "${1:-$TREE}/deploy/install.sh"
+}
+
+# Leaves no definition, namespace or right of the operator, however it was installed, and no message of its bus.
+operator_remove() {
+	kubectl delete apis.wso2.com --all --all-namespaces --cascade=foreground --timeout=2m || true
+	helm uninstall apim --namespace "$NS" --ignore-not-found &&
+		kubectl delete namespaces,clusterroles,clusterrolebindings,validatingadmissionpolicies,validatingadmissionpolicybindings \
+			-l app.kubernetes.io/part-of=apim-operator --timeout=3m &&
+		kubectl delete -f deploy/crds --ignore-not-found &&
+		find "$NATS_VOLUME" -mindepth 1 -delete &&
+		kubectl patch pv nats-data --type=merge -p '{"spec": {"claimRef": null}}'
+}
+
 scale_operator() {
 	ks scale --replicas="$1" "${SERVICES[@]/#/deployment/}" >/dev/null
 }
@@ -329,12 +345,18 @@ only_locally() {
 	[[ $CLUSTER == local ]] || { echo "# $STORY: skipped, it needs the local cluster: $*"; exit 0; }
 }
 
-# observe SUBJECT: from now on, nats sub writes these events to $TMP/events.
-observe() {
-	local password
+# Forwards a local port to the present pod of the bus. $TMP/forward names it.
+bus_forward() {
+	rm -f "$TMP/forward"
 	kubectl -n "$SYSTEM" port-forward service/nats :4222 >"$TMP/forward" 2>&1 &
 	afterwards "kill $!"
 	quietly_within 30 "the bus can be reached" grep 'Forwarding from 127' "$TMP/forward"
+}
+
+# observe SUBJECT: from now on, nats sub writes these events to $TMP/events.
+observe() {
+	local password
+	bus_forward
 	password=$(ks get secret apim-bus-credentials -o jsonpath='{.data.observer}' | base64 -d)
 	ks get secret apim-bus-tls -o jsonpath='{.data.ca\.crt}' | base64 -d >"$TMP/ca.crt"
 	nats --no-context -s "$(grep -om1 '127.0.0.1:[0-9]*' "$TMP/forward")" --tlsca "$TMP/ca.crt" --user observer --password "$password" \
