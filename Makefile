@@ -151,19 +151,19 @@ $B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_
 		$(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS) -lcmocka
 
 # A log is the result of a check: see tools/check.sh. With T=text only those tests run whose file or name has the text.
-matching = $(if $T,$(shell { printf '%s\n' $1 | grep -F -e '$T'; grep -lE '^static void \w*$T' $1; } | sort -u),$1)
+matching = $(if $T,$(shell { printf '%s\n' $1 | grep -F -e '$T'; grep -lE '^static void \w*$T\w*.(void \*\*|$$)' $1; } | sort -u),$1)
 some := $(if $T,.some)
 UNIT_LOGS   := $(patsubst %,$B/%$(some).log,$(call matching,$(UNIT)))
 GOLDEN_LOGS := $(GOLDEN:%=$B/%$(some).log)
 
 # What these tests read, folders included: they change when a file comes or goes.
-$(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit deploy/crds)
+$(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy/crds)
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
 	@tools/check.sh $@ $< $* $T
 
 .PHONY: unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
-unit: $(UNIT_LOGS) ## unit tests; only changed ones run again (T=text: those whose file or name has the text)
+unit: $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
 unit golden:
 	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null

@@ -1,22 +1,22 @@
 #!/usr/bin/env bash
 # run.sh: what every change must pass, in stages. Each stage's output goes to a log; the closing line counts every test that ran.
 #
-#   FULL=1   also what finds faults by length or rarity: all scenarios on the cluster, again with sanitized services, the gateway and
-#            real servers with sanitizers, leaks, longer simulation and fuzzing, Keycloak
+#   FULL=PART   instead, one part of the tests that find faults by length or rarity; HACKING.md lists the parts
+#   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
+all_parts=(upgrade helm faults registries exposure gateways manual keycloak sanitizers sanitized-services soak fuzz)
+case ${FULL:-} in
+'') parts=(every-change) STAGES=12 ;;
+1) parts=(every-change "${all_parts[@]}") ;;
+*)
+	parts=("$FULL")
+	[[ " ${all_parts[*]} " == *" $FULL "* ]] || { echo "FULL is \"$FULL\": use 1, or one of: ${all_parts[*]}" >&2 && exit 2; }
+	;;
+esac
+
 STAGE_LOGS=$PWD/build/logs/test
 rm -rf "$STAGE_LOGS"
-programs=(nats etcd kubernetes coredns kaniko metrics-server metallb kstatus otel)
-counterparts=(moto axe helm clients validator)
-packages=(chromium-driver python3-selenium python3-jsonschema)
-STAGES=12
-if [[ -n ${FULL:-} ]]; then
-	programs+=(contour)
-	counterparts+=(keycloak)
-	packages+=(podman qemu-user-static)
-	STAGES=20
-fi
 # shellcheck source=deploy/stage.sh
 . deploy/stage.sh
 # shellcheck source=deploy/local/env.sh
@@ -24,37 +24,79 @@ fi
 make=(make --no-print-directory)
 # shellcheck disable=SC2054 # a list of sanitizers has a comma
 sanitized=(make --no-print-directory SAN=address,undefined)
+programs="Kubernetes and other programs"
 
-stage "Debian packages" deploy/local/apt.sh "${packages[@]}"
-stage_begin "Kubernetes and other programs" deploy/local/build.sh "${programs[@]}"
+programs_wait() { [[ -z ${stage_pid[$programs]:-} ]] || stage_join "$programs"; }
+
+cluster_start() {
+	[[ -z ${has_cluster:-} ]] || return 0
+	has_cluster=1
+	programs_wait
+	stage_cluster
+	stage "cluster and operator" deploy/up.sh
+}
+
+every_change_run() {
+	stage "unit and golden tests" "${make[@]}" -j2 unit golden
+	stage "rules and linters" "${make[@]}" -j2 check-rules
+	stage "sanitizers: unit and golden tests" "${sanitized[@]}" -j2 unit golden
+	stage "simulation" "${make[@]}" -j2 sim SEEDS=1000
+	cluster_start
+	# Scenarios wait for pods and builds most of the time: what needs no cluster runs beside them.
+	stage_begin "scenarios on the cluster" "${make[@]}" e2e FULL=
+	stage "programs that tests talk to" deploy/local/counterparts.sh moto axe helm clients validator
+	stage "integration: real servers" "${make[@]}" -j2 integration
+	stage "conformance of the gateway" "${make[@]}" conformance
+	stage_join "scenarios on the cluster"
+}
+
+# The scenarios that are marked "# full (PART): why".
+scenarios_run() { # PART
+	cluster_start
+	stage "Helm" deploy/local/counterparts.sh helm
+	stage "scenarios: $1" "${make[@]}" e2e FULL="$1"
+}
+
+part_run() {
+	case $1 in
+	every-change) every_change_run ;;
+	helm)
+		stage "skopeo, podman and qemu" deploy/local/apt.sh skopeo podman qemu-user-static
+		scenarios_run helm
+		;;
+	exposure)
+		programs_wait
+		stage "Contour" deploy/local/build.sh contour
+		scenarios_run exposure
+		;;
+	keycloak)
+		stage "Keycloak" deploy/local/counterparts.sh keycloak
+		scenarios_run keycloak
+		stage "tokens of Keycloak" "${make[@]}" conformance CASES=keycloak
+		stage "people of Keycloak at the portal" "${make[@]}" sign-in
+		;;
+	sanitizers)
+		programs_wait
+		stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j2 conformance
+		stage "sanitizers: integration, real servers" "${sanitized[@]}" -j2 integration
+		stage "valgrind: no leak on SIGTERM" "${make[@]}" leaks
+		;;
+	sanitized-services)
+		cluster_start
+		stage "sanitizers: build" "${sanitized[@]}" -j2 all
+		stage "scenarios with sanitized services" tests/e2e/sanitized.sh
+		;;
+	soak) stage "simulation: 10,000 more seeds" "${make[@]}" -j2 soak FROM=1001 SEEDS=10000 ;;
+	fuzz) stage "fuzzers, a minute each" "${make[@]}" -j2 fuzz TIME=60 ;;
+	*) scenarios_run "$1" ;;
+	esac
+}
+
+stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium python3-jsonschema
+stage_begin "$programs" deploy/local/build.sh nats etcd kubernetes coredns kaniko metrics-server metallb kstatus otel
 stage "build" "${make[@]}" -j2 all
-stage "unit and golden tests" "${make[@]}" -j2 unit golden
-stage "rules and linters" "${make[@]}" -j2 check-rules
-stage "sanitizers: unit and golden tests" "${sanitized[@]}" -j2 unit golden
-stage "simulation" "${make[@]}" -j2 sim SEEDS=1000
-stage_join "Kubernetes and other programs"
-stage_cluster
-stage "cluster and operator" deploy/up.sh
-# Scenarios wait for pods and builds most of the time: what needs no cluster runs beside them.
-stage_begin "scenarios on the cluster" "${make[@]}" e2e
-stage "programs that tests talk to" deploy/local/counterparts.sh "${counterparts[@]}"
-stage "integration: real servers" "${make[@]}" -j2 integration
-stage "conformance of the gateway" "${make[@]}" conformance
-if [[ -n ${FULL:-} ]]; then
-	stage "tokens of Keycloak" "${make[@]}" conformance CASES=keycloak
-	stage "people of Keycloak at the portal" "${make[@]}" sign-in
-	stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j2 conformance
-	stage "sanitizers: integration, real servers" "${sanitized[@]}" -j2 integration
-	stage "valgrind: no leak on SIGTERM" "${make[@]}" leaks
-fi
-stage_join "scenarios on the cluster"
-if [[ -n ${FULL:-} ]]; then
-	stage_begin "scenarios with sanitized services" tests/e2e/sanitized.sh
-	stage "simulation: 10,000 more seeds" nice "${make[@]}" -j2 soak FROM=1001 SEEDS=10000
-	stage "fuzzers, a minute each" nice "${make[@]}" -j2 fuzz TIME=60
-	stage_join "scenarios with sanitized services"
-fi
-
+for part in "${parts[@]}"; do part_run "$part"; done
+programs_wait
 printf '  %-50s %5s\n' "in all" "$(minutes $((SECONDS - stages_started)))"
 
 # The lines of cmocka and of our scripts, in every log of this run.

@@ -50,6 +50,7 @@ $(FUZZ:%=fuzz-%): fuzz-%: fuzz-build
 	@mkdir -p $F/corpus/$*
 	$(Q)$F/fuzz_$* -max_total_time=$(TIME) -seed=$(CHANCE) -timeout=20 -rss_limit_mb=2048 -print_final_stats=1 \
 		$(if $(wildcard tests/fuzz/$*.dict),-dict=tests/fuzz/$*.dict) -artifact_prefix=$F/$*- $F/corpus/$* $(wildcard tests/fuzz/corpus/$*)
+	@echo "ok - fuzzer $* found nothing in $(TIME) s"
 
 $(BUILD)/fuzz_%: $B/obj/tests/fuzz/fuzz_%.o $(service_obj) $B/libcore.a $B/libgateway.a
 	$(Q)$(LINK_TEST) -fsanitize=fuzzer $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
@@ -89,3 +90,4 @@ sim: $(SIM) ## the operator in memory: crashes, lost messages, failing calls (SE
 soak: $(SIM) ## the same for SEEDS=n seeds from FROM=n; every five hundredth once more with 200 APIs
 	$(Q)$< --seeds $(SEEDS) --from $(FROM)
 	$(Q)$< --seeds $$((($(SEEDS) + 499) / 500)) --from $(FROM) --apis 200 --edits 400 --pace-ms 500
+	@echo "ok - $(SEEDS) seeds from $(FROM)"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# A service is killed every second, at random, through complete runs of the scenario. FULL=1: ten runs.
+# A service is killed every second, at random, through complete runs of the scenario. In the full run: ten runs.
 # alone: it kills the operator
-# full: it finds faults by rarity
+# full (faults): it finds faults by rarity
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "processes of pods are killed from the host"

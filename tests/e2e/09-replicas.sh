@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Several replicas of every service; scaled up and down while fifty APIs are created.
 # alone: it scales the operator
-# full: it makes fifty APIs
+# full (faults): it makes fifty APIs
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "any number of replicas gives the same results"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Registries of Amazon's: the API that gives tokens is moto, which verifies signatures and rights; the registry that takes them is a real one.
 # alone: it changes the operator's registry
-# full: registries of one vendor
+# full (registries): registries of one vendor
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "a registry with a password"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Scenario 5: opaque tokens of a real OAuth2 server, Keycloak, on the cluster's machine.
 # alone: it changes the operator's configuration
-# full: it needs Keycloak
+# full (keycloak): it needs Keycloak
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "Keycloak runs on its machine"

@@ -2,7 +2,7 @@
 # Five pods of one gateway behind a Service: a limit counts for all of them together, also when one is replaced or comes. (Five at least
 # are five at most: no autoscaler comes between.)
 # alone: it raises the most replicas of all gateways
-# full: it waits for minutes
+# full (gateways): it waits for minutes
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "one limit for five replicas"

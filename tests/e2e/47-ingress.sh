@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Scenario 17: an Ingress for each API, and what the change of mode touches. No ingress controller runs: its part is played by hand.
 # alone: it changes the operator's mode
-# full: the mode of few installations
+# full (exposure): the mode of few installations
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "an Ingress for each API"

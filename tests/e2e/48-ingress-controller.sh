@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Scenario 17 with a controller: Contour and Envoy bring requests from outside to gateways that have no address of their own.
 # alone: it changes the operator's mode
-# full: it needs Contour
+# full (exposure): it needs Contour
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "it brings an ingress controller"

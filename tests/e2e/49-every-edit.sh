@@ -2,7 +2,7 @@
 # A table of edits, and of each: what is built, what is rolled out, what stays untouched, for an API that uses what is edited and for
 # one beside it that does not. Requests are made all the while. (More on documents: 02 and 03; on backends: 37 and 38; on limits: 36.)
 # alone: it changes the operator's configuration
-# full: a long table; the main edits are in 02 and 03
+# full (manual): a long table; the main edits are in 02 and 03
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "every edit reaches the gateway, and only where it must"

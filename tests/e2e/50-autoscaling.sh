@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Scenario 20: what autoscalers look at, and that one follows the load.
 # alone: it measures processor time
-# full: it waits for minutes
+# full (gateways): it waits for minutes
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "gateways scale"

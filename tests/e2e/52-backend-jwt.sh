@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Scenario 22: a token of the gateway's own tells the backend who calls; its key stays in the namespace of the API.
 # alone: it changes the operator's configuration
-# full: the conformance suite has the same without a cluster
+# full (gateways): the conformance suite has the same without a cluster
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "a backend is told who calls, in words that it can verify"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Scenario 23: ConfigMaps and Secrets of the administrator in real gateway pods.
 # alone: it changes the operator's configuration
-# full: the setting of few installations
+# full (gateways): the setting of few installations
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "an administrator's ConfigMaps and Secrets in gateways"

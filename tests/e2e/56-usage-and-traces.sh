@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What gateways tell about calls, once apim-config wants it: usage on the bus, spans to a collector outside of the cluster.
 # alone: it changes the operator's configuration
-# full: the conformance suite has the same without a cluster
+# full (gateways): the conformance suite has the same without a cluster
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "gateways tell how they are used"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Bodies: examples that answer, validation by the operator's configuration, answers that are kept on a read-only root.
 # alone: it changes the operator's configuration
-# full: the conformance suite has the same without a cluster
+# full (gateways): the conformance suite has the same without a cluster
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "bodies are validated, answers kept and examples sent as documents and configuration say"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The commands of docs/install.md, in a folder that has only the packages, on a cluster without the operator.
-# full: it builds the packages and installs the operator four times
+# full (helm): it builds the packages and installs the operator four times
 # alone: it removes the operator
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"

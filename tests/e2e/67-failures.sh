@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Each way in which a gateway or a backend fails is shown at the API, and ends with its cause.
 # alone: a silent webhook slows api-svc for everybody
-# full: it waits for kubelet and controllers to give up
+# full (faults): it waits for kubelet and controllers to give up
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "a webhook on the host"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A registry with a private CA, behind a proxy that refuses as Harbor, Amazon and Docker Hub are documented to.
 # alone: it changes the registry of the operator
-# full: the settings of few installations
+# full (registries): the settings of few installations
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "a proxy in front of the registry"

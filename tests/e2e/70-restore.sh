@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Backup, and restore into an empty cluster.
 # alone: it removes the operator
-# full: it installs the operator again
+# full (registries): it installs the operator again
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "the volume of the bus"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The rules of OpenShift's SCC restricted-v2: a policy refuses what it refuses, and a webhook assigns ids as it does.
 # alone: it changes the operator's configuration
-# full: the setting of few installations
+# full (exposure): the setting of few installations
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "a webhook on the host"

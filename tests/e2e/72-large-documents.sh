@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Large documents under the memory limits of the manifests.
 # alone: it fills the build queue
-# full: it takes minutes of processor time
+# full (faults): it takes minutes of processor time
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "large documents are served, and kill nothing"

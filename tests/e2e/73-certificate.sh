@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An API has a certificate of its own, which is renewed without a restart.
-# full: the kubelet takes a minute to renew a mounted Secret
+# full (exposure): the kubelet takes a minute to renew a mounted Secret
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "callers verify the certificate of an API"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # An installation moves its builds to a namespace of their own, and the push password with them.
 # alone: it changes the operator's registry
-# full: the other scenarios build in that namespace, too
+# full (registries): the other scenarios build in that namespace, too
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "a registry with a password"

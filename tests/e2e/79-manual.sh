@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the sh blocks of the manual's task pages in one shell, in the order of docs/README.md.
 # A text block after one has the lines that it must print; "…" stands for any text.
-# full: it builds and rolls out six gateways, one after the other
+# full (manual): it builds and rolls out six gateways, one after the other
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "the commands of the manual work as printed"

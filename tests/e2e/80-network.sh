@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The operator's NetworkPolicies and those of deploy/team, in a network that enforces them.
 # alone: it switches enforcement on for the whole cluster
-# full: it needs kube-router
+# full (exposure): it needs kube-router
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "it brings a controller for NetworkPolicies"

@@ -4,8 +4,7 @@
 # stand on ("# alone: why").
 #
 #   CLUSTER=existing   the cluster of $KUBECONFIG instead of the local one; install its operator with SAMPLE_TOKENS=1
-#   FULL=1             the long versions, and the scenarios that only a full run has ("# full: why"); those run by name as well
-#   WITHOUT='62|66'    not those whose name begins so
+#   FULL=PART          only the scenarios of that part of the full run ("# full (PART): why"); they run by name as well
 #   LANES=3            how many run side by side
 #   B=build/release    where load, apictl and images.env are
 set -euo pipefail
@@ -29,21 +28,21 @@ run_scenario() {
 	flock "$out" cat "$log"
 }
 
-# Often, because some scenarios wipe the bus. The first release has fewer members in its events.
+# Often, because some scenarios wipe the bus. Release 687bd54 has fewer members in its events.
 check_events() { # AFTER
-	[[ $1 == *-upgrade ]] || run_scenario "$here/schemas.sh" "-after-$1"
+	[[ $1 == *-687bd54 ]] || run_scenario "$here/schemas.sh" "-after-$1"
 	SINCE=$(date -u +%FT%TZ)
 }
 
 is_marked() { grep -q "^# $1: " "$2"; }
+part_of() { sed -n 's/^# full (\(.*\)): .*/\1/p' "$1"; }
 
 SINCE=$(date -u +%FT%TZ)
 export SINCE
 side_by_side=() alone=() long=()
 for scenario in "$here"/[0-9][0-9]-*.sh; do
 	[[ ${scenario##*/} == *$pattern* ]] || continue
-	[[ -z ${WITHOUT:-} || ! ${scenario##*/} =~ ^($WITHOUT) ]] || continue
-	[[ -n ${FULL:-}$pattern ]] || ! is_marked full "$scenario" || continue
+	[[ -n $pattern || $(part_of "$scenario") == "${FULL:-}" ]] || continue
 	if is_marked alone "$scenario"; then
 		alone+=("$scenario")
 	elif is_marked long "$scenario"; then
@@ -52,6 +51,10 @@ for scenario in "$here"/[0-9][0-9]-*.sh; do
 		side_by_side+=("$scenario")
 	fi
 done
+if ((${#long[@]} + ${#side_by_side[@]} + ${#alone[@]} == 0)); then
+	echo "no scenario matches \"${pattern:-$FULL}\": see the names in tests/e2e" >&2
+	exit 2
+fi
 for scenario in "${long[@]}" "${side_by_side[@]}"; do
 	while (($(jobs -rp | wc -l) >= lanes)); do wait -n || true; done
 	run_scenario "$scenario" &

@@ -40,8 +40,7 @@ install_from "$san"
 loosen
 status=0
 (($#)) || set -- ""
-# These two would replace the sanitized services, and their reports with them.
-for pattern in "$@"; do WITHOUT='62-upgrade|66-packages' tests/e2e/run.sh "$pattern" || status=$?; done
+for pattern in "$@"; do FULL='' tests/e2e/run.sh "$pattern" || status=$?; done
 found=$(reports)
 if [[ -n $found ]]; then
 	echo "not ok - sanitizers report nothing"
