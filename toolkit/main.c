@@ -370,6 +370,7 @@ static void scan_print(const struct toolkit_scan *scan)
 			scan->documents[i].title, scan->documents[i].version,
 			scan->documents[i].base_path ? scan->documents[i].base_path : "?");
 	print_names("needs Security: ", &scan->securities);
+	print_names("the default Security can replace: ", &scan->optional);
 	print_names("names schemes: ", &scan->schemes);
 	if (scan->needs_default_security)
 		(void)printf("needs the default Security\n");

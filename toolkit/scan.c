@@ -11,6 +11,7 @@
 struct found {
 	struct vec securities;
 	struct vec schemes;
+	struct vec optional;
 	struct vec endpoints;
 	struct vec tiers;
 };
@@ -34,9 +35,13 @@ static void add_operation(struct arena *a, const struct model_operation *op, str
 		return;
 	}
 	vec_foreach (const struct model_name *, n, &op->security->names) {
-		add(a, n->scheme ? &f->schemes : &f->securities, scheme_object_name(a, n->name));
-		if (scheme_may_use_default(n))
+		const char *name = scheme_object_name(a, n->name);
+
+		add(a, n->scheme ? &f->schemes : &f->securities, name);
+		if (scheme_may_use_default(n) && n->scheme)
 			ret->needs_default_security = true;
+		else if (scheme_may_use_default(n))
+			add(a, &f->optional, name);
 	}
 }
 
@@ -58,6 +63,11 @@ static struct toolkit_names names(struct arena *a, const struct vec *list)
 		if (n == 0 || !str_eq(sorted[n - 1], sorted[i]))
 			sorted[n++] = sorted[i];
 	return (struct toolkit_names){ .at = sorted, .n = n };
+}
+
+bool toolkit_names_contain(const struct toolkit_names *list, const char *name)
+{
+	return list->n > 0 && bsearch(&name, list->at, list->n, sizeof(*list->at), by_text);
 }
 
 static void add_model(
@@ -101,6 +111,7 @@ static struct vec scan(struct arena *a, const struct toolkit_document *documents
 	}
 	ret->securities = names(a, &f.securities);
 	ret->schemes = names(a, &f.schemes);
+	ret->optional = names(a, &f.optional);
 	ret->endpoints = names(a, &f.endpoints);
 	ret->tiers = names(a, &f.tiers);
 	return models;

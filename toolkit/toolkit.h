@@ -172,6 +172,8 @@ struct toolkit_names {
 	size_t n;
 };
 
+bool toolkit_names_contain(const struct toolkit_names *list, const char *name);
+
 struct toolkit_scanned {
 	const char *document; /* its name */
 	const char *title;
@@ -183,7 +185,9 @@ struct toolkit_scanned {
 struct toolkit_scan {
 	struct toolkit_scanned *documents; /* those that could be read */
 	size_t n_documents;
-	struct toolkit_names securities; /* every one must exist as a Security object */
+	struct toolkit_names securities; /* of undeclared schemes; they must exist, except: */
+	struct toolkit_names
+		optional;	      /* if one of these is missing, the default Security applies */
 	struct toolkit_names schemes; /* these may: if not, the document's own scheme (oauth2, jwt,
 					 bearer) means the default Security */
 	bool needs_default_security;  /* an operation names nothing usable; also true while any

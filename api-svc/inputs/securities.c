@@ -180,17 +180,24 @@ static bool scheme_is_bound(const struct inputs *in, const char *name)
 	return false;
 }
 
+static void schemes_bind(
+	const struct inputs *in, const struct toolkit_names *names, struct vec *bound)
+{
+	for (size_t i = 0; i < names->n; i++)
+		if (scheme_is_bound(in, names->at[i]) ||
+			find_policy(in->world, in->ns, names->at[i]))
+			vec_add(in->arena, bound, arena_dup(in->arena, names->at[i]));
+}
+
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
 {
-	const bool is_known = in->scanned && in->scan.diagnostics.errors == 0 && !in->rollback;
-	struct json *bound =
-		is_known ? json_array(p->arena) : json_dup(p->arena, bound_schemes(in));
+	struct json *bound = json_dup(p->arena, bound_schemes(in));
+	struct vec names = { 0 };
 
-	for (size_t i = 0; is_known && i < in->scan.schemes.n; i++) {
-		const char *name = in->scan.schemes.at[i];
-
-		if (scheme_is_bound(in, name) || find_policy(in->world, in->ns, name))
-			json_add(bound, json_string(p->arena, name));
+	if (in->scanned && in->scan.diagnostics.errors == 0 && !in->rollback) {
+		schemes_bind(in, &in->scan.schemes, &names);
+		schemes_bind(in, &in->scan.optional, &names);
+		bound = json_of_texts(p->arena, &names);
 	}
 	if (json_len(bound) > 0)
 		json_set(p->arena, p->status, "boundSchemes", bound);
@@ -200,14 +207,21 @@ void securities_read(struct inputs *in)
 {
 	const struct world *w = in->world;
 	const struct toolkit_scan *s = &in->scan;
+	bool uses_default = s->needs_default_security;
 
 	in->securities = arena_alloc(
 		w->arena, (s->securities.n + s->schemes.n + 1) * sizeof(*in->securities));
-	for (size_t i = 0; i < s->securities.n; i++)
-		read_security(w, in, s->securities.at[i], true);
+	for (size_t i = 0; i < s->securities.n; i++) {
+		const char *name = s->securities.at[i];
+		const bool is_optional =
+			toolkit_names_contain(&s->optional, name) && !scheme_is_bound(in, name);
+
+		read_security(w, in, name, !is_optional);
+		uses_default |= is_optional && !find_policy(w, in->ns, name);
+	}
 	for (size_t i = 0; i < s->schemes.n; i++)
 		read_security(w, in, s->schemes.at[i], scheme_is_bound(in, s->schemes.at[i]));
-	if (s->needs_default_security)
+	if (uses_default)
 		read_security(w, in, DEFAULT_SECURITY, true);
 	for (size_t i = 0; i < in->n_securities && in->no_credentials; i++)
 		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
@@ -234,6 +248,6 @@ void securities_need(const struct inputs *in, struct needs *n)
 		need_security(in->world, in, n, in->scan.securities.at[i]);
 	for (size_t i = 0; i < in->scan.schemes.n; i++)
 		need_security(in->world, in, n, in->scan.schemes.at[i]);
-	if (in->scan.needs_default_security)
+	if (in->scan.needs_default_security || in->scan.optional.n > 0)
 		need_security(in->world, in, n, DEFAULT_SECURITY);
 }

@@ -36,6 +36,13 @@ static const char *scheme_security_type(const struct model_name *n)
 	return n->scheme && str_eq_nocase(n->scheme, "basic") ? "basic" : NULL;
 }
 
+/* No object can have such a name, so the author did not mean a Security. The default Security may
+ * take other credentials than the scheme describes. */
+static bool scheme_may_get_stand_in(const struct model_name *n)
+{
+	return (!n->scheme || scheme_security_type(n)) && !name_is_subdomain(n->name);
+}
+
 bool scheme_may_use_default(const struct model_name *n)
 {
 	static const char *const with_tokens[] = { "oauth2", "openIdConnect", "bearer", "jwt" };
@@ -43,7 +50,7 @@ bool scheme_may_use_default(const struct model_name *n)
 	for (size_t i = 0; n->scheme && i < ARRAY_LEN(with_tokens); i++)
 		if (str_eq_nocase(n->scheme, with_tokens[i]))
 			return true;
-	return scheme_security_type(n) && !name_is_subdomain(n->name);
+	return scheme_may_get_stand_in(n);
 }
 
 const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name)
@@ -100,6 +107,21 @@ static void token_scheme_warn(struct reader *r, const struct model_name *n)
 			scheme_object_name(r->a, n->name));
 }
 
+static void stand_in_warn(struct reader *r, const struct model_name *n)
+{
+	if (n->scheme)
+		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+			"this scheme has no Security, so callers need another listed scheme or a token of the "
+			"default Security; to accept %s, %s",
+			str_eq(n->scheme, "apiKey") ? "API keys" : "passwords",
+			scheme_remedy(r->a, n));
+	else if (!reader_has_reported_at(r, "DefaultSecurityUsed", n->name))
+		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+			"is neither a declared scheme nor a Security, so callers need another listed scheme or a "
+			"token of the default Security; create Security \"%s\", or correct the name",
+			scheme_object_name(r->a, n->name));
+}
+
 /* Swagger 2 has no bearer scheme: authors declare an API key in header Authorization instead. */
 static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 {
@@ -107,7 +129,7 @@ static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 	const char *type = n->security->type;
 	const bool takes_tokens = !security_is_key(n->security) && !str_eq_nocase(type, "basic");
 
-	if (n->place_name && str_eq_nocase(n->place_name, "Authorization"))
+	if (!n->scheme || (n->place_name && str_eq_nocase(n->place_name, "Authorization")))
 		return;
 	if (declared ? !str_eq_nocase(declared, type) : scheme_may_use_default(n) && !takes_tokens)
 		reader_warn(r, "SecurityTypeDiffers", scheme_place(r, n),
@@ -125,16 +147,12 @@ static void name_resolve(struct reader *r, const struct toolkit_inputs *in, stru
 		type_mismatch_warn(r, n);
 	if (!n->security && scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
-		n->stands_in = scheme_security_type(n) != NULL;
+		n->stands_in = scheme_may_get_stand_in(n);
 		if (n->security && !n->stands_in)
 			token_scheme_warn(r, n);
 	}
 	if (n->security && n->stands_in)
-		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
-			"this scheme has no Security, so callers need another listed scheme or a token of the "
-			"default Security; to accept %s, %s",
-			str_eq(n->scheme, "apiKey") ? "API keys" : "passwords",
-			scheme_remedy(r->a, n));
+		stand_in_warn(r, n);
 	else if (!n->security && scheme_may_use_default(n) && !n->stands_in)
 		reader_refuse(r, "SecurityNotFound", n->place,
 			"needs the default Security \"%.100s\", which does not exist",
