@@ -6,6 +6,7 @@
 #include "apictl/cli/args.h"
 #include "apictl/cli/commands.h"
 #include "apictl/cli/help.h"
+#include "apictl/cli/installer.h"
 #include "apictl/cluster/change.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -107,7 +108,12 @@ static int unknown(struct arena *a, int argc, char **argv)
 {
 	const char *noun = argc > 1 && argv[1][0] != '-' ? argv[1] : NULL;
 	const bool is_for_kubectl = verb_is_for_kubectl(argv[0]);
+	const char *advice = installer_advice(argv[0]);
 
+	if (advice) {
+		(void)fprintf(stderr, "error: %s\n", advice);
+		return EXIT_USAGE;
+	}
 	if (is_for_kubectl && set_mode_is_kubernetes(a))
 		return run_kubectl(a, argc, argv);
 	if (argv[0][0] == '-')
