@@ -35,7 +35,7 @@ BEGIN {
 	may["gateway/usage"] = "gateway/core gateway/nginx/text.h lib/base lib/json lib/api lib/msg lib/bus"
 	may["gateway/hook"] = "lib/base lib/json gateway/core/core.h gateway/core/header.h"
 	may["gateway/nginx"] = may["gateway/module"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/hook/hook.h lib/base lib/json lib/x509"
-	may["apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan/reasons.h lib/plan/world.h portal/project portal/core/catalog.h portal/core/indexer.h toolkit/toolkit.h"
+	may["apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan/reasons.h lib/plan/world.h portal/project portal/core/catalog.h portal/core/indexer.h toolkit/toolkit.h gateway/core/setting.h"
 
 	internal["gateway/core/decision.h"] = 1
 

@@ -34,6 +34,9 @@ struct args {
 	struct vec files; /* const char * */
 	int64_t replicas;
 	const char *mode;
+	struct vec env; /* const char *: NAME=VALUE */
+	const char *image;
+	const char *hostname;
 	const char *kubeconfig;
 	const char *context;
 	bool override;

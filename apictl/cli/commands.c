@@ -4,7 +4,8 @@
 #include "lib/base/version.h"
 
 #define CHANGE_FLAGS "dry-run wait timeout output"
-#define API_FLAGS "name version namespace from-file replicas mode override strict " CHANGE_FLAGS
+#define API_FLAGS                                                                                  \
+	"name version namespace from-file replicas mode env image hostname override strict " CHANGE_FLAGS
 #define ONE_API "environment name version provider"
 
 /* The order is that of --help. Of several rows with the same verb, the first is shown for
@@ -38,7 +39,8 @@ const struct command commands[] = {
 		.arguments = "-n NAME --from-file=FILE",
 		.about = "give an API a new document",
 		.more = "Replaces the content of the ConfigMaps that the API names; the gateway follows by a\n"
-			"rolling update. MODE is privateJet, sidecar, shared or serverless.\n\n"
+			"rolling update. A field without a flag keeps its value; --env replaces all variables.\n"
+			"MODE is privateJet, sidecar, shared or serverless.\n\n"
 			"  apictl update api -n online-store --from-file=products_swagger.yaml",
 	},
 	{

@@ -41,7 +41,7 @@ extern const size_t commands_n;
 /* ---- the cluster ---- */
 
 command_fn add_run;    /* makes ConfigMaps with the documents, then an API that names them */
-command_fn update_run; /* replaces the documents (and, when given, replicas or mode) of an API */
+command_fn update_run; /* replaces the documents of an API, and the fields that flags name */
 command_fn delete_run; /* removes an API and the ConfigMaps that add_run made for it, except those
 			  that another API names */
 command_fn get_run;    /* prints APIs as a table, all of a namespace or those named */

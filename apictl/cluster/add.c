@@ -1,5 +1,6 @@
 #include "apictl/cli/commands.h"
 #include "apictl/cluster/document.h"
+#include "apictl/cluster/precheck.h"
 #include "apictl/cluster/publish.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -116,6 +117,8 @@ bool add_run(struct cli *cli, const struct args *args, struct err *err)
 		!look(cli, args, &add, err))
 		return false;
 	body = publish_api_body(cli->arena, cli, args, &add.configmaps, add.api);
+	if (!precheck_api(cli->arena, body, add.api, &add.documents, err))
+		return false;
 	if (make_configmaps(cli, &add, err) && publish_api(cli, body, add.api, err)) {
 		publish_warn_of_rollback(add.api);
 		publish_name_next_step(cli, args->name);

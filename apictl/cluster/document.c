@@ -154,24 +154,6 @@ bool document_read(struct arena *a, const char *path, struct document *ret, stru
 	return true;
 }
 
-/* With the operator's compiler, which would refuse them seconds later. */
-static bool compiles(struct arena *a, const struct vec *documents, struct err *err)
-{
-	struct toolkit_document *texts = arena_alloc(a, (documents->n + 1) * sizeof(*texts));
-	struct toolkit_scan scan;
-	size_t n = 0;
-
-	vec_foreach (const struct document *, d, documents)
-		texts[n++] = (struct toolkit_document){ .name = d->path, d->text, d->n };
-	toolkit_scan(a, texts, n, &scan);
-	vec_foreach (const struct toolkit_diagnostic *, d, &scan.diagnostics.list)
-		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));
-	return !scan.diagnostics.errors ||
-	       err_set(err, ERR_INVALID,
-		       "the operator would reject this API: correct the %zu error%s above; nothing was changed",
-		       scan.diagnostics.errors, scan.diagnostics.errors == 1 ? "" : "s");
-}
-
 bool document_read_all(struct arena *a, const struct vec *paths, struct vec *ret, struct err *err)
 {
 	for (size_t i = 0; i < paths->n; i++) {
@@ -181,5 +163,5 @@ bool document_read_all(struct arena *a, const struct vec *paths, struct vec *ret
 			return false;
 		vec_add(a, ret, d);
 	}
-	return compiles(a, ret, err);
+	return true;
 }

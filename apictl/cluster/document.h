@@ -31,8 +31,7 @@ struct document {
 bool document_read(
 	struct arena *a, const char *path, struct document *ret, struct err *err) MUST_CHECK;
 
-/* All of `paths` (const char *) as struct document * into ret. Refused, too, is what the operator
- * would refuse; its errors and warnings go to standard error. */
+/* Reads all of `paths` (const char *), and adds them to ret (struct document *). */
 bool document_read_all(
 	struct arena *a, const struct vec *paths, struct vec *ret, struct err *err) MUST_CHECK;
 

@@ -229,6 +229,19 @@ static void add_definition(
 		json_set_str(a, definition, "configmapName", "");
 }
 
+/* A field without a flag keeps its value. It has to be repeated, because an apply removes each
+ * field that the previous apply of apictl had and this one lacks. */
+static void spec_set(struct arena *a, struct json *spec, const char *key, struct json *given,
+	const struct json *live)
+{
+	json_set(a, spec, key, given ? given : json_dup(a, json_path(live, "spec", key, NULL)));
+}
+
+static struct json *text_or_null(struct arena *a, const char *text)
+{
+	return text ? json_string(a, text) : NULL;
+}
+
 struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args,
 	const struct vec *configmaps, const struct json *live)
 {
@@ -240,8 +253,12 @@ struct json *publish_api_body(struct arena *a, const struct cli *cli, const stru
 
 	add_definition(a, spec, configmaps, live);
 	json_set_int(a, spec, "replicas", args->replicas >= 0 ? args->replicas : before);
-	json_set_str(a, spec, "mode", args->mode);
-	json_set_str(a, spec, "version", args->version);
+	spec_set(a, spec, "mode", text_or_null(a, args->mode), live);
+	spec_set(a, spec, "version", text_or_null(a, args->version), live);
+	spec_set(a, spec, "image", text_or_null(a, args->image), live);
+	spec_set(a, spec, "ingressHostname", text_or_null(a, args->hostname), live);
+	spec_set(a, spec, "environmentVariables",
+		args->env.n > 0 ? json_of_texts(a, &args->env) : NULL, live);
 	if (args->override)
 		json_set_bool(a, spec, "override", true);
 	return body;

@@ -1,5 +1,6 @@
 #include "apictl/cli/commands.h"
 #include "apictl/cluster/document.h"
+#include "apictl/cluster/precheck.h"
 #include "apictl/cluster/publish.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -30,10 +31,12 @@ static bool update_documents(
 
 bool update_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	bool spec = args->replicas >= 0 || args->mode || args->version || args->override;
+	bool spec = args->replicas >= 0 || args->mode || args->version || args->override ||
+		    args->env.n > 0 || args->image || args->hostname;
 	struct vec documents = { 0 };
 	struct vec names = { 0 };
 	const struct json *api = NULL;
+	struct json *body;
 
 	if (!publish_check_args(cli, args, err))
 		return false;
@@ -46,10 +49,10 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 	publish_definitions(cli->arena, api, &names);
 	if (documents.n && !same_number(args, documents.n, names.n, err))
 		return false;
-	if (!update_documents(cli, &documents, &names, err))
-		return false;
-	if (spec &&
-		!publish_api(cli, publish_api_body(cli->arena, cli, args, &names, api), api, err))
+	body = publish_api_body(cli->arena, cli, args, &names, api);
+	if (!precheck_api(cli->arena, body, api, &documents, err) ||
+		!update_documents(cli, &documents, &names, err) ||
+		(spec && !publish_api(cli, body, api, err)))
 		return false;
 	publish_warn_of_rollback(api);
 	publish_name_next_step(cli, args->name);

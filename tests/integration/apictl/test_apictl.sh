@@ -8,9 +8,10 @@ set -uo pipefail
 apictl=$(readlink -f "${APICTL:-build/release/bin/apictl}")
 [[ -x $apictl ]] || { echo "test_apictl.sh: SKIPPED: $apictl is missing (make tools)" >&2; exit 77; }
 k() { kubectl "$@"; }
-document() { printf 'openapi: 3.0.0\ninfo: {title: t, version: %s}\nx-wso2-basePath: /t\npaths: {/x: {get: {responses: {200: {description: ok}}}}}\n' "$1"; }
+document() { printf 'openapi: 3.0.0\ninfo: {title: t, version: %s}\nx-wso2-basePath: /t\nx-wso2-production-endpoints: {urls: [products]}\npaths: {/x: {get: {responses: {200: {description: ok}}}}}\n' "$1"; }
 document v1 >"$TMP/products_swagger.yaml"
 document v2 >"$TMP/next.yaml"
+document v2 | sed 's|basePath: /t|&2|' >"$TMP/second.yaml"
 
 # new_namespace NAME: a test's own, also apictl's default.
 new_namespace() {
@@ -60,7 +61,7 @@ api.wso2.com/store configured' "$apictl" add api -n store "--from-file=$TMP/next
 test_override_with_a_second_document_empties_the_former_field() {
 	new_namespace longer
 	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
-	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml" "--from-file=$TMP/next.yaml" --override
+	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml" "--from-file=$TMP/second.yaml" --override
 	same '' "$(spec store | jq -r '.definition.configmapName // ""')"
 }
 
@@ -69,7 +70,7 @@ test_several_documents_and_a_namespace() {
 	expect 'creating configmap with swagger definition
 configmap/pets-1-swagger created
 configmap/pets-2-swagger created
-api.wso2.com/pets created' "$apictl" add api pets -n pets -f "$TMP/products_swagger.yaml" -f "$TMP/next.yaml" --mode=shared
+api.wso2.com/pets created' "$apictl" add api pets -n pets -f "$TMP/products_swagger.yaml" -f "$TMP/second.yaml" --mode=shared
 	same '["pets-1-swagger","pets-2-swagger"]' "$(k get api pets -n pets -o json | jq -c .spec.definition.swaggerConfigmapNames)"
 }
 
@@ -181,7 +182,93 @@ test_nothing_is_changed_by_what_the_operator_refuses() {
 	diff "$TMP/products_swagger.yaml" <(k get configmap store-swagger -o json | jq -rj '.data[]')
 	sed 's/^paths/x-wso2-throtling-tier: gold\npaths/' "$TMP/next.yaml" >"$TMP/misspelt.yaml"
 	"$apictl" update api -n store "--from-file=$TMP/misspelt.yaml" 2>"$TMP/said"
-	grep -q "^$TMP/misspelt.yaml:4: warning: x-wso2-throtling-tier: unknown extension" "$TMP/said"
+	grep -q "^$TMP/misspelt.yaml:5: warning: x-wso2-throtling-tier: unknown extension" "$TMP/said"
+}
+
+test_add_and_update_refuse_what_toolkit_check_refuses() {
+	local flag
+	new_namespace checked
+	grep -v endpoints "$TMP/next.yaml" >"$TMP/bare.yaml"
+	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
+	k get configmaps,apis -o json >"$TMP/before"
+	for flag in --dry-run=false --dry-run; do
+		expect_failure 1 "$TMP/bare.yaml:1: no operation has an endpoint; add x-wso2-production-endpoints: {urls: [http://…]} at the root
+error: the operator would reject this API: correct the 1 error above; nothing was changed" \
+			"$apictl" update api -n store "--from-file=$TMP/bare.yaml" --replicas=2 "$flag"
+		fails "$apictl" add api -n other "--from-file=$TMP/bare.yaml" "$flag"
+		fails "$apictl" add api -n twice -f "$TMP/products_swagger.yaml" -f "$TMP/next.yaml" "$flag"
+	done
+	diff "$TMP/before" <(k get configmaps,apis -o json)
+}
+
+test_objects_that_a_document_names_may_come_later() {
+	new_namespace later
+	sed 's/^paths/security: [{staff: []}]\nx-wso2-throttling-tier: gold\nx-apim-request-hook: tenant.lua\npaths/' "$TMP/next.yaml" >"$TMP/names.yaml"
+	"$apictl" add api -n store "--from-file=$TMP/names.yaml"
+}
+
+test_documents_of_a_given_image_need_no_backend() {
+	new_namespace image
+	grep -v endpoints "$TMP/next.yaml" >"$TMP/bare.yaml"
+	"$apictl" add api -n store "--from-file=$TMP/bare.yaml" -i registry.example/store:1
+	"$apictl" update api -n store "--from-file=$TMP/bare.yaml"
+}
+
+test_flags_set_variables_image_version_and_host() {
+	local fields='[.environmentVariables, .image, .version, .ingressHostname, .mode]'
+	new_namespace flags
+	"$apictl" add api -n store "--from-file=$TMP/next.yaml" --env A=1,2 -e 'B=x=y z' --image registry.example/store:1 --version v2 --hostname a.example
+	same '[["A=1,2","B=x=y z"],"registry.example/store:1","v2","a.example",null]' "$(spec store | jq -c "$fields")"
+	"$apictl" update api -n store --env C=3 --image registry.example/store:2 -v v3 --mode sidecar
+	"$apictl" update api -n store --hostname b.example
+	"$apictl" update api -n store --replicas 2
+	same '[["C=3"],"registry.example/store:2","v3","b.example","sidecar"]' "$(spec store | jq -c "$fields")"
+}
+
+test_a_flag_that_the_operator_would_refuse_changes_nothing() {
+	local flag field
+	new_namespace values
+	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
+	k patch api store --type=merge -p '{"spec": {"rollbackTo": "0123456789ab", "autoscaling": {"maxReplicas": 3}}}'
+	k get configmaps,apis -o json >"$TMP/before"
+	while read -r flag field; do
+		fails "$apictl" update api -n store "--from-file=$TMP/next.yaml" "$flag" 2>"$TMP/said"
+		cat "$TMP/said"
+		grep -qF "error: the operator would reject this API: spec.$field" "$TMP/said"
+	done <<-END
+		--env=NOVALUE environmentVariables[0]: has no "="
+		--env=GATEWAY_LOG_LEVEL=loud environmentVariables: GATEWAY_LOG_LEVEL
+		--image=store;1 image: is not an image
+		--image=registry.example/store:1 rollbackTo: cannot be set
+		--hostname=https://a.example ingressHostname: "https://a.example" is not a host name
+		--replicas=4 autoscaling.maxReplicas: is 3
+	END
+	fails "$apictl" add api -n other "--from-file=$TMP/next.yaml" --hostname=A_B
+	diff "$TMP/before" <(k get configmaps,apis -o json)
+}
+
+# advice WORD…: the commands that apictl prints instead of running the words.
+advice() {
+	local rc=0
+	"$apictl" "$@" 2>"$TMP/said" || rc=$?
+	same 2 "$rc"
+	sed -n 's/^  //p' "$TMP/said" >"$TMP/advice"
+}
+
+test_the_originals_installer_commands_print_their_replacements() {
+	local mode
+	for mode in default k8s; do
+		"$apictl" set --mode "$mode"
+		advice install api-operator -R HTTP -r registry.example/apim
+		grep -q '^helm install apim ' "$TMP/advice"
+		advice uninstall api-operator --force
+		grep -qx 'helm uninstall apim' "$TMP/advice"
+		advice change registry
+	done
+	new_namespace registry
+	sed 's/wso2-system/registry/' "$TMP/advice" | bash -eo pipefail
+	same registry.example/gateways "$(k get configmap docker-registry-config -o 'jsonpath={.data.repositoryName}')"
+	k get secret docker-registry-credentials -o json | jq -e '.data[".dockerconfigjson"]'
 }
 
 test_a_terminal_shows_the_next_step() {

@@ -464,7 +464,8 @@ static const char *transcript(struct sim *s)
 
 	vec_add(s->arena, &one.files, arena_dup(s->arena, document));
 	vec_add(s->arena, &two.files, arena_dup(s->arena, document));
-	vec_add(s->arena, &two.files, arena_dup(s->arena, document));
+	vec_add(s->arena, &two.files,
+		arena_dup(s->arena, "deploy/samples/scenario-16/pets_swagger.yaml"));
 	apictl(s, out, "get apis", get_run, (struct args){ .replicas = -1 });
 	apictl(s, out, "get apis --namespace=nowhere", get_run, none);
 	apictl(s, out, "add api new-store", add_run, one);

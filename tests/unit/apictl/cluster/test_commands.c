@@ -9,7 +9,9 @@
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
 
-#define INFO "openapi: 3.0.0\ninfo: {title: t, version: v1}\nx-wso2-basePath: /t\npaths:\n"
+#define INFO                                                                                       \
+	"openapi: 3.0.0\ninfo: {title: t, version: v1}\nservers: [{url: 'http://b/t'}]\npaths:\n"
+#define SECOND_FILE "deploy/samples/scenario-16/pets_swagger.yaml"
 #define OLD INFO "  /x: {get: {}}\n"
 #define NEW INFO "  /y: {get: {}}\n"
 
@@ -72,7 +74,7 @@ static struct args api(struct fixture *f, const char *name, size_t files)
 	struct args args = { .name = name, .replicas = -1 };
 
 	for (size_t i = 0; i < files; i++)
-		vec_add(f->arena, &args.files, f->file);
+		vec_add(f->arena, &args.files, arena_dup(f->arena, i == 0 ? f->file : SECOND_FILE));
 	return args;
 }
 

@@ -1,0 +1,83 @@
+#include "apictl/cluster/precheck.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "apictl/cluster/document.h"
+#include "gateway/core/setting.h"
+#include "lib/api/api.h"
+#include "lib/api/finding.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "toolkit/toolkit.h"
+
+static struct findings spec_decode(struct arena *a, const struct json *object, struct api *ret)
+{
+	struct findings f;
+	struct err why;
+
+	findings_init(&f, a);
+	api_decode(a, object, ret, &f);
+	/* Kubernetes replaces $(NAME) when the pod starts. */
+	vec_foreach (const struct api_env *, e, &ret->env)
+		if (!strstr(e->value, "$(") && !setting_check(e->name, e->value, &why))
+			finding_add(&f, FINDING_INVALID_ENV, "spec.environmentVariables", "%s",
+				why.msg);
+	return f;
+}
+
+static bool findings_contain(const struct findings *all, const struct finding *wanted)
+{
+	vec_foreach (const struct finding *, f, &all->all)
+		if (str_eq(f->path, wanted->path) && str_eq(f->message, wanted->message))
+			return true;
+	return false;
+}
+
+/* *ret is the API as it will be after the write. */
+static bool spec_check(struct arena *a, const struct json *body, const struct json *live,
+	struct api *ret, struct err *err)
+{
+	struct json *merged = json_dup(a, live ? live : body);
+	const struct findings before = live ? spec_decode(a, live, ret) : (struct findings){ 0 };
+	struct findings after;
+
+	json_foreach (v, json_get(body, "spec"))
+		json_set(a, json_sub(a, merged, "spec"), json_key(v), json_dup(a, v));
+	after = spec_decode(a, merged, ret);
+	vec_foreach (const struct finding *, f, &after.all)
+		if (finding_is_fatal(f->kind) && !findings_contain(&before, f))
+			return err_set(err, ERR_INVALID,
+				"the operator would reject this API: %s: %s; nothing was changed",
+				f->path, f->message);
+	return true;
+}
+
+static bool documents_check(
+	struct arena *a, const struct api *api, const struct vec *documents, struct err *err)
+{
+	struct toolkit_document *texts = arena_alloc(a, (documents->n + 1) * sizeof(*texts));
+	struct toolkit_scan scan;
+	size_t n = 0;
+
+	vec_foreach (const struct document *, d, documents)
+		texts[n++] = (struct toolkit_document){ .name = d->path, d->text, d->n };
+	/* An API with an image of its own is not compiled. */
+	(api->image ? toolkit_scan : toolkit_check)(a, texts, n, &scan);
+	vec_foreach (const struct toolkit_diagnostic *, d, &scan.diagnostics.list)
+		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));
+	return !scan.diagnostics.errors ||
+	       err_set(err, ERR_INVALID,
+		       "the operator would reject this API: correct the %zu error%s above; nothing was changed",
+		       scan.diagnostics.errors, scan.diagnostics.errors == 1 ? "" : "s");
+}
+
+bool precheck_api(struct arena *a, const struct json *body, const struct json *live,
+	const struct vec *documents, struct err *err)
+{
+	struct api api;
+
+	return spec_check(a, body, live, &api, err) && documents_check(a, &api, documents, err);
+}
