@@ -31,7 +31,7 @@ END
 start registry docker-registry serve "$TMP/registry.yml"
 install_operator
 k apply -f deploy/controller-configs >/dev/null
-k patch configmap controller-config -n wso2-system --type=merge -p "{\"data\":{\"dockerRegistry\":\"http://$registry/gateways\",\"imagesWithCredentials\":\"*\",\"buildNamespace\":null,\"trustSampleCertificate\":\"true\"}}" >/dev/null
+k patch configmap controller-config -n wso2-system --type=merge -p "{\"data\":{\"dockerRegistry\":\"http://$registry/gateways\",\"allowLoopbackRegistry\":\"true\",\"imagesWithCredentials\":\"*\",\"buildNamespace\":null,\"trustSampleCertificate\":\"true\"}}" >/dev/null
 start_bus
 # replicas.py empties the queues between its runs.
 # shellcheck disable=SC2016 # a subject

@@ -66,7 +66,7 @@ def main() -> None:
     threading.Thread(target=registry.serve_forever, daemon=True).start()
     bench = alone.Alone()
     bench.deployments = alone.Watch(bench.kube, "/apis/apps/v1/namespaces/default/deployments", lambda _: ["made"])
-    settings = {"dockerRegistry": f"http://127.0.0.1:{registry.server_port}/gateways", "operatorMode": "clusterIP"}
+    settings = {"dockerRegistry": f"http://127.0.0.1:{registry.server_port}/gateways", "allowLoopbackRegistry": "true", "operatorMode": "clusterIP"}
     bench.kube.request("PATCH", "/api/v1/namespaces/wso2-system/configmaps/controller-config", {"data": settings}, "application/merge-patch+json")
     began = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(16) as pool:

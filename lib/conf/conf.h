@@ -75,6 +75,7 @@ struct conf_registry {
 	const char *secret;  /* in the system namespace, for the push */
 	bool secret_is_userpass; /* it holds username and password, not .dockerconfigjson */
 	const char *ca;		 /* PEM of a private authority; NULL: none */
+	bool allows_loopback;	 /* for services and builds that do not run in pods */
 	bool is_single;		 /* all images are tags of one repository */
 	struct vec pull_secrets; /* const char *: Secrets in the API's namespace */
 	const char *pull_secret; /* in the system namespace, for gateways; NULL: not set */

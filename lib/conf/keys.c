@@ -59,6 +59,7 @@ const struct conf_key conf_keys[] = {
 	PLAIN(CONTROLLER, "buildNamespace", CONF_NAME, build_namespace),
 	PLAIN(CONTROLLER, "clusterAssignsUserIds", CONF_BOOL, cluster_user_ids),
 	READ(CONTROLLER, "dockerRegistry"),
+	PLAIN(CONTROLLER, "allowLoopbackRegistry", CONF_BOOL, registry.allows_loopback),
 	RANGE(CONTROLLER, "trustedProxies", trusted_proxies, 0, 16),
 	RANGE(CONTROLLER, "hpaMaxReplicas", max_replicas, 1, MAX_REPLICAS),
 	RANGE(CONTROLLER, "hpaTargetAverageUtilizationCPU", cpu_percent, 1, 1000),

@@ -60,6 +60,16 @@ static bool has_host(struct arena *a, const char *repository)
 	return strpbrk(word, ".:") || str_eq(word, "localhost");
 }
 
+/* All names below "localhost" are loopback addresses (RFC 6761), and curl resolves them so. */
+static bool is_at_loopback(struct arena *a, const char *repository)
+{
+	const char *host = arena_dupn(a, repository, strcspn(repository, ":/"));
+	const char *dot = strrchr(host, '.');
+
+	return str_eq_nocase(dot ? dot + 1 : host, "localhost") ||
+	       (str_starts(host, "127.") && host[strspn(host, "0123456789.")] == '\0');
+}
+
 /* The others are no places for the key of a service account. A project can have a dot:
  * "example.com/project". */
 static bool is_at_google(struct arena *a, const char *repository)
@@ -106,6 +116,13 @@ static bool set_repository(struct arena *a, const struct registry_form *form, co
 		finding_add(f, FINDING_INVALID_FIELD, path,
 			"\"%.100s\" has no host, and Docker Hub requires TLS; put the registry's host in "
 			"front, as in registry.example:5000/gateways",
+			repository);
+		return false;
+	}
+	if (is_at_loopback(a, repository) && !r->allows_loopback) {
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"\"%.100s\" is a loopback address, which in a build pod is the pod itself: use an "
+			"address that pods and nodes both reach (docs/registries.md#a-local-registry)",
 			repository);
 		return false;
 	}

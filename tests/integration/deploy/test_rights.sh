@@ -19,6 +19,7 @@ configure() {
 	SAMPLE_TOKENS=1 DOCKER_REGISTRY=http://$registry/gateways DOCKER_USERNAME=user DOCKER_PASSWORD=password \
 		DOCKER_PULL_USERNAME=reader DOCKER_PULL_PASSWORD=other deploy/render.sh registry.example "" "$TMP/rendered"
 	k apply -f "$TMP/rendered/controller-configs/"
+	k patch configmap controller-config -n wso2-system -p '{"data": {"allowLoopbackRegistry": "true"}}'
 	build_in null
 	k patch configmap controller-config -n wso2-system -p '{"data": {"networkPolicies": "true"}}'
 }

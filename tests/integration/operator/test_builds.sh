@@ -57,7 +57,7 @@ k create -f deploy/crds >/dev/null
 k wait --for=condition=Established crd --all --timeout=120s >/dev/null
 k create namespace wso2-system >/dev/null
 k apply -f deploy/controller-configs >/dev/null
-k patch configmap controller-config -n wso2-system --type=merge -p "{\"data\":{\"dockerRegistry\":\"http://$registry/gateways\",\"buildNamespace\":null,\"trustSampleCertificate\":\"true\"}}" >/dev/null
+k patch configmap controller-config -n wso2-system --type=merge -p "{\"data\":{\"dockerRegistry\":\"http://$registry/gateways\",\"allowLoopbackRegistry\":\"true\",\"buildNamespace\":null,\"trustSampleCertificate\":\"true\"}}" >/dev/null
 for service in watcher security-svc api-svc builder-svc; do
 	TOOLKIT_IMAGE=t:1 RUNTIME_IMAGE=r:1 KANIKO_IMAGE=k:1 NATS_USER='' LISTEN_PORT=-1 POD_NAME=$service-0 \
 		setpriv --pdeathsig KILL -- "$bin/$service" >"$TMP/$service.out" 2>&1 &

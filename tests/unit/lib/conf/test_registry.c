@@ -161,7 +161,6 @@ static void a_registry_without_tls_needs_a_host(void **state UNUSED)
 
 	assert_null(repository_of(&x, "HTTP", "registry/gateways"));
 	assert_non_null(strstr(wrong(&x), "\"registry/gateways\" has no host"));
-	assert_string_equal(repository_of(&x, "HTTP", "localhost/gateways"), "localhost/gateways");
 }
 
 /* What is wrong in the later form says nothing about the first. */
@@ -327,6 +326,25 @@ static void a_kaniko_that_is_too_old_is_replaced(void **state UNUSED)
 	}
 }
 
+static void a_loopback_registry_is_refused(void **state UNUSED)
+{
+	static const char *const names[] = { "localhost/apim", "localhost:5001/apim",
+		"LocalHost:5001/apim", "127.0.0.1:5001/apim", "127.8.0.1",
+		"k3d-registry.localhost:5000/apim" };
+	AUTO(release) struct fixture x = a_conf();
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		assert_null(repository_of(&x, "HTTP", names[i]));
+		assert_non_null(strstr(wrong(&x), "is a loopback address"));
+	}
+	assert_non_null(repository_of(&x, "HTTP", "localhost.example/localhost"));
+	assert_non_null(repository_of(&x, "HTTP", "127.registry.example/apim"));
+	conf_has(&x, CONF_CONTROLLER, "{'dockerRegistry':'localhost:5001/apim'}");
+	assert_null(repository_of(&x, "HTTP", ""));
+	conf_has(&x, CONF_CONTROLLER, "{'allowLoopbackRegistry':'true'}");
+	assert_string_equal(repository_of(&x, "HTTP", "localhost/apim"), "localhost/apim");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -350,6 +368,7 @@ int main(void)
 		cmocka_unit_test(a_misspelt_repository_gives_no_image_credentials),
 		cmocka_unit_test(a_kaniko_that_is_too_old_is_replaced),
 		cmocka_unit_test(kaniko_arguments_are_lines_that_are_no_comments),
+		cmocka_unit_test(a_loopback_registry_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
