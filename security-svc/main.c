@@ -1,11 +1,14 @@
 /* security-svc: turns Security objects and the Secrets they name into what gateways verify with. */
 #include "lib/svc/service.h"
+#include "security-svc/initial.h"
 #include "security-svc/observe.h"
 #include "security-svc/security.h"
 
 static const struct service security_svc = {
 	.name = "security-svc",
 	.about = "compiles Security objects and their Secrets for gateways",
+	.env = initial_security_env,
+	.start = initial_security_create,
 	.needs = security_needs,
 	.reconcile = security_reconcile,
 	.observe = security_observe,

@@ -12,6 +12,7 @@ shift
 # Files that exist to have an effect, and their one reason.
 effects=(
 	security-svc/observe.o  # random bytes, between gather and reconcile
+	security-svc/initial.o  # creates the default Security, at the start
 	api-svc/status/scrape.o # HTTP to a gateway, for its metrics
 	builder-svc/observe.o   # asks the registry between gather and reconcile
 	builder-svc/registry.o  # HTTP to the registry

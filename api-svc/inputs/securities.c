@@ -119,7 +119,7 @@ static void missing_security(const struct world *w, struct inputs *in, const cha
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECURITY_NOT_FOUND,
 			"Security \"%s\" not found in namespace \"%s\"%s", name, in->ns,
 			str_eq(name, DEFAULT_SECURITY)
-				? " or in the operator's namespace; apply deploy/controller-configs"
+				? " or in the operator's namespace; apply deploy/controller-configs/default_security_cr.yaml"
 				: "; create it or correct the document");
 }
 

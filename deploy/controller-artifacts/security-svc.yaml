@@ -71,6 +71,10 @@ rules:
     resources: [configmaps]
     resourceNames: [operator-status]
     verbs: [get, patch, delete]
+  # The default Security of an installation by Helm.
+  - apiGroups: [wso2.com]
+    resources: [securities]
+    verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

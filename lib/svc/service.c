@@ -172,7 +172,7 @@ int service_main(const struct service *s, int argc, char **argv)
 	}
 	log_open(s->name, level);
 	signals_setup();
-	if (!loop_open(&l, s, life, &err)) {
+	if (!loop_open(&l, s, life, &err) || (s->start && !s->start(&l.rt, &err))) {
 		log_error("cannot start", kv_str("err", err.msg));
 		loop_close(&l);
 		return 1;

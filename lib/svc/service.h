@@ -19,6 +19,7 @@
 struct err;
 struct needs;
 struct plan;
+struct runtime;
 struct world;
 
 struct service {
@@ -28,6 +29,9 @@ struct service {
 	/* Environment variables that the decision depends on, NULL-terminated: members of
 	 * world->env. NULL: none. */
 	const char *const *env;
+
+	/* Optional: runs once, before the first reconcile. If it fails, the process exits. */
+	bool (*start)(const struct runtime *rt, struct err *err) MUST_CHECK;
 
 	/* What must be read before reconcile can decide, given what was read so far. Called again
 	 * with the larger world until it asks for nothing new, at most eleven rounds. Pure. */

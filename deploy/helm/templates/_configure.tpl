@@ -3,6 +3,17 @@
   {{- $address | trimPrefix "http://" | trimPrefix "https://" | trimSuffix "/" }}
 {{- end }}
 
+{{- /* Build pods pull from registry.address and push to dockerRegistry. lib/conf/registry.c has the same rule. */}}
+{{- define "apim.refuseLoopback" }}
+  {{- if ne (get .config "allowLoopbackRegistry" | toString | lower) "true" }}
+    {{- range $name, $address := dict "registry.address" .registry.address "config.dockerRegistry" (get .config "dockerRegistry" | toString) }}
+      {{- if regexMatch `(?i)^(https?://)?(([^/:]+\.)?localhost|127(\.[0-9]+){3})([:/]|$)` $address }}
+        {{- fail (printf "%s is %q, a loopback address, which in a build pod is the pod itself: use an address that pods and nodes both reach (docs/registries.md#a-local-registry)" $name $address) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- /* Sets the entries of a ConfigMap. toJson writes large numbers without an exponent. */}}
 {{- define "apim.setData" }}
   {{- range $key, $value := .entries }}
@@ -37,12 +48,18 @@
     {{- $pod := $o.spec.template.spec }}
     {{- $_ := set $pod "securityContext" (omit $pod.securityContext "runAsUser" "runAsGroup" "fsGroup") }}
   {{- end }}
+  {{- if and $registry.username (has $o.kind (list "Deployment" "StatefulSet")) }}
+    {{- /* Also in the template, so that an upgrade that adds the password replaces the pods that cannot pull. */}}
+    {{- $_ := set $o.spec.template.spec "imagePullSecrets" (list (dict "name" "apim-registry")) }}
+  {{- end }}
   {{- if has $o.kind (list "CustomResourceDefinition" "Namespace") }}
     {{- /* Deleting them would delete every API, key and application. */}}
     {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
-  {{- else if eq $o.kind "Security" }}
-    {{- /* Its kind does not exist before the installation. Afterwards it is the administrator's. */}}
-    {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/hook" "post-install")) }}
+  {{- else if eq $id "Deployment/security-svc" }}
+    {{- /* The Security is no object of the release: its CRD does not exist yet, and afterwards it is the administrator's. */}}
+    {{- $security := .Files.Get "manifests/controller-configs/default_security_cr.yaml" | splitList "\n---\n" | first | fromYaml }}
+    {{- $container := first $o.spec.template.spec.containers }}
+    {{- $_ := set $container "env" (append $container.env (dict "name" "INITIAL_SECURITY" "value" (toJson $security))) }}
   {{- else if eq $id "ConfigMap/controller-config" }}
     {{- $_ := include "apim.keepKeys" . }}
     {{- $_ := set $o.data "dockerRegistry" ($registry.address | trimPrefix "https://" | trimSuffix "/") }}

@@ -1,5 +1,6 @@
 {{- /* The plain manifests are the only description of the objects. This template applies the values to them. */ -}}
 {{- $digests := .Files.Get "digests.yaml" | required "this chart is not packaged: run make push, and install build/dist/apim-operator-*.tgz" | fromYaml }}
+{{- include "apim.refuseLoopback" .Values }}
 {{- $config := dict }}
 {{- range $path, $_ := .Files.Glob "manifests/*/*.yaml" }}
   {{- if not (or
@@ -14,8 +15,8 @@
     {{- end }}
     {{- range splitList "\n---\n" $text }}
       {{- $object := printf "%s\n" . | fromYaml }}
-      {{- /* The namespace of the release exists already. */}}
-      {{- if and $object (not (and (eq $object.kind "Namespace") (eq $object.metadata.name $.Release.Namespace))) }}
+      {{- /* security-svc creates the Security. The namespace of the release exists already. */}}
+      {{- if and $object (ne $object.kind "Security") (not (and (eq $object.kind "Namespace") (eq $object.metadata.name $.Release.Namespace))) }}
         {{- include "apim.configure" (dict "object" $object "Values" $.Values "Files" $.Files) }}
         {{- if eq $object.metadata.name "controller-config" }}{{ $config = $object.data }}{{ end }}
 ---

@@ -4,6 +4,8 @@
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
+# shellcheck source=tests/integration/support/services.sh
+. "$(dirname "$0")/../support/services.sh"
 PATH=$TREE/build/tools/helm/bin:$PATH
 digest=sha256:$(printf '%064d' 0)
 images=(operator portal toolkit gateway nats kaniko)
@@ -22,8 +24,15 @@ plain_manifests() {
 test_the_chart_has_the_plain_manifests() {
 	DOCKER_REGISTRY=registry.example/apim plain_manifests >"$TMP/wanted"
 	helm template apim "$chart" --kube-version 1.27.0 --set registry.address=https://registry.example/apim/ | normalize |
-		jq -S 'del(.[].metadata.annotations | select(tojson | test("helm.sh/"))) | del(.. | objects | select(.name == "BUILD_PARALLELISM"))' |
+		jq -S '. + [.. | objects | select(.name == "INITIAL_SECURITY").value | fromjson] | del(.[].metadata.annotations | select(tojson | test("helm.sh/")))
+			| del(.. | objects | select(.name | IN("BUILD_PARALLELISM", "INITIAL_SECURITY")))' | jq -S 'sort_by(.kind, .metadata.namespace, .metadata.name)' |
 		diff "$TMP/wanted" -
+}
+
+# Helm skips a hook after a failed wait, and Argo CD deletes and creates its object at every sync.
+test_the_chart_has_no_hook() {
+	helm template apim "$chart" --set registry.address=r.example >"$TMP/rendered"
+	fails grep helm.sh/hook "$TMP/rendered"
 }
 
 test_an_overlay_has_the_plain_manifests() {
@@ -56,16 +65,58 @@ test_wrong_values_are_named() {
 		registry.pullUsername=u registry.pullPassword is missing
 		portal.enabled=yes enabled
 		buildParallelism=0 buildParallelism
+		registry.address=localhost:5001/apim registry.address is "localhost:5001/apim", a loopback address
+		registry.address=http://127.0.0.1:5001 registry.address is "http://127.0.0.1:5001", a loopback address
+		config.dockerRegistry=k3d.localhost/apim config.dockerRegistry is "k3d.localhost/apim", a loopback address
 	END
+	helm template apim "$chart" --set registry.address=localhost.example/apim >/dev/null
+	helm template apim "$chart" --set registry.address=localhost:5001/apim,config.allowLoopbackRegistry=true >/dev/null
+}
+
+# Runs security-svc with the account and the variable of its Deployment, until it has started.
+restart_security_svc() {
+	local pid
+	INITIAL_SECURITY=$(kubectl get deployment security-svc -n wso2-system -o 'jsonpath={..env[?(@.name=="INITIAL_SECURITY")].value}') \
+	SECURITY_SVC_PASSWORD=unused bus=127.0.0.1:$(free_port) start_service security-svc
+	pid=$!
+	PATIENCE=20 eventually grep -q '"started"' "$TMP/security-svc.log" || cat "$TMP/security-svc.log"
+	kill -KILL "$pid"
+	rm "$TMP/security-svc.log"
+}
+
+issuer() { kubectl get security default-security-jwt -n wso2-system -o 'jsonpath={.spec.issuer}'; }
+
+# No pod starts here, so that --wait fails.
+test_a_failed_installation_is_mended_by_an_upgrade() {
+	local shipped=https://wso2apim:32001/oauth2/token
+	fails helm install apim "$chart" -n wso2-system --create-namespace --set registry.address=r.example,portal.enabled=false --wait --timeout 2s
+	helm upgrade apim "$chart" -n wso2-system --reuse-values --set registry.username=u,registry.password=p
+	restart_security_svc
+	expect $shipped issuer
+	# A pod gets the pull secrets of its ServiceAccount only when it is created.
+	expect apim-registry kubectl get statefulset nats -n wso2-system -o 'jsonpath={..imagePullSecrets[0].name}'
+	expect apim-registry kubectl get deployment watcher -n wso2-system -o 'jsonpath={..imagePullSecrets[0].name}'
+
+	kubectl patch security default-security-jwt -n wso2-system --type=merge -p '{"spec": {"issuer": "https://mine.example"}}'
+	restart_security_svc
+	expect https://mine.example issuer
+
+	kubectl create configmap operator-status -n wso2-system # as the first reconcile of that Security does
+	kubectl delete security default-security-jwt -n wso2-system
+	restart_security_svc
+	fails issuer
+	helm uninstall apim -n wso2-system
 }
 
 test_helm_installs_upgrades_and_uninstalls() {
 	tar -xf "$chart" -C "$TMP"
 	sed -i 's/name: Message,/name: Former,/' "$TMP/apim-operator/manifests/crds/eventsubscribers.yaml"
 	columns() { kubectl get crd eventsubscribers.wso2.com -o 'jsonpath={..additionalPrinterColumns[2].name}'; }
+	# The released chart created the default Security by a hook.
+	sed '/^---/,$d; /^  namespace:/a\  annotations: {helm.sh/hook: post-install}' deploy/controller-configs/default_security_cr.yaml >"$TMP/apim-operator/templates/hook.yaml"
 	helm install apim "$TMP/apim-operator" -n wso2-system --create-namespace --set registry.address=r.example,portal.enabled=false,storageClass=fast,bindNamespaces=false
 	expect Former columns
-	kubectl get security default-security-jwt -n wso2-system
+	kubectl patch security default-security-jwt -n wso2-system --type=merge -p '{"spec": {"issuer": "https://mine.example"}}'
 	fails kubectl get namespace wso2
 	fails kubectl get clusterrolebinding apim-binder
 	kubectl get validatingadmissionpolicy apim-binder
@@ -74,6 +125,7 @@ test_helm_installs_upgrades_and_uninstalls() {
 
 	helm upgrade apim "$chart" -n wso2-system --reuse-values -f - <<<'{portal: {enabled: true, url: "https://p.example"}, config: {hpaMaxReplicas: 2000000}}'
 	expect Message columns
+	expect https://mine.example issuer
 	expect 3 kubectl get deployment api-svc -n wso2-system -o 'jsonpath={.spec.replicas}'
 	expect 2000000 kubectl get configmap controller-config -n wso2-system -o 'jsonpath={.data.hpaMaxReplicas}'
 	expect https://p.example kubectl get deployment wso2apim -n wso2 -o 'jsonpath={..env[?(@.name=="PORTAL_URL")].value}'
@@ -106,7 +158,7 @@ test_scaling_outlasts_kubectl_apply() {
 
 # After the test of scaling, which installs with kubectl.
 test_taking_over_with_helm_keeps_the_replicas() {
-	helm install other "$chart" --set registry.address=r.example --take-ownership --force-conflicts --no-hooks
+	helm install other "$chart" --set registry.address=r.example --take-ownership --force-conflicts
 	expect "3 r.example/operator@$digest" kubectl get deployment api-svc -n wso2-system -o 'jsonpath={.spec.replicas} {..image}'
 }
 
