@@ -1,6 +1,7 @@
 #include "api-svc/reconcile.h"
 
 #include "api-svc/expose/expose.h"
+#include "api-svc/expose/foreign_services.h"
 #include "api-svc/expose/networkpolicy.h"
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
@@ -93,6 +94,7 @@ static const struct aspect aspects[] = {
 	{ .need = build_need, .judge = build_follow },
 	{ .need = rollout_need, .judge = rollout_judge },
 	{ .need = expose_need },
+	{ .read = foreign_services_read, .need = foreign_services_need, .judge = foreign_services_check },
 	{ .apply = networkpolicy_apply },
 	{ .read = volumes_read, .need = volumes_need, .finish = volumes_record },
 };

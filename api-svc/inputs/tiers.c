@@ -83,6 +83,18 @@ static const char *remedy(const struct world *w, const char *ns, const char *con
 	return arena_printf(w->arena, "%s, or correct the tier", s.ptr);
 }
 
+/* With tiers of both sorts, the missing one gives the reason, and the remedy names all. */
+static const char *reason(const struct inputs *in, const char *const *tiers, size_t n)
+{
+	struct policy ignored;
+	const char *why;
+
+	for (size_t i = 0; i < n; i++)
+		if (!read_object(in->world, in->ns, tiers[i], &ignored, &why) && !why)
+			return REASON_POLICY_NOT_FOUND;
+	return REASON_INVALID_POLICY;
+}
+
 static bool is_built_in(const struct policies *defaults, const char *name)
 {
 	return policies_get(defaults, POLICY_RESOURCE, name) != NULL;
@@ -134,7 +146,7 @@ static void add_missing(const struct world *w, struct inputs *in, const char *ti
 {
 	vec_add(w->arena, &in->missing_tiers, (void *)(uintptr_t)tier);
 	if (was_built_with(w, in, tier))
-		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_POLICY_NOT_FOUND,
+		inputs_problem(in, PROBLEM_UNRESOLVED, reason(in, &tier, 1),
 			"throttling tier \"%s\" has no policy any more; the gateway keeps its last one: %s",
 			tier, remedy(w, in->ns, &tier, 1));
 }
@@ -207,8 +219,17 @@ void tiers_need(const struct inputs *in, struct needs *n)
 	}
 }
 
+static bool last_limits_are_kept(const struct inputs *in)
+{
+	vec_foreach (const char *, tier, &in->missing_tiers)
+		if (was_built_with(in->world, in, tier))
+			return true;
+	return false;
+}
+
 void tiers_judge(struct plan *p, const struct inputs *in)
 {
+	const char *const *missing = (const char *const *)in->missing_tiers.at;
 	struct str s;
 
 	if (in->scan.tiers.n == 0)
@@ -222,11 +243,9 @@ void tiers_judge(struct plan *p, const struct inputs *in)
 	vec_foreach (const char *, name, &in->missing_tiers)
 		if (s.len + strlen(name) + 8 < MESSAGE_MAX)
 			str_addf(&s, "%s\"%s\"", s.len > 0 ? ", " : "", name);
-	plan_condition(p, COND_POLICIES_RESOLVED, "False", REASON_POLICY_NOT_FOUND,
+	plan_condition(p, COND_POLICIES_RESOLVED, "False", reason(in, missing, in->missing_tiers.n),
 		"no policy for throttling tier %s; %s: %s", s.ptr,
-		str_eq(inputs_problems(in, PROBLEM_UNRESOLVED).reason, REASON_POLICY_NOT_FOUND)
-			? "the gateway keeps its last limits"
-			: "calls in that tier get status 500",
-		remedy(p->world, in->ns, (const char *const *)in->missing_tiers.at,
-			in->missing_tiers.n));
+		last_limits_are_kept(in) ? "the gateway keeps its last limits"
+					 : "calls in that tier get status 500",
+		remedy(p->world, in->ns, missing, in->missing_tiers.n));
 }

@@ -39,6 +39,8 @@ static const struct step {
 	{ REASON_POLICY_NOT_FOUND,
 		"create or correct what \"policies\" names, or correct the tier: apictl update api ",
 		" --from-file=FILE" },
+	{ REASON_INVALID_POLICY,
+		"correct the RateLimiting that \"policies\" names; see kubectl describe api ", "" },
 	{ REASON_ADDRESS_PENDING,
 		"call it through a tunnel meanwhile: kubectl port-forward service/", " 9095" },
 	{ REASON_CLUSTER_INTERNAL,

@@ -75,9 +75,10 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create, patch, delete]
+  # Lists them to find a backend's Service that would select the gateway's pods.
   - apiGroups: [""]
     resources: [services]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, create, patch, delete]

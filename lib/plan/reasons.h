@@ -95,6 +95,8 @@
 #define REASON_NOT_ADMITTED "NotAdmitted"	   /* no router takes the Route */
 /* others */
 #define REASON_POLICY_NOT_FOUND "PolicyNotFound"
+#define REASON_INVALID_POLICY "InvalidPolicy"
+#define REASON_SERVICE_CONFLICT "ServiceConflict"
 #define REASON_CERT_EXPIRED "CertificateExpired"
 #define REASON_CERT_NOT_YET_VALID "CertificateNotYetValid"
 #define REASON_CERT_EXPIRES_SOON "CertificateExpiresSoon"
