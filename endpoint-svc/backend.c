@@ -153,9 +153,9 @@ struct json *backend_hpa(struct arena *a, const struct backend *b)
 		"{'apiVersion':'autoscaling/v2','kind':'HorizontalPodAutoscaler',"
 		"'metadata':{'name':%s,'labels':%j},'spec':{"
 		"'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':%s},"
-		"'minReplicas':%l,'maxReplicas':%l,'metrics':%j}}",
+		"'minReplicas':%l,'maxReplicas':%l,'metrics':%j,'behavior':%j}}",
 		backend_hpa_name(a, b->te->name), labels(a, b), b->te->name, b->te->min_replicas,
-		b->te->max_replicas, b->metrics);
+		b->te->max_replicas, b->metrics, b->behavior);
 }
 
 /* Knative names the port, probes it and drains the pod by itself, and refuses to be told. */

@@ -21,6 +21,7 @@ struct backend {
 	const struct target_endpoint *te; /* resources and replicas complete */
 	const struct json *labels;	  /* the user's, of the TargetEndpoint; may be NULL */
 	const struct json *metrics;	  /* list of autoscaling/v2 metrics */
+	const struct json *behavior;	  /* of the autoscaler; may be NULL */
 	const struct vec *pull_secrets;	  /* const char *: the administrator's */
 	const struct json *ports;	  /* the Service's */
 	const char *live_hash;		  /* ANNOTATION_SPEC_HASH of the live object; or NULL */

@@ -8,6 +8,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
+#include "lib/conf/metrics.h"
 #include "lib/json/json.h"
 #include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
@@ -172,6 +173,7 @@ static void run(struct plan *p, const struct target_endpoint *te, const struct c
 	const struct backend b = { .te = te,
 		.labels = json_path(p->world->root, "metadata", "labels", NULL),
 		.metrics = conf->backend_metrics,
+		.behavior = metrics_behavior(p->arena, conf->scale_up_window_s),
 		.pull_secrets = &conf->registry.pull_secrets,
 		.ports = service_ports(p, te),
 		.live_hash = meta_annotation(live, ANNOTATION_SPEC_HASH),

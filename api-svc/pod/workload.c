@@ -5,6 +5,7 @@
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "lib/base/arena.h"
+#include "lib/conf/metrics.h"
 #include "lib/json/json.h"
 
 enum {
@@ -135,8 +136,8 @@ struct json *workload_hpa(const struct inputs *in)
 	return json_format(in->arena,
 		"{'apiVersion':'autoscaling/v2','kind':'HorizontalPodAutoscaler','metadata':{'name':%s},"
 		"'spec':{'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':%s},"
-		"'minReplicas':%l,'maxReplicas':%l,'metrics':%j}}",
+		"'minReplicas':%l,'maxReplicas':%l,'metrics':%j,'behavior':%j}}",
 		arena_printf(in->arena, "%s-hpa", in->name), in->name, least,
 		in->api.max_replicas > 0 ? in->api.max_replicas : in->conf.max_replicas,
-		in->conf.metrics);
+		in->conf.metrics, metrics_behavior(in->arena, in->conf.scale_up_window_s));
 }

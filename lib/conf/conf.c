@@ -34,6 +34,7 @@ static const struct conf defaults = {
 	.readiness = { .delay_s = 0, .period_s = 5 },
 	.liveness = { .delay_s = 0, .period_s = 30 },
 	.cpu_percent = 50,
+	.scale_up_window_s = 120, /* a burst can raise two of metrics-server's samples of 60 s */
 	.max_replicas = 5,
 	.trusted_proxies = -1,
 	.deploy = true,

@@ -18,6 +18,13 @@ struct json *metrics_cpu(struct arena *a, int64_t percent)
 		percent);
 }
 
+struct json *metrics_behavior(struct arena *a, int64_t window_s)
+{
+	return window_s > 0
+		       ? json_format(a, "{'scaleUp':{'stabilizationWindowSeconds':%l}}", window_s)
+		       : NULL;
+}
+
 /* The member that a metric of this type has its details in; NULL: no such type. */
 static const char *member_of(const char *type)
 {

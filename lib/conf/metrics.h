@@ -14,6 +14,10 @@ struct json;
 /* [{"type":"Resource","resource":{"name":"cpu",…}}] */
 struct json *metrics_cpu(struct arena *a, int64_t percent);
 
+/* spec.behavior: the autoscaler adds pods only if all its samples of window_s ask for them.
+ * NULL for 0, which leaves the field to the administrator. */
+struct json *metrics_behavior(struct arena *a, int64_t window_s);
+
 /* A YAML list in the shape of autoscaling/v2 (or v2beta2, which is the same), or, with v2beta1, in
  * the older one, which is translated. NULL with err: not such a list. An empty text or list is NULL
  * without err (code ERR_NONE). */

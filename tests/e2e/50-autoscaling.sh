@@ -34,9 +34,17 @@ template=$(template_of hello-world) jobs=$(jobs_of hello-world)
 has_address() { [[ $(address hello-world) =~ ^[0-9] ]]; }
 quietly_within 20 "it has an address" has_address
 quietly_within 30 "it answers" has_body 200 hello-world /scaling/v1/store/inventory available
+# The burst lasts until the autoscaler has seen it, however busy this machine is.
+cpu_is() { [[ $(hpa ".status.currentMetrics[0].resource.current.averageUtilization | numbers | . $1") == true ]]; }
+under_load hello-world /scaling/v1/store/inventory --rate=150
+within 60 "the autoscaler sees a burst" cpu_is "> 60"
+no_request_failed "no request of the burst failed"
+within 90 "and its end" cpu_is "< 50"
+same "neither the start nor the burst added a pod" "null 1" "$(hpa '"\(.status.lastScaleTime) \(.status.desiredReplicas)"')"
+
 under_load hello-world /scaling/v1/store/inventory --rate=150
 replicas() { (($(k get deployment hello-world -o jsonpath='{.status.readyReplicas}') >= $1)); }
-within 150 "under load there are more pods" replicas 2
+within 270 "under steady load there are more pods" replicas 2
 no_request_failed "no request failed while they came"
 under_load hello-world /scaling/v1/store/inventory --rate=5
 alone() { [[ $(k get pods -l app=hello-world --field-selector=status.phase=Running -o name | wc -l) == 1 && $(hpa .status.desiredReplicas) == 1 ]]; }

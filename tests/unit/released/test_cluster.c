@@ -423,6 +423,15 @@ static size_t builds(struct sim *s)
 	return n;
 }
 
+/* Autoscalers get spec.behavior, so that a burst adds no pods. It replaces no pod. */
+static const struct json *spec_without_behavior(struct arena *a, const struct json *object)
+{
+	struct json *spec = json_dup(a, json_get(object, "spec"));
+
+	json_remove(spec, "behavior");
+	return spec;
+}
+
 /* Images of format 1 hold a contract, and later ones hold documents (ADR 48). Each API of format 1
  * is therefore built and rolled out once. */
 static size_t rollouts_expected(void)
@@ -441,7 +450,8 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 		if (ref.kind == KIND_API)
 			assert_int_equal(rollouts(s, ref.name), rollouts_expected());
 		if (ref.kind == KIND_SERVICE || ref.kind == KIND_HPA)
-			is_the_same(s, ref, "spec", json_get(was, "spec"), json_get(is, "spec"));
+			is_the_same(s, ref, "spec", json_get(was, "spec"),
+				spec_without_behavior(s->arena, is));
 		if (ref.kind == KIND_SECRET)
 			is_the_same(s, ref, "data", json_get(was, "data"), json_get(is, "data"));
 	}
