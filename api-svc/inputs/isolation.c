@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/variables.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -26,14 +27,6 @@ static bool variable_is_allowed(const char *name)
 	return strstr(name, "_endpoint_") || str_ends(name, "_basic_username");
 }
 
-/* The entries of a mount that become variables of the gateway; NULL: there are none. */
-static const struct json *mounted_variables(const struct inputs *in, const struct conf_mount *m)
-{
-	return m->path || m->kaniko
-		       ? NULL
-		       : json_get(world_get(in->world, m->kind, m->ns, m->name), "data");
-}
-
 /* Returns why the API may not set it, or NULL. */
 static const char *variable_check(const struct inputs *in, const struct api_env *e)
 {
@@ -46,7 +39,7 @@ static const char *variable_check(const struct inputs *in, const struct api_env 
 	if (strstr(e->value, "$("))
 		return "contains \"$(\", which would insert another variable; write the value itself";
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
-		if (json_get(mounted_variables(in, m), e->name))
+		if (json_get(variables_of_mount(in, m), e->name))
 			return "is set by the operator's mgw-deployment-configs; remove it";
 	return NULL;
 }
@@ -68,7 +61,7 @@ static void check_variables(struct inputs *in)
 static void check_mounted_passwords(struct inputs *in)
 {
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
-		json_foreach (entry, mounted_variables(in, m))
+		json_foreach (entry, variables_of_mount(in, m))
 			if (str_ends(json_key(entry), "_basic_password"))
 				inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 					"%s \"%s\" of namespace \"%s\" gives every gateway the password %s, which "

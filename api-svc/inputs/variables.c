@@ -9,6 +9,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
 
 struct lookup {
 	const struct inputs *in;
@@ -55,6 +56,29 @@ static void variables_note_unused(struct inputs *in, const struct json *asked)
 				e->name);
 }
 
+const struct json *variables_of_mount(const struct inputs *in, const struct conf_mount *m)
+{
+	return m->path || m->kaniko
+		       ? NULL
+		       : json_get(world_get(in->world, m->kind, m->ns, m->name), "data");
+}
+
+/* The message quotes no value, because it may come from a Secret. */
+static void mount_check(struct inputs *in, const struct conf_mount *m)
+{
+	json_foreach (entry, variables_of_mount(in, m)) {
+		const char *name = json_key(entry);
+		const char *text = data_entry(
+			in->arena, world_get(in->world, m->kind, m->ns, m->name), name, NULL);
+		const char *expected = text ? setting_expected(name, text) : NULL;
+
+		if (expected && !api_sets_variable(&in->api, name))
+			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_ENV,
+				"%s \"%s\" of namespace \"%s\", which mgw-deployment-configs mounts: the value of %s is not valid, expected %s",
+				kind_info(m->kind)->kind, m->name, m->ns, name, expected);
+	}
+}
+
 void variables_read(struct inputs *in)
 {
 	struct err err;
@@ -63,6 +87,11 @@ void variables_read(struct inputs *in)
 		if (value_is_known(e) && !setting_check(e->name, e->value, &err))
 			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
 				"%s", err.msg);
+	if (!setting_check_companions(api_sets_variable, &in->api, &err))
+		finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables", "%s",
+			err.msg);
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		mount_check(in, m);
 }
 
 static bool urls_are_known(const struct inputs *in)

@@ -4,10 +4,15 @@
 
 #include <stdbool.h>
 
+struct conf_mount;
 struct contract;
 struct inputs;
+struct json;
 
-/* Refuses settings with which the launcher would not start. */
+/* The entries of a mount that become variables of the gateway; NULL: there are none. */
+const struct json *variables_of_mount(const struct inputs *in, const struct conf_mount *m);
+
+/* Refuses values, of the API or of a mount, with which the gateway would not start. */
 void variables_read(struct inputs *in);
 
 /* Adds a finding for each variable and each Secret of spec.backendSecrets that has no effect.

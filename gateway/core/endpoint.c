@@ -1,13 +1,10 @@
 #include "gateway/core/endpoint.h"
 
 #include "gateway/core/format.h"
+#include "gateway/core/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
-
-enum {
-	MAX_SECONDS_DIGITS = 9,
-};
 
 /* ---- targets ---- */
 
@@ -225,6 +222,22 @@ char *endpoint_variable_for_shells(struct arena *a, const char *variable)
 	return ret;
 }
 
+const char *endpoint_variable_expected(struct arena *a, const char *variable, const char *text)
+{
+	struct contract_target parsed;
+	struct err ignored;
+	struct loader l = { .a = a, .err = &ignored };
+
+	if (str_ends(variable, "_basic_password"))
+		return login_ok(&l, variable, text, "") ? NULL : "no control characters";
+	if (str_ends(variable, "_basic_username"))
+		return login_ok(&l, variable, text, ":") ? NULL
+							 : "no control characters and no \":\"";
+	return contract_target_parse(a, text, &parsed, &ignored)
+		       ? NULL
+		       : "a URL that begins with http:// or https://";
+}
+
 static bool override_urls(struct arena *a, struct contract_endpoint *e,
 	const struct environment *env, struct err *err)
 {
@@ -291,9 +304,8 @@ static bool read_key_limit(struct contract *c, const struct environment *env, st
 
 	if (str_empty(text))
 		return true;
-	if (strlen(text) > MAX_SECONDS_DIGITS || text[strspn(text, "0123456789")] != '\0')
-		return err_set(err, ERR_INVALID, "%s: \"%.32s\", expected a number of seconds",
-			variable, text);
+	if (!setting_check(variable, text, err))
+		return false;
 	c->api_key_max_s = strtoll(text, NULL, 10);
 	return true;
 }

@@ -57,6 +57,10 @@ bool login_read(struct arena *a, const char *backends, const char *username, con
 /* Scheme, host and port of every URL of the endpoint are those of one of the login's backends. */
 bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e);
 
+/* For a variable that sets an endpoint's URL or login: what is expected, or NULL if text is valid.
+ */
+const char *endpoint_variable_expected(struct arena *a, const char *variable, const char *text);
+
 /* The second spelling of a variable, with "_" for "-" and ".". */
 char *endpoint_variable_for_shells(struct arena *a, const char *variable);
 

@@ -1,5 +1,5 @@
-/* The values that a gateway accepts in its GATEWAY_* variables. api-svc checks them before a
- * rollout. At the start, the launcher checks the numbers and nginx the log level. */
+/* The table of the variables with which a gateway can refuse to start. The launcher reads its
+ * settings through it, and api-svc and toolkit check apply it before a rollout. */
 #ifndef GATEWAY_CORE_SETTING_H
 #define GATEWAY_CORE_SETTING_H
 
@@ -9,10 +9,20 @@
 
 struct err;
 
-/* Checks the numbers and the log level. Any other variable is valid. */
+/* A variable that is not in the table is valid. err quotes the value. */
 bool setting_check(const char *variable, const char *text, struct err *err) MUST_CHECK;
 
-/* text NULL: the default. Fails for a variable that setting_check does not know as a number. */
+/* The same for a value that must not be shown: what is expected, or NULL if the value is valid. */
+const char *setting_expected(const char *variable, const char *text);
+
+/* Fails if a variable is set without another one that it needs. */
+bool setting_check_companions(bool (*is_set)(const void *self, const char *variable),
+	const void *self, struct err *err) MUST_CHECK;
+
+/* Both fail for a variable that is not in the table, so the launcher cannot have one that api-svc
+ * does not check. With text NULL, a number gets its default and a text stays as it is. */
+bool setting_read_text(
+	const char *variable, const char *text, const char **ret, struct err *err) MUST_CHECK;
 bool setting_read_number(
 	const char *variable, const char *text, unsigned int *ret, struct err *err) MUST_CHECK;
 

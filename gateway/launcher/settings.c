@@ -18,36 +18,34 @@ static const struct {
 	const char *variable;
 	size_t offset;
 	const char *otherwise;
-	const char *allowed;
 } texts[] = {
-#define TEXT(variable, member, otherwise, allowed)                                                 \
+#define TEXT(variable, member, otherwise)                                                          \
 	{                                                                                          \
-		variable, offsetof(struct settings, member), otherwise, allowed                    \
+		variable, offsetof(struct settings, member), otherwise                             \
 	}
-	TEXT("GATEWAY_CONTRACT", contract, "/etc/gateway/contract.json", letters),
-	TEXT("GATEWAY_BUNDLE", bundle, "/etc/gateway/documents.jsonl", letters),
-	TEXT("GATEWAY_STAGE_DIR", stage_dir, "/etc/gateway/stage", letters),
-	TEXT("GATEWAY_REVISION", revision, NULL, letters),
-	TEXT("GATEWAY_RUN_DIR", run_dir, "/tmp/gateway", letters),
-	TEXT("GATEWAY_TLS_DIR", tls_dir, "/etc/gateway/tls", letters),
-	TEXT("GATEWAY_TRUST_DIR", trust_dir, "/etc/gateway/trust", letters),
-	TEXT("GATEWAY_CREDENTIALS_DIR", credentials_dir, "/etc/gateway/credentials", letters),
-	TEXT("GATEWAY_REVOKED", revoked, "/etc/gateway/revoked/list", letters),
-	TEXT("GATEWAY_REPLICAS", replicas, NULL, "abcdefghijklmnopqrstuvwxyz0123456789-."),
-	TEXT("GATEWAY_REPLICAS_ADDRESS", replicas_address, NULL, "0123456789abcdefABCDEF.:"),
-	TEXT("GATEWAY_REPLICAS_KEY", replicas_key, "/etc/gateway/replicas/key", letters),
-	TEXT("GATEWAY_CLIENT_TRUST_DIR", client_trust_dir, "/etc/gateway/clients", letters),
-	TEXT("GATEWAY_LOG_LEVEL", log_level, "warn", "abcdefghijklmnopqrstuvwxyz"),
-	TEXT("GATEWAY_BIND", bind, NULL, "0123456789abcdefABCDEF.:[]"),
-	TEXT("GATEWAY_NGINX", nginx, "/usr/sbin/nginx", letters),
-	TEXT("GATEWAY_MODULE", module, "/usr/lib/nginx/modules/ngx_http_apim_module.so", letters),
-	TEXT("GATEWAY_TOOLKIT", toolkit, "/usr/bin/toolkit", letters),
-	TEXT("GATEWAY_CA_BUNDLE", ca_bundle, "/etc/ssl/certs/ca-certificates.crt", letters),
-	TEXT("GATEWAY_RESOLV_CONF", resolv_conf, "/etc/resolv.conf", letters),
-	TEXT("GATEWAY_HOSTS", hosts, "/etc/hosts", letters),
-	TEXT("GATEWAY_USAGE_URL", usage_url, NULL,
-		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:,[]"),
-	TEXT("GATEWAY_USAGE_PROGRAM", usage_program, "/usr/bin/gateway-usage", letters),
+	TEXT("GATEWAY_CONTRACT", contract, "/etc/gateway/contract.json"),
+	TEXT("GATEWAY_BUNDLE", bundle, "/etc/gateway/documents.jsonl"),
+	TEXT("GATEWAY_STAGE_DIR", stage_dir, "/etc/gateway/stage"),
+	TEXT("GATEWAY_REVISION", revision, NULL),
+	TEXT("GATEWAY_RUN_DIR", run_dir, "/tmp/gateway"),
+	TEXT("GATEWAY_TLS_DIR", tls_dir, "/etc/gateway/tls"),
+	TEXT("GATEWAY_TRUST_DIR", trust_dir, "/etc/gateway/trust"),
+	TEXT("GATEWAY_CREDENTIALS_DIR", credentials_dir, "/etc/gateway/credentials"),
+	TEXT("GATEWAY_REVOKED", revoked, "/etc/gateway/revoked/list"),
+	TEXT("GATEWAY_REPLICAS", replicas, NULL),
+	TEXT("GATEWAY_REPLICAS_ADDRESS", replicas_address, NULL),
+	TEXT("GATEWAY_REPLICAS_KEY", replicas_key, "/etc/gateway/replicas/key"),
+	TEXT("GATEWAY_CLIENT_TRUST_DIR", client_trust_dir, "/etc/gateway/clients"),
+	TEXT("GATEWAY_LOG_LEVEL", log_level, "warn"),
+	TEXT("GATEWAY_BIND", bind, NULL),
+	TEXT("GATEWAY_NGINX", nginx, "/usr/sbin/nginx"),
+	TEXT("GATEWAY_MODULE", module, "/usr/lib/nginx/modules/ngx_http_apim_module.so"),
+	TEXT("GATEWAY_TOOLKIT", toolkit, "/usr/bin/toolkit"),
+	TEXT("GATEWAY_CA_BUNDLE", ca_bundle, "/etc/ssl/certs/ca-certificates.crt"),
+	TEXT("GATEWAY_RESOLV_CONF", resolv_conf, "/etc/resolv.conf"),
+	TEXT("GATEWAY_HOSTS", hosts, "/etc/hosts"),
+	TEXT("GATEWAY_USAGE_URL", usage_url, NULL),
+	TEXT("GATEWAY_USAGE_PROGRAM", usage_program, "/usr/bin/gateway-usage"),
 };
 
 static const struct {
@@ -87,17 +85,20 @@ static const char *module_find(const char *installed)
 	return access(found, R_OK) == 0 && text_ok(found, letters) ? found : installed;
 }
 
+static bool variable_is_set(const void *self UNUSED, const char *variable)
+{
+	return getenv(variable) != NULL;
+}
+
 bool settings_read(struct settings *ret, struct err *err)
 {
 	*ret = (struct settings){ 0 };
 	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
 		const char **to = (const char **)((char *)ret + texts[i].offset);
-		const char *text = getenv(texts[i].variable);
 
-		*to = text ? text : texts[i].otherwise;
-		if (*to && !text_ok(*to, texts[i].allowed))
-			return err_set(err, ERR_INVALID, "%s: \"%.100s\", expected only %s",
-				texts[i].variable, *to, texts[i].allowed);
+		*to = texts[i].otherwise;
+		if (!setting_read_text(texts[i].variable, getenv(texts[i].variable), to, err))
+			return false;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(numbers); i++) {
 		unsigned int *to = (unsigned int *)((char *)ret + numbers[i].offset);
@@ -106,10 +107,7 @@ bool settings_read(struct settings *ret, struct err *err)
 			return false;
 	}
 	ret->module = module_find(ret->module);
-	if (ret->replicas && !ret->replicas_address)
-		return err_set(err, ERR_INVALID,
-			"GATEWAY_REPLICAS_ADDRESS: is not set, expected this replica's own address beside GATEWAY_REPLICAS");
-	return true;
+	return setting_check_companions(variable_is_set, NULL, err);
 }
 
 bool settings_of_directory(struct settings *s, const char *dir, struct err *err)

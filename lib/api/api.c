@@ -103,6 +103,11 @@ static struct api_env *env_named(const struct api *api, const char *name)
 	return NULL;
 }
 
+bool api_sets_variable(const void *api, const char *name)
+{
+	return env_named(api, name) != NULL;
+}
+
 /* The value may hold a password, so that no message quotes an entry. */
 static void decode_env(
 	struct arena *a, const char *entry, const char *path, struct api *ret, struct findings *f)

@@ -73,6 +73,10 @@ struct api {
 
 extern const struct resources api_resource_paths;
 
+/* spec.environmentVariables has the name. api: const struct api *, so that it serves as a callback.
+ */
+bool api_sets_variable(const void *api, const char *name);
+
 /* The entry of the API's status.history with this digest prefix; "sha256:" is optional.
  * Returns NULL unless exactly one entry matches. */
 const struct json *api_history_find(const struct json *object, const char *digest);

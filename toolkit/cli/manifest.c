@@ -1,5 +1,6 @@
 #include "toolkit/cli/manifest.h"
 
+#include "gateway/core/endpoint.h"
 #include "gateway/core/setting.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
@@ -154,7 +155,41 @@ static bool url_variable_is_read(struct arena *a, const struct toolkit_inputs *i
 	return false;
 }
 
-/* In a cluster, the calls would go to the document's own backend before a gate fails. */
+/* The gateway reads the login of an endpoint if it reads the endpoint's first URL. */
+static bool endpoint_variable_is_read(
+	struct arena *a, const struct toolkit_inputs *in, const char *name)
+{
+	if (str_ends(name, "_basic_username") || str_ends(name, "_basic_password"))
+		name = arena_printf(a, "%.*s_endpoint_0",
+			(int)(strlen(name) - strlen("_basic_username")), name);
+	return setting_looks_like_endpoint(name) && url_variable_is_read(a, in, name);
+}
+
+static void variable_check(const struct api_manifest *k, const struct toolkit_inputs *in,
+	struct place p, const struct api_env *e)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const bool value_is_known = !strstr(e->value, "$(");
+	struct err err;
+
+	if (value_is_known && !setting_check(e->name, e->value, &err)) {
+		reader_refuse(k->r, "InvalidObject", p, "%s", err.msg);
+	} else if (endpoint_variable_is_read(scratch, in, e->name)) {
+		const char *expected = endpoint_variable_expected(scratch, e->name, e->value);
+
+		if (value_is_known && expected)
+			reader_refuse(k->r, "InvalidObject", p,
+				"the value of %.100s is not valid, expected %s", e->name, expected);
+	} else if (setting_looks_like_endpoint(e->name) &&
+		   in->n_documents == k->api.definitions.n) {
+		/* In a cluster, the calls would go to the document's own backend before a gate
+		 * fails. */
+		reader_warn(k->r, "FieldIgnored", p,
+			"%.100s matches no endpoint of the documents; its name changes with their title and version",
+			e->name);
+	}
+}
+
 static void variables_check(const struct api_manifest *k, const struct toolkit_inputs *in)
 {
 	struct arena *a = k->r->a;
@@ -162,18 +197,10 @@ static void variables_check(const struct api_manifest *k, const struct toolkit_i
 					 manifest_place(a, k->manifest).path) };
 	struct err err;
 
-	vec_foreach (const struct api_env *, e, &k->api.env) {
-		AUTO(arena_auto) struct arena *scratch = arena_new();
-
-		if (!strstr(e->value, "$(") && !setting_check(e->name, e->value, &err))
-			reader_refuse(k->r, "InvalidObject", p, "%s", err.msg);
-		else if (setting_looks_like_endpoint(e->name) &&
-			 in->n_documents == k->api.definitions.n &&
-			 !url_variable_is_read(scratch, in, e->name))
-			reader_warn(k->r, "FieldIgnored", p,
-				"%.100s matches no endpoint of the documents; its name changes with their title and version",
-				e->name);
-	}
+	vec_foreach (const struct api_env *, e, &k->api.env)
+		variable_check(k, in, p, e);
+	if (!setting_check_companions(api_sets_variable, &k->api, &err))
+		reader_refuse(k->r, "InvalidObject", p, "%s", err.msg);
 }
 
 static void documents_check(const struct api_manifest *k, struct toolkit_scan *ret)

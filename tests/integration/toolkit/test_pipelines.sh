@@ -222,6 +222,10 @@ s/replicas: 1/&, environmentVariables: ['T_V1_PROD_ENDPOINT_0=http:\/\/c']/|Fiel
 s/replicas: 1/&, image: 'i:1', environmentVariables: ['T_v2_prod_endpoint_0=http:\/\/c']/|FieldIgnored
 s/replicas: 1/&, environmentVariables: ['a_b_prod_endpoint_0=http:\/\/c']/;s/x-wso2-production-endpoints: /x-wso2-endpoints: [a-b: {urls: [t]}], &/;s/'http:..b'/'#\/x-wso2-endpoints\/a-b'/|
 s/replicas: 1/&, environmentVariables: [GATEWAY_WORKERS=two]/|InvalidObject
+s/replicas: 1/&, environmentVariables: [GATEWAY_BIND=everywhere]/|InvalidObject
+s/replicas: 1/&, environmentVariables: [GATEWAY_REPLICAS=peers]/|InvalidObject
+s/replicas: 1/&, environmentVariables: [T_v1_prod_endpoint_0=backend]/|InvalidObject
+s/replicas: 1/&, environmentVariables: ['T_v1_prod_basic_username=a:b']/|InvalidObject
 s/name: r}, spec: {type: advance/name: default-v2}, spec: {type: subscription/|FieldIgnored
 s/name: r}, spec: {type: advance/name: default}, spec: {type: subscription/|
 s/name: r}/name: default-v2}/|

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
+#include "tests/support/served.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 
@@ -77,6 +78,51 @@ static void a_setting_that_the_launcher_refuses_is_refused(void **state UNUSED)
 	assert_string_equal(accepted(a, "GATEWAY_WORKERS=$(N)")->reason, REASON_VALID);
 }
 
+static void texts_and_addresses_are_checked_too(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	static const char *const wrong[][2] = {
+		{ "GATEWAY_TLS_DIR=/my certificates", "expected only letters" },
+		{ "GATEWAY_REVISION=", "expected only letters" },
+		{ "GATEWAY_BIND=1.2.3.4.5", "expected an IPv4 address" },
+		{ "GATEWAY_REPLICAS_ADDRESS=abc", "expected an IP address" },
+		{ "GATEWAY_REPLICAS_PORT=0", "expected a number from 1" },
+		{ "GATEWAY_REPLICAS=peers", "set GATEWAY_REPLICAS_ADDRESS" },
+		{ "GATEWAY_API_KEY_MAX_SECONDS=90d", "expected a number of seconds" },
+		{ "PORTAL_LIVE_URL=portal/live", "expected a URL" },
+	};
+	static const char *const good[] = { "GATEWAY_TLS_DIR=/etc/tls", "GATEWAY_BIND=[::]",
+		"GATEWAY_BIND=0.0.0.0", "GATEWAY_REPLICAS_ADDRESS=fd00::1",
+		"GATEWAY_API_KEY_MAX_SECONDS=", "PORTAL_LIVE_URL=",
+		"PORTAL_LIVE_URL=https://p/live?a" };
+
+	for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
+		const struct condition *c = accepted(a, wrong[i][0]);
+
+		if (!str_eq(c->reason, REASON_INVALID_ENV) || !strstr(c->message, wrong[i][1]))
+			fail_msg("%s: %s: %s", wrong[i][0], c->reason, c->message);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(good); i++)
+		assert_string_equal(accepted(a, good[i])->reason, REASON_VALID);
+}
+
+static void a_mounted_variable_is_checked_and_not_quoted(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_configure(s, "logs", "{'GATEWAY_LOG_LEVEL':'s3cret'}");
+	served_configure(
+		s, "mgw-deployment-configs", "{'mgwConfigMaps':'[{name: logs, asEnvVar: true}]'}");
+	served_settle(s);
+	served_says(s, "Accepted",
+		"False InvalidEnvironmentVariable: ConfigMap \"logs\" of namespace \"wso2-system\"");
+	served_assert_lacks(s, served_status(s, "conditions"), "s3cret");
+	assert_null(served_template(s));
+	served_variable(s, "GATEWAY_LOG_LEVEL=info"); /* takes precedence in the pod */
+	served_says(s, "Ready", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -84,6 +130,8 @@ int main(void)
 		cmocka_unit_test(other_values_are_accepted),
 		cmocka_unit_test(a_misspelt_endpoint_is_reported),
 		cmocka_unit_test(a_setting_that_the_launcher_refuses_is_refused),
+		cmocka_unit_test(texts_and_addresses_are_checked_too),
+		cmocka_unit_test(a_mounted_variable_is_checked_and_not_quoted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
