@@ -65,7 +65,7 @@ CORE_LDLIBS := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcrypto libcjson yam
 below   = $(if $(wildcard $1),$(sort $(shell find $(wildcard $1) -name '$2')))
 src     = $(filter-out %/main.c,$(call below,$1,*.c))
 obj     = $(patsubst %.c,$B/obj/%.o,$1)
-lib_obj := $(call obj,$(foreach l,$(LIBS),$(call src,lib/$l))) $B/gen/proto/wake.pb-c.o
+lib_obj := $(call obj,$(foreach l,$(LIBS),$(call src,lib/$l))) $B/gen/proto/bus.pb-c.o
 # The toolkit, the gateway's core and what they stand on: no network code is linked into them.
 pure_obj := $(call obj,$(foreach l,base json yaml x509 api,$(call src,lib/$l)) $(foreach d,toolkit gateway/core gateway/hook,$(call src,$d))) \
             $(patsubst %.cpp,$B/obj/%.o,$(wildcard gateway/schema/*.cpp))
@@ -83,7 +83,7 @@ $B/libcore.a: $(lib_obj)
 $B/libgateway.a: $(pure_obj)
 	$(Q)rm -f $@ && $(AR) rcs $@ $^
 
-$B/obj/%.o: %.c | $B/gen/proto/wake.pb-c.h
+$B/obj/%.o: %.c | $B/gen/proto/bus.pb-c.h
 	@mkdir -p $(@D)
 	@echo "  CC   $<"
 	$(Q)$(COMPILE) $(ALL_CFLAGS) $(if $(filter tests/%,$<),,$(CONV)) $(call pkg_of,$<) $(if $(filter tests/%,$<),$(TEST_CFLAGS)) -c $< -o $@

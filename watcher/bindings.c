@@ -7,7 +7,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/reasons.h"
 #include "lib/svc/log.h"
 #include "watcher/graph.h"
@@ -307,7 +307,7 @@ bool bindings_step(struct bindings *b, struct arena *a, bool leads)
 	return step.calls <= CALLS_AT_ONCE;
 }
 
-void bindings_add_refused(const struct bindings *b, struct arena *a, struct wake *wake)
+void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *wake)
 {
 	const struct space *s = b ? space_find(b, wake->ref.ns) : NULL;
 

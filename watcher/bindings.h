@@ -16,7 +16,7 @@
 #include "lib/kube/kube.h"
 
 struct bindings;
-struct wake;
+struct msg;
 
 struct bindings_options {
 	struct kube_ops kube;
@@ -41,6 +41,6 @@ bool bindings_step(struct bindings *b, struct arena *a, bool leads);
 
 /* Adds to wake->moved the RoleBindings that its object needs and the watcher may not create.
  * Accepts a NULL b. */
-void bindings_add_refused(const struct bindings *b, struct arena *a, struct wake *wake);
+void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *wake);
 
 #endif

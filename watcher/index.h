@@ -39,7 +39,7 @@
 
 #include "lib/api/kind.h"
 #include "lib/base/attr.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 
 struct arena;
 struct clock_ops;
@@ -101,7 +101,7 @@ int index_tick(struct index *ix, int most);
 
 struct index_message {
 	char *subject;
-	struct wake wake;
+	struct msg wake;
 	char *id;	  /* for deduplication: repeats only if nothing at all changed */
 	void *about;	  /* internal */
 	int64_t since_us; /* monotonic: when the event came that caused it */

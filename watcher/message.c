@@ -96,7 +96,7 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 {
 	const struct node *n = r->node;
 	const struct edge *first = NULL;
-	struct wake *w = &ret->wake;
+	struct msg *w = &ret->wake;
 	uint64_t moved = (uint64_t)r->requeue.repeats;
 
 	w->ref = *node_ref(a, n);
@@ -127,7 +127,7 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 static void about_job(struct index *ix, struct arena *a, struct job *j, struct index_message *ret)
 {
 	struct root *owner = j->owner->root;
-	struct wake *w = &ret->wake;
+	struct msg *w = &ret->wake;
 
 	w->ref = *node_ref(a, j->owner);
 	w->uid = arena_dup(a, owner->uid);

@@ -197,7 +197,7 @@ static bool tell(struct turn *w, struct index_message *m)
 	struct err err;
 
 	bindings_add_refused(w->bindings, w->memory, &m->wake);
-	wake_encode(w->memory, &m->wake, &out.data, &out.n);
+	msg_encode(w->memory, &m->wake, &out.data, &out.n);
 	if (!w->bus.publish(w->bus.self, &out, &err)) {
 		w->figures.failures++;
 		/* A stream that was deleted under us is made again. */

@@ -6,7 +6,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 

@@ -8,7 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/bus/ops.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/svc/log.h"
 #include "lib/svc/probe.h"
 #include "lib/svc/runtime.h"
@@ -30,7 +30,7 @@ struct task {
 	struct batch *batch;
 	const struct delivery *delivery;
 	struct arena *arena;
-	struct wake wake;
+	struct msg wake;
 	struct runtime rt;
 	struct fiber *fiber;
 	struct log_context log; /* while it waits */
@@ -185,7 +185,7 @@ static void add_task(struct batch *b, const struct delivery *d)
 	struct err err = { .code = ERR_NONE };
 
 	*t = (struct task){ .batch = b, .delivery = d, .arena = arena_new(), .rt = *b->rt };
-	if (!wake_decode(t->arena, d->data, d->n, &t->wake, &err)) {
+	if (!msg_decode(t->arena, d->data, d->n, &t->wake, &err)) {
 		put_aside(b, d, &err);
 		arena_free(t->arena);
 		return;

@@ -5,7 +5,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/runtime.h"

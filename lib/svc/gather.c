@@ -3,7 +3,7 @@
 #include "lib/base/fiber.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/denied.h"
@@ -228,7 +228,7 @@ static void need_moved_children(const struct world *w, struct needs *n)
 
 /* Nobody has written the root since we wrote or read it: the wake has that version. Should it be
  * newer after all, the status cannot be written, and the next attempt reads. */
-static bool read_root(struct runtime *rt, struct world *w, const struct wake *wake,
+static bool read_root(struct runtime *rt, struct world *w, const struct msg *wake,
 	struct object *ret, struct err *err)
 {
 	bool known = w->attempt == 1 && !str_empty(wake->resource_version) &&
@@ -266,7 +266,7 @@ static void ask_service(struct runtime *rt, const struct world *w, struct needs 
 	}
 }
 
-bool runtime_gather(struct runtime *rt, const struct wake *wake, struct world *w, struct err *err)
+bool runtime_gather(struct runtime *rt, const struct msg *wake, struct world *w, struct err *err)
 {
 	struct object root = { .ref = wake->ref };
 

@@ -3,7 +3,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
@@ -30,7 +30,7 @@ static const char *id_of(const struct plan *p, const char *what, const char *det
 static void fill_wake(const struct plan *p, const struct plan_message *m, struct bus_message *ret)
 {
 	const struct world *w = p->world;
-	struct wake wake = {
+	struct msg wake = {
 		.ref = w->root_ref,
 		.uid = meta_uid(w->root),
 		.generation = meta_generation(w->root),
@@ -41,10 +41,10 @@ static void fill_wake(const struct plan *p, const struct plan_message *m, struct
 	};
 
 	if (m->ref.kind != KIND_NONE)
-		wake = (struct wake){
+		wake = (struct msg){
 			.ref = m->ref, .cause = m->cause, .system_mark = w->system_mark
 		};
-	wake_encode(p->arena, &wake, &ret->data, &ret->n);
+	msg_encode(p->arena, &wake, &ret->data, &ret->n);
 }
 
 static bool publish_wake(

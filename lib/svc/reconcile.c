@@ -5,7 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/bus/ops.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/failure.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -107,7 +107,7 @@ struct result {
 	bool is_stored; /* a status has the time of the next reconcile, so the message is done */
 };
 
-static bool pass(struct runtime *rt, struct world *w, const struct wake *wake, struct result *ret,
+static bool pass(struct runtime *rt, struct world *w, const struct msg *wake, struct result *ret,
 	struct err *err)
 {
 	struct plan *p = plan_new(w->arena, w);
@@ -140,7 +140,7 @@ static bool pass(struct runtime *rt, struct world *w, const struct wake *wake, s
 }
 
 static struct outcome not_done(
-	struct runtime *rt, const struct wake *wake, const struct err *err, unsigned int attempt)
+	struct runtime *rt, const struct msg *wake, const struct err *err, unsigned int attempt)
 {
 	struct outcome o = runtime_retry(rt, err, attempt);
 
@@ -163,7 +163,7 @@ static struct outcome not_done(
 }
 
 struct outcome runtime_reconcile(
-	struct runtime *rt, struct arena *a, const struct wake *wake, unsigned int attempt)
+	struct runtime *rt, struct arena *a, const struct msg *wake, unsigned int attempt)
 {
 	struct world w = {
 		.arena = a, .woken_s = rt->in_hand ? rt->in_hand->stored_s : 0, .attempt = attempt

@@ -6,7 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
@@ -103,7 +103,7 @@ int build_end(void **state)
 
 struct outcome look_again(struct fixture *f, unsigned int attempt)
 {
-	struct wake wake = { .ref = { KIND_API, "shop", "online-store" }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, "shop", "online-store" }, .cause = "test" };
 
 	return runtime_reconcile(&f->rt, f->arena, &wake, attempt);
 }

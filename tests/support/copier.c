@@ -4,7 +4,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -93,7 +93,7 @@ void copier_start(struct copier *c, struct arena *a)
 struct outcome copier_look(struct copier *c, const char *moved)
 {
 	struct ref ref = { KIND_CONFIG_MAP, "shop", moved };
-	struct wake wake = { .ref = { KIND_SECURITY, "shop", "s" }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_SECURITY, "shop", "s" }, .cause = "test" };
 
 	if (moved)
 		vec_add(c->arena, &wake.moved, &ref);

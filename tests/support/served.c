@@ -4,7 +4,7 @@
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
@@ -78,7 +78,7 @@ void served_document(struct served *s, const char *version, const char *more)
 
 void served_reconcile(struct served *s)
 {
-	const struct wake wake = { .ref = { KIND_API, "shop", "store" }, .cause = "test" };
+	const struct msg wake = { .ref = { KIND_API, "shop", "store" }, .cause = "test" };
 
 	assert_false(runtime_reconcile(&s->rt, s->arena, &wake, 1).again);
 }

@@ -156,8 +156,7 @@ static bool is_wake(const char *subject)
 	return str_starts(subject, "cr.") || str_starts(subject, "job.");
 }
 
-bool watched_hear(
-	struct watched *s, int64_t deadline_ms, struct wake *ret, const char **ret_subject)
+bool watched_hear(struct watched *s, int64_t deadline_ms, struct msg *ret, const char **ret_subject)
 {
 	struct err err;
 	natsMsg *msg;
@@ -172,18 +171,18 @@ bool watched_hear(
 		natsMsg_Destroy(msg);
 	}
 	*ret_subject = arena_dup(s->arena, natsMsg_GetSubject(msg));
-	if (!wake_decode(
+	if (!msg_decode(
 		    s->arena, natsMsg_GetData(msg), (size_t)natsMsg_GetDataLength(msg), ret, &err))
 		fail_msg("%s", err.msg);
 	natsMsg_Destroy(msg);
 	return true;
 }
 
-struct wake watched_expect(struct watched *s, const char *subject)
+struct msg watched_expect(struct watched *s, const char *subject)
 {
 	int64_t deadline = watched_now_ms() + WATCHED_SOON_MS;
 	const char *got = "";
-	struct wake w;
+	struct msg w;
 
 	if (!watched_hear(s, deadline, &w, &got))
 		fail_msg("%s was not heard", subject);
@@ -195,13 +194,13 @@ struct wake watched_expect(struct watched *s, const char *subject)
 void watched_is_quiet(struct watched *s)
 {
 	const char *subject = "";
-	struct wake w;
+	struct msg w;
 
 	if (watched_hear(s, watched_now_ms() + WATCHED_QUIET_MS, &w, &subject))
 		fail_msg("%s was heard: %s", subject, w.cause);
 }
 
-bool watched_moved(const struct wake *w, enum kind kind, const char *name)
+bool watched_moved(const struct msg *w, enum kind kind, const char *name)
 {
 	vec_foreach (const struct ref *, r, &w->moved)
 		if (ref_eq(*r, (struct ref){ kind, "default", name }))
@@ -213,7 +212,7 @@ int watched_wait(struct watched *s)
 {
 	int64_t deadline = watched_now_ms() + 30000;
 	const char *subject = "";
-	struct wake w;
+	struct msg w;
 	int others = -1;
 
 	watched_put_api(s, "canary", 1);

@@ -12,7 +12,7 @@
 #include <sys/types.h>
 
 #include "lib/kube/kube.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 
 struct json;
@@ -66,12 +66,12 @@ int watched_wait(struct watched *s);
 /* ---- what they say ---- */
 
 bool watched_hear(
-	struct watched *s, int64_t deadline_ms, struct wake *ret, const char **ret_subject);
+	struct watched *s, int64_t deadline_ms, struct msg *ret, const char **ret_subject);
 
 /* That, and nothing before it. */
-struct wake watched_expect(struct watched *s, const char *subject);
+struct msg watched_expect(struct watched *s, const char *subject);
 void watched_is_quiet(struct watched *s);
-bool watched_moved(const struct wake *w, enum kind kind, const char *name);
+bool watched_moved(const struct msg *w, enum kind kind, const char *name);
 
 /* ---- the frame: one watcher for each test, which ends without a complaint ---- */
 

@@ -9,7 +9,7 @@
 static void a_new_api_is_woken_and_its_status_is_not_news(void **state)
 {
 	struct watched *s = *state;
-	struct wake w;
+	struct msg w;
 
 	watched_put_api(s, "store", 1);
 	w = watched_expect(s, "cr.api.default.store");
@@ -33,7 +33,7 @@ static void a_recorded_config_map_wakes_and_another_does_not(void **state)
 {
 	struct watched *s = *state;
 	const struct json *doc = watched_put_config_map(s, "doc", 0);
-	struct wake w;
+	struct msg w;
 
 	watched_put_config_map(s, "other", 0);
 	watched_put_api(s, "store", 1);
@@ -54,7 +54,7 @@ static void a_recorded_config_map_wakes_and_another_does_not(void **state)
 static void a_missing_input_wakes_when_it_is_made(void **state)
 {
 	struct watched *s = *state;
-	struct wake w;
+	struct msg w;
 
 	watched_remove(s, KIND_CONFIG_MAP, "late");
 	watched_put_api(s, "store", 1);
@@ -73,7 +73,7 @@ static bool recreation_is_quiet(struct watched *s)
 {
 	const struct json *live;
 	const char *subject;
-	struct wake w;
+	struct msg w;
 	bool quiet = true;
 
 	watched_remove(s, KIND_DEPLOYMENT, "store");
@@ -93,7 +93,7 @@ static void a_labelled_child_wakes_when_it_is_deleted_or_bent_and_not_when_writt
 {
 	struct watched *s = *state;
 	const struct json *live;
-	struct wake w;
+	struct msg w;
 
 	watched_put_api(s, "store", 1);
 	(void)watched_expect(s, "cr.api.default.store");
@@ -114,7 +114,7 @@ static void a_labelled_child_wakes_when_it_is_deleted_or_bent_and_not_when_writt
 static void the_end_of_a_job_is_told(void **state)
 {
 	struct watched *s = *state;
-	struct wake w;
+	struct msg w;
 
 	watched_put_api(s, "store", 1);
 	(void)watched_expect(s, "cr.api.default.store");

@@ -77,7 +77,7 @@ static void a_wiped_bus_is_made_whole_and_the_unsettled_are_woken_again(void **s
 {
 	struct watched *s = *state;
 	const char *subject;
-	struct wake w;
+	struct msg w;
 
 	watched_put_api(s, "store", 1);
 	(void)watched_expect(s, "cr.api.default.store");

@@ -11,7 +11,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/kube/body.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 #include "lib/svc/batch.h"
 #include "lib/svc/cache.h"
@@ -134,7 +134,7 @@ static void put_api(struct arena *a, struct vec *deliveries, int number, const c
 {
 	const char *name = arena_printf(a, "store-%d", number);
 	struct delivery *d = arena_alloc(a, sizeof(*d));
-	struct wake wake = { .ref = { KIND_API, "shop", name }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, "shop", name }, .cause = "test" };
 
 	memory_put(&memory,
 		json_text(a,
@@ -149,7 +149,7 @@ static void put_api(struct arena *a, struct vec *deliveries, int number, const c
 				"'name':%s},'spec':{'definition':{'configmapName':%s},'replicas':1}}",
 				name, arena_printf(a, "%s-swagger", name))));
 	*d = (struct delivery){ .subject = arena_printf(a, "cr.api.shop.%s", name), .attempt = 1 };
-	wake_encode(a, &wake, &d->data, &d->n);
+	msg_encode(a, &wake, &d->data, &d->n);
 	vec_add(a, deliveries, d);
 }
 

@@ -3,14 +3,14 @@
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/svc/cache.h"
 #include "tests/support/builder.h"
 #include "tests/support/unit.h"
 
 static struct outcome look_after_the_end(struct fixture *f, const char *job)
 {
-	struct wake wake = { .ref = { KIND_API, "shop", "online-store" }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, "shop", "online-store" }, .cause = "test" };
 	struct ref ref = { KIND_JOB, "shop", job };
 
 	vec_add(f->arena, &wake.moved, &ref);

@@ -6,7 +6,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
@@ -89,7 +89,7 @@ static void asks(struct fixture *f, const char *ns, const char *api, const char 
 
 static struct outcome look(struct fixture *f, const char *ns, const char *api, unsigned int attempt)
 {
-	struct wake wake = { .ref = { KIND_API, ns, api }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, ns, api }, .cause = "test" };
 
 	return runtime_reconcile(&f->rt, f->arena, &wake, attempt);
 }
@@ -113,7 +113,7 @@ static void pod_ends(struct fixture *f, const char *ns, const char *api, bool is
 	const struct json *template =
 		json_path(job(f, ns, name), "spec", "template", "metadata", NULL);
 	struct json *labels = json_dup(f->arena, json_get(template, "labels"));
-	struct wake wake = { .ref = { KIND_API, ns, api }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, ns, api }, .cause = "test" };
 	struct ref ref = { KIND_JOB, ns, name };
 
 	json_set_str(f->arena, labels, "batch.kubernetes.io/job-name", name);
@@ -290,7 +290,7 @@ static bool create_refused(void *self UNUSED, struct arena *a UNUSED,
 
 static void who_may_not_make_jobs_keeps_no_place_from_others(void **state UNUSED)
 {
-	struct wake wake = { .ref = { KIND_API, "poor", "b" }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, "poor", "b" }, .cause = "test" };
 	struct runtime refused;
 	struct fixture f;
 
@@ -425,7 +425,7 @@ static void looks_and_sleeps(
 	struct fixture *f, const char *api, void (*meanwhile)(struct fixture *))
 {
 	struct runtime rt = f->rt;
-	struct wake wake = { .ref = { KIND_API, "shop", api }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, "shop", api }, .cause = "test" };
 
 	sleeper.f = f;
 	sleeper.kube = rt.kube;

@@ -17,7 +17,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/yaml/yaml.h"
@@ -49,9 +49,9 @@ static struct json *wake_json(struct arena *a, const void *data, size_t n)
 {
 	struct err err = { .msg = "" };
 	struct json *moved = json_array(a);
-	struct wake w;
+	struct msg w;
 
-	if (!wake_decode(a, data, n, &w, &err))
+	if (!msg_decode(a, data, n, &w, &err))
 		fail_msg("%s", err.msg);
 	vec_foreach (const struct ref *, r, &w.moved)
 		json_add_str(a, moved, ref_text(a, *r));

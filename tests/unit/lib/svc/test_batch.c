@@ -5,7 +5,7 @@
 #include "lib/base/fiber.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/batch.h"
@@ -131,10 +131,10 @@ static void end(struct fixture *f)
 static void comes(struct fixture *f, const char *subject, const char *name)
 {
 	struct delivery *d = arena_alloc(f->arena, sizeof(*d));
-	struct wake wake = { .ref = { KIND_API, "shop", name }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, "shop", name }, .cause = "test" };
 
 	*d = (struct delivery){ .subject = subject, .attempt = 1 };
-	wake_encode(f->arena, &wake, &d->data, &d->n);
+	msg_encode(f->arena, &wake, &d->data, &d->n);
 	vec_add(f->arena, &f->deliveries, d);
 }
 

@@ -3,7 +3,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
@@ -52,7 +52,7 @@ static const struct service api_svc = {
 
 static bool reconcile_again(struct arena *a, const char *root, void (*happens)(void))
 {
-	struct wake wake = { .ref = { KIND_SECURITY, "shop", root }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_SECURITY, "shop", root }, .cause = "test" };
 	struct runtime rt = { .service = &api_svc,
 		.kube = memory_kube(&memory),
 		.bus = memory_bus(&memory),

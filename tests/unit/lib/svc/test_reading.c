@@ -3,7 +3,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -64,7 +64,7 @@ static void an_input_is_read_again_only_when_something_says_so(void **state UNUS
 
 static unsigned int reads_when_told_of_version(struct copier *f, const char *version)
 {
-	struct wake wake = {
+	struct msg wake = {
 		.ref = { KIND_SECURITY, "shop", "s" }, .resource_version = version, .cause = "test"
 	};
 	unsigned int before = f->memory.reads;
@@ -95,7 +95,7 @@ static void an_object_that_changed_behind_the_wake_is_read_in_the_next_attempt(v
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct copier f;
-	struct wake wake = { .ref = { KIND_SECURITY, "shop", "s" }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_SECURITY, "shop", "s" }, .cause = "test" };
 	struct ref original = { KIND_CONFIG_MAP, "shop", "original" };
 
 	copier_start(&f, a);

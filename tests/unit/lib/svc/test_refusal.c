@@ -3,7 +3,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/verdict.h"
@@ -98,7 +98,7 @@ static void start(struct arena *a)
 
 static struct outcome look(const struct service *s, struct arena *a)
 {
-	struct wake wake = { .ref = { KIND_SECURITY, "shop", "s" }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_SECURITY, "shop", "s" }, .cause = "test" };
 	struct runtime rt = { .service = s,
 		.kube = memory_kube(&memory),
 		.bus = memory_bus(&memory),

@@ -2,7 +2,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n);
 
@@ -11,14 +11,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct err err = { .code = ERR_NONE };
 	const void *bytes;
-	struct wake again;
-	struct wake w;
+	struct msg again;
+	struct msg w;
 	size_t size;
 
-	if (!wake_decode(a, data, n, &w, &err))
+	if (!msg_decode(a, data, n, &w, &err))
 		return 0;
-	wake_encode(a, &w, &bytes, &size);
-	if (!wake_decode(a, bytes, size, &again, &err) || !ref_eq(w.ref, again.ref) ||
+	msg_encode(a, &w, &bytes, &size);
+	if (!msg_decode(a, bytes, size, &again, &err) || !ref_eq(w.ref, again.ref) ||
 		!str_eq(w.cause, again.cause) || w.moved.n != again.moved.n)
 		abort();
 	(void)subject_for(a, "cr.api", w.ref.ns, w.ref.name);

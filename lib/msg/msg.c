@@ -1,9 +1,9 @@
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "proto/wake.pb-c.h"
+#include "proto/bus.pb-c.h"
 
 enum {
 	MAX_LABEL = 63,	     /* RFC 1123 label: namespaces */
@@ -74,18 +74,18 @@ static void encode_moved(struct arena *a, const struct vec *moved, Apim__V1__Wak
 {
 	size_t bytes = 0;
 
-	m->moved = arena_alloc(a, WAKE_MAX_MOVED * sizeof(*m->moved));
+	m->moved = arena_alloc(a, MSG_MAX_MOVED * sizeof(*m->moved));
 	vec_foreach (const struct ref *, r, moved) {
 		Apim__V1__ObjectRef *encoded = encode_ref(a, *r);
 
 		bytes += apim__v1__object_ref__get_packed_size(encoded);
-		if (m->n_moved == WAKE_MAX_MOVED || bytes > WAKE_MAX_BYTES / 2)
+		if (m->n_moved == MSG_MAX_MOVED || bytes > MSG_MAX_BYTES / 2)
 			return;
 		m->moved[m->n_moved++] = encoded;
 	}
 }
 
-void wake_encode(struct arena *a, const struct wake *w, const void **ret_bytes, size_t *ret_n)
+void msg_encode(struct arena *a, const struct msg *w, const void **ret_bytes, size_t *ret_n)
 {
 	Apim__V1__Wake m;
 	unsigned char *bytes;
@@ -96,8 +96,8 @@ void wake_encode(struct arena *a, const struct wake *w, const void **ret_bytes, 
 	m.generation = w->generation;
 	m.resource_version = text_or_empty(a, w->resource_version);
 	m.cause = text_or_empty(a, w->cause);
-	if (strlen(m.cause) > WAKE_MAX_CAUSE)
-		m.cause[WAKE_MAX_CAUSE] = '\0';
+	if (strlen(m.cause) > MSG_MAX_CAUSE)
+		m.cause[MSG_MAX_CAUSE] = '\0';
 	m.traceparent = text_or_empty(a, w->traceparent);
 	m.system_mark = w->system_mark;
 	encode_moved(a, &w->moved, &m);
@@ -140,9 +140,9 @@ static bool decode_ref(const Apim__V1__ObjectRef *r, const char *what, bool all_
 
 static bool decode_moved(struct arena *a, const Apim__V1__Wake *m, struct vec *ret, struct err *err)
 {
-	if (m->n_moved > WAKE_MAX_MOVED)
+	if (m->n_moved > MSG_MAX_MOVED)
 		return err_set(err, ERR_INVALID, "moved: has %zu entries, at most %d are expected",
-			m->n_moved, WAKE_MAX_MOVED);
+			m->n_moved, MSG_MAX_MOVED);
 	for (size_t i = 0; i < m->n_moved; i++) {
 		struct ref *r = arena_alloc(a, sizeof(*r));
 
@@ -163,7 +163,7 @@ static bool check_hints(const Apim__V1__Wake *m, struct err *err)
 		{ "uid", m->uid, MAX_HINT },
 		{ "resource_version", m->resource_version, MAX_HINT },
 		{ "traceparent", m->traceparent, MAX_HINT },
-		{ "cause", m->cause, WAKE_MAX_CAUSE },
+		{ "cause", m->cause, MSG_MAX_CAUSE },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(hints); i++)
@@ -176,15 +176,15 @@ static bool check_hints(const Apim__V1__Wake *m, struct err *err)
 	return true;
 }
 
-bool wake_decode(struct arena *a, const void *bytes, size_t n, struct wake *ret, struct err *err)
+bool msg_decode(struct arena *a, const void *bytes, size_t n, struct msg *ret, struct err *err)
 {
 	ProtobufCAllocator into_arena = { arena_take, arena_keep, a };
-	struct wake w = { 0 };
+	struct msg w = { 0 };
 	Apim__V1__Wake *m;
 
-	if (n > WAKE_MAX_BYTES)
+	if (n > MSG_MAX_BYTES)
 		return err_set(err, ERR_INVALID, "wake: has %zu bytes, at most %d are expected", n,
-			WAKE_MAX_BYTES);
+			MSG_MAX_BYTES);
 	m = apim__v1__wake__unpack(&into_arena, n, n ? bytes : (const void *)"");
 	if (!m)
 		return err_set(err, ERR_INVALID, "wake: is not a protobuf message apim.v1.Wake");

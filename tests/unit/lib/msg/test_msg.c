@@ -2,7 +2,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/msg/wake.h"
+#include "lib/msg/msg.h"
 #include "tests/support/unit.h"
 
 struct bytes {
@@ -10,9 +10,9 @@ struct bytes {
 	size_t n;
 };
 
-static struct wake a_wake(struct arena *a)
+static struct msg a_wake(struct arena *a)
 {
-	struct wake w = { .ref = { KIND_API, "shop", "online-store" },
+	struct msg w = { .ref = { KIND_API, "shop", "online-store" },
 		.uid = "1b4e28ba-2fa1-11d2-883f-0016d3cca427",
 		.generation = 3,
 		.resource_version = "4711",
@@ -25,21 +25,21 @@ static struct wake a_wake(struct arena *a)
 	return w;
 }
 
-static struct bytes encoded(struct arena *a, const struct wake *w)
+static struct bytes encoded(struct arena *a, const struct msg *w)
 {
 	struct bytes b;
 
-	wake_encode(a, w, &b.at, &b.n);
+	msg_encode(a, w, &b.at, &b.n);
 	return b;
 }
 
-static void refused(struct arena *a, const struct wake *w, const char *naming)
+static void refused(struct arena *a, const struct msg *w, const char *naming)
 {
 	struct bytes b = encoded(a, w);
-	struct wake got;
+	struct msg got;
 	struct err err = { 0 };
 
-	assert_false(wake_decode(a, b.at, b.n, &got, &err));
+	assert_false(msg_decode(a, b.at, b.n, &got, &err));
 	assert_int_equal(err.code, ERR_INVALID);
 	assert_non_null(strstr(err.msg, naming));
 }
@@ -47,17 +47,17 @@ static void refused(struct arena *a, const struct wake *w, const char *naming)
 static void all_objects_of_a_kind_may_have_moved_but_not_be_looked_at(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	struct ref *all = arena_alloc(a, sizeof(*all));
 	struct bytes b;
-	struct wake got;
+	struct msg got;
 	struct err err;
 
 	(void)state;
 	*all = (struct ref){ KIND_REFERENCE_GRANT, "shop", ALL_NAMES };
 	vec_add(a, &w.moved, all);
 	b = encoded(a, &w);
-	assert_true(wake_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, b.at, b.n, &got, &err));
 	w.ref.name = ALL_NAMES;
 	refused(a, &w, "object.name");
 }
@@ -65,14 +65,14 @@ static void all_objects_of_a_kind_may_have_moved_but_not_be_looked_at(void **sta
 static void what_was_encoded_is_decoded(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	struct bytes b = encoded(a, &w);
-	struct wake got;
+	struct msg got;
 	struct err err;
 	const struct ref *moved;
 
 	(void)state;
-	assert_true(wake_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, b.at, b.n, &got, &err));
 	assert_true(ref_eq(got.ref, w.ref));
 	assert_string_equal(got.uid, w.uid);
 	assert_int_equal(got.generation, 3);
@@ -88,13 +88,13 @@ static void what_was_encoded_is_decoded(void **state)
 static void missing_hints_become_empty_strings(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = { .ref = { KIND_SECURITY, "shop", "jwt" } };
+	struct msg w = { .ref = { KIND_SECURITY, "shop", "jwt" } };
 	struct bytes b = encoded(a, &w);
-	struct wake got;
+	struct msg got;
 	struct err err;
 
 	(void)state;
-	assert_true(wake_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, b.at, b.n, &got, &err));
 	assert_string_equal(got.uid, "");
 	assert_string_equal(got.resource_version, "");
 	assert_string_equal(got.cause, "");
@@ -107,7 +107,7 @@ static void names_that_kubernetes_would_not_accept_are_refused(void **state)
 	static const char *const bad[] = { "", "Store", "a/b", "a..b", ".a", "a.", "-a", "a-",
 		"a.-b", "a_b", "a b", "../../secrets", "a\nb", "\xff\xfe", "st\xc3\xb6re" };
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
@@ -119,7 +119,7 @@ static void names_that_kubernetes_would_not_accept_are_refused(void **state)
 static void a_namespace_has_no_dots(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 
 	(void)state;
 	w.ref.ns = "a.b";
@@ -131,9 +131,9 @@ static void a_namespace_has_no_dots(void **state)
 static void the_longest_names_are_accepted_and_one_more_is_not(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	char name[255], ns[65];
-	struct wake got;
+	struct msg got;
 	struct err err;
 	struct bytes b;
 
@@ -145,7 +145,7 @@ static void the_longest_names_are_accepted_and_one_more_is_not(void **state)
 	w.ref.name = name;
 	w.ref.ns = ns;
 	b = encoded(a, &w);
-	assert_true(wake_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, b.at, b.n, &got, &err));
 	ns[63] = 's';
 	ns[64] = '\0';
 	refused(a, &w, "object.namespace");
@@ -158,7 +158,7 @@ static void the_longest_names_are_accepted_and_one_more_is_not(void **state)
 static void an_unknown_kind_is_refused(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 
 	(void)state;
 	w.ref.kind = KIND_NONE;
@@ -168,7 +168,7 @@ static void an_unknown_kind_is_refused(void **state)
 static void a_bad_reference_in_moved_is_refused(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	struct ref bad = { KIND_SECRET, "shop", "UPPER" };
 
 	(void)state;
@@ -179,7 +179,7 @@ static void a_bad_reference_in_moved_is_refused(void **state)
 static void hints_must_be_short_and_printable(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	char longer[130];
 
 	(void)state;
@@ -204,8 +204,8 @@ static void hints_must_be_short_and_printable(void **state)
 static void too_many_moved_are_cut_when_written(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
-	struct wake got;
+	struct msg w = a_wake(a);
+	struct msg got;
 	struct err err;
 	struct bytes b;
 
@@ -213,17 +213,17 @@ static void too_many_moved_are_cut_when_written(void **state)
 	for (int i = 0; i < 400; i++)
 		vec_add(a, &w.moved, w.moved.at[0]);
 	b = encoded(a, &w);
-	assert_true(wake_decode(a, b.at, b.n, &got, &err));
-	assert_int_equal(got.moved.n, WAKE_MAX_MOVED);
+	assert_true(msg_decode(a, b.at, b.n, &got, &err));
+	assert_int_equal(got.moved.n, MSG_MAX_MOVED);
 }
 
 static void the_longest_message_still_fits(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	char name[254], cause[2000];
 	struct ref big = { KIND_HPA, "shop", name };
-	struct wake got;
+	struct msg got;
 	struct err err;
 	struct bytes b;
 
@@ -236,36 +236,36 @@ static void the_longest_message_still_fits(void **state)
 	for (int i = 0; i < 300; i++)
 		vec_add(a, &w.moved, &big);
 	b = encoded(a, &w);
-	assert_true(b.n < WAKE_MAX_BYTES);
-	assert_true(wake_decode(a, b.at, b.n, &got, &err));
+	assert_true(b.n < MSG_MAX_BYTES);
+	assert_true(msg_decode(a, b.at, b.n, &got, &err));
 	assert_true(got.moved.n > 50);
-	assert_int_equal(strlen(got.cause), WAKE_MAX_CAUSE);
+	assert_int_equal(strlen(got.cause), MSG_MAX_CAUSE);
 }
 
 /* 257 empty submessages of field 6 behind a valid object. */
 static void more_moved_than_allowed_on_the_wire_is_refused(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = { .ref = { KIND_API, "shop", "store" } };
+	struct msg w = { .ref = { KIND_API, "shop", "store" } };
 	struct bytes b = encoded(a, &w);
-	char *wire = arena_alloc(a, b.n + 2 * (WAKE_MAX_MOVED + 1));
-	struct wake got;
+	char *wire = arena_alloc(a, b.n + 2 * (MSG_MAX_MOVED + 1));
+	struct msg got;
 	struct err err;
 
 	(void)state;
 	memcpy(wire, b.at, b.n);
-	for (int i = 0; i <= WAKE_MAX_MOVED; i++)
+	for (int i = 0; i <= MSG_MAX_MOVED; i++)
 		memcpy(wire + b.n + 2 * i, "\x32\x00", 2);
-	assert_false(wake_decode(a, wire, b.n + 2 * (WAKE_MAX_MOVED + 1), &got, &err));
+	assert_false(msg_decode(a, wire, b.n + 2 * (MSG_MAX_MOVED + 1), &got, &err));
 	assert_non_null(strstr(err.msg, "moved: has 257"));
 }
 
 static void every_prefix_of_a_message_is_refused_or_a_valid_wake(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	struct bytes b = encoded(a, &w);
-	struct wake got;
+	struct msg got;
 	struct err err;
 
 	(void)state;
@@ -274,19 +274,19 @@ static void every_prefix_of_a_message_is_refused_or_a_valid_wake(void **state)
 			malloc(n ? n : 1); /* heap, so that a sanitizer sees reads behind the end */
 
 		memcpy(cut, b.at, n);
-		if (wake_decode(a, cut, n, &got, &err))
+		if (msg_decode(a, cut, n, &got, &err))
 			assert_true(ref_eq(got.ref, w.ref));
 		free(cut);
 	}
-	assert_false(wake_decode(a, NULL, 0, &got, &err));
+	assert_false(msg_decode(a, NULL, 0, &got, &err));
 }
 
 static void flipped_bits_never_crash(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake w = a_wake(a);
+	struct msg w = a_wake(a);
 	struct bytes b = encoded(a, &w);
-	struct wake got;
+	struct msg got;
 	struct err err;
 
 	(void)state;
@@ -295,7 +295,7 @@ static void flipped_bits_never_crash(void **state)
 
 		memcpy(bent, b.at, b.n);
 		bent[bit / 8] ^= (unsigned char)(1U << bit % 8);
-		(void)!wake_decode(a, bent, b.n, &got, &err);
+		(void)!msg_decode(a, bent, b.n, &got, &err);
 		free(bent);
 	}
 }
@@ -303,22 +303,22 @@ static void flipped_bits_never_crash(void **state)
 static void an_oversized_message_is_refused_unread(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake got;
+	struct msg got;
 	struct err err;
 
 	(void)state;
-	assert_false(wake_decode(a, "", WAKE_MAX_BYTES + 1, &got, &err));
+	assert_false(msg_decode(a, "", MSG_MAX_BYTES + 1, &got, &err));
 	assert_int_equal(err.code, ERR_INVALID);
 }
 
 static void a_failed_decode_leaves_the_result_alone(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct wake got = { .uid = "untouched" };
+	struct msg got = { .uid = "untouched" };
 	struct err err;
 
 	(void)state;
-	assert_false(wake_decode(a, "\x01", 1, &got, &err));
+	assert_false(msg_decode(a, "\x01", 1, &got, &err));
 	assert_string_equal(got.uid, "untouched");
 }
 

@@ -1,10 +1,10 @@
-/* The message "look at this object again" (proto/wake.proto), as the services see it.
+/* The message "look at this object again" (proto/bus.proto), as the services see it.
  *
  * Carries names only, never state. Decoding checks every field before it is used in a URL or a
  * subject: protobuf accepts invalid UTF-8 and any text.
  */
-#ifndef LIB_MSG_WAKE_H
-#define LIB_MSG_WAKE_H
+#ifndef LIB_MSG_MSG_H
+#define LIB_MSG_MSG_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -18,12 +18,12 @@ struct arena;
 struct err;
 
 enum {
-	WAKE_MAX_BYTES = 64 * 1024,
-	WAKE_MAX_MOVED = 256,
-	WAKE_MAX_CAUSE = 512,
+	MSG_MAX_BYTES = 64 * 1024,
+	MSG_MAX_MOVED = 256,
+	MSG_MAX_CAUSE = 512,
 };
 
-struct wake {
+struct msg {
 	struct ref ref;	 /* kind, namespace, name: the object to look at */
 	const char *uid; /* as last seen; "" if unknown */
 	int64_t generation;
@@ -39,12 +39,12 @@ struct wake {
 
 /* Bytes live in the arena. NULL strings become "". What would make the message too long is left
  * out: the end of the cause, the end of `moved` (which is never emptied by it). */
-void wake_encode(struct arena *a, const struct wake *w, const void **ret_bytes, size_t *ret_n);
+void msg_encode(struct arena *a, const struct msg *w, const void **ret_bytes, size_t *ret_n);
 
 /* ERR_INVALID: not a wake, or names that no Kubernetes object can have. On success no string is
  * NULL and all are printable ASCII. */
-bool wake_decode(
-	struct arena *a, const void *bytes, size_t n, struct wake *ret, struct err *err) MUST_CHECK;
+bool msg_decode(
+	struct arena *a, const void *bytes, size_t n, struct msg *ret, struct err *err) MUST_CHECK;
 
 /* Subject tokens: Kubernetes names contain dots, tokens cannot; `.` becomes `_`, which no name
  * contains. */
