@@ -22,7 +22,7 @@ effects=(
 
 # Programs of another shape: only these files of them decide.
 declare -A pure_part=(
-	[watcher]='graph.o index.o judge.o lease.o message.o requeue.o schedule.o'
+	[watcher]='compare.o graph.o index.o lease.o message.o requeue.o schedule.o'
 )
 
 # clock_real is the clock; contract_load_file reads a file. The rest of these folders is pure.

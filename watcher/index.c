@@ -8,8 +8,8 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "watcher/compare.h"
 #include "watcher/graph.h"
-#include "watcher/judge.h"
 #include "watcher/requeue.h"
 
 enum {

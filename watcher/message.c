@@ -3,9 +3,9 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
+#include "watcher/compare.h"
 #include "watcher/graph.h"
 #include "watcher/index.h"
-#include "watcher/judge.h"
 
 /* What a message is about: behind struct index_message.about. */
 struct about {

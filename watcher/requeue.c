@@ -2,8 +2,8 @@
 
 #include "lib/base/clock.h"
 #include "lib/json/json.h"
+#include "watcher/compare.h"
 #include "watcher/graph.h"
-#include "watcher/judge.h"
 
 enum {
 	MAX_INTERVAL_S = 3600, /* a lost request for a distant date is repeated after so long */

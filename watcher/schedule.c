@@ -4,9 +4,9 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "watcher/compare.h"
 #include "watcher/graph.h"
 #include "watcher/index.h"
-#include "watcher/judge.h"
 #include "watcher/requeue.h"
 
 enum {

@@ -4,7 +4,7 @@
 
 #include "lib/base/str.h"
 #include "watcher/graph.h"
-#include "watcher/turn.h"
+#include "watcher/loop.h"
 
 enum {
 	VERSION_SIZE = 64,

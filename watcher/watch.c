@@ -15,11 +15,11 @@
 #include "lib/svc/probe.h"
 #include "lib/svc/signals.h"
 #include "watcher/bindings.h"
-#include "watcher/figures.h"
 #include "watcher/index.h"
 #include "watcher/lease.h"
+#include "watcher/loop.h"
+#include "watcher/metrics.h"
 #include "watcher/secrets.h"
-#include "watcher/turn.h"
 
 enum {
 	CALL_MS = 3000,

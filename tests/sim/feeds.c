@@ -6,7 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "tests/sim/sim.h"
-#include "watcher/turn.h"
+#include "watcher/loop.h"
 
 struct feed {
 	const struct watch_spec *spec;

@@ -5,7 +5,7 @@
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 #include "tests/sim/process.h"
-#include "watcher/turn.h"
+#include "watcher/loop.h"
 
 struct fiber;
 struct feeds;

@@ -22,7 +22,7 @@
 #include "tests/sim/feeds.h"
 #include "tests/sim/inside.h"
 #include "tests/sim/sim.h"
-#include "watcher/turn.h"
+#include "watcher/loop.h"
 
 enum {
 	TROUBLE_MS = 500,

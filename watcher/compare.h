@@ -1,7 +1,7 @@
 /* Whether what is recorded still is what is known: the comparison itself. Internal to the watcher's
  * pure part. */
-#ifndef WATCHER_JUDGE_H
-#define WATCHER_JUDGE_H
+#ifndef WATCHER_COMPARE_H
+#define WATCHER_COMPARE_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-#include "watcher/figures.h"
+#include "watcher/metrics.h"
 
 #include "lib/base/str.h"
 #include "lib/base/version.h"

@@ -1,4 +1,4 @@
-#include "watcher/turn.h"
+#include "watcher/loop.h"
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -4,8 +4,8 @@
  * Lease → watches → index → bus. A turn keeps nothing that a restart would miss: everything is
  * listed again and compared with what statuses record.
  */
-#ifndef WATCHER_TURN_H
-#define WATCHER_TURN_H
+#ifndef WATCHER_LOOP_H
+#define WATCHER_LOOP_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -15,9 +15,9 @@
 #include "lib/base/clock.h"
 #include "lib/bus/ops.h"
 #include "lib/kube/kube.h"
-#include "watcher/figures.h"
 #include "watcher/index.h"
 #include "watcher/lease.h"
+#include "watcher/metrics.h"
 
 struct arena;
 struct bindings;

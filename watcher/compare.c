@@ -1,4 +1,4 @@
-#include "watcher/judge.h"
+#include "watcher/compare.h"
 
 #include <string.h>
 

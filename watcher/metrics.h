@@ -1,6 +1,6 @@
 /* What the watcher counts, in Prometheus' text form. */
-#ifndef WATCHER_FIGURES_H
-#define WATCHER_FIGURES_H
+#ifndef WATCHER_METRICS_H
+#define WATCHER_METRICS_H
 
 #include <stdbool.h>
 #include <stdint.h>
