@@ -12,34 +12,34 @@ enum {
 	US_PER_MS = 1000
 };
 
-bool judge_is_active(const struct index *ix)
+bool compare_is_active(const struct index *ix)
 {
 	return ix->leading && (ix->listed & ix->kinds) == ix->kinds;
 }
 
-bool judge_is_collected(enum kind kind)
+bool compare_is_collected(enum kind kind)
 {
 	return kind == KIND_REFERENCE_GRANT;
 }
 
-bool judge_by_version(enum kind kind)
+bool compare_by_version(enum kind kind)
 {
 	return kind_is_ours(kind) || kind == KIND_CONFIG_MAP || kind == KIND_SECRET ||
-	       kind == KIND_PORTAL_API || kind == KIND_ISTIO_GATEWAY || judge_is_collected(kind);
+	       kind == KIND_PORTAL_API || kind == KIND_ISTIO_GATEWAY || compare_is_collected(kind);
 }
 
-uint64_t judge_knowledge(const struct edge *e)
+uint64_t compare_knowledge(const struct edge *e)
 {
 	const struct node *n = e->node;
 	uint64_t known = n->present ? n->version : ~n->version;
 
 	/* Only a change of what is compared is news: most events of a Deployment are not. */
-	if (n->present && !judge_by_version(n->kind) && e->role == EDGE_CHILD)
+	if (n->present && !compare_by_version(n->kind) && e->role == EDGE_CHILD)
 		known = n->spec ^ (n->state << 1 | n->state >> 63);
 	return known ? known : 1;
 }
 
-static enum verdict judge_version(const struct index *ix, const struct edge *e)
+static enum verdict compare_version(const struct index *ix, const struct edge *e)
 {
 	const struct node *n = e->node;
 	uint64_t known = n->present ? n->version : 0;
@@ -47,10 +47,10 @@ static enum verdict judge_version(const struct index *ix, const struct edge *e)
 	if (known == e->recorded)
 		return VERDICT_SETTLED;
 	/* Which of two versions of a collection is the later one cannot be seen. */
-	if (judge_is_collected(n->kind))
+	if (compare_is_collected(n->kind))
 		return VERDICT_UNSURE;
 	/* Of other kinds only ours are seen: what never was may be there. */
-	if (n->version == 0 && !judge_by_version(n->kind))
+	if (n->version == 0 && !compare_by_version(n->kind))
 		return VERDICT_SETTLED;
 	if (known == 0)
 		return ix->stream[n->kind] >= e->recorded ? VERDICT_MOVED : VERDICT_UNSURE;
@@ -58,13 +58,13 @@ static enum verdict judge_version(const struct index *ix, const struct edge *e)
 }
 
 /* A child that we wrote ourselves differs until the status that records it has come as well. */
-static enum verdict judge_child(const struct index *ix, const struct edge *e)
+static enum verdict compare_child(const struct index *ix, const struct edge *e)
 {
 	const struct node *n = e->node;
 	enum verdict v;
 
-	if (judge_by_version(n->kind)) {
-		v = judge_version(ix, e);
+	if (compare_by_version(n->kind)) {
+		v = compare_version(ix, e);
 		return v == VERDICT_MOVED ? VERDICT_UNSURE : v;
 	}
 	if (!n->present || n->spec != e->recorded)
@@ -76,30 +76,30 @@ static enum verdict judge_child(const struct index *ix, const struct edge *e)
 	return n->version > e->root->node->version ? VERDICT_MOVED : VERDICT_UNSURE;
 }
 
-bool judge_is_for_all(const struct index *ix, const struct node *n)
+bool compare_is_for_all(const struct index *ix, const struct node *n)
 {
 	return n->kind == KIND_CONFIG_MAP && str_eq(node_name(n), PORTAL_CONFIG_MAP) &&
 	       strlen(ix->system_ns) == n->ns_len && memcmp(ix->system_ns, n->key, n->ns_len) == 0;
 }
 
-enum verdict judge_edge(const struct index *ix, const struct edge *e)
+enum verdict compare_edge(const struct index *ix, const struct edge *e)
 {
-	enum verdict v = e->role == EDGE_CHILD ? judge_child(ix, e) : judge_version(ix, e);
+	enum verdict v = e->role == EDGE_CHILD ? compare_child(ix, e) : compare_version(ix, e);
 
 	return v == VERDICT_MOVED && e->root->node->kind == KIND_API &&
-			       judge_is_for_all(ix, e->node)
+			       compare_is_for_all(ix, e->node)
 		       ? VERDICT_IN_TURN
 		       : v;
 }
 
-bool judge_is_moved(const struct index *ix, const struct edge *e)
+bool compare_is_moved(const struct index *ix, const struct edge *e)
 {
-	enum verdict v = judge_edge(ix, e);
+	enum verdict v = compare_edge(ix, e);
 
 	/* What was told may be in a message that this one replaces. A record from the future stays
 	 * ahead only if the cluster was set back: a complete comparison tells. */
 	return v == VERDICT_MOVED || v == VERDICT_LATER || v == VERDICT_IN_TURN ||
-	       (v == VERDICT_UNSURE && (e->root->patient || e->told == judge_knowledge(e))) ||
+	       (v == VERDICT_UNSURE && (e->root->patient || e->told == compare_knowledge(e))) ||
 	       (v == VERDICT_BEHIND && e->root->forced);
 }
 
@@ -109,12 +109,12 @@ static bool is_current(const struct root *r)
 	       r->labels.live == r->labels.observed;
 }
 
-bool judge_is_settled(const struct index *ix, const struct root *r)
+bool compare_is_settled(const struct index *ix, const struct root *r)
 {
 	if (!is_current(r) || !r->ready)
 		return false;
 	for (size_t i = 0; i < r->n_edges; i++)
-		if (judge_edge(ix, &r->edges[i]) != VERDICT_SETTLED)
+		if (compare_edge(ix, &r->edges[i]) != VERDICT_SETTLED)
 			return false;
 	return true;
 }
@@ -123,7 +123,7 @@ bool judge_is_settled(const struct index *ix, const struct root *r)
  * it, and the status that records it follows. */
 static int patience_ms(const struct edge *e)
 {
-	bool noted = e->role == EDGE_CHILD && judge_by_version(e->node->kind);
+	bool noted = e->role == EDGE_CHILD && compare_by_version(e->node->kind);
 
 	return noted && !e->root->ready ? INDEX_COMPANY_MS : INDEX_PATIENCE_MS;
 }
@@ -141,11 +141,11 @@ static bool edges_want(struct index *ix, struct root *r, int *ret_wait_ms)
 	*ret_wait_ms = 0;
 	for (size_t i = 0; i < r->n_edges; i++) {
 		struct edge *e = &r->edges[i];
-		enum verdict v = judge_edge(ix, e);
+		enum verdict v = compare_edge(ix, e);
 
 		if (v == VERDICT_SETTLED)
 			e->told = 0;
-		else if (e->told == judge_knowledge(e))
+		else if (e->told == compare_knowledge(e))
 			continue;
 		else if (v == VERDICT_UNSURE && !r->patient)
 			shorten(ret_wait_ms, patience_ms(e));
@@ -166,13 +166,13 @@ static bool root_wants(const struct root *r)
 	       (r->labels.live != r->labels.observed && r->labels.told != r->labels.live);
 }
 
-void judge_root(struct index *ix, struct root *r)
+void compare_root(struct index *ix, struct root *r)
 {
 	int64_t now_us = ix->clock->monotonic_us(ix->clock->self);
 	int wait_ms = 0;
 	bool want;
 
-	if (!judge_is_active(ix))
+	if (!compare_is_active(ix))
 		return;
 	want = edges_want(ix, r, &wait_ms);
 	want = root_wants(r) || want;
@@ -186,6 +186,6 @@ void judge_root(struct index *ix, struct root *r)
 		graph_wait(ix, r, now_us + (int64_t)wait_ms * US_PER_MS);
 	else
 		graph_not_waiting(ix, r);
-	if (judge_is_settled(ix, r))
+	if (compare_is_settled(ix, r))
 		r->trace[0] = r->trace[1] = 0;
 }

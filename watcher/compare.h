@@ -25,30 +25,30 @@ enum verdict {
 /* Compared by resourceVersion, everywhere: our own kinds, ConfigMaps, Secrets, PortalAPIs, Istio's
  * Gateways. Of others only what we made is watched; as children they are compared by fingerprint,
  * and as inputs they are no news when they are not seen. */
-bool judge_by_version(enum kind kind);
+bool compare_by_version(enum kind kind);
 
 /* Kinds of which all objects of a namespace together are an input (ALL_NAMES). */
-bool judge_is_collected(enum kind kind);
+bool compare_is_collected(enum kind kind);
 
 /* ConfigMap `portal` of the operator's namespace: when the portal comes or goes, each gateway may
  * have to be replaced. */
-bool judge_is_for_all(const struct index *ix, const struct node *n);
+bool compare_is_for_all(const struct index *ix, const struct node *n);
 
-enum verdict judge_edge(const struct index *ix, const struct edge *e);
+enum verdict compare_edge(const struct index *ix, const struct edge *e);
 
 /* The edge is to be named as moved. */
-bool judge_is_moved(const struct index *ix, const struct edge *e);
+bool compare_is_moved(const struct index *ix, const struct edge *e);
 
 /* What is known of an edge's target, as a number: differs when anything of it does. Never 0. */
-uint64_t judge_knowledge(const struct edge *e);
+uint64_t compare_knowledge(const struct edge *e);
 
 /* Puts the root into the queue or takes it out, as it deserves. */
-void judge_root(struct index *ix, struct root *r);
+void compare_root(struct index *ix, struct root *r);
 
 /* Nothing differs and the object says that it is Ready. */
-bool judge_is_settled(const struct index *ix, const struct root *r);
+bool compare_is_settled(const struct index *ix, const struct root *r);
 
 /* Comparing makes sense: this replica leads, and every kind was listed. */
-bool judge_is_active(const struct index *ix);
+bool compare_is_active(const struct index *ix);
 
 #endif

@@ -57,7 +57,7 @@ struct edge {
 	struct node *node;
 	uint64_t recorded; /* resourceVersion (0: missing), or fingerprint of child_version */
 	uint64_t state;	   /* fingerprint of child_state, of the same kinds as the node's */
-	uint64_t told;	   /* judge_knowledge() that was told last; 0: none */
+	uint64_t told;	   /* compare_knowledge() that was told last; 0: none */
 	enum edge_role role;
 };
 

@@ -85,7 +85,8 @@ static bool read_child(
 	ret->ns = ns;
 	ret->name = json_get_str(c, "name");
 	ret->role = EDGE_CHILD;
-	ret->recorded = judge_by_version(ret->kind) ? number(version) : graph_fingerprint(version);
+	ret->recorded =
+		compare_by_version(ret->kind) ? number(version) : graph_fingerprint(version);
 	ret->state = graph_fingerprint(json_get_str(c, "state"));
 	return is_watched(ix, ret->kind) && ret->name;
 }
@@ -252,7 +253,7 @@ static void update_job(
 	if (owner)
 		graph_own_job(ix, j,
 			graph_node(ix, KIND_API, owner_ns ? owner_ns : ref_of(object).ns, owner));
-	if (j->state == before || j->state == JOB_RUNNING || !judge_is_active(ix))
+	if (j->state == before || j->state == JOB_RUNNING || !compare_is_active(ix))
 		return;
 	/* Whoever was told that its pod has ended looks until there is a result. */
 	if (j->state == JOB_COMPLETE && j->pod_told)
@@ -287,7 +288,7 @@ static void see_pod(struct index *ix, const struct json *pod)
 	if (!pod_has_ended(pod))
 		return;
 	n->job->pod_ended = true;
-	if (!judge_is_active(ix))
+	if (!compare_is_active(ix))
 		return;
 	n->job->since_us = graph_now_us(ix);
 	graph_due_job(ix, n->job);
@@ -298,7 +299,7 @@ static void look_at_users(struct index *ix, struct node *n)
 	struct edge *e;
 
 	LIST_FOREACH(e, &n->users, user)
-	judge_root(ix, e->root);
+	compare_root(ix, e->root);
 }
 
 static void advance(struct index *ix, enum kind kind, const char *version)
@@ -317,7 +318,7 @@ static void mark(struct index *ix, enum kind kind, uint64_t version)
 
 static void mark_change(struct index *ix, const struct node *n)
 {
-	if (judge_is_for_all(ix, n))
+	if (compare_is_for_all(ix, n))
 		ix->portal_us = graph_now_us(ix) + (int64_t)INDEX_PORTAL_FIRST_MS * US_PER_MS;
 	if (strlen(ix->system_ns) == n->ns_len && memcmp(ix->system_ns, n->key, n->ns_len) == 0)
 		mark(ix, n->kind, n->version);
@@ -352,15 +353,15 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 	n->list = ix->list[kind];
 	if (n->present && n->version == v)
 		return;
-	if (judge_is_collected(kind) && n->present)
+	if (compare_is_collected(kind) && n->present)
 		toggle(ix, n);
 	node_count(ix, n, -1);
 	n->present = true;
 	n->version = v;
 	mark_change(ix, n);
-	if (judge_is_collected(kind))
+	if (compare_is_collected(kind))
 		toggle(ix, n);
-	if (!judge_by_version(kind)) {
+	if (!compare_by_version(kind)) {
 		const char *state = child_state(ix->scratch, kind, object);
 
 		n->spec = graph_fingerprint(child_version(ix->scratch, kind, object));
@@ -370,7 +371,7 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 	}
 	if (kind_is_ours(kind)) {
 		update_root(ix, n, object);
-		judge_root(ix, n->root);
+		compare_root(ix, n->root);
 	}
 	node_count(ix, n, 1);
 	look_at_users(ix, n);
@@ -391,7 +392,7 @@ static void bury_job(struct index *ix, struct job *j)
 static void gone(struct index *ix, struct node *n, uint64_t version)
 {
 	n->owned++; /* stays until the end of this function */
-	if (judge_is_collected(n->kind))
+	if (compare_is_collected(n->kind))
 		toggle(ix, n);
 	node_count(ix, n, -1);
 	n->present = false;

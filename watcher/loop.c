@@ -49,13 +49,13 @@ static const struct watch_spec watches[] = {
 		.selector = OURS "," LABEL_OWNER_KIND "=api,batch.kubernetes.io/job-name" },
 };
 
-static int64_t now_us(const struct turn *w)
+static int64_t now_us(const struct loop *w)
 {
 	return w->clock.monotonic_us(w->clock.self);
 }
 
 /* An error is logged when it is new, not every time it comes up. */
-static void complain(struct turn *w, const char *what, const char *why)
+static void complain(struct loop *w, const char *what, const char *why)
 {
 	if (str_eq(w->last_trouble, what) && str_eq(w->trouble, why))
 		return;
@@ -64,7 +64,7 @@ static void complain(struct turn *w, const char *what, const char *why)
 	log_error(what, kv_str("err", why));
 }
 
-static void no_complaint(struct turn *w, const char *what)
+static void no_complaint(struct loop *w, const char *what)
 {
 	if (!str_eq(w->last_trouble, what))
 		return;
@@ -74,14 +74,14 @@ static void no_complaint(struct turn *w, const char *what)
 
 /* ---- watches → index ---- */
 
-static void compare_all(struct turn *w, const char *why)
+static void compare_all(struct loop *w, const char *why)
 {
-	w->figures.comparisons++;
+	w->metrics.comparisons++;
 	log_info("full resync", kv_str("because", why));
 	index_compare_all(w->index);
 }
 
-static void list_ended(struct turn *w, size_t watch, const char *version)
+static void list_ended(struct loop *w, size_t watch, const char *version)
 {
 	bool was_complete = index_is_complete(w->index);
 
@@ -96,10 +96,10 @@ static void list_ended(struct turn *w, size_t watch, const char *version)
 		compare_all(w, "periodic relist");
 }
 
-void turn_on_event(void *arg, size_t watch, enum watch_event event, const struct json *json,
+void loop_on_event(void *arg, size_t watch, enum watch_event event, const struct json *json,
 	const char *version)
 {
-	struct turn *w = arg;
+	struct loop *w = arg;
 	enum kind kind = watches[watch].kind;
 
 	w->saw_event = true;
@@ -119,7 +119,7 @@ void turn_on_event(void *arg, size_t watch, enum watch_event event, const struct
 	}
 }
 
-static void plan_relist(struct turn *w)
+static void plan_relist(struct loop *w)
 {
 	int64_t tenth = w->relist_s * US_PER_S / 10;
 
@@ -128,7 +128,7 @@ static void plan_relist(struct turn *w)
 		       (int64_t)(w->clock.random(w->clock.self) % (uint64_t)(2 * tenth + 1));
 }
 
-static void relist(struct turn *w)
+static void relist(struct loop *w)
 {
 	if (now_us(w) < w->relist_us)
 		return;
@@ -139,13 +139,13 @@ static void relist(struct turn *w)
 
 /* ---- index → bus ---- */
 
-static void bus_trouble(struct turn *w, const char *what, const struct err *err)
+static void bus_trouble(struct loop *w, const char *what, const struct err *err)
 {
 	w->bus_us = now_us(w) + TROUBLE_MS * US_PER_MS;
 	complain(w, what, err->msg);
 }
 
-static bool ensure_topology(struct turn *w)
+static bool ensure_topology(struct loop *w)
 {
 	static const char trouble[] = "cannot update JetStream streams and consumers";
 	struct err err;
@@ -163,7 +163,7 @@ static bool ensure_topology(struct turn *w)
 }
 
 /* A new session may be with a server that has lost everything. */
-static bool see_to_topology(struct turn *w)
+static bool see_to_topology(struct loop *w)
 {
 	unsigned int session = w->ops.session(w->ops.self);
 	bool anew = w->topology_due || session != w->session;
@@ -189,7 +189,7 @@ static void log_wake(const struct index_message *m, int64_t latency_us)
 	log_context(NULL, NULL);
 }
 
-static bool tell(struct turn *w, struct index_message *m)
+static bool tell(struct loop *w, struct index_message *m)
 {
 	struct bus_message out = {
 		.subject = m->subject, .id = m->id, .traceparent = m->wake.traceparent
@@ -199,20 +199,20 @@ static bool tell(struct turn *w, struct index_message *m)
 	bindings_add_refused(w->bindings, w->memory, &m->wake);
 	msg_encode(w->memory, &m->wake, &out.data, &out.n);
 	if (!w->bus.publish(w->bus.self, &out, &err)) {
-		w->figures.failures++;
+		w->metrics.failures++;
 		/* A stream that was deleted under us is made again. */
 		w->topology_due = true;
 		bus_trouble(w, "publish failed, will retry", &err);
 		return false;
 	}
 	no_complaint(w, "publish failed, will retry");
-	figures_wake(&w->figures, now_us(w) - m->since_us);
+	metrics_count_event(&w->metrics, now_us(w) - m->since_us);
 	log_wake(m, now_us(w) - m->since_us);
 	index_told(w->index, m);
 	return true;
 }
 
-static void tell_all(struct turn *w)
+static void tell_all(struct loop *w)
 {
 	struct index_message m;
 
@@ -226,7 +226,7 @@ static void tell_all(struct turn *w)
 
 /* ---- the loop ---- */
 
-static void lead_or_follow(struct turn *w)
+static void lead_or_follow(struct loop *w)
 {
 	bool before = lease_leads(&w->lease);
 	struct err err;
@@ -243,7 +243,7 @@ static void lead_or_follow(struct turn *w)
 }
 
 /* While the bus takes nothing, what is due must not keep us spinning. */
-static int patience(struct turn *w)
+static int patience(struct loop *w)
 {
 	int ms = index_tick(w->index, TURN_MS);
 	int64_t bus_ms = (w->bus_us - now_us(w) + US_PER_MS - 1) / US_PER_MS;
@@ -255,7 +255,7 @@ static int patience(struct turn *w)
 	return bus_ms > 0 ? (int)bus_ms : 0;
 }
 
-void turn_once(struct turn *w)
+void loop_once(struct loop *w)
 {
 	struct err err;
 
@@ -270,7 +270,7 @@ void turn_once(struct turn *w)
 
 /* ---- beginning and end ---- */
 
-void turn_init(struct turn *w)
+void loop_init(struct loop *w)
 {
 	unsigned int kinds = 0;
 
@@ -283,13 +283,13 @@ void turn_init(struct turn *w)
 	plan_relist(w);
 }
 
-void turn_fini(struct turn *w)
+void loop_fini(struct loop *w)
 {
 	index_free(w->index);
 	arena_free(w->memory);
 }
 
-const struct watch_spec *turn_watches(size_t *ret_n)
+const struct watch_spec *loop_watches(size_t *ret_n)
 {
 	*ret_n = ARRAY_LEN(watches);
 	return watches;

@@ -25,22 +25,22 @@ struct err;
 struct json;
 
 /* What the watcher needs beside the two tables of a service. */
-struct turn_ops {
+struct loop_ops {
 	void *self;
 	bool (*connected)(void *self);	     /* to the bus */
 	unsigned int (*session)(void *self); /* of the bus: another number, messages may be lost */
 	bool (*ensure_topology)(void *self, struct err *err) MUST_CHECK;
-	/* Delivers events to turn_on_event for at most timeout_ms. */
+	/* Delivers events to loop_on_event for at most timeout_ms. */
 	bool (*run_watches)(void *self, int timeout_ms, struct err *err) MUST_CHECK;
 	void (*relist)(void *self); /* every watch lists again */
 };
 
-struct turn {
-	/* to be set before turn_init; strings are borrowed */
+struct loop {
+	/* to be set before loop_init; strings are borrowed */
 	struct clock_ops clock;
 	struct kube_ops kube; /* for the Lease */
 	struct bus_ops bus;
-	struct turn_ops ops;
+	struct loop_ops ops;
 	const char *ns; /* of the Lease */
 	const char *identity;
 	long relist_s;
@@ -50,7 +50,7 @@ struct turn {
 	struct index *index;
 	struct lease lease;
 	struct arena *memory; /* of one turn */
-	struct figures figures;
+	struct metrics metrics;
 	unsigned int session; /* of the bus, for which the topology was seen to */
 	bool saw_event;
 	bool topology_due;
@@ -63,14 +63,14 @@ struct turn {
 	char trouble[512];
 };
 
-void turn_init(struct turn *w);
-void turn_fini(struct turn *w); /* accepts one that is all zero */
+void loop_init(struct loop *w);
+void loop_fini(struct loop *w); /* accepts one that is all zero */
 
 /* What is to be watched, and where the events go (a watch_fn; arg is the turn). */
-const struct watch_spec *turn_watches(size_t *ret_n);
-void turn_on_event(void *arg, size_t watch, enum watch_event event, const struct json *json,
+const struct watch_spec *loop_watches(size_t *ret_n);
+void loop_on_event(void *arg, size_t watch, enum watch_event event, const struct json *json,
 	const char *version);
 
-void turn_once(struct turn *w);
+void loop_once(struct loop *w);
 
 #endif

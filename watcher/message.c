@@ -58,7 +58,7 @@ static const char *edge_words(struct arena *a, const struct edge *e, size_t othe
 		what = "is gone";
 	else if (e->role == EDGE_INPUT && e->recorded == 0)
 		what = "appeared";
-	else if (e->role == EDGE_CHILD && !judge_by_version(n->kind) && n->spec == e->recorded)
+	else if (e->role == EDGE_CHILD && !compare_by_version(n->kind) && n->spec == e->recorded)
 		what = "changed its status";
 	if (others > 0)
 		return arena_printf(a, "%s %s %s, and %zu more", kind_info(n->kind)->kind,
@@ -103,13 +103,13 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 	for (size_t i = 0; i < r->n_edges; i++) {
 		const struct edge *e = &r->edges[i];
 
-		if (!judge_is_moved(ix, e))
+		if (!compare_is_moved(ix, e))
 			continue;
 		first = first ? first : e;
 		vec_add(a, &w->moved, node_ref(a, e->node));
 		/* The version too: what is gone, made again and gone again is news again. */
 		moved = mix(mix(mix(moved, (uint64_t)(uintptr_t)e->node), e->node->version),
-			judge_knowledge(e));
+			compare_knowledge(e));
 	}
 	w->uid = arena_dup(a, r->uid);
 	w->generation = r->generation;
@@ -165,7 +165,7 @@ bool index_next(struct index *ix, struct arena *a, struct index_message *ret)
 	struct about *about = arena_alloc(a, sizeof(*about));
 
 	*ret = (struct index_message){ .about = about };
-	if (!judge_is_active(ix))
+	if (!compare_is_active(ix))
 		return false;
 	about->job = next_job(ix);
 	if (about->job) {
@@ -186,15 +186,15 @@ static void told_root(struct index *ix, struct root *r)
 		return;
 	}
 	for (size_t i = 0; i < r->n_edges; i++)
-		if (judge_is_moved(ix, &r->edges[i]))
-			r->edges[i].told = judge_knowledge(&r->edges[i]);
+		if (compare_is_moved(ix, &r->edges[i]))
+			r->edges[i].told = compare_knowledge(&r->edges[i]);
 	r->told_generation = r->generation;
 	r->labels.told = r->labels.live;
 	r->told_deleting = r->deleting;
 	r->told_outdated = r->outdated;
 	r->forced = false;
 	r->patient = false;
-	judge_root(ix, r);
+	compare_root(ix, r);
 }
 
 void index_told(struct index *ix, const struct index_message *m)

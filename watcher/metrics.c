@@ -11,13 +11,13 @@ enum {
 	MAX_TEXT = 64 * 1024
 };
 
-static const int64_t bucket_us[FIGURES_BUCKETS] = { 1000, 5000, 20000, 100000, 500000, 2000000 };
+static const int64_t bucket_us[METRICS_BUCKETS] = { 1000, 5000, 20000, 100000, 500000, 2000000 };
 
-void figures_wake(struct figures *f, int64_t latency_us)
+void metrics_count_event(struct metrics *f, int64_t latency_us)
 {
 	size_t i = 0;
 
-	while (i < FIGURES_BUCKETS && latency_us > bucket_us[i])
+	while (i < METRICS_BUCKETS && latency_us > bucket_us[i])
 		i++;
 	f->latency[i]++;
 	f->latency_sum_us += latency_us;
@@ -35,22 +35,22 @@ static void add_request(void *arg, const char *verb, int code, uint64_t n)
 		(unsigned long long)n);
 }
 
-static void add_latency(struct str *s, const struct figures *f)
+static void add_latency(struct str *s, const struct metrics *f)
 {
 	static const char name[] = "apim_watcher_wake_latency_seconds";
 	unsigned long long so_far = 0;
 
-	for (size_t i = 0; i < FIGURES_BUCKETS; i++) {
+	for (size_t i = 0; i < METRICS_BUCKETS; i++) {
 		so_far += f->latency[i];
 		str_addf(
 			s, "%s_bucket{le=\"%g\"} %llu\n", name, (double)bucket_us[i] / 1e6, so_far);
 	}
-	so_far += f->latency[FIGURES_BUCKETS];
+	so_far += f->latency[METRICS_BUCKETS];
 	str_addf(s, "%s_bucket{le=\"+Inf\"} %llu\n%s_sum %.6f\n%s_count %llu\n", name, so_far, name,
 		(double)f->latency_sum_us / 1e6, name, so_far);
 }
 
-void figures_publish(const struct figures *f, struct probe *p, struct arena *a,
+void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	const struct index *ix, const struct kube *k, const struct bus *b, bool leading)
 {
 	struct index_figures known = index_figures(ix);

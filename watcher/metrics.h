@@ -12,22 +12,22 @@ struct kube;
 struct probe;
 
 enum {
-	FIGURES_BUCKETS = 6
+	METRICS_BUCKETS = 6
 };
 
 /* Zero-initialised is empty. */
-struct figures {
+struct metrics {
 	uint64_t wakes;
 	uint64_t failures;    /* publishes that have to be repeated */
 	uint64_t comparisons; /* complete ones */
-	uint64_t latency[FIGURES_BUCKETS +
+	uint64_t latency[METRICS_BUCKETS +
 			 1]; /* event → stored by the bus, by bucket; the last is +Inf */
 	int64_t latency_sum_us;
 };
 
-void figures_wake(struct figures *f, int64_t latency_us);
+void metrics_count_event(struct metrics *f, int64_t latency_us);
 
-void figures_publish(const struct figures *f, struct probe *p, struct arena *a,
+void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	const struct index *ix, const struct kube *k, const struct bus *b, bool leading);
 
 #endif

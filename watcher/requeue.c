@@ -74,6 +74,6 @@ void requeue_tick(struct index *ix)
 		most[i]->requeue.due_s = now_s + most[i]->requeue.interval_s;
 		most[i]->requeue.repeats++;
 		most[i]->forced = true;
-		judge_root(ix, most[i]);
+		compare_root(ix, most[i]);
 	}
 }

@@ -34,7 +34,7 @@ static bool keeps_configuration(const struct index *ix, const struct node *n)
 	       str_eq(node_name(n), DEFAULT_SECURITY);
 }
 
-static void compare_root(struct index *ix, struct root *r)
+static void resync_root(struct index *ix, struct root *r)
 {
 	bool unsure = false;
 
@@ -42,21 +42,21 @@ static void compare_root(struct index *ix, struct root *r)
 		return;
 	forget_told(r);
 	for (size_t i = 0; i < r->n_edges; i++) {
-		enum verdict v = judge_edge(ix, &r->edges[i]);
+		enum verdict v = compare_edge(ix, &r->edges[i]);
 
 		unsure = unsure || v == VERDICT_UNSURE || v == VERDICT_IN_TURN;
 	}
 	/* If only something unsure is wrong, it is waited for as usual. */
-	r->forced = (!judge_is_settled(ix, r) && !(unsure && r->ready)) ||
+	r->forced = (!compare_is_settled(ix, r) && !(unsure && r->ready)) ||
 		    keeps_configuration(ix, r->node);
-	judge_root(ix, r);
+	compare_root(ix, r);
 }
 
 static void compare_job(struct index *ix, struct job *j)
 {
 	struct root *owner = j->owner ? j->owner->root : NULL;
 
-	if (j->gone || j->state == JOB_RUNNING || !owner || judge_is_settled(ix, owner))
+	if (j->gone || j->state == JOB_RUNNING || !owner || compare_is_settled(ix, owner))
 		return;
 	j->since_us = graph_now_us(ix);
 	graph_due_job(ix, j);
@@ -81,12 +81,12 @@ static void compare_policies(struct index *ix, const struct node *document)
 void index_compare_all(struct index *ix)
 {
 	ix->round++;
-	if (!judge_is_active(ix))
+	if (!compare_is_active(ix))
 		return;
 	for (enum kind kind = KIND_API; kind <= KIND_RATE_LIMITING; kind++)
 		for (struct node *n = ix->nodes[kind]; n; n = n->hh.next)
 			if (n->root)
-				compare_root(ix, n->root);
+				resync_root(ix, n->root);
 	for (struct node *n = ix->nodes[KIND_JOB]; n; n = n->hh.next)
 		if (n->job)
 			compare_job(ix, n->job);
@@ -150,7 +150,7 @@ static void upgrade_next_api(struct index *ix, int64_t now)
 		if (!n->root || n->root->gone || !n->root->outdated || n->root->told_outdated)
 			continue;
 		n->root->forced = true;
-		judge_root(ix, n->root);
+		compare_root(ix, n->root);
 		return;
 	}
 	/* Another round: the former api-svc may have taken some wakes before it ended. */
@@ -175,10 +175,10 @@ static void tell_next_of_portal(struct index *ix, int64_t now)
 		return;
 	LIST_FOREACH(e, &portal->users, user)
 	{
-		if (judge_edge(ix, e) != VERDICT_IN_TURN || e->told == judge_knowledge(e))
+		if (compare_edge(ix, e) != VERDICT_IN_TURN || e->told == compare_knowledge(e))
 			continue;
 		e->root->forced = true;
-		judge_root(ix, e->root);
+		compare_root(ix, e->root);
 		return;
 	}
 	ix->may_lack_portal = false;
@@ -194,14 +194,14 @@ int index_tick(struct index *ix, int most)
 	while ((r = TAILQ_FIRST(&ix->waiting)) && r->waiting_until_us <= now) {
 		graph_not_waiting(ix, r);
 		r->patient = true;
-		judge_root(ix, r);
+		compare_root(ix, r);
 	}
-	if (judge_is_active(ix)) {
+	if (compare_is_active(ix)) {
 		upgrade_next_api(ix, now);
 		tell_next_of_portal(ix, now);
 		requeue_tick(ix);
 	}
-	if (judge_is_active(ix) && ix->n_due > 0)
+	if (compare_is_active(ix) && ix->n_due > 0)
 		return 0;
 	if (r && r->waiting_until_us - now < (int64_t)most * US_PER_MS)
 		return (int)((r->waiting_until_us - now + US_PER_MS - 1) / US_PER_MS);

@@ -21,7 +21,7 @@ struct space {
 
 struct secrets {
 	struct kube_watch *set;
-	struct turn *turn;
+	struct loop *turn;
 	size_t number;
 	struct space *spaces;
 	bool has_work;		    /* a watch is to start or stop, or a list is under way */
@@ -35,7 +35,7 @@ static void on_event(void *arg, size_t number, enum watch_event event, const str
 	struct secrets *s = x->secrets;
 
 	if (json) {
-		turn_on_event(s->turn, number, event, json, version);
+		loop_on_event(s->turn, number, event, json, version);
 		return;
 	}
 	s->has_work = true;
@@ -69,7 +69,7 @@ void secrets_want(struct secrets *s, const char *ns, bool is_wanted)
 static void space_start(struct secrets *s, struct space *x)
 {
 	size_t n;
-	struct watch_spec spec = turn_watches(&n)[s->number];
+	struct watch_spec spec = loop_watches(&n)[s->number];
 
 	spec.ns = x->ns;
 	x->feed = kube_watch_add(s->set, &spec, s->number, on_event, x);
@@ -106,10 +106,10 @@ void secrets_step(struct secrets *s, bool namespaces_are_known)
 	}
 	s->has_work = !are_listed;
 	if (are_listed)
-		turn_on_event(s->turn, s->number, WATCH_SYNCED, NULL, s->version);
+		loop_on_event(s->turn, s->number, WATCH_SYNCED, NULL, s->version);
 }
 
-struct secrets *secrets_new(struct kube_watch *set, struct turn *turn, size_t number)
+struct secrets *secrets_new(struct kube_watch *set, struct loop *turn, size_t number)
 {
 	struct secrets *s = calloc(1, sizeof(*s));
 

@@ -9,10 +9,10 @@
 
 struct kube_watch;
 struct secrets;
-struct turn;
+struct loop;
 
-/* number: that of Secrets in turn_watches. */
-struct secrets *secrets_new(struct kube_watch *set, struct turn *turn, size_t number);
+/* number: that of Secrets in loop_watches. */
+struct secrets *secrets_new(struct kube_watch *set, struct loop *turn, size_t number);
 void secrets_free(struct secrets *s); /* after the set; accepts NULL */
 
 /* Takes effect in the next step, so a watch_fn may call it. */

@@ -23,7 +23,7 @@
 
 enum {
 	CALL_MS = 3000,
-	FIGURES_EVERY_S = 5,
+	METRICS_EVERY_S = 5,
 	US_PER_S = 1000000,
 };
 
@@ -35,10 +35,10 @@ struct watcher {
 	struct kube_watch *watch;
 	struct bindings *bindings;
 	struct secrets *secrets;
-	struct turn turn;
+	struct loop turn;
 	long bus_replicas;
 	bool watch_fails;
-	int64_t figures_us;
+	int64_t metrics_us;
 	struct outage outage; /* of the bus */
 };
 
@@ -84,8 +84,8 @@ static void on_turn_event(void *arg, size_t watch, enum watch_event event, const
 	struct watcher *w = arg;
 	size_t n;
 
-	bindings_see(w->bindings, turn_watches(&n)[watch].kind, event, json);
-	turn_on_event(&w->turn, watch, event, json, version);
+	bindings_see(w->bindings, loop_watches(&n)[watch].kind, event, json);
+	loop_on_event(&w->turn, watch, event, json, version);
 }
 
 static void on_bindings_event(void *arg, size_t kind, enum watch_event event,
@@ -106,7 +106,7 @@ static void open_watches(struct watcher *w)
 		{ .kind = KIND_EVENT_SUBSCRIBER, .optional = true },
 	};
 	size_t n;
-	const struct watch_spec *specs = turn_watches(&n);
+	const struct watch_spec *specs = loop_watches(&n);
 
 	w->watch = kube_watch_new(w->kube, NULL, 0, NULL, NULL);
 	w->bindings = bindings_new(&(struct bindings_options){
@@ -128,14 +128,14 @@ static void tell_figures(struct watcher *w)
 {
 	int64_t now_us = w->turn.clock.monotonic_us(w->turn.clock.self);
 
-	if (now_us < w->figures_us)
+	if (now_us < w->metrics_us)
 		return;
-	w->figures_us = now_us + FIGURES_EVERY_S * (int64_t)US_PER_S;
+	w->metrics_us = now_us + METRICS_EVERY_S * (int64_t)US_PER_S;
 	/* Frees what a relist left behind. It walks the heap, so an idle watcher skips it. */
 	if (w->turn.saw_event)
 		malloc_trim(0);
 	w->turn.saw_event = false;
-	figures_publish(&w->turn.figures, w->probe, w->turn.memory, w->turn.index, w->kube, w->bus,
+	metrics_export(&w->turn.metrics, w->probe, w->turn.memory, w->turn.index, w->kube, w->bus,
 		lease_leads(&w->turn.lease));
 }
 
@@ -170,9 +170,9 @@ static void tell_health(struct watcher *w)
 	probe_ready(w->probe, trouble == NULL, trouble);
 }
 
-static bool loop_once(struct watcher *w)
+static bool watcher_once(struct watcher *w)
 {
-	turn_once(&w->turn);
+	loop_once(&w->turn);
 	tell_health(w);
 	tell_figures(w);
 	return bus_goes_on(w);
@@ -210,12 +210,12 @@ static void open_turn(struct watcher *w)
 	w->turn.kube = kube_ops(w->kube);
 	w->turn.bus = bus_ops(w->bus);
 	w->turn.ops =
-		(struct turn_ops){ w, connected, session, ensure_topology, run_watches, relist };
+		(struct loop_ops){ w, connected, session, ensure_topology, run_watches, relist };
 	w->turn.ns = w->options.system_namespace;
 	w->turn.identity = w->options.pod_name;
 	w->turn.images[0] = getenv("TOOLKIT_IMAGE");
 	w->turn.images[1] = getenv("RUNTIME_IMAGE");
-	turn_init(&w->turn);
+	loop_init(&w->turn);
 	open_watches(w);
 }
 
@@ -247,7 +247,7 @@ static void close_all(struct watcher *w)
 	kube_watch_free(w->watch);
 	secrets_free(w->secrets);
 	bindings_free(w->bindings);
-	turn_fini(&w->turn);
+	loop_fini(&w->turn);
 	bus_free(w->bus);
 	kube_free(w->kube);
 	probe_free(w->probe);
@@ -260,9 +260,9 @@ static bool run(struct watcher *w)
 	log_info("started", kv_str("api_server", kube_server(w->kube)),
 		kv_str("bus", w->options.nats_url));
 	while (ok && !signals_stop_requested())
-		ok = loop_once(w);
+		ok = watcher_once(w);
 	lease_release(&w->turn.lease, w->turn.memory);
-	log_info("stopped", kv_int("wakes", (int64_t)w->turn.figures.wakes));
+	log_info("stopped", kv_int("wakes", (int64_t)w->turn.metrics.wakes));
 	return ok;
 }
 

@@ -28,7 +28,7 @@ struct feeds {
 struct feeds *feeds_new(struct sim *s, watch_fn *fn, void *arg)
 {
 	struct feeds *f = calloc(1, sizeof(*f));
-	const struct watch_spec *specs = turn_watches(&f->n);
+	const struct watch_spec *specs = loop_watches(&f->n);
 
 	if (!f || !(f->list = calloc(f->n, sizeof(*f->list))))
 		abort();

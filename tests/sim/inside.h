@@ -23,7 +23,7 @@ struct process {
 	struct arena *memory; /* of one batch */
 	struct batch *batch;  /* of a service */
 	int64_t pass_due_us;  /* when the first of its passes has something to do */
-	struct turn turn;     /* of a watcher */
+	struct loop turn;     /* of a watcher */
 	struct feeds *feeds;
 	int64_t due_us;
 	enum waiting {

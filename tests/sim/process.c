@@ -345,14 +345,14 @@ static void relist(void *self)
 static void on_event(void *arg, size_t watch, enum watch_event event, const struct json *json,
 	const char *version)
 {
-	turn_on_event(&((struct process *)arg)->turn, watch, event, json, version);
+	loop_on_event(&((struct process *)arg)->turn, watch, event, json, version);
 }
 
 static void run_watcher(void *arg)
 {
 	struct process *p = arg;
 
-	p->turn = (struct turn){ .clock = p->rt.clock,
+	p->turn = (struct loop){ .clock = p->rt.clock,
 		.kube = p->rt.kube,
 		.bus = p->rt.bus,
 		.ops = { p, connected, session, ensure_topology, run_watches, relist },
@@ -362,9 +362,9 @@ static void run_watcher(void *arg)
 		.images = { json_get_str(p->rt.env, "TOOLKIT_IMAGE"),
 			json_get_str(p->rt.env, "RUNTIME_IMAGE") } };
 	p->feeds = feeds_new(p->sim, on_event, p);
-	turn_init(&p->turn);
+	loop_init(&p->turn);
 	for (;;)
-		turn_once(&p->turn);
+		loop_once(&p->turn);
 }
 
 /* ---- life ---- */
@@ -407,8 +407,8 @@ static void bury(struct process *p)
 	p->alive = false;
 	object_cache_free(p->rt.cache);
 	p->rt.cache = NULL;
-	turn_fini(&p->turn);
-	p->turn = (struct turn){ .relist_s = 0 };
+	loop_fini(&p->turn);
+	p->turn = (struct loop){ .relist_s = 0 };
 	feeds_free(p->feeds);
 	p->feeds = NULL;
 	arena_reset(p->memory);
