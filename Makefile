@@ -158,6 +158,7 @@ GOLDEN_LOGS := $(GOLDEN:%=$B/%$(some).log)
 
 # What these tests read, folders included: they change when a file comes or goes.
 $(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy/crds)
+$(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c)
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
 	@tools/check.sh $@ $< $* $T

@@ -1,4 +1,14 @@
-/* api-svc: takes an API from its documents to a running gateway. */
+/* api-svc: requests an image for each API, and rolls out its gateway and autoscaler when
+ * builder-svc reports image-ready.
+ *
+ * consumes   ResourceChanged  cr.api.>
+ * consumes   ImageReady       build.result.image-ready.>
+ * consumes   BuildFailed      build.result.failed.>
+ * consumes   ResourceChanged  build.result.>
+ * publishes  BuildRequested   build.request.>
+ * publishes  CloudEvent       evt.api.>
+ * publishes  CloudEvent       evt.deploy.>
+ */
 #include "api-svc/reconcile.h"
 #include "api-svc/status/metrics.h"
 #include "lib/svc/service.h"

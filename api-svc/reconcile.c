@@ -140,7 +140,7 @@ static bool is_news(const struct world *w)
  * stopped, and to delete the documents that apictl created. */
 static void say_goodbye(struct plan *p)
 {
-	plan_wake(p, "build.request", "the API is gone");
+	plan_publish(p, SUBJECT_BUILD_REQUEST, "the API is gone");
 	if (p->world->root)
 		return;
 	if (is_news(p->world))

@@ -258,7 +258,7 @@ static bool image_is_known(const struct scene *s, struct plan *p)
 		return false;
 	note_ready_again(s, p);
 	if (is_asked(s->w) && !s->has_image) /* api-svc would ask again, for the pull password */
-		plan_wake(p, "build.result", "image is ready");
+		note_publish_ready(s, p, s->result.digest, "image is ready");
 	return true;
 }
 
@@ -271,7 +271,7 @@ static bool force_has_ended(const struct scene *s, struct plan *p)
 		!str_eq(r->input_hash, s->request.input_hash) ||
 		!str_eq(r->image, s->request.image))
 		return false;
-	plan_wake(p, "build.result", "image exists");
+	note_publish_ready(s, p, r->digest, "image exists");
 	note_ready(s, p, r->digest, "registry");
 	return true;
 }
@@ -293,7 +293,7 @@ static bool build_succeeded(const struct scene *s, struct plan *p)
 		digest = json_get_str(s->w->observed, "digest");
 	if (!digest)
 		return false;
-	plan_wake(p, "build.result", "image is built");
+	note_publish_ready(s, p, digest, "image is built");
 	note_ready(s, p, digest, "build");
 	copies_delete(s, p);
 	return true;
@@ -419,7 +419,7 @@ static bool image_is_in_the_registry(const struct scene *s, struct plan *p)
 	if (!registry_has_it(s))
 		return false;
 	credentials(s, p);
-	plan_wake(p, "build.result", "image exists");
+	note_publish_ready(s, p, json_get_str(s->w->observed, "digest"), "image exists");
 	note_ready(s, p, json_get_str(s->w->observed, "digest"), "registry");
 	return true;
 }
@@ -464,7 +464,7 @@ static bool build_is_queued(const struct scene *s, struct plan *p)
 		return true;
 	turn_take(s, p);
 	note_started(s, p, s->job->ref.name);
-	plan_wake(p, "build.request", "the Job is resumed");
+	plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is resumed");
 	return true;
 }
 
@@ -526,7 +526,7 @@ static bool build_starts(const struct scene *s, struct plan *p)
 	credentials(s, p);
 	plan_apply(p, job_manifest(p->arena, &j), PLAN_CREATE | (apart ? PLAN_UNOWNED : 0));
 	if (j.queued_at)
-		plan_wake(p, "build.request", "the Job is queued");
+		plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is queued");
 	else
 		note_started(s, p, j.name);
 	return true;

@@ -182,7 +182,7 @@ bool copies_complete(const struct scene *s, struct plan *p)
 		return true;
 	if (is_copied)
 		batch_advance(s, p, i);
-	plan_wake(p, "build.request", "the Job's inputs are being copied");
+	plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job's inputs are being copied");
 	return false;
 }
 

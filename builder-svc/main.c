@@ -1,4 +1,12 @@
-/* builder-svc: has the image of each API built by a Kaniko Job, unless the registry has it already.
+/* builder-svc: builds each API's image with a Kaniko Job, unless the registry has it already.
+ *
+ * consumes   BuildRequested   build.request.>
+ * consumes   ResourceChanged  job.>
+ * publishes  BuildRequested   build.request.>
+ * publishes  ImageReady       build.result.image-ready.>
+ * publishes  BuildFailed      build.result.failed.>
+ * publishes  ResourceChanged  build.result.>
+ * publishes  CloudEvent       evt.build.>
  */
 #include <stddef.h>
 

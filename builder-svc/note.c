@@ -72,6 +72,14 @@ static struct json *image_ready_data(const struct scene *s, const char *digest, 
 		s->request.input_hash, source);
 }
 
+void note_publish_ready(
+	const struct scene *s, struct plan *p, const char *digest, const char *cause)
+{
+	plan_publish_msg(p, SUBJECT_IMAGE_READY,
+		(struct msg){ .cause = cause,
+			.image = arena_printf(p->arena, "%s@%s", s->request.image, digest) });
+}
+
 void note_ready(const struct scene *s, struct plan *p, const char *digest, const char *source)
 {
 	const char *job = s->job ? s->job->ref.name : NULL;
@@ -101,7 +109,8 @@ void note_waiting(const struct scene *s, struct plan *p, const char *reason, con
 	if (s->answered)
 		r.attempts = s->result.attempts;
 	if (note(s, p, r)) {
-		plan_wake(p, "build.result", "build waits: %s", reason);
+		plan_publish(p, SUBJECT_BUILD_PROGRESS,
+			arena_printf(p->arena, "build waits: %s", reason));
 		plan_event(p, "Warning", reason, "%s", message);
 	}
 }
@@ -114,7 +123,7 @@ void note_pending(const struct scene *s, struct plan *p, int64_t since, const ch
 			    .message = message,
 			    .since = since,
 			    .attempts = s->answered ? s->result.attempts : 0 }))
-		plan_wake(p, "build.result", "build %s", since ? "is queued" : "runs");
+		plan_publish(p, SUBJECT_BUILD_PROGRESS, since ? "build is queued" : "build runs");
 }
 
 void note_started(const struct scene *s, struct plan *p, const char *job)
@@ -175,7 +184,8 @@ void note_failed(const struct scene *s, struct plan *p)
 	};
 
 	(void)note(s, p, r);
-	plan_wake(p, "build.result", "build failed");
+	plan_publish_msg(p, SUBJECT_BUILD_FAILED,
+		(struct msg){ .cause = "build failed", .image = s->request.image });
 	plan_event(p, "Warning", r.reason, "Job %s failed (attempt %lld): %s", r.job,
 		(long long)attempts, r.message);
 	plan_cloud_event(p, "build.failed",
@@ -193,7 +203,7 @@ void note_rootless(const struct scene *s, struct plan *p)
 			    .message =
 				    "the namespace forbids running as root, so the image is built as a non-root user",
 			    .rootless = true }))
-		plan_wake(p, "build.result", "build without root");
+		plan_publish(p, SUBJECT_BUILD_PROGRESS, "build without root");
 }
 
 /* The result is written before its event is published. */

@@ -7,6 +7,8 @@
 struct plan;
 struct scene;
 
+void note_publish_ready(
+	const struct scene *s, struct plan *p, const char *digest, const char *cause);
 void note_ready(const struct scene *s, struct plan *p, const char *digest, const char *source);
 void note_waiting(const struct scene *s, struct plan *p, const char *reason, const char *message);
 void note_pending(const struct scene *s, struct plan *p, int64_t since, const char *message);

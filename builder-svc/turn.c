@@ -184,7 +184,9 @@ static void wake_next(const struct scene *s, struct plan *p)
 		if (!next)
 			return;
 		vec_add(s->arena, &going, next);
-		plan_wake_other(p, "build.request", job_api(next->json), "a build slot is free");
+		plan_publish_msg(p, SUBJECT_BUILD_REQUEST,
+			(struct msg){
+				.ref = job_api(next->json), .cause = "a build slot is free" });
 	}
 }
 

@@ -1,4 +1,8 @@
-/* endpoint-svc: runs the backends that TargetEndpoints describe and says where they are. */
+/* endpoint-svc: runs the backends that TargetEndpoints describe, and reports their addresses.
+ *
+ * consumes   ResourceChanged  cr.targetendpoint.>
+ * publishes  CloudEvent       evt.endpoint.>
+ */
 #include "endpoint-svc/endpoint.h"
 #include "lib/svc/service.h"
 

@@ -1,4 +1,10 @@
-/* portal-svc: where people find APIs, subscribe to them and get keys and tokens. */
+/* portal-svc: where people find APIs, subscribe to them and get keys and tokens.
+ *
+ * consumes   CloudEvent       evt.usage.>
+ * consumes   UsageTotal       totals.>
+ * publishes  CloudEvent       evt.portal.>
+ * publishes  UsageTotal       totals.>
+ */
 #include "portal-svc/serve.h"
 
 int main(int argc, char **argv)

@@ -1,4 +1,7 @@
-/* ratelimit-svc: turns the RateLimiting objects of a namespace into its policy document. */
+/* ratelimit-svc: turns the RateLimiting objects of a namespace into its policy document.
+ *
+ * consumes   ResourceChanged  cr.ratelimiting.>
+ */
 #include "lib/svc/service.h"
 #include "ratelimit-svc/ratelimit.h"
 

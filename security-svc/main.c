@@ -1,4 +1,7 @@
-/* security-svc: turns Security objects and the Secrets they name into what gateways verify with. */
+/* security-svc: compiles Security objects and their Secrets into what gateways verify with.
+ *
+ * consumes   ResourceChanged  cr.security.>
+ */
 #include "lib/svc/service.h"
 #include "security-svc/initial.h"
 #include "security-svc/observe.h"

@@ -15,7 +15,7 @@ BEGIN {
 	may["lib/plan"] = "lib/base lib/json lib/api lib/msg"
 	may["lib/http"] = "lib/base"
 	may["lib/kube"] = "lib/base lib/json lib/yaml lib/api"
-	may["lib/bus"] = "lib/base lib/json"
+	may["lib/bus"] = "lib/base lib/json lib/msg/subject.h"
 	may["lib/svc"] = "lib/"
 	may["security-svc"] = may["ratelimit-svc"] = may["endpoint-svc"] = may["builder-svc"] = "lib/"
 	may["api-svc"] = "lib/ toolkit gateway/core/assertion.h gateway/core/contract.h gateway/core/endpoint.h gateway/core/setting.h gateway/core/share.h"

@@ -1,4 +1,11 @@
-/* watcher: sees every change in the cluster and tells the other services what to look at again. */
+/* watcher: watches the cluster, and publishes a change event for each object to reconcile.
+ *
+ * publishes  ResourceChanged  cr.security.>
+ * publishes  ResourceChanged  cr.ratelimiting.>
+ * publishes  ResourceChanged  cr.targetendpoint.>
+ * publishes  ResourceChanged  cr.api.>
+ * publishes  ResourceChanged  job.>
+ */
 #include "watcher/watch.h"
 
 int main(int argc, char **argv)

@@ -13,6 +13,13 @@ struct about {
 	struct job *job;
 };
 
+static const enum subject subjects[KIND_COUNT] = {
+	[KIND_API] = SUBJECT_API,
+	[KIND_SECURITY] = SUBJECT_SECURITY,
+	[KIND_RATE_LIMITING] = SUBJECT_RATE_LIMITING,
+	[KIND_TARGET_ENDPOINT] = SUBJECT_TARGET_ENDPOINT,
+};
+
 static const char *const job_ends[] = {
 	[JOB_RUNNING] = "is gone",
 	[JOB_COMPLETE] = "is complete",
@@ -118,8 +125,8 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 	w->traceparent = trace(ix, a, r);
 	w->system_mark = ix->system_mark;
 	ret->since_us = r->since_us;
-	ret->subject = subject_for(
-		a, arena_printf(a, "cr.%s", kind_info(n->kind)->token), w->ref.ns, w->ref.name);
+	ret->subject =
+		subject_for(a, subject_info(subjects[n->kind])->prefix, w->ref.ns, w->ref.name);
 	ret->id = arena_printf(a, "%s/%s/%s%016" PRIx64 "/%016" PRIx64, r->uid, w->resource_version,
 		r->gone ? "gone" : "", moved, ix->round);
 }
@@ -140,7 +147,8 @@ static void about_job(struct index *ix, struct arena *a, struct job *j, struct i
 	w->system_mark = ix->system_mark;
 	vec_add(a, &w->moved, node_ref(a, j->node));
 	ret->since_us = j->since_us;
-	ret->subject = subject_for(a, "job", w->ref.ns, node_name(j->node));
+	ret->subject =
+		subject_for(a, subject_info(SUBJECT_JOB)->prefix, w->ref.ns, node_name(j->node));
 	ret->id = arena_printf(a, "%s/%s/%d/%016" PRIx64, j->uid, version_text(a, j->node),
 		(int)j->state, ix->round);
 }

@@ -416,7 +416,7 @@ static void request_withdraw(struct plan *p, const struct inputs *in)
 			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s}}",
 			names_dockerfile(p->arena, in->name)),
 		0);
-	plan_wake(p, "build.request", "the request is withdrawn");
+	plan_publish(p, SUBJECT_BUILD_REQUEST, "the request is withdrawn");
 }
 
 static bool request_is_open(
@@ -441,15 +441,16 @@ void build_follow(struct plan *p, const struct inputs *in)
 	if (inputs_use_build_pull_secret(in) &&
 		!str_eq(json_get_str(status_condition(p->world->root, COND_PROGRAMMED), "status"),
 			"True"))
-		plan_wake(p, "build.request", "spec.image may need the pull password");
+		plan_publish(p, SUBJECT_BUILD_REQUEST, "spec.image may need the pull password");
 	if (r.has_request && !is_renewed && request_is_obsolete(in, &r)) {
 		request_withdraw(p, in);
 	} else if ((r.has_request || is_renewed) && request_is_open(p, in, &r)) {
-		plan_wake(p, "build.request", "the image is not built yet");
+		plan_publish(p, SUBJECT_BUILD_REQUEST, "the image is not built yet");
 		plan_revisit(p, r.result.since > 0 ? QUEUED_S : PLAN_POLL_S);
 	} else if (r.has_result && in->conf.build_namespace &&
 		   !str_eq(r.result.build_namespace, in->conf.build_namespace)) {
-		plan_wake(p, "build.request", "the namespace may still have the push password");
+		plan_publish(
+			p, SUBJECT_BUILD_REQUEST, "the namespace may still have the push password");
 		plan_revisit(p, QUEUED_S);
 	}
 }

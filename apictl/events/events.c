@@ -10,7 +10,7 @@
 #include "lib/bus/store.h"
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
-#include "lib/msg/msg.h"
+#include "lib/msg/subject.h"
 
 #define TYPE_PREFIX "com.wso2.apim."
 

@@ -11,7 +11,7 @@
 #include "lib/base/err.h"
 #include "lib/bus/bus.h"
 #include "lib/bus/topology.h"
-#include "lib/msg/msg.h"
+#include "lib/msg/subject.h"
 
 enum {
 	RETRY_MS = 200,

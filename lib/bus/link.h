@@ -11,6 +11,7 @@
 #include <nats/nats.h>
 
 #include "lib/bus/bus.h"
+#include "lib/msg/subject.h"
 
 struct arena;
 
@@ -33,8 +34,8 @@ struct bus {
 	uint64_t serial;
 	int64_t next_open_us; /* monotonic; not before then */
 	int64_t next_pull_us;
-	int64_t resume_at[5]; /* for each consumer of WORK: the first sequence that is not
-				 acknowledged */
+	/* For each consumer of WORK: the first sequence that is not acknowledged. */
+	int64_t resume_at[SUBJECT_COUNT];
 	unsigned int resume_session;
 };
 

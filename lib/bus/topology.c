@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/bus/link.h"
 #include "lib/json/json.h"
+#include "lib/msg/subject.h"
 
 #define NS_PER_S INT64_C(1000000000)
 #define DAY_S INT64_C(86400)
@@ -49,19 +50,6 @@ static const struct stream streams[] = {
 /* Only the portal needs it. Its size leaves room for a second WORK: see ensure_stream, and the
  * first release, which creates streams that exist. */
 static const struct stream totals = { BUS_STREAM_TOTALS, { "totals.>" }, 1, 192 * MIB, 91 * DAY_S };
-
-struct consumer {
-	const char *name;
-	const char *subjects[MAX_LIST];
-};
-
-static const struct consumer consumers[] = {
-	{ "security-svc", { "cr.security.>" } },
-	{ "ratelimit-svc", { "cr.ratelimiting.>" } },
-	{ "endpoint-svc", { "cr.targetendpoint.>" } },
-	{ "api-svc", { "cr.api.>", "build.result.>" } },
-	{ "builder-svc", { "build.request.>", "job.>" } },
-};
 
 /* The names are ours: nothing in them needs escaping. Not lib/json, which writes large integers
  * with an exponent, and the server refuses that. */
@@ -168,9 +156,19 @@ static bool ensure_streams(
 	return true;
 }
 
+static struct json *filter_list(struct arena *a, const char *consumer)
+{
+	const struct vec filters = subject_filters(a, consumer);
+	struct json *list = json_array(a);
+
+	vec_foreach (const char *, filter, &filters)
+		json_add_str(a, list, filter);
+	return list;
+}
+
 /* start: the first sequence to deliver; 0: all. Messages of failed reconciles count as pending, so
  * max_ack_pending would stop a service. */
-static bool create_consumer(struct bus *b, struct arena *a, const struct consumer *c, int64_t start,
+static bool create_consumer(struct bus *b, struct arena *a, const char *name, int64_t start,
 	int64_t *ret_code, struct err *err)
 {
 	const char *policy =
@@ -180,31 +178,29 @@ static bool create_consumer(struct bus *b, struct arena *a, const struct consume
 	/* Action "": create, or update what may be updated. */
 	const char *config = arena_printf(a,
 		"{\"stream_name\":\"" BUS_STREAM_WORK "\",\"action\":\"\",\"config\":{"
-		"\"name\":\"%s\",\"durable_name\":\"%s\",\"filter_subjects\":[%s],"
+		"\"name\":\"%s\",\"durable_name\":\"%s\",\"filter_subjects\":%s,"
 		"\"deliver_policy\":%s,\"ack_policy\":\"explicit\",\"replay_policy\":\"instant\","
 		"\"ack_wait\":%" PRId64 ",\"max_deliver\":-1,\"max_ack_pending\":-1}}",
-		c->name, c->name, string_list(a, c->subjects), policy, BUS_ACK_WAIT_S * NS_PER_S);
+		name, name, json_text(a, filter_list(a, name)), policy, BUS_ACK_WAIT_S * NS_PER_S);
 	const struct json *answer;
 
 	return link_ask_api(b, a,
-		arena_printf(a, "$JS.API.CONSUMER.CREATE." BUS_STREAM_WORK ".%s", c->name), config,
+		arena_printf(a, "$JS.API.CONSUMER.CREATE." BUS_STREAM_WORK ".%s", name), config,
 		&answer, ret_code, err);
 }
 
 /* A consumer that was deleted, or cannot be updated, starts behind the last acknowledged message
- * that this process knows of. Older wakes would be harmless, but many. */
-static bool ensure_consumer(struct bus *b, const struct consumer *c, struct err *err)
+ * that this process knows of. Older messages would be harmless, but many. */
+static bool ensure_consumer(struct bus *b, const char *name, int64_t *resume, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	int64_t *resume = &b->resume_at[c - consumers];
 	int64_t start = *resume;
 	const struct json *answer;
 	struct err ignored;
 	int64_t code;
 
-	_Static_assert(ARRAY_LEN(consumers) == ARRAY_LEN(b->resume_at), "one for each consumer");
 	if (link_ask_api(b, a,
-		    arena_printf(a, "$JS.API.CONSUMER.INFO." BUS_STREAM_WORK ".%s", c->name), "",
+		    arena_printf(a, "$JS.API.CONSUMER.INFO." BUS_STREAM_WORK ".%s", name), "",
 		    &answer, &code, &ignored)) {
 		const int64_t acked = json_get_int(json_get(answer, "ack_floor"), "stream_seq", 0);
 
@@ -214,16 +210,16 @@ static bool ensure_consumer(struct bus *b, const struct consumer *c, struct err 
 		*err = ignored;
 		return false;
 	}
-	if (create_consumer(b, a, c, start, &code, err))
+	if (create_consumer(b, a, name, start, &code, err))
 		return true;
 	if (code != CONSUMER_DIFFERS)
 		return false;
 	if (!link_ask_api(b, a,
-		    arena_printf(a, "$JS.API.CONSUMER.DELETE." BUS_STREAM_WORK ".%s", c->name), "",
+		    arena_printf(a, "$JS.API.CONSUMER.DELETE." BUS_STREAM_WORK ".%s", name), "",
 		    &answer, &code, err) &&
 		code != CONSUMER_UNKNOWN)
 		return false;
-	return create_consumer(b, a, c, *resume, &code, err);
+	return create_consumer(b, a, name, *resume, &code, err);
 }
 
 static bool ensure_totals(struct bus *b, int replicas, struct err *err)
@@ -239,6 +235,8 @@ static bool ensure_totals(struct bus *b, int replicas, struct err *err)
 
 bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
 {
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct vec consumers = subject_consumers(a);
 	const struct stream *without;
 
 	if (b->resume_session != bus_session(b)) /* the server may have lost its disk */
@@ -248,9 +246,9 @@ bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
 		return false;
 	if (without == &streams[0])
 		return taken(b, without, ERR_INVALID, err);
-	for (size_t i = 0; i < ARRAY_LEN(consumers); i++)
-		if (!ensure_consumer(b, &consumers[i], err))
-			return err_wrap(err, "consumer %s", consumers[i].name);
+	for (size_t i = 0; i < consumers.n; i++)
+		if (!ensure_consumer(b, consumers.at[i], &b->resume_at[i], err))
+			return err_wrap(err, "consumer %s", (const char *)consumers.at[i]);
 	return ensure_totals(b, replicas, err) &&
 	       (!without || taken(b, without, ERR_CONFLICT, err));
 }

@@ -1,9 +1,9 @@
-/* The streams and consumers of the operator, as data, and the call that makes a server match them.
+/* The operator's streams, and the call that creates them and the consumers of lib/msg/subject.h.
  *
- * The watcher, as the only source of wakes, sees to it at every connection: a wiped server is whole
- * again before the relist that refills it.
+ * The watcher calls it at every connection, so a server that lost its disk has them again before
+ * the resync refills it.
  *
- * WORK  cr.> job.> build.>   one message per subject, file: what is to be looked at
+ * WORK  cr.> job.> build.>   one message per subject, file: the objects to reconcile
  * EVT   evt.api.> evt.build.> evt.deploy.> evt.endpoint.> evt.portal.>
  *                            CloudEvents for people and other systems, 7 days
  * USAGE evt.usage.>          the same about calls of APIs, a day; apart, so that busy gateways push
@@ -30,7 +30,8 @@ enum {
 /* Creates or updates all streams and consumers; idempotent. `replicas`: of the streams, 1 or 3.
  * ERR_CONFLICT: a stream that is not ours has subjects of one of ours and takes what is published
  * there, as after the way back from a newer version; WORK and its consumers are as they should be,
- * so wakes go on. err says which stream and what to do. The same if the server refuses TOTALS. */
+ * so reconciles go on. err says which stream and what to do. The same if the server refuses TOTALS.
+ */
 bool bus_ensure_topology(struct bus *b, int replicas, struct err *err) MUST_CHECK;
 
 #endif

@@ -1,5 +1,7 @@
 #include "lib/msg/msg.h"
 
+#include <stdlib.h>
+
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -51,12 +53,70 @@ static bool is_printable(const char *text, size_t max)
 	return n <= max;
 }
 
+/* ---- fields ---- */
+
+static const ProtobufCMessageDescriptor *const descriptors[] = {
+	[MSG_RESOURCE_CHANGED] = &apim__v1__resource_changed__descriptor,
+	[MSG_BUILD_REQUESTED] = &apim__v1__build_requested__descriptor,
+	[MSG_IMAGE_READY] = &apim__v1__image_ready__descriptor,
+	[MSG_BUILD_FAILED] = &apim__v1__build_failed__descriptor,
+};
+
+/* The members of a generated struct, whichever message it is. NULL: it has no such field. */
+struct wire {
+	Apim__V1__ObjectRef **object;
+	char **uid;
+	int64_t *generation;
+	char **resource_version;
+	char **cause;
+	char **traceparent;
+	uint64_t *system_mark;
+	char **image;
+};
+
+static void *field_find(ProtobufCMessage *m, const char *name)
+{
+	const ProtobufCFieldDescriptor *f =
+		protobuf_c_message_descriptor_get_field_by_name(m->descriptor, name);
+
+	return f ? (char *)m + f->offset : NULL;
+}
+
+/* Of a field that all messages have. */
+static void *field_get(ProtobufCMessage *m, const char *name)
+{
+	void *field = field_find(m, name);
+
+	if (!field)
+		abort();
+	return field;
+}
+
+static struct wire wire_of(ProtobufCMessage *m)
+{
+	return (struct wire){
+		.object = field_get(m, "object"),
+		.uid = field_get(m, "uid"),
+		.generation = field_get(m, "generation"),
+		.resource_version = field_get(m, "resource_version"),
+		.cause = field_get(m, "cause"),
+		.traceparent = field_get(m, "traceparent"),
+		.system_mark = field_get(m, "system_mark"),
+		.image = field_find(m, "image"),
+	};
+}
+
 /* ---- encoding ---- */
 
 /* protobuf-c's generated structs are not const-correct; packing does not write to the strings. */
 static char *text_or_empty(struct arena *a, const char *text)
 {
 	return arena_dup(a, text ? text : "");
+}
+
+static char *text_cut(struct arena *a, const char *text, int max)
+{
+	return arena_printf(a, "%.*s", max, text ? text : "");
 }
 
 static Apim__V1__ObjectRef *encode_ref(struct arena *a, struct ref ref)
@@ -70,7 +130,7 @@ static Apim__V1__ObjectRef *encode_ref(struct arena *a, struct ref ref)
 	return r;
 }
 
-static void encode_moved(struct arena *a, const struct vec *moved, Apim__V1__Wake *m)
+static void encode_moved(struct arena *a, const struct vec *moved, Apim__V1__ResourceChanged *m)
 {
 	size_t bytes = 0;
 
@@ -85,24 +145,27 @@ static void encode_moved(struct arena *a, const struct vec *moved, Apim__V1__Wak
 	}
 }
 
-void msg_encode(struct arena *a, const struct msg *w, const void **ret_bytes, size_t *ret_n)
+void msg_encode(struct arena *a, const struct msg *m, const void **ret_bytes, size_t *ret_n)
 {
-	Apim__V1__Wake m;
+	ProtobufCMessage *out = arena_alloc(a, descriptors[m->type]->sizeof_message);
 	unsigned char *bytes;
+	struct wire w;
 
-	apim__v1__wake__init(&m);
-	m.object = encode_ref(a, w->ref);
-	m.uid = text_or_empty(a, w->uid);
-	m.generation = w->generation;
-	m.resource_version = text_or_empty(a, w->resource_version);
-	m.cause = text_or_empty(a, w->cause);
-	if (strlen(m.cause) > MSG_MAX_CAUSE)
-		m.cause[MSG_MAX_CAUSE] = '\0';
-	m.traceparent = text_or_empty(a, w->traceparent);
-	m.system_mark = w->system_mark;
-	encode_moved(a, &w->moved, &m);
-	bytes = arena_alloc(a, apim__v1__wake__get_packed_size(&m));
-	*ret_n = apim__v1__wake__pack(&m, bytes);
+	protobuf_c_message_init(descriptors[m->type], out);
+	w = wire_of(out);
+	*w.object = encode_ref(a, m->ref);
+	*w.uid = text_or_empty(a, m->uid);
+	*w.generation = m->generation;
+	*w.resource_version = text_or_empty(a, m->resource_version);
+	*w.cause = text_cut(a, m->cause, MSG_MAX_CAUSE);
+	*w.traceparent = text_or_empty(a, m->traceparent);
+	*w.system_mark = m->system_mark;
+	if (w.image)
+		*w.image = text_cut(a, m->image, MSG_MAX_IMAGE);
+	if (m->type == MSG_RESOURCE_CHANGED)
+		encode_moved(a, &m->moved, (Apim__V1__ResourceChanged *)out);
+	bytes = arena_alloc(a, protobuf_c_message_get_packed_size(out));
+	*ret_n = protobuf_c_message_pack(out, bytes);
 	*ret_bytes = bytes;
 }
 
@@ -138,7 +201,8 @@ static bool decode_ref(const Apim__V1__ObjectRef *r, const char *what, bool all_
 	return true;
 }
 
-static bool decode_moved(struct arena *a, const Apim__V1__Wake *m, struct vec *ret, struct err *err)
+static bool decode_moved(
+	struct arena *a, const Apim__V1__ResourceChanged *m, struct vec *ret, struct err *err)
 {
 	if (m->n_moved > MSG_MAX_MOVED)
 		return err_set(err, ERR_INVALID, "moved: has %zu entries, at most %d are expected",
@@ -153,7 +217,7 @@ static bool decode_moved(struct arena *a, const Apim__V1__Wake *m, struct vec *r
 	return true;
 }
 
-static bool check_hints(const Apim__V1__Wake *m, struct err *err)
+static bool check_hints(const struct msg *m, struct err *err)
 {
 	const struct {
 		const char *name;
@@ -164,6 +228,7 @@ static bool check_hints(const Apim__V1__Wake *m, struct err *err)
 		{ "resource_version", m->resource_version, MAX_HINT },
 		{ "traceparent", m->traceparent, MAX_HINT },
 		{ "cause", m->cause, MSG_MAX_CAUSE },
+		{ "image", m->image, MSG_MAX_IMAGE },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(hints); i++)
@@ -176,44 +241,38 @@ static bool check_hints(const Apim__V1__Wake *m, struct err *err)
 	return true;
 }
 
-bool msg_decode(struct arena *a, const void *bytes, size_t n, struct msg *ret, struct err *err)
+bool msg_decode(struct arena *a, enum msg_type type, const void *bytes, size_t n, struct msg *ret,
+	struct err *err)
 {
 	ProtobufCAllocator into_arena = { arena_take, arena_keep, a };
-	struct msg w = { 0 };
-	Apim__V1__Wake *m;
+	ProtobufCMessage *in;
+	struct wire w;
+	struct msg m;
 
 	if (n > MSG_MAX_BYTES)
-		return err_set(err, ERR_INVALID, "wake: has %zu bytes, at most %d are expected", n,
-			MSG_MAX_BYTES);
-	m = apim__v1__wake__unpack(&into_arena, n, n ? bytes : (const void *)"");
-	if (!m)
-		return err_set(err, ERR_INVALID, "wake: is not a protobuf message apim.v1.Wake");
-	if (!decode_ref(m->object, "object", false, &w.ref, err) || !check_hints(m, err) ||
-		!decode_moved(a, m, &w.moved, err))
+		return err_set(err, ERR_INVALID, "message: has %zu bytes, at most %d are expected",
+			n, MSG_MAX_BYTES);
+	in = protobuf_c_message_unpack(
+		descriptors[type], &into_arena, n, n ? bytes : (const void *)"");
+	if (!in)
+		return err_set(err, ERR_INVALID, "message: is not a protobuf message %s",
+			descriptors[type]->name);
+	w = wire_of(in);
+	m = (struct msg){
+		.type = type,
+		.uid = *w.uid,
+		.generation = *w.generation,
+		.resource_version = *w.resource_version,
+		.cause = *w.cause,
+		.traceparent = *w.traceparent,
+		.system_mark = *w.system_mark,
+		.image = w.image ? *w.image : "",
+	};
+	if (!decode_ref(*w.object, "object", false, &m.ref, err) || !check_hints(&m, err))
 		return false;
-	w.uid = m->uid;
-	w.generation = m->generation;
-	w.resource_version = m->resource_version;
-	w.cause = m->cause;
-	w.traceparent = m->traceparent;
-	w.system_mark = m->system_mark;
-	*ret = w;
+	if (type == MSG_RESOURCE_CHANGED &&
+		!decode_moved(a, (const Apim__V1__ResourceChanged *)in, &m.moved, err))
+		return false;
+	*ret = m;
 	return true;
-}
-
-/* ---- subjects ---- */
-
-char *subject_token(struct arena *a, const char *name)
-{
-	char *token = arena_dup(a, name);
-
-	for (char *c = token; *c; c++)
-		if (*c == '.')
-			*c = '_';
-	return token;
-}
-
-char *subject_for(struct arena *a, const char *prefix, const char *ns, const char *name)
-{
-	return arena_printf(a, "%s.%s.%s", prefix, subject_token(a, ns), subject_token(a, name));
 }

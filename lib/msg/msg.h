@@ -1,7 +1,7 @@
-/* The message "look at this object again" (proto/bus.proto), as the services see it.
+/* The messages of proto/bus.proto as one struct.
  *
- * Carries names only, never state. Decoding checks every field before it is used in a URL or a
- * subject: protobuf accepts invalid UTF-8 and any text.
+ * A message names an object and carries no state. Decoding checks every field before it is used in
+ * a URL or a subject, because protobuf accepts any text, including invalid UTF-8.
  */
 #ifndef LIB_MSG_MSG_H
 #define LIB_MSG_MSG_H
@@ -13,6 +13,7 @@
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
+#include "lib/msg/subject.h"
 
 struct arena;
 struct err;
@@ -21,37 +22,32 @@ enum {
 	MSG_MAX_BYTES = 64 * 1024,
 	MSG_MAX_MOVED = 256,
 	MSG_MAX_CAUSE = 512,
+	MSG_MAX_IMAGE = 512,
 };
 
 struct msg {
-	struct ref ref;	 /* kind, namespace, name: the object to look at */
+	enum msg_type type;
+	struct ref ref;	 /* the object to reconcile */
 	const char *uid; /* as last seen; "" if unknown */
 	int64_t generation;
 	const char *resource_version;
-	const char *cause; /* in words, for logs: "generation 3", "ConfigMap online-store-swagger
-			      changed" */
-	struct vec moved;  /* struct ref *: inputs and children known to differ from what status
-			      recorded */
+	const char *cause; /* for the log: "generation 3", "ConfigMap store-swagger changed" */
 	const char *traceparent;
-	uint64_t system_mark; /* resourceVersion of the last change of a ConfigMap or Secret of the
-				 operator's namespace that the watcher had seen; 0 if unknown */
+	/* resourceVersion of the last change of a ConfigMap or Secret in the operator's namespace
+	 * that the watcher had seen; 0 if unknown. */
+	uint64_t system_mark;
+	/* ResourceChanged: inputs and children (struct ref *) that differ from the status. */
+	struct vec moved;
+	const char *image; /* ImageReady and BuildFailed: for the log */
 };
 
-/* Bytes live in the arena. NULL strings become "". What would make the message too long is left
- * out: the end of the cause, the end of `moved` (which is never emptied by it). */
-void msg_encode(struct arena *a, const struct msg *w, const void **ret_bytes, size_t *ret_n);
+/* The bytes live in the arena. NULL strings become "". Members that the type lacks are omitted.
+ * `cause`, `image` and `moved` are cut to fit the limits; `moved` keeps at least one entry. */
+void msg_encode(struct arena *a, const struct msg *m, const void **ret_bytes, size_t *ret_n);
 
-/* ERR_INVALID: not a wake, or names that no Kubernetes object can have. On success no string is
- * NULL and all are printable ASCII. */
-bool msg_decode(
-	struct arena *a, const void *bytes, size_t n, struct msg *ret, struct err *err) MUST_CHECK;
-
-/* Subject tokens: Kubernetes names contain dots, tokens cannot; `.` becomes `_`, which no name
- * contains. */
-char *subject_token(struct arena *a, const char *name);
-
-/* "cr.api.<ns>.<name>", "job.<ns>.<name>", "build.request.<ns>.<name>", "build.result.<ns>.<name>"
- */
-char *subject_for(struct arena *a, const char *prefix, const char *ns, const char *name);
+/* type: see subject_msg_type. ERR_INVALID: the bytes are no such message, or have a name that no
+ * Kubernetes object can have. On success all strings are printable ASCII, and none is NULL. */
+bool msg_decode(struct arena *a, enum msg_type type, const void *bytes, size_t n, struct msg *ret,
+	struct err *err) MUST_CHECK;
 
 #endif

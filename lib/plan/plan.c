@@ -201,26 +201,20 @@ static void add_message(struct plan *p, struct plan_message message)
 	vec_add(p->arena, &p->messages, m);
 }
 
-void plan_wake(struct plan *p, const char *prefix, const char *cause_fmt, ...)
+void plan_publish_msg(struct plan *p, enum subject subject, struct msg m)
 {
-	const struct ref *root = &p->world->root_ref;
-	const char *cause;
-	va_list ap;
+	const struct subject_info *info = subject_info(subject);
+	const struct ref about = m.ref.kind != KIND_NONE ? m.ref : p->world->root_ref;
 
-	va_start(ap, cause_fmt);
-	cause = vprintf_arena(p->arena, cause_fmt, ap);
-	va_end(ap);
+	m.type = info->type;
 	add_message(p, (struct plan_message){
-			       .subject = subject_for(p->arena, prefix, root->ns, root->name),
-			       .cause = cause });
+			       .subject = subject_for(p->arena, info->prefix, about.ns, about.name),
+			       .msg = m });
 }
 
-void plan_wake_other(struct plan *p, const char *prefix, struct ref other, const char *cause)
+void plan_publish(struct plan *p, enum subject subject, const char *cause)
 {
-	add_message(p, (struct plan_message){
-			       .subject = subject_for(p->arena, prefix, other.ns, other.name),
-			       .ref = other,
-			       .cause = cause });
+	plan_publish_msg(p, subject, (struct msg){ .cause = cause });
 }
 
 void plan_cloud_event(struct plan *p, const char *what, struct json *data)
@@ -501,8 +495,9 @@ static struct json *messages_json(struct arena *a, const struct plan *p)
 
 	vec_foreach (const struct plan_message *, m, &p->messages)
 		json_add(list,
-			json_prune(json_format(a, "{'subject':%s,'cause':%s,'type':%s,'data':%j}",
-				m->subject, m->cause, m->ce_type, m->data)));
+			json_prune(json_format(a,
+				"{'subject':%s,'cause':%s,'image':%s,'type':%s,'data':%j}",
+				m->subject, m->msg.cause, m->msg.image, m->ce_type, m->data)));
 	return list;
 }
 

@@ -14,6 +14,7 @@
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
+#include "lib/msg/msg.h"
 
 struct arena;
 struct json;
@@ -50,9 +51,8 @@ struct plan_event {
 
 struct plan_message {
 	const char *subject;
-	struct ref ref;		 /* whom a wake is about, if not the root */
-	const char *cause;	 /* of a wake about the root; NULL for a CloudEvent */
-	const char *ce_type;	 /* of a CloudEvent; NULL for a wake */
+	struct msg msg;		 /* type, cause and image; ref if it is not about the root */
+	const char *ce_type;	 /* of a CloudEvent; NULL: msg is published */
 	const struct json *data; /* of a CloudEvent */
 	bool if_missing;	 /* the CloudEvent was probably published before */
 };
@@ -119,12 +119,11 @@ void plan_event(struct plan *p, const char *type, const char *reason, const char
 /* The condition as now decided differs in status or reason from the one in the root's status. */
 bool plan_changed(const struct plan *p, const char *condition_type);
 
-/* Tells another service to look at the root: a Wake on `<prefix>.<ns>.<name>`, prefix
- * "build.request" or "build.result". */
-void plan_wake(struct plan *p, const char *prefix, const char *cause_fmt, ...) PRINTF_LIKE(3, 4);
+/* A message about the root for the service that consumes the subject. cause is for its log. */
+void plan_publish(struct plan *p, enum subject subject, const char *cause);
 
-/* The same about another object of the root's kind: its turn has come. */
-void plan_wake_other(struct plan *p, const char *prefix, struct ref other, const char *cause);
+/* The same with more members of the message: image, and ref to name another object. */
+void plan_publish_msg(struct plan *p, enum subject subject, struct msg m);
 
 /* A CloudEvent `evt.<what>.<ns>.<name>` about the root; takes data (an object). */
 void plan_cloud_event(struct plan *p, const char *what, struct json *data);

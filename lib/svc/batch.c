@@ -185,7 +185,7 @@ static void add_task(struct batch *b, const struct delivery *d)
 	struct err err = { .code = ERR_NONE };
 
 	*t = (struct task){ .batch = b, .delivery = d, .arena = arena_new(), .rt = *b->rt };
-	if (!msg_decode(t->arena, d->data, d->n, &t->wake, &err)) {
+	if (!msg_decode(t->arena, subject_msg_type(d->subject), d->data, d->n, &t->wake, &err)) {
 		put_aside(b, d, &err);
 		arena_free(t->arena);
 		return;

@@ -27,33 +27,23 @@ static const char *id_of(const struct plan *p, const char *what, const char *det
 	return arena_dupn(p->arena, sha256_hex(p->arena, text, strlen(text)), ID_DIGITS);
 }
 
-static void fill_wake(const struct plan *p, const struct plan_message *m, struct bus_message *ret)
+static bool msg_publish(struct runtime *rt, const struct plan *p,
+	const struct plan_message *planned, struct err *err)
 {
 	const struct world *w = p->world;
-	struct msg wake = {
-		.ref = w->root_ref,
-		.uid = meta_uid(w->root),
-		.generation = meta_generation(w->root),
-		.resource_version = meta_version(w->root),
-		.cause = m->cause,
-		.traceparent = p->traceparent,
-		.system_mark = w->system_mark,
-	};
+	struct bus_message out = { .subject = planned->subject, .traceparent = p->traceparent };
+	struct msg m = planned->msg;
 
-	if (m->ref.kind != KIND_NONE)
-		wake = (struct msg){
-			.ref = m->ref, .cause = m->cause, .system_mark = w->system_mark
-		};
-	msg_encode(p->arena, &wake, &ret->data, &ret->n);
-}
-
-static bool publish_wake(
-	struct runtime *rt, const struct plan *p, const struct plan_message *m, struct err *err)
-{
-	struct bus_message message = { .subject = m->subject, .traceparent = p->traceparent };
-
-	fill_wake(p, m, &message);
-	return rt->bus.publish(rt->bus.self, &message, err);
+	m.system_mark = w->system_mark;
+	if (m.ref.kind == KIND_NONE) {
+		m.ref = w->root_ref;
+		m.uid = meta_uid(w->root);
+		m.generation = meta_generation(w->root);
+		m.resource_version = meta_version(w->root);
+		m.traceparent = p->traceparent;
+	}
+	msg_encode(p->arena, &m, &out.data, &out.n);
+	return rt->bus.publish(rt->bus.self, &out, err);
 }
 
 static struct json *event_json(struct runtime *rt, const struct plan *p, const struct plan_event *e)
@@ -78,7 +68,7 @@ static struct json *event_json(struct runtime *rt, const struct plan *p, const s
 		rt->service->name, rt->instance, now, now));
 }
 
-/* CloudEvents first: a wake makes another service publish the events that follow them. */
+/* CloudEvents first: a message makes another service publish the events that follow them. */
 bool runtime_publish(struct runtime *rt, const struct plan *p, struct err *err)
 {
 	vec_foreach (const struct plan_message *, m, &p->messages) {
@@ -88,7 +78,7 @@ bool runtime_publish(struct runtime *rt, const struct plan *p, struct err *err)
 	}
 	vec_foreach (const struct plan_message *, m, &p->messages) {
 		runtime_keep_alive(rt);
-		if (!m->ce_type && !publish_wake(rt, p, m, err))
+		if (!m->ce_type && !msg_publish(rt, p, m, err))
 			return err_wrap(err, "publish %s", m->subject);
 	}
 	return true;

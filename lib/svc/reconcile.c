@@ -182,7 +182,9 @@ struct outcome runtime_reconcile(
 		log_info("reconciled", kv_str("cause", wake->cause),
 			kv_int("moved", (int64_t)wake->moved.n),
 			kv_int("us", rt->clock.monotonic_us(rt->clock.self) - start),
-			kv_int("again_ms", result.requeue_ms));
+			kv_int("again_ms", result.requeue_ms),
+			kv_str("event", msg_type_name(wake->type)),
+			str_empty(wake->image) ? KV_END : kv_str("image", wake->image));
 	} else {
 		o = not_done(rt, wake, &err, attempt);
 	}

@@ -6,6 +6,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/msg/subject.h"
 
 enum {
 	DEDUPLICATION_US = 120 * 1000 * 1000
@@ -14,14 +15,6 @@ enum {
 struct js_id {
 	char *id;
 	int64_t at_us;
-};
-
-static const struct js_consumer consumers[] = {
-	{ "security-svc", { "cr.security." }, { .n = 0 } },
-	{ "ratelimit-svc", { "cr.ratelimiting." }, { .n = 0 } },
-	{ "endpoint-svc", { "cr.targetendpoint." }, { .n = 0 } },
-	{ "api-svc", { "cr.api.", "build.result." }, { .n = 0 } },
-	{ "builder-svc", { "build.request.", "job." }, { .n = 0 } },
 };
 
 void js_init(struct jetstream *js, struct arena *a)
@@ -39,11 +32,15 @@ void js_wipe(struct jetstream *js)
 
 void js_ensure_topology(struct jetstream *js)
 {
+	struct vec names;
+
 	if (js->has_topology)
 		return;
 	js->has_topology = true;
-	js->n_consumers = ARRAY_LEN(consumers);
-	memcpy(js->consumers, consumers, sizeof(consumers));
+	names = subject_consumers(js->arena);
+	vec_foreach (const char *, name, &names)
+		js->consumers[js->n_consumers++] = (struct js_consumer){ .name = name,
+			.filters = subject_filters(js->arena, name) };
 }
 
 static struct js_consumer *find(const struct jetstream *js, const char *name)
@@ -56,8 +53,8 @@ static struct js_consumer *find(const struct jetstream *js, const char *name)
 
 static bool wants(const struct js_consumer *c, const char *subject)
 {
-	for (size_t i = 0; i < ARRAY_LEN(c->subjects) && c->subjects[i]; i++)
-		if (str_starts(subject, c->subjects[i]))
+	vec_foreach (const char *, filter, &c->filters)
+		if (strncmp(subject, filter, strlen(filter) - 1) == 0)
 			return true;
 	return false;
 }

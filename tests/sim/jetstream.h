@@ -29,8 +29,8 @@ struct js_pending { /* delivered, not yet acknowledged; or to be delivered (agai
 
 struct js_consumer {
 	const char *name;
-	const char *subjects[4]; /* prefixes */
-	struct vec pending;	 /* struct js_pending * */
+	struct vec filters; /* const char *, each ending in ">" */
+	struct vec pending; /* struct js_pending * */
 };
 
 struct jetstream {

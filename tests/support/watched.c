@@ -171,8 +171,8 @@ bool watched_hear(struct watched *s, int64_t deadline_ms, struct msg *ret, const
 		natsMsg_Destroy(msg);
 	}
 	*ret_subject = arena_dup(s->arena, natsMsg_GetSubject(msg));
-	if (!msg_decode(
-		    s->arena, natsMsg_GetData(msg), (size_t)natsMsg_GetDataLength(msg), ret, &err))
+	if (!msg_decode(s->arena, MSG_RESOURCE_CHANGED, natsMsg_GetData(msg),
+		    (size_t)natsMsg_GetDataLength(msg), ret, &err))
 		fail_msg("%s", err.msg);
 	natsMsg_Destroy(msg);
 	return true;

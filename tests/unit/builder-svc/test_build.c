@@ -36,7 +36,8 @@ static void a_finished_job_makes_the_image_ready(void **state)
 	assert_int_equal(r.state, BUILD_READY);
 	assert_string_equal(r.digest, DIGEST);
 	assert_string_equal(r.source, "build");
-	assert_int_equal(memory_published(&f->memory, "build.result.shop.online-store"), 1);
+	assert_int_equal(
+		memory_published(&f->memory, "build.result.image-ready.shop.online-store"), 1);
 	assert_int_equal(memory_published(&f->memory, "evt.build.image-ready."), 1);
 }
 
@@ -100,6 +101,7 @@ static void a_failed_build_is_told_and_tried_again_later(void **state)
 	assert_string_equal(r.reason, REASON_BUILD_FAILED);
 	assert_string_equal(r.message, "error building image: proof failed");
 	assert_int_equal(r.attempts, 1);
+	assert_int_equal(memory_published(&f->memory, "build.result.failed.shop.online-store"), 1);
 	assert_in_range(r.retry_at - f->memory.now_ms / 1000, 10, 12);
 	assert_int_equal(memory_published(&f->memory, "evt.build.failed."), 1);
 	/* Looked at again too early: nothing happens, nothing is told twice. */

@@ -51,7 +51,7 @@ static struct json *wake_json(struct arena *a, const void *data, size_t n)
 	struct json *moved = json_array(a);
 	struct msg w;
 
-	if (!msg_decode(a, data, n, &w, &err))
+	if (!msg_decode(a, MSG_RESOURCE_CHANGED, data, n, &w, &err))
 		fail_msg("%s", err.msg);
 	vec_foreach (const struct ref *, r, &w.moved)
 		json_add_str(a, moved, ref_text(a, *r));

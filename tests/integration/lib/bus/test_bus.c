@@ -196,7 +196,7 @@ static void one_consumer_reads_several_filters_and_nothing_else(void **state)
 	publishes(*state, "cr.security.shop.jwt", "not ours", NULL);
 	publishes(*state, "cr.api.shop.store", "one", NULL);
 	publishes(*state, "build.request.shop.store", "not ours", NULL);
-	publishes(*state, "build.result.shop.store", "two", NULL);
+	publishes(*state, "build.result.image-ready.shop.store", "two", NULL);
 	got = fetched(b, a, 10, PATIENCE_MS);
 	assert_int_equal(got.n, 2);
 	assert_string_equal(((struct delivery *)got.at[0])->data, "one");

@@ -314,6 +314,7 @@ static void who_tells_what_is_as_designed(void **state)
 	is_denied(api, "build.result.shop.x");
 	is_denied(api, "evt.build.started.shop.x");
 	is_allowed(builder, "build.result.shop.x");
+	is_allowed(builder, "build.result.image-ready.shop.x");
 	is_allowed(builder, "evt.build.started.shop.x");
 	is_allowed(builder, "build.request.shop.x"); /* whose turn has come */
 	is_denied(builder, "evt.api.accepted.shop.x");

@@ -10,7 +10,7 @@ struct bytes {
 	size_t n;
 };
 
-static struct msg a_wake(struct arena *a)
+static struct msg a_change_event(struct arena *a)
 {
 	struct msg w = { .ref = { KIND_API, "shop", "online-store" },
 		.uid = "1b4e28ba-2fa1-11d2-883f-0016d3cca427",
@@ -39,7 +39,7 @@ static void refused(struct arena *a, const struct msg *w, const char *naming)
 	struct msg got;
 	struct err err = { 0 };
 
-	assert_false(msg_decode(a, b.at, b.n, &got, &err));
+	assert_false(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
 	assert_int_equal(err.code, ERR_INVALID);
 	assert_non_null(strstr(err.msg, naming));
 }
@@ -47,7 +47,7 @@ static void refused(struct arena *a, const struct msg *w, const char *naming)
 static void all_objects_of_a_kind_may_have_moved_but_not_be_looked_at(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	struct ref *all = arena_alloc(a, sizeof(*all));
 	struct bytes b;
 	struct msg got;
@@ -57,7 +57,7 @@ static void all_objects_of_a_kind_may_have_moved_but_not_be_looked_at(void **sta
 	*all = (struct ref){ KIND_REFERENCE_GRANT, "shop", ALL_NAMES };
 	vec_add(a, &w.moved, all);
 	b = encoded(a, &w);
-	assert_true(msg_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
 	w.ref.name = ALL_NAMES;
 	refused(a, &w, "object.name");
 }
@@ -65,14 +65,14 @@ static void all_objects_of_a_kind_may_have_moved_but_not_be_looked_at(void **sta
 static void what_was_encoded_is_decoded(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	struct bytes b = encoded(a, &w);
 	struct msg got;
 	struct err err;
 	const struct ref *moved;
 
 	(void)state;
-	assert_true(msg_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
 	assert_true(ref_eq(got.ref, w.ref));
 	assert_string_equal(got.uid, w.uid);
 	assert_int_equal(got.generation, 3);
@@ -94,7 +94,7 @@ static void missing_hints_become_empty_strings(void **state)
 	struct err err;
 
 	(void)state;
-	assert_true(msg_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
 	assert_string_equal(got.uid, "");
 	assert_string_equal(got.resource_version, "");
 	assert_string_equal(got.cause, "");
@@ -107,7 +107,7 @@ static void names_that_kubernetes_would_not_accept_are_refused(void **state)
 	static const char *const bad[] = { "", "Store", "a/b", "a..b", ".a", "a.", "-a", "a-",
 		"a.-b", "a_b", "a b", "../../secrets", "a\nb", "\xff\xfe", "st\xc3\xb6re" };
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
@@ -119,7 +119,7 @@ static void names_that_kubernetes_would_not_accept_are_refused(void **state)
 static void a_namespace_has_no_dots(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 
 	(void)state;
 	w.ref.ns = "a.b";
@@ -131,7 +131,7 @@ static void a_namespace_has_no_dots(void **state)
 static void the_longest_names_are_accepted_and_one_more_is_not(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	char name[255], ns[65];
 	struct msg got;
 	struct err err;
@@ -145,7 +145,7 @@ static void the_longest_names_are_accepted_and_one_more_is_not(void **state)
 	w.ref.name = name;
 	w.ref.ns = ns;
 	b = encoded(a, &w);
-	assert_true(msg_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
 	ns[63] = 's';
 	ns[64] = '\0';
 	refused(a, &w, "object.namespace");
@@ -158,7 +158,7 @@ static void the_longest_names_are_accepted_and_one_more_is_not(void **state)
 static void an_unknown_kind_is_refused(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 
 	(void)state;
 	w.ref.kind = KIND_NONE;
@@ -168,7 +168,7 @@ static void an_unknown_kind_is_refused(void **state)
 static void a_bad_reference_in_moved_is_refused(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	struct ref bad = { KIND_SECRET, "shop", "UPPER" };
 
 	(void)state;
@@ -179,7 +179,7 @@ static void a_bad_reference_in_moved_is_refused(void **state)
 static void hints_must_be_short_and_printable(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	char longer[130];
 
 	(void)state;
@@ -187,16 +187,16 @@ static void hints_must_be_short_and_printable(void **state)
 	refused(a, &w, "uid");
 	memset(longer, '1', sizeof(longer));
 	longer[129] = '\0';
-	w = a_wake(a);
+	w = a_change_event(a);
 	w.resource_version = longer;
 	refused(a, &w, "resource_version");
-	w = a_wake(a);
+	w = a_change_event(a);
 	w.traceparent = "00-\x7f";
 	refused(a, &w, "traceparent");
-	w = a_wake(a);
+	w = a_change_event(a);
 	w.cause = "line\nbreak";
 	refused(a, &w, "cause");
-	w = a_wake(a);
+	w = a_change_event(a);
 	w.generation = -1;
 	refused(a, &w, "generation");
 }
@@ -204,7 +204,7 @@ static void hints_must_be_short_and_printable(void **state)
 static void too_many_moved_are_cut_when_written(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	struct msg got;
 	struct err err;
 	struct bytes b;
@@ -213,14 +213,14 @@ static void too_many_moved_are_cut_when_written(void **state)
 	for (int i = 0; i < 400; i++)
 		vec_add(a, &w.moved, w.moved.at[0]);
 	b = encoded(a, &w);
-	assert_true(msg_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
 	assert_int_equal(got.moved.n, MSG_MAX_MOVED);
 }
 
 static void the_longest_message_still_fits(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	char name[254], cause[2000];
 	struct ref big = { KIND_HPA, "shop", name };
 	struct msg got;
@@ -237,7 +237,7 @@ static void the_longest_message_still_fits(void **state)
 		vec_add(a, &w.moved, &big);
 	b = encoded(a, &w);
 	assert_true(b.n < MSG_MAX_BYTES);
-	assert_true(msg_decode(a, b.at, b.n, &got, &err));
+	assert_true(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
 	assert_true(got.moved.n > 50);
 	assert_int_equal(strlen(got.cause), MSG_MAX_CAUSE);
 }
@@ -256,14 +256,15 @@ static void more_moved_than_allowed_on_the_wire_is_refused(void **state)
 	memcpy(wire, b.at, b.n);
 	for (int i = 0; i <= MSG_MAX_MOVED; i++)
 		memcpy(wire + b.n + 2 * i, "\x32\x00", 2);
-	assert_false(msg_decode(a, wire, b.n + 2 * (MSG_MAX_MOVED + 1), &got, &err));
+	assert_false(msg_decode(
+		a, MSG_RESOURCE_CHANGED, wire, b.n + 2 * (MSG_MAX_MOVED + 1), &got, &err));
 	assert_non_null(strstr(err.msg, "moved: has 257"));
 }
 
-static void every_prefix_of_a_message_is_refused_or_a_valid_wake(void **state)
+static void every_prefix_of_a_message_is_refused_or_valid(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	struct bytes b = encoded(a, &w);
 	struct msg got;
 	struct err err;
@@ -274,17 +275,17 @@ static void every_prefix_of_a_message_is_refused_or_a_valid_wake(void **state)
 			malloc(n ? n : 1); /* heap, so that a sanitizer sees reads behind the end */
 
 		memcpy(cut, b.at, n);
-		if (msg_decode(a, cut, n, &got, &err))
+		if (msg_decode(a, MSG_RESOURCE_CHANGED, cut, n, &got, &err))
 			assert_true(ref_eq(got.ref, w.ref));
 		free(cut);
 	}
-	assert_false(msg_decode(a, NULL, 0, &got, &err));
+	assert_false(msg_decode(a, MSG_RESOURCE_CHANGED, NULL, 0, &got, &err));
 }
 
 static void flipped_bits_never_crash(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct msg w = a_wake(a);
+	struct msg w = a_change_event(a);
 	struct bytes b = encoded(a, &w);
 	struct msg got;
 	struct err err;
@@ -295,7 +296,7 @@ static void flipped_bits_never_crash(void **state)
 
 		memcpy(bent, b.at, b.n);
 		bent[bit / 8] ^= (unsigned char)(1U << bit % 8);
-		(void)!msg_decode(a, bent, b.n, &got, &err);
+		(void)!msg_decode(a, MSG_RESOURCE_CHANGED, bent, b.n, &got, &err);
 		free(bent);
 	}
 }
@@ -307,7 +308,7 @@ static void an_oversized_message_is_refused_unread(void **state)
 	struct err err;
 
 	(void)state;
-	assert_false(msg_decode(a, "", MSG_MAX_BYTES + 1, &got, &err));
+	assert_false(msg_decode(a, MSG_RESOURCE_CHANGED, "", MSG_MAX_BYTES + 1, &got, &err));
 	assert_int_equal(err.code, ERR_INVALID);
 }
 
@@ -318,20 +319,36 @@ static void a_failed_decode_leaves_the_result_alone(void **state)
 	struct err err;
 
 	(void)state;
-	assert_false(msg_decode(a, "\x01", 1, &got, &err));
+	assert_false(msg_decode(a, MSG_RESOURCE_CHANGED, "\x01", 1, &got, &err));
 	assert_string_equal(got.uid, "untouched");
 }
 
-static void subjects_have_one_token_per_name(void **state)
+/* Released services decode every subject with the fields of ResourceChanged, and encode so. */
+static void each_message_is_compatible_with_released_services(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 
-	(void)state;
-	assert_string_equal(subject_token(a, "a.b.c"), "a_b_c");
-	assert_string_equal(subject_token(a, "plain"), "plain");
-	assert_string_equal(subject_token(a, ""), "");
-	assert_string_equal(subject_for(a, "cr.api", "shop", "store.v1"), "cr.api.shop.store_v1");
-	assert_string_equal(subject_for(a, "job", "shop", "x"), "job.shop.x");
+	for (enum msg_type type = MSG_BUILD_REQUESTED; type <= MSG_BUILD_FAILED; type++) {
+		struct msg m = a_change_event(a);
+		struct bytes released, b;
+		struct msg got;
+		struct err err;
+
+		m.moved.n = 0;
+		m.system_mark = 7;
+		released = encoded(a, &m);
+		m.type = type;
+		b = encoded(a, &m);
+		assert_int_equal(b.n, released.n);
+		assert_memory_equal(b.at, released.at, b.n);
+
+		m.image = "reg/store:v1@sha256:00";
+		b = encoded(a, &m);
+		assert_true(msg_decode(a, MSG_RESOURCE_CHANGED, b.at, b.n, &got, &err));
+		assert_true(ref_eq(got.ref, m.ref));
+		assert_true(msg_decode(a, type, b.at, b.n, &got, &err));
+		assert_string_equal(got.image, type == MSG_BUILD_REQUESTED ? "" : m.image);
+	}
 }
 
 int main(void)
@@ -349,11 +366,11 @@ int main(void)
 		cmocka_unit_test(too_many_moved_are_cut_when_written),
 		cmocka_unit_test(the_longest_message_still_fits),
 		cmocka_unit_test(more_moved_than_allowed_on_the_wire_is_refused),
-		cmocka_unit_test(every_prefix_of_a_message_is_refused_or_a_valid_wake),
+		cmocka_unit_test(every_prefix_of_a_message_is_refused_or_valid),
 		cmocka_unit_test(flipped_bits_never_crash),
 		cmocka_unit_test(an_oversized_message_is_refused_unread),
 		cmocka_unit_test(a_failed_decode_leaves_the_result_alone),
-		cmocka_unit_test(subjects_have_one_token_per_name),
+		cmocka_unit_test(each_message_is_compatible_with_released_services),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

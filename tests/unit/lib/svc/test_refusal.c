@@ -67,7 +67,7 @@ static void shows_a_note(const struct world *w UNUSED, const struct err *why, st
 			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'note'},'data':{'why':%s}}",
 			why->msg),
 		0);
-	plan_wake(p, "build.result", "refused");
+	plan_publish(p, SUBJECT_BUILD_PROGRESS, "refused");
 	p->keep_status = true;
 }
 
