@@ -157,8 +157,9 @@ UNIT_LOGS   := $(patsubst %,$B/%$(some).log,$(call matching,$(UNIT)))
 GOLDEN_LOGS := $(GOLDEN:%=$B/%$(some).log)
 
 # What these tests read, folders included: they change when a file comes or goes.
-$(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy/crds)
+$(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy/crds deploy/controller-configs deploy/samples)
 $(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c)
+$B/tests/unit/lib/api/test_tables.c.log: docs/api/fields.md
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
 	@tools/check.sh $@ $< $* $T
@@ -168,9 +169,9 @@ unit: $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
 unit golden:
 	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
-golden-update: $B/tests/unit-tests ## write what they and the toolkit make of it to tests/golden: review it like code
-	$(Q)GOLDEN_UPDATE=1 $< $(GOLDEN) >$B/golden-update.log && GOLDEN_UPDATE=1 $< tests/unit/toolkit/test_golden.c >$B/golden-update.log || \
-		{ cat $B/golden-update.log; exit 1; }
+golden-update: $B/tests/unit-tests ## write what they and the toolkit make of it to tests/golden and docs/api/fields.md: review it like code
+	$(Q)for test in $(GOLDEN) $$(grep -l golden_file $(UNIT)); do \
+		GOLDEN_UPDATE=1 $< $$test >$B/golden-update.log || { cat $B/golden-update.log; exit 1; }; done
 
 include tests/tests.mk
 
