@@ -3,6 +3,7 @@
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/variables.h"
+#include "lib/api/field.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -156,6 +157,57 @@ static void check_annotations(struct inputs *in)
 				json_key(annotation));
 }
 
+static void check_image(struct inputs *in)
+{
+	if (in->no_credentials)
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+			"spec.image: tenantIsolation refuses %s; ask the operator's administrator to add its "
+			"repository to imagesWithCredentials in ConfigMap controller-config, or remove spec.image",
+			in->api.image);
+}
+
+/* ---- the rows of the API's fields ---- */
+
+/* One for each row with TENANTS_CHECKED. */
+static const struct field_check {
+	const char *field;
+	void (*run)(struct inputs *in);
+} checks[] = {
+	{ "definition.configmapName", check_document_passwords },
+	{ "definition.swaggerConfigmapNames", check_document_passwords },
+	{ "environmentVariables", check_variables },
+	{ "image", check_image },
+	{ "ingressHostname", NULL }, /* expose.c: a refused host must not hold back the gateway */
+	{ "placement.affinity", check_affinity },
+	{ "service.annotations", check_annotations },
+};
+
+static const struct field_check *check_find(const struct spec_field *row)
+{
+	for (size_t i = 0; i < ARRAY_LEN(checks); i++)
+		if (row->tenants == TENANTS_CHECKED && str_eq(checks[i].field, row->field.key))
+			return &checks[i];
+	return NULL;
+}
+
+void isolation_check_fields(struct inputs *in, const struct spec_field *table)
+{
+	const struct json *spec = json_get(in->world->root, "spec");
+
+	for (const struct spec_field *row = table; row->field.key; row++) {
+		const char *path = row->tenants == TENANTS_ALLOWED
+					   ? NULL
+					   : spec_path_if_given(in->arena, spec, row);
+		const struct field_check *check = check_find(row);
+
+		if (path && !check)
+			finding_add(&in->findings, FINDING_INVALID_FIELD, path,
+				"tenantIsolation refuses this field; remove it");
+		else if (path && check->run)
+			check->run(in);
+	}
+}
+
 void isolation_check(struct inputs *in)
 {
 	check_dns_names(in);
@@ -163,14 +215,6 @@ void isolation_check(struct inputs *in)
 		check_transports(in);
 	if (!in->conf.tenant_isolation)
 		return;
-	check_variables(in);
-	check_affinity(in);
-	check_annotations(in);
 	check_mounted_passwords(in);
-	check_document_passwords(in);
-	if (in->no_credentials)
-		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
-			"spec.image: tenantIsolation refuses %s; ask the operator's administrator to add its "
-			"repository to imagesWithCredentials in ConfigMap controller-config, or remove spec.image",
-			in->api.image);
+	isolation_check_fields(in, api_fields);
 }

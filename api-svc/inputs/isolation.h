@@ -6,8 +6,12 @@
 #define API_SVC_INPUTS_ISOLATION_H
 
 struct inputs;
+struct spec_field;
 
 /* Each refusal is a finding or a problem. Call it after documents and mounts are read. */
 void isolation_check(struct inputs *in);
+
+/* The part of it that follows from the rows' rules for tenants (lib/api/field.h). */
+void isolation_check_fields(struct inputs *in, const struct spec_field *table);
 
 #endif

@@ -177,3 +177,20 @@ void spec_read(
 			fields_read(f, path, object, &leaf, 1, ret);
 	}
 }
+
+const char *spec_path_if_given(
+	struct arena *a, const struct json *spec, const struct spec_field *row)
+{
+	const char *path = "spec";
+
+	for (const char *rest = row->field.key; *rest; rest += strspn(rest, ".[]")) {
+		const char *key = arena_dupn(a, rest, strcspn(rest, ".["));
+
+		if (!field_given(spec, key))
+			return NULL;
+		spec = json_get(spec, key);
+		path = arena_printf(a, "%s.%s", path, key);
+		rest += strlen(key);
+	}
+	return path;
+}

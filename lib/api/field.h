@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct arena;
 struct findings;
 struct json;
 
@@ -57,24 +58,40 @@ enum effect {
 	EFFECT_REFUSAL,
 };
 
+/* What the author of an object may do with a field under tenantIsolation (docs/security.md).
+ * api-svc/inputs/isolation.c enforces it for the kind API. */
+enum tenant_rule {
+	TENANTS_REFUSED, /* the object is not accepted if it has the field */
+	TENANTS_CHECKED, /* some values are refused; without a check in isolation.c, all are */
+	TENANTS_ALLOWED, /* no value reaches a Secret, or anything of another namespace */
+};
+
 /* A row of a kind's table, which ends with a row without a key. tests/unit/lib/api/test_tables.c
  * checks schema and manual against it. */
 struct spec_field {
 	struct field field; /* key: a path below spec, as "deploy.name" */
 	enum effect effect;
+	enum tenant_rule tenants; /* of a group: for all its members */
 	const struct field
 		*members; /* of an object or of a list's items, which the decoder reads itself */
 	size_t n_members;
 };
 
-/* Rows of a decoder that reads into its struct written. After the effect come the type, flags and
- * bounds. */
+/* Rows of a decoder that reads into its struct written. After the rule for tenants come the type,
+ * flags and bounds. A row without that rule does not compile. */
 /* clang-format off */
-#define SPEC_FIELD(path, member, effect_, ...) \
-	{ .field = { .key = (path), offsetof(struct written, member), __VA_ARGS__ }, (effect_) }
-#define SPEC_UNUSED(path, type) { .field = { .key = (path), 0, (type), FIELD_BY_HAND } }
-#define SPEC_GROUP(path, effect, fields) \
-	{ { .key = (path), .flags = FIELD_BY_HAND }, (effect), (fields), ARRAY_LEN(fields) }
+#define SPEC_TENANTS(rule) SPEC_RULE_##rule
+#define SPEC_RULE_TENANTS_REFUSED TENANTS_REFUSED
+#define SPEC_RULE_TENANTS_CHECKED TENANTS_CHECKED
+#define SPEC_RULE_TENANTS_ALLOWED TENANTS_ALLOWED
+#define SPEC_FIELD(path, member, effect_, tenants_, ...) \
+	{ .field = { .key = (path), offsetof(struct written, member), __VA_ARGS__ }, (effect_), \
+	  SPEC_TENANTS(tenants_) }
+#define SPEC_UNUSED(path, type) \
+	{ .field = { .key = (path), 0, (type), FIELD_BY_HAND }, .tenants = TENANTS_ALLOWED }
+#define SPEC_GROUP(path, effect, tenants, fields) \
+	{ { .key = (path), .flags = FIELD_BY_HAND }, (effect), SPEC_TENANTS(tenants), (fields), \
+	  ARRAY_LEN(fields) }
 /* clang-format on */
 
 extern const struct spec_field api_fields[];
@@ -84,6 +101,11 @@ extern const struct spec_field target_endpoint_fields[];
 
 void spec_read(
 	struct findings *f, const struct json *spec, const struct spec_field *table, void *ret);
+
+/* Returns the row's path, as "spec.deploy.name" or "spec.ports", if spec has that field or group.
+ * Otherwise NULL. */
+const char *spec_path_if_given(
+	struct arena *a, const struct json *spec, const struct spec_field *row);
 
 /* The member is there and neither null nor "". */
 bool field_given(const struct json *object, const char *key);

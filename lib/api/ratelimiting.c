@@ -18,15 +18,15 @@ struct written {
 
 /* clang-format off */
 const struct spec_field rate_limiting_fields[] = {
-	SPEC_FIELD("type", type, EFFECT_ROLLOUT, FIELD_STRING, FIELD_REQUIRED),
-	SPEC_FIELD("timeUnit", time_unit, EFFECT_ROLLOUT, FIELD_STRING, FIELD_REQUIRED),
-	SPEC_FIELD("unitTime", unit_time, EFFECT_ROLLOUT, FIELD_INT, FIELD_REQUIRED, 1, INT32_MAX),
-	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_ROLLOUT, FIELD_BOOL),
-	SPEC_FIELD("requestCount.limit", count, EFFECT_ROLLOUT, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
-	SPEC_GROUP("bandwidth.", EFFECT_ROLLOUT, bandwidth_fields),
-	SPEC_GROUP("conditions.headerCondition.", EFFECT_ROLLOUT, header_fields),
-	SPEC_GROUP("conditions.ipCondition.", EFFECT_ROLLOUT, ip_fields),
-	SPEC_GROUP("conditions.jwtClaimsCondition.", EFFECT_ROLLOUT, claim_fields),
+	SPEC_FIELD("type", type, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_FIELD("timeUnit", time_unit, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_FIELD("unitTime", unit_time, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT32_MAX),
+	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_BOOL),
+	SPEC_FIELD("requestCount.limit", count, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
+	SPEC_GROUP("bandwidth.", EFFECT_ROLLOUT, TENANTS_ALLOWED, bandwidth_fields),
+	SPEC_GROUP("conditions.headerCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, header_fields),
+	SPEC_GROUP("conditions.ipCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, ip_fields),
+	SPEC_GROUP("conditions.jwtClaimsCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, claim_fields),
 	SPEC_UNUSED("description", FIELD_STRING),
 	{ .field.key = NULL },
 };

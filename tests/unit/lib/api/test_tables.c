@@ -21,7 +21,7 @@ static const struct kind_table {
 };
 
 static void add_row(struct arena *a, struct json *rows, const char *prefix, const struct field *f,
-	enum effect effect)
+	const struct spec_field *row)
 {
 	static const char *const types[] = { [FIELD_STRING] = "string",
 		[FIELD_STRINGS] = "array",
@@ -31,6 +31,9 @@ static void add_row(struct arena *a, struct json *rows, const char *prefix, cons
 		[FIELD_OBJECT] = "object",
 		[FIELD_LIST] = "array" };
 	static const char *const effects[] = { "nothing", "update", "rollout", "build", "refusal" };
+	static const char *const rules[] = { [TENANTS_REFUSED] = "refused",
+		[TENANTS_CHECKED] = "checked",
+		[TENANTS_ALLOWED] = "allowed" };
 	const char *bound =
 		f->type == FIELD_STRINGS ? arena_printf(a, "%d entries", FIELD_MAX_ITEMS) : "";
 
@@ -38,19 +41,20 @@ static void add_row(struct arena *a, struct json *rows, const char *prefix, cons
 		bound = f->max < INT32_MAX ? arena_printf(a, "%d to %d", (int)f->min, (int)f->max)
 					   : arena_printf(a, "from %d", (int)f->min);
 	json_set(a, rows, arena_printf(a, "%s%s", prefix, f->key),
-		json_format(a, "[%s,%s,%s]", types[f->type], bound, effects[effect]));
+		json_format(a, "[%s,%s,%s,%s]", types[f->type], bound, effects[row->effect],
+			rules[row->tenants]));
 }
 
-/* {path: [type, bound, effect]} */
+/* {path: [type, bound, effect, rule for tenants]} */
 static struct json *rows_of(struct arena *a, const struct spec_field *row)
 {
 	struct json *rows = json_object(a);
 
 	for (; row->field.key; row++) {
 		if (!row->members)
-			add_row(a, rows, "", &row->field, row->effect);
+			add_row(a, rows, "", &row->field, row);
 		for (size_t i = 0; i < row->n_members; i++)
-			add_row(a, rows, row->field.key, &row->members[i], row->effect);
+			add_row(a, rows, row->field.key, &row->members[i], row);
 	}
 	return rows;
 }
@@ -106,12 +110,12 @@ static void the_manual_has_the_tables(void **state UNUSED)
 	page = arena_dupn(a, page, (size_t)(strstr(page, "\n## ") - page));
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
 		page = arena_printf(a,
-			"%s\n## %s\n\n| field of `spec` | type | bound | an edit causes |\n|---|---|---|---|\n",
+			"%s\n## %s\n\n| field of `spec` | type | bound | an edit causes | with `tenantIsolation` |\n|---|---|---|---|---|\n",
 			page, kinds[i].kind);
 		json_foreach (row, rows_of(a, kinds[i].rows))
-			page = arena_printf(a, "%s| `%s` | %s | %s | %s |\n", page, json_key(row),
-				json_str(json_at(row, 0)), json_str(json_at(row, 1)),
-				json_str(json_at(row, 2)));
+			page = arena_printf(a, "%s| `%s` | %s | %s | %s | %s |\n", page,
+				json_key(row), json_str(json_at(row, 0)), json_str(json_at(row, 1)),
+				json_str(json_at(row, 2)), json_str(json_at(row, 3)));
 	}
 	golden_file(a, path, page);
 }
