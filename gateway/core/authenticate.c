@@ -143,6 +143,8 @@ static bool caller_is_permitted(struct decision *d)
 {
 	const struct contract_api *api = d->route.api;
 
+	if (!d->token->has_application)
+		d->verdict->issuer = text_copy(d->a, d->token->issuer);
 	d->verdict->subject = text_copy(d->a, d->token->subject);
 	d->verdict->application = text_copy(d->a, d->token->application);
 	d->verdict->sandbox = d->token->sandbox;

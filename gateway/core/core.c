@@ -216,19 +216,19 @@ static bool credentials_are_needed(const struct decision *d)
 				      decision_header(d, d->route.api->auth_header, &value) > 0);
 }
 
-/* A token that names no application shares its counters with all others of that kind. */
 static bool is_within_limits(struct decision *d)
 {
 	const struct token *t = d->token;
 	struct caller who = { .is_known = d->token != NULL };
 
 	if (who.is_known) {
-		const char *id = t->application_id;
 		const char *tier = token_subscription_tier(
 			t, d->route.api->title, d->route.api->version, d->core->contract->object);
 
 		who.user = t->subject;
-		who.application = *id ? id : "__unknown__";
+		who.issuer = t->issuer;
+		who.application = t->application_id;
+		who.has_application = t->has_application;
 		who.application_tier = t->application_tier;
 		who.api_tier = t->api_tier;
 		who.over_quota = t->over_quota;

@@ -151,8 +151,9 @@ struct verdict {
 	const struct contract_api *api;
 	const struct contract_path *path;
 	const struct contract_operation *operation;
+	struct span issuer;	 /* of a caller without an application */
 	struct span subject;	 /* claim sub, or the user's name */
-	struct span application; /* application name or id */
+	struct span application; /* its name or id; else the OAuth client's id */
 	struct span application_id;
 	struct span key_id; /* see usage_key_id; also of a genuine token that was refused */
 	struct span

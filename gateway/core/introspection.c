@@ -22,7 +22,7 @@ static void read_subscriptions(struct arena *a, const struct json *o, struct tok
 	t->needs_subscription = true;
 	t->subscribed = token_subscribed(a, apis);
 	if (json_is_object(json_get(o, "application")))
-		token_read_application(a, json_get(o, "application"), t);
+		token_read_application(a, o, json_get(o, "application"), t);
 }
 
 static void read_active(
@@ -36,7 +36,9 @@ static void read_active(
 	ret->is_active = true;
 	t->subject = *user ? user : text(o, "sub");
 	t->id = text(o, "jti");
-	t->client = t->application = t->application_id = text(o, "client_id");
+	t->issuer = text(o, "iss");
+	t->client = text(o, "client_id");
+	token_read_application(a, o, NULL, t);
 	t->application_tier = "Unlimited";
 	t->scope = token_scopes(a, o);
 	t->audience = token_audience(a, json_get(o, "aud"));

@@ -276,6 +276,7 @@ static void read_authorized(const struct reading *r, const struct core_question 
 	t->subject = value(r, USER);
 	t->client = value(r, CONSUMER_KEY);
 	t->application_id = value(r, APPLICATION_ID);
+	t->has_application = *t->application_id != '\0';
 	t->application = value(r, APPLICATION_NAME);
 	if (!*t->application)
 		t->application = t->application_id;

@@ -107,12 +107,24 @@ static struct window_key operation_key(struct throttle *t, struct arena *a, cons
 	return key_hash(t, a, LEVEL_OPERATION, texts, ARRAY_LEN(texts));
 }
 
+static struct window_key subscription_key(struct throttle *t, struct arena *a,
+	const struct contract_api *api, const struct caller *who)
+{
+	const struct span texts[] = { span_of(api->base_path), span_of(api->version),
+		span_of(who->application), span_of(who->user), span_of(who->issuer) };
+
+	return key_hash(
+		t, a, LEVEL_SUBSCRIPTION, texts, ARRAY_LEN(texts) - (who->has_application ? 2 : 0));
+}
+
 static struct window_key application_key(
 	struct throttle *t, struct arena *a, const struct caller *who)
 {
-	const struct span texts[] = { span_of(who->application), span_of(who->user) };
+	const struct span texts[] = { span_of(who->application), span_of(who->user),
+		span_of(who->issuer) };
 
-	return key_hash(t, a, LEVEL_APPLICATION, texts, ARRAY_LEN(texts));
+	return key_hash(
+		t, a, LEVEL_APPLICATION, texts, ARRAY_LEN(texts) - (who->has_application ? 1 : 0));
 }
 
 /* ---- levels ---- */
@@ -183,15 +195,13 @@ static bool add_caller(
 		add_api(t, limit, v, l);
 	}
 	if (!is_unlimited(who->subscription_tier)) {
-		struct span id = { who->application, strlen(who->application) };
-
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)
 			return false;
 		if (applies(l, limit))
 			add(l, 900804, "limit of the subscription",
 				who->over_quota ? without_end(l->a, limit) : limit,
-				key_of(t, l->a, LEVEL_SUBSCRIPTION, v->api, id));
+				subscription_key(t, l->a, v->api, who));
 	}
 	if (!is_unlimited(who->application_tier)) {
 		limit = limits_find(limits, LIMIT_APPLICATION, who->application_tier);

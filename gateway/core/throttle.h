@@ -6,6 +6,8 @@
  * - application (900803): the token's application.tier; for application and user
  * - open (900804), instead of the last two: Unauthenticated; for address and API
  *
+ * A caller without an application is its issuer, OAuth client and user, at both of its levels.
+ *
  * All levels are looked at in this order, then all are counted: what is refused counts nowhere. A
  * name without a policy refuses with 900809.
  */
@@ -20,8 +22,10 @@ struct throttle;
 /* Who calls. Texts are "" when nothing is known. */
 struct caller {
 	bool is_known; /* false: an operation without security; the address counts */
+	bool has_application;
+	const char *issuer;
 	const char *user;
-	const char *application; /* its id */
+	const char *application; /* its id; without has_application, that of the OAuth client */
 	const char *application_tier;
 	const char *subscription_tier;
 	const char *api_tier; /* counts where the API's document names none */

@@ -143,11 +143,25 @@ static const char *read_id(struct arena *a, const struct json *application)
 	return or_empty(json_get_str(application, "id"));
 }
 
-void token_read_application(struct arena *a, const struct json *application, struct token *t)
+/* OpenID Connect, RFC 9068, Okta, and version 1 of Entra ID. */
+static const char *client_id_read(const struct json *claims)
+{
+	static const char *const names[] = { "azp", "client_id", "cid", "appid" };
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (!str_empty(json_get_str(claims, names[i])))
+			return json_get_str(claims, names[i]);
+	return "";
+}
+
+void token_read_application(
+	struct arena *a, const struct json *claims, const struct json *application, struct token *t)
 {
 	const char *name = json_get_str(application, "name");
+	const char *id = read_id(a, application);
 
-	t->application_id = read_id(a, application);
+	t->has_application = *id != '\0';
+	t->application_id = t->has_application ? id : client_id_read(claims);
 	t->application = str_empty(name) ? t->application_id : name;
 	t->application_tier = or_empty(json_get_str(application, "tier"));
 }
@@ -173,7 +187,7 @@ static const char *read_claims(struct arena *a, const struct json *claims, struc
 	t->id = or_empty(json_get_str(claims, "jti"));
 	t->client = "";
 	t->subject = or_empty(json_get_str(claims, "sub"));
-	token_read_application(a, json_get(claims, "application"), t);
+	token_read_application(a, claims, json_get(claims, "application"), t);
 	t->scope = token_scopes(a, claims);
 	t->subscribed = token_subscribed(a, json_get(claims, "subscribedAPIs"));
 	t->sandbox = str_eq(json_get_str(claims, "keytype"), "SANDBOX");

@@ -37,12 +37,13 @@ struct token {
 	const char *backend_jwt; /* for the backend; printable characters only */
 	struct texts audience;
 	const char *subject;
-	const char *application; /* name, else id */
-	const char *application_id;
+	const char *application;    /* name, else id */
+	const char *application_id; /* without has_application: the OAuth client's id */
 	const char *application_tier;
 	const char *api_tier;	 /* of the API that is called, unless its document names one */
 	const char *scope;	 /* words between blanks; from a text or a list of words */
 	struct texts subscribed; /* name, version, tier, gateway, name, … */
+	bool has_application;	 /* all users of the application share its subscription's limit */
 	bool has_exp;
 	bool has_nbf;
 	int64_t exp;
@@ -78,8 +79,10 @@ const char *token_scopes(struct arena *a, const struct json *claims);
 /* A NumericDate, without its fraction. False: the claim is something else. */
 bool token_read_time(const struct json *claims, const char *name, bool *ret_has, int64_t *ret);
 
-/* Sets id, name and tier of the application, as the claim has them. */
-void token_read_application(struct arena *a, const struct json *application, struct token *t);
+/* Sets id, name and tier from the claim `application`, which may be NULL. Without an id there, the
+ * application is the OAuth client that the claims name. */
+void token_read_application(struct arena *a, const struct json *claims,
+	const struct json *application, struct token *t);
 
 /* What backends are told becomes a header: "" for a text that could not be one. */
 const char *token_backend_jwt(const char *text);

@@ -179,6 +179,7 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	}
 	if (v->operation)
 		add_text(l, ",\"operation\":", span_of(v->operation->id));
+	add_text(l, ",\"issuer\":", v->issuer);
 	add_text(l, ",\"user\":", v->subject);
 	add_text(l, ",\"application\":", v->application);
 	if (v->sandbox)

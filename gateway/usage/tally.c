@@ -114,8 +114,8 @@ static struct span keep(struct arena *a, struct span s)
 	return (struct span){ arena_dupn(a, s.n > 0 ? s.at : "", s.n), s.n };
 }
 
-/* NULL: there is no room for one more. */
-static struct line *line_of(struct tally *t, const struct usage *u)
+/* NULL: a new line is needed, and there are max_lines already. */
+static struct line *line_of(struct tally *t, const struct usage *u, size_t max_lines)
 {
 	uint64_t hash = hash_of(u);
 	size_t i = hash % SLOTS;
@@ -124,7 +124,7 @@ static struct line *line_of(struct tally *t, const struct usage *u)
 	for (; t->slots[i]; i = (i + 1) % SLOTS)
 		if (is_about(t->slots[i], u, hash))
 			return t->slots[i];
-	if (t->lines.n == TALLY_MAX_LINES)
+	if (t->lines.n >= max_lines)
 		return NULL;
 	l = arena_alloc(t->arena, sizeof(*l));
 	l->key = *u;
@@ -152,8 +152,15 @@ void tally_lose(struct tally *t, uint64_t requests, int64_t now_ms)
 
 void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 {
-	struct line *l = line_of(t, u);
+	struct line *l = line_of(t, u, u->key_id.n > 0 ? TALLY_MAX_LINES : TALLY_MAX_NAMED_LINES);
 
+	if (!l && u->key_id.n == 0) {
+		struct usage unnamed = *u;
+
+		unnamed.application = unnamed.application_id = span_of("");
+		unnamed.limit = (struct verdict_limit){ 0 };
+		l = line_of(t, &unnamed, TALLY_MAX_LINES);
+	}
 	if (!l) {
 		tally_lose(t, 1, now_ms);
 		return;

@@ -2,7 +2,8 @@
  *
  * What a tally needs of memory is bounded by TALLY_MAX_LINES, whatever the number of requests, so a
  * bus that is away for long costs the times of single requests and nothing else. Requests that
- * would need one line more are counted as lost.
+ * would need one line more are counted as lost. Other issuers may have any number of clients. So
+ * from TALLY_MAX_NAMED_LINES on, only callers with a key of the portal get lines of their own.
  */
 #ifndef GATEWAY_USAGE_TALLY_H
 #define GATEWAY_USAGE_TALLY_H
@@ -15,6 +16,7 @@
 
 enum {
 	TALLY_MAX_LINES = 4096,
+	TALLY_MAX_NAMED_LINES = 2048,
 };
 
 struct arena;

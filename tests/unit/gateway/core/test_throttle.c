@@ -259,13 +259,31 @@ static void a_token_without_subscription_has_the_default_tier(void **state)
 		200);
 }
 
-static void tokens_without_application_share_a_counter(void **state)
+static void a_caller_without_application_is_its_client_and_subject(void **state)
+{
+	static const char *const callers[] = { "\"sub\":\"x\"", "\"sub\":\"y\"",
+		"\"sub\":\"x\",\"azp\":\"a\"", "\"sub\":\"y\",\"azp\":\"a\"",
+		"\"sub\":\"x\",\"client_id\":\"b\"", "\"sub\":\"x\",\"cid\":\"c\"",
+		"\"sub\":\"x\",\"appid\":\"d\"", "\"azp\":\"a\"",
+		"\"application\":{\"id\":\"a\"}" };
+	struct core *core = gateway(a);
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(callers); i++)
+		passes(core, "/plain/secured", arena_printf(a, "{\"iss\":\"iss\",%s}", callers[i]),
+			6, 900804);
+}
+
+static void the_users_of_an_application_share_its_subscription(void **state)
 {
 	struct core *core = gateway(a);
 
 	(void)state;
-	passes(core, "/plain/secured", "{\"iss\":\"iss\",\"sub\":\"x\"}", 6, 900804);
-	assert_int_equal(get_as(core, "/plain/secured", "{\"iss\":\"iss\",\"sub\":\"y\"}"), 900804);
+	passes(core, "/plain/secured", "{\"iss\":\"iss\",\"sub\":\"x\",\"application\":{\"id\":1}}",
+		6, 900804);
+	assert_int_equal(get_as(core, "/plain/secured",
+				 "{\"iss\":\"iss\",\"sub\":\"y\",\"application\":{\"id\":1}}"),
+		900804);
 }
 
 static void a_subscription_has_the_tier_it_says(void **state)
@@ -466,7 +484,8 @@ int main(void)
 		TEST(open_operations_are_counted_by_address_and_api),
 		TEST(what_is_no_address_is_the_peers),
 		TEST(a_token_without_subscription_has_the_default_tier),
-		TEST(tokens_without_application_share_a_counter),
+		TEST(a_caller_without_application_is_its_client_and_subject),
+		TEST(the_users_of_an_application_share_its_subscription),
 		TEST(a_subscription_has_the_tier_it_says),
 		TEST(a_subscription_tier_of_null_is_the_default),
 		TEST(a_soft_subscription_is_never_refused),

@@ -115,8 +115,8 @@ static void what_needs_more_lines_than_there_are_is_counted_as_lost(void **state
 	int64_t lost = 0, requests = 0;
 
 	for (int i = 0; i < TALLY_MAX_LINES + 7; i++)
-		call("list", arena_printf(a, "app%d", i), 200, 1);
-	call("list", "app0", 200, 1);
+		call(arena_printf(a, "list%d", i), "app", 200, 1);
+	call("list0", "app", 200, 1);
 	assert_int_equal(tally_lines(t), TALLY_MAX_LINES);
 	assert_int_equal(tally_lost(t), 7);
 	assert_int_equal(tally_requests(t), TALLY_MAX_LINES + 1);
@@ -136,6 +136,16 @@ static void what_needs_more_lines_than_there_are_is_counted_as_lost(void **state
 	}
 	assert_int_equal(requests, TALLY_MAX_LINES + 1);
 	assert_int_equal(lost, 7); /* said once */
+}
+
+static void many_clients_leave_room_for_the_portals_callers(void **state UNUSED)
+{
+	for (int i = 0; i < 2 * TALLY_MAX_LINES; i++)
+		call("list", arena_printf(a, "client%d", i), 200, 1);
+	tally_add(t, &(struct usage){ .application = span("app"), .key_id = span("key") }, NOON_MS);
+	assert_int_equal(tally_lines(t), TALLY_MAX_NAMED_LINES + 2);
+	assert_int_equal(tally_requests(t), 2 * TALLY_MAX_LINES + 1);
+	assert_int_equal(tally_lost(t), 0);
 }
 
 static void losses_alone_are_told(void **state UNUSED)
@@ -172,6 +182,7 @@ int main(void)
 		WITH_A_TALLY(texts_side_by_side_are_not_mixed_up),
 		WITH_A_TALLY(nothing_is_told_when_nothing_happened),
 		WITH_A_TALLY(what_needs_more_lines_than_there_are_is_counted_as_lost),
+		WITH_A_TALLY(many_clients_leave_room_for_the_portals_callers),
 		WITH_A_TALLY(losses_alone_are_told),
 		WITH_A_TALLY(hostile_names_are_text),
 	};
