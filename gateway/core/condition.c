@@ -22,6 +22,19 @@ bool address_parse(struct span text, unsigned char ret[ADDRESS_BYTES])
 	return inet_pton(AF_INET, copy, ret + sizeof(mapped)) == 1;
 }
 
+struct span address_network(struct span text, char buffer[ADDRESS_BYTES])
+{
+	struct in6_addr address;
+
+	if (text.n == 0 || !memchr(text.at, ':', text.n) || !address_parse(text, address.s6_addr))
+		return text;
+	if (IN6_IS_ADDR_V4MAPPED(&address))
+		return span_of(inet_ntop(AF_INET, &address.s6_addr[12], buffer, ADDRESS_BYTES));
+	memcpy(buffer, address.s6_addr, 8);
+	buffer[8] = '/'; /* no IPv4 address ends so */
+	return (struct span){ buffer, 9 };
+}
+
 struct span address_of_client(struct span peer, struct span forwarded_for, unsigned int proxies)
 {
 	unsigned char ignored[ADDRESS_BYTES];

@@ -13,6 +13,10 @@ struct json;
 /* Bytes in network order, IPv4 as ::ffff:a.b.c.d. False: text is no address. */
 bool address_parse(struct span text, unsigned char ret[ADDRESS_BYTES]);
 
+/* What counts as one client: an IPv4 address, or an IPv6 network of 64 bits. The result is for
+ * hashing, and points to `text` or `buffer`. */
+struct span address_network(struct span text, char buffer[ADDRESS_BYTES]);
+
 /* Each proxy appends its peer to X-Forwarded-For, so the client is that many entries from the end.
  * What stands before is the client's own text. Returns peer if that entry is no address. */
 struct span address_of_client(struct span peer, struct span forwarded_for, unsigned int proxies);

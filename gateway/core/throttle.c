@@ -218,12 +218,14 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 {
 	const struct limit *limit =
 		limits_find(&t->contract->limits, LIMIT_SUBSCRIPTION, "Unauthenticated");
+	char buffer[ADDRESS_BYTES];
 
 	if (!limit)
 		return false;
 	if (applies(l, limit))
 		add(l, 900804, "limit of the address", limit,
-			key_of(t, l->a, LEVEL_ADDRESS, v->api, l->facts.address));
+			key_of(t, l->a, LEVEL_ADDRESS, v->api,
+				address_network(l->facts.address, buffer)));
 	return true;
 }
 

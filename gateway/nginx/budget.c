@@ -25,11 +25,9 @@ static ngx_queue_t claims = { &claims, &claims }; /* that wait, oldest first */
 
 struct budget *budget_of(struct span address)
 {
-	struct in6_addr bytes = { 0 };
-	struct span network = { (const char *)&bytes, sizeof(bytes) };
+	char buffer[ADDRESS_BYTES];
+	const struct span network = address_network(address, buffer);
 
-	if (address_parse(address, bytes.s6_addr) && !IN6_IS_ADDR_V4MAPPED(&bytes))
-		network.n /= 2;
 	return &budgets[cache_key_of(&network, 1).hash[0] % SLOTS];
 }
 

@@ -230,6 +230,22 @@ static void open_operations_are_counted_by_address_and_api(void **state)
 	assert_int_equal(ask(core, METHOD_GET, "/plain/open", NULL, "2001:db8::1", NOW), 200);
 }
 
+static void an_ipv6_network_of_64_bits_has_one_limit(void **state)
+{
+	struct core *core = gateway(a);
+
+	(void)state;
+	for (int i = 1; i <= 10; i++)
+		assert_int_equal(ask(core, METHOD_GET, "/plain/open", NULL,
+					 arena_printf(a, "2001:db8:0:1:%d::1", i), NOW),
+			i <= 9 ? 200 : 900804);
+	assert_int_equal(ask(core, METHOD_GET, "/plain/open", NULL, "2001:db8:0:2::1", NOW), 200);
+	passes(core, "/plain/open", NULL, 9, 900804);
+	assert_int_equal(
+		ask(core, METHOD_GET, "/plain/open", NULL, "::ffff:192.0.2.1", NOW), 900804);
+	assert_int_equal(ask(core, METHOD_GET, "/plain/open", NULL, "::ffff:192.0.2.2", NOW), 200);
+}
+
 static void what_is_no_address_is_the_peers(void **state)
 {
 	struct core *core = gateway(a);
@@ -482,6 +498,7 @@ int main(void)
 		TEST(a_tier_without_a_policy_refuses),
 		TEST(a_window_later_it_passes_again),
 		TEST(open_operations_are_counted_by_address_and_api),
+		TEST(an_ipv6_network_of_64_bits_has_one_limit),
 		TEST(what_is_no_address_is_the_peers),
 		TEST(a_token_without_subscription_has_the_default_tier),
 		TEST(a_caller_without_application_is_its_client_and_subject),
