@@ -8,16 +8,11 @@ void breaker_init(struct breaker *b, const struct contract_breaker *contract)
 bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial)
 {
 	*ret_is_trial = false;
-	switch (b->state) {
-	case BREAKER_CLOSED:
+	if (b->state == BREAKER_CLOSED)
 		return true;
-	case BREAKER_TRYING:
-		return false;
-	case BREAKER_OPEN:
-		break;
-	}
 	if (now_ms - b->opened_ms < b->contract->reset_ms)
 		return false;
+	b->opened_ms = now_ms;
 	b->state = BREAKER_TRYING;
 	*ret_is_trial = true;
 	return true;
@@ -59,14 +54,13 @@ static void after_trial(struct breaker *b, enum breaker_outcome outcome, int64_t
 	}
 	b->state = BREAKER_OPEN;
 	/* Without an outcome the next call tries at once. */
-	if (outcome == BREAKER_FAILURE)
-		b->opened_ms = now_ms;
+	b->opened_ms = outcome == BREAKER_FAILURE ? now_ms : now_ms - b->contract->reset_ms;
 }
 
 /* Calls that began before it opened and end later say nothing. */
 void breaker_tell(struct breaker *b, enum breaker_outcome outcome, bool is_trial, int64_t now_ms)
 {
-	if (is_trial) {
+	if (is_trial && b->state != BREAKER_CLOSED) {
 		after_trial(b, outcome, now_ms);
 		return;
 	}

@@ -1,5 +1,6 @@
 /* A circuit breaker: when too many calls of the last while failed, none are made until it was quiet
- * for some time; then a single one tries. Pure; one per endpoint and worker.
+ * for some time. Then one call is a trial. A trial that takes longer than the reset time gives way
+ * to the next one, since its client may be stalling it. Pure.
  *
  * Every call that breaker_allows let through must be told of: failed, not failed, or without
  * outcome (the client went away).
@@ -27,7 +28,7 @@ struct breaker_bucket {
 struct breaker {
 	const struct contract_breaker *contract;
 	enum breaker_state state;
-	int64_t opened_ms;
+	int64_t opened_ms; /* or when the last trial began */
 	struct breaker_bucket buckets[CONTRACT_MAX_BUCKETS];
 };
 

@@ -4,8 +4,8 @@
 #include "gateway/core/fault.h"
 #include "gateway/nginx/body.h"
 #include "gateway/nginx/hook.h"
-#include "gateway/nginx/metrics.h"
 #include "gateway/nginx/response.h"
+#include "gateway/nginx/upstream.h"
 #include "gateway/schema/schema.h"
 
 /* ---- which answers ---- */
@@ -82,7 +82,7 @@ static void send_last_words(ngx_http_request_t *r, struct ctx *ctx)
 
 	r->keepalive = 0;
 	fault_answer(ctx->arena, 101503, "backend failed", &fault);
-	metrics_upstream_error(apim_of(r), UPSTREAM_CONNECT);
+	upstream_count_error(ctx, UPSTREAM_CONNECT);
 	(void)send_fault(r, ctx, &fault);
 }
 

@@ -17,6 +17,27 @@ bool grpc_is_call(ngx_http_request_t *r)
 	       (h->value.len == n || h->value.data[n] == '+' || h->value.data[n] == ';');
 }
 
+/* grpc-timeout is up to eight digits and a unit. */
+bool grpc_deadline_has_passed(ngx_http_request_t *r)
+{
+	static const char units[] = { 'n', 'u', 'm', 'S', 'M', 'H' };
+	static const double unit_ms[] = { 1e-6, 1e-3, 1, 1e3, 6e4, 3.6e6 };
+	const ngx_time_t *now = ngx_timeofday();
+	const double elapsed_ms = (double)(now->sec - r->start_sec) * 1000 + (double)now->msec -
+				  (double)r->start_msec;
+	struct span timeout;
+	const char *unit;
+	ngx_int_t count;
+	size_t n;
+
+	if (!header_find(r, "grpc-timeout", &timeout, &n) || timeout.n < 2)
+		return false;
+	unit = memchr(units, timeout.at[timeout.n - 1], sizeof(units));
+	count = ngx_atoi(span_to_ngx(timeout).data, timeout.n - 1);
+	/* nginx's clock counts whole milliseconds. */
+	return unit && count >= 0 && (double)count * unit_ms[unit - units] <= elapsed_ms + 1;
+}
+
 ngx_int_t grpc_forward(ngx_http_request_t *r)
 {
 	static ngx_str_t location = ngx_string("@grpc");

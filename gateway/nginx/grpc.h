@@ -6,6 +6,7 @@
 #include "gateway/nginx/request.h"
 
 bool grpc_is_call(ngx_http_request_t *r);
+bool grpc_deadline_has_passed(ngx_http_request_t *r);
 ngx_int_t grpc_forward(ngx_http_request_t *r); /* a content handler */
 
 /* Puts a status of gRPC in the place of HTTP's, before the header is sent. */

@@ -7,7 +7,7 @@
 #include "gateway/nginx/client.h"
 #include "gateway/nginx/grpc.h"
 #include "gateway/nginx/header.h"
-#include "gateway/nginx/metrics.h"
+#include "gateway/nginx/upstream.h"
 
 static ngx_http_output_header_filter_pt next_header;
 static ngx_http_output_body_filter_pt next_body;
@@ -126,8 +126,7 @@ static struct error error_of(ngx_http_request_t *r, const struct ctx *ctx)
 	if (ctx->hook_failure)
 		return (struct error){ FAULT_HOOK, ctx->hook_failure };
 	if (ctx->target && (status == 502 || status == 504)) {
-		metrics_upstream_error(
-			apim_of(r), status == 504 ? UPSTREAM_TIMEOUT : UPSTREAM_CONNECT);
+		upstream_count_error(ctx, status == 504 ? UPSTREAM_TIMEOUT : UPSTREAM_CONNECT);
 		if (status == 502)
 			return (struct error){ 101503, "backend failed" };
 		return (struct error){ e->timeout_ms > 0 || e->failover ? 101503 : 101504,

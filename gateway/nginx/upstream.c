@@ -2,6 +2,7 @@
 
 #include "gateway/core/breaker.h"
 #include "gateway/core/endpoint.h"
+#include "gateway/nginx/grpc.h"
 #include "gateway/nginx/lookup.h"
 #include "gateway/nginx/metrics.h"
 #include "gateway/nginx/trace.h"
@@ -23,9 +24,22 @@ enum {
 	MAX_INTERIM_BYTES = 256 * 1024,
 };
 
-struct endpoint {
+/* The client chooses it, and the backend may not speak it. */
+enum protocol {
+	PROTOCOL_HTTP,
+	PROTOCOL_WEBSOCKET,
+	PROTOCOL_GRPC,
+	PROTOCOLS,
+};
+
+/* What is known of an endpoint's failures in one protocol. */
+struct health {
 	struct balance balance;
 	struct breaker *breaker; /* optional */
+};
+
+struct endpoint {
+	struct health health[PROTOCOLS];
 	struct span login;
 };
 
@@ -60,14 +74,15 @@ struct peer {
 	struct ctx *ctx;
 	struct apim *apim;
 	const struct contract_endpoint *contract;
-	struct endpoint *endpoint;
+	struct health *health;
 	struct backend *backend;
-	size_t target;	   /* among the endpoint's */
-	uint32_t tried;	   /* a bit for each */
-	bool needs_next;   /* the next attempt takes another target */
-	bool is_bad;	   /* the response counts as a failure */
-	bool is_trial;	   /* of a half-open circuit */
-	struct idle *idle; /* if the connection was one */
+	size_t target;	      /* among the endpoint's */
+	uint32_t tried;	      /* a bit for each */
+	bool needs_next;      /* the next attempt takes another target */
+	bool is_bad;	      /* the response counts as a failure */
+	bool is_trial;	      /* of a half-open circuit */
+	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
+	struct idle *idle;    /* if the connection was one */
 	struct remote remote;
 	ngx_str_t name;
 	ngx_int_t (*process_header)(ngx_http_request_t *r); /* the protocol's own */
@@ -251,16 +266,18 @@ static struct backend *backends_refresh(struct apim *m, const struct contract_en
 
 static void endpoint_start(struct arena *a, struct endpoint *e, const struct contract_endpoint *c)
 {
-	balance_init(&e->balance, c);
+	for (struct health *h = e->health; h < e->health + PROTOCOLS; h++) {
+		balance_init(&h->balance, c);
+		if (c->breaker) {
+			h->breaker = arena_alloc(a, sizeof(*h->breaker));
+			breaker_init(h->breaker, c->breaker);
+		}
+	}
 	if (c->username) {
 		const char *pair = arena_printf(a, "%s:%s", c->username, span_of(c->password).at);
 
 		e->login =
 			span_of(arena_printf(a, "Basic %s", base64_encode(a, pair, strlen(pair))));
-	}
-	if (c->breaker) {
-		e->breaker = arena_alloc(a, sizeof(*e->breaker));
-		breaker_init(e->breaker, c->breaker);
 	}
 }
 
@@ -324,10 +341,17 @@ static bool target_pick(struct peer *p)
 	for (i = 0; i < p->contract->n_urls; i++)
 		if (p->apim->backends[p->contract->targets[i]].n_addresses == 0)
 			excluded |= UINT32_C(1) << i;
-	i = balance_pick(&p->endpoint->balance, excluded, (int64_t)ngx_current_msec);
+	i = balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
 	if (i != SIZE_MAX)
 		target_set(p, i);
 	return i != SIZE_MAX;
+}
+
+static enum protocol protocol_of(const struct ctx *ctx)
+{
+	if (ctx->is_grpc)
+		return PROTOCOL_GRPC;
+	return ctx->is_websocket ? PROTOCOL_WEBSOCKET : PROTOCOL_HTTP;
 }
 
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
@@ -343,9 +367,9 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	p->ctx = ctx;
 	p->apim = m;
 	p->contract = c;
-	p->endpoint = &m->endpoints[c - m->contract->endpoints];
+	p->health = &m->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
 	if (c->breaker &&
-		!breaker_allows(p->endpoint->breaker, (int64_t)ngx_current_msec, &p->is_trial))
+		!breaker_allows(p->health->breaker, (int64_t)ngx_current_msec, &p->is_trial))
 		return request_fail(ctx, 101503, "circuit open");
 	ctx->peer = p;
 	ctx->sent_target = r->unparsed_uri;
@@ -365,6 +389,12 @@ struct span upstream_login(const struct apim *m, const struct ctx *ctx)
 	return m->endpoints[ctx->verdict.endpoint - m->contract->endpoints].login;
 }
 
+void upstream_count_error(const struct ctx *ctx, enum upstream_error error)
+{
+	if (!ctx->peer->is_inconclusive)
+		metrics_upstream_error(ctx->peer->apim, error);
+}
+
 void upstream_release(struct ctx *ctx)
 {
 	const ngx_http_upstream_t *u = ctx->request->cached ? NULL : ctx->request->upstream;
@@ -376,8 +406,8 @@ void upstream_release(struct ctx *ctx)
 		return;
 	if (ctx->fault == 101503 || ctx->fault == 101504 ||
 		contract_codes_have(&p->contract->breaker->codes, status))
-		outcome = BREAKER_FAILURE;
-	breaker_tell(p->endpoint->breaker, outcome, p->is_trial, (int64_t)ngx_current_msec);
+		outcome = p->is_inconclusive ? BREAKER_NOTHING : BREAKER_FAILURE;
+	breaker_tell(p->health->breaker, outcome, p->is_trial, (int64_t)ngx_current_msec);
 }
 
 /* ---- the interface of nginx' upstream ---- */
@@ -422,6 +452,19 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	return pc->cached ? NGX_DONE : NGX_OK;
 }
 
+/* A backend may give up on a body that comes too slowly or is too large for it, and on a call whose
+ * deadline has passed. A backend that stops reading has failed. */
+static bool attempt_is_inconclusive(const struct ctx *ctx, const ngx_connection_t *c)
+{
+	const ngx_http_request_t *r = ctx->request;
+	const bool has_body = r->headers_in.content_length_n > 0 || r->headers_in.chunked;
+
+	if (!c || !r->upstream->request_sent || c->write->timedout)
+		return false;
+	return (has_body && !r->upstream->request_body_sent) ||
+	       (ctx->is_grpc && grpc_deadline_has_passed(ctx->request));
+}
+
 static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 {
 	struct peer *p = data;
@@ -430,6 +473,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 
 	trace_backend_ends(p->ctx);
 	pc->tries -= pc->tries > 0;
+	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
 	/* The backend may still be at work, so only endpoints that ask for it try again. */
 	if (c && u->request_sent && (c->read->timedout || c->write->timedout) &&
 		p->contract->retries == 0 && !p->contract->failover)
@@ -439,11 +483,12 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 		pc->connection = NULL;
 	}
 	if (!p->is_bad && !(state & NGX_PEER_FAILED)) {
-		balance_worked(&p->endpoint->balance, p->target);
+		if (u->headers_in.status_n != 0) /* else the client went away */
+			balance_worked(&p->health->balance, p->target);
 	} else if (!p->is_bad && pc->cached) {
 		p->needs_next = false; /* a closed idle connection says nothing about the target */
-	} else {
-		balance_failed(&p->endpoint->balance, p->target, (int64_t)ngx_current_msec);
+	} else if (!p->is_inconclusive) {
+		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 		if (!p->is_bad && !p->backend->has_failed)
 			p->backend->lookup_at = ngx_current_msec;
 	}

@@ -1,6 +1,7 @@
 /* Where a request goes. All of it is one worker's own.
  *
- * - An endpoint has targets that take turns, and a circuit breaker.
+ * - An endpoint has targets that take turns, and a circuit breaker. It counts failures for each
+ *   protocol, and none that a client may have caused.
  * - A backend is one target: its addresses, and idle connections to them.
  * - A peer is one request's attempts, behind the interface of nginx' upstream module.
  *
@@ -12,6 +13,7 @@
 #ifndef GATEWAY_NGINX_UPSTREAM_H
 #define GATEWAY_NGINX_UPSTREAM_H
 
+#include "gateway/nginx/metrics.h"
 #include "gateway/nginx/request.h"
 
 char *upstream_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf); /* apim_balancer */
@@ -24,6 +26,9 @@ const char *upstream_host(const struct ctx *ctx); /* of ctx->target, without bra
 
 /* The endpoint's own Authorization; may be empty. */
 struct span upstream_login(const struct apim *m, const struct ctx *ctx);
+
+/* For the metrics, unless the client may have caused the error. */
+void upstream_count_error(const struct ctx *ctx, enum upstream_error error);
 
 /* The request has ended: the circuit breaker counts it. */
 void upstream_release(struct ctx *ctx);
