@@ -35,18 +35,26 @@ struct span address_network(struct span text, char buffer[ADDRESS_BYTES])
 	return (struct span){ buffer, 9 };
 }
 
+struct span address_list_untrusted(struct span forwarded_for, unsigned int proxies)
+{
+	for (; proxies > 0; proxies--) {
+		const char *comma = memrchr(forwarded_for.at, ',', forwarded_for.n);
+
+		forwarded_for.n = comma ? (size_t)(comma - forwarded_for.at) : 0;
+	}
+	return forwarded_for;
+}
+
 struct span address_of_client(struct span peer, struct span forwarded_for, unsigned int proxies)
 {
 	unsigned char ignored[ADDRESS_BYTES];
-	struct span entry = span_of("");
+	struct span entry;
 
-	for (; proxies > 0; proxies--) {
-		const char *comma = memrchr(forwarded_for.at, ',', forwarded_for.n);
-		const size_t before = comma ? (size_t)(comma - forwarded_for.at) : 0;
-
-		entry = span_trim(span_from(forwarded_for, before + (comma != NULL)));
-		forwarded_for.n = before;
-	}
+	if (proxies == 0)
+		return peer;
+	entry = address_list_untrusted(forwarded_for, proxies - 1);
+	entry = span_from(entry, address_list_untrusted(entry, 1).n);
+	entry = span_trim(span_from(entry, span_starts_nocase(entry, ",")));
 	/* Some proxies add the port: 192.0.2.1:443, [2001:db8::1]:443. */
 	if (!address_parse(entry, ignored))
 		entry = span_starts_nocase(entry, "[") ? span_before(span_from(entry, 1), ']')

@@ -21,6 +21,9 @@ struct span address_network(struct span text, char buffer[ADDRESS_BYTES]);
  * What stands before is the client's own text. Returns peer if that entry is no address. */
 struct span address_of_client(struct span peer, struct span forwarded_for, unsigned int proxies);
 
+/* The entries of X-Forwarded-For that no trusted proxy wrote. */
+struct span address_list_untrusted(struct span forwarded_for, unsigned int proxies);
+
 /* What a limit is asked for: a request, its client's address, and the claims of its token, which
  * has been verified (NULL: none). */
 struct condition_facts {

@@ -2,11 +2,15 @@
 
 #include <strings.h>
 
+#include "gateway/core/condition.h"
+#include "gateway/nginx/client.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/response.h"
+#include "lib/base/str.h"
 
 enum {
 	SLOTS = 4096,
+	MAX_KEY = 1024 * 1024, /* more than all headers may have */
 	MAX_ANSWER = 8 * 1024 * 1024,
 };
 
@@ -53,7 +57,12 @@ bool cache_has(const struct ctx *ctx)
 ngx_int_t cache_forward(ngx_http_request_t *r)
 {
 	static ngx_str_t location = ngx_string("@cached");
+	const struct ctx *ctx = ctx_get(r);
 
+	/* nginx evaluates Vary on this list. The backend gets the values of proxy_set_header. */
+	if (!header_add(&r->headers_in.headers, "X-Forwarded-For", ctx->client) ||
+		!header_add(&r->headers_in.headers, "X-Request-ID", ctx->id))
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
 	return ngx_http_named_location(r, &location);
 }
 
@@ -67,19 +76,40 @@ static ngx_atomic_t *slot_of(const struct apim *m, const struct ctx *ctx)
 	return &changes->n[(hash ^ (size_t)(ctx->verdict.api - m->contract->apis) * 31) % SLOTS];
 }
 
+/* The key has all that the gateway adds about the caller, except its verified address. Callers
+ * would share nothing with that in the key, so it counts where the response names it in Vary. */
+static struct span key_build(const struct apim *m, const struct ctx *ctx)
+{
+	const ngx_http_request_t *r = ctx->request;
+	const struct verdict *v = &ctx->verdict;
+	const struct span parts[] = {
+		span_of_ngx(&r->method_name),
+		v->forward,
+		span_of(client_is_tls(r) ? "https" : "http"),
+		r->headers_in.host ? span_of_ngx(&r->headers_in.host->value) : span_of(""),
+		address_list_untrusted(ctx->forwarded_for, (unsigned int)m->proxies),
+		v->backend_jwt,
+		ctx->hooked,
+	};
+	struct str key;
+
+	str_init(&key, ctx->arena, MAX_KEY);
+	str_addf(&key, "%s %d %zu %zu %lu", m->fingerprint, v->is_base_path,
+		(size_t)(v->api - m->contract->apis),
+		(size_t)(v->endpoint - m->contract->endpoints), (unsigned long)*slot_of(m, ctx));
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
+		str_addc(&key, '\r'); /* in no header and no target */
+		if (parts[i].n > 0)
+			str_addn(&key, parts[i].at, parts[i].n);
+	}
+	return (struct span){ key.ptr, key.len };
+}
+
 struct span cache_key(struct ctx *ctx)
 {
 	const struct apim *m = apim_of(ctx->request);
-	const struct verdict *v = &ctx->verdict;
 
-	if (!m->changes || ctx->verdict.kind != VERDICT_FORWARD)
-		return span_of("");
-	return span_of(arena_printf(ctx->arena, "%s %d %zu %zu %lu %.*s %.*s %.*s %.*s",
-		m->fingerprint, v->is_base_path, (size_t)(v->api - m->contract->apis),
-		(size_t)(v->endpoint - m->contract->endpoints), (unsigned long)*slot_of(m, ctx),
-		(int)ctx->request->method_name.len, ctx->request->method_name.data,
-		(int)v->forward.n, v->forward.at, (int)v->backend_jwt.n, v->backend_jwt.at,
-		(int)ctx->hooked.n, ctx->hooked.at));
+	return m->changes && ctx->verdict.kind == VERDICT_FORWARD ? key_build(m, ctx) : span_of("");
 }
 
 /* RFC 9111, 4.4: what a client changed is asked for anew. */

@@ -231,6 +231,8 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	ctx->http_version = r->http_version;
 	ctx->id = request_id(r, ctx->arena);
 	ctx->client = client_address(r, ctx->arena);
+	if (m->contract->caches_responses)
+		ctx->forwarded_for = header_list(r, ctx->arena, "x-forwarded-for");
 	ctx->is_grpc = grpc_is_call(r);
 	ctx->trace = trace_begin(r, m, ctx->arena);
 	return headers_fit(r, m) ? NGX_OK : request_fail(ctx, 413, "headers too large");

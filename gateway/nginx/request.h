@@ -27,10 +27,11 @@ struct ctx {
 	struct arena *arena;
 	size_t step;
 	struct verdict verdict;
-	struct span id;		 /* X-Request-ID; empty if nginx refused the request itself */
-	struct span client;	 /* its address */
-	struct trace *trace;	 /* NULL: nothing is traced */
-	ngx_uint_t http_version; /* of the client */
+	struct span id;		   /* X-Request-ID; empty if nginx refused the request itself */
+	struct span client;	   /* its address */
+	struct span forwarded_for; /* as it came; only if the contract has a response cache */
+	struct trace *trace;	   /* NULL: nothing is traced */
+	ngx_uint_t http_version;   /* of the client */
 	struct budget_claim login, refusal, hook;
 	ngx_queue_t waiting;
 	bool is_waiting;
