@@ -71,7 +71,7 @@ struct credentials {
 /* Nothing is loaded yet. */
 struct credentials *credentials_new(struct arena *a, const struct contract *c);
 
-/* The file of contract.schemes[scheme]. On failure its set stays not loaded; err names the place,
+/* The file of contract.schemes[scheme]. On failure its set stays as it is; err names the place,
  * never a value. */
 bool credentials_read(struct arena *a, struct credentials *to, const struct contract *c,
 	size_t scheme, const char *text, size_t n, struct err *err) MUST_CHECK;

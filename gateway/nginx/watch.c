@@ -11,11 +11,15 @@ enum {
 	LOOK_MS = 1000
 };
 
+struct watched_file {
+	struct file_version version;
+	struct arena *arena; /* of the credentials in use; NULL: none */
+};
+
 struct watch {
 	struct apim *apim;
-	struct arena *arena; /* of the credentials in use */
-	const struct credentials *credentials;
-	struct file_version *versions;
+	struct credentials *credentials;
+	struct watched_file *files;
 	ngx_event_t timer;
 };
 
@@ -62,38 +66,37 @@ static void read_key(const struct apim *m)
 			path, err.msg);
 }
 
-static bool have_changed(struct watch *w)
+/* A file that is missing or invalid keeps its last valid credentials. */
+static void scheme_reload(struct watch *w, size_t i)
 {
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const struct apim *m = w->apim;
-	bool changed = false;
-
-	for (size_t i = 0; i < n_files(m); i++)
-		changed = file_has_changed(path_of(tmp, m, i), &w->versions[i]) || changed;
-	return changed;
-}
-
-/* At the start whatever can be read counts; later all or nothing, so that a file that is broken for
- * a moment locks nobody out. */
-static void read_all(struct watch *w)
-{
-	const struct apim *m = w->apim;
 	struct arena *a = arena_new();
-	struct credentials *fresh = credentials_new(a, m->contract);
-	bool complete = true;
 
-	if (m->assertions)
-		read_key(m);
-	for (size_t i = 0; i < m->contract->n_schemes; i++)
-		complete = read_scheme(a, fresh, m, i) && complete;
-	if (!complete && w->arena) {
+	if (!read_scheme(a, w->credentials, w->apim, i)) {
 		arena_free(a);
 		return;
 	}
-	core_set_credentials(m->core, fresh);
-	w->credentials = fresh;
-	arena_free(w->arena);
-	w->arena = a;
+	core_set_credentials(w->apim->core, w->credentials);
+	arena_free(w->files[i].arena);
+	w->files[i].arena = a;
+}
+
+/* True: a file has changed. */
+static bool files_reload(struct watch *w, bool is_first)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	const struct apim *m = w->apim;
+	bool has_changed = false;
+
+	for (size_t i = 0; i < n_files(m); i++) {
+		if (!file_has_changed(path_of(tmp, m, i), &w->files[i].version) && !is_first)
+			continue;
+		has_changed = true;
+		if (i < m->contract->n_schemes)
+			scheme_reload(w, i);
+		else
+			read_key(m);
+	}
+	return has_changed;
 }
 
 static void look(ngx_event_t *ev)
@@ -102,10 +105,8 @@ static void look(ngx_event_t *ev)
 
 	if (ngx_exiting)
 		return;
-	if (have_changed(w)) {
-		read_all(w);
+	if (files_reload(w, false))
 		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "credentials reloaded");
-	}
 	ngx_add_timer(&w->timer, LOOK_MS);
 }
 
@@ -119,15 +120,13 @@ bool watch_start(struct apim *m, ngx_cycle_t *cycle)
 	w = ngx_pcalloc(cycle->pool, sizeof(*w));
 	if (!w)
 		return false;
-	w->versions = ngx_pcalloc(cycle->pool, n * sizeof(*w->versions));
-	if (!w->versions)
-		return false;
+	w->files = arena_alloc(m->arena, n * sizeof(*w->files));
+	w->credentials = credentials_new(m->arena, m->contract);
 	w->apim = m;
 	m->watch = w;
 	if (m->contract->assertion)
 		m->assertions = assertions_new(m->contract);
-	(void)have_changed(w);
-	read_all(w);
+	(void)files_reload(w, true);
 	w->timer = (ngx_event_t){ .handler = look, .data = w, .log = cycle->log, .cancelable = 1 };
 	ngx_add_timer(&w->timer, LOOK_MS);
 	return true;
@@ -149,6 +148,7 @@ void watch_stop(struct apim *m)
 	core_set_credentials(m->core, NULL);
 	assertions_free(m->assertions);
 	m->assertions = NULL;
-	arena_free(w->arena);
+	for (size_t i = 0; i < n_files(m); i++)
+		arena_free(w->files[i].arena);
 	m->watch = NULL;
 }
