@@ -6,7 +6,8 @@
 #include "gateway/nginx/trust.h"
 
 enum {
-	LOOKUP_TIMEOUT_MS = 3000
+	LOOKUP_TIMEOUT_MS = 3000,
+	CONNECT_MS = 1500, /* for each address but the last: time for one repeated SYN */
 };
 
 struct connection {
@@ -18,7 +19,9 @@ struct connection {
 	void *arg;
 
 	struct lookup lookup;
-	struct address address;
+	struct address *addresses;
+	size_t n_addresses;
+	size_t n_tried;
 	ngx_peer_connection_t peer;
 	ngx_str_t peer_name;
 };
@@ -79,6 +82,17 @@ void connection_rest(struct connection *c)
 	peer->write->handler = on_idle_write;
 }
 
+static void address_try_next(struct connection *c);
+
+static void address_failed(struct connection *c, const char *why)
+{
+	close_peer(c);
+	if (c->n_tried < c->n_addresses)
+		address_try_next(c);
+	else
+		c->done(c->arg, why);
+}
+
 /* ---- TLS ---- */
 
 /* NULL: it is trusted. */
@@ -107,7 +121,10 @@ static void on_handshake(ngx_connection_t *peer)
 	if (peer->ssl->handshaked)
 		why = distrust(c, peer->ssl->connection);
 	ERR_clear_error();
-	c->done(c->arg, why);
+	if (why)
+		address_failed(c, why);
+	else
+		c->done(c->arg, NULL);
 }
 
 /* OpenSSL checks the certificate during the handshake, which goes on whatever the result is:
@@ -167,37 +184,34 @@ static void on_connected(ngx_event_t *ev)
 {
 	ngx_connection_t *peer = ev->data;
 	struct connection *c = peer->data;
-	ngx_err_t code = error_of(peer);
+	ngx_err_t code = ev->timedout ? NGX_ETIMEDOUT : error_of(peer);
 
+	if (peer->write->timer_set)
+		ngx_del_timer(peer->write);
 	if (code != 0)
-		c->done(c->arg, no_connection(c, code));
+		address_failed(c, no_connection(c, code));
 	else if (c->to.target->tls)
 		start_tls(c, peer);
 	else
 		c->done(c->arg, NULL);
 }
 
-static void connect_peer(void *arg, const struct lookup_result *found)
+static void address_try_next(struct connection *c)
 {
-	struct connection *c = arg;
+	struct address *address = &c->addresses[c->n_tried++];
 	ngx_connection_t *peer;
 	ngx_int_t rc;
 
-	if (found->n == 0) {
-		c->done(c->arg, "DNS lookup failed");
-		return;
-	}
-	c->address = found->addresses[0];
 	c->peer_name = (ngx_str_t){ strlen(c->lookup.host), (u_char *)(uintptr_t)c->lookup.host };
-	c->peer.sockaddr = &c->address.socket.sockaddr;
-	c->peer.socklen = c->address.len;
+	c->peer.sockaddr = &address->socket.sockaddr;
+	c->peer.socklen = address->len;
 	c->peer.name = &c->peer_name;
 	c->peer.get = ngx_event_get_peer;
 	c->peer.log = ngx_cycle->log;
 	c->peer.log_error = NGX_ERROR_ERR;
 	rc = ngx_event_connect_peer(&c->peer);
 	if (rc != NGX_OK && rc != NGX_AGAIN) {
-		c->done(c->arg, "connection failed");
+		address_failed(c, "connection failed");
 		return;
 	}
 	peer = c->peer.connection;
@@ -207,6 +221,22 @@ static void connect_peer(void *arg, const struct lookup_result *found)
 	peer->write->handler = on_connected;
 	if (rc == NGX_OK)
 		on_connected(peer->write);
+	else if (c->n_tried < c->n_addresses)
+		ngx_add_timer(peer->write, CONNECT_MS);
+}
+
+static void on_lookup(void *arg, const struct lookup_result *found)
+{
+	struct connection *c = arg;
+	const size_t bytes = found->n * sizeof(*c->addresses);
+
+	if (found->n == 0) {
+		c->done(c->arg, "DNS lookup failed");
+		return;
+	}
+	c->addresses = memcpy(arena_alloc(c->arena, bytes), found->addresses, bytes);
+	c->n_addresses = found->n;
+	address_try_next(c);
 }
 
 void connection_open(struct connection *c, void (*done)(void *arg, const char *why), void *arg)
@@ -245,7 +275,7 @@ struct connection *connection_new(struct apim *m, const struct connection_to *to
 	c->pool = ngx_create_pool(1024, ngx_cycle->log);
 	if (!c->pool)
 		abort(); /* as arenas do */
-	c->lookup = (struct lookup){ .done = connect_peer,
+	c->lookup = (struct lookup){ .done = on_lookup,
 		.arg = c,
 		.timeout_ms = LOOKUP_TIMEOUT_MS,
 		.port = to->target->port };

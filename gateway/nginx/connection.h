@@ -1,8 +1,9 @@
 /* Connections of the gateway's own, which no client's request stands behind.
  *
- * The host is looked up as backends' are (hosts file, search list, nginx' resolver). With TLS the
- * certificate has to lead to a trusted one and to name the host, unless keys are given: then it
- * must be by one of those keys, or issued by one and name the host.
+ * The host is looked up as backends' are (hosts file, search list, nginx' resolver), and its
+ * addresses are tried in turn. With TLS the certificate has to lead to a trusted one and to name
+ * the host, unless keys are given: then it must be by one of those keys, or issued by one and name
+ * the host.
  */
 #ifndef GATEWAY_NGINX_CONNECTION_H
 #define GATEWAY_NGINX_CONNECTION_H
