@@ -142,6 +142,15 @@ static bool signer_is_trusted(const struct decision *d, const struct contract_is
 	       jwks_knows(d->core->jwks, (size_t)(s - d->core->contract->issuers), signer);
 }
 
+static const char keys_not_loaded[] = "issuer keys not loaded";
+
+static bool keys_are_unavailable(
+	const struct decision *d, const struct contract_issuer *s, const struct token_parts *p)
+{
+	return s->jwks_url &&
+	       jwks_is_unavailable(d->core->jwks, (size_t)(s - d->core->contract->issuers), p);
+}
+
 /* The first issuer of the requirement that accepts the token; *ret_why keeps the most telling
  * refusal. */
 static const struct contract_issuer *accepting(struct decision *d, const struct token *t,
@@ -159,7 +168,8 @@ static const struct contract_issuer *accepting(struct decision *d, const struct 
 			if (unverified ? is_signed(d, s, unverified)
 				       : signer_is_trusted(d, s, t->signer))
 				return s;
-			why = "signature";
+			why = unverified && keys_are_unavailable(d, s, unverified) ? keys_not_loaded
+										   : "signature";
 		}
 		if (!str_eq(why, "issuer"))
 			*ret_why = why;
@@ -189,6 +199,11 @@ static bool token_is_good(struct decision *d)
 	if (why)
 		return decision_refuse(d, 900901, why);
 	d->issuer = accepting(d, &d->parts.token, &d->parts, &why);
+	if (why == keys_not_loaded && !d->issuer) {
+		fault_describe(d->a, 503, "The keys of the token's issuer cannot be fetched", why,
+			d->verdict);
+		return false;
+	}
 	if (!d->issuer)
 		return decision_refuse(d, 900901, why);
 	d->token = &d->parts.token;

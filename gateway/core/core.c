@@ -75,6 +75,11 @@ bool core_take_keys(struct core *core, size_t issuer, const char *text, size_t n
 	return true;
 }
 
+void core_set_keys_failed(struct core *core, size_t issuer, bool has_failed)
+{
+	jwks_set_failed(core->jwks, issuer, has_failed);
+}
+
 bool core_set_portal(struct core *core, const char *issuer, const char *keys, struct err *err)
 {
 	if (!jwks_read(core->arena, keys, strlen(keys), &core->portal.keys, err))

@@ -174,6 +174,9 @@ struct verdict {
 bool core_take_keys(
 	struct core *core, size_t issuer, const char *text, size_t n, struct err *err) MUST_CHECK;
 
+/* While fetches fail, a token with an unknown key gets 503 instead of 401. */
+void core_set_keys_failed(struct core *core, size_t issuer, bool has_failed);
+
 /* Operations that accept API keys accept those that the portal signed, too: to be called once, with
  * its issuer and its JWK set. */
 bool core_set_portal(

@@ -81,6 +81,7 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 	f->call = NULL;
 	f->n_done++;
 	keys_take(f, answer, why);
+	core_set_keys_failed(f->apim->core, f->issuer, f->error[0] != '\0');
 	request_resume_all(&f->waiting);
 }
 
@@ -243,7 +244,8 @@ bool jwks_refresh(struct apim *m, struct ctx *ctx)
 	pause_ms = (ngx_msec_int_t)(f->started + LEAST_MS - ngx_current_msec);
 	if (pause_ms <= 0)
 		fetch(f);
-	if (!v->has_unknown_kid || f->error[0] || (v->status != 401 && v->kind != VERDICT_ASK))
+	if (!v->has_unknown_kid || f->error[0] ||
+		(v->status != 401 && v->status != 503 && v->kind != VERDICT_ASK))
 		return false;
 	if (!f->call) {
 		plan(f, (ngx_msec_t)pause_ms);

@@ -275,8 +275,8 @@ static ngx_int_t request_decide(ngx_http_request_t *r, struct apim *m, struct ct
 	core_decide(m->core, ctx->arena, &request, v);
 	ctx->introspection = NULL; /* it is freed after this turn */
 	counters_complain(r, m);
-	if (v->kind != VERDICT_ASK && v->status != 401 && v->fault_code != 900900 &&
-		!v->has_wrong_header)
+	if (v->kind != VERDICT_ASK && v->status != 401 && v->status != 503 &&
+		v->fault_code != 900900 && !v->has_wrong_header)
 		budget_settle(&ctx->login, 0);
 	if (v->fetch_keys_of && jwks_refresh(m, ctx))
 		return NGX_AGAIN;
