@@ -72,17 +72,28 @@ static bool text_ok(const char *text, const char *allowed)
 	return *text && strspn(text, allowed) == strlen(text);
 }
 
-/* In a source tree the module lies beside the program's folder. */
-static const char *module_find(const char *installed)
+/* A checkout's build has the module and the other programs near this program. */
+static void siblings_find(struct settings *s)
 {
-	static char found[PATH_MAX + 64];
+	const struct {
+		const char *variable;
+		const char *relative;
+		const char **path;
+	} files[] = {
+		{ "GATEWAY_MODULE", "../gateway/ngx_http_apim_module.so", &s->module },
+		{ "GATEWAY_TOOLKIT", "toolkit", &s->toolkit },
+		{ "GATEWAY_USAGE_PROGRAM", "gateway-usage", &s->usage_program },
+	};
+	static char found[ARRAY_LEN(files)][PATH_MAX + 64];
 	char program[PATH_MAX];
+	const char *dir = realpath("/proc/self/exe", program) ? dirname(program) : NULL;
 
-	if (getenv("GATEWAY_MODULE") || !realpath("/proc/self/exe", program))
-		return installed;
-	(void)snprintf(
-		found, sizeof(found), "%s/../gateway/ngx_http_apim_module.so", dirname(program));
-	return access(found, R_OK) == 0 && text_ok(found, letters) ? found : installed;
+	for (size_t i = 0; dir && i < ARRAY_LEN(files); i++) {
+		(void)snprintf(found[i], sizeof(found[i]), "%s/%s", dir, files[i].relative);
+		if (!getenv(files[i].variable) && access(found[i], R_OK) == 0 &&
+			text_ok(found[i], letters))
+			*files[i].path = found[i];
+	}
 }
 
 static bool variable_is_set(const void *self UNUSED, const char *variable)
@@ -106,7 +117,7 @@ bool settings_read(struct settings *ret, struct err *err)
 		if (!setting_read_number(numbers[i].variable, getenv(numbers[i].variable), to, err))
 			return false;
 	}
-	ret->module = module_find(ret->module);
+	siblings_find(ret);
 	return setting_check_companions(variable_is_set, NULL, err);
 }
 

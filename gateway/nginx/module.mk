@@ -10,7 +10,7 @@ GATEWAY_MODULE := $B/gateway/ngx_http_apim_module.so
 module_obj   := $(call obj,$(call src,gateway/nginx))
 launcher_obj := $(call obj,$(wildcard gateway/launcher/*.c))
 
-gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-usage $B/bin/build-gateway ## the gateway: nginx module and launcher
+gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
 
 $(NGINX_TREE)/objs/ngx_auto_config.h: gateway/nginx/config $(NGINX_DEV)/conf_flags
 	@echo "  NGINX configure"
