@@ -81,6 +81,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if token == self.server.vouches_for:
             token = "good-shop"
         said = {"active": token.startswith("good"), "username": "alice", "client_id": "shop", "scope": "read"}
+        if "-for-" in token:
+            said["username"] = token.split("-for-")[1]
         if "write" in token:
             said["scope"] = "read write"
         if "shop" in token:

@@ -137,7 +137,7 @@ def keys_of_the_start_count_while_their_url_is_away(world, _):
     first = algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="first")
     gateway = started(world, f"http://127.0.0.1:{gone.port}/", PORTAL_ISSUER=CLAIMS["iss"], PORTAL_KEYS=json.dumps({"keys": [first]}))
     assert status(gateway, token(world, "P-256", "ES256", "first")) == 200
-    assert status(gateway, token(world, "P-384", "ES384", "other")) == 401
+    assert status(gateway, token(world, "P-384", "ES384", "other")) == 503
     return gateway
 
 
@@ -152,7 +152,7 @@ def a_url_that_never_answers_stops_nobody(world, _):
     gateway.start()  # healthy as soon as one attempt has ended
     for _ in range(5):
         assert curl(gateway, "/a/open", scheme="http") == (200, None)
-        assert status(gateway, token(world, "P-256", "ES256", "x")) == 401
+        assert status(gateway, token(world, "P-256", "ES256", "x")) == 503
     assert max(median_ms(gateway.logged(path, 5)) for path in ("/a/open", "/a/x")) < 500
     issuer.hold.set()
     issuer.stop()
@@ -168,7 +168,7 @@ def an_issuer_on_tls_has_to_prove_its_name(world, _):
     assert status(gateway, token(world, "P-256", "ES256", "known")) == 200
     for url in (f"https://tls.test:{bad.port}/keys", f"https://wrong-name.test:{good.port}/keys"):
         refused = started(world, url)
-        assert status(refused, token(world, "P-256", "ES256", "known")) == 401, url
+        assert status(refused, token(world, "P-256", "ES256", "known")) == 503, url
         refused.stop()
     good.stop()
     bad.stop()
@@ -185,7 +185,7 @@ def an_issuer_may_have_an_authority_of_its_own(world, _):
     # Only that one counts, and the name as well.
     for host, authority in (("tls.test", other), ("wrong-name.test", own)):
         refused = started(world, f"https://{host}:{issuer.port}/keys", authority)
-        assert status(refused, token(world, "P-256", "ES256", "known")) == 401, host
+        assert status(refused, token(world, "P-256", "ES256", "known")) == 503, host
         refused.stop()
     issuer.stop()
     return gateway

@@ -28,6 +28,7 @@ import hook_bodies
 import hooks
 import hostile
 import image
+import isolation
 import jwks
 import keycloak
 import keymanager
@@ -52,7 +53,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         connections, clients, telling, standalone, revoked, live, assertion, workers, keycloak]
+         connections, clients, telling, standalone, revoked, live, assertion, workers, isolation, keycloak]
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"
