@@ -5,6 +5,7 @@
 #include "lib/api/binding.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/fiber.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
@@ -20,6 +21,10 @@
 enum {
 	KEPT_LISTS = 2,
 	CALLS_AT_ONCE = 16, /* the Lease is renewed between two steps */
+	/* A call that takes longer goes on in the background: an admission webhook may hang. */
+	FOREGROUND_US = 500 * 1000,
+	MAX_BACKGROUND = 8, /* leaves connections for the Lease */
+	POLL_MS = 20,
 	RETRY_US = 2 * 1000 * 1000,
 	REFUSED_US = 30 * 1000 * 1000,
 };
@@ -46,8 +51,23 @@ struct binding {
 	char uid[UID_SIZE]; /* empty unless the watcher created it */
 };
 
+struct space;
+
+typedef void call_fn(struct bindings *b, struct arena *a, struct space *s, size_t role);
+
+/* The creation or deletion of one RoleBinding. */
+struct call {
+	call_fn *fn;
+	struct bindings *bindings;
+	size_t role;
+	struct arena *arena;
+	struct fiber *fiber; /* NULL: there is no call */
+};
+
 struct space {
 	UT_hash_handle hh;
+	struct call call;
+	bool is_slow;			 /* its last call went on in the background */
 	uint64_t used_until[KIND_COUNT]; /* compared with bindings.lists */
 	struct binding bindings[ARRAY_LEN(roles)];
 	char ns[];
@@ -58,6 +78,7 @@ struct bindings {
 	struct space *spaces;
 	uint64_t lists[KIND_COUNT]; /* complete ones so far */
 	int64_t due_us;
+	size_t n_calls; /* in the background */
 	bool leads;
 };
 
@@ -257,8 +278,53 @@ static void binding_delete(struct bindings *b, struct arena *a, struct space *s,
 	x->uid[0] = '\0';
 }
 
+static void call_run(void *space)
+{
+	struct space *s = space;
+
+	s->call.fn(s->call.bindings, s->call.arena, s, s->call.role);
+}
+
+static void call_free(struct bindings *b, struct space *s)
+{
+	fiber_free(s->call.fiber);
+	arena_free(s->call.arena);
+	s->call.fiber = NULL;
+	b->n_calls--;
+}
+
+/* Waits briefly for the result, so that the next change events can name a refused RoleBinding. */
+static void call_start(struct bindings *b, struct space *s, size_t role, call_fn *fn)
+{
+	const int64_t end_us = now_us(b) + (s->is_slow ? 0 : FOREGROUND_US);
+	bool is_waiting;
+
+	s->call = (struct call){ fn, b, role, arena_new(), fiber_new() };
+	b->n_calls++;
+	is_waiting = fiber_start(s->call.fiber, call_run, s);
+	while (is_waiting && now_us(b) < end_us) {
+		kube_turn(b->o.client, POLL_MS);
+		is_waiting = fiber_resume(s->call.fiber);
+	}
+	s->is_slow = is_waiting;
+	if (!is_waiting)
+		call_free(b, s);
+}
+
+static void calls_resume(struct bindings *b)
+{
+	if (b->n_calls > 0)
+		kube_turn(b->o.client, 0);
+	for (struct space *s = b->spaces; s && b->n_calls > 0; s = s->hh.next) {
+		if (!s->call.fiber || fiber_resume(s->call.fiber))
+			continue;
+		s->is_slow = !s->bindings[s->call.role].is_present;
+		call_free(b, s);
+		b->due_us = 0;
+	}
+}
+
 struct step {
-	struct arena *arena;
 	bool may_delete;
 	int calls;
 	int64_t due_us;
@@ -269,28 +335,31 @@ static bool binding_step(struct bindings *b, struct space *s, size_t role, struc
 {
 	struct binding *x = &s->bindings[role];
 
+	if (s->call.fiber || b->n_calls == MAX_BACKGROUND)
+		return true;
 	if (!role_is_needed(b, s, role)) {
 		if (x->uid[0] && step->may_delete && step->calls++ < CALLS_AT_ONCE)
-			binding_delete(b, step->arena, s, role);
+			call_start(b, s, role, binding_delete);
 		return x->is_present;
 	}
 	if (x->was_deleted && !b->leads)
 		return true;
 	if (!x->is_present && x->retry_us <= now_us(b) && step->calls++ < CALLS_AT_ONCE)
-		binding_create(b, step->arena, s, role);
+		call_start(b, s, role, binding_create);
 	if (!x->is_present && x->retry_us < step->due_us)
 		step->due_us = x->retry_us;
 	return true;
 }
 
-bool bindings_step(struct bindings *b, struct arena *a, bool leads)
+bool bindings_step(struct bindings *b, bool leads)
 {
-	struct step step = { a, leads && kinds_are_listed(b, KEPT_LISTS), 0, INT64_MAX };
+	struct step step = { leads && kinds_are_listed(b, KEPT_LISTS), 0, INT64_MAX };
 	struct space *s;
 	struct space *next;
 
 	if (!kinds_are_listed(b, 1))
 		return false;
+	calls_resume(b);
 	if (now_us(b) < b->due_us && leads == b->leads)
 		return true;
 	b->leads = leads;
@@ -341,6 +410,10 @@ void bindings_free(struct bindings *b)
 	while (s) {
 		struct space *next = s->hh.next;
 
+		if (s->call.fiber) {
+			fiber_drop(s->call.fiber);
+			call_free(b, s);
+		}
 		free(s);
 		s = next;
 	}

@@ -20,6 +20,7 @@ struct msg;
 
 struct bindings_options {
 	struct kube_ops kube;
+	struct kube *client; /* behind kube */
 	struct clock_ops clock;
 	const char *system_ns; /* borrowed */
 	/* The watcher's own RoleBinding appeared in ns, or is gone. */
@@ -35,9 +36,9 @@ void bindings_free(struct bindings *b); /* accepts NULL */
 void bindings_see(
 	struct bindings *b, enum kind kind, enum watch_event event, const struct json *object);
 
-/* Makes a bounded number of the calls that are due. True: those kinds are listed, and each missing
- * RoleBinding was tried. */
-bool bindings_step(struct bindings *b, struct arena *a, bool leads);
+/* Starts a bounded number of the calls that are due, and continues slow ones. True: those kinds are
+ * listed, and each missing RoleBinding was tried. */
+bool bindings_step(struct bindings *b, bool leads);
 
 /* Adds to wake->moved the RoleBindings that its object needs and the watcher may not create.
  * Accepts a NULL b. */

@@ -66,8 +66,7 @@ static bool run_watches(void *self, int timeout_ms, struct err *err)
 	struct watcher *w = self;
 	const bool ok = kube_watch_run(w->watch, timeout_ms, err);
 
-	secrets_step(w->secrets,
-		bindings_step(w->bindings, w->turn.memory, lease_leads(&w->turn.lease)));
+	secrets_step(w->secrets, bindings_step(w->bindings, lease_leads(&w->turn.lease)));
 	return ok;
 }
 
@@ -110,7 +109,7 @@ static void open_watches(struct watcher *w)
 
 	w->watch = kube_watch_new(w->kube, NULL, 0, NULL, NULL);
 	w->bindings = bindings_new(&(struct bindings_options){
-		w->turn.kube, w->turn.clock, w->turn.ns, on_own_binding, w });
+		w->turn.kube, w->kube, w->turn.clock, w->turn.ns, on_own_binding, w });
 	w->turn.bindings = w->bindings;
 	for (size_t i = 0; i < n; i++)
 		if (specs[i].kind == KIND_SECRET)
