@@ -203,7 +203,7 @@ static const struct condition *hindrance(const struct plan *p, const struct inpu
 
 static void set_status(struct plan *p, const struct inputs *in, const struct image *image)
 {
-	build_record(p, in, image);
+	build_record(p, in, p->refusal ? &(struct image){ .ref = NULL } : image);
 	json_set_str(p->arena, p->status, "mode", mode_name(in->mode));
 	json_set_int(p->arena, p->status, "replicas", in->api.replicas);
 }

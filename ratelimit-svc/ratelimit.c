@@ -135,10 +135,12 @@ bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err)
 		return true;
 	findings_init(&f, p->arena);
 	rate_limiting_decode(p->arena, w->root, &self, &f);
-	if (plan_accept(p, &f))
-		publish(p, live_find(&all, self.policy.name));
-	else
+	if (!plan_accept(p, &f))
 		plan_block(p, later, COND_ACCEPTED);
+	else if (p->refusal)
+		plan_block(p, later, COND_PROGRAMMED);
+	else
+		publish(p, live_find(&all, self.policy.name));
 	if (findings_fatal(&f))
 		json_set(p->arena, p->status, LIVE_LAST_VALID,
 			json_dup(p->arena, json_path(w->root, "status", LIVE_LAST_VALID, NULL)));

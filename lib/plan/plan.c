@@ -39,6 +39,18 @@ struct plan *plan_new(struct arena *a, const struct world *w)
 	return p;
 }
 
+struct plan *plan_new_refused(struct arena *a, const struct world *w, const struct refusal *r)
+{
+	struct plan *p = plan_new(a, w);
+
+	plan_condition(p, COND_PROGRAMMED, "False", r->reason, "%s", r->message);
+	plan_revisit(p, PLAN_POLL_S);
+	if (plan_changed(p, COND_PROGRAMMED))
+		plan_event(p, "Warning", r->reason, "%s", r->message);
+	p->refusal = r;
+	return p;
+}
+
 static void add_owner(struct plan *p, struct json *meta)
 {
 	const struct world *w = p->world;
@@ -86,7 +98,7 @@ static void adopt(struct plan *p, struct json *body, unsigned int flags)
 			w->traceparent);
 }
 
-void plan_apply(struct plan *p, struct json *body, unsigned int flags)
+static void add_apply(struct plan *p, struct json *body, unsigned int flags, const char *salt)
 {
 	struct plan_apply *apply = arena_alloc(p->arena, sizeof(*apply));
 	struct json *meta = json_sub(p->arena, body, "metadata");
@@ -96,14 +108,19 @@ void plan_apply(struct plan *p, struct json *body, unsigned int flags)
 		json_set_str(p->arena, meta, "namespace", p->world->root_ref.ns);
 	if (!(flags & PLAN_FOREIGN))
 		adopt(p, body, flags);
-	*apply = (struct plan_apply){ body, flags, NULL };
-	vec_add(p->arena, &p->applies, apply);
+	*apply = (struct plan_apply){ body, flags, salt };
+	if (!p->refusal)
+		vec_add(p->arena, &p->applies, apply);
+}
+
+void plan_apply(struct plan *p, struct json *body, unsigned int flags)
+{
+	add_apply(p, body, flags, NULL);
 }
 
 void plan_apply_secret(struct plan *p, struct json *body, const struct json *source)
 {
-	plan_apply(p, body, 0);
-	((struct plan_apply *)p->applies.at[p->applies.n - 1])->salt = meta_uid(source);
+	add_apply(p, body, 0, meta_uid(source));
 }
 
 const struct plan_apply *plan_apply_find(const struct plan *p, enum kind kind, const char *name)
@@ -163,7 +180,8 @@ void plan_condition(struct plan *p, const char *type, const char *status, const 
 	va_start(ap, message_fmt);
 	message = vprintf_arena(p->arena, message_fmt, ap);
 	va_end(ap);
-	set_condition(p, (struct condition){ type, status, reason, message });
+	if (!p->refusal || !str_eq(type, COND_PROGRAMMED))
+		set_condition(p, (struct condition){ type, status, reason, message });
 }
 
 const struct condition *plan_condition_get(const struct plan *p, const char *type)
@@ -206,6 +224,8 @@ void plan_publish_msg(struct plan *p, enum subject subject, struct msg m)
 	const struct subject_info *info = subject_info(subject);
 	const struct ref about = m.ref.kind != KIND_NONE ? m.ref : p->world->root_ref;
 
+	if (p->refusal)
+		return;
 	m.type = info->type;
 	add_message(p, (struct plan_message){
 			       .subject = subject_for(p->arena, info->prefix, about.ns, about.name),
@@ -299,7 +319,8 @@ static int64_t condition_since_s(const struct world *w, const char *type, const 
 /* How long the condition may be False while the rest of an apply arrives. */
 static int64_t condition_patience_s(const struct plan *p, const struct condition *c)
 {
-	if (p->name_is_taken || str_eq(c->reason, REASON_BASE_PATH_CONFLICT))
+	if ((p->refusal && p->refusal->name_is_taken) ||
+		str_eq(c->reason, REASON_BASE_PATH_CONFLICT))
 		return PLAN_PRUNE_S;
 	return condition_awaits_object(p->world, c) ? PLAN_LATE_S : 0;
 }
@@ -341,6 +362,10 @@ void plan_summarize(struct plan *p, const char *const *required)
 			waits = true;
 		if (!first || is_worse(c, first))
 			first = c;
+	}
+	if (p->refusal) {
+		first = find(p, COND_PROGRAMMED);
+		waits = p->refusal->is_transient;
 	}
 	remove_condition(p, COND_RECONCILING);
 	remove_condition(p, COND_STALLED);

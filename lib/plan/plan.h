@@ -70,6 +70,14 @@ struct condition {
 	const char *message;
 };
 
+/* The API server has refused a write of the previous plan. */
+struct refusal {
+	const char *reason;
+	const char *message;
+	bool is_transient;  /* it may succeed without a change of the object */
+	bool name_is_taken; /* a child's name is on an object of another owner */
+};
+
 struct plan {
 	struct arena *arena;
 	const struct world *world;
@@ -84,13 +92,18 @@ struct plan {
 	int64_t revisit_s;  /* the same, without making the object Reconciling */
 	bool retrying;	    /* somebody tries again by itself: what is not Ready is Reconciling, not
 			       Stalled */
-	bool name_is_taken; /* the runtime found a child's name on an object of another owner */
-	struct condition settling; /* see plan_settling; type NULL: none */
-	const char *traceparent;   /* of messages; at first that of the world */
-	bool keep_status;	   /* do not write status: another service owns it */
+	const struct refusal *refusal; /* see plan_new_refused; NULL: none */
+	struct condition settling;     /* see plan_settling; type NULL: none */
+	const char *traceparent;       /* of messages; at first that of the world */
+	bool keep_status;	       /* do not write status: another service owns it */
 };
 
 struct plan *plan_new(struct arena *a, const struct world *w);
+
+/* For a second reconcile of the same world, after a refused write. This plan takes no objects and
+ * no messages to services, so the status and the events that follow from it claim no write. Its
+ * condition Programmed is the refusal. */
+struct plan *plan_new_refused(struct arena *a, const struct world *w, const struct refusal *r);
 
 /* body: a whole manifest. Labels (managed-by, part-of, owner), the owner reference to the root, the
  * namespace and the generation annotation are added for children. An unchanged child is not

@@ -88,7 +88,8 @@ void plan_announce(struct plan *p, const char *const *types)
 	for (; *types; types++) {
 		const struct condition *c = plan_condition_get(p, *types);
 
-		if (c && plan_changed(p, *types))
+		if (c && plan_changed(p, *types) &&
+			!(p->refusal && str_eq(*types, COND_PROGRAMMED)))
 			announce(p, c);
 	}
 }

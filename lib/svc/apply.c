@@ -441,10 +441,9 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct applied *ret, stru
 		judge(p, &items[i]);
 		rt->counts.unchanged += !items[i].write;
 	}
-	/* An optional object is created first: the status of a refused plan may name it. */
-	if (!write_each(rt, p, items, PLAN_OPTIONAL | PLAN_CREATE, err) ||
-		!look(rt, p, items, n, err) || !write_all(rt, p, items, n, err) ||
+	if (!look(rt, p, items, n, err) || !write_all(rt, p, items, n, err) ||
 		!write_each(rt, p, items, PLAN_CREATE, err) ||
+		!write_each(rt, p, items, PLAN_OPTIONAL | PLAN_CREATE, err) ||
 		!write_each(rt, p, items, PLAN_OPTIONAL, err)) {
 		for (size_t i = 0; i < n; i++)
 			ret->name_is_taken |=

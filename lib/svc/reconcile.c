@@ -15,19 +15,6 @@
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 
-/* Events about a success that did not happen, and about the condition that the refusal replaces. */
-static void retract_events(struct plan *p)
-{
-	const struct condition *replaced = plan_condition_get(p, COND_PROGRAMMED);
-	size_t n = 0;
-
-	vec_foreach (struct plan_event *, e, &p->events)
-		if (!str_eq(e->type, "Normal") &&
-			!(replaced && str_eq(e->reason, replaced->reason)))
-			p->events.at[n++] = e;
-	p->events.n = n;
-}
-
 /* `apply Service "a/b": 403 from the API server: …` */
 static const char *refusal_message(struct arena *a, const struct err *refusal)
 {
@@ -44,21 +31,6 @@ static const char *refusal_reason(const struct err *refusal)
 	return refusal->code == ERR_INVALID ? "Rejected" : NULL;
 }
 
-static void refusal_to_conditions(struct plan *p, const struct err *refusal, const char *message)
-{
-	const char *reason = refusal_reason(refusal);
-	static const char *const required[] = { COND_PROGRAMMED, NULL };
-
-	retract_events(p);
-	plan_condition(p, COND_PROGRAMMED, "False", reason, "%s", message);
-	p->requeue_ms = 0;
-	p->retrying = refusal->code != ERR_INVALID;
-	plan_revisit(p, PLAN_POLL_S);
-	plan_summarize(p, required);
-	if (plan_changed(p, COND_PROGRAMMED))
-		plan_event(p, "Warning", reason, "%s", message);
-}
-
 /* All that follows the writes of children. */
 static bool report(struct runtime *rt, struct plan *p, const struct json *children, struct err *err)
 {
@@ -68,14 +40,26 @@ static bool report(struct runtime *rt, struct plan *p, const struct json *childr
 	return true;
 }
 
+/* The refused plan's status would claim its writes, so the service reconciles again without any. */
+static bool report_refusal(struct runtime *rt, const struct world *w, const struct err *why,
+	bool name_is_taken, struct err *err)
+{
+	const struct refusal refusal = { .reason = refusal_reason(why),
+		.message = name_is_taken ? why->msg : refusal_message(w->arena, why),
+		.is_transient = why->code != ERR_INVALID,
+		.name_is_taken = name_is_taken };
+	struct plan *p = plan_new_refused(w->arena, w, &refusal);
+
+	return rt->service->reconcile(w, p, err) &&
+	       report(rt, p, json_path(w->root, "status", "children", NULL), err);
+}
+
 /* Users learn it from the object's own status, or as the service decides. True: the next attempt is
  * arranged. */
 static bool show_refusal(
-	struct runtime *rt, struct plan *refused, const struct err *refusal, const char *message)
+	struct runtime *rt, const struct plan *refused, const struct err *why, bool name_is_taken)
 {
 	const struct world *w = refused->world;
-	const char *reason = refusal_reason(refusal);
-	const struct json *recorded = json_path(w->root, "status", "children", NULL);
 	struct plan *own = plan_new(w->arena, w);
 	struct err err = { .code = ERR_NONE };
 	struct applied applied;
@@ -84,18 +68,15 @@ static bool show_refusal(
 	if (!w->root)
 		return false;
 	if (rt->service->show_refusal) {
-		rt->service->show_refusal(w, refusal, own);
+		rt->service->show_refusal(w, why, own);
 		shown = runtime_apply(rt, own, &applied, &err) &&
 			report(rt, own, applied.children, &err);
-	} else if (refused->keep_status) {
-		plan_event(own, "Warning", reason, "%s", refusal->msg);
+	} else if (!plan_has_status(refused)) {
+		plan_event(own, "Warning", refusal_reason(why), "%s", why->msg);
 		runtime_events(rt, own);
 		return false;
 	} else {
-		refusal_to_conditions(refused, refusal, message);
-		shown = runtime_status(rt, refused, recorded, &err);
-		if (shown)
-			runtime_events(rt, refused);
+		shown = report_refusal(rt, w, why, name_is_taken, &err);
 	}
 	if (!shown && err.code != ERR_ENDING)
 		log_error("cannot report a refused write in the status", kv_str("err", err.msg));
@@ -107,8 +88,8 @@ struct result {
 	bool is_stored; /* a status has the time of the next reconcile, so the message is done */
 };
 
-static bool pass(struct runtime *rt, struct world *w, const struct msg *wake, struct result *ret,
-	struct err *err)
+static bool run_steps(struct runtime *rt, struct world *w, const struct msg *wake,
+	struct result *ret, struct err *err)
 {
 	struct plan *p = plan_new(w->arena, w);
 	struct applied applied;
@@ -117,7 +98,7 @@ static bool pass(struct runtime *rt, struct world *w, const struct msg *wake, st
 		if (!rt->service->show_refusal)
 			ret->is_stored = denied_show(rt, w, err);
 		else if (denied_by_role(err) && !denied_is_recent(err, w->attempt))
-			ret->is_stored = show_refusal(rt, p, err, err->msg);
+			ret->is_stored = show_refusal(rt, p, err, false);
 		return err_wrap(err, "gather");
 	}
 	if (rt->service->observe && !rt->service->observe(w, err))
@@ -127,10 +108,8 @@ static bool pass(struct runtime *rt, struct world *w, const struct msg *wake, st
 	if (!runtime_apply(rt, p, &applied, err)) {
 		if (denied_after_deletion(w, err))
 			err->code = ERR_ENDING;
-		p->name_is_taken = applied.name_is_taken;
 		if (refusal_reason(err))
-			ret->is_stored = show_refusal(rt, p, err,
-				applied.name_is_taken ? err->msg : refusal_message(w->arena, err));
+			ret->is_stored = show_refusal(rt, p, err, applied.name_is_taken);
 		return false;
 	}
 	if (!report(rt, p, applied.children, err))
@@ -176,7 +155,7 @@ struct outcome runtime_reconcile(
 	w.traceparent = str_empty(wake->traceparent) ? runtime_trace(rt, a) : wake->traceparent;
 	rt->kept_alive_us = start;
 	log_context(ref_text(a, wake->ref), w.traceparent);
-	if (pass(rt, &w, wake, &result, &err)) {
+	if (run_steps(rt, &w, wake, &result, &err)) {
 		rt->counts.succeeded++;
 		o = (struct outcome){ result.requeue_ms > 0, result.requeue_ms };
 		log_info("reconciled", kv_str("cause", wake->cause),
