@@ -22,7 +22,6 @@ static const struct service api_svc = {
 	.needs = api_needs,
 	.observe = metrics_scrape,
 	.reconcile = api_reconcile,
-	.passes = 64,
 };
 
 int main(int argc, char **argv)

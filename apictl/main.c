@@ -166,8 +166,9 @@ static void free_kube(struct kube **k)
 static bool run_in_cluster(
 	struct cli *cli, const struct command *c, const struct args *args, struct err *err)
 {
-	struct kube_options options = { args->kubeconfig, args->context, "apictl/" APIM_VERSION, 0,
-		0 };
+	struct kube_options options = { .kubeconfig = args->kubeconfig,
+		.context = args->context,
+		.user_agent = "apictl/" APIM_VERSION };
 	AUTO(free_kube) struct kube *kube = kube_new(&options, err);
 
 	if (!kube) {

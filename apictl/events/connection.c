@@ -42,8 +42,9 @@ static const char *system_namespace(void)
 static bool read_password(
 	struct arena *a, const struct args *args, const char **ret, struct err *err)
 {
-	const struct kube_options options = { args->kubeconfig, args->context,
-		"apictl/" APIM_VERSION, 0, 0 };
+	const struct kube_options options = { .kubeconfig = args->kubeconfig,
+		.context = args->context,
+		.user_agent = "apictl/" APIM_VERSION };
 	struct object secret = { .ref = { KIND_SECRET, system_namespace(), BUS_SECRET } };
 	struct kube *kube = kube_new(&options, err);
 	const bool ok = kube && kube_ops(kube).get(kube_ops(kube).self, a, &secret, 1, err);

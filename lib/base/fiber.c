@@ -162,9 +162,3 @@ void fiber_wait(void)
 		abort();
 	enter_stack(f->fake_stack, &f->back_stack, &f->back_size);
 }
-
-void fiber_rest(struct fiber *f)
-{
-	if (!f->running)
-		(void)madvise(f->stack, STACK_BYTES, MADV_DONTNEED);
-}

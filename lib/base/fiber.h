@@ -31,7 +31,4 @@ struct fiber *fiber_self(void); /* NULL: outside */
 bool fiber_inside(void);
 void fiber_wait(void); /* inside only */
 
-/* Gives the memory of its stack back until it is started again. */
-void fiber_rest(struct fiber *f);
-
 #endif

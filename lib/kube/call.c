@@ -6,7 +6,6 @@
 #include "lib/kube/status.h"
 
 enum {
-	MAX_IN_FLIGHT = 32,
 	GRACE_MS = 500, /* for libcurl to notice the timeout by itself, with its better message */
 };
 
@@ -71,7 +70,7 @@ void calls_run(struct kube *k, struct call *calls, size_t n)
 	struct batch b = { .kube = k, .calls = calls, .n = n };
 
 	while (b.begun < n || b.in_flight > 0) {
-		while (b.begun < n && b.in_flight < MAX_IN_FLIGHT) {
+		while (b.begun < n && b.in_flight < k->max_in_flight) {
 			struct call *c = &calls[b.begun++];
 
 			if (c->err.code == ERR_NONE)

@@ -9,6 +9,8 @@
 enum {
 	DEFAULT_TIMEOUT_MS = 10000,
 	MAX_CONNECTIONS = 16,
+	MAX_IN_FLIGHT = 32,
+	FIBER_CONNECTIONS = 4,
 	MAX_PING = 64 * 1024,
 };
 
@@ -31,7 +33,9 @@ struct kube *kube_new(const struct kube_options *options, struct err *err)
 	k->write_timeout_ms = options->write_timeout_ms;
 	k->listen = -1;
 	token_init(&k->token, &k->config);
-	k->calls = wire_new(&k->config, &k->token, k->user_agent, MAX_CONNECTIONS);
+	k->max_in_flight = options->fibers > 0 ? FIBER_CONNECTIONS : MAX_IN_FLIGHT;
+	k->calls = wire_new(&k->config, &k->token, k->user_agent,
+		options->fibers > 0 ? (long)options->fibers * FIBER_CONNECTIONS : MAX_CONNECTIONS);
 	return k;
 }
 

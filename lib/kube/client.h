@@ -20,6 +20,7 @@ struct kube {
 	const char *user_agent;
 	int timeout_ms;
 	int write_timeout_ms;
+	size_t max_in_flight; /* calls of one batch */
 	bool dry_run;
 	int listen;	    /* see kube_listen */
 	struct wire *calls; /* watches have connections of their own */

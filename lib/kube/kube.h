@@ -1,6 +1,6 @@
 /* A client for one API server over libcurl: typed calls of struct kube_ops, and watches.
  *
- * Used from one thread. Connections are kept and shared (HTTP/2 where the server offers it). Every
+ * Used from one thread. Connections are kept and reused. Every
  * call has a deadline. Names and namespaces are percent-encoded into paths, responses are bounded,
  * lists are paged.
  */
@@ -25,6 +25,9 @@ struct kube_options {
 	const char *user_agent;
 	int timeout_ms;	      /* of one call; 0: 10 s */
 	int write_timeout_ms; /* of a call other than GET; 0: the same */
+	/* So many fibers call at once. Each gets connections of its own, so that a call that hangs
+	 * delays no other fiber. 0: all calls share a few connections. */
+	int fibers;
 };
 
 struct kube *kube_new(const struct kube_options *options, struct err *err) MUST_CHECK;

@@ -1,3 +1,5 @@
+/* Limits the bytes of ConfigMaps that concurrent reconciles hold. Each lane of the scheduler has a
+ * limit of its own, so a slow reconcile does not keep other lanes from reading. */
 #include "lib/base/fiber.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
@@ -5,8 +7,9 @@
 
 enum {
 	/* A parsed document takes some twenty times its size until the reconcile ends. */
-	MAX_PARSED = 1024 * 1024,
-	MAX_READ = 16 * 1024 * 1024,
+	LANE_PARSED = 1024 * 1024,
+	LANE_READ = 6 * 1024 * 1024,
+	FULL_LANES = 3,	      /* the limit of all lanes together */
 	UNREAD = 1024 * 1024, /* the most that a ConfigMap holds */
 };
 
@@ -26,45 +29,79 @@ static size_t document_bytes(const struct world *w)
 	vec_foreach (const struct object *, o, &w->objects)
 		if (o->ref.kind == KIND_CONFIG_MAP)
 			n += text_bytes(json_get(o->json, "data")) +
-			     (json_get(o->json, "binaryData") ? MAX_PARSED : 0) /* perhaps gzip */;
+			     (json_get(o->json, "binaryData") ? LANE_PARSED : 0) /* perhaps gzip */;
 	return n;
 }
 
-static void budget_take(struct runtime *rt, size_t *own, size_t *all, size_t bytes, size_t max)
+/* One member of struct budget, at its three levels. */
+struct account {
+	size_t *own;
+	size_t *lane;
+	size_t *total;
+	size_t lane_max;
+};
+
+static struct account account_read(struct runtime *rt)
 {
-	/* A reconcile that waits occupies nothing, so that two never wait for each other. */
-	*all -= *own;
-	*own = 0;
-	while (bytes > 0 && *all > 0 && *all + bytes > max) {
+	return (struct account){ &rt->budget.read, &rt->lane_budget->read, &rt->total_budget->read,
+		LANE_READ };
+}
+
+static struct account account_parsed(struct runtime *rt)
+{
+	return (struct account){ &rt->budget.parsed, &rt->lane_budget->parsed,
+		&rt->total_budget->parsed, LANE_PARSED };
+}
+
+static void account_set(struct account x, size_t bytes)
+{
+	*x.lane = *x.lane - *x.own + bytes;
+	*x.total = *x.total - *x.own + bytes;
+	*x.own = bytes;
+}
+
+/* A reconcile that exceeds a lane's limit runs alone in its lane. */
+static bool account_has_room(struct account x, size_t bytes)
+{
+	if (bytes > x.lane_max)
+		bytes = x.lane_max;
+	return *x.lane + bytes <= x.lane_max && *x.total + bytes <= FULL_LANES * x.lane_max;
+}
+
+static void account_take(struct runtime *rt, struct account x, size_t bytes)
+{
+	/* A reconcile that waits holds nothing, so two never wait for each other. */
+	account_set(x, 0);
+	while (!account_has_room(x, bytes)) {
 		runtime_keep_alive(rt);
 		fiber_wait();
+		rt->admitted_us = rt->clock.monotonic_us(rt->clock.self);
 	}
-	*own = bytes;
-	*all += bytes;
+	account_set(x, bytes);
 }
 
-void runtime_wait_to_read(struct runtime *rt)
+void budget_wait_to_read(struct runtime *rt)
 {
-	if (rt->all)
-		budget_take(rt, &rt->own.read, &rt->all->read, UNREAD, MAX_READ);
+	if (rt->lane_budget)
+		account_take(rt, account_read(rt), UNREAD);
 }
 
-void runtime_wait_for_room(struct runtime *rt, const struct world *w)
+void budget_wait_to_parse(struct runtime *rt, const struct world *w)
 {
 	const size_t bytes = document_bytes(w);
 
-	if (!rt->all)
+	if (!rt->lane_budget)
 		return;
 	/* A large one has parsed its documents already: it must not let others in meanwhile. */
-	if (bytes > 2 * rt->own.parsed)
-		budget_take(rt, &rt->own.parsed, &rt->all->parsed, bytes, MAX_PARSED);
-	budget_take(rt, &rt->own.read, &rt->all->read, 0, MAX_READ);
+	if (bytes > 2 * rt->budget.parsed) {
+		account_set(account_read(rt), bytes < UNREAD ? bytes : UNREAD);
+		account_take(rt, account_parsed(rt), bytes);
+	}
+	account_set(account_read(rt), 0);
 }
 
-void runtime_leave_room(struct runtime *rt)
+void budget_release(struct runtime *rt)
 {
-	if (!rt->all)
-		return;
-	budget_take(rt, &rt->own.read, &rt->all->read, 0, MAX_READ);
-	budget_take(rt, &rt->own.parsed, &rt->all->parsed, 0, MAX_PARSED);
+	account_set(account_read(rt), 0);
+	account_set(account_parsed(rt), 0);
 }

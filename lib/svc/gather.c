@@ -141,7 +141,8 @@ static bool read_batch(struct runtime *rt, struct world *w, const struct needs *
 	return ok;
 }
 
-/* What another pass has asked for is there in a moment; if its read fails, we ask ourselves. */
+/* What another reconcile has asked for is there in a moment; if its read fails, we ask ourselves.
+ */
 static bool take_expected(struct runtime *rt, struct world *w, const struct needs *n,
 	const struct need **expected, size_t n_expected, struct err *err)
 {
@@ -284,7 +285,7 @@ bool runtime_gather(struct runtime *rt, const struct msg *wake, struct world *w,
 			err, ERR_DENIED, "a RoleBinding is missing; run: %s", denied_commands(w));
 	w->context = arena_alloc(w->arena, sizeof(*w->context));
 	w->context->arena = w->arena;
-	runtime_wait_to_read(rt);
+	budget_wait_to_read(rt);
 	for (int round = 0; round < MAX_ROUNDS; round++) {
 		struct needs n = { .arena = w->arena };
 		bool grew = false;
@@ -294,9 +295,9 @@ bool runtime_gather(struct runtime *rt, const struct msg *wake, struct world *w,
 		if (!read_objects(rt, w, &n, &grew, err) || !read_lists(rt, w, &n, &grew, err))
 			return false;
 		w->needed = n.refs;
+		budget_wait_to_parse(rt, w);
 		if (!grew)
 			return true;
-		runtime_wait_for_room(rt, w);
 	}
 	return err_set(err, ERR_BUG, "%s still asks for more after %d rounds", rt->service->name,
 		MAX_ROUNDS);

@@ -1,5 +1,5 @@
-/* One pass over one object, behind three tables of effects: what service_main runs for each
- * message, and what simulations run in memory.
+/* One reconcile of one object, behind three tables of effects. service_main runs it for each
+ * message, and simulations run it in memory.
  */
 #ifndef LIB_SVC_RUNTIME_H
 #define LIB_SVC_RUNTIME_H
@@ -39,12 +39,13 @@ struct runtime {
 	const char *system_ns;
 	const char *instance; /* pod name, for events */
 	const struct json *env;
-	struct object_cache *cache; /* of inputs; NULL: none */
-	const struct delivery
-		*in_hand; /* kept alive with bus.working during a long pass; NULL in tests */
+	struct object_cache *cache;	/* of inputs; NULL: none */
+	const struct delivery *in_hand; /* kept alive during a long reconcile; NULL in tests */
 	int64_t kept_alive_us;
-	struct budget own;  /* this reconcile's part of */
-	struct budget *all; /* that of all that take turns; NULL: there are no others */
+	int64_t admitted_us;	     /* when the reconcile started, or last waited for memory */
+	struct budget budget;	     /* of this reconcile */
+	struct budget *lane_budget;  /* of its lane; NULL: it runs without a scheduler */
+	struct budget *total_budget; /* of all lanes */
 	struct runtime_counts {
 		uint64_t succeeded;
 		uint64_t failed;
@@ -85,23 +86,22 @@ MUST_CHECK bool runtime_apply(
 MUST_CHECK bool runtime_status(
 	struct runtime *rt, const struct plan *p, const struct json *children, struct err *err);
 
-/* Publishes before the status is written: a crash in between tells twice (with the same
- * deduplication id), never not at all. */
+/* Publishes before the status is written: after a crash in between, the messages are
+ * published again with the same deduplication id. */
 MUST_CHECK bool runtime_publish(struct runtime *rt, const struct plan *p, struct err *err);
 
 /* Kubernetes Events, a courtesy: one that cannot be written does not hold up the work. */
 void runtime_events(struct runtime *rt, const struct plan *p);
 
-/* What an error means for the message: the one place that decides. */
+/* The retry policy: whether and when the message is redelivered after that error. */
 struct outcome runtime_retry(struct runtime *rt, const struct err *err, unsigned int attempt);
 
-/* Memory for passes that take turns: one that has read large documents waits here until others
- * have ended. One that is larger than all together may be runs without others. */
-void runtime_wait_to_read(struct runtime *rt);
-void runtime_wait_for_room(struct runtime *rt, const struct world *w);
-void runtime_leave_room(struct runtime *rt); /* once the pass' memory is free */
+/* Both wait until other reconciles have released enough memory. */
+void budget_wait_to_read(struct runtime *rt);
+void budget_wait_to_parse(struct runtime *rt, const struct world *w);
+void budget_release(struct runtime *rt);
 
-/* Tells the bus that we are still at it, if that is due. */
+/* Restarts the bus's redelivery timer, if that is due. */
 void runtime_keep_alive(struct runtime *rt);
 
 /* A new W3C traceparent. */

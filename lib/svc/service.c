@@ -7,11 +7,9 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/base/vec.h"
 #include "lib/bus/bus.h"
 #include "lib/json/json.h"
 #include "lib/kube/kube.h"
-#include "lib/svc/batch.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
 #include "lib/svc/metrics.h"
@@ -19,6 +17,7 @@
 #include "lib/svc/outage.h"
 #include "lib/svc/probe.h"
 #include "lib/svc/runtime.h"
+#include "lib/svc/scheduler.h"
 #include "lib/svc/signals.h"
 
 enum {
@@ -26,7 +25,7 @@ enum {
 	IDLE_FETCH_MS = 5000, /* each fetch costs the bus processor time */
 	WRITE_MS = 35 * 1000, /* an admission webhook may take 30 s */
 	TROUBLE_MS = 500,     /* pause when the bus does not answer */
-	FIGURES_EVERY_US = 10 * 1000 * 1000,
+	METRICS_EVERY_US = 10 * 1000 * 1000,
 };
 
 struct loop {
@@ -35,9 +34,8 @@ struct loop {
 	struct bus *bus;
 	struct probe *probe;
 	struct runtime rt;
-	struct batch *batch;
-	struct arena *memory; /* of one turn */
-	int64_t told_us;      /* when the figures were last handed out */
+	struct scheduler *scheduler;
+	int64_t metrics_us;   /* when the metrics were last updated */
 	bool is_idle;	      /* the last fetch was empty */
 	struct outage outage; /* of the bus */
 };
@@ -62,7 +60,7 @@ static bool parse_port(const char *text, long *ret, struct err *err)
 	return true;
 }
 
-static void wait_for_answers(void *kube, int timeout_ms)
+static void wait_for_responses(void *kube, int timeout_ms)
 {
 	kube_turn(kube, timeout_ms);
 }
@@ -70,9 +68,10 @@ static void wait_for_answers(void *kube, int timeout_ms)
 static bool loop_open(struct loop *l, const struct service *s, struct arena *life, struct err *err)
 {
 	const struct options *o = &l->options;
-	struct kube_options kube = {
-		.kubeconfig = o->kubeconfig, .user_agent = s->name, .write_timeout_ms = WRITE_MS
-	};
+	struct kube_options kube = { .kubeconfig = o->kubeconfig,
+		.user_agent = s->name,
+		.write_timeout_ms = WRITE_MS,
+		.fibers = SCHEDULER_FIBERS };
 	struct bus_options bus = { .url = o->nats_url,
 		.user = o->nats_user,
 		.password = o->nats_password,
@@ -89,7 +88,6 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 		return false;
 	if (!(l->kube = kube_new(&kube, err)) || !(l->bus = bus_new(&bus, err)))
 		return false;
-	l->memory = arena_new();
 	l->rt = (struct runtime){ .service = s,
 		.kube = kube_ops(l->kube),
 		.bus = bus_ops(l->bus),
@@ -98,59 +96,72 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 		.instance = o->pod_name,
 		.env = read_env(life, s->env),
 		.cache = object_cache_new() };
-	l->batch = batch_new(&l->rt, (struct batch_wait){ wait_for_answers, l->kube }, l->probe);
+	l->scheduler =
+		scheduler_new(&l->rt, (struct scheduler_wait){ wait_for_responses, l->kube });
 	return true;
 }
 
 static void loop_close(struct loop *l)
 {
-	batch_free(l->batch);
-	arena_free(l->memory);
+	scheduler_free(l->scheduler);
 	object_cache_free(l->rt.cache);
 	bus_free(l->bus);
 	kube_free(l->kube);
 	probe_free(l->probe);
 }
 
-static void tell_figures(struct loop *l)
+static void loop_update_metrics(struct loop *l)
 {
 	int64_t now = l->rt.clock.monotonic_us(l->rt.clock.self);
 
-	if (now - l->told_us < FIGURES_EVERY_US)
+	if (now - l->metrics_us < METRICS_EVERY_US)
 		return;
-	l->told_us = now;
+	l->metrics_us = now;
 	/* A burst leaves free memory behind that others can use. */
-	batch_rest(l->batch);
+	scheduler_trim(l->scheduler);
 	malloc_trim(0);
-	metrics_publish(l->probe, l->memory, &l->rt, l->kube, l->bus);
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	metrics_publish(l->probe, a, &l->rt, l->kube, l->bus);
 }
 
 /* False: the process has to end. */
-static bool loop_once(struct loop *l)
+static bool loop_fetch(struct loop *l)
 {
 	const struct clock_ops *clock = &l->rt.clock;
 	struct err err = { .code = ERR_NONE };
-	bool goes_on = true;
-	struct vec batch = { .n = 0 };
-	const int fetch_ms = l->is_idle ? IDLE_FETCH_MS : FETCH_MS;
+	bool goes_on;
 
-	arena_reset(l->memory);
-	if (l->rt.bus.fetch(
-		    l->rt.bus.self, l->memory, batch_size(l->rt.service), fetch_ms, &batch, &err)) {
-		l->is_idle = batch.n == 0;
+	if (scheduler_fetch(l->scheduler, l->is_idle ? IDLE_FETCH_MS : FETCH_MS, &err)) {
+		l->is_idle = scheduler_is_idle(l->scheduler);
 		outage_ends(&l->outage, clock->monotonic_us(clock->self));
 		probe_ready(l->probe, true, NULL);
-		batch_handle(l->batch, &batch);
-	} else {
-		l->is_idle = false;
-		probe_ready(l->probe, bus_connected(l->bus), err.msg);
-		goes_on = outage_goes_on(&l->outage, err.msg, bus_is_refused(l->bus),
-			clock->monotonic_us(clock->self));
-		signals_pause(TROUBLE_MS);
+		return true;
 	}
-	probe_alive(l->probe);
-	tell_figures(l);
+	l->is_idle = false;
+	probe_ready(l->probe, bus_connected(l->bus), err.msg);
+	goes_on = outage_goes_on(
+		&l->outage, err.msg, bus_is_refused(l->bus), clock->monotonic_us(clock->self));
+	if (scheduler_is_idle(l->scheduler))
+		signals_pause(TROUBLE_MS);
 	return goes_on;
+}
+
+/* False: the process has to end with an error. */
+static bool loop_run(struct loop *l)
+{
+	bool ok = true;
+
+	while (ok && !signals_stop_requested()) {
+		if (scheduler_fetch_is_due(l->scheduler))
+			ok = loop_fetch(l);
+		scheduler_step(l->scheduler);
+		probe_alive(l->probe);
+		loop_update_metrics(l);
+	}
+	while (!scheduler_is_idle(l->scheduler))
+		scheduler_step(l->scheduler);
+	return ok;
 }
 
 int service_main(const struct service *s, int argc, char **argv)
@@ -160,7 +171,7 @@ int service_main(const struct service *s, int argc, char **argv)
 	struct err err = { .code = ERR_NONE };
 	enum log_level level = LOG_INFO;
 	enum options_result parsed = options_parse(s->name, s->about, argc, argv, &l.options);
-	bool ok = true;
+	bool ok;
 
 	if (parsed != OPTIONS_RUN)
 		return parsed == OPTIONS_EXIT_OK ? 0 : 2;
@@ -179,8 +190,7 @@ int service_main(const struct service *s, int argc, char **argv)
 	}
 	log_info("started", kv_str("api_server", kube_server(l.kube)),
 		kv_str("bus", l.options.nats_url));
-	while (ok && !signals_stop_requested())
-		ok = loop_once(&l);
+	ok = loop_run(&l);
 	log_info("stopped", kv_int("passes", (int64_t)l.rt.counts.succeeded));
 	loop_close(&l);
 	return ok ? 0 : 1;

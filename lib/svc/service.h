@@ -3,8 +3,8 @@
  * service_main owns everything else: options, signals, health and metrics, the connections, and the
  * loop
  *
- *   fetch messages → coalesce equal keys → for each: gather (needs, until it asks for nothing new)
- * → reconcile → carry out the plan → status → acknowledge
+ *   fetch messages → for each object: gather (needs, until it asks for nothing new) → reconcile
+ *   → carry out the plan → status → acknowledge
  *
  * SIGTERM: stop fetching, finish the event in hand, hand back the rest, exit within 10 s. SIGKILL
  * loses nothing: the message in hand is redelivered and every step is idempotent.
@@ -41,9 +41,9 @@ struct service {
 	 * input is a condition, not an error; false is for our own bugs. Pure. */
 	bool (*reconcile)(const struct world *w, struct plan *p, struct err *err) MUST_CHECK;
 
-	/* How many objects are looked at at a time: more than one where no two objects write the
-	 * same third one. 0: one. */
-	size_t passes;
+	/* Reconciles of different objects share state, and concurrent ones would conflict. One
+	 * starts only when those that run are slow. */
+	bool is_serial;
 
 	/* Optional effect of a service of its own (builder-svc asks the registry): runs between
 	 * needs and reconcile and leaves what it found in w->observed. */

@@ -20,10 +20,9 @@ struct process {
 	struct service own;
 	const struct service *service;
 	struct runtime rt;
-	struct arena *memory; /* of one batch */
-	struct batch *batch;  /* of a service */
-	int64_t pass_due_us;  /* when the first of its passes has something to do */
-	struct loop turn;     /* of a watcher */
+	struct scheduler *scheduler; /* of a service */
+	int64_t call_due_us;	     /* when the first of its reconciles has something to do */
+	struct loop turn;	     /* of a watcher */
 	struct feeds *feeds;
 	int64_t due_us;
 	enum waiting {

@@ -12,10 +12,10 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/svc/batch.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
+#include "lib/svc/scheduler.h"
 #include "lib/svc/service.h"
 #include "ratelimit-svc/ratelimit.h"
 #include "security-svc/security.h"
@@ -26,14 +26,15 @@
 
 enum {
 	TROUBLE_MS = 500,
+	POLL_US = 100 * US_PER_MS,
 	RESTART_US = 20 * US_PER_S,
 	STALL_US = 40 * US_PER_S,
 };
 
 /* ---- waiting, and being killed ---- */
 
-/* Gives way: a pass to the others of its batch, the batch to the other processes. Who is dead gives
- * way for ever. */
+/* Gives way: a reconcile to the scheduler, the scheduler to the other processes. A crashed
+ * process gives way for ever. */
 static void give_way(const struct process *p)
 {
 	do
@@ -63,20 +64,20 @@ static void wait_until(struct process *p, int64_t us)
 		return;
 	}
 	while (p->sim->now_us < us) {
-		if (us < p->pass_due_us)
-			p->pass_due_us = us;
+		if (us < p->call_due_us)
+			p->call_due_us = us;
 		give_way(p);
 	}
 }
 
-/* No pass of the batch can go on. */
-static void wait_for_passes(void *arg, int timeout_ms)
+/* Longer than the scheduler asks for, which saves most steps of a call that stalls. */
+static void wait_for_calls(void *arg, int timeout_ms)
 {
 	struct process *p = arg;
-	int64_t latest = p->sim->now_us + timeout_ms * (int64_t)US_PER_MS;
-	int64_t due = p->pass_due_us < latest ? p->pass_due_us : latest;
+	int64_t latest = p->sim->now_us + (timeout_ms > 0 ? POLL_US : 0);
+	int64_t due = p->call_due_us < latest ? p->call_due_us : latest;
 
-	p->pass_due_us = INT64_MAX;
+	p->call_due_us = INT64_MAX;
 	sleep_until(p, due);
 }
 
@@ -152,11 +153,15 @@ static bool fetch(
 	const char *consumer = p->service->name;
 	size_t n;
 
-	(void)timeout_ms; /* who waits in vain asks again: as well it can wait on */
-	p->waiting = WAIT_BUS;
-	give_way(p);
+	/* A fetch that times out is repeated, so it may as well go on waiting. */
+	if (timeout_ms > 0) {
+		p->waiting = WAIT_BUS;
+		give_way(p);
+	}
 	if (!bus_is_up(p) || !s->bus.has_topology)
 		return err_set(err, ERR_UNAVAILABLE, "no connection to the bus");
+	if (js_due_us(&s->bus, consumer) > s->now_us)
+		return true;
 	n = js_pending(&s->bus, consumer);
 	if (chance_hits(&s->chance, s->trouble.bus_loses))
 		js_lose(&s->bus, consumer, chance_of(&s->chance, n));
@@ -269,13 +274,16 @@ static const char *const names[] = {
 };
 
 static const struct service services[] = {
-	[ROLE_API] = { .needs = api_needs, .reconcile = api_reconcile, .passes = 8 },
+	[ROLE_API] = { .needs = api_needs, .reconcile = api_reconcile },
 	[ROLE_BUILDER] = { .needs = build_needs,
 		.reconcile = build_reconcile,
+		.is_serial = true,
 		.show_refusal = build_show_refusal,
 		.observe = observe },
 	[ROLE_SECURITY] = { .needs = security_needs, .reconcile = security_reconcile },
-	[ROLE_RATELIMIT] = { .needs = ratelimit_needs, .reconcile = ratelimit_reconcile },
+	[ROLE_RATELIMIT] = { .needs = ratelimit_needs,
+		.reconcile = ratelimit_reconcile,
+		.is_serial = true },
 	[ROLE_ENDPOINT] = { .needs = endpoint_needs, .reconcile = endpoint_reconcile },
 };
 
@@ -286,17 +294,14 @@ static void run_service(void *arg)
 	struct err err = { .code = ERR_NONE };
 
 	p->rt.cache = object_cache_new();
-	p->pass_due_us = INT64_MAX;
-	p->batch = batch_new(&p->rt, (struct batch_wait){ wait_for_passes, p }, NULL);
+	p->call_due_us = INT64_MAX;
+	p->scheduler = scheduler_new(&p->rt, (struct scheduler_wait){ wait_for_calls, p });
 	for (;;) {
-		struct vec deliveries = { .n = 0 };
-
-		arena_reset(p->memory);
-		if (p->rt.bus.fetch(
-			    p, p->memory, batch_size(p->rt.service), 1000, &deliveries, &err))
-			batch_handle(p->batch, &deliveries);
-		else
+		if (scheduler_fetch_is_due(p->scheduler) &&
+			!scheduler_fetch(p->scheduler, 1000, &err) &&
+			scheduler_is_idle(p->scheduler))
 			sleep_until(p, p->sim->now_us + TROUBLE_MS * US_PER_MS);
+		scheduler_step(p->scheduler);
 	}
 }
 
@@ -380,7 +385,6 @@ struct process *process_new(struct sim *s, enum role role, const char *name)
 	p->role = role;
 	p->name = name;
 	p->due_us = s->now_us;
-	p->memory = arena_new();
 	p->own = services[role];
 	p->own.name = watches ? "watcher" : names[role];
 	p->service = &p->own;
@@ -401,8 +405,8 @@ struct process *process_new(struct sim *s, enum role role, const char *name)
 
 static void bury(struct process *p)
 {
-	batch_drop(p->batch);
-	p->batch = NULL;
+	scheduler_free(p->scheduler);
+	p->scheduler = NULL;
 	fiber_drop(p->fiber);
 	p->alive = false;
 	object_cache_free(p->rt.cache);
@@ -411,7 +415,6 @@ static void bury(struct process *p)
 	p->turn = (struct loop){ .relist_s = 0 };
 	feeds_free(p->feeds);
 	p->feeds = NULL;
-	arena_reset(p->memory);
 }
 
 void process_free(struct process *p)
@@ -420,7 +423,6 @@ void process_free(struct process *p)
 		return;
 	bury(p);
 	fiber_free(p->fiber);
-	arena_free(p->memory);
 	free(p);
 }
 

@@ -13,19 +13,20 @@
 #include "lib/kube/body.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/world.h"
-#include "lib/svc/batch.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
+#include "lib/svc/scheduler.h"
 #include "lib/svc/service.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
 
 enum {
 	KB = 1000,
+	NAMESPACES = 8, /* each has a budget of its own */
 	MIB = 1024 * 1024,
 	LIMIT_MIB = 128, /* half of that in deploy/controller-artifacts/api-svc.yaml */
-	OTHERS_MIB = 32, /* the program, its libraries and connections, the memo */
+	OTHERS_MIB = 32, /* the program, its libraries and connections, the cache */
 };
 
 static const struct service api_svc = {
@@ -33,7 +34,6 @@ static const struct service api_svc = {
 	.about = "test",
 	.needs = api_needs,
 	.reconcile = api_reconcile,
-	.passes = BATCH_MAX,
 };
 
 static struct memory memory;
@@ -134,21 +134,23 @@ static void put_api(struct arena *a, struct vec *deliveries, int number, const c
 {
 	const char *name = arena_printf(a, "store-%d", number);
 	struct delivery *d = arena_alloc(a, sizeof(*d));
-	struct msg wake = { .ref = { KIND_API, "shop", name }, .cause = "test" };
+	const char *ns = arena_printf(a, "shop-%d", number % NAMESPACES);
+	struct msg wake = { .ref = { KIND_API, ns, name }, .cause = "test" };
 
 	memory_put(&memory,
 		json_text(a,
 			json_format(a,
-				"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'shop',"
+				"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,"
 				"'name':%s},'data':{'swagger.yaml':%s}}",
-				arena_printf(a, "%s-swagger", name), text)));
+				ns, arena_printf(a, "%s-swagger", name), text)));
 	memory_put(&memory,
 		json_text(a,
 			json_format(a,
-				"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'shop',"
+				"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':%s,"
 				"'name':%s},'spec':{'definition':{'configmapName':%s},'replicas':1}}",
-				name, arena_printf(a, "%s-swagger", name))));
-	*d = (struct delivery){ .subject = arena_printf(a, "cr.api.shop.%s", name), .attempt = 1 };
+				ns, name, arena_printf(a, "%s-swagger", name))));
+	*d = (struct delivery){ .subject = arena_printf(a, "cr.api.%s.%s", ns, name),
+		.attempt = 1 };
 	msg_encode(a, &wake, &d->data, &d->n);
 	vec_add(a, deliveries, d);
 }
@@ -161,7 +163,7 @@ static size_t needed(int apis, size_t bytes)
 	const char *text = document(a, bytes);
 	struct vec deliveries = { 0 };
 	struct runtime rt;
-	struct batch *b;
+	struct scheduler *s;
 	size_t before;
 
 	memory_init(&memory, cluster);
@@ -180,14 +182,17 @@ static size_t needed(int apis, size_t bytes)
 		.cache = object_cache_new() };
 	rt.kube.get = get;
 	rt.kube.apply = apply;
-	b = batch_new(&rt, (struct batch_wait){ no_wait, NULL }, NULL);
+	s = scheduler_new(&rt, (struct scheduler_wait){ no_wait, NULL });
 	servers = 0;
 	before = in_use();
 	most = before;
-	batch_handle(b, &deliveries);
+	vec_foreach (const struct delivery *, d, &deliveries)
+		scheduler_add(s, d);
+	while (!scheduler_is_idle(s))
+		scheduler_step(s);
 	assert_int_equal(rt.counts.succeeded, apis);
-	assert_non_null(memory_get(&memory, KIND_CONFIG_MAP, "shop", "store-0-dockerfile"));
-	batch_free(b);
+	assert_non_null(memory_get(&memory, KIND_CONFIG_MAP, "shop-0", "store-0-dockerfile"));
+	scheduler_free(s);
 	object_cache_free(rt.cache);
 	return (most - before) / MIB;
 }

@@ -69,16 +69,14 @@ static void use_much_stack(void *arg)
 	*(int *)arg += much[4096];
 }
 
-static void one_that_has_ended_can_rest_and_start_again(void **state UNUSED)
+static void one_that_has_ended_can_start_again(void **state UNUSED)
 {
 	struct fiber *f = fiber_new();
 	int sum = 0;
 
 	for (int i = 0; i < 100; i++) {
 		assert_true(fiber_start(f, use_much_stack, &sum));
-		fiber_rest(f); /* not while it waits */
 		assert_false(fiber_resume(f));
-		fiber_rest(f);
 	}
 	assert_int_equal(sum, 100);
 	fiber_free(f);
@@ -103,7 +101,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(fibers_take_turns),
 		cmocka_unit_test(code_knows_whether_it_runs_in_one),
-		cmocka_unit_test(one_that_has_ended_can_rest_and_start_again),
+		cmocka_unit_test(one_that_has_ended_can_start_again),
 		cmocka_unit_test(one_that_waits_can_be_ended_and_start_again),
 	};
 

@@ -1,5 +1,5 @@
-/* Who is looked at when: with a service that waits in the middle of every pass, as one does that
- * asks an API server. */
+/* Which reconciles run when. The services here yield in each one, as a call of the API server does.
+ */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"
@@ -8,10 +8,10 @@
 #include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
-#include "lib/svc/batch.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
+#include "lib/svc/scheduler.h"
 #include "lib/svc/service.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
@@ -23,10 +23,6 @@ static void note(const char *what, const struct world *w)
 	size_t n = strlen(story);
 
 	(void)snprintf(story + n, sizeof(story) - n, "%s%s ", what, w->root_ref.name);
-}
-
-static void no_wait(void *arg UNUSED, int timeout_ms UNUSED)
-{
 }
 
 static void no_needs(const struct world *w UNUSED, struct needs *n UNUSED)
@@ -54,7 +50,6 @@ static const struct service several = {
 	.needs = no_needs,
 	.observe = wait_a_turn,
 	.reconcile = decide,
-	.passes = 3,
 };
 
 static const struct service one_by_one = {
@@ -63,14 +58,16 @@ static const struct service one_by_one = {
 	.needs = no_needs,
 	.observe = wait_a_turn,
 	.reconcile = decide,
+	.is_serial = true,
 };
 
 struct fixture {
 	struct arena *arena;
 	struct memory memory;
 	struct runtime rt;
-	struct batch *batch;
-	struct vec deliveries;
+	struct scheduler *scheduler;
+	struct vec deliveries; /* on the bus */
+	size_t fetched;
 	char settled[256]; /* what became of the messages, in order */
 };
 
@@ -102,6 +99,36 @@ static bool term(void *self UNUSED, const struct delivery *d, struct err *err UN
 	return true;
 }
 
+static bool fetch(void *self UNUSED, struct arena *a, size_t max, int timeout_ms, struct vec *ret,
+	struct err *err UNUSED)
+{
+	assert_true(timeout_ms == 0 || scheduler_is_idle(now->scheduler));
+	while (ret->n < max && now->fetched < now->deliveries.n)
+		vec_add(a, ret, now->deliveries.at[now->fetched++]);
+	return true;
+}
+
+static void advance_clock(void *arg UNUSED, int timeout_ms)
+{
+	now->memory.now_ms += timeout_ms;
+}
+
+static void step(struct fixture *f)
+{
+	struct err err;
+
+	if (scheduler_fetch_is_due(f->scheduler))
+		assert_true(scheduler_fetch(f->scheduler, 1000, &err));
+	scheduler_step(f->scheduler);
+}
+
+static void run_all(struct fixture *f)
+{
+	do
+		step(f);
+	while (!scheduler_is_idle(f->scheduler) || f->fetched < f->deliveries.n);
+}
+
 static void start(struct fixture *f, const struct service *s)
 {
 	*f = (struct fixture){ .arena = arena_new() };
@@ -117,28 +144,34 @@ static void start(struct fixture *f, const struct service *s)
 	f->rt.bus.ack = ack;
 	f->rt.bus.nak = nak;
 	f->rt.bus.term = term;
-	f->batch = batch_new(&f->rt, (struct batch_wait){ no_wait, NULL }, NULL);
+	f->rt.bus.fetch = fetch;
+	f->scheduler = scheduler_new(&f->rt, (struct scheduler_wait){ advance_clock, NULL });
 	log_open("test", LOG_ERROR);
 }
 
 static void end(struct fixture *f)
 {
-	batch_rest(f->batch);
-	batch_free(f->batch);
+	scheduler_trim(f->scheduler);
+	scheduler_free(f->scheduler);
 	arena_free(f->arena);
 }
 
-static void comes(struct fixture *f, const char *subject, const char *name)
+static void publish(struct fixture *f, const char *subject, const char *ns, const char *name)
 {
 	struct delivery *d = arena_alloc(f->arena, sizeof(*d));
-	struct msg wake = { .ref = { KIND_API, "shop", name }, .cause = "test" };
+	struct msg wake = { .ref = { KIND_API, ns, name }, .cause = "test" };
 
 	*d = (struct delivery){ .subject = subject, .attempt = 1 };
 	msg_encode(f->arena, &wake, &d->data, &d->n);
 	vec_add(f->arena, &f->deliveries, d);
 }
 
-static void passes_over_different_objects_take_turns(void **state UNUSED)
+static void comes(struct fixture *f, const char *subject, const char *name)
+{
+	publish(f, subject, "shop", name);
+}
+
+static void reconciles_of_different_objects_overlap(void **state UNUSED)
 {
 	struct fixture f;
 
@@ -147,26 +180,26 @@ static void passes_over_different_objects_take_turns(void **state UNUSED)
 	comes(&f, "cr.b", "b");
 	comes(&f, "cr.c", "c");
 	comes(&f, "cr.d", "d");
-	batch_handle(f.batch, &f.deliveries);
-	assert_string_equal(story, "+a +b +c -a -b -c +d -d ");
+	run_all(&f);
+	assert_string_equal(story, "+a +b +c +d -a -b -c -d ");
 	assert_string_equal(f.settled, "ack cr.a; ack cr.b; ack cr.c; ack cr.d; ");
 	assert_int_equal(f.rt.counts.succeeded, 4);
 	end(&f);
 }
 
-static void a_service_that_says_nothing_looks_at_one_at_a_time(void **state UNUSED)
+static void a_serial_service_reconciles_one_at_a_time(void **state UNUSED)
 {
 	struct fixture f;
 
 	start(&f, &one_by_one);
 	comes(&f, "cr.a", "a");
 	comes(&f, "cr.b", "b");
-	batch_handle(f.batch, &f.deliveries);
+	run_all(&f);
 	assert_string_equal(story, "+a -a +b -b ");
 	end(&f);
 }
 
-static void passes_over_the_same_object_do_not_overlap(void **state UNUSED)
+static void reconciles_of_the_same_object_do_not_overlap(void **state UNUSED)
 {
 	struct fixture f;
 
@@ -174,8 +207,8 @@ static void passes_over_the_same_object_do_not_overlap(void **state UNUSED)
 	comes(&f, "cr.a", "a");
 	comes(&f, "build.result.a", "a");
 	comes(&f, "cr.b", "b");
-	batch_handle(f.batch, &f.deliveries);
-	assert_string_equal(story, "+a +b -a +a -b -a ");
+	run_all(&f);
+	assert_string_equal(story, "+a +b -a -b +a -a ");
 	end(&f);
 }
 
@@ -187,9 +220,23 @@ static void of_two_messages_of_a_subject_the_newer_counts(void **state UNUSED)
 	comes(&f, "cr.a", "a");
 	comes(&f, "cr.b", "b");
 	comes(&f, "cr.a", "a");
-	batch_handle(f.batch, &f.deliveries);
-	assert_string_equal(story, "+b +a -b -a ");
-	assert_string_equal(f.settled, "ack cr.a; ack cr.b; ack cr.a; ");
+	run_all(&f);
+	assert_string_equal(story, "+a +b -a -b ");
+	assert_string_equal(f.settled, "ack cr.a; ack cr.a; ack cr.b; ");
+	end(&f);
+}
+
+static void a_redelivery_does_not_acknowledge_its_message_early(void **state UNUSED)
+{
+	struct fixture f;
+
+	start(&f, &several);
+	comes(&f, "cr.broken", "broken");
+	comes(&f, "cr.broken", "broken");
+	vec_foreach (struct delivery *, d, &f.deliveries)
+		d->id = "7";
+	run_all(&f);
+	assert_string_equal(f.settled, "nak cr.broken; ");
 	end(&f);
 }
 
@@ -202,9 +249,156 @@ static void a_failure_and_nonsense_do_not_stop_the_others(void **state UNUSED)
 	comes(&f, "cr.nonsense", "n");
 	((struct delivery *)f.deliveries.at[1])->n = 1;
 	comes(&f, "cr.b", "b");
-	batch_handle(f.batch, &f.deliveries);
+	run_all(&f);
 	assert_string_equal(f.settled, "term cr.nonsense; nak cr.broken; ack cr.b; ");
 	assert_int_equal(f.rt.counts.failed, 1);
+	end(&f);
+}
+
+/* ---- slow reconciles ---- */
+
+enum {
+	HANG_MS = 10 * 1000,
+	PROMPT_MS = 500,
+	MANY = 100,
+};
+
+static unsigned int healthy_done;
+
+static void need_document(const struct world *w, struct needs *n)
+{
+	need_input(n, KIND_CONFIG_MAP, w->root_ref.ns, "document");
+}
+
+/* As a write that an admission webhook holds until its timeout. */
+static bool hang_if_slow(struct world *w, struct err *err UNUSED)
+{
+	const int64_t end_ms = now->memory.now_ms + HANG_MS;
+
+	while (str_starts(w->root_ref.name, "slow") && now->memory.now_ms < end_ms)
+		fiber_wait();
+	return true;
+}
+
+static bool count_healthy(const struct world *w, struct plan *p, struct err *err UNUSED)
+{
+	p->keep_status = true;
+	healthy_done += str_eq(w->root_ref.name, "healthy");
+	return true;
+}
+
+static const struct service hanging = { "hanging", "test", .needs = need_document,
+	.observe = hang_if_slow, .reconcile = count_healthy };
+static const struct service hanging_serial = { "serial", "test", .needs = need_document,
+	.observe = hang_if_slow, .reconcile = count_healthy, .is_serial = true };
+
+static void run_for(struct fixture *f, int64_t ms)
+{
+	for (const int64_t end_ms = f->memory.now_ms + ms; f->memory.now_ms < end_ms;)
+		step(f);
+}
+
+static void slow_objects_change(struct fixture *f, const char *ns, int n)
+{
+	for (int i = 0; i < n; i++) {
+		const char *name = arena_printf(f->arena, "slow-%d", i);
+
+		publish(f, arena_printf(f->arena, "cr.%s.%s", ns, name), ns, name);
+	}
+	run_for(f, PROMPT_MS);
+}
+
+/* How long a new message for a healthy object takes. */
+static int64_t healthy_ms(struct fixture *f, const char *ns)
+{
+	const int64_t start_ms = f->memory.now_ms;
+
+	healthy_done = 0;
+	publish(f, "cr.healthy", ns, "healthy");
+	while (healthy_done == 0)
+		step(f);
+	return f->memory.now_ms - start_ms;
+}
+
+static void document_put(struct fixture *f, const char *ns, const char *members)
+{
+	memory_put(&f->memory,
+		arena_printf(f->arena,
+			"{'kind':'ConfigMap','metadata':{'namespace':'%s','name':'document'},%s}",
+			ns, members));
+}
+
+static void a_slow_reconcile_delays_no_other_object(void **state UNUSED)
+{
+	struct fixture f;
+
+	start(&f, &hanging);
+	slow_objects_change(&f, "shop", 1);
+	assert_in_range(healthy_ms(&f, "shop"), 0, PROMPT_MS);
+	end(&f);
+}
+
+static void many_slow_objects_delay_no_other_namespace(void **state UNUSED)
+{
+	struct fixture f;
+
+	start(&f, &hanging);
+	slow_objects_change(&f, "hung", MANY);
+	assert_in_range(healthy_ms(&f, "shop"), 0, PROMPT_MS);
+	end(&f);
+}
+
+static void objects_that_were_slow_do_not_delay_their_namespace(void **state UNUSED)
+{
+	const struct service *const services[] = { &hanging, &hanging_serial };
+
+	for (size_t i = 0; i < ARRAY_LEN(services); i++) {
+		struct fixture f;
+
+		start(&f, services[i]);
+		slow_objects_change(&f, "shop", 2 * SCHEDULER_LANE);
+		run_all(&f);
+		slow_objects_change(&f, "shop", 2 * SCHEDULER_LANE);
+		assert_in_range(healthy_ms(&f, "shop"), 0, PROMPT_MS);
+		end(&f);
+	}
+}
+
+static void a_serial_service_waits_only_until_a_reconcile_counts_as_slow(void **state UNUSED)
+{
+	struct fixture f;
+
+	start(&f, &hanging_serial);
+	slow_objects_change(&f, "hung", MANY);
+	assert_in_range(healthy_ms(&f, "shop"), PROMPT_MS, SCHEDULER_SLOW_MS);
+	assert_in_range(healthy_ms(&f, "shop"), 0, PROMPT_MS);
+	end(&f);
+}
+
+static void slow_objects_with_large_documents_leave_memory_for_others(void **state UNUSED)
+{
+	struct fixture f;
+
+	start(&f, &hanging);
+	document_put(&f, "hung", "'binaryData':{'a.gz':''}");
+	document_put(&f, "shop", "'data':{'a.yaml':'small'}");
+	slow_objects_change(&f, "hung", 2);
+	run_all(&f);
+	slow_objects_change(&f, "hung", MANY);
+	assert_in_range(healthy_ms(&f, "shop"), 0, PROMPT_MS);
+	end(&f);
+}
+
+static void a_backlog_that_advances_is_left_to_other_replicas(void **state UNUSED)
+{
+	struct fixture f;
+
+	start(&f, &one_by_one);
+	for (int i = 0; i < MANY; i++)
+		comes(&f, arena_printf(f.arena, "cr.%d", i), arena_printf(f.arena, "%d", i));
+	while (f.rt.counts.succeeded < SCHEDULER_LANE / 2)
+		step(&f);
+	assert_int_equal(f.fetched, SCHEDULER_LANE);
 	end(&f);
 }
 
@@ -239,20 +433,17 @@ static const struct service readers = {
 	.about = "test",
 	.needs = need_the_shared,
 	.reconcile = find_the_shared,
-	.passes = 3,
 };
 
 static void read_by_three(struct fixture *f)
 {
 	f->rt.cache = object_cache_new();
 	f->rt.kube.get = slow_get;
-	batch_free(f->batch);
-	f->batch = batch_new(&f->rt, (struct batch_wait){ no_wait, NULL }, NULL);
 	gets_of_the_shared = 0;
 	comes(f, "cr.a", "a");
 	comes(f, "cr.b", "b");
 	comes(f, "cr.c", "c");
-	batch_handle(f->batch, &f->deliveries);
+	run_all(f);
 	object_cache_free(f->rt.cache);
 }
 
@@ -305,7 +496,6 @@ static const struct service climbers = {
 	.about = "test",
 	.needs = need_step_by_step,
 	.reconcile = find_the_shared,
-	.passes = 3,
 };
 
 static void waiting_for_anothers_read_is_no_round_of_its_own(void **state UNUSED)
@@ -321,11 +511,18 @@ static void waiting_for_anothers_read_is_no_round_of_its_own(void **state UNUSED
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(passes_over_different_objects_take_turns),
-		cmocka_unit_test(a_service_that_says_nothing_looks_at_one_at_a_time),
-		cmocka_unit_test(passes_over_the_same_object_do_not_overlap),
+		cmocka_unit_test(reconciles_of_different_objects_overlap),
+		cmocka_unit_test(a_serial_service_reconciles_one_at_a_time),
+		cmocka_unit_test(reconciles_of_the_same_object_do_not_overlap),
 		cmocka_unit_test(of_two_messages_of_a_subject_the_newer_counts),
 		cmocka_unit_test(a_failure_and_nonsense_do_not_stop_the_others),
+		cmocka_unit_test(a_redelivery_does_not_acknowledge_its_message_early),
+		cmocka_unit_test(a_slow_reconcile_delays_no_other_object),
+		cmocka_unit_test(many_slow_objects_delay_no_other_namespace),
+		cmocka_unit_test(objects_that_were_slow_do_not_delay_their_namespace),
+		cmocka_unit_test(a_serial_service_waits_only_until_a_reconcile_counts_as_slow),
+		cmocka_unit_test(slow_objects_with_large_documents_leave_memory_for_others),
+		cmocka_unit_test(a_backlog_that_advances_is_left_to_other_replicas),
 		cmocka_unit_test(what_several_need_is_read_once),
 		cmocka_unit_test(who_waits_for_a_read_that_fails_reads_for_itself),
 		cmocka_unit_test(waiting_for_anothers_read_is_no_round_of_its_own),

@@ -1,0 +1,57 @@
+/* Fetches a service's messages, and runs their reconciles in fibers (ADR 19).
+ *
+ * A slow reconcile must not delay other objects. So messages are fetched while reconciles run, and
+ * each namespace has two lanes with limits of their own: one for objects whose last reconcile was
+ * slow, and one for the others. Two reconciles of one object never overlap.
+ */
+#ifndef LIB_SVC_SCHEDULER_H
+#define LIB_SVC_SCHEDULER_H
+
+#include <stdbool.h>
+
+#include "lib/base/attr.h"
+
+struct delivery;
+struct err;
+struct runtime;
+struct scheduler;
+
+enum {
+	SCHEDULER_FIBERS = 64,	 /* concurrent reconciles in all */
+	SCHEDULER_LANE = 16,	 /* in a namespace's normal lane */
+	SCHEDULER_SLOW_LANE = 4, /* in its slow lane */
+	SCHEDULER_SLOW_MS = 2000,
+};
+
+/* Returns when a call of a reconcile may have ended, or after timeout_ms. */
+struct scheduler_wait {
+	void (*wait)(void *arg, int timeout_ms);
+	void *arg;
+};
+
+/* Borrows rt. Reconciles run with copies of it, and their counts are added to it. */
+struct scheduler *scheduler_new(struct runtime *rt, struct scheduler_wait wait);
+
+/* Abandons unfinished reconciles and their messages, as a crash would. Accepts NULL. */
+void scheduler_free(struct scheduler *s);
+
+/* No reconcile runs or waits. */
+bool scheduler_is_idle(const struct scheduler *s);
+
+/* The caller should call scheduler_fetch before the next step. */
+bool scheduler_fetch_is_due(const struct scheduler *s);
+
+/* Adds the next messages of the bus. Only an idle scheduler waits for them, up to timeout_ms. */
+bool scheduler_fetch(struct scheduler *s, int timeout_ms, struct err *err) MUST_CHECK;
+
+/* Copies the message. It replaces a waiting one of the same subject. */
+void scheduler_add(struct scheduler *s, const struct delivery *d);
+
+/* Resumes and starts reconciles, and waits briefly if none has made progress. After a stop signal,
+ * it returns the waiting messages to the bus. */
+void scheduler_step(struct scheduler *s);
+
+/* Releases memory that only a burst needs. */
+void scheduler_trim(struct scheduler *s);
+
+#endif
