@@ -1,7 +1,7 @@
 #include "toolkit/conf.h"
 
-#include "gateway/core/assertion.h"
-#include "gateway/core/format.h"
+#include "gateway/core/auth/backend_jwt.h"
+#include "gateway/core/contract/format.h"
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

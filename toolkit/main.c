@@ -2,7 +2,7 @@
 #include <getopt.h>
 #include <sys/stat.h>
 
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -1,4 +1,4 @@
-#include "gateway/core/endpoint.h"
+#include "gateway/core/contract/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "toolkit/compile/compile.h"

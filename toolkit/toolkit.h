@@ -99,7 +99,7 @@ struct toolkit_security {
 	const char *name;
 	const char *type;     /* "jwt", "basic" or "oauth"; every other type is reported as not
 				 supported where an operation names it. Credentials are no input: see
-				 gateway/core/credentials.h */
+				 gateway/core/auth/credentials.h */
 	const char *endpoint; /* "oauth": the key manager's URL, or that of what is asked there: its
 				 introspection endpoint, or SECURITY_SOAP_PATH of lib/api */
 	const struct toolkit_issuer *issuers;

@@ -9,7 +9,7 @@
 #include "api-svc/inputs/variables.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/mounts.h"
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/api/build.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"

@@ -4,7 +4,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

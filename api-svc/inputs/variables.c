@@ -2,8 +2,8 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/backend_logins.h"
-#include "gateway/core/endpoint.h"
-#include "gateway/core/setting.h"
+#include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -3,7 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
-#include "gateway/core/assertion.h"
+#include "gateway/core/auth/backend_jwt.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -2,7 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
-#include "gateway/core/endpoint.h"
+#include "gateway/core/contract/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -6,7 +6,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/status/metrics.h"
-#include "gateway/core/share.h"
+#include "gateway/core/replica/share.h"
 #include "lib/api/api.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"

@@ -1,5 +1,5 @@
-/* What lets the pods of a gateway share its limits (gateway/core/share.h): a name that has all
- * their addresses, and a key that only the gateways of the namespace have.
+/* What lets the pods of a gateway share its limits (gateway/core/replica/share.h): a name that has
+ * all their addresses, and a key that only the gateways of the namespace have.
  *
  * Made where there can be more than one pod. The key is HMAC-SHA-256 of the namespace with the
  * installation's secret: nothing has to be remembered, and who reads one namespace's key learns

@@ -2,7 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/portal/operations.h"
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/api/published.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "api-svc/pod/workload.h"
-#include "gateway/core/share.h"
+#include "gateway/core/replica/share.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"

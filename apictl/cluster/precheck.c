@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "apictl/cluster/document.h"
-#include "gateway/core/setting.h"
+#include "gateway/core/contract/setting.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"

@@ -2,16 +2,16 @@
 
 #include <openssl/evp.h>
 
-#include "gateway/core/apikey.h"
-#include "gateway/core/body.h"
-#include "gateway/core/cache.h"
+#include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/revoked.h"
+#include "gateway/core/auth/token_cache.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
-#include "gateway/core/jwks.h"
+#include "gateway/core/limit/throttle.h"
 #include "gateway/core/mock.h"
-#include "gateway/core/revoked.h"
-#include "gateway/core/throttle.h"
+#include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/base/span.h"
 
 struct credentials;

@@ -3,8 +3,8 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "gateway/core/format.h"
-#include "gateway/core/header.h"
+#include "gateway/core/contract/format.h"
+#include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 

@@ -10,11 +10,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/apikey.h"
-#include "gateway/core/cache.h"
+#include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/token.h"
+#include "gateway/core/auth/token_cache.h"
 #include "gateway/core/core.h"
-#include "gateway/core/route.h"
-#include "gateway/core/token.h"
+#include "gateway/core/http/route.h"
 #include "lib/base/hash.h"
 
 struct arena;

@@ -3,10 +3,10 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/format.h"
 #include "gateway/core/fault.h"
-#include "gateway/core/format.h"
-#include "gateway/core/header.h"
+#include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -7,8 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "gateway/core/contract.h"
-#include "gateway/core/usage.h"
+#include "gateway/core/contract/contract.h"
+#include "gateway/core/telemetry/usage.h"
 #include "gateway/launcher/clients.h"
 #include "gateway/launcher/cpu.h"
 #include "gateway/launcher/key.h"

@@ -2,7 +2,7 @@
 
 #include <sys/param.h>
 
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "gateway/launcher/settings.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -1,10 +1,10 @@
 #include "gateway/nginx/header.h"
 
-#include "gateway/core/apikey.h"
-#include "gateway/core/header.h"
-#include "gateway/nginx/hook.h"
-#include "gateway/nginx/trace.h"
-#include "gateway/nginx/upstream.h"
+#include "gateway/core/auth/apikey.h"
+#include "gateway/core/http/header.h"
+#include "gateway/nginx/body/hook.h"
+#include "gateway/nginx/proxy/upstream.h"
+#include "gateway/nginx/telemetry/trace.h"
 #include "lib/base/str.h"
 
 enum {

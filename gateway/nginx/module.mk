@@ -45,7 +45,7 @@ $B/bin/gateway: $(launcher_obj) $B/libgateway.a
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS)
 # Beside nginx, when usage is published: the only part of a gateway that knows the bus.
-usage_obj := $(call obj,$(call src,gateway/usage)) $B/obj/gateway/nginx/text.o
+usage_obj := $(call obj,$(call src,gateway/usage)) $B/obj/gateway/nginx/telemetry/text.o
 $B/bin/gateway-usage: $B/obj/gateway/usage/main.o $(usage_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
@@ -56,4 +56,4 @@ $B/bin/build-gateway: $B/bin/gateway
 	$(Q)ln -sf gateway $@
 
 # What unit tests of the gateway need beside the libraries.
-gateway_test_obj := $(addprefix $B/obj/gateway/,nginx/resolv.o $(addprefix launcher/,cpu.o key.o render.o settings.o template.o)) $(usage_obj)
+gateway_test_obj := $(addprefix $B/obj/gateway/,nginx/fetch/resolv.o $(addprefix launcher/,cpu.o key.o render.o settings.o template.o)) $(usage_obj)

@@ -2,7 +2,7 @@
 #ifndef GATEWAY_NGINX_REQUEST_H
 #define GATEWAY_NGINX_REQUEST_H
 
-#include "gateway/nginx/budget.h"
+#include "gateway/nginx/client/budget.h"
 
 /* Bytes of a body, in the request's pool, or what a hook put in their place. */
 struct body_buffer {

@@ -1,13 +1,13 @@
 #include "gateway/nginx/response.h"
 
+#include "gateway/core/auth/revoked.h"
 #include "gateway/core/fault.h"
-#include "gateway/core/revoked.h"
-#include "gateway/nginx/answer.h"
-#include "gateway/nginx/cache.h"
-#include "gateway/nginx/client.h"
-#include "gateway/nginx/grpc.h"
+#include "gateway/nginx/body/response_buffer.h"
+#include "gateway/nginx/client/client.h"
 #include "gateway/nginx/header.h"
-#include "gateway/nginx/upstream.h"
+#include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/proxy/grpc.h"
+#include "gateway/nginx/proxy/upstream.h"
 
 static ngx_http_output_header_filter_pt next_header;
 static ngx_http_output_body_filter_pt next_body;

@@ -1,6 +1,6 @@
 #include "gateway/nginx/variable.h"
 
-#include "gateway/nginx/cache.h"
+#include "gateway/nginx/proxy/cache.h"
 
 static ngx_int_t give(ngx_http_variable_value_t *v, struct span s)
 {

@@ -10,7 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "gateway/core/usage.h"
+#include "gateway/core/telemetry/usage.h"
 #include "gateway/usage/tally.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"

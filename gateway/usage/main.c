@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "gateway/core/usage.h"
+#include "gateway/core/telemetry/usage.h"
 #include "gateway/usage/collect.h"
 #include "gateway/usage/publish.h"
 #include "gateway/usage/tally.h"

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/usage.h"
+#include "gateway/core/telemetry/usage.h"
 #include "lib/base/vec.h"
 
 enum {

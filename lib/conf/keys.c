@@ -38,12 +38,12 @@ enum {
 	FIRST_PORT = 1024, /* gateways do not run as root */
 	MAX_CACHE = 1000000,
 	MAX_KEY_SECONDS = 10 * 366 * 24 * 3600,
-	/* as gateway/core/script.h has them */
+	/* as gateway/core/contract/script.h has them */
 	MAX_HOOK_MS = 50,
 	MIN_HOOK_KILOBYTES = 64,
 	MAX_HOOK_KILOBYTES = 16 * 1024,
 	MAX_CACHE_MS = 24 * 3600 * 1000,
-	/* as gateway/core/assertion.h has them */
+	/* as gateway/core/auth/backend_jwt.h has them */
 	MIN_JWT_MS = 10 * 1000,
 	MAX_JWT_MS = 24 * 3600 * 1000,
 };

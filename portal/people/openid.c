@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "gateway/core/jwks.h"
-#include "gateway/core/token.h"
+#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/token.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

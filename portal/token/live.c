@@ -1,4 +1,4 @@
-/* GET /gateway/live: what every gateway asks every two seconds. gateway/core/revoked.h has the
+/* GET /gateway/live: what every gateway asks every two seconds. gateway/core/auth/revoked.h has the
  * format. */
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"

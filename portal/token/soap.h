@@ -1,5 +1,5 @@
-/* The original's way to ask about a token: SOAP, as gateways send it (gateway/core/soap.h has the
- * other side).
+/* The original's way to ask about a token: SOAP, as gateways send it (gateway/core/auth/soap.h has
+ * the other side).
  */
 #ifndef PORTAL_TOKEN_SOAP_H
 #define PORTAL_TOKEN_SOAP_H

@@ -1,6 +1,6 @@
 /* Any bytes from a key manager, in two pieces: nothing is read beyond them, and what is complete
  * stays so when more comes. */
-#include "gateway/core/answer.h"
+#include "gateway/core/http/response_parser.h"
 #include "lib/base/arena.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n);

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "gateway/core/datagram.h"
+#include "gateway/core/replica/datagram.h"
 #include "lib/base/arena.h"
 
 enum {

@@ -1,5 +1,5 @@
 /* Any bytes as the keys that an issuer publishes; what is taken over can be asked about a token. */
-#include "gateway/core/jwks.h"
+#include "gateway/core/auth/jwks.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 

@@ -1,6 +1,6 @@
 /* Any bytes as an OpenAPI document: scanning and compiling never crash, and what compiles compiles
  * to the same contract again, also from the form that the build gets. */
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -3,8 +3,8 @@
  * one; and a reader of the question finds the token that was asked about, in one element. */
 #include <expat.h>
 
-#include "gateway/core/introspection.h"
-#include "gateway/core/soap.h"
+#include "gateway/core/auth/introspection.h"
+#include "gateway/core/auth/soap.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 

@@ -1,6 +1,6 @@
 /* Any traceparent of a client: nothing is read beyond it, and what is taken is written as a context
  * that is taken again and means the same. */
-#include "gateway/core/trace.h"
+#include "gateway/core/telemetry/trace.h"
 #include "lib/base/attr.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n);

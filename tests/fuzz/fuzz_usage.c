@@ -1,6 +1,6 @@
 /* Any bytes on the publisher's socket: nothing is read beyond them, and what is read is written
  * again as the same bytes. */
-#include "gateway/core/usage.h"
+#include "gateway/core/telemetry/usage.h"
 #include "lib/base/attr.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n);

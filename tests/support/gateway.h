@@ -6,8 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "gateway/core/auth/signature.h"
 #include "gateway/core/core.h"
-#include "gateway/core/signature.h"
 
 struct arena;
 struct evp_pkey_st;

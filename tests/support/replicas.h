@@ -1,5 +1,5 @@
-/* Replicas of a gateway in one process that share their limits (gateway/core/share.h), on a network
- * of which every datagram may be lost, doubled or late. Time passes when a test says so. */
+/* Replicas of a gateway in one process that share their limits (gateway/core/replica/share.h), on a
+ * network of which every datagram may be lost, doubled or late. Time passes when a test says so. */
 #ifndef TESTS_SUPPORT_REPLICAS_H
 #define TESTS_SUPPORT_REPLICAS_H
 
@@ -7,8 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/datagram.h"
-#include "gateway/core/share.h"
+#include "gateway/core/replica/datagram.h"
+#include "gateway/core/replica/share.h"
 
 enum {
 	NET_MOST = 6,

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "gateway/core/script.h"
+#include "gateway/core/contract/script.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/file.h"

@@ -1,7 +1,7 @@
 #include "toolkit/cli/manifest.h"
 
-#include "gateway/core/endpoint.h"
-#include "gateway/core/setting.h"
+#include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/setting.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"

@@ -1,7 +1,7 @@
 #include "toolkit/cli/manifest_spec.h"
 
-#include "gateway/core/contract.h"
-#include "gateway/core/jwks.h"
+#include "gateway/core/auth/jwks.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/api/api.h"
 #include "lib/api/field.h"
 #include "lib/api/finding.h"

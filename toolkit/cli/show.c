@@ -1,6 +1,6 @@
 #include "toolkit/cli/show.h"
 
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"

@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-#include "gateway/core/body.h"
+#include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -1,10 +1,10 @@
 
 #include "toolkit/compile/compile.h"
 
-#include "gateway/core/assertion.h"
-#include "gateway/core/body.h"
-#include "gateway/core/endpoint.h"
+#include "gateway/core/auth/backend_jwt.h"
+#include "gateway/core/contract/endpoint.h"
 #include "gateway/core/mock.h"
+#include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

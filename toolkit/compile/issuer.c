@@ -1,7 +1,7 @@
 #include "toolkit/compile/issuer.h"
 
-#include "gateway/core/jwks.h"
-#include "gateway/core/signature.h"
+#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/signature.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

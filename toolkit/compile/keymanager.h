@@ -10,7 +10,7 @@
 
 #include <stdbool.h>
 
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/base/attr.h"
 
 struct arena;

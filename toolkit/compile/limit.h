@@ -2,7 +2,7 @@
 #ifndef TOOLKIT_COMPILE_LIMIT_H
 #define TOOLKIT_COMPILE_LIMIT_H
 
-#include "gateway/core/limits.h"
+#include "gateway/core/contract/limits.h"
 
 struct arena;
 struct model_tier;

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "gateway/core/segment.h"
+#include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "toolkit/diff/message.h"

@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-#include "gateway/core/header.h"
+#include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

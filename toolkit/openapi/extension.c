@@ -2,7 +2,7 @@
 
 #include <strings.h>
 
-#include "gateway/core/header.h"
+#include "gateway/core/http/header.h"
 #include "lib/api/mode.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

@@ -1,6 +1,6 @@
 #include "toolkit/openapi/security.h"
 
-#include "gateway/core/header.h"
+#include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -2,7 +2,7 @@
  * diagnostics.txt. */
 #include <unistd.h>
 
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -1,4 +1,4 @@
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

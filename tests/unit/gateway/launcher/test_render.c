@@ -1,4 +1,4 @@
-#include "gateway/core/contract.h"
+#include "gateway/core/contract/contract.h"
 #include "gateway/launcher/render.h"
 #include "gateway/launcher/settings.h"
 #include "lib/base/arena.h"

@@ -1,5 +1,5 @@
 /* Long-lived API keys: what gateways can check of them, and how they end. */
-#include "gateway/core/apikey.h"
+#include "gateway/core/auth/apikey.h"
 #include "portal/token/longkey.h"
 #include "portal/token/signing.h"
 #include "tests/unit/portal/token/scene.h"

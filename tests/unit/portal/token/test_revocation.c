@@ -1,6 +1,6 @@
 /* Tokens that end before their time, what others are told about tokens, and what gateways are told
  * every two seconds. */
-#include "gateway/core/introspection.h"
+#include "gateway/core/auth/introspection.h"
 #include "portal/token/marks.h"
 #include "portal/token/revoke.h"
 #include "tests/unit/portal/token/scene.h"

@@ -1,6 +1,6 @@
 /* toolkit diff has to see paths as the gateway's router does. */
-#include "gateway/core/contract.h"
-#include "gateway/core/route.h"
+#include "gateway/core/contract/contract.h"
+#include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"

@@ -1,0 +1,52 @@
+/* Tokens that are refused although nothing else is wrong with them, and a blocked API.
+ *
+ * Two texts with one entry per line; blank lines and those that begin with "#" are skipped.
+ *
+ * - The user's list: each line is the `jti` of a token.
+ * - The live state of the portal: besides,
+ *
+ *     <key id>.*                       every token of that key; its jti is "<key id>.…"
+ *     <key id>.<secret>.*              those of one secret: "<key id>.<secret>.<random>"
+ *     api:<namespace>/<API> blocked    calls of that API are refused
+ *     api:<namespace>/<API> deprecated <since> <sunset> <base path>
+ *                                      its responses have headers; Unix times, sunset 0: none
+ *
+ *   Other lines of more than one word are skipped: a newer portal may write them.
+ *
+ * Pure: the caller reads the text again when it changes. A look-up does not depend on the number of
+ * entries. A token without an id cannot be revoked.
+ */
+#ifndef GATEWAY_CORE_AUTH_REVOKED_H
+#define GATEWAY_CORE_AUTH_REVOKED_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct arena;
+struct revoked;
+
+enum {
+	REVOKED_MAX_BYTES = 16 * 1024 * 1024
+};
+
+/* Both keep pointers into text. api is the "<namespace>/<API>" of this gateway; NULL: not known. */
+struct revoked *revoked_read(struct arena *a, const char *text, size_t n);
+struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, const char *api);
+
+/* r NULL: nothing is revoked or blocked. */
+bool revoked_has(const struct revoked *r, const char *id); /* the token, or its key */
+bool revoked_has_key(const struct revoked *r, const char *key_id);
+bool revoked_blocks_api(const struct revoked *r);
+size_t revoked_count(const struct revoked *r); /* tokens and keys */
+
+struct deprecation {
+	const char *base_path;
+	int64_t since_s;
+	int64_t sunset_s; /* 0: none */
+};
+
+/* Of the document with this base path; NULL: it is not deprecated. */
+const struct deprecation *revoked_deprecation(const struct revoked *r, const char *base_path);
+
+#endif

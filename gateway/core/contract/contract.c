@@ -1,0 +1,225 @@
+#include "gateway/core/contract/contract.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/signature.h"
+#include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/format.h"
+#include "gateway/core/http/header.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/file.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/x509/chain.h"
+
+/* ---- security ---- */
+
+bool key_finish(struct loader *l, void *object)
+{
+	struct contract_key *k = object;
+
+	k->verifies = signature_key_pem(l->a, k->pem, l->err);
+	return k->verifies || err_wrap(l->err, "pem");
+}
+
+bool issuer_finish(struct loader *l, void *object)
+{
+	struct contract_issuer *s = object;
+
+	if (str_empty(s->issuer))
+		return field_bad(l, "issuer", "a non-empty string");
+	if (!s->jwks_url)
+		return s->n_keys > 0 || field_bad(l, "keys", "at least one key, or jwksUrl");
+	s->jwks_at = arena_alloc(l->a, sizeof(*s->jwks_at));
+	return jwks_url_parse(l->a, s->jwks_url, s->jwks_at, &s->jwks_path, l->err) ||
+	       err_wrap(l->err, "jwksUrl");
+}
+
+bool scheme_finish(struct loader *l, void *object)
+{
+	struct contract_scheme *s = object;
+
+	if ((s->type == SCHEME_API_KEY) != (s->in != KEY_NOWHERE))
+		return field_bad(l, "in", "header, query or cookie, with type apikey only");
+	if (s->in != KEY_NOWHERE &&
+		(str_empty(s->name) || (s->in == KEY_IN_HEADER && !header_name_is_lower(s->name))))
+		return field_bad(
+			l, "name", "the name of a parameter, or of a header in lower case");
+	if (s->type != SCHEME_OAUTH)
+		return true;
+	return s->key_manager.url
+		       ? contract_target_parse(l->a, s->key_manager.url, &s->key_manager, l->err)
+		       : field_bad(l, "url", "a string");
+}
+
+bool requirement_finish(struct loader *l, void *object)
+{
+	struct contract_requirement *r = object;
+
+	r->is_key = r->n_schemes > 0 && l->c->schemes[r->schemes[0]].type == SCHEME_API_KEY;
+	return !r->is_key || r->n_issuers + r->n_schemes == 1 ||
+	       field_bad(l, "schemes", "an API key alone");
+}
+
+/* The header with any issuer or scheme; or, with keyToo besides it, any one of the API keys. */
+static void requirements_derive(struct loader *l, struct contract_operation *op)
+{
+	struct contract_requirement header = { 0, op->issuers, op->n_issuers, op->schemes,
+		op->n_schemes, { op->scopes, op->n_scopes }, false };
+
+	op->has_derived_requirements = true;
+	op->requirements = arena_alloc(l->a, (2 * op->n_schemes + 1) * sizeof(header));
+	if (!op->key_too)
+		op->requirements[op->n_requirements++] = header;
+	for (size_t i = 0; i < op->n_schemes; i++) {
+		if (l->c->schemes[op->schemes[i]].type != SCHEME_API_KEY)
+			continue;
+		header.entry++;
+		if (op->key_too)
+			op->requirements[op->n_requirements++] = header;
+		op->requirements[op->n_requirements++] =
+			(struct contract_requirement){ .entry = header.entry,
+				.schemes = &op->schemes[i],
+				.n_schemes = 1,
+				.is_key = true };
+	}
+}
+
+/* ---- documents ---- */
+
+static bool tier_finish(struct loader *l, struct tier *t)
+{
+	if (!t->name)
+		return true;
+	t->limit = limits_find(&l->c->limits, LIMIT_RESOURCE, t->name);
+	return l->c->limits.given || field_bad(l, "tier", "a contract that has limits");
+}
+
+bool operation_finish(struct loader *l, void *object)
+{
+	struct contract_operation *op = object;
+
+	if (op->secured && op->n_issuers + op->n_schemes == 0)
+		return field_bad(
+			l, "issuers", "at least one, or a scheme, since the operation is secured");
+	if ((op->endpoint == SIZE_MAX && op->sandbox == SIZE_MAX) == (op->n_examples == 0))
+		return field_bad(l, "endpoint", "an endpoint or a sandbox, or examples");
+	if (op->secured && op->n_requirements == 0)
+		requirements_derive(l, op);
+	op->number = l->c->n_operations++;
+	if (op->number == CONTRACT_MAX_OPERATIONS)
+		return field_bad(l, "operations", "10000 in all at most");
+	return tier_finish(l, &op->tier);
+}
+
+bool path_finish(struct loader *l, void *object)
+{
+	struct contract_path *p = object;
+
+	for (size_t i = 0; i < p->n_operations; i++) {
+		if (p->methods & p->operations[i].method)
+			return field_bad(l, "operations", "each method once");
+		p->methods |= p->operations[i].method;
+	}
+	return contract_template_ok(p->template, l->err) || err_wrap(l->err, "template");
+}
+
+static int by_text(const void *x, const void *y)
+{
+	return strcmp(*(const char *const *)x, *(const char *const *)y);
+}
+
+/* Two equal texts in the list, or NULL. */
+static const char *twice(const char **texts, size_t n)
+{
+	if (n > 1)
+		qsort(texts, n, sizeof(*texts), by_text);
+	for (size_t i = 1; i < n; i++)
+		if (str_eq(texts[i - 1], texts[i]))
+			return texts[i];
+	return NULL;
+}
+
+static bool paths_differ(struct loader *l, const struct contract_api *api)
+{
+	const char **shapes = arena_alloc(l->tmp, (api->n_paths + 1) * sizeof(*shapes));
+	const char *same;
+
+	for (size_t i = 0; i < api->n_paths; i++)
+		shapes[i] = contract_template_shape(l->tmp, api->paths[i].template);
+	same = twice(shapes, api->n_paths);
+	return !same || err_set(l->err, ERR_INVALID,
+				"paths: two templates match the same requests, \"%.200s\"", same);
+}
+
+bool api_finish(struct loader *l, void *object)
+{
+	struct contract_api *api = object;
+
+	l->c->asks_for_certificates |= api->transport.client_cert != CLIENT_CERT_NONE;
+	l->c->caches_responses |= api->cache_s > 0;
+	if (api->transport.client_cert == CLIENT_CERT_MANDATORY &&
+		api->transport.only == TRANSPORT_HTTP)
+		return field_bad(l, "mutualSsl", "https among the transports");
+	if (!contract_base_path_ok(api->base_path, l->err))
+		return err_wrap(l->err, "basePath");
+	return tier_finish(l, &api->tier) && paths_differ(l, api);
+}
+
+/* ---- the whole ---- */
+
+bool contract_finish(struct loader *l, void *object)
+{
+	struct contract *c = object;
+	const char **bases = arena_alloc(l->tmp, c->n_apis * sizeof(*bases));
+	const char *same;
+
+	for (size_t i = 0; i < c->trust.n; i++) {
+		c->trust.at[i] = chain_pem(l->a, c->trust.at[i], strlen(c->trust.at[i]), l->err);
+		if (!c->trust.at[i])
+			return field_within(l->err, "trust", i);
+	}
+	for (size_t i = 0; i < c->n_apis; i++)
+		bases[i] = c->apis[i].base_path;
+	same = twice(bases, c->n_apis);
+	if (same)
+		return err_set(
+			l->err, ERR_INVALID, "apis: two with the base path \"%.200s\"", same);
+	return endpoints_link(l->a, c, l->err);
+}
+
+struct json *contract_json(struct arena *a, const struct contract *c)
+{
+	return form_write(a, c, &contract_form, c);
+}
+
+struct contract *contract_load(struct arena *a, const char *text, size_t n, struct err *err)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	struct contract *c = arena_alloc(a, sizeof(*c));
+	struct loader l = { .a = a, .tmp = tmp, .c = c, .err = err };
+	const struct json *root = json_parse(tmp, text, n, err);
+
+	/* Before the fields, which may be others in another version. */
+	if (root && json_get_int(root, "version", 0) != CONTRACT_VERSION)
+		err_set(err, ERR_INVALID, "version: expected %d", CONTRACT_VERSION);
+	else if (root && form_read(&l, &contract_form, root, c))
+		return c;
+	err_wrap(err, "contract");
+	return NULL;
+}
+
+struct contract *contract_load_file(struct arena *a, const char *path, struct err *err)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	size_t n;
+	const char *text = file_read(tmp, path, JSON_MAX_TEXT, &n, err);
+	struct contract *c = text ? contract_load(a, text, n, err) : NULL;
+
+	if (text && !c)
+		err_wrap(err, "%s", path);
+	return c;
+}

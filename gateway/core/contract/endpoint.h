@@ -1,0 +1,98 @@
+/* A contract's endpoints: read, written, and changed when a gateway starts.
+ *
+ * The environment may say where a backend is and how to log in there, without a build. For an
+ * endpoint named "inventory_prod":
+ *
+ *   inventory_prod_endpoint_0        the first URL; _1 the second, …: one that is there is replaced
+ *   inventory_prod_basic_username
+ *   inventory_prod_basic_password
+ *
+ * A login is bound to backends instead of a name, and goes before those variables. From 0 on:
+ *
+ *   GATEWAY_LOGIN_0_backends         "https://a.example, https://b.example:8443"
+ *   GATEWAY_LOGIN_0_username
+ *   GATEWAY_LOGIN_0_password
+ *
+ * API_NAMESPACE and API_NAME name the API object that the gateway serves.
+ * GATEWAY_API_KEY_MAX_SECONDS is the longest life of an API key that it issues.
+ */
+#ifndef GATEWAY_CORE_CONTRACT_ENDPOINT_H
+#define GATEWAY_CORE_CONTRACT_ENDPOINT_H
+
+#include <stdbool.h>
+
+#include "gateway/core/contract/contract.h"
+#include "lib/base/attr.h"
+#include "lib/base/vec.h"
+
+struct arena;
+struct err;
+struct json;
+
+/* Fills contract.targets. */
+bool endpoints_link(struct arena *a, struct contract *c, struct err *err) MUST_CHECK;
+
+/* Not for that of a key manager. */
+struct json *endpoint_json(struct arena *a, const struct contract_endpoint *e);
+
+bool contract_codes_have(const struct contract_codes *codes, unsigned int status);
+
+/* Credentials, and the only backends that may get them. */
+struct login {
+	struct vec backends; /* struct contract_target * */
+	const char *username;
+	const char *password;
+};
+
+#define LOGIN_VARIABLE "GATEWAY_LOGIN_"
+
+/* entry: "backends", "username" or "password". */
+char *login_variable(struct arena *a, size_t number, const char *entry);
+
+/* The texts may be NULL and may end with a line break. err begins with the entry and quotes no
+ * value. */
+bool login_read(struct arena *a, const char *backends, const char *username, const char *password,
+	struct login *ret, struct err *err) MUST_CHECK;
+
+/* Scheme, host and port of every URL of the endpoint are those of one of the login's backends. */
+bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e);
+
+/* For a variable that sets an endpoint's URL or login: what is expected, or NULL if text is valid.
+ */
+const char *endpoint_variable_expected(struct arena *a, const char *variable, const char *text);
+
+/* The second spelling of a variable, with "_" for "-" and ".". */
+char *endpoint_variable_for_shells(struct arena *a, const char *variable);
+
+struct environment {
+	const char *(*get)(
+		const void *self, const char *name); /* NULL: there is no such variable */
+	const void *self;
+};
+
+/* err begins with the variable's name and a colon. It may quote the value. */
+bool contract_override(struct arena *a, struct contract *c, const struct environment *env,
+	struct err *err) MUST_CHECK;
+
+/* Whose turn it is among an endpoint's targets. Pure; one per endpoint and worker.
+ *
+ * Round robin begins with the first target and leaves out those that failed a moment ago, unless
+ * all did. Failover begins with the one that worked last.
+ */
+struct balance {
+	size_t n;
+	bool failover;
+	size_t turn; /* round robin: next; failover: the one that works */
+	int64_t down_until_ms[CONTRACT_MAX_TARGETS]; /* 0: did not fail */
+};
+
+void balance_init(struct balance *b, const struct contract_endpoint *e);
+
+/* The target to try, as index into the endpoint's targets; excluded: a bit for each one that shall
+ * not be taken. SIZE_MAX: none is left. */
+size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms);
+
+void balance_worked(struct balance *b, size_t target);
+void balance_failed(struct balance *b, size_t target, int64_t now_ms);
+
+#endif

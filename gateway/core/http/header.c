@@ -1,0 +1,166 @@
+#include "gateway/core/http/header.h"
+
+#include <ctype.h>
+
+#include "lib/base/attr.h"
+
+enum {
+	CLIENT = HEADER_BY_CLIENT,
+	HOOK = HEADER_BY_HOOK,
+	EXAMPLE = HEADER_BY_EXAMPLE,
+};
+
+#define NAME(text) (text), sizeof(text) - 1
+
+static const struct {
+	const char *name;
+	size_t n;
+	unsigned int denied;
+} rules[] = {
+	/* Backends trust these. nginx.conf sets the gateway's own. */
+	{ NAME("forwarded"), CLIENT },
+	{ NAME("proxy"), CLIENT },
+	{ NAME("x-real-ip"), CLIENT },
+	{ NAME("x-forwarded-for"), CLIENT },
+	{ NAME("x-forwarded-host"), CLIENT },
+	{ NAME("x-forwarded-port"), CLIENT },
+	{ NAME("x-forwarded-prefix"), CLIENT },
+	{ NAME("x-forwarded-proto"), CLIENT },
+	{ NAME("x-forwarded-scheme"), CLIENT },
+	{ NAME("x-forwarded-server"), CLIENT },
+	{ NAME("x-forwarded-ssl"), CLIENT },
+	{ NAME("x-forwarded-uri"), CLIENT },
+	{ NAME("x-request-id"), CLIENT | EXAMPLE },
+	/* Some frameworks would serve another path or method than the one that was checked. */
+	{ NAME("x-http-method"), CLIENT },
+	{ NAME("x-http-method-override"), CLIENT },
+	{ NAME("x-method-override"), CLIENT },
+	{ NAME("x-original-host"), CLIENT },
+	{ NAME("x-original-url"), CLIENT },
+	{ NAME("x-rewrite-url"), CLIENT },
+	/* Framing. nginx replaces those of a client. */
+	{ NAME("connection"), HOOK | EXAMPLE },
+	{ NAME("content-encoding"), HOOK | EXAMPLE },
+	{ NAME("content-length"), HOOK | EXAMPLE },
+	{ NAME("keep-alive"), HOOK | EXAMPLE },
+	{ NAME("proxy-authenticate"), HOOK | EXAMPLE },
+	{ NAME("proxy-connection"), HOOK | EXAMPLE },
+	{ NAME("te"), HOOK | EXAMPLE },
+	{ NAME("trailer"), HOOK | EXAMPLE },
+	{ NAME("transfer-encoding"), HOOK | EXAMPLE },
+	{ NAME("upgrade"), HOOK | EXAMPLE },
+	{ NAME("expect"), HOOK },
+	{ NAME("host"), HOOK },
+	{ NAME("proxy-authorization"), HOOK },
+	{ NAME("content-type"), EXAMPLE },
+	{ NAME("date"), EXAMPLE },
+};
+
+static int letter_fold(char c)
+{
+	return isalnum((unsigned char)c) ? c | 0x20 : '-';
+}
+
+bool header_names_match(struct span x, struct span y)
+{
+	size_t i = 0;
+
+	while (x.n == y.n && i < x.n && letter_fold(x.at[i]) == letter_fold(y.at[i]))
+		i++;
+	return x.n == y.n && i == x.n;
+}
+
+bool header_is_denied(struct span name, enum header_author author)
+{
+	for (size_t i = 0; i < ARRAY_LEN(rules); i++)
+		if (rules[i].n == name.n && (rules[i].denied & author) &&
+			header_names_match(name, (struct span){ rules[i].name, rules[i].n }))
+			return true;
+	return author == HEADER_BY_EXAMPLE && (span_starts_nocase(name, "access-control-") ||
+						      span_starts_nocase(name, "x-accel-"));
+}
+
+static bool name_consists_of(struct span name, struct span others)
+{
+	for (size_t i = 0; i < name.n; i++)
+		if (!isalnum((unsigned char)name.at[i]) && !memchr(others.at, name.at[i], others.n))
+			return false;
+	return name.n > 0;
+}
+
+bool header_name_is_valid(struct span name)
+{
+	return name_consists_of(name, span_of("-!#$%&'*+.^_`|~"));
+}
+
+bool header_name_is_usual(struct span name)
+{
+	return name_consists_of(name, span_of("-_"));
+}
+
+bool header_name_is_lower(const char *name)
+{
+	return header_name_is_valid(span_of(name)) && !strpbrk(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+}
+
+/* Thousandths of a range's weight. */
+static int weight(struct span parameters)
+{
+	struct span item;
+
+	while (span_next(&parameters, ';', &item)) {
+		int value = 0;
+		int digit = 100;
+
+		if (item.n < 3 || tolower((unsigned char)item.at[0]) != 'q' || item.at[1] != '=')
+			continue;
+		if (item.at[2] == '1')
+			return 1000;
+		for (size_t i = 4; i < item.n && isdigit((unsigned char)item.at[i]); i++) {
+			value += digit * (item.at[i] - '0');
+			digit /= 10;
+		}
+		return value;
+	}
+	return 1000;
+}
+
+/* RFC 9110, 12.5.1: the most specific range that names the type has the word. */
+int accept_weight(struct span accept, const char *type)
+{
+	size_t own = strcspn(type, ";");
+	struct span range;
+	int specific = 0;
+	int ret = 0;
+
+	if (accept.n == 0)
+		return 1000;
+	while (span_next(&accept, ',', &range)) {
+		struct span rest = range;
+		struct span name;
+		int s = 0;
+
+		if (!span_next(&rest, ';', &name) || name.n == 0)
+			continue;
+		if (name.n == own && strncasecmp(name.at, type, own) == 0)
+			s = 3;
+		else if (span_is_nocase(name, "*/*"))
+			s = 1;
+		else if (name.n > 2 && name.at[name.n - 1] == '*' && name.n - 1 < own &&
+			 strncasecmp(name.at, type, name.n - 1) == 0)
+			s = 2;
+		if (s > specific) {
+			specific = s;
+			ret = weight(rest);
+		}
+	}
+	return ret;
+}
+
+bool accept_names(struct span accept, const char *type)
+{
+	for (struct span range; span_next(&accept, ',', &range);)
+		if (span_is_nocase(span_trim(span_before(range, ';')), type))
+			return weight(range) > 0;
+	return false;
+}

@@ -1,0 +1,45 @@
+/* Which limits a request falls under, and whether it is within all of them.
+ *
+ * - API (900800): the tier at the root, else the key manager's; for base path and version
+ * - operation (900802): the operation's tier; for the operation
+ * - subscription (900804): the token's subscribedAPIs, else Default; for application and API
+ * - application (900803): the token's application.tier; for application and user
+ * - open (900804), instead of the last two: Unauthenticated; for address and API
+ *
+ * A caller without an application is its issuer, OAuth client and user, at both of its levels.
+ *
+ * All levels are looked at in this order, then all are counted: what is refused counts nowhere. A
+ * name without a policy refuses with 900809.
+ */
+#ifndef GATEWAY_CORE_LIMIT_THROTTLE_H
+#define GATEWAY_CORE_LIMIT_THROTTLE_H
+
+#include "gateway/core/core.h"
+
+struct arena;
+struct throttle;
+
+/* Who calls. Texts are "" when nothing is known. */
+struct caller {
+	bool is_known; /* false: an operation without security; the address counts */
+	bool has_application;
+	const char *issuer;
+	const char *user;
+	const char *application; /* its id; without has_application, that of the OAuth client */
+	const char *application_tier;
+	const char *subscription_tier;
+	const char *api_tier; /* counts where the API's document names none */
+	bool over_quota;      /* the limit of the subscription counts and refuses nothing */
+};
+
+/* counters NULL: own ones. */
+struct throttle *throttle_new(const struct contract *c, const struct core_counters *counters);
+void throttle_free(struct throttle *t); /* accepts NULL */
+
+/* Counts the request of ret->api and ret->operation, or makes *ret the answer and is false. */
+bool throttle_admit(struct throttle *t, struct arena *a, const struct core_request *r,
+	const struct caller *who, struct verdict *ret);
+
+void throttle_charge(struct throttle *t, const struct verdict *v, int64_t bytes, int64_t now_s);
+
+#endif

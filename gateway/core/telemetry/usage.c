@@ -1,0 +1,134 @@
+#include "gateway/core/telemetry/usage.h"
+
+#include <string.h>
+
+enum {
+	MAGIC = 0x75736732, /* the number at its end is the layout's */
+	CLIENT_ID_BYTES = 28,
+};
+
+struct head {
+	uint32_t magic;
+	uint32_t lost;
+};
+
+static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, api),
+	offsetof(struct usage, version), offsetof(struct usage, operation),
+	offsetof(struct usage, application), offsetof(struct usage, application_id),
+	offsetof(struct usage, key_id), offsetof(struct usage, method),
+	offsetof(struct usage, path) };
+
+/* The texts follow without anything between them. */
+struct record {
+	struct verdict_limit limit;
+	uint32_t fault;
+	uint32_t ms;
+	uint32_t backend_ms;
+	uint16_t status;
+	uint16_t sandbox;
+	uint16_t length[USAGE_TEXTS];
+};
+
+struct span usage_text(const struct usage *u, size_t i)
+{
+	struct span text;
+
+	memcpy(&text, (const char *)u + text_offsets[i], sizeof(text));
+	return text;
+}
+
+void usage_set_text(struct usage *u, size_t i, struct span text)
+{
+	memcpy((char *)u + text_offsets[i], &text, sizeof(text));
+}
+
+/* An API key is "<client id>-k.<random>", a token "<client id>[-<number>].<secret>.<random>". */
+struct span usage_key_id(const char *jti)
+{
+	const bool is_client = jti && (jti[0] == 'P' || jti[0] == 'S') && jti[1] == '_' &&
+			       strcspn(jti, "-.") == CLIENT_ID_BYTES;
+	const char *last = is_client ? strrchr(jti, '.') : NULL;
+
+	if (!last)
+		return (struct span){ "", 0 };
+	return (struct span){ jti, last[-1] == 'k' ? strlen(jti) : (size_t)(last - jti) };
+}
+
+size_t usage_begin(uint32_t lost, char to[USAGE_MAX_DATAGRAM])
+{
+	struct head h = { .magic = MAGIC, .lost = lost };
+
+	memcpy(to, &h, sizeof(h));
+	return sizeof(h);
+}
+
+/* Not in the middle of a character of UTF-8. */
+static uint16_t bounded(struct span s)
+{
+	size_t n = s.n;
+
+	if (n > USAGE_MAX_TEXT)
+		for (n = USAGE_MAX_TEXT; n > 0 && ((unsigned char)s.at[n] & 0xc0) == 0x80;)
+			n--;
+	return (uint16_t)n;
+}
+
+size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
+{
+	struct record r = { .limit = u->limit,
+		.fault = u->fault,
+		.ms = u->ms,
+		.backend_ms = u->backend_ms,
+		.status = u->status,
+		.sandbox = u->sandbox };
+	size_t size = sizeof(r);
+	char *at = to + n;
+
+	for (size_t i = 0; i < USAGE_TEXTS; i++)
+		size += r.length[i] = bounded(usage_text(u, i));
+	if (n > USAGE_MAX_DATAGRAM || size > USAGE_MAX_DATAGRAM - n)
+		return n;
+	memcpy(at, &r, sizeof(r));
+	at += sizeof(r);
+	for (size_t i = 0; i < USAGE_TEXTS; at += r.length[i++])
+		if (r.length[i] > 0)
+			memcpy(at, usage_text(u, i).at, r.length[i]);
+	return n + size;
+}
+
+bool usage_read(struct usage_reader *r, const char *bytes, size_t n)
+{
+	struct head h;
+
+	if (n < sizeof(h))
+		return false;
+	memcpy(&h, bytes, sizeof(h));
+	*r = (struct usage_reader){ .at = bytes + sizeof(h), .end = bytes + n, .lost = h.lost };
+	return h.magic == MAGIC;
+}
+
+bool usage_next(struct usage_reader *r, struct usage *ret)
+{
+	struct record record;
+
+	if ((size_t)(r->end - r->at) < sizeof(record))
+		return false;
+	memcpy(&record, r->at, sizeof(record));
+	r->at += sizeof(record);
+	*ret = (struct usage){ .limit = record.limit,
+		.fault = record.fault,
+		.ms = record.ms,
+		.backend_ms = record.backend_ms,
+		.status = record.status,
+		.sandbox = record.sandbox == 1 };
+	for (size_t i = 0; i < USAGE_TEXTS; i++) {
+		if (record.length[i] > USAGE_MAX_TEXT ||
+			record.length[i] > (size_t)(r->end - r->at)) {
+			r->at = r->end;
+			return false;
+		}
+		usage_set_text(ret, i, (struct span){ r->at, record.length[i] });
+		r->at += record.length[i];
+	}
+	return true;
+}

@@ -1,0 +1,14 @@
+/* Credentials are files that may change while the gateway runs: each worker looks once a second
+ * whether they are others, and reads them again. A file that cannot be read changes nothing: the
+ * worker goes on with what it has. */
+#ifndef GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
+#define GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
+
+#include "gateway/nginx/request.h"
+
+/* Reads the credentials of all schemes for this worker's core, now and whenever they change. */
+bool watch_start(struct apim *m, ngx_cycle_t *cycle);
+void watch_stop(struct apim *m);
+const struct credentials *watch_credentials(const struct apim *m); /* NULL: none */
+
+#endif

@@ -1,0 +1,178 @@
+#include "gateway/nginx/auth/introspect.h"
+
+#include "gateway/core/auth/credentials.h"
+#include "gateway/core/auth/introspection.h"
+#include "gateway/core/auth/soap.h"
+#include "gateway/nginx/auth/credential_files.h"
+#include "gateway/nginx/fetch/fetch.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+
+enum {
+	TIMEOUT_MS = 5000,
+	MAX_QUESTIONS = 1000, /* of a worker, at one time */
+};
+
+struct question {
+	ngx_queue_t queue; /* in questions */
+	struct apim *apim;
+	struct arena *arena;
+	struct core_question asked;
+	ngx_queue_t waiting; /* struct ctx */
+	struct outbound *call;
+	bool is_plain;	/* credentials are not form-encoded */
+	bool may_retry; /* with their other spelling */
+};
+
+static ngx_queue_t questions = { &questions, &questions }; /* a worker has one thread */
+static size_t n_questions;
+
+/* RFC 6749, 2.3.1 wants a client's credentials form-encoded. API Manager does not decode them, so
+ * a 401 gets the other spelling, and the one that worked is used from then on. */
+static bool plain_worked;
+
+static void question_send(struct question *q);
+
+static void drop(struct question *q)
+{
+	ngx_queue_remove(&q->queue);
+	n_questions--;
+	arena_free(q->arena);
+}
+
+/* A request that goes on may end others: the queue is looked at anew each time. */
+static void tell(struct question *q, const struct introspection *outcome)
+{
+	core_learn(q->apim->core, &q->asked, outcome);
+	while (!ngx_queue_empty(&q->waiting)) {
+		struct ctx *ctx = ngx_queue_data(ngx_queue_head(&q->waiting), struct ctx, waiting);
+
+		ctx->introspection = outcome;
+		request_resume(ctx);
+	}
+	drop(q);
+}
+
+static void on_outcome(void *arg, const struct answer *answer, const char *why)
+{
+	struct question *q = arg;
+	const struct contract *c = q->apim->contract;
+	const struct contract_scheme *s = &c->schemes[q->asked.scheme];
+	struct introspection outcome = { .failure = why };
+
+	if (answer && answer->status == 401 && q->may_retry) {
+		q->is_plain = !q->is_plain;
+		question_send(q);
+		q->may_retry = false;
+		return;
+	}
+	if (answer && answer->status == 200 && !s->is_soap)
+		plain_worked = q->is_plain;
+	if (answer && s->is_soap)
+		soap_read(q->arena, &q->asked, answer->status, answer->body, ngx_time(),
+			c->token_cache_s, &outcome);
+	else if (answer)
+		introspection_read(q->arena, answer->status, answer->body, ngx_time(),
+			c->token_cache_s, &outcome);
+	if (outcome.failure)
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "key manager \"%s\": %s",
+			s->key_manager.url, outcome.failure);
+	tell(q, &outcome);
+}
+
+static const char *headers(
+	struct question *q, const struct contract_scheme *s, const struct credential_set *set)
+{
+	static const char form[] = "Content-Type: application/x-www-form-urlencoded\r\n"
+				   "Accept: application/json\r\n";
+	static const char soap[] = "Content-Type: text/xml; charset=UTF-8\r\n"
+				   "SOAPAction: \"" SOAP_ACTION "\"\r\nAccept: text/xml\r\n";
+	struct arena *a = q->arena;
+	const char *plain = arena_printf(a, "%s:%s", set->username, set->password);
+	struct str pair;
+
+	str_init(&pair, a, CREDENTIALS_MAX_BYTES);
+	str_add_url(&pair, set->username);
+	str_addc(&pair, ':');
+	str_add_url(&pair, set->password);
+	q->may_retry = !s->is_soap && !str_eq(plain, pair.ptr);
+	return arena_printf(a, "Authorization: Basic %s\r\n%s",
+		s->is_soap || q->is_plain ? base64_encode(a, plain, strlen(plain))
+					  : base64_encode(a, pair.ptr, pair.len),
+		s->is_soap ? soap : form);
+}
+
+static struct question *find(const struct core_question *asked)
+{
+	for (ngx_queue_t *i = ngx_queue_head(&questions); i != ngx_queue_sentinel(&questions);
+		i = ngx_queue_next(i)) {
+		struct question *q = ngx_queue_data(i, struct question, queue);
+
+		if (q->asked.scheme == asked->scheme && q->asked.operation == asked->operation &&
+			q->asked.token.n == asked->token.n &&
+			memcmp(q->asked.token.at, asked->token.at, asked->token.n) == 0)
+			return q;
+	}
+	return NULL;
+}
+
+static void question_send(struct question *q)
+{
+	struct arena *a = q->arena;
+	const struct core_question *asked = &q->asked;
+	const struct credential_set *set = &watch_credentials(q->apim)->sets[asked->scheme];
+	const struct contract_scheme *s = &q->apim->contract->schemes[asked->scheme];
+	struct outbound_call call = {
+		.to = { .target = &s->key_manager, .keys = set->keys, .n_keys = set->n_keys },
+		.method = "POST",
+		.target = *s->key_manager.path ? s->key_manager.path : "/",
+		.headers = headers(q, s, set),
+		.body = s->is_soap ? soap_question(a, asked)
+				   : introspection_question(a, asked->token),
+		.max_bytes = INTROSPECTION_MAX_BYTES,
+		.timeout_ms = TIMEOUT_MS,
+		.done = on_outcome,
+		.arg = q,
+	};
+
+	q->call = outbound_start(q->apim, &call);
+}
+
+static struct question *ask(struct apim *m, const struct core_question *asked)
+{
+	struct arena *a = arena_new();
+	struct question *q = arena_alloc(a, sizeof(*q));
+
+	*q = (struct question){ .apim = m, .arena = a, .asked = *asked, .is_plain = plain_worked };
+	q->asked.token.at = arena_dupn(a, asked->token.at, asked->token.n);
+	ngx_queue_init(&q->waiting);
+	ngx_queue_insert_head(&questions, &q->queue);
+	n_questions++;
+	question_send(q);
+	return q;
+}
+
+void introspect(struct apim *m, struct ctx *ctx)
+{
+	const struct core_question *asked = &ctx->verdict.ask;
+	const struct credentials *credentials = watch_credentials(m);
+	struct question *q;
+
+	q = find(asked);
+	if (!q && credentials && credentials->sets[asked->scheme].is_loaded &&
+		n_questions < MAX_QUESTIONS)
+		q = ask(m, asked);
+	if (q)
+		request_wait(ctx, &q->waiting);
+}
+
+void introspect_stop_all(void)
+{
+	while (!ngx_queue_empty(&questions)) {
+		struct question *q =
+			ngx_queue_data(ngx_queue_head(&questions), struct question, queue);
+
+		outbound_cancel(q->call);
+		drop(q);
+	}
+}

@@ -1,0 +1,275 @@
+#include "gateway/nginx/auth/jwks.h"
+
+#include "gateway/core/auth/jwks.h"
+#include "gateway/nginx/fetch/fetch.h"
+#include "gateway/nginx/fetch/trust.h"
+#include "lib/base/str.h"
+
+enum {
+	REFRESH_MS = 300 * 1000,
+	LEAST_MS = 1000, /* between two fetches, whatever tokens say */
+	FIRST_RETRY_MS = 1000,
+	LONGEST_RETRY_MS = 15 * 1000,
+	TIMEOUT_MS = 5000,
+};
+
+struct fetcher {
+	struct apim *apim;
+	size_t issuer;
+	X509_STORE *trust;     /* NULL: what backends' certificates may lead to */
+	struct outbound *call; /* in progress */
+	ngx_event_t timer;     /* of the next one */
+	ngx_msec_t started;    /* the last one */
+	ngx_msec_t retry_ms;
+	ngx_uint_t n_done;   /* fetches */
+	ngx_queue_t waiting; /* requests with an unknown kid */
+	char error[512];     /* of the last fetch, with the URL; empty: none */
+};
+
+struct fetchers {
+	size_t n;
+	struct fetcher *at;
+};
+
+static const struct contract_issuer *issuer_of(const struct fetcher *f)
+{
+	return &f->apim->contract->issuers[f->issuer];
+}
+
+static void plan(struct fetcher *f, ngx_msec_t ms)
+{
+	if (f->timer.timer_set)
+		ngx_del_timer(&f->timer);
+	f->timer.cancelable = 1;
+	ngx_add_timer(&f->timer, ms);
+}
+
+static void failed(struct fetcher *f, const char *why)
+{
+	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0,
+		"JWKS fetch failed for issuer \"%s\" at \"%s\": %s", issuer_of(f)->issuer,
+		issuer_of(f)->jwks_url, why);
+	(void)snprintf(f->error, sizeof(f->error), "%.250s: %.250s", issuer_of(f)->jwks_url, why);
+	plan(f, f->retry_ms);
+	f->retry_ms = ngx_min(2 * f->retry_ms, LONGEST_RETRY_MS);
+}
+
+static void keys_take(struct fetcher *f, const struct answer *answer, const char *why)
+{
+	struct err err = { .code = ERR_NONE };
+
+	if (!answer || answer->status != 200) {
+		failed(f, answer ? "the response status is not 200" : why);
+		return;
+	}
+	if (core_take_keys(f->apim->core, f->issuer, answer->body.at, answer->body.n, &err))
+		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "JWKS of issuer \"%s\" loaded",
+			issuer_of(f)->issuer);
+	if (err.code != ERR_NONE) {
+		failed(f, err.msg);
+		return;
+	}
+	f->retry_ms = FIRST_RETRY_MS;
+	f->error[0] = '\0';
+	plan(f, REFRESH_MS);
+}
+
+static void on_answer(void *arg, const struct answer *answer, const char *why)
+{
+	struct fetcher *f = arg;
+
+	f->call = NULL;
+	f->n_done++;
+	keys_take(f, answer, why);
+	core_set_keys_failed(f->apim->core, f->issuer, f->error[0] != '\0');
+	request_resume_all(&f->waiting);
+}
+
+static void fetch(struct fetcher *f)
+{
+	const struct contract_issuer *s = issuer_of(f);
+	struct outbound_call call = {
+		.to = { .target = s->jwks_at, .trust = f->trust },
+		.method = "GET",
+		.target = s->jwks_path,
+		.headers = "Accept: application/json\r\n",
+		.max_bytes = JWKS_MAX_BYTES,
+		.timeout_ms = TIMEOUT_MS,
+		.done = on_answer,
+		.arg = f,
+	};
+
+	if (f->call)
+		return;
+	f->started = ngx_current_msec;
+	f->call = outbound_start(f->apim, &call);
+}
+
+/* A pod that starts while the portal is away has its keys all the same. */
+static void take_first_keys(struct fetcher *f)
+{
+	const struct apim *m = f->apim;
+	struct err err = { .code = ERR_NONE };
+
+	if (!str_eq(issuer_of(f)->issuer, m->first_issuer))
+		return;
+	if (!core_take_keys(m->core, f->issuer, m->first_keys, strlen(m->first_keys), &err) &&
+		err.code != ERR_NONE)
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "PORTAL_KEYS: %s", err.msg);
+}
+
+static void on_timer(ngx_event_t *ev)
+{
+	if (!ngx_exiting || !ev->cancelable)
+		fetch(ev->data);
+}
+
+/* ---- for the rest of the module ---- */
+
+static size_t number_of_urls(const struct apim *m)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < m->contract->n_issuers; i++)
+		n += m->contract->issuers[i].jwks_url != NULL;
+	return n;
+}
+
+bool jwks_need_tls(const struct apim *m)
+{
+	for (size_t i = 0; i < m->contract->n_issuers; i++)
+		if (m->contract->issuers[i].jwks_url && m->contract->issuers[i].jwks_at->tls)
+			return true;
+	return false;
+}
+
+static bool make_trust(struct fetcher *f, ngx_cycle_t *cycle)
+{
+	const struct contract_issuer *s = issuer_of(f);
+
+	if (!s->jwks_ca)
+		return true;
+	f->trust = trust_store_new(s->jwks_ca);
+	if (!f->trust)
+		ngx_log_error(NGX_LOG_EMERG, cycle->log, 0,
+			"jwksCa of issuer \"%s\" contains no valid PEM certificate", s->issuer);
+	return f->trust != NULL;
+}
+
+void jwks_setup(struct apim *m)
+{
+	const char *issuer = getenv("PORTAL_ISSUER");
+	const char *keys = getenv("PORTAL_KEYS");
+
+	if (str_empty(issuer) || str_empty(keys))
+		return;
+	m->first_issuer = arena_dup(m->arena, issuer);
+	m->first_keys = arena_dup(m->arena, keys);
+}
+
+/* A contract whose operations accept nothing but API keys names no issuer. */
+static void trust_portal(struct apim *m)
+{
+	struct err err;
+
+	if (m->first_issuer && !core_set_portal(m->core, m->first_issuer, m->first_keys, &err))
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "PORTAL_KEYS: %s", err.msg);
+}
+
+bool jwks_start(struct apim *m, ngx_cycle_t *cycle)
+{
+	size_t n = number_of_urls(m);
+	struct fetchers *all;
+
+	trust_portal(m);
+	if (n == 0)
+		return true;
+	all = ngx_pcalloc(cycle->pool, sizeof(*all));
+	if (!all)
+		return false;
+	all->at = ngx_pcalloc(cycle->pool, n * sizeof(*all->at));
+	if (!all->at)
+		return false;
+	m->fetchers = all;
+	for (size_t i = 0; i < m->contract->n_issuers; i++) {
+		struct fetcher *f = &all->at[all->n];
+
+		if (!m->contract->issuers[i].jwks_url)
+			continue;
+		*f = (struct fetcher){ .apim = m, .issuer = i, .retry_ms = FIRST_RETRY_MS };
+		if (!make_trust(f, cycle))
+			return false;
+		f->timer = (ngx_event_t){
+			.handler = on_timer, .data = f, .log = cycle->log, .cancelable = 1
+		};
+		ngx_queue_init(&f->waiting);
+		all->n++;
+		take_first_keys(f);
+		fetch(f);
+	}
+	return true;
+}
+
+void jwks_stop(struct apim *m)
+{
+	for (size_t i = 0; m->fetchers && i < m->fetchers->n; i++) {
+		struct fetcher *f = &m->fetchers->at[i];
+
+		if (f->timer.timer_set)
+			ngx_del_timer(&f->timer);
+		if (f->call)
+			outbound_cancel(f->call);
+		f->call = NULL;
+		X509_STORE_free(f->trust);
+		f->trust = NULL;
+	}
+	m->fetchers = NULL;
+}
+
+bool jwks_refresh(struct apim *m, struct ctx *ctx)
+{
+	const struct verdict *v = &ctx->verdict;
+	struct fetcher *f = m->fetchers->at;
+	ngx_msec_int_t pause_ms;
+
+	while (issuer_of(f) != v->fetch_keys_of)
+		f++;
+	/* A fetch that is under way may have begun before the key was published. */
+	if (!ctx->jwks_issuer) {
+		ctx->jwks_issuer = v->fetch_keys_of;
+		ctx->jwks_fetch = f->n_done + 1 + (f->call != NULL);
+	}
+	if (ctx->jwks_issuer != v->fetch_keys_of || f->n_done >= ctx->jwks_fetch)
+		return false;
+	pause_ms = (ngx_msec_int_t)(f->started + LEAST_MS - ngx_current_msec);
+	if (pause_ms <= 0)
+		fetch(f);
+	if (!v->has_unknown_kid || f->error[0] ||
+		(v->status != 401 && v->status != 503 && v->kind != VERDICT_ASK))
+		return false;
+	if (!f->call) {
+		plan(f, (ngx_msec_t)pause_ms);
+		f->timer.cancelable = 0;
+	}
+	request_wait(ctx, &f->waiting);
+	return true;
+}
+
+bool jwks_are_tried(const struct apim *m)
+{
+	for (size_t i = 0; m->fetchers && i < m->fetchers->n; i++)
+		if (m->fetchers->at[i].n_done == 0)
+			return false;
+	return true;
+}
+
+const char *jwks_error(const struct apim *m)
+{
+	for (size_t i = 0; m->fetchers && i < m->fetchers->n; i++) {
+		const struct fetcher *f = &m->fetchers->at[i];
+
+		if (f->error[0] && !str_eq(issuer_of(f)->issuer, m->first_issuer))
+			return f->error;
+	}
+	return NULL;
+}

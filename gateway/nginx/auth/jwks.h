@@ -1,0 +1,23 @@
+/* Fetches the keys that issuers publish: at the start, every few minutes, and when a token names
+ * a key that is not known. Its request waits, unless the last fetch failed. What cannot be fetched
+ * or read changes nothing: known keys stay. Each worker has its own. */
+#ifndef GATEWAY_NGINX_AUTH_JWKS_H
+#define GATEWAY_NGINX_AUTH_JWKS_H
+
+#include "gateway/nginx/request.h"
+
+bool jwks_need_tls(const struct apim *m);
+void jwks_setup(struct apim *m);
+bool jwks_start(struct apim *m, ngx_cycle_t *cycle);
+void jwks_stop(struct apim *m);
+
+/* For verdict.fetch_keys_of; once a second at most. True: the request waits for the keys. */
+bool jwks_refresh(struct apim *m, struct ctx *ctx);
+
+/* Every URL has been asked once: before that, good tokens could be refused. */
+bool jwks_are_tried(const struct apim *m);
+
+/* Why this worker cannot fetch the keys of an issuer other than the portal; NULL: it can. */
+const char *jwks_error(const struct apim *m);
+
+#endif

@@ -1,0 +1,314 @@
+#include "gateway/nginx/auth/revocation_poll.h"
+
+#include <fcntl.h>
+#include <strings.h>
+#include <sys/stat.h>
+
+#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/revoked.h"
+#include "gateway/nginx/fetch/connection.h"
+#include "gateway/nginx/fetch/fetch.h"
+#include "gateway/nginx/fetch/trust.h"
+#include "gateway/nginx/telemetry/metrics.h"
+#include "lib/base/str.h"
+
+enum {
+	ASK_MS = 2000,
+	FIRST_PATIENCE_MS = 2000,
+	LONGEST_PATIENCE_MS = 10 * 1000, /* a busy portal is not asked before it can answer */
+	MAX_BYTES = 4 * 1024 * 1024,	 /* the portal's list has up to 1.8 MB */
+	MAX_ETAG = 200,
+	MAX_CAUSE = 200,
+};
+
+struct live {
+	const char *url;
+	struct contract_target at;
+	const char *path;
+	X509_STORE *trust; /* NULL: what backends' certificates may lead to */
+	const char *file;  /* where the text is kept */
+
+	/* of the worker that asks */
+	struct apim *apim;
+	struct connection *connection;
+	struct outbound *call; /* in progress */
+	ngx_event_t timer;
+	ngx_msec_t patience_ms;
+	char etag[MAX_ETAG + 1]; /* of the list in the file; "": no list yet */
+	struct stat written;	 /* that file: a worker of another configuration may replace it */
+	char cause[MAX_CAUSE];	 /* of the last failure, which is logged once; "": it answers */
+};
+
+/* ---- configuration ---- */
+
+static const char *variable(const char *name)
+{
+	const char *text = getenv(name);
+
+	return str_empty(text) ? NULL : text;
+}
+
+static void free_trust(void *store)
+{
+	X509_STORE_free(store);
+}
+
+/* The portal's mistake must not keep gateways from starting: with a PORTAL_CA that cannot be read
+ * they trust no portal. */
+static void set_trust(ngx_conf_t *cf, const struct apim *m, struct live *l)
+{
+	const char *ca = variable("PORTAL_CA");
+
+	if (!ca)
+		return;
+	l->trust = trust_store_new(ca);
+	if (!l->trust) {
+		ngx_conf_log_error(
+			NGX_LOG_ERR, cf, 0, "PORTAL_CA contains no valid PEM certificate");
+		l->trust = X509_STORE_new();
+		if (!l->trust)
+			abort(); /* as arenas do */
+	}
+	arena_defer(m->arena, free_trust, l->trust);
+}
+
+bool live_setup(ngx_conf_t *cf, struct apim *m)
+{
+	const char *url = variable("PORTAL_LIVE_URL");
+	struct live *l;
+	struct err err;
+
+	if (!url || m->live_file.len == 0)
+		return true;
+	l = arena_alloc(m->arena, sizeof(*l));
+	l->url = arena_dup(m->arena, url);
+	l->file = arena_dupn(m->arena, (const char *)m->live_file.data, m->live_file.len);
+	if (!jwks_url_parse(m->arena, l->url, &l->at, &l->path, &err)) {
+		ngx_conf_log_error(
+			NGX_LOG_EMERG, cf, 0, "PORTAL_LIVE_URL: \"%s\": %s", l->url, err.msg);
+		return false;
+	}
+	set_trust(cf, m, l);
+	m->live = l;
+	return true;
+}
+
+bool live_needs_tls(const struct apim *m)
+{
+	return m->live && m->live->at.tls;
+}
+
+bool live_is_tried(const struct apim *m)
+{
+	return !m->live || metrics_live(m)->is_tried;
+}
+
+const char *live_file(const struct apim *m)
+{
+	return m->live ? m->live->file : NULL;
+}
+
+/* ---- the file ---- */
+
+static bool write_all(int fd, struct span text)
+{
+	ssize_t n;
+
+	for (; text.n > 0; text = (struct span){ text.at + n, text.n - (size_t)n })
+		if ((n = write(fd, text.at, text.n)) <= 0)
+			return false;
+	return true;
+}
+
+/* Under a name of its own first: workers of two configurations may write at the same time. */
+static bool write_list(struct live *l, struct span text)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *fresh = arena_printf(a, "%s.%d", l->file, (int)getpid());
+	int fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	bool ok = fd >= 0 && write_all(fd, text) && fstat(fd, &l->written) == 0;
+
+	if (fd >= 0 && close(fd) != 0)
+		ok = false;
+	if (ok && rename(fresh, l->file) == 0)
+		return true;
+	(void)unlink(fresh);
+	return false;
+}
+
+static bool is_in_place(const struct live *l)
+{
+	struct stat st;
+
+	return stat(l->file, &st) == 0 && st.st_ino == l->written.st_ino &&
+	       st.st_size == l->written.st_size && st.st_mtim.tv_sec == l->written.st_mtim.tv_sec &&
+	       st.st_mtim.tv_nsec == l->written.st_mtim.tv_nsec;
+}
+
+/* ---- responses ---- */
+
+static bool is_printable(struct span text, const char *also)
+{
+	for (size_t i = 0; i < text.n; i++) {
+		unsigned char c = (unsigned char)text.at[i];
+
+		if ((c < ' ' || c == 0x7f) && (c == '\0' || !strchr(also, c)))
+			return false;
+	}
+	return true;
+}
+
+static bool is_plain_text(const struct answer *answer)
+{
+	static const char plain[] = "text/plain";
+	size_t n = sizeof(plain) - 1;
+	struct span type;
+
+	return answer_header(answer, "Content-Type", &type) && type.n >= n &&
+	       strncasecmp(type.at, plain, n) == 0 &&
+	       (type.n == n || type.at[n] == ';' || type.at[n] == ' ');
+}
+
+/* Other servers' texts must not replace the list: theirs rarely have an ETag. */
+static bool check_list(const struct answer *answer, struct span *etag, struct err *err)
+{
+	struct span length;
+
+	if (!is_plain_text(answer))
+		return err_set(err, ERR_INVALID, "the response is not text/plain");
+	if (!answer_header(answer, "Content-Length", &length) &&
+		!answer_header(answer, "Transfer-Encoding", &length))
+		return err_set(err, ERR_INVALID, "the response has no Content-Length");
+	if (!answer_header(answer, "ETag", etag) || etag->n == 0 || etag->n > MAX_ETAG ||
+		!is_printable(*etag, ""))
+		return err_set(err, ERR_INVALID, "the response has no valid ETag");
+	if (!is_printable(answer->body, "\t\r\n"))
+		return err_set(err, ERR_INVALID, "the response has control characters");
+	return true;
+}
+
+static bool take(struct live *l, const struct answer *answer, struct err *err)
+{
+	struct span etag = { "", 0 };
+
+	if (answer->status == 304 && l->etag[0])
+		return true;
+	if (answer->status != 200)
+		return err_set(err, ERR_INVALID, "status %d, expected 200", answer->status);
+	if (!check_list(answer, &etag, err))
+		return false;
+	l->etag[0] = '\0';
+	if (!write_list(l, answer->body))
+		return err_set(err, ERR_BUG, "\"%s\" cannot be written", l->file);
+	ngx_memcpy(l->etag, etag.at, etag.n);
+	l->etag[etag.n] = '\0';
+	return true;
+}
+
+static void note_success(struct live *l)
+{
+	metrics_live(l->apim)->answered_s = (ngx_atomic_t)ngx_time();
+	l->patience_ms = FIRST_PATIENCE_MS;
+	if (l->cause[0])
+		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
+			"portal \"%s\" is available again: its revocation list is up to date",
+			l->url);
+	l->cause[0] = '\0';
+}
+
+static void note_failure(struct live *l, const char *cause)
+{
+	(void)ngx_atomic_fetch_add(&metrics_live(l->apim)->failures, 1);
+	l->patience_ms = ngx_min(2 * l->patience_ms, LONGEST_PATIENCE_MS);
+	if (strncmp(l->cause, cause, MAX_CAUSE - 1) == 0)
+		return;
+	(void)snprintf(l->cause, MAX_CAUSE, "%s", cause);
+	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0,
+		"portal \"%s\": %s; its last list of revoked tokens and blocked APIs stays in use",
+		l->url, cause);
+}
+
+static void on_answer(void *arg, const struct answer *answer, const char *why)
+{
+	struct live *l = arg;
+	struct err err;
+
+	l->call = NULL;
+	if (!answer)
+		note_failure(l, why);
+	else if (!take(l, answer, &err))
+		note_failure(l, err.msg);
+	else
+		note_success(l);
+	metrics_live(l->apim)->is_tried = 1;
+	ngx_add_timer(&l->timer, ASK_MS);
+}
+
+static void ask(struct live *l)
+{
+	char headers[MAX_ETAG + 64] = "Accept: text/plain\r\n";
+	struct outbound_call call = {
+		.to = { .target = &l->at, .trust = l->trust },
+		.method = "GET",
+		.target = l->path,
+		.headers = headers,
+		.kept = &l->connection,
+		.is_optional = true,
+		.max_bytes = MAX_BYTES,
+		.timeout_ms = l->patience_ms,
+		.done = on_answer,
+		.arg = l,
+	};
+
+	if (!is_in_place(l))
+		l->etag[0] = '\0';
+	if (l->etag[0])
+		(void)snprintf(headers, sizeof(headers),
+			"Accept: text/plain\r\nIf-None-Match: %s\r\n", l->etag);
+	l->call = outbound_start(l->apim, &call);
+}
+
+static void on_timer(ngx_event_t *ev)
+{
+	if (!ngx_exiting)
+		ask(ev->data);
+}
+
+/* ---- workers ---- */
+
+/* The text of an earlier run is as old as its file. */
+static time_t last_answer(const struct live *l)
+{
+	struct stat st;
+
+	return stat(l->file, &st) == 0 ? st.st_mtime : ngx_time();
+}
+
+void live_start(struct apim *m, ngx_cycle_t *cycle)
+{
+	struct live *l = m->live;
+
+	if (!l || ngx_worker != 0)
+		return;
+	l->apim = m;
+	if (metrics_live(m)->answered_s == 0)
+		metrics_live(m)->answered_s = (ngx_atomic_t)last_answer(l);
+	l->patience_ms = FIRST_PATIENCE_MS;
+	l->timer =
+		(ngx_event_t){ .handler = on_timer, .data = l, .log = cycle->log, .cancelable = 1 };
+	ask(l);
+}
+
+void live_stop(struct apim *m)
+{
+	struct live *l = m->live;
+
+	if (!l || !l->apim)
+		return;
+	if (l->timer.timer_set)
+		ngx_del_timer(&l->timer);
+	if (l->call)
+		outbound_cancel(l->call);
+	connection_close(l->connection);
+	l->apim = NULL;
+}

@@ -1,0 +1,22 @@
+/* A request's body as a whole, in memory, before the request is decided: for operations whose
+ * bodies are validated, or whose hooks ask for them. All others are streamed. */
+#ifndef GATEWAY_NGINX_BODY_BODY_H
+#define GATEWAY_NGINX_BODY_BODY_H
+
+#include "gateway/nginx/request.h"
+
+/* In the access phase, after VERDICT_READ: reads all of the body, then the request goes on with
+ * ctx->body. */
+ngx_int_t body_read(ngx_http_request_t *r);
+
+/* Takes what a chain holds, up to `most` bytes in all; false: *ret_status says why not. */
+bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t most,
+	ngx_uint_t *ret_status);
+void body_release(struct ctx *ctx);
+
+/* Other bytes, which live as long as the request. false: more than may be held. */
+bool body_replace(struct ctx *ctx, struct body_buffer *b, struct span by);
+/* The same for a request's body that was read: the backend gets it. */
+bool body_change(ngx_http_request_t *r, struct ctx *ctx, struct span by);
+
+#endif

@@ -1,0 +1,131 @@
+#include "gateway/nginx/client/budget.h"
+
+#include "gateway/core/auth/token_cache.h"
+#include "gateway/core/limit/condition.h"
+#include "gateway/nginx/telemetry/metrics.h"
+
+enum {
+	SLOTS = 16384,		     /* addresses that fall into one share its budget */
+	MAX_WAITING = 1024,	     /* for one bucket: they hold connections */
+	SAVED_US = 10 * 1000 * 1000, /* a full bucket holds the budget of this time */
+	MAX_WAIT_US = 5 * 1000 * 1000,
+	TICK_MS = 10,
+};
+
+static const int64_t per_second[BUDGET_KINDS] = {
+	[BUDGET_HANDSHAKE] = 50,
+	[BUDGET_LOGIN] = 25,
+	[BUDGET_VALIDATION] = 25,
+	[BUDGET_HOOK] = 100,
+	[BUDGET_REFUSAL] = 100,
+};
+
+static struct budget budgets[SLOTS];
+static ngx_queue_t claims = { &claims, &claims }; /* that wait, oldest first */
+
+struct budget *budget_of(struct span address)
+{
+	char buffer[ADDRESS_BYTES];
+	const struct span network = address_network(address, buffer);
+
+	return &budgets[cache_key_of(&network, 1).hash[0] % SLOTS];
+}
+
+static int64_t clock_us(void)
+{
+	return (int64_t)ngx_current_msec * 1000;
+}
+
+static bool claim_pay(struct budget_claim *c)
+{
+	if (c->bucket->full_at_us - clock_us() >= SAVED_US)
+		return false;
+	c->bucket->full_at_us = ngx_max(c->bucket->full_at_us, clock_us()) + c->price_us;
+	c->state = CLAIM_PAID;
+	return true;
+}
+
+void budget_raise(struct budget_claim *c, int64_t units)
+{
+	if (c->state != CLAIM_PAID)
+		return;
+	c->bucket->full_at_us += units * c->price_us;
+	c->price_us *= 1 + units;
+}
+
+void budget_settle(struct budget_claim *c, int64_t units)
+{
+	if (c->state != CLAIM_PAID)
+		return;
+	c->bucket->full_at_us += (units - 1) * c->price_us;
+	c->state = CLAIM_SETTLED;
+}
+
+void budget_cancel(struct budget_claim *c)
+{
+	if (!c->queue.next)
+		return;
+	ngx_queue_remove(&c->queue);
+	c->queue.next = NULL;
+	c->bucket->n_waiting--;
+}
+
+/* A request that goes on may end others, so each claim is taken from the head. */
+static void claims_on_tick(ngx_event_t *ev)
+{
+	static ngx_queue_t end;
+
+	ngx_queue_insert_tail(&claims, &end);
+	while (ngx_queue_head(&claims) != &end) {
+		struct budget_claim *c =
+			ngx_queue_data(ngx_queue_head(&claims), struct budget_claim, queue);
+
+		if (!claim_pay(c) && clock_us() >= c->deadline_us)
+			c->state = CLAIM_DENIED;
+		if (c->state == CLAIM_WAITING) {
+			ngx_queue_remove(&c->queue);
+			ngx_queue_insert_tail(&claims, &c->queue);
+			continue;
+		}
+		budget_cancel(c);
+		c->resume(c->arg);
+	}
+	ngx_queue_remove(&end);
+	if (!ngx_queue_empty(&claims))
+		ngx_add_timer(ev, TICK_MS);
+}
+
+bool budget_claim(
+	const struct apim *m, struct span address, enum budget_kind kind, struct budget_claim *c)
+{
+	static ngx_connection_t none = { .fd = (ngx_socket_t)-1 }; /* for nginx' debug messages */
+	static ngx_event_t tick = { .handler = claims_on_tick, .data = &none };
+
+	if (m->budget_percent == 0)
+		return true;
+	if (c->state != CLAIM_NEW)
+		return c->state >= CLAIM_PAID;
+	c->bucket = &budget_of(address)->buckets[kind];
+	c->price_us = INT64_C(100000000) / (per_second[kind] * (int64_t)m->budget_percent);
+	if (c->bucket->n_waiting == 0 && claim_pay(c))
+		return true;
+	metrics_over_budget(m, kind);
+	c->state = c->bucket->n_waiting < MAX_WAITING ? CLAIM_WAITING : CLAIM_DENIED;
+	if (c->state == CLAIM_DENIED)
+		return false;
+	c->deadline_us = clock_us() + MAX_WAIT_US;
+	c->bucket->n_waiting++;
+	ngx_queue_insert_tail(&claims, &c->queue);
+	tick.log = ngx_cycle->log;
+	if (!tick.timer_set)
+		ngx_add_timer(&tick, TICK_MS);
+	return false;
+}
+
+uint64_t budget_cpu_ns(void)
+{
+	struct timespec t;
+
+	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
+	return (uint64_t)t.tv_sec * 1000000000 + (uint64_t)t.tv_nsec;
+}

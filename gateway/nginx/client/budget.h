@@ -1,0 +1,62 @@
+/* What one client address may cost a worker (ADR 46): a token bucket for each expensive step. The
+ * step is paid before it runs and refunded if it succeeds, so only failures use up a budget. A
+ * client without budget waits its turn, and is denied after some seconds. */
+#ifndef GATEWAY_NGINX_CLIENT_BUDGET_H
+#define GATEWAY_NGINX_CLIENT_BUDGET_H
+
+#include "gateway/nginx/apim.h"
+
+enum budget_kind {
+	BUDGET_HANDSHAKE,
+	BUDGET_LOGIN, /* credentials that no cache knows */
+	BUDGET_VALIDATION,
+	BUDGET_REFUSAL, /* any 4xx of the gateway's own */
+	BUDGET_HOOK,
+	BUDGET_KINDS,
+};
+
+struct budget {
+	struct bucket {
+		int64_t full_at_us;
+		unsigned int n_waiting;
+	} buckets[BUDGET_KINDS];
+	size_t held;		  /* body.c: bytes */
+	uint64_t validation_turn; /* validation.c: its last one */
+	time_t costly_until_s;
+};
+
+enum claim_state {
+	CLAIM_NEW,
+	CLAIM_WAITING,
+	CLAIM_DENIED,
+	CLAIM_PAID,
+	CLAIM_SETTLED,
+};
+
+/* One payment; zeroed at first. */
+struct budget_claim {
+	enum claim_state state;
+	struct bucket *bucket;
+	int64_t price_us;
+	int64_t deadline_us;
+	ngx_queue_t queue;
+	void (*resume)(void *arg); /* the caller's: the wait is over */
+	void *arg;
+};
+
+/* An IPv6 network of 64 bits counts as one address. */
+struct budget *budget_of(struct span address);
+
+/* True: the step may run. Pays only once for a claim. */
+bool budget_claim(
+	const struct apim *m, struct span address, enum budget_kind kind, struct budget_claim *c);
+
+/* A paid step took longer than usual: it costs so many times its price more. */
+void budget_raise(struct budget_claim *c, int64_t units);
+uint64_t budget_cpu_ns(void); /* of this thread */
+
+/* The final cost of a paid claim, in units of its price: 0 refunds it. */
+void budget_settle(struct budget_claim *c, int64_t units);
+void budget_cancel(struct budget_claim *c);
+
+#endif

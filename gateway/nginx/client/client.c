@@ -1,0 +1,174 @@
+#include "gateway/nginx/client/client.h"
+
+#include "gateway/core/limit/condition.h"
+#include "gateway/core/limit/window.h"
+#include "gateway/nginx/header.h"
+#include "gateway/nginx/limit/counters.h"
+#include "gateway/nginx/telemetry/log.h"
+#include "lib/base/hash.h"
+
+static SSL *session_of(const ngx_http_request_t *r)
+{
+	return r->connection->ssl ? r->connection->ssl->connection : NULL;
+}
+
+bool client_is_tls(const ngx_http_request_t *r)
+{
+	return session_of(r) != NULL;
+}
+
+bool client_is_verified(const ngx_http_request_t *r)
+{
+	SSL *session = session_of(r);
+
+	return session && SSL_get0_peer_certificate(session) &&
+	       SSL_get_verify_result(session) == X509_V_OK;
+}
+
+/* nginx itself refuses certificates that are worse than unknown: expired, broken. */
+bool client_has_bad_certificate(const ngx_http_request_t *r)
+{
+	SSL *session = session_of(r);
+
+	return session && SSL_get0_peer_certificate(session) &&
+	       SSL_get_verify_result(session) != X509_V_OK &&
+	       !ngx_ssl_verify_error_optional(SSL_get_verify_result(session));
+}
+
+struct span client_address(ngx_http_request_t *r, struct arena *a)
+{
+	const struct span peer = span_of_ngx(&r->connection->addr_text);
+	const ngx_uint_t proxies = apim_of(r)->proxies;
+
+	return proxies == 0
+		       ? peer
+		       : address_of_client(peer, header_list(r, a, "x-forwarded-for"), proxies);
+}
+
+/* ---- the budget for handshakes ---- */
+
+static ngx_event_handler_pt handshake_begin; /* nginx' own */
+
+static void claim_cancel(void *claim)
+{
+	budget_cancel(claim);
+}
+
+void client_refund_handshake(const ngx_http_request_t *r)
+{
+	struct budget_claim *claim =
+		client_is_tls(r) ? pool_find(r->connection->pool, claim_cancel) : NULL;
+
+	if (claim)
+		budget_settle(claim, 0);
+}
+
+static void handshake_admit(void *connection)
+{
+	ngx_connection_t *c = connection;
+	const ngx_http_connection_t *hc = c->data;
+	const struct apim *m = ngx_http_get_module_main_conf(hc->conf_ctx, ngx_http_apim_module);
+	struct budget_claim *claim = pool_find(c->pool, claim_cancel);
+	const uint64_t before_ns = budget_cpu_ns();
+	struct budget_claim paid; /* a failed handshake frees the other */
+
+	if (!claim)
+		abort();
+	if (!c->close && !c->read->timedout &&
+		!budget_claim(m, span_of_ngx(&c->addr_text), BUDGET_HANDSHAKE, claim)) {
+		if (claim->state == CLAIM_WAITING)
+			return;
+		c->close = 1;
+	}
+	paid = *claim;
+	c->read->handler = handshake_begin;
+	handshake_begin(c->read);
+	/* The client chooses the curve, and some take ten times as long as others. */
+	budget_raise(c->destroyed ? &paid : claim, (int64_t)(budget_cpu_ns() - before_ns) / 250000);
+}
+
+static void handshake_on_readable(ngx_event_t *ev)
+{
+	handshake_admit(ev->data);
+}
+
+static void client_on_connection(ngx_connection_t *c)
+{
+	const struct apim *m = apim_of_cycle((ngx_cycle_t *)(uintptr_t)ngx_cycle);
+	ngx_pool_cleanup_t *cleanup = NULL;
+
+	ngx_http_init_connection(c);
+	if (c->destroyed)
+		return;
+	c->log->handler = log_describe;
+	/* Behind a proxy the handshakes are the proxy's. */
+	if (m && m->proxies == 0 && ((ngx_http_connection_t *)c->data)->ssl)
+		cleanup = ngx_pool_cleanup_add(c->pool, sizeof(struct budget_claim));
+	if (!cleanup)
+		return;
+	cleanup->handler = claim_cancel;
+	*(struct budget_claim *)cleanup->data =
+		(struct budget_claim){ .resume = handshake_admit, .arg = c };
+	handshake_begin = c->read->handler;
+	c->read->handler = handshake_on_readable;
+}
+
+/* ---- session tickets that all replicas accept (ADR 47) ---- */
+
+static bool hello_offers_tls_13(SSL *ssl)
+{
+	const unsigned char *versions;
+	size_t n = 0;
+
+	(void)SSL_client_hello_get0_ext(ssl, TLSEXT_TYPE_supported_versions, &versions, &n);
+	for (size_t i = 1; i + 1 < n; i += 2)
+		if ((versions[i] << 8 | versions[i + 1]) == TLS1_3_VERSION)
+			return true;
+	return false;
+}
+
+static int tickets_on_hello(SSL *ssl, int *alert, void *apim)
+{
+	static unsigned char keys[3][SHA256_BYTES]; /* OpenSSL takes 80 bytes */
+	static time_t hour;
+	const struct apim *m = apim;
+
+	(void)alert;
+	for (int i = 0; hour != ngx_time() / 3600 && i < 3; i++) {
+		char label[400];
+
+		(void)snprintf(label, sizeof(label), "ticket %d %lld %s", i,
+			(long long)(ngx_time() / 3600), span_of(m->contract->object).at);
+		hmac_sha256(counters_secret(m), WINDOW_SECRET_BYTES, label, strlen(label), keys[i]);
+	}
+	hour = ngx_time() / 3600;
+	/* nginx' own context has the certificate in it, and each pod may have its own. */
+	if (hello_offers_tls_13(ssl) &&
+		SSL_CTX_set_tlsext_ticket_keys(SSL_get_SSL_CTX(ssl), keys, 80) == 1 &&
+		SSL_set_session_id_context(ssl, (const unsigned char *)"apim", 4) == 1)
+		SSL_clear_options(ssl, SSL_OP_NO_TICKET);
+	return SSL_CLIENT_HELLO_SUCCESS;
+}
+
+void client_start(struct apim *m, ngx_cycle_t *cycle)
+{
+	const ngx_http_core_main_conf_t *http =
+		ngx_http_cycle_get_module_main_conf(cycle, ngx_http_core_module);
+	ngx_listening_t *ls = cycle->listening.elts;
+
+	for (ngx_uint_t i = 0; i < cycle->listening.nelts; i++)
+		if (ls[i].handler == ngx_http_init_connection)
+			ls[i].handler = client_on_connection;
+	/* A ticket would outlive the trust in a client's certificate. */
+	for (ngx_uint_t i = 0;
+		http && i < http->servers.nelts && !m->contract->asks_for_certificates; i++) {
+		const ngx_http_core_srv_conf_t *server = ((void **)http->servers.elts)[i];
+		const ngx_http_ssl_srv_conf_t *tls =
+			ngx_http_get_module_srv_conf(server->ctx, ngx_http_ssl_module);
+
+		if (!tls->ssl.ctx)
+			continue;
+		SSL_CTX_set_client_hello_cb(tls->ssl.ctx, tickets_on_hello, m);
+		(void)SSL_CTX_set_timeout(tls->ssl.ctx, 3600);
+	}
+}

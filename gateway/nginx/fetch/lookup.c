@@ -1,0 +1,104 @@
+#include "gateway/nginx/fetch/lookup.h"
+
+#include "gateway/core/limit/condition.h"
+#include "gateway/nginx/fetch/resolv.h"
+
+enum {
+	MAX_ADDRESSES = 256,
+	KNOWN_TTL_S = 300,
+};
+
+static void name_ask(struct lookup *l);
+
+void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const char *host)
+{
+	unsigned char ignored[ADDRESS_BYTES];
+
+	l->host = host[0] == '[' ? arena_dupn(a, host + 1, strlen(host) - 2) : host;
+	l->is_literal = address_parse(span_of(l->host), ignored);
+	l->known = resolv_hosts(a,
+		l->is_literal ? arena_printf(a, "%s %s", l->host, l->host) : m->hosts_text,
+		l->host);
+	l->names = resolv_candidates(a, m->resolv, l->host);
+	l->resolver = m->resolver;
+}
+
+static void result_add(
+	struct lookup_result *r, const struct sockaddr *from, socklen_t len, in_port_t port)
+{
+	struct address *to = &r->addresses[r->n++];
+
+	ngx_memcpy(&to->socket, from, len);
+	ngx_inet_set_port(&to->socket.sockaddr, port);
+	to->len = len;
+}
+
+static void name_failed(struct lookup *l, ngx_int_t state)
+{
+	if (state != NGX_RESOLVE_NXDOMAIN)
+		l->failure = state;
+	if (state != NGX_RESOLVE_TIMEDOUT && l->names[++l->asked]) {
+		name_ask(l);
+		return;
+	}
+	l->asked = 0;
+	l->done(l->arg, &(struct lookup_result){ .state = l->failure });
+}
+
+static void name_on_answer(ngx_resolver_ctx_t *answer)
+{
+	struct address addresses[MAX_ADDRESSES];
+	struct lookup_result r = { answer->state, addresses, 0, answer->valid - ngx_time() };
+	struct lookup *l = answer->data;
+
+	while (r.state == NGX_OK && r.n < answer->naddrs && r.n < MAX_ADDRESSES)
+		result_add(&r, answer->addrs[r.n].sockaddr, answer->addrs[r.n].socklen, l->port);
+	lookup_cancel(l);
+	if (r.state == NGX_OK)
+		l->done(l->arg, &r);
+	else
+		name_failed(l, r.state);
+}
+
+static void name_ask(struct lookup *l)
+{
+	l->running = l->resolver ? ngx_resolve_start(l->resolver, NULL) : NULL;
+	if (l->running && l->running != NGX_NO_RESOLVER) {
+		l->running->name = span_to_ngx(span_of(l->names[l->asked]));
+		l->running->handler = name_on_answer;
+		l->running->data = l;
+		l->running->timeout = l->timeout_ms;
+		if (ngx_resolve_name(l->running) == NGX_OK) /* else it is freed */
+			return;
+	}
+	l->running = NULL;
+	name_failed(l, NGX_RESOLVE_SERVFAIL);
+}
+
+void lookup_start(struct lookup *l)
+{
+	struct address addresses[MAX_ADDRESSES];
+	struct lookup_result r = { NGX_OK, addresses, 0, KNOWN_TTL_S };
+
+	for (const char **text = l->known; *text; text++) {
+		struct sockaddr_in v4 = { .sin_family = AF_INET };
+		struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
+
+		if (inet_pton(AF_INET, *text, &v4.sin_addr) == 1)
+			result_add(&r, (struct sockaddr *)&v4, sizeof(v4), l->port);
+		else if (inet_pton(AF_INET6, *text, &v6.sin6_addr) == 1)
+			result_add(&r, (struct sockaddr *)&v6, sizeof(v6), l->port);
+	}
+	l->failure = NGX_RESOLVE_NXDOMAIN;
+	if (r.n > 0)
+		l->done(l->arg, &r);
+	else
+		name_ask(l);
+}
+
+void lookup_cancel(struct lookup *l)
+{
+	if (l->running)
+		ngx_resolve_name_done(l->running);
+	l->running = NULL;
+}

@@ -1,0 +1,41 @@
+/* The addresses of a host: a literal, the hosts file, or DNS name by name through the search list.
+ */
+#ifndef GATEWAY_NGINX_FETCH_LOOKUP_H
+#define GATEWAY_NGINX_FETCH_LOOKUP_H
+
+#include "gateway/nginx/apim.h"
+
+struct address {
+	ngx_sockaddr_t socket;
+	socklen_t len;
+};
+
+struct lookup_result {
+	ngx_int_t state; /* NGX_OK or NGX_RESOLVE_*; NXDOMAIN only if none of the names exists */
+	struct address *addresses;
+	size_t n;
+	time_t ttl_s;
+};
+
+struct lookup {
+	/* The caller's. done may be called before lookup_start returns, and may free the lookup. */
+	void (*done)(void *arg, const struct lookup_result *result);
+	void *arg;
+	ngx_msec_t timeout_ms; /* for each name */
+	in_port_t port;
+
+	const char *host; /* without the brackets of an IPv6 address */
+	bool is_literal;
+	const char **known;
+	const char **names;
+	size_t asked; /* the name that answered last is asked first */
+	ngx_int_t failure;
+	ngx_resolver_t *resolver;
+	ngx_resolver_ctx_t *running;
+};
+
+void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const char *host);
+void lookup_start(struct lookup *l);
+void lookup_cancel(struct lookup *l);
+
+#endif

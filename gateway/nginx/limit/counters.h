@@ -1,0 +1,23 @@
+/* The counters of rate limits: one zone for all workers, kept over a reload.
+ *
+ * The lock is the zone's own, which nginx releases when a worker dies with it. It is held for a few
+ * memory accesses: keys are made before. */
+#ifndef GATEWAY_NGINX_LIMIT_COUNTERS_H
+#define GATEWAY_NGINX_LIMIT_COUNTERS_H
+
+#include "gateway/nginx/request.h"
+
+ngx_int_t counters_zone(ngx_conf_t *cf, struct apim *m); /* after replicas_prepare */
+void counters_lock(struct apim *m);
+void counters_unlock(struct apim *m);
+struct core_counters counters_of(struct apim *m);
+const unsigned char *counters_secret(const struct apim *m); /* the same in all replicas */
+uint64_t counters_evicted(const struct apim *m);
+
+/* Logs, once a minute, when counters had to make room. */
+void counters_complain(ngx_http_request_t *r, const struct apim *m);
+
+/* The request has ended. */
+void counters_charge(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx);
+
+#endif

@@ -1,0 +1,235 @@
+#include "gateway/nginx/proxy/cache.h"
+
+#include <strings.h>
+
+#include "gateway/core/limit/condition.h"
+#include "gateway/nginx/client/client.h"
+#include "gateway/nginx/header.h"
+#include "gateway/nginx/response.h"
+#include "lib/base/str.h"
+
+enum {
+	SLOTS = 4096,
+	MAX_KEY = 1024 * 1024, /* more than all headers may have */
+	MAX_ANSWER = 8 * 1024 * 1024,
+};
+
+/* In shared memory: how often something was changed below a path that falls into the slot. */
+struct changes {
+	ngx_atomic_t n[SLOTS];
+};
+
+static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
+{
+	ngx_slab_pool_t *pool = (ngx_slab_pool_t *)zone->shm.addr;
+
+	if (!old && !zone->shm.exists)
+		pool->data = ngx_slab_calloc(pool, sizeof(struct changes));
+	zone->data = pool->data;
+	return pool->data ? NGX_OK : NGX_ERROR;
+}
+
+bool cache_zone(ngx_conf_t *cf, struct apim *m)
+{
+	static ngx_str_t name = ngx_string("apim_changes");
+
+	if (!m->contract->caches_responses)
+		return true;
+	m->changes = ngx_shared_memory_add(
+		cf, &name, sizeof(struct changes) * 2 + 16 * ngx_pagesize, &ngx_http_apim_module);
+	if (!m->changes)
+		return false;
+	m->changes->init = on_zone;
+	m->changes->data = m;
+	return true;
+}
+
+/* ---- which request ---- */
+
+bool cache_has(const struct ctx *ctx)
+{
+	const ngx_http_request_t *r = ctx->request;
+
+	return ctx->verdict.api->cache_s > 0 && (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
+	       !ctx->is_websocket && !ctx->is_grpc;
+}
+
+ngx_int_t cache_forward(ngx_http_request_t *r)
+{
+	static ngx_str_t location = ngx_string("@cached");
+	const struct ctx *ctx = ctx_get(r);
+
+	/* nginx evaluates Vary on this list. The backend gets the values of proxy_set_header. */
+	if (!header_add(&r->headers_in.headers, "X-Forwarded-For", ctx->client) ||
+		!header_add(&r->headers_in.headers, "X-Request-ID", ctx->id))
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
+	return ngx_http_named_location(r, &location);
+}
+
+/* The path below the base path, whatever the query: a change concerns all of them. */
+static ngx_atomic_t *slot_of(const struct apim *m, const struct ctx *ctx)
+{
+	struct changes *changes = m->changes->data;
+	const ngx_str_t path = span_to_ngx(span_before(ctx->verdict.forward, '?'));
+	uint32_t hash = ngx_murmur_hash2(path.data, path.len);
+
+	return &changes->n[(hash ^ (size_t)(ctx->verdict.api - m->contract->apis) * 31) % SLOTS];
+}
+
+/* The key has all that the gateway adds about the caller, except its verified address. Callers
+ * would share nothing with that in the key, so it counts where the response names it in Vary. */
+static struct span key_build(const struct apim *m, const struct ctx *ctx)
+{
+	const ngx_http_request_t *r = ctx->request;
+	const struct verdict *v = &ctx->verdict;
+	const struct span parts[] = {
+		span_of_ngx(&r->method_name),
+		v->forward,
+		span_of(client_is_tls(r) ? "https" : "http"),
+		r->headers_in.host ? span_of_ngx(&r->headers_in.host->value) : span_of(""),
+		address_list_untrusted(ctx->forwarded_for, (unsigned int)m->proxies),
+		v->backend_jwt,
+		ctx->hooked,
+	};
+	struct str key;
+
+	str_init(&key, ctx->arena, MAX_KEY);
+	str_addf(&key, "%s %d %zu %zu %lu", m->fingerprint, v->is_base_path,
+		(size_t)(v->api - m->contract->apis),
+		(size_t)(v->endpoint - m->contract->endpoints), (unsigned long)*slot_of(m, ctx));
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
+		str_addc(&key, '\r'); /* in no header and no target */
+		if (parts[i].n > 0)
+			str_addn(&key, parts[i].at, parts[i].n);
+	}
+	return (struct span){ key.ptr, key.len };
+}
+
+struct span cache_key(struct ctx *ctx)
+{
+	const struct apim *m = apim_of(ctx->request);
+
+	return m->changes && ctx->verdict.kind == VERDICT_FORWARD ? key_build(m, ctx) : span_of("");
+}
+
+/* RFC 9111, 4.4: what a client changed is asked for anew. */
+void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status)
+{
+	const ngx_uint_t safe = NGX_HTTP_GET | NGX_HTTP_HEAD | NGX_HTTP_OPTIONS;
+
+	if (m->changes && ctx && ctx->verdict.kind == VERDICT_FORWARD &&
+		ctx->verdict.api->cache_s > 0 && !(ctx->request->method & safe) &&
+		status < NGX_HTTP_BAD_REQUEST)
+		(void)ngx_atomic_fetch_add(slot_of(m, ctx), 1);
+}
+
+/* ---- what requests and answers say ---- */
+
+/* A directive of a list like Cache-Control's, with or without a value. */
+static bool has_directive(struct span list, const char *name)
+{
+	size_t n = strlen(name);
+
+	for (size_t i = 0; i + n <= list.n; i++) {
+		bool begins = i == 0 || list.at[i - 1] == ',' || list.at[i - 1] == ' ';
+		bool ends = i + n == list.n || strchr(",= ;", list.at[i + n]);
+
+		if (begins && ends && strncasecmp(list.at + i, name, n) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_asked_for(struct ctx *ctx, const char *directive)
+{
+	struct span value;
+	size_t n;
+
+	return header_find(ctx->request, "cache-control", &value, &n) &&
+	       has_directive(value, directive);
+}
+
+struct span cache_bypass(struct ctx *ctx)
+{
+	struct span value;
+	size_t n;
+	bool fresh = is_asked_for(ctx, "no-cache") || is_asked_for(ctx, "no-store") ||
+		     is_asked_for(ctx, "max-age=0") ||
+		     (header_find(ctx->request, "pragma", &value, &n) &&
+			     has_directive(value, "no-cache"));
+
+	return span_of(fresh ? "1" : "");
+}
+
+struct span cache_no_store(struct ctx *ctx)
+{
+	return span_of(is_asked_for(ctx, "no-store") ? "1" : "");
+}
+
+static bool answer_says(ngx_http_request_t *r, const char *directive)
+{
+	header_foreach (h, &r->headers_out.headers)
+		if (h->hash != 0 && header_is(h, "cache-control") &&
+			has_directive(span_of_ngx(&h->value), directive))
+			return true;
+	return false;
+}
+
+/* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */
+static bool is_for_all(ngx_http_request_t *r, const struct ctx *ctx)
+{
+	struct span value;
+	size_t n;
+
+	if (!ctx->verdict.operation->secured &&
+		!header_find(r, ctx->verdict.api->auth_header, &value, &n) &&
+		!header_find(r, "authorization", &value, &n))
+		return true;
+	return answer_says(r, "public") || answer_says(r, "s-maxage") ||
+	       answer_says(r, "must-revalidate");
+}
+
+/* What it was old when it came here. */
+static time_t age_of(const ngx_table_elt_t *h)
+{
+	ngx_int_t age = h ? ngx_atoi(h->value.data, h->value.len) : 0;
+
+	return age > 0 ? age : 0;
+}
+
+static ngx_int_t add_age(ngx_http_request_t *r, struct ctx *ctx)
+{
+	ngx_table_elt_t *before = response_header(r, "age");
+	time_t age = ngx_max(ngx_time() - r->cache->date, 0) + age_of(before);
+
+	if (before)
+		before->hash = 0;
+	return header_add(&r->headers_out.headers, "Age",
+		       span_of(arena_printf(ctx->arena, "%lld", (long long)age)))
+		       ? NGX_OK
+		       : NGX_ERROR;
+}
+
+/* Before nginx writes what it keeps. What is not kept is passed on as it comes, as elsewhere. */
+static void limit(ngx_http_request_t *r, const struct ctx *ctx)
+{
+	time_t latest = ngx_time() + (time_t)ctx->verdict.api->cache_s;
+
+	if (r->cache->valid_sec > 0)
+		r->cache->valid_sec -= age_of(response_header(r, "age"));
+	r->cache->valid_sec = ngx_min(r->cache->valid_sec, latest);
+	r->cache->updating_sec = 0; /* never served stale */
+	r->cache->error_sec = 0;
+	if (r->cache->valid_sec <= ngx_time() || r->headers_out.content_length_n > MAX_ANSWER ||
+		!is_for_all(r, ctx))
+		r->upstream->cacheable = 0;
+	if (!r->upstream->cacheable)
+		r->upstream->buffering = 0;
+}
+
+ngx_int_t cache_apply(ngx_http_request_t *r, struct ctx *ctx)
+{
+	if (r->cache && !r->cached)
+		limit(r, ctx);
+	return r->cache && r->cached ? add_age(r, ctx) : NGX_OK;
+}

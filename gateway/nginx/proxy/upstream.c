@@ -1,0 +1,637 @@
+#include "gateway/nginx/proxy/upstream.h"
+
+#include "gateway/core/contract/endpoint.h"
+#include "gateway/core/upstream/breaker.h"
+#include "gateway/nginx/fetch/lookup.h"
+#include "gateway/nginx/fetch/trust.h"
+#include "gateway/nginx/proxy/grpc.h"
+#include "gateway/nginx/telemetry/metrics.h"
+#include "gateway/nginx/telemetry/trace.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_ADDRESSES = 16,
+	LOOKUP_TIMEOUT_MS = 3000,
+	LOOKUP_RETRY_MS = 1000,
+	MAX_TTL_S = 300,
+	MAX_IDLE = 100,	 /* connections of a backend */
+	IDLE_MS = 4000,	 /* below the idle time-out of common servers (5 s and up) */
+	LIFE_MS = 60000, /* so that new replicas behind a Service get their share */
+	MIN_TRIES = 2,	 /* of a single target: its addresses */
+	MAX_TRIES = 3,
+	CONNECT_MS = 5000,
+	MAX_INTERIM_BYTES = 256 * 1024,
+};
+
+/* The client chooses it, and the backend may not speak it. */
+enum protocol {
+	PROTOCOL_HTTP,
+	PROTOCOL_WEBSOCKET,
+	PROTOCOL_GRPC,
+	PROTOCOLS,
+};
+
+/* What is known of an endpoint's failures in one protocol. */
+struct health {
+	struct balance balance;
+	struct breaker *breaker; /* optional */
+};
+
+struct endpoint {
+	struct health health[PROTOCOLS];
+	struct span login;
+};
+
+struct backend {
+	struct lookup lookup;
+	struct address addresses[MAX_ADDRESSES];
+	size_t n_addresses;
+	size_t turn;
+	ngx_msec_t lookup_at; /* the next one is due */
+	bool has_failed;      /* the last one */
+	ngx_queue_t waiting;  /* requests that need the first addresses */
+	ngx_queue_t idle;     /* the latest first */
+	size_t n_idle;
+};
+
+struct remote {
+	struct address address;
+	size_t text_len;
+	u_char text[NGX_INET6_ADDRSTRLEN + sizeof("[]:65535")]; /* for nginx' messages */
+};
+
+/* Lives in the connection's pool. */
+struct idle {
+	ngx_queue_t queue; /* first, so that a link is its struct */
+	ngx_connection_t *connection;
+	struct backend *backend;
+	struct remote remote;
+	bool is_grpc;
+};
+
+struct peer {
+	struct ctx *ctx;
+	struct apim *apim;
+	const struct contract_endpoint *contract;
+	struct health *health;
+	struct backend *backend;
+	size_t target;	      /* among the endpoint's */
+	uint32_t tried;	      /* a bit for each */
+	bool needs_next;      /* the next attempt takes another target */
+	bool is_bad;	      /* the response counts as a failure */
+	bool is_trial;	      /* of a half-open circuit */
+	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
+	struct idle *idle;    /* if the connection was one */
+	struct remote remote;
+	ngx_str_t name;
+	ngx_int_t (*process_header)(ngx_http_request_t *r); /* the protocol's own */
+	ngx_int_t (*reinit_request)(ngx_http_request_t *r);
+};
+
+/* ---- idle connections ---- */
+
+static void close_connection(ngx_connection_t *c)
+{
+	if (c->ssl) {
+		c->ssl->no_wait_shutdown = 1;
+		c->ssl->no_send_shutdown = 1;
+		if (ngx_ssl_shutdown(c) == NGX_AGAIN) {
+			c->ssl->handler = close_connection;
+			return;
+		}
+	}
+	ngx_destroy_pool(c->pool);
+	ngx_close_connection(c);
+}
+
+static void idle_remove(struct idle *i)
+{
+	ngx_queue_remove(&i->queue);
+	i->backend->n_idle--;
+}
+
+static void idle_close(struct idle *i)
+{
+	idle_remove(i);
+	close_connection(i->connection);
+}
+
+static void on_idle_write(ngx_event_t *ev)
+{
+	(void)ev;
+}
+
+/* The backend closed the connection, said something unasked, or the time is over. */
+static void on_idle_read(ngx_event_t *ev)
+{
+	ngx_connection_t *c = ev->data;
+	char byte;
+
+	if (!c->close && !ev->timedout && recv(c->fd, &byte, 1, MSG_PEEK) == -1 &&
+		ngx_socket_errno == NGX_EAGAIN) {
+		ev->ready = 0;
+		if (ngx_handle_read_event(ev, 0) == NGX_OK)
+			return;
+	}
+	idle_close(c->data);
+}
+
+static void set_log(ngx_connection_t *c, ngx_log_t *log)
+{
+	c->log = log;
+	c->read->log = log;
+	c->write->log = log;
+	c->pool->log = log;
+}
+
+static bool is_reusable(const ngx_http_upstream_t *u, ngx_connection_t *c, ngx_uint_t state)
+{
+	return !(state & NGX_PEER_FAILED) && c && !c->read->eof && !c->read->error &&
+	       !c->read->timedout && !c->write->error && !c->write->timedout && u->keepalive &&
+	       u->request_body_sent && !ngx_terminate && !ngx_exiting &&
+	       ngx_current_msec - c->start_time < LIFE_MS &&
+	       ngx_handle_read_event(c->read, 0) == NGX_OK;
+}
+
+static void idle_keep(struct peer *p, ngx_connection_t *c)
+{
+	struct backend *b = p->backend;
+	struct idle *i = p->idle ? p->idle : ngx_pcalloc(c->pool, sizeof(*i));
+
+	if (!i) {
+		close_connection(c);
+		return;
+	}
+	if (b->n_idle == MAX_IDLE)
+		idle_close(ngx_queue_data(ngx_queue_last(&b->idle), struct idle, queue));
+	if (!p->idle)
+		*i = (struct idle){ .connection = c,
+			.backend = b,
+			.remote = p->remote,
+			.is_grpc = p->ctx->is_grpc };
+	ngx_queue_insert_head(&b->idle, &i->queue);
+	b->n_idle++;
+	if (c->write->timer_set)
+		ngx_del_timer(c->write);
+	c->read->delayed = 0;
+	ngx_add_timer(c->read, IDLE_MS);
+	c->write->handler = on_idle_write;
+	c->read->handler = on_idle_read;
+	c->data = i;
+	c->idle = 1;
+	set_log(c, ngx_cycle->log);
+	if (c->read->ready)
+		on_idle_read(c->read);
+}
+
+static bool idle_reuse(struct peer *p, ngx_peer_connection_t *pc)
+{
+	ngx_queue_t *q = p->backend->idle.next;
+	ngx_connection_t *c;
+
+	while (q != &p->backend->idle && ((struct idle *)q)->is_grpc != p->ctx->is_grpc)
+		q = q->next;
+	p->idle = q == &p->backend->idle ? NULL : (struct idle *)q;
+	if (!p->idle)
+		return false;
+	idle_remove(p->idle);
+	p->remote = p->idle->remote;
+	c = pc->connection = p->idle->connection;
+	c->idle = 0;
+	c->sent = 0;
+	c->data = NULL;
+	if (c->read->timer_set)
+		ngx_del_timer(c->read);
+	set_log(c, pc->log);
+	return true;
+}
+
+/* Closes those to addresses that the backend no longer has. */
+static void idle_prune(struct backend *b)
+{
+	for (ngx_queue_t *q = b->idle.next, *next; q != &b->idle; q = next) {
+		const struct address *own = &((struct idle *)q)->remote.address;
+		size_t i = 0;
+
+		next = q->next;
+		while (i < b->n_addresses &&
+			memcmp(&b->addresses[i].socket, &own->socket, own->len) != 0)
+			i++;
+		if (i == b->n_addresses)
+			idle_close((struct idle *)q);
+	}
+}
+
+/* ---- backends ---- */
+
+static void backend_on_lookup(void *arg, const struct lookup_result *found)
+{
+	struct backend *b = arg;
+
+	b->has_failed = found->n == 0;
+	if (b->has_failed) {
+		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
+			"DNS lookup for backend \"%s\" failed: %s", b->lookup.host,
+			ngx_resolver_strerror(found->state));
+	} else {
+		b->n_addresses = ngx_min(found->n, MAX_ADDRESSES);
+		ngx_memcpy(b->addresses, found->addresses, b->n_addresses * sizeof(*b->addresses));
+		idle_prune(b);
+	}
+	b->lookup_at =
+		ngx_current_msec +
+		(ngx_msec_t)ngx_max(ngx_min(found->ttl_s, MAX_TTL_S) * 1000, LOOKUP_RETRY_MS);
+	request_resume_all(&b->waiting);
+}
+
+/* Starts the lookups that are due. Returns a backend to wait for: one whose first lookup is under
+ * way, or one that failed before if no other has an address. */
+static struct backend *backends_refresh(struct apim *m, const struct contract_endpoint *e)
+{
+	struct backend *first = NULL, *failed = NULL;
+	bool is_any_known = false;
+
+	for (size_t i = 0; i < e->n_urls; i++) {
+		struct backend *b = &m->backends[e->targets[i]];
+
+		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
+			lookup_start(&b->lookup);
+		is_any_known |= b->n_addresses > 0;
+		if (b->n_addresses == 0 && b->lookup.running)
+			*(b->has_failed ? &failed : &first) = b;
+	}
+	return first || is_any_known ? first : failed;
+}
+
+static void endpoint_start(struct arena *a, struct endpoint *e, const struct contract_endpoint *c)
+{
+	for (struct health *h = e->health; h < e->health + PROTOCOLS; h++) {
+		balance_init(&h->balance, c);
+		if (c->breaker) {
+			h->breaker = arena_alloc(a, sizeof(*h->breaker));
+			breaker_init(h->breaker, c->breaker);
+		}
+	}
+	if (c->username) {
+		const char *pair = arena_printf(a, "%s:%s", c->username, span_of(c->password).at);
+
+		e->login =
+			span_of(arena_printf(a, "Basic %s", base64_encode(a, pair, strlen(pair))));
+	}
+}
+
+void upstream_start(struct apim *m)
+{
+	const struct contract *c = m->contract;
+
+	m->endpoints = arena_alloc(m->arena, (c->n_endpoints + 1) * sizeof(*m->endpoints));
+	m->backends = arena_alloc(m->arena, (c->n_targets + 1) * sizeof(*m->backends));
+	for (size_t i = 0; i < c->n_endpoints; i++)
+		endpoint_start(m->arena, &m->endpoints[i], &c->endpoints[i]);
+	for (size_t i = 0; i < c->n_targets; i++) {
+		struct backend *b = &m->backends[i];
+
+		b->lookup = (struct lookup){ .done = backend_on_lookup,
+			.arg = b,
+			.timeout_ms = LOOKUP_TIMEOUT_MS,
+			.port = c->targets[i].port };
+		lookup_init(&b->lookup, m->arena, m, c->targets[i].host);
+		b->lookup_at = ngx_current_msec;
+		ngx_queue_init(&b->waiting);
+		ngx_queue_init(&b->idle);
+	}
+}
+
+void upstream_stop(struct apim *m)
+{
+	for (size_t i = 0; i < m->contract->n_targets; i++) {
+		lookup_cancel(&m->backends[i].lookup);
+		m->backends[i].n_addresses = 0;
+		idle_prune(&m->backends[i]);
+	}
+}
+
+/* ---- a request's target ---- */
+
+/* proxy_pass and grpc_pass without a path send r->unparsed_uri. */
+static void target_set(struct peer *p, size_t i)
+{
+	const struct contract_target *t = &p->apim->contract->targets[p->contract->targets[i]];
+	struct ctx *ctx = p->ctx;
+	struct span path = ctx->verdict.forward;
+
+	p->target = i;
+	p->tried |= UINT32_C(1) << i;
+	p->backend = &p->apim->backends[p->contract->targets[i]];
+	ctx->target = t;
+	if (*t->path) {
+		/* No slash that neither the client nor the URL has. */
+		path = span_from(path, ctx->verdict.is_base_path && !str_ends(t->url, "/"));
+		path = span_of(arena_printf(ctx->arena, "%s%.*s", t->path, (int)path.n, path.at));
+	}
+	ctx->request->unparsed_uri = span_to_ngx(path);
+}
+
+static bool target_pick(struct peer *p)
+{
+	uint32_t excluded = p->tried;
+	size_t i;
+
+	for (i = 0; i < p->contract->n_urls; i++)
+		if (p->apim->backends[p->contract->targets[i]].n_addresses == 0)
+			excluded |= UINT32_C(1) << i;
+	i = balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
+	if (i != SIZE_MAX)
+		target_set(p, i);
+	return i != SIZE_MAX;
+}
+
+static enum protocol protocol_of(const struct ctx *ctx)
+{
+	if (ctx->is_grpc)
+		return PROTOCOL_GRPC;
+	return ctx->is_websocket ? PROTOCOL_WEBSOCKET : PROTOCOL_HTTP;
+}
+
+ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
+{
+	const struct contract_endpoint *c = ctx->verdict.endpoint;
+	struct backend *missing = backends_refresh(m, c);
+	struct peer *p = arena_alloc(ctx->arena, sizeof(*p));
+
+	if (missing) {
+		request_wait(ctx, &missing->waiting);
+		return NGX_AGAIN;
+	}
+	p->ctx = ctx;
+	p->apim = m;
+	p->contract = c;
+	p->health = &m->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
+	if (c->breaker &&
+		!breaker_allows(p->health->breaker, (int64_t)ngx_current_msec, &p->is_trial))
+		return request_fail(ctx, 101503, "circuit open");
+	ctx->peer = p;
+	ctx->sent_target = r->unparsed_uri;
+	if (target_pick(p))
+		return NGX_OK;
+	metrics_upstream_error(m, UPSTREAM_NAME);
+	return request_fail(ctx, 101503, "backend name not resolved");
+}
+
+const char *upstream_host(const struct ctx *ctx)
+{
+	return ctx->peer->backend->lookup.host;
+}
+
+struct span upstream_login(const struct apim *m, const struct ctx *ctx)
+{
+	return m->endpoints[ctx->verdict.endpoint - m->contract->endpoints].login;
+}
+
+void upstream_count_error(const struct ctx *ctx, enum upstream_error error)
+{
+	if (!ctx->peer->is_inconclusive)
+		metrics_upstream_error(ctx->peer->apim, error);
+}
+
+void upstream_release(struct ctx *ctx)
+{
+	const ngx_http_upstream_t *u = ctx->request->cached ? NULL : ctx->request->upstream;
+	const ngx_uint_t status = u ? u->headers_in.status_n : 0;
+	enum breaker_outcome outcome = status == 0 ? BREAKER_NOTHING : BREAKER_SUCCESS;
+	const struct peer *p = ctx->peer;
+
+	if (!p || !p->contract->breaker)
+		return;
+	if (ctx->fault == 101503 || ctx->fault == 101504 ||
+		contract_codes_have(&p->contract->breaker->codes, status))
+		outcome = p->is_inconclusive ? BREAKER_NOTHING : BREAKER_FAILURE;
+	breaker_tell(p->health->breaker, outcome, p->is_trial, (int64_t)ngx_current_msec);
+}
+
+/* ---- the interface of nginx' upstream ---- */
+
+static bool peer_take_next(struct peer *p)
+{
+	ngx_http_request_t *r = p->ctx->request;
+	const struct backend *before = p->backend;
+
+	if (!target_pick(p)) {
+		p->tried = 0; /* once more round */
+		(void)target_pick(p);
+	}
+	if (p->backend == before)
+		return true;
+	r->upstream->request_bufs = r->request_body ? r->request_body->bufs : NULL;
+	return r->upstream->create_request(r) == NGX_OK;
+}
+
+static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
+{
+	struct peer *p = data;
+	struct remote *to = &p->remote;
+
+	pc->connection = NULL;
+	if (p->needs_next && !peer_take_next(p))
+		return NGX_BUSY;
+	p->needs_next = true;
+	p->is_bad = false;
+	p->ctx->request->upstream->ssl = p->ctx->target->tls; /* whatever proxy_pass says */
+	trace_backend_begins(p->ctx);
+	pc->cached = idle_reuse(p, pc);
+	if (!pc->cached) {
+		to->address = p->backend->addresses[p->backend->turn++ % p->backend->n_addresses];
+		to->text_len = ngx_sock_ntop(&to->address.socket.sockaddr, to->address.len,
+			to->text, sizeof(to->text), 1);
+	}
+	p->name = (ngx_str_t){ to->text_len, to->text };
+	pc->sockaddr = &to->address.socket.sockaddr;
+	pc->socklen = to->address.len;
+	pc->name = &p->name;
+	return pc->cached ? NGX_DONE : NGX_OK;
+}
+
+/* A backend may give up on a body that comes too slowly or is too large for it, and on a call whose
+ * deadline has passed. A backend that stops reading has failed. */
+static bool attempt_is_inconclusive(const struct ctx *ctx, const ngx_connection_t *c)
+{
+	const ngx_http_request_t *r = ctx->request;
+	const bool has_body = r->headers_in.content_length_n > 0 || r->headers_in.chunked;
+
+	if (!c || !r->upstream->request_sent || c->write->timedout)
+		return false;
+	return (has_body && !r->upstream->request_body_sent) ||
+	       (ctx->is_grpc && grpc_deadline_has_passed(ctx->request));
+}
+
+static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
+{
+	struct peer *p = data;
+	const ngx_http_upstream_t *u = p->ctx->request->upstream;
+	ngx_connection_t *c = pc->connection;
+
+	trace_backend_ends(p->ctx);
+	pc->tries -= pc->tries > 0;
+	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
+	/* The backend may still be at work, so only endpoints that ask for it try again. */
+	if (c && u->request_sent && (c->read->timedout || c->write->timedout) &&
+		p->contract->retries == 0 && !p->contract->failover)
+		pc->tries = 0;
+	if (is_reusable(u, c, state)) {
+		idle_keep(p, c);
+		pc->connection = NULL;
+	}
+	if (!p->is_bad && !(state & NGX_PEER_FAILED)) {
+		if (u->headers_in.status_n != 0) /* else the client went away */
+			balance_worked(&p->health->balance, p->target);
+	} else if (!p->is_bad && pc->cached) {
+		p->needs_next = false; /* a closed idle connection says nothing about the target */
+	} else if (!p->is_inconclusive) {
+		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
+		if (!p->is_bad && !p->backend->has_failed)
+			p->backend->lookup_at = ngx_current_msec;
+	}
+}
+
+static ngx_int_t peer_before_handshake(ngx_peer_connection_t *pc, void *data)
+{
+	const struct peer *p = data;
+
+	return trust_expect_target(p->apim, pc->connection->ssl->connection, p->ctx->target,
+		       p->backend->lookup.host)
+		       ? NGX_OK
+		       : NGX_ERROR;
+}
+
+/* Sessions are not resumed: connections are kept instead. */
+static void peer_save_session(ngx_peer_connection_t *pc, void *data)
+{
+	(void)pc;
+	(void)data;
+}
+
+/* INVALID_HEADER is nginx' word for "try the next one", and for 502 when there is none. */
+static ngx_int_t status_check(const ngx_http_request_t *r, struct peer *p)
+{
+	const ngx_uint_t status = r->upstream->headers_in.status_n;
+	const struct contract_endpoint *c = p->contract;
+
+	p->is_bad = (c->failover && status >= 501 && status <= 504) ||
+		    (c->retries > 0 && contract_codes_have(&c->retry_codes, status));
+	if (!p->is_bad || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
+		r->request_body_no_buffering)
+		return NGX_OK;
+	return r->upstream->peer.tries > 1 || c->failover ? NGX_HTTP_UPSTREAM_INVALID_HEADER
+							  : NGX_OK;
+}
+
+/* nginx before 1.29 takes a 1xx for the final response. True: it was one, and is dropped. */
+static bool interim_drop(ngx_http_request_t *r, struct peer *p)
+{
+	ngx_http_upstream_t *u = r->upstream;
+	const ngx_uint_t status = u->headers_in.status_n;
+	u_char *start = u->buffer.start + (r->cache ? r->cache->header_start : 0);
+
+	if (status < 100 || status > 199 || status == 101 || p->ctx->is_grpc)
+		return false;
+	u->headers_in = (ngx_http_upstream_headers_in_t){ .headers = u->headers_in.headers,
+		.trailers = u->headers_in.trailers,
+		.content_length_n = -1,
+		.last_modified_time = -1 };
+	u->headers_in.headers.part = (ngx_list_part_t){ .elts = u->headers_in.headers.part.elts };
+	u->headers_in.headers.last = &u->headers_in.headers.part;
+	u->keepalive = 0;
+	u->state->status = 0;
+	u->buffer.last = ngx_movemem(start, u->buffer.pos, u->buffer.last - u->buffer.pos);
+	u->buffer.pos = start;
+	return p->reinit_request(r) == NGX_OK;
+}
+
+/* The protocol changes its function on the way: the one to go on with is remembered. */
+static ngx_int_t peer_process_header(ngx_http_request_t *r)
+{
+	ngx_http_upstream_t *u = r->upstream;
+	struct peer *p = u->peer.data;
+	ngx_int_t rc;
+
+	u->process_header = p->process_header;
+	while ((rc = u->process_header(r)) == NGX_OK && interim_drop(r, p))
+		if (u->state->bytes_received > MAX_INTERIM_BYTES)
+			return NGX_HTTP_UPSTREAM_INVALID_HEADER;
+	p->process_header = u->process_header;
+	u->process_header = peer_process_header;
+	return rc == NGX_OK ? status_check(r, p) : rc;
+}
+
+static ngx_int_t peer_reinit_request(ngx_http_request_t *r)
+{
+	ngx_http_upstream_t *u = r->upstream;
+	struct peer *p = u->peer.data;
+	ngx_int_t rc;
+
+	u->process_header = p->process_header;
+	rc = p->reinit_request(r);
+	p->process_header = u->process_header;
+	u->process_header = peer_process_header;
+	return rc;
+}
+
+static void peer_configure(const struct peer *p, ngx_http_upstream_t *u)
+{
+	const struct contract_endpoint *c = p->contract;
+
+	u->peer.tries = c->n_urls + c->retries;
+	if (u->peer.tries == 1)
+		u->peer.tries = ngx_min(ngx_max(p->backend->n_addresses, MIN_TRIES), MAX_TRIES);
+	if (c->timeout_ms > 0 || c->retries > 0 || c->failover)
+		u->conf = memcpy(
+			arena_alloc(p->ctx->arena, sizeof(*u->conf)), u->conf, sizeof(*u->conf));
+	if (c->timeout_ms > 0) {
+		u->conf->connect_timeout = ngx_min(c->timeout_ms, CONNECT_MS);
+		u->conf->send_timeout = u->conf->read_timeout = c->timeout_ms;
+	}
+	if (c->retries > 0 || c->failover)
+		u->conf->next_upstream |= NGX_HTTP_UPSTREAM_FT_INVALID_HEADER;
+}
+
+static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *us)
+{
+	const struct ctx *ctx = ctx_get(r);
+	struct peer *p = ctx ? ctx->peer : NULL;
+	ngx_http_upstream_t *u = r->upstream;
+
+	(void)us;
+	if (!p)
+		return NGX_ERROR;
+	p->process_header = u->process_header;
+	p->reinit_request = u->reinit_request;
+	u->process_header = peer_process_header;
+	u->reinit_request = peer_reinit_request;
+	u->peer.data = p;
+	u->peer.get = peer_get;
+	u->peer.free = peer_free;
+	u->peer.set_session = peer_before_handshake;
+	u->peer.save_session = peer_save_session;
+	peer_configure(p, u);
+	return NGX_OK;
+}
+
+static ngx_int_t init_upstream(ngx_conf_t *cf, ngx_http_upstream_srv_conf_t *us)
+{
+	(void)cf;
+	us->peer.init = peer_init;
+	return NGX_OK;
+}
+
+char *upstream_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf)
+{
+	ngx_http_upstream_srv_conf_t *us =
+		ngx_http_conf_get_module_srv_conf(cf, ngx_http_upstream_module);
+
+	(void)cmd;
+	(void)conf;
+	us->peer.init_upstream = init_upstream;
+	us->flags = NGX_HTTP_UPSTREAM_CREATE;
+	return NGX_CONF_OK;
+}

@@ -1,0 +1,389 @@
+#include "gateway/nginx/telemetry/metrics.h"
+
+#include "gateway/core/fault.h"
+#include "gateway/core/telemetry/usage.h"
+#include "gateway/hook/hook.h"
+#include "gateway/nginx/auth/jwks.h"
+#include "gateway/nginx/limit/counters.h"
+#include "gateway/nginx/limit/replicas.h"
+#include "gateway/nginx/response.h"
+#include "gateway/nginx/telemetry/text.h"
+#include "lib/base/str.h"
+#include "lib/base/version.h"
+
+enum {
+	CLASSES = 5, /* 1xx … 5xx */
+	BUCKETS = 12,
+};
+
+static const struct {
+	uint64_t ms;
+	const char *seconds;
+} buckets[BUCKETS] = { { 1, "0.001" }, { 3, "0.003" }, { 5, "0.005" }, { 10, "0.01" },
+	{ 25, "0.025" }, { 50, "0.05" }, { 100, "0.1" }, { 250, "0.25" }, { 500, "0.5" },
+	{ 1000, "1" }, { 5000, "5" }, { 30000, "30" } };
+
+/* By enum hook_outcome. */
+static const char *const hook_results[HOOK_OUTCOMES] = { "ok", "answered", "failed", "time",
+	"memory" };
+
+static const char *const upstream_errors[UPSTREAM_ERRORS] = { "name", "connect", "timeout" };
+
+/* In the zone. */
+struct counters {
+	ngx_atomic_t faults[FAULTS_MAX];
+	ngx_atomic_t over_budget[BUDGET_KINDS];
+	ngx_atomic_t upstream[UPSTREAM_ERRORS];
+	ngx_atomic_t spans[SPANS_OUTCOMES];
+	ngx_atomic_t hooks[2][HOOK_OUTCOMES]; /* of requests, of responses */
+	struct live_numbers live;
+	ngx_atomic_t lines_lost;
+	ngx_atomic_t cache_hits;
+	ngx_atomic_t cache_misses;
+	ngx_atomic_t duration[BUCKETS + 1]; /* the last one: longer */
+	ngx_atomic_t duration_ms;
+	ngx_atomic_t requests[]; /* [operation, the last one: none][class], then [api][kept, not] */
+};
+
+static size_t zone_bytes(const struct apim *m)
+{
+	return sizeof(struct counters) +
+	       ((m->contract->n_operations + 1) * CLASSES + 2 * m->contract->n_apis) *
+		       sizeof(ngx_atomic_t);
+}
+
+static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
+{
+	ngx_slab_pool_t *pool = (ngx_slab_pool_t *)zone->shm.addr;
+	struct apim *m = zone->data;
+
+	if (old || zone->shm.exists) {
+		zone->data = pool->data;
+		return NGX_OK;
+	}
+	pool->data = ngx_slab_calloc(pool, zone_bytes(m));
+	zone->data = pool->data;
+	return pool->data ? NGX_OK : NGX_ERROR;
+}
+
+ngx_int_t metrics_zone(ngx_conf_t *cf, struct apim *m)
+{
+	ngx_str_t name;
+
+	name.len = strlen("apim_") + strlen(m->fingerprint);
+	name.data = ngx_pnalloc(cf->pool, name.len + 1);
+	if (!name.data)
+		return NGX_ERROR;
+	(void)ngx_sprintf(name.data, "apim_%s%Z", m->fingerprint);
+	/* The slab allocator's own needs, rounded up generously. */
+	m->zone = ngx_shared_memory_add(
+		cf, &name, zone_bytes(m) * 5 / 4 + 16 * ngx_pagesize, &ngx_http_apim_module);
+	if (!m->zone)
+		return NGX_ERROR;
+	m->zone->init = on_zone;
+	m->zone->data = m;
+	return NGX_OK;
+}
+
+static struct counters *numbers_of(const struct apim *m)
+{
+	return m->zone->data;
+}
+
+static void count(ngx_atomic_t *counter, ngx_atomic_int_t n)
+{
+	if (n != 0)
+		(void)ngx_atomic_fetch_add(counter, n);
+}
+
+/* Two numbers for each API: answers that were kept, and those that a backend was asked for. */
+static ngx_atomic_t *answers_of(const struct apim *m, size_t api)
+{
+	return &numbers_of(m)->requests[(m->contract->n_operations + 1) * CLASSES + 2 * api];
+}
+
+static void count_answer(struct apim *m, const struct ctx *ctx)
+{
+	const ngx_http_upstream_t *u = ctx->request->upstream;
+
+	if (ctx->request->cache && u)
+		count(&answers_of(m,
+			      (size_t)(ctx->verdict.api -
+				       m->contract->apis))[u->cache_status != NGX_HTTP_CACHE_HIT],
+			1);
+}
+
+static void count_duration(struct counters *c, uint64_t ms)
+{
+	size_t i = 0;
+
+	while (i < BUCKETS && ms > buckets[i].ms)
+		i++;
+	count(&c->duration[i], 1);
+	count(&c->duration_ms, (ngx_atomic_int_t)ms);
+}
+
+void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, uint64_t ms)
+{
+	struct counters *c = numbers_of(m);
+	static const struct verdict none;
+	const struct verdict *v = ctx ? &ctx->verdict : &none;
+	size_t class = status >= 100 && status < 600 ? status / 100 - 1 : CLASSES - 1;
+
+	count(&c->requests[(v->operation ? v->operation->number : m->contract->n_operations) *
+				   CLASSES +
+			   class],
+		1);
+	count_duration(c, ms);
+	if (ctx && ctx->fault != 0)
+		count(&c->faults[fault_find(ctx->fault) - faults], 1);
+	if (v->kind == VERDICT_FORWARD && v->operation && v->operation->secured)
+		count(v->token_cached ? &c->cache_hits : &c->cache_misses, 1);
+	if (ctx && v->kind == VERDICT_FORWARD)
+		count_answer(m, ctx);
+}
+
+void metrics_upstream_error(struct apim *m, enum upstream_error e)
+{
+	count(&numbers_of(m)->upstream[e], 1);
+}
+
+void metrics_over_budget(const struct apim *m, enum budget_kind kind)
+{
+	count(&numbers_of(m)->over_budget[kind], 1);
+}
+
+void metrics_spans(struct apim *m, enum spans_outcome o, unsigned int n)
+{
+	count(&numbers_of(m)->spans[o], (ngx_atomic_int_t)n);
+}
+
+struct live_numbers *metrics_live(const struct apim *m)
+{
+	return &numbers_of(m)->live;
+}
+
+void metrics_lines_lost(const struct apim *m, size_t n)
+{
+	count(&numbers_of(m)->lines_lost, (ngx_atomic_int_t)n);
+}
+
+void metrics_hook(const struct apim *m, bool is_response, unsigned int outcome)
+{
+	count(&numbers_of(m)->hooks[is_response][outcome], 1);
+}
+
+/* ---- the text ---- */
+
+struct out {
+	struct str text;
+	const char *name; /* of the family that is being written */
+};
+
+static void family_begin(struct out *o, const char *name, const char *help)
+{
+	const char *type = str_ends(name, "_total")   ? "counter"
+			   : strstr(name, "duration") ? "histogram"
+						      : "gauge";
+
+	o->name = name;
+	str_addf(&o->text, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+}
+
+/* Names and values of labels follow, and NULL. */
+__attribute__((sentinel)) static void sample_add(struct out *o, uint64_t n, ...)
+{
+	static char escaped[2 * CONTRACT_MAX_TEXT];
+	char before = '{';
+	va_list ap;
+
+	str_add(&o->text, o->name);
+	va_start(ap, n);
+	for (const char *label; (label = va_arg(ap, const char *)); before = ',') {
+		const char *end = text_label(
+			escaped, escaped + sizeof(escaped), span_of(va_arg(ap, const char *)));
+
+		str_addf(&o->text, "%c%s=\"%.*s\"", before, label, (int)(end - escaped), escaped);
+	}
+	va_end(ap);
+	str_addf(&o->text, "%s %llu\n", before == ',' ? "}" : "", (unsigned long long)n);
+}
+
+static void single_add(struct out *o, const char *name, uint64_t n, const char *help)
+{
+	family_begin(o, name, help);
+	sample_add(o, n, NULL);
+}
+
+static void operation_add(struct out *o, const struct counters *c, const struct contract_api *api,
+	const char *operation, size_t number)
+{
+	static const char *const classes[CLASSES] = { "1xx", "2xx", "3xx", "4xx", "5xx" };
+	const ngx_atomic_t *n = &c->requests[number * CLASSES];
+
+	for (size_t i = 0; i < CLASSES; i++)
+		if (n[i] > 0)
+			sample_add(o, n[i], "api", api ? api->title : "", "version",
+				api ? api->version : "", "operation", operation, "status",
+				classes[i], NULL);
+}
+
+static void requests_add(struct out *o, const struct contract *all, const struct counters *c)
+{
+	uint64_t sum = 0;
+
+	family_begin(o, "gateway_requests_total",
+		"Requests by operation and status class. Label api is absent if no operation matched.");
+	for (const struct contract_api *api = all->apis; api < all->apis + all->n_apis; api++)
+		for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
+			for (size_t i = 0; i < p->n_operations; i++)
+				operation_add(
+					o, c, api, p->operations[i].id, p->operations[i].number);
+	operation_add(o, c, NULL, "", all->n_operations);
+	family_begin(o, "gateway_request_duration_seconds",
+		"Time from the first byte of the request to the last byte of the response.");
+	o->name = "gateway_request_duration_seconds_bucket";
+	for (size_t i = 0; i <= BUCKETS; i++) {
+		sum += c->duration[i];
+		sample_add(o, sum, "le", i < BUCKETS ? buckets[i].seconds : "+Inf", NULL);
+	}
+	str_addf(&o->text, "gateway_request_duration_seconds_sum %.3f\n",
+		(double)c->duration_ms / 1000);
+	o->name = "gateway_request_duration_seconds_count";
+	sample_add(o, sum, NULL);
+}
+
+static void failures_add(struct out *o, const struct apim *m, const struct counters *c)
+{
+	static const char *const steps[BUDGET_KINDS] = { "handshake", "login", "validation",
+		"refusal", "hook" };
+
+	family_begin(o, "gateway_faults_total",
+		"Error responses that the gateway generated, by fault code.");
+	for (size_t i = 0; i < n_faults; i++)
+		if (faults[i].description || c->faults[i] > 0)
+			sample_add(o, c->faults[i], "code",
+				arena_printf(o->text.arena, "%d", faults[i].code), NULL);
+	family_begin(o, "gateway_upstream_errors_total",
+		"Requests that failed because of their backend.");
+	for (size_t i = 0; i < UPSTREAM_ERRORS; i++)
+		sample_add(o, c->upstream[i], "kind", upstream_errors[i], NULL);
+	family_begin(o, "gateway_client_budget_exceeded_total",
+		"Operations that were delayed or denied because the client had used up its budget.");
+	for (size_t i = 0; i < BUDGET_KINDS; i++)
+		sample_add(o, c->over_budget[i], "step", steps[i], NULL);
+	if (!m->hooks)
+		return;
+	family_begin(o, "gateway_hooks_total", "Hook runs, by outcome.");
+	for (size_t phase = 0; phase < 2; phase++)
+		for (size_t i = 0; i < HOOK_OUTCOMES; i++)
+			if (phase == 0 || i != HOOK_ANSWERED)
+				sample_add(o, c->hooks[phase][i], "phase",
+					phase ? "response" : "request", "result", hook_results[i],
+					NULL);
+}
+
+static void caches_add(struct out *o, const struct apim *m, const struct counters *c)
+{
+	const struct contract_api *apis = m->contract->apis;
+
+	family_begin(o, "gateway_token_cache_total",
+		"Accepted tokens that were in the cache (hit) or had their signature verified (miss).");
+	sample_add(o, c->cache_hits, "result", "hit", NULL);
+	sample_add(o, c->cache_misses, "result", "miss", NULL);
+	if (!m->changes)
+		return;
+	family_begin(o, "gateway_response_cache_total",
+		"Requests to APIs with a response cache: served from it (hit) or by the backend (miss).");
+	for (size_t i = 0; i < m->contract->n_apis; i++)
+		for (size_t k = 0; apis[i].cache_s > 0 && k < 2; k++)
+			sample_add(o, answers_of(m, i)[k], "api", apis[i].title, "version",
+				apis[i].version, "result", k ? "miss" : "hit", NULL);
+}
+
+static void limits_add(struct out *o, struct apim *m)
+{
+	struct replicas_numbers n;
+
+	single_add(o, "gateway_limit_counters_evicted_total", counters_evicted(m),
+		"Rate limit counters that were evicted early because the table was full.");
+	if (!replicas_count(m, &n))
+		return;
+	family_begin(o, "gateway_limit_replicas",
+		"Replicas that count limits together, this one included.");
+	sample_add(o, n.here, "state", "here", NULL);
+	sample_add(o, n.away, "state", "away", NULL);
+	single_add(o, "gateway_limit_datagrams_refused_total", n.refused,
+		"Datagrams rejected because of a wrong key or clock skew.");
+	single_add(o, "gateway_limit_alone_total", n.alone,
+		"Requests admitted without a reply from the replica that owns their counter.");
+}
+
+static void exports_add(struct out *o, const struct apim *m, const struct counters *c)
+{
+	single_add(o, "gateway_log_lines_lost_total", c->lines_lost,
+		"Access log lines dropped because the pipe was full.");
+	if (m->usage) {
+		family_begin(o, "gateway_usage_requests_total",
+			"Requests whose usage was published, or could not be.");
+		sample_add(o, __atomic_load_n(&m->usage->published, __ATOMIC_RELAXED), "result",
+			"published", NULL);
+		sample_add(o, __atomic_load_n(&m->usage->lost, __ATOMIC_RELAXED), "result", "lost",
+			NULL);
+	}
+	if (m->tracing) {
+		family_begin(o, "gateway_spans_total", "Spans that were exported or dropped.");
+		sample_add(o, c->spans[SPANS_EXPORTED], "result", "exported", NULL);
+		sample_add(o, c->spans[SPANS_DROPPED], "result", "dropped", NULL);
+	}
+}
+
+static void process_add(struct out *o, const struct apim *m, const struct counters *c)
+{
+	if (m->live) {
+		single_add(o, "gateway_portal_list_age_seconds",
+			(uint64_t)ngx_max(ngx_time() - (time_t)c->live.answered_s, 0),
+			"Time since the portal last confirmed the list of revoked tokens and blocked APIs.");
+		single_add(o, "gateway_portal_failures_total", c->live.failures,
+			"Requests for that list that failed.");
+	}
+#if (NGX_STAT_STUB)
+	family_begin(o, "gateway_connections", "Client connections.");
+	sample_add(o, *ngx_stat_active, "state", "active", NULL);
+	sample_add(o, *ngx_stat_waiting, "state", "idle", NULL);
+#endif
+	single_add(o, "gateway_draining", apim_is_ending(m),
+		"1 while the gateway drains connections before it exits.");
+	family_begin(o, "gateway_build_info", "Build information of this gateway.");
+	sample_add(o, 1, "version", APIM_VERSION, "nginx", NGINX_VERSION, "contract",
+		m->fingerprint, NULL);
+}
+
+ngx_int_t metrics_handler(ngx_http_request_t *r)
+{
+	struct apim *m = apim_of(r);
+	struct ctx *ctx = ctx_ensure(r);
+	const struct counters *c = numbers_of(m);
+	struct out o;
+
+	if (!ctx)
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
+	if (!(r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)))
+		return NGX_HTTP_NOT_ALLOWED;
+	ctx->is_quiet = true;
+	str_init(&o.text, ctx->arena, (size_t)1 << 30); /* the contract bounds it */
+	/* api-svc reads this one, from the beginning of the response. */
+	if (jwks_error(m)) {
+		family_begin(&o, "gateway_issuer_keys_error",
+			"The last fetch of an issuer's keys failed.");
+		sample_add(&o, 1, "error", jwks_error(m), NULL);
+	}
+	limits_add(&o, m);
+	requests_add(&o, m->contract, c);
+	failures_add(&o, m, c);
+	caches_add(&o, m, c);
+	exports_add(&o, m, c);
+	process_add(&o, m, c);
+	return response_send(r, NGX_HTTP_OK, span_of("text/plain; version=0.0.4; charset=utf-8"),
+		span_of(o.text.ptr));
+}

@@ -1,0 +1,42 @@
+/* Counters in shared memory, written by all workers, read by whichever answers /metrics.
+ *
+ * Labels are bounded: operations come from the contract, never from a request. The zone's name
+ * carries the contract's fingerprint, so that after a reload equal contracts go on counting and
+ * others begin anew. */
+#ifndef GATEWAY_NGINX_TELEMETRY_METRICS_H
+#define GATEWAY_NGINX_TELEMETRY_METRICS_H
+
+#include "gateway/nginx/request.h"
+
+enum upstream_error {
+	UPSTREAM_NAME,	  /* its name could not be resolved */
+	UPSTREAM_CONNECT, /* no connection, or it broke before an answer came */
+	UPSTREAM_TIMEOUT,
+	UPSTREAM_ERRORS,
+};
+
+enum spans_outcome {
+	SPANS_EXPORTED,
+	SPANS_DROPPED,
+	SPANS_OUTCOMES,
+};
+
+/* Shared by all workers, written by the one that polls the portal. */
+struct live_numbers {
+	ngx_atomic_t answered_s; /* when the portal answered last */
+	ngx_atomic_t failures;
+	ngx_atomic_t is_tried;
+};
+
+struct live_numbers *metrics_live(const struct apim *m);
+
+ngx_int_t metrics_zone(ngx_conf_t *cf, struct apim *m);
+void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, uint64_t ms);
+void metrics_upstream_error(struct apim *m, enum upstream_error e);
+void metrics_over_budget(const struct apim *m, enum budget_kind kind);
+void metrics_spans(struct apim *m, enum spans_outcome o, unsigned int n);
+void metrics_lines_lost(const struct apim *m, size_t n);
+void metrics_hook(const struct apim *m, bool is_response, unsigned int outcome);
+ngx_int_t metrics_handler(ngx_http_request_t *r);
+
+#endif
