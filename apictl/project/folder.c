@@ -27,12 +27,30 @@ struct walk {
 	size_t left;	   /* bytes that may still be read */
 };
 
+/* For a terminal: bytes outside of printable ASCII as \xNN. */
+static const char *name_escape(struct arena *a, const char *name)
+{
+	struct str s;
+
+	str_init(&s, a, strlen(name) * sizeof("\\xNN"));
+	for (const unsigned char *c = (const unsigned char *)name; *c; c++)
+		if (*c < ' ' || *c > '~')
+			str_addf(&s, "\\x%02x", *c);
+		else
+			str_addc(&s, (char)*c);
+	return s.ptr;
+}
+
 static bool add_file(struct walk *w, const char *name, const struct stat *st, struct err *err)
 {
 	struct archive_file *f = arena_alloc(w->arena, sizeof(*f));
 	const size_t n = S_ISREG(st->st_mode) ? (size_t)st->st_size : 0;
 
 	*f = (struct archive_file){ .name = name, .bytes = "" };
+	if (!archive_name_is_valid(name))
+		return err_set(err, ERR_INVALID,
+			"%s: the name \"%s\" is not UTF-8 or has a control character: rename it",
+			w->root, name_escape(w->arena, name));
 	if (w->files->n == ARCHIVE_MAX_FILES || n > w->left)
 		return err_set(err, ERR_LIMIT,
 			"%s: has more than %d files or %d MB, which is too much for a project",

@@ -44,6 +44,14 @@ static bool name_stays_inside(const char *name)
 	return true;
 }
 
+bool archive_name_is_valid(const char *name)
+{
+	for (const char *c = name; *c; c++)
+		if ((unsigned char)*c < ' ' && !strchr("\t\r\n", *c))
+			return false;
+	return utf8_ok(name, strlen(name));
+}
+
 /* With "/" for the "\" that some programs of Windows write. NULL: refused. */
 static const char *name_of(struct unpacking *u, zip_uint64_t i)
 {
@@ -52,7 +60,8 @@ static const char *name_of(struct unpacking *u, zip_uint64_t i)
 
 	for (char *c = name; *c; c++)
 		*c = (char)(*c == '\\' ? '/' : *c);
-	if (*name && strlen(name) < NAME_MAX_BYTES && name_stays_inside(name))
+	if (*name && strlen(name) < NAME_MAX_BYTES && archive_name_is_valid(name) &&
+		name_stays_inside(name))
 		return name;
 	err_set(u->err, ERR_INVALID,
 		"\"%.200s\" in the archive is not a valid relative path: archive the project's folder again",
@@ -218,7 +227,7 @@ bool archive_read(struct arena *a, const char *bytes, size_t n, struct vec *ret,
 	return ok;
 }
 
-/* ---- writing: from memory to memory, only allocation can fail ---- */
+/* ---- writing: from memory to memory, with valid names only allocation can fail ---- */
 
 static void add(zip_t *zip, const char *name, const struct archive_file *f)
 {

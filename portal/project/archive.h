@@ -31,7 +31,12 @@ struct archive_file {
 bool archive_read(
 	struct arena *a, const char *bytes, size_t n, struct vec *ret, struct err *err) MUST_CHECK;
 
-/* The same files give the same bytes. root: any text; what no folder can be named becomes "-". */
+/* Whether a file of an archive can have this name: UTF-8 without control characters, but for tabs
+ * and line breaks. The names from archive_read are valid. */
+bool archive_name_is_valid(const char *name);
+
+/* The files must have valid names. The same files give the same bytes. root: any text; what no
+ * folder can be named becomes "-". */
 const char *archive_write(
 	struct arena *a, const char *root, const struct vec *files, size_t *ret_n);
 
