@@ -158,8 +158,11 @@ static enum MHD_Result on_form(void *arg, enum MHD_ValueKind kind, const char *n
 	(void)kind;
 	(void)type;
 	(void)encoding;
-	if (offset == 0) {
-		if (x->request.form.n + x->request.files.n >= MAX_FIELDS)
+	/* The offset is 0 again after a first call without bytes. */
+	if (offset == 0 && !(filename && x->file && x->part.len == 0)) {
+		/* A file reserves the size of the whole body. */
+		if (x->request.form.n + x->request.files.n >= MAX_FIELDS ||
+			(filename && (x->file || x->request.files.n > 0)))
 			return MHD_NO;
 		begin_part(x, name, filename);
 	}
@@ -256,7 +259,7 @@ static enum MHD_Result hand_over(struct web_exchange *x)
 	if (!read_form(x))
 		return refuse(x, 400,
 			"{\"code\":400,\"message\":\"Bad Request\",\"description\":\"the body does not match "
-			"its Content-Type, or has more than 200 fields\",\"moreInfo\":\"\",\"error\":[]}");
+			"its Content-Type, or has more than 200 fields or more than one file\",\"moreInfo\":\"\",\"error\":[]}");
 	x->request.body = x->body.ptr;
 	x->request.body_n = x->body.len;
 	x->handed_over = true;

@@ -88,11 +88,64 @@ static void an_empty_text_has_its_type(void **state UNUSED)
 	assert_non_null(strstr(text, "Content-Length: 0\r\n"));
 }
 
+static size_t small_body(void *self UNUSED, const char *method UNUSED, const char *path UNUSED)
+{
+	return 4096;
+}
+
+static void reply_at_once(
+	void *self UNUSED, struct web_exchange *x, const struct web_request *request UNUSED)
+{
+	web_server_reply(x, &(struct web_response){ .status = 204 });
+}
+
+static void post_form(const char *body, char text[1024])
+{
+	char folder[] = "/tmp/server.XXXXXX";
+	char path[64];
+	struct web_server *s;
+	struct err err;
+	int fd;
+
+	assert_non_null(mkdtemp(folder));
+	(void)snprintf(path, sizeof(path), "%s/socket", folder);
+	s = web_server_new(web_listen(path, &err),
+		&(struct web_handler){ NULL, small_body, reply_at_once }, &err);
+	fd = connect_to(path);
+	(void)dprintf(fd,
+		"POST / HTTP/1.1\r\nHost: x\r\nContent-Type: multipart/form-data; boundary=bb\r\n"
+		"Content-Length: %zu\r\n\r\n%s",
+		strlen(body), body);
+	for (int i = 0; i < TURNS; i++)
+		web_server_run(s);
+	assert_true(recv(fd, text, 1023, MSG_DONTWAIT) > 0);
+	(void)close(fd);
+	web_server_free(s);
+	(void)unlink(path);
+	(void)rmdir(folder);
+}
+
+#define FILE_PART                                                                                  \
+	"--bb\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a\"\r\n\r\nx\r\n"
+
+static void form_has_at_most_one_file(void **state UNUSED)
+{
+	char one[1024] = "";
+	char two[1024] = "";
+
+	post_form(FILE_PART "--bb--\r\n", one);
+	assert_non_null(strstr(one, "HTTP/1.1 204"));
+	post_form(FILE_PART FILE_PART "--bb--\r\n", two);
+	assert_non_null(strstr(two, "HTTP/1.1 400"));
+	assert_non_null(strstr(two, "more than one file"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reply_is_sent_without_a_wait),
 		cmocka_unit_test(an_empty_text_has_its_type),
+		cmocka_unit_test(form_has_at_most_one_file),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
