@@ -27,7 +27,8 @@ struct kept {
 
 struct fetcher {
 	struct clock_ops clock;
-	size_t under_way;
+	size_t under_way;			      /* to the provider */
+	const char *console_users[FETCH_MAX_CONSOLE]; /* of the calls in progress; NULL: free */
 	struct kept kept[KEPT];
 	size_t next; /* to be replaced */
 };
@@ -128,11 +129,34 @@ static void ask(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
 	f->took_ms = (int)((x->clock.monotonic_us(x->clock.self) - since_us) / US_PER_MS);
 }
 
+static void console_call(struct fetcher *x, struct arena *a, struct txn_fetch *f)
+{
+	const char **slot = NULL;
+	size_t own = 0;
+
+	for (size_t i = 0; i < FETCH_MAX_CONSOLE; i++) {
+		own += str_eq(x->console_users[i], f->console_user);
+		if (!x->console_users[i])
+			slot = &x->console_users[i];
+	}
+	if (!slot || own >= FETCH_MAX_CONSOLE_USER) {
+		fail(f, "too many calls from the portal's pages at the same time: try again");
+		return;
+	}
+	*slot = f->console_user;
+	ask(x, a, f);
+	*slot = NULL;
+}
+
 static void fetch(void *self, struct arena *a, struct txn_fetch *f)
 {
 	struct fetcher *x = self;
 	const bool may_serve_again = f->max_age_s > 0 && !f->form && !f->authorization;
 
+	if (f->console_user) {
+		console_call(x, a, f);
+		return;
+	}
 	if (may_serve_again && find(x, a, f))
 		return;
 	if (x->under_way >= FETCH_MAX) {

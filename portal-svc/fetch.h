@@ -1,4 +1,4 @@
-/* HTTP requests of handlers to servers outside of the cluster: the company's OpenID provider.
+/* HTTP requests of handlers: to the company's OpenID provider, and from the console to gateways.
  */
 #ifndef PORTAL_SVC_FETCH_H
 #define PORTAL_SVC_FETCH_H
@@ -6,9 +6,11 @@
 #include "lib/base/clock.h"
 #include "portal/core/txn.h"
 
+/* Requests at a time. Further ones fail at once, so that a slow server blocks no other requests. */
 enum {
-	FETCH_MAX = 16, /* at a time; others fail at once, so that a provider that does not answer
-			   leaves the desk to other requests */
+	FETCH_MAX = 16, /* to the provider */
+	FETCH_MAX_CONSOLE = 16,
+	FETCH_MAX_CONSOLE_USER = 4,
 };
 
 struct fetcher;

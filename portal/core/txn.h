@@ -105,6 +105,8 @@ struct txn_fetch {
 	bool plain_http;	   /* may go without TLS */
 	bool any_certificate;	   /* inside the cluster: gateways have certificates of their own */
 	int max_age_s;		   /* a response to a GET that is not older may serve again */
+	const char *console_user;  /* calls an API from the portal's pages; NULL: the portal's own
+				      request */
 
 	bool done;
 	int status;	  /* 0: there was no response, and body says why */

@@ -51,11 +51,13 @@ static bool leaves_base_path(struct arena *a, const char *path)
 	return false;
 }
 
-/* Of the connection between portal and gateway, or of the browser's own business. */
+/* Of the connection between portal and gateway, of the browser's own business, or of a proxy:
+ * gateways trust the portal's statement of the caller's address. */
 static bool is_ours(const char *name)
 {
 	static const char *const ours[] = { "Connection", "Content-Length", "Cookie", "Expect",
-		"Host", "Keep-Alive", "TE", "Trailer", "Transfer-Encoding", "Upgrade" };
+		"Forwarded", "Host", "Keep-Alive", "TE", "Trailer", "Transfer-Encoding", "Upgrade",
+		"X-Forwarded-For", "X-Real-IP" };
 
 	for (size_t i = 0; i < ARRAY_LEN(ours); i++)
 		if (strcasecmp(name, ours[i]) == 0)
@@ -83,13 +85,15 @@ static bool add_header(struct txn *t, const struct json *header, const char **he
 
 static const char *const *read_headers(struct txn *t)
 {
-	const char **headers = arena_alloc(t->arena, (MAX_HEADERS + 2) * sizeof(*headers));
+	const char **headers = arena_alloc(t->arena, (MAX_HEADERS + 3) * sizeof(*headers));
 	size_t n = 0;
 
 	headers[n++] = "Expect:";
 	json_foreach (header, json_get(t->json, "headers"))
 		if (!add_header(t, header, headers, &n))
 			return NULL;
+	if (t->request->peer)
+		headers[n] = arena_printf(t->arena, "X-Forwarded-For: %s", t->request->peer);
 	return headers;
 }
 
@@ -146,6 +150,7 @@ void site_call(struct txn *t)
 	const struct entry *e = called(t);
 	struct txn_fetch wanted = { .method = method,
 		.form = json_get_str(t->json, "body"),
+		.console_user = t->caller.user,
 		.plain_http = true,
 		.any_certificate = true };
 	const struct txn_fetch *f;

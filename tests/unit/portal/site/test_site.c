@@ -152,6 +152,7 @@ static struct txn call(struct scene *s, const char *ns, const char *name, const 
 	fetched = (struct txn_fetch){ .url = NULL };
 	s->request = (struct web_request){ .method = "POST",
 		.path = arena_printf(s->a, APIS "/%s/call", id),
+		.peer = "192.0.2.1",
 		.body = json_text(s->a, json_format(s->a, body)) };
 	s->request.body_n = strlen(s->request.body);
 	return scene_run(s, router_handle);
@@ -169,6 +170,8 @@ static void call_goes_to_the_gateway_and_comes_back_as_data(void **state)
 	assert_string_equal(fetched.method, "PUT");
 	assert_string_equal(fetched.form, "{}");
 	assert_string_equal(fetched.headers[1], "Authorization: Bearer t");
+	assert_non_null(fetched.headers[2]);
+	assert_string_equal(fetched.headers[2], "X-Forwarded-For: 192.0.2.1");
 	assert_int_equal(json_get_int(reply, "status", 0), 201);
 	assert_int_equal(json_get_int(reply, "ms", 0), 7);
 	assert_string_equal(json_get_str(reply, "body"), "<b>made</b>");
@@ -197,6 +200,8 @@ static void what_is_not_a_call_is_refused(void **state)
 		"{'method':'GET','path':'/','headers':{'X-A':'b\\r\\nHost: x'}}",
 		"{'method':'GET','path':'/','headers':{'X-A':7}}",
 		"{'method':'GET','path':'/','headers':{'':'x'}}",
+		"{'method':'GET','path':'/','headers':{'x-forwarded-for':'192.0.2.9'}}",
+		"{'method':'GET','path':'/','headers':{'Forwarded':'for=192.0.2.9'}}",
 	};
 	struct scene *s = *state;
 
