@@ -104,6 +104,14 @@ const char *claims_scope(
 	return granted.ptr;
 }
 
+const char *claims_response_scope(struct txn *t, const char *granted, const char *requested)
+{
+	if (str_empty(requested) ||
+		strstr(arena_printf(t->arena, " %s ", requested), " " APPLICATION_SCOPE " "))
+		return granted;
+	return granted + strlen(APPLICATION_SCOPE " ");
+}
+
 /* ---- claims ---- */
 
 static struct json *api_claim(struct arena *a, const struct subscribed *s)

@@ -29,6 +29,10 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 const char *claims_scope(
 	struct txn *t, const struct client_key *k, const struct vec *apis, const char *scope);
 
+/* The result of claims_scope for a token response. Clients such as oauthlib refuse scopes that they
+ * did not request, so the common word is left out if the request names only others. */
+const char *claims_response_scope(struct txn *t, const char *granted, const char *requested);
+
 /* All claims but scope, aud, iat, exp and jti; as many subscriptions as fit into max_bytes. */
 struct json *claims_of(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources, size_t max_bytes);

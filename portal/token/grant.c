@@ -7,6 +7,7 @@
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
 #include "portal/token/access.h"
+#include "portal/token/claims.h"
 #include "portal/token/endpoints.h"
 #include "portal/token/oauth.h"
 #include "portal/token/rest.h"
@@ -49,7 +50,8 @@ static void grant_client_credentials(struct txn *t, const struct oauth_client *c
 		oauth_reply(t,
 			json_format(t->arena,
 				"{'access_token':%s,'scope':%s,'token_type':'Bearer','expires_in':%l}",
-				token.text, token.scope, token.expires_in_s));
+				token.text, claims_response_scope(t, token.scope, request.scope),
+				token.expires_in_s));
 }
 
 /* ---- programs at the REST API ---- */
