@@ -62,6 +62,11 @@ void key_replace_secret(struct client_key *k, int64_t now_s)
 		key_remove_secret(k, 0);
 }
 
+void key_advance_id(struct client_key *k, int64_t now_s)
+{
+	k->revoked_before_s = now_s > k->revoked_before_s ? now_s : k->revoked_before_s + 1;
+}
+
 const char *secret_id(
 	struct arena *a, const char *application_id, enum key_type type, int64_t generation)
 {

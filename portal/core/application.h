@@ -16,6 +16,7 @@ struct indexer;
 struct json;
 
 enum {
+	APPLICATION_MAX_PER_OWNER = 500, /* each may need four wildcards in the denylist */
 	APPLICATION_MAX_SUBSCRIPTIONS = 1000,
 	APPLICATION_MAX_API_KEYS = 100,
 	KEY_ID_CHARACTERS = 28,
@@ -59,6 +60,9 @@ void key_remove_secret(struct client_key *k, size_t i);
 
 /* Adds one without an end. Of the others the newest stays, for SECRET_GRACE_S at most. */
 void key_replace_secret(struct client_key *k, int64_t now_s);
+
+/* Changes revoked_before_s, also within one second: new tokens get ids that are not revoked. */
+void key_advance_id(struct client_key *k, int64_t now_s);
 
 /* A long-lived key for APIs whose document accepts them. */
 struct long_key {

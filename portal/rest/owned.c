@@ -16,6 +16,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/tiers.h"
+#include "portal/token/denylist.h"
 #include "portal/token/longkey.h"
 #include "portal/token/revoke.h"
 
@@ -247,6 +248,26 @@ static bool next_number(struct txn *t, int64_t *ret)
 	return true;
 }
 
+static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSED)
+{
+	return ++*(size_t *)arg < APPLICATION_MAX_PER_OWNER;
+}
+
+/* Each application can add lines to the denylist, which all users share. */
+static bool owner_has_room(struct txn *t, const char *owner)
+{
+	size_t n = 0;
+
+	if (t->caller.role == ROLE_ADMIN)
+		return true;
+	indexer_each(t->portal->applications, owner, application_count, &n);
+	if (n < APPLICATION_MAX_PER_OWNER)
+		return denylist_require_room(t, owner);
+	fault_reply(t, 409, "user \"%s\" has %d applications, which is the limit: delete one",
+		owner, APPLICATION_MAX_PER_OWNER);
+	return false;
+}
+
 bool application_new(struct txn *t, const char *owner, struct application *ret)
 {
 	*ret = (struct application){ .id = txn_uuid(t),
@@ -254,7 +275,7 @@ bool application_new(struct txn *t, const char *owner, struct application *ret)
 		.policy = TIER_UNLIMITED,
 		.description = "",
 		.token_type = "JWT" };
-	return next_number(t, &ret->number);
+	return owner_has_room(t, owner) && next_number(t, &ret->number);
 }
 
 /* ---- what it has ---- */

@@ -63,7 +63,7 @@ void site_application(struct txn *t)
 {
 	struct application app;
 
-	if (application_open(t, t->params[0], &app))
+	if (application_open(t, t->params[0], &app) && long_keys_forget_revoked(t, &app))
 		web_reply_json(t->arena, &t->response, 200,
 			json_format(t->arena,
 				"{'id':%s,'name':%s,'owner':%s,'keys':%j,'subscriptions':%j}",

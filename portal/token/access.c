@@ -5,9 +5,11 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/token/claims.h"
 #include "portal/token/client.h"
+#include "portal/token/denylist.h"
 #include "portal/token/keyring.h"
 #include "portal/token/marks.h"
 #include "portal/token/seal.h"
@@ -29,12 +31,33 @@ const char *access_key_id(struct txn *t, const struct application *app, enum key
 	return revoked_s == 0 ? id : arena_printf(t->arena, "%s-%lld", id, (long long)revoked_s);
 }
 
+/* The denylist revokes a key's id without a change of the application. The next token changes it.
+ */
+static bool key_id_renew(struct txn *t, struct application *app, enum key_type type)
+{
+	bool is_revoked;
+
+	if (!denylist_has_family(t, access_key_id(t, app, type), &is_revoked))
+		return false;
+	if (!is_revoked)
+		return true;
+	if (!denylist_require_room(t, app->owner))
+		return false;
+	key_advance_id(&app->keys[type], t->now_s);
+	txn_update(t, app->object, application_json(t->arena, app, t->portal->ns));
+	return true;
+}
+
+/* NULL: return at once. */
 static char *access_new_id(
 	struct txn *t, const struct application *app, enum key_type type, int64_t generation)
 {
 	uint64_t bits[2] = { t->clock->random(t->clock->self), t->clock->random(t->clock->self) };
+	struct application renewed = *app;
 
-	return arena_printf(t->arena, "%s.%lld.%s", access_key_id(t, app, type),
+	if (!key_id_renew(t, &renewed, type))
+		return NULL;
+	return arena_printf(t->arena, "%s.%lld.%s", access_key_id(t, &renewed, type),
 		(long long)generation, base64url_encode(t->arena, bits, sizeof(bits)));
 }
 
@@ -74,11 +97,11 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 {
 	const struct keyring *k = keyring_get(t);
 	const struct client_key *key = &app->keys[type];
-	const char *jti = access_new_id(t, app, type, request->generation);
+	const char *jti = k ? access_new_id(t, app, type, request->generation) : NULL;
 	struct vec apis = claims_apis(t, app, type, &request->resources);
 	struct json *claims;
 
-	if (!k)
+	if (!jti)
 		return false;
 	ret->expires_in_s = life_of(key, request);
 	ret->scope = claims_scope(t, key, &apis, request->scope);

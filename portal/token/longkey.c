@@ -1,5 +1,7 @@
 #include "portal/token/longkey.h"
 
+#include <string.h>
+
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/hash.h"
@@ -9,6 +11,7 @@
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
+#include "portal/token/denylist.h"
 #include "portal/token/keyring.h"
 #include "portal/token/marks.h"
 
@@ -26,20 +29,46 @@ static void forget_expired(struct txn *t, struct application *app)
 	app->long_keys = kept;
 }
 
-/* ---- ids ---- */
-
-/* Access tokens of the same client have another one, so that ending them leaves API keys. */
-static const char *id_of_all(struct txn *t, const struct application *app, enum key_type type)
+bool long_keys_forget_revoked(struct txn *t, struct application *app)
 {
-	return arena_printf(t->arena, "%s-k", client_id(t->arena, app->id, type));
+	struct vec kept = { .n = 0 };
+
+	vec_foreach (struct long_key *, k, &app->long_keys) {
+		bool is_revoked;
+
+		if (!marks_revoked(t, k->id, &is_revoked))
+			return false;
+		if (!is_revoked)
+			vec_add(t->arena, &kept, k);
+	}
+	app->long_keys = kept;
+	return true;
 }
 
-static const char *new_id(struct txn *t, const struct application *app, enum key_type type)
+/* ---- ids ---- */
+
+/* The first of "<client id>-k", "<client id>-1k", … that is not revoked. Access tokens have other
+ * families, and gateways recognise an API key by the "k". NULL: return at once. */
+static const char *family_choose(struct txn *t, const struct application *app, enum key_type type)
+{
+	const char *client = client_id(t->arena, app->id, type);
+	const char *family = arena_printf(t->arena, "%s-k", client);
+	bool is_revoked;
+
+	for (int n = 1; denylist_has_family(t, family, &is_revoked); n++) {
+		if (!is_revoked)
+			return n == 1 || denylist_require_room(t, app->owner) ? family : NULL;
+		family = arena_printf(t->arena, "%s-%dk", client, n);
+	}
+	return NULL;
+}
+
+static const char *new_id(struct txn *t, const char *family)
 {
 	uint64_t bits[2] = { t->clock->random(t->clock->self), t->clock->random(t->clock->self) };
 
-	return arena_printf(t->arena, "%s.%s", id_of_all(t, app, type),
-		base64url_encode(t->arena, bits, sizeof(bits)));
+	return arena_printf(
+		t->arena, "%s.%s", family, base64url_encode(t->arena, bits, sizeof(bits)));
 }
 
 /* ---- issuing ---- */
@@ -48,10 +77,11 @@ const struct long_key *long_key_issue(struct txn *t, struct application *app, en
 	int64_t validity_s, const char **ret_text)
 {
 	const struct keyring *k = keyring_get(t);
+	const char *family = k ? family_choose(t, app, type) : NULL;
 	struct long_key *key;
 	struct json *claims;
 
-	if (!k)
+	if (!family || !long_keys_forget_revoked(t, app))
 		return NULL;
 	forget_expired(t, app);
 	if (app->long_keys.n >= APPLICATION_MAX_API_KEYS) {
@@ -60,7 +90,7 @@ const struct long_key *long_key_issue(struct txn *t, struct application *app, en
 		return NULL;
 	}
 	key = arena_alloc(t->arena, sizeof(*key));
-	*key = (struct long_key){ .id = new_id(t, app, type),
+	*key = (struct long_key){ .id = new_id(t, family),
 		.type = type,
 		.issued_s = t->now_s,
 		.expires_s = validity_s > 0 ? t->now_s + validity_s : 0 };
@@ -77,11 +107,6 @@ const struct long_key *long_key_issue(struct txn *t, struct application *app, en
 
 /* ---- revoking ---- */
 
-static bool revoke(struct txn *t, const char *id, int64_t expires_s)
-{
-	return marks_set(t, MARK_REVOKED, (struct mark){ id, 1, expires_s });
-}
-
 bool long_key_revoke_id(struct txn *t, struct application *app, const char *id, int64_t expires_s)
 {
 	struct vec kept = { .n = 0 };
@@ -90,7 +115,7 @@ bool long_key_revoke_id(struct txn *t, struct application *app, const char *id, 
 		if (!str_eq(key->id, id))
 			vec_add(t->arena, &kept, key);
 	app->long_keys = kept;
-	return revoke(t, id, expires_s);
+	return denylist_add(t, app, &(struct mark){ .id = id, .expires_s = expires_s }, 1);
 }
 
 const char *long_key_revoke(
@@ -115,36 +140,28 @@ const char *long_key_revoke(
 
 bool long_keys_revoke_for(struct txn *t, struct application *app, const struct subscription *s)
 {
+	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
 	struct vec kept = { .n = 0 };
+	size_t n = 0;
 
 	vec_foreach (struct long_key *, k, &app->long_keys)
 		if (k->issued_s < s->since_s)
 			vec_add(t->arena, &kept, k);
-		else if (!revoke(t, k->id, k->expires_s))
-			return false;
+		else
+			marks[n++] = (struct mark){ .id = k->id, .expires_s = k->expires_s };
 	app->long_keys = kept;
-	return true;
+	return denylist_add(t, app, marks, n);
 }
 
-/* When the last one expires, 0: never; -1: there is none. */
-static int64_t last_end(const struct application *app, enum key_type type)
-{
-	int64_t last = -1;
-
-	vec_foreach (const struct long_key *, k, &app->long_keys)
-		if (k->type == type && last != 0 && (k->expires_s == 0 || k->expires_s > last))
-			last = k->expires_s;
-	return last;
-}
-
+/* Of equal wildcards, the denylist keeps the one that lasts longest. */
 bool long_keys_revoke_all(struct txn *t, const struct application *app)
 {
-	for (int type = 0; type < KEY_TYPES; type++) {
-		const int64_t end_s = last_end(app, (enum key_type)type);
-		const char *id = id_of_all(t, app, (enum key_type)type);
+	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
+	size_t n = 0;
 
-		if (end_s >= 0 && !revoke(t, arena_printf(t->arena, "%s.*", id), end_s))
-			return false;
-	}
-	return true;
+	vec_foreach (const struct long_key *, k, &app->long_keys)
+		marks[n++] = (struct mark){ .id = arena_printf(t->arena, "%.*s.*",
+						    (int)strcspn(k->id, "."), k->id),
+			.expires_s = k->expires_s };
+	return denylist_add(t, app, marks, n);
 }

@@ -24,6 +24,9 @@ struct txn;
 const struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
 	int64_t validity_s, const char **ret_text) MUST_CHECK;
 
+/* Leaves out the keys that a wildcard of the denylist has revoked. False: return at once. */
+bool long_keys_forget_revoked(struct txn *t, struct application *app) MUST_CHECK;
+
 /* text: the key; returns its id. NULL: return at once; the response is set if the key is not the
  * application's. */
 const char *long_key_revoke(

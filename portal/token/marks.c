@@ -5,6 +5,7 @@
 
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
@@ -13,8 +14,12 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 
-/* Entries of the ConfigMap. Each line is "<id> <value> <end>": one text is cheap for the API
- * server, which keeps an owner for each entry. */
+enum {
+	OWNER_BYTES = 9, /* too many to choose a name with the hash of another */
+};
+
+/* Entries of the ConfigMap. Each line is "<id> <value> <end>[ <owner>]": one text is cheap for the
+ * API server, which keeps an owner for each entry. */
 static const char *const entries[MARK_TYPES] = { "revoked", "grants" };
 
 struct marks_cache {
@@ -45,6 +50,14 @@ static struct ref map_ref(const struct txn *t)
 	return (struct ref){ KIND_CONFIG_MAP, t->portal->ns, MARKS_CONFIG_MAP };
 }
 
+const char *marks_owner(struct arena *a, const char *user)
+{
+	unsigned char sum[SHA256_BYTES];
+
+	sha256(user, strlen(user), sum);
+	return base64url_encode(a, sum, OWNER_BYTES);
+}
+
 /* ---- reading ---- */
 
 /* One line; false: it is damaged, and left out. */
@@ -59,13 +72,20 @@ static bool read_mark(char *line, struct mark *ret)
 	*ret = (struct mark){ .id = line, .value = strtoll(value, &end, 10) };
 	if (end == value || *end != ' ')
 		return false;
-	ret->expires_s = strtoll(end, NULL, 10);
+	ret->expires_s = strtoll(end, &end, 10);
+	ret->owner = *end == ' ' ? end + 1 : NULL;
 	return true;
 }
 
 static int by_id(const void *x, const void *y)
 {
 	return strcmp((*(const struct mark *const *)x)->id, (*(const struct mark *const *)y)->id);
+}
+
+void marks_sort(struct vec *marks)
+{
+	if (marks->n > 0)
+		qsort(marks->at, marks->n, sizeof(void *), by_id);
 }
 
 static struct vec read_marks(struct arena *a, const char *text, int64_t now_s)
@@ -81,8 +101,7 @@ static struct vec read_marks(struct arena *a, const char *text, int64_t now_s)
 			continue;
 		vec_add(a, &marks, memcpy(arena_alloc(a, sizeof(m)), &m, sizeof(m)));
 	}
-	if (marks.n > 0)
-		qsort(marks.at, marks.n, sizeof(void *), by_id);
+	marks_sort(&marks);
 	return marks;
 }
 
@@ -173,9 +192,12 @@ bool marks_revoked(struct txn *t, const char *jti, bool *ret)
 
 static struct json *body_to_write(struct txn *t)
 {
-	struct json *body = noted(t);
 	const struct json *map;
+	struct json *body;
 
+	if (!marks_of(t))
+		return NULL;
+	body = noted(t);
 	if (body)
 		return body;
 	map = indexer_get(t->portal->settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);
@@ -186,27 +208,30 @@ static struct json *body_to_write(struct txn *t)
 	return body;
 }
 
-static void add_line(struct str *s, const struct mark *m)
+bool marks_copy(struct txn *t, enum mark_type type, struct vec *ret)
 {
-	str_addf(s, "%s %lld %lld\n", m->id, (long long)m->value, (long long)m->expires_s);
+	const struct json *body = body_to_write(t);
+
+	*ret = read_marks(t->arena, json_get_str(json_get(body, "data"), entries[type]), t->now_s);
+	return body != NULL;
 }
 
-bool marks_set(struct txn *t, enum mark_type type, struct mark mark)
+bool marks_write(struct txn *t, enum mark_type type, const struct vec *marks)
 {
-	struct json *body = marks_of(t) ? body_to_write(t) : NULL;
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct json *body = body_to_write(t);
 	struct json *data;
-	struct vec marks;
+	const char *other;
 	struct str text;
 
 	if (!body)
 		return false;
 	data = json_sub(t->arena, body, "data");
-	marks = read_marks(t->arena, json_get_str(data, entries[type]), t->now_s);
-	str_init(&text, t->arena, MARKS_MAX_BYTES / MARK_TYPES);
-	vec_foreach (const struct mark *, m, &marks)
-		if (!str_eq(m->id, mark.id))
-			add_line(&text, m);
-	add_line(&text, &mark);
+	other = json_get_str(data, entries[type == MARK_REVOKED ? MARK_GRANT : MARK_REVOKED]);
+	str_init(&text, scratch, MARKS_MAX_BYTES - (other ? strnlen(other, MARKS_MAX_BYTES) : 0));
+	vec_foreach (const struct mark *, m, marks)
+		str_addf(&text, "%s %lld %lld%s%s\n", m->id, (long long)m->value,
+			(long long)m->expires_s, m->owner ? " " : "", m->owner ? m->owner : "");
 	if (text.overflow) {
 		fault_reply(t, 503,
 			"ConfigMap %s/%s is full of revoked tokens: try again when some have expired",

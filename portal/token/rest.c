@@ -1,6 +1,7 @@
 #include "portal/token/rest.h"
 
 #include <openssl/crypto.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -12,6 +13,10 @@
 #include "portal/token/seal.h"
 
 #define CLIENT_PREFIX "R_"
+
+enum {
+	MAX_USER_MARKS = 500,
+};
 
 /* ---- clients ---- */
 
@@ -76,6 +81,79 @@ static bool is_part_of(const char *scope, const char *whole)
 	return true;
 }
 
+/* ---- marks of grants ---- */
+
+/* The value of this mark is a time: the user's grants that expire until then have ended. */
+static const char *cutoff_id(struct txn *t, const char *owner)
+{
+	return arena_printf(t->arena, "user:%s", owner);
+}
+
+/* *ret: the serial of the last refresh token that was used, or MARK_ENDED. */
+static bool grant_get_mark(struct txn *t, const struct json *grant, int64_t *ret)
+{
+	const char *owner = marks_owner(t->arena, json_get_str(grant, "user"));
+	int64_t cutoff_s;
+
+	if (!marks_get(t, MARK_GRANT, cutoff_id(t, owner), &cutoff_s) ||
+		!marks_get(t, MARK_GRANT, json_get_str(grant, "grant"), ret))
+		return false;
+	if (json_get_int(grant, "end", 0) <= cutoff_s)
+		*ret = MARK_ENDED;
+	return true;
+}
+
+static int by_expiry(const void *x, const void *y)
+{
+	const struct mark *const *a = x;
+	const struct mark *const *b = y;
+
+	return ((*a)->expires_s > (*b)->expires_s) - ((*a)->expires_s < (*b)->expires_s);
+}
+
+/* Ends the older half of one user's grants. The cutoff takes the place of their marks, and of an
+ * earlier cutoff, which expires before all of them. */
+static void grants_halve(struct txn *t, struct vec *own)
+{
+	struct mark *cutoff;
+	size_t kept = 0;
+
+	qsort(own->at, own->n, sizeof(*own->at), by_expiry);
+	cutoff = own->at[own->n / 2];
+	cutoff->id = cutoff_id(t, cutoff->owner);
+	cutoff->value = cutoff->expires_s;
+	vec_foreach (struct mark *, m, own)
+		if (m == cutoff || m->expires_s > cutoff->expires_s)
+			own->at[kept++] = m;
+	own->n = kept;
+}
+
+static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t value)
+{
+	struct mark added = { json_get_str(grant, "grant"), value, json_get_int(grant, "end", 0),
+		marks_owner(t->arena, json_get_str(grant, "user")) };
+	struct vec others = { .n = 0 };
+	struct vec own = { .n = 0 };
+	struct vec all;
+	int64_t before;
+
+	if (!grant_get_mark(t, grant, &before))
+		return false;
+	if (before == MARK_ENDED)
+		return true;
+	if (!marks_copy(t, MARK_GRANT, &all))
+		return false;
+	vec_foreach (struct mark *, m, &all)
+		if (!str_eq(m->id, added.id))
+			vec_add(t->arena, str_eq(m->owner, added.owner) ? &own : &others, m);
+	vec_add(t->arena, &own, &added);
+	if (own.n > MAX_USER_MARKS)
+		grants_halve(t, &own);
+	vec_foreach (struct mark *, m, &own)
+		vec_add(t->arena, &others, m);
+	return marks_write(t, MARK_GRANT, &others);
+}
+
 /* ---- tokens ---- */
 
 static int64_t least(int64_t x, int64_t y)
@@ -113,13 +191,6 @@ bool rest_grant(struct txn *t, const char *client, const struct caller *caller, 
 	return issue(t, grant, scope, life_s, ret);
 }
 
-static bool end_grant(struct txn *t, const struct json *grant)
-{
-	return marks_set(t, MARK_GRANT,
-		(struct mark){
-			json_get_str(grant, "grant"), MARK_ENDED, json_get_int(grant, "end", 0) });
-}
-
 enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *token,
 	const char *scope, int64_t life_s, struct rest_tokens *ret)
 {
@@ -133,19 +204,17 @@ enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *to
 		return REFRESH_LATER;
 	if (!old || !str_eq(json_get_str(old, "client"), client))
 		return REFRESH_INVALID;
-	if (!marks_get(t, MARK_GRANT, json_get_str(old, "grant"), &used))
+	if (!grant_get_mark(t, old, &used))
 		return REFRESH_LATER;
 	if (serial <= used) {
 		/* Two have it: the client and a thief. Nobody knows which one asks now. */
-		if (used != MARK_ENDED && !end_grant(t, old))
+		if (!grant_set_mark(t, old, MARK_ENDED))
 			return REFRESH_LATER;
 		return REFRESH_INVALID;
 	}
 	if (scope && !is_part_of(scope, granted))
 		return REFRESH_SCOPE;
-	if (!marks_set(t, MARK_GRANT,
-		    (struct mark){
-			    json_get_str(old, "grant"), serial, json_get_int(old, "end", 0) }))
+	if (!grant_set_mark(t, old, serial))
 		return REFRESH_LATER;
 	grant = json_dup(t->arena, old);
 	json_set_int(t->arena, grant, "serial", serial + 1);
@@ -157,8 +226,7 @@ bool rest_token_read(struct txn *t, const char *text, struct caller *ret)
 	const struct json *token = seal_open(t, SEAL_REST_TOKEN, text);
 	int64_t used;
 
-	if (!token || !marks_get(t, MARK_GRANT, json_get_str(token, "grant"), &used) ||
-		used == MARK_ENDED)
+	if (!token || !grant_get_mark(t, token, &used) || used == MARK_ENDED)
 		return false;
 	*ret = (struct caller){ .user = json_get_str(token, "user"),
 		.groups = json_texts(t->arena, json_get(token, "groups")),
@@ -178,5 +246,5 @@ enum rest_revocation rest_revoke(struct txn *t, const char *client, const char *
 		return REVOKE_UNKNOWN;
 	if (!str_eq(json_get_str(grant, "client"), client))
 		return REVOKE_NOT_CLIENTS;
-	return end_grant(t, grant) ? REVOKE_DONE : REVOKE_LATER;
+	return grant_set_mark(t, grant, MARK_ENDED) ? REVOKE_DONE : REVOKE_LATER;
 }

@@ -5,10 +5,16 @@
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
+#include "portal/token/denylist.h"
 #include "portal/token/endpoints.h"
 #include "portal/token/marks.h"
 #include "portal/token/oauth.h"
 #include "portal/token/rest.h"
+
+static bool revoke(struct txn *t, const struct application *app, const char *id, int64_t expires_s)
+{
+	return denylist_add(t, app, &(struct mark){ .id = id, .expires_s = expires_s }, 1);
+}
 
 bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type type)
 {
@@ -17,10 +23,11 @@ bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type 
 
 	if (!k->exists)
 		return true;
-	if (!marks_set(t, MARK_REVOKED, (struct mark){ all, 1, t->now_s + ACCESS_MAX_LIFE_S }))
+	if (!revoke(t, app, all, t->now_s + ACCESS_MAX_LIFE_S))
 		return false;
-	/* Names the key anew: it must differ from the last time, also within one second. */
-	k->revoked_before_s = t->now_s > k->revoked_before_s ? t->now_s : k->revoked_before_s + 1;
+	/* Otherwise the key keeps its revoked id, and further revocations need no new line. */
+	if (denylist_has_room(t, app->owner))
+		key_advance_id(k, t->now_s);
 	return true;
 }
 
@@ -33,7 +40,7 @@ bool client_secret_revoke(struct txn *t, struct application *app, enum key_type 
 	key_remove_secret(k, i);
 	if (k->n_secrets == 0) /* tokens of secrets that were replaced may still be valid */
 		return client_tokens_revoke(t, app, type);
-	return marks_set(t, MARK_REVOKED, (struct mark){ tokens, 1, t->now_s + ACCESS_MAX_LIFE_S });
+	return revoke(t, app, tokens, t->now_s + ACCESS_MAX_LIFE_S);
 }
 
 /* ---- POST /oauth2/revoke (RFC 7009) ---- */
@@ -72,7 +79,7 @@ static void revoke_access(struct txn *t, const struct oauth_client *c, const str
 		refuse_others(t);
 		return;
 	}
-	if (!marks_set(t, MARK_REVOKED, (struct mark){ id, 1, json_get_int(claims, "exp", 0) }))
+	if (!revoke(t, &c->app, id, json_get_int(claims, "exp", 0)))
 		return;
 	txn_event(t, "token.revoked", arena_printf(t->arena, "%s/%s", c->app.owner, c->app.name),
 		json_format(t->arena, "{'client':%s,'token':%s}", c->id, id));

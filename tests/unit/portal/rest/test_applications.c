@@ -341,7 +341,7 @@ static void api_keys_end_with_their_subscription_or_application(void **state)
 	assert_null(strstr(revoked(s), "-k.*"));
 	assert_int_equal(ask(s, "POST", generate, NULL).status, 200);
 	assert_int_equal(ask(s, "DELETE", path, NULL).status, 200);
-	assert_non_null(strstr(revoked(s), "-k.* 1 0\n"));
+	assert_non_null(strstr(revoked(s), "-k.* 1 0 "));
 }
 
 static void subscription_to_an_api_that_is_gone_is_not_listed(void **state)

@@ -41,6 +41,20 @@ static void client_credentials_give_a_token(void **state)
 	assert_string_equal(header(a, "Pragma"), "no-cache");
 }
 
+/* oauthlib raises an exception if the response has other scopes than the request. */
+static void response_has_only_the_requested_scopes(void **state)
+{
+	static const char *const scopes[] = { "read", "default", "am_application_scope read" };
+	struct scene *s = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(scopes); i++) {
+		const struct answer a = scene_post(s, "/oauth2/token", scene_client(s, APPLICATION),
+			arena_printf(s->a, "grant_type=client_credentials&scope=%s", scopes[i]));
+
+		assert_string_equal(text_of(a, "scope"), scopes[i]);
+	}
+}
+
 static void both_paths_and_both_ways_to_send_the_secret_are_good(void **state)
 {
 	struct scene *s = *state;
@@ -264,6 +278,49 @@ static struct answer refresh(struct scene *s, const char *client, const char *wi
 		arena_printf(s->a, "grant_type=refresh_token&refresh_token=%s", with));
 }
 
+static const char *rest_user;
+
+static void grant_open(struct txn *t)
+{
+	struct rest_tokens tokens;
+
+	if (rest_grant(t, "client", &(struct caller){ .user = rest_user }, NULL, 0, &tokens))
+		token = tokens.access;
+}
+
+static void grant_revoke(struct txn *t)
+{
+	if (rest_revoke(t, "client", token) == REVOKE_DONE)
+		t->response.status = 200;
+}
+
+static const char *grant_new(struct scene *s, const char *user)
+{
+	rest_user = user;
+	s->memory.now_ms += 1000;
+	(void)scene_run(s, grant_open);
+	return token;
+}
+
+static void user_cannot_fill_the_list_of_ended_grants(void **state)
+{
+	struct scene *s = *state;
+	const char *anns = grant_new(s, "ann");
+	const char *first = grant_new(s, "eve");
+	const struct json *map;
+
+	assert_int_equal(scene_run(s, grant_revoke).response.status, 200);
+	for (int i = 0; i < 600; i++) {
+		(void)grant_new(s, "eve");
+		assert_int_equal(scene_run(s, grant_revoke).response.status, 200);
+	}
+	map = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", "wso2apim-tokens");
+	assert_true(strlen(json_get_str(json_get(map, "data"), "grants")) < 30000);
+	assert_false(opens_rest(s, first));
+	assert_true(opens_rest(s, anns));
+	assert_true(opens_rest(s, grant_new(s, "eve")));
+}
+
 static void refresh_token_is_good_once(void **state) /* RFC 9700, 4.14.2 */
 {
 	struct scene *s = *state;
@@ -378,6 +435,8 @@ int main(void)
 		TEST(two_replicas_do_not_accept_the_same_refresh_token),
 		TEST(refresh_token_belongs_to_its_client_and_scope),
 		TEST(refreshing_ends_a_day_after_the_password),
+		TEST(response_has_only_the_requested_scopes),
+		TEST(user_cannot_fill_the_list_of_ended_grants),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
