@@ -12,6 +12,8 @@ portal:
   enabled: true
   # Where people reach it. It is also the issuer of its tokens.
   url: https://wso2apim:32001
+  # externalTrafficPolicy: Local. The node ports then answer only on nodes that run the portal.
+  preserveClientAddress: false
 
 # Entries of the ConfigMaps controller-config and apim-config, as {operatorMode: ingress}.
 config: {}

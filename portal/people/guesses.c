@@ -57,7 +57,7 @@ static const char *network(struct arena *a, const char *peer)
 
 static uint64_t key_of(const struct guesses *g, struct arena *a, const char *user, const char *peer)
 {
-	const char *user_hash = user ? sha256_hex(a, user, strlen(user)) : "";
+	const char *user_hash = sha256_hex(a, user, strlen(user));
 	const char *text =
 		arena_printf(a, "%s %s", user_hash, peer ? network(a, peer) : "everywhere");
 	unsigned char sum[SHA256_BYTES];
@@ -117,10 +117,8 @@ static void add(struct guesses *g, uint64_t key, int64_t free_guesses, int64_t n
 int64_t guesses_wait_s(const struct guesses *g, const char *user, const char *peer, int64_t now_s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *from = peer ? peer : "";
-	int64_t pair_s = find(g, key_of(g, a, user, from), now_s)->until_s - now_s;
-	int64_t address_s = find(g, key_of(g, a, NULL, from), now_s)->until_s - now_s;
-	int64_t wait_s = pair_s > address_s ? pair_s : address_s;
+	const int64_t wait_s =
+		find(g, key_of(g, a, user, peer ? peer : ""), now_s)->until_s - now_s;
 
 	return wait_s > 0 ? wait_s : 0;
 }
@@ -133,7 +131,6 @@ void guesses_add(struct guesses *g, const char *user, const char *peer, int64_t 
 	const bool attacked = find(g, everywhere, now_s)->n >= GUESSES_FREE_USER;
 
 	add(g, key_of(g, a, user, from), attacked ? 1 : GUESSES_FREE, now_s);
-	add(g, key_of(g, a, NULL, from), GUESSES_FREE_ADDRESS, now_s);
 	add(g, everywhere, INT64_MAX, now_s);
 }
 

@@ -1,10 +1,10 @@
 /* How often passwords were guessed: each wrong one makes the next attempt wait longer.
  *
- * Two counts decide about an attempt: the wrong passwords of its address for this user, and those
- * of its address for all users. After GUESSES_FREE (for all users: GUESSES_FREE_ADDRESS) wrong
- * passwords the address waits 1 s, 2 s, 4 s … up to GUESSES_MAX_WAIT_S before the next one.
+ * After GUESSES_FREE wrong passwords for one user, an address waits 1 s, 2 s, 4 s … up to
+ * GUESSES_MAX_WAIT_S before the next one. Other users of the address do not wait: only the local
+ * user can have a password that is worth guessing.
  *
- * A third count has the wrong passwords for the user from everywhere. Past GUESSES_FREE_USER an
+ * A second count has the wrong passwords for the user from everywhere. Past GUESSES_FREE_USER an
  * address waits after its first wrong password already. The first attempt of an address is always
  * checked at once: nobody can lock a person out from another address.
  *
@@ -22,7 +22,6 @@ struct guesses;
 
 enum {
 	GUESSES_FREE = 5,
-	GUESSES_FREE_ADDRESS = 50,
 	GUESSES_FREE_USER = 100,
 	GUESSES_MAX_WAIT_S = 60,
 	GUESSES_FORGET_S = 3600,

@@ -1,3 +1,5 @@
+#include <string.h>
+
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "portal/people/guesses.h"
@@ -5,14 +7,15 @@
 #include "portal/people/people.h"
 #include "portal/people/personal.h"
 
-/* Of this replica. */
-static struct guesses *guesses(const struct txn *t)
+/* Of this replica. The local user has a table of its own: guesses for other names cannot displace
+ * the counts that protect its password. */
+static struct guesses *guesses(const struct txn *t, bool is_local_user)
 {
-	static struct guesses *all;
+	static struct guesses *tables[2];
 
-	if (!all)
-		all = guesses_new(t->clock->random(t->clock->self));
-	return all;
+	if (!tables[is_local_user])
+		tables[is_local_user] = guesses_new(t->clock->random(t->clock->self));
+	return tables[is_local_user];
 }
 
 static bool is_local(const struct local_user *local, const char *user, const char *password)
@@ -22,30 +25,35 @@ static bool is_local(const struct local_user *local, const char *user, const cha
 	return same && !str_empty(password) && str_eq(local->name, user);
 }
 
-static bool is_right(
-	struct txn *t, const char *user, const char *password, bool tokens_too, struct caller *ret)
+static bool is_right(struct txn *t, const struct local_user *local, const char *user,
+	const char *password, bool tokens_too, struct caller *ret)
 {
-	struct local_user local;
-
-	if (!local_user_get(t, &local))
-		return false;
-	if (!is_local(&local, user, password))
+	if (!is_local(local, user, password))
 		return tokens_too && personal_check(t, user, password, ret);
-	*ret = (struct caller){ .user = local.name, .role = ROLE_ADMIN };
+	*ret = (struct caller){ .user = local->name, .role = ROLE_ADMIN };
 	return true;
 }
 
 static enum people_answer check(struct txn *t, const char *user, const char *password,
 	bool tokens_too, struct caller *ret, int64_t *ret_wait_s)
 {
-	struct guesses *g = guesses(t);
 	const char *peer = t->request->peer;
+	struct local_user local;
+	struct guesses *g;
 	bool ok;
 
+	if (!local_user_get(t, &local))
+		return PEOPLE_WRONG;
+	g = guesses(t, str_eq(user, local.name));
 	*ret_wait_s = guesses_wait_s(g, user, peer, t->now_s);
+	/* Behind a node port or a proxy, many clients have one address. A password that is too long
+	 * to be guessed needs no pause, so their guesses cannot lock its owner out. */
 	if (*ret_wait_s > 0)
-		return PEOPLE_LATER;
-	ok = is_right(t, user, password, tokens_too, ret);
+		return strlen(password) >= PEOPLE_LONG_PASSWORD &&
+				       is_right(t, &local, user, password, tokens_too, ret)
+			       ? PEOPLE_OK
+			       : PEOPLE_LATER;
+	ok = is_right(t, &local, user, password, tokens_too, ret);
 	if (ok)
 		guesses_end(g, user, peer);
 	else if (!t->incomplete)

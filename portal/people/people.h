@@ -26,6 +26,10 @@ struct route_table;
  * (SEAL_REST_TOKEN with members user, role, groups, scope). */
 bool people_identify(struct txn *t);
 
+enum {
+	PEOPLE_LONG_PASSWORD = 32, /* as generated passwords and personal tokens are */
+};
+
 enum people_answer {
 	PEOPLE_OK,
 	PEOPLE_WRONG,
@@ -35,7 +39,8 @@ enum people_answer {
 /* Whether the password is that of the user: the local user's, or a personal token. ret and
  * ret_wait_s are filled for PEOPLE_OK and PEOPLE_LATER. If t->incomplete is set afterwards, the
  * answer means nothing: return at once, the handler runs again. Each wrong password is counted, see
- * guesses.h: ask once for each request. */
+ * guesses.h: ask once for each request. A right password of PEOPLE_LONG_PASSWORD bytes or more
+ * never gets PEOPLE_LATER. */
 enum people_answer people_password(struct txn *t, const char *user, const char *password,
 	struct caller *ret, int64_t *ret_wait_s) MUST_CHECK;
 
@@ -43,7 +48,7 @@ enum people_answer people_password(struct txn *t, const char *user, const char *
 enum people_answer people_local_password(
 	struct txn *t, const char *user, const char *password, int64_t *ret_wait_s) MUST_CHECK;
 
-/* At start and every minute: makes the Secret of the local user if it is missing. */
+/* At start and every minute: creates the Secret of the local user and the binding of its name. */
 void people_chore(struct txn *t);
 
 /* Whether the portal shows the API to this caller. Publishers see all. Others see prototypes and

@@ -77,6 +77,8 @@
   {{- else if eq $id "Deployment/builder-svc" }}
     {{- $container := first $o.spec.template.spec.containers }}
     {{- $_ := set $container "env" (append $container.env (dict "name" "BUILD_PARALLELISM" "value" (toString .Values.buildParallelism))) }}
+  {{- else if and (eq $id "Service/wso2apim") .Values.portal.preserveClientAddress }}
+    {{- $_ := set $o.spec "externalTrafficPolicy" "Local" }}
   {{- else if eq $id "Deployment/wso2apim" }}
     {{- range (first $o.spec.template.spec.containers).env }}
       {{- if eq .name "PORTAL_URL" }}{{ $_ := set . "value" $.Values.portal.url }}{{ end }}

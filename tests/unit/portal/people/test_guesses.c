@@ -48,14 +48,12 @@ static void nobody_is_locked_out_from_another_address(void **state)
 	assert_int_equal(guesses_wait_s(g, "admin", "192.0.2.1", 1000), 1);
 }
 
-static void other_users_of_an_address_wait_after_many_guesses_only(void **state)
+static void other_users_of_an_address_do_not_wait(void **state)
 {
 	struct guesses *g = *state;
 
-	guess(g, GUESSES_FREE_ADDRESS - 1, "admin", "10.0.0.1", 1000);
-	assert_int_equal(guesses_wait_s(g, "ann", "10.0.0.1", 1000), 0);
-	guess(g, 1, "bob", "10.0.0.1", 1000);
-	assert_int_equal(guesses_wait_s(g, "ann", "10.0.0.1", 1000), 1);
+	guess(g, 100, "bob", "10.0.0.1", 1000);
+	assert_int_equal(guesses_wait_s(g, "admin", "10.0.0.1", 1000), 0);
 }
 
 static void right_password_ends_the_pause_of_its_user_only(void **state)
@@ -100,6 +98,7 @@ static void flood_of_names_costs_no_memory(void **state)
 		(void)snprintf(user, sizeof(user), "user-%d", i);
 		guess(g, 1, user, "10.0.0.1", 1000 + i / 100);
 	}
+	guess(g, 20, "admin", "10.0.0.1", 1199);
 	assert_int_equal(guesses_wait_s(g, "admin", "10.0.0.1", 1199), GUESSES_MAX_WAIT_S);
 	assert_int_equal(guesses_wait_s(g, "admin", "10.0.0.2", 1199), 0);
 }
@@ -110,8 +109,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(pauses_grow_to_a_minute, begin, end),
 		cmocka_unit_test_setup_teardown(
 			nobody_is_locked_out_from_another_address, begin, end),
-		cmocka_unit_test_setup_teardown(
-			other_users_of_an_address_wait_after_many_guesses_only, begin, end),
+		cmocka_unit_test_setup_teardown(other_users_of_an_address_do_not_wait, begin, end),
 		cmocka_unit_test_setup_teardown(
 			right_password_ends_the_pause_of_its_user_only, begin, end),
 		cmocka_unit_test_setup_teardown(an_hour_without_guesses_ends_the_count, begin, end),

@@ -95,13 +95,14 @@ static void line_break_at_the_end_is_no_part_of_the_password(void **state)
 	assert_int_equal(ask(s, "10.2.0.7", "root", "\n"), PEOPLE_WRONG);
 }
 
-static void guesses_are_refused_even_if_they_are_right(void **state)
+static void short_password_waits_after_guesses(void **state)
 {
 	struct scene *s = *state;
-	const char *right;
+	const char *right = "secret";
 
-	(void)scene_run(s, people_chore);
-	right = stored(s, "password");
+	memory_put(&s->memory,
+		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2','name':'wso2apim-admin'},"
+		"'data':{'username':'YWRtaW4=','password':'c2VjcmV0'}}");
 	for (int i = 0; i < 5; i++)
 		assert_int_equal(ask(s, "10.2.0.4", "admin", "admin"), PEOPLE_WRONG);
 	assert_int_equal(ask(s, "10.2.0.4", "admin", right), PEOPLE_LATER);
@@ -109,6 +110,30 @@ static void guesses_are_refused_even_if_they_are_right(void **state)
 	assert_int_equal(ask(s, "10.2.0.5", "admin", right), PEOPLE_OK);
 	s->memory.now_ms += 1000;
 	assert_int_equal(ask(s, "10.2.0.4", "admin", right), PEOPLE_OK);
+}
+
+/* Behind a node port, all clients have the address of the node. */
+static void generated_password_never_waits(void **state)
+{
+	struct scene *s = *state;
+
+	(void)scene_run(s, people_chore);
+	for (int i = 0; i < 5; i++)
+		assert_int_equal(ask(s, "10.2.0.8", "admin", "admin"), PEOPLE_WRONG);
+	assert_int_equal(ask(s, "10.2.0.8", "admin", "admin"), PEOPLE_LATER);
+	assert_int_equal(ask(s, "10.2.0.8", "admin", stored(s, "password")), PEOPLE_OK);
+}
+
+static void flood_of_other_names_does_not_end_a_pause(void **state)
+{
+	struct scene *s = *state;
+
+	(void)scene_run(s, people_chore);
+	for (int i = 0; i < 5; i++)
+		assert_int_equal(ask(s, "10.2.0.9", "admin", "admin"), PEOPLE_WRONG);
+	for (int i = 0; i < 8000; i++)
+		(void)ask(s, "10.2.0.9", arena_printf(s->a, "user-%d", i), "guess");
+	assert_int_equal(ask(s, "10.2.0.9", "admin", "admin"), PEOPLE_LATER);
 }
 
 int main(void)
@@ -122,7 +147,11 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			line_break_at_the_end_is_no_part_of_the_password, scene_begin, scene_end),
 		cmocka_unit_test_setup_teardown(
-			guesses_are_refused_even_if_they_are_right, scene_begin, scene_end),
+			short_password_waits_after_guesses, scene_begin, scene_end),
+		cmocka_unit_test_setup_teardown(
+			generated_password_never_waits, scene_begin, scene_end),
+		cmocka_unit_test_setup_teardown(
+			flood_of_other_names_does_not_end_a_pause, scene_begin, scene_end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -218,7 +218,7 @@ static void guesses_on_the_page_are_refused_with_a_pause(void **state)
 	header(s, "X-Requested-With", "test");
 	for (int i = 0; i < 5; i++)
 		assert_int_equal(send_password(s, "admin").status, 401);
-	r = send_password(s, password(s));
+	r = send_password(s, "admin");
 	assert_int_equal(r.status, 429);
 	assert_string_equal(web_get(&r.headers, "Retry-After"), "1");
 }
