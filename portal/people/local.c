@@ -8,6 +8,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "portal/core/portal.h"
+#include "portal/people/binding.h"
 #include "portal/people/people.h"
 #include "portal/people/settings.h"
 
@@ -77,7 +78,12 @@ bool secret_eq(const char *x, const char *y)
 void people_chore(struct txn *t)
 {
 	struct local_user user;
+	struct binding binding;
 
-	if (local_user_get(t, &user))
-		t->response.status = 200;
+	if (!local_user_get(t, &user) || !binding_get(t, user.name, &binding))
+		return;
+	/* After a rename, no person of the provider gets the applications of the former name. */
+	if (!binding.user)
+		binding_create(t, &(struct binding){ .user = user.name });
+	t->response.status = 200;
 }

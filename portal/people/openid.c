@@ -247,6 +247,30 @@ const struct json *openid_claim(struct txn *t, const struct json *claims, const 
 	return v ? openid_claim(t, v, dot + 1) : NULL;
 }
 
+bool openid_claim_has(struct txn *t, const struct json *claims, const char *name, const char *value)
+{
+	const struct json *claim = openid_claim(t, claims, name);
+
+	if (!json_is_array(claim))
+		return claim &&
+		       str_eq(json_is_str(claim) ? json_str(claim) : json_text(t->arena, claim),
+			       value);
+	json_foreach (v, claim)
+		if (str_eq(json_str(v), value))
+			return true;
+	return false;
+}
+
+static bool claims_are_complete(struct txn *t, const struct provider *p, const struct json *claims)
+{
+	vec_foreach (const struct required_claim *, c, &p->required_claims)
+		if (!openid_claim(t, claims, c->name))
+			return false;
+	if (str_eq(p->user_claim, "email") && !json_get(claims, "email_verified"))
+		return false;
+	return openid_claim(t, claims, p->groups_claim) && openid_claim(t, claims, p->user_claim);
+}
+
 /* Some providers keep the ID token short. */
 static const struct json *with_userinfo(struct txn *t, const struct provider *p, const char *url,
 	const char *token, const struct json *claims)
@@ -267,11 +291,15 @@ static const struct json *with_userinfo(struct txn *t, const struct provider *p,
 	json_foreach (v, more)
 		if (!json_get(claims, json_key(v)))
 			json_set(t->arena, all, json_key(v), json_dup(t->arena, v));
+	/* That of userinfo is about the address in userinfo. */
+	if (!json_get(claims, "email_verified") &&
+		!str_eq(json_get_str(all, "email"), json_get_str(more, "email")))
+		json_remove(all, "email_verified");
 	return all;
 }
 
-const struct json *openid_claims(
-	struct txn *t, const struct provider *p, const struct openid_code *c)
+const struct json *openid_claims(struct txn *t, const struct provider *p,
+	const struct openid_code *c, const char **ret_id_token)
 {
 	const struct json *metadata = openid_metadata(t, p);
 	const struct json *tokens = metadata ? redeem(t, p, metadata, c) : NULL;
@@ -281,9 +309,8 @@ const struct json *openid_claims(
 	const char *token = json_get_str(tokens, "access_token");
 	const char *url = json_get_str(metadata, "userinfo_endpoint");
 
-	if (!claims || !token || !url ||
-		(openid_claim(t, claims, p->groups_claim) &&
-			openid_claim(t, claims, p->user_claim)))
+	*ret_id_token = json_get_str(tokens, "id_token");
+	if (!claims || !token || !url || claims_are_complete(t, p, claims))
 		return claims;
 	return with_userinfo(t, p, url, token, claims);
 }

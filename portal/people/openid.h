@@ -1,10 +1,12 @@
 /* What the portal asks of the OpenID provider (OpenID Connect Core 1.0 and Discovery 1.0).
  *
- * Both functions return NULL if the handler has to return at once: it runs again with the
- * provider's response, or a page says what is wrong.
+ * openid_metadata and openid_claims return NULL if the handler has to return at once: it runs again
+ * with the provider's response, or a page says what is wrong.
  */
 #ifndef PORTAL_PEOPLE_OPENID_H
 #define PORTAL_PEOPLE_OPENID_H
+
+#include <stdbool.h>
 
 struct json;
 struct provider;
@@ -21,12 +23,16 @@ struct openid_code {
 	const char *nonce;
 };
 
-/* The claims of the person's ID token, verified. If it has no groups or no name, those of userinfo
- * are added: a person without groups must not have another name than one with groups. */
-const struct json *openid_claims(
-	struct txn *t, const struct provider *p, const struct openid_code *c);
+/* The claims of the person's ID token, verified. If it lacks a claim that the settings name, those
+ * of userinfo are added. */
+const struct json *openid_claims(struct txn *t, const struct provider *p,
+	const struct openid_code *c, const char **ret_id_token);
 
 /* A claim by its name, or by a path: "realm_access.roles". NULL: the token has no such claim. */
 const struct json *openid_claim(struct txn *t, const struct json *claims, const char *name);
+
+/* Whether the claim is that value, or a list with it. The value "true" also matches the boolean. */
+bool openid_claim_has(
+	struct txn *t, const struct json *claims, const char *name, const char *value);
 
 #endif

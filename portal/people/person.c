@@ -7,11 +7,14 @@
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
 #include "portal/core/portal.h"
+#include "portal/people/binding.h"
+#include "portal/people/openid.h"
 #include "portal/people/provider.h"
 
 static bool is_known(const struct txn *t, const struct provider *p, const char *group)
 {
-	if (list_has(p->admins, group) || list_has(p->publishers, group))
+	if (list_has(p->admins, group) || list_has(p->publishers, group) ||
+		list_has(p->subscribers, group))
 		return true;
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		vec_foreach (const char *, role, &e->roles)
@@ -20,8 +23,18 @@ static bool is_known(const struct txn *t, const struct provider *p, const char *
 	return false;
 }
 
-struct json *person_json(
-	struct txn *t, const struct provider *p, const char *user, const struct vec *groups)
+static struct vec groups_of(struct txn *t, const struct provider *p, const struct json *claims)
+{
+	const struct json *v = openid_claim(t, claims, p->groups_claim);
+	struct vec one = { .n = 0 };
+
+	if (!json_is_str(v))
+		return json_texts(t->arena, v);
+	vec_add(t->arena, &one, arena_dup(t->arena, json_str(v)));
+	return one;
+}
+
+static struct json *groups_select(struct txn *t, const struct provider *p, const struct vec *groups)
 {
 	struct json *kept = json_array(t->arena);
 	size_t bytes = 0;
@@ -35,16 +48,60 @@ struct json *person_json(
 			json_add_str(t->arena, kept, group);
 			bytes += n;
 		}
-	return json_format(t->arena, "{'user':%s,'issuer':%s,'groups':%j}", user, p->issuer, kept);
+	return kept;
+}
+
+static struct json *claims_match(struct txn *t, const struct provider *p, const struct json *claims)
+{
+	struct json *matched = json_object(t->arena);
+
+	vec_foreach (const struct required_claim *, c, &p->required_claims)
+		if (c->value && openid_claim_has(t, claims, c->name, c->value))
+			json_set_str(t->arena, matched, c->name, c->value);
+	return matched;
+}
+
+struct json *person_json(
+	struct txn *t, const struct provider *p, const char *user, const struct json *claims)
+{
+	const struct vec groups = groups_of(t, p, claims);
+
+	return json_format(t->arena, "{'user':%s,'issuer':%s,'subject':%s,'groups':%j,'claims':%j}",
+		user, p->issuer, json_get_str(claims, "sub"), groups_select(t, p, &groups),
+		claims_match(t, p, claims));
+}
+
+const char *person_refusal(struct txn *t, const struct provider *p, const struct json *person)
+{
+	const struct json *matched = claims_match(t, p, json_get(person, "claims"));
+	const struct vec groups = json_texts(t->arena, json_get(person, "groups"));
+
+	vec_foreach (const struct required_claim *, c, &p->required_claims)
+		if (!json_get(matched, c->name))
+			return arena_printf(t->arena,
+				"Your account may not use this portal: its claim \"%s\" does not match "
+				"requiredClaims in ConfigMap " PROVIDER_SETTINGS ".",
+				c->name);
+	if (provider_role(p, &groups) == ROLE_NONE)
+		return "Your account may not use this portal: it is in no group of subscribers, "
+		       "publishers or admins in ConfigMap " PROVIDER_SETTINGS ".";
+	return NULL;
 }
 
 bool person_read(struct txn *t, const struct json *person, struct caller *ret)
 {
+	const char *user = json_get_str(person, "user");
+	const char *subject = json_get_str(person, "subject");
+	struct binding binding;
 	struct provider p;
 
-	if (!provider_get(t, &p) || !p.issuer || !str_eq(p.issuer, json_get_str(person, "issuer")))
+	if (!provider_get(t, &p) || !p.issuer ||
+		!str_eq(p.issuer, json_get_str(person, "issuer")) || person_refusal(t, &p, person))
 		return false;
-	*ret = (struct caller){ .user = json_get_str(person, "user"),
+	if (subject &&
+		(!binding_get(t, user, &binding) || !binding_is_for(&binding, p.issuer, subject)))
+		return false;
+	*ret = (struct caller){ .user = user,
 		.groups = json_texts(t->arena, json_get(person, "groups")) };
 	ret->role = provider_role(&p, &ret->groups);
 	return true;

@@ -137,21 +137,27 @@ void personal_remove(struct txn *t, const char *user, const struct vec *all, con
 
 bool personal_renew(struct txn *t, const char *user, const struct json *session)
 {
+	struct vec kept = { .n = 0 };
 	bool differ = false;
 	struct vec all;
 
 	if (!personal_list(t, user, &all))
 		return false;
 	vec_foreach (struct personal_token *, token, &all) {
-		/* Those of another provider stay what they are: nothing. */
-		if (!str_eq(json_get_str(token->session, "issuer"),
-			    json_get_str(session, "issuer")))
-			continue;
-		differ = differ || !json_equal(token->session, session);
-		token->session = session;
+		const char *subject = json_get_str(token->session, "subject");
+
+		/* Tokens of another provider stay invalid. */
+		if (str_eq(json_get_str(token->session, "issuer"),
+			    json_get_str(session, "issuer"))) {
+			differ = differ || !json_equal(token->session, session);
+			if (subject && !str_eq(subject, json_get_str(session, "subject")))
+				continue;
+			token->session = session;
+		}
+		vec_add(t->arena, &kept, token);
 	}
 	if (differ)
-		put(t, user, &all);
+		put(t, user, &kept);
 	return !t->incomplete;
 }
 

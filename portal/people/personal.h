@@ -46,8 +46,8 @@ const char *personal_add(struct txn *t, const char *user, const struct json *ses
 
 void personal_remove(struct txn *t, const char *user, const struct vec *all, const char *id);
 
-/* The person has signed in anew: the tokens get the groups that the provider names today. False:
- * return at once. */
+/* At a sign-in: the person's tokens get the groups of the session. Tokens without a subject become
+ * the person's, and those of a former owner of the name are deleted. False: return at once. */
 bool personal_renew(struct txn *t, const char *user, const struct json *session) MUST_CHECK;
 
 /* Whether it is a token of this user. If t->incomplete is set the answer means nothing. */

@@ -7,10 +7,9 @@
 #include "portal/core/portal.h"
 #include "portal/people/settings.h"
 
-/* The first line that is not empty, without the blanks around it. */
-static const char *entry(struct arena *a, const struct json *settings, const char *key)
+/* The first line that is not empty, without the blanks around it; NULL: there is none. */
+static const char *first_line(struct arena *a, const char *text)
 {
-	const char *text = data_entry(a, settings, key, NULL);
 	size_t n;
 
 	if (!text)
@@ -19,6 +18,32 @@ static const char *entry(struct arena *a, const struct json *settings, const cha
 	for (n = strcspn(text, "\r\n"); n > 0 && strchr(" \t", text[n - 1]);)
 		n--;
 	return n > 0 ? arena_dupn(a, text, n) : NULL;
+}
+
+static const char *entry(struct arena *a, const struct json *settings, const char *key)
+{
+	return first_line(a, data_entry(a, settings, key, NULL));
+}
+
+static struct vec required_claims_read(struct arena *a, const char *text)
+{
+	char *rest = arena_dup(a, text);
+	struct vec claims = { .n = 0 };
+	char *line;
+
+	while ((line = strsep(&rest, "\n"))) {
+		const char *whole = first_line(a, line);
+		const char *name = first_line(a, strsep(&line, "="));
+		const char *value = name ? first_line(a, line) : NULL;
+		struct required_claim *c;
+
+		if (!whole)
+			continue;
+		c = arena_alloc(a, sizeof(*c));
+		*c = (struct required_claim){ value ? name : whole, value };
+		vec_add(a, &claims, c);
+	}
+	return claims;
 }
 
 bool provider_get(struct txn *t, struct provider *ret)
@@ -38,9 +63,33 @@ bool provider_get(struct txn *t, struct provider *ret)
 		.groups_claim = groups_claim ? groups_claim : "groups",
 		.admins = data_entry(a, s, "admins", NULL),
 		.publishers = data_entry(a, s, "publishers", NULL),
+		.subscribers =
+			entry(a, s, "subscribers") ? data_entry(a, s, "subscribers", NULL) : NULL,
+		.required_claims =
+			required_claims_read(a, data_entry(a, s, "requiredClaims", NULL)),
+		.logout_url = entry(a, s, "logoutUrl"),
 		.hosts = data_entry(a, s, "hosts", NULL),
 		.ca = data_entry(a, s, "ca.crt", NULL) };
 	return true;
+}
+
+const char *provider_error(struct arena *a, const struct provider *p)
+{
+	const char *url = p->logout_url;
+
+	if (!p->client_id)
+		return "has no clientId";
+	if (url && !str_eq(url, PROVIDER_NO_LOGOUT) && !str_starts(url, "https://") &&
+		!str_starts(url, "http://"))
+		return arena_printf(a,
+			"is invalid: logoutUrl is \"%s\", expected a URL or " PROVIDER_NO_LOGOUT,
+			url);
+	vec_foreach (const struct required_claim *, c, &p->required_claims)
+		if (!c->value)
+			return arena_printf(a,
+				"is invalid: requiredClaims has the line \"%s\", expected name=value",
+				c->name);
+	return NULL;
 }
 
 bool provider_secret(struct txn *t, const char **ret)
@@ -74,13 +123,15 @@ bool list_has(const char *list, const char *text)
 
 enum role provider_role(const struct provider *p, const struct vec *groups)
 {
-	enum role role = ROLE_SUBSCRIBER;
+	enum role role = p->subscribers ? ROLE_NONE : ROLE_SUBSCRIBER;
 
 	vec_foreach (const char *, group, groups) {
 		if (list_has(p->admins, group))
 			return ROLE_ADMIN;
 		if (list_has(p->publishers, group))
 			role = ROLE_PUBLISHER;
+		if (role == ROLE_NONE && list_has(p->subscribers, group))
+			role = ROLE_SUBSCRIBER;
 	}
 	return role;
 }

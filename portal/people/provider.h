@@ -11,6 +11,14 @@
 
 #define PROVIDER_SETTINGS "portal-people"
 
+#define PROVIDER_NO_LOGOUT "none"
+
+/* A line "name=value". Of lines with the same name, one must match. */
+struct required_claim {
+	const char *name;
+	const char *value; /* NULL: the line is invalid, and matches nothing */
+};
+
 struct provider {
 	const char *issuer; /* NULL: there is no provider */
 	const char *client_id;
@@ -18,8 +26,11 @@ struct provider {
 	const char *groups_claim; /* a name or a path, see openid_claim */
 	const char *admins;	  /* groups, one a line, as publishers; NULL: none */
 	const char *publishers;
-	const char *hosts; /* besides that of PORTAL_URL, one a line; NULL: none */
-	const char *ca;	   /* PEM; NULL: none */
+	const char *subscribers;    /* NULL: every person is one */
+	struct vec required_claims; /* struct required_claim * */
+	const char *logout_url;	    /* NULL: the provider's own; or PROVIDER_NO_LOGOUT */
+	const char *hosts;	    /* besides that of PORTAL_URL, one a line; NULL: none */
+	const char *ca;		    /* PEM; NULL: none */
 };
 
 /* False: it has to be read first; return at once. */
@@ -28,6 +39,10 @@ bool provider_get(struct txn *t, struct provider *ret) MUST_CHECK;
 /* Of the portal at the provider; NULL: a public client. False: return at once. */
 bool provider_secret(struct txn *t, const char **ret) MUST_CHECK;
 
+/* What is wrong with the entries, to follow the ConfigMap's name in a sentence; NULL: nothing. */
+const char *provider_error(struct arena *a, const struct provider *p);
+
+/* ROLE_NONE: the groups do not allow a sign-in. */
 enum role provider_role(const struct provider *p, const struct vec *groups);
 
 /* Whether a text is one of the lines of a list; NULL: an empty list. */

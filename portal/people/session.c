@@ -7,6 +7,7 @@
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
+#include "portal/people/binding.h"
 #include "portal/people/local.h"
 #include "portal/people/people.h"
 #include "portal/people/person.h"
@@ -93,13 +94,24 @@ static bool changes_nothing(const char *method)
 	return str_eq(method, "GET") || str_eq(method, "HEAD") || str_eq(method, "OPTIONS");
 }
 
+/* A session without a subject may be that of anybody who had the name. Once the name is bound, it
+ * must not create personal tokens, which the next sign-in would give to the name's owner. */
+static bool session_is_superseded(struct txn *t, const struct json *session)
+{
+	struct binding binding;
+
+	if (!json_get(session, "issuer") || json_get(session, "subject"))
+		return false;
+	return !binding_get(t, json_get_str(session, "user"), &binding) || binding.user;
+}
+
 static bool identify_session(struct txn *t)
 {
 	const struct json *session = session_get(t);
 	struct caller caller;
 
 	/* One that is over is no mistake: the person is asked to sign in where it matters. */
-	if (!session || !session_read(t, session, &caller))
+	if (!session || session_is_superseded(t, session) || !session_read(t, session, &caller))
 		return true;
 	if (!changes_nothing(t->request->method) && !request_is_own(t)) {
 		fault_reply(t, 403,

@@ -1,7 +1,8 @@
 /* Sessions: sealed texts in a cookie, so that every replica knows them and nothing is stored.
  *
  * A session of the local user ends when the password changes, one of a person of the provider when
- * the issuer does. The role is decided at each request, from the groups at the sign-in.
+ * the issuer or the binding of the name does. The role is decided at each request, from the groups
+ * at the sign-in.
  */
 #ifndef PORTAL_PEOPLE_SESSION_H
 #define PORTAL_PEOPLE_SESSION_H
@@ -29,7 +30,7 @@ bool session_begin(struct txn *t, const struct json *person) MUST_CHECK;
 
 void session_end(struct txn *t);
 
-/* What the caller's session has: {user, issuer, groups} of a person, {user, password} of the local
+/* What the caller's session has: a person (person.h), or {user, password} of the local
  * user, where password is a mark. NULL: there is no session, or it is over, or t->incomplete. */
 const struct json *session_get(struct txn *t);
 

@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
+#include "portal/people/binding.h"
 #include "portal/people/local.h"
 #include "portal/people/openid.h"
 #include "portal/people/page.h"
@@ -20,6 +21,7 @@
 enum {
 	MAX_URL = 16 * 1024,
 	MAX_USER = 200, /* bytes; browsers keep cookies up to 4096 */
+	MAX_ID_TOKEN = 4000,
 };
 
 static const char *own_url(struct txn *t, const struct provider *p)
@@ -108,6 +110,7 @@ void sign_in(struct txn *t)
 	const char *to = page_own_path(web_get(&t->request->query, "to"));
 	const struct json *metadata;
 	struct provider p;
+	const char *error;
 	const char *own;
 	struct str url;
 
@@ -120,8 +123,9 @@ void sign_in(struct txn *t)
 		page_redirect(t, url.ptr);
 		return;
 	}
-	if (!p.client_id) {
-		page_refuse(t, 500, "ConfigMap " PROVIDER_SETTINGS " has no clientId.");
+	error = provider_error(t->arena, &p);
+	if (error) {
+		page_refuse(t, 500, "ConfigMap " PROVIDER_SETTINGS " %s.", error);
 		return;
 	}
 	if ((own = own_url(t, &p)) && (metadata = openid_metadata(t, &p)))
@@ -144,27 +148,22 @@ static const struct json *begun(struct txn *t, const char *state)
 	return NULL;
 }
 
-static struct vec groups_of(struct txn *t, const struct provider *p, const struct json *claims)
-{
-	const struct json *v = openid_claim(t, claims, p->groups_claim);
-	struct vec one = { .n = 0 };
-
-	if (!json_is_str(v))
-		return json_texts(t->arena, v);
-	vec_add(t->arena, &one, arena_dup(t->arena, json_str(v)));
-	return one;
-}
-
-/* NULL: return at once. */
+/* The name that a person without a binding asks for. NULL: return at once. */
 static const char *user_of(struct txn *t, const struct provider *p, const struct json *claims)
 {
 	const char *user = json_str(openid_claim(t, claims, p->user_claim));
-	struct local_user local;
 
-	if (str_empty(user))
+	if (str_empty(user)) {
 		user = json_get_str(claims, "sub");
-	if (!local_user_get(t, &local))
+	} else if (str_eq(p->user_claim, "email") &&
+		   !openid_claim_has(t, claims, "email_verified", "true")) {
+		page_refuse(t, 403,
+			"The address \"%s\" is not verified (claim email_verified). Verify it at the OpenID "
+			"provider. An administrator can choose another claim: userClaim in ConfigMap " PROVIDER_SETTINGS
+			".",
+			user);
 		return NULL;
+	}
 	if (strlen(user) > MAX_USER) {
 		page_refuse(t, 403, "The user name is longer than %d bytes.", MAX_USER);
 		return NULL;
@@ -178,7 +177,24 @@ static const char *user_of(struct txn *t, const struct provider *p, const struct
 			user);
 		return NULL;
 	}
-	/* Applications belong to names. */
+	return user;
+}
+
+/* The person's name in the portal: the bound one, or a free one (*ret_is_new). NULL: return at
+ * once. */
+static const char *user_resolve(
+	struct txn *t, const struct provider *p, const struct json *claims, bool *ret_is_new)
+{
+	const char *subject = json_get_str(claims, "sub");
+	struct local_user local;
+	struct binding binding;
+	const char *user;
+
+	if (!binding_find(t, p->issuer, subject, &binding))
+		return NULL;
+	user = binding.user ? binding.user : user_of(t, p, claims);
+	if (!user || !local_user_get(t, &local) || !binding_get(t, user, &binding))
+		return NULL;
 	if (str_eq(user, local.name)) {
 		page_refuse(t, 403,
 			"\"%s\" is reserved for the portal's built-in user. An administrator can rename that "
@@ -186,17 +202,62 @@ static const char *user_of(struct txn *t, const struct provider *p, const struct
 			user);
 		return NULL;
 	}
+	if (binding.user && !binding_is_for(&binding, p->issuer, subject)) {
+		page_refuse(t, 403,
+			"The user name \"%s\" belongs to another account. To give you the name with its "
+			"applications, an administrator can delete ConfigMap %s.",
+			user, binding_object(t, user));
+		return NULL;
+	}
+	*ret_is_new = !binding.user;
 	return user;
 }
 
-static void begin_session(
-	struct txn *t, const struct provider *p, const struct json *claims, const char *to)
+/* Entra ID sends a reference instead of more than 200 groups (OpenID Connect Core 1.0, 5.6.2). */
+static bool groups_are_withheld(struct txn *t, const struct provider *p, const struct json *claims)
 {
-	const struct vec groups = groups_of(t, p, claims);
-	const char *user = user_of(t, p, claims);
-	const struct json *person = user ? person_json(t, p, user, &groups) : NULL;
+	return !openid_claim(t, claims, p->groups_claim) &&
+	       json_get(json_get(claims, "_claim_names"), p->groups_claim);
+}
 
-	if (person && personal_renew(t, user, person) && session_begin(t, person))
+#define GROUPS_WITHHELD                                                                              \
+	"The OpenID provider did not send your groups, because you have too many. An administrator " \
+	"can use application roles instead: groupsClaim in ConfigMap " PROVIDER_SETTINGS "."
+
+static void begin_session(struct txn *t, const struct provider *p, const struct json *claims,
+	const char *id_token, const char *to)
+{
+	const bool is_withheld = groups_are_withheld(t, p, claims);
+	bool is_new = false;
+	const char *user = user_resolve(t, p, claims, &is_new);
+	const struct json *person;
+	const char *refusal;
+
+	if (!user)
+		return;
+	person = person_json(t, p, user, claims);
+	refusal = person_refusal(t, p, person);
+	if (is_new && !refusal)
+		binding_create(
+			t, &(struct binding){ user, p->issuer, json_get_str(claims, "sub") });
+	/* The owner of the name renews the tokens also when refused: they lose the groups, too. */
+	if (!is_withheld && !(is_new && refusal) && !personal_renew(t, user, person))
+		return;
+	if (refusal) {
+		page_refuse(t, 403, "%s%s", refusal, is_withheld ? " " GROUPS_WITHHELD : "");
+		return;
+	}
+	if (!session_begin(t, person))
+		return;
+	if (strlen(id_token) <= MAX_ID_TOKEN)
+		cookie_set(t, ID_TOKEN_COOKIE, id_token, SESSION_LIFE_S);
+	if (is_withheld)
+		page_reply(t, 200, "Signed in without groups",
+			arena_printf(t->arena,
+				"<p role=\"alert\">" GROUPS_WITHHELD
+				"</p>\n<p><a href=\"%s\">Continue</a></p>",
+				html_text(t->arena, to)));
+	else
 		page_redirect(t, to);
 }
 
@@ -209,6 +270,7 @@ void sign_in_callback(struct txn *t)
 	const char *more = web_get(query, "error_description");
 	const struct json *content = begun(t, state);
 	const struct json *claims;
+	const char *id_token;
 	struct provider p;
 	const char *own;
 
@@ -225,9 +287,10 @@ void sign_in_callback(struct txn *t)
 		&(struct openid_code){ .code = code,
 			.redirect_uri = arena_printf(t->arena, "%s/auth/callback", own),
 			.verifier = verifier_of(t, state),
-			.nonce = nonce_of(t, state) });
+			.nonce = nonce_of(t, state) },
+		&id_token);
 	if (claims)
-		begin_session(t, &p, claims, page_own_path(json_get_str(content, "to")));
+		begin_session(t, &p, claims, id_token, page_own_path(json_get_str(content, "to")));
 }
 
 /* ---- the end ---- */
@@ -236,17 +299,22 @@ void sign_in_callback(struct txn *t)
  * nowhere, or t->incomplete. */
 static const char *end_url(struct txn *t, const struct provider *p)
 {
+	const char *id_token = web_cookie(t->arena, t->request, ID_TOKEN_COOKIE);
 	const char *own = provider_own_url(t, p);
-	const struct json *metadata = own ? openid_metadata(t, p) : NULL;
-	const char *at = json_get_str(metadata, "end_session_endpoint");
+	const char *at;
 	struct str url;
 
+	if (p->logout_url)
+		return str_eq(p->logout_url, PROVIDER_NO_LOGOUT) ? NULL : p->logout_url;
+	at = own ? json_get_str(openid_metadata(t, p), "end_session_endpoint") : NULL;
 	if (!at)
 		return NULL;
 	str_init(&url, t->arena, MAX_URL);
 	str_add(&url, at);
 	add(&url, "client_id", p->client_id);
 	add(&url, "post_logout_redirect_uri", arena_printf(t->arena, "%s/auth/logout", own));
+	if (!str_empty(id_token))
+		add(&url, "id_token_hint", id_token);
 	return url.ptr;
 }
 
@@ -258,7 +326,7 @@ void sign_out(struct txn *t)
 
 	if (t->incomplete || !provider_get(t, &p))
 		return;
-	if (of_provider && p.issuer && p.client_id)
+	if (of_provider && p.issuer && !provider_error(t->arena, &p))
 		url = end_url(t, &p);
 	if (t->incomplete)
 		return;
@@ -269,4 +337,5 @@ void sign_out(struct txn *t)
 	else
 		page_reply(t, 200, "Signed out", "<p><a href=\"/auth/login\">Sign in</a></p>");
 	session_end(t);
+	cookie_set(t, ID_TOKEN_COOKIE, "", 0);
 }

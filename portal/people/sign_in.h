@@ -14,6 +14,7 @@ enum {
 };
 
 #define SIGN_IN_COOKIE "__Host-apim-sign-in"
+#define ID_TOKEN_COOKIE "__Host-apim-id-token" /* for the sign-out */
 
 /* Handlers of /auth/login, /auth/callback and /auth/logout. */
 void sign_in(struct txn *t);

@@ -41,7 +41,7 @@ END
 make_realm <<END || exit 1
 {"realm": "bank", "enabled": true,
  "roles": {"realm": [{"name": "portal-admin"}]},
- "users": [$(user eve '"realmRoles": ["portal-admin"]')],
+ "users": [$(user eve '"realmRoles": ["portal-admin"]'), $(user bob '"realmRoles": ["portal-admin"]')],
  "clients": [{"clientId": "apis", "publicClient": true, "redirectUris": ["$portal/auth/*"], "attributes": {"pkce.code.challenge.method": "S256"},
 	"protocolMappers": [
 	{"name": "roles", "protocol": "openid-connect", "protocolMapper": "oidc-usermodel-realm-role-mapper",
@@ -80,11 +80,20 @@ test_personal_token_ends_with_the_provider() {
 	same null "$(me ann | jq .user)"
 }
 
+test_name_of_one_realm_is_refused_in_the_other() {
+	at_shop
+	sign_in bob secret
+	at_bank
+	sign_in bob secret | grep 'belongs to another account'
+}
+
 test_sign_out_reaches_keycloak() {
 	at_shop
 	sign_in ann secret
-	sign_out ann | grep -i 'log out'
+	# With the ID token, Keycloak asks for no confirmation and ends its own session.
+	sign_out ann | grep 'Signed out'
 	same null "$(me ann | jq .user)"
+	browse ann "$portal/auth/login" | grep 'name="password"'
 }
 
 run_tests

@@ -1,0 +1,90 @@
+#include "portal/people/binding.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/people/settings.h"
+
+struct search {
+	struct txn *t;
+	const char *issuer;
+	const char *subject;
+	const char *quoted_subject; /* as the text of an object has it */
+	const char *user;	    /* the result */
+};
+
+const char *binding_object(struct txn *t, const char *user)
+{
+	return arena_printf(
+		t->arena, "portal-user-%.32s", sha256_hex(t->arena, user, strlen(user)));
+}
+
+static struct binding binding_decode(const struct json *object)
+{
+	const struct json *data = json_get(object, "data");
+
+	return (struct binding){ json_get_str(data, "user"), json_get_str(data, "issuer"),
+		json_get_str(data, "subject") };
+}
+
+bool binding_get(struct txn *t, const char *user, struct binding *ret)
+{
+	const struct json *object;
+
+	if (!settings_get(t, KIND_CONFIG_MAP, binding_object(t, user), &object))
+		return false;
+	*ret = binding_decode(object);
+	ret->user = object ? user : NULL;
+	return true;
+}
+
+bool binding_is_for(const struct binding *b, const char *issuer, const char *subject)
+{
+	return b->subject && str_eq(b->issuer, issuer) && str_eq(b->subject, subject);
+}
+
+static bool search_step(void *arg, const char *text, size_t n)
+{
+	struct search *s = arg;
+	const struct json *object;
+	struct err impossible;
+	struct binding b;
+
+	if (!memmem(text, n, s->quoted_subject, strlen(s->quoted_subject)))
+		return true;
+	object = json_parse(s->t->arena, text, n, &impossible);
+	b = binding_decode(object);
+	if (b.user && binding_is_for(&b, s->issuer, s->subject) &&
+		str_eq(ref_of(object).name, binding_object(s->t, b.user)))
+		s->user = b.user;
+	return !s->user;
+}
+
+bool binding_find(struct txn *t, const char *issuer, const char *subject, struct binding *ret)
+{
+	struct search s = { t, issuer, subject, json_text(t->arena, json_string(t->arena, subject)),
+		NULL };
+
+	*ret = (struct binding){ .user = NULL };
+	indexer_each(t->portal->settings, NULL, search_step, &s);
+	/* An object without the label is not watched: reading it corrects the cache. */
+	return !s.user || binding_get(t, s.user, ret);
+}
+
+void binding_create(struct txn *t, const struct binding *b)
+{
+	txn_create(t,
+		json_prune(json_format(t->arena,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
+			"'labels':{%s:%s}},'data':{'user':%s,'issuer':%s,'subject':%s}}",
+			t->portal->ns, binding_object(t, b->user), LABEL_PART_OF, PART_OF, b->user,
+			b->issuer, b->subject)));
+}

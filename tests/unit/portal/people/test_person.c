@@ -1,0 +1,233 @@
+/* Which person has a name in the portal, and which people may sign in. */
+#include "portal/people/personal.h"
+#include "tests/unit/portal/people/provider.h"
+
+static const char *session_of(struct scene *s, const char *claims)
+{
+	const struct web_response r = sign_in_with(s, claims);
+
+	assert_int_equal(r.status, 303);
+	return cookie_of(s, &r);
+}
+
+static bool is_signed_in(struct scene *s, const char *cookie)
+{
+	return get(s, "/auth/me", cookie, "portal").status == 200;
+}
+
+static const char *object_of(struct scene *s, const char *kind, const char *user)
+{
+	return arena_printf(s->a, "portal-%s-%.32s", kind, sha256_hex(s->a, user, strlen(user)));
+}
+
+static const char *personal_token_new(struct scene *s, const char *cookie)
+{
+	const char *at;
+
+	s->request = (struct web_request){ .method = "POST", .path = "/auth/token", .body = "" };
+	header(s, "Cookie", cookie);
+	header(s, "X-Requested-With", "test");
+	web_add(s->a, &s->request.form, "name", "laptop");
+	web_add(s->a, &s->request.form, "days", "30");
+	at = strstr(scene_run(s, router_handle).response.body, PERSONAL_PREFIX);
+	assert_non_null(at);
+	return arena_dupn(s->a, at, strcspn(at, "<"));
+}
+
+static const char *password;
+
+static void password_check(struct txn *t)
+{
+	int64_t wait_s;
+
+	if (people_password(t, "ann", password, &t->caller, &wait_s) != PEOPLE_OK)
+		t->caller.role = ROLE_NONE;
+}
+
+/* Of a program that has this password of ann. */
+static enum role role_of(struct scene *s, const char *token)
+{
+	password = token;
+	return scene_run(s, password_check).caller.role;
+}
+
+static void name_that_changes_hands_is_refused(void **state)
+{
+	struct scene *s = *state;
+	struct web_response r;
+
+	(void)session_of(s, NULL);
+	r = sign_in_with(s, "{'sub':'0815'}");
+	assert_int_equal(r.status, 403);
+	assert_non_null(strstr(r.body, "belongs to another account"));
+	assert_non_null(strstr(r.body, object_of(s, "user", "ann")));
+	assert_null(web_get(&r.headers, "Set-Cookie"));
+}
+
+static void person_keeps_the_first_name(void **state)
+{
+	struct scene *s = *state;
+
+	(void)session_of(s, NULL);
+	assert_non_null(strstr(
+		me(s, session_of(s, "{'preferred_username':'ann.smith'}")), "\"user\":\"ann\""));
+	assert_non_null(strstr(me(s, session_of(s, "{'sub':'2','preferred_username':'ann.smith'}")),
+		"\"user\":\"ann.smith\""));
+	assert_non_null(strstr(
+		me(s, session_of(s, "{'preferred_username':'ann.smith'}")), "\"user\":\"ann\""));
+}
+
+static void replica_that_has_not_seen_the_binding_obeys_it(void **state)
+{
+	struct scene *s = *state;
+	const char *cookie = session_of(s, NULL);
+	const struct ref ref = { KIND_CONFIG_MAP, "wso2", object_of(s, "user", "ann") };
+
+	portal_learn(&s->portal, ref, NULL);
+	assert_int_equal(sign_in_with(s, "{'sub':'0815'}").status, 403);
+	portal_learn(&s->portal, ref, NULL);
+	assert_true(is_signed_in(s, cookie));
+}
+
+static void name_that_an_administrator_hands_over_ends_sessions_and_tokens(void **state)
+{
+	struct scene *s = *state;
+	const char *cookie = session_of(s, NULL);
+	const char *token = personal_token_new(s, cookie);
+	const struct ref ref = { KIND_CONFIG_MAP, "wso2", object_of(s, "user", "ann") };
+
+	memory_delete(&s->memory, ref.kind, ref.ns, ref.name);
+	portal_learn(&s->portal, ref, NULL);
+	assert_true(is_signed_in(s, session_of(s, "{'sub':'0815','groups':['/api-admins']}")));
+	assert_false(is_signed_in(s, cookie));
+	assert_int_equal(role_of(s, token), ROLE_NONE);
+}
+
+/* As the released portal signed people in. */
+static void session_begin_without_subject(struct txn *t)
+{
+	if (session_begin(
+		    t, json_format(t->arena, "{'user':'ann','issuer':'" ISSUER "','groups':[]}")))
+		t->response.status = 200;
+}
+
+static void tokens_without_a_subject_are_bound_at_the_next_sign_in(void **state)
+{
+	struct scene *s = *state;
+	const struct web_response r = scene_run(s, session_begin_without_subject).response;
+	const char *cookie = cookie_of(s, &r);
+	const char *token = personal_token_new(s, cookie);
+
+	assert_int_equal(role_of(s, token), ROLE_SUBSCRIBER);
+	(void)session_of(s, NULL);
+	assert_int_equal(role_of(s, token), ROLE_PUBLISHER);
+	assert_int_equal(sign_in_with(s, "{'sub':'0815','groups':['/api-admins']}").status, 403);
+	assert_int_equal(role_of(s, token), ROLE_PUBLISHER);
+	assert_false(is_signed_in(s, cookie));
+}
+
+static void former_name_of_the_local_user_stays_reserved(void **state)
+{
+	struct scene *s = *state;
+
+	(void)scene_run(s, people_chore);
+	memory_put(&s->memory,
+		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2',"
+		"'name':'wso2apim-admin'},'data':{'username':'cm9vdA==','password':'bmV3'}}");
+	portal_learn(&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" }, NULL);
+	assert_int_equal(sign_in_with(s, "{'preferred_username':'admin'}").status, 403);
+}
+
+static void email_is_a_name_only_if_it_is_verified(void **state)
+{
+	struct scene *s = *state;
+
+	configure(s, "'userClaim':'email'");
+	provider.userinfo = "{'sub':'4711'}";
+	assert_int_equal(sign_in_with(s, "{'email':'a@b','email_verified':false}").status, 403);
+	assert_int_equal(sign_in_with(s, "{'email':'a@b'}").status, 403);
+	provider.userinfo = "{'sub':'4711','email':'c@d','email_verified':true}";
+	assert_int_equal(sign_in_with(s, "{'email':'a@b'}").status, 403);
+	provider.userinfo = "{'sub':'4711','email':'a@b','email_verified':'true'}"; /* Cognito */
+	assert_non_null(strstr(me(s, session_of(s, "{'email':'a@b'}")), "\"a@b\""));
+}
+
+static void groups_overage_is_reported_and_leaves_personal_tokens(void **state)
+{
+	struct scene *s = *state;
+	const char *token = personal_token_new(s, session_of(s, NULL));
+	struct web_response r;
+
+	provider.userinfo = "{'sub':'4711'}";
+	r = sign_in_with(s, "{'groups':null,'_claim_names':{'groups':'src1'}}");
+	assert_int_equal(r.status, 200);
+	assert_non_null(strstr(r.body, "groupsClaim"));
+	assert_true(is_signed_in(s, cookie_of(s, &r)));
+	assert_int_equal(role_of(s, token), ROLE_PUBLISHER);
+}
+
+static void required_claim_limits_sign_in_sessions_and_tokens(void **state)
+{
+	struct scene *s = *state;
+	const char *outsider = session_of(s, NULL);
+	const char *token = personal_token_new(s, outsider);
+	const char *member;
+
+	provider.userinfo = "{'sub':'4711'}";
+	configure(s, "'requiredClaims':'hd=a.example\\nhd = b.example\\nemail_verified=true\\n'");
+	assert_false(is_signed_in(s, outsider));
+	assert_int_equal(role_of(s, token), ROLE_NONE);
+	assert_int_equal(sign_in_with(s, "{'email_verified':true}").status, 403);
+	assert_int_equal(sign_in_with(s, "{'hd':'c.example','email_verified':true}").status, 403);
+	assert_int_equal(sign_in_with(s, "{'hd':'b.example','email_verified':false}").status, 403);
+	member = session_of(s, "{'hd':'b.example','email_verified':true}");
+	assert_true(is_signed_in(s, member));
+	assert_int_equal(role_of(s, token), ROLE_SUBSCRIBER);
+	configure(s, "'requiredClaims':'hd=a.example'");
+	assert_false(is_signed_in(s, member));
+}
+
+static void subscribers_limits_sign_in_to_the_listed_groups(void **state)
+{
+	struct scene *s = *state;
+	const char *token;
+
+	configure(s, "'subscribers':'/staff','publishers':'/api-makers'");
+	assert_true(is_signed_in(s, session_of(s, NULL)));
+	token = personal_token_new(s, session_of(s, "{'groups':['/staff']}"));
+	assert_int_equal(role_of(s, token), ROLE_SUBSCRIBER);
+	assert_int_equal(sign_in_with(s, "{'groups':['/guests']}").status, 403);
+	assert_int_equal(role_of(s, token), ROLE_NONE);
+}
+
+/* Behind a node port, all clients have the address of the node. */
+static void guesses_from_the_same_address_do_not_delay_a_personal_token(void **state)
+{
+	struct scene *s = *state;
+	const char *token = personal_token_new(s, session_of(s, NULL));
+
+	for (int i = 0; i < 60; i++)
+		assert_int_equal(role_of(s, "guess"), ROLE_NONE);
+	assert_int_equal(role_of(s, token), ROLE_PUBLISHER);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, scene_end)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(name_that_changes_hands_is_refused),
+		TEST(person_keeps_the_first_name),
+		TEST(replica_that_has_not_seen_the_binding_obeys_it),
+		TEST(name_that_an_administrator_hands_over_ends_sessions_and_tokens),
+		TEST(tokens_without_a_subject_are_bound_at_the_next_sign_in),
+		TEST(former_name_of_the_local_user_stays_reserved),
+		TEST(email_is_a_name_only_if_it_is_verified),
+		TEST(groups_overage_is_reported_and_leaves_personal_tokens),
+		TEST(required_claim_limits_sign_in_sessions_and_tokens),
+		TEST(subscribers_limits_sign_in_to_the_listed_groups),
+		TEST(guesses_from_the_same_address_do_not_delay_a_personal_token),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
