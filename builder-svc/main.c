@@ -10,9 +10,9 @@
  */
 #include <stddef.h>
 
-#include "builder-svc/amazon.h"
-#include "builder-svc/build.h"
 #include "builder-svc/observe.h"
+#include "builder-svc/reconcile.h"
+#include "builder-svc/registry/amazon.h"
 #include "lib/svc/service.h"
 
 static const char *const environment[] = { "BUILD_PARALLELISM", "KANIKO_IMAGE", "TOOLKIT_IMAGE",

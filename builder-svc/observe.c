@@ -1,8 +1,8 @@
 #include "builder-svc/observe.h"
 
-#include "builder-svc/build.h"
-#include "builder-svc/ecr.h"
-#include "builder-svc/scene.h"
+#include "builder-svc/build/build.h"
+#include "builder-svc/reconcile.h"
+#include "builder-svc/registry/ecr.h"
 #include "lib/api/object.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "builder-svc/registry.h"
+#include "builder-svc/registry/client.h"
 #include "lib/base/attr.h"
 
 struct err;

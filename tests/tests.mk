@@ -15,7 +15,7 @@ $B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/deploy/t
 # What tests use that others wrote.
 build/tools/moto build/tools/keycloak build/tools/axe build/tools/linters build/tools/helm build/tools/clients build/tools/validator: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
-$B/tests/integration/builder-svc/test_registry.c.log: | build/tools/moto
+$B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe
 $B/tests/integration/toolkit/test_pipelines.sh.log: | build/tools/validator
 $B/tests/integration/deploy/test_packages.sh.log: | build/tools/helm

@@ -15,9 +15,8 @@ effects=(
 	security-svc/initial.o  # creates the default Security, at the start
 	api-svc/status/scrape.o # HTTP to a gateway, for its metrics
 	builder-svc/observe.o   # asks the registry between gather and reconcile
-	builder-svc/registry.o  # HTTP to the registry
-	builder-svc/ecr.o       # HTTP to Amazon, for a token
-	builder-svc/challenge.o # the token dance of that HTTP
+	builder-svc/registry/client.o # HTTP to the registry
+	builder-svc/registry/ecr.o    # HTTP to Amazon, for a token
 )
 
 # Programs of another shape: only these files of them decide.

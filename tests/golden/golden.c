@@ -3,7 +3,7 @@
 #include "tests/support/golden.h"
 
 #include "api-svc/reconcile.h"
-#include "builder-svc/build.h"
+#include "builder-svc/reconcile.h"
 #include "endpoint-svc/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/plan/plan.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "builder-svc/job.h"
+#include "builder-svc/kaniko/job.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

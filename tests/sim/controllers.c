@@ -1,6 +1,6 @@
 #include "tests/sim/controllers.h"
 
-#include "builder-svc/job.h"
+#include "builder-svc/kaniko/job.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

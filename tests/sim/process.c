@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "api-svc/reconcile.h"
-#include "builder-svc/build.h"
 #include "builder-svc/observe.h"
+#include "builder-svc/reconcile.h"
 #include "endpoint-svc/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -1,7 +1,7 @@
 #include "tests/support/builder.h"
 
-#include "builder-svc/build.h"
-#include "builder-svc/scene.h"
+#include "builder-svc/build/build.h"
+#include "builder-svc/reconcile.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -1,0 +1,87 @@
+/* The Kaniko Job that builds one gateway image.
+ *
+ * Names, container, mounts and the first three arguments are what users of the original know. The
+ * inputs are mounted under /usr/wso2: swagger/project-<i>/ (one per document), dockerfile/,
+ * policy/, mgwconf/. The image's digest is the pod's termination message; when Kaniko fails, the
+ * end of its log is.
+ */
+#ifndef BUILDER_SVC_KANIKO_JOB_H
+#define BUILDER_SVC_KANIKO_JOB_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lib/api/object.h"
+#include "lib/base/vec.h"
+
+struct arena;
+struct build_request;
+struct json;
+struct stages;
+
+/* Which build a Job stands for. */
+#define LABEL_INPUT_HASH "apim.wso2.com/input-hash" /* job_hash_label() */
+#define ANNOTATION_IMAGE "apim.wso2.com/image"	    /* where to */
+#define ANNOTATION_FORCE "apim.wso2.com/force"	    /* build_force(); absent: not forced */
+
+/* "queued": suspended; "running"; "idle": it has ended or cannot start, and takes no place. */
+#define LABEL_BUILD_STATE "apim.wso2.com/build-state"
+#define ANNOTATION_QUEUED_AT "apim.wso2.com/queued-at" /* seconds since 1970 */
+
+#define ANNOTATION_CONFIG "apim.wso2.com/config" /* fingerprint of the configuration */
+
+/* In buildNamespace. */
+#define ANNOTATION_DOCUMENTS "apim.wso2.com/documents" /* how many copies its pod waits for */
+#define ANNOTATION_OWNER "apim.wso2.com/owner"	       /* the API, whose name may exceed a label */
+
+struct job {
+	const char *config;
+	const char *name;
+	const char *api;
+	const char *api_ns;
+	const char *build_namespace; /* it then mounts copies (copies.h); NULL: the API's */
+	const struct json *mounts;   /* as in struct build_request, of the Job's namespace */
+	const struct build_request *request;
+	const char *force; /* "": not forced */
+	const char *kaniko_image;
+	int64_t queued_at;	 /* 0: it runs at once */
+	bool plain_http;	 /* the registry speaks no TLS */
+	const char *credentials; /* Secret with .dockerconfigjson beside the Job; NULL: none */
+	struct vec arguments;	 /* const char *: of the administrator, last */
+	const char *registry;	 /* host and port */
+	/* NULL: none, or the default. */
+	const char *ca;
+	const char *limit_cpu;
+	const char *limit_memory;
+	const char *service_account;
+	const struct stages *stages; /* of the Dockerfile; NULL: only Kaniko can build it */
+	bool rootless;		     /* the stages run as two containers (ADR 45) */
+	bool cluster_user_ids;
+};
+
+struct json *job_manifest(struct arena *a, const struct job *j);
+
+/* "<api>-kaniko", at most 63 characters: the name also becomes a label. */
+const char *job_name(struct arena *a, const char *api);
+
+/* The same with what tells builds apart: updateTimeStamp if it can be part of a name, else digits
+ * of the hash. */
+const char *job_name_by_attempt(struct arena *a, const char *api, const struct build_request *r);
+const char *job_name_by_hash(struct arena *a, const char *api, const struct build_request *r);
+const char *job_name_by_all(struct arena *a, const char *api, const struct build_request *r);
+
+/* The API that a Job was made for; its name is NULL for a stranger's Job. */
+struct ref job_api(const struct json *job);
+
+/* Of the ConfigMap with the copy of a document; they are counted from 0. */
+const char *job_copy_name(struct arena *a, const char *job, size_t document);
+
+bool job_is_rootless(const struct json *job);
+
+/* As much of the input hash as a label holds. */
+const char *job_hash_label(struct arena *a, const char *input_hash);
+
+/* This Job builds (or has built) what is requested. */
+bool job_is_for(struct arena *a, const struct json *job, const struct build_request *r);
+
+#endif

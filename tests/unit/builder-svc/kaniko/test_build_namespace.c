@@ -1,0 +1,431 @@
+/* Builds with buildNamespace: what runs there, and where the two passwords are. */
+#include <string.h>
+
+#include "builder-svc/kaniko/job.h"
+#include "lib/api/build.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "tests/support/builder.h"
+#include "tests/support/unit.h"
+
+#define JOB "shop.online-store-kaniko"
+#define COPY "COPY --from=build /out/a.json /etc/gateway/a.json\n"
+#define DOCKERFILE "FROM toolkit:1 AS build\nFROM runtime:1\n" COPY
+
+static const struct json *get(struct fixture *f, enum kind kind, const char *ns, const char *name)
+{
+	return memory_get(&f->memory, kind, ns, name);
+}
+
+static const struct json *job(struct fixture *f)
+{
+	return get(f, KIND_JOB, "builds", JOB);
+}
+
+static bool job_runs(struct fixture *f)
+{
+	return job(f) && !json_is_true(json_path(job(f), "spec", "suspend", NULL));
+}
+
+static void put(
+	struct fixture *f, const char *kind, const char *ns, const char *name, const char *data)
+{
+	memory_put(&f->memory,
+		arena_printf(f->arena,
+			"{'kind':'%s','metadata':{'namespace':'%s','name':'%s'},'data':{%s}}", kind,
+			ns, name, data));
+}
+
+static void put_login(struct fixture *f, const char *secret, const char *user)
+{
+	put(f, "Secret", "wso2-system", secret,
+		arena_printf(f->arena, "'username':'%s','password':'cGFzcw=='",
+			base64_encode(f->arena, user, strlen(user))));
+}
+
+static bool has_login(struct fixture *f, const char *ns, const char *secret, const char *user)
+{
+	const char *pair = arena_printf(f->arena, "%s:pass", user);
+	const char *config =
+		data_entry(f->arena, get(f, KIND_SECRET, ns, secret), ".dockerconfigjson", NULL);
+
+	return config && strstr(config, base64_encode(f->arena, pair, strlen(pair)));
+}
+
+static void configure(struct fixture *f, const char *more)
+{
+	memory_delete(&f->memory, KIND_CONFIG_MAP, "wso2-system", "controller-config");
+	put(f, "ConfigMap", "wso2-system", "controller-config",
+		arena_printf(f->arena, "'dockerRegistry':'http://reg:5000/gateways'%s", more));
+}
+
+/* r: NULL keeps the request. */
+static void edit_notes(struct fixture *f, const char *dockerfile, const struct build_request *r)
+{
+	struct arena *a = f->arena;
+	struct json *notes =
+		json_dup(a, get(f, KIND_CONFIG_MAP, "shop", "online-store-dockerfile"));
+
+	json_set_str(a, json_sub(a, notes, "data"), "Dockerfile", dockerfile);
+	if (r)
+		json_set_str(a, json_sub(a, json_sub(a, notes, "metadata"), "annotations"),
+			ANNOTATION_BUILD, build_request_text(a, r));
+	memory_put(&f->memory, json_text(a, notes));
+}
+
+static struct build_request the_request(struct fixture *f)
+{
+	struct build_request r;
+
+	assert_true(build_request_read(
+		f->arena, get(f, KIND_CONFIG_MAP, "shop", "online-store-dockerfile"), &r));
+	return r;
+}
+
+static int begin(void **state)
+{
+	const int status = build_begin(state);
+	struct fixture *f = *state;
+
+	f->rt.env = json_format(f->arena,
+		"{'TOOLKIT_IMAGE':'toolkit:1','RUNTIME_IMAGE':'runtime:1','KANIKO_IMAGE':'kaniko:1'}");
+	configure(f, ",'buildNamespace':'builds'");
+	edit_notes(f, DOCKERFILE, NULL);
+	put(f, "ConfigMap", "shop", "online-store-swagger-mgw", "'a.json':'document'");
+	put(f, "Secret", "shop", "online-store-mgw-conf", "'micro-gw.conf':'e30='");
+	put_login(f, "docker-secret", "pusher");
+	put_login(f, "docker-pull-secret", "puller");
+	return status;
+}
+
+/* Reconciles for as long as the service wakes itself. */
+static void settle(struct fixture *f)
+{
+	for (int i = 0; i < 20; i++) {
+		f->memory.published.n = 0;
+		if (!look(f).again && memory_published(&f->memory, "build.request.") == 0)
+			return;
+	}
+	fail_msg("the service does not come to rest");
+}
+
+static void pod_ends(struct fixture *f, const char *terminated)
+{
+	memory_put(&f->memory,
+		arena_printf(f->arena,
+			"{'kind':'Pod','metadata':{'namespace':'builds','name':'p','labels':{'batch.kubernetes.io/job-name':'" JOB
+			"'}},'status':{'containerStatuses':[{'state':{'terminated':%s}}]}}",
+			terminated));
+	settle(f);
+}
+
+static void assert_noted(struct fixture *f, enum build_state state, const char *words)
+{
+	struct build_result r;
+
+	assert_true(result(f, &r));
+	assert_int_equal(r.state, state);
+	if (words && !strstr(r.message, words))
+		fail_msg("the message is: %s", r.message);
+}
+
+static void the_job_runs_on_copies_which_go_when_it_succeeds(void **state)
+{
+	struct fixture *f = *state;
+
+	(void)look(f);
+	assert_non_null(job(f));
+	assert_false(job_runs(f));
+	settle(f);
+	assert_true(job_runs(f));
+	assert_null(the_job(f));
+	assert_null(json_path(job(f), "metadata", "ownerReferences", NULL));
+	assert_string_equal(
+		data_entry(f->arena, get(f, KIND_CONFIG_MAP, "builds", JOB "-1"), "a.json", NULL),
+		"document");
+	assert_string_equal(
+		data_entry(f->arena, get(f, KIND_SECRET, "builds", JOB), "micro-gw.conf", NULL),
+		"{}");
+	pod_ends(f, JOB_BUILT);
+	assert_noted(f, BUILD_READY, NULL);
+	assert_null(get(f, KIND_CONFIG_MAP, "builds", JOB "-1"));
+	assert_null(get(f, KIND_SECRET, "builds", JOB));
+}
+
+static void many_documents_are_copied_in_batches(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+
+	while (r.definitions.n < 9)
+		vec_add(f->arena, &r.definitions, r.definitions.at[0]);
+	edit_notes(f, DOCKERFILE, &r);
+	(void)look(f);
+	(void)look(f);
+	assert_null(get(f, KIND_CONFIG_MAP, "builds", JOB "-5"));
+	settle(f);
+	assert_true(job_runs(f));
+	for (size_t i = 0; i < r.definitions.n; i++)
+		assert_non_null(get(f, KIND_CONFIG_MAP, "builds", job_copy_name(f->arena, JOB, i)));
+}
+
+static void a_copy_of_an_earlier_job_is_replaced(void **state)
+{
+	struct fixture *f = *state;
+
+	put(f, "ConfigMap", "builds", JOB "-1", "'a.json':'old'");
+	settle(f);
+	assert_string_equal(
+		data_entry(f->arena, get(f, KIND_CONFIG_MAP, "builds", JOB "-1"), "a.json", NULL),
+		"document");
+}
+
+static void a_missing_input_is_reported_and_starts_no_pod(void **state)
+{
+	struct fixture *f = *state;
+
+	memory_delete(&f->memory, KIND_SECRET, "shop", "online-store-mgw-conf");
+	settle(f);
+	assert_false(job_runs(f));
+	assert_noted(f, BUILD_WAITING, "online-store-mgw-conf\" not found");
+}
+
+static void only_the_container_that_pushes_has_the_push_password(void **state)
+{
+	struct fixture *f = *state;
+	const struct json *pod;
+
+	settle(f);
+	pod = json_path(job(f), "spec", "template", "spec", NULL);
+	assert_true(has_login(f, "builds", "docker-registry-push", "pusher"));
+	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
+	assert_non_null(strstr(json_text(f->arena, json_get(pod, "containers")), "docker-config"));
+	assert_null(strstr(json_text(f->arena, json_get(pod, "initContainers")), "docker-config"));
+}
+
+static void an_edited_dockerfile_starts_nothing(void **state)
+{
+	static const char *const texts[] = {
+		"FROM mine:1 AS build\nFROM runtime:1\n" COPY,
+		"FROM toolkit:1 AS build\nFROM mine:1\n" COPY,
+		DOCKERFILE "RUN [\"mine\"]\n",
+	};
+	struct fixture *f = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+		edit_notes(f, texts[i], NULL);
+		settle(f);
+		assert_null(job(f));
+		assert_noted(f, BUILD_WAITING, "is not the expected one");
+	}
+}
+
+static void commands_and_mounts_of_a_team_do_not_reach_the_job(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+
+	r.mounts = json_format(f->arena, "[{'kind':'Secret','name':'mine','path':'/out/x'}]");
+	edit_notes(f, "FROM toolkit:1 AS build\nRUN [\"mine\"]\nFROM runtime:1\n" COPY, &r);
+	settle(f);
+	assert_true(job_runs(f));
+	assert_null(strstr(json_text(f->arena, job(f)), "mine"));
+	assert_null(strstr(json_text(f->arena, job(f)), "online-store-dockerfile"));
+}
+
+static void the_tag_of_another_api_starts_nothing(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+
+	r.image = "reg:5000/gateways/bank.online-store:v1-aaaaaaaabbbb";
+	edit_notes(f, DOCKERFILE, &r);
+	settle(f);
+	assert_null(job(f));
+}
+
+static void a_document_that_is_no_object_name_starts_nothing(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+
+	r.definitions.at[0] = arena_dup(f->arena, "../../wso2-system/secrets/docker-secret");
+	edit_notes(f, DOCKERFILE, &r);
+	settle(f);
+	assert_null(job(f));
+}
+
+static void mounts_of_the_administrator_must_exist_beside_the_job(void **state)
+{
+	struct fixture *f = *state;
+
+	put(f, "ConfigMap", "wso2-system", "mgw-deployment-configs",
+		"'mgwSecrets':'[{name: proxy, asEnvVar: true, context: kaniko}]'");
+	settle(f);
+	assert_false(job_runs(f));
+	assert_noted(f, BUILD_WAITING, "Secret \"builds/proxy\" not found");
+	put(f, "Secret", "builds", "proxy", "");
+	settle(f);
+	assert_true(job_runs(f));
+	assert_non_null(
+		strstr(json_text(f->arena, job(f)), "{\"secretRef\":{\"name\":\"proxy\"}}"));
+}
+
+static void a_missing_pull_password_is_reported_until_its_secret_exists(void **state)
+{
+	struct fixture *f = *state;
+
+	memory_delete(&f->memory, KIND_SECRET, "wso2-system", "docker-pull-secret");
+	settle(f);
+	assert_null(job(f));
+	assert_noted(f, BUILD_WAITING, "create Secret \"wso2-system/docker-pull-secret\"");
+	put(f, "Secret", "wso2-system", "docker-pull-secret", "");
+	settle(f);
+	assert_true(job_runs(f));
+	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
+}
+
+static void build_before_the_setting(struct fixture *f)
+{
+	configure(f, "");
+	settle(f);
+	job_succeeds(f);
+	settle(f);
+	assert_true(has_login(f, "shop", "docker-registry-credentials", "pusher"));
+	configure(f, ",'buildNamespace':'builds'");
+}
+
+static void an_earlier_push_password_is_replaced_without_a_build(void **state)
+{
+	struct fixture *f = *state;
+	struct build_result r;
+
+	build_before_the_setting(f);
+	settle(f);
+	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
+	assert_null(job(f));
+	assert_true(result(f, &r));
+	assert_int_equal(r.state, BUILD_READY);
+	assert_string_equal(r.build_namespace, "builds");
+}
+
+static void an_earlier_push_password_is_removed_if_there_is_no_other(void **state)
+{
+	struct fixture *f = *state;
+
+	memory_delete(&f->memory, KIND_SECRET, "wso2-system", "docker-pull-secret");
+	build_before_the_setting(f);
+	settle(f);
+	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
+	assert_noted(f, BUILD_READY, NULL);
+}
+
+static void a_deleted_api_takes_its_job_and_not_that_of_its_namesake(void **state)
+{
+	struct fixture *f = *state;
+
+	memory_put(&f->memory,
+		"{'kind':'Job','metadata':{'namespace':'builds','name':'other','labels':{'" LABEL_OWNER
+		"':'online-store','" LABEL_OWNER_NAMESPACE
+		"':'bank'},'annotations':{'" ANNOTATION_OWNER "':'online-store'}}}");
+	settle(f);
+	assert_true(job_runs(f));
+	memory_delete(&f->memory, KIND_API, "shop", "online-store");
+	settle(f);
+	assert_null(job(f));
+	assert_non_null(get(f, KIND_JOB, "builds", "other"));
+	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
+}
+
+static void a_namespace_that_builds_nothing_gets_the_pull_password(void **state)
+{
+	struct fixture *f = *state;
+
+	memory_delete(&f->memory, KIND_CONFIG_MAP, "shop", "online-store-dockerfile");
+	settle(f);
+	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
+	memory_put(&f->memory,
+		"{'kind':'API','metadata':{'namespace':'shop','name':'online-store'},'spec':{'image':'reg:5000/gateways/test.store:1'}}");
+	settle(f);
+	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
+	assert_null(job(f));
+}
+
+/* api-svc wakes the builder until spec.image is rolled out: an answer would close a loop. */
+static void an_api_with_an_image_of_its_own_gets_no_result(void **state)
+{
+	struct fixture *f = *state;
+
+	settle(f);
+	pod_ends(f, JOB_BUILT);
+	settle(f);
+	assert_int_equal(memory_published(&f->memory, "build.result."), 1);
+	memory_put(&f->memory,
+		"{'kind':'API','metadata':{'namespace':'shop','name':'online-store'},'spec':{'image':'reg:5000/gateways/test.store:1'}}");
+	settle(f);
+	assert_int_equal(memory_published(&f->memory, "build.result."), 0);
+}
+
+static void request_withdraw(struct fixture *f)
+{
+	struct json *map =
+		json_dup(f->arena, get(f, KIND_CONFIG_MAP, "shop", "online-store-dockerfile"));
+
+	json_remove(json_sub(f->arena, json_sub(f->arena, map, "metadata"), "annotations"),
+		ANNOTATION_BUILD);
+	store_update(&f->memory.store, ref_of(map), map, "user");
+}
+
+static void a_withdrawn_request_stops_its_job(void **state)
+{
+	struct fixture *f = *state;
+
+	settle(f);
+	assert_true(job_runs(f));
+	request_withdraw(f);
+	settle(f);
+	assert_null(job(f));
+}
+
+static void an_earlier_push_password_is_replaced_without_a_request(void **state)
+{
+	struct fixture *f = *state;
+	struct build_result r;
+
+	build_before_the_setting(f);
+	request_withdraw(f);
+	settle(f);
+	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
+	assert_true(result(f, &r));
+	assert_string_equal(r.build_namespace, "builds");
+}
+
+int main(void)
+{
+#define OF_A_BUILD(test) cmocka_unit_test_setup_teardown(test, begin, build_end)
+	const struct CMUnitTest tests[] = {
+		OF_A_BUILD(the_job_runs_on_copies_which_go_when_it_succeeds),
+		OF_A_BUILD(many_documents_are_copied_in_batches),
+		OF_A_BUILD(a_copy_of_an_earlier_job_is_replaced),
+		OF_A_BUILD(a_missing_input_is_reported_and_starts_no_pod),
+		OF_A_BUILD(only_the_container_that_pushes_has_the_push_password),
+		OF_A_BUILD(an_edited_dockerfile_starts_nothing),
+		OF_A_BUILD(commands_and_mounts_of_a_team_do_not_reach_the_job),
+		OF_A_BUILD(the_tag_of_another_api_starts_nothing),
+		OF_A_BUILD(a_document_that_is_no_object_name_starts_nothing),
+		OF_A_BUILD(mounts_of_the_administrator_must_exist_beside_the_job),
+		OF_A_BUILD(a_missing_pull_password_is_reported_until_its_secret_exists),
+		OF_A_BUILD(an_earlier_push_password_is_replaced_without_a_build),
+		OF_A_BUILD(an_earlier_push_password_is_removed_if_there_is_no_other),
+		OF_A_BUILD(a_deleted_api_takes_its_job_and_not_that_of_its_namesake),
+		OF_A_BUILD(a_namespace_that_builds_nothing_gets_the_pull_password),
+		OF_A_BUILD(a_withdrawn_request_stops_its_job),
+		OF_A_BUILD(an_earlier_push_password_is_replaced_without_a_request),
+		OF_A_BUILD(an_api_with_an_image_of_its_own_gets_no_result),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
