@@ -134,15 +134,12 @@ static void read_content(struct bodies *b, struct reader *r, struct place owner,
 
 /* ---- Swagger 2 ---- */
 
-/* The operation's list, the document's, or JSON. */
-static void read_types(struct bodies *b, struct reader *r, struct place operation, const char *key,
-	struct place schema, struct body *to)
+/* Without a list, the type is JSON. */
+static void read_types(struct bodies *b, struct reader *r, struct place operation,
+	const struct json *list, struct place schema, struct body *to)
 {
-	const struct json *list = json_get(operation.at, key);
 	size_t n = 0;
 
-	if (!list)
-		list = json_get(r->root, key);
 	json_foreach (v, list)
 		if (json_str(v)) {
 			add_media(b, r, to, operation, json_str(v), schema);
@@ -152,40 +149,22 @@ static void read_types(struct bodies *b, struct reader *r, struct place operatio
 		add_media(b, r, to, operation, "application/json", schema);
 }
 
-/* The body is a parameter there, or the form's fields are. */
-static bool find_body_parameter(
-	struct reader *r, struct place owner, struct place *ret, bool *ret_form)
-{
-	struct place list = place_get(r, owner, "parameters");
-	size_t i = 0;
-
-	json_foreach (v, list.at) {
-		struct place p = followed(r, place_element(r, list, i++, v));
-		const char *in = json_get_str(p.at, "in");
-
-		*ret_form = *ret_form || str_eq(in, "formData");
-		if (str_eq(in, "body")) {
-			*ret = p;
-			return true;
-		}
-	}
-	return false;
-}
-
+/* The body is a parameter there, or the form's fields are. The first of them decides. */
 static bool request_of_swagger2(
 	struct bodies *b, struct reader *r, const struct model_operation *op, struct body *body)
 {
-	struct place p;
-	bool form = false;
+	vec_foreach (const struct model_parameter *, p, &op->parameters) {
+		const bool is_body = p->in == PARAMETER_IN_BODY;
 
-	if (!find_body_parameter(r, op->place, &p, &form) &&
-		(form || !find_body_parameter(r, op->item, &p, &form)))
-		p = (struct place){ .path = "" };
-	if (!p.at && !form)
-		return false;
-	body->required &= json_get_bool(p.at, "required", false);
-	read_types(b, r, op->place, "consumes", place_get(r, p, "schema"), body);
-	return true;
+		(void)followed(r, p->place); /* a missing target may have been the body */
+		if (!is_body && p->in != PARAMETER_IN_FORM)
+			continue;
+		body->required &= is_body && p->required;
+		read_types(b, r, op->place, op->consumes.at,
+			is_body ? p->schema : (struct place){ .path = "" }, body);
+		return true;
+	}
+	return false;
 }
 
 /* ---- operations ---- */
@@ -194,7 +173,7 @@ static bool request_of_swagger2(
 static bool read_request(
 	struct bodies *b, struct reader *r, const struct model_operation *op, struct body *body)
 {
-	struct place p = place_get(r, op->place, "requestBody");
+	struct place p = op->request_body;
 
 	if (r->swagger2)
 		return request_of_swagger2(b, r, op, body);
@@ -234,7 +213,7 @@ static void read_answer(struct bodies *b, struct reader *r, const struct model_o
 	if (!r->swagger2)
 		read_content(b, r, p, body);
 	else if (json_get(p.at, "schema"))
-		read_types(b, r, op->place, "produces", place_get(r, p, "schema"), body);
+		read_types(b, r, op->place, op->produces.at, place_get(r, p, "schema"), body);
 	if (to->answers.n > BODY_MAX_ANSWERS)
 		reader_refuse(r, "LimitExceeded", p,
 			"more than %d responses; remove some, or use a range such as 4XX",
@@ -251,7 +230,7 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 	request->required = true;
 	for (size_t i = 0; i <= op->twins.n; i++) {
 		const struct model_operation *one = i == 0 ? op : op->twins.at[i - 1];
-		const struct place responses = place_get(r, one->place, "responses");
+		const struct place responses = one->responses;
 
 		if (b->settings->validate_requests && read_request(b, r, one, request))
 			to->request = request;

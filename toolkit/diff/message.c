@@ -6,9 +6,10 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/openapi/parameter.h"
 #include "toolkit/openapi/reference.h"
 
-/* ---- parameters, request bodies, responses and their headers ---- */
+/* ---- request bodies and responses ---- */
 
 static void media_compare(struct diff *d, const struct json *old, struct place now, bool is_request)
 {
@@ -37,58 +38,41 @@ static void contents_compare(
 	}
 }
 
-/* Of a parameter or a response's header. */
-static const char *carrier_encoding(struct arena *a, const struct json *p)
-{
-	const char *in = json_get_str(p, "in"), *style = json_get_str(p, "style");
-
-	if (!style)
-		style = str_eq(in, "query") || str_eq(in, "cookie") ? "form" : "simple";
-	return arena_printf(a, "%s %d %d", style,
-		json_get_bool(p, "explode", str_eq(style, "form")), json_get(p, "content") != NULL);
-}
-
-static void carriers_compare(
+/* Of a request body or a response. */
+static void payloads_compare(
 	struct diff *d, const struct json *old, struct place p, bool is_request)
 {
-	bool was_required, is_required;
-
 	old = reference_followed(d->a, d->old->root, old);
 	p.at = reference_followed(d->a, d->fresh->root, p.at);
-	was_required = json_get_bool(old, "required", false);
-	is_required = json_get_bool(p.at, "required", false);
-	if (is_request && is_required && !was_required)
+	if (is_request && json_get_bool(p.at, "required", false) &&
+		!json_get_bool(old, "required", false))
 		reader_refuse(d->fresh, "NowRequired", p, "is now required");
 	if (!old || !p.at)
 		return;
-	if (!is_request && was_required && !is_required)
-		reader_refuse(d->fresh, "PropertyRemoved", p, "may now be missing");
-	if (json_get(old, "type")) /* a parameter of Swagger 2 is its own schema */
-		diff_schemas(d, old, p, is_request);
 	diff_schemas(d, json_get(old, "schema"), place_get(d->fresh, p, "schema"), is_request);
 	contents_compare(
 		d, json_get(old, "content"), place_get(d->fresh, p, "content"), is_request);
 }
 
-static void styles_compare(struct diff *d, const struct json *old, struct place p)
-{
-	old = reference_followed(d->a, d->old->root, old);
-	p.at = reference_followed(d->a, d->fresh->root, p.at);
-	if (old && p.at && !str_eq(carrier_encoding(d->a, old), carrier_encoding(d->a, p.at)))
-		reader_refuse(
-			d->fresh, "EncodingChanged", p, "has another style, explode or content");
-}
-
 /* ---- parameters ---- */
 
-static bool flag_is_lost(const struct json *old, const struct json *fresh)
+/* Also for headers of responses. p names the new one in diagnostics. */
+static void parameter_values_compare(struct diff *d, const struct model_parameter *old,
+	const struct model_parameter *fresh, struct place p, bool is_request)
 {
-	static const char *const flags[] = { "allowEmptyValue", "allowReserved" };
-
-	for (size_t i = 0; i < ARRAY_LEN(flags); i++)
-		if (json_get_bool(old, flags[i], false) && !json_get_bool(fresh, flags[i], false))
-			return true;
-	return false;
+	p.at = fresh->place.at;
+	/* The collectionFormat of Swagger 2 is compared with the schema, where it may be nested. */
+	if (!d->fresh->swagger2 && (old->style != fresh->style || old->explode != fresh->explode ||
+					   !old->content.at != !fresh->content.at))
+		reader_refuse(
+			d->fresh, "EncodingChanged", p, "has another style, explode or content");
+	if (is_request && fresh->required && !old->required)
+		reader_refuse(d->fresh, "NowRequired", p, "is now required");
+	if (!is_request && old->required && !fresh->required)
+		reader_refuse(d->fresh, "PropertyRemoved", p, "may now be missing");
+	diff_schemas(d, old->schema.at,
+		fresh->schema.at == p.at ? p : place_get(d->fresh, p, "schema"), is_request);
+	contents_compare(d, old->content.at, place_get(d->fresh, p, "content"), is_request);
 }
 
 /* Callers see where a path's parameter stands, not its name. */
@@ -103,75 +87,89 @@ static size_t parameter_position(
 	return position;
 }
 
-/* The same for parameters that callers cannot tell apart. NULL: malformed. */
+/* The same for parameters that callers cannot tell apart. */
 static const char *parameter_key(
-	struct arena *a, const struct model_operation *op, const struct json *p)
+	struct arena *a, const struct model_operation *op, enum parameter_in in, const char *name)
 {
-	const char *in = json_get_str(p, "in"), *name = json_get_str(p, "name");
-	char *key;
-
-	if (!in || !name)
-		return NULL;
-	if (str_eq(in, "path"))
-		return arena_printf(a, "path %zu", parameter_position(a, op, name));
-	if (str_eq(in, "body"))
-		return in;
-	key = arena_printf(a, "%s %s", in, name);
-	return str_eq(in, "header") ? str_lower(a, key) : key;
+	if (in == PARAMETER_IN_PATH)
+		name = arena_printf(a, "%zu", parameter_position(a, op, name));
+	else if (in == PARAMETER_IN_HEADER)
+		name = str_lower(a, name);
+	return arena_printf(a, "%d %s", (int)in, in == PARAMETER_IN_BODY ? "" : name);
 }
 
-/* The operation's own goes before its path's. */
-static const struct json *parameter_find(
-	struct reader *r, const struct model_operation *op, const char *key)
+static const struct model_parameter *parameter_find(
+	struct arena *a, const struct model_operation *op, const char *key)
 {
-	for (int i = 0; key && i < 2; i++)
-		json_foreach (v, json_get(i ? op->item.at : op->place.at, "parameters")) {
-			const struct json *p = reference_followed(r->a, r->root, v);
-
-			if (str_eq(parameter_key(r->a, op, p), key))
-				return p;
-		}
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		if (str_eq(parameter_key(a, op, p->in, p->name), key))
+			return p;
 	return NULL;
 }
 
-static void parameter_compare(struct diff *d, const struct model_operation *old,
-	const struct model_operation *fresh, const char *key)
+static struct place parameter_place(struct diff *d, const struct model_operation *fresh,
+	const char *name, const struct json *at)
 {
-	const struct json *before = parameter_find(d->old, old, key);
-	const struct json *now = parameter_find(d->fresh, fresh, key);
-	const char *name = json_get_str(now ? now : before, "name");
-	const struct place p = { .path = arena_printf(
-					 d->a, "%s.parameters.%s", fresh->place.path, name),
-		.at = now,
+	return (struct place){ .path = arena_printf(
+				       d->a, "%s.parameters.%s", fresh->place.path, name),
+		.at = at,
 		.around = fresh->place.at };
+}
 
-	if (str_starts(key, "path ") && !now)
-		return;
-	if (str_starts(key, "path ") && !before) /* undeclared, it took any text */
-		before = json_format(d->a,
-			d->old->swagger2
-				? "{'name':%s,'in':'path','required':true,'type':'string'}"
-				: "{'name':%s,'in':'path','required':true,'schema':{'type':'string'}}",
-			name);
-	if (!now)
-		reader_warn(
-			d->fresh, "BehaviorChanged", p, "was removed; callers may still send it");
-	else if (before && flag_is_lost(before, now))
+static void kept_parameter_compare(struct diff *d, const struct model_operation *old,
+	const struct model_parameter *before, const struct model_parameter *now, struct place p)
+{
+	if ((before->allows_empty && !now->allows_empty) ||
+		(before->allows_reserved && !now->allows_reserved))
 		reader_refuse(d->fresh, "EncodingChanged", p,
 			"has lost allowEmptyValue or allowReserved");
-	else if (str_starts(key, "path ") && !str_eq(json_get_str(before, "name"), name) &&
-		 parameter_position(d->a, old, name) > 0)
+	else if (now->in == PARAMETER_IN_PATH && !str_eq(before->name, now->name) &&
+		 parameter_position(d->a, old, now->name) > 0)
 		reader_warn(d->fresh, "BehaviorChanged", p, "stands at another place in the path");
-	styles_compare(d, before, p);
-	carriers_compare(d, before, p, true);
+	parameter_values_compare(d, before, now, p, true);
+}
+
+static void added_parameter_compare(
+	struct diff *d, const struct model_parameter *added, struct place p)
+{
+	const struct model_parameter undeclared = parameter_undeclared(d->old, added->name);
+
+	if (added->in == PARAMETER_IN_PATH)
+		parameter_values_compare(d, &undeclared, added, p, true);
+	else if (added->required)
+		reader_refuse(d->fresh, "NowRequired", p, "is now required");
+}
+
+static void parameters_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	vec_foreach (const struct model_parameter *, before, &old->parameters) {
+		const struct model_parameter *now = parameter_find(
+			d->a, fresh, parameter_key(d->a, old, before->in, before->name));
+
+		if (before->in == PARAMETER_UNKNOWN)
+			continue;
+		if (now)
+			kept_parameter_compare(d, old, before, now,
+				parameter_place(d, fresh, now->name, now->place.at));
+		else if (before->in != PARAMETER_IN_PATH)
+			reader_warn(d->fresh, "BehaviorChanged",
+				parameter_place(d, fresh, before->name, NULL),
+				"was removed; callers may still send it");
+	}
+	vec_foreach (const struct model_parameter *, now, &fresh->parameters)
+		if (now->in != PARAMETER_UNKNOWN &&
+			!parameter_find(d->a, old, parameter_key(d->a, fresh, now->in, now->name)))
+			added_parameter_compare(
+				d, now, parameter_place(d, fresh, now->name, now->place.at));
 }
 
 bool path_parameter_may_be(
 	struct reader *r, const struct model_operation *op, const char *name, const char *text)
 {
-	const struct json *p = parameter_find(
-		r, op, arena_printf(r->a, "path %zu", parameter_position(r->a, op, name)));
-	const struct vec parts = parts_of(r, r->swagger2 ? p : json_get(p, "schema"));
+	const struct model_parameter *p =
+		parameter_find(r->a, op, parameter_key(r->a, op, PARAMETER_IN_PATH, name));
+	const struct vec parts = parts_of(r, p ? p->schema.at : NULL);
 	const char *type = json_str(parts_get(&parts, "type", NULL));
 	const struct json *values = parts_values(r->a, &parts);
 
@@ -182,33 +180,26 @@ bool path_parameter_may_be(
 	return !values || !str_eq(type, "string") || diff_list_has(values, json_string(r->a, text));
 }
 
-static void parameter_keys_add(
-	struct reader *r, const struct model_operation *op, struct json *keys)
-{
-	for (int i = 0; i < 2; i++)
-		json_foreach (v, json_get(i ? op->item.at : op->place.at, "parameters")) {
-			const char *key =
-				parameter_key(r->a, op, reference_followed(r->a, r->root, v));
-
-			if (key)
-				json_set_bool(r->a, keys, key, true);
-		}
-}
-
 /* ---- responses ---- */
 
 static void headers_compare(struct diff *d, const struct json *old, struct place headers)
 {
 	json_foreach (header, json_is_object(old) ? old : NULL) {
+		const struct model_parameter before =
+			parameter_of_header(d->old, (struct place){ .path = "", .at = header });
 		struct place now = place_get(d->fresh, headers, json_key(header));
+		struct model_parameter after;
 
 		json_foreach (v, json_is_object(headers.at) ? headers.at : NULL)
 			if (str_eq_nocase(json_key(v), json_key(header)))
 				now.at = v;
-		if (!now.at)
+		if (!now.at) {
 			reader_refuse(d->fresh, "PropertyRemoved", now, "was removed");
-		styles_compare(d, header, now);
-		carriers_compare(d, header, now, false);
+			continue;
+		}
+		after = parameter_of_header(d->fresh, now);
+		if (before.place.at && after.place.at)
+			parameter_values_compare(d, &before, &after, now, false);
 	}
 }
 
@@ -246,7 +237,7 @@ static void response_compare(
 	if (!now.at && (status[0] == '2' || status[0] == '3'))
 		reader_refuse(d->fresh, "ResponseRemoved", now, "was removed");
 	now.at = reference_followed(d->a, d->fresh->root, now.at);
-	carriers_compare(d, before, now, false);
+	payloads_compare(d, before, now, false);
 	if (now.at)
 		headers_compare(
 			d, json_get(before, "headers"), place_get(d->fresh, now, "headers"));
@@ -261,17 +252,11 @@ static void responses_compare(struct diff *d, const struct json *old, struct pla
 			response_compare(d, old, responses, json_key(v));
 }
 
-/* Swagger 2 lists media types at the operation, or else at the root. Without a list, people mean
- * JSON. */
-static void media_lists_compare(
-	struct diff *d, const struct json *old, struct place operation, const char *name)
+/* Of Swagger 2. Without a list, the type is JSON. */
+static void media_lists_compare(struct diff *d, const struct json *before, struct place now)
 {
-	const struct json *before = json_get(json_get(old, name) ? old : d->old->root, name);
 	const struct json *implied = json_format(d->a, "['application/json']");
-	struct place now = place_get(d->fresh, operation, name);
 
-	if (!now.at)
-		now = place_get(d->fresh, (struct place){ .path = "", .at = d->fresh->root }, name);
 	json_foreach (type, before ? before : implied)
 		if (!diff_list_has(now.at ? now.at : implied, type))
 			reader_refuse(d->fresh, "MediaTypeRemoved", now, "no longer has %.100s",
@@ -281,20 +266,12 @@ static void media_lists_compare(
 void diff_messages(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
-	const struct json *old_body = json_get(old->place.at, "requestBody");
-	const struct place body = place_get(d->fresh, fresh->place, "requestBody");
-	struct json *keys = json_object(d->a);
-
-	parameter_keys_add(d->old, old, keys);
-	parameter_keys_add(d->fresh, fresh, keys);
-	json_foreach (key, keys)
-		parameter_compare(d, old, fresh, json_key(key));
-	if (old_body && !body.at)
-		reader_warn(d->fresh, "BehaviorChanged", body,
+	parameters_compare(d, old, fresh);
+	if (old->request_body.at && !fresh->request_body.at)
+		reader_warn(d->fresh, "BehaviorChanged", fresh->request_body,
 			"was removed; callers may still send it");
-	carriers_compare(d, old_body, body, true);
-	responses_compare(d, json_get(old->place.at, "responses"),
-		place_get(d->fresh, fresh->place, "responses"));
-	media_lists_compare(d, old->place.at, fresh->place, "consumes");
-	media_lists_compare(d, old->place.at, fresh->place, "produces");
+	payloads_compare(d, old->request_body.at, fresh->request_body, true);
+	responses_compare(d, old->responses.at, fresh->responses);
+	media_lists_compare(d, old->consumes.at, fresh->consumes);
+	media_lists_compare(d, old->produces.at, fresh->produces);
 }

@@ -165,7 +165,6 @@ static void read_swagger2(
 {
 	struct place examples = place_get(r, p, "examples");
 	const struct json *one = schema_example(r, json_get(p.at, "schema"));
-	const struct json *types = json_get(op->place.at, "produces");
 	const char *type;
 
 	json_foreach (v, examples.at)
@@ -175,7 +174,7 @@ static void read_swagger2(
 			add(r, op, p, of, "", "", NULL);
 		return;
 	}
-	type = json_str(json_at(types ? types : json_get(r->root, "produces"), 0));
+	type = json_str(json_at(op->produces.at, 0));
 	add(r, op, p, of, type ? type : "application/json", "", one);
 }
 
@@ -219,14 +218,12 @@ static int by_rank(const void *x, const void *y)
 
 void mock_read_examples(struct reader *r, struct model_operation *op)
 {
-	struct place list = place_get(r, op->place, "responses");
-
-	json_foreach (v, list.at) {
+	json_foreach (v, op->responses.at) {
 		uint16_t status;
 
 		if (model_status_parse(json_key(v), &status) && status != 0 && status / 100 != 1 &&
 			status != 1)
-			read_response(r, op, place_member(r, list, v), status);
+			read_response(r, op, place_member(r, op->responses, v), status);
 	}
 	if (op->examples.n > 1)
 		qsort(op->examples.at, op->examples.n, sizeof(void *), by_rank);

@@ -74,10 +74,55 @@ struct model_hooks {
 	struct model_script *response;
 };
 
+enum parameter_in {
+	PARAMETER_UNKNOWN, /* no name, no valid `in`, or a `$ref` without a target */
+	PARAMETER_IN_PATH,
+	PARAMETER_IN_QUERY,
+	PARAMETER_IN_HEADER,
+	PARAMETER_IN_COOKIE,
+	PARAMETER_IN_FORM, /* Swagger 2 */
+	PARAMETER_IN_BODY, /* Swagger 2 */
+};
+
+enum parameter_style {
+	STYLE_UNKNOWN,
+	STYLE_SIMPLE,
+	STYLE_FORM,
+	STYLE_MATRIX,
+	STYLE_LABEL,
+	STYLE_SPACE_DELIMITED,
+	STYLE_PIPE_DELIMITED,
+	STYLE_TAB_DELIMITED, /* Swagger 2 */
+	STYLE_DEEP_OBJECT,
+};
+
+/* A parameter in the terms of OpenAPI 3, with the defaults filled in. */
+struct model_parameter {
+	struct place place; /* the target of its `$ref`; without a target, the `$ref` itself */
+	const char *name;   /* "" if it has none */
+	enum parameter_in in;
+	enum parameter_style style; /* in Swagger 2, from collectionFormat */
+	bool explode;
+	bool required; /* always true in the path */
+	bool allows_empty;
+	bool allows_reserved;
+	struct place schema;  /* in Swagger 2 the parameter itself, unless it is the body */
+	struct place content; /* a media type with a schema; replaces style, explode and schema */
+};
+
 struct model_operation {
 	struct place place;
 	enum method method;
-	const char *id;
+	const char *template; /* decoded; a joined operation keeps its own names of parameters */
+	const char *id;	      /* unique: operation_id, or else "GET /path" */
+	const char *operation_id;  /* as written; NULL: none */
+	const struct json *tags;   /* a list; NULL: none. A bundle has no tags */
+	struct vec parameters;	   /* struct model_parameter *: its own, then those of its path item
+				      that it does not override */
+	struct place request_body; /* may be a `$ref` */
+	struct place responses;
+	struct place consumes; /* Swagger 2: its own list, or else the root's */
+	struct place produces;
 	bool secured;
 	bool optional;			   /* a client certificate is enough */
 	struct model_security *security;   /* NULL or without names: the default Security */

@@ -14,6 +14,7 @@
 #include "toolkit/openapi/join.h"
 #include "toolkit/openapi/mock.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/openapi/parameter.h"
 #include "toolkit/openapi/reference.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
@@ -30,6 +31,14 @@ struct root {
 	struct model_endpoint *sandbox;
 	size_t operations;
 	size_t references;
+	size_t parameters;
+};
+
+/* A path item, with its `$ref` followed. */
+struct item {
+	struct place place;
+	struct vec parameters; /* struct model_parameter * */
+	struct model_path *path;
 };
 
 char *paths_decode(struct arena *a, const char *text)
@@ -76,46 +85,43 @@ static void choose_endpoints(struct reader *r, struct model *m, struct place ite
 		op->sandbox = root->sandbox;
 }
 
-static const char *id_of(struct reader *r, struct place p, const char *method, const char *template)
+/* Marks the segments whose parameter is written as ";name=value". */
+static void matrix_mark(struct reader *r, const struct model_operation *op, struct model_path *path)
 {
-	const char *id = json_get_str(p.at, "operationId");
+	vec_foreach (const struct model_parameter *, p, &op->parameters) {
+		uint32_t bit = 1;
+		const char *at;
 
-	if (!str_empty(id) && strlen(id) <= 256)
-		return id;
-	return arena_printf(r->a, "%s %s", method, template);
-}
-
-/* Notes the segment of a parameter that is written as ";name=value". */
-static void matrix_mark(struct reader *r, const struct json *parameter, struct model_path *path)
-{
-	const char *name = json_get_str(parameter, "name");
-	uint32_t bit = 1;
-	const char *at;
-
-	if (!name || !str_eq(json_get_str(parameter, "style"), "matrix"))
-		return;
-	at = strstr(path->template, arena_printf(r->a, "{%s}", name));
-	for (const char *c = path->template + 1; at && c < at; c++)
-		bit <<= *c == '/';
-	path->matrix |= at ? bit : 0;
-}
-
-/* Parameters are the backend's business; a reference that leads nowhere is a slip all the same. */
-static void check_parameters(struct reader *r, struct place p, struct model_path *path)
-{
-	struct place list = place_get(r, p, "parameters");
-	size_t i = 0;
-
-	json_foreach (v, list.at) {
-		const char *ref = json_get_str(v, "$ref");
-
-		matrix_mark(r, reference_followed(r->a, r->root, v), path);
-		if (ref && str_starts(ref, "#") && !reference_followed(r->a, r->root, v))
-			reader_warn(r, "UnresolvedReference", place_element(r, list, i, v),
-				"\"%.100s\" does not exist in this document; correct the $ref",
-				ref);
-		i++;
+		if (p->in != PARAMETER_IN_PATH || p->style != STYLE_MATRIX)
+			continue;
+		at = strstr(path->template, arena_printf(r->a, "{%s}", p->name));
+		for (const char *c = path->template + 1; at && c < at; c++)
+			bit <<= *c == '/';
+		path->matrix |= at ? bit : 0;
 	}
+}
+
+static struct place own_or_roots(
+	struct reader *r, struct place own, struct place root, const char *key)
+{
+	return place_get(r, json_get(own.at, key) ? own : root, key);
+}
+
+/* Its names, and what callers send and receive. */
+static void interface_read(
+	struct reader *r, struct root *root, const struct item *item, struct model_operation *op)
+{
+	op->template = item->path->template;
+	op->id = op->operation_id = json_get_str(op->place.at, "operationId");
+	if (str_empty(op->id) || strlen(op->id) > 256)
+		op->id = arena_printf(r->a, "%s %s", method_name(op->method), op->template);
+	op->tags = json_get(op->place.at, "tags");
+	op->parameters = parameters_read(r, op->place, &item->parameters, &root->parameters);
+	op->request_body = place_get(r, op->place, "requestBody");
+	op->responses = place_get(r, op->place, "responses");
+	op->consumes = own_or_roots(r, op->place, root->place, "consumes");
+	op->produces = own_or_roots(r, op->place, root->place, "produces");
+	matrix_mark(r, op, item->path);
 }
 
 /* A misspelt `security` would leave the operation with the root's. */
@@ -129,8 +135,8 @@ static void operation_check_fields(struct reader *r, struct place p)
 	misplaced_check_below(r, p);
 }
 
-static void read_operation(struct reader *r, struct model *m, struct root *root, struct place item,
-	struct place p, struct model_path *path, enum method method)
+static void read_operation(struct reader *r, struct model *m, struct root *root,
+	const struct item *item, struct place p, enum method method)
 {
 	struct model_operation *op = arena_alloc(r->a, sizeof(*op));
 
@@ -151,29 +157,28 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	}
 	op->place = p = place_settle(r, p);
 	op->method = method;
-	op->id = id_of(r, p, method_name(method), path->template);
 	op->secured = security_is_required(r, root->place, p);
 	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
 	op->security = security_of(r, p);
 	if (!op->security)
 		op->security = root->security;
 	op->scopes = security_scopes_of(r, p, op->security);
-	check_parameters(r, p, path);
+	interface_read(r, root, item, op);
 	endpoint_check_servers(r, p);
 	op->tier = extension_tier_of(r, m, p);
 	op->hooks = extension_hooks_of(r, p);
-	op->item = item;
+	op->item = item->place;
 	op->is_mocked = mock_is_asked(r, root->place, p);
 	if (op->is_mocked)
 		mock_read_examples(r, op);
 	else
-		choose_endpoints(r, m, item, root, op);
+		choose_endpoints(r, m, item->place, root, op);
 	security_check_types(r, p);
 	op->contract = m->inherited;
 	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
 	security_warning_check(r, op);
 	operation_check_fields(r, p);
-	vec_add(r->a, &path->operations, op);
+	vec_add(r->a, &item->path->operations, op);
 }
 
 static void check_other(struct reader *r, struct place p)
@@ -255,7 +260,7 @@ static bool read_template(struct reader *r, struct place p, const char *key, con
 static void read_item(struct reader *r, struct model *m, struct root *root, struct place p)
 {
 	struct model_path *path = arena_alloc(r->a, sizeof(*path));
-	struct place item;
+	struct item item = { .path = path };
 
 	if (!read_template(r, p, json_key(p.at), &path->template))
 		return;
@@ -265,21 +270,21 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 			json_type_name(p.at));
 		return;
 	}
-	item = p;
-	if (!follow(r, root, &item))
+	item.place = p;
+	if (!follow(r, root, &item.place))
 		return;
-	json_foreach (v, item.at) {
+	item.parameters = parameters_read(r, item.place, &(struct vec){ 0 }, &root->parameters);
+	json_foreach (v, item.place.at) {
 		enum method method = model_method_of(json_key(v));
 
 		if (method == METHOD_OTHER)
-			check_other(r, place_member(r, item, v));
+			check_other(r, place_member(r, item.place, v));
 		else
-			read_operation(r, m, root, item, place_member(r, item, v), path, method);
+			read_operation(r, m, root, &item, place_member(r, item.place, v), method);
 	}
-	extensions_read(m, NULL, item, EXTENSION_AT_PATH);
-	check_parameters(r, item, path);
-	endpoint_check_servers(r, item);
-	misplaced_check_below(r, item);
+	extensions_read(m, NULL, item.place, EXTENSION_AT_PATH);
+	endpoint_check_servers(r, item.place);
+	misplaced_check_below(r, item.place);
 	if (path->operations.n == 0)
 		return;
 	vec_add(r->a, &m->paths, path);
