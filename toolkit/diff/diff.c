@@ -8,6 +8,7 @@
 #include "toolkit/diff/message.h"
 #include "toolkit/diff/path.h"
 #include "toolkit/diff/schema.h"
+#include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/openapi.h"
 #include "toolkit/openapi/security.h"
 
@@ -118,17 +119,13 @@ static void backends_compare(
 			"has no sandbox backend any more");
 }
 
-/* Their effect on callers depends on other objects, or on a script. */
 static void settings_compare(struct diff *d, const struct json *old, struct place fresh)
 {
-	static const char *const names[] = { "x-wso2-throttling-tier", "x-throttling-tier",
-		"x-apim-request-hook", "x-apim-response-hook", "x-wso2-response-cache" };
+	const struct vec names = extensions_with_diff_warning(d->a);
 
-	for (size_t i = 0; i < ARRAY_LEN(names); i++)
-		if (!diff_values_are_equal(
-			    d, json_get(old, names[i]), json_get(fresh.at, names[i])))
-			reader_warn(d->fresh, "BehaviorChanged",
-				place_get(d->fresh, fresh, names[i]),
+	vec_foreach (const char *, name, &names)
+		if (!diff_values_are_equal(d, json_get(old, name), json_get(fresh.at, name)))
+			reader_warn(d->fresh, "BehaviorChanged", place_get(d->fresh, fresh, name),
 				"changed; check that callers can cope with it");
 }
 

@@ -16,6 +16,13 @@ enum {
 	OPERATION = 1 << EXTENSION_AT_OPERATION
 };
 
+/* What `toolkit diff` does with a changed value. */
+enum diff_rule {
+	DIFF_WARNS,    /* the effect on callers depends on other objects, or on a script */
+	DIFF_COMPARES, /* diff/diff.c has a rule for its member of the model */
+	DIFF_IGNORES,  /* callers notice nothing */
+};
+
 /* An extension where it stands. Its reader writes into m->contract or op->contract. */
 struct found {
 	struct reader *r;
@@ -112,32 +119,33 @@ static void scopes_read(const struct found *f)
 static const struct extension {
 	const char *name;
 	unsigned int levels;
+	enum diff_rule diff;
 	void (*read)(const struct found *f);
 } extensions[] = {
-	{ "x-wso2-scopes", ROOT | OPERATION, scopes_read },
-	{ "x-wso2-basePath", ROOT, NULL },
-	{ "x-wso2-mode", ROOT, mode_check },
-	{ "x-wso2-owner", ROOT, NULL },
-	{ "x-wso2-auth-header", ROOT, auth_header_read },
-	{ "x-wso2-endpoints", ROOT, NULL },
-	{ "x-wso2-production-endpoints", ROOT | OPERATION, NULL },
-	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, NULL },
-	{ "x-wso2-disable-security", ROOT | OPERATION, NULL },
-	{ "x-wso2-application-security", ROOT | OPERATION, NULL },
-	{ "x-auth-type", OPERATION, NULL },
-	{ "x-scope", OPERATION, NULL },
-	{ "x-wso2-throttling-tier", ROOT | OPERATION, tier_check },
-	{ "x-throttling-tier", OPERATION, tier_check },
-	{ "x-wso2-request-interceptor", ROOT | OPERATION, interceptor_refuse },
-	{ "x-wso2-response-interceptor", ROOT | OPERATION, interceptor_refuse },
-	{ "x-apim-request-hook", ROOT | OPERATION, NULL },
-	{ "x-apim-response-hook", ROOT | OPERATION, NULL },
-	{ "x-wso2-cors", ROOT, cors_read },
-	{ "x-wso2-response-cache", ROOT, cache_read },
-	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, NULL },
-	{ "x-mediation-script", OPERATION, script_warn },
-	{ "x-wso2-transports", ROOT, NULL },
-	{ "x-wso2-mutual-ssl", ROOT, NULL },
+	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, scopes_read },
+	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, NULL },
+	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check },
+	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL },
+	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read },
+	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, NULL },
+	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL },
+	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL },
+	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, NULL },
+	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, NULL },
+	{ "x-auth-type", OPERATION, DIFF_COMPARES, NULL },
+	{ "x-scope", OPERATION, DIFF_COMPARES, NULL },
+	{ "x-wso2-throttling-tier", ROOT | OPERATION, DIFF_WARNS, tier_check },
+	{ "x-throttling-tier", OPERATION, DIFF_WARNS, tier_check },
+	{ "x-wso2-request-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse },
+	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse },
+	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, NULL },
+	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, NULL },
+	{ "x-wso2-cors", ROOT, DIFF_COMPARES, cors_read },
+	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, cache_read },
+	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, NULL },
+	{ "x-mediation-script", OPERATION, DIFF_IGNORES, script_warn },
+	{ "x-wso2-transports", ROOT, DIFF_COMPARES, NULL },
+	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, NULL },
 };
 
 static const struct extension *extension_find(
@@ -218,6 +226,16 @@ bool extensions_are_equal(const struct json *x, const struct json *y)
 			return false;
 	}
 	return true;
+}
+
+struct vec extensions_with_diff_warning(struct arena *a)
+{
+	struct vec names = { 0 };
+
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
+		if (extensions[i].diff == DIFF_WARNS)
+			vec_add(a, &names, arena_dup(a, extensions[i].name));
+	return names;
 }
 
 static void tiers_compare(struct reader *r, struct place operation)

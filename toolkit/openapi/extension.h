@@ -23,6 +23,9 @@ const char *extension_levels(const char *name);
 /* Two operations have the same values for all extensions of the table. */
 bool extensions_are_equal(const struct json *x, const struct json *y);
 
+/* const char *: the names of those for which `toolkit diff` warns of any change. */
+struct vec extensions_with_diff_warning(struct arena *a);
+
 /* m is NULL if p is the root. */
 struct model_tier extension_tier_of(struct reader *r, const struct model *m, struct place p);
 struct model_hooks extension_hooks_of(struct reader *r, struct place p);

@@ -358,6 +358,9 @@ s/    delete:/    options: {}\n&/|SecurityChanged
 s/allOf/additionalProperties: false, &/|PropertyRemoved,ValuesNarrowed
 s/version: v1/version: v2/|IdentityChanged
 $ax-wso2-cors: {}|BehaviorChanged
+$ax-wso2-response-cache: {enabled: true}|BehaviorChanged
+$ax-apim-request-hook: tenant.lua|BehaviorChanged
+$ax-wso2-owner: team|
 s/x-wso2-production-endpoints/x-wso2-sandbox-endpoints/|BackendRemoved
 s/delete: {/&x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}, /|BackendRemoved
 $ax-wso2-transports: [https]|TransportRemoved
