@@ -130,10 +130,25 @@ def look_back(gateway, tokens):
         assert not found, f"{path.name} contains {found}"
 
 
+def name_matches(pattern, name):
+    """Spaces and underscores count as equal: a test is printed with spaces, and its function has underscores."""
+    return re.search(pattern.replace("_", " "), name.replace("_", " "))
+
+
+def names_matching(pattern):
+    cases = [name for path in (HERE / "cases").glob("*.case") for name, _ in read_cases(path)]
+    functions = [f.__name__ for i in units_for(pattern) if UNITS[i] is not CASES for f in UNITS[i].STORIES]
+    return [name for name in cases + functions if name_matches(pattern, name)]
+
+
+def units_for(pattern):
+    return [i for i, unit in enumerate(UNITS) if unit is not keycloak or "keycloak" in pattern]
+
+
 def play_cases(report, gateway, tokens, pattern):
     for path in sorted((HERE / "cases").glob("*.case")):
         for name, steps in read_cases(path):
-            if not re.search(pattern, name):
+            if not name_matches(pattern, name):
                 continue
             if gateway.lacks(steps):
                 report.left_out += 1
@@ -145,7 +160,7 @@ def play_cases(report, gateway, tokens, pattern):
 def tell(report, world, gateway, functions, pattern):
     for function in functions:
         name = function.__name__.replace("_", " ")
-        if re.search(pattern, name):
+        if name_matches(pattern, name):
             since = time.monotonic()
             own = report.attempt(name, lambda function=function: function(world, gateway))
             if own:
@@ -181,8 +196,7 @@ def lane(build, pattern, todo, reports):
 def play_all(build, pattern):
     """How many passed, what failed, and where its logs are."""
     todo, reports = multiprocessing.SimpleQueue(), multiprocessing.SimpleQueue()
-    units = [i for i, unit in enumerate(UNITS) if unit is not keycloak or "keycloak" in pattern]
-    for i in units + [None] * LANES:
+    for i in units_for(pattern) + [None] * LANES:
         todo.put(i)
     players = [multiprocessing.Process(target=lane, args=(build, pattern, todo, reports)) for _ in range(LANES)]
     for p in players:
@@ -195,6 +209,11 @@ def play_all(build, pattern):
 
 
 def main(build, pattern=""):
+    try:
+        if not names_matching(pattern):
+            return f'conformance: no test matches "{pattern}"; use words from the name of a test, with spaces or underscores'
+    except re.error as e:
+        return f'conformance: "{pattern}" is not a regular expression: {e}'
     passed, failed, folders = play_all(build, pattern)
     print(f"  conformance: {passed} passed, {len(failed)} failed")
     for name in failed:
