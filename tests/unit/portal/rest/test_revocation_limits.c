@@ -1,5 +1,5 @@
 /* Revocation when one subscriber has filled the list. The list is read as a gateway reads it. */
-#include "gateway/core/revoked.h"
+#include "gateway/core/auth/revoked.h"
 #include "gateway/core/usage.h"
 #include "lib/base/hash.h"
 #include "portal/core/application.h"
