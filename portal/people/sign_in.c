@@ -336,6 +336,7 @@ void sign_out(struct txn *t)
 		page_redirect(t, url);
 	else
 		page_reply(t, 200, "Signed out", "<p><a href=\"/auth/login\">Sign in</a></p>");
-	session_end(t);
+	/* The session last: curl 7.88 deletes only the last cookie of a response from its jar. */
 	cookie_set(t, ID_TOKEN_COOKIE, "", 0);
+	session_end(t);
 }

@@ -196,6 +196,18 @@ static void trouble_with_the_provider_is_explained(void **state)
 	assert_non_null(strstr(r.body, "is unreachable"));
 }
 
+/* All cookies of the response, as a browser sends them back. */
+static const char *cookies_of(struct scene *s, const struct web_response *r)
+{
+	const char *all = "theme=dark";
+
+	vec_foreach (const struct web_pair *, h, &r->headers)
+		if (str_eq(h->name, "Set-Cookie"))
+			all = arena_printf(
+				s->a, "%s; %.*s", all, (int)strcspn(h->value, ";"), h->value);
+	return all;
+}
+
 static void sign_out_ends_the_session_at_the_provider_too(void **state)
 {
 	struct scene *s = *state;
@@ -207,24 +219,12 @@ static void sign_out_ends_the_session_at_the_provider_too(void **state)
 	assert_string_equal(web_get(&r.headers, "Location"),
 		"https://id.example/end?client_id=portal&post_logout_redirect_uri="
 		"https%3A%2F%2Fportal%2Fauth%2Flogout");
-	assert_string_equal(cookie_of(s, &r), SESSION_COOKIE "=");
+	assert_true(str_ends(cookies_of(s, &r), SESSION_COOKIE "="));
 	provider.away = true;
 	r = get(s, "/auth/logout", cookie, "portal");
 	assert_int_equal(r.status, 200);
-	assert_string_equal(cookie_of(s, &r), SESSION_COOKIE "=");
+	assert_true(str_ends(cookies_of(s, &r), SESSION_COOKIE "="));
 	assert_int_equal(get(s, "/auth/logout", NULL, "portal").status, 200);
-}
-
-/* All cookies of the response, as a browser sends them back. */
-static const char *cookies_of(struct scene *s, const struct web_response *r)
-{
-	const char *all = "theme=dark";
-
-	vec_foreach (const struct web_pair *, h, &r->headers)
-		if (str_eq(h->name, "Set-Cookie"))
-			all = arena_printf(
-				s->a, "%s; %.*s", all, (int)strcspn(h->value, ";"), h->value);
-	return all;
 }
 
 static void sign_out_sends_the_id_token(void **state)
