@@ -1,6 +1,6 @@
 /* Revocation when one subscriber has filled the list. The list is read as a gateway reads it. */
 #include "gateway/core/auth/revoked.h"
-#include "gateway/core/usage.h"
+#include "gateway/core/telemetry/usage.h"
 #include "lib/base/hash.h"
 #include "portal/core/application.h"
 #include "tests/unit/portal/rest/scene.h"
