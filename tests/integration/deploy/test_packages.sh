@@ -92,7 +92,7 @@ test_a_failed_installation_is_mended_by_an_upgrade() {
 	fails helm install apim "$chart" -n wso2-system --create-namespace --set registry.address=r.example,portal.enabled=false --wait --timeout 2s
 	helm upgrade apim "$chart" -n wso2-system --reuse-values --set registry.username=u,registry.password=p
 	restart_security_svc
-	expect $shipped issuer
+	expect "$shipped" issuer
 	# A pod gets the pull secrets of its ServiceAccount only when it is created.
 	expect apim-registry kubectl get statefulset nats -n wso2-system -o 'jsonpath={..imagePullSecrets[0].name}'
 	expect apim-registry kubectl get deployment watcher -n wso2-system -o 'jsonpath={..imagePullSecrets[0].name}'
