@@ -58,7 +58,7 @@ test_form_of_many_fields_is_refused() {
 	python3 -c 'print("&".join(f"{i:x}=" for i in range(11000)), end="")' >"$TMP/form"
 	ask POST /oauth2/token --data-binary "@$TMP/form" >/dev/null
 	status_is 400
-	same 'the body does not match its Content-Type, or has more than 200 fields' "$(jq -r .description "$TMP/body")"
+	same 'the body does not match its Content-Type, or has more than 200 fields or more than one file' "$(jq -r .description "$TMP/body")"
 }
 
 test_one_byte_a_second_harms_nobody() {
@@ -79,10 +79,13 @@ test_guesses_have_to_wait_whatever_address_they_name() {
 	# Long enough for a slow machine: each wrong password makes it longer.
 	has_to_wait() { guess 127.0.0.2 wrong && (($(sed -n 's/^retry-after: \([0-9]*\).*/\1/ip' "$TMP/headers") >= 4)); }
 	eventually has_to_wait
-	guess 127.0.0.2 "$right"
+	guess 127.0.0.2 wrong
 	status_is 429
 	grep -i '^retry-after: [1-9]' "$TMP/headers"
-	guess 127.0.0.1 "$right"
+	guess 127.0.0.1 wrong
+	status_is 401
+	# The generated password is too long to be guessed.
+	guess 127.0.0.2 "$right"
 	status_is 200
 }
 
