@@ -5,7 +5,7 @@
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
-[[ -n ${NATS_URL:-} ]] || exec tests/integration/support/with-nats.sh "$TREE/tests/integration/$(basename "$0")" "$@"
+[[ -n ${NATS_URL:-} ]] || exec tests/integration/support/with-nats.sh "$TREE/tests/integration/operator/test_builds.sh" "$@"
 
 bin=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")")
 for program in watcher security-svc api-svc builder-svc; do
