@@ -111,8 +111,8 @@ rest() { portal "$1" -H "Authorization: Bearer $rest_token" -H 'Content-Type: ap
 store() { rest "/api/am/store/v1/$1" "${@:2}"; }
 token_get() { portal /oauth2/token -u "$client" -d grant_type=client_credentials | jq -er .access_token; }
 key_get() { store "applications/$application/api-keys/PRODUCTION/generate" -d '{}' | jq -er .apikey; }
-calls_counted() { rest "/api/portal/v1/applications/$application/usage" | jq -e '[.rows[].calls.ok] | add'; }
-has_more_calls() { (($(calls_counted) > $1)); }
+calls_counted() { rest "/api/portal/v1/applications/$application/usage" | jq -e '[.rows[].calls.ok] | add // 0'; }
+has_more_calls() { [[ $(calls_counted) -gt $1 ]]; }
 token_gives() { request "$1" applied /applied/1.0.0/products -H "Authorization: Bearer $2"; }
 key_gives() { request "$1" petstore-key /petstorekey/v1/pet/55 -H "X-Pet-Key: $2"; }
 
