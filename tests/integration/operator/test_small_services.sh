@@ -5,7 +5,7 @@
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
-[[ -n ${NATS_URL:-} ]] || exec tests/integration/support/with-nats.sh "$TREE/tests/integration/$(basename "$0")" "$@"
+[[ -n ${NATS_URL:-} ]] || exec tests/integration/support/with-nats.sh "$TREE/tests/integration/operator/test_small_services.sh" "$@"
 
 bin=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")")
 services=(watcher security-svc ratelimit-svc endpoint-svc)
