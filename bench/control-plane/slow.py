@@ -13,6 +13,7 @@ from typing import Any, Callable
 alone: Any = importlib.import_module("alone")  # has no annotations
 SLOW_OBJECTS, ROUNDS, ROUND_S, PATIENCE_S = 24, 12, 1.0, 15
 DEFINITION = {"definition": {"configmapName": "document"}, "replicas": 1}
+CONTROL = "the API server itself"  # how long the creation takes: it shows a busy machine
 OURS = "/apis/wso2.com/v1alpha1/namespaces"
 # For each service: what is created, and where the result appears.
 PROBES: dict[str, tuple[str, str, dict[str, Any], str]] = {
@@ -53,17 +54,18 @@ class Bench:
 
     def measure(self, rounds: int) -> dict[str, list[float]]:
         """Seconds for each service. An object without a result counts with the time that it has waited."""
-        created = []
+        created, direct = [], []
         for _ in range(rounds):
             for service in PROBES:
                 start = time.monotonic()
                 created.append((service, start, self.create(service, "healthy")))
+                direct.append(time.monotonic() - start)
                 time.sleep(ROUND_S / len(PROBES))
         wait_until(lambda: all(name in self.seen for *_, name in created))
         end = time.monotonic()
         for service, _, name in created:  # they would be requeued for ever, because no pod starts
             self.kube.request("DELETE", f"{OURS}/healthy/{PROBES[service][1]}/{name}")
-        return {service: [self.seen.get(name, end) - start for s, start, name in created if s == service] for service in PROBES}
+        return {service: [self.seen.get(name, end) - start for s, start, name in created if s == service] for service in PROBES} | {CONTROL: direct}
 
     def hang(self, port: int) -> None:
         def webhook(ns: str, resources: list[str]) -> dict[str, Any]:
@@ -101,7 +103,7 @@ def main() -> None:
         time.sleep(8)  # the services get as far as their writes
         hung = bench.measure(ROUNDS)
         print("| service | no webhook: median, maximum | it hangs: median, maximum | ratio of medians |\n|---|---|---|---|")
-        for service in PROBES:
+        for service in quiet:
             cells = [f"{statistics.median(s) * 1000:.0f} ms, {max(s) * 1000:.0f} ms" for s in (quiet[service], hung[service])]
             print(f"| {service} | {' | '.join(cells)} | {statistics.median(hung[service]) / statistics.median(quiet[service]):.1f} |")
         print(f"objects with reason WebhookUnavailable: {bench.refused()}; load {os.getloadavg()[0]:.1f}", flush=True)
