@@ -7,12 +7,15 @@ HEADERS := $(call below,lib *-svc watcher bus-access portal toolkit gateway/core
 
 # clang-tidy, ruff and mypy check only files added since this commit: older files are not rewritten for them.
 ADDED_SINCE := 687bd54
-added = $(shell git diff -M --diff-filter=A --name-only $(ADDED_SINCE) -- $1 2>/dev/null; git ls-files -o --exclude-standard -- $1)
+# An old file that was edited and then moved looks new in one diff, so moves are followed commit by commit.
+OLD := $(shell { git ls-tree -r --name-only $(ADDED_SINCE) && git log --reverse -M --diff-filter=R --name-status --format= $(ADDED_SINCE)..; } 2>/dev/null | \
+	awk -F '\t' '(NF == 1 || $$2 in old) && $$NF ~ /\.(c|h|py)$$/ { old[$$NF]; print $$NF }')
+added = $(filter-out $(OLD),$(shell git diff -M --diff-filter=A --name-only $(ADDED_SINCE) -- $1 2>/dev/null)) $(shell git ls-files -o --exclude-standard -- $1)
 no_history = git cat-file -e $(ADDED_SINCE)^{commit} 2>/dev/null || echo "clang-tidy, ruff and mypy checked only files that git does not \
 	know: this clone has no commit $(ADDED_SINCE); 'git fetch --unshallow' gets it";
-ADDED_C  := $(call added,'*.c')
-ADDED_H  := $(call added,'*.h')
-ADDED_PY := $(call added,'*.py')
+ADDED_C  := $(strip $(call added,'*.c'))
+ADDED_H  := $(strip $(call added,'*.h'))
+ADDED_PY := $(strip $(call added,'*.py'))
 
 HEADER_LOGS := $(HEADERS:%=$B/headers/%.log)
 SCRIPT_LOGS := $(SCRIPTS:%=$B/shellcheck/%.log)
