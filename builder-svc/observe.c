@@ -1,75 +1,93 @@
 #include "builder-svc/observe.h"
 
 #include "builder-svc/build/build.h"
+#include "builder-svc/build/state.h"
 #include "builder-svc/reconcile.h"
 #include "builder-svc/registry/ecr.h"
 #include "lib/api/object.h"
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/json/json.h"
 #include "lib/plan/world.h"
 
-/* NULL on failure. */
-static struct json *get_token(const struct scene *s, struct err *err)
+static bool token_get(const struct build *b, struct ecr_token *ret, struct err *err)
 {
-	struct arena *a = s->arena;
 	size_t n = 0;
-	const char *text = data_entry(a, s->aws, AWS_CREDENTIALS, &n);
+	const char *text = data_entry(b->arena, b->auth.secret, AWS_CREDENTIALS, &n);
 	struct aws_key key;
-	struct ecr_token token;
 
-	if (!text) {
-		err_set(err, ERR_DENIED,
+	if (!text)
+		return err_set(err, ERR_DENIED,
 			"the AWS credentials are missing (entry \"" AWS_CREDENTIALS "\")");
-		return NULL;
-	}
-	if (!aws_key_read(a, text, n, &key, err)) {
+	if (!aws_key_read(b->arena, text, n, &key, err)) {
 		err->code = ERR_DENIED;
-		return NULL;
+		return false;
 	}
-	if (!ecr_token_get(a, &s->place, &key, &token, err))
-		return NULL;
-	return json_format(a, "{'password':%s,'expiresAt':%l}", token.password, token.expires_at);
+	return ecr_token_get(b->arena, &b->config.ecr, &key, ret, err);
 }
 
-static struct json *failure(struct arena *a, const struct err *why)
+static struct lookup lookup_failed(struct arena *a, const struct err *err)
 {
-	return json_format(a, "{'error':%s,'message':%s}", err_code_name(why->code), why->msg);
+	return (struct lookup){ .outcome = LOOKUP_FAILED,
+		.error = arena_dup(a, err->msg),
+		.is_denied = err->code == ERR_DENIED };
+}
+
+static struct lookup token_look_up(const struct build *b)
+{
+	struct err err = { .code = ERR_NONE };
+	struct ecr_token token = { 0 };
+
+	if (!token_get(b, &token, &err))
+		return lookup_failed(b->arena, &err);
+	return (struct lookup){ .outcome = LOOKUP_SKIPPED,
+		.token = token.password,
+		.token_expires_at = token.expires_at };
+}
+
+static struct lookup image_look_up(const struct build *b, registry_look_fn *look)
+{
+	struct registry_answer answer = { 0 };
+	struct err err = { .code = ERR_NONE };
+	struct image image = b->config.image;
+	struct lookup l = b->lookup;
+
+	if (build_is_unpulled(b))
+		image.tag = b->record.result.digest; /* gateways pull by digest */
+	if (!look(b->arena, &image, b->config.conf.registry.insecure, b->auth.login, &answer,
+		    &err)) {
+		l = lookup_failed(b->arena, &err);
+		l.is_untrusted = answer.is_untrusted;
+		l.retry_after_s = answer.retry_after_s;
+	} else if (answer.present) {
+		l.outcome = LOOKUP_PRESENT;
+		l.digest = answer.digest;
+	} else {
+		l.outcome = answer.is_hidden ? LOOKUP_HIDDEN : LOOKUP_ABSENT;
+	}
+	return l;
 }
 
 void build_observe_by(struct world *w, registry_look_fn *look)
 {
-	struct scene s;
-	struct registry_answer answer = { 0 };
-	struct err why = { .code = ERR_NONE };
+	struct lookup l;
+	struct build b;
 
-	scene_read(w->arena, w, &s);
-	if (build_lacks_token(&s)) {
-		struct json *token = get_token(&s, &why);
-
-		w->observed = token ? json_format(w->arena, "{'token':%j}", token)
-				    : failure(w->arena, &why);
-		if (!token)
+	build_load(w->arena, w, &b);
+	if (state_needs_token(&b)) {
+		l = token_look_up(&b);
+		w->observed = lookup_encode(w->arena, &l);
+		if (l.outcome == LOOKUP_FAILED)
 			return;
-		scene_read(w->arena, w, &s);
+		build_load(w->arena, w, &b); /* the token is the password of the login */
 	}
-	if (!build_asks_registry(&s))
-		return;
-	if (scene_is_doubted(&s))
-		s.image.tag = s.result.digest;
-	if (look(w->arena, &s.image, s.conf.registry.insecure, s.login, &answer, &why))
-		w->observed = json_prune(json_format(w->arena,
-			"{'present':%b,'absent':%b,'digest':%s,'token':%j}", answer.present,
-			!answer.present && !answer.is_hidden, answer.digest, s.token));
-	else
-		w->observed = json_format(w->arena,
-			"{'error':%s,'message':%s,'untrusted':%b,'retryAfter':%d}",
-			err_code_name(why.code), why.msg, answer.is_untrusted,
-			answer.retry_after_s);
+	if (state_needs_lookup(&b)) {
+		l = image_look_up(&b, look);
+		w->observed = lookup_encode(w->arena, &l);
+	}
 }
 
-bool build_observe(struct world *w, struct err *err)
+bool build_observe(struct world *w, struct err *err UNUSED)
 {
-	(void)err;
 	build_observe_by(w, registry_look);
 	return true;
 }

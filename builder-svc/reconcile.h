@@ -1,9 +1,7 @@
-/* Sees to it that the image which an API asks for exists in the registry: one Kaniko Job per input
- * hash, never two at a time.
+/* Makes sure that the registry has the image that an API requests.
  *
- * Asked by annotation apim.wso2.com/build on ConfigMap `<api>-dockerfile`, answered by
- * apim.wso2.com/build-result beside it (lib/api/build.h). Wakes carry the API; its status belongs
- * to api-svc and is left alone.
+ * The request and its result are annotations of ConfigMap <api>-dockerfile (lib/api/build.h).
+ * Messages name the API. Its status belongs to api-svc and is never written here.
  */
 #ifndef BUILDER_SVC_RECONCILE_H
 #define BUILDER_SVC_RECONCILE_H
@@ -12,25 +10,20 @@
 
 #include "lib/base/attr.h"
 
+struct arena;
+struct build;
 struct err;
 struct needs;
 struct plan;
-struct scene;
 struct world;
+
+/* Reads every part of the build, and chooses its builder. */
+void build_load(struct arena *a, const struct world *w, struct build *ret);
 
 void build_needs(const struct world *w, struct needs *n);
 MUST_CHECK bool build_reconcile(const struct world *w, struct plan *p, struct err *err);
 
-/* The API server refused the Job, or what goes with it: a note says why, as for every build that
- * waits. */
+/* The API server has refused a read or a write: records that as the build's result. */
 void build_show_refusal(const struct world *w, const struct err *refusal, struct plan *p);
-
-/* Whether the image exists decides what to do next: w->observed must say so
- * (builder-svc/observe.h). */
-bool build_asks_registry(const struct scene *s);
-
-/* A token of the registry's is needed for that, or for a Job, and there is none: w->observed must
- * have one. */
-bool build_lacks_token(const struct scene *s);
 
 #endif

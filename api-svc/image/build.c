@@ -1,7 +1,7 @@
 #include "api-svc/image/build.h"
 
 #include "api-svc/expose/reach.h"
-#include "api-svc/image/dockerfile.h"
+#include "api-svc/image/recipe.h"
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
@@ -11,6 +11,7 @@
 #include "api-svc/pod/mounts.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/build.h"
+#include "lib/api/dockerfile.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -114,7 +115,7 @@ static const char *version(const struct inputs *in)
 /* Everything that shapes the image, and nothing that does not. */
 static char *input_hash(struct arena *a, const struct build *b)
 {
-	char *text = arena_printf(a, "%s\n%s", b->documents_sha256, b->dockerfile);
+	char *text = arena_printf(a, "%s\n%s", b->documents_sha256, dockerfile_text(a, b->recipe));
 
 	return sha256_hex(a, text, strlen(text));
 }
@@ -158,7 +159,7 @@ void build_compile(struct inputs *in, struct build *ret)
 
 	if (!bundle_and_stage_make(in, &inputs, ret))
 		return;
-	ret->dockerfile = dockerfile_text(in, ret->documents_sha256);
+	ret->recipe = recipe_make(in, ret->documents_sha256);
 	ret->input_hash = input_hash(in->arena, ret);
 	if (in->api.image && !image_has_these_documents(in, ret))
 		return;
@@ -225,6 +226,7 @@ static void fill_request(
 		.input_hash = b->input_hash,
 		.documents_sha256 = b->documents_sha256,
 		.image = b->image,
+		.recipe = b->recipe,
 		.generation = meta_generation(p->world->root),
 		.override = in->api.override,
 		.attempt = in->api.update_timestamp,
@@ -238,8 +240,8 @@ static void apply_request(struct plan *p, const struct inputs *in, const struct 
 {
 	struct json *map = json_format(p->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':{}},"
-		"'data':{'Dockerfile':%s}}",
-		names_dockerfile(p->arena, in->name), b->dockerfile);
+		"'data':{'" DOCKERFILE_KEY "':%s}}",
+		names_dockerfile(p->arena, in->name), dockerfile_text(p->arena, b->recipe));
 	struct json *annotations =
 		json_sub(p->arena, json_sub(p->arena, map, "metadata"), "annotations");
 
@@ -376,28 +378,6 @@ void build_record(struct plan *p, const struct inputs *in, const struct image *i
 
 /* ---- keeping builder-svc at work ---- */
 
-/* ConfigMap <api>-dockerfile as it was read. */
-struct build_record {
-	bool has_request;
-	bool has_result;
-	bool is_answered; /* the result is about the request */
-	struct build_request request;
-	struct build_result result;
-};
-
-static struct build_record record_read(const struct plan *p, const struct inputs *in)
-{
-	const struct json *map =
-		world_get(p->world, KIND_CONFIG_MAP, in->ns, names_dockerfile(p->arena, in->name));
-	struct build_record r = { .has_request = false };
-
-	r.has_request = build_request_read(p->arena, map, &r.request);
-	r.has_result = build_result_read(p->arena, map, &r.result);
-	r.is_answered =
-		r.has_request && r.has_result && build_answers(p->arena, &r.result, &r.request);
-	return r;
-}
-
 /* Of a stored request that this plan does not renew. While the inputs are invalid, its image may
  * still turn out to be the right one. An attempt then runs to its end, but is not repeated. */
 static bool request_is_obsolete(const struct inputs *in, const struct build_record *r)
@@ -434,9 +414,10 @@ static bool request_is_open(
 /* builder-svc has no status in which it could ask for a requeue, so api-svc repeats the request. */
 void build_follow(struct plan *p, const struct inputs *in)
 {
-	const struct build_record r = record_read(p, in);
-	const bool is_renewed =
-		plan_apply_find(p, KIND_CONFIG_MAP, names_dockerfile(p->arena, in->name));
+	const char *name = names_dockerfile(p->arena, in->name);
+	const struct build_record r =
+		build_record_read(p->arena, world_get(p->world, KIND_CONFIG_MAP, in->ns, name));
+	const bool is_renewed = plan_apply_find(p, KIND_CONFIG_MAP, name);
 
 	if (inputs_use_build_pull_secret(in) &&
 		!str_eq(json_get_str(status_condition(p->world->root, COND_PROGRAMMED), "status"),

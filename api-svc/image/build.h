@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 
+struct build_recipe;
 struct contract;
 struct inputs;
 struct needs;
@@ -25,7 +26,7 @@ struct build {
 	const struct contract *contract; /* NULL: nothing was compiled */
 	const char *documents_sha256;
 	const char *stage; /* see toolkit/bundle.h */
-	const char *dockerfile;
+	const struct build_recipe *recipe;
 	const char *input_hash;
 	const char *image; /* full name with tag; NULL: no registry is configured */
 };

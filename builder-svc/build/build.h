@@ -1,108 +1,79 @@
-/* One API's build as the world shows it: what is wanted, what is known, what runs. Read by the
- * rules in build.c.
+/* The build of one API: everything that a reconcile decides from.
  *
- * The Job of a request has one name, which follows from the notes alone: the API's first is
- * `<api>-kaniko`, and every note has the name of its request's Job, so that the next request takes
- * another. Two replicas that decide on the same request, however long one of them sleeps in
- * between, make the same Job, and the API server lets one of them. Nothing else fences a create. */
+ * Each part is read from the world by its own file. A part whose objects are not in the world yet
+ * is empty, so the struct is valid in every round of `needs`.
+ */
 #ifndef BUILDER_SVC_BUILD_BUILD_H
 #define BUILDER_SVC_BUILD_BUILD_H
 
 #include <stdbool.h>
-#include <stddef.h>
 
+#include "builder-svc/build/builder.h"
 #include "builder-svc/registry/amazon.h"
 #include "builder-svc/registry/image.h"
+#include "builder-svc/registry/lookup.h"
 #include "lib/api/build.h"
-#include "lib/base/vec.h"
 #include "lib/conf/conf.h"
 
-struct arena;
-struct json;
 struct needs;
-struct object;
 struct world;
-struct world_list;
 
-/* In the API's namespace: what gateways pull with, and without buildNamespace what Jobs push with.
- */
-#define CREDENTIALS_SECRET "docker-registry-credentials"
-#define PUSH_SECRET "docker-registry-push" /* in buildNamespace */
-#define PULL_SECRET "docker-pull-secret"   /* the default of imagePullSecretName */
-/* If they are a token: until when it lasts, and which version of which Secret it was got with. */
-#define ANNOTATION_EXPIRES_AT "apim.wso2.com/expires-at"
-#define ANNOTATION_GOT_WITH "apim.wso2.com/got-with"
-
-struct scene {
-	struct arena *arena;
-	const struct world *w;
-
-	const struct json *config_map; /* <api>-dockerfile */
-	const char *notes_version;     /* its resourceVersion, as precondition of a result */
-	bool wanted;		       /* the API exists and asks for an image */
-	bool has_image;		       /* the API has spec.image */
-	struct build_request request;
-	bool noted;    /* there is a result, of this request or an earlier one */
-	bool answered; /* result is about this request */
-	struct build_result result;
-
-	const char *job_ns;   /* NULL: the configuration is not read yet */
-	const char *job_name; /* of the request's Job, existing or not; NULL: not wanted */
-	bool looked;	      /* for that Job */
-	const struct object *in_the_way; /* another request's, or API's, of that name; NULL: none */
-	struct vec jobs;		 /* struct object *: those known */
-	const struct object *job;	 /* the one that is for this request; NULL: none */
-	const struct world_list *pods;	 /* of that Job; NULL: not asked for */
-	bool is_queued;			 /* the Job is suspended */
-	const char *digest;		 /* that its pod has built; NULL: none */
-	const char *hindrance; /* why none of its pods starts; NULL: one does, or it is too early */
-	bool holds_place; /* the Job is one of those under way: it runs, or waits for room on a node
-			   */
-
-	bool configured; /* an image is wanted, and conf is read */
+/* The operator's configuration, checked against the request. */
+struct build_config {
+	bool is_read;
 	struct conf conf;
-	const char *trouble; /* what is wrong with the registry's configuration; NULL: nothing */
-	const char *trouble_reason;
-	bool is_foreign;    /* the trouble: the image that is asked for is none of this API, or of a
-			       former registry; api-svc writes the request anew */
-	struct image image; /* valid unless trouble */
-	const char *docker_config; /* content of .dockerconfigjson; NULL: no credentials */
-	struct ref push_secret;	   /* where Jobs find it */
-	const char *pull_config;   /* the same for gateways, with buildNamespace */
-	bool lacks_pull_config;	   /* and they cannot do without */
-	struct login login;
-	struct ecr_place place;	  /* AMAZON_ECR: where its tokens come from */
-	const struct json *aws;	  /* the Secret with the key of AWS; NULL: missing */
-	const struct json *token; /* docker_config is made of it, just now: {password, expiresAt} */
-	bool lacks_token;	  /* docker_config would be made of it */
-	const char *fingerprint;  /* changes with the configuration */
+	const char *ns;		 /* where the build runs: buildNamespace, or that of the API */
+	const char *fingerprint; /* changes with the configuration and the registry's Secret */
+	const char *problem;	 /* why nothing can be built, with the remedy; NULL: none */
+	const char *problem_reason;
+	bool image_is_foreign; /* the problem: the requested name is not one of this API */
+	struct image image;    /* valid without a problem */
+	struct ecr_place ecr;  /* AMAZON_ECR: where tokens come from */
 };
 
-/* Total: what is not in the world yet is absent. */
-void scene_read(struct arena *a, const struct world *w, struct scene *ret);
+/* Credentials of the registry: see auth.h. */
+struct build_auth {
+	const struct json *secret; /* the administrator's Secret; NULL: missing */
+	struct login login;
+	const char *push_config; /* a .dockerconfigjson; NULL: no credentials */
+	const char *pull_config; /* the same for gateways, with buildNamespace */
+	bool lacks_pull_config;	 /* and gateways cannot pull without it */
+	bool lacks_token;	 /* push_config needs a token of Amazon's */
+};
 
-/* Everything that has to be read for the scene to be whole. */
-void scene_needs(const struct scene *s, struct needs *n);
+struct build {
+	struct arena *arena;
+	const struct world *w;
+	const struct json *config_map; /* <api>-dockerfile */
+	const char *version;	       /* of config_map, the precondition of a result; NULL: none */
+	struct build_record record;    /* has no request while the API is being deleted */
+	struct build_config config;
+	struct build_auth auth;
+	struct lookup lookup;
+	const struct builder *builder;
+	struct attempt attempt;
+	const void *builder_data; /* private to the builder */
+};
 
-/* Of a token: what ANNOTATION_GOT_WITH says. */
-char *scene_got_with(const struct scene *s);
+/* Reads all but auth and the builder's members. */
+void build_read(struct arena *a, const struct world *w, struct build *ret);
+void build_inputs_need(const struct build *b, struct needs *n);
 
-/* The API requests no build, and gets the pull password for the image that it runs. */
-bool scene_only_pulls(const struct scene *s);
+/* Sets config.problem, unless there is one already. */
+void build_problem_set(struct build *b, const char *reason, const char *message);
 
-/* No work is left: the image is known to exist. */
-bool scene_is_ready(const struct scene *s);
+const char *build_config_map_name(const struct build *b);
 
-/* It is ready, but gateways cannot pull it. */
-bool scene_is_doubted(const struct scene *s);
+/* The API exists and has spec.image. */
+bool build_image_is_provided(const struct build *b);
 
-/* Made for this API, not for an earlier one of its name. */
-bool scene_is_ours(const struct scene *s, const struct object *job);
+/* The recorded result is about the request, and has that state. */
+bool build_result_is(const struct build *b, enum build_state state);
 
-/* It has not ended. */
-bool scene_is_unfinished(struct arena *a, const struct json *job);
+/* The image is recorded as ready, but gateways cannot pull it. */
+bool build_is_unpulled(const struct build *b);
 
-/* The API's notes. */
-const char *scene_notes_name(struct arena *a, const char *api);
+/* The image is recorded as ready, and there is no doubt of it. */
+bool build_is_done(const struct build *b);
 
 #endif

@@ -1,21 +1,39 @@
-/* Reports the state of a build: the result beside its request, a wake for api-svc, and events. */
+/* Reports a build: the result beside its request, the message for api-svc, and the events.
+ *
+ * The result is the record. It is written before the messages, and only if it has changed.
+ */
 #ifndef BUILDER_SVC_BUILD_RESULT_H
 #define BUILDER_SVC_BUILD_RESULT_H
 
 #include <stdint.h>
 
+struct build;
 struct plan;
-struct scene;
 
-void note_publish_ready(
-	const struct scene *s, struct plan *p, const char *digest, const char *cause);
-void note_ready(const struct scene *s, struct plan *p, const char *digest, const char *source);
-void note_waiting(const struct scene *s, struct plan *p, const char *reason, const char *message);
-void note_pending(const struct scene *s, struct plan *p, int64_t since, const char *message);
-void note_started(const struct scene *s, struct plan *p, const char *job);
-void note_failed(const struct scene *s, struct plan *p);
-void note_rootless(const struct scene *s, struct plan *p);
-void note_ready_again(const struct scene *s, struct plan *p);
-void note_build_namespace(const struct scene *s, struct plan *p);
+/* These two publish image-ready. */
+void result_built(const struct build *b, struct plan *p, const char *digest);
+void result_found(const struct build *b, struct plan *p, const char *digest);
+
+/* Publishes the recorded image-ready again, because the first may have been lost. */
+void result_repeat(const struct build *b, struct plan *p);
+
+/* Records b->attempt as failed, with the time of the retry, and publishes BuildFailed. */
+void result_failed(const struct build *b, struct plan *p);
+
+/* The build cannot start. api-svc repeats its request until it can. */
+void result_waiting(const struct build *b, struct plan *p, const char *reason, const char *message);
+
+/* queued_since: seconds since 1970; 0 if the build has a slot. */
+void result_pending(
+	const struct build *b, struct plan *p, int64_t queued_since, const char *message);
+
+/* Events only. A result would cost each build a write, and api-svc a reconcile. */
+void result_started(const struct build *b, struct plan *p);
+
+/* Records that later attempts of this API must not run as root. */
+void result_rootless(const struct build *b, struct plan *p);
+
+/* Records that the API's namespace has no push password any more. Needs no request. */
+void result_confirm_build_namespace(const struct build *b, struct plan *p);
 
 #endif

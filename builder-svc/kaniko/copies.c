@@ -6,6 +6,7 @@
 #include "builder-svc/build/result.h"
 #include "builder-svc/kaniko/job.h"
 #include "builder-svc/kaniko/queue.h"
+#include "builder-svc/kaniko/status.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -25,54 +26,61 @@ struct input {
 	const char *entry; /* NULL: all */
 };
 
-static size_t inputs_count(const struct scene *s)
+static const struct object *job_get(const struct build *b)
 {
-	return s->conf.build_namespace && s->job ? s->request.definitions.n + 1 : 0;
+	return job_status_of(b)->job;
+}
+
+static size_t inputs_count(const struct build *b)
+{
+	return b->config.conf.build_namespace && job_get(b) ? b->record.request.definitions.n + 1
+							    : 0;
 }
 
 /* The documents, then the settings. */
-static struct input input_at(const struct scene *s, size_t i)
+static struct input input_at(const struct build *b, size_t i)
 {
-	const struct build_request *r = &s->request;
-	const struct ref *api = &s->w->root_ref;
-	const char *job = s->job->ref.name;
+	const struct build_request *r = &b->record.request;
+	const struct ref *api = &b->w->root_ref;
+	const char *job = job_get(b)->ref.name;
 
 	if (i == r->definitions.n)
 		return (struct input){
 			.source = { KIND_SECRET, api->ns,
-				arena_printf(s->arena, "%s-mgw-conf", api->name) },
-			.copy = { KIND_SECRET, s->job_ns, job },
+				arena_printf(b->arena, "%s-mgw-conf", api->name) },
+			.copy = { KIND_SECRET, b->config.ns, job },
 		};
 	return (struct input){
 		.source = { KIND_CONFIG_MAP, api->ns, r->definitions.at[i] },
-		.copy = { KIND_CONFIG_MAP, s->job_ns, job_copy_name(s->arena, job, i) },
+		.copy = { KIND_CONFIG_MAP, b->config.ns, job_copy_name(b->arena, job, i) },
 		.entry = i < r->entries.n ? r->entries.at[i] : NULL,
 	};
 }
 
-static size_t batch_start(const struct scene *s)
+static size_t batch_start(const struct build *b)
 {
-	const char *copied = s->job ? meta_annotation(s->job->json, ANNOTATION_COPIED) : NULL;
+	const char *copied =
+		job_get(b) ? meta_annotation(job_get(b)->json, ANNOTATION_COPIED) : NULL;
 
 	return copied ? strtoul(copied, NULL, 10) : 0;
 }
 
-const struct json *copies_mounts(const struct scene *s)
+const struct json *copies_mounts(const struct build *b)
 {
-	struct json *list = json_array(s->arena);
+	struct json *list = json_array(b->arena);
 
-	vec_foreach (const struct conf_mount *, m, &s->conf.mounts)
-		if (m->kaniko && str_eq(m->ns, s->w->system_ns))
+	vec_foreach (const struct conf_mount *, m, &b->config.conf.mounts)
+		if (m->kaniko && str_eq(m->ns, b->w->system_ns))
 			json_add(list,
-				json_format(s->arena,
+				json_format(b->arena,
 					"{'kind':%s,'name':%s,'path':%s,'subPath':%s}",
 					kind_info(m->kind)->kind, m->name, m->path, m->sub_path));
 	return list;
 }
 
-static struct ref mount_source(const struct scene *s, const struct json *mount)
+static struct ref mount_source(const struct build *b, const struct json *mount)
 {
-	return (struct ref){ kind_by_name(json_get_str(mount, "kind")), s->job_ns,
+	return (struct ref){ kind_by_name(json_get_str(mount, "kind")), b->config.ns,
 		json_get_str(mount, "name") };
 }
 
@@ -81,24 +89,27 @@ static void need_ref(struct needs *n, struct ref ref)
 	need_child(n, ref.kind, ref.ns, ref.name);
 }
 
-static const struct json *scene_get(const struct scene *s, struct ref ref)
+static const struct json *object_get(const struct build *b, struct ref ref)
 {
-	return world_get(s->w, ref.kind, ref.ns, ref.name);
+	return world_get(b->w, ref.kind, ref.ns, ref.name);
 }
 
-void copies_needs(const struct scene *s, struct needs *n)
+void copies_need(const struct build *b, struct needs *n)
 {
-	if (!s->conf.build_namespace || !s->looked || (s->job && !s->is_queued))
+	const struct job_status *status = job_status_of(b);
+
+	if (!b->config.conf.build_namespace || !b->record.has_request || !status->is_read ||
+		(status->job && !status->is_suspended))
 		return;
-	need_input(n, KIND_CONFIG_MAP, s->w->system_ns, conf_object_name(CONF_MOUNTS));
-	if (!s->job || !turn_is_known(s) || !turn_has_come(s))
+	need_input(n, KIND_CONFIG_MAP, b->w->system_ns, conf_object_name(CONF_MOUNTS));
+	if (!status->job || !queue_is_read(b) || !queue_has_slot(b))
 		return;
-	json_foreach (m, copies_mounts(s))
-		need_ref(n, mount_source(s, m));
-	for (size_t i = batch_start(s); i < inputs_count(s) && i < batch_start(s) + BATCH; i++) {
-		const struct input in = input_at(s, i);
+	json_foreach (m, copies_mounts(b))
+		need_ref(n, mount_source(b, m));
+	for (size_t i = batch_start(b); i < inputs_count(b) && i < batch_start(b) + BATCH; i++) {
+		const struct input in = input_at(b, i);
 		const struct object *copy =
-			world_find(s->w, in.copy.kind, in.copy.ns, in.copy.name);
+			world_find(b->w, in.copy.kind, in.copy.ns, in.copy.name);
 
 		need_ref(n, copy && !copy->json ? in.source : in.copy);
 	}
@@ -114,14 +125,14 @@ static struct json *entries_of(struct arena *a, const struct json *data, const c
 	return ret;
 }
 
-static void copy_create(const struct scene *s, struct plan *p, const struct input *in)
+static void copy_create(const struct build *b, struct plan *p, const struct input *in)
 {
-	const struct json *source = scene_get(s, in->source);
+	const struct json *source = object_get(b, in->source);
 	struct json *copy = json_format(p->arena,
 		"{'apiVersion':'v1','kind':%s,'metadata':{'name':%s,'namespace':%s,'ownerReferences':"
 		"[{'apiVersion':'batch/v1','kind':'Job','name':%s,'uid':%s}]}}",
-		kind_info(in->copy.kind)->kind, in->copy.name, in->copy.ns, s->job->ref.name,
-		meta_uid(s->job->json));
+		kind_info(in->copy.kind)->kind, in->copy.name, in->copy.ns, job_get(b)->ref.name,
+		meta_uid(job_get(b)->json));
 
 	json_set(p->arena, copy, "data", entries_of(p->arena, json_get(source, "data"), in->entry));
 	if (json_get(source, "binaryData"))
@@ -130,64 +141,65 @@ static void copy_create(const struct scene *s, struct plan *p, const struct inpu
 	plan_apply(p, copy, PLAN_CREATE | PLAN_UNOWNED);
 }
 
-static bool copy_is_current(const struct scene *s, const struct json *copy)
+static bool copy_is_current(const struct build *b, const struct json *copy)
 {
 	const struct json *owner = json_first(json_path(copy, "metadata", "ownerReferences", NULL));
 
-	return str_eq(json_get_str(owner, "uid"), meta_uid(s->job->json));
+	return str_eq(json_get_str(owner, "uid"), meta_uid(job_get(b)->json));
 }
 
-static bool note_missing(const struct scene *s, struct plan *p, struct ref ref, const char *remedy)
+static bool missing_report(
+	const struct build *b, struct plan *p, struct ref ref, const char *remedy)
 {
-	note_waiting(s, p, REASON_BUILD_PENDING,
+	result_waiting(b, p, REASON_BUILD_PENDING,
 		arena_printf(p->arena, "%s not found: %s", ref_text(p->arena, ref), remedy));
 	return false;
 }
 
-static void batch_advance(const struct scene *s, struct plan *p, size_t copied)
+static void batch_advance(const struct build *b, struct plan *p, size_t copied)
 {
 	plan_apply(p,
 		json_format(p->arena,
 			"{'apiVersion':'batch/v1','kind':'Job','metadata':{'name':%s,'namespace':%s,'uid':%s,"
 			"'resourceVersion':%s,'annotations':{'" ANNOTATION_COPIED "':%s}}}",
-			s->job->ref.name, s->job_ns, meta_uid(s->job->json),
-			meta_version(s->job->json), arena_printf(p->arena, "%zu", copied)),
+			job_get(b)->ref.name, b->config.ns, meta_uid(job_get(b)->json),
+			meta_version(job_get(b)->json), arena_printf(p->arena, "%zu", copied)),
 		PLAN_FOREIGN);
 }
 
-bool copies_complete(const struct scene *s, struct plan *p)
+bool copies_complete(const struct build *b, struct plan *p)
 {
 	bool is_copied = true;
-	size_t i = batch_start(s);
+	size_t i = batch_start(b);
 
-	json_foreach (m, copies_mounts(s))
-		if (!scene_get(s, mount_source(s, m)))
-			return note_missing(s, p, mount_source(s, m),
+	json_foreach (m, copies_mounts(b))
+		if (!object_get(b, mount_source(b, m)))
+			return missing_report(b, p, mount_source(b, m),
 				"create it, or remove it from the operator's ConfigMap mgw-deployment-configs");
-	for (; i < inputs_count(s) && i < batch_start(s) + BATCH; i++) {
-		const struct input in = input_at(s, i);
-		const struct json *copy = scene_get(s, in.copy);
+	for (; i < inputs_count(b) && i < batch_start(b) + BATCH; i++) {
+		const struct input in = input_at(b, i);
+		const struct json *copy = object_get(b, in.copy);
 
-		if (copy_is_current(s, copy))
+		if (copy_is_current(b, copy))
 			continue;
 		is_copied = false;
 		if (copy) /* of an earlier Job of this name */
 			plan_delete(p, in.copy, meta_uid(copy));
-		else if (scene_get(s, in.source))
-			copy_create(s, p, &in);
+		else if (object_get(b, in.source))
+			copy_create(b, p, &in);
 		else
-			return note_missing(s, p, in.source, "api-svc creates it again");
+			return missing_report(b, p, in.source, "api-svc creates it again");
 	}
-	if (is_copied && i >= inputs_count(s))
+	if (is_copied && i >= inputs_count(b))
 		return true;
 	if (is_copied)
-		batch_advance(s, p, i);
+		batch_advance(b, p, i);
 	plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job's inputs are being copied");
 	return false;
 }
 
-void copies_delete(const struct scene *s, struct plan *p)
+void copies_delete(const struct build *b, struct plan *p)
 {
-	for (size_t i = 0; i < inputs_count(s); i++)
-		plan_delete(p, input_at(s, i).copy, NULL);
+	for (size_t i = 0; i < inputs_count(b); i++)
+		plan_delete(p, input_at(b, i).copy, NULL);
 }

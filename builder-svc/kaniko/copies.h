@@ -1,6 +1,6 @@
 /* The inputs of a Job in buildNamespace (ADR 50): copies of the API's documents and settings.
  *
- * They are made when the suspended Job's turn has come, so only running builds have any. The Job
+ * They are made when the suspended Job gets a build slot, so only running builds have any. The Job
  * owns them. Without buildNamespace, these functions do nothing.
  */
 #ifndef BUILDER_SVC_KANIKO_COPIES_H
@@ -11,18 +11,19 @@
 struct json;
 struct needs;
 struct plan;
-struct scene;
+struct build;
 
-void copies_needs(const struct scene *s, struct needs *n);
+void copies_need(const struct build *b, struct needs *n);
 
-/* Returns true if the Job can be resumed. Otherwise plans the next step, or notes what is missing.
+/* Returns true if the Job can be resumed. Otherwise plans the next step, or reports what is
+ * missing.
  */
-bool copies_complete(const struct scene *s, struct plan *p);
+bool copies_complete(const struct build *b, struct plan *p);
 
-void copies_delete(const struct scene *s, struct plan *p);
+void copies_delete(const struct build *b, struct plan *p);
 
 /* The build mounts of the operator's mgw-deployment-configs, as in struct build_request. The
  * administrator creates their objects in buildNamespace. */
-const struct json *copies_mounts(const struct scene *s);
+const struct json *copies_mounts(const struct build *b);
 
 #endif

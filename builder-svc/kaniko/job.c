@@ -1,6 +1,5 @@
 #include "builder-svc/kaniko/job.h"
 
-#include "builder-svc/kaniko/stages.h"
 #include "lib/api/build.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
@@ -120,7 +119,7 @@ static const char *container_name(struct arena *a, const char *api)
  * arguments may need all of Kaniko. */
 static bool job_appends(const struct job *j)
 {
-	return j->stages && (j->rootless || j->arguments.n == 0);
+	return j->recipe && (j->rootless || j->arguments.n == 0);
 }
 
 /* Kubernetes replaces "$(NAME)" in an argument, and "$$" by "$". */
@@ -172,7 +171,7 @@ static struct json *arguments(struct arena *a, const struct job *j)
 		json_add_str(a, args, "--insecure-pull");
 	}
 	if (job_appends(j))
-		json_foreach (label, j->stages->labels)
+		json_foreach (label, j->recipe->labels)
 			json_add_str(a, args, label_argument(a, json_key(label), json_str(label)));
 	/* A forced build replaces the pods, which takes another digest. */
 	if (job_appends(j) && *j->force)
@@ -310,8 +309,8 @@ static struct json *container(
 	if (job_appends(j) && !j->rootless)
 		json_set(a, c, "env",
 			json_format(a, "[{'name':'APPEND','value':%s}]",
-				arena_printf(a, "%s %s %s", j->stages->runtime_image,
-					j->stages->source, j->stages->destination)));
+				arena_printf(a, "%s %s %s", j->recipe->runtime_image, BUNDLE_OUTPUT,
+					BUNDLE_IN_IMAGE)));
 	return c;
 }
 
@@ -337,8 +336,8 @@ static struct json *split_stages(
 		if (!str_starts(json_get_str(m, "mountPath"), "/kaniko/"))
 			json_add(mounts, json_dup(a, m));
 	json_set(a, second, "command",
-		json_format(a, "['/kaniko/append',%s,%s,%s]", j->stages->runtime_image,
-			j->stages->source, j->stages->destination));
+		json_format(a, "['/kaniko/append',%s,%s,%s]", j->recipe->runtime_image,
+			BUNDLE_OUTPUT, BUNDLE_IN_IMAGE));
 	json_set(a, second, "securityContext",
 		json_format(a,
 			"{'runAsNonRoot':true,'runAsUser':%j,'allowPrivilegeEscalation':false,'capabilities':{'drop':['ALL']}}",
@@ -347,7 +346,7 @@ static struct json *split_stages(
 		"[{'name':'compile','image':%s,'command':['/usr/bin/build-gateway','/usr/wso2','/out'],"
 		"'env':%j,'terminationMessagePolicy':'FallbackToLogsOnError',"
 		"'volumeMounts':%j,'resources':%j,'securityContext':%j}]",
-		j->stages->toolkit_image, expected_hashes(a, j->request), mounts,
+		j->recipe->toolkit_image, expected_hashes(a, j->request), mounts,
 		json_get(second, "resources"), json_get(second, "securityContext"));
 }
 

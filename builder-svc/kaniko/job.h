@@ -15,16 +15,16 @@
 #include "lib/base/vec.h"
 
 struct arena;
+struct build_recipe;
 struct build_request;
 struct json;
-struct stages;
 
 /* Which build a Job stands for. */
 #define LABEL_INPUT_HASH "apim.wso2.com/input-hash" /* job_hash_label() */
 #define ANNOTATION_IMAGE "apim.wso2.com/image"	    /* where to */
 #define ANNOTATION_FORCE "apim.wso2.com/force"	    /* build_force(); absent: not forced */
 
-/* "queued": suspended; "running"; "idle": it has ended or cannot start, and takes no place. */
+/* "queued": suspended; "running"; "idle": it has ended or cannot start, and holds no slot. */
 #define LABEL_BUILD_STATE "apim.wso2.com/build-state"
 #define ANNOTATION_QUEUED_AT "apim.wso2.com/queued-at" /* seconds since 1970 */
 
@@ -54,8 +54,8 @@ struct job {
 	const char *limit_cpu;
 	const char *limit_memory;
 	const char *service_account;
-	const struct stages *stages; /* of the Dockerfile; NULL: only Kaniko can build it */
-	bool rootless;		     /* the stages run as two containers (ADR 45) */
+	const struct build_recipe *recipe; /* NULL: Kaniko builds the whole Dockerfile */
+	bool rootless;			   /* the stages run as two containers (ADR 45) */
 	bool cluster_user_ids;
 };
 

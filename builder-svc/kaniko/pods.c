@@ -26,7 +26,7 @@ static const struct json *terminated(const struct object *pod)
 	return json_get(container_state(pod), "terminated");
 }
 
-const char *verdict_digest(struct arena *a, const struct world_list *pods)
+const char *pods_digest(struct arena *a, const struct world_list *pods)
 {
 	if (!pods)
 		return NULL;
@@ -117,17 +117,11 @@ static const char *useful(struct arena *a, const char *log, const struct login *
 	return failure_tail(a, chosen ? chosen : text);
 }
 
-struct failure verdict_trouble(struct arena *a, const struct world_list *pods)
+struct failure pods_blocker(struct arena *a, const struct world_list *pods)
 {
 	const struct object *pod = pods && pods->items.n > 0 ? pods->items.at[0] : NULL;
 
 	return failure_of_pod(a, pod ? pod->json : NULL, NULL);
-}
-
-bool verdict_is_immutable_tag(const char *message)
-{
-	return message &&
-	       (strcasestr(message, "immutab") || strstr(message, "does not allow updating"));
 }
 
 static const char *log_remedy(const char *log)
@@ -175,10 +169,9 @@ static const char *exit_message(
 	return arena_printf(a, "%s%s", log, log_remedy(log));
 }
 
-const char *verdict_failure(
-	struct arena *a, const struct world_list *pods, const struct login *login)
+const char *pods_failure(struct arena *a, const struct world_list *pods, const struct login *login)
 {
-	const char *trouble = verdict_trouble(a, pods).message;
+	const char *trouble = pods_blocker(a, pods).message;
 
 	for (size_t i = 0; pods && i < pods->items.n; i++) {
 		const struct object *pod = pods->items.at[i];

@@ -5,6 +5,7 @@
 
 #include "builder-svc/build/build.h"
 #include "builder-svc/kaniko/job.h"
+#include "builder-svc/kaniko/status.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -24,62 +25,65 @@ enum {
 static const char running[] = OURS "," LABEL_BUILD_STATE "!=queued," LABEL_BUILD_STATE "!=idle";
 static const char queued[] = LABEL_BUILD_STATE "=queued";
 
-size_t turn_places(const struct scene *s)
+size_t queue_slots(const struct build *b)
 {
-	const char *text = json_get_str(s->w->env, "BUILD_PARALLELISM");
+	const char *text = json_get_str(b->w->env, "BUILD_PARALLELISM");
 	long n = text ? strtol(text, NULL, 10) : 0;
 
 	return n >= 1 && n <= 1000 ? (size_t)n : PARALLELISM;
 }
 
-static const struct world_list *jobs_listed(const struct scene *s, const char *selector)
+static const struct world_list *jobs_listed(const struct build *b, const char *selector)
 {
-	return world_list(s->w, KIND_JOB, s->conf.build_namespace, selector);
+	return world_list(b->w, KIND_JOB, b->config.conf.build_namespace, selector);
 }
 
 /* struct object *: the unfinished Jobs of other APIs in that list. */
-static struct vec other_jobs(const struct scene *s, const char *selector)
+static struct vec other_jobs(const struct build *b, const char *selector)
 {
-	const struct world_list *list = jobs_listed(s, selector);
+	const struct world_list *list = jobs_listed(b, selector);
 	struct vec ret = { 0 };
 
 	if (!list)
 		return ret;
 	vec_foreach (struct object *, job, &list->items)
-		if (scene_is_unfinished(s->arena, job->json) &&
-			!ref_eq(job_api(job->json), s->w->root_ref))
-			vec_add(s->arena, &ret, job);
+		if (job_is_unfinished(b->arena, job->json) &&
+			!ref_eq(job_api(job->json), b->w->root_ref))
+			vec_add(b->arena, &ret, job);
 	return ret;
 }
 
-bool turn_is_known(const struct scene *s)
+bool queue_is_read(const struct build *b)
 {
-	return jobs_listed(s, running) != NULL;
+	return jobs_listed(b, running) != NULL;
 }
 
 /* A new build goes behind those that wait. */
-bool turn_has_come(const struct scene *s)
+bool queue_has_slot(const struct build *b)
 {
-	return other_jobs(s, running).n + (s->job ? 0 : other_jobs(s, queued).n) < turn_places(s);
+	return other_jobs(b, running).n + (job_status_of(b)->job ? 0 : other_jobs(b, queued).n) <
+	       queue_slots(b);
 }
 
-static bool job_is_idle(const struct scene *s)
+static bool job_has_label(const struct job_status *s, const char *state)
 {
-	return s->job && str_eq(meta_label(s->job->json, LABEL_BUILD_STATE), "idle");
+	return str_eq(meta_label(s->job->json, LABEL_BUILD_STATE), state);
 }
 
-static bool job_leaves_place(const struct scene *s)
+static bool job_frees_slot(const struct build *b)
 {
-	return !scene_is_ready(s) && s->job && s->pods && !s->holds_place && !job_is_idle(s);
+	const struct job_status *s = job_status_of(b);
+
+	return !build_result_is(b, BUILD_READY) && s->pods && !s->holds_slot &&
+	       !job_has_label(s, "idle");
 }
 
-static bool place_is_freed(const struct scene *s)
+static bool slot_is_freed(const struct build *b)
 {
-	if (!s->w->root || job_leaves_place(s))
+	if (!b->w->root || job_frees_slot(b))
 		return true;
-	vec_foreach (const struct object *, job, &s->jobs)
-		if (job != s->job && scene_is_ours(s, job) &&
-			scene_is_unfinished(s->arena, job->json))
+	vec_foreach (const struct object *, job, &job_status_of(b)->others)
+		if (job_is_unfinished(b->arena, job->json))
 			return true;
 	return false;
 }
@@ -93,56 +97,58 @@ static const char *job_team(const struct object *job)
 }
 
 /* A selector for the suspended Jobs of namespaces for which nothing is built. */
-static const char *queued_elsewhere(const struct scene *s)
+static const char *queued_elsewhere(const struct build *b)
 {
-	const struct vec jobs = other_jobs(s, running);
+	const struct vec jobs = other_jobs(b, running);
 	struct str text;
 
-	str_init(&text, s->arena, MAX_SELECTOR);
-	str_addf(&text, "%s," LABEL_OWNER_NAMESPACE "!=%s", queued, s->w->root_ref.ns);
+	str_init(&text, b->arena, MAX_SELECTOR);
+	str_addf(&text, "%s," LABEL_OWNER_NAMESPACE "!=%s", queued, b->w->root_ref.ns);
 	vec_foreach (const struct object *, job, &jobs)
 		str_addf(&text, "," LABEL_OWNER_NAMESPACE "!=%s", job_team(job));
 	return text.overflow ? queued : text.ptr;
 }
 
-static void need_queued(const struct scene *s, struct needs *n, const char *selector)
+static void need_queued(const struct build *b, struct needs *n, const char *selector)
 {
 	need_query(n, &(struct world_list){ .kind = KIND_JOB,
-			      .ns = s->conf.build_namespace,
+			      .ns = b->config.conf.build_namespace,
 			      .selector = selector,
 			      .limit = CANDIDATES });
 }
 
-void turn_needs(const struct scene *s, struct needs *n)
+void queue_need(const struct build *b, struct needs *n)
 {
-	const struct world_list *first = jobs_listed(s, queued);
+	const struct world_list *first = jobs_listed(b, queued);
+	const struct job_status *s = job_status_of(b);
+	const bool wants_slot = b->record.has_request && s->is_read && (!s->job || s->is_suspended);
 
-	if (!s->job_ns)
-		return;
-	if (place_is_freed(s) ||
-		(!s->job && turn_is_known(s) && other_jobs(s, running).n + 1 == turn_places(s)))
-		need_queued(s, n, queued);
-	if ((s->looked && (!s->job || s->is_queued)) || (first && first->items.n > 0))
-		need_recent_list(
-			n, KIND_JOB, s->conf.build_namespace, running, "status.successful=0");
+	if (slot_is_freed(b) ||
+		(!s->job && queue_is_read(b) && other_jobs(b, running).n + 1 == queue_slots(b)))
+		need_queued(b, n, queued);
+	if (wants_slot || (first && first->items.n > 0))
+		need_recent_list(n, KIND_JOB, b->config.conf.build_namespace, running,
+			"status.successful=0");
 	/* Lists are sorted, and one namespace may fill the first. */
-	if (first && first->items.n >= CANDIDATES && turn_is_known(s))
-		need_queued(s, n, queued_elsewhere(s));
+	if (first && first->items.n >= CANDIDATES && queue_is_read(b))
+		need_queued(b, n, queued_elsewhere(b));
 }
 
-static void set_state(const struct scene *s, struct plan *p, const char *state, unsigned int flags)
+static void set_state(const struct build *b, struct plan *p, const char *state, unsigned int flags)
 {
+	const struct object *job = job_status_of(b)->job;
+
 	plan_apply(p,
 		json_format(p->arena,
 			"{'apiVersion':'batch/v1','kind':'Job','metadata':{'name':%s,'namespace':%s,'uid':%s,"
 			"'labels':{'" LABEL_BUILD_STATE "':%s}},'spec':{'suspend':false}}",
-			s->job->ref.name, s->job_ns, meta_uid(s->job->json), state),
+			job->ref.name, job->ref.ns, meta_uid(job->json), state),
 		PLAN_FOREIGN | PLAN_FORCED | flags);
 }
 
-void turn_take(const struct scene *s, struct plan *p)
+void queue_take_slot(const struct build *b, struct plan *p)
 {
-	set_state(s, p, "running", 0);
+	set_state(b, p, "running", 0);
 }
 
 /* Sorts as text: the fewest running builds of the namespace, then the longest wait, then the name,
@@ -162,19 +168,19 @@ static const char *job_rank(struct arena *a, const struct object *job, const str
 	return arena_printf(a, "%8zu %20s %s %s", n, since, job->ref.ns, job->ref.name);
 }
 
-static void wake_next(const struct scene *s, struct plan *p)
+static void next_builds_request(const struct build *b, struct plan *p)
 {
-	struct vec going = other_jobs(s, running);
-	struct vec waiting = other_jobs(s, queued_elsewhere(s));
+	struct vec going = other_jobs(b, running);
+	struct vec waiting = other_jobs(b, queued_elsewhere(b));
 
 	if (waiting.n == 0)
-		waiting = other_jobs(s, queued);
-	while (going.n < turn_places(s)) {
+		waiting = other_jobs(b, queued);
+	while (going.n < queue_slots(b)) {
 		struct object *next = NULL;
 		const char *best = NULL;
 
 		vec_foreach (struct object *, job, &waiting) {
-			const char *rank = job_rank(s->arena, job, &going);
+			const char *rank = job_rank(b->arena, job, &going);
 
 			if (rank && (!best || strcmp(rank, best) < 0)) {
 				best = rank;
@@ -183,19 +189,21 @@ static void wake_next(const struct scene *s, struct plan *p)
 		}
 		if (!next)
 			return;
-		vec_add(s->arena, &going, next);
+		vec_add(b->arena, &going, next);
 		plan_publish_msg(p, SUBJECT_BUILD_REQUEST,
 			(struct msg){
 				.ref = job_api(next->json), .cause = "a build slot is free" });
 	}
 }
 
-void turn_update(const struct scene *s, struct plan *p)
+void queue_update(const struct build *b, struct plan *p)
 {
-	if (job_leaves_place(s))
-		set_state(s, p, "idle", PLAN_OPTIONAL);
-	else if (s->holds_place && !str_eq(meta_label(s->job->json, LABEL_BUILD_STATE), "running"))
-		set_state(s, p, "running", PLAN_OPTIONAL);
-	if (place_is_freed(s))
-		wake_next(s, p);
+	const struct job_status *s = job_status_of(b);
+
+	if (job_frees_slot(b))
+		set_state(b, p, "idle", PLAN_OPTIONAL);
+	else if (s->holds_slot && !job_has_label(s, "running"))
+		set_state(b, p, "running", PLAN_OPTIONAL);
+	if (slot_is_freed(b))
+		next_builds_request(b, p);
 }

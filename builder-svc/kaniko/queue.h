@@ -1,29 +1,31 @@
-/* The build queue. A build that waits is a suspended Job, and resumes when it finds a free place. A
- * build that leaves its place wakes the next ones, first those of the namespace with the fewest
- * running builds. */
+/* The build queue. A queued build is a suspended Job, which is resumed when a slot is free.
+ *
+ * A build that frees its slot publishes BuildRequested for the next ones. The namespace with the
+ * fewest running builds goes first.
+ */
 #ifndef BUILDER_SVC_KANIKO_QUEUE_H
 #define BUILDER_SVC_KANIKO_QUEUE_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
+struct build;
 struct needs;
 struct plan;
-struct scene;
 
-void turn_needs(const struct scene *s, struct needs *n);
+void queue_need(const struct build *b, struct needs *n);
 
 /* How many builds may run at a time in the whole cluster. */
-size_t turn_places(const struct scene *s);
+size_t queue_slots(const struct build *b);
 
 /* The running Jobs have been listed. */
-bool turn_is_known(const struct scene *s);
-bool turn_has_come(const struct scene *s);
+bool queue_is_read(const struct build *b);
+bool queue_has_slot(const struct build *b);
 
-/* Resumes the scene's Job. */
-void turn_take(const struct scene *s, struct plan *p);
+/* Resumes the build's Job. */
+void queue_take_slot(const struct build *b, struct plan *p);
 
-/* Labels the Job with whether it counts, and wakes the next builds if a place is free now. */
-void turn_update(const struct scene *s, struct plan *p);
+/* Labels the Job with whether it holds a slot, and requests the next builds if a slot is free. */
+void queue_update(const struct build *b, struct plan *p);
 
 #endif

@@ -15,6 +15,7 @@ enum {
 	HASH_DIGITS = 64,
 	MAX_DEFINITIONS = 64,
 	MAX_MOUNTS = 128,
+	MAX_LABELS = 16,
 };
 
 static const char *const state_names[] = {
@@ -79,6 +80,29 @@ static bool mounts_ok(const struct json *list)
 	return json_len(list) <= MAX_MOUNTS;
 }
 
+/* NULL: absent or invalid. Images and labels become arguments of a container. */
+static const struct build_recipe *recipe_read(struct arena *a, const struct json *j)
+{
+	struct build_recipe *r = arena_alloc(a, sizeof(*r));
+
+	*r = (struct build_recipe){ json_get_str(j, "toolkitImage"),
+		json_get_str(j, "runtimeImage"), json_get(j, "labels") };
+	if (!r->toolkit_image || !name_is_image(r->toolkit_image) || !r->runtime_image ||
+		!name_is_image(r->runtime_image) || !json_is_object(r->labels) ||
+		json_len(r->labels) > MAX_LABELS)
+		return NULL;
+	json_foreach (label, r->labels)
+		if (!name_is_annotation(json_key(label)) || !json_str(label))
+			return NULL;
+	return r;
+}
+
+static struct json *recipe_json(struct arena *a, const struct build_recipe *r)
+{
+	return json_format(a, "{'toolkitImage':%s,'runtimeImage':%s,'labels':%j}", r->toolkit_image,
+		r->runtime_image, json_dup(a, r->labels));
+}
+
 bool build_request_read(struct arena *a, const struct json *config_map, struct build_request *ret)
 {
 	const struct json *n = note(a, config_map, annotation_request);
@@ -91,6 +115,7 @@ bool build_request_read(struct arena *a, const struct json *config_map, struct b
 		.override = json_get_bool(n, "override", false),
 		.attempt = json_get_str(n, "attempt"),
 		.mounts = json_get(n, "mounts"),
+		.recipe = recipe_read(a, json_get(n, "recipe")),
 		.unpulled = json_get_str(n, "unpulled"),
 	};
 
@@ -134,7 +159,10 @@ char *build_request_text(struct arena *a, const struct build_request *r)
 	json_set_str(a, n, "unpulled", r->unpulled);
 	if (r->override)
 		json_set_bool(a, n, "override", true);
-	return json_canonical(a, json_prune(n));
+	n = json_prune(n);
+	if (r->recipe)
+		json_set(a, n, "recipe", recipe_json(a, r->recipe));
+	return json_canonical(a, n);
 }
 
 bool build_result_read(struct arena *a, const struct json *config_map, struct build_result *ret)
@@ -164,6 +192,16 @@ bool build_result_read(struct arena *a, const struct json *config_map, struct bu
 		return false;
 	*ret = r;
 	return true;
+}
+
+struct build_record build_record_read(struct arena *a, const struct json *config_map)
+{
+	struct build_record r = { .has_request = false };
+
+	r.has_request = build_request_read(a, config_map, &r.request);
+	r.has_result = build_result_read(a, config_map, &r.result);
+	r.is_answered = r.has_request && r.has_result && build_answers(a, &r.result, &r.request);
+	return r;
 }
 
 char *build_result_text(struct arena *a, const struct build_result *r)

@@ -1,10 +1,8 @@
-/* The two notes that api-svc and builder-svc leave each other on ConfigMap
- * `<api>-dockerfile`: what is wanted (annotation apim.wso2.com/build) and what
- * became of it (apim.wso2.com/build-result).
+/* The record of a build: two annotations of ConfigMap <api>-dockerfile (ADR 5). api-svc writes the
+ * request (apim.wso2.com/build), and builder-svc the result (apim.wso2.com/build-result).
  *
- * They are JSON objects that people may read and damage: reading checks every
- * field, and a note that is not whole counts as absent. The message
- * build.request or build.result only says that there is one.
+ * Both are JSON objects that users can edit. Reading checks every field, and a damaged annotation
+ * counts as absent.
  */
 #ifndef LIB_API_BUILD_H
 #define LIB_API_BUILD_H
@@ -20,6 +18,20 @@ struct json;
 
 /* On Jobs: the namespace of the API, which is not the Job's if buildNamespace is set. */
 #define LABEL_OWNER_NAMESPACE "apim.wso2.com/owner-namespace"
+
+/* The one file of a gateway's image: where the toolkit writes it, and where the gateway reads it.
+ */
+#define BUNDLE_OUTPUT "/out/documents.jsonl"
+#define BUNDLE_IN_IMAGE "/etc/gateway/documents.jsonl"
+
+#define IMAGE_LABEL "org.opencontainers.image." /* the prefix of its labels */
+
+/* An image is the runtime image, the bundle that the toolkit makes of the documents, and labels. */
+struct build_recipe {
+	const char *toolkit_image;
+	const char *runtime_image;
+	const struct json *labels; /* an object of strings */
+};
 
 /* Written by api-svc. */
 struct build_request {
@@ -41,7 +53,8 @@ struct build_request {
 	   [{"kind":"Secret","name":…,"path":…,"subPath":…}], ConfigMaps and Secrets of the API's
 	   namespace; without a path as environment. NULL: none. */
 	const struct json *mounts;
-	const char *unpulled; /* a digest that gateways cannot pull; NULL: none */
+	const struct build_recipe *recipe; /* NULL: an older api-svc wrote only the Dockerfile */
+	const char *unpulled;		   /* a digest that gateways cannot pull; NULL: none */
 };
 
 enum build_state {
@@ -78,7 +91,18 @@ struct build_result {
 bool build_request_read(struct arena *a, const struct json *config_map, struct build_request *ret);
 bool build_result_read(struct arena *a, const struct json *config_map, struct build_result *ret);
 
-/* The annotation's value; equal notes give equal bytes. */
+struct build_record {
+	bool has_request;
+	bool has_result;
+	bool is_answered; /* the result is about the request */
+	struct build_request request;
+	struct build_result result;
+};
+
+/* Both of them. An absent one is all zero. */
+struct build_record build_record_read(struct arena *a, const struct json *config_map);
+
+/* The annotation's value; equal structs give equal bytes. */
 char *build_request_text(struct arena *a, const struct build_request *r);
 char *build_result_text(struct arena *a, const struct build_result *r);
 

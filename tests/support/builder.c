@@ -1,6 +1,7 @@
 #include "tests/support/builder.h"
 
 #include "builder-svc/build/build.h"
+#include "builder-svc/build/state.h"
 #include "builder-svc/reconcile.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
@@ -17,13 +18,13 @@ struct test_registry registry;
 
 static bool observe(struct world *w, struct err *err)
 {
-	struct scene s;
+	struct build b;
 
-	scene_read(w->arena, w, &s);
-	registry.tokens += build_lacks_token(&s);
-	if (!build_asks_registry(&s) && !build_lacks_token(&s))
+	build_load(w->arena, w, &b);
+	registry.tokens += state_needs_token(&b);
+	if (!state_needs_lookup(&b) && !state_needs_token(&b))
 		return true;
-	registry.asked += build_asks_registry(&s);
+	registry.asked += state_needs_lookup(&b);
 	w->observed = json_parse(w->arena, registry.says, strlen(registry.says), err);
 	return w->observed != NULL;
 }
@@ -39,8 +40,11 @@ static const struct service builder = {
 
 void request_at(struct fixture *f, const char *image, const char *hash, bool override)
 {
+	const struct build_recipe recipe = { "toolkit:1", "runtime:1",
+		json_format(f->arena, "{'title':'store'}") };
 	struct build_request r = { .input_hash = hash,
-		.contract_sha256 = HASH_B,
+		.documents_sha256 = HASH_B,
+		.recipe = &recipe,
 		.image = image,
 		.generation = 1,
 		.override = override };

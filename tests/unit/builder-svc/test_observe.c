@@ -1,5 +1,5 @@
 /* A build, its registry and the credentials for it. */
-#include "builder-svc/build/build.h"
+#include "builder-svc/build/auth.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"

@@ -12,8 +12,13 @@
 #include "tests/support/unit.h"
 
 #define JOB "shop.online-store-kaniko"
-#define COPY "COPY --from=build /out/a.json /etc/gateway/a.json\n"
-#define DOCKERFILE "FROM toolkit:1 AS build\nFROM runtime:1\n" COPY
+
+/* As 9274c549 wrote it. */
+#define DOCKERFILE                                                                                 \
+	"FROM toolkit:1 AS build\nARG DOCUMENTS_SHA256\nCOPY swagger/ /in/swagger/\n"              \
+	"COPY mgwconf/ /in/mgwconf/\nRUN [\"/usr/bin/build-gateway\", \"/in\", \"/out\"]\n\n"      \
+	"FROM runtime:1\nLABEL org.opencontainers.image.title=\"t\"\n"                             \
+	"COPY --from=build /out/documents.jsonl /etc/gateway/documents.jsonl\n"
 
 static const struct json *get(struct fixture *f, enum kind kind, const char *ns, const char *name)
 {
@@ -206,21 +211,37 @@ static void only_the_container_that_pushes_has_the_push_password(void **state)
 	assert_null(strstr(json_text(f->arena, json_get(pod, "initContainers")), "docker-config"));
 }
 
-static void an_edited_dockerfile_starts_nothing(void **state)
+static void a_request_for_other_images_starts_nothing(void **state)
 {
-	static const char *const texts[] = {
-		"FROM mine:1 AS build\nFROM runtime:1\n" COPY,
-		"FROM toolkit:1 AS build\nFROM mine:1\n" COPY,
-		DOCKERFILE "RUN [\"mine\"]\n",
-	};
 	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+	const struct build_recipe recipes[] = {
+		{ "mine:1", "runtime:1", r.recipe->labels },
+		{ "toolkit:1", "mine:1", r.recipe->labels },
+	};
 
-	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
-		edit_notes(f, texts[i], NULL);
+	for (size_t i = 0; i <= ARRAY_LEN(recipes); i++) {
+		r.recipe = i < ARRAY_LEN(recipes) ? &recipes[i] : NULL;
+		edit_notes(f, r.recipe ? DOCKERFILE : "FROM mine:1 AS build\n", &r);
 		settle(f);
 		assert_null(job(f));
 		assert_noted(f, BUILD_WAITING, "is not the expected one");
 	}
+}
+
+static void a_released_request_without_a_recipe_is_built(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+
+	r.recipe = NULL;
+	edit_notes(f, DOCKERFILE "RUN [\"mine\"]\n", &r);
+	settle(f);
+	assert_true(job_runs(f));
+	assert_non_null(strstr(json_text(f->arena, job(f)), "[\"/kaniko/append\",\"runtime:1\","));
+	assert_null(strstr(json_text(f->arena, job(f)), "mine"));
+	pod_ends(f, JOB_BUILT);
+	assert_noted(f, BUILD_READY, NULL);
 }
 
 static void commands_and_mounts_of_a_team_do_not_reach_the_job(void **state)
@@ -229,7 +250,7 @@ static void commands_and_mounts_of_a_team_do_not_reach_the_job(void **state)
 	struct build_request r = the_request(f);
 
 	r.mounts = json_format(f->arena, "[{'kind':'Secret','name':'mine','path':'/out/x'}]");
-	edit_notes(f, "FROM toolkit:1 AS build\nRUN [\"mine\"]\nFROM runtime:1\n" COPY, &r);
+	edit_notes(f, "FROM toolkit:1 AS build\nRUN [\"mine\"]\nFROM runtime:1\n", &r);
 	settle(f);
 	assert_true(job_runs(f));
 	assert_null(strstr(json_text(f->arena, job(f)), "mine"));
@@ -412,7 +433,8 @@ int main(void)
 		OF_A_BUILD(a_copy_of_an_earlier_job_is_replaced),
 		OF_A_BUILD(a_missing_input_is_reported_and_starts_no_pod),
 		OF_A_BUILD(only_the_container_that_pushes_has_the_push_password),
-		OF_A_BUILD(an_edited_dockerfile_starts_nothing),
+		OF_A_BUILD(a_request_for_other_images_starts_nothing),
+		OF_A_BUILD(a_released_request_without_a_recipe_is_built),
 		OF_A_BUILD(commands_and_mounts_of_a_team_do_not_reach_the_job),
 		OF_A_BUILD(the_tag_of_another_api_starts_nothing),
 		OF_A_BUILD(a_document_that_is_no_object_name_starts_nothing),

@@ -1,5 +1,4 @@
 #include "builder-svc/kaniko/job.h"
-#include "builder-svc/kaniko/stages.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -186,9 +185,14 @@ static void what_administrators_mount_into_builds_is_there(void **state)
 	assert_non_null(strstr(json_text(a, job), "{\"name\":\"store-mount-certs\"}"));
 }
 
-static const char dockerfile[] = "FROM toolkit:1 AS build\nFROM runtime:1\n"
-				 "COPY --from=build /out/a.json /etc/gateway/b.json\n"
-				 "LABEL title=\"a $(PASSWORD)\"\n";
+static const struct build_recipe *a_recipe(struct arena *a)
+{
+	struct build_recipe *r = arena_alloc(a, sizeof(*r));
+
+	*r = (struct build_recipe){ "toolkit:1", "runtime:1",
+		json_format(a, "{'title':'a $(PASSWORD)'}") };
+	return r;
+}
 
 static void both_kinds_of_build_append_the_same_file_and_labels(void **state UNUSED)
 {
@@ -197,16 +201,16 @@ static void both_kinds_of_build_append_the_same_file_and_labels(void **state UNU
 	struct job j = a_job(&r);
 	struct json *job;
 
-	j.stages = stages_parse(a, dockerfile);
+	j.recipe = a_recipe(a);
 	job = job_manifest(a, &j);
 	assert_true(has_argument(job, "--label=title=a $$(PASSWORD)"));
 	assert_string_equal(json_get_str(json_first(json_get(container(job), "env")), "value"),
-		"runtime:1 /out/a.json /etc/gateway/b.json");
+		"runtime:1 /out/documents.jsonl /etc/gateway/documents.jsonl");
 	j.rootless = true;
 	job = job_manifest(a, &j);
 	assert_true(has_argument(job, "--label=title=a $$(PASSWORD)"));
 	assert_string_equal(json_text(a, json_get(container(job), "command")),
-		"[\"/kaniko/append\",\"runtime:1\",\"/out/a.json\",\"/etc/gateway/b.json\"]");
+		"[\"/kaniko/append\",\"runtime:1\",\"/out/documents.jsonl\",\"/etc/gateway/documents.jsonl\"]");
 }
 
 static void a_forced_build_has_another_digest(void **state UNUSED)
@@ -215,7 +219,7 @@ static void a_forced_build_has_another_digest(void **state UNUSED)
 	struct build_request r = a_request(a);
 	struct job j = a_job(&r);
 
-	j.stages = stages_parse(a, dockerfile);
+	j.recipe = a_recipe(a);
 	j.force = "2024";
 	assert_true(has_argument(job_manifest(a, &j), "--label=apim.wso2.com/force=2024"));
 }
@@ -226,7 +230,7 @@ static void with_arguments_of_the_administrator_kaniko_builds_both_stages(void *
 	struct build_request r = a_request(a);
 	struct job j = a_job(&r);
 
-	j.stages = stages_parse(a, dockerfile);
+	j.recipe = a_recipe(a);
 	vec_add(a, &j.arguments, arena_dup(a, "--cache=true"));
 	assert_null(json_get(container(job_manifest(a, &j)), "env"));
 }

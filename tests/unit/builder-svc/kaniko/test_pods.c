@@ -32,12 +32,12 @@ static void the_digest_is_the_termination_message(void **state)
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	(void)state;
-	assert_string_equal(verdict_digest(a, ended(a, 0, DIGEST)), DIGEST);
-	assert_string_equal(verdict_digest(a, ended(a, 0, DIGEST "\n")), DIGEST);
-	assert_null(verdict_digest(a, ended(a, 1, DIGEST)));
-	assert_null(verdict_digest(a, ended(a, 0, "sha256:55")));
-	assert_null(verdict_digest(a, ended(a, 0, NULL)));
-	assert_null(verdict_digest(a, NULL));
+	assert_string_equal(pods_digest(a, ended(a, 0, DIGEST)), DIGEST);
+	assert_string_equal(pods_digest(a, ended(a, 0, DIGEST "\n")), DIGEST);
+	assert_null(pods_digest(a, ended(a, 1, DIGEST)));
+	assert_null(pods_digest(a, ended(a, 0, "sha256:55")));
+	assert_null(pods_digest(a, ended(a, 0, NULL)));
+	assert_null(pods_digest(a, NULL));
 }
 
 static void progress_and_colours_are_left_out(void **state)
@@ -48,7 +48,7 @@ static void progress_and_colours_are_left_out(void **state)
 			  "\033[31merror\033[0m building image: exit status 1\n";
 
 	(void)state;
-	assert_string_equal(verdict_failure(a, ended(a, 1, log), &anonymous),
+	assert_string_equal(pods_failure(a, ended(a, 1, log), &anonymous),
 		"toolkit: path /products: unknown tier\nerror building image: exit status 1");
 }
 
@@ -60,7 +60,7 @@ static void the_list_of_all_flags_is_left_out(void **state)
 		"      --tar-path string   Path\n  -v, --verbosity string   Log level\n";
 
 	(void)state;
-	assert_string_equal(verdict_failure(a, ended(a, 1, log), &anonymous),
+	assert_string_equal(pods_failure(a, ended(a, 1, log), &anonymous),
 		"Error: unknown flag: --no-such-flag\n  executor [flags]");
 }
 
@@ -70,7 +70,7 @@ static void a_log_of_progress_alone_is_better_than_none(void **state)
 
 	(void)state;
 	assert_string_equal(
-		verdict_failure(a, ended(a, 137, "INFO[0000] one\nINFO[0001] two\n"), &anonymous),
+		pods_failure(a, ended(a, 137, "INFO[0000] one\nINFO[0001] two\n"), &anonymous),
 		"INFO[0000] one\nINFO[0001] two");
 }
 
@@ -84,7 +84,7 @@ static void long_logs_keep_their_end_in_whole_lines(void **state)
 	str_init(&log, a, 65536);
 	for (int i = 0; i < 100; i++)
 		str_addf(&log, "line number %d of the log\n", i);
-	text = verdict_failure(a, ended(a, 1, log.ptr), &anonymous);
+	text = pods_failure(a, ended(a, 1, log.ptr), &anonymous);
 	assert_true(strlen(text) <= 1000);
 	assert_true(str_starts(text, "line number"));
 	assert_true(str_ends(text, "line number 99 of the log"));
@@ -101,7 +101,7 @@ static void a_line_that_kubelet_cut_is_left_out(void **state)
 	while (log.len < 2040)
 		str_add(&log, "INFO[0000] progress\n");
 	str_add(&log, "error: because\n");
-	assert_string_equal(verdict_failure(a, ended(a, 1, log.ptr), &anonymous), "error: because");
+	assert_string_equal(pods_failure(a, ended(a, 1, log.ptr), &anonymous), "error: because");
 }
 
 static void the_password_is_struck_out(void **state)
@@ -111,7 +111,7 @@ static void the_password_is_struck_out(void **state)
 
 	(void)state;
 	assert_string_equal(
-		verdict_failure(a,
+		pods_failure(a,
 			ended(a, 1, "push failed: Basic dXNlcjpzM2NyZXQtd29yZA== s3cret-word"), &l),
 		"push failed: Basic *** ***");
 }
@@ -122,11 +122,11 @@ static void without_a_log_the_state_speaks(void **state)
 
 	(void)state;
 	assert_string_equal(
-		verdict_failure(a, ended(a, 137, NULL), &anonymous), "Error, exit code 137");
-	assert_string_equal(verdict_failure(a, NULL, &anonymous),
+		pods_failure(a, ended(a, 137, NULL), &anonymous), "Error, exit code 137");
+	assert_string_equal(pods_failure(a, NULL, &anonymous),
 		"the build's pod was deleted, and its log with it");
 	assert_string_equal(
-		verdict_failure(a,
+		pods_failure(a,
 			pod(a, json_format(
 				       a, "{'waiting':{'reason':'ErrImagePull','message':'no'}}")),
 			&anonymous),
@@ -140,15 +140,15 @@ static void a_pod_on_its_way_is_no_trouble(void **state)
 	struct object *o = arena_alloc(a, sizeof(*o));
 
 	(void)state;
-	assert_null(verdict_trouble(a, NULL).message);
-	assert_null(verdict_trouble(a, pod(a, json_format(a, "{'running':{}}"))).message);
-	assert_null(verdict_trouble(
+	assert_null(pods_blocker(a, NULL).message);
+	assert_null(pods_blocker(a, pod(a, json_format(a, "{'running':{}}"))).message);
+	assert_null(pods_blocker(
 		a, pod(a, json_format(a, "{'waiting':{'reason':'ContainerCreating'}}")))
 			    .message);
 	o->json = json_format(a, "{'status':{'conditions':[{'type':'PodScheduled','status':'False',"
 				 "'reason':'Unschedulable','message':'0/1 nodes'}]}}");
 	vec_add(a, &l->items, o);
-	assert_string_equal(verdict_trouble(a, l).message,
+	assert_string_equal(pods_blocker(a, l).message,
 		"no node takes the pod: 0/1 nodes; add nodes, or change its resources or placement");
 }
 

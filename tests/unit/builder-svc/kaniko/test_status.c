@@ -137,9 +137,6 @@ static void where_root_is_refused_the_job_is_replaced_by_one_without(void **stat
 	struct fixture *f = *state;
 
 	f->rt.env = json_format(f->arena, "{'KANIKO_IMAGE':'kaniko:1'}");
-	memory_put(&f->memory,
-		"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'online-store-dockerfile'},'data':"
-		"{'Dockerfile':'FROM a AS build\\nFROM b\\nCOPY --from=build /out/a /etc/gateway/a'}}");
 	(void)look(f);
 	assert_false(job_is_rootless(the_job(f)));
 	pod_is_refused(f, "a", "2026-01-01T00:00:00Z", "Error creating: violates PodSecurity");

@@ -173,9 +173,48 @@ static void a_forced_build_is_answered_once_per_force(void **state)
 	assert_false(build_answers(a, &result, &request));
 }
 
+static const struct build_recipe *recipe_after_reading(struct arena *a, struct build_recipe recipe)
+{
+	struct build_request r = a_request(a);
+
+	r.recipe = &recipe;
+	assert_true(build_request_read(a, request_note(a, build_request_text(a, &r)), &r));
+	return r.recipe;
+}
+
+static void a_recipe_survives_with_its_empty_labels(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct build_recipe *r = recipe_after_reading(
+		a, (struct build_recipe){ "t:1", "g:1", json_format(a, "{'a':'','b':'x'}") });
+
+	assert_non_null(r);
+	assert_string_equal(r->toolkit_image, "t:1");
+	assert_string_equal(r->runtime_image, "g:1");
+	assert_string_equal(json_text(a, r->labels), "{\"a\":\"\",\"b\":\"x\"}");
+}
+
+static void a_recipe_that_could_add_arguments_is_ignored(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct build_recipe recipes[] = {
+		{ "$(IMAGE)", "g:1", json_object(a) },
+		{ "t:1", "g:1 /kaniko/.docker/config.json", json_object(a) },
+		{ "t:1", NULL, json_object(a) },
+		{ "t:1", "g:1", json_format(a, "{'$(PASSWORD)':'x'}") },
+		{ "t:1", "g:1", json_format(a, "{'a':1}") },
+		{ "t:1", "g:1", json_format(a, "['a']") },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(recipes); i++)
+		assert_null(recipe_after_reading(a, recipes[i]));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_recipe_survives_with_its_empty_labels),
+		cmocka_unit_test(a_recipe_that_could_add_arguments_is_ignored),
 		cmocka_unit_test(a_request_survives_writing_and_reading),
 		cmocka_unit_test(a_damaged_request_counts_as_absent),
 		cmocka_unit_test(a_result_survives_writing_and_reading),

@@ -1,0 +1,181 @@
+#include "builder-svc/build/action.h"
+
+#include "builder-svc/build/auth.h"
+#include "builder-svc/build/build.h"
+#include "builder-svc/build/result.h"
+#include "lib/api/api.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+void action_start(const struct build *b, struct plan *p)
+{
+	b->builder->start(b, p);
+}
+
+void action_discard(const struct build *b, struct plan *p)
+{
+	b->builder->discard(b, p);
+}
+
+/* ---- the image exists ---- */
+
+void action_take_built(const struct build *b, struct plan *p)
+{
+	result_built(b, p, b->attempt.digest ? b->attempt.digest : b->lookup.digest);
+	b->builder->release(b, p);
+}
+
+void action_take_existing(const struct build *b, struct plan *p)
+{
+	auth_push_write(b, p); /* without buildNamespace, gateways pull with it */
+	result_found(b, p, b->lookup.digest);
+}
+
+void action_take_forced(const struct build *b, struct plan *p)
+{
+	result_found(b, p, b->record.result.digest);
+}
+
+void action_repeat_ready(const struct build *b, struct plan *p)
+{
+	if (auth_pull_is_managed(b))
+		result_confirm_build_namespace(b, p);
+	result_repeat(b, p);
+}
+
+/* ---- gateways cannot pull it ---- */
+
+/* The finished attempt would report the pruned digest again. */
+void action_rebuild(const struct build *b, struct plan *p)
+{
+	b->builder->discard(b, p);
+	result_waiting(b, p, REASON_IMAGE_MISSING,
+		arena_printf(p->arena, "the registry no longer has image %s; it is built again",
+			b->record.request.image));
+}
+
+void action_renew_secret(const struct build *b, struct plan *p)
+{
+	auth_push_write(b, p);
+}
+
+/* ---- it is not ready ---- */
+
+void action_report_config(const struct build *b, struct plan *p)
+{
+	result_waiting(b, p, b->config.problem_reason, b->config.problem);
+}
+
+void action_report_pull(const struct build *b, struct plan *p)
+{
+	result_waiting(b, p, REASON_REGISTRY_NOT_CONFIGURED,
+		arena_printf(p->arena,
+			"gateways have no password to pull their images: create Secret \"%s/%s\" with username and "
+			"password of a user who can only pull, or without entries if nodes need no password",
+			b->w->system_ns, b->config.conf.registry.pull_secret));
+}
+
+/* The key that names the registry, and how to turn TLS off there. */
+static const char *registry_setting(const struct build *b)
+{
+	const char *ns = b->w->system_ns;
+	const char *name = conf_object_name(CONF_REGISTRY);
+	const bool is_plain = b->config.conf.registry.insecure;
+
+	if (json_path(world_get(b->w, KIND_CONFIG_MAP, ns, name), "data", "repositoryName", NULL))
+		return arena_printf(b->arena, "repositoryName in ConfigMap \"%s/%s\"%s", ns, name,
+			is_plain ? "" : ", and registryType: HTTP if the registry has no TLS");
+	return arena_printf(b->arena, "dockerRegistry in ConfigMap \"%s/%s\"%s", ns,
+		conf_object_name(CONF_CONTROLLER),
+		is_plain ? "" : ", which begins with http:// if the registry has no TLS");
+}
+
+static const char *lookup_remedy(const struct build *b)
+{
+	if (b->lookup.is_denied)
+		return arena_printf(b->arena, ": correct Secret \"%s/%s\"", b->w->system_ns,
+			b->config.conf.registry.secret);
+	if (b->lookup.is_untrusted)
+		return "; put its CA into caCertificate of ConfigMap docker-registry-config";
+	if (b->lookup.retry_after_s > 0)
+		return "; the request is repeated after its Retry-After";
+	return arena_printf(b->arena, ": check %s", registry_setting(b));
+}
+
+void action_report_registry(const struct build *b, struct plan *p)
+{
+	result_waiting(b, p,
+		b->lookup.is_denied ? REASON_REGISTRY_DENIED : REASON_REGISTRY_UNAVAILABLE,
+		arena_printf(p->arena, "%s%s", b->lookup.error, lookup_remedy(b)));
+}
+
+static int64_t queued_since(const struct build *b)
+{
+	return b->record.is_answered ? b->record.result.since : 0;
+}
+
+void action_report_queued(const struct build *b, struct plan *p)
+{
+	result_pending(b, p, queued_since(b) ? queued_since(b) : b->w->now_s, b->attempt.message);
+}
+
+void action_report_blocked(const struct build *b, struct plan *p)
+{
+	result_waiting(b, p, REASON_BUILD_PENDING,
+		arena_printf(p->arena, "%s: %s", b->attempt.title, b->attempt.message));
+}
+
+/* Only to replace a result that is no longer true. */
+void action_report_running(const struct build *b, struct plan *p)
+{
+	if (queued_since(b) || (build_result_is(b, BUILD_WAITING) && b->attempt.has_started))
+		result_pending(
+			b, p, 0, arena_printf(p->arena, "%s builds the image", b->attempt.title));
+}
+
+/* ---- there is no request ---- */
+
+/* They have no owner reference, because all APIs of a namespace use them. */
+static const struct {
+	enum kind kind;
+	const char *name;
+} shared_objects[] = {
+	{ KIND_SECRET, CREDENTIALS_SECRET },
+	{ KIND_SECRET, API_REPLICAS },
+	{ KIND_SERVICE, API_REPLICAS },
+};
+
+/* The builder's attempts are deleted first: the namespace may be gone, and the permissions with it.
+ */
+void action_clean_up_need(const struct build *b, struct needs *n)
+{
+	const char *ns = b->w->root_ref.ns;
+
+	if (b->w->root || !b->attempt.is_read || b->attempt.phase != ATTEMPT_NONE)
+		return;
+	need_query(n, &(struct world_list){ .kind = KIND_API, .ns = ns, .limit = 1 });
+	for (size_t i = 0; i < ARRAY_LEN(shared_objects); i++)
+		need_child(n, shared_objects[i].kind, ns, shared_objects[i].name);
+}
+
+void action_clean_up(const struct build *b, struct plan *p)
+{
+	const char *ns = b->w->root_ref.ns;
+	const struct world_list *apis = world_list(b->w, KIND_API, ns, NULL);
+
+	if (auth_pull_is_managed(b))
+		result_confirm_build_namespace(b, p);
+	if (b->w->root || !apis || apis->items.n > 0)
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(shared_objects); i++) {
+		const struct object *o =
+			world_find(b->w, shared_objects[i].kind, ns, shared_objects[i].name);
+
+		if (object_exists(o) && str_eq(meta_label(o->json, LABEL_PART_OF), PART_OF))
+			plan_delete(p, o->ref, meta_uid(o->json));
+	}
+}

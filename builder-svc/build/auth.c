@@ -1,0 +1,191 @@
+#include "builder-svc/build/auth.h"
+
+#include <stdlib.h>
+
+#include "builder-svc/build/build.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	TOKEN_MIN_S = 3600, /* a token must last for a build and for the pods that follow */
+};
+
+struct ref auth_push_secret(const struct build *b)
+{
+	return (struct ref){ KIND_SECRET, b->config.ns,
+		b->config.conf.build_namespace ? PUSH_SECRET : CREDENTIALS_SECRET };
+}
+
+static struct ref pull_secret(const struct build *b)
+{
+	return (struct ref){ KIND_SECRET, b->w->root_ref.ns, CREDENTIALS_SECRET };
+}
+
+static const struct json *secret_get(const struct build *b, struct ref ref)
+{
+	return world_get(b->w, ref.kind, ref.ns, ref.name);
+}
+
+bool auth_pull_is_managed(const struct build *b)
+{
+	const struct conf *conf = &b->config.conf;
+
+	return conf->build_namespace && conf->registry.type != REGISTRY_NONE &&
+	       !b->config.problem &&
+	       (b->record.has_request || b->record.has_result || build_image_is_provided(b));
+}
+
+/* ---- reading ---- */
+
+static struct login login_of(const struct build *b, const char *docker_config)
+{
+	struct err ignored = { .code = ERR_NONE };
+
+	return image_login(b->arena, &b->config.image,
+		json_parse(b->arena, docker_config, strlen(docker_config), &ignored));
+}
+
+static const char *key_version(const struct build *b)
+{
+	const char *version = meta_version(b->auth.secret);
+
+	return arena_printf(
+		b->arena, "%s/%s", b->config.conf.registry.secret, version ? version : "");
+}
+
+/* The push Secret's content, if it has a token that is still good. */
+static const char *token_stored(const struct build *b)
+{
+	const struct json *live = secret_get(b, auth_push_secret(b));
+	const char *expires = meta_annotation(live, ANNOTATION_EXPIRES_AT);
+	const char *config = data_entry(b->arena, live, ".dockerconfigjson", NULL);
+
+	if (!expires || strtoll(expires, NULL, 10) < b->w->now_s + TOKEN_MIN_S || !config ||
+		!str_eq(meta_annotation(live, ANNOTATION_GOT_WITH), key_version(b)) ||
+		!login_of(b, config).username)
+		return NULL;
+	return config;
+}
+
+static void push_read(struct build *b)
+{
+	const struct conf_registry *r = &b->config.conf.registry;
+	struct build_auth *auth = &b->auth;
+
+	auth->secret = world_get(b->w, KIND_SECRET, b->w->system_ns, r->secret);
+	auth->push_config = conf_docker_config(b->arena, r, auth->secret);
+	if (!auth->push_config && r->type == REGISTRY_AMAZON_ECR) {
+		auth->push_config =
+			b->lookup.token ? conf_docker_login(b->arena, r, ECR_USER, b->lookup.token)
+					: token_stored(b);
+		auth->lacks_token = !auth->push_config;
+	}
+	if (auth->push_config)
+		auth->login = login_of(b, auth->push_config);
+	auth->login.ca = r->ca;
+}
+
+/* Nodes need no password if they have a role at Amazon or the teams' own Secrets. A Secret without
+ * entries declares the same. */
+static void pull_read(struct build *b)
+{
+	struct conf_registry r = b->config.conf.registry;
+	const struct json *secret = world_get(b->w, KIND_SECRET, b->w->system_ns, r.pull_secret);
+	struct build_auth *auth = &b->auth;
+
+	r.secret_is_userpass = false;
+	auth->pull_config = conf_docker_config(b->arena, &r, secret);
+	if (secret)
+		auth->lacks_pull_config =
+			!auth->pull_config && json_len(json_get(secret, "data")) > 0;
+	else
+		auth->lacks_pull_config = auth->login.username && r.type != REGISTRY_AMAZON_ECR &&
+					  r.pull_secrets.n == 0;
+}
+
+void auth_read(struct build *b)
+{
+	if (b->config.is_read && b->record.has_request && !b->config.problem)
+		push_read(b);
+	if (auth_pull_is_managed(b))
+		pull_read(b);
+}
+
+void auth_push_need(const struct build *b, struct needs *n)
+{
+	const struct ref push = auth_push_secret(b);
+
+	if (b->config.problem)
+		return;
+	need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.secret);
+	if (b->auth.push_config || b->auth.lacks_token)
+		need_child(n, push.kind, push.ns, push.name);
+}
+
+void auth_pull_need(const struct build *b, struct needs *n)
+{
+	const struct ref pull = pull_secret(b);
+
+	if (!auth_pull_is_managed(b))
+		return;
+	if (b->record.has_request)
+		auth_push_need(b, n); /* a registry without a login needs no pull password */
+	need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.pull_secret);
+	need_child(n, pull.kind, pull.ns, pull.name);
+}
+
+/* ---- writing ---- */
+
+static bool secret_is_ours(const struct json *secret)
+{
+	return str_eq(meta_label(secret, LABEL_PART_OF), PART_OF);
+}
+
+static void secret_write(const struct build *b, struct plan *p, struct ref ref,
+	const char *docker_config, struct json *annotations)
+{
+	const struct json *live = secret_get(b, ref);
+
+	if (str_eq(data_entry(p->arena, live, ".dockerconfigjson", NULL), docker_config) ||
+		(live && !secret_is_ours(live)))
+		return;
+	plan_apply(p,
+		json_format(p->arena,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'namespace':%s,"
+			"'annotations':%j},'type':'kubernetes.io/dockerconfigjson',"
+			"'data':{'.dockerconfigjson':%s}}",
+			ref.name, ref.ns, annotations,
+			base64_encode(p->arena, docker_config, strlen(docker_config))),
+		PLAN_UNOWNED);
+}
+
+static struct json *token_annotations(const struct build *b, struct arena *a)
+{
+	return json_format(a, "{'" ANNOTATION_EXPIRES_AT "':%s,'" ANNOTATION_GOT_WITH "':%s}",
+		arena_printf(a, "%lld", (long long)b->lookup.token_expires_at), key_version(b));
+}
+
+void auth_push_write(const struct build *b, struct plan *p)
+{
+	if (b->auth.push_config)
+		secret_write(b, p, auth_push_secret(b), b->auth.push_config,
+			b->lookup.token ? token_annotations(b, p->arena) : NULL);
+}
+
+void auth_pull_write(const struct build *b, struct plan *p)
+{
+	const struct json *live = secret_get(b, pull_secret(b));
+
+	if (!auth_pull_is_managed(b))
+		return;
+	if (b->auth.pull_config)
+		secret_write(b, p, pull_secret(b), b->auth.pull_config, NULL);
+	else if (secret_is_ours(live))
+		plan_delete(p, pull_secret(b), meta_uid(live));
+}

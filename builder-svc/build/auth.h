@@ -1,0 +1,36 @@
+/* The registry's credentials, from the administrator's Secrets to where builds and gateways use
+ * them. A Secret that has one of the names below and is not the operator's is left as it is. */
+#ifndef BUILDER_SVC_BUILD_AUTH_H
+#define BUILDER_SVC_BUILD_AUTH_H
+
+#include <stdbool.h>
+
+#include "lib/api/object.h"
+
+struct build;
+struct needs;
+struct plan;
+
+/* In the API's namespace. Gateways pull with it, and without buildNamespace builds push with it. */
+#define CREDENTIALS_SECRET "docker-registry-credentials"
+#define PUSH_SECRET "docker-registry-push" /* in buildNamespace */
+
+/* On a Secret with a token of Amazon's: its expiry, and the version of the key that obtained it. */
+#define ANNOTATION_EXPIRES_AT "apim.wso2.com/expires-at"
+#define ANNOTATION_GOT_WITH "apim.wso2.com/got-with"
+
+/* Sets b->auth. */
+void auth_read(struct build *b);
+
+/* The Secret that builds push with. */
+struct ref auth_push_secret(const struct build *b);
+void auth_push_need(const struct build *b, struct needs *n);
+void auth_push_write(const struct build *b, struct plan *p);
+
+/* With buildNamespace, the API's namespace gets a password that can only pull. It replaces a push
+ * password from before that key was set. The two functions below do nothing unless this is true. */
+bool auth_pull_is_managed(const struct build *b);
+void auth_pull_need(const struct build *b, struct needs *n);
+void auth_pull_write(const struct build *b, struct plan *p);
+
+#endif

@@ -1,0 +1,61 @@
+/* The state machine of a build.
+ *
+ * The state is not stored. It follows from the request, the recorded result and the builder's
+ * attempt, so any replica can take the next step. Some states ask the registry. The state and the
+ * registry's answer select exactly one transition, and each reconcile takes one.
+ */
+#ifndef BUILDER_SVC_BUILD_STATE_H
+#define BUILDER_SVC_BUILD_STATE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct build;
+struct plan;
+
+enum state {
+	STATE_UNREQUESTED,    /* no request, or the API is gone */
+	STATE_FOREIGN,	      /* the request names another API's image, or a former registry */
+	STATE_MISCONFIGURED,  /* the configuration allows no build */
+	STATE_NO_PULL_SECRET, /* gateways could not pull the image */
+	STATE_PENDING,	      /* an attempt is due */
+	STATE_QUEUED,	      /* the attempt waits for a build slot */
+	STATE_ADMITTED,	      /* a slot is free for it */
+	STATE_BLOCKED,	      /* it cannot start */
+	STATE_RUNNING,
+	STATE_BUILT,	  /* it has pushed the image */
+	STATE_UNVERIFIED, /* it has succeeded, but its digest is lost */
+	STATE_FAILED,	  /* it has failed, and that is not recorded yet */
+	STATE_BACKOFF,	  /* the time of the retry has not come */
+	STATE_OUTDATED,	  /* the attempt must make room for a new one */
+	STATE_DELETING,	  /* it is being deleted */
+	STATE_UNFORCED,	  /* a forced build has the same inputs as this request */
+	STATE_READY,	  /* the image is recorded */
+	STATE_UNPULLED,	  /* it is recorded, but gateways cannot pull it */
+	STATE_COUNT,
+};
+
+struct transition {
+	enum state from;
+	unsigned int lookups; /* enum lookup_outcome: the answers that select it */
+	void (*action)(const struct build *b, struct plan *p); /* NULL: it only waits */
+	/* One bit for each state that the action can lead to. Kubernetes, the clock and users cause
+	 * further changes, such as from RUNNING to BUILT. */
+	unsigned int to;
+};
+
+enum state state_of(const struct build *b);
+const char *state_name(enum state s);
+
+/* What the state needs before its transition is chosen. */
+bool state_needs_auth(const struct build *b);
+bool state_needs_token(const struct build *b); /* of Amazon's, and b has none */
+bool state_needs_lookup(const struct build *b);
+
+/* Never NULL. */
+const struct transition *transition_find(enum state from, unsigned int lookup);
+
+/* The whole table, for tests. */
+const struct transition *transitions_all(size_t *ret_n);
+
+#endif

@@ -1,0 +1,327 @@
+#include "builder-svc/kaniko/kaniko.h"
+
+#include "builder-svc/build/auth.h"
+#include "builder-svc/build/build.h"
+#include "builder-svc/build/result.h"
+#include "builder-svc/kaniko/copies.h"
+#include "builder-svc/kaniko/job.h"
+#include "builder-svc/kaniko/pods.h"
+#include "builder-svc/kaniko/queue.h"
+#include "builder-svc/kaniko/status.h"
+#include "lib/api/dockerfile.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	DELETION_MS = 200, /* until a deleted Job is gone */
+	POD_LAG_MS = 1000, /* until a list shows the end of a pod that the watcher has reported */
+};
+
+/* ---- the attempt ---- */
+
+static bool refusal_forbids_root(const char *refusal)
+{
+	static const char *const signs[] = { "PodSecurity", "security context constraint", "runAs",
+		"as root", "capabilities" };
+
+	for (size_t i = 0; refusal && i < ARRAY_LEN(signs); i++)
+		if (strstr(refusal, signs[i]))
+			return true;
+	return false;
+}
+
+static bool root_is_refused(const struct job_status *s)
+{
+	return !job_is_rootless(s->job->json) && refusal_forbids_root(s->blocker);
+}
+
+/* The remedy for a pod that cannot start is often a setting, and a Job cannot be edited. */
+static bool config_has_changed(const struct build *b, const struct job_status *s)
+{
+	const char *config = meta_annotation(s->job->json, ANNOTATION_CONFIG);
+
+	return config && !str_eq(config, b->config.fingerprint);
+}
+
+/* A pod shows its digest before the Job controller has counted it. */
+static enum attempt_phase phase_of_job(const struct build *b, const struct job_status *s)
+{
+	if (meta_deleting(s->job->json))
+		return ATTEMPT_DELETING;
+	if (s->is_suspended)
+		return queue_has_slot(b) ? ATTEMPT_ADMITTED : ATTEMPT_QUEUED;
+	if (s->digest || job_is_complete(b->arena, s->job->json))
+		return ATTEMPT_SUCCEEDED;
+	if (s->blocker && (root_is_refused(s) || config_has_changed(b, s)))
+		return ATTEMPT_OUTDATED;
+	if (!job_is_unfinished(b->arena, s->job->json))
+		return ATTEMPT_FAILED;
+	return s->blocker ? ATTEMPT_BLOCKED : ATTEMPT_RUNNING;
+}
+
+static const char *failure_reason(const struct job_status *s)
+{
+	json_foreach (c, json_path(s->job->json, "status", "conditions", NULL))
+		if (str_eq(json_get_str(c, "reason"), "DeadlineExceeded"))
+			return REASON_BUILD_DEADLINE;
+	if (s->pods)
+		vec_foreach (const struct object *, pod, &s->pods->items)
+			if (str_eq(json_str(json_path(pod->json, "status", "reason", NULL)),
+				    "DeadlineExceeded"))
+				return REASON_BUILD_DEADLINE;
+	return REASON_BUILD_FAILED;
+}
+
+static struct attempt attempt_of_job(const struct build *b, const struct job_status *s)
+{
+	struct attempt a = {
+		.is_read = s->is_suspended || s->pods,
+		.phase = phase_of_job(b, s),
+		.name = s->job->ref.name,
+		.uid = meta_uid(s->job->json),
+		.has_started = s->pods && s->pods->items.n > 0,
+		.digest = s->digest,
+		.message = s->blocker,
+	};
+
+	if (a.phase == ATTEMPT_QUEUED)
+		a.message = arena_printf(b->arena,
+			"queued: at most %zu builds run at the same time", queue_slots(b));
+	if (a.phase == ATTEMPT_FAILED) {
+		a.reason = failure_reason(s);
+		if (a.has_started || !s->blocker)
+			a.message = pods_failure(b->arena, s->pods, &b->auth.login);
+	}
+	return a;
+}
+
+/* No owner reference crosses namespaces, so the garbage collector leaves these Jobs. */
+static bool jobs_are_orphans(const struct build *b)
+{
+	return !b->w->root && b->config.conf.build_namespace && job_status_of(b)->others.n > 0;
+}
+
+static void kaniko_read(struct build *b)
+{
+	const struct job_status *s = job_status_read(b);
+
+	b->builder_data = s;
+	if (s->job)
+		b->attempt = attempt_of_job(b, s);
+	else
+		b->attempt = (struct attempt){ .is_read = s->is_read,
+			.phase = jobs_are_orphans(b) ? ATTEMPT_DELETING : ATTEMPT_NONE,
+			.name = s->name };
+	if (!b->record.has_request)
+		return;
+	b->attempt.title = arena_printf(b->arena, "Job %s", b->attempt.name);
+	if (!b->config.conf.kaniko_image)
+		build_problem_set(b, REASON_BUILD_PENDING,
+			arena_printf(b->arena,
+				"no Kaniko image is configured: set kanikoImg in ConfigMap \"%s/%s\"",
+				b->w->system_ns, conf_object_name(CONF_CONTROLLER)));
+}
+
+static void kaniko_needs(const struct build *b, struct needs *n)
+{
+	job_status_need(b, n);
+	queue_need(b, n);
+	copies_need(b, n);
+}
+
+/* ---- starting ---- */
+
+static bool root_is_avoided(const struct build *b)
+{
+	return b->config.conf.build_namespace || b->config.conf.cluster_user_ids ||
+	       b->record.result.rootless;
+}
+
+/* The recipe of a request that has none, if its Dockerfile is that of the configured images. The
+ * labels of title and version are unknown. */
+static const struct build_recipe *recipe_assume(const struct build *b)
+{
+	const char *dockerfile = data_entry(b->arena, b->config_map, DOCKERFILE_KEY, NULL);
+	struct build_recipe *r = arena_alloc(b->arena, sizeof(*r));
+
+	*r = (struct build_recipe){ b->config.conf.toolkit_image, b->config.conf.runtime_image,
+		json_format(b->arena, "{'" IMAGE_LABEL "revision':%s}",
+			b->record.request.documents_sha256) };
+	if (!dockerfile || !r->toolkit_image || !r->runtime_image ||
+		!str_starts(dockerfile, dockerfile_head(b->arena, r)))
+		return NULL;
+	return r;
+}
+
+/* NULL: there is none that may run without root. A team can edit its request, and must not choose
+ * what runs beside the push password in buildNamespace. */
+static const struct build_recipe *rootless_recipe(const struct build *b)
+{
+	const struct build_recipe *r = b->record.request.recipe;
+	const struct conf *conf = &b->config.conf;
+
+	if (!r)
+		return recipe_assume(b);
+	if (conf->build_namespace && !(str_eq(r->toolkit_image, conf->toolkit_image) &&
+					     str_eq(r->runtime_image, conf->runtime_image)))
+		return NULL;
+	return r;
+}
+
+static struct job job_of(const struct build *b)
+{
+	const struct build_request *request = &b->record.request;
+	const struct conf *conf = &b->config.conf;
+	const bool rootless = root_is_avoided(b);
+
+	return (struct job){
+		.name = b->attempt.name,
+		.api = b->w->root_ref.name,
+		.api_ns = b->w->root_ref.ns,
+		.build_namespace = conf->build_namespace,
+		.mounts = conf->build_namespace ? copies_mounts(b) : request->mounts,
+		.request = request,
+		.force = build_force(b->arena, request),
+		/* kanikoImg lacks command "append". */
+		.kaniko_image =
+			rootless ? json_get_str(b->w->env, "KANIKO_IMAGE") : conf->kaniko_image,
+		.plain_http = conf->registry.insecure,
+		.credentials = b->auth.push_config ? auth_push_secret(b).name : NULL,
+		.arguments = conf->kaniko_arguments,
+		/* Copies need the Job as their owner, so it waits for them. */
+		.queued_at = queue_has_slot(b) && !conf->build_namespace ? 0 : b->w->now_s,
+		.config = b->config.fingerprint,
+		.ca = conf->registry.ca,
+		.registry = b->config.image.registry,
+		.limit_cpu = conf->build_limit_cpu,
+		.limit_memory = conf->build_limit_memory,
+		.service_account = conf->build_service_account,
+		.cluster_user_ids = conf->cluster_user_ids,
+		.recipe = rootless ? rootless_recipe(b) : request->recipe,
+		.rootless = rootless,
+	};
+}
+
+/* The result about a queued Job follows in the next reconcile, because the Job may be refused. */
+static void job_create(const struct build *b, struct plan *p)
+{
+	const struct job j = job_of(b);
+
+	if (j.rootless && !j.recipe) {
+		result_waiting(b, p, REASON_BUILD_PENDING,
+			arena_printf(p->arena,
+				"the request in ConfigMap \"%s\" is not the expected one: undo edits of it, and check that "
+				"api-svc and builder-svc have the same TOOLKIT_IMAGE and RUNTIME_IMAGE",
+				build_config_map_name(b)));
+		return;
+	}
+	auth_push_write(b, p);
+	plan_apply(p, job_manifest(p->arena, &j),
+		PLAN_CREATE | (j.build_namespace ? PLAN_UNOWNED : 0));
+	if (j.queued_at)
+		plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is queued");
+	else
+		result_started(b, p);
+}
+
+static void job_resume(const struct build *b, struct plan *p)
+{
+	auth_push_write(b, p);
+	if (!copies_complete(b, p))
+		return;
+	queue_take_slot(b, p);
+	result_started(b, p);
+	plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is resumed");
+}
+
+static void job_delete(struct plan *p, const struct object *job)
+{
+	if (!meta_deleting(job->json))
+		plan_delete(p, job->ref, meta_uid(job->json));
+}
+
+/* kaniko_finish deletes an unfinished Job, and the garbage collector that of an earlier API. */
+static void name_free(const struct build *b, struct plan *p, const struct object *job)
+{
+	if (job_is_ours(b, job) && !job_is_unfinished(b->arena, job->json))
+		job_delete(p, job);
+	plan_requeue(p, DELETION_MS);
+}
+
+static void kaniko_start(const struct build *b, struct plan *p)
+{
+	const struct job_status *s = job_status_of(b);
+
+	if (s->job)
+		job_resume(b, p);
+	else if (s->in_the_way)
+		name_free(b, p, s->in_the_way);
+	else
+		job_create(b, p);
+}
+
+/* ---- ending ---- */
+
+static void kaniko_discard(const struct build *b, struct plan *p)
+{
+	const struct job_status *s = job_status_of(b);
+
+	if (!s->job)
+		return;
+	if (b->attempt.phase == ATTEMPT_OUTDATED && root_is_refused(s))
+		result_rootless(b, p);
+	job_delete(p, s->job);
+	plan_requeue(p, DELETION_MS);
+}
+
+static bool message_names_job(const struct world *w)
+{
+	vec_foreach (const struct ref *, r, &w->moved)
+		if (r->kind == KIND_JOB)
+			return true;
+	return false;
+}
+
+static void kaniko_finish(const struct build *b, struct plan *p)
+{
+	const enum attempt_phase phase = b->attempt.phase;
+
+	vec_foreach (const struct object *, job, &job_status_of(b)->others)
+		if (jobs_are_orphans(b) || job_is_unfinished(b->arena, job->json))
+			job_delete(p, job);
+	if (jobs_are_orphans(b))
+		plan_requeue(p, DELETION_MS);
+	if ((phase == ATTEMPT_RUNNING || phase == ATTEMPT_BLOCKED) && message_names_job(b->w))
+		plan_requeue(p, POD_LAG_MS);
+	queue_update(b, p);
+}
+
+static bool kaniko_explain_refusal(const struct build *b, const char *refusal, struct plan *p)
+{
+	const char *ns = b->config.conf.build_namespace;
+
+	if (ns && strstr(refusal, arena_printf(p->arena, "in the namespace \"%s\"", ns)))
+		result_waiting(b, p, REASON_BUILD_PENDING,
+			arena_printf(p->arena,
+				"the build is refused: %s; buildNamespace is \"%s\", which needs the Role and RoleBinding of 20-builds.yaml",
+				refusal, ns));
+	else if (!root_is_avoided(b) && refusal_forbids_root(refusal))
+		result_rootless(b, p);
+	else
+		return false;
+	return true;
+}
+
+const struct builder kaniko_builder = {
+	.read = kaniko_read,
+	.needs = kaniko_needs,
+	.start = kaniko_start,
+	.release = copies_delete,
+	.discard = kaniko_discard,
+	.finish = kaniko_finish,
+	.explain_refusal = kaniko_explain_refusal,
+};

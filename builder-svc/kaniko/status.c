@@ -1,0 +1,225 @@
+#include "builder-svc/kaniko/status.h"
+
+#include "builder-svc/build/build.h"
+#include "builder-svc/kaniko/job.h"
+#include "builder-svc/kaniko/pods.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	LABEL_MAX = 63,
+};
+
+const struct job_status *job_status_of(const struct build *b)
+{
+	return b->builder_data;
+}
+
+bool job_is_unfinished(struct arena *a, const struct json *job)
+{
+	return str_empty(child_state(a, KIND_JOB, job));
+}
+
+bool job_is_complete(struct arena *a, const struct json *job)
+{
+	return str_eq(child_state(a, KIND_JOB, job), "Complete");
+}
+
+static bool is_owned_by(const struct json *object, const struct json *owner)
+{
+	json_foreach (o, json_path(object, "metadata", "ownerReferences", NULL))
+		if (str_eq(json_get_str(o, "uid"), meta_uid(owner)))
+			return true;
+	return false;
+}
+
+bool job_is_ours(const struct build *b, const struct object *job)
+{
+	const struct world *w = b->w;
+
+	if (b->config.conf.build_namespace)
+		return ref_eq(job_api(job->json), w->root_ref);
+	return w->root ? is_owned_by(job->json, w->root)
+		       : str_eq(meta_label(job->json, LABEL_OWNER), w->root_ref.name);
+}
+
+/* ---- selectors ---- */
+
+/* An API whose name is too long for a label selects all Jobs of its namespace. */
+static const char *jobs_selector(const struct build *b)
+{
+	const struct ref *api = &b->w->root_ref;
+	const char *all = b->config.conf.build_namespace
+				  ? arena_printf(b->arena, LABEL_OWNER_NAMESPACE "=%s", api->ns)
+				  : LABEL_OWNER_KIND "=api";
+
+	if (strlen(api->name) > LABEL_MAX)
+		return all;
+	return arena_printf(b->arena, "%s," LABEL_OWNER "=%s", all, api->name);
+}
+
+static const char *pods_selector(struct arena *a, const struct object *job)
+{
+	return arena_printf(a, "batch.kubernetes.io/job-name=%s", job->ref.name);
+}
+
+/* The Job controller reports a refused pod only in Events of the Job. */
+static const char *refusals_selector(struct arena *a, const struct object *job)
+{
+	return arena_printf(a, "involvedObject.uid=%s,reason=FailedCreate", meta_uid(job->json));
+}
+
+/* ---- the Job ---- */
+
+/* A Job of no API of this name may never be deleted. */
+static bool name_is_foreign(const struct build *b, const char *name)
+{
+	const struct json *job = world_get(b->w, KIND_JOB, b->config.ns, name);
+
+	return job && !ref_eq(job_api(job), b->w->root_ref);
+}
+
+static const char *name_choose(const struct build *b)
+{
+	const struct build_record *r = &b->record;
+	const struct ref *root = &b->w->root_ref;
+	const char *api = b->config.conf.build_namespace
+				  ? arena_printf(b->arena, "%s.%s", root->ns, root->name)
+				  : root->name;
+	const char *const names[] = {
+		job_name(b->arena, api),
+		job_name_by_attempt(b->arena, api, &r->request),
+		job_name_by_hash(b->arena, api, &r->request),
+		job_name_by_all(b->arena, api, &r->request),
+	};
+	const size_t last = ARRAY_LEN(names) - 1;
+
+	if (r->is_answered && r->result.state != BUILD_READY)
+		for (size_t i = 0; i <= last; i++)
+			if (str_eq(names[i], r->result.job))
+				return names[i];
+	for (size_t i = r->result.job ? 1 : 0; i < last; i++)
+		if (!name_is_foreign(b, names[i]))
+			return names[i];
+	return names[last];
+}
+
+static void job_add(const struct build *b, struct job_status *s, struct object *job)
+{
+	const bool is_ours = job_is_ours(b, job);
+
+	if (is_ours && b->record.has_request &&
+		job_is_for(b->arena, job->json, &b->record.request)) {
+		s->job = job;
+		return;
+	}
+	if (is_ours)
+		vec_add(b->arena, &s->others, job);
+	if (str_eq(job->ref.name, s->name))
+		s->in_the_way = job;
+}
+
+/* A Job that was read by name goes before its entry in the list, which may be a moment old. */
+static void jobs_read(const struct build *b, struct job_status *s)
+{
+	const struct world *w = b->w;
+	const struct world_list *listed = world_list(w, KIND_JOB, b->config.ns, jobs_selector(b));
+
+	if (s->name)
+		s->is_read = world_find(w, KIND_JOB, b->config.ns, s->name) != NULL;
+	else
+		s->is_read = listed != NULL;
+	vec_foreach (struct object *, o, &w->objects)
+		if (o->ref.kind == KIND_JOB && o->json)
+			job_add(b, s, o);
+	if (!listed)
+		return;
+	vec_foreach (struct object *, job, &listed->items)
+		if (!world_find(w, KIND_JOB, job->ref.ns, job->ref.name))
+			job_add(b, s, job);
+}
+
+/* ---- its pods ---- */
+
+static bool pod_is_of_another_job(const struct json *pod, const struct json *job)
+{
+	json_foreach (o, json_path(pod, "metadata", "ownerReferences", NULL))
+		if (str_eq(json_get_str(o, "kind"), "Job"))
+			return !str_eq(json_get_str(o, "uid"), meta_uid(job));
+	return false;
+}
+
+/* The pods of an earlier Job of the same name remain for a while. */
+static const struct world_list *pods_read(const struct build *b, const struct object *job)
+{
+	const struct world_list *all =
+		world_list(b->w, KIND_POD, b->config.ns, pods_selector(b->arena, job));
+	struct world_list *own;
+
+	if (!all)
+		return NULL;
+	own = arena_alloc(b->arena, sizeof(*own));
+	*own = *all;
+	own->items = (struct vec){ .n = 0 };
+	vec_foreach (struct object *, pod, &all->items)
+		if (!pod_is_of_another_job(pod->json, job->json))
+			vec_add(b->arena, &own->items, pod);
+	return own;
+}
+
+static bool job_lacks_pod(const struct job_status *s)
+{
+	return s->pods && s->pods->items.n == 0;
+}
+
+static void progress_read(const struct build *b, struct job_status *s)
+{
+	const char *refusal = failure_last_event(world_list(b->w, KIND_EVENT, b->config.ns, NULL));
+	struct failure f;
+
+	s->pods = pods_read(b, s->job);
+	f = pods_blocker(b->arena, s->pods);
+	s->blocker = job_lacks_pod(s) && refusal
+			     ? failure_of_refused_pod(b->arena, refusal, s->job->ref.name)
+			     : f.message;
+	s->digest = pods_digest(b->arena, s->pods);
+	s->holds_slot = !s->digest && job_is_unfinished(b->arena, s->job->json) &&
+			(!s->blocker || str_eq(f.reason, REASON_UNSCHEDULABLE));
+}
+
+const struct job_status *job_status_read(const struct build *b)
+{
+	struct job_status *s = arena_alloc(b->arena, sizeof(*s));
+
+	*s = (struct job_status){ .name = b->record.has_request ? name_choose(b) : NULL };
+	jobs_read(b, s);
+	s->is_suspended = s->job && json_is_true(json_path(s->job->json, "spec", "suspend", NULL));
+	if (s->job && !s->is_suspended)
+		progress_read(b, s);
+	return s;
+}
+
+void job_status_need(const struct build *b, struct needs *n)
+{
+	const struct job_status *s = job_status_of(b);
+	const char *ns = b->config.ns;
+
+	if (!b->record.has_request) {
+		need_list(n, KIND_JOB, ns, jobs_selector(b));
+		return;
+	}
+	if (build_is_done(b))
+		return;
+	need_child(n, KIND_JOB, ns, s->name);
+	/* The Job of an earlier request may still exist under its own name. */
+	if (s->is_read && !s->job && b->record.has_result)
+		need_recent_list(n, KIND_JOB, ns, jobs_selector(b), NULL);
+	if (!s->job || s->is_suspended)
+		return;
+	need_recent_list(n, KIND_POD, ns, pods_selector(n->arena, s->job), NULL);
+	if (job_lacks_pod(s) && !job_is_complete(n->arena, s->job->json))
+		need_recent_list(n, KIND_EVENT, ns, NULL, refusals_selector(n->arena, s->job));
+}

@@ -1,0 +1,47 @@
+/* The Jobs of one API as the cluster has them.
+ *
+ * The name of a request's Job follows from the request and the recorded result alone. Two replicas
+ * therefore create the same Job, and the API server refuses the second (ADR 25).
+ */
+#ifndef BUILDER_SVC_KANIKO_STATUS_H
+#define BUILDER_SVC_KANIKO_STATUS_H
+
+#include <stdbool.h>
+
+#include "lib/base/vec.h"
+
+struct arena;
+struct build;
+struct json;
+struct needs;
+struct object;
+struct world_list;
+
+struct job_status {
+	/* The Job of that name was read. Without a request: the API's Jobs were listed. */
+	bool is_read;
+	const char *name;		 /* of the request's Job; NULL without a request */
+	const struct object *job;	 /* the request's Job; NULL: none */
+	const struct object *in_the_way; /* another request's or API's Job of that name */
+	struct vec others;		 /* struct object *: this API's Jobs of other requests */
+
+	bool is_suspended;
+	const struct world_list *pods; /* NULL: not read */
+	const char *digest;	       /* that a pod has pushed; NULL: none */
+	const char *blocker;	       /* why no pod starts; NULL: one does, or it is too early */
+	bool holds_slot;	       /* it runs, or waits for room on a node */
+};
+
+const struct job_status *job_status_read(const struct build *b);
+void job_status_need(const struct build *b, struct needs *n);
+
+/* What job_status_read returned for this build. */
+const struct job_status *job_status_of(const struct build *b);
+
+bool job_is_unfinished(struct arena *a, const struct json *job);
+bool job_is_complete(struct arena *a, const struct json *job);
+
+/* It belongs to this API, not to an earlier one of the same name. */
+bool job_is_ours(const struct build *b, const struct object *job);
+
+#endif
