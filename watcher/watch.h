@@ -1,4 +1,4 @@
-/* The watcher as a program: API server watches in, wakes out. */
+/* The watcher as a program: API server watches in, change events out. */
 #ifndef WATCHER_WATCH_H
 #define WATCHER_WATCH_H
 
