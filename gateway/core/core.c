@@ -75,11 +75,6 @@ bool core_take_keys(struct core *core, size_t issuer, const char *text, size_t n
 	return true;
 }
 
-void core_set_keys_failed(struct core *core, size_t issuer, bool has_failed)
-{
-	jwks_set_failed(core->jwks, issuer, has_failed);
-}
-
 bool core_set_portal(struct core *core, const char *issuer, const char *keys, struct err *err)
 {
 	if (!jwks_read(core->arena, keys, strlen(keys), &core->portal.keys, err))
@@ -105,7 +100,7 @@ static bool target_is_clear(struct decision *d)
 	const char *why;
 
 	if (d->request->target.n > d->core->contract->max_uri_bytes) {
-		fault_answer(d->a, 414, "target too long", d->verdict);
+		fault_set(d->a, REFUSAL_TARGET_TOO_LONG, d->verdict);
 		return false;
 	}
 	if (target_read(d->a, d->request->target, &d->target, &why)) {
@@ -114,7 +109,8 @@ static bool target_is_clear(struct decision *d)
 	}
 	if (!why)
 		return true;
-	fault_describe(d->a, 400, "The path of the request is not allowed", why, d->verdict);
+	fault_set(d->a, REFUSAL_BAD_PATH, d->verdict);
+	d->verdict->reason = why;
 	return false;
 }
 
@@ -148,13 +144,13 @@ static bool path_exists(struct decision *d)
 		return true;
 	if (relay_handle(d))
 		return false;
-	fault_text(404,
+	fault_set(d->a, d->route.api ? REFUSAL_NO_PATH : REFUSAL_NO_BASE_PATH, d->verdict);
+	d->verdict->body = span_of(
 		d->route.api ? arena_printf(d->a,
 				       "no matching resource found for path : %.*s , method : %.*s",
 				       (int)sent.n, sent.at, (int)method.n, method.at)
 			     : arena_printf(d->a, "no matching service found for path : %.*s",
-				       (int)sent.n, sent.at),
-		d->route.api ? "no such path" : "no such base path", d->verdict);
+				       (int)sent.n, sent.at));
 	return false;
 }
 
@@ -194,9 +190,9 @@ static bool method_exists(struct decision *d)
 	if (d->verdict->operation)
 		return true;
 	if (method != METHOD_OPTIONS)
-		fault_answer(d->a, 405, "no such method", d->verdict);
+		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);
 	else
-		fault_text(200, "", NULL, d->verdict);
+		fault_text(200, "", d->verdict);
 	if (method == METHOD_OPTIONS && d->route.api->cors)
 		cors_preflight(d->a, d->route.api->cors, methods, d->request, &d->verdict->cors);
 	d->verdict->allow = allowed(d->a, methods);
@@ -208,7 +204,7 @@ static bool client_is_known(struct decision *d)
 	if (d->route.api->transport.client_cert != CLIENT_CERT_MANDATORY ||
 		d->request->client_is_verified)
 		return true;
-	return decision_refuse(d, 900901, "no client certificate");
+	return decision_refuse(d, REFUSAL_NO_CLIENT_CERTIFICATE);
 }
 
 /* Where a certificate suffices, credentials that are sent all the same have to be good. */
@@ -268,7 +264,9 @@ static void forward(struct decision *d)
 		return;
 	}
 	if (i == SIZE_MAX) {
-		fault_no_endpoint(v);
+		fault_set(d->a,
+			v->sandbox ? REFUSAL_NO_SANDBOX_ENDPOINT : REFUSAL_NO_PRODUCTION_ENDPOINT,
+			v);
 		return;
 	}
 	v->kind = VERDICT_FORWARD;
@@ -278,16 +276,43 @@ static void forward(struct decision *d)
 	v->strip_auth = c->remove_auth_header && v->operation->secured;
 }
 
+static bool path_is_no_endpoint_of_ours(struct decision *d)
+{
+	return !health_handle(d) && !issue_handle(d);
+}
+
+static bool caller_is_admitted(struct decision *d)
+{
+	return !credentials_are_needed(d) || caller_is_authorized(d);
+}
+
+static bool body_is_valid(struct decision *d)
+{
+	return body_is_admitted(d->a, d->core->contract, d->request, d->verdict);
+}
+
+/* All steps are repeated after a wait. So the limits come last: they count the request. */
+static bool (*const steps[])(struct decision *d) = {
+	target_is_clear,
+	path_is_no_endpoint_of_ours,
+	path_exists,
+	method_exists,
+	client_is_known,
+	caller_is_admitted,
+	body_is_valid,
+	is_within_limits,
+};
+
 void core_decide(
 	struct core *core, struct arena *a, const struct core_request *r, struct verdict *ret)
 {
 	struct decision d = { .core = core, .a = a, .request = r, .verdict = ret };
+	size_t i = 0;
 
 	*ret = (struct verdict){ 0 };
-	if (target_is_clear(&d) && !health_handle(&d) && !issue_handle(&d) && path_exists(&d) &&
-		method_exists(&d) && client_is_known(&d) &&
-		(!credentials_are_needed(&d) || caller_is_authorized(&d)) &&
-		body_is_admitted(a, core->contract, r, ret) && is_within_limits(&d))
+	while (i < ARRAY_LEN(steps) && steps[i](&d))
+		i++;
+	if (i == ARRAY_LEN(steps))
 		forward(&d);
 	else if (ret->status == 401)
 		challenges_add(&d);

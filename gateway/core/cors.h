@@ -10,7 +10,7 @@
 
 #include <stdbool.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 
 struct arena;

@@ -5,9 +5,9 @@
 
 #include "gateway/core/fault.h"
 
-bool decision_refuse(struct decision *d, int code, const char *reason)
+bool decision_refuse(struct decision *d, enum refusal_id refusal)
 {
-	fault_answer(d->a, code, reason, d->verdict);
+	fault_set(d->a, refusal, d->verdict);
 	return false;
 }
 
@@ -18,12 +18,9 @@ void decision_forget_refusal(struct decision *d)
 	d->token = NULL;
 	d->issuer = NULL;
 	d->is_opaque = false;
-	*v = (struct verdict){ .api = v->api,
-		.path = v->path,
-		.operation = v->operation,
-		.cors = v->cors,
-		.fetch_keys_of = v->fetch_keys_of,
-		.has_unknown_kid = v->has_unknown_kid };
+	*v = (struct verdict){
+		.api = v->api, .path = v->path, .operation = v->operation, .cors = v->cors
+	};
 }
 
 bool decision_accepts(const struct decision *d, enum scheme_type type, size_t *ret)
@@ -56,10 +53,7 @@ struct cache_key question_key(const struct core_question *q)
 
 bool decision_may_log_in(struct decision *d)
 {
-	if (!d->request->may_log_in || d->request->may_log_in(d->request->arg))
-		return true;
-	d->verdict->kind = VERDICT_LATER;
-	return false;
+	return verdict_await(d->request, &(struct wait){ .kind = WAIT_LOGIN_BUDGET }, d->verdict);
 }
 
 size_t decision_header(const struct decision *d, const char *name, struct span *ret)

@@ -13,8 +13,8 @@
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/token.h"
 #include "gateway/core/auth/token_cache.h"
-#include "gateway/core/core.h"
 #include "gateway/core/http/route.h"
+#include "gateway/core/verdict.h"
 #include "lib/base/hash.h"
 
 struct arena;
@@ -60,7 +60,7 @@ struct decision {
 };
 
 /* false; always. */
-bool decision_refuse(struct decision *d, int code, const char *reason);
+bool decision_refuse(struct decision *d, enum refusal_id refusal);
 
 /* For another try: what is known of the request stays. */
 void decision_forget_refusal(struct decision *d);

@@ -1,21 +1,20 @@
-/* Every answer the gateway gives by itself, byte for byte as clients of the original know them. */
+/* The response for a refusal, byte for byte as clients of WSO2's gateway know it. */
 #ifndef GATEWAY_CORE_FAULT_H
 #define GATEWAY_CORE_FAULT_H
 
 #include <stddef.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 struct arena;
 
 enum {
 	FAULTS_MAX = 64,
-	FAULT_HOOK = 103500, /* a script of the API broke */
 };
 
+/* WSO2's texts for a code. Many refusals share one. */
 struct fault {
-	int code; /* 900901 … */
-	int status;
+	int code;
 	const char *message;
 	const char *description; /* without one, the message is sent as plain text */
 };
@@ -26,24 +25,16 @@ extern const size_t n_faults;
 /* NULL when the table has no such code. */
 const struct fault *fault_find(int code);
 
-/* Fill a verdict of kind VERDICT_ANSWER; reason goes to the log only. */
-void fault_answer(struct arena *a, int code, const char *reason, struct verdict *ret);
-void fault_text(int status, const char *body, const char *reason, struct verdict *ret);
+/* Each of these makes *ret a VERDICT_ANSWER. */
+void fault_set(struct arena *a, enum refusal_id refusal, struct verdict *ret);
+void fault_describe(
+	struct arena *a, enum refusal_id refusal, const char *description, struct verdict *ret);
+void fault_text(int status, const char *body, struct verdict *ret);
 
-/* With another description than the table's. */
-void fault_describe(struct arena *a, int code, const char *description, const char *reason,
-	struct verdict *ret);
-
-/* Turns a plain text into JSON for a client that asks for it. */
+/* Turns a refusal in plain text into JSON for a client that asks for it. */
 void fault_negotiate(struct arena *a, struct span accept, struct verdict *v);
 
-/* 900910 for a token that a key manager knows: the original describes it in another way. */
-void fault_opaque_scope(struct arena *a, struct verdict *ret);
-
-/* No endpoint for the key type: a flat body, without "fault". */
-void fault_no_endpoint(struct verdict *ret);
-
-/* 400: a request's body, or 500: a backend's, is not what the document says. */
-void fault_body(struct arena *a, int code, const char *errors, struct verdict *ret);
+/* {"fault":{"code":…, "message":"…", "description":"…"}} */
+struct span fault_json(struct arena *a, int code, const char *message, const char *description);
 
 #endif

@@ -163,7 +163,5 @@ void mock_answer(const struct contract_operation *op, const struct core_request 
 		ret->n_headers = e->n_headers;
 		return;
 	}
-	fault_describe(a, exists ? 406 : 404,
-		exists ? NULL : "The document has no such example for this operation",
-		"no such example", ret);
+	fault_set(a, exists ? REFUSAL_NO_ACCEPTED_EXAMPLE : REFUSAL_NO_EXAMPLE, ret);
 }

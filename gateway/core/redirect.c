@@ -1,4 +1,5 @@
 /* Backends redirect to their own name and path, which clients cannot reach. */
+#include "gateway/core/core.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
 

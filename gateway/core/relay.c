@@ -38,7 +38,7 @@ bool relay_handle(struct decision *d)
 			d->a, &(struct route){ .rest = d->target.path }, d->target.query);
 		return true;
 	}
-	fault_answer(d->a, 405, "no such method", v);
+	fault_set(d->a, REFUSAL_NO_METHOD, v);
 	v->allow = (struct span){ "GET, HEAD, POST, OPTIONS", 24 };
 	return true;
 }

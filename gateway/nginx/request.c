@@ -3,8 +3,6 @@
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/validate/body.h"
-#include "gateway/nginx/auth/introspect.h"
-#include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/validation.h"
@@ -12,12 +10,12 @@
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
-#include "gateway/nginx/limit/replicas.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/response.h"
 #include "gateway/nginx/telemetry/trace.h"
+#include "gateway/nginx/wait.h"
 
 enum {
 	SPARE_ARENAS = 64,
@@ -57,7 +55,7 @@ static void release(void *data)
 		ngx_queue_remove(&ctx->waiting); /* a macro of several statements */
 	}
 	budget_cancel(&ctx->login);
-	budget_cancel(&ctx->refusal);
+	budget_cancel(&ctx->refusal_claim);
 	budget_cancel(&ctx->hook);
 	validation_release(ctx);
 	upstream_release(ctx);
@@ -206,22 +204,27 @@ static const struct apim_location *location_of(ngx_http_request_t *r)
 	return ngx_http_get_module_loc_conf(r, ngx_http_apim_module);
 }
 
-ngx_int_t request_fail(struct ctx *ctx, int fault, const char *reason)
+ngx_int_t request_fail(struct ctx *ctx, enum refusal_id refusal)
 {
-	fault_answer(ctx->arena, fault, reason, &ctx->verdict);
+	fault_set(ctx->arena, refusal, &ctx->verdict);
 	ctx->request->content_handler = response_send_verdict;
 	return NGX_DECLINED;
 }
 
-/* For a verdict that does not forward. */
 static ngx_int_t verdict_follow(struct ctx *ctx)
 {
-	if (ctx->is_waiting)
-		return NGX_AGAIN;
-	if (ctx->verdict.kind == VERDICT_LATER)
-		return request_fail(ctx, 429, "client budget");
-	if (ctx->verdict.kind == VERDICT_ASK)
-		return request_fail(ctx, 900900, "key manager cannot be asked");
+	switch (ctx->verdict.kind) {
+	case VERDICT_FORWARD:
+	case VERDICT_RELAY:
+		return NGX_OK;
+	case VERDICT_WAIT:
+		return wait_begin(ctx, &ctx->verdict.wait);
+	case VERDICT_HEALTH:
+		ctx->request->content_handler = apim_health;
+		return NGX_DECLINED;
+	case VERDICT_ANSWER:
+		break;
+	}
 	ctx->request->content_handler = response_send_verdict;
 	return NGX_DECLINED;
 }
@@ -235,25 +238,17 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 		ctx->forwarded_for = header_list(r, ctx->arena, "x-forwarded-for");
 	ctx->is_grpc = grpc_is_call(r);
 	ctx->trace = trace_begin(r, m, ctx->arena);
-	return headers_fit(r, m) ? NGX_OK : request_fail(ctx, 413, "headers too large");
+	return headers_fit(r, m) ? NGX_OK : request_fail(ctx, REFUSAL_HEADERS_TOO_LARGE);
 }
 
-static bool request_may_log_in(void *request)
-{
-	struct ctx *ctx = ctx_get(request);
-
-	return ctx && request_may_spend(ctx, &ctx->login, BUDGET_LOGIN);
-}
-
-static struct core_request request_describe(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
+static struct core_request request_describe(ngx_http_request_t *r, struct ctx *ctx)
 {
 	return (struct core_request){
 		.method = method_parse((const char *)r->method_name.data, r->method_name.len),
 		.method_name = span_of_ngx(&r->method_name),
 		.target = span_of_ngx(&r->unparsed_uri),
 		.header = header_find,
-		.may_log_in = request_may_log_in,
-		.validate = validation_run,
+		.poll = wait_poll,
 		.arg = r,
 		.is_tls = client_is_tls(r),
 		.is_for_key_manager = location_of(r)->tokens,
@@ -262,43 +257,29 @@ static struct core_request request_describe(ngx_http_request_t *r, struct apim *
 		.now_s = ngx_time(),
 		.body = ctx->is_read ? &ctx->body : NULL,
 		.is_stream = ctx->is_grpc,
-		.may_wait = replicas_may_be_waited_for(m, ctx),
-		.introspection = ctx->introspection,
 	};
+}
+
+/* The client's budget is refunded unless its login has failed, or may still fail. */
+static bool login_is_refunded(const struct verdict *v)
+{
+	const struct refusal_row *row = &refusals[v->refusal];
+
+	if (v->has_wrong_header)
+		return false;
+	if (v->kind == VERDICT_WAIT)
+		return v->wait.kind != WAIT_INTROSPECTION && v->wait.kind != WAIT_ISSUER_KEYS;
+	return row->rank == RANK_NONE || row->status == NGX_HTTP_FORBIDDEN;
 }
 
 static ngx_int_t request_decide(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
-	const struct core_request request = request_describe(r, m, ctx);
-	struct verdict *v = &ctx->verdict;
+	const struct core_request request = request_describe(r, ctx);
 
-	core_decide(m->core, ctx->arena, &request, v);
-	ctx->introspection = NULL; /* it is freed after this turn */
+	core_decide(m->core, ctx->arena, &request, &ctx->verdict);
 	counters_complain(r, m);
-	if (v->kind != VERDICT_ASK && v->status != 401 && v->status != 503 &&
-		v->fault_code != 900900 && !v->has_wrong_header)
+	if (login_is_refunded(&ctx->verdict))
 		budget_settle(&ctx->login, 0);
-	if (v->fetch_keys_of && jwks_refresh(m, ctx))
-		return NGX_AGAIN;
-	switch (v->kind) {
-	case VERDICT_FORWARD:
-	case VERDICT_RELAY:
-		return NGX_OK;
-	case VERDICT_READ:
-		return body_read(r);
-	case VERDICT_WAIT:
-		replicas_wait(m, ctx);
-		break;
-	case VERDICT_ASK:
-		introspect(m, ctx);
-		break;
-	case VERDICT_HEALTH:
-		r->content_handler = apim_health;
-		return NGX_DECLINED;
-	case VERDICT_ANSWER:
-	case VERDICT_LATER:
-		break;
-	}
 	return verdict_follow(ctx);
 }
 
@@ -309,7 +290,7 @@ static ngx_int_t request_set_headers(ngx_http_request_t *r, struct apim *m, stru
 	/* Not if the caller's token brings a JWT for the backend itself. */
 	if (m->assertions && v->backend_jwt.n == 0 && v->token.n + v->subject.n > 0 &&
 		!assertion_for(m->assertions, ctx->arena, v, ngx_time(), &v->backend_jwt))
-		return request_fail(ctx, 900900, "no key for backend JWTs");
+		return request_fail(ctx, REFUSAL_NO_BACKEND_JWT_KEY);
 	ctx->is_websocket = v->kind == VERDICT_FORWARD && header_asks_for_websocket(r, ctx->arena);
 	if (!ctx->is_websocket)
 		r->headers_in.upgrade = NULL; /* a backend that switches anyway is not followed */
@@ -324,7 +305,7 @@ static ngx_int_t request_run_hooks(ngx_http_request_t *r, struct apim *m, struct
 	if (!ctx->verdict.api->hooks.request && !ctx->verdict.operation->hooks.request)
 		return NGX_OK;
 	if (!request_may_spend(ctx, &ctx->hook, BUDGET_HOOK))
-		return ctx->is_waiting ? NGX_AGAIN : request_fail(ctx, 429, "client budget");
+		return wait_for_budget(ctx, NULL);
 	rc = hook_request(r, m, ctx);
 	budget_settle(&ctx->hook, 0);
 	return rc;
@@ -333,7 +314,7 @@ static ngx_int_t request_run_hooks(ngx_http_request_t *r, struct apim *m, struct
 /* Where hooks saw the body, what the backend would get is validated instead of what was sent. */
 static ngx_int_t request_validate_hooked(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
-	const struct core_request request = request_describe(r, m, ctx);
+	const struct core_request request = request_describe(r, ctx);
 
 	ctx->verdict.kind = VERDICT_FORWARD; /* again, after a wait */
 	if (body_hooked(&request, &ctx->verdict) == 0 ||
@@ -385,8 +366,8 @@ ngx_int_t request_access(ngx_http_request_t *r)
 		ctx->step = rc == NGX_OK ? ctx->step + 1 : ARRAY_LEN(steps);
 	}
 	/* A refusal is sent in any case, but late: that slows a client which waits for it. */
-	if (ctx->verdict.status / 100 == 4 && ctx->verdict.reason)
-		(void)request_may_spend(ctx, &ctx->refusal, BUDGET_REFUSAL);
+	if (refusals[ctx->verdict.refusal].status / 100 == 4)
+		(void)request_may_spend(ctx, &ctx->refusal_claim, BUDGET_REFUSAL);
 	else if (ctx->verdict.kind != VERDICT_HEALTH)
 		client_refund_handshake(r);
 	return ctx->is_waiting ? NGX_AGAIN : NGX_OK;

@@ -32,19 +32,20 @@ struct ctx {
 	struct span forwarded_for; /* as it came; only if the contract has a response cache */
 	struct trace *trace;	   /* NULL: nothing is traced */
 	ngx_uint_t http_version;   /* of the client */
-	struct budget_claim login, refusal, hook;
+	struct budget_claim login, refusal_claim, hook;
 	ngx_queue_t waiting;
 	bool is_waiting;
 	bool is_websocket;
 	bool is_grpc;
 
 	/* any file that responds: for log and metrics */
+	enum refusal_id refusal;
 	int fault;
 	const char *reason;
 	bool is_quiet; /* health and metrics */
 
 	/* what the decision waits for: introspect.c, jwks.c, replicas.c, validation.c */
-	const struct introspection *introspection;
+	struct question *question;
 	ngx_uint_t jwks_fetch;			   /* its number */
 	const struct contract_issuer *jwks_issuer; /* a request waits for one issuer only */
 	ngx_msec_t patient_until;
@@ -73,7 +74,7 @@ struct ctx {
 	enum holding holding;
 	size_t most_answer;
 	void (*upstream_end)(ngx_http_request_t *r, ngx_int_t rc); /* nginx' own, while held */
-	const char *hook_failure;
+	enum refusal_id hook_failure;
 
 	/* response.c */
 	size_t response_step;
@@ -91,8 +92,8 @@ ngx_int_t request_access(ngx_http_request_t *r);	 /* the phase handler */
 struct span request_target(const ngx_http_request_t *r); /* as the client sent it */
 uint64_t request_random(void);				 /* differs, and is no secret */
 
-/* What a step returns to end the request with that fault. */
-ngx_int_t request_fail(struct ctx *ctx, int fault, const char *reason);
+/* What a step returns to refuse the request. */
+ngx_int_t request_fail(struct ctx *ctx, enum refusal_id refusal);
 
 /* The request pauses, in a queue or in none. When it is resumed it repeats its step. It may end by
  * that, and others too. */

@@ -36,6 +36,7 @@ bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 
 	if (r->headers_in.headers.part.elts) /* not before the request line is read */
 		fault_negotiate(ctx->arena, header_list(r, ctx->arena, "accept"), v);
+	ctx->refusal = v->refusal;
 	ctx->fault = v->fault_code;
 	ctx->reason = v->reason;
 	r->headers_out.status = (ngx_uint_t)v->status;
@@ -108,53 +109,45 @@ static ngx_int_t nonsense_refuse(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_HTTP_BAD_GATEWAY;
 }
 
-struct error {
-	int code;
-	const char *reason;
-};
-
-static struct error error_of(ngx_http_request_t *r, const struct ctx *ctx)
+/* The cause of an error that nginx has raised. */
+static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ctx)
 {
-	static const struct error plain[] = { { 404, "not found" }, { 405, "method not allowed" },
-		{ 408, "request timed out" }, { 412, "precondition failed" },
-		{ 413, "body too large" }, { 414, "target too long" },
-		{ 416, "range not satisfiable" }, { 501, "not implemented" },
-		{ 503, "unavailable" }, { 505, "HTTP version" } };
+	static const enum refusal_id by_status[] = { REFUSAL_NOT_FOUND, REFUSAL_METHOD_NOT_ALLOWED,
+		REFUSAL_REQUEST_TIMEOUT, REFUSAL_PRECONDITION_FAILED, REFUSAL_BODY_TOO_LARGE,
+		REFUSAL_TARGET_TOO_LONG, REFUSAL_RANGE, REFUSAL_NOT_IMPLEMENTED,
+		REFUSAL_UNAVAILABLE, REFUSAL_HTTP_VERSION };
 	const struct contract_endpoint *e = ctx->verdict.endpoint;
 	const int status = (int)r->err_status;
 
 	if (ctx->hook_failure)
-		return (struct error){ FAULT_HOOK, ctx->hook_failure };
+		return ctx->hook_failure;
 	if (ctx->target && (status == 502 || status == 504)) {
 		upstream_count_error(ctx, status == 504 ? UPSTREAM_TIMEOUT : UPSTREAM_CONNECT);
 		if (status == 502)
-			return (struct error){ 101503, "backend failed" };
-		return (struct error){ e->timeout_ms > 0 || e->failover ? 101503 : 101504,
-			"backend timed out" };
+			return REFUSAL_BACKEND_FAILED;
+		return e->timeout_ms > 0 || e->failover ? REFUSAL_ENDPOINT_TIMEOUT
+							: REFUSAL_BACKEND_TIMEOUT;
 	}
 	/* 494 has become 400 by now; only then is lingering_close left on. */
 	if (status == 400 && r->lingering_close)
-		return (struct error){ 413, "headers too large" };
+		return REFUSAL_HEADERS_TOO_LARGE;
 	if (status == 400 && client_has_bad_certificate(r))
-		return (struct error){ 900901, "client certificate" };
-	for (size_t i = 0; i < ARRAY_LEN(plain); i++)
-		if (plain[i].code == status)
-			return plain[i];
-	return status < 500 ? (struct error){ 400, "malformed request" }
-			    : (struct error){ 500, "internal error" };
+		return REFUSAL_CLIENT_CERTIFICATE;
+	for (size_t i = 0; i < ARRAY_LEN(by_status); i++)
+		if (refusals[by_status[i]].status == status)
+			return by_status[i];
+	return status < 500 ? REFUSAL_MALFORMED_REQUEST : REFUSAL_INTERNAL_ERROR;
 }
 
 /* nginx would answer its own errors with HTML. */
 static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 {
 	struct verdict *v;
-	struct error error;
 
 	if (r->err_status < NGX_HTTP_BAD_REQUEST)
 		return NGX_OK;
 	v = arena_alloc(ctx->arena, sizeof(*v));
-	error = error_of(r, ctx);
-	fault_answer(ctx->arena, error.code, error.reason, v);
+	fault_set(ctx->arena, error_refusal(r, ctx), v);
 	r->err_status = (ngx_uint_t)v->status;
 	ctx->is_page = response_set(r, ctx, v);
 	ctx->page = v->body;
@@ -171,7 +164,7 @@ static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct verdict_limit *l = &ctx->verdict.limit;
 
-	if (ctx->fault == 429) /* of the client's budget */
+	if (ctx->refusal == REFUSAL_CLIENT_BUDGET)
 		return number_add(r, ctx, "Retry-After", 5) ? NGX_OK : NGX_ERROR;
 	if (l->count == 0 || ctx->has_limit_headers || !apim_of(r)->contract->limit_headers)
 		return NGX_OK;

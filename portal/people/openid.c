@@ -190,7 +190,7 @@ static const char *verify(struct txn *t, const struct provider *p, const struct 
 	const struct contract_issuer issuer = { .issuer = p->issuer, .audience = p->client_id };
 	const struct span sent = { token, strlen(token) };
 	struct token_parts parts;
-	const char *why = token_read(t->arena, sent, &parts);
+	const char *why = refusals[token_read(t->arena, sent, &parts)].reason;
 	const char *party;
 
 	if (why)
@@ -199,7 +199,7 @@ static const char *verify(struct txn *t, const struct provider *p, const struct 
 		return "signature";
 	if (!parts.token.has_exp)
 		return "exp";
-	why = token_claims(&parts.token, &issuer, SKEW_S, t->now_s);
+	why = refusals[token_claims(&parts.token, &issuer, SKEW_S, t->now_s)].reason;
 	if (why)
 		return why;
 	*ret = token_payload(t->arena, sent);

@@ -60,4 +60,9 @@ int test_arena_free(void **state);
 void decide(struct core *core, struct arena *a, enum method m, const char *target,
 	const char *authorization, int64_t now_s, struct verdict *ret);
 
+static inline bool waits_for(struct verdict v, enum wait_kind kind)
+{
+	return v.kind == VERDICT_WAIT && v.wait.kind == kind;
+}
+
 #endif

@@ -107,7 +107,7 @@ static bool is_ours(struct arena *a, const struct credential_set *set, struct sp
 	return given && n == sizeof(sum) && CRYPTO_memcmp(given, sum, n) == 0;
 }
 
-const char *api_key_read(
+enum refusal_id api_key_read(
 	struct arena *a, const struct credential_set *set, struct span sent, struct token *ret)
 {
 	const struct json *claims;
@@ -118,23 +118,23 @@ const char *api_key_read(
 
 	*ret = token_empty();
 	if (sent.n == 0 || sent.n > TOKEN_MAX_BYTES || !is_ours(a, set, sent, &payload))
-		return "not one of ours";
+		return REFUSAL_FOREIGN_KEY;
 	text = base64url_decode(a, payload.at, payload.n, &n);
 	claims = text ? json_parse(a, text, n, &ignored) : NULL;
 	if (!json_get_str(claims, "sub"))
-		return "malformed";
+		return REFUSAL_MALFORMED_TOKEN;
 	ret->has_exp = json_get(claims, "exp") != NULL;
 	if (ret->has_exp && !json_int(json_get(claims, "exp"), &ret->exp))
-		return "key expired";
+		return REFUSAL_KEY_EXPIRED;
 	if (!json_get_str(claims, "iss"))
-		return "issuer";
+		return REFUSAL_ISSUER;
 	ret->issuer = json_get_str(claims, "iss");
 	ret->audience = token_audience(a, json_get(claims, "aud"));
 	ret->subscribed = token_subscribed(a, json_get(claims, "allowedAPIs"));
 	ret->id = json_get_str(claims, "jti") ? json_get_str(claims, "jti") : "";
 	ret->subject = json_get_str(claims, "sub");
 	ret->application_tier = "Unlimited";
-	return NULL;
+	return REFUSAL_NONE;
 }
 
 static bool allows(const struct token *key, const struct contract_api *api)
@@ -143,25 +143,25 @@ static bool allows(const struct token *key, const struct contract_api *api)
 	       token_is_subscribed(key, api->title, "*", NULL);
 }
 
-static const char *why_not(
+static enum refusal_id why_not(
 	const struct api_key_rule *rule, const struct token *key, const struct contract_api *api)
 {
 	if (!str_eq(key->issuer, rule->issuer))
-		return "issuer";
+		return REFUSAL_ISSUER;
 	if (rule->audience && !texts_have(key->audience, rule->audience))
-		return "audience";
+		return REFUSAL_AUDIENCE;
 	if (rule->validate_allowed_apis && !allows(key, api))
-		return "API not allowed";
-	return NULL;
+		return REFUSAL_API_NOT_ALLOWED;
+	return REFUSAL_NONE;
 }
 
-const char *api_key_judge(const struct credential_set *set, const struct token *key,
+enum refusal_id api_key_judge(const struct credential_set *set, const struct token *key,
 	const struct contract_api *api, int64_t skew_s, int64_t now_s)
 {
-	const char *why = "issuer";
+	enum refusal_id why = REFUSAL_ISSUER;
 
 	if (key->has_exp && key->exp + skew_s <= now_s)
-		return "key expired";
+		return REFUSAL_KEY_EXPIRED;
 	for (size_t i = 0; why && i < set->n_rules; i++)
 		why = why_not(&set->rules[i], key, api);
 	return why;
@@ -182,16 +182,17 @@ bool portal_key_read(
 	return p.token.signer != NULL;
 }
 
-const char *portal_key_judge(const struct api_key_portal *portal, const struct token *key,
+enum refusal_id portal_key_judge(const struct api_key_portal *portal, const struct token *key,
 	const struct contract_api *api, const char *object, int64_t skew_s, int64_t now_s)
 {
 	const struct contract_issuer issuer = { .issuer = portal->issuer,
 		.audience = API_KEY_PORTAL_AUDIENCE };
-	const char *why = token_claims(key, &issuer, skew_s, now_s);
+	enum refusal_id why = token_claims(key, &issuer, skew_s, now_s);
 
 	if (why)
 		return why;
-	return token_is_subscribed(key, api->title, api->version, object) ? NULL : "subscription";
+	return token_is_subscribed(key, api->title, api->version, object) ? REFUSAL_NONE
+									  : REFUSAL_SUBSCRIPTION;
 }
 
 /* ---- queries ---- */

@@ -14,7 +14,7 @@
 
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/token.h"
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 
 struct arena;
@@ -42,12 +42,12 @@ struct api_key_portal {
 bool api_key_issue(struct arena *a, const struct credential_set *set, const struct contract *c,
 	const char *user, struct span request, int64_t now_s, struct span *ret) MUST_CHECK;
 
-/* What a key says: good as long as the MAC's key is. NULL on success, else a word for the log. */
-const char *api_key_read(
+/* What a key says: good as long as the MAC's key is. */
+enum refusal_id api_key_read(
 	struct arena *a, const struct credential_set *set, struct span sent, struct token *ret);
 
-/* NULL if it may be used for the API now, else a word for the log. */
-const char *api_key_judge(const struct credential_set *set, const struct token *key,
+/* REFUSAL_NONE if it may be used for the API now. */
+enum refusal_id api_key_judge(const struct credential_set *set, const struct token *key,
 	const struct contract_api *api, int64_t skew_s, int64_t now_s);
 
 /* Whether the portal signed it. */
@@ -55,7 +55,7 @@ bool portal_key_read(struct arena *a, const struct api_key_portal *portal, struc
 	struct token *ret) MUST_CHECK;
 
 /* As api_key_judge. object: the contract's. */
-const char *portal_key_judge(const struct api_key_portal *portal, const struct token *key,
+enum refusal_id portal_key_judge(const struct api_key_portal *portal, const struct token *key,
 	const struct contract_api *api, const char *object, int64_t skew_s, int64_t now_s);
 
 /* Value of a parameter of the query, decoded; false: it is not there. */

@@ -18,19 +18,18 @@ static bool user_is_known(struct decision *d, const struct user **ret, size_t *r
 {
 	struct span value, sent;
 	const size_t n = decision_header(d, "authorization", &value);
-	const char *why;
-	int code;
+	enum refusal_id why;
 
 	if (value.n == 0)
-		return decision_refuse(d, 900902, "no credentials");
+		return decision_refuse(d, REFUSAL_NO_CREDENTIALS);
 	if (n > 1 || !credentials_by(value, "basic", &sent))
-		return decision_refuse(d, 900917, "expected basic credentials");
+		return decision_refuse(d, REFUSAL_BASIC_EXPECTED);
 	if (!decision_may_log_in(d))
 		return false;
 	d->verdict->subject = basic_user_name(d->a, sent);
-	code = api_key_user_check(
-		d->a, d->core->contract, d->core->credentials, sent, ret, ret_scheme, &why);
-	return code == 0 || decision_refuse(d, code, why);
+	why = api_key_user_check(
+		d->a, d->core->contract, d->core->credentials, sent, ret, ret_scheme);
+	return !why || decision_refuse(d, why);
 }
 
 static void key_issue(struct decision *d, const struct user *u, size_t scheme)
@@ -38,17 +37,16 @@ static void key_issue(struct decision *d, const struct user *u, size_t scheme)
 	const struct core_request *r = d->request;
 	struct verdict *v = d->verdict;
 
-	v->kind = VERDICT_READ;
-	v->most_body = SCHEMA_MAX_BODY;
-	if (!r->body)
+	if (!r->body) {
+		(void)verdict_await(r,
+			&(struct wait){ .kind = WAIT_BODY, .body.max_bytes = SCHEMA_MAX_BODY }, v);
 		return;
-	fault_text(200, "", NULL, v);
+	}
+	fault_text(200, "", v);
 	if (r->body->n > API_KEY_MAX_REQUEST ||
 		!api_key_issue(d->a, &d->core->credentials->sets[scheme], d->core->contract,
 			u->name, *r->body, r->now_s, &v->body))
-		fault_describe(d->a, 400,
-			"The body is neither empty nor {\"validityTime\": seconds}",
-			"request for a key", v);
+		fault_set(d->a, REFUSAL_KEY_REQUEST, v);
 }
 
 /* Over TLS only, since a password and a key are exchanged; by plain http there is no such path. */
@@ -62,7 +60,7 @@ bool issue_handle(struct decision *d)
 		!issues_keys(d->core->contract))
 		return false;
 	if (r->method != METHOD_GET && r->method != METHOD_POST) {
-		fault_answer(d->a, 405, "no such method", d->verdict);
+		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);
 		d->verdict->allow = span_of("GET, POST");
 	} else if (user_is_known(d, &u, &scheme) && u) {
 		key_issue(d, u, scheme);

@@ -11,8 +11,9 @@
 
 bool token_is_revoked(const struct core *core, const struct token *t)
 {
+	/* An id contains its client's generation. Without an id, only the client is known. */
 	return revoked_has(core->revoked, t->id) || revoked_has(core->live, t->id) ||
-	       revoked_has_key(core->live, t->client);
+	       (!*t->id && revoked_has_key(core->live, t->client));
 }
 
 /* ---- the header ---- */
@@ -20,13 +21,12 @@ bool token_is_revoked(const struct core *core, const struct token *t)
 static bool user_is_good(struct decision *d)
 {
 	const struct user *u;
-	const char *why;
-	int code = basic_check(d->a, d->core->contract, d->required, d->core->credentials,
-		d->credentials, &u, &why);
+	const enum refusal_id why = basic_check(
+		d->a, d->core->contract, d->required, d->core->credentials, d->credentials, &u);
 
-	if (code != 0) {
+	if (why) {
 		d->verdict->subject = basic_user_name(d->a, d->credentials);
-		return decision_refuse(d, code, why);
+		return decision_refuse(d, why);
 	}
 	d->user = token_empty();
 	d->user.subject = u->name;
@@ -43,15 +43,15 @@ static bool header_is_good(struct decision *d)
 	size_t n = decision_header(d, d->route.api->auth_header, &value);
 
 	if (value.n == 0)
-		return decision_refuse(d, 900902, "no credentials");
+		return decision_refuse(d, REFUSAL_NO_CREDENTIALS);
 	if (n > 1)
-		return decision_refuse(d, 900901, "credentials given twice");
+		return decision_refuse(d, REFUSAL_CREDENTIALS_TWICE);
 	if (credentials_by(value, "bearer", &d->credentials))
 		return bearer_is_good(d);
 	if (!credentials_by(value, "basic", &d->credentials))
-		return decision_refuse(d, 900901, "unknown scheme");
+		return decision_refuse(d, REFUSAL_UNKNOWN_SCHEME);
 	if (!decision_accepts(d, SCHEME_BASIC, &n))
-		return decision_refuse(d, 900917, "basic credentials");
+		return decision_refuse(d, REFUSAL_BASIC_NOT_ACCEPTED);
 	return decision_may_log_in(d) && user_is_good(d);
 }
 
@@ -75,7 +75,7 @@ static bool key_is_genuine(struct decision *d, size_t scheme, struct span sent)
 	const struct cache_key key =
 		question_key(&(struct core_question){ .scheme = scheme, .token = sent });
 	const struct token *known = cache_get(d->core->keys, &key);
-	const char *why = NULL;
+	enum refusal_id why = REFUSAL_NONE;
 
 	if (known) {
 		d->key = *known;
@@ -86,7 +86,7 @@ static bool key_is_genuine(struct decision *d, size_t scheme, struct span sent)
 	if (!portal_key_read(d->a, &d->core->portal, sent, &d->key))
 		why = api_key_read(d->a, &d->core->credentials->sets[scheme], sent, &d->key);
 	if (why)
-		return decision_refuse(d, 900901, why);
+		return decision_refuse(d, why);
 	cache_put(d->core->keys, &key, &d->key);
 	return true;
 }
@@ -98,14 +98,14 @@ static bool key_is_good(struct decision *d, size_t scheme)
 	const int64_t now_s = d->request->now_s;
 	struct span sent;
 	const size_t n = key_find(d, &c->schemes[scheme], &sent);
-	const char *why;
+	enum refusal_id why;
 
 	if (n == 0)
-		return decision_refuse(d, 900902, d->token ? "no API key" : "no credentials");
+		return decision_refuse(d, d->token ? REFUSAL_NO_API_KEY : REFUSAL_NO_CREDENTIALS);
 	if (n > 1)
-		return decision_refuse(d, 900901, "key given twice");
+		return decision_refuse(d, REFUSAL_KEY_TWICE);
 	if (!credentials || !credentials->sets[scheme].is_loaded)
-		return decision_refuse(d, 900900, "credentials not loaded");
+		return decision_refuse(d, REFUSAL_CREDENTIALS_NOT_LOADED);
 	if (!key_is_genuine(d, scheme, sent))
 		return false;
 	if (!d->token)
@@ -116,8 +116,8 @@ static bool key_is_good(struct decision *d, size_t scheme)
 			    : api_key_judge(&credentials->sets[scheme], &d->key, d->route.api,
 				      c->clock_skew_s, now_s);
 	if (!why && token_is_revoked(d->core, &d->key))
-		why = "revoked";
-	return !why || decision_refuse(d, str_eq(why, "subscription") ? 900908 : 900901, why);
+		why = REFUSAL_REVOKED;
+	return !why || decision_refuse(d, why);
 }
 
 /* ---- entries of `security` ---- */
@@ -152,16 +152,12 @@ static bool caller_is_permitted(struct decision *d)
 	if (d->issuer)
 		d->verdict->token = d->credentials;
 	if (revoked_blocks_api(d->core->live))
-		return decision_refuse(d, 900907, "API blocked");
-	if (!scopes_suffice(d)) {
-		if (!d->is_opaque)
-			return decision_refuse(d, 900910, "scope");
-		fault_opaque_scope(d->a, d->verdict);
-		return false;
-	}
+		return decision_refuse(d, REFUSAL_API_BLOCKED);
+	if (!scopes_suffice(d))
+		return decision_refuse(d, d->is_opaque ? REFUSAL_OPAQUE_SCOPE : REFUSAL_SCOPE);
 	if ((d->token->needs_subscription || (d->issuer && d->issuer->validate_subscription)) &&
 		!token_is_subscribed(d->token, api->title, api->version, d->core->contract->object))
-		return decision_refuse(d, 900908, "subscription");
+		return decision_refuse(d, REFUSAL_SUBSCRIPTION);
 	return true;
 }
 
@@ -196,63 +192,47 @@ static bool requirement_leads(
 	return true;
 }
 
-/* The caller gets the refusal of the entry that it came closest to. */
-enum rank {
-	RANK_ABSENT,
-	RANK_OTHER_SCHEME,
-	RANK_OTHER_ISSUER,
-	RANK_INVALID,
-	RANK_FORBIDDEN,
-	RANK_UNDECIDED,
-	RANK_REVOKED,
-};
-
-static enum rank refusal_rank(const struct verdict *v)
+static enum refusal_rank verdict_rank(const struct verdict *v)
 {
-	if (str_eq(v->reason, "revoked"))
-		return RANK_REVOKED;
-	if (v->kind == VERDICT_ASK)
-		return RANK_UNDECIDED;
-	if (v->status == 403 || v->fault_code == 900907)
-		return RANK_FORBIDDEN;
-	if (str_eq(v->reason, "issuer"))
-		return RANK_OTHER_ISSUER;
-	if (v->fault_code == 900917)
-		return RANK_OTHER_SCHEME;
-	return str_eq(v->reason, "no credentials") ? RANK_ABSENT : RANK_INVALID;
-}
-
-/* A token that the key manager knows goes before an API key. A revoked one is good for no entry. */
-static bool refusal_excludes(const struct verdict *v, const struct contract_requirement *r)
-{
-	return v && (r->is_key ? v->kind == VERDICT_ASK : str_eq(v->reason, "revoked"));
+	if (v->kind != VERDICT_WAIT)
+		return refusals[v->refusal].rank;
+	return v->wait.kind == WAIT_ISSUER_KEYS ? RANK_FETCHING_KEYS : RANK_INTROSPECTING;
 }
 
 bool caller_is_authorized(struct decision *d)
 {
 	const struct contract_operation *op = d->verdict->operation;
 	struct verdict *best = NULL;
-	enum rank header_rank = RANK_ABSENT;
+	enum refusal_rank best_rank = RANK_NONE;
+	bool has_wrong_header = false;
+	bool is_introspecting = false;
 
 	for (size_t i = 0; i < op->n_requirements; i++) {
 		d->required = &op->requirements[i];
-		if (!requirement_leads(op, d->required) || refusal_excludes(best, d->required))
+		/* A token that the key manager knows goes before an API key. A revoked token is
+		 * good for no entry. */
+		if (!requirement_leads(op, d->required) ||
+			(d->required->is_key ? is_introspecting && best_rank != RANK_REVOKED
+					     : best_rank == RANK_REVOKED))
 			continue;
-		d->verdict->has_wrong_header = d->required->is_key && header_rank == RANK_INVALID;
+		d->verdict->has_wrong_header = d->required->is_key && has_wrong_header;
 		if (entry_is_satisfied(d))
 			return true;
-		if (d->verdict->kind == VERDICT_LATER)
+		if (d->verdict->kind == VERDICT_WAIT && d->verdict->wait.kind == WAIT_LOGIN_BUDGET)
 			return false;
-		if (!best || refusal_rank(d->verdict) >= refusal_rank(best))
+		is_introspecting |= verdict_rank(d->verdict) == RANK_INTROSPECTING;
+		if (verdict_rank(d->verdict) >= best_rank) {
 			best = memcpy(arena_alloc(d->a, sizeof(*best)), d->verdict, sizeof(*best));
+			best_rank = verdict_rank(best);
+		}
 		if (!d->required->is_key)
-			header_rank = refusal_rank(best);
+			has_wrong_header = best_rank == RANK_INVALID ||
+					   best_rank == RANK_UNAVAILABLE ||
+					   best_rank == RANK_FETCHING_KEYS;
 		decision_forget_refusal(d);
 	}
 	if (!best)
-		return decision_refuse(d, 900902, "no credentials");
-	best->fetch_keys_of = d->verdict->fetch_keys_of;
-	best->has_unknown_kid = d->verdict->has_unknown_kid;
+		return decision_refuse(d, REFUSAL_NO_CREDENTIALS);
 	*d->verdict = *best;
 	return false;
 }
@@ -262,7 +242,8 @@ void challenges_add(struct decision *d)
 	const struct contract_operation *op = d->verdict->operation; /* /apikey has none */
 	const char *const texts[] = {
 		[SCHEME_BASIC] = "Basic realm=\"api\", charset=\"UTF-8\"",
-		[SCHEME_OAUTH] = d->verdict->fault_code == 900901 && d->credentials.n > 0
+		[SCHEME_OAUTH] = d->verdict->fault_code == refusals[REFUSAL_INACTIVE].code &&
+						 d->credentials.n > 0
 					 ? "Bearer realm=\"api\", error=\"invalid_token\""
 					 : "Bearer realm=\"api\"",
 		[SCHEME_API_KEY] = "ApiKey realm=\"api\"",

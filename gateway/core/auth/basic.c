@@ -77,43 +77,39 @@ static const struct user *find(const struct credential_set *set, const struct cl
 	return NULL;
 }
 
-static int read_claim(struct arena *a, struct span sent, struct claim *ret, const char **ret_why)
+static enum refusal_id read_claim(struct arena *a, struct span sent, struct claim *ret)
 {
 	size_t n = 0;
 	const char *text = sent.n > MAX_SENT ? NULL : base64_decode(a, sent.at, sent.n, &n);
 	const char *colon = text ? memchr(text, ':', n) : NULL;
 
-	*ret_why = "basic credentials are not base64";
 	if (!text)
-		return 900900;
-	*ret_why = "basic credentials without a colon";
+		return REFUSAL_BASIC_NOT_BASE64;
 	if (!colon)
-		return 900912;
+		return REFUSAL_BASIC_NO_COLON;
 	ret->name = (struct span){ text, (size_t)(colon - text) };
 	ret->password = (struct span){ colon + 1, n - ret->name.n - 1 };
-	*ret_why = "empty password";
-	return ret->password.n > 0 ? 0 : 900911;
+	return ret->password.n > 0 ? REFUSAL_NONE : REFUSAL_EMPTY_PASSWORD;
 }
 
 struct span basic_user_name(struct arena *a, struct span sent)
 {
 	struct claim claim = { 0 };
-	const char *why;
 
 	/* Without a password the name may be an API key. */
-	return read_claim(a, sent, &claim, &why) == 0 ? claim.name : span_of("");
+	return read_claim(a, sent, &claim) ? span_of("") : claim.name;
 }
 
-int basic_check(struct arena *a, const struct contract *c,
+enum refusal_id basic_check(struct arena *a, const struct contract *c,
 	const struct contract_requirement *required, const struct credentials *credentials,
-	struct span sent, const struct user **ret, const char **ret_why)
+	struct span sent, const struct user **ret)
 {
 	bool is_known = true;
 	struct claim claim;
-	int code = read_claim(a, sent, &claim, ret_why);
+	const enum refusal_id why = read_claim(a, sent, &claim);
 
-	if (code != 0)
-		return code;
+	if (why)
+		return why;
 	for (size_t i = 0; i < required->n_schemes; i++) {
 		const struct credential_set *set =
 			credentials ? &credentials->sets[required->schemes[i]] : NULL;
@@ -122,30 +118,28 @@ int basic_check(struct arena *a, const struct contract *c,
 			continue;
 		*ret = set && set->is_loaded ? find(set, &claim) : NULL;
 		if (*ret)
-			return 0;
+			return REFUSAL_NONE;
 		is_known = is_known && set && set->is_loaded;
 	}
-	*ret_why = is_known ? "user or password" : "credentials not loaded";
-	return is_known ? 900911 : 900900;
+	return is_known ? REFUSAL_WRONG_PASSWORD : REFUSAL_CREDENTIALS_NOT_LOADED;
 }
 
-int api_key_user_check(struct arena *a, const struct contract *c,
+enum refusal_id api_key_user_check(struct arena *a, const struct contract *c,
 	const struct credentials *credentials, struct span sent, const struct user **ret,
-	size_t *ret_scheme, const char **ret_why)
+	size_t *ret_scheme)
 {
 	struct claim claim;
-	int code = read_claim(a, sent, &claim, ret_why);
+	const enum refusal_id why = read_claim(a, sent, &claim);
 
-	if (code != 0)
-		return code;
+	if (why)
+		return why;
 	for (size_t i = 0; credentials && i < c->n_schemes; i++) {
 		if (c->schemes[i].type != SCHEME_API_KEY || !credentials->sets[i].is_loaded)
 			continue;
 		*ret = find(&credentials->sets[i], &claim);
 		*ret_scheme = i;
 		if (*ret)
-			return 0;
+			return REFUSAL_NONE;
 	}
-	*ret_why = "user or password";
-	return 900911;
+	return REFUSAL_WRONG_PASSWORD;
 }

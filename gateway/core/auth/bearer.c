@@ -3,8 +3,8 @@
 #include "gateway/core/auth/introspection.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/token_cache.h"
+#include "gateway/core/core.h"
 #include "gateway/core/decision.h"
-#include "gateway/core/fault.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -41,19 +41,13 @@ static struct core_question question(const struct decision *d, size_t scheme)
 	return q;
 }
 
-/* What is known of the token without asking; NULL: nothing. */
-static const struct token *opaque_known(
+/* NULL: the caches do not have the token. */
+static const struct token *opaque_cached(
 	struct decision *d, const struct core_question *q, bool *ret_is_active)
 {
-	const struct introspection *told = d->request->introspection;
 	const struct cache_key key = question_key(q);
-	const struct token *t;
+	const struct token *t = fresh(d->core->active, &key, d->request->now_s);
 
-	if (told) {
-		*ret_is_active = told->is_active;
-		return &told->token;
-	}
-	t = fresh(d->core->active, &key, d->request->now_s);
 	*ret_is_active = t != NULL;
 	if (!t)
 		t = fresh(d->core->inactive, &key, d->request->now_s);
@@ -64,68 +58,93 @@ static const struct token *opaque_known(
 
 static bool is_not_revoked(struct decision *d)
 {
-	return !token_is_revoked(d->core, d->token) || decision_refuse(d, 900901, "revoked");
+	return !token_is_revoked(d->core, d->token) || decision_refuse(d, REFUSAL_REVOKED);
 }
 
-static bool refuse_inactive(struct decision *d)
+/* A SOAP key manager names a fault code. */
+static enum refusal_id inactive_refusal(const struct token *t)
 {
-	int code = d->token->refused ? d->token->refused : 900901;
+	for (enum refusal_id r = REFUSAL_SOAP_EXPIRED; r <= REFUSAL_OPAQUE_SCOPE; r++)
+		if (refusals[r].code == t->refused)
+			return r;
+	return REFUSAL_INACTIVE;
+}
 
-	if (code != 900910)
-		return decision_refuse(d, code, "inactive token");
-	fault_opaque_scope(d->a, d->verdict);
-	return false;
+static bool introspection_is_accepted(
+	struct decision *d, size_t scheme, const struct token *t, bool is_active)
+{
+	const char *audience = d->core->contract->schemes[scheme].audience;
+
+	d->token = t;
+	d->is_opaque = true;
+	if (!is_active)
+		return decision_refuse(d, inactive_refusal(t));
+	if (audience && !texts_have(t->audience, audience))
+		return decision_refuse(d, REFUSAL_AUDIENCE);
+	return is_not_revoked(d);
 }
 
 static bool opaque_is_good(struct decision *d, size_t scheme)
 {
-	const struct introspection *told = d->request->introspection;
-	struct core_question q = question(d, scheme);
-	const char *audience = d->core->contract->schemes[scheme].audience;
+	struct wait w = { .kind = WAIT_INTROSPECTION,
+		.introspection.question = question(d, scheme) };
+	const struct core_question *q = &w.introspection.question;
+	const struct introspection *result;
+	const struct token *cached;
 	bool is_active;
 
-	if (d->credentials.n == 0 || d->credentials.n > TOKEN_MAX_BYTES ||
-		(q.operation && !span_is_printable(q.token)))
-		return decision_refuse(d, 900901, "no token");
-	if (told && told->failure)
-		return decision_refuse(d, 900900, arena_dup(d->a, told->failure));
-	d->token = opaque_known(d, &q, &is_active);
-	d->is_opaque = true;
-	if (d->token && is_active && audience && !texts_have(d->token->audience, audience))
-		return decision_refuse(d, 900901, "audience");
-	if (d->token)
-		return is_active ? is_not_revoked(d) : refuse_inactive(d);
-	if (!decision_may_log_in(d))
-		return false;
-	d->verdict->kind = VERDICT_ASK;
-	d->verdict->ask = q;
+	if (q->token.n == 0 || q->token.n > TOKEN_MAX_BYTES ||
+		(q->operation && !span_is_printable(q->token)))
+		return decision_refuse(d, REFUSAL_NO_TOKEN);
+	/* A request's own result goes before the caches, and counts as no hit. */
+	if (!d->request->poll || !d->request->poll(d->request->arg, &w)) {
+		cached = opaque_cached(d, q, &is_active);
+		if (cached)
+			return introspection_is_accepted(d, scheme, cached, is_active);
+		if (!decision_may_log_in(d) || !verdict_await(d->request, &w, d->verdict))
+			return false;
+	}
+	result = w.introspection.result;
+	if (!result->failure)
+		return introspection_is_accepted(d, scheme, &result->token, result->is_active);
+	(void)decision_refuse(d, REFUSAL_KEY_MANAGER_FAILED);
+	d->verdict->reason = result->failure;
 	return false;
 }
 
 /* ---- tokens that say themselves what they are ---- */
 
-/* Whether one of the issuer's keys that are valid today signed the token. */
-static bool is_signed(struct decision *d, const struct contract_issuer *s, struct token_parts *p)
+/* A key that is not among the fetched ones may have been published since. */
+static enum refusal_id jwks_verify(
+	struct decision *d, const struct contract_issuer *s, struct token_parts *p)
 {
-	size_t number;
+	const size_t number = (size_t)(s - d->core->contract->issuers);
+	struct wait w = { .kind = WAIT_ISSUER_KEYS,
+		.keys = { .issuer = s, .has_kid = p->kid != NULL } };
 
+	p->token.signer = jwks_signer(d->core->jwks, number, p);
+	if (p->token.signer)
+		return REFUSAL_NONE;
+	if (!jwks_may_be_old(d->core->jwks, number, p))
+		return REFUSAL_SIGNATURE;
+	if (!verdict_await(d->request, &w, d->verdict) || !jwks_has_keys(d->core->jwks, number))
+		return REFUSAL_ISSUER_KEYS;
+	return w.keys.has_failed && p->kid ? REFUSAL_ISSUER_KEYS : REFUSAL_SIGNATURE;
+}
+
+/* By one of the issuer's keys that are valid now. */
+static enum refusal_id signature_verify(
+	struct decision *d, const struct contract_issuer *s, struct token_parts *p)
+{
 	for (size_t i = 0; i < s->n_keys; i++) {
 		const struct contract_key *k = &s->keys[i];
 
 		if (key_is_current(k, d->request->now_s) && token_signed_by(p, k)) {
 			p->token.signer = k;
-			return true;
+			return REFUSAL_NONE;
 		}
 	}
-	if (!s->jwks_url)
-		return false;
-	number = (size_t)(s - d->core->contract->issuers);
-	p->token.signer = jwks_signer(d->core->jwks, number, p);
-	if (!p->token.signer && jwks_may_be_old(d->core->jwks, number, p)) {
-		d->verdict->fetch_keys_of = s;
-		d->verdict->has_unknown_kid = p->kid != NULL;
-	}
-	return p->token.signer != NULL;
+	return s->jwks_url ? jwks_verify(d, s, p) : REFUSAL_SIGNATURE;
 }
 
 /* The signature is known to be good; it must be by a key of this issuer that is valid today. */
@@ -142,53 +161,46 @@ static bool signer_is_trusted(const struct decision *d, const struct contract_is
 	       jwks_knows(d->core->jwks, (size_t)(s - d->core->contract->issuers), signer);
 }
 
-static const char keys_not_loaded[] = "issuer keys not loaded";
-
-static bool keys_are_unavailable(
-	const struct decision *d, const struct contract_issuer *s, const struct token_parts *p)
-{
-	return s->jwks_url &&
-	       jwks_is_unavailable(d->core->jwks, (size_t)(s - d->core->contract->issuers), p);
-}
-
-/* The first issuer of the requirement that accepts the token; *ret_why keeps the most telling
- * refusal. */
-static const struct contract_issuer *accepting(struct decision *d, const struct token *t,
-	struct token_parts *unverified, const char **ret_why)
+/* Sets d->issuer to the first issuer of the requirement that accepts the token. `unverified` is
+ * NULL for a cached token. */
+static enum refusal_id issuer_find(
+	struct decision *d, const struct token *t, struct token_parts *unverified)
 {
 	const struct contract *c = d->core->contract;
-	int64_t now_s = d->request->now_s;
+	enum refusal_id closest = REFUSAL_ISSUER;
 
-	*ret_why = "issuer";
 	for (size_t i = 0; i < d->required->n_issuers; i++) {
 		const struct contract_issuer *s = &c->issuers[d->required->issuers[i]];
-		const char *why = token_claims(t, s, c->clock_skew_s, now_s);
+		enum refusal_id why = token_claims(t, s, c->clock_skew_s, d->request->now_s);
 
+		if (!why && unverified)
+			why = signature_verify(d, s, unverified);
+		else if (!why && !signer_is_trusted(d, s, t->signer))
+			why = REFUSAL_SIGNATURE;
 		if (!why) {
-			if (unverified ? is_signed(d, s, unverified)
-				       : signer_is_trusted(d, s, t->signer))
-				return s;
-			why = unverified && keys_are_unavailable(d, s, unverified) ? keys_not_loaded
-										   : "signature";
+			d->issuer = s;
+			d->verdict->kind =
+				VERDICT_FORWARD; /* no wait for an earlier issuer's keys */
+			return REFUSAL_NONE;
 		}
-		if (!str_eq(why, "issuer"))
-			*ret_why = why;
+		if (refusals[why].rank >= refusals[closest].rank)
+			closest = why;
 	}
-	return NULL;
+	return closest;
 }
 
 static bool token_is_good(struct decision *d)
 {
 	const struct cache_key key = cache_key_of_signed(d->credentials);
-	const char *why;
+	enum refusal_id why;
 
 	d->token = cache_get(d->core->cache, &key);
 	if (d->token) {
-		d->issuer = accepting(d, d->token, NULL, &why);
+		why = issuer_find(d, d->token, NULL);
 		d->verdict->token_cached = true;
 		d->core->hits++;
-		if (d->issuer || !str_eq(why, "signature"))
-			return d->issuer || decision_refuse(d, 900901, why);
+		if (why != REFUSAL_SIGNATURE)
+			return !why || decision_refuse(d, why);
 		/* Another operation trusts another key: verify for this one. */
 	}
 	d->verdict->token_cached = false;
@@ -196,22 +208,16 @@ static bool token_is_good(struct decision *d)
 		return false;
 	d->core->misses++;
 	why = token_read(d->a, d->credentials, &d->parts);
+	if (!why)
+		why = issuer_find(d, &d->parts.token, &d->parts);
 	if (why)
-		return decision_refuse(d, 900901, why);
-	d->issuer = accepting(d, &d->parts.token, &d->parts, &why);
-	if (why == keys_not_loaded && !d->issuer) {
-		fault_describe(d->a, 503, "The keys of the token's issuer cannot be fetched", why,
-			d->verdict);
-		return false;
-	}
-	if (!d->issuer)
-		return decision_refuse(d, 900901, why);
+		return d->verdict->kind != VERDICT_WAIT && decision_refuse(d, why);
 	d->token = &d->parts.token;
 	cache_put(d->core->cache, &key, d->token);
 	return true;
 }
 
-/* A token that no issuer answers for may still be one that the key manager knows. */
+/* A token that no issuer accepts may still be one that the key manager knows. */
 bool bearer_is_good(struct decision *d)
 {
 	bool by_issuer = d->required->n_issuers > 0;
@@ -219,8 +225,8 @@ bool bearer_is_good(struct decision *d)
 
 	if (by_issuer && token_is_good(d))
 		return is_not_revoked(d); /* whatever a key manager says */
-	if (d->verdict->kind == VERDICT_LATER || !decision_accepts(d, SCHEME_OAUTH, &scheme))
-		return by_issuer ? false : decision_refuse(d, 900917, "a token");
+	if (d->verdict->kind == VERDICT_WAIT || !decision_accepts(d, SCHEME_OAUTH, &scheme))
+		return by_issuer ? false : decision_refuse(d, REFUSAL_TOKEN_NOT_ACCEPTED);
 	decision_forget_refusal(d);
 	return opaque_is_good(d, scheme);
 }

@@ -15,7 +15,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 
 struct arena;
@@ -77,15 +77,15 @@ bool credentials_read(struct arena *a, struct credentials *to, const struct cont
 	size_t scheme, const char *text, size_t n, struct err *err) MUST_CHECK;
 
 /* The same for those who want an API key: by any scheme of type apikey, which is *ret_scheme. */
-int api_key_user_check(struct arena *a, const struct contract *c,
+enum refusal_id api_key_user_check(struct arena *a, const struct contract *c,
 	const struct credentials *credentials, struct span sent, const struct user **ret,
-	size_t *ret_scheme, const char **ret_why) MUST_CHECK;
+	size_t *ret_scheme) MUST_CHECK;
 
 /* RFC 7617: what follows "Basic" in the header. *ret is the user by one of the requirement's basic
- * schemes. 0, or the code of the fault; *ret_why is a word for the log. */
-int basic_check(struct arena *a, const struct contract *c,
+ * schemes. */
+enum refusal_id basic_check(struct arena *a, const struct contract *c,
 	const struct contract_requirement *required, const struct credentials *credentials,
-	struct span sent, const struct user **ret, const char **ret_why) MUST_CHECK;
+	struct span sent, const struct user **ret) MUST_CHECK;
 
 /* The name that a client tried, for the log. */
 struct span basic_user_name(struct arena *a, struct span sent);

@@ -1,7 +1,7 @@
 /* Opaque tokens: what a key manager says about one (RFC 7662; soap.h is the other way to ask).
  *
- * The core never asks: it answers VERDICT_ASK, whoever can asks the scheme's URL, and decides again
- * with the outcome. An answer is believed for as long as the contract says, if it is a refusal for
+ * The core never asks: it waits with WAIT_INTROSPECTION, and the module asks the scheme's URL.
+ * An answer is believed for as long as the contract says, if it is a refusal for
  * INTROSPECTION_BAD_S at most, and never beyond the token's end.
  */
 #ifndef GATEWAY_CORE_AUTH_INTROSPECTION_H
@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "gateway/core/auth/token.h"
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 
 struct arena;

@@ -18,7 +18,6 @@ enum {
 };
 
 struct known {
-	bool has_failed;     /* the last fetch */
 	struct arena *arena; /* NULL: nothing taken yet */
 	struct jwk_set set;
 	unsigned char digest[SHA256_BYTES];
@@ -258,17 +257,6 @@ bool jwks_may_be_old(const struct jwks *k, size_t issuer, const struct token_par
 		if (str_eq(set->at[i].kid, p->kid))
 			return false;
 	return true;
-}
-
-void jwks_set_failed(struct jwks *k, size_t issuer, bool has_failed)
-{
-	k->issuers[issuer].has_failed = has_failed;
-}
-
-bool jwks_is_unavailable(const struct jwks *k, size_t issuer, const struct token_parts *p)
-{
-	return !jwks_has_keys(k, issuer) ||
-	       (k->issuers[issuer].has_failed && p->kid && jwks_may_be_old(k, issuer, p));
 }
 
 const struct contract_key *jwks_signer(

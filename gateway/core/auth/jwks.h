@@ -57,12 +57,6 @@ void jwks_free(struct jwks *k); /* accepts NULL */
 bool jwks_take(
 	struct jwks *k, size_t issuer, const char *text, size_t n, struct err *err) MUST_CHECK;
 
-/* Whether the last fetch of the issuer's keys failed. */
-void jwks_set_failed(struct jwks *k, size_t issuer, bool has_failed);
-
-/* The token's key may be among those that could not be fetched. */
-bool jwks_is_unavailable(const struct jwks *k, size_t issuer, const struct token_parts *p);
-
 bool jwks_has_keys(const struct jwks *k, size_t issuer);
 
 /* Whether the set may have grown since it was fetched: the token names a key that is not in it, or

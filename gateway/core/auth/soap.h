@@ -11,7 +11,7 @@
 
 #include <stdint.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 struct arena;
 struct introspection;

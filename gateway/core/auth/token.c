@@ -48,14 +48,14 @@ static bool cut_in_three(struct span sent, struct span part[3])
 	return true;
 }
 
-static const char *read_header(const struct json *header, struct token_parts *p)
+static enum refusal_id read_header(const struct json *header, struct token_parts *p)
 {
 	p->alg = signature_alg_parse(json_get_str(header, "alg"));
 	if (!p->alg)
-		return "algorithm";
+		return REFUSAL_ALGORITHM;
 	p->kid = json_get_str(header, "kid");
 	/* "crit" names extensions that a verifier must understand; we know none. */
-	return json_get(header, "crit") ? "critical header" : NULL;
+	return json_get(header, "crit") ? REFUSAL_CRITICAL_HEADER : REFUSAL_NONE;
 }
 
 bool token_read_time(const struct json *claims, const char *name, bool *ret_has, int64_t *ret)
@@ -174,14 +174,14 @@ const char *token_backend_jwt(const char *text)
 	return or_empty(text);
 }
 
-static const char *read_claims(struct arena *a, const struct json *claims, struct token *t)
+static enum refusal_id read_claims(struct arena *a, const struct json *claims, struct token *t)
 {
 	t->issuer = json_get_str(claims, "iss");
 	if (!t->issuer)
-		return "no issuer";
+		return REFUSAL_NO_ISSUER;
 	if (!token_read_time(claims, "exp", &t->has_exp, &t->exp) ||
 		!token_read_time(claims, "nbf", &t->has_nbf, &t->nbf))
-		return "time is not a number";
+		return REFUSAL_TIME_NOT_A_NUMBER;
 	t->audience = token_audience(a, json_get(claims, "aud"));
 	t->backend_jwt = token_backend_jwt(json_get_str(claims, "backendJwt"));
 	t->id = or_empty(json_get_str(claims, "jti"));
@@ -191,27 +191,27 @@ static const char *read_claims(struct arena *a, const struct json *claims, struc
 	t->scope = token_scopes(a, claims);
 	t->subscribed = token_subscribed(a, json_get(claims, "subscribedAPIs"));
 	t->sandbox = str_eq(json_get_str(claims, "keytype"), "SANDBOX");
-	return NULL;
+	return REFUSAL_NONE;
 }
 
-const char *token_read(struct arena *a, struct span sent, struct token_parts *ret)
+enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts *ret)
 {
 	struct token_parts p = { 0 };
 	const struct json *header;
 	const struct json *claims;
 	struct span part[3];
-	const char *why;
+	enum refusal_id why;
 
 	if (sent.n > TOKEN_MAX_BYTES)
-		return "token too long";
+		return REFUSAL_TOKEN_TOO_LONG;
 	if (!cut_in_three(sent, part))
-		return "not three parts";
+		return REFUSAL_NOT_THREE_PARTS;
 	p.signed_bytes = (struct span){ sent.at, (size_t)(part[2].at - sent.at) - 1 };
 	p.signature.at = base64url_decode(a, part[2].at, part[2].n, &p.signature.n);
 	header = json_part(a, part[0]);
 	claims = json_part(a, part[1]);
 	if (!p.signature.at || !header || !claims)
-		return "malformed";
+		return REFUSAL_MALFORMED_TOKEN;
 	why = read_header(header, &p);
 	if (!why)
 		why = read_claims(a, claims, &p.token);
@@ -242,18 +242,18 @@ bool texts_have(struct texts list, const char *text)
 	return false;
 }
 
-const char *token_claims(
+enum refusal_id token_claims(
 	const struct token *t, const struct contract_issuer *s, int64_t skew_s, int64_t now_s)
 {
 	if (strcmp(t->issuer, s->issuer) != 0)
-		return "issuer";
+		return REFUSAL_ISSUER;
 	if (s->audience && !texts_have(t->audience, s->audience))
-		return "audience";
+		return REFUSAL_AUDIENCE;
 	if (t->has_exp && t->exp + skew_s <= now_s)
-		return "token expired";
+		return REFUSAL_TOKEN_EXPIRED;
 	if (t->has_nbf && t->nbf - skew_s > now_s)
-		return "token not yet valid";
-	return NULL;
+		return REFUSAL_TOKEN_NOT_YET_VALID;
+	return REFUSAL_NONE;
 }
 
 bool key_is_current(const struct contract_key *k, int64_t now_s)

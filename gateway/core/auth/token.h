@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "gateway/core/auth/signature.h"
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 struct arena;
 struct json;
@@ -87,17 +87,16 @@ void token_read_application(struct arena *a, const struct json *claims,
 /* What backends are told becomes a header: "" for a text that could not be one. */
 const char *token_backend_jwt(const char *text);
 
-/* NULL on success, else a word for the log. */
-const char *token_read(struct arena *a, struct span sent, struct token_parts *ret);
+enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts *ret);
 
 /* All claims of a token that has been verified; NULL when it is none. */
 const struct json *token_payload(struct arena *a, struct span verified);
 
 bool token_signed_by(const struct token_parts *p, const struct contract_key *k);
 
-/* NULL if the claims satisfy the issuer at this time, else a word for the log. The signature is not
+/* REFUSAL_NONE if the claims satisfy the issuer at this time. The signature is not
  * looked at. */
-const char *token_claims(
+enum refusal_id token_claims(
 	const struct token *t, const struct contract_issuer *s, int64_t skew_s, int64_t now_s);
 
 bool key_is_current(const struct contract_key *k, int64_t now_s);

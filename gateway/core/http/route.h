@@ -18,7 +18,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 struct arena;
 struct route_table;

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 
 struct err;

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "gateway/core/contract/limits.h"
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 struct json;
 

@@ -37,8 +37,7 @@ struct levels {
 	struct condition_facts facts;
 	struct span token; /* whose claims are read when a limit asks for them */
 	struct window_use uses[WINDOW_USES];
-	int codes[WINDOW_USES];
-	const char *reasons[WINDOW_USES];
+	enum refusal_id refusals[WINDOW_USES];
 	size_t n;
 };
 
@@ -141,19 +140,18 @@ static bool applies(struct levels *l, const struct limit *limit)
 	return condition_holds(limit, &l->facts);
 }
 
-static void add(struct levels *l, int code, const char *reason, const struct limit *limit,
-	struct window_key key)
+static void add(
+	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
 {
 	l->uses[l->n] = (struct window_use){ .key = key, .limit = limit };
-	l->codes[l->n] = code;
-	l->reasons[l->n++] = reason;
+	l->refusals[l->n++] = refusal;
 }
 
 static void add_api(
 	struct throttle *t, const struct limit *limit, const struct verdict *v, struct levels *l)
 {
 	if (applies(l, limit))
-		add(l, 900800, "limit of the API", limit,
+		add(l, REFUSAL_API_LIMIT, limit,
 			key_of(t, l->a, LEVEL_API, v->api, (struct span){ "", 0 }));
 }
 
@@ -177,8 +175,7 @@ static bool add_documented(struct throttle *t, const struct verdict *v, struct l
 	if (api->limit)
 		add_api(t, api->limit, v, l);
 	if (operation->limit && applies(l, operation->limit))
-		add(l, 900802, "limit of the operation", operation->limit,
-			operation_key(t, l->a, v));
+		add(l, REFUSAL_OPERATION_LIMIT, operation->limit, operation_key(t, l->a, v));
 	return true;
 }
 
@@ -199,7 +196,7 @@ static bool add_caller(
 		if (!limit)
 			return false;
 		if (applies(l, limit))
-			add(l, 900804, "limit of the subscription",
+			add(l, REFUSAL_SUBSCRIPTION_LIMIT,
 				who->over_quota ? without_end(l->a, limit) : limit,
 				subscription_key(t, l->a, v->api, who));
 	}
@@ -208,8 +205,7 @@ static bool add_caller(
 		if (!limit)
 			return false;
 		if (applies(l, limit))
-			add(l, 900803, "limit of the application", limit,
-				application_key(t, l->a, who));
+			add(l, REFUSAL_APPLICATION_LIMIT, limit, application_key(t, l->a, who));
 	}
 	return true;
 }
@@ -223,7 +219,7 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 	if (!limit)
 		return false;
 	if (applies(l, limit))
-		add(l, 900804, "limit of the address", limit,
+		add(l, REFUSAL_ADDRESS_LIMIT, limit,
 			key_of(t, l->a, LEVEL_ADDRESS, v->api,
 				address_network(l->facts.address, buffer)));
 	return true;
@@ -243,7 +239,7 @@ static void unlock(const struct core_counters *c)
 		c->unlock(c->arg);
 }
 
-static size_t take(struct throttle *t, struct levels *l, const struct core_request *r)
+static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may_wait)
 {
 	const struct core_counters *c = &t->counters;
 	size_t at;
@@ -252,8 +248,8 @@ static size_t take(struct throttle *t, struct levels *l, const struct core_reque
 		return 0;
 	lock(c);
 	if (c->share)
-		c->share->may_wait = r->may_wait;
-	at = window_take(c->table, c->share, l->uses, l->n, r->now_s);
+		c->share->may_wait = may_wait;
+	at = window_take(c->table, c->share, l->uses, l->n, now_s);
 	unlock(c);
 	return at;
 }
@@ -304,21 +300,22 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		return true;
 	if (!add_documented(t, ret, &l) ||
 		!(who->is_known ? add_caller(t, who, ret, &l) : add_address(t, ret, &l))) {
-		fault_answer(a, 900809, "no such policy", ret);
+		fault_set(a, REFUSAL_NO_POLICY, ret);
 		return false;
 	}
-	refused = take(t, &l, r);
+	refused = take(t, &l, r->now_s, true);
+	if (refused < l.n && l.uses[refused].is_lacking) {
+		if (!verdict_await(r, &(struct wait){ .kind = WAIT_QUOTA }, ret))
+			return false;
+		refused = take(t, &l, r->now_s, false);
+	}
 	if (refused == l.n) {
 		tell_nearest(&l, ret);
 		keep_charged(a, &l, ret);
 		return true;
 	}
-	if (l.uses[refused].is_lacking) {
-		ret->kind = VERDICT_WAIT;
-		return false;
-	}
 	tell(&l.uses[refused], ret);
-	fault_answer(a, l.codes[refused], l.reasons[refused], ret);
+	fault_set(a, l.refusals[refused], ret);
 	return false;
 }
 

@@ -14,10 +14,21 @@
 #ifndef GATEWAY_CORE_LIMIT_THROTTLE_H
 #define GATEWAY_CORE_LIMIT_THROTTLE_H
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 struct arena;
+struct share;
 struct throttle;
+struct window_table;
+
+/* Where requests are counted; shared by all workers of a gateway. */
+struct core_counters {
+	struct window_table *table;
+	void (*lock)(void *arg); /* NULL: nobody else uses the table */
+	void (*unlock)(void *arg);
+	void *arg;
+	struct share *share; /* with other replicas; NULL: there are none */
+};
 
 /* Who calls. Texts are "" when nothing is known. */
 struct caller {

@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #include "gateway/core/contract/contract.h"
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 enum {
 	TRACE_ID_BYTES = 16,

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 enum {
 	USAGE_MAX_TEXT = 256,

@@ -161,12 +161,14 @@ bool body_is_admitted(struct arena *a, const struct contract *c, const struct co
 	if (!ret->operation->request && hooked == 0)
 		return true;
 	if (hooked > 0 && is_coded(r)) {
-		fault_answer(a, 415, "body is compressed", ret);
+		fault_set(a, REFUSAL_BODY_COMPRESSED, ret);
 		return false;
 	}
 	if (!r->body) {
-		ret->kind = VERDICT_READ;
-		ret->most_body = hooked > 0 ? hooked : SCHEMA_MAX_BODY;
+		struct wait w = { .kind = WAIT_BODY,
+			.body.max_bytes = hooked > 0 ? hooked : SCHEMA_MAX_BODY };
+
+		(void)verdict_await(r, &w, ret);
 		return false;
 	}
 	return hooked > 0 || body_is_as_documented(a, c, r, ret);
@@ -185,14 +187,18 @@ bool body_is_as_documented(struct arena *a, const struct contract *c, const stru
 	if (r->header)
 		(void)r->header(r->arg, "content-type", &type, &n_types);
 	wrong = body_request_wrong(ret->operation, type, n_types, *r->body, &schema);
-	if (schema != SIZE_MAX && !r->validate) {
+	if (schema != SIZE_MAX && !r->poll) {
 		wrong = body_wrong(a, &c->schemas[schema], *r->body);
-	} else if (schema != SIZE_MAX && !r->validate(r->arg, &c->schemas[schema], &wrong)) {
-		ret->kind = VERDICT_LATER;
-		return false;
+	} else if (schema != SIZE_MAX) {
+		struct wait w = { .kind = WAIT_VALIDATION,
+			.validation.schema = &c->schemas[schema] };
+
+		if (!verdict_await(r, &w, ret))
+			return false;
+		wrong = w.validation.violations;
 	}
 	if (wrong)
-		fault_body(a, 400, wrong, ret);
+		fault_describe(a, REFUSAL_BODY_INVALID, wrong, ret);
 	return !wrong;
 }
 

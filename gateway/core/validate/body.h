@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 
 struct arena;

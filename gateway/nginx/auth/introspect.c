@@ -18,8 +18,10 @@ struct question {
 	struct apim *apim;
 	struct arena *arena;
 	struct core_question asked;
-	ngx_queue_t waiting; /* struct ctx */
-	struct outbound *call;
+	ngx_queue_t waiting;   /* struct ctx */
+	struct outbound *call; /* NULL: it has ended */
+	struct introspection result;
+	size_t n_users; /* requests, and the call */
 	bool is_plain;	/* credentials are not form-encoded */
 	bool may_retry; /* with their other spelling */
 };
@@ -33,24 +35,29 @@ static bool plain_worked;
 
 static void question_send(struct question *q);
 
-static void drop(struct question *q)
+static void question_release(void *question)
+{
+	struct question *q = question;
+
+	if (--q->n_users == 0)
+		arena_free(q->arena);
+}
+
+static void question_end(struct question *q, const struct introspection *result)
 {
 	ngx_queue_remove(&q->queue);
 	n_questions--;
-	arena_free(q->arena);
+	q->call = NULL;
+	q->result = *result;
+	core_learn(q->apim->core, &q->asked, result);
+	request_resume_all(&q->waiting);
+	question_release(q);
 }
 
-/* A request that goes on may end others: the queue is looked at anew each time. */
-static void tell(struct question *q, const struct introspection *outcome)
+static bool question_eq(const struct core_question *x, const struct core_question *y)
 {
-	core_learn(q->apim->core, &q->asked, outcome);
-	while (!ngx_queue_empty(&q->waiting)) {
-		struct ctx *ctx = ngx_queue_data(ngx_queue_head(&q->waiting), struct ctx, waiting);
-
-		ctx->introspection = outcome;
-		request_resume(ctx);
-	}
-	drop(q);
+	return x->scheme == y->scheme && x->operation == y->operation && x->token.n == y->token.n &&
+	       memcmp(x->token.at, y->token.at, x->token.n) == 0;
 }
 
 static void on_outcome(void *arg, const struct answer *answer, const char *why)
@@ -58,7 +65,7 @@ static void on_outcome(void *arg, const struct answer *answer, const char *why)
 	struct question *q = arg;
 	const struct contract *c = q->apim->contract;
 	const struct contract_scheme *s = &c->schemes[q->asked.scheme];
-	struct introspection outcome = { .failure = why };
+	struct introspection outcome = { .failure = why ? arena_dup(q->arena, why) : NULL };
 
 	if (answer && answer->status == 401 && q->may_retry) {
 		q->is_plain = !q->is_plain;
@@ -77,7 +84,7 @@ static void on_outcome(void *arg, const struct answer *answer, const char *why)
 	if (outcome.failure)
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "key manager \"%s\": %s",
 			s->key_manager.url, outcome.failure);
-	tell(q, &outcome);
+	question_end(q, &outcome);
 }
 
 static const char *headers(
@@ -108,9 +115,7 @@ static struct question *find(const struct core_question *asked)
 		i = ngx_queue_next(i)) {
 		struct question *q = ngx_queue_data(i, struct question, queue);
 
-		if (q->asked.scheme == asked->scheme && q->asked.operation == asked->operation &&
-			q->asked.token.n == asked->token.n &&
-			memcmp(q->asked.token.at, asked->token.at, asked->token.n) == 0)
+		if (question_eq(&q->asked, asked))
 			return q;
 	}
 	return NULL;
@@ -143,7 +148,9 @@ static struct question *ask(struct apim *m, const struct core_question *asked)
 	struct arena *a = arena_new();
 	struct question *q = arena_alloc(a, sizeof(*q));
 
-	*q = (struct question){ .apim = m, .arena = a, .asked = *asked, .is_plain = plain_worked };
+	*q = (struct question){
+		.apim = m, .arena = a, .asked = *asked, .n_users = 1, .is_plain = plain_worked
+	};
 	q->asked.token.at = arena_dupn(a, asked->token.at, asked->token.n);
 	ngx_queue_init(&q->waiting);
 	ngx_queue_insert_head(&questions, &q->queue);
@@ -152,18 +159,39 @@ static struct question *ask(struct apim *m, const struct core_question *asked)
 	return q;
 }
 
-void introspect(struct apim *m, struct ctx *ctx)
+static bool can_ask(const struct apim *m, const struct core_question *asked)
 {
-	const struct core_question *asked = &ctx->verdict.ask;
 	const struct credentials *credentials = watch_credentials(m);
-	struct question *q;
 
-	q = find(asked);
-	if (!q && credentials && credentials->sets[asked->scheme].is_loaded &&
-		n_questions < MAX_QUESTIONS)
+	return credentials && credentials->sets[asked->scheme].is_loaded &&
+	       n_questions < MAX_QUESTIONS;
+}
+
+bool introspect_poll(struct ctx *ctx, struct wait *w)
+{
+	const struct question *q = ctx->question;
+
+	if (!q || q->call || !question_eq(&q->asked, &w->introspection.question))
+		return false;
+	w->introspection.result = &q->result;
+	return true;
+}
+
+ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w)
+{
+	const struct core_question *asked = &w->introspection.question;
+	struct apim *m = apim_of(ctx->request);
+	struct question *q = find(asked);
+
+	if (!q && !can_ask(m, asked))
+		return request_fail(ctx, REFUSAL_KEY_MANAGER_FAILED);
+	if (!q)
 		q = ask(m, asked);
-	if (q)
-		request_wait(ctx, &q->waiting);
+	q->n_users++;
+	arena_defer(ctx->arena, question_release, q);
+	ctx->question = q;
+	request_wait(ctx, &q->waiting);
+	return NGX_AGAIN;
 }
 
 void introspect_stop_all(void)
@@ -173,6 +201,7 @@ void introspect_stop_all(void)
 			ngx_queue_data(ngx_queue_head(&questions), struct question, queue);
 
 		outbound_cancel(q->call);
-		drop(q);
+		ngx_queue_remove(&q->queue);
+		question_release(q);
 	}
 }

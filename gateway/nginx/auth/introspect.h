@@ -5,9 +5,9 @@
 
 #include "gateway/nginx/request.h"
 
-/* After VERDICT_ASK: ctx waits for the answer, the request goes on by itself with
- * ctx->introspection. It does not wait if nobody can be asked. */
-void introspect(struct apim *m, struct ctx *ctx);
+/* WAIT_INTROSPECTION. */
+bool introspect_poll(struct ctx *ctx, struct wait *w);
+ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w);
 void introspect_stop_all(void);
 
 #endif

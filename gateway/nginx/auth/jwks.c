@@ -81,7 +81,6 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 	f->call = NULL;
 	f->n_done++;
 	keys_take(f, answer, why);
-	core_set_keys_failed(f->apim->core, f->issuer, f->error[0] != '\0');
 	request_resume_all(&f->waiting);
 }
 
@@ -226,33 +225,48 @@ void jwks_stop(struct apim *m)
 	m->fetchers = NULL;
 }
 
-bool jwks_refresh(struct apim *m, struct ctx *ctx)
+static struct fetcher *fetcher_of(const struct ctx *ctx, const struct wait *w)
 {
-	const struct verdict *v = &ctx->verdict;
+	const struct apim *m = apim_of(ctx->request);
 	struct fetcher *f = m->fetchers->at;
-	ngx_msec_int_t pause_ms;
 
-	while (issuer_of(f) != v->fetch_keys_of)
+	while (issuer_of(f) != w->keys.issuer)
 		f++;
+	return f;
+}
+
+static ngx_msec_int_t pause_ms(const struct fetcher *f)
+{
+	return (ngx_msec_int_t)(f->started + LEAST_MS - ngx_current_msec);
+}
+
+bool jwks_poll(struct ctx *ctx, struct wait *w)
+{
+	struct fetcher *f = fetcher_of(ctx, w);
+
+	w->keys.has_failed = f->error[0] != '\0';
 	/* A fetch that is under way may have begun before the key was published. */
 	if (!ctx->jwks_issuer) {
-		ctx->jwks_issuer = v->fetch_keys_of;
+		ctx->jwks_issuer = w->keys.issuer;
 		ctx->jwks_fetch = f->n_done + 1 + (f->call != NULL);
 	}
-	if (ctx->jwks_issuer != v->fetch_keys_of || f->n_done >= ctx->jwks_fetch)
-		return false;
-	pause_ms = (ngx_msec_int_t)(f->started + LEAST_MS - ngx_current_msec);
-	if (pause_ms <= 0)
+	if (ctx->jwks_issuer != w->keys.issuer || f->n_done >= ctx->jwks_fetch)
+		return true;
+	if (pause_ms(f) <= 0)
 		fetch(f);
-	if (!v->has_unknown_kid || f->error[0] ||
-		(v->status != 401 && v->status != 503 && v->kind != VERDICT_ASK))
-		return false;
+	return !w->keys.has_kid || w->keys.has_failed;
+}
+
+ngx_int_t jwks_wait(struct ctx *ctx, const struct wait *w)
+{
+	struct fetcher *f = fetcher_of(ctx, w);
+
 	if (!f->call) {
-		plan(f, (ngx_msec_t)pause_ms);
+		plan(f, (ngx_msec_t)pause_ms(f));
 		f->timer.cancelable = 0;
 	}
 	request_wait(ctx, &f->waiting);
-	return true;
+	return NGX_AGAIN;
 }
 
 bool jwks_are_tried(const struct apim *m)

@@ -11,8 +11,9 @@ void jwks_setup(struct apim *m);
 bool jwks_start(struct apim *m, ngx_cycle_t *cycle);
 void jwks_stop(struct apim *m);
 
-/* For verdict.fetch_keys_of; once a second at most. True: the request waits for the keys. */
-bool jwks_refresh(struct apim *m, struct ctx *ctx);
+/* WAIT_ISSUER_KEYS. A poll starts a fetch, once a second at most. */
+bool jwks_poll(struct ctx *ctx, struct wait *w);
+ngx_int_t jwks_wait(struct ctx *ctx, const struct wait *w);
 
 /* Every URL has been asked once: before that, good tokens could be refused. */
 bool jwks_are_tried(const struct apim *m);

@@ -145,7 +145,8 @@ static void read_more(ngx_http_request_t *r)
 
 		if (in)
 			r->request_body->bufs = NULL;
-		if (!body_take(ctx, &ctx->request_body, in, ctx->verdict.most_body, &status)) {
+		if (!body_take(ctx, &ctx->request_body, in, ctx->verdict.wait.body.max_bytes,
+			    &status)) {
 			ngx_http_finalize_request(r, (ngx_int_t)status);
 			return;
 		}
@@ -192,11 +193,12 @@ static void begin(ngx_http_request_t *r)
 	read_more(r);
 }
 
-ngx_int_t body_read(ngx_http_request_t *r)
+ngx_int_t body_wait(struct ctx *ctx, const struct wait *w)
 {
+	ngx_http_request_t *r = ctx->request;
 	ngx_int_t rc;
 
-	if (r->headers_in.content_length_n > (off_t)ctx_get(r)->verdict.most_body)
+	if (r->headers_in.content_length_n > (off_t)w->body.max_bytes)
 		return NGX_HTTP_REQUEST_ENTITY_TOO_LARGE;
 	r->request_body_no_buffering = 1;
 	rc = ngx_http_read_client_request_body(r, begin);

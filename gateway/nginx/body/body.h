@@ -5,9 +5,9 @@
 
 #include "gateway/nginx/request.h"
 
-/* In the access phase, after VERDICT_READ: reads all of the body, then the request goes on with
+/* In the access phase, for WAIT_BODY: reads all of the body, then the request goes on with
  * ctx->body. */
-ngx_int_t body_read(ngx_http_request_t *r);
+ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
 
 /* Takes what a chain holds, up to `most` bytes in all; false: *ret_status says why not. */
 bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t most,

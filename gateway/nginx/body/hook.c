@@ -67,11 +67,10 @@ void hook_stop(struct apim *m)
 
 /* ---- running ---- */
 
-static const char *const reasons[HOOK_OUTCOMES] = {
-	[HOOK_ANSWERED] = "answered by a hook",
-	[HOOK_FAILED] = "hook failed",
-	[HOOK_TOO_LONG] = "hook took too long",
-	[HOOK_TOO_LARGE] = "hook took too much memory",
+static const enum refusal_id refusal_of[HOOK_OUTCOMES] = {
+	[HOOK_FAILED] = REFUSAL_HOOK_FAILED,
+	[HOOK_TOO_LONG] = REFUSAL_HOOK_TOO_LONG,
+	[HOOK_TOO_LARGE] = REFUSAL_HOOK_TOO_LARGE,
 };
 
 static enum hook_outcome run_one(
@@ -89,8 +88,6 @@ static enum hook_outcome run_one(
 		ngx_log_error(NGX_LOG_WARN, l->r->connection->log, 0, "%s hook of %s, %s: %s",
 			l->is_response ? "response" : "request", l->ctx->verdict.api->title,
 			l->ctx->verdict.operation->id, why);
-	if (outcome != HOOK_WENT_ON)
-		l->ctx->reason = reasons[outcome];
 	return outcome;
 }
 
@@ -225,12 +222,15 @@ ngx_int_t hook_request(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 		.body_hidden = ctx->is_grpc ? stream : NULL,
 		.body_fixed = ctx->is_grpc ? stream : NULL };
 	struct hook_changes *changes;
+	enum hook_outcome outcome;
 
 	changes = arena_alloc(ctx->arena, sizeof(*changes));
-	switch (run_both(&l, first, second, changes)) {
+	outcome = run_both(&l, first, second, changes);
+	switch (outcome) {
 	case HOOK_WENT_ON:
 		return change_request(r, m, ctx, changes) ? NGX_OK : NGX_HTTP_SERVICE_UNAVAILABLE;
 	case HOOK_ANSWERED:
+		ctx->reason = "answered by a hook";
 		ctx->hook_answer = changes;
 		r->content_handler = answer;
 		return NGX_DECLINED;
@@ -242,7 +242,7 @@ ngx_int_t hook_request(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 	case HOOK_OUTCOMES:
 		break;
 	}
-	return request_fail(ctx, FAULT_HOOK, ctx->reason);
+	return request_fail(ctx, refusal_of[outcome]);
 }
 
 /* ---- responses ---- */
@@ -294,7 +294,8 @@ size_t hook_asks_for_answer(const struct verdict *v)
 	return script_least_body(v->operation->hooks.response, v->api->hooks.response);
 }
 
-bool hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *ctx, enum hook_sight sight)
+enum refusal_id hook_answer(
+	ngx_http_request_t *r, struct apim *m, struct ctx *ctx, enum hook_sight sight)
 {
 	static const char stream[] = "the response is a stream";
 	static const char none[] = "this response has no body";
@@ -311,15 +312,16 @@ bool hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *ctx, enum ho
 			      : sight == HOOK_SEES_NONE ? none
 							: NULL };
 	struct hook_changes *changes;
+	enum hook_outcome outcome;
 
 	if (!first && !second)
-		return true;
+		return REFUSAL_NONE;
 	changes = arena_alloc(ctx->arena, sizeof(*changes));
-	if (run_both(&l, first, second, changes) != HOOK_WENT_ON)
-		return false;
+	outcome = run_both(&l, first, second, changes);
+	if (outcome != HOOK_WENT_ON)
+		return refusal_of[outcome] ? refusal_of[outcome] : REFUSAL_HOOK_FAILED;
 	if (change_response(r, changes) &&
 		(!changes->has_body || body_replace(ctx, &ctx->answer, changes->body)))
-		return true;
-	ctx->reason = "no room for what a hook made";
-	return false;
+		return REFUSAL_NONE;
+	return REFUSAL_HOOK_NO_ROOM;
 }

@@ -35,7 +35,8 @@ enum hook_sight {
 	HOOK_SEES_ALL,	  /* ctx->answer */
 };
 
-/* Before the answer's header is sent. False: a hook failed, ctx->reason says how. */
-bool hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *ctx, enum hook_sight sight);
+/* Before the answer's header is sent. */
+enum refusal_id hook_answer(
+	ngx_http_request_t *r, struct apim *m, struct ctx *ctx, enum hook_sight sight);
 
 #endif

@@ -60,16 +60,15 @@ static ngx_int_t refuse(ngx_http_request_t *r, struct ctx *ctx, const char *wron
 {
 	struct verdict fault = { 0 };
 
-	fault_body(ctx->arena, NGX_HTTP_INTERNAL_SERVER_ERROR, wrong, &fault);
-	fault.reason = "body of the backend not valid";
+	fault_describe(ctx->arena, REFUSAL_RESPONSE_INVALID, wrong, &fault);
 	return send_fault(r, ctx, &fault);
 }
 
-static ngx_int_t hook_failed(ngx_http_request_t *r, struct ctx *ctx, const char *reason)
+static ngx_int_t hook_failed(ngx_http_request_t *r, struct ctx *ctx, enum refusal_id refusal)
 {
 	struct verdict fault = { 0 };
 
-	fault_answer(ctx->arena, FAULT_HOOK, reason, &fault);
+	fault_set(ctx->arena, refusal, &fault);
 	return send_fault(r, ctx, &fault);
 }
 
@@ -81,7 +80,7 @@ static void send_last_words(ngx_http_request_t *r, struct ctx *ctx)
 	struct verdict fault = { 0 };
 
 	r->keepalive = 0;
-	fault_answer(ctx->arena, 101503, "backend failed", &fault);
+	fault_set(ctx->arena, REFUSAL_BACKEND_FAILED, &fault);
 	upstream_count_error(ctx, UPSTREAM_CONNECT);
 	(void)send_fault(r, ctx, &fault);
 }
@@ -115,9 +114,8 @@ static ngx_int_t hold(ngx_http_request_t *r, struct ctx *ctx, size_t most)
 }
 
 /* Comes back as an error that response.c has the text of; nothing that the backend said is sent. */
-static ngx_int_t fail(ngx_http_request_t *r, struct ctx *ctx)
+static ngx_int_t fail(ngx_http_request_t *r)
 {
-	ctx->hook_failure = ctx->reason;
 	ngx_http_clean_header(r);
 	return NGX_HTTP_INTERNAL_SERVER_ERROR;
 }
@@ -132,8 +130,9 @@ ngx_int_t answer_begin(ngx_http_request_t *r, struct ctx *ctx)
 	ctx->most_answer = hook_asks_for_answer(&ctx->verdict);
 	if (ctx->most_answer > 0 && sight == HOOK_SEES_ALL)
 		return hold(r, ctx, ctx->most_answer);
-	if (!hook_answer(r, apim_of(r), ctx, sight))
-		return fail(r, ctx);
+	ctx->hook_failure = hook_answer(r, apim_of(r), ctx, sight);
+	if (ctx->hook_failure)
+		return fail(r);
 	if (ctx->most_answer > 0 && r->method == NGX_HTTP_HEAD)
 		ngx_http_clear_content_length(r); /* what hooks would make of it is not known */
 	ctx->schema = schema_for(r, ctx);
@@ -155,12 +154,15 @@ static ngx_int_t judge(ngx_http_request_t *r, struct ctx *ctx)
 /* The answer is complete. */
 static ngx_int_t finish(ngx_http_request_t *r, struct ctx *ctx)
 {
+	enum refusal_id refusal;
+
 	if (ctx->schema)
 		return judge(r, ctx);
 	if (is_coded(r))
-		return hook_failed(r, ctx, "answer has a Content-Encoding");
-	if (!hook_answer(r, apim_of(r), ctx, HOOK_SEES_ALL))
-		return hook_failed(r, ctx, ctx->reason);
+		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_CODED);
+	refusal = hook_answer(r, apim_of(r), ctx, HOOK_SEES_ALL);
+	if (refusal)
+		return hook_failed(r, ctx, refusal);
 	ngx_http_clear_content_length(r);
 	r->headers_out.content_length_n = (off_t)ctx->answer.n;
 	ctx->schema = schema_for(r, ctx);
@@ -191,7 +193,7 @@ ngx_int_t answer_take(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
 	if (!body_take(ctx, &ctx->answer, in, ctx->most_answer, &status)) {
 		drop(in);
 		return ctx->schema ? refuse(r, ctx, "the body is too large to be validated, ")
-				   : hook_failed(r, ctx, "answer too large for a hook");
+				   : hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
 	}
 	return is_last ? finish(r, ctx) : NGX_OK;
 }

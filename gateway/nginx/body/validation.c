@@ -109,21 +109,20 @@ static void validation_run_inline(struct ctx *ctx, struct validation *v)
 	validation_end(v, wrong, ms);
 }
 
-bool validation_run(void *request, const struct contract_schema *s, const char **ret_wrong)
+bool validation_poll(struct ctx *ctx, struct wait *w)
 {
-	struct ctx *ctx = ctx_get(request);
 	struct validation *v = ctx->validation;
 
 	if (!v)
 		v = ctx->validation = arena_alloc(ctx->arena, sizeof(*v));
 	if (!request_may_spend(ctx, &v->claim, BUDGET_VALIDATION))
 		return false;
-	v->schema = s;
+	v->schema = w->validation.schema;
 	v->budget = budget_of(ctx->client);
 	if (!v->is_done && ctx->body.n <= MAX_INLINE_BYTES &&
 		ngx_time() >= v->budget->costly_until_s)
 		validation_run_inline(ctx, v);
-	*ret_wrong = v->wrong;
+	w->validation.violations = v->wrong;
 	if (v->is_done)
 		return true;
 	request_wait(ctx, &waiting);

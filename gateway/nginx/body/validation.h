@@ -7,8 +7,8 @@
 
 bool validation_setup(ngx_conf_t *cf, struct apim *m);
 
-/* For core_request.validate. */
-bool validation_run(void *request, const struct contract_schema *s, const char **ret_wrong);
+/* WAIT_VALIDATION. A poll starts the validation, and runs a small one in place. */
+bool validation_poll(struct ctx *ctx, struct wait *w);
 void validation_release(struct ctx *ctx);
 
 #endif

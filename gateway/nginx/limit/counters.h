@@ -5,6 +5,7 @@
 #ifndef GATEWAY_NGINX_LIMIT_COUNTERS_H
 #define GATEWAY_NGINX_LIMIT_COUNTERS_H
 
+#include "gateway/core/limit/throttle.h"
 #include "gateway/nginx/request.h"
 
 ngx_int_t counters_zone(ngx_conf_t *cf, struct apim *m); /* after replicas_prepare */

@@ -252,23 +252,25 @@ static void look_after_waiting(ngx_event_t *ev)
 		ngx_add_timer(&p->wait_timer, WAIT_LOOK_MS);
 }
 
-bool replicas_may_be_waited_for(const struct apim *m, struct ctx *ctx)
+bool replicas_poll(struct ctx *ctx, struct wait *w UNUSED)
 {
-	if (!m->replicas || !m->replicas->connection)
-		return false;
-	return ctx->patient_until == 0 ||
-	       (ngx_msec_int_t)(ctx->patient_until - ngx_current_msec) > 0;
-}
-
-void replicas_wait(struct apim *m, struct ctx *ctx)
-{
-	struct replicas *p = m->replicas;
+	const struct apim *m = apim_of(ctx->request);
 
 	if (ctx->patient_until == 0)
 		ctx->patient_until = ngx_current_msec + SHARE_PATIENCE_MS;
+	return !m->replicas->connection ||
+	       (ngx_msec_int_t)(ctx->patient_until - ngx_current_msec) <= 0;
+}
+
+ngx_int_t replicas_wait(struct ctx *ctx, const struct wait *w UNUSED)
+{
+	const struct apim *m = apim_of(ctx->request);
+	struct replicas *p = m->replicas;
+
 	request_wait(ctx, &p->waiting);
 	if (!p->wait_timer.timer_set)
 		ngx_add_timer(&p->wait_timer, WAIT_LOOK_MS);
+	return NGX_AGAIN;
 }
 
 /* ---- receiving ---- */

@@ -37,9 +37,9 @@ bool replicas_start(struct apim *m, ngx_cycle_t *cycle);
 void replicas_stop(struct apim *m);
 bool replicas_are_known(const struct apim *m); /* looked up, and heard if they are there */
 
-/* A request that was decided VERDICT_WAIT: it goes on by itself. */
-bool replicas_may_be_waited_for(const struct apim *m, struct ctx *ctx);
-void replicas_wait(struct apim *m, struct ctx *ctx);
+/* WAIT_QUOTA. The poll is true when the request has waited long enough. */
+bool replicas_poll(struct ctx *ctx, struct wait *w);
+ngx_int_t replicas_wait(struct ctx *ctx, const struct wait *w);
 
 /* For metrics. */
 struct replicas_numbers {

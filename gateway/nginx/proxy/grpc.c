@@ -46,11 +46,11 @@ ngx_int_t grpc_forward(ngx_http_request_t *r)
 }
 
 /* https://github.com/grpc/grpc/blob/master/doc/statuscodes.md */
-static const char *grpc_status(ngx_uint_t status, int fault)
+static const char *grpc_status(ngx_uint_t status, enum refusal_id refusal)
 {
-	if (fault == 101503)
+	if (refusals[refusal].code == refusals[REFUSAL_BACKEND_FAILED].code)
 		return "14"; /* UNAVAILABLE */
-	if (fault == 101504)
+	if (refusal == REFUSAL_BACKEND_TIMEOUT)
 		return "4"; /* DEADLINE_EXCEEDED */
 	switch (status) {
 	case NGX_HTTP_OK:
@@ -74,7 +74,7 @@ static const char *message_of(const struct ctx *ctx)
 {
 	const struct fault *f = fault_find(ctx->fault);
 
-	if (f && f->code != f->status)
+	if (f && f->code != refusals[ctx->refusal].status)
 		return f->message;
 	return ctx->reason ? ctx->reason : "";
 }
@@ -87,7 +87,7 @@ ngx_int_t grpc_answer(ngx_http_request_t *r, struct ctx *ctx)
 	if (!ctx->is_grpc || (r->upstream && !ctx->is_page))
 		return NGX_OK;
 	if (!header_push(headers, "grpc-status",
-		    span_of(grpc_status(r->headers_out.status, ctx->fault))) ||
+		    span_of(grpc_status(r->headers_out.status, ctx->refusal))) ||
 		!header_push(headers, "grpc-message", span_of(message_of(ctx))))
 		return NGX_ERROR;
 	r->headers_out.status = NGX_HTTP_OK;

@@ -370,13 +370,13 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	p->health = &m->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
 	if (c->breaker &&
 		!breaker_allows(p->health->breaker, (int64_t)ngx_current_msec, &p->is_trial))
-		return request_fail(ctx, 101503, "circuit open");
+		return request_fail(ctx, REFUSAL_CIRCUIT_OPEN);
 	ctx->peer = p;
 	ctx->sent_target = r->unparsed_uri;
 	if (target_pick(p))
 		return NGX_OK;
 	metrics_upstream_error(m, UPSTREAM_NAME);
-	return request_fail(ctx, 101503, "backend name not resolved");
+	return request_fail(ctx, REFUSAL_BACKEND_NOT_RESOLVED);
 }
 
 const char *upstream_host(const struct ctx *ctx)
@@ -387,6 +387,12 @@ const char *upstream_host(const struct ctx *ctx)
 struct span upstream_login(const struct apim *m, const struct ctx *ctx)
 {
 	return m->endpoints[ctx->verdict.endpoint - m->contract->endpoints].login;
+}
+
+static bool refusal_blames_backend(enum refusal_id r)
+{
+	return r == REFUSAL_BACKEND_NOT_RESOLVED || r == REFUSAL_BACKEND_FAILED ||
+	       r == REFUSAL_BACKEND_TIMEOUT || r == REFUSAL_ENDPOINT_TIMEOUT;
 }
 
 void upstream_count_error(const struct ctx *ctx, enum upstream_error error)
@@ -404,7 +410,7 @@ void upstream_release(struct ctx *ctx)
 
 	if (!p || !p->contract->breaker)
 		return;
-	if (ctx->fault == 101503 || ctx->fault == 101504 ||
+	if (refusal_blames_backend(ctx->refusal) ||
 		contract_codes_have(&p->contract->breaker->codes, status))
 		outcome = p->is_inconclusive ? BREAKER_NOTHING : BREAKER_FAILURE;
 	breaker_tell(p->health->breaker, outcome, p->is_trial, (int64_t)ngx_current_msec);

@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-#include "gateway/core/core.h"
+#include "gateway/core/verdict.h"
 
 /* Between the quotes of a JSON string. Bytes that are not UTF-8, and NUL, become U+FFFD. */
 char *text_json(char *at, const char *end, struct span s);

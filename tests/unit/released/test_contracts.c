@@ -52,14 +52,12 @@ static void add_verdict(struct str *s, const struct verdict *v)
 		else if (v->status == 200)
 			str_addf(s, " %.*s", (int)v->body.n, v->body.at);
 		break;
-	case VERDICT_ASK:
-		str_addf(s, "ask key manager %zu", v->ask.scheme);
+	case VERDICT_WAIT:
+		assert_int_equal(v->wait.kind, WAIT_INTROSPECTION);
+		str_addf(s, "ask key manager %zu", v->wait.introspection.question.scheme);
 		break;
 	case VERDICT_RELAY:
 	case VERDICT_HEALTH:
-	case VERDICT_LATER:
-	case VERDICT_READ:
-	case VERDICT_WAIT:
 		str_addf(s, "kind %d", v->kind);
 		break;
 	}
@@ -92,7 +90,7 @@ static void ask(struct str *s, struct core *core, enum method m, const char *tar
 		struct verdict v;
 
 		core_decide(core, a, &r, &v);
-		if (v.kind == VERDICT_READ) {
+		if (v.kind == VERDICT_WAIT && v.wait.kind == WAIT_BODY) {
 			r.body = &body;
 			core_decide(core, a, &r, &v);
 		}

@@ -67,15 +67,42 @@ static void bodies_are_the_specifications_byte_for_byte(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		const struct fault *f = fault_find(table[i].code);
+
+		assert_string_equal(
+			fault_json(a, f->code, f->message, f->description).at, table[i].body);
+		for (enum refusal_id r = REFUSAL_NONE + 1; r < REFUSALS; r++) {
+			struct verdict v = { 0 };
+
+			if (refusals[r].code != f->code || refusals[r].description ||
+				refusals[r].body)
+				continue;
+			fault_set(a, r, &v);
+			assert_int_equal(v.status, table[i].status);
+			assert_int_equal(v.fault_code, table[i].code);
+			assert_string_equal(v.body.at, table[i].body);
+			assert_string_equal(v.content_type, "application/json");
+		}
+	}
+}
+
+static void every_refusal_has_a_row_and_a_response(void **state)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct err err;
+
+	(void)state;
+	for (enum refusal_id r = REFUSAL_NONE + 1; r < REFUSALS; r++) {
 		struct verdict v = { 0 };
 
-		fault_answer(a, table[i].code, "why", &v);
+		assert_non_null(fault_find(refusals[r].code));
+		fault_set(a, r, &v);
+		fault_negotiate(a, span_of("application/json"), &v);
 		assert_int_equal(v.kind, VERDICT_ANSWER);
-		assert_int_equal(v.status, table[i].status);
-		assert_int_equal(v.fault_code, table[i].code);
-		assert_string_equal(v.body.at, table[i].body);
-		assert_int_equal(v.body.n, strlen(table[i].body));
-		assert_string_equal(v.content_type, "application/json");
+		assert_int_equal(v.refusal, r);
+		assert_in_range(v.status, 400, 599);
+		assert_non_null(v.reason);
+		assert_non_null(json_parse(a, v.body.at, v.body.n, &err));
 	}
 }
 
@@ -89,7 +116,7 @@ static void unknown_codes_are_not_in_the_table(void **state)
 static void texts_are_escaped(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct span s = core_fault(a, 1, "a\"b\\c\n\x01", "\xc3\xa9");
+	struct span s = fault_json(a, 1, "a\"b\\c\n\x01", "\xc3\xa9");
 	struct err err = { .msg = "" };
 
 	(void)state;
@@ -105,6 +132,7 @@ int main(void)
 		cmocka_unit_test(bodies_are_the_specifications_byte_for_byte),
 		cmocka_unit_test(unknown_codes_are_not_in_the_table),
 		cmocka_unit_test(texts_are_escaped),
+		cmocka_unit_test(every_refusal_has_a_row_and_a_response),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

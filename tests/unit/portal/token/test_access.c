@@ -23,7 +23,7 @@ static const struct jwk *signer(struct scene *s, const char *text, struct token_
 
 	assert_int_equal(keys.status, 200);
 	assert_true(jwks_read(s->a, keys.text, strlen(keys.text), set, &err));
-	assert_null(token_read(s->a, (struct span){ text, strlen(text) }, ret));
+	assert_null(refusals[token_read(s->a, (struct span){ text, strlen(text) }, ret)].reason);
 	for (size_t i = 0; i < set->n; i++)
 		if (token_signed_by(ret, &set->at[i].key)) {
 			assert_string_equal(set->at[i].kid, ret->kid);
@@ -47,8 +47,9 @@ static void gateway_accepts_the_token(void **state)
 	struct token_parts p;
 
 	assert_non_null(signer(s, get_token(s, ""), &p));
-	assert_null(token_claims(&p.token, &issuer, 0, now_s + 3599));
-	assert_string_equal(token_claims(&p.token, &issuer, 0, now_s + 3600), "token expired");
+	assert_null(refusals[token_claims(&p.token, &issuer, 0, now_s + 3599)].reason);
+	assert_string_equal(
+		refusals[token_claims(&p.token, &issuer, 0, now_s + 3600)].reason, "token expired");
 	assert_true(token_is_subscribed(&p.token, "Online-Store", "v1.0.0", "shop/online-store"));
 	assert_false(token_is_subscribed(&p.token, "Online-Store", "v1.0.0", "other/online-store"));
 	assert_string_equal(

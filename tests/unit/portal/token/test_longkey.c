@@ -62,7 +62,7 @@ static void key_is_for_the_apis_of_its_application(void **state)
 
 	validity_s = -1;
 	assert_int_equal(scene_run(s, issue).response.status, 200);
-	assert_null(token_read(s->a, (struct span){ key, strlen(key) }, &p));
+	assert_null(refusals[token_read(s->a, (struct span){ key, strlen(key) }, &p)].reason);
 	assert_true(token_is_subscribed(&p.token, "Online-Store", "v1.0.0", "shop/online-store"));
 	assert_false(p.token.has_exp);
 	/* Not an access token: an API whose document accepts no keys refuses it. */
@@ -89,7 +89,9 @@ static const char *judged(struct scene *s, const char *text, const char *version
 	assert_true(jwks_read(s->a, keys, strlen(keys), &portal.keys, &err));
 	if (!portal_key_read(s->a, &portal, (struct span){ text, strlen(text) }, &t))
 		return "unknown";
-	return portal_key_judge(&portal, &t, &api, "shop/online-store", 0, s->memory.now_ms / 1000);
+	return refusals[portal_key_judge(
+				&portal, &t, &api, "shop/online-store", 0, s->memory.now_ms / 1000)]
+		.reason;
 }
 
 static void gateway_accepts_it_for_subscribed_apis(void **state)

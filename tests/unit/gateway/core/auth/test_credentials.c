@@ -49,10 +49,10 @@ static int checked(struct arena *a, const struct credentials *c, const char *use
 {
 	struct contract_requirement required = { .schemes = both, .n_schemes = 2 };
 	char *sent = base64_encode(a, userpass, n);
-	const char *why;
 
-	return basic_check(
-		a, &contract, &required, c, (struct span){ sent, strlen(sent) }, ret, &why);
+	return refusals[basic_check(a, &contract, &required, c, (struct span){ sent, strlen(sent) },
+				ret)]
+		.code;
 }
 
 static void passwords_of_every_historic_form_are_known(void **state UNUSED)
@@ -105,13 +105,13 @@ static void what_is_wrong_with_credentials_has_its_own_code(void **state UNUSED)
 	};
 	struct contract_requirement required = { .schemes = both, .n_schemes = 2 };
 	const struct user *u;
-	const char *why;
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
 		if (checked(a, known(a), cases[i].sent, cases[i].n, &u) != cases[i].code)
 			fail_msg("%s", cases[i].sent);
-	assert_int_equal(
-		basic_check(a, &contract, &required, known(a), (struct span){ "%%%", 3 }, &u, &why),
+	assert_int_equal(refusals[basic_check(a, &contract, &required, known(a),
+					  (struct span){ "%%%", 3 }, &u)]
+				 .code,
 		900900);
 }
 

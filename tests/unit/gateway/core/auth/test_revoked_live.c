@@ -104,9 +104,9 @@ static void learn(struct arena *a, struct core *core, const char *token, const c
 	struct verdict v = shop_get(a, core, "/store/either", token);
 	struct introspection i;
 
-	assert_int_equal(v.kind, VERDICT_ASK);
+	assert_true(waits_for(v, WAIT_INTROSPECTION));
 	introspection_read(a, 200, (struct span){ answer, strlen(answer) }, NOW, 900, &i);
-	core_learn(core, &v.ask, &i);
+	core_learn(core, &v.wait.introspection.question, &i);
 }
 
 static void a_remembered_opaque_token_can_be_revoked(void **state)
@@ -132,6 +132,10 @@ static void a_remembered_opaque_token_can_be_revoked(void **state)
 	is_fault(&v, 401, 900901);
 	assert_string_equal(v.reason, "revoked");
 	v = shop_get(*state, core, "/store/either", "by-id");
+	forwards(&v, "/either");
+	/* The portal gives tokens that are issued after a revocation another id. */
+	learn(*state, core, "later", "{\"active\":true,\"jti\":\"k2-7.one\",\"client_id\":\"k2\"}");
+	v = shop_get(*state, core, "/store/either", "later");
 	forwards(&v, "/either");
 }
 

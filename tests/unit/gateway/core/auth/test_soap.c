@@ -265,6 +265,16 @@ static bool authorization(void *arg, const char *name, struct span *ret, size_t 
 	return str_eq(name, "authorization");
 }
 
+static const struct introspection *introspected;
+
+static bool result_poll(void *arg UNUSED, struct wait *w)
+{
+	if (w->kind != WAIT_INTROSPECTION)
+		return true;
+	w->introspection.result = introspected;
+	return introspected != NULL;
+}
+
 static struct verdict called(struct arena *a, struct core *core, enum method method,
 	const char *token, const struct introspection *told)
 {
@@ -276,9 +286,10 @@ static struct verdict called(struct arena *a, struct core *core, enum method met
 		.header = authorization,
 		.arg = &header,
 		.now_s = NOW,
-		.introspection = told };
+		.poll = result_poll };
 	struct verdict v;
 
+	introspected = told;
 	core_decide(core, a, &r, &v);
 	return v;
 }
@@ -291,11 +302,12 @@ static struct verdict answered(struct arena *a, struct core *core, enum method m
 	struct introspection i;
 	const char *body = arena_printf(a, "%s%s%s", BEFORE RETURN, fields, "</ns:return>" AFTER);
 
-	assert_int_equal(v.kind, VERDICT_ASK);
-	assert_string_equal(v.ask.path->template, "/pet/{id}");
-	assert_int_equal(v.ask.operation->method, method);
-	soap_read(a, &v.ask, 200, (struct span){ body, strlen(body) }, NOW, BELIEVE_S, &i);
-	core_learn(core, &v.ask, &i);
+	assert_true(waits_for(v, WAIT_INTROSPECTION));
+	assert_string_equal(v.wait.introspection.question.path->template, "/pet/{id}");
+	assert_int_equal(v.wait.introspection.question.operation->method, method);
+	soap_read(a, &v.wait.introspection.question, 200, (struct span){ body, strlen(body) }, NOW,
+		BELIEVE_S, &i);
+	core_learn(core, &v.wait.introspection.question, &i);
 	return called(a, core, method, token, &i);
 }
 
@@ -315,8 +327,8 @@ static void each_operation_is_asked_about_once(void **state)
 	assert_int_equal(v.kind, VERDICT_FORWARD);
 	assert_true(v.token_cached && v.sandbox);
 	assert_int_equal(v.backend_jwt.n, 5);
-	assert_int_equal(called(*state, core, METHOD_PUT, "good", NULL).kind, VERDICT_ASK);
-	assert_int_equal(called(*state, core, METHOD_GET, "other", NULL).kind, VERDICT_ASK);
+	assert_true(waits_for(called(*state, core, METHOD_PUT, "good", NULL), WAIT_INTROSPECTION));
+	assert_true(waits_for(called(*state, core, METHOD_GET, "other", NULL), WAIT_INTROSPECTION));
 }
 
 static void the_key_managers_fault_is_the_clients(void **state)
@@ -381,7 +393,8 @@ static void what_xml_cannot_say_is_not_asked(void **state)
 
 		is_fault(&v, 401, 900901);
 	}
-	assert_int_equal(called(*state, core, METHOD_GET, "a<&>\"'", NULL).kind, VERDICT_ASK);
+	assert_true(
+		waits_for(called(*state, core, METHOD_GET, "a<&>\"'", NULL), WAIT_INTROSPECTION));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, shop_begin, shop_end)

@@ -133,11 +133,11 @@ static void a_body_is_asked_for_only_from_who_may_send_one(void **state)
 			(struct sent){ .authorization = arena_printf(a, "Bearer %s", other) }, NULL)
 			.fault_code,
 		900910);
-	assert_int_equal(
+	assert_true(waits_for(
 		ask(METHOD_PUT,
-			(struct sent){ .authorization = arena_printf(a, "Bearer %s", token) }, NULL)
-			.kind,
-		VERDICT_READ);
+			(struct sent){ .authorization = arena_printf(a, "Bearer %s", token) },
+			NULL),
+		WAIT_BODY));
 	assert_int_equal(
 		ask(METHOD_PUT,
 			(struct sent){ .authorization = arena_printf(a, "Bearer %s", token) }, "")
@@ -151,8 +151,8 @@ static void a_body_that_hooks_ask_for_is_read_and_not_judged_yet(void **state)
 	struct verdict v = ask_at("/a/hooked", METHOD_POST, json, NULL);
 
 	(void)state;
-	assert_int_equal(v.kind, VERDICT_READ);
-	assert_int_equal(v.most_body, 2048);
+	assert_true(waits_for(v, WAIT_BODY));
+	assert_int_equal(v.wait.body.max_bytes, 2048);
 	v = ask_at("/a/hooked", METHOD_POST, json, "{}");
 	assert_int_equal(v.kind, VERDICT_FORWARD);
 	assert_false(body_is_as_documented(a, contract,
@@ -163,7 +163,7 @@ static void a_body_that_hooks_ask_for_is_read_and_not_judged_yet(void **state)
 	assert_int_equal(v.status, 400);
 	assert_int_equal(ask_at("/a/hooked", METHOD_PUT, json, NULL).kind, VERDICT_FORWARD);
 	v = ask(METHOD_POST, json, NULL);
-	assert_int_equal(v.most_body, 1024 * 1024);
+	assert_int_equal(v.wait.body.max_bytes, 1024 * 1024);
 }
 
 static void a_body_that_hooks_cannot_read_is_refused_unread(void **state)

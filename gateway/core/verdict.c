@@ -1,0 +1,12 @@
+#include "gateway/core/verdict.h"
+
+bool verdict_await(const struct core_request *r, struct wait *w, struct verdict *v)
+{
+	const bool is_essential = w->kind == WAIT_BODY || w->kind == WAIT_INTROSPECTION;
+
+	if (r->poll ? r->poll(r->arg, w) : !is_essential)
+		return true;
+	v->kind = VERDICT_WAIT;
+	v->wait = *w;
+	return false;
+}
