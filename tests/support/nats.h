@@ -1,4 +1,5 @@
-/* The nats-server that tests/integration/support/with-nats.sh runs for us: kill it, wipe it, bring it back.
+/* The nats-server that tests/integration/support/with-nats.sh runs for us: kill it, wipe it, bring
+ * it back.
  */
 #ifndef TESTS_SUPPORT_NATS_H
 #define TESTS_SUPPORT_NATS_H
