@@ -14,7 +14,7 @@ static const struct {
 	{ "uninstall",
 		"apictl does not remove the operator. Helm removes it, and keeps APIs and their gateways:\n\n"
 		"  helm uninstall apim\n\n"
-		"This also deletes every API and its gateway:\n\n"
+		"To delete every API and its gateway too, make a backup (docs/backup.md), and then run:\n\n"
 		"  kubectl delete crds,namespaces -l app.kubernetes.io/part-of=apim-operator\n\n"
 		"docs/tasks/remove.md covers an installation without Helm." },
 	{ "change",

@@ -58,8 +58,14 @@ static void keys_take(struct fetcher *f, const struct answer *answer, const char
 {
 	struct err err = { .code = ERR_NONE };
 
-	if (!answer || answer->status != 200) {
-		failed(f, answer ? "the response status is not 200" : why);
+	if (!answer) {
+		failed(f, why);
+		return;
+	}
+	if (answer->status != 200) {
+		err_set(&err, ERR_UNAVAILABLE, "the response status is %d, expected 200",
+			answer->status);
+		failed(f, err.msg);
 		return;
 	}
 	if (core_take_keys(f->apim->core, f->issuer, answer->body.at, answer->body.n, &err))
