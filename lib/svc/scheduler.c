@@ -97,6 +97,7 @@ static int64_t now_ms(const struct scheduler *s)
 
 /* ---- namespaces and objects ---- */
 
+/* NOLINTNEXTLINE(readability-function-size): it counts the macros of uthash */
 static struct tenant *tenant_get(struct scheduler *s, const char *ns)
 {
 	struct tenant *t = NULL;
@@ -111,6 +112,7 @@ static struct tenant *tenant_get(struct scheduler *s, const char *ns)
 	return t;
 }
 
+/* NOLINTNEXTLINE(readability-function-size): it counts the macros of uthash */
 static struct root *root_get(struct scheduler *s, struct arena *a, struct ref ref)
 {
 	const char *name = ref_text(a, ref);

@@ -152,9 +152,9 @@ static const struct model_operation *path_operation(
 static const struct model_path *path_find(
 	const struct model *m, const struct vec *shapes, const char *shape)
 {
-	vec_foreach (const struct model_path *, path, &m->paths)
-		if (str_eq(shapes->at[path_i], shape))
-			return path;
+	vec_foreach (const char *, other, shapes)
+		if (str_eq(other, shape))
+			return m->paths.at[other_i];
 	return NULL;
 }
 
