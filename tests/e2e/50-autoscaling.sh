@@ -28,7 +28,11 @@ same "no pod was replaced for it" "$template" "$(template_of hello-world)"
 same "nothing was built for it" "$jobs" "$(jobs_of hello-world)"
 
 no_limits
-allowed() { k get configmap policy-configmap -o yaml | grep >/dev/null 1000000 && ready hello-world; }
+# The API is still Ready before the rollout begins, and an old pod has the old limit until it has stopped.
+allowed() {
+	k get deployment hello-world -o yaml | grep >/dev/null 1000000 && "$B/bin/apictl" wait api/hello-world --namespace "$NS" &&
+		[[ $(pods_of hello-world | wc -l) == 1 ]]
+}
 quietly_within 120 "limits do not stand in the way" allowed
 template=$(template_of hello-world) jobs=$(jobs_of hello-world)
 has_address() { [[ $(address hello-world) =~ ^[0-9] ]]; }
