@@ -53,9 +53,13 @@ def a_protocol_that_the_backend_lacks_opens_no_circuit_for_others(world, _):
     a, b = Backend(), Backend()
     gateway = endpoints.start(world, {"url": endpoints.url(a), "breaker": BREAKER},
                               failover={"url": endpoints.url(a), "further": [endpoints.url(b)], "failover": True})
-    for _ in range(4):
+
+    def grpc_circuit_opens():
+        """A call does not count if the backend fails before the body has arrived, so the number of calls varies."""
         assert endpoints.call(gateway, "/pool/grpc")[1]["grpc-status"] == "14"
-    assert reasons(gateway, "/pool/grpc", 4)[-1] == "circuit open", "gRPC has a circuit of its own"
+        return "circuit open" in reasons(gateway, "/pool/grpc", 1)
+
+    wait("a circuit of gRPC's own", grpc_circuit_opens)
     assert endpoints.ask(gateway)[0] == 200
     a.told = [500] * 3 + [501]
     for _ in range(3):
