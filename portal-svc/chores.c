@@ -12,7 +12,7 @@
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
-#include "portal/token/keyring.h"
+#include "portal/token/keys/keyring.h"
 
 #define SERVICE "wso2apim"
 

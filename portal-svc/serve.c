@@ -28,7 +28,7 @@
 #include "portal/core/route.h"
 #include "portal/people/people.h"
 #include "portal/rest/record.h"
-#include "portal/token/chore.h"
+#include "portal/token/keys/chore.h"
 #include "portal/web/server.h"
 
 enum {

@@ -39,7 +39,7 @@ struct key_secret {
 	int64_t expires_s; /* 0: never */
 };
 
-/* An OAuth client: its id names application and type, its secret is derived (token/seal.h). */
+/* An OAuth client: its id names application and type, its secret is derived (token/keys/seal.h). */
 struct client_key {
 	bool exists;
 	int64_t generation;			    /* the last one that was issued */

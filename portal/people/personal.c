@@ -13,7 +13,7 @@
 #include "portal/core/txn.h"
 #include "portal/people/local.h"
 #include "portal/people/session.h"
-#include "portal/token/seal.h"
+#include "portal/token/keys/seal.h"
 
 /* ---- the object ---- */
 

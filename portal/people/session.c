@@ -11,8 +11,8 @@
 #include "portal/people/local.h"
 #include "portal/people/people.h"
 #include "portal/people/person.h"
+#include "portal/token/keys/seal.h"
 #include "portal/token/rest.h"
-#include "portal/token/seal.h"
 
 /* ---- the cookie ---- */
 

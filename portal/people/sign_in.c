@@ -16,7 +16,7 @@
 #include "portal/people/personal.h"
 #include "portal/people/provider.h"
 #include "portal/people/session.h"
-#include "portal/token/seal.h"
+#include "portal/token/keys/seal.h"
 
 enum {
 	MAX_URL = 16 * 1024,
@@ -168,7 +168,7 @@ static const char *user_of(struct txn *t, const struct provider *p, const struct
 		page_refuse(t, 403, "The user name is longer than %d bytes.", MAX_USER);
 		return NULL;
 	}
-	/* Programs send it with Basic authentication and as a form (portal/token/grant.c). */
+	/* Programs send it with Basic authentication and as a form (portal/token/oauth/grant.c). */
 	if (strpbrk(user, " :") || !name_is_title(user)) {
 		page_refuse(t, 403,
 			"The user name \"%s\" contains a space, a colon or a control character. An "

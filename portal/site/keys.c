@@ -6,11 +6,11 @@
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
-#include "portal/rest/owned.h"
+#include "portal/rest/application/owned.h"
 #include "portal/site/handlers.h"
 #include "portal/token/client.h"
 #include "portal/token/longkey.h"
-#include "portal/token/revoke.h"
+#include "portal/token/revocation/revoke.h"
 
 enum {
 	DAY_S = 24 * 3600,

@@ -9,10 +9,10 @@
 #include "portal/core/txn.h"
 #include "portal/token/claims.h"
 #include "portal/token/client.h"
-#include "portal/token/denylist.h"
-#include "portal/token/keyring.h"
-#include "portal/token/marks.h"
-#include "portal/token/seal.h"
+#include "portal/token/keys/keyring.h"
+#include "portal/token/keys/seal.h"
+#include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/marks.h"
 
 enum {
 	/* Header, signature and dots take 600 bytes; base64 makes four bytes of three. */

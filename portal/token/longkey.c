@@ -11,9 +11,9 @@
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
-#include "portal/token/denylist.h"
-#include "portal/token/keyring.h"
-#include "portal/token/marks.h"
+#include "portal/token/keys/keyring.h"
+#include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/marks.h"
 
 enum {
 	MAX_CLAIMS = ACCESS_MAX_BYTES / 2,

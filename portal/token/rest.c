@@ -9,8 +9,8 @@
 #include "lib/json/json.h"
 #include "portal/core/application.h"
 #include "portal/core/txn.h"
-#include "portal/token/marks.h"
-#include "portal/token/seal.h"
+#include "portal/token/keys/seal.h"
+#include "portal/token/revocation/marks.h"
 
 #define CLIENT_PREFIX "R_"
 

@@ -10,8 +10,8 @@
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
 #include "portal/token/endpoints.h"
-#include "portal/token/inquirer.h"
-#include "portal/token/oauth.h"
+#include "portal/token/oauth/inquirer.h"
+#include "portal/token/oauth/oauth.h"
 #include "portal/token/soap.h"
 
 /* What the original answers. */

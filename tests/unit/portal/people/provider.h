@@ -9,8 +9,8 @@
 #include "portal/people/people.h"
 #include "portal/people/session.h"
 #include "portal/people/sign_in.h"
-#include "portal/token/keygen.h"
-#include "portal/token/signing.h"
+#include "portal/token/keys/keygen.h"
+#include "portal/token/keys/signing.h"
 #include "tests/unit/portal/people/scene.h"
 
 #define ISSUER "https://id.example/realms/shop"

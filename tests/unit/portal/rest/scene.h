@@ -14,7 +14,7 @@
 #include "portal/project/project.h"
 #include "portal/rest/rest.h"
 #include "portal/site/site.h"
-#include "portal/token/keyring.h"
+#include "portal/token/keys/keyring.h"
 #include "portal/token/routes.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"

@@ -12,7 +12,7 @@
 #include "portal/core/route.h"
 #include "portal/core/txn.h"
 #include "portal/token/client.h"
-#include "portal/token/keyring.h"
+#include "portal/token/keys/keyring.h"
 #include "portal/token/routes.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"

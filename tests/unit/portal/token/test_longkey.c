@@ -1,7 +1,7 @@
 /* Long-lived API keys: what gateways can check of them, and how they end. */
 #include "gateway/core/auth/apikey.h"
+#include "portal/token/keys/signing.h"
 #include "portal/token/longkey.h"
-#include "portal/token/signing.h"
 #include "tests/unit/portal/token/scene.h"
 
 static const char *key;

@@ -1,8 +1,8 @@
 /* Tokens that end before their time, what others are told about tokens, and what gateways are told
  * every two seconds. */
 #include "gateway/core/auth/introspection.h"
-#include "portal/token/marks.h"
-#include "portal/token/revoke.h"
+#include "portal/token/revocation/marks.h"
+#include "portal/token/revocation/revoke.h"
 #include "tests/unit/portal/token/scene.h"
 
 static const char *get_token(struct scene *s)

@@ -1,6 +1,6 @@
 /* Sealed texts: read by every replica, for one use, until they expire. */
 #include "portal/token/client.h"
-#include "portal/token/seal.h"
+#include "portal/token/keys/seal.h"
 #include "tests/unit/portal/token/scene.h"
 
 static char *sealed; /* what was made, and what is opened */

@@ -1,0 +1,88 @@
+/* API keys of applications: .../applications/{id}/api-keys/{type}. */
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/fault.h"
+#include "portal/core/txn.h"
+#include "portal/rest/application/owned.h"
+#include "portal/rest/handlers.h"
+#include "portal/token/longkey.h"
+
+enum {
+	LONGEST_S = 50 * 366 * 24 * 3600, /* fifty years */
+};
+
+static bool open_application(struct txn *t, struct application *app, enum key_type *type)
+{
+	return key_type_read(t, t->params[2], type) && application_open(t, t->params[1], app);
+}
+
+/* -1: no end. */
+static bool read_validity(struct txn *t, int64_t *ret)
+{
+	const struct json *v = json_get(t->json, "validityPeriod");
+
+	*ret = -1;
+	if (!v || json_is_null(v) ||
+		(json_int(v, ret) && *ret >= -1 && *ret != 0 && *ret <= LONGEST_S))
+		return true;
+	fault_reply(t, 400,
+		"validityPeriod: expected seconds, up to %d, or -1 for a key that does not expire",
+		LONGEST_S);
+	return false;
+}
+
+/* Later versions of the original bind keys to addresses and web pages. A key without the limit that
+ * was asked for would be worse than none. */
+static bool has_no_limits(struct txn *t)
+{
+	json_foreach (v, json_get(t->json, "additionalProperties"))
+		if (!json_is_null(v) && !str_eq(json_str(v), "")) {
+			fault_reply(t, 400,
+				"additionalProperties.%.50s: this portal does not support that restriction of API keys: leave it out",
+				json_key(v));
+			return false;
+		}
+	return true;
+}
+
+void rest_api_key_generate(struct txn *t)
+{
+	const struct long_key *key;
+	struct application app;
+	enum key_type type;
+	int64_t validity_s;
+	const char *text;
+
+	if (!read_validity(t, &validity_s) || !has_no_limits(t) ||
+		!open_application(t, &app, &type))
+		return;
+	key = long_key_issue(t, &app, type, validity_s, &text);
+	if (!key)
+		return;
+	application_write(t, &app);
+	long_key_announce(t, &app, type, key->id, "apikey.generated");
+	web_reply_json(t->arena, &t->response, 200,
+		json_format(t->arena, "{'apikey':%s,'validityTime':%l}", text, validity_s));
+}
+
+void rest_api_key_revoke(struct txn *t)
+{
+	const char *text = json_get_str(t->json, "apikey");
+	struct application app;
+	enum key_type type;
+	const char *id;
+
+	if (str_empty(text)) {
+		fault_reply(t, 400, "apikey is missing: send the API key to revoke");
+		return;
+	}
+	if (!open_application(t, &app, &type))
+		return;
+	id = long_key_revoke(t, &app, type, text);
+	if (!id)
+		return;
+	application_write(t, &app);
+	long_key_announce(t, &app, type, id, "apikey.revoked");
+	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
+}

@@ -1,0 +1,149 @@
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/rest/apiview.h"
+#include "portal/rest/application/appview.h"
+#include "portal/rest/application/owned.h"
+#include "portal/rest/handlers.h"
+#include "portal/rest/page.h"
+
+/* ---- lists ---- */
+
+struct listing {
+	struct txn *t;
+	struct page page;
+	size_t n;
+	struct json *list;
+};
+
+/* Only those of the page are parsed. */
+static bool list_one(void *arg, const char *text, size_t n)
+{
+	struct listing *l = arg;
+	struct arena *a = l->t->arena;
+	struct application app;
+	struct err impossible;
+
+	if (!page_has(&l->page, l->n++))
+		return true;
+	application_decode(a, json_parse(a, text, n, &impossible), &app);
+	json_add(l->list, application_item(l->t, &app, is_old_family(l->t)));
+	return true;
+}
+
+/* A name means exactly that one: `apictl delete app` deletes the first that it gets. */
+static void list_named(struct listing *l, const char *owner, const char *name)
+{
+	struct txn *t = l->t;
+	const char *id = application_named(t, owner, name);
+	struct application app;
+
+	if (id && !application_open(t, id, &app))
+		return;
+	if (id && page_has(&l->page, l->n++))
+		json_add(l->list, application_item(t, &app, is_old_family(t)));
+	page_of_items(t, &l->page, l->n, l->list);
+}
+
+void rest_applications(struct txn *t)
+{
+	const struct vec *query = &t->request->query;
+	const char *name = web_get(query, "query");
+	const char *owner = web_get(query, "user");
+	const bool is_admin = t->caller.role == ROLE_ADMIN;
+	const bool is_all = is_admin && str_starts(t->request->path, "/api/am/admin/");
+	struct listing l = { .t = t, .list = json_array(t->arena) };
+
+	if (!page_read(t, &l.page))
+		return;
+	if (!is_admin && !str_empty(owner) && !str_eq(owner, t->caller.user)) {
+		fault_reply(t, 403, "only administrators can list the applications of other users");
+		return;
+	}
+	if (!str_empty(name)) {
+		list_named(&l, str_empty(owner) ? t->caller.user : owner, name);
+		return;
+	}
+	if (str_empty(owner))
+		owner = is_all ? NULL : t->caller.user;
+	indexer_each(t->portal->applications, owner, list_one, &l);
+	page_of_items(t, &l.page, l.n, l.list);
+}
+
+/* ---- one ---- */
+
+static void reply(struct txn *t, const struct application *app, int status)
+{
+	const struct json *v = application_details(t, app, is_old_family(t));
+
+	if (v)
+		web_reply_json(t->arena, &t->response, status, v);
+}
+
+void rest_application(struct txn *t)
+{
+	struct application app;
+
+	if (application_open(t, t->params[1], &app))
+		reply(t, &app, 200);
+}
+
+void rest_application_create(struct txn *t)
+{
+	struct application app;
+
+	if (!application_new(t, t->caller.user, &app) || !application_read(t, t->json, &app))
+		return;
+	application_write(t, &app);
+	application_announce(t, &app, "application.created");
+	reply(t, &app, 201);
+}
+
+void rest_application_update(struct txn *t)
+{
+	struct application app;
+
+	if (!application_open(t, t->params[1], &app) || !application_read(t, t->json, &app))
+		return;
+	application_write(t, &app);
+	reply(t, &app, 200);
+}
+
+/* Without owner and keys first: a key that somebody else made for it at this moment could never be
+ * revoked. */
+static void delete_one(struct txn *t, const struct application *app)
+{
+	struct application left = *app;
+
+	left.owner = "";
+	for (int type = 0; type < KEY_TYPES; type++)
+		left.keys[type].exists = false;
+	application_write(t, &left);
+	txn_delete(t, app->object);
+}
+
+void rest_application_delete(struct txn *t)
+{
+	struct application app;
+
+	if (!application_open(t, t->params[1], &app) || !application_revoke(t, &app))
+		return;
+	delete_one(t, &app);
+	application_announce(t, &app, "application.deleted");
+	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
+}
+
+void rest_application_scopes(struct txn *t)
+{
+	struct application app;
+
+	if (application_open(t, t->params[1], &app))
+		page_of_all_items(t, scopes_view(t, &app, true));
+}

@@ -1,0 +1,221 @@
+#include <string.h>
+
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+#include "portal/core/catalog.h"
+#include "portal/core/fault.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/project/archive.h"
+#include "portal/rest/application/appview.h"
+#include "portal/rest/application/owned.h"
+#include "portal/rest/handlers.h"
+#include "portal/rest/listed.h"
+#include "portal/rest/upload.h"
+
+/* An archive with one file: {applicationInfo, subscribedAPIs: [{apiId: {providerName, apiName,
+ * version}, throttlingPolicy}]}. Secrets are not in it: they follow from the application's id. */
+#define FILE_NAME "application.json"
+
+/* For another user only administrators may. */
+static bool may_act_for(struct txn *t, const char *owner)
+{
+	if (str_eq(owner, t->caller.user) || t->caller.role == ROLE_ADMIN)
+		return true;
+	fault_reply(
+		t, 403, "only administrators can export or import the applications of other users");
+	return false;
+}
+
+/* ---- export ---- */
+
+static struct json *subscribed(struct txn *t, const struct application *app)
+{
+	struct json *list = json_array(t->arena);
+
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+		if (e)
+			json_add(list,
+				json_format(t->arena,
+					"{'apiId':{'providerName':%s,'apiName':%s,'version':%s},"
+					"'throttlingPolicy':%s}",
+					e->provider, e->title, e->version, s->policy));
+	}
+	return list;
+}
+
+static struct json *keys(struct txn *t, const struct application *app)
+{
+	struct json *list = json_array(t->arena);
+
+	for (int type = 0; type < KEY_TYPES; type++)
+		if (app->keys[type].exists)
+			json_add_str(t->arena, list, key_type_name((enum key_type)type));
+	return list;
+}
+
+void rest_export_application(struct txn *t)
+{
+	const char *name = web_get(&t->request->query, "appName");
+	const char *owner = web_get(&t->request->query, "appOwner");
+	struct archive_file file = { .name = FILE_NAME };
+	struct vec files = { .n = 0 };
+	struct application app;
+	const char *id;
+	const char *bytes;
+	size_t n;
+
+	owner = str_empty(owner) ? t->caller.user : owner;
+	if (!may_act_for(t, owner))
+		return;
+	if (str_empty(name)) {
+		fault_reply(t, 400, "appName is missing: send the name of the application");
+		return;
+	}
+	id = application_named(t, owner, name);
+	if (!application_open(t, id ? id : name, &app))
+		return;
+	file.bytes = json_pretty(t->arena,
+		json_format(t->arena, "{'applicationInfo':%j,'subscribedAPIs':%j,'keyTypes':%j}",
+			application_item(t, &app, false), subscribed(t, &app),
+			upload_option(t, "withKeys", false) ? keys(t, &app)
+							    : json_array(t->arena)));
+	file.n = strlen(file.bytes);
+	vec_add(t->arena, &files, &file);
+	bytes = archive_write(t->arena, app.name, &files, &n);
+	upload_reply(t,
+		arena_printf(t->arena, "%s_%s.zip", name_for_tag(t->arena, app.owner),
+			name_for_tag(t->arena, app.name)),
+		bytes, n);
+}
+
+/* ---- import ---- */
+
+static const struct archive_file *application_file(const struct vec *files)
+{
+	vec_foreach (const struct archive_file *, f, files)
+		if (str_ends(f->name, ".json") || str_ends(f->name, ".yaml"))
+			return f;
+	return NULL;
+}
+
+static const struct json *read_archive(
+	struct arena *a, const struct web_file *upload, struct err *err)
+{
+	const struct archive_file *f;
+	const struct json *v;
+	struct vec files;
+
+	if (!archive_read(a, upload->bytes, upload->n, &files, err))
+		return NULL;
+	f = application_file(&files);
+	if (!f) {
+		err_set(err, ERR_INVALID,
+			"the archive has no " FILE_NAME ": use an archive from apictl export-app");
+		return NULL;
+	}
+	v = yaml_parse(a, f->bytes, f->n, NULL, err);
+	if (!v)
+		(void)err_wrap(err, "%s", f->name);
+	else if (!json_is_object(json_get(v, "applicationInfo")))
+		err_set(err, ERR_INVALID,
+			"%s: has no applicationInfo: use an archive from apictl export-app",
+			f->name);
+	else
+		return v;
+	return NULL;
+}
+
+static const struct json *read_upload(struct txn *t)
+{
+	const struct web_file *upload = upload_file(t);
+	struct err err;
+	const struct json *v = upload ? read_archive(t->arena, upload, &err) : NULL;
+
+	if (upload && !v)
+		fault_reply(t, err.code == ERR_LIMIT ? 413 : 400, "%s", err.msg);
+	return v;
+}
+
+static const char *tier_for(const struct entry *e, const char *wanted)
+{
+	vec_foreach (const char *, name, &e->policies)
+		if (str_eq(name, wanted))
+			return name;
+	return e->policies.at[0];
+}
+
+/* Returns what the application cannot subscribe to here. */
+static struct json *subscribe_all(struct txn *t, struct application *app, const struct json *list)
+{
+	struct json *skipped = json_array(t->arena);
+
+	json_foreach (item, list) {
+		const struct json *id = json_get(item, "apiId");
+		const struct entry *e =
+			api_named(t, json_get_str(id, "apiName"), json_get_str(id, "version"));
+
+		if (e && application_subscription(app, e->id))
+			continue;
+		if (e && api_is_offered(t, e) &&
+			app->subscriptions.n < APPLICATION_MAX_SUBSCRIPTIONS)
+			(void)subscription_add(
+				t, app, e, tier_for(e, json_get_str(item, "throttlingPolicy")));
+		else
+			json_add(skipped, json_dup(t->arena, id));
+	}
+	return skipped;
+}
+
+static void make_keys(struct txn *t, struct application *app, const struct json *types)
+{
+	enum key_type type;
+
+	json_foreach (name, types)
+		if (key_type_parse(json_str(name), &type) && !app->keys[type].exists)
+			key_renew(t, app, type);
+}
+
+static bool open_target(
+	struct txn *t, const char *owner, const struct json *info, struct application *app)
+{
+	const char *name = json_get_str(info, "name");
+	const char *id = name && upload_option(t, "update", false)
+				 ? application_named(t, owner, name)
+				 : NULL;
+
+	return id ? application_open(t, id, app) : application_new(t, owner, app);
+}
+
+void rest_import_application(struct txn *t)
+{
+	const struct json *upload = read_upload(t);
+	const struct json *info = json_get(upload, "applicationInfo");
+	const char *owner = web_get(&t->request->query, "appOwner");
+	struct json *skipped = json_array(t->arena);
+	struct application app;
+
+	if (!upload)
+		return;
+	if (str_empty(owner))
+		owner = upload_option(t, "preserveOwner", false) ? json_get_str(info, "owner")
+								 : t->caller.user;
+	owner = str_empty(owner) ? t->caller.user : owner;
+	if (!may_act_for(t, owner) || !open_target(t, owner, info, &app) ||
+		!application_read(t, info, &app))
+		return;
+	if (!upload_option(t, "skipSubscriptions", false))
+		skipped = subscribe_all(t, &app, json_get(upload, "subscribedAPIs"));
+	if (!upload_option(t, "skipApplicationKeys", false))
+		make_keys(t, &app, json_get(upload, "keyTypes"));
+	application_write(t, &app);
+	if (!app.object)
+		application_announce(t, &app, "application.created");
+	web_reply_json(t->arena, &t->response, json_len(skipped) > 0 ? 207 : 201, skipped);
+}

@@ -1,0 +1,407 @@
+#include "portal/rest/application/owned.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "portal/core/catalog.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/rest/tiers.h"
+#include "portal/token/longkey.h"
+#include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/revoke.h"
+
+#define NUMBERS "portal-numbers"
+
+enum {
+	TEXT_MAX_BYTES = 4096,
+	TOKEN_LIFE_S = 3600,
+};
+
+static bool load(struct txn *t, const char *id, bool is_any, struct application *ret)
+{
+	const struct json *object = NULL;
+
+	if (str_empty(id)) {
+		fault_reply(t, 400,
+			"applicationId is missing: send the id from the list of applications");
+		return false;
+	}
+	if (name_is_subdomain(id) &&
+		!txn_get(t, (struct ref){ KIND_PORTAL_APPLICATION, t->portal->ns, id }, &object))
+		return false;
+	application_decode(t->arena, object, ret);
+	if (object &&
+		(is_any || t->caller.role == ROLE_ADMIN || str_eq(ret->owner, t->caller.user)))
+		return true;
+	fault_reply(t, 404, "there is no application \"%.200s\"", id);
+	return false;
+}
+
+bool application_open(struct txn *t, const char *id, struct application *ret)
+{
+	return load(t, id, false, ret);
+}
+
+bool application_load(struct txn *t, const char *id, struct application *ret)
+{
+	return load(t, id, true, ret);
+}
+
+void application_write(struct txn *t, const struct application *app)
+{
+	struct json *body = application_json(t->arena, app, t->portal->ns);
+
+	if (app->object)
+		txn_update(t, app->object, body);
+	else
+		txn_create(t, body);
+}
+
+void application_announce(struct txn *t, const struct application *app, const char *what)
+{
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
+		json_format(t->arena, "{'id':%s,'name':%s,'owner':%s,'user':%s}", app->id,
+			app->name, app->owner, t->caller.user));
+}
+
+void key_announce(
+	struct txn *t, const struct application *app, enum key_type type, const char *what)
+{
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
+		json_format(t->arena,
+			"{'application':%s,'name':%s,'owner':%s,'type':%s,'consumerKey':%s,'user':%s}",
+			app->id, app->name, app->owner, key_type_name(type),
+			client_id(t->arena, app->id, type), t->caller.user));
+}
+
+void long_key_announce(struct txn *t, const struct application *app, enum key_type type,
+	const char *id, const char *what)
+{
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
+		json_format(t->arena,
+			"{'id':%s,'application':%s,'name':%s,'owner':%s,'type':%s,'user':%s}", id,
+			app->id, app->name, app->owner, key_type_name(type), t->caller.user));
+}
+
+static bool revoke_tokens(struct txn *t, struct application *app)
+{
+	for (int type = 0; type < KEY_TYPES; type++)
+		if (!client_tokens_revoke(t, app, (enum key_type)type))
+			return false;
+	return true;
+}
+
+bool application_revoke(struct txn *t, struct application *app)
+{
+	return revoke_tokens(t, app) && long_keys_revoke_all(t, app);
+}
+
+bool subscription_revoke(struct txn *t, struct application *app, const struct subscription *s)
+{
+	const bool is_active =
+		subscription_is_active(s, KEY_PRODUCTION) || subscription_is_active(s, KEY_SANDBOX);
+
+	if (!is_active || !catalog_by_id(t->portal->catalog, s->api))
+		return true;
+	return revoke_tokens(t, app) && long_keys_revoke_for(t, app, s);
+}
+
+bool key_type_read(struct txn *t, const char *text, enum key_type *ret)
+{
+	if (key_type_parse(text, ret))
+		return true;
+	fault_reply(t, 400, "there is no key type \"%.50s\": use PRODUCTION or SANDBOX",
+		text ? text : "");
+	return false;
+}
+
+/* ---- searching: most objects are passed over as text ---- */
+
+struct scan {
+	struct txn *t;
+	const char *text; /* that an object must have */
+	subscriber_fn *fn;
+	void *arg;
+	const char *id;
+};
+
+static bool decode(struct scan *s, const char *text, size_t n, struct application *ret)
+{
+	struct err impossible;
+
+	if (!memmem(text, n, s->text, strlen(s->text)))
+		return false;
+	application_decode(s->t->arena, json_parse(s->t->arena, text, n, &impossible), ret);
+	return true;
+}
+
+static bool find_name(void *arg, const char *text, size_t n)
+{
+	struct scan *s = arg;
+	struct application app;
+
+	if (decode(s, text, n, &app) && str_eq(app.name, s->arg))
+		s->id = arena_dup(s->t->arena, app.id);
+	return !s->id;
+}
+
+const char *application_named(struct txn *t, const char *owner, const char *name)
+{
+	struct scan s = { .t = t,
+		.text = json_text(t->arena, json_string(t->arena, name)),
+		.arg = arena_dup(t->arena, name) };
+
+	indexer_each(t->portal->applications, owner, find_name, &s);
+	return s.id;
+}
+
+static bool find_subscriber(void *arg, const char *text, size_t n)
+{
+	struct scan *s = arg;
+	struct application app;
+	const struct subscription *subscription;
+
+	if (decode(s, text, n, &app) && (subscription = application_subscription(&app, s->text)))
+		s->fn(s->arg, &app, subscription);
+	return true;
+}
+
+void subscribers_each(struct txn *t, const char *api, subscriber_fn *fn, void *arg)
+{
+	struct scan s = { .t = t, .text = api, .fn = fn, .arg = arg };
+
+	indexer_each(t->portal->applications, NULL, find_subscriber, &s);
+}
+
+static void count(void *arg, const struct application *app, const struct subscription *s)
+{
+	(void)app;
+	(void)s;
+	++*(size_t *)arg;
+}
+
+size_t subscribers_count(struct txn *t, const char *api)
+{
+	size_t n = 0;
+
+	subscribers_each(t, api, count, &n);
+	return n;
+}
+
+/* ---- numbers ---- */
+
+static bool find_highest(void *arg, const char *text, size_t n)
+{
+	struct scan *s = arg;
+	struct application app;
+	int64_t *highest = s->arg;
+
+	if (decode(s, text, n, &app) && app.number > *highest)
+		*highest = app.number;
+	return true;
+}
+
+static bool read_number(const char *text, int64_t *ret)
+{
+	char *end = NULL;
+
+	*ret = text ? strtoll(text, &end, 10) : 0;
+	if (*ret > 0 && *end == '\0')
+		return true;
+	*ret = 0;
+	return false;
+}
+
+/* One counter for the installation: a write that another replica was faster with is decided anew,
+ * so no number is given twice. Without the counter it goes on above the highest known one. */
+static bool next_number(struct txn *t, int64_t *ret)
+{
+	const struct ref ref = { KIND_CONFIG_MAP, t->portal->ns, NUMBERS };
+	struct scan s = { .t = t, .text = "", .arg = ret };
+	const struct json *before;
+	struct json *after;
+
+	if (!txn_get(t, ref, &before))
+		return false;
+	if (!read_number(json_get_str(json_get(before, "data"), "last"), ret))
+		indexer_each(t->portal->applications, NULL, find_highest, &s);
+	++*ret;
+	after = json_format(t->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
+		"'labels':{%s:%s}},'data':{'last':%s}}",
+		t->portal->ns, NUMBERS, LABEL_PART_OF, PART_OF,
+		arena_printf(t->arena, "%lld", (long long)*ret));
+	if (before)
+		txn_update(t, before, after);
+	else
+		txn_create(t, after);
+	return true;
+}
+
+static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSED)
+{
+	return ++*(size_t *)arg < APPLICATION_MAX_PER_OWNER;
+}
+
+/* Each application can add lines to the denylist, which all users share. */
+static bool owner_has_room(struct txn *t, const char *owner)
+{
+	size_t n = 0;
+
+	if (t->caller.role == ROLE_ADMIN)
+		return true;
+	indexer_each(t->portal->applications, owner, application_count, &n);
+	if (n < APPLICATION_MAX_PER_OWNER)
+		return denylist_require_room(t, owner);
+	fault_reply(t, 409, "user \"%s\" has %d applications, which is the limit: delete one",
+		owner, APPLICATION_MAX_PER_OWNER);
+	return false;
+}
+
+bool application_new(struct txn *t, const char *owner, struct application *ret)
+{
+	*ret = (struct application){ .id = txn_uuid(t),
+		.owner = owner,
+		.policy = TIER_UNLIMITED,
+		.description = "",
+		.token_type = "JWT" };
+	return owner_has_room(t, owner) && next_number(t, &ret->number);
+}
+
+/* ---- what it has ---- */
+
+/* Its id begins with that of the application, so any replica finds it. */
+struct subscription *subscription_add(
+	struct txn *t, struct application *app, const struct entry *api, const char *policy)
+{
+	struct subscription *s = arena_alloc(t->arena, sizeof(*s));
+
+	*s = (struct subscription){ .id = arena_printf(t->arena, "%s-%08x", app->id,
+					    (unsigned int)t->clock->random(t->clock->self)),
+		.api = api->id,
+		.policy = policy,
+		.status = api->approval ? "ON_HOLD" : "UNBLOCKED",
+		.since_s = t->now_s };
+	vec_add(t->arena, &app->subscriptions, s);
+	return s;
+}
+
+struct client_key *key_prepare(struct txn *t, struct application *app, enum key_type type)
+{
+	struct client_key *k = &app->keys[type];
+
+	if (!k->exists)
+		*k = (struct client_key){ .exists = true, .validity_s = TOKEN_LIFE_S };
+	/* Scopes may need a group of the owner, who is known only now. */
+	if (str_eq(app->owner, t->caller.user))
+		k->groups = t->caller.groups;
+	return k;
+}
+
+void key_renew(struct txn *t, struct application *app, enum key_type type)
+{
+	key_replace_secret(key_prepare(t, app, type), t->now_s);
+}
+
+/* ---- fields ---- */
+
+static const char *either(const struct json *from, const char *key, const char *other)
+{
+	const char *text = json_get_str(from, key);
+
+	return text ? text : json_get_str(from, other);
+}
+
+static bool read_attributes(struct txn *t, const struct json *from, struct application *app)
+{
+	const struct json *attributes = json_get(from, "attributes");
+
+	if (!attributes || json_is_null(attributes))
+		return true;
+	if (!json_is_object(attributes)) {
+		fault_reply(t, 400, "attributes: is a %s, expected an object with strings",
+			json_type_name(attributes));
+		return false;
+	}
+	json_foreach (v, attributes)
+		if (!json_is_str(v)) {
+			fault_reply(t, 400, "attributes.%.100s: is a %s, expected a string",
+				json_key(v), json_type_name(v));
+			return false;
+		}
+	app->attributes = attributes;
+	return true;
+}
+
+static bool read_tier(struct txn *t, const struct json *from, struct application *app)
+{
+	const char *tier = either(from, "throttlingPolicy", "throttlingTier");
+
+	if (str_empty(tier))
+		return true;
+	app->policy = tier;
+	if (tier_exists(t->arena, POLICY_APPLICATION, tier))
+		return true;
+	fault_reply(t, 400, "there is no tier \"%.100s\" for applications: use one of %s", tier,
+		tier_names(t->arena, POLICY_APPLICATION));
+	return false;
+}
+
+static bool read_token_type(struct txn *t, const struct json *from, struct application *app)
+{
+	const char *type = json_get_str(from, "tokenType");
+
+	if (str_empty(type) || str_eq_nocase(type, "DEFAULT"))
+		return true;
+	app->token_type = str_eq_nocase(type, "OAUTH") ? "OAUTH" : "JWT";
+	if (str_eq_nocase(type, app->token_type))
+		return true;
+	fault_reply(t, 400, "tokenType is \"%.50s\": use JWT or OAUTH", type);
+	return false;
+}
+
+static bool read_name(struct txn *t, const struct json *from, struct application *app)
+{
+	const char *name = json_get_str(from, "name");
+	const bool is_kept = app->object && (!name || str_eq(name, app->name));
+	const char *taken;
+
+	if (is_kept)
+		return true;
+	if (name)
+		app->name = name;
+	if (!name_is_title(app->name)) {
+		fault_reply(t, 400, "name: expected 1 to 200 bytes without control characters");
+		return false;
+	}
+	taken = application_named(t, app->owner, app->name);
+	if (!taken || str_eq(taken, app->id))
+		return true;
+	fault_reply(t, 409, "%s already has an application \"%s\": use that one, or another name",
+		app->owner, app->name);
+	return false;
+}
+
+bool application_read(struct txn *t, const struct json *from, struct application *app)
+{
+	const char *description = json_get_str(from, "description");
+
+	if (description)
+		app->description = description;
+	if (strlen(app->description) > TEXT_MAX_BYTES) {
+		fault_reply(t, 400, "description: expected up to %d bytes", TEXT_MAX_BYTES);
+		return false;
+	}
+	return read_name(t, from, app) && read_tier(t, from, app) &&
+	       read_token_type(t, from, app) && read_attributes(t, from, app);
+}

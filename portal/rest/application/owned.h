@@ -1,0 +1,79 @@
+/* Applications of the caller.
+ *
+ * Nobody learns whether an application of somebody else exists: it is "not found". Administrators
+ * may use all.
+ */
+#ifndef PORTAL_REST_APPLICATION_OWNED_H
+#define PORTAL_REST_APPLICATION_OWNED_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "lib/base/attr.h"
+#include "portal/core/application.h"
+
+struct entry;
+struct json;
+struct txn;
+
+/* As it is stored at this moment. False: the response is set, or it has to be read first. */
+bool application_open(struct txn *t, const char *id, struct application *ret) MUST_CHECK;
+
+/* The same for publishers, whoever owns it. */
+bool application_load(struct txn *t, const char *id, struct application *ret) MUST_CHECK;
+
+/* The id of the owner's application of exactly that name; NULL: none. */
+const char *application_named(struct txn *t, const char *owner, const char *name);
+
+/* Notes the write of a changed or new (object NULL) one. */
+void application_write(struct txn *t, const struct application *app);
+
+/* Notes the event "application.created" or "application.deleted". */
+void application_announce(struct txn *t, const struct application *app, const char *what);
+
+/* Ends all access tokens and API keys of an application that is deleted. False: return at once. */
+bool application_revoke(struct txn *t, struct application *app) MUST_CHECK;
+
+/* Ends access tokens, and API keys that name the subscription: it is being removed or blocked.
+ * Nothing ends with one that lets no calls through any more. The caller writes the application.
+ * False: return at once. */
+bool subscription_revoke(
+	struct txn *t, struct application *app, const struct subscription *s) MUST_CHECK;
+
+/* A new one with id, number and owner. False: its number has to be read first. */
+bool application_new(struct txn *t, const char *owner, struct application *ret) MUST_CHECK;
+
+/* Name, tier, token type and so on from the fields of either family; absent ones stay. False: the
+ * response is set. */
+bool application_read(struct txn *t, const struct json *from, struct application *app) MUST_CHECK;
+
+/* A new subscription; it waits if the API's publisher wants to approve it. */
+struct subscription *subscription_add(
+	struct txn *t, struct application *app, const struct entry *api, const char *policy);
+
+/* "PRODUCTION" or "SANDBOX" of a request. False: the response is set. */
+bool key_type_read(struct txn *t, const char *text, enum key_type *ret) MUST_CHECK;
+
+/* Note the events "key.…" and "apikey.…". */
+void key_announce(
+	struct txn *t, const struct application *app, enum key_type type, const char *what);
+void long_key_announce(struct txn *t, const struct application *app, enum key_type type,
+	const char *id, const char *what);
+
+/* The key that is about to get a secret; made if it is missing. */
+struct client_key *key_prepare(struct txn *t, struct application *app, enum key_type type);
+
+/* A new secret for the key, or a new key. */
+void key_renew(struct txn *t, struct application *app, enum key_type type);
+
+/* Calls fn for every subscription to an API, whoever has it. */
+typedef void subscriber_fn(
+	void *arg, const struct application *app, const struct subscription *subscription);
+void subscribers_each(struct txn *t, const char *api, subscriber_fn *fn, void *arg);
+size_t subscribers_count(struct txn *t, const char *api);
+
+/* Notes the deletion of all subscriptions to a retired API: no token names it any more, so the
+ * applications keep theirs. False: the response is set, or they have to be read first. */
+bool subscribers_delete(struct txn *t, const char *api) MUST_CHECK;
+
+#endif

@@ -1,0 +1,358 @@
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/catalog.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/rest/apiview.h"
+#include "portal/rest/application/appview.h"
+#include "portal/rest/application/owned.h"
+#include "portal/rest/handlers.h"
+#include "portal/rest/listed.h"
+#include "portal/rest/page.h"
+
+enum {
+	UUID_CHARACTERS = 36,
+};
+
+/* ---- lists ---- */
+
+struct listing {
+	struct txn *t;
+	const char *api; /* NULL: all */
+	struct page page;
+	size_t n;
+	struct json *list;
+};
+
+/* A subscription to an API that is gone counts again if the same API returns. */
+static void list_application(struct listing *l, const struct application *app)
+{
+	struct txn *t = l->t;
+
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+		if (e && (!l->api || str_eq(s->api, l->api)) && page_has(&l->page, l->n++))
+			json_add(l->list, subscription_view(t, app, s, e, is_old_family(t)));
+	}
+}
+
+static bool list_one(void *arg, const char *text, size_t n)
+{
+	struct listing *l = arg;
+	struct application app;
+	struct err impossible;
+
+	if (l->api && !memmem(text, n, l->api, strlen(l->api)))
+		return true;
+	application_decode(l->t->arena, json_parse(l->t->arena, text, n, &impossible), &app);
+	list_application(l, &app);
+	return true;
+}
+
+void rest_subscriptions(struct txn *t)
+{
+	const struct vec *query = &t->request->query;
+	const char *api = web_get(query, "apiId");
+	const char *application = web_get(query, "applicationId");
+	struct listing l = { .t = t, .list = json_array(t->arena) };
+	const struct entry *e;
+	struct application app;
+
+	api = api ? api : web_get(query, "apiIdentifier");
+	if (!page_read(t, &l.page))
+		return;
+	if (!str_empty(api)) {
+		e = api_listed(t, api);
+		if (!e)
+			return;
+		l.api = e->id;
+	}
+	if (str_empty(application))
+		indexer_each(t->portal->applications, t->caller.user, list_one, &l);
+	else if (application_open(t, application, &app))
+		list_application(&l, &app);
+	else
+		return;
+	page_of_items(t, &l.page, l.n, l.list);
+}
+
+static void list_subscriber(void *arg, const struct application *app, const struct subscription *s)
+{
+	struct listing *l = arg;
+	struct arena *a = l->t->arena;
+
+	if (page_has(&l->page, l->n++))
+		json_add(l->list,
+			json_format(a,
+				"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
+				"'subscriptionStatus':%s}",
+				s->id, application_item(l->t, app, false), s->policy, s->status));
+}
+
+void rest_subscribers(struct txn *t)
+{
+	const struct entry *e = api_listed(t, web_get(&t->request->query, "apiId"));
+	struct listing l = { .t = t, .list = json_array(t->arena) };
+
+	if (!e || !page_read(t, &l.page))
+		return;
+	subscribers_each(t, e->id, list_subscriber, &l);
+	page_of_items(t, &l.page, l.n, l.list);
+}
+
+/* ---- one: its id begins with that of the application, so any replica finds it ---- */
+
+static bool open_subscription(struct txn *t, const char *id, bool is_publisher,
+	struct application *app, struct subscription **ret)
+{
+	const char *application;
+
+	if (str_empty(id)) {
+		fault_reply(t, 400,
+			"subscriptionId is missing: send the id from the list of subscriptions");
+		return false;
+	}
+	application = arena_dupn(t->arena, id, strnlen(id, UUID_CHARACTERS));
+	if (is_publisher ? application_load(t, application, app)
+			 : application_open(t, application, app))
+		vec_foreach (struct subscription *, s, &app->subscriptions)
+			if (str_eq(s->id, id)) {
+				*ret = s;
+				return true;
+			}
+	fault_reply(t, 404, "there is no subscription \"%.100s\"", id);
+	return false;
+}
+
+static void reply(
+	struct txn *t, const struct application *app, const struct subscription *s, int status)
+{
+	web_reply_json(t->arena, &t->response, status,
+		subscription_view(
+			t, app, s, catalog_by_id(t->portal->catalog, s->api), is_old_family(t)));
+}
+
+static void announce(struct txn *t, const struct application *app, const struct subscription *s,
+	const char *what)
+{
+	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
+		json_format(t->arena,
+			"{'id':%s,'application':%s,'name':%s,'owner':%s,'api':%s,'apiName':%s,"
+			"'apiVersion':%s,'policy':%s,'status':%s,'user':%s}",
+			s->id, app->id, app->name, app->owner, s->api, e ? e->title : NULL,
+			e ? e->version : NULL, s->policy, s->status, t->caller.user));
+}
+
+void rest_subscription(struct txn *t)
+{
+	struct subscription *s;
+	struct application app;
+
+	if (open_subscription(t, t->params[1], false, &app, &s))
+		reply(t, &app, s, 200);
+}
+
+static void delete_one(struct txn *t, struct application *app, const struct subscription *gone)
+{
+	struct vec left = { .n = 0 };
+
+	vec_foreach (struct subscription *, s, &app->subscriptions)
+		if (s != gone)
+			vec_add(t->arena, &left, s);
+	app->subscriptions = left;
+	application_write(t, app);
+	announce(t, app, gone, "subscription.deleted");
+}
+
+/* A new subscription would not be blocked. */
+static bool may_remove(struct txn *t, const struct subscription *s)
+{
+	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+	const bool is_blocked =
+		str_eq(s->status, "BLOCKED") || str_eq(s->status, "PROD_ONLY_BLOCKED");
+
+	if (!is_blocked || !e || t->caller.role >= ROLE_PUBLISHER)
+		return true;
+	fault_reply(t, 403,
+		"a publisher of %s %s blocked the subscription: ask the publisher to unblock it",
+		e->title, e->version);
+	return false;
+}
+
+void rest_unsubscribe(struct txn *t)
+{
+	struct subscription *gone;
+	struct application app;
+
+	if (!open_subscription(t, t->params[1], false, &app, &gone) || !may_remove(t, gone) ||
+		!subscription_revoke(t, &app, gone))
+		return;
+	delete_one(t, &app, gone);
+	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
+}
+
+struct subscribers {
+	struct arena *arena;
+	struct vec ids; /* const char *, of applications */
+};
+
+static void add_subscriber(void *arg, const struct application *app, const struct subscription *s)
+{
+	struct subscribers *all = arg;
+
+	(void)s;
+	vec_add(all->arena, &all->ids, arena_dup(all->arena, app->id));
+}
+
+/* All applications are noted before the handler returns, so that they are read at once. */
+bool subscribers_delete(struct txn *t, const char *api)
+{
+	struct subscribers all = { .arena = t->arena };
+	bool is_complete = true;
+
+	subscribers_each(t, api, add_subscriber, &all);
+	vec_foreach (const char *, id, &all.ids) {
+		const struct subscription *s;
+		struct application app;
+
+		if (!application_load(t, id, &app))
+			is_complete = false;
+		else if ((s = application_subscription(&app, api)))
+			delete_one(t, &app, s);
+	}
+	return is_complete;
+}
+
+/* ---- subscribing ---- */
+
+static const char *field(const struct txn *t, const char *key, const char *old_key)
+{
+	const char *text = json_get_str(t->json, key);
+
+	return text ? text : json_get_str(t->json, old_key);
+}
+
+/* The action that publishes an API in this state; NULL: there is none. */
+static const char *publishing_action(enum lifecycle from)
+{
+	static const char *const actions[] = { "Publish", "Re-Publish" };
+	enum lifecycle next;
+
+	for (size_t i = 0; i < ARRAY_LEN(actions); i++)
+		if (lifecycle_next(from, actions[i], &next))
+			return actions[i];
+	return NULL;
+}
+
+static bool is_open(struct txn *t, const struct entry *e)
+{
+	const char *action = publishing_action(e->state);
+	const char *remedy = "use another version";
+
+	if (e->state == STATE_PUBLISHED || e->state == STATE_PROTOTYPED)
+		return true;
+	if (action)
+		remedy = arena_printf(t->arena,
+			"publish it first, \"apictl change-status api -a %s -n %s -v %s\"", action,
+			e->title, e->version);
+	fault_reply(t, 400, "%s %s is %s and accepts no new subscriptions: %s", e->title,
+		e->version, lifecycle_name(e->state), remedy);
+	return false;
+}
+
+static bool has_policy(struct txn *t, const struct entry *e, const char *policy)
+{
+	const char *all = NULL;
+
+	vec_foreach (const char *, name, &e->policies) {
+		if (str_eq(name, policy))
+			return true;
+		all = all ? arena_printf(t->arena, "%s, %s", all, name) : name;
+	}
+	fault_reply(t, 400, "%s %s has no tier \"%.100s\": use one of %s", e->title, e->version,
+		policy, all);
+	return false;
+}
+
+void rest_subscribe(struct txn *t)
+{
+	const struct entry *e = api_listed(t, field(t, "apiId", "apiIdentifier"));
+	const char *policy = field(t, "throttlingPolicy", "tier");
+	const struct subscription *s;
+	struct application app;
+
+	if (!e || !application_open(t, json_get_str(t->json, "applicationId"), &app))
+		return;
+	s = application_subscription(&app, e->id);
+	if (str_empty(policy))
+		policy = s ? s->policy : e->policies.at[0];
+	if (s && str_eq(s->policy, policy)) { /* two pipelines may ask at a time */
+		reply(t, &app, s, 200);
+		return;
+	}
+	if (s) {
+		fault_reply(t, 409,
+			"application \"%s\" is already subscribed with tier %s: delete that subscription first",
+			app.name, s->policy);
+		return;
+	}
+	if (!is_open(t, e) || !has_policy(t, e, policy))
+		return;
+	if (app.subscriptions.n >= APPLICATION_MAX_SUBSCRIPTIONS) {
+		fault_reply(t, 400,
+			"application \"%s\" has %d subscriptions, which is the limit: remove one, or use another application",
+			app.name, APPLICATION_MAX_SUBSCRIPTIONS);
+		return;
+	}
+	s = subscription_add(t, &app, e, policy);
+	application_write(t, &app);
+	announce(t, &app, s, "subscription.created");
+	reply(t, &app, s, 201);
+}
+
+/* ---- publishers decide ---- */
+
+static void change(struct txn *t, const char *status, bool is_end)
+{
+	const char *id = web_get(&t->request->query, "subscriptionId");
+	struct subscription *s;
+	struct application app;
+
+	if (!open_subscription(t, id, true, &app, &s))
+		return;
+	if (is_end && str_eq(s->status, "ON_HOLD"))
+		status = "REJECTED";
+	if (is_end && !subscription_revoke(t, &app, s))
+		return;
+	s->status = status;
+	application_write(t, &app);
+	announce(t, &app, s, "subscription.changed");
+	reply(t, &app, s, 200);
+}
+
+void rest_subscription_block(struct txn *t)
+{
+	const char *state = web_get(&t->request->query, "blockState");
+
+	if (str_empty(state) || str_eq(state, "BLOCKED"))
+		change(t, "BLOCKED", true);
+	else if (str_eq(state, "PROD_ONLY_BLOCKED"))
+		change(t, "PROD_ONLY_BLOCKED", true);
+	else
+		fault_reply(
+			t, 400, "blockState is \"%.50s\": use BLOCKED or PROD_ONLY_BLOCKED", state);
+}
+
+void rest_subscription_unblock(struct txn *t)
+{
+	change(t, "UNBLOCKED", false);
+}

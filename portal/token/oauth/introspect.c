@@ -1,0 +1,37 @@
+/* POST /oauth2/introspect (RFC 7662): what gateways and other servers ask about a token for APIs.
+ */
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/txn.h"
+#include "portal/token/access.h"
+#include "portal/token/endpoints.h"
+#include "portal/token/oauth/inquirer.h"
+#include "portal/token/oauth/oauth.h"
+
+void endpoint_introspect(struct txn *t)
+{
+	const char *token = oauth_field(t, "token");
+	const struct json *claims;
+	struct application app;
+	enum key_type type;
+	struct json *body;
+
+	if (!inquirer_is_known(t))
+		return;
+	if (!token) {
+		oauth_refuse(t, 400, "invalid_request", "token is missing");
+		return;
+	}
+	claims = access_token_read(t, token, &app, &type);
+	if (t->incomplete)
+		return;
+	if (!claims) {
+		oauth_reply(t, json_format(t->arena, "{'active':false}"));
+		return;
+	}
+	body = json_dup(t->arena, claims);
+	json_set_bool(t->arena, body, "active", true);
+	json_set_str(t->arena, body, "token_type", "Bearer");
+	json_set_str(t->arena, body, "username", json_get_str(claims, "sub"));
+	oauth_reply(t, body);
+}

@@ -1,0 +1,255 @@
+#include "portal/token/revocation/denylist.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "portal/core/application.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/token/access.h"
+#include "portal/token/revocation/marks.h"
+
+/* A line has up to 92 bytes and a family's wildcard up to 68, so these fit into MARKS_MAX_BYTES. */
+enum {
+	MAX_LINES = 11000,
+	MAX_EXTRA_LINES = 6000,	 /* beyond the first of each family */
+	CROWDED_FAMILIES = 4000, /* from here on, */
+	OWNER_FAMILIES = 500,	 /* an owner with this many gets no more */
+};
+
+struct owner {
+	const char *name; /* see marks_owner */
+	size_t extra_lines;
+};
+
+/* Two or more neighbours in the sorted list. */
+struct family {
+	size_t first;
+	size_t extra_lines;
+	struct owner *owner;
+};
+
+/* ---- marks ---- */
+
+static bool family_eq(const struct mark *x, const struct mark *y)
+{
+	const size_t n = strcspn(x->id, ".");
+
+	return x->id[n] && strncmp(x->id, y->id, n + 1) == 0;
+}
+
+static bool mark_outlasts(const struct mark *x, const struct mark *y)
+{
+	return x->expires_s == 0 || (y->expires_s != 0 && x->expires_s >= y->expires_s);
+}
+
+static bool mark_covers(const struct mark *x, const struct mark *y)
+{
+	if (!mark_outlasts(x, y))
+		return false;
+	return str_ends(x->id, ".*") ? strncmp(x->id, y->id, strlen(x->id) - 1) == 0
+				     : str_eq(x->id, y->id);
+}
+
+static void list_add(struct arena *a, struct vec *list, struct mark *added)
+{
+	size_t kept = 0;
+
+	vec_foreach (const struct mark *, m, list)
+		if (mark_covers(m, added))
+			return;
+	vec_foreach (struct mark *, m, list)
+		if (!mark_covers(added, m))
+			list->at[kept++] = m;
+	list->n = kept;
+	vec_add(a, list, added);
+}
+
+/* ---- owners ---- */
+
+/* Marks of applications that are gone share one owner. */
+static const char *owner_look_up(struct txn *t, const char *id)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *user = NULL;
+	const char *name;
+	enum key_type type;
+
+	if (client_id_parse(a, arena_dupn(a, id, strcspn(id, "-.")), &name, &type))
+		user = application_owner(
+			indexer_get(t->portal->applications, a, t->portal->ns, name));
+	return marks_owner(t->arena, user ? user : "");
+}
+
+static void list_complete_owners(struct txn *t, const struct vec *list)
+{
+	const struct mark *previous = NULL;
+
+	vec_foreach (struct mark *, m, list) {
+		if (!m->owner)
+			m->owner = previous && family_eq(previous, m) ? previous->owner
+								      : owner_look_up(t, m->id);
+		previous = m;
+	}
+}
+
+static struct owner *owner_get(struct arena *a, struct vec *owners, const char *name)
+{
+	struct owner *added;
+
+	vec_foreach (struct owner *, o, owners)
+		if (str_eq(o->name, name))
+			return o;
+	added = arena_alloc(a, sizeof(*added));
+	added->name = name;
+	vec_add(a, owners, added);
+	return added;
+}
+
+/* ---- compaction ---- */
+
+/* Returns the number of extra lines in all of them. */
+static size_t families_find(struct arena *a, const struct vec *list, struct vec *ret)
+{
+	struct vec owners = { .n = 0 };
+	struct family *f = NULL;
+	size_t extra_lines = 0;
+
+	for (size_t i = 1; i < list->n; i++) {
+		const struct mark *m = list->at[i];
+
+		if (!family_eq(list->at[i - 1], m)) {
+			f = NULL;
+			continue;
+		}
+		if (!f) {
+			f = arena_alloc(a, sizeof(*f));
+			*f = (struct family){ .first = i - 1,
+				.owner = owner_get(a, &owners, m->owner) };
+			vec_add(a, ret, f);
+		}
+		f->extra_lines++;
+		f->owner->extra_lines++;
+		extra_lines++;
+	}
+	return extra_lines;
+}
+
+static bool family_is_larger(const struct family *x, const struct family *y)
+{
+	if (x->owner->extra_lines != y->owner->extra_lines)
+		return x->owner->extra_lines > y->owner->extra_lines;
+	return x->extra_lines > y->extra_lines;
+}
+
+/* Its first line becomes the wildcard, the others NULL. The wildcard outlasts every member that
+ * was issued: an API key (the family ends in "k") may be valid forever. */
+static void family_collapse(struct txn *t, struct vec *list, struct family *f)
+{
+	struct mark *wildcard = list->at[f->first];
+	struct mark longest = { .expires_s = t->now_s + ACCESS_MAX_LIFE_S };
+
+	for (size_t i = f->first; i <= f->first + f->extra_lines; i++) {
+		if (mark_outlasts(list->at[i], &longest))
+			longest = *(const struct mark *)list->at[i];
+		list->at[i] = NULL;
+	}
+	wildcard->id =
+		arena_printf(t->arena, "%.*s.*", (int)strcspn(wildcard->id, "."), wildcard->id);
+	wildcard->expires_s = str_ends(wildcard->id, "k.*") ? 0 : longest.expires_s;
+	list->at[f->first] = wildcard;
+	f->owner->extra_lines -= f->extra_lines;
+	f->extra_lines = 0;
+}
+
+static void list_compact(struct txn *t, struct vec *list)
+{
+	struct vec families = { .n = 0 };
+	size_t extra_lines = families_find(t->arena, list, &families);
+	const size_t n_families = list->n - extra_lines;
+	size_t kept = 0;
+
+	while (extra_lines > MAX_EXTRA_LINES ||
+		(extra_lines > 0 && n_families + extra_lines > MAX_LINES)) {
+		struct family *largest = families.at[0];
+
+		vec_foreach (struct family *, f, &families)
+			if (family_is_larger(f, largest))
+				largest = f;
+		extra_lines -= largest->extra_lines;
+		family_collapse(t, list, largest);
+	}
+	vec_foreach (struct mark *, m, list)
+		if (m)
+			list->at[kept++] = m;
+	list->n = kept;
+}
+
+bool denylist_add(struct txn *t, const struct application *app, const struct mark *marks, size_t n)
+{
+	struct vec list;
+
+	if (n == 0)
+		return true;
+	if (!marks_copy(t, MARK_REVOKED, &list))
+		return false;
+	list_complete_owners(t, &list);
+	for (size_t i = 0; i < n; i++) {
+		struct mark *m = arena_alloc(t->arena, sizeof(*m));
+
+		*m = (struct mark){ marks[i].id, 1, marks[i].expires_s,
+			marks_owner(t->arena, app->owner) };
+		list_add(t->arena, &list, m);
+	}
+	marks_sort(&list);
+	list_compact(t, &list);
+	return marks_write(t, MARK_REVOKED, &list);
+}
+
+/* ---- new families ---- */
+
+bool denylist_has_family(struct txn *t, const char *family, bool *ret)
+{
+	int64_t value;
+
+	if (!marks_get(t, MARK_REVOKED, arena_printf(t->arena, "%s.*", family), &value))
+		return false;
+	*ret = value != 0;
+	return true;
+}
+
+bool denylist_has_room(struct txn *t, const char *user)
+{
+	const struct vec *list = marks_all(t, MARK_REVOKED);
+	const char *owner = marks_owner(t->arena, user);
+	const struct mark *previous = NULL;
+	size_t all = 0;
+	size_t own = 0;
+
+	if (!list)
+		return false;
+	vec_foreach (const struct mark *, m, list) {
+		if ((m->expires_s > 0 && m->expires_s <= t->now_s) ||
+			(previous && family_eq(previous, m)))
+			continue;
+		all++;
+		own += str_eq(m->owner, owner);
+		previous = m;
+	}
+	return all < CROWDED_FAMILIES || own < OWNER_FAMILIES;
+}
+
+bool denylist_require_room(struct txn *t, const char *user)
+{
+	if (denylist_has_room(t, user))
+		return true;
+	if (!t->incomplete)
+		fault_reply(t, 429,
+			"the applications of user \"%s\" have too many revocations (%d or more): try "
+			"again when the revoked tokens and keys have expired",
+			user, OWNER_FAMILIES);
+	return false;
+}

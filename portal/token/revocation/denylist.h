@@ -1,0 +1,35 @@
+/* The revoked tokens and API keys (MARK_REVOKED), bounded so that a revocation finds room (ADR 70).
+ *
+ * Ids that are equal up to their first dot are a family: the access tokens of one client since its
+ * last revocation, or its API keys. The wildcard "<family>.*" revokes a whole family.
+ *
+ * - When the list is full, wildcards replace the families of the owner with the most lines.
+ * - Wildcards cannot be merged. An owner with too many cannot begin another family.
+ */
+#ifndef PORTAL_TOKEN_REVOCATION_DENYLIST_H
+#define PORTAL_TOKEN_REVOCATION_DENYLIST_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "lib/base/attr.h"
+
+struct application;
+struct mark;
+struct txn;
+
+/* Revokes ids or wildcards of the application; reads only id and expires_s of each mark. False:
+ * return at once. */
+bool denylist_add(struct txn *t, const struct application *app, const struct mark *marks,
+	size_t n) MUST_CHECK;
+
+/* Whether the list has the family's wildcard. False: return at once. */
+bool denylist_has_family(struct txn *t, const char *family, bool *ret) MUST_CHECK;
+
+/* Whether the user may begin another family. False also if t->incomplete is set. */
+bool denylist_has_room(struct txn *t, const char *user) MUST_CHECK;
+
+/* The same. False: return at once; the response is set if there is no room. */
+bool denylist_require_room(struct txn *t, const char *user) MUST_CHECK;
+
+#endif

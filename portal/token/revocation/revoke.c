@@ -1,0 +1,110 @@
+#include "portal/token/revocation/revoke.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/txn.h"
+#include "portal/token/access.h"
+#include "portal/token/endpoints.h"
+#include "portal/token/oauth/oauth.h"
+#include "portal/token/rest.h"
+#include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/marks.h"
+
+static bool revoke(struct txn *t, const struct application *app, const char *id, int64_t expires_s)
+{
+	return denylist_add(t, app, &(struct mark){ .id = id, .expires_s = expires_s }, 1);
+}
+
+bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type type)
+{
+	struct client_key *k = &app->keys[type];
+	const char *all = arena_printf(t->arena, "%s.*", access_key_id(t, app, type));
+
+	if (!k->exists)
+		return true;
+	if (!revoke(t, app, all, t->now_s + ACCESS_MAX_LIFE_S))
+		return false;
+	/* Otherwise the key keeps its revoked id, and further revocations need no new line. */
+	if (denylist_has_room(t, app->owner))
+		key_advance_id(k, t->now_s);
+	return true;
+}
+
+bool client_secret_revoke(struct txn *t, struct application *app, enum key_type type, size_t i)
+{
+	struct client_key *k = &app->keys[type];
+	const char *tokens = arena_printf(t->arena, "%s.%lld.*", access_key_id(t, app, type),
+		(long long)k->secrets[i].generation);
+
+	key_remove_secret(k, i);
+	if (k->n_secrets == 0) /* tokens of secrets that were replaced may still be valid */
+		return client_tokens_revoke(t, app, type);
+	return revoke(t, app, tokens, t->now_s + ACCESS_MAX_LIFE_S);
+}
+
+/* ---- POST /oauth2/revoke (RFC 7009) ---- */
+
+static void done(struct txn *t)
+{
+	t->response.status = 200;
+	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
+}
+
+static void refuse_others(struct txn *t)
+{
+	oauth_refuse(t, 400, "unauthorized_client", "the token belongs to another client");
+}
+
+static void revoke_rest(struct txn *t, const struct oauth_client *c, const char *token)
+{
+	switch (rest_revoke(t, c->id, token)) {
+	case REVOKE_DONE:
+	case REVOKE_UNKNOWN: /* section 2.2: the client wanted it to be invalid, and it is */
+		done(t);
+		break;
+	case REVOKE_NOT_CLIENTS:
+		refuse_others(t);
+		break;
+	case REVOKE_LATER:
+		break;
+	}
+}
+
+static void revoke_access(struct txn *t, const struct oauth_client *c, const struct json *claims)
+{
+	const char *id = json_get_str(claims, "jti");
+
+	if (!str_eq(json_get_str(claims, "client_id"), c->id)) {
+		refuse_others(t);
+		return;
+	}
+	if (!revoke(t, &c->app, id, json_get_int(claims, "exp", 0)))
+		return;
+	txn_event(t, "token.revoked", arena_printf(t->arena, "%s/%s", c->app.owner, c->app.name),
+		json_format(t->arena, "{'client':%s,'token':%s}", c->id, id));
+	done(t);
+}
+
+void endpoint_revoke(struct txn *t)
+{
+	const char *token = oauth_field(t, "token");
+	const struct json *claims;
+	struct application app;
+	struct oauth_client c;
+	enum key_type type;
+
+	if (!oauth_client_read(t, &c))
+		return;
+	if (!token) {
+		oauth_refuse(t, 400, "invalid_request", "token is missing");
+		return;
+	}
+	claims = access_token_read(t, token, &app, &type);
+	if (t->incomplete)
+		return;
+	if (claims)
+		revoke_access(t, &c, claims);
+	else
+		revoke_rest(t, &c, token);
+}
