@@ -1,5 +1,5 @@
 #include "bus-access/access.h"
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/bus/admin.h"

@@ -1,6 +1,6 @@
 /* The users of gateways: one for each namespace, who can publish only its usage. */
 #include "bus-access/access.h"
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "lib/svc/options.h"

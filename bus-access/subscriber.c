@@ -1,5 +1,5 @@
 #include "bus-access/access.h"
-#include "lib/api/binding.h"
+#include "lib/api/access/binding.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "bus-access/access.h"
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -1,6 +1,6 @@
 #include "portal-svc/chores.h"
 
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "lib/api/binding.h"
+#include "lib/api/access/binding.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"

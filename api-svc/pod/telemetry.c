@@ -2,7 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"

@@ -3,7 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/portal/operations.h"
 #include "gateway/core/contract/contract.h"
-#include "lib/api/published.h"
+#include "lib/api/document/published.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

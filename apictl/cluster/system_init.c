@@ -3,7 +3,7 @@
 
 #include "apictl/cli/commands.h"
 #include "apictl/cluster/publish.h"
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "apictl/cli/args.h"
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

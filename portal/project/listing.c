@@ -1,7 +1,7 @@
 /* What a project says about its API → what the catalog lists. */
 #include <string.h>
 
-#include "lib/api/openapi.h"
+#include "lib/api/document/openapi.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "lib/api/openapi.h"
+#include "lib/api/document/openapi.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

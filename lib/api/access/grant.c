@@ -1,4 +1,4 @@
-#include "lib/api/grant.h"
+#include "lib/api/access/grant.h"
 
 #include "lib/api/kind.h"
 #include "lib/base/str.h"

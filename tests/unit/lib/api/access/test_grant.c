@@ -1,4 +1,4 @@
-#include "lib/api/grant.h"
+#include "lib/api/access/grant.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "tests/support/unit.h"

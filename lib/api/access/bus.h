@@ -1,6 +1,6 @@
 /* The objects in the operator's namespace that give access to the message bus. */
-#ifndef LIB_API_BUS_H
-#define LIB_API_BUS_H
+#ifndef LIB_API_ACCESS_BUS_H
+#define LIB_API_ACCESS_BUS_H
 
 /* The passwords of the users in deploy/bus/nats.conf. `apictl system init` creates it. */
 #define BUS_SECRET "apim-bus-credentials"

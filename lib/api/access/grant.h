@@ -1,6 +1,6 @@
 /* ReferenceGrant of the Gateway API: a namespace permits others to name objects of its own. */
-#ifndef LIB_API_GRANT_H
-#define LIB_API_GRANT_H
+#ifndef LIB_API_ACCESS_GRANT_H
+#define LIB_API_ACCESS_GRANT_H
 
 #include <stdbool.h>
 

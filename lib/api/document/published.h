@@ -4,8 +4,8 @@
  * are known to be for readers. Names that a document gives itself (a property "x-id", a header
  * "x-total") are no extensions and stay, as do examples.
  */
-#ifndef LIB_API_PUBLISHED_H
-#define LIB_API_PUBLISHED_H
+#ifndef LIB_API_DOCUMENT_PUBLISHED_H
+#define LIB_API_DOCUMENT_PUBLISHED_H
 
 struct arena;
 struct json;

@@ -1,4 +1,4 @@
-#include "lib/api/published.h"
+#include "lib/api/document/published.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

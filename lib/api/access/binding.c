@@ -1,4 +1,4 @@
-#include "lib/api/binding.h"
+#include "lib/api/access/binding.h"
 
 #include "lib/base/arena.h"
 

@@ -1,7 +1,7 @@
 /* OpenAPI documents as people read them in the portal.
  */
-#ifndef LIB_API_OPENAPI_H
-#define LIB_API_OPENAPI_H
+#ifndef LIB_API_DOCUMENT_OPENAPI_H
+#define LIB_API_DOCUMENT_OPENAPI_H
 
 struct arena;
 struct json;

@@ -1,4 +1,4 @@
-#include "lib/api/bus.h"
+#include "lib/api/access/bus.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* Documents for the portal's readers. */
-#include "lib/api/openapi.h"
+#include "lib/api/document/openapi.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/json/json.h"

@@ -1,8 +1,8 @@
 /* The RoleBindings that give a service its rights in one namespace. docs/rights.md has the rights.
  * `account` is the name of a ServiceAccount in the operator's namespace.
  */
-#ifndef LIB_API_BINDING_H
-#define LIB_API_BINDING_H
+#ifndef LIB_API_ACCESS_BINDING_H
+#define LIB_API_ACCESS_BINDING_H
 
 struct arena;
 

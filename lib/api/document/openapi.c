@@ -1,4 +1,4 @@
-#include "lib/api/openapi.h"
+#include "lib/api/document/openapi.h"
 
 #include <stdbool.h>
 
