@@ -45,24 +45,45 @@ static inline void *pool_find(const ngx_pool_t *pool, ngx_pool_cleanup_pt handle
 
 /* ---- configuration: http {} ---- */
 
+/* The rows of the table in features.c. They are configured and started in this order, and stopped
+ * in the reverse order. */
+enum feature {
+	FEATURE_LOG,
+	FEATURE_CONTEXTS,
+	FEATURE_METRICS,
+	FEATURE_LOOKUP,
+	FEATURE_TRUST,
+	FEATURE_FETCH,
+	FEATURE_REPLICAS,
+	FEATURE_COUNTERS,
+	FEATURE_CORE,
+	FEATURE_CLIENT,
+	FEATURE_BUDGET,
+	FEATURE_CREDENTIALS,
+	FEATURE_INTROSPECTION,
+	FEATURE_JWKS,
+	FEATURE_REVOCATION_POLL,
+	FEATURE_REVOCATION_FILES,
+	FEATURE_BODY,
+	FEATURE_VALIDATION,
+	FEATURE_HOOKS,
+	FEATURE_RESPONSE_BUFFER,
+	FEATURE_UPSTREAM,
+	FEATURE_CACHE,
+	FEATURE_TRACES,
+	FEATURE_USAGE,
+	FEATURES,
+};
+
+/* Features read this struct, and write only their own slot. */
 struct apim {
 	struct contract *contract;
 	const char *fingerprint;	     /* first 12 digits of the contract's SHA-256 */
 	struct arena *arena;		     /* of the contract and all that is derived from it */
 	const char **auth_headers;	     /* of all APIs, each once, NULL at the end */
-	ngx_resolver_t *resolver;	     /* NULL: no name server */
-	const struct resolv *resolv;	     /* how names are looked up */
-	const char *hosts_text;		     /* the hosts file */
-	X509_STORE *trust;		     /* NULL: nothing uses TLS */
-	struct ngx_thread_pool_s *validator; /* NULL: the contract has no schemas */
-	ngx_ssl_t tls;			     /* for connections of the gateway's own */
-	ngx_shm_zone_t *zone;		     /* of metrics */
-	ngx_shm_zone_t *counters;	     /* of rate limits */
-	ngx_shm_zone_t *changes;	     /* cache.c; NULL: no API keeps answers */
 	const volatile unsigned char *state; /* first byte of the launcher's state file */
-	struct trace_settings *tracing;	     /* NULL: nothing is traced */
-	struct exporter *exporter;	     /* spans.c's, the same */
-	const struct usage_counts *usage;    /* NULL: usage is not published */
+	struct core *core;		     /* NULL outside of workers */
+	void *features[FEATURES]; /* the private state of each; NULL: it is off, or has none */
 
 	/* directives */
 	ngx_str_t contract_file;
@@ -80,29 +101,39 @@ struct apim {
 	ngx_uint_t proxies;	   /* trusted, in front of the gateway */
 	ngx_uint_t budget_percent; /* 0: clients have no budgets */
 	ngx_str_t *replicas_args;  /* name, address, port, key file; NULL: no others */
-
-	struct replicas *replicas; /* NULL: limits count here only */
-	struct live *live;	   /* live.c; NULL: there is no portal */
-	const char *first_issuer;  /* jwks.c: whose keys the gateway was started with; NULL: none */
-	const char *first_keys;
-
-	/* per worker */
-	struct core *core;
-	struct revocations *revocations; /* revoked.c; NULL: no token could be on a list */
-	struct fetchers *fetchers;	 /* jwks.c; NULL: no issuer publishes keys */
-	struct backend *backends;
-	struct watch *watch;	       /* NULL: the contract needs no credentials */
-	struct assertions *assertions; /* watch.c; NULL: backends are told nothing of callers */
-	struct hooks *hooks;	       /* hook.c; NULL: the contract has none */
-	struct endpoint *endpoints;
 };
 
-struct apim *apim_of(ngx_http_request_t *r);
-struct apim *apim_of_cycle(ngx_cycle_t *cycle);
-ngx_int_t apim_health(ngx_http_request_t *r); /* a content handler */
-/* What the launcher says. */
-bool apim_is_draining(const struct apim *m); /* answers end their connections */
-bool apim_is_ending(const struct apim *m);   /* for good, not only for new workers */
+static inline struct apim *apim_of(const ngx_http_request_t *r)
+{
+	return ngx_http_get_module_main_conf(r, ngx_http_apim_module);
+}
+
+static inline struct apim *apim_of_cycle(ngx_cycle_t *cycle)
+{
+	return ngx_http_cycle_get_module_main_conf(cycle, ngx_http_apim_module);
+}
+
+static inline bool feature_is_on(const struct apim *m, enum feature feature)
+{
+	return m->features[feature] != NULL;
+}
+
+/* Responses end their connections: around a reload, and before the gateway exits. */
+static inline bool apim_is_draining(const struct apim *m)
+{
+	return m->state && *m->state != 0;
+}
+
+static inline bool apim_is_ending(const struct apim *m)
+{
+	return m->state && *m->state == 1;
+}
+
+/* The text of a directive, or `otherwise` if it is not given. */
+static inline const char *apim_text(const struct apim *m, const ngx_str_t *s, const char *otherwise)
+{
+	return s->len > 0 ? arena_dupn(m->arena, s->data, s->len) : otherwise;
+}
 
 /* location {} */
 struct apim_location {

@@ -1,10 +1,6 @@
 #include "gateway/nginx/header.h"
 
-#include "gateway/core/auth/apikey.h"
 #include "gateway/core/http/header.h"
-#include "gateway/nginx/body/hook.h"
-#include "gateway/nginx/proxy/upstream.h"
-#include "gateway/nginx/telemetry/trace.h"
 #include "lib/base/str.h"
 
 enum {
@@ -43,12 +39,7 @@ struct span header_list(ngx_http_request_t *r, struct arena *a, const char *name
 	return span_from(span_of(all.ptr), 1);
 }
 
-static bool name_is(struct span name, const char *other)
-{
-	return name.n == strlen(other) && header_names_match(name, span_of(other));
-}
-
-static bool name_is_listed(struct span name, struct span list)
+bool header_name_is_listed(struct span name, struct span list)
 {
 	for (struct span item; span_next(&list, ',', &item);)
 		if (header_names_match(name, item))
@@ -59,18 +50,19 @@ static bool name_is_listed(struct span name, struct span list)
 static bool name_is_auth_header(struct span name, const struct apim *m)
 {
 	for (const char **other = m->auth_headers; *other; other++)
-		if (name_is(name, *other))
+		if (header_name_is(name, *other))
 			return true;
 	return false;
 }
 
-static bool name_is_api_key(
+bool header_name_is_api_key(
 	struct span name, const struct apim *m, const struct contract_operation *op)
 {
 	for (size_t i = 0; i < op->n_schemes; i++) {
 		const struct contract_scheme *s = &m->contract->schemes[op->schemes[i]];
 
-		if ((s->in == KEY_IN_HEADER || s->in == KEY_IN_COOKIE) && name_is(name, s->name))
+		if ((s->in == KEY_IN_HEADER || s->in == KEY_IN_COOKIE) &&
+			header_name_is(name, s->name))
 			return true;
 	}
 	return false;
@@ -78,13 +70,15 @@ static bool name_is_api_key(
 
 bool header_is_reserved(const struct apim *m, struct span name)
 {
-	return header_is_denied(name, HEADER_BY_CLIENT) || name_is(name, m->contract->jwt_header);
+	return header_is_denied(name, HEADER_BY_CLIENT) ||
+	       header_name_is(name, m->contract->jwt_header);
 }
 
 bool header_is_credential(const struct apim *m, const struct verdict *v, struct span name)
 {
-	return name_is(name, "authorization") || name_is(name, m->contract->jwt_header) ||
-	       name_is_auth_header(name, m) || name_is_api_key(name, m, v->operation);
+	return header_name_is(name, "authorization") ||
+	       header_name_is(name, m->contract->jwt_header) || name_is_auth_header(name, m) ||
+	       header_name_is_api_key(name, m, v->operation);
 }
 
 bool headers_fit(ngx_http_request_t *r, const struct apim *m)
@@ -102,31 +96,7 @@ bool header_asks_for_websocket(ngx_http_request_t *r, struct arena *a)
 	return r->headers_in.upgrade && r->method == NGX_HTTP_GET &&
 	       r->http_version == NGX_HTTP_VERSION_11 &&
 	       span_is_nocase(header_list(r, a, "upgrade"), "websocket") &&
-	       name_is_listed(span_of("upgrade"), header_list(r, a, "connection"));
-}
-
-static bool header_goes_to_backend(
-	const struct apim *m, const struct ctx *ctx, const ngx_table_elt_t *h)
-{
-	const struct span name = span_of_ngx(&h->key);
-	const struct verdict *v = &ctx->verdict;
-
-	if (v->strip_auth &&
-		(name_is(name, v->api->auth_header) || name_is_api_key(name, m, v->operation)))
-		return false;
-	if (v->endpoint->username && name_is(name, "authorization"))
-		return false;
-	/* A response that is validated, or shown to hooks, has to come whole and as it is. */
-	if (v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0) &&
-		name_is_listed(name, span_of("accept-encoding,range,if-range")))
-		return false;
-	/* nginx replaces framing only in its usual spelling; PHP reads Content.Encoding alike. */
-	if (!header_name_is_usual(name) &&
-		(!header_name_is_valid(name) ||
-			header_is_denied(name, HEADER_BY_HOOK | HEADER_BY_EXAMPLE)))
-		return false;
-	return !header_is_reserved(m, name) &&
-	       !trace_replaces(ctx, (const char *)h->lowcase_key, name.n);
+	       header_name_is_listed(span_of("upgrade"), header_list(r, a, "connection"));
 }
 
 bool header_push(ngx_list_t *list, const char *name, struct span value)
@@ -167,38 +137,4 @@ bool headers_filter(
 		*copy = *h;
 	}
 	return true;
-}
-
-struct stripping {
-	const struct apim *m;
-	const struct ctx *ctx;
-	struct span connection; /* RFC 9110, 7.6.1: names headers that are for this hop only */
-};
-
-static bool header_stays(const void *arg, ngx_table_elt_t *h)
-{
-	const struct stripping *s = arg;
-	const struct verdict *v = &s->ctx->verdict;
-
-	for (size_t i = 0; v->strip_auth && i < v->operation->n_schemes; i++) {
-		const struct contract_scheme *key =
-			&s->m->contract->schemes[v->operation->schemes[i]];
-
-		if (key->in == KEY_IN_COOKIE && header_is(h, "cookie"))
-			h->value = span_to_ngx(
-				cookie_without(s->ctx->arena, span_of_ngx(&h->value), key->name));
-	}
-	return header_goes_to_backend(s->m, s->ctx, h) &&
-	       !name_is_listed(span_of_ngx(&h->key), s->connection);
-}
-
-bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
-{
-	const struct stripping s = { m, ctx, header_list(r, ctx->arena, "connection") };
-	ngx_list_t *list = &r->headers_in.headers;
-
-	return headers_filter(r, header_stays, &s) &&
-	       header_add(list, "Authorization", upstream_login(m, ctx)) &&
-	       header_add(list, m->contract->jwt_header, ctx->verdict.backend_jwt) &&
-	       header_add(list, "traceparent", trace_of_backend(ctx));
 }

@@ -2,7 +2,8 @@
 #ifndef GATEWAY_NGINX_HEADER_H
 #define GATEWAY_NGINX_HEADER_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/core/http/header.h"
+#include "gateway/nginx/context.h"
 
 /* Value of the first header of that lower-case name; *ret_n counts all of them. */
 bool header_find(void *request, const char *name, struct span *ret, size_t *ret_n);
@@ -22,9 +23,15 @@ bool header_asks_for_websocket(ngx_http_request_t *r, struct arena *a);
 /* Whether the client's headers are within the contract's bound; credentials are not counted. */
 bool headers_fit(ngx_http_request_t *r, const struct apim *m);
 
-/* Removes what the backend must not get: credentials, X-JWT-Assertion, what only a gateway may say.
- */
-bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx);
+/* Names are compared as backends do: in any case, and with "_" for "-". */
+static inline bool header_name_is(struct span name, const char *other)
+{
+	return name.n == strlen(other) && header_names_match(name, span_of(other));
+}
+
+bool header_name_is_listed(struct span name, struct span list);
+bool header_name_is_api_key(
+	struct span name, const struct apim *m, const struct contract_operation *op);
 
 /* Nobody but the gateway says it to backends; it proves who somebody is. */
 bool header_is_reserved(const struct apim *m, struct span name);

@@ -3,53 +3,15 @@
 
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/nginx/apim.h"
-#include "gateway/nginx/auth/credential_files.h"
-#include "gateway/nginx/auth/introspect.h"
-#include "gateway/nginx/auth/jwks.h"
-#include "gateway/nginx/auth/revocation_files.h"
-#include "gateway/nginx/auth/revocation_poll.h"
-#include "gateway/nginx/body/hook.h"
-#include "gateway/nginx/body/validation.h"
-#include "gateway/nginx/client/client.h"
-#include "gateway/nginx/fetch/resolv.h"
-#include "gateway/nginx/fetch/trust.h"
-#include "gateway/nginx/limit/counters.h"
-#include "gateway/nginx/limit/replicas.h"
-#include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/features.h"
+#include "gateway/nginx/health.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/response.h"
 #include "gateway/nginx/telemetry/log.h"
 #include "gateway/nginx/telemetry/metrics.h"
-#include "gateway/nginx/telemetry/spans.h"
-#include "gateway/nginx/telemetry/usage.h"
 #include "gateway/nginx/variable.h"
 #include "lib/json/json.h"
-
-struct apim *apim_of(ngx_http_request_t *r)
-{
-	return ngx_http_get_module_main_conf(r, ngx_http_apim_module);
-}
-
-struct apim *apim_of_cycle(ngx_cycle_t *cycle)
-{
-	return ngx_http_cycle_get_module_main_conf(cycle, ngx_http_apim_module);
-}
-
-bool apim_is_draining(const struct apim *m)
-{
-	return m->state && *m->state != 0;
-}
-
-bool apim_is_ending(const struct apim *m)
-{
-	return m->state && *m->state == 1;
-}
-
-static bool apim_is_started(const struct apim *m)
-{
-	return jwks_are_tried(m) && replicas_are_known(m) && revocations_are_known(m);
-}
 
 /* ---- configuration ---- */
 
@@ -85,21 +47,6 @@ static char *merge_location(ngx_conf_t *cf, void *parent, void *child)
 	return NGX_CONF_OK;
 }
 
-ngx_int_t apim_health(ngx_http_request_t *r)
-{
-	static const struct span type = { "application/json", 16 };
-	static const struct span body = { "{\"status\":\"healthy\"}", 20 };
-	struct ctx *ctx = ctx_ensure(r);
-
-	if (!ctx)
-		return NGX_HTTP_INTERNAL_SERVER_ERROR;
-	ctx->is_quiet = true;
-	if (!apim_is_started(apim_of(r)))
-		return response_send(r, NGX_HTTP_SERVICE_UNAVAILABLE, type,
-			span_of("{\"status\":\"starting\"}"));
-	return response_send(r, NGX_HTTP_OK, type, body);
-}
-
 static char *set_handler(ngx_conf_t *cf, ngx_http_handler_pt handler)
 {
 	ngx_http_core_loc_conf_t *location =
@@ -120,7 +67,7 @@ static char *health_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf)
 {
 	(void)cmd;
 	(void)conf;
-	return set_handler(cf, apim_health);
+	return set_handler(cf, health_handler);
 }
 
 static char *replicas_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf)
@@ -205,11 +152,6 @@ static void free_arena(void *a)
 	arena_free(a);
 }
 
-static const char *text_of(struct arena *a, const ngx_str_t *s, const char *otherwise)
-{
-	return s->len > 0 ? arena_dupn(a, s->data, s->len) : otherwise;
-}
-
 /* A function of its own: getenv returns what may be changed. */
 static const char *from_environment(const void *self, const char *name)
 {
@@ -219,7 +161,7 @@ static const char *from_environment(const void *self, const char *name)
 
 static bool load_contract(struct apim *m, struct err *err)
 {
-	const char *path = text_of(m->arena, &m->contract_file, "");
+	const char *path = apim_text(m, &m->contract_file, "");
 	AUTO(arena_auto) struct arena *tmp = arena_new();
 
 	m->contract = contract_load_file(m->arena, path, err);
@@ -247,39 +189,6 @@ static void gather_auth_headers(struct apim *m)
 	}
 }
 
-/* Asking for IPv6 addresses that cannot be reached only costs time. */
-static bool has_ipv6(void)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *interfaces = resolv_read(a, "/proc/net/if_inet6");
-	size_t n = 0;
-
-	for (const char *p = interfaces; (p = strchr(p, '\n')); p++)
-		n++;
-	return n > 1; /* the loop-back interface has one */
-}
-
-static bool make_resolver(ngx_conf_t *cf, struct apim *m, const struct resolv *resolv)
-{
-	static u_char without_ipv6[] = "ipv6=off";
-	ngx_str_t names[RESOLV_MAX_SERVERS + 1];
-	ngx_uint_t n = 0;
-
-	for (size_t i = 0; i < resolv->n_servers; i++) {
-		const char *server = resolv->servers[i];
-		bool is_ipv6 = strchr(server, ':') != strrchr(server, ':') && server[0] != '[';
-
-		server = arena_printf(m->arena, is_ipv6 ? "[%s]" : "%s", server);
-		names[n++] = (ngx_str_t){ strlen(server), (u_char *)(uintptr_t)server };
-	}
-	if (n == 0)
-		return true;
-	if (!has_ipv6())
-		names[n++] = (ngx_str_t){ sizeof(without_ipv6) - 1, without_ipv6 };
-	m->resolver = ngx_resolver_create(cf, names, n);
-	return m->resolver != NULL;
-}
-
 static void unmap(void *page)
 {
 	(void)munmap(page, 1);
@@ -287,7 +196,7 @@ static void unmap(void *page)
 
 static bool map_state(ngx_conf_t *cf, struct apim *m)
 {
-	const char *path = text_of(m->arena, &m->state_file, NULL);
+	const char *path = apim_text(m, &m->state_file, NULL);
 	int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
 	ngx_pool_cleanup_t *cleanup = ngx_pool_cleanup_add(cf->pool, 0);
 	void *page;
@@ -306,25 +215,14 @@ static bool map_state(ngx_conf_t *cf, struct apim *m)
 
 static bool prepare(ngx_conf_t *cf, struct apim *m)
 {
-	struct resolv *resolv = arena_alloc(m->arena, sizeof(*resolv));
 	struct err err;
 
-	if (!load_contract(m, &err) || !hook_test(m, &err)) {
+	if (!load_contract(m, &err)) {
 		ngx_conf_log_error(NGX_LOG_EMERG, cf, 0, "%s", err.msg);
 		return false;
 	}
 	gather_auth_headers(m);
-	resolv_parse(m->arena,
-		resolv_read(m->arena, text_of(m->arena, &m->resolv_file, "/etc/resolv.conf")),
-		resolv);
-	m->resolv = resolv;
-	m->hosts_text = resolv_read(m->arena, text_of(m->arena, &m->hosts_file, "/etc/hosts"));
-	spans_setup(cf, m);
-	jwks_setup(m);
-	usage_setup(cf, m);
-	return live_setup(cf, m) && map_state(cf, m) && make_resolver(cf, m, resolv) &&
-	       trust_setup(cf, m) && validation_setup(cf, m) && replicas_prepare(cf, m) &&
-	       metrics_zone(cf, m) == NGX_OK && counters_zone(cf, m) == NGX_OK && cache_zone(cf, m);
+	return map_state(cf, m) && features_configure(cf, m);
 }
 
 static char *init_main(ngx_conf_t *cf, void *conf)
@@ -378,41 +276,18 @@ static ngx_int_t init_module(ngx_cycle_t *cycle)
 static ngx_int_t init_process(ngx_cycle_t *cycle)
 {
 	struct apim *m = apim_of_cycle(cycle);
-	struct core_counters counters;
 
 	if (!m || !m->contract || ngx_process == NGX_PROCESS_HELPER)
-		return NGX_OK; /* no http {}, or what keeps the cache in order */
-	client_start(m, cycle);
-	counters = counters_of(m);
-	m->core = core_new(m->contract, &(struct core_options){ .counters = &counters });
-	upstream_start(m);
-	live_start(m, cycle);
-	return hook_start(m, cycle->log) && watch_start(m, cycle) && jwks_start(m, cycle) &&
-			       revocations_start(m, cycle) && replicas_start(m, cycle)
-		       ? NGX_OK
-		       : NGX_ERROR;
+		return NGX_OK; /* no http {}, or the cache manager */
+	return features_start(m, cycle) ? NGX_OK : NGX_ERROR;
 }
 
 static void exit_process(ngx_cycle_t *cycle)
 {
 	struct apim *m = apim_of_cycle(cycle);
 
-	log_flush();
-	usage_flush();
-	if (!m || !m->core)
-		return;
-	upstream_stop(m);
-	introspect_stop_all();
-	watch_stop(m);
-	jwks_stop(m);
-	spans_stop(m);
-	live_stop(m);
-	revocations_stop(m);
-	hook_stop(m);
-	replicas_stop(m);
-	core_free(m->core);
-	m->core = NULL;
-	request_worker_exit();
+	if (m && m->core)
+		features_stop(m);
 }
 
 static ngx_http_module_t http = {

@@ -3,165 +3,26 @@
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/validate/body.h"
-#include "gateway/nginx/body/body.h"
+#include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/body/hook.h"
-#include "gateway/nginx/body/validation.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/health.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/proxy/forward_headers.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/upstream.h"
-#include "gateway/nginx/response.h"
+#include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/trace.h"
 #include "gateway/nginx/wait.h"
 
 enum {
-	SPARE_ARENAS = 64,
 	MAX_ID = 64,
 };
 
-/* Arenas of finished requests, emptied, for the next ones. A worker has one thread. */
-static struct arena *spare[SPARE_ARENAS];
-static size_t n_spare;
-
-static struct arena *arena_take(void)
-{
-	return n_spare > 0 ? spare[--n_spare] : arena_new();
-}
-
-static void arena_give(struct arena *a)
-{
-	if (a && n_spare < SPARE_ARENAS) {
-		arena_reset(a);
-		spare[n_spare++] = a;
-		return;
-	}
-	arena_free(a);
-}
-
-void request_worker_exit(void)
-{
-	while (n_spare > 0)
-		arena_free(spare[--n_spare]);
-}
-
-static void release(void *data)
-{
-	struct ctx *ctx = data;
-
-	if (ctx->is_waiting) {
-		ngx_queue_remove(&ctx->waiting); /* a macro of several statements */
-	}
-	budget_cancel(&ctx->login);
-	budget_cancel(&ctx->refusal_claim);
-	budget_cancel(&ctx->hook);
-	validation_release(ctx);
-	upstream_release(ctx);
-	body_release(ctx);
-	arena_give(ctx->arena);
-}
-
-struct ctx *ctx_get(const ngx_http_request_t *r)
-{
-	struct ctx *ctx = ngx_http_get_module_ctx(r, ngx_http_apim_module);
-
-	/* A named location or an error in a filter empties the place; the clean-up stays. */
-	return ctx || !r->pool ? ctx : pool_find(r->pool, release);
-}
-
-struct ctx *ctx_ensure(ngx_http_request_t *r)
-{
-	struct ctx *ctx = ctx_get(r);
-	ngx_pool_cleanup_t *cleanup;
-
-	if (ctx)
-		return ctx;
-	ctx = ngx_pcalloc(r->pool, sizeof(*ctx));
-	cleanup = ngx_pool_cleanup_add(r->pool, 0);
-	if (!ctx || !cleanup)
-		return NULL;
-	ctx->request = r;
-	ctx->arena = arena_take();
-	cleanup->handler = release;
-	cleanup->data = ctx;
-	ngx_http_set_ctx(r, ctx, ngx_http_apim_module);
-	return ctx;
-}
-
-struct span request_target(const ngx_http_request_t *r)
-{
-	const struct ctx *ctx = ctx_get(r);
-	const ngx_str_t *s = ctx && ctx->sent_target.data ? &ctx->sent_target : &r->unparsed_uri;
-
-	return (struct span){ (const char *)s->data, s->len };
-}
-
-/* ---- waiting ---- */
-
-void request_wait(struct ctx *ctx, ngx_queue_t *queue)
-{
-	ngx_queue_init(&ctx->waiting);
-	if (queue) {
-		ngx_queue_insert_tail(queue, &ctx->waiting);
-	}
-	ctx->is_waiting = true;
-}
-
-void request_resume(void *waiting)
-{
-	struct ctx *ctx = waiting;
-	ngx_http_request_t *r = ctx->request;
-	ngx_connection_t *c = r->connection;
-
-	ngx_queue_remove(&ctx->waiting);
-	ctx->is_waiting = false;
-	ngx_http_set_log_request(c->log, r);
-	ngx_http_core_run_phases(r);
-	ngx_http_run_posted_requests(c);
-}
-
-void request_resume_all(ngx_queue_t *queue)
-{
-	ngx_queue_t resumed; /* apart, since a request may wait again */
-
-	if (ngx_queue_empty(queue))
-		return;
-	ngx_queue_init(&resumed);
-	ngx_queue_add(&resumed, queue);
-	ngx_queue_init(queue);
-	while (!ngx_queue_empty(&resumed))
-		request_resume(ngx_queue_data(ngx_queue_head(&resumed), struct ctx, waiting));
-}
-
-bool request_may_spend(struct ctx *ctx, struct budget_claim *claim, enum budget_kind kind)
-{
-	claim->resume = request_resume;
-	claim->arg = ctx;
-	if (budget_claim(apim_of(ctx->request), ctx->client, kind, claim))
-		return true;
-	if (claim->state == CLAIM_WAITING)
-		request_wait(ctx, NULL);
-	return false;
-}
-
 /* ---- the request's id ---- */
-
-/* splitmix64: ids have to differ, not to be secret. */
-uint64_t request_random(void)
-{
-	static uint64_t state;
-	uint64_t x;
-
-	if (state == 0 && RAND_bytes((unsigned char *)&state, sizeof(state)) != 1)
-		state = (uint64_t)ngx_pid << 32 ^ (uint64_t)ngx_time();
-	state += UINT64_C(0x9e3779b97f4a7c15);
-	x = state;
-	x = (x ^ x >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
-	x = (x ^ x >> 27) * UINT64_C(0x94d049bb133111eb);
-	return x ^ x >> 31;
-}
 
 static bool is_plain(struct span s)
 {
@@ -204,13 +65,6 @@ static const struct apim_location *location_of(ngx_http_request_t *r)
 	return ngx_http_get_module_loc_conf(r, ngx_http_apim_module);
 }
 
-ngx_int_t request_fail(struct ctx *ctx, enum refusal_id refusal)
-{
-	fault_set(ctx->arena, refusal, &ctx->verdict);
-	ctx->request->content_handler = response_send_verdict;
-	return NGX_DECLINED;
-}
-
 static ngx_int_t verdict_follow(struct ctx *ctx)
 {
 	switch (ctx->verdict.kind) {
@@ -220,7 +74,7 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 	case VERDICT_WAIT:
 		return wait_begin(ctx, &ctx->verdict.wait);
 	case VERDICT_HEALTH:
-		ctx->request->content_handler = apim_health;
+		ctx->request->content_handler = health_handler;
 		return NGX_DECLINED;
 	case VERDICT_ANSWER:
 		break;
@@ -237,7 +91,7 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	if (m->contract->caches_responses)
 		ctx->forwarded_for = header_list(r, ctx->arena, "x-forwarded-for");
 	ctx->is_grpc = grpc_is_call(r);
-	ctx->trace = trace_begin(r, m, ctx->arena);
+	trace_begin(r, m, ctx);
 	return headers_fit(r, m) ? NGX_OK : request_fail(ctx, REFUSAL_HEADERS_TOO_LARGE);
 }
 
@@ -279,7 +133,7 @@ static ngx_int_t request_decide(ngx_http_request_t *r, struct apim *m, struct ct
 	core_decide(m->core, ctx->arena, &request, &ctx->verdict);
 	counters_complain(r, m);
 	if (login_is_refunded(&ctx->verdict))
-		budget_settle(&ctx->login, 0);
+		budget_finish(ctx, BUDGET_LOGIN, 0);
 	return verdict_follow(ctx);
 }
 
@@ -288,8 +142,9 @@ static ngx_int_t request_set_headers(ngx_http_request_t *r, struct apim *m, stru
 	struct verdict *v = &ctx->verdict;
 
 	/* Not if the caller's token brings a JWT for the backend itself. */
-	if (m->assertions && v->backend_jwt.n == 0 && v->token.n + v->subject.n > 0 &&
-		!assertion_for(m->assertions, ctx->arena, v, ngx_time(), &v->backend_jwt))
+	if (m->contract->assertion && v->backend_jwt.n == 0 && v->token.n + v->subject.n > 0 &&
+		!assertion_for(
+			credential_files_assertions(m), ctx->arena, v, ngx_time(), &v->backend_jwt))
 		return request_fail(ctx, REFUSAL_NO_BACKEND_JWT_KEY);
 	ctx->is_websocket = v->kind == VERDICT_FORWARD && header_asks_for_websocket(r, ctx->arena);
 	if (!ctx->is_websocket)
@@ -304,10 +159,10 @@ static ngx_int_t request_run_hooks(ngx_http_request_t *r, struct apim *m, struct
 
 	if (!ctx->verdict.api->hooks.request && !ctx->verdict.operation->hooks.request)
 		return NGX_OK;
-	if (!request_may_spend(ctx, &ctx->hook, BUDGET_HOOK))
-		return wait_for_budget(ctx, NULL);
+	if (!budget_spend(ctx, BUDGET_HOOK))
+		return budget_wait(ctx, NULL);
 	rc = hook_request(r, m, ctx);
-	budget_settle(&ctx->hook, 0);
+	budget_finish(ctx, BUDGET_HOOK, 0);
 	return rc;
 }
 
@@ -359,7 +214,8 @@ ngx_int_t request_access(ngx_http_request_t *r)
 	while (ctx->step < ARRAY_LEN(steps)) {
 		ngx_int_t rc = NGX_OK;
 
-		if (!steps[ctx->step].needs_hooks || (m->hooks && ctx->verdict.operation))
+		if (!steps[ctx->step].needs_hooks ||
+			(feature_is_on(m, FEATURE_HOOKS) && ctx->verdict.operation))
 			rc = steps[ctx->step].run(r, m, ctx);
 		if (rc != NGX_OK && rc != NGX_DECLINED)
 			return rc;
@@ -367,7 +223,7 @@ ngx_int_t request_access(ngx_http_request_t *r)
 	}
 	/* A refusal is sent in any case, but late: that slows a client which waits for it. */
 	if (refusals[ctx->verdict.refusal].status / 100 == 4)
-		(void)request_may_spend(ctx, &ctx->refusal_claim, BUDGET_REFUSAL);
+		(void)budget_spend(ctx, BUDGET_REFUSAL);
 	else if (ctx->verdict.kind != VERDICT_HEALTH)
 		client_refund_handshake(r);
 	return ctx->is_waiting ? NGX_AGAIN : NGX_OK;

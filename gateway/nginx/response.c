@@ -8,100 +8,15 @@
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/upstream.h"
+#include "gateway/nginx/send.h"
 
 static ngx_http_output_header_filter_pt next_header;
 static ngx_http_output_body_filter_pt next_body;
 
-/* ---- responses of the gateway's own ---- */
-
-ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name)
-{
-	header_foreach (h, &r->headers_out.headers)
-		if (h->hash != 0 && header_is(h, name))
-			return h;
-	return NULL;
-}
-
-void response_set_type(ngx_http_request_t *r, struct span type)
-{
-	r->headers_out.content_type = span_to_ngx(type);
-	r->headers_out.content_type_len = type.n;
-	r->headers_out.content_type_lowcase = NULL;
-	r->headers_out.charset.len = 0;
-}
-
-bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
-{
-	ngx_list_t *headers = &r->headers_out.headers;
-
-	if (r->headers_in.headers.part.elts) /* not before the request line is read */
-		fault_negotiate(ctx->arena, header_list(r, ctx->arena, "accept"), v);
-	ctx->refusal = v->refusal;
-	ctx->fault = v->fault_code;
-	ctx->reason = v->reason;
-	r->headers_out.status = (ngx_uint_t)v->status;
-	r->headers_out.status_line.len = 0;
-	r->headers_out.content_length_n = (off_t)v->body.n;
-	response_set_type(r, span_of(v->content_type));
-	for (size_t i = 0; i < v->n_headers; i++)
-		if (!header_push(headers, v->headers[i].name, span_of(v->headers[i].value)))
-			return false;
-	return header_add(headers, "Allow", v->allow) &&
-	       (v->fault_code == 0 || header_add(headers, "X-Request-ID", ctx->id));
-}
-
-/* rc: what came of sending the header. */
-static ngx_int_t body_send(ngx_http_request_t *r, ngx_int_t rc, struct span body,
-	ngx_http_output_body_filter_pt filter)
-{
-	ngx_buf_t *b;
-
-	if (rc == NGX_ERROR || rc > NGX_OK || r->header_only)
-		return rc;
-	b = ngx_calloc_buf(r->pool);
-	if (!b)
-		return NGX_ERROR;
-	b->pos = span_to_ngx(body).data;
-	b->last = b->pos + body.n;
-	b->memory = body.n > 0;
-	b->last_buf = b->last_in_chain = 1;
-	return filter(r, &(ngx_chain_t){ .buf = b });
-}
-
-ngx_int_t response_send(
-	ngx_http_request_t *r, ngx_uint_t status, struct span type, struct span body)
-{
-	ngx_int_t rc;
-
-	/* A client that waits for "100 Continue" may or may not send its body after this. */
-	if (r->headers_in.expect && !r->expect_tested) {
-		r->expect_tested = 1;
-		r->keepalive = 0;
-	}
-	rc = ngx_http_discard_request_body(r);
-	if (rc != NGX_OK)
-		return rc;
-	r->headers_out.status = status;
-	r->headers_out.content_length_n = (off_t)body.n;
-	response_set_type(r, type);
-	r->header_only |= body.n == 0;
-	return body_send(r, ngx_http_send_header(r), body, ngx_http_output_filter);
-}
-
-ngx_int_t response_send_verdict(ngx_http_request_t *r)
-{
-	struct ctx *ctx = ctx_get(r);
-	struct verdict *v = &ctx->verdict;
-
-	return response_set(r, ctx, v)
-		       ? response_send(r, (ngx_uint_t)v->status, span_of(v->content_type), v->body)
-		       : NGX_ERROR;
-}
-
 /* ---- steps ---- */
 
 /* nginx takes bytes that are no HTTP for a response of HTTP/0.9, and would pass them on. */
-static ngx_int_t nonsense_refuse(ngx_http_request_t *r, struct ctx *ctx)
+static ngx_int_t http09_refuse(ngx_http_request_t *r, struct ctx *ctx)
 {
 	if (!ctx->target || r->http_version == ctx->http_version)
 		return NGX_OK;
@@ -119,8 +34,8 @@ static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ct
 	const struct contract_endpoint *e = ctx->verdict.endpoint;
 	const int status = (int)r->err_status;
 
-	if (ctx->hook_failure)
-		return ctx->hook_failure;
+	if (ctx->error)
+		return ctx->error;
 	if (ctx->target && (status == 502 || status == 504)) {
 		upstream_count_error(ctx, status == 504 ? UPSTREAM_TIMEOUT : UPSTREAM_CONNECT);
 		if (status == 502)
@@ -261,10 +176,18 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 	if (ngx_exiting || apim_is_draining(apim_of(r)))
 		r->keepalive = 0;
 	/* HTTP/2: the next request on the connection makes nginx say GOAWAY. Before a reload nobody
-	 * is sent away, only to come back to the old workers: sparing.c does that when they end. */
+	 * is sent away, only to come back to the old workers: drain.c does that when they end. */
 	if (r->stream && (ngx_exiting || apim_is_ending(apim_of(r))))
 		r->stream->connection->connection->requests = NGX_MAX_INT32_VALUE;
 	return NGX_OK;
+}
+
+/* For a response that was held: the remaining steps, and all of its body. */
+static ngx_int_t response_release(ngx_http_request_t *r, struct ctx *ctx, struct span body);
+
+static ngx_int_t buffer_begin(ngx_http_request_t *r, struct ctx *ctx)
+{
+	return response_buffer_begin(r, ctx, response_release);
 }
 
 enum scope {
@@ -277,12 +200,12 @@ static const struct {
 	ngx_int_t (*run)(ngx_http_request_t *r, struct ctx *ctx);
 	enum scope scope;
 } steps[] = {
-	{ nonsense_refuse, ALL },
+	{ http09_refuse, ALL },
 	{ error_replace, ALL },
 	{ limit_add, ALL },
 	{ cache_apply, BACKENDS },
 	{ location_rewrite, BACKENDS },
-	{ answer_begin, BACKENDS }, /* hooks and validation; may hold the response */
+	{ buffer_begin, BACKENDS }, /* hooks and validation; may hold the response */
 	{ cors_add, ALL },
 	{ deprecation_add, ALL },
 	{ revision_add, ALL },
@@ -307,9 +230,9 @@ static ngx_int_t steps_run(ngx_http_request_t *r, struct ctx *ctx)
 	return next_header(r);
 }
 
-ngx_int_t response_release(ngx_http_request_t *r, struct ctx *ctx, struct span body)
+static ngx_int_t response_release(ngx_http_request_t *r, struct ctx *ctx, struct span body)
 {
-	return body_send(r, steps_run(r, ctx), body, next_body);
+	return response_send_body(r, steps_run(r, ctx), body, next_body);
 }
 
 static ngx_int_t response_header_filter(ngx_http_request_t *r)
@@ -373,8 +296,8 @@ static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	if (!in || !ctx)
 		return next_body(r, in);
 	if (!ctx->is_page)
-		return ctx->holding == ANSWER_PASSES ? body_stream(r, ctx, in)
-						     : answer_take(r, ctx, in);
+		return response_buffer_takes_body(ctx) ? response_buffer_take(r, ctx, in)
+						       : body_stream(r, ctx, in);
 	for (; in; in = in->next) {
 		in->buf->pos = in->buf->last;
 		in->buf->file_pos = in->buf->file_last;
@@ -382,7 +305,7 @@ static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	if (ctx->page_sent)
 		return next_body(r, NULL);
 	ctx->page_sent = true;
-	return body_send(r, NGX_OK, ctx->page, next_body);
+	return response_send_body(r, NGX_OK, ctx->page, next_body);
 }
 
 void response_init(void)

@@ -3,7 +3,7 @@
 #ifndef GATEWAY_NGINX_VARIABLE_H
 #define GATEWAY_NGINX_VARIABLE_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 ngx_int_t variable_init(ngx_conf_t *cf);
 

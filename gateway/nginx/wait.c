@@ -4,11 +4,12 @@
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/validation.h"
+#include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/limit/replicas.h"
 
 static bool login_poll(struct ctx *ctx, struct wait *w UNUSED)
 {
-	return request_may_spend(ctx, &ctx->login, BUDGET_LOGIN);
+	return budget_spend(ctx, BUDGET_LOGIN);
 }
 
 static bool body_poll(struct ctx *ctx, struct wait *w UNUSED)
@@ -16,21 +17,16 @@ static bool body_poll(struct ctx *ctx, struct wait *w UNUSED)
 	return ctx->is_read;
 }
 
-ngx_int_t wait_for_budget(struct ctx *ctx, const struct wait *w UNUSED)
-{
-	return ctx->is_waiting ? NGX_AGAIN : request_fail(ctx, REFUSAL_CLIENT_BUDGET);
-}
-
 /* poll runs inside the decision, so it must not resume any request. */
 static const struct {
 	bool (*poll)(struct ctx *ctx, struct wait *w);
 	ngx_int_t (*begin)(struct ctx *ctx, const struct wait *w);
 } waits[WAIT_KINDS] = {
-	[WAIT_LOGIN_BUDGET] = { login_poll, wait_for_budget },
+	[WAIT_LOGIN_BUDGET] = { login_poll, budget_wait },
 	[WAIT_ISSUER_KEYS] = { jwks_poll, jwks_wait },
 	[WAIT_INTROSPECTION] = { introspect_poll, introspect_wait },
 	[WAIT_BODY] = { body_poll, body_wait },
-	[WAIT_VALIDATION] = { validation_poll, wait_for_budget },
+	[WAIT_VALIDATION] = { validation_poll, budget_wait },
 	[WAIT_QUOTA] = { replicas_poll, replicas_wait },
 };
 

@@ -2,7 +2,7 @@
 #ifndef GATEWAY_NGINX_WAIT_H
 #define GATEWAY_NGINX_WAIT_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 /* For core_request.poll. */
 bool wait_poll(void *request, struct wait *w);
@@ -10,8 +10,5 @@ bool wait_poll(void *request, struct wait *w);
 /* After VERDICT_WAIT. Returns what a step of request.c returns. The step is repeated when the
  * result is there. */
 ngx_int_t wait_begin(struct ctx *ctx, const struct wait *w);
-
-/* After a claim on the client's budget that was not paid: waits for it, or refuses the request. */
-ngx_int_t wait_for_budget(struct ctx *ctx, const struct wait *w);
 
 #endif

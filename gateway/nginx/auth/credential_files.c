@@ -19,9 +19,15 @@ struct watched_file {
 struct watch {
 	struct apim *apim;
 	struct credentials *credentials;
+	struct assertions *assertions; /* NULL: backends get no JWT */
 	struct watched_file *files;
 	ngx_event_t timer;
 };
+
+static struct watch *watch_of(const struct apim *m)
+{
+	return m->features[FEATURE_CREDENTIALS];
+}
 
 /* Behind the schemes stands the key that the gateway's own tokens are signed with. */
 static size_t n_files(const struct apim *m)
@@ -61,7 +67,7 @@ static void read_key(const struct apim *m)
 	size_t n = 0;
 	const char *text = file_read(tmp, path, CREDENTIALS_MAX_BYTES, &n, &err);
 
-	if (!text || !assertions_take_key(m->assertions, text, n, &err))
+	if (!text || !assertions_take_key(watch_of(m)->assertions, text, n, &err))
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "key of backend JWTs \"%s\": %s",
 			path, err.msg);
 }
@@ -110,7 +116,7 @@ static void look(ngx_event_t *ev)
 	ngx_add_timer(&w->timer, LOOK_MS);
 }
 
-bool watch_start(struct apim *m, ngx_cycle_t *cycle)
+bool credential_files_start(struct apim *m, ngx_cycle_t *cycle)
 {
 	size_t n = n_files(m);
 	struct watch *w;
@@ -123,32 +129,36 @@ bool watch_start(struct apim *m, ngx_cycle_t *cycle)
 	w->files = arena_alloc(m->arena, n * sizeof(*w->files));
 	w->credentials = credentials_new(m->arena, m->contract);
 	w->apim = m;
-	m->watch = w;
+	m->features[FEATURE_CREDENTIALS] = w;
 	if (m->contract->assertion)
-		m->assertions = assertions_new(m->contract);
+		w->assertions = assertions_new(m->contract);
 	(void)files_reload(w, true);
 	w->timer = (ngx_event_t){ .handler = look, .data = w, .log = cycle->log, .cancelable = 1 };
 	ngx_add_timer(&w->timer, LOOK_MS);
 	return true;
 }
 
-const struct credentials *watch_credentials(const struct apim *m)
+const struct credentials *credential_files_get(const struct apim *m)
 {
-	return m->watch ? m->watch->credentials : NULL;
+	return watch_of(m) ? watch_of(m)->credentials : NULL;
 }
 
-void watch_stop(struct apim *m)
+struct assertions *credential_files_assertions(const struct apim *m)
 {
-	struct watch *w = m->watch;
+	return watch_of(m)->assertions;
+}
+
+void credential_files_stop(struct apim *m)
+{
+	struct watch *w = watch_of(m);
 
 	if (!w)
 		return;
 	if (w->timer.timer_set)
 		ngx_del_timer(&w->timer);
 	core_set_credentials(m->core, NULL);
-	assertions_free(m->assertions);
-	m->assertions = NULL;
+	assertions_free(w->assertions);
 	for (size_t i = 0; i < n_files(m); i++)
 		arena_free(w->files[i].arena);
-	m->watch = NULL;
+	m->features[FEATURE_CREDENTIALS] = NULL;
 }

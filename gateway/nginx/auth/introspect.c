@@ -5,6 +5,8 @@
 #include "gateway/core/auth/soap.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/fetch/fetch.h"
+#include "gateway/nginx/fetch/trust.h"
+#include "gateway/nginx/send.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 
@@ -125,7 +127,7 @@ static void question_send(struct question *q)
 {
 	struct arena *a = q->arena;
 	const struct core_question *asked = &q->asked;
-	const struct credential_set *set = &watch_credentials(q->apim)->sets[asked->scheme];
+	const struct credential_set *set = &credential_files_get(q->apim)->sets[asked->scheme];
 	const struct contract_scheme *s = &q->apim->contract->schemes[asked->scheme];
 	struct outbound_call call = {
 		.to = { .target = &s->key_manager, .keys = set->keys, .n_keys = set->n_keys },
@@ -161,7 +163,7 @@ static struct question *ask(struct apim *m, const struct core_question *asked)
 
 static bool can_ask(const struct apim *m, const struct core_question *asked)
 {
-	const struct credentials *credentials = watch_credentials(m);
+	const struct credentials *credentials = credential_files_get(m);
 
 	return credentials && credentials->sets[asked->scheme].is_loaded &&
 	       n_questions < MAX_QUESTIONS;
@@ -169,7 +171,7 @@ static bool can_ask(const struct apim *m, const struct core_question *asked)
 
 bool introspect_poll(struct ctx *ctx, struct wait *w)
 {
-	const struct question *q = ctx->question;
+	const struct question *q = ctx->features[FEATURE_INTROSPECTION];
 
 	if (!q || q->call || !question_eq(&q->asked, &w->introspection.question))
 		return false;
@@ -189,12 +191,20 @@ ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w)
 		q = ask(m, asked);
 	q->n_users++;
 	arena_defer(ctx->arena, question_release, q);
-	ctx->question = q;
+	ctx->features[FEATURE_INTROSPECTION] = q;
 	request_wait(ctx, &q->waiting);
 	return NGX_AGAIN;
 }
 
-void introspect_stop_all(void)
+bool introspect_configure(ngx_conf_t *cf, struct apim *m)
+{
+	for (size_t i = 0; i < m->contract->n_schemes; i++)
+		if (m->contract->schemes[i].key_manager.tls)
+			return trust_require(cf, m);
+	return true;
+}
+
+void introspect_stop(struct apim *m UNUSED)
 {
 	while (!ngx_queue_empty(&questions)) {
 		struct question *q =

@@ -3,11 +3,13 @@
 #ifndef GATEWAY_NGINX_AUTH_INTROSPECT_H
 #define GATEWAY_NGINX_AUTH_INTROSPECT_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 /* WAIT_INTROSPECTION. */
 bool introspect_poll(struct ctx *ctx, struct wait *w);
 ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w);
-void introspect_stop_all(void);
+
+bool introspect_configure(ngx_conf_t *cf, struct apim *m);
+void introspect_stop(struct apim *m);
 
 #endif

@@ -29,7 +29,20 @@ struct fetcher {
 struct fetchers {
 	size_t n;
 	struct fetcher *at;
+	const char *first_issuer; /* the portal, whose keys the gateway starts with; NULL: none */
+	const char *first_keys;
 };
+
+/* A request waits for one fetch of one issuer. */
+struct awaited {
+	const struct contract_issuer *issuer;
+	ngx_uint_t fetch; /* its number */
+};
+
+static struct fetchers *fetchers_of(const struct apim *m)
+{
+	return m->features[FEATURE_JWKS];
+}
 
 static const struct contract_issuer *issuer_of(const struct fetcher *f)
 {
@@ -116,9 +129,10 @@ static void take_first_keys(struct fetcher *f)
 	const struct apim *m = f->apim;
 	struct err err = { .code = ERR_NONE };
 
-	if (!str_eq(issuer_of(f)->issuer, m->first_issuer))
+	if (!str_eq(issuer_of(f)->issuer, fetchers_of(m)->first_issuer))
 		return;
-	if (!core_take_keys(m->core, f->issuer, m->first_keys, strlen(m->first_keys), &err) &&
+	if (!core_take_keys(m->core, f->issuer, fetchers_of(m)->first_keys,
+		    strlen(fetchers_of(m)->first_keys), &err) &&
 		err.code != ERR_NONE)
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "PORTAL_KEYS: %s", err.msg);
 }
@@ -140,7 +154,7 @@ static size_t number_of_urls(const struct apim *m)
 	return n;
 }
 
-bool jwks_need_tls(const struct apim *m)
+static bool any_url_has_tls(const struct apim *m)
 {
 	for (size_t i = 0; i < m->contract->n_issuers; i++)
 		if (m->contract->issuers[i].jwks_url && m->contract->issuers[i].jwks_at->tls)
@@ -161,15 +175,19 @@ static bool make_trust(struct fetcher *f, ngx_cycle_t *cycle)
 	return f->trust != NULL;
 }
 
-void jwks_setup(struct apim *m)
+bool jwks_configure(ngx_conf_t *cf, struct apim *m)
 {
+	struct fetchers *all = arena_alloc(m->arena, sizeof(*all));
 	const char *issuer = getenv("PORTAL_ISSUER");
 	const char *keys = getenv("PORTAL_KEYS");
 
-	if (str_empty(issuer) || str_empty(keys))
-		return;
-	m->first_issuer = arena_dup(m->arena, issuer);
-	m->first_keys = arena_dup(m->arena, keys);
+	if (!str_empty(issuer) && !str_empty(keys)) {
+		all->first_issuer = arena_dup(m->arena, issuer);
+		all->first_keys = arena_dup(m->arena, keys);
+	}
+	all->at = arena_alloc(m->arena, (number_of_urls(m) + 1) * sizeof(*all->at));
+	m->features[FEATURE_JWKS] = all;
+	return !any_url_has_tls(m) || trust_require(cf, m);
 }
 
 /* A contract whose operations accept nothing but API keys names no issuer. */
@@ -177,25 +195,16 @@ static void trust_portal(struct apim *m)
 {
 	struct err err;
 
-	if (m->first_issuer && !core_set_portal(m->core, m->first_issuer, m->first_keys, &err))
+	if (fetchers_of(m)->first_issuer && !core_set_portal(m->core, fetchers_of(m)->first_issuer,
+						    fetchers_of(m)->first_keys, &err))
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "PORTAL_KEYS: %s", err.msg);
 }
 
 bool jwks_start(struct apim *m, ngx_cycle_t *cycle)
 {
-	size_t n = number_of_urls(m);
-	struct fetchers *all;
+	struct fetchers *all = fetchers_of(m);
 
 	trust_portal(m);
-	if (n == 0)
-		return true;
-	all = ngx_pcalloc(cycle->pool, sizeof(*all));
-	if (!all)
-		return false;
-	all->at = ngx_pcalloc(cycle->pool, n * sizeof(*all->at));
-	if (!all->at)
-		return false;
-	m->fetchers = all;
 	for (size_t i = 0; i < m->contract->n_issuers; i++) {
 		struct fetcher *f = &all->at[all->n];
 
@@ -217,8 +226,8 @@ bool jwks_start(struct apim *m, ngx_cycle_t *cycle)
 
 void jwks_stop(struct apim *m)
 {
-	for (size_t i = 0; m->fetchers && i < m->fetchers->n; i++) {
-		struct fetcher *f = &m->fetchers->at[i];
+	for (size_t i = 0; i < fetchers_of(m)->n; i++) {
+		struct fetcher *f = &fetchers_of(m)->at[i];
 
 		if (f->timer.timer_set)
 			ngx_del_timer(&f->timer);
@@ -228,13 +237,12 @@ void jwks_stop(struct apim *m)
 		X509_STORE_free(f->trust);
 		f->trust = NULL;
 	}
-	m->fetchers = NULL;
 }
 
 static struct fetcher *fetcher_of(const struct ctx *ctx, const struct wait *w)
 {
 	const struct apim *m = apim_of(ctx->request);
-	struct fetcher *f = m->fetchers->at;
+	struct fetcher *f = fetchers_of(m)->at;
 
 	while (issuer_of(f) != w->keys.issuer)
 		f++;
@@ -249,14 +257,15 @@ static ngx_msec_int_t pause_ms(const struct fetcher *f)
 bool jwks_poll(struct ctx *ctx, struct wait *w)
 {
 	struct fetcher *f = fetcher_of(ctx, w);
+	struct awaited *awaited = ctx_state(ctx, FEATURE_JWKS, sizeof(*awaited), NULL);
 
 	w->keys.has_failed = f->error[0] != '\0';
 	/* A fetch that is under way may have begun before the key was published. */
-	if (!ctx->jwks_issuer) {
-		ctx->jwks_issuer = w->keys.issuer;
-		ctx->jwks_fetch = f->n_done + 1 + (f->call != NULL);
+	if (!awaited->issuer) {
+		awaited->issuer = w->keys.issuer;
+		awaited->fetch = f->n_done + 1 + (f->call != NULL);
 	}
-	if (ctx->jwks_issuer != w->keys.issuer || f->n_done >= ctx->jwks_fetch)
+	if (awaited->issuer != w->keys.issuer || f->n_done >= awaited->fetch)
 		return true;
 	if (pause_ms(f) <= 0)
 		fetch(f);
@@ -277,18 +286,18 @@ ngx_int_t jwks_wait(struct ctx *ctx, const struct wait *w)
 
 bool jwks_are_tried(const struct apim *m)
 {
-	for (size_t i = 0; m->fetchers && i < m->fetchers->n; i++)
-		if (m->fetchers->at[i].n_done == 0)
+	for (size_t i = 0; i < fetchers_of(m)->n; i++)
+		if (fetchers_of(m)->at[i].n_done == 0)
 			return false;
 	return true;
 }
 
 const char *jwks_error(const struct apim *m)
 {
-	for (size_t i = 0; m->fetchers && i < m->fetchers->n; i++) {
-		const struct fetcher *f = &m->fetchers->at[i];
+	for (size_t i = 0; i < fetchers_of(m)->n; i++) {
+		const struct fetcher *f = &fetchers_of(m)->at[i];
 
-		if (f->error[0] && !str_eq(issuer_of(f)->issuer, m->first_issuer))
+		if (f->error[0] && !str_eq(issuer_of(f)->issuer, fetchers_of(m)->first_issuer))
 			return f->error;
 	}
 	return NULL;

@@ -4,10 +4,9 @@
 #ifndef GATEWAY_NGINX_AUTH_JWKS_H
 #define GATEWAY_NGINX_AUTH_JWKS_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-bool jwks_need_tls(const struct apim *m);
-void jwks_setup(struct apim *m);
+bool jwks_configure(ngx_conf_t *cf, struct apim *m);
 bool jwks_start(struct apim *m, ngx_cycle_t *cycle);
 void jwks_stop(struct apim *m);
 

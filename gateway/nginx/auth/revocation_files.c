@@ -26,6 +26,11 @@ struct revocations {
 	ngx_event_t timer;
 };
 
+static struct revocations *revocations_of(const struct apim *m)
+{
+	return m->features[FEATURE_REVOCATION_FILES];
+}
+
 static void list_reload(const struct revocations *v, struct list *l)
 {
 	struct core *core = v->apim->core;
@@ -57,7 +62,7 @@ static void list_reload(const struct revocations *v, struct list *l)
 
 static void look(struct revocations *v)
 {
-	bool is_tried = live_is_tried(v->apim);
+	bool is_tried = revocation_poll_is_tried(v->apim);
 
 	list_reload(v, &v->user);
 	list_reload(v, &v->live);
@@ -76,12 +81,12 @@ static bool takes_tokens(const struct contract *c)
 	return c->n_issuers > 0 || c->n_schemes > 0;
 }
 
-bool revocations_start(struct apim *m, ngx_cycle_t *cycle)
+bool revocation_files_start(struct apim *m, ngx_cycle_t *cycle)
 {
 	const ngx_str_t *file = &m->revoked_file;
 	struct revocations *v;
 
-	if ((file->len == 0 || !takes_tokens(m->contract)) && !m->live)
+	if ((file->len == 0 || !takes_tokens(m->contract)) && !revocation_poll_file(m))
 		return true;
 	v = ngx_pcalloc(cycle->pool, sizeof(*v));
 	if (!v)
@@ -89,22 +94,22 @@ bool revocations_start(struct apim *m, ngx_cycle_t *cycle)
 	v->apim = m;
 	if (file->len > 0)
 		v->user.path = arena_dupn(m->arena, (const char *)file->data, file->len);
-	v->live.path = live_file(m);
-	m->revocations = v;
+	v->live.path = revocation_poll_file(m);
+	m->features[FEATURE_REVOCATION_FILES] = v;
 	v->timer =
 		(ngx_event_t){ .handler = on_timer, .data = v, .log = cycle->log, .cancelable = 1 };
 	look(v);
 	return true;
 }
 
-bool revocations_are_known(const struct apim *m)
+bool revocation_files_are_read(const struct apim *m)
 {
-	return !m->revocations || m->revocations->is_known;
+	return !revocations_of(m) || revocations_of(m)->is_known;
 }
 
-void revocations_stop(struct apim *m)
+void revocation_files_stop(struct apim *m)
 {
-	struct revocations *v = m->revocations;
+	struct revocations *v = revocations_of(m);
 
 	if (!v)
 		return;
@@ -114,5 +119,5 @@ void revocations_stop(struct apim *m)
 	core_set_live(m->core, NULL);
 	arena_free(v->user.arena);
 	arena_free(v->live.arena);
-	m->revocations = NULL;
+	m->features[FEATURE_REVOCATION_FILES] = NULL;
 }

@@ -39,6 +39,11 @@ struct live {
 	char cause[MAX_CAUSE];	 /* of the last failure, which is logged once; "": it answers */
 };
 
+static struct live *live_of(const struct apim *m)
+{
+	return m->features[FEATURE_REVOCATION_POLL];
+}
+
 /* ---- configuration ---- */
 
 static const char *variable(const char *name)
@@ -72,7 +77,7 @@ static void set_trust(ngx_conf_t *cf, const struct apim *m, struct live *l)
 	arena_defer(m->arena, free_trust, l->trust);
 }
 
-bool live_setup(ngx_conf_t *cf, struct apim *m)
+bool revocation_poll_configure(ngx_conf_t *cf, struct apim *m)
 {
 	const char *url = variable("PORTAL_LIVE_URL");
 	struct live *l;
@@ -89,23 +94,18 @@ bool live_setup(ngx_conf_t *cf, struct apim *m)
 		return false;
 	}
 	set_trust(cf, m, l);
-	m->live = l;
-	return true;
+	m->features[FEATURE_REVOCATION_POLL] = l;
+	return !l->at.tls || trust_require(cf, m);
 }
 
-bool live_needs_tls(const struct apim *m)
+bool revocation_poll_is_tried(const struct apim *m)
 {
-	return m->live && m->live->at.tls;
+	return !live_of(m) || metrics_live(m)->is_tried;
 }
 
-bool live_is_tried(const struct apim *m)
+const char *revocation_poll_file(const struct apim *m)
 {
-	return !m->live || metrics_live(m)->is_tried;
-}
-
-const char *live_file(const struct apim *m)
-{
-	return m->live ? m->live->file : NULL;
+	return live_of(m) ? live_of(m)->file : NULL;
 }
 
 /* ---- the file ---- */
@@ -284,12 +284,12 @@ static time_t last_answer(const struct live *l)
 	return stat(l->file, &st) == 0 ? st.st_mtime : ngx_time();
 }
 
-void live_start(struct apim *m, ngx_cycle_t *cycle)
+bool revocation_poll_start(struct apim *m, ngx_cycle_t *cycle)
 {
-	struct live *l = m->live;
+	struct live *l = live_of(m);
 
 	if (!l || ngx_worker != 0)
-		return;
+		return true;
 	l->apim = m;
 	if (metrics_live(m)->answered_s == 0)
 		metrics_live(m)->answered_s = (ngx_atomic_t)last_answer(l);
@@ -297,11 +297,12 @@ void live_start(struct apim *m, ngx_cycle_t *cycle)
 	l->timer =
 		(ngx_event_t){ .handler = on_timer, .data = l, .log = cycle->log, .cancelable = 1 };
 	ask(l);
+	return true;
 }
 
-void live_stop(struct apim *m)
+void revocation_poll_stop(struct apim *m)
 {
-	struct live *l = m->live;
+	struct live *l = live_of(m);
 
 	if (!l || !l->apim)
 		return;

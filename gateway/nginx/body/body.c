@@ -1,5 +1,7 @@
 #include "gateway/nginx/body/body.h"
 
+#include "gateway/nginx/client/budget.h"
+
 enum {
 	PROGRESS_MS = 10 * 1000, /* in which a body has to grow by */
 	PROGRESS_BYTES = 4096,
@@ -8,6 +10,20 @@ enum {
 };
 
 static size_t held; /* a worker has one thread */
+
+struct body_state {
+	struct body_buffer request_body;
+	size_t held; /* bytes of the request's and the response's body */
+	ngx_event_t *progress;
+	size_t progress_bytes; /* at its last check */
+};
+
+static void body_release(void *arg);
+
+static struct body_state *state_of(struct ctx *ctx)
+{
+	return ctx_state(ctx, FEATURE_BODY, sizeof(struct body_state), body_release);
+}
 
 /* An address holds no more than it leaves free for the others. */
 static bool hold(struct ctx *ctx, size_t n)
@@ -18,7 +34,7 @@ static bool hold(struct ctx *ctx, size_t n)
 		return false;
 	held += n;
 	own->held += n;
-	ctx->held += n;
+	state_of(ctx)->held += n;
 	return true;
 }
 
@@ -26,15 +42,17 @@ static void unhold(struct ctx *ctx, size_t n)
 {
 	held -= n;
 	budget_of(ctx->client)->held -= n;
-	ctx->held -= n;
+	state_of(ctx)->held -= n;
 }
 
-void body_release(struct ctx *ctx)
+static void body_release(void *arg)
 {
-	if (ctx->held > 0)
-		unhold(ctx, ctx->held);
-	if (ctx->progress && ctx->progress->timer_set)
-		ngx_del_timer(ctx->progress);
+	struct ctx *ctx = arg;
+
+	if (state_of(ctx)->held > 0)
+		unhold(ctx, state_of(ctx)->held);
+	if (state_of(ctx)->progress && state_of(ctx)->progress->timer_set)
+		ngx_del_timer(state_of(ctx)->progress);
 }
 
 static bool add(struct ctx *ctx, struct body_buffer *b, const u_char *at, size_t n)
@@ -108,7 +126,8 @@ static bool give_back(ngx_http_request_t *r, const struct body_buffer *b)
 /* It was said how long it is: the backend is told by that, chunks or not. */
 bool body_change(ngx_http_request_t *r, struct ctx *ctx, struct span by)
 {
-	if (!body_replace(ctx, &ctx->request_body, by) || !give_back(r, &ctx->request_body))
+	if (!body_replace(ctx, &state_of(ctx)->request_body, by) ||
+		!give_back(r, &state_of(ctx)->request_body))
 		return false;
 	ctx->body = by;
 	r->headers_in.content_length_n = (off_t)by.n;
@@ -118,11 +137,12 @@ bool body_change(ngx_http_request_t *r, struct ctx *ctx, struct span by)
 static void finish(ngx_http_request_t *r, struct ctx *ctx)
 {
 	r->read_event_handler = ngx_http_block_reading;
-	if (r->request_body && !give_back(r, &ctx->request_body)) {
+	if (r->request_body && !give_back(r, &state_of(ctx)->request_body)) {
 		ngx_http_finalize_request(r, NGX_HTTP_INTERNAL_SERVER_ERROR);
 		return;
 	}
-	ctx->body = (struct span){ (const char *)ctx->request_body.at, ctx->request_body.n };
+	ctx->body = (struct span){ (const char *)state_of(ctx)->request_body.at,
+		state_of(ctx)->request_body.n };
 	ctx->is_read = true;
 	r->write_event_handler = ngx_http_core_run_phases;
 	ngx_http_core_run_phases(r);
@@ -145,8 +165,8 @@ static void read_more(ngx_http_request_t *r)
 
 		if (in)
 			r->request_body->bufs = NULL;
-		if (!body_take(ctx, &ctx->request_body, in, ctx->verdict.wait.body.max_bytes,
-			    &status)) {
+		if (!body_take(ctx, &state_of(ctx)->request_body, in,
+			    ctx->verdict.wait.body.max_bytes, &status)) {
 			ngx_http_finalize_request(r, (ngx_int_t)status);
 			return;
 		}
@@ -170,8 +190,9 @@ static void progress_check(ngx_event_t *ev)
 	struct ctx *ctx = ev->data;
 	ngx_connection_t *c = ctx->request->connection;
 
-	if (ctx->is_read || ctx->request_body.n - ctx->progress_bytes >= PROGRESS_BYTES) {
-		ctx->progress_bytes = ctx->request_body.n;
+	if (ctx->is_read ||
+		state_of(ctx)->request_body.n - state_of(ctx)->progress_bytes >= PROGRESS_BYTES) {
+		state_of(ctx)->progress_bytes = state_of(ctx)->request_body.n;
 		ngx_add_timer(ev, PROGRESS_MS);
 	} else if (!ctx->request->header_sent) {
 		ctx->reason = "body too slow";
@@ -185,10 +206,10 @@ static void begin(ngx_http_request_t *r)
 {
 	struct ctx *ctx = ctx_get(r);
 
-	ctx->progress = arena_alloc(ctx->arena, sizeof(*ctx->progress));
-	*ctx->progress =
+	state_of(ctx)->progress = arena_alloc(ctx->arena, sizeof(*state_of(ctx)->progress));
+	*state_of(ctx)->progress =
 		(ngx_event_t){ .handler = progress_check, .data = ctx, .log = ngx_cycle->log };
-	ngx_add_timer(ctx->progress, PROGRESS_MS);
+	ngx_add_timer(state_of(ctx)->progress, PROGRESS_MS);
 	r->read_event_handler = read_more;
 	read_more(r);
 }

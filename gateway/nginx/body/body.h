@@ -3,7 +3,15 @@
 #ifndef GATEWAY_NGINX_BODY_BODY_H
 #define GATEWAY_NGINX_BODY_BODY_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
+
+/* Bytes of a body, in the request's pool, or what a hook put in their place. */
+struct body_buffer {
+	u_char *at;
+	size_t n;
+	size_t room;
+	bool is_foreign; /* not the pool's */
+};
 
 /* In the access phase, for WAIT_BODY: reads all of the body, then the request goes on with
  * ctx->body. */
@@ -12,7 +20,6 @@ ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
 /* Takes what a chain holds, up to `most` bytes in all; false: *ret_status says why not. */
 bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t most,
 	ngx_uint_t *ret_status);
-void body_release(struct ctx *ctx);
 
 /* Other bytes, which live as long as the request. false: more than may be held. */
 bool body_replace(struct ctx *ctx, struct body_buffer *b, struct span by);

@@ -6,8 +6,9 @@
 #include "gateway/hook/hook.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/hook_view.h"
+#include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/header.h"
-#include "gateway/nginx/response.h"
+#include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -15,6 +16,11 @@
 enum {
 	MAX_SAID = 16 * 1024 * 1024, /* more than any memory of a hook holds */
 };
+
+static struct hooks *hooks_of(const struct apim *m)
+{
+	return m->features[FEATURE_HOOKS];
+}
 
 /* ---- scripts ---- */
 
@@ -36,33 +42,36 @@ static struct hooks *compile(const struct contract_scripts *s, struct err *err)
 	return h;
 }
 
-bool hook_test(const struct apim *m, struct err *err)
+bool hook_configure(ngx_conf_t *cf, struct apim *m)
 {
 	struct hooks *h;
+	struct err err;
 
 	if (m->contract->scripts.n == 0)
 		return true;
-	h = compile(&m->contract->scripts, err);
+	h = compile(&m->contract->scripts, &err);
+	if (!h)
+		ngx_conf_log_error(NGX_LOG_EMERG, cf, 0, "%s", err.msg);
 	hooks_free(h);
 	return h != NULL;
 }
 
-bool hook_start(struct apim *m, ngx_log_t *log)
+bool hook_start(struct apim *m, ngx_cycle_t *cycle)
 {
 	struct err err;
 
 	if (m->contract->scripts.n == 0)
 		return true;
-	m->hooks = compile(&m->contract->scripts, &err);
-	if (!m->hooks)
-		ngx_log_error(NGX_LOG_EMERG, log, 0, "%s", err.msg);
-	return m->hooks != NULL;
+	m->features[FEATURE_HOOKS] = compile(&m->contract->scripts, &err);
+	if (!hooks_of(m))
+		ngx_log_error(NGX_LOG_EMERG, cycle->log, 0, "%s", err.msg);
+	return hooks_of(m) != NULL;
 }
 
 void hook_stop(struct apim *m)
 {
-	hooks_free(m->hooks);
-	m->hooks = NULL;
+	hooks_free(hooks_of(m));
+	m->features[FEATURE_HOOKS] = NULL;
 }
 
 /* ---- running ---- */
@@ -81,8 +90,8 @@ static enum hook_outcome run_one(
 	enum hook_outcome outcome;
 	const char *why;
 
-	outcome =
-		hooks_run(l->m->hooks, l->ctx->arena, script->number, phase, &view, changes, &why);
+	outcome = hooks_run(
+		hooks_of(l->m), l->ctx->arena, script->number, phase, &view, changes, &why);
 	metrics_hook(l->m, l->is_response, outcome);
 	if (why)
 		ngx_log_error(NGX_LOG_WARN, l->r->connection->log, 0, "%s hook of %s, %s: %s",
@@ -162,7 +171,7 @@ static void change_query(struct ctx *ctx, const struct hook_changes *changes)
 
 static ngx_int_t answer(ngx_http_request_t *r)
 {
-	const struct hook_changes *changes = ctx_get(r)->hook_answer;
+	const struct hook_changes *changes = ctx_get(r)->features[FEATURE_HOOKS];
 	struct span type = span_of("text/plain");
 
 	for (size_t i = 0; i < changes->answer.n_headers; i++) {
@@ -204,7 +213,7 @@ static bool change_request(
 	ngx_http_request_t *r, const struct apim *m, struct ctx *ctx, const struct hook_changes *c)
 {
 	change_query(ctx, c);
-	if (m->changes)
+	if (m->contract->caches_responses)
 		ctx->hooked = digits_of(ctx->arena, c);
 	return change_headers(r, c) && (!c->has_body || body_change(r, ctx, c->body));
 }
@@ -231,11 +240,11 @@ ngx_int_t hook_request(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 		return change_request(r, m, ctx, changes) ? NGX_OK : NGX_HTTP_SERVICE_UNAVAILABLE;
 	case HOOK_ANSWERED:
 		ctx->reason = "answered by a hook";
-		ctx->hook_answer = changes;
+		ctx->features[FEATURE_HOOKS] = changes;
 		r->content_handler = answer;
 		return NGX_DECLINED;
 	case HOOK_TOO_LONG:
-		budget_settle(&ctx->hook, m->contract->scripts.ms);
+		budget_finish(ctx, BUDGET_HOOK, m->contract->scripts.ms);
 		break;
 	case HOOK_FAILED:
 	case HOOK_TOO_LARGE:
@@ -294,8 +303,8 @@ size_t hook_asks_for_answer(const struct verdict *v)
 	return script_least_body(v->operation->hooks.response, v->api->hooks.response);
 }
 
-enum refusal_id hook_answer(
-	ngx_http_request_t *r, struct apim *m, struct ctx *ctx, enum hook_sight sight)
+enum refusal_id hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *ctx,
+	struct body_buffer *body, enum hook_sight sight)
 {
 	static const char stream[] = "the response is a stream";
 	static const char none[] = "this response has no body";
@@ -305,7 +314,7 @@ enum refusal_id hook_answer(
 		.m = m,
 		.ctx = ctx,
 		.is_response = true,
-		.body = { (const char *)ctx->answer.at, ctx->answer.n },
+		.body = { (const char *)body->at, body->n },
 		.most_body = script_least_body(first, second),
 		.body_hidden = sight == HOOK_SEES_STREAM ? stream : NULL,
 		.body_fixed = sight == HOOK_SEES_STREAM ? stream
@@ -321,7 +330,7 @@ enum refusal_id hook_answer(
 	if (outcome != HOOK_WENT_ON)
 		return refusal_of[outcome] ? refusal_of[outcome] : REFUSAL_HOOK_FAILED;
 	if (change_response(r, changes) &&
-		(!changes->has_body || body_replace(ctx, &ctx->answer, changes->body)))
+		(!changes->has_body || body_replace(ctx, body, changes->body)))
 		return REFUSAL_NONE;
 	return REFUSAL_HOOK_NO_ROOM;
 }

@@ -5,21 +5,20 @@
  * the API's. Answers of the gateway's own have none. A hook that fails makes the answer a 500 with
  * 103500; why stands in the log.
  *
- * Bodies are there for hooks that ask: body.c has read a request's by then, answer.c holds an
- * answer's until it is complete.
+ * Bodies are there for hooks that ask: body.c has read a request's by then, response_buffer.c holds
+ * an answer's until it is complete.
  */
 #ifndef GATEWAY_NGINX_BODY_HOOK_H
 #define GATEWAY_NGINX_BODY_HOOK_H
 
-#include "gateway/nginx/request.h"
-
-struct err;
+#include "gateway/nginx/body/body.h"
+#include "gateway/nginx/context.h"
 
 /* Whether all scripts compile: for `nginx -t`. */
-bool hook_test(const struct apim *m, struct err *err);
+bool hook_configure(ngx_conf_t *cf, struct apim *m);
 
 /* For this worker; nothing without scripts. */
-bool hook_start(struct apim *m, ngx_log_t *log);
+bool hook_start(struct apim *m, ngx_cycle_t *cycle);
 void hook_stop(struct apim *m);
 
 /* A step of request.c. */
@@ -32,11 +31,11 @@ size_t hook_asks_for_answer(const struct verdict *v);
 enum hook_sight {
 	HOOK_SEES_NONE,	  /* there is none */
 	HOOK_SEES_STREAM, /* it passes as it comes */
-	HOOK_SEES_ALL,	  /* ctx->answer */
+	HOOK_SEES_ALL,	  /* it is held */
 };
 
 /* Before the answer's header is sent. */
-enum refusal_id hook_answer(
-	ngx_http_request_t *r, struct apim *m, struct ctx *ctx, enum hook_sight sight);
+enum refusal_id hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *ctx,
+	struct body_buffer *body, enum hook_sight sight);
 
 #endif

@@ -5,7 +5,7 @@
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/token.h"
 #include "gateway/nginx/header.h"
-#include "gateway/nginx/response.h"
+#include "gateway/nginx/send.h"
 
 static bool find_header(void *arg, const char *name, struct span *ret)
 {

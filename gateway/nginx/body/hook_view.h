@@ -4,7 +4,7 @@
 #define GATEWAY_NGINX_BODY_HOOK_VIEW_H
 
 #include "gateway/hook/hook.h"
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 /* What the callbacks of a view work on. */
 struct looked_at {

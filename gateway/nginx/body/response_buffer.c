@@ -5,8 +5,34 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/proxy/upstream.h"
-#include "gateway/nginx/response.h"
+#include "gateway/nginx/send.h"
 #include "gateway/schema/schema.h"
+
+enum buffer_state {
+	BUFFER_PASSES,
+	BUFFER_HELD, /* until the response is complete */
+	BUFFER_SENT,
+	BUFFER_REFUSED, /* a fault was sent instead */
+};
+
+struct buffer {
+	enum buffer_state state;
+	struct body_buffer body;
+	size_t max_bytes;
+	const struct contract_schema *schema;
+	ngx_int_t (*release)(ngx_http_request_t *r, struct ctx *ctx, struct span body);
+	void (*upstream_end)(ngx_http_request_t *r, ngx_int_t rc); /* nginx's own, while held */
+};
+
+static struct buffer *buffer_of(const struct ctx *ctx)
+{
+	return ctx->features[FEATURE_RESPONSE_BUFFER];
+}
+
+bool response_buffer_takes_body(const struct ctx *ctx)
+{
+	return buffer_of(ctx) && buffer_of(ctx)->state != BUFFER_PASSES;
+}
 
 /* ---- which answers ---- */
 
@@ -51,9 +77,10 @@ static const struct contract_schema *schema_for(ngx_http_request_t *r, const str
 /* Nothing of the backend's answer is left. */
 static ngx_int_t send_fault(ngx_http_request_t *r, struct ctx *ctx, struct verdict *fault)
 {
-	ctx->holding = ANSWER_REFUSED;
+	buffer_of(ctx)->state = BUFFER_REFUSED;
 	ngx_http_clean_header(r);
-	return response_set(r, ctx, fault) ? response_release(r, ctx, fault->body) : NGX_ERROR;
+	return response_set(r, ctx, fault) ? buffer_of(ctx)->release(r, ctx, fault->body)
+					   : NGX_ERROR;
 }
 
 static ngx_int_t refuse(ngx_http_request_t *r, struct ctx *ctx, const char *wrong)
@@ -75,7 +102,7 @@ static ngx_int_t hook_failed(ngx_http_request_t *r, struct ctx *ctx, enum refusa
 /* ---- holding ---- */
 
 /* nginx closes the connection whatever happens here, so the answer goes out now. */
-static void send_last_words(ngx_http_request_t *r, struct ctx *ctx)
+static void send_backend_failure(ngx_http_request_t *r, struct ctx *ctx)
 {
 	struct verdict fault = { 0 };
 
@@ -91,13 +118,13 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 {
 	struct ctx *ctx = ctx_get(r);
 
-	ctx->upstream_end(r, rc);
-	if (ctx->holding != ANSWER_HELD)
+	buffer_of(ctx)->upstream_end(r, rc);
+	if (buffer_of(ctx)->state != BUFFER_HELD)
 		return;
 	if (rc == NGX_ERROR && !r->connection->error) {
-		send_last_words(r, ctx);
+		send_backend_failure(r, ctx);
 	} else if (rc >= NGX_HTTP_SPECIAL_RESPONSE) {
-		ctx->holding = ANSWER_PASSES;
+		buffer_of(ctx)->state = BUFFER_PASSES;
 		ngx_http_clean_header(r);
 		r->upstream->header_sent = 0;
 	}
@@ -106,9 +133,9 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 static ngx_int_t hold(ngx_http_request_t *r, struct ctx *ctx, size_t most)
 {
 	r->filter_need_in_memory = 1;
-	ctx->holding = ANSWER_HELD;
-	ctx->most_answer = most;
-	ctx->upstream_end = r->upstream->finalize_request;
+	buffer_of(ctx)->state = BUFFER_HELD;
+	buffer_of(ctx)->max_bytes = most;
+	buffer_of(ctx)->upstream_end = r->upstream->finalize_request;
 	r->upstream->finalize_request = on_upstream_end;
 	return NGX_DONE;
 }
@@ -120,35 +147,38 @@ static ngx_int_t fail(ngx_http_request_t *r)
 	return NGX_HTTP_INTERNAL_SERVER_ERROR;
 }
 
-ngx_int_t answer_begin(ngx_http_request_t *r, struct ctx *ctx)
+ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
+	ngx_int_t (*release)(ngx_http_request_t *r, struct ctx *ctx, struct span body))
 {
 	enum hook_sight sight;
 
-	if (!apim_of(r)->hooks && ctx->verdict.operation->n_answers == 0)
+	if (!feature_is_on(apim_of(r), FEATURE_HOOKS) && ctx->verdict.operation->n_answers == 0)
 		return NGX_OK;
+	(void)ctx_state(ctx, FEATURE_RESPONSE_BUFFER, sizeof(struct buffer), NULL);
+	buffer_of(ctx)->release = release;
 	sight = sight_of(r, ctx);
-	ctx->most_answer = hook_asks_for_answer(&ctx->verdict);
-	if (ctx->most_answer > 0 && sight == HOOK_SEES_ALL)
-		return hold(r, ctx, ctx->most_answer);
-	ctx->hook_failure = hook_answer(r, apim_of(r), ctx, sight);
-	if (ctx->hook_failure)
+	buffer_of(ctx)->max_bytes = hook_asks_for_answer(&ctx->verdict);
+	if (buffer_of(ctx)->max_bytes > 0 && sight == HOOK_SEES_ALL)
+		return hold(r, ctx, buffer_of(ctx)->max_bytes);
+	ctx->error = hook_answer(r, apim_of(r), ctx, &buffer_of(ctx)->body, sight);
+	if (ctx->error)
 		return fail(r);
-	if (ctx->most_answer > 0 && r->method == NGX_HTTP_HEAD)
+	if (buffer_of(ctx)->max_bytes > 0 && r->method == NGX_HTTP_HEAD)
 		ngx_http_clear_content_length(r); /* what hooks would make of it is not known */
-	ctx->schema = schema_for(r, ctx);
-	return ctx->schema ? hold(r, ctx, SCHEMA_MAX_BODY) : NGX_OK;
+	buffer_of(ctx)->schema = schema_for(r, ctx);
+	return buffer_of(ctx)->schema ? hold(r, ctx, SCHEMA_MAX_BODY) : NGX_OK;
 }
 
-static ngx_int_t judge(ngx_http_request_t *r, struct ctx *ctx)
+static ngx_int_t validate(ngx_http_request_t *r, struct ctx *ctx)
 {
-	struct span body = { (const char *)ctx->answer.at, ctx->answer.n };
+	struct span body = { (const char *)buffer_of(ctx)->body.at, buffer_of(ctx)->body.n };
 	const char *wrong = is_coded(r) ? "the body has a Content-Encoding, "
-					: body_wrong(ctx->arena, ctx->schema, body);
+					: body_wrong(ctx->arena, buffer_of(ctx)->schema, body);
 
 	if (wrong)
 		return refuse(r, ctx, wrong);
-	ctx->holding = ANSWER_JUDGED;
-	return response_release(r, ctx, body);
+	buffer_of(ctx)->state = BUFFER_SENT;
+	return buffer_of(ctx)->release(r, ctx, body);
 }
 
 /* The answer is complete. */
@@ -156,21 +186,21 @@ static ngx_int_t finish(ngx_http_request_t *r, struct ctx *ctx)
 {
 	enum refusal_id refusal;
 
-	if (ctx->schema)
-		return judge(r, ctx);
+	if (buffer_of(ctx)->schema)
+		return validate(r, ctx);
 	if (is_coded(r))
 		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_CODED);
-	refusal = hook_answer(r, apim_of(r), ctx, HOOK_SEES_ALL);
+	refusal = hook_answer(r, apim_of(r), ctx, &buffer_of(ctx)->body, HOOK_SEES_ALL);
 	if (refusal)
 		return hook_failed(r, ctx, refusal);
 	ngx_http_clear_content_length(r);
-	r->headers_out.content_length_n = (off_t)ctx->answer.n;
-	ctx->schema = schema_for(r, ctx);
-	if (ctx->schema)
-		return judge(r, ctx);
-	ctx->holding = ANSWER_JUDGED;
-	return response_release(
-		r, ctx, (struct span){ (const char *)ctx->answer.at, ctx->answer.n });
+	r->headers_out.content_length_n = (off_t)buffer_of(ctx)->body.n;
+	buffer_of(ctx)->schema = schema_for(r, ctx);
+	if (buffer_of(ctx)->schema)
+		return validate(r, ctx);
+	buffer_of(ctx)->state = BUFFER_SENT;
+	return buffer_of(ctx)->release(r, ctx,
+		(struct span){ (const char *)buffer_of(ctx)->body.at, buffer_of(ctx)->body.n });
 }
 
 static void drop(ngx_chain_t *in)
@@ -179,21 +209,22 @@ static void drop(ngx_chain_t *in)
 		in->buf->pos = in->buf->last;
 }
 
-ngx_int_t answer_take(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
+ngx_int_t response_buffer_take(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
 {
 	bool is_last = false;
 	ngx_uint_t status;
 
 	for (ngx_chain_t *c = in; c; c = c->next)
 		is_last = is_last || c->buf->last_buf;
-	if (ctx->holding != ANSWER_HELD) {
+	if (buffer_of(ctx)->state != BUFFER_HELD) {
 		drop(in);
 		return NGX_OK; /* all is said */
 	}
-	if (!body_take(ctx, &ctx->answer, in, ctx->most_answer, &status)) {
+	if (!body_take(ctx, &buffer_of(ctx)->body, in, buffer_of(ctx)->max_bytes, &status)) {
 		drop(in);
-		return ctx->schema ? refuse(r, ctx, "the body is too large to be validated, ")
-				   : hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
+		return buffer_of(ctx)->schema
+			       ? refuse(r, ctx, "the body is too large to be validated, ")
+			       : hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
 	}
 	return is_last ? finish(r, ctx) : NGX_OK;
 }

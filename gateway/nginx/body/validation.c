@@ -3,6 +3,7 @@
 #include <ngx_thread_pool.h>
 
 #include "gateway/core/validate/body.h"
+#include "gateway/nginx/client/budget.h"
 
 enum {
 	MAX_INLINE_BYTES = 8 * 1024,
@@ -11,7 +12,7 @@ enum {
 };
 
 struct validation {
-	struct budget_claim claim;
+	struct ctx *ctx;
 	struct budget *budget;
 	const struct contract_schema *schema;
 	const char *wrong;
@@ -31,13 +32,24 @@ static ngx_queue_t waiting = { &waiting, &waiting };
 
 static void job_start(void);
 
-bool validation_setup(ngx_conf_t *cf, struct apim *m)
+static struct validation *validation_of(const struct ctx *ctx)
+{
+	return ctx->features[FEATURE_VALIDATION];
+}
+
+static void validation_release(void *ctx)
+{
+	if (served == ctx)
+		served = NULL;
+}
+
+bool validation_configure(ngx_conf_t *cf, struct apim *m)
 {
 	static ngx_str_t name = ngx_string("validation");
 
 	if (m->contract->n_schemas > 0)
-		m->validator = ngx_thread_pool_add(cf, &name);
-	return m->validator || m->contract->n_schemas == 0;
+		m->features[FEATURE_VALIDATION] = ngx_thread_pool_add(cf, &name);
+	return m->features[FEATURE_VALIDATION] || m->contract->n_schemas == 0;
 }
 
 /* An invalid body costs one unit, and one more for each millisecond. */
@@ -45,7 +57,7 @@ static void validation_end(struct validation *v, const char *wrong, ngx_msec_t m
 {
 	v->wrong = wrong;
 	v->is_done = true;
-	budget_settle(&v->claim, wrong ? 1 + (int64_t)ms : 0);
+	budget_finish(v->ctx, BUDGET_VALIDATION, wrong ? 1 + (int64_t)ms : 0);
 }
 
 static void job_run(void *data, ngx_log_t *log)
@@ -61,7 +73,7 @@ static void job_on_done(ngx_event_t *ev)
 
 	(void)ev;
 	if (ctx)
-		validation_end(ctx->validation, arena_dup(ctx->arena, job.wrong),
+		validation_end(validation_of(ctx), arena_dup(ctx->arena, job.wrong),
 			ngx_current_msec - started_ms);
 	served = NULL;
 	arena_free(job.arena);
@@ -81,19 +93,20 @@ static void job_start(void)
 	for (ngx_queue_t *q = waiting.next; q != &waiting; q = q->next) {
 		struct ctx *ctx = ngx_queue_data(q, struct ctx, waiting);
 
-		if (!served || ctx->validation->budget->validation_turn <
-				       served->validation->budget->validation_turn)
+		if (!served || validation_of(ctx)->budget->validation_turn <
+				       validation_of(served)->budget->validation_turn)
 			served = ctx;
 	}
 	if (!served)
 		return;
-	served->validation->budget->validation_turn = ++turns;
+	validation_of(served)->budget->validation_turn = ++turns;
 	started_ms = ngx_current_msec;
 	job.arena = arena_new();
-	job.schema = served->validation->schema;
+	job.schema = validation_of(served)->schema;
 	job.body = (struct span){ arena_dupn(job.arena, served->body.at, served->body.n),
 		served->body.n };
-	if (ngx_thread_task_post(apim_of(served->request)->validator, &task) != NGX_OK)
+	if (ngx_thread_task_post(apim_of(served->request)->features[FEATURE_VALIDATION], &task) !=
+		NGX_OK)
 		abort(); /* its queue has room for one task */
 }
 
@@ -111,11 +124,10 @@ static void validation_run_inline(struct ctx *ctx, struct validation *v)
 
 bool validation_poll(struct ctx *ctx, struct wait *w)
 {
-	struct validation *v = ctx->validation;
+	struct validation *v = ctx_state(ctx, FEATURE_VALIDATION, sizeof(*v), validation_release);
 
-	if (!v)
-		v = ctx->validation = arena_alloc(ctx->arena, sizeof(*v));
-	if (!request_may_spend(ctx, &v->claim, BUDGET_VALIDATION))
+	v->ctx = ctx;
+	if (!budget_spend(ctx, BUDGET_VALIDATION))
 		return false;
 	v->schema = w->validation.schema;
 	v->budget = budget_of(ctx->client);
@@ -128,12 +140,4 @@ bool validation_poll(struct ctx *ctx, struct wait *w)
 	request_wait(ctx, &waiting);
 	job_start();
 	return false;
-}
-
-void validation_release(struct ctx *ctx)
-{
-	if (ctx->validation)
-		budget_cancel(&ctx->validation->claim);
-	if (served == ctx)
-		served = NULL;
 }

@@ -3,12 +3,11 @@
 #ifndef GATEWAY_NGINX_BODY_VALIDATION_H
 #define GATEWAY_NGINX_BODY_VALIDATION_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-bool validation_setup(ngx_conf_t *cf, struct apim *m);
+bool validation_configure(ngx_conf_t *cf, struct apim *m);
 
 /* WAIT_VALIDATION. A poll starts the validation, and runs a small one in place. */
 bool validation_poll(struct ctx *ctx, struct wait *w);
-void validation_release(struct ctx *ctx);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "gateway/core/auth/token_cache.h"
 #include "gateway/core/limit/condition.h"
+#include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
 
 enum {
@@ -128,4 +129,43 @@ uint64_t budget_cpu_ns(void)
 
 	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
 	return (uint64_t)t.tv_sec * 1000000000 + (uint64_t)t.tv_nsec;
+}
+
+/* ---- the claims of a request ---- */
+
+static void request_claims_cancel(void *arg)
+{
+	const struct ctx *ctx = arg;
+	struct budget_claim *own = ctx->features[FEATURE_BUDGET];
+
+	for (size_t i = 0; i < BUDGET_KINDS; i++)
+		budget_cancel(&own[i]);
+}
+
+bool budget_spend(struct ctx *ctx, enum budget_kind kind)
+{
+	struct budget_claim *own =
+		ctx_state(ctx, FEATURE_BUDGET, BUDGET_KINDS * sizeof(*own), request_claims_cancel);
+	struct budget_claim *claim = &own[kind];
+
+	claim->resume = request_resume;
+	claim->arg = ctx;
+	if (budget_claim(apim_of(ctx->request), ctx->client, kind, claim))
+		return true;
+	if (claim->state == CLAIM_WAITING)
+		request_wait(ctx, NULL);
+	return false;
+}
+
+ngx_int_t budget_wait(struct ctx *ctx, const struct wait *w UNUSED)
+{
+	return ctx->is_waiting ? NGX_AGAIN : request_fail(ctx, REFUSAL_CLIENT_BUDGET);
+}
+
+void budget_finish(struct ctx *ctx, enum budget_kind kind, int64_t units)
+{
+	struct budget_claim *own = ctx->features[FEATURE_BUDGET];
+
+	if (own)
+		budget_settle(&own[kind], units);
 }

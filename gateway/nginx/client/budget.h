@@ -4,16 +4,8 @@
 #ifndef GATEWAY_NGINX_CLIENT_BUDGET_H
 #define GATEWAY_NGINX_CLIENT_BUDGET_H
 
-#include "gateway/nginx/apim.h"
-
-enum budget_kind {
-	BUDGET_HANDSHAKE,
-	BUDGET_LOGIN, /* credentials that no cache knows */
-	BUDGET_VALIDATION,
-	BUDGET_REFUSAL, /* any 4xx of the gateway's own */
-	BUDGET_HOOK,
-	BUDGET_KINDS,
-};
+#include "gateway/nginx/client/budget_kind.h"
+#include "gateway/nginx/context.h"
 
 struct budget {
 	struct bucket {
@@ -58,5 +50,11 @@ uint64_t budget_cpu_ns(void); /* of this thread */
 /* The final cost of a paid claim, in units of its price: 0 refunds it. */
 void budget_settle(struct budget_claim *c, int64_t units);
 void budget_cancel(struct budget_claim *c);
+
+/* The same for a request, which has one claim of each kind. After false, budget_wait pauses the
+ * request, or refuses it if it has waited too long. */
+bool budget_spend(struct ctx *ctx, enum budget_kind kind);
+ngx_int_t budget_wait(struct ctx *ctx, const struct wait *w);
+void budget_finish(struct ctx *ctx, enum budget_kind kind, int64_t units);
 
 #endif

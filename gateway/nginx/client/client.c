@@ -2,9 +2,10 @@
 
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/limit/window.h"
+#include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
-#include "gateway/nginx/telemetry/log.h"
+#include "gateway/nginx/telemetry/error_log.h"
 #include "lib/base/hash.h"
 
 static SSL *session_of(const ngx_http_request_t *r)
@@ -100,7 +101,7 @@ static void client_on_connection(ngx_connection_t *c)
 	ngx_http_init_connection(c);
 	if (c->destroyed)
 		return;
-	c->log->handler = log_describe;
+	c->log->handler = error_log_describe;
 	/* Behind a proxy the handshakes are the proxy's. */
 	if (m && m->proxies == 0 && ((ngx_http_connection_t *)c->data)->ssl)
 		cleanup = ngx_pool_cleanup_add(c->pool, sizeof(struct budget_claim));
@@ -150,7 +151,7 @@ static int tickets_on_hello(SSL *ssl, int *alert, void *apim)
 	return SSL_CLIENT_HELLO_SUCCESS;
 }
 
-void client_start(struct apim *m, ngx_cycle_t *cycle)
+bool client_start(struct apim *m, ngx_cycle_t *cycle)
 {
 	const ngx_http_core_main_conf_t *http =
 		ngx_http_cycle_get_module_main_conf(cycle, ngx_http_core_module);
@@ -171,4 +172,5 @@ void client_start(struct apim *m, ngx_cycle_t *cycle)
 		SSL_CTX_set_client_hello_cb(tls->ssl.ctx, tickets_on_hello, m);
 		(void)SSL_CTX_set_timeout(tls->ssl.ctx, 3600);
 	}
+	return true;
 }

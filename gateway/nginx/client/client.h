@@ -4,9 +4,9 @@
 #ifndef GATEWAY_NGINX_CLIENT_CLIENT_H
 #define GATEWAY_NGINX_CLIENT_CLIENT_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-void client_start(struct apim *m, ngx_cycle_t *cycle);
+bool client_start(struct apim *m, ngx_cycle_t *cycle);
 struct span client_address(ngx_http_request_t *r, struct arena *a);
 
 /* A request was let in, so its connection's handshake was not wasted. */

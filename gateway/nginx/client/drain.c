@@ -61,7 +61,7 @@ static void after_request(ngx_event_t *ev)
 	read->handler = on_idle_read;
 }
 
-void sparing_prepare(ngx_http_request_t *r)
+void drain_prepare(ngx_http_request_t *r)
 {
 	ngx_connection_t *c = r->stream ? r->stream->connection->connection : r->connection;
 	struct sparing *l;

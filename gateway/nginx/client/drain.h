@@ -13,8 +13,8 @@
 #ifndef GATEWAY_NGINX_CLIENT_DRAIN_H
 #define GATEWAY_NGINX_CLIENT_DRAIN_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-void sparing_prepare(ngx_http_request_t *r);
+void drain_prepare(ngx_http_request_t *r);
 
 #endif

@@ -131,7 +131,7 @@ static void on_handshake(ngx_connection_t *peer)
  * distrust() reads it before anything is sent, and can name the reason. */
 static bool set_checks(const struct connection *c, SSL *ssl)
 {
-	X509_STORE *trust = c->to.trust ? c->to.trust : c->apim->trust;
+	X509_STORE *trust = c->to.trust ? c->to.trust : trust_default_store(c->apim);
 
 	/* RFC 6066 allows no address as a server name. */
 	if (!c->lookup.is_literal && SSL_set_tlsext_host_name(ssl, c->lookup.host) != 1)
@@ -147,9 +147,9 @@ static void start_tls(struct connection *c, ngx_connection_t *peer)
 {
 	ngx_int_t rc;
 
-	if (!c->apim->trust ||
-		ngx_ssl_create_connection(&c->apim->tls, peer, NGX_SSL_BUFFER | NGX_SSL_CLIENT) !=
-			NGX_OK ||
+	if (!trust_default_store(c->apim) ||
+		ngx_ssl_create_connection(trust_client_context(c->apim), peer,
+			NGX_SSL_BUFFER | NGX_SSL_CLIENT) != NGX_OK ||
 		!set_checks(c, peer->ssl->connection)) {
 		c->done(c->arg, "cannot initialize TLS");
 		return;

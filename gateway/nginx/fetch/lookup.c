@@ -8,19 +8,72 @@ enum {
 	KNOWN_TTL_S = 300,
 };
 
+struct lookup_config {
+	struct resolv resolv;
+	const char *hosts_text;
+	ngx_resolver_t *resolver; /* NULL: no name server */
+};
+
 static void name_ask(struct lookup *l);
+
+/* Asking for IPv6 addresses that cannot be reached only costs time. */
+static bool has_ipv6(void)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *interfaces = resolv_read(a, "/proc/net/if_inet6");
+	size_t n = 0;
+
+	for (const char *p = interfaces; (p = strchr(p, '\n')); p++)
+		n++;
+	return n > 1; /* the loop-back interface has one */
+}
+
+static bool make_resolver(ngx_conf_t *cf, struct arena *a, struct lookup_config *config)
+{
+	const struct resolv *resolv = &config->resolv;
+	static u_char without_ipv6[] = "ipv6=off";
+	ngx_str_t names[RESOLV_MAX_SERVERS + 1];
+	ngx_uint_t n = 0;
+
+	for (size_t i = 0; i < resolv->n_servers; i++) {
+		const char *server = resolv->servers[i];
+		bool is_ipv6 = strchr(server, ':') != strrchr(server, ':') && server[0] != '[';
+
+		server = arena_printf(a, is_ipv6 ? "[%s]" : "%s", server);
+		names[n++] = (ngx_str_t){ strlen(server), (u_char *)(uintptr_t)server };
+	}
+	if (n == 0)
+		return true;
+	if (!has_ipv6())
+		names[n++] = (ngx_str_t){ sizeof(without_ipv6) - 1, without_ipv6 };
+	config->resolver = ngx_resolver_create(cf, names, n);
+	return config->resolver != NULL;
+}
+
+bool lookup_configure(ngx_conf_t *cf, struct apim *m)
+{
+	struct lookup_config *config = arena_alloc(m->arena, sizeof(*config));
+
+	resolv_parse(m->arena,
+		resolv_read(m->arena, apim_text(m, &m->resolv_file, "/etc/resolv.conf")),
+		&config->resolv);
+	config->hosts_text = resolv_read(m->arena, apim_text(m, &m->hosts_file, "/etc/hosts"));
+	m->features[FEATURE_LOOKUP] = config;
+	return make_resolver(cf, m->arena, config);
+}
 
 void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const char *host)
 {
+	const struct lookup_config *config = m->features[FEATURE_LOOKUP];
 	unsigned char ignored[ADDRESS_BYTES];
 
 	l->host = host[0] == '[' ? arena_dupn(a, host + 1, strlen(host) - 2) : host;
 	l->is_literal = address_parse(span_of(l->host), ignored);
 	l->known = resolv_hosts(a,
-		l->is_literal ? arena_printf(a, "%s %s", l->host, l->host) : m->hosts_text,
+		l->is_literal ? arena_printf(a, "%s %s", l->host, l->host) : config->hosts_text,
 		l->host);
-	l->names = resolv_candidates(a, m->resolv, l->host);
-	l->resolver = m->resolver;
+	l->names = resolv_candidates(a, &config->resolv, l->host);
+	l->resolver = config->resolver;
 }
 
 static void result_add(

@@ -34,6 +34,7 @@ struct lookup {
 	ngx_resolver_ctx_t *running;
 };
 
+bool lookup_configure(ngx_conf_t *cf, struct apim *m); /* reads resolv.conf and hosts */
 void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const char *host);
 void lookup_start(struct lookup *l);
 void lookup_cancel(struct lookup *l);

@@ -2,11 +2,26 @@
 
 #include "gateway/core/auth/credentials.h"
 #include "gateway/nginx/auth/credential_files.h"
-#include "gateway/nginx/auth/jwks.h"
-#include "gateway/nginx/auth/revocation_poll.h"
-#include "gateway/nginx/proxy/upstream.h"
-#include "gateway/nginx/request.h"
-#include "gateway/nginx/telemetry/spans.h"
+#include "gateway/nginx/context.h"
+
+struct trust {
+	X509_STORE *store;
+	ngx_ssl_t tls; /* for the gateway's own connections */
+};
+
+X509_STORE *trust_default_store(const struct apim *m)
+{
+	const struct trust *t = m->features[FEATURE_TRUST];
+
+	return t ? t->store : NULL;
+}
+
+ngx_ssl_t *trust_client_context(const struct apim *m)
+{
+	struct trust *t = m->features[FEATURE_TRUST];
+
+	return t ? &t->tls : NULL;
+}
 
 static bool store_add(X509_STORE *store, const char *pem)
 {
@@ -65,44 +80,40 @@ static void free_trust(void *store)
 	X509_STORE_free(store);
 }
 
-static bool make_tls(ngx_conf_t *cf, struct apim *m)
+static bool make_tls(ngx_conf_t *cf, ngx_ssl_t *tls)
 {
 	ngx_pool_cleanup_t *cleanup = ngx_pool_cleanup_add(cf->pool, 0);
 
-	m->tls.log = cf->log;
-	if (!cleanup || ngx_ssl_create(&m->tls, NGX_SSL_TLSv1_2 | NGX_SSL_TLSv1_3, NULL) != NGX_OK)
+	tls->log = cf->log;
+	if (!cleanup || ngx_ssl_create(tls, NGX_SSL_TLSv1_2 | NGX_SSL_TLSv1_3, NULL) != NGX_OK)
 		return false;
 	cleanup->handler = ngx_ssl_cleanup_ctx;
-	cleanup->data = &m->tls;
+	cleanup->data = tls;
 	return true;
 }
 
-bool trust_setup(ngx_conf_t *cf, struct apim *m)
+bool trust_require(ngx_conf_t *cf, struct apim *m)
 {
 	const ngx_str_t *files = m->trust_files->elts;
-	ngx_pool_cleanup_t *cleanup = ngx_pool_cleanup_add(cf->pool, 0);
-	bool is_needed = jwks_need_tls(m) || spans_need_tls(m) || live_needs_tls(m);
+	struct trust *t;
 
-	for (size_t i = 0; i < m->contract->n_targets; i++)
-		is_needed = is_needed || m->contract->targets[i].tls;
-	for (size_t i = 0; i < m->contract->n_schemes; i++)
-		is_needed = is_needed || m->contract->schemes[i].key_manager.tls;
-	if (!is_needed)
+	if (feature_is_on(m, FEATURE_TRUST))
 		return true;
-	m->trust = X509_STORE_new();
-	if (!m->trust || !cleanup || !make_tls(cf, m))
+	t = m->features[FEATURE_TRUST] = arena_alloc(m->arena, sizeof(*t));
+	t->store = X509_STORE_new();
+	arena_defer(m->arena, free_trust, t->store);
+	if (!t->store || !make_tls(cf, &t->tls))
 		return false;
-	cleanup->handler = free_trust;
-	cleanup->data = m->trust;
 	for (ngx_uint_t i = 0; i < m->trust_files->nelts; i++)
-		if (X509_STORE_load_file(m->trust, (const char *)files[i].data) != 1) {
+		if (X509_STORE_load_file(trust_default_store(m), (const char *)files[i].data) !=
+			1) {
 			ngx_conf_log_error(NGX_LOG_EMERG, cf, 0,
 				"apim_trust \"%V\": contains no valid PEM certificate", &files[i]);
 			ERR_clear_error();
 			return false;
 		}
 	for (size_t i = 0; i < m->contract->trust.n; i++)
-		if (!store_add(m->trust, m->contract->trust.at[i]))
+		if (!store_add(trust_default_store(m), m->contract->trust.at[i]))
 			return false;
 	return true;
 }
@@ -111,7 +122,7 @@ bool trust_setup(ngx_conf_t *cf, struct apim *m)
 static const struct credential_set *credentials_of(
 	const struct apim *m, const struct contract_target *t)
 {
-	const struct credentials *all = watch_credentials(m);
+	const struct credentials *all = credential_files_get(m);
 	const size_t i = (size_t)(t->key_manager - m->contract->schemes);
 
 	return all && all->sets[i].is_loaded ? &all->sets[i] : NULL;
@@ -124,10 +135,12 @@ static int chain_is_by_key(int preverified, X509_STORE_CTX *chain)
 	const ngx_connection_t *c = ngx_ssl_get_connection(ssl);
 	const struct ctx *ctx = ctx_get(c->data);
 	const struct credential_set *set = credentials_of(apim_of(c->data), ctx->target);
+	const char *host = ctx->target->host;
 
 	(void)preverified;
-	if (!set || !trust_is_by_key(X509_STORE_CTX_get0_cert(chain), upstream_host(ctx), set->keys,
-			    set->n_keys))
+	if (host[0] == '[')
+		host = arena_dupn(ctx->arena, host + 1, strlen(host) - 2);
+	if (!set || !trust_is_by_key(X509_STORE_CTX_get0_cert(chain), host, set->keys, set->n_keys))
 		return 0;
 	X509_STORE_CTX_set_error(chain, X509_V_OK);
 	return 1;
@@ -144,7 +157,7 @@ bool trust_expect_target(
 {
 	const struct credential_set *set = t->key_manager ? credentials_of(m, t) : NULL;
 
-	if (!m->trust || SSL_set1_verify_cert_store(ssl, m->trust) != 1)
+	if (!trust_default_store(m) || SSL_set1_verify_cert_store(ssl, trust_default_store(m)) != 1)
 		return false;
 	SSL_set_verify(ssl, SSL_VERIFY_PEER, set && set->n_keys > 0 ? chain_is_by_key : NULL);
 	if (t->key_manager)

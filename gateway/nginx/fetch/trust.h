@@ -4,7 +4,12 @@
 
 #include "gateway/nginx/apim.h"
 
-bool trust_setup(ngx_conf_t *cf, struct apim *m);
+/* For the configuration of each feature that uses TLS. The first call loads the certificates. */
+bool trust_require(ngx_conf_t *cf, struct apim *m);
+
+/* NULL without trust_require. */
+X509_STORE *trust_default_store(const struct apim *m);
+ngx_ssl_t *trust_client_context(const struct apim *m);
 
 /* Before the handshake with a target. Its chain always has to lead to a trusted certificate; its
  * name has to match if the contract says so. host has no brackets. */

@@ -15,9 +15,14 @@ struct zone {
 	struct share_memory *share; /* NULL: no other replicas */
 };
 
+static ngx_shm_zone_t *zone_of(const struct apim *m)
+{
+	return m->features[FEATURE_COUNTERS];
+}
+
 static ngx_slab_pool_t *pool_of(const struct apim *m)
 {
-	return (ngx_slab_pool_t *)m->counters->shm.addr;
+	return (ngx_slab_pool_t *)zone_of(m)->shm.addr;
 }
 
 static size_t entries_of(const struct apim *m)
@@ -32,39 +37,41 @@ static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
 
 	if (!memory)
 		return false;
-	if (!m->replicas) {
+	if (!replicas_of(m)) {
 		if (RAND_bytes(secret, sizeof(secret)) != 1)
 			return false;
 		z->table = window_table_init(memory, entries_of(m), secret);
 		return true;
 	}
-	replicas_window_secret(m->replicas, secret);
+	replicas_window_secret(replicas_of(m), secret);
 	z->table = window_table_init(memory, entries_of(m), secret);
 	memory = ngx_slab_calloc(pool, share_memory_bytes(window_entries(z->table)));
-	z->share = memory ? replicas_memory(m->replicas, memory, window_entries(z->table)) : NULL;
+	z->share =
+		memory ? replicas_memory(replicas_of(m), memory, window_entries(z->table)) : NULL;
 	return z->share != NULL;
 }
 
 static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 {
 	ngx_slab_pool_t *pool = (ngx_slab_pool_t *)zone->shm.addr;
-	struct zone *z;
+	const struct apim *m = zone->data;
+	struct zone *z = pool->data;
 
-	if (old || zone->shm.exists) {
-		zone->data = pool->data;
-		return NGX_OK;
+	if (!old && !zone->shm.exists) {
+		z = ngx_slab_calloc(pool, sizeof(*z));
+		if (!z || !fill(z, pool, m))
+			return NGX_ERROR;
 	}
-	z = ngx_slab_calloc(pool, sizeof(*z));
-	if (!z || !fill(z, pool, zone->data))
-		return NGX_ERROR;
 	zone->data = pool->data = z;
+	if (replicas_of(m))
+		replicas_attach(replicas_of(m), z->table, z->share, &pool->mutex);
 	return NGX_OK;
 }
 
 /* The number is the layout's: another one begins anew, as do other replicas. */
 static ngx_str_t *name_of(const struct apim *m)
 {
-	const char *suffix = m->replicas ? replicas_fingerprint(m->replicas) : "";
+	const char *suffix = replicas_of(m) ? replicas_fingerprint(replicas_of(m)) : "";
 	const char *text = arena_printf(m->arena, "apim_counters_4%s", suffix);
 	ngx_str_t *name = arena_alloc(m->arena, sizeof(*name));
 
@@ -72,57 +79,49 @@ static ngx_str_t *name_of(const struct apim *m)
 	return name;
 }
 
-ngx_int_t counters_zone(ngx_conf_t *cf, struct apim *m)
+bool counters_configure(ngx_conf_t *cf, struct apim *m)
 {
 	size_t bytes = window_table_bytes(entries_of(m));
 
-	if (m->replicas)
+	if (replicas_of(m))
 		bytes += share_memory_bytes(entries_of(m) + WINDOW_WAYS);
 	/* The slab allocator keeps a few bytes about every page. */
-	m->counters = ngx_shared_memory_add(
+	m->features[FEATURE_COUNTERS] = ngx_shared_memory_add(
 		cf, name_of(m), bytes + bytes / 64 + 16 * ngx_pagesize, &ngx_http_apim_module);
-	if (!m->counters)
-		return NGX_ERROR;
-	m->counters->init = on_zone;
-	m->counters->data = m;
-	return NGX_OK;
-}
-
-void counters_lock(struct apim *m)
-{
-	ngx_shmtx_lock(&pool_of(m)->mutex);
-	if (m->replicas)
-		replicas_set_time(m->replicas);
-}
-
-void counters_unlock(struct apim *m)
-{
-	ngx_shmtx_unlock(&pool_of(m)->mutex);
-	if (m->replicas)
-		replicas_send_soon(m->replicas);
+	if (!zone_of(m))
+		return false;
+	zone_of(m)->init = on_zone;
+	zone_of(m)->data = m;
+	return true;
 }
 
 static void lock(void *m)
 {
-	counters_lock(m);
+	if (replicas_of(m))
+		replicas_lock(replicas_of(m));
+	else
+		ngx_shmtx_lock(&pool_of(m)->mutex);
 }
 
 static void unlock(void *m)
 {
-	counters_unlock(m);
+	if (replicas_of(m))
+		replicas_unlock(replicas_of(m));
+	else
+		ngx_shmtx_unlock(&pool_of(m)->mutex);
 }
 
 struct core_counters counters_of(struct apim *m)
 {
-	const struct zone *z = m->counters->data;
+	const struct zone *z = zone_of(m)->data;
 
 	return (struct core_counters){ z->table, lock, unlock, m,
-		m->replicas ? replicas_share(m->replicas, z->table, z->share) : NULL };
+		replicas_of(m) ? replicas_share(replicas_of(m)) : NULL };
 }
 
 uint64_t counters_evicted(const struct apim *m)
 {
-	return window_table_evicted(((const struct zone *)m->counters->data)->table);
+	return window_table_evicted(((const struct zone *)zone_of(m)->data)->table);
 }
 
 void counters_complain(ngx_http_request_t *r, const struct apim *m)
@@ -150,5 +149,5 @@ void counters_charge(ngx_http_request_t *r, struct apim *m, const struct ctx *ct
 
 const unsigned char *counters_secret(const struct apim *m)
 {
-	return window_table_secret(((const struct zone *)m->counters->data)->table);
+	return window_table_secret(((const struct zone *)zone_of(m)->data)->table);
 }

@@ -6,11 +6,9 @@
 #define GATEWAY_NGINX_LIMIT_COUNTERS_H
 
 #include "gateway/core/limit/throttle.h"
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-ngx_int_t counters_zone(ngx_conf_t *cf, struct apim *m); /* after replicas_prepare */
-void counters_lock(struct apim *m);
-void counters_unlock(struct apim *m);
+bool counters_configure(ngx_conf_t *cf, struct apim *m);
 struct core_counters counters_of(struct apim *m);
 const unsigned char *counters_secret(const struct apim *m); /* the same in all replicas */
 uint64_t counters_evicted(const struct apim *m);

@@ -2,8 +2,8 @@
 
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/replica/datagram.h"
+#include "gateway/core/replica/share.h"
 #include "gateway/nginx/fetch/lookup.h"
-#include "gateway/nginx/limit/counters.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 
@@ -25,6 +25,7 @@ struct replicas {
 	unsigned char address[ADDRESS_BYTES];
 	in_port_t port;
 	const char *fingerprint;
+	ngx_shmtx_t *mutex; /* of the counters */
 
 	/* of a worker */
 	struct share share;
@@ -38,6 +39,11 @@ struct replicas {
 	struct lookup lookup;
 	time_t complained_at;
 };
+
+struct replicas *replicas_of(const struct apim *m)
+{
+	return m->features[FEATURE_REPLICAS];
+}
 
 /* ---- configuration ---- */
 
@@ -71,7 +77,7 @@ static bool load_key(ngx_conf_t *cf, struct replicas *p, const char *name, const
 	return true;
 }
 
-bool replicas_prepare(ngx_conf_t *cf, struct apim *m)
+bool replicas_configure(ngx_conf_t *cf, struct apim *m)
 {
 	const ngx_str_t *args = m->replicas_args;
 	struct replicas *p;
@@ -97,7 +103,7 @@ bool replicas_prepare(ngx_conf_t *cf, struct apim *m)
 	lookup_init(&p->lookup, m->arena, m, name);
 	if (!load_key(cf, p, name, arena_dupn(m->arena, (const char *)args[3].data, args[3].len)))
 		return false;
-	m->replicas = p;
+	m->features[FEATURE_REPLICAS] = p;
 	return true;
 }
 
@@ -129,20 +135,27 @@ struct share_memory *replicas_memory(const struct replicas *p, void *memory, siz
 	return share_memory_init(memory, counters, id, p->address, now_ms());
 }
 
-struct share *replicas_share(
-	struct replicas *p, struct window_table *table, struct share_memory *memory)
+void replicas_attach(struct replicas *p, struct window_table *table, struct share_memory *memory,
+	ngx_shmtx_t *mutex)
 {
 	p->share = (struct share){ .memory = memory, .table = table };
+	p->mutex = mutex;
+}
+
+struct share *replicas_share(struct replicas *p)
+{
 	return &p->share;
 }
 
-void replicas_set_time(struct replicas *p)
+void replicas_lock(struct replicas *p)
 {
+	ngx_shmtx_lock(p->mutex);
 	p->share.now_ms = window_now_ms(p->share.table, now_ms());
 }
 
-void replicas_send_soon(struct replicas *p)
+void replicas_unlock(struct replicas *p)
 {
+	ngx_shmtx_unlock(p->mutex);
 	if (p->share.n_out > 0 && p->sending.handler) {
 		ngx_post_event(&p->sending, &ngx_posted_events);
 	}
@@ -255,17 +268,17 @@ static void look_after_waiting(ngx_event_t *ev)
 bool replicas_poll(struct ctx *ctx, struct wait *w UNUSED)
 {
 	const struct apim *m = apim_of(ctx->request);
+	ngx_msec_t *deadline = ctx_state(ctx, FEATURE_REPLICAS, sizeof(*deadline), NULL);
 
-	if (ctx->patient_until == 0)
-		ctx->patient_until = ngx_current_msec + SHARE_PATIENCE_MS;
-	return !m->replicas->connection ||
-	       (ngx_msec_int_t)(ctx->patient_until - ngx_current_msec) <= 0;
+	if (*deadline == 0)
+		*deadline = ngx_current_msec + SHARE_PATIENCE_MS;
+	return !replicas_of(m)->connection || (ngx_msec_int_t)(*deadline - ngx_current_msec) <= 0;
 }
 
 ngx_int_t replicas_wait(struct ctx *ctx, const struct wait *w UNUSED)
 {
 	const struct apim *m = apim_of(ctx->request);
-	struct replicas *p = m->replicas;
+	struct replicas *p = replicas_of(m);
 
 	request_wait(ctx, &p->waiting);
 	if (!p->wait_timer.timer_set)
@@ -300,12 +313,12 @@ static void take_bytes(
 
 	ngx_memcpy(d.to, p->address, ADDRESS_BYTES);
 	ok = from_sockaddr(from, d.from) && datagram_read(p->keys, bytes, n, now_ms(), &d);
-	counters_lock(p->apim);
+	replicas_lock(p);
 	if (ok)
 		take(p, &d);
 	else
 		share_refuse(&p->share);
-	counters_unlock(p->apim);
+	replicas_unlock(p);
 	if (!ok)
 		complain(p, "rejected a datagram: wrong key, or clocks differ by more than 5 s");
 }
@@ -403,12 +416,12 @@ static void members_on_lookup(void *arg, const struct lookup_result *found)
 
 	for (size_t i = 0; i < found->n && n < ARRAY_LEN(addresses); i++)
 		n += from_sockaddr(&found->addresses[i].socket.sockaddr, addresses[n]);
-	counters_lock(p->apim);
+	replicas_lock(p);
 	if (found->state == NGX_OK || found->state == NGX_RESOLVE_NXDOMAIN)
 		all = share_list(&p->share, (const unsigned char(*)[ADDRESS_BYTES])addresses, n);
 	else
 		share_list_failed(&p->share);
-	counters_unlock(p->apim);
+	replicas_unlock(p);
 	if (!all)
 		complain(p, "too many replicas to share rate limits; scale the gateway down");
 }
@@ -420,10 +433,10 @@ static void look_after_all(struct replicas *p)
 	bool is_due;
 
 	p->share.is_leaving = apim_is_ending(p->apim);
-	counters_lock(p->apim);
+	replicas_lock(p);
 	share_tick(&p->share);
 	is_due = !p->lookup.running && share_looks_up(&p->share, LOOKUP_EVERY_MS);
-	counters_unlock(p->apim);
+	replicas_unlock(p);
 	if (is_due)
 		lookup_start(&p->lookup);
 }
@@ -445,7 +458,7 @@ static ngx_event_t event_of(struct replicas *p, ngx_event_handler_pt handler, ng
 
 bool replicas_start(struct apim *m, ngx_cycle_t *cycle)
 {
-	struct replicas *p = m->replicas;
+	struct replicas *p = replicas_of(m);
 
 	if (!p)
 		return true;
@@ -466,7 +479,7 @@ bool replicas_start(struct apim *m, ngx_cycle_t *cycle)
 
 void replicas_stop(struct apim *m)
 {
-	struct replicas *p = m->replicas;
+	struct replicas *p = replicas_of(m);
 
 	if (!p)
 		return;
@@ -483,21 +496,21 @@ void replicas_stop(struct apim *m)
 
 bool replicas_are_known(const struct apim *m)
 {
-	return !m->replicas || share_is_met(&m->replicas->share);
+	return !replicas_of(m) || share_is_met(&replicas_of(m)->share);
 }
 
 bool replicas_count(struct apim *m, struct replicas_numbers *ret)
 {
 	const struct share *s;
 
-	if (!m->replicas)
+	if (!replicas_of(m))
 		return false;
-	s = &m->replicas->share;
-	counters_lock(m);
+	s = &replicas_of(m)->share;
+	replicas_lock(replicas_of(m));
 	ret->away = share_members_away(s);
 	ret->here = share_members(s) - ret->away;
 	ret->refused = share_refused(s);
 	ret->alone = share_alone(s);
-	counters_unlock(m);
+	replicas_unlock(replicas_of(m));
 	return true;
 }

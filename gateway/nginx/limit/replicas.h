@@ -10,29 +10,30 @@
 #define GATEWAY_NGINX_LIMIT_REPLICAS_H
 
 #include "gateway/core/limit/window.h"
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 struct share;
 struct share_memory;
 struct window_table;
 
-/* Reads directive apim_replicas and its key; without it m->replicas stays NULL. */
-bool replicas_prepare(ngx_conf_t *cf, struct apim *m);
+/* Reads directive apim_replicas and its key. */
+bool replicas_configure(ngx_conf_t *cf, struct apim *m);
+struct replicas *replicas_of(const struct apim *m); /* NULL: limits count in this replica only */
 
 /* For the zone of counters. Another fingerprint: other replicas. */
 const char *replicas_fingerprint(const struct replicas *p);
 void replicas_window_secret(const struct replicas *p, unsigned char ret[WINDOW_SECRET_BYTES]);
 struct share_memory *replicas_memory(const struct replicas *p, void *memory, size_t counters);
 
-/* The worker's. */
-struct share *replicas_share(
-	struct replicas *p, struct window_table *table, struct share_memory *memory);
+/* When that zone exists. */
+void replicas_attach(struct replicas *p, struct window_table *table, struct share_memory *memory,
+	ngx_shmtx_t *mutex);
+struct share *replicas_share(struct replicas *p);
 
-/* Around everything that is done under the counters' lock. */
-void replicas_set_time(struct replicas *p);
-void replicas_send_soon(struct replicas *p);
+/* Around every use of the counters. Unlocking sends what the other replicas have to know. */
+void replicas_lock(struct replicas *p);
+void replicas_unlock(struct replicas *p);
 
-/* m->replicas may be NULL. */
 bool replicas_start(struct apim *m, ngx_cycle_t *cycle);
 void replicas_stop(struct apim *m);
 bool replicas_are_known(const struct apim *m); /* looked up, and heard if they are there */

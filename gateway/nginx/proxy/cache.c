@@ -5,7 +5,7 @@
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/header.h"
-#include "gateway/nginx/response.h"
+#include "gateway/nginx/send.h"
 #include "lib/base/str.h"
 
 enum {
@@ -19,6 +19,11 @@ struct changes {
 	ngx_atomic_t n[SLOTS];
 };
 
+static ngx_shm_zone_t *zone_of(const struct apim *m)
+{
+	return m->features[FEATURE_CACHE];
+}
+
 static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 {
 	ngx_slab_pool_t *pool = (ngx_slab_pool_t *)zone->shm.addr;
@@ -29,18 +34,18 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 	return pool->data ? NGX_OK : NGX_ERROR;
 }
 
-bool cache_zone(ngx_conf_t *cf, struct apim *m)
+bool cache_configure(ngx_conf_t *cf, struct apim *m)
 {
 	static ngx_str_t name = ngx_string("apim_changes");
 
 	if (!m->contract->caches_responses)
 		return true;
-	m->changes = ngx_shared_memory_add(
+	m->features[FEATURE_CACHE] = ngx_shared_memory_add(
 		cf, &name, sizeof(struct changes) * 2 + 16 * ngx_pagesize, &ngx_http_apim_module);
-	if (!m->changes)
+	if (!zone_of(m))
 		return false;
-	m->changes->init = on_zone;
-	m->changes->data = m;
+	zone_of(m)->init = on_zone;
+	zone_of(m)->data = m;
 	return true;
 }
 
@@ -69,7 +74,7 @@ ngx_int_t cache_forward(ngx_http_request_t *r)
 /* The path below the base path, whatever the query: a change concerns all of them. */
 static ngx_atomic_t *slot_of(const struct apim *m, const struct ctx *ctx)
 {
-	struct changes *changes = m->changes->data;
+	struct changes *changes = zone_of(m)->data;
 	const ngx_str_t path = span_to_ngx(span_before(ctx->verdict.forward, '?'));
 	uint32_t hash = ngx_murmur_hash2(path.data, path.len);
 
@@ -109,7 +114,7 @@ struct span cache_key(struct ctx *ctx)
 {
 	const struct apim *m = apim_of(ctx->request);
 
-	return m->changes && ctx->verdict.kind == VERDICT_FORWARD ? key_build(m, ctx) : span_of("");
+	return zone_of(m) && ctx->verdict.kind == VERDICT_FORWARD ? key_build(m, ctx) : span_of("");
 }
 
 /* RFC 9111, 4.4: what a client changed is asked for anew. */
@@ -117,7 +122,7 @@ void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status)
 {
 	const ngx_uint_t safe = NGX_HTTP_GET | NGX_HTTP_HEAD | NGX_HTTP_OPTIONS;
 
-	if (m->changes && ctx && ctx->verdict.kind == VERDICT_FORWARD &&
+	if (zone_of(m) && ctx && ctx->verdict.kind == VERDICT_FORWARD &&
 		ctx->verdict.api->cache_s > 0 && !(ctx->request->method & safe) &&
 		status < NGX_HTTP_BAD_REQUEST)
 		(void)ngx_atomic_fetch_add(slot_of(m, ctx), 1);

@@ -9,9 +9,9 @@
 #ifndef GATEWAY_NGINX_PROXY_CACHE_H
 #define GATEWAY_NGINX_PROXY_CACHE_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-bool cache_zone(ngx_conf_t *cf, struct apim *m);
+bool cache_configure(ngx_conf_t *cf, struct apim *m);
 ngx_int_t cache_apply(ngx_http_request_t *r, struct ctx *ctx); /* a step of response.c */
 bool cache_has(const struct ctx *ctx);		/* the answer may be a kept one, or be kept */
 ngx_int_t cache_forward(ngx_http_request_t *r); /* a content handler */

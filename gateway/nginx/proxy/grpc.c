@@ -4,7 +4,7 @@
 
 #include "gateway/core/fault.h"
 #include "gateway/nginx/header.h"
-#include "gateway/nginx/response.h"
+#include "gateway/nginx/send.h"
 
 bool grpc_is_call(ngx_http_request_t *r)
 {

@@ -3,7 +3,7 @@
 #ifndef GATEWAY_NGINX_PROXY_GRPC_H
 #define GATEWAY_NGINX_PROXY_GRPC_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 bool grpc_is_call(ngx_http_request_t *r);
 bool grpc_deadline_has_passed(ngx_http_request_t *r);

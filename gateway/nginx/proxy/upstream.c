@@ -5,6 +5,7 @@
 #include "gateway/nginx/fetch/lookup.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/proxy/grpc.h"
+#include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/trace.h"
 #include "lib/base/hash.h"
@@ -88,6 +89,21 @@ struct peer {
 	ngx_int_t (*process_header)(ngx_http_request_t *r); /* the protocol's own */
 	ngx_int_t (*reinit_request)(ngx_http_request_t *r);
 };
+
+struct upstreams {
+	struct endpoint *endpoints; /* parallel to contract.endpoints */
+	struct backend *backends;   /* parallel to contract.targets */
+};
+
+static struct upstreams *upstreams_of(const struct apim *m)
+{
+	return m->features[FEATURE_UPSTREAM];
+}
+
+static struct peer *peer_of(const struct ctx *ctx)
+{
+	return ctx->features[FEATURE_UPSTREAM];
+}
 
 /* ---- idle connections ---- */
 
@@ -253,7 +269,7 @@ static struct backend *backends_refresh(struct apim *m, const struct contract_en
 	bool is_any_known = false;
 
 	for (size_t i = 0; i < e->n_urls; i++) {
-		struct backend *b = &m->backends[e->targets[i]];
+		struct backend *b = &upstreams_of(m)->backends[e->targets[i]];
 
 		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
 			lookup_start(&b->lookup);
@@ -281,16 +297,27 @@ static void endpoint_start(struct arena *a, struct endpoint *e, const struct con
 	}
 }
 
-void upstream_start(struct apim *m)
+bool upstream_configure(ngx_conf_t *cf, struct apim *m)
+{
+	for (size_t i = 0; i < m->contract->n_targets; i++)
+		if (m->contract->targets[i].tls)
+			return trust_require(cf, m);
+	return true;
+}
+
+bool upstream_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
 {
 	const struct contract *c = m->contract;
 
-	m->endpoints = arena_alloc(m->arena, (c->n_endpoints + 1) * sizeof(*m->endpoints));
-	m->backends = arena_alloc(m->arena, (c->n_targets + 1) * sizeof(*m->backends));
+	m->features[FEATURE_UPSTREAM] = arena_alloc(m->arena, sizeof(struct upstreams));
+	upstreams_of(m)->endpoints =
+		arena_alloc(m->arena, (c->n_endpoints + 1) * sizeof(*upstreams_of(m)->endpoints));
+	upstreams_of(m)->backends =
+		arena_alloc(m->arena, (c->n_targets + 1) * sizeof(*upstreams_of(m)->backends));
 	for (size_t i = 0; i < c->n_endpoints; i++)
-		endpoint_start(m->arena, &m->endpoints[i], &c->endpoints[i]);
+		endpoint_start(m->arena, &upstreams_of(m)->endpoints[i], &c->endpoints[i]);
 	for (size_t i = 0; i < c->n_targets; i++) {
-		struct backend *b = &m->backends[i];
+		struct backend *b = &upstreams_of(m)->backends[i];
 
 		b->lookup = (struct lookup){ .done = backend_on_lookup,
 			.arg = b,
@@ -301,14 +328,15 @@ void upstream_start(struct apim *m)
 		ngx_queue_init(&b->waiting);
 		ngx_queue_init(&b->idle);
 	}
+	return true;
 }
 
 void upstream_stop(struct apim *m)
 {
 	for (size_t i = 0; i < m->contract->n_targets; i++) {
-		lookup_cancel(&m->backends[i].lookup);
-		m->backends[i].n_addresses = 0;
-		idle_prune(&m->backends[i]);
+		lookup_cancel(&upstreams_of(m)->backends[i].lookup);
+		upstreams_of(m)->backends[i].n_addresses = 0;
+		idle_prune(&upstreams_of(m)->backends[i]);
 	}
 }
 
@@ -323,7 +351,7 @@ static void target_set(struct peer *p, size_t i)
 
 	p->target = i;
 	p->tried |= UINT32_C(1) << i;
-	p->backend = &p->apim->backends[p->contract->targets[i]];
+	p->backend = &upstreams_of(p->apim)->backends[p->contract->targets[i]];
 	ctx->target = t;
 	if (*t->path) {
 		/* No slash that neither the client nor the URL has. */
@@ -339,7 +367,7 @@ static bool target_pick(struct peer *p)
 	size_t i;
 
 	for (i = 0; i < p->contract->n_urls; i++)
-		if (p->apim->backends[p->contract->targets[i]].n_addresses == 0)
+		if (upstreams_of(p->apim)->backends[p->contract->targets[i]].n_addresses == 0)
 			excluded |= UINT32_C(1) << i;
 	i = balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
 	if (i != SIZE_MAX)
@@ -354,6 +382,8 @@ static enum protocol protocol_of(const struct ctx *ctx)
 	return ctx->is_websocket ? PROTOCOL_WEBSOCKET : PROTOCOL_HTTP;
 }
 
+static void breaker_count(void *peer);
+
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const struct contract_endpoint *c = ctx->verdict.endpoint;
@@ -367,11 +397,14 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	p->ctx = ctx;
 	p->apim = m;
 	p->contract = c;
-	p->health = &m->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
+	p->health =
+		&upstreams_of(m)->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
 	if (c->breaker &&
 		!breaker_allows(p->health->breaker, (int64_t)ngx_current_msec, &p->is_trial))
 		return request_fail(ctx, REFUSAL_CIRCUIT_OPEN);
-	ctx->peer = p;
+	ctx->features[FEATURE_UPSTREAM] = p;
+	if (c->breaker)
+		arena_defer(ctx->arena, breaker_count, p);
 	ctx->sent_target = r->unparsed_uri;
 	if (target_pick(p))
 		return NGX_OK;
@@ -379,14 +412,9 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	return request_fail(ctx, REFUSAL_BACKEND_NOT_RESOLVED);
 }
 
-const char *upstream_host(const struct ctx *ctx)
-{
-	return ctx->peer->backend->lookup.host;
-}
-
 struct span upstream_login(const struct apim *m, const struct ctx *ctx)
 {
-	return m->endpoints[ctx->verdict.endpoint - m->contract->endpoints].login;
+	return upstreams_of(m)->endpoints[ctx->verdict.endpoint - m->contract->endpoints].login;
 }
 
 static bool refusal_blames_backend(enum refusal_id r)
@@ -397,19 +425,19 @@ static bool refusal_blames_backend(enum refusal_id r)
 
 void upstream_count_error(const struct ctx *ctx, enum upstream_error error)
 {
-	if (!ctx->peer->is_inconclusive)
-		metrics_upstream_error(ctx->peer->apim, error);
+	if (!peer_of(ctx)->is_inconclusive)
+		metrics_upstream_error(peer_of(ctx)->apim, error);
 }
 
-void upstream_release(struct ctx *ctx)
+/* When the request has ended. */
+static void breaker_count(void *peer)
 {
+	const struct peer *p = peer;
+	const struct ctx *ctx = p->ctx;
 	const ngx_http_upstream_t *u = ctx->request->cached ? NULL : ctx->request->upstream;
 	const ngx_uint_t status = u ? u->headers_in.status_n : 0;
 	enum breaker_outcome outcome = status == 0 ? BREAKER_NOTHING : BREAKER_SUCCESS;
-	const struct peer *p = ctx->peer;
 
-	if (!p || !p->contract->breaker)
-		return;
 	if (refusal_blames_backend(ctx->refusal) ||
 		contract_codes_have(&p->contract->breaker->codes, status))
 		outcome = p->is_inconclusive ? BREAKER_NOTHING : BREAKER_FAILURE;
@@ -604,7 +632,7 @@ static void peer_configure(const struct peer *p, ngx_http_upstream_t *u)
 static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *us)
 {
 	const struct ctx *ctx = ctx_get(r);
-	struct peer *p = ctx ? ctx->peer : NULL;
+	struct peer *p = ctx ? peer_of(ctx) : NULL;
 	ngx_http_upstream_t *u = r->upstream;
 
 	(void)us;

@@ -13,24 +13,21 @@
 #ifndef GATEWAY_NGINX_PROXY_UPSTREAM_H
 #define GATEWAY_NGINX_PROXY_UPSTREAM_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 #include "gateway/nginx/telemetry/metrics.h"
 
 char *upstream_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf); /* apim_balancer */
-void upstream_start(struct apim *m);
+bool upstream_configure(ngx_conf_t *cf, struct apim *m);
+bool upstream_start(struct apim *m, ngx_cycle_t *cycle);
 void upstream_stop(struct apim *m);
 
 /* A step of request.c: sets ctx->target as soon as one has an address. */
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
-const char *upstream_host(const struct ctx *ctx); /* of ctx->target, without brackets */
 
 /* The endpoint's own Authorization; may be empty. */
 struct span upstream_login(const struct apim *m, const struct ctx *ctx);
 
 /* For the metrics, unless the client may have caused the error. */
 void upstream_count_error(const struct ctx *ctx, enum upstream_error error);
-
-/* The request has ended: the circuit breaker counts it. */
-void upstream_release(struct ctx *ctx);
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef GATEWAY_NGINX_TELEMETRY_FLUSH_H
 #define GATEWAY_NGINX_TELEMETRY_FLUSH_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 /* Of static storage; write sends what was gathered, which may be nothing. */
 struct flush {

@@ -17,6 +17,8 @@ enum {
 	LONGEST_NAME = 256,
 };
 
+static void log_flush(void);
+
 static char waiting[PIPE_BUF];
 static size_t n_waiting;
 static struct flush later = { .write = log_flush };
@@ -57,7 +59,7 @@ static size_t lines_in(const char *text, size_t n)
 	return lines;
 }
 
-void log_flush(void)
+static void log_flush(void)
 {
 	size_t at = 0;
 
@@ -74,6 +76,11 @@ void log_flush(void)
 		metrics_lines_lost(apim_of_cycle((ngx_cycle_t *)(uintptr_t)ngx_cycle),
 			lines_in(waiting + at, n_waiting - at));
 	n_waiting = 0;
+}
+
+void log_stop(struct apim *m UNUSED)
+{
+	log_flush();
 }
 
 static void write_line(const char *line, size_t n)
@@ -146,25 +153,11 @@ static bool is_traceparent(struct span s)
 	return true;
 }
 
-uint64_t log_upstream_ms(const ngx_http_request_t *r)
-{
-	const ngx_array_t *states = r->upstream_states;
-	uint64_t ms = 0;
-
-	for (ngx_uint_t i = 0; states && i < states->nelts; i++) {
-		const ngx_http_upstream_state_t *s = states->elts;
-
-		if (s[i].response_time != (ngx_msec_t)-1)
-			ms += s[i].response_time;
-	}
-	return ms;
-}
-
 static void add_upstream(struct line *l, const ngx_http_request_t *r)
 {
 	if (!r->upstream_states || r->upstream_states->nelts == 0)
 		return;
-	add_number(l, ",\"upstream_ms\":", log_upstream_ms(r));
+	add_number(l, ",\"upstream_ms\":", request_upstream_ms(r));
 	if (r->upstream_states->nelts > 1)
 		add_number(l, ",\"upstream_tries\":", r->upstream_states->nelts);
 }
@@ -230,7 +223,7 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 	add_upstream(&l, r);
 	if (ctx)
 		add_verdict(&l, ctx);
-	if (ctx && ctx->trace)
+	if (trace_of_log(ctx).n > 0)
 		add_text(&l, ",\"traceparent\":", trace_of_log(ctx));
 	else if (header_find(r, "traceparent", &trace, &n) && is_traceparent(trace))
 		add_text(&l, ",\"traceparent\":", trace);
@@ -244,7 +237,7 @@ ngx_int_t log_request(ngx_http_request_t *r)
 	static char line[PIPE_BUF]; /* on the stack it would be cleared each time */
 	const struct ctx *ctx = ctx_get(r);
 
-	sparing_prepare(r);
+	drain_prepare(r);
 	if (ctx && ctx->is_quiet)
 		return NGX_OK;
 	if (ctx)
@@ -257,34 +250,4 @@ ngx_int_t log_request(ngx_http_request_t *r)
 	cache_changed(apim_of(r), ctx, status_of(r));
 	write_line(line, format(r, ctx, line, sizeof(line)));
 	return NGX_OK;
-}
-
-/* ---- what nginx says ---- */
-
-static u_char *add_request_to(u_char *at, size_t n, ngx_http_request_t *r, ngx_http_request_t *sr)
-{
-	const ngx_http_upstream_t *u = sr ? sr->upstream : NULL;
-	char path[LONGEST_PATH];
-	char *end = text_path(path, path + sizeof(path), span_before(request_target(r), '?'));
-	u_char *begin = at;
-
-	at = ngx_snprintf(
-		at, n, ", request: \"%V %*s\"", &r->method_name, (size_t)(end - path), path);
-	if (u && u->peer.name)
-		at = ngx_snprintf(at, n - (size_t)(at - begin), ", backend: %V", u->peer.name);
-	return at;
-}
-
-/* nginx would show the request line as it came, with its query. */
-u_char *log_describe(ngx_log_t *log, u_char *buf, size_t n)
-{
-	const ngx_http_log_ctx_t *of = log->data;
-	u_char *at = buf;
-
-	if (log->action)
-		at = ngx_snprintf(at, n, " while %s", log->action);
-	at = ngx_snprintf(at, n - (size_t)(at - buf), ", client: %V", &of->connection->addr_text);
-	return of->request ? add_request_to(
-				     at, n - (size_t)(at - buf), of->request, of->current_request)
-			   : at;
 }

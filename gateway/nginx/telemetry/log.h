@@ -9,12 +9,10 @@
 #ifndef GATEWAY_NGINX_TELEMETRY_LOG_H
 #define GATEWAY_NGINX_TELEMETRY_LOG_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
 ngx_int_t log_request(ngx_http_request_t *r);
-void log_flush(void);
-uint64_t log_upstream_ms(const ngx_http_request_t *r); /* all tries of the backend together */
+void log_stop(struct apim *m);
 void log_open(void); /* before workers start: no write to a full pipe waits */
-u_char *log_describe(ngx_log_t *log, u_char *buf, size_t n); /* for ngx_log_t.handler */
 
 #endif

@@ -6,8 +6,9 @@
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
-#include "gateway/nginx/response.h"
+#include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/text.h"
+#include "gateway/nginx/telemetry/usage.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 
@@ -45,6 +46,11 @@ struct counters {
 	ngx_atomic_t requests[]; /* [operation, the last one: none][class], then [api][kept, not] */
 };
 
+static ngx_shm_zone_t *zone_of(const struct apim *m)
+{
+	return m->features[FEATURE_METRICS];
+}
+
 static size_t zone_bytes(const struct apim *m)
 {
 	return sizeof(struct counters) +
@@ -66,28 +72,28 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 	return pool->data ? NGX_OK : NGX_ERROR;
 }
 
-ngx_int_t metrics_zone(ngx_conf_t *cf, struct apim *m)
+bool metrics_configure(ngx_conf_t *cf, struct apim *m)
 {
 	ngx_str_t name;
 
 	name.len = strlen("apim_") + strlen(m->fingerprint);
 	name.data = ngx_pnalloc(cf->pool, name.len + 1);
 	if (!name.data)
-		return NGX_ERROR;
+		return false;
 	(void)ngx_sprintf(name.data, "apim_%s%Z", m->fingerprint);
 	/* The slab allocator's own needs, rounded up generously. */
-	m->zone = ngx_shared_memory_add(
+	m->features[FEATURE_METRICS] = ngx_shared_memory_add(
 		cf, &name, zone_bytes(m) * 5 / 4 + 16 * ngx_pagesize, &ngx_http_apim_module);
-	if (!m->zone)
-		return NGX_ERROR;
-	m->zone->init = on_zone;
-	m->zone->data = m;
-	return NGX_OK;
+	if (!zone_of(m))
+		return false;
+	zone_of(m)->init = on_zone;
+	zone_of(m)->data = m;
+	return true;
 }
 
 static struct counters *numbers_of(const struct apim *m)
 {
-	return m->zone->data;
+	return zone_of(m)->data;
 }
 
 static void count(ngx_atomic_t *counter, ngx_atomic_int_t n)
@@ -272,7 +278,7 @@ static void failures_add(struct out *o, const struct apim *m, const struct count
 		"Operations that were delayed or denied because the client had used up its budget.");
 	for (size_t i = 0; i < BUDGET_KINDS; i++)
 		sample_add(o, c->over_budget[i], "step", steps[i], NULL);
-	if (!m->hooks)
+	if (!feature_is_on(m, FEATURE_HOOKS))
 		return;
 	family_begin(o, "gateway_hooks_total", "Hook runs, by outcome.");
 	for (size_t phase = 0; phase < 2; phase++)
@@ -291,7 +297,7 @@ static void caches_add(struct out *o, const struct apim *m, const struct counter
 		"Accepted tokens that were in the cache (hit) or had their signature verified (miss).");
 	sample_add(o, c->cache_hits, "result", "hit", NULL);
 	sample_add(o, c->cache_misses, "result", "miss", NULL);
-	if (!m->changes)
+	if (!feature_is_on(m, FEATURE_CACHE))
 		return;
 	family_begin(o, "gateway_response_cache_total",
 		"Requests to APIs with a response cache: served from it (hit) or by the backend (miss).");
@@ -323,15 +329,15 @@ static void exports_add(struct out *o, const struct apim *m, const struct counte
 {
 	single_add(o, "gateway_log_lines_lost_total", c->lines_lost,
 		"Access log lines dropped because the pipe was full.");
-	if (m->usage) {
+	if (usage_counts_of(m)) {
 		family_begin(o, "gateway_usage_requests_total",
 			"Requests whose usage was published, or could not be.");
-		sample_add(o, __atomic_load_n(&m->usage->published, __ATOMIC_RELAXED), "result",
-			"published", NULL);
-		sample_add(o, __atomic_load_n(&m->usage->lost, __ATOMIC_RELAXED), "result", "lost",
-			NULL);
+		sample_add(o, __atomic_load_n(&usage_counts_of(m)->published, __ATOMIC_RELAXED),
+			"result", "published", NULL);
+		sample_add(o, __atomic_load_n(&usage_counts_of(m)->lost, __ATOMIC_RELAXED),
+			"result", "lost", NULL);
 	}
-	if (m->tracing) {
+	if (feature_is_on(m, FEATURE_TRACES)) {
 		family_begin(o, "gateway_spans_total", "Spans that were exported or dropped.");
 		sample_add(o, c->spans[SPANS_EXPORTED], "result", "exported", NULL);
 		sample_add(o, c->spans[SPANS_DROPPED], "result", "dropped", NULL);
@@ -340,7 +346,7 @@ static void exports_add(struct out *o, const struct apim *m, const struct counte
 
 static void process_add(struct out *o, const struct apim *m, const struct counters *c)
 {
-	if (m->live) {
+	if (feature_is_on(m, FEATURE_REVOCATION_POLL)) {
 		single_add(o, "gateway_portal_list_age_seconds",
 			(uint64_t)ngx_max(ngx_time() - (time_t)c->live.answered_s, 0),
 			"Time since the portal last confirmed the list of revoked tokens and blocked APIs.");

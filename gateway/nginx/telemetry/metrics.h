@@ -6,7 +6,8 @@
 #ifndef GATEWAY_NGINX_TELEMETRY_METRICS_H
 #define GATEWAY_NGINX_TELEMETRY_METRICS_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/client/budget_kind.h"
+#include "gateway/nginx/context.h"
 
 enum upstream_error {
 	UPSTREAM_NAME,	  /* its name could not be resolved */
@@ -30,7 +31,7 @@ struct live_numbers {
 
 struct live_numbers *metrics_live(const struct apim *m);
 
-ngx_int_t metrics_zone(ngx_conf_t *cf, struct apim *m);
+bool metrics_configure(ngx_conf_t *cf, struct apim *m);
 void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, uint64_t ms);
 void metrics_upstream_error(struct apim *m, enum upstream_error e);
 void metrics_over_budget(const struct apim *m, enum budget_kind kind);

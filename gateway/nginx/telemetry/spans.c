@@ -2,6 +2,7 @@
 
 #include "gateway/core/telemetry/trace.h"
 #include "gateway/nginx/fetch/fetch.h"
+#include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/text.h"
 #include "lib/base/str.h"
@@ -36,9 +37,15 @@ static bool is_told; /* that the collector takes nothing */
 
 /* Of the configuration. */
 struct exporter {
+	struct trace_settings *settings;
 	struct str head;    /* of a batch */
 	struct str headers; /* of the request that brings it */
 };
+
+static struct exporter *exporter_of(const struct apim *m)
+{
+	return m->features[FEATURE_TRACES];
+}
 
 /* ---- configuration ---- */
 
@@ -58,7 +65,7 @@ static void add_attribute(struct str *s, const char *key, const char *value)
 
 static void write_head(const struct apim *m, struct str *head)
 {
-	const struct trace_settings *t = m->tracing;
+	const struct trace_settings *t = spans_settings(m);
 	const char *instance = getenv("GATEWAY_INSTANCE");
 	char host[256] = "";
 
@@ -75,7 +82,7 @@ static void write_head(const struct apim *m, struct str *head)
 
 static void write_headers(const struct apim *m, struct str *headers)
 {
-	const struct trace_settings *t = m->tracing;
+	const struct trace_settings *t = spans_settings(m);
 
 	str_init(headers, m->arena, MAX_HEADERS);
 	str_add(headers, "Content-Type: application/json\r\n");
@@ -88,31 +95,34 @@ static const char *from_environment(const char *name)
 	return getenv(name);
 }
 
-void spans_setup(ngx_conf_t *cf, struct apim *m)
+bool spans_configure(ngx_conf_t *cf, struct apim *m)
 {
+	struct exporter *e = arena_alloc(m->arena, sizeof(*e));
 	struct err err;
 
-	if (trace_settings_read(m->arena, from_environment, &m->tracing, &err)) {
-		if (!m->tracing)
-			return;
-		if (m->tracing->ignored)
-			ngx_conf_log_error(NGX_LOG_WARN, cf, 0, "ignored: %s", m->tracing->ignored);
-		m->exporter = arena_alloc(m->arena, sizeof(*m->exporter));
-		write_head(m, &m->exporter->head);
-		write_headers(m, &m->exporter->headers);
-		if (str_ok(&m->exporter->head, "OTEL_RESOURCE_ATTRIBUTES", &err) &&
-			str_ok(&m->exporter->headers, "OTEL_EXPORTER_OTLP_HEADERS", &err))
-			return;
+	if (trace_settings_read(m->arena, from_environment, &e->settings, &err)) {
+		if (!e->settings)
+			return true;
+		if (e->settings->ignored)
+			ngx_conf_log_error(
+				NGX_LOG_WARN, cf, 0, "ignored: %s", e->settings->ignored);
+		m->features[FEATURE_TRACES] = e;
+		write_head(m, &e->head);
+		write_headers(m, &e->headers);
+		if (str_ok(&e->head, "OTEL_RESOURCE_ATTRIBUTES", &err) &&
+			str_ok(&e->headers, "OTEL_EXPORTER_OTLP_HEADERS", &err))
+			return !e->settings->to.tls || trust_require(cf, m);
 	}
 	/* One ConfigMap of these variables may serve a whole namespace: it must not stop a gateway.
 	 */
 	ngx_conf_log_error(NGX_LOG_WARN, cf, 0, "tracing is disabled: %s", err.msg);
-	m->tracing = NULL;
+	m->features[FEATURE_TRACES] = NULL;
+	return true;
 }
 
-bool spans_need_tls(const struct apim *m)
+const struct trace_settings *spans_settings(const struct apim *m)
 {
-	return m->tracing && m->tracing->to.tls;
+	return exporter_of(m) ? exporter_of(m)->settings : NULL;
 }
 
 /* ---- sending ---- */
@@ -157,7 +167,7 @@ static void tell(const struct apim *m, const struct answer *answer, const char *
 		(void)snprintf(
 			status, sizeof(status), "HTTP status %u", (unsigned)answer->status % 1000);
 	ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0, "trace export to \"%s\" failed: %s",
-		m->tracing->to.url, answer ? status : why);
+		spans_settings(m)->to.url, answer ? status : why);
 	is_told = true;
 }
 
@@ -188,10 +198,10 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 static void send_batch(struct apim *m)
 {
 	struct outbound_call c = {
-		.to = { .target = &m->tracing->to },
+		.to = { .target = &spans_settings(m)->to },
 		.method = "POST",
-		.target = m->tracing->target,
-		.headers = m->exporter->headers.ptr,
+		.target = spans_settings(m)->target,
+		.headers = exporter_of(m)->headers.ptr,
 		.max_bytes = MAX_ANSWER,
 		.timeout_ms = TIMEOUT_MS,
 		.done = on_answer,
@@ -216,7 +226,7 @@ static void send_batch(struct apim *m)
 
 void spans_add(struct apim *m, const char *text, size_t n, unsigned int spans)
 {
-	const struct str *head = &m->exporter->head;
+	const struct str *head = &exporter_of(m)->head;
 	struct batch *b = &filling;
 
 	if (!b->text)
@@ -245,7 +255,7 @@ void spans_add(struct apim *m, const char *text, size_t n, unsigned int spans)
 
 void spans_stop(struct apim *m)
 {
-	if (!m->tracing)
+	if (!spans_settings(m))
 		return;
 	if (call)
 		outbound_cancel(call);

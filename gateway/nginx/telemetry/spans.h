@@ -6,10 +6,10 @@
 #ifndef GATEWAY_NGINX_TELEMETRY_SPANS_H
 #define GATEWAY_NGINX_TELEMETRY_SPANS_H
 
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-void spans_setup(ngx_conf_t *cf, struct apim *m);
-bool spans_need_tls(const struct apim *m);
+bool spans_configure(ngx_conf_t *cf, struct apim *m);
+const struct trace_settings *spans_settings(const struct apim *m); /* NULL: nothing is traced */
 void spans_stop(struct apim *m);
 
 /* JSON of one or two spans, between commas. */

@@ -12,6 +12,24 @@ enum {
 	CLIENT = 3,
 };
 
+/* One call. */
+struct trace {
+	struct trace_parent server; /* our span of the request, */
+	struct trace_parent client; /* and of the backend's part: what it is told */
+	unsigned char parent[TRACE_SPAN_BYTES];
+	bool has_parent; /* whose trace it is; otherwise a new one */
+	char server_text[TRACE_PARENT_CHARS + 1];
+	char client_text[TRACE_PARENT_CHARS + 1];
+	uint64_t client_start_ns; /* since 1970; 0: no backend was asked */
+	uint64_t client_end_ns;
+};
+
+/* NULL: nothing is traced. */
+static struct trace *trace_of(const struct ctx *ctx)
+{
+	return ctx->features[FEATURE_TRACES];
+}
+
 static uint64_t now_ns(void)
 {
 	struct timespec t;
@@ -31,16 +49,16 @@ static void fill_random(unsigned char *to, size_t n)
 	}
 }
 
-struct trace *trace_begin(ngx_http_request_t *r, struct apim *m, struct arena *a)
+void trace_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	struct trace_parent parent;
 	struct span sent;
 	struct trace *t;
 	size_t n;
 
-	if (!m->tracing)
-		return NULL;
-	t = arena_alloc(a, sizeof(*t));
+	if (!feature_is_on(m, FEATURE_TRACES))
+		return;
+	t = ctx_state(ctx, FEATURE_TRACES, sizeof(*t), NULL);
 	t->has_parent =
 		header_find(r, "traceparent", &sent, &n) && n == 1 && trace_parse(sent, &parent);
 	if (t->has_parent) {
@@ -51,22 +69,21 @@ struct trace *trace_begin(ngx_http_request_t *r, struct apim *m, struct arena *a
 	}
 	fill_random(t->server.span, TRACE_SPAN_BYTES);
 	t->server.sampled =
-		trace_is_chosen(m->tracing, t->has_parent ? &parent : NULL, t->server.trace);
+		trace_is_chosen(spans_settings(m), t->has_parent ? &parent : NULL, t->server.trace);
 	t->client = t->server;
 	fill_random(t->client.span, TRACE_SPAN_BYTES);
 	trace_format(&t->server, t->server_text);
 	trace_format(&t->client, t->client_text);
-	return t;
 }
 
 struct span trace_of_log(const struct ctx *ctx)
 {
-	return span_of(ctx && ctx->trace ? ctx->trace->server_text : NULL);
+	return span_of(ctx && trace_of(ctx) ? trace_of(ctx)->server_text : NULL);
 }
 
 struct span trace_of_backend(const struct ctx *ctx)
 {
-	return span_of(ctx->trace ? ctx->trace->client_text : NULL);
+	return span_of(trace_of(ctx) ? trace_of(ctx)->client_text : NULL);
 }
 
 static bool is(const char *name, size_t n, const char *wanted)
@@ -77,22 +94,22 @@ static bool is(const char *name, size_t n, const char *wanted)
 /* The state belongs to the trace of the same request, if it has one. */
 bool trace_replaces(const struct ctx *ctx, const char *header, size_t n)
 {
-	if (!ctx->trace)
+	if (!trace_of(ctx))
 		return false;
 	return is(header, n, "traceparent") ||
-	       (is(header, n, "tracestate") && !ctx->trace->has_parent);
+	       (is(header, n, "tracestate") && !trace_of(ctx)->has_parent);
 }
 
 void trace_backend_begins(const struct ctx *ctx)
 {
-	if (ctx->trace && ctx->trace->client_start_ns == 0)
-		ctx->trace->client_start_ns = now_ns();
+	if (trace_of(ctx) && trace_of(ctx)->client_start_ns == 0)
+		trace_of(ctx)->client_start_ns = now_ns();
 }
 
 void trace_backend_ends(const struct ctx *ctx)
 {
-	if (ctx->trace)
-		ctx->trace->client_end_ns = now_ns();
+	if (trace_of(ctx))
+		trace_of(ctx)->client_end_ns = now_ns();
 }
 
 /* ---- OTLP's JSON ---- */
@@ -286,7 +303,7 @@ static void add_verdict(struct out *o, const struct ctx *ctx)
 static void add_server_span(
 	struct out *o, ngx_http_request_t *r, const struct ctx *ctx, ngx_uint_t status)
 {
-	const struct trace *t = ctx->trace;
+	const struct trace *t = trace_of(ctx);
 	uint64_t start_ns = (uint64_t)r->start_sec * 1000000000 + (uint64_t)r->start_msec * 1000000;
 	struct span route = route_of(ctx);
 	struct span method = method_of(r);
@@ -343,7 +360,7 @@ static struct span peer_of(const ngx_http_request_t *r)
 static void add_client_span(struct out *o, ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const struct contract_target *to = ctx->target;
-	const struct trace *t = ctx->trace;
+	const struct trace *t = trace_of(ctx);
 	ngx_uint_t status = backend_status(r);
 	const char *place = arena_printf(
 		ctx->arena, "%s://%s:%u", to->tls ? "https" : "http", to->host, to->port);
@@ -377,7 +394,7 @@ static void tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, n
 	unsigned int spans = 1;
 
 	add_server_span(&o, r, ctx, status);
-	if (ctx->trace->client_start_ns != 0 && ctx->target) {
+	if (trace_of(ctx)->client_start_ns != 0 && ctx->target) {
 		add(&o, ",");
 		add_client_span(&o, r, ctx);
 		spans++;
@@ -387,6 +404,6 @@ static void tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, n
 
 void trace_end(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ngx_uint_t status)
 {
-	if (ctx->trace && ctx->trace->server.sampled)
+	if (trace_of(ctx) && trace_of(ctx)->server.sampled)
 		tell(r, m, ctx, status);
 }

@@ -8,22 +8,9 @@
 #define GATEWAY_NGINX_TELEMETRY_TRACE_H
 
 #include "gateway/core/telemetry/trace.h"
-#include "gateway/nginx/request.h"
+#include "gateway/nginx/context.h"
 
-/* One call; NULL in ctx when nothing is traced. */
-struct trace {
-	struct trace_parent server; /* our span of the request, */
-	struct trace_parent client; /* and of the backend's part: what it is told */
-	unsigned char parent[TRACE_SPAN_BYTES];
-	bool has_parent; /* whose trace it is; otherwise a new one */
-	char server_text[TRACE_PARENT_CHARS + 1];
-	char client_text[TRACE_PARENT_CHARS + 1];
-	uint64_t client_start_ns; /* since 1970; 0: no backend was asked */
-	uint64_t client_end_ns;
-};
-
-/* NULL: nothing is traced. */
-struct trace *trace_begin(ngx_http_request_t *r, struct apim *m, struct arena *a);
+void trace_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
 
 /* What the log, and what the backend is told: our spans as traceparent; empty: nothing is traced.
  */

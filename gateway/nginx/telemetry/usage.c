@@ -6,7 +6,8 @@
 
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/nginx/telemetry/flush.h"
-#include "gateway/nginx/telemetry/log.h"
+
+static void usage_flush(void);
 
 static int sock = -1;
 static struct sockaddr_un to;
@@ -16,6 +17,11 @@ static uint32_t n_records; /* of them, and */
 static uint32_t n_lost;	   /* those before that were not sent */
 static struct flush later = { .write = usage_flush };
 
+const struct usage_counts *usage_counts_of(const struct apim *m)
+{
+	return m->features[FEATURE_USAGE];
+}
+
 static void unmap(void *page)
 {
 	(void)munmap(page, sizeof(struct usage_counts));
@@ -23,7 +29,7 @@ static void unmap(void *page)
 
 /* Before workers are made, so that all have the socket. A failure of any kind only means that
  * nothing is told. */
-void usage_setup(ngx_conf_t *cf, struct apim *m)
+bool usage_configure(ngx_conf_t *cf, struct apim *m)
 {
 	const char *dir = arena_dupn(m->arena, m->usage_dir.data, m->usage_dir.len);
 	ngx_pool_cleanup_t *cleanup = ngx_pool_cleanup_add(cf->pool, 0);
@@ -31,7 +37,7 @@ void usage_setup(ngx_conf_t *cf, struct apim *m)
 	int fd;
 
 	if (m->usage_dir.len == 0)
-		return;
+		return true;
 	to.sun_family = AF_UNIX;
 	(void)snprintf(to.sun_path, sizeof(to.sun_path), "%s/" USAGE_SOCKET, dir);
 	if (sock < 0)
@@ -44,14 +50,15 @@ void usage_setup(ngx_conf_t *cf, struct apim *m)
 	if (page == MAP_FAILED || !cleanup) {
 		ngx_conf_log_error(NGX_LOG_WARN, cf, ngx_errno,
 			"usage is not published: cannot map %s/" USAGE_COUNTS, dir);
-		return;
+		return true;
 	}
 	cleanup->handler = unmap;
 	cleanup->data = page;
-	m->usage = page;
+	m->features[FEATURE_USAGE] = page;
+	return true;
 }
 
-void usage_flush(void)
+static void usage_flush(void)
 {
 	if (n_waiting == 0)
 		return;
@@ -62,6 +69,11 @@ void usage_flush(void)
 		n_lost += n_records;
 	n_waiting = 0;
 	n_records = 0;
+}
+
+void usage_stop(struct apim *m UNUSED)
+{
+	usage_flush();
 }
 
 static size_t write_record(const struct usage *u)
@@ -94,14 +106,14 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 		.ms = (uint32_t)ngx_min(ms, UINT32_MAX),
 	};
 
-	if (!m->usage || !v->api)
+	if (!usage_counts_of(m) || !v->api)
 		return;
 	u.api = span_of(v->api->title);
 	u.version = span_of(v->api->version);
 	u.operation = span_of(v->operation ? v->operation->id : NULL);
 	u.method = span_of(v->operation ? method_name(v->operation->method) : NULL);
 	u.path = span_of(v->operation ? v->path->template : NULL);
-	u.backend_ms = (uint32_t)ngx_min(log_upstream_ms(r), UINT32_MAX);
+	u.backend_ms = (uint32_t)ngx_min(request_upstream_ms(r), UINT32_MAX);
 	n_waiting = write_record(&u);
 	n_records++;
 	flush_later(&later);

@@ -1,0 +1,65 @@
+#include "gateway/nginx/proxy/forward_headers.h"
+
+#include "gateway/core/auth/apikey.h"
+#include "gateway/nginx/body/hook.h"
+#include "gateway/nginx/header.h"
+#include "gateway/nginx/proxy/upstream.h"
+#include "gateway/nginx/telemetry/trace.h"
+
+static bool header_goes_to_backend(
+	const struct apim *m, const struct ctx *ctx, const ngx_table_elt_t *h)
+{
+	const struct span name = span_of_ngx(&h->key);
+	const struct verdict *v = &ctx->verdict;
+
+	if (v->strip_auth && (header_name_is(name, v->api->auth_header) ||
+				     header_name_is_api_key(name, m, v->operation)))
+		return false;
+	if (v->endpoint->username && header_name_is(name, "authorization"))
+		return false;
+	/* A response that is validated, or shown to hooks, has to come whole and as it is. */
+	if (v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0) &&
+		header_name_is_listed(name, span_of("accept-encoding,range,if-range")))
+		return false;
+	/* nginx replaces framing only in its usual spelling; PHP reads Content.Encoding alike. */
+	if (!header_name_is_usual(name) &&
+		(!header_name_is_valid(name) ||
+			header_is_denied(name, HEADER_BY_HOOK | HEADER_BY_EXAMPLE)))
+		return false;
+	return !header_is_reserved(m, name) &&
+	       !trace_replaces(ctx, (const char *)h->lowcase_key, name.n);
+}
+
+struct stripping {
+	const struct apim *m;
+	const struct ctx *ctx;
+	struct span connection; /* RFC 9110, 7.6.1: names headers that are for this hop only */
+};
+
+static bool header_stays(const void *arg, ngx_table_elt_t *h)
+{
+	const struct stripping *s = arg;
+	const struct verdict *v = &s->ctx->verdict;
+
+	for (size_t i = 0; v->strip_auth && i < v->operation->n_schemes; i++) {
+		const struct contract_scheme *key =
+			&s->m->contract->schemes[v->operation->schemes[i]];
+
+		if (key->in == KEY_IN_COOKIE && header_is(h, "cookie"))
+			h->value = span_to_ngx(
+				cookie_without(s->ctx->arena, span_of_ngx(&h->value), key->name));
+	}
+	return header_goes_to_backend(s->m, s->ctx, h) &&
+	       !header_name_is_listed(span_of_ngx(&h->key), s->connection);
+}
+
+bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
+{
+	const struct stripping s = { m, ctx, header_list(r, ctx->arena, "connection") };
+	ngx_list_t *list = &r->headers_in.headers;
+
+	return headers_filter(r, header_stays, &s) &&
+	       header_add(list, "Authorization", upstream_login(m, ctx)) &&
+	       header_add(list, m->contract->jwt_header, ctx->verdict.backend_jwt) &&
+	       header_add(list, "traceparent", trace_of_backend(ctx));
+}

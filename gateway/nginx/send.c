@@ -1,0 +1,94 @@
+#include "gateway/nginx/send.h"
+
+#include "gateway/core/fault.h"
+#include "gateway/nginx/header.h"
+
+ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name)
+{
+	header_foreach (h, &r->headers_out.headers)
+		if (h->hash != 0 && header_is(h, name))
+			return h;
+	return NULL;
+}
+
+void response_set_type(ngx_http_request_t *r, struct span type)
+{
+	r->headers_out.content_type = span_to_ngx(type);
+	r->headers_out.content_type_len = type.n;
+	r->headers_out.content_type_lowcase = NULL;
+	r->headers_out.charset.len = 0;
+}
+
+bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
+{
+	ngx_list_t *headers = &r->headers_out.headers;
+
+	if (r->headers_in.headers.part.elts) /* not before the request line is read */
+		fault_negotiate(ctx->arena, header_list(r, ctx->arena, "accept"), v);
+	ctx->refusal = v->refusal;
+	ctx->fault = v->fault_code;
+	ctx->reason = v->reason;
+	r->headers_out.status = (ngx_uint_t)v->status;
+	r->headers_out.status_line.len = 0;
+	r->headers_out.content_length_n = (off_t)v->body.n;
+	response_set_type(r, span_of(v->content_type));
+	for (size_t i = 0; i < v->n_headers; i++)
+		if (!header_push(headers, v->headers[i].name, span_of(v->headers[i].value)))
+			return false;
+	return header_add(headers, "Allow", v->allow) &&
+	       (v->fault_code == 0 || header_add(headers, "X-Request-ID", ctx->id));
+}
+
+ngx_int_t response_send_body(ngx_http_request_t *r, ngx_int_t rc, struct span body,
+	ngx_http_output_body_filter_pt filter)
+{
+	ngx_buf_t *b;
+
+	if (rc == NGX_ERROR || rc > NGX_OK || r->header_only)
+		return rc;
+	b = ngx_calloc_buf(r->pool);
+	if (!b)
+		return NGX_ERROR;
+	b->pos = span_to_ngx(body).data;
+	b->last = b->pos + body.n;
+	b->memory = body.n > 0;
+	b->last_buf = b->last_in_chain = 1;
+	return filter(r, &(ngx_chain_t){ .buf = b });
+}
+
+ngx_int_t response_send(
+	ngx_http_request_t *r, ngx_uint_t status, struct span type, struct span body)
+{
+	ngx_int_t rc;
+
+	/* A client that waits for "100 Continue" may or may not send its body after this. */
+	if (r->headers_in.expect && !r->expect_tested) {
+		r->expect_tested = 1;
+		r->keepalive = 0;
+	}
+	rc = ngx_http_discard_request_body(r);
+	if (rc != NGX_OK)
+		return rc;
+	r->headers_out.status = status;
+	r->headers_out.content_length_n = (off_t)body.n;
+	response_set_type(r, type);
+	r->header_only |= body.n == 0;
+	return response_send_body(r, ngx_http_send_header(r), body, ngx_http_output_filter);
+}
+
+ngx_int_t response_send_verdict(ngx_http_request_t *r)
+{
+	struct ctx *ctx = ctx_get(r);
+	struct verdict *v = &ctx->verdict;
+
+	return response_set(r, ctx, v)
+		       ? response_send(r, (ngx_uint_t)v->status, span_of(v->content_type), v->body)
+		       : NGX_ERROR;
+}
+
+ngx_int_t request_fail(struct ctx *ctx, enum refusal_id refusal)
+{
+	fault_set(ctx->arena, refusal, &ctx->verdict);
+	ctx->request->content_handler = response_send_verdict;
+	return NGX_DECLINED;
+}

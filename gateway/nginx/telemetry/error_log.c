@@ -1,0 +1,33 @@
+#include "gateway/nginx/telemetry/error_log.h"
+
+enum {
+	LONGEST_PATH = 1024,
+};
+
+static u_char *add_request_to(u_char *at, size_t n, ngx_http_request_t *r, ngx_http_request_t *sr)
+{
+	const ngx_http_upstream_t *u = sr ? sr->upstream : NULL;
+	char path[LONGEST_PATH];
+	char *end = text_path(path, path + sizeof(path), span_before(request_target(r), '?'));
+	u_char *begin = at;
+
+	at = ngx_snprintf(
+		at, n, ", request: \"%V %*s\"", &r->method_name, (size_t)(end - path), path);
+	if (u && u->peer.name)
+		at = ngx_snprintf(at, n - (size_t)(at - begin), ", backend: %V", u->peer.name);
+	return at;
+}
+
+/* nginx would show the request line as it came, with its query. */
+u_char *error_log_describe(ngx_log_t *log, u_char *buf, size_t n)
+{
+	const ngx_http_log_ctx_t *of = log->data;
+	u_char *at = buf;
+
+	if (log->action)
+		at = ngx_snprintf(at, n, " while %s", log->action);
+	at = ngx_snprintf(at, n - (size_t)(at - buf), ", client: %V", &of->connection->addr_text);
+	return of->request ? add_request_to(
+				     at, n - (size_t)(at - buf), of->request, of->current_request)
+			   : at;
+}
