@@ -1,6 +1,5 @@
 /* toolkit: compiles OpenAPI documents into a gateway's contract, shows, checks and proves it. */
 #include <getopt.h>
-#include <sys/stat.h>
 
 #include "gateway/core/contract/contract.h"
 #include "lib/api/policies.h"
@@ -13,6 +12,7 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "toolkit/bundle.h"
+#include "toolkit/cli/configmaps.h"
 #include "toolkit/cli/files.h"
 #include "toolkit/cli/manifest.h"
 #include "toolkit/cli/prove.h"
@@ -123,16 +123,6 @@ static bool parse(int argc, char **argv, struct options *ret)
 
 /* ---- commands ---- */
 
-static void print(struct arena *a, const struct toolkit_diagnostics *list)
-{
-	size_t kept = list->list.n;
-
-	vec_foreach (const struct toolkit_diagnostic *, d, &list->list)
-		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));
-	if (list->errors + list->warnings > kept)
-		(void)fprintf(stderr, "and %zu more\n", list->errors + list->warnings - kept);
-}
-
 static bool read_policies(
 	struct arena *a, const char *path, struct toolkit_inputs *ret, struct err *err)
 {
@@ -226,7 +216,7 @@ static int compile_as(struct arena *a, struct options o)
 	if (!read_inputs(a, &o, &in, &err))
 		return fail(status_of(&err), &err);
 	c = toolkit_compile(a, &in, &diagnostics);
-	print(a, &diagnostics);
+	report_print(a, &diagnostics);
 	if (!o.bundle)
 		remedies_print(&diagnostics);
 	if (!c)
@@ -306,7 +296,7 @@ static int diagnostics_report(
 	struct arena *a, const struct options *o, const struct toolkit_diagnostics *list)
 {
 	if (str_eq(o->format, "text"))
-		print(a, list);
+		report_print(a, list);
 	else if (str_eq(o->format, "github"))
 		vec_foreach (const struct toolkit_diagnostic *, d, &list->list)
 			(void)puts(report_github(a, d));
@@ -314,20 +304,6 @@ static int diagnostics_report(
 		(void)puts(
 			str_eq(o->format, "json") ? report_json(a, list) : report_sarif(a, list));
 	return list->errors > 0 || (o->strict && list->warnings > 0) ? EXIT_WRONG : EXIT_SUCCESS;
-}
-
-static bool document_read(
-	struct arena *a, const char *path, struct toolkit_document *ret, struct err *err)
-{
-	ret->name = path;
-	ret->text = file_read(a, str_eq(path, "-") ? "/dev/stdin" : path,
-		TOOLKIT_MAX_DOCUMENT_BYTES, &ret->n, err);
-	return ret->text != NULL;
-}
-
-static char *path_join(struct arena *a, const char *folder, const char *name)
-{
-	return arena_printf(a, "%s%s%s", folder, str_ends(folder, "/") ? "" : "/", name);
 }
 
 static void broken_links_warn(struct arena *a, const char *folder, struct toolkit_diagnostics *ret)
@@ -342,25 +318,6 @@ static void broken_links_warn(struct arena *a, const char *folder, struct toolki
 		reader_warn(&r, "NotChecked", (struct place){ .path = "" },
 			"is a symbolic link without a target; correct or remove it");
 	}
-}
-
-/* Adds a file, or those below a folder, to a list of struct toolkit_document. */
-static bool path_read(struct arena *a, const char *path, struct vec *files, struct err *err)
-{
-	struct toolkit_document *found = arena_alloc(a, sizeof(*found));
-	struct stat st;
-	const bool is_folder = stat(path, &st) == 0 && S_ISDIR(st.st_mode);
-	size_t n = 1;
-
-	if (is_folder ? !documents_read(a, path, &found, &n, err)
-		      : !document_read(a, path, found, err))
-		return false;
-	for (size_t i = 0; i < n; i++) {
-		if (is_folder)
-			found[i].name = path_join(a, path, found[i].name);
-		vec_add(a, files, &found[i]);
-	}
-	return true;
 }
 
 static void scan_print(const struct toolkit_scan *scan)
@@ -382,14 +339,17 @@ static int files_check(
 	struct arena *a, const struct options *o, char **paths, const struct vec *files)
 {
 	struct toolkit_document *documents = arena_alloc(a, (files->n + 1) * sizeof(*documents));
-	struct vec manifests = { 0 };
+	struct vec manifests = { 0 }, plain = { 0 };
 	struct toolkit_scan scan;
 	size_t n = 0, apis;
 	int status;
 
-	vec_foreach (const struct toolkit_document *, file, files)
+	vec_foreach (struct toolkit_document *, file, files)
 		if (!manifests_add(a, file, &manifests))
-			documents[n++] = *file;
+			vec_add(a, &plain, file);
+	plain = configmaps_generate(a, &plain, &manifests);
+	vec_foreach (const struct toolkit_document *, file, &plain)
+		documents[n++] = *file;
 	if (n > TOOLKIT_MAX_DOCUMENTS)
 		return misuse("check accepts at most 1000 documents");
 	toolkit_check(a, documents, n, &scan);

@@ -65,6 +65,11 @@ static bool is_script(const char *name)
 	return str_ends(name, ".lua");
 }
 
+static bool is_document_or_script(const char *name)
+{
+	return is_document(name) || is_script(name);
+}
+
 /* The names that a walk collects. */
 struct listing {
 	bool (*is_wanted)(const char *name);
@@ -108,13 +113,18 @@ static int by_text(const void *x, const void *y)
 	return strcmp(*(const char *const *)x, *(const char *const *)y);
 }
 
+static void names_sort(struct vec *names)
+{
+	if (names->n > 1)
+		qsort(names->at, names->n, sizeof(void *), by_text);
+}
+
 static bool read_all(struct arena *a, const char *folder, struct vec *names,
 	struct toolkit_document **ret, struct err *err)
 {
 	struct toolkit_document *list = arena_alloc(a, (names->n + 1) * sizeof(*list));
 
-	if (names->n > 1)
-		qsort(names->at, names->n, sizeof(void *), by_text);
+	names_sort(names);
 	for (size_t i = 0; i < names->n; i++) {
 		list[i].name = names->at[i];
 		list[i].text = file_read(a, arena_printf(a, "%s/%s", folder, list[i].name),
@@ -162,4 +172,50 @@ struct vec broken_links_find(struct arena *a, const char *folder)
 	struct err ignored;
 
 	return walk(a, folder, "", 0, &l, &ignored) ? l.broken_links : (struct vec){ 0 };
+}
+
+bool document_read(struct arena *a, const char *path, struct toolkit_document *ret, struct err *err)
+{
+	ret->name = path;
+	ret->text = file_read(a, str_eq(path, "-") ? "/dev/stdin" : path,
+		TOOLKIT_MAX_DOCUMENT_BYTES, &ret->n, err);
+	return ret->text != NULL;
+}
+
+char *path_join(struct arena *a, const char *folder, const char *name)
+{
+	return arena_printf(a, "%s%s%s", folder, str_ends(folder, "/") ? "" : "/", name);
+}
+
+bool path_read(struct arena *a, const char *path, struct vec *files, struct err *err)
+{
+	struct toolkit_document *found = arena_alloc(a, sizeof(*found));
+	struct stat st;
+	const bool is_folder = stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+	size_t n = 1;
+
+	if (is_folder ? !documents_read(a, path, &found, &n, err)
+		      : !document_read(a, path, found, err))
+		return false;
+	for (size_t i = 0; i < n; i++) {
+		if (is_folder)
+			found[i].name = path_join(a, path, found[i].name);
+		vec_add(a, files, &found[i]);
+	}
+	return true;
+}
+
+struct vec paths_list(struct arena *a, const char *path)
+{
+	struct listing l = { .is_wanted = is_document_or_script };
+	struct vec paths = { 0 };
+	struct err ignored;
+
+	(void)walk(a, path, "", 0, &l, &ignored);
+	names_sort(&l.files);
+	vec_foreach (const char *, name, &l.files)
+		vec_add(a, &paths, path_join(a, path, name));
+	if (paths.n == 0)
+		vec_add(a, &paths, arena_dup(a, path));
+	return paths;
 }

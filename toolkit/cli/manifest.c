@@ -15,11 +15,6 @@
 #include "toolkit/lint/spelling.h"
 #include "toolkit/openapi/reader.h"
 
-struct manifest {
-	const char *file;
-	const struct json *object;
-};
-
 static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
 {
 	json_foreach (object, list) {
@@ -113,7 +108,7 @@ static bool document_find(
 
 	if (!m)
 		return reader_refuse(r, "DefinitionNotFound", p,
-			"is not among the manifests for the namespace of its API; add it or correct the name");
+			"is not among the manifests for the namespace of its API; add it or its document, or correct the name");
 	ret->name = arena_printf(r->a, "%s#%s", m->file, name);
 	return data_only_entry(r->a, m->object, &key, &ret->text, &ret->n, &count) ||
 	       reader_refuse(

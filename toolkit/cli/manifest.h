@@ -4,6 +4,11 @@
 
 #include "toolkit/toolkit.h"
 
+struct manifest {
+	const char *file;
+	const struct json *object;
+};
+
 /* Adds the file's objects to a list of struct manifest. False: it holds no Kubernetes objects. */
 bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests);
 

@@ -1,5 +1,7 @@
 #include "toolkit/cli/report.h"
 
+#include <stdio.h>
+
 #include "lib/base/arena.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"
@@ -78,4 +80,14 @@ char *report_github(struct arena *a, const struct toolkit_diagnostic *d)
 	return arena_printf(a, "::%s file=%s,line=%lld,title=%s::%s", severity_name(d),
 		github_escape(a, d->document, strcspn(d->document, "#"), "%\r\n:,"),
 		(long long)line_in_file(d), d->code, github_escape(a, text, strlen(text), "%\r\n"));
+}
+
+void report_print(struct arena *a, const struct toolkit_diagnostics *list)
+{
+	size_t kept = list->list.n;
+
+	vec_foreach (const struct toolkit_diagnostic *, d, &list->list)
+		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));
+	if (list->errors + list->warnings > kept)
+		(void)fprintf(stderr, "and %zu more\n", list->errors + list->warnings - kept);
 }

@@ -1,8 +1,11 @@
-/* Diagnostics for programs. */
+/* Diagnostics as text. */
 #ifndef TOOLKIT_CLI_REPORT_H
 #define TOOLKIT_CLI_REPORT_H
 
 #include "toolkit/toolkit.h"
+
+/* To standard error, for people. */
+void report_print(struct arena *a, const struct toolkit_diagnostics *list);
 
 char *report_json(struct arena *a, const struct toolkit_diagnostics *list);
 char *report_sarif(struct arena *a, const struct toolkit_diagnostics *list); /* version 2.1.0 */

@@ -1,0 +1,160 @@
+#include "toolkit/cli/configmaps.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "lib/api/api.h"
+#include "lib/api/finding.h"
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "toolkit/cli/manifest.h"
+
+struct generator {
+	struct arena *a;
+	const struct vec *files;
+	struct vec *manifests;
+	struct vec used; /* of files */
+};
+
+static const char *base_name(const char *path)
+{
+	return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+}
+
+char *configmap_name_of(struct arena *a, const char *path)
+{
+	const char *extension = strrchr(base_name(path), '.');
+	char *name = arena_dupn(a, path, extension ? (size_t)(extension - path) : strlen(path));
+
+	for (char *c = name; *c; c++)
+		*c = (char)(isalnum((unsigned char)*c) ? tolower((unsigned char)*c) : '-');
+	return name + strspn(name, "-");
+}
+
+bool file_is_openapi(struct arena *a, struct toolkit_document *file)
+{
+	struct err ignored;
+
+	return (file->root || toolkit_parse(a, file, &ignored)) &&
+	       (json_get(file->root, "openapi") || json_get(file->root, "swagger"));
+}
+
+static bool paths_share_folder(const char *x, const char *y)
+{
+	const size_t n = (size_t)(base_name(x) - x);
+
+	return n == (size_t)(base_name(y) - y) && strncmp(x, y, n) == 0;
+}
+
+static struct toolkit_document *document_find(
+	const struct generator *g, const struct manifest *api, const char *name, bool is_only_one)
+{
+	struct vec named = { 0 }, beside = { 0 }, all = { 0 };
+
+	vec_foreach (struct toolkit_document *, file, g->files) {
+		const char *own = configmap_name_of(g->a, file->name);
+
+		if (!file_is_openapi(g->a, file))
+			continue;
+		if (str_eq(own, name) || str_ends(own, arena_printf(g->a, "-%s", name)))
+			vec_add(g->a, &named, file);
+		if (paths_share_folder(api->file, file->name))
+			vec_add(g->a, &beside, file);
+		vec_add(g->a, &all, file);
+	}
+	if (named.n == 1)
+		return named.at[0];
+	if (is_only_one && beside.n == 1)
+		return beside.at[0];
+	return is_only_one && all.n == 1 ? all.at[0] : NULL;
+}
+
+static bool configmap_exists(const struct generator *g, const char *ns, const char *name)
+{
+	vec_foreach (const struct manifest *, m, g->manifests)
+		if (ref_eq(ref_of(m->object), (struct ref){ KIND_CONFIG_MAP, ns, name }))
+			return true;
+	return false;
+}
+
+static struct json *configmap_add(
+	struct generator *g, const char *file, const char *ns, const char *name)
+{
+	struct manifest *m = arena_alloc(g->a, sizeof(*m));
+	struct json *object = json_prune(json_format(g->a,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s}}",
+		name, ns));
+
+	*m = (struct manifest){ file, object };
+	vec_add(g->a, g->manifests, m);
+	return object;
+}
+
+static void documents_add(struct generator *g, const struct manifest *m, const struct api *api)
+{
+	const char *ns = ref_of(m->object).ns;
+
+	vec_foreach (const char *, name, &api->definitions) {
+		struct toolkit_document *file =
+			configmap_exists(g, ns, name)
+				? NULL
+				: document_find(g, m, name, api->definitions.n == 1);
+
+		if (!file)
+			continue;
+		json_set_str(g->a,
+			json_sub(g->a, configmap_add(g, file->name, ns, name), "binaryData"),
+			base_name(file->name), base64_encode(g->a, file->text, file->n));
+		vec_add(g->a, &g->used, file);
+	}
+}
+
+static void hooks_add(struct generator *g, const struct manifest *m, const struct api *api)
+{
+	const char *ns = ref_of(m->object).ns;
+	struct json *scripts = json_object(g->a);
+
+	vec_foreach (const struct toolkit_document *, file, g->files)
+		if (str_ends(file->name, ".lua"))
+			json_set_str(g->a, scripts, base_name(file->name), file->text);
+	vec_foreach (const char *, name, &api->hooks)
+		if (json_len(scripts) > 0 && !configmap_exists(g, ns, name))
+			json_set(g->a, configmap_add(g, m->file, ns, name), "data",
+				json_dup(g->a, scripts));
+}
+
+static bool file_is_used(const struct generator *g, const struct toolkit_document *file)
+{
+	vec_foreach (const struct toolkit_document *, used, &g->used)
+		if (used == file)
+			return true;
+	return false;
+}
+
+struct vec configmaps_generate(struct arena *a, const struct vec *files, struct vec *manifests)
+{
+	struct generator g = { a, files, manifests, { 0 } };
+	const size_t n = manifests->n;
+	struct vec unused = { 0 };
+
+	for (size_t i = 0; i < n; i++) {
+		const struct manifest *m = manifests->at[i];
+		struct findings ignored;
+		struct api api;
+
+		if (ref_of(m->object).kind != KIND_API)
+			continue;
+		findings_init(&ignored, a);
+		api_decode(a, m->object, &api, &ignored);
+		documents_add(&g, m, &api);
+		hooks_add(&g, m, &api);
+	}
+	vec_foreach (struct toolkit_document *, file, files)
+		if (!file_is_used(&g, file))
+			vec_add(a, &unused, file);
+	return unused;
+}
