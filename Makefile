@@ -188,7 +188,7 @@ check-rules: $(RULE_LOGS) ## rules and linters alone
 	$(Q)$(no_history) awk -f tools/count.awk -v all=1 $^
 test: ## what every change must pass: all of check, real servers, sanitizers, a cluster (FULL=part: see HACKING.md)
 	$(Q)tests/run.sh
-try: ## a first look without a cluster: the gateway with a sample API on this machine
+try: ## a first look without a cluster: the gateway with a sample API on this machine (API=FOLDER: with your manifests)
 	$(Q)B=$B deploy/try.sh
 try-stop: ## stop what make try started
 	$(Q)deploy/try.sh stop

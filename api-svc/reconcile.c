@@ -261,3 +261,22 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	cloudevents_publish(p, &in, build.contract);
 	return true;
 }
+
+void api_preview(const struct world *w, struct plan *p, struct preview *ret)
+{
+	struct build build = { .image = NULL };
+	struct inputs in;
+
+	inputs_read(w, &in);
+	if (inputs_are_valid(&in))
+		build_compile(&in, &build);
+	judge_inputs(p, &in);
+	ret->contract = inputs_are_valid(&in) ? build.contract : NULL;
+	if (!ret->contract)
+		return;
+	ASPECTS_CALL(apply, p, &in);
+	workload_pod(&in, &ret->pod);
+	ASPECTS_CALL(fill, &in, &ret->pod);
+	credentials_apply(p, &in, false);
+	tiers_judge(p, &in);
+}

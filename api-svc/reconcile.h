@@ -4,8 +4,10 @@
 
 #include <stdbool.h>
 
+#include "api-svc/pod/pod.h"
 #include "lib/base/attr.h"
 
+struct contract;
 struct err;
 struct needs;
 struct plan;
@@ -13,5 +15,15 @@ struct world;
 
 void api_needs(const struct world *w, struct needs *n);
 MUST_CHECK bool api_reconcile(const struct world *w, struct plan *p, struct err *err);
+
+/* A gateway without a cluster. */
+struct preview {
+	const struct contract *contract; /* NULL: the API would not be rolled out */
+	struct pod pod;
+};
+
+/* What api_reconcile would roll out after a build. p gets the checks of the inputs, and the objects
+ * that the pod mounts. */
+void api_preview(const struct world *w, struct plan *p, struct preview *ret);
 
 #endif

@@ -3,7 +3,8 @@
 # loopback, and calls it with a token and without.
 # try.sh stop: stops both.
 #
-#   API       another OpenAPI document to start, from the top of the clone
+#   API       another OpenAPI document, from the top of the clone; or a folder of manifests, which is served and watched until Ctrl-C
+#   FLAGS     for a folder: flags of gateway, such as --backend http://localhost:8000
 #   B         the folder of the built programs (default build/release)
 #   TRY_DIR   the folder for configuration, logs and process ids (default build/try)
 set -euo pipefail
@@ -53,7 +54,7 @@ esac
 
 [[ $PWD$dir =~ ^[A-Za-z0-9/._-]+$ ]] ||
 	die "the path $PWD has characters that nginx.conf cannot contain: move the clone to a path of letters, digits and /._-"
-[[ -f $document ]] || die "there is no file $document: name an OpenAPI document, as in 'make try API=openapi.yaml'"
+[[ -e $document ]] || die "there is no file $document: name an OpenAPI document or a folder of manifests, as in 'make try API=openapi.yaml'"
 mkdir -p "$dir"
 exec 9>"$dir/lock"
 flock -n 9 || die "another 'make try' is running in this clone: wait for its end, or stop it with Ctrl-C"
@@ -89,13 +90,10 @@ packages() {
 build() {
 	[[ ! -d $headers ]] || export NGINX_DEV=$headers/usr/share/nginx/src CPLUS_INCLUDE_PATH=$headers/usr/include
 	# The module first: nginx' configure then runs beside the compiler.
-	make --no-print-directory -j"$(nproc)" "$B/gateway/ngx_http_apim_module.so" "$B/bin/gateway" "$B/bin/toolkit"
+	make --no-print-directory -j"$(nproc)" "$B/gateway/ngx_http_apim_module.so" "$B/bin/gateway" "$B/bin/toolkit" "$@"
 }
 
-compile_api() {
-	rm -rf "$dir/documents" "$dir/api" "$dir/backend"
-	mkdir -p "$dir/documents" "$dir/backend"
-	cp "$document" "$dir/documents/"
+write_conf() {
 	cat >"$dir/conf.yaml" <<-END
 		securities:
 		  - name: default-security-jwt
@@ -107,6 +105,22 @@ compile_api() {
 		          - pem: |
 		$(sed 's/^/              /' tests/data/wso2am300.pem)
 	END
+}
+
+serve_folder() {
+	stage "toolkit and gateway" build "$B/bin/gateway-local"
+	stages_stop
+	write_conf
+	# shellcheck disable=SC2086 # several words
+	GATEWAY_BIND=127.0.0.1 GATEWAY_CONF=${GATEWAY_CONF:-$dir/conf.yaml} GATEWAY_WORKERS=1 GATEWAY_HTTP_PORT=$(free_port 9090) \
+		GATEWAY_HTTPS_PORT=$(free_port 9095) GATEWAY_METRICS_PORT=$(free_port 9797) exec "$B/bin/gateway" "$document" --watch ${FLAGS:-}
+}
+
+compile_api() {
+	rm -rf "$dir/documents" "$dir/api" "$dir/backend"
+	mkdir -p "$dir/documents" "$dir/backend"
+	cp "$document" "$dir/documents/"
+	write_conf
 	"$B/bin/toolkit" build "$dir/documents" "$dir/api" --conf "$dir/conf.yaml"
 }
 
@@ -150,6 +164,7 @@ start() {
 [[ -x $B/bin/gateway ]] || echo "The first run installs packages and builds the gateway: about two minutes."
 stop_previous
 stage "Debian packages" packages
+[[ ! -d $document ]] || serve_folder
 stage "toolkit and gateway" build
 stage "OpenAPI document" compile_api
 grep ': warning: ' "$(stage_log "OpenAPI document")" >&2 || true

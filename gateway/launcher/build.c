@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <ftw.h>
-#include <limits.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
@@ -272,64 +271,4 @@ int build_bundle_and_run(struct settings *s, int (*run)(struct settings *s))
 	}
 	s->contract = arena_printf(a, "%s/contract.json", s->run_dir);
 	return run(s);
-}
-
-bool build_is_needed(const char *path)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-
-	return access(path, F_OK) == 0 &&
-	       access(arena_printf(a, "%s/contract.json", path), F_OK) != 0;
-}
-
-/* The toolkit reads folders, so a single document is linked into `scratch`. */
-static const char *documents_folder(struct arena *a, const char *path, const char *scratch)
-{
-	char target[PATH_MAX];
-	struct stat st;
-
-	if (stat(path, &st) == 0 && S_ISREG(st.st_mode) && realpath(path, target) &&
-		symlink(target, arena_printf(a, "%s/%s", scratch, basename(path))) == 0)
-		return scratch;
-	return path;
-}
-
-static void add_file_option(struct arena *a, struct vec *args, const char *option,
-	const char *variable, const char *usual)
-{
-	const char *file = getenv(variable);
-
-	if (!str_empty(file))
-		add_option(a, args, option, file);
-	else if (access(usual, F_OK) == 0)
-		add_option(a, args, option, usual);
-}
-
-int build_and_run(struct settings *s, const char *path, int (*run)(struct settings *s))
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct vec args = { 0 };
-	struct settings built;
-	int status;
-
-	if (!make_run_dir(a, s))
-		return EXIT_FAILURE;
-	built = *s;
-	built.contract = arena_printf(a, "%s/out/contract.json", s->run_dir);
-	built.run_dir = arena_printf(a, "%s/out/run", s->run_dir);
-	add(a, &args, s->toolkit);
-	add(a, &args, "build");
-	add(a, &args, documents_folder(a, path, s->run_dir));
-	add(a, &args, arena_printf(a, "%s/out", s->run_dir));
-	add_file_option(a, &args, "--conf", "GATEWAY_CONF", "/etc/gateway/conf.yaml");
-	add_file_option(a, &args, "--policy", "GATEWAY_POLICY", "/etc/gateway/policies.yaml");
-	status = wait_for(start(a, &args));
-	if (status == 0)
-		status = run(&built);
-	else
-		(void)fputs(
-			"gateway: not started; its file for --conf is $GATEWAY_CONF or /etc/gateway/conf.yaml\n",
-			stderr);
-	remove_run_dir(s);
-	return status;
 }

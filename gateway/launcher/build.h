@@ -20,12 +20,6 @@ int build(struct settings *s, const char *in, const char *out);
 /* Compiles the image's bundle with the mounted stage, and calls run with settings for it. */
 int build_bundle_and_run(struct settings *s, int (*run)(struct settings *s));
 
-/* Whether the path is a document or a folder of documents, and not the output of toolkit build. */
-bool build_is_needed(const char *path);
-
-/* Compiles them into a temporary folder, and calls run with settings for it. */
-int build_and_run(struct settings *s, const char *path, int (*run)(struct settings *s));
-
 /* Loads the contract of the settings and checks the configuration, without starting anything. */
 int build_check(struct settings *s);
 

@@ -1,5 +1,6 @@
 /* gateway: starts nginx with a contract, and ends it well. As build-gateway: makes a contract and
  * proves it. */
+#include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -7,6 +8,7 @@
 #include "gateway/launcher/prepare.h"
 #include "gateway/launcher/settings.h"
 #include "gateway/launcher/supervise.h"
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
@@ -19,9 +21,12 @@ static const char help[] =
 	"Serves the APIs of a contract.\n"
 	"\n"
 	"  gateway [DIR]             serve, until SIGTERM\n"
-	"  gateway DOCUMENTS         the same for an OpenAPI document or a folder of them, compiled with\n"
-	"                            GATEWAY_CONF (/etc/gateway/conf.yaml) and GATEWAY_POLICY\n"
-	"                            (/etc/gateway/policies.yaml)\n"
+	"  gateway FOLDER|FILE       serve an API from its manifests and OpenAPI documents\n"
+	"      --watch               apply each valid edit\n"
+	"      --backend [HOST=]URL  send the calls for all backends, or for that one, to URL\n"
+	"      --api NAME            choose one of several APIs\n"
+	"                            Documents without manifests are compiled with GATEWAY_CONF\n"
+	"                            (/etc/gateway/conf.yaml) and GATEWAY_POLICY (/etc/gateway/policies.yaml).\n"
 	"  gateway --prepare [DIR]   write nginx.conf and what it needs, for nginx -e stderr -c\n"
 	"  gateway --check [DIR]     load the contract and check the configuration, as at the start\n"
 	"  gateway --prove [DIR]     start on a free local port and let toolkit prove it\n"
@@ -89,6 +94,25 @@ static int misuse(void)
 	return EXIT_USAGE;
 }
 
+/* Manifests or documents, and not the output of toolkit build. */
+static bool is_source(const char *path)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	return access(path, F_OK) == 0 &&
+	       access(arena_printf(a, "%s/contract.json", path), F_OK) != 0;
+}
+
+static int local_exec(char **argv)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *program = settings_sibling(a, "gateway-local");
+
+	(void)execv(program, argv);
+	(void)fprintf(stderr, "gateway: %s: %s\n", program, strerrordesc_np(errno));
+	return EXIT_FAILURE;
+}
+
 int main(int argc, char **argv)
 {
 	const char *name = argc > 0 ? argv[0] : "gateway";
@@ -107,10 +131,11 @@ int main(int argc, char **argv)
 		if (str_eq(argv[1], modes[i].option))
 			run = modes[i].run;
 	at = run == serve ? 1 : 2;
+	if ((run == serve || run == build_check || run == build_prove) &&
+		(argc > at + 1 || (argc > at && is_source(argv[at]))))
+		return local_exec(argv);
 	if (argc > at + 1 || (argc > at && argv[at][0] == '-'))
 		return misuse();
-	if (argc > at && run != prepare_only && build_is_needed(argv[at]))
-		return build_and_run(&s, argv[at], run);
 	if (argc == at && run != print_help && run != print_version &&
 		access(s.contract, F_OK) != 0 && access(s.bundle, F_OK) == 0)
 		return build_bundle_and_run(&s, run);

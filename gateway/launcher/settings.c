@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "gateway/core/contract/setting.h"
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
 
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-";
@@ -72,6 +73,14 @@ static bool text_ok(const char *text, const char *allowed)
 	return *text && strspn(text, allowed) == strlen(text);
 }
 
+char *settings_sibling(struct arena *a, const char *name)
+{
+	char program[PATH_MAX];
+
+	return arena_printf(a, "%s/%s",
+		realpath("/proc/self/exe", program) ? dirname(program) : "/usr/bin", name);
+}
+
 /* A checkout's build has the module and the other programs near this program. */
 static void siblings_find(struct settings *s)
 {
@@ -85,11 +94,11 @@ static void siblings_find(struct settings *s)
 		{ "GATEWAY_USAGE_PROGRAM", "gateway-usage", &s->usage_program },
 	};
 	static char found[ARRAY_LEN(files)][PATH_MAX + 64];
-	char program[PATH_MAX];
-	const char *dir = realpath("/proc/self/exe", program) ? dirname(program) : NULL;
+	AUTO(arena_auto) struct arena *a = arena_new();
 
-	for (size_t i = 0; dir && i < ARRAY_LEN(files); i++) {
-		(void)snprintf(found[i], sizeof(found[i]), "%s/%s", dir, files[i].relative);
+	for (size_t i = 0; i < ARRAY_LEN(files); i++) {
+		(void)snprintf(
+			found[i], sizeof(found[i]), "%s", settings_sibling(a, files[i].relative));
 		if (!getenv(files[i].variable) && access(found[i], R_OK) == 0 &&
 			text_ok(found[i], letters))
 			*files[i].path = found[i];

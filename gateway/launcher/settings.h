@@ -56,6 +56,7 @@
 
 #include "lib/base/attr.h"
 
+struct arena;
 struct err;
 
 struct settings {
@@ -106,5 +107,8 @@ MUST_CHECK bool settings_read(struct settings *ret, struct err *err);
 /* Contract and run directory are dir's contract.json and run, whatever the environment says. dir is
  * kept by the process: once is enough. */
 MUST_CHECK bool settings_of_directory(struct settings *s, const char *dir, struct err *err);
+
+/* The path of a file in this program's folder. */
+char *settings_sibling(struct arena *a, const char *name);
 
 #endif

@@ -10,7 +10,7 @@ GATEWAY_MODULE := $B/gateway/ngx_http_apim_module.so
 module_obj   := $(call obj,$(call src,gateway/nginx))
 launcher_obj := $(call obj,$(wildcard gateway/launcher/*.c))
 
-gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
+gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-local $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
 
 $(NGINX_TREE)/objs/ngx_auto_config.h: gateway/nginx/config $(NGINX_DEV)/conf_flags
 	@echo "  NGINX configure"
@@ -44,6 +44,13 @@ $B/bin/gateway: $(launcher_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS)
+# For manifests without a cluster: the pure parts of three services.
+local_obj := $(call obj,$(wildcard gateway/local/*.c) gateway/launcher/settings.c $(filter-out %/observe.c %/initial.c %/scrape.c, \
+	$(foreach d,api-svc security-svc ratelimit-svc lib/conf lib/msg lib/plan,$(call src,$d)))) $B/gen/proto/bus.pb-c.o
+$B/bin/gateway-local: $(local_obj) $B/libgateway.a
+	@mkdir -p $(@D)
+	@echo "  LD   $@"
+	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
 # Beside nginx, when usage is published: the only part of a gateway that knows the bus.
 usage_obj := $(call obj,$(call src,gateway/usage)) $B/obj/gateway/nginx/telemetry/text.o
 $B/bin/gateway-usage: $B/obj/gateway/usage/main.o $(usage_obj) $B/libcore.a $B/libgateway.a

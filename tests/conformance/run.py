@@ -32,6 +32,7 @@ import isolation
 import jwks
 import keycloak
 import keymanager
+import laptop
 import lifecycle
 import limits
 import live
@@ -53,7 +54,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         connections, clients, telling, standalone, revoked, live, assertion, workers, isolation, keycloak]
+         connections, clients, telling, standalone, laptop, revoked, live, assertion, workers, isolation, keycloak]
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"

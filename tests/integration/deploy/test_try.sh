@@ -85,6 +85,28 @@ test_messages_of_the_toolkit_are_printed() {
 	API=none.yaml fails try one 2>&1 | grep 'there is no file none.yaml'
 }
 
+printed() { # PATTERN
+	local end=$((SECONDS + 120))
+	until grep "$1" "$TMP/folder.out"; do
+		((SECONDS < end)) || { cat "$TMP/folder.out"; return 1; }
+		sleep 0.1
+	done
+}
+
+test_a_folder_is_served_and_watched() {
+	local url
+	mkdir "$TMP/folder"
+	cp deploy/samples/scenario-1/products_swagger.yaml "$TMP/folder"
+	API=$TMP/folder TRY_DIR=$TMP/watched deploy/try.sh >"$TMP/folder.out" 2>&1 &
+	# shellcheck disable=SC2064 # this process
+	trap "kill -QUIT $!; wait $!" EXIT
+	printed 'gateway: serving'
+	sed -i 's|/store/v1.0.0|/shop|' "$TMP/folder/products_swagger.yaml"
+	printed 'gateway: serving .*/shop$'
+	url=$(sed -n 's|^gateway: serving .* at \(.*/shop\)$|\1|p' "$TMP/folder.out")
+	same 401 "$(curl -sk -o /dev/null -w '%{http_code}' "$url/products")"
+}
+
 # Ctrl-C at different moments. A run that was faster has started its gateway.
 test_an_interrupted_run_leaves_no_process() {
 	local seconds status
