@@ -24,6 +24,9 @@ struct toolkit_inputs;
 enum {
 	BUNDLE_MAX_BYTES = JSON_MAX_TEXT,
 	STAGE_MAX_BYTES = 4 * 1024 * 1024,
+	/* The newest version of a stage that this gateway reads. A stage has the lowest version
+	 * that its settings need (ADR 75). */
+	STAGE_VERSION = 2,
 };
 
 /* NULL: a document cannot be parsed, or the result is too large. */

@@ -9,6 +9,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
+#include "toolkit/bundle.h"
 #include "toolkit/toolkit.h"
 
 /* ---- fields as a table, for reading and writing alike ---- */
@@ -398,7 +399,7 @@ static bool read_policies(struct conf *c, const struct json *v, struct toolkit_i
 static bool read_conf(struct conf *c, const struct json *root, struct toolkit_inputs *ret)
 {
 	static const char *const known[] = { "settings", "securities", "endpoints", "policies",
-		"certificates", "scripts", "hooks", "backendJwt" };
+		"certificates", "scripts", "hooks", "backendJwt", "api", "version" };
 	void *certificates;
 	void *securities;
 	void *endpoints;
@@ -413,6 +414,13 @@ static bool read_conf(struct conf *c, const struct json *root, struct toolkit_in
 		if (i == ARRAY_LEN(known))
 			return err_set(c->err, ERR_INVALID, "%.100s: unknown field", json_key(v));
 	}
+	if (json_get_int(root, "version", 1) > STAGE_VERSION)
+		return err_set(c->err, ERR_INVALID,
+			"version: this gateway reads up to %d; build its image again",
+			STAGE_VERSION);
+	ret->fields = json_get(root, "api");
+	if (ret->fields && !json_is_object(ret->fields))
+		return err_set(c->err, ERR_INVALID, "api: expected fields of an API's spec");
 	ret->settings = toolkit_settings_default();
 	if (json_get(root, "settings") &&
 		!read_fields(c, "settings", json_get(root, "settings"), settings_fields,
@@ -577,6 +585,9 @@ struct json *toolkit_conf_json(struct arena *a, const struct toolkit_inputs *in)
 	if (in->backend_jwt)
 		json_set(a, root, "backendJwt",
 			form_write(a, NULL, &assertion_form, in->backend_jwt));
+	json_set(a, root, "api", json_dup(a, in->fields));
+	if (in->stage_version > 1)
+		json_set_int(a, root, "version", in->stage_version);
 	if (in->policies)
 		json_set(a, root, "policies", policies_json(a, in->policies));
 	return root;

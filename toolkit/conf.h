@@ -4,6 +4,9 @@
  * Only public things stand in it. Absent fields take the defaults of toolkit_settings_default;
  * unknown fields are errors.
  *
+ *   api:                                                     # fields of an API's spec
+ *     basePath: /orders/v1
+ *   version: 2                                               # see STAGE_VERSION; absent: 1
  *   settings:
  *     defaultSecurity: default-security-jwt
  *     authHeader: Authorization

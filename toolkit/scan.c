@@ -6,6 +6,7 @@
 #include "toolkit/compile/scripts.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
+#include "toolkit/setting/rule.h"
 
 /* Names as they are found, with repetitions. */
 struct found {
@@ -76,10 +77,13 @@ static void add_model(
 	ret->documents[ret->n_documents++] = (struct toolkit_scanned){
 		.document = m->reader.document,
 		.title = m->title,
-		.version = m->version,
+		.version = m->info_version,
+		.published_version = m->version,
 		.mode = m->mode,
 		.base_path = m->base_path,
 	};
+	if (!ret->new_extension)
+		ret->new_extension = m->new_extension;
 	ret->has_interceptors = ret->has_interceptors || m->has_interceptors;
 	if (m->contract.transport.client_cert != CLIENT_CERT_NONE)
 		ret->asks_for_client_certificates = true;
@@ -93,22 +97,25 @@ static void add_model(
 			add_operation(a, op, f, ret);
 }
 
-static struct vec scan(struct arena *a, const struct toolkit_document *documents, size_t n,
-	struct toolkit_scan *ret)
+static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
 {
+	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
+	const size_t n = in->n_documents;
 	struct vec models = { 0 };
 	struct found f = { 0 };
 
 	*ret = (struct toolkit_scan){ 0 };
 	ret->documents = arena_alloc(a, (n + 1) * sizeof(*ret->documents));
 	for (size_t i = 0; i < n && i < TOOLKIT_MAX_DOCUMENTS; i++) {
-		struct model *m = openapi_read(a, &documents[i], &ret->diagnostics);
+		struct model *m = openapi_read(a, &in->documents[i], in->fields, &ret->diagnostics);
 
 		if (!m)
 			continue;
 		add_model(a, m, &f, ret);
 		vec_add(a, &models, m);
 	}
+	compile_check_fields(&whole, &models);
+	ret->fields = rules_resolve(a, in->fields, &models);
 	ret->securities = names(a, &f.securities);
 	ret->schemes = names(a, &f.schemes);
 	ret->optional = names(a, &f.optional);
@@ -117,17 +124,16 @@ static struct vec scan(struct arena *a, const struct toolkit_document *documents
 	return models;
 }
 
-void toolkit_scan(struct arena *a, const struct toolkit_document *documents, size_t n,
-	struct toolkit_scan *ret)
+void toolkit_scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
 {
-	(void)scan(a, documents, n, ret);
+	(void)scan(a, in, ret);
 }
 
 void toolkit_check_inputs(
 	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
 {
 	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
-	struct vec models = scan(a, in->documents, in->n_documents, ret);
+	struct vec models = scan(a, in, ret);
 
 	compile_check_models(&whole, &models);
 	scripts_check(&whole, &models, in);
@@ -156,11 +162,10 @@ static void url_variables_add(struct arena *a, const struct model_endpoint *e, s
 	}
 }
 
-struct toolkit_names toolkit_url_variables(
-	struct arena *a, const struct toolkit_document *documents, size_t n)
+struct toolkit_names toolkit_url_variables(struct arena *a, const struct toolkit_inputs *in)
 {
 	struct toolkit_scan ignored;
-	const struct vec models = scan(a, documents, n, &ignored);
+	const struct vec models = scan(a, in, &ignored);
 	struct vec all = { 0 };
 
 	vec_foreach (const struct model *, m, &models)

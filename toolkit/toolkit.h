@@ -163,6 +163,10 @@ struct toolkit_inputs {
 	const struct toolkit_document *scripts; /* hooks that documents name: "tenant.lua" */
 	size_t n_scripts;
 	const struct contract_assertion *backend_jwt; /* NULL: backends get none from the gateway */
+	/* The API's fields that are settings, as its spec has them: {"basePath": "/orders", …}.
+	 * They replace the extensions of all documents. NULL: none. */
+	const struct json *fields;
+	int stage_version; /* see toolkit/bundle.h; 0 counts as 1 */
 };
 
 /* ---- what documents name, without compiling ---- */
@@ -177,7 +181,8 @@ bool toolkit_names_contain(const struct toolkit_names *list, const char *name);
 struct toolkit_scanned {
 	const char *document; /* its name */
 	const char *title;
-	const char *version;
+	const char *version; /* info.version */
+	const char *published_version;
 	const char *mode;      /* x-wso2-mode; NULL: absent */
 	const char *base_path; /* "" is the root; NULL: wrong */
 };
@@ -196,13 +201,14 @@ struct toolkit_scan {
 	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
+	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */
+	const char *new_extension; /* one in use that needs STAGE_VERSION; NULL: none */
 	struct toolkit_diagnostics diagnostics;
 };
 
 /* Reports what can be seen without the named objects; names are as complete as the readable
- * documents allow. */
-void toolkit_scan(struct arena *a, const struct toolkit_document *documents, size_t n,
-	struct toolkit_scan *ret);
+ * documents allow. Reads the documents and the fields of the inputs. */
+void toolkit_scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
 
 /* Reports as well what a compilation would refuse whatever objects there are. An API with an image
  * of its own is not compiled, and needs the names only. */
@@ -214,8 +220,7 @@ void toolkit_check_inputs(
 	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
 
 /* The environment variables that replace a URL of these documents, in each spelling. */
-struct toolkit_names toolkit_url_variables(
-	struct arena *a, const struct toolkit_document *documents, size_t n);
+struct toolkit_names toolkit_url_variables(struct arena *a, const struct toolkit_inputs *in);
 
 /* Appends an entry of a ConfigMap of hooks to scripts, which has room for it. */
 bool toolkit_script_add(struct toolkit_document *scripts, size_t *n, const struct json *entry,

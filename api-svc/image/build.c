@@ -104,7 +104,8 @@ static struct toolkit_inputs compile_inputs(const struct inputs *in)
 		s.token_port = 0; /* backends in the pod were there first */
 	return (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
 		in->n_securities, in->endpoints, in->n_endpoints, in->policies, s, in->certificates,
-		in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in) };
+		in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in),
+		.fields = in->scan.fields };
 }
 
 static const char *version(const struct inputs *in)

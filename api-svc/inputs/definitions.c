@@ -85,7 +85,8 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
 		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", d->name, err.msg);
 		return ret;
 	}
-	toolkit_scan(a, ret->documents, n, &ret->scan);
+	toolkit_scan(a, &(struct toolkit_inputs){ .documents = ret->documents, .n_documents = n },
+		&ret->scan);
 	return ret;
 }
 

@@ -56,7 +56,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	struct err err;
 
 	in.settings.validate_requests = in.settings.validate_responses = true;
-	toolkit_scan(a, &document, 1, &scan);
+	toolkit_scan(
+		a, &(struct toolkit_inputs){ .documents = &document, .n_documents = 1 }, &scan);
 	c = toolkit_compile(a, &in, &diagnostics);
 	print_all(a, &diagnostics);
 	if (!c != (diagnostics.errors > 0) || (c && scan.diagnostics.errors > 0))

@@ -142,7 +142,7 @@ static void scripts_find(const struct api_manifest *k, struct toolkit_inputs *re
 
 static bool url_variable_is_read(struct arena *a, const struct toolkit_inputs *in, const char *name)
 {
-	const struct toolkit_names read = toolkit_url_variables(a, in->documents, in->n_documents);
+	const struct toolkit_names read = toolkit_url_variables(a, in);
 
 	for (size_t i = 0; i < read.n; i++)
 		if (str_eq(read.at[i], name))
@@ -210,7 +210,7 @@ static void documents_check(const struct api_manifest *k, struct toolkit_scan *r
 	variables_check(k, &in);
 	/* An API with an image of its own is not compiled. */
 	if (k->api.image) {
-		toolkit_scan(a, documents, in.n_documents, ret);
+		toolkit_scan(a, &in, ret);
 		return;
 	}
 	if (in.n_documents > 0 && in.n_documents == k->api.definitions.n)

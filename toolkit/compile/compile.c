@@ -17,6 +17,7 @@
 #include "toolkit/compile/trust.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
+#include "toolkit/setting/rule.h"
 
 struct compiler {
 	struct arena *a;
@@ -95,7 +96,7 @@ static void check_hidden(struct model *m, const struct model *other)
 
 static void check_pair(struct model *m, const struct model *other)
 {
-	if (m->base_path && str_eq(m->base_path, other->base_path))
+	if (m->base_path && !m->base_path_place.is_field && str_eq(m->base_path, other->base_path))
 		reader_refuse(&m->reader, "DuplicateBasePath", m->base_path_place,
 			"\"%.200s/\" is also the base path of %.200s; change one of them",
 			m->base_path, other->reader.document);
@@ -142,8 +143,8 @@ static void check_key_path(struct compiler *k, const struct contract *c)
 static bool has_endpoint_errors(const struct model *m)
 {
 	vec_foreach (const struct toolkit_diagnostic *, d, &m->reader.diagnostics->list)
-		if (d->document == m->reader.document && d->severity == TOOLKIT_ERROR &&
-			strstr(d->code, "Endpoint"))
+		if ((d->document == m->reader.document || !*d->document) &&
+			d->severity == TOOLKIT_ERROR && strstr(d->code, "Endpoint"))
 			return true;
 	return false;
 }
@@ -176,6 +177,19 @@ static void check_every_operation_has_one(struct model *m)
 			if (!op->production && !op->sandbox && !op->is_mocked)
 				reader_refuse(&m->reader, "NoEndpoint", op->place,
 					"no endpoint; %s here or at the root", remedy);
+}
+
+void compile_check_fields(struct reader *whole, const struct vec *models)
+{
+	const struct model *first = models->n > 0 ? models->at[0] : NULL;
+
+	/* An operation with errors may be missing from its model. */
+	if (whole->diagnostics->errors == 0)
+		rules_check_matches(models);
+	if (models->n > 1 && first->base_path_place.is_field)
+		reader_refuse(whole, "DuplicateBasePath", first->base_path_place,
+			"would be the base path of %zu documents; make an API for each document, or remove the field and set x-wso2-basePath in each",
+			models->n);
 }
 
 void compile_check_models(struct reader *whole, const struct vec *models)
@@ -492,7 +506,8 @@ static void read_documents(struct compiler *k)
 		return;
 	}
 	for (size_t i = 0; i < k->in->n_documents; i++) {
-		struct model *m = openapi_read(k->a, &k->in->documents[i], k->diagnostics);
+		struct model *m =
+			openapi_read(k->a, &k->in->documents[i], k->in->fields, k->diagnostics);
 
 		if (m)
 			vec_add(k->a, &k->models, m);
@@ -506,6 +521,7 @@ struct contract *toolkit_compile(
 
 	k.whole = (struct reader){ .a = a, .diagnostics = ret, .document = "" };
 	read_documents(&k);
+	compile_check_fields(&k.whole, &k.models);
 	compile_check_models(&k.whole, &k.models);
 	check_backend_jwt(&k);
 	resolve_endpoints(&k);

@@ -194,7 +194,7 @@ static void check_all_types(struct issuers *s, const struct vec *models)
 	vec_foreach (struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (const struct model_operation *, op, &p->operations)
-				if (op->secured)
+				if (op->secured && !m->securities)
 					check_operation_types(s, &m->reader, op);
 }
 

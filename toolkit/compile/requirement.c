@@ -82,7 +82,7 @@ static struct place scheme_place(struct reader *r, const struct model_name *n)
 {
 	const struct place p = place_get(r, security_schemes_place(r), n->name);
 
-	return p.at ? p : n->place;
+	return p.at && !n->place.is_field ? p : n->place;
 }
 
 static void name_refuse(struct reader *r, const struct model_name *n)
@@ -211,6 +211,29 @@ static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
 		s->names = kept;
 }
 
+/* An API key has no scopes, so an entry with nothing else would be a way around them. */
+static void entries_of_keys_drop(struct reader *r, struct model_security *s)
+{
+	const struct model_operation *op = s->scoped_operation;
+	struct vec kept = { 0 };
+
+	vec_foreach (struct model_name *, x, &s->names) {
+		bool is_kept = false;
+
+		vec_foreach (const struct model_name *, y, &s->names)
+			is_kept |= x->entry == y->entry && !security_is_key(y->security);
+		if (is_kept)
+			vec_add(r->a, &kept, x);
+	}
+	if (kept.n > 0)
+		s->names = kept;
+	else if (s->names.n > 0)
+		reader_refuse(r, "SecurityNotUsable", s->place,
+			"names only API keys, which have no scopes, but %s %.200s needs scopes; "
+			"add a Security for tokens, or give the operation a rule with scopes: []",
+			method_name(op->method), op->template);
+}
+
 void requirements_resolve(
 	struct reader *r, const struct toolkit_inputs *in, struct model_security *s)
 {
@@ -219,6 +242,8 @@ void requirements_resolve(
 	vec_foreach (struct model_name *, n, &s->names)
 		name_resolve(r, in, n);
 	entries_of_stand_ins_drop(r->a, s);
+	if (s->scoped_operation)
+		entries_of_keys_drop(r, s);
 	vec_foreach (const struct model_name *, x, &s->names)
 		vec_foreach (const struct model_name *, y, &s->names) {
 			if (!names_share_header(x, y))

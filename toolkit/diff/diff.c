@@ -306,7 +306,8 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 void toolkit_diff(struct arena *a, const struct toolkit_document *before,
 	const struct toolkit_document *after, struct toolkit_diagnostics *ret)
 {
-	struct model *old = openapi_read(a, before, ret), *fresh = openapi_read(a, after, ret);
+	struct model *old = openapi_read(a, before, NULL, ret),
+		     *fresh = openapi_read(a, after, NULL, ret);
 	struct vec shapes = { 0 }, added;
 	struct diff d;
 

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/security.h"
 
@@ -35,8 +36,6 @@ static void open_operation_check(struct reader *r, const struct model_operation 
 	const struct place scope = place_get(r, op->place, "x-scope");
 	const struct place other = scope.at ? scope : type;
 
-	if (json_get(op->place.at, "x-wso2-disable-security"))
-		return;
 	if (str_eq(json_str(type.at), "None")) {
 		if (model_security_is_own(op) && security_is_deliberate(op->security) &&
 			!reader_has_reported_at(r, "SecurityNotUsable", type.key))
@@ -89,6 +88,12 @@ static void list_check(struct reader *r, const struct model_operation *op)
 			"%s; x-wso2-disable-security: true opens an operation",
 			s->names.n == 0 ? "names no security, so the default Security applies"
 					: "{} does not make credentials optional");
+}
+
+static void any_scope_check(struct reader *r, const struct model_operation *op)
+{
+	const struct model_security *s = op->security;
+
 	if (json_get(op->place.at, "x-wso2-scopes") || json_get(r->root, "x-wso2-scopes") ||
 		json_get(op->place.at, "x-scope"))
 		return;
@@ -99,13 +104,19 @@ static void list_check(struct reader *r, const struct model_operation *op)
 				"x-wso2-scopes: any to confirm this");
 }
 
-void security_warning_check(struct reader *r, const struct model_operation *op)
+void security_warning_check(struct model *m, const struct model_operation *op)
 {
+	struct reader *r = &m->reader;
+
 	if (!op->secured) {
-		open_operation_check(r, op);
+		if (!setting_place(m, op, "x-wso2-disable-security").at)
+			open_operation_check(r, op);
 		return;
 	}
-	list_check(r, op);
+	if (!m->securities)
+		list_check(r, op);
+	if (op->security && !op->required_scopes)
+		any_scope_check(r, op);
 	scope_check(r, op);
 	auth_type_check(r, op);
 }

@@ -4,7 +4,7 @@
 
 #include "toolkit/openapi/model.h"
 
-void security_warning_check(struct reader *r, const struct model_operation *op);
+void security_warning_check(struct model *m, const struct model_operation *op);
 void security_warning_check_document(struct reader *r, const struct model *m);
 
 #endif

@@ -133,21 +133,23 @@ enum field {
 };
 
 /* N_FIELDS: unknown. */
-static enum field field_of(const char *key)
+static enum field field_of(struct place p, const char *key)
 {
+	static const char *const of_api[N_FIELDS] = { "allowOrigins", "allowMethods",
+		"allowHeaders", "allowCredentials" };
 	static const char *const names[N_FIELDS] = { "accesscontrolalloworigins",
 		"accesscontrolallowmethods", "accesscontrolallowheaders",
 		"accesscontrolallowcredentials", "corsconfigurationenabled" };
 	enum field f = ORIGINS;
 
-	while (f < N_FIELDS && !is_spelling(key, names[f]))
+	while (f < N_FIELDS && !(p.is_field ? str_eq(key, of_api[f]) : is_spelling(key, names[f])))
 		f++;
 	return f;
 }
 
 static void read_member(struct reader *r, struct place p, struct contract_cors *c, bool *is_on)
 {
-	const enum field f = field_of(json_key(p.at));
+	const enum field f = field_of(p, json_key(p.at));
 
 	if (f == ORIGINS)
 		read_list(r, p, is_origin, &c->origins);
@@ -168,7 +170,7 @@ static void spellings_check(struct reader *r, struct place p)
 	const struct json *earlier[N_FIELDS + 1] = { 0 };
 
 	json_foreach (v, p.at) {
-		const enum field f = field_of(json_key(v));
+		const enum field f = field_of(p, json_key(v));
 
 		if (f < N_FIELDS && earlier[f])
 			reader_warn(r, "DuplicateName", place_member(r, p, earlier[f]),
@@ -193,15 +195,19 @@ static void add_defaults(
 struct contract_cors *cors_of(struct reader *r, struct place p)
 {
 	struct contract_cors *c = arena_alloc(r->a, sizeof(*c));
+	const char *origins = p.is_field ? "allowOrigins" : "accessControlAllowOrigins";
 	size_t errors = r->diagnostics->errors;
 	bool is_on = true;
 
 	if (!json_is_object(p.at)) {
 		reader_refuse(r, "InvalidCors", p,
-			"%s, expected an object with accessControlAllowOrigins and the other CORS fields",
-			json_type_name(p.at));
+			"%s, expected an object with %s and the other CORS fields",
+			json_type_name(p.at), origins);
 		return NULL;
 	}
+	if (p.is_field && !json_get(p.at, origins))
+		reader_refuse(r, "InvalidCors", place_get(r, p, origins),
+			"is missing; list origins such as \"https://shop.example\", or \"*\" for all");
 	json_foreach (v, p.at)
 		read_member(r, place_member(r, p, v), c, &is_on);
 	spellings_check(r, p);
@@ -213,6 +219,7 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 			str_eq(c->origins.at[i], "*"))
 			reader_refuse(r, "InvalidCors", p,
 				"credentials for every origin would let any web page act as the user; list the origins "
-				"in accessControlAllowOrigins");
+				"in %s",
+				origins);
 	return is_on ? c : NULL;
 }

@@ -10,10 +10,13 @@
 #include "toolkit/lint/spelling.h"
 #include "toolkit/openapi/cors.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/setting/access.h"
 
 enum {
 	ROOT = 1 << EXTENSION_AT_ROOT,
-	OPERATION = 1 << EXTENSION_AT_OPERATION
+	OPERATION = 1 << EXTENSION_AT_OPERATION,
+	ADDS = OPERATION
+	       << 1, /* an operation's value adds to the root's, and does not replace it */
 };
 
 /* What `toolkit diff` does with a changed value. */
@@ -23,15 +26,7 @@ enum diff_rule {
 	DIFF_IGNORES,  /* callers notice nothing */
 };
 
-/* An extension where it stands. Its reader writes into m->contract or op->contract. */
-struct found {
-	struct reader *r;
-	struct model *m;
-	struct model_operation *op; /* NULL at the root */
-	struct place p;
-};
-
-static void interceptor_refuse(const struct found *f)
+static void interceptor_refuse(const struct setting *f)
 {
 	f->m->has_interceptors = true;
 	reader_refuse(f->r, "InterceptorNotSupported", f->p,
@@ -40,7 +35,7 @@ static void interceptor_refuse(const struct found *f)
 									: "x-apim-response-hook");
 }
 
-static void tier_check(const struct found *f)
+static void tier_check(const struct setting *f)
 {
 	if (!reader_text(f->r, f->p.at))
 		reader_refuse(f->r, "InvalidDocument", f->p, "%s, expected the name of a policy",
@@ -52,7 +47,7 @@ static void tier_check(const struct found *f)
 }
 
 /* A warning, because the operator reads the mode only of an API's only document. */
-static void mode_check(const struct found *f)
+static void mode_check(const struct setting *f)
 {
 	if (!json_is_str(f->p.at) || mode_parse(json_str(f->p.at)) == MODE_UNKNOWN)
 		reader_warn(f->r, "UnknownValue", f->p,
@@ -60,13 +55,13 @@ static void mode_check(const struct found *f)
 }
 
 /* Scripts of prototypes: code from a document is not run here. */
-static void script_warn(const struct found *f)
+static void script_warn(const struct setting *f)
 {
 	reader_warn(f->r, "NotSupported", f->p,
 		"mock scripts are not supported; add examples and set x-wso2-endpoint-implementation-type: MOCKED_OAS");
 }
 
-static void cache_read(const struct found *f)
+static void cache_read(const struct setting *f)
 {
 	static const char *const known[] = { "enabled", "cacheTimeoutInSeconds" };
 	struct place seconds = place_get(f->r, f->p, "cacheTimeoutInSeconds");
@@ -88,12 +83,12 @@ static void cache_read(const struct found *f)
 	f->m->contract.cache_s = (uint32_t)n;
 }
 
-static void cors_read(const struct found *f)
+static void cors_read(const struct setting *f)
 {
 	f->m->contract.cors = cors_of(f->r, f->p);
 }
 
-static void auth_header_read(const struct found *f)
+static void auth_header_read(const struct setting *f)
 {
 	const char *name = json_str(f->p.at);
 
@@ -105,7 +100,7 @@ static void auth_header_read(const struct found *f)
 	f->m->contract.auth_header = name;
 }
 
-static void scopes_read(const struct found *f)
+static void scopes_read(const struct setting *f)
 {
 	const char *word = json_str(f->p.at);
 
@@ -120,32 +115,36 @@ static const struct extension {
 	const char *name;
 	unsigned int levels;
 	enum diff_rule diff;
-	void (*read)(const struct found *f);
+	void (*read)(const struct setting *f);
+	const char *field; /* below spec, or in a rule of spec.operations; NULL: none */
 } extensions[] = {
-	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, scopes_read },
-	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, NULL },
-	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check },
-	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL },
-	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read },
-	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, NULL },
-	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL },
-	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL },
-	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, NULL },
-	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, NULL },
-	{ "x-auth-type", OPERATION, DIFF_COMPARES, NULL },
-	{ "x-scope", OPERATION, DIFF_COMPARES, NULL },
-	{ "x-wso2-throttling-tier", ROOT | OPERATION, DIFF_WARNS, tier_check },
-	{ "x-throttling-tier", OPERATION, DIFF_WARNS, tier_check },
-	{ "x-wso2-request-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse },
-	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse },
-	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, NULL },
-	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, NULL },
-	{ "x-wso2-cors", ROOT, DIFF_COMPARES, cors_read },
-	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, cache_read },
-	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, NULL },
-	{ "x-mediation-script", OPERATION, DIFF_IGNORES, script_warn },
-	{ "x-wso2-transports", ROOT, DIFF_COMPARES, NULL },
-	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, NULL },
+	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, scopes_read, NULL },
+	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, NULL, "basePath" },
+	{ "x-apim-published-version", ROOT, DIFF_COMPARES, NULL, "publishedVersion" },
+	{ "x-apim-security", ROOT, DIFF_COMPARES, access_read_securities, "security" },
+	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, access_read_scopes, "scopes" },
+	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check, NULL },
+	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL, NULL },
+	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read, NULL },
+	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, NULL, NULL },
+	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
+	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
+	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, NULL, "open" },
+	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
+	{ "x-auth-type", OPERATION, DIFF_COMPARES, NULL, NULL },
+	{ "x-scope", OPERATION, DIFF_COMPARES, NULL, NULL },
+	{ "x-wso2-throttling-tier", ROOT | OPERATION, DIFF_WARNS, tier_check, NULL },
+	{ "x-throttling-tier", OPERATION, DIFF_WARNS, tier_check, NULL },
+	{ "x-wso2-request-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse, NULL },
+	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse, NULL },
+	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
+	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
+	{ "x-wso2-cors", ROOT, DIFF_COMPARES, cors_read, "cors" },
+	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, cache_read, NULL },
+	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
+	{ "x-mediation-script", OPERATION, DIFF_IGNORES, script_warn, NULL },
+	{ "x-wso2-transports", ROOT, DIFF_COMPARES, NULL, NULL },
+	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, NULL, NULL },
 };
 
 static const struct extension *extension_find(
@@ -172,7 +171,7 @@ const char *extension_levels(const char *name)
 {
 	const struct extension *e = extension_find(name, str_eq);
 
-	if (!e || e->levels == (ROOT | OPERATION))
+	if (!e || (e->levels & ROOT && e->levels & OPERATION))
 		return "root or the operation";
 	return e->levels == ROOT ? "root" : "operation";
 }
@@ -193,7 +192,66 @@ static void extension_warn_unknown(struct reader *r, struct place p)
 			r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
 }
 
-static void extension_read(const struct found *f, enum extension_level level)
+static struct place source_find(
+	struct model *m, const struct model_operation *op, const struct extension *e)
+{
+	struct reader *r = &m->reader;
+	const bool has_field = e->field && json_get(m->fields.at, e->field);
+	struct place p;
+
+	if (!op)
+		return has_field
+			       ? place_get(r, m->fields, e->field)
+			       : place_get(r, (struct place){ .path = "", .at = r->root }, e->name);
+	p = place_get(r, op->place, e->name);
+	if (has_field && !(e->levels & ADDS))
+		p.at = NULL;
+	vec_foreach (const struct model_rule *, rule, &op->rules)
+		if (e->field && json_get(rule->place.at, e->field))
+			p = place_get(r, rule->place, e->field);
+	return p;
+}
+
+struct place setting_place(struct model *m, const struct model_operation *op, const char *name)
+{
+	return source_find(m, op, extension_find(name, str_eq));
+}
+
+bool setting_has_field(const char *field, enum extension_level level)
+{
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
+		if (str_eq(extensions[i].field, field) && extensions[i].levels & 1U << level)
+			return true;
+	return false;
+}
+
+static void settings_read_fields(
+	struct model *m, struct model_operation *op, enum extension_level level)
+{
+	struct reader *r = &m->reader;
+
+	for (const struct extension *e = extensions; e < extensions + ARRAY_LEN(extensions); e++) {
+		const struct place p = source_find(m, op, e);
+
+		if (p.is_field && e->read && e->levels & 1U << level)
+			e->read(&(struct setting){ r, m, op, p });
+	}
+	json_foreach (v, op ? NULL : m->fields.at)
+		if (!str_eq(json_key(v), "operations") && !setting_has_field(json_key(v), level))
+			reader_refuse(r, "UnknownField", place_member(r, m->fields, v),
+				"is not a setting of this version's gateway; check its spelling, or remove it");
+}
+
+static void extension_use(const struct setting *f, const struct extension *e)
+{
+	/* All released extensions with a field begin with x-wso2-. */
+	if (e->field && str_starts(e->name, "x-apim-") && !f->m->new_extension)
+		f->m->new_extension = e->name;
+	if (e->read)
+		e->read(f);
+}
+
+static void extension_read(const struct setting *f, enum extension_level level)
 {
 	const struct extension *e = extension_find(json_key(f->p.at), str_eq);
 
@@ -202,8 +260,8 @@ static void extension_read(const struct found *f, enum extension_level level)
 	else if (!(e->levels & 1U << level))
 		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
 			extension_levels(e->name));
-	else if (e->read)
-		e->read(f);
+	else if (source_find(f->m, f->op, e).at == f->p.at)
+		extension_use(f, e);
 }
 
 void extensions_read(
@@ -211,9 +269,11 @@ void extensions_read(
 {
 	json_foreach (v, p.at)
 		if (key_is_extension(json_key(v)))
-			extension_read(&(struct found){ &m->reader, m, op,
+			extension_read(&(struct setting){ &m->reader, m, op,
 					       place_member(&m->reader, p, v) },
 				level);
+	if (m->fields.at && level != EXTENSION_AT_PATH)
+		settings_read_fields(m, op, level);
 }
 
 bool extensions_are_equal(const struct json *x, const struct json *y)

@@ -8,6 +8,7 @@
 #include "lib/json/json.h"
 #include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/setting/rule.h"
 
 struct shape {
 	const char *text;
@@ -48,6 +49,8 @@ static const char *operations_difference(
 	if (!members_are_equal(x->place, y->place, "servers") ||
 		!members_are_equal(x->item, y->item, "servers"))
 		return "servers";
+	if (!rules_are_equal(x, y))
+		return "rules in spec.operations";
 	return extensions_are_equal(x->place.at, y->place.at) ? NULL : "extensions";
 }
 

@@ -45,7 +45,7 @@ bool model_status_parse(const char *key, uint16_t *ret)
 
 bool model_security_is_own(const struct model_operation *op)
 {
-	return op->security && json_get(op->place.at, "security");
+	return op->security && (op->security->is_copy || json_get(op->place.at, "security"));
 }
 
 struct vec model_security_lists(struct arena *a, const struct model *m, bool secured)

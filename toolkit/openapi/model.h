@@ -13,6 +13,7 @@
 #include "lib/base/vec.h"
 #include "toolkit/openapi/reader.h"
 
+struct model_operation;
 struct operation_bodies;
 
 /* One place of a backend as the document names it. */
@@ -50,6 +51,9 @@ struct model_security {
 	struct place place;
 	bool has_empty_entry;
 	bool has_stand_in; /* see model_name; also if its entry was dropped */
+	bool is_copy;	   /* setting/access.c made it for one operation */
+	/* The operation whose scopes apply to all names, so that an API key alone is not enough. */
+	const struct model_operation *scoped_operation;
 	struct vec names;  /* struct model_name * */
 	struct vec scopes; /* const char *, sorted, each once */
 	const struct accepted
@@ -110,6 +114,17 @@ struct model_parameter {
 	struct place content; /* a media type with a schema; replaces style, explode and schema */
 };
 
+/* One rule of spec.operations, for one document. */
+struct model_rule {
+	struct place place;
+	/* The forms of its `match`; NULL: another form. */
+	const char *operation_id;
+	const char *shape; /* "GET /items/{}" */
+	const char *tag;
+	const struct json *resolved; /* a list: "GET /items/{id}" */
+	struct vec operations;	     /* struct model_operation *: those that it matches */
+};
+
 struct model_operation {
 	struct place place;
 	enum method method;
@@ -123,6 +138,8 @@ struct model_operation {
 	struct place responses;
 	struct place consumes; /* Swagger 2: its own list, or else the root's */
 	struct place produces;
+	struct vec rules;		   /* struct model_rule *: those that match, in order */
+	const struct vec *required_scopes; /* x-apim-scopes; NULL: none */
 	bool secured;
 	bool optional;			   /* a client certificate is enough */
 	struct model_security *security;   /* NULL or without names: the default Security */
@@ -148,8 +165,13 @@ struct model_path {
 
 struct model {
 	struct reader reader;
+	struct place fields;	   /* of the API */
+	struct vec rules;	   /* struct model_rule * */
+	const char *new_extension; /* one in use that needs STAGE_VERSION; NULL: none */
+	const struct model_security *securities; /* x-apim-security; NULL: none */
 	const char *title;
-	const char *version;
+	const char *version; /* the published one */
+	const char *info_version;
 	const char *mode;
 	const char *base_path;	      /* decoded; NULL: wrong */
 	struct place base_path_place; /* x-wso2-basePath, servers, basePath, or the root */

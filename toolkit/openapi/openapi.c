@@ -18,6 +18,8 @@
 #include "toolkit/openapi/reference.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
+#include "toolkit/setting/access.h"
+#include "toolkit/setting/rule.h"
 
 /* ---- the text ---- */
 
@@ -93,9 +95,8 @@ static bool read_kind(struct reader *r, struct place root)
 		version);
 }
 
-static const char *read_info(struct reader *r, struct place info, const char *key)
+static const char *read_info(struct reader *r, struct place p)
 {
-	struct place p = place_get(r, info, key);
 	const char *text = reader_text(r, p.at);
 
 	if (!str_empty(text) && strlen(text) <= CONTRACT_MAX_TEXT)
@@ -105,6 +106,16 @@ static const char *read_info(struct reader *r, struct place info, const char *ke
 		: *text ? "too long"
 			: "empty");
 	return "";
+}
+
+static void identity_read(struct model *m, struct place info)
+{
+	struct reader *r = &m->reader;
+	const struct place published = setting_place(m, NULL, "x-apim-published-version");
+
+	m->title = read_info(r, place_get(r, info, "title"));
+	m->info_version = read_info(r, place_get(r, info, "version"));
+	m->version = published.at ? read_info(r, published) : m->info_version;
 }
 
 /* ---- base path ---- */
@@ -145,7 +156,7 @@ static const char *find_base_path(
 {
 	const char *url;
 
-	*ret = place_get(r, root, "x-wso2-basePath");
+	*ret = setting_place(m, NULL, "x-wso2-basePath");
 	if (ret->at) {
 		const char *text = reader_text(r, ret->at);
 
@@ -230,8 +241,8 @@ static void root_check_fields(struct reader *r, struct place root)
 	misplaced_check_below(r, root);
 }
 
-struct model *openapi_read(
-	struct arena *a, const struct toolkit_document *d, struct toolkit_diagnostics *diagnostics)
+struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
+	const struct json *fields, struct toolkit_diagnostics *diagnostics)
 {
 	struct model *m = arena_alloc(a, sizeof(*m));
 	struct reader *r = &m->reader;
@@ -248,8 +259,8 @@ struct model *openapi_read(
 	}
 	if (!read_kind(r, root))
 		return NULL;
-	m->title = read_info(r, place_get(r, root, "info"), "title");
-	m->version = read_info(r, place_get(r, root, "info"), "version");
+	m->fields = (struct place){ .path = "spec", .at = fields, .is_field = true };
+	identity_read(m, place_get(r, root, "info"));
 	m->mode = json_get_str(root.at, "x-wso2-mode");
 	m->base_path = read_base_path(r, m, root);
 	m->tier = extension_tier_of(r, NULL, root);
@@ -258,8 +269,11 @@ struct model *openapi_read(
 	extensions_read(m, NULL, root, EXTENSION_AT_ROOT);
 	security_check_types(r, root);
 	endpoint_read_named(r, m, root);
+	rules_read(m);
 	paths_read(r, m, root);
-	security_warning_check_document(r, m);
+	if (!m->securities)
+		security_warning_check_document(r, m);
+	access_apply(m);
 	references_check(r, root.at);
 	root_check_fields(r, root);
 	return m;

@@ -5,8 +5,8 @@
 #include "toolkit/openapi/model.h"
 
 /* Returns NULL if the text is no OpenAPI document. Otherwise the model has all that could be read,
- * and the diagnostics have the errors. */
-struct model *openapi_read(
-	struct arena *a, const struct toolkit_document *d, struct toolkit_diagnostics *diagnostics);
+ * and the diagnostics have the errors. fields: see toolkit_inputs; may be NULL. */
+struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
+	const struct json *fields, struct toolkit_diagnostics *diagnostics);
 
 #endif

@@ -18,6 +18,7 @@
 #include "toolkit/openapi/reference.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
+#include "toolkit/setting/rule.h"
 
 enum {
 	MAX_REF_ITEMS = 1000, /* paths that are references: each is read in full */
@@ -111,11 +112,9 @@ static struct place own_or_roots(
 static void interface_read(
 	struct reader *r, struct root *root, const struct item *item, struct model_operation *op)
 {
-	op->template = item->path->template;
-	op->id = op->operation_id = json_get_str(op->place.at, "operationId");
+	op->id = op->operation_id;
 	if (str_empty(op->id) || strlen(op->id) > 256)
 		op->id = arena_printf(r->a, "%s %s", method_name(op->method), op->template);
-	op->tags = json_get(op->place.at, "tags");
 	op->parameters = parameters_read(r, op->place, &item->parameters, &root->parameters);
 	op->request_body = place_get(r, op->place, "requestBody");
 	op->responses = place_get(r, op->place, "responses");
@@ -157,7 +156,11 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	}
 	op->place = p = place_settle(r, p);
 	op->method = method;
-	op->secured = security_is_required(r, root->place, p);
+	op->template = item->path->template;
+	op->operation_id = json_get_str(p.at, "operationId");
+	op->tags = json_get(p.at, "tags");
+	rules_match(m, op);
+	op->secured = security_is_required(m, op);
 	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
 	op->security = security_of(r, p);
 	if (!op->security)
@@ -176,7 +179,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	security_check_types(r, p);
 	op->contract = m->inherited;
 	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
-	security_warning_check(r, op);
+	security_warning_check(m, op);
 	operation_check_fields(r, p);
 	vec_add(r->a, &item->path->operations, op);
 }

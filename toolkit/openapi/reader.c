@@ -37,12 +37,13 @@ static void add(struct reader *r, enum toolkit_severity severity, const char *co
 	const char *fmt, va_list ap)
 {
 	struct toolkit_diagnostics *list = r->diagnostics;
+	const char *document = p.is_field ? "" : r->document;
 	struct toolkit_diagnostic *d;
 	char message[1024];
 
 	p = place_settle(r, p);
 	p.path = one_line(r->a, p.path);
-	if (is_known(list, r->document, code, p.path))
+	if (is_known(list, document, code, p.path))
 		return;
 	*(severity == TOOLKIT_ERROR ? &list->errors : &list->warnings) += 1;
 	if ((severity == TOOLKIT_ERROR ? list->errors : list->warnings) > TOOLKIT_MAX_DIAGNOSTICS &&
@@ -52,7 +53,7 @@ static void add(struct reader *r, enum toolkit_severity severity, const char *co
 	d = arena_alloc(r->a, sizeof(*d));
 	d->severity = severity;
 	d->code = code;
-	d->document = r->document;
+	d->document = document;
 	d->line = yaml_line(r->lines, p.at ? p.at : p.around);
 	d->path = p.path;
 	d->message = one_line(r->a, message);
@@ -113,18 +114,22 @@ struct place place_get(struct reader *r, struct place p, const char *key)
 		.key = key,
 		.at = json_get(p.at, key),
 		.around = p.at ? p.at : p.around,
+		.is_field = p.is_field,
 	};
 }
 
 struct place place_member(struct reader *r, struct place p, const struct json *v)
 {
-	return (struct place){ .path = place_settle(r, p).path, .key = json_key(v), .at = v };
+	return (struct place){
+		.path = place_settle(r, p).path, .key = json_key(v), .at = v, .is_field = p.is_field
+	};
 }
 
 struct place place_element(struct reader *r, struct place p, size_t i, const struct json *v)
 {
 	return (struct place){ .path = arena_printf(r->a, "%s[%zu]", place_settle(r, p).path, i),
-		.at = v };
+		.at = v,
+		.is_field = p.is_field };
 }
 
 const char *reader_text(struct reader *r, const struct json *v)

@@ -30,6 +30,7 @@ struct place {
 	const char *key;	   /* the last step, unless it is part of path already */
 	const struct json *at;	   /* NULL: absent */
 	const struct json *around; /* gives the line when the value is absent */
+	bool is_field;		   /* in the API object, not in a document */
 };
 
 /* Add an error or a warning. The same code at the same path is kept once. reader_refuse returns

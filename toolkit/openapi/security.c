@@ -5,6 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/reference.h"
 
@@ -74,7 +75,7 @@ static void sort_unique(struct vec *texts)
 	texts->n = n;
 }
 
-static void read_scheme(const struct json *scheme, struct model_name *ret)
+void security_scheme_read(const struct json *scheme, struct model_name *ret)
 {
 	const char *in = json_get_str(scheme, "in");
 
@@ -97,7 +98,7 @@ static void add_names(struct reader *r, struct model_security *s, struct place e
 		name->place = place_member(r, entry, v);
 		name->name = json_key(v);
 		name->entry = i;
-		read_scheme(scheme, name);
+		security_scheme_read(scheme, name);
 		vec_add(r->a, &s->names, name);
 		add_scopes(r, &name->scopes, name->place);
 		sort_unique(&name->scopes);
@@ -111,6 +112,13 @@ static void check_scopes(struct reader *r, const struct vec *scopes, struct plac
 	if (scopes->n > CONTRACT_MAX_SCOPES)
 		reader_refuse(r, "LimitExceeded", p, "%zu scopes, the limit is %d", scopes->n,
 			CONTRACT_MAX_SCOPES);
+}
+
+void security_scopes_read(struct reader *r, struct place p, struct vec *ret)
+{
+	add_scopes(r, ret, p);
+	sort_unique(ret);
+	check_scopes(r, ret, p);
 }
 
 struct model_security *security_of(struct reader *r, struct place p)
@@ -163,9 +171,10 @@ const struct vec *security_scopes_of(
 }
 
 /* -1: not said. */
-static int disabled(struct reader *r, struct place p)
+static int disabled(struct model *m, const struct model_operation *op)
 {
-	struct place at = place_get(r, p, "x-wso2-disable-security");
+	struct reader *r = &m->reader;
+	struct place at = setting_place(m, op, "x-wso2-disable-security");
 
 	if (!at.at)
 		return -1;
@@ -174,17 +183,17 @@ static int disabled(struct reader *r, struct place p)
 			json_type_name(at.at));
 		return -1;
 	}
-	return json_get_bool(p.at, "x-wso2-disable-security", false);
+	return json_is_true(at.at);
 }
 
-bool security_is_required(struct reader *r, struct place root, struct place operation)
+bool security_is_required(struct model *m, const struct model_operation *op)
 {
-	int here = disabled(r, operation);
-	int above = disabled(r, root);
+	int here = disabled(m, op);
+	int above = disabled(m, NULL);
 
 	if (here >= 0)
 		return !here;
-	if (str_eq(json_get_str(operation.at, "x-auth-type"), "None"))
+	if (str_eq(json_get_str(op->place.at, "x-auth-type"), "None"))
 		return false;
 	return above != 1;
 }

@@ -7,7 +7,13 @@
 /* Returns NULL if the place has no `security`. */
 struct model_security *security_of(struct reader *r, struct place p);
 
-bool security_is_required(struct reader *r, struct place root, struct place operation);
+bool security_is_required(struct model *m, const struct model_operation *op);
+
+/* Sets scheme, in and place_name from a declared scheme, which may be NULL. */
+void security_scheme_read(const struct json *scheme, struct model_name *ret);
+
+/* Adds a list of scopes to *ret: sorted, each once. */
+void security_scopes_read(struct reader *r, struct place p, struct vec *ret);
 
 /* const char *: x-scope, or else the scopes of s, which may be NULL. */
 const struct vec *security_scopes_of(

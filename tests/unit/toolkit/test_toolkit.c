@@ -19,7 +19,7 @@ static void scan(struct arena *a, const char *text, struct toolkit_scan *ret)
 {
 	struct toolkit_document d = document(text);
 
-	toolkit_scan(a, &d, 1, ret);
+	toolkit_scan(a, &(struct toolkit_inputs){ .documents = &d, .n_documents = 1 }, ret);
 }
 
 static void names_are(const struct toolkit_names *names, const char *expected)
@@ -99,11 +99,14 @@ static void a_scan_survives_documents_it_cannot_read(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(documents); i++)
 		documents[i].name = arena_printf(a, "%zu", i);
-	toolkit_scan(a, documents, ARRAY_LEN(documents), &s);
+	toolkit_scan(a,
+		&(struct toolkit_inputs){
+			.documents = documents, .n_documents = ARRAY_LEN(documents) },
+		&s);
 	assert_int_equal(s.n_documents, 1);
 	assert_true(s.has_interceptors);
 	assert_int_equal(s.diagnostics.errors, 4);
-	toolkit_scan(a, NULL, 0, &s);
+	toolkit_scan(a, &(struct toolkit_inputs){ .documents = NULL, .n_documents = 0 }, &s);
 	assert_int_equal(s.n_documents, 0);
 }
 
@@ -116,7 +119,10 @@ static void a_check_reports_what_a_scan_lets_pass(void **state)
 	struct toolkit_scan s;
 
 	(void)state;
-	toolkit_scan(a, documents, ARRAY_LEN(documents), &s);
+	toolkit_scan(a,
+		&(struct toolkit_inputs){
+			.documents = documents, .n_documents = ARRAY_LEN(documents) },
+		&s);
 	assert_int_equal(s.diagnostics.errors, 0);
 	toolkit_check(a, documents, 1, &s);
 	assert_int_equal(s.diagnostics.errors, 1);

@@ -1,0 +1,30 @@
+/* The rules of spec.operations: which operations each one matches.
+ *
+ * A user's `match` is an operationId, "METHOD /path" or "tag:NAME". A bundle has no tags, so a
+ * stage has the resolved form instead: {"/base/path": ["GET /status"]}.
+ */
+#ifndef TOOLKIT_SETTING_RULE_H
+#define TOOLKIT_SETTING_RULE_H
+
+#include "toolkit/openapi/model.h"
+
+enum {
+	RULES_MAX = 256,
+};
+
+/* Sets m->rules from m->fields. */
+void rules_read(struct model *m);
+
+/* Sets op->rules. Needs the operation's method, template, operationId and tags. */
+void rules_match(struct model *m, struct model_operation *op);
+
+/* The rules give both operations the same settings. */
+bool rules_are_equal(const struct model_operation *x, const struct model_operation *y);
+
+/* Refuses each rule that matches no operation of any model. */
+void rules_check_matches(const struct vec *models);
+
+/* A copy of the fields in which each `match` is resolved. NULL stays NULL. */
+struct json *rules_resolve(struct arena *a, const struct json *fields, const struct vec *models);
+
+#endif
