@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""Instructions of the gateway for one request, counted by callgrind, for several candidates in one run.
+
+A candidate is a build folder, such as build/release, optionally followed by a comma and a JSON file:
+
+  {"document": {...}, "conf": {...}, "path": "/r0/items/1?x=1", "headers": {...}, "body": "..."}
+
+"document" and "conf" are merge patches (RFC 7386) of the full job: a cached JWT, a scope, limits at three levels and the log.
+Its operation is GET /r0/items/{id}. The other members change the request; with a body, it is a POST.
+"""
+import argparse
+import contextlib
+import http.client
+import importlib
+import json
+import pathlib
+import re
+import subprocess
+import tempfile
+import time
+from typing import Any
+
+# These have no annotations.
+bench: Any = importlib.import_module("bench")
+peers: Any = importlib.import_module("peers")
+
+CALLERS = 10
+WARM_UP = 100
+START_SECONDS = 120
+
+
+def merge(target: Any, patch: Any) -> Any:
+    if not isinstance(patch, dict):
+        return patch
+    merged = target if isinstance(target, dict) else {}
+    merged |= {key: merge(merged.get(key), value) for key, value in patch.items()}
+    return {key: value for key, value in merged.items() if value is not None}
+
+
+def compile_job(work: pathlib.Path, name: str, programs: pathlib.Path, backend: int, job: dict[str, Any]) -> pathlib.Path:
+    contract = pathlib.Path(bench.make_contract(work, name, programs, backend, 1))
+    folder = contract.parent
+    for file, key in ((folder / "swagger/bench.json", "document"), (folder / "conf.json", "conf")):
+        patch = json.loads(json.dumps(job.get(key, {})).replace("@BACKEND@", str(backend)))
+        file.write_text(json.dumps(merge(json.loads(file.read_text()), patch)))
+    subprocess.run([programs / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder],
+                   check=True, stdout=subprocess.DEVNULL)
+    return contract
+
+
+def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path) -> Any:
+    settings = bench.settings_of(work, programs, name, contract)
+    conf = subprocess.run([programs / "bin/gateway", "--prepare"], env=settings, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    server = bench.Server(["valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
+                           bench.NGINX, "-e", "stderr", "-c", conf, "-g", "master_process off;"],
+                          int(settings["GATEWAY_HTTP_PORT"]), work / f"{name}.log", settings)
+    while not bench.answers(server.port, "/health"):
+        if server.process.poll() is not None or time.monotonic() - server.started > START_SECONDS:
+            server.stop()
+            raise SystemExit(f"{programs}: the gateway did not start:\n{(work / f'{name}.log').read_text()}")
+        time.sleep(0.1)
+    return server
+
+
+def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[str], count: int) -> None:
+    for i in range(count):
+        headers = {"Authorization": "Bearer " + tokens[i % len(tokens)]} | job.get("headers", {})
+        client.request("POST" if "body" in job else "GET", "/bench/v1" + job.get("path", "/r0/items/1"), job.get("body"), headers)
+        response = client.getresponse()
+        body = response.read()
+        if response.status != 200:
+            raise SystemExit(f"the gateway answered {response.status}, expected 200: {body!r}")
+
+
+def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int) -> float:
+    folder, _, patch = candidate.partition(",")
+    programs = pathlib.Path(folder).resolve()
+    job = json.loads(pathlib.Path(patch).read_text()) if patch else {}
+    server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job))
+
+    def control(option: str) -> None:
+        subprocess.run(["callgrind_control", option, str(server.process.pid)], check=True, capture_output=True)
+    try:
+        client = http.client.HTTPConnection("127.0.0.1", server.port, timeout=START_SECONDS)
+        control("--instr=on")
+        send(client, job, tokens, WARM_UP)
+        control("--zero")
+        send(client, job, tokens, requests)
+        control("--dump")
+    finally:
+        server.stop()
+    return int(re.findall(r"^totals: (\d+)", (work / f"{name}.callgrind.1").read_text(), re.MULTILINE)[0]) / requests
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("candidates", nargs="+", metavar="BUILD[,JOB.json]", help="the first is the baseline; @BACKEND@ in a job is the backend's port")
+    parser.add_argument("--requests", type=int, default=1000)
+    parser.add_argument("--keep", type=pathlib.Path, help="a new folder in which the profiles stay, for callgrind_annotate")
+    options = parser.parse_args()
+    with contextlib.ExitStack() as stack:
+        work = (options.keep or pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))).resolve()
+        work.mkdir(exist_ok=True)
+        subprocess.run(["openssl", "genrsa", "-out", work / "key.pem", "2048"], check=True, capture_output=True)
+        tokens = [peers.sign(work, sub=f"user-{i}") for i in range(CALLERS)]
+        backend = bench.nginx(work, "backend", "default_type application/json;", f"location / {{ return 200 '{bench.BODY}'; }}")
+        stack.callback(backend.stop)
+        backend.wait_ready()
+        counts = [count_instructions(work, f"candidate{i}", c, backend.port, tokens, options.requests) for i, c in enumerate(options.candidates)]
+    print("| candidate | instructions for a request | against the first |\n|---|---|---|")
+    for candidate, count in zip(options.candidates, counts, strict=True):
+        print(f"| {candidate} | {count:,.0f} | {count / counts[0] - 1:+.1%} |")
+
+
+if __name__ == "__main__":
+    main()
