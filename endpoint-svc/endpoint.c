@@ -1,7 +1,7 @@
 #include "endpoint-svc/endpoint.h"
 
 #include "endpoint-svc/backend.h"
-#include "endpoint-svc/former.h"
+#include "endpoint-svc/retained_ports.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
 #include "lib/api/targetendpoint.h"
@@ -10,10 +10,10 @@
 #include "lib/conf/conf.h"
 #include "lib/conf/metrics.h"
 #include "lib/json/json.h"
+#include "lib/plan/accept.h"
 #include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
-#include "lib/plan/verdict.h"
 #include "lib/plan/world.h"
 
 enum {

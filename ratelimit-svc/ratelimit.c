@@ -4,9 +4,9 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
-#include "lib/plan/verdict.h"
 #include "lib/plan/world.h"
 #include "ratelimit-svc/live.h"
 

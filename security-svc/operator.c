@@ -7,9 +7,9 @@
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
 #include "lib/json/json.h"
+#include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
-#include "lib/plan/verdict.h"
 #include "lib/plan/world.h"
 
 enum {

@@ -1,7 +1,7 @@
 /* What a decoder has to say about an object: what is wrong with it, and what has no effect.
  *
  * Decoders never fail. They read what can be read, use defaults for the rest and leave findings;
- * the service turns those into conditions (lib/plan/verdict.h). A message is what follows the path:
+ * the service turns those into conditions (lib/plan/accept.h). A message is what follows the path:
  * "is …, expected …", without the path, lower case, no full stop, never a secret.
  */
 #ifndef LIB_API_FINDING_H

@@ -1,6 +1,6 @@
 /* From findings and conditions to what users read: the same words for all services. */
-#ifndef LIB_PLAN_VERDICT_H
-#define LIB_PLAN_VERDICT_H
+#ifndef LIB_PLAN_ACCEPT_H
+#define LIB_PLAN_ACCEPT_H
 
 #include <stdbool.h>
 

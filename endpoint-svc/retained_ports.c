@@ -1,4 +1,4 @@
-#include "endpoint-svc/former.h"
+#include "endpoint-svc/retained_ports.h"
 
 #include "endpoint-svc/backend.h"
 #include "lib/api/targetendpoint.h"

@@ -1,4 +1,4 @@
-#include "lib/plan/verdict.h"
+#include "lib/plan/accept.h"
 
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"

@@ -5,8 +5,8 @@
  * A port of the Service never changes its name: endpoints are found by it, and are gone for a
  * moment when it is another one.
  */
-#ifndef ENDPOINT_SVC_FORMER_H
-#define ENDPOINT_SVC_FORMER_H
+#ifndef ENDPOINT_SVC_RETAINED_PORTS_H
+#define ENDPOINT_SVC_RETAINED_PORTS_H
 
 #include <stdbool.h>
 
