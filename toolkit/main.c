@@ -381,7 +381,7 @@ static int check(struct arena *a, int argc, char **argv)
 		return misuse(
 			"check takes no --conf or --policy; toolkit build checks documents with them");
 	for (int i = optind; i < argc; i++)
-		if (!path_read(a, argv[i], &files, &err))
+		if (!path_files_read(a, argv[i], &files, &err))
 			unread = fail(status_of(&err), &err);
 	status = files_check(a, &o, argv + optind, &files);
 	return unread ? unread : status;
@@ -396,8 +396,8 @@ static int diff(struct arena *a, int argc, char **argv)
 
 	if (!parse(argc, argv, &o) || optind + 2 != argc || !format_is_known(&o))
 		return misuse("diff needs two documents; --format is text, json, sarif or github");
-	if (!document_read(a, argv[optind], &before, &err) ||
-		!document_read(a, argv[optind + 1], &after, &err))
+	if (!document_file_read(a, argv[optind], &before, &err) ||
+		!document_file_read(a, argv[optind + 1], &after, &err))
 		return fail(status_of(&err), &err);
 	toolkit_diff(a, &before, &after, &changes);
 	return diagnostics_report(a, &o, &changes);

@@ -219,7 +219,7 @@ int source_compile(struct arena *a, const struct source *s, const char *dir, str
 	vec_foreach (const char *, path, &paths) {
 		struct toolkit_document *file = arena_alloc(a, sizeof(*file));
 
-		if (!document_read(a, path, file, &err))
+		if (!document_file_read(a, path, file, &err))
 			return fail(&err);
 		if (!manifests_add(a, file, &manifests))
 			vec_add(a, &files, file);

@@ -174,7 +174,8 @@ struct vec broken_links_find(struct arena *a, const char *folder)
 	return walk(a, folder, "", 0, &l, &ignored) ? l.broken_links : (struct vec){ 0 };
 }
 
-bool document_read(struct arena *a, const char *path, struct toolkit_document *ret, struct err *err)
+bool document_file_read(
+	struct arena *a, const char *path, struct toolkit_document *ret, struct err *err)
 {
 	ret->name = path;
 	ret->text = file_read(a, str_eq(path, "-") ? "/dev/stdin" : path,
@@ -187,7 +188,7 @@ char *path_join(struct arena *a, const char *folder, const char *name)
 	return arena_printf(a, "%s%s%s", folder, str_ends(folder, "/") ? "" : "/", name);
 }
 
-bool path_read(struct arena *a, const char *path, struct vec *files, struct err *err)
+bool path_files_read(struct arena *a, const char *path, struct vec *files, struct err *err)
 {
 	struct toolkit_document *found = arena_alloc(a, sizeof(*found));
 	struct stat st;
@@ -195,7 +196,7 @@ bool path_read(struct arena *a, const char *path, struct vec *files, struct err 
 	size_t n = 1;
 
 	if (is_folder ? !documents_read(a, path, &found, &n, err)
-		      : !document_read(a, path, found, err))
+		      : !document_file_read(a, path, found, err))
 		return false;
 	for (size_t i = 0; i < n; i++) {
 		if (is_folder)

@@ -30,12 +30,13 @@ bool scripts_read(struct arena *a, const char *folder, struct toolkit_document *
 	struct err *err) MUST_CHECK;
 
 /* One file; "-" is standard input. Its name is the path. */
-bool document_read(struct arena *a, const char *path, struct toolkit_document *ret,
+bool document_file_read(struct arena *a, const char *path, struct toolkit_document *ret,
 	struct err *err) MUST_CHECK;
 
 /* Adds a file, or the documents below a folder, to a list of struct toolkit_document. Their names
  * are their paths. */
-bool path_read(struct arena *a, const char *path, struct vec *files, struct err *err) MUST_CHECK;
+bool path_files_read(
+	struct arena *a, const char *path, struct vec *files, struct err *err) MUST_CHECK;
 
 /* const char *: the paths of the documents and scripts below a folder, or else the path itself. */
 struct vec paths_list(struct arena *a, const char *path);
