@@ -13,7 +13,7 @@ struct entry {
 	char *text;    /* the object; NULL: it is missing */
 	char *version; /* "" when missing */
 	int64_t read_ms;
-	uint64_t mark; /* of the wake that it was read for */
+	uint64_t mark; /* of the message that it was read for */
 	bool expected; /* nothing is known yet */
 };
 

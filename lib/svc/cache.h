@@ -2,18 +2,18 @@
  *
  * Many objects read the same inputs (the operator's configuration, a Security's policy), and one
  * object reads the same inputs pass after pass. An input is taken from here if nobody says
- * otherwise: not the wake (it names what moved), not the object's own status (it says which version
- * it was made from), not the clock (an input that the status does not know yet is good for
+ * otherwise: not the message (it names what moved), not the object's own status (it says which
+ * version it was made from), not the clock (an input that the status does not know yet is good for
  * OBJECT_CACHE_NEW_MS only). A stale one does no lasting harm: its version is recorded, the watcher
  * sees that it is old and says so.
  *
- * What the status does not know yet is told by a mark where there is one: the wake says up to which
- * change of the operator's own namespace the watcher had seen (wake.system_mark), and what was read
- * for a wake with that mark, or a later one, is current; for ten minutes at most, since a
+ * What the status does not know yet is told by a mark where there is one: the message says up to
+ * which change of the operator's own namespace the watcher had seen (msg.system_mark), and what was
+ * read for a message with that mark, or a later one, is current; for ten minutes at most, since a
  * cluster may be set back to a backup.
  *
  * An object on its way to Ready is looked at several times: it is kept as the service that writes
- * its status left it, and taken while the wake names
+ * its status left it, and taken while the message names
  * the same version.
  *
  * A watch of the operator's namespace in each process would be simpler. It would need the right to
@@ -53,7 +53,7 @@ struct object_cache_hint {
 bool object_cache_get(
 	struct object_cache *c, struct arena *a, struct object *o, struct object_cache_hint hint);
 
-/* Copies what was read for a wake with that mark. */
+/* Copies what was read for a message with that mark. */
 void object_cache_put(struct object_cache *c, struct arena *a, const struct object *o,
 	uint64_t mark, int64_t now_ms);
 

@@ -1,5 +1,5 @@
 /* A service has rights in a namespace only by a RoleBinding there (docs/rights.md). The watcher
- * creates it before it publishes a wake. If it may not, wake.moved names the RoleBinding.
+ * creates it before it publishes a msg. If it may not, msg.moved names the RoleBinding.
  */
 #ifndef LIB_SVC_DENIED_H
 #define LIB_SVC_DENIED_H
@@ -20,7 +20,7 @@ bool denied_is_recent(const struct err *err, unsigned int attempt);
  * after its last object, so another attempt does not help. */
 bool denied_after_deletion(const struct world *w, const struct err *err);
 
-/* The commands that create the RoleBindings which the wake names; NULL if it names none. */
+/* The commands that create the RoleBindings which the message names; NULL if it names none. */
 const char *denied_commands(const struct world *w);
 
 /* Writes a failed read to the status, if rights are its cause. True: the status has the time of

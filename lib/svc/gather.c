@@ -77,7 +77,7 @@ static uint64_t mark_of(const struct world *w, struct ref ref)
 	return told && w->attempt == 1 && str_eq(ref.ns, w->system_ns) ? w->system_mark : 0;
 }
 
-/* The version that a kept child still has, as far as the wake and the root's status say. */
+/* The version that a kept child still has, as far as the message and the root's status say. */
 static const char *recorded_child(const struct world *w, struct ref ref)
 {
 	struct child c;
@@ -227,14 +227,14 @@ static void need_moved_children(const struct world *w, struct needs *n)
 			need_child(n, r->kind, r->ns, r->name);
 }
 
-/* Nobody has written the root since we wrote or read it: the wake has that version. Should it be
+/* Nobody has written the root since we wrote or read it: the message has that version. Should it be
  * newer after all, the status cannot be written, and the next attempt reads. */
-static bool read_root(struct runtime *rt, struct world *w, const struct msg *wake,
+static bool read_root(struct runtime *rt, struct world *w, const struct msg *msg,
 	struct object *ret, struct err *err)
 {
-	bool known = w->attempt == 1 && !str_empty(wake->resource_version) &&
+	bool known = w->attempt == 1 && !str_empty(msg->resource_version) &&
 		     object_cache_get(rt->cache, w->arena, ret,
-			     (struct object_cache_hint){ .recorded = wake->resource_version });
+			     (struct object_cache_hint){ .recorded = msg->resource_version });
 
 	rt->counts.cached += known;
 	return known || get(rt, w, ret, 1, err);
@@ -267,17 +267,17 @@ static void ask_service(struct runtime *rt, const struct world *w, struct needs 
 	}
 }
 
-bool runtime_gather(struct runtime *rt, const struct msg *wake, struct world *w, struct err *err)
+bool runtime_gather(struct runtime *rt, const struct msg *msg, struct world *w, struct err *err)
 {
-	struct object root = { .ref = wake->ref };
+	struct object root = { .ref = msg->ref };
 
-	w->root_ref = wake->ref;
-	w->moved = wake->moved;
-	w->system_mark = wake->system_mark;
+	w->root_ref = msg->ref;
+	w->moved = msg->moved;
+	w->system_mark = msg->system_mark;
 	w->system_ns = rt->system_ns;
 	w->env = rt->env;
 	w->now_s = rt->clock.now_ms(rt->clock.self) / 1000;
-	if (!read_root(rt, w, wake, &root, err))
+	if (!read_root(rt, w, msg, &root, err))
 		return false;
 	w->root = root.json;
 	if (w->root && !meta_deleting(w->root) && denied_commands(w))

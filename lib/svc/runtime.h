@@ -64,13 +64,13 @@ struct outcome {
 /* gather → reconcile → carry out. Never fails: an error becomes an outcome (and is logged, once,
  * here). */
 struct outcome runtime_reconcile(
-	struct runtime *rt, struct arena *a, const struct msg *wake, unsigned int attempt);
+	struct runtime *rt, struct arena *a, const struct msg *msg, unsigned int attempt);
 
 /* ---- the steps, one file each ---- */
 
 /* Reads the root and everything that needs asks for. */
 MUST_CHECK bool runtime_gather(
-	struct runtime *rt, const struct msg *wake, struct world *w, struct err *err);
+	struct runtime *rt, const struct msg *msg, struct world *w, struct err *err);
 
 struct applied {
 	struct json *children; /* on success: the new status.children */

@@ -69,7 +69,7 @@ bool runtime_status(
 		meta_version(w->root), status);
 	runtime_keep_alive(rt);
 	if (!rt->kube.apply(rt->kube.self, p->arena, &apply, 1, err)) {
-		/* It was deleted meanwhile: of that a wake tells. */
+		/* It was deleted meanwhile, and a change event for that follows. */
 		if (err->code == ERR_NOT_FOUND)
 			err->code = ERR_ENDING;
 		return err_wrap(err, "write status");
