@@ -39,19 +39,13 @@
 #include "lib/json/json.h"
 #include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-
-static const char *const required[] = { COND_ACCEPTED, COND_RESOLVED_REFS, COND_BUILT,
-	COND_PROGRAMMED, NULL };
 
 enum {
 	DAY_S = 24 * 60 * 60,
 };
-
-static const char *const announced[] = { COND_ACCEPTED, COND_RESOLVED_REFS, COND_BUILT,
-	COND_PROGRAMMED, COND_READY, COND_POLICIES_RESOLVED, COND_CONFIGURATION_VALID,
-	COND_UNUSED_FIELDS, COND_BACKENDS_READY, COND_KEYS_AVAILABLE, NULL };
 
 /* One part of a gateway. Each function may be NULL. */
 struct aspect {
@@ -59,7 +53,7 @@ struct aspect {
 	void (*need)(const struct inputs *in, struct needs *n);
 	void (*apply)(struct plan *p, const struct inputs *in); /* only if the inputs are valid */
 	void (*fill)(const struct inputs *in, struct pod *pod);
-	void (*judge)(struct plan *p, const struct inputs *in); /* sets conditions */
+	struct check (*check)(const struct inputs *in);
 	/* rolled_out: no pod or build of an earlier state remains. */
 	void (*finish)(struct plan *p, const struct inputs *in, bool rolled_out);
 };
@@ -70,31 +64,30 @@ struct aspect {
 static const struct aspect aspects[] = {
 	{ .read = configuration_read, .need = configuration_need, .fill = configuration_fill },
 	{ .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
-	{ .read = history_read, .need = history_need, .finish = history_record },
-	{ .read = definitions_read, .need = definitions_need, .judge = warnings_judge },
+	{ .read = history_read, .need = history_need, .check = history_check, .finish = history_record },
+	{ .read = definitions_read, .need = definitions_need, .check = warnings_check },
 	{ .need = documents_need, .finish = documents_apply },
-	{ .read = securities_read, .need = securities_need, .judge = expiry_judge, .finish = securities_record },
-	{ .need = issuers_need, .judge = issuers_judge },
+	{ .read = securities_read, .need = securities_need, .check = expiry_check, .finish = securities_record },
+	{ .need = issuers_need, .check = issuers_check },
 	{ .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
-	{ .read = tiers_read, .need = tiers_need, .judge = tiers_judge },
-	{ .read = targets_read, .need = targets_need, .fill = targets_fill, .judge = backends_judge },
-	{ .read = mounts_check, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
-	  .judge = mounts_judge, .finish = mounts_finish },
+	{ .read = tiers_read, .need = tiers_need, .check = tiers_check },
+	{ .read = targets_read, .need = targets_need, .fill = targets_fill, .check = backends_check },
+	{ .read = mounts_validate, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
+	  .check = mounts_check, .finish = mounts_finish },
 	{ .read = isolation_check },
 	{ .read = variables_read },
 	{ .read = logins_read, .need = logins_need, .fill = logins_fill },
-	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .judge = clients_judge },
+	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .check = clients_check },
 	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill },
 	{ .read = scripts_find, .need = scripts_need },
-	{ .read = telemetry_check, .need = telemetry_need, .apply = telemetry_apply, .fill = telemetry_fill,
+	{ .read = telemetry_validate, .need = telemetry_need, .apply = telemetry_apply, .fill = telemetry_fill,
 	  .finish = telemetry_delete_unused },
 	{ .need = portal_need, .fill = portal_fill },
-	{ .read = peers_check, .need = peers_need, .apply = peers_apply, .fill = peers_fill,
-	  .finish = peers_await },
-	{ .need = build_need, .judge = build_follow },
-	{ .need = rollout_need, .judge = rollout_judge },
+	{ .read = peers_validate, .need = peers_need, .apply = peers_apply, .fill = peers_fill },
+	{ .need = build_need },
+	{ .need = rollout_need },
 	{ .need = expose_need },
-	{ .read = foreign_services_read, .need = foreign_services_need, .judge = foreign_services_check },
+	{ .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
 	{ .apply = networkpolicy_apply },
 	{ .read = volumes_read, .need = volumes_need, .finish = volumes_record },
 };
@@ -131,74 +124,82 @@ void api_needs(const struct world *w, struct needs *n)
 
 /* The stream keeps the last wake of each deleted API, and a consumer that was created anew gets
  * them all again. */
-static bool is_news(const struct world *w)
+static bool deletion_is_recent(const struct world *w)
 {
 	return w->woken_s == 0 || w->now_s - w->woken_s < DAY_S;
 }
 
 /* Owner references take the children along; what is left is to say so, to have a build in hand
  * stopped, and to delete the documents that apictl created. */
-static void say_goodbye(struct plan *p)
+static void reconcile_deleted(struct plan *p)
 {
 	plan_publish(p, SUBJECT_BUILD_REQUEST, "the API is gone");
 	if (p->world->root)
 		return;
-	if (is_news(p->world))
+	if (deletion_is_recent(p->world))
 		plan_cloud_event(p, "deploy.removed", json_object(p->arena));
 	documents_delete_orphans(p);
 }
 
-static bool is_true(const struct plan *p, const char *type)
+static bool is_programmed(const struct plan *p)
 {
-	const struct condition *c = plan_condition_get(p, type);
-
-	return c && str_eq(c->status, "True");
+	return plan_check_get(p, COND_PROGRAMMED)->state == CHECK_OK;
 }
 
-static void judge_inputs(struct plan *p, const struct inputs *in)
+static struct check fields_and_documents_check(const struct inputs *in)
 {
+	const struct check fields = accepted_check(in->arena, &in->findings);
 	const struct problem invalid = inputs_problems(in, PROBLEM_INVALID);
-	struct problem refs = inputs_problems(in, PROBLEM_UNRESOLVED);
-	const bool fields_are_valid = plan_accept(p, &in->findings);
 
-	if (fields_are_valid && invalid.reason)
-		plan_condition(p, COND_ACCEPTED, "False", invalid.reason, "%s", invalid.message);
-	else if (fields_are_valid && !in->scanned)
-		plan_condition(p, COND_ACCEPTED, "Unknown", REASON_BLOCKED,
+	if (fields.state != CHECK_OK)
+		return fields;
+	if (invalid.reason)
+		return check_failed(in->arena, COND_ACCEPTED, invalid.reason, PATIENCE_NONE, "%s",
+			invalid.message);
+	if (!in->scanned)
+		return check_progressing(in->arena, COND_ACCEPTED, REASON_BLOCKED,
 			"waiting for OpenAPI documents; see condition " COND_RESOLVED_REFS);
-	else if (str_eq(plan_condition_get(p, COND_ACCEPTED)->reason, REASON_VALID))
-		plan_condition(
-			p, COND_ACCEPTED, "True", REASON_VALID, "fields and documents are valid");
+	if (!str_eq(fields.reason, REASON_VALID))
+		return fields;
+	return check_ok(in->arena, COND_ACCEPTED, REASON_VALID, "fields and documents are valid");
+}
+
+static struct check refs_check(const struct inputs *in)
+{
+	struct problem refs = inputs_problems(in, PROBLEM_UNRESOLVED);
+
 	if (!refs.reason)
 		refs = inputs_problems(in, PROBLEM_TOLERATED);
 	if (refs.reason)
-		plan_condition(p, COND_RESOLVED_REFS, "False", refs.reason, "%s", refs.message);
-	else
-		plan_condition(p, COND_RESOLVED_REFS, "True", REASON_RESOLVED,
-			"all referenced objects exist");
+		return unresolved_check(in->world, refs.reason, refs.message);
+	return check_ok(
+		in->arena, COND_RESOLVED_REFS, REASON_RESOLVED, "all referenced objects exist");
 }
 
-static void blocked(struct plan *p)
+static void inputs_add_checks(struct plan *p, const struct inputs *in)
 {
-	plan_condition(p, COND_BUILT, "Unknown", REASON_BLOCKED, "waiting for %s",
-		is_true(p, COND_ACCEPTED) ? COND_RESOLVED_REFS : COND_ACCEPTED);
+	plan_check(p, fields_and_documents_check(in));
+	plan_check(p, unused_fields_check(p->arena, &in->findings));
+	plan_check(p, refs_check(in));
 }
 
-/* What Ready does not count, though it keeps callers from the present edit. A pending address is
- * not among it: many clusters assign none. */
-static const struct condition *hindrance(const struct plan *p, const struct inputs *in)
+static struct check blocked_build_check(const struct plan *p)
 {
-	static const char *const types[] = { COND_EXPOSED, COND_CERTIFICATES_VALID,
-		COND_POLICIES_RESOLVED, COND_KEYS_AVAILABLE, COND_BACKENDS_READY,
-		COND_CONFIGURATION_VALID, COND_REPLICAS_AVAILABLE };
+	return check_progressing(p->arena, COND_BUILT, REASON_BLOCKED, "waiting for %s",
+		plan_check_get(p, COND_ACCEPTED)->state == CHECK_OK ? COND_RESOLVED_REFS
+								    : COND_ACCEPTED);
+}
 
-	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
-		const struct condition *c = plan_condition_get(p, types[i]);
-
-		if (c && str_eq(c->status, "False") && !str_eq(c->reason, REASON_ADDRESS_PENDING))
-			return c;
-	}
-	return history_holds_edits(in) ? plan_condition_get(p, COND_ROLLED_BACK) : NULL;
+static void gateway_add_checks(struct plan *p, const struct inputs *in, const struct build *build)
+{
+	for (size_t i = 0; i < ARRAY_LEN(aspects); i++)
+		if (aspects[i].check)
+			plan_check(p, aspects[i].check(in));
+	rollout_add_checks(p, in);
+	plan_check(p, securities_check(in, build->contract));
+	plan_check(p, history_edits_check(in));
+	if (is_programmed(p))
+		plan_check(p, peers_check(in));
 }
 
 static void set_status(struct plan *p, const struct inputs *in, const struct image *image)
@@ -226,18 +227,18 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	struct inputs in;
 
 	if (is_gone(w)) {
-		say_goodbye(p);
+		reconcile_deleted(p);
 		return true;
 	}
 	inputs_read(w, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
-	judge_inputs(p, &in);
+	inputs_add_checks(p, &in);
 	if (inputs_are_valid(&in)) {
 		ASPECTS_CALL(apply, p, &in);
-		build_decide(p, &in, &build, &image);
+		plan_check(p, build_decide(p, &in, &build, &image));
 	} else {
-		blocked(p);
+		plan_check(p, blocked_build_check(p));
 	}
 	if (image.ref && in.conf.deploy) {
 		struct pod pod;
@@ -248,15 +249,13 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		ASPECTS_CALL(fill, &in, &pod);
 		rollout_apply(p, &in, &image, &pod);
 	}
-	ASPECTS_CALL(judge, p, &in);
-	securities_warn(p, &in, build.contract);
+	build_follow(p, &in);
+	gateway_add_checks(p, &in, &build);
 	set_status(p, &in, &image);
-	stage_record(p, is_true(p, COND_PROGRAMMED) ? revision : NULL);
-	ASPECTS_CALL(finish, p, &in, revision && is_true(p, COND_PROGRAMMED));
-	plan_summarize(p, required);
-	plan_qualify_ready(p, hindrance(p, &in));
+	stage_record(p, is_programmed(p) ? revision : NULL);
+	ASPECTS_CALL(finish, p, &in, revision && is_programmed(p));
 	list_in_portal(p, &in, &build, &image);
-	plan_announce(p, announced);
+	plan_readiness(p);
 	plan_warn_configuration(p, &in.conf_findings);
 	cloudevents_publish(p, &in, build.contract);
 	return true;
@@ -270,7 +269,7 @@ void api_preview(const struct world *w, struct plan *p, struct preview *ret)
 	inputs_read(w, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
-	judge_inputs(p, &in);
+	inputs_add_checks(p, &in);
 	ret->contract = inputs_are_valid(&in) ? build.contract : NULL;
 	if (!ret->contract)
 		return;
@@ -278,5 +277,5 @@ void api_preview(const struct world *w, struct plan *p, struct preview *ret)
 	workload_pod(&in, &ret->pod);
 	ASPECTS_CALL(fill, &in, &ret->pod);
 	credentials_apply(p, &in, false);
-	tiers_judge(p, &in);
+	plan_check(p, tiers_check(&in));
 }

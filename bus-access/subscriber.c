@@ -160,16 +160,18 @@ bool subscriber_reconcile(
 	struct err why = { .code = ERR_NONE };
 
 	if (!stream_ensure(x, &c, &why))
-		plan_condition(p, COND_READY, "False", "StreamUnavailable", "%s", why.msg);
+		plan_check(p, check_failed(p->arena, COND_READY, "StreamUnavailable",
+				      PATIENCE_ENDLESS, "%s", why.msg));
 	else if (tls_failure)
-		plan_condition(p, COND_READY, "False", REASON_INVALID_CONFIGURATION, "%s",
-			tls_failure->msg);
+		plan_check(p, check_failed(p->arena, COND_READY, REASON_INVALID_CONFIGURATION,
+				      PATIENCE_ENDLESS, "%s", tls_failure->msg));
 	else if (!secret_ensure(x, secret, p->status, &created, &why))
-		plan_condition(p, COND_READY, "False", "SecretNotCreated", "%s", why.msg);
+		plan_check(p, check_failed(p->arena, COND_READY, "SecretNotCreated",
+				      PATIENCE_ENDLESS, "%s", why.msg));
 	else
-		plan_condition(p, COND_READY, "True", "Granted",
-			"%s has the address, user and password",
-			ref_text(x->arena, ref_of(secret)));
+		plan_check(p, check_ok(p->arena, COND_READY, "Granted",
+				      "%s has the address, user and password",
+				      ref_text(x->arena, ref_of(secret))));
 	if (why.code == ERR_DENIED && subscriber_is_new(x, subscriber))
 		return false;
 	if (status_write(x, p, &why))

@@ -12,16 +12,17 @@
 #include "lib/json/json.h"
 #include "lib/plan/accept.h"
 #include "lib/plan/deployment.h"
+#include "lib/plan/drain.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 enum {
-	/* After a change of the Deployment its own progress wakes us. Should the change turn out to
-	 * be none (100m written as 0.1), nothing would: look once more. */
 	SERVICE_POLL_S = 60,
-	LOOK_AGAIN_MS = 2000,
-	NOT_SERVED_MS = 30 * 1000, /* between two looks whether Knative is there by now */
+	/* The watcher does not see a change of the spec that turns out to be none. */
+	KNATIVE_RECHECK_S = 2,
+	NOT_SERVED_S = 30, /* Knative may be installed later */
 };
 
 /* The configuration that backends depend on. */
@@ -43,7 +44,22 @@ static const char *child_name(struct arena *a, enum kind kind, const char *te)
 	return kind == KIND_HPA ? backend_hpa_name(a, te) : te;
 }
 
-/* What earlier passes left behind must be looked at before it is deleted. */
+static const char *pods_selector(const struct world *w)
+{
+	return arena_printf(w->arena, LABEL_TARGET_ENDPOINT "=%s", w->root_ref.name);
+}
+
+/* The pods of a deleted Deployment may still run until a reconcile has seen them stop. */
+static void need_removed_pods(const struct world *w, struct needs *n)
+{
+	struct child recorded;
+
+	if (status_condition(w->root, COND_RECONCILING) ||
+		world_child(w, KIND_DEPLOYMENT, w->root_ref.name, &recorded))
+		need_recent_list(n, KIND_POD, w->root_ref.ns, pods_selector(w), NULL);
+}
+
+/* What earlier reconciles left behind must be looked at before it is deleted. */
 static void need_leftovers(const struct world *w, const struct target_endpoint *te, struct needs *n)
 {
 	struct child recorded;
@@ -54,10 +70,10 @@ static void need_leftovers(const struct world *w, const struct target_endpoint *
 		if (!is_part(workload[i], te) && world_child(w, workload[i], name, &recorded))
 			need_child(n, workload[i], w->root_ref.ns, name);
 		if (te->mode == MODE_SIDECAR && world_child(w, workload[i], name, &recorded))
-			former_need_callers(w, n);
+			retained_need_callers(w, n);
 	}
 	if (!is_part(KIND_DEPLOYMENT, te) && name_is_service(w->root_ref.name))
-		former_need_pods(w, n);
+		need_removed_pods(w, n);
 }
 
 void endpoint_needs(const struct world *w, struct needs *n)
@@ -81,7 +97,7 @@ void endpoint_needs(const struct world *w, struct needs *n)
 	need_child(n, te.mode == MODE_SERVERLESS ? KIND_KNATIVE_SERVICE : KIND_DEPLOYMENT,
 		w->root_ref.ns, w->root_ref.name);
 	if (te.mode != MODE_SERVERLESS)
-		former_need(w, &te, n);
+		retained_need(w, &te, n);
 	deployment_need_pods(w, n);
 }
 
@@ -122,45 +138,38 @@ static const struct json *live_deployment(const struct plan *p)
 	return world_get(w, KIND_DEPLOYMENT, w->root_ref.ns, w->root_ref.name);
 }
 
-static void program(struct plan *p, const struct target_endpoint *te, const struct json *deployment)
+static struct check rollout_check(
+	const struct plan *p, const struct target_endpoint *te, const struct json *deployment)
 {
-	const struct json *live = live_deployment(p);
-	const char *state = child_state(p->arena, KIND_DEPLOYMENT, live);
-	const char *name = p->world->root_ref.name;
-	bool changes = !str_eq(meta_annotation(live, ANNOTATION_SPEC_HASH),
-		meta_annotation(deployment, ANNOTATION_SPEC_HASH));
-
-	if (live && changes)
-		plan_requeue(p, LOOK_AGAIN_MS);
-	if (!live)
-		plan_revisit(p, PLAN_POLL_S);
-	if (!changes && deployment_report(p))
-		return;
-	if (!changes && str_eq(state, "Available"))
-		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
-			"Deployment \"%s\" is available", name);
-	else if (!changes && str_eq(state, "Stuck"))
-		plan_condition(p, COND_PROGRAMMED, "False", REASON_UNAVAILABLE,
+	struct arena *a = p->arena;
+	const char *rolling = arena_printf(a,
+		"Deployment \"%s\" is rolling out; a pod is ready when port %lld accepts connections",
+		te->name, (long long)target_endpoint_port(te)->target_port);
+	const struct rollout_messages messages = { .changing = rolling,
+		.starting = rolling,
+		.available = arena_printf(a, "Deployment \"%s\" is available", te->name),
+		.stuck = arena_printf(a,
 			"Deployment \"%s\" exceeded its progress deadline; see kubectl describe pod",
-			name);
-	else
-		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
-			"Deployment \"%s\" is rolling out; a pod is ready when port %lld accepts connections",
-			name, (long long)target_endpoint_port(te)->target_port);
+			te->name) };
+
+	return deployment_check(p->world,
+		!str_eq(meta_annotation(live_deployment(p), ANNOTATION_SPEC_HASH),
+			meta_annotation(deployment, ANNOTATION_SPEC_HASH)),
+		&messages);
 }
 
 /* They lead to names: while pods are replaced, each is asked at the number that it has itself. */
 static struct json *service_ports(struct plan *p, const struct target_endpoint *te)
 {
-	struct json *former = former_ports(p, te);
+	struct json *retained = retained_ports(p->world, te);
 	struct json *list = json_array(p->arena);
 
 	vec_foreach (const struct target_port *, port, &te->ports)
 		json_add(list, json_format(p->arena,
 				       "{'name':%s,'port':%l,'targetPort':%s,'protocol':'TCP'}",
-				       former_name(p, former, port), port->port,
+				       retained_port_name(p->world, retained, port), port->port,
 				       target_endpoint_port_name(te, port)));
-	json_foreach (port, former)
+	json_foreach (port, retained)
 		json_add(list, json_dup(p->arena, port));
 	return list;
 }
@@ -181,36 +190,35 @@ static void run(struct plan *p, const struct target_endpoint *te, const struct c
 	struct json *deployment = backend_deployment(p->arena, &b);
 
 	plan_apply(p, deployment, 0);
-	program(p, te, deployment);
-	deployment_report_replicas(p, te->min_replicas);
+	deployment_retry_refused_pods(p, te->min_replicas);
+	plan_check(p, rollout_check(p, te, deployment));
+	plan_check(p, deployment_replicas_check(p->world, te->min_replicas));
+	plan_check(p, deployment_drain_check(p->world));
 	plan_apply(p, backend_service(p->arena, &b), 0);
 	plan_apply(p, backend_hpa(p->arena, &b), 0);
 }
 
 /* ---- serverless ---- */
 
-static void program_serverless(struct plan *p, const struct json *service)
+static struct check knative_check(const struct world *w, const struct json *service)
 {
-	const struct world *w = p->world;
 	const char *name = w->root_ref.name;
 	const struct json *live = world_get(w, KIND_KNATIVE_SERVICE, w->root_ref.ns, name);
-	const char *state = child_state(p->arena, KIND_KNATIVE_SERVICE, live);
+	const char *state = child_state(w->arena, KIND_KNATIVE_SERVICE, live);
 	const char *why = json_get_str(status_condition(live, "Ready"), "message");
-	bool changes = !str_eq(meta_annotation(live, ANNOTATION_SPEC_HASH),
+	const bool changes = !str_eq(meta_annotation(live, ANNOTATION_SPEC_HASH),
 		meta_annotation(service, ANNOTATION_SPEC_HASH));
 
-	if (live && changes)
-		plan_requeue(p, LOOK_AGAIN_MS);
 	if (!changes && str_eq(state, "Ready"))
-		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
+		return check_ok(w->arena, COND_PROGRAMMED, REASON_APPLIED,
 			"Knative Service \"%s\" is ready", name);
-	else if (!changes && str_eq(state, "Failed"))
-		plan_condition(p, COND_PROGRAMMED, "False", REASON_UNAVAILABLE,
+	if (!changes && str_eq(state, "Failed"))
+		return check_failed(w->arena, COND_PROGRAMMED, REASON_UNAVAILABLE, PATIENCE_NONE,
 			"Knative Service \"%s\" is not ready: %s", name,
 			why ? why : "see its conditions");
-	else
-		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
-			"Knative Service \"%s\" is rolling out", name);
+	return check_again(check_progressing(w->arena, COND_PROGRAMMED, REASON_PROGRESSING,
+				   "Knative Service \"%s\" is rolling out", name),
+		live && changes ? KNATIVE_RECHECK_S : 0);
 }
 
 static bool knative_is_missing(const struct world *w)
@@ -234,14 +242,17 @@ static void run_serverless(
 	struct json *service;
 
 	if (knative_is_missing(w)) {
-		plan_condition(p, COND_PROGRAMMED, "False", REASON_KIND_NOT_SERVED,
-			"mode serverless needs Knative Serving, which this cluster does not have; install it, or choose "
-			"privateJet or sidecar");
-		plan_requeue(p, NOT_SERVED_MS);
+		plan_check(p,
+			check_again(
+				check_failed(p->arena, COND_PROGRAMMED, REASON_KIND_NOT_SERVED,
+					PATIENCE_ENDLESS,
+					"mode serverless needs Knative Serving, which this cluster does not have; install it, or choose "
+					"privateJet or sidecar"),
+				NOT_SERVED_S));
 		return;
 	}
 	service = backend_knative(p->arena, &b);
-	program_serverless(p, service);
+	plan_check(p, knative_check(w, service));
 	plan_apply(p, service, 0);
 }
 
@@ -253,7 +264,7 @@ static void remove_leftovers(struct plan *p, const struct target_endpoint *te)
 {
 	const struct world *w = p->world;
 
-	if ((te->mode == MODE_SIDECAR && former_is_called(p)) ||
+	if ((te->mode == MODE_SIDECAR && retained_is_called(w)) ||
 		(te->mode == MODE_SERVERLESS && knative_is_missing(w)))
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(workload); i++) {
@@ -265,40 +276,44 @@ static void remove_leftovers(struct plan *p, const struct target_endpoint *te)
 			plan_delete(p, r, meta_uid(live));
 	}
 	if (!is_part(KIND_DEPLOYMENT, te))
-		former_await_pods(p);
+		plan_check(p, drain_check(w, &(struct drain){ .selector = pods_selector(w),
+						     .is_removed = true }));
 }
 
 /* The watcher sees only our own Services, so this one is polled. Our own is being deleted. */
-static void judge_service(struct plan *p, const struct target_endpoint *te)
+static struct check service_check(const struct world *w, const struct target_endpoint *te)
 {
-	const struct json *service = world_get(p->world, KIND_SERVICE, te->ns, te->name);
-	const int64_t port = target_endpoint_port(te)->port;
+	const struct json *service = world_get(w, KIND_SERVICE, te->ns, te->name);
+	struct check c = CHECK_NONE;
 
-	if (!service || backend_is_of(service, meta_uid(p->world->root)))
-		plan_condition(p, COND_BACKENDS_READY, "False", REASON_SERVICE_NOT_FOUND,
+	if (!service || backend_is_of(service, meta_uid(w->root)))
+		c = check_failed(w->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,
+			PATIENCE_LATE,
 			"Service \"%s\" not found in namespace \"%s\"; create it, or set spec.deploy.dockerImage",
 			te->name, te->ns);
 	else if (!target_endpoint_fits_service(te, service))
-		plan_condition(p, COND_BACKENDS_READY, "False", REASON_SERVICE_NOT_FOUND,
+		c = check_failed(w->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,
+			PATIENCE_LATE,
 			"Service \"%s\" has no port %lld; add it there, or correct the TargetEndpoint's port",
-			te->name, (long long)port);
-	plan_revisit(p, plan_condition_get(p, COND_BACKENDS_READY) ? PLAN_POLL_S : SERVICE_POLL_S);
+			te->name, (long long)target_endpoint_port(te)->port);
+	return check_again(c, c.type ? PLAN_POLL_S : SERVICE_POLL_S);
 }
 
 /* The backend runs elsewhere, or in the gateway's pod. */
 static void run_nothing(struct plan *p, const struct target_endpoint *te)
 {
-	plan_condition(p, COND_PROGRAMMED, "True", REASON_NO_WORKLOAD, "%s",
-		te->mode == MODE_SIDECAR
-			? "runs as a sidecar in the pods of the gateways that use it"
-			: "spec.deploy.dockerImage is empty: the existing Service is used");
+	plan_check(p,
+		check_ok(p->arena, COND_PROGRAMMED, REASON_NO_WORKLOAD, "%s",
+			te->mode == MODE_SIDECAR
+				? "runs as a sidecar in the pods of the gateways that use it"
+				: "spec.deploy.dockerImage is empty: the existing Service is used"));
 	if (te->mode != MODE_SIDECAR)
-		judge_service(p, te);
+		plan_check(p, service_check(p->world, te));
 }
 
-/* ---- verdict ---- */
+/* ---- reconcile ---- */
 
-static void tell_others(struct plan *p)
+static void publish_readiness(struct plan *p)
 {
 	const struct condition *ready = plan_condition_get(p, COND_READY);
 	const struct json *before = status_condition(p->world->root, COND_READY);
@@ -313,7 +328,6 @@ static void tell_others(struct plan *p)
 
 static void decide(struct plan *p, struct target_endpoint *te, struct findings *f)
 {
-	static const char *const later[] = { COND_PROGRAMMED, NULL };
 	bool has_workload = target_endpoint_has_workload(te);
 	struct conf conf;
 
@@ -321,8 +335,10 @@ static void decide(struct plan *p, struct target_endpoint *te, struct findings *
 		read_conf(p, &conf);
 		complete(te, &conf);
 	}
-	if (!plan_accept(p, f)) {
-		plan_block(p, later, COND_ACCEPTED);
+	plan_check(p, accepted_check(p->arena, f));
+	plan_check(p, unused_fields_check(p->arena, f));
+	if (findings_fatal(f)) {
+		plan_check(p, check_blocked(p->arena, COND_PROGRAMMED, COND_ACCEPTED));
 		return;
 	}
 	json_set_str(p->arena, p->status, "url",
@@ -339,9 +355,6 @@ static void decide(struct plan *p, struct target_endpoint *te, struct findings *
 
 bool endpoint_reconcile(const struct world *w, struct plan *p, struct err *err)
 {
-	static const char *const required[] = { COND_ACCEPTED, COND_PROGRAMMED, NULL };
-	static const char *const told[] = { COND_UNUSED_FIELDS, COND_ACCEPTED, COND_PROGRAMMED,
-		COND_READY, NULL };
 	struct target_endpoint te;
 	struct findings f;
 
@@ -352,12 +365,9 @@ bool endpoint_reconcile(const struct world *w, struct plan *p, struct err *err)
 	target_endpoint_decode(p->arena, w->root, &te, &f);
 	json_set_str(
 		p->arena, p->status, STATUS_OBSERVED_LABELS, labels_version(p->arena, w->root));
+	plan_check(p, retained_check(w));
 	decide(p, &te, &f);
-	plan_summarize(p, required);
-	plan_qualify_ready(p, plan_condition_get(p, COND_BACKENDS_READY));
-	plan_qualify_ready(p, plan_condition_get(p, COND_REPLICAS_AVAILABLE));
-	former_tell(p);
-	plan_announce(p, told);
-	tell_others(p);
+	plan_readiness(p);
+	publish_readiness(p);
 	return true;
 }

@@ -6,21 +6,20 @@
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 enum {
 	/* A pod of the rollout before has ended by then: Kubernetes gives a gateway 30 s. */
 	DRAINED_S = 60,
-	LOOK_AGAIN_MS = 10 * 1000,
-	MAX_FORMER = 16,
-	DRAIN_POLL_S = 1,
+	RECHECK_S = 10,
+	MAX_RETAINED = 16,
 };
 
-/* ---- who calls ---- */
+/* ---- callers ---- */
 
-void former_need_callers(const struct world *w, struct needs *n)
+void retained_need_callers(const struct world *w, struct needs *n)
 {
 	need_query(n, &(struct world_list){ .kind = KIND_API,
 			      .containing = arena_printf(n->arena, "\"%s\"", w->root_ref.name) });
@@ -48,11 +47,10 @@ static bool has_settled(const struct json *api, const char *long_ago)
 	       strcmp(since, long_ago) <= 0;
 }
 
-bool former_is_called(const struct plan *p)
+bool retained_is_called(const struct world *w)
 {
-	const struct world *w = p->world;
 	const struct world_list *apis = world_list(w, KIND_API, NULL, NULL);
-	const char *long_ago = clock_rfc3339(p->arena, (w->now_s - DRAINED_S) * 1000);
+	const char *long_ago = clock_rfc3339(w->arena, (w->now_s - DRAINED_S) * 1000);
 
 	if (!apis)
 		return false;
@@ -84,7 +82,7 @@ static const struct target_port *port_named(const struct target_endpoint *te, co
 	return NULL;
 }
 
-static bool is_former(const struct target_endpoint *te, const struct json *port)
+static bool port_is_removed(const struct target_endpoint *te, const struct json *port)
 {
 	vec_foreach (const struct target_port *, p, &te->ports)
 		if (p->port == json_get_int(port, "port", 0))
@@ -92,12 +90,12 @@ static bool is_former(const struct target_endpoint *te, const struct json *port)
 	return true;
 }
 
-void former_need(const struct world *w, const struct target_endpoint *te, struct needs *n)
+void retained_need(const struct world *w, const struct target_endpoint *te, struct needs *n)
 {
 	need_child(n, KIND_SERVICE, w->root_ref.ns, w->root_ref.name);
 	json_foreach (port, live_ports(w))
-		if (is_former(te, port))
-			former_need_callers(w, n);
+		if (port_is_removed(te, port))
+			retained_need_callers(w, n);
 }
 
 /* The number that pods have given that name so far; 0: none. */
@@ -114,100 +112,53 @@ static int64_t number_of(const struct world *w, const char *name)
 
 /* Where it leads: to where the port of its name leads now, else to where it led. */
 static struct json *target(
-	const struct plan *p, const struct target_endpoint *te, const struct json *port)
+	const struct world *w, const struct target_endpoint *te, const struct json *port)
 {
 	const struct target_port *same = port_named(te, json_get_str(port, "name"));
 	const char *name = json_get_str(port, "targetPort");
-	int64_t number = name && !port_named(te, name) ? number_of(p->world, name) : 0;
+	int64_t number = name && !port_named(te, name) ? number_of(w, name) : 0;
 
 	if (same)
-		return json_string(p->arena, target_endpoint_port_name(te, same));
-	return number > 0 ? json_number(p->arena, (double)number)
-			  : json_dup(p->arena, json_get(port, "targetPort"));
+		return json_string(w->arena, target_endpoint_port_name(te, same));
+	return number > 0 ? json_number(w->arena, (double)number)
+			  : json_dup(w->arena, json_get(port, "targetPort"));
 }
 
-struct json *former_ports(struct plan *p, const struct target_endpoint *te)
+struct json *retained_ports(const struct world *w, const struct target_endpoint *te)
 {
-	struct json *kept = json_array(p->arena);
+	struct json *kept = json_array(w->arena);
 
-	if (!former_is_called(p))
+	if (!retained_is_called(w))
 		return kept;
-	json_foreach (port, live_ports(p->world))
-		if (is_former(te, port) && json_len(kept) < MAX_FORMER)
+	json_foreach (port, live_ports(w))
+		if (port_is_removed(te, port) && json_len(kept) < MAX_RETAINED)
 			json_add(kept,
-				json_format(p->arena,
+				json_format(w->arena,
 					"{'name':%s,'port':%l,'targetPort':%j,'protocol':'TCP'}",
 					json_get_str(port, "name"), json_get_int(port, "port", 0),
-					target(p, te, port)));
+					target(w, te, port)));
 	return kept;
 }
 
-const char *former_name(
-	const struct plan *p, const struct json *kept, const struct target_port *port)
+const char *retained_port_name(
+	const struct world *w, const struct json *kept, const struct target_port *port)
 {
-	json_foreach (live, live_ports(p->world))
+	json_foreach (live, live_ports(w))
 		if (json_get_int(live, "port", 0) == port->port)
 			return json_get_str(live, "name");
-	json_foreach (former, kept)
-		if (str_eq(json_get_str(former, "name"), port->name))
+	json_foreach (old, kept)
+		if (str_eq(json_get_str(old, "name"), port->name))
 			return arena_printf(
-				p->arena, "%.9s-%lld", port->name, (long long)port->port);
+				w->arena, "%.9s-%lld", port->name, (long long)port->port);
 	return port->name;
 }
 
-/* ---- pods of a deleted Deployment ---- */
-
-static const char *pods_selector(const struct world *w)
+struct check retained_check(const struct world *w)
 {
-	return arena_printf(w->arena, LABEL_TARGET_ENDPOINT "=%s", w->root_ref.name);
-}
-
-void former_need_pods(const struct world *w, struct needs *n)
-{
-	struct child recorded;
-
-	if (status_condition(w->root, COND_RECONCILING) ||
-		world_child(w, KIND_DEPLOYMENT, w->root_ref.name, &recorded))
-		need_recent_list(n, KIND_POD, w->root_ref.ns, pods_selector(w), NULL);
-}
-
-/* Knative's pods have our label, too. A pod of a lost node counts only for its grace period. */
-static bool pod_is_left(const struct world *w, const struct json *pod)
-{
-	int64_t end_s;
-
-	if (meta_label(pod, "serving.knative.dev/service") ||
-		(clock_parse(
-			 json_str(json_path(pod, "metadata", "deletionTimestamp", NULL)), &end_s) &&
-			end_s < w->now_s))
-		return false;
-	json_foreach (status, json_path(pod, "status", "containerStatuses", NULL))
-		if (json_path(status, "state", "running", NULL))
-			return true;
-	return false;
-}
-
-void former_await_pods(struct plan *p)
-{
-	const struct world *w = p->world;
-	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
-
-	if (!pods)
-		return;
-	vec_foreach (const struct object *, pod, &pods->items)
-		if (pod_is_left(w, pod->json)) {
-			plan_settling(p, REASON_DRAINING,
-				"pods of the former Deployment still run; waiting for them to stop");
-			plan_revisit(p, DRAIN_POLL_S);
-		}
-}
-
-void former_tell(struct plan *p)
-{
-	if (!former_is_called(p))
-		return;
-	plan_requeue(p, LOOK_AGAIN_MS);
-	if (str_eq(plan_condition_get(p, COND_READY)->status, "True"))
-		plan_condition(p, COND_RECONCILING, "True", REASON_STILL_CALLED,
-			"gateways that are not updated yet still use the previous port or workload; it is removed after their rollout");
+	if (!retained_is_called(w))
+		return CHECK_NONE;
+	return check_again(
+		check_progressing(w->arena, CHECK_LIVE, REASON_STILL_CALLED,
+			"gateways that are not updated yet still use the previous port or workload; it is removed after their rollout"),
+		RECHECK_S);
 }

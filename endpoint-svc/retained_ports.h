@@ -1,45 +1,41 @@
-/* What gateways call that were built before an edit. A port that a TargetEndpoint no longer names
- * is kept in the Service, and leads on to the backend, until every API that names the
- * TargetEndpoint runs with it as it now is (ADR 29). The live Service is what remembers.
+/* Ports that a TargetEndpoint no longer declares, but running gateways still call. Such a port
+ * stays in the Service until every API that names the TargetEndpoint runs with its present version
+ * (ADR 57). The live Service is the only record.
  *
- * A port of the Service never changes its name: endpoints are found by it, and are gone for a
- * moment when it is another one.
+ * A port of the Service never changes its name: a renamed port has no endpoints for a moment.
  */
 #ifndef ENDPOINT_SVC_RETAINED_PORTS_H
 #define ENDPOINT_SVC_RETAINED_PORTS_H
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct json;
 struct needs;
-struct plan;
 struct target_endpoint;
 struct target_port;
 struct world;
 
-/* All APIs, to see whether one of them still calls. Asked for only while something is kept. */
-void former_need_callers(const struct world *w, struct needs *n);
+/* Lists all APIs. Call it only while a port or workload is retained. */
+void retained_need_callers(const struct world *w, struct needs *n);
 
-/* A gateway may still call what the TargetEndpoint was before its last edit. Needs the callers. */
-bool former_is_called(const struct plan *p);
+/* Reads the live Service, and the callers if it has ports that te does not declare. */
+void retained_need(const struct world *w, const struct target_endpoint *te, struct needs *n);
 
-/* The live Service, and the callers if it has former ports. */
-void former_need(const struct world *w, const struct target_endpoint *te, struct needs *n);
+/* A gateway may still call the TargetEndpoint's previous version. False if no callers were listed.
+ */
+bool retained_is_called(const struct world *w);
 
-/* Those that are still called, as the Service has ports. */
-struct json *former_ports(struct plan *p, const struct target_endpoint *te);
+/* The ports to retain, in the format of a Service's ports. */
+struct json *retained_ports(const struct world *w, const struct target_endpoint *te);
 
-/* What the Service is to call a port: as it does, else the port's own name, and `<name>-<port>`
- * where one that is kept has that. */
-const char *former_name(
-	const struct plan *p, const struct json *kept, const struct target_port *port);
+/* The port's name in the live Service, else its own name, or `<name>-<port>` if a retained port has
+ * that. */
+const char *retained_port_name(
+	const struct world *w, const struct json *kept, const struct target_port *port);
 
-/* For a TargetEndpoint that has no Deployment any more: it is Reconciling until those pods stop. */
-void former_need_pods(const struct world *w, struct needs *n);
-void former_await_pods(struct plan *p);
-
-/* After plan_summarize: while it is called as it was, it is Ready and Reconciling, and looked at
- * again. (An appointment may be lost; what is Reconciling is not forgotten.) */
-void former_tell(struct plan *p);
+/* Progressing with reason StillCalled while retained_is_called. */
+struct check retained_check(const struct world *w);
 
 #endif

@@ -6,6 +6,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "ratelimit-svc/live.h"
@@ -99,31 +100,25 @@ static void render(struct plan *p, const struct vec *all)
 	apply(p, KEEPER_CONFIG_MAP, all, "keeper", keeper->object.policy.name);
 }
 
-static void publish(struct plan *p, const struct live *l)
+static struct check published_check(struct plan *p, const struct live *l)
 {
 	const char *name = l->object.policy.name;
 
 	json_set_str(p->arena, p->status, "policyName", name);
-	if (l->lost_to) {
-		plan_condition(p, COND_PUBLISHED, "True", REASON_NAME_CONFLICT,
+	if (l->lost_to)
+		return check_failed(p->arena, COND_PUBLISHED, REASON_NAME_CONFLICT, PATIENCE_NONE,
 			"policy \"%s\" is available under its full name only: its short name \"%s\" is taken "
 			"by RateLimiting \"%s\"; use the full name, or rename one of them",
 			name, l->alias, l->lost_to->object.policy.name);
-		return;
-	}
 	if (l->alias)
 		json_set_str(p->arena, p->status, "alias", l->alias);
-	plan_condition(p, COND_PUBLISHED, "True", REASON_PUBLISHED,
+	return check_ok(p->arena, COND_PUBLISHED, REASON_PUBLISHED,
 		"the policy is in %s of ConfigMap \"%s\"", policy_list_key(l->object.list),
 		POLICIES_CONFIG_MAP);
 }
 
 bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err)
 {
-	static const char *const required[] = { COND_ACCEPTED, COND_PUBLISHED, NULL };
-	static const char *const later[] = { COND_PUBLISHED, NULL };
-	static const char *const told[] = { COND_UNUSED_FIELDS, COND_ACCEPTED, COND_PUBLISHED,
-		COND_READY, NULL };
 	struct rate_limiting self;
 	struct findings f;
 	struct vec all;
@@ -135,19 +130,19 @@ bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err)
 		return true;
 	findings_init(&f, p->arena);
 	rate_limiting_decode(p->arena, w->root, &self, &f);
-	if (!plan_accept(p, &f))
-		plan_block(p, later, COND_ACCEPTED);
-	else if (p->refusal)
-		plan_block(p, later, COND_PROGRAMMED);
+	plan_check(p, accepted_check(p->arena, &f));
+	plan_check(p, unused_fields_check(p->arena, &f));
+	if (findings_fatal(&f) || p->refusal)
+		plan_check(p, check_blocked(p->arena, COND_PUBLISHED,
+				      findings_fatal(&f) ? COND_ACCEPTED : COND_PROGRAMMED));
 	else
-		publish(p, live_find(&all, self.policy.name));
+		plan_check(p, published_check(p, live_find(&all, self.policy.name)));
 	if (findings_fatal(&f))
 		json_set(p->arena, p->status, LIVE_LAST_VALID,
 			json_dup(p->arena, json_path(w->root, "status", LIVE_LAST_VALID, NULL)));
 	else if (self.list != POLICY_RESOURCE)
 		json_set_str(p->arena, p->status, LIVE_LAST_VALID,
 			json_canonical(p->arena, json_get(w->root, "spec")));
-	plan_summarize(p, required);
-	plan_announce(p, told);
+	plan_readiness(p);
 	return true;
 }

@@ -5,7 +5,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "security-svc/compile.h"
@@ -93,18 +92,19 @@ static const char *quoted(struct arena *a, const char *json)
 	return s.overflow ? "''" : s.ptr; /* which kubectl refuses */
 }
 
-void compromised_judge(struct plan *p, const struct compiled *c)
+struct check compromised_check(const struct world *w, const struct compiled *c)
 {
-	const struct ref *root = &p->world->root_ref;
+	const struct ref *root = &w->root_ref;
 	const struct security_entry *first;
 	bool is_complete;
 	const char *text;
 
 	if (c->compromised.n == 0)
-		return;
+		return CHECK_NONE;
 	first = c->compromised.at[0];
-	text = quoted(p->arena, json_text(p->arena, patch(p->arena, c, &is_complete)));
-	plan_condition(p, COND_KEY_COMPROMISED, "True", REASON_PRIVATE_KEY_IS_PUBLIC,
+	text = quoted(w->arena, json_text(w->arena, patch(w->arena, c, &is_complete)));
+	return check_failed(w->arena, COND_KEY_COMPROMISED, REASON_PRIVATE_KEY_IS_PUBLIC,
+		PATIENCE_NONE,
 		"Secret \"%s\" has the default certificate of WSO2 API Manager. Its private key is "
 		"public: anybody can sign tokens that gateways accept. To remove it%s: kubectl patch "
 		"security %s -n %s --type=json -p %s",

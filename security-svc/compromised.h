@@ -3,9 +3,11 @@
 #ifndef SECURITY_SVC_COMPROMISED_H
 #define SECURITY_SVC_COMPROMISED_H
 
-struct compiled;
-struct plan;
+#include "lib/plan/check.h"
 
-void compromised_judge(struct plan *p, const struct compiled *c);
+struct compiled;
+struct world;
+
+struct check compromised_check(const struct world *w, const struct compiled *c);
 
 #endif

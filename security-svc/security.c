@@ -9,6 +9,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "security-svc/announcement.h"
@@ -63,16 +64,15 @@ static void check_name(const struct world *w, struct findings *f)
 			"has more than %d characters", MAX_NAME);
 }
 
-static void resolved(struct plan *p, const struct compiled *c)
+static struct check refs_check(const struct world *w, const struct compiled *c)
 {
 	if (c->problem)
-		plan_condition(p, COND_RESOLVED_REFS, "False", c->reason, "%s", c->problem);
-	else if (c->ignored)
-		plan_condition(p, COND_RESOLVED_REFS, "True", REASON_RESOLVED,
+		return unresolved_check(w, c->reason, c->problem);
+	if (c->ignored)
+		return check_ok(w->arena, COND_RESOLVED_REFS, REASON_RESOLVED,
 			"the sample certificate in Secret \"%s\" is not trusted, because trustSampleCertificate of ConfigMap controller-config is \"false\"",
 			c->ignored);
-	else
-		plan_condition(p, COND_RESOLVED_REFS, "True", REASON_RESOLVED, "%s", "");
+	return check_ok(w->arena, COND_RESOLVED_REFS, REASON_RESOLVED, "%s", "");
 }
 
 struct date {
@@ -82,7 +82,7 @@ struct date {
 };
 
 /* What there is to say about one certificate now; reason NULL: nothing. */
-static struct date judge(const struct compiled_cert *c, int64_t now)
+static struct date certificate_date(const struct compiled_cert *c, int64_t now)
 {
 	if (c->not_after <= now)
 		return (struct date){ REASON_CERT_EXPIRED, "expired", c->not_after };
@@ -100,30 +100,31 @@ static int severity(const char *reason)
 	return str_eq(reason, REASON_CERT_EXPIRES_SOON) ? 1 : 2;
 }
 
-static void certificates(struct plan *p, const struct compiled *c)
+static struct check certificates_check(const struct world *w, const struct compiled *c)
 {
 	const char *worst = NULL;
 	struct str s;
 
 	if (!c->has_certificates)
-		return;
-	str_init(&s, p->arena, 4096);
+		return CHECK_NONE;
+	str_init(&s, w->arena, 4096);
 	vec_foreach (const struct compiled_cert *, cert, &c->certs) {
-		struct date d = judge(cert, p->world->now_s);
+		struct date d = certificate_date(cert, w->now_s);
 
 		if (!d.reason)
 			continue;
 		if (severity(d.reason) > severity(worst))
 			worst = d.reason;
 		str_addf(&s, "%scertificate of Secret \"%s\" %s %s", s.len > 0 ? "; " : "",
-			cert->secret, d.verb, clock_rfc3339(p->arena, d.at * 1000));
+			cert->secret, d.verb, clock_rfc3339(w->arena, d.at * 1000));
 	}
-	plan_condition(p, COND_CERTIFICATES_VALID, severity(worst) == 2 ? "False" : "True",
-		worst ? worst : REASON_VALID, "%s", s.ptr);
+	if (!worst)
+		return check_ok(w->arena, COND_CERTIFICATES_VALID, REASON_VALID, "%s", "");
+	return check_failed(w->arena, COND_CERTIFICATES_VALID, worst, PATIENCE_NONE, "%s", s.ptr);
 }
 
 /* Nothing but time changes what a certificate is worth: wake up at the next such moment. */
-static void look_again(struct plan *p, const struct compiled *c)
+static void requeue_for_dates(struct plan *p, const struct compiled *c)
 {
 	int64_t now = p->world->now_s;
 
@@ -167,11 +168,11 @@ static void mark_outdated(struct plan *p)
 			live);
 }
 
-static void judge_and_apply(struct plan *p, const struct compiled *c)
+static void check_and_apply(struct plan *p, const struct compiled *c)
 {
-	resolved(p, c);
-	certificates(p, c);
-	compromised_judge(p, c);
+	plan_check(p, refs_check(p->world, c));
+	plan_check(p, certificates_check(p->world, c));
+	plan_check(p, compromised_check(p->world, c));
 	if (!c->problem)
 		plan_apply_secret(p, secret_manifest(p->arena, p->world->root_ref.name, &c->policy),
 			c->credentials);
@@ -179,10 +180,6 @@ static void judge_and_apply(struct plan *p, const struct compiled *c)
 
 bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 {
-	static const char *const required[] = { COND_ACCEPTED, COND_RESOLVED_REFS, NULL };
-	static const char *const later[] = { COND_RESOLVED_REFS, NULL };
-	static const char *const told[] = { COND_UNUSED_FIELDS, COND_ACCEPTED, COND_RESOLVED_REFS,
-		COND_CERTIFICATES_VALID, COND_READY, NULL };
 	struct compiled c = { 0 };
 	struct findings f;
 	struct security s;
@@ -195,16 +192,17 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	check_name(w, &f);
 	if (!findings_fatal(&f))
 		compile(p->arena, w, &s, &f, &c);
-	if (plan_accept(p, &f))
-		judge_and_apply(p, &c);
+	plan_check(p, accepted_check(p->arena, &f));
+	plan_check(p, unused_fields_check(p->arena, &f));
+	if (findings_fatal(&f))
+		plan_check(p, check_blocked(p->arena, COND_RESOLVED_REFS, COND_ACCEPTED));
 	else
-		plan_block(p, later, COND_ACCEPTED);
+		check_and_apply(p, &c);
 	if (findings_fatal(&f) || c.problem)
 		mark_outdated(p);
 	operator_report(p);
 	operator_keep_secret(p);
-	plan_summarize(p, required);
-	plan_announce(p, told);
-	look_again(p, &c);
+	plan_readiness(p);
+	requeue_for_dates(p, &c);
 	return true;
 }

@@ -24,7 +24,7 @@ NOT_FOR_PEOPLE = ("strstr", "strcasestr", "sscanf", "_Static_assert", "__asm__",
 
 REASONS_PAGE = "docs/messages.md"
 CODES_PAGE = "docs/messages-documents.md"
-TAKE_A_REASON = ("plan_condition", "plan_event", "inputs_problem")
+TAKE_A_REASON = ("check_ok", "check_progressing", "check_failed", "plan_event", "inputs_problem")
 TAKE_A_CODE = ("reader_refuse", "reader_warn", "bad_scheme")
 NAME = re.compile(r"(?!(True|False|Unknown|Normal|Warning)$)([A-Z][a-z0-9]+)+")
 REASON_MACRO = re.compile(r'^#define REASON_\w+[\s\\]+"(\w+)"', re.M)

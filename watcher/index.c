@@ -6,6 +6,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "watcher/compare.h"
@@ -124,21 +125,6 @@ static bool api_is_outdated(const struct index *ix, const struct json *api)
 	return false;
 }
 
-/* Ready, and nothing left to do. */
-static bool is_ready(const struct json *object)
-{
-	bool ready = false;
-
-	json_foreach (c, json_path(object, "status", "conditions", NULL)) {
-		if (!str_eq(json_get_str(c, "status"), "True"))
-			continue;
-		if (str_eq(json_get_str(c, "type"), COND_RECONCILING))
-			return false;
-		ready = ready || str_eq(json_get_str(c, "type"), COND_READY);
-	}
-	return ready;
-}
-
 static bool certificate_expires(const struct json *object)
 {
 	const char *reason =
@@ -204,7 +190,7 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	if (n->kind == KIND_TARGET_ENDPOINT)
 		read_labels(ix, &r->labels, object);
 	r->deleting = meta_deleting(object);
-	r->ready = is_ready(object);
+	r->ready = status_is_settled(object);
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
 	r->expires = certificate_expires(object);
 	r->outdated = n->kind == KIND_API && api_is_outdated(ix, object);

@@ -7,6 +7,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -369,104 +370,101 @@ void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	delete_the_rest(p, in, &wanted, rolled_out);
 }
 
-/* ---- judge ---- */
+/* ---- condition Exposed ---- */
 
 enum {
-	UNSERVED_MS = 60 * 1000,
+	UNSERVED_S = 60,
 };
 
-static void report_forbidden(struct plan *p, const struct route *r, const struct inputs *in)
+static struct check forbidden_check(const struct route *r, const struct inputs *in)
 {
-	plan_condition(p, COND_EXPOSED, "False", REASON_REF_NOT_PERMITTED,
+	return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED, PATIENCE_NONE,
 		"namespace \"%s\" may not serve %s%s; ask the operator's administrator to add it to "
 		"allowedHosts in ConfigMap controller-config, or choose another host or base path",
 		in->ns, r->host, forbidden_path(in, r));
 }
 
-static bool refuse(struct plan *p, const struct route *r, const struct inputs *in)
+static struct check refusal_check(const struct route *r, const struct inputs *in)
 {
 	const struct kind_info *info = kind_info(r->kind);
 	struct ref gateway = istio_gateway(in);
 	struct rival rival;
 
-	if (!is_served(in, r)) {
-		plan_requeue(p, UNSERVED_MS);
-		plan_condition(p, COND_EXPOSED, "False", REASON_KIND_NOT_SERVED,
-			"the cluster does not serve %s of %s, which operatorMode %s of ConfigMap controller-config needs; "
-			"install it or choose another mode",
-			info->kind, info->api_version, operator_mode_name(in->conf.mode));
-	} else if (forbidden_path(in, r)) {
-		report_forbidden(p, r, in);
-	} else if (has_rival(in, r, &rival)) {
+	if (!is_served(in, r))
+		return check_again(
+			check_failed(in->arena, COND_EXPOSED, REASON_KIND_NOT_SERVED, PATIENCE_NONE,
+				"the cluster does not serve %s of %s, which operatorMode %s of ConfigMap controller-config needs; "
+				"install it or choose another mode",
+				info->kind, info->api_version, operator_mode_name(in->conf.mode)),
+			UNSERVED_S);
+	if (forbidden_path(in, r))
+		return forbidden_check(r, in);
+	if (has_rival(in, r, &rival)) {
 		const char *uid = NULL;
 		struct ref api = owner(rival.object, &uid);
 
-		plan_condition(p, COND_EXPOSED, "False", REASON_BASE_PATH_CONFLICT,
+		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
+			PATIENCE_PRUNE,
 			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",
 			r->host, rival.path, api.name, api.ns);
-	} else if (r->kind == KIND_VIRTUAL_SERVICE && !str_eq(gateway.name, "mesh") &&
-		   !world_get(in->world, gateway.kind, gateway.ns, gateway.name)) {
-		plan_condition(p, COND_EXPOSED, "False", REASON_GATEWAY_NOT_FOUND,
+	}
+	if (r->kind == KIND_VIRTUAL_SERVICE && !str_eq(gateway.name, "mesh") &&
+		!world_get(in->world, gateway.kind, gateway.ns, gateway.name))
+		return check_failed(in->arena, COND_EXPOSED, REASON_GATEWAY_NOT_FOUND,
+			PATIENCE_LATE,
 			"Istio's Gateway \"%s\" not found in namespace \"%s\"; create it, or correct gatewayName in "
 			"ConfigMap istio-configs",
 			gateway.name, gateway.ns);
-	} else if (r->kind == KIND_INGRESS && in->conf.ingress.tls_secret &&
-		   !world_get(in->world, KIND_SECRET, in->ns, in->conf.ingress.tls_secret)) {
-		plan_condition(p, COND_EXPOSED, "False", REASON_SECRET_NOT_FOUND,
+	if (r->kind == KIND_INGRESS && in->conf.ingress.tls_secret &&
+		!world_get(in->world, KIND_SECRET, in->ns, in->conf.ingress.tls_secret))
+		return check_failed(in->arena, COND_EXPOSED, REASON_SECRET_NOT_FOUND, PATIENCE_LATE,
 			"Secret \"%s\" not found in namespace \"%s\"; create it with the certificate of %s, or correct tlsSecretName in ConfigMap ingress-configs",
 			in->conf.ingress.tls_secret, in->ns, r->host);
-	} else {
-		return false;
-	}
-	if (plan_changed(p, COND_EXPOSED))
-		plan_event(p, "Warning", plan_condition_get(p, COND_EXPOSED)->reason, "%s",
-			plan_condition_get(p, COND_EXPOSED)->message);
-	return true;
+	return CHECK_NONE;
 }
 
-static void judge_one(struct plan *p, const struct route *r, const struct inputs *in)
+static struct check route_check(const struct route *r, const struct inputs *in)
 {
-	const struct json *live = world_get(p->world, r->kind, in->ns, r->name);
-	const char *state = child_state(p->arena, r->kind, live);
+	const struct json *live = world_get(in->world, r->kind, in->ns, r->name);
+	const char *state = child_state(in->arena, r->kind, live);
+	const struct check refusal = refusal_check(r, in);
 
-	if (refuse(p, r, in))
-		return;
+	if (refusal.type)
+		return refusal;
 	if (r->kind == KIND_VIRTUAL_SERVICE)
-		plan_condition(p, COND_EXPOSED, "True", REASON_APPLIED,
+		return check_ok(in->arena, COND_EXPOSED, REASON_APPLIED,
 			"VirtualService %s routes traffic from Gateway %s for host %s", r->name,
 			in->conf.istio.gateway, r->host);
-	else if (r->kind == KIND_INGRESS && *state)
-		plan_condition(p, COND_EXPOSED, "True", REASON_ADDRESS_ASSIGNED,
+	if (r->kind == KIND_INGRESS && *state)
+		return check_ok(in->arena, COND_EXPOSED, REASON_ADDRESS_ASSIGNED,
 			"Ingress %s serves host %s at %s", r->name, r->host, state);
-	else if (r->kind == KIND_INGRESS)
-		plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING,
+	if (r->kind == KIND_INGRESS)
+		return check_failed(in->arena, COND_EXPOSED, REASON_ADDRESS_PENDING, PATIENCE_NONE,
 			"Ingress %s has no address yet; check that an ingress controller runs",
 			r->name);
-	else if (str_eq(state, "Admitted"))
-		plan_condition(p, COND_EXPOSED, "True", REASON_ADDRESS_ASSIGNED,
+	if (str_eq(state, "Admitted"))
+		return check_ok(in->arena, COND_EXPOSED, REASON_ADDRESS_ASSIGNED,
 			"host %s is served by Route %s", r->host, r->name);
-	else
-		plan_condition(p, COND_EXPOSED, "False", REASON_NOT_ADMITTED, "Route %s %s",
-			r->name,
-			*state ? "was rejected by the router; see kubectl describe route"
-			       : "is not admitted by a router yet");
+	return check_failed(in->arena, COND_EXPOSED, REASON_NOT_ADMITTED, PATIENCE_LATE,
+		"Route %s %s", r->name,
+		*state ? "was rejected by the router; see kubectl describe route"
+		       : "is not admitted by a router yet");
 }
 
 /* While nothing is rolled out, what was true of the last rollout still is. */
-static void keep(struct plan *p)
+static struct check stored_check(struct plan *p)
 {
 	const struct json *status = json_get(p->world->root, "status");
-	const struct json *c = status_condition(p->world->root, COND_EXPOSED);
+	const char *reason = json_get_str(status_condition(p->world->root, COND_EXPOSED), "reason");
 
-	if (c)
-		plan_condition(p, COND_EXPOSED, json_get_str(c, "status"),
-			json_get_str(c, "reason"), "%s", json_get_str(c, "message"));
-	else
-		plan_condition(p, COND_EXPOSED, "Unknown", REASON_NOT_STARTED,
-			"no gateway was started yet");
 	json_set_str(p->arena, p->status, "endpoint", json_get_str(status, "endpoint"));
 	if (!json_get(p->status, "endpoint"))
 		json_set_str(p->arena, p->status, "endpoint", "<pending>");
+	if (!reason)
+		return check_progressing(
+			p->arena, COND_EXPOSED, REASON_NOT_STARTED, "no gateway was started yet");
+	return status_check(
+		KIND_API, p->world->root, condition_rule(KIND_API, COND_EXPOSED, reason));
 }
 
 static bool is_applied(const struct plan *p)
@@ -476,9 +474,9 @@ static bool is_applied(const struct plan *p)
 }
 
 /* A refused API keeps its gateway, but no host that the administrator has taken from it. */
-static bool withdraw_forbidden(struct plan *p, const struct inputs *in)
+static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 {
-	bool found = false;
+	struct check found = CHECK_NONE;
 
 	json_foreach (c, json_path(p->world->root, "status", "children", NULL))
 		for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
@@ -492,37 +490,31 @@ static bool withdraw_forbidden(struct plan *p, const struct inputs *in)
 			if (!forbidden_path(in, &r))
 				continue;
 			plan_delete(p, ref_of(live), meta_uid(live));
-			report_forbidden(p, &r, in);
 			json_set_str(p->arena, p->status, "endpoint", "<pending>");
-			found = true;
+			found = forbidden_check(&r, in);
 		}
 	return found;
 }
 
-/* The first that is not as it should be says what is wrong. */
-bool expose_judge(struct plan *p, const struct inputs *in)
+/* The first route that is not ok is the result. */
+struct check expose_check(struct plan *p, const struct inputs *in)
 {
+	struct check c = is_applied(p) ? CHECK_NONE : withdraw_forbidden(p, in);
 	struct vec wanted = { 0 };
-	const struct condition *c;
 
-	if (!is_applied(p) && withdraw_forbidden(p, in))
-		return true;
-	if (!routes_are_wanted(in))
-		return false;
+	if (c.type || !routes_are_wanted(in))
+		return c;
 	routes_wanted(in, &wanted);
-	if (!is_applied(p) || wanted.n == 0) {
-		keep(p);
-		return true;
-	}
+	if (!is_applied(p) || wanted.n == 0)
+		return stored_check(p);
 	vec_foreach (const struct route *, r, &wanted) {
-		judge_one(p, r, in);
-		c = plan_condition_get(p, COND_EXPOSED);
+		c = route_check(r, in);
 		json_set_str(p->arena, p->status, "endpoint",
-			str_eq(c->reason, REASON_BASE_PATH_CONFLICT) || forbidden_path(in, r)
+			str_eq(c.reason, REASON_BASE_PATH_CONFLICT) || forbidden_path(in, r)
 				? "<pending>"
 				: r->host);
-		if (!str_eq(c->status, "True"))
+		if (c.state != CHECK_OK)
 			break;
 	}
-	return true;
+	return c;
 }

@@ -20,6 +20,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
 struct plan;
@@ -30,8 +32,8 @@ void expose_need(const struct inputs *in, struct needs *n);
  * pods serve the former base paths, so those stay. */
 void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* Condition Exposed and status.endpoint, if the mode has objects; false if the Service is to be
- * judged instead. Call after expose_apply. */
-bool expose_judge(struct plan *p, const struct inputs *in);
+/* Returns the check Exposed and sets status.endpoint, if the mode has objects. Without a result,
+ * the Service's address counts. Call it after expose_apply. */
+struct check expose_check(struct plan *p, const struct inputs *in);
 
 #endif

@@ -7,7 +7,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
@@ -77,14 +76,13 @@ void foreign_services_read(struct inputs *in)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SERVICE_CONFLICT, "%s", conflict);
 }
 
-void foreign_services_check(struct plan *p, const struct inputs *in)
+struct check foreign_services_check(const struct inputs *in)
 {
 	const char *conflict = conflict_find(in);
+	struct check c = CHECK_NONE;
 
-	if (!conflict)
-		return;
-	plan_revisit(p, RECHECK_S);
-	if (has_deployment(in))
-		plan_condition(p, COND_CONFIGURATION_VALID, "False", REASON_SERVICE_CONFLICT, "%s",
-			conflict);
+	if (conflict && has_deployment(in))
+		c = check_failed(in->arena, COND_CONFIGURATION_VALID, REASON_SERVICE_CONFLICT,
+			PATIENCE_NONE, "%s", conflict);
+	return check_again(c, conflict ? RECHECK_S : 0);
 }

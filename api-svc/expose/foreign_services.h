@@ -7,9 +7,10 @@
 #ifndef API_SVC_EXPOSE_FOREIGN_SERVICES_H
 #define API_SVC_EXPOSE_FOREIGN_SERVICES_H
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
-struct plan;
 
 void foreign_services_need(const struct inputs *in, struct needs *n);
 
@@ -17,6 +18,6 @@ void foreign_services_need(const struct inputs *in, struct needs *n);
 void foreign_services_read(struct inputs *in);
 
 /* A gateway that exists keeps running, and gets condition ConfigurationValid. */
-void foreign_services_check(struct plan *p, const struct inputs *in);
+struct check foreign_services_check(const struct inputs *in);
 
 #endif

@@ -261,31 +261,27 @@ static struct image image_of(const struct json *i)
 		json_get_str(i, "inputHash") };
 }
 
-static void built_by_result(struct plan *p, const struct build_result *r)
+static struct check result_check(const struct plan *p, const struct build_result *r)
 {
 	switch (r->state) {
 	case BUILD_READY:
 		if (str_eq(r->source, "registry"))
-			plan_condition(p, COND_BUILT, "True", REASON_IMAGE_EXISTS,
+			return check_ok(p->arena, COND_BUILT, REASON_IMAGE_EXISTS,
 				"the registry has the image for this content");
-		else
-			plan_condition(p, COND_BUILT, "True", REASON_BUILD_SUCCEEDED,
-				"the image for this content was built and pushed");
-		return;
+		return check_ok(p->arena, COND_BUILT, REASON_BUILD_SUCCEEDED,
+			"the image for this content was built and pushed");
 	case BUILD_QUEUED:
-		plan_condition(p, COND_BUILT, "Unknown", REASON_BUILD_PENDING, "%s",
+		return check_progressing(p->arena, COND_BUILT, REASON_BUILD_PENDING, "%s",
 			r->message ? r->message : "waiting for other builds to finish");
-		return;
 	case BUILD_WAITING:
 	case BUILD_FAILED:
-		p->retrying = true;
-		plan_condition(p, COND_BUILT, "False", r->reason ? r->reason : REASON_BUILD_FAILED,
-			"%s", r->message ? r->message : "");
-		return;
+		break;
 	}
+	return check_failed(p->arena, COND_BUILT, r->reason ? r->reason : REASON_BUILD_FAILED,
+		PATIENCE_ENDLESS, "%s", r->message ? r->message : "");
 }
 
-static void build_one(
+static struct check build_one(
 	struct plan *p, const struct inputs *in, const struct build *b, struct image *image)
 {
 	const char *note = names_dockerfile(p->arena, in->name);
@@ -299,13 +295,12 @@ static void build_one(
 	apply_request(p, in, b, &request);
 	if (build_result_read(p->arena, map, &result) &&
 		build_answers(p->arena, &result, &request)) {
-		built_by_result(p, &result);
 		if (result.state == BUILD_READY)
 			*image = (struct image){ result.image ? result.image : b->image,
 				result.digest, b->input_hash };
-		return;
+		return result_check(p, &result);
 	}
-	plan_condition(p, COND_BUILT, "Unknown", REASON_BUILD_PENDING,
+	return check_progressing(p->arena, COND_BUILT, REASON_BUILD_PENDING,
 		"waiting for the build of image %s", b->image);
 }
 
@@ -319,45 +314,42 @@ static bool already_running(
 }
 
 /* What Built says when no note tells of the build: as before, if it said so before. */
-static void still_built(struct plan *p)
+static struct check still_built(const struct plan *p)
 {
 	const struct json *before = built_before(p->world);
 
-	plan_condition(p, COND_BUILT, "True",
+	return check_ok(p->arena, COND_BUILT,
 		before ? json_get_str(before, "reason") : REASON_IMAGE_EXISTS, "%s",
 		before ? json_get_str(before, "message") : "the image for this content is in use");
 }
 
-void build_decide(struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image)
+struct check build_decide(
+	struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image)
 {
 	struct image image = image_of(json_path(p->world->root, "status", "image", NULL));
-	bool built;
+	struct check built;
 
 	if (in->api.image) {
 		*ret_image = (struct image){ in->api.image, NULL, NULL };
-		plan_condition(p, COND_BUILT, "True", REASON_IMAGE_PROVIDED,
+		return check_ok(p->arena, COND_BUILT, REASON_IMAGE_PROVIDED,
 			"spec.image is used, nothing is built");
-		return;
 	}
 	if (in->rollback) {
 		*ret_image = image_of(in->rollback);
-		plan_condition(p, COND_BUILT, "True", REASON_IMAGE_PROVIDED,
+		return check_ok(p->arena, COND_BUILT, REASON_IMAGE_PROVIDED,
 			"spec.rollbackTo is used, nothing is built");
-		return;
 	}
-	if (!b->image) {
-		plan_condition(p, COND_BUILT, "False", REASON_REGISTRY_NOT_CONFIGURED,
+	if (!b->image)
+		return check_failed(p->arena, COND_BUILT, REASON_REGISTRY_NOT_CONFIGURED,
+			PATIENCE_LATE,
 			"no registry is configured; set dockerRegistry in ConfigMap controller-config, namespace %s",
 			p->world->system_ns);
-		return;
-	}
-	build_one(p, in, b, &image);
-	if (already_running(in, b, &image) &&
-		!str_eq(plan_condition_get(p, COND_BUILT)->status, "True"))
-		still_built(p);
-	built = str_eq(plan_condition_get(p, COND_BUILT)->status, "True");
-	if (built)
+	built = build_one(p, in, b, &image);
+	if (built.state != CHECK_OK && already_running(in, b, &image))
+		built = still_built(p);
+	if (built.state == CHECK_OK)
 		*ret_image = image;
+	return built;
 }
 
 void build_record(struct plan *p, const struct inputs *in, const struct image *image)

@@ -8,6 +8,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct build_recipe;
 struct contract;
 struct inputs;
@@ -40,9 +42,9 @@ bool build_may_have_image(const struct inputs *in);
 /* Reports what is wrong as problems of the inputs. */
 void build_compile(struct inputs *in, struct build *ret);
 
-/* Conditions Built and PoliciesResolved, and the inputs of a build if one is needed. *ret_image is
+/* Returns the check Built, and applies the inputs of a build if one is needed. *ret_image is
  * what to run: NULL ref as long as there is nothing. */
-void build_decide(
+struct check build_decide(
 	struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image);
 
 /* Sets status.image. Without an image it stays as it was. */

@@ -8,6 +8,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -80,9 +81,23 @@ static const char *rollback_end(const struct inputs *in)
 				       in->name, in->ns);
 }
 
-bool history_holds_edits(const struct inputs *in)
+struct check history_check(const struct inputs *in)
 {
-	return in->rollback && !str_eq(json_get_str(in->rollback, "sourcesHash"), sources_hash(in));
+	if (!in->rollback)
+		return CHECK_NONE;
+	return check_failed(in->arena, COND_ROLLED_BACK, COND_ROLLED_BACK, PATIENCE_NONE,
+		"rolled back to the image of %s; edits of documents and hooks wait until you %s",
+		json_get_str(in->rollback, "time"), rollback_end(in));
+}
+
+struct check history_edits_check(const struct inputs *in)
+{
+	struct check c = history_check(in);
+
+	if (!c.type || str_eq(json_get_str(in->rollback, "sourcesHash"), sources_hash(in)))
+		return CHECK_NONE;
+	c.type = CHECK_LIVE;
+	return c;
 }
 
 /* A quota of ConfigMaps must not stop an API for the sake of its history. */
@@ -116,10 +131,6 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 	struct json *history = json_array(a);
 
 	json_set(a, p->status, "history", json_dup(a, before));
-	if (in->rollback)
-		plan_condition(p, COND_ROLLED_BACK, "True", COND_ROLLED_BACK,
-			"rolled back to the image of %s; edits of documents and hooks wait until you %s",
-			json_get_str(in->rollback, "time"), rollback_end(in));
 	if (in->rollback || !rolled_out || !digest)
 		return;
 	/* An edit of descriptions changes the sources, but not the image. */

@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
 struct plan;
@@ -12,8 +14,11 @@ struct plan;
 void history_read(struct inputs *in);
 void history_need(const struct inputs *in, struct needs *n);
 
-/* There is a rollback, and the API's documents or hooks are not those of its image. */
-bool history_holds_edits(const struct inputs *in);
+/* RolledBack. */
+struct check history_check(const struct inputs *in);
+
+/* Fails if there is a rollback, and the API's documents or hooks are not those of its image. */
+struct check history_edits_check(const struct inputs *in);
 
 /* Call after status.image is set. */
 void history_record(struct plan *p, const struct inputs *in, bool rolled_out);

@@ -150,20 +150,22 @@ static const char *compromised_in_use(const struct inputs *in, const struct cont
 	return NULL;
 }
 
-void securities_warn(struct plan *p, const struct inputs *in, const struct contract *contract)
+struct check securities_check(const struct inputs *in, const struct contract *contract)
 {
-	const struct json *before = status_condition(p->world->root, COND_KEY_COMPROMISED);
+	const struct json *before = status_condition(in->world->root, COND_KEY_COMPROMISED);
 	const char *name = inputs_are_valid(in) ? compromised_in_use(in, contract) : NULL;
 
 	if (name)
-		plan_condition(p, COND_KEY_COMPROMISED, "True", REASON_PRIVATE_KEY_IS_PUBLIC,
+		return check_failed(in->arena, COND_KEY_COMPROMISED, REASON_PRIVATE_KEY_IS_PUBLIC,
+			PATIENCE_NONE,
 			"anybody can sign tokens for this API: Security \"%s\" trusts the sample certificate; see kubectl describe security %s -n %s",
 			name, name,
-			json_str(json_path(find_policy(p->world, in->ns, name), "metadata",
+			json_str(json_path(find_policy(in->world, in->ns, name), "metadata",
 				"namespace", NULL)));
-	else if (!inputs_are_valid(in) && before)
-		plan_condition(p, COND_KEY_COMPROMISED, "True", REASON_PRIVATE_KEY_IS_PUBLIC, "%s",
-			json_get_str(before, "message"));
+	if (!inputs_are_valid(in) && before)
+		return check_failed(in->arena, COND_KEY_COMPROMISED, REASON_PRIVATE_KEY_IS_PUBLIC,
+			PATIENCE_NONE, "%s", json_get_str(before, "message"));
+	return CHECK_NONE;
 }
 
 static const struct json *bound_schemes(const struct inputs *in)

@@ -4,6 +4,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct contract;
 struct inputs;
 struct needs;
@@ -15,7 +17,7 @@ void securities_need(const struct inputs *in, struct needs *n);
 /* Condition KeyCompromised. contract may be NULL. A refused API keeps its gateway, and so the
  * condition.
  */
-void securities_warn(struct plan *p, const struct inputs *in, const struct contract *contract);
+struct check securities_check(const struct inputs *in, const struct contract *contract);
 
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);
 

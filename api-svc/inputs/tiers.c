@@ -11,7 +11,6 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/yaml/yaml.h"
@@ -227,25 +226,26 @@ static bool last_limits_are_kept(const struct inputs *in)
 	return false;
 }
 
-void tiers_judge(struct plan *p, const struct inputs *in)
+struct check tiers_check(const struct inputs *in)
 {
 	const char *const *missing = (const char *const *)in->missing_tiers.at;
+	const char *why;
 	struct str s;
 
 	if (in->scan.tiers.n == 0)
-		return;
-	if (in->missing_tiers.n == 0) {
-		plan_condition(p, COND_POLICIES_RESOLVED, "True", REASON_RESOLVED,
+		return CHECK_NONE;
+	if (in->missing_tiers.n == 0)
+		return check_ok(in->arena, COND_POLICIES_RESOLVED, REASON_RESOLVED,
 			"every throttling tier has its policy");
-		return;
-	}
-	str_init(&s, p->arena, MESSAGE_MAX);
+	str_init(&s, in->arena, MESSAGE_MAX);
 	vec_foreach (const char *, name, &in->missing_tiers)
 		if (s.len + strlen(name) + 8 < MESSAGE_MAX)
 			str_addf(&s, "%s\"%s\"", s.len > 0 ? ", " : "", name);
-	plan_condition(p, COND_POLICIES_RESOLVED, "False", reason(in, missing, in->missing_tiers.n),
+	why = reason(in, missing, in->missing_tiers.n);
+	return check_failed(in->arena, COND_POLICIES_RESOLVED, why,
+		str_eq(why, REASON_POLICY_NOT_FOUND) ? PATIENCE_LATE : PATIENCE_NONE,
 		"no policy for throttling tier %s; %s: %s", s.ptr,
 		last_limits_are_kept(in) ? "the gateway keeps its last limits"
 					 : "calls in that tier get status 500",
-		remedy(p->world, in->ns, missing, in->missing_tiers.n));
+		remedy(in->world, in->ns, missing, in->missing_tiers.n));
 }

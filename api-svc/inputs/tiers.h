@@ -8,9 +8,10 @@
 #ifndef API_SVC_INPUTS_TIERS_H
 #define API_SVC_INPUTS_TIERS_H
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
-struct plan;
 
 /* Fills in->policies and in->missing_tiers from what documents name. A tier that the last build had
  * a policy for is a problem of ResolvedRefs when that is gone: the last image serves on. Any other
@@ -21,6 +22,6 @@ void tiers_read(struct inputs *in);
 void tiers_need(const struct inputs *in, struct needs *n);
 
 /* Condition PoliciesResolved; none if documents name no tier. */
-void tiers_judge(struct plan *p, const struct inputs *in);
+struct check tiers_check(const struct inputs *in);
 
 #endif

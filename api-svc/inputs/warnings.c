@@ -5,7 +5,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
@@ -46,26 +45,23 @@ static const char *ignored_objects(struct arena *a, const struct inputs *in)
 	return left_out > 0 ? arena_printf(a, "%s and %zu more", s.ptr, left_out) : s.ptr;
 }
 
-/* A pass that compiled nothing knows of no others than before. Other warnings are news, also when
- * the first is the same. */
-void warnings_judge(struct plan *p, const struct inputs *in)
+/* A reconcile that compiled nothing keeps the stored warnings. */
+struct check warnings_check(const struct inputs *in)
 {
-	const struct json *before = status_condition(p->world->root, COND_DOCUMENT_WARNINGS);
+	const struct json *before = status_condition(in->world->root, COND_DOCUMENT_WARNINGS);
 	const char *code = json_get_str(before, "reason");
 	const char *text = json_get_str(before, "message");
 
 	if (in->compiled) {
-		text = diagnostics_warnings(p->arena, &in->diagnostics, &code);
+		text = diagnostics_warnings(in->arena, &in->diagnostics, &code);
 	} else if (in->api.image && in->scanned && !in->rollback) {
 		code = REASON_OBJECTS_IGNORED;
-		text = arena_printf(p->arena,
+		text = arena_printf(in->arena,
 			"spec.image %s does not have the tag of these documents. It does not start if it has other "
 			"documents, or has them in another order. If an earlier release built it, it starts and ignores %s",
-			in->api.image, ignored_objects(p->arena, in));
+			in->api.image, ignored_objects(in->arena, in));
 	}
 	if (!code)
-		return;
-	plan_condition(p, COND_DOCUMENT_WARNINGS, "True", code, "%s", text);
-	if (!str_eq(text, json_get_str(before, "message")))
-		plan_event(p, "Warning", code, "%s", text);
+		return CHECK_NONE;
+	return check_failed(in->arena, COND_DOCUMENT_WARNINGS, code, PATIENCE_NONE, "%s", text);
 }

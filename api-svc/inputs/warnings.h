@@ -2,9 +2,10 @@
 #ifndef API_SVC_INPUTS_WARNINGS_H
 #define API_SVC_INPUTS_WARNINGS_H
 
-struct inputs;
-struct plan;
+#include "lib/plan/check.h"
 
-void warnings_judge(struct plan *p, const struct inputs *in);
+struct inputs;
+
+struct check warnings_check(const struct inputs *in);
 
 #endif

@@ -7,7 +7,6 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/chain.h"
@@ -88,10 +87,12 @@ void clients_fill(const struct inputs *in, struct pod *pod)
 		pod_mount_secret(pod, "clients", CLIENT_TRUST_SECRET, true);
 }
 
-void clients_judge(struct plan *p, const struct inputs *in)
+struct check clients_check(const struct inputs *in)
 {
 	if (clients_are_mandatory(in) && in->client_authorities.n == 0)
-		plan_condition(p, COND_CERTIFICATES_VALID, "False",
-			clients_secret(in) ? REASON_INVALID_SECRET : REASON_SECRET_NOT_FOUND, "%s",
+		return check_failed(in->arena, COND_CERTIFICATES_VALID,
+			clients_secret(in) ? REASON_INVALID_SECRET : REASON_SECRET_NOT_FOUND,
+			clients_secret(in) ? PATIENCE_NONE : PATIENCE_LATE, "%s",
 			clients_problem(in, "mandatory", "every call gets 401"));
+	return CHECK_NONE;
 }

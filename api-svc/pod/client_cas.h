@@ -3,9 +3,10 @@
 #ifndef API_SVC_POD_CLIENT_CAS_H
 #define API_SVC_POD_CLIENT_CAS_H
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
-struct plan;
 struct pod;
 
 /* Fills in->client_authorities, and adds a finding for each entry that the gateway skips. */
@@ -14,6 +15,6 @@ void clients_need(const struct inputs *in, struct needs *n);
 void clients_fill(const struct inputs *in, struct pod *pod);
 
 /* CertificatesValid is False if client certificates are mandatory and none can be trusted. */
-void clients_judge(struct plan *p, const struct inputs *in);
+struct check clients_check(const struct inputs *in);
 
 #endif

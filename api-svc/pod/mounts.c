@@ -135,7 +135,7 @@ static void entries_check(struct inputs *in, const struct conf_mount *m, const s
 			m->path);
 }
 
-void mounts_check(struct inputs *in)
+void mounts_validate(struct inputs *in)
 {
 	if (in->conf.tenant_isolation && in->own_findings.all.n > 0 && !in->no_credentials)
 		own_mounts_keep(in);
@@ -323,12 +323,12 @@ void mounts_fill(const struct inputs *in, struct pod *pod)
 }
 
 /* The namespace's own mgw-deployment-configs: its people see the API, not operator-status. */
-void mounts_judge(struct plan *p, const struct inputs *in)
+struct check mounts_check(const struct inputs *in)
 {
 	bool keeps = mounts_are_kept(in);
 	struct str s;
 
-	str_init(&s, p->arena, CONFIGURATION_TEXT);
+	str_init(&s, in->arena, CONFIGURATION_TEXT);
 	vec_foreach (const struct finding *, x, &in->own_findings.all) {
 		/* After it stands what a gateway without former mounts gets. */
 		const char *end = keeps ? strrchr(x->message, ';') : NULL;
@@ -337,11 +337,13 @@ void mounts_judge(struct plan *p, const struct inputs *in)
 			(int)(end ? (size_t)(end - x->message) : strlen(x->message)), x->message);
 	}
 	if (s.len > 0)
-		plan_condition(p, COND_CONFIGURATION_VALID, "False", REASON_INVALID_CONFIGURATION,
+		return check_failed(in->arena, COND_CONFIGURATION_VALID,
+			REASON_INVALID_CONFIGURATION, PATIENCE_NONE,
 			"ConfigMap \"%s\" of namespace \"%s\" has errors%s%.900s",
 			conf_object_name(CONF_MOUNTS), in->ns,
 			live_template(in) && !in->no_credentials
 				? ", and the gateway keeps its mounts until they are corrected"
 				: "",
 			s.ptr);
+	return CHECK_NONE;
 }

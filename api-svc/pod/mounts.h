@@ -9,6 +9,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct json;
 struct needs;
@@ -18,7 +20,7 @@ struct pod;
 void mounts_need(const struct inputs *in, struct needs *n);
 
 /* What is missing becomes a problem. */
-void mounts_check(struct inputs *in);
+void mounts_validate(struct inputs *in);
 
 /* Copies what has to be copied. Before the build is asked for. */
 void mounts_apply(struct plan *p, const struct inputs *in);
@@ -35,6 +37,6 @@ const struct json *mounts_of_build(const struct inputs *in);
 void mounts_fill(const struct inputs *in, struct pod *pod);
 
 /* Condition ConfigurationValid. */
-void mounts_judge(struct plan *p, const struct inputs *in);
+struct check mounts_check(const struct inputs *in);
 
 #endif

@@ -13,6 +13,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -80,7 +81,7 @@ static const char *key(const struct inputs *in)
 	return base64_encode(in->arena, text, strlen(text));
 }
 
-void peers_check(struct inputs *in)
+void peers_validate(struct inputs *in)
 {
 	const struct object *secret =
 		world_find(in->world, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
@@ -161,18 +162,18 @@ static bool pod_lacks_replicas(const char *metrics, size_t expected)
 	return at && strtoul(at + strlen(series), NULL, 10) < expected;
 }
 
-void peers_await(struct plan *p, const struct inputs *in, bool rolled_out)
+struct check peers_check(const struct inputs *in)
 {
 	const size_t ready = metrics_pods(in->world).n;
 
-	if (!rolled_out || ready > SHARE_MEMBERS || !replicas_may_be_joining(in) ||
+	if (ready > SHARE_MEMBERS || !replicas_may_be_joining(in) ||
 		!metrics_have_new_pods(in->world))
-		return;
+		return CHECK_NONE;
 	json_foreach (metrics, json_get(in->world->observed, "metrics"))
-		if (pod_lacks_replicas(json_str(metrics), ready)) {
-			plan_settling(p, REASON_REPLICAS_JOINING,
-				"new pods have not found each other through DNS yet, so they count rate limits separately");
-			plan_revisit(p, 1);
-			return;
-		}
+		if (pod_lacks_replicas(json_str(metrics), ready))
+			return check_again(
+				check_progressing(in->arena, CHECK_LIVE, REASON_REPLICAS_JOINING,
+					"new pods have not found each other through DNS yet, so they count rate limits separately"),
+				1);
+	return CHECK_NONE;
 }

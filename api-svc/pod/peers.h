@@ -13,6 +13,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
 struct plan;
@@ -22,7 +24,7 @@ void peers_need(const struct inputs *in, struct needs *n);
 
 /* With an installation's secret that is none, nothing is shared: a finding of the configuration.
  * One that is not there yet comes by itself (security-svc/operator.h). */
-void peers_check(struct inputs *in);
+void peers_validate(struct inputs *in);
 
 /* What the pods are told. */
 void peers_fill(const struct inputs *in, struct pod *pod);
@@ -30,7 +32,8 @@ void peers_fill(const struct inputs *in, struct pod *pod);
 /* As soon as an API is accepted, so that the next ones of the namespace find them. */
 void peers_apply(struct plan *p, const struct inputs *in);
 
-/* Pods that start together may get a cached DNS response that lacks the others. */
-void peers_await(struct plan *p, const struct inputs *in, bool rolled_out);
+/* Pods that start together may get a cached DNS response that lacks the others. Call it only
+ * once the rollout is complete. */
+struct check peers_check(const struct inputs *in);
 
 #endif

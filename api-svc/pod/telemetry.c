@@ -55,7 +55,7 @@ void telemetry_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_SECRET, in->world->system_ns, BUS_SECRET);
 }
 
-void telemetry_check(struct inputs *in)
+void telemetry_validate(struct inputs *in)
 {
 	if (in->conf.usage &&
 		world_find(in->world, KIND_SECRET, in->world->system_ns, BUS_SECRET) &&

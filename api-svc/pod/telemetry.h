@@ -15,7 +15,7 @@ struct pod;
 void telemetry_need(const struct inputs *in, struct needs *n);
 
 /* What is missing becomes a problem. */
-void telemetry_check(struct inputs *in);
+void telemetry_validate(struct inputs *in);
 
 /* Applies the Secret that gateways log in to the bus with. */
 void telemetry_apply(struct plan *p, const struct inputs *in);

@@ -5,7 +5,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
@@ -51,54 +50,56 @@ static bool is_ready(const struct json *target_endpoint)
 
 /* A message may quote the backend's log, which is not for another namespace. */
 static const char *backend_message(
-	const struct plan *p, const struct backend *b, const struct json *condition)
+	const struct inputs *in, const struct backend *b, const struct json *condition)
 {
-	return json_get_str(
-		condition, str_eq(b->ref.ns, p->world->root_ref.ns) ? "message" : "reason");
+	return json_get_str(condition, str_eq(b->ref.ns, in->ns) ? "message" : "reason");
 }
 
-static void tell(struct plan *p, const struct backend *b, const struct json *target_endpoint)
+static struct check wait_check(
+	const struct inputs *in, const struct backend *b, const struct json *target_endpoint)
 {
 	const struct json *c = status_condition(target_endpoint, COND_PROGRAMMED);
-	const char *message = backend_message(p, b, c);
-
-	plan_condition(p, COND_PROGRAMMED,
-		str_eq(json_get_str(c, "status"), "False") ? "False" : "Unknown",
-		REASON_TARGET_ENDPOINT_NOT_READY,
+	const char *why = backend_message(in, b, c);
+	const char *message = arena_printf(in->arena,
 		"the rollout waits until TargetEndpoint \"%s\" in namespace \"%s\" is ready%s%s",
-		b->ref.name, b->ref.ns, str_empty(message) ? "" : ": ", message ? message : "");
+		b->ref.name, b->ref.ns, str_empty(why) ? "" : ": ", why ? why : "");
+
+	if (str_eq(json_get_str(c, "status"), "False"))
+		return check_failed(in->arena, COND_PROGRAMMED, REASON_TARGET_ENDPOINT_NOT_READY,
+			PATIENCE_LATE, "%s", message);
+	return check_progressing(
+		in->arena, COND_PROGRAMMED, REASON_TARGET_ENDPOINT_NOT_READY, "%s", message);
 }
 
-bool backends_hold_rollout(struct plan *p, const struct inputs *in, const struct json *live)
+struct check backends_wait_check(const struct inputs *in, const struct json *live)
 {
 	const char *called = meta_annotation(live, ANNOTATION_BACKENDS);
 
 	if (!called || !in->compiled)
-		return false;
+		return CHECK_NONE;
 	vec_foreach (const struct backend *, b, &in->backends) {
-		const struct json *te = world_get(p->world, b->ref.kind, b->ref.ns, b->ref.name);
+		const struct json *te = world_get(in->world, b->ref.kind, b->ref.ns, b->ref.name);
 
-		if (has_word(called, b->url) || is_ready(te))
-			continue;
-		tell(p, b, te);
-		return true;
+		if (!has_word(called, b->url) && !is_ready(te))
+			return wait_check(in, b, te);
 	}
-	return false;
+	return CHECK_NONE;
 }
 
-void backends_judge(struct plan *p, const struct inputs *in)
+struct check backends_check(const struct inputs *in)
 {
 	vec_foreach (const struct backend *, b, &in->backends) {
-		const struct json *te = world_get(p->world, b->ref.kind, b->ref.ns, b->ref.name);
+		const struct json *te = world_get(in->world, b->ref.kind, b->ref.ns, b->ref.name);
 		const struct json *c = status_condition(te, COND_BACKENDS_READY);
 
 		if (!c)
 			c = status_condition(te, COND_PROGRAMMED);
 		if (!str_eq(json_get_str(c, "status"), "False"))
 			continue;
-		plan_condition(p, COND_BACKENDS_READY, "False", REASON_TARGET_ENDPOINT_NOT_READY,
+		return check_failed(in->arena, COND_BACKENDS_READY,
+			REASON_TARGET_ENDPOINT_NOT_READY, PATIENCE_LATE,
 			"TargetEndpoint \"%s/%s\": %s", b->ref.ns, b->ref.name,
-			backend_message(p, b, c));
-		return;
+			backend_message(in, b, c));
 	}
+	return CHECK_NONE;
 }

@@ -8,20 +8,19 @@
 #ifndef API_SVC_ROLLOUT_BACKEND_WAIT_H
 #define API_SVC_ROLLOUT_BACKEND_WAIT_H
 
-#include <stdbool.h>
+#include "lib/plan/check.h"
 
 struct inputs;
 struct json;
-struct plan;
 
 /* Writes the URLs on the Deployment to be applied. */
 void backends_annotate(const struct inputs *in, struct json *deployment);
 
-/* live: the Deployment, or NULL. True: Programmed names the backend that is not ready, and the
- * Deployment has to stay as it is. */
-bool backends_hold_rollout(struct plan *p, const struct inputs *in, const struct json *live);
+/* live: the Deployment, or NULL. A result is Programmed, and names the backend that is not ready.
+ * The Deployment then has to stay as it is. */
+struct check backends_wait_check(const struct inputs *in, const struct json *live);
 
 /* Condition BackendsReady, if one has failed. */
-void backends_judge(struct plan *p, const struct inputs *in);
+struct check backends_check(const struct inputs *in);
 
 #endif

@@ -77,14 +77,16 @@ static const char *addition_find(
 	return NULL;
 }
 
-void drift_judge(
-	struct plan *p, const struct inputs *in, const struct json *live, const struct json *wanted)
+struct check drift_check(
+	const struct inputs *in, const struct json *live, const struct json *wanted)
 {
-	const char *addition =
-		addition_find(p->arena, gateway_container(in, live), gateway_container(in, wanted));
+	const char *addition = addition_find(
+		in->arena, gateway_container(in, live), gateway_container(in, wanted));
 
 	if (addition)
-		plan_condition(p, COND_CONFIGURATION_VALID, "False", REASON_DEPLOYMENT_EDITED,
+		return check_failed(in->arena, COND_CONFIGURATION_VALID, REASON_DEPLOYMENT_EDITED,
+			PATIENCE_NONE,
 			"the gateway's container has %s, which the API does not set; remove it with kubectl edit deployment -n %s %s",
 			addition, in->ns, in->name);
+	return CHECK_NONE;
 }

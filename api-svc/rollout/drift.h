@@ -3,6 +3,8 @@
 #ifndef API_SVC_ROLLOUT_DRIFT_H
 #define API_SVC_ROLLOUT_DRIFT_H
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct json;
 struct plan;
@@ -12,7 +14,7 @@ void drift_announce(struct plan *p, const struct inputs *in, const struct json *
 
 /* ConfigurationValid is False if an addition changes what the gateway does. live must have been
  * written from the same manifest as wanted. */
-void drift_judge(struct plan *p, const struct inputs *in, const struct json *live,
-	const struct json *wanted);
+struct check drift_check(
+	const struct inputs *in, const struct json *live, const struct json *wanted);
 
 #endif

@@ -140,10 +140,12 @@ static bool scales(const struct plan *p, const char *autoscaler)
 void rollout_apply(
 	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
 {
+	const struct check wait = backends_wait_check(in, live(p, KIND_DEPLOYMENT));
 	struct json *deployment;
 	struct json *autoscaler;
 
-	if (backends_hold_rollout(p, in, live(p, KIND_DEPLOYMENT)))
+	plan_check(p, wait);
+	if (wait.type)
 		return;
 	drift_announce(p, in, live(p, KIND_DEPLOYMENT));
 	set_image(p, in, image, pod);
@@ -154,7 +156,8 @@ void rollout_apply(
 		ANNOTATION_SPEC, spec_hash(p->arena, deployment));
 	plan_apply(p, deployment, 0);
 	if (!rollout_is_starting(p))
-		drift_judge(p, in, live(p, KIND_DEPLOYMENT), deployment);
+		plan_check(p, drift_check(in, live(p, KIND_DEPLOYMENT), deployment));
+	deployment_retry_refused_pods(p, in->api.replicas);
 	plan_apply(p, workload_service(in), 0);
 	autoscaler = workload_hpa(in);
 	if (scales(p, ref_of(autoscaler).name))
@@ -186,39 +189,35 @@ static bool image_has_other_documents(const struct inputs *in)
 	       str_eq(f.container, names_gateway_container(in->arena, in->name));
 }
 
-static void judge_deployment(struct plan *p, const struct inputs *in)
+static struct check programmed_check(const struct plan *p, const struct inputs *in)
 {
+	struct arena *a = p->arena;
 	const struct json *d = live(p, KIND_DEPLOYMENT);
-	const char *want = wanted(p);
-	const char *state = child_state(p->arena, KIND_DEPLOYMENT, d);
+	const bool is_changing = rollout_is_starting(p);
+	const struct rollout_messages messages = {
+		.changing = "the gateway's Deployment is being rolled out",
+		.starting = arena_printf(a,
+			"the gateway's pods are starting; see kubectl get pods -n %s -l app=%s",
+			in->ns, in->name),
+		.available = "the gateway is rolled out and available",
+		.stuck = arena_printf(a,
+			"the gateway's Deployment exceeded its progress deadline; see kubectl describe pod -n %s -l app=%s",
+			in->ns, in->name),
+	};
 
-	if (!d && !want)
-		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_NOT_STARTED,
-			"no gateway was started yet");
-	else if (!d || rollout_is_starting(p))
-		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
-			"the gateway's Deployment is being rolled out");
-	else if (str_eq(state, REASON_SCALED_TO_ZERO) && in->api.replicas == 0)
-		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
-			"spec.replicas is 0: no gateway runs");
-	else if (want && in->api.image && image_has_other_documents(in))
-		plan_condition(p, COND_PROGRAMMED, "False", REASON_IMAGE_MISMATCH,
+	if (!d && !wanted(p))
+		return check_progressing(
+			a, COND_PROGRAMMED, REASON_NOT_STARTED, "no gateway was started yet");
+	if (!is_changing && in->api.replicas == 0 &&
+		str_eq(child_state(a, KIND_DEPLOYMENT, d), REASON_SCALED_TO_ZERO))
+		return check_ok(
+			a, COND_PROGRAMMED, REASON_APPLIED, "spec.replicas is 0: no gateway runs");
+	if (!is_changing && wanted(p) && in->api.image && image_has_other_documents(in))
+		return check_failed(a, COND_PROGRAMMED, REASON_IMAGE_MISMATCH, PATIENCE_NONE,
 			"spec.image %s has other documents or hooks than the API, so it does not start; apply the "
 			"documents that it was built from, or change spec.image",
 			in->api.image);
-	else if (deployment_report(p))
-		return;
-	else if (str_eq(state, "Available"))
-		plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED,
-			"the gateway is rolled out and available");
-	else if (str_eq(state, "Stuck"))
-		plan_condition(p, COND_PROGRAMMED, "False", REASON_UNAVAILABLE,
-			"the gateway's Deployment exceeded its progress deadline; see kubectl describe pod -n %s -l app=%s",
-			p->world->root_ref.ns, p->world->root_ref.name);
-	else
-		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
-			"the gateway's pods are starting; see kubectl get pods -n %s -l app=%s",
-			p->world->root_ref.ns, p->world->root_ref.name);
+	return deployment_check(p->world, is_changing, &messages);
 }
 
 /* As read, or as recorded if nothing was said to have changed; NULL: there is no Service. */
@@ -235,7 +234,7 @@ static const char *service_addresses(const struct plan *p)
 	return NULL;
 }
 
-static void judge_service(struct plan *p, const struct inputs *in)
+static struct check service_check(struct plan *p, const struct inputs *in)
 {
 	const struct json *s = live(p, KIND_SERVICE);
 	const char *address = service_addresses(p);
@@ -246,38 +245,41 @@ static void judge_service(struct plan *p, const struct inputs *in)
 
 	if (!address && !wanted(p)) {
 		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
-		plan_condition(p, COND_EXPOSED, "Unknown", REASON_NOT_STARTED,
-			"no gateway was started yet");
-	} else if (internal) {
+		return check_progressing(
+			p->arena, COND_EXPOSED, REASON_NOT_STARTED, "no gateway was started yet");
+	}
+	if (internal) {
 		json_set_str(p->arena, p->status, "endpoint",
 			arena_printf(p->arena, "%s.%s.svc", in->name, in->ns));
-		plan_condition(p, COND_EXPOSED, "True", REASON_CLUSTER_INTERNAL,
+		return check_ok(p->arena, COND_EXPOSED, REASON_CLUSTER_INTERNAL,
 			"reachable inside the cluster");
-	} else if (!str_empty(address)) {
-		json_set_str(p->arena, p->status, "endpoint", address);
-		plan_condition(p, COND_EXPOSED, "True", REASON_ADDRESS_ASSIGNED,
-			"the load balancer has the address %s", address);
-	} else if (!address) {
-		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
-		plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING,
-			"the gateway has no Service yet; see condition " COND_PROGRAMMED);
-	} else {
-		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
-		plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING,
-			"the Service waits for a load balancer address; see kubectl describe service -n %s "
-			"%s. A cluster without load balancers needs another operatorMode",
-			in->ns, in->name);
 	}
+	if (!str_empty(address)) {
+		json_set_str(p->arena, p->status, "endpoint", address);
+		return check_ok(p->arena, COND_EXPOSED, REASON_ADDRESS_ASSIGNED,
+			"the load balancer has the address %s", address);
+	}
+	if (!address) {
+		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
+		return check_failed(p->arena, COND_EXPOSED, REASON_ADDRESS_PENDING, PATIENCE_NONE,
+			"the gateway has no Service yet; see condition " COND_PROGRAMMED);
+	}
+	json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
+	return check_failed(p->arena, COND_EXPOSED, REASON_ADDRESS_PENDING, PATIENCE_NONE,
+		"the Service waits for a load balancer address; see kubectl describe service -n %s "
+		"%s. A cluster without load balancers needs another operatorMode",
+		in->ns, in->name);
 }
 
-void rollout_judge(struct plan *p, const struct inputs *in)
+void rollout_add_checks(struct plan *p, const struct inputs *in)
 {
-	if (!plan_condition_get(p, COND_PROGRAMMED))
-		judge_deployment(p, in);
-	if (str_eq(plan_condition_get(p, COND_PROGRAMMED)->reason, REASON_PROGRESSING))
-		plan_revisit(p, PLAN_POLL_S);
+	struct check exposed;
+
+	if (!plan_check_get(p, COND_PROGRAMMED)) /* it may wait for a backend */
+		plan_check(p, programmed_check(p, in));
+	plan_check(p, deployment_drain_check(p->world));
 	if (wanted(p))
-		deployment_report_replicas(p, in->api.replicas);
-	if (!expose_judge(p, in))
-		judge_service(p, in);
+		plan_check(p, deployment_replicas_check(p->world, in->api.replicas));
+	exposed = expose_check(p, in);
+	plan_check(p, exposed.type ? exposed : service_check(p, in));
 }

@@ -20,8 +20,8 @@ void rollout_apply(
 /* The plan changes the spec of the Deployment. */
 bool rollout_is_starting(const struct plan *p);
 
-/* Conditions Programmed and Exposed and status.endpoint, from the live objects. Call after
+/* Checks the live Deployment, Service and routes, and sets status.endpoint. Call after
  * rollout_apply if that is called at all. */
-void rollout_judge(struct plan *p, const struct inputs *in);
+void rollout_add_checks(struct plan *p, const struct inputs *in);
 
 #endif

@@ -7,6 +7,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -128,6 +129,19 @@ static int64_t pending_since_s(
 	return 0;
 }
 
+static struct check sync_check(const struct inputs *in, int64_t since_s)
+{
+	struct arena *a = in->arena;
+	const struct check c = check_progressing(a, CHECK_LIVE, REASON_VOLUMES_SYNCING,
+		"a mounted Secret or ConfigMap has changed, and pods may use its old contents until %s; "
+		"to be done sooner, replace the pods that were created until %s: kubectl rollout restart deployment -n %s %s",
+		clock_rfc3339(a, (since_s + SYNC_S) * 1000), clock_rfc3339(a, since_s * 1000),
+		in->ns, in->name);
+
+	/* Only the next reconcile lists the pods. */
+	return check_again(c, recorded(in, "changedAt") ? since_s + SYNC_S - in->world->now_s : 1);
+}
+
 void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct arena *a = p->arena;
@@ -138,14 +152,6 @@ void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out)
 		json_set(a, p->status, "volumes",
 			json_prune(json_format(a, "{'hashes':%j,'changedAt':%s}", hashes,
 				since_s ? clock_rfc3339(a, since_s * 1000) : NULL)));
-	if (!since_s)
-		return;
-	/* Only the next reconcile lists the pods. */
-	plan_revisit(p, recorded(in, "changedAt") ? since_s + SYNC_S - p->world->now_s : 1);
-	plan_settling(p, REASON_VOLUMES_SYNCING,
-		arena_printf(a,
-			"a mounted Secret or ConfigMap has changed, and pods may use its old contents until %s; "
-			"to be done sooner, replace the pods that were created until %s: kubectl rollout restart deployment -n %s %s",
-			clock_rfc3339(a, (since_s + SYNC_S) * 1000),
-			clock_rfc3339(a, since_s * 1000), in->ns, in->name));
+	if (since_s)
+		plan_check(p, sync_check(in, since_s));
 }

@@ -163,7 +163,7 @@ static const char *rollout_event(const struct plan *p, const struct condition *p
 }
 
 /* Another error is another rejection. */
-static bool verdict_has_changed(const struct plan *p, const struct condition *accepted)
+static bool acceptance_has_changed(const struct plan *p, const struct condition *accepted)
 {
 	const char *before =
 		json_get_str(status_condition(p->world->root, COND_ACCEPTED), "message");
@@ -183,7 +183,7 @@ void cloudevents_publish(struct plan *p, const struct inputs *in, const struct c
 	struct json *data;
 
 	set_status_urls(p, in, contract);
-	if (verdict_has_changed(p, accepted))
+	if (acceptance_has_changed(p, accepted))
 		plan_cloud_event(p,
 			condition_is_true(p, COND_ACCEPTED) ? "api.accepted" : "api.rejected",
 			condition_data(p, accepted, NULL));

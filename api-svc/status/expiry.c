@@ -8,7 +8,6 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/cert.h"
@@ -108,78 +107,79 @@ static int64_t authorities_start_s(const struct inputs *in)
 	return start_s;
 }
 
-static void start_judge(struct plan *p, int64_t start_s, const char *owner, const char *effect)
+static struct check start_check(
+	const struct inputs *in, int64_t start_s, const char *owner, const char *effect)
 {
-	if (start_s <= p->world->now_s)
-		return;
-	plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_CERT_NOT_YET_VALID,
-		"no certificate of %s is valid before %s, so %s; wait, or replace the certificate in its Secret",
-		owner, clock_rfc3339(p->arena, start_s * 1000), effect);
-	plan_revisit(p, start_s - p->world->now_s);
+	if (start_s <= in->world->now_s)
+		return CHECK_NONE;
+	return check_again(
+		check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_CERT_NOT_YET_VALID,
+			PATIENCE_LATE,
+			"no certificate of %s is valid before %s, so %s; wait, or replace the certificate in its Secret",
+			owner, clock_rfc3339(in->arena, start_s * 1000), effect),
+		start_s - in->world->now_s);
 }
 
-static void starts_judge(struct plan *p, const struct inputs *in)
+static struct check starts_check(const struct inputs *in)
 {
-	struct arena *a = p->arena;
+	struct arena *a = in->arena;
+	struct check c = start_check(in, authorities_start_s(in),
+		"Secret \"" CLIENT_TRUST_SECRET "\"", "no client certificate is trusted");
 
 	if (in->tls_certificate)
-		start_judge(p, certificate_start_s(a, in->tls_certificate),
-			arena_printf(a, "Secret \"%s\"", in->api.tls_secret),
-			"clients refuse the gateway");
-	start_judge(p, authorities_start_s(in), "Secret \"" CLIENT_TRUST_SECRET "\"",
-		"no client certificate is trusted");
+		c = check_worse(c, start_check(in, certificate_start_s(a, in->tls_certificate),
+					   arena_printf(a, "Secret \"%s\"", in->api.tls_secret),
+					   "clients refuse the gateway"));
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
-			start_judge(p, issuer_start_s(&s->issuers[i]),
-				arena_printf(a, "issuer %.200s in Security \"%s\"",
-					s->issuers[i].issuer, s->name),
-				"its tokens get 401");
+			c = check_worse(
+				c, start_check(in, issuer_start_s(&s->issuers[i]),
+					   arena_printf(a, "issuer %.200s in Security \"%s\"",
+						   s->issuers[i].issuer, s->name),
+					   "its tokens get 401"));
+	return c;
 }
 
-/* The message changes once a day, and each change is an Event. */
-static void first_expiry_judge(struct plan *p, const struct inputs *in)
+/* The message changes once a day, and each change is an Event. Until the certificate expires, it
+ * has more patience than any failure that affects callers, so it hides none of them. */
+static struct check first_expiry_check(const struct inputs *in)
 {
+	struct arena *a = in->arena;
 	const struct expiry e = first_expiry(in);
-	const int64_t left_s = e.at_s - p->world->now_s;
+	const int64_t left_s = e.at_s - in->world->now_s;
 	const int64_t days = (left_s + DAY_S - 1) / DAY_S;
-	const char *reason = left_s > 0 ? REASON_CERT_EXPIRES_SOON : REASON_CERT_EXPIRED;
-	const char *message;
 
-	if (e.at_s == 0 || left_s > WARN_S) {
-		plan_revisit(p, left_s - WARN_S);
-		return;
-	}
-	message = arena_printf(p->arena,
-		"a certificate of %s \"%s\" %s %s; replace it in its Secret", e.kind, e.name,
-		left_s > 0 ? arena_printf(p->arena, "expires within %lld day%s, at",
-				     (long long)days, days == 1 ? "" : "s")
-			   : "expired at",
-		clock_rfc3339(p->arena, e.at_s * 1000));
-	plan_condition(
-		p, COND_CERTIFICATES_VALID, left_s > 0 ? "True" : "False", reason, "%s", message);
-	if (!str_eq(message, json_get_str(status_condition(p->world->root, COND_CERTIFICATES_VALID),
-				     "message")))
-		plan_event(p, "Warning", reason, "%s", message);
-	if (left_s > 0)
-		plan_revisit(p, left_s - (days - 1) * DAY_S);
+	if (e.at_s == 0 || left_s > WARN_S)
+		return check_again(CHECK_NONE, left_s - WARN_S);
+	if (left_s <= 0)
+		return check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRED, PATIENCE_NONE,
+			"a certificate of %s \"%s\" expired at %s; replace it in its Secret",
+			e.kind, e.name, clock_rfc3339(a, e.at_s * 1000));
+	return check_again(
+		check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, PATIENCE_ENDLESS,
+			"a certificate of %s \"%s\" expires within %lld day%s, at %s; replace it in its Secret",
+			e.kind, e.name, (long long)days, days == 1 ? "" : "s",
+			clock_rfc3339(a, e.at_s * 1000)),
+		left_s - (days - 1) * DAY_S);
 }
 
-static void ingress_pair_judge(struct plan *p, const struct inputs *in)
+static struct check ingress_pair_check(const struct inputs *in)
 {
 	const struct json *secret = ingress_secret(in);
 	const char *certificate = data_entry(in->arena, secret, "tls.crt", NULL);
 	const char *key = data_entry(in->arena, secret, "tls.key", NULL);
 	struct err err = { .msg = "expected the entries tls.crt and tls.key" };
 
-	if (secret && !(certificate && key && pair_is_valid(certificate, key, &err)))
-		plan_condition(p, COND_CERTIFICATES_VALID, "False", REASON_INVALID_SECRET,
-			"Secret \"%s\" of the Ingress: %s", in->conf.ingress.tls_secret, err.msg);
+	if (!secret || (certificate && key && pair_is_valid(certificate, key, &err)))
+		return CHECK_NONE;
+	return check_failed(in->arena, COND_CERTIFICATES_VALID, REASON_INVALID_SECRET,
+		PATIENCE_NONE, "Secret \"%s\" of the Ingress: %s", in->conf.ingress.tls_secret,
+		err.msg);
 }
 
-void expiry_judge(struct plan *p, const struct inputs *in)
+struct check expiry_check(const struct inputs *in)
 {
-	first_expiry_judge(p, in);
-	starts_judge(p, in);
-	ingress_pair_judge(p, in);
+	return check_worse(
+		ingress_pair_check(in), check_worse(starts_check(in), first_expiry_check(in)));
 }

@@ -3,9 +3,10 @@
 #ifndef API_SVC_STATUS_EXPIRY_H
 #define API_SVC_STATUS_EXPIRY_H
 
-struct inputs;
-struct plan;
+#include "lib/plan/check.h"
 
-void expiry_judge(struct plan *p, const struct inputs *in);
+struct inputs;
+
+struct check expiry_check(const struct inputs *in);
 
 #endif

@@ -10,7 +10,6 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
@@ -61,27 +60,32 @@ static const char *fetch_error(struct arena *a, const char *metrics)
 	return json_str(json_parse(a, from, (size_t)(to - from), &ignored));
 }
 
-void issuers_judge(struct plan *p, const struct inputs *in)
+static struct check metrics_check(const struct inputs *in)
 {
-	const char *metrics = json_str(json_first(json_get(p->world->observed, "metrics")));
+	const char *metrics = json_str(json_first(json_get(in->world->observed, "metrics")));
 	const char *error = metrics ? fetch_error(in->arena, metrics) : NULL;
 
-	if (!keys_are_checked(in))
-		return;
-	plan_revisit(p, SCRAPE_S);
 	if (error)
-		plan_condition(p, COND_KEYS_AVAILABLE, "False", REASON_FETCH_FAILED,
+		return check_failed(in->arena, COND_KEYS_AVAILABLE, REASON_FETCH_FAILED,
+			PATIENCE_LATE,
 			"the gateway cannot fetch the keys at %.600s; check jwksURL of the Security%s",
 			error,
 			str_starts(error, "https:")
 				? ", and mount a private CA at /etc/gateway/trust"
 				: "");
-	else if (metrics)
-		plan_condition(p, COND_KEYS_AVAILABLE, "True", "Fetched",
+	if (metrics)
+		return check_ok(in->arena, COND_KEYS_AVAILABLE, "Fetched",
 			"the gateway reports no failed JWKS fetch");
-	else if (p->world->observed)
-		plan_condition(p, COND_KEYS_AVAILABLE, "Unknown", "GatewayUnreachable",
+	if (in->world->observed)
+		return check_failed(in->arena, COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE,
+			PATIENCE_NONE,
 			"%s; allow namespace \"%s\" to reach port %d of the gateway's pods",
-			json_get_str(p->world->observed, "error"), p->world->system_ns,
+			json_get_str(in->world->observed, "error"), in->world->system_ns,
 			GATEWAY_METRICS_PORT);
+	return CHECK_NONE;
+}
+
+struct check issuers_check(const struct inputs *in)
+{
+	return keys_are_checked(in) ? check_again(metrics_check(in), SCRAPE_S) : CHECK_NONE;
 }

@@ -3,11 +3,12 @@
 #ifndef API_SVC_STATUS_ISSUER_KEYS_H
 #define API_SVC_STATUS_ISSUER_KEYS_H
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
-struct plan;
 
 void issuers_need(const struct inputs *in, struct needs *n);
-void issuers_judge(struct plan *p, const struct inputs *in);
+struct check issuers_check(const struct inputs *in);
 
 #endif

@@ -9,6 +9,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/reasons.h"
 
 /* What a user can do about it: before, "NAME -n NAMESPACE" of the API, after. */
@@ -65,24 +66,17 @@ static const char *next_step(struct arena *a, const struct json *c, struct ref a
 /* The condition that stands in the way; NULL: none. Those that wait for another one come last. */
 static const struct json *obstacle(const struct json *api)
 {
-	static const struct {
-		const char *type;
-		bool is_optional; /* only False counts */
-	} types[] = { { COND_ACCEPTED, false }, { COND_RESOLVED_REFS, false },
-		{ COND_BUILT, false }, { COND_PROGRAMMED, false }, { COND_POLICIES_RESOLVED, true },
-		{ COND_BACKENDS_READY, true }, { COND_CERTIFICATES_VALID, true },
-		{ COND_KEYS_AVAILABLE, true }, { COND_EXPOSED, false } };
 	const struct json *waiting = NULL;
 
-	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
-		const struct json *c = api_condition(api, types[i].type);
+	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
+		const struct check c = status_check(KIND_API, api, r);
 
-		if (is_true(c) ||
-			(types[i].is_optional && !str_eq(json_get_str(c, "status"), "False")))
+		if (c.state == CHECK_OK ||
+			(r->role != ROLE_REQUIRED && !(r->flags & SHOW_OBSTACLE)))
 			continue;
-		if (!str_eq(json_get_str(c, "reason"), REASON_BLOCKED))
-			return c;
-		waiting = waiting ? waiting : c;
+		if (!str_eq(c.reason, REASON_BLOCKED))
+			return api_condition(api, c.type);
+		waiting = waiting ? waiting : api_condition(api, c.type);
 	}
 	return waiting;
 }
@@ -99,34 +93,18 @@ static void add_row(
 /* Conditions that are shown only when they report something wrong. */
 static void add_remarks(struct cli *cli, struct table *t, const struct json *api)
 {
-	static const struct {
-		const char *type;
-		const char *bad;
-		const char *title;
-	} remarks[] = {
-		{ COND_BACKENDS_READY, "False", "backends" },
-		{ COND_REPLICAS_AVAILABLE, "False", "replicas" },
-		{ COND_KEYS_AVAILABLE, "False", "keys" },
-		{ COND_CERTIFICATES_VALID, "False", "certificates" },
-		{ COND_POLICIES_RESOLVED, "False", "policies" },
-		{ COND_CONFIGURATION_VALID, "False", "settings" },
-		{ COND_DOCUMENT_WARNINGS, "True", "warnings" },
-		{ COND_ROLLED_BACK, "True", "rolled back" },
-		{ COND_UNUSED_FIELDS, "True", "unused" },
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(remarks); i++) {
-		const struct json *c = api_condition(api, remarks[i].type);
+	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
+		const struct json *c = api_condition(api, r->type);
 		const char *more = NULL;
 
-		if (!str_eq(json_get_str(c, "status"), remarks[i].bad))
+		if (!r->title || status_check(KIND_API, api, r).state != CHECK_FAILED)
 			continue;
-		if (str_eq(remarks[i].type, COND_DOCUMENT_WARNINGS) &&
+		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) &&
 			!str_eq(json_get_str(c, "reason"), REASON_OBJECTS_IGNORED))
 			more = arena_printf(cli->arena,
 				"%s; to change the document: apictl update api %s -n %s --from-file=FILE",
 				json_get_str(c, "message"), ref_of(api).name, ref_of(api).ns);
-		add_row(cli, t, remarks[i].title, c, more);
+		add_row(cli, t, r->title, c, more);
 	}
 }
 

@@ -8,6 +8,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/reasons.h"
 
 enum {
@@ -34,37 +35,33 @@ static const struct json *condition_if(
 	return str_eq(json_get_str(c, member), value) ? c : NULL;
 }
 
-/* Conditions that leave an object Ready, although a part of it has no effect or is unsafe. */
-static const struct {
-	const char *type;
-	const char *status;
-	bool is_on_api; /* the API repeats that of its Security */
-} warnings[] = {
-	{ COND_UNUSED_FIELDS, "True", false },
-	{ COND_DOCUMENT_WARNINGS, "True", false },
-	{ COND_KEY_COMPROMISED, "True", true },
-	{ COND_CERTIFICATES_VALID, "False", false },
-	{ COND_KEYS_AVAILABLE, "Unknown", false },
-};
-
 /* Objects of other namespaces are not the team's to correct. */
 static void outcome_add_warnings(struct arena *a, struct outcome *o, const struct json *object)
 {
 	const struct ref ref = ref_of(object);
 
-	for (size_t i = 0; i < ARRAY_LEN(warnings) && str_eq(ref.ns, ref_of(o->api).ns); i++) {
-		const struct json *c =
-			condition_if(object, warnings[i].type, "status", warnings[i].status);
-		const char *message = json_get_str(c, "message");
+	if (!str_eq(ref.ns, ref_of(o->api).ns))
+		return;
+	for (const struct condition_rule *r = condition_rules(ref.kind); r->type; r++) {
+		struct check c = status_check(ref.kind, object, r);
 
-		if (!c || (object != o->api && warnings[i].is_on_api))
+		if (c.state != CHECK_FAILED || !(r->flags & SHOW_WARNING))
 			continue;
 		if (object != o->api)
-			message = arena_printf(a, "%s: %s", ref_text(a, ref), message);
+			c.message = arena_printf(a, "%s: %s", ref_text(a, ref), c.message);
 		vec_add(a, &o->warnings,
-			json_format(a, "{'reason':%s,'message':%s}", json_get_str(c, "reason"),
-				message));
+			json_format(a, "{'reason':%s,'message':%s}", c.reason, c.message));
 	}
+}
+
+/* The condition that only --strict waits for; NULL: none. */
+static const struct json *api_pending(const struct json *api)
+{
+	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++)
+		if ((r->flags & SHOW_PENDING) &&
+			status_check(KIND_API, api, r).state == CHECK_FAILED)
+			return api_condition(api, r->type);
+	return NULL;
 }
 
 static const struct json *api_refusal(const struct json *api, enum wait_goal goal)
@@ -75,14 +72,6 @@ static const struct json *api_refusal(const struct json *api, enum wait_goal goa
 			 condition_if(api, COND_STALLED, "reason", COND_ROLLED_BACK)))
 		return c;
 	return condition_if(api, COND_STALLED, "status", "True");
-}
-
-/* The condition that an API or a TargetEndpoint still waits for; NULL: none. */
-static const struct json *object_hindrance(const struct json *object)
-{
-	if (!condition_if(object, COND_READY, "status", "True"))
-		return api_condition(object, COND_READY);
-	return condition_if(object, COND_RECONCILING, "status", "True");
 }
 
 static void outcome_set(struct outcome *o, const char *state, const struct json *condition)
@@ -98,17 +87,17 @@ static void outcome_add_input(struct arena *a, struct outcome *o, const struct j
 {
 	const struct ref ref = ref_of(input);
 	const struct json *stalled = condition_if(input, COND_STALLED, "status", "True");
-	const struct json *hindrance = object_hindrance(input);
+	const struct json *awaited = status_awaited(input);
 
 	if (ref.kind == KIND_SECURITY ? !str_eq(o->reason, REASON_SECURITY_NOT_READY)
 				      : str_eq(o->state, "refused"))
 		return;
 	if (stalled)
 		outcome_set(o, "refused", stalled);
-	else if (hindrance && ref.kind == KIND_SECURITY)
-		outcome_set(o, o->state, hindrance);
-	else if (hindrance && ref.kind == KIND_TARGET_ENDPOINT && str_eq(o->state, "ready"))
-		outcome_set(o, "timeout", hindrance);
+	else if (awaited && ref.kind == KIND_SECURITY)
+		outcome_set(o, o->state, awaited);
+	else if (awaited && ref.kind == KIND_TARGET_ENDPOINT && str_eq(o->state, "ready"))
+		outcome_set(o, "timeout", awaited);
 	else
 		return;
 	o->message = arena_printf(a, "%s: %s", ref_text(a, ref), o->message);
@@ -141,8 +130,8 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	ret->api = api;
 	if (api_refusal(api, goal))
 		outcome_set(ret, "refused", api_refusal(api, goal));
-	else if (object_hindrance(api))
-		outcome_set(ret, "timeout", object_hindrance(api));
+	else if (status_awaited(api))
+		outcome_set(ret, "timeout", status_awaited(api));
 	else
 		outcome_set(ret, "ready", api_condition(api, COND_READY));
 	/* No input can end the wait during a build or a rollout. */
@@ -170,9 +159,8 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	ret->is_warned = goal == WAIT_STRICT && ret->warnings.n > 0;
 	if (ret->is_warned)
 		outcome_set(ret, "refused", ret->warnings.at[--ret->warnings.n]);
-	if (goal == WAIT_STRICT && str_eq(ret->state, "ready") &&
-		condition_if(api, COND_EXPOSED, "reason", REASON_ADDRESS_PENDING))
-		outcome_set(ret, "timeout", api_condition(api, COND_EXPOSED));
+	if (goal == WAIT_STRICT && str_eq(ret->state, "ready") && api_pending(api))
+		outcome_set(ret, "timeout", api_pending(api));
 	if (!api_condition(api, COND_READY))
 		ret->freshness.unseen = ref_of(api);
 	if (ret->freshness.unseen.kind == KIND_NONE)

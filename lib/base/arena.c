@@ -135,20 +135,29 @@ char *arena_dup(struct arena *a, const char *text)
 	return text ? arena_dupn(a, text, strlen(text)) : NULL;
 }
 
+char *arena_vprintf(struct arena *a, const char *fmt, va_list ap)
+{
+	va_list again;
+	char *out;
+	int n;
+
+	va_copy(again, ap);
+	n = vsnprintf(NULL, 0, fmt, again);
+	va_end(again);
+	if (n < 0)
+		abort();
+	out = arena_alloc(a, (size_t)n + 1);
+	(void)vsnprintf(out, (size_t)n + 1, fmt, ap);
+	return out;
+}
+
 char *arena_printf(struct arena *a, const char *fmt, ...)
 {
 	va_list ap;
 	char *out;
-	int n;
 
 	va_start(ap, fmt);
-	n = vsnprintf(NULL, 0, fmt, ap);
-	va_end(ap);
-	if (n < 0)
-		abort();
-	out = arena_alloc(a, (size_t)n + 1);
-	va_start(ap, fmt);
-	(void)vsnprintf(out, (size_t)n + 1, fmt, ap);
+	out = arena_vprintf(a, fmt, ap);
 	va_end(ap);
 	return out;
 }

@@ -7,6 +7,7 @@
 #ifndef LIB_BASE_ARENA_H
 #define LIB_BASE_ARENA_H
 
+#include <stdarg.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"
@@ -24,6 +25,7 @@ void *arena_alloc(struct arena *a, size_t size);
 char *arena_dup(struct arena *a, const char *text);		/* NULL stays NULL */
 char *arena_dupn(struct arena *a, const void *bytes, size_t n); /* adds a terminating NUL */
 char *arena_printf(struct arena *a, const char *fmt, ...) PRINTF_LIKE(2, 3);
+char *arena_vprintf(struct arena *a, const char *fmt, va_list ap) PRINTF_LIKE(2, 0);
 
 /* Calls fn(p) when the arena is freed or reset. */
 void arena_defer(struct arena *a, void (*fn)(void *), void *p);

@@ -8,7 +8,7 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-const char *verdict_reason(enum finding_kind kind)
+const char *finding_reason(enum finding_kind kind)
 {
 	switch (kind) {
 	case FINDING_INVALID_FIELD:
@@ -28,73 +28,50 @@ const char *verdict_reason(enum finding_kind kind)
 	return REASON_INVALID_FIELD;
 }
 
-/* Said twice: beside what is accepted, for people, and as a condition of its own, to wait or watch
- * for. */
-static void note_unused(struct plan *p, const struct findings *f)
+struct check unused_fields_check(struct arena *a, const struct findings *f)
 {
 	const char *unused = findings_text(f, FINDING_UNUSED);
 	const char *adjusted = findings_text(f, FINDING_ADJUSTED);
-	const char *both = arena_printf(
-		p->arena, "%s%s%s", unused, *unused && *adjusted ? "; " : "", adjusted);
 
-	if (!*both)
-		return;
-	plan_condition(p, COND_UNUSED_FIELDS, "True", REASON_FIELDS_IGNORED, "%s", both);
-	if (!findings_fatal(f))
-		plan_condition(p, COND_ACCEPTED, "True", REASON_FIELDS_IGNORED,
-			"valid, but some fields are ignored or adjusted: %s", both);
+	if (!*unused && !*adjusted)
+		return CHECK_NONE;
+	return check_failed(a, COND_UNUSED_FIELDS, REASON_FIELDS_IGNORED, PATIENCE_NONE, "%s%s%s",
+		unused, *unused && *adjusted ? "; " : "", adjusted);
 }
 
-bool plan_accept(struct plan *p, const struct findings *f)
+struct check accepted_check(struct arena *a, const struct findings *f)
 {
 	const struct finding *fatal = findings_fatal(f);
+	const struct check unused = unused_fields_check(a, f);
 
 	if (fatal)
-		plan_condition(p, COND_ACCEPTED, "False", verdict_reason(fatal->kind), "%s",
-			findings_fatal_text(f));
-	else
-		plan_condition(p, COND_ACCEPTED, "True", REASON_VALID, "%s", "");
-	note_unused(p, f);
-	return !fatal;
+		return check_failed(a, COND_ACCEPTED, finding_reason(fatal->kind), PATIENCE_NONE,
+			"%s", findings_fatal_text(f));
+	if (unused.type)
+		return check_ok(a, COND_ACCEPTED, REASON_FIELDS_IGNORED,
+			"valid, but some fields are ignored or adjusted: %s", unused.message);
+	return check_ok(a, COND_ACCEPTED, REASON_VALID, "%s", "");
 }
 
-void plan_block(struct plan *p, const char *const *types, const char *waits_for)
+/* By convention, these two endings name an object that is missing or not valid yet. A
+ * ReferenceGrant may be late, too. */
+static bool reference_may_be_late(const struct world *w, const char *reason)
 {
-	for (; *types; types++)
-		plan_condition(p, *types, "Unknown", REASON_BLOCKED, "waiting for condition %s",
-			waits_for);
+	if (str_ends(reason, "NotFound") || str_ends(reason, "NotReady"))
+		return true;
+	vec_foreach (const struct object *, o, &w->objects)
+		if (o->ref.kind == KIND_REFERENCE_GRANT)
+			return str_eq(reason, REASON_REF_NOT_PERMITTED);
+	return false;
 }
 
-/* A not ready Ready repeats what another condition says. */
-static void announce(struct plan *p, const struct condition *c)
+struct check unresolved_check(const struct world *w, const char *reason, const char *message)
 {
-	bool is_true = str_eq(c->status, "True");
-
-	if (str_eq(c->type, COND_READY)) {
-		if (is_true)
-			plan_event(p, "Normal", COND_READY, "%s \"%s\" is ready",
-				kind_info(p->world->root_ref.kind)->kind, p->world->root_ref.name);
-	} else if (str_eq(c->type, COND_UNUSED_FIELDS) ||
-		   str_eq(c->reason, REASON_CERT_EXPIRES_SOON) ||
-		   str_eq(c->reason, REASON_NAME_CONFLICT)) {
-		plan_event(p, "Warning", c->reason, "%s", c->message);
-	} else if (str_eq(c->status, "False")) {
-		plan_event(p, "Warning", c->reason, "%s: %s", c->type, c->message);
-	}
+	return check_failed(w->arena, COND_RESOLVED_REFS, reason,
+		reference_may_be_late(w, reason) ? PATIENCE_LATE : PATIENCE_NONE, "%s", message);
 }
 
-void plan_announce(struct plan *p, const char *const *types)
-{
-	for (; *types; types++) {
-		const struct condition *c = plan_condition_get(p, *types);
-
-		if (c && plan_changed(p, *types) &&
-			!(p->refusal && str_eq(*types, COND_PROGRAMMED)))
-			announce(p, c);
-	}
-}
-
-static bool configuration_is_news(const struct plan *p)
+static bool warning_is_due(const struct plan *p)
 {
 	const struct world *w = p->world;
 	const struct json *status = json_get(w->root, "status");
@@ -112,7 +89,7 @@ void plan_warn_configuration(struct plan *p, const struct findings *f)
 	const char *wrong = findings_fatal_text(f);
 	const char *adjusted = findings_text(f, FINDING_ADJUSTED);
 
-	if ((*wrong || *adjusted) && configuration_is_news(p))
+	if ((*wrong || *adjusted) && warning_is_due(p))
 		plan_event(p, "Warning", REASON_INVALID_CONFIGURATION, "%s%s%s", wrong,
 			*wrong && *adjusted ? "; " : "", adjusted);
 }

@@ -1,34 +1,27 @@
-/* From findings and conditions to what users read: the same words for all services. */
+/* The checks that all kinds share: of the object's fields, and of the objects that it names. */
 #ifndef LIB_PLAN_ACCEPT_H
 #define LIB_PLAN_ACCEPT_H
 
-#include <stdbool.h>
-
 #include "lib/api/finding.h"
-#include "lib/base/attr.h"
+#include "lib/plan/check.h"
 
 struct plan;
+struct world;
 
 /* The reason of condition Accepted (or UnusedFields) for a finding. */
-const char *verdict_reason(enum finding_kind kind);
+const char *finding_reason(enum finding_kind kind);
 
-/* Sets Accepted (False with the reason of the first finding that refuses and all of their messages)
- * and, if something has no effect, UnusedFields and Accepted's reason FieldsIgnored. Returns
- * whether the object is accepted. */
-bool plan_accept(struct plan *p, const struct findings *f);
+/* Accepted. It fails with the reason of the first fatal finding and the messages of all. */
+struct check accepted_check(struct arena *a, const struct findings *f);
 
-/* Conditions that cannot be judged yet: Unknown, reason Blocked. types ends with NULL. */
-void plan_block(struct plan *p, const char *const *types, const char *waits_for);
+/* UnusedFields, if a field has no effect or was adjusted. */
+struct check unused_fields_check(struct arena *a, const struct findings *f);
 
-/* Events for those of the conditions that changed, as decided so far: a Warning for False, for
- * UnusedFields and for a certificate that expires soon, a Normal for Ready once it is True. That
- * something is on its way is told by the conditions, and by whoever starts it. types ends with
- * NULL.
- */
-void plan_announce(struct plan *p, const char *const *types);
+/* A failed ResolvedRefs. It has patience if the arrival of another object can mend it. */
+struct check unresolved_check(const struct world *w, const char *reason, const char *message);
 
-/* One Warning for what is wrong in the operator's configuration, when it is news: the object is
- * new, or the configuration moved. */
+/* One Warning for what is wrong in the operator's configuration, if the object or the
+ * configuration has changed. */
 void plan_warn_configuration(struct plan *p, const struct findings *f);
 
 #endif

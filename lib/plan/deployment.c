@@ -6,6 +6,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/drain.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -15,9 +16,6 @@
 enum {
 	SLOW_START_S = 20, /* before that, Warnings such as failed probes are usual */
 	RETRY_S = 15,
-	/* kube-proxy updates its rules once a second, and a timestamp is rounded down. */
-	UNROUTED_S = 2,
-	DRAIN_POLL_S = 1,
 	STALE_DEADLINE_S = 10,
 };
 
@@ -109,65 +107,21 @@ static bool deployment_may_drain(const struct world *w)
 }
 
 /* The template's last container takes the requests. A gateway's sidecars outlive it. */
-static bool pod_is_serving(const struct world *w, const struct json *pod)
+static struct drain deployment_drain(const struct world *w)
 {
-	const char *name = NULL;
+	struct drain d = { .selector = pods_selector(w), .template_hash = new_template_hash(w) };
 
 	json_foreach (
 		c, json_path(live_deployment(w), "spec", "template", "spec", "containers", NULL))
-		name = json_get_str(c, "name");
-	json_foreach (status, json_path(pod, "status", "containerStatuses", NULL))
-		if (str_eq(json_get_str(status, "name"), name))
-			return json_path(status, "state", "running", NULL) != NULL;
-	return false;
+		d.container = json_get_str(c, "name");
+	return d;
 }
 
-struct draining {
-	/* A deleted pod still answers. */
-	bool is_serving;
-	/* When the last serving pod of an older template was deleted; 0: there is none. */
-	int64_t old_deleted_s;
-};
-
-/* A pod of a lost node stays for ever, so none counts beyond its grace period. */
-static struct draining deleted_pods(const struct world *w)
+struct check deployment_drain_check(const struct world *w)
 {
-	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
-	struct draining found = { 0 };
+	const struct drain d = deployment_drain(w);
 
-	if (!pods)
-		return found;
-	vec_foreach (const struct object *, pod, &pods->items) {
-		const struct json *meta = json_get(pod->json, "metadata");
-		int64_t at_s;
-
-		if (!clock_parse(json_get_str(meta, "deletionTimestamp"), &at_s) ||
-			at_s < w->now_s || !pod_is_serving(w, pod->json))
-			continue;
-		found.is_serving = true;
-		at_s -= json_get_int(meta, "deletionGracePeriodSeconds", 0);
-		if (at_s > found.old_deleted_s &&
-			!str_eq(meta_label(pod->json, "pod-template-hash"), new_template_hash(w)))
-			found.old_deleted_s = at_s;
-	}
-	return found;
-}
-
-/* True: Services may still route to an old pod, and condition Programmed is Unknown. */
-static bool old_pods_report(struct plan *p)
-{
-	const struct draining pods = deleted_pods(p->world);
-
-	if (!pods.is_serving)
-		return false;
-	plan_settling(p, REASON_DRAINING,
-		"pods of the previous rollout still answer on open connections; waiting for them to stop");
-	plan_revisit(p, DRAIN_POLL_S);
-	if (p->world->now_s >= pods.old_deleted_s + UNROUTED_S)
-		return false;
-	plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
-		"the new pods are ready; waiting for the Service to stop routing to the old ones");
-	return true;
+	return drain_check(w, &d);
 }
 
 /* ---- pods that do not start ---- */
@@ -231,20 +185,6 @@ struct failure deployment_failure(const struct world *w)
 		w->arena, unready_pod(w), world_list(w, KIND_EVENT, w->root_ref.ns, NULL));
 }
 
-/* A ReplicaSet whose pod is refused backs off for up to 16 minutes. It inherits this annotation,
- * and tries again when it changes. */
-static void retry_refused_pod(struct plan *p)
-{
-	vec_foreach (struct plan_apply *, x, &p->applies)
-		if (ref_of(x->body).kind == KIND_DEPLOYMENT)
-			json_set_str(p->arena,
-				json_sub(p->arena, json_sub(p->arena, x->body, "metadata"),
-					"annotations"),
-				ANNOTATION_RETRY,
-				clock_rfc3339(
-					p->arena, p->world->now_s / RETRY_S * RETRY_S * 1000));
-}
-
 /* After an undo, the controller observes the new generation a moment before it removes the former
  * rollout's ProgressDeadlineExceeded. */
 static bool deadline_is_stale(const struct world *w)
@@ -260,62 +200,103 @@ static bool deadline_is_stale(const struct world *w)
 	       exceeded_s <= started_s && w->now_s < started_s + STALE_DEADLINE_S;
 }
 
-bool deployment_report(struct plan *p)
+static struct check live_rollout_check(const struct world *w, const struct rollout_messages *m)
 {
-	const struct world *w = p->world;
-	const struct failure f = deployment_failure(w);
+	struct arena *a = w->arena;
+	const char *state = child_state(a, KIND_DEPLOYMENT, live_deployment(w));
 	const char *progress =
 		json_get_str(status_condition(live_deployment(w), "Progressing"), "reason");
 	const bool is_late = str_eq(progress, "ProgressDeadlineExceeded");
+	const struct failure f = deployment_failure(w);
+	const struct drain drain = deployment_drain(w);
 
-	if (str_eq(child_state(p->arena, KIND_DEPLOYMENT, live_deployment(w)),
-		    REASON_SCALED_TO_ZERO)) {
-		plan_condition(p, COND_PROGRAMMED, "False", REASON_SCALED_TO_ZERO,
+	if (str_eq(state, REASON_SCALED_TO_ZERO))
+		return check_failed(a, COND_PROGRAMMED, REASON_SCALED_TO_ZERO, PATIENCE_NONE,
 			"the Deployment is scaled to 0; start it with kubectl scale deployment -n %s %s --replicas=1",
 			w->root_ref.ns, w->root_ref.name);
-		return true;
-	}
-	if (deployment_lacks_pods(w))
-		plan_revisit(p, PLAN_POLL_S);
-	if (str_eq(progress, "DeploymentPaused")) {
-		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
+	if (str_eq(progress, "DeploymentPaused"))
+		return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
 			"the Deployment is paused; continue with kubectl rollout resume deployment -n %s %s",
 			w->root_ref.ns, w->root_ref.name);
-		return true;
-	}
-	if (is_late && deadline_is_stale(w)) {
-		plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING,
+	if (is_late && deadline_is_stale(w))
+		return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
 			"the Deployment is being rolled out");
-		return true;
-	}
-	if (!f.reason)
-		return old_pods_report(p);
-	if (str_eq(f.reason, REASON_POD_REFUSED))
-		retry_refused_pod(p);
-	p->retrying = p->retrying || !is_late;
-	plan_condition(p, COND_PROGRAMMED, "False", is_late ? REASON_UNAVAILABLE : f.reason, "%s",
-		f.message);
-	return true;
+	if (f.reason)
+		return check_failed(a, COND_PROGRAMMED, is_late ? REASON_UNAVAILABLE : f.reason,
+			is_late ? PATIENCE_NONE : PATIENCE_ENDLESS, "%s", f.message);
+	if (drain_is_routed(w, &drain))
+		return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
+			"the new pods are ready; waiting for the Service to stop routing to the old ones");
+	if (str_eq(state, "Available"))
+		return check_ok(a, COND_PROGRAMMED, REASON_APPLIED, "%s", m->available);
+	if (str_eq(state, "Stuck"))
+		return check_failed(
+			a, COND_PROGRAMMED, REASON_UNAVAILABLE, PATIENCE_NONE, "%s", m->stuck);
+	return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING, "%s", m->starting);
 }
 
-void deployment_report_replicas(struct plan *p, int64_t minimum)
+/* The watcher does not see pods. Nor does it see a change of the spec that turns out to be none,
+ * such as 100m written as 0.1. */
+struct check deployment_check(
+	const struct world *w, bool is_changing, const struct rollout_messages *m)
+{
+	const struct check c = is_changing ? check_progressing(w->arena, COND_PROGRAMMED,
+						     REASON_PROGRESSING, "%s", m->changing)
+					   : live_rollout_check(w, m);
+
+	return c.state == CHECK_PROGRESSING || deployment_lacks_pods(w)
+		       ? check_again(c, PLAN_POLL_S)
+		       : c;
+}
+
+/* ---- replicas ---- */
+
+static int64_t available_replicas(const struct world *w)
+{
+	return json_get_int(json_get(live_deployment(w), "status"), "availableReplicas", 0);
+}
+
+static bool deployment_lacks_replicas(const struct world *w, int64_t minimum)
+{
+	return available_replicas(w) < minimum &&
+	       str_eq(child_state(w->arena, KIND_DEPLOYMENT, live_deployment(w)), "Available");
+}
+
+static const char *replica_refusal(const struct world *w)
+{
+	return json_get_str(status_condition(live_deployment(w), "ReplicaFailure"), "message");
+}
+
+struct check deployment_replicas_check(const struct world *w, int64_t minimum)
+{
+	struct arena *a = w->arena;
+	const char *remedy;
+
+	if (!deployment_lacks_replicas(w, minimum))
+		return CHECK_NONE;
+	remedy = replica_refusal(w)
+			 ? failure_of_refused_pod(a, replica_refusal(w), w->root_ref.name)
+			 : arena_printf(a, "see kubectl describe pod -n %s -l %s", w->root_ref.ns,
+				   pods_selector(w));
+	return check_again(check_failed(a, COND_REPLICAS_AVAILABLE, REASON_TOO_FEW_REPLICAS,
+				   PATIENCE_LATE, "%lld of at least %lld pods are available; %s",
+				   (long long)available_replicas(w), (long long)minimum, remedy),
+		PLAN_POLL_S);
+}
+
+/* A ReplicaSet whose pod is refused backs off for up to 16 minutes. It inherits this annotation,
+ * and tries again when it changes. */
+void deployment_retry_refused_pods(struct plan *p, int64_t minimum)
 {
 	const struct world *w = p->world;
-	const struct json *d = live_deployment(w);
-	const int64_t available = json_get_int(json_get(d, "status"), "availableReplicas", 0);
-	const char *refusal = json_get_str(status_condition(d, "ReplicaFailure"), "message");
+	const struct plan_apply *x = plan_apply_find(p, KIND_DEPLOYMENT, w->root_ref.name);
 
-	if (available >= minimum || !str_eq(child_state(p->arena, KIND_DEPLOYMENT, d), "Available"))
-		return;
-	plan_condition(p, COND_REPLICAS_AVAILABLE, "False", REASON_TOO_FEW_REPLICAS,
-		"%lld of at least %lld pods are available; %s", (long long)available,
-		(long long)minimum,
-		refusal ? failure_of_refused_pod(p->arena, refusal, w->root_ref.name)
-			: arena_printf(p->arena, "see kubectl describe pod -n %s -l %s",
-				  w->root_ref.ns, pods_selector(w)));
-	plan_revisit(p, PLAN_POLL_S);
-	if (refusal)
-		retry_refused_pod(p);
+	if (x && (str_eq(deployment_failure(w).reason, REASON_POD_REFUSED) ||
+			 (deployment_lacks_replicas(w, minimum) && replica_refusal(w))))
+		json_set_str(p->arena,
+			json_sub(p->arena, json_sub(p->arena, x->body, "metadata"), "annotations"),
+			ANNOTATION_RETRY,
+			clock_rfc3339(p->arena, w->now_s / RETRY_S * RETRY_S * 1000));
 }
 
 void deployment_drop(struct arena *a, struct json *spec, const char *member)

@@ -1,9 +1,10 @@
-/* Why the root's Deployment, a gateway or a backend, is not available. It has the root's name. */
+/* The rollout of the root's Deployment, a gateway or a backend. It has the root's name. */
 #ifndef LIB_PLAN_DEPLOYMENT_H
 #define LIB_PLAN_DEPLOYMENT_H
 
 #include <stdint.h>
 
+#include "lib/plan/check.h"
 #include "lib/plan/failure.h"
 
 struct needs;
@@ -20,14 +21,28 @@ bool deployment_pods_are_newer(const struct world *w, int64_t than_s);
 
 struct failure deployment_failure(const struct world *w);
 
-/* Asks for another reconcile while the Deployment is not available or old pods drain. True: it has
- * failed or old pods still get new connections, and condition Programmed says so. Call after the
- * Deployment is in the plan. */
-bool deployment_report(struct plan *p);
+/* The messages of Programmed that name the kind of workload. */
+struct rollout_messages {
+	const char *changing; /* the plan changes the Deployment's spec */
+	const char *starting;
+	const char *available;
+	const char *stuck;
+};
 
-/* ReplicasAvailable is False while a rolled-out Deployment has fewer pods than the minimum. The
+/* Programmed. is_changing: the plan creates the Deployment or changes its spec. */
+struct check deployment_check(
+	const struct world *w, bool is_changing, const struct rollout_messages *m);
+
+/* Draining, while deleted pods of the Deployment still answer. */
+struct check deployment_drain_check(const struct world *w);
+
+/* ReplicasAvailable fails while a rolled-out Deployment has fewer pods than the minimum. The
  * autoscaler adds them some seconds after the minimum is raised. */
-void deployment_report_replicas(struct plan *p, int64_t minimum);
+struct check deployment_replicas_check(const struct world *w, int64_t minimum);
+
+/* Makes the ReplicaSet try again if its pods are refused. Call it after the Deployment is in the
+ * plan. */
+void deployment_retry_refused_pods(struct plan *p, int64_t minimum);
 
 /* Removes that member from each container of a Deployment's spec.
  */

@@ -1,5 +1,6 @@
 #include "lib/plan/plan.h"
 
+#include <assert.h>
 #include <stdarg.h>
 
 #include "lib/base/arena.h"
@@ -7,26 +8,9 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/conditions.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-
-static char *vprintf_arena(struct arena *a, const char *fmt, va_list ap) PRINTF_LIKE(2, 0);
-
-static char *vprintf_arena(struct arena *a, const char *fmt, va_list ap)
-{
-	va_list again;
-	char *out;
-	int n;
-
-	va_copy(again, ap);
-	n = vsnprintf(NULL, 0, fmt, again);
-	va_end(again);
-	if (n < 0)
-		abort();
-	out = arena_alloc(a, (size_t)n + 1);
-	(void)vsnprintf(out, (size_t)n + 1, fmt, ap);
-	return out;
-}
 
 struct plan *plan_new(struct arena *a, const struct world *w)
 {
@@ -39,15 +23,12 @@ struct plan *plan_new(struct arena *a, const struct world *w)
 	return p;
 }
 
-struct plan *plan_new_refused(struct arena *a, const struct world *w, const struct refusal *r)
+struct plan *plan_new_refused(struct arena *a, const struct world *w, struct check refusal)
 {
 	struct plan *p = plan_new(a, w);
 
-	plan_condition(p, COND_PROGRAMMED, "False", r->reason, "%s", r->message);
-	plan_revisit(p, PLAN_POLL_S);
-	if (plan_changed(p, COND_PROGRAMMED))
-		plan_event(p, "Warning", r->reason, "%s", r->message);
-	p->refusal = r;
+	plan_check(p, check_again(refusal, PLAN_POLL_S));
+	p->refusal = plan_check_get(p, refusal.type);
 	return p;
 }
 
@@ -142,7 +123,7 @@ void plan_delete(struct plan *p, struct ref ref, const char *uid)
 	vec_add(p->arena, &p->deletes, d);
 }
 
-static struct condition *find(const struct plan *p, const char *type)
+static struct condition *condition_find(const struct plan *p, const char *type)
 {
 	vec_foreach (struct condition *, c, &p->conditions)
 		if (str_eq(c->type, type))
@@ -150,43 +131,53 @@ static struct condition *find(const struct plan *p, const char *type)
 	return NULL;
 }
 
-static void set_condition(struct plan *p, struct condition decided)
+void plan_condition_set(struct plan *p, struct condition c)
 {
-	struct condition *c = find(p, decided.type);
+	struct condition *slot = condition_find(p, c.type);
 
-	if (!c) {
-		c = arena_alloc(p->arena, sizeof(*c));
-		vec_add(p->arena, &p->conditions, c);
+	if (!slot) {
+		slot = arena_alloc(p->arena, sizeof(*slot));
+		vec_add(p->arena, &p->conditions, slot);
 	}
-	*c = decided;
-}
-
-static void remove_condition(struct plan *p, const char *type)
-{
-	size_t n = 0;
-
-	vec_foreach (struct condition *, c, &p->conditions)
-		if (!str_eq(c->type, type))
-			p->conditions.at[n++] = c;
-	p->conditions.n = n;
-}
-
-void plan_condition(struct plan *p, const char *type, const char *status, const char *reason,
-	const char *message_fmt, ...)
-{
-	const char *message;
-	va_list ap;
-
-	va_start(ap, message_fmt);
-	message = vprintf_arena(p->arena, message_fmt, ap);
-	va_end(ap);
-	if (!p->refusal || !str_eq(type, COND_PROGRAMMED))
-		set_condition(p, (struct condition){ type, status, reason, message });
+	*slot = c;
 }
 
 const struct condition *plan_condition_get(const struct plan *p, const char *type)
 {
-	return find(p, type);
+	return condition_find(p, type);
+}
+
+static struct check *check_find(const struct plan *p, const char *type)
+{
+	vec_foreach (struct check *, c, &p->checks)
+		if (str_eq(c->type, type))
+			return c;
+	return NULL;
+}
+
+void plan_check(struct plan *p, struct check c)
+{
+	struct check *slot = check_find(p, c.type);
+	const struct condition_rule *rule;
+
+	plan_revisit(p, c.recheck_s);
+	if (!c.type || (slot && slot == p->refusal))
+		return;
+	if (!slot) {
+		slot = arena_alloc(p->arena, sizeof(*slot));
+		vec_add(p->arena, &p->checks, slot);
+	}
+	*slot = c = check_worse(*slot, c);
+	rule = condition_rule(p->world->root_ref.kind, c.type, c.reason);
+	assert(rule);
+	if (!str_eq(c.type, CHECK_LIVE))
+		plan_condition_set(p, (struct condition){ c.type, condition_status(rule, c.state),
+					      c.reason, c.message });
+}
+
+const struct check *plan_check_get(const struct plan *p, const char *type)
+{
+	return check_find(p, type);
 }
 
 void plan_event(struct plan *p, const char *type, const char *reason, const char *message_fmt, ...)
@@ -195,14 +186,14 @@ void plan_event(struct plan *p, const char *type, const char *reason, const char
 	va_list ap;
 
 	va_start(ap, message_fmt);
-	*e = (struct plan_event){ type, reason, vprintf_arena(p->arena, message_fmt, ap) };
+	*e = (struct plan_event){ type, reason, arena_vprintf(p->arena, message_fmt, ap) };
 	va_end(ap);
 	vec_add(p->arena, &p->events, e);
 }
 
 bool plan_changed(const struct plan *p, const char *condition_type)
 {
-	const struct condition *now = find(p, condition_type);
+	const struct condition *now = condition_find(p, condition_type);
 	const struct json *then = status_condition(p->world->root, condition_type);
 
 	if (!now)
@@ -279,128 +270,6 @@ bool plan_has_status(const struct plan *p)
 
 /* ---- status ---- */
 
-/* What is Unknown may only be waiting for what is False. */
-static bool is_worse(const struct condition *x, const struct condition *y)
-{
-	return str_eq(x->status, "False") && str_eq(y->status, "Unknown");
-}
-
-/* An object that is applied or becomes valid a moment later can make the condition True. */
-static bool condition_awaits_object(const struct world *w, const struct condition *c)
-{
-	static const char *const reasons[] = { REASON_DEFINITION_NOT_FOUND, REASON_SECRET_NOT_FOUND,
-		REASON_CONFIG_MAP_NOT_FOUND, REASON_SECURITY_NOT_FOUND, REASON_SECURITY_NOT_READY,
-		REASON_TARGET_ENDPOINT_NOT_FOUND, REASON_TARGET_ENDPOINT_NOT_READY,
-		REASON_POLICY_NOT_FOUND, REASON_REGISTRY_NOT_CONFIGURED, REASON_GATEWAY_NOT_FOUND,
-		REASON_SERVICE_NOT_FOUND, REASON_FETCH_FAILED, REASON_NOT_ADMITTED,
-		REASON_CERT_NOT_YET_VALID, REASON_TOO_FEW_REPLICAS };
-
-	for (size_t i = 0; i < ARRAY_LEN(reasons); i++)
-		if (str_eq(c->reason, reasons[i]))
-			return true;
-	vec_foreach (const struct object *, o, &w->objects)
-		if (o->ref.kind == KIND_REFERENCE_GRANT)
-			return str_eq(c->reason, REASON_REF_NOT_PERMITTED);
-	return false;
-}
-
-/* Now, unless the stored condition has that status already. */
-static int64_t condition_since_s(const struct world *w, const char *type, const char *status)
-{
-	const struct json *stored = status_condition(w->root, type);
-	int64_t since_s;
-
-	return str_eq(json_get_str(stored, "status"), status) &&
-			       clock_parse(json_get_str(stored, "lastTransitionTime"), &since_s)
-		       ? since_s
-		       : w->now_s;
-}
-
-/* How long the condition may be False while the rest of an apply arrives. */
-static int64_t condition_patience_s(const struct plan *p, const struct condition *c)
-{
-	if ((p->refusal && p->refusal->name_is_taken) ||
-		str_eq(c->reason, REASON_BASE_PATH_CONFLICT))
-		return PLAN_PRUNE_S;
-	return condition_awaits_object(p->world, c) ? PLAN_LATE_S : 0;
-}
-
-/* Seconds until a False condition makes the root Stalled. */
-static int64_t condition_grace_s(const struct plan *p, const struct condition *c)
-{
-	const struct world *w = p->world;
-	const struct json *stalled = status_condition(w->root, COND_STALLED);
-	const int64_t patience_s = condition_patience_s(p, c);
-	const int64_t failing_s = condition_since_s(w, c->type, "False");
-	const int64_t reconciling_s = condition_since_s(w, COND_RECONCILING, "True");
-
-	if (patience_s == 0 ||
-		(str_eq(json_get_str(stalled, "reason"), c->reason) &&
-			json_get_int(stalled, "observedGeneration", 0) == meta_generation(w->root)))
-		return 0;
-	return (failing_s > reconciling_s ? failing_s : reconciling_s) + patience_s - w->now_s;
-}
-
-void plan_settling(struct plan *p, const char *reason, const char *message)
-{
-	if (!p->settling.type)
-		p->settling = (struct condition){ COND_RECONCILING, "True", reason, message };
-}
-
-void plan_summarize(struct plan *p, const char *const *required)
-{
-	const struct condition *first = NULL;
-	bool waits = p->retrying || p->requeue_ms > 0;
-
-	for (; *required; required++) {
-		const struct condition *c = find(p, *required);
-
-		if (!c || str_eq(c->status, "True"))
-			continue;
-		/* The image that is being built may mend the rollout that failed. */
-		if (!first && str_eq(c->status, "Unknown") && !str_eq(c->reason, REASON_BLOCKED))
-			waits = true;
-		if (!first || is_worse(c, first))
-			first = c;
-	}
-	if (p->refusal) {
-		first = find(p, COND_PROGRAMMED);
-		waits = p->refusal->is_transient;
-	}
-	remove_condition(p, COND_RECONCILING);
-	remove_condition(p, COND_STALLED);
-	if (!first) {
-		set_condition(p, (struct condition){ COND_READY, "True", "Ready", "" });
-		if (p->settling.type)
-			set_condition(p, p->settling);
-		return;
-	}
-	waits = waits || str_eq(first->status, "Unknown");
-	if (!waits) {
-		const int64_t grace_s = condition_grace_s(p, first);
-
-		waits = grace_s > 0;
-		plan_revisit(p, grace_s);
-	}
-	set_condition(
-		p, (struct condition){ COND_READY, first->status, first->reason, first->message });
-	set_condition(p, (struct condition){ waits ? COND_RECONCILING : COND_STALLED, "True",
-				 first->reason, first->message });
-}
-
-void plan_qualify_ready(struct plan *p, const struct condition *c)
-{
-	const struct condition *ready = find(p, COND_READY);
-	int64_t grace_s;
-
-	if (!c || !ready || !str_eq(ready->status, "True"))
-		return;
-	grace_s = condition_grace_s(p, c);
-	plan_revisit(p, grace_s);
-	set_condition(p, (struct condition){ grace_s > 0 ? COND_RECONCILING : COND_STALLED, "True",
-				 c->reason, c->message });
-}
-
 static struct json *condition_json(const struct plan *p, const struct condition *c)
 {
 	const struct json *then = status_condition(p->world->root, c->type);
@@ -412,48 +281,6 @@ static struct json *condition_json(const struct plan *p, const struct condition 
 		"{'type':%s,'status':%s,'reason':%s,'message':%s,'lastTransitionTime':%s,"
 		"'observedGeneration':%l}",
 		c->type, c->status, c->reason, c->message, since, meta_generation(p->world->root));
-}
-
-/* The cause stands first, and the remedy last. */
-static char *without_middle(struct arena *a, const char *text)
-{
-	enum {
-		HALF = 150
-	};
-	const size_t n = strlen(text);
-	const char *end;
-	const char *blank;
-
-	if (n <= HALF + HALF)
-		return arena_dup(a, text);
-	end = text + n - HALF;
-	blank = text + HALF;
-	while (blank > text + HALF / 2 && *blank != ' ')
-		blank--;
-	return arena_printf(a, "%.*s ...%s", (int)(blank - text), text, end + strcspn(end, " "));
-}
-
-/* For `kubectl get`: the first condition that needs attention, on one line. */
-static char *problem_text(const struct plan *p)
-{
-	static const char *const types[] = { COND_READY, COND_BACKENDS_READY, COND_KEYS_AVAILABLE,
-		COND_CERTIFICATES_VALID, COND_POLICIES_RESOLVED, COND_CONFIGURATION_VALID,
-		COND_ROLLED_BACK, COND_EXPOSED };
-
-	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
-		const struct condition *c = find(p, types[i]);
-		char *text;
-
-		if (!c || (!str_eq(c->status, "False") &&
-				  !str_eq(c->reason, REASON_CERT_EXPIRES_SOON) &&
-				  !str_eq(c->type, COND_ROLLED_BACK)))
-			continue;
-		text = without_middle(p->arena, c->message);
-		for (char *end = text; (end = strchr(end, '\n'));)
-			*end = ' ';
-		return text;
-	}
-	return NULL;
 }
 
 /* The watcher repeats a requeue at its interval, so polling writes no status. Neither does a
@@ -485,10 +312,8 @@ struct json *plan_status_json(
 		json_add(conditions, condition_json(p, c));
 	json_set_int(p->arena, status, "observedGeneration", meta_generation(p->world->root));
 	json_set(p->arena, status, "conditions", conditions);
-	if (kind_is_ours(p->world->root_ref.kind)) {
-		json_set_str(p->arena, status, "problem", problem_text(p));
+	if (kind_is_ours(p->world->root_ref.kind))
 		json_set(p->arena, status, "requeue", requeue_json(p));
-	}
 	json_set(p->arena, status, "dependencies", json_dup(p->arena, dependencies));
 	json_set(p->arena, status, "children", json_dup(p->arena, children));
 	return status;

@@ -15,6 +15,7 @@
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/check.h"
 
 struct arena;
 struct json;
@@ -70,14 +71,6 @@ struct condition {
 	const char *message;
 };
 
-/* The API server has refused a write of the previous plan. */
-struct refusal {
-	const char *reason;
-	const char *message;
-	bool is_transient;  /* it may succeed without a change of the object */
-	bool name_is_taken; /* a child's name is on an object of another owner */
-};
-
 struct plan {
 	struct arena *arena;
 	const struct world *world;
@@ -87,15 +80,12 @@ struct plan {
 	struct json *status;   /* further status fields (object), never NULL */
 	struct vec messages;   /* struct plan_message * */
 	struct vec events;     /* struct plan_event * */
-	int64_t requeue_ms; /* 0: done; otherwise look again after so long even if nothing happens
-			     */
-	int64_t revisit_s;  /* the same, without making the object Reconciling */
-	bool retrying;	    /* somebody tries again by itself: what is not Ready is Reconciling, not
-			       Stalled */
-	const struct refusal *refusal; /* see plan_new_refused; NULL: none */
-	struct condition settling;     /* see plan_settling; type NULL: none */
-	const char *traceparent;       /* of messages; at first that of the world */
-	bool keep_status;	       /* do not write status: another service owns it */
+	struct vec checks;     /* struct check *, one for each type */
+	int64_t requeue_ms;    /* see plan_requeue; 0: none */
+	int64_t revisit_s;
+	const struct check *refusal; /* see plan_new_refused; NULL: none */
+	const char *traceparent;     /* of messages; at first that of the world */
+	bool keep_status;	     /* do not write status: another service owns it */
 };
 
 struct plan *plan_new(struct arena *a, const struct world *w);
@@ -103,7 +93,7 @@ struct plan *plan_new(struct arena *a, const struct world *w);
 /* For a second reconcile of the same world, after a refused write. This plan takes no objects and
  * no messages to services, so the status and the events that follow from it claim no write. Its
  * condition Programmed is the refusal. */
-struct plan *plan_new_refused(struct arena *a, const struct world *w, const struct refusal *r);
+struct plan *plan_new_refused(struct arena *a, const struct world *w, struct check refusal);
 
 /* body: a whole manifest. Labels (managed-by, part-of, owner), the owner reference to the root, the
  * namespace and the generation annotation are added for children. An unchanged child is not
@@ -118,14 +108,16 @@ void plan_delete(struct plan *p, struct ref ref, const char *uid);
 /* NULL: the plan does not apply that object. */
 const struct plan_apply *plan_apply_find(const struct plan *p, enum kind kind, const char *name);
 
-/* Sets or replaces a condition. The summary Ready, Reconciling and Stalled are computed
- * (plan_summarize). */
-void plan_condition(struct plan *p, const char *type, const char *status, const char *reason,
-	const char *message_fmt, ...) PRINTF_LIKE(5, 6);
+/* Adds a result, with its condition and its requeue. Of two results of one type, check_worse
+ * counts. The root's kind must have a rule for it. */
+void plan_check(struct plan *p, struct check c);
+const struct check *plan_check_get(const struct plan *p, const char *type); /* NULL: none */
+
+/* For plan_readiness: the conditions that sum up have no check. */
+void plan_condition_set(struct plan *p, struct condition c);
 const struct condition *plan_condition_get(const struct plan *p, const char *type);
 
-/* A Kubernetes Event on the root. On transitions only: call it when a condition changed its reason
- * (plan_changed). */
+/* A Kubernetes Event on the root. plan_readiness adds those of the conditions. */
 void plan_event(struct plan *p, const char *type, const char *reason, const char *message_fmt, ...)
 	PRINTF_LIKE(4, 5);
 
@@ -153,28 +145,10 @@ void plan_revisit(struct plan *p, int64_t after_s);
 
 enum {
 	PLAN_POLL_S = 5, /* for states that the watcher does not see: pods, quotas, registries */
-	PLAN_LATE_S = 300,
-	PLAN_PRUNE_S = 15, /* tools prune after they have applied */
 };
-
-/* The former state may still answer, and time alone ends that: a root that is Ready is Reconciling,
- * too. The first call counts. */
-void plan_settling(struct plan *p, const char *reason, const char *message);
 
 /* The root exists, and this service writes its status. */
 bool plan_has_status(const struct plan *p);
-
-/* Adds the conditions that sum up: Ready = all of `required` (a NULL-terminated list of types)
- * True, in that order, with the reason and message of the first that is False, else of the first
- * that is not True; kstatus' Reconciling (something is Unknown or will be tried again) and Stalled
- * (a required condition is False and only a change by the user helps), never both. A missing object
- * may only be late: it is Reconciling for PLAN_LATE_S. An object in the way may be about
- * to be pruned: it is Reconciling for PLAN_PRUNE_S. A later call replaces the summary. */
-void plan_summarize(struct plan *p, const char *const *required);
-
-/* After plan_summarize. c is no part of Ready, but callers do not get what was applied: Reconciling
- * or Stalled stands beside Ready, for pipelines. c may be NULL. */
-void plan_qualify_ready(struct plan *p, const struct condition *c);
 
 /* The status to apply: observedGeneration, conditions with merged lastTransitionTime, further
  * fields, dependencies, children. */

@@ -2,31 +2,23 @@
 #ifndef LIB_PLAN_REASONS_H
 #define LIB_PLAN_REASONS_H
 
-/* Condition types. True is always the good news; UnusedFields and
- * DocumentWarnings are the other way round. */
+/* Condition types. lib/plan/conditions.c has the role of each. */
 #define COND_ACCEPTED "Accepted"	  /* the object itself is valid */
 #define COND_RESOLVED_REFS "ResolvedRefs" /* everything it names exists and may be used */
 #define COND_BUILT "Built"		  /* an image for the current content exists */
 #define COND_PROGRAMMED "Programmed"	  /* workload applied, rolled out, available */
 #define COND_PUBLISHED "Published"	  /* the policy is in the namespace's policy document */
-#define COND_EXPOSED "Exposed"		  /* the endpoint is known; never part of Ready */
-#define COND_POLICIES_RESOLVED                                                                     \
-	"PoliciesResolved" /* every tier named exists; never part of Ready                         \
-			    */
-#define COND_CERTIFICATES_VALID                                                                    \
-	"CertificatesValid"		  /* inside validity dates; never part of Ready            \
-					   */
-#define COND_UNUSED_FIELDS "UnusedFields" /* accepted without effect; never part of Ready */
-#define COND_CONFIGURATION_VALID                                                                   \
-	"ConfigurationValid" /* False: the namespace's own configuration; never part of Ready */
-#define COND_DOCUMENT_WARNINGS                                                                     \
-	"DocumentWarnings" /* the gateway does something else than a document seems to ask; the    \
-			      reason is the warning's code; never part of Ready */
-#define COND_BACKENDS_READY "BackendsReady"	    /* False or absent; never part of Ready */
-#define COND_REPLICAS_AVAILABLE "ReplicasAvailable" /* False or absent; never part of Ready */
-#define COND_KEYS_AVAILABLE "KeysAvailable"   /* of issuers with a jwksURL; never part of Ready */
-#define COND_KEY_COMPROMISED "KeyCompromised" /* True or absent; never part of Ready */
-#define COND_ROLLED_BACK "RolledBack"	      /* True or absent; never part of Ready */
+#define COND_EXPOSED "Exposed"		  /* the endpoint is known */
+#define COND_POLICIES_RESOLVED "PoliciesResolved"     /* every tier named exists */
+#define COND_CERTIFICATES_VALID "CertificatesValid"   /* inside their validity dates */
+#define COND_UNUSED_FIELDS "UnusedFields"	      /* True or absent */
+#define COND_CONFIGURATION_VALID "ConfigurationValid" /* False or absent */
+#define COND_DOCUMENT_WARNINGS "DocumentWarnings"     /* True or absent */
+#define COND_BACKENDS_READY "BackendsReady"	      /* False or absent */
+#define COND_REPLICAS_AVAILABLE "ReplicasAvailable"   /* False or absent */
+#define COND_KEYS_AVAILABLE "KeysAvailable"	      /* of issuers with a jwksURL */
+#define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
+#define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
 #define COND_READY "Ready"
 #define COND_RECONCILING "Reconciling" /* kstatus */
 #define COND_STALLED "Stalled"	       /* kstatus */
@@ -73,6 +65,7 @@
 #define REASON_UNSCHEDULABLE "Unschedulable"
 #define REASON_IMAGE_PULL_FAILED "ImagePullFailed"
 #define REASON_PRIVATE_KEY_IS_PUBLIC "PrivateKeyIsPublic"
+#define REASON_GATEWAY_UNREACHABLE "GatewayUnreachable"
 #define REASON_FETCH_FAILED "FetchFailed"
 #define REASON_SERVICE_NOT_FOUND "ServiceNotFound"
 #define REASON_IMAGE_MISMATCH "ImageMismatch"

@@ -2,7 +2,7 @@
  *
  * A child is written only when it has to be: what we would send is hashed, and the hash of the last
  * time stands in status.children. The watcher tells when a child no longer is as we left it
- * (wake.moved). A child that is written again is read first and its resourceVersion is the
+ * (msg.moved). A child that is written again is read first and its resourceVersion is the
  * precondition, so that a replica that slept through a newer change cannot overwrite it.
  */
 #include "lib/base/arena.h"
@@ -97,7 +97,7 @@ static bool is_still_marked(const struct json *live, const struct json *wanted)
 /* Somebody changed it since the record. What others may add (a note on a ConfigMap) is no reason to
  * write. An addition to a spec is one: it may be our own, from a reconcile whose status was not
  * written. */
-static bool is_spoilt(const struct plan *p, const struct item *it, const struct json *wanted)
+static bool has_drifted(const struct plan *p, const struct item *it, const struct json *wanted)
 {
 	return it->live &&
 	       !str_eq(it->record.version, child_version(p->arena, it->ref.kind, it->live)) &&
@@ -105,7 +105,7 @@ static bool is_spoilt(const struct plan *p, const struct item *it, const struct 
 		       !contains(it->live, wanted) || is_still_marked(it->live, wanted));
 }
 
-static void judge(struct plan *p, struct item *it)
+static void item_compare(struct plan *p, struct item *it)
 {
 	const struct world *w = p->world;
 	const struct object *seen = world_find(w, it->ref.kind, it->ref.ns, it->ref.name);
@@ -121,7 +121,7 @@ static void judge(struct plan *p, struct item *it)
 	it->hash = hash_of(p->arena, wanted, it->plan->salt);
 	it->recorded = world_child(w, it->ref.kind, it->ref.name, &it->record);
 	it->write = !it->recorded || !str_eq(it->record.applied, it->hash) ||
-		    (it->looked && !it->live) || is_spoilt(p, it, wanted);
+		    (it->looked && !it->live) || has_drifted(p, it, wanted);
 }
 
 /* What exists and will be written again must be looked at first. */
@@ -438,7 +438,7 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct applied *ret, stru
 			items[i].write = true;
 			continue;
 		}
-		judge(p, &items[i]);
+		item_compare(p, &items[i]);
 		rt->counts.unchanged += !items[i].write;
 	}
 	if (!look(rt, p, items, n, err) || !write_all(rt, p, items, n, err) ||

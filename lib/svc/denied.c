@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
@@ -51,17 +52,16 @@ const char *denied_commands(const struct world *w)
 /* Nothing was read, so all that the status has beside these conditions stays. */
 static struct json *denied_status(struct plan *p, const char *message)
 {
-	static const char *const required[] = { COND_PROGRAMMED, NULL };
 	const struct json *before = json_get(p->world->root, "status");
 	struct json *status;
 	struct json *conditions;
 
 	if (before)
 		p->status = json_dup(p->arena, before);
-	plan_condition(p, COND_PROGRAMMED, "False", "Forbidden", "%s", message);
-	p->retrying = true;
-	plan_revisit(p, PLAN_POLL_S);
-	plan_summarize(p, required);
+	plan_check(p, check_again(check_failed(p->arena, COND_PROGRAMMED, "Forbidden",
+					  PATIENCE_ENDLESS, "%s", message),
+			      PLAN_POLL_S));
+	plan_readiness(p);
 	status =
 		plan_status_json(p, json_get(before, "dependencies"), json_get(before, "children"));
 	conditions = json_dup(p->arena, json_get(status, "conditions"));

@@ -44,11 +44,11 @@ static bool report(struct runtime *rt, struct plan *p, const struct json *childr
 static bool report_refusal(struct runtime *rt, const struct world *w, const struct err *why,
 	bool name_is_taken, struct err *err)
 {
-	const struct refusal refusal = { .reason = refusal_reason(why),
-		.message = name_is_taken ? why->msg : refusal_message(w->arena, why),
-		.is_transient = why->code != ERR_INVALID,
-		.name_is_taken = name_is_taken };
-	struct plan *p = plan_new_refused(w->arena, w, &refusal);
+	const enum patience patience = why->code == ERR_INVALID ? PATIENCE_NONE : PATIENCE_ENDLESS;
+	struct plan *p = plan_new_refused(w->arena, w,
+		check_failed(w->arena, COND_PROGRAMMED, refusal_reason(why),
+			name_is_taken ? PATIENCE_PRUNE : patience, "%s",
+			name_is_taken ? why->msg : refusal_message(w->arena, why)));
 
 	return rt->service->reconcile(w, p, err) &&
 	       report(rt, p, json_path(w->root, "status", "children", NULL), err);
@@ -88,13 +88,13 @@ struct result {
 	bool is_stored; /* a status has the time of the next reconcile, so the message is done */
 };
 
-static bool run_steps(struct runtime *rt, struct world *w, const struct msg *wake,
+static bool run_steps(struct runtime *rt, struct world *w, const struct msg *msg,
 	struct result *ret, struct err *err)
 {
 	struct plan *p = plan_new(w->arena, w);
 	struct applied applied;
 
-	if (!runtime_gather(rt, wake, w, err)) {
+	if (!runtime_gather(rt, msg, w, err)) {
 		if (!rt->service->show_refusal)
 			ret->is_stored = denied_show(rt, w, err);
 		else if (denied_by_role(err) && !denied_is_recent(err, w->attempt))
@@ -119,30 +119,29 @@ static bool run_steps(struct runtime *rt, struct world *w, const struct msg *wak
 }
 
 static struct outcome not_done(
-	struct runtime *rt, const struct msg *wake, const struct err *err, unsigned int attempt)
+	struct runtime *rt, const struct msg *msg, const struct err *err, unsigned int attempt)
 {
 	struct outcome o = runtime_retry(rt, err, attempt);
 
 	if (!o.again) {
 		rt->counts.succeeded++;
-		log_info(
-			"reconcile skipped", kv_str("cause", wake->cause), kv_str("why", err->msg));
+		log_info("reconcile skipped", kv_str("cause", msg->cause), kv_str("why", err->msg));
 		return o;
 	}
 	if (denied_is_recent(err, attempt)) {
-		log_info("waiting for a RoleBinding", kv_str("cause", wake->cause),
+		log_info("waiting for a RoleBinding", kv_str("cause", msg->cause),
 			kv_int("attempt", attempt));
 		return o;
 	}
 	rt->counts.failed++;
-	log_error("reconcile failed", kv_str("cause", wake->cause), kv_str("err", err->msg),
+	log_error("reconcile failed", kv_str("cause", msg->cause), kv_str("err", err->msg),
 		kv_str("code", err_code_name(err->code)), kv_int("attempt", attempt),
 		kv_int("again_ms", o.delay_ms));
 	return o;
 }
 
 struct outcome runtime_reconcile(
-	struct runtime *rt, struct arena *a, const struct msg *wake, unsigned int attempt)
+	struct runtime *rt, struct arena *a, const struct msg *msg, unsigned int attempt)
 {
 	struct world w = {
 		.arena = a, .woken_s = rt->in_hand ? rt->in_hand->stored_s : 0, .attempt = attempt
@@ -152,20 +151,20 @@ struct outcome runtime_reconcile(
 	struct result result = { 0 };
 	struct outcome o = { false, 0 };
 
-	w.traceparent = str_empty(wake->traceparent) ? runtime_trace(rt, a) : wake->traceparent;
+	w.traceparent = str_empty(msg->traceparent) ? runtime_trace(rt, a) : msg->traceparent;
 	rt->kept_alive_us = start;
-	log_context(ref_text(a, wake->ref), w.traceparent);
-	if (run_steps(rt, &w, wake, &result, &err)) {
+	log_context(ref_text(a, msg->ref), w.traceparent);
+	if (run_steps(rt, &w, msg, &result, &err)) {
 		rt->counts.succeeded++;
 		o = (struct outcome){ result.requeue_ms > 0, result.requeue_ms };
-		log_info("reconciled", kv_str("cause", wake->cause),
-			kv_int("moved", (int64_t)wake->moved.n),
+		log_info("reconciled", kv_str("cause", msg->cause),
+			kv_int("moved", (int64_t)msg->moved.n),
 			kv_int("us", rt->clock.monotonic_us(rt->clock.self) - start),
 			kv_int("again_ms", result.requeue_ms),
-			kv_str("event", msg_type_name(wake->type)),
-			str_empty(wake->image) ? KV_END : kv_str("image", wake->image));
+			kv_str("event", msg_type_name(msg->type)),
+			str_empty(msg->image) ? KV_END : kv_str("image", msg->image));
 	} else {
-		o = not_done(rt, wake, &err, attempt);
+		o = not_done(rt, msg, &err, attempt);
 	}
 	log_context(NULL, NULL);
 	return result.is_stored ? (struct outcome){ false, 0 } : o;

@@ -6,6 +6,7 @@
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
@@ -20,7 +21,6 @@ static void copier_needs(const struct world *w, struct needs *n)
 
 static bool copier_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED)
 {
-	static const char *const required[] = { COND_RESOLVED_REFS, NULL };
 	const char *from = json_str(json_path(w->root, "spec", "from", NULL));
 	const struct json *source = world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, from);
 
@@ -32,14 +32,12 @@ static bool copier_reconcile(const struct world *w, struct plan *p, struct err *
 				"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'copy'},'data':%j}",
 				json_get(source, "data")),
 			0);
-		plan_condition(p, COND_RESOLVED_REFS, "True", REASON_RESOLVED, "found");
+		plan_check(p, check_ok(p->arena, COND_RESOLVED_REFS, REASON_RESOLVED, "found"));
 	} else {
-		plan_condition(p, COND_RESOLVED_REFS, "False", "NotFound",
-			"ConfigMap \"%s\" not found", from);
+		plan_check(p, check_failed(p->arena, COND_RESOLVED_REFS, "NotFound", PATIENCE_NONE,
+				      "ConfigMap \"%s\" not found", from));
 	}
-	plan_summarize(p, required);
-	if (plan_changed(p, COND_READY))
-		plan_event(p, "Normal", "Changed", "it changed");
+	plan_readiness(p);
 	plan_cloud_event(p, "copy.made", json_object(p->arena));
 	return true;
 }

@@ -95,7 +95,7 @@ static void ready_follows_the_rollout(void **state UNUSED)
 	p = decide(t);
 	assert_string_equal(test_condition(p, COND_READY), "True Ready");
 	assert_int_equal(p->messages.n, 1);
-	assert_int_equal(p->requeue_ms, 0);
+	assert_int_equal(p->revisit_s, 0);
 }
 
 static void an_available_deployment_that_is_about_to_change_is_not_ready(void **state UNUSED)
@@ -108,7 +108,7 @@ static void an_available_deployment_that_is_about_to_change_is_not_ready(void **
 	live_on(changed, decide(t), 4, ROLLED_OUT);
 	p = decide(changed);
 	assert_string_equal(test_condition(p, COND_PROGRAMMED), "Unknown Progressing");
-	assert_true(p->requeue_ms > 0);
+	assert_true(p->revisit_s > 0);
 }
 
 static void nothing_is_selected_by_the_users_labels(void **state UNUSED)
@@ -325,7 +325,8 @@ static void calls(struct test_world *t, const char *version, const char *ready, 
 			"{kind: API, metadata: {name: store, namespace: shop, generation: 3}, "
 			"status: {observedGeneration: 3, conditions: [{type: Ready, status: '%s', "
 			"lastTransitionTime: '2026-11-23T%sZ'}], dependencies: [{kind: TargetEndpoint, "
-			"namespace: online, name: products, resourceVersion: '%s'}]}}",
+			"namespace: online, name: products, resourceVersion: '%s'}], "
+			"children: [{kind: Deployment, name: store}]}}",
 			ready, since, version));
 }
 
@@ -366,7 +367,7 @@ static void a_port_that_moved_is_kept_while_gateways_call_it(void **state UNUSED
 		calls(t, callers[i].version, callers[i].ready, callers[i].since);
 		p = decide(t);
 		assert_string_equal(ports_of(a, p), "81 http-port, 80 http-port");
-		assert_int_equal(p->requeue_ms, 10000);
+		assert_int_equal(p->revisit_s, 10);
 		assert_string_equal(test_condition(p, COND_READY), "True Ready");
 		assert_string_equal(test_condition(p, COND_RECONCILING), "True StillCalled");
 	}
@@ -383,7 +384,7 @@ static void a_port_that_nobody_calls_any_more_goes(void **state UNUSED)
 	p = decide(t);
 	assert_string_equal(ports_of(a, p), "81 http-port");
 	assert_string_equal(test_condition(p, COND_RECONCILING), "");
-	assert_int_equal(p->requeue_ms, 0);
+	assert_int_equal(p->revisit_s, 0);
 }
 
 static void without_callers_a_port_moves_at_once(void **state UNUSED)
@@ -476,7 +477,7 @@ static void what_becomes_a_sidecar_runs_on_until_gateways_have_one(void **state 
 	calls(t, "31", "Unknown", "11:00:00");
 	p = decide(t);
 	assert_int_equal(p->deletes.n, 0);
-	assert_true(p->requeue_ms > 0);
+	assert_true(p->revisit_s > 0);
 	calls(t, "31", "True", "11:00:00");
 	assert_int_equal(decide(t)->deletes.n, 1);
 }

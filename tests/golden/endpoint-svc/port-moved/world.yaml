@@ -26,3 +26,4 @@ status:
   observedGeneration: 1
   conditions: [{type: Ready, status: "True", reason: Ready, lastTransitionTime: "2026-01-01T00:00:00Z"}]
   dependencies: [{kind: TargetEndpoint, namespace: online, name: products-pj, resourceVersion: "30"}]
+  children: [{kind: Deployment, name: store}]

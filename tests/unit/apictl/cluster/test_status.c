@@ -140,9 +140,9 @@ static void warnings_are_shown_with_their_remedy(void **state)
 		1));
 	assert_string_equal(output, ALL_YES
 		"settings    no    ConfigMap has errors\n"
+		"unused      yes   spec.x: no effect\n"
 		"warnings    yes   x-wso2-throtling-tier: unknown; to change the document: apictl update api store -n "
-		"shop --from-file=FILE\n"
-		"unused      yes   spec.x: no effect\n");
+		"shop --from-file=FILE\n");
 }
 
 /* ---- the portal ---- */

@@ -33,11 +33,17 @@ static void release(struct fixture *x)
 	arena_free(x->arena);
 }
 
+static void fields_check(struct fixture *x)
+{
+	plan_check(x->plan, accepted_check(x->arena, &x->findings));
+	plan_check(x->plan, unused_fields_check(x->arena, &x->findings));
+}
+
 static void an_object_without_findings_is_accepted(void **state UNUSED)
 {
 	AUTO(release) struct fixture x = fixture_with("{}");
 
-	assert_true(plan_accept(x.plan, &x.findings));
+	fields_check(&x);
 	assert_string_equal(test_condition(x.plan, COND_ACCEPTED), "True Valid");
 	assert_string_equal(test_condition(x.plan, COND_UNUSED_FIELDS), "");
 }
@@ -47,7 +53,7 @@ static void what_has_no_effect_is_accepted_and_named(void **state UNUSED)
 	AUTO(release) struct fixture x = fixture_with("{}");
 
 	finding_add(&x.findings, FINDING_UNUSED, "spec.a", "has no effect");
-	assert_true(plan_accept(x.plan, &x.findings));
+	fields_check(&x);
 	assert_string_equal(test_condition(x.plan, COND_ACCEPTED), "True FieldsIgnored");
 	assert_non_null(strstr(
 		plan_condition_get(x.plan, COND_ACCEPTED)->message, "spec.a: has no effect"));
@@ -61,7 +67,7 @@ static void the_first_that_refuses_gives_the_reason_and_all_speak(void **state U
 	finding_add(&x.findings, FINDING_UNUSED, "spec.a", "has no effect");
 	finding_add(&x.findings, FINDING_UNKNOWN_MODE, "spec.b", "is wrong");
 	finding_add(&x.findings, FINDING_INVALID_FIELD, "spec.c", "is wrong");
-	assert_false(plan_accept(x.plan, &x.findings));
+	fields_check(&x);
 	assert_string_equal(test_condition(x.plan, COND_ACCEPTED), "False UnknownMode");
 	assert_string_equal(plan_condition_get(x.plan, COND_ACCEPTED)->message,
 		"spec.b: is wrong; spec.c: is wrong");
@@ -72,46 +78,7 @@ static void the_first_that_refuses_gives_the_reason_and_all_speak(void **state U
 static void every_finding_has_a_reason(void **state UNUSED)
 {
 	for (enum finding_kind k = FINDING_INVALID_FIELD; k <= FINDING_ADJUSTED; k++)
-		assert_false(str_empty(verdict_reason(k)));
-}
-
-static void bad_news_is_told_once(void **state UNUSED)
-{
-	static const char *const types[] = { COND_ACCEPTED, COND_READY, NULL };
-	AUTO(release) struct fixture first = fixture_with("{}");
-	AUTO(release)
-	struct fixture again = fixture_with(
-		"{'conditions':[{'type':'Accepted','status':'False','reason':'UnknownType'}]}");
-
-	plan_condition(first.plan, COND_ACCEPTED, "False", REASON_UNKNOWN_TYPE, "%s", "x");
-	plan_condition(again.plan, COND_ACCEPTED, "False", REASON_UNKNOWN_TYPE, "%s", "y");
-	plan_condition(first.plan, COND_READY, "False", REASON_UNKNOWN_TYPE, "%s", "x");
-	plan_announce(first.plan, types);
-	plan_announce(again.plan, types);
-	assert_int_equal(first.plan->events.n, 1);
-	assert_int_equal(test_events(first.plan, REASON_UNKNOWN_TYPE), 1);
-	assert_int_equal(again.plan->events.n, 0);
-}
-
-static void what_waits_for_something_else_is_no_news(void **state UNUSED)
-{
-	static const char *const types[] = { COND_RESOLVED_REFS, NULL };
-	AUTO(release) struct fixture x = fixture_with("{}");
-
-	plan_block(x.plan, types, COND_ACCEPTED);
-	plan_announce(x.plan, types);
-	assert_string_equal(test_condition(x.plan, COND_RESOLVED_REFS), "Unknown Blocked");
-	assert_int_equal(x.plan->events.n, 0);
-}
-
-static void becoming_ready_is_good_news(void **state UNUSED)
-{
-	static const char *const types[] = { COND_READY, NULL };
-	AUTO(release) struct fixture x = fixture_with("{}");
-
-	plan_condition(x.plan, COND_READY, "True", "Ready", "%s", "");
-	plan_announce(x.plan, types);
-	assert_int_equal(test_events(x.plan, COND_READY), 1);
+		assert_false(str_empty(finding_reason(k)));
 }
 
 static void wrong_configuration_is_told_when_it_is_news(void **state UNUSED)
@@ -143,9 +110,6 @@ int main(void)
 		cmocka_unit_test(what_has_no_effect_is_accepted_and_named),
 		cmocka_unit_test(the_first_that_refuses_gives_the_reason_and_all_speak),
 		cmocka_unit_test(every_finding_has_a_reason),
-		cmocka_unit_test(bad_news_is_told_once),
-		cmocka_unit_test(what_waits_for_something_else_is_no_news),
-		cmocka_unit_test(becoming_ready_is_good_news),
 		cmocka_unit_test(wrong_configuration_is_told_when_it_is_news),
 	};
 

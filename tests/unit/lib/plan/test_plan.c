@@ -6,8 +6,6 @@
 #include "lib/plan/world.h"
 #include "tests/support/unit.h"
 
-static const char *const required[] = { COND_ACCEPTED, COND_BUILT, NULL };
-
 static struct plan *a_plan(struct arena *a)
 {
 	struct world *w = arena_alloc(a, sizeof(*w));
@@ -17,64 +15,6 @@ static struct plan *a_plan(struct arena *a)
 	w->root = json_format(a, "{'metadata':{'generation':4,'uid':'u','name':'online.store'}}");
 	w->now_s = 1572256179;
 	return plan_new(a, w);
-}
-
-static const char *status_of(const struct plan *p, const char *type)
-{
-	const struct condition *c = plan_condition_get(p, type);
-
-	return c ? c->status : "none";
-}
-
-static void ready_is_true_when_all_required_are(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *p = a_plan(a);
-
-	plan_condition(p, COND_ACCEPTED, "True", REASON_VALID, "fine");
-	plan_condition(p, COND_BUILT, "True", REASON_IMAGE_EXISTS, "there");
-	plan_condition(p, COND_EXPOSED, "False", REASON_ADDRESS_PENDING, "never part of Ready");
-	plan_summarize(p, required);
-	assert_string_equal(status_of(p, COND_READY), "True");
-	assert_string_equal(status_of(p, COND_RECONCILING), "none");
-	assert_string_equal(status_of(p, COND_STALLED), "none");
-}
-
-static void ready_repeats_the_first_that_is_not_satisfied(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *p = a_plan(a);
-
-	plan_condition(p, COND_BUILT, "Unknown", REASON_BLOCKED, "later");
-	plan_condition(p, COND_ACCEPTED, "False", REASON_INVALID_DEFINITION, "line %d", 3);
-	plan_summarize(p, required);
-	assert_string_equal(plan_condition_get(p, COND_READY)->reason, REASON_INVALID_DEFINITION);
-	assert_string_equal(plan_condition_get(p, COND_READY)->message, "line 3");
-	assert_string_equal(status_of(p, COND_STALLED), "True");
-}
-
-static void what_is_false_counts_before_what_waits_for_it(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *p = a_plan(a);
-
-	plan_condition(p, COND_ACCEPTED, "Unknown", REASON_BLOCKED, "waits");
-	plan_condition(p, COND_BUILT, "False", REASON_BUILD_FAILED, "why");
-	plan_summarize(p, required);
-	assert_string_equal(plan_condition_get(p, COND_READY)->reason, REASON_BUILD_FAILED);
-}
-
-static void what_is_tried_again_is_reconciling_and_not_stalled(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *p = a_plan(a);
-
-	plan_condition(p, COND_ACCEPTED, "True", REASON_VALID, "fine");
-	plan_condition(p, COND_BUILT, "False", REASON_REGISTRY_UNAVAILABLE, "down");
-	p->retrying = true;
-	plan_summarize(p, required);
-	assert_string_equal(status_of(p, COND_RECONCILING), "True");
-	assert_string_equal(status_of(p, COND_STALLED), "none");
 }
 
 static void a_cloud_event_is_addressed_without_dots_in_names(void **state UNUSED)
@@ -124,8 +64,8 @@ static void text_may_be_cut_anywhere(void **state UNUSED)
 	for (int n = 0; n <= (int)strlen(mode); n++) {
 		struct plan *p = a_plan(a);
 
-		plan_condition(p, COND_ACCEPTED, "False", REASON_UNKNOWN_MODE,
-			"\"%.*s\" is not a mode", n, mode);
+		plan_check(p, check_failed(p->arena, COND_ACCEPTED, REASON_UNKNOWN_MODE,
+				      PATIENCE_NONE, "\"%.*s\" is not a mode", n, mode));
 		text = json_text(a, plan_status_json(p, NULL, NULL));
 		assert_true(utf8_ok(text, strlen(text)));
 		assert_non_null(strstr(text, "is not a mode"));
@@ -147,31 +87,14 @@ static void equal_plans_have_equal_dumps(void **state UNUSED)
 	assert_string_not_equal(plan_json(a, x), plan_json(a, y));
 }
 
-static void a_failed_rollout_is_not_stalled_while_the_next_image_is_built(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct plan *p = a_plan(a);
-
-	plan_condition(p, COND_BUILT, "Unknown", REASON_BUILD_RUNNING, "building");
-	plan_condition(p, COND_PROGRAMMED, "False", REASON_UNAVAILABLE, "the last edit crashes");
-	plan_summarize(p, (const char *const[]){ COND_BUILT, COND_PROGRAMMED, NULL });
-	assert_string_equal(status_of(p, COND_RECONCILING), "True");
-	assert_string_equal(status_of(p, COND_STALLED), "none");
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(ready_is_true_when_all_required_are),
-		cmocka_unit_test(ready_repeats_the_first_that_is_not_satisfied),
-		cmocka_unit_test(what_is_false_counts_before_what_waits_for_it),
-		cmocka_unit_test(what_is_tried_again_is_reconciling_and_not_stalled),
 		cmocka_unit_test(a_cloud_event_is_addressed_without_dots_in_names),
 		cmocka_unit_test(the_sooner_of_two_requeues_counts),
 		cmocka_unit_test(an_unowned_child_says_nothing_about_one_root),
 		cmocka_unit_test(text_may_be_cut_anywhere),
 		cmocka_unit_test(equal_plans_have_equal_dumps),
-		cmocka_unit_test(a_failed_rollout_is_not_stalled_while_the_next_image_is_built),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,8 +4,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
-#include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/log.h"
@@ -32,24 +32,20 @@ static void add_copy(struct plan *p)
 /* Ready as soon as the write has succeeded. */
 static bool is_ready_at_once(const struct world *w UNUSED, struct plan *p, struct err *err UNUSED)
 {
-	static const char *const types[] = { COND_PROGRAMMED, COND_READY, NULL };
-
 	add_copy(p);
-	plan_condition(p, COND_PROGRAMMED, "True", REASON_APPLIED, "written");
-	plan_summarize(p, types);
-	plan_announce(p, types);
+	plan_check(p, check_ok(p->arena, COND_PROGRAMMED, REASON_APPLIED, "written"));
+	plan_readiness(p);
 	return true;
 }
 
 /* Follows a rollout. */
 static bool is_progressing(const struct world *w UNUSED, struct plan *p, struct err *err UNUSED)
 {
-	static const char *const types[] = { COND_PROGRAMMED, NULL };
-
 	add_copy(p);
-	plan_condition(p, COND_PROGRAMMED, "Unknown", REASON_PROGRESSING, "is rolled out");
+	plan_check(p,
+		check_progressing(p->arena, COND_PROGRAMMED, REASON_PROGRESSING, "is rolled out"));
 	plan_requeue(p, 1000);
-	plan_summarize(p, types);
+	plan_readiness(p);
 	return true;
 }
 

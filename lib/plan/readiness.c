@@ -1,0 +1,224 @@
+#include "lib/plan/readiness.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/conditions.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	PROBLEM_HALF = 150, /* characters that status.problem keeps of each end of a message */
+};
+
+/* The check that gives Reconciling or Stalled its reason. */
+struct cause {
+	const struct check *check; /* NULL: there is neither */
+	bool is_stalled;
+};
+
+/* The plan's check to which that rule applies; NULL: there is none, or it is ok. */
+static const struct check *rule_finding(const struct plan *p, const struct condition_rule *rule)
+{
+	const struct check *c = plan_check_get(p, rule->type);
+
+	return c && c->state != CHECK_OK &&
+			       condition_rule(p->world->root_ref.kind, c->type, c->reason) == rule
+		       ? c
+		       : NULL;
+}
+
+static const struct condition_rule *plan_rules(const struct plan *p)
+{
+	return condition_rules(p->world->root_ref.kind);
+}
+
+/* ---- patience ---- */
+
+/* Now, unless the stored condition has that status already. */
+static int64_t condition_since_s(const struct world *w, const char *type, const char *status)
+{
+	const struct json *stored = status_condition(w->root, type);
+	int64_t since_s;
+
+	return str_eq(json_get_str(stored, "status"), status) &&
+			       clock_parse(json_get_str(stored, "lastTransitionTime"), &since_s)
+		       ? since_s
+		       : w->now_s;
+}
+
+/* The time is counted from the stored conditions, so a restart does not reset it. An edit of a
+ * Stalled object does: it makes the object Reconciling anew. */
+static int64_t patience_left_s(const struct world *w, const struct check *c)
+{
+	const struct json *stalled = status_condition(w->root, COND_STALLED);
+	const int64_t failed_s = condition_since_s(w, c->type, "False");
+	const int64_t reconciling_s = condition_since_s(w, COND_RECONCILING, "True");
+
+	if (str_eq(json_get_str(stalled, "reason"), c->reason) &&
+		json_get_int(stalled, "observedGeneration", 0) == meta_generation(w->root))
+		return 0;
+	return (failed_s > reconciling_s ? failed_s : reconciling_s) + c->patience - w->now_s;
+}
+
+/* Requeues for the end of its patience. */
+static bool check_stalls(struct plan *p, const struct check *c)
+{
+	int64_t left_s;
+
+	if (c->state != CHECK_FAILED || c->patience == PATIENCE_ENDLESS)
+		return false;
+	left_s = c->patience == PATIENCE_NONE ? 0 : patience_left_s(p->world, c);
+	plan_revisit(p, left_s);
+	return left_s <= 0;
+}
+
+/* ---- Ready, Reconciling and Stalled ---- */
+
+/* Required checks are steps in order, and a step under way may mend a later one that has failed:
+ * the image that is being built may replace the one that crashes. */
+static struct cause required_cause(struct plan *p)
+{
+	const struct check *first = NULL;
+	bool may_mend = false;
+
+	if (p->refusal)
+		return (struct cause){ p->refusal, check_stalls(p, p->refusal) };
+	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
+		const struct check *c = r->role == ROLE_REQUIRED ? rule_finding(p, r) : NULL;
+
+		if (!c)
+			continue;
+		if (c->state == CHECK_FAILED)
+			return (struct cause){ c, !may_mend && check_stalls(p, c) };
+		may_mend = may_mend || !str_eq(c->reason, REASON_BLOCKED);
+		first = first ? first : c;
+	}
+	return (struct cause){ first, false };
+}
+
+/* Degrading checks are independent of each other. */
+static struct cause degrading_cause(struct plan *p)
+{
+	const struct check *first = NULL;
+
+	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
+		const struct check *c = r->role == ROLE_DEGRADING ? rule_finding(p, r) : NULL;
+
+		if (c && check_stalls(p, c))
+			return (struct cause){ c, true };
+		first = first ? first : c;
+	}
+	return (struct cause){ first, false };
+}
+
+static struct cause summary_set(struct plan *p)
+{
+	struct cause cause = required_cause(p);
+	const struct check *c = cause.check;
+
+	if (c) {
+		plan_condition_set(p, (struct condition){ COND_READY,
+					      c->state == CHECK_FAILED ? "False" : "Unknown",
+					      c->reason, c->message });
+	} else {
+		plan_condition_set(p, (struct condition){ COND_READY, "True", "Ready", "" });
+		cause = degrading_cause(p);
+	}
+	if (cause.check)
+		plan_condition_set(
+			p, (struct condition){ cause.is_stalled ? COND_STALLED : COND_RECONCILING,
+				   "True", cause.check->reason, cause.check->message });
+	return cause;
+}
+
+/* ---- status.problem ---- */
+
+static const struct check *problem_find(const struct plan *p, struct cause cause)
+{
+	if (cause.check && cause.check->state == CHECK_FAILED)
+		return cause.check;
+	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
+		const struct check *c = rule_finding(p, r);
+
+		if (c && c->state == CHECK_FAILED &&
+			(r->role != ROLE_ADVISORY || (r->flags & SHOW_PROBLEM)))
+			return c;
+	}
+	return NULL;
+}
+
+/* The cause stands first, and the remedy last. */
+static char *without_middle(struct arena *a, const char *text)
+{
+	const size_t n = strlen(text);
+	const char *end;
+	const char *blank;
+
+	if (n <= PROBLEM_HALF + PROBLEM_HALF)
+		return arena_dup(a, text);
+	end = text + n - PROBLEM_HALF;
+	blank = text + PROBLEM_HALF;
+	while (blank > text + PROBLEM_HALF / 2 && *blank != ' ')
+		blank--;
+	return arena_printf(a, "%.*s ...%s", (int)(blank - text), text, end + strcspn(end, " "));
+}
+
+/* `kubectl get` shows it in a column. */
+static void problem_set(struct plan *p, const struct check *c)
+{
+	char *text = c ? without_middle(p->arena, c->message) : NULL;
+
+	for (char *end = text; end && (end = strchr(end, '\n'));)
+		*end = ' ';
+	json_set_str(p->arena, p->status, "problem", text);
+}
+
+/* ---- Events ---- */
+
+static bool event_is_due(const struct plan *p, const struct condition_rule *rule,
+	const struct check *c, struct cause cause)
+{
+	switch (rule->event) {
+	case EVENT_NEVER:
+		return false;
+	case EVENT_ON_REASON:
+		return plan_changed(p, c->type);
+	case EVENT_ON_MESSAGE:
+		return !str_eq(utf8_repair(p->arena, c->message),
+			json_get_str(status_condition(p->world->root, c->type), "message"));
+	case EVENT_ON_STALLED:
+		return cause.is_stalled && cause.check == c && plan_changed(p, COND_STALLED);
+	}
+	return false;
+}
+
+static void events_add(struct plan *p, struct cause cause)
+{
+	const struct ref *root = &p->world->root_ref;
+
+	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
+		const struct check *c = rule_finding(p, r);
+
+		if (!c || c->state != CHECK_FAILED || !event_is_due(p, r, c, cause))
+			continue;
+		if (r->failed_status || str_eq(c->type, CHECK_LIVE))
+			plan_event(p, "Warning", c->reason, "%s", c->message);
+		else
+			plan_event(p, "Warning", c->reason, "%s: %s", c->type, c->message);
+	}
+	if (str_eq(plan_condition_get(p, COND_READY)->status, "True") &&
+		plan_changed(p, COND_READY))
+		plan_event(p, "Normal", COND_READY, "%s \"%s\" is ready",
+			kind_info(root->kind)->kind, root->name);
+}
+
+void plan_readiness(struct plan *p)
+{
+	const struct cause cause = summary_set(p);
+
+	problem_set(p, problem_find(p, cause));
+	events_add(p, cause);
+}

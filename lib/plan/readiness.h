@@ -1,0 +1,15 @@
+/* From the checks of a plan to the state of its object (ADR 57). */
+#ifndef LIB_PLAN_READINESS_H
+#define LIB_PLAN_READINESS_H
+
+struct plan;
+
+/* Sets Ready, Reconciling, Stalled, status.problem, the Events of the conditions and the requeue,
+ * by the table of the root's kind (lib/plan/conditions.h). Call it once, after the last check.
+ *
+ * Ready is True if each required check is ok. If one is not, the required checks decide the rest;
+ * otherwise the degrading ones do. The object is Stalled if the deciding check has failed for
+ * longer than its patience, and else Reconciling. It is never both. */
+void plan_readiness(struct plan *p);
+
+#endif
