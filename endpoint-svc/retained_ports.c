@@ -35,6 +35,14 @@ static const char *version_read(const struct json *api, struct ref te)
 	return NULL;
 }
 
+static bool has_gateway(const struct json *api)
+{
+	json_foreach (child, json_path(api, "status", "children", NULL))
+		if (kind_by_name(json_get_str(child, "kind")) == KIND_DEPLOYMENT)
+			return true;
+	return false;
+}
+
 /* Its gateways are all of the present generation, and have been for long enough. */
 static bool has_settled(const struct json *api, const char *long_ago)
 {
@@ -57,8 +65,9 @@ bool retained_is_called(const struct world *w)
 	vec_foreach (const struct object *, api, &apis->items) {
 		const char *version = version_read(api->json, w->root_ref);
 
-		if (version && !(str_eq(version, meta_version(w->root)) &&
-				       has_settled(api->json, long_ago)))
+		if (version && has_gateway(api->json) &&
+			!(str_eq(version, meta_version(w->root)) &&
+				has_settled(api->json, long_ago)))
 			return true;
 	}
 	return false;

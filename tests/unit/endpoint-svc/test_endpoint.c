@@ -387,6 +387,22 @@ static void a_port_that_nobody_calls_any_more_goes(void **state UNUSED)
 	assert_int_equal(p->revisit_s, 0);
 }
 
+static void an_api_without_a_gateway_keeps_no_port(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = moved(a, PORT_81 "," PORT_80);
+	struct plan *p;
+
+	live_on(t, decide(t), 4, ROLLED_OUT);
+	test_world_add(t,
+		"{kind: API, metadata: {name: broken, namespace: shop, generation: 1}, "
+		"status: {observedGeneration: 1, conditions: [{type: Ready, status: 'False'}], "
+		"dependencies: [{kind: TargetEndpoint, namespace: online, name: products, resourceVersion: '31'}]}}");
+	p = decide(t);
+	assert_string_equal(ports_of(a, p), "81 http-port");
+	assert_string_equal(test_condition(p, COND_RECONCILING), "");
+}
+
 static void without_callers_a_port_moves_at_once(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -551,6 +567,7 @@ int main(void)
 		cmocka_unit_test(a_refused_one_keeps_what_it_has),
 		cmocka_unit_test(a_port_that_moved_is_kept_while_gateways_call_it),
 		cmocka_unit_test(a_port_that_nobody_calls_any_more_goes),
+		cmocka_unit_test(an_api_without_a_gateway_keeps_no_port),
 		cmocka_unit_test(without_callers_a_port_moves_at_once),
 		cmocka_unit_test(a_port_of_the_service_keeps_its_name),
 		cmocka_unit_test(a_port_that_returns_is_no_former_one),
