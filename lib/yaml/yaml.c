@@ -15,6 +15,8 @@
 #include "lib/yaml/scalar.h"
 #include "lib/yaml/syntax.h"
 
+#define TOO_MANY_VALUES "more than 750,000 values: split the document, or leave out examples"
+
 #define CORE_TAG "tag:yaml.org,2002:"
 
 /* Where one value stands, and for plain scalars that are not strings how it was written. */
@@ -348,7 +350,7 @@ static struct json *collection(struct reader *r, const yaml_event_t *e, int dept
 		return NULL;
 	}
 	if (depth >= JSON_MAX_DEPTH) {
-		refuse(r, &e->start_mark, ERR_LIMIT, "nested too deeply");
+		refuse(r, &e->start_mark, ERR_LIMIT, "nested too deeply: the limit is 100 levels");
 		return NULL;
 	}
 	v = is_map ? mapping(r, depth + 1) : sequence(r, depth + 1);
@@ -363,8 +365,7 @@ static struct json *value(struct reader *r, const yaml_event_t *e, int depth)
 	struct json *v;
 
 	if (r->lines && r->lines->n >= YAML_MAX_VALUES) {
-		refuse(r, &e->start_mark, ERR_LIMIT,
-			"more than 750,000 values: split the document, or leave out examples");
+		refuse(r, &e->start_mark, ERR_LIMIT, TOO_MANY_VALUES);
 		return NULL;
 	}
 	if (e->type == YAML_SCALAR_EVENT)
@@ -474,22 +475,41 @@ static bool looks_like_json(const char *text, size_t n)
 	return n > 0 && (*text == '{' || *text == '[');
 }
 
+/* Counts without building anything: a container or a comma begins a value. */
+static bool json_has_too_many_values(const char *text, size_t n)
+{
+	bool is_in_string = false;
+	size_t values = 0;
+
+	for (size_t i = 0; i < n && values <= YAML_MAX_VALUES; i++) {
+		if (text[i] == '"')
+			is_in_string = !is_in_string;
+		else if (is_in_string)
+			i += text[i] == '\\';
+		else
+			values += text[i] == ',' || text[i] == '[' || text[i] == '{';
+	}
+	return values > YAML_MAX_VALUES;
+}
+
 struct json *yaml_parse(
 	struct arena *a, const char *text, size_t n, struct yaml_lines **ret_lines, struct err *err)
 {
 	struct yaml_lines *lines = ret_lines ? arena_alloc(a, sizeof(*lines)) : NULL;
-	struct json *v = parse_one(a, text, n, lines, err);
+	const size_t mark = n >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0; /* byte order */
+	const bool is_json = looks_like_json(text + mark, n - mark);
 	struct err ignored;
+	struct json *v;
 
+	if (lines && is_json && json_has_too_many_values(text, n)) {
+		err_set(err, ERR_LIMIT, TOO_MANY_VALUES);
+		return NULL;
+	}
+	v = parse_one(a, text, n, lines, err);
 	if (lines && lines->at)
 		arena_defer(a, free, lines->at);
-
-	if (n >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) { /* a byte-order mark */
-		text += 3;
-		n -= 3;
-	}
-	if (!v && looks_like_json(text, n)) {
-		v = json_parse(a, text, n, &ignored);
+	if (!v && is_json) {
+		v = json_parse(a, text + mark, n - mark, &ignored);
 		if (v && lines)
 			lines->n = 0;
 	}
