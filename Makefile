@@ -55,11 +55,9 @@ PKG_portal/project := $(call pc,libzip)
 PKG_portal/token := $(call pc,libcrypto expat)
 PKG_gateway/core := $(call pc,libcrypto expat)
 PKG_gateway/hook := $(call pc,lua5.4)
-# Of these two a program needs little, and would be the only one to have them in memory. (Sanitizers want to stand in between.)
-SCHEMA_SHARED := -lre2 -lstdc++
-SCHEMA_LDLIBS := $(if $(SAN),$(SCHEMA_SHARED),-l:libre2.a -l:libstdc++.a -static-libgcc)
-LDLIBS      := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcurl libcrypto libssl libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip lua5.4 expat zlib 2>/dev/null) -lm -lpthread
-CORE_LDLIBS := $(SCHEMA_LDLIBS) $(shell pkg-config --libs libcrypto libcjson yaml-0.1 lua5.4 expat zlib 2>/dev/null) -lm
+PKG_gateway/schema := $(call pc,libpcre2-8)
+LDLIBS      := $(shell pkg-config --libs libcurl libcrypto libssl libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip lua5.4 expat zlib libpcre2-8 2>/dev/null) -lm -lpthread
+CORE_LDLIBS := $(shell pkg-config --libs libcrypto libcjson yaml-0.1 lua5.4 expat zlib libpcre2-8 2>/dev/null) -lm
 
 # A component's sources are in its folder and in the sub-folders of that.
 below   = $(if $(wildcard $1),$(sort $(shell find $(wildcard $1) -name '$2')))
@@ -67,8 +65,7 @@ src     = $(filter-out %/main.c,$(call below,$1,*.c))
 obj     = $(patsubst %.c,$B/obj/%.o,$1)
 lib_obj := $(call obj,$(foreach l,$(LIBS),$(call src,lib/$l))) $B/gen/proto/bus.pb-c.o
 # The toolkit, the gateway's core and what they stand on: no network code is linked into them.
-pure_obj := $(call obj,$(foreach l,base json yaml x509 api,$(call src,lib/$l)) $(foreach d,toolkit gateway/core gateway/hook,$(call src,$d))) \
-            $(patsubst %.cpp,$B/obj/%.o,$(wildcard gateway/schema/*.cpp))
+pure_obj := $(call obj,$(foreach l,base json yaml x509 api,$(call src,lib/$l)) $(foreach d,toolkit gateway/core gateway/hook gateway/schema,$(call src,$d)))
 # What the portal decides; portal-svc is the process around it.
 portal_obj := $(call obj,$(foreach d,$(PORTAL),$(call src,portal/$d)))
 
@@ -93,16 +90,6 @@ $B/gen/proto/%.pb-c.c $B/gen/proto/%.pb-c.h: proto/%.proto
 	$(Q)protoc-c --c_out=$B/gen $<
 $B/gen/proto/%.pb-c.o: $B/gen/proto/%.pb-c.c
 	$(Q)$(COMPILE) $(STD) $(OPT) -g -fPIC $(SANFLAGS) -I$B/gen -c $< -o $@
-
-# The one folder in C++: see docs/adr/0020. Sanitizers make gcc see things in <regex>, which a header of the library includes;
-# clang's look into virtual tables would need its C++ linker, and RapidJSON adds to null pointers.
-clang_or_gcc = $(if $(findstring clang,$(CC)),$1,$2)
-$B/obj/%.o: %.cpp
-	@mkdir -p $(@D)
-	@echo "  CXX  $<"
-	$(Q)$(CCACHE) $(call clang_or_gcc,clang++,$(CXX)) -std=c++17 -Wall -Wextra $(call clang_or_gcc,,-Wno-maybe-uninitialized) $(WERROR) $(OPT) $(HARDEN) \
-		$(SANFLAGS) $(if $(SAN),$(call clang_or_gcc,-fno-sanitize=function$(comma)vptr$(comma)pointer-overflow)) $(CFLAGS) -DVALIJSON_USE_EXCEPTIONS=1 \
-		-ffile-prefix-map=$(CURDIR)=. -I. -MMD -MP -c $< -o $@
 
 # A program is main.c plus the rest of its folder; the rest is what its tests link.
 define program

@@ -74,21 +74,21 @@ free_port() { # PREFERRED
 	die "port $1 and every 1000th after it are in use: stop one of the programs that listen there"
 }
 
-# nginx-dev and libvalijson-dev depend on some 250 packages, Qt and X11 among them. Their headers are enough.
+# nginx-dev depends on many packages for building Debian packages. Its headers are enough.
 headers=$dir/headers
-download() { (cd "$headers.new" && apt-get -q download nginx-dev libvalijson-dev); }
+download() { (cd "$headers.new" && apt-get -q download nginx-dev); }
 packages() {
 	deploy/local/apt.sh --gateway
-	[[ -d /usr/share/nginx/src && -d /usr/include/valijson ]] || [[ -d $headers ]] || {
+	[[ -d /usr/share/nginx/src ]] || [[ -d $headers ]] || {
 		rm -rf "$headers.new" && mkdir "$headers.new"
-		download || { apt-get -q update && download; } || die "apt-get cannot download nginx-dev and libvalijson-dev: its messages are above"
+		download || { apt-get -q update && download; } || die "apt-get cannot download nginx-dev: its messages are above"
 		for package in "$headers.new"/*.deb; do dpkg-deb -x "$package" "$headers.new"; done
 		mv "$headers.new" "$headers"
 	}
 }
 
 build() {
-	[[ ! -d $headers ]] || export NGINX_DEV=$headers/usr/share/nginx/src CPLUS_INCLUDE_PATH=$headers/usr/include
+	[[ ! -d $headers ]] || export NGINX_DEV=$headers/usr/share/nginx/src
 	# The module first: nginx' configure then runs beside the compiler.
 	make --no-print-directory -j"$(nproc)" "$B/gateway/ngx_http_apim_module.so" "$B/bin/gateway" "$B/bin/toolkit" "$@"
 }

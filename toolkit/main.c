@@ -165,6 +165,9 @@ static bool read_inputs(
 		return false;
 	if (!stage_read(a, text, n, ret, err))
 		return err_wrap(err, "%s", o->conf);
+	/* A pod compiles a bundle, and its validateRequests is the cluster's switch for all APIs.
+	 */
+	ret->settings.request_level = o->bundle ? VALIDATION_COMPATIBLE : VALIDATION_ENFORCE;
 	if (o->policy && !read_policies(a, o->policy, ret, err))
 		return false;
 	if (o->bundle) {

@@ -17,6 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "gateway/schema/violation.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 
@@ -122,16 +123,17 @@ struct toolkit_settings {
 	const char *jwt_header;	      /* "X-JWT-Assertion" */
 	bool verify_hostname;	      /* true; a warning while it is off and a backend is https */
 	bool validate_requests;	      /* false: bodies against the documents' schemas */
-	bool validate_responses;      /* false */
-	int64_t clock_skew_s;	      /* 60 */
-	uint32_t token_cache_entries; /* 10000 per worker */
-	int64_t token_cache_s;	      /* 900: how long a key manager's word is believed */
-	uint32_t max_uri_bytes;	      /* 4096 */
-	uint32_t max_header_bytes;    /* 8192 */
-	int64_t max_body_bytes;	      /* -1: no limit */
-	uint16_t http_port;	      /* 9090 */
-	uint16_t https_port;	      /* 9095 */
-	uint16_t metrics_port;	      /* 9797 */
+	enum validation_level request_level; /* VALIDATION_COMPATIBLE; no part of a stage */
+	bool validate_responses;	     /* false */
+	int64_t clock_skew_s;		     /* 60 */
+	uint32_t token_cache_entries;	     /* 10000 per worker */
+	int64_t token_cache_s;		     /* 900: how long a key manager's word is believed */
+	uint32_t max_uri_bytes;		     /* 4096 */
+	uint32_t max_header_bytes;	     /* 8192 */
+	int64_t max_body_bytes;		     /* -1: no limit */
+	uint16_t http_port;		     /* 9090 */
+	uint16_t https_port;		     /* 9095 */
+	uint16_t metrics_port;		     /* 9797 */
 	uint32_t token_port;	 /* 9096: for the key manager's own endpoints; 0: not to be had */
 	bool http2;		 /* true */
 	uint32_t hook_ms;	 /* 5: processor time of one run of a hook */

@@ -1,4 +1,4 @@
-# Which folder may include which: awk -f tools/layers.awk $(git ls-files '*.c' '*.[ch]pp' '*.h')
+# Which folder may include which: awk -f tools/layers.awk $(git ls-files '*.c' '*.h')
 #
 # A folder is a layer. It may include itself and what stands behind it in `may`; foreign headers belong to the folders
 # named in `foreign`, and a header in `internal` is for its own folder only. Includes are written from the root, so that
@@ -31,7 +31,7 @@ BEGIN {
 	may["portal/usage"] = "lib/base lib/json portal/core"
 	may["toolkit"] = "lib/base lib/json lib/yaml lib/x509 lib/api gateway/core gateway/schema gateway/hook/hook.h"
 	may["gateway/core"] = "lib/base lib/json lib/x509 gateway/schema"
-	may["gateway/schema"] = ""
+	may["gateway/schema"] = "lib/base lib/json"
 	may["gateway/usage"] = "gateway/core gateway/nginx/telemetry/text.h lib/base lib/json lib/api lib/msg lib/bus"
 	may["gateway/local"] = "lib/base lib/json lib/yaml lib/api lib/plan toolkit api-svc security-svc ratelimit-svc gateway/core gateway/launcher/settings.h"
 	may["gateway/hook"] = "lib/base lib/json gateway/core/core.h gateway/core/http/header.h"
@@ -39,6 +39,7 @@ BEGIN {
 	may["apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan/conditions.h lib/plan/reasons.h lib/plan/world.h portal/project portal/core/catalog.h portal/core/indexer.h toolkit/toolkit.h gateway/core/contract/setting.h"
 
 	internal["gateway/core/decision.h"] = 1
+	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1
 
 	foreign["cjson/"] = "lib/json"
 	foreign["cJSON"] = "lib/json"
@@ -54,7 +55,7 @@ BEGIN {
 	foreign["protobuf-c/"] = "lib/msg"
 	foreign["proto/"] = "lib/msg"
 	foreign["ngx_"] = "gateway/nginx gateway/module"
-	foreign["rapidjson/"] = foreign["valijson/"] = foreign["re2/"] = "gateway/schema"
+	foreign["pcre2.h"] = "gateway/schema"
 	foreign["cmocka.h"] = ""
 }
 

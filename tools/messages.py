@@ -47,7 +47,7 @@ class Literal:
 
 def sources(paths: list[str]) -> list[str]:
     names = subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard", "--", *paths], text=True).splitlines()
-    return sorted(n for n in names if n.endswith((".c", ".h", ".cpp")) and not n.startswith(NOT_THE_PRODUCT) and Path(n).exists())
+    return sorted(n for n in names if n.endswith((".c", ".h")) and not n.startswith(NOT_THE_PRODUCT) and Path(n).exists())
 
 
 def literals(path: str) -> list[Literal]:

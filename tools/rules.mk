@@ -1,7 +1,7 @@
 # ---- rules that programs check ----
 # Each result is a log of tools/check.sh. Files that git does not know yet are checked too, unless it ignores them.
 files = $(wildcard $(shell git ls-files -co --exclude-standard -- $1))
-SOURCES := $(or $(call files,'*.[ch]' '*.[ch]pp'),$(error git ls-files lists no sources))
+SOURCES := $(or $(call files,'*.[ch]'),$(error git ls-files lists no sources))
 SCRIPTS := $(call files,'*.sh' .ci/run deploy/local/kubectl)
 HEADERS := $(call below,lib *-svc watcher bus-access portal toolkit gateway/core gateway/hook gateway/schema apictl,*.h)
 

@@ -13,7 +13,7 @@ amd64) triplet=x86_64-linux-gnu ;;
 arm64) triplet=aarch64-linux-gnu ;;
 *) echo "apictl: architecture is \"$arch\": use amd64 or arm64" >&2 && exit 2 ;;
 esac
-binaries=(libssl-dev zlib1g-dev libyaml-dev liblua5.4-dev libre2-dev libprotobuf-c-dev libexpat1-dev)
+binaries=(libssl-dev zlib1g-dev libyaml-dev liblua5.4-dev libpcre2-dev libprotobuf-c-dev libexpat1-dev)
 sources=(libcurl4-openssl-dev libcjson-dev libzip-dev)
 deploy/local/apt.sh cmake dpkg-dev
 command -v "$triplet-g++" >/dev/null || deploy/local/apt.sh "g++-${triplet/_/-}"
@@ -66,8 +66,8 @@ unset MAKEFLAGS
 [[ -f $root/complete ]] || build_libraries
 touch "$root"
 build=build/${root##*/}
-make --no-print-directory -j "$(nproc)" BUILD="$build" SAN= CC="$triplet-gcc" CXX="$triplet-g++" CFLAGS="$includes -g0" \
+make --no-print-directory -j "$(nproc)" BUILD="$build" SAN= CC="$triplet-gcc" CFLAGS="$includes -g0" \
 	ALL_LDFLAGS="-static -s -L$root/usr/lib -L$root/usr/lib/$triplet" \
-	LDLIBS="deploy/dist/static.c -lcurl -lnats_static -lzip -lcjson -lssl -lcrypto -lz -lyaml -llua5.4 -lprotobuf-c -lexpat -lre2 -lstdc++ -lm" \
+	LDLIBS="deploy/dist/static.c -lcurl -lnats_static -lzip -lcjson -lssl -lcrypto -lz -lyaml -llua5.4 -lprotobuf-c -lexpat -lpcre2-8 -lm" \
 	"$build/release/bin/apictl"
 install -D "$build/release/bin/apictl" "$out/apictl-linux-$arch"

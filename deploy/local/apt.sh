@@ -8,7 +8,7 @@ set -euo pipefail
 gateway=(
 	make gcc libc6-dev pkg-config ca-certificates curl
 	nginx libpcre2-dev zlib1g-dev libssl-dev libcjson-dev libyaml-dev libprotobuf-c-dev protobuf-c-compiler
-	liblua5.4-dev libexpat1-dev g++ rapidjson-dev libre2-dev
+	liblua5.4-dev libexpat1-dev
 )
 others=(
 	# the local cluster
@@ -18,7 +18,7 @@ others=(
 	ccache mold clang clang-format clang-tidy llvm libclang-rt-14-dev
 	libcurl4-openssl-dev libnats-dev libmicrohttpd-dev libzip-dev uthash-dev
 	# its gateway
-	nginx-dev libvalijson-dev
+	nginx-dev
 	# its tests
 	libcmocka-dev libcjose-dev libjansson-dev valgrind cppcheck shellcheck universal-ctags wrk nghttp2-client python3 python3-pip python3-yaml lua5.4 git
 )

@@ -9,6 +9,7 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/refusal.h"
 #include "gateway/core/wait.h"
+#include "gateway/schema/violation.h"
 #include "lib/base/span.h"
 
 struct window_use;
@@ -30,6 +31,7 @@ struct core_request {
 	bool client_is_verified; /* showed a certificate that one of ours vouches for */
 	int64_t now_s;
 	bool is_stream;		 /* a call of gRPC: hooks see nothing of its body */
+	int64_t body_length;	 /* as announced; -1: a body of unknown length follows */
 	const struct span *body; /* after WAIT_BODY: all of it; NULL before */
 };
 
@@ -97,6 +99,8 @@ struct verdict {
 	struct span key_id; /* see usage_key_id; also of a genuine token that was refused */
 	struct span
 		token; /* a JWT that was verified, in the request; empty: none. Shown to nobody */
+	struct violations violations; /* of the request against the document */
+	bool is_only_reported;	      /* it has some, and passed */
 	bool sandbox;
 	struct verdict_limit limit;
 	const struct window_use *charged; /* limits on bytes: for core_charge */

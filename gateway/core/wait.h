@@ -12,6 +12,8 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/base/span.h"
 
+struct body_check;
+struct body_result;
 struct introspection;
 
 /* What a key manager is asked. */
@@ -51,8 +53,8 @@ struct wait {
 			size_t max_bytes;
 		} body;
 		struct {
-			const struct contract_schema *schema;
-			const char *violations; /* result; NULL: none */
+			const struct body_check *check;
+			struct body_result *result;
 		} validation;
 	};
 };

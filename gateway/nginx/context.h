@@ -29,7 +29,8 @@ struct ctx {
 	enum refusal_id refusal;
 	int fault;
 	const char *reason;
-	bool is_quiet; /* health and metrics */
+	struct violations response_violations; /* that were only reported */
+	bool is_quiet;			       /* health and metrics */
 
 	/* Where request.c and response.c are in their steps. */
 	size_t step;

@@ -30,13 +30,12 @@ $B/gateway/modules.o: $(NGINX_TREE)/objs/ngx_http_apim_module_modules.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(STD) $(OPT) -g -fPIC $(SANFLAGS) $(NGINX_INC) -c $< -o $@
 
-# Only what nginx looks for is visible: our names must not meet those of the program or of other libraries. (What the static
-# libraries have is for programs.)
+# Only what nginx looks for is visible: our names must not meet those of the program or of other libraries.
 $(GATEWAY_MODULE): $B/gateway/modules.o $(module_obj) $B/libgateway.a gateway/nginx/module.map
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) -shared $(filter-out -pie,$(ALL_LDFLAGS)) -Wl,--version-script=gateway/nginx/module.map -Wl,-Bsymbolic \
-		$(filter %.o %.a,$^) -o $@ $(SCHEMA_SHARED) $(filter-out $(SCHEMA_LDLIBS),$(CORE_LDLIBS))
+		$(filter %.o %.a,$^) -o $@ $(CORE_LDLIBS)
 
 PKG_gateway/launcher := $(call pc,libcrypto)
 $B/obj/gateway/launcher/template.o: gateway/launcher/nginx.conf.in

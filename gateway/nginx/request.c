@@ -110,6 +110,8 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.client = ctx->client,
 		.now_s = ngx_time(),
 		.body = ctx->is_read ? &ctx->body : NULL,
+		.body_length =
+			r->headers_in.chunked ? -1 : ngx_max(r->headers_in.content_length_n, 0),
 		.is_stream = ctx->is_grpc,
 	};
 }

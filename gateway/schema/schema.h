@@ -1,13 +1,11 @@
-/* JSON bodies against a schema: the one door to the C++ library that judges them.
+/* Compiled schemas, and the validation of a value against one (ADR 20).
  *
- * The dialect is what the compiler makes of all versions of OpenAPI (toolkit/compile/schema.c):
- * JSON Schema draft 7 with `$ref` into the schema's own `definitions` only, and patterns of RE2.
- * schema_new refuses everything else by name, so a keyword is enforced or an error, never ignored.
+ * The compiler translates the schemas of all OpenAPI versions into one list, whose form README.md
+ * describes. A set is that list in memory. After schema_set_link it is immutable, and threads and
+ * processes may share it.
  *
- * A client chooses bodies, so what one costs is bounded: its bytes, its nesting, the number of
- * steps that it is judged in, the errors that are told. Patterns take time linear in the text.
- * Members that stand twice in an object are refused, since a backend may read the other one.
- * Nothing is shared between calls; a schema may be used by several processes and threads.
+ * The client chooses the value, so a validation has a fixed number of steps and a fixed depth. A
+ * value that needs more is refused.
  */
 #ifndef GATEWAY_SCHEMA_SCHEMA_H
 #define GATEWAY_SCHEMA_SCHEMA_H
@@ -15,31 +13,62 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+#include "gateway/schema/value.h"
+#include "gateway/schema/violation.h"
+
+struct arena;
+struct err;
+struct json;
+struct schema;
+struct schema_set;
 
 enum {
-	SCHEMA_MAX_TEXT = 256 * 1024, /* of one schema with its definitions */
-	SCHEMA_MAX_BODY = 1024 * 1024,
-	SCHEMA_MAX_DEPTH = 48,	   /* of a body, and of a schema's text */
-	SCHEMA_MAX_CHAIN = 16,	   /* schemas that judge one value, each inside the one before */
-	SCHEMA_MAX_STEPS = 600000, /* schema against value; about 0.5 µs each */
-	SCHEMA_MAX_ERRORS = 20,	   /* told of one body */
-	SCHEMA_MAX_MESSAGE = 8 * 1024, /* of all of them */
+	SCHEMA_MAX_ENTRIES = 200 * 1000,     /* of a set */
+	SCHEMA_MAX_CHAIN = 64,		     /* schemas for one value, each inside the one before */
+	SCHEMA_MAX_STEPS = 10 * 1000 * 1000, /* of about 10 ns each */
 };
 
-struct schema;
+/* ---- loading ---- */
 
-/* NULL when the text is no schema of the dialect; why says so, with the place in front. */
-struct schema *schema_new(const char *text, size_t n, char *why, size_t why_size);
-void schema_free(struct schema *s); /* accepts NULL */
+struct schema_set *schema_set_new(struct arena *a); /* lives as long as the arena */
 
-/* False: `errors` holds what is wrong, each followed by ", ": "/price: …, ". */
-bool schema_check(const struct schema *s, const char *body, size_t n, char *errors, size_t size);
+/* Loads the next entry of the list. Refuses an unknown keyword, so none is ever ignored. */
+const struct schema *schema_set_add(
+	struct schema_set *set, const struct json *entry, struct err *err) MUST_CHECK;
 
-#ifdef __cplusplus
-}
-#endif
+/* After the last entry. Fails for a reference without a target, and for a schema that applies
+ * itself to the same value; *ret_entry is then the number of the entry. */
+bool schema_set_link(struct schema_set *set, size_t *ret_entry, struct err *err) MUST_CHECK;
+
+/* ---- validating ---- */
+
+struct schema_options {
+	const char *place; /* precedes the JSON pointer of each violation; NULL: nothing */
+	int64_t max_steps; /* 0: SCHEMA_MAX_STEPS */
+	bool is_response;  /* writeOnly applies instead of readOnly */
+
+	/* Tolerates what gateways of release 9274c549 let pass: most formats, read-only members in
+	 * a request, a discriminator's choice, rounded numbers. README.md has the list. */
+	bool is_lenient;
+};
+
+enum schema_outcome {
+	SCHEMA_VALID,
+	SCHEMA_INVALID,
+	SCHEMA_TOO_COSTLY, /* the steps ran out */
+};
+
+/* Unless the value is valid, adds at least one violation to *ret, in the arena. */
+enum schema_outcome schema_validate(struct arena *a, const struct schema *s, const struct value *v,
+	const struct schema_options *options, struct violations *ret);
+
+/* ---- for converting text to the types that a schema expects ---- */
+
+/* A mask of enum value_type, through all compositions. VALUE_NUMBER implies VALUE_INTEGER. */
+unsigned int schema_types(const struct schema *s);
+
+/* The first schema for that part of a value, through all compositions. NULL: there is none. */
+const struct schema *schema_member(const struct schema *s, struct span name);
+const struct schema *schema_item(const struct schema *s, size_t index);
 
 #endif

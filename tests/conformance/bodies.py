@@ -6,7 +6,7 @@ import socket
 import time
 import urllib.parse
 
-from compiled import compile_documents, curl, document
+from compiled import compile_as_pod, compile_documents, curl, document
 from dialog import Connection
 from world import PATIENCE, wait
 
@@ -29,7 +29,7 @@ components:
         name: {type: string, minLength: 2, pattern: '^[A-Z]'}
         price: {type: number, minimum: 0, exclusiveMinimum: true}
         tags: {type: array, uniqueItems: true, items: {type: string}}
-        owner: {type: string, nullable: true}
+        owner: {type: string, nullable: true, format: email}
         parent: {$ref: '#/components/schemas/Pet'}
       additionalProperties: false
 paths:
@@ -52,7 +52,7 @@ paths:
   /files/{name}:
     put:
       x-auth-type: None
-      requestBody: {content: {application/json: {schema: {type: object, properties: {n: {type: integer}}}}}}
+      requestBody: {content: {application/json: {schema: {type: object, properties: {n: {type: integer}}}}, image/png: {}}}
       responses: {}
 """
 
@@ -86,10 +86,9 @@ def a_body_is_refused_with_all_that_is_wrong(world, _):
     status, headers, text = ask(gateway, "POST", "/pets/files/special/say", body, token, Content_Type="application/json; charset=utf-8")
     fault = json.loads(text)["fault"]
     assert (status, headers["Content-Type"], fault["code"], fault["message"]) == (400, "application/json", 400, "Bad Request"), text
-    errors = fault["description"].split(", ")
-    assert errors[-1] == "" and len(errors) == 7, errors
-    for path in ("/name: ", "/price: ", "/tags: ", "/parent/name: ", ": Object contains a property"):
-        assert any(e.startswith(path) for e in errors), (path, errors)
+    assert fault["description"].split(", ") == [
+        "/name: must have at least 2 characters", "/name: must match the pattern ^[A-Z]", "/price: must be greater than 0",
+        "/tags: must have unique items: 0 and 1 are equal", "/parent/name: must be a string", "/colour: is not allowed"], text
     assert text.startswith('{"fault":{"code":400, "message":"Bad Request", "description":"'), text
     assert world.backend.requests == before
     assert gateway.logged("/pets/files/special/say")[0]["fault"] == 400
@@ -178,6 +177,48 @@ def bodies_that_are_too_large_to_be_judged_are_refused(world, _):
 
 
 @story
+def a_small_body_that_takes_many_steps_is_validated_to_its_end(world, _):
+    paths = "paths: {/files/a: {put: {x-auth-type: None, requestBody: {content: {application/json: {schema: {not: {pattern: '^(a+)+$'}}}}}}}}"
+    gateway = world.gateway(compile_documents(world, {"a.yaml": document("A", "/a", paths)}, validateRequests=True)).start()
+    assert ask(gateway, "PUT", "/a/files/a", f'"{"a" * 18}!"', Content_Type="application/json")[0] == 200
+    status, _, text = ask(gateway, "PUT", "/a/files/a", f'"{"a" * 60}!"', Content_Type="application/json")
+    assert (status, json.loads(text)["fault"]["description"]) == (400, "body: takes too many steps to validate"), text
+    return gateway
+
+
+@story
+def a_body_that_is_not_validated_has_no_size_limit(world, _):
+    gateway = validating(world)
+    for body in (b"x" * 3_000_000, iter([b"x" * 1_000_000] * 3)):
+        status, _, text = ask(gateway, "PUT", "/pets/files/a", body, Content_Type="image/png")
+        assert (status, json.loads(text)["body"]) == (200, 3_000_000), text
+    return gateway
+
+
+@story
+def the_clusters_switch_only_reports_what_released_gateways_let_pass(world, _):
+    contract = compile_documents(world, {"pets.yaml": document("Pets", "/pets", PETS)}, validateRequests=True, validateResponses=True)
+    token, body = world.tokens.get(""), '{"id": 1, "name": "Rex", "owner": "nobody"}'
+    violations = "/id: is read-only: leave it out, /owner: must be an email address"
+    gateway = world.gateway(contract).start()
+    status, _, text = ask(gateway, "POST", "/pets" + say(body='{"nothing": 1}'), body, token, Content_Type="application/json")
+    assert (status, json.loads(text)["fault"]["description"]) == (400, violations), text
+    gateway.stop()
+
+    gateway = world.gateway(compile_as_pod(world, {"pets.yaml": document("Pets", "/pets", PETS)}, validateRequests=True, validateResponses=True)).start()
+    for filler in ("", " " * 10000):  # on the event loop, and in the thread
+        assert ask(gateway, "POST", "/pets" + say(body='{"nothing": 1}'), body + filler, token, Content_Type="application/json")[0] == 200
+    assert ask(gateway, "POST", "/pets" + say(), '{"name": 1}', token, Content_Type="application/json")[0] == 400
+    assert ask(gateway, "GET", "/pets" + say(body=body))[::2] == (200, body)
+    lines = wait("four log lines", lambda: len(found := [line for line in gateway.log() if "operation" in line]) == 4 and found)
+    assert [line["violations"] for line in lines if (line["method"], line["status"]) == ("POST", 200)] == [violations] * 2, lines
+    assert [line["response_violations"] for line in lines if line["method"] == "GET"] == ["/owner: must be an email address"], lines
+    for operation, phase, n in (("POST", "request", 2), ("GET", "response", 1)):
+        assert gateway.metric(f'gateway_violations_reported_total\\{{[^}}]*operation="{operation} [^}}]*phase="{phase}"\\}}') == n
+    return gateway
+
+
+@story
 def answers_of_backends_are_held_against_the_document(world, _):
     gateway = validating(world, responses=True)
     good = '{"id": 1, "name": "Rex"}'
@@ -186,7 +227,7 @@ def answers_of_backends_are_held_against_the_document(world, _):
     assert headers["Content-Length"] == str(len(good))
     status, headers, text = ask(gateway, "GET", "/pets" + say(body='{"name": "Rex"}', h=["X-Own:1", "Set-Cookie:a=b", "ETag:x"]))
     assert (status, headers.get("X-Own"), headers.get("Set-Cookie"), headers.get("ETag")) == (500, None, None, None)
-    assert text == '{"fault":{"code":500, "message":"Bad Response", "description":": Missing required property \'id\', "}}', text
+    assert text == '{"fault":{"code":500, "message":"Bad Response", "description":"/id: is required"}}', text
     assert headers["Content-Length"] == str(len(text)) and headers["X-Request-ID"]
     assert ask(gateway, "GET", "/pets" + say(body="<p>", type="text/html"))[0] == 200
     assert ask(gateway, "GET", "/pets" + say(status=404, body="[1]"))[0] == 404

@@ -22,6 +22,15 @@ def compile_documents(world, documents, securities=None, **settings):
     return (folder / "contract.json").read_text()
 
 
+def compile_as_pod(world, documents, **settings):
+    """The same from a bundle, as the pod of an API compiles it."""
+    compile_documents(world, documents, **settings)
+    folder = world.folder / f"documents{len(world.gateways)}"
+    for arguments in (["bundle", "--swagger", folder / "swagger"], ["compile", "--bundle", folder / "documents.jsonl"]):
+        subprocess.run([world.build / "bin/toolkit", *arguments, "--conf", folder / "conf.json", "--out", folder], capture_output=True, check=True)
+    return (folder / "contract.json").read_text()
+
+
 def document(title, base, body, backend="http://127.0.0.1:@BACKEND@"):
     return (f"openapi: 3.0.0\ninfo: {{title: {title}, version: v1}}\nx-wso2-basePath: {base}\n"
             f"x-wso2-production-endpoints: {{urls: ['{backend}']}}\n{body}\n")

@@ -222,12 +222,12 @@ def what_hooks_made_of_bodies_is_what_is_validated(world, _):
     assert post('{"n": 2}', "legacy", answers="text/plain").body == b'{"m": 1}'
     assert world.backend.requests == before + 2
     answer = post('{"o": 1}', "legacy")
-    assert answer.status == 400 and b"Missing required property 'n'" in answer.body, answer.body
+    assert answer.status == 400 and b"/n: is required" in answer.body, answer.body
     assert post("other", "legacy", "text/plain").status == 400
     assert ask(gateway, say(body="legacy"), "POST").status == 400, "a body is required"
     assert world.backend.requests == before + 2
     answer = post('{"n": 2}', '{"k": 1}')
-    assert answer.status == 500 and b'"Bad Response", "description":": Missing required property \'m\', "' in answer.body, answer.body
+    assert answer.status == 500 and b'"Bad Response", "description":"/m: is required"' in answer.body, answer.body
     # By the status that the hook gave it, also where the hook asks for nothing.
     assert ask(gateway, say(body="[]")).status == 201
     assert ask(gateway, say(body="{}")).status == 500

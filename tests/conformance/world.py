@@ -265,10 +265,9 @@ class Gateway:
             "GATEWAY_DRAIN_SECONDS": "5", "GATEWAY_BIND": "127.0.0.1", "GATEWAY_HTTP_PORT": str(self.http),
             "GATEWAY_HTTPS_PORT": str(self.https), "GATEWAY_METRICS_PORT": str(self.metrics), "GATEWAY_TOKEN_PORT": str(self.tokens), **environment}
         if "san-" in build.name:
-            runtime = [os.path.realpath(subprocess.run(["gcc", f"-print-file-name={name}"], check=True, capture_output=True, text=True).stdout.strip())
-                       for name in ("libasan.so", "libstdc++.so", "libre2.so")]
-            # The module is loaded later and unloaded before the end: its exceptions, and what its library never frees, would be missed.
-            self.environment |= {"LD_PRELOAD": " ".join(runtime), "UBSAN_OPTIONS": "print_stacktrace=1",
+            runtime = os.path.realpath(subprocess.run(["gcc", "-print-file-name=libasan.so"], check=True, capture_output=True, text=True).stdout.strip())
+            # The module is loaded later and unloaded before the end: what its libraries never free would be missed.
+            self.environment |= {"LD_PRELOAD": runtime, "UBSAN_OPTIONS": "print_stacktrace=1",
                                  "ASAN_OPTIONS": f"log_path={self.folder}/asan:detect_leaks=1",
                                  "LSAN_OPTIONS": f"suppressions={HERE}/lsan.supp:print_suppressions=0"}
         self.binary = build / "bin/gateway"

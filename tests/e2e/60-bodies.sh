@@ -40,7 +40,7 @@ image_is() { [[ $(digest shelter) == "$1" ]]; }
 
 validation true
 within 120 "the configuration reaches the API: a wrong body is a 400" post 400 '{}'
-now "it says what is wrong" grep -q "Missing required property 'name'" "$TMP/body"
+now "it says what is wrong" grep -q "/name: is required" "$TMP/body"
 now "a good one is not" post 201 '{"name": "Max"}'
 validation false
 within 120 "without the key a body is not looked at" post 201 '{}'

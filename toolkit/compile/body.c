@@ -12,9 +12,9 @@
 /* What a contract_body will be made of. */
 struct media {
 	const char *type;
-	const char *schema; /* NULL: none */
-	struct vec places;  /* struct place *: a body may satisfy any of these schemas */
-	bool is_free;	    /* one of the alternatives has no schema */
+	size_t schema;	   /* SIZE_MAX: none */
+	struct vec places; /* struct place *: a body may satisfy any of these schemas */
+	bool is_free;	   /* one of the alternatives has no schema */
 };
 
 struct body {
@@ -31,7 +31,7 @@ struct operation_bodies {
 struct bodies {
 	struct arena *a;
 	const struct toolkit_settings *settings;
-	struct vec texts; /* const char *, then sorted, each once */
+	struct schemas *schemas;
 };
 
 /* ---- media types ---- */
@@ -92,18 +92,17 @@ static int by_type(const void *x, const void *y)
 }
 
 /* True if any type has a schema. */
-static bool body_compile(struct bodies *b, struct reader *r, struct body *body, bool is_request)
+static bool body_compile(struct bodies *b, struct reader *r, struct body *body)
 {
-	const size_t before = b->texts.n;
+	bool has_schema = false;
 
-	vec_foreach (struct media *, m, &body->types) {
-		m->schema = m->is_free ? NULL : schema_text(r, &m->places, is_request);
-		if (m->schema)
-			vec_add(b->a, &b->texts, (void *)(uintptr_t)m->schema);
-	}
 	if (body->types.n > 1)
 		qsort(body->types.at, body->types.n, sizeof(void *), by_type);
-	return b->texts.n > before;
+	vec_foreach (struct media *, m, &body->types) {
+		m->schema = m->is_free ? SIZE_MAX : schemas_add(b->schemas, r, &m->places);
+		has_schema |= !m->is_free;
+	}
+	return has_schema;
 }
 
 /* ---- OpenAPI 3 ---- */
@@ -241,45 +240,42 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 			json_foreach (v, responses.at)
 				read_answer(b, r, one, place_member(r, responses, v), to);
 	}
-	(void)body_compile(b, r, request, true);
-	vec_foreach (struct body *, body, &to->answers)
-		has_schema |= body_compile(b, r, body, false);
-	if (has_schema)
+	(void)body_compile(b, r, request);
+	if (to->answers.n > 1)
 		qsort(to->answers.at, to->answers.n, sizeof(void *), by_status);
-	else
+	vec_foreach (struct body *, body, &to->answers)
+		has_schema |= body_compile(b, r, body);
+	if (!has_schema)
 		to->answers.n = 0;
 }
 
-static int by_text(const void *x, const void *y)
+static int by_base_path(const void *x, const void *y)
 {
-	return strcmp(*(const char *const *)x, *(const char *const *)y);
-}
+	const struct model *const *a = x;
+	const struct model *const *b = y;
 
-static void number(struct bodies *b)
-{
-	struct vec once = { 0 };
-
-	if (b->texts.n > 1)
-		qsort(b->texts.at, b->texts.n, sizeof(void *), by_text);
-	vec_foreach (const char *, text, &b->texts)
-		if (once.n == 0 || !str_eq(once.at[once.n - 1], text))
-			vec_add(b->a, &once, (void *)(uintptr_t)text);
-	b->texts = once;
+	return strcmp(
+		(*a)->base_path ? (*a)->base_path : "", (*b)->base_path ? (*b)->base_path : "");
 }
 
 struct bodies *bodies_read(
 	struct arena *a, const struct toolkit_settings *s, const struct vec *models)
 {
 	struct bodies *b = arena_alloc(a, sizeof(*b));
+	struct vec sorted = { 0 }; /* the order of the documents must not change the contract */
 
-	*b = (struct bodies){ .a = a, .settings = s };
+	*b = (struct bodies){ .a = a, .settings = s, .schemas = schemas_new(a) };
 	if (!s->validate_requests && !s->validate_responses)
 		return b;
 	vec_foreach (struct model *, m, models)
+		vec_add(a, &sorted, m);
+	if (sorted.n > 1)
+		qsort(sorted.at, sorted.n, sizeof(void *), by_base_path);
+	vec_foreach (struct model *, m, &sorted)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (struct model_operation *, op, &p->operations)
 				read_operation(b, m, op);
-	number(b);
+	schemas_finish(b->schemas);
 	return b;
 }
 
@@ -287,21 +283,7 @@ struct bodies *bodies_read(
 
 struct contract_schema *bodies_schemas(struct bodies *b, size_t *ret_n)
 {
-	struct contract_schema *list = arena_alloc(b->a, (b->texts.n + 1) * sizeof(*list));
-
-	for (size_t i = 0; i < b->texts.n; i++)
-		list[i].text = b->texts.at[i];
-	*ret_n = b->texts.n;
-	return list;
-}
-
-static size_t number_of(const struct bodies *b, const char *text)
-{
-	void **found = text && b->texts.n > 0
-			       ? bsearch(&text, b->texts.at, b->texts.n, sizeof(void *), by_text)
-			       : NULL;
-
-	return found ? (size_t)(found - (void **)b->texts.at) : SIZE_MAX;
+	return schemas_list(b->schemas, ret_n);
 }
 
 static void put_body(const struct bodies *b, const struct body *from, struct contract_body *to)
@@ -310,8 +292,7 @@ static void put_body(const struct bodies *b, const struct body *from, struct con
 	to->required = from->required;
 	to->types = arena_alloc(b->a, (from->types.n + 1) * sizeof(*to->types));
 	vec_foreach (const struct media *, m, &from->types)
-		to->types[to->n_types++] =
-			(struct contract_media){ m->type, number_of(b, m->schema) };
+		to->types[to->n_types++] = (struct contract_media){ m->type, m->schema };
 }
 
 void bodies_put(

@@ -364,6 +364,8 @@ static void put_settings(const struct toolkit_settings *s, struct contract *c)
 	c->metrics_port = s->metrics_port;
 	c->http2 = s->http2;
 	c->limit_headers = s->limit_headers;
+	if (s->validate_requests)
+		c->request_level = s->request_level;
 }
 
 /* ---- emitting ---- */

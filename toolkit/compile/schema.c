@@ -1,389 +1,608 @@
 #include "toolkit/compile/schema.h"
 
+#include "gateway/core/validate/body.h"
 #include "gateway/schema/schema.h"
 #include "lib/base/arena.h"
-#include "lib/base/hash.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/compile/discriminator.h"
+#include "toolkit/compile/keyword.h"
 #include "toolkit/openapi/reference.h"
+#include "toolkit/openapi/resource.h"
 
 enum {
-	MAX_DEFINITIONS = 1000, /* of one schema */
+	MAX_DYNAMIC_ANCHORS = 32, /* of a resource: each entry inside it lists them */
 };
 
+struct document {
+	struct resources *resources;
+	struct subtypes subtypes;
+};
+
+struct entry {
+	size_t number;
+	struct document *document;
+	struct located schema;
+	const char *text; /* NULL: not compiled yet */
+	bool is_needed;	  /* not only by a discriminator */
+};
+
+struct schemas {
+	struct arena *a;
+	struct vec entries;   /* struct entry * */
+	struct vec needed;    /* the same, in the order in which they became needed */
+	struct map by_schema; /* the same, by address */
+	struct map by_text;   /* the same, only those of schemas_add */
+	struct map documents; /* struct document *, by the address of the reader */
+	struct map patterns;
+};
+
+/* The translation of one entry. */
 struct lowering {
-	struct reader *r;
-	bool is_request;
-	bool is_31;
-	bool failed;
-	struct json *definitions;
-	struct vec pending; /* const char *: references whose targets are not there yet */
-	size_t n;
+	struct schemas *all;
+	struct document *document;
+	struct keyword_reader k;
 };
 
-static struct json *lower(struct lowering *l, struct place p);
+static struct json *schema_lower(struct lowering *l, struct located s);
+static bool keyword_has_effect(const char *name);
 
-/* ---- references ---- */
-
-/* "#/components/schemas/Pet" → "components:schemas:Pet". Other spellings get a name that says
- * nothing; none can be another's. */
-static const char *definition_name(struct arena *a, const char *ref)
+static struct located part_locate(struct lowering *l, struct located whole, struct place p)
 {
-	static const char plain[] =
-		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._/";
-	char *name;
-
-	ref += strlen("#/");
-	if (strspn(ref, plain) != strlen(ref))
-		return arena_printf(a, ":%s", sha256_hex(a, ref, strlen(ref)));
-	name = arena_dup(a, ref);
-	for (char *c = name; *c; c++)
-		if (*c == '/')
-			*c = ':';
-	return name;
+	return resources_locate(l->document->resources, whole.resource, p);
 }
 
-static struct json *reference(struct lowering *l, struct place p, const char *ref)
-{
-	struct arena *a = l->r->a;
-	struct json *o = json_object(a);
-	const char *name;
+/* ---- entries ---- */
 
-	if (!str_starts(ref, "#/") || !reference_followed(a, l->r->root, p.at)) {
-		l->failed = true;
-		reader_refuse(l->r, "InvalidSchema", place_get(l->r, p, "$ref"),
-			"\"%.100s\" does not refer to a schema of this document; correct the $ref",
-			ref);
-		return o;
+static bool schema_has_only_ref(const struct resources *resources, struct located s)
+{
+	if (!json_get_str(s.place.at, "$ref"))
+		return false;
+	if (!resources->is_2020)
+		return true;
+	json_foreach (m, s.place.at)
+		if (keyword_has_effect(json_key(m)) && !str_eq(json_key(m), "$ref"))
+			return false;
+	return s.resource->dynamic_anchors.n == 0;
+}
+
+/* Ends early at a cycle or a missing target. Compiling that schema reports it. */
+static struct located aliases_follow(struct resources *resources, struct located s)
+{
+	struct located next;
+
+	for (int i = 0;
+		i < SCHEMA_MAX_CHAIN && schema_has_only_ref(resources, s) &&
+		resources_resolve(resources, s.resource, json_get_str(s.place.at, "$ref"), &next);
+		i++)
+		s = next;
+	return s;
+}
+
+static struct entry *entry_new(struct lowering *l, struct located s)
+{
+	struct entry *e = arena_alloc(l->all->a, sizeof(*e));
+
+	*e = (struct entry){ .number = l->all->entries.n, .document = l->document, .schema = s };
+	vec_add(l->all->a, &l->all->entries, e);
+	return e;
+}
+
+static struct entry *entry_find(const struct schemas *all, struct located s)
+{
+	const uintptr_t address = (uintptr_t)s.place.at;
+
+	return map_get(&all->by_schema, MAP_KEY(address));
+}
+
+static void entry_remember(struct schemas *all, struct located s, struct entry *e)
+{
+	const uintptr_t address = (uintptr_t)s.place.at;
+
+	map_set(all->a, &all->by_schema, MAP_KEY(address), e);
+}
+
+static struct entry *entry_get(struct lowering *l, struct located s, bool is_needed)
+{
+	struct entry *e;
+
+	s = aliases_follow(l->document->resources, s);
+	e = entry_find(l->all, s);
+	if (!e) {
+		e = entry_new(l, s);
+		entry_remember(l->all, s, e);
 	}
-	name = definition_name(a, ref);
-	json_set_str(a, o, "$ref", arena_printf(a, "#/definitions/%s", name));
-	if (json_get(l->definitions, name))
-		return o;
-	json_set(a, l->definitions, name, json_object(a)); /* until its turn comes */
-	vec_add(a, &l->pending, (void *)(uintptr_t)ref);
-	if (++l->n > MAX_DEFINITIONS && !l->failed) {
-		l->failed = true;
-		reader_refuse(l->r, "LimitExceeded", p, "the schema refers to more than %d others",
-			MAX_DEFINITIONS);
+	if (is_needed && !e->is_needed && !l->k.only_warns) {
+		e->is_needed = true;
+		vec_add(l->all->a, &l->all->needed, e);
 	}
+	return e;
+}
+
+static struct json *reference_to(struct lowering *l, struct located s, bool is_needed)
+{
+	struct json *o = json_object(l->k.a);
+
+	json_set_int(l->k.a, o, "$ref", (int64_t)entry_get(l, s, is_needed)->number);
 	return o;
 }
 
-/* ---- keywords ---- */
+/* ---- references: p is the keyword, in the schema s ---- */
 
-enum treatment {
-	COPIED,
-	ONE,  /* a schema, or a boolean */
-	LIST, /* of schemas */
-	MAP,  /* of schemas by name */
-	REFUSED,
-};
-
-static const struct keyword {
-	const char *name;
-	enum treatment treatment;
-	const char *target; /* NULL: the same name */
-	const char *remedy; /* of REFUSED */
-} keywords[] = {
-	{ "$dynamicRef", REFUSED, NULL, "write $ref" },
-	{ "$id", REFUSED, NULL, "remove it: references are relative to the document" },
-	{ "$recursiveRef", REFUSED, NULL, "write $ref" },
-	{ "additionalProperties", ONE, NULL, NULL },
-	{ "allOf", LIST, NULL, NULL },
-	{ "anyOf", LIST, NULL, NULL },
-	{ "const", COPIED, NULL, NULL },
-	{ "contains", ONE, NULL, NULL },
-	{ "dependentRequired", COPIED, "dependencies", NULL },
-	{ "dependentSchemas", MAP, "dependencies", NULL },
-	{ "else", ONE, NULL, NULL },
-	{ "enum", COPIED, NULL, NULL },
-	{ "if", ONE, NULL, NULL },
-	{ "items", ONE, NULL, NULL },
-	{ "maxContains", REFUSED, NULL, "describe the list with items and maxItems" },
-	{ "maxItems", COPIED, NULL, NULL },
-	{ "maxLength", COPIED, NULL, NULL },
-	{ "maxProperties", COPIED, NULL, NULL },
-	{ "minContains", REFUSED, NULL, "describe the list with contains alone" },
-	{ "minItems", COPIED, NULL, NULL },
-	{ "minLength", COPIED, NULL, NULL },
-	{ "minProperties", COPIED, NULL, NULL },
-	{ "multipleOf", COPIED, NULL, NULL },
-	{ "not", ONE, NULL, NULL },
-	{ "oneOf", LIST, NULL, NULL },
-	{ "pattern", COPIED, NULL, NULL },
-	{ "patternProperties", REFUSED, NULL, "write propertyNames and additionalProperties" },
-	{ "prefixItems", LIST, "items", NULL },
-	{ "properties", MAP, NULL, NULL },
-	{ "propertyNames", ONE, NULL, NULL },
-	{ "then", ONE, NULL, NULL },
-	{ "unevaluatedItems", REFUSED, NULL, "write items" },
-	{ "unevaluatedProperties", REFUSED, NULL,
-		"write additionalProperties; beside allOf, anyOf or oneOf, remove it" },
-	{ "uniqueItems", COPIED, NULL, NULL },
-};
-
-static struct json *lower_list(struct lowering *l, struct place p)
+static bool target_find(struct lowering *l, struct located s, struct place p, struct located *ret)
 {
-	struct json *list = json_array(l->r->a);
+	const char *ref = json_str(p.at);
+
+	if (ref && resources_resolve(l->document->resources, s.resource, ref, ret))
+		return true;
+	return keyword_refuse(&l->k, p,
+		"%.100s does not refer to a schema of this document; correct the %s",
+		json_text(l->k.a, p.at), json_key(p.at));
+}
+
+static struct json *ref_lower(struct lowering *l, struct located s, struct place p)
+{
+	struct located target;
+
+	if (!json_is_str(p.at) || !target_find(l, s, p, &target))
+		return NULL;
+	return json_number(l->k.a, (double)entry_get(l, target, true)->number);
+}
+
+/* A target without that dynamic anchor makes it a plain reference: no resource has the name "". */
+static struct json *dynamic_ref_lower(struct lowering *l, struct located s, struct place p)
+{
+	struct json *o = json_object(l->k.a);
+	struct located target;
+	const char *fragment;
+	const char *anchor;
+
+	if (!target_find(l, s, p, &target))
+		return NULL;
+	fragment = strchr(json_str(p.at), '#');
+	anchor = json_get_str(target.place.at, "$dynamicAnchor");
+	json_set(l->k.a, o, fragment && str_eq(fragment + 1, anchor) ? anchor : "",
+		reference_to(l, target, true));
+	return o;
+}
+
+static int anchors_compare(const void *x, const void *y)
+{
+	const struct located *const *p = x;
+	const struct located *const *q = y;
+
+	return strcmp((*p)->place.path, (*q)->place.path);
+}
+
+/* For each schema through which a validation can enter a resource. */
+static void anchors_put(struct lowering *l, const struct resource *resource, struct json *o)
+{
+	struct vec anchors = { 0 };
+
+	if (resource->dynamic_anchors.n == 0 || !json_is_object(o) ||
+		json_get(o, "$dynamicAnchors"))
+		return;
+	if (resource->dynamic_anchors.n > MAX_DYNAMIC_ANCHORS) {
+		(void)keyword_refuse(&l->k,
+			((const struct located *)resource->dynamic_anchors.at[0])->place,
+			"more than %d dynamic anchors under one $id; write $anchor",
+			MAX_DYNAMIC_ANCHORS);
+		return;
+	}
+	vec_foreach (struct located *, anchor, &resource->dynamic_anchors)
+		vec_add(l->k.a, &anchors, anchor);
+	if (anchors.n > 1)
+		qsort(anchors.at, anchors.n, sizeof(void *), anchors_compare);
+	vec_foreach (const struct located *, anchor, &anchors)
+		json_append(l->k.a, json_sub(l->k.a, o, "$dynamicAnchors"),
+			json_get_str(anchor->place.at, "$dynamicAnchor"),
+			reference_to(l, *anchor, true));
+}
+
+static struct json *discriminator_lower(struct lowering *l, struct located s, struct place p UNUSED)
+{
+	struct json *o = json_object(l->k.a);
+	struct json *mapping = json_sub(l->k.a, o, "mapping");
+	struct discriminator_table table;
+
+	if (!discriminator_read(l->document->resources, &l->document->subtypes, s, &table))
+		return NULL;
+	json_set_str(l->k.a, o, "propertyName", table.property);
+	vec_foreach (const struct selection *, one, &table.selections)
+		json_append(l->k.a, mapping, one->value,
+			one->schema.place.at ? reference_to(l, one->schema, false)
+					     : json_null(l->k.a));
+	return o;
+}
+
+/* ---- keywords with schemas ---- */
+
+static struct json *one_lower(struct lowering *l, struct located s, struct place p)
+{
+	const struct located part = part_locate(l, s, p);
+	struct json *o = schema_lower(l, part);
+
+	if (part.resource != s.resource)
+		anchors_put(l, part.resource, o);
+	return o;
+}
+
+static struct json *tuple_lower(struct lowering *l, struct located s, struct place p)
+{
+	struct json *list = json_array(l->k.a);
 	size_t i = 0;
 
-	json_foreach (v, p.at) {
-		json_add(list, lower(l, place_element(l->r, p, i, v)));
-		i++;
-	}
+	if (!json_is_array(p.at))
+		return keyword_refuse(
+			&l->k, p, "%s, expected a list of schemas", json_type_name(p.at));
+	json_foreach (v, p.at)
+		json_add(list, one_lower(l, s, place_element(l->k.r, p, i++, v)));
 	return list;
 }
 
-static struct json *lower_map(struct lowering *l, struct place p)
+static struct json *list_lower(struct lowering *l, struct located s, struct place p)
 {
-	struct json *map = json_object(l->r->a);
+	if (json_is_array(p.at) && !json_first(p.at))
+		return keyword_refuse(&l->k, p, "is empty; add a schema, or remove the keyword");
+	return tuple_lower(l, s, p);
+}
 
+/* Draft 4 writes a tuple as a list of items. */
+static struct json *items_lower(struct lowering *l, struct located s, struct place p)
+{
+	return json_is_array(p.at) && !json_get(s.place.at, "prefixItems") ? tuple_lower(l, s, p)
+									   : one_lower(l, s, p);
+}
+
+static struct json *additional_items_lower(struct lowering *l, struct located s, struct place p)
+{
+	return json_is_array(json_get(s.place.at, "items")) ? one_lower(l, s, p) : NULL;
+}
+
+static int members_compare(const void *x, const void *y)
+{
+	return strcmp(
+		json_key(*(const struct json *const *)x), json_key(*(const struct json *const *)y));
+}
+
+static struct json *map_lower(struct lowering *l, struct located s, struct place p)
+{
+	struct json *map = json_object(l->k.a);
+	struct vec members = { 0 };
+
+	if (!json_is_object(p.at))
+		return keyword_refuse(
+			&l->k, p, "%s, expected an object of schemas", json_type_name(p.at));
+	p = place_settle(l->k.r, p);
 	json_foreach (v, p.at)
-		json_append(l->r->a, map, json_key(v), lower(l, place_member(l->r, p, v)));
+		vec_add(l->k.a, &members, (void *)(uintptr_t)v);
+	if (members.n > 1)
+		qsort(members.at, members.n, sizeof(void *), members_compare);
+	vec_foreach (const struct json *, v, &members)
+		json_append(l->k.a, map, json_key(v), one_lower(l, s, place_member(l->k.r, p, v)));
 	return map;
 }
 
-static bool is_formed(const struct json *v, enum treatment t)
+static struct json *patterns_lower(struct lowering *l, struct located s, struct place p)
 {
-	return t == LIST  ? json_is_array(v)
-	       : t == MAP ? json_is_object(v)
-	       : t == ONE ? json_is_object(v) || json_is_bool(v)
-			  : true;
+	struct json *map = map_lower(l, s, p);
+	bool ok = true;
+
+	json_foreach (v, map ? p.at : NULL)
+		ok &= keyword_pattern_is_valid(&l->k, place_member(l->k.r, p, v), json_key(v));
+	return ok ? map : NULL;
 }
 
-static void add_to_all(struct lowering *l, struct json *o, const struct json *more)
+/* Before 3.1, exclusiveMinimum is a flag beside minimum. */
+static struct json *bound_lower(struct lowering *l, struct located s, struct place p)
 {
-	struct arena *a = l->r->a;
-	struct json *all = json_array(a);
+	const char *flag =
+		str_eq(json_key(p.at), "minimum") ? "exclusiveMinimum" : "exclusiveMaximum";
 
-	json_foreach (v, json_get(o, "allOf"))
-		json_add(all, json_dup(a, v));
-	json_add(all, json_dup(a, more));
+	return json_is_true(json_get(s.place.at, flag)) ? NULL : keyword_number(&l->k, p);
+}
+
+static struct json *exclusive_lower(struct lowering *l, struct located s, struct place p)
+{
+	const struct place bound = place_get(
+		l->k.r, s.place, str_ends(json_key(p.at), "Minimum") ? "minimum" : "maximum");
+
+	if (!json_is_bool(p.at))
+		return keyword_number(&l->k, p);
+	return json_is_true(p.at) && bound.at ? keyword_number(&l->k, bound) : NULL;
+}
+
+/* ---- schemas ---- */
+
+/* Sorted by name. Each row has one of the functions. */
+static const struct keyword {
+	const char *name;
+	struct json *(*lower)(struct lowering *l, struct located s, struct place p);
+	struct json *(*read)(struct keyword_reader *k, struct place p);
+	const char *target; /* its name in a contract; NULL: the same */
+} keywords[] = {
+	{ "$dynamicRef", .lower = dynamic_ref_lower },
+	{ "$recursiveRef", .read = keyword_recursive_ref },
+	{ "$ref", .lower = ref_lower },
+	{ "additionalItems", .lower = additional_items_lower },
+	{ "additionalProperties", .lower = one_lower },
+	{ "allOf", .lower = list_lower },
+	{ "anyOf", .lower = list_lower },
+	{ "const", .read = keyword_const, .target = "enumJson" },
+	{ "contains", .lower = one_lower },
+	{ "dependentRequired", .read = keyword_dependent_required, .target = "dependencies" },
+	{ "dependentSchemas", .lower = map_lower, .target = "dependencies" },
+	{ "discriminator", .lower = discriminator_lower },
+	{ "else", .lower = one_lower },
+	{ "enum", .read = keyword_enum, .target = "enumJson" },
+	{ "exclusiveMaximum", .lower = exclusive_lower },
+	{ "exclusiveMinimum", .lower = exclusive_lower },
+	{ "format", .read = keyword_format },
+	{ "if", .lower = one_lower },
+	{ "items", .lower = items_lower },
+	{ "maxContains", .read = keyword_count },
+	{ "maxItems", .read = keyword_count },
+	{ "maxLength", .read = keyword_count },
+	{ "maxProperties", .read = keyword_count },
+	{ "maximum", .lower = bound_lower },
+	{ "minContains", .read = keyword_count },
+	{ "minItems", .read = keyword_count },
+	{ "minLength", .read = keyword_count },
+	{ "minProperties", .read = keyword_count },
+	{ "minimum", .lower = bound_lower },
+	{ "multipleOf", .read = keyword_divisor },
+	{ "not", .lower = one_lower },
+	{ "nullable", .read = keyword_mark },
+	{ "oneOf", .lower = list_lower },
+	{ "pattern", .read = keyword_pattern },
+	{ "patternProperties", .lower = patterns_lower },
+	{ "prefixItems", .lower = tuple_lower, .target = "items" },
+	{ "properties", .lower = map_lower },
+	{ "propertyNames", .lower = one_lower },
+	{ "readOnly", .read = keyword_mark },
+	{ "required", .read = keyword_required },
+	{ "then", .lower = one_lower },
+	{ "type", .read = keyword_type },
+	{ "unevaluatedItems", .lower = one_lower },
+	{ "unevaluatedProperties", .lower = one_lower },
+	{ "uniqueItems", .read = keyword_flag },
+	{ "writeOnly", .read = keyword_mark },
+	{ "x-nullable", .read = keyword_mark, .target = "nullable" },
+};
+
+static int keyword_compare(const void *name, const void *keyword)
+{
+	return strcmp(name, ((const struct keyword *)keyword)->name);
+}
+
+static const struct keyword *keyword_find(const char *name)
+{
+	return bsearch(name, keywords, ARRAY_LEN(keywords), sizeof(*keywords), keyword_compare);
+}
+
+static bool keyword_has_effect(const char *name)
+{
+	return keyword_find(name) != NULL;
+}
+
+/* Two keywords of a document may be the same one in a contract. */
+static void keyword_put(struct arena *a, struct json *o, const char *name, struct json *value)
+{
+	struct json *all;
+	struct json *more;
+
+	if (!json_get(o, name) || str_eq(name, "nullable")) {
+		json_set(a, o, name, value);
+		return;
+	}
+	all = json_get(o, "allOf") ? json_dup(a, json_get(o, "allOf")) : json_array(a);
+	more = json_object(a);
+	json_set(a, more, name, value);
+	json_add(all, more);
 	json_set(a, o, "allOf", all);
 }
 
-static void lower_keyword(
-	struct lowering *l, struct place p, const struct keyword *k, struct json *o)
+static void keyword_lower(struct lowering *l, struct located s, const struct keyword *k,
+	const struct json *v, struct json *o)
 {
-	struct arena *a = l->r->a;
-	const char *target = k->target ? k->target : k->name;
-	struct json *lowered;
-	struct json *more;
+	const struct place p = place_member(l->k.r, s.place, v);
+	struct json *value = k->lower ? k->lower(l, s, p) : k->read(&l->k, p);
+	const char *name = k->target ? k->target : k->name;
 
-	if (k->treatment == REFUSED || !is_formed(p.at, k->treatment)) {
-		l->failed = true;
-		reader_refuse(l->r, "InvalidSchema", p, "%s",
-			k->treatment == REFUSED
-				? arena_printf(a, "cannot be enforced; %s", k->remedy)
-				: arena_printf(a, "%s, expected %s", json_type_name(p.at),
-					  k->treatment == LIST ? "a list of schemas" : "a schema"));
-		return;
+	if (str_eq(k->name, "items") && json_get(s.place.at, "prefixItems"))
+		name = "additionalItems";
+	if (value)
+		keyword_put(l->k.a, o, name, value);
+}
+
+static struct json *schema_lower(struct lowering *l, struct located s)
+{
+	const bool has_only_ref = schema_has_only_ref(l->document->resources, s);
+	const struct json *present[ARRAY_LEN(keywords)] = { 0 };
+	struct json *o = json_object(l->k.a);
+
+	if (json_is_bool(s.place.at))
+		return json_dup(l->k.a, s.place.at);
+	if (!json_is_object(s.place.at)) {
+		(void)keyword_refuse(
+			&l->k, s.place, "%s, expected a schema", json_type_name(s.place.at));
+		return o;
 	}
-	lowered = k->treatment == COPIED ? json_dup(a, p.at)
-		  : k->treatment == ONE	 ? lower(l, p)
-		  : k->treatment == LIST ? lower_list(l, p)
-					 : lower_map(l, p);
-	if (!json_get(o, target)) {
-		json_set(a, o, target, lowered);
-		return;
+	s.place = place_settle(l->k.r, s.place);
+	json_foreach (m, s.place.at) {
+		const struct keyword *k = keyword_find(json_key(m));
+
+		if (k && (!has_only_ref || k->lower == ref_lower))
+			present[k - keywords] = m;
 	}
-	more = json_object(a); /* two keywords of 2020-12 were one */
-	json_set(a, more, target, lowered);
-	add_to_all(l, o, more);
-}
-
-/* ---- what the versions say in their own way ---- */
-
-/* 3.0: a boolean beside the bound; draft 7: the bound itself. */
-static void lower_bound(struct lowering *l, const struct json *v, const char *bound,
-	const char *exclusive, struct json *o)
-{
-	struct arena *a = l->r->a;
-	const struct json *limit = json_get(v, bound);
-	const struct json *beyond = json_get(v, exclusive);
-
-	if (json_is_bool(beyond)) {
-		if (limit)
-			json_set(a, o, json_get_bool(v, exclusive, false) ? exclusive : bound,
-				json_dup(a, limit));
-		return;
-	}
-	if (limit)
-		json_set(a, o, bound, json_dup(a, limit));
-	if (beyond)
-		json_set(a, o, exclusive, json_dup(a, beyond));
-}
-
-static bool is_of_the_other_direction(const struct lowering *l, const struct json *property)
-{
-	const struct json *p = reference_followed(l->r->a, l->r->root, property);
-
-	return json_get_bool(p, l->is_request ? "readOnly" : "writeOnly", false);
-}
-
-static void lower_required(struct lowering *l, const struct json *v, struct json *o)
-{
-	struct arena *a = l->r->a;
-	const struct json *required = json_get(v, "required");
-	struct json *list = json_array(a);
-
-	if (!json_is_array(required))
-		return; /* of a parameter, or of a time before draft 4 */
-	json_foreach (name, required)
-		if (!json_str(name) || !is_of_the_other_direction(l,
-					       json_get(json_get(v, "properties"), json_str(name))))
-			json_add(list, json_dup(a, name));
-	json_set(a, o, "required", list);
-}
-
-/* Formats that are exact; others describe. */
-static const struct {
-	const char *name;
-	const char *pattern;
-} formats[] = {
-	{ "date", "^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])$" },
-	{ "date-time",
-		"^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])[Tt ]([01][0-9]|2[0-3]):[0-5][0-9]:"
-		"([0-5][0-9]|60)([.][0-9]+)?([Zz]|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$" },
-	{ "uuid", "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$" },
-};
-
-static struct json *format_schema(struct arena *a, const struct json *v)
-{
-	const char *format = json_get_str(v, "format");
-	struct json *o = json_object(a);
-
-	for (size_t i = 0; i < ARRAY_LEN(formats); i++)
-		if (str_eq(format, formats[i].name)) {
-			json_set_str(a, o, "pattern", formats[i].pattern);
-			return o;
-		}
-	if (!str_eq(format, "int32"))
-		return NULL;
-	json_set_int(a, o, "minimum", INT32_MIN);
-	json_set_int(a, o, "maximum", INT32_MAX);
+	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
+		if (present[i])
+			keyword_lower(l, s, &keywords[i], present[i], o);
 	return o;
 }
 
-/* 3.0: what may be null as well. */
-static struct json *or_null(struct lowering *l, struct json *o)
-{
-	struct arena *a = l->r->a;
-	const char *type = json_get_str(o, "type");
-	struct json *either = json_array(a);
-	struct json *ret = json_object(a);
+/* ---- the list ---- */
 
-	if (type && !json_get(o, "enum") && !json_get(o, "allOf") && !json_get(o, "anyOf") &&
-		!json_get(o, "oneOf") && !json_get(o, "not")) {
-		json_add_str(a, either, type);
-		json_add_str(a, either, "null");
-		json_set(a, o, "type", either);
-		return o;
+struct schemas *schemas_new(struct arena *a)
+{
+	struct schemas *all = arena_alloc(a, sizeof(*all));
+
+	all->a = a;
+	return all;
+}
+
+static struct lowering lowering_begin(
+	struct schemas *all, struct document *d, struct arena *scratch)
+{
+	return (struct lowering){ all, d,
+		{ .r = d->resources->r, .a = scratch, .patterns = &all->patterns } };
+}
+
+static struct document *document_get(struct schemas *all, struct reader *r)
+{
+	const uintptr_t address = (uintptr_t)r;
+	struct document *d = map_get(&all->documents, MAP_KEY(address));
+
+	if (!d) {
+		d = arena_alloc(all->a, sizeof(*d));
+		d->resources = resources_index(r);
+		map_set(all->a, &all->documents, MAP_KEY(address), d);
 	}
-	json_add(either, json_format(a, "{'type':'null'}"));
-	json_add(either, o);
-	json_set(a, ret, "anyOf", either);
-	return ret;
+	return d;
 }
 
-static void lower_type(struct lowering *l, const struct json *v, struct json *o)
+/* Equal schemas of different operations share an entry. */
+static struct entry *entry_of_text(struct lowering *l, struct located s, const struct json *lowered)
 {
-	if (json_get(v, "type") && !str_eq(json_get_str(v, "type"), "file"))
-		json_set(l->r->a, o, "type", json_dup(l->r->a, json_get(v, "type")));
+	const char *text = json_canonical(l->k.a, lowered);
+	struct entry *e = map_get(&l->all->by_text, span_of(text));
+
+	if (!e) {
+		e = entry_new(l, s);
+		e->text = arena_dup(l->all->a, text);
+		map_set(l->all->a, &l->all->by_text, span_of(text), e);
+	}
+	return e;
 }
 
-/* `items` beside `prefixItems` is about the rest. */
-static void lower_items(struct lowering *l, struct place p, struct json *o)
+static struct entry *root_add(struct lowering *l, struct place p)
 {
-	if (!l->is_31 || !json_get(p.at, "prefixItems"))
+	const struct located s = resources_locate(l->document->resources, NULL, p);
+	struct json *lowered;
+	struct entry *e;
+
+	if (entry_find(l->all, s) || schema_has_only_ref(l->document->resources, s))
+		return entry_get(l, s, true);
+	lowered = schema_lower(l, s);
+	anchors_put(l, s.resource, lowered);
+	e = entry_of_text(l, s, lowered);
+	if (!entry_find(l->all, s))
+		entry_remember(l->all, s, e);
+	return e;
+}
+
+static int places_compare(const void *x, const void *y)
+{
+	const struct place *const *p = x;
+	const struct place *const *q = y;
+
+	return strcmp((*p)->path, (*q)->path);
+}
+
+size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct lowering l = lowering_begin(all, document_get(all, r), scratch);
+	struct json *list = json_array(scratch);
+	struct map listed = { 0 };
+	struct entry *e = NULL;
+
+	vec_foreach (struct place *, p, places)
+		*p = place_settle(r, *p);
+	qsort(places->at, places->n, sizeof(void *), places_compare);
+	vec_foreach (const struct place *, p, places) {
+		e = root_add(&l, *p);
+		if (!map_get(&listed, MAP_KEY(e->number)))
+			json_add(list, json_format(scratch, "{'$ref':%l}", (int64_t)e->number));
+		map_set(scratch, &listed, MAP_KEY(e->number), e);
+	}
+	if (e && listed.n > 1)
+		e = entry_of_text(&l, e->schema, json_format(scratch, "{'anyOf':%j}", list));
+	return e ? e->number : SIZE_MAX;
+}
+
+static void entry_compile(struct schemas *all, struct entry *e, struct arena *scratch)
+{
+	struct lowering l = lowering_begin(all, e->document, scratch);
+	struct json *o;
+
+	if (e->text)
 		return;
-	json_remove(o, "additionalItems");
-	if (json_get(p.at, "items"))
-		json_set(l->r->a, o, "additionalItems", lower(l, place_get(l->r, p, "items")));
+	/* A subtype that only a discriminator selects must not stop a document that has compiled.
+	 */
+	l.k.only_warns = !e->is_needed;
+	o = schema_lower(&l, e->schema);
+	if (json_get(o, "$ref") && json_len(o) > 1)
+		json_set_bool(scratch, o, "refOnlyIfLenient", true);
+	anchors_put(&l, e->schema.resource, o);
+	e->text = arena_dup(all->a, json_canonical(scratch, o));
+	arena_reset(scratch);
 }
 
-static const struct keyword *keyword_named(const char *name)
+static void entry_refuse(const struct entry *e, const char *code, const char *why)
 {
-	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
-		if (str_eq(keywords[i].name, name))
-			return &keywords[i];
-	return NULL;
+	reader_refuse(e->document->resources->r, code, e->schema.place,
+		"%s; correct the schema, or switch validation off", why);
 }
 
-static void lower_members(struct lowering *l, struct place p, struct json *o)
+/* Loads the list as a gateway does, to report cycles at their lines. */
+static void entries_check(const struct schemas *all, struct arena *scratch)
 {
-	bool has_prefix = json_get(p.at, "prefixItems") != NULL;
+	AUTO(arena_auto) struct arena *loaded = arena_new();
+	struct schema_set *set = schema_set_new(loaded);
+	struct err err;
+	size_t number;
 
-	json_foreach (v, p.at) {
-		const struct keyword *k = keyword_named(json_key(v));
-
-		if (k && !(has_prefix && str_eq(k->name, "items")))
-			lower_keyword(l, place_member(l->r, p, v), k, o);
+	if (all->entries.n > SCHEMA_MAX_ENTRIES) {
+		entry_refuse(all->entries.at[SCHEMA_MAX_ENTRIES], "LimitExceeded",
+			arena_printf(
+				scratch, "more than %d schemas are in use", SCHEMA_MAX_ENTRIES));
+		return;
 	}
-	lower_type(l, p.at, o);
-	lower_bound(l, p.at, "maximum", "exclusiveMaximum", o);
-	lower_bound(l, p.at, "minimum", "exclusiveMinimum", o);
-	lower_required(l, p.at, o);
-	lower_items(l, p, o);
-}
+	vec_foreach (const struct entry *, e, &all->entries) {
+		const struct json *v = json_parse(scratch, e->text, strlen(e->text), &err);
 
-static struct json *lower(struct lowering *l, struct place p)
-{
-	struct arena *a = l->r->a;
-	const char *ref = json_get_str(p.at, "$ref");
-	struct json *o = json_object(a);
-	struct json *format;
-
-	if (json_is_bool(p.at))
-		return json_dup(a, p.at);
-	if (!json_is_object(p.at)) {
-		l->failed = true;
-		reader_refuse(
-			l->r, "InvalidSchema", p, "%s, expected a schema", json_type_name(p.at));
-		return o;
+		if (!v || !schema_set_add(set, v, &err)) {
+			entry_refuse(e, "InvalidSchema", err.msg);
+			return;
+		}
+		arena_reset(scratch);
 	}
-	if (ref && !l->is_31)
-		return reference(l, p, ref);
-	lower_members(l, p, o);
-	if (ref)
-		add_to_all(l, o, reference(l, p, ref));
-	format = format_schema(a, p.at);
-	if (format)
-		add_to_all(l, o, format);
-	return json_get_bool(p.at, "nullable", false) || json_get_bool(p.at, "x-nullable", false)
-		       ? or_null(l, o)
-		       : o;
+	if (!schema_set_link(set, &number, &err))
+		entry_refuse(all->entries.at[number], "InvalidSchema", err.msg);
 }
 
-/* ---- all ---- */
-
-/* The place that a reference of this document leads to, for messages. */
-static struct place place_of(struct lowering *l, const char *ref)
+void schemas_finish(struct schemas *all)
 {
-	struct arena *a = l->r->a;
-	struct json *o = json_object(a);
-	char *path = arena_dup(a, ref + strlen("#/"));
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 
-	for (char *c = path; *c; c++)
-		if (*c == '/')
-			*c = '.';
-	json_set_str(a, o, "$ref", ref);
-	return (struct place){
-		.path = path, .at = reference_followed(a, l->r->root, o), .around = l->r->root
-	};
+	/* Both lists grow meanwhile. */
+	for (size_t i = 0; i < all->needed.n; i++)
+		entry_compile(all, all->needed.at[i], scratch);
+	for (size_t i = 0; i < all->entries.n; i++)
+		entry_compile(all, all->entries.at[i], scratch);
+	entries_check(all, scratch);
 }
 
-static bool is_taken(struct lowering *l, struct place p, const char *text)
+struct contract_schema *schemas_list(const struct schemas *all, size_t *ret_n)
 {
-	char why[512];
-	struct schema *s = schema_new(text, strlen(text), why, sizeof(why));
+	struct contract_schema *list = arena_alloc(all->a, (all->entries.n + 1) * sizeof(*list));
 
-	if (!s)
-		reader_refuse(l->r, "InvalidSchema", p,
-			"%s; correct the schema, or switch validation off", why);
-	schema_free(s);
-	return s != NULL;
+	vec_foreach (const struct entry *, e, &all->entries)
+		list[e->number].text = e->text;
+	*ret_n = all->entries.n;
+	return list;
 }
 
 bool schema_is_file(struct reader *r, const struct json *schema)
@@ -391,55 +610,4 @@ bool schema_is_file(struct reader *r, const struct json *schema)
 	schema = reference_followed(r->a, r->root, schema);
 	return str_eq(json_get_str(schema, "type"), "file") ||
 	       str_eq(json_get_str(schema, "format"), "binary");
-}
-
-static int by_text(const void *x, const void *y)
-{
-	return strcmp(*(const char *const *)x, *(const char *const *)y);
-}
-
-/* Sorted, each once: the order of the document does not change the contract. */
-static struct json *lower_alternatives(struct lowering *l, const struct vec *places)
-{
-	struct alternative {
-		const char *text;
-		struct json *schema;
-	} *all = arena_alloc(l->r->a, places->n * sizeof(*all));
-	struct json *list = json_array(l->r->a);
-
-	for (size_t i = 0; i < places->n; i++) {
-		all[i].schema = lower(l, *(const struct place *)places->at[i]);
-		all[i].text = places->n > 1 ? json_canonical(l->r->a, all[i].schema) : "";
-	}
-	qsort(all, places->n, sizeof(*all), by_text);
-	for (size_t i = 0; i < places->n; i++)
-		if (i == 0 || !str_eq(all[i].text, all[i - 1].text))
-			json_add(list, all[i].schema);
-	return list;
-}
-
-const char *schema_text(struct reader *r, const struct vec *places, bool is_request)
-{
-	struct lowering l = { .r = r, .is_request = is_request };
-	const char *version = json_get_str(r->root, "openapi");
-	struct json *root = json_object(r->a);
-	struct json *all;
-	const char *text;
-
-	l.is_31 = version && str_starts(version, "3.1");
-	l.definitions = json_object(r->a);
-	all = lower_alternatives(&l, places);
-	for (size_t i = 0; i < l.pending.n && !l.failed; i++) {
-		const char *ref = l.pending.at[i];
-
-		json_set(r->a, l.definitions, definition_name(r->a, ref),
-			lower(&l, place_of(&l, ref)));
-	}
-	if (l.failed)
-		return NULL;
-	json_set(r->a, root, json_len(all) > 1 ? "anyOf" : "allOf", all);
-	if (json_len(l.definitions) > 0)
-		json_set(r->a, root, "definitions", l.definitions);
-	text = json_canonical(r->a, root);
-	return is_taken(&l, *(const struct place *)places->at[0], text) ? text : NULL;
 }

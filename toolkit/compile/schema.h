@@ -1,22 +1,30 @@
-/* Schemas of a document in the one dialect that gateways judge by: JSON Schema draft 7, with all it
- * refers to inside it.
+/* The schemas of all documents, as the list of a contract (gateway/schema/README.md).
  *
- * OpenAPI 3.0 and Swagger 2.0 (`nullable`, `exclusiveMinimum: true`, what stands beside `$ref` does
- * not count) and 3.1 (`prefixItems`, `dependentRequired`, …) come out alike. What only describes
- * is left out, so an edit of it builds nothing. A keyword that would have to be enforced and cannot
- * be is an error.
+ * Swagger 2, OpenAPI 3.0 and 3.1 come out in one form. A schema that is referred to is one entry,
+ * however many use it, in requests and responses alike. Keywords that only describe are left out.
+ * The numbers of the entries follow from the order of the calls, not from that of a document.
  */
 #ifndef TOOLKIT_COMPILE_SCHEMA_H
 #define TOOLKIT_COMPILE_SCHEMA_H
 
 #include <stdbool.h>
 
-#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/reader.h"
 
-/* What a body may be, as canonical JSON. NULL: it cannot be enforced, and that is told. In requests
- * what is `readOnly` is not required, in answers what is `writeOnly`. */
-const char *schema_text(struct reader *r, const struct vec *places,
-	bool is_request); /* struct place *: alternatives */
+struct contract_schema;
+struct schemas;
+struct vec;
+
+struct schemas *schemas_new(struct arena *a);
+
+/* The number of an entry that accepts what any of the schemas accepts. places has struct place *,
+ * at least one, and is sorted by the call. */
+size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places);
+
+/* Compiles the schemas that those refer to. Errors go to the reader of their document. */
+void schemas_finish(struct schemas *all);
+
+struct contract_schema *schemas_list(const struct schemas *all, size_t *ret_n);
 
 /* It describes bytes, not JSON. */
 bool schema_is_file(struct reader *r, const struct json *schema);

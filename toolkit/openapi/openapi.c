@@ -15,7 +15,7 @@
 #include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/paths.h"
-#include "toolkit/openapi/reference.h"
+#include "toolkit/openapi/resource.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
 #include "toolkit/setting/access.h"
@@ -202,20 +202,25 @@ static const char *read_base_path(struct reader *r, struct model *m, struct plac
 }
 
 /* With validation they are errors, which should not come as a surprise. */
-static void references_check(struct reader *r, const struct json *v)
+static void references_check(
+	struct resources *all, const struct resource *around, const struct json *v)
 {
 	const char *ref = json_get_str(v, "$ref");
+	const struct place p = { .path = ref, .at = v };
+	const struct resource *own = resources_locate(all, around, p).resource;
+	struct located target;
 
-	if (ref &&
-		(str_starts(ref, "#/components/schemas/") || str_starts(ref, "#/definitions/")) &&
-		!reference_followed(r->a, r->root, v))
-		reader_warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
-			"there is no such schema; add it or correct the $ref");
-	if (ref && *ref != '#' && !reader_has_reported(r, "UnresolvedReference"))
-		reader_warn(r, "UnresolvedReference", (struct place){ .path = ref, .at = v },
-			"other files are not read; bundle the document into one file");
+	if (ref && !resources_resolve(all, own, ref, &target)) {
+		if (str_starts(ref, "#/components/schemas/") || str_starts(ref, "#/definitions/"))
+			reader_warn(all->r, "UnresolvedReference", p,
+				"there is no such schema; add it or correct the $ref");
+		if (*ref != '#' && !reader_has_reported(all->r, "UnresolvedReference"))
+			reader_warn(all->r, "UnresolvedReference", p,
+				"other files are not read; bundle the document into one file");
+	}
 	json_foreach (child, v)
-		references_check(r, child);
+		if (json_first(child))
+			references_check(all, own, child);
 }
 
 static void root_check_fields(struct reader *r, struct place root)
@@ -274,7 +279,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	access_apply(m);
-	references_check(r, root.at);
+	references_check(resources_index(r), NULL, root.at);
 	root_check_fields(r, root);
 	return m;
 }

@@ -4,6 +4,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/base/vec.h"
 #include "lib/json/json.h"
 
 enum {
@@ -46,7 +47,7 @@ static char *pointer_token(struct arena *a, const char *at, size_t n)
 	return out;
 }
 
-static const struct json *child(const struct json *v, const char *token)
+const struct json *reference_child(const struct json *v, const char *token)
 {
 	size_t n = strlen(token);
 
@@ -57,19 +58,29 @@ static const struct json *child(const struct json *v, const char *token)
 	return json_at(v, (size_t)strtoul(token, NULL, 10));
 }
 
+struct vec reference_tokens(struct arena *a, const char *fragment)
+{
+	struct vec tokens = { 0 };
+
+	for (const char *at = uri_decoded(a, fragment); *at;) {
+		size_t n = strcspn(++at, "/");
+
+		vec_add(a, &tokens, pointer_token(a, at, n));
+		at += n;
+	}
+	return tokens;
+}
+
 const struct json *reference_target(struct arena *a, const struct json *root, const char *ref)
 {
 	const struct json *v = root;
+	struct vec tokens;
 
 	if (!str_starts(ref, "#/"))
 		return NULL;
-	ref = uri_decoded(a, ref + 1);
-	while (v && *ref) {
-		size_t n = strcspn(++ref, "/");
-
-		v = child(v, pointer_token(a, ref, n));
-		ref += n;
-	}
+	tokens = reference_tokens(a, ref + 1);
+	vec_foreach (const char *, token, &tokens)
+		v = reference_child(v, token);
 	return v;
 }
 

@@ -2,6 +2,8 @@
 #ifndef TOOLKIT_OPENAPI_REFERENCE_H
 #define TOOLKIT_OPENAPI_REFERENCE_H
 
+#include "lib/base/vec.h"
+
 struct arena;
 struct json;
 
@@ -12,5 +14,9 @@ const struct json *reference_followed(
 
 /* One step of that: the value that a `$ref` names, or NULL. */
 const struct json *reference_target(struct arena *a, const struct json *root, const char *ref);
+
+/* The steps of a JSON pointer in a URI, as const char *: "/a~1b/%7B" has "a/b" and "{". */
+struct vec reference_tokens(struct arena *a, const char *fragment);
+const struct json *reference_child(const struct json *v, const char *token); /* NULL: none */
 
 #endif

@@ -3,7 +3,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
-#include "gateway/schema/schema.h"
+#include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 
 static bool issues_keys(const struct contract *c)
@@ -39,7 +39,7 @@ static void key_issue(struct decision *d, const struct user *u, size_t scheme)
 
 	if (!r->body) {
 		(void)verdict_await(r,
-			&(struct wait){ .kind = WAIT_BODY, .body.max_bytes = SCHEMA_MAX_BODY }, v);
+			&(struct wait){ .kind = WAIT_BODY, .body.max_bytes = BODY_MAX_BYTES }, v);
 		return;
 	}
 	fault_text(200, "", v);

@@ -188,7 +188,7 @@ bool contract_finish(struct loader *l, void *object)
 	if (same)
 		return err_set(
 			l->err, ERR_INVALID, "apis: two with the base path \"%.200s\"", same);
-	return endpoints_link(l->a, c, l->err);
+	return body_schemas_link(l) && endpoints_link(l->a, c, l->err);
 }
 
 struct json *contract_json(struct arena *a, const struct contract *c)

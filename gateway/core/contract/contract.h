@@ -16,6 +16,7 @@
 
 #include "gateway/core/contract/limits.h"
 #include "gateway/core/contract/script.h"
+#include "gateway/schema/violation.h"
 #include "lib/base/attr.h"
 
 struct arena;
@@ -302,6 +303,7 @@ struct contract {
 	size_t n_endpoints;
 	struct contract_schema *schemas; /* of bodies; see body.h */
 	size_t n_schemas;
+	enum validation_level request_level;
 	struct limits limits;
 	struct contract_scripts scripts;
 	struct contract_assertion *assertion; /* NULL: backends are told nothing */

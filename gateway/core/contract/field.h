@@ -13,12 +13,14 @@ struct arena;
 struct contract;
 struct err;
 struct json;
+struct schema_set;
 
 struct loader {
 	struct arena *a;   /* the contract's */
 	struct arena *tmp; /* JSON, dead when the contract is loaded */
 	struct contract *c;
 	struct err *err;
+	struct schema_set *schemas; /* NULL until the first is read */
 };
 
 /* Both return false. The first puts a place before a message: "paths[3]" + "method: …"; the second

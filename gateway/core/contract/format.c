@@ -7,6 +7,7 @@
 #include "gateway/core/http/header.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
+#include "gateway/schema/schema.h"
 #include "lib/json/json.h"
 
 enum {
@@ -29,6 +30,7 @@ static const char *const methods[] = { [METHOD_GET] = "GET",
 static const char *const scheme_types[] = { "basic", "oauth", "apikey" };
 static const char *const key_places[] = { NULL, "header", "query", "cookie" };
 static const char *const transports[] = { NULL, "http", "https" };
+static const char *const validation_levels[] = { NULL, "report", "enforce" };
 static const char *const client_certs[] = { NULL, "optional", "mandatory" };
 
 const char *method_name(enum method m)
@@ -372,6 +374,8 @@ static const struct row settings_rows[] = {
 	{ "tokenPort", ROW_NUMBER, ONE(token_port), RANGE(1, UINT16_MAX) },
 	{ "http2", ROW_FLAG, ONE(http2), REQUIRED },
 	{ "limitHeaders", ROW_FLAG, ONE(limit_headers) },
+	{ "requestValidation", ROW_WORD, ONE(request_level),
+		WORDS(validation_levels, "report or enforce") },
 	{ "tokenCacheSeconds", ROW_NUMBER, ONE(token_cache_s), RANGE(0, DAY_S),
 		.absent = TOKEN_CACHE_S },
 	{ 0 } };
@@ -393,7 +397,7 @@ static const struct row contract_rows[] = {
 	{ "trust", ROW_TEXT, ALL(trust, CONTRACT_MAX_TRUST), .max = JSON_MAX_TEXT },
 	{ "hooks", ROW_OBJECT, ONE(scripts), .form = &scripts_form,
 		.is_written = contract_has_hooks },
-	{ "schemas", ROW_CUSTOM, LIST(schemas, n_schemas, BODY_MAX_SCHEMAS),
+	{ "schemas", ROW_CUSTOM, LIST(schemas, n_schemas, SCHEMA_MAX_ENTRIES),
 		.read = body_schema_read, .write = body_schema_write },
 	{ "backendJwt", ROW_POINTER, ONE(assertion), .form = &assertion_form },
 	{ "limits", ROW_OBJECT, ONE(limits), .form = &limits_form,

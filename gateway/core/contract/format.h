@@ -28,6 +28,7 @@ bool example_finish(struct loader *l, void *object);	 /* mock.c */
 bool cors_finish(struct loader *l, void *object);	 /* cors.c */
 
 bool body_schema_read(struct loader *l, const struct json *v, void *schema);
+bool body_schemas_link(struct loader *l); /* after the last */
 struct json *body_schema_write(struct arena *a, const void *schema);
 
 #endif

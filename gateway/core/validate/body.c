@@ -1,6 +1,5 @@
 #include "gateway/core/validate/body.h"
 
-#include <ctype.h>
 #include <strings.h>
 
 #include "gateway/core/contract/contract.h"
@@ -12,26 +11,29 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* ---- loading ---- */
+enum {
+	MAX_TYPES_TEXT = 1024,
+};
 
-static void free_schema(void *s)
-{
-	schema_free(s);
-}
+/* ---- loading ---- */
 
 bool body_schema_read(struct loader *l, const struct json *v, void *schema)
 {
 	struct contract_schema *s = schema;
-	char why[512];
 
-	if (!json_is_object(v) && !json_is_bool(v))
-		return err_set(l->err, ERR_INVALID, "expected a schema");
-	s->text = json_canonical(l->a, v);
-	s->compiled = schema_new(s->text, strlen(s->text), why, sizeof(why));
-	if (!s->compiled)
-		return err_set(l->err, ERR_INVALID, "%s", why);
-	arena_defer(l->a, free_schema, s->compiled);
-	return true;
+	if (!l->schemas)
+		l->schemas = schema_set_new(l->a);
+	s->text = arena_dup(l->a, json_canonical(l->tmp, v));
+	s->compiled = schema_set_add(l->schemas, v, l->err);
+	return s->compiled != NULL;
+}
+
+bool body_schemas_link(struct loader *l)
+{
+	size_t entry;
+
+	return !l->schemas || schema_set_link(l->schemas, &entry, l->err) ||
+	       field_within(l->err, "schemas", entry);
 }
 
 bool body_type_ok(const char *type)
@@ -59,7 +61,7 @@ bool response_finish(struct loader *l, void *object)
 	       field_bad(l, "status", "a status, its first digit, or 0");
 }
 
-/* ---- judging ---- */
+/* ---- media types: RFC 9110, section 8.3.1 ---- */
 
 /* "Application/JSON; charset=utf-8" → "Application/JSON" */
 static struct span essence(struct span type)
@@ -76,19 +78,22 @@ static bool is_json(struct span s)
 	       (s.n > n && strncasecmp(s.at + s.n - n, suffix, n) == 0);
 }
 
-/* How well an entry fits: 3 the type itself, 2 "text/ *", 1 all types, 0 not. */
+/* The more specific entry wins: 4 the type itself, 3 a range with a suffix such as *+json, 2 a
+ * range of subtypes, 1 all types. 0: no match. */
 static int fit(const char *entry, struct span type)
 {
-	size_t n = strlen(entry);
+	const char *star = strstr(entry, "/*");
+	const size_t head = star ? (size_t)(star - entry) + 1 : 0;
+	const size_t tail = star ? strlen(star + 2) : 0;
 
-	if (span_is_nocase(type, entry))
-		return 3;
+	if (!star)
+		return span_is_nocase(type, entry) ? 4 : 0;
 	if (str_eq(entry, "*/*"))
 		return 1;
-	return n > 2 && str_eq(entry + n - 2, "/*") && type.n > n - 1 &&
-			       strncasecmp(type.at, entry, n - 1) == 0
-		       ? 2
-		       : 0;
+	if (type.n <= head + tail || strncasecmp(type.at, entry, head) != 0 ||
+		!span_is_nocase(span_from(type, type.n - tail), star + 2))
+		return 0;
+	return tail > 0 ? 3 : 2;
 }
 
 static const struct contract_media *media_for(const struct contract_body *b, struct span type)
@@ -107,33 +112,102 @@ static const struct contract_media *media_for(const struct contract_body *b, str
 	return best;
 }
 
-const char *body_wrong(struct arena *a, const struct contract_schema *s, struct span body)
+static const struct contract_schema *schema_for(
+	const struct contract *c, const struct contract_media *m, struct span type)
 {
-	char *errors = arena_alloc(a, SCHEMA_MAX_MESSAGE);
-
-	return schema_check(
-		       s->compiled, body.n > 0 ? body.at : "", body.n, errors, SCHEMA_MAX_MESSAGE)
-		       ? NULL
-		       : errors;
+	return m && m->schema != SIZE_MAX && is_json(type) ? &c->schemas[m->schema] : NULL;
 }
 
-const char *body_request_wrong(const struct contract_operation *op, struct span type,
-	size_t n_types, struct span body, size_t *ret_schema)
-{
-	const struct contract_media *m;
+/* ---- one body ---- */
 
-	if (body.n == 0)
-		return op->request->required ? "a body is required, " : NULL;
-	if (n_types != 1)
-		return n_types == 0 ? "the body has no Content-Type, "
-				    : "the body has more than one Content-Type, ";
+static struct body_result result_of(
+	struct arena *a, enum validation_level level, struct violation v)
+{
+	struct body_result result = { .is_refused = level != VALIDATION_REPORT };
+
+	violations_add(a, &result.violations, v);
+	return result;
+}
+
+struct body_result body_validate(struct arena *a, const struct body_check *check, struct span body)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new(); /* a request outlives its value */
+	struct schema_options options = { .max_steps = check->max_steps,
+		.is_response = check->is_response };
+	const struct schema *s = check->schema->compiled;
+	struct body_result result = { 0 };
+	struct violations strict = { 0 };
+	struct violations lenient = { 0 };
+	enum schema_outcome outcome;
+	struct value value;
+	struct err err;
+
+	if (!value_parse(scratch, body, &value, &err))
+		return result_of(a, check->level, (struct violation){ "", "json", err.msg });
+	outcome = schema_validate(scratch, s, &value, &options, &strict);
+	if (outcome == SCHEMA_VALID)
+		return result;
+	result.is_refused = check->level == VALIDATION_ENFORCE;
+	result.is_too_costly = outcome == SCHEMA_TOO_COSTLY;
+	if (check->level == VALIDATION_COMPATIBLE) {
+		options.is_lenient = true;
+		outcome = schema_validate(scratch, s, &value, &options, &lenient);
+		result.is_refused = outcome != SCHEMA_VALID;
+		result.is_too_costly |= outcome == SCHEMA_TOO_COSTLY;
+	}
+	violations_add_all(a, &result.violations, lenient.n > 0 ? &lenient : &strict);
+	return result;
+}
+
+/* ---- requests ---- */
+
+struct request_type {
+	size_t n_headers;
+	const struct contract_media *media;   /* NULL: the operation does not accept the type */
+	const struct contract_schema *schema; /* NULL: the body is not validated */
+};
+
+static struct request_type request_type_find(
+	const struct contract *c, const struct contract_body *b, const struct core_request *r)
+{
+	struct request_type t = { 0 };
+	struct span type;
+
+	if (!r->header || !r->header(r->arg, "content-type", &type, &t.n_headers))
+		return (struct request_type){ 0 };
 	type = essence(type);
-	m = media_for(op->request, type);
-	if (!m)
-		return "this operation does not accept the Content-Type of the body, ";
-	if (is_json(type))
-		*ret_schema = m->schema;
-	return NULL;
+	t.media = t.n_headers == 1 ? media_for(b, type) : NULL;
+	t.schema = schema_for(c, t.media, type);
+	return t;
+}
+
+static struct violation type_violation(
+	struct arena *a, const struct contract_body *b, size_t n_headers)
+{
+	struct str s;
+
+	str_init(&s, a, MAX_TYPES_TEXT);
+	str_add(&s, n_headers > 1 ? "must be sent once" : "must be ");
+	for (size_t i = 0; n_headers <= 1 && i < b->n_types; i++)
+		str_addf(&s, "%s%s", i > 0 ? " or " : "", b->types[i].type);
+	if (b->n_types == 0)
+		return (struct violation){ "", "content", "is not allowed" };
+	return (struct violation){ "header Content-Type", "content", s.ptr };
+}
+
+/* Reading a body limits its size, so it is read only to validate it, or to see if there is one. */
+static bool body_is_streamed(
+	const struct contract *c, const struct contract_body *b, const struct core_request *r)
+{
+	struct request_type t;
+
+	if (r->body_length == 0)
+		return false;
+	if (c->request_level == VALIDATION_REPORT &&
+		(r->body_length < 0 || r->body_length > BODY_MAX_BYTES))
+		return true;
+	t = request_type_find(c, b, r);
+	return t.media && !t.schema;
 }
 
 size_t body_hooked(const struct core_request *r, const struct verdict *v)
@@ -158,7 +232,8 @@ bool body_is_admitted(struct arena *a, const struct contract *c, const struct co
 {
 	size_t hooked = body_hooked(r, ret);
 
-	if (!ret->operation->request && hooked == 0)
+	if (hooked == 0 &&
+		(!ret->operation->request || body_is_streamed(c, ret->operation->request, r)))
 		return true;
 	if (hooked > 0 && is_coded(r)) {
 		fault_set(a, REFUSAL_BODY_COMPRESSED, ret);
@@ -166,7 +241,7 @@ bool body_is_admitted(struct arena *a, const struct contract *c, const struct co
 	}
 	if (!r->body) {
 		struct wait w = { .kind = WAIT_BODY,
-			.body.max_bytes = hooked > 0 ? hooked : SCHEMA_MAX_BODY };
+			.body.max_bytes = hooked > 0 ? hooked : BODY_MAX_BYTES };
 
 		(void)verdict_await(r, &w, ret);
 		return false;
@@ -174,39 +249,53 @@ bool body_is_admitted(struct arena *a, const struct contract *c, const struct co
 	return hooked > 0 || body_is_as_documented(a, c, r, ret);
 }
 
+/* False: the validation was postponed. */
+static bool request_validate(struct arena *a, const struct contract *c,
+	const struct core_request *r, struct verdict *v, struct body_result *ret)
+{
+	const struct contract_body *b = v->operation->request;
+	const struct request_type t = request_type_find(c, b, r);
+	const struct body_check check = { .schema = t.schema, .level = c->request_level };
+
+	if (r->body->n == 0) {
+		if (b->required)
+			*ret = result_of(a, check.level,
+				(struct violation){ "", "required", "is required" });
+	} else if (!t.media) {
+		*ret = result_of(a, check.level, type_violation(a, b, t.n_headers));
+	} else if (t.schema && r->poll) {
+		struct wait w = { .kind = WAIT_VALIDATION, .validation = { &check, ret } };
+
+		return verdict_await(r, &w, v);
+	} else if (t.schema) {
+		*ret = body_validate(a, &check, *r->body);
+	}
+	return true;
+}
+
 bool body_is_as_documented(struct arena *a, const struct contract *c, const struct core_request *r,
 	struct verdict *ret)
 {
-	struct span type = { "", 0 };
-	const char *wrong;
-	size_t n_types = 0;
-	size_t schema = SIZE_MAX;
+	struct body_result result = { 0 };
 
 	if (!ret->operation->request)
 		return true;
-	if (r->header)
-		(void)r->header(r->arg, "content-type", &type, &n_types);
-	wrong = body_request_wrong(ret->operation, type, n_types, *r->body, &schema);
-	if (schema != SIZE_MAX && !r->poll) {
-		wrong = body_wrong(a, &c->schemas[schema], *r->body);
-	} else if (schema != SIZE_MAX) {
-		struct wait w = { .kind = WAIT_VALIDATION,
-			.validation.schema = &c->schemas[schema] };
-
-		if (!verdict_await(r, &w, ret))
-			return false;
-		wrong = w.validation.violations;
-	}
-	if (wrong)
-		fault_describe(a, REFUSAL_BODY_INVALID, wrong, ret);
-	return !wrong;
+	if (!request_validate(a, c, r, ret, &result))
+		return false;
+	ret->violations = result.violations;
+	ret->is_only_reported = result.violations.n > 0 && !result.is_refused;
+	if (result.is_refused)
+		fault_describe(
+			a, REFUSAL_BODY_INVALID, violations_text(a, &result.violations), ret);
+	return !result.is_refused;
 }
+
+/* ---- responses ---- */
 
 const struct contract_schema *body_answer_schema(const struct contract *c,
 	const struct contract_operation *op, unsigned int status, struct span type)
 {
 	const struct contract_body *best = NULL;
-	const struct contract_media *m;
 
 	for (size_t i = 0; i < op->n_answers; i++) {
 		const struct contract_body *b = &op->answers[i];
@@ -219,6 +308,5 @@ const struct contract_schema *body_answer_schema(const struct contract *c,
 			best = b;
 	}
 	type = essence(type);
-	m = best && is_json(type) ? media_for(best, type) : NULL;
-	return m && m->schema != SIZE_MAX ? &c->schemas[m->schema] : NULL;
+	return best ? schema_for(c, media_for(best, type), type) : NULL;
 }

@@ -6,7 +6,6 @@
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/send.h"
-#include "gateway/schema/schema.h"
 
 enum buffer_state {
 	BUFFER_PASSES,
@@ -166,17 +165,22 @@ ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
 	if (buffer_of(ctx)->max_bytes > 0 && r->method == NGX_HTTP_HEAD)
 		ngx_http_clear_content_length(r); /* what hooks would make of it is not known */
 	buffer_of(ctx)->schema = schema_for(r, ctx);
-	return buffer_of(ctx)->schema ? hold(r, ctx, SCHEMA_MAX_BODY) : NGX_OK;
+	return buffer_of(ctx)->schema ? hold(r, ctx, BODY_MAX_BYTES) : NGX_OK;
 }
 
 static ngx_int_t validate(ngx_http_request_t *r, struct ctx *ctx)
 {
 	struct span body = { (const char *)buffer_of(ctx)->body.at, buffer_of(ctx)->body.n };
-	const char *wrong = is_coded(r) ? "the body has a Content-Encoding, "
-					: body_wrong(ctx->arena, buffer_of(ctx)->schema, body);
+	const struct body_check check = { buffer_of(ctx)->schema, VALIDATION_COMPATIBLE,
+		.is_response = true };
+	struct body_result result;
 
-	if (wrong)
-		return refuse(r, ctx, wrong);
+	if (is_coded(r))
+		return refuse(r, ctx, "body: has a Content-Encoding");
+	result = body_validate(ctx->arena, &check, body);
+	if (result.is_refused)
+		return refuse(r, ctx, violations_text(ctx->arena, &result.violations));
+	ctx->response_violations = result.violations;
 	buffer_of(ctx)->state = BUFFER_SENT;
 	return buffer_of(ctx)->release(r, ctx, body);
 }
@@ -223,7 +227,7 @@ ngx_int_t response_buffer_take(ngx_http_request_t *r, struct ctx *ctx, ngx_chain
 	if (!body_take(ctx, &buffer_of(ctx)->body, in, buffer_of(ctx)->max_bytes, &status)) {
 		drop(in);
 		return buffer_of(ctx)->schema
-			       ? refuse(r, ctx, "the body is too large to be validated, ")
+			       ? refuse(r, ctx, "body: is too large to be validated")
 			       : hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
 	}
 	return is_last ? finish(r, ctx) : NGX_OK;

@@ -7,24 +7,24 @@
 
 enum {
 	MAX_INLINE_BYTES = 8 * 1024,
-	MAX_INLINE_MS = 2,
-	COSTLY_FOR_S = 60,
+	MAX_INLINE_STEPS = 50 * 1000, /* about 0.5 ms */
 };
 
 struct validation {
 	struct ctx *ctx;
 	struct budget *budget;
-	const struct contract_schema *schema;
-	const char *wrong;
+	struct body_check check;
+	struct body_result result;
+	bool was_tried_inline;
 	bool is_done;
 };
 
 /* The thread touches nothing but this. It has a copy of the body: the request may end meanwhile. */
 static struct {
 	struct arena *arena; /* NULL: the thread is idle */
-	const struct contract_schema *schema;
+	struct body_check check;
 	struct span body;
-	const char *wrong;
+	struct body_result result;
 } job;
 static struct ctx *served;
 static ngx_msec_t started_ms;
@@ -52,19 +52,19 @@ bool validation_configure(ngx_conf_t *cf, struct apim *m)
 	return m->features[FEATURE_VALIDATION] || m->contract->n_schemas == 0;
 }
 
-/* An invalid body costs one unit, and one more for each millisecond. */
-static void validation_end(struct validation *v, const char *wrong, ngx_msec_t ms)
+/* A refused body costs one unit, and one more for each millisecond. */
+static void validation_end(struct validation *v, struct body_result result, ngx_msec_t ms)
 {
-	v->wrong = wrong;
+	v->result = result;
 	v->is_done = true;
-	budget_finish(v->ctx, BUDGET_VALIDATION, wrong ? 1 + (int64_t)ms : 0);
+	budget_finish(v->ctx, BUDGET_VALIDATION, result.is_refused ? 1 + (int64_t)ms : 0);
 }
 
 static void job_run(void *data, ngx_log_t *log)
 {
 	(void)data;
 	(void)log;
-	job.wrong = body_wrong(job.arena, job.schema, job.body);
+	job.result = body_validate(job.arena, &job.check, job.body);
 }
 
 static void job_on_done(ngx_event_t *ev)
@@ -72,9 +72,12 @@ static void job_on_done(ngx_event_t *ev)
 	struct ctx *ctx = served;
 
 	(void)ev;
-	if (ctx)
-		validation_end(validation_of(ctx), arena_dup(ctx->arena, job.wrong),
-			ngx_current_msec - started_ms);
+	if (ctx) {
+		struct body_result result = { .is_refused = job.result.is_refused };
+
+		violations_add_all(ctx->arena, &result.violations, &job.result.violations);
+		validation_end(validation_of(ctx), result, ngx_current_msec - started_ms);
+	}
 	served = NULL;
 	arena_free(job.arena);
 	job.arena = NULL;
@@ -102,7 +105,7 @@ static void job_start(void)
 	validation_of(served)->budget->validation_turn = ++turns;
 	started_ms = ngx_current_msec;
 	job.arena = arena_new();
-	job.schema = validation_of(served)->schema;
+	job.check = validation_of(served)->check;
 	job.body = (struct span){ arena_dupn(job.arena, served->body.at, served->body.n),
 		served->body.n };
 	if (ngx_thread_task_post(apim_of(served->request)->features[FEATURE_VALIDATION], &task) !=
@@ -110,16 +113,17 @@ static void job_start(void)
 		abort(); /* its queue has room for one task */
 }
 
-/* Some schemas make small bodies costly. The next bodies of their sender go to the thread. */
-static void validation_run_inline(struct ctx *ctx, struct validation *v)
+/* Some schemas make small bodies costly. Those are left to the thread. */
+static void validation_try_inline(struct ctx *ctx, struct validation *v)
 {
-	const uint64_t began_ns = budget_cpu_ns();
-	const char *wrong = body_wrong(ctx->arena, v->schema, ctx->body);
-	const ngx_msec_t ms = (budget_cpu_ns() - began_ns) / 1000000;
+	struct body_check check = v->check;
+	struct body_result result;
 
-	if (ms >= MAX_INLINE_MS)
-		v->budget->costly_until_s = ngx_time() + COSTLY_FOR_S;
-	validation_end(v, wrong, ms);
+	check.max_steps = MAX_INLINE_STEPS;
+	result = body_validate(ctx->arena, &check, ctx->body);
+	v->was_tried_inline = true;
+	if (!result.is_too_costly)
+		validation_end(v, result, 0);
 }
 
 bool validation_poll(struct ctx *ctx, struct wait *w)
@@ -129,12 +133,11 @@ bool validation_poll(struct ctx *ctx, struct wait *w)
 	v->ctx = ctx;
 	if (!budget_spend(ctx, BUDGET_VALIDATION))
 		return false;
-	v->schema = w->validation.schema;
+	v->check = *w->validation.check;
 	v->budget = budget_of(ctx->client);
-	if (!v->is_done && ctx->body.n <= MAX_INLINE_BYTES &&
-		ngx_time() >= v->budget->costly_until_s)
-		validation_run_inline(ctx, v);
-	w->validation.violations = v->wrong;
+	if (!v->was_tried_inline && ctx->body.n <= MAX_INLINE_BYTES)
+		validation_try_inline(ctx, v);
+	*w->validation.result = v->result;
 	if (v->is_done)
 		return true;
 	request_wait(ctx, &waiting);

@@ -14,7 +14,6 @@ struct budget {
 	} buckets[BUDGET_KINDS];
 	size_t held;		  /* body.c: bytes */
 	uint64_t validation_turn; /* validation.c: its last one */
-	time_t costly_until_s;
 };
 
 enum claim_state {

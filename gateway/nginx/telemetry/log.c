@@ -162,6 +162,13 @@ static void add_upstream(struct line *l, const ngx_http_request_t *r)
 		add_number(l, ",\"upstream_tries\":", r->upstream_states->nelts);
 }
 
+static void add_violations(
+	struct line *l, const char *key, const struct ctx *ctx, const struct violations *list)
+{
+	if (list->n > 0)
+		add_text(l, key, span_of(violations_text(ctx->arena, list)));
+}
+
 static void add_verdict(struct line *l, const struct ctx *ctx)
 {
 	const struct verdict *v = &ctx->verdict;
@@ -180,6 +187,8 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	if (ctx->fault != 0)
 		add_number(l, ",\"fault\":", (uint64_t)ctx->fault);
 	add_text(l, ",\"reason\":", span_of(ctx->reason));
+	add_violations(l, ",\"violations\":", ctx, &v->violations);
+	add_violations(l, ",\"response_violations\":", ctx, &ctx->response_violations);
 	add_text(l, ",\"request_id\":", ctx->id);
 }
 

@@ -43,7 +43,9 @@ struct counters {
 	ngx_atomic_t cache_misses;
 	ngx_atomic_t duration[BUCKETS + 1]; /* the last one: longer */
 	ngx_atomic_t duration_ms;
-	ngx_atomic_t requests[]; /* [operation, the last one: none][class], then [api][kept, not] */
+	/* [operation, the last one: none][class], [api][kept, not], [operation][request, response]
+	 */
+	ngx_atomic_t requests[];
 };
 
 static ngx_shm_zone_t *zone_of(const struct apim *m)
@@ -54,7 +56,8 @@ static ngx_shm_zone_t *zone_of(const struct apim *m)
 static size_t zone_bytes(const struct apim *m)
 {
 	return sizeof(struct counters) +
-	       ((m->contract->n_operations + 1) * CLASSES + 2 * m->contract->n_apis) *
+	       ((m->contract->n_operations + 1) * CLASSES + 2 * m->contract->n_apis +
+		       2 * m->contract->n_operations) *
 		       sizeof(ngx_atomic_t);
 }
 
@@ -108,6 +111,12 @@ static ngx_atomic_t *answers_of(const struct apim *m, size_t api)
 	return &numbers_of(m)->requests[(m->contract->n_operations + 1) * CLASSES + 2 * api];
 }
 
+/* Two numbers for each operation: requests and responses that passed with violations. */
+static ngx_atomic_t *reports_of(const struct apim *m, const struct contract_operation *op)
+{
+	return answers_of(m, m->contract->n_apis) + 2 * op->number;
+}
+
 static void count_answer(struct apim *m, const struct ctx *ctx)
 {
 	const ngx_http_upstream_t *u = ctx->request->upstream;
@@ -145,6 +154,10 @@ void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, u
 		count(&c->faults[fault_find(ctx->fault) - faults], 1);
 	if (v->kind == VERDICT_FORWARD && v->operation && v->operation->secured)
 		count(v->token_cached ? &c->cache_hits : &c->cache_misses, 1);
+	if (ctx && v->operation) {
+		count(&reports_of(m, v->operation)[0], v->is_only_reported);
+		count(&reports_of(m, v->operation)[1], ctx->response_violations.n > 0);
+	}
 	if (ctx && v->kind == VERDICT_FORWARD)
 		count_answer(m, ctx);
 }
@@ -257,6 +270,29 @@ static void requests_add(struct out *o, const struct contract *all, const struct
 		(double)c->duration_ms / 1000);
 	o->name = "gateway_request_duration_seconds_count";
 	sample_add(o, sum, NULL);
+}
+
+static void operation_reports_add(struct out *o, const struct apim *m,
+	const struct contract_api *api, const struct contract_operation *op)
+{
+	const ngx_atomic_t *n = reports_of(m, op);
+
+	for (size_t i = 0; i < 2; i++)
+		if (n[i] > 0)
+			sample_add(o, n[i], "api", api->title, "version", api->version, "operation",
+				op->id, "phase", i ? "response" : "request", NULL);
+}
+
+static void reports_add(struct out *o, const struct apim *m)
+{
+	const struct contract *c = m->contract;
+
+	family_begin(o, "gateway_violations_reported_total",
+		"Requests and responses that violate the API's document, and were let pass.");
+	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
+		for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
+			for (size_t i = 0; i < p->n_operations; i++)
+				operation_reports_add(o, m, api, &p->operations[i]);
 }
 
 static void failures_add(struct out *o, const struct apim *m, const struct counters *c)
@@ -387,6 +423,7 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 	limits_add(&o, m);
 	requests_add(&o, m->contract, c);
 	failures_add(&o, m, c);
+	reports_add(&o, m);
 	caches_add(&o, m, c);
 	exports_add(&o, m, c);
 	process_add(&o, m, c);

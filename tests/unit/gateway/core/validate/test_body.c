@@ -14,7 +14,8 @@ static const char apis[] =
 	"{'template':'/b','operations':["
 	"{'method':'POST','id':'post'," OPEN
 	",'endpoint':0,'tier':'one','request':{'required':true,"
-	"'types':[{'type':'application/json','schema':0},{'type':'text/*'}]},"
+	"'types':[{'type':'application/json','schema':0},{'type':'text/*'},"
+	"{'type':'application/*+json','schema':1}]},"
 	"'responses':[{'status':0,'types':[{'type':'*/*','schema':1}]},{'status':2,'types':[{'type':'application/json','schema':0}]},"
 	"{'status':204,'types':[]}]},"
 	"{'method':'PUT','id':'put','secured':true,'issuers':[0],'scopes':['w'],'endpoint':0,'request':{'required':false,'types':[]}}]},"
@@ -32,6 +33,7 @@ struct sent {
 	const char *authorization;
 	const char *coding;
 	bool is_stream;
+	int64_t length;
 };
 
 static struct span text(const char *s)
@@ -58,6 +60,7 @@ static struct verdict ask_at(const char *target, enum method m, struct sent sent
 		.method_name = text(method_name(m)),
 		.target = text(target),
 		.is_stream = sent.is_stream,
+		.body_length = sent.length,
 		.header = header,
 		.arg = &sent,
 		.client = text("192.0.2.1"),
@@ -85,7 +88,8 @@ static int start(void **state)
 	key = test_key_json(a, test_key(0), 0, 0);
 	root = json_format(a,
 		"{'version':1,'apis':%j,'issuers':[{'security':'s','issuer':'iss','validateSubscription':false,"
-		"'keys':[%j]}],'endpoints':[{'url':'http://h'}],'schemas':[{'type':'object','required':['n']},{'type':'array'}],"
+		"'keys':[%j]}],'endpoints':[{'url':'http://h'}],'schemas':[{'type':'object','required':['n'],"
+		"'properties':{'mail':{'format':'email'}}},{'type':'array'}],"
 		"'hooks':{'milliseconds':5,'kilobytes':64,'scripts':['--! body 2 kB','return nil']},"
 		"'limits':{'resource':[{'name':'one','count':1,'unitSeconds':60,'units':1,'overQuota':false}],"
 		"'application':[],'subscription':[{'name':'Default','count':9,'unitSeconds':60,'units':1,'overQuota':false},"
@@ -178,20 +182,79 @@ static void a_body_that_hooks_cannot_read_is_refused_unread(void **state)
 	assert_int_equal(ask_at("/a/hooked", METHOD_POST, stream, "x").status, 400);
 }
 
-static void a_type_that_is_not_named_is_refused(void **state)
+/* The step alone, so that no limit counts the request. */
+static struct verdict admit(struct sent sent, const char *body)
 {
-	const struct contract_operation *op = &contract->apis[0].paths[0].operations[0];
+	struct verdict v = { .api = contract->apis,
+		.operation = contract->apis->paths->operations };
+	const struct span bytes = text(body);
+	const struct core_request r = { .header = header,
+		.arg = &sent,
+		.body_length = sent.length,
+		.body = body ? &bytes : NULL };
 
-	(void)state;
-	assert_null(body_request_wrong(op, text("text/csv"), 1, text("x"), &(size_t){ 0 }));
-	assert_null(body_request_wrong(op, text("Application/JSON ; charset=utf-8"), 1,
-		text("{\"n\":1}"), &(size_t){ 0 }));
-	assert_non_null(body_request_wrong(op, text("text/"), 1, text("x"), &(size_t){ 0 }));
-	assert_non_null(
-		body_request_wrong(op, text("application/xml"), 1, text("x"), &(size_t){ 0 }));
-	assert_non_null(body_request_wrong(op, text("text/csv"), 2, text("x"), &(size_t){ 0 }));
-	assert_non_null(body_request_wrong(op, text(""), 0, text("x"), &(size_t){ 0 }));
-	assert_non_null(body_request_wrong(op, text(""), 0, text(""), &(size_t){ 0 }));
+	if (body_is_admitted(a, contract, &r, &v))
+		assert_int_equal(v.kind, VERDICT_FORWARD);
+	return v;
+}
+
+static const char *violations(const char *type, const char *body)
+{
+	const struct verdict v = admit((struct sent){ .type = type }, body);
+
+	return violations_text(a, &v.violations);
+}
+
+static void a_type_that_is_not_named_is_refused(void **state UNUSED)
+{
+	static const char *const others[] = { "text/", "application/xml", "application/+json",
+		NULL };
+
+	assert_string_equal(violations("text/csv", "x"), "");
+	assert_string_equal(
+		violations("Application/JSON ; charset=utf-8", "{}"), "/n: is required");
+	assert_string_equal(violations("application/a.b+JSON", "{}"), "body: must be an array");
+	assert_string_equal(violations(NULL, ""), "body: is required");
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		assert_string_equal(violations(others[i], "x"),
+			"header Content-Type: must be application/json or text/* or application/*+json");
+}
+
+static void a_body_that_is_not_validated_is_not_read(void **state UNUSED)
+{
+	assert_int_equal(
+		admit((struct sent){ "text/csv", .length = 1 << 30 }, NULL).kind, VERDICT_FORWARD);
+	assert_int_equal(
+		admit((struct sent){ "text/csv", .length = -1 }, NULL).kind, VERDICT_FORWARD);
+	assert_int_equal(admit((struct sent){ "text/csv", .length = 0 }, NULL).kind, VERDICT_WAIT);
+	assert_int_equal(
+		admit((struct sent){ "text/json", .length = -1 }, NULL).kind, VERDICT_FORWARD);
+	assert_int_equal(
+		admit((struct sent){ "application/json", .length = -1 }, NULL).kind, VERDICT_WAIT);
+	assert_int_equal(admit((struct sent){ "image/png", .length = 5 }, NULL).kind, VERDICT_WAIT);
+}
+
+static void the_level_decides_which_violations_refuse_a_request(void **state UNUSED)
+{
+	static const enum validation_level levels[] = { VALIDATION_REPORT, VALIDATION_ENFORCE,
+		VALIDATION_COMPATIBLE };
+	const struct sent json = { .type = "application/json", .length = 20 };
+	const struct sent large = { .type = "application/json", .length = 2 * BODY_MAX_BYTES };
+
+	for (size_t i = 0; i < ARRAY_LEN(levels); i++) {
+		const bool reports = levels[i] == VALIDATION_REPORT;
+		struct verdict v;
+
+		contract->request_level = levels[i];
+		v = admit(json, "{\"n\":1,\"mail\":\"x\"}");
+		assert_int_equal(v.status, levels[i] == VALIDATION_ENFORCE ? 400 : 0);
+		assert_int_equal(v.is_only_reported, v.status == 0);
+		assert_string_equal(v.violations.at->rule, "format");
+		assert_int_equal(admit(json, "{}").status, reports ? 0 : 400);
+		assert_int_equal(admit(json, "{").status, reports ? 0 : 400);
+		assert_int_equal(admit(large, NULL).kind, reports ? VERDICT_FORWARD : VERDICT_WAIT);
+		assert_false(admit(json, "{\"n\":1}").is_only_reported);
+	}
 }
 
 static void an_answer_is_judged_by_its_status(void **state)
@@ -204,8 +267,6 @@ static void an_answer_is_judged_by_its_status(void **state)
 	assert_ptr_equal(body_answer_schema(contract, op, 404, json), &contract->schemas[1]);
 	assert_null(body_answer_schema(contract, op, 204, json));
 	assert_null(body_answer_schema(contract, op, 404, text("text/html")));
-	assert_null(body_wrong(a, &contract->schemas[1], text("[]")));
-	assert_non_null(body_wrong(a, &contract->schemas[1], text("")));
 }
 
 /* What the loader says of a contract with these schemas and this operation. */
@@ -232,10 +293,12 @@ static void a_contract_that_cannot_be_enforced_does_not_load(void **state)
 {
 	(void)state;
 	assert_string_equal(refusal("[{'type':'object'}]", OPERATION ",'endpoint':0}"), "");
-	assert_non_null(strstr(refusal("[{},{'format':'date'}]", OPERATION ",'endpoint':0}"),
-		"schemas[1].#/format: is not supported"));
-	assert_non_null(strstr(refusal("[{'pattern':'(?!a)'}]", OPERATION ",'endpoint':0}"),
-		"schemas[0].#/pattern: "));
+	assert_non_null(strstr(refusal("[{},{'formats':'date'}]", OPERATION ",'endpoint':0}"),
+		"schemas[1].formats: unknown keyword"));
+	assert_non_null(strstr(
+		refusal("[{'pattern':'(a'}]", OPERATION ",'endpoint':0}"), "schemas[0].pattern: "));
+	assert_non_null(strstr(refusal("[{},{'$ref':1}]", OPERATION ",'endpoint':0}"),
+		"schemas[1].refers to itself"));
 	assert_non_null(strstr(
 		refusal("[{}]", OPERATION
 			",'endpoint':0,'request':{'required':true,'types':[{'type':'a/b','schema':1}]}}"),
@@ -264,6 +327,8 @@ int main(void)
 		cmocka_unit_test(a_body_that_hooks_ask_for_is_read_and_not_judged_yet),
 		cmocka_unit_test(a_body_that_hooks_cannot_read_is_refused_unread),
 		cmocka_unit_test(a_type_that_is_not_named_is_refused),
+		cmocka_unit_test(a_body_that_is_not_validated_is_not_read),
+		cmocka_unit_test(the_level_decides_which_violations_refuse_a_request),
 		cmocka_unit_test(an_answer_is_judged_by_its_status),
 		cmocka_unit_test(a_contract_that_cannot_be_enforced_does_not_load),
 	};

@@ -1,0 +1,166 @@
+#include "gateway/schema/decimal.h"
+
+#include "lib/base/attr.h"
+
+__extension__ typedef unsigned __int128 uint128_t;
+
+#define MAX_EXPONENT INT64_C(100000000000000000) /* greater ones are read as about this */
+
+static bool is_digit(char c)
+{
+	return c >= '0' && c <= '9';
+}
+
+/* False if there is no digit. */
+static bool digits_skip(struct span text, size_t *i)
+{
+	const size_t from = *i;
+
+	while (*i < text.n && is_digit(text.at[*i]))
+		++*i;
+	return *i > from;
+}
+
+static bool char_skip(struct span text, size_t *i, char one, char other)
+{
+	if (*i == text.n || (text.at[*i] != one && text.at[*i] != other))
+		return false;
+	++*i;
+	return true;
+}
+
+bool decimal_is_valid(struct span text)
+{
+	size_t i = 0;
+
+	(void)char_skip(text, &i, '-', '-');
+	if (!char_skip(text, &i, '0', '0') && !digits_skip(text, &i))
+		return false;
+	if (char_skip(text, &i, '.', '.') && !digits_skip(text, &i))
+		return false;
+	if (!char_skip(text, &i, 'e', 'E'))
+		return i == text.n;
+	(void)char_skip(text, &i, '+', '-');
+	return digits_skip(text, &i) && i == text.n;
+}
+
+/* at is behind the "e". */
+static int64_t exponent_read(const char *at, const char *end)
+{
+	const bool is_negative = *at == '-';
+	int64_t n = 0;
+
+	for (at += !is_digit(*at); at < end && n < MAX_EXPONENT; at++)
+		n = n * 10 + (*at - '0');
+	return is_negative ? -n : n;
+}
+
+struct decimal decimal_of(struct span valid)
+{
+	const char *end = valid.at + valid.n;
+	const char *at = valid.at + (*valid.at == '-');
+	const char *point = NULL;
+	const char *first = NULL;
+	const char *last = NULL;
+
+	for (; at < end && (*at | 0x20) != 'e'; at++) {
+		if (*at == '.') {
+			point = at;
+		} else if (*at != '0') {
+			first = first ? first : at;
+			last = at;
+		}
+	}
+	if (!first)
+		return (struct decimal){ .digits = "" };
+	point = point ? point : at;
+	return (struct decimal){
+		.digits = first,
+		.n = (size_t)(last - first) + 1 - (first < point && point < last),
+		.exponent = point - first + (first > point) +
+			    (at < end ? exponent_read(at + 1, end) : 0),
+		.sign = *valid.at == '-' ? -1 : 1,
+	};
+}
+
+static unsigned int digit_take(const char **at)
+{
+	*at += **at == '.';
+	return (unsigned int)(*(*at)++ - '0');
+}
+
+static int magnitude_compare(const struct decimal *x, const struct decimal *y)
+{
+	const char *p = x->digits;
+	const char *q = y->digits;
+
+	if (x->exponent != y->exponent)
+		return x->exponent < y->exponent ? -1 : 1;
+	for (size_t i = 0; i < x->n && i < y->n; i++) {
+		const unsigned int c = digit_take(&p);
+		const unsigned int d = digit_take(&q);
+
+		if (c != d)
+			return c < d ? -1 : 1;
+	}
+	return (x->n > y->n) - (x->n < y->n);
+}
+
+int decimal_compare(const struct decimal *x, const struct decimal *y)
+{
+	if (x->sign != y->sign)
+		return x->sign < y->sign ? -1 : 1;
+	return x->sign * magnitude_compare(x, y);
+}
+
+bool decimal_is_integer(const struct decimal *x)
+{
+	return x->exponent >= (int64_t)x->n;
+}
+
+bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor)
+{
+	/* A divisor below 2^120 has fewer factors 2 and 5, so further zeros change nothing. */
+	const int64_t max_zeros = 120;
+	int64_t zeros = (x->exponent - (int64_t)x->n) - (divisor->exponent - (int64_t)divisor->n);
+	const char *at = divisor->digits;
+	uint128_t modulus = 0;
+	uint128_t rest = 0;
+
+	if (x->sign == 0 || zeros < 0)
+		return x->sign == 0;
+	for (size_t i = 0; i < divisor->n; i++)
+		modulus = modulus * 10 + digit_take(&at);
+	if (modulus <= 1)
+		return true;
+	zeros = zeros < max_zeros ? zeros : max_zeros;
+	at = x->digits;
+	for (size_t i = 0; i < x->n + (size_t)zeros; i++) {
+		rest = rest * 10 + (i < x->n ? digit_take(&at) : 0);
+		if (rest >> 124)
+			rest %= modulus;
+	}
+	return rest % modulus == 0;
+}
+
+uint64_t decimal_hash(const struct decimal *x)
+{
+	uint64_t h = ((uint64_t)x->exponent * 3 + (uint64_t)x->sign) * 0x9e3779b97f4a7c15;
+	const char *at = x->digits;
+
+	for (size_t i = 0; i < x->n; i++)
+		h = (h ^ digit_take(&at)) * 0x100000001b3;
+	return h;
+}
+
+double decimal_round(const struct decimal *x)
+{
+	char digits[40] = "";
+	char text[80];
+	const char *at = x->digits;
+
+	for (size_t i = 0; i < x->n && i < sizeof(digits) - 1; i++)
+		digits[i] = (char)('0' + digit_take(&at));
+	(void)snprintf(text, sizeof(text), "0.%s0e%lld", digits, (long long)x->exponent);
+	return x->sign * strtod(text, NULL);
+}

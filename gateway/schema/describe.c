@@ -1,0 +1,153 @@
+/* Violations in words. */
+#include <stdarg.h>
+
+#include "gateway/schema/evaluate.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_NAME = 64, /* in a place: the client may have chosen it */
+	MAX_PLACE = 400,
+	MAX_TEXT = 600,
+	MAX_CHOICES = 200,
+	STEPS_PER_VIOLATION = 1000, /* bounds the memory that repeated violations take */
+};
+
+static size_t utf8_prefix(const char *text, size_t n, size_t most)
+{
+	if (n <= most)
+		return n;
+	while (most > 0 && ((unsigned char)text[most] & 0xc0) == 0x80)
+		most--;
+	return most;
+}
+
+/* RFC 6901 */
+static void token_add(struct str *s, const struct value *name)
+{
+	const size_t n = utf8_prefix(name->text, name->n, MAX_NAME);
+
+	str_addc(s, '/');
+	for (size_t i = 0; i < n; i++) {
+		const char c = name->text[i];
+
+		if (c == '~' || c == '/')
+			str_add(s, c == '~' ? "~0" : "~1");
+		else
+			str_addc(s, (char)((unsigned char)c < ' ' || c == 0x7f ? '?' : c));
+	}
+	if (n < name->n)
+		str_add(s, "...");
+}
+
+size_t frame_index(const struct frame *f)
+{
+	const struct value *whole = f->up->value;
+	const size_t size =
+		whole->type == VALUE_OBJECT ? sizeof(struct value_member) : sizeof(struct value);
+
+	return (size_t)((const char *)f->value - (const char *)whole->items) / size;
+}
+
+static void pointer_add(struct str *s, const struct frame *f)
+{
+	if (!f->up)
+		return;
+	pointer_add(s, f->up);
+	if (f->value == f->up->value || str_ends(s->ptr, "/..."))
+		return;
+	if (s->len > MAX_PLACE)
+		str_add(s, "/...");
+	else if (f->up->value->type == VALUE_OBJECT)
+		token_add(s, &f->up->value->members[frame_index(f)].name);
+	else
+		str_addf(s, "/%zu", frame_index(f));
+}
+
+static struct str place_begin(const struct evaluation *e, const struct frame *f)
+{
+	struct str s;
+
+	str_init(&s, e->a, 4 * (size_t)MAX_PLACE);
+	str_add(&s, e->place);
+	pointer_add(&s, f);
+	return s;
+}
+
+const char *frame_place(const struct evaluation *e, const struct frame *f)
+{
+	return place_begin(e, f).ptr;
+}
+
+/* Inside propertyNames. */
+static bool frame_is_name(const struct frame *f)
+{
+	while (f->up && f->up->value == f->value)
+		f = f->up;
+	return f->up && f->up->value->type == VALUE_OBJECT &&
+	       f->value == &f->up->value->members[frame_index(f)].name;
+}
+
+bool violate(struct evaluation *e, const struct frame *f, const struct value *name,
+	const char *rule, const char *fmt, ...)
+{
+	char text[MAX_TEXT];
+	struct str place;
+	va_list ap;
+	size_t n;
+
+	if (!violations_are_wanted(e))
+		return false;
+	e->steps -= STEPS_PER_VIOLATION;
+	n = (size_t)snprintf(text, sizeof(text), "%s", frame_is_name(f) ? "the name " : "");
+	va_start(ap, fmt);
+	(void)vsnprintf(text + n, sizeof(text) - n, fmt, ap);
+	va_end(ap);
+	place = place_begin(e, f);
+	if (name)
+		token_add(&place, name);
+	violations_add(e->a, e->violations,
+		(struct violation){ place.ptr, rule, utf8_repair(e->a, text) });
+	return false;
+}
+
+static const char *type_article(unsigned int type)
+{
+	if (type == VALUE_NULL)
+		return "";
+	return type & (VALUE_INTEGER | VALUE_OBJECT | VALUE_ARRAY) ? "an " : "a ";
+}
+
+bool violate_type(struct evaluation *e, const struct frame *f, unsigned int types)
+{
+	struct str s;
+
+	if (!violations_are_wanted(e))
+		return false;
+	if (types == 0)
+		return violate(e, f, NULL, "not", "is not allowed");
+	if (types & VALUE_NUMBER)
+		types &= ~(unsigned int)VALUE_INTEGER;
+	str_init(&s, e->a, MAX_TEXT);
+	for (unsigned int type = 1; type < VALUE_ANY; type <<= 1)
+		if (types & type)
+			str_addf(&s, "%s%s%s", s.len > 0 ? " or " : "", type_article(type),
+				type_name(type));
+	return violate(e, f, NULL, "type", "must be %s", s.ptr);
+}
+
+bool violate_choice(struct evaluation *e, const struct frame *f, const struct value *name,
+	const char *rule, const char *before, const struct named_list *names)
+{
+	struct str s;
+	size_t i = 0;
+
+	if (!violations_are_wanted(e))
+		return false;
+	str_init(&s, e->a, MAX_TEXT);
+	for (; i < names->n && s.len < MAX_CHOICES; i++)
+		str_addf(&s, "%s\"%.100s\"", i > 0 ? " or " : "", names->at[i].name.text);
+	if (i < names->n)
+		str_addf(&s, " or one of %zu more", names->n - i);
+	return violate(e, f, name, rule, "%s%s", before, s.ptr);
+}

@@ -1,0 +1,245 @@
+/* What follows from a schema together with those that it applies to the same value. */
+#include "gateway/schema/node.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+
+enum {
+	MAX_SEARCH_STEPS = 1000, /* for the schema of a member or an item */
+};
+
+struct linking {
+	struct err *err;
+	size_t entry; /* of the error */
+};
+
+static bool schema_link(struct linking *l, struct schema *s, int depth);
+
+/* Links a schema that s applies to the same value. part may be NULL. */
+static bool part_link(struct linking *l, struct schema *part, int depth, int *longest)
+{
+	if (!part)
+		return true;
+	if (!schema_link(l, part, depth + 1))
+		return false;
+	*longest = part->chain > *longest ? part->chain : *longest;
+	return true;
+}
+
+static bool list_link(struct linking *l, const struct schema_list *list, int depth, int *longest)
+{
+	for (size_t i = 0; i < list->n; i++)
+		if (!part_link(l, list->at[i], depth, longest))
+			return false;
+	return true;
+}
+
+/* The alternatives of a discriminator often extend the schema that has it. The evaluator ends that
+ * cycle, so they are not followed here. */
+static bool logic_link(struct linking *l, const struct logic_rules *r, int depth, int *longest)
+{
+	struct schema *const parts[] = { r->ref, r->negated, r->condition, r->then, r->otherwise };
+
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
+		if (!part_link(l, parts[i], depth, longest))
+			return false;
+	return list_link(l, &r->all, depth, longest) &&
+	       (r->discriminator || (list_link(l, &r->any, depth, longest) &&
+					    list_link(l, &r->one, depth, longest)));
+}
+
+static void conjunct_inherit(struct schema *s, const struct schema *part)
+{
+	s->all_types &= part->all_types;
+	s->access |= part->access;
+}
+
+/* A schema is read-only if all its alternatives are, except the one for null. */
+static void alternatives_inherit(struct schema *s, const struct schema_list *list)
+{
+	uint8_t access = ACCESS_READ_ONLY | ACCESS_WRITE_ONLY;
+	uint8_t types = 0;
+
+	if (list->n == 0)
+		return;
+	for (size_t i = 0; i < list->n; i++) {
+		types |= list->at[i]->all_types;
+		if (list->at[i]->all_types != VALUE_NULL)
+			access &= list->at[i]->access;
+	}
+	s->all_types &= types;
+	s->access |= types == VALUE_NULL ? 0 : access;
+}
+
+static uint8_t enum_types(const struct enum_rules *e)
+{
+	uint8_t types = 0;
+
+	for (size_t i = 0; i < e->list.n; i++)
+		types |= e->list.items[i].type;
+	return types & VALUE_NUMBER ? types | VALUE_INTEGER : types;
+}
+
+static void schema_inherit(struct schema *s)
+{
+	const struct logic_rules *r = s->logic;
+
+	s->all_types = s->types;
+	for (const struct enum_rules *e = s->enums; e; e = e->next)
+		s->all_types &= enum_types(e);
+	if (r && r->ref)
+		conjunct_inherit(s, r->ref);
+	for (size_t i = 0; r && i < r->all.n; i++)
+		conjunct_inherit(s, r->all.at[i]);
+	if (r && !r->discriminator) {
+		alternatives_inherit(s, &r->any);
+		alternatives_inherit(s, &r->one);
+	}
+	if (s->is_nullable)
+		s->all_types |= VALUE_NULL;
+}
+
+static bool chain_refuse(struct linking *l, const struct schema *s)
+{
+	l->entry = s->entry;
+	return err_set(l->err, ERR_LIMIT,
+		"more than %d schemas apply to one value, each inside the other", SCHEMA_MAX_CHAIN);
+}
+
+static bool schema_link(struct linking *l, struct schema *s, int depth)
+{
+	int longest = 0;
+
+	if (s->chain > 0)
+		return true;
+	if (s->chain < 0) {
+		l->entry = s->entry;
+		return err_set(l->err, ERR_INVALID, "refers to itself for the same value");
+	}
+	if (depth > SCHEMA_MAX_CHAIN)
+		return chain_refuse(l, s);
+	s->chain = -1;
+	if (s->logic && !logic_link(l, s->logic, depth, &longest))
+		return false;
+	for (size_t i = 0; s->object && i < s->object->dependencies.n; i++)
+		if (!part_link(l, s->object->dependencies.at[i].schema, depth, &longest))
+			return false;
+	if (longest >= SCHEMA_MAX_CHAIN)
+		return chain_refuse(l, s);
+	s->chain = (int8_t)(longest + 1);
+	schema_inherit(s);
+	return true;
+}
+
+/* Lets the evaluator skip the search for readOnly and writeOnly for most missing members. */
+static void names_mark(const struct schema_set *set)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct map marked = { 0 }; /* by name: the first property that has any access */
+
+	vec_foreach (const struct schema *, s, &set->nodes)
+		for (size_t i = 0; s->object && i < s->object->properties.n; i++) {
+			struct named *p = &s->object->properties.at[i];
+			struct named *first = map_get(&marked, value_span(&p->name));
+
+			if (!p->schema || !p->schema->access)
+				continue;
+			if (!first)
+				map_set(scratch, &marked, value_span(&p->name), first = p);
+			first->access |= p->schema->access;
+		}
+	vec_foreach (const struct schema *, s, &set->nodes)
+		for (size_t i = 0; s->object && i < s->object->properties.n; i++) {
+			struct named *p = &s->object->properties.at[i];
+			const struct named *first = map_get(&marked, value_span(&p->name));
+
+			p->access = first ? first->access : 0;
+		}
+}
+
+bool schema_set_link(struct schema_set *set, size_t *ret_entry, struct err *err)
+{
+	struct linking l = { .err = err };
+
+	if (set->entries.n > set->n_loaded) {
+		*ret_entry = ((const struct schema *)set->entries.at[set->entries.n - 1])->entry;
+		return err_set(err, ERR_INVALID, "refers to a schema that does not exist");
+	}
+	vec_foreach (struct schema *, s, &set->nodes)
+		if (!schema_link(&l, s, 0)) {
+			*ret_entry = l.entry;
+			return false;
+		}
+	names_mark(set);
+	return true;
+}
+
+/* ---- parts ---- */
+
+unsigned int schema_types(const struct schema *s)
+{
+	return s->all_types;
+}
+
+/* A member if name is not NULL, else an item. */
+struct part {
+	const struct value *name;
+	size_t index;
+};
+
+static const struct schema *own_part_find(const struct schema *s, struct part p)
+{
+	const struct named *property;
+
+	if (!p.name && !s->array)
+		return NULL;
+	if (!p.name)
+		return p.index < s->array->prefix.n ? s->array->prefix.at[p.index] : s->array->rest;
+	property = s->object ? property_find(s->object, p.name) : NULL;
+	return property ? property->schema : NULL;
+}
+
+static const struct schema *part_find(
+	const struct schema *s, struct part p, int depth, int64_t *steps)
+{
+	const struct schema *found = own_part_find(s, p);
+	const struct logic_rules *r = s->logic;
+
+	if (--*steps < 0 || found || !r || depth > SCHEMA_MAX_CHAIN)
+		return found;
+	found = r->ref ? part_find(r->ref, p, depth + 1, steps) : NULL;
+	for (size_t i = 0; !found && i < r->all.n; i++)
+		found = part_find(r->all.at[i], p, depth + 1, steps);
+	for (size_t i = 0; !found && i < r->any.n; i++)
+		found = part_find(r->any.at[i], p, depth + 1, steps);
+	for (size_t i = 0; !found && i < r->one.n; i++)
+		found = part_find(r->one.at[i], p, depth + 1, steps);
+	return found;
+}
+
+const struct schema *schema_member_find(
+	const struct schema *s, const struct value *name, int64_t *steps)
+{
+	int64_t own = MAX_SEARCH_STEPS;
+	const struct schema *found = part_find(s, (struct part){ .name = name }, 0, &own);
+
+	*steps -= MAX_SEARCH_STEPS - own;
+	return found;
+}
+
+const struct schema *schema_member(const struct schema *s, struct span name)
+{
+	const struct value v = {
+		.text = name.at, .n = (uint32_t)name.n, .hash = value_name_hash(name.at, name.n)
+	};
+	int64_t steps = 0;
+	const struct schema *found = schema_member_find(s, &v, &steps);
+
+	return found || !s->object ? found : s->object->additional;
+}
+
+const struct schema *schema_item(const struct schema *s, size_t index)
+{
+	int64_t steps = MAX_SEARCH_STEPS;
+
+	return part_find(s, (struct part){ .index = index }, 0, &steps);
+}

@@ -1,0 +1,551 @@
+#include "gateway/schema/format.h"
+#include "gateway/schema/node.h"
+#include "gateway/schema/pattern.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_ENUM_TEXT = 200, /* in a message */
+};
+
+struct loading {
+	struct schema_set *set;
+	struct arena *a;
+	struct err *err;
+	struct map definitions;	   /* of the entry: struct schema * by name */
+	const struct json *parent; /* the schema whose keyword is being loaded */
+};
+
+static bool schema_fill(struct loading *l, const struct json *v, struct schema *s);
+
+static bool expected(struct loading *l, const char *what)
+{
+	return err_set(l->err, ERR_INVALID, "expected %s", what);
+}
+
+/* ---- schemas ---- */
+
+static struct schema *node_new(struct schema_set *set)
+{
+	struct schema *s = arena_alloc(set->a, sizeof(*s));
+
+	s->types = VALUE_ANY;
+	s->entry = (uint32_t)set->n_loaded;
+	vec_add(set->a, &set->nodes, s);
+	return s;
+}
+
+static struct schema *entry_get(struct schema_set *set, size_t i)
+{
+	while (set->entries.n <= i)
+		vec_add(set->a, &set->entries, NULL);
+	if (!set->entries.at[i])
+		set->entries.at[i] = node_new(set);
+	return set->entries.at[i];
+}
+
+static bool reference_read(struct loading *l, const struct json *v, struct schema **ret)
+{
+	static const char local[] = "#/definitions/";
+	int64_t i;
+
+	if (json_int(v, &i) && i >= 0 && i < SCHEMA_MAX_ENTRIES)
+		*ret = entry_get(l->set, (size_t)i);
+	else if (json_is_str(v) && str_starts(json_str(v), local))
+		*ret = map_get(&l->definitions, span_of(json_str(v) + strlen(local)));
+	return *ret || err_set(l->err, ERR_INVALID, "refers to a schema that does not exist");
+}
+
+static bool schema_read(struct loading *l, const struct json *v, struct schema **ret)
+{
+	if (json_len(v) == 1 && json_get(v, "$ref"))
+		return reference_read(l, json_get(v, "$ref"), ret);
+	*ret = node_new(l->set);
+	return schema_fill(l, v, *ret);
+}
+
+static bool list_read(struct loading *l, const struct json *v, struct schema_list *ret)
+{
+	if (!json_is_array(v))
+		return expected(l, "a list of schemas");
+	ret->at = arena_alloc(l->a, json_len(v) * sizeof(struct schema *));
+	json_foreach (item, v)
+		if (!schema_read(l, item, &ret->at[ret->n++]))
+			return false;
+	return true;
+}
+
+/* ---- names ---- */
+
+static bool name_read(struct loading *l, const char *text, struct value *ret)
+{
+	if (!text || !value_string(span_of(arena_dup(l->a, text)), ret))
+		return expected(l, "a name");
+	ret->hash = value_name_hash(ret->text, ret->n);
+	return true;
+}
+
+static bool names_read(struct loading *l, const struct json *v, struct named_list *ret)
+{
+	ret->at = arena_alloc(l->a, json_len(v) * sizeof(*ret->at));
+	json_foreach (name, v)
+		if (!name_read(l, json_str(name), &ret->at[ret->n++].name))
+			return false;
+	return true;
+}
+
+/* An object of schemas. A member may also be null, or a list of names. */
+static bool map_read(struct loading *l, const struct json *v, struct named_list *ret)
+{
+	if (!json_is_object(v))
+		return expected(l, "an object");
+	ret->at = arena_alloc(l->a, json_len(v) * sizeof(*ret->at));
+	json_foreach (m, v) {
+		struct named *named = &ret->at[ret->n++];
+
+		if (json_is_array(m))
+			named->required = arena_alloc(l->a, sizeof(*named->required));
+		if (!name_read(l, json_key(m), &named->name) ||
+			!(json_is_array(m) ? names_read(l, m, named->required)
+					   : json_is_null(m) || schema_read(l, m, &named->schema)))
+			return err_wrap(l->err, "%.60s", json_key(m));
+	}
+	return true;
+}
+
+static bool schema_map_read(struct loading *l, const struct json *v, struct named_list *ret)
+{
+	if (!map_read(l, v, ret))
+		return false;
+	for (size_t i = 0; i < ret->n; i++)
+		if (!ret->at[i].schema)
+			return expected(l, "an object of schemas");
+	return true;
+}
+
+/* Joins required to properties, so that one lookup for each member serves both. */
+static bool properties_index(struct loading *l, const struct json *required, struct object_rules *o)
+{
+	const struct named_list declared = o->properties;
+	const size_t most = declared.n + json_len(required);
+	struct named_list names = { 0 };
+
+	if (!names_read(l, required, &names))
+		return err_wrap(l->err, "required");
+	while (o->table_mask < 2 * most)
+		o->table_mask = 2 * o->table_mask + 1;
+	o->table = arena_alloc(l->a, (o->table_mask + 1) * sizeof(struct named *));
+	o->properties = (struct named_list){ arena_alloc(l->a, most * sizeof(struct named)), 0 };
+	for (size_t i = 0; i < most; i++) {
+		const struct named *from =
+			i < declared.n ? &declared.at[i] : &names.at[i - declared.n];
+		const struct named *known = property_find(o, &from->name);
+		struct named *to = &o->properties.at[known ? (size_t)(known - o->properties.at)
+							   : o->properties.n++];
+		size_t slot = from->name.hash;
+
+		if (!known) {
+			*to = *from;
+			while (o->table[slot & o->table_mask])
+				slot++;
+			o->table[slot & o->table_mask] = to;
+		}
+		o->n_required += i >= declared.n && !to->is_required;
+		to->is_required = i >= declared.n;
+	}
+	return true;
+}
+
+/* ---- groups of keywords ---- */
+
+enum group {
+	NODE,
+	STRING,
+	ARRAY,
+	OBJECT,
+	LOGIC,
+};
+
+static void *group_get(struct loading *l, struct schema *s, enum group g)
+{
+	const struct range any = { 0, SIZE_MAX };
+
+	if (g == STRING && !s->string) {
+		s->string = arena_alloc(l->a, sizeof(*s->string));
+		s->string->length = any;
+	} else if (g == ARRAY && !s->array) {
+		s->array = arena_alloc(l->a, sizeof(*s->array));
+		s->array->length = any;
+		s->array->n_contained = (struct range){ 1, SIZE_MAX };
+	} else if (g == OBJECT && !s->object) {
+		s->object = arena_alloc(l->a, sizeof(*s->object));
+		s->object->size = any;
+	} else if (g == LOGIC && !s->logic) {
+		s->logic = arena_alloc(l->a, sizeof(*s->logic));
+	}
+	return (void *[]){ s, s->string, s->array, s->object, s->logic }[g];
+}
+
+/* ---- keywords: `to` is the member that the table names ---- */
+
+static bool schema_load(struct loading *l, const struct json *v, void *to)
+{
+	return schema_read(l, v, to);
+}
+
+static bool reference_load(struct loading *l, const struct json *v, void *to)
+{
+	return reference_read(l, v, to);
+}
+
+static bool list_load(struct loading *l, const struct json *v, void *to)
+{
+	return json_len(v) > 0 ? list_read(l, v, to) : expected(l, "a list of schemas");
+}
+
+static bool schema_map_load(struct loading *l, const struct json *v, void *to)
+{
+	return schema_map_read(l, v, to);
+}
+
+static bool dependencies_load(struct loading *l, const struct json *v, void *to)
+{
+	return map_read(l, v, to);
+}
+
+static bool count_load(struct loading *l, const struct json *v, void *to)
+{
+	int64_t n;
+
+	if (!json_int(v, &n) || n < 0)
+		return expected(l, "an integer of at least 0");
+	*(size_t *)to = (size_t)n;
+	return true;
+}
+
+static bool flag_load(struct loading *l, const struct json *v, void *to)
+{
+	*(bool *)to = json_is_true(v);
+	return json_is_bool(v) || expected(l, "true or false");
+}
+
+static bool access_load(struct loading *l, const struct json *v, void *to)
+{
+	*(uint8_t *)to |= str_eq(json_key(v), "readOnly") ? ACCESS_READ_ONLY : ACCESS_WRITE_ONLY;
+	return json_is_true(v) || expected(l, "true");
+}
+
+const char *type_name(unsigned int type)
+{
+	static const char *const names[] = { "string", "number", "integer", "boolean", "object",
+		"array", "null" };
+
+	return names[__builtin_ctz(type)];
+}
+
+static bool type_add(struct loading *l, const struct json *v, uint8_t *types)
+{
+	for (unsigned int type = 1; type < VALUE_ANY; type <<= 1)
+		if (str_eq(json_str(v), type_name(type))) {
+			*types |= (uint8_t)(type == VALUE_NUMBER ? type | VALUE_INTEGER : type);
+			return true;
+		}
+	return expected(l, "the name of a type");
+}
+
+static bool type_load(struct loading *l, const struct json *v, void *to)
+{
+	*(uint8_t *)to = 0;
+	if (!json_is_array(v))
+		return type_add(l, v, to);
+	json_foreach (name, v)
+		if (!type_add(l, name, to))
+			return false;
+	return true;
+}
+
+static bool pattern_get(struct loading *l, const char *text, const struct pattern **ret)
+{
+	if (!text)
+		return expected(l, "a regular expression");
+	*ret = map_get(&l->set->patterns, span_of(text));
+	if (*ret)
+		return true;
+	*ret = pattern_compile(l->a, text, l->err);
+	if (*ret)
+		map_set(l->a, &l->set->patterns, span_of(text), (void *)(uintptr_t)*ret);
+	return *ret != NULL;
+}
+
+static bool pattern_load(struct loading *l, const struct json *v, void *to)
+{
+	return pattern_get(l, json_str(v), to);
+}
+
+static bool patterns_load(struct loading *l, const struct json *v, void *to)
+{
+	struct named_list *list = to;
+
+	if (!schema_map_read(l, v, list))
+		return false;
+	for (size_t i = 0; i < list->n; i++)
+		if (!pattern_get(l, list->at[i].name.text, &list->at[i].pattern))
+			return false;
+	return true;
+}
+
+static struct bound *bound_add(struct loading *l, struct schema *s, struct bound b)
+{
+	b.number = decimal_of(span_of(b.text));
+	b.next = s->bounds;
+	s->bounds = memcpy(arena_alloc(l->a, sizeof(b)), &b, sizeof(b));
+	return s->bounds;
+}
+
+static bool bound_load(struct loading *l, const struct json *v, void *to)
+{
+	static const char *const keywords[] = { "minimum", "exclusiveMinimum", "maximum",
+		"exclusiveMaximum", "multipleOf" };
+	const char *text = json_is_str(v) ? arena_dup(l->a, json_str(v)) : json_canonical(l->a, v);
+	enum bound_kind kind = BOUND_MINIMUM;
+	const struct bound *b;
+
+	if (!decimal_is_valid(span_of(text)))
+		return expected(l, "a number");
+	while (kind < BOUND_MULTIPLE_OF && !str_eq(keywords[kind], json_key(v)))
+		kind++;
+	b = bound_add(
+		l, to, (struct bound){ .kind = kind, .keyword = keywords[kind], .text = text });
+	return kind != BOUND_MULTIPLE_OF ||
+	       (b->number.sign > 0 && b->number.n <= DECIMAL_MAX_DIVISOR_DIGITS) ||
+	       expected(l, "a number above 0");
+}
+
+static bool format_load(struct loading *l, const struct json *v, void *to)
+{
+	const struct number_format *f = number_format_find(json_str(v));
+	struct string_rules *string;
+
+	for (int i = 0; f && i < 2; i++)
+		(void)bound_add(l, to,
+			(struct bound){ .kind = i == 0 ? BOUND_MINIMUM : BOUND_MAXIMUM,
+				.keyword = "format",
+				.text = i == 0 ? f->minimum : f->maximum,
+				.is_strict_only = f->is_strict_only });
+	if (f)
+		return true;
+	string = group_get(l, to, STRING);
+	string->format = string_format_find(json_str(v));
+	return string->format || expected(l, "a format that is enforced");
+}
+
+int hashed_values_compare(const void *x, const void *y)
+{
+	const struct hashed_value *p = x;
+	const struct hashed_value *q = y;
+
+	return (p->hash > q->hash) - (p->hash < q->hash);
+}
+
+/* texts: const char *, each a value as JSON. */
+static const char *enum_describe(struct arena *a, const struct vec *texts)
+{
+	struct str s;
+	size_t i = 0;
+
+	str_init(&s, a, 2 * (size_t)MAX_ENUM_TEXT);
+	for (; i < texts->n && s.len + strlen(texts->at[i]) <= MAX_ENUM_TEXT; i++)
+		str_addf(&s, "%s%s", i > 0 ? " or " : "", (const char *)texts->at[i]);
+	if (i == 0)
+		return "a value that the API's document lists";
+	if (i < texts->n)
+		str_addf(&s, " or one of %zu more values", texts->n - i);
+	return s.ptr;
+}
+
+/* enum, const, and enumJson, whose values are JSON texts: lib/json would round their numbers. */
+static bool enum_load(struct loading *l, const struct json *v, void *to)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const bool is_const = str_eq(json_key(v), "const");
+	const bool has_texts = str_eq(json_key(v), "enumJson");
+	struct enum_rules *e = arena_alloc(l->a, sizeof(*e));
+	struct vec texts = { 0 };
+	int64_t steps = INT64_MAX;
+	struct value *items;
+
+	if (!is_const && !json_is_array(v))
+		return expected(l, "a list");
+	for (const struct json *item = is_const ? v : json_first(v); item;
+		item = is_const ? NULL : json_next(item))
+		vec_add(scratch, &texts,
+			has_texts ? arena_dup(scratch, json_str(item))
+				  : json_canonical(scratch, item));
+	items = arena_alloc(l->a, texts.n * sizeof(*items));
+	e->by_hash = arena_alloc(l->a, texts.n * sizeof(*e->by_hash));
+	for (size_t i = 0; i < texts.n; i++) {
+		if (!value_parse(l->a, span_of(texts.at[i]), &items[i], l->err))
+			return false;
+		e->by_hash[i] = (struct hashed_value){ value_hash(&items[i], &steps), &items[i] };
+	}
+	qsort(e->by_hash, texts.n, sizeof(*e->by_hash), hashed_values_compare);
+	e->list = value_array(items, texts.n);
+	e->text = enum_describe(l->a, &texts);
+	e->next = *(struct enum_rules **)to;
+	*(struct enum_rules **)to = e;
+	return true;
+}
+
+/* As in draft 7: one schema for all items, or a list for the first ones. */
+static bool items_load(struct loading *l, const struct json *v, void *to)
+{
+	struct array_rules *array = to;
+	const struct json *rest = json_is_array(v) ? json_get(l->parent, "additionalItems") : v;
+
+	return (!json_is_array(v) || list_read(l, v, &array->prefix)) &&
+	       (!rest || schema_read(l, rest, &array->rest));
+}
+
+static bool discriminator_load(struct loading *l, const struct json *v, void *to)
+{
+	struct discriminator *d = arena_alloc(l->a, sizeof(*d));
+
+	*(struct discriminator **)to = d;
+	return name_read(l, json_get_str(v, "propertyName"), &d->property) &&
+	       map_read(l, json_get(v, "mapping"), &d->mapping);
+}
+
+/* The keyword is read together with another one. */
+static bool nothing_load(struct loading *l UNUSED, const struct json *v UNUSED, void *to UNUSED)
+{
+	return true;
+}
+
+static bool required_load(struct loading *l, const struct json *v, void *to UNUSED)
+{
+	return json_is_array(v) || expected(l, "a list of names");
+}
+
+#define IN_NODE(member) NODE, offsetof(struct schema, member)
+#define IN_STRING(member) STRING, offsetof(struct string_rules, member)
+#define IN_ARRAY(member) ARRAY, offsetof(struct array_rules, member)
+#define IN_OBJECT(member) OBJECT, offsetof(struct object_rules, member)
+#define IN_LOGIC(member) LOGIC, offsetof(struct logic_rules, member)
+
+/* Sorted by name. */
+static const struct keyword {
+	const char *name;
+	bool (*load)(struct loading *l, const struct json *v, void *to);
+	enum group group;
+	size_t offset;
+} keywords[] = {
+	{ "$dynamicAnchors", schema_map_load, IN_LOGIC(anchors) },
+	{ "$dynamicRef", schema_map_load, IN_LOGIC(dynamic) },
+	{ "$ref", reference_load, IN_LOGIC(ref) },
+	{ "additionalItems", nothing_load, NODE, 0 },
+	{ "additionalProperties", schema_load, IN_OBJECT(additional) },
+	{ "allOf", list_load, IN_LOGIC(all) },
+	{ "anyOf", list_load, IN_LOGIC(any) },
+	{ "const", enum_load, IN_NODE(enums) },
+	{ "contains", schema_load, IN_ARRAY(contains) },
+	{ "definitions", nothing_load, NODE, 0 },
+	{ "dependencies", dependencies_load, IN_OBJECT(dependencies) },
+	{ "discriminator", discriminator_load, IN_LOGIC(discriminator) },
+	{ "else", schema_load, IN_LOGIC(otherwise) },
+	{ "enum", enum_load, IN_NODE(enums) },
+	{ "enumJson", enum_load, IN_NODE(enums) },
+	{ "exclusiveMaximum", bound_load, NODE, 0 },
+	{ "exclusiveMinimum", bound_load, NODE, 0 },
+	{ "format", format_load, NODE, 0 },
+	{ "if", schema_load, IN_LOGIC(condition) },
+	{ "items", items_load, ARRAY, 0 },
+	{ "maxContains", count_load, IN_ARRAY(n_contained.max) },
+	{ "maxItems", count_load, IN_ARRAY(length.max) },
+	{ "maxLength", count_load, IN_STRING(length.max) },
+	{ "maxProperties", count_load, IN_OBJECT(size.max) },
+	{ "maximum", bound_load, NODE, 0 },
+	{ "minContains", count_load, IN_ARRAY(n_contained.min) },
+	{ "minItems", count_load, IN_ARRAY(length.min) },
+	{ "minLength", count_load, IN_STRING(length.min) },
+	{ "minProperties", count_load, IN_OBJECT(size.min) },
+	{ "minimum", bound_load, NODE, 0 },
+	{ "multipleOf", bound_load, NODE, 0 },
+	{ "not", schema_load, IN_LOGIC(negated) },
+	{ "nullable", flag_load, IN_NODE(is_nullable) },
+	{ "oneOf", list_load, IN_LOGIC(one) },
+	{ "pattern", pattern_load, IN_STRING(pattern) },
+	{ "patternProperties", patterns_load, IN_OBJECT(patterns) },
+	{ "properties", schema_map_load, IN_OBJECT(properties) },
+	{ "propertyNames", schema_load, IN_OBJECT(names) },
+	{ "readOnly", access_load, IN_NODE(access) },
+	{ "refOnlyIfLenient", flag_load, IN_LOGIC(is_ref_only_if_lenient) },
+	{ "required", required_load, OBJECT, 0 },
+	{ "then", schema_load, IN_LOGIC(then) },
+	{ "type", type_load, IN_NODE(types) },
+	{ "unevaluatedItems", schema_load, IN_LOGIC(unevaluated_items) },
+	{ "unevaluatedProperties", schema_load, IN_LOGIC(unevaluated_members) },
+	{ "uniqueItems", flag_load, IN_ARRAY(is_unique) },
+	{ "writeOnly", access_load, IN_NODE(access) },
+};
+
+static int keyword_compare(const void *name, const void *keyword)
+{
+	return strcmp(name, ((const struct keyword *)keyword)->name);
+}
+
+static bool schema_fill(struct loading *l, const struct json *v, struct schema *s)
+{
+	if (json_is_bool(v)) {
+		s->types = json_is_true(v) ? VALUE_ANY : 0;
+		return true;
+	}
+	if (!json_is_object(v))
+		return expected(l, "a schema");
+	json_foreach (m, v) {
+		const struct keyword *k = bsearch(
+			json_key(m), keywords, ARRAY_LEN(keywords), sizeof(*k), keyword_compare);
+
+		if (!k)
+			return err_set(l->err, ERR_INVALID, "%.60s: unknown keyword", json_key(m));
+		l->parent = v;
+		if (!k->load(l, m, (char *)group_get(l, s, k->group) + k->offset))
+			return err_wrap(l->err, "%s", k->name);
+	}
+	return !s->object || properties_index(l, json_get(v, "required"), s->object);
+}
+
+/* ---- the set ---- */
+
+struct schema_set *schema_set_new(struct arena *a)
+{
+	struct schema_set *set = arena_alloc(a, sizeof(*set));
+
+	set->a = a;
+	return set;
+}
+
+const struct schema *schema_set_add(
+	struct schema_set *set, const struct json *entry, struct err *err)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct json *definitions = json_get(entry, "definitions");
+	struct loading l = { .set = set, .a = set->a, .err = err };
+	struct schema *s = entry_get(set, set->n_loaded);
+
+	s->entry = (uint32_t)set->n_loaded;
+	if (!json_is_object(definitions))
+		definitions = NULL;
+	json_foreach (v, definitions)
+		map_set(scratch, &l.definitions, span_of(json_key(v)), node_new(set));
+	json_foreach (v, definitions)
+		if (!schema_fill(&l, v, map_get(&l.definitions, span_of(json_key(v))))) {
+			err_wrap(err, "definitions: %.60s", json_key(v));
+			return NULL;
+		}
+	if (!schema_fill(&l, entry, s))
+		return NULL;
+	set->n_loaded++;
+	return s;
+}

@@ -1,0 +1,341 @@
+/* The keywords that apply other schemas to the same value. */
+#include "gateway/schema/evaluate.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_SUMMARIZED = 4, /* alternatives in one violation */
+	MAX_SUMMARY = 4096,
+};
+
+/* ---- evaluated items and members ---- */
+
+struct seen {
+	uint64_t *bits; /* NULL: not needed */
+	size_t n_words;
+	uint64_t few;
+};
+
+static void seen_init(struct evaluation *e, struct seen *s, const struct value *v)
+{
+	*s = (struct seen){ .n_words = v->n / 64 + 1 };
+	e->steps -= (int64_t)(s->n_words / 4);
+	s->bits = s->n_words == 1 ? &s->few : calloc(s->n_words, sizeof(*s->bits));
+	if (!s->bits)
+		abort();
+}
+
+/* Adds the bits to `to`, unless that is NULL. */
+static void seen_fini(struct seen *s, uint64_t *to)
+{
+	for (size_t i = 0; to && i < s->n_words; i++)
+		to[i] |= s->bits[i];
+	if (s->bits != &s->few)
+		free(s->bits);
+}
+
+/* Tries a schema that may fail. What it evaluated counts only if it matches. */
+static bool branch_matches(struct evaluation *e, const struct frame *f, const struct schema *s)
+{
+	struct seen seen;
+	bool ok;
+
+	if (!f->seen || e->steps < 0)
+		return schema_matches(e, f, s, f->value, NULL);
+	seen_init(e, &seen, f->value);
+	ok = schema_matches(e, f, s, f->value, seen.bits);
+	seen_fini(&seen, ok ? f->seen : NULL);
+	return ok;
+}
+
+static bool in_place_check(struct evaluation *e, const struct frame *f, const struct schema *s)
+{
+	return !s || schema_check(e, f, s, f->value, f->seen);
+}
+
+/* ---- why no alternative matches ---- */
+
+/* Whether the value has a member that the schema fixes to another constant, such as its kind. */
+static bool tag_differs(struct evaluation *e, const struct schema *s, const struct value *v)
+{
+	for (size_t i = 0; v->type == VALUE_OBJECT && i < v->n && e->steps >= 0; i++) {
+		const struct schema *m = schema_member_find(s, &v->members[i].name, &e->steps);
+
+		if (m && m->enums && m->enums->list.n == 1 &&
+			!enum_has(e, m->enums, &v->members[i].value))
+			return true;
+	}
+	return false;
+}
+
+/* The alternatives that the sender may have meant. */
+struct candidates {
+	const struct schema *at[MAX_SUMMARIZED];
+	size_t n; /* may be greater */
+};
+
+static struct candidates candidates_find(
+	struct evaluation *e, const struct value *v, const struct schema_list *list, bool uses_tags)
+{
+	struct candidates c = { .n = 0 };
+
+	for (size_t i = 0; i < list->n; i++) {
+		if (!type_is_among(v, list->at[i]->all_types) ||
+			(uses_tags && tag_differs(e, list->at[i], v)))
+			continue;
+		if (c.n < MAX_SUMMARIZED)
+			c.at[c.n] = list->at[i];
+		c.n++;
+	}
+	return c;
+}
+
+/* "(1) /card is required (2) /iban is required" */
+static const char *candidates_summarize(
+	struct evaluation *e, const struct frame *f, const struct candidates *c)
+{
+	struct violations *const outer = e->violations;
+	const size_t max_violations = e->max_violations;
+	const char *here = frame_place(e, f);
+	struct violations reasons = { 0 };
+	struct str s;
+
+	e->violations = &reasons;
+	e->is_summary = true;
+	for (size_t i = 0; i < c->n && i < MAX_SUMMARIZED; i++) {
+		e->max_violations = reasons.n + 1;
+		(void)in_place_check(e, f, c->at[i]);
+	}
+	e->violations = outer;
+	e->max_violations = max_violations;
+	e->is_summary = false;
+
+	str_init(&s, e->a, MAX_SUMMARY);
+	for (size_t i = 0; i < reasons.n; i++)
+		str_addf(&s, "%s%s %s", i > 0 ? "; or " : ": ",
+			str_eq(reasons.at[i].place, here) ? "it" : reasons.at[i].place,
+			reasons.at[i].text);
+	return s.ptr;
+}
+
+static bool alternatives_refuse(struct evaluation *e, const struct frame *f,
+	const struct schema_list *list, const char *rule)
+{
+	unsigned int types = f->schema->is_nullable ? VALUE_NULL : 0;
+	struct candidates c;
+
+	if (!violations_are_wanted(e))
+		return false;
+	c = candidates_find(e, f->value, list, true);
+	if (c.n == 0)
+		c = candidates_find(e, f->value, list, false);
+	for (size_t i = 0; i < list->n; i++)
+		types |= list->at[i]->all_types;
+	if (c.n == 0)
+		return violate_type(e, f, types);
+	if (c.n == 1 && !in_place_check(e, f, c.at[0]))
+		return false;
+	return violate(e, f, NULL, rule, "must match one of %zu alternatives%s", list->n,
+		e->is_summary ? "" : candidates_summarize(e, f, &c));
+}
+
+/* ---- alternatives ---- */
+
+static bool any_of_check(struct evaluation *e, const struct frame *f)
+{
+	const struct schema_list *list = &f->schema->logic->any;
+	bool ok = list->n == 0;
+
+	for (size_t i = 0; i < list->n && (!ok || f->seen); i++)
+		ok |= branch_matches(e, f, list->at[i]);
+	return ok || alternatives_refuse(e, f, list, "anyOf");
+}
+
+static bool one_of_check(struct evaluation *e, const struct frame *f)
+{
+	const struct schema_list *list = &f->schema->logic->one;
+	size_t n = 0;
+	size_t n_complete = 0; /* matches that lack no read-only member; those are preferred */
+
+	for (size_t i = 0; i < list->n && n_complete < 2; i++) {
+		const size_t n_excused = e->n_excused;
+
+		if (branch_matches(e, f, list->at[i])) {
+			n++;
+			n_complete += e->n_excused == n_excused;
+		} else {
+			e->n_excused = n_excused;
+		}
+	}
+	if (list->n == 0 || n == 1 || n_complete == 1)
+		return true;
+	if (n == 0)
+		return alternatives_refuse(e, f, list, "oneOf");
+	return violate(e, f, NULL, "oneOf",
+		"must match exactly one of %zu alternatives but matches several", list->n);
+}
+
+static bool alternatives_check(struct evaluation *e, const struct frame *f)
+{
+	bool ok = true;
+
+	return goes_on(e, &ok, any_of_check(e, f)) && one_of_check(e, f) && ok;
+}
+
+/* ---- discriminators ---- */
+
+/* True if a subtype led here: it extends the schema with the discriminator. */
+static bool subtype_is_chosen(struct evaluation *e, const struct frame *f)
+{
+	const struct named_list *mapping = &f->schema->logic->discriminator->mapping;
+
+	for (const struct frame *g = f->up; g && g->value == f->value; g = g->up) {
+		e->steps -= (int64_t)(mapping->n / 8);
+		if (g->schema == f->schema)
+			return true;
+		for (size_t i = 0; i < mapping->n; i++)
+			if (mapping->at[i].schema == g->schema)
+				return true;
+	}
+	return false;
+}
+
+static bool subtype_check(struct evaluation *e, const struct frame *f)
+{
+	const struct discriminator *d = f->schema->logic->discriminator;
+	const struct value *tag = value_get(f->value, &d->property, &e->steps);
+
+	if (!tag)
+		return violate(e, f, &d->property, "discriminator", "is required");
+	if (tag->type != VALUE_STRING)
+		return alternatives_check(e, f);
+	e->steps -= (int64_t)(d->mapping.n / 8);
+	for (const struct named *m = d->mapping.at; m < d->mapping.at + d->mapping.n; m++)
+		if (m->name.n == tag->n && memcmp(m->name.text, tag->text, tag->n) == 0)
+			return m->schema && m->schema != f->schema ? in_place_check(e, f, m->schema)
+								   : alternatives_check(e, f);
+	return violate_choice(e, f, &d->property, "discriminator", "must be ", &d->mapping);
+}
+
+static bool discriminator_check(struct evaluation *e, const struct frame *f)
+{
+	struct violations *const violations = e->violations;
+	bool is_tolerated = false;
+
+	if (subtype_is_chosen(e, f))
+		return true;
+	if (f->value->type != VALUE_OBJECT)
+		return alternatives_check(e, f);
+	if (!e->is_strict) {
+		e->violations = NULL;
+		is_tolerated = alternatives_check(e, f);
+		e->violations = violations;
+	}
+	/* If the subtype matches, the alternatives may be ambiguous without it. */
+	return is_tolerated || subtype_check(e, f);
+}
+
+/* ---- conditions and references ---- */
+
+static bool condition_holds(struct evaluation *e, const struct frame *f, const struct schema *s)
+{
+	const bool was_condition = e->is_condition;
+	bool holds;
+
+	e->is_condition = true;
+	holds = branch_matches(e, f, s);
+	e->is_condition = was_condition;
+	return holds;
+}
+
+static bool not_check(struct evaluation *e, const struct frame *f)
+{
+	const struct schema *s = f->schema->logic->negated;
+	const struct frame unseen = { f->up, f->schema, f->value, NULL };
+
+	if (!s || !condition_holds(e, &unseen, s))
+		return true;
+	if (s->enums)
+		return violate(e, f, NULL, "not", "must not be %s", s->enums->text);
+	if (s->object && s->object->n_required == 1 && s->object->properties.n == 1 &&
+		!s->object->properties.at[0].schema && f->value->type == VALUE_OBJECT)
+		return violate(e, f, &s->object->properties.at[0].name, "not", "is not allowed");
+	return violate(e, f, NULL, "not", "must not match the schema under \"not\"");
+}
+
+static bool if_check(struct evaluation *e, const struct frame *f)
+{
+	const struct logic_rules *r = f->schema->logic;
+
+	return !r->condition ||
+	       in_place_check(e, f, condition_holds(e, f, r->condition) ? r->then : r->otherwise);
+}
+
+/* The outermost resource with that dynamic anchor wins. */
+static const struct schema *dynamic_target(struct evaluation *e, const struct frame *f)
+{
+	const struct named_list *reference = &f->schema->logic->dynamic;
+	const struct schema *target = reference->n > 0 ? reference->at->schema : NULL;
+
+	for (; target && f; f = f->up) {
+		const size_t n = f->schema->logic ? f->schema->logic->anchors.n : 0;
+
+		e->steps -= 1 + (int64_t)n;
+		for (size_t i = 0; i < n; i++)
+			if (value_name_eq(
+				    &f->schema->logic->anchors.at[i].name, &reference->at->name))
+				target = f->schema->logic->anchors.at[i].schema;
+	}
+	return target;
+}
+
+/* ---- all of them ---- */
+
+static bool applicators_check(struct evaluation *e, const struct frame *f)
+{
+	const struct logic_rules *r = f->schema->logic;
+	bool ok = true;
+
+	if (!goes_on(e, &ok, in_place_check(e, f, r->ref)))
+		return false;
+	for (size_t i = 0; i < r->all.n; i++)
+		if (!goes_on(e, &ok, in_place_check(e, f, r->all.at[i])))
+			return false;
+	return goes_on(e, &ok, assertions_check(e, f)) &&
+	       goes_on(e, &ok, in_place_check(e, f, dynamic_target(e, f))) &&
+	       goes_on(e, &ok,
+		       r->discriminator ? discriminator_check(e, f) : alternatives_check(e, f)) &&
+	       goes_on(e, &ok, not_check(e, f)) && if_check(e, f) && ok;
+}
+
+static bool unevaluated_check(struct evaluation *e, const struct frame *outer,
+	const struct schema *s, const char *keyword)
+{
+	struct frame f = *outer;
+	struct seen seen;
+	bool is_known;
+	bool ok;
+
+	seen_init(e, &seen, f.value);
+	f.seen = seen.bits;
+	ok = applicators_check(e, &f);
+	/* After a failure, a member may look unevaluated only because its alternative failed. */
+	is_known = ok;
+	e->steps -= f.value->n / 8;
+	for (size_t i = 0; is_known && i < f.value->n; i++)
+		if (!(seen.bits[i / 64] >> i % 64 & 1) &&
+			!goes_on(e, &ok, part_check(e, &f, s, i, keyword)))
+			break;
+	seen_fini(&seen, outer->seen);
+	return ok;
+}
+
+bool logic_check(struct evaluation *e, const struct frame *f)
+{
+	const struct logic_rules *r = f->schema->logic;
+
+	if (f->value->type == VALUE_OBJECT && r->unevaluated_members)
+		return unevaluated_check(e, f, r->unevaluated_members, "unevaluatedProperties");
+	if (f->value->type == VALUE_ARRAY && r->unevaluated_items)
+		return unevaluated_check(e, f, r->unevaluated_items, "unevaluatedItems");
+	return applicators_check(e, f);
+}

@@ -1,0 +1,208 @@
+/* The keywords about objects. */
+#include "gateway/schema/evaluate.h"
+
+/* ---- readOnly and writeOnly ---- */
+
+/* The way from a value down to a member. */
+struct path {
+	const struct value *name; /* NULL: an item */
+	size_t index;
+	const struct path *next;
+};
+
+static bool path_is_hidden(
+	struct evaluation *e, const struct schema *s, const struct path *p, int depth);
+
+static bool path_is_hidden_in_all(
+	struct evaluation *e, const struct schema_list *list, const struct path *p, int depth)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < list->n; i++) {
+		if (list->at[i]->all_types == VALUE_NULL)
+			continue;
+		if (!path_is_hidden(e, list->at[i], p, depth))
+			return false;
+		n++;
+	}
+	return n > 0;
+}
+
+static const struct schema *path_step(const struct schema *s, const struct path *p)
+{
+	const struct named *property;
+
+	if (!p->name && s->array)
+		return p->index < s->array->prefix.n ? s->array->prefix.at[p->index]
+						     : s->array->rest;
+	if (!p->name || !s->object)
+		return NULL;
+	property = property_find(s->object, p->name);
+	return property ? property->schema : NULL;
+}
+
+/* Whether s or a schema that it is composed of hides the member at the end of the path. */
+static bool path_is_hidden(
+	struct evaluation *e, const struct schema *s, const struct path *p, int depth)
+{
+	const struct logic_rules *r = s->logic;
+	const struct schema *part;
+
+	if (!p)
+		return s->access & e->hidden;
+	if (--e->steps < 0 || ++depth > 4 * SCHEMA_MAX_CHAIN)
+		return false;
+	part = path_step(s, p);
+	if (part && path_is_hidden(e, part, p->next, depth))
+		return true;
+	if (!r)
+		return false;
+	for (size_t i = 0; i < r->all.n; i++)
+		if (path_is_hidden(e, r->all.at[i], p, depth))
+			return true;
+	return (r->ref && path_is_hidden(e, r->ref, p, depth)) ||
+	       (!r->discriminator && (path_is_hidden_in_all(e, &r->any, p, depth) ||
+					     path_is_hidden_in_all(e, &r->one, p, depth)));
+}
+
+/* One schema may require a member that another one declares, beside it or around it. */
+static bool member_is_hidden(struct evaluation *e, const struct frame *f, const struct path *p)
+{
+	struct path longer = { .next = p };
+
+	for (;; f = f->up) {
+		if (path_is_hidden(e, f->schema, p, 0))
+			return true;
+		if (!f->up)
+			return false;
+		if (f->up->value != f->value)
+			break;
+	}
+	longer.index = frame_index(f);
+	if (f->up->value->type == VALUE_OBJECT)
+		longer.name = &f->up->value->members[longer.index].name;
+	return member_is_hidden(e, f->up, &longer);
+}
+
+static bool absence_is_excused(struct evaluation *e, const struct frame *f, const struct named *p)
+{
+	if (!(p->access & e->hidden))
+		return false;
+	if (e->is_condition ? !p->schema || !(p->schema->access & e->hidden)
+			    : !member_is_hidden(e, f, &(struct path){ .name = &p->name }))
+		return false;
+	e->n_excused++;
+	return true;
+}
+
+/* ---- members ---- */
+
+static bool required_check(struct evaluation *e, const struct frame *f)
+{
+	const struct named_list *list = &f->schema->object->properties;
+	bool ok = true;
+
+	e->steps -= (int64_t)(list->n / 8);
+	for (const struct named *p = list->at; p < list->at + list->n; p++)
+		if (p->is_required && !value_get(f->value, &p->name, &e->steps) &&
+			!absence_is_excused(e, f, p) &&
+			!goes_on(e, &ok, violate(e, f, &p->name, "required", "is required")))
+			break;
+	return ok;
+}
+
+static inline bool property_check(
+	struct evaluation *e, const struct frame *f, const struct schema *s, size_t i)
+{
+	const struct value_member *m = &f->value->members[i];
+
+	seen_set(f->seen, i);
+	if (!(s->access & e->hidden) || !e->is_strict || e->is_condition)
+		return schema_check(e, f, s, &m->value, NULL);
+	if (e->hidden == ACCESS_READ_ONLY)
+		return violate(e, f, &m->name, "readOnly", "is read-only: leave it out");
+	return violate(e, f, &m->name, "writeOnly", "is write-only: leave it out");
+}
+
+static bool additional_check(struct evaluation *e, const struct frame *f, size_t i)
+{
+	const struct object_rules *r = f->schema->object;
+	const struct value *name = &f->value->members[i].name;
+
+	/* The allowed names are listed once, not for each of twenty members. */
+	if (r->additional->types != 0 || r->patterns.n > 0 || r->properties.n == 0 ||
+		!violations_are_wanted(e) || e->violations->n > 0)
+		return part_check(e, f, r->additional, i, "additionalProperties");
+	seen_set(f->seen, i);
+	return violate_choice(
+		e, f, name, "additionalProperties", "is not allowed: use ", &r->properties);
+}
+
+/* All keywords but `properties`. */
+static bool other_keywords_check(
+	struct evaluation *e, const struct frame *f, size_t i, bool is_declared)
+{
+	const struct object_rules *r = f->schema->object;
+	const struct value *name = &f->value->members[i].name;
+	bool ok = !r->names || schema_check(e, f, r->names, name, NULL);
+
+	for (size_t k = 0; k < r->patterns.n && e->steps >= 0; k++)
+		if (pattern_matches(r->patterns.at[k].pattern, value_span(name), true, &e->patterns,
+			    &e->steps)) {
+			is_declared = true;
+			ok &= part_check(e, f, r->patterns.at[k].schema, i, "patternProperties");
+		}
+	return (is_declared || !r->additional || additional_check(e, f, i)) && ok;
+}
+
+static bool members_check(struct evaluation *e, const struct frame *f)
+{
+	const struct object_rules *r = f->schema->object;
+	const bool has_name_keywords = r->names || r->patterns.n > 0;
+	size_t n_required = 0;
+	bool ok = true;
+
+	for (size_t i = 0; i < f->value->n; i++) {
+		const struct named *p = property_find(r, &f->value->members[i].name);
+		const struct schema *s = p ? p->schema : NULL;
+
+		e->steps--;
+		n_required += p && p->is_required;
+		if (s && !goes_on(e, &ok, property_check(e, f, s, i)))
+			return false;
+		if ((has_name_keywords || (!s && r->additional)) &&
+			!goes_on(e, &ok, other_keywords_check(e, f, i, s != NULL)))
+			return false;
+	}
+	return (n_required == r->n_required || required_check(e, f)) && ok;
+}
+
+static bool dependency_check(struct evaluation *e, const struct frame *f, const struct named *d)
+{
+	bool ok = true;
+
+	if (!value_get(f->value, &d->name, &e->steps))
+		return true;
+	if (d->schema)
+		return schema_check(e, f, d->schema, f->value, f->seen);
+	for (size_t i = 0; d->required && i < d->required->n && e->steps >= 0; i++)
+		if (!value_get(f->value, &d->required->at[i].name, &e->steps))
+			ok = violate(e, f, &d->required->at[i].name, "dependentRequired",
+				"is required together with \"%.100s\"", d->name.text);
+	return ok;
+}
+
+bool object_check(struct evaluation *e, const struct frame *f)
+{
+	static const char *const keywords[] = { "minProperties", "maxProperties" };
+	const struct object_rules *r = f->schema->object;
+	bool ok = true;
+
+	if (!goes_on(e, &ok, range_check(e, f, r->size, f->value->n, keywords, "member")) ||
+		!goes_on(e, &ok, members_check(e, f)))
+		return false;
+	for (size_t i = 0; i < r->dependencies.n && e->steps >= 0; i++)
+		if (!goes_on(e, &ok, dependency_check(e, f, &r->dependencies.at[i])))
+			break;
+	return ok;
+}

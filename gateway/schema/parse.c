@@ -1,0 +1,369 @@
+/* One allocation holds the values and a copy of the text. NUL bytes behind the copy end every scan,
+ * so no loop checks for the end. The parts of open containers are stacked at the bottom of the
+ * values; a container that closes moves its parts to the top.
+ */
+#include <endian.h>
+
+#include "gateway/schema/value.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+
+enum {
+	PADDING = 16,
+	MAX_FILTERED_MEMBERS = 128, /* larger objects are sorted to find duplicates */
+};
+
+#define EACH_BYTE(c) (UINT64_C(0x0101010101010101) * (c))
+
+struct parser {
+	struct value *open;   /* the next free place of the stack */
+	struct value *closed; /* the lowest of the moved values */
+	const char *error_at;
+	const char *error;
+	bool is_json; /* the error is a limit of ours */
+};
+
+/* The functions that read return the place behind what they read, or NULL. */
+static char *value_read(struct parser *p, char *at, int depth);
+
+static char *fail(struct parser *p, const char *at, const char *error)
+{
+	p->error_at = at;
+	p->error = error;
+	return NULL;
+}
+
+static inline char *space_skip(char *at)
+{
+	while ((unsigned char)*at <= ' ' &&
+		(*at == ' ' || *at == '\n' || *at == '\t' || *at == '\r'))
+		at++;
+	return at;
+}
+
+/* ---- strings ---- */
+
+/* Finds the next quote, backslash, control character or byte above 127, eight bytes at a time. */
+static inline char *plain_skip(char *at)
+{
+	for (;; at += 8) {
+		uint64_t w;
+
+		memcpy(&w, at, 8);
+		w = le64toh(w);
+		w = (((w ^ EACH_BYTE('"')) - EACH_BYTE(1)) |
+			    ((w ^ EACH_BYTE('\\')) - EACH_BYTE(1)) | (w - EACH_BYTE(' ')) | w) &
+		    EACH_BYTE(0x80);
+		if (w)
+			return at + __builtin_ctzll(w) / 8;
+	}
+}
+
+/* The code unit of "\uXXXX", or -1. */
+static int32_t unit_read(const char *at)
+{
+	int32_t unit = 0;
+
+	if (at[0] != '\\' || at[1] != 'u')
+		return -1;
+	for (int i = 2; i < 6; i++) {
+		const int digit = hex_digit(at[i]);
+
+		if (digit < 0)
+			return -1;
+		unit = unit << 4 | digit;
+	}
+	return unit;
+}
+
+static char *utf8_write(char *out, int32_t c)
+{
+	static const int leads[] = { 0, 0xc0, 0xe0, 0xf0 };
+	int more = (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
+
+	*out++ = (char)(leads[more] | c >> 6 * more);
+	while (more-- > 0)
+		*out++ = (char)(0x80 | (c >> 6 * more & 0x3f));
+	return out;
+}
+
+static char *escape_read(struct parser *p, char *at, char **out)
+{
+	static const char letters[] = "\"\\/bfnrt";
+	const char *letter = memchr(letters, at[1], sizeof(letters) - 1);
+	int32_t c;
+	int32_t low;
+
+	if (letter) {
+		*(*out)++ = "\"\\/\b\f\n\r\t"[letter - letters];
+		return at + 2;
+	}
+	c = unit_read(at);
+	if (c < 0)
+		return fail(p, at, "an invalid escape sequence");
+	low = c >> 10 == 0xd800 >> 10 ? unit_read(at + 6) : -1;
+	if (low >= 0xdc00 && low <= 0xdfff) {
+		c = 0x10000 + ((c & 0x3ff) << 10 | (low & 0x3ff));
+		at += 6;
+	}
+	*out = utf8_write(*out, c >= 0xd800 && c <= 0xdfff ? 0xfffd : c);
+	return at + 6;
+}
+
+/* Decodes in place: no escape is shorter than its character. */
+static char *string_decode(struct parser *p, char *at, struct value *v)
+{
+	char *out = at;
+
+	while (*at != '"') {
+		char *from = at;
+
+		if ((unsigned char)*at < ' ')
+			return fail(p, at, "a control character in a string");
+		if (*at == '\\') {
+			from = at = escape_read(p, at, &out);
+			if (!at)
+				return NULL;
+		}
+		while ((unsigned char)*at >= 0x80) {
+			const size_t n = utf8_sequence((const unsigned char *)at, 4);
+
+			if (n == 0)
+				return fail(p, at, "bytes that are not UTF-8");
+			at += n;
+		}
+		at = plain_skip(at);
+		if (out != from)
+			memmove(out, from, (size_t)(at - from));
+		out += at - from;
+	}
+	v->n = (uint32_t)(out - v->text);
+	v->is_plain = false;
+	return at + 1;
+}
+
+static inline char *string_read(struct parser *p, char *quote)
+{
+	struct value *v = p->open++;
+	char *at = plain_skip(quote + 1);
+
+	*v = (struct value){ .type = VALUE_STRING,
+		.text = quote + 1,
+		.n = (uint32_t)(at - quote - 1),
+		.is_plain = true };
+	return *at == '"' ? at + 1 : string_decode(p, at, v);
+}
+
+/* ---- other scalars ---- */
+
+static inline char *digits_read(struct parser *p, char *at)
+{
+	if (*at < '0' || *at > '9')
+		return fail(p, at, "expected a digit");
+	while (*at >= '0' && *at <= '9')
+		at++;
+	return at;
+}
+
+static char *number_read(struct parser *p, char *from)
+{
+	char *at = from + (*from == '-');
+	const char *whole = at = *at == '0' ? at + 1 : digits_read(p, at);
+
+	if (at && *at == '.')
+		at = digits_read(p, at + 1);
+	if (at && (*at | 0x20) == 'e')
+		at = digits_read(p, at + 1 + (at[1] == '+' || at[1] == '-'));
+	if (at)
+		*p->open++ = (struct value){ .type = VALUE_NUMBER,
+			.text = from,
+			.n = (uint32_t)(at - from),
+			.is_plain = at == whole };
+	return at;
+}
+
+static inline char *word_read(struct parser *p, char *at, const char *word, struct value v)
+{
+	if (memcmp(at, word, strlen(word)) != 0)
+		return fail(p, at, "expected a value");
+	*p->open++ = v;
+	return at + strlen(word);
+}
+
+/* ---- containers ---- */
+
+static int names_compare(const void *x, const void *y)
+{
+	const struct value *p = x;
+	const struct value *q = y;
+
+	return p->n != q->n ? (p->n > q->n) - (p->n < q->n) : memcmp(p->text, q->text, p->n);
+}
+
+/* Both return the text of a duplicate name, or NULL. Names stand at the even places of parts. */
+static const char *duplicate_find_sorted(const struct value *parts, size_t n)
+{
+	struct value *names = malloc(n * sizeof(*names));
+	const char *found = NULL;
+
+	if (!names)
+		abort();
+	for (size_t i = 0; i < n; i++)
+		names[i] = parts[2 * i];
+	qsort(names, n, sizeof(*names), names_compare);
+	for (size_t i = 1; i < n && !found; i++)
+		if (names_compare(&names[i - 1], &names[i]) == 0)
+			found = names[i].text;
+	free(names);
+	return found;
+}
+
+static const char *duplicate_find(const struct value *parts, size_t n)
+{
+	uint64_t filter[8] = { 0 };
+
+	if (n > MAX_FILTERED_MEMBERS)
+		return duplicate_find_sorted(parts, n);
+	for (size_t i = 0; i < n; i++) {
+		const struct value *name = &parts[2 * i];
+		uint64_t *word = &filter[name->hash / 64 % ARRAY_LEN(filter)];
+		const uint64_t bit = UINT64_C(1) << name->hash % 64;
+
+		for (size_t k = 0; (*word & bit) && k < i; k++)
+			if (value_name_eq(&parts[2 * k], name))
+				return name->text;
+		*word |= bit;
+	}
+	return NULL;
+}
+
+static void container_close(struct parser *p, struct value *parts, uint8_t type)
+{
+	const size_t n = (size_t)(p->open - parts);
+
+	p->closed -= n;
+	memmove(p->closed, parts, n * sizeof(*parts));
+	*parts = (struct value){
+		.type = type, .items = p->closed, .n = (uint32_t)(type == VALUE_OBJECT ? n / 2 : n)
+	};
+	p->open = parts + 1;
+}
+
+static inline char *part_read(struct parser *p, char *at, int depth)
+{
+	at = *at == '"' ? string_read(p, at) : value_read(p, at, depth + 1);
+	return at ? space_skip(at) : NULL;
+}
+
+static inline char *member_read(struct parser *p, char *at, int depth)
+{
+	struct value *name = p->open;
+
+	if (*at != '"')
+		return fail(p, at, "expected the name of a member in double quotes");
+	at = string_read(p, at);
+	if (!at)
+		return NULL;
+	name->hash = value_name_hash(name->text, name->n);
+	at = space_skip(at);
+	if (*at != ':')
+		return fail(p, at, "expected a colon");
+	return part_read(p, space_skip(at + 1), depth);
+}
+
+static char *limit_fail(struct parser *p, const char *at, const char *error)
+{
+	p->is_json = true;
+	return fail(p, at, error);
+}
+
+static char *container_read(struct parser *p, char *at, int depth)
+{
+	const bool is_object = *at == '{';
+	const char last = is_object ? '}' : ']';
+	struct value *parts = p->open;
+	const char *duplicate;
+
+	_Static_assert(VALUE_MAX_DEPTH == 48, "the message names the limit");
+	at = space_skip(at + 1);
+	if (*at != last && depth == VALUE_MAX_DEPTH)
+		return limit_fail(p, at, "is nested deeper than 48 levels");
+	for (bool has_more = *at != last; has_more;) {
+		at = is_object ? member_read(p, at, depth) : part_read(p, at, depth);
+		if (!at)
+			return NULL;
+		has_more = *at == ',';
+		at = has_more ? space_skip(at + 1) : at;
+	}
+	if (*at != last)
+		return fail(p, at, is_object ? "expected a comma or }" : "expected a comma or ]");
+	duplicate = is_object ? duplicate_find(parts, (size_t)(p->open - parts) / 2) : NULL;
+	if (duplicate)
+		return limit_fail(p, duplicate - 1, "has a duplicate member");
+	container_close(p, parts, is_object ? VALUE_OBJECT : VALUE_ARRAY);
+	return at + 1;
+}
+
+static char *value_read(struct parser *p, char *at, int depth)
+{
+	switch (*at) {
+	case '"':
+		return string_read(p, at);
+	case '{':
+	case '[':
+		return container_read(p, at, depth);
+	case 't':
+		return word_read(p, at, "true", (struct value){ .type = VALUE_BOOLEAN, .n = 1 });
+	case 'f':
+		return word_read(p, at, "false", (struct value){ .type = VALUE_BOOLEAN });
+	case 'n':
+		return word_read(p, at, "null", (struct value){ .type = VALUE_NULL });
+	default:
+		return *at == '-' || (*at >= '0' && *at <= '9') ? number_read(p, at)
+								: fail(p, at, "expected a value");
+	}
+}
+
+static bool error_describe(const struct parser *p, const char *text, size_t n, struct err *err)
+{
+	const size_t offset = (size_t)(p->error_at - text);
+
+	if (p->is_json)
+		return err_set(err, ERR_INVALID, "%s at byte %zu", p->error, offset + 1);
+	if (offset >= n)
+		return err_set(err, ERR_INVALID, "is not valid JSON: it ends too early");
+	return err_set(err, ERR_INVALID, "is not valid JSON: %s at byte %zu", p->error, offset + 1);
+}
+
+bool value_parse(struct arena *a, struct span text, struct value *ret, struct err *err)
+{
+	/* Each value but the last takes two bytes at least, counting its separator or brackets. */
+	const size_t most = text.n / 2 + 2;
+	struct value *values;
+	struct parser p;
+	char *copy;
+	char *at;
+
+	if (text.n > VALUE_MAX_TEXT)
+		return err_set(err, ERR_LIMIT, "is larger than %d bytes", VALUE_MAX_TEXT);
+	/* Not from the arena, which would clear it: most of it is never touched. */
+	values = malloc(most * sizeof(*values) + text.n + PADDING);
+	if (!values)
+		abort();
+	arena_defer(a, free, values);
+	p = (struct parser){ .open = values, .closed = values + most };
+	copy = (char *)(values + most);
+	memcpy(copy, text.n > 0 ? text.at : "", text.n);
+	memset(copy + text.n, 0, PADDING);
+
+	at = copy + (memcmp(copy, "\xef\xbb\xbf", 3) == 0 ? 3 : 0); /* RFC 8259, section 8.1 */
+	at = part_read(&p, space_skip(at), -1);
+	if (at && at != copy + text.n)
+		at = fail(&p, at, "text after the value");
+	if (!at)
+		return error_describe(&p, copy, text.n, err);
+	*ret = values[0];
+	return true;
+}
