@@ -1,6 +1,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "toolkit/compile/body.h"
 #include "toolkit/compile/compile.h"
 #include "toolkit/compile/requirement.h"
 #include "toolkit/compile/scripts.h"
@@ -137,6 +138,7 @@ void toolkit_check_inputs(
 
 	compile_check_models(&whole, &models);
 	scripts_check(&whole, &models, in);
+	(void)bodies_read(a, &(struct toolkit_settings){ 0 }, &models);
 	vec_foreach (struct model *, m, &models) {
 		const struct vec lists = model_security_lists(a, m, true);
 

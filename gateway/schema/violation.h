@@ -18,6 +18,7 @@ enum validation_level {
 	VALIDATION_COMPATIBLE, /* refuses what a lenient check refuses, and reports the rest */
 	VALIDATION_REPORT,     /* logs and counts it, and lets the call pass */
 	VALIDATION_ENFORCE,
+	VALIDATION_NONE, /* only for the compiler: a contract then has nothing to check */
 };
 
 struct violation {

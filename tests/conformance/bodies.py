@@ -219,6 +219,28 @@ def the_clusters_switch_only_reports_what_released_gateways_let_pass(world, _):
 
 
 @story
+def a_documents_mode_of_validation_wins_over_the_clusters_switch(world, _):
+    def serve(switch, **modes):
+        texts = {f"{name}.yaml": document(name, f"/{name}", f"x-apim-validation: {{requests: {mode}, responses: {mode}}}{PETS}")
+                 for name, mode in modes.items()}
+        return world.gateway(compile_as_pod(world, texts, validateRequests=switch, validateResponses=switch)).start()
+
+    def statuses(name):
+        return [ask(gateway, "PUT", f"/{name}/files/a", '{"n": "x"}', Content_Type="application/json")[0],
+                ask(gateway, "GET", f"/{name}" + say(body='{"id": 1, "name": "Rex", "owner": "nobody"}'))[0],
+                ask(gateway, "GET", f"/{name}" + say(body="[]"))[0]]
+
+    gateway = serve(False, strict="enforce", trial="report")
+    assert (statuses("strict"), statuses("trial")) == ([400, 500, 500], [200, 200, 200])
+    for phase, n in (("request", 1), ("response", 2)):
+        wait("reports", lambda phase=phase, n=n: gateway.metric(f'gateway_violations_reported_total\\{{api="trial".*phase="{phase}"\\}}') == n)
+    gateway.stop()
+    gateway = serve(True, free="none")
+    assert statuses("free") == [200, 200, 200]
+    return gateway
+
+
+@story
 def answers_of_backends_are_held_against_the_document(world, _):
     gateway = validating(world, responses=True)
     good = '{"id": 1, "name": "Rex"}'

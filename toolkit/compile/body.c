@@ -30,7 +30,6 @@ struct operation_bodies {
 
 struct bodies {
 	struct arena *a;
-	const struct toolkit_settings *settings;
 	struct schemas *schemas;
 };
 
@@ -231,12 +230,13 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 		const struct model_operation *one = i == 0 ? op : op->twins.at[i - 1];
 		const struct place responses = one->responses;
 
-		if (b->settings->validate_requests && read_request(b, r, one, request))
+		if (m->contract.validation.requests != VALIDATION_NONE &&
+			read_request(b, r, one, request))
 			to->request = request;
 		else
 			request->required = false;
 		/* An example is the document's own. */
-		if (b->settings->validate_responses && !op->is_mocked)
+		if (m->contract.validation.responses != VALIDATION_NONE && !op->is_mocked)
 			json_foreach (v, responses.at)
 				read_answer(b, r, one, place_member(r, responses, v), to);
 	}
@@ -258,17 +258,26 @@ static int by_base_path(const void *x, const void *y)
 		(*a)->base_path ? (*a)->base_path : "", (*b)->base_path ? (*b)->base_path : "");
 }
 
+/* x-apim-validation wins over the settings. False: nothing is validated. */
+static bool levels_resolve(struct contract_validation *v, const struct toolkit_settings *s)
+{
+	if (v->requests == VALIDATION_COMPATIBLE)
+		v->requests = s->validate_requests ? s->request_level : VALIDATION_NONE;
+	if (v->responses == VALIDATION_COMPATIBLE && !s->validate_responses)
+		v->responses = VALIDATION_NONE;
+	return v->requests != VALIDATION_NONE || v->responses != VALIDATION_NONE;
+}
+
 struct bodies *bodies_read(
 	struct arena *a, const struct toolkit_settings *s, const struct vec *models)
 {
 	struct bodies *b = arena_alloc(a, sizeof(*b));
 	struct vec sorted = { 0 }; /* the order of the documents must not change the contract */
 
-	*b = (struct bodies){ .a = a, .settings = s, .schemas = schemas_new(a) };
-	if (!s->validate_requests && !s->validate_responses)
-		return b;
+	*b = (struct bodies){ .a = a, .schemas = schemas_new(a) };
 	vec_foreach (struct model *, m, models)
-		vec_add(a, &sorted, m);
+		if (levels_resolve(&m->contract.validation, s))
+			vec_add(a, &sorted, m);
 	if (sorted.n > 1)
 		qsort(sorted.at, sorted.n, sizeof(void *), by_base_path);
 	vec_foreach (struct model *, m, &sorted)
@@ -280,6 +289,16 @@ struct bodies *bodies_read(
 }
 
 /* ---- into the contract ---- */
+
+struct contract_validation bodies_levels(const struct model *m)
+{
+	const struct contract_validation v = m->contract.validation;
+
+	return (struct contract_validation){
+		v.requests == VALIDATION_NONE ? VALIDATION_COMPATIBLE : v.requests,
+		v.responses == VALIDATION_NONE ? VALIDATION_COMPATIBLE : v.responses,
+	};
+}
 
 struct contract_schema *bodies_schemas(struct bodies *b, size_t *ret_n)
 {

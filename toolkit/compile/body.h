@@ -8,9 +8,11 @@
 /* Bodies of all documents; each schema is kept once. */
 struct bodies;
 
-/* Reads what the settings ask for; errors are told. */
+/* Resolves contract.validation of each model against the settings, and compiles what it asks for.
+ */
 struct bodies *bodies_read(
 	struct arena *a, const struct toolkit_settings *s, const struct vec *models);
+struct contract_validation bodies_levels(const struct model *m); /* as a contract has them */
 struct contract_schema *bodies_schemas(struct bodies *b, size_t *ret_n);
 void bodies_put(
 	const struct bodies *b, const struct model_operation *from, struct contract_operation *to);

@@ -364,8 +364,6 @@ static void put_settings(const struct toolkit_settings *s, struct contract *c)
 	c->metrics_port = s->metrics_port;
 	c->http2 = s->http2;
 	c->limit_headers = s->limit_headers;
-	if (s->validate_requests)
-		c->request_level = s->request_level;
 }
 
 /* ---- emitting ---- */
@@ -409,6 +407,7 @@ static void put_path(struct compiler *k, const struct model_path *from, struct c
 static void put_api(struct compiler *k, const struct model *from, struct contract_api *to)
 {
 	*to = from->contract;
+	to->validation = bodies_levels(from);
 	to->title = from->title;
 	to->version = from->version;
 	to->base_path = from->base_path;

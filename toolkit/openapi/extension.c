@@ -11,6 +11,7 @@
 #include "toolkit/openapi/cors.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/setting/access.h"
+#include "toolkit/setting/validation.h"
 
 enum {
 	ROOT = 1 << EXTENSION_AT_ROOT,
@@ -139,6 +140,7 @@ static const struct extension {
 	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse, NULL },
 	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
 	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
+	{ "x-apim-validation", ROOT, DIFF_WARNS, validation_read, "validation" },
 	{ "x-wso2-cors", ROOT, DIFF_COMPARES, cors_read, "cors" },
 	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, cache_read, NULL },
 	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },

@@ -276,6 +276,11 @@ struct contract_transport {
 	enum client_cert client_cert;
 };
 
+struct contract_validation {
+	enum validation_level requests;
+	enum validation_level responses;
+};
+
 /* One OpenAPI document. */
 struct contract_api {
 	const char *title;
@@ -283,6 +288,7 @@ struct contract_api {
 	const char *base_path;	 /* "/store/v1.0.0", never with a trailing slash; "" is the root */
 	const char *auth_header; /* lower case: "authorization" */
 	struct contract_transport transport;
+	struct contract_validation validation;
 	struct contract_cors *cors;  /* NULL: nothing is said about origins */
 	struct tier tier;	     /* for all operations together */
 	struct contract_hooks hooks; /* of all operations */
@@ -303,7 +309,6 @@ struct contract {
 	size_t n_endpoints;
 	struct contract_schema *schemas; /* of bodies; see body.h */
 	size_t n_schemas;
-	enum validation_level request_level;
 	struct limits limits;
 	struct contract_scripts scripts;
 	struct contract_assertion *assertion; /* NULL: backends are told nothing */

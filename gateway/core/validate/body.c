@@ -197,16 +197,16 @@ static struct violation type_violation(
 
 /* Reading a body limits its size, so it is read only to validate it, or to see if there is one. */
 static bool body_is_streamed(
-	const struct contract *c, const struct contract_body *b, const struct core_request *r)
+	const struct contract *c, const struct core_request *r, const struct verdict *v)
 {
 	struct request_type t;
 
 	if (r->body_length == 0)
 		return false;
-	if (c->request_level == VALIDATION_REPORT &&
+	if (v->api->validation.requests == VALIDATION_REPORT &&
 		(r->body_length < 0 || r->body_length > BODY_MAX_BYTES))
 		return true;
-	t = request_type_find(c, b, r);
+	t = request_type_find(c, v->operation->request, r);
 	return t.media && !t.schema;
 }
 
@@ -232,8 +232,7 @@ bool body_is_admitted(struct arena *a, const struct contract *c, const struct co
 {
 	size_t hooked = body_hooked(r, ret);
 
-	if (hooked == 0 &&
-		(!ret->operation->request || body_is_streamed(c, ret->operation->request, r)))
+	if (hooked == 0 && (!ret->operation->request || body_is_streamed(c, r, ret)))
 		return true;
 	if (hooked > 0 && is_coded(r)) {
 		fault_set(a, REFUSAL_BODY_COMPRESSED, ret);
@@ -255,7 +254,8 @@ static bool request_validate(struct arena *a, const struct contract *c,
 {
 	const struct contract_body *b = v->operation->request;
 	const struct request_type t = request_type_find(c, b, r);
-	const struct body_check check = { .schema = t.schema, .level = c->request_level };
+	const struct body_check check = { .schema = t.schema,
+		.level = v->api->validation.requests };
 
 	if (r->body->n == 0) {
 		if (b->required)

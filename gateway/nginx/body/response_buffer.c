@@ -171,8 +171,8 @@ ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
 static ngx_int_t validate(ngx_http_request_t *r, struct ctx *ctx)
 {
 	struct span body = { (const char *)buffer_of(ctx)->body.at, buffer_of(ctx)->body.n };
-	const struct body_check check = { buffer_of(ctx)->schema, VALIDATION_COMPATIBLE,
-		.is_response = true };
+	const struct body_check check = { buffer_of(ctx)->schema,
+		ctx->verdict.api->validation.responses, .is_response = true };
 	struct body_result result;
 
 	if (is_coded(r))

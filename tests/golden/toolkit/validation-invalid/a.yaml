@@ -2,6 +2,7 @@ openapi: 3.1.0
 info: {title: Pets, version: v1}
 x-wso2-basePath: /pets
 x-wso2-disable-security: true
+x-apim-validation: {requests: strict, response: report}
 x-wso2-production-endpoints: {urls: [http://pets]}
 components:
   schemas:

@@ -245,7 +245,7 @@ static void the_level_decides_which_violations_refuse_a_request(void **state UNU
 		const bool reports = levels[i] == VALIDATION_REPORT;
 		struct verdict v;
 
-		contract->request_level = levels[i];
+		contract->apis->validation.requests = levels[i];
 		v = admit(json, "{\"n\":1,\"mail\":\"x\"}");
 		assert_int_equal(v.status, levels[i] == VALIDATION_ENFORCE ? 400 : 0);
 		assert_int_equal(v.is_only_reported, v.status == 0);

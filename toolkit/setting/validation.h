@@ -1,0 +1,9 @@
+/* The modes of validation. compile/body.c resolves them against the cluster's switches. */
+#ifndef TOOLKIT_SETTING_VALIDATION_H
+#define TOOLKIT_SETTING_VALIDATION_H
+
+#include "toolkit/openapi/extension.h"
+
+void validation_read(const struct setting *f); /* x-apim-validation */
+
+#endif
