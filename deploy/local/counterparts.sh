@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|linters|helm|clients|validator|kube-router...]: installs programs of others that tests use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|linters|helm|clients|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
+#   markdown-it  parses Markdown in the portal's pages, and is part of its image: from npm
+#   references  Scalar and Redoc, which bench/portal compares with the portal: from npm
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   helm      packages and installs the chart: from conda-forge
 #   clients   the NATS clients of examples/events: from PyPI and npm
@@ -21,6 +23,12 @@ MAVEN_COPY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
 MOTO=(moto==5.2.5 flask==3.1.3 flask-cors==6.0.5)
 AXE=4.14.1
 AXE_SHA256=e6b0ce02b84d892e2e33e403485e7f3d6c29e2be6df65daf44d89ba564139745
+MARKDOWN_IT=15.0.3
+MARKDOWN_IT_SHA256=98a7453983ab0e268c17dbd5260bf7190ba46b4cca912327fc1c1a2578e4b56d
+SCALAR=1.82.1
+SCALAR_SHA256=55a806d6ad878392f86f5ef16ab131b39d29bfd274e452b8d7d8c1582d7e6c47
+REDOC=3.0.1
+REDOC_SHA256=d9666cd5a1cb6c08c6d23f2433b025774a11354823d70357c8f506b988dac189
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
 VALIDATOR=jsonschema==4.26.0
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
@@ -57,14 +65,23 @@ install_from_pypi() { # FOLDER PACKAGE...
 	"$1/bin/pip" install -q --disable-pip-version-check "${@:2}"
 }
 install_moto() { install_from_pypi "$1" "${MOTO[@]}"; }
-install_axe() { # FOLDER
+install_from_npm() { # FOLDER PACKAGE SHA256 FILE...: only these files of the package, without their folders
+	local archive files=("${@:4}")
 	program npm npm
-	npm pack --silent --pack-destination "${1%/*}" "axe-core@$AXE"
-	mv "${1%/*}/axe-core-$AXE.tgz" "$1.tgz"
-	sha256sum -c --quiet <<<"$AXE_SHA256  $1.tgz"
-	mkdir "$1"
-	tar -xzf "$1.tgz" -C "$1" --strip-components=1 package/axe.min.js package/LICENSE
-	rm "$1.tgz"
+	mkdir -p "$1"
+	archive=$1/$(npm pack --silent --pack-destination "$1" "$2")
+	sha256sum -c --quiet <<<"$3  $archive"
+	tar -xzf "$archive" -C "$1" --transform='s|.*/||' "${files[@]/#/package/}"
+	rm "$archive"
+}
+install_axe() { install_from_npm "$1" "axe-core@$AXE" "$AXE_SHA256" axe.min.js LICENSE; }
+install_markdown-it() {
+	install_from_npm "$1" "markdown-it@$MARKDOWN_IT" "$MARKDOWN_IT_SHA256" dist/browser/markdown-it.esm.min.mjs LICENSE
+	mv "$1/markdown-it.esm.min.mjs" "$1/markdown-it.js"
+}
+install_references() {
+	install_from_npm "$1" "@scalar/api-reference@$SCALAR" "$SCALAR_SHA256" dist/browser/standalone.js
+	install_from_npm "$1" "redoc@$REDOC" "$REDOC_SHA256" bundles/redoc.standalone.js
 }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
 install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
@@ -107,6 +124,8 @@ for name in "${names[@]}"; do
 		;;
 	moto) key=$(key_of "${MOTO[@]}" "$(python3 -V)") ;;
 	axe) key=$(key_of "$AXE_SHA256") ;;
+	markdown-it) key=$(key_of "$MARKDOWN_IT_SHA256") ;;
+	references) key=$(key_of "$SCALAR_SHA256" "$REDOC_SHA256") ;;
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
 	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
@@ -116,7 +135,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe linters helm clients validator kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references linters helm clients validator kube-router)" >&2
 		exit 2
 		;;
 	esac
