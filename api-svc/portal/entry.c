@@ -4,10 +4,12 @@
 #include "api-svc/portal/operations.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/document/published.h"
+#include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/world.h"
 
 enum {
 	GATEWAY_PORT = 9095,
@@ -172,17 +174,54 @@ static void set_listener(const struct entry *e, struct json *spec)
 			is_http ? e->contract->http_port : e->contract->https_port);
 }
 
-struct json *entry_spec(const struct inputs *in, size_t number, const struct contract *contract)
+static void set_operations(const struct entry *e, struct json *spec, bool has_fields)
+{
+	const struct world *w = e->in->world;
+	const struct json *portal = world_get(w, KIND_CONFIG_MAP, w->system_ns, PORTAL_CONFIG_MAP);
+	const struct operations_source from = { e->contract, e->api, e->root,
+		json_get_str(json_get(portal, "data"), "issuer"), has_fields };
+
+	if (e->api)
+		set_list(e->a, spec, "operations", operations_listed(e->a, &from));
+}
+
+static bool fits(const struct json *spec, size_t max_bytes)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const struct toolkit_document *from = &in->documents[number];
+
+	return strlen(json_text(scratch, spec)) <= max_bytes;
+}
+
+/* Compresses the document if need be, and then leaves out what the portal needs least. */
+static void set_document(const struct entry *e, struct json *spec)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const char *text = document(scratch, e);
+
+	if (strlen(text) <= ENTRY_MAX_PLAIN_BYTES) {
+		json_set_str(e->a, spec, "document", text);
+		if (fits(spec, ENTRY_MAX_PLAIN_BYTES))
+			return;
+	}
+	json_set_str(e->a, spec, "document", published_pack(scratch, text));
+	if (fits(spec, ENTRY_MAX_BYTES))
+		return;
+	set_operations(e, spec, false);
+	if (!fits(spec, ENTRY_MAX_BYTES))
+		json_remove(spec, "document");
+	if (!fits(spec, ENTRY_MAX_BYTES))
+		json_remove(spec, "operations");
+}
+
+struct json *entry_spec(const struct inputs *in, size_t number, const struct contract *contract)
+{
 	struct entry e = { .a = in->arena,
 		.in = in,
 		.scanned = &in->scan.documents[number],
 		.contract = contract };
 	struct json *spec;
 
-	e.root = from->root;
+	e.root = in->documents[number].root;
 	find_in_contract(&e);
 	spec = json_prune(json_format(in->arena,
 		"{'title':%s,'version':%s,'context':%s,'description':%s,'policies':['Unlimited'],'api':%s}",
@@ -194,16 +233,11 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 	set_list(e.a, spec, "scopes", scopes(&e));
 	if (e.api) {
 		json_set(e.a, spec, "limit", operations_limit(e.a, &e.api->tier));
-		set_list(e.a, spec, "operations", operations_listed(e.a, contract, e.api, e.root));
+		set_operations(&e, spec, true);
 		if (!str_eq_nocase(e.api->auth_header, "authorization"))
 			json_set_str(e.a, spec, "authHeader", e.api->auth_header);
 	}
 	set_list(e.a, spec, "security", security(&e, json_get(spec, "operations")));
-	if (from->n <= 3 * (size_t)ENTRY_MAX_BYTES)
-		json_set_str(e.a, spec, "document", document(scratch, &e));
-	if (strlen(json_text(scratch, spec)) > ENTRY_MAX_BYTES)
-		json_remove(spec, "document");
-	if (!json_get(spec, "document") && strlen(json_text(scratch, spec)) > ENTRY_MAX_BYTES)
-		json_remove(spec, "operations");
+	set_document(&e, spec);
 	return spec;
 }

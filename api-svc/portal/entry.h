@@ -9,7 +9,8 @@ struct inputs;
 struct json;
 
 enum {
-	ENTRY_MAX_BYTES = 1000 * 1000, /* as JSON; the API server stores objects of up to 1.5 MB */
+	ENTRY_MAX_PLAIN_BYTES = 1000 * 1000, /* a larger entry has its document in gzip */
+	ENTRY_MAX_BYTES = 1300 * 1000, /* as JSON; the API server stores objects of up to 1.5 MB */
 };
 
 /* number: of the document. contract: what the documents were compiled to; NULL: nothing is

@@ -3,12 +3,14 @@
 #include <string.h>
 
 #include "gateway/core/contract/contract.h"
+#include "lib/api/document/outline.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
 	MAX_SUMMARY = 120, /* bytes */
+	MAX_FIELDS = 500,  /* bytes of field names for each operation */
 };
 
 struct json *operations_limit(struct arena *a, const struct tier *tier)
@@ -23,12 +25,6 @@ struct json *operations_limit(struct arena *a, const struct tier *tier)
 	if (limit->bytes > 0)
 		json_set_int(a, json, "bytes", limit->bytes);
 	return json;
-}
-
-static const struct json *written(
-	struct arena *a, const struct json *root, const char *path, enum method method)
-{
-	return json_path(root, "paths", path, str_lower(a, method_name(method)), NULL);
 }
 
 /* The summary, or the first line of the description. */
@@ -79,31 +75,72 @@ static void set_security(struct arena *a, const struct contract *c,
 	json_set(a, json, "security", ways);
 }
 
-static struct json *listed(struct arena *a, const struct contract *c,
-	const struct contract_path *path, const struct contract_operation *op,
-	const struct json *root)
+/* NULL: it accepts the portal's tokens, or no JWT. */
+static struct json *other_issuers(
+	struct arena *a, const struct operations_source *from, const struct contract_operation *op)
 {
-	struct json *json =
-		json_format(a, "{'method':%s,'path':%s}", method_name(op->method), path->template);
+	struct json *list = json_array(a);
 
-	json_set_str(a, json, "summary", summary(a, written(a, root, path->template, op->method)));
+	for (size_t i = 0; i < op->n_issuers; i++) {
+		const char *issuer = from->contract->issuers[op->issuers[i]].issuer;
+
+		if (!issuer || str_eq(issuer, from->portal_issuer))
+			return NULL;
+		json_add_str(a, list, issuer);
+	}
+	return op->n_issuers > 0 ? list : NULL;
+}
+
+/* "id passenger_name", for the search. */
+static const char *field_names(
+	struct arena *a, const struct json *root, const char *method, const char *path)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct vec fields = outline_fields(scratch, root, method, path);
+	struct str names;
+
+	str_init(&names, scratch, MAX_FIELDS);
+	str_addc(&names, ' ');
+	vec_foreach (const struct outline_field *, f, &fields)
+		if (names.len + strlen(f->name) + 1 < MAX_FIELDS &&
+			!strstr(names.ptr, arena_printf(scratch, " %s ", f->name)))
+			str_addf(&names, "%s ", f->name);
+	return names.len > 1 ? arena_dupn(a, names.ptr + 1, names.len - 2) : NULL;
+}
+
+static struct json *listed(struct arena *a, const struct operations_source *from, const char *path,
+	const struct contract_operation *op)
+{
+	const char *method = method_name(op->method);
+	const struct json *written = outline_operation(a, from->root, method, path);
+	const struct vec tags = json_texts(a, json_get(written, "tags"));
+	struct json *json = json_format(a, "{'method':%s,'path':%s}", method, path);
+
+	json_set_str(a, json, "summary", summary(a, written));
+	json_set(a, json, "tags", tags.n > 0 ? json_of_texts(a, &tags) : NULL);
+	json_set_str(a, json, "fields",
+		from->has_fields ? field_names(a, from->root, method, path) : NULL);
 	json_set(a, json, "scopes", scopes(a, op));
 	json_set(a, json, "limit", operations_limit(a, &op->tier));
-	if (op->secured)
-		set_security(a, c, op, json);
-	else
+	if (op->n_examples > 0)
+		json_set_bool(a, json, "mock", true);
+	if (op->secured) {
+		set_security(a, from->contract, op, json);
+		json_set(a, json, "issuers", other_issuers(a, from, op));
+	} else {
 		json_set_bool(a, json, "open", true);
+	}
 	return json;
 }
 
-struct json *operations_listed(struct arena *a, const struct contract *c,
-	const struct contract_api *api, const struct json *root)
+struct json *operations_listed(struct arena *a, const struct operations_source *from)
 {
+	const struct contract_api *api = from->api;
 	struct json *list = json_array(a);
 
 	for (size_t i = 0; i < api->n_paths; i++)
 		for (size_t k = 0; k < api->paths[i].n_operations; k++)
-			json_add(list,
-				listed(a, c, &api->paths[i], &api->paths[i].operations[k], root));
+			json_add(list, listed(a, from, api->paths[i].template,
+					       &api->paths[i].operations[k]));
 	return list;
 }

@@ -3,16 +3,24 @@
 #ifndef API_SVC_PORTAL_OPERATIONS_H
 #define API_SVC_PORTAL_OPERATIONS_H
 
+#include <stdbool.h>
+
 struct arena;
 struct contract;
 struct contract_api;
 struct json;
 struct tier;
 
-/* [{method, path, summary, scopes, limit, open}], in the order of the contract. root: of the
- * document. */
-struct json *operations_listed(struct arena *a, const struct contract *c,
-	const struct contract_api *api, const struct json *root);
+struct operations_source {
+	const struct contract *contract;
+	const struct contract_api *api;
+	const struct json *root; /* of the document */
+	const char *portal_issuer;
+	bool has_fields; /* with the names of parameters and properties */
+};
+
+/* spec.operations of a PortalAPI, in the order of the contract. */
+struct json *operations_listed(struct arena *a, const struct operations_source *from);
 
 /* {name, count, seconds, bytes}; NULL: there is no limit. */
 struct json *operations_limit(struct arena *a, const struct tier *tier);

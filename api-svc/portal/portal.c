@@ -51,6 +51,7 @@ static struct json *with_access(struct arena *a, struct json *spec, const struct
 		str_eq(from->visibility, "roles") ? json_of_texts(a, &from->roles) : NULL);
 	json_set_bool(a, spec, "approval", from->approval);
 	json_set_str(a, spec, "sunset", from->sunset);
+	json_set_str(a, spec, "category", from->category);
 	return spec;
 }
 
@@ -74,8 +75,8 @@ static void tell_without_document(
 	if (!live || json_path(live, "spec", "document", NULL))
 		plan_event(p, "Warning", REASON_DOCUMENT_TOO_LARGE,
 			"the portal lists the API of ConfigMap \"%s\" without its document, which has more "
-			"than %d bytes as JSON: split it into several documents",
-			in->definitions[i].config_map, ENTRY_MAX_BYTES);
+			"than 700 kB in gzip: split it into several documents",
+			in->definitions[i].config_map);
 }
 
 /* NULL: the document is not to be listed yet. */

@@ -287,6 +287,9 @@ spec:
                       type: string
                       format: date
                       description: The day on which a deprecated API ends, as "2027-06-30". Responses have it in header Sunset.
+                    category:
+                      type: string
+                      description: The heading under which the catalogue lists the API, as "Payments".
             status:
               type: object
               description: What is. Only the operator writes it.

@@ -53,6 +53,7 @@ spec:
                 approval: {type: boolean, description: A subscription waits until the publisher accepts it.}
                 deprecated: {type: integer, format: int64, description: "When it was deprecated, in Unix time."}
                 sunset: {type: string, format: date, description: The day on which a deprecated API ends.}
+                category: {type: string, description: Its heading in the catalogue.}
                 digest: {type: string, description: Of the gateway's image that has these operations.}
                 authHeader: {type: string, description: "The header with tokens and passwords; missing: Authorization."}
                 policies:
@@ -93,6 +94,10 @@ spec:
                       method: {type: string}
                       path: {type: string, description: Below the base path.}
                       summary: {type: string}
+                      tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
+                      fields: {type: string, description: "Names of parameters and properties between spaces, for the search."}
+                      mock: {type: boolean, description: The gateway responds with an example of the document.}
+                      issuers: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The issuers of its JWTs, if the portal is not among them."}
                       scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: One of them is needed.}
                       limit:
                         type: object
@@ -113,4 +118,4 @@ spec:
                       open: {type: boolean, description: No credentials are needed.}
                 api: {type: string, description: The API of this namespace whose gateway serves it.}
                 project: {type: string, description: The ConfigMap with the project that was imported.}
-                document: {type: string, description: The OpenAPI document without backend addresses and passwords.}
+                document: {type: string, description: "The OpenAPI document as JSON, without backend addresses and passwords. Over 1 MB, it is in gzip and base64."}

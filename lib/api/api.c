@@ -57,6 +57,7 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("portal.roles", api.portal.roles, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("portal.approval", api.portal.approval, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("portal.sunset", api.portal.sunset, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
+	SPEC_FIELD("portal.category", api.portal.category, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_UNUSED("apiEndPoint", FIELD_STRING),
 	{ .field.key = NULL },
 };

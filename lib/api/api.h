@@ -33,6 +33,7 @@ struct api_portal {
 	struct vec roles;	/* const char * */
 	bool approval;		/* a subscription waits for the publisher */
 	const char *sunset;	/* "2027-06-30", when a deprecated API ends; NULL: not known */
+	const char *category;	/* its heading in the catalogue; NULL: none */
 };
 
 struct api {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lib/api/document/published.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -87,7 +88,7 @@ bool record_new(struct txn *t, const char *title, const char *version, struct re
 	return true;
 }
 
-bool record_document(struct txn *t, const struct entry *e, const struct json **ret)
+bool record_document_copy(struct txn *t, struct arena *a, const struct entry *e, struct json **ret)
 {
 	const struct json *object;
 	const char *text;
@@ -96,10 +97,19 @@ bool record_document(struct txn *t, const struct entry *e, const struct json **r
 	*ret = NULL;
 	if (!txn_get(t, e->document, &object))
 		return false;
-	text = json_get_str(json_get(object, "spec"), "document");
+	text = published_unpack(a, json_get_str(json_get(object, "spec"), "document"));
 	if (text)
-		*ret = json_parse(t->arena, text, strlen(text), &err);
+		*ret = json_parse(a, text, strlen(text), &err);
 	return true;
+}
+
+bool record_document(struct txn *t, const struct entry *e, const struct json **ret)
+{
+	struct json *document;
+	const bool is_read = record_document_copy(t, t->arena, e, &document);
+
+	*ret = document;
+	return is_read;
 }
 
 /* ---- projects ---- */

@@ -65,4 +65,8 @@ void record_chore(struct txn *t);
 /* The OpenAPI document as it is listed; *ret NULL: there is none. */
 bool record_document(struct txn *t, const struct entry *e, const struct json **ret) MUST_CHECK;
 
+/* The same in another arena, to be changed. */
+bool record_document_copy(
+	struct txn *t, struct arena *a, const struct entry *e, struct json **ret) MUST_CHECK;
+
 #endif

@@ -1,4 +1,5 @@
 /* POST /services/APIKeyValidationService: whether a token is good for one operation of an API. */
+#include "lib/api/document/published.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -105,7 +106,7 @@ static bool may_use(
 		return true;
 	if (!txn_get(t, e->document, &object))
 		return false;
-	text = json_get_str(json_get(object, "spec"), "document");
+	text = published_unpack(t->arena, json_get_str(json_get(object, "spec"), "document"));
 	document = text ? yaml_parse(t->arena, text, strlen(text), NULL, &ignored) : NULL;
 	return scope_suffices(document,
 		json_path(document, "paths", q->path, lower(t->arena, q->method), NULL), scope);

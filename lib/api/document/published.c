@@ -1,8 +1,19 @@
 #include "lib/api/document/published.h"
 
+#include <string.h>
+
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/gzip.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+#define GZIP_IN_BASE64 "H4sI" /* its first three bytes */
+
+enum {
+	MAX_UNPACKED = 16 * 1024 * 1024, /* 10 MiB of YAML are more as JSON */
+};
 
 /* What the members of an object are. */
 enum members {
@@ -122,4 +133,24 @@ struct json *published_document(struct arena *a, const struct json *root, const 
 	else
 		json_set(a, copy, "servers", json_format(a, "[{'url':%s}]", path));
 	return copy;
+}
+
+const char *published_pack(struct arena *a, const char *text)
+{
+	size_t n;
+	const char *packed = gzip_pack(a, text, strlen(text), &n);
+
+	return base64_encode(a, packed, n);
+}
+
+const char *published_unpack(struct arena *a, const char *stored)
+{
+	const char *bytes;
+	struct err ignored;
+	size_t n;
+
+	if (!stored || !str_starts(stored, GZIP_IN_BASE64))
+		return stored;
+	bytes = base64_decode(a, stored, strlen(stored), &n);
+	return bytes && gzip_unpack(a, &bytes, &n, MAX_UNPACKED, &ignored) ? bytes : NULL;
 }

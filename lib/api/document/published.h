@@ -14,4 +14,10 @@ struct json;
  * server. */
 struct json *published_document(struct arena *a, const struct json *root, const char *context);
 
+/* spec.document of a PortalAPI is JSON. A large one is that text in gzip and base64. */
+const char *published_pack(struct arena *a, const char *text);
+
+/* The JSON text of either form. NULL: stored is NULL or damaged. */
+const char *published_unpack(struct arena *a, const char *stored);
+
 #endif

@@ -50,6 +50,7 @@ static const char *const edits[][3] = {
 	{ "portal.roles", "['b']", "{'portal':{'visibility':'roles','roles':['a']}}" },
 	{ "portal.approval", "true" },
 	{ "portal.sunset", "'2030-01-01'" },
+	{ "portal.category", "'Shop'" },
 	{ "apiEndPoint", "'x'" },
 };
 

@@ -1,5 +1,6 @@
 #include "api-svc/portal/entry.h"
 #include "api-svc/reconcile.h"
+#include "lib/api/document/published.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -79,14 +80,43 @@ static void each_document_is_listed(void **state UNUSED)
 	assert_string_equal(listed(p, "store.2", "api"), "store");
 }
 
+/* Random letters, of which gzip saves a quarter. */
+static const char *noise(struct arena *a, size_t n)
+{
+	static const char letters[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+/";
+	char *text = arena_alloc(a, n + 1);
+	uint64_t x = 1;
+
+	for (size_t i = 0; i < n; i++) {
+		x = x * 6364136223846793005U + 1;
+		text[i] = letters[x >> 58];
+	}
+	return text;
+}
+
+static void a_document_of_700_kb_in_gzip_is_listed(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *text = arena_printf(a, "%s%0*d.", noise(a, 930000), 1000000, 0);
+	struct test_world *t = a_world(a, "[one]", "{}");
+	const char *stored;
+
+	test_world_add(t, PORTAL);
+	add_document(t, "one", text);
+	stored = listed(decide(t), "store", "document");
+	assert_non_null(stored);
+	assert_in_range(strlen(stored) / 4 * 3, 700000, 750000);
+	assert_non_null(strstr(published_unpack(a, stored), text));
+}
+
 static void a_large_document_is_listed_without_its_text_and_told_once(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	char *text = arena_alloc(a, ENTRY_MAX_BYTES + 1);
+	const char *text = noise(a, ENTRY_MAX_BYTES);
 	struct test_world *t = a_world(a, "[one]", "{}");
 	struct plan *p;
 
-	memset(text, 'x', ENTRY_MAX_BYTES);
 	test_world_add(t, PORTAL);
 	add_document(t, "one", text);
 	p = decide(t);
@@ -230,6 +260,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(nothing_is_listed_without_a_portal),
 		cmocka_unit_test(each_document_is_listed),
+		cmocka_unit_test(a_document_of_700_kb_in_gzip_is_listed),
 		cmocka_unit_test(a_large_document_is_listed_without_its_text_and_told_once),
 		cmocka_unit_test(a_document_that_the_api_lost_is_listed_until_the_rest_is_built),
 		cmocka_unit_test(a_damaged_announcement_takes_nothing_from_a_gateway),

@@ -1,0 +1,190 @@
+#include "lib/api/document/outline.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/attr.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_REFERENCES = 8, /* in a chain */
+	MAX_DEPTH = 3,	    /* of nested objects */
+	MAX_SCHEMAS = 100,  /* that one body visits */
+};
+
+/* RFC 6901: "~1" is a slash, "~0" a tilde. */
+static char *segment_unescape(char *segment)
+{
+	char *to = segment;
+
+	for (const char *from = segment; *from; from++)
+		if (*from == '~' && from[1])
+			*to++ = *++from == '1' ? '/' : '~';
+		else
+			*to++ = *from;
+	*to = '\0';
+	return segment;
+}
+
+static const struct json *resolve(struct arena *a, const struct json *root, const struct json *v)
+{
+	for (int i = 0; i < MAX_REFERENCES; i++) {
+		const char *pointer = json_get_str(v, "$ref");
+
+		if (!pointer || !str_starts(pointer, "#/"))
+			break;
+		v = root;
+		for (pointer++; *pointer && v; pointer += strcspn(pointer + 1, "/") + 1)
+			v = json_get(v, segment_unescape(arena_dupn(
+						a, pointer + 1, strcspn(pointer + 1, "/"))));
+	}
+	return v;
+}
+
+static const struct json *path_item(struct arena *a, const struct json *root, const char *path)
+{
+	return resolve(a, root, json_path(root, "paths", path, NULL));
+}
+
+const struct json *outline_operation(
+	struct arena *a, const struct json *root, const char *method, const char *path)
+{
+	return method && path ? json_get(path_item(a, root, path), str_lower(a, method)) : NULL;
+}
+
+struct walk {
+	struct arena *arena;
+	const struct json *root;
+	struct vec fields;
+	struct vec queue; /* struct visit *, of the current body */
+};
+
+struct visit {
+	const struct json *schema; /* resolved */
+	const char *prefix;
+	int depth;
+};
+
+static struct outline_field *field_add(
+	struct walk *w, enum outline_part part, const char *name, const struct json *schema)
+{
+	struct outline_field *f = arena_alloc(w->arena, sizeof(*f));
+	const struct json *type = json_get(schema, "type");
+
+	*f = (struct outline_field){ .part = part,
+		.name = name,
+		.path = name,
+		.type = json_str(json_is_array(type) ? json_first(type) : type),
+		.description = json_get_str(schema, "description") };
+	vec_add(w->arena, &w->fields, f);
+	return f;
+}
+
+static void visit_queue(struct walk *w, const struct json *schema, const char *prefix, int depth)
+{
+	static const char *const nested[] = { "$ref", "properties", "items", "allOf", "oneOf",
+		"anyOf" };
+
+	for (size_t i = 0; i < ARRAY_LEN(nested) && depth < MAX_DEPTH && w->queue.n < MAX_SCHEMAS;
+		i++) {
+		struct visit *v;
+
+		if (!json_get(schema, nested[i]))
+			continue;
+		v = arena_alloc(w->arena, sizeof(*v));
+		*v = (struct visit){ resolve(w->arena, w->root, schema), prefix, depth };
+		vec_add(w->arena, &w->queue, v);
+		return;
+	}
+}
+
+static bool is_required(const struct json *schema, const char *name)
+{
+	json_foreach (required, json_get(schema, "required"))
+		if (str_eq(json_str(required), name))
+			return true;
+	return false;
+}
+
+static void properties_add(struct walk *w, enum outline_part part, const struct visit *v)
+{
+	const char *hidden = part == OUTLINE_REQUEST ? "readOnly" : "writeOnly";
+
+	json_foreach (property, json_get(v->schema, "properties")) {
+		const struct json *schema = resolve(w->arena, w->root, property);
+		struct outline_field *f;
+
+		if (!json_key(property) || json_get_bool(schema, hidden, false))
+			continue;
+		f = field_add(w, part, json_key(property), schema);
+		f->path = arena_printf(w->arena, "%s%s", v->prefix, f->name);
+		f->required = is_required(v->schema, f->name);
+		if (json_get_str(property, "description"))
+			f->description = json_get_str(property, "description");
+		visit_queue(w, schema, arena_printf(w->arena, "%s.", f->path), v->depth + 1);
+	}
+}
+
+/* Breadth first, so that the limits cut off the deepest fields. */
+static void body_add(struct walk *w, enum outline_part part, const struct json *body)
+{
+	static const char *const lists[] = { "allOf", "oneOf", "anyOf" };
+	const struct json *media = json_first(json_get(body, "content"));
+
+	w->queue = (struct vec){ .n = 0 };
+	visit_queue(w, json_get(media ? media : body, "schema"), "", 0);
+	for (size_t i = 0; i < w->queue.n; i++) {
+		const struct visit *v = w->queue.at[i];
+
+		properties_add(w, part, v);
+		visit_queue(w, json_get(v->schema, "items"), v->prefix, v->depth);
+		for (size_t k = 0; k < ARRAY_LEN(lists); k++)
+			json_foreach (schema, json_get(v->schema, lists[k]))
+				visit_queue(w, schema, v->prefix, v->depth);
+	}
+}
+
+/* Returns the body parameter of Swagger 2; NULL: none. */
+static const struct json *parameters_add(struct walk *w, const struct json *owner)
+{
+	const struct json *body = NULL;
+
+	json_foreach (item, json_get(owner, "parameters")) {
+		const struct json *p = resolve(w->arena, w->root, item);
+		const struct json *schema = resolve(w->arena, w->root, json_get(p, "schema"));
+		struct outline_field *f;
+
+		if (str_eq(json_get_str(p, "in"), "body")) {
+			body = p;
+		} else if (json_get_str(p, "name")) {
+			f = field_add(
+				w, OUTLINE_PARAMETER, json_get_str(p, "name"), schema ? schema : p);
+			f->in = json_get_str(p, "in");
+			f->description = json_get_str(p, "description");
+			f->required = json_get_bool(p, "required", false);
+		}
+	}
+	return body;
+}
+
+struct vec outline_fields(
+	struct arena *a, const struct json *root, const char *method, const char *path)
+{
+	const struct json *operation = outline_operation(a, root, method, path);
+	struct walk w = { .arena = a, .root = root };
+	const struct json *body;
+
+	if (!operation)
+		return w.fields;
+	(void)parameters_add(&w, path_item(a, root, path));
+	body = parameters_add(&w, operation);
+	body_add(&w, OUTLINE_REQUEST,
+		body ? body : resolve(a, root, json_get(operation, "requestBody")));
+	json_foreach (response, json_get(operation, "responses"))
+		if (json_key(response) && *json_key(response) == '2') {
+			body_add(&w, OUTLINE_RESPONSE, resolve(a, root, response));
+			break;
+		}
+	return w.fields;
+}
