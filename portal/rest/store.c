@@ -1,12 +1,10 @@
-#include <string.h>
-
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
-#include "portal/core/indexer.h"
+#include "portal/core/offer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
@@ -32,85 +30,30 @@ void rest_offers(struct txn *t)
 	page_of_items(t, &page, found.n, list);
 }
 
-/* An Ingress, Route or VirtualService has the host, and its controller the usual port. */
-static bool is_routed(const struct json *status)
-{
-	json_foreach (child, json_get(status, "children")) {
-		const char *kind = json_get_str(child, "kind");
-
-		if (str_eq(kind, "Ingress") || str_eq(kind, "Route") ||
-			str_eq(kind, "VirtualService"))
-			return true;
-	}
-	return false;
-}
-
-/* "<host>:<port>" of the gateway; NULL: not known. */
-static const char *gateway_of(struct txn *t, const struct entry *e)
-{
-	const struct json *api =
-		e->api.name ? indexer_get(t->portal->apis, t->arena, e->api.ns, e->api.name) : NULL;
-	const struct json *status = json_get(api, "status");
-	const char *endpoint = json_get_str(status, "endpoint");
-	const char *host;
-
-	if (str_empty(endpoint) || *endpoint == '<') /* <pending> */
-		return NULL;
-	host = arena_dupn(t->arena, endpoint, strcspn(endpoint, ",")); /* the first address */
-	if (is_routed(status))
-		return host;
-	return arena_printf(
-		t->arena, strchr(host, ':') ? "[%s]:%lld" : "%s:%lld", host, (long long)e->port);
-}
-
-/* Clients append paths, which begin with a slash. */
-static const char *url_at(struct txn *t, const char *gateway, const struct entry *e)
-{
-	return arena_printf(t->arena, "%s://%s%s", e->scheme, gateway,
-		str_eq(e->context, "/") ? "" : e->context);
-}
-
 void rest_offer(struct txn *t)
 {
 	const struct entry *e = api_listed(t, t->params[1]);
-	const char *gateway = e ? gateway_of(t, e) : NULL;
 
 	if (e)
 		web_reply_json(t->arena, &t->response, 200,
-			api_offer(t->arena, e, gateway ? url_at(t, gateway, e) : NULL));
+			api_offer(t->arena, e, offer_address(t->arena, t->portal, e).url));
 }
 
-/* Tools that read the document call the gateway, not the portal. */
-static const struct json *with_server(
-	struct txn *t, const struct json *document, const struct entry *e)
-{
-	const char *gateway = gateway_of(t, e);
-	struct json *copy;
-
-	if (!gateway)
-		return document;
-	copy = json_dup(t->arena, document);
-	if (json_get(document, "swagger")) {
-		json_set_str(t->arena, copy, "host", gateway);
-		json_set(t->arena, copy, "schemes", json_format(t->arena, "[%s]", e->scheme));
-	} else {
-		json_set(t->arena, copy, "servers",
-			json_format(t->arena, "[{'url':%s}]", url_at(t, gateway, e)));
-	}
-	return copy;
-}
-
+/* A parsed document is several times as large as its text, so it does not outlive the handler. */
 void rest_offer_document(struct txn *t)
 {
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct entry *e = api_listed(t, t->params[1]);
-	const struct json *document;
+	struct json *document;
 
-	if (!e || !record_document(t, e, &document))
+	if (!e || !record_document_copy(t, scratch, e, &document))
 		return;
-	if (document)
-		web_reply_json(t->arena, &t->response, 200, with_server(t, document, e));
-	else
+	if (!json_is_object(document)) {
 		fault_reply(t, 404, "%s %s has no OpenAPI document yet", e->title, e->version);
+		return;
+	}
+	offer_rewrite_document(scratch, t->portal, e, document);
+	web_reply_json(t->arena, &t->response, 200, document);
 }
 
 void rest_tiers(struct txn *t)
