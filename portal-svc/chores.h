@@ -4,13 +4,15 @@
 #ifndef PORTAL_SVC_CHORES_H
 #define PORTAL_SVC_CHORES_H
 
+#include "portal/core/portal.h"
+
 struct txn;
 
 /* Two certificates, each in a Secret of the portal's namespace (tls.crt, tls.key). That of
  * TLS_SECRET is for people: their own, or made here. Gateways reach the portal by its name in the
  * cluster, and trust the other one alone, which is always made here: a new certificate for people
  * changes nothing for them. */
-#define TLS_SECRET "wso2apim-tls"
+#define TLS_SECRET PORTAL_TLS_SECRET
 #define GATEWAYS_TLS_SECRET "wso2apim-gateways-tls"
 void chore_tls(struct txn *t);
 

@@ -109,7 +109,8 @@ static void ask(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
 		.head = str_eq(f->method, "HEAD"),
 		.plain_http = f->plain_http,
 		.headers = f->headers ? f->headers : headers,
-		.body = f->form };
+		.body = f->form,
+		.body_n = f->form_n };
 	AUTO(http_auto) struct http *http = http_new(&options);
 	struct http_response r;
 	struct err err;

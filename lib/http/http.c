@@ -105,7 +105,8 @@ static void set_trust(CURL *c, const struct http_options *o)
 static void set_body(CURL *c, const struct http_request *q)
 {
 	if (q->body) {
-		curl_easy_setopt(c, CURLOPT_POSTFIELDSIZE, (long)strlen(q->body));
+		curl_easy_setopt(c, CURLOPT_POSTFIELDSIZE,
+			(long)(q->body_n > 0 ? q->body_n : strlen(q->body)));
 		curl_easy_setopt(c, CURLOPT_POSTFIELDS, q->body);
 	}
 	if (q->method)

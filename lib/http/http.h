@@ -33,6 +33,7 @@ struct http_request {
 	bool plain_http;	    /* may go without TLS */
 	const char *const *headers; /* "Name: value", ended by NULL */
 	const char *body;	    /* NULL: none */
+	size_t body_n;		    /* 0: up to its first NUL */
 	/* A file as the part "file" of multipart/form-data, instead of a body; NULL: none. */
 	const char *file_name;
 	const void *file;

@@ -146,6 +146,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.port = json_get_int(spec, "port", GATEWAY_PORT),
 		.provider = text_or(spec, "provider", "admin"),
 		.description = text_or(spec, "description", ""),
+		.category = json_get_str(spec, "category"),
 		.state = STATE_PUBLISHED,
 		.visibility = visibility_of(spec),
 		.roles = json_texts(a, json_get(spec, "roles")),

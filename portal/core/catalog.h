@@ -63,6 +63,7 @@ struct entry {
 	int64_t port;	     /* of the gateway */
 	const char *provider;
 	const char *description;
+	const char *category; /* NULL: none */
 	enum lifecycle state;
 	const char *own_state; /* "<uid> <state>" of the API that runs; of an import alone:
 				  CATALOG_STATE_OVER, or NULL */

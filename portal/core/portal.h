@@ -10,6 +10,8 @@
 
 #include "lib/api/object.h"
 
+#define PORTAL_TLS_SECRET "wso2apim-tls" /* the certificate that people see */
+
 struct arena;
 struct catalog;
 struct indexer;

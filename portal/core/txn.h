@@ -100,6 +100,7 @@ struct txn_fetch {
 	const char *method;	    /* NULL: POST with a body, else GET */
 	const char *const *headers; /* "Name: value", ended by NULL; NULL: those of the default */
 	const char *form; /* the body, urlencoded unless headers say otherwise; NULL: none */
+	size_t form_n;	  /* 0: up to its first NUL */
 	const char *authorization; /* value of that header; NULL: none */
 	const char *ca;		   /* PEM: trusted beside the system's certificates; NULL: none */
 	bool plain_http;	   /* may go without TLS */

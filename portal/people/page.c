@@ -38,8 +38,8 @@ static void add_headers(struct txn *t)
 {
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 	web_reply_header(t->arena, &t->response, "Content-Security-Policy",
-		"default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; "
-		"frame-ancestors 'none'; base-uri 'none'");
+		"default-src 'none'; style-src 'self'; img-src 'self'; script-src 'self'; "
+		"connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'");
 	web_reply_header(t->arena, &t->response, "X-Content-Type-Options", "nosniff");
 }
 
@@ -51,6 +51,8 @@ void page_reply(struct txn *t, int status, const char *title, const char *html)
 			"<meta name=\"viewport\" content=\"width=device-width\"><title>%s</title>\n"
 			"<link rel=\"icon\" href=\"/devportal/icon.svg\">"
 			"<link rel=\"stylesheet\" href=\"/devportal/style.css\">\n"
+			"<link rel=\"stylesheet\" href=\"/api/portal/v1/brand/style.css\">\n"
+			"<script type=\"module\" src=\"/devportal/brand.js\"></script>\n"
 			"<header><a class=\"brand\" href=\"/devportal/\">API portal</a></header>\n"
 			"<main class=\"narrow\"><h1>%s</h1>\n%s\n</main>\n",
 			title, title, html));

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
@@ -97,6 +98,20 @@ static const char *const *read_headers(struct txn *t)
 	return headers;
 }
 
+/* JSON cannot hold the bytes of a file, so these come in base64. */
+static bool read_body(struct txn *t, struct txn_fetch *wanted)
+{
+	const char *encoded = json_get_str(t->json, "bodyBase64");
+
+	wanted->form = encoded ? base64_decode(t->arena, encoded, strlen(encoded), &wanted->form_n)
+			       : json_get_str(t->json, "body");
+	if (encoded && !wanted->form) {
+		fault_reply(t, 400, "bodyBase64 is not base64: encode it, or send a text as body");
+		return false;
+	}
+	return true;
+}
+
 /* ---- the answer ---- */
 
 static struct json *answered_headers(struct arena *a, const struct vec *lines)
@@ -149,7 +164,6 @@ void site_call(struct txn *t)
 	const char *path = json_get_str(t->json, "path");
 	const struct entry *e = called(t);
 	struct txn_fetch wanted = { .method = method,
-		.form = json_get_str(t->json, "body"),
 		.console_user = t->caller.user,
 		.plain_http = true,
 		.any_certificate = true };
@@ -173,7 +187,7 @@ void site_call(struct txn *t)
 		return;
 	}
 	wanted.headers = read_headers(t);
-	if (!wanted.headers)
+	if (!wanted.headers || !read_body(t, &wanted))
 		return;
 	wanted.url = arena_printf(t->arena, "%s://%s.%s.svc:%lld%s%s", e->scheme, e->api.name,
 		e->api.ns, (long long)e->port, str_eq(e->context, "/") ? "" : e->context, path);

@@ -5,9 +5,19 @@
 struct txn;
 
 void site_search(struct txn *t); /* search.c */
-void site_api(struct txn *t);	 /* search.c */
 void site_call(struct txn *t);	 /* call.c */
-void site_llms(struct txn *t);	 /* texts.c, as the following */
+
+/* api.c */
+void site_api(struct txn *t);
+void site_token_service(struct txn *t);
+
+/* brand.c */
+void site_brand(struct txn *t);
+void site_brand_style(struct txn *t);
+void site_brand_file(struct txn *t);
+
+/* texts.c */
+void site_llms(struct txn *t);
 void site_markdown(struct txn *t);
 void site_backstage(struct txn *t);
 

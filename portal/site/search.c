@@ -1,168 +1,149 @@
-/* The catalogue as the pages show it. */
+/* The catalogue and its search. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
-#include "portal/core/fault.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
-#include "portal/people/people.h"
+#include "portal/site/api.h"
 #include "portal/site/handlers.h"
+#include "portal/site/rank.h"
 
 enum {
-	MAX_WORDS = 8,
-	MAX_DESCRIPTION = 400, /* bytes, in the result of a search */
-	MAX_APIS = 60,	       /* that a search returns */
-	MAX_OPERATIONS = 5,    /* of an API that a search returns */
+	MAX_APIS = 60,
+	MAX_OPERATIONS = 5,	  /* for each API */
+	MAX_API_OPERATIONS = 200, /* in a search within one API */
 };
 
-struct words {
-	const char *at[MAX_WORDS];
-	size_t n;
+/* An API or an operation. */
+struct hit {
+	struct rank_match match;
+	size_t position; /* decides between equal scores */
+	const struct entry *api;
+	const struct json *operation;
+	const char *category; /* the first key of the order; NULL: none */
 };
 
-static struct words read_words(const struct txn *t)
+static int hit_compare(const void *x, const void *y)
 {
-	const char *q = web_get(&t->request->query, "q");
-	char *rest = arena_dup(t->arena, q ? q : "");
-	struct words words = { .n = 0 };
-	char *word;
+	const struct hit *a = *(const struct hit *const *)x;
+	const struct hit *b = *(const struct hit *const *)y;
 
-	while (words.n < MAX_WORDS && (word = strsep(&rest, " \t")))
-		if (*word)
-			words.at[words.n++] = word;
-	return words;
+	if (!str_eq(a->category, b->category))
+		return !a->category ? 1 : !b->category ? -1 : strcmp(a->category, b->category);
+	if (a->match.score != b->match.score)
+		return b->match.score - a->match.score;
+	return (a->position > b->position) - (a->position < b->position);
 }
 
-static bool has(const char *text, const char *word)
+static void hits_add(struct arena *a, struct vec *hits, struct hit hit)
 {
-	return text && strcasestr(text, word);
+	struct hit *copy = arena_alloc(a, sizeof(*copy));
+
+	*copy = hit;
+	copy->position = hits->n;
+	vec_add(a, hits, copy);
 }
 
-static bool api_has(const struct entry *e, const char *word)
+static void hits_sort(struct vec *hits)
 {
-	vec_foreach (const char *, tag, &e->tags)
-		if (has(tag, word))
-			return true;
-	return has(e->title, word) || has(e->context, word) || has(e->description, word);
+	if (hits->n > 0)
+		qsort((void *)hits->at, hits->n, sizeof(*hits->at), hit_compare);
 }
 
-static bool operation_has(const struct json *o, const char *word)
+/* The whole name around a word in "id passenger_name". */
+static const char *field_name(struct arena *a, const struct hit *hit)
 {
-	return has(json_get_str(o, "path"), word) || has(json_get_str(o, "summary"), word) ||
-	       has(json_get_str(o, "method"), word);
+	const char *names = json_get_str(hit->operation, "fields");
+	const char *at = hit->match.field ? strcasestr(names, hit->match.field) : NULL;
+
+	while (at && at > names && at[-1] != ' ')
+		at--;
+	return at ? arena_dupn(a, at, strcspn(at, " ")) : NULL;
 }
 
-/* A path as a program calls it, with or without the base path: "/store/products/501". */
-static bool operation_serves(const struct entry *e, const struct json *o, const char *path)
-{
-	const char *template = *path == '/' ? json_get_str(o, "path") : NULL;
-
-	if (!template)
-		return false;
-	if (str_starts(path, e->context) && path[strlen(e->context)] == '/')
-		path += strlen(e->context);
-	while (*path && (*template == '{' || *template == *path)) {
-		const bool is_parameter = *template == '{';
-
-		template += is_parameter ? strcspn(template, "/") : 1;
-		path += is_parameter ? strcspn(path, "/") : 1;
-	}
-	return !*template && !*path;
-}
-
-/* Each word is in the operation or in its API, and at least one in the operation. */
-static bool operation_fits(const struct entry *e, const struct json *o, const struct words *words)
-{
-	bool own = false;
-
-	for (size_t i = 0; i < words->n; i++) {
-		bool here = operation_has(o, words->at[i]) || operation_serves(e, o, words->at[i]);
-
-		if (!here && !api_has(e, words->at[i]))
-			return false;
-		own = own || here;
-	}
-	return own;
-}
-
-static struct json *operations(
-	struct arena *a, const struct entry *e, const struct words *words, size_t most)
+static void operations_set(struct arena *a, struct json *api, const struct rank_query *q,
+	const struct entry *e, size_t most)
 {
 	struct json *list = json_array(a);
+	struct vec hits = { .n = 0 };
 
-	json_foreach (o, e->operations)
-		if (json_len(list) < most && operation_fits(e, o, words))
-			json_add(list, json_dup(a, o));
-	return list;
+	json_foreach (o, e->operations) {
+		const struct rank_match match = rank_operation(q, e, o);
+
+		if (match.score > 0)
+			hits_add(a, &hits, (struct hit){ .match = match, .operation = o });
+	}
+	hits_sort(&hits);
+	for (size_t i = 0; i < hits.n && i < most; i++) {
+		const struct hit *hit = hits.at[i];
+		struct json *operation = site_operation(a, hit->operation);
+
+		json_set_str(a, operation, "field", field_name(a, hit));
+		json_add(list, operation);
+	}
+	json_set(a, api, "operations", list);
+	json_set_int(a, api, "matches", (int64_t)hits.n);
 }
 
-static bool api_fits(const struct entry *e, const struct words *words)
+static int api_score(const struct rank_query *q, const struct entry *e)
 {
-	for (size_t i = 0; i < words->n; i++)
-		if (!api_has(e, words->at[i]))
-			return false;
-	return true;
+	int best = 0;
+
+	for (const struct json *o = json_first(e->operations); o && q->n > 0; o = json_next(o)) {
+		const int score = rank_operation(q, e, o).score;
+
+		best = score > best ? score : best;
+	}
+	return best + rank_api(q, e);
 }
 
-static struct json *shown(struct arena *a, const struct entry *e)
+/* Counts the matching APIs of each category, also of those that the query excludes. */
+static struct vec apis_find(struct txn *t, const struct rank_query *q, struct json *categories)
 {
-	return json_format(a,
-		"{'id':%s,'title':%s,'version':%s,'context':%s,'description':%s,'state':%s,"
-		"'provider':%s,'namespace':%s,'hasGateway':%b,'tags':%j,'deprecated':%l,'sunset':%l}",
-		e->id, e->title, e->version, e->context,
-		arena_printf(a, "%.*s", MAX_DESCRIPTION, e->description), lifecycle_name(e->state),
-		e->provider, e->api.name ? e->api.ns : NULL, e->api.name != NULL,
-		json_of_texts(a, &e->tags), e->deprecated_s, e->sunset_s);
+	const char *id = web_get(&t->request->query, "api");
+	const char *category = web_get(&t->request->query, "category");
+	struct vec hits = { .n = 0 };
+
+	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
+		struct hit hit = { .api = e, .category = q->n == 0 ? e->category : NULL };
+
+		if (!site_lists(t, e) || (!str_empty(id) && !str_eq(id, e->id)))
+			continue;
+		hit.match.score = api_score(q, e);
+		if (hit.match.score == 0)
+			continue;
+		if (e->category)
+			json_set_int(t->arena, categories, e->category,
+				json_get_int(categories, e->category, 0) + 1);
+		if (str_empty(category) || str_eq(category, e->category))
+			hits_add(t->arena, &hits, hit);
+	}
+	hits_sort(&hits);
+	return hits;
 }
 
 void site_search(struct txn *t)
 {
-	const struct words words = read_words(t);
-	struct json *list = json_array(t->arena);
-	int total = 0;
+	struct arena *a = t->arena;
+	const struct rank_query q = rank_query_parse(a, web_get(&t->request->query, "q"));
+	const bool is_within = !str_empty(web_get(&t->request->query, "api"));
+	struct json *categories = json_object(a);
+	const struct vec hits = apis_find(t, &q, categories);
+	struct json *list = json_array(a);
 
-	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
-		struct json *found;
-		struct json *api;
+	for (size_t i = 0; i < hits.n && i < MAX_APIS; i++) {
+		const struct hit *hit = hits.at[i];
+		struct json *api = site_api_summary(t, hit->api);
 
-		if (!(e->state == STATE_DEPRECATED ? people_may_open(&t->caller, e)
-						   : people_may_see(&t->caller, e)))
-			continue;
-		found = operations(t->arena, e, &words, total < MAX_APIS ? MAX_OPERATIONS : 1);
-		if ((json_len(found) == 0 && !api_fits(e, &words)) || total++ >= MAX_APIS)
-			continue;
-		api = shown(t->arena, e);
-		json_set(t->arena, api, "operations", found);
+		operations_set(
+			a, api, &q, hit->api, is_within ? MAX_API_OPERATIONS : MAX_OPERATIONS);
 		json_add(list, api);
 	}
-	web_reply_json(t->arena, &t->response, 200,
-		json_format(t->arena, "{'total':%d,'apis':%j}", total, list));
-}
-
-void site_api(struct txn *t)
-{
-	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
-	struct json *api;
-
-	if (!e || !people_may_open(&t->caller, e)) {
-		fault_reply(t, 404, "there is no API \"%.100s\"%s", t->params[0],
-			t->caller.user
-				? " that you may see: it may be deleted, blocked or restricted to some groups"
-				: " that is visible without signing in: sign in");
-		return;
-	}
-	api = shown(t->arena, e);
-	json_set(t->arena, api, "operations",
-		e->operations ? json_dup(t->arena, e->operations) : json_array(t->arena));
-	json_set(t->arena, api, "security", json_of_texts(t->arena, &e->security));
-	json_set(t->arena, api, "policies", json_of_texts(t->arena, &e->policies));
-	json_set(t->arena, api, "limit", e->limit ? json_dup(t->arena, e->limit) : NULL);
-	json_set_str(t->arena, api, "description", e->description);
-	json_set_str(t->arena, api, "digest", e->digest);
-	json_set_str(t->arena, api, "authHeader", e->auth_header);
-	json_set_bool(t->arena, api, "approval", e->approval);
-	web_reply_json(t->arena, &t->response, 200, api);
+	web_reply_json(a, &t->response, 200,
+		json_format(a, "{'total':%l,'categories':%j,'apis':%j}", (int64_t)hits.n,
+			categories, list));
 }

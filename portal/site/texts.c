@@ -1,5 +1,6 @@
 /* The catalogue for programs that read texts: Markdown for language models, entries for Backstage.
  */
+#include "lib/api/document/outline.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -8,6 +9,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
+#include "portal/rest/record.h"
 #include "portal/site/handlers.h"
 
 enum {
@@ -48,6 +50,29 @@ void site_llms(struct txn *t)
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
 
+static void add_fields(
+	struct arena *a, struct str *text, const struct json *document, const struct json *o)
+{
+	static const char *const parts[] = { [OUTLINE_PARAMETER] = "Parameters",
+		[OUTLINE_REQUEST] = "Request body",
+		[OUTLINE_RESPONSE] = "Response body" };
+	const struct vec fields =
+		outline_fields(a, document, json_get_str(o, "method"), json_get_str(o, "path"));
+	const char *heading = NULL;
+
+	vec_foreach (const struct outline_field *, f, &fields) {
+		if (heading != parts[f->part])
+			str_addf(text, "  - %s\n", parts[f->part]);
+		heading = parts[f->part];
+		str_addf(text, "    - `%s` (%s", plain(a, f->path),
+			f->type ? plain(a, f->type) : "any");
+		if (f->in)
+			str_addf(text, ", in %s", plain(a, f->in));
+		str_addf(text, "%s)%s%s\n", f->required ? ", required" : "",
+			f->description ? ": " : "", f->description ? plain(a, f->description) : "");
+	}
+}
+
 static void add_operation(struct arena *a, struct str *text, const struct json *o)
 {
 	const struct json *scopes = json_get(o, "scopes");
@@ -62,21 +87,30 @@ static void add_operation(struct arena *a, struct str *text, const struct json *
 
 void site_markdown(struct txn *t)
 {
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
+	struct json *document;
 	struct str text;
 
 	if (!e || !people_may_open(&t->caller, e)) {
 		fault_reply(t, 404, "there is no API \"%.100s\"", t->params[0]);
 		return;
 	}
+	if (!record_document_copy(t, scratch, e, &document))
+		return;
 	str_init(&text, t->arena, MAX_TEXT);
 	str_addf(&text,
 		"# %s %s%s\n\n%s\n\nBase path: `%s`. OpenAPI document: %s\n\n## Operations\n\n",
 		plain(t->arena, e->title), plain(t->arena, e->version),
 		entry_is_deprecated(e) ? " (deprecated)" : "", plain(t->arena, e->description),
 		e->context, document_url(t, e));
-	json_foreach (o, e->operations)
-		add_operation(t->arena, &text, o);
+	json_foreach (o, e->operations) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		add_operation(a, &text, o);
+		if (text.len < MAX_TEXT / 2) /* leaves room for all operations */
+			add_fields(a, &text, document, o);
+	}
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
 

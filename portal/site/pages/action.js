@@ -1,5 +1,5 @@
 // Buttons and forms that ask the portal, and show its refusal beside them.
-import {el, show} from './dom.js'
+import {dialog, el, show} from './dom.js'
 import {signInLink} from './server.js'
 
 // The portal's messages begin in lower case, some of them with a name that has to stay so.
@@ -26,10 +26,20 @@ function guarded(act, outcome) {
 	}
 }
 
+// Asks in a dialog, and runs act there, so that a refusal appears beside the input. Resolves when the dialog closes.
+export function confirmation(verb, content, act) {
+	const cancel = el('button', {type: 'button', autofocus: true, onclick: () => element.close()}, 'Cancel')
+	const element = dialog(verb, {}, form([content, cancel], verb, async () => {
+		await act()
+		element.close()
+	}, 'confirmation'))
+	return new Promise(done => element.addEventListener('close', () => done()))
+}
+
 // act may return what to show. question: asked first.
 export function button(text, act, question) {
 	const outcome = el('div', {class: 'outcome'})
-	return [el('button', {type: 'button', onclick: guarded(() => !question || confirm(question) ? act() : null, outcome)}, text), outcome]
+	return [el('button', {type: 'button', onclick: guarded(() => question ? confirmation(text, el('p', {}, question), act) : act(), outcome)}, text), outcome]
 }
 
 export function form(fields, text, act, style) {

@@ -3,7 +3,7 @@ import {button, form} from './action.js'
 import {copyButton, el, facts, select, show, soft, table} from './dom.js'
 import {isLive, isOfConsole, newKey} from './key.js'
 import {ask, get, portal, store} from './server.js'
-import {callsOf, readUsage, usageView} from './usage.js'
+import {callsOf, fittingDays, quotaText, readUsage, share, usageView} from './usage.js'
 import {day, DAY_S, moment, now, stateMark, SUBSCRIPTION_STATES} from './words.js'
 
 const DAYS = 90
@@ -12,12 +12,6 @@ const WARN_S = 30 * DAY_S
 // ---- usage ----
 
 const apiName = row => row.api ? el('a', {href: `/devportal/apis/${row.api}`}, `${row.title} ${row.version}`) : `${row.title} ${row.version} (deleted)`
-const share = (remaining, limit) => `${remaining.toLocaleString('en')} of ${limit.toLocaleString('en')}`
-
-function quotaText(quota) {
-	if (!quota) return 'no limit'
-	return quota.resets > now() ? `${share(quota.remaining, quota.limit)} until ${moment(quota.resets)}` : share(quota.limit, quota.limit)
-}
 
 const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', 'Calls', 'Errors', 'Quota left', 'Lowest in this period'], report.rows.map(row =>
 	[apiName(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok, quotaText(row.quota), row.lowest ? `${share(row.lowest.remaining, row.lowest.limit)} on ${day(row.lowest.resets)}` : '–']))]
@@ -36,7 +30,7 @@ function expiry(key) {
 
 function lastUsed(key, usage) {
 	const place = el('span', {}, '…')
-	usage.then(({keys}) => show(place, keys[key.id] ? moment(keys[key.id]) : key.issued > now() - DAYS * DAY_S ? 'not yet' : `not in ${DAYS} days`), () => show(place, 'not known'))
+	usage.then(({keys}) => show(place, keys[key.id] ? moment(keys[key.id]) : key.issued > now() - DAYS * DAY_S ? 'no program yet' : `not in ${DAYS} days`), () => show(place, 'not known'))
 	return place
 }
 
@@ -47,9 +41,10 @@ function keysView({id, keys: all}, usage, again) {
 		return text && [name, el('code', {}, text), ' ', copyButton(() => text)]
 	}
 	if (!keys.length) return soft('It has no key. Add one below.')
-	return [facts(consumerKey('Consumer key', 'PRODUCTION'), consumerKey('For the sandbox', 'SANDBOX')),
-		table('Keys', ['Key', 'Created', 'Expires', 'Last call', 'Action'], keys.map(key => [keyName(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, usage),
-			button('Revoke', () => ask('DELETE', portal(`/applications/${id}/keys/${key.id}`)).then(again), `Revoke ${keyName(key)}? Programs that use it are refused within 5 seconds.`)]))]
+	return [facts(consumerKey('Client ID', 'PRODUCTION'), consumerKey('For the sandbox', 'SANDBOX')),
+		table('Keys', ['Key', 'Created', 'Expires', 'Last used', 'Action'], keys.map(key => [keyName(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, usage),
+			button('Revoke', () => ask('DELETE', portal(`/applications/${id}/keys/${key.id}`)).then(again), `Revoke ${keyName(key)}? Programs that use it are refused within 5 seconds.`)])),
+		soft('“Try it” in the reference has short-lived credentials of its own. Its calls count as usage, but not as calls of these keys.')]
 }
 
 function keyForm({id, subscriptions}, again) {
@@ -86,8 +81,9 @@ export async function applicationPage(main, id) {
 		show(subscriptions, subscriptionsView(current, again))
 	}
 	fill(application)
+	const days = await usage.then(fittingDays, () => 7)
 	show(main, el('h1', {}, application.name),
-		usageView({path, days: DAYS, first: usage, column: 'API', nameOf: apiName, details: byApi, empty: 'No calls in this period. A call is counted within half a minute.'}),
+		usageView({path, days, first: readUsage(path, days), column: 'API', nameOf: apiName, details: byApi, empty: 'No calls in this period. A call is counted within half a minute.'}),
 		el('h2', {}, 'Keys'), soft('To replace a key without an outage: add a second one, give it to your program, and revoke the first when it makes no more calls.'),
 		keys, keyForm(application, again),
 		el('h2', {}, 'Subscriptions'), subscriptions,

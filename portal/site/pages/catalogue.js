@@ -1,60 +1,62 @@
-// Finding an API or an operation.
+// The first page: the company's welcome, and the APIs by category.
+import {brand, brandLinks} from './brand.js'
 import {el, show} from './dom.js'
-import {get, person, portal, signInLink} from './server.js'
-import {operationName, stateMark} from './words.js'
+import {lead, markdown} from './markdown.js'
+import {countText, resultsView, searchBox} from './search.js'
+import {person, signInLink} from './server.js'
+import {newestFirst, stateMark} from './words.js'
 
-const WAIT_MS = 120 // while somebody types
+const WELCOME = '# Find an API\nRead its reference, get a key, and send your first request from the page.'
 
-function operationLink(api, operation) {
-	return el('a', {href: `/devportal/apis/${api.id}#${encodeURI(`${operation.method} ${operation.path}`)}`}, operationName(operation))
-}
-
-function item(api, below) {
+// The title leads to the newest version that takes subscribers.
+function card(versions, below, level) {
+	const api = versions.sort(newestFirst).find(({state}) => state === 'PUBLISHED') ?? versions[0]
 	return el('li', {},
-		el('h2', {}, el('a', {href: `${below}/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api)),
-		api.description && el('p', {}, api.description),
-		api.operations.length > 0 && el('ul', {class: 'found'}, api.operations.map(operation =>
-			el('li', {}, operationLink(api, operation), ' ', el('span', {class: 'soft'}, operation.summary)))))
+		el(level, {}, el('a', {href: `${below}/${api.id}`}, api.title)),
+		el('p', {class: 'soft'}, lead(api.description)),
+		el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(version =>
+			el('li', {}, el('a', {class: 'mark', href: `${below}/${version.id}`}, version.version || 'no version'), ' ', stateMark(version)))))
 }
 
-function nothing(query, who) {
-	if (query) return el('p', {}, `No API and no operation has “${query}”. Try a part of a word, or a path such as /orders.`, !who && ' More APIs may be shown when you have signed in.')
+function cards(apis, below) {
+	const hasCategories = apis.some(api => api.category)
+	const groups = Map.groupBy(Map.groupBy(apis, api => api.title).values(), versions => versions.find(api => api.category)?.category ?? 'Other APIs')
+	return [...groups].map(([category, all]) => [hasCategories && el('h2', {}, category),
+		el('ul', {class: 'apis'}, all.map(versions => card(versions, below, hasCategories ? 'h3' : 'h2')))])
+}
+
+function categoryLinks({categories}, chosen) {
+	const item = (name, text) => el('a', {class: 'mark', href: `${location.pathname}${name ? `?category=${encodeURIComponent(name)}` : ''}`, 'aria-current': name === chosen && 'page'}, text)
+	return Object.keys(categories).length > 1 && el('nav', {class: 'row', 'aria-label': 'Categories'},
+		item('', 'All'), Object.keys(categories).sort().map(name => item(name, `${name} (${categories[name]})`)))
+}
+
+function empty(who) {
 	return el('div', {class: 'panel'},
-		el('p', {}, who ? 'There is no API yet.' : 'No API is public. Those of your company are shown when you have signed in.'),
+		el('p', {}, who ? 'There is no API yet.' : 'No API is public. Sign in to see those that are meant for you.'),
 		who ? el('p', {}, 'A publisher adds one with ', el('code', {}, 'kubectl apply'), ' or ', el('code', {}, 'apictl add api'), '.')
 			: el('a', {class: 'main', href: signInLink()}, 'Sign in'))
 }
 
-// The search field and its results. below: where the pages of the APIs are.
+// The search field and the APIs. below: where the pages of the APIs are.
 export async function finder(below) {
-	const query = new URLSearchParams(location.search).get('q') ?? ''
-	const list = el('ul', {class: 'apis'})
-	const count = el('div', {class: 'soft', role: 'status'})
-	let asked
-	let timer
-
-	async function find(text) {
-		asked?.abort()
-		asked = new AbortController()
-		const found = await get(portal(`/apis?q=${encodeURIComponent(text)}`), asked.signal)
-		show(list, found.apis.map(api => item(api, below)))
-		if (!found.total) show(count, nothing(text, await person()))
-		else if (found.total > found.apis.length) show(count, `${found.apis.length} of ${found.total} APIs. Type a word to narrow the list.`)
-		else show(count, found.total === 1 ? '1 API' : `${found.total} APIs`)
-	}
-
-	const input = el('input', {class: 'search', type: 'search', value: query, placeholder: 'order, /orders/{id}, payments', 'aria-label': 'Find an API or an operation', oninput: () => {
-		clearTimeout(timer)
-		timer = setTimeout(() => {
-			history.replaceState(null, '', input.value ? `?q=${encodeURIComponent(input.value)}` : location.pathname)
-			find(input.value).catch(error => { if (error.name !== 'AbortError') show(count, error.message) })
-		}, WAIT_MS)
-	}})
-	await find(query)
-	return [input, count, list]
+	const query = new URLSearchParams(location.search)
+	let category = query.get('category') ?? ''
+	const box = searchBox(query.get('q') ?? '', async (found, q) => {
+		if (box.element.isConnected) {
+			category = ''
+			history.replaceState(null, '', q ? `?q=${encodeURIComponent(q)}` : location.pathname)
+		}
+		if (q) return [await countText(found, q), resultsView(found.apis, q, below)]
+		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found.apis, below)]] : ['', empty(await person())]
+	})
+	await box.update({category})
+	return box.element
 }
 
 export async function cataloguePage(main) {
-	show(main, el('h1', {}, 'Find an API'), await finder('/devportal/apis'))
+	const [settings, apis] = await Promise.all([brand, finder('/devportal/apis')])
+	const welcome = settings.welcome?.trim() || WELCOME
+	show(main, el('div', {class: 'welcome'}, markdown(welcome.startsWith('# ') ? welcome : `# Find an API\n${welcome}`, {level: 1, ...brandLinks(settings)})), apis)
 	return 'APIs'
 }

@@ -1,28 +1,23 @@
-// The same request for other tools.
+// Coloured code. One pattern serves JSON, shell, Python, JavaScript and Go well enough.
+import {el} from './dom.js'
 
-const quoted = text => `'${text.replaceAll("'", "'\\''")}'`
+const MAX_COLOURED = 100_000 // characters
+const KINDS = ['key', 'string', 'comment', 'number', 'keyword']
+const TOKEN = new RegExp([
+	/("(?:[^"\\\n]|\\.)*"(?=:))/,
+	/("(?:[^"\\\n]|\\.)*"|'[^'\n]*')/,
+	/((?<=^|\s)(?:#|\/\/) .*)/,
+	/((?<![\w./:-])(?:-?\d+(?:\.\d+)?|true|false|null|True|False|None|nil)(?![\w-]))/,
+	/(\b(?:curl|import|from|const|await|new|package|func|defer|if)\b(?=\s)|(?<=\s)--?[A-Za-z][\w-]*)/,
+].map(pattern => pattern.source).join('|'), 'g')
 
-export function curl(request) {
-	const lines = [`curl -k${request.method === 'GET' ? '' : request.method === 'HEAD' ? ' -I' : ` -X ${request.method}`} ${quoted(request.url)}`]
-	for (const [name, value] of Object.entries(request.headers)) lines.push(`-H ${quoted(`${name}: ${value}`)}`)
-	if (request.body) lines.push(`--data-raw ${quoted(request.body)}`)
-	return lines.join(' \\\n  ')
-}
-
-export function python(request) {
-	return `import requests
-
-response = requests.request(
-    ${JSON.stringify(request.method)}, ${JSON.stringify(request.url)},
-    headers=${JSON.stringify(request.headers)},${request.body ? `\n    data=${JSON.stringify(request.body)}.encode(),` : ''}
-    verify=False)  # True with a certificate that is trusted
-print(response.status_code, response.text)`
-}
-
-export function javascript(request) {
-	return `const response = await fetch(${JSON.stringify(request.url)}, {
-  method: ${JSON.stringify(request.method)},
-  headers: ${JSON.stringify(request.headers)},${request.body ? `\n  body: ${JSON.stringify(request.body)},` : ''}
-})
-console.log(response.status, await response.text())`
+export function codeBlock(text) {
+	const block = el('pre', {tabindex: 0})
+	let end = 0
+	for (const match of text.length > MAX_COLOURED ? [] : text.matchAll(TOKEN)) {
+		block.append(text.slice(end, match.index), el('span', {class: KINDS[match.slice(1).findIndex(Boolean)]}, match[0]))
+		end = match.index + match[0].length
+	}
+	block.append(text.slice(end))
+	return block
 }

@@ -26,9 +26,9 @@ const FAULTS = {
 export function remedy(status, code) {
 	if (code === 900901 && status === 403) return 'The API has no backend for this type of key. Use the other type, production or sandbox.'
 	if (FAULTS[code]) return FAULTS[code][1]
-	if (status === 404) return 'Nothing exists at this path. Check the path and the ids in it.'
 	if (status === 499) return 'The backend had not answered when the caller stopped waiting. Wait longer; tell the publisher if it lasts.'
-	if (status < 500) return 'The request was refused. Compare it with the description of the operation.'
+	if (status === 404) return 'Nothing exists at this path. Check the path and the ids in it.'
+	if (status < 500) return `The ${code ? 'gateway refused the request' : 'request was refused'}. Compare it with the description of the operation.`
 	return `The ${code ? 'gateway' : 'backend'} failed. Retry later; tell the publisher if it lasts.`
 }
 

@@ -1,5 +1,7 @@
 // Elements from plain values. Texts become text nodes: nothing that a publisher or a user writes is ever markup.
 
+const nodesOf = children => children.flat(Infinity).filter(child => child != null && child !== false)
+
 // el('a', {href: '/', class: 'x', onclick: fn, disabled: true}, 'text', [more, elements], null)
 export function el(tag, properties = {}, ...children) {
 	const element = document.createElement(tag)
@@ -8,12 +10,12 @@ export function el(tag, properties = {}, ...children) {
 		else if (value === true) element.setAttribute(name, '')
 		else if (value !== false && value != null) element.setAttribute(name, value)
 	}
-	element.append(...children.flat(Infinity).filter(child => child != null && child !== false))
+	element.append(...nodesOf(children))
 	return element
 }
 
 export function show(place, ...children) {
-	place.replaceChildren(...children.flat(Infinity).filter(child => child != null && child !== false))
+	place.replaceChildren(...nodesOf(children))
 }
 
 // A button that copies a text and says so.
@@ -39,7 +41,7 @@ export function facts(...pairs) {
 // rows: lists of cells. Columns of numbers are aligned. On a phone a row is a block, and each cell has its column's name.
 export function table(name, columns, rows) {
 	const style = i => typeof rows[0]?.[i] === 'number' && 'number'
-	return el('table', {'aria-label': name},
+	return el('table', {class: 'data', 'aria-label': name},
 		el('thead', {}, el('tr', {}, columns.map((column, i) => el('th', {scope: 'col', class: style(i)}, column)))),
 		el('tbody', {}, rows.map(row => el('tr', {}, row.map((cell, i) =>
 			el('td', {'data-column': columns[i], class: style(i)}, el('div', {}, typeof cell === 'number' ? cell.toLocaleString('en') : cell)))))))
@@ -51,3 +53,30 @@ export function select(properties, options, chosen) {
 }
 
 export const soft = (...children) => el('p', {class: 'soft'}, children)
+
+// make() is called when it is first opened.
+export function lazyDetails(summary, make, isOpen = false) {
+	const details = el('details', {open: isOpen}, el('summary', {}, summary), isOpen && el('div', {}, make()))
+	if (!isOpen) details.addEventListener('toggle', () => details.append(el('div', {}, make())), {once: true})
+	return details
+}
+
+// views: [name, make] each. What make() returns is shown below the buttons.
+export function tabs(label, views, chosen = views[0][0]) {
+	const place = el('div', {})
+	const buttons = views.map(([name], i) => el('button', {type: 'button', onclick: () => choose(i)}, name))
+	function choose(i) {
+		buttons.forEach((button, k) => button.setAttribute('aria-pressed', String(k === i)))
+		show(place, views[i][1]())
+	}
+	choose(views.findIndex(([name]) => name === chosen))
+	return [el('div', {class: 'tabs'}, label, buttons), place]
+}
+
+// A modal dialog, which is removed when it closes.
+export function dialog(name, properties, ...children) {
+	const element = el('dialog', {...properties, 'aria-label': name, onclose: () => element.remove(), onmousedown: event => event.target === element && element.close()}, el('div', {}, children))
+	document.body.append(element)
+	element.showModal()
+	return element
+}

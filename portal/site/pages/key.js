@@ -1,5 +1,6 @@
 // From nothing to a key: application, subscription, secret. Each step is taken only if it is missing.
 import {form} from './action.js'
+import {codeBlock} from './code.js'
 import {copyButton, el, facts, select, show, soft} from './dom.js'
 import {ask, get, getAll, person, portal, signInLink, store} from './server.js'
 import {DAY_S, now} from './words.js'
@@ -17,6 +18,9 @@ export const isOfConsole = key => key.kind === 'apiKey' && key.expires - key.iss
 export const takesTokens = ways => ways.includes('jwt') || ways.includes('oauth')
 export const createApplication = async name => (await ask('POST', store('/applications'), {name})).applicationId
 
+export const tokenCommand = ({url, selfSigned}, scopes) => [`curl${selfSigned ? ' -k' : ''} ${url}`, '-u "$CLIENT_ID:$CLIENT_SECRET"', '-d grant_type=client_credentials',
+	scopes.length > 0 && `-d 'scope=${scopes.join(' ').replaceAll("'", '%27')}'`].filter(Boolean).join(' \\\n  ')
+
 const scopesOf = api => [...new Set(api.operations.flatMap(operation => operation.scopes ?? []))]
 const copyable = value => [el('code', {}, value.length > 60 ? `${value.slice(0, 40)}…` : value), ' ', copyButton(() => value)]
 const issueApiKey = async (application, seconds, type = 'PRODUCTION') =>
@@ -26,9 +30,10 @@ const issueApiKey = async (application, seconds, type = 'PRODUCTION') =>
 export async function newKey(application, kind, days, keyType, scopes = []) {
 	const once = noun => el('p', {}, el('strong', {}, `Copy the ${noun} now: it is not shown again.`), days > 0 && ` It expires in ${days} days.`)
 	if (kind === 'apiKey') return [once('API key'), facts(['API key', copyable(await issueApiKey(application, days * DAY_S || -1, keyType))])]
+	const service = await get(portal('/token-service'))
 	const {consumerKey, consumerSecret} = await ask('POST', portal(`/applications/${application}/keys`), {keyType, validityDays: days})
-	return [once('secret'), facts(['Consumer key', copyable(consumerKey)], ['Consumer secret', copyable(consumerSecret)]),
-		soft('Your program fetches tokens with both: ', el('code', {}, `curl -k ${location.origin}/oauth2/token -u KEY:SECRET -d grant_type=client_credentials`, scopes.length > 0 && ` -d 'scope=${scopes.join(' ').replaceAll("'", '%27')}'`))]
+	return [once('secret'), facts(['Client ID', copyable(consumerKey)], ['Client secret', copyable(consumerSecret)]),
+		soft('Your program exchanges both for an access token, and sends that token with each call:'), codeBlock(tokenCommand(service, scopes))]
 }
 
 // Short-lived credentials for the consoles of one API. Event "change": they are another application's now.
@@ -61,10 +66,10 @@ export class Credentials extends EventTarget {
 	}
 }
 
-const kindFor = api => takesTokens(api.security) ? 'secret' : 'apiKey'
+const kindFor = api => api.takesPortalTokens ? 'secret' : 'apiKey'
 const hasKey = (application, api) => application.keys.some(key => key.kind === kindFor(api) && key.keyType === 'PRODUCTION' && isLive(key) && !isOfConsole(key))
 const obstacle = status => el('p', {}, OBSTACLES[status] ?? 'A publisher has blocked the subscription. Ask them why.')
-const ready = application => el('p', {}, 'You can send the requests below as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
+const ready = application => el('p', {}, 'Requests from this page are sent as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
 
 // Returns [a sentence, the view of a new key if one was made].
 async function getKey(api, id, tier, credentials) {
@@ -87,15 +92,18 @@ async function resume(api, subscription, credentials) {
 	return ready(application)
 }
 
+// Null if the portal has no key for the API.
 export async function keyPanel(api, credentials) {
-	const panel = (...children) => el('section', {class: 'panel', 'aria-label': 'Key'}, children)
 	const isOpen = ['PUBLISHED', 'PROTOTYPED'].includes(api.state)
-	if (!api.hasGateway || !api.security.some(way => way !== 'basic') || !(isOpen || api.state === 'DEPRECATED')) return null
-	if (!await person()) return panel(el('p', {}, 'Sign in for a key, and to send requests from this page.'), el('a', {class: 'main', href: signInLink()}, isOpen ? 'Get a key' : 'Sign in'))
+	if (!api.hasGateway || !(api.takesPortalTokens || api.security.includes('apiKey')) || !(isOpen || api.state === 'DEPRECATED')) return null
+	if (!await person()) {
+		const link = el('a', {class: 'main small', href: signInLink(), onclick: () => { link.href = signInLink() }}, isOpen ? 'Get a key' : 'Sign in')
+		return el('div', {class: 'heading'}, el('p', {}, 'Sign in to send requests from this page.'), link)
+	}
 	const [own, subscriptions] = await Promise.all([getAll(store('/applications?')), getAll(store(`/subscriptions?apiId=${api.id}`))])
 	const known = subscriptions.find(subscription => subscription.status === 'UNBLOCKED') ?? subscriptions[0]
 	const state = el('div', {}, known ? await resume(api, known, credentials) : api.approval && soft('A publisher approves each subscription to this API.'))
-	if (!isOpen) return known && panel(state)
+	if (!isOpen) return known && state
 
 	const name = el('input', {value: own.length ? '' : DEFAULT_NAME, maxlength: 70, required: true})
 	const naming = el('label', {}, 'Name of the application', name)
@@ -103,15 +111,24 @@ export async function keyPanel(api, credentials) {
 	const choice = select({onchange: showNaming}, [...own.map(application => [application.applicationId, application.name]), ['', 'A new one']], known?.applicationId)
 	const tier = select({}, api.policies.map(policy => [policy, policy]))
 	const secret = el('div', {}) // stays when the button is pressed again
-	showNaming()
-	return panel(form([el('label', {}, 'Application', choice), naming, api.policies.length > 1 && el('label', {}, 'Tier', tier)], 'Get a key', async () => {
+	const summary = el('summary', {})
+	const fold = () => {
+		details.open = !credentials.application
+		show(summary, credentials.application ? 'Use another application' : 'Your key')
+	}
+	const details = el('details', {}, summary, form([el('label', {hidden: !own.length}, 'Application', choice), naming, api.policies.length > 1 && el('label', {}, 'Tier', tier)], 'Get a key', async () => {
 		if (!choice.value) {
 			choice.prepend(el('option', {value: await createApplication(name.value.trim())}, name.value))
 			choice.selectedIndex = 0
+			choice.parentElement.hidden = false
 			showNaming()
 		}
 		const [text, key] = await getKey(api, choice.value, tier.value, credentials)
 		show(state, text)
 		if (key) show(secret, key)
-	}, 'row'), el('div', {'aria-live': 'polite'}, state, secret))
+		fold()
+	}, 'row'))
+	showNaming()
+	fold()
+	return [el('div', {'aria-live': 'polite'}, state, secret), details]
 }

@@ -1,14 +1,18 @@
-// Which page an address shows. The original's addresses lead to the same pages.
+// Which page an address shows. The addresses of WSO2's portal lead to the same pages.
 import {failure} from './action.js'
+import {brand} from './brand.js'
 import {cataloguePage} from './catalogue.js'
 import {el, show} from './dom.js'
+import {openSearch} from './search.js'
 import {isPublisher, person, signInLink} from './server.js'
 
 const later = (file, name) => async (...given) => (await import(file))[name](...given)
 
 // [address, its link in the navigation, page]. A page fills an element and returns its title.
+// A page with several views returns a function instead, which shows the view of the current address and returns the title.
 const pages = [
-	[/^\/devportal\/apis\/([^/]+)/, 'APIs', later('./api.js', 'apiPage')],
+	[/^\/devportal\/apis\/([^/]+)/, 'APIs', later('./reference/page.js', 'apiPage')],
+	[/^\/devportal\/guides\/?([^/]*)/, 'Guides', later('./guide.js', 'guidePage')],
 	[/^\/devportal\/applications\/([^/]+)/, 'Applications', later('./application.js', 'applicationPage')],
 	[/^\/devportal\/applications/, 'Applications', later('./applications.js', 'applicationsPage')],
 	[/^\/devportal\/publisher\/([^/]+)/, 'Manage', later('./manage.js', 'managePage')],
@@ -16,41 +20,71 @@ const pages = [
 	[/^\/devportal/, 'APIs', cataloguePage],
 ]
 const main = document.getElementById('main')
+let current = {} // {prefix, view} of a page with views
+let shownAddress
 
 async function showPerson() {
 	const who = await person().catch(() => null)
 	show(document.getElementById('person'), who
-		? [el('span', {}, who.user), el('a', {href: '/auth/token'}, 'Personal tokens'), el('a', {href: '/auth/logout'}, 'Sign out')]
+		? el('details', {class: 'menu'}, el('summary', {}, who.user),
+			el('div', {}, el('a', {href: '/auth/token'}, 'Personal tokens'), el('a', {href: '/auth/logout'}, 'Sign out')))
 		: el('a', {href: signInLink()}, 'Sign in'))
 	document.getElementById('manage').hidden = !who || !await isPublisher()
 }
 
+async function setTitle(title) {
+	document.title = title
+	const {name} = await brand
+	if (name && document.title === title) document.title = `${title} · ${name}`
+}
+
 // Each page has an element of its own, so that a slow one cannot replace the next.
-async function open() {
-	const [pattern, section, page] = pages.find(([pattern]) => pattern.test(location.pathname))
-	const place = el('div', {})
-	let title = 'This page cannot be shown'
-	for (const link of document.querySelectorAll('nav a')) link.setAttribute('aria-current', link.textContent === section && 'page')
-	showPerson()
+async function load(page, [prefix, ...parameters]) {
+	const place = el('div', {class: 'page'})
+	let result = 'This page cannot be shown'
+	current = {}
 	show(main, place)
 	try {
-		title = await page(place, ...location.pathname.match(pattern).slice(1))
+		result = await page(place, ...parameters)
 	} catch (error) {
-		show(place, el('h1', {}, title), failure(error), el('p', {}, el('a', {href: '/devportal/'}, 'Find an API')))
+		place.className = 'page'
+		show(place, el('h1', {}, result), failure(error), el('p', {}, el('a', {href: '/devportal/'}, 'Find an API')))
 	}
-	if (place.isConnected) document.title = title
+	if (!place.isConnected) return
+	if (typeof result === 'function') current = {prefix, view: result}
+	setTitle(current.view?.() ?? result)
+}
+
+async function open() {
+	const [pattern, section, page] = pages.find(([pattern]) => pattern.test(location.pathname))
+	const match = location.pathname.match(pattern)
+	for (const link of document.querySelectorAll('header nav a')) link.setAttribute('aria-current', link.textContent === section && 'page')
+	showPerson()
+	if (current.prefix === match[0]) setTitle(current.view())
+	else await load(page, match)
+	shownAddress = location.pathname + location.search
+	document.getElementById(location.hash.slice(1))?.scrollIntoView()
 }
 
 document.addEventListener('click', event => {
 	const link = event.target.closest?.('a[href^="/devportal"], a.skip')
 	if (!link || event.button || event.metaKey || event.ctrlKey || event.shiftKey) return
 	event.preventDefault()
-	main.focus()
-	if (link.matches('.skip')) return
-	history.pushState(null, '', link.href)
-	scrollTo(0, 0)
-	open()
+	document.querySelector('dialog[open]')?.close()
+	if (!link.matches('.skip')) {
+		history.pushState(null, '', link.href)
+		scrollTo(0, 0)
+		open()
+	}
+	(main.querySelector('.view') ?? main).focus({preventScroll: true})
 })
-addEventListener('popstate', open)
+document.addEventListener('keydown', event => {
+	const isShortcut = event.ctrlKey || event.metaKey ? event.key === 'k' : event.key === '/' && !event.target.matches('input, textarea, select')
+	if (!isShortcut || document.querySelector('dialog[open]')) return
+	event.preventDefault()
+	openSearch()
+})
+document.getElementById('search').addEventListener('click', openSearch)
+addEventListener('popstate', () => shownAddress === location.pathname + location.search || open()) // not for a link to a heading
 
 open()

@@ -1,5 +1,5 @@
 // One API for its publisher: state, access, subscribers, usage, and what a change would break.
-import {button, form} from './action.js'
+import {button, confirmation, form} from './action.js'
 import {el, select, show, soft, table} from './dom.js'
 import {decisions, requirePublisher} from './publisher.js'
 import {ask, get, getAll, portal, publisher} from './server.js'
@@ -33,12 +33,10 @@ function callersText({rows}) {
 function stateView(api, {availableTransitions}, again) {
 	const change = ({event, targetState}) => async () => {
 		const [verb, meaning] = STATES[targetState]
-		if (['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) {
-			const callers = await readUsage(`/apis/${api.id}`, DAYS).then(callersText, () => 'Its usage cannot be read now.')
-			if (!confirm(`${verb} ${api.title} ${api.version}? ${meaning}\n\n${callers}`)) return
-		}
-		await ask('POST', publisher(`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`), {})
-		await again()
+		const act = () => ask('POST', publisher(`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`), {}).then(again)
+		if (!['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) return act()
+		const callers = await readUsage(`/apis/${api.id}`, DAYS).then(callersText, () => 'Its usage cannot be read now.')
+		return confirmation(verb, [el('h2', {}, `${verb} ${api.title} ${api.version}?`), el('p', {}, meaning), el('p', {class: 'lines'}, callers)], act)
 	}
 	const steps = Object.keys(STATES).map(state => state !== api.state && availableTransitions.find(step => step.targetState === state)).filter(Boolean)
 	return [el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`), el('div', {class: 'row'}, steps.map(step => button(STATES[step.targetState][0], change(step))))]

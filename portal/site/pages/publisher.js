@@ -1,5 +1,6 @@
 // Where publishers begin: subscriptions that wait for them, and all APIs.
 import {button} from './action.js'
+import {brand} from './brand.js'
 import {finder} from './catalogue.js'
 import {el, show, soft, table} from './dom.js'
 import {ask, get, isPublisher, person, portal, publisher, Refusal} from './server.js'
@@ -27,6 +28,6 @@ export async function publisherPage(main) {
 			: soft('No subscription waits for approval.'))
 	}
 	const [apis] = await Promise.all([finder('/devportal/publisher'), fill()])
-	show(main, el('h1', {}, 'Manage APIs'), waiting, apis)
+	show(main, el('h1', {}, 'Manage APIs'), (await brand).warnings.map(text => el('p', {class: 'panel warn'}, text)), waiting, apis)
 	return 'Manage APIs'
 }

@@ -3,7 +3,7 @@ import {failure} from './action.js'
 import {remedy} from './codes.js'
 import {el, select, show, soft, table} from './dom.js'
 import {get, portal} from './server.js'
-import {counted, day, DAY_S, moment} from './words.js'
+import {counted, day, DAY_S, moment, now} from './words.js'
 
 const OUTCOMES = {ok: 'Succeeded', request: 'Your request', gateway: 'Gateway', backend: 'Backend'}
 const PERIODS = [[2, 'Yesterday and today'], [7, '7 days'], [30, '30 days'], [90, '90 days']]
@@ -11,6 +11,19 @@ const PERIODS = [[2, 'Yesterday and today'], [7, '7 days'], [30, '30 days'], [90
 export const sum = numbers => numbers.reduce((all, n) => all + n, 0)
 export const callsOf = counts => sum(Object.keys(OUTCOMES).map(outcome => counts[outcome]))
 export const readUsage = (path, days) => get(portal(`${path}/usage?days=${days}`))
+
+export const share = (remaining, limit) => `${remaining.toLocaleString('en')} of ${limit.toLocaleString('en')}`
+
+export function quotaText(quota) {
+	if (!quota) return 'no limit'
+	return quota.resets > now() ? `${share(quota.remaining, quota.limit)} until ${moment(quota.resets)}` : share(quota.limit, quota.limit)
+}
+
+// The shortest period that has all calls of a longer report, but at most 30 days.
+export function fittingDays({series}) {
+	const first = series.findIndex(callsOf)
+	return PERIODS.find(([days]) => days >= Math.min(30, first < 0 ? 7 : series.length - first))[0]
+}
 
 function chart(series, names) {
 	const when = series[1].from - series[0].from < DAY_S ? moment : day
@@ -24,9 +37,10 @@ function chart(series, names) {
 	return [
 		el('dl', {class: 'figures'}, outcomes.map(outcome => el('div', {class: outcome}, el('dt', {}, outcome === 'ok' ? names.ok : `Errors: ${names[outcome].toLowerCase()}`),
 			el('dd', {}, sum(series.map(point => point[outcome])).toLocaleString('en'))))),
+		el('p', {class: 'axis soft'}, `${counted(most, 'call')} ${when === day ? 'a day' : 'an hour'}`),
 		el('div', {class: 'chart', role: 'img', 'aria-label': 'Calls over time; the table below has the numbers'},
 			series.map(point => el('div', {title: `${when(point.from)}: ${counted(callsOf(point), 'call')}`}, outcomes.map(outcome => part(point, outcome))))),
-		el('p', {class: 'axis soft'}, el('span', {}, day(series[0].from)), el('span', {}, `highest: ${counted(most, 'call')}`), el('span', {}, 'today')),
+		el('p', {class: 'axis soft'}, el('span', {}, day(series[0].from)), el('span', {}, 'today')),
 		el('details', {}, el('summary', {}, 'The chart as a table'), table('Calls over time', ['From', ...Object.values(names)],
 			series.filter(callsOf).reverse().map(point => [when(point.from), ...outcomes.map(outcome => point[outcome])]))),
 	]

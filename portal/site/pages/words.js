@@ -24,4 +24,7 @@ export function stateMark({state, sunset}) {
 }
 
 export const apiHeading = api => el('h1', {}, api.title, ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api))
-export const operationName = ({method, path}) => [el('span', {class: 'method'}, method), ' ', el('span', {class: 'path'}, path)]
+export const newestFirst = (x, y) => y.version.localeCompare(x.version, 'en', {numeric: true})
+export const methodMark = method => el('span', {class: 'method', 'data-method': method}, method)
+export const statusMark = status => el('span', {class: 'status', 'data-class': String(status)[0]}, String(status))
+export const operationName = ({method, path}) => [methodMark(method), ' ', el('span', {class: 'path'}, path.split(/(?=\/)/).map((segment, i) => [i > 0 && el('wbr'), segment]))]

@@ -13,7 +13,6 @@ from selenium.common.exceptions import StaleElementReferenceException, TimeoutEx
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.remote.webelement import WebElement
-from selenium.webdriver.support import expected_conditions
 from selenium.webdriver.support.ui import WebDriverWait
 
 PORTAL = os.environ["PORTAL"]
@@ -60,23 +59,36 @@ class Person:
         self.wait(repr(text), is_counted, 1)
 
     def confirm(self) -> str:
-        question = self.wait("a question", expected_conditions.alert_is_present())
-        text = str(question.text)
-        question.accept()
+        """Presses the main button of the dialog, and returns the dialog's text."""
+        dialog = self.see("Cancel", "dialog")
+        text = str(dialog.text)
+        dialog.find_element(By.CSS_SELECTOR, "button.main").click()
+        self.wait("the dialog closes", lambda driver: not driver.find_elements(By.TAG_NAME, "dialog"))
         return text
 
     def value_of(self, name: str) -> str:
         return str(self.see(name, "dt").find_element(By.XPATH, "following-sibling::dd/code").text)
 
     def get_key(self, application: str) -> None:
-        self.click("A new one", "option")
+        panel = self.see("Get a key", "section[@aria-label='Your access']//details[form]")
+        if not panel.get_attribute("open"):
+            panel.find_element(By.TAG_NAME, "summary").click()
+        new = panel.find_element(By.XPATH, ".//option[.='A new one']")
+        if not new.is_selected():
+            new.click()
         self.see("Name of the application", "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, application, Keys.ENTER)
 
-    def send(self, path: str, expected: str) -> None:
-        """Opens the operation, and leaves it open."""
-        self.click(path, "summary")
-        self.click("Send", f"details[summary[contains(., '{path}')]]//button")
-        self.see(expected, f"details[summary[contains(., '{path}')]]")
+    def open(self, title: str) -> None:
+        """An entry of the sidebar."""
+        self.click(title, "nav[@aria-label='Contents']//a")
+        self.see(title, "h1")
+
+    def send(self, title: str, expected: str) -> None:
+        """Opens the operation and its console."""
+        self.open(title)
+        self.click("Try it", "button")
+        self.click("Send", "button")
+        self.see(expected, "section[@aria-label='Console']")
 
     def text(self) -> str:
         return str(self.driver.find_element(By.TAG_NAME, "body").text)
@@ -122,8 +134,8 @@ def curl(*arguments: str) -> str:
 
 def token_of(person: Person) -> str:
     """With the secret that the page has just shown."""
-    secret = person.value_of("Consumer secret")
-    return json.loads(curl(f"{PORTAL}/oauth2/token", "-u", f"{person.value_of('Consumer key')}:{secret}", "-d", "grant_type=client_credentials"))["access_token"]
+    secret = person.value_of("Client secret")
+    return json.loads(curl(f"{PORTAL}/oauth2/token", "-u", f"{person.value_of('Client ID')}:{secret}", "-d", "grant_type=client_credentials"))["access_token"]
 
 
 def is_accepted(token: str) -> bool:
@@ -137,16 +149,16 @@ def first_answer(person: Person) -> None:
     person.click("/orders", "a")
     person.click("Get a key", "a")
     person.sign_in()
-    person.see("Online-Store", "h1")
+    person.see("Order something", "h1")
     person.click("Get a key", "button")
     person.see("Copy the secret now")
-    person.send("/products", "200 in")
+    person.send("All products", "200 The gateway answered with an example")
     person.see("<img src=x onerror=", "pre")
-    assert person.driver.title == "Online-Store v1.0.0", person.driver.title
+    assert person.driver.title == "All products · Online-Store v1.0.0", person.driver.title
     assert person.clicks <= MAX_CLICKS, f"{person.clicks} clicks"
     assert time.monotonic() - since < 60
     person.send("/page", "<script>")
-    assert person.driver.title == "Online-Store v1.0.0", person.driver.title
+    assert person.driver.title == "/page · Online-Store v1.0.0", person.driver.title
     person.click("Applications", "a")
     person.see("My application", "h2")
 
@@ -158,13 +170,13 @@ def sample(person: Person) -> None:
     person.sign_in()
     person.write("input[type=search]", os.environ["TITLE"] + " products")
     person.click("/products", "a[not(contains(., '{'))]")
-    person.see("gateway image sha256:")
-    person.click("Send", "details[@open]//button")
+    person.click("Try it", "button")
+    person.click("Send", "button")
     person.see("This call needs a key")
     person.get_key(os.environ["TITLE"])
     person.see("Copy the secret now")
-    person.click("Send", "details[@open]//button")
-    person.see("200 in")
+    person.click("Send", "button")
+    person.see("200 The backend answered")
     person.see("Apples", "pre")
     person.click(os.environ["TITLE"], "section//a")
     person.see("Secret 1")
@@ -207,10 +219,10 @@ def keys_and_usage(person: Person) -> None:
     person.sign_in()
     person.get_key("Café <i>till</i>")
     first = token_of(person)
-    secret = person.value_of("Consumer secret")
+    secret = person.value_of("Client secret")
     assert all(is_accepted(first) for _ in range(5))
-    person.send("/orders", "The token lacks the scope")
-    person.click("Responses and error codes", "summary")
+    person.send("Order something", "The token lacks the scope")
+    person.click("Errors of the gateway", "summary")
     person.picture("console")
 
     person.click("Café <i>till</i>", "a")
@@ -222,7 +234,7 @@ def keys_and_usage(person: Person) -> None:
     assert secret not in person.driver.page_source
     person.click("Add a key", "button")
     second = token_of(person)
-    person.see("not yet", "tr[contains(., 'Secret 2')]")
+    person.see("no program yet", "tr[contains(., 'Secret 2')]")
     person.picture("application")
     person.click("Add a key", "button")
     person.see("already has two valid secrets")
@@ -260,7 +272,8 @@ def publisher(person: Person) -> None:
     person.go(f"/devportal/apis/{api}")
     person.click("Get a key", "button")
     person.see("Copy the API key now")
-    person.send("/shelves", "200 in")
+    person.send("/shelves", "200 The")
+    person.click("Use another application", "summary")
     person.click("Get a key", "button")
     person.see("It has a key already")
     person.click("Scanner", "a")

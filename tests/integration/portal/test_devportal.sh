@@ -34,13 +34,13 @@ spec:
   digest: sha256:0f3a5c1e9b7d2468ace013579bdf02468ace13579bdf0f3a5c1e9b7d2468ace0
   limit: {name: 10kPerMin, count: 10000, seconds: 60}
   operations:
-    - {method: GET, path: /products, summary: All products}
+    - {method: GET, path: /products, summary: All products, mock: true}
     - {method: POST, path: /orders, summary: Order something, limit: {name: ten, count: 10, seconds: 3600}}
     - {method: GET, path: /page}
   document: |
     {"openapi": "3.0.0", "info": {"title": "Online-Store", "version": "v1.0.0"}, "paths": {
-      "/products": {"get": {"parameters": [{"name": "page", "in": "query", "schema": {"type": "integer"}}]}},
-      "/orders": {"post": {"requestBody": {"content": {"application/json": {"schema": {"type": "object", "properties": {"product": {"type": "string", "example": "apples"}}}}}}}}}}
+      "/products": {"get": {"summary": "All products", "parameters": [{"name": "page", "in": "query", "schema": {"type": "integer"}}]}},
+      "/orders": {"post": {"summary": "Order something", "requestBody": {"content": {"application/json": {"schema": {"type": "object", "properties": {"product": {"type": "string", "example": "apples"}}}}}}}}}}
 ---
 apiVersion: wso2.com/v1alpha1
 kind: PortalAPI

@@ -1,40 +1,16 @@
 /* What the pages ask: searching operations, and calls to gateways. */
+#include "lib/api/document/published.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
-#include "portal/core/route.h"
-#include "portal/site/site.h"
-#include "tests/unit/portal/people/scene.h"
-
-#define APIS "/api/portal/v1/apis"
-
-static struct caller caller;
-
-static bool identify(struct txn *t)
-{
-	t->caller = caller;
-	return true;
-}
-
-static const struct route_table *const tables[] = { &site_routes };
-static const struct router router = { tables, 1, identify };
-
-static void put(struct scene *s, const char *text)
-{
-	struct ref r = ref_of(json_format(s->a, text));
-
-	memory_put(&s->memory, text);
-	portal_learn(&s->portal, r, memory_get(&s->memory, r.kind, r.ns, r.name));
-}
+#include "tests/unit/portal/site/site.h"
 
 static int setup(void **state)
 {
 	struct scene *s;
 
-	scene_begin(state);
+	site_setup(state);
 	s = *state;
-	s->router = &router;
-	caller = (struct caller){ .user = "ann", .role = ROLE_SUBSCRIBER };
 	put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop',"
 	       "'name':'store'},'spec':{'title':'Store','version':'v1','context':'/store','api':'store',"
 	       "'description':'Fruit and shoes','operations':["
@@ -46,15 +22,6 @@ static int setup(void **state)
 	       "'scheme':'http','port':9000,'visibility':'roles','roles':['staff'],"
 	       "'operations':[{'method':'GET','path':'/orders'}]}}");
 	return 0;
-}
-
-static const struct json *reply_of(struct scene *s, struct txn *t)
-{
-	struct err err;
-	const struct json *v = json_parse(s->a, t->response.body, t->response.body_n, &err);
-
-	assert_non_null(v);
-	return v;
 }
 
 /* ---- search ---- */
@@ -79,6 +46,14 @@ static const char *found(struct scene *s, const char *q)
 	return text.ptr;
 }
 
+/* Repeats the last request. */
+static const struct json *first_api(struct scene *s)
+{
+	struct txn t = scene_run(s, router_handle);
+
+	return json_first(json_get(reply_of(s, &t), "apis"));
+}
+
 static void search_finds_apis_and_operations(void **state)
 {
 	struct scene *s = *state;
@@ -101,17 +76,71 @@ static void hidden_apis_are_not_found(void **state)
 	assert_string_equal(found(s, "payroll"), "Payroll:");
 }
 
-/* ---- texts ---- */
-
-static const char *text_at(struct scene *s, const char *path)
+static void put_hooks(struct scene *s)
 {
-	struct txn t;
-
-	s->request = (struct web_request){ .method = "GET", .path = path, .body = "" };
-	t = scene_run(s, router_handle);
-	assert_int_equal(t.response.status, 200);
-	return arena_dupn(s->a, t.response.body, t.response.body_n);
+	put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop',"
+	       "'name':'hooks'},'spec':{'title':'Admin','version':'v1','context':'/admin','category':'Tools',"
+	       "'description':'Has webhooks','digest':'sha256:0f','api':'hooks','operations':["
+	       "{'method':'POST','path':'/places','summary':'Create a place','fields':'id passenger_name'},"
+	       "{'method':'GET','path':'/webhooks','summary':'List all webhooks'},"
+	       "{'method':'GET','path':'/webhooks/{id}'},{'method':'PUT','path':'/webhooks/{id}'},"
+	       "{'method':'DELETE','path':'/webhooks/{id}'},"
+	       "{'method':'POST','path':'/webhooks/{id}/test','summary':'Test a webhook'},"
+	       "{'method':'POST','path':'/webhooks','summary':'Set up a webhook'},"
+	       "{'method':'POST','path':'/pay','tags':['Payments']}]}}");
 }
+
+static void search_ranks_operations_and_counts_them(void **state)
+{
+	struct scene *s = *state;
+
+	put_hooks(s);
+	assert_string_equal(
+		found(s, "create webhook"), "Admin: POST /webhooks POST /webhooks/{id}/test");
+	assert_true(str_starts(found(s, "webhook"), "Admin: GET /webhooks POST /webhooks "));
+	assert_int_equal(json_get_int(first_api(s), "matches", 0), 6);
+	assert_int_equal(json_len(json_get(first_api(s), "operations")), 5);
+	web_add(s->a, &s->request.query, "api", json_get_str(first_api(s), "id"));
+	assert_int_equal(json_len(json_get(first_api(s), "operations")), 6);
+}
+
+static void search_finds_tags_and_fields(void **state)
+{
+	struct scene *s = *state;
+
+	put_hooks(s);
+	assert_string_equal(found(s, "Payments"), "Admin: POST /pay");
+	assert_string_equal(found(s, "passenger"), "Admin: POST /places");
+	assert_string_equal(json_get_str(json_first(json_get(first_api(s), "operations")), "field"),
+		"passenger_name");
+}
+
+static void catalogue_is_ordered_and_filtered_by_category(void **state)
+{
+	struct scene *s = *state;
+
+	put_hooks(s);
+	assert_string_equal(found(s, ""), "Admin:Store:");
+	web_add(s->a, &s->request.query, "category", "Other");
+	assert_null(first_api(s));
+}
+
+static void only_publishers_see_namespaces_and_digests(void **state)
+{
+	struct scene *s = *state;
+	const char *path = arena_printf(s->a, APIS "/%s",
+		catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "shop", "hooks" }));
+
+	put_hooks(s);
+	assert_null(strstr(text_at(s, path), "\"shop\""));
+	assert_null(strstr(text_at(s, APIS), "\"shop\""));
+	assert_null(strstr(text_at(s, path), "sha256:0f"));
+	caller.role = ROLE_PUBLISHER;
+	assert_non_null(strstr(text_at(s, path), "\"namespace\":\"shop\""));
+	assert_non_null(strstr(text_at(s, path), "sha256:0f"));
+}
+
+/* ---- texts ---- */
 
 static void catalogue_is_there_as_text(void **state)
 {
@@ -123,10 +152,32 @@ static void catalogue_is_there_as_text(void **state)
 	assert_non_null(strstr(text_at(s, "/llms.txt"),
 		arena_printf(s->a, "- [Store v1](https://portal%s): Fruit and shoes\n", markdown)));
 	assert_non_null(strstr(text_at(s, markdown), "- `POST /orders`: Order something\n"));
-	assert_non_null(
-		strstr(text_at(s, arena_printf(s->a, APIS "/%s", id)), "\"namespace\":\"shop\""));
 	assert_non_null(strstr(entities, "\"name\":\"store-v1\""));
 	assert_null(strstr(entities, "payroll"));
+}
+
+static void markdown_has_parameters_and_bodies_of_a_packed_document(void **state)
+{
+	struct scene *s = *state;
+	const struct json *document = json_format(s->a,
+		"{'openapi':'3.1.0','paths':{'/a':{'parameters':[{'name':'dry','in':'query','schema':"
+		"{'type':'boolean'}}],'post':{'requestBody':{'content':{'application/json':{'schema':"
+		"{'$ref':'#/components/schemas/A'}}}}}}},'components':{'schemas':{'A':{'required':['name'],"
+		"'properties':{'id':{'readOnly':true},'name':{'type':'string','description':'Full'},"
+		"'parent':{'$ref':'#/components/schemas/A'}}}}}}");
+	const char *text;
+
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop',"
+		       "'name':'a'},'spec':{'title':'A','version':'v1','context':'/a','api':'a','document':'%s',"
+		       "'operations':[{'method':'POST','path':'/a'}]}}",
+		       published_pack(s->a, json_text(s->a, document))));
+	text = text_at(s, arena_printf(s->a, APIS "/%s/markdown",
+				  catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "shop", "a" })));
+	assert_non_null(strstr(text, "  - Parameters\n    - `dry` (boolean, in query)\n"
+				     "  - Request body\n    - `name` (string, required): Full\n"));
+	assert_non_null(strstr(text, "`parent.parent.name`"));
+	assert_null(strstr(text, "`id`"));
 }
 
 /* ---- calls ---- */
@@ -178,6 +229,13 @@ static void call_goes_to_the_gateway_and_comes_back_as_data(void **state)
 	assert_string_equal(json_str(json_at(json_first(json_get(reply, "headers")), 1)), "test");
 }
 
+static void body_in_base64_keeps_every_byte(void **state)
+{
+	call(*state, "shop", "store", "{'method':'POST','path':'/orders','bodyBase64':'YQD/'}");
+	assert_int_equal(fetched.form_n, 3);
+	assert_memory_equal(fetched.form, "a\0\xff", 3);
+}
+
 static void gateway_without_tls_is_called_at_its_port(void **state)
 {
 	struct scene *s = *state;
@@ -192,6 +250,7 @@ static void what_is_not_a_call_is_refused(void **state)
 {
 	static const char *const bodies[] = {
 		"{}",
+		"{'method':'POST','path':'/orders','bodyBase64':'!'}",
 		"{'method':'TRACE','path':'/orders'}",
 		"{'method':'GET','path':'orders'}",
 		"{'method':'GET','path':'/a b'}",
@@ -225,7 +284,13 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		a_test(search_finds_apis_and_operations),
 		a_test(hidden_apis_are_not_found),
+		a_test(search_ranks_operations_and_counts_them),
+		a_test(search_finds_tags_and_fields),
+		a_test(catalogue_is_ordered_and_filtered_by_category),
+		a_test(only_publishers_see_namespaces_and_digests),
 		a_test(catalogue_is_there_as_text),
+		a_test(markdown_has_parameters_and_bodies_of_a_packed_document),
+		a_test(body_in_base64_keeps_every_byte),
 		a_test(call_goes_to_the_gateway_and_comes_back_as_data),
 		a_test(gateway_without_tls_is_called_at_its_port),
 		a_test(what_is_not_a_call_is_refused),

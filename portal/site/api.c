@@ -1,0 +1,120 @@
+#include "portal/site/api.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/catalog.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/offer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/people/people.h"
+#include "portal/site/handlers.h"
+
+enum {
+	MAX_DESCRIPTION = 400, /* bytes, in a summary */
+};
+
+bool site_lists(const struct txn *t, const struct entry *e)
+{
+	return e->state == STATE_DEPRECATED ? people_may_open(&t->caller, e)
+					    : people_may_see(&t->caller, e);
+}
+
+/* Namespaces and digests describe the cluster, which is no business of customers. */
+static bool sees_cluster(const struct txn *t)
+{
+	return t->caller.role >= ROLE_PUBLISHER;
+}
+
+struct json *site_api_summary(struct txn *t, const struct entry *e)
+{
+	struct arena *a = t->arena;
+
+	return json_format(a,
+		"{'id':%s,'title':%s,'version':%s,'context':%s,'description':%s,'state':%s,'category':%s,"
+		"'provider':%s,'namespace':%s,'hasGateway':%b,'tags':%j,'deprecated':%l,'sunset':%l}",
+		e->id, e->title, e->version, e->context,
+		arena_printf(a, "%.*s", MAX_DESCRIPTION, e->description), lifecycle_name(e->state),
+		e->category, e->provider, e->api.name && sees_cluster(t) ? e->api.ns : NULL,
+		e->api.name != NULL, json_of_texts(a, &e->tags), e->deprecated_s, e->sunset_s);
+}
+
+struct json *site_operation(struct arena *a, const struct json *operation)
+{
+	struct json *copy = json_dup(a, operation);
+
+	json_remove(copy, "fields");
+	return copy;
+}
+
+static struct json *versions_of(struct txn *t, const struct entry *api)
+{
+	struct json *list = json_array(t->arena);
+
+	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
+		if (e == api || (str_eq(e->title, api->title) && site_lists(t, e)))
+			json_add(list, json_format(t->arena, "{'id':%s,'version':%s,'state':%s}",
+					       e->id, e->version, lifecycle_name(e->state)));
+	return list;
+}
+
+/* The generated certificate is its own CA. A URL without a port leads to an Ingress, which has
+ * another certificate. */
+static bool portal_is_self_signed(struct txn *t)
+{
+	const struct json *data = json_get(
+		indexer_get(t->portal->secrets, t->arena, t->portal->ns, PORTAL_TLS_SECRET),
+		"data");
+	const char *certificate = json_get_str(data, "tls.crt");
+
+	return certificate && str_eq(certificate, json_get_str(data, "ca.crt")) &&
+	       strchr(t->portal->url, ':') != strrchr(t->portal->url, ':');
+}
+
+void site_token_service(struct txn *t)
+{
+	web_reply_json(t->arena, &t->response, 200,
+		json_format(t->arena, "{'url':%s,'selfSigned':%b}",
+			arena_printf(t->arena, "%s/oauth2/token", t->portal->url),
+			portal_is_self_signed(t)));
+}
+
+static struct json *api_details(struct txn *t, const struct entry *e)
+{
+	struct arena *a = t->arena;
+	const struct offer_address address = offer_address(a, t->portal, e);
+	struct json *api = site_api_summary(t, e);
+	struct json *operations = json_array(a);
+
+	json_foreach (o, e->operations)
+		json_add(operations, site_operation(a, o));
+	json_set(a, api, "operations", operations);
+	json_set(a, api, "security", json_of_texts(a, &e->security));
+	json_set(a, api, "policies", json_of_texts(a, &e->policies));
+	json_set(a, api, "versions", versions_of(t, e));
+	json_set(a, api, "limit", e->limit ? json_dup(a, e->limit) : NULL);
+	json_set_str(a, api, "description", e->description);
+	json_set_str(a, api, "digest", sees_cluster(t) ? e->digest : NULL);
+	json_set_str(a, api, "authHeader", e->auth_header);
+	json_set_str(a, api, "address", address.url);
+	json_set_bool(a, api, "selfSigned", address.is_self_signed);
+	json_set_bool(a, api, "approval", e->approval);
+	return api;
+}
+
+void site_api(struct txn *t)
+{
+	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
+
+	if (e && people_may_open(&t->caller, e))
+		web_reply_json(t->arena, &t->response, 200, api_details(t, e));
+	else
+		fault_reply(t, 404, "there is no API \"%.100s\"%s", t->params[0],
+			t->caller.user
+				? " that you may see: it may be deleted, blocked or restricted to some groups"
+				: " that is visible without signing in: sign in");
+}

@@ -1,0 +1,59 @@
+// The first view of an API, and the view of a tag.
+import {codeBlock} from '../code.js'
+import {copyButton, el, facts, lazyDetails, soft} from '../dom.js'
+import {takesTokens, tokenCommand} from '../key.js'
+import {link, markdown} from '../markdown.js'
+import {portal, store} from '../server.js'
+import {apiHeading, counted, limitText, operationName, waysText} from '../words.js'
+import {object, text} from './document.js'
+import {columns, externalDocs} from './operation.js'
+
+const MAX_LISTED = 30 // operations on the first view; a larger API lists its tags there
+
+const operationList = operations => el('ul', {class: 'found'}, operations.map(operation =>
+	el('li', {}, el('a', {href: operation.url}, operationName(operation), operation.title !== operation.path && el('span', {class: 'soft'}, operation.title)))))
+
+function contents({operations, groups}) {
+	if (!operations.length) return [el('h2', {}, 'Operations'), soft('They are listed as soon as a gateway serves the API.')]
+	if (operations.length <= MAX_LISTED) return groups.map(group => [el('h2', {}, group.title), markdown(group.tag.description, {level: 3}), operationList(group.operations)])
+	return [el('h2', {}, 'Operations'), el('ul', {class: 'tags'}, groups.map(group =>
+		el('li', {}, el('a', {href: group.url}, group.title), el('span', {class: 'soft'}, counted(group.operations.length, 'operation')))))]
+}
+
+// As the gateway enforces it, which the document's own text may contradict.
+function securityFacts({api, tokenService}) {
+	const key = api.operations.find(operation => operation.apiKey)?.apiKey
+	const issuers = [...new Set(api.operations.flatMap(operation => operation.issuers ?? []))]
+	const scopes = [...new Set(api.operations.flatMap(operation => operation.scopes ?? []))]
+	return [facts(
+		['Address', api.address ? [el('code', {}, api.address), ' ', copyButton(() => api.address)] : api.hasGateway ? 'none outside of the cluster' : 'no gateway serves it yet'],
+		['Credentials', api.hasGateway && (waysText(api.security) || 'none')],
+		['Token', takesTokens(api.security) && el('code', {}, `${api.authHeader}: Bearer …`)],
+		['Issuer', issuers.join(', ')],
+		['API key', key && [el('code', {}, key.name), ` in the ${key.in}`]],
+		['Scopes', scopes.length > 0 && scopes.map(scope => [el('code', {}, scope), ' '])],
+		['Limit', limitText(api.limit), ' for all callers']),
+	api.takesPortalTokens && lazyDetails('How a program gets a token', () => codeBlock(tokenCommand(tokenService, scopes)))]
+}
+
+function aboutFacts({api, root, isPublisher}) {
+	const {contact: {name, url, email} = {}, license, termsOfService} = {...root.info, contact: object(root.info?.contact)}
+	const contacts = [text(url) ? link(url, text(name) || url) : text(name), text(email) && link(`mailto:${email}`, email)].filter(Boolean)
+	return facts(
+		['Contact', contacts.length > 0 && contacts.map(contact => el('div', {}, contact))],
+		['Licence', text(license?.name) && link(text(license.url), license.name)],
+		['Terms', text(termsOfService) && link(termsOfService, /^http/.test(termsOfService) ? 'Terms of service' : termsOfService)],
+		['Download', [root.paths && [el('a', {href: store(`/apis/${api.id}/swagger`), download: `${api.title}-${api.version}.json`}, 'OpenAPI document'), ' · '],
+			el('a', {href: portal(`/apis/${api.id}/markdown`)}, 'Markdown')]],
+		['Namespace', api.namespace],
+		['Image', api.digest && el('code', {}, api.digest)],
+		['Publisher', isPublisher && el('a', {href: `/devportal/publisher/${api.id}`}, 'Manage this API')])
+}
+
+export function overviewView(context) {
+	const card = (name, content) => el('section', {class: 'card', 'aria-label': name}, el('header', {}, name), el('div', {class: 'inside'}, content))
+	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], contents(context.outline),
+		[context.access.view(), card('Calling this API', securityFacts(context)), card('About', aboutFacts(context))])
+}
+
+export const tagView = group => el('div', {class: 'single'}, el('h1', {}, group.title), markdown(group.tag.description, {level: 2}), externalDocs(group.tag), operationList(group.operations))

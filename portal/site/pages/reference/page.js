@@ -1,0 +1,78 @@
+// The reference of one API: a sidebar, and one view at a time.
+import {failure} from '../action.js'
+import {el, show} from '../dom.js'
+import {Credentials, takesTokens} from '../key.js'
+import {get, isPublisher, portal, store} from '../server.js'
+import {day} from '../words.js'
+import {accessCard} from './access.js'
+import {object, outlineOf} from './document.js'
+import {modelView, operationView} from './operation.js'
+import {overviewView, tagView} from './overview.js'
+import {sidebar} from './sidebar.js'
+
+function notice(api) {
+	const text = {
+		DEPRECATED: `This API is deprecated${api.deprecated ? ` since ${day(api.deprecated)}` : ''}${api.sunset ? ` and ends on ${day(api.sunset)}` : ''}. It takes no new subscribers.`,
+		RETIRED: 'This API is retired. Calls with a key are refused.',
+		BLOCKED: 'The publisher has blocked this API for now. Calls with a key are refused.',
+	}[api.state]
+	return text && el('p', {class: 'panel warn'}, text, ' ', el('a', {href: `/devportal/?q=${encodeURIComponent(api.title)}`}, 'Find other versions'))
+}
+
+function pager(order, item) {
+	const i = order.indexOf(item)
+	const link = (other, name) => other ? el('a', {href: other.url}, el('span', {class: 'soft'}, name), other.title) : el('span')
+	return i >= 0 && order.length > 1 && el('nav', {class: 'pager', 'aria-label': 'Neighbours'}, link(order[i - 1], 'Previous'), link(order[i + 1], 'Next'))
+}
+
+const takesPortalTokens = ({security, operations}) => security.includes('oauth') ||
+	takesTokens(security) && (!operations.length || operations.some(operation => !operation.open && !operation.issuers && takesTokens(operation.security ?? security)))
+
+// An API without a document is still listed, with the operations of its gateway.
+async function load(id, base) {
+	const [listed, written, tokenService, publishes] = await Promise.all([get(portal(`/apis/${id}`)),
+		get(store(`/apis/${id}/swagger`)).catch(error => { if (error.status !== 404) throw error }), get(portal('/token-service')), isPublisher()])
+	const api = {...listed, takesPortalTokens: takesPortalTokens(listed)}
+	const root = object(written)
+	const outline = outlineOf(root, api, base)
+	const credentials = new Credentials(api)
+	return {api, root, outline, credentials, tokenService, isPublisher: publishes, access: accessCard(api, credentials),
+		address: api.address ?? `https://GATEWAY${api.context.replace(/\/$/, '')}`, schemaUrls: new Map(outline.schemas.map(({title, url}) => [title, url]))}
+}
+
+// [title, content]. Addresses of WSO2's portal, such as /overview, show the first view.
+function viewAt(context, url) {
+	const {api, outline: {operations, groups, schemas}} = context
+	const at = items => items.find(item => item.url === url)
+	const name = `${api.title} ${api.version}`
+	const order = [...new Set(groups.flatMap(group => group.operations))]
+	if (at(operations)) return [`${at(operations).title} · ${name}`, [operationView(context, at(operations)), pager(order, at(operations))]]
+	if (at(groups)) return [`${at(groups).title} · ${name}`, tagView(at(groups))]
+	if (at(schemas)) return [`${at(schemas).title} · ${name}`, modelView(context, at(schemas))]
+	return [name, [/\/(operations|webhooks|tags|schemas)\//.test(url) && el('p', {class: 'panel warn'}, 'This version of the API has nothing at this address.'), overviewView(context)]]
+}
+
+export async function apiPage(main, id) {
+	const base = `/devportal/apis/${id}`
+	const context = await load(id, base)
+	const contents = sidebar(context.api, context.outline, base)
+	const view = el('div', {class: 'view', tabindex: -1})
+	let lifetime // of the current view
+	main.className = 'reference'
+	show(main, contents.element, view)
+	return () => {
+		const linked = context.outline.operations.find(({method, path}) => location.hash === `#${encodeURI(`${method} ${path}`)}`)
+		if (linked) history.replaceState(null, '', linked.url)
+		lifetime?.abort()
+		lifetime = new AbortController()
+		contents.mark(location.pathname)
+		try {
+			const [title, content] = viewAt({...context, signal: lifetime.signal}, location.pathname)
+			show(view, notice(context.api), content)
+			return title
+		} catch (error) {
+			show(view, el('h1', {}, 'This part of the document cannot be shown'), failure(error))
+			return context.api.title
+		}
+	}
+}

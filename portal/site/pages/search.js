@@ -1,0 +1,79 @@
+// Searching APIs and operations: the field, its results, and the dialog that every page opens.
+import {button} from './action.js'
+import {dialog, el, show} from './dom.js'
+import {get, person, portal} from './server.js'
+import {counted, operationName, stateMark} from './words.js'
+
+const WAIT_MS = 120 // while somebody types
+
+const find = (parameters, signal) => get(portal(`/apis?${new URLSearchParams(parameters)}`), signal)
+
+// The page of the API replaces this fragment by the operation's own URL.
+function operationItem(api, operation) {
+	return el('li', {}, el('a', {href: `/devportal/apis/${api.id}#${encodeURI(`${operation.method} ${operation.path}`)}`},
+		operationName(operation), el('span', {class: 'soft'}, operation.summary, operation.field && [' · field ', el('code', {}, operation.field)])))
+}
+
+function apiItem(api, q, below) {
+	const list = el('ul', {class: 'found'}, api.operations.map(operation => operationItem(api, operation)))
+	const more = el('div', {}, api.matches > api.operations.length && button(`${api.matches - api.operations.length} more`, async () => {
+		const {apis: [all]} = await find({q, api: api.id})
+		show(list, all.operations.map(operation => operationItem(api, operation)))
+		list.children[api.operations.length]?.firstChild.focus()
+		show(more, all.matches > all.operations.length && `${all.matches - all.operations.length} more. Add a word to narrow the list.`)
+	}))
+	return el('li', {}, el('h2', {}, el('a', {href: `${below}/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api)), list, more)
+}
+
+export const resultsView = (apis, q, below) => el('ul', {class: 'results'}, apis.map(api => apiItem(api, q, below)))
+
+export async function countText({total, apis}, q) {
+	const matches = apis.reduce((n, api) => n + api.matches, 0)
+	if (!total && q) return `No API and no operation has “${q}”. Try a part of a word, or a path such as /orders.${await person() ? '' : ' More APIs may be shown when you have signed in.'}`
+	if (total > apis.length) return `${apis.length} of ${total} APIs. Type a word to narrow the list.`
+	return matches ? `${counted(matches, 'operation')} in ${counted(total, 'API')}` : counted(total, 'API')
+}
+
+// Arrow keys move between the field and the links of the results. Enter in the field opens the best one.
+function navigate(event) {
+	const stops = [...event.currentTarget.querySelectorAll('input, .results a')]
+	const step = {ArrowDown: 1, ArrowUp: -1}[event.key]
+	if (step && stops.includes(event.target)) {
+		event.preventDefault()
+		stops[stops.indexOf(event.target) + step]?.focus()
+	} else if (event.key === 'Enter' && event.target === stops[0]) {
+		event.preventDefault()
+		const best = event.currentTarget.querySelector('.results > li')
+		;(best?.querySelector('.found a') ?? best?.querySelector('a'))?.click()
+	}
+}
+
+// render(found, q) returns [the count, the results]. update(more parameters) searches again.
+export function searchBox(value, render) {
+	const count = el('div', {class: 'soft', role: 'status'})
+	const results = el('div', {})
+	let request
+	let timer
+
+	async function update(parameters = {}) {
+		const q = input.value.trim()
+		request?.abort()
+		request = new AbortController()
+		const [text, view] = await render(await find({q, ...parameters}, request.signal), q)
+		show(count, text)
+		show(results, view)
+	}
+
+	const input = el('input', {class: 'search', type: 'search', value, placeholder: 'Search APIs, operations and fields', 'aria-label': 'Find an API or an operation', oninput: () => {
+		clearTimeout(timer)
+		timer = setTimeout(() => update().catch(error => { if (error.name !== 'AbortError') show(count, error.message) }), WAIT_MS)
+	}})
+	return {element: el('div', {onkeydown: navigate}, input, count, results), update}
+}
+
+// The API that is being read comes first.
+export function openSearch() {
+	const isOpen = api => Number(location.pathname.includes(api.id))
+	dialog('Search', {class: 'searching'}, searchBox('', async (found, q) =>
+		q ? [await countText(found, q), resultsView(found.apis.sort((x, y) => isOpen(y) - isOpen(x)), q, '/devportal/apis')] : []).element)
+}

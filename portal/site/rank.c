@@ -1,0 +1,160 @@
+#include "portal/site/rank.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/attr.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/catalog.h"
+
+/* A score is the sum of weight times quality. */
+enum weight {
+	WEIGHT_FIELD = 1,
+	WEIGHT_DESCRIPTION = 1,
+	WEIGHT_PATH = 2,
+	WEIGHT_TAG = 3,
+	WEIGHT_RESOURCE = 3, /* the last segment of the path */
+	WEIGHT_SUMMARY = 4,
+	WEIGHT_METHOD = 4,
+	WEIGHT_CALLED_PATH = 20,
+	WEIGHT_TITLE = 20,
+};
+
+enum quality {
+	MATCH_NONE,
+	MATCH_INSIDE,
+	MATCH_PREFIX,
+	MATCH_WORD,
+};
+
+enum {
+	MIN_PLURAL = 4, /* letters */
+};
+
+static const struct rank_word verbs[] = { { "create", "POST" }, { "add", "POST" },
+	{ "new", "POST" }, { "post", "POST" }, { "get", "GET" }, { "list", "GET" },
+	{ "read", "GET" }, { "update", "PUT PATCH" }, { "change", "PUT PATCH" }, { "put", "PUT" },
+	{ "patch", "PATCH" }, { "delete", "DELETE" }, { "remove", "DELETE" }, { "head", "HEAD" },
+	{ "option", "OPTIONS" } };
+
+struct rank_query rank_query_parse(struct arena *a, const char *text)
+{
+	char *rest = arena_dup(a, text ? text : "");
+	struct rank_query q = { .n = 0 };
+	char *word;
+
+	while (q.n < RANK_MAX_WORDS && (word = strsep(&rest, " \t"))) {
+		const size_t n = strlen(word);
+
+		if (n == 0)
+			continue;
+		if (n >= MIN_PLURAL && *word != '/' && tolower((unsigned char)word[n - 1]) == 's')
+			word[n - 1] = '\0';
+		q.words[q.n].text = word;
+		for (size_t i = 0; i < ARRAY_LEN(verbs); i++)
+			if (str_eq_nocase(word, verbs[i].text))
+				q.words[q.n].methods = verbs[i].methods;
+		q.n++;
+	}
+	return q;
+}
+
+static int quality_of(const char *text, const char *word)
+{
+	int best = MATCH_NONE;
+
+	for (const char *at = text; at && (at = strcasestr(at, word)); at++) {
+		const char *end = at + strlen(word);
+
+		end += *end == 's';
+		if (at > text && isalnum((unsigned char)at[-1]))
+			best = best > MATCH_INSIDE ? best : MATCH_INSIDE;
+		else if (isalnum((unsigned char)*end))
+			best = MATCH_PREFIX;
+		else
+			return MATCH_WORD;
+	}
+	return best;
+}
+
+int rank_api(const struct rank_query *q, const struct entry *e)
+{
+	int sum = 1;
+
+	for (const struct rank_word *w = q->words; w < q->words + q->n; w++) {
+		int score = WEIGHT_TITLE * quality_of(e->title, w->text) +
+			    WEIGHT_PATH * quality_of(e->context, w->text) +
+			    WEIGHT_TAG * quality_of(e->category, w->text);
+
+		for (size_t i = 0; i < e->tags.n && score == 0; i++)
+			score = WEIGHT_TAG * quality_of(e->tags.at[i], w->text);
+		if (score == 0)
+			score = WEIGHT_DESCRIPTION * quality_of(e->description, w->text);
+		if (score == 0)
+			return 0;
+		sum += score;
+	}
+	return sum;
+}
+
+/* A path as a program calls it, with or without the base path: "/store/products/501". */
+static bool template_matches(const struct entry *e, const char *template, const char *path)
+{
+	if (!template || *path != '/')
+		return false;
+	if (str_starts(path, e->context) && path[strlen(e->context)] == '/')
+		path += strlen(e->context);
+	while (*path && (*template == '{' || *template == *path)) {
+		const bool is_parameter = *template == '{';
+
+		template += is_parameter ? strcspn(template, "/") : 1;
+		path += is_parameter ? strcspn(path, "/") : 1;
+	}
+	return !*template && !*path;
+}
+
+static int word_score(const struct rank_word *w, const struct entry *e, const struct json *o)
+{
+	const char *path = json_get_str(o, "path");
+	const int in_path = quality_of(path, w->text);
+	int in_tag = MATCH_NONE;
+	int score = WEIGHT_SUMMARY * quality_of(json_get_str(o, "summary"), w->text);
+
+	if (w->methods && json_get_str(o, "method") &&
+		strstr(w->methods, json_get_str(o, "method")))
+		score += WEIGHT_METHOD * MATCH_WORD;
+	for (const struct json *tag = json_first(json_get(o, "tags")); tag && !in_tag;
+		tag = json_next(tag))
+		in_tag = quality_of(json_str(tag), w->text);
+	if (in_path)
+		score += WEIGHT_PATH * in_path +
+			 WEIGHT_RESOURCE * quality_of(strrchr(path, '/'), w->text);
+	if (template_matches(e, path, w->text))
+		score += WEIGHT_CALLED_PATH * MATCH_WORD;
+	return score + WEIGHT_TAG * in_tag;
+}
+
+struct rank_match rank_operation(
+	const struct rank_query *q, const struct entry *e, const struct json *operation)
+{
+	struct rank_match match = { .score = 0 };
+
+	for (const struct rank_word *w = q->words; w < q->words + q->n; w++) {
+		int score = word_score(w, e, operation);
+
+		if (score == 0 &&
+			(strcasestr(e->title, w->text) || strcasestr(e->context, w->text)))
+			continue;
+		if (score == 0) {
+			score = WEIGHT_FIELD *
+				quality_of(json_get_str(operation, "fields"), w->text);
+			match.field = w->text;
+		}
+		if (score == 0)
+			return (struct rank_match){ .score = 0 };
+		match.score += score;
+	}
+	return match;
+}

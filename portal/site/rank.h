@@ -1,0 +1,38 @@
+/* How well an API or an operation matches a search. */
+#ifndef PORTAL_SITE_RANK_H
+#define PORTAL_SITE_RANK_H
+
+#include <stddef.h>
+
+struct arena;
+struct entry;
+struct json;
+
+enum {
+	RANK_MAX_WORDS = 8,
+};
+
+struct rank_query {
+	struct rank_word {
+		const char *text;    /* without the "s" of a plural */
+		const char *methods; /* that the word means, as "PUT PATCH"; NULL: none */
+	} words[RANK_MAX_WORDS];
+	size_t n;
+};
+
+struct rank_query rank_query_parse(struct arena *a, const char *text);
+
+/* 0: a word is missing. Without words, every API matches. */
+int rank_api(const struct rank_query *q, const struct entry *e);
+
+struct rank_match {
+	int score;	   /* 0: no match */
+	const char *field; /* a word that only a field's name has; NULL: none */
+};
+
+/* Each word must be in the operation, or in the title or base path of its API. At least one must be
+ * in the operation. */
+struct rank_match rank_operation(
+	const struct rank_query *q, const struct entry *e, const struct json *operation);
+
+#endif
