@@ -262,12 +262,18 @@ enum schema_outcome schema_validate(struct arena *a, const struct schema *s, con
 		.a = a,
 		.place = options->place ? options->place : "",
 	};
-	const bool ok = schema_check(&e, NULL, s, v, NULL);
+	bool ok;
 
+	if (options->steps)
+		e.steps = *options->steps;
+	ok = schema_check(&e, NULL, s, v, NULL);
 	pattern_memory_fini(&e.patterns);
+	if (options->steps)
+		*options->steps = e.steps;
 	if (e.steps >= 0)
 		return ok ? SCHEMA_VALID : SCHEMA_INVALID;
-	violations_add(
-		a, ret, (struct violation){ e.place, "limit", "takes too many steps to validate" });
+	if (ret)
+		violations_add(a, ret,
+			(struct violation){ e.place, "limit", "takes too many steps to validate" });
 	return SCHEMA_TOO_COSTLY;
 }

@@ -184,7 +184,14 @@ unsigned int schema_types(const struct schema *s)
 struct part {
 	const struct value *name;
 	size_t index;
+	bool is_undeclared; /* a member that no `properties` has */
 };
+
+/* Patterns are not matched here: any of them may describe the member. */
+static const struct schema *undeclared_find(const struct object_rules *r)
+{
+	return r->patterns.n > 0 ? r->patterns.at[0].schema : r->additional;
+}
 
 static const struct schema *own_part_find(const struct schema *s, struct part p)
 {
@@ -194,6 +201,8 @@ static const struct schema *own_part_find(const struct schema *s, struct part p)
 		return NULL;
 	if (!p.name)
 		return p.index < s->array->prefix.n ? s->array->prefix.at[p.index] : s->array->rest;
+	if (p.is_undeclared)
+		return s->object ? undeclared_find(s->object) : NULL;
 	property = s->object ? property_find(s->object, p.name) : NULL;
 	return property ? property->schema : NULL;
 }
@@ -234,7 +243,9 @@ const struct schema *schema_member(const struct schema *s, struct span name)
 	int64_t steps = 0;
 	const struct schema *found = schema_member_find(s, &v, &steps);
 
-	return found || !s->object ? found : s->object->additional;
+	steps = MAX_SEARCH_STEPS;
+	return found ? found
+		     : part_find(s, (struct part){ .name = &v, .is_undeclared = true }, 0, &steps);
 }
 
 const struct schema *schema_item(const struct schema *s, size_t index)
@@ -242,4 +253,68 @@ const struct schema *schema_item(const struct schema *s, size_t index)
 	int64_t steps = MAX_SEARCH_STEPS;
 
 	return part_find(s, (struct part){ .index = index }, 0, &steps);
+}
+
+/* ---- names of members ---- */
+
+struct name_search {
+	struct arena *a; /* NULL: no names are collected */
+	struct vec names;
+	bool has_rules;
+	int64_t steps;
+};
+
+static void names_add(struct name_search *k, const struct named_list *list)
+{
+	const size_t before = k->names.n;
+
+	k->steps -= (int64_t)(list->n * (1 + before / 8));
+	for (size_t i = 0; i < list->n && k->steps >= 0; i++) {
+		size_t same = 0;
+
+		while (same < before && !value_name_eq(k->names.at[same], &list->at[i].name))
+			same++;
+		if (same == before)
+			vec_add(k->a, &k->names, &list->at[i].name);
+	}
+}
+
+static void names_search(struct name_search *k, const struct schema *s, int depth)
+{
+	const struct logic_rules *r = s->logic;
+
+	k->has_rules |= s->object != NULL;
+	if (s->object && k->a)
+		names_add(k, &s->object->properties);
+	if (--k->steps < 0 || !r || depth > SCHEMA_MAX_CHAIN)
+		return;
+	if (r->ref)
+		names_search(k, r->ref, depth + 1);
+	for (size_t i = 0; i < r->all.n; i++)
+		names_search(k, r->all.at[i], depth + 1);
+	/* The alternatives of a discriminator may extend the schema that has it. */
+	if (r->discriminator && depth > SCHEMA_MAX_CHAIN / 2)
+		return;
+	depth += r->discriminator ? SCHEMA_MAX_CHAIN / 2 : 0;
+	for (size_t i = 0; i < r->any.n; i++)
+		names_search(k, r->any.at[i], depth + 1);
+	for (size_t i = 0; i < r->one.n; i++)
+		names_search(k, r->one.at[i], depth + 1);
+}
+
+struct vec schema_member_names(struct arena *a, const struct schema *s, int64_t *steps)
+{
+	struct name_search k = { .a = a, .steps = *steps };
+
+	names_search(&k, s, 0);
+	*steps = k.steps;
+	return k.names;
+}
+
+bool schema_has_members(const struct schema *s)
+{
+	struct name_search k = { .steps = MAX_SEARCH_STEPS };
+
+	names_search(&k, s, 0);
+	return k.has_rules;
 }

@@ -15,6 +15,7 @@
 
 #include "gateway/schema/value.h"
 #include "gateway/schema/violation.h"
+#include "lib/base/vec.h"
 
 struct arena;
 struct err;
@@ -45,6 +46,7 @@ bool schema_set_link(struct schema_set *set, size_t *ret_entry, struct err *err)
 struct schema_options {
 	const char *place; /* precedes the JSON pointer of each violation; NULL: nothing */
 	int64_t max_steps; /* 0: SCHEMA_MAX_STEPS */
+	int64_t *steps;	   /* replaces max_steps, and loses the steps that were taken */
 	bool is_response;  /* writeOnly applies instead of readOnly */
 
 	/* Tolerates what gateways of release 9274c549 let pass: most formats, read-only members in
@@ -58,7 +60,7 @@ enum schema_outcome {
 	SCHEMA_TOO_COSTLY, /* the steps ran out */
 };
 
-/* Unless the value is valid, adds at least one violation to *ret, in the arena. */
+/* Unless the value is valid, adds at least one violation to *ret, in the arena. ret may be NULL. */
 enum schema_outcome schema_validate(struct arena *a, const struct schema *s, const struct value *v,
 	const struct schema_options *options, struct violations *ret);
 
@@ -70,5 +72,10 @@ unsigned int schema_types(const struct schema *s);
 /* The first schema for that part of a value, through all compositions. NULL: there is none. */
 const struct schema *schema_member(const struct schema *s, struct span name);
 const struct schema *schema_item(const struct schema *s, size_t index);
+
+/* The names of `properties` and `required`, through all compositions: const struct value *, each
+ * once. Subtracts its work from *steps. */
+struct vec schema_member_names(struct arena *a, const struct schema *s, int64_t *steps);
+bool schema_has_members(const struct schema *s); /* it has a keyword about objects */
 
 #endif

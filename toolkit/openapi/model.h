@@ -10,6 +10,7 @@
 #include <stddef.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/validate/style.h"
 #include "lib/base/vec.h"
 #include "toolkit/openapi/reader.h"
 
@@ -86,18 +87,6 @@ enum parameter_in {
 	PARAMETER_IN_COOKIE,
 	PARAMETER_IN_FORM, /* Swagger 2 */
 	PARAMETER_IN_BODY, /* Swagger 2 */
-};
-
-enum parameter_style {
-	STYLE_UNKNOWN,
-	STYLE_SIMPLE,
-	STYLE_FORM,
-	STYLE_MATRIX,
-	STYLE_LABEL,
-	STYLE_SPACE_DELIMITED,
-	STYLE_PIPE_DELIMITED,
-	STYLE_TAB_DELIMITED, /* Swagger 2 */
-	STYLE_DEEP_OBJECT,
 };
 
 /* A parameter in the terms of OpenAPI 3, with the defaults filled in. */

@@ -1,0 +1,144 @@
+#include "gateway/core/validate/pair.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+
+/* ---- escapes ---- */
+
+static struct span latin1_convert(struct arena *a, struct span text)
+{
+	char *out = arena_alloc(a, 2 * text.n);
+	size_t n = 0;
+
+	for (size_t i = 0; i < text.n; i++) {
+		const unsigned char c = (unsigned char)text.at[i];
+
+		if (c >= 0x80)
+			out[n++] = (char)(0xc0 | c >> 6);
+		out[n++] = (char)(c >= 0x80 ? 0x80 | (c & 0x3f) : c);
+	}
+	return (struct span){ out, n };
+}
+
+/* False: a "%" was copied, because it begins no escape. */
+static bool percent_decode(struct arena *a, struct span text, char blank, struct span *ret)
+{
+	bool ok = true;
+	size_t n = 0;
+	char *out;
+
+	while (n < text.n && text.at[n] != '%' && text.at[n] != blank)
+		n++;
+	*ret = text;
+	if (n == text.n)
+		return true;
+	out = memcpy(arena_alloc(a, text.n), text.at, n);
+	for (size_t i = n; i < text.n; i++) {
+		char c = text.at[i];
+
+		if (c == '%' && i + 2 < text.n && hex_digit(text.at[i + 1]) >= 0 &&
+			hex_digit(text.at[i + 2]) >= 0) {
+			c = (char)(hex_digit(text.at[i + 1]) * 16 + hex_digit(text.at[i + 2]));
+			i += 2;
+		} else if (c == '%') {
+			ok = false;
+		} else if (c == blank) {
+			c = ' ';
+		}
+		out[n++] = c;
+	}
+	*ret = (struct span){ out, n };
+	return ok;
+}
+
+bool text_unescape(struct arena *a, struct span text, enum escaping escaping, struct span *ret)
+{
+	if (escaping == ESCAPING_NONE || escaping == ESCAPING_HEADER) {
+		*ret = escaping == ESCAPING_HEADER ? span_trim(text) : text;
+		if (escaping == ESCAPING_HEADER && !utf8_ok(ret->at, ret->n))
+			*ret = latin1_convert(a, *ret);
+		return true;
+	}
+	return percent_decode(a, text, escaping == ESCAPING_FORM ? '+' : ' ', ret) ||
+	       escaping == ESCAPING_COOKIE;
+}
+
+/* ---- lists ---- */
+
+static struct pair pair_parse(struct arena *a, struct span text, enum escaping escaping)
+{
+	struct pair p = { .name = span_before(text, '=') };
+
+	p.value = span_from(text, p.name.n + 1);
+	if (escaping == ESCAPING_COOKIE) {
+		p.name = span_trim(p.name);
+		p.value = span_trim(p.value);
+		if (p.value.n >= 2 && p.value.at[0] == '"' && p.value.at[p.value.n - 1] == '"')
+			p.value = (struct span){ p.value.at + 1, p.value.n - 2 };
+	}
+	(void)percent_decode(a, p.name, escaping == ESCAPING_FORM ? '+' : ' ', &p.name);
+	return p;
+}
+
+static void shadows_add(struct arena *a, struct span text, struct pairs *to)
+{
+	struct span piece = span_before(text, ';');
+
+	while (piece.n < text.n) {
+		text = span_from(text, piece.n + 1);
+		piece = span_before(text, ';');
+		if (span_before(piece, '=').n == piece.n)
+			continue;
+		to->at[to->n] = pair_parse(a, piece, ESCAPING_FORM);
+		to->at[to->n++].is_shadow = true;
+	}
+}
+
+bool pairs_parse(struct arena *a, struct span text, enum escaping escaping, struct pairs *ret)
+{
+	const char separator = escaping == ESCAPING_FORM ? '&' : ';';
+	size_t most = 1;
+
+	*ret = (struct pairs){ 0 };
+	for (size_t i = 0; i < text.n; i++)
+		most += text.at[i] == separator || text.at[i] == ';';
+	if (most > PAIRS_MAX)
+		return false;
+	ret->at = arena_alloc(a, most * sizeof(*ret->at));
+	while (text.n > 0) {
+		const struct span piece = span_before(text, separator);
+
+		if (piece.n > 0)
+			ret->at[ret->n++] = pair_parse(a, piece, escaping);
+		if (escaping == ESCAPING_FORM)
+			shadows_add(a, piece, ret);
+		text = span_from(text, piece.n + 1);
+	}
+	return true;
+}
+
+/* ---- names ---- */
+
+static int letter_fold(char c)
+{
+	if (c == '-' || c == '.' || c == ' ' || c == '[')
+		return '_';
+	return c >= 'A' && c <= 'Z' ? c | 0x20 : c;
+}
+
+bool name_may_mean(struct span sent, struct span declared, struct span *ret_keys)
+{
+	while (sent.n > declared.n && sent.at[0] == ' ')
+		sent = span_from(sent, 1);
+	if (sent.n < declared.n)
+		return false;
+	for (size_t i = 0; i < declared.n; i++)
+		if (sent.at[i] != declared.at[i] &&
+			letter_fold(sent.at[i]) != letter_fold(declared.at[i]))
+			return false;
+	*ret_keys = (struct span){ sent.at + declared.n, sent.n - declared.n };
+	if (ret_keys->n > 0 && ret_keys->at[0] == '\0')
+		ret_keys->n = 0;
+	return ret_keys->n == 0 || ret_keys->at[0] == '[';
+}

@@ -1,0 +1,520 @@
+#include "gateway/core/validate/style.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/base/vec.h"
+
+#define SENT_TWICE "must be sent once"
+
+enum {
+	MAX_KEYS = 16, /* a[b][c] has two */
+	MAX_JOINED = 2 * 1024 * 1024,
+};
+
+const char *const style_names[STYLE_COUNT] = {
+	[STYLE_SIMPLE] = "simple",
+	[STYLE_FORM] = "form",
+	[STYLE_MATRIX] = "matrix",
+	[STYLE_LABEL] = "label",
+	[STYLE_SPACE_DELIMITED] = "spaceDelimited",
+	[STYLE_PIPE_DELIMITED] = "pipeDelimited",
+	[STYLE_TAB_DELIMITED] = "tabDelimited",
+	[STYLE_DEEP_OBJECT] = "deepObject",
+	[STYLE_COOKIE] = "cookie",
+	[STYLE_JSON] = "json",
+};
+
+/* The pairs of one value, in a list. */
+struct occurrence {
+	struct span keys; /* the rest of the name: "[b][c]" */
+	struct span value;
+	struct occurrence *next;
+};
+
+static bool spans_are_equal(struct span x, struct span y)
+{
+	return x.n == y.n && (x.n == 0 || memcmp(x.at, y.at, x.n) == 0);
+}
+
+static size_t occurrences_count(const struct occurrence *o)
+{
+	size_t n = 0;
+
+	for (; o; o = o->next)
+		n++;
+	return n;
+}
+
+/* ---- repeated names, and keys in brackets ---- */
+
+static bool items_decode(
+	struct decoder *d, const struct occurrence *o, const struct schema *s, struct value *ret)
+{
+	struct value *items = arena_alloc(d->a, occurrences_count(o) * sizeof(*items));
+	size_t n = 0;
+
+	for (; o; o = o->next, n++)
+		if (!part_decode(d, o->value, s ? schema_item(s, n) : NULL, &items[n]))
+			return false;
+	*ret = value_array(items, n);
+	return true;
+}
+
+/* "id=3&id=4". is_part: an object may be written as JSON. */
+static bool repeated_decode(struct decoder *d, const struct occurrence *o, const struct schema *s,
+	bool is_part, struct value *ret)
+{
+	const unsigned int shapes = s ? shapes_of(s) : VALUE_ANY;
+	const bool is_only_array = (shapes & ~(unsigned int)VALUE_NULL) == VALUE_ARRAY;
+	bool (*const one_decode)(struct decoder *, struct span, const struct schema *,
+		struct value *) = is_part ? part_decode : scalar_decode;
+	struct readings r = { .schema = s };
+
+	if (!(shapes & VALUE_ARRAY))
+		return o->next ? decoder_fail(d, SENT_TWICE) : one_decode(d, o->value, s, ret);
+	if (!o->next && !is_only_array && one_decode(d, o->value, s, ret))
+		readings_add(d, &r, *ret);
+	if (items_decode(d, o, s, ret))
+		readings_add(d, &r, *ret);
+	if (!o->next && is_only_array && r.n > 0 && (is_part || (shapes & VALUE_NULL)) &&
+		one_decode(d, o->value, s, ret))
+		readings_add(d, &r, *ret);
+	if (!o->next && o->value.n == 0)
+		readings_add(d, &r, value_array(NULL, 0));
+	*ret = r.best;
+	return r.n > 0;
+}
+
+/* "b" of "[b][c]". Its `at` is NULL if the text does not begin with a key. */
+static struct span key_first(struct span keys)
+{
+	const struct span key = span_before(span_from(keys, 1), ']');
+
+	return keys.n >= key.n + 2 && keys.at[0] == '[' ? key : (struct span){ 0 };
+}
+
+static bool key_is_index(struct span key)
+{
+	for (size_t i = 0; i < key.n; i++)
+		if (key.at[i] < '0' || key.at[i] > '9')
+			return false;
+	return true;
+}
+
+/* Moves the occurrences with that first key out of *list, and removes the key from them. Each "[]"
+ * is an item of its own. */
+static struct occurrence *group_take(struct occurrence **list, struct span key, bool is_array)
+{
+	struct occurrence *group = NULL;
+	struct occurrence **last = &group;
+
+	while (*list && !(group && is_array && key.n == 0)) {
+		struct occurrence *o = *list;
+
+		if (!spans_are_equal(key_first(o->keys), key)) {
+			list = &o->next;
+			continue;
+		}
+		*list = o->next;
+		*o = (struct occurrence){ span_from(o->keys, key.n + 2), o->value, NULL };
+		*last = o;
+		last = &o->next;
+	}
+	return group;
+}
+
+static bool tree_decode(struct decoder *d, struct occurrence *o, const struct schema *s, int depth,
+	struct value *ret);
+
+static bool children_decode(struct decoder *d, struct occurrence *o, const struct schema *s,
+	bool is_array, int depth, struct value *ret)
+{
+	const size_t most = occurrences_count(o);
+	struct value_member *members = arena_alloc(d->a, most * sizeof(*members));
+	struct value *items = arena_alloc(d->a, most * sizeof(*items));
+	size_t n = 0;
+
+	for (; o; n++) {
+		const struct span key = key_first(o->keys);
+		const struct schema *part = NULL;
+
+		if (!decoder_spend(d, is_array && key.n == 0 ? 1 : most - n))
+			return false;
+		if (!value_string(key, &members[n].name))
+			return decoder_fail(d, "must be UTF-8");
+		if (s)
+			part = is_array ? schema_item(s, n) : schema_member(s, key);
+		if (!tree_decode(d, group_take(&o, key, is_array), part, depth + 1, &items[n]))
+			return false;
+		members[n].value = items[n];
+	}
+	*ret = is_array ? value_array(items, n) : value_object(members, n);
+	return true;
+}
+
+/* "near[row]=4&near[tags][]=a" */
+static bool tree_decode(struct decoder *d, struct occurrence *o, const struct schema *s, int depth,
+	struct value *ret)
+{
+	const bool has_keys = o->keys.n > 0;
+	bool is_array = !s || (shapes_of(s) & VALUE_ARRAY);
+
+	for (const struct occurrence *one = o; one; one = one->next) {
+		if (has_keys != (one->keys.n > 0))
+			return decoder_fail(d, "must not be sent both with and without brackets");
+		if (has_keys && !key_first(one->keys).at)
+			return decoder_fail(d, "must have its keys in brackets");
+		is_array = is_array && has_keys && key_is_index(key_first(one->keys));
+	}
+	if (!has_keys)
+		return repeated_decode(d, o, s, depth > 0, ret);
+	if (depth >= MAX_KEYS)
+		return decoder_fail(d, "is nested too deeply");
+	return children_decode(d, o, s, is_array, depth, ret);
+}
+
+/* ---- one field under its own name ---- */
+
+static bool field_has_keys(const struct style_field *f)
+{
+	return f->style == STYLE_DEEP_OBJECT || f->style == STYLE_UNKNOWN;
+}
+
+static bool pair_is_spelt_as(const struct pair *p, struct span keys, const struct style_field *f)
+{
+	return !p->is_shadow && (keys.n == 0 || field_has_keys(f)) &&
+	       spans_are_equal((struct span){ p->name.at, p->name.n - keys.n }, f->name);
+}
+
+static void name_claim(struct pairs pairs, const struct style_field *f)
+{
+	struct span keys;
+
+	for (struct pair *p = pairs.at; p < pairs.at + pairs.n; p++)
+		if (name_may_mean(p->name, f->name, &keys) && pair_is_spelt_as(p, keys, f))
+			p->is_claimed = true;
+}
+
+static struct occurrence *occurrences_find(
+	struct decoder *d, struct pairs pairs, const struct style_field *f, bool *ret_is_spelt)
+{
+	struct occurrence *first = NULL;
+	struct occurrence **last = &first;
+	struct span keys;
+
+	*ret_is_spelt = false;
+	for (struct pair *p = pairs.at; p < pairs.at + pairs.n; p++) {
+		if (!name_may_mean(p->name, f->name, &keys))
+			continue;
+		if (pair_is_spelt_as(p, keys, f))
+			*ret_is_spelt = p->is_used = true;
+		else if (p->is_claimed)
+			continue;
+		*last = arena_alloc(d->a, sizeof(**last));
+		**last = (struct occurrence){ keys, p->value, NULL };
+		last = &(*last)->next;
+	}
+	return first;
+}
+
+static char delimiter_of(enum parameter_style style)
+{
+	if (style == STYLE_SPACE_DELIMITED)
+		return ' ';
+	if (style == STYLE_TAB_DELIMITED)
+		return '\t';
+	return style == STYLE_PIPE_DELIMITED ? '|' : ',';
+}
+
+/* RFC 9110, section 5.3: several lines of a header are one list. */
+static void lines_join(struct arena *a, struct occurrence *o)
+{
+	struct str s;
+
+	str_init(&s, a, MAX_JOINED);
+	for (const struct occurrence *line = o; line; line = line->next) {
+		str_add(&s, line == o ? "" : ",");
+		str_addn(&s, line->value.at, line->value.n);
+	}
+	*o = (struct occurrence){ o->keys, { s.ptr, s.len }, NULL };
+}
+
+static bool occurrences_decode(
+	struct decoder *d, struct occurrence *o, const struct style_field *f, struct value *ret)
+{
+	const bool is_whole = f->style == STYLE_JSON || f->style == STYLE_SIMPLE || !f->explode;
+
+	if (field_has_keys(f) || !is_whole || o->keys.n > 0)
+		return tree_decode(d, o, f->schema, f->style == STYLE_UNKNOWN, ret);
+	if (o->next && f->style == STYLE_SIMPLE &&
+		!(shapes_of(f->schema) & VALUE_SCALAR & ~(unsigned int)VALUE_NULL))
+		lines_join(d->a, o);
+	if (o->next)
+		return decoder_fail(d, SENT_TWICE);
+	if (f->style == STYLE_JSON)
+		return json_decode(d, o->value, ret);
+	return list_decode(d, o->value, delimiter_of(f->style), f->explode, f->schema, ret);
+}
+
+static enum field_state named_decode(
+	struct decoder *d, struct pairs pairs, const struct style_field *f, struct value *ret)
+{
+	bool is_spelt;
+	struct occurrence *o = occurrences_find(d, pairs, f, &is_spelt);
+
+	if (!decoder_spend(d, pairs.n / 2))
+		return FIELD_MALFORMED;
+	if (!o)
+		return FIELD_ABSENT;
+	if (f->allows_empty && is_spelt && !o->next && o->value.n + o->keys.n == 0)
+		return FIELD_EMPTY;
+	if (!occurrences_decode(d, o, f, ret))
+		return FIELD_MALFORMED;
+	return is_spelt ? FIELD_FOUND : FIELD_MISSPELT;
+}
+
+/* ---- objects whose members are pairs: "x=3&y=4" ---- */
+
+/* An object in the making. */
+struct spread {
+	struct pairs pairs;
+	const struct schema *schema;
+	struct style_field *fields;
+	size_t n_fields;
+	struct value_member *members;
+	size_t n;
+	bool is_form; /* every pair is a member, and a member may be spread again */
+	bool is_malformed;
+};
+
+/* Whether the field's members may stand among the pairs. */
+static bool field_is_spread(const struct style_field *f)
+{
+	return f->schema && (f->explode || f->style == STYLE_UNKNOWN) && f->style != STYLE_SIMPLE &&
+	       f->style != STYLE_DEEP_OBJECT && f->style != STYLE_JSON &&
+	       shapes_of(f->schema) != VALUE_ANY && (shapes_of(f->schema) & VALUE_OBJECT);
+}
+
+static bool field_has_own_name(const struct style_field *f)
+{
+	return !field_is_spread(f) || f->style == STYLE_UNKNOWN ||
+	       (shapes_of(f->schema) & ~(unsigned int)(VALUE_OBJECT | VALUE_NULL));
+}
+
+static struct spread spread_begin(struct decoder *d, struct pairs pairs, const struct schema *s)
+{
+	const struct vec names = s ? schema_member_names(d->a, s, &d->steps) : (struct vec){ 0 };
+	struct spread o = { .pairs = pairs, .schema = s };
+
+	o.fields = arena_alloc(d->a, names.n * sizeof(*o.fields));
+	vec_foreach (const struct value *, name, &names)
+		o.fields[o.n_fields++] = (struct style_field){ .name = value_span(name),
+			.schema = schema_member(s, value_span(name)) };
+	return o;
+}
+
+void field_claim(struct decoder *d, struct pairs pairs, const struct style_field *f)
+{
+	struct spread o = { 0 };
+
+	if (field_has_own_name(f) && decoder_spend(d, pairs.n / 2))
+		name_claim(pairs, f);
+	if (field_is_spread(f) && f->style != STYLE_UNKNOWN && pairs.n > 0)
+		o = spread_begin(d, pairs, f->schema);
+	for (size_t i = 0; i < o.n_fields && decoder_spend(d, pairs.n / 2); i++)
+		name_claim(pairs, &o.fields[i]);
+}
+
+static void member_add(struct decoder *d, struct spread *o, const struct style_field *f)
+{
+	struct value_member *m = &o->members[o->n];
+	const char *outer = d->place;
+	const enum field_state state = o->is_form ? field_decode(d, o->pairs, f, &m->value)
+						  : named_decode(d, o->pairs, f, &m->value);
+	const char *place;
+
+	if (state == FIELD_FOUND && value_string(f->name, &m->name))
+		o->n++;
+	if (state != FIELD_MALFORMED && state != FIELD_MISSPELT)
+		return;
+	place = arena_printf(d->a, "%s/%.*s", outer, (int)f->name.n, f->name.at);
+	if (state == FIELD_MISSPELT)
+		decoder_validate(d, f->schema, &m->value, place);
+	else
+		decoder_report(d, place);
+	o->is_malformed |= state == FIELD_MALFORMED;
+}
+
+/* A member that the schema does not name, with all pairs from `first` on that have its name. */
+static bool other_member_add(struct decoder *d, struct spread *o, struct pair *first)
+{
+	const struct span name = span_before(first->name, '[');
+	struct value_member *m = &o->members[o->n++];
+	struct occurrence *list = NULL;
+	struct occurrence **last = &list;
+
+	for (const struct value_member *earlier = o->members; earlier < m; earlier++)
+		if (spans_are_equal(value_span(&earlier->name), name))
+			return decoder_fail(d, "must have each name once");
+	for (struct pair *p = first; p < o->pairs.at + o->pairs.n; p++) {
+		if (p->is_shadow || p->is_claimed ||
+			!spans_are_equal(span_before(p->name, '['), name))
+			continue;
+		p->is_used = true;
+		*last = arena_alloc(d->a, sizeof(**last));
+		**last = (struct occurrence){ span_from(p->name, name.n), p->value, NULL };
+		last = &(*last)->next;
+	}
+	return list && decoder_spend(d, o->pairs.n) &&
+	       (value_string(name, &m->name) || decoder_fail(d, "must be UTF-8")) &&
+	       tree_decode(
+		       d, list, o->schema ? schema_member(o->schema, name) : NULL, 1, &m->value);
+}
+
+/* Other parameters may follow in a query. So an object takes undeclared pairs only if its schema
+ * describes further members, or names none. */
+static bool pair_is_other_member(const struct spread *o, const struct pair *p, bool takes_others)
+{
+	const struct schema *s;
+
+	if (p->is_used || p->is_claimed || p->is_shadow || !takes_others)
+		return false;
+	if (o->is_form || o->n_fields == 0)
+		return true;
+	s = schema_member(o->schema, span_before(p->name, '['));
+	return s && schema_types(s) != 0;
+}
+
+static enum field_state spread_decode(
+	struct decoder *d, struct spread *o, bool takes_others, struct value *ret)
+{
+	o->members = arena_alloc(d->a, (o->n_fields + o->pairs.n) * sizeof(*o->members));
+	for (size_t i = 0; i < o->n_fields && d->steps >= 0; i++)
+		member_add(d, o, &o->fields[i]);
+	d->problem = NULL;
+	if (o->is_malformed)
+		return FIELD_MALFORMED;
+	for (struct pair *p = o->pairs.at; p < o->pairs.at + o->pairs.n; p++)
+		if (pair_is_other_member(o, p, takes_others) && !other_member_add(d, o, p))
+			return FIELD_MALFORMED;
+	*ret = value_object(o->members, o->n);
+	if (!decoder_spend(d, 1))
+		return FIELD_MALFORMED;
+	return o->n > 0 ? FIELD_FOUND : FIELD_ABSENT;
+}
+
+/* ---- fields ---- */
+
+/* The members of a form's object compete with the form's own fields. */
+static struct pairs pairs_unclaimed(struct arena *a, struct pairs all)
+{
+	struct pairs free = { arena_alloc(a, all.n * sizeof(*all.at)), 0 };
+
+	for (size_t i = 0; i < all.n; i++)
+		if (!all.at[i].is_claimed)
+			free.at[free.n++] = all.at[i];
+	return free;
+}
+
+enum field_state field_decode(
+	struct decoder *d, struct pairs pairs, const struct style_field *f, struct value *ret)
+{
+	enum field_state state = FIELD_ABSENT;
+	struct spread o;
+
+	if (field_has_own_name(f))
+		state = named_decode(d, pairs, f, ret);
+	if (state != FIELD_ABSENT || !field_is_spread(f) || pairs.n == 0)
+		return state;
+	o = spread_begin(d, pairs, f->schema);
+	if (f->style != STYLE_UNKNOWN)
+		return spread_decode(d, &o, true, ret);
+	if (!decoder_spend(d, 4 * pairs.n))
+		return FIELD_MALFORMED;
+	o.pairs = pairs_unclaimed(d->a, pairs);
+	state = spread_decode(d, &o, false, ret);
+	for (size_t i = 0, k = 0; i < pairs.n; i++)
+		if (!pairs.at[i].is_claimed)
+			pairs.at[i].is_used = o.pairs.at[k++].is_used;
+	return state;
+}
+
+static bool matrix_decode(
+	struct decoder *d, struct span text, const struct style_field *f, struct value *ret)
+{
+	enum field_state state = FIELD_ABSENT;
+	struct pairs pairs = { 0 };
+
+	if (text.n > 0 && text.at[0] == ';' && pairs_parse(d->a, text, d->escaping, &pairs)) {
+		field_claim(d, pairs, f);
+		state = field_decode(d, pairs, f, ret);
+	}
+	if (state == FIELD_MALFORMED)
+		return false;
+	for (size_t i = 0; i < pairs.n; i++)
+		if (!pairs.at[i].is_used && !field_is_spread(f))
+			state = FIELD_ABSENT;
+	return state == FIELD_FOUND ||
+	       decoder_fail(d, field_is_spread(f)
+				       ? "must be written as ;name=value"
+				       : arena_printf(d->a, "must be written as ;%.*s=value",
+						 (int)f->name.n, f->name.at));
+}
+
+/* OpenAPI 3.0.3 separates the items of a label by dots, and RFC 6570 only with explode. */
+static bool label_decode(
+	struct decoder *d, struct span text, const struct style_field *f, struct value *ret)
+{
+	struct readings r = { .schema = f->schema };
+
+	if (text.n == 0 || text.at[0] != '.')
+		return decoder_fail(d, "must begin with a dot");
+	text = span_from(text, 1);
+	if (!f->explode && list_decode(d, text, ',', false, f->schema, ret))
+		readings_add(d, &r, *ret);
+	if ((f->explode || span_before(text, ',').n == text.n) &&
+		list_decode(d, text, '.', f->explode, f->schema, ret))
+		readings_add(d, &r, *ret);
+	*ret = r.best;
+	return r.n > 0;
+}
+
+bool segment_decode(
+	struct decoder *d, struct span text, const struct style_field *f, struct value *ret)
+{
+	if (f->style == STYLE_MATRIX)
+		return matrix_decode(d, text, f, ret);
+	if (f->style == STYLE_LABEL)
+		return label_decode(d, text, f, ret);
+	if (f->style == STYLE_JSON)
+		return json_decode(d, text, ret);
+	return list_decode(d, text, delimiter_of(f->style), f->explode, f->schema, ret);
+}
+
+bool form_decode(struct decoder *d, struct span text, const struct schema *s,
+	const struct style_field *encodings, size_t n_encodings, struct value *ret)
+{
+	struct pairs pairs;
+	struct spread o;
+
+	d->escaping = ESCAPING_FORM;
+	if (!pairs_parse(d->a, text, ESCAPING_FORM, &pairs)) {
+		violations_add(d->a, d->violations,
+			(struct violation){ d->place, "limit",
+				arena_printf(d->a, "must have at most %d fields", PAIRS_MAX) });
+		return false;
+	}
+	o = spread_begin(d, pairs, s);
+	o.is_form = true;
+	for (struct style_field *f = o.fields; f < o.fields + o.n_fields; f++) {
+		for (const struct style_field *e = encodings; e < encodings + n_encodings; e++)
+			if (spans_are_equal(e->name, f->name))
+				*f = (struct style_field){ f->name, e->style, e->explode,
+					e->allows_empty, f->schema };
+		field_claim(d, pairs, f);
+	}
+	if (spread_decode(d, &o, true, ret) != FIELD_MALFORMED)
+		return true;
+	decoder_report(d, d->place);
+	return false;
+}

@@ -1,0 +1,61 @@
+/* OpenAPI's `style` and `explode`: how the value of a parameter or a form's field is written.
+ *
+ * Every pair that a backend may read as a field becomes part of the field's value, or is a
+ * violation. So a second "seats", or "Seats" or "seats[]", cannot pass unchecked.
+ */
+#ifndef GATEWAY_CORE_VALIDATE_STYLE_H
+#define GATEWAY_CORE_VALIDATE_STYLE_H
+
+#include "gateway/core/validate/decoder.h"
+
+enum parameter_style {
+	STYLE_UNKNOWN, /* a form's field without a style: as `form` with explode, deepObject or JSON
+			*/
+	STYLE_SIMPLE,
+	STYLE_FORM,
+	STYLE_MATRIX,
+	STYLE_LABEL,
+	STYLE_SPACE_DELIMITED,
+	STYLE_PIPE_DELIMITED,
+	STYLE_TAB_DELIMITED, /* Swagger 2 */
+	STYLE_DEEP_OBJECT,
+	STYLE_COOKIE, /* as `form`, without escapes */
+	STYLE_JSON,   /* `content` with a JSON type */
+	STYLE_COUNT,
+};
+
+/* As in a contract; NULL for STYLE_UNKNOWN. */
+extern const char *const style_names[STYLE_COUNT];
+
+struct style_field {
+	struct span name;
+	enum parameter_style style;
+	bool explode;
+	bool allows_empty;	     /* "name=" is valid, whatever the schema is */
+	const struct schema *schema; /* NULL: any text */
+};
+
+enum field_state {
+	FIELD_ABSENT,
+	FIELD_FOUND,
+	FIELD_MISSPELT,	 /* it has a value, but only some backends see it */
+	FIELD_EMPTY,	 /* by allows_empty; it has no value */
+	FIELD_MALFORMED, /* see decoder.problem */
+};
+
+/* Marks the pairs with the field's names. Call it for all fields before decoding the first. */
+void field_claim(struct decoder *d, struct pairs pairs, const struct style_field *f);
+
+enum field_state field_decode(
+	struct decoder *d, struct pairs pairs, const struct style_field *f, struct value *ret);
+
+/* The same for the text of a path's parameter. */
+bool segment_decode(
+	struct decoder *d, struct span text, const struct style_field *f, struct value *ret);
+
+/* A whole URL-encoded form as an object. encodings are the fields that have a style; their schemas
+ * are taken from s. False: the violations of d have the reason. */
+bool form_decode(struct decoder *d, struct span text, const struct schema *s,
+	const struct style_field *encodings, size_t n_encodings, struct value *ret) MUST_CHECK;
+
+#endif
