@@ -287,7 +287,7 @@ static const struct service services[] = {
 	[ROLE_ENDPOINT] = { .needs = endpoint_needs, .reconcile = endpoint_reconcile },
 };
 
-/* As lib/svc/service.c does it. */
+/* As lib/svc/loop.c does it. */
 static void run_service(void *arg)
 {
 	struct process *p = arg;
