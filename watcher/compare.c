@@ -5,8 +5,8 @@
 #include "lib/api/portal.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
+#include "watcher/delays.h"
 #include "watcher/graph.h"
-#include "watcher/index.h"
 
 enum {
 	US_PER_MS = 1000

@@ -40,26 +40,12 @@
 #include "lib/api/kind.h"
 #include "lib/base/attr.h"
 #include "lib/msg/msg.h"
+#include "watcher/delays.h"
 
 struct arena;
 struct clock_ops;
 struct index;
 struct json;
-
-enum {
-	INDEX_PATIENCE_MS = 150,      /* how long record and child may disagree */
-	INDEX_COMPANY_MS = 3000,      /* how long the address and the notes of an object that is not
-					 Ready wait for other news */
-	INDEX_UPGRADE_MS = 10 * 1000, /* about as long as a build takes: the builds that users wait
-					 for do not queue behind those of an upgrade */
-	INDEX_PORTAL_MS = 1000, /* between two APIs that are told that the portal came or went:
-				   each may replace its gateway */
-	INDEX_PORTAL_FIRST_MS = 5000, /* before the first: security-svc changes the default Security
-					 for it, and one rollout does for both. Nor is a ConfigMap
-					 that was deleted by mistake gone for longer */
-	INDEX_TOMBSTONE_MS =
-		60 * 1000, /* a replica that does not lead remembers the dead for so long */
-};
 
 /* clock and system_ns are borrowed. kinds: bit set (1 << kind) of what will be watched. system_ns:
  * whose ConfigMaps and Secrets wake.system_mark speaks of. */

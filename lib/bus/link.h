@@ -10,7 +10,7 @@
 
 #include <nats/nats.h>
 
-#include "lib/bus/bus.h"
+#include "lib/bus/ops.h"
 #include "lib/msg/subject.h"
 
 struct arena;

@@ -239,9 +239,9 @@ bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
 	const struct vec consumers = subject_consumers(a);
 	const struct stream *without;
 
-	if (b->resume_session != bus_session(b)) /* the server may have lost its disk */
+	if (b->resume_session != link_session(b)) /* the server may have lost its disk */
 		memset(b->resume_at, 0, sizeof(b->resume_at));
-	b->resume_session = bus_session(b);
+	b->resume_session = link_session(b);
 	if (!ensure_streams(b, replicas, &without, err))
 		return false;
 	if (without == &streams[0])

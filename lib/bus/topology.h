@@ -14,7 +14,12 @@
 #ifndef LIB_BUS_TOPOLOGY_H
 #define LIB_BUS_TOPOLOGY_H
 
-#include "lib/bus/bus.h"
+#include <stdbool.h>
+
+#include "lib/base/attr.h"
+
+struct bus;
+struct err;
 
 #define BUS_STREAM_WORK "WORK"
 #define BUS_STREAM_EVENTS "EVT"

@@ -1,5 +1,4 @@
-#include "lib/conf/conf.h"
-
+/* Reads the operator's ConfigMaps into a struct conf. */
 #include <ctype.h>
 
 #include "lib/api/finding.h"
@@ -7,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/conf/conf.h"
 #include "lib/conf/keys.h"
 #include "lib/conf/metrics.h"
 #include "lib/conf/read.h"
@@ -14,19 +14,6 @@
 
 enum {
 	MAX_ARGUMENTS = 64,
-};
-
-static const char *const object_names[CONF_OBJECTS] = {
-	[CONF_CONTROLLER] = "controller-config",
-	[CONF_APIM] = "apim-config",
-	[CONF_REGISTRY] = "docker-registry-config",
-	[CONF_HPA] = "hpa-configs",
-	[CONF_KANIKO] = "kaniko-arguments",
-	[CONF_INGRESS] = "ingress-configs",
-	[CONF_ROUTE] = "route-configs",
-	[CONF_ISTIO] = "istio-configs",
-	[CONF_MOUNTS] = "mgw-deployment-configs",
-	[CONF_ANALYTICS] = "analytics-config",
 };
 
 static const struct conf defaults = {
@@ -79,32 +66,6 @@ static const struct resources backend_paths = {
 	.limit_memory = "controller-config.resourceLimitMemoryTarget",
 };
 
-const char *conf_object_name(enum conf_object o)
-{
-	return o < CONF_OBJECTS ? object_names[o] : "";
-}
-
-const char *conf_text(const struct conf_read *r, enum conf_object o, const char *key)
-{
-	const char *text = json_str(json_path(r->in->objects[o], "data", key, NULL));
-
-	return str_empty(text) ? NULL : text;
-}
-
-const char *conf_yaml(const struct conf_read *r, enum conf_object o, const char *key)
-{
-	const char *text = conf_text(r, o, key);
-	const char *at = text;
-
-	while (at && *at) {
-		at += strspn(at, " \t\r\n");
-		if (*at != '#')
-			return *at ? text : NULL;
-		at += strcspn(at, "\n");
-	}
-	return NULL;
-}
-
 /* ---- one value ---- */
 
 static bool parse_int(const char *text, int64_t *ret)
@@ -142,19 +103,6 @@ static const char *read_bool(const char *text, bool *ret)
 		return "true or false";
 	*ret = str_eq_nocase(text, "true");
 	return NULL;
-}
-
-const char *operator_mode_name(enum operator_mode mode)
-{
-	static const char *const modes[] = {
-		[OPERATOR_DEFAULT] = "default",
-		[OPERATOR_CLUSTER_IP] = "clusterIP",
-		[OPERATOR_INGRESS] = "ingress",
-		[OPERATOR_ROUTE] = "route",
-		[OPERATOR_ISTIO] = "istio",
-	};
-
-	return modes[mode];
 }
 
 static const char *read_mode(const char *text, enum operator_mode *ret)
@@ -325,7 +273,7 @@ static void read_object(const struct conf_read *r, enum conf_object o, struct co
 {
 	json_foreach (member, json_get(r->in->objects[o], "data"))
 		if (json_key(member))
-			read_member(r, object_names[o], member, c);
+			read_member(r, conf_object_name(o), member, c);
 }
 
 /* After everything else: findings are limited, and one that refuses a value must not be left out.
@@ -334,9 +282,9 @@ static void note_unused(const struct conf_read *r, enum conf_object o)
 {
 	json_foreach (member, json_get(r->in->objects[o], "data")) {
 		const char *key = json_key(member);
-		const struct conf_key *k = key ? conf_key_find(object_names[o], key) : NULL;
+		const struct conf_key *k = key ? conf_key_find(conf_object_name(o), key) : NULL;
 		const char *path =
-			arena_printf(r->arena, "%s.%.64s", object_names[o], key ? key : "");
+			arena_printf(r->arena, "%s.%.64s", conf_object_name(o), key ? key : "");
 
 		if (key && !k)
 			finding_add(r->findings, FINDING_UNUSED, path,

@@ -5,6 +5,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
+#include "lib/json/json.h"
 #include "lib/json/node.h"
 
 struct json *json_object(struct arena *a)

@@ -1,5 +1,7 @@
 #include "lib/json/node.h"
 
+#include <string.h>
+
 #include "lib/base/arena.h"
 
 /* cJSON's allocation hooks take no context, so the arena of the call in progress stands here. */
@@ -34,7 +36,7 @@ static int by_key(const void *x, const void *y)
 
 const cJSON **json_sorted(struct arena *a, const cJSON *object, size_t *ret_n)
 {
-	size_t n = json_len((const struct json *)object);
+	size_t n = (size_t)cJSON_GetArraySize(object);
 	const cJSON **members = arena_alloc(a, (n + 1) * sizeof(const cJSON *));
 	size_t i = 0;
 

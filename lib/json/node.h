@@ -5,9 +5,10 @@
 
 #include <cjson/cJSON.h>
 #include <stddef.h>
+#include <stdlib.h>
 
-#include "lib/json/json.h"
-
+struct arena;
+struct json;
 struct str;
 
 static inline cJSON *raw(struct json *v)

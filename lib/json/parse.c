@@ -4,6 +4,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/json/node.h"
 
 static void where(const char *text, const char *at, size_t *ret_line, size_t *ret_column)

@@ -5,6 +5,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
+#include "lib/json/json.h"
 #include "lib/json/node.h"
 
 char *json_text(struct arena *a, const struct json *v)

@@ -1,5 +1,4 @@
-/* Where the API server is and who we are there, read from a kubeconfig or from the pod's service
- * account. */
+/* The API server's address, and the credentials for it. */
 #ifndef LIB_KUBE_CONFIG_H
 #define LIB_KUBE_CONFIG_H
 
@@ -10,7 +9,6 @@
 
 struct arena;
 struct err;
-struct kube_options;
 
 struct kube_config {
 	const char *server;	 /* "https://host:port[/prefix]", without a slash at the end */
@@ -25,19 +23,6 @@ struct kube_config {
 		*proxy; /* URL; "": none; NULL: what the environment says (HTTPS_PROXY, NO_PROXY) */
 	bool insecure;	/* the server's certificate is not verified */
 };
-
-/* Looks where kube.h says. ERR_INVALID and ERR_NOT_FOUND name the file. Texts live in the arena. */
-bool config_load(struct arena *a, const struct kube_options *options, struct kube_config *ret,
-	struct err *err) MUST_CHECK;
-
-/* context NULL: current-context. `path` may list several files between colons, which are merged as
- * kubectl does it. Runs the credential plugin of the user. */
-bool config_from_file(struct arena *a, const char *path, const char *context,
-	struct kube_config *ret, struct err *err) MUST_CHECK;
-
-/* dir has token, ca.crt and namespace; host and port are those of the environment of every pod. */
-bool config_from_pod(struct arena *a, const char *dir, const char *host, const char *port,
-	struct kube_config *ret, struct err *err) MUST_CHECK;
 
 /* A whole file of at most 1 MiB, NUL-terminated; NULL on failure. */
 char *config_read_file(

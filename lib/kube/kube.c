@@ -1,9 +1,10 @@
-#include "lib/kube/client.h"
+#include "lib/kube/kube.h"
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/kube/call.h"
-#include "lib/kube/kube.h"
+#include "lib/kube/client.h"
+#include "lib/kube/kubeconfig.h"
 #include "lib/kube/wire.h"
 
 enum {
@@ -20,7 +21,7 @@ struct kube *kube_new(const struct kube_options *options, struct err *err)
 	struct kube_config config;
 	struct kube *k;
 
-	if (!config_load(a, options, &config, err)) {
+	if (!config_load(a, options->kubeconfig, options->context, &config, err)) {
 		arena_free(a);
 		return NULL;
 	}

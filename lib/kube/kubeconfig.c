@@ -1,4 +1,4 @@
-#include "lib/kube/config.h"
+#include "lib/kube/kubeconfig.h"
 
 #include <errno.h>
 
@@ -8,46 +8,10 @@
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
-#include "lib/kube/kube.h"
 #include "lib/kube/plugin.h"
 #include "lib/yaml/yaml.h"
 
-enum {
-	MAX_FILE = 1024 * 1024
-};
-
 static const char pod_dir[] = "/var/run/secrets/kubernetes.io/serviceaccount";
-
-static void close_file(FILE **f)
-{
-	if (*f)
-		fclose(*f);
-}
-
-char *config_read_file(struct arena *a, const char *path, size_t *ret_n, struct err *err)
-{
-	AUTO(close_file) FILE *f = fopen(path, "re");
-	char *text;
-	size_t n;
-
-	if (!f) {
-		err_set(err, errno == ENOENT ? ERR_NOT_FOUND : ERR_DENIED, "%s: %s", path,
-			strerror(errno));
-		return NULL;
-	}
-	text = arena_alloc(a, MAX_FILE + 1);
-	n = fread(text, 1, MAX_FILE + 1, f);
-	if (ferror(f)) {
-		err_set(err, ERR_INVALID, "%s: %s", path, strerror(errno));
-		return NULL;
-	}
-	if (n > MAX_FILE) {
-		err_set(err, ERR_LIMIT, "%s: larger than %d bytes", path, MAX_FILE);
-		return NULL;
-	}
-	*ret_n = n;
-	return text;
-}
 
 /* Files are read through an arena of their own, since most of the 1 MiB buffer is not needed later.
  */
@@ -307,21 +271,20 @@ static bool exists(const char *path)
 	return f != NULL;
 }
 
-bool config_load(struct arena *a, const struct kube_options *options, struct kube_config *ret,
+bool config_load(struct arena *a, const char *path, const char *context, struct kube_config *ret,
 	struct err *err)
 {
-	const char *named = options->kubeconfig ? options->kubeconfig : getenv("KUBECONFIG");
+	const char *named = path ? path : getenv("KUBECONFIG");
 	const char *host = getenv("KUBERNETES_SERVICE_HOST");
 	const char *port = getenv("KUBERNETES_SERVICE_PORT");
 	const char *home = getenv("HOME");
 
 	if (!str_empty(named))
-		return config_from_file(a, named, options->context, ret, err);
+		return config_from_file(a, named, context, ret, err);
 	if (host && *host && exists(arena_printf(a, "%s/token", pod_dir)))
 		return config_from_pod(a, pod_dir, host, str_empty(port) ? "443" : port, ret, err);
 	if (str_empty(home))
 		return err_set(err, ERR_NOT_FOUND,
 			"no cluster is configured: KUBECONFIG, a service account and HOME are all missing");
-	return config_from_file(
-		a, arena_printf(a, "%s/.kube/config", home), options->context, ret, err);
+	return config_from_file(a, arena_printf(a, "%s/.kube/config", home), context, ret, err);
 }

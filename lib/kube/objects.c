@@ -1,5 +1,4 @@
-#include "lib/kube/ops.h"
-
+/* The calls of struct kube_ops, on a real API server. */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -10,6 +9,7 @@
 #include "lib/kube/client.h"
 #include "lib/kube/kube.h"
 #include "lib/kube/list.h"
+#include "lib/kube/ops.h"
 #include "lib/kube/path.h"
 #include "lib/kube/stream.h"
 

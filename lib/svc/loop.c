@@ -1,5 +1,4 @@
-#include "lib/svc/service.h"
-
+/* service_main: the process of a service. */
 #include <errno.h>
 #include <malloc.h>
 #include <signal.h>
@@ -18,6 +17,7 @@
 #include "lib/svc/probe.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/scheduler.h"
+#include "lib/svc/service.h"
 #include "lib/svc/signals.h"
 
 enum {

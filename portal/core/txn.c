@@ -7,19 +7,9 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/kube/ops.h"
-#include "portal/core/fault.h"
 #include "portal/core/portal.h"
 
-#define MANAGER "portal-svc"
-
-enum {
-	MAX_RUNS = 20, /* of a handler, reads and lost races included */
-};
-
-/* ---- what handlers note ---- */
-
-static struct txn_read *read_of(struct txn *t, struct ref ref)
+struct txn_read *txn_read_entry(struct txn *t, struct ref ref)
 {
 	struct txn_read *r;
 
@@ -35,7 +25,7 @@ static struct txn_read *read_of(struct txn *t, struct ref ref)
 
 bool txn_get(struct txn *t, struct ref ref, const struct json **ret)
 {
-	const struct txn_read *r = read_of(t, ref);
+	const struct txn_read *r = txn_read_entry(t, ref);
 
 	*ret = r->object.json;
 	t->incomplete = t->incomplete || !r->done;
@@ -63,10 +53,7 @@ const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s)
 		t->incomplete = true;
 		return NULL;
 	}
-	if (!t->totals.failure)
-		return &t->totals.texts;
-	fault_reply(t, 503, "%s", t->totals.failure);
-	return NULL;
+	return t->totals.failure ? NULL : &t->totals.texts;
 }
 
 static struct txn_change *change(struct txn *t, enum change_type type, struct ref ref)
@@ -117,118 +104,4 @@ char *txn_uuid(struct txn *t)
 		(unsigned int)(x >> 16 & 0xffff), (unsigned int)(x & 0xfff),
 		(unsigned int)(y >> 48 & 0x3fff) | 0x8000U,
 		(unsigned long long)(y & 0xffffffffffffULL));
-}
-
-/* ---- carrying it out ---- */
-
-/* For the next request, and for who looks at this transaction when it is over. */
-static void learn(struct txn *t, struct ref ref, const struct json *object)
-{
-	struct txn_read *r = read_of(t, ref);
-
-	r->object.json = object;
-	r->done = true;
-	portal_learn(t->portal, ref, object);
-}
-
-static bool read_all(struct txn *t, const struct kube_ops *kube, struct err *err)
-{
-	vec_foreach (struct txn_read *, r, &t->reads) {
-		if (r->done)
-			continue;
-		if (!kube->get(kube->self, t->arena, &r->object, 1, err))
-			return false;
-		learn(t, r->object.ref, r->object.json);
-	}
-	return true;
-}
-
-static void fetch_all(struct txn *t)
-{
-	vec_foreach (struct txn_fetch *, f, &t->fetches) {
-		if (f->done)
-			continue;
-		t->fetch->fetch(t->fetch->self, t->arena, f);
-		f->done = true;
-	}
-	if (t->totals.filter && !t->totals.done) {
-		t->usage->read(t->usage->self, t->arena, &t->totals);
-		t->totals.done = true;
-	}
-}
-
-static bool write_one(
-	struct txn *t, const struct txn_change *c, const struct kube_ops *kube, struct err *err)
-{
-	struct kube_apply apply = { .body = c->body, .manager = MANAGER, .force = true };
-
-	if (c->type == CHANGE_DELETE) {
-		if (!kube->remove(kube->self, t->arena, c->ref, c->uid, err))
-			return false;
-		learn(t, c->ref, NULL);
-		return true;
-	}
-	if (!kube->apply(kube->self, t->arena, &apply, 1, err))
-		return false;
-	learn(t, c->ref, apply.live);
-	return true;
-}
-
-static bool write_all(struct txn *t, const struct kube_ops *kube, struct err *err)
-{
-	vec_foreach (const struct txn_change *, c, &t->changes)
-		if (!write_one(t, c, kube, err)) {
-			/* What the handler decided from is out of date. */
-			if (err->code == ERR_CONFLICT)
-				read_of(t, c->ref)->done = false;
-			return false;
-		}
-	return true;
-}
-
-static void begin(struct txn *t)
-{
-	t->response = (struct web_response){ .status = 500 };
-	t->changes = (struct vec){ .n = 0 };
-	t->events = (struct vec){ .n = 0 };
-	t->incomplete = false;
-}
-
-static void refuse(struct txn *t, const struct err *err)
-{
-	const bool later = err->code == ERR_TIMEOUT || err->code == ERR_UNAVAILABLE;
-
-	t->events = (struct vec){ .n = 0 };
-	t->response = (struct web_response){ .status = 0 };
-	if (err->code == ERR_CONFLICT)
-		fault_reply(t, 409,
-			"the object was changed by other requests at the same time: try again");
-	else if (later)
-		fault_reply(t, 503, "the Kubernetes API server is unavailable: try again");
-	else
-		fault_reply(t, err->code == ERR_LIMIT ? 413 : 500, "cannot save the change: %s",
-			err->msg);
-	if (later)
-		web_reply_header(t->arena, &t->response, "Retry-After", "5");
-}
-
-void txn_run(struct txn *t, txn_fn *handler, const struct kube_ops *kube)
-{
-	struct err err = { .code = ERR_CONFLICT };
-
-	for (int run = 0; run < MAX_RUNS; run++) {
-		begin(t);
-		handler(t);
-		if (!t->incomplete) {
-			if (write_all(t, kube, &err))
-				return;
-			if (err.code != ERR_CONFLICT)
-				break;
-		}
-		if (!read_all(t, kube, &err))
-			break;
-		fetch_all(t);
-		err.code = ERR_CONFLICT;
-	}
-	refuse(t, &err);
 }

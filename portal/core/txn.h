@@ -151,8 +151,8 @@ bool txn_get(struct txn *t, struct ref ref, const struct json **ret) MUST_CHECK;
  * again. It is known again by url and form. */
 const struct txn_fetch *txn_fetch(struct txn *t, struct txn_fetch wanted);
 
-/* The totals that were written since then; one filter for a transaction. NULL: return at once; the
- * handler runs again, or the response is set. */
+/* The totals that were written since then; one filter for a transaction. NULL: t->totals.failure
+ * has the reason, or else the handler returns at once and runs again. */
 const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s);
 
 /* Writes, carried out in this order after the handler has returned. body has kind, apiVersion,
@@ -165,6 +165,9 @@ void txn_event(struct txn *t, const char *what, const char *subject, struct json
 
 /* A new UUID of version 4. */
 char *txn_uuid(struct txn *t);
+
+/* For txn_run: the transaction's entry for an object, added if there is none. */
+struct txn_read *txn_read_entry(struct txn *t, struct ref ref);
 
 /* Runs the handler and writes what it decided. Trouble becomes the response: 503 with Retry-After
  * if the API server does not answer, 409 if others keep changing the same object. */

@@ -34,6 +34,8 @@ static struct json *read_report(struct txn *t, const char *api, const char *appl
 	}
 	totals = txn_totals(
 		t, total_filter(t->arena, api, application), report_since(t->now_s, days));
+	if (t->totals.failure)
+		fault_reply(t, 503, "%s", t->totals.failure);
 	return totals ? report_make(t->arena, totals, t->now_s, days) : NULL;
 }
 

@@ -10,6 +10,7 @@
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 #include "portal/core/application.h"
+#include "portal/token/lifetime.h"
 
 struct json;
 struct txn;
@@ -17,9 +18,7 @@ struct txn;
 #define ACCESS_AUDIENCE "http://org.wso2.apimgt/gateway"
 
 enum {
-	ACCESS_LIFE_S = 3600,
-	ACCESS_MAX_LIFE_S = 30 * 24 * 3600, /* less than a key stays published after it signed */
-	ACCESS_MAX_BYTES = 8 * 1024,	    /* gateways refuse headers of more than 16 kB */
+	ACCESS_MAX_BYTES = 8 * 1024, /* gateways refuse headers of more than 16 kB */
 };
 
 struct access_token {

@@ -4,7 +4,7 @@
 
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
-#include "tests/sim/process.h"
+#include "tests/sim/sim.h"
 #include "watcher/loop.h"
 
 struct fiber;

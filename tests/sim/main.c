@@ -18,8 +18,8 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "tests/sim/check.h"
+#include "tests/sim/run.h"
 #include "tests/sim/script.h"
-#include "tests/sim/sim.h"
 
 enum {
 	SCRIPTS = 32,

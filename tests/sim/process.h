@@ -6,17 +6,7 @@
 
 #include <stdint.h>
 
-struct process;
-struct sim;
-
-enum role {
-	ROLE_WATCHER,
-	ROLE_API,
-	ROLE_BUILDER,
-	ROLE_SECURITY,
-	ROLE_RATELIMIT,
-	ROLE_ENDPOINT,
-};
+#include "tests/sim/sim.h"
 
 struct process *process_new(struct sim *s, enum role role, const char *name);
 void process_free(struct process *p);

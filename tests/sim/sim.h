@@ -31,6 +31,15 @@ enum {
 	MAX_TEXT = 512,
 };
 
+enum role {
+	ROLE_WATCHER,
+	ROLE_API,
+	ROLE_BUILDER,
+	ROLE_SECURITY,
+	ROLE_RATELIMIT,
+	ROLE_ENDPOINT,
+};
+
 /* What goes wrong, in one seed: chances in ten thousand. */
 struct trouble {
 	uint32_t call_fails;  /* of a call to the API server */
@@ -83,13 +92,8 @@ struct sim {
 	char violation[MAX_TEXT]; /* the first; "" while all is well */
 };
 
-struct sim *sim_new(uint64_t script, uint64_t seed, const struct trouble *t, bool trace);
-void sim_free(struct sim *s);
-
-/* Runs until then, or until an invariant does not hold. False: it does not. */
-bool sim_run(struct sim *s, int64_t until_us) MUST_CHECK;
-
 void sim_at(struct sim *s, int64_t due_us, struct task t);
+struct task *sim_take_task(struct sim *s); /* the first that is due; there must be one */
 void sim_trace(struct sim *s, const char *who, const char *fmt, ...) PRINTF_LIKE(3, 4);
 void sim_violated(struct sim *s, const char *fmt, ...) PRINTF_LIKE(2, 3);
 

@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include "lib/base/err.h"
+#include "lib/bus/bus.h"
 #include "lib/bus/link.h"
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"

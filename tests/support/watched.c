@@ -9,6 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/bus/bus.h"
 #include "lib/bus/link.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"

@@ -23,7 +23,7 @@
 #include "lib/yaml/yaml.h"
 #include "tests/sim/controllers.h"
 #include "tests/sim/inside.h"
-#include "tests/sim/sim.h"
+#include "tests/sim/run.h"
 #include "tests/support/gateway.h"
 #include "tests/support/unit.h"
 #include "toolkit/cli/files.h"

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "lib/base/err.h"
+#include "lib/bus/bus.h"
 #include "lib/bus/topology.h"
 #include "tests/support/bus.h"
 #include "tests/support/nats.h"

@@ -13,6 +13,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
+#include "lib/bus/bus.h"
 #include "lib/bus/link.h"
 #include "lib/bus/topology.h"
 #include "tests/support/bus.h"

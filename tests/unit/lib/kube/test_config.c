@@ -5,8 +5,7 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
-#include "lib/kube/config.h"
-#include "lib/kube/kube.h"
+#include "lib/kube/kubeconfig.h"
 #include "tests/support/unit.h"
 
 struct fixture {
@@ -199,27 +198,24 @@ static void a_pod_knows_its_server_and_namespace(void **state)
 static void the_environment_says_where_to_look(void **state)
 {
 	struct fixture *f = *state;
-	const struct kube_options none = { 0 };
-	const struct kube_options named = {
-		.kubeconfig = file(f, "named",
-			"{\"current-context\":\"a\",\"contexts\":[{\"name\":\"a\",\"context\":{\"cluster\":\"k\"}}],"
-			"\"clusters\":[{\"name\":\"k\",\"cluster\":{\"server\":\"http://named\"}}]}")
-	};
+	const char *named = file(f, "named",
+		"{\"current-context\":\"a\",\"contexts\":[{\"name\":\"a\",\"context\":{\"cluster\":\"k\"}}],"
+		"\"clusters\":[{\"name\":\"k\",\"cluster\":{\"server\":\"http://named\"}}]}");
 
 	setenv("KUBECONFIG", "/one:/two", 1);
-	assert_false(config_load(f->a, &none, &f->c, &f->err));
+	assert_false(config_load(f->a, NULL, NULL, &f->c, &f->err));
 	assert_non_null(strstr(f->err.msg, "/one:/two: No such file"));
-	assert_true(config_load(f->a, &named, &f->c, &f->err));
+	assert_true(config_load(f->a, named, NULL, &f->c, &f->err));
 	assert_string_equal(f->c.server, "http://named");
-	setenv("KUBECONFIG", named.kubeconfig, 1);
-	assert_true(config_load(f->a, &none, &f->c, &f->err));
+	setenv("KUBECONFIG", named, 1);
+	assert_true(config_load(f->a, NULL, NULL, &f->c, &f->err));
 	unsetenv("KUBECONFIG");
 	unsetenv("KUBERNETES_SERVICE_HOST");
 	setenv("HOME", f->dir, 1);
-	assert_false(config_load(f->a, &none, &f->c, &f->err));
+	assert_false(config_load(f->a, NULL, NULL, &f->c, &f->err));
 	assert_non_null(strstr(f->err.msg, ".kube/config"));
 	unsetenv("HOME");
-	assert_false(config_load(f->a, &none, &f->c, &f->err));
+	assert_false(config_load(f->a, NULL, NULL, &f->c, &f->err));
 }
 
 #define a_test(name) cmocka_unit_test_setup_teardown(name, setup, teardown)

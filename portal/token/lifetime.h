@@ -1,0 +1,10 @@
+/* How long an access token is valid. */
+#ifndef PORTAL_TOKEN_LIFETIME_H
+#define PORTAL_TOKEN_LIFETIME_H
+
+enum {
+	ACCESS_LIFE_S = 3600,
+	ACCESS_MAX_LIFE_S = 30 * 24 * 3600, /* less than a key stays published after it signed */
+};
+
+#endif
