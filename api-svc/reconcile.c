@@ -122,11 +122,11 @@ void api_needs(const struct world *w, struct needs *n)
 	ASPECTS_CALL(need, &in, n);
 }
 
-/* The stream keeps the last wake of each deleted API, and a consumer that was created anew gets
- * them all again. */
+/* The stream keeps the last change event of each deleted API, and a consumer that was created anew
+ * gets them all again. */
 static bool deletion_is_recent(const struct world *w)
 {
-	return w->woken_s == 0 || w->now_s - w->woken_s < DAY_S;
+	return w->published_s == 0 || w->now_s - w->published_s < DAY_S;
 }
 
 /* Owner references take the children along; what is left is to say so, to have a build in hand

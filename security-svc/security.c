@@ -123,7 +123,7 @@ static struct check certificates_check(const struct world *w, const struct compi
 	return check_failed(w->arena, COND_CERTIFICATES_VALID, worst, PATIENCE_NONE, "%s", s.ptr);
 }
 
-/* Nothing but time changes what a certificate is worth: wake up at the next such moment. */
+/* No watch reports that a certificate reaches one of its dates. */
 static void requeue_for_dates(struct plan *p, const struct compiled *c)
 {
 	int64_t now = p->world->now_s;

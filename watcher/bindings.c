@@ -376,18 +376,18 @@ bool bindings_step(struct bindings *b, bool leads)
 	return step.calls <= CALLS_AT_ONCE;
 }
 
-void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *wake)
+void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *msg)
 {
-	const struct space *s = b ? space_find(b, wake->ref.ns) : NULL;
+	const struct space *s = b ? space_find(b, msg->ref.ns) : NULL;
 
 	for (size_t role = 0; s && role < ARRAY_LEN(roles); role++) {
 		struct ref *ref;
 
-		if (!s->bindings[role].is_refused || !(roles[role].kinds & 1U << wake->ref.kind))
+		if (!s->bindings[role].is_refused || !(roles[role].kinds & 1U << msg->ref.kind))
 			continue;
 		ref = arena_alloc(a, sizeof(*ref));
 		*ref = binding_ref(a, s, role);
-		vec_add(a, &wake->moved, ref);
+		vec_add(a, &msg->moved, ref);
 	}
 }
 

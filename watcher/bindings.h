@@ -40,8 +40,8 @@ void bindings_see(
  * listed, and each missing RoleBinding was tried. */
 bool bindings_step(struct bindings *b, bool leads);
 
-/* Adds to wake->moved the RoleBindings that its object needs and the watcher may not create.
+/* Adds to msg->moved the RoleBindings that its object needs and the watcher may not create.
  * Accepts a NULL b. */
-void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *wake);
+void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *msg);
 
 #endif

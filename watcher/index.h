@@ -1,8 +1,8 @@
-/* What the watcher knows of the cluster, and what follows from it: whom to wake.
+/* The watcher's index of the cluster. It finds the objects that need a ResourceChanged.
  *
  * Fed with the events of its watches, it keeps of every object a version (and of our own four
- * kinds what their status records: inputs read, children written), and compares. An object is woken
- * when
+ * kinds what their status records: inputs read, children written), and compares. An object gets a
+ * change event when
  *   - its generation is not the observed one, it is being deleted, or it is gone;
  *   - it is a TargetEndpoint, and its labels are not the observed ones;
  *   - an input has a newer version than the recorded one, exists although it was recorded as
@@ -48,12 +48,12 @@ struct index;
 struct json;
 
 /* clock and system_ns are borrowed. kinds: bit set (1 << kind) of what will be watched. system_ns:
- * whose ConfigMaps and Secrets wake.system_mark speaks of. */
+ * whose ConfigMaps and Secrets msg.system_mark speaks of. */
 struct index *index_new(const struct clock_ops *clock, unsigned int kinds, const char *system_ns);
 void index_free(struct index *ix); /* accepts NULL */
 
 /* The images with which api-svc builds gateways; borrowed, NULL: not compared. After an upgrade
- * every API's status names others, and one API is woken every INDEX_UPGRADE_MS. */
+ * every API's status names others, and one API gets a change event every INDEX_UPGRADE_MS. */
 void index_expect_images(struct index *ix, const char *const *images, size_t n);
 
 /* ---- events of the watch of one kind; version is the stream's ---- */
@@ -87,7 +87,7 @@ int index_tick(struct index *ix, int most);
 
 struct index_message {
 	char *subject;
-	struct msg wake;
+	struct msg msg;
 	char *id;	  /* for deduplication: repeats only if nothing at all changed */
 	void *about;	  /* internal */
 	int64_t since_us; /* monotonic: when the event came that caused it */

@@ -158,7 +158,7 @@ static bool ensure_topology(struct loop *w)
 		bus_trouble(w, trouble, &err);
 		return false;
 	}
-	complain(w, trouble, err.msg); /* wakes go on */
+	complain(w, trouble, err.msg); /* publishing continues */
 	return true;
 }
 
@@ -181,23 +181,23 @@ static bool see_to_topology(struct loop *w)
 	return true;
 }
 
-static void log_wake(const struct index_message *m, int64_t latency_us)
+static void message_log(const struct index_message *m, int64_t latency_us)
 {
-	log_context(m->subject, m->wake.traceparent);
-	log_info("reconcile requested", kv_str("cause", m->wake.cause),
-		kv_int("moved", (int64_t)m->wake.moved.n), kv_int("us", latency_us));
+	log_context(m->subject, m->msg.traceparent);
+	log_info("reconcile requested", kv_str("cause", m->msg.cause),
+		kv_int("moved", (int64_t)m->msg.moved.n), kv_int("us", latency_us));
 	log_context(NULL, NULL);
 }
 
 static bool tell(struct loop *w, struct index_message *m)
 {
 	struct bus_message out = {
-		.subject = m->subject, .id = m->id, .traceparent = m->wake.traceparent
+		.subject = m->subject, .id = m->id, .traceparent = m->msg.traceparent
 	};
 	struct err err;
 
-	bindings_add_refused(w->bindings, w->memory, &m->wake);
-	msg_encode(w->memory, &m->wake, &out.data, &out.n);
+	bindings_add_refused(w->bindings, w->memory, &m->msg);
+	msg_encode(w->memory, &m->msg, &out.data, &out.n);
 	if (!w->bus.publish(w->bus.self, &out, &err)) {
 		w->metrics.failures++;
 		/* A stream that was deleted under us is made again. */
@@ -207,7 +207,7 @@ static bool tell(struct loop *w, struct index_message *m)
 	}
 	no_complaint(w, "publish failed, will retry");
 	metrics_count_event(&w->metrics, now_us(w) - m->since_us);
-	log_wake(m, now_us(w) - m->since_us);
+	message_log(m, now_us(w) - m->since_us);
 	index_told(w->index, m);
 	return true;
 }

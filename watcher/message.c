@@ -103,7 +103,7 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 {
 	const struct node *n = r->node;
 	const struct edge *first = NULL;
-	struct msg *w = &ret->wake;
+	struct msg *w = &ret->msg;
 	uint64_t moved = (uint64_t)r->requeue.repeats;
 
 	w->ref = *node_ref(a, n);
@@ -134,7 +134,7 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 static void about_job(struct index *ix, struct arena *a, struct job *j, struct index_message *ret)
 {
 	struct root *owner = j->owner->root;
-	struct msg *w = &ret->wake;
+	struct msg *w = &ret->msg;
 
 	w->ref = *node_ref(a, j->owner);
 	w->uid = arena_dup(a, owner->uid);

@@ -21,7 +21,7 @@ void metrics_count_event(struct metrics *f, int64_t latency_us)
 		i++;
 	f->latency[i]++;
 	f->latency_sum_us += latency_us;
-	f->wakes++;
+	f->published++;
 }
 
 static void add(struct str *s, const char *name, uint64_t n)
@@ -68,7 +68,7 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	add(&s, "records", known.records);
 	add(&s, "index_bytes", known.bytes);
 	add(&s, "wakes_due", known.due);
-	add(&s, "wakes_total", f->wakes);
+	add(&s, "wakes_total", f->published);
 	add(&s, "wake_failures_total", f->failures);
 	add(&s, "comparisons_total", f->comparisons);
 	add(&s, "bus_sessions_total", bus_session(b));

@@ -17,7 +17,7 @@ enum {
 
 /* Zero-initialised is empty. */
 struct metrics {
-	uint64_t wakes;
+	uint64_t published;
 	uint64_t failures;    /* publishes that have to be repeated */
 	uint64_t comparisons; /* complete ones */
 	uint64_t latency[METRICS_BUCKETS +

@@ -153,7 +153,7 @@ static void upgrade_next_api(struct index *ix, int64_t now)
 		compare_root(ix, n->root);
 		return;
 	}
-	/* Another round: the former api-svc may have taken some wakes before it ended. */
+	/* Another round: the former api-svc may have taken some change events before it ended. */
 	ix->may_be_outdated = false;
 	for (struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next)
 		if (n->root && n->root->outdated) {

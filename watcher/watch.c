@@ -261,7 +261,7 @@ static bool run(struct watcher *w)
 	while (ok && !signals_stop_requested())
 		ok = watcher_once(w);
 	lease_release(&w->turn.lease, w->turn.memory);
-	log_info("stopped", kv_int("wakes", (int64_t)w->turn.metrics.wakes));
+	log_info("stopped", kv_int("wakes", (int64_t)w->turn.metrics.published));
 	return ok;
 }
 

@@ -79,7 +79,7 @@ static int64_t owner_min_replicas(struct arena *a, const struct json *owner)
 	return te.min_replicas;
 }
 
-/* The loss of some of its pods wakes no reconcile. */
+/* The loss of some of its pods causes no change event. */
 static void check_replicas(struct check *c, const struct json *owner, const struct json *live)
 {
 	struct arena *a = c->cli->arena;

@@ -30,15 +30,15 @@ struct world {
 	struct vec lists;	 /* struct world_list * */
 	struct vec needed;	 /* struct need *: what needs asked for in the last round */
 	struct vec moved; /* struct ref *: inputs and children that differ from what status recorded
-			     (from the wake) */
+			     (from the message) */
 	const struct json
 		*observed; /* what the service's observe function found out; NULL if it has none */
 	const struct json *env;	 /* the environment variables that the service's table names */
 	const char *system_ns;	 /* namespace of the operator's configuration */
 	const char *traceparent; /* W3C trace context of the work in hand */
-	uint64_t system_mark;	 /* of the wake */
+	uint64_t system_mark;	 /* of the message */
 	int64_t now_s;
-	int64_t woken_s;      /* when the message was published; 0: unknown */
+	int64_t published_s;  /* when the message was published; 0: unknown */
 	unsigned int attempt; /* deliveries of this message so far, from 1 */
 };
 
@@ -66,15 +66,15 @@ const struct json *world_get(
 const struct world_list *world_list(
 	const struct world *w, enum kind kind, const char *ns, const char *selector);
 
-/* The wake says that this input or child differs from what status recorded. */
+/* The message names this input or child as different from what the status records. */
 bool world_has_moved(const struct world *w, struct ref ref);
 
 /* ---- asking ---- */
 
 enum ref_role {
-	REF_INPUT, /* recorded in status.dependencies: a change of it wakes the root */
+	REF_INPUT, /* recorded in status.dependencies: its change causes a ResourceChanged */
 	REF_CHILD, /* something of ours that is to be looked at (its status); not a dependency */
-	REF_KEPT,  /* a child that is not read again for a wake which names others that moved */
+	REF_KEPT,  /* a child that is not read again for a message that names other objects */
 };
 
 struct need {

@@ -143,9 +143,9 @@ static struct outcome not_done(
 struct outcome runtime_reconcile(
 	struct runtime *rt, struct arena *a, const struct msg *msg, unsigned int attempt)
 {
-	struct world w = {
-		.arena = a, .woken_s = rt->in_hand ? rt->in_hand->stored_s : 0, .attempt = attempt
-	};
+	struct world w = { .arena = a,
+		.published_s = rt->in_hand ? rt->in_hand->stored_s : 0,
+		.attempt = attempt };
 	struct err err = { .code = ERR_NONE };
 	int64_t start = rt->clock.monotonic_us(rt->clock.self);
 	struct result result = { 0 };

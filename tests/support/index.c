@@ -193,7 +193,7 @@ void is_quiet(struct scene *s)
 	struct index_message *m = told(s);
 
 	if (m)
-		fail_msg("%s was told: %s", m->subject, m->wake.cause);
+		fail_msg("%s was told: %s", m->subject, m->msg.cause);
 	assert_int_equal(index_figures(s->index).due, 0);
 }
 
@@ -205,7 +205,7 @@ struct index_message *says(struct scene *s, const char *subject, const char *cau
 		fail_msg("nothing was told, %s was expected", subject);
 	else {
 		assert_string_equal(m->subject, subject);
-		assert_string_equal(m->wake.cause, cause);
+		assert_string_equal(m->msg.cause, cause);
 	}
 	return m;
 }
@@ -217,7 +217,7 @@ struct index_message *wakes(struct scene *s, const char *cause)
 
 bool names(const struct index_message *m, enum kind kind, const char *name)
 {
-	vec_foreach (const struct ref *, r, &m->wake.moved)
+	vec_foreach (const struct ref *, r, &m->msg.moved)
 		if (ref_eq(*r, (struct ref){ kind, "shop", name }))
 			return true;
 	return false;

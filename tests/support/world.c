@@ -65,7 +65,7 @@ static void read_header(struct test_world *t, const struct json *h)
 	if (json_get(h, "now"))
 		w->now_s = seconds(json_get_str(h, "now"));
 	if (json_get(h, "woken"))
-		w->woken_s = seconds(json_get_str(h, "woken"));
+		w->published_s = seconds(json_get_str(h, "woken"));
 	if (json_get(h, "env"))
 		w->env = json_get(h, "env");
 	w->attempt = (unsigned int)json_get_int(h, "attempt", w->attempt);

@@ -34,10 +34,10 @@ static void a_new_object_is_woken_once(void **state)
 	lists_end(s);
 	version = puts_api(s, &(struct api){ .generation = 1, .not_ready = true });
 	m = wakes(s, "generation 1");
-	assert_string_equal(m->wake.uid, "uid-store");
-	assert_string_equal(m->wake.resource_version, text(s, version));
-	assert_int_equal(m->wake.generation, 1);
-	assert_int_equal(m->wake.moved.n, 0);
+	assert_string_equal(m->msg.uid, "uid-store");
+	assert_string_equal(m->msg.resource_version, text(s, version));
+	assert_int_equal(m->msg.generation, 1);
+	assert_int_equal(m->msg.moved.n, 0);
 	puts_api(s, &(struct api){ .generation = 1, .not_ready = true });
 	is_quiet(s);
 }
@@ -67,11 +67,11 @@ static void each_generation_is_woken_and_has_a_trace_of_its_own(void **state)
 	first = wakes(s, "generation 1");
 	puts_api(s, &(struct api){ .generation = 2, .observed = 1, .not_ready = true });
 	second = wakes(s, "generation 2");
-	assert_string_not_equal(first->wake.traceparent, second->wake.traceparent);
-	assert_int_equal(strlen(first->wake.traceparent), 55);
+	assert_string_not_equal(first->msg.traceparent, second->msg.traceparent);
+	assert_int_equal(strlen(first->msg.traceparent), 55);
 	index_compare_all(s->index); /* the same work goes on */
 	third = wakes(s, "generation 2");
-	assert_string_equal(third->wake.traceparent, second->wake.traceparent);
+	assert_string_equal(third->msg.traceparent, second->msg.traceparent);
 }
 
 static void a_trace_lasts_until_ready(void **state)
@@ -91,14 +91,14 @@ static void a_trace_lasts_until_ready(void **state)
 			   .dependencies = list_of(s, input(s, KIND_CONFIG_MAP, "doc", v), NULL) });
 	v = puts_object(s, KIND_CONFIG_MAP, "doc", NULL);
 	second = wakes(s, "ConfigMap doc changed");
-	assert_string_equal(first->wake.traceparent, second->wake.traceparent);
+	assert_string_equal(first->msg.traceparent, second->msg.traceparent);
 	puts_api(
 		s, &(struct api){ .generation = 1,
 			   .observed = 1,
 			   .dependencies = list_of(s, input(s, KIND_CONFIG_MAP, "doc", v), NULL) });
 	puts_object(s, KIND_CONFIG_MAP, "doc", NULL);
 	third = wakes(s, "ConfigMap doc changed");
-	assert_string_not_equal(first->wake.traceparent, third->wake.traceparent);
+	assert_string_not_equal(first->msg.traceparent, third->msg.traceparent);
 }
 
 static void a_deleted_object_is_told_and_forgotten(void **state)
@@ -111,7 +111,7 @@ static void a_deleted_object_is_told_and_forgotten(void **state)
 	is_quiet(s);
 	deletes(s, KIND_API, "store");
 	m = wakes(s, "deleted");
-	assert_string_equal(m->wake.uid, "uid-store");
+	assert_string_equal(m->msg.uid, "uid-store");
 	is_quiet(s);
 	assert_int_equal(index_figures(s->index).roots, 0);
 	assert_int_equal(index_figures(s->index).objects, 0);
@@ -144,7 +144,7 @@ static void another_object_of_the_same_name_is_new(void **state)
 	deletes(s, KIND_API, "store");
 	puts_api(s, &(struct api){ .generation = 1, .not_ready = true, .uid = "uid-2" });
 	m = wakes(s, "generation 1");
-	assert_string_equal(m->wake.uid, "uid-2");
+	assert_string_equal(m->msg.uid, "uid-2");
 	is_quiet(s);
 }
 
@@ -528,8 +528,8 @@ static void after_an_upgrade_apis_are_woken_one_by_one(void **state)
 		passes(s, INDEX_UPGRADE_MS);
 		m = told(s);
 		assert_non_null(m);
-		assert_string_equal(m->wake.cause, "the operator's images changed");
-		put_api_built_with(s, m->wake.ref.name, "2");
+		assert_string_equal(m->msg.cause, "the operator's images changed");
+		put_api_built_with(s, m->msg.ref.name, "2");
 		passes(s, 1);
 		is_quiet(s);
 	}

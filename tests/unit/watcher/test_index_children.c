@@ -167,7 +167,7 @@ static void a_deleted_child_wakes_and_wakes_again_when_deleted_again(void **stat
 	passes(s, INDEX_PATIENCE_MS);
 	second = wakes(s, "Deployment store is gone");
 	assert_string_not_equal(first->id, second->id);
-	assert_string_equal(first->wake.resource_version, second->wake.resource_version);
+	assert_string_equal(first->msg.resource_version, second->msg.resource_version);
 }
 
 static void a_config_map_child_is_compared_by_version(void **state)
@@ -203,9 +203,9 @@ static void the_end_of_a_job_is_told_to_its_owner_once(void **state)
 	is_quiet(s);
 	puts_job(s, "store-kaniko", job_complete);
 	m = says(s, "job.shop.store-kaniko", "Job store-kaniko is complete");
-	assert_true(ref_eq(m->wake.ref, (struct ref){ KIND_API, "shop", "store" }));
-	assert_string_equal(m->wake.uid, "uid-store");
-	assert_int_equal(m->wake.moved.n, 1);
+	assert_true(ref_eq(m->msg.ref, (struct ref){ KIND_API, "shop", "store" }));
+	assert_string_equal(m->msg.uid, "uid-store");
+	assert_int_equal(m->msg.moved.n, 1);
 	assert_true(names(m, KIND_JOB, "store-kaniko"));
 	puts_job(s, "store-kaniko", job_complete);
 	is_quiet(s);

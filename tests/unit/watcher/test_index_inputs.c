@@ -22,7 +22,7 @@ static void a_changed_input_wakes_whoever_records_it_and_nobody_else(void **stat
 	is_quiet(s);
 	puts_object(s, KIND_CONFIG_MAP, "doc", NULL);
 	m = wakes(s, "ConfigMap doc changed");
-	assert_int_equal(m->wake.moved.n, 1);
+	assert_int_equal(m->msg.moved.n, 1);
 	assert_true(names(m, KIND_CONFIG_MAP, "doc"));
 	is_quiet(s);
 }
@@ -55,7 +55,7 @@ static void all_that_moved_is_named_together(void **state)
 	puts_object(s, KIND_SECRET, "cert", NULL);
 	puts_object(s, KIND_CONFIG_MAP, "doc", NULL);
 	m = wakes(s, "ConfigMap doc changed, and 1 more");
-	assert_int_equal(m->wake.moved.n, 2);
+	assert_int_equal(m->msg.moved.n, 2);
 	assert_true(names(m, KIND_CONFIG_MAP, "doc"));
 	assert_true(names(m, KIND_SECRET, "cert"));
 	is_quiet(s);

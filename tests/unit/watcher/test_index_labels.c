@@ -28,7 +28,7 @@ static void an_edit_of_a_backends_labels_is_woken_once(void **state)
 	lists_end(s);
 	is_quiet(s);
 	puts_endpoint(s, "b", NULL);
-	assert_string_equal(told(s)->wake.cause, "labels changed");
+	assert_string_equal(told(s)->msg.cause, "labels changed");
 	puts_endpoint(s, "b", NULL);
 	is_quiet(s);
 	puts_endpoint(s, "a", "a");

@@ -46,9 +46,9 @@ static void apis_are_told_of_the_portal_one_by_one(void **state)
 		struct index_message *m = told(s);
 
 		assert_non_null(m);
-		assert_string_equal(m->wake.cause, "ConfigMap portal appeared");
+		assert_string_equal(m->msg.cause, "ConfigMap portal appeared");
 		assert_true(names(m, KIND_CONFIG_MAP, "portal"));
-		put_api_that_knows(s, m->wake.ref.name, portal);
+		put_api_that_knows(s, m->msg.ref.name, portal);
 		is_quiet(s);
 		passes(s, INDEX_PORTAL_MS);
 	}

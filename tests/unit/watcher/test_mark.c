@@ -92,7 +92,7 @@ static uint64_t told_mark(struct scene *s, const char *name)
 	json_set_str(s->arena, o, "kind", "API");
 	index_upsert(s->index, KIND_API, o, "100");
 	assert_true(next(s, &m));
-	return m.wake.system_mark;
+	return m.msg.system_mark;
 }
 
 static void a_wake_names_the_last_change_of_the_operators_namespace(void **state UNUSED)

@@ -69,7 +69,7 @@ static void a_new_failure_goes_before_old_ones(void **state)
 			put_requeued(s, "store", 5);
 		passes(s, 1000);
 		for (const struct index_message *m; (m = told(s));)
-			is_requested = is_requested || str_eq(m->wake.ref.name, "store");
+			is_requested = is_requested || str_eq(m->msg.ref.name, "store");
 	}
 	assert_true(is_requested);
 }
