@@ -1,6 +1,5 @@
 #include "lib/plan/plan.h"
 
-#include <assert.h>
 #include <stdarg.h>
 
 #include "lib/base/arena.h"
@@ -169,7 +168,8 @@ void plan_check(struct plan *p, struct check c)
 	}
 	*slot = c = check_worse(*slot, c);
 	rule = condition_rule(p->world->root_ref.kind, c.type, c.reason);
-	assert(rule);
+	if (!rule)
+		abort();
 	if (!str_eq(c.type, CHECK_LIVE))
 		plan_condition_set(p, (struct condition){ c.type, condition_status(rule, c.state),
 					      c.reason, c.message });
