@@ -41,6 +41,9 @@ BEGIN {
 	internal["gateway/core/decision.h"] = 1
 	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1
 
+	# Members of nginx's structs that only gateway/nginx/compat.c may use.
+	nginx_internals = "->(listening|reusable|lingering_close|expect_tested|process_header|create_request|reinit_request|request_bufs|busy_bufs|cacheable|buffering)[^a-z_]|->(stream|cache|request_body)->|upstream->(conf|finalize_request|header_sent)|->(unparsed_uri|http_version) = [^r]"
+
 	foreign["cjson/"] = "lib/json"
 	foreign["cJSON"] = "lib/json"
 	foreign["yaml.h"] = "lib/yaml"
@@ -115,6 +118,10 @@ FNR == 1 {
 
 is_free(layer) {
 	nextfile
+}
+
+layer == "gateway/nginx" && FILENAME !~ /\/compat\.c$/ && $0 ~ nginx_internals {
+	complain("nginx's internals are used in gateway/nginx/compat.c only")
 }
 
 # nginx' headers include each other in one order and are not written from our root.

@@ -50,6 +50,7 @@ static inline void *pool_find(const ngx_pool_t *pool, ngx_pool_cleanup_pt handle
 enum feature {
 	FEATURE_LOG,
 	FEATURE_CONTEXTS,
+	FEATURE_COMPAT,
 	FEATURE_METRICS,
 	FEATURE_LOOKUP,
 	FEATURE_TRUST,

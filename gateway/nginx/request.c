@@ -7,6 +7,7 @@
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/client.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/health.h"
 #include "gateway/nginx/limit/counters.h"
@@ -150,7 +151,7 @@ static ngx_int_t request_set_headers(ngx_http_request_t *r, struct apim *m, stru
 		return request_fail(ctx, REFUSAL_NO_BACKEND_JWT_KEY);
 	ctx->is_websocket = v->kind == VERDICT_FORWARD && header_asks_for_websocket(r, ctx->arena);
 	if (!ctx->is_websocket)
-		r->headers_in.upgrade = NULL; /* a backend that switches anyway is not followed */
+		compat_request_upgrade_drop(r);
 	return headers_strip(r, m, ctx) ? NGX_OK : NGX_HTTP_INTERNAL_SERVER_ERROR;
 }
 

@@ -4,6 +4,7 @@
 #include "gateway/core/fault.h"
 #include "gateway/nginx/body/response_buffer.h"
 #include "gateway/nginx/client/client.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
@@ -15,13 +16,11 @@ static ngx_http_output_body_filter_pt next_body;
 
 /* ---- steps ---- */
 
-/* nginx takes bytes that are no HTTP for a response of HTTP/0.9, and would pass them on. */
+/* nginx would pass on a backend's bytes that are not HTTP. */
 static ngx_int_t http09_refuse(ngx_http_request_t *r, struct ctx *ctx)
 {
-	if (!ctx->target || r->http_version == ctx->http_version)
-		return NGX_OK;
-	r->http_version = ctx->http_version;
-	return NGX_HTTP_BAD_GATEWAY;
+	return ctx->target && compat_http09_undo(r, ctx->http_version) ? NGX_HTTP_BAD_GATEWAY
+								       : NGX_OK;
 }
 
 /* The cause of an error that nginx has raised. */
@@ -43,8 +42,7 @@ static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ct
 		return e->timeout_ms > 0 || e->failover ? REFUSAL_ENDPOINT_TIMEOUT
 							: REFUSAL_BACKEND_TIMEOUT;
 	}
-	/* 494 has become 400 by now; only then is lingering_close left on. */
-	if (status == 400 && r->lingering_close)
+	if (status == 400 && compat_headers_were_too_large(r))
 		return REFUSAL_HEADERS_TOO_LARGE;
 	if (status == 400 && client_has_bad_certificate(r))
 		return REFUSAL_CLIENT_CERTIFICATE;
@@ -100,7 +98,7 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 		return NGX_OK;
 	h->value = span_to_ngx(
 		core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict, span_of_ngx(&h->value)));
-	r->headers_out.location = NULL; /* nginx would add the pod's port */
+	compat_location_keep_relative(r);
 	return NGX_OK;
 }
 
@@ -158,14 +156,9 @@ static ngx_int_t revision_add(ngx_http_request_t *r, struct ctx *ctx)
 		       : NGX_ERROR;
 }
 
-/* No "Server: nginx"; a backend's own Server header passes. */
-static ngx_int_t server_hide(ngx_http_request_t *r, struct ctx *ctx)
+static ngx_int_t server_hide(ngx_http_request_t *r, struct ctx *ctx UNUSED)
 {
-	static ngx_table_elt_t none; /* hash 0: not sent */
-
-	(void)ctx;
-	if (!r->headers_out.server)
-		r->headers_out.server = &none;
+	compat_server_header_hide(r);
 	return NGX_OK;
 }
 
@@ -178,7 +171,7 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 	/* HTTP/2: the next request on the connection makes nginx say GOAWAY. Before a reload nobody
 	 * is sent away, only to come back to the old workers: drain.c does that when they end. */
 	if (r->stream && (ngx_exiting || apim_is_ending(apim_of(r))))
-		r->stream->connection->connection->requests = NGX_MAX_INT32_VALUE;
+		compat_http2_end_after_next_request(compat_client_connection(r));
 	return NGX_OK;
 }
 
@@ -267,11 +260,10 @@ static ngx_int_t tail_keep(struct ctx *ctx, ngx_chain_t *in)
 
 static ngx_int_t body_stream(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
 {
-	const ngx_http_upstream_t *u = r->upstream;
 	bool is_corked;
 	ngx_int_t rc;
 
-	if (r->stream && u && !r->cache && !ctx->is_grpc && u->length == 0 && !u->busy_bufs &&
+	if (r->stream && !ctx->is_grpc && compat_upstream_is_at_last_bytes(r) &&
 		!ngx_buf_special(in->buf))
 		return tail_keep(ctx, in);
 	if (ctx->tail) {

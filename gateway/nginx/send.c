@@ -1,6 +1,7 @@
 #include "gateway/nginx/send.h"
 
 #include "gateway/core/fault.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 
 ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name)
@@ -62,10 +63,8 @@ ngx_int_t response_send(
 	ngx_int_t rc;
 
 	/* A client that waits for "100 Continue" may or may not send its body after this. */
-	if (r->headers_in.expect && !r->expect_tested) {
-		r->expect_tested = 1;
+	if (compat_continue_suppress(r))
 		r->keepalive = 0;
-	}
 	rc = ngx_http_discard_request_body(r);
 	if (rc != NGX_OK)
 		return rc;

@@ -1,6 +1,7 @@
 #include "gateway/nginx/body/body.h"
 
 #include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/compat.h"
 
 enum {
 	PROGRESS_MS = 10 * 1000, /* in which a body has to grow by */
@@ -119,7 +120,7 @@ static bool give_back(ngx_http_request_t *r, const struct body_buffer *b)
 	buf->last = buf->end = b->at + b->n;
 	buf->memory = 1;
 	*link = (ngx_chain_t){ .buf = buf };
-	r->request_body->bufs = b->n > 0 ? link : NULL;
+	compat_request_body_set(r, b->n > 0 ? link : NULL);
 	return true;
 }
 
@@ -159,12 +160,9 @@ static void read_more(ngx_http_request_t *r)
 		ngx_http_finalize_request(r, NGX_HTTP_REQUEST_TIME_OUT);
 		return;
 	}
-	for (;;) {
-		ngx_chain_t *in = r->request_body ? r->request_body->bufs : NULL;
+	for (ngx_chain_t *in = compat_request_body_take(r);;) {
 		ngx_uint_t status = 0;
 
-		if (in)
-			r->request_body->bufs = NULL;
 		if (!body_take(ctx, &state_of(ctx)->request_body, in,
 			    ctx->verdict.wait.body.max_bytes, &status)) {
 			ngx_http_finalize_request(r, (ngx_int_t)status);
@@ -179,7 +177,8 @@ static void read_more(ngx_http_request_t *r)
 			ngx_http_finalize_request(r, rc);
 			return;
 		}
-		if (rc == NGX_AGAIN && !r->request_body->bufs)
+		in = compat_request_body_take(r);
+		if (rc == NGX_AGAIN && !in)
 			return;
 	}
 }

@@ -4,6 +4,7 @@
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/hook.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/send.h"
 
@@ -20,7 +21,6 @@ struct buffer {
 	size_t max_bytes;
 	const struct contract_schema *schema;
 	ngx_int_t (*release)(ngx_http_request_t *r, struct ctx *ctx, struct span body);
-	void (*upstream_end)(ngx_http_request_t *r, ngx_int_t rc); /* nginx's own, while held */
 };
 
 static struct buffer *buffer_of(const struct ctx *ctx)
@@ -117,7 +117,6 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 {
 	struct ctx *ctx = ctx_get(r);
 
-	buffer_of(ctx)->upstream_end(r, rc);
 	if (buffer_of(ctx)->state != BUFFER_HELD)
 		return;
 	if (rc == NGX_ERROR && !r->connection->error) {
@@ -125,7 +124,7 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 	} else if (rc >= NGX_HTTP_SPECIAL_RESPONSE) {
 		buffer_of(ctx)->state = BUFFER_PASSES;
 		ngx_http_clean_header(r);
-		r->upstream->header_sent = 0;
+		compat_upstream_header_unsend(r);
 	}
 }
 
@@ -134,8 +133,7 @@ static ngx_int_t hold(ngx_http_request_t *r, struct ctx *ctx, size_t most)
 	r->filter_need_in_memory = 1;
 	buffer_of(ctx)->state = BUFFER_HELD;
 	buffer_of(ctx)->max_bytes = most;
-	buffer_of(ctx)->upstream_end = r->upstream->finalize_request;
-	r->upstream->finalize_request = on_upstream_end;
+	compat_upstream_on_end(r, on_upstream_end);
 	return NGX_DONE;
 }
 

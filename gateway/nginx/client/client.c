@@ -3,6 +3,7 @@
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/telemetry/error_log.h"
@@ -67,8 +68,7 @@ void client_refund_handshake(const ngx_http_request_t *r)
 static void handshake_admit(void *connection)
 {
 	ngx_connection_t *c = connection;
-	const ngx_http_connection_t *hc = c->data;
-	const struct apim *m = ngx_http_get_module_main_conf(hc->conf_ctx, ngx_http_apim_module);
+	const struct apim *m = apim_of_cycle((ngx_cycle_t *)(uintptr_t)ngx_cycle);
 	struct budget_claim *claim = pool_find(c->pool, claim_cancel);
 	const uint64_t before_ns = budget_cpu_ns();
 	struct budget_claim paid; /* a failed handshake frees the other */
@@ -82,7 +82,7 @@ static void handshake_admit(void *connection)
 		c->close = 1;
 	}
 	paid = *claim;
-	c->read->handler = handshake_begin;
+	(void)compat_read_handler_swap(c, handshake_begin);
 	handshake_begin(c->read);
 	/* The client chooses the curve, and some take ten times as long as others. */
 	budget_raise(c->destroyed ? &paid : claim, (int64_t)(budget_cpu_ns() - before_ns) / 250000);
@@ -93,25 +93,21 @@ static void handshake_on_readable(ngx_event_t *ev)
 	handshake_admit(ev->data);
 }
 
-static void client_on_connection(ngx_connection_t *c)
+static void client_on_connection(ngx_connection_t *c, bool is_tls)
 {
 	const struct apim *m = apim_of_cycle((ngx_cycle_t *)(uintptr_t)ngx_cycle);
 	ngx_pool_cleanup_t *cleanup = NULL;
 
-	ngx_http_init_connection(c);
-	if (c->destroyed)
-		return;
 	c->log->handler = error_log_describe;
 	/* Behind a proxy the handshakes are the proxy's. */
-	if (m && m->proxies == 0 && ((ngx_http_connection_t *)c->data)->ssl)
+	if (m && m->proxies == 0 && is_tls)
 		cleanup = ngx_pool_cleanup_add(c->pool, sizeof(struct budget_claim));
 	if (!cleanup)
 		return;
 	cleanup->handler = claim_cancel;
 	*(struct budget_claim *)cleanup->data =
 		(struct budget_claim){ .resume = handshake_admit, .arg = c };
-	handshake_begin = c->read->handler;
-	c->read->handler = handshake_on_readable;
+	handshake_begin = compat_read_handler_swap(c, handshake_on_readable);
 }
 
 /* ---- session tickets that all replicas accept (ADR 47) ---- */
@@ -151,26 +147,17 @@ static int tickets_on_hello(SSL *ssl, int *alert, void *apim)
 	return SSL_CLIENT_HELLO_SUCCESS;
 }
 
+static void tickets_enable(SSL_CTX *tls, void *apim)
+{
+	SSL_CTX_set_client_hello_cb(tls, tickets_on_hello, apim);
+	(void)SSL_CTX_set_timeout(tls, 3600);
+}
+
 bool client_start(struct apim *m, ngx_cycle_t *cycle)
 {
-	const ngx_http_core_main_conf_t *http =
-		ngx_http_cycle_get_module_main_conf(cycle, ngx_http_core_module);
-	ngx_listening_t *ls = cycle->listening.elts;
-
-	for (ngx_uint_t i = 0; i < cycle->listening.nelts; i++)
-		if (ls[i].handler == ngx_http_init_connection)
-			ls[i].handler = client_on_connection;
+	compat_listeners_intercept(cycle, client_on_connection);
 	/* A ticket would outlive the trust in a client's certificate. */
-	for (ngx_uint_t i = 0;
-		http && i < http->servers.nelts && !m->contract->asks_for_certificates; i++) {
-		const ngx_http_core_srv_conf_t *server = ((void **)http->servers.elts)[i];
-		const ngx_http_ssl_srv_conf_t *tls =
-			ngx_http_get_module_srv_conf(server->ctx, ngx_http_ssl_module);
-
-		if (!tls->ssl.ctx)
-			continue;
-		SSL_CTX_set_client_hello_cb(tls->ssl.ctx, tickets_on_hello, m);
-		(void)SSL_CTX_set_timeout(tls->ssl.ctx, 3600);
-	}
+	if (!m->contract->asks_for_certificates)
+		compat_tls_contexts_visit(cycle, tickets_enable, m);
 	return true;
 }

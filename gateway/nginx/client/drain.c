@@ -1,5 +1,7 @@
 #include "gateway/nginx/client/drain.h"
 
+#include "gateway/nginx/compat.h"
+
 enum {
 	SPARED_MS = 5000
 };
@@ -33,11 +35,11 @@ static void on_idle_read(ngx_event_t *ev)
 		l->is_spared = true;
 		c->close = 0;
 		if (l->is_http2)
-			c->requests = NGX_MAX_INT32_VALUE;
+			compat_http2_end_after_next_request(c);
 		ngx_add_timer(ev, SPARED_MS);
 		return;
 	}
-	ev->handler = l->idle;
+	(void)compat_read_handler_swap(c, l->idle);
 	l->idle(ev);
 }
 
@@ -45,25 +47,21 @@ static void after_request(ngx_event_t *ev)
 {
 	struct sparing *l = ev->data;
 	ngx_connection_t *c = l->connection;
-	ngx_event_t *read = c->read;
+	const bool is_idle = compat_connection_is_idle(c, l->is_http2);
 
-	/* Over HTTP/2 nginx calls every connection idle; one that waits may be reused for others.
-	 * When a backend's answer ended the stream, that is an event too, which comes after this
-	 * one. */
-	if (l->is_http2 && !c->reusable && !l->has_waited) {
+	/* When a backend's response ends an HTTP/2 stream, that event comes after this one. */
+	if (l->is_http2 && !is_idle && !l->has_waited) {
 		l->has_waited = true;
 		ngx_post_event(ev, &ngx_posted_events);
 		return;
 	}
-	if (!(l->is_http2 ? c->reusable : c->idle) || read->handler == on_idle_read)
-		return;
-	l->idle = read->handler;
-	read->handler = on_idle_read;
+	if (is_idle && c->read->handler != on_idle_read)
+		l->idle = compat_read_handler_swap(c, on_idle_read);
 }
 
 void drain_prepare(ngx_http_request_t *r)
 {
-	ngx_connection_t *c = r->stream ? r->stream->connection->connection : r->connection;
+	ngx_connection_t *c = compat_client_connection(r);
 	struct sparing *l;
 
 	if (ngx_exiting || (!r->stream && !r->keepalive))

@@ -4,6 +4,7 @@
 
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
 #include "lib/base/str.h"
@@ -205,7 +206,7 @@ static time_t age_of(const ngx_table_elt_t *h)
 static ngx_int_t add_age(ngx_http_request_t *r, struct ctx *ctx)
 {
 	ngx_table_elt_t *before = response_header(r, "age");
-	time_t age = ngx_max(ngx_time() - r->cache->date, 0) + age_of(before);
+	time_t age = ngx_max(ngx_time() - compat_cache_stored_at(r), 0) + age_of(before);
 
 	if (before)
 		before->hash = 0;
@@ -215,21 +216,12 @@ static ngx_int_t add_age(ngx_http_request_t *r, struct ctx *ctx)
 		       : NGX_ERROR;
 }
 
-/* Before nginx writes what it keeps. What is not kept is passed on as it comes, as elsewhere. */
 static void limit(ngx_http_request_t *r, const struct ctx *ctx)
 {
-	time_t latest = ngx_time() + (time_t)ctx->verdict.api->cache_s;
+	const bool may_store = r->headers_out.content_length_n <= MAX_ANSWER && is_for_all(r, ctx);
 
-	if (r->cache->valid_sec > 0)
-		r->cache->valid_sec -= age_of(response_header(r, "age"));
-	r->cache->valid_sec = ngx_min(r->cache->valid_sec, latest);
-	r->cache->updating_sec = 0; /* never served stale */
-	r->cache->error_sec = 0;
-	if (r->cache->valid_sec <= ngx_time() || r->headers_out.content_length_n > MAX_ANSWER ||
-		!is_for_all(r, ctx))
-		r->upstream->cacheable = 0;
-	if (!r->upstream->cacheable)
-		r->upstream->buffering = 0;
+	compat_cache_restrict(r, may_store, age_of(response_header(r, "age")),
+		ngx_time() + (time_t)ctx->verdict.api->cache_s);
 }
 
 ngx_int_t cache_apply(ngx_http_request_t *r, struct ctx *ctx)

@@ -2,6 +2,7 @@
 
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/upstream/breaker.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/lookup.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/proxy/grpc.h"
@@ -22,7 +23,6 @@ enum {
 	MIN_TRIES = 2,	 /* of a single target: its addresses */
 	MAX_TRIES = 3,
 	CONNECT_MS = 5000,
-	MAX_INTERIM_BYTES = 256 * 1024,
 };
 
 /* The client chooses it, and the backend may not speak it. */
@@ -86,8 +86,6 @@ struct peer {
 	struct idle *idle;    /* if the connection was one */
 	struct remote remote;
 	ngx_str_t name;
-	ngx_int_t (*process_header)(ngx_http_request_t *r); /* the protocol's own */
-	ngx_int_t (*reinit_request)(ngx_http_request_t *r);
 };
 
 struct upstreams {
@@ -342,7 +340,6 @@ void upstream_stop(struct apim *m)
 
 /* ---- a request's target ---- */
 
-/* proxy_pass and grpc_pass without a path send r->unparsed_uri. */
 static void target_set(struct peer *p, size_t i)
 {
 	const struct contract_target *t = &p->apim->contract->targets[p->contract->targets[i]];
@@ -358,7 +355,7 @@ static void target_set(struct peer *p, size_t i)
 		path = span_from(path, ctx->verdict.is_base_path && !str_ends(t->url, "/"));
 		path = span_of(arena_printf(ctx->arena, "%s%.*s", t->path, (int)path.n, path.at));
 	}
-	ctx->request->unparsed_uri = span_to_ngx(path);
+	compat_request_target_set(ctx->request, path);
 }
 
 static bool target_pick(struct peer *p)
@@ -455,10 +452,7 @@ static bool peer_take_next(struct peer *p)
 		p->tried = 0; /* once more round */
 		(void)target_pick(p);
 	}
-	if (p->backend == before)
-		return true;
-	r->upstream->request_bufs = r->request_body ? r->request_body->bufs : NULL;
-	return r->upstream->create_request(r) == NGX_OK;
+	return p->backend == before || compat_upstream_request_rebuild(r);
 }
 
 static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
@@ -471,7 +465,7 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 		return NGX_BUSY;
 	p->needs_next = true;
 	p->is_bad = false;
-	p->ctx->request->upstream->ssl = p->ctx->target->tls; /* whatever proxy_pass says */
+	compat_upstream_tls_set(p->ctx->request, p->ctx->target->tls);
 	trace_backend_begins(p->ctx);
 	pc->cached = idle_reuse(p, pc);
 	if (!pc->cached) {
@@ -545,9 +539,10 @@ static void peer_save_session(ngx_peer_connection_t *pc, void *data)
 	(void)data;
 }
 
-/* INVALID_HEADER is nginx' word for "try the next one", and for 502 when there is none. */
-static ngx_int_t status_check(const ngx_http_request_t *r, struct peer *p)
+/* False: the next target is tried, or the client gets 502 if there is none. */
+static bool response_is_accepted(ngx_http_request_t *r)
 {
+	struct peer *p = peer_of(ctx_get(r));
 	const ngx_uint_t status = r->upstream->headers_in.status_n;
 	const struct contract_endpoint *c = p->contract;
 
@@ -555,78 +550,27 @@ static ngx_int_t status_check(const ngx_http_request_t *r, struct peer *p)
 		    (c->retries > 0 && contract_codes_have(&c->retry_codes, status));
 	if (!p->is_bad || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
 		r->request_body_no_buffering)
-		return NGX_OK;
-	return r->upstream->peer.tries > 1 || c->failover ? NGX_HTTP_UPSTREAM_INVALID_HEADER
-							  : NGX_OK;
-}
-
-/* nginx before 1.29 takes a 1xx for the final response. True: it was one, and is dropped. */
-static bool interim_drop(ngx_http_request_t *r, struct peer *p)
-{
-	ngx_http_upstream_t *u = r->upstream;
-	const ngx_uint_t status = u->headers_in.status_n;
-	u_char *start = u->buffer.start + (r->cache ? r->cache->header_start : 0);
-
-	if (status < 100 || status > 199 || status == 101 || p->ctx->is_grpc)
-		return false;
-	u->headers_in = (ngx_http_upstream_headers_in_t){ .headers = u->headers_in.headers,
-		.trailers = u->headers_in.trailers,
-		.content_length_n = -1,
-		.last_modified_time = -1 };
-	u->headers_in.headers.part = (ngx_list_part_t){ .elts = u->headers_in.headers.part.elts };
-	u->headers_in.headers.last = &u->headers_in.headers.part;
-	u->keepalive = 0;
-	u->state->status = 0;
-	u->buffer.last = ngx_movemem(start, u->buffer.pos, u->buffer.last - u->buffer.pos);
-	u->buffer.pos = start;
-	return p->reinit_request(r) == NGX_OK;
-}
-
-/* The protocol changes its function on the way: the one to go on with is remembered. */
-static ngx_int_t peer_process_header(ngx_http_request_t *r)
-{
-	ngx_http_upstream_t *u = r->upstream;
-	struct peer *p = u->peer.data;
-	ngx_int_t rc;
-
-	u->process_header = p->process_header;
-	while ((rc = u->process_header(r)) == NGX_OK && interim_drop(r, p))
-		if (u->state->bytes_received > MAX_INTERIM_BYTES)
-			return NGX_HTTP_UPSTREAM_INVALID_HEADER;
-	p->process_header = u->process_header;
-	u->process_header = peer_process_header;
-	return rc == NGX_OK ? status_check(r, p) : rc;
-}
-
-static ngx_int_t peer_reinit_request(ngx_http_request_t *r)
-{
-	ngx_http_upstream_t *u = r->upstream;
-	struct peer *p = u->peer.data;
-	ngx_int_t rc;
-
-	u->process_header = p->process_header;
-	rc = p->reinit_request(r);
-	p->process_header = u->process_header;
-	u->process_header = peer_process_header;
-	return rc;
+		return true;
+	return r->upstream->peer.tries <= 1 && !c->failover;
 }
 
 static void peer_configure(const struct peer *p, ngx_http_upstream_t *u)
 {
 	const struct contract_endpoint *c = p->contract;
+	ngx_http_upstream_conf_t *conf;
 
 	u->peer.tries = c->n_urls + c->retries;
 	if (u->peer.tries == 1)
 		u->peer.tries = ngx_min(ngx_max(p->backend->n_addresses, MIN_TRIES), MAX_TRIES);
-	if (c->timeout_ms > 0 || c->retries > 0 || c->failover)
-		u->conf = memcpy(
-			arena_alloc(p->ctx->arena, sizeof(*u->conf)), u->conf, sizeof(*u->conf));
+	if (c->timeout_ms == 0 && c->retries == 0 && !c->failover)
+		return;
+	conf = compat_upstream_conf_copy(p->ctx->request, p->ctx->arena);
 	if (c->timeout_ms > 0) {
-		u->conf->connect_timeout = ngx_min(c->timeout_ms, CONNECT_MS);
-		u->conf->send_timeout = u->conf->read_timeout = c->timeout_ms;
+		conf->connect_timeout = ngx_min(c->timeout_ms, CONNECT_MS);
+		conf->send_timeout = conf->read_timeout = c->timeout_ms;
 	}
 	if (c->retries > 0 || c->failover)
-		u->conf->next_upstream |= NGX_HTTP_UPSTREAM_FT_INVALID_HEADER;
+		conf->next_upstream |= NGX_HTTP_UPSTREAM_FT_INVALID_HEADER;
 }
 
 static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *us)
@@ -638,10 +582,7 @@ static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *
 	(void)us;
 	if (!p)
 		return NGX_ERROR;
-	p->process_header = u->process_header;
-	p->reinit_request = u->reinit_request;
-	u->process_header = peer_process_header;
-	u->reinit_request = peer_reinit_request;
+	compat_upstream_intercept(r, response_is_accepted);
 	u->peer.data = p;
 	u->peer.get = peer_get;
 	u->peer.free = peer_free;

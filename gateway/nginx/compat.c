@@ -1,0 +1,293 @@
+#include "gateway/nginx/compat.h"
+
+#include <nginx.h>
+
+#include "gateway/nginx/context.h"
+
+#if nginx_version < 1022000 || nginx_version >= 1023000
+#error "the module supports nginx 1.22: compare each function of compat.c with the new source, run the conformance tests, and widen this range"
+#endif
+
+enum {
+	MAX_INTERIM_BYTES = 256 * 1024,
+};
+
+/* ---- connections of clients ---- */
+
+static void (*on_accepted)(ngx_connection_t *c, bool is_tls);
+
+static void connection_init(ngx_connection_t *c)
+{
+	ngx_http_init_connection(c);
+	if (!c->destroyed)
+		on_accepted(c, ((const ngx_http_connection_t *)c->data)->ssl);
+}
+
+void compat_listeners_intercept(
+	ngx_cycle_t *cycle, void (*accepted)(ngx_connection_t *c, bool is_tls))
+{
+	ngx_listening_t *listeners = cycle->listening.elts;
+
+	on_accepted = accepted;
+	for (ngx_uint_t i = 0; i < cycle->listening.nelts; i++)
+		if (listeners[i].handler == ngx_http_init_connection)
+			listeners[i].handler = connection_init;
+}
+
+void compat_tls_contexts_visit(
+	ngx_cycle_t *cycle, void (*visit)(SSL_CTX *tls, void *arg), void *arg)
+{
+	const ngx_http_core_main_conf_t *http =
+		ngx_http_cycle_get_module_main_conf(cycle, ngx_http_core_module);
+
+	for (ngx_uint_t i = 0; http && i < http->servers.nelts; i++) {
+		const ngx_http_core_srv_conf_t *server = ((void **)http->servers.elts)[i];
+		const ngx_http_ssl_srv_conf_t *tls =
+			ngx_http_get_module_srv_conf(server->ctx, ngx_http_ssl_module);
+
+		if (tls->ssl.ctx)
+			visit(tls->ssl.ctx, arg);
+	}
+}
+
+ngx_event_handler_pt compat_read_handler_swap(ngx_connection_t *c, ngx_event_handler_pt handler)
+{
+	ngx_event_handler_pt before = c->read->handler;
+
+	c->read->handler = handler;
+	return before;
+}
+
+ngx_connection_t *compat_client_connection(const ngx_http_request_t *r)
+{
+	return r->stream ? r->stream->connection->connection : r->connection;
+}
+
+/* With HTTP/2, `idle` is always set. Only a connection without streams is reusable. */
+bool compat_connection_is_idle(const ngx_connection_t *c, bool is_http2)
+{
+	return is_http2 ? c->reusable : c->idle;
+}
+
+/* ngx_http_v2_state_headers compares this with keepalive_requests. */
+void compat_http2_end_after_next_request(ngx_connection_t *c)
+{
+	c->requests = NGX_MAX_INT32_VALUE;
+}
+
+/* ---- requests ---- */
+
+/* ngx_http_special_response_handler has turned 494 into 400. It clears lingering_close for every
+ * other cause of 400. */
+bool compat_headers_were_too_large(const ngx_http_request_t *r)
+{
+	return r->lingering_close;
+}
+
+bool compat_continue_suppress(ngx_http_request_t *r)
+{
+	if (!r->headers_in.expect || r->expect_tested)
+		return false;
+	r->expect_tested = 1;
+	return true;
+}
+
+ngx_chain_t *compat_request_body_take(ngx_http_request_t *r)
+{
+	ngx_chain_t *in = r->request_body ? r->request_body->bufs : NULL;
+
+	if (in)
+		r->request_body->bufs = NULL;
+	return in;
+}
+
+/* ---- what proxy_pass and grpc_pass send ---- */
+
+void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body)
+{
+	r->request_body->bufs = body;
+}
+
+/* Without a path in their URL, both directives send this member as it is. */
+void compat_request_target_set(ngx_http_request_t *r, struct span target)
+{
+	r->unparsed_uri = span_to_ngx(target);
+}
+
+void compat_request_upgrade_drop(ngx_http_request_t *r)
+{
+	r->headers_in.upgrade = NULL;
+}
+
+/* ---- upstream ---- */
+
+/* The handlers of the proxy or gRPC module, and those that run after them. */
+struct upstream_handlers {
+	ngx_int_t (*process_header)(ngx_http_request_t *r);
+	ngx_int_t (*reinit_request)(ngx_http_request_t *r);
+	void (*finalize_request)(ngx_http_request_t *r, ngx_int_t rc);
+	bool (*accepts)(ngx_http_request_t *r);
+	void (*ended)(ngx_http_request_t *r, ngx_int_t rc);
+};
+
+static struct upstream_handlers *handlers_of(const ngx_http_request_t *r)
+{
+	return ctx_state(ctx_get(r), FEATURE_COMPAT, sizeof(struct upstream_handlers), NULL);
+}
+
+/* nginx before 1.29 takes a 1xx for the final response. True: it was one, and is dropped. */
+static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *h)
+{
+	ngx_http_upstream_t *u = r->upstream;
+	const ngx_uint_t status = u->headers_in.status_n;
+	u_char *start = u->buffer.start + (r->cache ? r->cache->header_start : 0);
+
+	if (status < 100 || status > 199 || status == 101 || ctx_get(r)->is_grpc)
+		return false;
+	u->headers_in = (ngx_http_upstream_headers_in_t){ .headers = u->headers_in.headers,
+		.trailers = u->headers_in.trailers,
+		.content_length_n = -1,
+		.last_modified_time = -1 };
+	u->headers_in.headers.part = (ngx_list_part_t){ .elts = u->headers_in.headers.part.elts };
+	u->headers_in.headers.last = &u->headers_in.headers.part;
+	u->keepalive = 0;
+	u->state->status = 0;
+	u->buffer.last = ngx_movemem(start, u->buffer.pos, u->buffer.last - u->buffer.pos);
+	u->buffer.pos = start;
+	return h->reinit_request(r) == NGX_OK;
+}
+
+/* The proxy module replaces process_header after the status line, and again for a new attempt. */
+static ngx_int_t upstream_process_header(ngx_http_request_t *r)
+{
+	struct upstream_handlers *h = handlers_of(r);
+	ngx_http_upstream_t *u = r->upstream;
+	ngx_int_t rc;
+
+	u->process_header = h->process_header;
+	while ((rc = u->process_header(r)) == NGX_OK && interim_drop(r, h))
+		if (u->state->bytes_received > MAX_INTERIM_BYTES)
+			return NGX_HTTP_UPSTREAM_INVALID_HEADER;
+	h->process_header = u->process_header;
+	u->process_header = upstream_process_header;
+	return rc != NGX_OK || h->accepts(r) ? rc : NGX_HTTP_UPSTREAM_INVALID_HEADER;
+}
+
+static ngx_int_t upstream_reinit_request(ngx_http_request_t *r)
+{
+	struct upstream_handlers *h = handlers_of(r);
+	ngx_http_upstream_t *u = r->upstream;
+	ngx_int_t rc;
+
+	u->process_header = h->process_header;
+	rc = h->reinit_request(r);
+	h->process_header = u->process_header;
+	u->process_header = upstream_process_header;
+	return rc;
+}
+
+void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r))
+{
+	struct upstream_handlers *h = handlers_of(r);
+	ngx_http_upstream_t *u = r->upstream;
+
+	h->process_header = u->process_header;
+	h->reinit_request = u->reinit_request;
+	h->accepts = accepts;
+	u->process_header = upstream_process_header;
+	u->reinit_request = upstream_reinit_request;
+}
+
+ngx_http_upstream_conf_t *compat_upstream_conf_copy(ngx_http_request_t *r, struct arena *a)
+{
+	ngx_http_upstream_t *u = r->upstream;
+
+	u->conf = memcpy(arena_alloc(a, sizeof(*u->conf)), u->conf, sizeof(*u->conf));
+	return u->conf;
+}
+
+void compat_upstream_tls_set(ngx_http_request_t *r, bool is_tls)
+{
+	r->upstream->ssl = is_tls;
+}
+
+bool compat_upstream_request_rebuild(ngx_http_request_t *r)
+{
+	r->upstream->request_bufs = r->request_body ? r->request_body->bufs : NULL;
+	return r->upstream->create_request(r) == NGX_OK;
+}
+
+bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r)
+{
+	const ngx_http_upstream_t *u = r->upstream;
+
+	return u && !r->cache && u->length == 0 && !u->busy_bufs;
+}
+
+static void upstream_finalize_request(ngx_http_request_t *r, ngx_int_t rc)
+{
+	const struct upstream_handlers *h = handlers_of(r);
+
+	h->finalize_request(r, rc);
+	h->ended(r, rc);
+}
+
+void compat_upstream_on_end(
+	ngx_http_request_t *r, void (*ended)(ngx_http_request_t *r, ngx_int_t rc))
+{
+	struct upstream_handlers *h = handlers_of(r);
+
+	h->finalize_request = r->upstream->finalize_request;
+	h->ended = ended;
+	r->upstream->finalize_request = upstream_finalize_request;
+}
+
+void compat_upstream_header_unsend(ngx_http_request_t *r)
+{
+	r->upstream->header_sent = 0;
+}
+
+/* ---- responses ---- */
+
+bool compat_http09_undo(ngx_http_request_t *r, ngx_uint_t version)
+{
+	if (r->http_version == version)
+		return false;
+	r->http_version = version;
+	return true;
+}
+
+void compat_server_header_hide(ngx_http_request_t *r)
+{
+	static ngx_table_elt_t none; /* hash 0: not sent */
+
+	if (!r->headers_out.server)
+		r->headers_out.server = &none;
+}
+
+void compat_location_keep_relative(ngx_http_request_t *r)
+{
+	r->headers_out.location = NULL;
+}
+
+/* ---- proxy_cache ---- */
+
+time_t compat_cache_stored_at(const ngx_http_request_t *r)
+{
+	return r->cache->date;
+}
+
+void compat_cache_restrict(ngx_http_request_t *r, bool may_store, time_t age, time_t latest)
+{
+	ngx_http_cache_t *cache = r->cache;
+
+	if (cache->valid_sec > 0)
+		cache->valid_sec -= age;
+	cache->valid_sec = ngx_min(cache->valid_sec, latest);
+	cache->updating_sec = 0;
+	cache->error_sec = 0;
+	if (!may_store || cache->valid_sec <= ngx_time())
+		r->upstream->cacheable = 0;
+	if (!r->upstream->cacheable)
+		r->upstream->buffering = 0;
+}
