@@ -9,6 +9,7 @@
 #include "gateway/nginx/body/validation.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/context.h"
+#include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/lookup.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
@@ -45,6 +46,7 @@ static const struct {
 	[FEATURE_CONTEXTS] = { .stop = contexts_stop },
 	[FEATURE_METRICS] = { .configure = metrics_configure },
 	[FEATURE_LOOKUP] = { .configure = lookup_configure },
+	[FEATURE_FETCH] = { .stop = fetch_stop },
 	[FEATURE_REPLICAS] = { replicas_configure, replicas_start, replicas_stop,
 		replicas_are_known },
 	[FEATURE_COUNTERS] = { .configure = counters_configure },

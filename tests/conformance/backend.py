@@ -40,6 +40,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         data = self.body()
         with self.server.lock:
             self.server.requests += 1
+            self.server.resumed += getattr(self.connection, "session_reused", False)
             told = self.server.told.pop(0) if self.server.told else self.server.always
         if told == "nothing":
             self.server.silence.wait(PATIENCE)
@@ -245,7 +246,7 @@ class Backend(http.server.ThreadingHTTPServer):
     request_queue_size = 256
 
     def __init__(self, certificate=None, key=None, port=0):
-        self.connections = self.requests = 0
+        self.connections = self.requests = self.resumed = 0  # resumed: requests on a resumed TLS session
         self.asked, self.secret = [], "gateway:secret"
         self.decodes_credentials = True
         self.vouches_for = None  # a token that is good whatever it is called
@@ -259,6 +260,7 @@ class Backend(http.server.ThreadingHTTPServer):
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(certificate, key)
             context.sni_callback = self.on_name
+            self.context = context
             self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.names = []
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

@@ -37,6 +37,7 @@ import lifecycle
 import limits
 import live
 import openapi
+import own_calls
 import remote
 import replicas
 import revoked
@@ -54,7 +55,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         connections, clients, telling, standalone, laptop, revoked, live, assertion, workers, isolation, keycloak]
+         connections, clients, telling, standalone, laptop, revoked, live, assertion, workers, isolation, own_calls, keycloak]
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"

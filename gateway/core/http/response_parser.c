@@ -85,6 +85,7 @@ static enum answer_state read_head(struct span *rest, struct answer *ret)
 	ret->status = status_of(line);
 	if (ret->status < 100)
 		return ANSWER_BROKEN;
+	ret->keeps_connection = starts_with(line, "HTTP/1.1");
 	ret->headers = (struct span){ rest->at, 0 };
 	while (next_line(rest, &line)) {
 		if (line.n == 0)
@@ -117,7 +118,7 @@ static bool read_number(struct span digits, unsigned int base, size_t *ret)
 }
 
 /* to NULL: only looks whether all of them have come. */
-static enum answer_state walk_chunks(struct span rest, struct str *to)
+static enum answer_state walk_chunks(struct span rest, struct str *to, struct span *ret_trailer)
 {
 	struct span line;
 	size_t n;
@@ -129,6 +130,7 @@ static enum answer_state walk_chunks(struct span rest, struct str *to)
 			line.n = (size_t)(extension - line.at);
 		if (!read_number(trimmed(line), 16, &n))
 			return ANSWER_BROKEN;
+		*ret_trailer = rest;
 		if (n == 0)
 			return ANSWER_COMPLETE;
 		if (rest.n < n)
@@ -145,16 +147,18 @@ static enum answer_state walk_chunks(struct span rest, struct str *to)
 }
 
 /* Called after each part that came: nothing is copied before the last. */
-static enum answer_state read_chunks(struct arena *a, struct span rest, struct span *ret)
+static enum answer_state read_chunks(struct arena *a, struct span rest, struct answer *ret)
 {
-	enum answer_state state = walk_chunks(rest, NULL);
+	struct span trailer;
+	enum answer_state state = walk_chunks(rest, NULL, &trailer);
 	struct str body;
 
 	if (state != ANSWER_COMPLETE)
 		return state;
 	str_init(&body, a, rest.n + 1);
-	(void)walk_chunks(rest, &body);
-	*ret = (struct span){ body.ptr, body.len };
+	(void)walk_chunks(rest, &body, &trailer);
+	ret->body = (struct span){ body.ptr, body.len };
+	ret->keeps_connection &= span_is(trailer, "\r\n");
 	return ANSWER_COMPLETE;
 }
 
@@ -164,14 +168,20 @@ static enum answer_state read_body(
 	struct span value;
 	size_t n;
 
-	if (ret->status == 204 || ret->status == 304)
+	if (answer_header(ret, "Connection", &value))
+		for (struct span option; span_next(&value, ',', &option);)
+			ret->keeps_connection &= !span_is_nocase(span_trim(option), "close");
+	if (ret->status == 204 || ret->status == 304) {
+		ret->keeps_connection &= rest.n == 0;
 		return ANSWER_COMPLETE;
+	}
 	if (answer_header(ret, "Transfer-Encoding", &value))
 		return value.n == 7 && strncasecmp(value.at, "chunked", 7) == 0
-			       ? read_chunks(a, rest, &ret->body)
+			       ? read_chunks(a, rest, ret)
 			       : ANSWER_BROKEN;
 	if (!answer_header(ret, "Content-Length", &value)) {
 		ret->body = rest;
+		ret->keeps_connection = false;
 		return is_end ? ANSWER_COMPLETE : ANSWER_PARTIAL;
 	}
 	if (!read_number(value, 10, &n))
@@ -179,6 +189,7 @@ static enum answer_state read_body(
 	if (rest.n < n)
 		return ANSWER_PARTIAL;
 	ret->body = (struct span){ rest.at, n };
+	ret->keeps_connection &= rest.n == n;
 	return ANSWER_COMPLETE;
 }
 

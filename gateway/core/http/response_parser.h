@@ -18,8 +18,10 @@ enum answer_state {
 
 struct answer {
 	int status;
-	struct span headers; /* lines as sent */
-	struct span body;    /* chunks put together */
+	struct span headers;   /* lines as sent */
+	struct span body;      /* chunks put together */
+	bool keeps_connection; /* HTTP/1.1 without "close", and the bytes end where the response
+				  ends */
 };
 
 /* is_end: the other side has closed the connection. Interim answers (1xx) are skipped. */

@@ -20,8 +20,8 @@ struct question {
 	struct apim *apim;
 	struct arena *arena;
 	struct core_question asked;
-	ngx_queue_t waiting;   /* struct ctx */
-	struct outbound *call; /* NULL: it has ended */
+	ngx_queue_t waiting; /* struct ctx */
+	struct fetch *call;  /* NULL: it has ended */
 	struct introspection result;
 	size_t n_users; /* requests, and the call */
 	bool is_plain;	/* credentials are not form-encoded */
@@ -129,7 +129,7 @@ static void question_send(struct question *q)
 	const struct core_question *asked = &q->asked;
 	const struct credential_set *set = &credential_files_get(q->apim)->sets[asked->scheme];
 	const struct contract_scheme *s = &q->apim->contract->schemes[asked->scheme];
-	struct outbound_call call = {
+	struct fetch_request call = {
 		.to = { .target = &s->key_manager, .keys = set->keys, .n_keys = set->n_keys },
 		.method = "POST",
 		.target = *s->key_manager.path ? s->key_manager.path : "/",
@@ -142,7 +142,7 @@ static void question_send(struct question *q)
 		.arg = q,
 	};
 
-	q->call = outbound_start(q->apim, &call);
+	q->call = fetch_start(q->apim, &call);
 }
 
 static struct question *ask(struct apim *m, const struct core_question *asked)
@@ -210,7 +210,7 @@ void introspect_stop(struct apim *m UNUSED)
 		struct question *q =
 			ngx_queue_data(ngx_queue_head(&questions), struct question, queue);
 
-		outbound_cancel(q->call);
+		fetch_cancel(q->call);
 		ngx_queue_remove(&q->queue);
 		question_release(q);
 	}

@@ -16,10 +16,10 @@ enum {
 struct fetcher {
 	struct apim *apim;
 	size_t issuer;
-	X509_STORE *trust;     /* NULL: what backends' certificates may lead to */
-	struct outbound *call; /* in progress */
-	ngx_event_t timer;     /* of the next one */
-	ngx_msec_t started;    /* the last one */
+	X509_STORE *trust;  /* NULL: what backends' certificates may lead to */
+	struct fetch *call; /* in progress */
+	ngx_event_t timer;  /* of the next one */
+	ngx_msec_t started; /* the last one */
 	ngx_msec_t retry_ms;
 	ngx_uint_t n_done;   /* fetches */
 	ngx_queue_t waiting; /* requests with an unknown kid */
@@ -106,7 +106,7 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 static void fetch(struct fetcher *f)
 {
 	const struct contract_issuer *s = issuer_of(f);
-	struct outbound_call call = {
+	struct fetch_request call = {
 		.to = { .target = s->jwks_at, .trust = f->trust },
 		.method = "GET",
 		.target = s->jwks_path,
@@ -120,7 +120,7 @@ static void fetch(struct fetcher *f)
 	if (f->call)
 		return;
 	f->started = ngx_current_msec;
-	f->call = outbound_start(f->apim, &call);
+	f->call = fetch_start(f->apim, &call);
 }
 
 /* A pod that starts while the portal is away has its keys all the same. */
@@ -231,8 +231,7 @@ void jwks_stop(struct apim *m)
 
 		if (f->timer.timer_set)
 			ngx_del_timer(&f->timer);
-		if (f->call)
-			outbound_cancel(f->call);
+		fetch_cancel(f->call);
 		f->call = NULL;
 		X509_STORE_free(f->trust);
 		f->trust = NULL;

@@ -6,7 +6,6 @@
 
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/revoked.h"
-#include "gateway/nginx/fetch/connection.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/telemetry/metrics.h"
@@ -30,8 +29,7 @@ struct live {
 
 	/* of the worker that asks */
 	struct apim *apim;
-	struct connection *connection;
-	struct outbound *call; /* in progress */
+	struct fetch *call; /* in progress */
 	ngx_event_t timer;
 	ngx_msec_t patience_ms;
 	char etag[MAX_ETAG + 1]; /* of the list in the file; "": no list yet */
@@ -247,12 +245,11 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 static void ask(struct live *l)
 {
 	char headers[MAX_ETAG + 64] = "Accept: text/plain\r\n";
-	struct outbound_call call = {
+	struct fetch_request call = {
 		.to = { .target = &l->at, .trust = l->trust },
 		.method = "GET",
 		.target = l->path,
 		.headers = headers,
-		.kept = &l->connection,
 		.is_optional = true,
 		.max_bytes = MAX_BYTES,
 		.timeout_ms = l->patience_ms,
@@ -265,7 +262,7 @@ static void ask(struct live *l)
 	if (l->etag[0])
 		(void)snprintf(headers, sizeof(headers),
 			"Accept: text/plain\r\nIf-None-Match: %s\r\n", l->etag);
-	l->call = outbound_start(l->apim, &call);
+	l->call = fetch_start(l->apim, &call);
 }
 
 static void on_timer(ngx_event_t *ev)
@@ -308,8 +305,6 @@ void revocation_poll_stop(struct apim *m)
 		return;
 	if (l->timer.timer_set)
 		ngx_del_timer(&l->timer);
-	if (l->call)
-		outbound_cancel(l->call);
-	connection_close(l->connection);
+	fetch_cancel(l->call);
 	l->apim = NULL;
 }

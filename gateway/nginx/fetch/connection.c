@@ -2,134 +2,91 @@
 
 #include <openssl/x509v3.h>
 
-#include "gateway/nginx/fetch/lookup.h"
 #include "gateway/nginx/fetch/trust.h"
 
 enum {
+	POOL_BYTES = 1024,
 	LOOKUP_TIMEOUT_MS = 3000,
 	CONNECT_MS = 1500, /* for each address but the last: time for one repeated SYN */
 };
 
-struct connection {
-	struct apim *apim;
-	struct connection_to to;
-	struct arena *arena;
-	ngx_pool_t *pool;
-	void (*done)(void *arg, const char *why);
-	void *arg;
-
-	struct lookup lookup;
-	struct address *addresses;
-	size_t n_addresses;
-	size_t n_tried;
-	ngx_peer_connection_t peer;
-	ngx_str_t peer_name;
-};
-
-ngx_connection_t *connection_peer(const struct connection *c)
+static void close_peer(struct connector *c)
 {
-	return c->peer.connection;
-}
-
-static void close_peer(struct connection *c)
-{
-	ngx_connection_t *peer = c->peer.connection;
-
-	if (!peer)
-		return;
+	connection_close(c->peer.connection);
 	c->peer.connection = NULL;
-	if (peer->ssl) {
-		peer->ssl->no_wait_shutdown = 1;
-		peer->ssl->no_send_shutdown = 1;
-		(void)ngx_ssl_shutdown(peer);
-	}
-	ngx_close_connection(peer);
 }
 
-void connection_close(struct connection *c)
+void connector_cancel(struct connector *c)
 {
-	if (!c)
-		return;
 	close_peer(c);
 	lookup_cancel(&c->lookup);
-	ngx_destroy_pool(c->pool);
-	arena_free(c->arena);
 }
 
-/* ---- between two uses ---- */
-
-/* TLS has messages of its own: only what remains for us, or the end, is one too many. */
-static void on_idle(ngx_event_t *ev)
-{
-	ngx_connection_t *peer = ev->data;
-	u_char byte;
-
-	if (peer->recv(peer, &byte, 1) != NGX_AGAIN || ngx_handle_read_event(ev, 0) != NGX_OK)
-		close_peer(peer->data);
-}
-
-static void on_idle_write(ngx_event_t *ev)
-{
-	(void)ev;
-}
-
-void connection_rest(struct connection *c)
+static void connector_succeed(struct connector *c)
 {
 	ngx_connection_t *peer = c->peer.connection;
 
-	peer->data = c;
-	peer->read->handler = on_idle;
-	peer->write->handler = on_idle_write;
+	c->peer.connection = NULL;
+	c->done(c->arg, peer, NULL);
 }
 
-static void address_try_next(struct connection *c);
+static void address_try_next(struct connector *c);
 
-static void address_failed(struct connection *c, const char *why)
+static void address_failed(struct connector *c, const char *why)
 {
 	close_peer(c);
 	if (c->n_tried < c->n_addresses)
 		address_try_next(c);
 	else
-		c->done(c->arg, why);
+		c->done(c->arg, NULL, why);
 }
 
 /* ---- TLS ---- */
 
-/* NULL: it is trusted. */
-static const char *distrust(const struct connection *c, SSL *ssl)
+const char *connection_distrust(
+	struct arena *a, const ngx_connection_t *c, const struct connection_to *to)
 {
-	X509 *certificate = SSL_get0_peer_certificate(ssl);
-	long result = SSL_get_verify_result(ssl);
+	X509 *certificate;
+	long result;
 
+	if (!c->ssl)
+		return NULL;
+	certificate = SSL_get0_peer_certificate(c->ssl->connection);
+	result = SSL_get_verify_result(c->ssl->connection);
 	if (!certificate)
 		return "the server sent no certificate";
-	if (c->to.n_keys > 0)
-		return trust_is_by_key(certificate, c->lookup.host, c->to.keys, c->to.n_keys)
+	if (to->n_keys > 0)
+		return trust_is_by_key(certificate, host_without_brackets(a, to->target->host),
+			       to->keys, to->n_keys)
 			       ? NULL
 			       : "the server's certificate is not trusted: it is signed by an unknown key";
-	return result == X509_V_OK
-		       ? NULL
-		       : arena_printf(c->arena, "the server's certificate is not trusted: %s",
-				 X509_verify_cert_error_string(result));
+	return result == X509_V_OK ? NULL
+				   : arena_printf(a, "the server's certificate is not trusted: %s",
+					     X509_verify_cert_error_string(result));
 }
 
 static void on_handshake(ngx_connection_t *peer)
 {
-	struct connection *c = peer->data;
-	const char *why = "the TLS handshake failed";
+	struct connector *c = peer->data;
+	const char *why = peer->ssl->handshaked ? connection_distrust(c->arena, peer, &c->to)
+						: "the TLS handshake failed";
 
-	if (peer->ssl->handshaked)
-		why = distrust(c, peer->ssl->connection);
 	ERR_clear_error();
-	if (why)
-		address_failed(c, why);
-	else
-		c->done(c->arg, NULL);
+	if (!why) {
+		connector_succeed(c);
+		return;
+	}
+	/* A session has the certificate of its first handshake, and some servers fail on one. */
+	if (c->session) {
+		c->session = NULL;
+		c->n_tried--;
+	}
+	address_failed(c, why);
 }
 
 /* OpenSSL checks the certificate during the handshake, which goes on whatever the result is:
- * distrust() reads it before anything is sent, and can name the reason. */
-static bool set_checks(const struct connection *c, SSL *ssl)
+ * connection_distrust reads it before anything is sent, and can name the reason. */
+static bool set_checks(const struct connector *c, SSL *ssl)
 {
 	X509_STORE *trust = c->to.trust ? c->to.trust : trust_default_store(c->apim);
 
@@ -143,15 +100,16 @@ static bool set_checks(const struct connection *c, SSL *ssl)
 	       trust_expect_name(ssl, c->lookup.host);
 }
 
-static void start_tls(struct connection *c, ngx_connection_t *peer)
+static void start_tls(struct connector *c, ngx_connection_t *peer)
 {
 	ngx_int_t rc;
 
 	if (!trust_default_store(c->apim) ||
 		ngx_ssl_create_connection(trust_client_context(c->apim), peer,
 			NGX_SSL_BUFFER | NGX_SSL_CLIENT) != NGX_OK ||
-		!set_checks(c, peer->ssl->connection)) {
-		c->done(c->arg, "cannot initialize TLS");
+		!set_checks(c, peer->ssl->connection) ||
+		ngx_ssl_set_session(peer, c->session) != NGX_OK) {
+		address_failed(c, "cannot initialize TLS");
 		return;
 	}
 	rc = ngx_ssl_handshake(peer);
@@ -163,7 +121,7 @@ static void start_tls(struct connection *c, ngx_connection_t *peer)
 
 /* ---- TCP ---- */
 
-static const char *no_connection(const struct connection *c, ngx_err_t code)
+static const char *no_connection(const struct connector *c, ngx_err_t code)
 {
 	u_char text[NGX_MAX_ERROR_STR];
 	size_t n = (size_t)(ngx_strerror(code, text, sizeof(text)) - text);
@@ -183,7 +141,7 @@ static ngx_err_t error_of(const ngx_connection_t *peer)
 static void on_connected(ngx_event_t *ev)
 {
 	ngx_connection_t *peer = ev->data;
-	struct connection *c = peer->data;
+	struct connector *c = peer->data;
 	ngx_err_t code = ev->timedout ? NGX_ETIMEDOUT : error_of(peer);
 
 	if (peer->write->timer_set)
@@ -193,10 +151,10 @@ static void on_connected(ngx_event_t *ev)
 	else if (c->to.target->tls)
 		start_tls(c, peer);
 	else
-		c->done(c->arg, NULL);
+		connector_succeed(c);
 }
 
-static void address_try_next(struct connection *c)
+static void address_try_next(struct connector *c)
 {
 	struct address *address = &c->addresses[c->n_tried++];
 	ngx_connection_t *peer;
@@ -216,7 +174,10 @@ static void address_try_next(struct connection *c)
 	}
 	peer = c->peer.connection;
 	peer->data = c;
-	peer->pool = c->pool;
+	peer->pool = ngx_create_pool(POOL_BYTES, ngx_cycle->log);
+	if (!peer->pool)
+		abort(); /* as arenas do */
+	(void)ngx_tcp_nodelay(peer);
 	peer->read->handler = on_connected; /* a refusal may come as either */
 	peer->write->handler = on_connected;
 	if (rc == NGX_OK)
@@ -227,11 +188,11 @@ static void address_try_next(struct connection *c)
 
 static void on_lookup(void *arg, const struct lookup_result *found)
 {
-	struct connection *c = arg;
+	struct connector *c = arg;
 	const size_t bytes = found->n * sizeof(*c->addresses);
 
 	if (found->n == 0) {
-		c->done(c->arg, "DNS lookup failed");
+		c->done(c->arg, NULL, "DNS lookup failed");
 		return;
 	}
 	c->addresses = memcpy(arena_alloc(c->arena, bytes), found->addresses, bytes);
@@ -239,47 +200,13 @@ static void on_lookup(void *arg, const struct lookup_result *found)
 	address_try_next(c);
 }
 
-void connection_open(struct connection *c, void (*done)(void *arg, const char *why), void *arg)
+void connector_start(struct connector *c)
 {
-	c->done = done;
-	c->arg = arg;
-	lookup_start(&c->lookup);
-}
-
-/* ---- start ---- */
-
-static void free_key(void *key)
-{
-	EVP_PKEY_free(key);
-}
-
-static void keep_keys(struct connection *c)
-{
-	EVP_PKEY **keys = arena_alloc(c->arena, (c->to.n_keys + 1) * sizeof(EVP_PKEY *));
-
-	for (size_t i = 0; i < c->to.n_keys; i++) {
-		keys[i] = c->to.keys[i];
-		if (EVP_PKEY_up_ref(keys[i]) != 1)
-			abort();
-		arena_defer(c->arena, free_key, keys[i]);
-	}
-	c->to.keys = keys;
-}
-
-struct connection *connection_new(struct apim *m, const struct connection_to *to)
-{
-	struct arena *a = arena_new();
-	struct connection *c = arena_alloc(a, sizeof(*c));
-
-	*c = (struct connection){ .apim = m, .to = *to, .arena = a };
-	c->pool = ngx_create_pool(1024, ngx_cycle->log);
-	if (!c->pool)
-		abort(); /* as arenas do */
 	c->lookup = (struct lookup){ .done = on_lookup,
 		.arg = c,
 		.timeout_ms = LOOKUP_TIMEOUT_MS,
-		.port = to->target->port };
-	lookup_init(&c->lookup, a, m, to->target->host);
-	keep_keys(c);
-	return c;
+		.port = c->to.target->port };
+	c->n_tried = 0;
+	lookup_init(&c->lookup, c->arena, c->apim, c->to.target->host);
+	lookup_start(&c->lookup);
 }

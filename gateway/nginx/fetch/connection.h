@@ -1,36 +1,46 @@
-/* Connections of the gateway's own, which no client's request stands behind.
+/* Opens a connection for one of the gateway's own calls.
  *
- * The host is looked up as backends' are (hosts file, search list, nginx' resolver), and its
- * addresses are tried in turn. With TLS the certificate has to lead to a trusted one and to name
- * the host, unless keys are given: then it must be by one of those keys, or issued by one and name
- * the host.
+ * The host is looked up as a backend's is, and its addresses are tried in turn. With TLS, the
+ * certificate has to name the host and lead to a trusted one. If keys are given instead, it must
+ * have one of them, or be issued by one and name the host.
  */
 #ifndef GATEWAY_NGINX_FETCH_CONNECTION_H
 #define GATEWAY_NGINX_FETCH_CONNECTION_H
 
-#include "gateway/nginx/apim.h"
-
-struct connection;
+#include "gateway/nginx/fetch/idle.h"
 
 struct connection_to {
-	const struct contract_target *target; /* scheme, host and port; has to outlive it */
-	EVP_PKEY *const *keys;		      /* kept by reference */
+	const struct contract_target *target; /* scheme, host and port */
+	EVP_PKEY *const *keys;
 	size_t n_keys;
-	X509_STORE *trust; /* what certificates have to lead to, kept by reference; NULL: what
-			      backends' may lead to */
+	X509_STORE *trust; /* NULL: the CAs of backends */
 };
 
-struct connection *connection_new(struct apim *m, const struct connection_to *to);
-void connection_close(struct connection *c); /* accepts NULL */
+struct connector {
+	/* The caller sets these, and they outlive the attempt. */
+	const struct apim *apim;
+	struct arena *arena;
+	struct connection_to to;
+	SSL_SESSION *session; /* to resume; optional. Set to NULL if the handshake fails with it */
 
-/* done is called once, maybe before this returns, unless the connection is closed before. why NULL:
- * it is open; else what failed, in words for a log. */
-void connection_open(struct connection *c, void (*done)(void *arg, const char *why), void *arg);
+	/* Called once, maybe before connector_start returns. Either the connection is the callee's,
+	 * or `why` has the cause for a log. */
+	void (*done)(void *arg, ngx_connection_t *c, const char *why);
+	void *arg;
 
-/* nginx' own: data and handlers are the caller's. NULL: it is not open. */
-ngx_connection_t *connection_peer(const struct connection *c);
+	struct lookup lookup;
+	struct address *addresses;
+	size_t n_addresses;
+	size_t n_tried;
+	ngx_peer_connection_t peer;
+	ngx_str_t peer_name;
+};
 
-/* It stays open for another use. When the other side closes it, it has no peer any more. */
-void connection_rest(struct connection *c);
+void connector_start(struct connector *c);
+void connector_cancel(struct connector *c); /* also if it is zeroed, or done */
+
+/* Why the server of an open connection is not the one that `to` trusts; NULL: it is. */
+const char *connection_distrust(
+	struct arena *a, const ngx_connection_t *c, const struct connection_to *to);
 
 #endif

@@ -1,246 +1,344 @@
 #include "gateway/nginx/fetch/fetch.h"
 
-#include <strings.h>
-
-#include "gateway/nginx/fetch/connection.h"
 #include "lib/base/str.h"
 
 enum {
-	SOON_MS = 1
+	SOON_MS = 1,
+	IDLE_MS = 30 * 1000,
+	MAX_SERVERS = 256, /* more are kept only while they have calls */
+	MAX_HEAD_BYTES = 64 * 1024,
+	SESSION_S = 3600, /* then a full handshake checks the certificate again */
 };
 
-struct outbound {
-	struct apim *apim;
-	struct outbound_call call;
+/* What calls to one scheme, host and port with the same CAs share. */
+struct server {
+	struct server *next; /* the latest first */
 	struct arena *arena;
+	const char *host;
+	uint16_t port;
+	bool is_tls;
+	const X509_STORE *trust;
+	struct idle_pool idle;
+	SSL_SESSION *session;
+	time_t verified_s; /* of the last full handshake */
+	size_t n_calls;
+};
+
+struct fetch {
+	struct arena *arena;
+	struct server *server;
+	void (*done)(void *arg, const struct answer *response, const char *why);
+	void *arg;
 	ngx_event_t timer; /* of the whole call; after a failure, of its report */
 	const char *why;   /* it failed */
 
-	struct connection *connection;
-	bool is_used; /* by calls before this one: the other side may be closing it */
+	struct connector connector;
+	ngx_connection_t *connection;
+	bool is_reused; /* the server may be closing it */
 	struct str request;
 	size_t sent;
 	struct str received;
 };
 
-/* ---- ends ---- */
+/* ---- servers ---- */
 
-static void free_outbound(struct outbound *o)
+static void server_free(struct server *s)
 {
-	connection_close(o->connection);
-	if (o->timer.timer_set)
-		ngx_del_timer(&o->timer);
-	arena_free(o->arena);
+	idle_prune(&s->idle, NULL, 0);
+	SSL_SESSION_free(s->session);
+	arena_free(s->arena);
 }
 
-void outbound_cancel(struct outbound *o)
+/* Frees the servers without calls, except the first n. */
+static void servers_trim(struct apim *m, size_t n)
 {
-	free_outbound(o);
+	struct server *first = m->features[FEATURE_FETCH];
+
+	for (struct server **link = &first, *s; (s = *link);) {
+		if (n == 0 && s->n_calls == 0) {
+			*link = s->next;
+			server_free(s);
+			continue;
+		}
+		n -= n > 0;
+		link = &s->next;
+	}
+	m->features[FEATURE_FETCH] = first;
 }
 
-static void finish(struct outbound *o, const struct answer *answer)
+static struct server *server_ensure(struct apim *m, const struct connection_to *to)
 {
-	o->call.done(o->call.arg, answer, answer ? NULL : o->why);
-	free_outbound(o);
+	const struct contract_target *t = to->target;
+	struct server *s;
+	struct arena *a;
+
+	for (s = m->features[FEATURE_FETCH]; s; s = s->next)
+		if (s->port == t->port && s->is_tls == t->tls && s->trust == to->trust &&
+			str_eq(s->host, t->host))
+			return s;
+	servers_trim(m, MAX_SERVERS - 1);
+	a = arena_new();
+	s = arena_alloc(a, sizeof(*s));
+	*s = (struct server){ .next = m->features[FEATURE_FETCH],
+		.arena = a,
+		.host = arena_dup(a, t->host),
+		.port = t->port,
+		.is_tls = t->tls,
+		.trust = to->trust };
+	idle_init(&s->idle, IDLE_MS);
+	m->features[FEATURE_FETCH] = s;
+	return s;
 }
 
-static void on_timer(ngx_event_t *ev)
+/* After the first response of a connection: TLS 1.3 sends its tickets after the handshake. The
+ * session is copied, because OpenSSL invalidates the original if the connection breaks. */
+static void server_save_session(struct server *s, SSL *ssl)
 {
-	struct outbound *o = ev->data;
+	const SSL_SESSION *session = SSL_get_session(ssl);
 
-	if (!o->why)
-		o->why = "timed out";
-	finish(o, NULL);
+	if (!SSL_session_reused(ssl))
+		s->verified_s = ngx_time();
+	SSL_SESSION_free(s->session);
+	s->session = session && SSL_SESSION_is_resumable(session) ? SSL_SESSION_dup(session) : NULL;
 }
 
-/* Reported later: the caller may still be starting the call. */
-static void fail(struct outbound *o, const char *why)
+void fetch_stop(struct apim *m)
 {
-	if (o->why)
+	servers_trim(m, 0);
+}
+
+/* ---- the end of a call ---- */
+
+static void fetch_disconnect(struct fetch *f)
+{
+	connector_cancel(&f->connector);
+	connection_close(f->connection);
+	f->connection = NULL;
+}
+
+void fetch_cancel(struct fetch *f)
+{
+	if (!f)
 		return;
-	o->why = arena_dup(o->arena, why); /* it may be the connection's */
-	connection_close(o->connection);
-	o->connection = NULL;
-	if (o->timer.timer_set)
-		ngx_del_timer(&o->timer);
-	ngx_add_timer(&o->timer, SOON_MS);
+	fetch_disconnect(f);
+	if (f->timer.timer_set)
+		ngx_del_timer(&f->timer);
+	f->server->n_calls--;
+	arena_free(f->arena);
 }
 
-/* ---- exchange ---- */
-
-static void connect_anew(struct outbound *o);
-
-static void fail_or_repeat(struct outbound *o, const char *why)
+static void fetch_on_timer(ngx_event_t *ev)
 {
-	if (!o->is_used || o->received.len > 0) {
-		fail(o, why);
+	struct fetch *f = ev->data;
+
+	fetch_disconnect(f);
+	f->done(f->arg, NULL, f->why ? f->why : "timed out");
+	fetch_cancel(f);
+}
+
+/* Reported by the timer: the caller may still be starting the call. */
+static void fetch_fail(struct fetch *f, const char *why)
+{
+	f->why = why;
+	fetch_disconnect(f);
+	if (f->timer.timer_set)
+		ngx_del_timer(&f->timer);
+	ngx_add_timer(&f->timer, SOON_MS);
+}
+
+static void fetch_succeed(struct fetch *f, const struct answer *response)
+{
+	ngx_connection_t *c = f->connection;
+
+	if (c->ssl && !f->is_reused)
+		server_save_session(f->server, c->ssl->connection);
+	if (response->keeps_connection && f->sent == f->request.len &&
+		idle_put(&f->server->idle, c, NULL))
+		f->connection = NULL;
+	fetch_disconnect(f);
+	f->done(f->arg, response, NULL);
+	fetch_cancel(f);
+}
+
+/* ---- request and response ---- */
+
+static void fetch_connect(struct fetch *f);
+
+static void fetch_fail_or_repeat(struct fetch *f, const char *why)
+{
+	if (!f->is_reused || f->received.len > 0) {
+		fetch_fail(f, why);
 		return;
 	}
-	connection_close(o->connection);
-	connect_anew(o);
+	fetch_disconnect(f);
+	fetch_connect(f);
 }
 
-/* The end of chunks may still be on its way: such a connection is not used again. */
-static void keep_connection(struct outbound *o, const struct answer *answer)
+static void response_parse(struct fetch *f, bool is_end)
 {
-	struct span value;
+	const struct span received = { f->received.ptr, f->received.len };
+	struct answer response;
 
-	if (!o->call.kept || answer_header(answer, "Transfer-Encoding", &value) ||
-		(answer_header(answer, "Connection", &value) && value.n == 5 &&
-			strncasecmp(value.at, "close", 5) == 0))
-		return;
-	connection_rest(o->connection);
-	*o->call.kept = o->connection;
-	o->connection = NULL;
-}
-
-static bool is_cut_off(const struct outbound *o, bool is_end)
-{
-	struct span received = { o->received.ptr, o->received.len };
-	struct answer answer;
-
-	return is_end && answer_read(o->arena, received, false, &answer) == ANSWER_PARTIAL;
-}
-
-static void judge(struct outbound *o, bool is_end)
-{
-	struct span received = { o->received.ptr, o->received.len };
-	struct answer answer;
-
-	switch (answer_read(o->arena, received, is_end, &answer)) {
+	switch (answer_read(f->arena, received, is_end, &response)) {
 	case ANSWER_COMPLETE:
-		if (!is_end)
-			keep_connection(o, &answer);
-		connection_close(o->connection);
-		o->connection = NULL;
-		finish(o, &answer);
+		fetch_succeed(f, &response);
 		return;
 	case ANSWER_BROKEN:
-		fail_or_repeat(o, is_cut_off(o, is_end) ? "the response is truncated"
-							: "the response is not HTTP");
+		fetch_fail_or_repeat(
+			f, answer_read(f->arena, received, false, &response) == ANSWER_PARTIAL
+				   ? "the response is truncated"
+				   : "the response is not HTTP");
 		return;
 	case ANSWER_PARTIAL:
 		return;
 	}
 }
 
-static void on_read(ngx_event_t *ev)
+static void fetch_on_read(ngx_event_t *ev)
 {
+	static u_char chunk[16 * 1024];
 	ngx_connection_t *c = ev->data;
-	struct outbound *o = c->data;
-	u_char chunk[4096];
+	struct fetch *f = c->data;
 	ssize_t n = 0;
 
-	while (!o->received.overflow && (n = c->recv(c, chunk, sizeof(chunk))) > 0)
-		str_addn(&o->received, chunk, (size_t)n);
-	if (o->received.overflow)
-		fail(o, "the response is too long");
-	else if (n == NGX_ERROR && o->received.len == 0)
-		fail_or_repeat(o, "connection lost");
+	while (!f->received.overflow && (n = c->recv(c, chunk, sizeof(chunk))) > 0)
+		str_addn(&f->received, chunk, (size_t)n);
+	if (f->received.overflow)
+		fetch_fail(f, "the response is too long");
+	else if (n == NGX_ERROR && f->received.len == 0)
+		fetch_fail_or_repeat(f, "connection lost");
 	else if (n == NGX_AGAIN && ngx_handle_read_event(ev, 0) != NGX_OK)
-		fail(o, "internal error");
+		fetch_fail(f, "internal error");
 	else
-		judge(o, n != NGX_AGAIN);
+		response_parse(f, n != NGX_AGAIN);
 }
 
-static void on_write(ngx_event_t *ev)
+static void fetch_on_write(ngx_event_t *ev)
 {
 	ngx_connection_t *c = ev->data;
-	struct outbound *o = c->data;
+	struct fetch *f = c->data;
 
-	while (o->sent < o->request.len) {
+	while (f->sent < f->request.len) {
 		ssize_t n =
-			c->send(c, (u_char *)o->request.ptr + o->sent, o->request.len - o->sent);
+			c->send(c, (u_char *)f->request.ptr + f->sent, f->request.len - f->sent);
 
 		if (n == NGX_AGAIN)
 			break;
 		if (n <= 0) {
-			fail_or_repeat(o, "connection lost");
+			fetch_fail_or_repeat(f, "connection lost");
 			return;
 		}
-		o->sent += (size_t)n;
+		f->sent += (size_t)n;
 	}
 	if (ngx_handle_write_event(ev, 0) != NGX_OK)
-		fail(o, "internal error");
+		fetch_fail(f, "internal error");
 }
 
-/* ---- start ---- */
-
-static void send_request(struct outbound *o)
+static void request_send(struct fetch *f, ngx_connection_t *c, bool is_reused)
 {
-	ngx_connection_t *c = connection_peer(o->connection);
-
-	c->data = o;
-	c->read->handler = on_read;
-	c->write->handler = on_write;
-	on_write(c->write);
+	f->connection = c;
+	f->is_reused = is_reused;
+	f->sent = 0;
+	c->data = f;
+	c->read->handler = fetch_on_read;
+	c->write->handler = fetch_on_write;
+	fetch_on_write(c->write);
 }
 
-static void on_open(void *arg, const char *why)
+static void request_format(struct fetch *f, const struct fetch_request *r)
 {
-	struct outbound *o = arg;
+	const struct contract_target *to = r->to.target;
 
-	if (why)
-		fail(o, why);
+	str_init(&f->request, f->arena, r->body.n + MAX_HEAD_BYTES);
+	str_addf(&f->request, "%s %s HTTP/1.1\r\nHost: %s", r->method, r->target, to->host);
+	if (to->port != (to->tls ? 443 : 80))
+		str_addf(&f->request, ":%u", to->port);
+	str_addf(&f->request, "\r\nContent-Length: %zu\r\n%s\r\n", r->body.n, r->headers);
+	str_addn(&f->request, r->body.at, r->body.n);
+}
+
+/* ---- the start of a call ---- */
+
+static void fetch_on_connected(void *fetch, ngx_connection_t *c, const char *why)
+{
+	if (c)
+		request_send(fetch, c, false);
 	else
-		send_request(o);
+		fetch_fail(fetch, why);
 }
 
-static void connect_anew(struct outbound *o)
+static void session_free(void *session)
 {
-	o->is_used = false;
-	o->sent = 0;
-	o->connection = connection_new(o->apim, &o->call.to);
-	connection_open(o->connection, on_open, o);
+	SSL_SESSION_free(session);
 }
 
-static void begin(struct outbound *o)
+static void fetch_connect(struct fetch *f)
 {
-	struct connection *kept = o->call.kept ? *o->call.kept : NULL;
+	const struct server *s = f->server;
 
-	if (o->call.kept)
-		*o->call.kept = NULL;
-	if (kept && connection_peer(kept)) {
-		o->connection = kept;
-		o->is_used = true;
-		send_request(o);
-		return;
+	if (s->session && ngx_time() - s->verified_s < SESSION_S) {
+		f->connector.session = SSL_SESSION_dup(s->session);
+		arena_defer(f->arena, session_free, f->connector.session);
 	}
-	connection_close(kept);
-	connect_anew(o);
+	connector_start(&f->connector);
 }
 
-static void write_request(struct outbound *o)
+/* The keys that vouch for a server may have changed since a connection was opened. */
+static ngx_connection_t *fetch_take_idle(struct fetch *f)
 {
-	const struct outbound_call *call = &o->call;
-	const struct contract_target *to = call->to.target;
-	bool is_usual = to->port == (to->tls ? 443 : 80);
+	ngx_connection_t *c;
 
-	str_init(&o->request, o->arena, call->body.n + 64 * 1024);
-	str_addf(&o->request, "%s %s HTTP/1.1\r\nHost: %s", call->method, call->target, to->host);
-	if (!is_usual)
-		str_addf(&o->request, ":%u", to->port);
-	str_addf(&o->request, "\r\nConnection: %s\r\nContent-Length: %zu\r\n%s\r\n",
-		call->kept ? "keep-alive" : "close", call->body.n, call->headers);
-	str_addn(&o->request, call->body.at, call->body.n);
+	while ((c = idle_take(&f->server->idle, ngx_cycle->log, NULL)) &&
+		connection_distrust(f->arena, c, &f->connector.to))
+		connection_close(c);
+	return c;
 }
 
-struct outbound *outbound_start(struct apim *m, const struct outbound_call *call)
+static void key_free(void *key)
+{
+	EVP_PKEY_free(key);
+}
+
+static EVP_PKEY **keys_copy(struct arena *a, EVP_PKEY *const *keys, size_t n)
+{
+	EVP_PKEY **copy = arena_alloc(a, (n + 1) * sizeof(EVP_PKEY *));
+
+	for (size_t i = 0; i < n; i++) {
+		copy[i] = keys[i];
+		if (EVP_PKEY_up_ref(copy[i]) != 1)
+			abort();
+		arena_defer(a, key_free, copy[i]);
+	}
+	return copy;
+}
+
+struct fetch *fetch_start(struct apim *m, const struct fetch_request *request)
 {
 	struct arena *a = arena_new();
-	struct outbound *o = arena_alloc(a, sizeof(*o));
+	struct fetch *f = arena_alloc(a, sizeof(*f));
+	ngx_connection_t *idle;
 
-	*o = (struct outbound){ .apim = m, .call = *call, .arena = a };
-	o->timer = (ngx_event_t){ .handler = on_timer,
-		.data = o,
+	f->arena = a;
+	f->done = request->done;
+	f->arg = request->arg;
+	f->server = server_ensure(m, &request->to);
+	f->server->n_calls++;
+	f->connector = (struct connector){
+		.apim = m, .arena = a, .to = request->to, .done = fetch_on_connected, .arg = f
+	};
+	f->connector.to.keys = keys_copy(a, request->to.keys, request->to.n_keys);
+	f->timer = (ngx_event_t){ .handler = fetch_on_timer,
+		.data = f,
 		.log = ngx_cycle->log,
-		.cancelable = call->is_optional };
-	ngx_add_timer(&o->timer, call->timeout_ms);
-	write_request(o);
-	str_init(&o->received, a, call->max_bytes);
-	if (o->request.overflow)
-		fail(o, "the request is too long");
+		.cancelable = request->is_optional };
+	ngx_add_timer(&f->timer, request->timeout_ms);
+	request_format(f, request);
+	str_init(&f->received, a, request->max_bytes);
+	if (f->request.overflow)
+		fetch_fail(f, "the request is too long");
+	else if ((idle = fetch_take_idle(f)))
+		request_send(f, idle, true);
 	else
-		begin(o);
-	return o;
+		fetch_connect(f);
+	return f;
 }

@@ -1,38 +1,39 @@
-/* HTTP requests of the gateway's own: to key managers, for keys, for what the portal revokes. They
- * block nobody and need no client's request. */
+/* The HTTP client for the gateway's own calls: to key managers, issuers, authorization services,
+ * the portal and the trace collector. It never blocks, and needs no client's request.
+ *
+ * Each worker keeps idle connections and a TLS session for each server. If a kept connection ends
+ * without a response, the request is sent again on a new one. So a call must be safe to repeat.
+ */
 #ifndef GATEWAY_NGINX_FETCH_FETCH_H
 #define GATEWAY_NGINX_FETCH_FETCH_H
 
 #include "gateway/core/http/response_parser.h"
-#include "gateway/nginx/apim.h"
 #include "gateway/nginx/fetch/connection.h"
 
-struct outbound;
+struct fetch;
 
-struct outbound_call {
-	struct connection_to to;
+struct fetch_request {
+	struct connection_to to; /* its target and trust outlive the call */
 	const char *method;
-	const char *target; /* path and query */
-	const char
-		*headers; /* "Name: value\r\n…" besides Host, Content-Length and Connection; "" */
+	const char *target;  /* path and query */
+	const char *headers; /* "Name: value\r\n…" without Host and Content-Length, or "" */
 	struct span body;
 
-	/* A connection that calls to the same place take from here, and leave here for the next. If
-	 * it breaks without an answer, the request is sent again on a new one: only for what may be
-	 * sent twice. The caller closes it in the end. NULL: a connection for this call alone. */
-	struct connection **kept;
-	bool is_optional;      /* a worker that ends does not wait: its caller cancels the call */
-	size_t max_bytes;      /* of the answer, headers included */
-	ngx_msec_t timeout_ms; /* for all of it */
+	bool is_optional;      /* an exiting worker does not wait for it: the caller cancels it */
+	size_t max_bytes;      /* of the response, headers included */
+	ngx_msec_t timeout_ms; /* for the whole call */
 
-	/* Called once, later, unless the call is cancelled. answer NULL: there is none, and why
-	 * says so in words for a log. Both die with the function. */
-	void (*done)(void *arg, const struct answer *answer, const char *why);
+	/* Called once, after fetch_start has returned, unless the call is cancelled. Without a
+	 * response, `why` has the cause for a log. Both are valid until the function returns. */
+	void (*done)(void *arg, const struct answer *response, const char *why);
 	void *arg;
 };
 
-/* Texts are copied. */
-struct outbound *outbound_start(struct apim *m, const struct outbound_call *call);
-void outbound_cancel(struct outbound *o);
+/* Texts and keys are copied. */
+struct fetch *fetch_start(struct apim *m, const struct fetch_request *request);
+void fetch_cancel(struct fetch *f); /* accepts NULL */
+
+/* After all calls have ended. */
+void fetch_stop(struct apim *m);
 
 #endif

@@ -62,12 +62,17 @@ bool lookup_configure(ngx_conf_t *cf, struct apim *m)
 	return make_resolver(cf, m->arena, config);
 }
 
+const char *host_without_brackets(struct arena *a, const char *host)
+{
+	return host[0] == '[' ? arena_dupn(a, host + 1, strlen(host) - 2) : host;
+}
+
 void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const char *host)
 {
 	const struct lookup_config *config = m->features[FEATURE_LOOKUP];
 	unsigned char ignored[ADDRESS_BYTES];
 
-	l->host = host[0] == '[' ? arena_dupn(a, host + 1, strlen(host) - 2) : host;
+	l->host = host_without_brackets(a, host);
 	l->is_literal = address_parse(span_of(l->host), ignored);
 	l->known = resolv_hosts(a,
 		l->is_literal ? arena_printf(a, "%s %s", l->host, l->host) : config->hosts_text,

@@ -35,6 +35,7 @@ struct lookup {
 };
 
 bool lookup_configure(ngx_conf_t *cf, struct apim *m); /* reads resolv.conf and hosts */
+const char *host_without_brackets(struct arena *a, const char *host);
 void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const char *host);
 void lookup_start(struct lookup *l);
 void lookup_cancel(struct lookup *l);

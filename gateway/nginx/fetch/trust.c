@@ -3,6 +3,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/context.h"
+#include "gateway/nginx/fetch/lookup.h"
 
 struct trust {
 	X509_STORE *store;
@@ -66,13 +67,14 @@ static bool is_current(const X509 *certificate)
 bool trust_is_by_key(X509 *certificate, const char *host, EVP_PKEY *const *keys, size_t n_keys)
 {
 	EVP_PKEY *key = X509_get0_pubkey(certificate);
+	bool is_trusted = false;
 
-	for (size_t i = 0; i < n_keys; i++)
-		if (EVP_PKEY_eq(key, keys[i]) == 1 ||
-			(X509_verify(certificate, keys[i]) == 1 && names_host(certificate, host) &&
-				is_current(certificate)))
-			return true;
-	return false;
+	for (size_t i = 0; i < n_keys && !is_trusted; i++)
+		is_trusted = EVP_PKEY_eq(key, keys[i]) == 1 ||
+			     (X509_verify(certificate, keys[i]) == 1 &&
+				     names_host(certificate, host) && is_current(certificate));
+	ERR_clear_error();
+	return is_trusted;
 }
 
 static void free_trust(void *store)
@@ -135,11 +137,9 @@ static int chain_is_by_key(int preverified, X509_STORE_CTX *chain)
 	const ngx_connection_t *c = ngx_ssl_get_connection(ssl);
 	const struct ctx *ctx = ctx_get(c->data);
 	const struct credential_set *set = credentials_of(apim_of(c->data), ctx->target);
-	const char *host = ctx->target->host;
+	const char *host = host_without_brackets(ctx->arena, ctx->target->host);
 
 	(void)preverified;
-	if (host[0] == '[')
-		host = arena_dupn(ctx->arena, host + 1, strlen(host) - 2);
 	if (!set || !trust_is_by_key(X509_STORE_CTX_get0_cert(chain), host, set->keys, set->n_keys))
 		return 0;
 	X509_STORE_CTX_set_error(chain, X509_V_OK);

@@ -3,7 +3,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/upstream/breaker.h"
 #include "gateway/nginx/compat.h"
-#include "gateway/nginx/fetch/lookup.h"
+#include "gateway/nginx/fetch/idle.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/send.h"
@@ -17,10 +17,8 @@ enum {
 	LOOKUP_TIMEOUT_MS = 3000,
 	LOOKUP_RETRY_MS = 1000,
 	MAX_TTL_S = 300,
-	MAX_IDLE = 100,	 /* connections of a backend */
-	IDLE_MS = 4000,	 /* below the idle time-out of common servers (5 s and up) */
-	LIFE_MS = 60000, /* so that new replicas behind a Service get their share */
-	MIN_TRIES = 2,	 /* of a single target: its addresses */
+	IDLE_MS = 4000, /* below the idle time-out of common servers (5 s and up) */
+	MIN_TRIES = 2,	/* of a single target: its addresses */
 	MAX_TRIES = 3,
 	CONNECT_MS = 5000,
 };
@@ -52,23 +50,7 @@ struct backend {
 	ngx_msec_t lookup_at; /* the next one is due */
 	bool has_failed;      /* the last one */
 	ngx_queue_t waiting;  /* requests that need the first addresses */
-	ngx_queue_t idle;     /* the latest first */
-	size_t n_idle;
-};
-
-struct remote {
-	struct address address;
-	size_t text_len;
-	u_char text[NGX_INET6_ADDRSTRLEN + sizeof("[]:65535")]; /* for nginx' messages */
-};
-
-/* Lives in the connection's pool. */
-struct idle {
-	ngx_queue_t queue; /* first, so that a link is its struct */
-	ngx_connection_t *connection;
-	struct backend *backend;
-	struct remote remote;
-	bool is_grpc;
+	struct idle_pool idle, idle_grpc;
 };
 
 struct peer {
@@ -83,7 +65,6 @@ struct peer {
 	bool is_bad;	      /* the response counts as a failure */
 	bool is_trial;	      /* of a half-open circuit */
 	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
-	struct idle *idle;    /* if the connection was one */
 	struct remote remote;
 	ngx_str_t name;
 };
@@ -103,141 +84,14 @@ static struct peer *peer_of(const struct ctx *ctx)
 	return ctx->features[FEATURE_UPSTREAM];
 }
 
-/* ---- idle connections ---- */
-
-static void close_connection(ngx_connection_t *c)
-{
-	if (c->ssl) {
-		c->ssl->no_wait_shutdown = 1;
-		c->ssl->no_send_shutdown = 1;
-		if (ngx_ssl_shutdown(c) == NGX_AGAIN) {
-			c->ssl->handler = close_connection;
-			return;
-		}
-	}
-	ngx_destroy_pool(c->pool);
-	ngx_close_connection(c);
-}
-
-static void idle_remove(struct idle *i)
-{
-	ngx_queue_remove(&i->queue);
-	i->backend->n_idle--;
-}
-
-static void idle_close(struct idle *i)
-{
-	idle_remove(i);
-	close_connection(i->connection);
-}
-
-static void on_idle_write(ngx_event_t *ev)
-{
-	(void)ev;
-}
-
-/* The backend closed the connection, said something unasked, or the time is over. */
-static void on_idle_read(ngx_event_t *ev)
-{
-	ngx_connection_t *c = ev->data;
-	char byte;
-
-	if (!c->close && !ev->timedout && recv(c->fd, &byte, 1, MSG_PEEK) == -1 &&
-		ngx_socket_errno == NGX_EAGAIN) {
-		ev->ready = 0;
-		if (ngx_handle_read_event(ev, 0) == NGX_OK)
-			return;
-	}
-	idle_close(c->data);
-}
-
-static void set_log(ngx_connection_t *c, ngx_log_t *log)
-{
-	c->log = log;
-	c->read->log = log;
-	c->write->log = log;
-	c->pool->log = log;
-}
-
-static bool is_reusable(const ngx_http_upstream_t *u, ngx_connection_t *c, ngx_uint_t state)
-{
-	return !(state & NGX_PEER_FAILED) && c && !c->read->eof && !c->read->error &&
-	       !c->read->timedout && !c->write->error && !c->write->timedout && u->keepalive &&
-	       u->request_body_sent && !ngx_terminate && !ngx_exiting &&
-	       ngx_current_msec - c->start_time < LIFE_MS &&
-	       ngx_handle_read_event(c->read, 0) == NGX_OK;
-}
-
-static void idle_keep(struct peer *p, ngx_connection_t *c)
-{
-	struct backend *b = p->backend;
-	struct idle *i = p->idle ? p->idle : ngx_pcalloc(c->pool, sizeof(*i));
-
-	if (!i) {
-		close_connection(c);
-		return;
-	}
-	if (b->n_idle == MAX_IDLE)
-		idle_close(ngx_queue_data(ngx_queue_last(&b->idle), struct idle, queue));
-	if (!p->idle)
-		*i = (struct idle){ .connection = c,
-			.backend = b,
-			.remote = p->remote,
-			.is_grpc = p->ctx->is_grpc };
-	ngx_queue_insert_head(&b->idle, &i->queue);
-	b->n_idle++;
-	if (c->write->timer_set)
-		ngx_del_timer(c->write);
-	c->read->delayed = 0;
-	ngx_add_timer(c->read, IDLE_MS);
-	c->write->handler = on_idle_write;
-	c->read->handler = on_idle_read;
-	c->data = i;
-	c->idle = 1;
-	set_log(c, ngx_cycle->log);
-	if (c->read->ready)
-		on_idle_read(c->read);
-}
-
-static bool idle_reuse(struct peer *p, ngx_peer_connection_t *pc)
-{
-	ngx_queue_t *q = p->backend->idle.next;
-	ngx_connection_t *c;
-
-	while (q != &p->backend->idle && ((struct idle *)q)->is_grpc != p->ctx->is_grpc)
-		q = q->next;
-	p->idle = q == &p->backend->idle ? NULL : (struct idle *)q;
-	if (!p->idle)
-		return false;
-	idle_remove(p->idle);
-	p->remote = p->idle->remote;
-	c = pc->connection = p->idle->connection;
-	c->idle = 0;
-	c->sent = 0;
-	c->data = NULL;
-	if (c->read->timer_set)
-		ngx_del_timer(c->read);
-	set_log(c, pc->log);
-	return true;
-}
-
-/* Closes those to addresses that the backend no longer has. */
-static void idle_prune(struct backend *b)
-{
-	for (ngx_queue_t *q = b->idle.next, *next; q != &b->idle; q = next) {
-		const struct address *own = &((struct idle *)q)->remote.address;
-		size_t i = 0;
-
-		next = q->next;
-		while (i < b->n_addresses &&
-			memcmp(&b->addresses[i].socket, &own->socket, own->len) != 0)
-			i++;
-		if (i == b->n_addresses)
-			idle_close((struct idle *)q);
-	}
-}
-
 /* ---- backends ---- */
+
+/* Closes idle connections to addresses that the backend no longer has. */
+static void backend_prune(struct backend *b)
+{
+	idle_prune(&b->idle, b->addresses, b->n_addresses);
+	idle_prune(&b->idle_grpc, b->addresses, b->n_addresses);
+}
 
 static void backend_on_lookup(void *arg, const struct lookup_result *found)
 {
@@ -251,7 +105,7 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 	} else {
 		b->n_addresses = ngx_min(found->n, MAX_ADDRESSES);
 		ngx_memcpy(b->addresses, found->addresses, b->n_addresses * sizeof(*b->addresses));
-		idle_prune(b);
+		backend_prune(b);
 	}
 	b->lookup_at =
 		ngx_current_msec +
@@ -324,7 +178,8 @@ bool upstream_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
 		lookup_init(&b->lookup, m->arena, m, c->targets[i].host);
 		b->lookup_at = ngx_current_msec;
 		ngx_queue_init(&b->waiting);
-		ngx_queue_init(&b->idle);
+		idle_init(&b->idle, IDLE_MS);
+		idle_init(&b->idle_grpc, IDLE_MS);
 	}
 	return true;
 }
@@ -334,7 +189,7 @@ void upstream_stop(struct apim *m)
 	for (size_t i = 0; i < m->contract->n_targets; i++) {
 		lookup_cancel(&upstreams_of(m)->backends[i].lookup);
 		upstreams_of(m)->backends[i].n_addresses = 0;
-		idle_prune(&upstreams_of(m)->backends[i]);
+		backend_prune(&upstreams_of(m)->backends[i]);
 	}
 }
 
@@ -443,6 +298,11 @@ static void breaker_count(void *peer)
 
 /* ---- the interface of nginx' upstream ---- */
 
+static struct idle_pool *peer_pool(const struct peer *p)
+{
+	return p->ctx->is_grpc ? &p->backend->idle_grpc : &p->backend->idle;
+}
+
 static bool peer_take_next(struct peer *p)
 {
 	ngx_http_request_t *r = p->ctx->request;
@@ -467,7 +327,8 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	p->is_bad = false;
 	compat_upstream_tls_set(p->ctx->request, p->ctx->target->tls);
 	trace_backend_begins(p->ctx);
-	pc->cached = idle_reuse(p, pc);
+	pc->connection = idle_take(peer_pool(p), pc->log, to);
+	pc->cached = pc->connection != NULL;
 	if (!pc->cached) {
 		to->address = p->backend->addresses[p->backend->turn++ % p->backend->n_addresses];
 		to->text_len = ngx_sock_ntop(&to->address.socket.sockaddr, to->address.len,
@@ -506,10 +367,9 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	if (c && u->request_sent && (c->read->timedout || c->write->timedout) &&
 		p->contract->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
-	if (is_reusable(u, c, state)) {
-		idle_keep(p, c);
+	if (c && !(state & NGX_PEER_FAILED) && u->keepalive && u->request_body_sent &&
+		idle_put(peer_pool(p), c, &p->remote))
 		pc->connection = NULL;
-	}
 	if (!p->is_bad && !(state & NGX_PEER_FAILED)) {
 		if (u->headers_in.status_n != 0) /* else the client went away */
 			balance_worked(&p->health->balance, p->target);
@@ -532,7 +392,7 @@ static ngx_int_t peer_before_handshake(ngx_peer_connection_t *pc, void *data)
 		       : NGX_ERROR;
 }
 
-/* Sessions are not resumed: connections are kept instead. */
+/* Sessions are not resumed: some backends fail the handshake if one is offered. */
 static void peer_save_session(ngx_peer_connection_t *pc, void *data)
 {
 	(void)pc;

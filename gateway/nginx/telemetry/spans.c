@@ -30,7 +30,7 @@ struct batch {
 
 /* Of this worker. */
 static struct batch filling, sending;
-static struct outbound *call;
+static struct fetch *call;
 static ngx_event_t timer;
 static ngx_msec_t retry_ms = FIRST_RETRY_MS;
 static bool is_told; /* that the collector takes nothing */
@@ -197,7 +197,7 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 
 static void send_batch(struct apim *m)
 {
-	struct outbound_call c = {
+	struct fetch_request c = {
 		.to = { .target = &spans_settings(m)->to },
 		.method = "POST",
 		.target = spans_settings(m)->target,
@@ -221,7 +221,7 @@ static void send_batch(struct apim *m)
 		sending.n += sizeof(tail) - 1;
 	}
 	c.body = (struct span){ sending.text, sending.n };
-	call = outbound_start(m, &c);
+	call = fetch_start(m, &c);
 }
 
 void spans_add(struct apim *m, const char *text, size_t n, unsigned int spans)
@@ -257,8 +257,7 @@ void spans_stop(struct apim *m)
 {
 	if (!spans_settings(m))
 		return;
-	if (call)
-		outbound_cancel(call);
+	fetch_cancel(call);
 	call = NULL;
 	if (timer.timer_set)
 		ngx_del_timer(&timer);

@@ -98,9 +98,34 @@ static void headers_are_found_by_name(void **state UNUSED)
 	assert_false(answer_header(&answer, "cache", &value));
 }
 
+static void a_connection_is_kept_only_after_an_exact_end(void **state UNUSED)
+{
+	static const struct {
+		const char *text;
+		bool is_kept;
+	} cases[] = {
+		{ "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}", true },
+		{ "HTTP/1.1 304 Not Modified\r\n\r\n", true },
+		{ "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n",
+			true },
+		{ "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n", false },
+		{ "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}HTTP/1.1 200 OK", false },
+		{ "HTTP/1.1 204 No Content\r\n\r\nx", false },
+		{ "HTTP/1.1 204 No Content\r\nConnection: x, Close\r\n\r\n", false },
+		{ "HTTP/1.0 200 OK\r\nContent-Length: 2\r\n\r\n{}", false },
+	};
+	struct answer answer;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		if (reads(cases[i].text, false, &answer) != ANSWER_COMPLETE ||
+			answer.keeps_connection != cases[i].is_kept)
+			fail_msg("%s", cases[i].text);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_connection_is_kept_only_after_an_exact_end),
 		cmocka_unit_test(bodies_end_by_length_by_chunks_or_with_the_connection),
 		cmocka_unit_test(what_has_not_come_yet_is_waited_for),
 		cmocka_unit_test(what_is_no_answer_is_refused),

@@ -1,0 +1,162 @@
+#include "gateway/nginx/fetch/idle.h"
+
+enum {
+	MAX_IDLE = 100,	 /* connections of one pool */
+	LIFE_MS = 60000, /* so that new replicas behind a Service get their share */
+};
+
+/* Lives in the connection's memory pool. */
+struct idle {
+	ngx_queue_t queue; /* first, so that a link is its struct */
+	ngx_connection_t *connection;
+	struct idle_pool *pool;
+	struct remote remote;
+};
+
+void connection_close(ngx_connection_t *c)
+{
+	if (!c)
+		return;
+	if (c->ssl) {
+		c->ssl->no_wait_shutdown = 1;
+		c->ssl->no_send_shutdown = 1;
+		if (ngx_ssl_shutdown(c) == NGX_AGAIN) {
+			c->ssl->handler = connection_close;
+			return;
+		}
+	}
+	ngx_destroy_pool(c->pool);
+	ngx_close_connection(c);
+}
+
+void idle_init(struct idle_pool *pool, ngx_msec_t timeout_ms)
+{
+	*pool = (struct idle_pool){ .timeout_ms = timeout_ms };
+	ngx_queue_init(&pool->connections);
+}
+
+static void idle_remove(struct idle *i)
+{
+	ngx_queue_remove(&i->queue);
+	i->pool->n--;
+}
+
+static void idle_close(struct idle *i)
+{
+	idle_remove(i);
+	connection_close(i->connection);
+}
+
+static void idle_on_write(ngx_event_t *ev UNUSED)
+{
+}
+
+static void idle_on_read(ngx_event_t *ev)
+{
+	ngx_connection_t *c = ev->data;
+	char byte;
+
+	if (!c->close && !ev->timedout && recv(c->fd, &byte, 1, MSG_PEEK) == -1 &&
+		ngx_socket_errno == NGX_EAGAIN) {
+		ev->ready = 0;
+		if (ngx_handle_read_event(ev, 0) == NGX_OK)
+			return;
+	}
+	idle_close(c->data);
+}
+
+static void connection_set_log(ngx_connection_t *c, ngx_log_t *log)
+{
+	c->log = log;
+	c->read->log = log;
+	c->write->log = log;
+	c->pool->log = log;
+}
+
+static bool connection_is_reusable(ngx_connection_t *c)
+{
+	return !c->read->eof && !c->read->error && !c->read->timedout && !c->write->error &&
+	       !c->write->timedout && !ngx_terminate && !ngx_exiting &&
+	       ngx_current_msec - c->start_time < LIFE_MS &&
+	       ngx_handle_read_event(c->read, 0) == NGX_OK;
+}
+
+/* Only its address counts: pool_find finds the struct by it. */
+static void idle_on_cleanup(void *idle UNUSED)
+{
+}
+
+/* Made once for each connection. NULL: memory is short. */
+static struct idle *idle_of(
+	ngx_connection_t *c, struct idle_pool *pool, const struct remote *remote)
+{
+	struct idle *i = pool_find(c->pool, idle_on_cleanup);
+	ngx_pool_cleanup_t *cleanup = i ? NULL : ngx_pool_cleanup_add(c->pool, sizeof(*i));
+
+	if (!cleanup)
+		return i;
+	cleanup->handler = idle_on_cleanup;
+	i = cleanup->data;
+	*i = (struct idle){ .connection = c, .pool = pool };
+	if (remote)
+		i->remote = *remote;
+	return i;
+}
+
+bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *remote)
+{
+	struct idle *i = connection_is_reusable(c) ? idle_of(c, pool, remote) : NULL;
+
+	if (!i)
+		return false;
+	if (pool->n == MAX_IDLE)
+		idle_close((struct idle *)ngx_queue_last(&pool->connections));
+	ngx_queue_insert_head(&pool->connections, &i->queue);
+	pool->n++;
+	if (c->write->timer_set)
+		ngx_del_timer(c->write);
+	c->read->delayed = 0;
+	ngx_add_timer(c->read, pool->timeout_ms);
+	c->write->handler = idle_on_write;
+	c->read->handler = idle_on_read;
+	c->data = i;
+	c->idle = 1;
+	connection_set_log(c, ngx_cycle->log);
+	if (c->read->ready)
+		idle_on_read(c->read);
+	return true;
+}
+
+ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *ret_remote)
+{
+	struct idle *i = (struct idle *)ngx_queue_head(&pool->connections);
+	ngx_connection_t *c;
+
+	if (pool->n == 0)
+		return NULL;
+	idle_remove(i);
+	if (ret_remote)
+		*ret_remote = i->remote;
+	c = i->connection;
+	c->idle = 0;
+	c->sent = 0;
+	c->data = NULL;
+	if (c->read->timer_set)
+		ngx_del_timer(c->read);
+	connection_set_log(c, log);
+	return c;
+}
+
+void idle_prune(struct idle_pool *pool, const struct address *addresses, size_t n)
+{
+	for (ngx_queue_t *q = pool->connections.next, *next; q != &pool->connections; q = next) {
+		const struct address *own = &((struct idle *)q)->remote.address;
+		size_t i = 0;
+
+		next = q->next;
+		while (i < n && memcmp(&addresses[i].socket, &own->socket, own->len) != 0)
+			i++;
+		if (i == n)
+			idle_close((struct idle *)q);
+	}
+}

@@ -1,0 +1,37 @@
+/* Idle connections to one server, for backends and for the gateway's own calls. Each worker has its
+ * own. A connection is closed when the server closes it or sends anything, when its time is over,
+ * and when the worker exits. */
+#ifndef GATEWAY_NGINX_FETCH_IDLE_H
+#define GATEWAY_NGINX_FETCH_IDLE_H
+
+#include "gateway/nginx/fetch/lookup.h"
+
+struct idle_pool {
+	ngx_queue_t connections; /* the latest first */
+	size_t n;
+	ngx_msec_t timeout_ms;
+};
+
+/* The other end of a connection. */
+struct remote {
+	struct address address;
+	size_t text_len;
+	u_char text[NGX_INET6_ADDRSTRLEN + sizeof("[]:65535")]; /* for nginx's messages */
+};
+
+void idle_init(struct idle_pool *pool, ngx_msec_t timeout_ms);
+
+/* c has its own memory pool, and has completed a response. False: it cannot be kept, and stays the
+ * caller's. remote is optional. */
+bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *remote);
+
+/* NULL: there is none. The caller sets its data and handlers. ret_remote is optional. */
+ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *ret_remote);
+
+/* Closes the connections to all other addresses. With n 0, closes all. */
+void idle_prune(struct idle_pool *pool, const struct address *addresses, size_t n);
+
+/* Closes a connection to a server, and frees its memory pool. Accepts NULL. */
+void connection_close(ngx_connection_t *c);
+
+#endif
