@@ -98,7 +98,7 @@ static bool body_compile(struct bodies *b, struct reader *r, struct body *body)
 	if (body->types.n > 1)
 		qsort(body->types.at, body->types.n, sizeof(void *), by_type);
 	vec_foreach (struct media *, m, &body->types) {
-		m->schema = m->is_free ? SIZE_MAX : schemas_add(b->schemas, r, &m->places);
+		m->schema = m->is_free ? SIZE_MAX : schemas_add(b->schemas, r, &m->places, false);
 		has_schema |= !m->is_free;
 	}
 	return has_schema;

@@ -6,443 +6,8 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "toolkit/compile/discriminator.h"
-#include "toolkit/compile/keyword.h"
+#include "toolkit/compile/lower.h"
 #include "toolkit/openapi/reference.h"
-#include "toolkit/openapi/resource.h"
-
-enum {
-	MAX_DYNAMIC_ANCHORS = 32, /* of a resource: each entry inside it lists them */
-};
-
-struct document {
-	struct resources *resources;
-	struct subtypes subtypes;
-};
-
-struct entry {
-	size_t number;
-	struct document *document;
-	struct located schema;
-	const char *text; /* NULL: not compiled yet */
-	bool is_needed;	  /* not only by a discriminator */
-};
-
-struct schemas {
-	struct arena *a;
-	struct vec entries;   /* struct entry * */
-	struct vec needed;    /* the same, in the order in which they became needed */
-	struct map by_schema; /* the same, by address */
-	struct map by_text;   /* the same, only those of schemas_add */
-	struct map documents; /* struct document *, by the address of the reader */
-	struct map patterns;
-};
-
-/* The translation of one entry. */
-struct lowering {
-	struct schemas *all;
-	struct document *document;
-	struct keyword_reader k;
-};
-
-static struct json *schema_lower(struct lowering *l, struct located s);
-static bool keyword_has_effect(const char *name);
-
-static struct located part_locate(struct lowering *l, struct located whole, struct place p)
-{
-	return resources_locate(l->document->resources, whole.resource, p);
-}
-
-/* ---- entries ---- */
-
-static bool schema_has_only_ref(const struct resources *resources, struct located s)
-{
-	if (!json_get_str(s.place.at, "$ref"))
-		return false;
-	if (!resources->is_2020)
-		return true;
-	json_foreach (m, s.place.at)
-		if (keyword_has_effect(json_key(m)) && !str_eq(json_key(m), "$ref"))
-			return false;
-	return s.resource->dynamic_anchors.n == 0;
-}
-
-/* Ends early at a cycle or a missing target. Compiling that schema reports it. */
-static struct located aliases_follow(struct resources *resources, struct located s)
-{
-	struct located next;
-
-	for (int i = 0;
-		i < SCHEMA_MAX_CHAIN && schema_has_only_ref(resources, s) &&
-		resources_resolve(resources, s.resource, json_get_str(s.place.at, "$ref"), &next);
-		i++)
-		s = next;
-	return s;
-}
-
-static struct entry *entry_new(struct lowering *l, struct located s)
-{
-	struct entry *e = arena_alloc(l->all->a, sizeof(*e));
-
-	*e = (struct entry){ .number = l->all->entries.n, .document = l->document, .schema = s };
-	vec_add(l->all->a, &l->all->entries, e);
-	return e;
-}
-
-static struct entry *entry_find(const struct schemas *all, struct located s)
-{
-	const uintptr_t address = (uintptr_t)s.place.at;
-
-	return map_get(&all->by_schema, MAP_KEY(address));
-}
-
-static void entry_remember(struct schemas *all, struct located s, struct entry *e)
-{
-	const uintptr_t address = (uintptr_t)s.place.at;
-
-	map_set(all->a, &all->by_schema, MAP_KEY(address), e);
-}
-
-static struct entry *entry_get(struct lowering *l, struct located s, bool is_needed)
-{
-	struct entry *e;
-
-	s = aliases_follow(l->document->resources, s);
-	e = entry_find(l->all, s);
-	if (!e) {
-		e = entry_new(l, s);
-		entry_remember(l->all, s, e);
-	}
-	if (is_needed && !e->is_needed && !l->k.only_warns) {
-		e->is_needed = true;
-		vec_add(l->all->a, &l->all->needed, e);
-	}
-	return e;
-}
-
-static struct json *reference_to(struct lowering *l, struct located s, bool is_needed)
-{
-	struct json *o = json_object(l->k.a);
-
-	json_set_int(l->k.a, o, "$ref", (int64_t)entry_get(l, s, is_needed)->number);
-	return o;
-}
-
-/* ---- references: p is the keyword, in the schema s ---- */
-
-static bool target_find(struct lowering *l, struct located s, struct place p, struct located *ret)
-{
-	const char *ref = json_str(p.at);
-
-	if (ref && resources_resolve(l->document->resources, s.resource, ref, ret))
-		return true;
-	return keyword_refuse(&l->k, p,
-		"%.100s does not refer to a schema of this document; correct the %s",
-		json_text(l->k.a, p.at), json_key(p.at));
-}
-
-static struct json *ref_lower(struct lowering *l, struct located s, struct place p)
-{
-	struct located target;
-
-	if (!json_is_str(p.at) || !target_find(l, s, p, &target))
-		return NULL;
-	return json_number(l->k.a, (double)entry_get(l, target, true)->number);
-}
-
-/* A target without that dynamic anchor makes it a plain reference: no resource has the name "". */
-static struct json *dynamic_ref_lower(struct lowering *l, struct located s, struct place p)
-{
-	struct json *o = json_object(l->k.a);
-	struct located target;
-	const char *fragment;
-	const char *anchor;
-
-	if (!target_find(l, s, p, &target))
-		return NULL;
-	fragment = strchr(json_str(p.at), '#');
-	anchor = json_get_str(target.place.at, "$dynamicAnchor");
-	json_set(l->k.a, o, fragment && str_eq(fragment + 1, anchor) ? anchor : "",
-		reference_to(l, target, true));
-	return o;
-}
-
-static int anchors_compare(const void *x, const void *y)
-{
-	const struct located *const *p = x;
-	const struct located *const *q = y;
-
-	return strcmp((*p)->place.path, (*q)->place.path);
-}
-
-/* For each schema through which a validation can enter a resource. */
-static void anchors_put(struct lowering *l, const struct resource *resource, struct json *o)
-{
-	struct vec anchors = { 0 };
-
-	if (resource->dynamic_anchors.n == 0 || !json_is_object(o) ||
-		json_get(o, "$dynamicAnchors"))
-		return;
-	if (resource->dynamic_anchors.n > MAX_DYNAMIC_ANCHORS) {
-		(void)keyword_refuse(&l->k,
-			((const struct located *)resource->dynamic_anchors.at[0])->place,
-			"more than %d dynamic anchors under one $id; write $anchor",
-			MAX_DYNAMIC_ANCHORS);
-		return;
-	}
-	vec_foreach (struct located *, anchor, &resource->dynamic_anchors)
-		vec_add(l->k.a, &anchors, anchor);
-	if (anchors.n > 1)
-		qsort(anchors.at, anchors.n, sizeof(void *), anchors_compare);
-	vec_foreach (const struct located *, anchor, &anchors)
-		json_append(l->k.a, json_sub(l->k.a, o, "$dynamicAnchors"),
-			json_get_str(anchor->place.at, "$dynamicAnchor"),
-			reference_to(l, *anchor, true));
-}
-
-static struct json *discriminator_lower(struct lowering *l, struct located s, struct place p UNUSED)
-{
-	struct json *o = json_object(l->k.a);
-	struct json *mapping = json_sub(l->k.a, o, "mapping");
-	struct discriminator_table table;
-
-	if (!discriminator_read(l->document->resources, &l->document->subtypes, s, &table))
-		return NULL;
-	json_set_str(l->k.a, o, "propertyName", table.property);
-	vec_foreach (const struct selection *, one, &table.selections)
-		json_append(l->k.a, mapping, one->value,
-			one->schema.place.at ? reference_to(l, one->schema, false)
-					     : json_null(l->k.a));
-	return o;
-}
-
-/* ---- keywords with schemas ---- */
-
-static struct json *one_lower(struct lowering *l, struct located s, struct place p)
-{
-	const struct located part = part_locate(l, s, p);
-	struct json *o = schema_lower(l, part);
-
-	if (part.resource != s.resource)
-		anchors_put(l, part.resource, o);
-	return o;
-}
-
-static struct json *tuple_lower(struct lowering *l, struct located s, struct place p)
-{
-	struct json *list = json_array(l->k.a);
-	size_t i = 0;
-
-	if (!json_is_array(p.at))
-		return keyword_refuse(
-			&l->k, p, "%s, expected a list of schemas", json_type_name(p.at));
-	json_foreach (v, p.at)
-		json_add(list, one_lower(l, s, place_element(l->k.r, p, i++, v)));
-	return list;
-}
-
-static struct json *list_lower(struct lowering *l, struct located s, struct place p)
-{
-	if (json_is_array(p.at) && !json_first(p.at))
-		return keyword_refuse(&l->k, p, "is empty; add a schema, or remove the keyword");
-	return tuple_lower(l, s, p);
-}
-
-/* Draft 4 writes a tuple as a list of items. */
-static struct json *items_lower(struct lowering *l, struct located s, struct place p)
-{
-	return json_is_array(p.at) && !json_get(s.place.at, "prefixItems") ? tuple_lower(l, s, p)
-									   : one_lower(l, s, p);
-}
-
-static struct json *additional_items_lower(struct lowering *l, struct located s, struct place p)
-{
-	return json_is_array(json_get(s.place.at, "items")) ? one_lower(l, s, p) : NULL;
-}
-
-static int members_compare(const void *x, const void *y)
-{
-	return strcmp(
-		json_key(*(const struct json *const *)x), json_key(*(const struct json *const *)y));
-}
-
-static struct json *map_lower(struct lowering *l, struct located s, struct place p)
-{
-	struct json *map = json_object(l->k.a);
-	struct vec members = { 0 };
-
-	if (!json_is_object(p.at))
-		return keyword_refuse(
-			&l->k, p, "%s, expected an object of schemas", json_type_name(p.at));
-	p = place_settle(l->k.r, p);
-	json_foreach (v, p.at)
-		vec_add(l->k.a, &members, (void *)(uintptr_t)v);
-	if (members.n > 1)
-		qsort(members.at, members.n, sizeof(void *), members_compare);
-	vec_foreach (const struct json *, v, &members)
-		json_append(l->k.a, map, json_key(v), one_lower(l, s, place_member(l->k.r, p, v)));
-	return map;
-}
-
-static struct json *patterns_lower(struct lowering *l, struct located s, struct place p)
-{
-	struct json *map = map_lower(l, s, p);
-	bool ok = true;
-
-	json_foreach (v, map ? p.at : NULL)
-		ok &= keyword_pattern_is_valid(&l->k, place_member(l->k.r, p, v), json_key(v));
-	return ok ? map : NULL;
-}
-
-/* Before 3.1, exclusiveMinimum is a flag beside minimum. */
-static struct json *bound_lower(struct lowering *l, struct located s, struct place p)
-{
-	const char *flag =
-		str_eq(json_key(p.at), "minimum") ? "exclusiveMinimum" : "exclusiveMaximum";
-
-	return json_is_true(json_get(s.place.at, flag)) ? NULL : keyword_number(&l->k, p);
-}
-
-static struct json *exclusive_lower(struct lowering *l, struct located s, struct place p)
-{
-	const struct place bound = place_get(
-		l->k.r, s.place, str_ends(json_key(p.at), "Minimum") ? "minimum" : "maximum");
-
-	if (!json_is_bool(p.at))
-		return keyword_number(&l->k, p);
-	return json_is_true(p.at) && bound.at ? keyword_number(&l->k, bound) : NULL;
-}
-
-/* ---- schemas ---- */
-
-/* Sorted by name. Each row has one of the functions. */
-static const struct keyword {
-	const char *name;
-	struct json *(*lower)(struct lowering *l, struct located s, struct place p);
-	struct json *(*read)(struct keyword_reader *k, struct place p);
-	const char *target; /* its name in a contract; NULL: the same */
-} keywords[] = {
-	{ "$dynamicRef", .lower = dynamic_ref_lower },
-	{ "$recursiveRef", .read = keyword_recursive_ref },
-	{ "$ref", .lower = ref_lower },
-	{ "additionalItems", .lower = additional_items_lower },
-	{ "additionalProperties", .lower = one_lower },
-	{ "allOf", .lower = list_lower },
-	{ "anyOf", .lower = list_lower },
-	{ "const", .read = keyword_const, .target = "enumJson" },
-	{ "contains", .lower = one_lower },
-	{ "dependentRequired", .read = keyword_dependent_required, .target = "dependencies" },
-	{ "dependentSchemas", .lower = map_lower, .target = "dependencies" },
-	{ "discriminator", .lower = discriminator_lower },
-	{ "else", .lower = one_lower },
-	{ "enum", .read = keyword_enum, .target = "enumJson" },
-	{ "exclusiveMaximum", .lower = exclusive_lower },
-	{ "exclusiveMinimum", .lower = exclusive_lower },
-	{ "format", .read = keyword_format },
-	{ "if", .lower = one_lower },
-	{ "items", .lower = items_lower },
-	{ "maxContains", .read = keyword_count },
-	{ "maxItems", .read = keyword_count },
-	{ "maxLength", .read = keyword_count },
-	{ "maxProperties", .read = keyword_count },
-	{ "maximum", .lower = bound_lower },
-	{ "minContains", .read = keyword_count },
-	{ "minItems", .read = keyword_count },
-	{ "minLength", .read = keyword_count },
-	{ "minProperties", .read = keyword_count },
-	{ "minimum", .lower = bound_lower },
-	{ "multipleOf", .read = keyword_divisor },
-	{ "not", .lower = one_lower },
-	{ "nullable", .read = keyword_mark },
-	{ "oneOf", .lower = list_lower },
-	{ "pattern", .read = keyword_pattern },
-	{ "patternProperties", .lower = patterns_lower },
-	{ "prefixItems", .lower = tuple_lower, .target = "items" },
-	{ "properties", .lower = map_lower },
-	{ "propertyNames", .lower = one_lower },
-	{ "readOnly", .read = keyword_mark },
-	{ "required", .read = keyword_required },
-	{ "then", .lower = one_lower },
-	{ "type", .read = keyword_type },
-	{ "unevaluatedItems", .lower = one_lower },
-	{ "unevaluatedProperties", .lower = one_lower },
-	{ "uniqueItems", .read = keyword_flag },
-	{ "writeOnly", .read = keyword_mark },
-	{ "x-nullable", .read = keyword_mark, .target = "nullable" },
-};
-
-static int keyword_compare(const void *name, const void *keyword)
-{
-	return strcmp(name, ((const struct keyword *)keyword)->name);
-}
-
-static const struct keyword *keyword_find(const char *name)
-{
-	return bsearch(name, keywords, ARRAY_LEN(keywords), sizeof(*keywords), keyword_compare);
-}
-
-static bool keyword_has_effect(const char *name)
-{
-	return keyword_find(name) != NULL;
-}
-
-/* Two keywords of a document may be the same one in a contract. */
-static void keyword_put(struct arena *a, struct json *o, const char *name, struct json *value)
-{
-	struct json *all;
-	struct json *more;
-
-	if (!json_get(o, name) || str_eq(name, "nullable")) {
-		json_set(a, o, name, value);
-		return;
-	}
-	all = json_get(o, "allOf") ? json_dup(a, json_get(o, "allOf")) : json_array(a);
-	more = json_object(a);
-	json_set(a, more, name, value);
-	json_add(all, more);
-	json_set(a, o, "allOf", all);
-}
-
-static void keyword_lower(struct lowering *l, struct located s, const struct keyword *k,
-	const struct json *v, struct json *o)
-{
-	const struct place p = place_member(l->k.r, s.place, v);
-	struct json *value = k->lower ? k->lower(l, s, p) : k->read(&l->k, p);
-	const char *name = k->target ? k->target : k->name;
-
-	if (str_eq(k->name, "items") && json_get(s.place.at, "prefixItems"))
-		name = "additionalItems";
-	if (value)
-		keyword_put(l->k.a, o, name, value);
-}
-
-static struct json *schema_lower(struct lowering *l, struct located s)
-{
-	const bool has_only_ref = schema_has_only_ref(l->document->resources, s);
-	const struct json *present[ARRAY_LEN(keywords)] = { 0 };
-	struct json *o = json_object(l->k.a);
-
-	if (json_is_bool(s.place.at))
-		return json_dup(l->k.a, s.place.at);
-	if (!json_is_object(s.place.at)) {
-		(void)keyword_refuse(
-			&l->k, s.place, "%s, expected a schema", json_type_name(s.place.at));
-		return o;
-	}
-	s.place = place_settle(l->k.r, s.place);
-	json_foreach (m, s.place.at) {
-		const struct keyword *k = keyword_find(json_key(m));
-
-		if (k && (!has_only_ref || k->lower == ref_lower))
-			present[k - keywords] = m;
-	}
-	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
-		if (present[i])
-			keyword_lower(l, s, &keywords[i], present[i], o);
-	return o;
-}
-
-/* ---- the list ---- */
 
 struct schemas *schemas_new(struct arena *a)
 {
@@ -453,16 +18,16 @@ struct schemas *schemas_new(struct arena *a)
 }
 
 static struct lowering lowering_begin(
-	struct schemas *all, struct document *d, struct arena *scratch)
+	struct schemas *all, struct schema_document *d, struct arena *scratch)
 {
 	return (struct lowering){ all, d,
 		{ .r = d->resources->r, .a = scratch, .patterns = &all->patterns } };
 }
 
-static struct document *document_get(struct schemas *all, struct reader *r)
+static struct schema_document *document_get(struct schemas *all, struct reader *r)
 {
 	const uintptr_t address = (uintptr_t)r;
-	struct document *d = map_get(&all->documents, MAP_KEY(address));
+	struct schema_document *d = map_get(&all->documents, MAP_KEY(address));
 
 	if (!d) {
 		d = arena_alloc(all->a, sizeof(*d));
@@ -473,32 +38,33 @@ static struct document *document_get(struct schemas *all, struct reader *r)
 }
 
 /* Equal schemas of different operations share an entry. */
-static struct entry *entry_of_text(struct lowering *l, struct located s, const struct json *lowered)
+static struct schema_entry *entry_of_text(
+	struct lowering *l, struct located s, const struct json *lowered)
 {
 	const char *text = json_canonical(l->k.a, lowered);
-	struct entry *e = map_get(&l->all->by_text, span_of(text));
+	struct schema_entry *e = map_get(&l->all->by_text, span_of(text));
 
 	if (!e) {
-		e = entry_new(l, s);
+		e = schema_entry_new(l, s);
 		e->text = arena_dup(l->all->a, text);
 		map_set(l->all->a, &l->all->by_text, span_of(text), e);
 	}
 	return e;
 }
 
-static struct entry *root_add(struct lowering *l, struct place p)
+static struct schema_entry *root_add(struct lowering *l, struct place p)
 {
 	const struct located s = resources_locate(l->document->resources, NULL, p);
 	struct json *lowered;
-	struct entry *e;
+	struct schema_entry *e;
 
-	if (entry_find(l->all, s) || schema_has_only_ref(l->document->resources, s))
-		return entry_get(l, s, true);
+	if (schema_entry_find(l->all, s) || schema_has_only_ref(l->document->resources, s))
+		return schema_entry_get(l, s, true);
 	lowered = schema_lower(l, s);
-	anchors_put(l, s.resource, lowered);
+	schema_anchors_put(l, s.resource, lowered);
 	e = entry_of_text(l, s, lowered);
-	if (!entry_find(l->all, s))
-		entry_remember(l->all, s, e);
+	if (!schema_entry_find(l->all, s))
+		schema_entry_remember(l->all, s, e);
 	return e;
 }
 
@@ -510,14 +76,15 @@ static int places_compare(const void *x, const void *y)
 	return strcmp((*p)->path, (*q)->path);
 }
 
-size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places)
+size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places, bool only_warns)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct lowering l = lowering_begin(all, document_get(all, r), scratch);
 	struct json *list = json_array(scratch);
 	struct map listed = { 0 };
-	struct entry *e = NULL;
+	struct schema_entry *e = NULL;
 
+	l.k.only_warns = only_warns;
 	vec_foreach (struct place *, p, places)
 		*p = place_settle(r, *p);
 	qsort(places->at, places->n, sizeof(void *), places_compare);
@@ -532,7 +99,7 @@ size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places)
 	return e ? e->number : SIZE_MAX;
 }
 
-static void entry_compile(struct schemas *all, struct entry *e, struct arena *scratch)
+static void entry_compile(struct schemas *all, struct schema_entry *e, struct arena *scratch)
 {
 	struct lowering l = lowering_begin(all, e->document, scratch);
 	struct json *o;
@@ -545,12 +112,12 @@ static void entry_compile(struct schemas *all, struct entry *e, struct arena *sc
 	o = schema_lower(&l, e->schema);
 	if (json_get(o, "$ref") && json_len(o) > 1)
 		json_set_bool(scratch, o, "refOnlyIfLenient", true);
-	anchors_put(&l, e->schema.resource, o);
+	schema_anchors_put(&l, e->schema.resource, o);
 	e->text = arena_dup(all->a, json_canonical(scratch, o));
 	arena_reset(scratch);
 }
 
-static void entry_refuse(const struct entry *e, const char *code, const char *why)
+static void entry_refuse(const struct schema_entry *e, const char *code, const char *why)
 {
 	reader_refuse(e->document->resources->r, code, e->schema.place,
 		"%s; correct the schema, or switch validation off", why);
@@ -570,7 +137,7 @@ static void entries_check(const struct schemas *all, struct arena *scratch)
 				scratch, "more than %d schemas are in use", SCHEMA_MAX_ENTRIES));
 		return;
 	}
-	vec_foreach (const struct entry *, e, &all->entries) {
+	vec_foreach (const struct schema_entry *, e, &all->entries) {
 		const struct json *v = json_parse(scratch, e->text, strlen(e->text), &err);
 
 		if (!v || !schema_set_add(set, v, &err)) {
@@ -599,7 +166,7 @@ struct contract_schema *schemas_list(const struct schemas *all, size_t *ret_n)
 {
 	struct contract_schema *list = arena_alloc(all->a, (all->entries.n + 1) * sizeof(*list));
 
-	vec_foreach (const struct entry *, e, &all->entries)
+	vec_foreach (const struct schema_entry *, e, &all->entries)
 		list[e->number].text = e->text;
 	*ret_n = all->entries.n;
 	return list;

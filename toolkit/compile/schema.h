@@ -18,8 +18,8 @@ struct vec;
 struct schemas *schemas_new(struct arena *a);
 
 /* The number of an entry that accepts what any of the schemas accepts. places has struct place *,
- * at least one, and is sorted by the call. */
-size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places);
+ * at least one, and is sorted by the call. With only_warns, a malformed keyword is ignored. */
+size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places, bool only_warns);
 
 /* Compiles the schemas that those refer to. Errors go to the reader of their document. */
 void schemas_finish(struct schemas *all);
