@@ -42,7 +42,7 @@ BEGIN {
 	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1
 
 	# Members of nginx's structs that only gateway/nginx/compat.c may use.
-	nginx_internals = "->(listening|reusable|lingering_close|expect_tested|process_header|create_request|reinit_request|request_bufs|busy_bufs|cacheable|buffering)[^a-z_]|->(stream|cache|request_body)->|upstream->(conf|finalize_request|header_sent)|->(unparsed_uri|http_version) = [^r]"
+	nginx_internals = "->(listening|reusable|lingering_close|expect_tested|process_header|create_request|reinit_request|request_bufs|busy_bufs|cacheable|gzip_ok|gzip_tested|buffering)[^a-z_]|->(stream|cache|request_body)->|upstream->(conf|finalize_request|header_sent)|->(unparsed_uri|http_version) = [^r]"
 
 	foreign["cjson/"] = "lib/json"
 	foreign["cJSON"] = "lib/json"

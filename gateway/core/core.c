@@ -9,6 +9,8 @@
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/source_ranges.h"
 #include "gateway/core/limit/throttle.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
@@ -127,6 +129,28 @@ static bool health_handle(struct decision *d)
 	return true;
 }
 
+static bool api_admits_source(const struct contract_api *api, const struct core_request *r)
+{
+	return !api->source_ranges || source_ranges_admit(api->source_ranges, r->client);
+}
+
+/* The endpoints for API keys and tokens belong to no API. They serve the addresses of all. */
+static bool source_is_allowed(struct decision *d)
+{
+	const struct contract *c = d->core->contract;
+	const struct contract_api *api = d->route.api;
+
+	if ((api && api_admits_source(api, d->request)) || target_is_health(&d->target))
+		return true;
+	for (size_t i = 0; !api && i < c->n_apis; i++)
+		if (api_admits_source(&c->apis[i], d->request))
+			return true;
+	d->verdict->api = api;
+	if (api && api->cors)
+		cors_simple(api->cors, d->request, &d->verdict->cors);
+	return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
+}
+
 static bool path_exists(struct decision *d)
 {
 	struct span sent = d->target.sent;
@@ -220,7 +244,7 @@ static bool credentials_are_needed(const struct decision *d)
 static bool is_within_limits(struct decision *d)
 {
 	const struct token *t = d->token;
-	struct caller who = { .is_known = d->token != NULL };
+	struct caller who = { .is_known = t != NULL, .token = t };
 
 	if (who.is_known) {
 		const char *tier = token_subscription_tier(
@@ -274,6 +298,8 @@ static void forward(struct decision *d)
 	v->forward = route_forward(d->a, &d->route, query_for_backend(d));
 	v->is_base_path = d->route.is_base_path;
 	v->strip_auth = c->remove_auth_header && v->operation->secured;
+	if (v->api->request_headers && v->api->request_headers->n_from_claims > 0)
+		v->claim_values = header_rules_claims(d->a, v->api->request_headers, d->token);
 }
 
 static bool path_is_no_endpoint_of_ours(struct decision *d)
@@ -286,6 +312,15 @@ static bool caller_is_admitted(struct decision *d)
 	return !credentials_are_needed(d) || caller_is_authorized(d);
 }
 
+/* A body of unknown length is counted while the module reads it. */
+static bool declared_length_fits(struct decision *d)
+{
+	const int64_t most = d->verdict->operation->max_body_bytes;
+
+	return most == 0 || d->request->content_length <= most ||
+	       decision_refuse(d, REFUSAL_BODY_TOO_LARGE);
+}
+
 static bool body_is_valid(struct decision *d)
 {
 	return body_is_admitted(d->a, d->core->contract, d->request, d->verdict);
@@ -294,11 +329,13 @@ static bool body_is_valid(struct decision *d)
 /* All steps are repeated after a wait. So the limits come last: they count the request. */
 static bool (*const steps[])(struct decision *d) = {
 	target_is_clear,
+	source_is_allowed,
 	path_is_no_endpoint_of_ours,
 	path_exists,
 	method_exists,
 	client_is_known,
 	caller_is_admitted,
+	declared_length_fits,
 	body_is_valid,
 	is_within_limits,
 };

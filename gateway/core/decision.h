@@ -51,7 +51,7 @@ struct decision {
 	const struct contract_requirement *required; /* that is being tried */
 	struct span credentials;
 	struct token_parts parts;
-	struct token user;		      /* what is known of a user without a token */
+	struct token user;		      /* a user with a password, or a fresh introspection */
 	struct token key;		      /* the last API key */
 	const struct token *token;	      /* in parts, in the cache, user or key */
 	const struct contract_issuer *issuer; /* NULL: not by a token */

@@ -124,6 +124,7 @@ void fault_describe(
 	fault_text(row->status, message, ret);
 	ret->refusal = refusal;
 	ret->reason = row->reason;
+	ret->description = description;
 	ret->fault_code = description ? row->code : 0;
 	if (!description)
 		return;

@@ -30,6 +30,7 @@ struct core_request {
 	bool is_for_key_manager; /* came to the listener that has nothing else: see relay.c */
 	bool client_is_verified; /* showed a certificate that one of ours vouches for */
 	int64_t now_s;
+	int64_t content_length;	 /* -1: not declared */
 	bool is_stream;		 /* a call of gRPC: hooks see nothing of its body */
 	int64_t body_length;	 /* as announced; -1: a body of unknown length follows */
 	const struct span *body; /* after WAIT_BODY: all of it; NULL before */
@@ -77,12 +78,14 @@ struct verdict {
 	int fault_code;		 /* 900901 …; 0: none. For logs and metrics */
 	enum refusal_id refusal; /* REFUSAL_NONE for an example or a preflight */
 	const char *reason;	 /* the refusal's, or a more exact one; only for people */
+	const char *description; /* of a fault; NULL: the body is its text */
 
 	/* VERDICT_FORWARD, VERDICT_RELAY; the latter has no operation */
 	const struct contract_endpoint *endpoint;
 	struct span forward; /* request target below the target's own path, query kept as sent */
 	bool is_base_path;   /* the client sent no more than that: the "/" of forward is ours */
 	bool strip_auth;     /* remove the credentials header */
+	const struct span *claim_values; /* by api->request_headers->from_claims; NULL: none */
 
 	struct cors cors; /* of any kind */
 

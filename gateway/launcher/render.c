@@ -19,6 +19,9 @@ enum {
 	"proxy_cache_path %s/cache levels=1:2 keys_zone=answers:2m max_size=64m inactive=1d "      \
 	"use_temp_path=off;"
 
+/* The module decides by API and media type, and adds Vary. Short bodies would grow. */
+#define COMPRESSION "gzip on;\n\tgzip_types *;\n\tgzip_proxied any;\n\tgzip_min_length 256;"
+
 /* No cache and no gRPC: what goes to the key manager is passed on as it is. */
 #define TOKEN_SERVER                                                                               \
 	"server {\n\t\t%s\n\n\t\tlocation / {\n\t\t\tapim_gateway on;\n\t\t\tapim_tokens on;\n"    \
@@ -117,6 +120,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "CLIENT_BUDGET", number_text(a, s->client_budget) },
 		{ "CLIENT_CERTIFICATES",
 			c->asks_for_certificates ? clients_text(a, s, around->client_trust) : "" },
+		{ "COMPRESSION", c->compresses ? COMPRESSION : "" },
 		{ "CONTRACT", s->contract },
 		{ "COUNTERS", number_text(a, s->limit_counters) },
 		{ "CREDENTIALS", s->credentials_dir },

@@ -270,6 +270,12 @@ void compat_location_keep_relative(ngx_http_request_t *r)
 	r->headers_out.location = NULL;
 }
 
+void compat_gzip_skip(ngx_http_request_t *r)
+{
+	r->gzip_tested = 1;
+	r->gzip_ok = 0;
+}
+
 /* ---- proxy_cache ---- */
 
 time_t compat_cache_stored_at(const ngx_http_request_t *r)

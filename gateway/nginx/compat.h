@@ -72,6 +72,7 @@ bool compat_http09_undo(ngx_http_request_t *r, ngx_uint_t version);
 
 void compat_server_header_hide(ngx_http_request_t *r);	   /* nginx's own; a backend's passes */
 void compat_location_keep_relative(ngx_http_request_t *r); /* nginx would add the pod's port */
+void compat_gzip_skip(ngx_http_request_t *r);		   /* as if the client did not accept it */
 
 /* ---- proxy_cache ---- */
 

@@ -59,6 +59,17 @@ static inline void *ctx_state(
 				      : ctx_state_new(ctx, feature, size, end);
 }
 
+/* The API whose error format and headers the response has; NULL: none. A request that matches no
+ * API gets those that all APIs have in common. The key manager's endpoints and /health get none. */
+static inline const struct contract_api *ctx_response_api(const struct ctx *ctx)
+{
+	if (ctx->verdict.api)
+		return ctx->verdict.api;
+	return ctx->is_quiet || ctx->verdict.kind == VERDICT_RELAY
+		       ? NULL
+		       : apim_of(ctx->request)->contract->common_api;
+}
+
 struct span request_target(const ngx_http_request_t *r);   /* as the client sent it */
 uint64_t request_upstream_ms(const ngx_http_request_t *r); /* all tries of the backend together */
 uint64_t request_random(void);				   /* differs, and is no secret */

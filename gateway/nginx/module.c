@@ -3,6 +3,7 @@
 
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/nginx/apim.h"
+#include "gateway/nginx/body/size_limit.h"
 #include "gateway/nginx/features.h"
 #include "gateway/nginx/health.h"
 #include "gateway/nginx/proxy/upstream.h"
@@ -261,6 +262,7 @@ static ngx_int_t postconfiguration(ngx_conf_t *cf)
 		!add_handler(cf, NGX_HTTP_LOG_PHASE, log_request))
 		return NGX_ERROR;
 	response_init();
+	size_limit_init();
 	return NGX_OK;
 }
 

@@ -110,6 +110,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.client_is_verified = client_is_verified(r),
 		.client = ctx->client,
 		.now_s = ngx_time(),
+		.content_length = r->headers_in.content_length_n,
 		.body = ctx->is_read ? &ctx->body : NULL,
 		.body_length =
 			r->headers_in.chunked ? -1 : ngx_max(r->headers_in.content_length_n, 0),

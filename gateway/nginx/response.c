@@ -2,6 +2,8 @@
 
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/header_rules.h"
+#include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/response_buffer.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
@@ -61,8 +63,8 @@ static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 		return NGX_OK;
 	v = arena_alloc(ctx->arena, sizeof(*v));
 	fault_set(ctx->arena, error_refusal(r, ctx), v);
-	r->err_status = (ngx_uint_t)v->status;
 	ctx->is_page = response_set(r, ctx, v);
+	r->err_status = (ngx_uint_t)v->status;
 	ctx->page = v->body;
 	return ctx->is_page ? NGX_OK : NGX_ERROR;
 }
@@ -144,6 +146,24 @@ static ngx_int_t deprecation_add(ngx_http_request_t *r, struct ctx *ctx)
 	return header_add(&r->headers_out.headers, "Sunset", span_of(text)) ? NGX_OK : NGX_ERROR;
 }
 
+/* After the cache and the hooks, which see the backend's own headers. */
+static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
+{
+	const struct contract_api *api = ctx_response_api(ctx);
+	const struct header_rules *rules = api ? api->response_headers : NULL;
+
+	if (!rules)
+		return NGX_OK;
+	header_foreach (h, &r->headers_out.headers)
+		if (header_rules_replace(rules, span_of_ngx(&h->key)))
+			response_header_remove(&r->headers_out, h);
+	for (size_t i = 0; i < rules->n_set; i++)
+		if (!header_push(&r->headers_out.headers, rules->set[i].name,
+			    span_of(rules->set[i].value)))
+			return NGX_ERROR;
+	return NGX_OK;
+}
+
 /* The body of /health stays as it is: load balancers compare it. */
 static ngx_int_t revision_add(ngx_http_request_t *r, struct ctx *ctx)
 {
@@ -201,6 +221,8 @@ static const struct {
 	{ buffer_begin, BACKENDS }, /* hooks and validation; may hold the response */
 	{ cors_add, ALL },
 	{ deprecation_add, ALL },
+	{ header_rules_apply, ALL },
+	{ compression_choose, ALL },
 	{ revision_add, ALL },
 	{ grpc_answer, ALL },
 	{ server_hide, ALL },

@@ -1,6 +1,7 @@
 #include "gateway/nginx/send.h"
 
 #include "gateway/core/fault.h"
+#include "gateway/core/problem.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 
@@ -10,6 +11,20 @@ ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name)
 		if (h->hash != 0 && header_is(h, name))
 			return h;
 	return NULL;
+}
+
+/* nginx remembers where some headers are, and would send those all the same. */
+void response_header_remove(ngx_http_headers_out_t *out, ngx_table_elt_t *h)
+{
+	h->hash = 0;
+	if (out->location == h)
+		out->location = NULL;
+	if (out->etag == h)
+		out->etag = NULL;
+	if (out->last_modified == h) {
+		out->last_modified = NULL;
+		out->last_modified_time = -1;
+	}
 }
 
 void response_set_type(ngx_http_request_t *r, struct span type)
@@ -22,9 +37,12 @@ void response_set_type(ngx_http_request_t *r, struct span type)
 
 bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 {
+	const struct contract_api *api = ctx_response_api(ctx);
 	ngx_list_t *headers = &r->headers_out.headers;
 
-	if (r->headers_in.headers.part.elts) /* not before the request line is read */
+	if (api && api->errors == ERRORS_PROBLEM && !ctx->is_grpc)
+		problem_convert(ctx->arena, v);
+	else if (r->headers_in.headers.part.elts) /* not before the request line is read */
 		fault_negotiate(ctx->arena, header_list(r, ctx->arena, "accept"), v);
 	ctx->refusal = v->refusal;
 	ctx->fault = v->fault_code;

@@ -1,5 +1,6 @@
 /* Tokens in the header: those that say themselves what they are, and those that a key manager
  * knows. */
+#include "gateway/core/auth/claims.h"
 #include "gateway/core/auth/introspection.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/token_cache.h"
@@ -14,11 +15,13 @@ void core_learn(struct core *core, const struct core_question *asked,
 	const struct introspection *introspection)
 {
 	const struct cache_key key = question_key(asked);
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct token t = introspection->token;
 
 	if (introspection->failure)
 		return;
-	cache_put(introspection->is_active ? core->active : core->inactive, &key,
-		&introspection->token);
+	claims_select(a, core->contract, &t);
+	cache_put(introspection->is_active ? core->active : core->inactive, &key, &t);
 }
 
 static const struct token *fresh(struct cache *c, const struct cache_key *key, int64_t now_s)
@@ -105,8 +108,11 @@ static bool opaque_is_good(struct decision *d, size_t scheme)
 			return false;
 	}
 	result = w.introspection.result;
-	if (!result->failure)
-		return introspection_is_accepted(d, scheme, &result->token, result->is_active);
+	if (!result->failure) {
+		d->user = result->token;
+		claims_select(d->a, d->core->contract, &d->user);
+		return introspection_is_accepted(d, scheme, &d->user, result->is_active);
+	}
 	(void)decision_refuse(d, REFUSAL_KEY_MANAGER_FAILED);
 	d->verdict->reason = result->failure;
 	return false;
@@ -212,6 +218,7 @@ static bool token_is_good(struct decision *d)
 		why = issuer_find(d, &d->parts.token, &d->parts);
 	if (why)
 		return d->verdict->kind != VERDICT_WAIT && decision_refuse(d, why);
+	claims_select(d->a, d->core->contract, &d->parts.token);
 	d->token = &d->parts.token;
 	cache_put(d->core->cache, &key, d->token);
 	return true;

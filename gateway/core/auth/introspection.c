@@ -34,6 +34,7 @@ static void read_active(
 	bool has_exp;
 
 	ret->is_active = true;
+	t->payload = o;
 	t->subject = *user ? user : text(o, "sub");
 	t->id = text(o, "jti");
 	t->issuer = text(o, "iss");

@@ -182,6 +182,7 @@ static enum refusal_id read_claims(struct arena *a, const struct json *claims, s
 	if (!token_read_time(claims, "exp", &t->has_exp, &t->exp) ||
 		!token_read_time(claims, "nbf", &t->has_nbf, &t->nbf))
 		return REFUSAL_TIME_NOT_A_NUMBER;
+	t->payload = claims;
 	t->audience = token_audience(a, json_get(claims, "aud"));
 	t->backend_jwt = token_backend_jwt(json_get_str(claims, "backendJwt"));
 	t->id = or_empty(json_get_str(claims, "jti"));

@@ -40,10 +40,12 @@ struct token {
 	const char *application;    /* name, else id */
 	const char *application_id; /* without has_application: the OAuth client's id */
 	const char *application_tier;
-	const char *api_tier;	 /* of the API that is called, unless its document names one */
-	const char *scope;	 /* words between blanks; from a text or a list of words */
-	struct texts subscribed; /* name, version, tier, gateway, name, … */
-	bool has_application;	 /* all users of the application share its subscription's limit */
+	const char *api_tier;	    /* of the API that is called, unless its document names one */
+	const char *scope;	    /* words between blanks; from a text or a list of words */
+	struct texts subscribed;    /* name, version, tier, gateway, name, … */
+	struct texts claims;	    /* name, value, name, …: see claims.h */
+	const struct json *payload; /* all claims, or NULL. The token cache does not keep them */
+	bool has_application; /* all users of the application share its subscription's limit */
 	bool has_exp;
 	bool has_nbf;
 	int64_t exp;

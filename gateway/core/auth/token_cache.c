@@ -171,6 +171,7 @@ static const size_t texts[] = {
 static const size_t lists[] = {
 	offsetof(struct token, audience),
 	offsetof(struct token, subscribed),
+	offsetof(struct token, claims),
 };
 
 static const char **text_in(struct token *t, size_t i)
@@ -211,6 +212,7 @@ static struct entry *copy_of(const struct cache_key *key, struct token t)
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
 		list_in(&t, i)->at = put(&at, list_in(&t, i)->at, list_in(&t, i)->bytes);
 	e->token = t;
+	e->token.payload = NULL;
 	return e;
 }
 

@@ -8,6 +8,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/format.h"
 #include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/file.h"
@@ -160,6 +161,7 @@ bool api_finish(struct loader *l, void *object)
 	struct contract_api *api = object;
 
 	l->c->asks_for_certificates |= api->transport.client_cert != CLIENT_CERT_NONE;
+	l->c->compresses |= api->compresses;
 	l->c->caches_responses |= api->cache_s > 0;
 	if (api->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		api->transport.only == TRANSPORT_HTTP)
@@ -170,6 +172,15 @@ bool api_finish(struct loader *l, void *object)
 }
 
 /* ---- the whole ---- */
+
+static const struct contract_api *common_api_find(const struct contract *c)
+{
+	for (size_t i = 1; i < c->n_apis; i++)
+		if (c->apis[i].errors != c->apis[0].errors ||
+			!header_rules_eq(c->apis[i].response_headers, c->apis[0].response_headers))
+			return NULL;
+	return &c->apis[0];
+}
 
 bool contract_finish(struct loader *l, void *object)
 {
@@ -188,6 +199,7 @@ bool contract_finish(struct loader *l, void *object)
 	if (same)
 		return err_set(
 			l->err, ERR_INVALID, "apis: two with the base path \"%.200s\"", same);
+	c->common_api = common_api_find(c);
 	return body_schemas_link(l) && endpoints_link(l->a, c, l->err);
 }
 

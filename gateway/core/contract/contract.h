@@ -27,6 +27,8 @@ struct contract_target;
 struct contract_body;
 struct contract_example;
 struct contract_schema;
+struct header_rules;
+struct source_ranges;
 
 enum {
 	CONTRACT_VERSION = 1
@@ -72,6 +74,7 @@ enum {
 	CONTRACT_MAX_TARGETS = 32, /* of one endpoint */
 	CONTRACT_MAX_CODES = 100,  /* statuses of one list */
 	CONTRACT_MAX_RETRIES = 10,
+	CONTRACT_MAX_WEIGHT = 1000000,
 	CONTRACT_MAX_BUCKETS = 100, /* of a circuit breaker's window */
 	CONTRACT_MAX_CORS = 100,    /* entries of one list */
 	CONTRACT_MAX_SEGMENTS = 64, /* of a base path or a template */
@@ -138,6 +141,8 @@ struct contract_endpoint {
 	size_t n_urls;
 	const char *first_url; /* the same as the file has them */
 	struct contract_words further_urls;
+	uint32_t *weights;   /* one for each URL; 0 drains it */
+	size_t n_weights;    /* 0: the URLs have equal shares */
 	bool failover;	     /* the first that works; else all in turn */
 	uint32_t timeout_ms; /* 0: 60 s */
 	uint32_t retries;    /* further attempts, besides those that several places bring */
@@ -230,6 +235,9 @@ struct contract_operation {
 	size_t n_answers;
 	struct contract_example *examples; /* n_examples 0: there is a backend */
 	size_t n_examples;
+	uint32_t timeout_ms;	/* 0: the endpoint's */
+	uint32_t attempts;	/* the first one and the retries; 0: as the endpoint has it */
+	int64_t max_body_bytes; /* of requests; 0: only the contract's limit applies */
 };
 
 /* One path template of one document. */
@@ -281,6 +289,11 @@ struct contract_validation {
 	enum validation_level responses;
 };
 
+enum error_format {
+	ERRORS_WSO2,
+	ERRORS_PROBLEM, /* RFC 9457 */
+};
+
 /* One OpenAPI document. */
 struct contract_api {
 	const char *title;
@@ -293,6 +306,12 @@ struct contract_api {
 	struct tier tier;	     /* for all operations together */
 	struct contract_hooks hooks; /* of all operations */
 	uint32_t cache_s;	     /* how long answers may be kept at most; 0: not at all */
+	struct source_ranges *source_ranges;  /* NULL: every address may call */
+	struct header_rules *request_headers; /* NULL: no changes */
+	struct header_rules *response_headers;
+	enum error_format errors;
+	bool compresses;
+	bool allows_encoded_slashes;
 	struct contract_path *paths;
 	size_t n_paths;
 };
@@ -317,9 +336,14 @@ struct contract {
 					system's */
 	struct contract_target *targets; /* filled by the loader: all endpoints' URLs, each once */
 	size_t n_targets;
-	size_t n_operations; /* filled by the loader, as the next two */
+	size_t n_operations; /* filled by the loader, as the next three */
 	bool asks_for_certificates;
 	bool caches_responses;
+	bool compresses;
+	struct contract_words claims; /* filled by the loader: those that limits and headers use */
+	const struct contract_api
+		*common_api;	   /* filled by the loader: its error format and response
+				      headers are those of all APIs; NULL: they differ */
 	int64_t clock_skew_s;	   /* 60 */
 	bool remove_auth_header;   /* credentials do not reach the backend */
 	bool verify_hostname;	   /* of backend certificates */

@@ -100,6 +100,15 @@ static bool login_ok(struct loader *l, const char *key, const char *text, const 
 	return true;
 }
 
+static bool weights_are_valid(const struct contract_endpoint *e)
+{
+	uint32_t sum = 0;
+
+	for (size_t i = 0; i < e->n_weights; i++)
+		sum += e->weights[i];
+	return e->n_weights == e->n_urls && sum > 0 && !e->failover;
+}
+
 bool endpoint_finish(struct loader *l, void *object)
 {
 	struct contract_endpoint *e = object;
@@ -117,6 +126,8 @@ bool endpoint_finish(struct loader *l, void *object)
 	for (const struct contract_endpoint *x = l->c->endpoints; e->key_manager && x < e; x++)
 		if (x->key_manager)
 			return field_bad(l, "scheme", "one endpoint with it");
+	if (e->n_weights > 0 && !weights_are_valid(e))
+		return field_bad(l, "weights", "one for each URL, not all 0, and no failover");
 	if (e->password && !e->username)
 		return field_bad(l, "username", "a text");
 	return login_ok(l, "username", e->username, ":") &&
@@ -331,56 +342,4 @@ bool contract_override(
 	}
 	return give_logins(a, c, env, err) && read_key_limit(c, env, err) &&
 	       endpoints_link(a, c, err);
-}
-
-/* ---- whose turn it is ---- */
-
-enum {
-	DOWN_MS = 5000, /* a target that failed is left out for so long */
-};
-
-void balance_init(struct balance *b, const struct contract_endpoint *e)
-{
-	*b = (struct balance){ .n = e->n_urls, .failover = e->failover };
-}
-
-static bool is_excluded(uint32_t excluded, size_t i)
-{
-	return excluded & UINT32_C(1) << i;
-}
-
-size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms)
-{
-	size_t otherwise = SIZE_MAX;
-
-	for (size_t k = 0; k < b->n; k++) {
-		size_t i = (b->turn + k) % b->n;
-
-		if (is_excluded(excluded, i))
-			continue;
-		if (b->down_until_ms[i] <= now_ms) {
-			if (!b->failover)
-				b->turn = (i + 1) % b->n;
-			return i;
-		}
-		if (otherwise == SIZE_MAX)
-			otherwise = i;
-	}
-	if (otherwise != SIZE_MAX && !b->failover)
-		b->turn = (otherwise + 1) % b->n;
-	return otherwise;
-}
-
-void balance_worked(struct balance *b, size_t target)
-{
-	b->down_until_ms[target] = 0;
-	if (b->failover)
-		b->turn = target;
-}
-
-void balance_failed(struct balance *b, size_t target, int64_t now_ms)
-{
-	b->down_until_ms[target] = now_ms + DOWN_MS;
-	if (b->failover && b->turn == target)
-		b->turn = (target + 1) % b->n;
 }

@@ -5,6 +5,8 @@
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/source_ranges.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/schema/schema.h"
@@ -32,6 +34,8 @@ static const char *const key_places[] = { NULL, "header", "query", "cookie" };
 static const char *const transports[] = { NULL, "http", "https" };
 static const char *const validation_levels[] = { NULL, "report", "enforce" };
 static const char *const client_certs[] = { NULL, "optional", "mandatory" };
+static const char *const error_formats[] = { NULL, "problem" };
+static const char *const limit_pers[] = { NULL, "claim", "header", "address" };
 
 const char *method_name(enum method m)
 {
@@ -172,6 +176,8 @@ static const struct row endpoint_rows[] = {
 	{ "name", ROW_TEXT, ONE(name) },
 	{ "url", ROW_TEXT, ONE(first_url), REQUIRED },
 	{ "further", ROW_TEXT, ALL(further_urls, CONTRACT_MAX_TARGETS - 1) },
+	{ "weights", ROW_NUMBER, LIST(weights, n_weights, CONTRACT_MAX_TARGETS),
+		RANGE(0, CONTRACT_MAX_WEIGHT) },
 	{ "failover", ROW_FLAG, ONE(failover) },
 	{ "timeoutMs", ROW_NUMBER, ONE(timeout_ms), RANGE(1, DAY_MS) },
 	{ "retries", ROW_NUMBER, ONE(retries), RANGE(0, CONTRACT_MAX_RETRIES) },
@@ -206,6 +212,14 @@ static const struct row assertion_rows[] = {
 const struct form assertion_form = { assertion_rows, sizeof(OF), NULL };
 #undef OF
 
+#define OF struct limit_override
+static const struct row override_rows[] = {
+	{ "value", ROW_TEXT, ONE(value), REQUIRED },
+	{ "count", ROW_NUMBER, ONE(count), REQUIRED, RANGE(1, INT64_MAX) },
+	{ 0 } };
+static const struct form override_form = { override_rows, sizeof(OF), NULL };
+#undef OF
+
 #define OF struct limit
 static const struct row limit_rows[] = {
 	{ "name", ROW_TEXT, ONE(name), REQUIRED },
@@ -221,6 +235,10 @@ static const struct row limit_rows[] = {
 	{ "addressNot", ROW_FLAG, ONE(address_not), .is_written = limit_has_addresses },
 	{ "claim", ROW_TEXT, ONE(claim) },
 	{ "claimValue", ROW_TEXT, ONE(claim_value) },
+	{ "per", ROW_WORD, ONE(per), WORDS(limit_pers, "claim, header or address") },
+	{ "perName", ROW_TEXT, ONE(per_name) },
+	{ "overrides", ROW_OBJECT, LIST(overrides, n_overrides, LIMIT_MAX_OVERRIDES),
+		.form = &override_form },
 	{ 0 } };
 static const struct form limit_form = { limit_rows, sizeof(OF), limit_finish };
 #undef OF
@@ -269,6 +287,28 @@ static const struct row header_rows[] = {
 static const struct form header_form = { header_rows, sizeof(OF), NULL };
 #undef OF
 
+#define OF struct header_rules
+static const struct row header_rules_rows[] = {
+	{ "set", ROW_OBJECT, LIST(set, n_set, HEADER_RULES_MAX), .form = &header_form },
+	{ "fromClaims", ROW_OBJECT, LIST(from_claims, n_from_claims, HEADER_RULES_MAX),
+		.form = &header_form },
+	{ "remove", ROW_TEXT, ALL(remove, HEADER_RULES_MAX) },
+	{ 0 } };
+static const struct form request_headers_form = { header_rules_rows, sizeof(OF),
+	request_headers_finish };
+static const struct form response_headers_form = { header_rules_rows, sizeof(OF),
+	response_headers_finish };
+#undef OF
+
+#define OF struct source_ranges
+static const struct row source_ranges_rows[] = {
+	{ "allow", ROW_TEXT, ALL(allow.texts, SOURCE_RANGES_MAX) },
+	{ "deny", ROW_TEXT, ALL(deny.texts, SOURCE_RANGES_MAX) },
+	{ 0 } };
+static const struct form source_ranges_form = { source_ranges_rows, sizeof(OF),
+	source_ranges_finish };
+#undef OF
+
 #define OF struct contract_example
 static const struct row example_rows[] = {
 	{ "status", ROW_NUMBER, ONE(status), REQUIRED, RANGE(2, 599) },
@@ -314,6 +354,9 @@ static const struct row operation_rows[] = {
 		.form = &response_form },
 	{ "examples", ROW_OBJECT, LIST(examples, n_examples, MOCK_MAX_EXAMPLES), .not_empty = true,
 		.form = &example_form },
+	{ "timeoutMs", ROW_NUMBER, ONE(timeout_ms), RANGE(1, DAY_MS) },
+	{ "attempts", ROW_NUMBER, ONE(attempts), RANGE(1, CONTRACT_MAX_RETRIES + 1) },
+	{ "maxBodyBytes", ROW_NUMBER, ONE(max_body_bytes), RANGE(1, 1LL << 50) },
 	{ 0 } };
 static const struct form operation_form = { operation_rows, sizeof(OF), operation_finish };
 #undef OF
@@ -356,6 +399,12 @@ static const struct row api_rows[] = {
 	{ "responseValidation", ROW_WORD, ONE(validation.responses),
 		WORDS(validation_levels, "report or enforce") },
 	{ "cacheSeconds", ROW_NUMBER, ONE(cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) },
+	{ "sourceRanges", ROW_POINTER, ONE(source_ranges), .form = &source_ranges_form },
+	{ "requestHeaders", ROW_POINTER, ONE(request_headers), .form = &request_headers_form },
+	{ "responseHeaders", ROW_POINTER, ONE(response_headers), .form = &response_headers_form },
+	{ "errors", ROW_WORD, ONE(errors), WORDS(error_formats, "problem") },
+	{ "compression", ROW_FLAG, ONE(compresses) },
+	{ "encodedSlashes", ROW_FLAG, ONE(allows_encoded_slashes) },
 	{ "paths", ROW_OBJECT, LIST(paths, n_paths, CONTRACT_MAX_OPERATIONS), NOT_EMPTY,
 		.form = &path_form },
 	{ 0 } };

@@ -10,22 +10,25 @@ extern const struct form contract_form;
 extern const struct form endpoint_form;
 extern const struct form assertion_form;
 
-bool key_finish(struct loader *l, void *object);	 /* contract.c */
-bool issuer_finish(struct loader *l, void *object);	 /* contract.c */
-bool scheme_finish(struct loader *l, void *object);	 /* contract.c */
-bool requirement_finish(struct loader *l, void *object); /* contract.c */
-bool operation_finish(struct loader *l, void *object);	 /* contract.c */
-bool path_finish(struct loader *l, void *object);	 /* contract.c */
-bool api_finish(struct loader *l, void *object);	 /* contract.c */
-bool contract_finish(struct loader *l, void *object);	 /* contract.c */
-bool breaker_finish(struct loader *l, void *object);	 /* endpoint.c */
-bool endpoint_finish(struct loader *l, void *object);	 /* endpoint.c */
-bool scripts_finish(struct loader *l, void *object);	 /* script.c */
-bool limit_finish(struct loader *l, void *object);	 /* limits.c */
-bool limits_finish(struct loader *l, void *object);	 /* limits.c */
-bool response_finish(struct loader *l, void *object);	 /* body.c */
-bool example_finish(struct loader *l, void *object);	 /* mock.c */
-bool cors_finish(struct loader *l, void *object);	 /* cors.c */
+bool key_finish(struct loader *l, void *object);	      /* contract.c */
+bool issuer_finish(struct loader *l, void *object);	      /* contract.c */
+bool scheme_finish(struct loader *l, void *object);	      /* contract.c */
+bool requirement_finish(struct loader *l, void *object);      /* contract.c */
+bool operation_finish(struct loader *l, void *object);	      /* contract.c */
+bool path_finish(struct loader *l, void *object);	      /* contract.c */
+bool api_finish(struct loader *l, void *object);	      /* contract.c */
+bool contract_finish(struct loader *l, void *object);	      /* contract.c */
+bool breaker_finish(struct loader *l, void *object);	      /* endpoint.c */
+bool endpoint_finish(struct loader *l, void *object);	      /* endpoint.c */
+bool scripts_finish(struct loader *l, void *object);	      /* script.c */
+bool limit_finish(struct loader *l, void *object);	      /* limits.c */
+bool limits_finish(struct loader *l, void *object);	      /* limits.c */
+bool response_finish(struct loader *l, void *object);	      /* body.c */
+bool example_finish(struct loader *l, void *object);	      /* mock.c */
+bool cors_finish(struct loader *l, void *object);	      /* cors.c */
+bool source_ranges_finish(struct loader *l, void *object);    /* source_ranges.c */
+bool request_headers_finish(struct loader *l, void *object);  /* header_rules.c */
+bool response_headers_finish(struct loader *l, void *object); /* header_rules.c */
 
 bool body_schema_read(struct loader *l, const struct json *v, void *schema);
 bool body_schemas_link(struct loader *l); /* after the last */

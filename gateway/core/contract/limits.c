@@ -4,6 +4,7 @@
 
 #include "gateway/core/contract/format.h"
 #include "gateway/core/limit/condition.h"
+#include "gateway/core/limit/per.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -31,6 +32,8 @@ bool limit_finish(struct loader *l, void *object)
 {
 	struct limit *limit = object;
 
+	if (!per_finish(l, limit))
+		return false;
 	if (limit->header_value && !limit->header)
 		return field_bad(l, "header", "a header name");
 	if (limit->claim_value && !limit->claim)

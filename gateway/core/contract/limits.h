@@ -25,6 +25,23 @@ enum limit_list {
 enum {
 	ADDRESS_BYTES = 16,
 	LIMITS_MAX = 20000, /* policies of one list: more than a ConfigMap holds */
+	LIMIT_MAX_OVERRIDES = 1000,
+};
+
+/* What has a counter of its own, within the level of the limit. */
+enum limit_per {
+	LIMIT_PER_NOTHING,
+	LIMIT_PER_CLAIM,
+	LIMIT_PER_HEADER,
+	LIMIT_PER_ADDRESS,
+};
+
+/* Another count for one value of a claim, or for one address. */
+struct limit_override {
+	const char *value;
+	int64_t count;
+	const char *key; /* filled by the loader: the value as requests are compared with it */
+	size_t key_bytes;
 };
 
 /* At most `count` requests in a window, and no further one when those before moved `bytes`. A
@@ -48,6 +65,11 @@ struct limit {
 	unsigned char address_to[ADDRESS_BYTES];
 	const char *claim;	 /* of the caller's token; NULL: no condition */
 	const char *claim_value; /* NULL: any */
+
+	enum limit_per per;
+	const char *per_name;		  /* the claim, or the header in lower case */
+	struct limit_override *overrides; /* the loader sorts them by key */
+	size_t n_overrides;
 };
 
 /* A policy as something names it. */

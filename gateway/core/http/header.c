@@ -164,3 +164,22 @@ bool accept_names(struct span accept, const char *type)
 			return weight(range) > 0;
 	return false;
 }
+
+bool media_type_is_compressible(struct span content_type)
+{
+	static const char *const formats[] = { "json", "xml", "yaml", "x-yaml", "javascript",
+		"x-ndjson", "jsonl", "graphql", "x-www-form-urlencoded" };
+	const struct span type = span_trim(span_before(content_type, ';'));
+	struct span format = span_from(type, span_before(type, '/').n + 1);
+
+	if (span_starts_nocase(type, "text/"))
+		return !span_is_nocase(format, "event-stream");
+	if (span_starts_nocase(type, "application/grpc"))
+		return false;
+	if (memchr(format.at, '+', format.n))
+		format = span_from(format, span_before(format, '+').n + 1);
+	for (size_t i = 0; i < ARRAY_LEN(formats); i++)
+		if (span_is_nocase(format, formats[i]))
+			return true;
+	return false;
+}

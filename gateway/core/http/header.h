@@ -23,4 +23,7 @@ bool header_name_is_lower(const char *name); /* valid, and in lower case */
 int accept_weight(struct span accept, const char *type); /* in thousandths */
 bool accept_names(struct span accept, const char *type); /* a wildcard does not */
 
+/* Text formats gain by gzip. Event streams are left out: proxies would hold back their events. */
+bool media_type_is_compressible(struct span content_type);
+
 #endif

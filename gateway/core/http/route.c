@@ -202,13 +202,12 @@ static const char *refused(unsigned char c, bool encoded)
 		return "backslash in the path";
 	if (c == ';' && encoded)
 		return "path parameter";
-	if (c == '#' && !encoded)
-		return "fragment in the path";
-	return c == '/' && encoded ? "encoded slash in the path" : NULL;
+	return c == '#' && !encoded ? "fragment in the path" : NULL;
 }
 
-static const char *decode(struct arena *a, struct span sent, struct span *ret)
+static const char *decode(struct arena *a, struct target *t)
 {
+	const struct span sent = t->sent;
 	char *out = arena_alloc(a, sent.n + 1);
 	size_t n = 0;
 
@@ -229,10 +228,27 @@ static const char *decode(struct arena *a, struct span sent, struct span *ret)
 		why = refused(c, encoded);
 		if (why)
 			return why;
+		if (encoded && c == '/') {
+			c = ROUTE_ENCODED_SLASH;
+			t->has_encoded_slash = true;
+		}
 		out[n++] = (char)c;
 	}
-	*ret = (struct span){ out, n };
+	t->path = (struct span){ out, n };
 	return NULL;
+}
+
+/* The path for a backend that decodes "%2f" before it splits. */
+static struct span path_with_slashes(struct arena *a, const struct target *t)
+{
+	char *path;
+
+	if (!t->has_encoded_slash)
+		return t->path;
+	path = arena_dupn(a, t->path.at, t->path.n);
+	for (char *c = path; (c = strchr(c, ROUTE_ENCODED_SLASH));)
+		*c = '/';
+	return (struct span){ path, t->path.n };
 }
 
 static bool has_dot_segment(struct span path)
@@ -256,11 +272,11 @@ bool target_read(struct arena *a, struct span raw, struct target *ret, const cha
 	if (n == 0 || raw.at[0] != '/')
 		*ret_why = "no path";
 	else
-		*ret_why = decode(a, t.sent, &t.path);
+		*ret_why = decode(a, &t);
 	for (size_t i = 0; !*ret_why && i < t.query.n; i++)
 		if ((unsigned char)t.query.at[i] <= ' ' || strchr("#\x7f", t.query.at[i]))
 			*ret_why = "fragment or control character in the query";
-	if (!*ret_why && has_dot_segment(t.path))
+	if (!*ret_why && has_dot_segment(path_with_slashes(a, &t)))
 		*ret_why = "dot segment in the path";
 	if (*ret_why)
 		return false;
@@ -406,13 +422,25 @@ static bool route_bypasses(const struct route *route, const struct route *other)
 	return other->api != route->api;
 }
 
+static bool reading_bypasses(struct arena *a, const struct route_table *table,
+	const struct route *route, struct span path)
+{
+	const struct target bare = target_of_servlet(a, path);
+	struct route other;
+
+	route_find(table, &bare, &other);
+	return route_bypasses(route, &other);
+}
+
 const char *route_refusal(struct arena *a, const struct route_table *table,
 	const struct route *route, const struct target *t)
 {
 	struct span left = route->path ? route->rest : t->path;
-	struct target bare;
-	struct route other;
 
+	if (t->has_encoded_slash &&
+		(!route->api || !route->api->allows_encoded_slashes ||
+			reading_bypasses(a, table, route, path_with_slashes(a, t))))
+		return "encoded slash in the path";
 	if (!memchr(left.at, ';', left.n))
 		return NULL;
 	for (uint32_t matrix = route->path ? route->path->matrix : 0; left.n > 0; matrix >>= 1) {
@@ -421,9 +449,7 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 		if (!(matrix & 1) && memchr(segment.at, ';', segment.n))
 			return "path parameter";
 	}
-	bare = target_of_servlet(a, t->path);
-	route_find(table, &bare, &other);
-	return route_bypasses(route, &other) ? "path parameter" : NULL;
+	return reading_bypasses(a, table, route, t->path) ? "path parameter" : NULL;
 }
 
 /* Characters that stand for themselves in a path: RFC 3986, pchar and "/". */
@@ -456,6 +482,11 @@ struct span route_forward(struct arena *a, const struct route *route, struct spa
 
 		if (sent)
 			sent += escaped ? 3 : 1;
+		if (c == ROUTE_ENCODED_SLASH && escaped) {
+			memcpy(out + n, sent - 3, 3);
+			n += 3;
+			continue;
+		}
 		if (c == '/' && template.n > 0)
 			own = cut(&template);
 		/* A character of the template's own segment has one spelling: with another one it

@@ -9,6 +9,8 @@
  * - 404: empty segments ("//"). One "/" at the end is ignored when matching and forwarded as sent
  * - 414: longer than the contract allows
  *
+ * An API may allow "%2f" in parameters. It is forwarded as sent, and separates dot segments.
+ *
  * The longest base path wins; below it a literal segment goes before "{x}.json", that before
  * "{x}", that before "*". "*" matches any rest, also none.
  */
@@ -23,12 +25,16 @@
 struct arena;
 struct route_table;
 
+/* Stands for "%2f" in a decoded path, where no control character can be. */
+#define ROUTE_ENCODED_SLASH '\x01'
+
 struct route_table *route_table_new(struct arena *a, const struct contract *c);
 
 struct target {
 	struct span sent;  /* path as sent */
 	struct span query; /* as sent, with its "?"; empty when there is none */
 	struct span path;  /* decoded */
+	bool has_encoded_slash;
 };
 
 /* Decodes; *ret_why says what is wrong with a target that is refused. */
@@ -47,7 +53,8 @@ struct route {
 void route_find(const struct route_table *table, const struct target *t, struct route *ret);
 
 /* Why the target is a bad request; else NULL. ";" is only allowed in parameters of style matrix,
- * and only if the path without it needs no other credentials. */
+ * and "%2f" only if the API allows it. Backends may drop the first and decode the second before
+ * they route, so the path that results must need no other credentials. */
 const char *route_refusal(struct arena *a, const struct route_table *table,
 	const struct route *route, const struct target *t);
 

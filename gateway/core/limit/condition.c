@@ -16,8 +16,8 @@ bool address_parse(struct span text, unsigned char ret[ADDRESS_BYTES])
 		return false;
 	memcpy(copy, text.at, text.n);
 	copy[text.n] = '\0';
-	if (inet_pton(AF_INET6, copy, ret) == 1)
-		return true;
+	if (strchr(copy, ':'))
+		return inet_pton(AF_INET6, copy, ret) == 1;
 	memcpy(ret, mapped, sizeof(mapped));
 	return inet_pton(AF_INET, copy, ret + sizeof(mapped)) == 1;
 }

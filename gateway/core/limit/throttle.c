@@ -6,6 +6,7 @@
 #include "gateway/core/auth/token.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/limit/condition.h"
+#include "gateway/core/limit/per.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
 #include "lib/base/arena.h"
@@ -30,10 +31,13 @@ enum level {
 	LEVEL_SUBSCRIPTION = 's',
 	LEVEL_APPLICATION = 'p',
 	LEVEL_ADDRESS = 'i',
+	LEVEL_PER = 'v', /* one value's counter within another level */
 };
 
 struct levels {
+	const struct throttle *throttle;
 	struct arena *a;
+	const struct token *caller; /* NULL: unknown */
 	struct condition_facts facts;
 	struct span token; /* whose claims are read when a limit asks for them */
 	struct window_use uses[WINDOW_USES];
@@ -140,10 +144,25 @@ static bool applies(struct levels *l, const struct limit *limit)
 	return condition_holds(limit, &l->facts);
 }
 
+/* Two issuers may give one name to different users. Requests without a value share one counter. */
+static void use_narrow(const struct levels *l, struct window_use *u)
+{
+	char buffer[ADDRESS_BYTES];
+	const struct span value = per_value(u->limit, l->facts.request, l->caller, buffer);
+	const bool has_issuer = u->limit->per == LIMIT_PER_CLAIM && value.n > 0;
+	const struct span texts[] = { { (const char *)&u->key, sizeof(u->key) }, value,
+		span_of(has_issuer ? l->caller->issuer : "") };
+
+	u->key = key_hash(l->throttle, l->a, LEVEL_PER, texts, ARRAY_LEN(texts));
+	u->limit = per_limit(l->a, u->limit, value);
+}
+
 static void add(
 	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
 {
 	l->uses[l->n] = (struct window_use){ .key = key, .limit = limit };
+	if (limit->per != LIMIT_PER_NOTHING)
+		use_narrow(l, &l->uses[l->n]);
 	l->refusals[l->n++] = refusal;
 }
 
@@ -293,7 +312,11 @@ static void keep_charged(struct arena *a, const struct levels *l, struct verdict
 bool throttle_admit(struct throttle *t, struct arena *a, const struct core_request *r,
 	const struct caller *who, struct verdict *ret)
 {
-	struct levels l = { .a = a, .facts = { r, r->client, NULL }, .token = ret->token };
+	struct levels l = { .throttle = t,
+		.a = a,
+		.caller = who->token,
+		.facts = { r, r->client, NULL },
+		.token = ret->token };
 	size_t refused;
 
 	if (!t->contract->limits.given)

@@ -8,6 +8,8 @@
  *
  * A caller without an application is its issuer, OAuth client and user, at both of its levels.
  *
+ * A limit with `per` has a counter for each value within its level: see per.h.
+ *
  * All levels are looked at in this order, then all are counted: what is refused counts nowhere. A
  * name without a policy refuses with 900809.
  */
@@ -19,6 +21,7 @@
 struct arena;
 struct share;
 struct throttle;
+struct token;
 struct window_table;
 
 /* Where requests are counted; shared by all workers of a gateway. */
@@ -32,7 +35,8 @@ struct core_counters {
 
 /* Who calls. Texts are "" when nothing is known. */
 struct caller {
-	bool is_known; /* false: an operation without security; the address counts */
+	bool is_known;		   /* false: an operation without security; the address counts */
+	const struct token *token; /* for its claims; may be NULL */
 	bool has_application;
 	const char *issuer;
 	const char *user;

@@ -256,26 +256,11 @@ ngx_int_t hook_request(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 
 /* ---- responses ---- */
 
-/* nginx remembers where some headers stand; those would be sent all the same. */
-static void forget(ngx_http_headers_out_t *out, const ngx_table_elt_t *h)
-{
-	if (out->location == h)
-		out->location = NULL;
-	if (out->etag == h)
-		out->etag = NULL;
-	if (out->last_modified == h) {
-		out->last_modified = NULL;
-		out->last_modified_time = -1;
-	}
-}
-
 static void remove_headers(ngx_http_headers_out_t *out, const struct hook_changes *changes)
 {
 	header_foreach (h, &out->headers)
-		if (!is_kept(changes, h)) {
-			h->hash = 0; /* not sent */
-			forget(out, h);
-		}
+		if (!is_kept(changes, h))
+			response_header_remove(out, h);
 }
 
 static bool change_response(ngx_http_request_t *r, const struct hook_changes *changes)

@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
@@ -108,6 +109,8 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 		if (parts[i].n > 0)
 			str_addn(&key, parts[i].at, parts[i].n);
 	}
+	for (size_t i = 0; v->claim_values && i < v->api->request_headers->n_from_claims; i++)
+		str_addf(&key, "\r%.*s", (int)v->claim_values[i].n, v->claim_values[i].at);
 	return (struct span){ key.ptr, key.len };
 }
 

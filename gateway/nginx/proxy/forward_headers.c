@@ -1,6 +1,7 @@
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/apikey.h"
+#include "gateway/core/http/header_rules.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/proxy/upstream.h"
@@ -14,6 +15,9 @@ static bool header_goes_to_backend(
 
 	if (v->strip_auth && (header_name_is(name, v->api->auth_header) ||
 				     header_name_is_api_key(name, m, v->operation)))
+		return false;
+	if (v->api && v->api->request_headers &&
+		header_rules_replace(v->api->request_headers, name))
 		return false;
 	if (v->endpoint->username && header_name_is(name, "authorization"))
 		return false;
@@ -53,12 +57,25 @@ static bool header_stays(const void *arg, ngx_table_elt_t *h)
 	       !header_name_is_listed(span_of_ngx(&h->key), s->connection);
 }
 
+static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
+{
+	const struct header_rules *rules = v->api ? v->api->request_headers : NULL;
+
+	for (size_t i = 0; rules && i < rules->n_set; i++)
+		if (!header_push(list, rules->set[i].name, span_of(rules->set[i].value)))
+			return false;
+	for (size_t i = 0; rules && i < rules->n_from_claims; i++)
+		if (!header_add(list, rules->from_claims[i].name, v->claim_values[i]))
+			return false;
+	return true;
+}
+
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
 	const struct stripping s = { m, ctx, header_list(r, ctx->arena, "connection") };
 	ngx_list_t *list = &r->headers_in.headers;
 
-	return headers_filter(r, header_stays, &s) &&
+	return headers_filter(r, header_stays, &s) && header_rules_add(list, &ctx->verdict) &&
 	       header_add(list, "Authorization", upstream_login(m, ctx)) &&
 	       header_add(list, m->contract->jwt_header, ctx->verdict.backend_jwt) &&
 	       header_add(list, "traceparent", trace_of_backend(ctx));

@@ -1,6 +1,7 @@
 #include "gateway/nginx/proxy/upstream.h"
 
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/upstream/balance.h"
 #include "gateway/core/upstream/breaker.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/idle.h"
@@ -60,6 +61,7 @@ struct peer {
 	struct health *health;
 	struct backend *backend;
 	size_t target;	      /* among the endpoint's */
+	uint32_t retries;     /* the operation's, or else the endpoint's */
 	uint32_t tried;	      /* a bit for each */
 	bool needs_next;      /* the next attempt takes another target */
 	bool is_bad;	      /* the response counts as a failure */
@@ -123,6 +125,8 @@ static struct backend *backends_refresh(struct apim *m, const struct contract_en
 	for (size_t i = 0; i < e->n_urls; i++) {
 		struct backend *b = &upstreams_of(m)->backends[e->targets[i]];
 
+		if (e->n_weights > 0 && e->weights[i] == 0)
+			continue; /* drained: its name may be gone */
 		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
 			lookup_start(&b->lookup);
 		is_any_known |= b->n_addresses > 0;
@@ -354,6 +358,19 @@ static bool attempt_is_inconclusive(const struct ctx *ctx, const ngx_connection_
 	       (ctx->is_grpc && grpc_deadline_has_passed(ctx->request));
 }
 
+/* Each attempt counts, so that a retry does not hide a failing backend. */
+static void attempt_count(const struct peer *p, const ngx_peer_connection_t *pc, ngx_uint_t state)
+{
+	const ngx_http_upstream_t *u = p->ctx->request->upstream;
+	const bool has_failed = (state & NGX_PEER_FAILED) && !p->is_bad;
+	const bool was_stale = pc->cached && pc->connection && !pc->connection->read->timedout;
+
+	if (has_failed ? p->is_inconclusive || was_stale : u->headers_in.status_n == 0)
+		return;
+	metrics_backend(p->apim, p->ctx->target, has_failed ? 0 : u->headers_in.status_n,
+		ngx_current_msec - u->start_time);
+}
+
 static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 {
 	struct peer *p = data;
@@ -363,9 +380,11 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	trace_backend_ends(p->ctx);
 	pc->tries -= pc->tries > 0;
 	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
+	if (p->contract->n_weights > 0)
+		attempt_count(p, pc, state);
 	/* The backend may still be at work, so only endpoints that ask for it try again. */
-	if (c && u->request_sent && (c->read->timedout || c->write->timedout) &&
-		p->contract->retries == 0 && !p->contract->failover)
+	if (c && u->request_sent && (c->read->timedout || c->write->timedout) && p->retries == 0 &&
+		!p->contract->failover)
 		pc->tries = 0;
 	if (c && !(state & NGX_PEER_FAILED) && u->keepalive && u->request_body_sent &&
 		idle_put(peer_pool(p), c, &p->remote))
@@ -407,29 +426,33 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	const struct contract_endpoint *c = p->contract;
 
 	p->is_bad = (c->failover && status >= 501 && status <= 504) ||
-		    (c->retries > 0 && contract_codes_have(&c->retry_codes, status));
+		    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
 	if (!p->is_bad || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
 		r->request_body_no_buffering)
 		return true;
 	return r->upstream->peer.tries <= 1 && !c->failover;
 }
 
-static void peer_configure(const struct peer *p, ngx_http_upstream_t *u)
+static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 {
+	const struct contract_operation *op = p->ctx->verdict.operation;
 	const struct contract_endpoint *c = p->contract;
+	const uint32_t attempts = op ? op->attempts : 0;
+	const uint32_t timeout_ms = op && op->timeout_ms > 0 ? op->timeout_ms : c->timeout_ms;
 	ngx_http_upstream_conf_t *conf;
 
-	u->peer.tries = c->n_urls + c->retries;
-	if (u->peer.tries == 1)
+	p->retries = attempts > 0 ? attempts - 1 : c->retries;
+	u->peer.tries = attempts > 0 ? attempts : c->n_urls + c->retries;
+	if (u->peer.tries == 1 && attempts == 0)
 		u->peer.tries = ngx_min(ngx_max(p->backend->n_addresses, MIN_TRIES), MAX_TRIES);
-	if (c->timeout_ms == 0 && c->retries == 0 && !c->failover)
+	if (timeout_ms == 0 && p->retries == 0 && !c->failover)
 		return;
 	conf = compat_upstream_conf_copy(p->ctx->request, p->ctx->arena);
-	if (c->timeout_ms > 0) {
-		conf->connect_timeout = ngx_min(c->timeout_ms, CONNECT_MS);
-		conf->send_timeout = conf->read_timeout = c->timeout_ms;
+	if (timeout_ms > 0) {
+		conf->connect_timeout = ngx_min(timeout_ms, CONNECT_MS);
+		conf->send_timeout = conf->read_timeout = timeout_ms;
 	}
-	if (c->retries > 0 || c->failover)
+	if (p->retries > 0 || c->failover)
 		conf->next_upstream |= NGX_HTTP_UPSTREAM_FT_INVALID_HEADER;
 }
 

@@ -230,6 +230,8 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 	add_text(&l, ",\"client\":",
 		ctx && ctx->client.n > 0 ? ctx->client : span_of_ngx(&r->connection->addr_text));
 	add_upstream(&l, r);
+	if (ctx && ctx->target && r->upstream_states && ctx->verdict.endpoint->n_weights > 0)
+		add_text(&l, ",\"backend\":", span_of(ctx->target->url));
 	if (ctx)
 		add_verdict(&l, ctx);
 	if (trace_of_log(ctx).n > 0)

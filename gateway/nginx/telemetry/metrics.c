@@ -30,6 +30,13 @@ static const char *const hook_results[HOOK_OUTCOMES] = { "ok", "answered", "fail
 
 static const char *const upstream_errors[UPSTREAM_ERRORS] = { "name", "connect", "timeout" };
 
+static const char *const classes[CLASSES] = { "1xx", "2xx", "3xx", "4xx", "5xx" };
+
+struct backend_counters {
+	ngx_atomic_t attempts[1 + CLASSES]; /* the first: without a response */
+	ngx_atomic_t ms;
+};
+
 /* In the zone. */
 struct counters {
 	ngx_atomic_t faults[FAULTS_MAX];
@@ -43,8 +50,8 @@ struct counters {
 	ngx_atomic_t cache_misses;
 	ngx_atomic_t duration[BUCKETS + 1]; /* the last one: longer */
 	ngx_atomic_t duration_ms;
-	/* [operation, the last one: none][class], [api][kept, not], [operation][request, response]
-	 */
+	/* [operation, the last one: none][class], [api][kept, not], [operation][request, response],
+	 * and a struct backend_counters for each target */
 	ngx_atomic_t requests[];
 };
 
@@ -55,7 +62,7 @@ static ngx_shm_zone_t *zone_of(const struct apim *m)
 
 static size_t zone_bytes(const struct apim *m)
 {
-	return sizeof(struct counters) +
+	return sizeof(struct counters) + m->contract->n_targets * sizeof(struct backend_counters) +
 	       ((m->contract->n_operations + 1) * CLASSES + 2 * m->contract->n_apis +
 		       2 * m->contract->n_operations) *
 		       sizeof(ngx_atomic_t);
@@ -117,6 +124,12 @@ static ngx_atomic_t *reports_of(const struct apim *m, const struct contract_oper
 	return answers_of(m, m->contract->n_apis) + 2 * op->number;
 }
 
+static struct backend_counters *backends_of(const struct apim *m)
+{
+	return (void *)(uintptr_t)(answers_of(m, m->contract->n_apis) +
+				   2 * m->contract->n_operations);
+}
+
 static void count_answer(struct apim *m, const struct ctx *ctx)
 {
 	const ngx_http_upstream_t *u = ctx->request->upstream;
@@ -165,6 +178,15 @@ void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, u
 void metrics_upstream_error(struct apim *m, enum upstream_error e)
 {
 	count(&numbers_of(m)->upstream[e], 1);
+}
+
+void metrics_backend(
+	const struct apim *m, const struct contract_target *t, ngx_uint_t status, uint64_t ms)
+{
+	struct backend_counters *c = &backends_of(m)[t - m->contract->targets];
+
+	count(&c->attempts[ngx_min(status / 100, CLASSES)], 1);
+	count(&c->ms, (ngx_atomic_int_t)ms);
 }
 
 void metrics_over_budget(const struct apim *m, enum budget_kind kind)
@@ -237,7 +259,6 @@ static void single_add(struct out *o, const char *name, uint64_t n, const char *
 static void operation_add(struct out *o, const struct counters *c, const struct contract_api *api,
 	const char *operation, size_t number)
 {
-	static const char *const classes[CLASSES] = { "1xx", "2xx", "3xx", "4xx", "5xx" };
 	const ngx_atomic_t *n = &c->requests[number * CLASSES];
 
 	for (size_t i = 0; i < CLASSES; i++)
@@ -323,6 +344,35 @@ static void failures_add(struct out *o, const struct apim *m, const struct count
 				sample_add(o, c->hooks[phase][i], "phase",
 					phase ? "response" : "request", "result", hook_results[i],
 					NULL);
+}
+
+/* A backend with a weight has all its samples from the start, so that rates begin at 0. */
+static void backends_add(
+	struct out *o, const struct contract *all, const struct backend_counters *c)
+{
+	bool *has_weight = arena_alloc(o->text.arena, all->n_targets + 1);
+	bool has_any = false;
+
+	for (size_t i = 0; i < all->n_endpoints; i++)
+		for (size_t k = 0; k < all->endpoints[i].n_weights; k++)
+			has_any = has_weight[all->endpoints[i].targets[k]] = true;
+	if (!has_any)
+		return;
+	family_begin(o, "gateway_backend_requests_total",
+		"Attempts at each backend, by status class. Status error: there was no response.");
+	for (size_t i = 0; i < all->n_targets; i++)
+		for (size_t k = 0; has_weight[i] && k <= CLASSES; k++)
+			sample_add(o, c[i].attempts[k], "backend", all->targets[i].url, "status",
+				k > 0 ? classes[k - 1] : "error", NULL);
+	family_begin(o, "gateway_backend_seconds_total", "Time of these attempts.");
+	for (size_t i = 0; i < all->n_targets; i++) {
+		if (!has_weight[i])
+			continue;
+		/* Whole seconds, and then the fraction in place of the line's end. */
+		sample_add(o, c[i].ms / 1000, "backend", all->targets[i].url, NULL);
+		str_cut(&o->text, o->text.len - 1);
+		str_addf(&o->text, ".%03u\n", (unsigned int)(c[i].ms % 1000));
+	}
 }
 
 static void caches_add(struct out *o, const struct apim *m, const struct counters *c)
@@ -424,6 +474,7 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 	requests_add(&o, m->contract, c);
 	failures_add(&o, m, c);
 	reports_add(&o, m);
+	backends_add(&o, m->contract, backends_of(m));
 	caches_add(&o, m, c);
 	exports_add(&o, m, c);
 	process_add(&o, m, c);

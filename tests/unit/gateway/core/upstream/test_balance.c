@@ -1,4 +1,4 @@
-#include "gateway/core/contract/endpoint.h"
+#include "gateway/core/upstream/balance.h"
 #include "tests/support/unit.h"
 
 static struct balance of_three(bool failover)
@@ -72,6 +72,36 @@ static void failover_stays_with_what_works(void **state)
 	assert_int_equal(balance_pick(&b, 0, 100000), 0);
 }
 
+static struct balance of_weights(uint32_t *weights, size_t n)
+{
+	const struct contract_endpoint e = { .n_urls = n, .weights = weights, .n_weights = n };
+	struct balance b;
+
+	balance_init(&b, &e);
+	return b;
+}
+
+static void weights_are_spread_evenly(void **state UNUSED)
+{
+	uint32_t weights[] = { 5, 1, 0, 1 };
+	struct balance b = of_weights(weights, 4);
+
+	for (size_t i = 0; i < 21; i++)
+		assert_int_equal('a' + balance_pick(&b, 0, 1000), "aabadaa"[i % 7]);
+}
+
+static void a_drained_target_is_not_even_the_last_resort(void **state UNUSED)
+{
+	uint32_t weights[] = { 0, 9, 1 };
+	struct balance b = of_weights(weights, 3);
+
+	balance_failed(&b, 1, 1000);
+	assert_int_equal(balance_pick(&b, 0, 1000), 2);
+	balance_failed(&b, 2, 1000);
+	assert_int_equal(balance_pick(&b, 0, 1000), 1);
+	assert_int_equal(balance_pick(&b, 1 << 1 | 1 << 2, 1000), SIZE_MAX);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -80,6 +110,8 @@ int main(void)
 		cmocka_unit_test(one_that_works_again_is_back_at_once),
 		cmocka_unit_test(when_all_failed_any_is_tried),
 		cmocka_unit_test(failover_stays_with_what_works),
+		cmocka_unit_test(weights_are_spread_evenly),
+		cmocka_unit_test(a_drained_target_is_not_even_the_last_resort),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

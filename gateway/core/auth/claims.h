@@ -1,0 +1,25 @@
+/* The claims that limits and headers use, as texts.
+ *
+ * They are taken from a token once and are cached with it, so that a request parses no JSON.
+ *
+ * A name is a member of the token, or else a path such as "realm_access.roles". A list becomes its
+ * elements between commas. A value that is no string is written as JSON, and so is an element that
+ * has a comma or a quote. A caller with a password or an API key has only `sub`.
+ */
+#ifndef GATEWAY_CORE_AUTH_CLAIMS_H
+#define GATEWAY_CORE_AUTH_CLAIMS_H
+
+#include "gateway/core/auth/token.h"
+
+struct loader;
+
+/* Adds the name to contract.claims. */
+bool claims_register(struct loader *l, const char *name) MUST_CHECK;
+
+/* Fills t->claims from t->payload. */
+void claims_select(struct arena *a, const struct contract *c, struct token *t);
+
+/* Empty if t is NULL, or if the claim is absent, null or empty. Points into t. */
+struct span claim_text(const struct token *t, const char *name);
+
+#endif

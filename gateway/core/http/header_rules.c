@@ -1,0 +1,144 @@
+#include "gateway/core/http/header_rules.h"
+
+#include "gateway/core/auth/claims.h"
+#include "gateway/core/contract/format.h"
+#include "gateway/core/http/header.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+
+/* ---- what a rule may contain ---- */
+
+static bool name_is(struct span name, const char *other)
+{
+	return header_names_match(name, span_of(other));
+}
+
+/* Caches rely on the Vary of CORS and compression. Tracing sets traceparent. */
+static bool name_is_reserved(struct span name, enum header_action action)
+{
+	if (header_is_denied(name, HEADER_BY_HOOK | HEADER_BY_EXAMPLE))
+		return true;
+	if (action == HEADER_CHANGE_IN_RESPONSE)
+		return name_is(name, "vary");
+	return header_is_denied(name, HEADER_BY_CLIENT) ||
+	       (action == HEADER_SET_IN_REQUEST && name_is(name, "traceparent"));
+}
+
+const char *header_rule_name_error(const char *name, enum header_action action)
+{
+	const struct span s = span_of(name);
+
+	if (s.n > HEADER_RULES_MAX_NAME || !header_name_is_valid(s))
+		return "is not a header name; use up to 128 letters, digits and hyphens";
+	if (name_is_reserved(s, action))
+		return "is reserved for the gateway; remove this entry";
+	if (action == HEADER_SET_IN_REQUEST && name_is(s, "authorization"))
+		return "carries a secret, which does not belong here; use spec.backendSecrets of the API";
+	return NULL;
+}
+
+const char *header_rule_value_error(const char *value)
+{
+	if (strlen(value) > CONTRACT_MAX_TEXT)
+		return "is longer than 4096 bytes; shorten it";
+	for (const unsigned char *c = (const unsigned char *)value; *c; c++)
+		if (*c < ' ' || *c > '~')
+			return "has a line break or another character that is not printable ASCII; remove it";
+	return NULL;
+}
+
+/* ---- in the contract's file ---- */
+
+static bool name_add(
+	struct loader *l, struct header_rules *rules, const char *name, enum header_action action)
+{
+	const char *why = header_rule_name_error(name, action);
+
+	rules->names[rules->n_names++] = span_of(name);
+	return !why || err_set(l->err, ERR_INVALID, "\"%.128s\" %s", name, why);
+}
+
+static bool rules_finish(struct loader *l, struct header_rules *rules, enum header_action set,
+	enum header_action remove)
+{
+	rules->names =
+		arena_alloc(l->a, (rules->n_set + rules->n_from_claims + rules->remove.n + 1) *
+					  sizeof(*rules->names));
+	for (size_t i = 0; i < rules->n_set; i++) {
+		if (!name_add(l, rules, rules->set[i].name, set))
+			return false;
+		if (header_rule_value_error(rules->set[i].value))
+			return field_bad(l, "set", "values of printable ASCII");
+	}
+	for (size_t i = 0; i < rules->n_from_claims; i++)
+		if (!name_add(l, rules, rules->from_claims[i].name, set) ||
+			!claims_register(l, rules->from_claims[i].value))
+			return false;
+	for (size_t i = 0; i < rules->remove.n; i++)
+		if (!name_add(l, rules, rules->remove.at[i], remove))
+			return false;
+	return true;
+}
+
+bool request_headers_finish(struct loader *l, void *object)
+{
+	return rules_finish(l, object, HEADER_SET_IN_REQUEST, HEADER_REMOVE_FROM_REQUEST);
+}
+
+bool response_headers_finish(struct loader *l, void *object)
+{
+	struct header_rules *rules = object;
+
+	if (rules->n_from_claims > 0)
+		return field_bad(l, "fromClaims", "none in a response");
+	return rules_finish(l, rules, HEADER_CHANGE_IN_RESPONSE, HEADER_CHANGE_IN_RESPONSE);
+}
+
+bool header_rules_eq(const struct header_rules *x, const struct header_rules *y)
+{
+	if (!x || !y)
+		return x == y;
+	if (x->n_set != y->n_set || x->n_names != y->n_names)
+		return false;
+	for (size_t i = 0; i < x->n_names; i++)
+		if (!header_names_match(x->names[i], y->names[i]) ||
+			(i < x->n_set && !str_eq(x->set[i].value, y->set[i].value)))
+			return false;
+	return true;
+}
+
+/* ---- for each message ---- */
+
+bool header_rules_replace(const struct header_rules *rules, struct span name)
+{
+	for (size_t i = 0; i < rules->n_names; i++)
+		if (rules->names[i].n == name.n && header_names_match(rules->names[i], name))
+			return true;
+	return false;
+}
+
+/* Backends trim blanks, so the user "admin " would arrive as "admin". */
+static bool value_fits_header(struct span value)
+{
+	for (size_t i = 0; i < value.n; i++)
+		if ((unsigned char)value.at[i] < ' ' || value.at[i] == 0x7f)
+			return false;
+	return value.n > 0 && value.at[0] != ' ' && value.at[value.n - 1] != ' ';
+}
+
+struct span *header_rules_claims(
+	struct arena *a, const struct header_rules *rules, const struct token *t)
+{
+	struct span *values = arena_alloc(a, rules->n_from_claims * sizeof(*values));
+
+	for (size_t i = 0; i < rules->n_from_claims; i++) {
+		const struct span value = claim_text(t, rules->from_claims[i].value);
+
+		/* A copy: the token cache may drop t while the request waits. */
+		values[i] = value_fits_header(value)
+				    ? (struct span){ arena_dupn(a, value.at, value.n), value.n }
+				    : span_of("");
+	}
+	return values;
+}

@@ -1,0 +1,45 @@
+/* The headers that an API sets and removes, in requests or in responses. */
+#ifndef GATEWAY_CORE_HTTP_HEADER_RULES_H
+#define GATEWAY_CORE_HTTP_HEADER_RULES_H
+
+#include "gateway/core/verdict.h"
+
+struct token;
+
+enum {
+	HEADER_RULES_MAX = 64, /* entries of one list */
+	HEADER_RULES_MAX_NAME = 128,
+};
+
+enum header_action {
+	HEADER_SET_IN_REQUEST,
+	HEADER_REMOVE_FROM_REQUEST,
+	HEADER_CHANGE_IN_RESPONSE,
+};
+
+struct header_rules {
+	struct answer_header *set;
+	size_t n_set;
+	struct answer_header *from_claims; /* the value is the claim's name; only in requests */
+	size_t n_from_claims;
+	struct contract_words remove;
+	struct span *names; /* filled by the loader: those of all three lists */
+	size_t n_names;
+};
+
+/* Why a rule cannot have this name or value, with the remedy; NULL if it can. */
+const char *header_rule_name_error(const char *name, enum header_action action);
+const char *header_rule_value_error(const char *value);
+
+/* The message loses its own header of this name, in any spelling that backends take for it. */
+bool header_rules_replace(const struct header_rules *rules, struct span name);
+
+/* One value for each entry of from_claims, in the arena. A value is empty if the claim is missing,
+ * or if a header cannot carry it unchanged. t may be NULL. */
+struct span *header_rules_claims(
+	struct arena *a, const struct header_rules *rules, const struct token *t);
+
+/* For loaded rules of responses. NULL equals only NULL. */
+bool header_rules_eq(const struct header_rules *x, const struct header_rules *y);
+
+#endif

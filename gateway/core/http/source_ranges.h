@@ -1,0 +1,40 @@
+/* Which addresses may call an API: CIDR ranges of IPv4 and IPv6.
+ *
+ * An address passes if no range of `deny` has it, and if `allow` is empty or has it. The families
+ * are separate: "::/0" has no IPv4 address. "::ffff:192.0.2.1" counts as IPv4.
+ * A lookup is a binary search.
+ */
+#ifndef GATEWAY_CORE_HTTP_SOURCE_RANGES_H
+#define GATEWAY_CORE_HTTP_SOURCE_RANGES_H
+
+#include "gateway/core/contract/contract.h"
+#include "lib/base/span.h"
+
+enum {
+	SOURCE_RANGES_MAX = 10000, /* of one list */
+};
+
+struct range_list {
+	struct contract_words texts; /* "10.0.0.0/8", or a single address */
+	struct range *sorted;	     /* disjoint; filled by source_ranges_index */
+	size_t n_sorted;
+};
+
+struct source_ranges {
+	struct range_list allow;
+	struct range_list deny;
+};
+
+/* err quotes the text and has the remedy. */
+bool source_range_check(const char *text, struct err *err) MUST_CHECK;
+
+/* Makes the texts ready for the two functions below. */
+bool source_ranges_index(struct arena *a, struct source_ranges *s, struct err *err) MUST_CHECK;
+
+/* A text that is no address does not pass. */
+bool source_ranges_admit(const struct source_ranges *s, struct span address);
+
+/* Every address that passes `inner` also passes `outer`. NULL lets every address pass. */
+bool source_ranges_contain(const struct source_ranges *outer, const struct source_ranges *inner);
+
+#endif

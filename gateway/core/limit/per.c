@@ -1,0 +1,83 @@
+#include "gateway/core/limit/per.h"
+
+#include <stdlib.h>
+
+#include "gateway/core/auth/claims.h"
+#include "gateway/core/contract/field.h"
+#include "gateway/core/http/header.h"
+#include "gateway/core/limit/condition.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+static int overrides_compare(const void *x, const void *y)
+{
+	const struct limit_override *a = x, *b = y;
+
+	if (a->key_bytes != b->key_bytes)
+		return a->key_bytes < b->key_bytes ? -1 : 1;
+	return memcmp(a->key, b->key, a->key_bytes);
+}
+
+static bool overrides_index(struct loader *l, struct limit *limit)
+{
+	if (limit->per != LIMIT_PER_CLAIM && limit->per != LIMIT_PER_ADDRESS)
+		return field_bad(l, "overrides", "a limit per claim or per address");
+	for (size_t i = 0; i < limit->n_overrides; i++) {
+		struct limit_override *o = &limit->overrides[i];
+		struct span key = span_of(o->value);
+
+		if (key.n == 0)
+			return field_bad(l, "overrides", "values that are not empty");
+		if (limit->per == LIMIT_PER_ADDRESS)
+			key = address_network(key, arena_alloc(l->a, ADDRESS_BYTES));
+		o->key = key.at;
+		o->key_bytes = key.n;
+	}
+	qsort(limit->overrides, limit->n_overrides, sizeof(*limit->overrides), overrides_compare);
+	for (size_t i = 1; i < limit->n_overrides; i++)
+		if (overrides_compare(&limit->overrides[i - 1], &limit->overrides[i]) == 0)
+			return field_bad(l, "overrides", "each value once");
+	return true;
+}
+
+bool per_finish(struct loader *l, struct limit *limit)
+{
+	if (limit->per == LIMIT_PER_HEADER && !header_name_is_lower(span_of(limit->per_name).at))
+		return field_bad(l, "perName", "a header name in lower case");
+	if (limit->per == LIMIT_PER_CLAIM && str_empty(limit->per_name))
+		return field_bad(l, "perName", "a claim's name");
+	if (limit->per == LIMIT_PER_CLAIM && !claims_register(l, limit->per_name))
+		return false;
+	return limit->n_overrides == 0 || overrides_index(l, limit);
+}
+
+struct span per_value(const struct limit *limit, const struct core_request *r,
+	const struct token *t, char buffer[ADDRESS_BYTES])
+{
+	struct span value;
+	size_t n = 0;
+
+	if (limit->per == LIMIT_PER_CLAIM)
+		return claim_text(t, limit->per_name);
+	if (limit->per == LIMIT_PER_ADDRESS)
+		return address_network(r->client, buffer);
+	return r->header && r->header(r->arg, limit->per_name, &value, &n) && n == 1 ? value
+										     : span_of("");
+}
+
+const struct limit *per_limit(struct arena *a, const struct limit *limit, struct span value)
+{
+	const struct limit_override wanted = { .key = value.at, .key_bytes = value.n };
+	const struct limit_override *found = NULL;
+	struct limit *copy;
+
+	if (limit->n_overrides > 0)
+		found = bsearch(&wanted, limit->overrides, limit->n_overrides, sizeof(wanted),
+			overrides_compare);
+	if (!found)
+		return limit;
+	copy = arena_alloc(a, sizeof(*copy));
+	*copy = *limit;
+	copy->count = found->count;
+	return copy;
+}

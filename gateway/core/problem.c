@@ -1,0 +1,65 @@
+#include "gateway/core/problem.h"
+
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+
+static const struct backend_problem {
+	enum refusal_id refusal;
+	int status;
+	const char *detail; /* NULL: the fault's description */
+} backend_problems[] = {
+	{ REFUSAL_BACKEND_NOT_RESOLVED, 502, NULL },
+	{ REFUSAL_BACKEND_FAILED, 502, NULL },
+	{ REFUSAL_RESPONSE_INVALID, 502, NULL },
+	{ REFUSAL_CIRCUIT_OPEN, 503,
+		"The back end has failed too often and is not called for now" },
+	{ REFUSAL_BACKEND_TIMEOUT, 504, NULL },
+	{ REFUSAL_ENDPOINT_TIMEOUT, 504, "Connection timed out" },
+};
+
+/* The type "about:blank" requires the status phrase as the title. */
+static const char *status_phrase(int status)
+{
+	static const struct {
+		int status;
+		const char *phrase;
+	} phrases[] = { { 400, "Bad Request" }, { 401, "Unauthorized" }, { 403, "Forbidden" },
+		{ 404, "Not Found" }, { 405, "Method Not Allowed" }, { 406, "Not Acceptable" },
+		{ 408, "Request Timeout" }, { 412, "Precondition Failed" },
+		{ 413, "Content Too Large" }, { 414, "URI Too Long" },
+		{ 415, "Unsupported Media Type" }, { 416, "Range Not Satisfiable" },
+		{ 429, "Too Many Requests" }, { 500, "Internal Server Error" },
+		{ 501, "Not Implemented" }, { 502, "Bad Gateway" }, { 503, "Service Unavailable" },
+		{ 504, "Gateway Timeout" }, { 505, "HTTP Version Not Supported" } };
+
+	for (size_t i = 0; i < ARRAY_LEN(phrases); i++)
+		if (phrases[i].status == status)
+			return phrases[i].phrase;
+	return "Error";
+}
+
+void problem_convert(struct arena *a, struct verdict *v)
+{
+	const struct refusal_row *row = &refusals[v->refusal];
+	const char *detail = v->description;
+
+	if (v->refusal == REFUSAL_NONE)
+		return;
+	if (!detail)
+		detail = arena_dupn(a, v->body.at, v->body.n);
+	if (row->body) /* its code's description is about another refusal */
+		detail = row->reason;
+	for (size_t i = 0; i < ARRAY_LEN(backend_problems); i++) {
+		const struct backend_problem *p = &backend_problems[i];
+
+		if (p->refusal == v->refusal) {
+			v->status = p->status;
+			detail = p->detail ? p->detail : detail;
+		}
+	}
+	v->content_type = "application/problem+json";
+	v->body = span_of(json_text(
+		a, json_format(a,
+			   "{'type':'about:blank','title':%s,'status':%d,'detail':%s,'code':%d}",
+			   status_phrase(v->status), v->status, detail, row->code)));
+}

@@ -1,0 +1,11 @@
+/* Refusals as problem details (RFC 9457), for APIs with `errors: problem`. */
+#ifndef GATEWAY_CORE_PROBLEM_H
+#define GATEWAY_CORE_PROBLEM_H
+
+#include "gateway/core/verdict.h"
+
+/* Replaces the body and type of a refusal. A backend's failure also gets 502, 503 or 504 in place
+ * of 500. A verdict that is no refusal stays as it is. */
+void problem_convert(struct arena *a, struct verdict *v);
+
+#endif

@@ -1,0 +1,79 @@
+#include "gateway/core/upstream/balance.h"
+
+enum {
+	DOWN_MS = 5000, /* a target that failed is left out for so long */
+};
+
+void balance_init(struct balance *b, const struct contract_endpoint *e)
+{
+	*b = (struct balance){ .n = e->n_urls,
+		.failover = e->failover,
+		.weights = e->n_weights > 0 ? e->weights : NULL };
+}
+
+static bool target_is_candidate(
+	const struct balance *b, uint32_t excluded, size_t i, int64_t now_ms)
+{
+	return !(excluded & UINT32_C(1) << i) && b->down_until_ms[i] <= now_ms;
+}
+
+static size_t pick_in_order(struct balance *b, uint32_t excluded, int64_t now_ms)
+{
+	for (size_t k = 0; k < b->n; k++) {
+		const size_t i = (b->turn + k) % b->n;
+
+		if (!target_is_candidate(b, excluded, i, now_ms))
+			continue;
+		if (!b->failover)
+			b->turn = (i + 1) % b->n;
+		return i;
+	}
+	return SIZE_MAX;
+}
+
+/* Each candidate earns its weight, and the richest pays for all. */
+static size_t pick_by_weight(struct balance *b, uint32_t excluded, int64_t now_ms)
+{
+	size_t best = SIZE_MAX;
+	int64_t earned = 0;
+
+	for (size_t i = 0; i < b->n; i++) {
+		if (b->weights[i] == 0 || !target_is_candidate(b, excluded, i, now_ms))
+			continue;
+		b->credits[i] += b->weights[i];
+		earned += b->weights[i];
+		if (best == SIZE_MAX || b->credits[i] > b->credits[best])
+			best = i;
+	}
+	if (best != SIZE_MAX)
+		b->credits[best] -= earned;
+	return best;
+}
+
+static size_t pick(struct balance *b, uint32_t excluded, int64_t now_ms)
+{
+	return b->weights ? pick_by_weight(b, excluded, now_ms)
+			  : pick_in_order(b, excluded, now_ms);
+}
+
+size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms)
+{
+	const size_t i = pick(b, excluded, now_ms);
+
+	/* At the end of time no target is down. */
+	return i != SIZE_MAX ? i : pick(b, excluded, INT64_MAX);
+}
+
+void balance_worked(struct balance *b, size_t target)
+{
+	b->down_until_ms[target] = 0;
+	if (b->failover)
+		b->turn = target;
+}
+
+void balance_failed(struct balance *b, size_t target, int64_t now_ms)
+{
+	b->down_until_ms[target] = now_ms + DOWN_MS;
+	if (b->failover && b->turn == target)
+		b->turn = (target + 1) % b->n;
+}
