@@ -64,6 +64,7 @@
  *   policies:
  *     resourcePolicies:
  *       - five: {count: 5, unitTime: 1, timeUnit: min}
+ *       - per-user: {count: 10, unitTime: 1, timeUnit: min, per: {claim: sub}}
  */
 #ifndef TOOLKIT_CONF_H
 #define TOOLKIT_CONF_H

@@ -74,6 +74,41 @@ spec:
                       format: int64
                       minimum: 1
                       description: Calls in a period.
+                per:
+                  type: object
+                  description: >-
+                    One counter for each caller, instead of one for all. Needs type advance and exactly one member. Calls
+                    without the value share one counter.
+                  properties:
+                    claim:
+                      type: string
+                      maxLength: 1024
+                      description: A claim of the caller's token, such as sub or azp. Each issuer has its own counters.
+                    header:
+                      type: string
+                      maxLength: 1024
+                      description: A request header. Callers choose its value, unless a proxy in front of the gateway sets it.
+                    address:
+                      type: boolean
+                      description: The client's address. An IPv6 /64 is one address.
+                overrides:
+                  type: array
+                  maxItems: 1000
+                  description: Other limits for some values of per.claim or per.address.
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required: [value, limit]
+                    properties:
+                      value:
+                        type: string
+                        maxLength: 1024
+                        description: The value of the claim, or one IP address.
+                      limit:
+                        type: integer
+                        format: int64
+                        minimum: 1
+                        description: Calls in a period, instead of requestCount.limit.
                 stopOnQuotaReach:
                   type: boolean
                   description: Refuse calls over the limit (default) or let them pass and count them.

@@ -4,6 +4,7 @@
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
 #include "lib/api/object.h"
+#include "lib/api/per.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -142,6 +143,7 @@ static void write_policy(struct arena *a, struct str *s, const struct policy *p)
 	if (p->over_quota)
 		str_add(s, "      stopOnQuota: false\n");
 	conditions_put(a, p, more);
+	per_put(a, p, more);
 	json_foreach (v, more)
 		str_addf(s, "      %s: %s\n", json_key(v), json_text(a, v));
 }
@@ -176,6 +178,7 @@ struct json *policies_json(struct arena *a, const struct policies *p)
 			if (policy->over_quota)
 				json_set_bool(a, o, "stopOnQuota", false);
 			conditions_put(a, policy, o);
+			per_put(a, policy, o);
 			json_add(list, item);
 		}
 		json_set(a, root, list_keys[l], list);
@@ -223,6 +226,7 @@ static void read_policy(struct arena *a, const struct json *item, const char *pa
 		.time_unit = unit,
 		.over_quota = !w.stop };
 	conditions_read(f, path, only, &p);
+	per_read(f, path, only, list, &p);
 	policies_put(a, ret, list, &p);
 }
 

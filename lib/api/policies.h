@@ -38,6 +38,18 @@ enum policy_list {
 	POLICY_LISTS,
 };
 
+enum policy_per {
+	POLICY_PER_NOTHING,
+	POLICY_PER_CLAIM,
+	POLICY_PER_HEADER,
+	POLICY_PER_ADDRESS,
+};
+
+struct policy_override {
+	const char *value;
+	int64_t count;
+};
+
 struct policy {
 	const char *name;
 	int64_t count;	       /* requests … */
@@ -54,6 +66,12 @@ struct policy {
 	bool address_not;	 /* only from other ones */
 	const char *claim;	 /* only callers whose token has this claim; NULL: all */
 	const char *claim_value; /* NULL: any */
+
+	/* lib/api/per.h */
+	enum policy_per per;
+	const char *per_name; /* of the claim or the header */
+	struct policy_override *overrides;
+	size_t n_overrides;
 };
 
 struct policies {

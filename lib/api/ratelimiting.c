@@ -4,6 +4,7 @@
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
 #include "lib/api/object.h"
+#include "lib/api/per.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -23,6 +24,8 @@ const struct spec_field rate_limiting_fields[] = {
 	SPEC_FIELD("unitTime", unit_time, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT32_MAX),
 	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("requestCount.limit", count, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
+	SPEC_GROUP("per.", EFFECT_ROLLOUT, TENANTS_ALLOWED, per_fields),
+	SPEC_GROUP("overrides[].", EFFECT_ROLLOUT, TENANTS_ALLOWED, override_fields),
 	SPEC_GROUP("bandwidth.", EFFECT_ROLLOUT, TENANTS_ALLOWED, bandwidth_fields),
 	SPEC_GROUP("conditions.headerCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, header_fields),
 	SPEC_GROUP("conditions.ipCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, ip_fields),
@@ -101,6 +104,7 @@ void rate_limiting_decode(
 		finding_add(f, FINDING_INVALID_FIELD, "spec.timeUnit",
 			"is \"%.32s\", expected min, hour, day, week, month or year", w.time_unit);
 	conditions_read(f, "spec", spec, &ret->policy);
+	per_read(f, "spec", spec, ret->list, &ret->policy);
 }
 
 char *rate_limiting_alias(struct arena *a, const char *name)

@@ -12,6 +12,9 @@
 static_assert((int)POLICY_RESOURCE == (int)LIMIT_RESOURCE, "resource");
 static_assert((int)POLICY_APPLICATION == (int)LIMIT_APPLICATION, "application");
 static_assert((int)POLICY_SUBSCRIPTION == (int)LIMIT_SUBSCRIPTION, "subscription");
+static_assert((int)POLICY_PER_CLAIM == (int)LIMIT_PER_CLAIM, "claim");
+static_assert((int)POLICY_PER_HEADER == (int)LIMIT_PER_HEADER, "header");
+static_assert((int)POLICY_PER_ADDRESS == (int)LIMIT_PER_ADDRESS, "address");
 
 /* What the operations of all documents make necessary. */
 struct wanted {
@@ -60,6 +63,16 @@ static int by_name(const void *x, const void *y)
 	return strcmp(((const struct limit *)x)->name, ((const struct limit *)y)->name);
 }
 
+static struct limit_override *overrides_of(struct arena *a, const struct policy *p)
+{
+	struct limit_override *all = arena_alloc(a, (p->n_overrides + 1) * sizeof(*all));
+
+	for (size_t i = 0; i < p->n_overrides; i++)
+		all[i] = (struct limit_override){ .value = p->overrides[i].value,
+			.count = p->overrides[i].count };
+	return all;
+}
+
 static void add(struct arena *a, struct limits *l, enum policy_list list, const struct policy *p)
 {
 	l->lists[list][l->n[list]++] = (struct limit){
@@ -76,6 +89,10 @@ static void add(struct arena *a, struct limits *l, enum policy_list list, const 
 		.address_not = p->address_not,
 		.claim = p->claim,
 		.claim_value = p->claim_value,
+		.per = (enum limit_per)p->per,
+		.per_name = p->per == POLICY_PER_HEADER ? str_lower(a, p->per_name) : p->per_name,
+		.overrides = overrides_of(a, p),
+		.n_overrides = p->n_overrides,
 	};
 }
 
