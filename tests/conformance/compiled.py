@@ -5,8 +5,8 @@ import subprocess
 from world import wait
 
 
-def compile_documents(world, documents, securities=None, **settings):
-    """The contract of documents (texts by name; @BACKEND@ is the backend's port)."""
+def compile_documents(world, documents, securities=None, conf=None, **settings):
+    """The contract of documents (texts by name; @BACKEND@ is the backend's port). conf has further members of conf.yaml."""
     folder = world.folder / f"documents{len(world.gateways)}"
     folder.mkdir(exist_ok=True)
     swagger = folder / "swagger"
@@ -15,7 +15,7 @@ def compile_documents(world, documents, securities=None, **settings):
         (swagger / name).write_text(text.replace("@BACKEND@", str(world.backend.port)))
     securities = securities or [{"name": "default-security-jwt", "type": "JWT", "issuers": [
         {"issuer": "https://issuer.test/token", "audience": "http://gateway.test", "keys": [{"pem": world.tokens.pem}]}]}]
-    (folder / "conf.json").write_text(json.dumps({"securities": securities, "settings": settings}))
+    (folder / "conf.json").write_text(json.dumps({"securities": securities, "settings": settings, **(conf or {})}))
     done = subprocess.run([world.build / "bin/toolkit", "compile", "--swagger", swagger, "--conf", folder / "conf.json", "--out", folder],
                           capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr

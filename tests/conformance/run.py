@@ -45,6 +45,7 @@ import rolling
 import standalone
 import telling
 import tracing
+import traffic
 import transport
 import usage
 import workers
@@ -55,7 +56,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         connections, clients, telling, standalone, laptop, revoked, live, assertion, workers, isolation, own_calls, keycloak]
+         traffic, connections, clients, telling, standalone, laptop, revoked, live, assertion, workers, isolation, own_calls, keycloak]
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"

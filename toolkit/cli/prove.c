@@ -200,6 +200,13 @@ static const char *example(struct arena *a, const char *base, const char *templa
 	return s.ptr;
 }
 
+/* Source ranges may exclude this machine, and they are checked first. */
+static bool answer_refuses_address(const struct answer *answer, enum method method)
+{
+	return answer->status == 403 &&
+	       (method == METHOD_HEAD || strstr(answer->text, "\"code\":900805"));
+}
+
 static bool refuses_strangers(const struct gateway *g, const struct contract_api *api,
 	const char *template, const struct contract_operation *op, struct err *err)
 {
@@ -211,6 +218,8 @@ static bool refuses_strangers(const struct gateway *g, const struct contract_api
 
 	if (!ask(g, method, path, &answer, err))
 		return false;
+	if (api->source_ranges && answer_refuses_address(&answer, op->method))
+		return true;
 	/* HEAD has no body to look into. */
 	if (answer.status == 401 && (op->method == METHOD_HEAD || strstr(answer.text, fault)))
 		return true;
@@ -225,7 +234,7 @@ static bool unknown_is_404(const struct gateway *g, struct err *err)
 
 	if (!ask(g, "GET", path, &answer, err))
 		return false;
-	return answer.status == 404 ||
+	return answer.status == 404 || answer_refuses_address(&answer, METHOD_GET) ||
 	       err_set(err, ERR_INVALID, "GET %s: status %d, expected 404", path, answer.status);
 }
 

@@ -1,6 +1,8 @@
 #include "toolkit/cli/show.h"
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -66,8 +68,11 @@ static void show_tier(struct str *s, const struct tier *t)
 static void show_endpoint(struct str *s, const char *lead, const struct contract_endpoint *e)
 {
 	str_add(s, lead);
-	for (size_t i = 0; i < e->n_urls; i++)
+	for (size_t i = 0; i < e->n_urls; i++) {
 		str_addf(s, "%s%s", i == 0 ? "" : e->failover ? ", else " : " or ", e->urls[i]);
+		if (e->n_weights > 1)
+			str_addf(s, " weight %u", e->weights[i]);
+	}
 	if (!str_empty(e->name))
 		str_addf(s, " (%s)", e->name);
 }
@@ -84,6 +89,12 @@ static void show_operation(struct str *s, const struct contract *c, const char *
 	if (op->n_examples > 0)
 		str_add(s, " -> examples");
 	show_tier(s, &op->tier);
+	if (op->timeout_ms > 0)
+		str_addf(s, ", timeout %u s", op->timeout_ms / 1000);
+	if (op->attempts > 0)
+		str_addf(s, ", retries %u", op->attempts - 1);
+	if (op->max_body_bytes > 0)
+		str_addf(s, ", bodies up to %lld bytes", (long long)op->max_body_bytes);
 	if (op->request)
 		str_add(s, ", requests validated");
 	if (op->n_answers > 0)
@@ -151,6 +162,30 @@ static void show_cors(struct str *s, const struct contract_cors *c)
 	str_addf(s, "%s\n", c->credentials ? ", with credentials" : "");
 }
 
+static void show_headers(struct str *s, const char *message, const struct header_rules *rules)
+{
+	for (size_t i = 0; rules && i < rules->n_set; i++)
+		str_addf(s, "    %s header %s: %s\n", message, rules->set[i].name,
+			rules->set[i].value);
+	for (size_t i = 0; rules && i < rules->n_from_claims; i++)
+		str_addf(s, "    %s header %s from claim %s\n", message, rules->from_claims[i].name,
+			rules->from_claims[i].value);
+	for (size_t i = 0; rules && i < rules->remove.n; i++)
+		str_addf(s, "    %s header %s removed\n", message, rules->remove.at[i]);
+}
+
+static void show_traffic(struct str *s, const struct contract_api *api)
+{
+	if (api->source_ranges)
+		str_addf(s, "    source ranges: %zu allowed, %zu denied\n",
+			api->source_ranges->allow.texts.n, api->source_ranges->deny.texts.n);
+	show_headers(s, "request", api->request_headers);
+	show_headers(s, "response", api->response_headers);
+	str_add(s, api->compresses ? "    responses compressed\n" : "");
+	str_add(s, api->errors == ERRORS_PROBLEM ? "    errors as problem details\n" : "");
+	str_add(s, api->allows_encoded_slashes ? "    encoded slashes allowed\n" : "");
+}
+
 char *toolkit_show(struct arena *a, const struct contract *c)
 {
 	struct str s;
@@ -165,6 +200,7 @@ char *toolkit_show(struct arena *a, const struct contract *c)
 		str_addc(&s, '\n');
 		show_transport(&s, &api->transport);
 		show_cors(&s, api->cors);
+		show_traffic(&s, api);
 		if (api->cache_s > 0)
 			str_addf(&s, "    responses cached, at most %u s\n", api->cache_s);
 		for (size_t p = 0; p < api->n_paths; p++)

@@ -17,7 +17,10 @@
 #include "toolkit/compile/trust.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
+#include "toolkit/setting/backends.h"
+#include "toolkit/setting/headers.h"
 #include "toolkit/setting/rule.h"
+#include "toolkit/setting/traffic.h"
 
 struct compiler {
 	struct arena *a;
@@ -165,7 +168,7 @@ static void check_every_operation_has_one(struct model *m)
 					remedy);
 		}
 	}
-	if (missing == 0 || has_endpoint_errors(m))
+	if (missing == 0 || has_endpoint_errors(m) || backends_are_given(m))
 		return;
 	if (missing == all) {
 		reader_refuse(&m->reader, "NoEndpoint", place_in(m, ""),
@@ -524,6 +527,10 @@ struct contract *toolkit_compile(
 	read_documents(&k);
 	compile_check_fields(&k.whole, &k.models);
 	compile_check_models(&k.whole, &k.models);
+	vec_foreach (struct model *, m, &k.models) {
+		headers_check_jwt(m, in->settings.jwt_header);
+		traffic_check_body_sizes(m, in->settings.max_body_bytes);
+	}
 	check_backend_jwt(&k);
 	resolve_endpoints(&k);
 	k.trust = trust_read(&k.whole, in, &k.n_trust);

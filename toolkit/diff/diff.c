@@ -8,6 +8,7 @@
 #include "toolkit/diff/message.h"
 #include "toolkit/diff/path.h"
 #include "toolkit/diff/schema.h"
+#include "toolkit/diff/traffic.h"
 #include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/openapi.h"
 #include "toolkit/openapi/security.h"
@@ -134,6 +135,7 @@ static void operations_compare(
 {
 	security_compare(d, old, fresh);
 	backends_compare(d, old, fresh);
+	diff_body_size(d, old, fresh);
 	settings_compare(d, old->place.at, fresh->place);
 	if (d->old->swagger2 == d->fresh->swagger2)
 		diff_messages(d, old, fresh);
@@ -316,6 +318,7 @@ void toolkit_diff(struct arena *a, const struct toolkit_document *before,
 	*ret = (struct toolkit_diagnostics){ 0 }; /* warnings are for `check` */
 	d = (struct diff){ a, &old->reader, &fresh->reader, NULL };
 	roots_compare(&d, old, fresh);
+	diff_traffic(&d, old, fresh);
 	schemes_compare(&d, old);
 	added = paths_added(a, old, fresh);
 	vec_foreach (const struct model_path *, path, &fresh->paths)

@@ -141,7 +141,7 @@ static const char *without_etcd(struct reader *r, struct place p, const char *te
 	return arena_dupn(r->a, comma, n);
 }
 
-static struct model_target *target_of_text(
+struct model_target *endpoint_target_of(
 	struct reader *r, struct model *m, struct place p, const char *text)
 {
 	struct model_target t = { .place = p };
@@ -168,7 +168,7 @@ static struct model_target *target_of_text(
 static struct model_endpoint *endpoint_of_text(
 	struct reader *r, struct model *m, struct place p, const char *text)
 {
-	struct model_target *t = target_of_text(r, m, p, text);
+	struct model_target *t = endpoint_target_of(r, m, p, text);
 	struct model_endpoint *e;
 
 	if (!t)
@@ -215,7 +215,7 @@ static void read_urls(
 		struct model_target *t = NULL;
 
 		if (json_is_str(v))
-			t = target_of_text(r, m, at, json_str(v));
+			t = endpoint_target_of(r, m, at, json_str(v));
 		else
 			reader_refuse(r, "InvalidEndpoint", at, "expected a URL");
 		if (t && i < n)
@@ -315,6 +315,14 @@ static void set_name(
 	if (e)
 		e->contract.name = arena_printf(
 			r->a, "%s_%s", owner, type == KEY_PRODUCTION ? "prod" : "sand");
+}
+
+struct model_endpoint *endpoint_of_root(struct reader *r, struct model *m, struct place p)
+{
+	struct model_endpoint *e = endpoint_new(r, m, p);
+
+	set_name(r, e, KEY_PRODUCTION, endpoint_owner_name(r->a, m, NULL));
+	return e;
 }
 
 struct model_endpoint *endpoint_of_extension(

@@ -20,6 +20,13 @@ struct model_endpoint *endpoint_of_extension(
 struct model_endpoint *endpoint_of_servers(
 	struct reader *r, struct model *m, struct place p, const char *owner);
 
+/* The root's production endpoint, without targets yet. */
+struct model_endpoint *endpoint_of_root(struct reader *r, struct model *m, struct place p);
+
+/* A URL, or the name of a TargetEndpoint. Returns NULL after reporting an invalid one. */
+struct model_target *endpoint_target_of(
+	struct reader *r, struct model *m, struct place p, const char *text);
+
 /* Reads x-wso2-endpoints, also the entries that no operation uses. */
 void endpoint_read_named(struct reader *r, struct model *m, struct place root);
 

@@ -11,6 +11,9 @@
 #include "toolkit/openapi/cors.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/setting/access.h"
+#include "toolkit/setting/backends.h"
+#include "toolkit/setting/headers.h"
+#include "toolkit/setting/traffic.h"
 #include "toolkit/setting/validation.h"
 
 enum {
@@ -124,6 +127,18 @@ static const struct extension {
 	{ "x-apim-published-version", ROOT, DIFF_COMPARES, NULL, "publishedVersion" },
 	{ "x-apim-security", ROOT, DIFF_COMPARES, access_read_securities, "security" },
 	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, access_read_scopes, "scopes" },
+	{ "x-apim-backends", ROOT, DIFF_COMPARES, backends_read, "backends" },
+	{ "x-apim-source-ranges", ROOT, DIFF_COMPARES, traffic_read_source_ranges, "sourceRanges" },
+	{ "x-apim-headers", ROOT, DIFF_WARNS, headers_read, "headers" },
+	{ "x-apim-compression", ROOT, DIFF_IGNORES, traffic_read_compression, "compression" },
+	{ "x-apim-errors", ROOT, DIFF_COMPARES, traffic_read_errors, "errors" },
+	{ "x-apim-encoded-slashes", ROOT, DIFF_COMPARES, traffic_read_encoded_slashes,
+		"encodedSlashes" },
+	{ "x-apim-timeout-seconds", ROOT | OPERATION, DIFF_WARNS, traffic_read_timeout,
+		"timeoutSeconds" },
+	{ "x-apim-retries", ROOT | OPERATION, DIFF_IGNORES, traffic_read_retries, "retries" },
+	{ "x-apim-max-body-size", ROOT | OPERATION, DIFF_COMPARES, traffic_read_body_size,
+		"maxBodySize" },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check, NULL },
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL, NULL },
 	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read, NULL },

@@ -158,6 +158,7 @@ struct model {
 	struct vec rules;	   /* struct model_rule * */
 	const char *new_extension; /* one in use that needs STAGE_VERSION; NULL: none */
 	const struct model_security *securities; /* x-apim-security; NULL: none */
+	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
 	const char *title;
 	const char *version; /* the published one */
 	const char *info_version;

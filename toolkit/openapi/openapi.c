@@ -19,6 +19,7 @@
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
 #include "toolkit/setting/access.h"
+#include "toolkit/setting/backends.h"
 #include "toolkit/setting/rule.h"
 
 /* ---- the text ---- */
@@ -273,7 +274,8 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	m->contract.transport = transport_of(r, root);
 	extensions_read(m, NULL, root, EXTENSION_AT_ROOT);
 	security_check_types(r, root);
-	endpoint_read_named(r, m, root);
+	if (!backends_are_given(m))
+		endpoint_read_named(r, m, root);
 	rules_read(m);
 	paths_read(r, m, root);
 	if (!m->securities)

@@ -18,6 +18,7 @@
 #include "toolkit/openapi/reference.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
+#include "toolkit/setting/backends.h"
 #include "toolkit/setting/rule.h"
 
 enum {
@@ -30,6 +31,7 @@ struct root {
 	struct model_security *security;
 	struct model_endpoint *production;
 	struct model_endpoint *sandbox;
+	bool has_backends; /* x-apim-backends: no other production backend is read */
 	size_t operations;
 	size_t references;
 	size_t parameters;
@@ -68,17 +70,27 @@ char *paths_decode(struct arena *a, const char *text)
 
 /* ---- operations ---- */
 
-/* Operation before path item before root, an extension before servers. */
+/* Operation before path item, an extension before servers. */
+static struct model_endpoint *own_production(
+	struct model *m, struct place item, const struct model_operation *op, const char *owner)
+{
+	struct reader *r = &m->reader;
+	struct model_endpoint *e = endpoint_of_extension(r, m, op->place, KEY_PRODUCTION, owner);
+
+	if (!e && json_get(op->place.at, "servers"))
+		e = endpoint_of_servers(r, m, op->place, owner);
+	if (!e && json_get(item.at, "servers"))
+		e = endpoint_of_servers(r, m, item, owner);
+	return e;
+}
+
 static void choose_endpoints(struct reader *r, struct model *m, struct place item,
 	const struct root *root, struct model_operation *op)
 {
 	const char *owner = endpoint_owner_name(r->a, m, op->id);
 
-	op->production = endpoint_of_extension(r, m, op->place, KEY_PRODUCTION, owner);
-	if (!op->production && json_get(op->place.at, "servers"))
-		op->production = endpoint_of_servers(r, m, op->place, owner);
-	if (!op->production && json_get(item.at, "servers"))
-		op->production = endpoint_of_servers(r, m, item, owner);
+	if (!root->has_backends)
+		op->production = own_production(m, item, op, owner);
 	if (!op->production)
 		op->production = root->production;
 	op->sandbox = endpoint_of_extension(r, m, op->place, KEY_SANDBOX, owner);
@@ -382,8 +394,12 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 
 	endpoint_check_servers(r, root);
 	inherited.security = security_of(r, root);
-	inherited.production = endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
-	if (!inherited.production && !json_get(root.at, "x-wso2-production-endpoints"))
+	inherited.has_backends = backends_are_given(m);
+	if (inherited.has_backends)
+		inherited.production = m->backends;
+	else if (json_get(root.at, "x-wso2-production-endpoints"))
+		inherited.production = endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
+	else
 		inherited.production = endpoint_of_servers(r, m, root, owner);
 	inherited.sandbox = endpoint_of_extension(r, m, root, KEY_SANDBOX, owner);
 	if (!has_paths(r, paths))

@@ -367,6 +367,39 @@ $ax-wso2-transports: [https]|TransportRemoved
 END
 }
 
+test_everyday_rules_are_compared() {
+	local edit codes
+	repository
+	sed '/^paths:/q' apis/store.yaml | cat - /dev/fd/3 3<<'END' >old.yaml
+  /x: {get: {}, post: {}}
+x-apim-backends: [{url: "http://a", weight: 9}, {url: "http://b"}]
+x-apim-source-ranges: {allow: [10.0.0.0/8], deny: [10.9.0.0/16]}
+x-apim-headers: {response: {set: {X-Team: shop}}}
+x-apim-compression: true
+x-apim-errors: problem
+x-apim-encoded-slashes: true
+x-apim-timeout-seconds: 30
+x-apim-retries: 1
+x-apim-max-body-size: 2Mi
+END
+	while IFS='|' read -r edit codes; do
+		sed "$edit" old.yaml >new.yaml
+		fails cmp -s old.yaml new.yaml
+		same "$edit [$codes]" "$edit $(toolkit diff old.yaml new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done <<'END'
+s/weight: 9/weight: 0/;/compression/d;/retries/d;s/2Mi/3M/|
+s,10.0.0.0/8,10.128.0.0/9\, 10.0.0.0/9,|
+s,10.9.0.0/16,10.8.0.0/15,|SourceRangesNarrowed
+/source-ranges/d|OperationOpened
+s,10.9.0.0,10.8.0.0,|OperationOpened,SourceRangesNarrowed
+s/X-Team: shop/X-Team: sales/|BehaviorChanged
+s/seconds: 30/seconds: 3/|BehaviorChanged
+/x-apim-errors/d|ErrorFormatChanged
+/encoded-slashes/d|ValuesNarrowed
+s/post: {}/post: {x-apim-max-body-size: 2M}/|ValuesNarrowed
+END
+}
+
 test_subtypes_alternatives_and_new_paths_are_compared() {
 	local edit codes
 	repository
