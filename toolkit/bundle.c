@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/gzip.h"
@@ -227,6 +228,30 @@ const char *stage_text(struct arena *a, const struct toolkit_inputs *in)
 		return text;
 	text = gzip_pack(a, text, n, &n);
 	return base64_encode(a, text, n);
+}
+
+static bool security_needs_discovery(const struct toolkit_security *s)
+{
+	for (size_t i = 0; i < s->n_issuers; i++)
+		if (s->issuers[i].n_keys == 0 && str_empty(s->issuers[i].jwks_url))
+			return true;
+	return false;
+}
+
+const char *stage_new_setting(
+	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
+{
+	if (json_first(in->fields))
+		return arena_printf(a, "spec.%s", json_key(json_first(in->fields)));
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (security_needs_discovery(&in->securities[i]))
+			return arena_printf(
+				a, "OpenID discovery of Security \"%s\"", in->securities[i].name);
+	for (size_t list = 0; in->policies && list < POLICY_LISTS; list++)
+		vec_foreach (const struct policy *, p, &in->policies->lists[list])
+			if (p->per != POLICY_PER_NOTHING)
+				return arena_printf(a, "spec.per of RateLimiting \"%s\"", p->name);
+	return scan->new_extension;
 }
 
 bool stage_read(

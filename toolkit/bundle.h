@@ -20,13 +20,11 @@
 struct arena;
 struct err;
 struct toolkit_inputs;
+struct toolkit_scan;
 
 enum {
 	BUNDLE_MAX_BYTES = JSON_MAX_TEXT,
 	STAGE_MAX_BYTES = 4 * 1024 * 1024,
-	/* The newest version of a stage that this gateway reads. A stage has the lowest version
-	 * that its settings need (ADR 75). */
-	STAGE_VERSION = 2,
 };
 
 /* NULL: a document cannot be parsed, or the result is too large. */
@@ -39,7 +37,12 @@ bool bundle_read(
 /* The file of toolkit/conf.h without scripts: compact JSON, or gzip in base64 if that is long. */
 const char *stage_text(struct arena *a, const struct toolkit_inputs *in);
 
-/* Reads that text, or any other file of toolkit/conf.h. */
+/* The name of a setting of these inputs that needs a stage of STAGE_VERSION, for messages. NULL:
+ * version 1 has all of them. */
+const char *stage_new_setting(
+	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan);
+
+/* Reads the text of stage_text, or any other file of toolkit/conf.h. */
 bool stage_read(struct arena *a, const char *text, size_t n, struct toolkit_inputs *ret,
 	struct err *err) MUST_CHECK;
 

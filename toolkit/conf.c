@@ -9,7 +9,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
-#include "toolkit/bundle.h"
 #include "toolkit/toolkit.h"
 
 /* ---- fields as a table, for reading and writing alike ---- */

@@ -79,6 +79,12 @@ struct err;
 struct json;
 struct toolkit_inputs;
 
+enum {
+	/* The newest version of this file that the gateway reads. A stage has version 1 unless one
+	 * of its settings needs more (ADR 75). */
+	STAGE_VERSION = 2,
+};
+
 /* Fills settings, securities, endpoints and policies of *ret, not its documents. err names line or
  * field. */
 bool toolkit_conf_read(struct arena *a, const char *text, size_t n, struct toolkit_inputs *ret,

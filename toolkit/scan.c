@@ -16,6 +16,7 @@ struct found {
 	struct vec optional;
 	struct vec endpoints;
 	struct vec tiers;
+	struct vec rate_limits;
 };
 
 static void add(struct arena *a, struct vec *list, const char *name)
@@ -82,6 +83,7 @@ static void add_model(
 		.published_version = m->version,
 		.mode = m->mode,
 		.base_path = m->base_path,
+		.hidden = m->hidden,
 	};
 	if (!ret->new_extension)
 		ret->new_extension = m->new_extension;
@@ -90,6 +92,10 @@ static void add_model(
 		ret->asks_for_client_certificates = true;
 	if (m->tier.name && !str_eq(m->tier.name, "Unlimited"))
 		add(a, &f->tiers, m->tier.name);
+	vec_foreach (const struct model_tier *, t, &m->rate_limits) {
+		add(a, &f->tiers, t->name);
+		add(a, &f->rate_limits, t->name);
+	}
 	vec_foreach (const struct model_target *, t, &m->targets)
 		if (t->name)
 			add(a, &f->endpoints, t->name);
@@ -122,6 +128,7 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 	ret->optional = names(a, &f.optional);
 	ret->endpoints = names(a, &f.endpoints);
 	ret->tiers = names(a, &f.tiers);
+	ret->rate_limits = names(a, &f.rate_limits);
 	return models;
 }
 

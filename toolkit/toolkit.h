@@ -168,7 +168,7 @@ struct toolkit_inputs {
 	/* The API's fields that are settings, as its spec has them: {"basePath": "/orders", …}.
 	 * They replace the extensions of all documents. NULL: none. */
 	const struct json *fields;
-	int stage_version; /* see toolkit/bundle.h; 0 counts as 1 */
+	int stage_version; /* see toolkit/conf.h; 0 counts as 1 */
 };
 
 /* ---- what documents name, without compiling ---- */
@@ -187,6 +187,7 @@ struct toolkit_scanned {
 	const char *published_version;
 	const char *mode;      /* x-wso2-mode; NULL: absent */
 	const char *base_path; /* "" is the root; NULL: wrong */
+	struct vec hidden; /* const struct json *: hidden operations, and paths with no others */
 };
 
 struct toolkit_scan {
@@ -201,6 +202,7 @@ struct toolkit_scan {
 					 scheme stands for it */
 	struct toolkit_names endpoints;	   /* TargetEndpoints, "name" or "name.namespace" */
 	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
+	struct toolkit_names rate_limits;  /* those of them that must exist: of rateLimits */
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */

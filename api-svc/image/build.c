@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/reach.h"
 #include "api-svc/image/recipe.h"
+#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
@@ -87,6 +88,7 @@ static const struct contract_assertion *backend_jwt(const struct inputs *in)
 static struct toolkit_inputs compile_inputs(const struct inputs *in)
 {
 	struct toolkit_settings s = toolkit_settings_default();
+	struct toolkit_inputs ret;
 
 	s.default_security = DEFAULT_SECURITY;
 	s.jwt_header = in->conf.jwt_header;
@@ -102,10 +104,12 @@ static struct toolkit_inputs compile_inputs(const struct inputs *in)
 	s.https_port = (uint16_t)in->conf.https_port;
 	if (targets_have_port(in, s.token_port))
 		s.token_port = 0; /* backends in the pod were there first */
-	return (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
+	ret = (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
 		in->n_securities, in->endpoints, in->n_endpoints, in->policies, s, in->certificates,
 		in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in),
 		.fields = in->scan.fields };
+	ret.stage_version = stage_new_setting(in->arena, &ret, &in->scan) ? STAGE_VERSION : 1;
+	return ret;
 }
 
 static const char *version(const struct inputs *in)
@@ -138,7 +142,7 @@ static bool bundle_and_stage_make(
 	if (strlen(ret->stage) <= MAX_STAGE)
 		return true;
 	inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_FIELD,
-		"the API's certificates, issuers and limits take %zu kB when packed, the limit is %d kB; "
+		"the API's settings, certificates, issuers and limits take %zu kB when packed, the limit is %d kB; "
 		"remove certificates from spec.definition.endpointCertificates, or mount them at /etc/gateway/trust",
 		strlen(ret->stage) / 1024, MAX_STAGE / 1024);
 	return false;
@@ -157,16 +161,23 @@ void build_compile(struct inputs *in, struct build *ret)
 	const struct toolkit_inputs inputs = compile_inputs(in);
 	const struct conf_registry *r = &in->conf.registry;
 	const struct contract *c;
+	bool is_own_build;
 
 	if (!bundle_and_stage_make(in, &inputs, ret))
 		return;
 	ret->recipe = recipe_make(in, ret->documents_sha256);
 	ret->input_hash = input_hash(in->arena, ret);
-	if (in->api.image && !image_has_these_documents(in, ret))
+	is_own_build = in->api.image && image_has_these_documents(in, ret);
+	in->image_stage_version = stage_version_of_image(in, is_own_build);
+	if (in->image_stage_version < inputs.stage_version) {
+		stage_version_refuse(in, stage_new_setting(in->arena, &inputs, &in->scan));
+		return;
+	}
+	if (in->api.image && !is_own_build && in->image_stage_version == 1)
 		return;
 	c = toolkit_compile(in->arena, &inputs, &in->diagnostics);
 	if (!c) {
-		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s",
+		inputs_problem(in, PROBLEM_INVALID, diagnostics_reason(&in->diagnostics), "%s",
 			diagnostics_errors(in->arena, &in->diagnostics));
 		return;
 	}
@@ -366,6 +377,8 @@ void build_record(struct plan *p, const struct inputs *in, const struct image *i
 		json_set_str(p->arena, status, "builtBy",
 			in->rollback ? json_get_str(in->rollback, "builtBy") : BUILT_BY);
 	}
+	if (image->ref && in->image_stage_version > 1)
+		json_set_int(p->arena, status, "stageVersion", in->image_stage_version);
 	json_set(p->arena, p->status, "image", status);
 }
 

@@ -85,7 +85,10 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
 		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", d->name, err.msg);
 		return ret;
 	}
-	toolkit_scan(a, &(struct toolkit_inputs){ .documents = ret->documents, .n_documents = n },
+	toolkit_scan(a,
+		&(struct toolkit_inputs){ .documents = ret->documents,
+			.n_documents = n,
+			.fields = json_dup(a, in->api.settings) },
 		&ret->scan);
 	return ret;
 }
@@ -106,7 +109,8 @@ static void scan_documents(struct inputs *in)
 		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s", parsed->error);
 	else if (in->scan.diagnostics.errors > 0)
 		inputs_problem(in, PROBLEM_INVALID,
-			in->scan.has_interceptors ? REASON_INTERCEPTOR : REASON_INVALID_DEFINITION,
+			in->scan.has_interceptors ? REASON_INTERCEPTOR
+						  : diagnostics_reason(&in->scan.diagnostics),
 			"%s", diagnostics_errors(in->arena, &in->scan.diagnostics));
 }
 

@@ -4,6 +4,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/plan/reasons.h"
 #include "toolkit/toolkit.h"
 
 enum {
@@ -103,4 +104,14 @@ char *diagnostics_warnings(
 
 	*ret_code = warnings.n > 0 ? ((struct toolkit_diagnostic *)warnings.at[0])->code : NULL;
 	return joined(a, &warnings, not_kept(d, TOOLKIT_WARNING));
+}
+
+const char *diagnostics_reason(const struct toolkit_diagnostics *d)
+{
+	vec_foreach (const struct toolkit_diagnostic *, x, &d->list)
+		if (x->severity == TOOLKIT_ERROR)
+			return str_empty(x->document) && str_starts(x->path, "spec.")
+				       ? REASON_INVALID_FIELD
+				       : REASON_INVALID_DEFINITION;
+	return REASON_INVALID_DEFINITION;
 }

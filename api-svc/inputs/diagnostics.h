@@ -12,4 +12,7 @@ char *diagnostics_errors(struct arena *a, const struct toolkit_diagnostics *d);
 char *diagnostics_warnings(
 	struct arena *a, const struct toolkit_diagnostics *d, const char **ret_code);
 
+/* InvalidField if the first error is in a field of the API, otherwise InvalidDefinition. */
+const char *diagnostics_reason(const struct toolkit_diagnostics *d);
+
 #endif

@@ -90,6 +90,7 @@ struct inputs {
 		*policies;	  /* of the tiers that documents name, and of all that tokens may */
 	struct vec missing_tiers; /* const char * */
 
+	int image_stage_version; /* the newest that the image is known to read */
 	bool compiled;
 	struct toolkit_diagnostics diagnostics; /* of the compilation */
 

@@ -148,6 +148,10 @@ static void add_missing(const struct world *w, struct inputs *in, const char *ti
 		inputs_problem(in, PROBLEM_UNRESOLVED, reason(in, &tier, 1),
 			"throttling tier \"%s\" has no policy any more; the gateway keeps its last one: %s",
 			tier, remedy(w, in->ns, &tier, 1));
+	else if (toolkit_names_contain(&in->scan.rate_limits, tier))
+		inputs_problem(in, PROBLEM_UNRESOLVED, reason(in, &tier, 1),
+			"rateLimits names \"%s\", which has no policy: %s", tier,
+			remedy(w, in->ns, &tier, 1));
 }
 
 /* The deletion of RateLimiting "orders" gives its name to "orders-bulk". */
@@ -221,7 +225,8 @@ void tiers_need(const struct inputs *in, struct needs *n)
 static bool last_limits_are_kept(const struct inputs *in)
 {
 	vec_foreach (const char *, tier, &in->missing_tiers)
-		if (was_built_with(in->world, in, tier))
+		if (was_built_with(in->world, in, tier) ||
+			toolkit_names_contain(&in->scan.rate_limits, tier))
 			return true;
 	return false;
 }

@@ -1,6 +1,7 @@
 #include "api-svc/portal/entry.h"
 
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/portal/hidden.h"
 #include "api-svc/portal/operations.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/document/published.h"
@@ -145,7 +146,7 @@ static const char *document(struct arena *a, const struct entry *e)
 	struct json *info = json_sub(a, copy, "info");
 
 	json_set_str(a, info, "title", e->scanned->title);
-	json_set_str(a, info, "version", e->scanned->version);
+	json_set_str(a, info, "version", e->scanned->published_version);
 	return json_text(a, copy);
 }
 
@@ -221,18 +222,19 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 		.contract = contract };
 	struct json *spec;
 
-	e.root = in->documents[number].root;
+	e.root = hidden_remove(in->arena, in->documents[number].root, &e.scanned->hidden);
 	find_in_contract(&e);
 	spec = json_prune(json_format(in->arena,
 		"{'title':%s,'version':%s,'context':%s,'description':%s,'policies':['Unlimited'],'api':%s}",
-		e.scanned->title, e.scanned->version,
+		e.scanned->title, e.scanned->published_version,
 		str_empty(e.scanned->base_path) ? "/" : e.scanned->base_path, description(&e),
 		in->name));
 	set_listener(&e, spec);
 	set_list(e.a, spec, "tags", tags(&e));
 	set_list(e.a, spec, "scopes", scopes(&e));
 	if (e.api) {
-		json_set(e.a, spec, "limit", operations_limit(e.a, &e.api->tier));
+		json_set(e.a, spec, "limit",
+			operations_limit(e.a, &e.api->tier, &e.api->rate_limits));
 		set_operations(&e, spec, true);
 		if (!str_eq_nocase(e.api->auth_header, "authorization"))
 			json_set_str(e.a, spec, "authHeader", e.api->auth_header);

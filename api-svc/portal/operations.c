@@ -13,9 +13,10 @@ enum {
 	MAX_FIELDS = 500,  /* bytes of field names for each operation */
 };
 
-struct json *operations_limit(struct arena *a, const struct tier *tier)
+struct json *operations_limit(struct arena *a, const struct tier *tier, const struct tiers *listed)
 {
-	const struct limit *limit = tier->limit;
+	const struct limit *limit =
+		tier->limit || listed->n == 0 ? tier->limit : listed->at[0].limit;
 	struct json *json;
 
 	if (!limit)
@@ -121,7 +122,7 @@ static struct json *listed(struct arena *a, const struct operations_source *from
 	json_set_str(a, json, "fields",
 		from->has_fields ? field_names(a, from->root, method, path) : NULL);
 	json_set(a, json, "scopes", scopes(a, op));
-	json_set(a, json, "limit", operations_limit(a, &op->tier));
+	json_set(a, json, "limit", operations_limit(a, &op->tier, &op->rate_limits));
 	if (op->n_examples > 0)
 		json_set_bool(a, json, "mock", true);
 	if (op->secured) {

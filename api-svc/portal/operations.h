@@ -10,6 +10,7 @@ struct contract;
 struct contract_api;
 struct json;
 struct tier;
+struct tiers;
 
 struct operations_source {
 	const struct contract *contract;
@@ -23,6 +24,6 @@ struct operations_source {
 struct json *operations_listed(struct arena *a, const struct operations_source *from);
 
 /* {name, count, seconds, bytes}; NULL: there is no limit. */
-struct json *operations_limit(struct arena *a, const struct tier *tier);
+struct json *operations_limit(struct arena *a, const struct tier *tier, const struct tiers *listed);
 
 #endif

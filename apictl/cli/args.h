@@ -37,6 +37,8 @@ struct args {
 	struct vec env; /* const char *: NAME=VALUE */
 	const char *image;
 	const char *hostname;
+	struct vec backends; /* const char *: URLs, or names of TargetEndpoints */
+	const char *base_path;
 	const char *kubeconfig;
 	const char *context;
 	bool override;

@@ -5,7 +5,8 @@
 
 #define CHANGE_FLAGS "dry-run wait timeout output"
 #define API_FLAGS                                                                                  \
-	"name version namespace from-file replicas mode env image hostname override strict " CHANGE_FLAGS
+	"name version namespace from-file backend base-path replicas mode env image hostname "     \
+	"override strict " CHANGE_FLAGS
 #define ONE_API "environment name version provider"
 
 /* The order is that of --help. Of several rows with the same verb, the first is shown for

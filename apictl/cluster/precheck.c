@@ -65,8 +65,10 @@ static bool documents_check(
 	vec_foreach (const struct document *, d, documents)
 		texts[n++] = (struct toolkit_document){ .name = d->path, d->text, d->n };
 	/* An API with an image of its own is not compiled. */
-	(api->image ? toolkit_scan : toolkit_check_inputs)(
-		a, &(struct toolkit_inputs){ .documents = texts, .n_documents = n }, &scan);
+	(api->image ? toolkit_scan : toolkit_check_inputs)(a,
+		&(struct toolkit_inputs){
+			.documents = texts, .n_documents = n, .fields = api->settings },
+		&scan);
 	vec_foreach (const struct toolkit_diagnostic *, d, &scan.diagnostics.list)
 		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));
 	return !scan.diagnostics.errors ||

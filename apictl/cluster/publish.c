@@ -242,6 +242,16 @@ static struct json *text_or_null(struct arena *a, const char *text)
 	return text ? json_string(a, text) : NULL;
 }
 
+static struct json *backends_or_null(struct arena *a, const struct vec *backends)
+{
+	struct json *list = json_array(a);
+
+	vec_foreach (const char *, text, backends)
+		json_add(list, json_format(a, "{%s:%s}",
+				       strpbrk(text, ":/") ? "url" : "targetEndpoint", text));
+	return backends->n > 0 ? list : NULL;
+}
+
 struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args,
 	const struct vec *configmaps, const struct json *live)
 {
@@ -253,6 +263,8 @@ struct json *publish_api_body(struct arena *a, const struct cli *cli, const stru
 
 	add_definition(a, spec, configmaps, live);
 	json_set_int(a, spec, "replicas", args->replicas >= 0 ? args->replicas : before);
+	spec_set(a, spec, "backends", backends_or_null(a, &args->backends), live);
+	spec_set(a, spec, "basePath", text_or_null(a, args->base_path), live);
 	spec_set(a, spec, "mode", text_or_null(a, args->mode), live);
 	spec_set(a, spec, "version", text_or_null(a, args->version), live);
 	spec_set(a, spec, "image", text_or_null(a, args->image), live);

@@ -2,6 +2,7 @@
 #include "apictl/cluster/document.h"
 #include "apictl/cluster/precheck.h"
 #include "apictl/cluster/publish.h"
+#include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 
@@ -29,11 +30,35 @@ static bool update_documents(
 	return true;
 }
 
+/* New settings are checked against the documents in the cluster. One that cannot be read is left to
+ * the operator, which names it in the status. */
+static bool documents_get(
+	struct cli *cli, const struct vec *names, struct vec *ret, struct err *err)
+{
+	vec_foreach (const char *, name, names) {
+		struct document *d = arena_alloc(cli->arena, sizeof(*d));
+		const struct json *map;
+		size_t entries;
+
+		if (!publish_get(cli, KIND_CONFIG_MAP, name, &map, err))
+			return false;
+		d->path = arena_printf(cli->arena, "configmap/%s", name);
+		if (!map || !data_only_entry(cli->arena, map, &d->key, &d->text, &d->n, &entries)) {
+			ret->n = 0;
+			break;
+		}
+		vec_add(cli->arena, ret, d);
+	}
+	return true;
+}
+
 bool update_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	bool spec = args->replicas >= 0 || args->mode || args->version || args->override ||
-		    args->env.n > 0 || args->image || args->hostname;
+	const bool settings = args->backends.n > 0 || args->base_path;
+	bool spec = settings || args->replicas >= 0 || args->mode || args->version ||
+		    args->override || args->env.n > 0 || args->image || args->hostname;
 	struct vec documents = { 0 };
+	struct vec stored = { 0 };
 	struct vec names = { 0 };
 	const struct json *api = NULL;
 	struct json *body;
@@ -49,8 +74,10 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 	publish_definitions(cli->arena, api, &names);
 	if (documents.n && !same_number(args, documents.n, names.n, err))
 		return false;
+	if (settings && !documents.n && !documents_get(cli, &names, &stored, err))
+		return false;
 	body = publish_api_body(cli->arena, cli, args, &names, api);
-	if (!precheck_api(cli->arena, body, api, &documents, err) ||
+	if (!precheck_api(cli->arena, body, api, documents.n ? &documents : &stored, err) ||
 		!update_documents(cli, &documents, &names, err) ||
 		(spec && !publish_api(cli, body, api, err)))
 		return false;

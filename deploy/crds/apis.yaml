@@ -39,18 +39,13 @@ spec:
             it, and reports here how far it is.
           required: [spec]
           properties:
-            apiVersion:
-              type: string
-              description: wso2.com/v1alpha1
-            kind:
-              type: string
-              description: API
-            metadata:
-              type: object
+            apiVersion: {type: string, description: wso2.com/v1alpha1}
+            kind: {type: string, description: API}
+            metadata: {type: object}
             spec:
               type: object
               description: What is wanted. Only people and their tools write it; the operator never does.
-              required: [definition, replicas]
+              required: [definition]
               properties:
                 definition:
                   type: object
@@ -71,11 +66,8 @@ spec:
                         ConfigMaps of the same namespace, each with one OpenAPI document as its only entry. With two or more, one
                         gateway serves them all. A name that occurs twice counts once.
                       x-kubernetes-list-type: atomic
-                      items:
-                        type: string
-                    type:
-                      type: string
-                      description: Accepted without effect. Clients write swagger.
+                      items: {type: string}
+                    type: {type: string, description: Accepted without effect. Clients write swagger.}
                     interceptors:
                       type: object
                       description: >-
@@ -86,29 +78,121 @@ spec:
                           type: array
                           description: ConfigMaps with Ballerina interceptors. Not supported.
                           x-kubernetes-list-type: atomic
-                          items:
-                            type: string
+                          items: {type: string}
                         java:
                           type: array
                           description: ConfigMaps with Java interceptors. Not supported.
                           x-kubernetes-list-type: atomic
-                          items:
-                            type: string
+                          items: {type: string}
                     hooks:
                       type: array
                       description: >-
                         ConfigMaps of the same namespace whose entries are scripts, as tenant.lua: hooks that the document names in
                         x-apim-request-hook and x-apim-response-hook. They become part of the image.
                       x-kubernetes-list-type: atomic
-                      items:
-                        type: string
+                      items: {type: string}
                     endpointCertificates:
                       type: array
                       description: >-
                         Secrets with the entries alias and certificate.crt: certificates that the gateway trusts in backends.
                       x-kubernetes-list-type: atomic
-                      items:
-                        type: string
+                      items: {type: string}
+                basePath:
+                  type: string
+                  description: The path below which callers find the API, such as /orders/v1. Replaces that of the only document.
+                publishedVersion:
+                  type: string
+                  description: The version for subscriptions, counters and the portal. Default info.version, which generated documents often change.
+                backends:
+                  type: array
+                  description: Replace all production backends of the documents. Calls are divided by weight.
+                  minItems: 1
+                  items:
+                    type: object
+                    properties:
+                      url: {type: string, description: "Such as http://orders:8000. Set either this or targetEndpoint."}
+                      targetEndpoint: {type: string, description: "A TargetEndpoint, as name or name.namespace."}
+                      weight: {type: integer, minimum: 0, description: "Its share of the calls. Default 1; 0 drains the backend."}
+                security:
+                  type: array
+                  description: Securities, as alternatives. They replace the documents' schemes. Scopes and open operations stay.
+                  minItems: 1
+                  items: {type: string}
+                authorization:
+                  type: object
+                  description: An outside service that decides about each call after authentication, in the form of OPA's data API.
+                  required: [url]
+                  properties:
+                    url: {type: string, description: "Such as http://opa:8181/v1/data/orders/allow."}
+                    timeoutMs: {type: integer, minimum: 1, description: Without a response in this time the call is refused.}
+                    headers: {type: array, items: {type: string}, description: Request headers that the service gets.}
+                rateLimits:
+                  type: array
+                  description: Up to 4 RateLimitings of type advance. They replace the tiers Default and Unauthenticated.
+                  items: {type: string}
+                validation:
+                  type: object
+                  description: Checks against the documents' schemas. With report a violation is logged and counted, and the call passes.
+                  properties:
+                    requests: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
+                    responses: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
+                sourceRanges:
+                  type: object
+                  description: IPv4 and IPv6 ranges, such as 10.0.0.0/8. Other callers get 403 before credentials and limits are checked.
+                  properties:
+                    allow: {type: array, items: {type: string}, description: "The only ranges that may call. Default: all."}
+                    deny: {type: array, items: {type: string}, description: "Ranges that may not call, even if allow has them."}
+                headers:
+                  type: object
+                  description: Headers that the gateway sets and removes. Their values are not secret.
+                  properties:
+                    request:
+                      type: object
+                      description: Of requests to the backend.
+                      properties:
+                        set: {type: object, additionalProperties: {type: string}, description: Values by header name.}
+                        fromClaims: {type: object, additionalProperties: {type: string}, description: Claims of the token by header name.}
+                        remove: {type: array, items: {type: string}, description: Header names.}
+                    response:
+                      type: object
+                      description: Of responses, including the gateway's own refusals.
+                      properties:
+                        set: {type: object, additionalProperties: {type: string}, description: Values by header name.}
+                        remove: {type: array, items: {type: string}, description: Header names.}
+                cors:
+                  type: object
+                  description: The web pages that may call the API. Replaces x-wso2-cors.
+                  required: [allowOrigins]
+                  properties:
+                    allowOrigins: {type: array, items: {type: string}, description: "Such as https://shop.example, or * for all."}
+                    allowMethods: {type: array, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS."}
+                    allowHeaders: {type: array, items: {type: string}, description: "Request headers. The default has Authorization and Content-Type."}
+                    allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
+                compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Default false.}
+                errors:
+                  type: string
+                  enum: [wso2, problem]
+                  description: The form of the gateway's own errors. problem is RFC 9457, with 502, 503 and 504 for backends. Default wso2.
+                encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it as it came. Default false."}
+                timeoutSeconds: {type: integer, minimum: 1, description: How long the gateway waits for the backend.}
+                retries: {type: integer, minimum: 0, description: Further attempts after a failed call to the backend.}
+                maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}
+                operations:
+                  type: array
+                  description: Rules for operations. All that match apply in order, and the later one wins for each setting.
+                  maxItems: 256
+                  items:
+                    type: object
+                    required: [match]
+                    properties:
+                      match: {type: string, description: "An operationId, METHOD /path without the base path, or tag:NAME."}
+                      open: {type: boolean, description: "Callers need no credentials. true is refused with tag:NAME."}
+                      scopes: {type: array, items: {type: string}, description: "Replace the document's scopes. Callers need all of them."}
+                      rateLimits: {type: array, items: {type: string}, description: "Up to 4 RateLimitings, besides the API's. Each operation counts alone."}
+                      hidden: {type: boolean, description: "Calls get 404, and the portal does not show the operation."}
+                      timeoutSeconds: {type: integer, minimum: 1, description: Replaces the API's.}
+                      retries: {type: integer, minimum: 0, description: Replaces the API's.}
+                      maxBodySize: {x-kubernetes-int-or-string: true, description: Replaces the API's.}
                 interceptorConfName:
                   type: string
                   description: A ConfigMap with Ballerina interceptors, in the oldest form. Not supported.
@@ -122,33 +206,30 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: Gateway pods to start with and the least that the autoscaler keeps.
+                  default: 1
+                  description: Gateway pods to start with and the least that the autoscaler keeps. Default 1.
                 updateTimeStamp:
                   type: string
                   description: >-
                     A changed value makes the operator look again and is the suffix of the build's Job. Not needed for an update.
-                override:
-                  type: boolean
-                  description: Build although an image of this content exists; once per change of the spec.
-                version:
-                  type: string
-                  description: First part of the image tag when there are several documents. Default v1.0.0.
+                override: {type: boolean, description: Build although an image of this content exists; once per change of the spec.}
+                version: {type: string, description: First part of the image tag when there are several documents. Default v1.0.0.}
                 environmentVariables:
                   type: array
                   description: Environment of the gateway container, each entry KEY=VALUE.
                   x-kubernetes-list-type: atomic
-                  items:
-                    type: string
+                  items: {type: string}
                 image:
                   type: string
                   description: >-
                     A gateway image that exists already: nothing is built; updateTimeStamp and override have no effect.
-                apiEndPoint:
-                  type: string
-                  description: Accepted without effect; earlier releases wrote it. See status.endpoint.
-                ingressHostname:
-                  type: string
-                  description: Host of the Ingress. Asks for an Ingress, whatever the operator's mode is.
+                imageStageVersion:
+                  type: integer
+                  minimum: 1
+                  description: >-
+                    status.image.stageVersion of the API that built spec.image. Needed only if the API has reason ImageTooOld.
+                apiEndPoint: {type: string, description: Accepted without effect; earlier releases wrote it. See status.endpoint.}
+                ingressHostname: {type: string, description: "Host of the Ingress. Asks for an Ingress, whatever the operator's mode is."}
                 rollbackTo:
                   type: string
                   description: The first digits of a digest in status.history. That image runs, and edits of the documents wait.
@@ -160,22 +241,14 @@ spec:
                       type: object
                       description: What a node reserves.
                       properties:
-                        cpu:
-                          x-kubernetes-int-or-string: true
-                          description: Such as 500m or 2.
-                        memory:
-                          x-kubernetes-int-or-string: true
-                          description: Such as 256Mi.
+                        cpu: {x-kubernetes-int-or-string: true, description: Such as 500m or 2.}
+                        memory: {x-kubernetes-int-or-string: true, description: Such as 256Mi.}
                     limits:
                       type: object
                       description: The most that it may use.
                       properties:
-                        cpu:
-                          x-kubernetes-int-or-string: true
-                          description: Such as 500m or 2.
-                        memory:
-                          x-kubernetes-int-or-string: true
-                          description: Such as 256Mi.
+                        cpu: {x-kubernetes-int-or-string: true, description: Such as 500m or 2.}
+                        memory: {x-kubernetes-int-or-string: true, description: Such as 256Mi.}
                 autoscaling:
                   type: object
                   description: Of the gateway. Its minimum is spec.replicas.
@@ -196,8 +269,7 @@ spec:
                     nodeSelector:
                       type: object
                       description: As in a pod.
-                      additionalProperties:
-                        type: string
+                      additionalProperties: {type: string}
                     affinity:
                       type: object
                       description: As in a pod.
@@ -209,27 +281,16 @@ spec:
                       items:
                         type: object
                         properties:
-                          key:
-                            type: string
-                            description: Of the taint.
-                          operator:
-                            type: string
-                            description: Equal or Exists.
-                          value:
-                            type: string
-                            description: Of the taint.
-                          effect:
-                            type: string
-                            description: Of the taint.
-                          tolerationSeconds:
-                            type: integer
-                            description: With effect NoExecute.
+                          key: {type: string, description: Of the taint.}
+                          operator: {type: string, description: Equal or Exists.}
+                          value: {type: string, description: Of the taint.}
+                          effect: {type: string, description: Of the taint.}
+                          tolerationSeconds: {type: integer, description: With effect NoExecute.}
                     spreadOver:
                       type: array
                       description: Node labels, as topology.kubernetes.io/zone. Pods are spread over their values where possible.
                       x-kubernetes-list-type: atomic
-                      items:
-                        type: string
+                      items: {type: string}
                 disruptionBudget:
                   type: object
                   description: Asks for a PodDisruptionBudget.
@@ -238,17 +299,14 @@ spec:
                       type: integer
                       description: Pods that may be evicted at a time.
                       minimum: 1
-                tlsSecretName:
-                  type: string
-                  description: A Secret of type kubernetes.io/tls with the certificate that callers see.
+                tlsSecretName: {type: string, description: A Secret of type kubernetes.io/tls with the certificate that callers see.}
                 backendSecrets:
                   type: array
                   description: >-
                     Secrets with passwords for backends. Entries: api (the name of this API), backends (the URLs that may get
                     the password), username, password.
                   x-kubernetes-list-type: atomic
-                  items:
-                    type: string
+                  items: {type: string}
                 service:
                   type: object
                   description: The gateway's Service.
@@ -256,11 +314,8 @@ spec:
                     annotations:
                       type: object
                       description: For example those that ask for an internal load balancer.
-                      additionalProperties:
-                        type: string
-                    dualStack:
-                      type: boolean
-                      description: An IPv4 and an IPv6 address, where the cluster has both.
+                      additionalProperties: {type: string}
+                    dualStack: {type: boolean, description: "An IPv4 and an IPv6 address, where the cluster has both."}
                 portal:
                   type: object
                   description: How the portal lists the API, where one is installed. A change builds no image.
@@ -360,18 +415,10 @@ spec:
                     type: object
                     required: [kind, name]
                     properties:
-                      kind:
-                        type: string
-                        description: Kind of the object that was read, such as ConfigMap.
-                      namespace:
-                        type: string
-                        description: Its namespace.
-                      name:
-                        type: string
-                        description: Its name.
-                      resourceVersion:
-                        type: string
-                        description: The version that was read; empty when the object did not exist.
+                      kind: {type: string, description: "Kind of the object that was read, such as ConfigMap."}
+                      namespace: {type: string, description: Its namespace.}
+                      name: {type: string, description: Its name.}
+                      resourceVersion: {type: string, description: The version that was read; empty when the object did not exist.}
                 children:
                   type: array
                   description: >-
@@ -382,30 +429,19 @@ spec:
                     type: object
                     required: [kind, name]
                     properties:
-                      kind:
-                        type: string
-                        description: Kind of the object that was made, such as Deployment.
-                      name:
-                        type: string
-                        description: Its name.
-                      version:
-                        type: string
-                        description: Fingerprint of what the API server holds.
+                      kind: {type: string, description: "Kind of the object that was made, such as Deployment."}
+                      name: {type: string, description: Its name.}
+                      version: {type: string, description: Fingerprint of what the API server holds.}
                       state:
                         type: string
                         description: How it fares, in a word, such as Available or Failed; empty when there is nothing to tell.
-                      applied:
-                        type: string
-                        description: Fingerprint of what the operator sent.
-                mode:
-                  type: string
-                  description: The mode in effect.
+                      applied: {type: string, description: Fingerprint of what the operator sent.}
+                mode: {type: string, description: The mode in effect.}
                 boundSchemes:
                   type: array
                   description: The Securities that schemes of the documents have found. The default Security never replaces them.
                   x-kubernetes-list-type: atomic
-                  items:
-                    type: string
+                  items: {type: string}
                 volumes:
                   type: object
                   description: The Secrets and ConfigMaps that the gateway's pods mount.
@@ -413,11 +449,8 @@ spec:
                     hashes:
                       type: object
                       description: A salted hash of the contents of each.
-                      additionalProperties:
-                        type: string
-                    changedAt:
-                      type: string
-                      description: When contents changed. Present while a pod may still have the old ones.
+                      additionalProperties: {type: string}
+                    changedAt: {type: string, description: When contents changed. Present while a pod may still have the old ones.}
                 history:
                   type: array
                   description: The last ten images that were rolled out, the newest first.
@@ -425,27 +458,16 @@ spec:
                   items:
                     type: object
                     properties:
-                      digest:
-                        type: string
-                        description: For spec.rollbackTo.
+                      digest: {type: string, description: For spec.rollbackTo.}
                       sourcesHash:
                         type: string
                         description: Of the ConfigMaps with its documents and hooks. A rollback compares them with the present ones.
-                      ref:
-                        type: string
-                        description: Repository and tag.
-                      inputHash:
-                        type: string
-                        description: As in status.image.
-                      title:
-                        type: string
-                        description: As in status.image.
-                      version:
-                        type: string
-                        description: As in status.image.
-                      builtBy:
-                        type: string
-                        description: As in status.image.
+                      ref: {type: string, description: Repository and tag.}
+                      inputHash: {type: string, description: As in status.image.}
+                      title: {type: string, description: As in status.image.}
+                      version: {type: string, description: As in status.image.}
+                      builtBy: {type: string, description: As in status.image.}
+                      stageVersion: {type: integer, description: As in status.image.}
                       time:
                         type: string
                         description: When it was rolled out.
@@ -454,17 +476,13 @@ spec:
                         type: array
                         description: ConfigMaps with its documents, in gzip.
                         x-kubernetes-list-type: atomic
-                        items:
-                          type: string
-                endpoint:
-                  type: string
-                  description: Address under which the gateway can be reached from outside, or <pending>.
+                        items: {type: string}
+                endpoint: {type: string, description: "Address under which the gateway can be reached from outside, or <pending>."}
                 urls:
                   type: array
                   description: Where callers reach each document, with scheme, port and base path. Absent while Exposed is not True.
                   x-kubernetes-list-type: atomic
-                  items:
-                    type: string
+                  items: {type: string}
                 replicas:
                   type: integer
                   format: int64
@@ -473,24 +491,15 @@ spec:
                   type: object
                   description: The image that the gateway runs.
                   properties:
-                    ref:
-                      type: string
-                      description: Repository and tag.
-                    digest:
-                      type: string
-                      description: The digest that the gateway's pods are started from.
+                    ref: {type: string, description: Repository and tag.}
+                    digest: {type: string, description: The digest that the gateway's pods are started from.}
                     inputHash:
                       type: string
                       description: SHA-256 over everything that went into the image. Equal inputs are not built twice.
-                    title:
-                      type: string
-                      description: info.title of its first document.
-                    version:
-                      type: string
-                      description: info.version of its first document.
-                    builtBy:
-                      type: string
-                      description: The release of the operator that built it.
+                    title: {type: string, description: info.title of its first document.}
+                    version: {type: string, description: info.version of its first document.}
+                    builtBy: {type: string, description: The release of the operator that built it.}
+                    stageVersion: {type: integer, description: "Which settings the image supports. Absent means 1: no settings in spec."}
                 revision:
                   type: string
                   description: Identifies the image, issuers, limits and backends that all pods run. Header X-Apim-Revision of /health has it.

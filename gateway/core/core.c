@@ -151,6 +151,29 @@ static bool source_is_allowed(struct decision *d)
 	return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 }
 
+/* The API's `cors` decides about these, not an operation of the document: browsers send no
+ * credentials with them. */
+static bool is_preflight(const struct decision *d)
+{
+	struct span value;
+
+	return d->request->method == METHOD_OPTIONS && d->route.api->cors &&
+	       decision_header(d, "access-control-request-method", &value) > 0;
+}
+
+/* The path stays in the route table, so that "/{id}" does not take the call. */
+static bool operation_is_hidden(const struct decision *d)
+{
+	const struct contract_path *p = d->route.path;
+	unsigned int method = d->request->method;
+
+	if (!p || !p->hidden)
+		return false;
+	if (method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
+		method |= METHOD_GET;
+	return p->n_operations == 0 || (p->hidden & method && !is_preflight(d));
+}
+
 static bool path_exists(struct decision *d)
 {
 	struct span sent = d->target.sent;
@@ -160,6 +183,8 @@ static bool path_exists(struct decision *d)
 		(d->route.api && d->route.api->transport.only ==
 					 (d->request->is_tls ? TRANSPORT_HTTP : TRANSPORT_HTTPS)))
 		d->route = (struct route){ 0 };
+	if (operation_is_hidden(d))
+		d->route.path = NULL;
 	d->verdict->api = d->route.api;
 	d->verdict->path = d->route.path;
 	if (d->route.api && d->route.api->cors)
@@ -187,16 +212,6 @@ static struct span allowed(struct arena *a, unsigned int methods)
 		if ((methods | METHOD_OPTIONS) & m)
 			str_addf(&s, "%s%s", s.len ? ", " : "", method_name((enum method)m));
 	return (struct span){ s.ptr, s.len };
-}
-
-/* The API's `cors` decides about these, not an operation of the document: browsers send no
- * credentials with them. */
-static bool is_preflight(const struct decision *d)
-{
-	struct span value;
-
-	return d->request->method == METHOD_OPTIONS && d->route.api->cors &&
-	       decision_header(d, "access-control-request-method", &value) > 0;
 }
 
 static bool method_exists(struct decision *d)

@@ -28,11 +28,29 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("definition.interceptors.ballerina", api.ballerina, EFFECT_REFUSAL, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("definition.interceptors.java", api.java, EFFECT_REFUSAL, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("interceptorConfName", interceptor, EFFECT_REFUSAL, TENANTS_ALLOWED, FIELD_STRING),
-	SPEC_FIELD("replicas", api.replicas, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 0, INT32_MAX),
+	SPEC_SETTING("basePath", TENANTS_ALLOWED, FIELD_STRING),
+	SPEC_SETTING("publishedVersion", TENANTS_ALLOWED, FIELD_STRING),
+	SPEC_SETTING("backends", TENANTS_ALLOWED, FIELD_LIST),
+	SPEC_SETTING("security", TENANTS_ALLOWED, FIELD_LIST),
+	SPEC_SETTING("authorization", TENANTS_ALLOWED, FIELD_OBJECT),
+	SPEC_SETTING("rateLimits", TENANTS_ALLOWED, FIELD_LIST),
+	SPEC_SETTING("validation", TENANTS_ALLOWED, FIELD_OBJECT),
+	SPEC_SETTING("sourceRanges", TENANTS_ALLOWED, FIELD_OBJECT),
+	SPEC_SETTING("headers", TENANTS_ALLOWED, FIELD_OBJECT),
+	SPEC_SETTING("cors", TENANTS_ALLOWED, FIELD_OBJECT),
+	SPEC_SETTING("compression", TENANTS_ALLOWED, FIELD_BOOL),
+	SPEC_SETTING("errors", TENANTS_ALLOWED, FIELD_STRING),
+	SPEC_SETTING("encodedSlashes", TENANTS_ALLOWED, FIELD_BOOL),
+	SPEC_SETTING("timeoutSeconds", TENANTS_ALLOWED, FIELD_INT),
+	SPEC_SETTING("retries", TENANTS_ALLOWED, FIELD_INT),
+	SPEC_SETTING("maxBodySize", TENANTS_ALLOWED, FIELD_QUANTITY),
+	SPEC_SETTING("operations", TENANTS_ALLOWED, FIELD_LIST),
+	SPEC_FIELD("replicas", api.replicas, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 0, INT32_MAX),
 	SPEC_FIELD("mode", mode, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("version", api.version, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("environmentVariables", env, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS),
 	SPEC_FIELD("image", api.image, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRING),
+	SPEC_FIELD("imageStageVersion", api.image_stage_version, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, 1000),
 	SPEC_FIELD("rollbackTo", api.rollback_to, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("override", api.override, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("updateTimeStamp", api.update_timestamp, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
@@ -94,6 +112,26 @@ static void decode_definitions(struct arena *a, const struct json *definition,
 	}
 	if (w->type && !str_eq_nocase(w->type, "swagger"))
 		finding_add(f, FINDING_UNUSED, "spec.definition.type", "has no effect");
+}
+
+/* A template that has no rules writes an empty list, which must not rule out older images. */
+static bool setting_is_given(const struct json *spec, const char *key)
+{
+	const struct json *v = json_get(spec, key);
+
+	return field_given(spec, key) &&
+	       !(str_eq(key, "operations") && json_is_array(v) && json_len(v) == 0);
+}
+
+static const struct json *settings_decode(struct arena *a, const struct json *spec)
+{
+	struct json *settings = json_object(a);
+
+	for (const struct spec_field *row = api_fields; row->field.key; row++)
+		if (row->field.flags & FIELD_SETTING && setting_is_given(spec, row->field.key))
+			json_set(a, settings, row->field.key,
+				json_dup(a, json_get(spec, row->field.key)));
+	return json_len(settings) > 0 ? json_prune(settings) : NULL;
 }
 
 static struct api_env *env_named(const struct api *api, const char *name)
@@ -198,6 +236,9 @@ static void note_unused(const struct json *spec, const struct api *api, struct f
 	if (api->image && api->update_timestamp)
 		finding_add(f, FINDING_UNUSED, "spec.updateTimeStamp",
 			"is ignored, because spec.image is set");
+	if (!api->image && api->image_stage_version > 0)
+		finding_add(f, FINDING_UNUSED, "spec.imageStageVersion",
+			"has an effect only with spec.image");
 	if (api->image && api->override)
 		finding_add(f, FINDING_UNUSED, "spec.override",
 			"is ignored, because spec.image is set");
@@ -235,6 +276,7 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 	if (w.interceptor)
 		vec_add(a, &ret->ballerina, arena_dup(a, w.interceptor));
 	decode_definitions(a, definition, &w, ret, f);
+	ret->settings = settings_decode(a, spec);
 	decode_envs(a, &w, ret, f);
 	decode_mode(&w, ret, f);
 	check_portal(&ret->portal, f);

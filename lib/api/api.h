@@ -50,6 +50,8 @@ struct api {
 	struct vec backend_secrets; /* const char *: Secrets with passwords for backends */
 	struct vec env;		    /* struct api_env *, each name once */
 	struct api_portal portal;
+	const struct json *settings; /* the fields with FIELD_SETTING, unchecked; NULL: none */
+	int64_t image_stage_version; /* of spec.image; 0: not known */
 
 	/* NULL: not said. */
 	const char *version;

@@ -28,6 +28,7 @@ enum field_flags {
 	FIELD_REQUIRED = 1 << 0,
 	FIELD_NAME = 1 << 1,	/* strings must be names that objects can have */
 	FIELD_BY_HAND = 1 << 2, /* listed, but not read: the decoder looks at it, or nothing does */
+	FIELD_SETTING = 1 << 3, /* of the gateway: the compiler reads and checks the value */
 };
 
 struct field {
@@ -89,6 +90,9 @@ struct spec_field {
 	  SPEC_TENANTS(tenants_) }
 #define SPEC_UNUSED(path, type) \
 	{ .field = { .key = (path), 0, (type), FIELD_BY_HAND }, .tenants = TENANTS_ALLOWED }
+#define SPEC_SETTING(path, tenants_, type) \
+	{ .field = { .key = (path), 0, (type), FIELD_BY_HAND | FIELD_SETTING }, EFFECT_ROLLOUT, \
+	  SPEC_TENANTS(tenants_) }
 #define SPEC_GROUP(path, effect, tenants, fields) \
 	{ { .key = (path), .flags = FIELD_BY_HAND }, (effect), SPEC_TENANTS(tenants), (fields), \
 	  ARRAY_LEN(fields) }

@@ -68,6 +68,7 @@
 #define REASON_GATEWAY_UNREACHABLE "GatewayUnreachable"
 #define REASON_FETCH_FAILED "FetchFailed"
 #define REASON_SERVICE_NOT_FOUND "ServiceNotFound"
+#define REASON_IMAGE_TOO_OLD "ImageTooOld"
 #define REASON_IMAGE_MISMATCH "ImageMismatch"
 #define REASON_CONTAINER_FAILED "ContainerFailed"
 #define REASON_SCALED_TO_ZERO "ScaledToZero"

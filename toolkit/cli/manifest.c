@@ -203,7 +203,7 @@ static void documents_check(const struct api_manifest *k, struct toolkit_scan *r
 	struct arena *a = k->r->a;
 	struct toolkit_document *documents =
 		arena_alloc(a, (k->api.definitions.n + 1) * sizeof(*documents));
-	struct toolkit_inputs in = { .documents = documents };
+	struct toolkit_inputs in = { .documents = documents, .fields = k->api.settings };
 
 	vec_foreach (const char *, name, &k->api.definitions)
 		in.n_documents += document_find(k, name, &documents[in.n_documents]);

@@ -65,6 +65,12 @@ static void show_tier(struct str *s, const struct tier *t)
 		str_addf(s, " tier %s: no such policy", t->name);
 }
 
+static void show_tiers(struct str *s, const struct tiers *list)
+{
+	for (size_t i = 0; i < list->n; i++)
+		show_tier(s, &list->at[i]);
+}
+
 static void show_endpoint(struct str *s, const char *lead, const struct contract_endpoint *e)
 {
 	str_add(s, lead);
@@ -95,11 +101,22 @@ static void show_operation(struct str *s, const struct contract *c, const char *
 		str_addf(s, ", retries %u", op->attempts - 1);
 	if (op->max_body_bytes > 0)
 		str_addf(s, ", bodies up to %lld bytes", (long long)op->max_body_bytes);
+	show_tiers(s, &op->rate_limits);
 	if (op->request)
 		str_add(s, ", requests validated");
 	if (op->n_answers > 0)
 		str_add(s, ", responses validated");
 	str_addc(s, '\n');
+}
+
+static void show_path(struct str *s, const struct contract *c, const struct contract_path *p)
+{
+	for (size_t i = 0; i < p->n_operations; i++)
+		show_operation(s, c, p->template, &p->operations[i]);
+	for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
+		if (p->hidden & m)
+			str_addf(s, "    %-7s %-40s hidden\n", method_name((enum method)m),
+				p->template);
 }
 
 static void show_issuer(struct arena *a, struct str *s, const struct contract_issuer *issuer)
@@ -197,6 +214,7 @@ char *toolkit_show(struct arena *a, const struct contract *c)
 		str_addf(&s, "%s %s at %s/ (credentials in %s)", api->title, api->version,
 			api->base_path, api->auth_header);
 		show_tier(&s, &api->tier);
+		show_tiers(&s, &api->rate_limits);
 		str_addc(&s, '\n');
 		show_transport(&s, &api->transport);
 		show_cors(&s, api->cors);
@@ -204,9 +222,7 @@ char *toolkit_show(struct arena *a, const struct contract *c)
 		if (api->cache_s > 0)
 			str_addf(&s, "    responses cached, at most %u s\n", api->cache_s);
 		for (size_t p = 0; p < api->n_paths; p++)
-			for (size_t o = 0; o < api->paths[p].n_operations; o++)
-				show_operation(&s, c, api->paths[p].template,
-					&api->paths[p].operations[o]);
+			show_path(&s, c, &api->paths[p]);
 	}
 	str_add(&s, c->n_issuers ? "issuers\n" : "no issuers\n");
 	for (size_t i = 0; i < c->n_issuers; i++)

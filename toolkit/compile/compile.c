@@ -172,7 +172,8 @@ static void check_every_operation_has_one(struct model *m)
 		return;
 	if (missing == all) {
 		reader_refuse(&m->reader, "NoEndpoint", place_in(m, ""),
-			"no operation has an endpoint; %s at the root", remedy);
+			"no operation has an endpoint; %s at the root, or set spec.backends of the API",
+			remedy);
 		return;
 	}
 	vec_foreach (const struct model_path *, p, &m->paths)
@@ -382,6 +383,7 @@ static void put_operation(
 	to->endpoint = from->production ? from->production->number : SIZE_MAX;
 	to->sandbox = from->sandbox ? from->sandbox->number : SIZE_MAX;
 	to->tier = limits_tier(&k->limits, &from->tier);
+	limits_resolve(&k->limits, &to->rate_limits);
 	to->hooks = scripts_placed(&from->hooks);
 	bodies_put(k->bodies, from, to);
 	to->examples = arena_alloc(k->a, (from->examples.n + 1) * sizeof(*to->examples));
@@ -399,6 +401,7 @@ static void put_operation(
 static void put_path(struct compiler *k, const struct model_path *from, struct contract_path *to)
 {
 	to->matrix = from->matrix;
+	to->hidden = from->hidden;
 	to->template = from->template;
 	to->operations = arena_alloc(k->a, from->operations.n * sizeof(*to->operations));
 	vec_foreach (const struct model_operation *, op, &from->operations) {
@@ -417,6 +420,7 @@ static void put_api(struct compiler *k, const struct model *from, struct contrac
 	to->auth_header =
 		str_lower(k->a, to->auth_header ? to->auth_header : k->in->settings.auth_header);
 	to->tier = limits_tier(&k->limits, &from->tier);
+	limits_resolve(&k->limits, &to->rate_limits);
 	to->hooks = scripts_placed(&from->hooks);
 	to->paths = arena_alloc(k->a, from->paths.n * sizeof(*to->paths));
 	vec_foreach (const struct model_path *, p, &from->paths)

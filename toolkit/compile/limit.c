@@ -31,6 +31,8 @@ static bool is_tier(const struct model_tier *t)
 
 static void want(struct arena *a, const struct model *m, struct wanted *w)
 {
+	vec_foreach (void *, tier, &m->rate_limits)
+		vec_add(a, &w->tiers, tier);
 	if (is_tier(&m->tier))
 		vec_add(a, &w->tiers, (void *)(uintptr_t)&m->tier);
 	vec_foreach (const struct model_path *, p, &m->paths)
@@ -116,6 +118,11 @@ static void check(const struct vec *models, const struct limits *l)
 	vec_foreach (struct model *, m, models) {
 		struct reader *r = &m->reader;
 
+		vec_foreach (const struct model_tier *, t, &m->rate_limits)
+			if (!limits_find(l, LIMIT_RESOURCE, t->name))
+				reader_refuse(r, "PolicyNotFound", t->place,
+					"there is no RateLimiting \"%.100s\" of type advance; create it or correct the name",
+					t->name);
 		if (is_tier(&m->tier) && !limits_find(l, LIMIT_RESOURCE, m->tier.name))
 			reader_warn(r, "PolicyNotFound", m->tier.place, missing, m->tier.name);
 		vec_foreach (const struct model_path *, p, &m->paths)
@@ -148,4 +155,10 @@ struct tier limits_tier(const struct limits *l, const struct model_tier *t)
 	if (!is_tier(t))
 		return (struct tier){ NULL, NULL };
 	return (struct tier){ t->name, limits_find(l, LIMIT_RESOURCE, t->name) };
+}
+
+void limits_resolve(const struct limits *l, struct tiers *list)
+{
+	for (size_t i = 0; i < list->n; i++)
+		list->at[i].limit = limits_find(l, LIMIT_RESOURCE, list->at[i].name);
 }

@@ -18,4 +18,7 @@ struct limits limits_compile(
 /* What the contract says; "Unlimited" is no tier. */
 struct tier limits_tier(const struct limits *l, const struct model_tier *t);
 
+/* Sets the policy of each name. */
+void limits_resolve(const struct limits *l, struct tiers *list);
+
 #endif

@@ -4,9 +4,9 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
-#include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/security.h"
+#include "toolkit/setting/setting.h"
 
 enum {
 	MAX_COMPARED_SCHEMES = 64, /* each is compared with every name of every operation */

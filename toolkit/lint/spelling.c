@@ -58,7 +58,10 @@ bool key_is_extension(const char *key)
 
 void field_warn_unknown(struct reader *r, struct place p)
 {
-	reader_warn(r, "UnknownField", p, "unknown field, ignored; check its spelling");
+	if (p.is_field)
+		reader_refuse(r, "UnknownField", p, "unknown field; check its spelling");
+	else
+		reader_warn(r, "UnknownField", p, "unknown field, ignored; check its spelling");
 }
 
 void fields_check(struct reader *r, struct place p, const char *const *known, size_t n)

@@ -11,6 +11,7 @@ bool word_is_close(const char *word, const char *known);
 
 bool key_is_extension(const char *key); /* "x-…" or "X-…" */
 
+/* In a field of the API it is an error, as it is for kubectl. */
 void field_warn_unknown(struct reader *r, struct place p);
 
 /* Warns of each other member of the object. */

@@ -13,21 +13,13 @@
 #include "toolkit/setting/access.h"
 #include "toolkit/setting/backends.h"
 #include "toolkit/setting/headers.h"
+#include "toolkit/setting/rate_limits.h"
 #include "toolkit/setting/traffic.h"
 #include "toolkit/setting/validation.h"
 
 enum {
 	ROOT = 1 << EXTENSION_AT_ROOT,
 	OPERATION = 1 << EXTENSION_AT_OPERATION,
-	ADDS = OPERATION
-	       << 1, /* an operation's value adds to the root's, and does not replace it */
-};
-
-/* What `toolkit diff` does with a changed value. */
-enum diff_rule {
-	DIFF_WARNS,    /* the effect on callers depends on other objects, or on a script */
-	DIFF_COMPARES, /* diff/diff.c has a rule for its member of the model */
-	DIFF_IGNORES,  /* callers notice nothing */
 };
 
 static void interceptor_refuse(const struct setting *f)
@@ -115,13 +107,7 @@ static void scopes_read(const struct setting *f)
 
 /* Those without a reader depend on each other and are read with their subject, or have no meaning
  * for the gateway. */
-static const struct extension {
-	const char *name;
-	unsigned int levels;
-	enum diff_rule diff;
-	void (*read)(const struct setting *f);
-	const char *field; /* below spec, or in a rule of spec.operations; NULL: none */
-} extensions[] = {
+static const struct setting_row extensions[] = {
 	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, scopes_read, NULL },
 	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, NULL, "basePath" },
 	{ "x-apim-published-version", ROOT, DIFF_COMPARES, NULL, "publishedVersion" },
@@ -139,6 +125,9 @@ static const struct extension {
 	{ "x-apim-retries", ROOT | OPERATION, DIFF_IGNORES, traffic_read_retries, "retries" },
 	{ "x-apim-max-body-size", ROOT | OPERATION, DIFF_COMPARES, traffic_read_body_size,
 		"maxBodySize" },
+	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, access_read_hidden, "hidden" },
+	{ "x-apim-rate-limits", ROOT | OPERATION | SETTING_ADDS, DIFF_WARNS, rate_limits_read,
+		"rateLimits" },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check, NULL },
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL, NULL },
 	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read, NULL },
@@ -164,13 +153,19 @@ static const struct extension {
 	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, NULL, NULL },
 };
 
-static const struct extension *extension_find(
+static const struct setting_row *extension_find(
 	const char *name, bool (*matches)(const char *, const char *))
 {
 	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
 		if (matches(name, extensions[i].name))
 			return &extensions[i];
 	return NULL;
+}
+
+void extensions_attach(struct model *m)
+{
+	m->settings = extensions;
+	m->n_settings = ARRAY_LEN(extensions);
 }
 
 static bool name_has_our_prefix(const char *name)
@@ -186,7 +181,7 @@ bool extension_is_ours(const char *name)
 
 const char *extension_levels(const char *name)
 {
-	const struct extension *e = extension_find(name, str_eq);
+	const struct setting_row *e = extension_find(name, str_eq);
 
 	if (!e || (e->levels & ROOT && e->levels & OPERATION))
 		return "root or the operation";
@@ -196,7 +191,7 @@ const char *extension_levels(const char *name)
 static void extension_warn_unknown(struct reader *r, struct place p)
 {
 	const char *name = json_key(p.at);
-	const struct extension *meant = extension_find(name, word_is_close);
+	const struct setting_row *meant = extension_find(name, word_is_close);
 
 	if ((!meant && !name_has_our_prefix(name)) ||
 		reader_has_reported_at(r, "UnknownExtension", name))
@@ -209,57 +204,7 @@ static void extension_warn_unknown(struct reader *r, struct place p)
 			r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
 }
 
-static struct place source_find(
-	struct model *m, const struct model_operation *op, const struct extension *e)
-{
-	struct reader *r = &m->reader;
-	const bool has_field = e->field && json_get(m->fields.at, e->field);
-	struct place p;
-
-	if (!op)
-		return has_field
-			       ? place_get(r, m->fields, e->field)
-			       : place_get(r, (struct place){ .path = "", .at = r->root }, e->name);
-	p = place_get(r, op->place, e->name);
-	if (has_field && !(e->levels & ADDS))
-		p.at = NULL;
-	vec_foreach (const struct model_rule *, rule, &op->rules)
-		if (e->field && json_get(rule->place.at, e->field))
-			p = place_get(r, rule->place, e->field);
-	return p;
-}
-
-struct place setting_place(struct model *m, const struct model_operation *op, const char *name)
-{
-	return source_find(m, op, extension_find(name, str_eq));
-}
-
-bool setting_has_field(const char *field, enum extension_level level)
-{
-	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
-		if (str_eq(extensions[i].field, field) && extensions[i].levels & 1U << level)
-			return true;
-	return false;
-}
-
-static void settings_read_fields(
-	struct model *m, struct model_operation *op, enum extension_level level)
-{
-	struct reader *r = &m->reader;
-
-	for (const struct extension *e = extensions; e < extensions + ARRAY_LEN(extensions); e++) {
-		const struct place p = source_find(m, op, e);
-
-		if (p.is_field && e->read && e->levels & 1U << level)
-			e->read(&(struct setting){ r, m, op, p });
-	}
-	json_foreach (v, op ? NULL : m->fields.at)
-		if (!str_eq(json_key(v), "operations") && !setting_has_field(json_key(v), level))
-			reader_refuse(r, "UnknownField", place_member(r, m->fields, v),
-				"is not a setting of this version's gateway; check its spelling, or remove it");
-}
-
-static void extension_use(const struct setting *f, const struct extension *e)
+static void extension_use(const struct setting *f, const struct setting_row *e)
 {
 	/* All released extensions with a field begin with x-wso2-. */
 	if (e->field && str_starts(e->name, "x-apim-") && !f->m->new_extension)
@@ -270,14 +215,14 @@ static void extension_use(const struct setting *f, const struct extension *e)
 
 static void extension_read(const struct setting *f, enum extension_level level)
 {
-	const struct extension *e = extension_find(json_key(f->p.at), str_eq);
+	const struct setting_row *e = extension_find(json_key(f->p.at), str_eq);
 
 	if (!e)
 		extension_warn_unknown(f->r, f->p);
 	else if (!(e->levels & 1U << level))
 		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
 			extension_levels(e->name));
-	else if (source_find(f->m, f->op, e).at == f->p.at)
+	else if (setting_source(f->m, f->op, e).at == f->p.at)
 		extension_use(f, e);
 }
 
@@ -289,8 +234,8 @@ void extensions_read(
 			extension_read(&(struct setting){ &m->reader, m, op,
 					       place_member(&m->reader, p, v) },
 				level);
-	if (m->fields.at && level != EXTENSION_AT_PATH)
-		settings_read_fields(m, op, level);
+	if (level != EXTENSION_AT_PATH)
+		settings_read_fields(m, op);
 }
 
 bool extensions_are_equal(const struct json *x, const struct json *y)

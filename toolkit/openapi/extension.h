@@ -1,33 +1,11 @@
-/* The table of all settings, and the readers of those without a file of their own.
- *
- * A setting has up to two sources: an extension of the document, and a field of the API. From the
- * weakest to the strongest: the root's extension, the operation's extension, the API's field, and
- * the last matching rule of spec.operations. */
+/* The table of all settings, and the readers of those without a file of their own. */
 #ifndef TOOLKIT_OPENAPI_EXTENSION_H
 #define TOOLKIT_OPENAPI_EXTENSION_H
 
-#include "toolkit/openapi/model.h"
+#include "toolkit/setting/setting.h"
 
-enum extension_level {
-	EXTENSION_AT_ROOT,
-	EXTENSION_AT_PATH,
-	EXTENSION_AT_OPERATION
-};
-
-/* The source of a setting that applies. Its reader writes into m->contract, m->inherited or
- * op->contract. */
-struct setting {
-	struct reader *r;
-	struct model *m;
-	struct model_operation *op; /* NULL at the root */
-	struct place p;
-};
-
-/* That source at the root (op is NULL) or at an operation, by the name of the extension. Its value
- * is NULL if there is none at that level. */
-struct place setting_place(struct model *m, const struct model_operation *op, const char *name);
-
-bool setting_has_field(const char *field, enum extension_level level);
+/* Gives the model the table, before anything is read. */
+void extensions_attach(struct model *m);
 
 /* Reads the settings of p, and warns of unknown and misplaced extensions. op is NULL unless p is an
  * operation. */

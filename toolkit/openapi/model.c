@@ -1,9 +1,11 @@
 #include "toolkit/openapi/model.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -26,6 +28,30 @@ enum method model_method_of(const char *key)
 		if (str_eq(methods[i].key, key))
 			return methods[i].method;
 	return METHOD_OTHER;
+}
+
+char *model_path_decode(struct arena *a, const char *text)
+{
+	char *out = arena_alloc(a, strlen(text) + 1);
+	size_t n = 0;
+
+	for (; *text; text++) {
+		char digits[3] = { 0 };
+
+		if (*text != '%') {
+			out[n++] = *text;
+			continue;
+		}
+		if (!isxdigit((unsigned char)text[1]) || !isxdigit((unsigned char)text[2]))
+			return NULL;
+		memcpy(digits, text + 1, 2);
+		out[n] = (char)strtoul(digits, NULL, 16);
+		if (out[n] == '\0' || out[n] == '/')
+			return NULL;
+		n++;
+		text += 2;
+	}
+	return out;
 }
 
 bool model_status_parse(const char *key, uint16_t *ret)

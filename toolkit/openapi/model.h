@@ -16,6 +16,7 @@
 
 struct model_operation;
 struct operation_bodies;
+struct setting_row;
 
 /* One place of a backend as the document names it. */
 struct model_target {
@@ -129,6 +130,7 @@ struct model_operation {
 	struct place produces;
 	struct vec rules;		   /* struct model_rule *: those that match, in order */
 	const struct vec *required_scopes; /* x-apim-scopes; NULL: none */
+	bool is_hidden;
 	bool secured;
 	bool optional;			   /* a client certificate is enough */
 	struct model_security *security;   /* NULL or without names: the default Security */
@@ -149,11 +151,14 @@ struct model_path {
 	struct place place;
 	const char *template;  /* decoded */
 	uint32_t matrix;       /* as in the contract */
-	struct vec operations; /* struct model_operation *, by method */
+	struct vec operations; /* struct model_operation *, by method; without hidden ones */
+	uint32_t hidden;       /* as in the contract */
 };
 
 struct model {
 	struct reader reader;
+	const struct setting_row *settings; /* the table of extension.c */
+	size_t n_settings;
 	struct place fields;	   /* of the API */
 	struct vec rules;	   /* struct model_rule * */
 	const char *new_extension; /* one in use that needs STAGE_VERSION; NULL: none */
@@ -170,6 +175,8 @@ struct model {
 	struct contract_api contract;	     /* what extension.c reads */
 	struct contract_operation inherited; /* what operations begin with */
 	bool has_interceptors;
+	struct vec rate_limits; /* struct model_tier *: of the root and of all operations */
+	struct vec hidden;    /* const struct json *: hidden operations, and paths with no others */
 	struct vec paths;     /* struct model_path *, by template */
 	struct vec targets;   /* struct model_target *: every one the document names, used or not */
 	struct vec endpoints; /* struct model_endpoint * */
@@ -177,6 +184,9 @@ struct model {
 
 /* The method for a key of a path item; METHOD_OTHER if the key names no operation. */
 enum method model_method_of(const char *key);
+
+/* "%20" → " ". Returns NULL for an invalid escape, "%00" or "%2F". */
+char *model_path_decode(struct arena *a, const char *text);
 
 /* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
 bool model_status_parse(const char *key, uint16_t *ret);

@@ -177,7 +177,7 @@ static const char *find_base_path(
 		return NULL; /* told by server_url */
 	*ret = root;
 	reader_warn(r, "BasePathMissing", root,
-		"no x-wso2-basePath and no %s: the API is served below \"/\"",
+		"no x-wso2-basePath and no %s: the API is served below \"/\"; spec.basePath of the API sets another path",
 		r->swagger2 ? "basePath" : "servers");
 	return "/";
 }
@@ -185,7 +185,7 @@ static const char *find_base_path(
 static const char *read_base_path(struct reader *r, struct model *m, struct place root)
 {
 	const char *text = find_base_path(r, m, root, &m->base_path_place);
-	char *path = text ? paths_decode(r->a, text) : NULL;
+	char *path = text ? model_path_decode(r->a, text) : NULL;
 	struct err err = { .msg = "invalid percent-encoding" };
 	size_t n;
 
@@ -265,6 +265,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	}
 	if (!read_kind(r, root))
 		return NULL;
+	extensions_attach(m);
 	m->fields = (struct place){ .path = "spec", .at = fields, .is_field = true };
 	identity_read(m, place_get(r, root, "info"));
 	m->mode = json_get_str(root.at, "x-wso2-mode");

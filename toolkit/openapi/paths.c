@@ -1,7 +1,5 @@
 #include "toolkit/openapi/paths.h"
 
-#include <ctype.h>
-
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -43,30 +41,6 @@ struct item {
 	struct vec parameters; /* struct model_parameter * */
 	struct model_path *path;
 };
-
-char *paths_decode(struct arena *a, const char *text)
-{
-	char *out = arena_alloc(a, strlen(text) + 1);
-	size_t n = 0;
-
-	for (; *text; text++) {
-		char digits[3] = { 0 };
-
-		if (*text != '%') {
-			out[n++] = *text;
-			continue;
-		}
-		if (!isxdigit((unsigned char)text[1]) || !isxdigit((unsigned char)text[2]))
-			return NULL;
-		memcpy(digits, text + 1, 2);
-		out[n] = (char)strtoul(digits, NULL, 16);
-		if (out[n] == '\0' || out[n] == '/')
-			return NULL;
-		n++;
-		text += 2;
-	}
-	return out;
-}
 
 /* ---- operations ---- */
 
@@ -253,7 +227,7 @@ static bool follow(struct reader *r, struct root *root, struct place *p)
 static bool read_template(struct reader *r, struct place p, const char *key, const char **ret)
 {
 	/* Publishers add a fragment or a query to describe one operation several times. */
-	char *template = paths_decode(r->a, arena_dupn(r->a, key, strcspn(key, "#?")));
+	char *template = model_path_decode(r->a, arena_dupn(r->a, key, strcspn(key, "#?")));
 	struct err err = { .msg = "invalid percent-encoding, or an encoded slash" };
 	size_t n = template ? strlen(template) : 0;
 

@@ -6,7 +6,4 @@
 
 void paths_read(struct reader *r, struct model *m, struct place root);
 
-/* "%20" → " ". Returns NULL for an invalid escape, "%00" or "%2F". */
-char *paths_decode(struct arena *a, const char *text);
-
 #endif

@@ -5,9 +5,9 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
-#include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/reference.h"
+#include "toolkit/setting/setting.h"
 
 struct place security_schemes_place(struct reader *r)
 {

@@ -69,6 +69,14 @@ void access_read_scopes(const struct setting *s)
 			method_name(s->op->method), s->op->template);
 }
 
+void access_read_hidden(const struct setting *s)
+{
+	if (!json_is_bool(s->p.at))
+		reader_refuse(s->r, "InvalidSecurity", s->p, "%s, expected true or false",
+			json_type_name(s->p.at));
+	s->op->is_hidden = json_is_true(s->p.at);
+}
+
 /* ---- operations ---- */
 
 static void names_add(struct arena *a, struct model_security *to, const struct vec *names,
@@ -146,10 +154,36 @@ static void operation_apply(struct model *m, struct model_operation *op)
 	op->security = s;
 }
 
+static void hidden_add(struct model *m, const struct json *v)
+{
+	vec_add(m->reader.a, &m->hidden, (void *)(uintptr_t)v);
+}
+
+static void path_hide_operations(struct model *m, struct model_path *p)
+{
+	size_t kept = 0;
+
+	vec_foreach (struct model_operation *, op, &p->operations) {
+		if (!op->is_hidden) {
+			p->operations.at[kept++] = op;
+			continue;
+		}
+		p->hidden |= op->method;
+		hidden_add(m, op->place.at);
+		vec_foreach (const struct model_operation *, twin, &op->twins)
+			hidden_add(m, twin->place.at);
+	}
+	p->operations.n = kept;
+	if (kept == 0)
+		hidden_add(m, p->place.at);
+}
+
 void access_apply(struct model *m)
 {
-	vec_foreach (const struct model_path *, p, &m->paths)
+	vec_foreach (struct model_path *, p, &m->paths) {
+		path_hide_operations(m, p);
 		vec_foreach (struct model_operation *, op, &p->operations)
 			if (op->secured && (m->securities || op->required_scopes))
 				operation_apply(m, op);
+	}
 }

@@ -2,12 +2,13 @@
 #ifndef TOOLKIT_SETTING_ACCESS_H
 #define TOOLKIT_SETTING_ACCESS_H
 
-#include "toolkit/openapi/extension.h"
+#include "toolkit/setting/setting.h"
 
 void access_read_securities(const struct setting *s); /* x-apim-security */
 void access_read_scopes(const struct setting *s);     /* x-apim-scopes */
+void access_read_hidden(const struct setting *s);     /* x-apim-hidden */
 
-/* Puts both settings into the `security` and scopes of all operations. */
+/* Takes hidden operations out of the model, and sets `security` and scopes of the others. */
 void access_apply(struct model *m);
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef TOOLKIT_SETTING_BACKENDS_H
 #define TOOLKIT_SETTING_BACKENDS_H
 
-#include "toolkit/openapi/extension.h"
+#include "toolkit/setting/setting.h"
 
 void backends_read(const struct setting *s);
 

@@ -2,7 +2,7 @@
 #ifndef TOOLKIT_SETTING_HEADERS_H
 #define TOOLKIT_SETTING_HEADERS_H
 
-#include "toolkit/openapi/extension.h"
+#include "toolkit/setting/setting.h"
 
 void headers_read(const struct setting *s);
 

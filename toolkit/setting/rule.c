@@ -6,8 +6,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
-#include "toolkit/openapi/extension.h"
-#include "toolkit/openapi/paths.h"
+#include "toolkit/setting/setting.h"
 
 #define TAG_PREFIX "tag:"
 
@@ -21,7 +20,7 @@ static const char *route_shape(struct arena *a, const char *text)
 
 	if (method_parse(text, n) == METHOD_OTHER || !str_starts(text + n, " /"))
 		return NULL;
-	path = paths_decode(a, text + n + 1);
+	path = model_path_decode(a, text + n + 1);
 	if (!path)
 		return NULL;
 	if (path[1] && str_ends(path, "/"))
@@ -51,13 +50,14 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	return true;
 }
 
-static void settings_check(struct reader *r, const struct model_rule *rule)
+static void settings_check(struct model *m, const struct model_rule *rule)
 {
+	struct reader *r = &m->reader;
 	const struct place open = place_get(r, rule->place, "open");
 
 	json_foreach (v, rule->place.at)
 		if (!str_eq(json_key(v), "match") &&
-			!setting_has_field(json_key(v), EXTENSION_AT_OPERATION))
+			!setting_has_field(m, json_key(v), EXTENSION_AT_OPERATION))
 			reader_refuse(r, "InvalidRule", place_member(r, rule->place, v),
 				"is not a setting of operations; check its spelling with kubectl explain api.spec.operations");
 	if (json_len(rule->place.at) < 2)
@@ -93,7 +93,7 @@ void rules_read(struct model *m)
 				"%s, expected a rule such as {match: GET /status, open: true}",
 				json_type_name(v));
 		else if (match_read(m, rule))
-			settings_check(r, rule);
+			settings_check(m, rule);
 	}
 }
 

@@ -3,7 +3,7 @@
 #ifndef TOOLKIT_SETTING_TRAFFIC_H
 #define TOOLKIT_SETTING_TRAFFIC_H
 
-#include "toolkit/openapi/extension.h"
+#include "toolkit/setting/setting.h"
 
 void traffic_read_source_ranges(const struct setting *s);
 void traffic_read_compression(const struct setting *s);

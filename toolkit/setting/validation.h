@@ -2,7 +2,7 @@
 #ifndef TOOLKIT_SETTING_VALIDATION_H
 #define TOOLKIT_SETTING_VALIDATION_H
 
-#include "toolkit/openapi/extension.h"
+#include "toolkit/setting/setting.h"
 
 void validation_read(const struct setting *f); /* x-apim-validation */
 

@@ -99,6 +99,18 @@ static bool tier_finish(struct loader *l, struct tier *t)
 	return l->c->limits.given || field_bad(l, "tier", "a contract that has limits");
 }
 
+static bool tiers_finish(struct loader *l, struct tiers *list)
+{
+	for (size_t i = 0; i < list->n; i++) {
+		struct tier *t = &list->at[i];
+
+		t->limit = limits_find(&l->c->limits, LIMIT_RESOURCE, t->name);
+		if (!t->limit)
+			return field_bad(l, "rateLimits", "names of resource policies");
+	}
+	return true;
+}
+
 bool operation_finish(struct loader *l, void *object)
 {
 	struct contract_operation *op = object;
@@ -113,15 +125,17 @@ bool operation_finish(struct loader *l, void *object)
 	op->number = l->c->n_operations++;
 	if (op->number == CONTRACT_MAX_OPERATIONS)
 		return field_bad(l, "operations", "10000 in all at most");
-	return tier_finish(l, &op->tier);
+	return tier_finish(l, &op->tier) && tiers_finish(l, &op->rate_limits);
 }
 
 bool path_finish(struct loader *l, void *object)
 {
 	struct contract_path *p = object;
 
+	if (p->n_operations == 0 && !p->hidden)
+		return field_bad(l, "operations", "at least one");
 	for (size_t i = 0; i < p->n_operations; i++) {
-		if (p->methods & p->operations[i].method)
+		if ((p->methods | p->hidden) & p->operations[i].method)
 			return field_bad(l, "operations", "each method once");
 		p->methods |= p->operations[i].method;
 	}
@@ -168,7 +182,8 @@ bool api_finish(struct loader *l, void *object)
 		return field_bad(l, "mutualSsl", "https among the transports");
 	if (!contract_base_path_ok(api->base_path, l->err))
 		return err_wrap(l->err, "basePath");
-	return tier_finish(l, &api->tier) && paths_differ(l, api);
+	return tier_finish(l, &api->tier) && tiers_finish(l, &api->rate_limits) &&
+	       paths_differ(l, api);
 }
 
 /* ---- the whole ---- */

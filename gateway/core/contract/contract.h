@@ -229,6 +229,7 @@ struct contract_operation {
 			   */
 	size_t sandbox;	  /* the same for SANDBOX; SIZE_MAX: none */
 	struct tier tier; /* only if the API has none */
+	struct tiers rate_limits;      /* besides the API's */
 	struct contract_hooks hooks;   /* besides the API's */
 	struct contract_body *request; /* NULL: requests are not validated */
 	struct contract_body *answers; /* n_answers 0: answers are not validated */
@@ -248,6 +249,7 @@ struct contract_path {
 	size_t n_operations;
 	uint32_t matrix;      /* a bit for each segment that may contain ";" */
 	unsigned int methods; /* union of enum method of the operations */
+	uint32_t hidden;      /* the same of hidden operations, which are not among them */
 };
 
 /* Which web pages may read an API's answers. "*" in a list is everything. */
@@ -302,10 +304,12 @@ struct contract_api {
 	const char *auth_header; /* lower case: "authorization" */
 	struct contract_transport transport;
 	struct contract_validation validation;
-	struct contract_cors *cors;  /* NULL: nothing is said about origins */
-	struct tier tier;	     /* for all operations together */
-	struct contract_hooks hooks; /* of all operations */
-	uint32_t cache_s;	     /* how long answers may be kept at most; 0: not at all */
+	struct contract_cors *cors;   /* NULL: nothing is said about origins */
+	struct tier tier;	      /* for all operations together */
+	struct tiers rate_limits;     /* the same */
+	bool replaces_default_limits; /* the tiers Default and Unauthenticated do not apply */
+	struct contract_hooks hooks;  /* of all operations */
+	uint32_t cache_s;	      /* how long answers may be kept at most; 0: not at all */
 	struct source_ranges *source_ranges;  /* NULL: every address may call */
 	struct header_rules *request_headers; /* NULL: no changes */
 	struct header_rules *response_headers;

@@ -97,6 +97,7 @@ static bool contract_has_limits(const void *c)
 }
 
 _Static_assert(offsetof(struct contract_script, text) == 0, "a script is read as a text");
+_Static_assert(offsetof(struct tier, name) == 0, "a tier is read as a text");
 
 /* clang-format off */
 /* NOLINTBEGIN(bugprone-macro-parentheses,bugprone-sizeof-expression): arguments name members */
@@ -347,6 +348,7 @@ static const struct row operation_rows[] = {
 	{ "endpoint", ROW_INDEX, ONE(endpoint), INDEX(endpoints, n_endpoints, "endpoint") },
 	{ "sandbox", ROW_INDEX, ONE(sandbox), INDEX(endpoints, n_endpoints, "endpoint") },
 	{ "tier", ROW_TEXT, ONE(tier.name) },
+	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_LISTED) },
 	{ "requestHook", ROW_REFERENCE, ONE(hooks.request), A_SCRIPT },
 	{ "responseHook", ROW_REFERENCE, ONE(hooks.response), A_SCRIPT },
 	{ "request", ROW_POINTER, ONE(request), .form = &request_form },
@@ -366,7 +368,8 @@ static const struct row path_rows[] = {
 	{ "template", ROW_TEXT, ONE(template), REQUIRED },
 	{ "matrix", ROW_NUMBER, ONE(matrix), RANGE(1, UINT32_MAX) },
 	{ "operations", ROW_OBJECT, LIST(operations, n_operations, CONTRACT_MAX_OPERATIONS),
-		NOT_EMPTY, .form = &operation_form },
+		REQUIRED, .form = &operation_form },
+	{ "hidden", ROW_NUMBER, ONE(hidden), RANGE(1, METHOD_OTHER - 1) },
 	{ 0 } };
 static const struct form path_form = { path_rows, sizeof(OF), path_finish };
 #undef OF
@@ -389,6 +392,8 @@ static const struct row api_rows[] = {
 	{ "authHeader", ROW_TEXT, ONE(auth_header), REQUIRED, .max = 128, A_HEADER },
 	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form },
 	{ "tier", ROW_TEXT, ONE(tier.name) },
+	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_LISTED) },
+	{ "replacesDefaultLimits", ROW_FLAG, ONE(replaces_default_limits) },
 	{ "transports", ROW_WORD, ONE(transport.only), WORDS(transports, "http or https") },
 	{ "mutualSsl", ROW_WORD, ONE(transport.client_cert),
 		WORDS(client_certs, "optional or mandatory") },

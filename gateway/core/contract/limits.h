@@ -24,7 +24,8 @@ enum limit_list {
 
 enum {
 	ADDRESS_BYTES = 16,
-	LIMITS_MAX = 20000, /* policies of one list: more than a ConfigMap holds */
+	LIMITS_MAX = 20000,    /* policies of one list: more than a ConfigMap holds */
+	LIMITS_MAX_LISTED = 4, /* in rateLimits of an API, or of an operation */
 	LIMIT_MAX_OVERRIDES = 1000,
 };
 
@@ -76,6 +77,12 @@ struct limit {
 struct tier {
 	const char *name;	   /* NULL: none */
 	const struct limit *limit; /* NULL although named: there is no such policy */
+};
+
+/* rateLimits. A loaded contract has the policy of each. */
+struct tiers {
+	struct tier *at;
+	size_t n;
 };
 
 struct limits {

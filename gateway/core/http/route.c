@@ -410,6 +410,8 @@ static struct target target_of_servlet(struct arena *a, struct span left)
 
 static bool route_bypasses(const struct route *route, const struct route *other)
 {
+	if (route->path && other->path && route->path != other->path && other->path->hidden)
+		return true;
 	for (size_t i = 0; route->path && other->path && i < other->path->n_operations; i++)
 		for (size_t k = 0; k < route->path->n_operations; k++) {
 			const struct contract_operation *theirs = &other->path->operations[i];

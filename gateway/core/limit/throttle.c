@@ -32,6 +32,7 @@ enum level {
 	LEVEL_APPLICATION = 'p',
 	LEVEL_ADDRESS = 'i',
 	LEVEL_PER = 'v', /* one value's counter within another level */
+	LEVEL_LISTED = 'l',
 };
 
 struct levels {
@@ -184,6 +185,21 @@ static const struct limit *without_end(struct arena *a, const struct limit *limi
 	return copy;
 }
 
+/* template and method: of the operation, or "" for the API's list. */
+static void add_listed(struct throttle *t, const struct contract_api *api, const struct tiers *list,
+	const char *template, const char *method, struct levels *l)
+{
+	for (size_t i = 0; i < list->n; i++) {
+		const struct limit *limit = list->at[i].limit;
+		const struct span texts[] = { span_of(api->base_path), span_of(api->version),
+			span_of(template), span_of(method), span_of(limit->name) };
+
+		if (applies(l, limit))
+			add(l, *template ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
+				key_hash(t, l->a, LEVEL_LISTED, texts, ARRAY_LEN(texts)));
+	}
+}
+
 static bool add_documented(struct throttle *t, const struct verdict *v, struct levels *l)
 {
 	const struct tier *api = &v->api->tier;
@@ -195,6 +211,11 @@ static bool add_documented(struct throttle *t, const struct verdict *v, struct l
 		add_api(t, api->limit, v, l);
 	if (operation->limit && applies(l, operation->limit))
 		add(l, REFUSAL_OPERATION_LIMIT, operation->limit, operation_key(t, l->a, v));
+	if (v->api->rate_limits.n > 0)
+		add_listed(t, v->api, &v->api->rate_limits, "", "", l);
+	if (v->operation->rate_limits.n > 0)
+		add_listed(t, v->api, &v->operation->rate_limits, v->path->template,
+			method_name(v->operation->method), l);
 	return true;
 }
 
@@ -210,7 +231,8 @@ static bool add_caller(
 			return false;
 		add_api(t, limit, v, l);
 	}
-	if (!is_unlimited(who->subscription_tier)) {
+	if (!is_unlimited(who->subscription_tier) &&
+		!(v->api->replaces_default_limits && str_eq(who->subscription_tier, "Default"))) {
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)
 			return false;
@@ -235,6 +257,8 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 		limits_find(&t->contract->limits, LIMIT_SUBSCRIPTION, "Unauthenticated");
 	char buffer[ADDRESS_BYTES];
 
+	if (v->api->replaces_default_limits)
+		return true;
 	if (!limit)
 		return false;
 	if (applies(l, limit))

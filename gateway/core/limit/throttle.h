@@ -2,6 +2,8 @@
  *
  * - API (900800): the tier at the root, else the key manager's; for base path and version
  * - operation (900802): the operation's tier; for the operation
+ * - rateLimits of the API (900800), which replace Default and Unauthenticated, and of the operation
+ *   (900802); each has a counter of its own
  * - subscription (900804): the token's subscribedAPIs, else Default; for application and API
  * - application (900803): the token's application.tier; for application and user
  * - open (900804), instead of the last two: Unauthenticated; for address and API

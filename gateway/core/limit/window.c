@@ -123,6 +123,8 @@ static struct window_entry *make_room(struct window_table *t, const struct windo
 	for (size_t i = 0; i < WINDOW_WAYS; i++)
 		if (!is_among(&at[i], kept, n_kept) && (!first || goes_first(&at[i], first)))
 			first = &at[i];
+	if (!first) /* a request may have more counters than a bucket has places */
+		first = at;
 	t->evicted += first->end_s > now_s;
 	*first = (struct window_entry){ .key = *key };
 	return first;

@@ -16,13 +16,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct limit;
+#include "gateway/core/contract/limits.h"
+
 struct share;
 struct window_table;
 
 enum {
-	WINDOW_WAYS = 8, /* places that a key may have */
-	WINDOW_USES = 4, /* counters that one request may need */
+	WINDOW_WAYS = 8,			 /* places that a key may have */
+	WINDOW_USES = 4 + 2 * LIMITS_MAX_LISTED, /* counters that one request may need */
 	WINDOW_SECRET_BYTES = 16,
 };
 

@@ -192,13 +192,29 @@ test_add_and_update_refuse_what_toolkit_check_refuses() {
 	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
 	k get configmaps,apis -o json >"$TMP/before"
 	for flag in --dry-run=false --dry-run; do
-		expect_failure 1 "$TMP/bare.yaml:1: no operation has an endpoint; add x-wso2-production-endpoints: {urls: [http://…]} at the root
+		expect_failure 1 "$TMP/bare.yaml:1: no operation has an endpoint; add x-wso2-production-endpoints: {urls: [http://…]} at the root, or set spec.backends of the API
 error: the operator would reject this API: correct the 1 error above; nothing was changed" \
 			"$apictl" update api -n store "--from-file=$TMP/bare.yaml" --replicas=2 "$flag"
 		fails "$apictl" add api -n other "--from-file=$TMP/bare.yaml" "$flag"
 		fails "$apictl" add api -n twice -f "$TMP/products_swagger.yaml" -f "$TMP/next.yaml" "$flag"
 	done
 	diff "$TMP/before" <(k get configmaps,apis -o json)
+}
+
+test_a_generated_document_gets_backend_and_base_path_from_flags() {
+	new_namespace generated
+	echo '{"openapi": "3.1.0", "info": {"title": "Orders", "version": "0.1.0"}, "paths": {"/status": {"get": {"operationId": "status"}}}}' >"$TMP/openapi.json"
+	fails "$apictl" add api -n orders -f "$TMP/openapi.json" --backend orders:8000
+	"$apictl" add api -n orders -f "$TMP/openapi.json" --backend http://orders:8000 --backend orders-next --base-path /orders/v1
+	is api orders '{.spec.basePath} {.spec.backends}' '/orders/v1 [{"url":"http://orders:8000"},{"targetEndpoint":"orders-next"}]'
+	k patch api orders --type merge -p '{"spec": {"operations": [{"match": "status", "open": true}]}}'
+	fails "$apictl" update api -n orders --base-path /health 2>"$TMP/said"
+	grep -q '^spec.basePath: "/health" is reserved' "$TMP/said"
+	"$apictl" update api -n orders --base-path /orders/v2
+	is api orders '{.spec.basePath} {.spec.backends[0].url} {.spec.operations[0].match}' '/orders/v2 http://orders:8000 status'
+	sed -i 's/"status"}/"state"}/' "$TMP/openapi.json"
+	fails "$apictl" update api -n orders -f "$TMP/openapi.json" 2>"$TMP/said"
+	grep -q '^spec.operations\[0\].match: "status" matches no operation' "$TMP/said"
 }
 
 test_objects_that_a_document_names_may_come_later() {

@@ -89,9 +89,14 @@ static void mounted_inputs_compile_alike(
 {
 	struct toolkit_inputs mounted = { 0 };
 	struct err err = { .msg = "" };
-	const char *stage = stage_text(a, in);
+	struct toolkit_inputs resolved = *in;
 	const char *bundle = bundle_text(a, in, &err);
+	struct toolkit_scan scan;
+	const char *stage;
 
+	toolkit_scan(a, in, &scan);
+	resolved.fields = scan.fields;
+	stage = stage_text(a, &resolved);
 	if (!bundle || !stage_read(a, stage, strlen(stage), &mounted, &err) ||
 		!bundle_read(a, bundle, &mounted, &err))
 		fail_msg("%s", err.msg);

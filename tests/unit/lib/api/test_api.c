@@ -86,7 +86,7 @@ static void a_name_that_no_object_has_is_refused(void **state UNUSED)
 		findings_fatal(&x.findings)->path, "spec.definition.swaggerConfigmapNames[0]");
 }
 
-static void replicas_are_needed_and_not_negative(void **state UNUSED)
+static void replicas_default_to_one_and_are_not_negative(void **state UNUSED)
 {
 	AUTO(release)
 	struct fixture none = decoded("{'definition':{'configmapName':'a'}}");
@@ -95,7 +95,8 @@ static void replicas_are_needed_and_not_negative(void **state UNUSED)
 	AUTO(release)
 	struct fixture half = decoded("{'replicas':'1','definition':{'configmapName':'a'}}");
 
-	assert_string_equal(findings_fatal_text(&none.findings), "spec.replicas: is missing");
+	assert_null(findings_fatal(&none.findings));
+	assert_int_equal(none.api.replicas, 1);
 	assert_string_equal(findings_fatal_text(&negative.findings),
 		"spec.replicas: is -1, expected 0 to 2147483647");
 	assert_string_equal(findings_fatal_text(&half.findings),
@@ -292,7 +293,7 @@ int main(void)
 		cmocka_unit_test(an_empty_list_is_none),
 		cmocka_unit_test(no_document_is_the_users_error),
 		cmocka_unit_test(a_name_that_no_object_has_is_refused),
-		cmocka_unit_test(replicas_are_needed_and_not_negative),
+		cmocka_unit_test(replicas_default_to_one_and_are_not_negative),
 		cmocka_unit_test(environment_splits_at_the_first_equals_sign),
 		cmocka_unit_test(a_bad_environment_entry_is_named_without_its_value),
 		cmocka_unit_test(an_unknown_mode_is_its_own_reason),

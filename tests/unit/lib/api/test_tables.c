@@ -37,7 +37,7 @@ static void add_row(struct arena *a, struct json *rows, const char *prefix, cons
 	const char *bound =
 		f->type == FIELD_STRINGS ? arena_printf(a, "%d entries", FIELD_MAX_ITEMS) : "";
 
-	if (f->type == FIELD_INT && f->min >= 0)
+	if (f->type == FIELD_INT && f->min >= 0 && !(f->flags & FIELD_SETTING))
 		bound = f->max < INT32_MAX ? arena_printf(a, "%d to %d", (int)f->min, (int)f->max)
 					   : arena_printf(a, "from %d", (int)f->min);
 	json_set(a, rows, arena_printf(a, "%s%s", prefix, f->key),

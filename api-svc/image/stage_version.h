@@ -1,0 +1,16 @@
+/* Keeps settings away from images that would ignore or refuse them (ADR 75). */
+#ifndef API_SVC_IMAGE_STAGE_VERSION_H
+#define API_SVC_IMAGE_STAGE_VERSION_H
+
+#include <stdbool.h>
+
+struct inputs;
+
+/* The newest version of a stage that the API's image is known to read. is_own_build: the tag of
+ * spec.image is the one that this operator would give it. */
+int stage_version_of_image(const struct inputs *in, bool is_own_build);
+
+/* Adds the problem that the image cannot have the setting. */
+void stage_version_refuse(struct inputs *in, const char *setting);
+
+#endif

@@ -1,0 +1,11 @@
+api:
+  basePath: /both
+  security: [absent]
+  operations: [{match: status_of, open: true}, {match: "tag:internal", hidden: true}]
+securities:
+  - {name: keycloak, type: jwt, issuers: [{issuer: "https://id.example", jwksUrl: "https://id.example/keys"}]}
+  - {name: keys, type: apikey}
+policies:
+  resourcePolicies:
+    - per-user: {count: 10, unitTime: 1, timeUnit: min}
+    - writes: {count: 2, unitTime: 1, timeUnit: min}

@@ -1,0 +1,260 @@
+/* The API's settings on their way to the stage, the routes and the portal. */
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/world.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+#define GENERATED                                                                                                              \
+	"{openapi: 3.1.0, info: {title: Orders, version: \"%s\"}, servers: [{url: \"http://orders\"}], "                       \
+	"tags: [{name: orders}, {name: internal}], paths: {"                                                                   \
+	"/status: {get: {operationId: status, tags: [orders], responses: {200: {$ref: \"#/components/responses/Shared\"}}}}, " \
+	"/audit: {get: {tags: [%s], responses: {200: {$ref: \"#/components/responses/Audit\"}, "                               \
+	"404: {$ref: \"#/components/responses/Shared\"}}}}}, "                                                                 \
+	"components: {responses: {Shared: {description: a}, Audit: {description: b, content: "                                 \
+	"{application/json: {schema: {$ref: \"#/components/schemas/Secret\"}}}}}, "                                            \
+	"schemas: {Secret: {type: object}, Unused: {type: object}}}}"
+#define FIELDS                                                                                     \
+	"{'basePath':'/orders/v1','publishedVersion':'v1','operations':"                           \
+	"[{'match':'status','open':true},{'match':'tag:internal','hidden':true}]}"
+
+static void generate(struct served *s, const char *version, const char *tag)
+{
+	struct arena *a = s->arena;
+
+	memory_put(&s->memory,
+		json_text(a,
+			json_format(a,
+				"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'doc'},'data':{'a.yaml':%s}}",
+				arena_printf(a, GENERATED, version, tag))));
+}
+
+static const char *stage_of(struct served *s)
+{
+	return meta_annotation(served_template(s), "apim.wso2.com/stage");
+}
+
+static const char *image_of(struct served *s, const char *key)
+{
+	return arena_dup(s->arena, json_get_str(served_status(s, "image"), key));
+}
+
+static struct served *generated(struct arena *a)
+{
+	struct served *s = served_new(a);
+
+	served_configure(s, "portal", "{}");
+	generate(s, "0.4.17", "internal");
+	served_spec(s, FIELDS);
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	return s;
+}
+
+/* As an operator without settings left it. */
+static void status_forget_stage_versions(struct served *s)
+{
+	struct arena *a = s->arena;
+	struct json *history = json_array(a);
+
+	json_foreach (entry, served_status(s, "history")) {
+		struct json *copy = json_dup(a, entry);
+
+		json_remove(copy, "stageVersion");
+		json_add(history, copy);
+	}
+	served_put(s, "API", "store",
+		arena_printf(a, "'status':{'history':%s}", json_text(a, history)));
+}
+
+static void a_stage_without_settings_has_no_new_member(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_spec(s, "{'operations':[],'basePath':''}");
+	served_settle(s);
+	assert_null(strstr(stage_of(s), "\"api\""));
+	assert_null(strstr(stage_of(s), "\"version\""));
+}
+
+static void the_stage_has_method_and_path_for_each_match(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+
+	assert_non_null(strstr(stage_of(s), "{\"/orders/v1\":[\"GET /status\"]}"));
+	assert_non_null(strstr(stage_of(s), "{\"/orders/v1\":[\"GET /audit\"]}"));
+	assert_non_null(strstr(stage_of(s), "\"version\":2"));
+}
+
+static void a_rule_without_an_operation_keeps_the_gateway_as_it_is(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+	const struct json *before = json_dup(a, served_template(s));
+
+	generate(s, "0.4.18", "Internal");
+	served_settle(s);
+	served_says(s, "Accepted",
+		"False InvalidField: spec.operations[1].match: \"tag:internal\" matches no operation; did you mean \"tag:Internal\"?");
+	assert_true(json_equal(before, served_template(s)));
+}
+
+static void the_portal_shows_the_published_version_without_hidden_parts(void **state UNUSED)
+{
+	static const char *const hidden[] = { "/audit", "Audit", "Secret", "internal", "0.4.17" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+	const struct json *spec = json_get(served_get(s, KIND_PORTAL_API, "store"), "spec");
+
+	assert_string_equal(json_get_str(spec, "context"), "/orders/v1");
+	assert_string_equal(json_get_str(spec, "version"), "v1");
+	for (size_t i = 0; i < ARRAY_LEN(hidden); i++)
+		served_assert_lacks(s, spec, hidden[i]);
+	assert_non_null(strstr(json_get_str(spec, "document"), "\"Shared\":"));
+	assert_non_null(strstr(json_get_str(spec, "document"), "\"Unused\":"));
+	assert_string_equal(image_of(s, "version"), "0.4.17");
+}
+
+static void the_ingress_has_the_base_path_of_the_field(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+
+	served_spec(s, "{'ingressHostname':'api.example'}");
+	served_settle(s);
+	served_assert_has(
+		s, served_get(s, KIND_INGRESS, "api-operator-ingress-store"), "\"/orders/v1");
+}
+
+static void a_missing_security_or_rate_limit_holds_the_rollout_back(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_spec(s, "{'rateLimits':['per-user']}");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "False PolicyNotFound: rateLimits names \"per-user\"");
+	assert_null(served_template(s));
+	served_put(s, "RateLimiting", "per-user",
+		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':5}}");
+	served_spec(s, "{'security':['keycloak'],'operations':[{'match':'GET /x','open':false}]}");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "Security \"keycloak\" not found");
+	assert_null(served_template(s));
+}
+
+static void an_unknown_image_gets_no_setting(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+	const struct json *before = json_dup(a, served_template(s));
+
+	served_spec(s, "{'image':'other:1'}");
+	served_settle(s);
+	served_says(s, "Accepted",
+		"False ImageTooOld: spec.basePath needs an image with stageVersion 2");
+	assert_true(json_equal(before, served_template(s)));
+	served_spec(s, "{'imageStageVersion':2}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_assert_has(s, served_template(s), "other:1");
+}
+
+static void an_unknown_image_gets_no_new_extension(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_document(s, "v1", "x-apim-rate-limits: []");
+	served_spec(s, "{'image':'other:1'}");
+	served_settle(s);
+	served_says(s, "Accepted", "False ImageTooOld: x-apim-rate-limits needs");
+	assert_null(served_template(s));
+}
+
+static void an_unknown_image_gets_no_limit_for_each_user(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_put(s, "RateLimiting", "gold",
+		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':5}}");
+	served_document(s, "v1", "x-wso2-throttling-tier: gold");
+	served_spec(s, "{'image':'other:1'}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_put(s, "RateLimiting", "gold", "'spec':{'per':{'claim':'sub'}}");
+	served_settle(s);
+	served_says(s, "Accepted", "False ImageTooOld: spec.per of RateLimiting \"gold\" needs");
+}
+
+static void a_backend_of_another_namespace_needs_its_permission(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_isolated(a);
+
+	served_configure(s, "controller-config", "{'sharedEndpointNamespaces':'shared'}");
+	served_spec(s, "{'backends':[{'targetEndpoint':'payroll.finance'}]}");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "False RefNotPermitted: TargetEndpoint \"payroll\"");
+	served_spec(s, "{'backends':[{'url':'http://user:secret@orders'}]}");
+	served_settle(s);
+	served_says(s, "Accepted", "False InvalidField: spec.backends[0].url");
+	served_assert_lacks(s, served_status(s, "conditions"), "secret@");
+}
+
+static void a_promoted_image_keeps_its_settings_through_an_upgrade(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+
+	served_spec(s, arena_printf(a, "{'image':'staging%s'}", strrchr(image_of(s, "ref"), ':')));
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	s->rt.env = json_format(a, "{'TOOLKIT_IMAGE':'t:2','RUNTIME_IMAGE':'g:2'}");
+	served_spec(s, "{'basePath':'/orders/v2'}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_non_null(strstr(stage_of(s), "/orders/v2"));
+}
+
+static void a_rollback_needs_an_image_with_settings(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+	const char *first = image_of(s, "digest");
+
+	generate(s, "0.4.18", "internal");
+	served_settle(s);
+	served_spec(s, arena_printf(a, "{'rollbackTo':'%s'}", first));
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_non_null(strstr(stage_of(s), "GET /audit"));
+	status_forget_stage_versions(s);
+	served_settle(s);
+	served_says(
+		s, "Accepted", "False ImageTooOld: spec.basePath is not supported by the image of");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_stage_without_settings_has_no_new_member),
+		cmocka_unit_test(the_stage_has_method_and_path_for_each_match),
+		cmocka_unit_test(a_rule_without_an_operation_keeps_the_gateway_as_it_is),
+		cmocka_unit_test(the_portal_shows_the_published_version_without_hidden_parts),
+		cmocka_unit_test(the_ingress_has_the_base_path_of_the_field),
+		cmocka_unit_test(a_missing_security_or_rate_limit_holds_the_rollout_back),
+		cmocka_unit_test(an_unknown_image_gets_no_setting),
+		cmocka_unit_test(an_unknown_image_gets_no_new_extension),
+		cmocka_unit_test(an_unknown_image_gets_no_limit_for_each_user),
+		cmocka_unit_test(a_backend_of_another_namespace_needs_its_permission),
+		cmocka_unit_test(a_promoted_image_keeps_its_settings_through_an_upgrade),
+		cmocka_unit_test(a_rollback_needs_an_image_with_settings),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,59 @@
+/* A setting of the gateway, and which of its sources applies.
+ *
+ * A setting has up to two sources: an extension of the document, and a field of the API. From the
+ * weakest to the strongest: the root's extension, the operation's extension, the API's field, and
+ * the last matching rule of spec.operations. openapi/extension.c has the table of all settings.
+ */
+#ifndef TOOLKIT_SETTING_SETTING_H
+#define TOOLKIT_SETTING_SETTING_H
+
+#include "toolkit/openapi/model.h"
+
+enum extension_level {
+	EXTENSION_AT_ROOT,
+	EXTENSION_AT_PATH,
+	EXTENSION_AT_OPERATION
+};
+
+enum {
+	/* An operation's value adds to the root's, so the API's field does not replace it. */
+	SETTING_ADDS = 1 << 3,
+};
+
+/* What `toolkit diff` does with a changed value. */
+enum diff_rule {
+	DIFF_WARNS,    /* the effect on callers depends on other objects, or on a script */
+	DIFF_COMPARES, /* diff/diff.c has a rule for its member of the model */
+	DIFF_IGNORES,  /* callers notice nothing */
+};
+
+/* The source that applies. Its reader writes into m->contract, m->inherited or op->contract. */
+struct setting {
+	struct reader *r;
+	struct model *m;
+	struct model_operation *op; /* NULL at the root */
+	struct place p;
+};
+
+struct setting_row {
+	const char *name;    /* of the extension */
+	unsigned int levels; /* a bit for each enum extension_level, and SETTING_ADDS */
+	enum diff_rule diff;
+	void (*read)(const struct setting *s);
+	const char *field; /* below spec, or in a rule of spec.operations; NULL: none */
+};
+
+/* The source at the root (op is NULL) or at an operation. Its value is NULL if that level has
+ * none. */
+struct place setting_source(
+	struct model *m, const struct model_operation *op, const struct setting_row *row);
+
+/* The same by the name of an extension of the table. */
+struct place setting_place(struct model *m, const struct model_operation *op, const char *name);
+
+bool setting_has_field(const struct model *m, const char *field, enum extension_level level);
+
+/* Calls the readers of the API's fields (op is NULL), or of the operation's rules. */
+void settings_read_fields(struct model *m, struct model_operation *op);
+
+#endif
