@@ -15,6 +15,7 @@
 
 enum {
 	OWN_COUNTERS = 4096, /* where there are no shared ones: tests, tools */
+	MINUTE_S = 60,
 };
 
 struct throttle {
@@ -111,14 +112,20 @@ static struct window_key operation_key(struct throttle *t, struct arena *a, cons
 	return key_hash(t, a, LEVEL_OPERATION, texts, ARRAY_LEN(texts));
 }
 
+/* After a change of plan, an application has tokens with both plans. On one counter, windows of
+ * different lengths would reset each other. A minute adds nothing to the key, so that the built-in
+ * tiers share their counters with older pods. */
 static struct window_key subscription_key(struct throttle *t, struct arena *a,
-	const struct contract_api *api, const struct caller *who)
+	const struct contract_api *api, const struct caller *who, const struct limit *limit)
 {
-	const struct span texts[] = { span_of(api->base_path), span_of(api->version),
+	struct span texts[] = { span_of(api->base_path), span_of(api->version),
 		span_of(who->application), span_of(who->user), span_of(who->issuer) };
+	const int64_t window_s = limit_window_s(limit);
+	size_t n = ARRAY_LEN(texts) - (who->has_application ? 2 : 0);
 
-	return key_hash(
-		t, a, LEVEL_SUBSCRIPTION, texts, ARRAY_LEN(texts) - (who->has_application ? 2 : 0));
+	if (who->has_application && window_s != MINUTE_S)
+		texts[n++] = span_of(arena_printf(a, "%lld", (long long)window_s));
+	return key_hash(t, a, LEVEL_SUBSCRIPTION, texts, n);
 }
 
 static struct window_key application_key(
@@ -239,7 +246,7 @@ static bool add_caller(
 		if (applies(l, limit))
 			add(l, REFUSAL_SUBSCRIPTION_LIMIT,
 				who->over_quota ? without_end(l->a, limit) : limit,
-				subscription_key(t, l->a, v->api, who));
+				subscription_key(t, l->a, v->api, who, limit));
 	}
 	if (!is_unlimited(who->application_tier)) {
 		limit = limits_find(limits, LIMIT_APPLICATION, who->application_tier);

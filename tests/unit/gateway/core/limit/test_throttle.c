@@ -51,6 +51,7 @@ static const char limits[] =
 	LIMIT("three", "3") "],"
 	"'application':[" LIMIT("small", "2") "],"
 	"'subscription':[" LIMIT("Default", "6") "," LIMIT("Silver", "4") "," LIMIT("Unauthenticated", "9")
+	",{'name':'daily','count':3,'unitSeconds':86400,'units':1,'overQuota':false}"
 	",{'name':'soft','count':1,'unitSeconds':60,'units':1,'overQuota':true}]}";
 /* clang-format on */
 
@@ -316,6 +317,22 @@ static void a_subscription_has_the_tier_it_says(void **state)
 		assert_int_equal(get_as(core, "/other/secured", claims), 200);
 }
 
+#define WITH_PLAN(name) \
+	"{\"iss\":\"iss\",\"application\":{\"id\":1},\"subscribedAPIs\":[{\"name\":\"Plain\"," \
+	"\"version\":\"1\",\"subscriptionTier\":\"" name "\"}]}"
+
+static void keys_with_different_plans_do_not_reset_each_other(void **state UNUSED)
+{
+	struct core *core = gateway(a);
+	int passed = 0;
+
+	for (int i = 0; i < 10; i++) {
+		passed += get_as(core, "/plain/secured", WITH_PLAN("Silver")) == 200;
+		passed += get_as(core, "/plain/secured", WITH_PLAN("daily")) == 200;
+	}
+	assert_int_equal(passed, 4 + 3);
+}
+
 static void a_subscription_tier_of_null_is_the_default(void **state)
 {
 	struct core *core = gateway(a);
@@ -504,6 +521,7 @@ int main(void)
 		TEST(a_caller_without_application_is_its_client_and_subject),
 		TEST(the_users_of_an_application_share_its_subscription),
 		TEST(a_subscription_has_the_tier_it_says),
+		TEST(keys_with_different_plans_do_not_reset_each_other),
 		TEST(a_subscription_tier_of_null_is_the_default),
 		TEST(a_soft_subscription_is_never_refused),
 		TEST(an_application_is_counted_by_user_over_all_apis),
