@@ -53,7 +53,7 @@ enum verdict_kind {
 	VERDICT_WAIT,	 /* decide again when the result of verdict.wait is there */
 };
 
-/* The limit that the client meets first. */
+/* The state of a rate limit after a call. */
 struct verdict_limit {
 	int64_t count; /* 0: none */
 	int64_t remaining;
@@ -105,7 +105,8 @@ struct verdict {
 	struct violations violations; /* of the request against the document */
 	bool is_only_reported;	      /* it has some, and passed */
 	bool sandbox;
-	struct verdict_limit limit;
+	struct verdict_limit limit;	  /* the one that the client meets first */
+	struct verdict_limit plan_limit;  /* that of the caller's subscription */
 	const struct window_use *charged; /* limits on bytes: for core_charge */
 	size_t n_charged;
 	struct span

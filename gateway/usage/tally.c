@@ -17,7 +17,8 @@ struct line {
 	uint64_t ms;
 	uint64_t backend_ms;
 	uint32_t most_ms;
-	struct verdict_limit quota; /* when least of it remained; reset_s is Unix time */
+	struct verdict_limit quota;	 /* when least of it remained; reset_s is Unix time */
+	struct verdict_limit plan_quota; /* the same for the subscription's limit */
 };
 
 struct tally {
@@ -150,6 +151,15 @@ void tally_lose(struct tally *t, uint64_t requests, int64_t now_ms)
 	t->lost += requests;
 }
 
+static void quota_keep_lowest(
+	struct verdict_limit *kept, const struct verdict_limit *seen, int64_t now_ms)
+{
+	if (seen->count <= 0 || (kept->count > 0 && seen->remaining > kept->remaining))
+		return;
+	*kept = *seen;
+	kept->reset_s = now_ms / 1000 + (uint32_t)seen->reset_s;
+}
+
 void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 {
 	struct line *l = line_of(t, u, u->key_id.n > 0 ? TALLY_MAX_LINES : TALLY_MAX_NAMED_LINES);
@@ -158,7 +168,7 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 		struct usage unnamed = *u;
 
 		unnamed.application = unnamed.application_id = span_of("");
-		unnamed.limit = (struct verdict_limit){ 0 };
+		unnamed.limit = unnamed.plan_limit = (struct verdict_limit){ 0 };
 		l = line_of(t, &unnamed, TALLY_MAX_LINES);
 	}
 	if (!l) {
@@ -172,11 +182,8 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 	l->backend_ms += u->backend_ms;
 	if (u->ms > l->most_ms)
 		l->most_ms = u->ms;
-	if (u->limit.count > 0 &&
-		(l->quota.count == 0 || u->limit.remaining <= l->quota.remaining)) {
-		l->quota = u->limit;
-		l->quota.reset_s = now_ms / 1000 + (uint32_t)u->limit.reset_s;
-	}
+	quota_keep_lowest(&l->quota, &u->limit, now_ms);
+	quota_keep_lowest(&l->plan_quota, &u->plan_limit, now_ms);
 }
 
 /* ---- telling ---- */
@@ -210,6 +217,17 @@ static void add_number(struct out *o, const char *key, uint64_t n)
 	o->at = text_number(o->at, o->end, n);
 }
 
+static void quota_write(struct out *o, const char *member, const struct verdict_limit *quota)
+{
+	if (quota->count <= 0)
+		return;
+	add(o, member);
+	add_number(o, "{\"limit\":", (uint64_t)quota->count);
+	add_number(o, ",\"remaining\":", (uint64_t)quota->remaining);
+	add_number(o, ",\"resets\":", (uint64_t)quota->reset_s);
+	add(o, "}");
+}
+
 static void add_if_known(struct out *o, const struct line *l)
 {
 	const struct usage *k = &l->key;
@@ -224,12 +242,8 @@ static void add_if_known(struct out *o, const struct line *l)
 	}
 	if (k->fault != 0)
 		add_number(o, ",\"fault\":", k->fault);
-	if (l->quota.count > 0) {
-		add_number(o, ",\"quota\":{\"limit\":", (uint64_t)l->quota.count);
-		add_number(o, ",\"remaining\":", (uint64_t)l->quota.remaining);
-		add_number(o, ",\"resets\":", (uint64_t)l->quota.reset_s);
-		add(o, "}");
-	}
+	quota_write(o, ",\"quota\":", &l->quota);
+	quota_write(o, ",\"planQuota\":", &l->plan_quota);
 }
 
 static const char *line_text(struct arena *a, const struct line *l)

@@ -83,6 +83,8 @@ static void row_keep_latest(struct report *r, const struct json *total)
 		if (json_key(key))
 			json_set(a, json_sub(a, r->row, "keys"), json_key(key), json_dup(a, key));
 	json_set(a, r->row, "quota", json_dup(a, json_get(total, "quota")));
+	if (json_get(total, "planQuota"))
+		json_set(a, r->row, "planQuota", json_dup(a, json_get(total, "planQuota")));
 	if (json_get_int(lowest, "remaining", INT64_MAX) <
 		json_get_int(json_get(r->row, "lowest"), "remaining", INT64_MAX))
 		json_set(a, r->row, "lowest", json_dup(a, lowest));

@@ -170,20 +170,40 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 		json_set_int(a, keys, name_within_bounds(keys, l->key), l->time_s);
 }
 
-static void add_quota(struct arena *a, struct json *total, const struct json *seen)
+static struct json *quota_copy(struct arena *a, const struct json *seen)
 {
-	const int64_t remaining = json_get_int(seen, "remaining", 0);
-	const int64_t resets_s = json_get_int(seen, "resets", 0);
-	const struct json *last = json_get(total, "quota");
-	const struct json *quota = json_format(a, "{'limit':%l,'remaining':%l,'resets':%l}",
-		json_get_int(seen, "limit", 0), remaining, resets_s);
+	return json_format(a, "{'limit':%l,'remaining':%l,'resets':%l}",
+		json_get_int(seen, "limit", 0), json_get_int(seen, "remaining", 0),
+		json_get_int(seen, "resets", 0));
+}
 
-	if (remaining < json_get_int(json_get(total, "lowest"), "remaining", INT64_MAX))
-		json_set(a, total, "lowest", json_dup(a, quota));
-	/* Lines of one window come in any order, and round its end differently. */
-	if (llabs(resets_s - json_get_int(last, "resets", 0)) > 2 ||
-		remaining < json_get_int(last, "remaining", INT64_MAX))
-		json_set(a, total, "quota", json_dup(a, quota));
+static bool quota_is_lower(const struct json *seen, const struct json *kept)
+{
+	return json_get_int(seen, "remaining", 0) < json_get_int(kept, "remaining", INT64_MAX);
+}
+
+/* Lines of one window come in any order, and round its end differently. */
+static void quota_keep_latest(
+	struct arena *a, struct json *total, const struct json *line, const char *member)
+{
+	const struct json *seen = json_get(line, member);
+	const struct json *last = json_get(total, member);
+
+	if (seen && (quota_is_lower(seen, last) ||
+			    json_get_int(seen, "limit", 0) != json_get_int(last, "limit", 0) ||
+			    llabs(json_get_int(seen, "resets", 0) -
+				    json_get_int(last, "resets", 0)) > 2))
+		json_set(a, total, member, quota_copy(a, seen));
+}
+
+static void add_quotas(struct arena *a, struct json *total, const struct json *line)
+{
+	const struct json *nearest = json_get(line, "quota");
+
+	if (nearest && quota_is_lower(nearest, json_get(total, "lowest")))
+		json_set(a, total, "lowest", quota_copy(a, nearest));
+	quota_keep_latest(a, total, line, "quota");
+	quota_keep_latest(a, total, line, "planQuota");
 }
 
 static struct json *total_new(struct arena *a, const struct usage_line *l)
@@ -213,8 +233,7 @@ const char *total_add(struct arena *a, const char *stored, const struct vec *lin
 		if (l->position <= position)
 			continue;
 		add_calls(scratch, total, l);
-		if (json_get(l->json, "quota"))
-			add_quota(scratch, total, json_get(l->json, "quota"));
+		add_quotas(scratch, total, l->json);
 	}
 	json_set_int(scratch, total, "position", last->position);
 	return json_text(a, total);

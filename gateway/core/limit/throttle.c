@@ -304,13 +304,27 @@ static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may
 	return at;
 }
 
-static void tell(const struct window_use *u, struct verdict *ret)
+static struct verdict_limit use_quota(const struct window_use *u)
 {
-	ret->limit = (struct verdict_limit){
+	return (struct verdict_limit){
 		.count = u->limit->count,
 		.remaining = u->left > 0 ? u->left : 0,
 		.reset_s = u->reset_s,
 	};
+}
+
+static void tell(const struct window_use *u, struct verdict *ret)
+{
+	ret->limit = use_quota(u);
+}
+
+/* refused: the index of the limit that refused the call, or l->n. */
+static void plan_quota_set(const struct levels *l, size_t refused, struct verdict *ret)
+{
+	for (size_t i = 0; i < l->n; i++)
+		if (l->refusals[i] == REFUSAL_SUBSCRIPTION_LIMIT &&
+			(refused == l->n || refused == i))
+			ret->plan_limit = use_quota(&l->uses[i]);
 }
 
 /* The limit that a client will meet first. */
@@ -363,6 +377,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 			return false;
 		refused = take(t, &l, r->now_s, false);
 	}
+	plan_quota_set(&l, refused, ret);
 	if (refused == l.n) {
 		tell_nearest(&l, ret);
 		keep_charged(a, &l, ret);

@@ -3,7 +3,7 @@
 #include <string.h>
 
 enum {
-	MAGIC = 0x75736732, /* the number at its end is the layout's */
+	MAGIC = 0x75736733, /* the number at its end is the layout's */
 	CLIENT_ID_BYTES = 28,
 };
 
@@ -21,6 +21,7 @@ static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, api),
 /* The texts follow without anything between them. */
 struct record {
 	struct verdict_limit limit;
+	struct verdict_limit plan_limit;
 	uint32_t fault;
 	uint32_t ms;
 	uint32_t backend_ms;
@@ -76,6 +77,7 @@ static uint16_t bounded(struct span s)
 size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
 {
 	struct record r = { .limit = u->limit,
+		.plan_limit = u->plan_limit,
 		.fault = u->fault,
 		.ms = u->ms,
 		.backend_ms = u->backend_ms,
@@ -116,6 +118,7 @@ bool usage_next(struct usage_reader *r, struct usage *ret)
 	memcpy(&record, r->at, sizeof(record));
 	r->at += sizeof(record);
 	*ret = (struct usage){ .limit = record.limit,
+		.plan_limit = record.plan_limit,
 		.fault = record.fault,
 		.ms = record.ms,
 		.backend_ms = record.backend_ms,

@@ -29,6 +29,7 @@ struct usage {
 	struct span method; /* of the operation, and its path as the document has it */
 	struct span path;
 	struct verdict_limit limit;
+	struct verdict_limit plan_limit;
 	uint32_t fault; /* 0: none */
 	uint32_t ms;
 	uint32_t backend_ms;

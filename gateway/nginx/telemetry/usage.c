@@ -100,6 +100,7 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 		.application_id = v->application_id,
 		.key_id = v->key_id,
 		.limit = v->limit,
+		.plan_limit = v->plan_limit,
 		.fault = (uint32_t)ctx->fault,
 		.status = (uint16_t)status,
 		.sandbox = v->sandbox,

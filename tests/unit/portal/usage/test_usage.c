@@ -89,6 +89,19 @@ static void report_has_the_days_asked_for_and_the_quota(void **state)
 	assert_int_equal(ask(s, "GET", USAGE "?days=", NULL).status, 400);
 }
 
+static void report_has_the_latest_quota_of_the_plan(void **state)
+{
+	struct scene *s = *state;
+
+	put_both(s);
+	store(s, "2026-12-09T00:00:00Z",
+		"{" KEY ",'count':1,'planQuota':{'limit':9,'remaining':1,'resets':99}},{" KEY
+		",'count':1,'planQuota':{'limit':90,'remaining':81,'resets':99}}");
+	store(s, TODAY, "{" KEY ",'count':1,'quota':{'limit':5,'remaining':0,'resets':10}}");
+	assert_json(s, of_first_row(ask(s, "GET", USAGE "?days=7", NULL), "planQuota"),
+		"{'limit':90,'remaining':81,'resets':99}");
+}
+
 static void event_that_is_read_again_counts_once(void **state)
 {
 	struct scene *s = *state;
@@ -157,6 +170,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(errors_are_split_by_their_cause),
 		SCENE_TEST(report_has_the_days_asked_for_and_the_quota),
+		SCENE_TEST(report_has_the_latest_quota_of_the_plan),
 		SCENE_TEST(event_that_is_read_again_counts_once),
 		SCENE_TEST(foreign_keys_and_damaged_events_count_for_no_application),
 		SCENE_TEST(total_always_fits_into_a_message),

@@ -317,8 +317,8 @@ static void a_subscription_has_the_tier_it_says(void **state)
 		assert_int_equal(get_as(core, "/other/secured", claims), 200);
 }
 
-#define WITH_PLAN(name) \
-	"{\"iss\":\"iss\",\"application\":{\"id\":1},\"subscribedAPIs\":[{\"name\":\"Plain\"," \
+#define WITH_PLAN(name)                                                                            \
+	"{\"iss\":\"iss\",\"application\":{\"id\":1},\"subscribedAPIs\":[{\"name\":\"Plain\","     \
 	"\"version\":\"1\",\"subscriptionTier\":\"" name "\"}]}"
 
 static void keys_with_different_plans_do_not_reset_each_other(void **state UNUSED)
@@ -379,6 +379,19 @@ static void refused_credentials_are_not_counted(void **state)
 	for (int i = 0; i < 20; i++)
 		assert_int_equal(get(core, "/plain/secured"), 900902);
 	passes(core, "/plain/secured", "{\"iss\":\"iss\"}", 6, 900804);
+}
+
+static void the_quota_of_the_plan_is_known_beside_a_nearer_limit(void **state UNUSED)
+{
+	const char *token = a_token(
+		a, test_key(0), "{\"iss\":\"iss\",\"application\":{\"id\":1,\"tier\":\"small\"}}");
+	struct core *core = gateway(a);
+	struct verdict v;
+
+	decide(core, a, METHOD_GET, "/plain/secured", arena_printf(a, "Bearer %s", token), NOW, &v);
+	assert_int_equal(v.limit.count, 2);
+	assert_int_equal(v.plan_limit.count, 6);
+	assert_int_equal(v.plan_limit.remaining, 5);
 }
 
 static void the_nearest_limit_is_told(void **state)
@@ -526,6 +539,7 @@ int main(void)
 		TEST(a_soft_subscription_is_never_refused),
 		TEST(an_application_is_counted_by_user_over_all_apis),
 		TEST(refused_credentials_are_not_counted),
+		TEST(the_quota_of_the_plan_is_known_beside_a_nearer_limit),
 		TEST(the_nearest_limit_is_told),
 		TEST(a_limit_for_a_header_is_for_that_header),
 		TEST(a_limit_for_a_claim_is_for_callers_with_it),
