@@ -27,6 +27,7 @@
 #include "api-svc/pod/stage.h"
 #include "api-svc/pod/telemetry.h"
 #include "api-svc/pod/workload.h"
+#include "api-svc/portal/plans.h"
 #include "api-svc/portal/portal.h"
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/rollout.h"
@@ -71,6 +72,7 @@ static const struct aspect aspects[] = {
 	{ .need = issuers_need, .check = issuers_check },
 	{ .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
 	{ .read = tiers_read, .need = tiers_need, .check = tiers_check },
+	{ .read = plans_read, .need = plans_need },
 	{ .read = targets_read, .need = targets_need, .fill = targets_fill, .check = backends_check },
 	{ .read = mounts_validate, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
 	  .check = mounts_check, .finish = mounts_finish },

@@ -6,6 +6,7 @@
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/portal/entry.h"
+#include "api-svc/portal/plans.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -50,6 +51,7 @@ static struct json *with_access(struct arena *a, struct json *spec, const struct
 	json_set(a, spec, "roles",
 		str_eq(from->visibility, "roles") ? json_of_texts(a, &from->roles) : NULL);
 	json_set_bool(a, spec, "approval", from->approval);
+	json_set_str(a, spec, "successor", from->successor);
 	json_set_str(a, spec, "sunset", from->sunset);
 	json_set_str(a, spec, "category", from->category);
 	return spec;
@@ -86,9 +88,14 @@ static struct json *wanted(
 	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
 	struct json *spec;
 
-	if (!stage->is_valid || (live && !stage->is_built))
-		return json_dup(p->arena, json_get(live, "spec"));
+	if (!stage->is_valid || (live && !stage->is_built)) {
+		spec = json_dup(p->arena, json_get(live, "spec"));
+		if (spec)
+			plans_list(in, false, spec);
+		return spec;
+	}
 	spec = entry_spec(in, i, stage->contract);
+	plans_list(in, true, spec);
 	json_set_str(p->arena, spec, "digest", stage->digest);
 	if (!json_get(spec, "document"))
 		tell_without_document(p, in, i, live);

@@ -338,6 +338,25 @@ spec:
                     approval:
                       type: boolean
                       description: A subscription waits until a publisher accepts it. Default false.
+                    plans:
+                      type: array
+                      description: The plans that subscribers choose from. The first is the default. Without plans, subscriptions have no limit.
+                      maxItems: 20
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required: [name]
+                        properties:
+                          name:
+                            type: string
+                            minLength: 1
+                            description: A RateLimiting of type subscription in this namespace, or Bronze, Silver, Gold or Unlimited.
+                          approval:
+                            type: boolean
+                            description: A publisher has to approve each subscriber of this plan. Default false.
+                    successor:
+                      type: string
+                      description: The API of this namespace that replaces this one. The portal links to it after the deprecation.
                     sunset:
                       type: string
                       format: date

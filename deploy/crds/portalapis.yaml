@@ -52,6 +52,7 @@ spec:
                 roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
                 approval: {type: boolean, description: A subscription waits until the publisher accepts it.}
                 deprecated: {type: integer, format: int64, description: "When it was deprecated, in Unix time."}
+                successor: {type: string, description: The PortalAPI of this namespace that replaces it.}
                 sunset: {type: string, format: date, description: The day on which a deprecated API ends.}
                 category: {type: string, description: Its heading in the catalogue.}
                 digest: {type: string, description: Of the gateway's image that has these operations.}
@@ -61,6 +62,25 @@ spec:
                   description: Tiers that a subscription can have.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
+                plans:
+                  type: array
+                  description: The tiers of spec.portal.plans, with the limits that the gateway enforces.
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    properties:
+                      name: {type: string}
+                      description: {type: string, description: That of the RateLimiting.}
+                      approval: {type: boolean, description: A publisher has to approve each subscriber.}
+                      unavailable: {type: boolean, description: "The gateway has no such tier, so nobody can subscribe to it."}
+                      limit:
+                        type: object
+                        description: Calls in so many seconds; bytes is a limit of data. Missing for an unlimited plan.
+                        properties:
+                          count: {type: integer, format: int64}
+                          seconds: {type: integer, format: int64}
+                          bytes: {type: integer, format: int64}
+                          soft: {type: boolean, description: "Calls over the limit are counted, but not refused."}
                 tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
                 security:
                   type: array

@@ -7,6 +7,10 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+enum {
+	MAX_PLANS = 20,
+};
+
 /* Fields as the schemas have them, before they are made one model. */
 struct written {
 	struct api api;
@@ -16,6 +20,7 @@ struct written {
 	const char *interceptor;
 	struct vec env;
 	const char *mode;
+	const struct json *plans;
 };
 
 /* clang-format off */
@@ -74,6 +79,8 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("portal.visibility", api.portal.visibility, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.roles", api.portal.roles, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("portal.approval", api.portal.approval, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL),
+	SPEC_FIELD("portal.plans", plans, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_LIST),
+	SPEC_FIELD("portal.successor", api.portal.successor, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("portal.sunset", api.portal.sunset, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.category", api.portal.category, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_UNUSED("apiEndPoint", FIELD_STRING),
@@ -224,6 +231,34 @@ static void check_portal(const struct api_portal *ret, struct findings *f)
 			"has an effect only with visibility roles");
 }
 
+static void decode_plans(
+	struct arena *a, const struct json *list, struct vec *ret, struct findings *f)
+{
+	static const struct field fields[] = {
+		{ "name", offsetof(struct api_plan, name), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
+		{ "approval", offsetof(struct api_plan, approval), FIELD_BOOL, 0, 0, 0 },
+	};
+
+	if (json_len(list) > MAX_PLANS) {
+		finding_add(f, FINDING_INVALID_FIELD, "spec.portal.plans",
+			"has %zu entries, expected at most %d", json_len(list), MAX_PLANS);
+		return;
+	}
+	json_foreach (item, list) {
+		const char *path = arena_printf(a, "spec.portal.plans[%zu]", ret->n);
+		struct api_plan *plan = arena_alloc(a, sizeof(*plan));
+
+		fields_read(f, path, item, fields, ARRAY_LEN(fields), plan);
+		if (!plan->name)
+			return;
+		vec_foreach (const struct api_plan *, earlier, ret)
+			if (str_eq(earlier->name, plan->name))
+				finding_add(f, FINDING_INVALID_FIELD, field_path(f, path, "name"),
+					"\"%.100s\" is listed twice; remove one entry", plan->name);
+		vec_add(a, ret, plan);
+	}
+}
+
 /* Fields that have no effect beside others. */
 static void note_unused(const struct json *spec, const struct api *api, struct findings *f)
 {
@@ -279,6 +314,7 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 	ret->settings = settings_decode(a, spec);
 	decode_envs(a, &w, ret, f);
 	decode_mode(&w, ret, f);
+	decode_plans(a, w.plans, &ret->portal.plans, f);
 	check_portal(&ret->portal, f);
 	note_unused(spec, ret, f);
 	check(ret, f);

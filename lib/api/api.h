@@ -26,6 +26,12 @@ struct api_env {
 	const char *value; /* "" when nothing follows the = */
 };
 
+/* An item of spec.portal.plans. */
+struct api_plan {
+	const char *name; /* of a tier of type subscription */
+	bool approval;
+};
+
 /* spec.portal: how the portal lists it. */
 struct api_portal {
 	const char *state;	/* "PUBLISHED", as kind PortalAPI has it */
@@ -34,6 +40,8 @@ struct api_portal {
 	bool approval;		/* a subscription waits for the publisher */
 	const char *sunset;	/* "2027-06-30", when a deprecated API ends; NULL: not known */
 	const char *category;	/* its heading in the catalogue; NULL: none */
+	const char *successor;	/* the API of this namespace that replaces it; NULL: none */
+	struct vec plans;	/* struct api_plan *, each name once */
 };
 
 struct api {

@@ -71,6 +71,21 @@ int64_t policy_unit_s(const struct policy *p)
 	return 0;
 }
 
+struct json *policy_limit_json(struct arena *a, const struct policy *p)
+{
+	struct json *limit;
+
+	if (!p)
+		return NULL;
+	limit = json_format(
+		a, "{'count':%l,'seconds':%l}", p->count, policy_unit_s(p) * p->unit_time);
+	if (p->bytes > 0)
+		json_set_int(a, limit, "bytes", p->bytes);
+	if (p->over_quota)
+		json_set_bool(a, limit, "soft", true);
+	return limit;
+}
+
 static struct policy *find(const struct policies *p, enum policy_list list, const char *name)
 {
 	vec_foreach (struct policy *, have, &p->lists[list])

@@ -11,6 +11,7 @@
 
 struct written {
 	const char *type;
+	const char *description;
 	const char *time_unit;
 	int64_t unit_time;
 	int64_t count;
@@ -30,7 +31,7 @@ const struct spec_field rate_limiting_fields[] = {
 	SPEC_GROUP("conditions.headerCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, header_fields),
 	SPEC_GROUP("conditions.ipCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, ip_fields),
 	SPEC_GROUP("conditions.jwtClaimsCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, claim_fields),
-	SPEC_UNUSED("description", FIELD_STRING),
+	SPEC_FIELD("description", description, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	{ .field.key = NULL },
 };
 /* clang-format on */
@@ -93,6 +94,7 @@ void rate_limiting_decode(
 
 	*ret = (struct rate_limiting){ .policy = { .name = name ? name : "" } };
 	spec_read(f, spec, rate_limiting_fields, &w);
+	ret->description = w.description;
 	ret->policy.count = w.count;
 	decode_type(&w, ret, f);
 	check_alias(a, ret, f);

@@ -13,8 +13,9 @@ struct findings;
 struct json;
 
 struct rate_limiting {
-	enum policy_list list; /* meaningless when there is a fatal finding, as the policy */
-	struct policy policy;  /* name: the object's */
+	enum policy_list list;	 /* meaningless when there is a fatal finding, as the policy */
+	struct policy policy;	 /* name: the object's */
+	const char *description; /* the portal shows that of a plan; NULL: none */
 };
 
 /* object: the whole RateLimiting. */

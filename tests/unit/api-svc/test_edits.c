@@ -67,6 +67,8 @@ static const char *const edits[][3] = {
 	{ "portal.visibility", "'public'" },
 	{ "portal.roles", "['b']", "{'portal':{'visibility':'roles','roles':['a']}}" },
 	{ "portal.approval", "true" },
+	{ "portal.plans", "[{'name':'Gold'}]" },
+	{ "portal.successor", "'store-v2'" },
 	{ "portal.sunset", "'2030-01-01'" },
 	{ "portal.category", "'Shop'" },
 	{ "apiEndPoint", "'x'" },

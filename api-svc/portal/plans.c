@@ -1,0 +1,164 @@
+#include "api-svc/portal/plans.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/stage.h"
+#include "lib/api/name.h"
+#include "lib/api/policies.h"
+#include "lib/api/ratelimiting.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "toolkit/bundle.h"
+
+#define UNLIMITED "Unlimited"
+
+enum {
+	MAX_DESCRIPTION = 300, /* bytes */
+};
+
+static bool plan_has_policy(const struct inputs *in, const char *name)
+{
+	return str_eq(name, UNLIMITED) || policies_get(in->policies, POLICY_SUBSCRIPTION, name);
+}
+
+/* Returns false if there is no RateLimiting of that name. */
+static bool object_read(
+	const struct inputs *in, const char *name, struct rate_limiting *ret, struct findings *f)
+{
+	const struct json *object = world_get(in->world, KIND_RATE_LIMITING, in->ns, name);
+
+	if (!object || meta_deleting(object))
+		return false;
+	findings_init(f, in->arena);
+	rate_limiting_decode(in->arena, object, ret, f);
+	return true;
+}
+
+void plans_need(const struct inputs *in, struct needs *n)
+{
+	vec_foreach (const struct api_plan *, plan, &in->api.portal.plans)
+		if (name_is_subdomain(plan->name))
+			need_input(n, KIND_RATE_LIMITING, in->ns, plan->name);
+}
+
+/* ---- plans without a policy ---- */
+
+static const struct policy *deployed_policy(const struct inputs *in, const char *name)
+{
+	const char *text = stage_of_deployment(in);
+	struct toolkit_inputs stage = { .policies = NULL };
+	struct err ignored;
+
+	if (!text || !stage_read(in->arena, text, strlen(text), &stage, &ignored) ||
+		!stage.policies)
+		return NULL;
+	return policies_get(stage.policies, POLICY_SUBSCRIPTION, name);
+}
+
+static void policy_keep(struct inputs *in, const struct policy *policy)
+{
+	struct policies *all = arena_alloc(in->arena, sizeof(*all));
+
+	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
+		vec_foreach (const struct policy *, p, &in->policies->lists[list])
+			policies_put(in->arena, all, list, p);
+	policies_put(in->arena, all, POLICY_SUBSCRIPTION, policy);
+	in->policies = all;
+}
+
+/* A valid object is no problem: ratelimit-svc is about to publish it. */
+static void plan_report(struct inputs *in, const char *name, bool is_kept)
+{
+	const char *effect =
+		is_kept ? "the gateway keeps its last limit" : "the portal does not offer it";
+	struct rate_limiting limiting;
+	struct findings f;
+
+	if (!object_read(in, name, &limiting, &f))
+		inputs_problem(in, PROBLEM_TOLERATED, REASON_POLICY_NOT_FOUND,
+			"spec.portal.plans: plan \"%.253s\" has no policy, so %s; create a RateLimiting of type subscription with that name in namespace \"%s\", or remove the plan",
+			name, effect, in->ns);
+	else if (findings_fatal(&f) || limiting.list != POLICY_SUBSCRIPTION)
+		inputs_problem(in, PROBLEM_TOLERATED, REASON_INVALID_POLICY,
+			"spec.portal.plans: RateLimiting \"%s\" is not %s, so %s; correct that object, or remove the plan",
+			name, findings_fatal(&f) ? "valid" : "of type subscription", effect);
+}
+
+void plans_read(struct inputs *in)
+{
+	vec_foreach (const struct api_plan *, plan, &in->api.portal.plans) {
+		const struct policy *deployed;
+
+		if (!in->scanned || plan_has_policy(in, plan->name))
+			continue;
+		deployed = deployed_policy(in, plan->name);
+		if (deployed)
+			policy_keep(in, deployed);
+		plan_report(in, plan->name, deployed != NULL);
+	}
+}
+
+/* ---- the PortalAPI ---- */
+
+static const char *plan_description(const struct inputs *in, const char *name)
+{
+	struct rate_limiting limiting;
+	struct findings f;
+	size_t n;
+
+	if (!object_read(in, name, &limiting, &f) || !limiting.description)
+		return NULL;
+	n = strnlen(limiting.description, MAX_DESCRIPTION);
+	while (n > 0 && ((unsigned char)limiting.description[n] & 0xc0) == 0x80)
+		n--;
+	return arena_dupn(in->arena, limiting.description, n);
+}
+
+/* Returns NULL if the plan has no policy. */
+static struct json *plan_current(const struct inputs *in, const char *name)
+{
+	struct json *plan = json_format(in->arena, "{'name':%s}", name);
+
+	if (!plan_has_policy(in, name))
+		return NULL;
+	json_set_str(in->arena, plan, "description", plan_description(in, name));
+	json_set(in->arena, plan, "limit",
+		policy_limit_json(
+			in->arena, policies_get(in->policies, POLICY_SUBSCRIPTION, name)));
+	return plan;
+}
+
+static struct json *plan_listed(struct arena *a, const struct json *spec, const char *name)
+{
+	json_foreach (plan, json_get(spec, "plans"))
+		if (str_eq(json_get_str(plan, "name"), name))
+			return json_dup(a, plan);
+	return NULL;
+}
+
+void plans_list(const struct inputs *in, bool is_current, struct json *spec)
+{
+	struct arena *a = in->arena;
+	struct json *plans = json_array(a);
+	struct json *names = json_array(a);
+
+	vec_foreach (const struct api_plan *, wanted, &in->api.portal.plans) {
+		struct json *plan = is_current ? plan_current(in, wanted->name)
+					       : plan_listed(a, spec, wanted->name);
+
+		if (!plan)
+			plan = json_format(a, "{'name':%s,'unavailable':true}", wanted->name);
+		json_set_bool(a, plan, "approval", wanted->approval);
+		json_add(plans, plan);
+		json_add_str(a, names, wanted->name);
+	}
+	if (json_len(names) == 0)
+		json_add_str(a, names, UNLIMITED);
+	json_set(a, spec, "plans", json_len(plans) > 0 ? plans : NULL);
+	json_set(a, spec, "policies", names);
+}

@@ -1,0 +1,21 @@
+/* spec.portal.plans: the tiers of type subscription that the portal offers for an API. */
+#ifndef API_SVC_PORTAL_PLANS_H
+#define API_SVC_PORTAL_PLANS_H
+
+#include <stdbool.h>
+
+struct inputs;
+struct json;
+struct needs;
+
+/* Runs after tiers_read. A plan without a policy sets ResolvedRefs to False, but does not stop a
+ * rollout. If the gateway has a policy for it, in->policies keeps that one: subscribers have tokens
+ * that name it. */
+void plans_read(struct inputs *in);
+void plans_need(const struct inputs *in, struct needs *n);
+
+/* Sets plans and policies in the spec of a PortalAPI. is_current: the gateway gets in->policies.
+ * Otherwise, the limits stay as spec has them, and a new plan is unavailable. */
+void plans_list(const struct inputs *in, bool is_current, struct json *spec);
+
+#endif

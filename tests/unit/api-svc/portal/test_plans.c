@@ -1,0 +1,154 @@
+/* spec.portal.plans, from the RateLimiting to the gateway's stage and the PortalAPI. */
+#include "lib/api/policies.h"
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+static void limit_put(struct served *s, const char *type)
+{
+	served_put(s, "RateLimiting", "starter",
+		arena_printf(s->arena,
+			"'spec':{'type':'%s','description':'For a trial','timeUnit':'day','unitTime':2,"
+			"'requestCount':{'limit':5}}",
+			type));
+}
+
+/* As ratelimit-svc does. */
+static void limit_publish(struct served *s, int count)
+{
+	struct policies all;
+
+	policies_defaults(s->arena, &all);
+	policies_put(s->arena, &all, POLICY_SUBSCRIPTION,
+		&(struct policy){
+			.name = "starter", .count = count, .unit_time = 2, .time_unit = "day" });
+	served_put(s, "ConfigMap", CALLER_POLICIES_CONFIG_MAP,
+		arena_printf(s->arena, "'data':{'" POLICIES_KEY "':%s}",
+			json_text(s->arena, json_string(s->arena, policies_yaml(s->arena, &all)))));
+}
+
+static struct served *api_with_plans(struct arena *a, const char *plans)
+{
+	struct served *s = served_new(a);
+
+	served_configure(s, "portal", "{}");
+	served_spec(s, arena_printf(a, "{'portal':{'plans':%s}}", plans));
+	return s;
+}
+
+static const struct json *listed(struct served *s, const char *member)
+{
+	return json_path(served_get(s, KIND_PORTAL_API, "store"), "spec", member, NULL);
+}
+
+static void assert_json(struct served *s, const struct json *v, const char *expected)
+{
+	assert_string_equal(json_canonical(s->arena, v),
+		json_canonical(s->arena, json_format(s->arena, expected)));
+}
+
+static void plans_are_listed_with_their_limits(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(
+		a, "[{'name':'starter'},{'name':'Gold','approval':true},{'name':'Unlimited'}]");
+
+	limit_put(s, "subscription");
+	limit_publish(s, 5);
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_json(s, listed(s, "policies"), "['starter','Gold','Unlimited']");
+	assert_json(s, listed(s, "plans"),
+		"[{'name':'starter','description':'For a trial','approval':false,'limit':{'count':5,'seconds':172800}},"
+		"{'name':'Gold','approval':true,'limit':{'count':5000,'seconds':60}},"
+		"{'name':'Unlimited','approval':false}]");
+	served_spec(s, "{'portal':{'plans':[]}}");
+	served_settle(s);
+	assert_json(s, listed(s, "policies"), "['Unlimited']");
+	assert_null(listed(s, "plans"));
+}
+
+static void a_plan_without_a_policy_is_reported_and_unavailable(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(a, "[{'name':'starter'}]");
+
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "False PolicyNotFound");
+	served_says(s, "Programmed", "True");
+	assert_json(
+		s, listed(s, "plans"), "[{'name':'starter','unavailable':true,'approval':false}]");
+	limit_put(s, "advance");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "is not of type subscription");
+	limit_put(s, "subscription");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "True");
+	assert_true(json_get_bool(json_first(listed(s, "plans")), "unavailable", false));
+}
+
+static void the_gateway_keeps_the_limit_of_a_deleted_plan(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(a, "[{'name':'starter'}]");
+	const struct json *before;
+
+	limit_put(s, "subscription");
+	limit_publish(s, 5);
+	served_settle(s);
+	before = json_dup(a, served_template(s));
+	memory_delete(&s->memory, KIND_RATE_LIMITING, "shop", "starter");
+	memory_delete(&s->memory, KIND_CONFIG_MAP, "shop", CALLER_POLICIES_CONFIG_MAP);
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "the gateway keeps its last limit");
+	assert_true(json_equal(served_template(s), before));
+}
+
+static void an_invalid_document_keeps_the_listed_limits(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(a, "[{'name':'starter'}]");
+
+	limit_publish(s, 5);
+	served_settle(s);
+	served_put(s, "ConfigMap", "doc", "'data':{'a.yaml':'[','b.yaml':'['}");
+	limit_publish(s, 9);
+	served_spec(s, "{'portal':{'plans':[{'name':'starter','approval':true},{'name':'Gold'}]}}");
+	served_reconcile(s);
+	assert_json(s, listed(s, "plans"),
+		"[{'name':'starter','approval':true,'limit':{'count':5,'seconds':172800}},"
+		"{'name':'Gold','unavailable':true,'approval':false}]");
+}
+
+static void invalid_plans_are_refused(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "[{'name':'a'},{'name':'a'}]", "spec.portal.plans[1].name" },
+		{ "[{'approval':true}]", "spec.portal.plans[0].name" },
+		{ "[{'name':'a','approval':'yes'}]", "spec.portal.plans[0].approval" },
+		{ "['a']", "spec.portal.plans[0]" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = api_with_plans(a, cases[i][0]);
+
+		served_reconcile(s);
+		served_says(s, "Accepted", "False");
+		served_says(s, "Accepted", cases[i][1]);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(plans_are_listed_with_their_limits),
+		cmocka_unit_test(a_plan_without_a_policy_is_reported_and_unavailable),
+		cmocka_unit_test(the_gateway_keeps_the_limit_of_a_deleted_plan),
+		cmocka_unit_test(an_invalid_document_keeps_the_listed_limits),
+		cmocka_unit_test(invalid_plans_are_refused),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
