@@ -35,7 +35,8 @@ spec:
               required: [name, owner]
               properties:
                 name: {type: string}
-                owner: {type: string}
+                owner: {type: string, description: "A user, or group:NAME for all members of a group of the identity provider."}
+                contact: {type: string, description: An email address for the publishers of its APIs.}
                 number: {type: integer, format: int64, description: Unique in the installation; gateways count limits by it.}
                 policy: {type: string, description: Tier of the application.}
                 description: {type: string}
@@ -87,6 +88,8 @@ spec:
                     properties:
                       id: {type: string}
                       api: {type: string, description: Id of the API in the portal.}
-                      policy: {type: string}
+                      policy: {type: string, description: The plan that new tokens and API keys have.}
+                      policyChanged: {type: integer, format: int64, description: "When the plan last changed, in Unix time."}
+                      requestedPolicy: {type: string, description: Another plan that waits for a publisher's approval.}
                       status: {type: string, enum: [UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED]}
                       since: {type: integer, format: int64}

@@ -131,6 +131,8 @@ static void decode_subscription(struct arena *a, const struct json *s, struct ve
 	*sub = (struct subscription){ .id = json_get_str(s, "id"),
 		.api = json_get_str(s, "api"),
 		.policy = text_or(s, "policy", "Unlimited"),
+		.requested_policy = json_get_str(s, "requestedPolicy"),
+		.policy_changed_s = json_get_int(s, "policyChanged", 0),
 		.status = text_or(s, "status", "UNBLOCKED"),
 		.since_s = json_get_int(s, "since", 0) };
 	if (sub->id && sub->api)
@@ -144,6 +146,7 @@ void application_decode(struct arena *a, const struct json *object, struct appli
 
 	*ret = (struct application){ .id = ref_of(object).name,
 		.owner = text_or(spec, "owner", ""),
+		.contact = json_get_str(spec, "contact"),
 		.name = text_or(spec, "name", ""),
 		.number = json_get_int(spec, "number", 0),
 		.policy = text_or(spec, "policy", "Unlimited"),
@@ -189,8 +192,13 @@ static struct json *long_key_json(struct arena *a, const struct long_key *k)
 
 static struct json *subscription_json(struct arena *a, const struct subscription *s)
 {
-	return json_format(a, "{'id':%s,'api':%s,'policy':%s,'status':%s,'since':%l}", s->id,
-		s->api, s->policy, s->status, s->since_s);
+	struct json *json = json_format(a,
+		"{'id':%s,'api':%s,'policy':%s,'requestedPolicy':%s,'status':%s,'since':%l}", s->id,
+		s->api, s->policy, s->requested_policy, s->status, s->since_s);
+
+	if (s->policy_changed_s > 0)
+		json_set_int(a, json, "policyChanged", s->policy_changed_s);
+	return json;
 }
 
 struct json *application_json(struct arena *a, const struct application *app, const char *ns)
@@ -210,10 +218,10 @@ struct json *application_json(struct arena *a, const struct application *app, co
 	object = json_format(a,
 		"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalApplication',"
 		"'metadata':{'namespace':%s,'name':%s},"
-		"'spec':{'owner':%s,'name':%s,'number':%l,'policy':%s,'description':%s,'tokenType':%s,"
+		"'spec':{'owner':%s,'contact':%s,'name':%s,'number':%l,'policy':%s,'description':%s,'tokenType':%s,"
 		"'attributes':%j,'keys':%j,'apiKeys':%j,'subscriptions':%j}}",
-		ns, app->id, app->owner, app->name, app->number, app->policy, app->description,
-		app->token_type, app->attributes, keys, long_keys, subscriptions);
+		ns, app->id, app->owner, app->contact, app->name, app->number, app->policy,
+		app->description, app->token_type, app->attributes, keys, long_keys, subscriptions);
 	return json_prune(object);
 }
 

@@ -74,15 +74,18 @@ struct long_key {
 
 struct subscription {
 	const char *id;
-	const char *api; /* id of the entry in the catalog */
-	const char *policy;
-	const char *status; /* UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED */
+	const char *api;	      /* id of the entry in the catalog */
+	const char *policy;	      /* the plan */
+	const char *requested_policy; /* another plan that waits for approval; NULL: none */
+	int64_t policy_changed_s;     /* 0: never */
+	const char *status;	      /* UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED */
 	int64_t since_s;
 };
 
 struct application {
 	const char *id;
-	const char *owner;
+	const char *owner;   /* see owner.h */
+	const char *contact; /* an email address; NULL: none */
 	const char *name;
 	int64_t number; /* unique in the installation: gateways count limits by it */
 	const char *policy;

@@ -47,6 +47,7 @@ static const struct {
 	{ STATE_BLOCKED, STATE_PUBLISHED, "Re-Publish" },
 	{ STATE_BLOCKED, STATE_DEPRECATED, "Deprecate" },
 	{ STATE_DEPRECATED, STATE_RETIRED, "Retire" },
+	{ STATE_DEPRECATED, STATE_PUBLISHED, "Re-Publish" },
 };
 
 const char *lifecycle_name(enum lifecycle s)
@@ -136,6 +137,7 @@ static const char *own_state(struct arena *a, const struct json *object, enum li
 void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 {
 	const struct json *spec = json_get(object, "spec");
+	const char *successor = json_get_str(spec, "successor");
 	const struct ref r = ref_of(object);
 
 	*e = (struct entry){ .id = catalog_id(a, r),
@@ -152,6 +154,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.roles = json_texts(a, json_get(spec, "roles")),
 		.approval = json_get_bool(spec, "approval", false),
 		.policies = json_texts(a, json_get(spec, "policies")),
+		.plans = json_len(json_get(spec, "plans")) > 0 ? json_get(spec, "plans") : NULL,
 		.tags = json_texts(a, json_get(spec, "tags")),
 		.security = json_texts(a, json_get(spec, "security")),
 		.scopes = json_get(spec, "scopes"),
@@ -163,6 +166,8 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.deprecated_s = json_get_int(spec, "deprecated", 0),
 		.document = r };
 	e->usage_id = e->id;
+	if (successor)
+		e->successor = catalog_id(a, (struct ref){ KIND_PORTAL_API, r.ns, successor });
 	(void)clock_parse(json_get_str(spec, "sunset"), &e->sunset_s);
 	(void)lifecycle_parse(json_get_str(spec, "state"), &e->state);
 	if (e->api.name)
@@ -180,9 +185,11 @@ bool entry_is_deprecated(const struct entry *e)
 
 struct json *entry_settings(struct arena *a, const struct entry *e)
 {
-	return json_format(a, "{'audience':{'visibility':%s,'roles':%j},'approval':%b,'sunset':%s}",
+	return json_format(a,
+		"{'audience':{'visibility':%s,'roles':%j},'approval':%b,'sunset':%s,'successor':%s}",
 		visibility_name(e->visibility), json_of_texts(a, &e->roles), e->approval,
-		e->sunset_s > 0 ? clock_date(a, e->sunset_s) : "");
+		e->sunset_s > 0 ? clock_date(a, e->sunset_s) : "",
+		e->successor ? e->successor : "");
 }
 
 static const struct json *setting_in_force(const struct entry *e, const char *name)
@@ -202,6 +209,9 @@ static void apply_overrides(struct arena *a, struct entry *e)
 	e->visibility = visibility_of(audience);
 	e->roles = json_texts(a, json_get(audience, "roles"));
 	e->approval = json_is_true(setting_in_force(e, "approval"));
+	e->successor = json_str(setting_in_force(e, "successor"));
+	if (str_empty(e->successor))
+		e->successor = NULL;
 	if (!clock_parse(json_str(setting_in_force(e, "sunset")), &e->sunset_s))
 		e->sunset_s = 0;
 }
@@ -280,7 +290,8 @@ static void join(struct entry *running, const struct entry *import)
 	if (import->is_state)
 		return;
 	running->provider = import->provider;
-	running->policies = import->policies;
+	if (!running->plans)
+		running->policies = import->policies;
 	if (!str_empty(import->description))
 		running->description = import->description;
 	if (import->tags.n > 0)
@@ -356,5 +367,16 @@ const struct entry *catalog_by_id(struct catalog *c, const char *id)
 	vec_foreach (const struct entry *, e, catalog_entries(c))
 		if (str_eq(e->id, id))
 			return e;
+	return NULL;
+}
+
+const struct entry *catalog_successor(struct catalog *c, const struct entry *e)
+{
+	if (!e->successor)
+		return NULL;
+	vec_foreach (const struct entry *, other, catalog_entries(c))
+		if (other != e &&
+			(str_eq(other->id, e->successor) || str_eq(other->usage_id, e->successor)))
+			return other;
 	return NULL;
 }

@@ -71,6 +71,7 @@ struct entry {
 	struct vec roles;	       /* const char *, of VISIBLE_TO_ROLES */
 	bool approval;		       /* a subscription waits for the publisher */
 	struct vec policies;	       /* const char *: subscription tiers, never empty */
+	const struct json *plans;      /* as kind PortalAPI has them, or NULL; see plans.h */
 	struct vec tags;	       /* const char * */
 	struct vec security;	       /* const char *: jwt, oauth, basic, apiKey */
 	const struct json *scopes;     /* [{name, description, roles}] or NULL */
@@ -85,6 +86,7 @@ struct entry {
 	const char *auth_header;
 	int64_t deprecated_s;	      /* 0: it is not, or the time is not known */
 	int64_t sunset_s;	      /* 0: none */
+	const char *successor;	      /* id or usage_id of an entry; NULL: none */
 	const struct json *overrides; /* CATALOG_SETTINGS, or NULL */
 	const struct json *declared;  /* entry_settings without them; NULL: the same */
 };
@@ -92,7 +94,7 @@ struct entry {
 /* An entry as the PortalAPI alone has it. */
 void entry_decode(struct arena *a, const struct json *object, struct entry *e);
 
-/* {audience: {visibility, roles}, approval, sunset}; sunset is a date or "". */
+/* {audience: {visibility, roles}, approval, sunset, successor}; the last two may be "". */
 struct json *entry_settings(struct arena *a, const struct entry *e);
 
 bool entry_is_deprecated(const struct entry *e); /* or retired */
@@ -112,6 +114,9 @@ void catalog_free(struct catalog *c); /* accepts NULL */
 /* All entries, struct entry *, by title and version. */
 const struct vec *catalog_entries(struct catalog *c);
 const struct entry *catalog_by_id(struct catalog *c, const char *id); /* NULL: none */
+
+/* Returns NULL if the entry names no successor, or one that is not listed. */
+const struct entry *catalog_successor(struct catalog *c, const struct entry *e);
 
 /* The id of an entry that has no import. */
 char *catalog_id(struct arena *a, struct ref portal_api);

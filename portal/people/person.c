@@ -6,10 +6,26 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
+#include "portal/core/indexer.h"
+#include "portal/core/owner.h"
 #include "portal/core/portal.h"
 #include "portal/people/binding.h"
 #include "portal/people/openid.h"
 #include "portal/people/provider.h"
+
+static bool flag_set(void *arg, const char *text UNUSED, size_t n UNUSED)
+{
+	*(bool *)arg = true;
+	return false;
+}
+
+static bool group_has_application(const struct txn *t, const char *group)
+{
+	bool is_found = false;
+
+	indexer_each(t->portal->applications, owner_of_group(t->arena, group), flag_set, &is_found);
+	return is_found;
+}
 
 static bool is_known(const struct txn *t, const struct provider *p, const char *group)
 {
@@ -20,7 +36,7 @@ static bool is_known(const struct txn *t, const struct provider *p, const char *
 		vec_foreach (const char *, role, &e->roles)
 			if (str_eq(role, group))
 				return true;
-	return false;
+	return group_has_application(t, group);
 }
 
 static struct vec groups_of(struct txn *t, const struct provider *p, const struct json *claims)

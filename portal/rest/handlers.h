@@ -40,6 +40,7 @@ void rest_applications(struct txn *t);
 void rest_application(struct txn *t);
 void rest_application_create(struct txn *t);
 void rest_application_update(struct txn *t);
+void rest_application_transfer(struct txn *t);
 void rest_application_delete(struct txn *t);
 void rest_application_scopes(struct txn *t);
 
@@ -62,6 +63,8 @@ void rest_subscriptions(struct txn *t);
 void rest_subscription(struct txn *t);
 void rest_subscribe(struct txn *t);
 void rest_unsubscribe(struct txn *t);
+void rest_subscription_update(struct txn *t);
+void rest_subscription_move(struct txn *t);
 void rest_subscribers(struct txn *t);
 void rest_subscription_block(struct txn *t);
 void rest_subscription_unblock(struct txn *t);

@@ -56,9 +56,12 @@ static bool state_after(
 		*ret = e->state;
 		return true;
 	}
-	if (reaches(t->arena, e->state, *ret))
+	/* A pipeline that imports the same project again must not undo a deprecation. */
+	if (reaches(t->arena, e->state, *ret) &&
+		!(e->state == STATE_DEPRECATED && *ret == STATE_PUBLISHED))
 		return true;
-	fault_reply(t, 409, "%s %s is %s and cannot become %s: the allowed actions are %s",
+	fault_reply(t, 409,
+		"%s %s is %s and cannot become %s by an import: the allowed actions are %s",
 		e->title, e->version, lifecycle_name(e->state), lifecycle_name(*ret),
 		lifecycle_actions(t->arena, e->state));
 	return false;
@@ -125,6 +128,8 @@ void intake_reply(struct txn *t, const struct record *r, const struct project *p
 		e.context = r->entry->context;
 		e.scheme = r->entry->scheme;
 		e.security = r->entry->security;
+		if (r->entry->plans)
+			e.policies = r->entry->policies;
 		e.visibility = r->entry->visibility;
 		e.roles = r->entry->roles;
 	}

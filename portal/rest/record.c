@@ -12,6 +12,7 @@
 #include "lib/plan/reasons.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/project/project.h"
@@ -196,6 +197,20 @@ static bool tiers_exist(struct txn *t, const struct json *spec)
 	return true;
 }
 
+/* An export lists the plans of the running API. They belong to spec.portal.plans, not to the
+ * import. */
+static void plans_remove(struct arena *a, const struct entry *e, struct json *spec)
+{
+	struct json *tiers = json_array(a);
+
+	if (!e || !e->plans)
+		return;
+	json_foreach (tier, json_get(spec, "policies"))
+		if (!plans_find(e->plans, json_str(tier)))
+			json_add(tiers, json_dup(a, tier));
+	json_set(a, spec, "policies", tiers);
+}
+
 bool record_set_project(struct txn *t, struct record *r, struct project *p)
 {
 	struct json *spec = project_listing(t->arena, p);
@@ -207,6 +222,7 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 	json_set_str(t->arena, spec, "state", state ? state : lifecycle_name(STATE_CREATED));
 	json_set_bool(t->arena, spec, "approval", json_get_bool(r->spec, "approval", false));
 	json_set_str(t->arena, spec, "project", name);
+	plans_remove(t->arena, r->entry, spec);
 	r->spec = spec;
 	r->changed_store = json_format(t->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
@@ -221,6 +237,20 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 
 /* ---- state ---- */
 
+/* End date and successor belong to one deprecation. Those of spec.portal apply again. */
+static void deprecation_forget(struct arena *a, struct record *r)
+{
+	struct err ignored;
+	struct json *overrides =
+		r->overrides ? json_parse(a, r->overrides, strlen(r->overrides), &ignored) : NULL;
+
+	if (!json_is_object(overrides))
+		return;
+	json_remove(overrides, "sunset");
+	json_remove(overrides, "successor");
+	r->overrides = json_text(a, overrides);
+}
+
 void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
 {
 	const char *before = json_get_str(r->spec, "state");
@@ -229,6 +259,8 @@ void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
 	if (str_eq(before, after))
 		return;
 	json_set_str(t->arena, r->spec, "state", after);
+	if (state == STATE_PUBLISHED && str_eq(before, lifecycle_name(STATE_DEPRECATED)))
+		deprecation_forget(t->arena, r);
 	if (state != STATE_RETIRED)
 		r->deprecated_s = state == STATE_DEPRECATED ? t->now_s : 0;
 	json_add(r->history,

@@ -19,7 +19,7 @@
 
 #define PAGE "?limit ?offset"
 #define ACCESS "description policies tags visibility visibleRoles"
-#define APPLICATION "throttlingPolicy description tokenType attributes"
+#define APPLICATION "throttlingPolicy description contact tokenType attributes"
 
 #define ROUTE(method, path, role, scope, body, summary, handler, fields)                           \
 	{                                                                                          \
@@ -47,6 +47,10 @@ static const struct route routes[] = {
 		"?appName! ?appOwner ?withKeys"),
 	ROUTE("GET", ADMIN_NEW "/applications", ROLE_SUBSCRIBER, SUBSCRIBE " " MOVE, BODY_NONE,
 		"applications; all for administrators", rest_applications, "?query ?user " PAGE),
+	ROUTE("POST", ADMIN "/applications/{id}/change-owner", ROLE_SUBSCRIBER,
+		SUBSCRIBE " apim:app_owner_change", BODY_NONE,
+		"give an application to group:NAME; administrators also to a user",
+		rest_application_transfer, "?owner!"),
 
 	/* publisher; get-keys of subscribers begins here */
 	ROUTE("GET", PUBLISHER "/apis", ROLE_SUBSCRIBER, VIEW, BODY_NONE,
@@ -94,6 +98,9 @@ static const struct route routes[] = {
 	ROUTE("POST", PUBLISHER_NEW "/subscriptions/unblock-subscription", ROLE_PUBLISHER, PUBLISH,
 		BODY_JSON, "accept or unblock a subscription", rest_subscription_unblock,
 		"?subscriptionId!"),
+	ROUTE("POST", PUBLISHER_NEW "/subscriptions/change-business-plan", ROLE_PUBLISHER, PUBLISH,
+		BODY_NONE, "move a subscription to another plan", rest_subscription_move,
+		"?subscriptionId! ?throttlingPolicy!"),
 
 	/* store */
 	ROUTE("GET", STORE "/apis", ROLE_NONE, NULL, BODY_NONE, "search published APIs",
@@ -107,7 +114,7 @@ static const struct route routes[] = {
 	ROUTE("GET", STORE "/applications", ROLE_SUBSCRIBER, SUBSCRIBE, BODY_NONE,
 		"one's applications; query is a name", rest_applications, "?query ?user " PAGE),
 	ROUTE("POST", STORE "/applications", ROLE_SUBSCRIBER, SUBSCRIBE, BODY_JSON,
-		"make an application", rest_application_create, "name! " APPLICATION),
+		"make an application", rest_application_create, "name! owner " APPLICATION),
 	ROUTE("GET", STORE "/applications/{id}", ROLE_SUBSCRIBER, SUBSCRIBE, BODY_NONE,
 		"an application", rest_application, NULL),
 	ROUTE("PUT", STORE "/applications/{id}", ROLE_SUBSCRIBER, SUBSCRIBE, BODY_JSON,
@@ -145,6 +152,9 @@ static const struct route routes[] = {
 		"applicationId! apiId! throttlingPolicy"),
 	ROUTE("GET", STORE "/subscriptions/{id}", ROLE_SUBSCRIBER, SUBSCRIBE, BODY_NONE,
 		"a subscription", rest_subscription, NULL),
+	ROUTE("PUT", STORE "/subscriptions/{id}", ROLE_SUBSCRIBER, SUBSCRIBE, BODY_JSON,
+		"change the plan, or request one that needs approval", rest_subscription_update,
+		"throttlingPolicy requestedThrottlingPolicy"),
 	ROUTE("DELETE", STORE "/subscriptions/{id}", ROLE_SUBSCRIBER, SUBSCRIBE, BODY_NONE,
 		"end a subscription", rest_unsubscribe, NULL),
 

@@ -5,6 +5,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/offer.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
@@ -56,24 +57,53 @@ void rest_offer_document(struct txn *t)
 	web_reply_json(t->arena, &t->response, 200, document);
 }
 
+static struct json *tier_view(struct txn *t, const char *name, const char *description,
+	int64_t count, int64_t window_s, bool is_soft)
+{
+	return json_format(t->arena,
+		"{'name':%s,'description':%s,'policyLevel':%s,'attributes':{},"
+		"'requestCount':%l,'unitTime':%l,'tierPlan':'FREE','stopOnQuotaReach':%b}",
+		name, description ? description : "", t->params[1], count, window_s * 1000,
+		!is_soft);
+}
+
+/* Namespaces may have plans of the same name: the list has the first. */
+static void tiers_add_plans(struct txn *t, const struct entry *e, struct json *tiers)
+{
+	if (!e->plans || !api_is_offered(t, e))
+		return;
+	json_foreach (plan, plans_offered(t->arena, e)) {
+		const struct json *limit = json_get(plan, "limit");
+		const char *name = json_get_str(plan, "name");
+
+		if (!plans_find(tiers, name))
+			json_add(tiers, tier_view(t, name, json_get_str(plan, "description"),
+						json_get_int(limit, "count", 0),
+						json_get_int(limit, "seconds", 0),
+						json_get_bool(limit, "soft", false)));
+	}
+}
+
 void rest_tiers(struct txn *t)
 {
 	const bool is_application = str_eq(t->params[1], "application");
-	const struct vec *tiers =
+	const struct vec *built_in =
 		tiers_of(t->arena, is_application ? POLICY_APPLICATION : POLICY_SUBSCRIPTION);
+	struct json *tiers = json_array(t->arena);
 	struct json *items = json_array(t->arena);
 	struct page page;
 	size_t n = 0;
 
 	if (!page_read(t, &page))
 		return;
-	vec_foreach (const struct policy *, p, tiers)
+	vec_foreach (const struct policy *, p, built_in)
+		json_add(tiers, tier_view(t, p->name, tier_text(t->arena, p), p->count,
+					policy_unit_s(p), false));
+	if (!is_application)
+		vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
+			tiers_add_plans(t, e, tiers);
+	json_foreach (tier, tiers)
 		if (page_has(&page, n++))
-			json_add(items,
-				json_format(t->arena,
-					"{'name':%s,'description':%s,'policyLevel':%s,'attributes':{},"
-					"'requestCount':%l,'unitTime':%l,'tierPlan':'FREE','stopOnQuotaReach':true}",
-					p->name, tier_text(t->arena, p), t->params[1], p->count,
-					policy_unit_s(p) * 1000));
+			json_add(items, json_dup(t->arena, tier));
 	page_of_items(t, &page, n, items);
 }

@@ -9,6 +9,7 @@
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
 #include "portal/core/offer.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
@@ -49,6 +50,17 @@ struct json *site_operation(struct arena *a, const struct json *operation)
 
 	json_remove(copy, "fields");
 	return copy;
+}
+
+struct json *site_successor(struct txn *t, const struct entry *e)
+{
+	const struct entry *next =
+		entry_is_deprecated(e) ? catalog_successor(t->portal->catalog, e) : NULL;
+
+	if (!next || !people_may_open(&t->caller, next))
+		return NULL;
+	return json_format(t->arena, "{'id':%s,'title':%s,'version':%s}", next->id, next->title,
+		next->version);
 }
 
 static struct json *versions_of(struct txn *t, const struct entry *api)
@@ -95,6 +107,8 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set(a, api, "operations", operations);
 	json_set(a, api, "security", json_of_texts(a, &e->security));
 	json_set(a, api, "policies", json_of_texts(a, &e->policies));
+	json_set(a, api, "plans", plans_offered(a, e));
+	json_set(a, api, "successor", site_successor(t, e));
 	json_set(a, api, "versions", versions_of(t, e));
 	json_set(a, api, "limit", e->limit ? json_dup(a, e->limit) : NULL);
 	json_set_str(a, api, "description", e->description);

@@ -18,4 +18,8 @@ struct json *site_api_summary(struct txn *t, const struct entry *e);
 /* A copy of an item of spec.operations, without the words for the search. */
 struct json *site_operation(struct arena *a, const struct json *operation);
 
+/* {id, title, version} of the API that replaces a deprecated one. NULL: there is none that the
+ * caller may see. */
+struct json *site_successor(struct txn *t, const struct entry *e);
+
 #endif

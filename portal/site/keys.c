@@ -4,9 +4,11 @@
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/application/owned.h"
+#include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/token/client.h"
 #include "portal/token/longkey.h"
@@ -50,11 +52,14 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 		if (e)
 			json_add(list,
 				json_format(t->arena,
-					"{'id':%s,'status':%s,'policy':%s,"
-					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j}}",
-					s->id, s->status, s->policy, e->id, e->title, e->version,
-					lifecycle_name(e->state), e->sunset_s,
-					json_of_texts(t->arena, &e->security)));
+					"{'id':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
+					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j,"
+					"'plans':%j,'successor':%j}}",
+					s->id, s->status, s->policy, s->requested_policy,
+					s->policy_changed_s, s->since_s, e->id, e->title,
+					e->version, lifecycle_name(e->state), e->sunset_s,
+					json_of_texts(t->arena, &e->security),
+					plans_offered(t->arena, e), site_successor(t, e)));
 	}
 	return list;
 }
@@ -66,8 +71,8 @@ void site_application(struct txn *t)
 	if (application_open(t, t->params[0], &app) && long_keys_forget_revoked(t, &app))
 		web_reply_json(t->arena, &t->response, 200,
 			json_format(t->arena,
-				"{'id':%s,'name':%s,'owner':%s,'keys':%j,'subscriptions':%j}",
-				app.id, app.name, app.owner, keys_json(t->arena, &app),
+				"{'id':%s,'name':%s,'owner':%s,'contact':%s,'keys':%j,'subscriptions':%j}",
+				app.id, app.name, app.owner, app.contact, keys_json(t->arena, &app),
 				subscriptions_json(t, &app)));
 }
 

@@ -56,7 +56,16 @@ static const char *check_sunset(struct txn *t, const char *text)
 	return day_s > t->now_s ? NULL : "use a day after today";
 }
 
-static const char *check_setting(struct txn *t, const struct json *v)
+static const char *check_successor(struct txn *t, const struct entry *e, const char *id)
+{
+	const struct entry *next = id ? catalog_by_id(t->portal->catalog, id) : NULL;
+
+	if (str_eq(id, "") || (next && next != e && !entry_is_deprecated(next)))
+		return NULL;
+	return "use the id of another API that is not deprecated, or \"\" for none";
+}
+
+static const char *check_setting(struct txn *t, const struct entry *e, const struct json *v)
 {
 	if (str_eq(json_key(v), "audience"))
 		return check_audience(v);
@@ -64,7 +73,9 @@ static const char *check_setting(struct txn *t, const struct json *v)
 		return json_is_bool(v) ? NULL : "use true or false";
 	if (str_eq(json_key(v), "sunset"))
 		return check_sunset(t, json_str(v));
-	return "the settings are audience, approval and sunset";
+	if (str_eq(json_key(v), "successor"))
+		return check_successor(t, e, json_str(v));
+	return "the settings are audience, approval, sunset and successor";
 }
 
 void site_settings_change(struct txn *t)
@@ -81,8 +92,9 @@ void site_settings_change(struct txn *t)
 	settings = entry_settings(a, e);
 	declared = e->declared ? e->declared : json_dup(a, settings);
 	json_foreach (v, t->json) {
-		const char *remedy =
-			json_equal(v, json_get(settings, json_key(v))) ? NULL : check_setting(t, v);
+		const char *remedy = json_equal(v, json_get(settings, json_key(v)))
+					     ? NULL
+					     : check_setting(t, e, v);
 
 		if (remedy) {
 			fault_reply(t, 400, "%.50s is %.200s: %s", json_key(v), json_text(a, v),
@@ -118,17 +130,20 @@ static bool add_requests(void *arg, const char *text, size_t n)
 	struct application app;
 	struct err impossible;
 
-	if (!memmem(text, n, "ON_HOLD", strlen("ON_HOLD")))
+	if (!memmem(text, n, "ON_HOLD", strlen("ON_HOLD")) &&
+		!memmem(text, n, "requestedPolicy", strlen("requestedPolicy")))
 		return true;
 	application_decode(a, json_parse(a, text, n, &impossible), &app);
 	vec_foreach (const struct subscription *, s, &app.subscriptions) {
 		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
 
-		if (e && str_eq(s->status, "ON_HOLD"))
+		if (e && (str_eq(s->status, "ON_HOLD") || s->requested_policy))
 			json_add(all->list,
 				json_format(a,
-					"{'id':%s,'name':%s,'owner':%s,'since':%l,'api':{'id':%s,'title':%s,'version':%s}}",
-					s->id, app.name, app.owner, s->since_s, e->id, e->title,
+					"{'id':%s,'name':%s,'owner':%s,'contact':%s,'since':%l,'policy':%s,"
+					"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s}}",
+					s->id, app.name, app.owner, app.contact, s->since_s,
+					s->policy, s->requested_policy, e->id, e->title,
 					e->version));
 	}
 	return json_len(all->list) < MAX_REQUESTS;

@@ -6,6 +6,7 @@
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
+#include "portal/core/owner.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
@@ -63,17 +64,20 @@ void rest_applications(struct txn *t)
 
 	if (!page_read(t, &l.page))
 		return;
-	if (!is_admin && !str_empty(owner) && !str_eq(owner, t->caller.user)) {
-		fault_reply(t, 403, "only administrators can list the applications of other users");
+	if (!is_admin && !str_empty(owner) && !owner_includes(owner, &t->caller)) {
+		fault_reply(t, 403,
+			"only administrators can list the applications of other users and groups");
 		return;
 	}
 	if (!str_empty(name)) {
 		list_named(&l, str_empty(owner) ? t->caller.user : owner, name);
 		return;
 	}
-	if (str_empty(owner))
-		owner = is_all ? NULL : t->caller.user;
-	indexer_each(t->portal->applications, owner, list_one, &l);
+	if (str_empty(owner) && !is_all)
+		applications_each_own(t, list_one, &l);
+	else
+		indexer_each(
+			t->portal->applications, str_empty(owner) ? NULL : owner, list_one, &l);
 	page_of_items(t, &l.page, l.n, l.list);
 }
 
@@ -95,11 +99,14 @@ void rest_application(struct txn *t)
 		reply(t, &app, 200);
 }
 
+/* An owner that is no group is ignored: scripts send applications as another portal listed them. */
 void rest_application_create(struct txn *t)
 {
+	const char *owner = json_get_str(t->json, "owner");
 	struct application app;
 
-	if (!application_new(t, t->caller.user, &app) || !application_read(t, t->json, &app))
+	if (!application_new(t, owner_group(owner) ? owner : t->caller.user, &app) ||
+		!application_read(t, t->json, &app))
 		return;
 	application_write(t, &app);
 	application_announce(t, &app, "application.created");
@@ -114,6 +121,22 @@ void rest_application_update(struct txn *t)
 		return;
 	application_write(t, &app);
 	reply(t, &app, 200);
+}
+
+void rest_application_transfer(struct txn *t)
+{
+	const char *owner = web_get(&t->request->query, "owner");
+	struct application app;
+
+	if (!application_open(t, t->params[1], &app))
+		return;
+	if (!str_eq(owner, app.owner)) {
+		if (!application_transfer(t, &app, owner))
+			return;
+		application_write(t, &app);
+		application_announce(t, &app, "application.transferred");
+	}
+	web_reply_json(t->arena, &t->response, 200, application_item(t, &app, false));
 }
 
 /* Without owner and keys first: a key that somebody else made for it at this moment could never be

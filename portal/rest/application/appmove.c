@@ -8,6 +8,8 @@
 #include "lib/yaml/yaml.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
+#include "portal/core/owner.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/project/archive.h"
@@ -24,10 +26,10 @@
 /* For another user only administrators may. */
 static bool may_act_for(struct txn *t, const char *owner)
 {
-	if (str_eq(owner, t->caller.user) || t->caller.role == ROLE_ADMIN)
+	if (owner_includes(owner, &t->caller) || t->caller.role == ROLE_ADMIN)
 		return true;
-	fault_reply(
-		t, 403, "only administrators can export or import the applications of other users");
+	fault_reply(t, 403,
+		"only administrators can export or import the applications of other users and groups");
 	return false;
 }
 
@@ -143,12 +145,13 @@ static const struct json *read_upload(struct txn *t)
 	return v;
 }
 
-static const char *tier_for(const struct entry *e, const char *wanted)
+/* The plan of that name, else the default. NULL: the API offers none. */
+static const struct json *plan_for(struct arena *a, const struct entry *e, const char *name)
 {
-	vec_foreach (const char *, name, &e->policies)
-		if (str_eq(name, wanted))
-			return name;
-	return e->policies.at[0];
+	const struct json *plans = plans_offered(a, e);
+	const struct json *plan = plans_find(plans, name);
+
+	return plan ? plan : json_first(plans);
 }
 
 /* Returns what the application cannot subscribe to here. */
@@ -160,13 +163,14 @@ static struct json *subscribe_all(struct txn *t, struct application *app, const 
 		const struct json *id = json_get(item, "apiId");
 		const struct entry *e =
 			api_named(t, json_get_str(id, "apiName"), json_get_str(id, "version"));
+		const struct json *plan =
+			e ? plan_for(t->arena, e, json_get_str(item, "throttlingPolicy")) : NULL;
 
 		if (e && application_subscription(app, e->id))
 			continue;
-		if (e && api_is_offered(t, e) &&
+		if (plan && api_is_offered(t, e) &&
 			app->subscriptions.n < APPLICATION_MAX_SUBSCRIPTIONS)
-			(void)subscription_add(
-				t, app, e, tier_for(e, json_get_str(item, "throttlingPolicy")));
+			(void)subscription_add(t, app, e, plan);
 		else
 			json_add(skipped, json_dup(t->arena, id));
 	}

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
+#include "portal/core/owner.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
@@ -25,17 +26,20 @@ static int64_t count_subscriptions(const struct txn *t, const struct application
 
 struct json *application_item(struct txn *t, const struct application *app, bool is_old)
 {
+	const char *group = owner_group(app->owner);
 	struct json *v = json_format(t->arena,
 		"{'applicationId':%s,'name':%s,'owner':%s,'description':%s,'status':'APPROVED',"
-		"'groupId':'','tokenType':%s,'attributes':%j}",
-		app->id, app->name, app->owner, app->description, app->token_type,
-		or_object(t->arena, app->attributes));
+		"'groupId':%s,'tokenType':%s,'attributes':%j}",
+		app->id, app->name, app->owner, app->description, group ? group : "",
+		app->token_type, or_object(t->arena, app->attributes));
 
+	json_set_str(t->arena, v, "contact", app->contact);
 	json_set_str(t->arena, v, is_old ? "throttlingTier" : "throttlingPolicy", app->policy);
 	if (is_old) {
 		json_set_str(t->arena, v, "subscriber", app->owner);
 	} else {
-		json_set(t->arena, v, "groups", json_array(t->arena));
+		json_set(t->arena, v, "groups",
+			group ? json_format(t->arena, "[%s]", group) : json_array(t->arena));
 		json_set_int(t->arena, v, "subscriptionCount", count_subscriptions(t, app));
 	}
 	return v;
@@ -105,13 +109,17 @@ struct json *application_details(struct txn *t, const struct application *app, b
 struct json *subscription_view(struct txn *t, const struct application *app,
 	const struct subscription *s, const struct entry *api, bool is_old)
 {
+	struct json *v;
+
 	if (is_old)
 		return json_format(t->arena,
 			"{'subscriptionId':%s,'applicationId':%s,'apiIdentifier':%s,'tier':%s,'status':%s}",
 			s->id, app->id, s->api, s->policy, s->status);
-	return json_format(t->arena,
+	v = json_format(t->arena,
 		"{'subscriptionId':%s,'applicationId':%s,'apiId':%s,'throttlingPolicy':%s,'status':%s,"
 		"'apiInfo':%j,'applicationInfo':%j,'redirectionParams':null}",
 		s->id, app->id, s->api, s->policy, s->status,
 		api ? api_item(t->arena, api, false) : NULL, application_item(t, app, false));
+	json_set_str(t->arena, v, "requestedThrottlingPolicy", s->requested_policy);
+	return v;
 }

@@ -13,6 +13,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
+#include "portal/core/owner.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/tiers.h"
@@ -24,6 +25,7 @@
 
 enum {
 	TEXT_MAX_BYTES = 4096,
+	EMAIL_MAX_BYTES = 254, /* RFC 5321, 4.5.3.1.3 */
 	TOKEN_LIFE_S = 3600,
 };
 
@@ -41,7 +43,7 @@ static bool load(struct txn *t, const char *id, bool is_any, struct application 
 		return false;
 	application_decode(t->arena, object, ret);
 	if (object &&
-		(is_any || t->caller.role == ROLE_ADMIN || str_eq(ret->owner, t->caller.user)))
+		(is_any || t->caller.role == ROLE_ADMIN || owner_includes(ret->owner, &t->caller)))
 		return true;
 	fault_reply(t, 404, "there is no application \"%.200s\"", id);
 	return false;
@@ -165,6 +167,14 @@ const char *application_named(struct txn *t, const char *owner, const char *name
 	return s.id;
 }
 
+void applications_each_own(struct txn *t, indexer_fn *fn, void *arg)
+{
+	const struct vec owners = owners_of_caller(t->arena, &t->caller);
+
+	vec_foreach (const char *, owner, &owners)
+		indexer_each(t->portal->applications, owner, fn, arg);
+}
+
 static bool find_subscriber(void *arg, const char *text, size_t n)
 {
 	struct scan *s = arg;
@@ -256,6 +266,7 @@ static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSE
 /* Each application can add lines to the denylist, which all users share. */
 static bool owner_has_room(struct txn *t, const char *owner)
 {
+	const char *group = owner_group(owner);
 	size_t n = 0;
 
 	if (t->caller.role == ROLE_ADMIN)
@@ -263,8 +274,26 @@ static bool owner_has_room(struct txn *t, const char *owner)
 	indexer_each(t->portal->applications, owner, application_count, &n);
 	if (n < APPLICATION_MAX_PER_OWNER)
 		return denylist_require_room(t, owner);
-	fault_reply(t, 409, "user \"%s\" has %d applications, which is the limit: delete one",
-		owner, APPLICATION_MAX_PER_OWNER);
+	fault_reply(t, 409, "%s \"%s\" has %d applications, which is the limit: delete one",
+		group ? "group" : "user", group ? group : owner, APPLICATION_MAX_PER_OWNER);
+	return false;
+}
+
+static bool owner_is_allowed(struct txn *t, const char *owner)
+{
+	const char *group = owner_group(owner);
+
+	if (!name_is_title(group ? group : owner))
+		fault_reply(t, 400,
+			"owner: expected a user or group:NAME, with a name of 1 to 200 bytes without control characters");
+	else if (t->caller.role == ROLE_ADMIN || owner_includes(owner, &t->caller))
+		return true;
+	else if (group)
+		fault_reply(t, 403,
+			"you are not a member of group \"%s\": choose one that /auth/me lists, or sign in again",
+			group);
+	else
+		fault_reply(t, 403, "only administrators can give an application to another user");
 	return false;
 }
 
@@ -275,22 +304,59 @@ bool application_new(struct txn *t, const char *owner, struct application *ret)
 		.policy = TIER_UNLIMITED,
 		.description = "",
 		.token_type = "JWT" };
-	return owner_has_room(t, owner) && next_number(t, &ret->number);
+	return owner_is_allowed(t, owner) && owner_has_room(t, owner) &&
+	       next_number(t, &ret->number);
+}
+
+/* The groups that count for scopes. A shared key must not get the groups of one member. */
+static struct vec owner_groups(struct txn *t, const char *owner, struct vec stored)
+{
+	struct vec groups = { .n = 0 };
+
+	if (!owner_group(owner))
+		return str_eq(owner, t->caller.user) ? t->caller.groups : stored;
+	vec_add(t->arena, &groups, arena_dup(t->arena, owner_group(owner)));
+	return groups;
+}
+
+static bool name_is_free(struct txn *t, const struct application *app)
+{
+	const char *taken = application_named(t, app->owner, app->name);
+
+	if (!taken || str_eq(taken, app->id))
+		return true;
+	fault_reply(t, 409, "%s already has an application \"%s\": use that one, or another name",
+		app->owner, app->name);
+	return false;
+}
+
+bool application_transfer(struct txn *t, struct application *app, const char *owner)
+{
+	if (owner_group(app->owner) && t->caller.role != ROLE_ADMIN) {
+		fault_reply(t, 403,
+			"application \"%s\" belongs to group \"%s\": ask an administrator to change its owner",
+			app->name, owner_group(app->owner));
+		return false;
+	}
+	app->owner = owner;
+	for (int type = 0; type < KEY_TYPES; type++)
+		app->keys[type].groups = owner_groups(t, owner, (struct vec){ .n = 0 });
+	return owner_is_allowed(t, owner) && name_is_free(t, app) && owner_has_room(t, owner);
 }
 
 /* ---- what it has ---- */
 
 /* Its id begins with that of the application, so any replica finds it. */
 struct subscription *subscription_add(
-	struct txn *t, struct application *app, const struct entry *api, const char *policy)
+	struct txn *t, struct application *app, const struct entry *api, const struct json *plan)
 {
 	struct subscription *s = arena_alloc(t->arena, sizeof(*s));
 
 	*s = (struct subscription){ .id = arena_printf(t->arena, "%s-%08x", app->id,
 					    (unsigned int)t->clock->random(t->clock->self)),
 		.api = api->id,
-		.policy = policy,
-		.status = api->approval ? "ON_HOLD" : "UNBLOCKED",
+		.policy = json_get_str(plan, "name"),
+		.status = json_get_bool(plan, "approval", true) ? "ON_HOLD" : "UNBLOCKED",
 		.since_s = t->now_s };
 	vec_add(t->arena, &app->subscriptions, s);
 	return s;
@@ -303,8 +369,7 @@ struct client_key *key_prepare(struct txn *t, struct application *app, enum key_
 	if (!k->exists)
 		*k = (struct client_key){ .exists = true, .validity_s = TOKEN_LIFE_S };
 	/* Scopes may need a group of the owner, who is known only now. */
-	if (str_eq(app->owner, t->caller.user))
-		k->groups = t->caller.groups;
+	k->groups = owner_groups(t, app->owner, k->groups);
 	return k;
 }
 
@@ -374,7 +439,6 @@ static bool read_name(struct txn *t, const struct json *from, struct application
 {
 	const char *name = json_get_str(from, "name");
 	const bool is_kept = app->object && (!name || str_eq(name, app->name));
-	const char *taken;
 
 	if (is_kept)
 		return true;
@@ -384,11 +448,33 @@ static bool read_name(struct txn *t, const struct json *from, struct application
 		fault_reply(t, 400, "name: expected 1 to 200 bytes without control characters");
 		return false;
 	}
-	taken = application_named(t, app->owner, app->name);
-	if (!taken || str_eq(taken, app->id))
+	return name_is_free(t, app);
+}
+
+/* One address, which stays one in a mailto: link and in a list. */
+static bool is_email(const char *text)
+{
+	const char *at = strchr(text, '@');
+
+	for (const char *c = text; *c; c++)
+		if ((unsigned char)*c <= ' ' || *c == 0x7f || strchr("\"(),:;<>[\\]", *c))
+			return false;
+	return at && at != text && at[1] && !strchr(at + 1, '@') && strlen(text) <= EMAIL_MAX_BYTES;
+}
+
+static bool read_contact(struct txn *t, const struct json *from, struct application *app)
+{
+	const struct json *v = json_get(from, "contact");
+	const char *text = json_str(v);
+
+	if (!v || json_is_null(v))
 		return true;
-	fault_reply(t, 409, "%s already has an application \"%s\": use that one, or another name",
-		app->owner, app->name);
+	app->contact = str_empty(text) ? NULL : text;
+	if (text && (!*text || is_email(text)))
+		return true;
+	fault_reply(t, 400,
+		"contact is %.100s: use one email address such as \"team@example.com\", or \"\" for none",
+		json_text(t->arena, v));
 	return false;
 }
 
@@ -402,6 +488,6 @@ bool application_read(struct txn *t, const struct json *from, struct application
 		fault_reply(t, 400, "description: expected up to %d bytes", TEXT_MAX_BYTES);
 		return false;
 	}
-	return read_name(t, from, app) && read_tier(t, from, app) &&
+	return read_name(t, from, app) && read_contact(t, from, app) && read_tier(t, from, app) &&
 	       read_token_type(t, from, app) && read_attributes(t, from, app);
 }

@@ -1,5 +1,6 @@
 /* Applications of the caller.
  *
+ * These are the caller's own and those of the caller's groups.
  * Nobody learns whether an application of somebody else exists: it is "not found". Administrators
  * may use all.
  */
@@ -11,6 +12,7 @@
 
 #include "lib/base/attr.h"
 #include "portal/core/application.h"
+#include "portal/core/indexer.h"
 
 struct entry;
 struct json;
@@ -25,10 +27,13 @@ bool application_load(struct txn *t, const char *id, struct application *ret) MU
 /* The id of the owner's application of exactly that name; NULL: none. */
 const char *application_named(struct txn *t, const char *owner, const char *name);
 
+/* Calls fn with the text of each application of the caller and of the caller's groups. */
+void applications_each_own(struct txn *t, indexer_fn *fn, void *arg);
+
 /* Notes the write of a changed or new (object NULL) one. */
 void application_write(struct txn *t, const struct application *app);
 
-/* Notes the event "application.created" or "application.deleted". */
+/* Notes the event "application.created", "application.transferred" or "application.deleted". */
 void application_announce(struct txn *t, const struct application *app, const char *what);
 
 /* Ends all access tokens and API keys of an application that is deleted. False: return at once. */
@@ -43,13 +48,17 @@ bool subscription_revoke(
 /* A new one with id, number and owner. False: its number has to be read first. */
 bool application_new(struct txn *t, const char *owner, struct application *ret) MUST_CHECK;
 
+/* Gives the application to a user or a group. Its keys and tokens stay valid. False: the response
+ * is set. */
+bool application_transfer(struct txn *t, struct application *app, const char *owner) MUST_CHECK;
+
 /* Name, tier, token type and so on from the fields of either family; absent ones stay. False: the
  * response is set. */
 bool application_read(struct txn *t, const struct json *from, struct application *app) MUST_CHECK;
 
-/* A new subscription; it waits if the API's publisher wants to approve it. */
+/* plan: one of plans_offered. The subscription waits if the plan needs approval. */
 struct subscription *subscription_add(
-	struct txn *t, struct application *app, const struct entry *api, const char *policy);
+	struct txn *t, struct application *app, const struct entry *api, const struct json *plan);
 
 /* "PRODUCTION" or "SANDBOX" of a request. False: the response is set. */
 bool key_type_read(struct txn *t, const char *text, enum key_type *ret) MUST_CHECK;

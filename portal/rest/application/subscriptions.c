@@ -7,6 +7,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
@@ -75,7 +76,7 @@ void rest_subscriptions(struct txn *t)
 		l.api = e->id;
 	}
 	if (str_empty(application))
-		indexer_each(t->portal->applications, t->caller.user, list_one, &l);
+		applications_each_own(t, list_one, &l);
 	else if (application_open(t, application, &app))
 		list_application(&l, &app);
 	else
@@ -90,10 +91,11 @@ static void list_subscriber(void *arg, const struct application *app, const stru
 
 	if (page_has(&l->page, l->n++))
 		json_add(l->list,
-			json_format(a,
+			json_prune(json_format(a,
 				"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
-				"'subscriptionStatus':%s}",
-				s->id, application_item(l->t, app, false), s->policy, s->status));
+				"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s}",
+				s->id, application_item(l->t, app, false), s->policy,
+				s->requested_policy, s->status)));
 }
 
 void rest_subscribers(struct txn *t)
@@ -143,13 +145,14 @@ static void announce(struct txn *t, const struct application *app, const struct 
 	const char *what)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+	struct json *data = json_format(t->arena,
+		"{'id':%s,'application':%s,'name':%s,'owner':%s,'api':%s,'apiName':%s,"
+		"'apiVersion':%s,'policy':%s,'status':%s,'user':%s}",
+		s->id, app->id, app->name, app->owner, s->api, e ? e->title : NULL,
+		e ? e->version : NULL, s->policy, s->status, t->caller.user);
 
-	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
-		json_format(t->arena,
-			"{'id':%s,'application':%s,'name':%s,'owner':%s,'api':%s,'apiName':%s,"
-			"'apiVersion':%s,'policy':%s,'status':%s,'user':%s}",
-			s->id, app->id, app->name, app->owner, s->api, e ? e->title : NULL,
-			e ? e->version : NULL, s->policy, s->status, t->caller.user));
+	json_set_str(t->arena, data, "requestedPolicy", s->requested_policy);
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name), data);
 }
 
 void rest_subscription(struct txn *t)
@@ -255,7 +258,7 @@ static const char *publishing_action(enum lifecycle from)
 
 static bool is_open(struct txn *t, const struct entry *e)
 {
-	const char *action = publishing_action(e->state);
+	const char *action = entry_is_deprecated(e) ? NULL : publishing_action(e->state);
 	const char *remedy = "use another version";
 
 	if (e->state == STATE_PUBLISHED || e->state == STATE_PROTOTYPED)
@@ -269,18 +272,26 @@ static bool is_open(struct txn *t, const struct entry *e)
 	return false;
 }
 
-static bool has_policy(struct txn *t, const struct entry *e, const char *policy)
+/* An empty name selects the default. NULL: the response is set. */
+static const struct json *plan_choose(struct txn *t, const struct entry *e, const char *name)
 {
+	const struct json *plans = plans_offered(t->arena, e);
+	const struct json *chosen = str_empty(name) ? json_first(plans) : plans_find(plans, name);
 	const char *all = NULL;
 
-	vec_foreach (const char *, name, &e->policies) {
-		if (str_eq(name, policy))
-			return true;
-		all = all ? arena_printf(t->arena, "%s, %s", all, name) : name;
-	}
-	fault_reply(t, 400, "%s %s has no tier \"%.100s\": use one of %s", e->title, e->version,
-		policy, all);
-	return false;
+	if (chosen)
+		return chosen;
+	json_foreach (plan, plans)
+		all = all ? arena_printf(t->arena, "%s, %s", all, json_get_str(plan, "name"))
+			  : json_get_str(plan, "name");
+	if (all)
+		fault_reply(t, 400, "%s %s has no tier \"%.100s\": use one of %s", e->title,
+			e->version, name, all);
+	else
+		fault_reply(t, 409,
+			"%s %s has no plan that its gateway enforces: ask the publisher to check spec.portal.plans",
+			e->title, e->version);
+	return NULL;
 }
 
 void rest_subscribe(struct txn *t)
@@ -288,24 +299,25 @@ void rest_subscribe(struct txn *t)
 	const struct entry *e = api_listed(t, field(t, "apiId", "apiIdentifier"));
 	const char *policy = field(t, "throttlingPolicy", "tier");
 	const struct subscription *s;
+	const struct json *plan;
 	struct application app;
 
 	if (!e || !application_open(t, json_get_str(t->json, "applicationId"), &app))
 		return;
 	s = application_subscription(&app, e->id);
-	if (str_empty(policy))
-		policy = s ? s->policy : e->policies.at[0];
-	if (s && str_eq(s->policy, policy)) { /* two pipelines may ask at a time */
+	/* Two pipelines may ask at a time. */
+	if (s && (str_empty(policy) || str_eq(s->policy, policy))) {
 		reply(t, &app, s, 200);
 		return;
 	}
 	if (s) {
 		fault_reply(t, 409,
-			"application \"%s\" is already subscribed with tier %s: delete that subscription first",
-			app.name, s->policy);
+			"application \"%s\" is already subscribed with tier %s: change it with PUT /api/am/store/v1/subscriptions/%s",
+			app.name, s->policy, s->id);
 		return;
 	}
-	if (!is_open(t, e) || !has_policy(t, e, policy))
+	plan = is_open(t, e) ? plan_choose(t, e, policy) : NULL;
+	if (!plan)
 		return;
 	if (app.subscriptions.n >= APPLICATION_MAX_SUBSCRIPTIONS) {
 		fault_reply(t, 400,
@@ -313,10 +325,68 @@ void rest_subscribe(struct txn *t)
 			app.name, APPLICATION_MAX_SUBSCRIPTIONS);
 		return;
 	}
-	s = subscription_add(t, &app, e, policy);
+	s = subscription_add(t, &app, e, plan);
 	application_write(t, &app);
 	announce(t, &app, s, "subscription.created");
 	reply(t, &app, s, 201);
+}
+
+/* ---- another plan ---- */
+
+/* Tokens and API keys name their plan, so the change applies to those that are issued later.
+ * Choosing the present plan ends a request. */
+static void plan_change(struct txn *t, struct application *app, struct subscription *s,
+	const char *name, bool is_approved)
+{
+	const struct entry *e = api_listed(t, s->api);
+	const struct json *plan = NULL;
+
+	if (!e)
+		return;
+	if (str_empty(name)) {
+		fault_reply(t, 400, "throttlingPolicy is missing: send the name of a plan");
+		return;
+	}
+	if (!str_eq(name, s->policy)) {
+		plan = plan_choose(t, e, name);
+		if (!plan)
+			return;
+	}
+	s->requested_policy = !is_approved && json_get_bool(plan, "approval", false) ? name : NULL;
+	if (plan && !s->requested_policy) {
+		s->policy = name;
+		s->policy_changed_s = t->now_s;
+	}
+	application_write(t, app);
+	announce(t, app, s, "subscription.changed");
+	reply(t, app, s, 200);
+}
+
+/* WSO2's clients send the present plan, and the new one beside it. */
+void rest_subscription_update(struct txn *t)
+{
+	const char *name = field(t, "requestedThrottlingPolicy", "throttlingPolicy");
+	struct subscription *s;
+	struct application app;
+
+	if (!open_subscription(t, t->params[1], false, &app, &s))
+		return;
+	if (str_eq(s->status, "UNBLOCKED"))
+		plan_change(t, &app, s, name, false);
+	else
+		fault_reply(t, 409,
+			"the subscription has status %s: only a publisher can change its plan",
+			s->status);
+}
+
+void rest_subscription_move(struct txn *t)
+{
+	const struct vec *query = &t->request->query;
+	struct subscription *s;
+	struct application app;
+
+	if (open_subscription(t, web_get(query, "subscriptionId"), true, &app, &s))
+		plan_change(t, &app, s, web_get(query, "throttlingPolicy"), true);
 }
 
 /* ---- publishers decide ---- */
@@ -334,6 +404,8 @@ static void change(struct txn *t, const char *status, bool is_end)
 	if (is_end && !subscription_revoke(t, &app, s))
 		return;
 	s->status = status;
+	if (is_end)
+		s->requested_policy = NULL;
 	application_write(t, &app);
 	announce(t, &app, s, "subscription.changed");
 	reply(t, &app, s, 200);

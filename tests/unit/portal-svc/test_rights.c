@@ -46,6 +46,7 @@ static const struct {
 	{ ADMIN "/import/applications", ".s..." },
 	{ ADMIN "/export/applications", "s...." },
 	{ ADMIN "/applications", "s...." },
+	{ ADMIN "/applications/{application}/change-owner", ".s..." },
 
 	{ PUBLISHER "/apis", "sp..." },
 	{ PUBLISHER "/search", "s...." },
@@ -63,6 +64,7 @@ static const struct {
 	{ PUBLISHER "/subscriptions", "p...." },
 	{ PUBLISHER "/subscriptions/block-subscription", ".p..." },
 	{ PUBLISHER "/subscriptions/unblock-subscription", ".p..." },
+	{ PUBLISHER "/subscriptions/change-business-plan", ".p..." },
 
 	{ STORE "/apis", "*...." },
 	{ STORE "/apis" ID, "*...." },
@@ -79,7 +81,7 @@ static const struct {
 	{ APPLICATION "/api-keys/PRODUCTION/generate", ".s..." },
 	{ APPLICATION "/api-keys/PRODUCTION/revoke", ".s..." },
 	{ STORE "/subscriptions", "ss..." },
-	{ STORE "/subscriptions/{subscription}", "s...s" },
+	{ STORE "/subscriptions/{subscription}", "s.s.s" },
 
 	{ OLD "/apis", "s...." },
 	{ OLD "/applications", "ss..." },

@@ -166,6 +166,23 @@ static void groups_overage_is_reported_and_leaves_personal_tokens(void **state)
 	assert_int_equal(role_of(s, token), ROLE_PUBLISHER);
 }
 
+static void group_with_an_application_is_kept_among_too_many(void **state)
+{
+	struct scene *s = *state;
+	const struct json *application = json_format(s->a,
+		"{'kind':'PortalApplication','metadata':{'namespace':'wso2','name':'a','resourceVersion':'1'},"
+		"'spec':{'owner':'group:department-299'}}");
+	struct json *groups = json_array(s->a);
+	const char *person;
+
+	for (int i = 0; i < 300; i++)
+		json_add_str(s->a, groups, arena_printf(s->a, "department-%d", i));
+	portal_learn(&s->portal, ref_of(application), application);
+	person = me(s, session_of(s, json_text(s->a, json_format(s->a, "{'groups':%j}", groups))));
+	assert_non_null(strstr(person, "department-299"));
+	assert_null(strstr(person, "department-298"));
+}
+
 static void required_claim_limits_sign_in_sessions_and_tokens(void **state)
 {
 	struct scene *s = *state;
@@ -224,6 +241,7 @@ int main(void)
 		TEST(former_name_of_the_local_user_stays_reserved),
 		TEST(email_is_a_name_only_if_it_is_verified),
 		TEST(groups_overage_is_reported_and_leaves_personal_tokens),
+		TEST(group_with_an_application_is_kept_among_too_many),
 		TEST(required_claim_limits_sign_in_sessions_and_tokens),
 		TEST(subscribers_limits_sign_in_to_the_listed_groups),
 		TEST(guesses_from_the_same_address_do_not_delay_a_personal_token),

@@ -42,7 +42,7 @@ static void invalid_settings_are_refused(void **state)
 		"{'audience':{'visibility':'roles'}}",
 		"{'audience':{'visibility':'roles','roles':[1]}}", "{'approval':'yes'}",
 		"{'sunset':'2030-02-30'}", "{'sunset':'2020-01-01'}", "{'sunset':7}",
-		"{'visibility':'public'}" };
+		"{'visibility':'public'}", "{'successor':'unknown'}", "{'successor':7}" };
 	struct scene *s = *state;
 	const char *api = put_running(s, "Shop", "v1", "");
 
@@ -68,6 +68,54 @@ static void deprecation_reaches_gateways_and_subscribers(void **state)
 	as(NULL, ROLE_NONE);
 	assert_int_equal(
 		json_get_int(ask(s, "GET", "/api/portal/v1/apis", NULL).json, "total", -1), 0);
+}
+
+static struct answer act(struct scene *s, const char *api, const char *action)
+{
+	as("pat", ROLE_PUBLISHER);
+	return ask(s, "POST",
+		arena_printf(s->a, "/api/am/publisher/v1/apis/change-lifecycle?apiId=%s&action=%s",
+			api, action),
+		"{}");
+}
+
+static const char *successor_of(struct scene *s, const char *api)
+{
+	return text_of(json_get(open_as_subscriber(s, api).json, "successor"), "version");
+}
+
+static void subscribers_learn_a_successor_that_they_may_see(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", ",'successor':'a1'");
+	const char *hidden;
+
+	put_running(s, "Shop", "v2", "");
+	hidden = put_running(s, "Shop", "v3", ",'visibility':'roles','roles':['staff']");
+	assert_string_equal(successor_of(s, api), "");
+	act(s, api, "Deprecate");
+	assert_string_equal(successor_of(s, api), "v2");
+	assert_int_equal(set(s, api, arena_printf(s->a, "{'successor':'%s'}", api)).status, 400);
+	assert_int_equal(set(s, api, arena_printf(s->a, "{'successor':'%s'}", hidden)).status, 200);
+	assert_string_equal(successor_of(s, api), "");
+}
+
+static void a_deprecation_is_undone_with_its_end_date(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", ",'state':'DEPRECATED'");
+	const struct json *settings;
+
+	set(s, api, "{'sunset':'2030-01-01','approval':true}");
+	as("admin", ROLE_ADMIN);
+	assert_int_equal(
+		import_project(s, "overwrite=true", "Shop", "v1", "PUBLISHED").status, 409);
+	assert_int_equal(act(s, api, "Re-Publish").status, 200);
+	assert_string_equal(ask(s, "GET", "/gateway/live", NULL).text, "");
+	assert_string_equal(text_of(open_as_subscriber(s, api).json, "state"), "PUBLISHED");
+	settings = set(s, api, "{}").json;
+	assert_string_equal(text_of(settings, "sunset"), "");
+	assert_true(json_get_bool(settings, "approval", false));
 }
 
 static void console_stays_below_the_base_path(void **state)
@@ -102,6 +150,8 @@ int main(void)
 		SCENE_TEST(setting_holds_until_the_api_declares_another),
 		SCENE_TEST(invalid_settings_are_refused),
 		SCENE_TEST(deprecation_reaches_gateways_and_subscribers),
+		SCENE_TEST(subscribers_learn_a_successor_that_they_may_see),
+		SCENE_TEST(a_deprecation_is_undone_with_its_end_date),
 		SCENE_TEST(console_stays_below_the_base_path),
 		SCENE_TEST(deleting_an_api_does_not_publish_its_import),
 	};

@@ -1,0 +1,27 @@
+/* The owner of an application: a user's name, or "group:<name>" for a group of the identity
+ * provider.
+ *
+ * Sign-in refuses names with a colon. A user who has such a name by other means owns nothing by it.
+ */
+#ifndef PORTAL_CORE_OWNER_H
+#define PORTAL_CORE_OWNER_H
+
+#include <stdbool.h>
+
+#include "lib/base/vec.h"
+
+struct arena;
+struct caller;
+
+const char *owner_of_group(struct arena *a, const char *group);
+
+/* Returns the group's name, or NULL if the owner is a user. */
+const char *owner_group(const char *owner);
+
+/* Whether the caller is that user, or a member of that group. */
+bool owner_includes(const char *owner, const struct caller *c);
+
+/* const char *: each owner that includes the caller, once. */
+struct vec owners_of_caller(struct arena *a, const struct caller *c);
+
+#endif

@@ -1,0 +1,198 @@
+/* Applications that belong to a group. */
+#include "tests/unit/portal/rest/scene.h"
+
+#define ADMIN "/api/am/admin/v0.16"
+#define SITE "/api/portal/v1"
+#define STORE "/api/am/store/v1"
+
+/* groups: between spaces. */
+static void as_member(struct scene *s, const char *user, const char *groups)
+{
+	char *rest = arena_dup(s->a, groups);
+
+	as(user, ROLE_SUBSCRIBER);
+	while (rest && *rest)
+		vec_add(s->a, &scene_caller.groups, strsep(&rest, " "));
+}
+
+static const char *create(struct scene *s, const char *body)
+{
+	return text_of(ask(s, "POST", STORE "/applications", body).json, "applicationId");
+}
+
+static struct answer below(
+	struct scene *s, const char *method, const char *id, const char *path, const char *body)
+{
+	return ask(s, method, arena_printf(s->a, STORE "/applications/%s%s", id, path), body);
+}
+
+static struct answer transfer(struct scene *s, const char *id, const char *owner)
+{
+	return ask(s, "POST",
+		arena_printf(s->a, ADMIN "/applications/%s/change-owner?owner=%s", id, owner),
+		NULL);
+}
+
+static void subscribe(struct scene *s, const char *id, const char *api)
+{
+	assert_int_equal(ask(s, "POST", STORE "/subscriptions",
+				 arena_printf(s->a, "{'applicationId':'%s','apiId':'%s'}", id, api))
+				 .status,
+		201);
+}
+
+static int64_t count(struct scene *s, const char *target)
+{
+	return json_get_int(ask(s, "GET", target, NULL).json, "count", -1);
+}
+
+static void members_share_an_application_and_its_creator_can_leave(void **state)
+{
+	struct scene *s = *state;
+	const char *id;
+	const char *secret;
+
+	as_member(s, "ann", "shop");
+	id = create(s, "{'name':'till','owner':'group:shop'}");
+	subscribe(s, id, put_running(s, "Shop", "v1", ""));
+	secret = text_of(below(s, "POST", id, "/generate-keys", "{}").json, "consumerSecret");
+
+	as_member(s, "ann", "");
+	assert_int_equal(below(s, "GET", id, "", NULL).status, 404);
+	assert_int_equal(count(s, STORE "/applications"), 0);
+	assert_int_equal(ask(s, "GET", STORE "/applications?user=group:shop", NULL).status, 403);
+
+	as_member(s, "bob", "shop other shop");
+	create(s, "{'name':'till'}");
+	assert_int_equal(count(s, STORE "/applications"), 2);
+	assert_int_equal(count(s, STORE "/applications?user=group:shop&query=till"), 1);
+	assert_int_equal(count(s, STORE "/subscriptions"), 1);
+	assert_string_equal(
+		text_of(below(s, "GET", id, "/keys/PRODUCTION", NULL).json, "consumerSecret"),
+		secret);
+	assert_int_equal(
+		ask(s, "GET", arena_printf(s->a, SITE "/applications/%s/usage", id), NULL).status,
+		200);
+	assert_string_equal(text_of(below(s, "GET", id, "", NULL).json, "groupId"), "shop");
+}
+
+/* apictl deletes the first result. */
+static void a_name_alone_finds_only_the_callers_own(void **state)
+{
+	struct scene *s = *state;
+
+	as_member(s, "ann", "shop");
+	create(s, "{'name':'till','owner':'group:shop'}");
+	assert_int_equal(count(s, STORE "/applications?query=till"), 0);
+}
+
+static void no_user_name_stands_for_a_group(void **state)
+{
+	static const char *const users[] = { "group:shop", "shop" };
+	struct scene *s = *state;
+	const char *id;
+
+	as_member(s, "ann", "shop");
+	id = create(s, "{'name':'till','owner':'group:shop'}");
+	for (size_t i = 0; i < ARRAY_LEN(users); i++) {
+		as_member(s, users[i], "");
+		assert_int_equal(below(s, "GET", id, "", NULL).status, 404);
+		assert_int_equal(count(s, STORE "/applications"), 0);
+		assert_null(first_of(ask(s, "GET", STORE "/applications?query=till", NULL)));
+		assert_int_equal(
+			ask(s, "POST", STORE "/applications", "{'name':'x','owner':'group:shop'}")
+				.status,
+			403);
+	}
+	as_member(s, "group:shop", "");
+	assert_int_equal(ask(s, "POST", STORE "/applications", "{'name':'x'}").status, 403);
+}
+
+static void a_transfer_keeps_the_keys_and_only_administrators_undo_it(void **state)
+{
+	struct scene *s = *state;
+	const char *id;
+	const char *secret;
+
+	as_member(s, "ann", "shop lab");
+	create(s, "{'name':'till','owner':'group:lab'}");
+	id = create(s, "{'name':'till'}");
+	secret = text_of(below(s, "POST", id, "/generate-keys", "{}").json, "consumerSecret");
+	assert_int_equal(transfer(s, id, "group:other").status, 403);
+	assert_int_equal(transfer(s, id, "bob").status, 403);
+	assert_int_equal(transfer(s, id, "group:").status, 400);
+	assert_int_equal(transfer(s, id, "").status, 400);
+	assert_int_equal(transfer(s, id, "group:lab").status, 409);
+	assert_int_equal(transfer(s, id, "group:shop").status, 200);
+	assert_true(has_event(s, "application.transferred"));
+	assert_int_equal(transfer(s, id, "ann").status, 403);
+	as("admin", ROLE_ADMIN);
+	assert_int_equal(transfer(s, id, "bob").status, 200);
+	as_member(s, "bob", "");
+	assert_string_equal(
+		text_of(below(s, "GET", id, "/keys/PRODUCTION", NULL).json, "consumerSecret"),
+		secret);
+}
+
+static const char *granted_scopes(struct scene *s, const char *id)
+{
+	return json_text(s->a, json_get(below(s, "POST", id, "/keys/PRODUCTION/generate-token",
+						"{'scopes':['sell','audit']}")
+						.json,
+				       "tokenScopes"));
+}
+
+static void a_shared_key_has_only_the_scopes_of_its_group(void **state)
+{
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1",
+		",'scopes':[{'name':'sell','roles':['shop']},{'name':'audit','roles':['auditors']}]");
+	const char *id;
+
+	as_member(s, "ann", "shop auditors");
+	id = create(s, "{'name':'till'}");
+	subscribe(s, id, api);
+	below(s, "POST", id, "/generate-keys", "{}");
+	assert_non_null(strstr(granted_scopes(s, id), "audit"));
+	transfer(s, id, "group:shop");
+	assert_string_equal(granted_scopes(s, id), "[\"am_application_scope\",\"sell\"]");
+	below(s, "POST", id, "/keys/PRODUCTION/regenerate-secret", "{}");
+	assert_string_equal(granted_scopes(s, id), "[\"am_application_scope\",\"sell\"]");
+}
+
+static void publishers_see_the_contact_address(void **state)
+{
+	static const char *const invalid[] = { "7", "'shop'", "'@example.com'", "'shop@'",
+		"'a@example.com,b@example.com'", "'Shop <shop@example.com>'" };
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", "");
+	const char *subscribers =
+		arena_printf(s->a, "/api/am/publisher/v1/subscriptions?apiId=%s", api);
+	const char *id = create(s, "{'name':'till','contact':'shop@example.com'}");
+
+	subscribe(s, id, api);
+	for (size_t i = 0; i < ARRAY_LEN(invalid); i++)
+		assert_int_equal(
+			below(s, "PUT", id, "", arena_printf(s->a, "{'contact':%s}", invalid[i]))
+				.status,
+			400);
+	below(s, "PUT", id, "", "{'description':'The till'}");
+	assert_non_null(
+		strstr(ask(s, "GET", subscribers, NULL).text, "\"contact\":\"shop@example.com\""));
+	below(s, "PUT", id, "", "{'contact':''}");
+	assert_null(strstr(ask(s, "GET", subscribers, NULL).text, "contact"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		SCENE_TEST(members_share_an_application_and_its_creator_can_leave),
+		SCENE_TEST(a_name_alone_finds_only_the_callers_own),
+		SCENE_TEST(no_user_name_stands_for_a_group),
+		SCENE_TEST(a_transfer_keeps_the_keys_and_only_administrators_undo_it),
+		SCENE_TEST(a_shared_key_has_only_the_scopes_of_its_group),
+		SCENE_TEST(publishers_see_the_contact_address),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
