@@ -53,6 +53,10 @@ bool limits_finish(struct loader *l, void *object)
 	struct limits *limits = object;
 
 	limits->given = true;
+	for (enum limit_list list = LIMIT_APPLICATION; list < LIMIT_LISTS; list++)
+		for (size_t i = 0; i < limits->n[list]; i++)
+			if (limits->lists[list][i].per != LIMIT_PER_NOTHING)
+				return field_bad(l, "per", "a resource policy");
 	for (enum limit_list list = 0; list < LIMIT_LISTS; list++)
 		for (size_t i = 1; i < limits->n[list]; i++)
 			if (by_name(limits->lists[list][i - 1].name, &limits->lists[list][i]) >= 0)

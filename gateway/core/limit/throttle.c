@@ -15,6 +15,7 @@
 
 enum {
 	OWN_COUNTERS = 4096, /* where there are no shared ones: tests, tools */
+	PER_TEXTS = 2,	     /* of a key: the value and its issuer */
 	MINUTE_S = 60,
 };
 
@@ -32,7 +33,6 @@ enum level {
 	LEVEL_SUBSCRIPTION = 's',
 	LEVEL_APPLICATION = 'p',
 	LEVEL_ADDRESS = 'i',
-	LEVEL_PER = 'v', /* one value's counter within another level */
 	LEVEL_LISTED = 'l',
 };
 
@@ -96,20 +96,14 @@ static struct window_key key_hash(const struct throttle *t, struct arena *a, enu
 	return (struct window_key){ hash[0], hash[1] };
 }
 
-static struct window_key key_of(struct throttle *t, struct arena *a, enum level level,
-	const struct contract_api *api, struct span of)
+static struct window_key address_key(
+	struct throttle *t, struct arena *a, const struct contract_api *api, struct span address)
 {
-	const struct span texts[] = { span_of(api->base_path), span_of(api->version), of };
+	char buffer[ADDRESS_BYTES];
+	const struct span texts[] = { span_of(api->base_path), span_of(api->version),
+		address_network(address, buffer) };
 
-	return key_hash(t, a, level, texts, ARRAY_LEN(texts));
-}
-
-static struct window_key operation_key(struct throttle *t, struct arena *a, const struct verdict *v)
-{
-	const struct span texts[] = { span_of(v->api->base_path), span_of(v->api->version),
-		span_of(v->path->template), span_of(method_name(v->operation->method)) };
-
-	return key_hash(t, a, LEVEL_OPERATION, texts, ARRAY_LEN(texts));
+	return key_hash(t, a, LEVEL_ADDRESS, texts, ARRAY_LEN(texts));
 }
 
 /* After a change of plan, an application has tokens with both plans. On one counter, windows of
@@ -124,7 +118,7 @@ static struct window_key subscription_key(struct throttle *t, struct arena *a,
 	size_t n = ARRAY_LEN(texts) - (who->has_application ? 2 : 0);
 
 	if (who->has_application && window_s != MINUTE_S)
-		texts[n++] = span_of(arena_printf(a, "%lld", (long long)window_s));
+		texts[n++] = (struct span){ (const char *)&window_s, sizeof(window_s) };
 	return key_hash(t, a, LEVEL_SUBSCRIPTION, texts, n);
 }
 
@@ -152,34 +146,47 @@ static bool applies(struct levels *l, const struct limit *limit)
 	return condition_holds(limit, &l->facts);
 }
 
-/* Two issuers may give one name to different users. Requests without a value share one counter. */
-static void use_narrow(const struct levels *l, struct window_use *u)
-{
-	char buffer[ADDRESS_BYTES];
-	const struct span value = per_value(u->limit, l->facts.request, l->caller, buffer);
-	const bool has_issuer = u->limit->per == LIMIT_PER_CLAIM && value.n > 0;
-	const struct span texts[] = { { (const char *)&u->key, sizeof(u->key) }, value,
-		span_of(has_issuer ? l->caller->issuer : "") };
-
-	u->key = key_hash(l->throttle, l->a, LEVEL_PER, texts, ARRAY_LEN(texts));
-	u->limit = per_limit(l->a, u->limit, value);
-}
-
 static void add(
 	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
 {
 	l->uses[l->n] = (struct window_use){ .key = key, .limit = limit };
-	if (limit->per != LIMIT_PER_NOTHING)
-		use_narrow(l, &l->uses[l->n]);
 	l->refusals[l->n++] = refusal;
 }
 
-static void add_api(
-	struct throttle *t, const struct limit *limit, const struct verdict *v, struct levels *l)
+/* For a limit of type advance, which may have `per`. texts has room for PER_TEXTS more. Requests
+ * without a value share one counter. Two issuers may give one name to different users. */
+static void add_resource(struct levels *l, enum refusal_id refusal, const struct limit *limit,
+	enum level level, struct span *texts, size_t n)
 {
-	if (applies(l, limit))
-		add(l, REFUSAL_API_LIMIT, limit,
-			key_of(t, l->a, LEVEL_API, v->api, (struct span){ "", 0 }));
+	char buffer[ADDRESS_BYTES];
+
+	if (!applies(l, limit))
+		return;
+	if (limit->per != LIMIT_PER_NOTHING) {
+		const struct span value = per_value(limit, l->facts.request, l->caller, buffer);
+
+		texts[n++] = value;
+		texts[n++] = span_of(
+			limit->per == LIMIT_PER_CLAIM && value.n > 0 ? l->caller->issuer : "");
+		limit = per_limit(l->a, limit, value);
+	}
+	add(l, refusal, limit, key_hash(l->throttle, l->a, level, texts, n));
+}
+
+static void add_api(const struct limit *limit, const struct verdict *v, struct levels *l)
+{
+	struct span texts[3 + PER_TEXTS] = { span_of(v->api->base_path), span_of(v->api->version),
+		span_of("") };
+
+	add_resource(l, REFUSAL_API_LIMIT, limit, LEVEL_API, texts, 3);
+}
+
+static void add_operation(const struct limit *limit, const struct verdict *v, struct levels *l)
+{
+	struct span texts[4 + PER_TEXTS] = { span_of(v->api->base_path), span_of(v->api->version),
+		span_of(v->path->template), span_of(method_name(v->operation->method)) };
+
+	add_resource(l, REFUSAL_OPERATION_LIMIT, limit, LEVEL_OPERATION, texts, 4);
 }
 
 /* The same, counted and never reached. */
@@ -193,21 +200,20 @@ static const struct limit *without_end(struct arena *a, const struct limit *limi
 }
 
 /* template and method: of the operation, or "" for the API's list. */
-static void add_listed(struct throttle *t, const struct contract_api *api, const struct tiers *list,
+static void add_listed(const struct contract_api *api, const struct tiers *list,
 	const char *template, const char *method, struct levels *l)
 {
 	for (size_t i = 0; i < list->n; i++) {
 		const struct limit *limit = list->at[i].limit;
-		const struct span texts[] = { span_of(api->base_path), span_of(api->version),
+		struct span texts[5 + PER_TEXTS] = { span_of(api->base_path), span_of(api->version),
 			span_of(template), span_of(method), span_of(limit->name) };
 
-		if (applies(l, limit))
-			add(l, *template ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
-				key_hash(t, l->a, LEVEL_LISTED, texts, ARRAY_LEN(texts)));
+		add_resource(l, *template ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
+			LEVEL_LISTED, texts, 5);
 	}
 }
 
-static bool add_documented(struct throttle *t, const struct verdict *v, struct levels *l)
+static bool add_documented(const struct verdict *v, struct levels *l)
 {
 	const struct tier *api = &v->api->tier;
 	const struct tier *operation = &v->operation->tier;
@@ -215,13 +221,13 @@ static bool add_documented(struct throttle *t, const struct verdict *v, struct l
 	if ((api->name && !api->limit) || (operation->name && !operation->limit))
 		return false;
 	if (api->limit)
-		add_api(t, api->limit, v, l);
-	if (operation->limit && applies(l, operation->limit))
-		add(l, REFUSAL_OPERATION_LIMIT, operation->limit, operation_key(t, l->a, v));
+		add_api(api->limit, v, l);
+	if (operation->limit)
+		add_operation(operation->limit, v, l);
 	if (v->api->rate_limits.n > 0)
-		add_listed(t, v->api, &v->api->rate_limits, "", "", l);
+		add_listed(v->api, &v->api->rate_limits, "", "", l);
 	if (v->operation->rate_limits.n > 0)
-		add_listed(t, v->api, &v->operation->rate_limits, v->path->template,
+		add_listed(v->api, &v->operation->rate_limits, v->path->template,
 			method_name(v->operation->method), l);
 	return true;
 }
@@ -236,7 +242,7 @@ static bool add_caller(
 		limit = limits_find(limits, LIMIT_RESOURCE, who->api_tier);
 		if (!limit)
 			return false;
-		add_api(t, limit, v, l);
+		add_api(limit, v, l);
 	}
 	if (!is_unlimited(who->subscription_tier) &&
 		!(v->api->replaces_default_limits && str_eq(who->subscription_tier, "Default"))) {
@@ -262,7 +268,6 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 {
 	const struct limit *limit =
 		limits_find(&t->contract->limits, LIMIT_SUBSCRIPTION, "Unauthenticated");
-	char buffer[ADDRESS_BYTES];
 
 	if (v->api->replaces_default_limits)
 		return true;
@@ -270,8 +275,7 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 		return false;
 	if (applies(l, limit))
 		add(l, REFUSAL_ADDRESS_LIMIT, limit,
-			key_of(t, l->a, LEVEL_ADDRESS, v->api,
-				address_network(l->facts.address, buffer)));
+			address_key(t, l->a, v->api, l->facts.address));
 	return true;
 }
 
@@ -366,7 +370,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 
 	if (!t->contract->limits.given)
 		return true;
-	if (!add_documented(t, ret, &l) ||
+	if (!add_documented(ret, &l) ||
 		!(who->is_known ? add_caller(t, who, ret, &l) : add_address(t, ret, &l))) {
 		fault_set(a, REFUSAL_NO_POLICY, ret);
 		return false;
