@@ -157,10 +157,16 @@ static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
 	header_foreach (h, &r->headers_out.headers)
 		if (header_rules_replace(rules, span_of_ngx(&h->key)))
 			response_header_remove(&r->headers_out, h);
-	for (size_t i = 0; i < rules->n_set; i++)
-		if (!header_push(&r->headers_out.headers, rules->set[i].name,
-			    span_of(rules->set[i].value)))
+	for (size_t i = 0; i < rules->n_set; i++) {
+		ngx_table_elt_t *h = ngx_list_push(&r->headers_out.headers);
+
+		if (!h)
 			return NGX_ERROR;
+		/* As nginx adds its own: nothing looks up these names, so they need no hash. */
+		*h = (ngx_table_elt_t){ .hash = 1,
+			.key = span_to_ngx(span_of(rules->set[i].name)),
+			.value = span_to_ngx(span_of(rules->set[i].value)) };
+	}
 	return NGX_OK;
 }
 

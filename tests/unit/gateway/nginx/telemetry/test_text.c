@@ -103,9 +103,30 @@ static void no_text_is_an_empty_span(void **state)
 	assert_int_equal(span_of("ab").n, 2);
 }
 
+static void each_byte_is_escaped_alike_at_every_place_of_a_long_text(void **state UNUSED)
+{
+	char *(*const writers[])(char *, const char *, struct span) = { text_json, text_path };
+
+	for (size_t i = 0; i < ARRAY_LEN(writers) * 256 * 16; i++) {
+		const size_t place = i % 16;
+		char text[] = "aaaaaaaaaaaaaaaa", whole[32], parts[32];
+		char *whole_end, *parts_end = parts;
+
+		text[place] = (char)(i / 16 % 256);
+		whole_end = writers[i / 16 / 256](
+			whole, whole + sizeof(whole), (struct span){ text, 16 });
+		for (size_t k = 0; k < 16; k++)
+			parts_end = writers[i / 16 / 256](
+				parts_end, parts + sizeof(parts), (struct span){ text + k, 1 });
+		assert_int_equal(whole_end - whole, parts_end - parts);
+		assert_memory_equal(whole, parts, (size_t)(whole_end - whole));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(each_byte_is_escaped_alike_at_every_place_of_a_long_text),
 		cmocka_unit_test(json_escapes_what_json_must),
 		cmocka_unit_test(json_keeps_utf8_and_replaces_what_is_none),
 		cmocka_unit_test(every_pair_of_bytes_is_valid_json),
