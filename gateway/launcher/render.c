@@ -19,8 +19,11 @@ enum {
 	"proxy_cache_path %s/cache levels=1:2 keys_zone=answers:2m max_size=64m inactive=1d "      \
 	"use_temp_path=off;"
 
-/* The module decides by API and media type, and adds Vary. Short bodies would grow. */
-#define COMPRESSION "gzip on;\n\tgzip_types *;\n\tgzip_proxied any;\n\tgzip_min_length 256;"
+/* The module decides by API and media type, and adds Vary. Short bodies would grow. With these
+ * sizes a response in flight holds about 90 kB; nginx's defaults take 400 kB. */
+#define COMPRESSION                                                                                \
+	"gzip on;\n\tgzip_types *;\n\tgzip_proxied any;\n\tgzip_min_length 256;\n"                 \
+	"\tgzip_window 8k;\n\tgzip_hash 16k;\n\tgzip_buffers 4 8k;"
 
 /* No cache and no gRPC: what goes to the key manager is passed on as it is. */
 #define TOKEN_SERVER                                                                               \
