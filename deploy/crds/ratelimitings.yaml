@@ -102,7 +102,7 @@ spec:
                     properties:
                       value:
                         type: string
-                        maxLength: 1024
+                        maxLength: 256
                         description: The value of the claim, or one IP address.
                       limit:
                         type: integer

@@ -8,7 +8,8 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_TEXT = 1024, /* of a name or value */
+	MAX_NAME = 1024,
+	MAX_VALUE = 256, /* OpenID Connect allows a subject 255 characters */
 	MAX_OVERRIDES = 1000,
 };
 
@@ -46,9 +47,9 @@ static void subject_read(
 	}
 	ret->per = w.claim ? POLICY_PER_CLAIM : w.header ? POLICY_PER_HEADER : POLICY_PER_ADDRESS;
 	ret->per_name = w.claim ? w.claim : w.header;
-	if (ret->per_name && strlen(ret->per_name) > MAX_TEXT)
+	if (ret->per_name && strlen(ret->per_name) > MAX_NAME)
 		finding_add(f, FINDING_INVALID_FIELD, path,
-			"the name is longer than %d bytes; shorten it", MAX_TEXT);
+			"the name is longer than %d bytes; shorten it", MAX_NAME);
 	else if (w.header && w.header[strspn(w.header, letters)] != '\0')
 		finding_add(f, FINDING_INVALID_FIELD, field_path(f, path, "header"),
 			"is \"%.64s\", expected a header name of letters, digits, \"-\" and \"_\"",
@@ -80,9 +81,9 @@ static void value_check(struct findings *f, const char *path, const struct polic
 	const char *counter =
 		p->per == POLICY_PER_ADDRESS ? address_counter(f->arena, value) : value;
 
-	if (strlen(value) > MAX_TEXT)
+	if (strlen(value) > MAX_VALUE)
 		finding_add(f, FINDING_INVALID_FIELD, path, "is longer than %d bytes; shorten it",
-			MAX_TEXT);
+			MAX_VALUE);
 	else if (!counter)
 		finding_add(f, FINDING_INVALID_FIELD, path,
 			"is \"%.64s\", expected one IP address, such as 192.0.2.7", value);

@@ -11,7 +11,8 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_YAML = 1024 * 1024, /* bytes; a ConfigMap holds no more */
+	/* Far above what a ConfigMap holds: the API server must refuse a document that was cut. */
+	MAX_YAML = 16 * 1024 * 1024,
 };
 
 static const char *const list_keys[POLICY_LISTS] = {

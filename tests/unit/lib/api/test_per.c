@@ -68,11 +68,30 @@ static void a_limit_that_cannot_be_enforced_is_refused(void **state)
 		"needs type advance"));
 }
 
+static void many_overrides_are_never_cut_from_the_document(void **state)
+{
+	struct policy_override *overrides = arena_alloc(*state, 1000 * sizeof(*overrides));
+	struct policies all = { 0 };
+
+	for (int i = 0; i < 1000; i++)
+		overrides[i] = (struct policy_override){ arena_printf(*state, "%0256d", i), 1 };
+	for (int i = 0; i < 5; i++)
+		policies_put(*state, &all, POLICY_RESOURCE,
+			&(struct policy){ .name = arena_printf(*state, "p%d", i),
+				.time_unit = "min",
+				.per = POLICY_PER_CLAIM,
+				.per_name = "sub",
+				.overrides = overrides,
+				.n_overrides = 1000 });
+	assert_non_null(strstr(policies_yaml(*state, &all), "subscriptionPolicies:"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(what_is_read_is_written_alike),
 		WITH_ARENA(a_limit_that_cannot_be_enforced_is_refused),
+		WITH_ARENA(many_overrides_are_never_cut_from_the_document),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
