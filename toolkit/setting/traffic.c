@@ -47,6 +47,10 @@ void traffic_read_source_ranges(const struct setting *s)
 
 	if (!value_is_object(s->r, s->p, known))
 		return;
+	/* The API server drops `allow: null`. */
+	if (json_len(s->p.at) == 0)
+		reader_refuse(s->r, "InvalidSetting", s->p,
+			"has neither allow nor deny; add one of them, or remove it");
 	range_list_read(s->r, place_get(s->r, s->p, "allow"), &ranges->allow.texts);
 	if (!json_is_array(deny.at) || json_len(deny.at) > 0)
 		range_list_read(s->r, deny, &ranges->deny.texts);
@@ -135,7 +139,7 @@ void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes)
 			p = setting_place(m, op, name);
 			reader_warn(&m->reader, "BodySizeCapped",
 				p.at ? p : setting_place(m, NULL, name),
-				"is above the gateway's limit of %lld bytes, which still applies; lower it, or ask the administrator to raise that limit",
+				"is above the setting maxBodyBytes of %lld, which still applies; lower it, or raise that setting",
 				(long long)gateway_bytes);
 		}
 }
