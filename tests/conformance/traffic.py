@@ -2,10 +2,12 @@
 import gzip
 import http.client
 import json
+import re
 import socket
 import subprocess
 import time
 import urllib.parse
+import urllib.request
 
 from backend import Backend
 from compiled import compile_documents, curl, document
@@ -76,6 +78,9 @@ def weights_are_smooth_and_metrics_and_log_name_the_backend(world, _):
         lines = gateway.logged("/a/x", 40)
         assert [line["backend"] for line in lines if line["status"] == 500] == [url(canary.port)]
         assert [attempts(gateway, b.port, s) for b in (stable, canary) for s in ("2xx", "5xx")] == [36, 0, 3, 1]
+        with urllib.request.urlopen(url(gateway.metrics) + "/metrics") as response:
+            seconds = re.findall(r'^gateway_backend_seconds_total\{backend=".*"\} (\d+\.\d{3})$', response.read().decode(), re.M)
+        assert len(seconds) == 4 and sum(map(float, seconds)) * 1000 >= sum(line["upstream_ms"] for line in lines) - 0.5, seconds
         canary.stop()
         assert [call(gateway, "/a/x").status for _ in range(10)] == [200] * 10
         assert attempts(gateway, canary.port, "error") == 1, "the retry must not hide the failure"
