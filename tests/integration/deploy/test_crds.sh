@@ -71,6 +71,7 @@ spec.port TargetEndpoint {deploy: {}, port: -80}
 spec.type RateLimiting {type: advanced, timeUnit: min, unitTime: 1, requestCount: {limit: 5}}
 spec.timeUnit RateLimiting {type: advance, timeUnit: fortnight, unitTime: 1, requestCount: {limit: 5}}
 spec.unitTime RateLimiting {type: advance, timeUnit: min, unitTime: 0, requestCount: {limit: 5}}
+spec.overrides[0].limit RateLimiting {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 5}, per: {claim: sub}, overrides: [{value: a, limit: 0}]}
 spec.requestCount.limit RateLimiting {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: -5}}'
 
 object() { echo "{apiVersion: wso2.com/v1alpha1, kind: $1, metadata: {name: $2}, spec: $3}"; }
