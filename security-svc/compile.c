@@ -220,6 +220,7 @@ static bool same_issuer(const struct security_policy_entry *x, const struct secu
 {
 	return str_eq(x->issuer, y->issuer) && str_eq(x->audience, y->audience) &&
 	       x->validate_subscription == y->validate_subscription &&
+	       x->uses_discovery == security_entry_uses_discovery(SECURITY_JWT, y) &&
 	       (!x->jwks_url || !y->jwks_url || str_eq(x->jwks_url, y->jwks_url));
 }
 
@@ -262,8 +263,9 @@ static void add_entry(struct compiler *c, const struct security *s, const struct
 		to->audience = e->audience;
 	if (s->type == SECURITY_JWT) {
 		to->validate_subscription = e->validate_subscription;
+		to->uses_discovery = security_entry_uses_discovery(s->type, e);
 		if (!e->certificate)
-			to->jwks_url = e->jwks_url;
+			to->jwks_url = to->uses_discovery ? e->issuer : e->jwks_url;
 	}
 	if (s->type == SECURITY_APIKEY) {
 		to->key = derived_key(c);

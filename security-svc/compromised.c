@@ -56,7 +56,7 @@ static void exchange(
 				arena_printf(a, "%s/jwksURL", entry), url));
 }
 
-/* RFC 6902. An entry without any key would be refused, and gateways would keep the present one. */
+/* RFC 6902. An entry without keys may be refused, and gateways would keep the present one. */
 static struct json *patch(struct arena *a, const struct compiled *c, bool *ret_is_complete)
 {
 	struct json *list = json_array(a);

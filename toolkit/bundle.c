@@ -233,7 +233,7 @@ const char *stage_text(struct arena *a, const struct toolkit_inputs *in)
 static bool security_needs_discovery(const struct toolkit_security *s)
 {
 	for (size_t i = 0; i < s->n_issuers; i++)
-		if (s->issuers[i].n_keys == 0 && str_empty(s->issuers[i].jwks_url))
+		if (toolkit_issuer_uses_discovery(&s->issuers[i]))
 			return true;
 	return false;
 }

@@ -92,9 +92,15 @@ struct toolkit_issuer {
 	bool validate_subscription;
 	const struct toolkit_key *keys;
 	size_t n_keys;
-	const char *jwks_url; /* where the issuer publishes keys; NULL: nowhere */
+	const char *jwks_url; /* where the issuer publishes keys; optional */
 	const char *jwks_ca;  /* PEM: the authority of the server there; NULL: as of backends */
 };
+
+/* Its keys are found by OpenID discovery. */
+static inline bool toolkit_issuer_uses_discovery(const struct toolkit_issuer *issuer)
+{
+	return issuer->n_keys == 0 && (!issuer->jwks_url || !*issuer->jwks_url);
+}
 
 struct toolkit_security {
 	const char *name;

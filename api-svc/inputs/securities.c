@@ -41,7 +41,7 @@ static void fill_issuer(
 		keys[n++] =
 			(struct toolkit_key){ k->pem, strlen(k->pem), k->not_before, k->not_after };
 	*ret = (struct toolkit_issuer){ e->issuer, e->audience, e->validate_subscription, keys, n,
-		e->jwks_url, e->jwks_ca };
+		e->uses_discovery ? NULL : e->jwks_url, e->jwks_ca };
 }
 
 static bool policy_trusts_sample(const struct security_policy *policy)

@@ -30,7 +30,9 @@ static bool keys_are_fetched(const struct inputs *in)
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
-			if (s->issuers[i].jwks_url && !str_eq(s->issuers[i].issuer, portal.issuer))
+			if ((s->issuers[i].jwks_url ||
+				    toolkit_issuer_uses_discovery(&s->issuers[i])) &&
+				!str_eq(s->issuers[i].issuer, portal.issuer))
 				return true;
 	return false;
 }
@@ -68,7 +70,7 @@ static struct check metrics_check(const struct inputs *in)
 	if (error)
 		return check_failed(in->arena, COND_KEYS_AVAILABLE, REASON_FETCH_FAILED,
 			PATIENCE_LATE,
-			"the gateway cannot fetch the keys at %.600s; check jwksURL of the Security%s",
+			"the gateway cannot fetch the keys at %.600s; check jwksURL or issuer of the Security%s",
 			error,
 			str_starts(error, "https:")
 				? ", and mount a private CA at /etc/gateway/trust"

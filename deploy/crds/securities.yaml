@@ -80,7 +80,7 @@ spec:
                         description: A Secret with the entries username and password. Oauth, basic.
                       issuer:
                         type: string
-                        description: The iss claim that tokens must carry. JWT, apiKey.
+                        description: The iss claim that tokens must carry. JWT, apiKey. Without certificate and jwksURL, the keys of a JWT issuer are found by OpenID discovery.
                       audience:
                         type: string
                         description: The aud claim that tokens must carry; not checked when absent. JWT, apiKey.
@@ -112,7 +112,7 @@ spec:
                   description: A Secret with the entries username and password. Oauth, basic.
                 issuer:
                   type: string
-                  description: The iss claim that tokens must carry. JWT, apiKey.
+                  description: As in securityConfig, for a single entry.
                 jwksURL:
                   type: string
                   description: As in securityConfig, for a single entry.

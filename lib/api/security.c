@@ -105,15 +105,22 @@ static void need(const struct security_entry *e, const char *value, const char *
 			"is missing, expected %s", expected);
 }
 
+bool security_entry_uses_discovery(enum security_type type, const struct security_entry *e)
+{
+	return type == SECURITY_JWT && !e->certificate && !e->jwks_url && e->issuer &&
+	       security_is_url(e->issuer) && !strpbrk(e->issuer, "?#");
+}
+
 static void check_entry(enum security_type type, const struct security_entry *e, struct findings *f)
 {
 	const char *secret = "the name of a Secret with username and password";
 
 	if (type == SECURITY_JWT) {
 		need(e, e->issuer, "issuer", "the issuer of the tokens", f);
-		if (!e->jwks_url)
+		if (!e->jwks_url && !security_entry_uses_discovery(type, e))
 			need(e, e->certificate, "certificate",
-				"the name of a Secret with the issuer's certificate", f);
+				"the name of a Secret with the issuer's certificate; or set jwksURL, or an issuer that is a URL for OpenID discovery",
+				f);
 	} else if (type == SECURITY_OAUTH) {
 		need(e, e->endpoint, "endpoint", "the URL of the key manager", f);
 		need(e, e->credentials, "credentials", secret, f);

@@ -51,6 +51,10 @@ struct security {
 void security_decode(
 	struct arena *a, const struct json *object, struct security *ret, struct findings *f);
 
+/* A JWT entry with neither certificate nor jwksURL, whose issuer is a URL without a query. Its keys
+ * are found by OpenID discovery. */
+bool security_entry_uses_discovery(enum security_type type, const struct security_entry *e);
+
 /* An absolute one, http or https. */
 bool security_is_url(const char *url);
 
@@ -84,7 +88,8 @@ struct security_key {
 #define SECURITY_SAMPLE_KEY "ab9dbc9c2104a2799538f3ad93737ddf97b57adee210e70b175525404710b6ab"
 
 /* What a gateway needs of one entry; which members are set depends on the type:
- *   jwt     issuer, audience?, validate_subscription, keys, jwks_url (keys or a URL), jwks_ca?
+ *   jwt     issuer, audience?, validate_subscription, keys, jwks_url (keys or a URL), jwks_ca?,
+ *           uses_discovery
  *   apikey  issuer?, audience?, alias?, validate_allowed_apis, key; username and password (a hash)
  *           of who may have keys, if anybody
  *   oauth   endpoint, username, password, keys (the key manager's, may be empty)
@@ -102,6 +107,10 @@ struct security_policy_entry {
 	const char *scopes; /* of the user: "read,write" */
 	bool validate_subscription;
 	bool validate_allowed_apis;
+	/* jwks_url is the issuer then. An api-svc that does not know this flag finds no key there,
+	 * and its gateways refuse all tokens. Without a URL, it might take the default Security
+	 * instead. */
+	bool uses_discovery;
 	struct vec keys; /* struct security_key * */
 };
 

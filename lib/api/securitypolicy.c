@@ -26,6 +26,8 @@ static const struct field entry_fields[] = {
 		FIELD_BOOL, 0, 0, 0 },
 	{ "validateAllowedAPIs", offsetof(struct security_policy_entry, validate_allowed_apis),
 		FIELD_BOOL, 0, 0, 0 },
+	{ "discovery", offsetof(struct security_policy_entry, uses_discovery), FIELD_BOOL, 0, 0,
+		0 },
 };
 
 static const struct field key_fields[] = {
@@ -87,6 +89,8 @@ static struct json *entry_json(
 
 	if (type == SECURITY_JWT)
 		json_set_bool(a, v, "validateSubscription", e->validate_subscription);
+	if (e->uses_discovery)
+		json_set_bool(a, v, "discovery", true);
 	if (type == SECURITY_APIKEY) {
 		json_set_str(a, v, "key", e->key);
 		json_set_bool(a, v, "validateAllowedAPIs", e->validate_allowed_apis);

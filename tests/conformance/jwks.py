@@ -7,7 +7,7 @@ import time
 
 import algorithms
 from compiled import compile_documents, curl, document
-from world import CLAIMS, PATIENCE, median_ms, wait
+from world import CLAIMS, PATIENCE, median_ms, running, wait
 
 STORIES = []
 
@@ -22,6 +22,7 @@ class Issuer:
 
     def __init__(self, certificate=None, key=None):
         self.keys, self.status, self.body, self.asked, self.hold = [], 200, None, [], threading.Event()
+        self.configuration = None
         self.hold.set()
         issuer = self
 
@@ -30,6 +31,8 @@ class Issuer:
                 issuer.asked.append(self.path)
                 issuer.hold.wait(PATIENCE)
                 body = issuer.body if issuer.body is not None else json.dumps({"keys": issuer.keys}).encode()
+                if self.path.endswith("/.well-known/openid-configuration"):
+                    body = json.dumps(issuer.configuration).encode()
                 try:
                     self.send_response(issuer.status)
                     self.send_header("Content-Length", str(len(body)))
@@ -188,4 +191,49 @@ def an_issuer_may_have_an_authority_of_its_own(world, _):
         assert status(refused, token(world, "P-256", "ES256", "known")) == 503, host
         refused.stop()
     issuer.stop()
+    return gateway
+
+
+def discovering(world, name):
+    contract = compile_documents(world, {"a.yaml": document("A", "/a", "paths: {/x: {get: {}}}")},
+                                 securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": [{"issuer": name, "audience": CLAIMS["aud"]}]}])
+    return world.gateway(contract, GATEWAY_WORKERS="1").start()
+
+
+@story
+def discovery_finds_the_keys_and_follows_them_to_a_new_url(world, _):
+    with running(Issuer(), Issuer(world.folder / "server.crt", world.folder / "server.key")) as (issuer, moved):
+        name = f"http://127.0.0.1:{issuer.port}/realms/shop/"
+        issuer.configuration = {"issuer": name, "jwks_uri": name + "certs"}
+        issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="old")]
+        moved.keys = [algorithms.jwk(world.tokens.kinds["P-384"], "P-384", kid="new")]
+        gateway = discovering(world, name)
+        assert issuer.asked == ["/realms/shop/.well-known/openid-configuration", "/realms/shop/certs"], issuer.asked
+        old = token(world, "P-256", "ES256", "old", iss=name)
+        assert status(gateway, old) == 200
+        assert status(gateway, token(world, "P-256", "ES256", "old", iss=name, aud="other")) == 401
+        assert status(gateway, token(world, "P-256", "ES256", "old")) == 401, "another issuer"
+        issuer.configuration["jwks_uri"] = f"https://tls.test:{moved.port}/keys"
+        assert status(gateway, token(world, "P-384", "ES384", "new", iss=name)) == 200
+        assert status(gateway, old) == 401
+    return gateway
+
+
+@story
+def discovery_that_fails_admits_nobody_and_names_the_cause(world, _):
+    with running(Issuer(world.folder / "server.crt", world.folder / "server.key"), Issuer()) as (issuer, plain):
+        name = f"https://tls.test:{issuer.port}"
+        issuer.keys = plain.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="known")]
+        good = token(world, "P-256", "ES256", "known", iss=name)
+        for configuration, cause in (({"issuer": name, "jwks_uri": f"http://127.0.0.1:{plain.port}/keys"}, "expected https"),
+                                     ({"issuer": name + "/other", "jwks_uri": name + "/keys"}, f'has issuer "{name}/other", expected "{name}"')):
+            issuer.configuration = configuration
+            gateway = discovering(world, name)
+            assert status(gateway, good) == 503
+            assert cause in gateway.err_path.read_text()
+            assert gateway.metric(r'gateway_issuer_keys_error(?=.*openid-configuration: OpenID discovery)') == 1
+            assert not plain.asked and "/keys" not in issuer.asked
+        issuer.configuration["issuer"] = name
+        wait("the corrected configuration", lambda: status(gateway, good) == 200)
+        assert gateway.metric("gateway_issuer_keys_error") == 0
     return gateway

@@ -200,7 +200,7 @@ def keycloak_publishes_keys_and_rotates_them_without_a_refused_request(world, _)
     gateway = world.gateway(compile_documents(
         world, {"pets.yaml": document("Pets", "/pets", "paths: {/pet: {get: {}}}")},
         securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": [
-            {"issuer": keycloak.realm, "jwksUrl": keycloak.realm + "/protocol/openid-connect/certs"}]}]), GATEWAY_WORKERS="1",
+            {"issuer": keycloak.realm}]}]), GATEWAY_WORKERS="1",
         GATEWAY_LOG_LEVEL="notice").start()
     first = keycloak.token()
     assert asks(gateway, first) == GOOD, "RS256"

@@ -1,5 +1,6 @@
 #include "toolkit/cli/manifest_spec.h"
 
+#include "gateway/core/auth/discovery.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/api.h"
@@ -35,11 +36,16 @@ static void security_check(const struct json *object, struct findings *f)
 	struct err err;
 
 	security_decode(f->arena, object, &security, f);
-	vec_foreach (const struct security_entry *, e, &security.entries)
+	vec_foreach (const struct security_entry *, e, &security.entries) {
 		if (e->jwks_url && security_is_url(e->jwks_url) &&
 			!jwks_url_parse(f->arena, e->jwks_url, &target, &path, &err))
 			finding_add(f, FINDING_INVALID_FIELD, field_path(f, e->path, "jwksURL"),
 				"%s", err.msg);
+		if (security_entry_uses_discovery(security.type, e) &&
+			!discovery_url(f->arena, e->issuer, &err))
+			finding_add(f, FINDING_INVALID_FIELD, field_path(f, e->path, "issuer"),
+				"%s", err.msg);
+	}
 }
 
 /* Returns the fields of the kind. */

@@ -1,5 +1,6 @@
 #include "toolkit/compile/issuer.h"
 
+#include "gateway/core/auth/discovery.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/signature.h"
 #include "lib/base/arena.h"
@@ -304,6 +305,21 @@ static void put_jwks(struct issuers *s, const struct toolkit_security *security,
 			"%s", err.msg);
 }
 
+static void put_discovery(struct issuers *s, const struct toolkit_security *security, size_t number,
+	struct contract_issuer *to)
+{
+	struct err err;
+
+	put_jwks_ca(s, security, number, to);
+	to->uses_discovery = true;
+	to->jwks_url = discovery_url(s->a, span_of(to->issuer).at, &err);
+	if (!to->jwks_url)
+		bad_key(s, security->name, number,
+			arena_printf(s->a,
+				"no key to verify tokens with; set certificate or jwksURL, or an issuer for OpenID discovery: %s",
+				err.msg));
+}
+
 static void put_issuer(struct issuers *s, const struct toolkit_security *security, size_t number,
 	struct contract_issuer *to)
 {
@@ -318,10 +334,10 @@ static void put_issuer(struct issuers *s, const struct toolkit_security *securit
 	if (str_empty(from->issuer))
 		bad_key(s, security->name, number, "the issuer's name is missing");
 	put_jwks(s, security, number, to);
-	if (from->n_keys == 0 ? !from->jwks_url : from->n_keys > CONTRACT_MAX_KEYS)
-		bad_key(s, security->name, number,
-			from->n_keys ? "too many keys, the limit is 20"
-				     : "no key to verify tokens with; set certificate or jwksURL");
+	if (toolkit_issuer_uses_discovery(from))
+		put_discovery(s, security, number, to);
+	else if (from->n_keys > CONTRACT_MAX_KEYS)
+		bad_key(s, security->name, number, "too many keys, the limit is 20");
 	else
 		for (size_t i = 0; i < from->n_keys; i++)
 			to->n_keys += read_key(

@@ -28,14 +28,15 @@ bool key_finish(struct loader *l, void *object)
 
 bool issuer_finish(struct loader *l, void *object)
 {
-	struct contract_issuer *s = object;
+	const struct contract_issuer *s = object;
+	struct contract_target target;
+	const char *path;
 
 	if (str_empty(s->issuer))
 		return field_bad(l, "issuer", "a non-empty string");
 	if (!s->jwks_url)
 		return s->n_keys > 0 || field_bad(l, "keys", "at least one key, or jwksUrl");
-	s->jwks_at = arena_alloc(l->a, sizeof(*s->jwks_at));
-	return jwks_url_parse(l->a, s->jwks_url, s->jwks_at, &s->jwks_path, l->err) ||
+	return jwks_url_parse(l->tmp, s->jwks_url, &target, &path, l->err) ||
 	       err_wrap(l->err, "jwksUrl");
 }
 

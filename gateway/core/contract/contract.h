@@ -91,10 +91,9 @@ struct contract_issuer {
 	struct contract_key *keys; /* at least one, unless there is a URL */
 	size_t n_keys;
 	const char *jwks_url; /* where further keys are published; NULL: nowhere */
+	bool uses_discovery;  /* that URL is the OpenID configuration, which names the real one */
 	const char *jwks_ca;  /* PEM: what the certificate there has to lead to; NULL: to what a
 				 backend's may */
-	struct contract_target *jwks_at; /* filled by the loader: where to connect to, */
-	const char *jwks_path;		 /* and what to ask for */
 };
 
 struct contract_words {

@@ -141,6 +141,7 @@ static const struct row issuer_rows[] = {
 	{ "audience", ROW_TEXT, ONE(audience) },
 	{ "validateSubscription", ROW_FLAG, ONE(validate_subscription), REQUIRED },
 	{ "jwksUrl", ROW_TEXT, ONE(jwks_url) },
+	{ "discovery", ROW_FLAG, ONE(uses_discovery) },
 	{ "jwksCa", ROW_TEXT, ONE(jwks_ca), .max = MAX_PEM },
 	{ 0 } };
 static const struct form issuer_form = { issuer_rows, sizeof(OF), issuer_finish };

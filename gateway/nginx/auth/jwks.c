@@ -1,5 +1,6 @@
 #include "gateway/nginx/auth/jwks.h"
 
+#include "gateway/core/auth/discovery.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"
@@ -16,14 +17,16 @@ enum {
 struct fetcher {
 	struct apim *apim;
 	size_t issuer;
-	X509_STORE *trust;  /* NULL: what backends' certificates may lead to */
-	struct fetch *call; /* in progress */
-	ngx_event_t timer;  /* of the next one */
-	ngx_msec_t started; /* the last one */
+	X509_STORE *trust;   /* NULL: what backends' certificates may lead to */
+	struct arena *arena; /* of one refresh */
+	const char *url;     /* that is being fetched */
+	struct fetch *call;  /* in progress */
+	ngx_event_t timer;   /* of the next one */
+	ngx_msec_t started;  /* the last one */
 	ngx_msec_t retry_ms;
 	ngx_uint_t n_done;   /* fetches */
 	ngx_queue_t waiting; /* requests with an unknown kid */
-	char error[512];     /* of the last fetch, with the URL; empty: none */
+	char error[600];     /* of the last fetch, with the URL; empty: none */
 };
 
 struct fetchers {
@@ -57,70 +60,94 @@ static void plan(struct fetcher *f, ngx_msec_t ms)
 	ngx_add_timer(&f->timer, ms);
 }
 
-static void failed(struct fetcher *f, const char *why)
+/* Ends a refresh. why is NULL if it succeeded. */
+static void refresh_end(struct fetcher *f, const char *why)
 {
-	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0,
-		"JWKS fetch failed for issuer \"%s\" at \"%s\": %s", issuer_of(f)->issuer,
-		issuer_of(f)->jwks_url, why);
-	(void)snprintf(f->error, sizeof(f->error), "%.250s: %.250s", issuer_of(f)->jwks_url, why);
-	plan(f, f->retry_ms);
-	f->retry_ms = ngx_min(2 * f->retry_ms, LONGEST_RETRY_MS);
-}
-
-static void keys_take(struct fetcher *f, const struct answer *answer, const char *why)
-{
-	struct err err = { .code = ERR_NONE };
-
-	if (!answer) {
-		failed(f, why);
-		return;
-	}
-	if (answer->status != 200) {
-		err_set(&err, ERR_UNAVAILABLE, "the response status is %d, expected 200",
-			answer->status);
-		failed(f, err.msg);
-		return;
-	}
-	if (core_take_keys(f->apim->core, f->issuer, answer->body.at, answer->body.n, &err))
-		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "JWKS of issuer \"%s\" loaded",
-			issuer_of(f)->issuer);
-	if (err.code != ERR_NONE) {
-		failed(f, err.msg);
-		return;
-	}
-	f->retry_ms = FIRST_RETRY_MS;
-	f->error[0] = '\0';
-	plan(f, REFRESH_MS);
-}
-
-static void on_answer(void *arg, const struct answer *answer, const char *why)
-{
-	struct fetcher *f = arg;
-
-	f->call = NULL;
 	f->n_done++;
-	keys_take(f, answer, why);
+	if (why) {
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0,
+			"JWKS fetch failed for issuer \"%s\" at \"%s\": %s", issuer_of(f)->issuer,
+			f->url, why);
+		(void)snprintf(f->error, sizeof(f->error), "%.250s: %.340s", f->url, why);
+		plan(f, f->retry_ms);
+		f->retry_ms = ngx_min(2 * f->retry_ms, LONGEST_RETRY_MS);
+	} else {
+		f->retry_ms = FIRST_RETRY_MS;
+		f->error[0] = '\0';
+		plan(f, REFRESH_MS);
+	}
 	request_resume_all(&f->waiting);
 }
 
-static void fetch(struct fetcher *f)
+static bool response_is_ok(const struct answer *response, const char *why, struct err *err)
 {
-	const struct contract_issuer *s = issuer_of(f);
-	struct fetch_request call = {
-		.to = { .target = s->jwks_at, .trust = f->trust },
+	if (!response)
+		return err_set(err, ERR_UNAVAILABLE, "%s", why);
+	return response->status == 200 ||
+	       err_set(err, ERR_UNAVAILABLE, "the response status is %d, expected 200",
+		       response->status);
+}
+
+static void url_get(struct fetcher *f, const char *url,
+	void (*done)(void *arg, const struct answer *response, const char *why))
+{
+	struct contract_target *target = arena_alloc(f->arena, sizeof(*target));
+	struct fetch_request request = {
+		.to = { .target = target, .trust = f->trust },
 		.method = "GET",
-		.target = s->jwks_path,
 		.headers = "Accept: application/json\r\n",
 		.max_bytes = JWKS_MAX_BYTES,
 		.timeout_ms = TIMEOUT_MS,
-		.done = on_answer,
+		.done = done,
 		.arg = f,
 	};
+	struct err err;
+
+	f->url = url;
+	if (!jwks_url_parse(f->arena, url, target, &request.target, &err))
+		abort(); /* the contract's loader or discovery_read has checked it */
+	f->call = fetch_start(f->apim, &request);
+}
+
+static void keys_on_response(void *fetcher, const struct answer *response, const char *why)
+{
+	struct fetcher *f = fetcher;
+	struct err err = { .code = ERR_NONE };
+
+	f->call = NULL;
+	if (response_is_ok(response, why, &err) &&
+		core_take_keys(f->apim->core, f->issuer, response->body.at, response->body.n, &err))
+		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "JWKS of issuer \"%s\" loaded",
+			issuer_of(f)->issuer);
+	refresh_end(f, err.code == ERR_NONE ? NULL : err.msg);
+}
+
+static void configuration_on_response(void *fetcher, const struct answer *response, const char *why)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	struct fetcher *f = fetcher;
+	struct err err;
+	const char *url = response_is_ok(response, why, &err)
+				  ? discovery_read(tmp, issuer_of(f)->issuer, response->body, &err)
+				  : NULL;
+
+	f->call = NULL;
+	if (url)
+		url_get(f, arena_dup(f->arena, url), keys_on_response);
+	else
+		refresh_end(f, arena_printf(tmp, "OpenID discovery: %s", err.msg));
+}
+
+/* Discovery is repeated each time, so an issuer may move its keys. */
+static void refresh_start(struct fetcher *f)
+{
+	const struct contract_issuer *s = issuer_of(f);
 
 	if (f->call)
 		return;
 	f->started = ngx_current_msec;
-	f->call = fetch_start(f->apim, &call);
+	arena_reset(f->arena);
+	url_get(f, s->jwks_url, s->uses_discovery ? configuration_on_response : keys_on_response);
 }
 
 /* A pod that starts while the portal is away has its keys all the same. */
@@ -140,7 +167,7 @@ static void take_first_keys(struct fetcher *f)
 static void on_timer(ngx_event_t *ev)
 {
 	if (!ngx_exiting || !ev->cancelable)
-		fetch(ev->data);
+		refresh_start(ev->data);
 }
 
 /* ---- for the rest of the module ---- */
@@ -154,10 +181,12 @@ static size_t number_of_urls(const struct apim *m)
 	return n;
 }
 
+/* Discovery may lead from http to https. */
 static bool any_url_has_tls(const struct apim *m)
 {
 	for (size_t i = 0; i < m->contract->n_issuers; i++)
-		if (m->contract->issuers[i].jwks_url && m->contract->issuers[i].jwks_at->tls)
+		if (m->contract->issuers[i].uses_discovery ||
+			span_starts_nocase(span_of(m->contract->issuers[i].jwks_url), "https:"))
 			return true;
 	return false;
 }
@@ -217,9 +246,10 @@ bool jwks_start(struct apim *m, ngx_cycle_t *cycle)
 			.handler = on_timer, .data = f, .log = cycle->log, .cancelable = 1
 		};
 		ngx_queue_init(&f->waiting);
+		f->arena = arena_new();
 		all->n++;
 		take_first_keys(f);
-		fetch(f);
+		refresh_start(f);
 	}
 	return true;
 }
@@ -233,6 +263,7 @@ void jwks_stop(struct apim *m)
 			ngx_del_timer(&f->timer);
 		fetch_cancel(f->call);
 		f->call = NULL;
+		arena_free(f->arena);
 		X509_STORE_free(f->trust);
 		f->trust = NULL;
 	}
@@ -267,7 +298,7 @@ bool jwks_poll(struct ctx *ctx, struct wait *w)
 	if (awaited->issuer != w->keys.issuer || f->n_done >= awaited->fetch)
 		return true;
 	if (pause_ms(f) <= 0)
-		fetch(f);
+		refresh_start(f);
 	return !w->keys.has_kid || w->keys.has_failed;
 }
 

@@ -1,6 +1,7 @@
-/* Fetches the keys that issuers publish: at the start, every few minutes, and when a token names
- * a key that is not known. Its request waits, unless the last fetch failed. What cannot be fetched
- * or read changes nothing: known keys stay. Each worker has its own. */
+/* Fetches the keys that issuers publish, at a URL or by OpenID discovery: at the start, every few
+ * minutes, and when a token names a key that is not known. Its request waits, unless the last fetch
+ * failed. What cannot be fetched or read changes nothing: known keys stay. Each worker has its own.
+ */
 #ifndef GATEWAY_NGINX_AUTH_JWKS_H
 #define GATEWAY_NGINX_AUTH_JWKS_H
 
