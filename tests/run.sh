@@ -44,7 +44,7 @@ every_change_run() {
 	cluster_start
 	# Scenarios wait for pods and builds most of the time: what needs no cluster runs beside them.
 	stage_begin "scenarios on the cluster" "${make[@]}" e2e FULL=
-	stage "programs that tests talk to" deploy/local/counterparts.sh moto axe markdown-it helm clients validator
+	stage "programs that tests talk to" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
 	stage "integration: real servers" "${make[@]}" -j2 integration
 	stage "conformance of the gateway" "${make[@]}" conformance
 	stage_join "scenarios on the cluster"

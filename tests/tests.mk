@@ -13,7 +13,7 @@ $(integration_sh): $B/%.log: services $B/bin/apictl
 $B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
-build/tools/moto build/tools/keycloak build/tools/axe build/tools/markdown-it build/tools/linters build/tools/helm build/tools/clients build/tools/validator: build/tools/%:
+build/tools/moto build/tools/keycloak build/tools/axe build/tools/markdown-it build/tools/linters build/tools/helm build/tools/opa build/tools/clients build/tools/validator: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools/markdown-it
@@ -72,7 +72,7 @@ e2e: $B/tests/e2e/load $B/bin/apictl ## the scenarios on the running cluster (E2
 
 # ---- conformance: a real gateway on free ports, byte by byte; make conformance CASES=pattern ----
 .PHONY: conformance
-conformance: gateway $B/bin/toolkit $(if $(findstring keycloak,$(CASES)),| build/tools/keycloak) ## what clients of a gateway see, raw sockets and signals included
+conformance: gateway $B/bin/toolkit | build/tools/opa $(if $(findstring keycloak,$(CASES)),build/tools/keycloak) ## what clients of a gateway see, raw sockets and signals included
 	$(Q)tests/conformance/run.py $B $(if $(CASES),'$(CASES)')
 
 # ---- simulation: the operator in one process, on a cluster and a bus in memory; SEED=n make sim tells one line by line ----

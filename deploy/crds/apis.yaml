@@ -124,8 +124,8 @@ spec:
                   required: [url]
                   properties:
                     url: {type: string, description: "Such as http://opa:8181/v1/data/orders/allow."}
-                    timeoutMs: {type: integer, minimum: 1, description: Without a response in this time the call is refused.}
-                    headers: {type: array, items: {type: string}, description: Request headers that the service gets.}
+                    timeoutMs: {type: integer, minimum: 1, maximum: 60000, description: Without a response in this time the call is refused. Default 1000.}
+                    headers: {type: array, items: {type: string}, description: Request headers that the service gets. It never gets credentials.}
                 rateLimits:
                   type: array
                   description: Up to 4 RateLimitings of type advance. They replace the tiers Default and Unauthenticated.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|linters|helm|clients|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|linters|helm|opa|clients|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
@@ -7,6 +7,7 @@
 #   references  Scalar and Redoc, which bench/portal compares with the portal: from npm
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   helm      packages and installs the chart: from conda-forge
+#   opa       Open Policy Agent, an authorization service: from conda-forge
 #   clients   the NATS clients of examples/events: from PyPI and npm
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
@@ -33,6 +34,8 @@ LINTERS=(ruff==0.17.5 mypy==2.4.1)
 VALIDATOR=jsonschema==4.26.0
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
+OPA=opa-1.17.0-hfc2019e_0
+OPA_SHA256=e3ce2cdba5e28141de81e466294c083f4e2266ebff2c50ebc7e9e4bd6cc235b6
 CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/inventory/package.json")
 KUBE_ROUTER=github.com/cloudnativelabs/kube-router/v2@v2.1.0
 KUBE_ROUTER_SUM=h1:xWsptKtmZ44L+NjwFKoFAFlVdxCz8fka9A/eYJe95Ok=
@@ -85,13 +88,15 @@ install_references() {
 }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
 install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
-install_helm() { # FOLDER
-	curl -fsS --retry 2 --connect-timeout 10 -o "$1.conda" "$CONDA_FORGE/$HELM.conda"
-	sha256sum -c --quiet <<<"$HELM_SHA256  $1.conda"
+install_from_conda() { # FOLDER PACKAGE SHA256
+	curl -fsS --retry 2 --connect-timeout 10 -o "$1.conda" "$CONDA_FORGE/$2.conda"
+	sha256sum -c --quiet <<<"$3  $1.conda"
 	python3 -m zipfile -e "$1.conda" "$1"
-	tar -I zstd -C "$1" -xf "$1/pkg-$HELM.tar.zst" bin
+	tar -I zstd -C "$1" -xf "$1/pkg-$2.tar.zst" bin
 	rm "$1.conda" "$1"/*.zst
 }
+install_helm() { install_from_conda "$1" "$HELM" "$HELM_SHA256"; }
+install_opa() { install_from_conda "$1" "$OPA" "$OPA_SHA256"; }
 install_clients() { # FOLDER
 	program npm npm
 	install_from_pypi "$1" -r "${CLIENTS[0]}"
@@ -129,13 +134,14 @@ for name in "${names[@]}"; do
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
 	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
+	opa) key=$(key_of "$OPA_SHA256") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	kube-router)
 		program ipset ipset
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references linters helm clients validator kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references linters helm opa clients validator kube-router)" >&2
 		exit 2
 		;;
 	esac

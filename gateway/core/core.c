@@ -324,7 +324,8 @@ static bool path_is_no_endpoint_of_ours(struct decision *d)
 
 static bool caller_is_admitted(struct decision *d)
 {
-	return !credentials_are_needed(d) || caller_is_authorized(d);
+	return (!credentials_are_needed(d) || caller_is_authorized(d)) &&
+	       (!d->route.api->authorization || service_allows_call(d));
 }
 
 /* A body of unknown length is counted while the module reads it. */

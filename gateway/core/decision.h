@@ -90,6 +90,9 @@ size_t decision_header(const struct decision *d, const char *name, struct span *
 bool caller_is_authorized(struct decision *d);
 void challenges_add(struct decision *d); /* WWW-Authenticate */
 
+/* authorization.c: for an API that has a service. */
+bool service_allows_call(struct decision *d);
+
 /* bearer.c: decision.credentials is a token that the operation takes. */
 bool bearer_is_good(struct decision *d);
 

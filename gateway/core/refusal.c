@@ -231,6 +231,14 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900908,
 		.reason = "subscription",
 		.rank = RANK_FORBIDDEN },
+	[REFUSAL_AUTHORIZATION_DENIED] = { .status = 403,
+		.code = 900908,
+		.reason = "authorization denied",
+		.description = "The authorization service does not allow this call" },
+	[REFUSAL_AUTHORIZATION_FAILED] = { .status = 403,
+		.code = 900908,
+		.reason = "authorization service failed",
+		.description = "The authorization service gave no decision about this call" },
 
 	/* Bodies. */
 	[REFUSAL_BODY_TOO_LARGE] = { .status = 413, .code = 413, .reason = "body too large" },

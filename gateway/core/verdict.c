@@ -2,7 +2,8 @@
 
 bool verdict_await(const struct core_request *r, struct wait *w, struct verdict *v)
 {
-	const bool is_essential = w->kind == WAIT_BODY || w->kind == WAIT_INTROSPECTION;
+	const bool is_essential = w->kind == WAIT_BODY || w->kind == WAIT_INTROSPECTION ||
+				  w->kind == WAIT_AUTHORIZATION;
 
 	if (r->poll ? r->poll(r->arg, w) : !is_essential)
 		return true;

@@ -102,8 +102,9 @@ struct verdict {
 	struct span key_id; /* see usage_key_id; also of a genuine token that was refused */
 	struct span
 		token; /* a JWT that was verified, in the request; empty: none. Shown to nobody */
-	struct violations violations; /* of the request against the document */
-	bool is_only_reported;	      /* it has some, and passed */
+	struct violations violations;		   /* of the request against the document */
+	bool is_only_reported;			   /* it has some, and passed */
+	const struct authorization *authorization; /* NULL: no service was asked */
 	bool sandbox;
 	struct verdict_limit limit;	  /* the one that the client meets first */
 	struct verdict_limit plan_limit;  /* that of the caller's subscription */

@@ -14,6 +14,7 @@
 
 struct body_check;
 struct body_result;
+struct authorization;
 struct introspection;
 
 /* What a key manager is asked. */
@@ -31,6 +32,7 @@ enum wait_kind {
 	WAIT_LOGIN_BUDGET, /* the client's budget for credentials that no cache knows */
 	WAIT_ISSUER_KEYS,
 	WAIT_INTROSPECTION,
+	WAIT_AUTHORIZATION,
 	WAIT_BODY, /* the result is core_request.body */
 	WAIT_VALIDATION,
 	WAIT_QUOTA, /* of other replicas; after this wait, the limit is decided without them */
@@ -49,6 +51,11 @@ struct wait {
 			struct core_question question;
 			const struct introspection *result;
 		} introspection;
+		struct {
+			struct span path;
+			struct span claims; /* JSON */
+			const struct authorization *result;
+		} authorization;
 		struct {
 			size_t max_bytes;
 		} body;

@@ -1,5 +1,6 @@
 #include "gateway/nginx/features.h"
 
+#include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/auth/introspect.h"
 #include "gateway/nginx/auth/jwks.h"
@@ -55,6 +56,7 @@ static const struct {
 	[FEATURE_CREDENTIALS] = { .start = credential_files_start, .stop = credential_files_stop },
 	[FEATURE_INTROSPECTION] = { .configure = introspect_configure, .stop = introspect_stop },
 	[FEATURE_JWKS] = { jwks_configure, jwks_start, jwks_stop, jwks_are_tried },
+	[FEATURE_AUTHORIZATION] = { .configure = authorization_configure },
 	[FEATURE_REVOCATION_POLL] = { revocation_poll_configure, revocation_poll_start,
 		revocation_poll_stop, NULL },
 	[FEATURE_REVOCATION_FILES] = { NULL, revocation_files_start, revocation_files_stop,

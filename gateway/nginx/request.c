@@ -3,6 +3,7 @@
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/validate/body.h"
+#include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/client/budget.h"
@@ -153,7 +154,9 @@ static ngx_int_t request_set_headers(ngx_http_request_t *r, struct apim *m, stru
 	ctx->is_websocket = v->kind == VERDICT_FORWARD && header_asks_for_websocket(r, ctx->arena);
 	if (!ctx->is_websocket)
 		compat_request_upgrade_drop(r);
-	return headers_strip(r, m, ctx) ? NGX_OK : NGX_HTTP_INTERNAL_SERVER_ERROR;
+	return headers_strip(r, m, ctx) && (!v->authorization || authorization_set_headers(ctx))
+		       ? NGX_OK
+		       : NGX_HTTP_INTERNAL_SERVER_ERROR;
 }
 
 /* A hook that runs out of time costs a unit for each millisecond. */

@@ -1,5 +1,6 @@
 #include "gateway/nginx/wait.h"
 
+#include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/introspect.h"
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/body/body.h"
@@ -25,6 +26,7 @@ static const struct {
 	[WAIT_LOGIN_BUDGET] = { login_poll, budget_wait },
 	[WAIT_ISSUER_KEYS] = { jwks_poll, jwks_wait },
 	[WAIT_INTROSPECTION] = { introspect_poll, introspect_wait },
+	[WAIT_AUTHORIZATION] = { authorization_poll, authorization_wait },
 	[WAIT_BODY] = { body_poll, body_wait },
 	[WAIT_VALIDATION] = { validation_poll, budget_wait },
 	[WAIT_QUOTA] = { replicas_poll, replicas_wait },

@@ -18,6 +18,7 @@ from pathlib import Path
 
 import algorithms
 import assertion
+import authorization
 import bodies
 import clients
 import connections
@@ -57,7 +58,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, keycloak]
+         traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, keycloak]
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"

@@ -1,5 +1,6 @@
 #include "toolkit/cli/show.h"
 
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
@@ -197,6 +198,9 @@ static void show_traffic(struct str *s, const struct contract_api *api)
 	if (api->source_ranges)
 		str_addf(s, "    source ranges: %zu allowed, %zu denied\n",
 			api->source_ranges->allow.texts.n, api->source_ranges->deny.texts.n);
+	if (api->authorization)
+		str_addf(s, "    authorization by %s, timeout %u ms\n", api->authorization->url,
+			api->authorization->timeout_ms);
 	show_headers(s, "request", api->request_headers);
 	show_headers(s, "response", api->response_headers);
 	str_add(s, api->compresses ? "    responses compressed\n" : "");

@@ -11,6 +11,7 @@
 #include "toolkit/openapi/cors.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/setting/access.h"
+#include "toolkit/setting/authorization.h"
 #include "toolkit/setting/backends.h"
 #include "toolkit/setting/headers.h"
 #include "toolkit/setting/rate_limits.h"
@@ -114,6 +115,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-security", ROOT, DIFF_COMPARES, access_read_securities, "security" },
 	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, access_read_scopes, "scopes" },
 	{ "x-apim-backends", ROOT, DIFF_COMPARES, backends_read, "backends" },
+	{ "x-apim-authorization", ROOT, DIFF_WARNS, authorization_read_setting, "authorization" },
 	{ "x-apim-source-ranges", ROOT, DIFF_COMPARES, traffic_read_source_ranges, "sourceRanges" },
 	{ "x-apim-headers", ROOT, DIFF_WARNS, headers_read, "headers" },
 	{ "x-apim-compression", ROOT, DIFF_IGNORES, traffic_read_compression, "compression" },

@@ -6,8 +6,8 @@
 
 bool value_refuse(struct reader *r, struct place p, const char *expected)
 {
-	return reader_refuse(
-		r, "InvalidSetting", p, "is %.60s, expected %s", json_text(r->a, p.at), expected);
+	return reader_refuse(r, "InvalidSetting", p, "is %.60s, expected %s",
+		p.at ? json_text(r->a, p.at) : "missing", expected);
 }
 
 bool value_is_object(struct reader *r, struct place p, const char *const *known)

@@ -21,6 +21,8 @@ void core_learn(struct core *core, const struct core_question *asked,
 	if (introspection->failure)
 		return;
 	claims_select(a, core->contract, &t);
+	if (!core->contract->asks_for_authorization)
+		t.introspected.bytes = 0;
 	cache_put(introspection->is_active ? core->active : core->inactive, &key, &t);
 }
 

@@ -85,8 +85,10 @@ void introspection_read(struct arena *a, int status, struct span body, int64_t n
 		ret->failure = "key manager: no answer of RFC 7662";
 		return;
 	}
-	if (json_get_bool(o, "active", false))
+	if (json_get_bool(o, "active", false)) {
 		read_active(a, o, now_s, ret);
+		ret->token.introspected = (struct texts){ arena_dupn(a, body.at, body.n), body.n };
+	}
 	introspection_end(now_s, believe_s, ret);
 }
 

@@ -228,6 +228,16 @@ const struct json *token_payload(struct arena *a, struct span verified)
 	return cut_in_three(verified, part) ? json_part(a, part[1]) : NULL;
 }
 
+struct span token_payload_text(struct arena *a, struct span verified)
+{
+	struct span part[3];
+	struct span text = span_of("");
+
+	if (cut_in_three(verified, part))
+		text.at = base64url_decode(a, part[1].at, part[1].n, &text.n);
+	return text;
+}
+
 /* ---- verifying ---- */
 
 bool token_signed_by(const struct token_parts *p, const struct contract_key *k)

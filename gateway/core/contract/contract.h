@@ -24,6 +24,7 @@ struct err;
 struct json;
 struct signature_key;
 struct contract_target;
+struct contract_authorization;
 struct contract_body;
 struct contract_example;
 struct contract_schema;
@@ -302,6 +303,7 @@ struct contract_api {
 	const char *base_path;	 /* "/store/v1.0.0", never with a trailing slash; "" is the root */
 	const char *auth_header; /* lower case: "authorization" */
 	struct contract_transport transport;
+	struct contract_authorization *authorization; /* NULL: no service is asked */
 	struct contract_validation validation;
 	struct contract_cors *cors;   /* NULL: nothing is said about origins */
 	struct tier tier;	      /* for all operations together */
@@ -339,8 +341,9 @@ struct contract {
 					system's */
 	struct contract_target *targets; /* filled by the loader: all endpoints' URLs, each once */
 	size_t n_targets;
-	size_t n_operations; /* filled by the loader, as the next three */
+	size_t n_operations; /* filled by the loader, as the next four */
 	bool asks_for_certificates;
+	bool asks_for_authorization;
 	bool caches_responses;
 	bool compresses;
 	struct contract_words claims; /* filled by the loader: those that limits and headers use */

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/http/header.h"
@@ -385,12 +386,23 @@ static const struct row cors_rows[] = {
 static const struct form cors_form = { cors_rows, sizeof(OF), cors_finish };
 #undef OF
 
+#define OF struct contract_authorization
+static const struct row authorization_rows[] = {
+	{ "url", ROW_TEXT, ONE(url), REQUIRED },
+	{ "timeoutMs", ROW_NUMBER, ONE(timeout_ms), REQUIRED, RANGE(1, AUTHORIZATION_MAX_MS) },
+	{ "headers", ROW_TEXT, ALL(headers, AUTHORIZATION_MAX_HEADERS), A_HEADER },
+	{ 0 } };
+static const struct form authorization_form = { authorization_rows, sizeof(OF),
+	authorization_finish };
+#undef OF
+
 #define OF struct contract_api
 static const struct row api_rows[] = {
 	{ "title", ROW_TEXT, ONE(title), REQUIRED },
 	{ "version", ROW_TEXT, ONE(version), REQUIRED },
 	{ "basePath", ROW_TEXT, ONE(base_path), REQUIRED },
 	{ "authHeader", ROW_TEXT, ONE(auth_header), REQUIRED, .max = 128, A_HEADER },
+	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
 	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form },
 	{ "tier", ROW_TEXT, ONE(tier.name) },
 	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_LISTED) },

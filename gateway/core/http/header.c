@@ -103,6 +103,15 @@ bool header_name_is_lower(const char *name)
 	return header_name_is_valid(span_of(name)) && !strpbrk(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
 }
 
+/* Backends trim blanks, so the user "admin " would arrive as "admin". */
+bool header_value_is_exact(struct span value)
+{
+	for (size_t i = 0; i < value.n; i++)
+		if ((unsigned char)value.at[i] < ' ' || value.at[i] == 0x7f)
+			return false;
+	return value.n > 0 && value.at[0] != ' ' && value.at[value.n - 1] != ' ';
+}
+
 /* Thousandths of a range's weight. */
 static int weight(struct span parameters)
 {

@@ -20,6 +20,9 @@ bool header_name_is_valid(struct span name); /* a token of RFC 9110 */
 bool header_name_is_usual(struct span name); /* letters, digits, "-" and "_" */
 bool header_name_is_lower(const char *name); /* valid, and in lower case */
 
+/* It is not empty, and reaches a backend unchanged. */
+bool header_value_is_exact(struct span value);
+
 int accept_weight(struct span accept, const char *type); /* in thousandths */
 bool accept_names(struct span accept, const char *type); /* a wildcard does not */
 

@@ -118,15 +118,6 @@ bool header_rules_replace(const struct header_rules *rules, struct span name)
 	return false;
 }
 
-/* Backends trim blanks, so the user "admin " would arrive as "admin". */
-static bool value_fits_header(struct span value)
-{
-	for (size_t i = 0; i < value.n; i++)
-		if ((unsigned char)value.at[i] < ' ' || value.at[i] == 0x7f)
-			return false;
-	return value.n > 0 && value.at[0] != ' ' && value.at[value.n - 1] != ' ';
-}
-
 struct span *header_rules_claims(
 	struct arena *a, const struct header_rules *rules, const struct token *t)
 {
@@ -136,7 +127,7 @@ struct span *header_rules_claims(
 		const struct span value = claim_text(t, rules->from_claims[i].value);
 
 		/* A copy: the token cache may drop t while the request waits. */
-		values[i] = value_fits_header(value)
+		values[i] = header_value_is_exact(value)
 				    ? (struct span){ arena_dupn(a, value.at, value.n), value.n }
 				    : span_of("");
 	}

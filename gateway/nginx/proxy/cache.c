@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
@@ -111,6 +112,9 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	}
 	for (size_t i = 0; v->claim_values && i < v->api->request_headers->n_from_claims; i++)
 		str_addf(&key, "\r%.*s", (int)v->claim_values[i].n, v->claim_values[i].at);
+	for (size_t i = 0; v->authorization && i < v->authorization->n_headers; i++)
+		str_addf(&key, "\r%s:%s", v->authorization->headers[i].name,
+			v->authorization->headers[i].value);
 	return (struct span){ key.ptr, key.len };
 }
 

@@ -2,6 +2,7 @@
 
 #include <limits.h>
 
+#include "gateway/core/auth/authorization.h"
 #include "gateway/nginx/client/drain.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
@@ -184,6 +185,8 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	add_text(l, ",\"application\":", v->application);
 	if (v->sandbox)
 		add(l, ",\"key_type\":\"SANDBOX\"");
+	if (v->authorization)
+		add_number(l, ",\"authorization_ms\":", v->authorization->ms);
 	if (ctx->fault != 0)
 		add_number(l, ",\"fault\":", (uint64_t)ctx->fault);
 	add_text(l, ",\"reason\":", span_of(ctx->reason));

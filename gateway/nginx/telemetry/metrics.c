@@ -1,5 +1,6 @@
 #include "gateway/nginx/telemetry/metrics.h"
 
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/hook/hook.h"
@@ -44,6 +45,8 @@ struct counters {
 	ngx_atomic_t upstream[UPSTREAM_ERRORS];
 	ngx_atomic_t spans[SPANS_OUTCOMES];
 	ngx_atomic_t hooks[2][HOOK_OUTCOMES]; /* of requests, of responses */
+	ngx_atomic_t authorizations[AUTHORIZATION_OUTCOMES];
+	ngx_atomic_t authorization_ms;
 	struct live_numbers live;
 	ngx_atomic_t lines_lost;
 	ngx_atomic_t cache_hits;
@@ -192,6 +195,12 @@ void metrics_backend(
 void metrics_over_budget(const struct apim *m, enum budget_kind kind)
 {
 	count(&numbers_of(m)->over_budget[kind], 1);
+}
+
+void metrics_authorization(const struct apim *m, const struct authorization *result)
+{
+	count(&numbers_of(m)->authorizations[result->outcome], 1);
+	count(&numbers_of(m)->authorization_ms, (ngx_atomic_int_t)result->ms);
 }
 
 void metrics_spans(struct apim *m, enum spans_outcome o, unsigned int n)
@@ -375,6 +384,22 @@ static void backends_add(
 	}
 }
 
+static void authorizations_add(struct out *o, const struct apim *m, const struct counters *c)
+{
+	static const char *const results[AUTHORIZATION_OUTCOMES] = { "failed", "denied",
+		"allowed" };
+
+	if (!feature_is_on(m, FEATURE_AUTHORIZATION))
+		return;
+	family_begin(
+		o, "gateway_authorizations_total", "Calls to authorization services, by result.");
+	for (size_t i = 0; i < AUTHORIZATION_OUTCOMES; i++)
+		sample_add(o, c->authorizations[i], "result", results[i], NULL);
+	family_begin(o, "gateway_authorization_seconds_total", "The time of those calls.");
+	str_addf(&o->text, "gateway_authorization_seconds_total %.3f\n",
+		(double)c->authorization_ms / 1000);
+}
+
 static void caches_add(struct out *o, const struct apim *m, const struct counters *c)
 {
 	const struct contract_api *apis = m->contract->apis;
@@ -475,6 +500,7 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 	failures_add(&o, m, c);
 	reports_add(&o, m);
 	backends_add(&o, m->contract, backends_of(m));
+	authorizations_add(&o, m, c);
 	caches_add(&o, m, c);
 	exports_add(&o, m, c);
 	process_add(&o, m, c);

@@ -38,6 +38,7 @@ void metrics_upstream_error(struct apim *m, enum upstream_error e);
 void metrics_backend(
 	const struct apim *m, const struct contract_target *t, ngx_uint_t status, uint64_t ms);
 void metrics_over_budget(const struct apim *m, enum budget_kind kind);
+void metrics_authorization(const struct apim *m, const struct authorization *result);
 void metrics_spans(struct apim *m, enum spans_outcome o, unsigned int n);
 void metrics_lines_lost(const struct apim *m, size_t n);
 void metrics_hook(const struct apim *m, bool is_response, unsigned int outcome);

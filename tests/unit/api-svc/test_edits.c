@@ -151,8 +151,6 @@ static void each_field_has_the_effect_of_its_row(void **state UNUSED)
 	for (size_t i = 0; api_fields[i].field.key; i++) {
 		if (i >= ARRAY_LEN(edits) || !str_eq(edits[i][0], api_fields[i].field.key))
 			fail_msg("add an edit of %s to this test", api_fields[i].field.key);
-		if (str_eq(edits[i][0], "authorization") && effect_of(edits[i]) == EFFECT_REFUSAL)
-			continue; /* refused until the compiler has its row */
 		if (effect_of(edits[i]) != (int)api_fields[i].effect)
 			fail_msg("%s has effect %d, expected %d", edits[i][0], effect_of(edits[i]),
 				api_fields[i].effect);

@@ -1,0 +1,66 @@
+/* An outside service that allows or denies each call, in the form of OPA's data API. Pure; the
+ * module sends the request.
+ *
+ *   request    {"input": {"method", "path", "operation", "client", "claims", "headers"}}
+ *   response   {"result": true}, or {"result": {"allow": true, "headers": {"X-Role": "admin"}}}
+ *
+ * Nothing else allows a call.
+ */
+#ifndef GATEWAY_CORE_AUTH_AUTHORIZATION_H
+#define GATEWAY_CORE_AUTH_AUTHORIZATION_H
+
+#include "gateway/core/verdict.h"
+
+struct loader;
+
+enum {
+	AUTHORIZATION_DEFAULT_MS = 1000,
+	AUTHORIZATION_MAX_MS = 60 * 1000,
+	AUTHORIZATION_MAX_HEADERS = 64,	     /* that the service gets, or sets */
+	AUTHORIZATION_MAX_BYTES = 64 * 1024, /* of a response */
+};
+
+struct contract_authorization {
+	const char *url;
+	uint32_t timeout_ms;
+	struct contract_words headers; /* of the request, in lower case */
+	struct contract_target target; /* filled by the loader */
+};
+
+/* Why the service cannot get this header, with the remedy; NULL if it can. */
+const char *authorization_header_error(const char *name);
+
+bool authorization_finish(struct loader *l, void *object);
+
+struct authorization_input {
+	struct span method;
+	struct span path; /* decoded, with the base path */
+	const char *operation;
+	struct span client;
+	struct span claims; /* the text of a JSON object */
+	const struct json *headers;
+};
+
+struct span authorization_request(struct arena *a, const struct authorization_input *in);
+
+enum authorization_outcome {
+	AUTHORIZATION_FAILED, /* there is no valid response */
+	AUTHORIZATION_DENIED,
+	AUTHORIZATION_ALLOWED,
+	AUTHORIZATION_OUTCOMES,
+};
+
+struct authorization {
+	enum authorization_outcome outcome;
+	const char *failure; /* for a log */
+	/* They replace the request's headers of these names. An empty value only removes. */
+	struct answer_header *headers;
+	size_t n_headers;
+	uint64_t ms; /* that the call took */
+};
+
+/* A result that is undefined is a failure: the URL may be misspelt. */
+struct authorization authorization_read(
+	struct arena *a, const struct contract *c, int status, struct span body);
+
+#endif

@@ -1,0 +1,196 @@
+#include "gateway/nginx/auth/authorization.h"
+
+#include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/authorization.h"
+#include "gateway/nginx/fetch/fetch.h"
+#include "gateway/nginx/fetch/trust.h"
+#include "gateway/nginx/header.h"
+#include "gateway/nginx/telemetry/metrics.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	LOG_EVERY_S = 10, /* while a service fails, each request would log the same line */
+};
+
+/* A worker has one for each API. */
+struct service {
+	time_t quiet_until_s;
+};
+
+/* Of a request. */
+struct inquiry {
+	struct span claims; /* that the result is for */
+	struct fetch *call; /* NULL: the result is there */
+	ngx_msec_t started_ms;
+	struct authorization result;
+};
+
+bool authorization_configure(ngx_conf_t *cf, struct apim *m)
+{
+	const struct contract *c = m->contract;
+
+	if (!c->asks_for_authorization)
+		return true;
+	m->features[FEATURE_AUTHORIZATION] =
+		arena_alloc(m->arena, c->n_apis * sizeof(struct service));
+	for (size_t i = 0; i < c->n_apis; i++)
+		if (c->apis[i].authorization && c->apis[i].authorization->target.tls)
+			return trust_require(cf, m);
+	return true;
+}
+
+static struct inquiry *inquiry_of(const struct ctx *ctx)
+{
+	return ctx->features[FEATURE_AUTHORIZATION];
+}
+
+static void inquiry_cancel(void *ctx)
+{
+	fetch_cancel(inquiry_of(ctx)->call);
+}
+
+/* ---- the request ---- */
+
+/* Credentials stay hidden, as from hooks: a token may be valid for other teams' APIs, too. */
+static struct span header_value(const struct ctx *ctx, const ngx_table_elt_t *h)
+{
+	const struct contract_operation *op = ctx->verdict.operation;
+	const struct contract_scheme *schemes = apim_of(ctx->request)->contract->schemes;
+	struct span value = span_of_ngx(&h->value);
+
+	for (size_t i = 0; i < op->n_schemes; i++)
+		if (schemes[op->schemes[i]].in == KEY_IN_COOKIE && header_is(h, "cookie"))
+			value = cookie_without(ctx->arena, value, schemes[op->schemes[i]].name);
+	return value;
+}
+
+/* All headers that a backend might take for this one, as one list. NULL: there is none. */
+static const char *header_text(const struct ctx *ctx, const char *name)
+{
+	const char *separator = str_eq(name, "cookie") ? "; " : ", ";
+	struct str s;
+	size_t n = 0;
+
+	if (header_is_credential(apim_of(ctx->request), &ctx->verdict, span_of(name)))
+		return NULL;
+	str_init(&s, ctx->arena, JSON_MAX_TEXT); /* the contract bounds all headers */
+	header_foreach (h, &ctx->request->headers_in.headers)
+		if (header_name_is(span_of_ngx(&h->key), name)) {
+			const struct span value = header_value(ctx, h);
+
+			str_addf(&s, "%s%.*s", n++ > 0 ? separator : "", (int)value.n, value.at);
+		}
+	return n > 0 ? s.ptr : NULL;
+}
+
+static struct span request_body(const struct ctx *ctx, const struct wait *w)
+{
+	const struct contract_words *names = &ctx->verdict.api->authorization->headers;
+	struct json *headers = json_object(ctx->arena);
+
+	for (size_t i = 0; i < names->n; i++)
+		json_set_str(ctx->arena, headers, names->at[i], header_text(ctx, names->at[i]));
+	return authorization_request(
+		ctx->arena, &(struct authorization_input){
+				    .method = span_of_ngx(&ctx->request->method_name),
+				    .path = w->authorization.path,
+				    .operation = ctx->verdict.operation->id,
+				    .client = ctx->client,
+				    .claims = w->authorization.claims,
+				    .headers = headers,
+			    });
+}
+
+/* ---- the response ---- */
+
+static void failure_log(const struct apim *m, const struct contract_api *api, const char *why)
+{
+	struct service *services = m->features[FEATURE_AUTHORIZATION];
+	struct service *s = &services[api - m->contract->apis];
+
+	if (ngx_time() < s->quiet_until_s)
+		return;
+	s->quiet_until_s = ngx_time() + LOG_EVERY_S;
+	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "authorization service \"%s\": %s",
+		api->authorization->url, why);
+}
+
+static void inquiry_on_response(void *arg, const struct answer *response, const char *why)
+{
+	struct ctx *ctx = arg;
+	struct inquiry *q = inquiry_of(ctx);
+	const struct apim *m = apim_of(ctx->request);
+
+	q->call = NULL;
+	q->result = response ? authorization_read(
+				       ctx->arena, m->contract, response->status, response->body)
+			     : (struct authorization){ .outcome = AUTHORIZATION_FAILED,
+				       .failure = arena_dup(ctx->arena, why) };
+	q->result.ms = ngx_current_msec - q->started_ms;
+	if (q->result.failure)
+		failure_log(m, ctx->verdict.api, q->result.failure);
+	metrics_authorization(m, &q->result);
+	request_resume(ctx);
+}
+
+/* A repeated decision may find another caller: a token has expired, and an API key is valid. */
+bool authorization_poll(struct ctx *ctx, struct wait *w)
+{
+	const struct inquiry *q = inquiry_of(ctx);
+	const struct span claims = w->authorization.claims;
+
+	if (!q || q->call || q->claims.n != claims.n ||
+		memcmp(q->claims.at, claims.at, claims.n) != 0)
+		return false;
+	w->authorization.result = &q->result;
+	return true;
+}
+
+ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
+{
+	const struct contract_authorization *service = ctx->verdict.api->authorization;
+	const struct contract_target *to = &service->target;
+	struct inquiry *q = ctx_state(ctx, FEATURE_AUTHORIZATION, sizeof(*q), inquiry_cancel);
+	const struct fetch_request request = {
+		.to = { .target = to },
+		.method = "POST",
+		.target = arena_printf(ctx->arena, "%s%s", to->path,
+			!*to->path || str_ends(to->url, "/") ? "/" : ""),
+		.headers = arena_printf(ctx->arena,
+			"Content-Type: application/json\r\nX-Request-ID: %.*s\r\n", (int)ctx->id.n,
+			ctx->id.at),
+		.body = request_body(ctx, w),
+		.max_bytes = AUTHORIZATION_MAX_BYTES,
+		.timeout_ms = service->timeout_ms,
+		.done = inquiry_on_response,
+		.arg = ctx,
+	};
+
+	*q = (struct inquiry){ .claims = w->authorization.claims, .started_ms = ngx_current_msec };
+	q->call = fetch_start(apim_of(ctx->request), &request);
+	request_wait(ctx, NULL);
+	return NGX_AGAIN;
+}
+
+static bool header_stays(const void *authorization, ngx_table_elt_t *h)
+{
+	const struct authorization *result = authorization;
+
+	for (size_t i = 0; i < result->n_headers; i++)
+		if (header_name_is(span_of_ngx(&h->key), result->headers[i].name))
+			return false;
+	return true;
+}
+
+bool authorization_set_headers(struct ctx *ctx)
+{
+	const struct authorization *result = ctx->verdict.authorization;
+	ngx_http_request_t *r = ctx->request;
+	bool ok = result->n_headers == 0 || headers_filter(r, header_stays, result);
+
+	for (size_t i = 0; ok && i < result->n_headers; i++)
+		ok = header_add(&r->headers_in.headers, result->headers[i].name,
+			span_of(result->headers[i].value));
+	return ok;
+}

@@ -1,0 +1,16 @@
+/* Asks the API's authorization service about a request. No result is cached. */
+#ifndef GATEWAY_NGINX_AUTH_AUTHORIZATION_H
+#define GATEWAY_NGINX_AUTH_AUTHORIZATION_H
+
+#include "gateway/nginx/context.h"
+
+bool authorization_configure(ngx_conf_t *cf, struct apim *m);
+
+/* WAIT_AUTHORIZATION. */
+bool authorization_poll(struct ctx *ctx, struct wait *w);
+ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w);
+
+/* Applies the headers of verdict.authorization to the request. False when memory is short. */
+bool authorization_set_headers(struct ctx *ctx);
+
+#endif
