@@ -10,14 +10,14 @@ extern const struct form contract_form;
 extern const struct form endpoint_form;
 extern const struct form assertion_form;
 
-bool key_finish(struct loader *l, void *object);	      /* contract.c */
-bool issuer_finish(struct loader *l, void *object);	      /* contract.c */
-bool scheme_finish(struct loader *l, void *object);	      /* contract.c */
-bool requirement_finish(struct loader *l, void *object);      /* contract.c */
-bool operation_finish(struct loader *l, void *object);	      /* contract.c */
-bool path_finish(struct loader *l, void *object);	      /* contract.c */
-bool api_finish(struct loader *l, void *object);	      /* contract.c */
-bool contract_finish(struct loader *l, void *object);	      /* contract.c */
+bool key_finish(struct loader *l, void *object);	      /* check.c */
+bool issuer_finish(struct loader *l, void *object);	      /* check.c */
+bool scheme_finish(struct loader *l, void *object);	      /* check.c */
+bool requirement_finish(struct loader *l, void *object);      /* check.c */
+bool operation_finish(struct loader *l, void *object);	      /* check.c */
+bool path_finish(struct loader *l, void *object);	      /* check.c */
+bool api_finish(struct loader *l, void *object);	      /* check.c */
+bool contract_finish(struct loader *l, void *object);	      /* check.c */
 bool breaker_finish(struct loader *l, void *object);	      /* endpoint.c */
 bool endpoint_finish(struct loader *l, void *object);	      /* endpoint.c */
 bool scripts_finish(struct loader *l, void *object);	      /* script.c */

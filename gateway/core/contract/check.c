@@ -1,10 +1,9 @@
-#include "gateway/core/contract/contract.h"
-
 #include <stdlib.h>
 #include <string.h>
 
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/signature.h"
+#include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/format.h"
 #include "gateway/core/http/header.h"

@@ -1,8 +1,7 @@
-#include "gateway/core/replica/share.h"
-
 #include <string.h>
 
 #include "gateway/core/replica/member.h"
+#include "gateway/core/replica/share.h"
 
 enum {
 	UNTOLD = 8, /* limit / N through this may pass without a word */
