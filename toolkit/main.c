@@ -2,6 +2,7 @@
 #include <getopt.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/load.h"
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -3,6 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/backend_logins.h"
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/load.h"
 #include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

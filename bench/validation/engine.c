@@ -5,6 +5,7 @@
  *
  * The schema is that of the contract's first operation.
  */
+#include "gateway/core/contract/load.h"
 #include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "gateway/core/contract/format.h"
+#include "gateway/core/contract/finish.h"
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

@@ -4,7 +4,7 @@
 #include <strings.h>
 
 #include "gateway/core/contract/contract.h"
-#include "gateway/core/contract/format.h"
+#include "gateway/core/contract/finish.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"

@@ -4,7 +4,7 @@
 
 #include <lua.h>
 
-#include "gateway/hook/hook.h"
+#include "gateway/hook/view.h"
 
 /* One run of a script. */
 struct box {

@@ -2,7 +2,7 @@
 #ifndef GATEWAY_HOOK_CHANGE_H
 #define GATEWAY_HOOK_CHANGE_H
 
-#include "gateway/hook/hook.h"
+#include "gateway/hook/view.h"
 
 struct change_list {
 	struct hook_header **at;

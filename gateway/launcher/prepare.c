@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/load.h"
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/launcher/clients.h"
 #include "gateway/launcher/cpu.h"

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/load.h"
 #include "gateway/launcher/settings.h"
 #include "gateway/local/backends.h"
 #include "gateway/local/listeners.h"

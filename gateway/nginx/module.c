@@ -2,6 +2,7 @@
 #include <sys/mman.h>
 
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/load.h"
 #include "gateway/nginx/apim.h"
 #include "gateway/nginx/body/size_limit.h"
 #include "gateway/nginx/features.h"

@@ -1,5 +1,6 @@
 /* Any bytes as a contract: what the loader accepts is written and read as the same, and can decide.
  */
+#include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

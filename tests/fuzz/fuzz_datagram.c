@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "gateway/core/limit/count.h"
 #include "gateway/core/replica/datagram.h"
 #include "lib/base/arena.h"
 

@@ -4,6 +4,7 @@
 #ifndef TESTS_FUZZ_GATEWAY_H
 #define TESTS_FUZZ_GATEWAY_H
 
+#include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -1,5 +1,6 @@
 #include "tests/support/replicas.h"
 
+#include "gateway/core/limit/count.h"
 #include "lib/base/arena.h"
 #include "tests/support/unit.h"
 

@@ -3,6 +3,7 @@
 
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/load.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"

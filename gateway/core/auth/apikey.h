@@ -25,9 +25,6 @@ enum {
 	API_KEY_MAX_REQUEST = 4096, /* bytes of the body that asks for one */
 };
 
-/* Where keys come from if a Security does not say. */
-#define API_KEY_ISSUER "https://localhost:9095/apikey"
-
 /* The API portal, which signs the keys that it gives to applications (ADR 38). */
 struct api_key_portal {
 	const char *issuer; /* NULL: there is none */

@@ -5,7 +5,6 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
-#include "gateway/core/auth/apikey.h"
 #include "gateway/core/contract/field.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -39,6 +39,9 @@ struct user {
 };
 
 /* Keys that are accepted: one entry of a Security of type apiKey. */
+/* Where keys come from if a Security does not say. */
+#define API_KEY_ISSUER "https://localhost:9095/apikey"
+
 struct api_key_rule {
 	const char *issuer;
 	const char *audience; /* NULL: any */

@@ -2,8 +2,8 @@
 
 #include <stdint.h>
 
-#include "gateway/core/core.h"
 #include "lib/base/arena.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 

@@ -1,3 +1,4 @@
+/* The checks of finish.h for the contract's own objects. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -5,12 +6,13 @@
 #include "gateway/core/auth/signature.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/endpoint.h"
-#include "gateway/core/contract/format.h"
+#include "gateway/core/contract/finish.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/core/limit/condition.h"
+#include "gateway/core/limit/per.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/base/file.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/x509/chain.h"
@@ -87,6 +89,61 @@ static void requirements_derive(struct loader *l, struct contract_operation *op)
 				.n_schemes = 1,
 				.is_key = true };
 	}
+}
+
+/* ---- limits and hooks ---- */
+
+bool limit_finish(struct loader *l, void *object)
+{
+	struct limit *limit = object;
+
+	if (!per_finish(l, limit))
+		return false;
+	if (limit->header_value && !limit->header)
+		return field_bad(l, "header", "a header name");
+	if (limit->claim_value && !limit->claim)
+		return field_bad(l, "claim", "a claim's name");
+	limit->has_address = limit->address_first || limit->address_last || limit->address_not;
+	if (!limit->has_address)
+		return true;
+	if (!address_parse(span_of(limit->address_first), limit->address_from) ||
+		!address_parse(span_of(limit->address_last), limit->address_to))
+		return field_bad(l, "addressFirst", "two addresses");
+	return memcmp(limit->address_from, limit->address_to, ADDRESS_BYTES) <= 0 ||
+	       field_bad(l, "addressLast", "an address that is not below addressFirst");
+}
+
+bool limits_finish(struct loader *l, void *object)
+{
+	struct limits *limits = object;
+
+	limits->given = true;
+	for (enum limit_list list = LIMIT_APPLICATION; list < LIMIT_LISTS; list++)
+		for (size_t i = 0; i < limits->n[list]; i++)
+			if (limits->lists[list][i].per != LIMIT_PER_NOTHING)
+				return field_bad(l, "per", "a resource policy");
+	for (enum limit_list list = 0; list < LIMIT_LISTS; list++)
+		for (size_t i = 1; i < limits->n[list]; i++)
+			if (strcmp(limits->lists[list][i - 1].name, limits->lists[list][i].name) >=
+				0)
+				return field_bad(l, limits->lists[list][i].name,
+					"policies sorted by name, each name once");
+	return true;
+}
+
+bool scripts_finish(struct loader *l, void *object)
+{
+	struct contract_scripts *s = object;
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < s->n; i++) {
+		s->at[i].number = i;
+		bytes += strlen(s->at[i].text);
+		if (!script_asks(s->at[i].text, s->kilobytes, &s->at[i].body, l->err))
+			return err_wrap(l->err, "scripts[%zu]", i);
+	}
+	return bytes <= SCRIPT_MAX_ALL_BYTES ||
+	       field_bad(l, "scripts", "262144 bytes together at most");
 }
 
 /* ---- documents ---- */
@@ -216,37 +273,4 @@ bool contract_finish(struct loader *l, void *object)
 			l->err, ERR_INVALID, "apis: two with the base path \"%.200s\"", same);
 	c->common_api = common_api_find(c);
 	return body_schemas_link(l) && endpoints_link(l->a, c, l->err);
-}
-
-struct json *contract_json(struct arena *a, const struct contract *c)
-{
-	return form_write(a, c, &contract_form, c);
-}
-
-struct contract *contract_load(struct arena *a, const char *text, size_t n, struct err *err)
-{
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	struct contract *c = arena_alloc(a, sizeof(*c));
-	struct loader l = { .a = a, .tmp = tmp, .c = c, .err = err };
-	const struct json *root = json_parse(tmp, text, n, err);
-
-	/* Before the fields, which may be others in another version. */
-	if (root && json_get_int(root, "version", 0) != CONTRACT_VERSION)
-		err_set(err, ERR_INVALID, "version: expected %d", CONTRACT_VERSION);
-	else if (root && form_read(&l, &contract_form, root, c))
-		return c;
-	err_wrap(err, "contract");
-	return NULL;
-}
-
-struct contract *contract_load_file(struct arena *a, const char *path, struct err *err)
-{
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	size_t n;
-	const char *text = file_read(tmp, path, JSON_MAX_TEXT, &n, err);
-	struct contract *c = text ? contract_load(a, text, n, err) : NULL;
-
-	if (text && !c)
-		err_wrap(err, "%s", path);
-	return c;
 }

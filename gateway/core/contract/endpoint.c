@@ -1,5 +1,6 @@
 #include "gateway/core/contract/endpoint.h"
 
+#include "gateway/core/contract/finish.h"
 #include "gateway/core/contract/format.h"
 #include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"

@@ -5,6 +5,7 @@
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/finish.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"

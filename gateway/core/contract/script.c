@@ -1,7 +1,5 @@
 #include "gateway/core/contract/script.h"
 
-#include "gateway/core/contract/contract.h"
-#include "gateway/core/contract/format.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -63,21 +61,4 @@ size_t script_least_body(const struct contract_script *x, const struct contract_
 	if (a == 0 || b == 0)
 		return a + b;
 	return a < b ? a : b;
-}
-
-/* ---- the contract ---- */
-
-bool scripts_finish(struct loader *l, void *object)
-{
-	struct contract_scripts *s = object;
-	size_t bytes = 0;
-
-	for (size_t i = 0; i < s->n; i++) {
-		s->at[i].number = i;
-		bytes += strlen(s->at[i].text);
-		if (!script_asks(s->at[i].text, s->kilobytes, &s->at[i].body, l->err))
-			return err_wrap(l->err, "scripts[%zu]", i);
-	}
-	return bytes <= SCRIPT_MAX_ALL_BYTES ||
-	       field_bad(l, "scripts", "262144 bytes together at most");
 }

@@ -1,7 +1,7 @@
 #include "gateway/core/http/header_rules.h"
 
 #include "gateway/core/auth/claims.h"
-#include "gateway/core/contract/format.h"
+#include "gateway/core/contract/finish.h"
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -4,7 +4,7 @@
 #include <endian.h>
 #include <stdlib.h>
 
-#include "gateway/core/contract/format.h"
+#include "gateway/core/contract/finish.h"
 #include "gateway/core/limit/condition.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -6,6 +6,7 @@
 #include "gateway/core/auth/token.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/limit/condition.h"
+#include "gateway/core/limit/count.h"
 #include "gateway/core/limit/per.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"

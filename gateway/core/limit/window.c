@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "gateway/core/contract/limits.h"
-#include "gateway/core/replica/share.h"
 
 enum {
 	MAX_LAG_MS = 5000, /* of a worker's clock; one that is further behind was put back */
@@ -54,11 +53,6 @@ int64_t window_now_ms(struct window_table *t, int64_t now_ms)
 	if (now_ms > t->latest_ms || t->latest_ms - now_ms > MAX_LAG_MS)
 		t->latest_ms = now_ms;
 	return t->latest_ms;
-}
-
-static int64_t common_now_s(struct window_table *t, int64_t now_s)
-{
-	return window_now_ms(t, now_s * 1000) / 1000;
 }
 
 static struct window_entry *bucket(struct window_table *t, const struct window_key *key)
@@ -165,17 +159,6 @@ static void look(const struct window_entry *e, struct window_use *u, int64_t now
 	u->is_lacking = false;
 }
 
-static bool is_reached(struct share *share, struct window_use *u)
-{
-	const struct limit *l = u->limit;
-
-	if (l->over_quota)
-		return false;
-	if (share && share_is_divided(share, l))
-		return !share_has_room(share, u);
-	return u->left <= 0 || (l->bytes > 0 && u->bytes >= l->bytes);
-}
-
 /* The counter, in the window that runs now. */
 static struct window_entry *current(struct window_table *t, const struct window_use *u,
 	struct window_entry *found, struct window_entry *const *kept, size_t n_kept, int64_t now_s)
@@ -187,43 +170,17 @@ static struct window_entry *current(struct window_table *t, const struct window_
 	return e;
 }
 
-size_t window_take(struct window_table *t, struct share *share, struct window_use *uses, size_t n,
-	int64_t now_s)
+void window_look(struct window_table *t, struct window_use *uses, size_t n, int64_t now_s)
 {
-	struct window_entry *e[WINDOW_USES];
-
-	now_s = common_now_s(t, now_s);
 	for (size_t i = 0; i < n; i++)
 		look(window_find(t, &uses[i].key), &uses[i], now_s);
-	for (size_t i = 0; i < n; i++) {
-		if (is_reached(share, &uses[i])) {
-			uses[i].left = 0;
-			return i;
-		}
-	}
-	/* Looked for again: a share makes counters, and others room for them. */
-	for (size_t i = 0; i < n; i++)
-		e[i] = window_find(t, &uses[i].key);
-	for (size_t i = 0; i < n; i++) {
-		e[i] = current(t, &uses[i], e[i], e, n, now_s);
-		uses[i].count = ++e[i]->count;
-		uses[i].left--;
-		if (share)
-			share_took(share, e[i], &uses[i]);
-	}
-	return n;
 }
 
-void window_charge(struct window_table *t, struct share *share, const struct window_use *uses,
-	size_t n, int64_t bytes, int64_t now_s)
+void window_ensure(struct window_table *t, const struct window_use *uses, size_t n, int64_t now_s,
+	struct window_entry **ret)
 {
-	now_s = common_now_s(t, now_s);
-	for (size_t i = 0; i < n; i++) {
-		struct window_entry *e =
-			current(t, &uses[i], window_find(t, &uses[i].key), NULL, 0, now_s);
-
-		e->bytes = bytes > INT64_MAX - e->bytes ? INT64_MAX : e->bytes + bytes;
-		if (share)
-			share_moved(share, e, &uses[i]);
-	}
+	for (size_t i = 0; i < n; i++)
+		ret[i] = window_find(t, &uses[i].key);
+	for (size_t i = 0; i < n; i++)
+		ret[i] = current(t, &uses[i], ret[i], ret, n, now_s);
 }

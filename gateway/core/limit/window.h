@@ -18,7 +18,6 @@
 
 #include "gateway/core/contract/limits.h"
 
-struct share;
 struct window_table;
 
 enum {
@@ -62,17 +61,7 @@ struct window_use {
 	bool is_alone;	 /* not reached as far as is known here: they did not answer */
 };
 
-/* Counts one request everywhere or nowhere: n when it was counted, else the index of the first use
- * whose limit is reached, or is_lacking. n is at most WINDOW_USES. share NULL: nobody else counts
- * for these limits. */
-size_t window_take(struct window_table *t, struct share *share, struct window_use *uses, size_t n,
-	int64_t now_s);
-
-/* Adds to what the requests of the counters moved, in the window that runs now. */
-void window_charge(struct window_table *t, struct share *share, const struct window_use *uses,
-	size_t n, int64_t bytes, int64_t now_s);
-
-/* ---- for share.h ---- */
+/* ---- for count.h and share.h ---- */
 
 struct window_entry {
 	struct window_key key;
@@ -90,5 +79,12 @@ struct window_entry *window_find(struct window_table *t, const struct window_key
 /* The counter in a window that ends then: begun anew if it was in an earlier one. */
 struct window_entry *window_open(
 	struct window_table *t, const struct window_key *key, int64_t end_s, int64_t now_s);
+
+/* Fills the results of the uses from their counters, which do not change. */
+void window_look(struct window_table *t, struct window_use *uses, size_t n, int64_t now_s);
+
+/* The counters of the uses in the window that runs now, made if necessary. */
+void window_ensure(struct window_table *t, const struct window_use *uses, size_t n, int64_t now_s,
+	struct window_entry **ret);
 
 #endif

@@ -1,7 +1,7 @@
+/* A replica's part of share.h: the leases that it holds. */
 #include <string.h>
 
 #include "gateway/core/replica/member.h"
-#include "gateway/core/replica/share.h"
 
 enum {
 	UNTOLD = 8, /* limit / N through this may pass without a word */

@@ -143,7 +143,7 @@ uint64_t share_refused(const struct share *s);
 /* An item that a member sent. Answers stand in out. */
 void share_receive(struct share *s, size_t from, const struct share_item *item);
 
-/* ---- for window.c ---- */
+/* ---- for limit/count.c ---- */
 
 /* There are others, with whom a limit of so many is shared. */
 bool share_is_divided(const struct share *s, const struct limit *l);

@@ -6,6 +6,7 @@
  * decided about the requests below. RECORD=<version> writes the latter. */
 #include <glob.h>
 
+#include "gateway/core/contract/load.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/load.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

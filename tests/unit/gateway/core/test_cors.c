@@ -1,3 +1,4 @@
+#include "gateway/core/contract/load.h"
 #include "gateway/core/cors.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

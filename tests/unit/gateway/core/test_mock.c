@@ -1,4 +1,5 @@
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/load.h"
 #include "gateway/core/mock.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -1,4 +1,5 @@
 /* What is the key manager's, and not the gateway's or an API's. */
+#include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -3,6 +3,7 @@
 
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/load.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

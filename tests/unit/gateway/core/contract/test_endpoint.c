@@ -1,4 +1,5 @@
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/load.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -1,4 +1,5 @@
 #include "gateway/core/contract/limits.h"
+#include "gateway/core/limit/count.h"
 #include "gateway/core/limit/window.h"
 #include "lib/base/arena.h"
 #include "tests/support/gateway.h"

@@ -1,4 +1,5 @@
 /* Limits that several replicas share, while all are well. */
+#include "gateway/core/limit/count.h"
 #include "tests/support/replicas.h"
 #include "tests/support/unit.h"
 

@@ -1,4 +1,5 @@
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/load.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"

@@ -1,0 +1,40 @@
+#include "gateway/core/contract/load.h"
+
+#include "gateway/core/contract/format.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/file.h"
+#include "lib/json/json.h"
+
+struct json *contract_json(struct arena *a, const struct contract *c)
+{
+	return form_write(a, c, &contract_form, c);
+}
+
+struct contract *contract_load(struct arena *a, const char *text, size_t n, struct err *err)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	struct contract *c = arena_alloc(a, sizeof(*c));
+	struct loader l = { .a = a, .tmp = tmp, .c = c, .err = err };
+	const struct json *root = json_parse(tmp, text, n, err);
+
+	/* Before the fields, which may be others in another version. */
+	if (root && json_get_int(root, "version", 0) != CONTRACT_VERSION)
+		err_set(err, ERR_INVALID, "version: expected %d", CONTRACT_VERSION);
+	else if (root && form_read(&l, &contract_form, root, c))
+		return c;
+	err_wrap(err, "contract");
+	return NULL;
+}
+
+struct contract *contract_load_file(struct arena *a, const char *path, struct err *err)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	size_t n;
+	const char *text = file_read(tmp, path, JSON_MAX_TEXT, &n, err);
+	struct contract *c = text ? contract_load(a, text, n, err) : NULL;
+
+	if (text && !c)
+		err_wrap(err, "%s", path);
+	return c;
+}

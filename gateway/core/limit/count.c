@@ -1,0 +1,57 @@
+#include "gateway/core/limit/count.h"
+
+#include "gateway/core/replica/share.h"
+
+static int64_t common_now_s(struct window_table *t, int64_t now_s)
+{
+	return window_now_ms(t, now_s * 1000) / 1000;
+}
+
+static bool is_reached(struct share *share, struct window_use *u)
+{
+	const struct limit *l = u->limit;
+
+	if (l->over_quota)
+		return false;
+	if (share && share_is_divided(share, l))
+		return !share_has_room(share, u);
+	return u->left <= 0 || (l->bytes > 0 && u->bytes >= l->bytes);
+}
+
+size_t window_take(struct window_table *t, struct share *share, struct window_use *uses, size_t n,
+	int64_t now_s)
+{
+	struct window_entry *e[WINDOW_USES];
+
+	now_s = common_now_s(t, now_s);
+	window_look(t, uses, n, now_s);
+	for (size_t i = 0; i < n; i++) {
+		if (is_reached(share, &uses[i])) {
+			uses[i].left = 0;
+			return i;
+		}
+	}
+	/* Only now: the share may have made or evicted counters. */
+	window_ensure(t, uses, n, now_s, e);
+	for (size_t i = 0; i < n; i++) {
+		uses[i].count = ++e[i]->count;
+		uses[i].left--;
+		if (share)
+			share_took(share, e[i], &uses[i]);
+	}
+	return n;
+}
+
+void window_charge(struct window_table *t, struct share *share, const struct window_use *uses,
+	size_t n, int64_t bytes, int64_t now_s)
+{
+	now_s = common_now_s(t, now_s);
+	for (size_t i = 0; i < n; i++) {
+		struct window_entry *e;
+
+		window_ensure(t, &uses[i], 1, now_s, &e);
+		e->bytes = bytes > INT64_MAX - e->bytes ? INT64_MAX : e->bytes + bytes;
+		if (share)
+			share_moved(share, e, &uses[i]);
+	}
+}
