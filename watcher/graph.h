@@ -25,7 +25,8 @@ TAILQ_HEAD(root_list, root);
 TAILQ_HEAD(job_list, job);
 
 enum {
-	UID_SIZE = 40
+	UID_SIZE = 40,
+	KEY_SIZE = 63 + 1 + 253 + 1,
 };
 
 /* An object, existing or recorded as missing. Freed when nothing refers to it. */
@@ -76,8 +77,14 @@ struct root {
 	bool expires; /* a certificate, soon or already */
 	bool forced;  /* reconcile even if nothing changed */
 	bool told_deleting;
-	bool outdated; /* reconciled with other images of the operator */
-	bool told_outdated;
+	struct upgrade {	  /* of an API */
+		bool is_outdated; /* reconciled with other images of the operator */
+		bool is_rolling;  /* it was ready until its upgrade began */
+		bool is_ready;	  /* condition Ready, even while it is Reconciling */
+		bool is_built;
+		int64_t requested_us;
+		int64_t unready_us; /* since when; 0: unknown */
+	} upgrade;
 	int64_t generation;
 	int64_t observed;
 	int64_t told_generation;
@@ -128,13 +135,18 @@ struct index {
 	const char *system_ns;
 	const char *const *images;
 	size_t n_images;
-	int64_t upgrade_us;   /* not before then another outdated API */
+	struct {
+		bool is_possible; /* false saves the search for outdated APIs */
+		int64_t ticked_us;
+		size_t n_outdated;
+		char stopped_by[KEY_SIZE]; /* an API that did not become ready again; "": none */
+	} upgrade;
 	int64_t portal_us;    /* not before then another API is told of the portal */
 	int64_t requeue_s;    /* no requeue is requested before then */
 	uint64_t system_mark; /* the last change in it */
 	unsigned int listed;  /* bit set: listed at least once */
-	bool may_be_outdated; /* false saves the search for an outdated API */
-	bool may_lack_portal; /* likewise for an API with an old record of the portal */
+	bool may_lack_portal; /* false saves the search for an API with an old record of the portal
+			       */
 	bool leading;
 	uint64_t round; /* of complete comparisons; begins anywhere, part of message ids */
 	struct node *nodes[KIND_COUNT];

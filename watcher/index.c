@@ -12,6 +12,7 @@
 #include "watcher/compare.h"
 #include "watcher/graph.h"
 #include "watcher/requeue.h"
+#include "watcher/upgrade.h"
 
 enum {
 	MAX_RECORDS = 4096, /* of one object; a world is smaller */
@@ -108,23 +109,6 @@ static void read_records(
 	graph_set_edges(ix, r, specs, n);
 }
 
-static bool image_is_recorded(const struct json *api, const char *image)
-{
-	json_foreach (d, json_path(api, "status", "dependencies", NULL))
-		if (str_eq(json_get_str(d, "kind"), DEPENDENCY_VARIABLE) &&
-			str_eq(json_get_str(d, "resourceVersion"), image))
-			return true;
-	return false;
-}
-
-static bool api_is_outdated(const struct index *ix, const struct json *api)
-{
-	for (size_t i = 0; i < ix->n_images; i++)
-		if (ix->images[i] && !image_is_recorded(api, ix->images[i]))
-			return true;
-	return false;
-}
-
 static bool certificate_expires(const struct json *object)
 {
 	const char *reason =
@@ -180,7 +164,7 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 		r->forced = false;
 		r->told_generation = 0;
 		r->told_deleting = false;
-		r->told_outdated = false;
+		r->upgrade = (struct upgrade){ 0 };
 		r->labels = (struct labels){ 0 };
 		r->traced_generation = 0;
 		r->trace[0] = r->trace[1] = 0;
@@ -193,8 +177,8 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->ready = status_is_settled(object);
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
 	r->expires = certificate_expires(object);
-	r->outdated = n->kind == KIND_API && api_is_outdated(ix, object);
-	ix->may_be_outdated = ix->may_be_outdated || r->outdated;
+	if (n->kind == KIND_API)
+		upgrade_read(ix, r, object);
 	r->patient = false;
 	requeue_read(ix, r, object);
 	graph_not_waiting(ix, r);
@@ -482,6 +466,8 @@ struct index_figures index_figures(const struct index *ix)
 		.expiring = ix->n_expiring,
 		.records = ix->n_edges,
 		.due = ix->n_due,
+		.outdated = ix->upgrade.n_outdated,
+		.upgrade_stopped_by = *ix->upgrade.stopped_by ? ix->upgrade.stopped_by : NULL,
 		.bytes = ix->bytes };
 
 	for (size_t kind = 0; kind < KIND_COUNT; kind++) {

@@ -9,7 +9,7 @@
  * missing, or the reverse;
  *   - a child is not as it was recorded (spec or readiness);
  *   - ConfigMap `portal` of the operator's namespace changed: one API at a time;
- *   - it was reconciled with other images of the operator than the present ones: one API at a time;
+ *   - it was reconciled with other images of the operator than the present ones (upgrade.h);
  *   - status.requeue is due;
  *   - a complete comparison begins (index_compare_all) and it is not Ready, or Reconciling.
  * and a Job's owner when the Job, or already its pod, ends. Each cause is told once; what was not
@@ -52,8 +52,7 @@ struct json;
 struct index *index_new(const struct clock_ops *clock, unsigned int kinds, const char *system_ns);
 void index_free(struct index *ix); /* accepts NULL */
 
-/* The images with which api-svc builds gateways; borrowed, NULL: not compared. After an upgrade
- * every API's status names others, and one API gets a change event every INDEX_UPGRADE_MS. */
+/* The images with which api-svc builds gateways; borrowed, NULL: not compared. */
 void index_expect_images(struct index *ix, const char *const *images, size_t n);
 
 /* ---- events of the watch of one kind; version is the stream's ---- */
@@ -103,13 +102,15 @@ void index_told(struct index *ix, const struct index_message *m);
 /* ---- figures ---- */
 
 struct index_figures {
-	size_t objects;	 /* known to exist */
-	size_t roots;	 /* of our four kinds */
-	size_t problems; /* roots with status.problem */
-	size_t expiring; /* roots with a certificate that expires soon, or has */
-	size_t records;	 /* inputs and children recorded by them */
-	size_t due;	 /* messages that wait to be told */
-	size_t bytes;	 /* of our own structures */
+	size_t objects;			/* known to exist */
+	size_t roots;			/* of our four kinds */
+	size_t problems;		/* roots with status.problem */
+	size_t expiring;		/* roots with a certificate that expires soon, or has */
+	size_t records;			/* inputs and children recorded by them */
+	size_t due;			/* messages that wait to be told */
+	size_t bytes;			/* of our own structures */
+	size_t outdated;		/* APIs that the upgrade has not reached */
+	const char *upgrade_stopped_by; /* "namespace/name" of an API; NULL: none */
 };
 
 struct index_figures index_figures(const struct index *ix);

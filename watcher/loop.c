@@ -255,6 +255,20 @@ static int patience(struct loop *w)
 	return bus_ms > 0 ? (int)bus_ms : 0;
 }
 
+static void upgrade_report(struct loop *w)
+{
+	const struct index_figures f = index_figures(w->index);
+	const bool is_stopped = f.upgrade_stopped_by != NULL;
+
+	if (is_stopped && !w->upgrade_is_stopped)
+		log_error("upgrade stopped: a gateway did not become ready again",
+			kv_str("api", f.upgrade_stopped_by),
+			kv_int("pending", (int64_t)f.outdated));
+	else if (!is_stopped && w->upgrade_is_stopped)
+		log_info("upgrade continues", kv_int("pending", (int64_t)f.outdated));
+	w->upgrade_is_stopped = is_stopped;
+}
+
 void loop_once(struct loop *w)
 {
 	struct err err;
@@ -265,6 +279,7 @@ void loop_once(struct loop *w)
 	if (!w->ops.run_watches(w->ops.self, patience(w), &err))
 		complain(w, "watch loop failed", err.msg);
 	(void)index_tick(w->index, TURN_MS);
+	upgrade_report(w);
 	tell_all(w);
 }
 

@@ -54,6 +54,7 @@ struct loop {
 	unsigned int session; /* of the bus, for which the topology was seen to */
 	bool saw_event;
 	bool topology_due;
+	bool upgrade_is_stopped;
 	bool lacks_topology;	/* stream WORK or a consumer cannot be created */
 	unsigned int relisting; /* watches (bits) whose new list is not complete */
 	int64_t topology_us;	/* next look at it */

@@ -86,7 +86,7 @@ static const char *cause(
 		return "labels changed";
 	if (first)
 		return edge_words(a, first, moved - 1);
-	if (r->outdated)
+	if (r->upgrade.is_outdated)
 		return "the operator's images changed";
 	return r->requeue.repeats > 0 ? "requeue" : "not reconciled yet";
 }
@@ -199,7 +199,6 @@ static void told_root(struct index *ix, struct root *r)
 	r->told_generation = r->generation;
 	r->labels.told = r->labels.live;
 	r->told_deleting = r->deleting;
-	r->told_outdated = r->outdated;
 	r->forced = false;
 	r->patient = false;
 	compare_root(ix, r);

@@ -65,6 +65,8 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	add(&s, "roots", known.roots);
 	add(&s, "problems", known.problems);
 	add(&s, "certificates_expiring", known.expiring);
+	add(&s, "upgrade_pending", known.outdated);
+	add(&s, "upgrade_stopped", known.upgrade_stopped_by != NULL);
 	add(&s, "records", known.records);
 	add(&s, "index_bytes", known.bytes);
 	add(&s, "wakes_due", known.due);

@@ -8,6 +8,7 @@
 #include "watcher/graph.h"
 #include "watcher/index.h"
 #include "watcher/requeue.h"
+#include "watcher/upgrade.h"
 
 enum {
 	US_PER_MS = 1000,
@@ -20,7 +21,6 @@ static void forget_told(struct root *r)
 	r->told_generation = 0;
 	r->labels.told = 0;
 	r->told_deleting = false;
-	r->told_outdated = false;
 	for (size_t i = 0; i < r->n_edges; i++)
 		r->edges[i].told = 0;
 }
@@ -141,27 +141,6 @@ static void forget_the_dead(struct index *ix, int64_t now)
 		graph_drop_job(ix, j);
 }
 
-static void upgrade_next_api(struct index *ix, int64_t now)
-{
-	if (!ix->may_be_outdated || now < ix->upgrade_us)
-		return;
-	ix->upgrade_us = now + (int64_t)INDEX_UPGRADE_MS * US_PER_MS;
-	for (struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next) {
-		if (!n->root || n->root->gone || !n->root->outdated || n->root->told_outdated)
-			continue;
-		n->root->forced = true;
-		compare_root(ix, n->root);
-		return;
-	}
-	/* Another round: the former api-svc may have taken some change events before it ended. */
-	ix->may_be_outdated = false;
-	for (struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next)
-		if (n->root && n->root->outdated) {
-			n->root->told_outdated = false;
-			ix->may_be_outdated = true;
-		}
-}
-
 static void tell_next_of_portal(struct index *ix, int64_t now)
 {
 	const struct node *portal;
@@ -197,7 +176,8 @@ int index_tick(struct index *ix, int most)
 		compare_root(ix, r);
 	}
 	if (compare_is_active(ix)) {
-		upgrade_next_api(ix, now);
+		if (upgrade_tick(ix) && most > UPGRADE_TICK_MS)
+			most = UPGRADE_TICK_MS;
 		tell_next_of_portal(ix, now);
 		requeue_tick(ix);
 	}

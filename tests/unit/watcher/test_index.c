@@ -495,78 +495,6 @@ static void chance_finds_no_crash_and_no_leftover(void **state)
 	assert_int_equal(index_figures(s->index).bytes, 0);
 }
 
-/* ---- after an upgrade ---- */
-
-static const char *const images[] = { "toolkit:2", "gateway:2" };
-
-static void put_api_built_with(struct scene *s, const char *name, const char *version)
-{
-	puts_api(s, &(struct api){ .name = name,
-			    .generation = 1,
-			    .observed = 1,
-			    .dependencies = arena_printf(s->arena,
-				    "[{\"kind\":\"EnvironmentVariable\",\"name\":\"TOOLKIT_IMAGE\","
-				    "\"resourceVersion\":\"toolkit:%s\"},"
-				    "{\"kind\":\"EnvironmentVariable\",\"name\":\"RUNTIME_IMAGE\","
-				    "\"resourceVersion\":\"gateway:%s\"}]",
-				    version, version) });
-}
-
-static void after_an_upgrade_apis_are_woken_one_by_one(void **state)
-{
-	SCENE;
-	const int apis = 1000;
-
-	index_expect_images(s->index, images, ARRAY_LEN(images));
-	for (int i = 0; i < apis; i++)
-		put_api_built_with(s, arena_printf(s->arena, "api-%d", i), "1");
-	lists_end(s);
-	is_quiet(s);
-	for (int i = 0; i < apis; i++) {
-		struct index_message *m;
-
-		passes(s, INDEX_UPGRADE_MS);
-		m = told(s);
-		assert_non_null(m);
-		assert_string_equal(m->msg.cause, "the operator's images changed");
-		put_api_built_with(s, m->msg.ref.name, "2");
-		passes(s, 1);
-		is_quiet(s);
-	}
-	passes(s, INDEX_UPGRADE_MS);
-	is_quiet(s);
-}
-
-static void an_upgraded_api_is_left_alone_after_a_restart(void **state)
-{
-	SCENE;
-
-	index_expect_images(s->index, images, ARRAY_LEN(images));
-	put_api_built_with(s, "store", "2");
-	lists_end(s);
-	for (int i = 0; i < 3; i++) {
-		passes(s, INDEX_UPGRADE_MS);
-		is_quiet(s);
-		index_compare_all(s->index);
-	}
-}
-
-/* During an upgrade an api-svc of the release before may take the wake. */
-static void an_api_that_still_names_other_images_is_woken_again(void **state)
-{
-	SCENE;
-
-	index_expect_images(s->index, images, ARRAY_LEN(images));
-	put_api_built_with(s, "store", "1");
-	lists_end(s);
-	passes(s, 1);
-	wakes(s, "the operator's images changed");
-	passes(s, INDEX_UPGRADE_MS);
-	is_quiet(s);
-	passes(s, INDEX_UPGRADE_MS);
-	wakes(s, "the operator's images changed");
-}
-
 int main(void)
 {
 #define IN_A_SCENE(test) cmocka_unit_test_setup_teardown(test, index_begin, index_end)
@@ -592,9 +520,6 @@ int main(void)
 		IN_A_SCENE(a_standby_says_nothing_and_knows_everything_when_it_leads),
 		IN_A_SCENE(a_standby_remembers_the_dead_for_a_minute),
 		IN_A_SCENE(who_stops_leading_keeps_only_the_dead_to_tell),
-		IN_A_SCENE(after_an_upgrade_apis_are_woken_one_by_one),
-		IN_A_SCENE(an_upgraded_api_is_left_alone_after_a_restart),
-		IN_A_SCENE(an_api_that_still_names_other_images_is_woken_again),
 		IN_A_SCENE(tick_tells_how_long_there_is_nothing_to_do),
 		IN_A_SCENE(objects_that_make_no_sense_are_survived),
 		IN_A_SCENE(many_objects_take_few_megabytes),

@@ -1,0 +1,149 @@
+/* The pace of an upgrade. */
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "tests/support/index.h"
+#include "tests/support/unit.h"
+#include "watcher/upgrade.h"
+
+enum progress {
+	OUTDATED,
+	BUILDING,
+	ROLLING,
+	UPGRADED,
+};
+
+static const char *const images[] = { "gateway:2" };
+
+static void api_put(struct scene *s, const char *name, enum progress at)
+{
+	s->version++;
+	index_upsert(s->index, KIND_API,
+		json_format(s->arena,
+			"{'metadata':{'namespace':'shop','name':%s,'uid':%s,'generation':1,'resourceVersion':%s},"
+			"'status':{'observedGeneration':1,'conditions':[{'type':'Ready','status':%s},{'type':'Built','status':%s}],"
+			"'dependencies':[{'kind':'EnvironmentVariable','name':'RUNTIME_IMAGE','resourceVersion':%s}]}}",
+			name, name, text(s, s->version),
+			at == OUTDATED || at == UPGRADED ? "True" : "Unknown",
+			at == BUILDING ? "Unknown" : "True",
+			at == OUTDATED ? "gateway:1" : "gateway:2"),
+		text(s, s->version));
+}
+
+static void upgrade_begin(struct scene *s, int apis)
+{
+	index_expect_images(s->index, images, ARRAY_LEN(images));
+	for (int i = 0; i < apis; i++)
+		api_put(s, arena_printf(s->arena, "api-%d", i), OUTDATED);
+	api_put(s, "edited", UPGRADED);
+	lists_end(s);
+}
+
+/* api-svc takes each request of one tick that far. Returns their number. */
+static int tick(struct scene *s, enum progress to)
+{
+	struct index_message *m;
+	int n = 0;
+
+	passes(s, UPGRADE_TICK_MS);
+	for (; (m = told(s)); n++) {
+		assert_string_equal(m->msg.cause, "the operator's images changed");
+		api_put(s, m->msg.ref.name, to);
+	}
+	return n;
+}
+
+static int ticks(struct scene *s, enum progress to)
+{
+	int all = 0;
+
+	for (int n; (n = tick(s, to)) > 0;)
+		all += n;
+	return all;
+}
+
+static void an_upgrade_is_as_fast_as_the_cluster(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 300);
+	assert_int_equal(ticks(s, UPGRADED), 300);
+	assert_int_equal(index_figures(s->index).outdated, 0);
+	index_compare_all(s->index);
+	assert_int_equal(tick(s, UPGRADED), 0);
+}
+
+static void builds_and_rollouts_are_bounded(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 30);
+	assert_int_equal(ticks(s, BUILDING), UPGRADE_BUILDS);
+	api_put(s, "api-0", ROLLING);
+	assert_int_equal(ticks(s, ROLLING), UPGRADE_SLOTS - UPGRADE_BUILDS);
+	api_put(s, "api-0", UPGRADED);
+	assert_int_equal(ticks(s, ROLLING), 1);
+}
+
+static void an_edit_takes_a_slot_for_a_while(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 30);
+	api_put(s, "edited", BUILDING);
+	assert_int_equal(ticks(s, BUILDING), UPGRADE_BUILDS - 1);
+	passes(s, UPGRADE_EDIT_MS);
+	assert_int_equal(ticks(s, BUILDING), 1);
+}
+
+static void a_gateway_that_stays_unready_stops_the_upgrade(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 30);
+	assert_int_equal(ticks(s, ROLLING), UPGRADE_SLOTS);
+	assert_null(index_figures(s->index).upgrade_stopped_by);
+	passes(s, UPGRADE_PATIENCE_MS);
+	for (int i = 1; i < UPGRADE_SLOTS; i++)
+		api_put(s, arena_printf(s->arena, "api-%d", i), UPGRADED);
+	assert_int_equal(ticks(s, UPGRADED), 0);
+	assert_string_equal(index_figures(s->index).upgrade_stopped_by, "shop/api-0");
+	api_put(s, "api-0", UPGRADED);
+	assert_int_equal(ticks(s, UPGRADED), 30 - UPGRADE_SLOTS);
+	assert_null(index_figures(s->index).upgrade_stopped_by);
+}
+
+static void an_api_that_was_not_ready_stops_nothing(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 0);
+	api_put(s, "edited", ROLLING);
+	passes(s, UPGRADE_PATIENCE_MS);
+	api_put(s, "late", OUTDATED);
+	assert_int_equal(ticks(s, UPGRADED), 1);
+}
+
+static void a_request_that_the_old_version_took_is_repeated(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 1);
+	assert_int_equal(ticks(s, OUTDATED), 1);
+	passes(s, UPGRADE_REPEAT_MS);
+	assert_int_equal(ticks(s, UPGRADED), 1);
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, index_begin, index_end)
+	const struct CMUnitTest tests[] = {
+		TEST(an_upgrade_is_as_fast_as_the_cluster),
+		TEST(builds_and_rollouts_are_bounded),
+		TEST(an_edit_takes_a_slot_for_a_while),
+		TEST(a_gateway_that_stays_unready_stops_the_upgrade),
+		TEST(an_api_that_was_not_ready_stops_nothing),
+		TEST(a_request_that_the_old_version_took_is_repeated),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

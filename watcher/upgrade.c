@@ -1,0 +1,130 @@
+#include "watcher/upgrade.h"
+
+#include <stdio.h>
+
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "watcher/compare.h"
+#include "watcher/graph.h"
+
+enum {
+	US_PER_MS = 1000,
+};
+
+static bool image_is_recorded(const struct json *api, const char *image)
+{
+	json_foreach (d, json_path(api, "status", "dependencies", NULL))
+		if (str_eq(json_get_str(d, "kind"), DEPENDENCY_VARIABLE) &&
+			str_eq(json_get_str(d, "resourceVersion"), image))
+			return true;
+	return false;
+}
+
+static bool api_is_outdated(const struct index *ix, const struct json *api)
+{
+	for (size_t i = 0; i < ix->n_images; i++)
+		if (ix->images[i] && !image_is_recorded(api, ix->images[i]))
+			return true;
+	return false;
+}
+
+static bool condition_is_true(const struct json *api, const char *type)
+{
+	return str_eq(json_get_str(status_condition(api, type), "status"), "True");
+}
+
+void upgrade_read(struct index *ix, struct root *r, const struct json *api)
+{
+	struct upgrade *u = &r->upgrade;
+	const bool is_outdated = api_is_outdated(ix, api);
+	const bool is_ready = condition_is_true(api, COND_READY) && r->generation == r->observed;
+
+	if (u->is_ready && !is_ready) {
+		u->is_rolling = u->is_outdated && !is_outdated;
+		u->unready_us = graph_now_us(ix);
+	} else if (is_ready) {
+		u->is_rolling = false;
+	} else if (r->observed == 0) {
+		u->unready_us = graph_now_us(ix);
+	}
+	u->is_outdated = is_outdated;
+	u->is_ready = is_ready;
+	u->is_built = condition_is_true(api, COND_BUILT);
+	ix->upgrade.is_possible = ix->upgrade.is_possible || is_outdated;
+}
+
+static bool is_within(int64_t since_us, int64_t now_us, int ms)
+{
+	return since_us != 0 && now_us - since_us < (int64_t)ms * US_PER_MS;
+}
+
+struct census {
+	size_t slots;
+	size_t builds;
+	size_t rolling;
+};
+
+static struct census census_take(struct index *ix, int64_t now)
+{
+	struct census c = { 0 };
+
+	ix->upgrade.n_outdated = 0;
+	ix->upgrade.stopped_by[0] = '\0';
+	for (const struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next) {
+		const struct upgrade *u = n->root && !n->root->gone ? &n->root->upgrade : NULL;
+		bool is_requested;
+
+		if (!u)
+			continue;
+		is_requested = u->is_outdated && is_within(u->requested_us, now, UPGRADE_REPEAT_MS);
+		ix->upgrade.n_outdated += u->is_outdated;
+		c.rolling += u->is_rolling;
+		if (u->is_rolling && !is_within(u->unready_us, now, UPGRADE_PATIENCE_MS))
+			(void)snprintf(ix->upgrade.stopped_by, sizeof(ix->upgrade.stopped_by), "%s",
+				n->key);
+		if (is_requested || u->is_rolling ||
+			(!u->is_ready && is_within(u->unready_us, now, UPGRADE_EDIT_MS))) {
+			c.slots++;
+			c.builds += is_requested || !u->is_built;
+		}
+	}
+	return c;
+}
+
+/* Those that were never asked for go first, so that one which never changes holds up no other. */
+static struct root *outdated_next(const struct index *ix, int64_t now)
+{
+	struct root *next = NULL;
+
+	for (const struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next) {
+		struct root *r = n->root;
+
+		if (r && !r->gone && r->upgrade.is_outdated &&
+			!is_within(r->upgrade.requested_us, now, UPGRADE_REPEAT_MS) &&
+			(!next || r->upgrade.requested_us < next->upgrade.requested_us))
+			next = r;
+	}
+	return next;
+}
+
+bool upgrade_tick(struct index *ix)
+{
+	const int64_t now = graph_now_us(ix);
+	struct census c;
+	struct root *r;
+
+	if (!ix->upgrade.is_possible || is_within(ix->upgrade.ticked_us, now, UPGRADE_TICK_MS))
+		return ix->upgrade.is_possible;
+	ix->upgrade.ticked_us = now;
+	c = census_take(ix, now);
+	while (!*ix->upgrade.stopped_by && c.slots++ < UPGRADE_SLOTS &&
+		c.builds++ < UPGRADE_BUILDS && (r = outdated_next(ix, now))) {
+		r->upgrade.requested_us = now;
+		r->forced = true;
+		compare_root(ix, r);
+	}
+	ix->upgrade.is_possible = ix->upgrade.n_outdated > 0 || c.rolling > 0;
+	return ix->upgrade.is_possible;
+}
