@@ -18,7 +18,6 @@ struct arena;
 
 char *names_dockerfile(struct arena *a, const char *api);   /* ConfigMap <api>-dockerfile */
 char *names_gateway_conf(struct arena *a, const char *api); /* Secret <api>-mgw-conf */
-#define GATEWAY_CONF_KEY "micro-gw.conf"
 
 /* ConfigMap <cm>-mgw where the document's ConfigMap is called after the API, as apictl calls it;
  * else <api>-mgw-<cm>, since other APIs may be made from it, too. */

@@ -25,11 +25,14 @@ static bool token_get(const struct build *b, struct ecr_token *ret, struct err *
 	return ecr_token_get(b->arena, &b->config.ecr, &key, ret, err);
 }
 
-static struct lookup lookup_failed(struct arena *a, const struct err *err)
+static struct lookup lookup_failed(
+	struct arena *a, const struct registry_answer *answer, const struct err *err)
 {
 	return (struct lookup){ .outcome = LOOKUP_FAILED,
 		.error = arena_dup(a, err->msg),
-		.is_denied = err->code == ERR_DENIED };
+		.is_denied = err->code == ERR_DENIED,
+		.is_untrusted = answer->is_untrusted,
+		.retry_after_s = answer->retry_after_s };
 }
 
 static struct lookup token_look_up(const struct build *b)
@@ -38,13 +41,13 @@ static struct lookup token_look_up(const struct build *b)
 	struct ecr_token token = { 0 };
 
 	if (!token_get(b, &token, &err))
-		return lookup_failed(b->arena, &err);
+		return lookup_failed(b->arena, &(struct registry_answer){ 0 }, &err);
 	return (struct lookup){ .outcome = LOOKUP_SKIPPED,
 		.token = token.password,
 		.token_expires_at = token.expires_at };
 }
 
-static struct lookup image_look_up(const struct build *b, registry_look_fn *look)
+static struct lookup image_look_up(const struct build *b, const struct registry_ops *registry)
 {
 	struct registry_answer answer = { 0 };
 	struct err err = { .code = ERR_NONE };
@@ -53,11 +56,9 @@ static struct lookup image_look_up(const struct build *b, registry_look_fn *look
 
 	if (build_is_unpulled(b))
 		image.tag = b->record.result.digest; /* gateways pull by digest */
-	if (!look(b->arena, &image, b->config.conf.registry.insecure, b->auth.login, &answer,
-		    &err)) {
-		l = lookup_failed(b->arena, &err);
-		l.is_untrusted = answer.is_untrusted;
-		l.retry_after_s = answer.retry_after_s;
+	if (!registry->look(b->arena, &image, b->config.conf.registry.insecure, b->auth.login,
+		    &answer, &err)) {
+		l = lookup_failed(b->arena, &answer, &err);
 	} else if (answer.present) {
 		l.outcome = LOOKUP_PRESENT;
 		l.digest = answer.digest;
@@ -67,7 +68,26 @@ static struct lookup image_look_up(const struct build *b, registry_look_fn *look
 	return l;
 }
 
-void build_observe_by(struct world *w, registry_look_fn *look)
+/* A registry that cannot be reached fails no build: it is reported as after a lookup. */
+static struct lookup image_push(const struct build *b, const struct registry_ops *registry)
+{
+	struct registry_answer answer = { 0 };
+	struct err err = { .code = ERR_NONE };
+	struct lookup l = b->lookup;
+	struct append order;
+
+	if (b->builder->prepare(b, &order, &err) &&
+		registry->append(b->arena, &order, &answer, &err))
+		l.push.digest = answer.digest;
+	else if (err.code == ERR_DENIED || err.code == ERR_TIMEOUT || err.code == ERR_UNAVAILABLE)
+		l = lookup_failed(b->arena, &answer, &err);
+	else
+		l.push = (struct push_outcome){ .error = arena_dup(b->arena, err.msg),
+			.is_premature = err.code == ERR_CONFLICT };
+	return l;
+}
+
+void build_observe_by(struct world *w, const struct registry_ops *registry)
 {
 	struct lookup l;
 	struct build b;
@@ -81,13 +101,17 @@ void build_observe_by(struct world *w, registry_look_fn *look)
 		build_load(w->arena, w, &b); /* the token is the password of the login */
 	}
 	if (state_needs_lookup(&b)) {
-		l = image_look_up(&b, look);
+		b.lookup = image_look_up(&b, registry);
+		w->observed = lookup_encode(w->arena, &b.lookup);
+	}
+	if (state_needs_push(&b)) {
+		l = image_push(&b, registry);
 		w->observed = lookup_encode(w->arena, &l);
 	}
 }
 
 bool build_observe(struct world *w, struct err *err UNUSED)
 {
-	build_observe_by(w, registry_look);
+	build_observe_by(w, &(struct registry_ops){ registry_look, registry_append });
 	return true;
 }

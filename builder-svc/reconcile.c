@@ -7,6 +7,7 @@
 #include "builder-svc/build/build.h"
 #include "builder-svc/build/result.h"
 #include "builder-svc/build/state.h"
+#include "builder-svc/direct/direct.h"
 #include "builder-svc/kaniko/kaniko.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -19,11 +20,19 @@ enum {
 	TRACEPARENT_LENGTH = 55,
 };
 
+/* A Job that was queued before a switch of builders is still resumed. */
+static const struct builder *builder_choose(const struct build *b)
+{
+	const bool job_is_queued = b->record.has_result && b->record.result.state == BUILD_QUEUED;
+
+	return b->config.conf.builds_directly && !job_is_queued ? &direct_builder : &kaniko_builder;
+}
+
 void build_load(struct arena *a, const struct world *w, struct build *ret)
 {
 	build_read(a, w, ret);
 	auth_read(ret);
-	ret->builder = &kaniko_builder;
+	ret->builder = builder_choose(ret);
 	if (ret->config.is_read)
 		ret->builder->read(ret);
 }

@@ -15,13 +15,13 @@ effects=(
 	security-svc/initial.o  # creates the default Security, at the start
 	api-svc/status/scrape.o # HTTP to a gateway, for its metrics
 	builder-svc/observe.o   # asks the registry between gather and reconcile
-	builder-svc/registry/client.o # HTTP to the registry
+	builder-svc/registry/{session,client,append}.o # HTTP to the registry
 	builder-svc/registry/ecr.o    # HTTP to Amazon, for a token
 )
 
 # Programs of another shape: only these files of them decide.
 declare -A pure_part=(
-	[watcher]='compare.o graph.o index.o lease.o message.o requeue.o schedule.o'
+	[watcher]='compare.o graph.o index.o lease.o message.o requeue.o schedule.o upgrade.o'
 )
 
 # clock_real is the clock; contract_load_file reads a file. The rest of these folders is pure.

@@ -3,6 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/stage.h"
+#include "lib/api/build.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
 #include "lib/api/policies.h"

@@ -43,12 +43,23 @@ bool auth_pull_is_managed(const struct build *b)
 
 /* ---- reading ---- */
 
-static struct login login_of(const struct build *b, const char *docker_config)
+static struct login login_of(
+	const struct build *b, const struct image *image, const char *docker_config)
 {
 	struct err ignored = { .code = ERR_NONE };
 
-	return image_login(b->arena, &b->config.image,
+	return image_login(b->arena, image,
 		json_parse(b->arena, docker_config, strlen(docker_config), &ignored));
+}
+
+struct login auth_login(const struct build *b, const struct image *image)
+{
+	struct login login = { 0 };
+
+	if (b->auth.push_config)
+		login = login_of(b, image, b->auth.push_config);
+	login.ca = b->config.conf.registry.ca;
+	return login;
 }
 
 static const char *key_version(const struct build *b)
@@ -68,7 +79,7 @@ static const char *token_stored(const struct build *b)
 
 	if (!expires || strtoll(expires, NULL, 10) < b->w->now_s + TOKEN_MIN_S || !config ||
 		!str_eq(meta_annotation(live, ANNOTATION_GOT_WITH), key_version(b)) ||
-		!login_of(b, config).username)
+		!login_of(b, &b->config.image, config).username)
 		return NULL;
 	return config;
 }
@@ -86,9 +97,7 @@ static void push_read(struct build *b)
 					: token_stored(b);
 		auth->lacks_token = !auth->push_config;
 	}
-	if (auth->push_config)
-		auth->login = login_of(b, auth->push_config);
-	auth->login.ca = r->ca;
+	auth->login = auth_login(b, &b->config.image);
 }
 
 /* Nodes need no password if they have a role at Amazon or the teams' own Secrets. A Secret without

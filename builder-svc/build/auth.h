@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "builder-svc/registry/image.h"
 #include "lib/api/object.h"
 
 struct build;
@@ -21,6 +22,9 @@ struct plan;
 
 /* Sets b->auth. */
 void auth_read(struct build *b);
+
+/* What the push credentials have for that image's registry. */
+struct login auth_login(const struct build *b, const struct image *image);
 
 /* The Secret that builds push with. */
 struct ref auth_push_secret(const struct build *b);

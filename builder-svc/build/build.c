@@ -1,5 +1,6 @@
 #include "builder-svc/build/build.h"
 
+#include "lib/api/dockerfile.h"
 #include "lib/api/finding.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
@@ -23,6 +24,11 @@ static const enum conf_object config_objects[] = { CONF_CONTROLLER, CONF_REGISTR
 const char *build_config_map_name(const struct build *b)
 {
 	return arena_printf(b->arena, "%s-dockerfile", b->w->root_ref.name);
+}
+
+const char *build_settings_name(const struct build *b)
+{
+	return arena_printf(b->arena, "%s-mgw-conf", b->w->root_ref.name);
 }
 
 static void record_read(struct build *b)
@@ -55,6 +61,43 @@ bool build_is_unpulled(const struct build *b)
 bool build_is_done(const struct build *b)
 {
 	return build_result_is(b, BUILD_READY) && !build_is_unpulled(b);
+}
+
+/* The recipe of a request that has none, if its Dockerfile is that of the configured images. The
+ * labels of title and version are unknown. */
+static const struct build_recipe *recipe_assume(const struct build *b)
+{
+	const char *dockerfile = data_entry(b->arena, b->config_map, DOCKERFILE_KEY, NULL);
+	struct build_recipe *r = arena_alloc(b->arena, sizeof(*r));
+
+	*r = (struct build_recipe){ b->config.conf.toolkit_image, b->config.conf.runtime_image,
+		json_format(b->arena, "{'" IMAGE_LABEL "revision':%s}",
+			b->record.request.documents_sha256) };
+	if (!dockerfile || !r->toolkit_image || !r->runtime_image ||
+		!str_starts(dockerfile, dockerfile_head(b->arena, r)))
+		return NULL;
+	return r;
+}
+
+const struct build_recipe *build_recipe_trusted(const struct build *b)
+{
+	const struct build_recipe *r = b->record.request.recipe;
+	const struct conf *conf = &b->config.conf;
+
+	if (!r)
+		return recipe_assume(b);
+	return str_eq(r->toolkit_image, conf->toolkit_image) &&
+			       str_eq(r->runtime_image, conf->runtime_image)
+		       ? r
+		       : NULL;
+}
+
+const char *build_recipe_problem(const struct build *b)
+{
+	return arena_printf(b->arena,
+		"the request in ConfigMap \"%s\" is not the expected one: undo edits of it, and check that "
+		"api-svc and builder-svc have the same TOOLKIT_IMAGE and RUNTIME_IMAGE",
+		build_config_map_name(b));
 }
 
 /* ---- the configuration ---- */

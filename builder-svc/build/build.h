@@ -63,6 +63,12 @@ void build_inputs_need(const struct build *b, struct needs *n);
 void build_problem_set(struct build *b, const char *reason, const char *message);
 
 const char *build_config_map_name(const struct build *b);
+const char *build_settings_name(const struct build *b); /* of the Secret with the hooks */
+
+/* A team can edit its request. NULL: the recipe is not of the configured images, and
+ * build_recipe_problem says so. */
+const struct build_recipe *build_recipe_trusted(const struct build *b);
+const char *build_recipe_problem(const struct build *b);
 
 /* The API exists and has spec.image. */
 bool build_image_is_provided(const struct build *b);

@@ -1,4 +1,4 @@
-/* A builder makes the image of a request and pushes it. kaniko/ has the implementation.
+/* A builder makes the image of a request and pushes it. kaniko/ and direct/ implement it.
  *
  * It runs one attempt at a time, and reports that attempt's phase. The state machine (state.h) does
  * everything else: configuration, credentials, the lookup in the registry, backoff, results and
@@ -9,7 +9,9 @@
 
 #include <stdbool.h>
 
+struct append;
 struct build;
+struct err;
 struct needs;
 struct plan;
 
@@ -45,6 +47,10 @@ struct builder {
 	 * attempts remain that the garbage collector does not delete. */
 	void (*read)(struct build *b);
 	void (*needs)(const struct build *b, struct needs *n);
+
+	/* Optional: the image that builder-svc has to push before `start`, which finds the outcome
+	 * in b->lookup.push. ERR_CONFLICT: the inputs are not those of the request yet. */
+	bool (*prepare)(const struct build *b, struct append *ret, struct err *err);
 
 	/* In phases NONE and ADMITTED. Calls result_started once the attempt runs, or
 	 * result_waiting if it cannot. It may take several reconciles, which it requests itself. */

@@ -53,7 +53,7 @@ static const struct transition transitions[] = {
 	{ STATE_NO_PULL_SECRET, LOOKUP_ANY,             action_report_pull,      TO(NO_PULL_SECRET) },
 
 	{ STATE_PENDING,        LOOKUP_PRESENT,         action_take_existing,    TO_READY },
-	{ STATE_PENDING,        NOT_FOUND,              action_start,            TO(RUNNING) | TO(QUEUED) | TO(ADMITTED) | TO(PENDING) },
+	{ STATE_PENDING,        NOT_FOUND,              action_start,            TO(RUNNING) | TO(QUEUED) | TO(ADMITTED) | TO(PENDING) | TO_READY | TO(BACKOFF) },
 	{ STATE_PENDING,        LOOKUP_FAILED,          action_report_registry,  TO(PENDING) | TO(BACKOFF) },
 	{ STATE_QUEUED,         LOOKUP_ANY,             action_report_queued,    TO(QUEUED) },
 	{ STATE_ADMITTED,       EXCEPT(LOOKUP_FAILED),  action_start,            TO(RUNNING) | TO(ADMITTED) },
@@ -205,4 +205,10 @@ bool state_needs_lookup(const struct build *b)
 	if (state_of(b) == STATE_PENDING && request_is_forced(b) && !tag_is_immutable(b))
 		return false;
 	return !b->auth.login.has_helper && state_needs(b, NEEDS_LOOKUP);
+}
+
+bool state_needs_push(const struct build *b)
+{
+	return b->builder->prepare &&
+	       transition_find(state_of(b), b->lookup.outcome)->action == action_start;
 }

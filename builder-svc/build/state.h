@@ -51,6 +51,7 @@ const char *state_name(enum state s);
 bool state_needs_auth(const struct build *b);
 bool state_needs_token(const struct build *b); /* of Amazon's, and b has none */
 bool state_needs_lookup(const struct build *b);
+bool state_needs_push(const struct build *b); /* after the lookup */
 
 /* Never NULL. */
 const struct transition *transition_find(enum state from, unsigned int lookup);

@@ -46,8 +46,7 @@ static struct input input_at(const struct build *b, size_t i)
 
 	if (i == r->definitions.n)
 		return (struct input){
-			.source = { KIND_SECRET, api->ns,
-				arena_printf(b->arena, "%s-mgw-conf", api->name) },
+			.source = { KIND_SECRET, api->ns, build_settings_name(b) },
 			.copy = { KIND_SECRET, b->config.ns, job },
 		};
 	return (struct input){

@@ -22,7 +22,6 @@ struct json;
 /* Which build a Job stands for. */
 #define LABEL_INPUT_HASH "apim.wso2.com/input-hash" /* job_hash_label() */
 #define ANNOTATION_IMAGE "apim.wso2.com/image"	    /* where to */
-#define ANNOTATION_FORCE "apim.wso2.com/force"	    /* build_force(); absent: not forced */
 
 /* "queued": suspended; "running"; "idle": it has ended or cannot start, and holds no slot. */
 #define LABEL_BUILD_STATE "apim.wso2.com/build-state"

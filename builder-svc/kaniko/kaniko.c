@@ -8,7 +8,6 @@
 #include "builder-svc/kaniko/pods.h"
 #include "builder-svc/kaniko/queue.h"
 #include "builder-svc/kaniko/status.h"
-#include "lib/api/dockerfile.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -141,35 +140,13 @@ static bool root_is_avoided(const struct build *b)
 	       b->record.result.rootless;
 }
 
-/* The recipe of a request that has none, if its Dockerfile is that of the configured images. The
- * labels of title and version are unknown. */
-static const struct build_recipe *recipe_assume(const struct build *b)
-{
-	const char *dockerfile = data_entry(b->arena, b->config_map, DOCKERFILE_KEY, NULL);
-	struct build_recipe *r = arena_alloc(b->arena, sizeof(*r));
-
-	*r = (struct build_recipe){ b->config.conf.toolkit_image, b->config.conf.runtime_image,
-		json_format(b->arena, "{'" IMAGE_LABEL "revision':%s}",
-			b->record.request.documents_sha256) };
-	if (!dockerfile || !r->toolkit_image || !r->runtime_image ||
-		!str_starts(dockerfile, dockerfile_head(b->arena, r)))
-		return NULL;
-	return r;
-}
-
-/* NULL: there is none that may run without root. A team can edit its request, and must not choose
- * what runs beside the push password in buildNamespace. */
+/* NULL: there is none that may run without root. A team must not choose what runs beside the push
+ * password in buildNamespace. */
 static const struct build_recipe *rootless_recipe(const struct build *b)
 {
 	const struct build_recipe *r = b->record.request.recipe;
-	const struct conf *conf = &b->config.conf;
 
-	if (!r)
-		return recipe_assume(b);
-	if (conf->build_namespace && !(str_eq(r->toolkit_image, conf->toolkit_image) &&
-					     str_eq(r->runtime_image, conf->runtime_image)))
-		return NULL;
-	return r;
+	return r && !b->config.conf.build_namespace ? r : build_recipe_trusted(b);
 }
 
 static struct job job_of(const struct build *b)
@@ -212,11 +189,7 @@ static void job_create(const struct build *b, struct plan *p)
 	const struct job j = job_of(b);
 
 	if (j.rootless && !j.recipe) {
-		result_waiting(b, p, REASON_BUILD_PENDING,
-			arena_printf(p->arena,
-				"the request in ConfigMap \"%s\" is not the expected one: undo edits of it, and check that "
-				"api-svc and builder-svc have the same TOOLKIT_IMAGE and RUNTIME_IMAGE",
-				build_config_map_name(b)));
+		result_waiting(b, p, REASON_BUILD_PENDING, build_recipe_problem(b));
 		return;
 	}
 	auth_push_write(b, p);

@@ -1,8 +1,7 @@
 /* One question to a container registry: is this image there, and which digest has it?
  *
- * OCI distribution: HEAD of one manifest by its tag. Anonymous, Basic and Bearer (token service) as
- * the registry asks for; nothing is remembered. A call takes at most 9 s (three requests of 3 s).
- * Blocks; used from one thread.
+ * OCI distribution: HEAD of one manifest by its tag. A call takes at most 9 s (three
+ * requests of 3 s).
  */
 #ifndef BUILDER_SVC_REGISTRY_CLIENT_H
 #define BUILDER_SVC_REGISTRY_CLIENT_H
@@ -14,10 +13,6 @@
 
 struct arena;
 struct err;
-struct http_options;
-
-/* How registries, and what belongs to them, are asked: seconds, not minutes. */
-extern const struct http_options registry_http;
 
 struct registry_answer {
 	bool present;

@@ -1,6 +1,6 @@
 #include "builder-svc/registry/ecr.h"
 
-#include "builder-svc/registry/client.h"
+#include "builder-svc/registry/session.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

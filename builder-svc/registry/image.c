@@ -1,5 +1,6 @@
 #include "builder-svc/registry/image.h"
 
+#include "builder-svc/registry/oci.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -87,6 +88,19 @@ bool image_parse(struct arena *a, const char *text, struct image *ret, struct er
 	i.host = is_docker_hub(i.registry) ? "registry-1.docker.io" : i.registry;
 	*ret = i;
 	return true;
+}
+
+bool image_parse_pinned(struct arena *a, const char *text, struct image *ret, struct err *err)
+{
+	const char *at = strchr(text, '@');
+
+	if (!image_parse(a, arena_dupn(a, text, strcspn(text, "@")), ret, err))
+		return false;
+	if (at)
+		ret->tag = at + 1;
+	return !at || digest_is_valid(ret->tag) ||
+	       err_set(err, ERR_INVALID, "image \"%.200s\": expected a SHA-256 digest after the @",
+		       text);
 }
 
 /* ---- credentials ---- */

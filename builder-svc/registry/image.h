@@ -29,6 +29,10 @@ struct login {
  * stand in a URL. */
 bool image_parse(struct arena *a, const char *text, struct image *ret, struct err *err) MUST_CHECK;
 
+/* The same with an optional `@digest`, which then replaces the tag. */
+bool image_parse_pinned(
+	struct arena *a, const char *text, struct image *ret, struct err *err) MUST_CHECK;
+
 /* The registry's user and password in a Docker configuration ({"auths":{"<registry>":{"auth":…}}}),
  * under any of the spellings that Docker itself accepts. Anonymous when there is none. */
 struct login image_login(

@@ -20,6 +20,10 @@ struct json *lookup_encode(struct arena *a, const struct lookup *l)
 		json_set(a, j, "token",
 			json_format(a, "{'password':%s,'expiresAt':%l}", l->token,
 				l->token_expires_at));
+	if (l->push.digest || l->push.error)
+		json_set(a, j, "push",
+			json_format(a, "{'digest':%s,'error':%s,'premature':%b}", l->push.digest,
+				l->push.error, l->push.is_premature));
 	return j;
 }
 
@@ -37,6 +41,7 @@ static enum lookup_outcome outcome_decode(const struct json *observed)
 struct lookup lookup_decode(const struct json *observed)
 {
 	const struct json *token = json_get(observed, "token");
+	const struct json *push = json_get(observed, "push");
 
 	return (struct lookup){
 		.outcome = outcome_decode(observed),
@@ -47,5 +52,7 @@ struct lookup lookup_decode(const struct json *observed)
 		.retry_after_s = json_get_int(observed, "retryAfter", 0),
 		.token = json_get_str(token, "password"),
 		.token_expires_at = json_get_int(token, "expiresAt", 0),
+		.push = { json_get_str(push, "digest"), json_get_str(push, "error"),
+			json_get_bool(push, "premature", false) },
 	};
 }

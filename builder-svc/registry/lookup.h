@@ -18,6 +18,13 @@ enum lookup_outcome {
 	LOOKUP_ANY = (1 << 5) - 1,
 };
 
+/* Of a builder that has builder-svc push. */
+struct push_outcome {
+	const char *digest; /* NULL: nothing was pushed */
+	const char *error;
+	bool is_premature; /* the inputs are not those of the request yet */
+};
+
 struct lookup {
 	enum lookup_outcome outcome;
 	const char *digest; /* PRESENT */
@@ -30,6 +37,8 @@ struct lookup {
 
 	const char *token; /* of Amazon's, obtained for this reconcile; NULL: none */
 	int64_t token_expires_at;
+
+	struct push_outcome push;
 };
 
 struct json *lookup_encode(struct arena *a, const struct lookup *l);

@@ -175,7 +175,7 @@ spec:
             periodSeconds: 10
           resources:
             requests: {cpu: 100m, memory: 16Mi}
-            limits: {memory: 128Mi}
+            limits: {memory: 256Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -25,6 +25,9 @@ data:
   # dockerRegistry names; "*": all.
   imagesWithCredentials: own
 
+  # kaniko: a Job builds each image. direct: builder-svc pushes it, without a pod.
+  # builder: kaniko
+
   # All builds run in this namespace, and no other gets the push password. A registry with a password also needs Secret
   # docker-pull-secret: docs/registries.md.
   buildNamespace: wso2-builds

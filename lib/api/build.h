@@ -24,6 +24,11 @@ struct json;
 #define BUNDLE_OUTPUT "/out/documents.jsonl"
 #define BUNDLE_IN_IMAGE "/etc/gateway/documents.jsonl"
 
+#define GATEWAY_CONF_KEY "micro-gw.conf" /* the entry of Secret <api>-mgw-conf */
+
+/* On Jobs, and a label of images: build_force(). Absent: the build is not forced. */
+#define ANNOTATION_FORCE "apim.wso2.com/force"
+
 #define IMAGE_LABEL "org.opencontainers.image." /* the prefix of its labels */
 
 /* An image is the runtime image, the bundle that the toolkit makes of the documents, and labels. */

@@ -145,6 +145,7 @@ struct conf {
 	const char *toolkit_image;
 	const char *runtime_image;
 	const char *kaniko_image;
+	bool builds_directly;		/* builder-svc pushes the images itself, without a Job */
 	const char *build_limit_memory; /* NULL: the default */
 	const char *build_limit_cpu;
 	const char *build_service_account;

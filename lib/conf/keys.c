@@ -52,6 +52,7 @@ enum {
 const struct conf_key conf_keys[] = {
 	PLAIN(CONTROLLER, "mgwToolkitImg", CONF_IMAGE, toolkit_image),
 	PLAIN(CONTROLLER, "mgwRuntimeImg", CONF_IMAGE, runtime_image),
+	PLAIN(CONTROLLER, "builder", CONF_BUILDER, builds_directly),
 	PLAIN(CONTROLLER, "kanikoImg", CONF_IMAGE, kaniko_image),
 	PLAIN(CONTROLLER, "buildLimitCPU", CONF_QUANTITY, build_limit_cpu),
 	PLAIN(CONTROLLER, "buildLimitMemory", CONF_QUANTITY, build_limit_memory),

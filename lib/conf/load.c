@@ -200,6 +200,14 @@ static const char *read_transport(const char *text, const char **ret)
 	return NULL;
 }
 
+static const char *read_builder(const char *text, bool *ret_is_direct)
+{
+	if (!str_eq_nocase(text, "kaniko") && !str_eq_nocase(text, "direct"))
+		return "kaniko or direct";
+	*ret_is_direct = str_eq_nocase(text, "direct");
+	return NULL;
+}
+
 static const char *read_name(const char *text, const char **ret)
 {
 	if (!name_is_subdomain(text))
@@ -236,6 +244,8 @@ static const char *read_value(
 		return read_host(text, at);
 	case CONF_TRANSPORT:
 		return read_transport(text, at);
+	case CONF_BUILDER:
+		return read_builder(text, at);
 	case CONF_READ:
 	case CONF_IGNORED:
 		return NULL;

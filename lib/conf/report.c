@@ -40,6 +40,27 @@ static void add_quiet(
 	}
 }
 
+static void job_keys_add(struct str *s, const struct conf_input *in, const struct conf *c)
+{
+	static const char *const keys[] = { "kanikoImg", "buildLimitCPU", "buildLimitMemory",
+		"buildServiceAccount" };
+	static const char message[] =
+		"needs a Job, and builder is direct; remove it, or set builder to kaniko";
+
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		if (!str_empty(
+			    json_get_str(json_get(in->objects[CONF_CONTROLLER], "data"), keys[i])))
+			add_line(s, arena_printf(s->arena, "controller-config.%s", keys[i]),
+				message);
+	if (c->kaniko_arguments.n > 0)
+		add_line(s, "kaniko-arguments.kanikoArguments", message);
+	vec_foreach (const struct conf_mount *, m, &c->mounts)
+		if (m->kaniko)
+			add_line(s,
+				arena_printf(s->arena, "mgw-deployment-configs, entry %s", m->name),
+				message);
+}
+
 static void add_kept(struct arena *a, struct json *report, const struct conf_input *in)
 {
 	size_t left = MAX_KEPT;
@@ -118,6 +139,8 @@ struct json *conf_report(struct arena *a, const struct conf_input *in)
 			arena_printf(a, "%zu more that are not listed", f.left_out));
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
 		add_quiet(&unused, in, o, &f);
+	if (c.builds_directly)
+		job_keys_add(&unused, in, &c);
 	json_set_str(a, report, "ConfigurationValid", verdict(&invalid));
 	json_set_str(a, report, "EveryKeyHasEffect", verdict(&unused));
 	json_set_str(a, report, "SecureDefaults", secure_defaults(a, &c));

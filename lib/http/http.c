@@ -2,8 +2,10 @@
 
 #include <curl/curl.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"
 
@@ -15,6 +17,7 @@ enum {
 
 struct http {
 	CURL *curl;
+	CURLM *multi; /* keeps the connections of requests that give way */
 	struct http_options options;
 	char trouble[CURL_ERROR_SIZE];
 };
@@ -36,6 +39,7 @@ void http_auto(struct http **h)
 	if (!*h)
 		return;
 	curl_easy_cleanup((*h)->curl);
+	curl_multi_cleanup((*h)->multi);
 	free(*h);
 }
 
@@ -143,7 +147,8 @@ static void prepare(struct http *h, const struct http_request *q, struct http_re
 	curl_easy_setopt(c, CURLOPT_NOBODY, q->head ? 1L : 0L);
 	curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)h->options.timeout_ms);
+	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS,
+		(long)(q->timeout_ms ? q->timeout_ms : h->options.timeout_ms));
 	curl_easy_setopt(c, CURLOPT_USERAGENT, h->options.agent);
 	curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(c, CURLOPT_WRITEDATA, &r->body);
@@ -163,29 +168,37 @@ static bool explain(const struct http *h, const struct http_request *q, CURLcode
 
 	r->is_untrusted = code == CURLE_PEER_FAILED_VERIFICATION;
 	if (r->body.overflow)
-		return err_set(err, ERR_UNAVAILABLE, "%s sent more than %zu bytes", q->whom,
-			h->options.max_body);
+		return err_set(
+			err, ERR_UNAVAILABLE, "%s sent more than %zu bytes", q->whom, r->body.max);
 	return err_set(err, code == CURLE_OPERATION_TIMEDOUT ? ERR_TIMEOUT : ERR_UNAVAILABLE,
 		"%s cannot be reached: %s", q->whom, why);
 }
 
 /* curl_easy_perform, step by step. */
-static CURLcode perform_in_turns(CURL *c)
+static CURLcode perform_in_turns(struct http *h)
 {
-	CURLM *multi = curl_multi_init();
+	const int64_t block_until_us =
+		clock_real().monotonic_us(NULL) + h->options.block_ms * 1000L;
+	CURLM *multi = h->multi = h->multi ? h->multi : curl_multi_init();
+	CURL *c = h->curl;
 	CURLcode code = CURLE_FAILED_INIT;
 	int running = 1;
 	int left;
 
 	if (!multi || curl_multi_add_handle(multi, c) != CURLM_OK)
 		abort(); /* out of memory */
-	while (curl_multi_perform(multi, &running) == CURLM_OK && running > 0)
-		fiber_wait();
+	while (curl_multi_perform(multi, &running) == CURLM_OK && running > 0) {
+		const int64_t left_ms = (block_until_us - clock_real().monotonic_us(NULL)) / 1000;
+
+		if (left_ms > 0)
+			(void)curl_multi_poll(multi, NULL, 0, (int)left_ms, NULL);
+		else
+			fiber_wait();
+	}
 	for (const CURLMsg *m; (m = curl_multi_info_read(multi, &left));)
 		if (m->msg == CURLMSG_DONE)
 			code = m->data.result;
 	curl_multi_remove_handle(multi, c);
-	curl_multi_cleanup(multi);
 	return code;
 }
 
@@ -197,14 +210,15 @@ bool http_ask(struct arena *a, struct http *h, const struct http_request *q,
 	CURLcode code;
 
 	*ret = (struct http_response){ 0 };
-	str_init(&ret->body, a, h->options.max_body);
+	str_init(&ret->body, a, MAX(h->options.max_body, q->expected_bytes));
+	str_reserve(&ret->body, q->expected_bytes);
 	prepare(h, q, ret);
 	if (form)
 		curl_easy_setopt(h->curl, CURLOPT_MIMEPOST, form);
 	for (const char *const *header = q->headers; header && *header; header++)
 		headers = curl_slist_append(headers, *header);
 	curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, headers);
-	code = h->options.gives_way && fiber_inside() ? perform_in_turns(h->curl)
+	code = h->options.gives_way && fiber_inside() ? perform_in_turns(h)
 						      : curl_easy_perform(h->curl);
 	if (code != CURLE_OK)
 		return explain(h, q, code, ret, err);

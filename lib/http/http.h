@@ -23,6 +23,7 @@ struct http_options {
 	const char *ca;	   /* PEM: trusted beside the system's certificates; NULL: none */
 	bool insecure;	   /* accepts any certificate */
 	bool gives_way;	   /* in a fiber others have their turn meanwhile (lib/base/fiber.h) */
+	int block_ms; /* and only after so long: a fiber that gave way is resumed with a delay */
 };
 
 struct http_request {
@@ -33,7 +34,9 @@ struct http_request {
 	bool plain_http;	    /* may go without TLS */
 	const char *const *headers; /* "Name: value", ended by NULL */
 	const char *body;	    /* NULL: none */
-	size_t body_n;		    /* 0: up to its first NUL */
+	size_t body_n;		    /* 0: the body is text */
+	int timeout_ms;		    /* 0: that of the options */
+	size_t expected_bytes;	    /* of the response's body; it may exceed max_body */
 	/* A file as the part "file" of multipart/form-data, instead of a body; NULL: none. */
 	const char *file_name;
 	const void *file;

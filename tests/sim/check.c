@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "builder-svc/kaniko/job.h"
+#include "lib/api/build.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

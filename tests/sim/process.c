@@ -251,6 +251,28 @@ static bool look(struct arena *a, const struct image *image, bool plain_http, st
 	return true;
 }
 
+static bool append(
+	struct arena *a, const struct append *order, struct registry_answer *ret, struct err *err)
+{
+	struct process *p = current;
+	struct sim *s = p->sim;
+	const struct image *image = &order->image;
+	char *ref =
+		arena_printf(s->arena, "%s/%s:%s", image->registry, image->repository, image->tag);
+
+	inside_travel(p);
+	if (chance_hits(&s->chance, s->trouble.registry_fails))
+		return err_set(err, ERR_UNAVAILABLE, "registry: not now");
+	if (chance_hits(&s->chance, s->trouble.build_fails))
+		return err_set(err, ERR_INVALID, "registry: refused");
+	vec_add(s->arena, &s->images, ref);
+	inside_travel(p);
+	if (chance_hits(&s->chance, s->trouble.registry_fails))
+		return err_set(err, ERR_TIMEOUT, "registry: the response is lost");
+	*ret = (struct registry_answer){ .present = true, inside_digest(a, ref) };
+	return true;
+}
+
 const char *inside_digest(struct arena *a, const char *image)
 {
 	return arena_printf(a, "sha256:%s", sha256_hex(a, image, strlen(image)));
@@ -259,7 +281,7 @@ const char *inside_digest(struct arena *a, const char *image)
 static bool observe(struct world *w, struct err *err)
 {
 	(void)err;
-	build_observe_by(w, look);
+	build_observe_by(w, &(struct registry_ops){ look, append });
 	return true;
 }
 

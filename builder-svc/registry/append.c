@@ -1,0 +1,318 @@
+#include "builder-svc/registry/append.h"
+
+#include <string.h>
+
+#include "builder-svc/registry/oci.h"
+#include "builder-svc/registry/session.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/fiber.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_LAYER = 64 * 1024 * 1024,
+	MAX_COPIES = 2, /* layers in memory at a time */
+	MAX_REDIRECTS = 3,
+	MAX_PLATFORMS = 8,
+	WRITE_MS = 15 * 1000,
+	MIN_BYTES_PER_MS = 200, /* of a transfer */
+};
+
+struct push {
+	struct arena *arena;
+	const struct append *order;
+	struct session *from;
+	struct session *to;
+	struct layer layer;
+};
+
+static int transfer_ms(size_t n)
+{
+	return WRITE_MS + (int)(n / MIN_BYTES_PER_MS);
+}
+
+/* With the registry's own words: they name an immutable tag or a quota. */
+static bool response_refused(
+	const struct session *s, const struct http_response *r, const char *what, struct err *err)
+{
+	struct err ignored;
+	const struct json *first = json_first(
+		json_get(json_parse(s->arena, r->body.ptr, r->body.len, &ignored), "errors"));
+	const char *code = json_get_str(first, "code");
+	const char *message = json_get_str(first, "message");
+
+	if (r->status == 401)
+		return session_denied(s, err);
+	return err_set(err, r->status >= 500 ? ERR_UNAVAILABLE : ERR_INVALID,
+		"registry %s answered HTTP %ld for %s of %s%s%.40s%s%.200s%s", s->image->host,
+		r->status, what, s->image->repository, code ? ": " : "", code ? code : "",
+		message ? ": " : "", message ? message : "",
+		str_eq(code, "NAME_UNKNOWN") && strcmp(what, "the pull") != 0
+			? "; create the repository, and set singleRepository in ConfigMap docker-registry-config"
+			: "");
+}
+
+/* ---- reading the base ---- */
+
+/* reference: a tag, or a digest that the content must have. size 0: that of a manifest at most. */
+static bool content_get(struct session *s, struct arena *a, const char *kind, const char *reference,
+	size_t size, struct blob *ret, struct err *err)
+{
+	struct http_request q = { .url = session_url(s, arena_printf(a, "%s/%s", kind, reference)),
+		.timeout_ms = transfer_ms(size),
+		.expected_bytes = size };
+	struct http_response r;
+
+	for (int redirects = 0;; redirects++) {
+		if (!session_send(s, a, q, ACCEPT_MANIFESTS, &r, err))
+			return false;
+		q.url = session_location(s, &r);
+		if (r.status / 100 != 3 || !q.url || redirects == MAX_REDIRECTS)
+			break;
+	}
+	if (r.status != 200)
+		return response_refused(s, &r, "the pull", err);
+	*ret = blob_of(a, r.body.ptr, r.body.len);
+	return !digest_is_valid(reference) || str_eq(ret->digest, reference) ||
+	       err_set(err, ERR_INVALID, "registry %s sent other content than %s", s->image->host,
+		       reference);
+}
+
+static bool base_failed(const struct push *p, struct err *err)
+{
+	const struct image *base = &p->order->base;
+
+	err->code = ERR_INVALID;
+	return err_wrap(
+		err, "cannot pull the runtime image %s/%s", base->registry, base->repository);
+}
+
+static const struct json *document_get(
+	struct push *p, const char *kind, const char *reference, struct err *err)
+{
+	const struct json *document = NULL;
+	struct blob b = { 0 };
+
+	if (content_get(p->from, p->arena, kind, reference, 0, &b, err))
+		document = json_parse(p->arena, b.bytes, b.n, err);
+	return document;
+}
+
+static const char *descriptor_digest(const struct json *descriptor, struct err *err)
+{
+	const char *digest = json_get_str(descriptor, "digest");
+
+	if (digest_is_valid(digest))
+		return digest;
+	err_set(err, ERR_INVALID, "its manifest lacks a SHA-256 digest");
+	return NULL;
+}
+
+static const struct json *described_get(
+	struct push *p, const char *kind, const struct json *descriptor, struct err *err)
+{
+	const char *digest = descriptor_digest(descriptor, err);
+
+	return digest ? document_get(p, kind, digest, err) : NULL;
+}
+
+/* ---- writing ---- */
+
+/* Sets *ret_location to where the blob has to be sent; NULL: the repository has it now. */
+static bool upload_start(
+	struct push *p, const char *query, const char **ret_location, struct err *err)
+{
+	const struct http_request q = {
+		.url = session_url(p->to, arena_printf(p->arena, "blobs/uploads/%s", query)),
+		.body = "",
+		.timeout_ms = WRITE_MS,
+	};
+	struct http_response r;
+
+	if (!session_send(p->to, p->arena, q, NULL, &r, err))
+		return false;
+	*ret_location = r.status == 202 ? session_location(p->to, &r) : NULL;
+	return r.status == 201 || *ret_location || response_refused(p->to, &r, "the push", err);
+}
+
+static bool content_put(
+	struct push *p, const char *url, const char *type, const struct blob *b, struct err *err)
+{
+	const struct http_request q = { .url = url,
+		.method = "PUT",
+		.body = b->bytes,
+		.body_n = b->n,
+		.timeout_ms = transfer_ms(b->n) };
+	struct http_response r;
+
+	return session_send(p->to, p->arena, q, arena_printf(p->arena, "Content-Type: %s", type),
+		       &r, err) &&
+	       (r.status / 100 == 2 || response_refused(p->to, &r, "the push", err));
+}
+
+static bool upload_finish(
+	struct push *p, const char *location, const struct blob *b, struct err *err)
+{
+	return content_put(p,
+		arena_printf(p->arena, "%s%cdigest=%s", location, strchr(location, '?') ? '&' : '?',
+			b->digest),
+		"application/octet-stream", b, err);
+}
+
+static bool blob_upload(struct push *p, const struct blob *b, struct err *err)
+{
+	const char *location = NULL;
+
+	return upload_start(p, "", &location, err) &&
+	       (!location || upload_finish(p, location, b, err));
+}
+
+static bool layer_copy(
+	struct push *p, const char *digest, size_t size, const char *location, struct err *err)
+{
+	static size_t copies;
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct blob b = { 0 };
+	bool ok;
+
+	while (copies >= MAX_COPIES)
+		fiber_wait();
+	copies++;
+	ok = (content_get(p->from, scratch, "blobs", digest, size, &b, err) ||
+		     base_failed(p, err)) &&
+	     upload_finish(p, location, &b, err);
+	copies--;
+	return ok;
+}
+
+static bool layer_provide(struct push *p, const struct json *descriptor, struct err *err)
+{
+	const struct image *base = &p->order->base;
+	const char *digest = descriptor_digest(descriptor, err);
+	const int64_t size = json_get_int(descriptor, "size", 0);
+	const char *location = NULL;
+	struct http_response r;
+
+	if (!digest)
+		return base_failed(p, err);
+	if (!session_send(p->to, p->arena,
+		    (struct http_request){ .head = true,
+			    .url = session_url(p->to, arena_printf(p->arena, "blobs/%s", digest)) },
+		    NULL, &r, err))
+		return false;
+	if (r.status == 200 || r.status / 100 == 3)
+		return true;
+	/* A registry that cannot mount starts an upload instead, or refuses. */
+	if (!(str_eq(base->host, p->order->image.host) &&
+		    upload_start(p,
+			    arena_printf(p->arena, "?mount=%s&from=%s", digest, base->repository),
+			    &location, err)) &&
+		!upload_start(p, "", &location, err))
+		return false;
+	if (location && (size <= 0 || size > MAX_LAYER))
+		return err_set(err, ERR_INVALID,
+			"a layer of the runtime image has %lld bytes, and at most %d are copied; push that image to registry %s",
+			(long long)size, MAX_LAYER, p->order->image.host);
+	return !location || layer_copy(p, digest, (size_t)size, location, err);
+}
+
+/* reference NULL: it gets no tag. */
+static bool manifest_put(struct push *p, const char *reference, const struct json *base,
+	const struct blob *b, struct err *err)
+{
+	return content_put(p,
+		session_url(p->to,
+			arena_printf(p->arena, "manifests/%s", reference ? reference : b->digest)),
+		oci_media_type(base), b, err);
+}
+
+static bool image_push(
+	struct push *p, const struct json *base, const char *tag, struct blob *ret, struct err *err)
+{
+	const struct json *base_config = described_get(p, "blobs", json_get(base, "config"), err);
+	struct blob config;
+
+	if (!base_config)
+		return base_failed(p, err);
+	json_foreach (descriptor, json_get(base, "layers"))
+		if (!layer_provide(p, descriptor, err))
+			return false;
+	config = oci_config(p->arena, base_config, &p->layer, p->order->labels);
+	*ret = oci_manifest(p->arena, base, &config, &p->layer);
+	return blob_upload(p, &config, err) && manifest_put(p, tag, base, ret, err);
+}
+
+static bool index_push(struct push *p, const struct json *base, struct blob *ret, struct err *err)
+{
+	struct json *entries = json_array(p->arena);
+
+	json_foreach (entry, json_get(base, "manifests")) {
+		const struct json *manifest;
+		struct blob pushed = { 0 };
+		struct json *descriptor;
+
+		if (!oci_entry_is_image(entry) || json_len(entries) == MAX_PLATFORMS)
+			continue;
+		manifest = described_get(p, "manifests", entry, err);
+		if (!manifest)
+			return base_failed(p, err);
+		if (!image_push(p, manifest, NULL, &pushed, err))
+			return false;
+		descriptor = oci_descriptor(p->arena, oci_media_type(manifest), &pushed);
+		json_set(p->arena, descriptor, "platform",
+			json_dup(p->arena, json_get(entry, "platform")));
+		json_add(entries, descriptor);
+	}
+	if (json_len(entries) == 0)
+		return err_set(err, ERR_INVALID, "its index has no image for Linux") ||
+		       base_failed(p, err);
+	*ret = oci_index(p->arena, base, entries);
+	return manifest_put(p, p->order->image.tag, base, ret, err);
+}
+
+/* A base in another registry is asked with TLS first, as Kaniko's --insecure-pull does. */
+static const struct json *base_get(struct push *p, struct err *err)
+{
+	const struct append *o = p->order;
+	const bool is_beside = str_eq(o->base.host, o->image.host);
+	const struct json *base;
+
+	p->from = session_new(p->arena, &o->base, o->plain_http && is_beside, o->base_login);
+	base = document_get(p, "manifests", o->base.tag, err);
+	if (base || !o->plain_http || is_beside || err->code != ERR_UNAVAILABLE)
+		return base;
+	p->from = session_new(p->arena, &o->base, true, o->base_login);
+	return document_get(p, "manifests", o->base.tag, err);
+}
+
+static bool push_run(struct push *p, struct blob *ret, struct err *err)
+{
+	const struct json *base;
+
+	if (!blob_upload(p, &p->layer.packed, err))
+		return false;
+	base = base_get(p, err);
+	if (!base)
+		return base_failed(p, err);
+	return json_get(base, "manifests") ? index_push(p, base, ret, err)
+					   : image_push(p, base, p->order->image.tag, ret, err);
+}
+
+bool registry_append(
+	struct arena *a, const struct append *order, struct registry_answer *ret, struct err *err)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct push p = { .arena = scratch,
+		.order = order,
+		.to = session_new(scratch, &order->image, order->plain_http, order->login),
+		.layer = oci_layer(scratch, order->path, order->content) };
+	struct blob pushed = { 0 };
+	const bool ok = push_run(&p, &pushed, err);
+
+	*ret = (struct registry_answer){ .present = ok,
+		.digest = ok ? arena_dup(a, pushed.digest) : NULL,
+		.is_untrusted = p.to->is_untrusted,
+		.retry_after_s = p.to->retry_after_s };
+	return ok;
+}

@@ -1,0 +1,30 @@
+/* Pushes an image that is another one and one more file, by the OCI distribution specification.
+ * If the base is an index, so is the result. Layers of the base are mounted where the registry
+ * allows it, and otherwise copied.
+ */
+#ifndef BUILDER_SVC_REGISTRY_APPEND_H
+#define BUILDER_SVC_REGISTRY_APPEND_H
+
+#include <stdbool.h>
+
+#include "builder-svc/registry/client.h"
+#include "builder-svc/registry/image.h"
+#include "lib/base/attr.h"
+
+struct append {
+	struct image base;
+	struct login base_login;
+	struct image image;
+	struct login login;
+	bool plain_http; /* of image; a base elsewhere may then do without TLS, too */
+	const char *path;
+	const char *content;
+	const struct json *labels;
+};
+
+/* Sets ret->digest. ERR_INVALID: the base cannot be pulled, or the registry refuses the image.
+ * Other errors are those of registry_look. */
+bool registry_append(struct arena *a, const struct append *order, struct registry_answer *ret,
+	struct err *err) MUST_CHECK;
+
+#endif
