@@ -250,6 +250,9 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		stage_fill(&in, &build, revision, &pod);
 		ASPECTS_CALL(fill, &in, &pod);
 		rollout_apply(p, &in, &image, &pod);
+	} else if (in.conf.deploy && inputs_are_valid(&in) &&
+		   plan_check_get(p, COND_BUILT)->state == CHECK_PROGRESSING) {
+		rollout_prepare(p, &in);
 	}
 	build_follow(p, &in);
 	gateway_add_checks(p, &in, &build);

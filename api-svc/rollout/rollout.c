@@ -45,7 +45,7 @@ void rollout_need(const struct inputs *in, struct needs *n)
 		need_recorded(w, n, KIND_SERVICE);
 	/* A backend's Service of this name would select the gateway's pods. Once it is read, the
 	 * runtime refuses the plan before it writes the Deployment. */
-	if (!world_child(w, KIND_SERVICE, w->root_ref.name, &service) && build_may_have_image(in))
+	if (!world_child(w, KIND_SERVICE, w->root_ref.name, &service) && in->conf.deploy)
 		need_child(n, KIND_SERVICE, in->ns, in->name);
 }
 
@@ -165,6 +165,14 @@ void rollout_apply(
 	expose_apply(p, in, !rollout_is_starting(p) && deployment_is_complete(p));
 }
 
+void rollout_prepare(struct plan *p, const struct inputs *in)
+{
+	if (live(p, KIND_DEPLOYMENT))
+		return;
+	plan_apply(p, workload_service(in), 0);
+	expose_apply(p, in, true);
+}
+
 /* What this plan wants the Deployment to be; NULL if it says nothing about it. */
 static const char *wanted(const struct plan *p)
 {
@@ -234,6 +242,13 @@ static const char *service_addresses(const struct plan *p)
 	return NULL;
 }
 
+static struct check not_started_check(struct plan *p)
+{
+	json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
+	return check_progressing(
+		p->arena, COND_EXPOSED, REASON_NOT_STARTED, "no gateway was started yet");
+}
+
 static struct check service_check(struct plan *p, const struct inputs *in)
 {
 	const struct json *s = live(p, KIND_SERVICE);
@@ -243,11 +258,8 @@ static struct check service_check(struct plan *p, const struct inputs *in)
 	bool internal = wanted(p) || !type ? in->conf.mode != OPERATOR_DEFAULT
 					   : !str_eq(type, "LoadBalancer");
 
-	if (!address && !wanted(p)) {
-		json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
-		return check_progressing(
-			p->arena, COND_EXPOSED, REASON_NOT_STARTED, "no gateway was started yet");
-	}
+	if (!address && !wanted(p))
+		return not_started_check(p);
 	if (internal) {
 		json_set_str(p->arena, p->status, "endpoint",
 			arena_printf(p->arena, "%s.%s.svc", in->name, in->ns));
@@ -281,5 +293,11 @@ void rollout_add_checks(struct plan *p, const struct inputs *in)
 	if (wanted(p))
 		plan_check(p, deployment_replicas_check(p->world, in->api.replicas));
 	exposed = expose_check(p, in);
-	plan_check(p, exposed.type ? exposed : service_check(p, in));
+	if (!exposed.type)
+		exposed = service_check(p, in);
+	/* An address without a gateway must not look ready. */
+	if (!wanted(p) && !live(p, KIND_DEPLOYMENT) &&
+		(exposed.state == CHECK_OK || str_eq(exposed.reason, REASON_ADDRESS_PENDING)))
+		exposed = not_started_check(p);
+	plan_check(p, exposed);
 }

@@ -17,6 +17,10 @@ void rollout_need(const struct inputs *in, struct needs *n);
 void rollout_apply(
 	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod);
 
+/* While the image of an API's first gateway is built: applies Service and routes, so that load
+ * balancers and proxies get ready meanwhile. */
+void rollout_prepare(struct plan *p, const struct inputs *in);
+
 /* The plan changes the spec of the Deployment. */
 bool rollout_is_starting(const struct plan *p);
 

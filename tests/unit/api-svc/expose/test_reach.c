@@ -109,6 +109,29 @@ static void a_limit_by_address_needs_a_trusted_proxy(void **state UNUSED)
 	served_says(s, "UnusedFields", "absent");
 }
 
+static void service_and_route_exist_during_the_first_build(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_configure(s, "controller-config", "{'operatorMode':'ingress'}");
+	served_configure(s, "ingress-configs", "{}");
+	served_reconcile(s);
+	assert_non_null(served_get(s, KIND_SERVICE, "store"));
+	assert_non_null(served_get(s, KIND_INGRESS, INGRESS));
+	assert_null(served_get(s, KIND_DEPLOYMENT, "store"));
+
+	served_put(s, "Ingress", INGRESS,
+		"'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}");
+	served_reconcile(s);
+	served_says(s, "Exposed", "no gateway was started yet");
+	assert_string_equal(json_str(served_status(s, "endpoint")), "<pending>");
+	assert_int_equal(json_len(served_status(s, "urls")), 0);
+
+	served_settle(s);
+	served_says(s, "Exposed", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -117,6 +140,7 @@ int main(void)
 		cmocka_unit_test(urls_can_be_called_as_they_are),
 		cmocka_unit_test(a_damaged_certificate_of_the_ingress_is_reported),
 		cmocka_unit_test(a_limit_by_address_needs_a_trusted_proxy),
+		cmocka_unit_test(service_and_route_exist_during_the_first_build),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
