@@ -8,6 +8,7 @@
 #include "lib/base/err.h"
 #include "lib/base/gzip.h"
 #include "lib/base/hash.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/yaml/yaml.h"
 #include "toolkit/conf.h"
@@ -22,6 +23,7 @@ enum {
 struct writer {
 	struct str out;
 	const struct yaml_lines *lines;
+	bool has_query; /* OpenAPI 3.2 */
 };
 
 static bool word_is_among(const char *word, const char *const *words)
@@ -44,7 +46,8 @@ static bool key_holds_data(const char *parent, const char *key)
 }
 
 /* depth 0: a member of the document itself. */
-static bool member_is_prose(const char *parent, int depth, const struct json *m)
+static bool member_is_prose(
+	const struct writer *w, const char *parent, int depth, const struct json *m)
 {
 	static const char *const methods[] = { "get", "put", "post", "delete", "options", "head",
 		"patch", "trace", NULL };
@@ -52,7 +55,8 @@ static bool member_is_prose(const char *parent, int depth, const struct json *m)
 
 	if (depth == 1 && str_eq(parent, "info"))
 		return !str_eq(key, "title") && !str_eq(key, "version") && !str_starts(key, "x-");
-	if (depth == 0 || (depth == 3 && word_is_among(parent, methods)))
+	if (depth == 0 || (depth == 3 && (word_is_among(parent, methods) ||
+						 (w->has_query && str_eq(parent, "query")))))
 		if (str_eq(key, "tags") || str_eq(key, "externalDocs"))
 			return depth == 0 || json_is_array(m) || json_get_str(m, "url");
 	return json_is_str(m) && (str_eq(key, "description") || str_eq(key, "summary"));
@@ -98,7 +102,7 @@ static void object_write(
 	size_t n = 0;
 
 	json_foreach (m, v)
-		if (is_data || !member_is_prose(key, depth, m))
+		if (is_data || !member_is_prose(w, key, depth, m))
 			vec_add(w->out.arena, &members, (void *)(uintptr_t)m);
 	if (!is_data && members.n > 1)
 		qsort(members.at, members.n, sizeof(void *), members_compare);
@@ -143,6 +147,7 @@ static char *document_line(struct arena *a, struct toolkit_document d, struct er
 	if (!toolkit_parse(scratch, &d, err))
 		return NULL;
 	w.lines = d.lines;
+	w.has_query = str_starts(span_of(json_get_str(d.root, "openapi")).at, "3.2");
 	str_init(&w.out, scratch, TOOLKIT_MAX_DOCUMENT_BYTES);
 	value_write(&w, d.root, "", 0, false);
 	return str_ok(&w.out, "the document as JSON", err) ? arena_dup(a, w.out.ptr) : NULL;

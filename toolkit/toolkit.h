@@ -6,7 +6,7 @@
  * equal bytes; formatting, comments, key order, descriptions and the order of documents, Securities
  * and endpoints do not change a contract.
  *
- * OpenAPI 3.0 and 3.1 and Swagger 2.0, as JSON or YAML. `$ref` is followed inside a document for
+ * OpenAPI 3.0 to 3.2 and Swagger 2.0, as JSON or YAML. `$ref` is followed inside a document for
  * path items and security schemes; an operation cannot be one. Results live in the arena given and
  * may point into the inputs.
  */

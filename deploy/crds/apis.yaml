@@ -165,7 +165,7 @@ spec:
                   required: [allowOrigins]
                   properties:
                     allowOrigins: {type: array, items: {type: string}, description: "Such as https://shop.example, or * for all."}
-                    allowMethods: {type: array, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS."}
+                    allowMethods: {type: array, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
                     allowHeaders: {type: array, items: {type: string}, description: "Request headers. The default has Authorization and Content-Type."}
                     allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
                 compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Default false.}

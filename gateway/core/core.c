@@ -14,6 +14,7 @@
 #include "gateway/core/limit/throttle.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
+#include "gateway/core/validate/parameter.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -337,9 +338,15 @@ static bool declared_length_fits(struct decision *d)
 	       decision_refuse(d, REFUSAL_BODY_TOO_LARGE);
 }
 
-static bool body_is_valid(struct decision *d)
+/* Parameters are checked once the body is there, so that one response lists all violations. */
+static bool request_is_valid(struct decision *d)
 {
-	return body_is_admitted(d->a, d->core->contract, d->request, d->verdict);
+	const struct verdict *v = d->verdict;
+	const bool ok = body_is_admitted(d->a, d->core->contract, d->request, d->verdict);
+
+	if (v->operation->n_parameters == 0 || (!ok && v->refusal != REFUSAL_BODY_INVALID))
+		return ok;
+	return parameters_are_admitted(d) && ok;
 }
 
 /* All steps are repeated after a wait. So the limits come last: they count the request. */
@@ -352,7 +359,7 @@ static bool (*const steps[])(struct decision *d) = {
 	client_is_known,
 	caller_is_admitted,
 	declared_length_fits,
-	body_is_valid,
+	request_is_valid,
 	is_within_limits,
 };
 

@@ -12,6 +12,8 @@
 #include "gateway/schema/violation.h"
 #include "lib/base/span.h"
 
+struct arena;
+struct pairs;
 struct window_use;
 
 struct core_request {
@@ -21,6 +23,8 @@ struct core_request {
 	/* value of a request header by lower-case name; false if absent. More than one occurrence:
 	 * *ret_n > 1 */
 	bool (*header)(void *arg, const char *name, struct span *ret, size_t *ret_n);
+	/* All headers, with names in lower case. May be NULL. */
+	void (*headers)(void *arg, struct arena *a, struct pairs *ret);
 	/* True: the result of the wait is in *w. NULL: there are no budgets, key fetches or
 	 * replicas, and bodies are validated in place. */
 	bool (*poll)(void *arg, struct wait *w);

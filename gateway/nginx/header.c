@@ -1,6 +1,7 @@
 #include "gateway/nginx/header.h"
 
 #include "gateway/core/http/header.h"
+#include "gateway/core/validate/pair.h"
 #include "lib/base/str.h"
 
 enum {
@@ -17,6 +18,20 @@ bool header_find(void *request, const char *name, struct span *ret, size_t *ret_
 		if (h->key.len == n && ngx_memcmp(h->lowcase_key, name, n) == 0 && (*ret_n)++ == 0)
 			*ret = span_of_ngx(&h->value);
 	return *ret_n > 0;
+}
+
+void headers_collect(void *request, struct arena *a, struct pairs *ret)
+{
+	const ngx_http_request_t *r = request;
+	size_t n = 0;
+
+	for (const ngx_list_part_t *part = &r->headers_in.headers.part; part; part = part->next)
+		n += part->nelts;
+	*ret = (struct pairs){ arena_alloc(a, n * sizeof(*ret->at)), 0 };
+	header_foreach (h, &r->headers_in.headers)
+		ret->at[ret->n++] =
+			(struct pair){ .name = { (const char *)h->lowcase_key, h->key.len },
+				.value = span_of_ngx(&h->value) };
 }
 
 bool header_is(const ngx_table_elt_t *h, const char *name)

@@ -8,6 +8,8 @@
 /* Value of the first header of that lower-case name; *ret_n counts all of them. */
 bool header_find(void *request, const char *name, struct span *ret, size_t *ret_n);
 
+void headers_collect(void *request, struct arena *a, struct pairs *ret);
+
 struct span header_list(ngx_http_request_t *r, struct arena *a, const char *name); /* all, as one */
 bool header_is(const ngx_table_elt_t *h, const char *name);			   /* in any case */
 

@@ -104,6 +104,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.method_name = span_of_ngx(&r->method_name),
 		.target = span_of_ngx(&r->unparsed_uri),
 		.header = header_find,
+		.headers = headers_collect,
 		.poll = wait_poll,
 		.arg = r,
 		.is_tls = client_is_tls(r),

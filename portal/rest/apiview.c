@@ -36,7 +36,8 @@ static const struct {
 	const char *member;
 	const char *verb;
 } verbs[] = { { "get", "GET" }, { "post", "POST" }, { "put", "PUT" }, { "patch", "PATCH" },
-	{ "delete", "DELETE" }, { "head", "HEAD" }, { "options", "OPTIONS" } };
+	{ "delete", "DELETE" }, { "head", "HEAD" }, { "options", "OPTIONS" },
+	{ "query", "QUERY" } };
 
 const char *api_verb_member(const char *verb)
 {

@@ -32,7 +32,7 @@ static bool is_plain(const char *text, char least)
 static bool is_method(const char *method)
 {
 	static const char *const methods[] = { "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE",
-		"OPTIONS" };
+		"OPTIONS", "QUERY" };
 
 	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
 		if (str_eq(method, methods[i]))

@@ -60,7 +60,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 "port": self.server.port}
         return self.reply(200, json.dumps(seen).encode(), "application/json")
 
-    do_GET = do_HEAD = do_PUT = do_POST = do_PATCH = do_DELETE = do_OPTIONS = answer
+    do_GET = do_HEAD = do_PUT = do_POST = do_PATCH = do_DELETE = do_OPTIONS = do_QUERY = answer
 
     def reply(self, status, body, kind, headers=()):
         self.send_response(status)

@@ -5,8 +5,7 @@ import subprocess
 from world import wait
 
 
-def compile_documents(world, documents, securities=None, conf=None, **settings):
-    """The contract of documents (texts by name; @BACKEND@ is the backend's port). conf has further members of conf.yaml."""
+def inputs_write(world, documents, securities=None, conf=None, **settings):
     folder = world.folder / f"documents{len(world.gateways)}"
     folder.mkdir(exist_ok=True)
     swagger = folder / "swagger"
@@ -16,7 +15,13 @@ def compile_documents(world, documents, securities=None, conf=None, **settings):
     securities = securities or [{"name": "default-security-jwt", "type": "JWT", "issuers": [
         {"issuer": "https://issuer.test/token", "audience": "http://gateway.test", "keys": [{"pem": world.tokens.pem}]}]}]
     (folder / "conf.json").write_text(json.dumps({"securities": securities, "settings": settings, **(conf or {})}))
-    done = subprocess.run([world.build / "bin/toolkit", "compile", "--swagger", swagger, "--conf", folder / "conf.json", "--out", folder],
+    return folder
+
+
+def compile_documents(world, documents, securities=None, conf=None, **settings):
+    """The contract of documents (texts by name; @BACKEND@ is the backend's port). conf has further members of conf.yaml."""
+    folder = inputs_write(world, documents, securities, conf, **settings)
+    done = subprocess.run([world.build / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder],
                           capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
     return (folder / "contract.json").read_text()
@@ -24,8 +29,7 @@ def compile_documents(world, documents, securities=None, conf=None, **settings):
 
 def compile_as_pod(world, documents, **settings):
     """The same from a bundle, as the pod of an API compiles it."""
-    compile_documents(world, documents, **settings)
-    folder = world.folder / f"documents{len(world.gateways)}"
+    folder = inputs_write(world, documents, **settings)
     for arguments in (["bundle", "--swagger", folder / "swagger"], ["compile", "--bundle", folder / "documents.jsonl"]):
         subprocess.run([world.build / "bin/toolkit", *arguments, "--conf", folder / "conf.json", "--out", folder], capture_output=True, check=True)
     return (folder / "contract.json").read_text()

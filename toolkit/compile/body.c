@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/compile/parameter.h"
 #include "toolkit/compile/schema.h"
 #include "toolkit/openapi/reference.h"
 
@@ -126,7 +127,8 @@ static void read_content(struct bodies *b, struct reader *r, struct place owner,
 	json_foreach (v, content.at) {
 		struct place p = place_member(r, content, v);
 
-		add_media(b, r, to, p, json_key(v), place_get(r, p, "schema"));
+		add_media(b, r, to, p, json_key(v),
+			place_get(r, r->has_query ? followed(r, p) : p, "schema"));
 	}
 }
 
@@ -282,8 +284,11 @@ struct bodies *bodies_read(
 		qsort(sorted.at, sorted.n, sizeof(void *), by_base_path);
 	vec_foreach (struct model *, m, &sorted)
 		vec_foreach (const struct model_path *, p, &m->paths)
-			vec_foreach (struct model_operation *, op, &p->operations)
+			vec_foreach (struct model_operation *, op, &p->operations) {
 				read_operation(b, m, op);
+				if (m->contract.validation.requests != VALIDATION_NONE)
+					parameters_compile(b->schemas, s, m, op);
+			}
 	schemas_finish(b->schemas);
 	return b;
 }

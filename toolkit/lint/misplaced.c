@@ -15,24 +15,24 @@ static bool member_is_setting(const struct json *v)
 }
 
 /* These contain names and data of the API's author, or operations, which paths.c checks. */
-static bool member_is_opaque(const struct json *v)
+static bool member_is_opaque(const struct reader *r, const struct json *v)
 {
 	static const char *const keys[] = { "schema", "schemas", "$defs", "definitions", "example",
 		"examples", "headers", "links", "scopes", "security", "callbacks", "webhooks",
 		"pathItems", "paths" };
 	const char *key = json_key(v);
 
-	return key && (key_is_extension(key) || model_method_of(key) != METHOD_OTHER ||
+	return key && (key_is_extension(key) || model_method_of(r, key) != METHOD_OTHER ||
 			      word_is_among(key, keys, ARRAY_LEN(keys)));
 }
 
 /* Spares the walk a path for each value of a large document. */
-static bool value_hides_setting(const struct json *v)
+static bool value_hides_setting(const struct reader *r, const struct json *v)
 {
-	if (member_is_opaque(v))
+	if (member_is_opaque(r, v))
 		return false;
 	json_foreach (child, v)
-		if (member_is_setting(child) || value_hides_setting(child))
+		if (member_is_setting(child) || value_hides_setting(r, child))
 			return true;
 	return false;
 }
@@ -57,7 +57,7 @@ static void children_check(struct reader *r, struct place p, bool is_read)
 	json_foreach (v, p.at) {
 		if (!is_read && member_is_setting(v))
 			(void)misplaced_warn(r, place_member(r, p, v));
-		else if (value_hides_setting(v))
+		else if (value_hides_setting(r, v))
 			children_check(r,
 				place_settle(r, json_is_array(p.at) ? place_element(r, p, i, v)
 								    : place_member(r, p, v)),

@@ -11,7 +11,8 @@
 
 /* What [corsConfiguration] of the original says where a document says nothing. */
 static const char *const default_origins[] = { "*" };
-static const char *const default_methods[] = { "GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS" };
+static const char *const default_methods[] = { "GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS",
+	"QUERY" };
 static const char *const default_headers[] = { "authorization", "Access-Control-Allow-Origin",
 	"Content-Type", "SOAPAction" };
 
@@ -212,7 +213,7 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 		read_member(r, place_member(r, p, v), c, &is_on);
 	spellings_check(r, p);
 	add_defaults(r, default_origins, ARRAY_LEN(default_origins), &c->origins);
-	add_defaults(r, default_methods, ARRAY_LEN(default_methods), &c->methods);
+	add_defaults(r, default_methods, ARRAY_LEN(default_methods) - !r->has_query, &c->methods);
 	add_defaults(r, default_headers, ARRAY_LEN(default_headers), &c->headers);
 	for (size_t i = 0; i < c->origins.n; i++)
 		if (is_on && errors == r->diagnostics->errors && c->credentials &&

@@ -93,23 +93,35 @@ static const struct json *schema_example(struct reader *r, const struct json *sc
 	return e ? e : json_at(json_get(s, "examples"), 0);
 }
 
+static const struct json *example_value(struct reader *r, const struct json *example)
+{
+	const struct json *e = reference_followed(r->a, r->root, example);
+
+	if (json_get(e, "value") || !r->has_query)
+		return json_get(e, "value");
+	return json_get(e, json_get(e, "serializedValue") ? "serializedValue" : "dataValue");
+}
+
 static void read_media(
 	struct reader *r, struct model_operation *op, struct place p, const struct response *of)
 {
 	const char *type = json_key(p.at);
-	struct place examples = place_get(r, p, "examples");
-	const struct json *one = json_get(p.at, "example");
+	struct place examples;
+	const struct json *one;
 
+	if (r->has_query)
+		p.at = reference_followed(r->a, r->root, p.at);
+	examples = place_get(r, p, "examples");
+	one = json_get(p.at, "example");
 	if (!one && !examples.at)
 		one = schema_example(r, json_get(p.at, "schema"));
 	if (one)
 		add(r, op, p, of, type, "", one);
 	json_foreach (v, examples.at) {
-		const struct json *e = reference_followed(r->a, r->root, v);
+		const struct json *value = example_value(r, v);
 
-		if (json_get(e, "value"))
-			add(r, op, place_member(r, examples, v), of, type, json_key(v),
-				json_get(e, "value"));
+		if (value)
+			add(r, op, place_member(r, examples, v), of, type, json_key(v), value);
 	}
 }
 
@@ -121,9 +133,7 @@ static const char *header_value(struct reader *r, const struct json *header)
 	const struct json *one = json_get(header, "example");
 
 	if (!one && json_get(header, "examples"))
-		one = json_get(
-			reference_followed(r->a, r->root, json_first(json_get(header, "examples"))),
-			"value");
+		one = example_value(r, json_first(json_get(header, "examples")));
 	if (!one)
 		one = schema_example(r, json_get(header, "schema"));
 	if (!one || json_is_object(one) || json_is_array(one) || json_is_null(one))

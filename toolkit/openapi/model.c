@@ -20,10 +20,13 @@ static const struct {
 	{ "delete", METHOD_DELETE },
 	{ "patch", METHOD_PATCH },
 	{ "options", METHOD_OPTIONS },
+	{ "query", METHOD_QUERY },
 };
 
-enum method model_method_of(const char *key)
+enum method model_method_of(const struct reader *r, const char *key)
 {
+	if (!r->has_query && str_eq(key, "query"))
+		return METHOD_OTHER;
 	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
 		if (str_eq(methods[i].key, key))
 			return methods[i].method;

@@ -10,7 +10,7 @@
 #include <stddef.h>
 
 #include "gateway/core/contract/contract.h"
-#include "gateway/core/validate/style.h"
+#include "gateway/core/validate/parameter.h"
 #include "lib/base/vec.h"
 #include "toolkit/openapi/reader.h"
 
@@ -78,16 +78,6 @@ struct model_script {
 struct model_hooks {
 	struct model_script *request; /* NULL: none */
 	struct model_script *response;
-};
-
-enum parameter_in {
-	PARAMETER_UNKNOWN, /* no name, no valid `in`, or a `$ref` without a target */
-	PARAMETER_IN_PATH,
-	PARAMETER_IN_QUERY,
-	PARAMETER_IN_HEADER,
-	PARAMETER_IN_COOKIE,
-	PARAMETER_IN_FORM, /* Swagger 2 */
-	PARAMETER_IN_BODY, /* Swagger 2 */
 };
 
 /* A parameter in the terms of OpenAPI 3, with the defaults filled in. */
@@ -183,7 +173,7 @@ struct model {
 };
 
 /* The method for a key of a path item; METHOD_OTHER if the key names no operation. */
-enum method model_method_of(const char *key);
+enum method model_method_of(const struct reader *r, const char *key);
 
 /* "%20" → " ". Returns NULL for an invalid escape, "%00" or "%2F". */
 char *model_path_decode(struct arena *a, const char *text);

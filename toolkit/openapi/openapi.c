@@ -88,11 +88,12 @@ static bool read_kind(struct reader *r, struct place root)
 	r->swagger2 = swagger.at != NULL;
 	if (!version)
 		version = "(not a string)";
+	r->has_query = !r->swagger2 && str_starts(version, "3.2");
 	if (r->swagger2 ? str_eq(version, "2.0") || str_eq(version, "2")
-			: str_starts(version, "3.0") || str_starts(version, "3.1"))
+			: str_starts(version, "3.0") || str_starts(version, "3.1") || r->has_query)
 		return true;
 	return reader_refuse(r, "UnsupportedVersion", r->swagger2 ? swagger : openapi,
-		"version \"%.40s\" is not supported, expected OpenAPI 3.0 or 3.1 or Swagger 2.0",
+		"version \"%.40s\" is not supported, expected OpenAPI 3.0, 3.1 or 3.2, or Swagger 2.0",
 		version);
 }
 
@@ -228,7 +229,7 @@ static void root_check_fields(struct reader *r, struct place root)
 {
 	static const char *const known[] = { "openapi", "swagger", "info", "servers", "paths",
 		"components", "security", "tags", "externalDocs", "webhooks", "jsonSchemaDialect",
-		"$schema", "$defs", "host", "basePath", "schemes", "consumes", "produces",
+		"$schema", "$self", "$defs", "host", "basePath", "schemes", "consumes", "produces",
 		"definitions", "parameters", "responses", "securityDefinitions",
 		"securitySchemes" };
 	static const char *const of_swagger2[] = { "host", "basePath", "securityDefinitions" };

@@ -6,17 +6,7 @@
 #include "toolkit/openapi/reference.h"
 
 enum {
-	MAX_LISTED = 1000,  /* each is compared with the others of its operation */
-	MAX_TOTAL = 250000, /* references to path items multiply them */
-};
-
-static const char *const location_names[] = {
-	[PARAMETER_IN_PATH] = "path",
-	[PARAMETER_IN_QUERY] = "query",
-	[PARAMETER_IN_HEADER] = "header",
-	[PARAMETER_IN_COOKIE] = "cookie",
-	[PARAMETER_IN_FORM] = "formData",
-	[PARAMETER_IN_BODY] = "body",
+	MAX_LISTED = 1000, /* each is compared with the others of its operation */
 };
 
 static const struct {
@@ -32,14 +22,15 @@ static const struct {
 	{ STYLE_PIPE_DELIMITED, "pipeDelimited", "pipes" },
 	{ STYLE_TAB_DELIMITED, NULL, "tsv" },
 	{ STYLE_DEEP_OBJECT, "deepObject", NULL },
+	{ STYLE_COOKIE, "cookie", NULL },
 };
 
 static enum parameter_in location_of(const struct json *v)
 {
 	const char *in = json_get_str(v, "in");
 
-	for (size_t i = 0; in && i < ARRAY_LEN(location_names); i++)
-		if (str_eq(in, location_names[i]) &&
+	for (size_t i = 0; in && i < PARAMETER_IN_COUNT; i++)
+		if (str_eq(in, parameter_in_names[i]) &&
 			(json_get_str(v, "name") || i == PARAMETER_IN_BODY))
 			return (enum parameter_in)i;
 	return PARAMETER_UNKNOWN;
@@ -70,7 +61,8 @@ static struct model_parameter parameter_read(
 		.in = in,
 		.style = style,
 		.explode = r->swagger2 ? str_eq(format, "multi")
-				       : json_get_bool(p.at, "explode", style == STYLE_FORM),
+				       : json_get_bool(p.at, "explode",
+						 style == STYLE_FORM || style == STYLE_COOKIE),
 		.required = in == PARAMETER_IN_PATH || json_get_bool(p.at, "required", false),
 		.allows_empty = json_get_bool(p.at, "allowEmptyValue", false),
 		.allows_reserved = json_get_bool(p.at, "allowReserved", false),
@@ -129,9 +121,10 @@ struct vec parameters_read(
 			"%zu parameters, the limit is %d; remove some", n, MAX_LISTED);
 		return all;
 	}
-	if (*total > MAX_TOTAL) {
+	if (*total > PARAMETERS_MAX) {
 		reader_refuse(r, "LimitExceeded", (struct place){ .path = "paths", .at = owner.at },
-			"the operations have more than %d parameters; split the API", MAX_TOTAL);
+			"the operations have more than %d parameters; split the API",
+			PARAMETERS_MAX);
 		return all;
 	}
 	json_foreach (v, list.at)

@@ -182,6 +182,11 @@ static void check_other(struct reader *r, struct place p)
 	if (str_eq(key, "trace"))
 		reader_warn(r, "NotSupported", p,
 			"the gateway does not route TRACE; remove this operation");
+	else if (str_eq(key, "query"))
+		reader_warn(r, "UnknownField", p, "is ignored; QUERY needs \"openapi: 3.2.0\"");
+	else if (str_eq(key, "additionalOperations"))
+		reader_warn(r, "NotSupported", p,
+			"the gateway does not route other methods than OpenAPI's own; remove these operations");
 	else
 		reader_warn(
 			r, "UnknownField", p, "is not an HTTP method, ignored; check its spelling");
@@ -195,7 +200,7 @@ static void check_beside(struct reader *r, struct place p)
 	json_foreach (v, p.at) {
 		const char *key = json_key(v);
 
-		if (model_method_of(key) != METHOD_OTHER || str_starts(key, "x-") ||
+		if (model_method_of(r, key) != METHOD_OTHER || str_starts(key, "x-") ||
 			str_eq(key, "servers"))
 			reader_refuse(r, "InvalidDocument", place_member(r, p, v),
 				"is not allowed next to \"$ref\"; move it into the referenced path item");
@@ -264,7 +269,7 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 		return;
 	item.parameters = parameters_read(r, item.place, &(struct vec){ 0 }, &root->parameters);
 	json_foreach (v, item.place.at) {
-		enum method method = model_method_of(json_key(v));
+		enum method method = model_method_of(r, json_key(v));
 
 		if (method == METHOD_OTHER)
 			check_other(r, place_member(r, item.place, v));

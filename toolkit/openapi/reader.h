@@ -23,6 +23,7 @@ struct reader {
 	const struct json *root;
 	const struct yaml_lines *lines;
 	bool swagger2;
+	bool has_query; /* OpenAPI 3.2 */
 };
 
 struct place {

@@ -27,6 +27,7 @@ struct contract_target;
 struct contract_authorization;
 struct contract_body;
 struct contract_example;
+struct contract_parameter;
 struct contract_schema;
 struct header_rules;
 struct source_ranges;
@@ -43,7 +44,8 @@ enum method {
 	METHOD_DELETE = 1 << 4,
 	METHOD_PATCH = 1 << 5,
 	METHOD_OPTIONS = 1 << 6,
-	METHOD_OTHER = 1 << 7, /* anything else: never routed */
+	METHOD_QUERY = 1 << 7,
+	METHOD_OTHER = 1 << 8, /* anything else: never routed */
 };
 
 /* "GET" … ; "OTHER" for METHOD_OTHER. */
@@ -229,8 +231,10 @@ struct contract_operation {
 			   */
 	size_t sandbox;	  /* the same for SANDBOX; SIZE_MAX: none */
 	struct tier tier; /* only if the API has none */
-	struct tiers rate_limits;      /* besides the API's */
-	struct contract_hooks hooks;   /* besides the API's */
+	struct tiers rate_limits;	       /* besides the API's */
+	struct contract_hooks hooks;	       /* besides the API's */
+	struct contract_parameter *parameters; /* those that are validated */
+	size_t n_parameters;
 	struct contract_body *request; /* NULL: requests are not validated */
 	struct contract_body *answers; /* n_answers 0: answers are not validated */
 	size_t n_answers;

@@ -11,6 +11,7 @@
 #include "gateway/core/http/source_ranges.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
+#include "gateway/core/validate/parameter.h"
 #include "gateway/schema/schema.h"
 #include "lib/json/json.h"
 
@@ -29,7 +30,8 @@ static const char *const methods[] = { [METHOD_GET] = "GET",
 	[METHOD_PUT] = "PUT",
 	[METHOD_DELETE] = "DELETE",
 	[METHOD_PATCH] = "PATCH",
-	[METHOD_OPTIONS] = "OPTIONS" };
+	[METHOD_OPTIONS] = "OPTIONS",
+	[METHOD_QUERY] = "QUERY" };
 /* In the order of their enums. */
 static const char *const scheme_types[] = { "basic", "oauth", "apikey" };
 static const char *const key_places[] = { NULL, "header", "query", "cookie" };
@@ -256,6 +258,22 @@ static const struct row limits_rows[] = {
 static const struct form limits_form = { limits_rows, sizeof(OF), limits_finish };
 #undef OF
 
+#define OF struct contract_parameter
+static const struct row parameter_rows[] = {
+	{ "name", ROW_TEXT, ONE(name), REQUIRED },
+	{ "in", ROW_WORD, ONE(in), REQUIRED, WORDS(parameter_in_names, "a location") },
+	{ "style", ROW_WORD, ONE(style), REQUIRED, WORDS(style_names, "a style") },
+	{ "explode", ROW_FLAG, ONE(explode) },
+	{ "required", ROW_FLAG, ONE(required) },
+	{ "allowEmpty", ROW_FLAG, ONE(allows_empty) },
+	{ "schema", ROW_INDEX, ONE(schema), INDEX(schemas, n_schemas, "schema") },
+	{ "segment", ROW_NUMBER, ONE(segment), RANGE(0, CONTRACT_MAX_SEGMENTS) },
+	{ "slot", ROW_NUMBER, ONE(slot), RANGE(0, CONTRACT_MAX_TEXT) },
+	{ "variant", ROW_NUMBER, ONE(variant), RANGE(0, CONTRACT_MAX_OPERATIONS) },
+	{ 0 } };
+static const struct form parameter_form = { parameter_rows, sizeof(OF), parameter_finish };
+#undef OF
+
 #define OF struct contract_media
 static const struct row media_rows[] = {
 	{ "type", ROW_TEXT, ONE(type), REQUIRED,
@@ -354,6 +372,8 @@ static const struct row operation_rows[] = {
 	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_LISTED) },
 	{ "requestHook", ROW_REFERENCE, ONE(hooks.request), A_SCRIPT },
 	{ "responseHook", ROW_REFERENCE, ONE(hooks.response), A_SCRIPT },
+	{ "parameters", ROW_OBJECT, LIST(parameters, n_parameters, PARAMETERS_MAX),
+		.form = &parameter_form },
 	{ "request", ROW_POINTER, ONE(request), .form = &request_form },
 	{ "responses", ROW_OBJECT, LIST(answers, n_answers, BODY_MAX_ANSWERS),
 		.form = &response_form },

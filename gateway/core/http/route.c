@@ -330,14 +330,17 @@ static bool has_empty_segment(struct span path)
 	return false;
 }
 
+static const char *sent_skip(const char *sent, size_t n_decoded)
+{
+	for (; n_decoded > 0; n_decoded--)
+		sent += *sent == '%' ? 3 : 1;
+	return sent;
+}
+
 /* The last n decoded characters of a path, as they were sent. */
 static const char *sent_end(const struct target *t, size_t n)
 {
-	const char *sent = t->sent.at;
-
-	for (size_t i = n; i < t->path.n; i++)
-		sent += *sent == '%' ? 3 : 1;
-	return sent;
+	return sent_skip(t->sent.at, t->path.n - n);
 }
 
 void route_find(const struct route_table *table, const struct target *t, struct route *ret)
@@ -365,6 +368,27 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 		ret->path = match(base->paths, rest);
 	if (ret->path && !ret->is_base_path && t->sent.at)
 		ret->sent = sent_end(t, ret->rest.n);
+}
+
+struct route_capture route_capture(
+	const struct route *route, size_t segment, size_t slot, bool is_greedy)
+{
+	struct span template = span_of(route->path->template);
+	struct span left = route->rest;
+	struct span own = { 0 };
+	struct span value = { 0 };
+	const char *sent;
+
+	for (size_t i = 0; i <= segment; i++) {
+		if (template.n == 0 || left.n == 0 || !route->sent)
+			return (struct route_capture){ span_of(""), false };
+		own = cut(&template);
+		value = cut(&left);
+	}
+	value = segment_capture(own, value, slot, is_greedy);
+	sent = sent_skip(route->sent, (size_t)(value.at - route->rest.at));
+	return (struct route_capture){ { sent, (size_t)(sent_skip(sent, value.n) - sent) },
+		slot > 0 || segment_has_parameter(span_from(own, span_before(own, '}').n)) };
 }
 
 static bool numbers_are_equal(const size_t *x, size_t n_x, const size_t *y, size_t n_y)

@@ -52,6 +52,15 @@ struct route {
 
 void route_find(const struct route_table *table, const struct target *t, struct route *ret);
 
+struct route_capture {
+	struct span sent;
+	bool shares_segment; /* with another parameter */
+};
+
+/* A parameter of the route's path, by its segment and as in segment_capture. */
+struct route_capture route_capture(
+	const struct route *route, size_t segment, size_t slot, bool is_greedy);
+
 /* Why the target is a bad request; else NULL. ";" is only allowed in parameters of style matrix,
  * and "%2f" only if the API allows it. Backends may drop the first and decode the second before
  * they route, so the path that results must need no other credentials. */

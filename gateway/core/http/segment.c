@@ -112,3 +112,31 @@ int segment_compare(struct span x, struct span y)
 	}
 	return (x.at != NULL) - (y.at != NULL);
 }
+
+/* The length of the parameter with which `value` begins; `rest` is the template behind it. */
+static size_t parameter_length(struct span rest, struct span value, bool is_greedy)
+{
+	for (size_t i = 1; i <= value.n; i++) {
+		const size_t n = is_greedy ? value.n + 1 - i : i;
+
+		if (segment_matches(rest, (struct span){ value.at + n, value.n - n }))
+			return n;
+	}
+	return value.n;
+}
+
+struct span segment_capture(struct span segment, struct span value, size_t slot, bool is_greedy)
+{
+	for (;; slot--) {
+		const size_t literal = text_before(&segment).n;
+		size_t n;
+
+		if (!segment.at || literal >= value.n)
+			return (struct span){ value.at, 0 };
+		value = (struct span){ value.at + literal, value.n - literal };
+		n = parameter_length(segment, value, is_greedy || segment.n == 0);
+		if (slot == 0)
+			return (struct span){ value.at, n };
+		value = (struct span){ value.at + n, value.n - n };
+	}
+}

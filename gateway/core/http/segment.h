@@ -1,7 +1,6 @@
 /* One segment of a path template that holds parameters: "{id}", "{id}.json", "v{major}.{minor}".
  *
- * A parameter stands for one or more characters. Several side by side count as one. What values are
- * is nobody's question here: only whether a segment matches.
+ * A parameter stands for one or more characters. Several side by side count as one.
  */
 #ifndef GATEWAY_CORE_HTTP_SEGMENT_H
 #define GATEWAY_CORE_HTTP_SEGMENT_H
@@ -22,6 +21,10 @@ bool segment_is_parameter(struct span segment); /* nothing else: "{id}" */
 
 /* The value matches a segment that has parameters. */
 bool segment_matches(struct span segment, struct span value);
+
+/* The part of a matching value for the parameter of that number. "a.b.c" in "{x}.{y}" gives x the
+ * value "a", or with is_greedy "a.b". */
+struct span segment_capture(struct span segment, struct span value, size_t slot, bool is_greedy);
 
 /* Order in which segments with parameters are tried: the one with more text of its own first. 0:
  * they match the same values. */

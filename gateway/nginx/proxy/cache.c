@@ -132,7 +132,7 @@ void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status)
 
 	if (zone_of(m) && ctx && ctx->verdict.kind == VERDICT_FORWARD &&
 		ctx->verdict.api->cache_s > 0 && !(ctx->request->method & safe) &&
-		status < NGX_HTTP_BAD_REQUEST)
+		ctx->verdict.operation->method != METHOD_QUERY && status < NGX_HTTP_BAD_REQUEST)
 		(void)ngx_atomic_fetch_add(slot_of(m, ctx), 1);
 }
 

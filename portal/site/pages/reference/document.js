@@ -1,7 +1,7 @@
 // An OpenAPI document as the pages need it. Swagger 2 gets the shapes of OpenAPI 3.
 // The gateway reads only a part of a document, so any other value may have any type.
 
-const METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head', 'options', 'trace']
+const METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head', 'options', 'query', 'trace']
 const MAX_REFERENCES = 8 // in a chain
 const MAX_TITLE = 70
 
@@ -56,12 +56,13 @@ export const isJson = type => /json/i.test(type)
 
 // [{type, schema, examples: [{name, description, value}]}], JSON first.
 function contentOf(root, content) {
-	return entries(content).map(([type, media]) => {
-		const named = entries(media?.examples).map(([name, example]) => {
+	return entries(content).map(([type, written]) => {
+		const media = resolve(root, written)
+		const named = entries(media.examples).map(([name, example]) => {
 			const {summary, description, value, dataValue} = resolve(root, example)
 			return {name: text(summary) || name, description, value: value ?? dataValue}
 		})
-		return {type, schema: media?.schema, examples: [...named, {name: 'Example', value: media?.example}].filter(({value}) => value !== undefined)}
+		return {type, schema: media.schema, examples: [...named, {name: 'Example', value: media.example}].filter(({value}) => value !== undefined)}
 	}).sort((x, y) => isJson(y.type) - isJson(x.type))
 }
 

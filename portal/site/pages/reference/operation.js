@@ -9,7 +9,7 @@ import {detailsOf, text} from './document.js'
 import {examplesOf} from './example.js'
 import {parametersView, schemaView} from './schema.js'
 
-const PLACES = {path: 'Path parameters', query: 'Query parameters', header: 'Headers', cookie: 'Cookies'}
+const PLACES = {path: 'Path parameters', query: 'Query parameters', querystring: 'Query string', header: 'Headers', cookie: 'Cookies'}
 
 export const columns = (head, left, right) => el('div', {class: 'columns'}, el('div', {class: 'head'}, head), el('div', {class: 'examples'}, right), el('div', {class: 'text'}, left))
 export const externalDocs = ({externalDocs: docs}) => text(docs?.url) ? el('p', {}, link(docs.url, text(docs.description) || 'More documentation')) : null

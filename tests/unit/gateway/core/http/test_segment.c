@@ -1,3 +1,5 @@
+#include <stdio.h>
+
 #include "gateway/core/http/segment.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -95,6 +97,37 @@ static void whole_parameters_are_told_from_parts(void **state)
 	assert_false(segment_has_parameter(span("id")));
 }
 
+static void captures_put_together_give_the_value(void **state UNUSED)
+{
+	const struct span segment = span("v{a}.{b}-{c}x");
+	uint64_t seed = 1;
+	size_t matches = 0;
+
+	for (int i = 0; i < 4000; i++) {
+		char text[] = "v123456789x";
+		char again[3 * sizeof(text)];
+		struct span c[3];
+
+		for (size_t k = 1; k < 10; k++) {
+			seed = seed * 6364136223846793005 + 1442695040888963407;
+			text[k] = "ax.-"[seed >> 62];
+		}
+		if (!segment_matches(segment, span(text)))
+			continue;
+		matches++;
+		for (size_t slot = 0; slot < 3; slot++) {
+			c[slot] = segment_capture(segment, span(text), slot, i % 2);
+			assert_true(c[slot].n > 0);
+		}
+		(void)snprintf(again, sizeof(again), "v%.*s.%.*s-%.*sx", (int)c[0].n, c[0].at,
+			(int)c[1].n, c[1].at, (int)c[2].n, c[2].at);
+		assert_string_equal(again, text);
+	}
+	assert_true(matches > 1000);
+	assert_true(span_is(segment_capture(span("{x}.{y}"), span("a.b.c"), 0, false), "a"));
+	assert_true(span_is(segment_capture(span("{x}.{y}"), span("a.b.c"), 0, true), "a.b"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -102,6 +135,7 @@ int main(void)
 		cmocka_unit_test(braces_have_to_make_sense),
 		cmocka_unit_test(more_text_goes_first_and_names_do_not_count),
 		cmocka_unit_test(whole_parameters_are_told_from_parts),
+		cmocka_unit_test(captures_put_together_give_the_value),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,259 @@
+#include "gateway/core/validate/parameter.h"
+
+#include "gateway/core/contract/field.h"
+#include "gateway/core/decision.h"
+#include "gateway/core/fault.h"
+#include "gateway/core/http/header.h"
+#include "gateway/core/validate/body.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_STEPS = 300 * 1000, /* for all parameters of a request: they run on the event loop */
+	MAX_COOKIES = 2 * 1024 * 1024,
+};
+
+const char *const parameter_in_names[PARAMETER_IN_COUNT] = {
+	[PARAMETER_IN_PATH] = "path",
+	[PARAMETER_IN_QUERY] = "query",
+	[PARAMETER_IN_QUERYSTRING] = "querystring",
+	[PARAMETER_IN_HEADER] = "header",
+	[PARAMETER_IN_COOKIE] = "cookie",
+	[PARAMETER_IN_FORM] = "formData",
+	[PARAMETER_IN_BODY] = "body",
+};
+
+bool parameter_finish(struct loader *l, void *object)
+{
+	struct contract_parameter *p = object;
+
+	if (p->in >= PARAMETER_IN_FORM)
+		return field_bad(l, "in", "path, query, querystring, header or cookie");
+	p->field = (struct style_field){
+		.name = span_of(p->in == PARAMETER_IN_HEADER ? str_lower(l->a, p->name) : p->name),
+		.style = p->style,
+		.explode = p->explode,
+		.allows_empty = p->allows_empty,
+		.schema = p->schema == SIZE_MAX ? NULL : l->c->schemas[p->schema].compiled,
+	};
+	p->place = p->in == PARAMETER_IN_QUERYSTRING
+			   ? "query"
+			   : arena_printf(l->a, "%s %s", parameter_in_names[p->in], p->name);
+	return true;
+}
+
+/* ---- the pairs of a request ---- */
+
+/* One attempt to read a request. */
+struct attempt {
+	const struct decision *decision;
+	struct decoder decoder;
+	struct pairs pairs[PARAMETER_IN_COUNT];
+	unsigned int parsed; /* a bit for each of these */
+	bool is_greedy;	     /* how segments with several parameters are split */
+	bool has_shared_segment;
+};
+
+/* The gateway removes the headers that Connection names. */
+static void hop_headers_remove(struct pairs headers, struct span connection)
+{
+	for (struct span name; span_next(&connection, ',', &name);)
+		for (size_t i = 0; i < headers.n; i++)
+			if (header_names_match(headers.at[i].name, name))
+				headers.at[i].is_shadow = true;
+}
+
+static struct pairs headers_parse(const struct decision *d)
+{
+	const struct core_request *r = d->request;
+	struct pairs all = { 0 };
+
+	if (r->headers)
+		r->headers(r->arg, d->a, &all);
+	for (size_t i = 0; i < all.n; i++)
+		if (span_is(all.at[i].name, "connection"))
+			hop_headers_remove(all, all.at[i].value);
+	return all;
+}
+
+static struct span cookies_join(struct arena *a, struct pairs headers)
+{
+	struct str s;
+
+	str_init(&s, a, MAX_COOKIES);
+	for (const struct pair *h = headers.at; h < headers.at + headers.n; h++)
+		if (!h->is_shadow && span_is(h->name, "cookie")) {
+			str_addn(&s, h->value.at, h->value.n);
+			str_addc(&s, ';');
+		}
+	return (struct span){ s.ptr, s.len };
+}
+
+/* An object that takes all undeclared pairs must not take an API key. */
+static void keys_claim(struct attempt *t, enum key_place in, struct pairs pairs)
+{
+	const struct contract_operation *op = t->decision->verdict->operation;
+
+	for (size_t i = 0; i < op->n_schemes; i++) {
+		const struct contract_scheme *s =
+			&t->decision->core->contract->schemes[op->schemes[i]];
+
+		if (s->in == in)
+			field_claim(&t->decoder, pairs,
+				&(struct style_field){ .name = span_of(s->name) });
+	}
+}
+
+static struct pairs pairs_get(struct attempt *t, enum parameter_in in)
+{
+	const struct decision *d = t->decision;
+	struct pairs *pairs = &t->pairs[in];
+	bool ok = true;
+
+	if (t->parsed & 1U << in)
+		return *pairs;
+	t->parsed |= 1U << in;
+	if (in == PARAMETER_IN_HEADER) {
+		*pairs = headers_parse(d);
+	} else if (in == PARAMETER_IN_QUERY) {
+		ok = pairs_parse(d->a, span_from(d->target.query, 1), ESCAPING_FORM, pairs);
+		keys_claim(t, KEY_IN_QUERY, *pairs);
+	} else if (in == PARAMETER_IN_COOKIE) {
+		ok = pairs_parse(
+			d->a, cookies_join(d->a, headers_parse(d)), ESCAPING_COOKIE, pairs);
+		keys_claim(t, KEY_IN_COOKIE, *pairs);
+	}
+	if (!ok)
+		violations_add(d->a, t->decoder.violations,
+			(struct violation){
+				parameter_in_names[in], "limit", "has too many parts" });
+	return *pairs;
+}
+
+/* ---- parameters ---- */
+
+static enum field_state path_decode(
+	struct attempt *t, const struct contract_parameter *p, struct value *ret)
+{
+	const struct route_capture c =
+		route_capture(&t->decision->route, p->segment, p->slot, t->is_greedy);
+
+	t->has_shared_segment |= c.shares_segment;
+	t->decoder.escaping = ESCAPING_PATH;
+	return segment_decode(&t->decoder, c.sent, &p->field, ret) ? FIELD_FOUND : FIELD_MALFORMED;
+}
+
+static enum field_state querystring_decode(
+	struct attempt *t, const struct contract_parameter *p, struct value *ret)
+{
+	const struct span query = span_from(t->decision->target.query, 1);
+	struct decoder *d = &t->decoder;
+
+	if (query.n == 0)
+		return FIELD_ABSENT;
+	d->escaping = ESCAPING_PATH;
+	if (p->style == STYLE_FORM ? form_decode(d, query, p->field.schema, NULL, 0, ret)
+				   : segment_decode(d, query, &p->field, ret))
+		return FIELD_FOUND;
+	return FIELD_MALFORMED;
+}
+
+static enum field_state parameter_decode(
+	struct attempt *t, const struct contract_parameter *p, struct value *ret)
+{
+	struct decoder *d = &t->decoder;
+
+	if (p->in == PARAMETER_IN_PATH)
+		return path_decode(t, p, ret);
+	if (p->in == PARAMETER_IN_QUERYSTRING)
+		return querystring_decode(t, p, ret);
+	if (p->in == PARAMETER_IN_COOKIE)
+		d->escaping = p->style == STYLE_COOKIE ? ESCAPING_NONE : ESCAPING_COOKIE;
+	else
+		d->escaping = p->in == PARAMETER_IN_QUERY ? ESCAPING_FORM : ESCAPING_HEADER;
+	return field_decode(d, t->pairs[p->in], &p->field, ret);
+}
+
+static void parameter_validate(struct attempt *t, const struct contract_parameter *p)
+{
+	struct decoder *d = &t->decoder;
+	enum field_state state;
+	struct value value;
+
+	d->place = p->place;
+	state = parameter_decode(t, p, &value);
+	if (state == FIELD_MALFORMED)
+		decoder_report(d, p->place);
+	if (state == FIELD_FOUND || state == FIELD_MISSPELT)
+		decoder_validate(d, p->field.schema, &value, p->place);
+	if (p->required && (state == FIELD_ABSENT || state == FIELD_MISSPELT))
+		violations_add(d->a, d->violations,
+			(struct violation){ p->place, "required", "is required" });
+}
+
+static void variant_validate(struct attempt *t, const struct contract_parameter *first,
+	const struct contract_parameter *end, struct violations *ret)
+{
+	struct decoder *d = &t->decoder;
+
+	t->parsed = 0;
+	d->violations = ret;
+	for (const struct contract_parameter *p = first; p < end; p++)
+		if (p->in != PARAMETER_IN_PATH && p->in != PARAMETER_IN_QUERYSTRING)
+			field_claim(d, pairs_get(t, p->in), &p->field);
+	for (const struct contract_parameter *p = first; p < end && d->steps >= 0; p++)
+		parameter_validate(t, p);
+	if (!decoder_spend(d, 1) && ret->n == 0)
+		decoder_report(d, "parameters");
+}
+
+/* Returns the violations of the variant that has the fewest. */
+static struct violations variants_validate(struct attempt *t, const struct contract_operation *op)
+{
+	const struct contract_parameter *last = op->parameters + op->n_parameters;
+	struct violations best = { 0 };
+
+	for (const struct contract_parameter *first = op->parameters, *end = first; first < last;
+		first = end) {
+		struct violations found = { 0 };
+
+		while (end < last && end->variant == first->variant)
+			end++;
+		variant_validate(t, first, end, &found);
+		if (first == op->parameters || found.n < best.n)
+			best = found;
+		if (best.n == 0 || t->decoder.steps < 0)
+			break;
+	}
+	return best;
+}
+
+static struct violations parameters_validate(const struct decision *d)
+{
+	struct attempt t = { .decision = d, .decoder = { .a = d->a, .steps = MAX_STEPS } };
+	const struct violations found = variants_validate(&t, d->verdict->operation);
+
+	t.is_greedy = true;
+	if (found.n > 0 && t.has_shared_segment &&
+		variants_validate(&t, d->verdict->operation).n == 0)
+		return (struct violations){ 0 };
+	return found;
+}
+
+bool parameters_are_admitted(struct decision *d)
+{
+	struct violations found = parameters_validate(d);
+	struct verdict *v = d->verdict;
+
+	if (found.n == 0)
+		return true;
+	if (v->api->validation.requests != VALIDATION_ENFORCE) {
+		violations_add_all(d->a, &v->violations, &found);
+		v->is_only_reported = v->refusal == REFUSAL_NONE;
+		return true;
+	}
+	violations_add_all(d->a, &found, &v->violations);
+	v->violations = found;
+	fault_describe(d->a, REFUSAL_PARAMETER_INVALID, violations_text(d->a, &found), v);
+	return false;
+}
