@@ -12,29 +12,13 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/yaml/lines.h"
 #include "lib/yaml/scalar.h"
 #include "lib/yaml/syntax.h"
 
 #define TOO_MANY_VALUES "more than 750,000 values: split the document, or leave out examples"
 
 #define CORE_TAG "tag:yaml.org,2002:"
-
-/* Where one value stands, and for plain scalars that are not strings how it was written. */
-struct place {
-	const struct json *value;
-	union {
-		const char *written;
-		const struct json
-			*original; /* where line is 0: the value is its copy by an alias */
-	};
-	size_t line;
-};
-
-struct yaml_lines {
-	struct place *at; /* sorted by address once the text is read */
-	size_t n;
-	size_t cap;
-};
 
 /* A key of a mapping that is being read. */
 struct member {
@@ -85,28 +69,10 @@ static bool next_event(struct reader *r, yaml_event_t *ret)
 	       syntax_explain(&r->parser, (struct span){ r->text, r->size }, r->err);
 }
 
-static void *grown(void *at, size_t n, size_t *cap, size_t size)
-{
-	if (n < *cap)
-		return at;
-	*cap = *cap ? 2 * *cap : 64;
-	at = reallocarray(at, *cap, size);
-	if (!at)
-		abort();
-	return at;
-}
-
-static void place_add(struct yaml_lines *l, struct place p)
-{
-	if (!l)
-		return;
-	l->at = grown(l->at, l->n, &l->cap, sizeof(*l->at));
-	l->at[l->n++] = p;
-}
-
 static void note(struct reader *r, const struct json *v, const yaml_mark_t *at, const char *written)
 {
-	place_add(r->lines, (struct place){ .value = v, .written = written, .line = at->line + 1 });
+	lines_add(r->lines,
+		(struct place){ .value = v, .written = written, .line = (uint32_t)at->line + 1 });
 }
 
 /* ---- scalars ---- */
@@ -191,7 +157,7 @@ static struct json *value_copy(struct reader *r, const struct json *v, int depth
 		else
 			json_append(r->arena, copy, json_key(child), one);
 	}
-	place_add(r->lines, (struct place){ .value = copy, .original = v });
+	lines_add(r->lines, (struct place){ .value = copy, .original = v });
 	return copy;
 }
 
@@ -302,7 +268,7 @@ static bool member(struct reader *r, const yaml_event_t *key, struct json *objec
 	if (!v)
 		return false;
 	json_append(r->arena, object, (const char *)key->data.scalar.value, v);
-	r->members = grown(r->members, r->n, &r->cap, sizeof(*r->members));
+	r->members = array_grow(r->members, r->n, &r->cap, sizeof(*r->members));
 	r->members[r->n++] = (struct member){ .key = json_key(v), .at = key->start_mark };
 	return true;
 }
@@ -430,15 +396,6 @@ static bool reader_init(struct reader *r, const char *text, size_t n)
 	return true;
 }
 
-static int by_address(const void *x, const void *y)
-{
-	const struct place *a = x;
-	const struct place *b = y;
-
-	return ((uintptr_t)a->value > (uintptr_t)b->value) -
-	       ((uintptr_t)a->value < (uintptr_t)b->value);
-}
-
 static struct json *parse_one(
 	struct arena *a, const char *text, size_t n, struct yaml_lines *lines, struct err *err)
 {
@@ -454,7 +411,7 @@ static struct json *parse_one(
 		return NULL;
 	}
 	if (lines)
-		qsort(lines->at, lines->n, sizeof(*lines->at), by_address);
+		yaml_lines_finish(lines);
 	r.lines = NULL;
 	if (!document(&r, &second, &at))
 		return NULL;
@@ -495,7 +452,7 @@ static bool json_has_too_many_values(const char *text, size_t n)
 struct json *yaml_parse(
 	struct arena *a, const char *text, size_t n, struct yaml_lines **ret_lines, struct err *err)
 {
-	struct yaml_lines *lines = ret_lines ? arena_alloc(a, sizeof(*lines)) : NULL;
+	struct yaml_lines *lines = ret_lines ? yaml_lines_new(a) : NULL;
 	const size_t mark = n >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0; /* byte order */
 	const bool is_json = looks_like_json(text + mark, n - mark);
 	struct err ignored;
@@ -506,8 +463,6 @@ struct json *yaml_parse(
 		return NULL;
 	}
 	v = parse_one(a, text, n, lines, err);
-	if (lines && lines->at)
-		arena_defer(a, free, lines->at);
 	if (!v && is_json) {
 		v = json_parse(a, text + mark, n - mark, &ignored);
 		if (v && lines)
@@ -534,30 +489,4 @@ struct json *yaml_parse_all(struct arena *a, const char *text, size_t n, struct 
 			json_add(all, v);
 	} while (v);
 	return all;
-}
-
-static const struct place *place_of(const struct yaml_lines *lines, const struct json *v)
-{
-	struct place key = { .value = v };
-	const struct place *p;
-
-	if (!lines || lines->n == 0 || !v)
-		return NULL;
-	while ((p = bsearch(&key, lines->at, lines->n, sizeof(*p), by_address)) && p->line == 0)
-		key.value = p->original;
-	return p;
-}
-
-size_t yaml_line(const struct yaml_lines *lines, const struct json *v)
-{
-	const struct place *p = place_of(lines, v);
-
-	return p ? p->line : 0;
-}
-
-const char *yaml_written(const struct yaml_lines *lines, const struct json *v)
-{
-	const struct place *p = place_of(lines, v);
-
-	return p ? p->written : NULL;
 }

@@ -38,6 +38,14 @@ size_t yaml_line(const struct yaml_lines *lines, const struct json *v);
  * else. For places where people forget quotes: `version: 1.10`. */
 const char *yaml_written(const struct yaml_lines *lines, const struct json *v);
 
+/* The lines of a tree that is copied together from several texts: add each copy with the name of
+ * its text, then finish. The names and the originals' arena must outlive the lines. */
+struct yaml_lines *yaml_lines_new(struct arena *a);
+void yaml_lines_add(struct yaml_lines *lines, const struct json *copy, const char *source,
+	const struct yaml_lines *from, const struct json *original);
+void yaml_lines_finish(struct yaml_lines *lines);
+const char *yaml_source(const struct yaml_lines *lines, const struct json *v); /* NULL: none */
+
 /* As a block, members in their order. Strings are quoted where a reader of YAML 1.1 or 1.2 would
  * see another type, so that every client reads back the same value. */
 char *yaml_text(struct arena *a, const struct json *v);
