@@ -139,7 +139,8 @@ static void value_write(
 	}
 }
 
-static char *document_line(struct arena *a, struct toolkit_document d, struct err *err)
+static char *document_write(
+	struct arena *a, struct toolkit_document d, bool is_whole, struct err *err)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct writer w;
@@ -149,8 +150,13 @@ static char *document_line(struct arena *a, struct toolkit_document d, struct er
 	w.lines = d.lines;
 	w.has_query = str_starts(span_of(json_get_str(d.root, "openapi")).at, "3.2");
 	str_init(&w.out, scratch, TOOLKIT_MAX_DOCUMENT_BYTES);
-	value_write(&w, d.root, "", 0, false);
+	value_write(&w, d.root, "", 0, is_whole);
 	return str_ok(&w.out, "the document as JSON", err) ? arena_dup(a, w.out.ptr) : NULL;
+}
+
+char *document_text(struct arena *a, const struct toolkit_document *d, struct err *err)
+{
+	return document_write(a, *d, true, err);
 }
 
 static int lines_compare(const void *x, const void *y)
@@ -167,7 +173,7 @@ char *bundle_text(struct arena *a, const struct toolkit_inputs *in, struct err *
 	for (size_t i = 0; i < in->n_scripts; i++)
 		json_set_str(a, scripts, in->scripts[i].name, in->scripts[i].text);
 	for (size_t i = 0; i < in->n_documents; i++) {
-		lines[i] = document_line(a, in->documents[i], err);
+		lines[i] = document_write(a, in->documents[i], false, err);
 		if (!lines[i]) {
 			err_wrap(err, "%s", in->documents[i].name);
 			return NULL;

@@ -19,6 +19,7 @@
 
 struct arena;
 struct err;
+struct toolkit_document;
 struct toolkit_inputs;
 struct toolkit_scan;
 
@@ -29,6 +30,9 @@ enum {
 
 /* NULL: a document cannot be parsed, or the result is too large. */
 char *bundle_text(struct arena *a, const struct toolkit_inputs *in, struct err *err) MUST_CHECK;
+
+/* A merged document as one file, with its descriptions. It has the same bundle as the document. */
+char *document_text(struct arena *a, const struct toolkit_document *d, struct err *err) MUST_CHECK;
 
 /* Sets documents and scripts of *ret. They point into text. */
 bool bundle_read(

@@ -89,6 +89,7 @@ struct options {
 	const char *wait;
 	const char *format;
 	const char *strict;
+	enum reach reach;
 };
 
 static bool parse(int argc, char **argv, struct options *ret)
@@ -147,7 +148,7 @@ static bool read_scripts(
 {
 	struct toolkit_document *scripts;
 
-	if (ret->n_scripts > 0)
+	if (ret->n_scripts > 0 || !path_is_folder(folder))
 		return true;
 	if (!scripts_read(a, folder, &scripts, &ret->n_scripts, err))
 		return false;
@@ -175,7 +176,7 @@ static bool read_inputs(
 		text = file_read(a, o->bundle, BUNDLE_MAX_BYTES, &n, err);
 		return text && (bundle_read(a, text, ret, err) || err_wrap(err, "%s", o->bundle));
 	}
-	if (!documents_read(a, o->swagger, &documents, &ret->n_documents, err))
+	if (!documents_load(a, o->swagger, o->reach, &documents, &ret->n_documents, err))
 		return false;
 	ret->documents = documents;
 	return read_scripts(a, o->swagger, ret, err);
@@ -260,6 +261,7 @@ static int build(struct arena *a, int argc, char **argv)
 			"build needs two directories: DIR with the documents, and OUT for the result");
 	o.swagger = argv[optind];
 	o.out = argv[optind + 1];
+	o.reach = REACH_NEARBY;
 	return compile_as(a, o);
 }
 
@@ -351,6 +353,7 @@ static int files_check(
 	vec_foreach (struct toolkit_document *, file, files)
 		if (!manifests_add(a, file, &manifests))
 			vec_add(a, &plain, file);
+	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
 	plain = configmaps_generate(a, &plain, &manifests);
 	vec_foreach (const struct toolkit_document *, file, &plain)
 		documents[n++] = *file;
@@ -393,17 +396,20 @@ static int check(struct arena *a, int argc, char **argv)
 
 static int diff(struct arena *a, int argc, char **argv)
 {
-	struct toolkit_document before = { 0 }, after = { 0 };
+	struct toolkit_document *before, *after;
 	struct toolkit_diagnostics changes = { 0 };
+	size_t n_before, n_after;
 	struct options o = { .format = "text" };
 	struct err err;
 
 	if (!parse(argc, argv, &o) || optind + 2 != argc || !format_is_known(&o))
 		return misuse("diff needs two documents; --format is text, json, sarif or github");
-	if (!document_file_read(a, argv[optind], &before, &err) ||
-		!document_file_read(a, argv[optind + 1], &after, &err))
+	if (!documents_load(a, argv[optind], REACH_NEARBY, &before, &n_before, &err) ||
+		!documents_load(a, argv[optind + 1], REACH_NEARBY, &after, &n_after, &err))
 		return fail(status_of(&err), &err);
-	toolkit_diff(a, &before, &after, &changes);
+	if (n_before != 1 || n_after != 1)
+		return misuse("diff compares two documents, and a folder has several");
+	toolkit_diff(a, before, after, &changes);
 	return diagnostics_report(a, &o, &changes);
 }
 

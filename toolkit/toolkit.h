@@ -48,6 +48,7 @@ struct toolkit_diagnostic {
 	const char *code;     /* CamelCase, a list stands in docs/api/openapi.md: "InvalidDocument",
 				 "NotEnforced", … */
 	const char *document; /* its name; "" when no single one is meant */
+	const char *file;     /* of a document with several: the one with the line; else NULL */
 	size_t line;	      /* from 1; 0 unknown */
 	const char *path;     /* "paths./products.get.security"; "" for the document as a whole */
 	const char *message;  /* what is wrong, what is expected */
@@ -61,6 +62,8 @@ struct toolkit_diagnostics {
 	size_t warnings;
 };
 
+const char *diagnostic_file(const struct toolkit_diagnostic *d); /* file, or else document */
+
 /* "products.yaml:12: paths./products.get.security: …" */
 char *toolkit_diagnostic_text(struct arena *a, const struct toolkit_diagnostic *d);
 
@@ -72,6 +75,11 @@ struct toolkit_document {
 	size_t n;
 	const struct json *root; /* of toolkit_parse; NULL: each function parses the text */
 	struct yaml_lines *lines;
+
+	/* Of a document that was merged from several files (merge/merge.h). Its text is the root's.
+	 */
+	struct vec parts; /* struct toolkit_document *: the others, named by their ConfigMap keys */
+	struct vec errors; /* struct toolkit_diagnostic * */
 };
 
 /* Parses the text once for all later calls. False: toolkit_scan will say what is wrong with it. */

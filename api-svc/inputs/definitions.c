@@ -9,12 +9,16 @@
 #include "lib/base/err.h"
 #include "lib/base/gzip.h"
 #include "lib/base/hash.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "toolkit/bundle.h"
+#include "toolkit/merge/configmap.h"
 
 #define PACKED_ENTRY "openapi.gz"
+#define MERGED_ENTRY "openapi.json"
 
 enum {
 	MAX_READABLE = 256 * 1024,     /* the copy of a larger document is packed */
@@ -25,23 +29,8 @@ struct parsed {
 	struct toolkit_document *documents;
 	struct toolkit_scan scan;
 	const char *error; /* NULL: they were scanned */
+	bool is_ambiguous;
 };
-
-static void ambiguous(struct inputs *in, const char *map, size_t entries)
-{
-	if (entries == 0)
-		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
-			"ConfigMap \"%s\" has no entry, expected one that holds the OpenAPI document",
-			map);
-	else if (entries == 1)
-		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
-			"ConfigMap \"%s\": its entry is not valid base64", map);
-	else
-		inputs_problem(in, PROBLEM_INVALID, REASON_AMBIGUOUS_DEFINITION,
-			"ConfigMap \"%s\" has %zu entries, expected one; give each document a ConfigMap of its own "
-			"and list them in spec.definition.swaggerConfigmapNames",
-			map, entries);
-}
 
 static void find_document(struct inputs *in, const char *map)
 {
@@ -56,10 +45,40 @@ static void find_document(struct inputs *in, const char *map)
 			"ConfigMap \"%s\" not found in namespace \"%s\"; create it with the OpenAPI document as its "
 			"only entry, or correct spec.definition",
 			map, in->ns);
-	else if (data_only_entry(in->arena, o->json, &d.key, &d.bytes, &d.n, &entries))
+	else if (data_only_entry(in->arena, o->json, &d.key, &d.bytes, &d.n, &entries) ||
+		 entries > 1)
 		in->definitions[in->n_documents++] = d;
+	else if (entries == 0)
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
+			"ConfigMap \"%s\" has no entry, expected one that holds the OpenAPI document",
+			map);
 	else
-		ambiguous(in, map, entries);
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
+			"ConfigMap \"%s\": its entry is not valid base64", map);
+}
+
+/* Builds and the history get a document with several files as one text. */
+static bool entries_merge(struct arena *a, const struct inputs *in, const char *map,
+	struct toolkit_document *ret, struct err *err)
+{
+	if (!configmap_merge(a, world_get(in->world, KIND_CONFIG_MAP, in->ns, map), "", ret, err))
+		return false;
+	if (ret->errors.n > 0)
+		return true; /* the scan reports them */
+	ret->text = document_text(a, ret, err);
+	ret->n = span_of(ret->text).n;
+	return ret->text != NULL;
+}
+
+static bool document_parse(struct arena *a, const struct inputs *in, const struct definition *from,
+	struct toolkit_document *ret, struct err *err)
+{
+	if (!from->bytes)
+		return entries_merge(a, in, from->config_map, ret, err);
+	ret->text = arena_dupn(a, from->bytes, from->n);
+	ret->n = from->n;
+	/* The scan parses a small broken document again, for its diagnostics. */
+	return toolkit_parse(a, ret, err) || ret->n <= MAX_READABLE;
 }
 
 static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
@@ -71,17 +90,18 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
 	for (size_t before = arena_used(a); n < in->n_documents; n++) {
 		const struct definition *from = &in->definitions[n];
 		struct toolkit_document *d = &ret->documents[n];
+		bool ok = false;
 		struct err err;
 
-		*d = (struct toolkit_document){ .name = arena_dup(a, from->config_map),
-			.text = arena_dupn(a, from->bytes, from->n),
-			.n = from->n };
 		if (arena_used(a) - before > MAX_MEMORY)
 			err_set(&err, ERR_LIMIT,
 				"the documents are too large for one gateway: split them among several APIs");
-		else if (toolkit_parse(a, d, &err) || d->n <= MAX_READABLE)
-			continue; /* the scan parses a small broken one again, for its diagnostics
-				   */
+		else
+			ok = document_parse(a, in, from, d, &err);
+		d->name = arena_dup(a, from->config_map);
+		if (ok)
+			continue;
+		ret->is_ambiguous = err.code == ERR_CONFLICT;
 		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", d->name, err.msg);
 		return ret;
 	}
@@ -105,8 +125,15 @@ static void scan_documents(struct inputs *in)
 	in->documents = parsed->documents;
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
+	for (size_t i = 0; in->scanned && i < in->n_documents; i++)
+		if (!in->definitions[i].bytes)
+			in->definitions[i] = (struct definition){ in->definitions[i].config_map,
+				MERGED_ENTRY, in->documents[i].text, in->documents[i].n };
 	if (parsed->error)
-		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s", parsed->error);
+		inputs_problem(in, PROBLEM_INVALID,
+			parsed->is_ambiguous ? REASON_AMBIGUOUS_DEFINITION
+					     : REASON_INVALID_DEFINITION,
+			"%s", parsed->error);
 	else if (in->scan.diagnostics.errors > 0)
 		inputs_problem(in, PROBLEM_INVALID,
 			in->scan.has_interceptors ? REASON_INTERCEPTOR

@@ -19,6 +19,8 @@ static char *error_text(struct arena *a, const struct toolkit_diagnostic *d)
 	str_init(&s, a, MESSAGE_MAX);
 	if (!str_empty(d->document))
 		str_addf(&s, "ConfigMap \"%s\", ", d->document);
+	if (d->file)
+		str_addf(&s, "entry \"%s\", ", d->file);
 	if (d->line > 0)
 		str_addf(&s, "line %zu, ", d->line);
 	if (!str_empty(d->path))

@@ -39,7 +39,7 @@ struct problem {
 struct definition {
 	const char *config_map;
 	const char *key;   /* file name in it */
-	const char *bytes; /* as stored: text or gzip */
+	const char *bytes; /* as stored: text or gzip. Of several entries: merged */
 	size_t n;
 };
 

@@ -21,7 +21,7 @@ static const struct flag_row rows[] = {
 	{ "provider", 'r', TEXT(provider), "USER", "provider of the API" },
 	{ "owner", 'o', TEXT(owner), "USER", "owner of the application" },
 	{ "from-file", 'f', LIST(files), "FILE",
-		"OpenAPI document, or project folder; repeat it for more documents" },
+		"OpenAPI document, or its folder; repeat it for more documents" },
 	{ "backend", 0, LIST(backends), "URL",
 		"URL or TargetEndpoint that gets the calls; repeat it for more" },
 	{ "base-path", 0, TEXT(base_path), "PATH", "where callers find the API, as /orders/v1" },

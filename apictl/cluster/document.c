@@ -8,10 +8,11 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/gzip.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
-#include "toolkit/toolkit.h"
+#include "toolkit/cli/files.h"
 
 /* ---- files ---- */
 
@@ -29,8 +30,23 @@ static bool folder_has_files(const char *path)
 	return false;
 }
 
-/* Where the document stands in the folder of an API Manager project. */
-static bool find_in_project(struct arena *a, const char *folder, const char **ret, struct err *err)
+static bool root_find(struct arena *a, const char *folder, struct document *ret, struct err *err)
+{
+	struct toolkit_document *found;
+	size_t n = 0;
+
+	if (!documents_load(a, folder, REACH_NEARBY, &found, &n, err) || n != 1)
+		return err_set(err, ERR_INVALID,
+			"%s: the folder has neither Meta-information/swagger.yaml nor exactly one document; name the OpenAPI file itself",
+			folder);
+	ret->path = path_join(a, folder, found->name);
+	ret->whole = found;
+	return true;
+}
+
+/* An API Manager project has its document at a fixed place. */
+static bool find_in_folder(
+	struct arena *a, const char *folder, struct document *ret, struct err *err)
 {
 	const char *interceptors = arena_printf(a, "%s/Interceptors", folder);
 	const char *path = arena_printf(a, "%s/Meta-information/swagger.yaml", folder);
@@ -42,10 +58,8 @@ static bool find_in_project(struct arena *a, const char *folder, const char **re
 			"instead (x-apim-request-hook of the document)",
 			interceptors);
 	if (stat(path, &st) != 0)
-		return err_set(err, ERR_INVALID,
-			"%s: the folder has no Meta-information/swagger.yaml; name the OpenAPI file itself",
-			folder);
-	*ret = path;
+		return root_find(a, folder, ret, err);
+	ret->path = path;
 	return true;
 }
 
@@ -120,6 +134,58 @@ static bool is_openapi(struct arena *a, const struct document *d, struct err *er
 	return true;
 }
 
+/* ---- several files ---- */
+
+/* Returns the size of the entry. */
+static size_t entry_add(
+	struct arena *a, struct json *entries, const struct toolkit_document *file, bool is_binary)
+{
+	size_t n = file->n;
+	const char *text = is_binary ? gzip_pack(a, file->text, n, &n) : file->text;
+
+	json_set_str(a, entries, file->name,
+		is_binary ? base64_encode(a, text, n) : arena_dupn(a, text, n));
+	return strlen(file->name) + n;
+}
+
+static bool entries_make(struct arena *a, struct document *d, struct err *err)
+{
+	const struct toolkit_document root = { .name = d->key, .text = d->text, .n = d->n };
+	struct json *entries = json_object(a);
+	size_t size = strlen(d->key) + d->n;
+
+	vec_foreach (const struct toolkit_document *, part, &d->whole->parts) {
+		size += strlen(part->name) + part->n;
+		d->is_binary |= !utf8_ok(part->text, part->n);
+	}
+	d->is_binary |= size > DOCUMENT_MAX;
+	size = entry_add(a, entries, &root, d->is_binary);
+	vec_foreach (const struct toolkit_document *, part, &d->whole->parts) {
+		if (json_get(entries, part->name))
+			return err_set(err, ERR_INVALID,
+				"%s: two of its files would be the entry \"%s\" of the ConfigMap; rename one",
+				d->path, part->name);
+		size += entry_add(a, entries, part, d->is_binary);
+	}
+	d->entries = entries;
+	return size <= DOCUMENT_MAX ||
+	       err_set(err, ERR_INVALID,
+		       "%s: its files have more than %d bytes even when compressed, the limit of a ConfigMap; split the API or leave out examples",
+		       d->path, DOCUMENT_MAX);
+}
+
+static bool parts_read(struct arena *a, struct document *d, struct err *err)
+{
+	struct toolkit_document *root = arena_alloc(a, sizeof(*root));
+	struct vec files = { 0 };
+
+	*root = (struct toolkit_document){ .name = d->path, .text = d->text, .n = d->n };
+	vec_add(a, &files, root);
+	if (!d->whole)
+		d->whole = documents_assemble(a, "", &files, REACH_NEARBY).at[0];
+	return d->whole->parts.n == 0 || entries_make(a, d, err);
+}
+
 bool document_read(struct arena *a, const char *path, struct document *ret, struct err *err)
 {
 	struct document d = { .path = path };
@@ -129,7 +195,7 @@ bool document_read(struct arena *a, const char *path, struct document *ret, stru
 		return err_set(err, ERR_INVALID, "%s: %s; check the path given with --from-file",
 			path,
 			strerror(errno)); // NOLINT(concurrency-mt-unsafe)
-	if (S_ISDIR(st.st_mode) && !find_in_project(a, path, &d.path, err))
+	if (S_ISDIR(st.st_mode) && !find_in_folder(a, path, &d, err))
 		return false;
 	if (!path_read(a, d.path, &d.text, &d.n, err))
 		return false;
@@ -150,6 +216,8 @@ bool document_read(struct arena *a, const char *path, struct document *ret, stru
 	if (!is_openapi(a, &d, err))
 		return false;
 	d.key = entry_key(a, d.path);
+	if (!parts_read(a, &d, err))
+		return false;
 	*ret = d;
 	return true;
 }

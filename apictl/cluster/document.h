@@ -10,6 +10,8 @@
 
 struct arena;
 struct err;
+struct json;
+struct toolkit_document;
 
 enum {
 	/* What a ConfigMap holds, less some room for its key and metadata. */
@@ -23,11 +25,17 @@ struct document {
 	size_t n;
 	const char *packed; /* gzip, if the text is too large for a ConfigMap; else NULL */
 	size_t packed_n;
+	const struct toolkit_document *whole; /* with the files that it refers to */
+
+	/* If there are such files: all entries of the ConfigMap, for `data` or `binaryData`. */
+	const struct json *entries;
+	bool is_binary;
 };
 
-/* A file, or the folder of an API Manager project. UTF-16 with a byte-order mark becomes UTF-8.
- * Refused, with what to do about it: missing, empty or too large files, other encodings, what is
- * not YAML or JSON, what is not an OpenAPI document, projects with interceptors. */
+/* A file, a folder with one document, or the folder of an API Manager project. UTF-16 with a
+ * byte-order mark becomes UTF-8. Refused, with what to do about it: missing, empty or too large
+ * files, other encodings, what is not YAML or JSON, what is not an OpenAPI document, projects with
+ * interceptors. */
 bool document_read(
 	struct arena *a, const char *path, struct document *ret, struct err *err) MUST_CHECK;
 

@@ -63,7 +63,7 @@ static bool documents_check(
 	size_t n = 0;
 
 	vec_foreach (const struct document *, d, documents)
-		texts[n++] = (struct toolkit_document){ .name = d->path, d->text, d->n };
+		texts[n++] = *d->whole;
 	/* An API with an image of its own is not compiled. */
 	(api->image ? toolkit_scan : toolkit_check_inputs)(a,
 		&(struct toolkit_inputs){

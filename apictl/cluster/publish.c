@@ -139,6 +139,10 @@ static bool apply(struct cli *cli, struct json *body, const struct json *live, s
 static struct json *configmap_body(
 	struct cli *cli, const char *name, const char *key, const struct document *d)
 {
+	if (d->entries)
+		return json_format(cli->arena,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s},%s:%j}",
+			name, cli->ns, d->is_binary ? "binaryData" : "data", d->entries);
 	return json_format(cli->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'namespace':%s},%s:{%s:%s}}",
 		name, cli->ns, d->packed ? "binaryData" : "data", key,
@@ -174,17 +178,28 @@ static bool replace_document(
 	       create(cli, json_prune(body), true, err);
 }
 
+/* Another key would stand beside those that another field manager owns. */
+static bool apply_replaces_entries(const struct json *live, const struct document *d)
+{
+	const bool is_binary = d->entries ? d->is_binary : d->packed != NULL;
+	const struct json *data = json_get(live, is_binary ? "binaryData" : "data");
+
+	json_foreach (entry, d->entries ? data : NULL)
+		if (!json_get(d->entries, json_key(entry)))
+			return false;
+	return (d->entries || json_len(data) == 1) &&
+	       !json_len(json_get(live, is_binary ? "data" : "binaryData"));
+}
+
 bool publish_document(struct cli *cli, const char *name, const struct document *d,
 	const struct json *live, struct err *err)
 {
-	const struct json *data = json_get(live, d->packed ? "binaryData" : "data");
+	const struct json *first = json_first(json_get(live, d->packed ? "binaryData" : "data"));
 
 	if (!live)
 		return create_document(cli, name, d, err);
-	/* Another key would stand beside the one that another field manager owns. */
-	if (json_len(data) == 1 && !json_len(json_get(live, d->packed ? "data" : "binaryData")))
-		return apply(
-			cli, configmap_body(cli, name, json_key(json_first(data)), d), live, err);
+	if (apply_replaces_entries(live, d))
+		return apply(cli, configmap_body(cli, name, json_key(first), d), live, err);
 	return replace_document(cli, live, d, err);
 }
 

@@ -5,6 +5,7 @@
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "toolkit/merge/configmap.h"
 
 static bool same_number(
 	const struct args *args, size_t documents, size_t definitions, struct err *err)
@@ -30,6 +31,20 @@ static bool update_documents(
 	return true;
 }
 
+static bool stored_document_read(struct arena *a, const struct json *map, struct document *d)
+{
+	struct toolkit_document *whole = arena_alloc(a, sizeof(*whole));
+	struct err ignored;
+	size_t entries;
+
+	if (!data_only_entry(a, map, &d->key, &whole->text, &whole->n, &entries) &&
+		!configmap_merge(a, map, arena_printf(a, "%s/", d->path), whole, &ignored))
+		return false;
+	whole->name = d->path;
+	d->whole = whole;
+	return true;
+}
+
 /* New settings are checked against the documents in the cluster. One that cannot be read is left to
  * the operator, which names it in the status. */
 static bool documents_get(
@@ -38,12 +53,11 @@ static bool documents_get(
 	vec_foreach (const char *, name, names) {
 		struct document *d = arena_alloc(cli->arena, sizeof(*d));
 		const struct json *map;
-		size_t entries;
 
 		if (!publish_get(cli, KIND_CONFIG_MAP, name, &map, err))
 			return false;
 		d->path = arena_printf(cli->arena, "configmap/%s", name);
-		if (!map || !data_only_entry(cli->arena, map, &d->key, &d->text, &d->n, &entries)) {
+		if (!map || !stored_document_read(cli->arena, map, d)) {
 			ret->n = 0;
 			break;
 		}

@@ -58,12 +58,12 @@ spec:
                     configmapName:
                       type: string
                       description: >-
-                        A ConfigMap of the same namespace whose only entry is the OpenAPI document. Has no effect beside a
-                        non-empty swaggerConfigmapNames.
+                        A ConfigMap of the same namespace with the OpenAPI document and the files that it refers to. Has no effect
+                        beside a non-empty swaggerConfigmapNames.
                     swaggerConfigmapNames:
                       type: array
                       description: >-
-                        ConfigMaps of the same namespace, each with one OpenAPI document as its only entry. With two or more, one
+                        ConfigMaps of the same namespace, each with one OpenAPI document and its files. With two or more, one
                         gateway serves them all. A name that occurs twice counts once.
                       x-kubernetes-list-type: atomic
                       items: {type: string}

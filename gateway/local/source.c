@@ -1,10 +1,8 @@
 #include "gateway/local/source.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "api-svc/reconcile.h"
@@ -64,24 +62,9 @@ const char *source_version(struct arena *a, const struct source *s)
 
 /* ---- documents alone ---- */
 
-/* The toolkit reads folders, so a single document is linked into one. */
-static const char *documents_folder(struct arena *a, const char *path, const char *dir)
+static int documents_compile(const struct source *s, const char *dir)
 {
-	const char *folder = arena_printf(a, "%s/documents", dir);
-	char target[PATH_MAX];
-	struct stat st;
-
-	if (stat(path, &st) == 0 && S_ISREG(st.st_mode) && realpath(path, target) &&
-		mkdir(folder, 0700) == 0 &&
-		symlink(target, arena_printf(a, "%s/%s", folder, basename(path))) == 0)
-		return folder;
-	return path;
-}
-
-static int documents_compile(struct arena *a, const struct source *s, const char *dir)
-{
-	const char *argv[5 + 2 * ARRAY_LEN(option_files)] = { s->toolkit, "build",
-		documents_folder(a, s->path, dir), dir };
+	const char *argv[5 + 2 * ARRAY_LEN(option_files)] = { s->toolkit, "build", s->path, dir };
 	size_t n = 4;
 	int status;
 
@@ -189,6 +172,22 @@ static bool file_parse(
 	return err_wrap(err, "%s", file->name);
 }
 
+/* The documents with their other files, and the scripts. */
+static struct vec files_assemble(struct arena *a, const struct vec *files)
+{
+	struct vec texts = { 0 };
+	struct vec all;
+
+	vec_foreach (struct toolkit_document *, file, files)
+		if (!str_ends(file->name, ".lua"))
+			vec_add(a, &texts, file);
+	all = documents_assemble(a, "", &texts, REACH_NEARBY);
+	vec_foreach (struct toolkit_document *, file, files)
+		if (str_ends(file->name, ".lua"))
+			vec_add(a, &all, file);
+	return all;
+}
+
 static void api_add_default(struct arena *a, const struct vec *files, struct vec *manifests)
 {
 	struct manifest *api = arena_alloc(a, sizeof(*api));
@@ -228,7 +227,8 @@ int source_compile(struct arena *a, const struct source *s, const char *dir, str
 		if (!file_parse(a, file, manifests.n > 0, &err))
 			return fail(&err);
 	if (manifests.n == 0)
-		return documents_compile(a, s, dir);
+		return documents_compile(s, dir);
+	files = files_assemble(a, &files);
 	api_add_default(a, &files, &manifests);
 	(void)configmaps_generate(a, &files, &manifests);
 	(void)manifests_check(a, &manifests, &diagnostics);

@@ -110,6 +110,23 @@ def a_laptop_serves_the_manifests_of_a_cluster(world, _):
 
 
 @story
+def a_laptop_serves_a_document_in_several_files(world, _):
+    folder = manifests(world, "split")
+    root = json.loads(document())
+    root["paths"]["/split"] = {"$ref": "paths/split.yaml"}
+    (folder / "openapi.json").write_text(json.dumps(root | {"x-apim-validation": {"requests": "enforce"}}))
+    (folder / "paths").mkdir()
+    (folder / "paths/split.yaml").write_text("get: {x-wso2-disable-security: true, parameters: [{name: n, in: query, schema: {$ref: ../n.yaml}}]}")
+    (folder / "n.yaml").write_text("type: integer")
+    gateway = serve(world, folder)
+    assert [get(gateway, f"/orders/split?n={n}")[0] for n in ("1", "x")] == [200, 400]
+    assert gateway.stop(signal.SIGQUIT) == 0
+    (folder / "n.yaml").write_text("\ntype: int")
+    done = subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and "n.yaml:2: " in done.stderr, done
+
+
+@story
 def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     folder = manifests(world, "edited")
     gateway = serve(world, folder, "--watch")

@@ -12,6 +12,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/cli/manifest.h"
+#include "toolkit/merge/merge.h"
 
 struct generator {
 	struct arena *a;
@@ -39,8 +40,7 @@ bool file_is_openapi(struct arena *a, struct toolkit_document *file)
 {
 	struct err ignored;
 
-	return (file->root || toolkit_parse(a, file, &ignored)) &&
-	       (json_get(file->root, "openapi") || json_get(file->root, "swagger"));
+	return (file->root || toolkit_parse(a, file, &ignored)) && file_has_version(file);
 }
 
 static bool paths_share_folder(const char *x, const char *y)
@@ -103,12 +103,16 @@ static void documents_add(struct generator *g, const struct manifest *m, const s
 			configmap_exists(g, ns, name)
 				? NULL
 				: document_find(g, m, name, api->definitions.n == 1);
+		struct json *entries;
 
 		if (!file)
 			continue;
-		json_set_str(g->a,
-			json_sub(g->a, configmap_add(g, file->name, ns, name), "binaryData"),
-			base_name(file->name), base64_encode(g->a, file->text, file->n));
+		entries = json_sub(g->a, configmap_add(g, file->name, ns, name), "binaryData");
+		json_set_str(g->a, entries, path_as_key(g->a, base_name(file->name)),
+			base64_encode(g->a, file->text, file->n));
+		vec_foreach (const struct toolkit_document *, part, &file->parts)
+			json_set_str(g->a, entries, part->name,
+				base64_encode(g->a, part->text, part->n));
 		vec_add(g->a, &g->used, file);
 	}
 }

@@ -12,9 +12,11 @@
 #include "lib/base/file.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
+#include "toolkit/cli/parts.h"
 
 enum {
-	MAX_DEPTH = 8
+	MAX_DEPTH = 8,
+	MAX_FILES = 20000, /* a document may have a file for each schema */
 };
 
 static bool failed(struct err *err, const char *path)
@@ -52,14 +54,6 @@ bool folder_make(const char *path, struct err *err)
 	return mkdir(path, 0755) == 0 || errno == EEXIST || failed(err, path);
 }
 
-static bool is_document(const char *name)
-{
-	const char *end = strrchr(name, '.');
-
-	return end && (str_eq_nocase(end, ".yaml") || str_eq_nocase(end, ".yml") ||
-			      str_eq_nocase(end, ".json") || str_eq_nocase(end, ".gz"));
-}
-
 static bool is_script(const char *name)
 {
 	return str_ends(name, ".lua");
@@ -67,7 +61,7 @@ static bool is_script(const char *name)
 
 static bool is_document_or_script(const char *name)
 {
-	return is_document(name) || is_script(name);
+	return name_is_of_document(name) || is_script(name);
 }
 
 /* The names that a walk collects. */
@@ -139,15 +133,15 @@ static bool read_all(struct arena *a, const char *folder, struct vec *names,
 bool documents_read(struct arena *a, const char *folder, struct toolkit_document **ret,
 	size_t *ret_n, struct err *err)
 {
-	struct listing l = { .is_wanted = is_document };
+	struct listing l = { .is_wanted = name_is_of_document };
 
 	if (!walk(a, folder, "", 0, &l, err))
 		return false;
-	if (l.files.n == 0 || l.files.n > TOOLKIT_MAX_DOCUMENTS)
+	if (l.files.n == 0 || l.files.n > MAX_FILES)
 		return err_set(err, ERR_INVALID,
-			"%s: %zu OpenAPI documents (*.yaml, *.yml, *.json), "
+			"%s: %zu OpenAPI files (*.yaml, *.yml, *.json), "
 			"expected 1 to %d",
-			folder, l.files.n, TOOLKIT_MAX_DOCUMENTS);
+			folder, l.files.n, MAX_FILES);
 	*ret_n = l.files.n;
 	return read_all(a, folder, &l.files, ret, err);
 }
@@ -168,7 +162,7 @@ bool scripts_read(struct arena *a, const char *folder, struct toolkit_document *
 
 struct vec broken_links_find(struct arena *a, const char *folder)
 {
-	struct listing l = { .is_wanted = is_document };
+	struct listing l = { .is_wanted = name_is_of_document };
 	struct err ignored;
 
 	return walk(a, folder, "", 0, &l, &ignored) ? l.broken_links : (struct vec){ 0 };
@@ -188,11 +182,17 @@ char *path_join(struct arena *a, const char *folder, const char *name)
 	return arena_printf(a, "%s%s%s", folder, str_ends(folder, "/") ? "" : "/", name);
 }
 
+bool path_is_folder(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
 bool path_files_read(struct arena *a, const char *path, struct vec *files, struct err *err)
 {
 	struct toolkit_document *found = arena_alloc(a, sizeof(*found));
-	struct stat st;
-	const bool is_folder = stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+	const bool is_folder = path_is_folder(path);
 	size_t n = 1;
 
 	if (is_folder ? !documents_read(a, path, &found, &n, err)
@@ -219,4 +219,27 @@ struct vec paths_list(struct arena *a, const char *path)
 	if (paths.n == 0)
 		vec_add(a, &paths, arena_dup(a, path));
 	return paths;
+}
+
+bool documents_load(struct arena *a, const char *path, enum reach reach,
+	struct toolkit_document **ret, size_t *ret_n, struct err *err)
+{
+	struct toolkit_document *found = arena_alloc(a, sizeof(*found));
+	const bool is_folder = path_is_folder(path);
+	struct vec files = { 0 };
+	size_t n = 1;
+
+	if (is_folder ? !documents_read(a, path, &found, &n, err)
+		      : !document_file_read(a, path, found, err))
+		return false;
+	for (size_t i = 0; i < n; i++)
+		vec_add(a, &files, &found[i]);
+	files = documents_assemble(a, is_folder ? path : "", &files, reach);
+	*ret = arena_alloc(a, (files.n + 1) * sizeof(**ret));
+	*ret_n = 0;
+	vec_foreach (const struct toolkit_document *, d, &files)
+		(*ret)[(*ret_n)++] = *d;
+	return (files.n > 0 && files.n <= TOOLKIT_MAX_DOCUMENTS) ||
+	       err_set(err, ERR_INVALID, "%s: %zu OpenAPI documents, expected 1 to %d", path,
+		       files.n, TOOLKIT_MAX_DOCUMENTS);
 }

@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 #include "lib/base/attr.h"
-#include "toolkit/toolkit.h"
+#include "toolkit/cli/parts.h"
 
 struct arena;
 struct err;
@@ -21,6 +21,10 @@ bool folder_make(const char *path, struct err *err) MUST_CHECK; /* also when it 
  * ConfigMaps, are left out. A document's name is its path below the folder. */
 bool documents_read(struct arena *a, const char *folder, struct toolkit_document **ret,
 	size_t *ret_n, struct err *err) MUST_CHECK;
+
+/* The documents of a folder, or the one of a file, each merged with its other files. */
+bool documents_load(struct arena *a, const char *path, enum reach reach,
+	struct toolkit_document **ret, size_t *ret_n, struct err *err) MUST_CHECK;
 
 /* const char *: the names that documents_read skips because they lead to no file. */
 struct vec broken_links_find(struct arena *a, const char *folder);
@@ -41,6 +45,7 @@ bool path_files_read(
 /* const char *: the paths of the documents and scripts below a folder, or else the path itself. */
 struct vec paths_list(struct arena *a, const char *path);
 
+bool path_is_folder(const char *path);
 char *path_join(struct arena *a, const char *folder, const char *name);
 
 #endif

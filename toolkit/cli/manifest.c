@@ -13,6 +13,7 @@
 #include "lib/yaml/yaml.h"
 #include "toolkit/cli/manifest_spec.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/merge/configmap.h"
 #include "toolkit/openapi/reader.h"
 
 static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
@@ -103,16 +104,20 @@ static bool document_find(
 	struct reader *r = k->r;
 	const struct place p = { .path = arena_printf(r->a, "ConfigMap %s", name) };
 	const struct manifest *m = configmap_find(k, name);
+	const char *document;
 	const char *key;
+	struct err err;
 	size_t count;
 
 	if (!m)
 		return reader_refuse(r, "DefinitionNotFound", p,
 			"is not among the manifests for the namespace of its API; add it or its document, or correct the name");
-	ret->name = arena_printf(r->a, "%s#%s", m->file, name);
-	return data_only_entry(r->a, m->object, &key, &ret->text, &ret->n, &count) ||
-	       reader_refuse(
-		       r, "InvalidDocument", p, "has %zu entries, expected one document", count);
+	document = arena_printf(r->a, "%s#%s", m->file, name);
+	if (!data_only_entry(r->a, m->object, &key, &ret->text, &ret->n, &count) &&
+		!configmap_merge(r->a, m->object, arena_printf(r->a, "%s/", document), ret, &err))
+		return reader_refuse(r, "InvalidDocument", p, "%s", err.msg);
+	ret->name = document;
+	return true;
 }
 
 /* Sets no scripts if one of their ConfigMaps is not among the manifests. */

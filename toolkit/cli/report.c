@@ -21,8 +21,8 @@ char *report_json(struct arena *a, const struct toolkit_diagnostics *list)
 		json_add(all,
 			json_format(a,
 				"{'severity':%s,'code':%s,'file':%s,'line':%l,'path':%s,'message':%s}",
-				severity_name(d), d->code, d->document, (int64_t)d->line, d->path,
-				d->message));
+				severity_name(d), d->code, diagnostic_file(d), (int64_t)d->line,
+				d->path, d->message));
 	return json_pretty(a, json_format(a, "{'errors':%l,'warnings':%l,'diagnostics':%j}",
 				      (int64_t)list->errors, (int64_t)list->warnings, all));
 }
@@ -30,15 +30,15 @@ char *report_json(struct arena *a, const struct toolkit_diagnostics *list)
 /* A line inside a manifest's document is not a line of the file. */
 static int64_t line_in_file(const struct toolkit_diagnostic *d)
 {
-	return d->line > 0 && !strchr(d->document, '#') ? (int64_t)d->line : 1;
+	return d->line > 0 && !strchr(diagnostic_file(d), '#') ? (int64_t)d->line : 1;
 }
 
 static struct json *location_json(struct arena *a, const struct toolkit_diagnostic *d)
 {
 	struct str uri;
 
-	str_init(&uri, a, 3 * strlen(d->document) + 1);
-	for (const char *c = d->document; *c && *c != '#'; c++)
+	str_init(&uri, a, 3 * strlen(diagnostic_file(d)) + 1);
+	for (const char *c = diagnostic_file(d); *c && *c != '#'; c++)
 		(*c == '/' ? str_add : str_add_url)(&uri, (const char[]){ *c, '\0' });
 	return json_format(a,
 		"[{'physicalLocation':{'artifactLocation':{'uri':%s},'region':{'startLine':%l}}}]",
@@ -54,7 +54,7 @@ char *report_sarif(struct arena *a, const struct toolkit_diagnostics *list)
 			json_format(a,
 				"{'ruleId':%s,'level':%s,'message':{'text':%s},'locations':%j}",
 				d->code, severity_name(d), toolkit_diagnostic_text(a, d),
-				*d->document ? location_json(a, d) : json_array(a)));
+				*diagnostic_file(d) ? location_json(a, d) : json_array(a)));
 	return json_pretty(a,
 		json_format(a,
 			"{'version':'2.1.0','runs':[{'tool':{'driver':{'name':'toolkit','version':%s}},"
@@ -78,7 +78,7 @@ char *report_github(struct arena *a, const struct toolkit_diagnostic *d)
 	const char *text = toolkit_diagnostic_text(a, d);
 
 	return arena_printf(a, "::%s file=%s,line=%lld,title=%s::%s", severity_name(d),
-		github_escape(a, d->document, strcspn(d->document, "#"), "%\r\n:,"),
+		github_escape(a, diagnostic_file(d), strcspn(diagnostic_file(d), "#"), "%\r\n:,"),
 		(long long)line_in_file(d), d->code, github_escape(a, text, strlen(text), "%\r\n"));
 }
 

@@ -15,6 +15,7 @@
 #include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/paths.h"
+#include "toolkit/openapi/reference.h"
 #include "toolkit/openapi/resource.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
@@ -45,6 +46,8 @@ static void tell_syntax(struct reader *r, const char *message)
 
 bool toolkit_parse(struct arena *a, struct toolkit_document *d, struct err *err)
 {
+	if (d->errors.n > 0)
+		return err_set(err, ERR_INVALID, "%s", toolkit_diagnostic_text(a, d->errors.at[0]));
 	if (d->root)
 		return true;
 	if (!gzip_unpack(a, &d->text, &d->n, TOOLKIT_MAX_DOCUMENT_BYTES, err))
@@ -56,18 +59,29 @@ bool toolkit_parse(struct arena *a, struct toolkit_document *d, struct err *err)
 	return d->root != NULL;
 }
 
-static const struct json *parse(struct reader *r, const struct toolkit_document *given)
+bool openapi_parse(struct reader *r, struct toolkit_document *d)
 {
-	struct toolkit_document d = *given;
 	struct err err;
 
-	if (toolkit_parse(r->a, &d, &err))
-		r->lines = d.lines;
-	else if (d.n > TOOLKIT_MAX_DOCUMENT_BYTES)
+	vec_foreach (const struct toolkit_diagnostic *, error, &d->errors) {
+		struct toolkit_diagnostic *copy = arena_alloc(r->a, sizeof(*copy));
+
+		*copy = *error;
+		copy->document = r->document;
+		vec_add(r->a, &r->diagnostics->list, copy);
+		r->diagnostics->errors++;
+	}
+	if (d->errors.n > 0)
+		return false;
+	if (toolkit_parse(r->a, d, &err)) {
+		r->root = d->root;
+		r->lines = d->lines;
+	} else if (d->n > TOOLKIT_MAX_DOCUMENT_BYTES) {
 		reader_refuse(r, "LimitExceeded", (struct place){ .path = "" }, "%s", err.msg);
-	else
+	} else {
 		tell_syntax(r, err.msg);
-	return d.root;
+	}
+	return d->root != NULL;
 }
 
 /* ---- which OpenAPI ---- */
@@ -217,8 +231,8 @@ static void references_check(
 			reader_warn(all->r, "UnresolvedReference", p,
 				"there is no such schema; add it or correct the $ref");
 		if (*ref != '#' && !reader_has_reported(all->r, "UnresolvedReference"))
-			reader_warn(all->r, "UnresolvedReference", p,
-				"other files are not read; bundle the document into one file");
+			reader_warn(all->r, "UnresolvedReference", p, "%s",
+				reference_remedy(all->r->a, ref));
 	}
 	json_foreach (child, v)
 		if (json_first(child))
@@ -252,13 +266,14 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	const struct json *fields, struct toolkit_diagnostics *diagnostics)
 {
 	struct model *m = arena_alloc(a, sizeof(*m));
+	struct toolkit_document parsed = *d;
 	struct reader *r = &m->reader;
 	struct place root = { .path = "" };
 
 	*r = (struct reader){ .a = a, .diagnostics = diagnostics, .document = d->name };
-	root.at = r->root = parse(r, d);
-	if (!root.at)
+	if (!openapi_parse(r, &parsed))
 		return NULL;
+	root.at = r->root;
 	if (!json_is_object(root.at)) {
 		reader_refuse(r, "InvalidDocument", root,
 			"%s, expected an OpenAPI document (an object)", json_type_name(root.at));

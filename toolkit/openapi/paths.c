@@ -226,7 +226,7 @@ static bool follow(struct reader *r, struct root *root, struct place *p)
 		return true;
 	return reader_refuse(r, "InvalidDocument", place,
 		"\"%.100s\" does not refer to a path item of this document; %s", ref,
-		str_starts(ref, "#") ? "correct the $ref" : "bundle the document into one file");
+		reference_remedy(r->a, ref));
 }
 
 static bool read_template(struct reader *r, struct place p, const char *key, const char **ret)

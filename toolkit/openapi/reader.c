@@ -54,6 +54,7 @@ static void add(struct reader *r, enum toolkit_severity severity, const char *co
 	d->severity = severity;
 	d->code = code;
 	d->document = document;
+	d->file = yaml_source(r->lines, p.at ? p.at : p.around);
 	d->line = yaml_line(r->lines, p.at ? p.at : p.around);
 	d->path = p.path;
 	d->message = one_line(r->a, message);
@@ -139,13 +140,18 @@ const char *reader_text(struct reader *r, const struct json *v)
 	return json_str(v) ? json_str(v) : yaml_written(r->lines, v);
 }
 
+const char *diagnostic_file(const struct toolkit_diagnostic *d)
+{
+	return d->file ? d->file : d->document;
+}
+
 char *toolkit_diagnostic_text(struct arena *a, const struct toolkit_diagnostic *d)
 {
 	struct str s;
 
 	str_init(&s, a, (size_t)16 * 1024);
 	if (*d->document)
-		str_addf(&s, "%s:", d->document);
+		str_addf(&s, "%s:", diagnostic_file(d));
 	if (d->line > 0)
 		str_addf(&s, "%zu:", d->line);
 	if (s.len > 0)

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
@@ -58,6 +59,24 @@ const struct json *reference_child(const struct json *v, const char *token)
 	return json_at(v, (size_t)strtoul(token, NULL, 10));
 }
 
+/* json_get is linear, and a document may have thousands of components. */
+const struct json *reference_member(
+	struct arena *a, struct map *index, const struct json *v, const char *token)
+{
+	const uintptr_t address = (uintptr_t)v;
+	struct map *members = map_get(index, MAP_KEY(address));
+
+	if (!json_is_object(v))
+		return reference_child(v, token);
+	if (!members) {
+		members = arena_alloc(a, sizeof(*members));
+		json_foreach (m, v)
+			map_set(a, members, span_of(json_key(m)), (void *)(uintptr_t)m);
+		map_set(a, index, MAP_KEY(address), members);
+	}
+	return map_get(members, span_of(token));
+}
+
 struct vec reference_tokens(struct arena *a, const char *fragment)
 {
 	struct vec tokens = { 0 };
@@ -95,4 +114,35 @@ const struct json *reference_followed(
 		v = i < MAX_REFS ? reference_target(a, root, ref) : NULL;
 	}
 	return NULL;
+}
+
+const char *reference_to_member(struct arena *a, const char *object, const char *name)
+{
+	struct str s;
+
+	str_init(&s, a, strlen(object) + 3 * strlen(name) + 2);
+	str_addf(&s, "%s/", object);
+	for (; *name; name++)
+		if (*name == '~' || *name == '/' || *name == '%')
+			str_add(&s, *name == '~' ? "~0" : *name == '/' ? "~1" : "%25");
+		else
+			str_addc(&s, *name);
+	return s.ptr;
+}
+
+const char *reference_file(struct arena *a, const char *ref)
+{
+	if (ref[strcspn(ref, ":/#")] == ':' || str_starts(ref, "//"))
+		return NULL;
+	return uri_decoded(a, arena_dupn(a, ref, strcspn(ref, "#")));
+}
+
+const char *reference_remedy(struct arena *a, const char *ref)
+{
+	const char *file = reference_file(a, ref);
+
+	if (!file)
+		return "a URL is never fetched; save the file beside the document, and refer to that";
+	return *file ? "there is no such file; put it beside the document, or into its ConfigMap"
+		     : "correct the $ref";
 }

@@ -123,22 +123,33 @@ static void anchor_add(
 		vec_add(a, &resource->dynamic_anchors, anchor);
 }
 
-static bool key_is_among(const struct json *member, const char *const *keys)
+static bool key_is_among(const char *key, const char *const *keys)
 {
-	while (*keys && !str_eq(json_key(member), *keys))
+	while (*keys && !str_eq(key, *keys))
 		keys++;
 	return *keys != NULL;
 }
 
-static void schema_index(struct resources *all, const struct json *v, struct resource *resource)
+bool keyword_has_schema(const char *keyword)
 {
-	static const char *const of_one[] = { "additionalProperties", "contains", "contentSchema",
-		"else", "if", "items", "not", "propertyNames", "then", "unevaluatedItems",
-		"unevaluatedProperties", NULL };
-	static const char *const of_many[] = { "$defs", "allOf", "anyOf", "definitions",
+	static const char *const all[] = { "additionalItems", "additionalProperties", "contains",
+		"contentSchema", "else", "if", "items", "not", "propertyNames", "then",
+		"unevaluatedItems", "unevaluatedProperties", NULL };
+
+	return key_is_among(keyword, all);
+}
+
+bool keyword_has_schemas(const char *keyword)
+{
+	static const char *const all[] = { "$defs", "allOf", "anyOf", "definitions",
 		"dependentSchemas", "oneOf", "patternProperties", "prefixItems", "properties",
 		NULL };
 
+	return key_is_among(keyword, all);
+}
+
+static void schema_index(struct resources *all, const struct json *v, struct resource *resource)
+{
 	if (!json_is_object(v))
 		return;
 	if (!resource || json_get_str(v, "$id"))
@@ -146,9 +157,9 @@ static void schema_index(struct resources *all, const struct json *v, struct res
 	anchor_add(all, resource, v, "$dynamicAnchor");
 	anchor_add(all, resource, v, "$anchor");
 	json_foreach (m, v) {
-		if (key_is_among(m, of_one))
+		if (keyword_has_schema(json_key(m)))
 			schema_index(all, m, resource);
-		else if (key_is_among(m, of_many))
+		else if (keyword_has_schemas(json_key(m)))
 			json_foreach (part, m)
 				schema_index(all, part, resource);
 	}
@@ -162,10 +173,10 @@ static void document_index(struct resources *all, const struct json *v)
 	json_foreach (m, v) {
 		if (str_eq(json_key(m), "schema"))
 			schema_index(all, m, NULL);
-		else if (key_is_among(m, lists))
+		else if (key_is_among(json_key(m), lists))
 			json_foreach (schema, m)
 				schema_index(all, schema, NULL);
-		else if (!key_is_among(m, data))
+		else if (!key_is_among(json_key(m), data))
 			document_index(all, m);
 	}
 }
@@ -194,22 +205,6 @@ struct located resources_locate(
 
 /* ---- references ---- */
 
-/* json_get is linear, and a document may have thousands of components. */
-static const struct json *member_find(
-	struct resources *all, const struct json *object, const char *name)
-{
-	const uintptr_t address = (uintptr_t)object;
-	struct map *members = map_get(&all->members, MAP_KEY(address));
-
-	if (!members) {
-		members = arena_alloc(all->r->a, sizeof(*members));
-		json_foreach (m, object)
-			map_set(all->r->a, members, span_of(json_key(m)), (void *)(uintptr_t)m);
-		map_set(all->r->a, &all->members, MAP_KEY(address), members);
-	}
-	return map_get(members, span_of(name));
-}
-
 static bool pointer_follow(
 	struct resources *all, struct located start, const char *pointer, struct located *ret)
 {
@@ -220,7 +215,7 @@ static bool pointer_follow(
 		const struct json *v = ret->place.at;
 		struct place p = { .path = place_settle(all->r, ret->place).path, .key = token };
 
-		p.at = json_is_object(v) ? member_find(all, v, token) : reference_child(v, token);
+		p.at = reference_member(all->r->a, &all->members, v, token);
 		*ret = resources_locate(all, ret->resource, p);
 	}
 	return ret->place.at != NULL && ret->place.at != all->r->root;

@@ -35,6 +35,10 @@ struct resources {
 	struct map members; /* const struct json *: of the objects that pointers led through */
 };
 
+/* The value of the keyword is one schema; is a list or a map of schemas. */
+bool keyword_has_schema(const char *keyword);
+bool keyword_has_schemas(const char *keyword);
+
 struct resources *resources_index(struct reader *r);
 
 /* The schema at p, which is inside `around`; NULL: inside no other schema. */

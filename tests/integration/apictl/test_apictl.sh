@@ -185,6 +185,22 @@ test_nothing_is_changed_by_what_the_operator_refuses() {
 	grep -q "^$TMP/misspelt.yaml:5: warning: x-wso2-throtling-tier: unknown extension" "$TMP/said"
 }
 
+test_a_document_in_several_files_becomes_one_configmap() {
+	new_namespace split
+	mkdir -p "$TMP/split/paths"
+	document v1 | sed "s|^paths.*|paths: {/x: {\$ref: paths/x.yaml}}|" >"$TMP/split/api.yaml"
+	echo 'get: {}' >"$TMP/split/paths/x.yaml"
+	"$apictl" add api -n store -f "$TMP/split"
+	same '["api.yaml","paths_x.yaml"]' "$(k get configmap store-swagger -o json | jq -c '.data | keys')"
+	fails "$apictl" update api -n store --base-path /health
+	"$apictl" update api -n store --base-path /store
+	echo 'get: {x-wso2-production-endpoints: 5}' >"$TMP/split/paths/x.yaml"
+	fails "$apictl" update api -n store -f "$TMP/split/api.yaml" 2>"$TMP/said"
+	grep -q "^$TMP/split/paths/x.yaml:1: " "$TMP/said"
+	"$apictl" update api -n store -f "$TMP/next.yaml"
+	same 1 "$(k get configmap store-swagger -o json | jq '.data | length')"
+}
+
 test_add_and_update_refuse_what_toolkit_check_refuses() {
 	local flag
 	new_namespace checked

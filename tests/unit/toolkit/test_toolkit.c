@@ -276,7 +276,8 @@ static void diagnostics_are_bounded_and_counted(void **state)
 static void a_diagnostic_reads_like_a_compilers(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct toolkit_diagnostic d = { TOOLKIT_ERROR, "X", "a.yaml", 12, "paths./a.get", "wrong" };
+	struct toolkit_diagnostic d = { TOOLKIT_ERROR, "X", "a.yaml", NULL, 12, "paths./a.get",
+		"wrong" };
 
 	(void)state;
 	assert_string_equal(toolkit_diagnostic_text(a, &d), "a.yaml:12: paths./a.get: wrong");

@@ -10,7 +10,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: store-swagger, namespace: shop, uid: u, resourceVersion: "40"}
-data: {a.yaml: "x", b.yaml: "y"}
+data: {a.yaml: "openapi: 3.0.0", b.yaml: "swagger: '2.0'"}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -6,7 +6,9 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "tests/support/unit.h"
+#include "toolkit/toolkit.h"
 
 #define GOOD "openapi: 3.0.0\npaths:\n  /x: {get: {}}\n"
 
@@ -187,6 +189,46 @@ static void a_project_folder_holds_its_document_in_meta_information(void **state
 	assert_non_null(strstr(err.msg, "x-apim-request-hook"));
 }
 
+static void the_files_that_a_document_refers_to_become_entries(void **state)
+{
+	static const char root[] = "openapi: 3.0.0\npaths: {/x: {$ref: paths/x.yaml}}\n";
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *split = arena_printf(a, "%s/split", folder);
+	const char *given[2] = { split };
+
+	(void)state;
+	assert_int_equal(mkdir(split, 0700), 0);
+	assert_int_equal(mkdir(arena_printf(a, "%s/paths", split), 0700), 0);
+	given[1] = file(a, "split/api.yaml", root, strlen(root));
+	(void)file(a, "split/paths/x.yaml", "get: {}", 7);
+	(void)file(a, "split/unused.yaml", "a: b", 4);
+	for (size_t i = 0; i < ARRAY_LEN(given); i++) {
+		assert_true(document_read(a, given[i], &doc, &err));
+		assert_true(json_equal(doc.entries,
+			json_format(a, "{'api.yaml':%s,'paths_x.yaml':'get: {}'}", root)));
+	}
+}
+
+static void a_reference_reads_no_hidden_or_distant_file(void **state)
+{
+	static const char *const refs[] = { "../distant.yaml", ".hidden.yaml" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	(void)state;
+	assert_int_equal(mkdir(arena_printf(a, "%s/near", folder), 0700), 0);
+	(void)file(a, "distant.yaml", "get: {}", 7);
+	(void)file(a, "near/.hidden.yaml", "get: {}", 7);
+	for (size_t i = 0; i < ARRAY_LEN(refs); i++) {
+		const char *root =
+			arena_printf(a, "openapi: 3.0.0\npaths: {/x: {$ref: %s}}\n", refs[i]);
+
+		assert_true(
+			document_read(a, file(a, "near/api.yaml", root, strlen(root)), &doc, &err));
+		assert_null(doc.entries);
+		assert_int_equal(doc.whole->errors.n, 1);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -199,6 +241,8 @@ int main(void)
 		cmocka_unit_test(a_file_that_no_configmap_can_hold_is_refused),
 		cmocka_unit_test(a_missing_file_is_named),
 		cmocka_unit_test(a_project_folder_holds_its_document_in_meta_information),
+		cmocka_unit_test(the_files_that_a_document_refers_to_become_entries),
+		cmocka_unit_test(a_reference_reads_no_hidden_or_distant_file),
 	};
 
 	return cmocka_run_group_tests(tests, make_folder, remove_folder);
