@@ -411,10 +411,12 @@ static bool items_load(struct loading *l, const struct json *v, void *to)
 static bool discriminator_load(struct loading *l, const struct json *v, void *to)
 {
 	struct discriminator *d = arena_alloc(l->a, sizeof(*d));
+	const struct json *otherwise = json_get(v, "defaultMapping");
 
 	*(struct discriminator **)to = d;
 	return name_read(l, json_get_str(v, "propertyName"), &d->property) &&
-	       map_read(l, json_get(v, "mapping"), &d->mapping);
+	       map_read(l, json_get(v, "mapping"), &d->mapping) &&
+	       (!otherwise || schema_load(l, otherwise, &d->otherwise));
 }
 
 /* The keyword is read together with another one. */

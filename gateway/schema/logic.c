@@ -190,7 +190,8 @@ static bool subtype_is_chosen(struct evaluation *e, const struct frame *f)
 
 	for (const struct frame *g = f->up; g && g->value == f->value; g = g->up) {
 		e->steps -= (int64_t)(mapping->n / 8);
-		if (g->schema == f->schema)
+		if (g->schema == f->schema ||
+			g->schema == f->schema->logic->discriminator->otherwise)
 			return true;
 		for (size_t i = 0; i < mapping->n; i++)
 			if (mapping->at[i].schema == g->schema)
@@ -199,20 +200,27 @@ static bool subtype_is_chosen(struct evaluation *e, const struct frame *f)
 	return false;
 }
 
+static bool selected_check(struct evaluation *e, const struct frame *f, const struct schema *s)
+{
+	return s && s != f->schema ? in_place_check(e, f, s) : alternatives_check(e, f);
+}
+
 static bool subtype_check(struct evaluation *e, const struct frame *f)
 {
 	const struct discriminator *d = f->schema->logic->discriminator;
 	const struct value *tag = value_get(f->value, &d->property, &e->steps);
 
 	if (!tag)
-		return violate(e, f, &d->property, "discriminator", "is required");
+		return d->otherwise ? selected_check(e, f, d->otherwise)
+				    : violate(e, f, &d->property, "discriminator", "is required");
 	if (tag->type != VALUE_STRING)
 		return alternatives_check(e, f);
 	e->steps -= (int64_t)(d->mapping.n / 8);
 	for (const struct named *m = d->mapping.at; m < d->mapping.at + d->mapping.n; m++)
 		if (m->name.n == tag->n && memcmp(m->name.text, tag->text, tag->n) == 0)
-			return m->schema && m->schema != f->schema ? in_place_check(e, f, m->schema)
-								   : alternatives_check(e, f);
+			return selected_check(e, f, m->schema);
+	if (d->otherwise)
+		return selected_check(e, f, d->otherwise);
 	return violate_choice(e, f, &d->property, "discriminator", "must be ", &d->mapping);
 }
 

@@ -100,6 +100,7 @@ struct object_rules {
 struct discriminator {
 	struct value property;
 	struct named_list mapping; /* a value without a schema is allowed, and selects none */
+	struct schema *otherwise;  /* for other values, or none; may be NULL */
 };
 
 /* Keywords that apply other schemas to the same value, or depend on those. */

@@ -180,33 +180,38 @@ static bool mapping_resolve(
 				       arena_printf(d->a, "%s/%s", prefix, text), ret));
 }
 
+/* The schema that a value of `mapping` names. Its place.at is NULL if it selects none. */
+static struct located mapping_target(
+	struct reading *d, struct located schema, struct place p, bool has_alternatives)
+{
+	struct located target = { 0 };
+	struct candidate *c;
+
+	if (!mapping_resolve(d, schema, json_str(p.at), &target)) {
+		reader_warn(d->all->r, "UnresolvedReference", p,
+			"there is no such schema; add it or correct the mapping");
+		return (struct located){ 0 };
+	}
+	c = candidate_find(d, target.place.at);
+	if (!c) /* a discriminator never adds an alternative */
+		return has_alternatives ? (struct located){ 0 } : target;
+	c->is_mapped = true;
+	return c->schema;
+}
+
 static void mapping_add(struct reading *d, struct located schema, bool has_alternatives)
 {
 	struct reader *r = d->all->r;
-	const struct place mapping =
-		place_get(r, place_get(r, schema.place, "discriminator"), "mapping");
+	const struct place discriminator = place_get(r, schema.place, "discriminator");
+	const struct place mapping = place_get(r, discriminator, "mapping");
+	const struct place otherwise = place_get(r, discriminator, "defaultMapping");
 
-	if (!json_is_object(mapping.at))
-		return;
-	json_foreach (m, mapping.at) {
-		struct located target = { 0 };
-		struct candidate *c = NULL;
-
-		if (mapping_resolve(d, schema, json_str(m), &target)) {
-			c = candidate_find(d, target.place.at);
-		} else {
-			target.place.at = NULL;
-			reader_warn(r, "UnresolvedReference", place_member(r, mapping, m),
-				"there is no such schema; add it or correct the mapping");
-		}
-		if (c) {
-			c->is_mapped = true;
-			target = c->schema;
-		} else if (has_alternatives) {
-			target.place.at = NULL; /* a discriminator never adds an alternative */
-		}
-		selection_add(d, json_key(m), target, RANK_MAPPING);
-	}
+	if (otherwise.at)
+		d->table->otherwise = mapping_target(d, schema, otherwise, has_alternatives);
+	json_foreach (m, json_is_object(mapping.at) ? mapping.at : NULL)
+		selection_add(d, json_key(m),
+			mapping_target(d, schema, place_member(r, mapping, m), has_alternatives),
+			RANK_MAPPING);
 }
 
 struct enum_search {

@@ -17,7 +17,8 @@ struct selection {
 
 struct discriminator_table {
 	const char *property;
-	struct vec selections; /* struct selection *, by value */
+	struct vec selections;	  /* struct selection *, by value */
+	struct located otherwise; /* defaultMapping; place.at NULL: none */
 };
 
 /* The components that extend each schema of a document. Zero-initialised is ready. */

@@ -173,6 +173,8 @@ static struct json *discriminator_lower(struct lowering *l, struct located s, st
 	if (!discriminator_read(l->document->resources, &l->document->subtypes, s, &table))
 		return NULL;
 	json_set_str(l->k.a, o, "propertyName", table.property);
+	if (table.otherwise.place.at)
+		json_set(l->k.a, o, "defaultMapping", reference_to(l, table.otherwise, false));
 	vec_foreach (const struct selection *, one, &table.selections)
 		json_append(l->k.a, mapping, one->value,
 			one->schema.place.at ? reference_to(l, one->schema, false)

@@ -188,6 +188,19 @@ static void a_discriminator_selects_the_alternative(void **state UNUSED)
 	expect("{'k':'x','b':1}", "");
 }
 
+static void a_default_mapping_takes_other_values_and_none(void **state UNUSED)
+{
+	given("3.1.0",
+		"Root: {oneOf: [" REF("Cat") "," REF(
+			"Other") "],"
+				 "discriminator: {propertyName: kind, defaultMapping: Other}},"
+				 "Cat: {required: [lives]}, Other: {required: [legs]}");
+	expect("{'kind':'Cat','legs':4}", "/lives: is required");
+	expect("{'kind':'ant','legs':6}", "");
+	expect("{'kind':'ant','lives':1}", "/legs: is required");
+	expect("{'lives':1}", "/legs: is required");
+}
+
 static void a_discriminator_selects_a_schema_that_extends_its_own(void **state UNUSED)
 {
 	static const char *const alternatives[] = { "",
@@ -306,6 +319,7 @@ int main(void)
 		cmocka_unit_test(read_only_holds_through_any_composition),
 		cmocka_unit_test(a_discriminator_selects_the_alternative),
 		cmocka_unit_test(a_discriminator_selects_a_schema_that_extends_its_own),
+		cmocka_unit_test(a_default_mapping_takes_other_values_and_none),
 		cmocka_unit_test(an_error_names_the_line_and_the_value),
 		cmocka_unit_test(a_schema_is_in_the_contract_once_in_any_order_of_the_document),
 		cmocka_unit_test(json_has_the_same_limit_of_values_as_yaml),
