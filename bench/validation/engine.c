@@ -25,8 +25,7 @@ static int lines_validate(struct arena *a, const struct body_check *check)
 	size_t size = 0;
 
 	for (ssize_t n; (n = getline(&line, &size, stdin)) > 0;)
-		printf("%d\n",
-			!body_validate(a, check, (struct span){ line, (size_t)n }).is_refused);
+		printf("%d\n", !body_validate(a, check, (struct span){ line, (size_t)n }).refusal);
 	free(line);
 	return 0;
 }
@@ -36,7 +35,7 @@ static int body_time(struct arena *a, const struct body_check *check, struct spa
 	const double start = cpu_ns();
 
 	for (long i = 0; i < n; i++)
-		if (body_validate(a, check, body).is_refused) {
+		if (body_validate(a, check, body).refusal) {
 			(void)fputs("engine: the body is invalid\n", stderr);
 			return 1;
 		}
@@ -49,7 +48,7 @@ int main(int argc, char **argv)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct err err = { .msg = "usage: engine CONTRACT [BODY N]" };
 	const struct contract *c = argc > 1 ? contract_load_file(a, argv[1], &err) : NULL;
-	struct body_check check = { .level = VALIDATION_ENFORCE };
+	struct body_check check = { .format = MEDIA_JSON, .level = VALIDATION_ENFORCE };
 	struct span body = { 0 };
 
 	if (c && argc == 4)
@@ -58,7 +57,7 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "engine: %s\n", err.msg);
 		return 2;
 	}
-	check.schema = &c->schemas[c->apis->paths->operations->request->types->schema];
+	check.schema = c->schemas[c->apis->paths->operations->request->types->schema].compiled;
 	return body.at ? body_time(a, &check, body, strtol(argv[3], NULL, 10))
 		       : lines_validate(a, &check);
 }

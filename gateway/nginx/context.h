@@ -37,9 +37,10 @@ struct ctx {
 	ngx_queue_t waiting;
 	bool is_waiting;
 	size_t response_step;
-	enum refusal_id error; /* the cause of the error that a step of the response has raised */
-	struct span page;      /* replaces nginx's own body when is_page */
-	ngx_chain_t *tail;     /* the last bytes of the body, until its end */
+	enum refusal_id error;	       /* the cause of an error that a filter has raised */
+	const char *error_description; /* optional */
+	struct span page;	       /* replaces nginx's own body when is_page */
+	ngx_chain_t *tail;	       /* the last bytes of the body, until its end */
 	bool is_page;
 	bool page_sent;
 	bool has_limit_headers;

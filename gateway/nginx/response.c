@@ -62,7 +62,7 @@ static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 	if (r->err_status < NGX_HTTP_BAD_REQUEST)
 		return NGX_OK;
 	v = arena_alloc(ctx->arena, sizeof(*v));
-	fault_set(ctx->arena, error_refusal(r, ctx), v);
+	fault_describe(ctx->arena, error_refusal(r, ctx), ctx->error_description, v);
 	ctx->is_page = response_set(r, ctx, v);
 	r->err_status = (ngx_uint_t)v->status;
 	ctx->page = v->body;
@@ -316,8 +316,9 @@ static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	if (!in || !ctx)
 		return next_body(r, in);
 	if (!ctx->is_page)
-		return response_buffer_takes_body(ctx) ? response_buffer_take(r, ctx, in)
-						       : body_stream(r, ctx, in);
+		return ctx->features[FEATURE_RESPONSE_BUFFER]
+			       ? response_buffer_filter(r, ctx, in, body_stream)
+			       : body_stream(r, ctx, in);
 	for (; in; in = in->next) {
 		in->buf->pos = in->buf->last;
 		in->buf->file_pos = in->buf->file_last;

@@ -4,7 +4,7 @@
 #include "gateway/nginx/auth/introspect.h"
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/body/body.h"
-#include "gateway/nginx/body/validation.h"
+#include "gateway/nginx/body/request_validation.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/limit/replicas.h"
 
@@ -28,7 +28,7 @@ static const struct {
 	[WAIT_INTROSPECTION] = { introspect_poll, introspect_wait },
 	[WAIT_AUTHORIZATION] = { authorization_poll, authorization_wait },
 	[WAIT_BODY] = { body_poll, body_wait },
-	[WAIT_VALIDATION] = { validation_poll, budget_wait },
+	[WAIT_VALIDATION] = { request_validation_poll, budget_wait },
 	[WAIT_QUOTA] = { replicas_poll, replicas_wait },
 };
 

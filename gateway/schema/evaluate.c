@@ -266,7 +266,8 @@ enum schema_outcome schema_validate(struct arena *a, const struct schema *s, con
 
 	if (options->steps)
 		e.steps = *options->steps;
-	ok = schema_check(&e, NULL, s, v, NULL);
+	ok = options->is_partial ? partial_check(&e, &(struct frame){ .schema = s, .value = v })
+				 : schema_check(&e, NULL, s, v, NULL);
 	pattern_memory_fini(&e.patterns);
 	if (options->steps)
 		*options->steps = e.steps;

@@ -53,9 +53,10 @@ bool range_check(struct evaluation *e, const struct frame *f, struct range r, si
 bool type_is_among(const struct value *v, unsigned int types);
 bool enum_has(struct evaluation *e, const struct enum_rules *r, const struct value *v);
 
-bool array_check(struct evaluation *e, const struct frame *f);	/* array.c */
-bool object_check(struct evaluation *e, const struct frame *f); /* object.c */
-bool logic_check(struct evaluation *e, const struct frame *f);	/* logic.c */
+bool array_check(struct evaluation *e, const struct frame *f);	 /* array.c */
+bool object_check(struct evaluation *e, const struct frame *f);	 /* object.c */
+bool partial_check(struct evaluation *e, const struct frame *f); /* object.c */
+bool logic_check(struct evaluation *e, const struct frame *f);	 /* logic.c */
 
 static inline bool violations_are_wanted(const struct evaluation *e)
 {

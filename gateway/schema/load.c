@@ -460,6 +460,7 @@ static const struct keyword {
 	{ "enumJson", enum_load, IN_NODE(enums) },
 	{ "exclusiveMaximum", bound_load, NODE, 0 },
 	{ "exclusiveMinimum", bound_load, NODE, 0 },
+	{ "file", flag_load, IN_NODE(is_file) },
 	{ "format", format_load, NODE, 0 },
 	{ "if", schema_load, IN_LOGIC(condition) },
 	{ "items", items_load, ARRAY, 0 },

@@ -124,6 +124,7 @@ struct logic_rules {
 struct schema {
 	uint8_t types;
 	bool is_nullable;  /* null is valid, whatever the other keywords are */
+	bool is_file;	   /* a string is the bytes of a file */
 	uint8_t access;	   /* after linking, through all compositions */
 	uint8_t all_types; /* after linking: types, through all compositions */
 	int8_t chain; /* for linking: 0 not visited, -1 being visited, else the longest chain */

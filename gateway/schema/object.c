@@ -206,3 +206,26 @@ bool object_check(struct evaluation *e, const struct frame *f)
 			break;
 	return ok;
 }
+
+/* A further pair with the same name may still change an array or an object. */
+bool partial_check(struct evaluation *e, const struct frame *f)
+{
+	const struct object_rules *r = f->schema->object;
+	const struct logic_rules *logic = f->schema->logic;
+	bool ok = true;
+
+	e->steps -= 1 + (int64_t)f->value->n;
+	if (e->steps < 0)
+		return false;
+	for (size_t i = 0; r && i < f->value->n; i++) {
+		const struct named *p = property_find(r, &f->value->members[i].name);
+
+		if (p && p->schema && !(p->schema->all_types & (VALUE_ARRAY | VALUE_OBJECT)))
+			ok &= property_check(e, f, p->schema, i);
+	}
+	if (logic && logic->ref)
+		ok &= partial_check(e, &(struct frame){ f, logic->ref, f->value, NULL });
+	for (size_t i = 0; logic && i < logic->all.n; i++)
+		ok &= partial_check(e, &(struct frame){ f, logic->all.at[i], f->value, NULL });
+	return ok;
+}

@@ -49,6 +49,10 @@ struct schema_options {
 	int64_t *steps;	   /* replaces max_steps, and loses the steps that were taken */
 	bool is_response;  /* writeOnly applies instead of readOnly */
 
+	/* The object may get further members. Only the scalars that it has are checked, and only
+	 * against the schemas that apply whatever follows. */
+	bool is_partial;
+
 	/* Tolerates what gateways of release 9274c549 let pass: most formats, read-only members in
 	 * a request, a discriminator's choice, rounded numbers. README.md has the list. */
 	bool is_lenient;
@@ -77,5 +81,14 @@ const struct schema *schema_item(const struct schema *s, size_t index);
  * once. Subtracts its work from *steps. */
 struct vec schema_member_names(struct arena *a, const struct schema *s, int64_t *steps);
 bool schema_has_members(const struct schema *s); /* it has a keyword about objects */
+
+struct schema_size {
+	size_t min;
+	size_t max;
+	bool is_file; /* the document describes a file */
+};
+
+/* True: a string is valid if its size is within *ret, which the call narrows. */
+bool schema_limits_only_size(const struct schema *s, struct schema_size *ret);
 
 #endif

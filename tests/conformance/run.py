@@ -51,6 +51,7 @@ import tracing
 import traffic
 import transport
 import usage
+import validation
 import workers
 from backend import Backend, NameServer
 from dialog import play, read_cases
@@ -59,7 +60,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters, keycloak]
+         validation, traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters, keycloak]
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"

@@ -6,22 +6,27 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/compile/form.h"
 #include "toolkit/compile/parameter.h"
 #include "toolkit/compile/schema.h"
 #include "toolkit/openapi/reference.h"
 
 /* What a contract_body will be made of. */
 struct media {
-	const char *type;
-	size_t schema;	   /* SIZE_MAX: none */
+	struct contract_media contract;
 	struct vec places; /* struct place *: a body may satisfy any of these schemas */
 	bool is_free;	   /* one of the alternatives has no schema */
+	bool is_form;
+	const struct model_operation
+		*form_parameters; /* Swagger 2: its parameters are the fields */
 };
 
 struct body {
 	uint16_t status;
 	bool required;
-	struct vec types; /* struct media *, by type */
+	bool is_request;
+	enum validation_level level; /* of a request */
+	struct vec types;	     /* struct media *, by type */
 };
 
 struct operation_bodies {
@@ -45,42 +50,50 @@ static const char *media_type(struct arena *a, const char *key)
 	return str_lower(a, arena_dupn(a, key, n));
 }
 
-/* What a body of that type could be JSON by. */
 static bool may_be_json(const char *type)
 {
-	return str_eq(type, "application/json") || str_eq(type, "text/json") ||
-	       str_ends(type, "+json") || str_ends(type, "/*");
+	return media_format_of(span_of(type)) == MEDIA_JSON || str_ends(type, "/*");
 }
 
-/* A type may come again, with other parameters or from a joined operation. */
-static void add_media(struct bodies *b, struct reader *r, struct body *to, struct place p,
+static bool is_form(const char *type)
+{
+	const enum media_format format = media_format_of(span_of(type));
+
+	return format == MEDIA_FORM || format == MEDIA_MULTIPART;
+}
+
+/* A type may come again, with other parameters or from a joined operation. NULL: it is refused. */
+static struct media *add_media(struct bodies *b, struct reader *r, struct body *to, struct place p,
 	const char *key, struct place schema)
 {
 	const char *type = media_type(b->a, key);
 	struct media *m = NULL;
 
 	vec_foreach (struct media *, other, &to->types)
-		if (str_eq(other->type, type))
+		if (str_eq(other->contract.type, type))
 			m = other;
 	if (!body_type_ok(type)) {
 		reader_refuse(r, "InvalidDocument", p,
 			"\"%.100s\" is not a media type such as application/json", type);
-		return;
+		return NULL;
 	}
 	if (!m && to->types.n >= BODY_MAX_TYPES) {
 		reader_refuse(r, "LimitExceeded", p,
 			"more than %d media types; remove some, or use a range such as image/*",
 			BODY_MAX_TYPES);
-		return;
+		return NULL;
 	}
 	if (!m) {
 		m = arena_alloc(b->a, sizeof(*m));
-		m->type = type;
+		m->contract = (struct contract_media){ .type = type, .schema = SIZE_MAX };
+		m->is_form = to->is_request && is_form(type);
 		vec_add(b->a, &to->types, m);
 	}
-	m->is_free |= !schema.at || !may_be_json(type) || schema_is_file(r, schema.at);
+	m->is_free |=
+		!schema.at || !(m->is_form || may_be_json(type)) || schema_is_file(r, schema.at);
 	vec_add(b->a, &m->places,
 		memcpy(arena_alloc(b->a, sizeof(schema)), &schema, sizeof(schema)));
+	return m;
 }
 
 static int by_type(const void *x, const void *y)
@@ -88,7 +101,7 @@ static int by_type(const void *x, const void *y)
 	const struct media *const *a = x;
 	const struct media *const *b = y;
 
-	return strcmp((*a)->type, (*b)->type);
+	return strcmp((*a)->contract.type, (*b)->contract.type);
 }
 
 /* True if any type has a schema. */
@@ -99,8 +112,15 @@ static bool body_compile(struct bodies *b, struct reader *r, struct body *body)
 	if (body->types.n > 1)
 		qsort(body->types.at, body->types.n, sizeof(void *), by_type);
 	vec_foreach (struct media *, m, &body->types) {
-		m->schema = m->is_free ? SIZE_MAX : schemas_add(b->schemas, r, &m->places, false);
-		has_schema |= !m->is_free;
+		/* Released toolkits did not read the schemas of forms. */
+		const bool only_warns = m->is_form && body->level == VALIDATION_COMPATIBLE;
+
+		if (m->form_parameters)
+			form_read_parameters(
+				b->schemas, r, m->form_parameters, only_warns, &m->contract);
+		else if (!m->is_free)
+			m->contract.schema = schemas_add(b->schemas, r, &m->places, only_warns);
+		has_schema |= m->contract.schema != SIZE_MAX;
 	}
 	return has_schema;
 }
@@ -126,9 +146,12 @@ static void read_content(struct bodies *b, struct reader *r, struct place owner,
 
 	json_foreach (v, content.at) {
 		struct place p = place_member(r, content, v);
+		const struct place media = r->has_query ? followed(r, p) : p;
+		struct media *m =
+			add_media(b, r, to, p, json_key(v), place_get(r, media, "schema"));
 
-		add_media(b, r, to, p, json_key(v),
-			place_get(r, r->has_query ? followed(r, p) : p, "schema"));
+		if (m && m->is_form && !m->contract.encodings)
+			form_read_encodings(r, media, &m->contract);
 	}
 }
 
@@ -142,11 +165,39 @@ static void read_types(struct bodies *b, struct reader *r, struct place operatio
 
 	json_foreach (v, list)
 		if (json_str(v)) {
-			add_media(b, r, to, operation, json_str(v), schema);
+			(void)add_media(b, r, to, operation, json_str(v), schema);
 			n++;
 		}
 	if (n == 0)
-		add_media(b, r, to, operation, "application/json", schema);
+		(void)add_media(b, r, to, operation, "application/json", schema);
+}
+
+static bool form_is_required(const struct model_operation *op)
+{
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		if (p->in == PARAMETER_IN_FORM && p->required)
+			return true;
+	return false;
+}
+
+/* Released gateways required no form, and took JSON for the type of one without `consumes`. */
+static void form_of_swagger2(
+	struct bodies *b, struct reader *r, const struct model_operation *op, struct body *body)
+{
+	const bool is_compatible = body->level == VALIDATION_COMPATIBLE;
+	const bool has_types = json_len(op->consumes.at) > 0;
+	const bool is_joined = body->types.n > 0;
+	const struct place none = { .path = "" };
+
+	body->required &= !is_compatible && form_is_required(op);
+	if (has_types || is_compatible)
+		read_types(b, r, op->place, op->consumes.at, none, body);
+	if (!has_types) {
+		(void)add_media(b, r, body, op->place, "application/x-www-form-urlencoded", none);
+		(void)add_media(b, r, body, op->place, "multipart/form-data", none);
+	}
+	vec_foreach (struct media *, m, &body->types)
+		m->form_parameters = m->is_form && !is_joined ? op : NULL;
 }
 
 /* The body is a parameter there, or the form's fields are. The first of them decides. */
@@ -154,15 +205,16 @@ static bool request_of_swagger2(
 	struct bodies *b, struct reader *r, const struct model_operation *op, struct body *body)
 {
 	vec_foreach (const struct model_parameter *, p, &op->parameters) {
-		const bool is_body = p->in == PARAMETER_IN_BODY;
-
 		(void)followed(r, p->place); /* a missing target may have been the body */
-		if (!is_body && p->in != PARAMETER_IN_FORM)
-			continue;
-		body->required &= is_body && p->required;
-		read_types(b, r, op->place, op->consumes.at,
-			is_body ? p->schema : (struct place){ .path = "" }, body);
-		return true;
+		if (p->in == PARAMETER_IN_FORM) {
+			form_of_swagger2(b, r, op, body);
+			return true;
+		}
+		if (p->in == PARAMETER_IN_BODY) {
+			body->required &= p->required;
+			read_types(b, r, op->place, op->consumes.at, p->schema, body);
+			return true;
+		}
 	}
 	return false;
 }
@@ -227,7 +279,9 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 	struct reader *r = &m->reader;
 	bool has_schema = false;
 
-	request->required = true;
+	*request = (struct body){
+		.required = true, .is_request = true, .level = m->contract.validation.requests
+	};
 	for (size_t i = 0; i <= op->twins.n; i++) {
 		const struct model_operation *one = i == 0 ? op : op->twins.at[i - 1];
 		const struct place responses = one->responses;
@@ -316,7 +370,7 @@ static void put_body(const struct bodies *b, const struct body *from, struct con
 	to->required = from->required;
 	to->types = arena_alloc(b->a, (from->types.n + 1) * sizeof(*to->types));
 	vec_foreach (const struct media *, m, &from->types)
-		to->types[to->n_types++] = (struct contract_media){ m->type, m->schema };
+		to->types[to->n_types++] = m->contract;
 }
 
 void bodies_put(

@@ -382,6 +382,14 @@ static void keyword_lower(struct lowering *l, struct located s, const struct key
 		keyword_put(l->k.a, o, name, value);
 }
 
+/* Swagger 2, OpenAPI 3.0 and 3.1 each have their own way. */
+static bool schema_describes_file(const struct json *s)
+{
+	return str_eq(json_get_str(s, "type"), "file") ||
+	       str_eq(json_get_str(s, "format"), "binary") ||
+	       (json_get(s, "contentMediaType") && !json_get(s, "contentEncoding"));
+}
+
 struct json *schema_lower(struct lowering *l, struct located s)
 {
 	const bool has_only_ref = schema_has_only_ref(l->document->resources, s);
@@ -405,5 +413,7 @@ struct json *schema_lower(struct lowering *l, struct located s)
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
 		if (present[i])
 			keyword_lower(l, s, &keywords[i], present[i], o);
+	if (!has_only_ref && schema_describes_file(s.place.at))
+		json_set_bool(l->k.a, o, "file", true);
 	return o;
 }

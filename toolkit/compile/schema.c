@@ -99,6 +99,15 @@ size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places, bo
 	return e ? e->number : SIZE_MAX;
 }
 
+size_t schemas_add_lowered(
+	struct schemas *all, struct reader *r, struct place p, const struct json *lowered)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct lowering l = lowering_begin(all, document_get(all, r), scratch);
+
+	return entry_of_text(&l, resources_locate(l.document->resources, NULL, p), lowered)->number;
+}
+
 static void entry_compile(struct schemas *all, struct schema_entry *e, struct arena *scratch)
 {
 	struct lowering l = lowering_begin(all, e->document, scratch);

@@ -21,6 +21,10 @@ struct schemas *schemas_new(struct arena *a);
  * at least one, and is sorted by the call. With only_warns, a malformed keyword is ignored. */
 size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places, bool only_warns);
 
+/* The same for a schema in the form of a contract, which stands for the place. */
+size_t schemas_add_lowered(
+	struct schemas *all, struct reader *r, struct place p, const struct json *lowered);
+
 /* Compiles the schemas that those refer to. Errors go to the reader of their document. */
 void schemas_finish(struct schemas *all);
 

@@ -274,11 +274,24 @@ static const struct row parameter_rows[] = {
 static const struct form parameter_form = { parameter_rows, sizeof(OF), parameter_finish };
 #undef OF
 
+#define OF struct contract_encoding
+static const struct row encoding_rows[] = {
+	{ "name", ROW_TEXT, ONE(name), REQUIRED },
+	{ "style", ROW_WORD, ONE(style), WORDS(style_names, "a style") },
+	{ "explode", ROW_FLAG, ONE(explode) },
+	{ "allowEmpty", ROW_FLAG, ONE(allows_empty) },
+	{ "contentType", ROW_TEXT, ONE(types) },
+	{ 0 } };
+static const struct form encoding_form = { encoding_rows, sizeof(OF), NULL };
+#undef OF
+
 #define OF struct contract_media
 static const struct row media_rows[] = {
 	{ "type", ROW_TEXT, ONE(type), REQUIRED,
 		VALID(body_type_ok, "a media type in lower case, without parameters") },
 	{ "schema", ROW_INDEX, ONE(schema), INDEX(schemas, n_schemas, "schema") },
+	{ "encodings", ROW_OBJECT, LIST(encodings, n_encodings, MEDIA_MAX_ENCODINGS),
+		.form = &encoding_form },
 	{ 0 } };
 static const struct form media_form = { media_rows, sizeof(OF), NULL };
 #undef OF

@@ -1,7 +1,5 @@
 #include "gateway/core/validate/body.h"
 
-#include <strings.h>
-
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/fault.h"
@@ -13,6 +11,7 @@
 
 enum {
 	MAX_TYPES_TEXT = 1024,
+	MAX_SMALL_BYTES = 16 * 1024, /* nginx's buffer: such a body is always read first */
 };
 
 /* ---- loading ---- */
@@ -61,153 +60,153 @@ bool response_finish(struct loader *l, void *object)
 	       field_bad(l, "status", "a status, its first digit, or 0");
 }
 
-/* ---- media types: RFC 9110, section 8.3.1 ---- */
+/* ---- types ---- */
 
-/* "Application/JSON; charset=utf-8" → "Application/JSON" */
-static struct span essence(struct span type)
+static struct body_check check_of_type(
+	const struct contract *c, const struct contract_body *b, struct span type)
 {
-	return span_trim(span_before(type, ';'));
-}
-
-static bool is_json(struct span s)
-{
-	static const char suffix[] = "+json";
-	const size_t n = sizeof(suffix) - 1;
-
-	return span_is_nocase(s, "application/json") || span_is_nocase(s, "text/json") ||
-	       (s.n > n && strncasecmp(s.at + s.n - n, suffix, n) == 0);
-}
-
-/* The more specific entry wins: 4 the type itself, 3 a range with a suffix such as *+json, 2 a
- * range of subtypes, 1 all types. 0: no match. */
-static int fit(const char *entry, struct span type)
-{
-	const char *star = strstr(entry, "/*");
-	const size_t head = star ? (size_t)(star - entry) + 1 : 0;
-	const size_t tail = star ? strlen(star + 2) : 0;
-
-	if (!star)
-		return span_is_nocase(type, entry) ? 4 : 0;
-	if (str_eq(entry, "*/*"))
-		return 1;
-	if (type.n <= head + tail || strncasecmp(type.at, entry, head) != 0 ||
-		!span_is_nocase(span_from(type, type.n - tail), star + 2))
-		return 0;
-	return tail > 0 ? 3 : 2;
-}
-
-static const struct contract_media *media_for(const struct contract_body *b, struct span type)
-{
-	const struct contract_media *best = NULL;
-	int most = 0;
+	const struct span essence = media_essence(type);
+	struct body_check check = { .type = type, .format = media_format_of(essence) };
+	int best = 0;
 
 	for (size_t i = 0; i < b->n_types; i++) {
-		int f = fit(b->types[i].type, type);
+		const int fit = media_fit(span_of(b->types[i].type), essence);
 
-		if (f > most) {
-			most = f;
-			best = &b->types[i];
+		if (fit > best) {
+			best = fit;
+			check.media = &b->types[i];
 		}
 	}
-	return best;
-}
-
-static const struct contract_schema *schema_for(
-	const struct contract *c, const struct contract_media *m, struct span type)
-{
-	return m && m->schema != SIZE_MAX && is_json(type) ? &c->schemas[m->schema] : NULL;
-}
-
-/* ---- one body ---- */
-
-static struct body_result result_of(
-	struct arena *a, enum validation_level level, struct violation v)
-{
-	struct body_result result = { .is_refused = level != VALIDATION_REPORT };
-
-	violations_add(a, &result.violations, v);
-	return result;
-}
-
-struct body_result body_validate(struct arena *a, const struct body_check *check, struct span body)
-{
-	AUTO(arena_auto) struct arena *scratch = arena_new(); /* a request outlives its value */
-	struct schema_options options = { .max_steps = check->max_steps,
-		.is_response = check->is_response };
-	const struct schema *s = check->schema->compiled;
-	struct body_result result = { 0 };
-	struct violations strict = { 0 };
-	struct violations lenient = { 0 };
-	enum schema_outcome outcome;
-	struct value value;
-	struct err err;
-
-	if (!value_parse(scratch, body, &value, &err))
-		return result_of(a, check->level, (struct violation){ "", "json", err.msg });
-	outcome = schema_validate(scratch, s, &value, &options, &strict);
-	if (outcome == SCHEMA_VALID)
-		return result;
-	result.is_refused = check->level == VALIDATION_ENFORCE;
-	result.is_too_costly = outcome == SCHEMA_TOO_COSTLY;
-	if (check->level == VALIDATION_COMPATIBLE) {
-		options.is_lenient = true;
-		outcome = schema_validate(scratch, s, &value, &options, &lenient);
-		result.is_refused = outcome != SCHEMA_VALID;
-		result.is_too_costly |= outcome == SCHEMA_TOO_COSTLY;
-	}
-	violations_add_all(a, &result.violations, lenient.n > 0 ? &lenient : &strict);
-	return result;
+	if (check.media && check.media->schema != SIZE_MAX && check.format != MEDIA_OTHER)
+		check.schema = c->schemas[check.media->schema].compiled;
+	/* Such a schema describes the form as one text. */
+	if (check.schema && check.format != MEDIA_JSON &&
+		!(schema_types(check.schema) & VALUE_OBJECT))
+		check.schema = NULL;
+	return check;
 }
 
 /* ---- requests ---- */
 
-struct request_type {
-	size_t n_headers;
-	const struct contract_media *media;   /* NULL: the operation does not accept the type */
-	const struct contract_schema *schema; /* NULL: the body is not validated */
-};
-
-static struct request_type request_type_find(
-	const struct contract *c, const struct contract_body *b, const struct core_request *r)
+static size_t header_get(const struct core_request *r, const char *name, struct span *ret)
 {
-	struct request_type t = { 0 };
-	struct span type;
+	size_t n = 0;
 
-	if (!r->header || !r->header(r->arg, "content-type", &type, &t.n_headers))
-		return (struct request_type){ 0 };
-	type = essence(type);
-	t.media = t.n_headers == 1 ? media_for(b, type) : NULL;
-	t.schema = schema_for(c, t.media, type);
-	return t;
+	return r->header && r->header(r->arg, name, ret, &n) ? n : 0;
 }
 
-static struct violation type_violation(
-	struct arena *a, const struct contract_body *b, size_t n_headers)
+/* CGI-like backends take both names for the same. */
+static enum body_coding request_coding(const struct core_request *r)
 {
+	struct span coding = { "", 0 };
+
+	if (header_get(r, "content_encoding", &coding) > 0 ||
+		header_get(r, "content-encoding", &coding) > 1)
+		return CODING_UNKNOWN;
+	return body_coding_of(coding);
+}
+
+static struct body_check request_check(
+	const struct contract *c, const struct core_request *r, const struct verdict *v)
+{
+	struct body_check check = { 0 };
+	struct span type;
+
+	if (header_get(r, "content-type", &type) == 1)
+		check = check_of_type(c, v->operation->request, type);
+	check.level = v->api->validation.requests;
+	/* Released gateways did not validate forms. */
+	if (check.schema && check.format != MEDIA_JSON && check.level == VALIDATION_COMPATIBLE)
+		check.level = VALIDATION_REPORT;
+	if (check.schema)
+		check.coding = request_coding(r);
+	return check;
+}
+
+bool body_result_apply(struct arena *a, const struct body_result *result, struct verdict *v)
+{
+	violations_add_all(a, &v->violations, &result->violations);
+	v->is_only_reported = v->violations.n > 0 && !result->refusal;
+	if (result->refusal)
+		fault_describe(a, result->refusal, violations_text(a, &v->violations), v);
+	return !result->refusal;
+}
+
+static bool violation_apply(
+	struct arena *a, enum validation_level level, struct violation violation, struct verdict *v)
+{
+	const struct body_result result = body_result_of(a, level, REFUSAL_BODY_INVALID, violation);
+
+	return body_result_apply(a, &result, v);
+}
+
+static bool type_refuse(struct arena *a, const struct core_request *r, struct verdict *v)
+{
+	const struct contract_body *b = v->operation->request;
+	struct violation violation = { "", "content", "is not allowed" };
+	struct span type;
+	const bool is_repeated = header_get(r, "content-type", &type) > 1;
 	struct str s;
 
 	str_init(&s, a, MAX_TYPES_TEXT);
-	str_add(&s, n_headers > 1 ? "must be sent once" : "must be ");
-	for (size_t i = 0; n_headers <= 1 && i < b->n_types; i++)
+	str_add(&s, is_repeated ? "must be sent once" : "must be ");
+	for (size_t i = 0; !is_repeated && i < b->n_types; i++)
 		str_addf(&s, "%s%s", i > 0 ? " or " : "", b->types[i].type);
-	if (b->n_types == 0)
-		return (struct violation){ "", "content", "is not allowed" };
-	return (struct violation){ "header Content-Type", "content", s.ptr };
+	if (b->n_types > 0)
+		violation = (struct violation){ "header Content-Type", "content", s.ptr };
+	return violation_apply(a, v->api->validation.requests, violation, v);
 }
 
-/* Reading a body limits its size, so it is read only to validate it, or to see if there is one. */
-static bool body_is_streamed(
-	const struct contract *c, const struct core_request *r, const struct verdict *v)
+/* False: the request is refused, or waits. */
+static bool request_validate(struct arena *a, const struct body_check *check,
+	const struct core_request *r, struct verdict *v)
 {
-	struct request_type t;
+	struct body_result result = { 0 };
+	struct wait w = { .kind = WAIT_VALIDATION, .validation = { check, &result } };
 
-	if (r->body_length == 0)
+	/* Released gateways ignored the charset. */
+	if (!media_charset_is_ascii(check->type) &&
+		!violation_apply(a,
+			check->level == VALIDATION_ENFORCE ? check->level : VALIDATION_REPORT,
+			(struct violation){ "header Content-Type", "content",
+				"must have well-formed parameters, and no other charset than utf-8" },
+			v))
 		return false;
-	if (v->api->validation.requests == VALIDATION_REPORT &&
-		(r->body_length < 0 || r->body_length > BODY_MAX_BYTES))
+	if (!r->poll && !check->is_streamed)
+		result = body_validate(a, check, *r->body);
+	else if (!verdict_await(r, &w, v))
+		return false;
+	return body_result_apply(a, &result, v);
+}
+
+static bool body_await(const struct core_request *r, size_t max_bytes, struct verdict *v)
+{
+	(void)verdict_await(r, &(struct wait){ .kind = WAIT_BODY, .body.max_bytes = max_bytes }, v);
+	return false;
+}
+
+/* Reading a body limits its size and delays it. So it is read only to validate it before it is
+ * forwarded, or to see if there is one. */
+static bool unread_body_is_admitted(
+	struct arena *a, const struct contract *c, const struct core_request *r, struct verdict *v)
+{
+	struct body_check check = request_check(c, r, v);
+	const bool reports = check.level == VALIDATION_REPORT;
+	const bool has_files = check.format == MEDIA_MULTIPART && check.coding == CODING_NONE;
+
+	if (!check.media && (r->body_length > 0 || reports))
+		return type_refuse(a, r, v);
+	if (check.media && !check.schema)
 		return true;
-	t = request_type_find(c, v->operation->request, r);
-	return t.media && !t.schema;
+	if (!has_files && r->body_length > BODY_MAX_BYTES) {
+		const struct body_result result = body_result_too_large(a, check.level);
+
+		return body_result_apply(a, &result, v);
+	}
+	check.is_streamed = check.schema && (reports || has_files) &&
+			    (r->body_length < 0 || r->body_length > MAX_SMALL_BYTES);
+	return check.is_streamed ? request_validate(a, &check, r, v)
+				 : body_await(r, BODY_MAX_BYTES, v);
 }
 
 size_t body_hooked(const struct core_request *r, const struct verdict *v)
@@ -217,85 +216,54 @@ size_t body_hooked(const struct core_request *r, const struct verdict *v)
 	return script_least_body(v->api->hooks.request, v->operation->hooks.request);
 }
 
-/* CGI-like backends take both names for the same. */
-static bool is_coded(const struct core_request *r)
-{
-	struct span coding;
-	size_t n;
-
-	return r->header && (r->header(r->arg, "content-encoding", &coding, &n) ||
-				    r->header(r->arg, "content_encoding", &coding, &n));
-}
-
 bool body_is_admitted(struct arena *a, const struct contract *c, const struct core_request *r,
 	struct verdict *ret)
 {
-	size_t hooked = body_hooked(r, ret);
+	const size_t hooked = body_hooked(r, ret);
+	struct span coding;
 
-	if (hooked == 0 && (!ret->operation->request || body_is_streamed(c, r, ret)))
-		return true;
-	if (hooked > 0 && is_coded(r)) {
+	if (hooked > 0 && (header_get(r, "content-encoding", &coding) > 0 ||
+				  header_get(r, "content_encoding", &coding) > 0)) {
 		fault_set(a, REFUSAL_BODY_COMPRESSED, ret);
 		return false;
 	}
-	if (!r->body) {
-		struct wait w = { .kind = WAIT_BODY,
-			.body.max_bytes = hooked > 0 ? hooked : BODY_MAX_BYTES };
-
-		(void)verdict_await(r, &w, ret);
-		return false;
-	}
-	return hooked > 0 || body_is_as_documented(a, c, r, ret);
-}
-
-/* False: the validation was postponed. */
-static bool request_validate(struct arena *a, const struct contract *c,
-	const struct core_request *r, struct verdict *v, struct body_result *ret)
-{
-	const struct contract_body *b = v->operation->request;
-	const struct request_type t = request_type_find(c, b, r);
-	const struct body_check check = { .schema = t.schema,
-		.level = v->api->validation.requests };
-
-	if (r->body->n == 0) {
-		if (b->required)
-			*ret = result_of(a, check.level,
-				(struct violation){ "", "required", "is required" });
-	} else if (!t.media) {
-		*ret = result_of(a, check.level, type_violation(a, b, t.n_headers));
-	} else if (t.schema && r->poll) {
-		struct wait w = { .kind = WAIT_VALIDATION, .validation = { &check, ret } };
-
-		return verdict_await(r, &w, v);
-	} else if (t.schema) {
-		*ret = body_validate(a, &check, *r->body);
-	}
-	return true;
+	if (hooked > 0)
+		return r->body || body_await(r, hooked, ret);
+	if (!ret->operation->request)
+		return true;
+	if (r->body)
+		return body_is_as_documented(a, c, r, ret);
+	return r->body_length == 0 ? body_await(r, BODY_MAX_BYTES, ret)
+				   : unread_body_is_admitted(a, c, r, ret);
 }
 
 bool body_is_as_documented(struct arena *a, const struct contract *c, const struct core_request *r,
 	struct verdict *ret)
 {
-	struct body_result result = { 0 };
+	const struct contract_body *b = ret->operation->request;
+	struct body_check check;
 
-	if (!ret->operation->request)
+	if (!b || (r->body->n == 0 && !b->required))
 		return true;
-	if (!request_validate(a, c, r, ret, &result))
-		return false;
-	ret->violations = result.violations;
-	ret->is_only_reported = result.violations.n > 0 && !result.is_refused;
-	if (result.is_refused)
-		fault_describe(
-			a, REFUSAL_BODY_INVALID, violations_text(a, &result.violations), ret);
-	return !result.is_refused;
+	check = request_check(c, r, ret);
+	/* A form without fields is empty, too. Released gateways took it for a missing body. */
+	if (r->body->n == 0 && (check.format != MEDIA_FORM || !check.schema ||
+				       ret->api->validation.requests == VALIDATION_COMPATIBLE))
+		return violation_apply(a, ret->api->validation.requests,
+			(struct violation){ "", "required", "is required" }, ret);
+	if (!check.media)
+		return type_refuse(a, r, ret);
+	return !check.schema || request_validate(a, &check, r, ret);
 }
 
 /* ---- responses ---- */
 
-const struct contract_schema *body_answer_schema(const struct contract *c,
-	const struct contract_operation *op, unsigned int status, struct span type)
+struct body_check body_response_check(
+	const struct contract *c, const struct verdict *v, unsigned int status, struct span type)
 {
+	const struct contract_operation *op = v->operation;
 	const struct contract_body *best = NULL;
+	struct body_check check = { 0 };
 
 	for (size_t i = 0; i < op->n_answers; i++) {
 		const struct contract_body *b = &op->answers[i];
@@ -307,6 +275,9 @@ const struct contract_schema *body_answer_schema(const struct contract *c,
 		if (b->status == status / 100 || (b->status == 0 && !best))
 			best = b;
 	}
-	type = essence(type);
-	return best ? schema_for(c, media_for(best, type), type) : NULL;
+	if (best && media_format_of(media_essence(type)) == MEDIA_JSON)
+		check = check_of_type(c, best, type);
+	check.level = v->api->validation.responses;
+	check.is_response = true;
+	return check;
 }

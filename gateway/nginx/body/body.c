@@ -27,7 +27,7 @@ static struct body_state *state_of(struct ctx *ctx)
 }
 
 /* An address holds no more than it leaves free for the others. */
-static bool hold(struct ctx *ctx, size_t n)
+bool body_hold(struct ctx *ctx, size_t n)
 {
 	struct budget *own = budget_of(ctx->client);
 
@@ -56,15 +56,18 @@ static void body_release(void *arg)
 		ngx_del_timer(state_of(ctx)->progress);
 }
 
-static bool add(struct ctx *ctx, struct body_buffer *b, const u_char *at, size_t n)
+bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more)
 {
+	const size_t n = more.n;
 	size_t room = b->room > 0 ? b->room : FIRST_BYTES;
 	u_char *wider;
 
+	if (n == 0)
+		return true;
 	while (room - b->n < n)
 		room *= 2;
 	if (room > b->room) {
-		if (!hold(ctx, room - b->room))
+		if (!body_hold(ctx, room - b->room))
 			return false;
 		wider = ngx_palloc(ctx->request->pool, room);
 		if (!wider)
@@ -75,14 +78,14 @@ static bool add(struct ctx *ctx, struct body_buffer *b, const u_char *at, size_t
 		b->at = wider;
 		b->room = room;
 	}
-	ngx_memcpy(b->at + b->n, at, n);
+	ngx_memcpy(b->at + b->n, more.at, n);
 	b->n += n;
 	return true;
 }
 
 bool body_replace(struct ctx *ctx, struct body_buffer *b, struct span by)
 {
-	if (!hold(ctx, by.n))
+	if (!body_hold(ctx, by.n))
 		return false;
 	if (b->at && !b->is_foreign)
 		ngx_pfree(ctx->request->pool, b->at);
@@ -101,7 +104,7 @@ bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t m
 		if (n > most - b->n)
 			return false;
 		*ret_status = NGX_HTTP_SERVICE_UNAVAILABLE;
-		if (n > 0 && !add(ctx, b, c->buf->pos, n))
+		if (!body_append(ctx, b, (struct span){ (const char *)c->buf->pos, n }))
 			return false;
 		c->buf->pos = c->buf->last;
 	}
@@ -183,7 +186,7 @@ static void read_more(ngx_http_request_t *r)
 	}
 }
 
-/* The timer runs as long as the request: a worker that ends waits for it, and so for validation. */
+/* The timer runs as long as the request: a worker that ends waits for it. */
 static void progress_check(ngx_event_t *ev)
 {
 	struct ctx *ctx = ev->data;

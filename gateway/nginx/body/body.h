@@ -21,6 +21,11 @@ ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
 bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t most,
 	ngx_uint_t *ret_status);
 
+/* Both return false if the client, or the worker, holds too much. The first counts bytes that are
+ * kept elsewhere until the request ends. */
+bool body_hold(struct ctx *ctx, size_t n);
+bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more);
+
 /* Other bytes, which live as long as the request. false: more than may be held. */
 bool body_replace(struct ctx *ctx, struct body_buffer *b, struct span by);
 /* The same for a request's body that was read: the backend gets it. */

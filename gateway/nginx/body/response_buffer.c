@@ -4,22 +4,23 @@
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/hook.h"
+#include "gateway/nginx/body/validation.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/send.h"
 
 enum buffer_state {
 	BUFFER_PASSES,
-	BUFFER_HELD, /* until the response is complete */
-	BUFFER_SENT,
-	BUFFER_REFUSED, /* a fault was sent instead */
+	BUFFER_COPIED, /* it passes, too */
+	BUFFER_HELD,   /* until the response is complete */
+	BUFFER_CLOSED, /* it is being validated, or it or a fault was sent */
 };
 
 struct buffer {
 	enum buffer_state state;
 	struct body_buffer body;
 	size_t max_bytes;
-	const struct contract_schema *schema;
+	struct validation validation; /* check.schema NULL: there is none */
 	ngx_int_t (*release)(ngx_http_request_t *r, struct ctx *ctx, struct span body);
 };
 
@@ -28,18 +29,13 @@ static struct buffer *buffer_of(const struct ctx *ctx)
 	return ctx->features[FEATURE_RESPONSE_BUFFER];
 }
 
-bool response_buffer_takes_body(const struct ctx *ctx)
-{
-	return buffer_of(ctx) && buffer_of(ctx)->state != BUFFER_PASSES;
-}
-
 /* ---- which answers ---- */
 
-static bool is_coded(ngx_http_request_t *r)
+static struct span coding_of(const ngx_http_request_t *r)
 {
 	const ngx_table_elt_t *h = r->headers_out.content_encoding;
 
-	return h && h->hash != 0 && h->value.len > 0;
+	return h && h->hash != 0 ? span_of_ngx(&h->value) : span_of("");
 }
 
 static bool is_stream(const ngx_http_request_t *r, const struct ctx *ctx)
@@ -59,16 +55,19 @@ static enum hook_sight sight_of(const ngx_http_request_t *r, const struct ctx *c
 		       : HOOK_SEES_ALL;
 }
 
-static const struct contract_schema *schema_for(ngx_http_request_t *r, const struct ctx *ctx)
+/* False: the response is not validated. */
+static bool validation_prepare(ngx_http_request_t *r, struct ctx *ctx)
 {
-	const ngx_str_t *type = &r->headers_out.content_type;
+	struct validation *v = &buffer_of(ctx)->validation;
 
-	if (ctx->verdict.operation->n_answers == 0 || type->len == 0 ||
+	if (ctx->verdict.operation->n_answers == 0 || r->headers_out.content_type.len == 0 ||
 		sight_of(r, ctx) == HOOK_SEES_NONE)
-		return NULL;
-	return body_answer_schema(apim_of(r)->contract, ctx->verdict.operation,
-		(unsigned int)r->headers_out.status,
-		(struct span){ (const char *)type->data, type->len });
+		return false;
+	v->ctx = ctx;
+	v->check = body_response_check(apim_of(r)->contract, &ctx->verdict,
+		(unsigned int)r->headers_out.status, span_of_ngx(&r->headers_out.content_type));
+	v->check.coding = body_coding_of(coding_of(r));
+	return v->check.schema != NULL;
 }
 
 /* ---- sending ---- */
@@ -76,17 +75,18 @@ static const struct contract_schema *schema_for(ngx_http_request_t *r, const str
 /* Nothing of the backend's answer is left. */
 static ngx_int_t send_fault(ngx_http_request_t *r, struct ctx *ctx, struct verdict *fault)
 {
-	buffer_of(ctx)->state = BUFFER_REFUSED;
+	buffer_of(ctx)->state = BUFFER_CLOSED;
 	ngx_http_clean_header(r);
 	return response_set(r, ctx, fault) ? buffer_of(ctx)->release(r, ctx, fault->body)
 					   : NGX_ERROR;
 }
 
-static ngx_int_t refuse(ngx_http_request_t *r, struct ctx *ctx, const char *wrong)
+static ngx_int_t refuse(ngx_http_request_t *r, struct ctx *ctx, const struct violations *list)
 {
 	struct verdict fault = { 0 };
 
-	fault_describe(ctx->arena, REFUSAL_RESPONSE_INVALID, wrong, &fault);
+	fault_describe(
+		ctx->arena, REFUSAL_RESPONSE_INVALID, violations_text(ctx->arena, list), &fault);
 	return send_fault(r, ctx, &fault);
 }
 
@@ -162,47 +162,77 @@ ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
 		return fail(r);
 	if (buffer_of(ctx)->max_bytes > 0 && r->method == NGX_HTTP_HEAD)
 		ngx_http_clear_content_length(r); /* what hooks would make of it is not known */
-	buffer_of(ctx)->schema = schema_for(r, ctx);
-	return buffer_of(ctx)->schema ? hold(r, ctx, BODY_MAX_BYTES) : NGX_OK;
+	if (!validation_prepare(r, ctx))
+		return NGX_OK;
+	if (buffer_of(ctx)->validation.check.level != VALIDATION_REPORT)
+		return hold(r, ctx, BODY_MAX_BYTES);
+	r->filter_need_in_memory = 1;
+	buffer_of(ctx)->state = BUFFER_COPIED;
+	return NGX_OK;
 }
 
+/* ---- validating ---- */
+
+static struct span body_of(const struct buffer *b)
+{
+	return (struct span){ (const char *)b->body.at, b->body.n };
+}
+
+static ngx_int_t validation_conclude(ngx_http_request_t *r, struct ctx *ctx)
+{
+	struct buffer *b = buffer_of(ctx);
+
+	if (b->validation.result.refusal)
+		return refuse(r, ctx, &b->validation.result.violations);
+	ctx->response_violations = b->validation.result.violations;
+	return b->state == BUFFER_CLOSED ? b->release(r, ctx, body_of(b)) : NGX_OK;
+}
+
+static void validation_resume(void *arg)
+{
+	struct ctx *ctx = arg;
+	ngx_http_request_t *r = ctx->request;
+	ngx_connection_t *c = r->connection;
+	const bool was_held = buffer_of(ctx)->state == BUFFER_CLOSED;
+	ngx_int_t rc;
+
+	ngx_http_set_log_request(c->log, r);
+	rc = validation_conclude(r, ctx);
+	ngx_http_finalize_request(r, was_held ? rc : NGX_DONE);
+	ngx_http_run_posted_requests(c);
+}
+
+/* The upstream finalizes the request next. A reference keeps it until the thread has finished. */
 static ngx_int_t validate(ngx_http_request_t *r, struct ctx *ctx)
 {
-	struct span body = { (const char *)buffer_of(ctx)->body.at, buffer_of(ctx)->body.n };
-	const struct body_check check = { buffer_of(ctx)->schema,
-		ctx->verdict.api->validation.responses, .is_response = true };
-	struct body_result result;
+	struct validation *v = &buffer_of(ctx)->validation;
 
-	if (is_coded(r))
-		return refuse(r, ctx, "body: has a Content-Encoding");
-	result = body_validate(ctx->arena, &check, body);
-	if (result.is_refused)
-		return refuse(r, ctx, violations_text(ctx->arena, &result.violations));
-	ctx->response_violations = result.violations;
-	buffer_of(ctx)->state = BUFFER_SENT;
-	return buffer_of(ctx)->release(r, ctx, body);
+	v->body = body_of(buffer_of(ctx));
+	v->resume = validation_resume;
+	if (validation_run(v))
+		return validation_conclude(r, ctx);
+	r->main->count++;
+	return NGX_OK;
 }
 
-/* The answer is complete. */
-static ngx_int_t finish(ngx_http_request_t *r, struct ctx *ctx)
+/* ---- bodies ---- */
+
+static ngx_int_t held_finish(ngx_http_request_t *r, struct ctx *ctx)
 {
+	struct buffer *b = buffer_of(ctx);
 	enum refusal_id refusal;
 
-	if (buffer_of(ctx)->schema)
+	b->state = BUFFER_CLOSED;
+	if (b->validation.check.schema)
 		return validate(r, ctx);
-	if (is_coded(r))
+	if (coding_of(r).n > 0)
 		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_CODED);
-	refusal = hook_answer(r, apim_of(r), ctx, &buffer_of(ctx)->body, HOOK_SEES_ALL);
+	refusal = hook_answer(r, apim_of(r), ctx, &b->body, HOOK_SEES_ALL);
 	if (refusal)
 		return hook_failed(r, ctx, refusal);
 	ngx_http_clear_content_length(r);
-	r->headers_out.content_length_n = (off_t)buffer_of(ctx)->body.n;
-	buffer_of(ctx)->schema = schema_for(r, ctx);
-	if (buffer_of(ctx)->schema)
-		return validate(r, ctx);
-	buffer_of(ctx)->state = BUFFER_SENT;
-	return buffer_of(ctx)->release(r, ctx,
-		(struct span){ (const char *)buffer_of(ctx)->body.at, buffer_of(ctx)->body.n });
+	r->headers_out.content_length_n = (off_t)b->body.n;
+	return validation_prepare(r, ctx) ? validate(r, ctx) : b->release(r, ctx, body_of(b));
 }
 
 static void drop(ngx_chain_t *in)
@@ -211,22 +241,55 @@ static void drop(ngx_chain_t *in)
 		in->buf->pos = in->buf->last;
 }
 
-ngx_int_t response_buffer_take(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
+static ngx_int_t held_add(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
 {
+	struct buffer *b = buffer_of(ctx);
+	struct body_result result;
 	bool is_last = false;
 	ngx_uint_t status;
 
 	for (ngx_chain_t *c = in; c; c = c->next)
 		is_last = is_last || c->buf->last_buf;
-	if (buffer_of(ctx)->state != BUFFER_HELD) {
-		drop(in);
-		return NGX_OK; /* all is said */
+	if (body_take(ctx, &b->body, in, b->max_bytes, &status))
+		return is_last ? held_finish(r, ctx) : NGX_OK;
+	drop(in);
+	if (!b->validation.check.schema)
+		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
+	result = body_result_too_large(ctx->arena, VALIDATION_ENFORCE);
+	return refuse(r, ctx, &result.violations);
+}
+
+/* If memory is short, the response is not validated. */
+static void copy_add(ngx_http_request_t *r, struct ctx *ctx, const ngx_chain_t *in)
+{
+	struct buffer *b = buffer_of(ctx);
+
+	for (; in && b->state == BUFFER_COPIED; in = in->next) {
+		const struct span piece = { (const char *)in->buf->pos,
+			ngx_buf_in_memory(in->buf) ? (size_t)(in->buf->last - in->buf->pos) : 0 };
+
+		if (piece.n > BODY_MAX_BYTES - b->body.n) {
+			ctx->response_violations =
+				body_result_too_large(ctx->arena, VALIDATION_REPORT).violations;
+			b->state = BUFFER_PASSES;
+		} else if (!body_append(ctx, &b->body, piece)) {
+			b->state = BUFFER_PASSES;
+		} else if (in->buf->last_buf) {
+			b->state = BUFFER_PASSES;
+			(void)validate(r, ctx);
+		}
 	}
-	if (!body_take(ctx, &buffer_of(ctx)->body, in, buffer_of(ctx)->max_bytes, &status)) {
+}
+
+ngx_int_t response_buffer_filter(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in,
+	ngx_int_t (*pass)(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in))
+{
+	if (buffer_of(ctx)->state == BUFFER_HELD)
+		return held_add(r, ctx, in);
+	if (buffer_of(ctx)->state == BUFFER_CLOSED) {
 		drop(in);
-		return buffer_of(ctx)->schema
-			       ? refuse(r, ctx, "body: is too large to be validated")
-			       : hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
+		return NGX_OK;
 	}
-	return is_last ? finish(r, ctx) : NGX_OK;
+	copy_add(r, ctx, in);
+	return pass(r, ctx, in);
 }

@@ -1,6 +1,8 @@
-/* Answers of backends on their way to the client: hooks first, then the document. What they look at
- * as a whole is held until it is complete; all others pass as they come. Nothing of an answer that
- * is held has been sent, so that whatever goes wrong is a fault in its place. */
+/* Responses of backends on their way to the client: hooks first, then validation.
+ *
+ * A response that a hook reads, or that validation may refuse, is held until it is complete.
+ * Nothing of it has been sent, so any failure becomes a fault in its place. A response whose
+ * violations are only reported passes as it comes, and a copy is validated. */
 #ifndef GATEWAY_NGINX_BODY_RESPONSE_BUFFER_H
 #define GATEWAY_NGINX_BODY_RESPONSE_BUFFER_H
 
@@ -10,9 +12,9 @@
  */
 ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
 	ngx_int_t (*release)(ngx_http_request_t *r, struct ctx *ctx, struct span body));
-bool response_buffer_takes_body(const struct ctx *ctx);
 
-/* The body of a response that was held. */
-ngx_int_t response_buffer_take(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in);
+/* For a request with a state of FEATURE_RESPONSE_BUFFER. `pass` sends a body that is not held. */
+ngx_int_t response_buffer_filter(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in,
+	ngx_int_t (*pass)(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in));
 
 #endif

@@ -2,21 +2,12 @@
 
 #include <ngx_thread_pool.h>
 
-#include "gateway/core/validate/body.h"
 #include "gateway/nginx/client/budget.h"
 
 enum {
 	MAX_INLINE_BYTES = 8 * 1024,
 	MAX_INLINE_STEPS = 50 * 1000, /* about 0.5 ms */
-};
-
-struct validation {
-	struct ctx *ctx;
-	struct budget *budget;
-	struct body_check check;
-	struct body_result result;
-	bool was_tried_inline;
-	bool is_done;
+	MAX_JOB_MS = 60 * 1000,
 };
 
 /* The thread touches nothing but this. It has a copy of the body: the request may end meanwhile. */
@@ -26,22 +17,19 @@ static struct {
 	struct span body;
 	struct body_result result;
 } job;
-static struct ctx *served;
+static struct validation *served;
 static ngx_msec_t started_ms;
 static ngx_queue_t waiting = { &waiting, &waiting };
 
 static void job_start(void);
 
-static struct validation *validation_of(const struct ctx *ctx)
+static void busy_on_timeout(ngx_event_t *ev UNUSED)
 {
-	return ctx->features[FEATURE_VALIDATION];
 }
 
-static void validation_release(void *ctx)
-{
-	if (served == ctx)
-		served = NULL;
-}
+/* A worker that shuts down waits for timers, but not for threads. */
+static ngx_connection_t no_connection = { .fd = (ngx_socket_t)-1 }; /* for nginx's debug log */
+static ngx_event_t busy = { .handler = busy_on_timeout, .data = &no_connection };
 
 bool validation_configure(ngx_conf_t *cf, struct apim *m)
 {
@@ -52,95 +40,108 @@ bool validation_configure(ngx_conf_t *cf, struct apim *m)
 	return m->features[FEATURE_VALIDATION] || m->contract->n_schemas == 0;
 }
 
-/* A refused body costs one unit, and one more for each millisecond. */
-static void validation_end(struct validation *v, struct body_result result, ngx_msec_t ms)
+static void validation_dequeue(void *validation)
 {
-	v->result = result;
-	v->is_done = true;
-	budget_finish(v->ctx, BUDGET_VALIDATION, result.is_refused ? 1 + (int64_t)ms : 0);
+	struct validation *v = validation;
+
+	if (served == v)
+		served = NULL;
+	if (v->queue.next) {
+		ngx_queue_remove(&v->queue);
+	}
+	v->queue.next = NULL;
 }
 
-static void job_run(void *data, ngx_log_t *log)
+/* A refused request costs one unit, and one more for each millisecond. */
+static void validation_end(struct validation *v, ngx_msec_t ms)
 {
-	(void)data;
-	(void)log;
+	v->is_done = true;
+	if (!v->check.is_response)
+		budget_finish(v->ctx, BUDGET_VALIDATION, v->result.refusal ? 1 + (int64_t)ms : 0);
+}
+
+static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
+{
 	job.result = body_validate(job.arena, &job.check, job.body);
 }
 
-static void job_on_done(ngx_event_t *ev)
+static void job_on_done(ngx_event_t *ev UNUSED)
 {
-	struct ctx *ctx = served;
+	struct validation *v = served;
 
-	(void)ev;
-	if (ctx) {
-		struct body_result result = { .is_refused = job.result.is_refused };
-
-		violations_add_all(ctx->arena, &result.violations, &job.result.violations);
-		validation_end(validation_of(ctx), result, ngx_current_msec - started_ms);
+	if (v) {
+		v->result = (struct body_result){ .refusal = job.result.refusal };
+		violations_add_all(v->ctx->arena, &v->result.violations, &job.result.violations);
+		validation_end(v, ngx_current_msec - started_ms);
+		validation_dequeue(v);
 	}
-	served = NULL;
 	arena_free(job.arena);
 	job.arena = NULL;
-	if (ctx)
-		request_resume(ctx);
+	if (busy.timer_set)
+		ngx_del_timer(&busy);
+	if (v)
+		v->resume(v->ctx);
 	job_start();
+}
+
+static struct span span_copy(struct arena *a, struct span s)
+{
+	return (struct span){ arena_dupn(a, s.n > 0 ? s.at : "", s.n), s.n };
 }
 
 static void job_start(void)
 {
 	static ngx_thread_task_t task = { .handler = job_run, .event.handler = job_on_done };
 	static uint64_t turns;
+	struct budget *least = NULL;
 
 	if (job.arena)
 		return;
 	for (ngx_queue_t *q = waiting.next; q != &waiting; q = q->next) {
-		struct ctx *ctx = ngx_queue_data(q, struct ctx, waiting);
+		struct validation *v = ngx_queue_data(q, struct validation, queue);
 
-		if (!served || validation_of(ctx)->budget->validation_turn <
-				       validation_of(served)->budget->validation_turn)
-			served = ctx;
+		if (!least || v->budget->validation_turn < least->validation_turn) {
+			least = v->budget;
+			served = v;
+		}
 	}
-	if (!served)
+	if (!least)
 		return;
-	validation_of(served)->budget->validation_turn = ++turns;
+	least->validation_turn = ++turns;
 	started_ms = ngx_current_msec;
 	job.arena = arena_new();
-	job.check = validation_of(served)->check;
-	job.body = (struct span){ arena_dupn(job.arena, served->body.at, served->body.n),
-		served->body.n };
-	if (ngx_thread_task_post(apim_of(served->request)->features[FEATURE_VALIDATION], &task) !=
-		NGX_OK)
+	job.check = served->check;
+	job.check.type = span_copy(job.arena, served->check.type);
+	job.body = span_copy(job.arena, served->body);
+	busy.log = ngx_cycle->log;
+	ngx_add_timer(&busy, MAX_JOB_MS);
+	if (ngx_thread_task_post(
+		    apim_of(served->ctx->request)->features[FEATURE_VALIDATION], &task) != NGX_OK)
 		abort(); /* its queue has room for one task */
 }
 
-/* Some schemas make small bodies costly. Those are left to the thread. */
-static void validation_try_inline(struct ctx *ctx, struct validation *v)
+/* Some schemas make small bodies costly, and so does compression. */
+bool validation_try_in_place(
+	struct arena *a, struct body_check check, struct span body, struct body_result *ret)
 {
-	struct body_check check = v->check;
-	struct body_result result;
-
+	if (body.n > MAX_INLINE_BYTES || check.coding == CODING_GZIP)
+		return false;
 	check.max_steps = MAX_INLINE_STEPS;
-	result = body_validate(ctx->arena, &check, ctx->body);
-	v->was_tried_inline = true;
-	if (!result.is_too_costly)
-		validation_end(v, result, 0);
+	*ret = body_validate(a, &check, body);
+	return !ret->is_too_costly;
 }
 
-bool validation_poll(struct ctx *ctx, struct wait *w)
+bool validation_run(struct validation *v)
 {
-	struct validation *v = ctx_state(ctx, FEATURE_VALIDATION, sizeof(*v), validation_release);
-
-	v->ctx = ctx;
-	if (!budget_spend(ctx, BUDGET_VALIDATION))
-		return false;
-	v->check = *w->validation.check;
-	v->budget = budget_of(ctx->client);
-	if (!v->was_tried_inline && ctx->body.n <= MAX_INLINE_BYTES)
-		validation_try_inline(ctx, v);
-	*w->validation.result = v->result;
-	if (v->is_done)
+	if (v->is_done || v->queue.next)
+		return v->is_done;
+	if (validation_try_in_place(v->ctx->arena, v->check, v->body, &v->result)) {
+		validation_end(v, 0);
 		return true;
-	request_wait(ctx, &waiting);
+	}
+	v->budget = budget_of(v->ctx->client);
+	ngx_queue_insert_tail(&waiting, &v->queue);
+	arena_defer(v->ctx->arena, validation_dequeue, v);
 	job_start();
 	return false;
 }

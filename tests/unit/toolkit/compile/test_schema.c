@@ -64,7 +64,10 @@ static struct body_result result(const char *body, enum validation_level level, 
 	const size_t i = contract->apis->paths->operations->request->types->schema;
 
 	return body_validate(a,
-		&(struct body_check){ &contract->schemas[i], level, is_response, 0 },
+		&(struct body_check){ .schema = contract->schemas[i].compiled,
+			.format = MEDIA_JSON,
+			.level = level,
+			.is_response = is_response },
 		span_of(quoted(body)));
 }
 
@@ -73,14 +76,14 @@ static void expect(const char *body, const char *violations)
 	const struct body_result r = result(body, VALIDATION_ENFORCE, false);
 
 	assert_string_equal(violations_text(a, &r.violations), quoted(violations));
-	assert_int_equal(r.is_refused, *violations != '\0');
+	assert_int_equal(r.refusal != REFUSAL_NONE, *violations != '\0');
 }
 
 static bool is_only_reported(const char *body)
 {
 	const struct body_result r = result(body, VALIDATION_COMPATIBLE, false);
 
-	return !r.is_refused && r.violations.n > 0;
+	return !r.refusal && r.violations.n > 0;
 }
 
 static void each_version_has_its_own_keywords(void **state UNUSED)
@@ -150,7 +153,7 @@ static void read_only_holds_through_any_composition(void **state UNUSED)
 		expect("{}", "");
 		expect("{'other':1}", "");
 		assert_true(is_only_reported("{'id':1}"));
-		assert_true(result("{}", VALIDATION_COMPATIBLE, true).is_refused);
+		assert_true(result("{}", VALIDATION_COMPATIBLE, true).refusal);
 	}
 	given("3.0.3",
 		"Root: {allOf: [{properties: {a: {items: {properties: {id: {readOnly: true}}}}}},"
@@ -162,8 +165,8 @@ static void read_only_holds_through_any_composition(void **state UNUSED)
 	given("3.0.3",
 		"Root: {allOf: [{properties: {pin: {writeOnly: true}}}, {required: [pin]}]}");
 	expect("{}", "/pin: is required");
-	assert_false(result("{}", VALIDATION_ENFORCE, true).is_refused);
-	assert_true(result("{'pin':1}", VALIDATION_ENFORCE, true).is_refused);
+	assert_false(result("{}", VALIDATION_ENFORCE, true).refusal);
+	assert_true(result("{'pin':1}", VALIDATION_ENFORCE, true).refusal);
 }
 
 static void a_discriminator_selects_the_alternative(void **state UNUSED)

@@ -232,7 +232,9 @@ static void a_body_that_is_not_validated_is_not_read(void **state UNUSED)
 		admit((struct sent){ "text/json", .length = -1 }, NULL).kind, VERDICT_FORWARD);
 	assert_int_equal(
 		admit((struct sent){ "application/json", .length = -1 }, NULL).kind, VERDICT_WAIT);
-	assert_int_equal(admit((struct sent){ "image/png", .length = 5 }, NULL).kind, VERDICT_WAIT);
+	assert_int_equal(admit((struct sent){ "image/png", .length = 5 }, NULL).status, 400);
+	assert_int_equal(
+		admit((struct sent){ "image/png", .length = -1 }, NULL).kind, VERDICT_WAIT);
 }
 
 static void the_level_decides_which_violations_refuse_a_request(void **state UNUSED)
@@ -253,21 +255,25 @@ static void the_level_decides_which_violations_refuse_a_request(void **state UNU
 		assert_string_equal(v.violations.at->rule, "format");
 		assert_int_equal(admit(json, "{}").status, reports ? 0 : 400);
 		assert_int_equal(admit(json, "{").status, reports ? 0 : 400);
-		assert_int_equal(admit(large, NULL).kind, reports ? VERDICT_FORWARD : VERDICT_WAIT);
+		assert_int_equal(admit(large, NULL).status, reports ? 0 : 413);
 		assert_false(admit(json, "{\"n\":1}").is_only_reported);
 	}
 }
 
-static void an_answer_is_judged_by_its_status(void **state)
+static const struct schema *response_schema(unsigned int status, const char *type)
 {
-	const struct contract_operation *op = &contract->apis[0].paths[0].operations[0];
-	struct span json = text("application/json");
+	const struct verdict v = { .api = contract->apis,
+		.operation = contract->apis->paths->operations };
 
-	(void)state;
-	assert_ptr_equal(body_answer_schema(contract, op, 201, json), &contract->schemas[0]);
-	assert_ptr_equal(body_answer_schema(contract, op, 404, json), &contract->schemas[1]);
-	assert_null(body_answer_schema(contract, op, 204, json));
-	assert_null(body_answer_schema(contract, op, 404, text("text/html")));
+	return body_response_check(contract, &v, status, text(type)).schema;
+}
+
+static void the_status_of_a_response_selects_its_schema(void **state UNUSED)
+{
+	assert_ptr_equal(response_schema(201, "application/json"), contract->schemas[0].compiled);
+	assert_ptr_equal(response_schema(404, "application/json"), contract->schemas[1].compiled);
+	assert_null(response_schema(204, "application/json"));
+	assert_null(response_schema(404, "text/html"));
 }
 
 /* What the loader says of a contract with these schemas and this operation. */
@@ -330,7 +336,7 @@ int main(void)
 		cmocka_unit_test(a_type_that_is_not_named_is_refused),
 		cmocka_unit_test(a_body_that_is_not_validated_is_not_read),
 		cmocka_unit_test(the_level_decides_which_violations_refuse_a_request),
-		cmocka_unit_test(an_answer_is_judged_by_its_status),
+		cmocka_unit_test(the_status_of_a_response_selects_its_schema),
 		cmocka_unit_test(a_contract_that_cannot_be_enforced_does_not_load),
 	};
 

@@ -1,0 +1,109 @@
+#include "gateway/core/validate/media.h"
+
+#include <strings.h>
+
+#include "lib/base/attr.h"
+
+struct span media_essence(struct span type)
+{
+	return span_trim(span_before(type, ';'));
+}
+
+static bool span_ends_nocase(struct span s, struct span end)
+{
+	return s.n >= end.n && strncasecmp(s.at + s.n - end.n, end.at, end.n) == 0;
+}
+
+enum media_format media_format_of(struct span essence)
+{
+	if (span_is_nocase(essence, "application/json") || span_is_nocase(essence, "text/json") ||
+		span_ends_nocase(essence, span_of("+json")))
+		return MEDIA_JSON;
+	if (span_is_nocase(essence, "application/x-www-form-urlencoded"))
+		return MEDIA_FORM;
+	return span_is_nocase(essence, "multipart/form-data") ? MEDIA_MULTIPART : MEDIA_OTHER;
+}
+
+/* 4 the type itself, 3 a range with a suffix such as *+json, 2 all subtypes, 1 all types. */
+int media_fit(struct span range, struct span essence)
+{
+	const struct span head = span_before(range, '*');
+	const struct span tail = span_from(range, head.n + 1);
+
+	if (head.n == range.n)
+		return essence.n == range.n && span_ends_nocase(essence, range) ? 4 : 0;
+	if (span_is(range, "*/*"))
+		return 1;
+	if (essence.n <= head.n + tail.n || strncasecmp(essence.at, head.at, head.n) != 0 ||
+		!span_ends_nocase(essence, tail))
+		return 0;
+	return tail.n > 0 ? 3 : 2;
+}
+
+/* ---- parameters ---- */
+
+/* Takes a value and the ";" behind it. */
+static bool value_take(struct span *rest, struct span *ret)
+{
+	size_t end = 1;
+
+	if (rest->n == 0 || rest->at[0] != '"') {
+		const struct span token = span_before(*rest, ';');
+
+		*rest = span_from(*rest, token.n + 1);
+		*ret = span_trim(token);
+		return span_before(*ret, '"').n == ret->n;
+	}
+	while (end < rest->n && rest->at[end] != '"')
+		end += rest->at[end] == '\\' ? 2 : 1;
+	if (end >= rest->n)
+		return false;
+	*ret = (struct span){ rest->at + 1, end - 1 };
+	*rest = span_trim(span_from(*rest, end + 1));
+	if (rest->n > 0 && rest->at[0] != ';')
+		return false;
+	*rest = span_from(*rest, 1);
+	return true;
+}
+
+enum media_parameter media_parameter_find(struct span header, const char *name, struct span *ret)
+{
+	struct span rest = span_trim(span_from(header, span_before(header, ';').n + 1));
+	enum media_parameter found = MEDIA_PARAMETER_ABSENT;
+
+	for (; rest.n > 0; rest = span_trim(rest)) {
+		const struct span key = span_before(rest, '=');
+		struct span value;
+
+		if (rest.at[0] == ';') {
+			rest = span_from(rest, 1);
+			continue;
+		}
+		if (key.n == rest.n || !span_is_printable(key) || span_before(key, ';').n < key.n)
+			return MEDIA_PARAMETER_MALFORMED;
+		rest = span_from(rest, key.n + 1);
+		if (!value_take(&rest, &value))
+			return MEDIA_PARAMETER_MALFORMED;
+		if (!span_is_nocase(span_before(key, '*'), name))
+			continue;
+		*ret = value;
+		found = found == MEDIA_PARAMETER_ABSENT && key.n == strlen(name) &&
+					span_before(value, '\\').n == value.n
+				? MEDIA_PARAMETER_FOUND
+				: MEDIA_PARAMETER_AMBIGUOUS;
+	}
+	return found;
+}
+
+bool media_charset_is_ascii(struct span type)
+{
+	static const char *const names[] = { "utf-8", "utf8", "us-ascii", "ascii", "iso-8859-1",
+		"windows-1252" };
+	struct span charset = { "", 0 };
+	const enum media_parameter found = media_parameter_find(type, "charset", &charset);
+
+	for (size_t i = 0; found == MEDIA_PARAMETER_FOUND && i < ARRAY_LEN(names); i++)
+		if (span_is_nocase(charset, names[i]))
+			return true;
+	return found == MEDIA_PARAMETER_ABSENT;
+}

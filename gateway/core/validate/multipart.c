@@ -1,0 +1,437 @@
+#include "gateway/core/validate/multipart.h"
+
+#include "gateway/core/http/header.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_BOUNDARY = 70,	/* RFC 2046 */
+	MAX_HEAD = 8 * 1024,	/* the headers of one part */
+	MAX_OUTSIDE = 8 * 1024, /* before the first boundary, and after the last */
+	MAX_PLACE = 60,		/* bytes of a name in a violation */
+	PLACEHOLDER_DIGITS = 4, /* the number of the part, which keeps files unique */
+};
+
+enum state {
+	STATE_PREAMBLE,
+	STATE_BOUNDARY, /* the rest of its line */
+	STATE_HEADERS,
+	STATE_FIELD,
+	STATE_FILE,
+	STATE_EPILOGUE,
+};
+
+enum part_header {
+	HAS_DISPOSITION = 1 << 0,
+	HAS_TYPE = 1 << 1,
+	HAS_TRANSFER_ENCODING = 1 << 2, /* one that changes the bytes */
+	HAS_FILENAME = 1 << 3,
+	HAS_EMPTY_FILENAME = 1 << 4, /* a browser's input in which no file was chosen */
+};
+
+/* The search for "--boundary" at the start of a line. */
+struct scanner {
+	struct span delimiter;
+	size_t matched; /* bytes of it */
+	char last[2];	/* the bytes before the current piece */
+	bool follows_crlf;
+};
+
+struct multipart {
+	struct arena *a;
+	const struct contract_media *media;
+	const struct schema *schema;
+	struct multipart_status status;
+	struct scanner scanner;
+	enum state state;
+	size_t size; /* bytes read in this state */
+	size_t n_parts;
+	struct str form;
+	struct str line;
+
+	/* The current part. */
+	struct str name;
+	struct str type;
+	unsigned int headers; /* enum part_header */
+	struct schema_size limits;
+};
+
+static struct span span_of_str(const struct str *s)
+{
+	return (struct span){ s->ptr, s->len };
+}
+
+static void state_enter(struct multipart *m, enum state state)
+{
+	m->state = state;
+	m->size = 0;
+	str_cut(&m->line, 0);
+}
+
+/* ---- failures ---- */
+
+static void fail(struct multipart *m, const char *place, const char *rule, const char *text)
+{
+	if (!m->status.failure.text)
+		m->status.failure = (struct violation){ place, rule, text };
+}
+
+static void syntax_fail(struct multipart *m, const char *text)
+{
+	fail(m, "", "multipart", text);
+}
+
+static void part_fail(struct multipart *m, const char *rule, const char *text)
+{
+	const char *place = arena_printf(m->a, "/%.*s", MAX_PLACE, m->name.ptr);
+
+	fail(m, utf8_repair(m->a, place), rule, text);
+}
+
+/* ---- the form ---- */
+
+static bool byte_is_escaped(char c)
+{
+	return c == '%' || c == '&' || c == '=' || c == '+' || c == ';';
+}
+
+static void form_add(struct multipart *m, struct span text)
+{
+	static const char digits[] = "0123456789ABCDEF";
+
+	while (text.n > 0 && !m->form.overflow) {
+		size_t n = 0;
+
+		while (n < text.n && !byte_is_escaped(text.at[n]))
+			n++;
+		str_addn(&m->form, text.at, n);
+		if (n < text.n)
+			str_addn(&m->form,
+				(char[]){ '%', digits[text.at[n] / 16], digits[text.at[n] % 16] },
+				3);
+		text = span_from(text, n + 1);
+	}
+}
+
+/* Removes the text from the end of the form. */
+static void form_remove(struct multipart *m, struct span text)
+{
+	size_t n = text.n;
+
+	for (size_t i = 0; i < text.n; i++)
+		n += byte_is_escaped(text.at[i]) ? 2 : 0;
+	str_cut(&m->form, m->form.len - n);
+}
+
+/* ---- parts ---- */
+
+/* For "files", "files[]" and "user[photo]". NULL: the schema does not describe the part. */
+static const struct schema *part_schema(const struct multipart *m)
+{
+	struct span rest = span_of_str(&m->name);
+	const struct schema *s = schema_member(m->schema, rest);
+	struct span key;
+
+	if ((!s || schema_types(s) == 0) && span_before(rest, '[').n < rest.n)
+		for (s = m->schema; s && span_next(&rest, '[', &key);)
+			s = shapes_of(s) & VALUE_OBJECT ? schema_member(s, span_before(key, ']'))
+							: schema_item(s, 0);
+	return s && (shapes_of(s) & (VALUE_ARRAY | VALUE_STRING)) == VALUE_ARRAY ? schema_item(s, 0)
+										 : s;
+}
+
+static void file_check_type(struct multipart *m)
+{
+	const struct span type = m->headers & HAS_TYPE ? media_essence(span_of_str(&m->type))
+						       : span_of("text/plain");
+
+	for (size_t i = 0; i < m->media->n_encodings; i++) {
+		const struct contract_encoding *e = &m->media->encodings[i];
+		struct span ranges = span_of(e->types);
+		struct span range;
+
+		if (!e->types || !str_eq(e->name, m->name.ptr))
+			continue;
+		while (span_next(&ranges, ',', &range))
+			if (media_fit(media_essence(range), type) > 0)
+				return;
+		part_fail(m, "contentType",
+			arena_printf(m->a, "must have the Content-Type %.200s", e->types));
+	}
+}
+
+static void part_begin(struct multipart *m)
+{
+	const struct schema *s = part_schema(m);
+	bool is_file;
+
+	m->limits = (struct schema_size){ .max = SIZE_MAX };
+	is_file = (!s || schema_types(s) == 0 || schema_limits_only_size(s, &m->limits)) &&
+		  (m->limits.is_file || (m->headers & HAS_FILENAME));
+	if (!(m->headers & HAS_DISPOSITION))
+		syntax_fail(m, "must have a Content-Disposition in each part");
+	else if (is_file && !(m->headers & HAS_EMPTY_FILENAME))
+		file_check_type(m);
+	else if (m->headers & HAS_TRANSFER_ENCODING)
+		part_fail(m, "multipart", "must not have a Content-Transfer-Encoding");
+	else if (!media_charset_is_ascii(span_of_str(&m->type)))
+		part_fail(m, "multipart", "must have the charset utf-8");
+	form_add(m, span_of_str(&m->name));
+	str_addc(&m->form, '=');
+	m->status.has_file |= is_file;
+	m->scanner.last[0] = '\r';
+	m->scanner.last[1] = '\n';
+	state_enter(m, is_file ? STATE_FILE : STATE_FIELD);
+}
+
+static void file_check_max(struct multipart *m, size_t size)
+{
+	if (size > m->limits.max)
+		part_fail(m, "maxLength",
+			arena_printf(m->a, "must have at most %zu bytes", m->limits.max));
+}
+
+/* The placeholder has a length that the schema allows. */
+static void file_end(struct multipart *m, size_t size)
+{
+	const size_t wanted =
+		m->limits.min > PLACEHOLDER_DIGITS ? m->limits.min : PLACEHOLDER_DIGITS;
+	size_t number = m->n_parts;
+
+	file_check_max(m, size);
+	if (size < m->limits.min)
+		part_fail(m, "minLength",
+			arena_printf(m->a, "must have at least %zu byte%s", m->limits.min,
+				m->limits.min == 1 ? "" : "s"));
+	for (size_t i = 0; i < size && i < wanted && !m->form.overflow; i++, number /= 10)
+		str_addc(&m->form, (char)('a' + number % 10));
+}
+
+/* The content ends with the delimiter. The line break before that may be the headers' own. */
+static void part_end(struct multipart *m)
+{
+	const size_t size = m->size - m->scanner.delimiter.n;
+	const size_t line_break = size >= 2 ? 2 : 0;
+
+	if (m->state == STATE_FILE) {
+		file_end(m, size - line_break);
+	} else if (!m->form.overflow) {
+		form_remove(m, m->scanner.delimiter);
+		str_cut(&m->form, m->form.len - line_break);
+	}
+	str_addc(&m->form, '&');
+	m->status.form = span_of_str(&m->form);
+}
+
+/* ---- content ---- */
+
+static char byte_before(const struct scanner *s, struct span piece, size_t i, size_t distance)
+{
+	return (char)(i >= distance ? piece.at[i - distance] : s->last[2 + i - distance]);
+}
+
+/* Returns the bytes up to the end of the next delimiter, or all. */
+static size_t scanner_run(struct scanner *s, struct span piece)
+{
+	size_t i = 0;
+
+	while (i < piece.n && s->matched < s->delimiter.n) {
+		if (s->matched > 0) {
+			s->matched =
+				piece.at[i] == s->delimiter.at[s->matched] ? s->matched + 1 : 0;
+			i++;
+			continue;
+		}
+		i += piece.at[i] == '-' ? 0 : span_before(span_from(piece, i), '-').n;
+		if (i == piece.n)
+			break;
+		s->matched =
+			byte_before(s, piece, i, 1) == '\n' || byte_before(s, piece, i, 1) == '\r';
+		s->follows_crlf =
+			byte_before(s, piece, i, 2) == '\r' && byte_before(s, piece, i, 1) == '\n';
+		i++;
+	}
+	s->last[0] = byte_before(s, piece, i, 2);
+	s->last[1] = byte_before(s, piece, i, 1);
+	return i;
+}
+
+static size_t content_read(struct multipart *m, struct span piece)
+{
+	const size_t slack = m->scanner.delimiter.n + 2;
+
+	piece.n = scanner_run(&m->scanner, piece);
+	m->size += piece.n;
+	if (m->state == STATE_FIELD)
+		form_add(m, piece);
+	else if (m->state == STATE_FILE)
+		file_check_max(m, m->size > slack ? m->size - slack : 0);
+	else if (m->size > MAX_OUTSIDE)
+		syntax_fail(m, m->state == STATE_PREAMBLE ? "must begin with its boundary"
+							  : "must end at its closing boundary");
+	if (m->scanner.matched < m->scanner.delimiter.n)
+		return piece.n;
+	if (m->state == STATE_EPILOGUE)
+		syntax_fail(m, "must end at its closing boundary");
+	else if (!m->scanner.follows_crlf)
+		syntax_fail(m, "must have CR LF before each boundary");
+	else if (m->state != STATE_PREAMBLE)
+		part_end(m);
+	m->scanner.matched = 0;
+	state_enter(m, STATE_BOUNDARY);
+	return piece.n;
+}
+
+/* ---- lines ---- */
+
+static void disposition_read(struct multipart *m, struct span value)
+{
+	struct span name = { "", 0 };
+	struct span filename = { "", 0 };
+
+	if (!span_is_nocase(media_essence(value), "form-data") ||
+		media_parameter_find(value, "name", &name) != MEDIA_PARAMETER_FOUND)
+		syntax_fail(
+			m, "must have Content-Disposition: form-data with one name in each part");
+	str_addn(&m->name, name.at, name.n);
+	if (media_parameter_find(value, "filename", &filename) != MEDIA_PARAMETER_ABSENT)
+		m->headers |= filename.n > 0 ? HAS_FILENAME : HAS_EMPTY_FILENAME;
+}
+
+static void header_note(struct multipart *m, enum part_header header)
+{
+	if (m->headers & header)
+		syntax_fail(m, "must not repeat a header in a part");
+	m->headers |= header;
+}
+
+static void header_read(struct multipart *m, struct span line)
+{
+	const struct span name = span_before(line, ':');
+	const struct span value = span_trim(span_from(line, name.n + 1));
+
+	if (name.n == line.n || !header_name_is_valid(name) || name.at[0] == '-' ||
+		span_before(value, '\r').n < value.n || span_before(value, '\0').n < value.n) {
+		syntax_fail(m, "has a malformed header in a part");
+	} else if (span_is_nocase(name, "content-disposition")) {
+		header_note(m, HAS_DISPOSITION);
+		disposition_read(m, value);
+	} else if (span_is_nocase(name, "content-type")) {
+		header_note(m, HAS_TYPE);
+		str_addn(&m->type, value.at, value.n);
+	} else if (span_is_nocase(name, "content-transfer-encoding") &&
+		   !span_is_nocase(value, "binary") && !span_is_nocase(value, "8bit") &&
+		   !span_is_nocase(value, "7bit")) {
+		m->headers |= HAS_TRANSFER_ENCODING;
+	}
+}
+
+static void headers_begin(struct multipart *m, struct span padding)
+{
+	if (span_trim(padding).n > 0)
+		syntax_fail(m, "must not have its boundary inside a part");
+	if (++m->n_parts > MULTIPART_MAX_PARTS)
+		fail(m, "", "limit",
+			arena_printf(m->a, "must have at most %d parts", MULTIPART_MAX_PARTS));
+	m->headers = 0;
+	str_cut(&m->name, 0);
+	str_cut(&m->type, 0);
+	state_enter(m, STATE_HEADERS);
+}
+
+/* m->line ends with LF. */
+static void line_end(struct multipart *m)
+{
+	struct span line = span_of_str(&m->line);
+
+	if (line.n < 2 || line.at[line.n - 2] != '\r') {
+		syntax_fail(m, "must end its lines with CR LF");
+		return;
+	}
+	line.n -= 2;
+	if (m->state == STATE_BOUNDARY)
+		headers_begin(m, line);
+	else if (line.n > 0)
+		header_read(m, line);
+	else
+		part_begin(m);
+	str_cut(&m->line, 0);
+}
+
+static size_t line_read(struct multipart *m, struct span piece)
+{
+	const size_t text = m->state == STATE_BOUNDARY ? 0 : span_before(piece, '\n').n;
+	const size_t n = text < piece.n ? text + 1 : piece.n;
+
+	m->size += n;
+	str_addn(&m->line, piece.at, n);
+	if (m->size > MAX_HEAD) {
+		fail(m, "", "limit",
+			arena_printf(
+				m->a, "must have at most %d bytes of headers in a part", MAX_HEAD));
+	} else if (m->state == STATE_BOUNDARY && span_is(span_of_str(&m->line), "--")) {
+		m->status.is_complete = true;
+		state_enter(m, STATE_EPILOGUE);
+	} else if (piece.at[n - 1] == '\n') {
+		line_end(m);
+	}
+	return n;
+}
+
+/* ---- the body ---- */
+
+/* PHP takes the first "boundary" in the header, wherever it stands, and ends it at "," or ";". */
+static bool boundary_find(struct span type, struct span *ret)
+{
+	size_t n_words = 0;
+
+	if (media_parameter_find(type, "boundary", ret) != MEDIA_PARAMETER_FOUND)
+		return false;
+	for (size_t i = 0; type.at + i < ret->at; i++)
+		n_words += span_starts_nocase(span_from(type, i), "boundary");
+	for (size_t i = 0; i < ret->n; i++)
+		if (ret->at[i] < ' ' || ret->at[i] > '~' || ret->at[i] == ',' || ret->at[i] == ';')
+			return false;
+	return n_words == 1 && ret->n > 0 && ret->n <= MAX_BOUNDARY;
+}
+
+struct multipart *multipart_new(struct arena *a, struct span type,
+	const struct contract_media *media, const struct schema *schema, size_t max_bytes)
+{
+	struct multipart *m = arena_alloc(a, sizeof(*m));
+	struct span boundary;
+
+	*m = (struct multipart){ .a = a, .media = media, .schema = schema };
+	m->status.form = span_of("");
+	m->scanner = (struct scanner){ .last = { '\r', '\n' } };
+	str_init(&m->form, a, max_bytes);
+	str_init(&m->line, a, MAX_HEAD);
+	str_init(&m->name, a, MAX_HEAD);
+	str_init(&m->type, a, MAX_HEAD);
+	if (boundary_find(type, &boundary))
+		m->scanner.delimiter =
+			span_of(arena_printf(a, "--%.*s", (int)boundary.n, boundary.at));
+	else
+		fail(m, "header Content-Type", "multipart",
+			arena_printf(a, "must have one boundary of at most %d characters",
+				MAX_BOUNDARY));
+	return m;
+}
+
+const struct multipart_status *multipart_read(struct multipart *m, struct span piece, bool is_last)
+{
+	while (piece.n > 0 && !m->status.failure.text) {
+		const bool is_line = m->state == STATE_BOUNDARY || m->state == STATE_HEADERS;
+
+		piece = span_from(piece, is_line ? line_read(m, piece) : content_read(m, piece));
+		if (m->form.overflow && !m->status.failure.text) {
+			m->status.is_too_large = true;
+			fail(m, "", "limit",
+				arena_printf(m->a, "must have at most %zu bytes besides its files",
+					m->form.max));
+		}
+	}
+	if (is_last && !m->status.is_complete)
+		syntax_fail(m, "must end with its closing boundary");
+	return &m->status;
+}

@@ -1,0 +1,36 @@
+/* Reads multipart/form-data (RFC 7578) piece by piece, and writes its parts as a URL-encoded form.
+ *
+ * The bytes of a file are not kept: the form has a short text in their place, and the reader checks
+ * the file's size and type. A part is a file if its schema limits nothing but the size, and either
+ * the schema or the part's filename marks it as one.
+ *
+ * The reader refuses what backends read in different ways, such as a boundary after a bare LF.
+ */
+#ifndef GATEWAY_CORE_VALIDATE_MULTIPART_H
+#define GATEWAY_CORE_VALIDATE_MULTIPART_H
+
+#include "gateway/core/validate/media.h"
+#include "gateway/schema/violation.h"
+
+struct multipart;
+
+enum {
+	MULTIPART_MAX_PARTS = 1000,
+};
+
+struct multipart_status {
+	struct span form;	  /* the parts that are complete; later pieces do not change it */
+	bool has_file;		  /* one has begun */
+	bool is_complete;	  /* the closing boundary was read */
+	bool is_too_large;	  /* the form is; this is a failure */
+	struct violation failure; /* its text is NULL if there is none. A failure is final */
+};
+
+/* type is the Content-Type. The form gets at most max_bytes. */
+struct multipart *multipart_new(struct arena *a, struct span type,
+	const struct contract_media *media, const struct schema *schema, size_t max_bytes);
+
+/* The status lives as long as the reader. */
+const struct multipart_status *multipart_read(struct multipart *m, struct span piece, bool is_last);
+
+#endif

@@ -1,0 +1,192 @@
+#include "gateway/nginx/body/request_validation.h"
+
+#include "gateway/core/validate/multipart.h"
+#include "gateway/nginx/body/body.h"
+#include "gateway/nginx/body/validation.h"
+#include "gateway/nginx/client/budget.h"
+
+struct request_validation {
+	struct validation validation;
+
+	/* Of a streamed body. */
+	struct multipart *reader; /* NULL: the body is copied */
+	struct body_buffer copy;
+	ngx_chain_t *held;     /* pieces that wait for the result */
+	bool has_early_result; /* for the fields before the first file */
+	bool is_complete;
+	bool is_concluded; /* the verdict has a result */
+	bool is_abandoned; /* further pieces are not read */
+};
+
+static ngx_http_request_body_filter_pt next_filter;
+
+/* ---- streamed bodies ---- */
+
+static void stream_resume(void *arg)
+{
+	const struct ctx *ctx = arg;
+	ngx_event_t *read = ctx->request->connection->read;
+
+	ngx_post_event(read, &ngx_posted_events);
+}
+
+/* A client that leaves, or that gets an early response, has not sent an invalid body. */
+static void stream_end(void *ctx)
+{
+	budget_finish(ctx, BUDGET_VALIDATION, 0);
+}
+
+/* Returns NGX_OK, or the status of the refusal, which response.c turns into the fault. */
+static ngx_int_t stream_conclude(struct request_validation *s, struct body_result result)
+{
+	struct ctx *ctx = s->validation.ctx;
+	struct verdict *v = &ctx->verdict;
+
+	s->is_concluded = true;
+	s->is_abandoned = result.violations.n > 0;
+	violations_add_all(ctx->arena, &v->violations, &result.violations);
+	v->is_only_reported = v->violations.n > 0 && !result.refusal;
+	if (!result.refusal)
+		return NGX_OK;
+	budget_finish(ctx, BUDGET_VALIDATION, 1);
+	ctx->error = result.refusal;
+	ctx->error_description = violations_text(ctx->arena, &v->violations);
+	return refusals[result.refusal].status;
+}
+
+/* The mode `report` refuses nothing, so the body passes unchecked. */
+static ngx_int_t stream_lacks_memory(struct request_validation *s)
+{
+	s->is_concluded = s->is_abandoned = true;
+	return s->validation.check.level == VALIDATION_REPORT ? NGX_OK
+							      : NGX_HTTP_SERVICE_UNAVAILABLE;
+}
+
+static ngx_int_t piece_copy(struct request_validation *s, struct span piece, bool is_last)
+{
+	struct validation *v = &s->validation;
+
+	if (piece.n > BODY_MAX_BYTES - s->copy.n)
+		return stream_conclude(s, body_result_too_large(v->ctx->arena, v->check.level));
+	if (!body_append(v->ctx, &s->copy, piece))
+		return stream_lacks_memory(s);
+	v->body = (struct span){ (const char *)s->copy.at, s->copy.n };
+	s->is_complete = is_last && s->copy.n > 0;
+	return NGX_OK;
+}
+
+/* Spares the client the upload if a field before the first file is invalid. */
+static ngx_int_t fields_check_early(struct request_validation *s, struct span form)
+{
+	struct body_check check = s->validation.check;
+	struct body_result result;
+
+	s->has_early_result = true;
+	check.is_partial = true;
+	if (validation_try_in_place(s->validation.ctx->arena, check, form, &result) &&
+		result.refusal)
+		return stream_conclude(s, result);
+	return NGX_OK;
+}
+
+static ngx_int_t piece_parse(struct request_validation *s, struct span piece, bool is_last)
+{
+	struct validation *v = &s->validation;
+	struct arena *a = v->ctx->arena;
+	const size_t used = arena_used(a);
+	const struct multipart_status *status = multipart_read(s->reader, piece, is_last);
+
+	if (status->failure.text)
+		return stream_conclude(s, body_result_of_multipart(a, v->check.level, status));
+	if (!body_hold(v->ctx, arena_used(a) - used))
+		return stream_lacks_memory(s);
+	v->body = status->form;
+	s->is_complete = status->is_complete;
+	return status->has_file && !s->has_early_result && !s->is_complete
+		       ? fields_check_early(s, status->form)
+		       : NGX_OK;
+}
+
+/* The reader also sees what follows the closing boundary. */
+static ngx_int_t pieces_read(struct request_validation *s, const ngx_chain_t *in)
+{
+	ngx_int_t rc = NGX_OK;
+
+	for (; in && rc == NGX_OK && !s->is_abandoned; in = in->next) {
+		const struct span piece = { (const char *)in->buf->pos,
+			(size_t)ngx_buf_size(in->buf) };
+
+		rc = (s->reader ? piece_parse : piece_copy)(s, piece, in->buf->last_buf);
+	}
+	return rc;
+}
+
+static ngx_int_t stream_filter(ngx_http_request_t *r, ngx_chain_t *in)
+{
+	const struct ctx *ctx = ctx_get(r);
+	struct request_validation *s = ctx ? ctx->features[FEATURE_VALIDATION] : NULL;
+	ngx_int_t rc;
+
+	if (!s || !s->validation.check.is_streamed)
+		return next_filter(r, in);
+	rc = pieces_read(s, in);
+	if (rc != NGX_OK)
+		return rc;
+	if (!s->is_complete)
+		return next_filter(r, in);
+	if (ngx_chain_add_copy(r->pool, &s->held, in) != NGX_OK)
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
+	if (!s->is_concluded && !validation_run(&s->validation))
+		return NGX_OK;
+	rc = s->is_concluded ? NGX_OK : stream_conclude(s, s->validation.result);
+	in = s->held;
+	s->held = NULL;
+	return rc == NGX_OK ? next_filter(r, in) : rc;
+}
+
+void request_validation_init(void)
+{
+	next_filter = ngx_http_top_request_body_filter;
+	ngx_http_top_request_body_filter = stream_filter;
+}
+
+static void stream_begin(struct request_validation *s)
+{
+	struct validation *v = &s->validation;
+	struct body_check *check = &v->check;
+
+	v->resume = stream_resume;
+	arena_defer(v->ctx->arena, stream_end, v->ctx);
+	if (check->format != MEDIA_MULTIPART || check->coding != CODING_NONE)
+		return;
+	s->reader = multipart_new(
+		v->ctx->arena, check->type, check->media, check->schema, BODY_MAX_BYTES);
+	check->format = MEDIA_FORM; /* as the reader writes it */
+}
+
+/* ---- the wait ---- */
+
+bool request_validation_poll(struct ctx *ctx, struct wait *w)
+{
+	struct request_validation *s = ctx_state(ctx, FEATURE_VALIDATION, sizeof(*s), NULL);
+	const struct body_check *check = w->validation.check;
+	struct validation *v = &s->validation;
+
+	if (check->level != VALIDATION_REPORT && !budget_spend(ctx, BUDGET_VALIDATION))
+		return false;
+	if (!v->ctx) {
+		*v = (struct validation){
+			.ctx = ctx, .check = *check, .body = ctx->body, .resume = request_resume
+		};
+		if (check->is_streamed)
+			stream_begin(s);
+	}
+	if (check->is_streamed)
+		return true;
+	if (!validation_run(v)) {
+		request_wait(ctx, NULL);
+		return false;
+	}
+	*w->validation.result = v->result;
+	return true;
+}
