@@ -48,11 +48,13 @@ reports 30 "a rate limit" store '*HTTP 429*Retry-After*'
 rm "$TMP/HEAD-limited"
 reports 90 "a repository that has to be created" store '*does not exist*singleRepository*'
 rm "$TMP/PUT-unknown"
-set_key buildLimitMemory 40Mi
-{ document store '!/products' /large && echo "x-values: [$(printf '0,%.0s' {1..450000})]"; } | give store-swagger
-reports 90 "a build that runs out of memory" store '*out of memory*buildLimitMemory*'
-set_key buildLimitMemory 1Gi
-document store '!/products' | give store-swagger
+if [[ ${BUILDER:-} != direct ]]; then
+	set_key buildLimitMemory 40Mi
+	{ document store '!/products' /large && echo "x-values: [$(printf '0,%.0s' {1..450000})]"; } | give store-swagger
+	reports 90 "a build that runs out of memory" store '*out of memory*buildLimitMemory*'
+	set_key buildLimitMemory 1Gi
+	document store '!/products' | give store-swagger
+fi
 registry --from-file=caCertificate="$TMP/ca.crt" --from-literal=singleRepository=true
 within 120 "with the CA the API is ready" ready store
 same "its image is a tag of the one repository" "$front/private" "$(k get api store -o jsonpath='{.status.image.ref}' | cut -d: -f1,2)"

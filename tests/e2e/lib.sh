@@ -53,6 +53,7 @@ afterwards() { CLEANUP+=("$1"); }
 story() {
 	echo "# $STORY: $*"
 	kubectl create namespace "$NS" >/dev/null
+	[[ -z ${BUILDER:-} ]] || set_key builder "$BUILDER"
 }
 
 ok() { echo "ok - $*"; }

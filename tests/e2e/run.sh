@@ -5,6 +5,7 @@
 #
 #   CLUSTER=existing   the cluster of $KUBECONFIG instead of the local one; install its operator with SAMPLE_TOKENS=1
 #   FULL=PART          only the scenarios of that part of the full run ("# full (PART): why"); they run by name as well
+#   BUILDER=direct     with that builder; use LANES=1
 #   LANES=3            how many run side by side
 #   B=build/release    where load, apictl and images.env are
 set -euo pipefail
