@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|linters|helm|opa|clients|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|linters|helm|opa|clients|frameworks|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
@@ -9,6 +9,7 @@
 #   helm      packages and installs the chart: from conda-forge
 #   opa       Open Policy Agent, an authorization service: from conda-forge
 #   clients   the NATS clients of examples/events: from PyPI and npm
+#   frameworks  FastAPI and NestJS, which run the services of tests/e2e/stack: from PyPI and npm
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
@@ -37,6 +38,7 @@ HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 OPA=opa-1.17.0-hfc2019e_0
 OPA_SHA256=e3ce2cdba5e28141de81e466294c083f4e2266ebff2c50ebc7e9e4bd6cc235b6
 CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/inventory/package.json")
+FRAMEWORKS=("$REPO"/tests/e2e/stack/{requirements.txt,package.json,pets.ts})
 KUBE_ROUTER=github.com/cloudnativelabs/kube-router/v2@v2.1.0
 KUBE_ROUTER_SUM=h1:xWsptKtmZ44L+NjwFKoFAFlVdxCz8fka9A/eYJe95Ok=
 
@@ -103,6 +105,13 @@ install_clients() { # FOLDER
 	cp "${CLIENTS[1]}" "$1"
 	npm install --silent --no-audit --ignore-scripts --prefix "$1"
 }
+install_frameworks() { # FOLDER
+	program npm npm
+	install_from_pypi "$1" -r "${FRAMEWORKS[0]}"
+	cp "${FRAMEWORKS[@]:1}" "$1"
+	npm install --silent --no-audit --ignore-scripts --prefix "$1"
+	"$1/node_modules/.bin/tsc" --noCheck --target es2021 --module commonjs --experimentalDecorators --emitDecoratorMetadata "$1/pets.ts"
+}
 # Not in tools/go.mod, a change of which rebuilds all programs of the cluster.
 install_kube-router() { # FOLDER
 	"$here/go.sh"
@@ -136,12 +145,13 @@ for name in "${names[@]}"; do
 	helm) key=$(key_of "$HELM_SHA256") ;;
 	opa) key=$(key_of "$OPA_SHA256") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
+	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	kube-router)
 		program ipset ipset
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references linters helm opa clients validator kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references linters helm opa clients frameworks validator kube-router)" >&2
 		exit 2
 		;;
 	esac
