@@ -34,6 +34,8 @@ now "add-env as the article has it" tutorial ./apimcli add-env -e k8s \
 login() { tutorial "$apictl" login k8s -u admin --password-stdin -k <<<"$password"; }
 now "login as the administrator" login
 now "init makes a project of the document" tutorial "$apictl" init online-store -oas=./swagger.yaml
+is_listed() { k get portalapis -o name | grep .; }
+quietly_within 60 "the operator lists the API" is_listed # an earlier import would stay in state CREATED
 now "import-api puts it into the portal" tutorial ./apimcli import-api -f online-store/ -e k8s -k
 now "set token-type without dashes" tutorial "$apictl" set token-type JWT
 
