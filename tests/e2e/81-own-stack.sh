@@ -93,7 +93,7 @@ within 120 "and that of NestJS" ready pets
 
 token() { # USER [CLIENT [SCOPE]]
 	curl -sSf --cacert "$STATE/keycloak.crt" "https://$KEYCLOAK/realms/shop/protocol/openid-connect/token" -d grant_type=password \
-		-d "username=$1" -d password=test -d "client_id=${2:-web}" -d "scope=${3:-}" | jq -r .access_token
+		-d "username=$1" -d password=test -d "client_id=${2:-web}" -d "scope=${3:-openid}" | jq -r .access_token
 }
 one=$(token user-1) two=$(token user-2) large=$(token customer-42) writer=$(token customer-42 web orders.write)
 call() { request "$1" "$2" "/$2/v1$3" -H "Authorization: Bearer $4" -D "$TMP/headers" "${@:5}"; } # STATUS API PATH TOKEN [CURL…]
