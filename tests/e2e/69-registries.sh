@@ -36,7 +36,11 @@ registry() {
 	ks create configmap docker-registry-config --from-literal=registryType=HTTPS --from-literal=repositoryName="$front/private" "$@" \
 		--dry-run=client -o json | ks apply -f - >/dev/null
 }
-ks create configmap kaniko-arguments --from-literal=kanikoArguments="--insecure-registry=$LOCAL_REGISTRY" >/dev/null
+if [[ ${BUILDER:-} == direct ]]; then
+	set_key mgwRuntimeImg "$(image gateway | sed "s/^$LOCAL_REGISTRY/$front/")"
+else
+	ks create configmap kaniko-arguments --from-literal=kanikoArguments="--insecure-registry=$LOCAL_REGISTRY" >/dev/null
+fi
 registry
 backend
 document store '!/products' | give store-swagger
