@@ -1,6 +1,7 @@
 """The p99 of a well-behaved client beside each kind of abusive one. Started by `fair`."""
 import contextlib
 import functools
+import gzip
 import http.client
 import json
 import multiprocessing
@@ -29,15 +30,18 @@ def add_features(field: Field, contract: Any) -> None:
     """POST takes passwords and opaque tokens as well, and its body is validated."""
     contract["schemes"] = [{"type": "basic", "security": "users"},
                            {"type": "oauth", "security": "opaque", "url": f"http://127.0.0.1:{field.backend.port}/token/introspect"}]
-    contract["schemas"] = [{"type": "array", "items": {"type": "integer"}}]
+    contract["schemas"] = [{"type": ["array", "string"], "items": {"type": "integer"}, "pattern": "^(a+)+$"}, {"type": "object"}]
     operations = contract["apis"][0]["paths"][-1]["operations"]
     operations.append(operations[0] | {"method": "POST", "id": "post", "schemes": [0, 1],
-                                       "request": {"required": True, "types": [{"type": "application/json", "schema": 0}]}})
+                                       "request": {"required": True, "types": [{"type": "application/json", "schema": 0},
+                                                                               {"type": "multipart/form-data", "schema": 1}]}})
     files = {"users.json": {"type": "basic", "entries": [{"username": "alice", "password": credentials.hashed("secret")}]},
              "opaque.json": {"type": "oauth", "entries": [{"username": "gateway", "password": "secret", "keys": []}]},
-             "small": [1], "valid": [1] * 300_000, "invalid": [*[1] * 300_000, "x"]}
+             "small": [1], "valid": [1] * 300_000, "invalid": [*[1] * 300_000, "x"], "costly": "a" * 60 + "!"}
     for name, content in files.items():
         (field.work / name).write_text(json.dumps(content))
+    (field.work / "bomb").write_bytes(gzip.compress(b" " * 100_000_000))
+    (field.work / "endless").write_bytes(b'--b\r\nContent-Disposition: form-data; name="a"\r\n\r\n' + b"%-" * 1_000_000)
 
 
 def flood(path: str, arguments: list[str], server: Any) -> None:
@@ -119,6 +123,9 @@ def measure(options: Any, servers: list[Any]) -> str:
            "guessed passwords": functools.partial(flood, item, ["Basic YWxpY2U6########", f"{work}/small"]),
            "invalid bodies of 900 kB": functools.partial(flood, item, [token, f"{work}/invalid"]),
            "valid bodies of 900 kB": functools.partial(flood, item, [token, f"{work}/valid"]),
+           "bodies for a catastrophic pattern": functools.partial(flood, item, [token, f"{work}/costly"]),
+           "bodies that unpack to 100 MB": functools.partial(flood, item, [token, f"{work}/bomb", "Content-Encoding", "gzip"]),
+           "multipart bodies without end": functools.partial(flood, item, [token, f"{work}/endless", "Content-Type", "multipart/form-data; boundary=b"]),
            "stalled bodies": functools.partial(stall, field.header),
            "datagrams without the key": functools.partial(datagrams)}
     pairs = list(zip(field.others(True), field.others(True), strict=True))

@@ -15,6 +15,7 @@ import importlib
 import json
 import pathlib
 import re
+import socket
 import subprocess
 import tempfile
 import time
@@ -65,7 +66,10 @@ def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contrac
 def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[str], count: int) -> None:
     for i in range(count):
         headers = {"Authorization": "Bearer " + tokens[i % len(tokens)]} | job.get("headers", {})
+        # In one segment: the backend does not wait for the body, and nginx closes a connection whose body is late.
+        client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
         client.request("POST" if "body" in job else "GET", "/bench/v1" + job.get("path", "/r0/items/1"), job.get("body"), headers)
+        client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 0)
         response = client.getresponse()
         body = response.read()
         if response.status != 200:
@@ -82,6 +86,7 @@ def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: i
         subprocess.run(["callgrind_control", option, str(server.process.pid)], check=True, capture_output=True)
     try:
         client = http.client.HTTPConnection("127.0.0.1", server.port, timeout=START_SECONDS)
+        client.connect()
         control("--instr=on")
         send(client, job, tokens, WARM_UP)
         control("--zero")

@@ -1,4 +1,4 @@
-"""run.py SUITE TOOLKIT ENGINE: prints bench/results/validation.md. run.sh prepares its programs."""
+"""run.py SUITE BUILD ENGINE: prints bench/results/validation.md. run.sh prepares its programs."""
 import datetime
 import importlib.metadata
 import json
@@ -16,6 +16,7 @@ from collections.abc import Callable
 
 import jsonschema_rs
 
+import call
 import suite
 from product import Json, Product, document, ref
 
@@ -118,7 +119,7 @@ def suite_row(product: Product, folder: pathlib.Path, name: str) -> str:
     return f"| {name} | {passed:,} of {passed + counts.total():,} | {failures or 'none'} | {skipped} |"
 
 
-def main(product: Product, tests: pathlib.Path) -> None:
+def main(product: Product, programs: pathlib.Path, tests: pathlib.Path) -> None:
     cpu = re.findall("model name.*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or ["unknown"]
     load = os.getloadavg()[0]
     small, large = compile_cost(product, 200), compile_cost(product, 2000)
@@ -147,6 +148,15 @@ and `JsonTextValidator` of jsonschema-rs {importlib.metadata.version("jsonschema
 {speed_row(product, 1000)}
 {speed_row(product, 100_000)}
 
+## A call through the gateway
+
+The [full job](gateway-peers.md) as a POST with five parameters and the order of 1 kB: one worker, HTTP/1.1, 32 connections.
+Times are medians of {call.ROUNDS} interleaved rounds, and callgrind counts the instructions. Goal: at most 1.4 times the CPU time.
+
+| For one call | `requests: none` | `requests: enforce` | Ratio |
+|---|---|---|---|
+{call.rows(product.folder, programs, ref("Order"), SCHEMAS, order(1000))}
+
 ## Compiling with validation
 
 Goal: at most 1 s and 64 MB, and at most twelve times as much for ten times the size.
@@ -159,6 +169,6 @@ Goal: at most 1 s and 64 MB, and at most twelve times as much for ten times the 
 
 
 if __name__ == "__main__":
-    root = pathlib.Path(sys.argv[1])
+    root, build = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]).resolve()
     with tempfile.TemporaryDirectory() as work:
-        main(Product(sys.argv[2], sys.argv[3], pathlib.Path(work)), root / "tests" if (root / "tests").is_dir() else root)
+        main(Product(f"{build}/bin/toolkit", sys.argv[3], pathlib.Path(work)), build, root / "tests" if (root / "tests").is_dir() else root)
