@@ -24,6 +24,7 @@ struct deferred {
 struct arena {
 	struct block *blocks;
 	struct deferred *deferred;
+	struct deferred first_deferred; /* an arena that owns one object needs no block */
 	size_t used;
 };
 
@@ -164,7 +165,7 @@ char *arena_printf(struct arena *a, const char *fmt, ...)
 
 void arena_defer(struct arena *a, void (*fn)(void *), void *p)
 {
-	struct deferred *d = arena_alloc(a, sizeof(*d));
+	struct deferred *d = a->deferred ? arena_alloc(a, sizeof(*d)) : &a->first_deferred;
 
 	d->fn = fn;
 	d->p = p;
