@@ -8,6 +8,7 @@
 enum {
 	MAX_DEPTH = 1000,     /* schemas inside each other: bounds the stack */
 	MAX_SCANNED_ENUM = 8, /* longer ones are searched by hash */
+	STEPS_PER_ROUNDING = 25,
 };
 
 /* ---- any type ---- */
@@ -94,7 +95,7 @@ static bool bound_is_tolerated(struct evaluation *e, const struct bound *b, cons
 
 	if (e->is_strict || b->is_strict_only)
 		return !e->is_strict;
-	e->steps -= 50;
+	e->steps -= 2 * (int64_t)STEPS_PER_ROUNDING;
 	if (b->kind == BOUND_MINIMUM || b->kind == BOUND_MAXIMUM)
 		return decimal_round(x) == decimal_round(&b->number);
 	if (b->kind != BOUND_MULTIPLE_OF)
@@ -166,10 +167,29 @@ static bool string_check(struct evaluation *e, const struct frame *f)
 
 /* ---- schemas ---- */
 
+/* In floating point, 0.10000000000000001 is 0.1. */
+static bool enum_has_rounded(
+	struct evaluation *e, const struct enum_rules *r, const struct value *v)
+{
+	struct decimal d = decimal_of(value_span(v));
+	const double x = decimal_round(&d);
+
+	for (size_t i = 0; i < r->list.n && e->steps >= 0; i++) {
+		e->steps -= STEPS_PER_ROUNDING;
+		if (r->list.items[i].type != VALUE_NUMBER)
+			continue;
+		d = decimal_of(value_span(&r->list.items[i]));
+		if (decimal_round(&d) == x)
+			return true;
+	}
+	return false;
+}
+
 static bool enums_check(struct evaluation *e, const struct frame *f)
 {
 	for (const struct enum_rules *r = f->schema->enums; r; r = r->next)
-		if (!enum_has(e, r, f->value))
+		if (!enum_has(e, r, f->value) && (e->is_strict || f->value->type != VALUE_NUMBER ||
+							 !enum_has_rounded(e, r, f->value)))
 			return r->list.n == 0 ? violate_type(e, f, 0)
 					      : violate(e, f, NULL, "enum", "must be %s", r->text);
 	return true;

@@ -175,6 +175,7 @@ static void a_lenient_check_tolerates_what_released_gateways_did(void **state UN
 			"1" },
 		{ "{'format':'int32'}", "2147483647.00000000001", "2147483648" },
 		{ "{'multipleOf':0.1}", "0.30000000000000004", "0.35" },
+		{ "{'enum':['a',0.1]}", "0.10000000000000001", "0.1000001" },
 		{ "{'pattern':'^.$'}", "'\\r'", "'\\n'" },
 		{ "{'properties':{'id':{'readOnly':true,'type':'integer'}}}", "{'id':1}",
 			"{'id':''}" },
