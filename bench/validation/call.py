@@ -16,7 +16,7 @@ from product import Json
 bench: Any = importlib.import_module("bench")
 peers: Any = importlib.import_module("peers")
 
-ROUNDS = 15
+ROUNDS = 41
 MODES = ("none", "enforce")
 PATH = "/r0/items/4711?limit=20&sort=price&fields=id,name"
 HEADERS = {"Content-Type": "application/json", "X-Request-Id": "0b9c1c1e-5f0a-4c57-9d3e-2f6f5a7b8c9d"}
@@ -46,7 +46,7 @@ def statuses(port: int, headers: dict[str, str], body: str) -> list[int]:
     return found
 
 
-def cpu_us(server: Any, headers: dict[str, str], body: pathlib.Path, requests: int = 10_000) -> float:
+def cpu_us(server: Any, headers: dict[str, str], body: pathlib.Path, requests: int = 4000) -> float:
     os.ftruncate(server.log.fileno(), 0)
     before = server.cpu_s()
     out = subprocess.run(["h2load", "--h1", "-c32", f"-n{requests}", "-d", body, *(f"-H{name}: {value}" for name, value in headers.items()),
