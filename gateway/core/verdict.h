@@ -38,6 +38,7 @@ struct core_request {
 	bool is_stream;		 /* a call of gRPC: hooks see nothing of its body */
 	int64_t body_length;	 /* as announced; -1: a body of unknown length follows */
 	const struct span *body; /* after WAIT_BODY: all of it; NULL before */
+	struct span early_body;	 /* all of an unread body, if it came with the headers */
 };
 
 /* What every answer to a request says about origins; see cors.h. */

@@ -61,6 +61,7 @@ struct wait {
 		} body;
 		struct {
 			const struct body_check *check;
+			struct span body; /* unless it is streamed */
 			struct body_result *result;
 		} validation;
 	};

@@ -92,6 +92,15 @@ bool compat_continue_suppress(ngx_http_request_t *r)
 	return true;
 }
 
+struct span compat_request_body_peek(const ngx_http_request_t *r)
+{
+	const off_t n = r->headers_in.content_length_n;
+
+	if (n <= 0 || r->stream || r->request_body || r->header_in->last - r->header_in->pos < n)
+		return (struct span){ 0 };
+	return (struct span){ (const char *)r->header_in->pos, (size_t)n };
+}
+
 ngx_chain_t *compat_request_body_take(ngx_http_request_t *r)
 {
 	ngx_chain_t *in = r->request_body ? r->request_body->bufs : NULL;

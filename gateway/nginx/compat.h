@@ -30,6 +30,9 @@ bool compat_headers_were_too_large(const ngx_http_request_t *r);
 /* The client gets no "100 Continue". False: it does not wait for one. */
 bool compat_continue_suppress(ngx_http_request_t *r);
 
+/* An unread body of HTTP/1, if all of it has arrived with the headers. Otherwise it is empty. */
+struct span compat_request_body_peek(const ngx_http_request_t *r);
+
 /* While a body is read unbuffered: removes the buffers that have arrived, and returns them. */
 ngx_chain_t *compat_request_body_take(ngx_http_request_t *r);
 

@@ -114,6 +114,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.now_s = ngx_time(),
 		.content_length = r->headers_in.content_length_n,
 		.body = ctx->is_read ? &ctx->body : NULL,
+		.early_body = compat_request_body_peek(r),
 		.body_length =
 			r->headers_in.chunked ? -1 : ngx_max(r->headers_in.content_length_n, 0),
 		.is_stream = ctx->is_grpc,

@@ -105,6 +105,23 @@ def a_valid_form_reaches_the_backend_unchanged(world, _):
 
 
 @story
+def a_small_body_is_validated_whether_it_arrives_with_its_headers_or_later(world, _):
+    gateway = serve(world, "enforce")
+    head = f"POST {PATH} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 11\r\n\r\n".encode()
+    valid, invalid = head + b'{"title":1}', head + b'{"other":1}'
+    c = Connection(gateway.http)
+    c.send(valid + invalid + valid + invalid[:-4])
+    answers = [c.answer() for _i in range(3)]
+    for more in (invalid[-4:] + valid[:-4], valid[-4:]):
+        c.send(more)
+        answers.append(c.answer())
+    assert [answer.status for answer in answers] == [200, 400, 200, 400, 200]
+    assert [json.loads(answer.body)["text"] for answer in answers[::2]] == ['{"title":1}'] * 3
+    assert {refusal(answer.status, answer.body) for answer in answers[1::2]} == {(400, "/title: is required")}
+    return gateway
+
+
+@story
 def a_form_is_validated_over_http2(world, _):
     gateway = serve(world, "enforce")
     sheet = world.folder / "sheet"

@@ -158,11 +158,11 @@ static bool type_refuse(struct arena *a, const struct core_request *r, struct ve
 }
 
 /* False: the request is refused, or waits. */
-static bool request_validate(struct arena *a, const struct body_check *check,
+static bool request_validate(struct arena *a, const struct body_check *check, struct span body,
 	const struct core_request *r, struct verdict *v)
 {
 	struct body_result result = { 0 };
-	struct wait w = { .kind = WAIT_VALIDATION, .validation = { check, &result } };
+	struct wait w = { .kind = WAIT_VALIDATION, .validation = { check, body, &result } };
 
 	/* Released gateways ignored the charset. */
 	if (!media_charset_is_ascii(check->type) &&
@@ -173,7 +173,7 @@ static bool request_validate(struct arena *a, const struct body_check *check,
 			v))
 		return false;
 	if (!r->poll && !check->is_streamed)
-		result = body_validate(a, check, *r->body);
+		result = body_validate(a, check, body);
 	else if (!verdict_await(r, &w, v))
 		return false;
 	return body_result_apply(a, &result, v);
@@ -205,8 +205,10 @@ static bool unread_body_is_admitted(
 	}
 	check.is_streamed = check.schema && (reports || has_files) &&
 			    (r->body_length < 0 || r->body_length > MAX_SMALL_BYTES);
-	return check.is_streamed ? request_validate(a, &check, r, v)
-				 : body_await(r, BODY_MAX_BYTES, v);
+	if (check.is_streamed)
+		return request_validate(a, &check, (struct span){ 0 }, r, v);
+	return r->early_body.n > 0 ? request_validate(a, &check, r->early_body, r, v)
+				   : body_await(r, BODY_MAX_BYTES, v);
 }
 
 size_t body_hooked(const struct core_request *r, const struct verdict *v)
@@ -253,7 +255,7 @@ bool body_is_as_documented(struct arena *a, const struct contract *c, const stru
 			(struct violation){ "", "required", "is required" }, ret);
 	if (!check.media)
 		return type_refuse(a, r, ret);
-	return !check.schema || request_validate(a, &check, r, ret);
+	return !check.schema || request_validate(a, &check, *r->body, r, ret);
 }
 
 /* ---- responses ---- */

@@ -175,9 +175,10 @@ bool request_validation_poll(struct ctx *ctx, struct wait *w)
 	if (check->level != VALIDATION_REPORT && !budget_spend(ctx, BUDGET_VALIDATION))
 		return false;
 	if (!v->ctx) {
-		*v = (struct validation){
-			.ctx = ctx, .check = *check, .body = ctx->body, .resume = request_resume
-		};
+		*v = (struct validation){ .ctx = ctx,
+			.check = *check,
+			.body = w->validation.body,
+			.resume = request_resume };
 		if (check->is_streamed)
 			stream_begin(s);
 	}
