@@ -15,4 +15,4 @@ front=$(free_port)
 start_portal portal "$TMP/http.sock" "https://127.0.0.1:$front"
 start_nginx "$TMP" "$front" "$(free_port)"
 eventually curl -skf "https://127.0.0.1:$front/oauth2/jwks"
-TMP=$TMP PORTAL=https://127.0.0.1:$front PYTHONPATH=tests/integration /usr/bin/python3 -B "$here/pages.py"
+TMP=$TMP PORTAL=https://127.0.0.1:$front PYTHONPATH=tests/integration/portal /usr/bin/python3 -B "$here/pages.py"

@@ -76,3 +76,23 @@ ask() {
 	cat "$TMP/body"
 }
 status_is() { same "$1" "$(cat "$TMP/status")"; }
+
+# start_listing: the operator's services, which list each API in the portal that runs. Sets $api_svc_pid. Source services.sh before this file.
+start_listing() {
+	local service
+	k apply -f deploy/controller-configs/ >"$TMP/configs.log" 2>&1 || { cat "$TMP/configs.log"; exit 1; }
+	eventually k get configmap portal -n wso2-system || exit 1
+	for service in watcher security-svc ratelimit-svc api-svc; do start_service "$service"; done
+	api_svc_pid=$!
+}
+
+# stop_listing STATUS API…: no pod runs here, so the APIs get their address by hand, and api-svc must not correct it.
+stop_listing() {
+	local name
+	for name in "${@:2}"; do
+		eventually k get portalapi "$name" || { k get api "$name" -o 'jsonpath={.status.conditions}'; exit 1; }
+	done
+	kill -KILL "$api_svc_pid"
+	wait "$api_svc_pid" 2>/dev/null || true
+	for name in "${@:2}"; do k patch api "$name" --subresource=status --type=merge -p "{\"status\": $1}" >/dev/null; done
+}
