@@ -15,7 +15,7 @@ function card(versions, below, level) {
 		el(level, {}, el('a', {href: `${below}/${api.id}`}, api.title)),
 		el('p', {class: 'soft'}, lead(api.description)),
 		el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(version =>
-			el('li', {}, el('a', {class: 'mark', href: `${below}/${version.id}`}, version.version || 'no version'), ' ', stateMark(version)))))
+			el('li', {}, el('a', {class: 'mark', href: `${below}/${version.id}`}, version.version.replace(/^\d+$/, 'Version $&') || 'no version'), ' ', stateMark(version)))))
 }
 
 function cards(apis, below) {

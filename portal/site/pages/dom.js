@@ -19,7 +19,7 @@ export function show(place, ...children) {
 }
 
 // A button that copies a text and says so.
-export function copyButton(text) {
+export function copyButton(text, label = 'Copy') {
 	const button = el('button', {type: 'button', class: 'small', onclick: async () => {
 		const value = await text()
 		try {
@@ -28,8 +28,8 @@ export function copyButton(text) {
 		} catch {
 			prompt('The browser does not let this page copy. Copy it from here:', value)
 		}
-		setTimeout(() => { button.textContent = 'Copy' }, 2000)
-	}}, 'Copy')
+		setTimeout(() => { button.textContent = label }, 2000)
+	}}, label)
 	return button
 }
 
@@ -54,10 +54,16 @@ export function select(properties, options, chosen) {
 
 export const soft = (...children) => el('p', {class: 'soft'}, children)
 
-// make() is called when it is first opened.
+// make() is called when it is first opened: by the user, or at once by expand().
 export function lazyDetails(summary, make, isOpen = false) {
-	const details = el('details', {open: isOpen}, el('summary', {}, summary), isOpen && el('div', {}, make()))
-	if (!isOpen) details.addEventListener('toggle', () => details.append(el('div', {}, make())), {once: true})
+	const details = el('details', {}, el('summary', {}, summary))
+	const fill = () => details.children.length > 1 || details.append(el('div', {}, make()))
+	details.addEventListener('toggle', fill)
+	details.expand = () => {
+		details.open = true
+		fill()
+	}
+	if (isOpen) details.expand()
 	return details
 }
 

@@ -63,7 +63,7 @@ async function open() {
 	if (current.prefix === match[0]) setTitle(current.view())
 	else await load(page, match)
 	shownAddress = location.pathname + location.search
-	document.getElementById(location.hash.slice(1))?.scrollIntoView()
+	for (const heading of main.querySelectorAll('[id]')) if (location.hash === `#${encodeURI(heading.id)}`) heading.scrollIntoView()
 }
 
 document.addEventListener('click', event => {

@@ -5,6 +5,7 @@ import {remedy} from '../codes.js'
 import {copyButton, el, lazyDetails, show, tabs} from '../dom.js'
 import {ask, portal} from '../server.js'
 import {statusMark} from '../words.js'
+import {isJson} from './document.js'
 import {parseExactly} from './example.js'
 import {bodyField, credentialFields, parameterFields} from './inputs.js'
 import {LANGUAGES} from './samples.js'
@@ -17,6 +18,8 @@ let language = 'curl' // stays from one operation to the next
 // ---- sending ----
 
 const base64 = bytes => btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''))
+
+const acceptOf = ({headers}) => headers.find(([name]) => name.toLowerCase() === 'accept')?.[1]
 
 // {type, bytes}, encoded by the browser.
 async function encode({type, text, file, form: fields}) {
@@ -33,18 +36,32 @@ async function send(api, {method, path, query, headers: given, basic, body}) {
 	if (content?.bytes.length > MAX_BODY) throw new Error('The console sends up to 1.4 MB. For a larger body, copy the sample.')
 	if (content) headers['Content-Type'] = content.type
 	if (basic) headers[basic.header] = `Basic ${base64(new TextEncoder().encode(`${basic.user}:${basic.password}`))}`
-	if (!given.some(([name]) => name.toLowerCase() === 'accept')) headers.Accept = 'application/json, */*'
+	if (!acceptOf({headers: given})) headers.Accept = 'application/json, */*'
 	return ask('POST', portal(`/apis/${api.id}/call`), {method, path: query.length ? `${path}?${new URLSearchParams(query)}` : path, headers, bodyBase64: content ? base64(content.bytes) : undefined})
 }
 
-function responseView({status, ms, headers, body}, {mock}) {
+// The code of an error that the gateway generated, in each of its formats (docs/faults.md). Otherwise 0.
+function faultCode(status, json) {
+	const code = Number(json?.fault?.code ?? json?.ERROR_CODE ?? (json?.type === 'about:blank' && json.code))
+	return status >= 400 && (code === status || code > 100000) ? code : 0
+}
+
+// Without a body in JSON, an error of the gateway looks like one of the backend.
+function sourceOf({status, body}, code, request, {mock}) {
+	if (code) return 'The gateway answered'
+	if (status >= 400 && (request.method === 'HEAD' || body && acceptOf(request) && !isJson(acceptOf(request)))) return 'The gateway or the backend answered'
+	return mock ? 'The gateway answered with an example of the document' : 'The backend answered'
+}
+
+function responseView(response, request, enforced) {
+	const {status, ms, headers, body} = response
 	const json = parseExactly(body)
-	const code = status >= 400 && Number(json?.fault?.code ?? json?.ERROR_CODE)
+	const code = faultCode(status, json)
 	const header = wanted => headers.find(([name]) => name.toLowerCase() === wanted)?.[1]
 	const isBinary = /^(image\/(?!svg)|audio\/|video\/)|octet-stream|pdf|zip/.test(header('content-type') ?? '')
-	const source = code ? 'The gateway answered' : mock ? 'The gateway answered with an example of the document' : 'The backend answered'
 	return el('div', {class: 'response'},
-		el('p', {}, statusMark(status), ` ${source} in ${ms} ms.`, header('ratelimit-remaining') && ` ${header('ratelimit-remaining')} of ${header('ratelimit-limit')} calls are left.`),
+		el('p', {}, statusMark(status), ` ${sourceOf(response, code, request, enforced)} in ${ms} ms.`,
+			header('ratelimit-remaining') && ` ${header('ratelimit-remaining')} of ${header('ratelimit-limit')} calls are left.`),
 		code > 0 && el('p', {}, remedy(status, code)),
 		el('div', {'aria-live': 'off'}, codeBlock(isBinary ? `(${header('content-type')})` : json === undefined ? body || '(no body)' : JSON.stringify(json, null, 2))),
 		lazyDetails('Headers', () => codeBlock(headers.map(([name, value]) => `${name}: ${value}`).join('\n'))))
@@ -59,9 +76,10 @@ function consoleView(context, operation, fields, {current, renew}) {
 			optional.length > 0 && el('details', {open: optional.length <= 3}, el('summary', {}, `Optional parameters (${optional.length})`), optional.map(field => field.view))], 'Send', async () => {
 			await renew()
 			if (fields.some(field => field.secret?.value === '')) throw new Error('This call needs a key and an active subscription. Press “Get a key”, or paste your own.')
-			const response = await send(context.api, current())
+			const request = current()
+			const response = await send(context.api, request)
 			context.access.refresh()
-			return responseView(response, operation.enforced)
+			return responseView(response, request, operation.enforced)
 		}))
 }
 
@@ -70,7 +88,7 @@ export function requestView(context, operation, details) {
 	const {api, root, credentials, signal} = context
 	const body = ['GET', 'HEAD'].includes(operation.method) ? null : bodyField(root, details.body)
 	const fields = [...credentialFields(context, operation.enforced), ...parameterFields(context, operation, details.parameters), body].filter(Boolean)
-	const code = el('div', {})
+	const code = el('div', {class: 'example'})
 	const trouble = el('div', {})
 
 	function current() {
@@ -96,7 +114,7 @@ export function requestView(context, operation, details) {
 	}]), language)
 
 	credentials.addEventListener('change', fill, {signal})
-	return el('div', {oninput: update},
+	return el('div', {class: 'request-parts', oninput: update},
 		el('section', {class: 'card dark', 'aria-label': 'Request sample'},
 			el('header', {}, languages, copyButton(() => fill().then(sample))), code,
 			(api.hasGateway || body?.choice) && el('footer', {}, body?.choice, api.hasGateway && toggle)),

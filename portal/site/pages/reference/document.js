@@ -1,9 +1,10 @@
 // An OpenAPI document as the pages need it. Swagger 2 gets the shapes of OpenAPI 3.
 // The gateway reads only a part of a document, so any other value may have any type.
 
-const METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head', 'options', 'query', 'trace']
+const METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head', 'options', 'trace', 'query']
 const MAX_REFERENCES = 8 // in a chain
 const MAX_TITLE = 70
+const MAX_SMALL = 30 // operations; the first view lists all of a small API, and the sidebar shows them
 
 export const isObject = value => value !== null && typeof value === 'object' && !Array.isArray(value)
 export const object = value => isObject(value) ? value : {}
@@ -59,10 +60,10 @@ function contentOf(root, content) {
 	return entries(content).map(([type, written]) => {
 		const media = resolve(root, written)
 		const named = entries(media.examples).map(([name, example]) => {
-			const {summary, description, value, dataValue} = resolve(root, example)
-			return {name: text(summary) || name, description, value: value ?? dataValue}
+			const {summary, description, value, dataValue, serializedValue} = resolve(root, example)
+			return {name: text(summary) || name, description, value: value ?? dataValue ?? serializedValue}
 		})
-		return {type, schema: media.schema, examples: [...named, {name: 'Example', value: media.example}].filter(({value}) => value !== undefined)}
+		return {type, schema: media.schema ?? media.itemSchema, examples: [...named, {name: 'Example', value: media.example}].filter(({value}) => value !== undefined)}
 	}).sort((x, y) => isJson(y.type) - isJson(x.type))
 }
 
@@ -83,7 +84,7 @@ function swaggerBody(root, operation, parameters) {
 
 // Swagger 2 has the type in the parameter itself.
 function parameterOf(root, parameter) {
-	const schema = parameter.schema ?? entries(parameter.content)[0]?.[1]?.schema ?? {...parameter, $ref: undefined, required: undefined}
+	const schema = parameter.schema ?? contentOf(root, parameter.content)[0]?.schema ?? {...parameter, $ref: undefined, required: undefined}
 	const example = parameter.example ?? parameter['x-example'] ?? resolve(root, entries(parameter.examples)[0]?.[1]).value
 	const style = root.swagger ? parameter.collectionFormat ?? 'csv' : parameter.style ?? 'form'
 	return {...parameter, schema, example, style, explode: parameter.explode ?? ['form', 'multi'].includes(style)}
@@ -140,7 +141,7 @@ function servedOperations(root, api) {
 // In the order of the document's tags. Without any tags, the first segment of the path groups a long list.
 function groupsOf(root, operations) {
 	const groups = new Map()
-	const groupOf = (name, tag = {}) => groups.get(name) ?? groups.set(name, {name, title: text(tag['x-displayName']) || name, tag, operations: []}).get(name)
+	const groupOf = (name, tag = {}) => groups.get(name) ?? groups.set(name, {name, title: text(tag['x-displayName']) || text(tag.summary) || name, tag, operations: []}).get(name)
 	const tagsOf = operation => list(operation.written.tags).filter(text)
 	const byPath = operations.length > 15 && !operations.some(operation => tagsOf(operation).length)
 	const sections = list(root['x-tagGroups']).map(object)
@@ -167,12 +168,12 @@ function assignUrls(base, items, nameOf) {
 	return items
 }
 
-// {operations, groups, schemas}. Webhooks are operations without `enforced`.
+// {operations, groups, schemas, isSmall}. Webhooks are operations without `enforced`.
 export function outlineOf(root, api, base) {
 	const nameOf = operation => text(operation.written.operationId) || `${operation.method.toLowerCase()} ${operation.path}`
 	const operations = [...assignUrls(`${base}/operations`, servedOperations(root, api), nameOf), ...assignUrls(`${base}/webhooks`, operationsOf(root, root.webhooks), nameOf)]
 	const container = root.swagger ? '#/definitions' : '#/components/schemas'
 	const schemas = entries(root.definitions ?? root.components?.schemas).map(([name]) =>
 		({title: name, schema: {$ref: `${container}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`}}))
-	return {operations, groups: assignUrls(`${base}/tags`, groupsOf(root, operations), group => group.name), schemas: assignUrls(`${base}/schemas`, schemas, schema => schema.title)}
+	return {operations, isSmall: operations.length <= MAX_SMALL, groups: assignUrls(`${base}/tags`, groupsOf(root, operations), group => group.name), schemas: assignUrls(`${base}/schemas`, schemas, schema => schema.title)}
 }

@@ -47,7 +47,7 @@ function parameterField(root, parameter) {
 	return {required, view: labelled(parameter.name, parameter.in, input), apply: request => {
 		if (!values().length) return
 		if (parameter.in === 'path') request.path = request.path.replaceAll(`{${parameter.name}}`, () => values().map(encodeURIComponent).join(','))
-		else if (parameter.in === 'query') request.query.push(...queryPairs(parameter, schema, values()))
+		else if (parameter.in.startsWith('query')) request.query.push(...queryPairs(parameter, schema, values()))
 		else request.headers.push([parameter.name, values().join(',')])
 	}}
 }
@@ -55,7 +55,7 @@ function parameterField(root, parameter) {
 // The portal does not forward cookies. Credentials and the body have fields of their own.
 export function parameterFields({root, api}, {enforced}, parameters) {
 	const reserved = ['content-type', api.authHeader, enforced.apiKey?.name].map(name => name?.toLowerCase())
-	return parameters.filter(({name, in: where}) => (['path', 'query'].includes(where) || where === 'header' && HEADER_NAME.test(name)) && !reserved.includes(name.toLowerCase()))
+	return parameters.filter(({name, in: where}) => (['path', 'query', 'querystring'].includes(where) || where === 'header' && HEADER_NAME.test(name)) && !reserved.includes(name.toLowerCase()))
 		.map(parameter => parameterField(root, parameter))
 }
 

@@ -5,9 +5,9 @@ import {copyButton, el, facts, lazyDetails, select, show, soft, table, tabs} fro
 import {link, markdown} from '../markdown.js'
 import {limitText, operationName, statusMark, waysText} from '../words.js'
 import {requestView} from './console.js'
-import {detailsOf, text} from './document.js'
+import {detailsOf, flatten, text} from './document.js'
 import {examplesOf} from './example.js'
-import {parametersView, schemaView} from './schema.js'
+import {expandButton, parametersView, schemaView, typeView} from './schema.js'
 
 const PLACES = {path: 'Path parameters', query: 'Query parameters', querystring: 'Query string', header: 'Headers', cookie: 'Cookies'}
 
@@ -16,9 +16,15 @@ export const externalDocs = ({externalDocs: docs}) => text(docs?.url) ? el('p', 
 
 // ---- the left ----
 
+function bodyView(context, {type, schema}, direction) {
+	const tree = el('div', {}, schemaView(context, schema, {direction}))
+	const named = flatten(context.root, schema)
+	return [el('div', {class: 'media'}, type && el('span', {class: 'type'}, type), type && named.$ref && typeView(context, named), expandButton(tree)), tree]
+}
+
 function contentView(context, content, direction) {
-	const views = content.map(({type, schema}) => [type, () => schemaView(context, schema, {direction})])
-	return views.length > 1 ? tabs(null, views) : views.map(([type, view]) => [el('p', {class: 'type'}, type), view()])
+	const views = content.map(media => [media.type, () => bodyView(context, media, direction)])
+	return views.length > 1 ? tabs(null, views) : views.map(([, view]) => view())
 }
 
 function requestParts(context, {parameters, body}, heading) {
@@ -58,13 +64,13 @@ function requirements({api}, {open, security, apiKey, issuers, scopes, limit}) {
 
 function examplesView(root, content, direction) {
 	const all = content.flatMap(media => examplesOf(root, media, direction).map(example => ({...example, type: media.type})))
-	const code = el('div', {})
-	const use = i => show(code, codeBlock(all[i].text))
+	const code = el('div', {class: 'example'})
+	const use = i => show(code, markdown(all[i].description), codeBlock(all[i].text))
 	if (!all.length) return el('p', {class: 'empty'}, content.length ? `No example of ${content[0].type}` : 'No body')
 	use(0)
 	return [code, el('footer', {}, all.length > 1
 		? select({'aria-label': 'Example', oninput: event => use(event.target.value)}, all.map(({name, type}, i) => [i, content.length > 1 ? `${name} · ${type}` : name]))
-		: el('span', {}, all[0].type), copyButton(() => code.textContent))]
+		: el('span', {}, all[0].type), copyButton(() => code.lastChild.textContent))]
 }
 
 const exampleCard = (name, root, content, direction) => el('section', {class: 'card', 'aria-label': name}, el('header', {}, name), examplesView(root, content, direction))
@@ -79,7 +85,7 @@ export function operationView(context, operation) {
 	const details = detailsOf(context.root, operation)
 	return columns(
 		[el('h1', {}, operation.title, ' ', written.deprecated === true && el('span', {class: 'mark warn'}, 'Deprecated')),
-			el('p', {class: 'endpoint'}, operationName(operation), !enforced && el('span', {class: 'mark'}, 'Webhook')),
+			el('p', {class: 'endpoint'}, operationName(operation), !enforced && el('span', {class: 'mark'}, 'Webhook'), copyButton(() => location.href, 'Copy link')),
 			!enforced && soft('The API sends this request to your server.'),
 			text(written.description).trim().replace(/\.$/, '') !== operation.title && markdown(written.description, {level: 2}), externalDocs(written),
 			enforced && requirements(context, enforced)],
@@ -89,4 +95,4 @@ export function operationView(context, operation) {
 }
 
 export const modelView = (context, {title, schema}) =>
-	columns(el('h1', {}, title), schemaView(context, schema), exampleCard('Example', context.root, [{type: 'application/json', schema, examples: []}]))
+	columns(el('h1', {}, title), bodyView(context, {type: '', schema: schema}), exampleCard('Example', context.root, [{type: 'application/json', schema, examples: []}]))

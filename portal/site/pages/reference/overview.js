@@ -8,14 +8,12 @@ import {apiHeading, counted, limitText, operationName, waysText} from '../words.
 import {object, text} from './document.js'
 import {columns, externalDocs} from './operation.js'
 
-const MAX_LISTED = 30 // operations on the first view; a larger API lists its tags there
-
 const operationList = operations => el('ul', {class: 'found'}, operations.map(operation =>
 	el('li', {}, el('a', {href: operation.url}, operationName(operation), operation.title !== operation.path && el('span', {class: 'soft'}, operation.title)))))
 
-function contents({operations, groups}) {
+function contents({operations, groups, isSmall}) {
 	if (!operations.length) return [el('h2', {}, 'Operations'), soft('They are listed as soon as a gateway serves the API.')]
-	if (operations.length <= MAX_LISTED) return groups.map(group => [el('h2', {}, group.title), markdown(group.tag.description, {level: 3}), operationList(group.operations)])
+	if (isSmall) return groups.map(group => [el('h2', {}, group.title), markdown(group.tag.description, {level: 3}), operationList(group.operations)])
 	return [el('h2', {}, 'Operations'), el('ul', {class: 'tags'}, groups.map(group =>
 		el('li', {}, el('a', {href: group.url}, group.title), el('span', {class: 'soft'}, counted(group.operations.length, 'operation')))))]
 }

@@ -33,7 +33,7 @@ function urlOf({address, path, query}) {
 
 // ---- curl ----
 
-export const shellQuote = text => `'${text.replaceAll("'", "'\\''")}'`
+const shellQuote = text => `'${text.replaceAll("'", "'\\''")}'`
 
 function curlBody(body) {
 	if (body.file) return `--data-binary ${shellQuote(`@${body.file.name}`)}`
@@ -63,10 +63,11 @@ function python(request) {
 	const read = variable => `os.environ["${variable}"]`
 	const value = given => given.name ? `open(${quote(given.name)}, "rb")` : expression(given, read)
 	const json = body?.type === 'application/json' ? jsonOf(body) ?? undefined : undefined
+	const hasFunction = !['TRACE', 'QUERY'].includes(method)
 	// A name may occur twice, which a dictionary cannot express.
 	const pairs = (name, all, of = value) => all.length > 0 && `${name}=${new Set(all.map(([key]) => key)).size === all.length
 		? block('{', all.map(([key, given]) => `${quote(key)}: ${of(given)}`), '}', '    ') : block('[', all.map(([key, given]) => `(${quote(key)}, ${of(given)})`), ']', '    ')}`
-	const call = block(`response = requests.${method === 'TRACE' ? 'request("TRACE",' : `${method.toLowerCase()}(`}`, [quote(request.address + request.path), pairs('params', query),
+	const call = block(`response = requests.${hasFunction ? method.toLowerCase() : 'request'}(`, [!hasFunction && quote(method), quote(request.address + request.path), pairs('params', query),
 		pairs('headers', headersOf(request, !body?.form && json === undefined)), hasUsualHeader(basic) && `auth=(${read('API_USER')}, ${read('API_PASSWORD')})`,
 		json !== undefined ? `json=${pythonLiteral(json)}` : body?.text && `data=${quote(body.text)}.encode()`, body?.file && `data=${value(body.file)}`,
 		body?.form && (isMultipart(body) ? pairs('files', body.form, given => given.name ? value(given) : `(None, ${quote(given)})`) : pairs('data', body.form)),

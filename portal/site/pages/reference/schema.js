@@ -6,6 +6,7 @@ import {entries, flatten, isFile, isObject, list, schemaName, text, typeOf} from
 import {isHidden} from './example.js'
 
 const MAX_ENUM = 12 // values that are shown at once
+const MAX_EXPANDED = 200 // branches that one press opens
 const MAX_NESTING = 5 // of arrays in arrays, and of variants in variants
 
 const literal = value => el('code', {}, typeof value === 'string' && value ? value : JSON.stringify(value))
@@ -19,7 +20,7 @@ function unwrap(root, schema) {
 	return {item: schema, depth}
 }
 
-function typeView({root, schemaUrls}, schema) {
+export function typeView({root, schemaUrls}, schema) {
 	const {item, depth} = unwrap(root, schema)
 	const name = schemaName(item.$ref)
 	const type = isFile(item) ? 'file' : list(item.type).filter(type => type !== 'null').join(' or ') || typeOf(item) || (variantsOf(item).length ? item.oneOf ? 'one of' : 'any of' : 'any')
@@ -58,13 +59,13 @@ function notes(root, schema, example) {
 	return [all.length > 0 && el('p', {class: 'notes soft'}, all.map(note => el('span', {}, note))), enumView(item)]
 }
 
-// [name, schema, is required]
+// [name, schema, is required], the required ones first.
 function fieldsOf(root, schema, direction) {
 	return [...entries(schema.properties).map(([name, property]) => [name, property, list(schema.required).includes(name)]),
 		...entries(schema.patternProperties).map(([pattern, property]) => [`/${pattern}/`, property, false]),
 		...list(schema.prefixItems).map((item, i) => [`[${i}]`, item, false]),
 		...(entries(schema.additionalProperties).length ? [['(any name)', schema.additionalProperties, false]] : [])]
-		.filter(([, property]) => !isHidden(flatten(root, property), direction))
+		.filter(([, property]) => !isHidden(flatten(root, property), direction)).sort((x, y) => y[2] - x[2])
 }
 
 function variantName(root, parent, variant, i) {
@@ -96,13 +97,27 @@ function fieldView(context, field, trail) {
 	const {item} = unwrap(context.root, schema)
 	const count = fieldsOf(context.root, item, trail.direction).length
 	const variants = variantsOf(item).length
+	const isRecursive = Boolean(item.$ref) && trail.parents.includes(item.$ref)
+	const summary = el('span', {class: !isRecursive && 'branch'}, count ? counted(count, 'field') : counted(variants, 'variant'))
 	const flag = (isSet, name, style = 'soft') => isSet === true && el('span', {class: `flag ${style}`}, name)
 	return el('li', {},
 		el('p', {class: 'field'}, el('strong', {}, field.name), ' ', typeView(context, schema), ' ', flag(field.required, 'required', 'required'),
 			flag(schema.readOnly, 'read-only'), flag(schema.writeOnly, 'write-only'), flag(field.deprecated ?? schema.deprecated, 'deprecated', 'bad'),
-			flag(Boolean(item.$ref) && trail.parents.includes(item.$ref), 'recursive')),
+			flag(isRecursive, 'recursive')),
 		markdown(field.description ?? schema.description ?? item.description), notes(context.root, schema, field.example),
-		count + variants > 0 && lazyDetails(count ? counted(count, 'field') : counted(variants, 'variant'), () => membersView(context, item, trail)))
+		count + variants > 0 && lazyDetails(summary, () => membersView(context, item, trail), !count && trail.direction === 'request' && trail.parents.length === 1))
+}
+
+// Opens the branches of a view level by level, but none that repeats a parent. Null if it has none.
+export function expandButton(view) {
+	const closed = () => [...view.querySelectorAll('details:not([open]):has(> summary > .branch)')]
+	const button = el('button', {type: 'button', class: 'small', onclick: () => {
+		const expands = button.textContent === 'Expand all'
+		for (let left = MAX_EXPANDED, level; expands && (level = closed().slice(0, left)).length; left -= level.length) level.forEach(details => details.expand())
+		if (!expands) for (const details of view.querySelectorAll('details')) details.open = false
+		button.textContent = expands ? 'Collapse all' : 'Expand all'
+	}}, 'Expand all')
+	return closed().length ? button : null
 }
 
 // trail.direction: 'request', 'response', or undefined for all fields.

@@ -1,5 +1,6 @@
 // The contents of an API: its tags in the document's order, then its schemas, with a filter.
 import {el, select, show} from '../dom.js'
+import {markdown} from '../markdown.js'
 import {counted, methodMark, newestFirst} from '../words.js'
 
 function itemOf(entry, group) {
@@ -7,9 +8,10 @@ function itemOf(entry, group) {
 	return {link, words: [entry.title, entry.method, entry.path, group].join(' ').toLowerCase()}
 }
 
-function groupOf({title, section, url, tag, operations}) {
+// The first view of a small API has the descriptions of its tags.
+function groupOf({title, section, url, tag, operations}, isSmall) {
 	const items = operations.map(entry => itemOf(entry, url ? title : ''))
-	const about = tag?.description ? el('a', {href: url}, 'About') : null
+	const about = tag?.description && !(isSmall && operations.length) ? el('a', {href: url}, 'About') : null
 	return {section, url, items, about, element: el('details', {}, el('summary', {}, title), about, items.map(item => item.link))}
 }
 
@@ -20,11 +22,11 @@ function versionChoice({id, version, versions}) {
 }
 
 // {element, mark(url)}: mark shows which view is open.
-export function sidebar(api, {groups: tags, schemas, operations}, base) {
-	const groups = [...tags, ...(schemas.length ? [{title: 'Schemas', operations: schemas}] : [])].map(groupOf)
-	const isSmall = operations.length <= 25
+export function sidebar(api, {groups: tags, schemas, isSmall}, base) {
+	const groups = [...tags, ...(schemas.length ? [{title: 'Schemas', operations: schemas}] : [])].map(group => groupOf(group, isSmall))
 	const count = el('p', {class: 'soft', role: 'status'})
-	const headings = []
+	const chapters = [...markdown(api.description, {level: 2})?.querySelectorAll('h2') ?? []].map(({id, textContent}) => el('a', {href: `${base}#${id}`, class: 'chapter'}, textContent))
+	const headings = [...chapters]
 
 	function filter(text) {
 		const words = text.toLowerCase().split(/\s+/).filter(Boolean)
@@ -39,11 +41,10 @@ export function sidebar(api, {groups: tags, schemas, operations}, base) {
 	}
 
 	const sectionHeading = ({section}, i) => section && section !== groups[i - 1]?.section && headings[headings.push(el('p', {class: 'section'}, section)) - 1]
-	const list = el('div', {class: 'menu-list'},
-		el('input', {type: 'search', placeholder: 'Filter', 'aria-label': 'Filter the contents', oninput: event => filter(event.target.value)}), count,
-		el('a', {href: base}, 'Overview'), groups.map((group, i) => [sectionHeading(group, i) || null, group.element]))
+	const list = el('div', {class: 'menu-list'}, el('a', {href: base}, 'Overview'), chapters, groups.map((group, i) => [sectionHeading(group, i) || null, group.element]))
+	const input = el('input', {type: 'search', placeholder: 'Filter', 'aria-label': 'Filter the contents', oninput: () => filter(input.value)})
 	const toggle = el('button', {type: 'button', class: 'small', 'aria-expanded': 'false', onclick: () => toggle.setAttribute('aria-expanded', String(toggle.ariaExpanded !== 'true'))}, 'Contents')
-	const element = el('nav', {class: 'sidebar', 'aria-label': 'Contents'}, el('div', {class: 'title'}, el('strong', {}, api.title), versionChoice(api), toggle), list)
+	const element = el('nav', {class: 'sidebar', 'aria-label': 'Contents'}, el('div', {class: 'title'}, el('strong', {}, api.title), versionChoice(api), toggle), input, count, list)
 	filter('')
 
 	function mark(url) {
@@ -54,7 +55,7 @@ export function sidebar(api, {groups: tags, schemas, operations}, base) {
 		toggle.setAttribute('aria-expanded', 'false')
 		if (group) group.open = true
 		const top = (link ?? group)?.offsetTop ?? 0
-		if (top < element.scrollTop || top > element.scrollTop + element.clientHeight - 60) element.scrollTop = top - element.clientHeight / 2
+		if (top < list.scrollTop || top > list.scrollTop + list.clientHeight - 60) list.scrollTop = top - list.clientHeight / 2
 	}
 	return {element, mark}
 }
