@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lib/api/document/outline.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -198,6 +199,27 @@ static void path_item_keep_schemes(struct rewrite *r, const struct json *item)
 							json_get(r->written, json_key(scheme))));
 }
 
+/* Paths that share an item may differ in their security, so each gets a copy. */
+static struct json *paths_resolve(struct arena *a, const struct json *document)
+{
+	struct json *paths = json_object(a);
+
+	json_foreach (item, json_get(document, "paths")) {
+		const char *path = json_key(item);
+		const struct json *target = json_get(item, "$ref") && path
+						    ? outline_path_item(a, document, path)
+						    : NULL;
+		struct json *copy = json_dup(a, target ? target : item);
+
+		json_foreach (beside, json_is_object(target) ? item : NULL)
+			if (!str_eq(json_key(beside), "$ref"))
+				json_set(a, copy, json_key(beside), json_dup(a, beside));
+		if (path)
+			json_append(a, paths, path, copy);
+	}
+	return paths;
+}
+
 static void paths_clear_security(struct rewrite *r, struct json *paths)
 {
 	json_foreach (item, paths)
@@ -239,6 +261,9 @@ static void security_rewrite(struct rewrite *r, struct json *document)
 	r->schemes = json_object(a);
 	json_foreach (item, json_get(document, "webhooks"))
 		path_item_keep_schemes(r, item);
+	json_foreach (item, json_get(owner, "pathItems"))
+		path_item_keep_schemes(r, item);
+	json_set(a, document, "paths", paths_resolve(a, document));
 	paths_clear_security(r, json_sub(a, document, "paths"));
 	json_remove(document, "security");
 	json_foreach (operation, r->entry->operations)

@@ -173,7 +173,7 @@ void site_call(struct txn *t)
 		return;
 	if (!is_method(method)) {
 		fault_reply(t, 400,
-			"method is \"%.20s\": use GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS",
+			"method is \"%.20s\": use GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS or QUERY",
 			method ? method : "");
 		return;
 	}

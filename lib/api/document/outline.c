@@ -42,7 +42,7 @@ static const struct json *resolve(struct arena *a, const struct json *root, cons
 	return v;
 }
 
-static const struct json *path_item(struct arena *a, const struct json *root, const char *path)
+const struct json *outline_path_item(struct arena *a, const struct json *root, const char *path)
 {
 	return resolve(a, root, json_path(root, "paths", path, NULL));
 }
@@ -50,7 +50,8 @@ static const struct json *path_item(struct arena *a, const struct json *root, co
 const struct json *outline_operation(
 	struct arena *a, const struct json *root, const char *method, const char *path)
 {
-	return method && path ? json_get(path_item(a, root, path), str_lower(a, method)) : NULL;
+	return method && path ? json_get(outline_path_item(a, root, path), str_lower(a, method))
+			      : NULL;
 }
 
 struct walk {
@@ -130,7 +131,8 @@ static void properties_add(struct walk *w, enum outline_part part, const struct 
 static void body_add(struct walk *w, enum outline_part part, const struct json *body)
 {
 	static const char *const lists[] = { "allOf", "oneOf", "anyOf" };
-	const struct json *media = json_first(json_get(body, "content"));
+	const struct json *media =
+		resolve(w->arena, w->root, json_first(json_get(body, "content")));
 
 	w->queue = (struct vec){ .n = 0 };
 	visit_queue(w, json_get(media ? media : body, "schema"), "", 0);
@@ -177,7 +179,7 @@ struct vec outline_fields(
 
 	if (!operation)
 		return w.fields;
-	(void)parameters_add(&w, path_item(a, root, path));
+	(void)parameters_add(&w, outline_path_item(a, root, path));
 	body = parameters_add(&w, operation);
 	body_add(&w, OUTLINE_REQUEST,
 		body ? body : resolve(a, root, json_get(operation, "requestBody")));

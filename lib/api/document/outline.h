@@ -25,6 +25,9 @@ struct outline_field {
 	bool required;
 };
 
+/* With its `$ref` followed. NULL: the document has no such path. */
+const struct json *outline_path_item(struct arena *a, const struct json *root, const char *path);
+
 /* root: OpenAPI 3 or Swagger 2. NULL: the document has no such operation. */
 const struct json *outline_operation(
 	struct arena *a, const struct json *root, const char *method, const char *path);

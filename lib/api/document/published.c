@@ -40,6 +40,7 @@ static const struct {
 	{ "headers", NAMES },
 	{ "links", NAMES },
 	{ "content", NAMES },
+	{ "mediaTypes", NAMES },
 	{ "encoding", NAMES },
 	{ "schemas", NAMES },
 	{ "definitions", NAMES },
@@ -59,8 +60,9 @@ static const struct {
 	{ "enum", DATA },
 };
 
-/* Where backends are. */
-static const char *const dropped[] = { "servers", "server", "host", "schemes", "basePath" };
+/* Where backends are, and operations that the gateway does not route. */
+static const char *const dropped[] = { "servers", "server", "host", "schemes", "basePath",
+	"additionalOperations" };
 
 /* For readers and their tools. */
 static const char *const extensions[] = { "x-auth-type", "x-code-samples", "x-codeSamples",

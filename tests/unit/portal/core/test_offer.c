@@ -98,6 +98,17 @@ static void a_webhook_keeps_the_authors_scheme(void **state)
 		"{'own':{'type':'http'}}");
 }
 
+static void a_path_item_behind_a_reference_gets_its_security(void **state)
+{
+	const struct json *d = rewritten(*state,
+		"{'openapi':'3.2.0','paths':{'/a':{'query':{}},'/b':{'$ref':'#/paths/~1a','summary':'B'}}}",
+		"{'operations':[{'method':'QUERY','path':'/a','security':['basic']},"
+		"{'method':'QUERY','path':'/b','open':true}]}");
+
+	assert_is(*state, json_get(d, "paths"),
+		"{'/a':{'query':{}},'/b':{'query':{'security':[]},'summary':'B'}}");
+}
+
 #define a_test(name) cmocka_unit_test_setup_teardown(name, scene_begin, scene_end)
 
 int main(void)
@@ -108,6 +119,7 @@ int main(void)
 		a_test(a_key_is_an_alternative_or_needed_beside_the_token),
 		a_test(swagger_2_gets_its_own_words),
 		a_test(another_header_is_described_as_a_key),
+		a_test(a_path_item_behind_a_reference_gets_its_security),
 		a_test(a_webhook_keeps_the_authors_scheme),
 	};
 
