@@ -2,7 +2,8 @@
 
 // code: [status, cause and remedy]
 const FAULTS = {
-	400: [400, 'The path has a character that is not allowed, or the body does not match the document.'],
+	400: [400, 'The path has a character that is not allowed, or a parameter or the body does not match the document.'],
+	429: [429, 'Too many requests from your address have failed. Stop them, and retry after Retry-After.'],
 	500: [500, 'The response of the backend does not match the document. Tell the publisher.'],
 	101503: [500, 'The backend cannot be reached. Retry later; tell the publisher if it lasts.'],
 	101504: [500, 'The backend did not answer in time. Retry if the call is safe to repeat.'],
@@ -11,13 +12,14 @@ const FAULTS = {
 	900800: [429, 'All callers together have reached the limit of the API. Wait, then retry.'],
 	900802: [429, 'All callers together have reached the limit of the operation. Wait, then retry.'],
 	900803: [429, 'Your application has reached its limit. Send fewer calls.'],
-	900804: [429, 'Your subscription or address has reached its limit. Send fewer calls, or ask for a higher tier.'],
+	900804: [429, 'Your subscription or address has reached its limit. Send fewer calls, or change to a larger plan.'],
+	900805: [403, 'The API does not accept calls from your address. Call from an allowed network, or ask the publisher.'],
 	900809: [500, 'A rate limit of the API is not defined. Tell the publisher.'],
 	900900: [500, 'The gateway cannot check credentials now. Retry later; tell the administrator if it lasts.'],
 	900901: [401, 'The token or key is expired, revoked, or from an issuer that this API does not trust. Get a new one.'],
 	900902: [401, 'The request has no credentials. Send them as in the example.'],
 	900907: [401, 'The publisher has blocked or retired the API. Use another version, or ask the publisher.'],
-	900908: [403, 'The token or key was issued without a subscription to this API. Subscribe, then get a new one.'],
+	900908: [403, 'The token or key was issued without a subscription to this API. Subscribe, then get a new one. With a subscription, the API’s own authorization rules denied the call.'],
 	900910: [403, 'The token lacks the scope. Fetch it with scope=…; some scopes need a group.'],
 	900911: [401, 'User name or password is wrong. The publisher has the list of users.'],
 	900917: [401, 'The operation does not accept this kind of credentials. Send them as in the example.'],

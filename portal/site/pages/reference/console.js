@@ -114,7 +114,7 @@ export function requestView(context, operation, details) {
 	}]), language)
 
 	credentials.addEventListener('change', fill, {signal})
-	return el('div', {class: 'request-parts', oninput: update},
+	return el('div', {class: 'request-parts', oninput: update, onchange: update},
 		el('section', {class: 'card dark', 'aria-label': 'Request sample'},
 			el('header', {}, languages, copyButton(() => fill().then(sample))), code,
 			(api.hasGateway || body?.choice) && el('footer', {}, body?.choice, api.hasGateway && toggle)),

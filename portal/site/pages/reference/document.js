@@ -138,16 +138,23 @@ function servedOperations(root, api) {
 
 // ---- the outline ----
 
-// In the order of the document's tags. Without any tags, the first segment of the path groups a long list.
+// Returns a function that names an operation's group: the first literal segment of its path, and the second if the first has many operations.
+function pathGrouping(operations) {
+	const segmentsOf = ({path}) => path.split('/').filter(segment => segment && !segment.includes('{'))
+	const siblings = Map.groupBy(operations, operation => segmentsOf(operation)[0])
+	return operation => segmentsOf(operation).slice(0, siblings.get(segmentsOf(operation)[0]).length > MAX_SMALL ? 2 : 1).join(' / ')
+}
+
+// In the order of the document's tags. Without any tags, the paths group a long list.
 function groupsOf(root, operations) {
 	const groups = new Map()
 	const groupOf = (name, tag = {}) => groups.get(name) ?? groups.set(name, {name, title: text(tag['x-displayName']) || text(tag.summary) || name, tag, operations: []}).get(name)
 	const tagsOf = operation => list(operation.written.tags).filter(text)
-	const byPath = operations.length > 15 && !operations.some(operation => tagsOf(operation).length)
+	const byPath = operations.length > 15 && !operations.some(operation => tagsOf(operation).length) && pathGrouping(operations)
 	const sections = list(root['x-tagGroups']).map(object)
 	for (const tag of list(root.tags).filter(tag => text(tag?.name))) groupOf(tag.name, tag)
 	for (const operation of operations) {
-		const untagged = operation.enforced ? byPath && operation.path.split('/')[1] || 'Operations' : 'Webhooks'
+		const untagged = operation.enforced ? byPath && byPath(operation) || 'Operations' : 'Webhooks'
 		for (const name of tagsOf(operation).length ? new Set(tagsOf(operation)) : [untagged]) groupOf(name).operations.push(operation)
 	}
 	const all = [...groups.values()].filter(group => group.operations.length || group.tag.description)

@@ -105,7 +105,7 @@ export function bodyField(root, {content}) {
 	const use = i => show(view, (current = mediaBody(root, options[i].media, options[i].example)).view)
 	use(0)
 	return {view, required: true, apply: request => { request.body = current.body() },
-		choice: options.length > 1 ? select({'aria-label': 'Example of the body', oninput: event => use(event.target.value)}, options.map(({name}, i) => [i, name])) : null}
+		choice: options.length > 1 ? select({'aria-label': 'Example of the body', onchange: event => use(event.target.value)}, options.map(({name}, i) => [i, name])) : null}
 }
 
 // ---- credentials ----

@@ -46,7 +46,7 @@ function responseRow(context, {status, description, headers, content}, isOpen) {
 function responsesView(context, {responses}, enforced) {
 	return el('div', {class: 'responses'}, responses.map((response, i) => responseRow(context, response, i === 0)),
 		enforced && context.api.hasGateway && lazyDetails('Errors of the gateway', () => [
-			soft('The gateway sends these itself, as ', el('code', {}, '{"fault": {"code": …}}'), '.'),
+			soft('The gateway sends these itself. Their JSON has a member ', el('code', {}, 'code'), '.'),
 			table('Errors of the gateway', ['Status', 'Code', 'Meaning'], faultsOf(context.api, enforced))]))
 }
 
@@ -69,7 +69,7 @@ function examplesView(root, content, direction) {
 	if (!all.length) return el('p', {class: 'empty'}, content.length ? `No example of ${content[0].type}` : 'No body')
 	use(0)
 	return [code, el('footer', {}, all.length > 1
-		? select({'aria-label': 'Example', oninput: event => use(event.target.value)}, all.map(({name, type}, i) => [i, content.length > 1 ? `${name} · ${type}` : name]))
+		? select({'aria-label': 'Example', onchange: event => use(event.target.value)}, all.map(({name, type}, i) => [i, content.length > 1 ? `${name} · ${type}` : name]))
 		: el('span', {}, all[0].type), copyButton(() => code.lastChild.textContent))]
 }
 

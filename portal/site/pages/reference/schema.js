@@ -6,6 +6,7 @@ import {entries, flatten, isFile, isObject, list, schemaName, text, typeOf} from
 import {isHidden} from './example.js'
 
 const MAX_ENUM = 12 // values that are shown at once
+const MAX_NAMED = 4 // variants that a field's type names
 const MAX_EXPANDED = 200 // branches that one press opens
 const MAX_NESTING = 5 // of arrays in arrays, and of variants in variants
 
@@ -20,10 +21,23 @@ function unwrap(root, schema) {
 	return {item: schema, depth}
 }
 
+// Empty if the variant has none.
+function variantName(root, parent, variant) {
+	const schema = flatten(root, variant)
+	const mapped = schema.$ref && entries(parent.discriminator?.mapping).find(([, reference]) => reference === schema.$ref)?.[0]
+	return mapped || text(schema.title) || schemaName(schema.$ref)
+}
+
+// "Card or Bank". Empty without variants.
+function variantsText(root, schema) {
+	const names = variantsOf(schema).map(variant => variantName(root, schema, variant) || typeOf(flatten(root, variant)) || 'any')
+	return names.length > MAX_NAMED ? `one of ${names.length}` : [...new Set(names)].join(' or ')
+}
+
 export function typeView({root, schemaUrls}, schema) {
 	const {item, depth} = unwrap(root, schema)
 	const name = schemaName(item.$ref)
-	const type = isFile(item) ? 'file' : list(item.type).filter(type => type !== 'null').join(' or ') || typeOf(item) || (variantsOf(item).length ? item.oneOf ? 'one of' : 'any of' : 'any')
+	const type = isFile(item) ? 'file' : list(item.type).filter(type => type !== 'null').join(' or ') || typeOf(item) || variantsText(root, item) || 'any'
 	const link = schemaUrls.has(name) && el('a', {href: schemaUrls.get(name)}, name)
 	return el('span', {class: 'type'}, 'array of '.repeat(depth), type === 'object' && link ? link : [type, link && [' · ', link]],
 		text(item.format) && !isFile(item) && ` · ${item.format}`, isNullable(schema) && ' or null')
@@ -68,19 +82,14 @@ function fieldsOf(root, schema, direction) {
 		.filter(([, property]) => !isHidden(flatten(root, property), direction)).sort((x, y) => y[2] - x[2])
 }
 
-function variantName(root, parent, variant, i) {
-	const schema = flatten(root, variant)
-	const mapped = schema.$ref && entries(parent.discriminator?.mapping).find(([, reference]) => reference === schema.$ref)?.[0]
-	return mapped || text(schema.title) || schemaName(schema.$ref) || `${typeOf(schema) || 'Variant'} ${i + 1}`
-}
-
 function variantsView(context, schema, trail) {
 	const variants = variantsOf(schema)
 	const key = text(schema.discriminator?.propertyName)
 	if (!variants.length) return null
 	const view = () => el('div', {class: 'variants'},
 		tabs(el('span', {class: 'soft'}, schema.oneOf ? 'One of' : 'Any of', key && [', by ', literal(key)]), variants.map((variant, i) =>
-			[variantName(context.root, schema, variant, i), () => schemaView(context, variant, {...trail, nesting: trail.nesting + 1})])))
+			[variantName(context.root, schema, variant) || `${typeOf(flatten(context.root, variant)) || 'Variant'} ${i + 1}`,
+				() => schemaView(context, variant, {...trail, nesting: trail.nesting + 1})])))
 	return trail.nesting < MAX_NESTING ? view() : lazyDetails(counted(variants.length, 'variant'), () => variantsView(context, schema, {...trail, nesting: 0}))
 }
 
