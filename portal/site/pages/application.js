@@ -1,20 +1,22 @@
-// One application: its usage, its keys, and the APIs that it may call.
+// One application: its usage, its keys, the APIs that it may call, and its owner.
 import {button, form} from './action.js'
 import {copyButton, el, facts, select, show, soft, table} from './dom.js'
 import {isLive, isOfConsole, newKey} from './key.js'
-import {ask, get, portal, store} from './server.js'
-import {callsOf, fittingDays, quotaText, readUsage, share, usageView} from './usage.js'
-import {day, DAY_S, moment, now, stateMark, SUBSCRIPTION_STATES} from './words.js'
+import {ask, get, person, portal, store} from './server.js'
+import {apiLink, subscriptionsView} from './subscriptions.js'
+import {contactForm, ownerView} from './team.js'
+import {callsOf, fittingDays, readUsage, share, usageView} from './usage.js'
+import {day, DAY_S, moment, now} from './words.js'
 
 const DAYS = 90
 const WARN_S = 30 * DAY_S
 
 // ---- usage ----
 
-const apiName = row => row.api ? el('a', {href: `/devportal/apis/${row.api}`}, `${row.title} ${row.version}`) : `${row.title} ${row.version} (deleted)`
+const apiName = row => row.api ? apiLink({...row, id: row.api}) : `${row.title} ${row.version} (deleted)`
 
-const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', 'Calls', 'Errors', 'Quota left', 'Lowest in this period'], report.rows.map(row =>
-	[apiName(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok, quotaText(row.quota), row.lowest ? `${share(row.lowest.remaining, row.lowest.limit)} on ${day(row.lowest.resets)}` : '–']))]
+const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', 'Calls', 'Errors', 'Lowest quota left'], report.rows.map(row =>
+	[apiName(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok, row.lowest ? `${share(row.lowest.remaining, row.lowest.limit)} on ${day(row.lowest.resets)}` : '–']))]
 
 // ---- keys ----
 
@@ -34,7 +36,11 @@ function lastUsed(key, usage) {
 	return place
 }
 
-function keysView({id, keys: all}, usage, again) {
+// An API key names the plans of the day it was issued.
+const hasFormerPlan = (key, subscriptions) => key.kind === 'apiKey' && subscriptions.some(({since, policyChanged}) => since <= key.issued && key.issued < policyChanged)
+
+function keysView({id, keys: all, subscriptions}, usage, again) {
+	const nameCell = key => [keyName(key), ' ', hasFormerPlan(key, subscriptions) && el('span', {class: 'mark warn'}, 'Has a former plan')]
 	const keys = all.filter(key => !isOfConsole(key))
 	const consumerKey = (name, type) => {
 		const text = keys.find(key => key.consumerKey && key.keyType === type)?.consumerKey
@@ -42,7 +48,7 @@ function keysView({id, keys: all}, usage, again) {
 	}
 	if (!keys.length) return soft('It has no key. Add one below.')
 	return [facts(consumerKey('Client ID', 'PRODUCTION'), consumerKey('For the sandbox', 'SANDBOX')),
-		table('Keys', ['Key', 'Created', 'Expires', 'Last used', 'Action'], keys.map(key => [keyName(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, usage),
+		table('Keys', ['Key', 'Created', 'Expires', 'Last used', 'Action'], keys.map(key => [nameCell(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, usage),
 			button('Revoke', () => ask('DELETE', portal(`/applications/${id}/keys/${key.id}`)).then(again), `Revoke ${keyName(key)}? Programs that use it are refused within 5 seconds.`)])),
 		soft('“Try it” in the reference has short-lived credentials of its own. Its calls count as usage, but not as calls of these keys.')]
 }
@@ -61,32 +67,28 @@ function keyForm({id, subscriptions}, again) {
 
 // ---- the page ----
 
-function subscriptionsView({subscriptions}, again) {
-	if (!subscriptions.length) return soft('It may call no API yet. ', el('a', {href: '/devportal/'}, 'Find one'), ' and press “Get a key”.')
-	return table('Subscriptions', ['API', 'Tier', 'State', 'Action'], subscriptions.map(({id, api, policy, status}) => [
-		[['BLOCKED', 'CREATED'].includes(api.state) ? `${api.title} ${api.version}` : apiName({...api, api: api.id}), ' ', stateMark(api)], policy, api.state === 'RETIRED' ? 'Ended' : SUBSCRIPTION_STATES[status],
-		button('Unsubscribe', () => ask('DELETE', store(`/subscriptions/${id}`)).then(again),
-			`Unsubscribe from ${api.title}? All tokens of the application are revoked, and its API keys for this API. Its secrets stay.`)]))
-}
-
 export async function applicationPage(main, id) {
 	const path = `/applications/${id}`
-	const application = await get(portal(path))
+	const [application, who] = await Promise.all([get(portal(path)), person()])
 	const usage = readUsage(path, DAYS)
+	const report = await usage.catch(() => null)
+	const owner = el('div', {})
 	const keys = el('div', {})
 	const subscriptions = el('div', {})
 	const again = () => get(portal(path)).then(fill)
 	function fill(current) {
 		show(keys, keysView(current, usage, again))
-		show(subscriptions, subscriptionsView(current, again))
+		show(subscriptions, subscriptionsView(current, report?.rows, again))
+		show(owner, ownerView(current, who, again))
 	}
 	fill(application)
-	const days = await usage.then(fittingDays, () => 7)
+	const days = report ? fittingDays(report) : 7
 	show(main, el('h1', {}, application.name),
 		usageView({path, days, first: readUsage(path, days), column: 'API', nameOf: apiName, details: byApi, empty: 'No calls in this period. A call is counted within half a minute.'}),
 		el('h2', {}, 'Keys'), soft('To replace a key without an outage: add a second one, give it to your program, and revoke the first when it makes no more calls.'),
 		keys, keyForm(application, again),
 		el('h2', {}, 'Subscriptions'), subscriptions,
+		el('h2', {}, 'Owner and contact'), owner, contactForm(application),
 		el('div', {class: 'foot'}, button('Delete this application', () => ask('DELETE', store(path)).then(() => location.assign('/devportal/applications')),
 			`Delete ${application.name}? All its keys and tokens are revoked.`)))
 	return application.name

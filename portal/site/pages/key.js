@@ -2,7 +2,9 @@
 import {form} from './action.js'
 import {codeBlock} from './code.js'
 import {copyButton, el, facts, select, show, soft} from './dom.js'
+import {planSelect} from './plans.js'
 import {ask, get, getAll, person, portal, signInLink, store} from './server.js'
+import {createApplication, groupOf, ownerFields, ownerText} from './team.js'
 import {DAY_S, now} from './words.js'
 
 const DEFAULT_NAME = 'My application'
@@ -16,7 +18,6 @@ const OBSTACLES = {
 export const isLive = key => !key.expires || key.expires > now()
 export const isOfConsole = key => key.kind === 'apiKey' && key.expires - key.issued === CONSOLE_S
 export const takesTokens = ways => ways.includes('jwt') || ways.includes('oauth')
-export const createApplication = async name => (await ask('POST', store('/applications'), {name})).applicationId
 
 export const tokenCommand = ({url, selfSigned}, scopes) => [`curl${selfSigned ? ' -k' : ''} ${url}`, '-u "$CLIENT_ID:$CLIENT_SECRET"', '-d grant_type=client_credentials',
 	scopes.length > 0 && `-d 'scope=${scopes.join(' ').replaceAll("'", '%27')}'`].filter(Boolean).join(' \\\n  ')
@@ -72,10 +73,10 @@ const obstacle = status => el('p', {}, OBSTACLES[status] ?? 'A publisher has blo
 const ready = application => el('p', {}, 'Requests from this page are sent as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
 
 // Returns [a sentence, the view of a new key if one was made].
-async function getKey(api, id, tier, credentials) {
+async function getKey(api, id, plan, credentials) {
 	const application = await get(portal(`/applications/${id}`))
 	const known = application.subscriptions.find(subscription => subscription.api.id === api.id)
-	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, throttlingPolicy: tier})
+	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, throttlingPolicy: plan})
 	if (status !== 'UNBLOCKED') return [obstacle(status)]
 	// An API key opens only the APIs that were subscribed to when it was made.
 	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, kindFor(api), DEFAULT_DAYS, 'PRODUCTION', scopesOf(api))
@@ -106,29 +107,38 @@ export async function keyPanel(api, credentials) {
 	if (!isOpen) return known && state
 
 	const name = el('input', {value: own.length ? '' : DEFAULT_NAME, maxlength: 70, required: true})
-	const naming = el('label', {}, 'Name of the application', name)
-	const showNaming = () => { naming.hidden = name.disabled = choice.value !== '' }
-	const choice = select({onchange: showNaming}, [...own.map(application => [application.applicationId, application.name]), ['', 'A new one']], known?.applicationId)
-	const tier = select({}, api.policies.map(policy => [policy, policy]))
+	const fields = ownerFields(await person())
+	const naming = [el('label', {}, 'Name of the application', name), ...fields.labels]
+	const plan = planSelect(api.plans)
+	const planning = el('label', {class: 'wide'}, 'Plan', plan)
+	const subscribed = new Set(subscriptions.map(subscription => subscription.applicationId))
+	const showFields = () => {
+		for (const label of naming) label.hidden = label.lastChild.disabled = choice.value !== ''
+		planning.hidden = api.plans.length < 2 || subscribed.has(choice.value)
+	}
+	const optionOf = ({applicationId, name, owner}) => [applicationId, groupOf(owner) ? `${name} (${ownerText(owner)})` : name]
+	const choice = select({onchange: showFields}, [...own.map(optionOf), ['', 'A new one']], known?.applicationId)
 	const secret = el('div', {}) // stays when the button is pressed again
 	const summary = el('summary', {})
 	const fold = () => {
 		details.open = !credentials.application
 		show(summary, credentials.application ? 'Use another application' : 'Your key')
 	}
-	const details = el('details', {}, summary, form([el('label', {hidden: !own.length}, 'Application', choice), naming, api.policies.length > 1 && el('label', {}, 'Tier', tier)], 'Get a key', async () => {
+	const details = el('details', {}, summary, form([el('label', {hidden: !own.length}, 'Application', choice), naming, planning], 'Get a key', async () => {
 		if (!choice.value) {
-			choice.prepend(el('option', {value: await createApplication(name.value.trim())}, name.value))
+			choice.prepend(el('option', {value: await createApplication({name: name.value.trim(), ...fields.read()})}, name.value))
 			choice.selectedIndex = 0
 			choice.parentElement.hidden = false
-			showNaming()
+			showFields()
 		}
-		const [text, key] = await getKey(api, choice.value, tier.value, credentials)
+		const [text, key] = await getKey(api, choice.value, plan.value, credentials)
+		subscribed.add(choice.value)
+		showFields()
 		show(state, text)
 		if (key) show(secret, key)
 		fold()
 	}, 'row'))
-	showNaming()
+	showFields()
 	fold()
 	return [el('div', {'aria-live': 'polite'}, state, secret), details]
 }

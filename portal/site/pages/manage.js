@@ -1,46 +1,18 @@
-// One API for its publisher: state, access, subscribers, usage, and what a change would break.
-import {button, confirmation, form} from './action.js'
+// One API for its publisher: state, access, plans, subscribers, usage, and what a change would break.
+import {form} from './action.js'
 import {el, select, show, soft, table} from './dom.js'
-import {decisions, requirePublisher} from './publisher.js'
+import {stateView} from './lifecycle.js'
+import {requirePublisher} from './publisher.js'
 import {ask, get, getAll, portal, publisher} from './server.js'
+import {callerName, plansView, subscriberOf, subscribersView} from './subscribers.js'
 import {callsOf, readUsage, sum, usageView} from './usage.js'
-import {apiHeading, counted, DAY_S, operationName, SUBSCRIPTION_STATES} from './words.js'
+import {apiHeading, counted, operationName} from './words.js'
 
 const DAYS = 7
 
-// state: [the button that leads to it, what it means]
-const STATES = {
-	PUBLISHED: ['Publish', 'People can find it and subscribe.'],
-	PROTOTYPED: ['Mark as prototype', 'People can find it and subscribe; it is marked as a prototype.'],
-	CREATED: ['Unpublish', 'Only publishers see it. Existing keys work.'],
-	DEPRECATED: ['Deprecate', 'It takes no new subscribers, and responses have a Deprecation header. The only next state is retired.'],
-	BLOCKED: ['Block', 'Calls with a key are refused until it is published again.'],
-	RETIRED: ['Retire', 'Calls with a key are refused. This cannot be undone here.'],
-}
-
-const callerName = row => row.name ? `${row.name} (${row.owner})` : row.application === 'others' ? 'Callers without a key of this portal' : 'A deleted application'
 const yesterdayOf = row => sum(Object.values(row.yesterday))
 
-// ---- state and access ----
-
-function callersText({rows}) {
-	const lines = [...rows].sort((x, y) => callsOf(y.calls) - callsOf(x.calls))
-		.map(row => `${callerName(row)}: ${counted(yesterdayOf(row), 'call')} yesterday, ${callsOf(row.calls)} in ${DAYS} days`)
-	if (!lines.length) return `It had no calls in ${DAYS} days.`
-	return ['It is in use:', ...lines.slice(0, 10), lines.length > 10 ? `and ${lines.length - 10} more` : ''].join('\n')
-}
-
-function stateView(api, {availableTransitions}, again) {
-	const change = ({event, targetState}) => async () => {
-		const [verb, meaning] = STATES[targetState]
-		const act = () => ask('POST', publisher(`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`), {}).then(again)
-		if (!['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) return act()
-		const callers = await readUsage(`/apis/${api.id}`, DAYS).then(callersText, () => 'Its usage cannot be read now.')
-		return confirmation(verb, [el('h2', {}, `${verb} ${api.title} ${api.version}?`), el('p', {}, meaning), el('p', {class: 'lines'}, callers)], act)
-	}
-	const steps = Object.keys(STATES).map(state => state !== api.state && availableTransitions.find(step => step.targetState === state)).filter(Boolean)
-	return [el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`), el('div', {class: 'row'}, steps.map(step => button(STATES[step.targetState][0], change(step))))]
-}
+// ---- access ----
 
 function settingsForm(id, settings, again) {
 	const roles = el('input', {value: settings.audience.roles.join(', '), required: true})
@@ -48,23 +20,16 @@ function settingsForm(id, settings, again) {
 	const showGroups = () => { groups.hidden = roles.disabled = visibility.value !== 'roles' }
 	const visibility = select({onchange: showGroups}, [['public', 'Everybody'], ['signedIn', 'People who have signed in'], ['roles', 'Members of some groups']], settings.audience.visibility)
 	const approval = select({}, [['', 'Work at once'], ['yes', 'Wait for approval']], settings.approval ? 'yes' : '')
-	const sunset = el('input', {type: 'date', value: settings.sunset, min: !settings.sunset && new Date(Date.now() + DAY_S * 1000).toISOString().slice(0, 10)})
 	showGroups()
-	return form([el('label', {}, 'Visible to', visibility), groups, el('label', {}, 'New subscriptions', approval), el('label', {}, 'End date, once deprecated', sunset)], 'Save', async () => {
+	return form([el('label', {}, 'Visible to', visibility), groups, el('label', {}, 'New subscriptions', approval)], 'Save', async () => {
 		const audience = {visibility: visibility.value, roles: roles.disabled ? [] : roles.value.split(',').map(role => role.trim()).filter(Boolean)}
-		await ask('PATCH', portal(`/apis/${id}/settings`), {audience, approval: approval.value === 'yes', sunset: sunset.value})
+		await ask('PATCH', portal(`/apis/${id}/settings`), {audience, approval: approval.value === 'yes'})
 		await again()
 		return el('p', {}, 'Saved. Existing subscriptions stay as they are.')
 	}, 'row')
 }
 
 // ---- callers ----
-
-function subscribersView(all, again) {
-	if (!all.length) return soft('Nobody has subscribed yet. People do that with “Get a key” on the page of the API.')
-	return table('Subscribers', ['Application', 'Owner', 'Tier', 'State', 'Action'], all.map(({subscriptionId, applicationInfo: {name, owner}, throttlingPolicy, subscriptionStatus}) =>
-		[name, owner, throttlingPolicy, SUBSCRIPTION_STATES[subscriptionStatus], decisions(subscriptionId, subscriptionStatus, name, again)]))
-}
 
 const byApplication = ({rows}) => [el('h3', {}, 'By application'), table('Usage by application', ['Application', 'Yesterday', 'Calls', 'Errors', 'Operations'], rows.map(row =>
 	[callerName(row), yesterdayOf(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok,
@@ -92,15 +57,16 @@ export async function managePage(main, id) {
 	const subscribers = el('div', {})
 	let api
 	async function fill() {
-		const [current, lifecycle, all] = await Promise.all([get(portal(path)), get(publisher(`${path}/lifecycle-state`)), getAll(publisher(`/subscriptions?apiId=${id}`))])
+		const [current, lifecycle, items] = await Promise.all([get(portal(path)), get(publisher(`${path}/lifecycle-state`)), getAll(publisher(`/subscriptions?apiId=${id}`))])
+		const all = items.map(subscriberOf)
 		api = current
-		show(state, apiHeading(api), el('p', {}, el('a', {href: `/devportal${path}`}, 'The page that developers see')), el('h2', {}, 'State'), stateView(api, lifecycle, fill))
-		show(subscribers, subscribersView(all, fill))
+		show(state, apiHeading(api), el('p', {}, el('a', {href: `/devportal${path}`}, 'The page that developers see')), el('h2', {}, 'State'), stateView(api, lifecycle, all, fill))
+		show(subscribers, el('h2', {}, 'Plans'), plansView(api, all), el('h2', {}, 'Subscribers'), subscribersView(api, all, fill))
 	}
 	await fill()
 	show(main, state,
 		el('h2', {}, 'Settings'), settingsForm(id, settings, fill),
-		el('h2', {}, 'Subscribers'), subscribers,
+		subscribers,
 		usageView({path, days: DAYS, first: readUsage(path, DAYS), column: 'Application', nameOf: callerName, details: byApplication, request: 'Request', empty: 'No calls in this period.'}),
 		api.operations.length > 0 && [el('h2', {}, 'Before you change it'),
 			soft('See which operations a new document removes, and which applications call them. Base path, parameters and schemas are not compared. Nothing is changed.'), impactForm(id)])

@@ -7,10 +7,16 @@ export const day = seconds => new Date(seconds * 1000).toLocaleDateString('en-GB
 export const moment = seconds => `${new Date(seconds * 1000).toLocaleString('en-GB', {dateStyle: 'medium', timeStyle: 'short', timeZone: 'UTC'})} UTC`
 export const counted = (n, noun) => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`
 
+const UNITS = [[7 * DAY_S, 'week'], [DAY_S, 'day'], [3600, 'hour'], [60, 'minute'], [1, 'second']]
+const SIZES = [[2 ** 30, 'GB'], [2 ** 20, 'MB'], [2 ** 10, 'KB'], [1, 'bytes']]
+
+// A month of a RateLimiting has 30 days and follows no calendar, so it is written in days.
 export function limitText(limit) {
 	if (!limit) return null
-	const time = {1: 'second', 60: 'minute', 3600: 'hour', [DAY_S]: 'day'}[limit.seconds] ?? `${limit.seconds} seconds`
-	return `${limit.bytes ? counted(limit.bytes, 'byte') : counted(limit.count, 'call')} per ${time}`
+	const [seconds, unit] = UNITS.find(([seconds]) => limit.seconds % seconds === 0)
+	const [bytes, size] = SIZES.find(([bytes]) => limit.bytes % bytes === 0) ?? []
+	const data = limit.bytes ? ` or ${(limit.bytes / bytes).toLocaleString('en')} ${size}` : ''
+	return `${counted(limit.count, 'call')}${data} per ${limit.seconds === seconds ? unit : counted(limit.seconds / seconds, unit)}`
 }
 
 const WAYS = {jwt: 'an access token', oauth: 'an access token', basic: 'user name and password', apiKey: 'an API key'}

@@ -33,6 +33,7 @@ class Person:
         options.add_argument(f"--host-resolver-rules=MAP wso2apim {os.environ.get('NODE', '127.0.0.1')}, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
         self.driver = webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=options)
+        self.driver.set_script_timeout(2 * PATIENCE_S)
         self.clicks = 0
 
     def go(self, path: str) -> None:
@@ -94,7 +95,9 @@ class Person:
         return str(self.driver.find_element(By.TAG_NAME, "body").text)
 
     def click(self, text: str, kind: str) -> None:
-        self.see(text, kind).click()
+        element = self.see(text, kind)
+        self.driver.execute_script("arguments[0].scrollIntoView({block: 'nearest'})", element)  # WebDriver leaves it below the header
+        element.click()
         self.clicks += 1
 
     def write(self, css: str, text: str) -> None:
@@ -206,6 +209,11 @@ def addresses(person: Person) -> None:
     person.see("You are not signed in")
 
 
+def find(person: Person) -> None:
+    search(person)
+    addresses(person)
+
+
 def keys_and_usage(person: Person) -> None:
     person.go("/devportal")
     person.see("Online-Store", "a")
@@ -256,7 +264,6 @@ def publisher(person: Person) -> None:
     person.sign_in()
     person.click("Stock", "a")
     person.click("Wait for approval", "option")
-    person.driver.execute_script("document.querySelector('input[type=date]').value = '2099-01-01'")  # typing depends on the locale
     person.click("Save", "button")
     person.see("Saved.")
     api = person.driver.current_url.rsplit("/", 1)[1]
@@ -286,6 +293,8 @@ def publisher(person: Person) -> None:
     person.see("Scanner (admin)", "table[@aria-label='Removed operations']")
     person.picture("manage")
     person.click("Deprecate", "button")
+    person.see("End date", "dialog")
+    person.driver.execute_script("document.querySelector('input[type=date]').value = '2099-01-01'")  # typing depends on the locale
     assert "Scanner (admin)" in person.confirm()
     person.see("Deprecated, ends 1 Jan 2099")
     shelves = os.environ["GATEWAY"] + "/stock/shelves"
@@ -296,16 +305,21 @@ def publisher(person: Person) -> None:
     person.see("ends on 1 Jan 2099")
 
 
-def main() -> None:
+def assert_no_errors(person: Person) -> None:
+    """Also a request or script that the content policy blocked."""
+    errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and "/auth/me" not in entry["message"]
+              and "/apis/unknown" not in entry["message"] and "status of 409" not in entry["message"]]
+    assert not errors, errors
+
+
+def run(test: Callable[[Person], None]) -> None:
     person = Person()
     try:
-        globals()[sys.argv[1]](person)
-        told = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and "/auth/me" not in entry["message"]
-                and "/apis/unknown" not in entry["message"] and "status of 409" not in entry["message"]]
-        assert not told, told
+        test(person)
+        assert_no_errors(person)
     finally:
         person.driver.quit()
 
 
 if __name__ == "__main__":
-    main()
+    run(globals()[sys.argv[1]])

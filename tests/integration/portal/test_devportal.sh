@@ -58,18 +58,7 @@ spec:
   document: '{"openapi": "3.0.0", "paths": {}}'
 END
 start_streams
-
-# The portal finds the gateway by the name of its Service.
-mkdir "$TMP/bin" "$TMP/front"
-printf '127.0.0.1 localhost online-store.default.svc\n' >"$TMP/hosts"
-cat >"$TMP/bin/portal-svc" <<END
-#!/bin/sh
-exec unshare --mount sh -c 'mount --bind "$TMP/hosts" /etc/hosts && exec "$(readlink -f "$bin")/portal-svc"'
-END
-chmod +x "$TMP/bin/portal-svc"
-bin=$TMP/bin start_portal portal "$TMP/front/http.sock" "https://127.0.0.1:$front"
-start_nginx "$TMP/front" "$front" "$(free_port)"
-eventually curl -skf "https://127.0.0.1:$front/devportal/"
+start_pages "$front"
 
 # A gateway as api-svc runs it. Its answer is hostile.
 mkdir -p "$TMP"/{swagger,credentials,usage}
@@ -114,8 +103,7 @@ mkdir -p "$SHOTS"
 browser() { PASSWORD=$(admin_password) timeout 400 /usr/bin/python3 tests/integration/portal/devportal.py "$1"; }
 
 test_first_answer_within_six_clicks() { browser first_answer; }
-test_search_finds_operations() { browser search; }
-test_other_addresses_lead_to_the_pages() { browser addresses; }
+test_search_and_other_addresses_lead_to_the_pages() { browser find; }
 test_keys_are_replaced_and_usage_is_shown() { browser keys_and_usage; }
 test_publisher_approves_compares_and_deprecates() { browser publisher; }
 

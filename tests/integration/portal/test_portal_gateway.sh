@@ -39,7 +39,8 @@ echo '{"type": "apikey", "entries": [{"validateAllowedAPIs": false, "key": "'"$(
 cat >"$TMP/conf.json" <<END
 {"securities": [{"name": "default-security-jwt", "type": "JWT", "issuers": [
 	{"issuer": "$portal/oauth2/token", "audience": "http://org.wso2.apimgt/gateway", "jwksUrl": "$portal/oauth2/jwks"}]},
-	{"name": "till", "type": "apiKey"}], "settings": {}}
+	{"name": "till", "type": "apiKey"}], "settings": {},
+	"policies": {"subscriptionPolicies": [{"starter": {"count": 2, "unitTime": 2, "timeUnit": "day"}}, {"business": {"count": 3, "unitTime": 2, "timeUnit": "hour"}}]}}
 END
 "$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.json" --out "$TMP" >"$TMP/compile.log" 2>&1 || { cat "$TMP/compile.log"; exit 1; }
 http=$(free_port) keys=$(curl -sf --max-time 10 "$portal/oauth2/jwks")
@@ -103,6 +104,23 @@ test_api_key_is_accepted_until_it_is_revoked() {
 	store DELETE "subscriptions/$(store GET "subscriptions?applicationId=$app" | jq -r '.list[0].subscriptionId')" >/dev/null
 	status_is 200
 	eventually has_status 401 "$other"
+}
+
+test_plan_is_enforced_and_a_new_one_applies_to_the_next_key() {
+	local application subscription old new
+	restart_portal
+	start_gateway
+	eventually login
+	k patch portalapi online-store --type=merge -p '{"spec": {"plans": [{"name": "starter"}, {"name": "business"}]}}'
+	has_plans() { store GET throttling-policies/subscription | grep business; }
+	eventually has_plans
+	application=$(store POST applications '{"name": "till"}' | jq -r .applicationId)
+	subscription=$(store POST subscriptions '{"applicationId": "'"$application"'", "apiId": "'"$(store GET apis | jq -r '.list[0].id')"'"}' | jq -r .subscriptionId)
+	old=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
+	store PUT "subscriptions/$subscription" '{"throttlingPolicy": "business"}' >/dev/null
+	new=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
+	k patch portalapi online-store --type=merge -p '{"spec": {"plans": null}}'
+	same '200 200, 200 200, 429 200, 429 429, ' "$(for _ in {1..4}; do printf '%s %s, ' "$(status_of "$old")" "$(status_of "$new")"; done)"
 }
 
 # Each line of the manual as it is, but for the portal's URL.

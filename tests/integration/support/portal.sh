@@ -49,6 +49,20 @@ start_nginx() {
 	nginx_pid=$!
 }
 
+# start_pages PORT: a replica behind nginx, in $TMP/front. Its console finds the gateway of run_gateway by the name of its Service.
+start_pages() {
+	mkdir -p "$TMP/bin" "$TMP/front"
+	printf '127.0.0.1 localhost online-store.default.svc\n' >"$TMP/hosts"
+	cat >"$TMP/bin/portal-svc" <<-END
+		#!/bin/sh
+		exec unshare --mount sh -c 'mount --bind "$TMP/hosts" /etc/hosts && exec "$bin/portal-svc"'
+	END
+	chmod +x "$TMP/bin/portal-svc"
+	bin=$TMP/bin start_portal portal "$TMP/front/http.sock" "https://127.0.0.1:$1"
+	start_nginx "$TMP/front" "$1" "$(free_port)"
+	eventually curl -skf "https://127.0.0.1:$1/devportal/"
+}
+
 # run_gateway PORT [VARIABLE=VALUE…]: $TMP/contract.json, as api-svc runs it for API default/online-store; sets $gateway.
 run_gateway() {
 	local runtime=() # nginx is not sanitized, and loads a module that is; the conformance suite looks for its leaks

@@ -1,34 +1,57 @@
-// The caller's own access, beside each view: the key, the remaining quota, and the calls of this operation.
+// The caller's own access, beside each view: the key, the plan, the remaining quota, and the calls of this operation.
 import {el, facts, show} from '../dom.js'
 import {keyPanel} from '../key.js'
-import {callsOf, quotaText, readUsage} from '../usage.js'
-import {counted} from '../words.js'
+import {hasPlans, planNamed, planSummary, quotaView} from '../plans.js'
+import {get, portal} from '../server.js'
+import {callsOf, readUsage} from '../usage.js'
+import {counted, DAY_S} from '../words.js'
 
 const DAYS = 7
+const MAX_DAYS = 90
+const COUNTED_MS = 35000 // until a call is in the usage
+
+// {subscription, row, quotaRow}. The last call of a long quota window may be older than DAYS.
+async function readAccess(api, application) {
+	const path = `/applications/${application}`
+	const rowOf = async days => (await readUsage(path, days)).rows.find(row => row.api === api.id) ?? null
+	const [{subscriptions}, row] = await Promise.all([get(portal(path)), rowOf(DAYS).catch(() => undefined)])
+	const subscription = subscriptions.find(subscription => subscription.api.id === api.id)
+	const days = Math.ceil(planNamed(api.plans, subscription?.policy)?.limit?.seconds / DAY_S) + 1
+	return {subscription, row, quotaRow: row === null && days > DAYS ? await rowOf(Math.min(days, MAX_DAYS)) : row}
+}
 
 // {view(operation), refresh()}. There is one card, so a new secret stays visible from one view to the next.
 export function accessCard(api, credentials) {
 	const key = el('div', {})
 	const usage = el('div', {})
 	const card = el('section', {class: 'card', 'aria-label': 'Your access', hidden: true}, el('div', {class: 'inside'}, key, usage))
-	let row // of the usage report; null: no calls; undefined: not known
+	let access = {} // its rows are null without calls, and undefined if the usage is not known
+	let timer
 	let operation
 
 	function showUsage() {
+		const {subscription, row, quotaRow} = access
 		const calls = operation ? row?.operations[`${operation.method} ${operation.path}`] ?? 0 : row ? callsOf(row.calls) : 0
-		show(usage, row !== undefined && facts(['Quota left', row?.quota && quotaText(row.quota)],
-			['Your usage', `${counted(calls, 'call')} of this ${operation ? 'operation' : 'API'} in ${DAYS} days`]))
+		show(usage, subscription && facts(['Plan', hasPlans(api.plans) && planSummary(api.plans, subscription.policy, subscription.requestedPolicy)],
+			['Quota left', row !== undefined && quotaView(planNamed(api.plans, subscription.policy), quotaRow)],
+			['Your usage', row !== undefined && `${counted(calls, 'call')} of this ${operation ? 'operation' : 'API'} in ${DAYS} days`]))
 	}
 
-	async function refresh() {
+	async function load() {
 		const {application} = credentials
-		const report = application && await readUsage(`/applications/${application}`, DAYS).catch(() => null)
+		const found = application && await readAccess(api, application).catch(() => null)
 		if (application !== credentials.application) return
-		row = report ? report.rows.find(row => row.api === api.id) ?? null : undefined
+		access = found ?? {}
 		showUsage()
 	}
 
-	credentials.addEventListener('change', refresh)
+	function refresh() {
+		clearTimeout(timer)
+		timer = setTimeout(() => card.isConnected && load(), COUNTED_MS)
+		return load()
+	}
+
+	credentials.addEventListener('change', load)
 	keyPanel(api, credentials).catch(error => error.message).then(panel => {
 		show(key, panel)
 		card.hidden = !panel

@@ -3,6 +3,7 @@ import {codeBlock} from '../code.js'
 import {copyButton, el, facts, lazyDetails, soft} from '../dom.js'
 import {takesTokens, tokenCommand} from '../key.js'
 import {link, markdown} from '../markdown.js'
+import {hasPlans, planList} from '../plans.js'
 import {portal, store} from '../server.js'
 import {apiHeading, counted, limitText, operationName, waysText} from '../words.js'
 import {object, text} from './document.js'
@@ -51,7 +52,7 @@ function aboutFacts({api, root, isPublisher}) {
 export function overviewView(context) {
 	const card = (name, content) => el('section', {class: 'card', 'aria-label': name}, el('header', {}, name), el('div', {class: 'inside'}, content))
 	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], contents(context.outline),
-		[context.access.view(), card('Calling this API', securityFacts(context)), card('About', aboutFacts(context))])
+		[context.access.view(), hasPlans(context.api.plans) && card('Plans', planList(context.api.plans)), card('Calling this API', securityFacts(context)), card('About', aboutFacts(context))])
 }
 
 export const tagView = group => el('div', {class: 'single'}, el('h1', {}, group.title), markdown(group.tag.description, {level: 2}), externalDocs(group.tag), operationList(group.operations))

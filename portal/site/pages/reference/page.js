@@ -16,7 +16,10 @@ function notice(api) {
 		RETIRED: 'This API is retired. Calls with a key are refused.',
 		BLOCKED: 'The publisher has blocked this API for now. Calls with a key are refused.',
 	}[api.state]
-	return text && el('p', {class: 'panel warn'}, text, ' ', el('a', {href: `/devportal/?q=${encodeURIComponent(api.title)}`}, 'Find other versions'))
+	const {successor} = api
+	return text && el('p', {class: 'panel warn'}, text, ' ', successor
+		? ['Its successor is ', el('a', {href: `/devportal/apis/${successor.id}`}, `${successor.title} ${successor.version}`), '.']
+		: el('a', {href: `/devportal/?q=${encodeURIComponent(api.title)}`}, 'Find other versions'))
 }
 
 function pager(order, item) {

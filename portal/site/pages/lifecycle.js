@@ -1,0 +1,91 @@
+// The state of an API, and the dialogs that show whom a change affects.
+import {button, confirmation} from './action.js'
+import {copyButton, el, facts, select, soft, table} from './dom.js'
+import {ask, get, getAll, portal, publisher, store} from './server.js'
+import {callerName} from './subscribers.js'
+import {apiLink} from './subscriptions.js'
+import {mailLink} from './team.js'
+import {callsOf, readUsage} from './usage.js'
+import {counted, day, DAY_S, newestFirst, now} from './words.js'
+
+const DAYS = 7
+const MAX_ROWS = 10
+
+// state: [the button that leads to it, what it means]
+const STATES = {
+	PUBLISHED: ['Publish', 'People can find it and subscribe.'],
+	PROTOTYPED: ['Mark as prototype', 'People can find it and subscribe; it is marked as a prototype.'],
+	CREATED: ['Unpublish', 'Only publishers see it. Existing keys work.'],
+	DEPRECATED: ['Deprecate', 'It takes no new subscribers, and responses have a Deprecation header. Existing keys work.'],
+	BLOCKED: ['Block', 'Calls with a key are refused until it is published again.'],
+	RETIRED: ['Retire', 'Calls with a key are refused. This cannot be undone here.'],
+}
+
+// ---- whom a change affects ----
+
+function contactsView(api, subscribers) {
+	const addresses = [...new Set(subscribers.map(({contact}) => contact).filter(Boolean))]
+	const missing = subscribers.filter(({contact}) => !contact).length
+	const href = `mailto:?bcc=${addresses.map(encodeURIComponent).join(',')}&subject=${encodeURIComponent(`${api.title} ${api.version}`)}`
+	return el('p', {}, addresses.length > 0 && [el('a', {href}, `Write to ${counted(addresses.length, 'contact')}`), ' ', copyButton(() => addresses.join(', ')), ' '],
+		missing > 0 && el('span', {class: 'soft'}, `${counted(missing, 'subscriber')} gave no address.`))
+}
+
+// The subscribers, and other callers of the last days.
+async function affectedView(api, all) {
+	const subscribers = all.filter(({status}) => status !== 'REJECTED')
+	const rows = (await readUsage(`/apis/${api.id}`, DAYS).catch(() => null))?.rows
+	const calls = new Map(rows?.map(row => [row.application, callsOf(row.calls)]))
+	const others = rows?.filter(row => !subscribers.some(({applicationId}) => applicationId === row.application)) ?? []
+	const lines = [...subscribers, ...others].map(caller => [callerName(caller), mailLink(caller.contact) ?? '–', rows ? calls.get(caller.applicationId ?? caller.application) ?? 0 : 'not known'])
+	if (!lines.length) return soft(rows ? `It has no subscribers, and had no calls in ${DAYS} days.` : 'It has no subscribers. Its usage cannot be read now.')
+	return [table('Affected callers', ['Caller', 'Contact', `Calls in ${DAYS} days`], lines.sort((x, y) => y[2] - x[2] || 0).slice(0, MAX_ROWS)),
+		lines.length > MAX_ROWS && soft(`And ${lines.length - MAX_ROWS} more.`), contactsView(api, subscribers)]
+}
+
+// ---- deprecation ----
+
+// {fields, save()}. Other versions of the API come first, and a new deprecation suggests the newest.
+async function deprecationFields(api) {
+	const [settings, offered] = await Promise.all([get(portal(`/apis/${api.id}/settings`)), getAll(store('/apis?'))])
+	const others = offered.filter(({id}) => id !== api.id)
+	const versions = others.filter(({name}) => name === api.title).sort(newestFirst)
+	const options = [...new Set([...versions, ...others])].map(({id, name, version}) => [id, `${name} ${version}`])
+	const newer = api.state !== 'DEPRECATED' && versions.find(other => newestFirst(other, api) < 0)
+	const successor = select({}, [['', 'None'], ...options], api.successor?.id ?? (settings.successor || newer?.id))
+	const tomorrow = new Date((now() + DAY_S) * 1000).toISOString().slice(0, 10)
+	const sunset = el('input', {type: 'date', min: tomorrow, value: settings.sunset >= tomorrow && settings.sunset})
+	return {
+		fields: [el('div', {class: 'pair'}, el('label', {}, 'End date', sunset), el('label', {}, 'Successor', successor)),
+			soft('The end date is an announcement, in the portal and in header Sunset. The API is served until you retire it.')],
+		save: () => ask('PATCH', portal(`/apis/${api.id}/settings`), {sunset: sunset.value, successor: successor.value}),
+	}
+}
+
+function deprecationView(api, again) {
+	const change = async () => {
+		const {fields, save} = await deprecationFields(api)
+		return confirmation('Save', [el('h2', {}, `Deprecation of ${api.title} ${api.version}`), fields], () => save().then(again))
+	}
+	return [facts(['End date', api.sunset ? day(api.sunset) : 'none'], ['Successor', api.successor ? apiLink(api.successor) : 'none']), button('Change date or successor', change)]
+}
+
+// ---- the section ----
+
+export function stateView(api, {availableTransitions}, subscribers, again) {
+	const isDeprecated = api.state === 'DEPRECATED'
+	const change = ({event, targetState}) => async () => {
+		const [verb, meaning] = STATES[targetState]
+		const act = () => ask('POST', publisher(`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`), {}).then(again)
+		if (!['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) return act()
+		const [affected, deprecation] = await Promise.all([affectedView(api, subscribers), targetState === 'DEPRECATED' ? deprecationFields(api) : null])
+		return confirmation(verb, [el('h2', {}, `${verb} ${api.title} ${api.version}?`), el('p', {}, meaning), deprecation?.fields, affected], async () => {
+			await deprecation?.save()
+			await act()
+		})
+	}
+	const verbOf = ({targetState}) => isDeprecated && targetState === 'PUBLISHED' ? 'Undo the deprecation' : STATES[targetState][0]
+	const steps = Object.keys(STATES).map(state => state !== api.state && availableTransitions.find(step => step.targetState === state)).filter(Boolean)
+	const [details, edit] = isDeprecated ? deprecationView(api, again) : []
+	return [el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`), details, el('div', {class: 'row'}, edit, steps.map(step => button(verbOf(step), change(step))))]
+}
