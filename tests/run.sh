@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(upgrade helm faults registries exposure gateways manual keycloak sanitizers sanitized-services soak fuzz)
+all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=12 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -68,6 +68,10 @@ part_run() {
 		programs_wait
 		stage "Contour" deploy/local/build.sh contour
 		scenarios_run exposure
+		;;
+	portal)
+		programs_wait
+		stage "the portal in a browser" "${make[@]}" portal-browser
 		;;
 	keycloak)
 		stage "Keycloak" deploy/local/counterparts.sh keycloak

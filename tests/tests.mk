@@ -14,7 +14,7 @@ $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
 $B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
-build/tools/moto build/tools/keycloak build/tools/axe build/tools/markdown-it build/tools/linters build/tools/helm build/tools/opa build/tools/clients build/tools/validator: build/tools/%:
+build/tools/moto build/tools/keycloak build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/helm build/tools/opa build/tools/clients build/tools/validator: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools/markdown-it
@@ -27,6 +27,13 @@ build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/g
 .PHONY: sign-in
 sign-in: services | build/tools/keycloak ## people of two realms of Keycloak at the portal
 	$(Q)APICTL=$B/bin/apictl tests/integration/portal/keycloak.sh
+
+portal_browser := $(patsubst %,$B/%.log,$(call matching,$(patsubst %,tests/integration/portal/%.sh,visitor plans clients)))
+.PHONY: portal-browser $(portal_browser)
+portal-browser: $(portal_browser) ## the portal in Chromium: visitor, plans and teams, samples and a generated client (T=text)
+	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
+$(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | build/tools/axe build/tools/markdown-it build/tools/generator
+	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) tools/check.sh $@ env APICTL=$B/bin/apictl $*
 
 .PHONY: versions
 versions: services $B/bin/apictl ## the services against the oldest and the newest API server

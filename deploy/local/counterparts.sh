@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|linters|helm|opa|clients|frameworks|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
 #   markdown-it  parses Markdown in the portal's pages, and is part of its image: from npm
 #   references  Scalar and Redoc, which bench/portal compares with the portal: from npm
+#   generator  openapi-python-client and requests, for the portal's document and samples: from PyPI
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   helm      packages and installs the chart: from conda-forge
 #   opa       Open Policy Agent, an authorization service: from conda-forge
@@ -31,6 +32,7 @@ SCALAR=1.82.1
 SCALAR_SHA256=55a806d6ad878392f86f5ef16ab131b39d29bfd274e452b8d7d8c1582d7e6c47
 REDOC=3.0.1
 REDOC_SHA256=d9666cd5a1cb6c08c6d23f2433b025774a11354823d70357c8f506b988dac189
+GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
 VALIDATOR=jsonschema==4.26.0
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
@@ -88,6 +90,7 @@ install_references() {
 	install_from_npm "$1" "@scalar/api-reference@$SCALAR" "$SCALAR_SHA256" dist/browser/standalone.js
 	install_from_npm "$1" "redoc@$REDOC" "$REDOC_SHA256" bundles/redoc.standalone.js
 }
+install_generator() { install_from_pypi "$1" "${GENERATOR[@]}"; }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
 install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
 install_from_conda() { # FOLDER PACKAGE SHA256
@@ -140,6 +143,7 @@ for name in "${names[@]}"; do
 	axe) key=$(key_of "$AXE_SHA256") ;;
 	markdown-it) key=$(key_of "$MARKDOWN_IT_SHA256") ;;
 	references) key=$(key_of "$SCALAR_SHA256" "$REDOC_SHA256") ;;
+	generator) key=$(key_of "${GENERATOR[@]}" "$(python3 -V)") ;;
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
 	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
@@ -151,7 +155,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references linters helm opa clients frameworks validator kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator kube-router)" >&2
 		exit 2
 		;;
 	esac

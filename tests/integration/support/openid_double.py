@@ -16,7 +16,7 @@ import time
 import urllib.parse
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-PEOPLE = {"ann": ["api-makers", "sales"], "bob": ["sales"], "admin": ["admins"]}
+PEOPLE = {"ann": ["api-makers", "sales"], "bob": ["sales"], "cat": ["sales"], "dan": [], "admin": ["admins"]}
 PORT, CERTIFICATE, KEY = int(sys.argv[1]), sys.argv[2], sys.argv[3]
 URL = f"https://127.0.0.1:{PORT}"
 codes = {}
@@ -59,7 +59,8 @@ class Provider(BaseHTTPRequestHandler):
             modulus = openssl("rsa", "-in", KEY, "-modulus", "-noout").decode().strip().partition("=")[2]
             self.reply(200, {"keys": [{"kty": "RSA", "kid": "one", "use": "sig", "n": url64(bytes.fromhex(modulus)), "e": "AQAB"}]})
         elif url.path == "/authorize":
-            self.reply(200, f'<form method="post" action="{html.escape(URL + self.path)}"><input name="username"><input name="password"></form>')
+            self.reply(200, f'<form method="post" action="{html.escape(URL + self.path)}"><input name="username"><input name="password"></form>',
+                       **{"Content-Type": "text/html"})
         elif url.path == "/end":
             self.reply(200, "Signed out here, too")
         else:

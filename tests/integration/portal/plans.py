@@ -1,0 +1,151 @@
+"""A team and a publisher at the portal's pages, in a real Chromium. plans.sh runs it."""
+import hashlib
+import json
+import os
+import subprocess
+
+from devportal import PORTAL, Person, curl
+from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
+
+PRODUCTS = os.environ["GATEWAY"] + "/store/v1/products"
+ACCESS = "section[@aria-label='Your access']"
+CONTACT = "shop+api@example.com"
+
+
+def sign_in(person: Person, name: str, path: str) -> None:
+    person.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+    person.go(f"/auth/login?to={path}")
+    person.wait("the provider's form", lambda driver: driver.find_elements(By.NAME, "username"))[0].send_keys(name)
+    person.write("input[name=password]", name)
+    person.driver.find_element(By.TAG_NAME, "form").submit()
+    person.see(name, "header//summary")
+
+
+def fill(person: Person, label: str, text: str) -> None:
+    person.see(label, "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, text)
+
+
+def token_get(client: str) -> str:
+    return str(json.loads(curl(f"{PORTAL}/oauth2/token", "-u", client, "-d", "grant_type=client_credentials"))["access_token"])
+
+
+def statuses(token: str, n: int) -> list[int]:
+    return [int(curl("-o", os.devnull, "-w", "%{http_code}", PRODUCTS, "-H", f"Authorization: Bearer {token}")) for _ in range(n)]
+
+
+def see_after_reload(person: Person, text: str) -> None:
+    """Calls are counted a few seconds later."""
+    def is_counted(_: object) -> bool:
+        person.driver.refresh()
+        return text in person.see("Quota left", "table[@aria-label='Subscriptions']").text
+    person.wait(repr(text), is_counted, 1)
+
+
+def visitor_compares_plans(person: Person) -> str:
+    """Returns the API's id."""
+    person.go("/devportal")
+    person.click("Online-Store", "a")
+    plans = person.see("starter", "section[@aria-label='Plans']").text
+    for text in ("5 calls per 2 days", "<i>To try it</i>", "20,000 calls or 2 GB per 2 days", "5,000 calls per minute", "Needs approval"):
+        assert text in plans, plans
+    return str(person.driver.current_url.rsplit("/", 1)[1])
+
+
+def subscriber_reaches_the_limit(person: Person, api: str) -> str:
+    """Returns client id and secret."""
+    sign_in(person, "bob", f"/devportal/apis/{api}")
+    fill(person, "Name of the application", "Till")
+    fill(person, "Contact", CONTACT)
+    person.click("Team sales", "option")
+    person.picture("plans")
+    person.click("Get a key", "button")
+    client = f"{person.value_of('Client ID')}:{person.value_of('Client secret')}"
+    person.see("5 of 5", ACCESS)
+    assert statuses(token_get(client), 7) == [200] * 5 + [429] * 2
+    person.click("Till", "a")
+    see_after_reload(person, "0 of 5 until")
+    person.click("Change plan", "button")
+    person.click("business", "dialog//label")
+    person.picture("change-plan")
+    person.confirm()
+    person.see("business waits for approval")
+    assert statuses(token_get(client), 1) == [429]
+    return client
+
+
+def team_keeps_the_application(person: Person, api: str, client: str) -> None:
+    application = person.driver.current_url.removeprefix(PORTAL)
+    subprocess.run(["kubectl", "delete", "configmap", "-n", "wso2", "portal-user-" + hashlib.sha256(b"bob").hexdigest()[:32]], check=True)
+    sign_in(person, "dan", application)
+    person.see("There is no application")
+
+    sign_in(person, "cat", "/devportal/applications")
+    person.see("Team sales", "li")
+    fill(person, "Name", "Scanner")
+    person.picture("teams")
+    person.click("Create", "button")
+    person.click("Transfer", "button")
+    assert "Give Scanner to team sales?" in person.confirm()
+    person.see("all its members share")
+    person.go(application)
+    assert client.startswith(person.value_of("Client ID"))
+    person.see("429, code 900804")
+    person.picture("team-application")
+    person.go(f"/devportal/apis/{api}")
+    person.see("0 of 5 until", ACCESS)
+    person.picture("quota")
+
+
+def publisher_changes_the_plan(person: Person, client: str) -> None:
+    before = token_get(client)
+    sign_in(person, "ann", "/devportal/publisher")
+    assert CONTACT in person.see("Plan business instead of starter", "tr").text
+    person.check("requests")
+    person.click("Approve", "button")
+    person.see("No subscription waits")
+    assert statuses(token_get(client), 2) + statuses(before, 1) == [200, 200, 429]
+
+    person.click("v1", "a")
+    person.click("Change plan", "button")
+    person.click("starter", "dialog//label")
+    person.confirm()
+    person.see("starter", "table[@aria-label='Subscribers']")
+    assert statuses(token_get(client), 1) == [429]
+
+
+def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:
+    person.click("Deprecate", "button")
+    date = person.see("End date", "dialog//label").find_element(By.TAG_NAME, "input")
+    person.driver.execute_script("arguments[0].value = '2099-01-01'", date)  # typing depends on the locale
+    assert person.see("Write to 1 contact", "a").get_attribute("href").startswith("mailto:?bcc=shop%2Bapi%40example.com&")
+    person.picture("deprecate")
+    assert f"Till (team sales) {CONTACT}" in " ".join(person.confirm().split())
+    person.see("Online-Store v2", "dd")
+    person.picture("manage-plans")
+    person.wait("header Sunset", lambda _: "\nSunset: Thu, 01 Jan 2099" in curl("-i", PRODUCTS))
+
+    person.click("The page that developers see", "a")
+    person.see("ends on 1 Jan 2099. It takes no new subscribers. Its successor is Online-Store v2.")
+    person.go(f"/devportal/publisher/{api}")
+    person.click("Undo the deprecation", "button")
+    person.see("It is published")
+    person.wait("no header Deprecation", lambda _: "Deprecation" not in curl("-i", PRODUCTS))
+
+
+def main() -> None:
+    person = Person()
+    try:
+        api = visitor_compares_plans(person)
+        client = subscriber_reaches_the_limit(person, api)
+        team_keeps_the_application(person, api, client)
+        publisher_changes_the_plan(person, client)
+        publisher_deprecates_and_undoes_it(person, api)
+        errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and entry["source"] != "network"]
+        assert not errors, errors
+    finally:
+        person.driver.quit()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# plans.sh: plans, teams and deprecation, from the manifests through the services to a browser and a real gateway: make portal-browser.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+# shellcheck source=tests/integration/support/services.sh
+. tests/integration/support/services.sh
+# shellcheck source=tests/integration/support/portal.sh
+. tests/integration/support/portal.sh
+# shellcheck source=tests/integration/support/browser.sh
+. tests/integration/support/browser.sh
+
+front=$(free_port) http=$(free_port) provider=$(free_port)
+mkdir -p "$TMP"/{front,swagger,credentials,usage}
+
+install_operator
+start_streams
+for service in security-svc ratelimit-svc api-svc; do start_service "$service"; done
+start_portal portal "$TMP/front/http.sock" "https://127.0.0.1:$front"
+start_nginx "$TMP/front" "$front" "$(free_port)"
+
+openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=provider -addext 'subjectAltName=IP:127.0.0.1' \
+	-keyout "$TMP/provider.key" -out "$TMP/provider.crt" 2>/dev/null
+start provider python3 tests/integration/support/openid_double.py "$provider" "$TMP/provider.crt" "$TMP/provider.key"
+
+# document VERSION
+document() {
+	cat <<-END
+		{openapi: 3.0.0, info: {title: Online-Store, version: $1, description: What the shop sells.}, x-wso2-basePath: /store/$1,
+		 x-wso2-endpoint-implementation-type: MOCKED_OAS,
+		 paths: {/products: {get: {summary: All products, responses: {'200': {description: OK, content: {application/json: {example: []}}}}}}}}
+	END
+}
+
+# Windows of two days, so that midnight does not end them.
+objects_create() {
+	k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret'
+	connect "issuer=https://127.0.0.1:$provider" clientId=portal "ca.crt=$(cat "$TMP/provider.crt")" publishers=api-makers
+	k apply -f deploy/controller-configs/default_security_cr.yaml
+	k create configmap store-v1 --from-literal="store.yaml=$(document v1)"
+	k create configmap store-v2 --from-literal="store.yaml=$(document v2)"
+	k apply -f - <<-END
+		{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: starter},
+		 spec: {type: subscription, description: <i>To try it</i>, timeUnit: day, unitTime: 2, requestCount: {limit: 5}}}
+		---
+		{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: business},
+		 spec: {type: subscription, description: For shops in production., timeUnit: day, unitTime: 2, requestCount: {limit: 20000},
+		        bandwidth: {dataAmount: '2', dataUnit: GB}}}
+	END
+	k wait --for=condition=Ready --timeout=120s ratelimiting --all
+	eventually k get configmap portal -n wso2-system
+	k wait --for=condition=Ready --timeout=120s -n wso2-system security --all
+	k apply -f - <<-END
+		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: online-store}, spec: {replicas: 1, definition: {configmapName: store-v1},
+		 portal: {visibility: public, plans: [{name: starter}, {name: business, approval: true}, {name: Gold, approval: true}]}}}
+		---
+		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: online-store-v2}, spec: {replicas: 1, definition: {configmapName: store-v2}}}
+	END
+	eventually k get portalapi online-store online-store-v2
+}
+
+# No image is built here, so the gateway is compiled from the same document and the policies of ratelimit-svc.
+gateway_compile() {
+	document v1 >"$TMP/swagger/store.yaml"
+	cat >"$TMP/conf.yaml" <<-END
+		settings: {}
+		securities: [{name: default-security-jwt, type: JWT, issuers: [{issuer: 'https://127.0.0.1:$front/oauth2/token',
+		  audience: 'http://org.wso2.apimgt/gateway', jwksUrl: 'http://127.0.0.1:$http/keys'}]}]
+		policies:
+		$(k get configmap policy-configmap -o 'jsonpath={.data.policies\.yaml}' | sed 's/^/  /')
+	END
+	"$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.yaml" --out "$TMP"
+}
+
+{ objects_create && gateway_compile; } >"$TMP/objects.log" 2>&1 || { cat "$TMP/objects.log"; exit 1; }
+echo gateway >"$TMP/usage/username"
+echo "$GATEWAY_PASSWORD" >"$TMP/usage/password"
+run_gateway "$http" GATEWAY_WORKERS=1 PORTAL_ISSUER="https://127.0.0.1:$front/oauth2/token" PORTAL_KEYS="$(curl -sk "https://127.0.0.1:$front/oauth2/jwks")" \
+	PORTAL_LIVE_URL="https://127.0.0.1:$front/gateway/live" PORTAL_CA="$(cat "$TMP/front/tls.crt")" GATEWAY_USAGE_URL="nats://$bus" \
+	GATEWAY_USAGE_API=default/online-store GATEWAY_USAGE_SECONDS=1 GATEWAY_USAGE_DIR="$TMP/usage" GATEWAY_USAGE_PROGRAM="$bin/gateway-usage"
+trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
+
+export TMP PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
+mkdir -p "$SHOTS"
+
+test_a_team_changes_its_plan_and_learns_of_a_deprecation() { timeout 900 /usr/bin/python3 -B tests/integration/portal/plans.py; }
+
+run_tests

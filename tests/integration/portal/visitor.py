@@ -1,0 +1,154 @@
+"""A visitor reads the reference and the company's pages. visitor.sh runs it."""
+import json
+import pathlib
+import subprocess
+
+import yaml
+from devportal import PORTAL, Person, assert_no_errors, curl, run
+from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
+
+MAX_CATALOGUE_BYTES = 300_000
+OWN = "document.title='owned'"
+HOSTILE = (f'Hostile <script>{OWN}</script> <img src="/devportal/raw.png" onerror="{OWN}"> <form><input type="password"></form>\n\n'
+           f"[script](javascript:{OWN}) [data](data:text/html,x) [out](/auth/logout) [other](//other.example) ![pixel](https://other.example/p.png)")
+# What markup, a link or an image of HOSTILE would have left.
+TRACES = """return [...document.querySelectorAll('body script, main img, main input[type=password], main a, footer a')]
+    .filter(e => !e.matches('a[href^="/devportal/"], a[href^="/api/"], a[href^="https://"]')).map(e => e.outerHTML)"""
+
+
+def create(kind: str, name: str, **members: object) -> None:
+    version, namespace = ("v1", "wso2") if kind == "ConfigMap" else ("wso2.com/v1alpha1", "default")
+    manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": namespace}, **members}
+    subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps(manifest), text=True, check=True)
+
+
+def publish(person: Person, name: str, document: dict, **spec: object) -> None:
+    info = document["info"]
+    create("PortalAPI", name, spec={"title": info["title"], "version": info["version"], "description": info["description"], "context": f"/{name}",
+                                    "visibility": "public", "api": name, "document": json.dumps(document), **spec})
+    person.wait(f"{name} is listed", lambda _: f'"/{name}"' in curl(f"{PORTAL}/api/portal/v1/apis"))
+
+
+def texts(person: Person, css: str) -> list[str]:
+    return list(person.driver.execute_script(
+        "return [...document.querySelectorAll(arguments[0])].filter(e => e.checkVisibility()).map(e => e.textContent)", css))
+
+
+def assert_inert(person: Person) -> None:
+    person.see("Hostile <script>")
+    assert not person.driver.execute_script(TRACES), person.driver.execute_script(TRACES)
+    assert person.driver.title != "owned"
+
+
+def read_catalogue(person: Person) -> None:
+    person.go("/devportal/")
+    person.see("Travel", "h2")
+    size = person.driver.execute_script("return performance.getEntries().reduce((n, entry) => n + (entry.transferSize ?? 0), 0)")
+    assert 10_000 < size <= MAX_CATALOGUE_BYTES, size
+    assert texts(person, ".apis > li")[0].split() == ["FerryBook", "a", "crossing.v2", "v1"]
+    person.click("Ferry", "h3/a")
+
+
+def read_overview(person: Person) -> None:
+    for text, kind in (("crossing", "strong"), ("price list", "a"), ("Fares", "nav//a"), ("Harbour office", "dd"), ("Apache 2.0", "dd"),
+                       ("expires after an hour", "p")):
+        person.see(text, kind)
+    assert "Namespace" not in person.text()
+    assert texts(person, ".sidebar summary") == ["Trips", "Bookings", "internal", "Webhooks", "Schemas"]
+    person.write(".sidebar input", "photo put")
+    assert texts(person, ".sidebar details a") == ["Replace the photoPUT"]
+    person.write(".sidebar input", Keys.BACKSPACE * 9)
+    person.open("A ferry has left")
+    person.see("sends this request to your server")
+
+
+def read_operation(person: Person) -> None:
+    person.open("Create a booking")
+    assert person.driver.current_url.endswith("/operations/createBooking")
+    person.driver.refresh()
+    person.see("passport", "em")
+    fields = texts(person, ".text > div > .schema .field")
+    assert fields[0].split() == ["passenger_name", "string", "required"] and not any("uuid" in field for field in fields), fields
+    for text in ("≤ 9", "nok", "recursive", "Card or Bank", "cvc"):
+        person.see(text, "div[@class='text']/div[not(@class)]")
+    person.click("Bank", "button")
+    person.see("iban", "strong")
+    person.driver.find_element(By.CSS_SELECTOR, ".text > .media button").click()
+    person.see("berth", "strong")
+    person.click("By bank", "option")
+    person.see("DE02", "pre")
+    person.click("409", "button")
+    person.see("full", "pre")
+    person.click("Sold out", "summary")
+    person.click("Headers", "summary")
+    person.see("Retry-After", "strong")
+    person.picture("reference")
+    person.click("Booking", "div[@class='text']/div[@class='media']//a")
+    person.see("read-only")
+    assert person.driver.current_url.endswith("/schemas/Booking")
+
+
+def search_by_keyboard(person: Person) -> None:
+    person.write("body", Keys.CONTROL + "k")
+    person.write("dialog input", "list trips")
+    person.see("1 operation in 1 API")
+    person.check("search")
+    person.write("dialog input", Keys.ENTER)
+    person.see("List trips", "h1")
+
+
+def read_hostile_document(person: Person) -> None:
+    schema = {"description": HOSTILE, "properties": {HOSTILE: {"description": HOSTILE, "enum": [HOSTILE]}, "loop": {"$ref": "#/components/schemas/Loop"}}}
+    media = {"description": HOSTILE, "content": {"application/json": {"schema": schema, "examples": {HOSTILE: {"description": HOSTILE, "value": HOSTILE}}}}}
+    script = {"name": "Hostile", "url": f"javascript:{OWN}"}
+    operation = {"summary": "Attack", "description": HOSTILE, "externalDocs": script, "tags": [HOSTILE, 7], "requestBody": media,
+                 "parameters": [None, {"name": HOSTILE, "in": "query", "description": HOSTILE}], "responses": {"200": media, "400": None}}
+    publish(person, "hostile", {
+        "openapi": "3.1.0", "paths": {"/a": {"post": operation}, "/b": None},
+        "info": {"title": "<img src=x>", "version": "1", "description": HOSTILE, "contact": script, "license": script, "termsOfService": script["url"]},
+        "components": {"schemas": {"Loop": {"allOf": [{"$ref": "#/components/schemas/Loop"}]}}}})
+    person.click("APIs", "nav/a")
+    assert_inert(person)
+    person.click("<img src=x>", "a")
+    person.see("Licence")
+    assert_inert(person)
+    person.open("Attack")
+    person.see("loop", "strong")
+    assert_inert(person)
+
+
+def read_brand(person: Person) -> None:
+    logo = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9" onload="{OWN}"><circle r="9"/><script>{OWN}</script></svg>'
+    create("ConfigMap", "portal-brand", data={
+        "name": "Ferry <b>Lines</b>", "color": "#ffee00", "headerColor": "#14213d", "logo.svg": logo, "icon.svg": logo,
+        "links": f"Support: https://help.example\nBad: javascript:{OWN}", "welcome.md": "# Ahoy\nRead [this](1-start.md).", "1-start.md": f"# Start\n{HOSTILE}"})
+    for path, text in (("", "Ahoy"), ("/style.css", "ffee00")):
+        person.wait("the brand is served", lambda _, path=path, text=text: text in curl(f"{PORTAL}/api/portal/v1/brand{path}"))
+    person.go("/devportal/")
+    person.see("Ahoy", "h1")
+    person.see("Ferry <b>Lines</b>", "header/a")
+    person.wait("the logo", lambda driver: driver.execute_script("return document.querySelector('header img').naturalWidth"))
+    assert person.driver.find_element(By.TAG_NAME, "header").value_of_css_property("background-color") == "rgba(20, 33, 61, 1)"
+    assert person.driver.find_element(By.CSS_SELECTOR, "link[rel=icon]").get_attribute("href").endswith("/brand/files/icon.svg")
+    assert texts(person, "body > footer a") == ["Support"]
+    person.click("this", "a")
+    person.see("Start", "h1")
+    assert_inert(person)
+    person.check("guide")
+    assert_no_errors(person)
+    person.go("/api/portal/v1/brand/files/logo.svg")
+    assert person.driver.execute_script("return [document.documentElement.tagName, document.title]") == ["svg", ""]
+    assert any("sandboxed" in entry["message"] for entry in person.driver.get_log("browser"))
+
+
+def visitor(person: Person) -> None:
+    document = yaml.safe_load((pathlib.Path(__file__).parent / "data/ferry.yaml").read_text(encoding="utf-8"))
+    publish(person, "ferry", document, category="Travel")
+    publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
+    for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_brand):
+        step(person)
+
+
+if __name__ == "__main__":
+    run(visitor)
