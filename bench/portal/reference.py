@@ -14,7 +14,7 @@ import urllib.parse
 import yaml
 from devportal import PORTAL, Person, curl
 
-RUNS = 5
+RUNS = 3
 PEERS = pathlib.Path(os.environ["TMP"]) / "peers"
 HEAD = '<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><body style="margin: 0">'
 PAGES = {
@@ -98,10 +98,13 @@ def main(command: str, *arguments: str) -> None:
     threading.Thread(target=server.serve_forever, daemon=True).start()
     person = Person()
     try:
-        person.driver.set_script_timeout(120)
         print("| document | portal, ms | Scalar, ms | Redoc, ms | portal, kB |\n|---|---|---|---|---|")
         for name in arguments:
-            print(measure(person, name, f"http://127.0.0.1:{server.server_port}"), flush=True)
+            print(measure(person, name, f"http://127.0.0.1:{server.server_port}"))
+        person.driver.execute_cdp_cmd("Network.clearBrowserCache", {})
+        person.go("/devportal/")
+        person.see("API", "div[@role='status']")
+        print(f"\nThe catalogue takes {person.driver.execute_script(BYTES) / 1000:.0f} kB. Goal: 300 kB.")
     finally:
         person.driver.quit()
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# reference.sh DOCUMENT…: the time until an OpenAPI document is shown by the portal, by Scalar and by Redoc. Prints a table.
+# reference.sh DOCUMENT…: the time until an OpenAPI document is shown by the portal, by Scalar and by Redoc. To bench/results/portal-reference.md.
 # SHOTS=FOLDER: also screenshots of each, at 1440 and 390 pixels.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -13,6 +13,7 @@ mapfile -t documents < <(readlink -f "$@")
 # shellcheck source=tests/integration/support/portal.sh
 . tests/integration/support/portal.sh
 deploy/local/counterparts.sh markdown-it references >&2
+load=$(cut -d' ' -f1 /proc/loadavg)
 
 front=$(free_port)
 install_operator
@@ -30,4 +31,20 @@ for name in "${names[@]}"; do
 		spec: {definition: {configmapName: $name}, replicas: 1, portal: {visibility: public}}}"
 done >/dev/null
 stop_listing '{"endpoint": "api.example.com", "children": [{"kind": "Ingress", "name": "all"}]}' "${names[@]}"
-"${python[@]}" measure "${names[@]}"
+trap 'kill "$nginx_pid"; rm -rf "$TMP"' EXIT
+figures=$("${python[@]}" measure "${names[@]}")
+version_of() { sed -n "s/^$1=//p" deploy/local/counterparts.sh; }
+tee bench/results/portal-reference.md <<END
+# The portal's reference beside Scalar and Redoc
+
+The time until an API's page shows its title, in headless Chromium with an empty cache. Medians of three runs, in which the viewers take turns.
+The portal draws its sidebar and the whole first view in that frame. Goals: 1 s for Adyen, 2 s for GitHub, and no slower than the other two.
+
+$figures
+
+Scalar $(version_of SCALAR) and Redoc $(version_of REDOC) get the same JSON from a plain file server. The portal runs behind its nginx with TLS, and reads the document from a real API server.
+The documents are Bump.sh's Train Travel example, Adyen's Management API, and APIs.guru's description of GitHub.
+
+\`bench/portal/reference.sh DOCUMENT…\`, commit $(git rev-parse --short HEAD), $(date -u +%F).
+Machine: $(awk -F': ' '/model name/ { print $2; exit }' /proc/cpuinfo), $(nproc) cores; load average before the run $load.
+END
