@@ -32,6 +32,7 @@
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/rollout.h"
 #include "api-svc/rollout/volume_sync.h"
+#include "api-svc/status/backend_services.h"
 #include "api-svc/status/cloudevents.h"
 #include "api-svc/status/expiry.h"
 #include "api-svc/status/issuer_keys.h"
@@ -90,6 +91,7 @@ static const struct aspect aspects[] = {
 	{ .need = rollout_need },
 	{ .need = expose_need },
 	{ .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
+	{ .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },
 	{ .apply = networkpolicy_apply },
 	{ .read = volumes_read, .need = volumes_need, .finish = volumes_record },
 };

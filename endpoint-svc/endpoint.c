@@ -19,7 +19,6 @@
 #include "lib/plan/world.h"
 
 enum {
-	SERVICE_POLL_S = 60,
 	/* The watcher does not see a change of the spec that turns out to be none. */
 	KNATIVE_RECHECK_S = 2,
 	NOT_SERVED_S = 30, /* Knative may be installed later */
@@ -88,7 +87,7 @@ void endpoint_needs(const struct world *w, struct needs *n)
 	need_leftovers(w, &te, n);
 	if (!target_endpoint_has_workload(&te)) {
 		if (te.mode != MODE_SIDECAR)
-			need_child(n, KIND_SERVICE, w->root_ref.ns, w->root_ref.name);
+			need_input(n, KIND_SERVICE, w->root_ref.ns, w->root_ref.name);
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(conf_used); i++)
@@ -280,11 +279,13 @@ static void remove_leftovers(struct plan *p, const struct target_endpoint *te)
 						     .is_removed = true }));
 }
 
-/* The watcher sees only our own Services, so this one is polled. Our own is being deleted. */
+/* A Service that is recorded as our own is being deleted. The next reconcile reads it as a
+ * dependency. */
 static struct check service_check(const struct world *w, const struct target_endpoint *te)
 {
 	const struct json *service = world_get(w, KIND_SERVICE, te->ns, te->name);
 	struct check c = CHECK_NONE;
+	struct child own;
 
 	if (!service || backend_is_of(service, meta_uid(w->root)))
 		c = check_failed(w->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,
@@ -296,7 +297,7 @@ static struct check service_check(const struct world *w, const struct target_end
 			PATIENCE_LATE,
 			"Service \"%s\" has no port %lld; add it there, or correct the TargetEndpoint's port",
 			te->name, (long long)target_endpoint_port(te)->port);
-	return check_again(c, c.type ? PLAN_POLL_S : SERVICE_POLL_S);
+	return check_again(c, world_child(w, KIND_SERVICE, te->name, &own) ? PLAN_POLL_S : 0);
 }
 
 /* The backend runs elsewhere, or in the gateway's pod. */

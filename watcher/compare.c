@@ -49,8 +49,8 @@ static enum verdict compare_version(const struct index *ix, const struct edge *e
 	/* Which of two versions of a collection is the later one cannot be seen. */
 	if (compare_is_collected(n->kind))
 		return VERDICT_UNSURE;
-	/* Of other kinds only ours are seen: what never was may be there. */
-	if (n->version == 0 && !compare_by_version(n->kind))
+	/* Of other kinds only our own objects are watched, so an unknown one may exist. */
+	if (n->version == 0 && !compare_by_version(n->kind) && n->kind != KIND_SERVICE)
 		return VERDICT_SETTLED;
 	if (known == 0)
 		return ix->stream[n->kind] >= e->recorded ? VERDICT_MOVED : VERDICT_UNSURE;

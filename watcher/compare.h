@@ -23,8 +23,8 @@ enum verdict {
 };
 
 /* Compared by resourceVersion, everywhere: our own kinds, ConfigMaps, Secrets, PortalAPIs, Istio's
- * Gateways. Of others only what we made is watched; as children they are compared by fingerprint,
- * and as inputs they are no news when they are not seen. */
+ * Gateways. Children of other kinds are compared by fingerprint. Of these kinds, except Services,
+ * only our own objects are watched. */
 bool compare_by_version(enum kind kind);
 
 /* Kinds of which all objects of a namespace together are an input (ALL_NAMES). */

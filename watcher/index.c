@@ -331,7 +331,9 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 	mark_change(ix, n);
 	if (compare_is_collected(kind))
 		toggle(ix, n);
-	if (!compare_by_version(kind)) {
+	if (kind == KIND_SERVICE && !str_eq(meta_label(object, LABEL_PART_OF), PART_OF)) {
+		n->spec = n->state = 0; /* no child, or one that has lost its label */
+	} else if (!compare_by_version(kind)) {
 		const char *state = child_state(ix->scratch, kind, object);
 
 		n->spec = graph_fingerprint(child_version(ix->scratch, kind, object));

@@ -31,7 +31,7 @@ static const struct watch_spec watches[] = {
 	{ .kind = KIND_SECRET, .metadata_only = true },
 	{ .kind = KIND_JOB, .selector = OURS },
 	{ .kind = KIND_DEPLOYMENT, .selector = OURS },
-	{ .kind = KIND_SERVICE, .selector = OURS },
+	{ .kind = KIND_SERVICE }, /* also those of users' backends */
 	{ .kind = KIND_HPA, .selector = OURS },
 	{ .kind = KIND_PDB, .selector = OURS },
 	{ .kind = KIND_INGRESS, .selector = OURS },

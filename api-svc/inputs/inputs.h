@@ -92,6 +92,7 @@ struct inputs {
 
 	int image_stage_version; /* the newest that the image is known to read */
 	bool compiled;
+	struct vec service_calls;		/* of api-svc/status/backend_services.c */
 	struct toolkit_diagnostics diagnostics; /* of the compilation */
 
 	struct vec problems; /* struct problem * */

@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/backend_logins.h"
+#include "api-svc/status/backend_services.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/contract/setting.h"
@@ -103,6 +104,15 @@ static bool urls_are_known(const struct inputs *in)
 	return true;
 }
 
+static bool mounts_set_urls(const struct inputs *in)
+{
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		json_foreach (entry, variables_of_mount(in, m))
+			if (strstr(json_key(entry), "_endpoint_"))
+				return true;
+	return false;
+}
+
 bool variables_check(struct inputs *in, const struct contract *c)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -119,5 +129,7 @@ bool variables_check(struct inputs *in, const struct contract *c)
 	variables_note_unused(in, l.asked);
 	if (urls_are_known(in))
 		logins_note_unused(in, copy ? copy : c);
+	if (urls_are_known(in) && !mounts_set_urls(in))
+		backend_services_collect(in, copy ? copy : c);
 	return true;
 }

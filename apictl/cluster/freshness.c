@@ -1,6 +1,7 @@
 #include "apictl/cluster/freshness.h"
 
 #include "apictl/cli/commands.h"
+#include "lib/api/api.h"
 #include "lib/api/finding.h"
 #include "lib/api/policies.h"
 #include "lib/api/security.h"
@@ -121,7 +122,7 @@ static bool check_children(struct check *c, const struct json *owner)
 	return true;
 }
 
-/* The operator polls the Service of a TargetEndpoint without an image only once a minute. */
+/* The Service of a TargetEndpoint without an image. */
 static bool check_service(struct check *c, const struct json *object)
 {
 	struct object o = { .ref = { KIND_SERVICE, ref_of(object).ns, ref_of(object).name } };
@@ -146,6 +147,15 @@ static struct ref dependency_ref(const struct json *dependency)
 		json_get_str(dependency, "namespace"), json_get_str(dependency, "name") };
 }
 
+/* A pipeline may have no right on the Services of other namespaces. */
+static bool dependency_is_checked(const struct check *c, struct ref ref)
+{
+	if (ref.kind == KIND_SERVICE)
+		return str_eq(ref.ns, c->cli->ns) && !str_eq(ref.name, API_REPLICAS);
+	return ref.kind == KIND_CONFIG_MAP || ref.kind == KIND_SECRET ||
+	       (ref.kind != KIND_API && kind_is_ours(ref.kind));
+}
+
 /* *ret: the object; NULL if it is missing, skipped, or no input that users edit. */
 static bool check_version(struct check *c, const struct json *dependency, const struct json **ret)
 {
@@ -153,8 +163,7 @@ static bool check_version(struct check *c, const struct json *dependency, const 
 	struct object o = { .ref = dependency_ref(dependency) };
 
 	*ret = NULL;
-	if (o.ref.kind != KIND_CONFIG_MAP && o.ref.kind != KIND_SECRET &&
-		(o.ref.kind == KIND_API || !kind_is_ours(o.ref.kind)))
+	if (!dependency_is_checked(c, o.ref))
 		return true;
 	if (!check_get(c, &o))
 		return check_may_skip(c, o.ref);

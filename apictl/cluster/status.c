@@ -34,6 +34,9 @@ static const struct step {
 	{ REASON_TARGET_ENDPOINT_NOT_READY,
 		"correct the TargetEndpoint whose pods do not start; see kubectl describe api ",
 		"" },
+	{ REASON_SERVICE_NOT_FOUND,
+		"correct the URL or the Service that \"backends\" names; see kubectl describe api ",
+		"" },
 	{ "Rejected", /* lib/svc/reconcile.c: such as an object of the gateway's name */
 		"correct what \"deployed\" names, then wait: kubectl wait --for=condition=Ready api/",
 		"" },

@@ -25,6 +25,10 @@ rules:
   - apiGroups: [networking.istio.io]
     resources: [gateways]
     verbs: [get]
+  # Whether a backend's Service in another namespace exists and has the port. Without this rule, those are not checked.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get, list]
   # Which other API claims the same base path of a host.
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]

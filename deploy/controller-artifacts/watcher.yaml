@@ -15,7 +15,7 @@ rules:
   - apiGroups: [wso2.com]
     resources: [apis, targetendpoints, securities, ratelimitings, portalapis, eventsubscribers]
     verbs: [list, watch]
-  # What the operator made. A label says so, but rights cannot be limited to a label.
+  # What the operator made, and the Services of backends. Rights cannot be limited to a label.
   - apiGroups: [""]
     resources: [services, pods]
     verbs: [list, watch]

@@ -461,6 +461,11 @@ spec:
                   description: The Securities that schemes of the documents have found. The default Security never replaces them.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
+                backendHosts:
+                  type: array
+                  description: The hosts in the URLs of backends that may name Services. Condition BackendsReady reports a missing Service or port.
+                  x-kubernetes-list-type: atomic
+                  items: {type: string}
                 volumes:
                   type: object
                   description: The Secrets and ConfigMaps that the gateway's pods mount.

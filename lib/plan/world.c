@@ -78,33 +78,38 @@ struct json *collection_json(struct arena *a, const struct vec *items)
 
 /* ---- asking ---- */
 
-static void need(struct needs *n, enum ref_role role, struct ref ref)
+static void need(struct needs *n, struct need wanted)
 {
 	struct need *item;
 
-	if (str_empty(ref.name) || str_empty(ref.ns))
+	if (str_empty(wanted.ref.name) || str_empty(wanted.ref.ns))
 		return;
 	vec_foreach (const struct need *, have, &n->refs)
-		if (ref_eq(have->ref, ref))
+		if (ref_eq(have->ref, wanted.ref))
 			return;
 	item = arena_alloc(n->arena, sizeof(*item));
-	*item = (struct need){ ref, role };
+	*item = wanted;
 	vec_add(n->arena, &n->refs, item);
+}
+
+void need_optional_input(struct needs *n, struct ref ref)
+{
+	need(n, (struct need){ .ref = ref, .role = REF_INPUT, .is_optional = true });
 }
 
 void need_input(struct needs *n, enum kind kind, const char *ns, const char *name)
 {
-	need(n, REF_INPUT, (struct ref){ kind, ns, name });
+	need(n, (struct need){ .ref = { kind, ns, name }, .role = REF_INPUT });
 }
 
 void need_child(struct needs *n, enum kind kind, const char *ns, const char *name)
 {
-	need(n, REF_CHILD, (struct ref){ kind, ns, name });
+	need(n, (struct need){ .ref = { kind, ns, name }, .role = REF_CHILD });
 }
 
 void need_kept_child(struct needs *n, enum kind kind, const char *ns, const char *name)
 {
-	need(n, REF_KEPT, (struct ref){ kind, ns, name });
+	need(n, (struct need){ .ref = { kind, ns, name }, .role = REF_KEPT });
 }
 
 void need_query(struct needs *n, const struct world_list *wanted)

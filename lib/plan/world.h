@@ -52,6 +52,8 @@ struct world_list {
 	struct vec items;     /* struct object * */
 	size_t limit;	      /* these two as in struct kube_query */
 	const char *containing;
+	bool is_optional; /* a missing right does not fail the reconcile, but sets is_denied */
+	bool is_denied;
 };
 
 /* NULL only if it was not asked for; ->json is NULL if it does not exist. */
@@ -80,6 +82,7 @@ enum ref_role {
 struct need {
 	struct ref ref;
 	enum ref_role role;
+	bool is_optional; /* without the right to read it, the object counts as missing */
 };
 
 struct needs {
@@ -100,6 +103,7 @@ struct json *collection_json(struct arena *a, const struct vec *items);
 
 /* Ask for an object. Empty names and repeats are ignored. Strings are borrowed. */
 void need_input(struct needs *n, enum kind kind, const char *ns, const char *name);
+void need_optional_input(struct needs *n, struct ref ref);
 void need_child(struct needs *n, enum kind kind, const char *ns, const char *name);
 
 /* A ConfigMap or Secret of the root's. What is decided from it may be from a moment ago: who writes

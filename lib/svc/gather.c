@@ -30,15 +30,24 @@ static bool is_out_of_reach(const struct world *w, const char *ns, const struct 
 	return str_eq(ns, w->root_ref.ns) && denied_after_deletion(w, err);
 }
 
-static bool get_reachable(
-	struct runtime *rt, struct world *w, struct object *objects, size_t n, struct err *err)
+static bool is_optional(const struct needs *n, struct ref ref)
 {
-	if (get(rt, w, objects, n, err))
+	vec_foreach (const struct need *, need, &n->refs)
+		if (ref_eq(need->ref, ref))
+			return need->is_optional;
+	return false;
+}
+
+static bool get_reachable(struct runtime *rt, struct world *w, const struct needs *n,
+	struct object *objects, size_t count, struct err *err)
+{
+	if (get(rt, w, objects, count, err))
 		return true;
-	if (!is_out_of_reach(w, w->root_ref.ns, err))
+	if (err->code != ERR_DENIED)
 		return false;
-	for (size_t i = 0; i < n; i++)
-		if (!get(rt, w, &objects[i], 1, err) && !is_out_of_reach(w, objects[i].ref.ns, err))
+	for (struct object *o = objects; o < objects + count; o++)
+		if (!get(rt, w, o, 1, err) && !is_out_of_reach(w, o->ref.ns, err) &&
+			!(err->code == ERR_DENIED && is_optional(n, o->ref)))
 			return false;
 	return true;
 }
@@ -129,7 +138,7 @@ static bool read_batch(struct runtime *rt, struct world *w, const struct needs *
 	for (size_t i = 0; i < count; i++)
 		if (is_kept(n, batch[i].ref))
 			object_cache_expect(rt->cache, w->arena, batch[i].ref);
-	ok = get_reachable(rt, w, batch, count, err);
+	ok = get_reachable(rt, w, n, batch, count, err);
 	for (size_t i = 0; i < count; i++) {
 		if (ok) {
 			vec_add(w->arena, &w->objects, &batch[i]);
@@ -207,9 +216,11 @@ static bool read_lists(
 		if (!rt->kube.list(rt->kube.self, w->arena,
 			    &(struct kube_query){ l->kind, l->ns, l->selector, l->fields, l->recent,
 				    l->limit, l->containing },
-			    &l->items, err) &&
-			!is_out_of_reach(w, l->ns, err))
-			return false;
+			    &l->items, err)) {
+			l->is_denied = err->code == ERR_DENIED;
+			if (!(l->is_optional && l->is_denied) && !is_out_of_reach(w, l->ns, err))
+				return false;
+		}
 		vec_add(w->arena, &w->lists, l);
 		*ret_grew = true;
 	}
@@ -253,9 +264,9 @@ static void ask_service(struct runtime *rt, const struct world *w, struct needs 
 	vec_foreach (const struct need *, x, &asked.refs) {
 		struct need *copy = arena_alloc(a, sizeof(*copy));
 
-		*copy = (struct need){
-			{ x->ref.kind, arena_dup(a, x->ref.ns), arena_dup(a, x->ref.name) }, x->role
-		};
+		*copy = *x;
+		copy->ref.ns = arena_dup(a, x->ref.ns);
+		copy->ref.name = arena_dup(a, x->ref.name);
 		vec_add(a, &ret->refs, copy);
 	}
 	vec_foreach (struct world_list *, l, &asked.lists) {

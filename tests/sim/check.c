@@ -11,6 +11,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "tests/sim/script.h"
 #include "tests/sim/sim.h"
 
 static const char *const ours[] = { "api-svc", "builder-svc", "security-svc", "ratelimit-svc",
@@ -167,6 +168,21 @@ static void check_children(struct sim *s, const struct slot *x)
 	}
 }
 
+static void check_backend(struct sim *s, const struct slot *x)
+{
+	const struct json *service =
+		store_get(&s->store, (struct ref){ KIND_SERVICE, x->ref.ns, SCRIPT_SERVICE });
+	const struct json *port = json_first(json_path(service, "spec", "ports", NULL));
+	const bool is_broken = json_path(x->json, "status", "backendHosts", NULL) &&
+			       json_get_int(port, "port", 0) != 80;
+	const char *problem = json_str(json_path(x->json, "status", "problem", NULL));
+
+	if (is_broken != (problem && strstr(problem, "Service \"" SCRIPT_SERVICE "\"")))
+		sim_violated(s, "the backend of %s is %s, but its problem is \"%s\"",
+			ref_text(s->arena, x->ref), is_broken ? "broken" : "there",
+			problem ? problem : "");
+}
+
 static void check_root(struct sim *s, const struct slot *x)
 {
 	const struct json *ready = condition(x->json, COND_READY);
@@ -177,6 +193,7 @@ static void check_root(struct sim *s, const struct slot *x)
 			(long long)observed(x->json));
 	check_dependencies(s, x);
 	check_children(s, x);
+	check_backend(s, x);
 	/* A name that two tiers want is the only trouble that the script leaves. */
 	if (!str_eq(json_get_str(ready, "status"), "True") && x->ref.kind != KIND_RATE_LIMITING)
 		sim_violated(s, "%s is not Ready: %s, %s", ref_text(s->arena, x->ref),

@@ -148,8 +148,8 @@ static void put_portal(struct user *u)
 
 static void put_document(struct user *u, const struct entry *e, bool good)
 {
-	const char *endpoint =
-		e->endpoint < 0 ? "\"http://products\"" : numbered(u, "te", (size_t)e->endpoint);
+	const char *endpoint = e->endpoint < 0 ? "\"http://" SCRIPT_SERVICE "\""
+					       : numbered(u, "te", (size_t)e->endpoint);
 	const char *security =
 		e->security < 0 ? ""
 				: arena_printf(u->arena, "security: [{sec%d: []}]\n", e->security);
@@ -224,7 +224,27 @@ static void put_endpoint(struct user *u, const char *ns, size_t i)
 			numbered(u, "te", i), ns, 80 + (int)any(u, 2), numbered(u, "backend", i)));
 }
 
+/* The backend of documents with a URL, which calls port 80. */
+static void put_service(struct user *u, const char *ns, int port)
+{
+	plan_put(
+		u, json_format(u->arena,
+			   "{'apiVersion':'v1','kind':'Service','metadata':{'name':'" SCRIPT_SERVICE
+			   "','namespace':%s},"
+			   "'spec':{'ports':[{'port':%d}]}}",
+			   ns, port));
+}
+
 /* ---- edits ---- */
+
+/* A script ends with the right port, with a wrong one, or without the Service. */
+static void edit_service(struct user *u, uint64_t step)
+{
+	if (step % 3 == 0)
+		plan_removal(u, KIND_SERVICE, "shop", SCRIPT_SERVICE);
+	else
+		put_service(u, "shop", step % 3 == 1 ? 80 : 8080);
+}
 
 static struct entry *any_api(struct user *u)
 {
@@ -411,6 +431,8 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 			plan_removal(&u, KIND_CONFIG_MAP, SYSTEM_NS, PORTAL_CONFIG_MAP);
 		u.now_us += (int64_t)any(&u, (size_t)size->pace_us);
 		edit(&u);
+		if (i % 4 == 3)
+			edit_service(&u, s->script + i);
 	}
 	u.now_us += US_PER_S;
 	mend(&u);

@@ -9,6 +9,8 @@
 
 struct sim;
 
+#define SCRIPT_SERVICE "products"
+
 struct script_size {
 	size_t apis;
 	size_t edits;

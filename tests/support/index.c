@@ -4,6 +4,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "tests/support/unit.h"
 
@@ -85,11 +86,13 @@ void lists_begin(struct scene *s)
 
 struct json *json_of(struct scene *s, enum kind kind, const char *name, const char *more)
 {
+	static const char ours[] = ",\"labels\":{\"" LABEL_PART_OF "\":\"" PART_OF "\"}";
 	struct err err = { .msg = "" };
 	char *all = arena_printf(s->arena,
 		"{\"kind\":\"%s\",\"metadata\":{\"namespace\":\"shop\",\"name\":\"%s\",\"uid\":\"uid-%s\","
-		"\"resourceVersion\":\"%ld\"}%s%s}",
-		kind_info(kind)->kind, name, name, s->version, more ? "," : "", more ? more : "");
+		"\"resourceVersion\":\"%ld\"%s}%s%s}",
+		kind_info(kind)->kind, name, name, s->version, kind == KIND_SERVICE ? ours : "",
+		more ? "," : "", more ? more : "");
 	struct json *v = json_parse(s->arena, all, strlen(all), &err);
 
 	if (!v)

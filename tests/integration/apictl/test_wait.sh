@@ -210,6 +210,40 @@ test_5d_the_service_of_a_backend_without_an_image_is_read() {
 	eventually becomes_ready
 }
 
+test_5e_a_missing_service_or_port_of_a_backend_is_named() {
+	local before image generation
+	before=$(k get configmap store -o 'jsonpath={.data.api\.yaml}')
+	store_document() { k create configmap store --from-file=api.yaml=/dev/stdin --dry-run=client -o json | k replace -f -; }
+	lists() { k get apis | grep -F "$1"; }
+	requested_image() { k get api store -o 'jsonpath={.status.conditions[?(@.type=="Built")].message}' | grep -o 'registry.example/.*'; }
+	k create namespace depot
+	k create service clusterip other -n depot --tcp=80
+	# Only an image of these documents is compiled.
+	k create configmap controller-config -n wso2-system --from-literal=dockerRegistry=registry.example/apis
+	store_document <<<"${before/products/\"http://stock.depot:8000\"}"
+	k patch api store --type=merge -p '{"spec": {"image": null}}'
+	eventually requested_image
+	image=$(requested_image)
+	k patch api store --type=merge -p '{"spec": {"image": "'"$image"'"}}'
+	eventually becomes_ready
+	generation=$(k get deployment store -o 'jsonpath={.metadata.generation}')
+	PATIENCE=30 eventually lists 'Service "stock" not found in namespace "depot"'
+	reports 'refused ServiceNotFound: *' --strict
+	fails apictl status store
+	k create service clusterip stock -n depot --tcp=80:8000
+	PATIENCE=30 eventually lists 'has no port 8000, only 80'
+	k patch service stock -n depot --type=json -p '[{"op": "replace", "path": "/spec/ports/0/port", "value": 8000}]'
+	PATIENCE=30 eventually fails lists 'stock'
+	reports 'ready *'
+	k delete service stock -n depot
+	PATIENCE=30 eventually lists 'Service "stock" not found'
+	same "$generation" "$(k get deployment store -o 'jsonpath={.metadata.generation}')"
+	k delete configmap controller-config -n wso2-system
+	store_document <<<"$before"
+	k patch api store --type=merge -p '{"spec": {"image": "registry.example/store:1"}}'
+	eventually becomes_ready
+}
+
 test_6_flags_that_do_not_fit_are_refused() {
 	local flags status
 	for flags in '--dry-run --wait' '--wait --strict' '-o yaml' '-e portal -v 1 --dry-run'; do

@@ -74,6 +74,22 @@ static void an_address_that_changes_later_is_told_at_once(void **state)
 	is_quiet(s);
 }
 
+static void a_service_that_loses_our_label_has_changed(void **state)
+{
+	SCENE;
+	struct json *service;
+
+	settle_with_gateway(s, true);
+	puts_object(s, KIND_SERVICE, "store", service_exposed);
+	wakes(s, "Service store changed its status");
+	s->version++;
+	service = json_of(s, KIND_SERVICE, "store", service_exposed);
+	json_remove(json_sub(s->arena, service, "metadata"), "labels");
+	index_upsert(s->index, KIND_SERVICE, service, text(s, s->version));
+	passes(s, INDEX_PATIENCE_MS);
+	wakes(s, "Service store changed");
+}
+
 static void a_status_tick_of_a_child_wakes_nobody(void **state)
 {
 	SCENE;
@@ -384,6 +400,7 @@ int main(void)
 		IN_A_SCENE(an_address_is_told_together_with_the_pods_becoming_ready),
 		IN_A_SCENE(an_address_does_not_wait_for_pods_that_take_too_long),
 		IN_A_SCENE(an_address_that_changes_later_is_told_at_once),
+		IN_A_SCENE(a_service_that_loses_our_label_has_changed),
 		IN_A_SCENE(a_status_tick_of_a_child_wakes_nobody),
 		IN_A_SCENE(scaling_a_child_wakes_nobody),
 		IN_A_SCENE(a_child_that_somebody_bends_wakes_after_a_moment),

@@ -99,6 +99,15 @@ static void a_service_that_goes_away_wakes_whoever_has_read_it(void **state)
 	is_quiet(s);
 }
 
+static void a_service_that_was_deleted_before_the_start_is_missed(void **state)
+{
+	SCENE;
+
+	api_reads(s, input(s, KIND_SERVICE, "backend", 7), NULL);
+	lists_end(s);
+	wakes(s, "Service backend is gone");
+}
+
 static void an_older_input_is_no_news(void **state)
 {
 	SCENE;
@@ -147,7 +156,7 @@ static void an_input_of_a_kind_that_is_seen_only_in_part_is_not_missed(void **st
 {
 	SCENE;
 
-	api_reads(s, input(s, KIND_SERVICE, "backend", 7), input(s, KIND_POD, "p", 8));
+	api_reads(s, input(s, KIND_INGRESS, "other", 7), input(s, KIND_POD, "p", 8));
 	lists_end(s);
 	passes(s, 5000);
 	is_quiet(s);
@@ -260,6 +269,7 @@ int main(void)
 		IN_A_SCENE(an_input_that_was_missing_wakes_when_it_appears),
 		IN_A_SCENE(an_input_that_goes_away_wakes),
 		IN_A_SCENE(a_service_that_goes_away_wakes_whoever_has_read_it),
+		IN_A_SCENE(a_service_that_was_deleted_before_the_start_is_missed),
 		IN_A_SCENE(an_older_input_is_no_news),
 		IN_A_SCENE(an_input_that_our_stream_has_not_brought_yet_is_waited_for),
 		IN_A_SCENE(an_input_that_never_comes_is_gone),

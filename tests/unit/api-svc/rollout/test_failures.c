@@ -36,6 +36,7 @@ static void a_crash_is_shown_with_its_last_lines(void **state UNUSED)
 	served_says(s, "Reconciling", "True ContainerFailed");
 	assert_string_equal(json_str(served_status(s, "problem")),
 		"container mgwstore exits with code 3: one two; see kubectl logs -n shop p -c mgwstore");
+	served_put(s, "Service", "products", "'spec':{'ports':[{'port':80}]}");
 	served_settle(s);
 	assert_null(served_status(s, "problem"));
 	assert_null(served_status(s, "requeue"));
