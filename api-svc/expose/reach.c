@@ -55,10 +55,12 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 			proxy);
 }
 
+#define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"
+
 static bool proxy_is_trusted(const struct inputs *in)
 {
 	vec_foreach (const struct api_env *, e, &in->api.env)
-		if (str_eq(e->name, "GATEWAY_TRUSTED_PROXIES"))
+		if (str_eq(e->name, PROXIES_VARIABLE))
 			return !str_eq(e->value, "0");
 	return routes_trusted_proxies(in) > 0;
 }
@@ -67,12 +69,54 @@ static void limits_check(struct inputs *in, enum kind kind)
 {
 	for (enum policy_list list = 0; list < POLICY_LISTS && !proxy_is_trusted(in); list++)
 		vec_foreach (const struct policy *, limit, &in->policies->lists[list])
-			if (limit->address_first)
+			if (limit->address_first || limit->per == POLICY_PER_ADDRESS)
 				finding_add(&in->findings, FINDING_ADJUSTED,
 					arena_printf(in->arena, "RateLimiting \"%s\"", limit->name),
-					"its ipCondition sees the proxy's address for calls through the %s; ask the "
+					"its %s sees the proxy's address for calls through the %s; ask the "
 					"operator's administrator to set trustedProxies in ConfigMap controller-config",
+					limit->address_first ? "ipCondition" : "per.address",
 					kind_info(kind)->kind);
+}
+
+/* Why the client's address is not the caller's, and the remedy; NULL if it is. kind: of the route,
+ * or KIND_NONE. Without a route, a number of proxies that somebody has set stands for a proxy of
+ * their own in front of a ClusterIP Service. */
+static const char *address_flaw(const struct inputs *in, enum kind kind)
+{
+	const bool is_balanced = in->conf.mode == OPERATOR_DEFAULT;
+	const bool is_default =
+		in->conf.trusted_proxies < 0 && !api_sets_variable(&in->api, PROXIES_VARIABLE);
+
+	if (kind != KIND_NONE && !proxy_ends_tls(in, kind))
+		return arena_printf(in->arena,
+			"the %s passes TLS through, so %s; ask the operator's administrator to end TLS there",
+			kind_info(kind)->kind,
+			proxy_is_trusted(in) ? "callers can forge their address in X-Forwarded-For"
+					     : "the gateway sees the proxy's address");
+	if (proxy_is_trusted(in) && (is_balanced || (kind == KIND_NONE && is_default)))
+		return "callers reach the gateway's Service without a proxy, and can forge their address in "
+		       "X-Forwarded-For; set " PROXIES_VARIABLE
+		       " to 0 in spec.environmentVariables";
+	if (!proxy_is_trusted(in) && kind != KIND_NONE)
+		return arena_printf(in->arena,
+			"the gateway sees the proxy's address for calls through the %s; ask the operator's "
+			"administrator to set trustedProxies in ConfigMap controller-config",
+			kind_info(kind)->kind);
+	if (is_balanced && !in->conf.keep_client_address)
+		return "the gateway may see a node's address instead of the caller's; ask the operator's "
+		       "administrator to set preserveClientAddress in ConfigMap controller-config";
+	return NULL;
+}
+
+static void ranges_check(struct inputs *in, enum kind kind, const struct contract *c)
+{
+	bool has_ranges = false;
+
+	for (size_t i = 0; i < c->n_apis; i++)
+		has_ranges = has_ranges || c->apis[i].source_ranges;
+	if (has_ranges && address_flaw(in, kind))
+		finding_add(&in->findings, FINDING_ADJUSTED, "sourceRanges", "%s",
+			address_flaw(in, kind));
 }
 
 void reach_check(struct inputs *in, const struct contract *c)
@@ -80,10 +124,12 @@ void reach_check(struct inputs *in, const struct contract *c)
 	struct vec routes = { 0 };
 
 	routes_wanted(in, &routes);
-	if (routes.n == 0)
-		return;
-	const enum kind kind = ((const struct route *)routes.at[0])->kind;
+	const enum kind kind =
+		routes.n > 0 ? ((const struct route *)routes.at[0])->kind : KIND_NONE;
 
+	ranges_check(in, kind, c);
+	if (kind == KIND_NONE)
+		return;
 	for (size_t i = 0; i < c->n_apis; i++)
 		document_check(in, kind, &c->apis[i]);
 	limits_check(in, kind);

@@ -132,6 +132,51 @@ static void service_and_route_exist_during_the_first_build(void **state UNUSED)
 	served_says(s, "Exposed", "True");
 }
 
+static void a_counter_for_each_address_needs_a_trusted_proxy(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = exposed(a, "default", "{}");
+
+	served_put(s, "RateLimiting", "each",
+		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':2},"
+		"'per':{'address':true}}");
+	served_spec(s, "{'ingressHostname':'shop.example','rateLimits':['each']}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "its per.address sees the proxy's address");
+}
+
+static void source_ranges_warn_of_an_address_that_is_not_the_callers(void **state UNUSED)
+{
+	static const char passthrough[] =
+		"{'ingress.properties':'nginx.ingress.kubernetes.io/ssl-passthrough: true'}";
+	static const char *const cases[][4] = {
+		{ "default", "{}", "{}", "sourceRanges: the gateway may see a node's address" },
+		{ "default", "{}", "{'preserveClientAddress':'true'}", "absent" },
+		{ "default", "{}", "{'preserveClientAddress':'true','trustedProxies':'1'}",
+			"can forge" },
+		{ "clusterIP", "{}", "{}", "can forge" },
+		{ "clusterIP", "{}", "{'trustedProxies':'0'}", "absent" },
+		{ "clusterIP", "{}", "{'trustedProxies':'1'}", "absent" },
+		{ "ingress", "{}", "{}", "absent" },
+		{ "ingress", "{}", "{'trustedProxies':'0'}", "calls through the Ingress" },
+		{ "ingress", passthrough, "{}", "passes TLS through, so callers can forge" },
+		{ "ingress", passthrough, "{'trustedProxies':'0'}", "sees the proxy's address" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = exposed(a, cases[i][0], cases[i][1]);
+
+		served_configure(s, "controller-config", cases[i][2]);
+		served_settle(s);
+		served_says(s, "UnusedFields", "absent");
+		served_spec(s, "{'sourceRanges':{'allow':['10.0.0.0/8']}}");
+		served_settle(s);
+		served_says(s, "UnusedFields", cases[i][3]);
+		served_says(s, "Ready", "True");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -141,6 +186,8 @@ int main(void)
 		cmocka_unit_test(a_damaged_certificate_of_the_ingress_is_reported),
 		cmocka_unit_test(a_limit_by_address_needs_a_trusted_proxy),
 		cmocka_unit_test(service_and_route_exist_during_the_first_build),
+		cmocka_unit_test(a_counter_for_each_address_needs_a_trusted_proxy),
+		cmocka_unit_test(source_ranges_warn_of_an_address_that_is_not_the_callers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
