@@ -101,14 +101,15 @@ struct check history_edits_check(const struct inputs *in)
 }
 
 /* A quota of ConfigMaps must not stop an API for the sake of its history. */
-static struct json *save_documents(struct plan *p, const struct inputs *in, const char *digest)
+static struct json *save_documents(
+	struct plan *p, const struct inputs *in, const char *digest, const char *suffix)
 {
 	const char *colon = strchr(digest, ':');
 	struct json *names = json_array(p->arena);
 
 	for (size_t i = 0; i < in->n_documents; i++) {
-		const char *name = arena_printf(p->arena, "%s-history-%.12s-%zu", in->name,
-			colon ? colon + 1 : digest, i + 1);
+		const char *name = arena_printf(p->arena, "%s-history-%.12s%s-%zu", in->name,
+			colon ? colon + 1 : digest, suffix, i + 1);
 
 		plan_apply(p, definitions_packed(in, i, name), PLAN_CREATE | PLAN_OPTIONAL);
 		json_add_str(p->arena, names, name);
@@ -122,6 +123,36 @@ static void delete_documents(struct plan *p, const struct inputs *in, const stru
 		plan_delete(p, (struct ref){ KIND_CONFIG_MAP, in->ns, json_str(name) }, NULL);
 }
 
+static const struct json *entry_of_digest(const struct json *history, const char *digest)
+{
+	json_foreach (entry, history)
+		if (str_eq(digest, json_get_str(entry, "digest")))
+			return entry;
+	return NULL;
+}
+
+/* An edit of descriptions or tags changes the sources, but not the image. A rollback needs the last
+ * tags, because rules can hide operations by them. */
+static bool entry_is_stale(const struct inputs *in, const struct json *entry)
+{
+	const char *saved = json_get_str(entry, "sourcesHash");
+
+	return saved && !str_eq(saved, sources_hash(in));
+}
+
+/* known: the image's entry, or NULL. A saved document is never overwritten. */
+static struct json *documents_replace(
+	struct plan *p, const struct inputs *in, const char *digest, const struct json *known)
+{
+	const char *suffix =
+		entry_is_stale(in, known) ? arena_printf(p->arena, "-%.8s", sources_hash(in)) : "";
+	struct json *names = save_documents(p, in, digest, suffix);
+
+	if (!json_equal(names, json_get(known, "documents")))
+		delete_documents(p, in, known);
+	return names;
+}
+
 void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct arena *a = p->arena;
@@ -129,17 +160,20 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 	struct json *newest = json_dup(a, json_get(p->status, "image"));
 	const char *digest = json_get_str(newest, "digest");
 	struct json *history = json_array(a);
+	const struct json *known;
+	bool is_current;
 
 	json_set(a, p->status, "history", json_dup(a, before));
 	if (in->rollback || !rolled_out || !digest)
 		return;
-	/* An edit of descriptions changes the sources, but not the image. */
-	if (str_eq(digest, json_get_str(json_first(before), "digest"))) {
-		newest = json_dup(a, json_first(before));
-	} else {
+	known = entry_of_digest(before, digest);
+	is_current = known && known == json_first(before);
+	if (is_current)
+		newest = json_dup(a, known);
+	else
 		json_set_str(a, newest, "time", clock_rfc3339(a, p->world->now_s * 1000));
-		json_set(a, newest, "documents", save_documents(p, in, digest));
-	}
+	if (!is_current || entry_is_stale(in, known))
+		json_set(a, newest, "documents", documents_replace(p, in, digest, known));
 	json_set_str(a, newest, "sourcesHash", sources_hash(in));
 	json_add(history, newest);
 	json_foreach (entry, before) {

@@ -239,6 +239,39 @@ static void a_rollback_needs_an_image_with_settings(void **state UNUSED)
 		s, "Accepted", "False ImageTooOld: spec.basePath is not supported by the image of");
 }
 
+static void a_rollback_hides_by_the_last_tags_of_its_image(void **state UNUSED)
+{
+	static const char both[] = "\"GET /audit\",\"GET /status\"";
+
+	for (int returns = 0; returns <= 1; returns++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+		const char *first;
+
+		served_spec(s,
+			"{'basePath':'/orders','operations':[{'match':'tag:orders','hidden':true},"
+			"{'match':'status','hidden':false,'open':true},{'match':'GET /audit','open':true}]}");
+		generate(s, "1", "other");
+		served_settle(s);
+		served_says(s, "Ready", "True");
+		assert_null(strstr(stage_of(s), both));
+		first = image_of(s, "digest");
+		if (returns) {
+			generate(s, "3", "orders");
+			served_settle(s);
+		}
+		generate(s, "1", "orders");
+		served_settle(s);
+		assert_string_equal(image_of(s, "digest"), first);
+		generate(s, "2", "orders");
+		served_settle(s);
+		served_spec(s, arena_printf(a, "{'rollbackTo':'%s'}", first));
+		served_settle(s);
+		served_says(s, "RolledBack", "True");
+		assert_non_null(strstr(stage_of(s), both));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -254,6 +287,7 @@ int main(void)
 		cmocka_unit_test(a_backend_of_another_namespace_needs_its_permission),
 		cmocka_unit_test(a_promoted_image_keeps_its_settings_through_an_upgrade),
 		cmocka_unit_test(a_rollback_needs_an_image_with_settings),
+		cmocka_unit_test(a_rollback_hides_by_the_last_tags_of_its_image),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
