@@ -13,13 +13,13 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "toolkit/bundle.h"
+#include "toolkit/cli/compare.h"
 #include "toolkit/cli/configmaps.h"
 #include "toolkit/cli/files.h"
 #include "toolkit/cli/manifest.h"
 #include "toolkit/cli/prove.h"
 #include "toolkit/cli/report.h"
 #include "toolkit/cli/show.h"
-#include "toolkit/diff/diff.h"
 #include "toolkit/openapi/reader.h"
 #include "toolkit/toolkit.h"
 
@@ -47,7 +47,8 @@ static const char help[] =
 	"      say what is wrong with documents and which objects they name; files may be\n"
 	"        Kubernetes manifests; with --strict a warning fails, too\n"
 	"  toolkit diff OLD NEW [--strict] [--format text|json|sarif|github]\n"
-	"        name the changes of a document that break its callers, and fail if there are any\n"
+	"        name the changes that break callers, and fail if there are any; OLD and NEW are\n"
+	"        documents, manifests, or folders with both\n"
 	"  toolkit show CONTRACT\n"
 	"      print a contract for people\n"
 	"  toolkit prove --contract FILE --url http://HOST:PORT [--wait SECONDS]\n"
@@ -396,20 +397,18 @@ static int check(struct arena *a, int argc, char **argv)
 
 static int diff(struct arena *a, int argc, char **argv)
 {
-	struct toolkit_document *before, *after;
+	struct vec before = { 0 }, after = { 0 };
 	struct toolkit_diagnostics changes = { 0 };
-	size_t n_before, n_after;
 	struct options o = { .format = "text" };
 	struct err err;
 
 	if (!parse(argc, argv, &o) || optind + 2 != argc || !format_is_known(&o))
-		return misuse("diff needs two documents; --format is text, json, sarif or github");
-	if (!documents_load(a, argv[optind], REACH_NEARBY, &before, &n_before, &err) ||
-		!documents_load(a, argv[optind + 1], REACH_NEARBY, &after, &n_after, &err))
+		return misuse(
+			"diff needs two files or folders; --format is text, json, sarif or github");
+	if (!path_files_read(a, argv[optind], &before, &err) ||
+		!path_files_read(a, argv[optind + 1], &after, &err))
 		return fail(status_of(&err), &err);
-	if (n_before != 1 || n_after != 1)
-		return misuse("diff compares two documents, and a folder has several");
-	toolkit_diff(a, before, after, &changes);
+	compare_files(a, &before, &after, &changes);
 	return diagnostics_report(a, &o, &changes);
 }
 

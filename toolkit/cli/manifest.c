@@ -6,6 +6,7 @@
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
+#include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -203,15 +204,22 @@ static void variables_check(const struct api_manifest *k, const struct toolkit_i
 		reader_refuse(k->r, "InvalidObject", p, "%s", err.msg);
 }
 
-static void documents_check(const struct api_manifest *k, struct toolkit_scan *ret)
+static struct toolkit_inputs inputs_find(const struct api_manifest *k)
 {
-	struct arena *a = k->r->a;
 	struct toolkit_document *documents =
-		arena_alloc(a, (k->api.definitions.n + 1) * sizeof(*documents));
+		arena_alloc(k->r->a, (k->api.definitions.n + 1) * sizeof(*documents));
 	struct toolkit_inputs in = { .documents = documents, .fields = k->api.settings };
 
 	vec_foreach (const char *, name, &k->api.definitions)
 		in.n_documents += document_find(k, name, &documents[in.n_documents]);
+	return in;
+}
+
+static void documents_check(const struct api_manifest *k, struct toolkit_scan *ret)
+{
+	struct arena *a = k->r->a;
+	struct toolkit_inputs in = inputs_find(k);
+
 	variables_check(k, &in);
 	/* An API with an image of its own is not compiled. */
 	if (k->api.image) {
@@ -255,6 +263,32 @@ static void api_check(struct reader *r, const struct vec *manifests, const struc
 	findings_init(&f, r->a); /* spec_check reports those of the decoder */
 	(void)api_effective_mode(&k.api, scan.n_documents == 1 ? scan.documents[0].mode : NULL, &f);
 	findings_report(r, p, &f);
+}
+
+struct toolkit_inputs manifest_inputs(struct arena *a, const struct vec *manifests,
+	const struct manifest *api, struct toolkit_diagnostics *ret)
+{
+	struct reader r = { .a = a, .diagnostics = ret, .document = api->file };
+	struct api_manifest k = { .r = &r, .all = manifests, .manifest = api };
+	struct toolkit_security *securities = arena_alloc(a, manifests->n * sizeof(*securities));
+	struct toolkit_inputs in;
+	struct findings ignored;
+
+	findings_init(&ignored, a);
+	api_decode(a, api->object, &k.api, &ignored);
+	in = inputs_find(&k);
+	in.securities = securities;
+	vec_foreach (const struct manifest *, m, manifests) {
+		const char *name = manifest_meta(m, "name");
+		struct security s = { 0 };
+
+		if (!name || !manifest_is(m, "Security", name, manifest_meta(api, "namespace")))
+			continue;
+		security_decode(a, m->object, &s, &ignored);
+		securities[in.n_securities++] = (struct toolkit_security){ .name = name,
+			.type = security_type_name(s.type) };
+	}
+	return in;
 }
 
 /* ---- all objects ---- */

@@ -17,4 +17,9 @@ bool manifests_add(struct arena *a, const struct toolkit_document *file, struct 
 size_t manifests_check(
 	struct arena *a, const struct vec *manifests, struct toolkit_diagnostics *ret);
 
+/* The documents and fields of an API, and the names and types of the Securities beside it. A
+ * missing document is an error in *ret. */
+struct toolkit_inputs manifest_inputs(struct arena *a, const struct vec *manifests,
+	const struct manifest *api, struct toolkit_diagnostics *ret);
+
 #endif

@@ -8,101 +8,13 @@
 #include "toolkit/diff/message.h"
 #include "toolkit/diff/path.h"
 #include "toolkit/diff/schema.h"
+#include "toolkit/diff/security.h"
 #include "toolkit/diff/traffic.h"
 #include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/openapi.h"
-#include "toolkit/openapi/security.h"
+#include "toolkit/setting/rule.h"
 
 /* ---- operations ---- */
-
-static bool schemes_are_kept(const struct model_security *old, const struct model_security *fresh)
-{
-	vec_foreach (const struct model_name *, x, &old->names)
-		vec_foreach (const struct model_name *, y, &fresh->names)
-			if (str_eq(x->name, y->name) &&
-				(!str_eq(x->scheme, y->scheme) || x->in != y->in ||
-					!str_eq(x->place_name, y->place_name)))
-				return false;
-	return true;
-}
-
-/* Each former entry has to be there still. */
-static bool security_is_kept(const struct model_operation *old, const struct model_operation *fresh)
-{
-	const struct json *before = old->security ? old->security->place.at : NULL;
-	const struct json *after = fresh->security ? fresh->security->place.at : NULL;
-	const char *scope = json_get_str(fresh->place.at, "x-scope");
-
-	json_foreach (entry, before)
-		if (!diff_list_has(after, entry))
-			return false;
-	if (before && after && !schemes_are_kept(old->security, fresh->security))
-		return false;
-	return old->secured && (fresh->optional || !old->optional) &&
-	       (json_len(before) > 0 || json_len(after) == 0) &&
-	       str_eq(scope, json_get_str(old->place.at, "x-scope")) &&
-	       (old->contract.all_scopes || !fresh->contract.all_scopes || fresh->scopes->n < 2);
-}
-
-/* A scheme of Swagger 2 is its own flow. */
-static bool flow_is_kept(const struct json *old, const struct json *fresh)
-{
-	static const char *const keys[] = { "flow", "authorizationUrl", "tokenUrl", "refreshUrl",
-		"openIdConnectUrl" };
-
-	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
-		if (json_get(old, keys[i]) &&
-			!json_equal(json_get(old, keys[i]), json_get(fresh, keys[i])))
-			return false;
-	return fresh != NULL;
-}
-
-static void flows_compare(struct diff *d, const char *name)
-{
-	const struct json *old = security_scheme_declared(d->old, name).at;
-	const struct place fresh = security_scheme_declared(d->fresh, name);
-
-	if (!old || !fresh.at || d->old->swagger2 != d->fresh->swagger2)
-		return;
-	if (!flow_is_kept(old, fresh.at))
-		reader_refuse(
-			d->fresh, "SecurityChanged", fresh, "has another flow or URL for tokens");
-	json_foreach (flow, json_get(old, "flows"))
-		if (json_key(flow) &&
-			!flow_is_kept(flow, json_path(fresh.at, "flows", json_key(flow), NULL)))
-			reader_refuse(d->fresh, "SecurityChanged", fresh,
-				"has lost or changed flows.%.64s, by which callers get tokens",
-				json_key(flow));
-}
-
-/* Once for each scheme that an operation names. */
-static void schemes_compare(struct diff *d, const struct model *old)
-{
-	struct json *used = json_object(d->a);
-
-	vec_foreach (const struct model_path *, path, &old->paths)
-		vec_foreach (const struct model_operation *, op, &path->operations)
-			json_foreach (entry, op->security ? op->security->place.at : NULL)
-				json_foreach (scheme, json_is_object(entry) ? entry : NULL)
-					json_set_bool(d->a, used, json_key(scheme), true);
-	json_foreach (scheme, used)
-		flows_compare(d, json_key(scheme));
-}
-
-static void security_compare(
-	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
-{
-	if (fresh->secured && !security_is_kept(old, fresh))
-		reader_refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
-			old->secured ? "other credentials or scopes"
-				     : "credentials now, but needed none before");
-	else if (old->secured && !fresh->secured)
-		reader_warn(d->fresh, "OperationOpened", fresh->place,
-			"needs no credentials any more; check that everybody may call it");
-	else if (fresh->optional && !old->optional)
-		reader_warn(d->fresh, "OperationOpened", fresh->place,
-			"a client certificate is enough now; check that its holders may call it");
-}
 
 static void backends_compare(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
@@ -120,23 +32,29 @@ static void backends_compare(
 			"has no sandbox backend any more");
 }
 
-static void settings_compare(struct diff *d, const struct json *old, struct place fresh)
+/* old and fresh are NULL at the root. */
+static void settings_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
 	const struct vec names = extensions_with_diff_warning(d->a);
 
-	vec_foreach (const char *, name, &names)
-		if (!diff_values_are_equal(d, json_get(old, name), json_get(fresh.at, name)))
-			reader_warn(d->fresh, "BehaviorChanged", place_get(d->fresh, fresh, name),
+	vec_foreach (const char *, name, &names) {
+		const struct place x = setting_place(d->old_model, old, name);
+		const struct place y = setting_place(d->fresh_model, fresh, name);
+
+		if (!diff_values_are_equal(d, x.at, y.at))
+			reader_warn(d->fresh, "BehaviorChanged", x.is_field && !y.at ? x : y,
 				"changed; check that callers can cope with it");
+	}
 }
 
 static void operations_compare(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
-	security_compare(d, old, fresh);
+	diff_security(d, old, fresh);
 	backends_compare(d, old, fresh);
 	diff_body_size(d, old, fresh);
-	settings_compare(d, old->place.at, fresh->place);
+	settings_compare(d, old, fresh);
 	if (d->old->swagger2 == d->fresh->swagger2)
 		diff_messages(d, old, fresh);
 }
@@ -169,9 +87,9 @@ static void implied_compare(
 	const struct model_operation *get = path_operation(old, METHOD_GET);
 
 	if (head && get && !path_operation(old, METHOD_HEAD))
-		security_compare(d, get, head);
+		diff_security(d, get, head);
 	if (options && !path_operation(old, METHOD_OPTIONS))
-		security_compare(d, &(struct model_operation){ .secured = false }, options);
+		diff_security(d, &(struct model_operation){ .secured = false }, options);
 }
 
 static void takeover_compare(struct diff *d, const struct model_path *old,
@@ -203,8 +121,9 @@ static void shadow_compare(
 			takeover_compare(d, old, op, now);
 		else
 			reader_refuse(d->fresh, "OperationRemoved", added->place,
-				"hides %s %.200s: calls that match both paths get 405",
-				method_name(op->method), old->template);
+				"hides %s %.200s: calls that match both paths get %d",
+				method_name(op->method), old->template,
+				added->operations.n == 0 || added->hidden & op->method ? 404 : 405);
 	}
 	if (takes_calls)
 		implied_compare(d, old, added);
@@ -223,7 +142,16 @@ static void paths_compare(
 		if (now)
 			operations_compare(d, op, now);
 		else
-			reader_refuse(d->old, "OperationRemoved", op->place, "was removed");
+			reader_refuse(d->old, "OperationRemoved", op->place, "%s",
+				fresh && fresh->hidden & op->method ? "is hidden now"
+								    : "was removed");
+	}
+	for (size_t i = 0; fresh && i < fresh->operations.n; i++) {
+		const struct model_operation *op = fresh->operations.at[i];
+
+		if (old->hidden & op->method)
+			reader_warn(d->fresh, "OperationOpened", op->place,
+				"is not hidden any more; check that callers may see it");
 	}
 }
 
@@ -267,23 +195,25 @@ static bool cors_is_kept(const struct contract_cors *old, const struct contract_
 static void roots_compare(struct diff *d, const struct model *old, const struct model *fresh)
 {
 	const struct place root = { .path = "", .at = d->fresh->root };
+	const struct place cors = setting_place(d->fresh_model, NULL, "x-wso2-cors");
 	const struct contract_api *x = &old->contract, *y = &fresh->contract;
 
-	settings_compare(d, d->old->root, root);
+	settings_compare(d, NULL, NULL);
 	if (d->old->swagger2 != d->fresh->swagger2)
 		reader_refuse(d->fresh, "NotCompared", root,
 			"parameters and bodies of Swagger 2 cannot be compared with those of OpenAPI 3; convert the old document first");
 	if (!str_eq(old->base_path, fresh->base_path))
-		reader_refuse(d->fresh, "BasePathChanged", root,
+		reader_refuse(d->fresh, "BasePathChanged",
+			fresh->base_path_place.is_field ? fresh->base_path_place : root,
 			"the base path changed from %s/ to %s/", old->base_path, fresh->base_path);
 	if (!str_eq(old->title, fresh->title) || !str_eq(old->version, fresh->version))
 		reader_warn(d->fresh, "IdentityChanged", place_get(d->fresh, root, "info"),
 			"title or version changed; subscriptions and endpoint variables that name the former ones no longer match");
 	if (!cors_is_kept(x->cors, y->cors))
-		reader_refuse(d->fresh, "CorsNarrowed", place_get(d->fresh, root, "x-wso2-cors"),
+		reader_refuse(d->fresh, "CorsNarrowed", cors,
 			"browsers lose an origin, a method, a header or their credentials");
 	if (y->cors && !x->cors)
-		reader_warn(d->fresh, "BehaviorChanged", place_get(d->fresh, root, "x-wso2-cors"),
+		reader_warn(d->fresh, "BehaviorChanged", cors,
 			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
 	if (!str_eq(x->auth_header, y->auth_header))
 		reader_refuse(d->fresh, "SecurityChanged",
@@ -305,21 +235,18 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 			"the API is no longer served over one of http and https");
 }
 
-void toolkit_diff(struct arena *a, const struct toolkit_document *before,
-	const struct toolkit_document *after, struct toolkit_diagnostics *ret)
+static void models_compare(struct diff d, struct model *old, struct model *fresh)
 {
-	struct model *old = openapi_read(a, before, NULL, ret),
-		     *fresh = openapi_read(a, after, NULL, ret);
+	struct arena *a = d.a;
 	struct vec shapes = { 0 }, added;
-	struct diff d;
 
-	if (!old || !fresh || ret->errors > 0)
-		return;
-	*ret = (struct toolkit_diagnostics){ 0 }; /* warnings are for `check` */
-	d = (struct diff){ a, &old->reader, &fresh->reader, NULL };
+	d.old = &old->reader;
+	d.fresh = &fresh->reader;
+	d.old_model = old;
+	d.fresh_model = fresh;
 	roots_compare(&d, old, fresh);
 	diff_traffic(&d, old, fresh);
-	schemes_compare(&d, old);
+	diff_schemes(&d, old);
 	added = paths_added(a, old, fresh);
 	vec_foreach (const struct model_path *, path, &fresh->paths)
 		vec_add(a, &shapes, contract_template_shape(a, path->template));
@@ -331,4 +258,54 @@ void toolkit_diff(struct arena *a, const struct toolkit_document *before,
 			path_find(fresh, &shapes, contract_template_shape(a, path->template)));
 	}
 	diff_release(&d);
+}
+
+static struct vec models_read(
+	struct arena *a, const struct toolkit_inputs *in, struct toolkit_diagnostics *ret)
+{
+	struct vec models = { 0 };
+
+	for (size_t i = 0; i < in->n_documents; i++) {
+		struct model *m = openapi_read(a, &in->documents[i], in->fields, ret);
+
+		if (m)
+			vec_add(a, &models, m);
+	}
+	if (ret->errors == 0)
+		rules_check_matches(&models);
+	return models;
+}
+
+/* The document with the same base path, else the one with the same title. */
+static struct model *successor_find(const struct model *old, const struct vec *models)
+{
+	vec_foreach (struct model *, m, models)
+		if (str_eq(m->base_path, old->base_path))
+			return m;
+	vec_foreach (struct model *, m, models)
+		if (str_eq(m->title, old->title))
+			return m;
+	return NULL;
+}
+
+void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
+	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret)
+{
+	const struct vec olds = models_read(a, before, ret), news = models_read(a, after, ret);
+	const struct diff d = { .a = a, .before = before, .after = after };
+
+	if (ret->errors > 0)
+		return;
+	*ret = (struct toolkit_diagnostics){ 0 }; /* warnings are for `check` */
+	vec_foreach (struct model *, old, &olds) {
+		struct model *fresh =
+			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);
+
+		if (fresh)
+			models_compare(d, old, fresh);
+		else
+			reader_refuse(&old->reader, "OperationRemoved",
+				(struct place){ .path = "" },
+				"was removed, with all operations below %s/", old->base_path);
+	}
 }

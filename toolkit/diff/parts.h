@@ -10,6 +10,11 @@ struct diff {
 	struct reader *old;
 	struct reader *fresh;
 	void *compared; /* a tree of tsearch(3): schemas may refer to themselves */
+	struct model *old_model;
+	struct model *fresh_model;
+	const struct toolkit_inputs
+		*before; /* for the types of Securities, as far as they are known */
+	const struct toolkit_inputs *after;
 };
 
 void diff_release(struct diff *d);

@@ -514,4 +514,87 @@ test_a_silent_diff_agrees_with_a_validator() {
 	"${schema_changes[@]}" toolkit "${SCHEMA_SEEDS:-1500}"
 }
 
+# A folder with a generated document and its API. generated FOLDER [SED]: SED edits both files.
+generated() {
+	mkdir -p "$1"
+	sed "${2:-}" >"$1/openapi.yaml" <<'END'
+openapi: 3.1.0
+info: {title: Orders, version: 0.4.17}
+paths:
+  /status: {get: {operationId: status}}
+  /orders: {post: {operationId: create_order, security: [HTTPBearer: []]}}
+  /audit: {get: {tags: [internal]}}
+components: {securitySchemes: {HTTPBearer: {type: http, scheme: bearer}}}
+END
+	sed "${2:-}" >"$1/api.yaml" <<'END'
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: orders}
+spec:
+  definition: {configmapName: orders-openapi}
+  basePath: /orders/v1
+  publishedVersion: v1
+  backends: [{url: "http://orders:8000"}]
+  security: [staff]
+  rateLimits: [per-user]
+  cors: {allowOrigins: ["https://shop.example"]}
+  operations:
+    - {match: status, open: true}
+    - {match: create_order, scopes: [orders.write]}
+    - {match: "tag:internal", hidden: true}
+---
+apiVersion: wso2.com/v1alpha1
+kind: Security
+metadata: {name: staff}
+spec: {type: basic, securityConfig: [{credentials: alice}]}
+END
+}
+
+test_check_reads_the_fields_of_an_api() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated api
+	toolkit check api --strict
+	generated api 's/operationId: status/operationId: status_get/'
+	fails_with 1 'api/api.yaml: spec.operations[0].match: "status" matches no operation; did you mean "status_get"?' toolkit check api
+	generated api 's|^  rateLimits.*|  sourceRanges: {allow: [10.0.0.0/33]}|'
+	fails_with 1 'api/api.yaml: spec.sourceRanges.allow[0]: ' toolkit check api
+}
+
+test_diff_reads_the_fields_of_an_api() {
+	local edit text
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated old
+	for edit in 's/0.4.17/0.5.0/' 's/HTTPBearer/bearer/g' 's/\[staff\]/[partner, staff]/' 's/orders:8000/other/' 's|/audit|/log|'; do
+		generated new "$edit"
+		toolkit diff old new --strict
+	done
+	while IFS='|' read -r edit text; do
+		generated new "$edit"
+		fails_with 1 "$text" toolkit diff old new --strict
+	done <<'END'
+s,/orders/v1,/orders/v2,|new/api.yaml: spec.basePath: the base path changed
+s/Version: v1/Version: v2/|title or version changed
+s/\[staff\]/[partner]/|paths./orders.post: needs other credentials
+s/type: basic/type: apiKey/|paths./orders.post: needs other credentials
+s/orders.write/orders.admin/|paths./orders.post: needs other credentials
+s/open: true/open: false/|paths./status.get: needs credentials now
+s/open: true/hidden: true/|paths./status.get: is hidden now
+s/hidden: true/hidden: false/|paths./audit.get: is not hidden any more
+s/shop.example/other.example/|spec.cors: browsers lose an origin
+/rateLimits/d|spec.rateLimits: changed
+END
+	sed 's/name: orders}/name: second}/' old/api.yaml >old/second.yaml
+	generated new
+	fails_with 1 'API second: was removed' toolkit diff old new
+}
+
+test_diff_compares_security_types() {
+	repository
+	cat apis/store.yaml - <<<'  /typed: {get: {security: [staff: []], x-wso2-application-security: {security-types: [oauth2]}}}' |
+		sed '/^components/,/Order:/d' >old.yaml
+	sed s/oauth2/jwt/ old.yaml | toolkit diff old.yaml -
+	sed s/oauth2/basic_auth/ old.yaml >new.yaml
+	fails_with 1 'paths./typed.get: needs other credentials' toolkit diff old.yaml new.yaml
+}
+
 run_tests "$@"
