@@ -21,13 +21,15 @@ HEADER_LOGS := $(HEADERS:%=$B/headers/%.log)
 SCRIPT_LOGS := $(SCRIPTS:%=$B/shellcheck/%.log)
 TIDY_LOGS   := $(ADDED_C:%.c=$B/clang-tidy/%.log)
 PYTHON_LOGS := $(if $(ADDED_PY),$B/ruff.log) $(if $(filter-out tests/%,$(ADDED_PY)),$B/mypy.log)
-RULE_LOGS   := $B/layers.log $B/links.log $B/pure.log $B/messages.log $B/clang-format.log $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
+RULE_LOGS   := $B/layers.log $B/circles.log $B/links.log $B/pure.log $B/messages.log $B/clang-format.log $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
 
 $(HEADER_LOGS): $B/headers/%.log: %
 	@mkdir -p $(@D)
 	@tools/check.sh $@ $(CC) $(STD) $(WARN) $(WERROR) -I. $(call pc,libcrypto lua5.4) -MMD -MP -MF $@.d -MT $@ -include stddef.h -fsyntax-only -xc $<
 $B/layers.log: tools/layers.awk $(SOURCES)
 	@tools/check.sh $@ awk -f $^
+$B/circles.log: tools/circles.py $(SOURCES)
+	@tools/check.sh $@ $^
 # Always run: a link also breaks when its target is deleted.
 .PHONY: $B/links.log
 $B/links.log:
@@ -54,7 +56,7 @@ $B/mypy.log: $(filter-out tests/%,$(ADDED_PY)) | build/tools/linters
 
 .PHONY: check-headers check-layers check-links check-pure check-messages check-format check-shell
 check-headers: $(HEADER_LOGS)
-check-layers: $B/layers.log
+check-layers: $B/layers.log $B/circles.log
 check-links: $B/links.log
 check-pure: $B/pure.log
 check-messages: $B/messages.log

@@ -110,7 +110,7 @@ spec:
                   items:
                     type: object
                     properties:
-                      url: {type: string, description: "Such as http://orders:8000. Set either this or targetEndpoint."}
+                      url: {type: string, description: "Such as http://orders-svc:8000. Set either this or targetEndpoint."}
                       targetEndpoint: {type: string, description: "A TargetEndpoint, as name or name.namespace."}
                       weight: {type: integer, minimum: 0, description: "Its share of the calls. Default 1; 0 drains the backend."}
                 security:

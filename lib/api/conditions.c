@@ -5,7 +5,7 @@
 
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
-#include "lib/api/policies.h"
+#include "lib/api/policy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -7,7 +7,7 @@
 #define LIB_API_PER_H
 
 #include "lib/api/field.h"
-#include "lib/api/policies.h"
+#include "lib/api/policy.h"
 
 /* Reads the members "per" and "overrides" of an object. list is POLICY_LISTS if it is unknown. */
 void per_read(struct findings *f, const char *path, const struct json *from, enum policy_list list,

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "lib/base/arena.h"
-#include "lib/yaml/yaml.h"
+#include "lib/yaml/places.h"
 
 void *array_grow(void *at, size_t n, size_t *cap, size_t size)
 {

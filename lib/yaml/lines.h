@@ -1,37 +1,26 @@
-/* Where values were written, for the files of this folder. */
+/* Where the values of a parsed text were written. */
 #ifndef LIB_YAML_LINES_H
 #define LIB_YAML_LINES_H
 
 #include <stddef.h>
-#include <stdint.h>
-
-#include "lib/base/vec.h"
 
 struct arena;
 struct json;
+struct yaml_lines;
 
-/* Where one value stands, and for plain scalars that are not strings how it was written. */
-struct place {
-	const struct json *value;
-	union {
-		const char *written;
-		const struct json *original; /* if line is 0: an alias has copied this */
-	};
-	uint32_t line;
-	uint32_t source; /* from 1, in yaml_lines.sources; 0: none */
-};
+/* Line (from 1) where v stands in the text it was parsed from; 0 if unknown. */
+size_t yaml_line(const struct yaml_lines *lines, const struct json *v);
 
-struct yaml_lines {
-	struct arena *a;
-	struct place *at; /* sorted by address once the text is read */
-	size_t n;
-	size_t cap;
-	struct vec sources; /* const char * */
-};
+/* How a plain scalar that is not a string was written ("1.10", "0x1F", "True"); NULL for everything
+ * else. For places where people forget quotes: `version: 1.10`. */
+const char *yaml_written(const struct yaml_lines *lines, const struct json *v);
 
-void lines_add(struct yaml_lines *l, struct place p); /* l may be NULL */
-
-/* Makes room for element n of an array on the heap. */
-void *array_grow(void *at, size_t n, size_t *cap, size_t size);
+/* The lines of a tree that is copied together from several texts: add each copy with the name of
+ * its text, then finish. The names and the originals' arena must outlive the lines. */
+struct yaml_lines *yaml_lines_new(struct arena *a);
+void yaml_lines_add(struct yaml_lines *lines, const struct json *copy, const char *source,
+	const struct yaml_lines *from, const struct json *original);
+void yaml_lines_finish(struct yaml_lines *lines);
+const char *yaml_source(const struct yaml_lines *lines, const struct json *v); /* NULL: none */
 
 #endif

@@ -12,7 +12,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/yaml/lines.h"
+#include "lib/yaml/places.h"
 #include "lib/yaml/scalar.h"
 #include "lib/yaml/syntax.h"
 

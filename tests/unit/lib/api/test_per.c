@@ -1,5 +1,6 @@
 #include "lib/api/finding.h"
 #include "lib/api/per.h"
+#include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "tests/support/gateway.h"
