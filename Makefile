@@ -122,14 +122,14 @@ TEST_CFLAGS := -Wno-conversion -Wno-missing-prototypes $(call pc,cmocka)
 UNIT        := $(call below,tests/unit,*.c)
 GOLDEN      := tests/golden/golden.c
 INTEGRATION := $(call below,tests/integration,*.c)
-support_obj := $(call obj,$(call src,tests/support))
+support_obj := $(call obj,$(wildcard tests/support/*.c))
 service_obj := $(call obj,$(foreach s,$(SERVICES) portal-svc bus-access apictl,$(call src,$s))) $(portal_obj)
 
 # What main is called in a test file; tests/runner.c calls it.
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): ALL_CFLAGS += -Dmain=$(subst .,_,$(subst -,_,$(subst /,_,$<)))
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): tests/runner.c
 
-$B/tests/unit-tests: $(call obj,$(UNIT) $(GOLDEN) $(filter-out %/main.c %/keys.c %/log.c,$(wildcard tests/sim/*.c))) $(gateway_test_obj)
+$B/tests/unit-tests: $(call obj,$(UNIT) $(GOLDEN) $(call src,tests/support/released) $(filter-out %/main.c %/keys.c %/log.c,$(wildcard tests/sim/*.c))) $(gateway_test_obj)
 $B/tests/integration-tests: $(call obj,$(INTEGRATION))
 $B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_obj) $(service_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)

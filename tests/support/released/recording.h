@@ -1,0 +1,31 @@
+/* The simulation without faults, and the files of tests/released that record or restore it. */
+#ifndef TESTS_SUPPORT_RELEASED_RECORDING_H
+#define TESTS_SUPPORT_RELEASED_RECORDING_H
+
+#include "lib/base/str.h"
+#include "tests/sim/inside.h"
+
+#define RECORDINGS "tests/released"
+
+enum {
+	MAX_FILE = 16 * 1024 * 1024,
+};
+
+extern struct recording {
+	const char *version; /* the folder in RECORDINGS that is tested or recorded */
+	struct arena *arena;
+	struct json *messages; /* all that were published since the setup */
+	bool (*publish)(void *self, const struct bus_message *m, struct err *err);
+} recording;
+
+int recording_setup(void **state);
+int recording_teardown(void **state);
+void recording_run_for(struct sim *s, int64_t us);
+void recording_add_lines(struct str *s, struct arena *a, const struct json *list);
+const char *recording_cluster_text(struct sim *s);
+void recording_write(struct arena *a, const char *name, const char *text);
+const struct json *recording_read(struct arena *a, const char *name);
+const struct json *recording_load_cluster(struct sim *s, const char *name);
+struct json *recording_message_json(struct arena *a, const void *data, size_t n);
+
+#endif
