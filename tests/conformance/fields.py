@@ -97,6 +97,15 @@ def fields_hide_operations_without_falling_through(world, _):
 
 
 @story
+def an_encoded_slash_reaches_no_hidden_operation(world, _):
+    gateway = published(world, "slashes", encodedSlashes=True, operations=[{"match": "tag:internal", "hidden": True}])
+    staff = token(world)
+    expect(gateway, [("GET /orders/team%2Fapp", staff, 200), ("GET /orders%2Fexport", staff, 404), ("DELETE /orders/a%2Fb", staff, 404)]
+           + [("GET /orders/" + rest, staff, 400) for rest in ("export%2F", "%2Fexport", "%2f%65xport%2F", "7%2F..%2Fexport")])
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
 def fields_add_the_limits_of_an_operation_to_those_of_the_api(world, _):
     gateway = published(world, "limits", {"five": 5, "nine": 9, "two": 2}, rateLimits=["nine", "five"],
                         operations=[{"match": "create_order", "rateLimits": ["two"]}])

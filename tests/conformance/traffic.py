@@ -11,6 +11,8 @@ import urllib.request
 
 from backend import Backend
 from compiled import compile_documents, curl, document
+from endpoints import GrpcBackend
+from endpoints import call as grpc_call
 from limits import passed, stay_in_window
 from openapi import OPEN, bearer, call
 from replicas import Replicas, assert_limit, saturated
@@ -175,6 +177,15 @@ def compression_follows_accept_encoding_and_leaves_streams_alone(world, _):
         done = subprocess.run(["curl", "-sk", "--http2", "-H", "Accept-Encoding: gzip", f"https://127.0.0.1:{gateway.https}{path}"],
                               capture_output=True, check=True)
         assert len(gzip.decompress(done.stdout)) == size
+    return gateway
+
+
+@story
+def a_grpc_call_is_not_compressed_whatever_type_its_response_has(world, _):
+    grpc = GrpcBackend(world, world.backend)
+    gateway = serve(world, OPEN + ANY + "x-apim-compression: true", api={"backends": [{"url": url(grpc.port)}]})
+    first, headers, body = grpc_call(gateway, "/a" + say("{k}", type="application/json"), "-H", "Accept-Encoding: gzip")
+    assert (first, headers["grpc-status"], headers.get("content-encoding"), body) == ("HTTP/2 200", "0", None, b"k" * 1000), headers
     return gateway
 
 
