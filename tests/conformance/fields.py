@@ -33,7 +33,7 @@ def manifest(kind, name, **members):
     return json.dumps({"apiVersion": version, "kind": kind, "metadata": {"name": name}, **members})
 
 
-def published(world, name, limits=None, **fields):
+def published(world, name, limits=None, subscribed=False, **fields):
     """Serves GENERATED at /shop/v1. Each issuer is called like its Security. limits: calls in a year, by name."""
     folder = world.folder / f"fields-{name}"
     folder.mkdir()
@@ -41,7 +41,8 @@ def published(world, name, limits=None, **fields):
     spec = {"definition": {"configmapName": "orders-openapi"}, "basePath": "/shop/v1",
             "backends": [{"url": "http://orders:8000"}], "security": ["staff", "partner"]} | fields
     objects = [manifest("API", "orders", spec=spec), manifest("Secret", "issuer", stringData={"server.pem": certificate})]
-    objects += [manifest("Security", issuer, spec={"type": "JWT", "securityConfig": [{"issuer": issuer, "audience": "shop", "certificate": "issuer"}]})
+    objects += [manifest("Security", issuer, spec={"type": "JWT", "securityConfig": [{"issuer": issuer, "audience": "shop", "certificate": "issuer",
+                                                                                      "validateSubscription": subscribed}]})
                 for issuer in ("staff", "partner", "other")]
     objects += [manifest("RateLimiting", limit, spec={"type": "advance", "timeUnit": "year", "unitTime": 1, "requestCount": {"limit": n}})
                 for limit, n in (limits or {}).items()]
@@ -79,6 +80,14 @@ def fields_choose_securities_scopes_and_open_operations(world, _):
     allowed = [call(gateway, "/shop/v1/status", {"Origin": origin}).getheader("Access-Control-Allow-Origin")
                for origin in ("https://shop.example", "https://other.example")]
     assert allowed == ["https://shop.example", None], allowed
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def fields_name_the_version_of_subscriptions(world, _):
+    gateway = published(world, "version", subscribed=True, publishedVersion="v1")
+    expect(gateway, [("GET /orders/7", bearer(world, "staff", aud="shop", sub="alice", subscribedAPIs=[{"name": "Orders", "version": version}]), status)
+                     for version, status in [("v1", 200), (GENERATED["info"]["version"], 403)]])
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
