@@ -184,7 +184,14 @@ class Speed(Bench):
     def burst(self) -> None:
         names, took = self.all_at_once()
         objects = [self.copy_of(watch, name, f"hand-{name}") for name in names for watch in (self.deployments, self.services)]
+        secrets = f"/api/v1/namespaces/{self.ns}/secrets"
+        mounted = self.kube.request("GET", secrets)["items"]
         self.remove(names)
+        until("their Secrets are gone", lambda: len(self.kube.request("GET", secrets)["items"]) < len(names) / 2)
+        for secret in mounted:
+            name = secret["metadata"]["name"]
+            self.kube.apply(f"{secrets}/{name}", {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "type": secret["type"],
+                                                  "data": secret["data"]})
         start = time.monotonic()
         self.by_hand(objects)
         by_hand = max(self.responds(f"hand-{name}", name) for name in names) - start
