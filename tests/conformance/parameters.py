@@ -37,6 +37,11 @@ paths:
     get: {parameters: [{name: id, in: path, required: true, schema: {type: integer}}]}
   '/boats/{name}#by-name':
     get: {parameters: [{name: name, in: path, required: true, schema: {type: string, pattern: '^[A-Z]'}}]}
+  /tickets/{id}{suffix}:
+    get:
+      parameters:
+        - {name: suffix, in: path, required: true, schema: {enum: ['', .json, 1.xml]}}
+        - {name: id, in: path, required: true, schema: {type: integer, maximum: 99}}
   /slow:
     get: {parameters: [{name: q, in: query, schema: {type: string, pattern: '^(a+)+$'}}]}
 """
@@ -97,6 +102,16 @@ def valid_parameters_reach_the_backend_unchanged(world, _):
         assert violations(gateway, target, method="GET") is None, target
     assert violations(gateway, "/t/maps/a.gif/;at=a,b,c", method="GET") == 'path type: must be "png", path at: must have at most 2 items'
     assert violations(gateway, "/t/boats/anna", method="GET")
+    return gateway
+
+
+@story
+def adjacent_parameters_need_a_split_that_is_valid(world, _):
+    gateway = enforcing(world, document("Trips", "/t", TRIPS))
+    for text in ("12", "12.json", "121.xml"):
+        assert violations(gateway, "/t/tickets/" + text, method="GET") is None, text
+    for text in ("121", "12.csv", "x.json", ".json", "1%20"):
+        assert violations(gateway, "/t/tickets/" + text, method="GET") == "path {id}{suffix}: must have a valid value for each parameter", text
     return gateway
 
 

@@ -28,18 +28,24 @@ static bool header_is_ignored(const struct compilation *k, const char *name)
 	       str_eq_nocase(name, "Authorization") || str_eq_nocase(name, k->jwt_header);
 }
 
-/* False: the template lacks the parameter, or nothing separates it from another one. */
+/* False: the template lacks the parameter, or has too many side by side. */
 static bool position_find(struct arena *a, const char *template, struct contract_parameter *p)
 {
 	const char *at = strstr(template, arena_printf(a, "{%s}", p->name));
+	uint32_t n_behind = 0;
 
-	if (!at || at[-1] == '}' || at[strlen(p->name) + 2] == '{')
+	if (!at)
 		return false;
 	for (const char *c = template + 1; c < at; c++) {
 		p->segment += *c == '/';
 		p->slot = *c == '/' ? 0 : p->slot + (*c == '}' && c[1] != '{');
+		if (*c == '}')
+			p->part = c[1] == '{' ? p->part + 1 : 0;
 	}
-	return true;
+	for (const char *end = strchr(at, '}'); end && end[1] == '{'; end = strchr(end + 1, '}'))
+		n_behind++;
+	p->n_parts = p->part + n_behind > 0 ? p->part + n_behind + 1 : 0;
+	return p->n_parts <= PARAMETERS_MAX_ADJACENT;
 }
 
 /* A style of another location counts as the default of this one. */

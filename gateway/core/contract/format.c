@@ -269,6 +269,8 @@ static const struct row parameter_rows[] = {
 	{ "schema", ROW_INDEX, ONE(schema), INDEX(schemas, n_schemas, "schema") },
 	{ "segment", ROW_NUMBER, ONE(segment), RANGE(0, CONTRACT_MAX_SEGMENTS) },
 	{ "slot", ROW_NUMBER, ONE(slot), RANGE(0, CONTRACT_MAX_TEXT) },
+	{ "parts", ROW_NUMBER, ONE(n_parts), RANGE(0, PARAMETERS_MAX_ADJACENT) },
+	{ "part", ROW_NUMBER, ONE(part), RANGE(0, PARAMETERS_MAX_ADJACENT - 1) },
 	{ "variant", ROW_NUMBER, ONE(variant), RANGE(0, CONTRACT_MAX_OPERATIONS) },
 	{ 0 } };
 static const struct form parameter_form = { parameter_rows, sizeof(OF), parameter_finish };

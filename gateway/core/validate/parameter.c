@@ -29,6 +29,8 @@ bool parameter_finish(struct loader *l, void *object)
 
 	if (p->in >= PARAMETER_IN_FORM)
 		return field_bad(l, "in", "path, query, querystring, header or cookie");
+	if (p->n_parts > 0 && p->in != PARAMETER_IN_PATH)
+		return field_bad(l, "parts", "0 outside the path");
 	p->field = (struct style_field){
 		.name = span_of(p->in == PARAMETER_IN_HEADER ? str_lower(l->a, p->name) : p->name),
 		.style = p->style,
@@ -132,15 +134,68 @@ static struct pairs pairs_get(struct attempt *t, enum parameter_in in)
 
 /* ---- parameters ---- */
 
-static enum field_state path_decode(
-	struct attempt *t, const struct contract_parameter *p, struct value *ret)
+static struct span path_capture(struct attempt *t, const struct contract_parameter *p)
 {
 	const struct route_capture c =
 		route_capture(&t->decision->route, p->segment, p->slot, t->is_greedy);
 
 	t->has_shared_segment |= c.shares_segment;
 	t->decoder.escaping = ESCAPING_PATH;
-	return segment_decode(&t->decoder, c.sent, &p->field, ret) ? FIELD_FOUND : FIELD_MALFORMED;
+	return c.sent;
+}
+
+/* p is NULL if the document does not declare it. */
+static bool part_is_valid(struct decoder *d, const struct contract_parameter *p, struct span text)
+{
+	const struct schema_options options = { .steps = &d->steps };
+	struct value v;
+
+	return !p || !p->field.schema ||
+	       (segment_decode(d, text, &p->field, &v) &&
+		       schema_validate(d->a, p->field.schema, &v, &options, NULL) == SCHEMA_VALID);
+}
+
+/* Whether some split of the text gives each of the n parameters a valid value. */
+static bool parts_are_valid(struct decoder *d, const struct contract_parameter *const *parts,
+	size_t n, struct span text)
+{
+	if (n == 1)
+		return part_is_valid(d, *parts, text);
+	for (size_t i = text.n + 1; i-- > 0 && decoder_spend(d, 1);)
+		if (parts_are_valid(d, parts + 1, n - 1, span_from(text, i)) &&
+			part_is_valid(d, *parts, (struct span){ text.at, i }))
+			return true;
+	return false;
+}
+
+/* The first of the adjacent parameters in the list validates them all. */
+static void adjacent_validate(struct attempt *t, const struct contract_parameter *p,
+	const struct contract_parameter *first, const struct contract_parameter *end)
+{
+	const struct contract_parameter *parts[PARAMETERS_MAX_ADJACENT] = { 0 };
+	struct decoder *d = &t->decoder;
+	struct violations *found = d->violations;
+	struct violations of_splits = { 0 };
+	const char *place = "path ";
+	bool ok;
+
+	for (const struct contract_parameter *q = first; q < end; q++) {
+		if (q->n_parts == 0 || q->segment != p->segment || q->slot != p->slot)
+			continue;
+		if (q < p)
+			return;
+		parts[q->part] = q;
+	}
+	d->violations = &of_splits;
+	ok = parts_are_valid(d, parts, p->n_parts, path_capture(t, p));
+	d->violations = found;
+	d->problem = NULL;
+	if (ok || d->steps < 0)
+		return;
+	for (size_t i = 0; i < p->n_parts; i++)
+		place = arena_printf(d->a, "%s{%s}", place, parts[i] ? parts[i]->name : "");
+	violations_add(d->a, found,
+		(struct violation){ place, "style", "must have a valid value for each parameter" });
 }
 
 static enum field_state querystring_decode(
@@ -164,7 +219,8 @@ static enum field_state parameter_decode(
 	struct decoder *d = &t->decoder;
 
 	if (p->in == PARAMETER_IN_PATH)
-		return path_decode(t, p, ret);
+		return segment_decode(d, path_capture(t, p), &p->field, ret) ? FIELD_FOUND
+									     : FIELD_MALFORMED;
 	if (p->in == PARAMETER_IN_QUERYSTRING)
 		return querystring_decode(t, p, ret);
 	if (p->in == PARAMETER_IN_COOKIE)
@@ -202,7 +258,10 @@ static void variant_validate(struct attempt *t, const struct contract_parameter 
 		if (p->in != PARAMETER_IN_PATH && p->in != PARAMETER_IN_QUERYSTRING)
 			field_claim(d, pairs_get(t, p->in), &p->field);
 	for (const struct contract_parameter *p = first; p < end && d->steps >= 0; p++)
-		parameter_validate(t, p);
+		if (p->n_parts > 0)
+			adjacent_validate(t, p, first, end);
+		else
+			parameter_validate(t, p);
 	if (!decoder_spend(d, 1) && ret->n == 0)
 		decoder_report(d, "parameters");
 }

@@ -16,6 +16,7 @@ struct loader;
 
 enum {
 	PARAMETERS_MAX = 250000, /* of a document; references to path items multiply them */
+	PARAMETERS_MAX_ADJACENT = 8,
 };
 
 enum parameter_in {
@@ -43,6 +44,8 @@ struct contract_parameter {
 	size_t schema;	  /* index into contract.schemas; SIZE_MAX: any text */
 	uint32_t segment; /* in the path: the number of the template's segment, */
 	uint32_t slot;	  /* and of the parameter in that segment */
+	uint32_t n_parts; /* adjacent parameters, as in "{id}{suffix}", share a slot; else 0 */
+	uint32_t part;
 
 	/* Joined operations have different parameters, and a request satisfies those of one. The
 	 * parameters of a variant stand together. */
