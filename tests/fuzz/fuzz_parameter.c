@@ -2,9 +2,11 @@
  * a naive backend finds no invalid value of the parameter "n". */
 #include <string.h>
 
+#include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
 #include "gateway/core/validate/pair.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "toolkit/toolkit.h"
 
@@ -19,10 +21,11 @@ static const char document[] =
 	"x-apim-encoded-slashes: true\n"
 	"x-apim-validation: {requests: enforce}\n"
 	"paths:\n"
-	"  /v{a}.{b}-{c}/{m}/{l}:\n"
+	"  /v{a}{z}.{b}-{c}/{m}/{l}:\n"
 	"    get:\n"
 	"      parameters:\n"
 	"      - {name: a, in: path, schema: {type: integer}}\n"
+	"      - {name: z, in: path, schema: {enum: ['', rc]}}\n"
 	"      - {name: c, in: path, schema: {type: array, maxItems: 2}}\n"
 	"      - {name: m, in: path, style: matrix, explode: true, schema: {type: object}}\n"
 	"      - {name: l, in: path, style: label, schema: {type: array}}\n"
@@ -86,9 +89,13 @@ static struct core *core_make(void)
 	};
 	struct toolkit_diagnostics diagnostics = { 0 };
 	struct contract *c;
+	const char *text;
+	struct err err;
 
 	a = arena_new();
 	c = toolkit_compile(a, &in, &diagnostics);
+	text = c ? toolkit_contract_text(a, c) : "";
+	c = contract_load(a, text, strlen(text), &err);
 	if (!c)
 		abort();
 	return core_new(c, NULL);
