@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|kube-router...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|kube-router...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
@@ -12,6 +12,7 @@
 #   clients   the NATS clients of examples/events: from PyPI and npm
 #   frameworks  FastAPI and NestJS, which run the services of tests/e2e/stack: from PyPI and npm
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
+#   schemathesis  generates valid and invalid requests from a document: from PyPI
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
 set -euo pipefail
@@ -35,6 +36,7 @@ REDOC_SHA256=d9666cd5a1cb6c08c6d23f2433b025774a11354823d70357c8f506b988dac189
 GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
 VALIDATOR=jsonschema==4.26.0
+SCHEMATHESIS=schemathesis==4.32.5
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 OPA=opa-1.17.0-hfc2019e_0
@@ -93,6 +95,7 @@ install_references() {
 install_generator() { install_from_pypi "$1" "${GENERATOR[@]}"; }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
 install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
+install_schemathesis() { install_from_pypi "$1" "$SCHEMATHESIS"; }
 install_from_conda() { # FOLDER PACKAGE SHA256
 	curl -fsS --retry 2 --connect-timeout 10 -o "$1.conda" "$CONDA_FORGE/$2.conda"
 	sha256sum -c --quiet <<<"$3  $1.conda"
@@ -146,6 +149,7 @@ for name in "${names[@]}"; do
 	generator) key=$(key_of "${GENERATOR[@]}" "$(python3 -V)") ;;
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
 	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
+	schemathesis) key=$(key_of "$SCHEMATHESIS" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
 	opa) key=$(key_of "$OPA_SHA256") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
@@ -155,7 +159,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis kube-router)" >&2
 		exit 2
 		;;
 	esac
