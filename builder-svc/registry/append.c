@@ -168,15 +168,21 @@ static bool blob_upload(struct push *p, const struct blob *b, struct err *err)
 	       (!location || upload_finish(p, location, b, err));
 }
 
+static size_t copies; /* in progress, in all fibers */
+
+static bool copy_has_room(void)
+{
+	return copies < MAX_COPIES;
+}
+
 static bool layer_copy(
 	struct push *p, const char *digest, size_t size, const char *location, struct err *err)
 {
-	static size_t copies;
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct blob b = { 0 };
 	bool ok;
 
-	while (copies >= MAX_COPIES)
+	while (!copy_has_room())
 		fiber_wait();
 	copies++;
 	ok = (content_get(p->from, scratch, "blobs", digest, size, &b, err) ||
