@@ -46,9 +46,10 @@ $(SCRIPT_LOGS): $B/shellcheck/%.log: %
 	@sed -n 's|^\s*# shellcheck source=\(\S*\).*|$@: $$(wildcard \1 $(<D)/\1 deploy/local/\1)|p' $< >$@.d
 	@tools/check.sh $@ shellcheck -x -P SCRIPTDIR:deploy/local $<
 # In tests the static analyzer does not see that a failed assertion ends the test.
+# Elsewhere it has the budget of its shallow mode for each function: the default takes three times as long.
 $(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy
 	@tools/check.sh $@ clang-tidy --quiet --header-filter='/($(subst $(space),|,$(ADDED_H)))$$' $(if $(filter tests/%,$*),--checks='-clang-analyzer-*') \
-		$*.c -- $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
+		$*.c -- -Xclang -analyzer-config -Xclang max-nodes=75000 $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
 $B/ruff.log: $(ADDED_PY) | build/tools/linters
 	@tools/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
 $B/mypy.log: $(filter-out tests/%,$(ADDED_PY)) | build/tools/linters
