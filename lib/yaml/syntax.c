@@ -30,6 +30,9 @@ bool syntax_explain(const yaml_parser_t *parser, struct span text, struct err *e
 	const yaml_mark_t at =
 		is_encoding ? mark_at(text, parser->problem_offset) : parser->problem_mark;
 
+	if (span_starts_nocase(text, "//") || span_starts_nocase(text, "/*"))
+		return err_set(
+			err, ERR_INVALID, "line 1, column 1: JSON has no comments; remove them");
 	if (is_encoding && (!strstr(problem, "control") || parser->problem_value == 0))
 		err_set(err, ERR_INVALID, "not UTF-8 (%s); save the file as UTF-8", problem);
 	else if (parser->error == YAML_SCANNER_ERROR && parser->flow_level == 0 &&

@@ -225,6 +225,7 @@ static void usual_mistakes_have_their_line_and_remedy(void **state UNUSED)
 {
 	is_refused("a: 1\nb: 2\nc: gr\xfc\xdf\n", "line 3, column 6: not UTF-8");
 	is_refused("```yaml\na: 1\n```", "Markdown");
+	is_refused("// note\n{\"a\": 1}", "line 1, column 1: JSON has no comments");
 	is_refused("a:\xc2\xa0x\nb: 1", "no-break");
 	is_refused("a:\n  b:\n    c: 1\n   d: 2\n", "block that begins on line 2");
 	reads_as("\xef\xbb\xbf[\"\\ud83d\\ude00\"]", "[\"\xf0\x9f\x98\x80\"]");
