@@ -25,6 +25,14 @@ static bool expected(struct loading *l, const char *what)
 	return err_set(l->err, ERR_INVALID, "expected %s", what);
 }
 
+static bool memory_is_left(struct loading *l)
+{
+	const struct schema_set *set = l->set;
+
+	return set->max_mib == 0 || arena_used(set->a) + set->pattern_bytes <= set->max_mib << 20 ||
+	       err_set(l->err, ERR_LIMIT, "the schemas need more than %zu MiB", set->max_mib);
+}
+
 /* ---- schemas ---- */
 
 static struct schema *node_new(struct schema_set *set)
@@ -274,9 +282,11 @@ static bool pattern_get(struct loading *l, const char *text, const struct patter
 	if (*ret)
 		return true;
 	*ret = pattern_compile(l->a, text, l->err);
-	if (*ret)
-		map_set(l->a, &l->set->patterns, span_of(text), (void *)(uintptr_t)*ret);
-	return *ret != NULL;
+	if (!*ret)
+		return false;
+	map_set(l->a, &l->set->patterns, span_of(text), (void *)(uintptr_t)*ret);
+	l->set->pattern_bytes += pattern_bytes(*ret);
+	return memory_is_left(l);
 }
 
 static bool pattern_load(struct loading *l, const struct json *v, void *to)
@@ -513,7 +523,8 @@ static bool schema_fill(struct loading *l, const struct json *v, struct schema *
 		if (!k)
 			return err_set(l->err, ERR_INVALID, "%.60s: unknown keyword", json_key(m));
 		l->parent = v;
-		if (!k->load(l, m, (char *)group_get(l, s, k->group) + k->offset))
+		if (!k->load(l, m, (char *)group_get(l, s, k->group) + k->offset) ||
+			!memory_is_left(l))
 			return err_wrap(l->err, "%s", k->name);
 	}
 	return !s->object || properties_index(l, json_get(v, "required"), s->object);
@@ -527,6 +538,11 @@ struct schema_set *schema_set_new(struct arena *a)
 
 	set->a = a;
 	return set;
+}
+
+void schema_set_limit_memory(struct schema_set *set, size_t mib)
+{
+	set->max_mib = mib;
 }
 
 const struct schema *schema_set_add(

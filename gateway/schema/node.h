@@ -143,6 +143,8 @@ struct schema_set {
 	size_t n_loaded;
 	struct vec nodes;    /* struct schema *: all */
 	struct map patterns; /* by text */
+	size_t pattern_bytes;
+	size_t max_mib; /* 0: no limit */
 };
 
 /* NULL: neither properties nor required has the name. */

@@ -105,6 +105,21 @@ const char *pattern_text(const struct pattern *p)
 	return p->text;
 }
 
+static size_t program_bytes(const struct program *p)
+{
+	size_t compiled = 0;
+	size_t native = 0;
+
+	(void)pcre2_pattern_info(p->code, PCRE2_INFO_SIZE, &compiled);
+	(void)pcre2_pattern_info(p->code, PCRE2_INFO_JITSIZE, &native);
+	return compiled + native;
+}
+
+size_t pattern_bytes(const struct pattern *p)
+{
+	return program_bytes(&p->ecma) + (p->perl.code ? program_bytes(&p->perl) : 0);
+}
+
 static int search_count(pcre2_callout_block *block, void *arg)
 {
 	struct search *s = arg;

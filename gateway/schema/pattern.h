@@ -29,6 +29,7 @@ void pattern_memory_fini(struct pattern_memory *m);
 const struct pattern *pattern_compile(
 	struct arena *a, const char *text, struct err *err) MUST_CHECK;
 const char *pattern_text(const struct pattern *p);
+size_t pattern_bytes(const struct pattern *p); /* of its code, which is outside the arena */
 
 /* Searches UTF-8 text, and subtracts the work from *steps. They end below 0 if the search ran out
  * of steps or memory. A search that is not strict also accepts Perl's reading of ".", \s and "[]".

@@ -33,6 +33,9 @@ enum {
 
 struct schema_set *schema_set_new(struct arena *a); /* lives as long as the arena */
 
+/* Makes schema_set_add fail with ERR_LIMIT once the arena and the patterns take more than that. */
+void schema_set_limit_memory(struct schema_set *set, size_t mib);
+
 /* Loads the next entry of the list. Refuses an unknown keyword, so none is ever ignored. */
 const struct schema *schema_set_add(
 	struct schema_set *set, const struct json *entry, struct err *err) MUST_CHECK;

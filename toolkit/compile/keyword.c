@@ -193,10 +193,11 @@ static void value_write(struct keyword_reader *k, const struct json *v, struct s
 
 static void value_add(struct keyword_reader *k, struct json *list, const struct json *v)
 {
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct str s;
 
-	str_init(&s, k->a, JSON_MAX_TEXT);
-	value_write(k, v, &s);
+	str_init(&s, scratch, JSON_MAX_TEXT);
+	value_write(&(struct keyword_reader){ .r = k->r, .a = scratch }, v, &s);
 	json_add_str(k->a, list, s.ptr);
 }
 

@@ -7,6 +7,7 @@
 
 enum {
 	MAX_DYNAMIC_ANCHORS = 32, /* of a resource: each entry inside it lists them */
+	MAX_LIST = 50 * 1000,	  /* names or values of one keyword: a name has a hash of 16 bits */
 };
 
 static bool keyword_has_effect(const char *name);
@@ -373,9 +374,14 @@ static void keyword_lower(struct lowering *l, struct located s, const struct key
 	const struct json *v, struct json *o)
 {
 	const struct place p = place_member(l->k.r, s.place, v);
-	struct json *value = k->lower ? k->lower(l, s, p) : k->read(&l->k, p);
 	const char *name = k->target ? k->target : k->name;
+	struct json *value;
 
+	if (json_len(v) > MAX_LIST) {
+		(void)keyword_refuse(&l->k, p, "has more than %d entries; remove some", MAX_LIST);
+		return;
+	}
+	value = k->lower ? k->lower(l, s, p) : k->read(&l->k, p);
 	if (str_eq(k->name, "items") && json_get(s.place.at, "prefixItems"))
 		name = "additionalItems";
 	if (value)

@@ -9,6 +9,10 @@
 #include "toolkit/compile/lower.h"
 #include "toolkit/openapi/reference.h"
 
+enum {
+	MAX_LOADED_MIB = 32, /* in a gateway, and for a moment in the operator */
+};
+
 struct schemas *schemas_new(struct arena *a)
 {
 	struct schemas *all = arena_alloc(a, sizeof(*all));
@@ -146,11 +150,13 @@ static void entries_check(const struct schemas *all, struct arena *scratch)
 				scratch, "more than %d schemas are in use", SCHEMA_MAX_ENTRIES));
 		return;
 	}
+	schema_set_limit_memory(set, MAX_LOADED_MIB);
 	vec_foreach (const struct schema_entry *, e, &all->entries) {
 		const struct json *v = json_parse(scratch, e->text, strlen(e->text), &err);
 
 		if (!v || !schema_set_add(set, v, &err)) {
-			entry_refuse(e, "InvalidSchema", err.msg);
+			entry_refuse(e, err.code == ERR_LIMIT ? "LimitExceeded" : "InvalidSchema",
+				err.msg);
 			return;
 		}
 		arena_reset(scratch);

@@ -300,6 +300,27 @@ static void json_has_the_same_limit_of_values_as_yaml(void **state UNUSED)
 	assert_non_null(strstr(first_diagnostic(), "more than 750,000 values"));
 }
 
+/* Item i of the list is `before`, i and `after`. */
+static const char *large_compile(const char *keyword, const char *before, const char *after, int n)
+{
+	struct str s;
+
+	str_init(&s, a, 1 << 22);
+	str_addf(&s, "Root: {%s: {", keyword);
+	for (int i = 0; i < n; i++)
+		str_addf(&s, "%s%d%s,", before, i, after);
+	str_add(&s, "}}");
+	return text_compile(document("3.1.0", s.ptr));
+}
+
+static void schemas_that_need_too_much_time_or_memory_are_refused(void **state UNUSED)
+{
+	assert_null(large_compile("properties", "p", ": true", 50001));
+	assert_non_null(strstr(first_diagnostic(), "Root.properties: has more than 50000 entries"));
+	assert_null(large_compile("patternProperties", "'(\\S|", "){1,200}': true", 2000));
+	assert_non_null(strstr(first_diagnostic(), "need more than 32 MiB"));
+}
+
 static int start(void **state UNUSED)
 {
 	a = arena_new();
@@ -326,6 +347,7 @@ int main(void)
 		cmocka_unit_test(an_error_names_the_line_and_the_value),
 		cmocka_unit_test(a_schema_is_in_the_contract_once_in_any_order_of_the_document),
 		cmocka_unit_test(json_has_the_same_limit_of_values_as_yaml),
+		cmocka_unit_test(schemas_that_need_too_much_time_or_memory_are_refused),
 	};
 
 	return cmocka_run_group_tests(tests, start, stop);
