@@ -40,8 +40,6 @@ def add_features(field: Field, contract: Any) -> None:
              "small": [1], "valid": [1] * 300_000, "invalid": [*[1] * 300_000, "x"], "costly": "a" * 60 + "!"}
     for name, content in files.items():
         (field.work / name).write_text(json.dumps(content))
-    (field.work / "bomb").write_bytes(gzip.compress(b" " * 100_000_000))
-    (field.work / "endless").write_bytes(b'--b\r\nContent-Disposition: form-data; name="a"\r\n\r\n' + b"%-" * 1_000_000)
 
 
 def flood(path: str, arguments: list[str], server: Any) -> None:
@@ -116,6 +114,8 @@ def cell(field: Field, abuse: Callable[[Any], None], pair: Any, body: bytes | No
 def measure(options: Any, servers: list[Any]) -> str:
     field = Field(options, servers)
     token, work, item = field.header.split(": ")[1], field.work, ITEMS + "1"
+    (work / "bomb").write_bytes(gzip.compress(b" " * 100_000_000))
+    (work / "endless").write_bytes(b'--b\r\nContent-Disposition: form-data; name="a"\r\n\r\n' + b"%-" * 1_000_000)
     common = {"forged JWTs": functools.partial(flood, item, [token[:-20] + "########" + token[-12:]]),
               "calls beyond a rate limit": functools.partial(flood, "/bench/v1/few/items/1", [token]),
               "TLS handshakes": functools.partial(handshakes)}
