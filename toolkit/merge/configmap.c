@@ -128,9 +128,10 @@ bool configmap_merge(struct arena *a, const struct json *configmap, const char *
 {
 	const size_t before = arena_used(a);
 	struct entries all = { .a = a };
-	struct vec roots;
+	struct vec roots = { 0 };
 
-	if (!entries_read(&all, configmap, prefix, err) || !roots_find(&all, &roots, err))
+	if (!entries_read(&all, configmap, prefix, err) || !roots_find(&all, &roots, err) ||
+		roots.n == 0)
 		return false;
 	for (size_t i = 0; i < roots.n && i < MAX_ROOTS; i++) {
 		const struct toolkit_document *whole = root_merge(&all, roots.at[i], &roots);

@@ -198,8 +198,13 @@ static struct node node_get(struct node object, const char *key)
 
 static struct node node_follow(struct merge *m, struct node n)
 {
-	for (int i = 0; i < JSON_MAX_DEPTH && target_find(m, node_get(n, "$ref")).v; i++)
-		n = target_find(m, node_get(n, "$ref"));
+	for (int i = 0; i < JSON_MAX_DEPTH; i++) {
+		const struct node target = target_find(m, node_get(n, "$ref"));
+
+		if (!target.v)
+			break;
+		n = target;
+	}
 	return n;
 }
 

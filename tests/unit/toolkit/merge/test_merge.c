@@ -7,6 +7,8 @@
 #include "toolkit/merge/configmap.h"
 #include "toolkit/merge/merge.h"
 
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): documents are joined from literals
+
 #define HEAD "openapi: 3.1.0\ninfo: {title: T, version: 1.10}\nx-wso2-basePath: /t\n"
 #define OPEN HEAD "x-wso2-production-endpoints: 'http://b'\nx-wso2-disable-security: true\n"
 #define POST(schema) "{post: {requestBody: {content: {application/json: {schema: " schema "}}}}}"
@@ -210,6 +212,8 @@ static void any_split_of_the_schemas_gives_the_same_document(void **state UNUSED
 		split_and_merge();
 	}
 }
+
+// NOLINTEND(bugprone-suspicious-missing-comma)
 
 int main(void)
 {
