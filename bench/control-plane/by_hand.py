@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares the operator with the same objects applied by hand, on a running cluster, and prints tables.
 
-usage: speed.py [--runs 5] [--apis 50] [--idle 1000] [section...]
+usage: by_hand.py [--runs 5] [--apis 50] [--idle 1000] [section...]
 sections: kaniko direct burst upgrade crowd   (default: all)
 
 The cluster needs the sample's backend, Service products of namespace default (make demo). The operator's builder and runtime image are
