@@ -120,7 +120,7 @@ static struct json *ref_lower(struct lowering *l, struct located s, struct place
 static struct json *dynamic_ref_lower(struct lowering *l, struct located s, struct place p)
 {
 	struct json *o = json_object(l->k.a);
-	struct located target;
+	struct located target = { 0 };
 	const char *fragment;
 	const char *anchor;
 

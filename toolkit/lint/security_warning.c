@@ -67,7 +67,7 @@ static void scope_check(struct reader *r, const struct model_operation *op)
 {
 	const struct place p = place_get(r, op->place, "x-scope");
 
-	if (!json_is_str(p.at) || !model_security_is_own(op))
+	if (!json_is_str(p.at) || !op->security || !model_security_is_own(op))
 		return;
 	vec_foreach (const char *, scope, &op->security->scopes)
 		if (!str_eq(scope, json_str(p.at)) &&
