@@ -222,12 +222,12 @@ test_a_generated_document_gets_backend_and_base_path_from_flags() {
 	echo '{"openapi": "3.1.0", "info": {"title": "Orders", "version": "0.1.0"}, "paths": {"/status": {"get": {"operationId": "status"}}}}' >"$TMP/openapi.json"
 	fails "$apictl" add api -n orders -f "$TMP/openapi.json" --backend orders:8000
 	"$apictl" add api -n orders -f "$TMP/openapi.json" --backend http://orders:8000 --backend orders-next --base-path /orders/v1
-	is api orders '{.spec.basePath} {.spec.backends}' '/orders/v1 [{"url":"http://orders:8000"},{"targetEndpoint":"orders-next"}]'
+	expect '/orders/v1 [{"url":"http://orders:8000"},{"targetEndpoint":"orders-next"}]' k get api orders -o jsonpath='{.spec.basePath} {.spec.backends}'
 	k patch api orders --type merge -p '{"spec": {"operations": [{"match": "status", "open": true}]}}'
 	fails "$apictl" update api -n orders --base-path /health 2>"$TMP/said"
 	grep -q '^spec.basePath: "/health" is reserved' "$TMP/said"
 	"$apictl" update api -n orders --base-path /orders/v2
-	is api orders '{.spec.basePath} {.spec.backends[0].url} {.spec.operations[0].match}' '/orders/v2 http://orders:8000 status'
+	expect '/orders/v2 http://orders:8000 status' k get api orders -o jsonpath='{.spec.basePath} {.spec.backends[0].url} {.spec.operations[0].match}'
 	sed -i 's/"status"}/"state"}/' "$TMP/openapi.json"
 	fails "$apictl" update api -n orders -f "$TMP/openapi.json" 2>"$TMP/said"
 	grep -q '^spec.operations\[0\].match: "status" matches no operation' "$TMP/said"
