@@ -20,7 +20,8 @@ ADDED_PY := $(strip $(call added,'*.py'))
 HEADER_LOGS := $(HEADERS:%=$B/headers/%.log)
 SCRIPT_LOGS := $(SCRIPTS:%=$B/shellcheck/%.log)
 TIDY_LOGS   := $(ADDED_C:%.c=$B/clang-tidy/%.log)
-PYTHON_LOGS := $(if $(ADDED_PY),$B/ruff.log) $(if $(filter-out tests/%,$(ADDED_PY)),$B/mypy.log)
+MYPY_LOGS   := $(patsubst %/,$B/mypy/%.log,$(sort $(dir $(filter-out tests/%,$(ADDED_PY)))))
+PYTHON_LOGS := $(if $(ADDED_PY),$B/ruff.log) $(MYPY_LOGS)
 RULE_LOGS   := $B/layers.log $B/circles.log $B/links.log $B/pure.log $B/messages.log $B/clang-format.log $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
 
 $(HEADER_LOGS): $B/headers/%.log: %
@@ -52,16 +53,19 @@ $(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy
 		$*.c -- -Xclang -analyzer-config -Xclang max-nodes=75000 $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
 $B/ruff.log: $(ADDED_PY) | build/tools/linters
 	@tools/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
-$B/mypy.log: $(filter-out tests/%,$(ADDED_PY)) | build/tools/linters
-	@tools/check.sh $@ build/tools/linters/bin/mypy --ignore-missing-imports --cache-dir=$B/mypy $^
+# One run for each folder: scripts of different folders have the same names.
+.SECONDEXPANSION:
+$(MYPY_LOGS): $B/mypy/%.log: $$(filter $$(wildcard $$*/*.py),$(ADDED_PY)) | build/tools/linters
+	@tools/check.sh $@ build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=$B/mypy/cache $^
 
-.PHONY: check-headers check-layers check-links check-pure check-messages check-format check-shell
+.PHONY: check-headers check-layers check-links check-pure check-messages check-format check-python check-shell
 check-headers: $(HEADER_LOGS)
 check-layers: $B/layers.log $B/circles.log
 check-links: $B/links.log
 check-pure: $B/pure.log
 check-messages: $B/messages.log
 check-format: $B/clang-format.log
+check-python: $(PYTHON_LOGS)
 check-shell: $(SCRIPT_LOGS)
-check-headers check-layers check-links check-pure check-messages check-format check-shell:
+check-headers check-layers check-links check-pure check-messages check-format check-python check-shell:
 	$(Q)awk -f tools/count.awk $^

@@ -201,7 +201,8 @@ class Speed(Bench):
     def rollouts_under_load(self, names: list[str], begin: Callable[[], object]) -> tuple[float, int]:
         """Seconds until all gateways are replaced, and the number of failed requests."""
         before = {name: self.live(self.deployments, name)["spec"]["template"] for name in names}
-        done, statuses = threading.Event(), []
+        done = threading.Event()
+        statuses: list[int] = []
 
         def load() -> None:
             while not done.wait(0.05):
@@ -233,7 +234,7 @@ class Speed(Bench):
         finally:
             runtime_image_set(image)
 
-    def edits(self, name: str) -> float:
+    def edit_time(self, name: str) -> float:
         times = []
         for _ in range(self.runs * 4):
             generation, start = self.live(self.deployments, name)["metadata"]["generation"], time.monotonic()
@@ -249,13 +250,13 @@ class Speed(Bench):
         name, = self.many(1, "edited")
         self.api(name, replicas=0)
         self.api_watch.wait(f"{self.ns}/{name}", "ready", 60)
-        alone = self.edits(name)
+        alone = self.edit_time(name)
         others = self.many(self.args.idle, "idle", True)
         self.at_once(others, self.image(), replicas=0)
         for other in others:
             self.api_watch.wait(f"{self.ns}/{other}", "ready", 900)
         time.sleep(20)
-        self.row(f"one edit among {len(others):,} APIs without pods, against one edit alone", self.edits(name), alone, 1.1)
+        self.row(f"one edit among {len(others):,} APIs without pods, against one edit alone", self.edit_time(name), alone, 1.1)
 
 
 def builder_set(builder: str) -> None:
