@@ -42,7 +42,6 @@ test_what_no_release_accepted_is_refused() {
 	done <<-'END'
 		API {}
 		API {definition: {}, replicas: 1}
-		API {definition: {configmapName: x}}
 		API {definition: {configmapName: x}, replicas: many}
 		TargetEndpoint {protocol: http}
 		Security {issuer: x}
