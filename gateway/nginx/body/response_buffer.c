@@ -29,7 +29,7 @@ static struct buffer *buffer_of(const struct ctx *ctx)
 	return ctx->features[FEATURE_RESPONSE_BUFFER];
 }
 
-/* ---- which answers ---- */
+/* ---- which responses ---- */
 
 static struct span coding_of(const ngx_http_request_t *r)
 {
