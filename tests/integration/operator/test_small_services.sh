@@ -284,7 +284,7 @@ test_b2_a_missing_service_is_reported_until_it_exists() {
 	eventually is targetendpoint elsewhere '{.status.problem}' 'Service "elsewhere" has no port 80; add it there, or correct the TargetEndpoint'\''s port'
 	k patch service elsewhere --type=json -p '[{"op": "replace", "path": "/spec/ports/0/port", "value": 80}]'
 	eventually is targetendpoint elsewhere '{.status.problem}' ''
-	is targetendpoint elsewhere '{.status.requeue.intervalSeconds}' 60
+	is targetendpoint elsewhere '{.status.requeue.intervalSeconds}' '' # the watcher sees the Service
 	k delete targetendpoint,service elsewhere
 }
 
