@@ -14,7 +14,7 @@ import urllib.parse
 import yaml
 from devportal import PORTAL, Person, curl
 
-RUNS = 3
+RUNS = int(os.environ["RUNS"])
 PEERS = pathlib.Path(os.environ["TMP"]) / "peers"
 HEAD = '<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><body style="margin: 0">'
 PAGES = {
@@ -78,6 +78,7 @@ def measure(person: Person, name: str, peers_url: str) -> str:
     runs = [[load(person, url) for url in urls.values()] for _ in range(RUNS)]
     load(person, urls["portal"])
     size = person.driver.execute_script(BYTES)
+    print(title, runs, file=sys.stderr)
     if "SHOTS" in os.environ:
         for viewer, url in urls.items():
             shoot(person, url, pathlib.Path(os.environ["SHOTS"]) / f"{name}-{viewer}")

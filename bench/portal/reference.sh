@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # reference.sh DOCUMENT…: the time until an OpenAPI document is shown by the portal, by Scalar and by Redoc. To bench/results/portal-reference.md.
-# SHOTS=FOLDER: also screenshots of each, at 1440 and 390 pixels.
+# SHOTS=FOLDER: also screenshots of each, at 1440 and 390 pixels. RUNS=3: loads of each page.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 (($# > 0)) || { sed -n '2,3s/^# //p' "$0" >&2; exit 2; }
 mapfile -t documents < <(readlink -f "$@")
+"$here/../../deploy/local/counterparts.sh" markdown-it references >&2 # before shell.sh replaces $HOME, which has their cache
 [[ -n ${APISERVER:-} ]] || exec "$here/../../tests/integration/support/with-apiserver.sh" "$here/reference.sh" "${documents[@]}"
 # shellcheck source=tests/integration/support/shell.sh
 . "$here/../../tests/integration/support/shell.sh"
@@ -12,7 +13,6 @@ mapfile -t documents < <(readlink -f "$@")
 . tests/integration/support/services.sh
 # shellcheck source=tests/integration/support/portal.sh
 . tests/integration/support/portal.sh
-deploy/local/counterparts.sh markdown-it references >&2
 load=$(cut -d' ' -f1 /proc/loadavg)
 
 front=$(free_port)
@@ -22,7 +22,7 @@ start_portal portal "$TMP/http.sock" "https://127.0.0.1:$front"
 start_nginx "$TMP" "$front" "$(free_port)"
 start_listing
 
-export TMP PORTAL=https://127.0.0.1:$front PYTHONPATH=tests/integration/portal
+export RUNS=${RUNS:-3} TMP PORTAL=https://127.0.0.1:$front PYTHONPATH=tests/integration/portal
 python=(/usr/bin/python3 -B "$here/reference.py")
 mapfile -t names < <("${python[@]}" prepare "${documents[@]}")
 for name in "${names[@]}"; do
@@ -37,7 +37,7 @@ version_of() { sed -n "s/^$1=//p" deploy/local/counterparts.sh; }
 tee bench/results/portal-reference.md <<END
 # The portal's reference beside Scalar and Redoc
 
-The time until an API's page shows its title, in headless Chromium with an empty cache. Medians of three runs, in which the viewers take turns.
+The time until an API's page shows its title, in headless Chromium with an empty cache. The viewers take turns. Runs for each median: $RUNS.
 The portal draws its sidebar and the whole first view in that frame. Goals: 1 s for Adyen, 2 s for GitHub, and no slower than the other two.
 
 $figures

@@ -30,7 +30,7 @@ function container(token, options) {
 	return el(token.tag, {start: token.attrGet('start'), tabindex: token.tag === 'table' && 0})
 }
 
-// An image of another host would tell that host who reads the page, so it becomes a link.
+// An image of another host would reveal the reader to that host, so it becomes a link.
 function image(token, options) {
 	const source = options.image?.(token.attrGet('src'))
 	return source ? el('img', {src: source, alt: token.content}) : link(token.attrGet('src'), token.content || 'Image')
