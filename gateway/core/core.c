@@ -12,6 +12,7 @@
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
 #include "gateway/core/limit/throttle.h"
+#include "gateway/core/mcp/endpoint.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/core/validate/parameter.h"
@@ -180,9 +181,7 @@ static bool path_exists(struct decision *d)
 	struct span sent = d->target.sent;
 	struct span method = d->request->method_name;
 
-	if (d->request->is_for_key_manager ||
-		(d->route.api && d->route.api->transport.only ==
-					 (d->request->is_tls ? TRANSPORT_HTTP : TRANSPORT_HTTPS)))
+	if (d->route.api && !decision_reaches(d, d->route.api))
 		d->route = (struct route){ 0 };
 	if (operation_is_hidden(d))
 		d->route.path = NULL;
@@ -237,24 +236,6 @@ static bool method_exists(struct decision *d)
 		cors_preflight(d->a, d->route.api->cors, methods, d->request, &d->verdict->cors);
 	d->verdict->allow = allowed(d->a, methods);
 	return false;
-}
-
-static bool client_is_known(struct decision *d)
-{
-	if (d->route.api->transport.client_cert != CLIENT_CERT_MANDATORY ||
-		d->request->client_is_verified)
-		return true;
-	return decision_refuse(d, REFUSAL_NO_CLIENT_CERTIFICATE);
-}
-
-/* Where a certificate suffices, credentials that are sent all the same have to be good. */
-static bool credentials_are_needed(const struct decision *d)
-{
-	const struct contract_operation *op = d->verdict->operation;
-	struct span value;
-
-	return op->secured && (!op->optional || !d->request->client_is_verified ||
-				      decision_header(d, d->route.api->auth_header, &value) > 0);
 }
 
 static bool is_within_limits(struct decision *d)
@@ -320,7 +301,8 @@ static void forward(struct decision *d)
 
 static bool path_is_no_endpoint_of_ours(struct decision *d)
 {
-	return !health_handle(d) && !issue_handle(d);
+	return !health_handle(d) && !issue_handle(d) &&
+	       !(d->core->contract->serves_mcp && mcp_handle(d));
 }
 
 static bool caller_is_admitted(struct decision *d)
@@ -366,7 +348,7 @@ static bool (*const steps[])(struct decision *d) = {
 void core_decide(
 	struct core *core, struct arena *a, const struct core_request *r, struct verdict *ret)
 {
-	struct decision d = { .core = core, .a = a, .request = r, .verdict = ret };
+	struct decision d = { .core = core, .a = a, .request = r, .mcp = r->mcp, .verdict = ret };
 	size_t i = 0;
 
 	*ret = (struct verdict){ 0 };
@@ -376,6 +358,8 @@ void core_decide(
 		forward(&d);
 	else if (ret->status == 401)
 		challenges_add(&d);
+	if (d.mcp)
+		mcp_conclude(&d);
 }
 
 const struct deprecation *core_deprecation(const struct core *core, const struct contract_api *api)

@@ -3,6 +3,7 @@
 #include <openssl/evp.h>
 #include <strings.h>
 
+#include "gateway/core/cors.h"
 #include "gateway/core/fault.h"
 
 bool decision_refuse(struct decision *d, enum refusal_id refusal)
@@ -54,6 +55,21 @@ struct cache_key question_key(const struct core_question *q)
 bool decision_may_log_in(struct decision *d)
 {
 	return verdict_await(d->request, &(struct wait){ .kind = WAIT_LOGIN_BUDGET }, d->verdict);
+}
+
+bool decision_has_method(struct decision *d, enum method method, const char *allow)
+{
+	struct verdict *v = d->verdict;
+
+	if (d->request->method == method)
+		return true;
+	v->allow = span_of(allow);
+	if (d->request->method != METHOD_OPTIONS)
+		return decision_refuse(d, REFUSAL_NO_METHOD);
+	fault_text(200, "", v);
+	if (v->api->cors)
+		cors_preflight(d->a, v->api->cors, method, d->request, &v->cors);
+	return false;
 }
 
 size_t decision_header(const struct decision *d, const char *name, struct span *ret)

@@ -56,6 +56,7 @@ struct decision {
 	const struct token *token;	      /* in parts, in the cache, user or key */
 	const struct contract_issuer *issuer; /* NULL: not by a token */
 	bool is_opaque;			      /* a key manager knows the token */
+	struct mcp_exchange *mcp;
 	struct verdict *verdict;
 };
 
@@ -84,7 +85,21 @@ bool decision_may_log_in(struct decision *d);
 /* The number of headers of that name. *ret is the first, or empty. */
 size_t decision_header(const struct decision *d, const char *name, struct span *ret);
 
+/* The API exists on the listener that the request came to. */
+static inline bool decision_reaches(const struct decision *d, const struct contract_api *api)
+{
+	return !d->request->is_for_key_manager &&
+	       api->transport.only != (d->request->is_tls ? TRANSPORT_HTTP : TRANSPORT_HTTPS);
+}
+
+/* For an endpoint of the gateway within verdict.api. False: the verdict is 405, or the response to
+ * OPTIONS. */
+bool decision_has_method(struct decision *d, enum method method, const char *allow);
+
 /* ---- steps ---- */
+
+bool client_is_known(struct decision *d); /* authenticate.c: by a certificate, if one is needed */
+bool credentials_are_needed(const struct decision *d);
 
 /* authenticate.c: the caller satisfies an entry of the operation's `security`. */
 bool caller_is_authorized(struct decision *d);

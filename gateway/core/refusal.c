@@ -252,6 +252,19 @@ const struct refusal_row refusals[REFUSALS] = {
 		.reason = "body of the backend not valid",
 		.message = "Bad Response" },
 
+	/* MCP. */
+	[REFUSAL_MCP_ORIGIN] = { .status = 403,
+		.code = 900908,
+		.reason = "origin not allowed",
+		.description = "The API's CORS settings do not allow this Origin" },
+	[REFUSAL_MCP_MEDIA_TYPE] = { .status = 415,
+		.code = 415,
+		.reason = "MCP message is not JSON",
+		.description = "The Content-Type must be application/json" },
+	[REFUSAL_MCP_MESSAGE] = { .status = 400, .code = 400, .reason = "MCP message not valid" },
+	[REFUSAL_MCP_METHOD] = { .status = 404, .code = 404, .reason = "no such MCP method" },
+	[REFUSAL_MCP_ARGUMENTS] = { .status = 400, .code = 400, .reason = "arguments not valid" },
+
 	/* Limits. */
 	[REFUSAL_API_LIMIT] = { .status = 429, .code = 900800, .reason = "limit of the API" },
 	[REFUSAL_OPERATION_LIMIT] = { .status = 429,

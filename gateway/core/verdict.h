@@ -14,6 +14,7 @@
 
 struct arena;
 struct pairs;
+struct mcp_exchange;
 struct window_use;
 
 struct core_request {
@@ -39,6 +40,8 @@ struct core_request {
 	int64_t body_length;	 /* as announced; -1: a body of unknown length follows */
 	const struct span *body; /* after WAIT_BODY: all of it; NULL before */
 	struct span early_body;	 /* all of an unread body, if it came with the headers */
+
+	struct mcp_exchange *mcp; /* of the last verdict about this request */
 };
 
 /* What every answer to a request says about origins; see cors.h. */
@@ -51,11 +54,12 @@ struct cors {
 };
 
 enum verdict_kind {
-	VERDICT_FORWARD, /* to the backend */
-	VERDICT_RELAY,	 /* to the key manager, as it is */
-	VERDICT_ANSWER,	 /* status and body below */
-	VERDICT_HEALTH,	 /* /health */
-	VERDICT_WAIT,	 /* decide again when the result of verdict.wait is there */
+	VERDICT_FORWARD,   /* to the backend */
+	VERDICT_RELAY,	   /* to the key manager, as it is */
+	VERDICT_ANSWER,	   /* status and body below */
+	VERDICT_HEALTH,	   /* /health */
+	VERDICT_WAIT,	   /* decide again when the result of verdict.wait is there */
+	VERDICT_TOOL_CALL, /* replace the request by verdict.mcp->call, and decide again */
 };
 
 /* The state of a rate limit after a call. */
@@ -95,6 +99,8 @@ struct verdict {
 	struct cors cors; /* of any kind */
 
 	struct wait wait; /* VERDICT_WAIT */
+
+	struct mcp_exchange *mcp; /* of any kind; NULL: the request is for no MCP endpoint */
 
 	/* what is known, for logs and metrics (NULL/0 when not) */
 	const struct contract_api *api;

@@ -123,6 +123,24 @@ void compat_request_target_set(ngx_http_request_t *r, struct span target)
 	r->unparsed_uri = span_to_ngx(target);
 }
 
+void compat_request_line_set(ngx_http_request_t *r, enum method method, struct span target)
+{
+	static const ngx_uint_t methods[METHOD_OTHER] = { [METHOD_GET] = NGX_HTTP_GET,
+		[METHOD_POST] = NGX_HTTP_POST,
+		[METHOD_PUT] = NGX_HTTP_PUT,
+		[METHOD_DELETE] = NGX_HTTP_DELETE,
+		[METHOD_PATCH] = NGX_HTTP_PATCH,
+		[METHOD_OPTIONS] = NGX_HTTP_OPTIONS };
+	ngx_http_headers_in_t *in = &r->headers_in;
+
+	r->method = methods[method] ? methods[method] : NGX_HTTP_UNKNOWN;
+	r->method_name = span_to_ngx(span_of(method_name(method)));
+	r->unparsed_uri = span_to_ngx(target);
+	in->chunked = 0;
+	in->if_match = in->if_none_match = in->if_modified_since = in->if_unmodified_since = NULL;
+	in->range = in->if_range = NULL;
+}
+
 void compat_request_upgrade_drop(ngx_http_request_t *r)
 {
 	r->headers_in.upgrade = NULL;
@@ -233,6 +251,12 @@ bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r)
 	return u && !r->cache && u->length == 0 && !u->busy_bufs;
 }
 
+void compat_upstream_abandon(ngx_http_request_t *r)
+{
+	if (!r->upstream->buffering)
+		r->upstream->length = 0;
+}
+
 static void upstream_finalize_request(ngx_http_request_t *r, ngx_int_t rc)
 {
 	const struct upstream_handlers *h = handlers_of(r);
@@ -246,7 +270,8 @@ void compat_upstream_on_end(
 {
 	struct upstream_handlers *h = handlers_of(r);
 
-	h->finalize_request = r->upstream->finalize_request;
+	if (!h->ended)
+		h->finalize_request = r->upstream->finalize_request;
 	h->ended = ended;
 	r->upstream->finalize_request = upstream_finalize_request;
 }

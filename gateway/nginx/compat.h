@@ -41,6 +41,9 @@ ngx_chain_t *compat_request_body_take(ngx_http_request_t *r);
 void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body);
 void compat_request_target_set(ngx_http_request_t *r, struct span target);
 
+/* Makes it another request, whose body has been read. The client's conditions and ranges end. */
+void compat_request_line_set(ngx_http_request_t *r, enum method method, struct span target);
+
 /* A backend that switches protocols anyway is not followed. */
 void compat_request_upgrade_drop(ngx_http_request_t *r);
 
@@ -61,8 +64,12 @@ bool compat_upstream_request_rebuild(ngx_http_request_t *r);
 /* In a body filter: the buffers are the end of the backend's body, and their memory stays. */
 bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r);
 
+/* In a body filter: nginx reads no more of an unbuffered response, and closes its connection. */
+void compat_upstream_abandon(ngx_http_request_t *r);
+
 /* `ended` is called when nginx has finalized the upstream. If the header was held back, it may call
- * compat_upstream_header_unsend: nginx then sends its error, instead of closing the connection. */
+ * compat_upstream_header_unsend: nginx then sends its error, instead of closing the connection.
+ * A later call replaces `ended`. */
 void compat_upstream_on_end(
 	ngx_http_request_t *r, void (*ended)(ngx_http_request_t *r, ngx_int_t rc));
 void compat_upstream_header_unsend(ngx_http_request_t *r);

@@ -19,7 +19,8 @@ struct ctx {
 
 	/* Results of its steps. */
 	struct verdict verdict;
-	struct span body; /* when is_read */
+	struct mcp_exchange *mcp; /* NULL: the request is for no MCP endpoint */
+	struct span body;	  /* when is_read */
 	bool is_read;
 	struct span hooked;		      /* a hash of what hooks send to the backend */
 	const struct contract_target *target; /* that is being tried */
@@ -28,6 +29,7 @@ struct ctx {
 	/* What the response was, for log and metrics. */
 	enum refusal_id refusal;
 	int fault;
+	ngx_uint_t operation_status; /* before it became a result of MCP; 0: it did not */
 	const char *reason;
 	struct violations response_violations; /* that were only reported */
 	bool is_quiet;			       /* health and metrics */

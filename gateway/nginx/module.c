@@ -4,6 +4,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/nginx/apim.h"
+#include "gateway/nginx/body/mcp.h"
 #include "gateway/nginx/body/request_validation.h"
 #include "gateway/nginx/body/size_limit.h"
 #include "gateway/nginx/features.h"
@@ -263,6 +264,7 @@ static ngx_int_t postconfiguration(ngx_conf_t *cf)
 	if (!add_handler(cf, NGX_HTTP_ACCESS_PHASE, request_access) ||
 		!add_handler(cf, NGX_HTTP_LOG_PHASE, log_request))
 		return NGX_ERROR;
+	mcp_init(ngx_http_conf_get_module_main_conf(cf, ngx_http_apim_module));
 	response_init();
 	request_validation_init();
 	size_limit_init();

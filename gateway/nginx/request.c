@@ -6,6 +6,7 @@
 #include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/body/hook.h"
+#include "gateway/nginx/body/mcp.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
@@ -78,6 +79,8 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 	case VERDICT_HEALTH:
 		ctx->request->content_handler = health_handler;
 		return NGX_DECLINED;
+	case VERDICT_TOOL_CALL: /* request_decide has decided again */
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
 	case VERDICT_ANSWER:
 		break;
 	}
@@ -118,6 +121,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.body_length =
 			r->headers_in.chunked ? -1 : ngx_max(r->headers_in.content_length_n, 0),
 		.is_stream = ctx->is_grpc,
+		.mcp = ctx->mcp,
 	};
 }
 
@@ -138,6 +142,11 @@ static ngx_int_t request_decide(ngx_http_request_t *r, struct apim *m, struct ct
 	const struct core_request request = request_describe(r, ctx);
 
 	core_decide(m->core, ctx->arena, &request, &ctx->verdict);
+	ctx->mcp = ctx->verdict.mcp;
+	if (ctx->mcp && !mcp_verdict_apply(r, ctx))
+		return request_fail(ctx, REFUSAL_UNAVAILABLE);
+	if (ctx->verdict.kind == VERDICT_TOOL_CALL)
+		return request_decide(r, m, ctx);
 	counters_complain(r, m);
 	if (login_is_refunded(&ctx->verdict))
 		budget_finish(ctx, BUDGET_LOGIN, 0);

@@ -240,6 +240,8 @@ static void add_if_known(struct out *o, const struct line *l)
 		add_text(o, ",\"method\":", k->method);
 		add_text(o, ",\"path\":", k->path);
 	}
+	if (k->tool.n > 0)
+		add_text(o, ",\"tool\":", k->tool);
 	if (k->fault != 0)
 		add_number(o, ",\"fault\":", k->fault);
 	quota_write(o, ",\"quota\":", &l->quota);

@@ -199,6 +199,24 @@ static enum refusal_rank verdict_rank(const struct verdict *v)
 	return v->wait.kind == WAIT_ISSUER_KEYS ? RANK_FETCHING_KEYS : RANK_INTROSPECTING;
 }
 
+bool client_is_known(struct decision *d)
+{
+	if (d->route.api->transport.client_cert != CLIENT_CERT_MANDATORY ||
+		d->request->client_is_verified)
+		return true;
+	return decision_refuse(d, REFUSAL_NO_CLIENT_CERTIFICATE);
+}
+
+/* Where a certificate suffices, credentials that are sent all the same have to be good. */
+bool credentials_are_needed(const struct decision *d)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	struct span value;
+
+	return op->secured && (!op->optional || !d->request->client_is_verified ||
+				      decision_header(d, d->route.api->auth_header, &value) > 0);
+}
+
 bool caller_is_authorized(struct decision *d)
 {
 	const struct contract_operation *op = d->verdict->operation;

@@ -11,6 +11,7 @@
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/limit/per.h"
+#include "gateway/core/mcp/tool.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -240,7 +241,7 @@ bool api_finish(struct loader *l, void *object)
 	if (!contract_base_path_ok(api->base_path, l->err))
 		return err_wrap(l->err, "basePath");
 	return tier_finish(l, &api->tier) && tiers_finish(l, &api->rate_limits) &&
-	       paths_differ(l, api);
+	       paths_differ(l, api) && (!api->mcp || mcp_finish(l, api));
 }
 
 /* ---- the whole ---- */

@@ -27,6 +27,7 @@ struct contract_target;
 struct contract_authorization;
 struct contract_body;
 struct contract_example;
+struct contract_mcp;
 struct contract_parameter;
 struct contract_schema;
 struct header_rules;
@@ -300,6 +301,10 @@ enum error_format {
 	ERRORS_PROBLEM, /* RFC 9457 */
 };
 
+/* An API's MCP endpoint is below its base path. Its metadata has this prefix before both. */
+#define MCP_PATH "/mcp"
+#define MCP_METADATA_PATH "/.well-known/oauth-protected-resource"
+
 /* One OpenAPI document. */
 struct contract_api {
 	const char *title;
@@ -318,6 +323,7 @@ struct contract_api {
 	struct source_ranges *source_ranges;  /* NULL: every address may call */
 	struct header_rules *request_headers; /* NULL: no changes */
 	struct header_rules *response_headers;
+	struct contract_mcp *mcp; /* NULL: it has no MCP endpoint */
 	enum error_format errors;
 	bool compresses;
 	bool allows_encoded_slashes;
@@ -345,10 +351,11 @@ struct contract {
 					system's */
 	struct contract_target *targets; /* filled by the loader: all endpoints' URLs, each once */
 	size_t n_targets;
-	size_t n_operations; /* filled by the loader, as the next four */
+	size_t n_operations; /* filled by the loader, as the next five */
 	bool asks_for_certificates;
 	bool asks_for_authorization;
 	bool caches_responses;
+	bool serves_mcp;
 	bool compresses;
 	struct contract_words claims; /* filled by the loader: those that limits and headers use */
 	const struct contract_api

@@ -9,6 +9,7 @@
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
+#include "gateway/core/mcp/tool.h"
 #include "gateway/core/mock.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/core/validate/parameter.h"
@@ -39,6 +40,7 @@ static const char *const transports[] = { NULL, "http", "https" };
 static const char *const validation_levels[] = { NULL, "report", "enforce" };
 static const char *const client_certs[] = { NULL, "optional", "mandatory" };
 static const char *const error_formats[] = { NULL, "problem" };
+static const char *const mcp_outputs[] = { NULL, "object", "wrapped" };
 static const char *const limit_pers[] = { NULL, "claim", "header", "address" };
 
 const char *method_name(enum method m)
@@ -76,6 +78,11 @@ static bool text_is_scope(const char *text)
 static bool text_is_list_item(const char *text)
 {
 	return *text && span_is_printable(span_of(text)) && !strchr(text, ',');
+}
+
+static bool text_is_header_value(const char *text)
+{
+	return header_value_is_exact(span_of(text));
 }
 
 static bool limit_has_addresses(const void *limit)
@@ -432,6 +439,45 @@ static const struct form authorization_form = { authorization_rows, sizeof(OF),
 	authorization_finish };
 #undef OF
 
+#define OF struct mcp_argument
+static const struct row argument_rows[] = {
+	{ "key", ROW_TEXT, ONE(key), REQUIRED, VALID(mcp_name_is_valid, "a plain name") },
+	{ "name", ROW_TEXT, ONE(name), REQUIRED },
+	{ "in", ROW_WORD, ONE(in), REQUIRED, WORDS(parameter_in_names, "a location") },
+	{ "style", ROW_WORD, ONE(style), REQUIRED, WORDS(style_names, "a style") },
+	{ "explode", ROW_FLAG, ONE(explode) },
+	{ "required", ROW_FLAG, ONE(required) },
+	{ "list", ROW_FLAG, ONE(takes_list) },
+	{ "object", ROW_FLAG, ONE(takes_object) },
+	{ 0 } };
+static const struct form argument_form = { argument_rows, sizeof(OF), NULL };
+#undef OF
+
+#define OF struct mcp_tool
+static const struct row tool_rows[] = {
+	{ "name", ROW_TEXT, ONE(name), REQUIRED, VALID(mcp_name_is_valid, "a plain name") },
+	{ "operation", ROW_TEXT, ONE(operation_id), REQUIRED },
+	{ "template", ROW_TEXT, ONE(template), REQUIRED },
+	{ "definition", ROW_TEXT, ONE(definition), REQUIRED, .max = 2 * (int64_t)MCP_MAX_LIST_BYTES },
+	{ "bodyType", ROW_TEXT, ONE(body_type), VALID(text_is_header_value, "a media type") },
+	{ "accept", ROW_TEXT, ONE(accept), VALID(text_is_header_value, "a media type") },
+	{ "output", ROW_WORD, ONE(output), WORDS(mcp_outputs, "object or wrapped") },
+	{ "arguments", ROW_OBJECT, LIST(arguments, n_arguments, MCP_MAX_ARGUMENTS),
+		.form = &argument_form },
+	{ 0 } };
+static const struct form tool_form = { tool_rows, sizeof(OF), NULL };
+#undef OF
+
+#define OF struct contract_mcp
+static const struct row mcp_rows[] = {
+	{ "instructions", ROW_TEXT, ONE(instructions) },
+	{ "maxResultBytes", ROW_NUMBER, ONE(max_result_bytes), REQUIRED,
+		RANGE(MCP_MIN_RESULT_BYTES, MCP_MAX_RESULT_BYTES) },
+	{ "tools", ROW_OBJECT, LIST(tools, n_tools, MCP_MAX_TOOLS), REQUIRED, .form = &tool_form },
+	{ 0 } };
+static const struct form mcp_form = { mcp_rows, sizeof(OF), NULL };
+#undef OF
+
 #define OF struct contract_api
 static const struct row api_rows[] = {
 	{ "title", ROW_TEXT, ONE(title), REQUIRED },
@@ -459,6 +505,7 @@ static const struct row api_rows[] = {
 	{ "errors", ROW_WORD, ONE(errors), WORDS(error_formats, "problem") },
 	{ "compression", ROW_FLAG, ONE(compresses) },
 	{ "encodedSlashes", ROW_FLAG, ONE(allows_encoded_slashes) },
+	{ "mcp", ROW_POINTER, ONE(mcp), .form = &mcp_form },
 	{ "paths", ROW_OBJECT, LIST(paths, n_paths, CONTRACT_MAX_OPERATIONS), NOT_EMPTY,
 		.form = &path_form },
 	{ 0 } };

@@ -28,6 +28,7 @@ struct usage {
 	struct span key_id;
 	struct span method; /* of the operation, and its path as the document has it */
 	struct span path;
+	struct span tool; /* empty: it was no call of a tool */
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
 	uint32_t fault; /* 0: none */
@@ -38,7 +39,7 @@ struct usage {
 };
 
 enum {
-	USAGE_TEXTS = 8,
+	USAGE_TEXTS = 9,
 };
 
 /* The texts of a usage, in a fixed order; i < USAGE_TEXTS. */

@@ -229,6 +229,11 @@ bool body_is_admitted(struct arena *a, const struct contract *c, const struct co
 		fault_set(a, REFUSAL_BODY_COMPRESSED, ret);
 		return false;
 	}
+	if (hooked > 0 && r->body &&
+		r->body->n > hooked) { /* that of a tool call is not read here */
+		fault_set(a, REFUSAL_BODY_TOO_LARGE, ret);
+		return false;
+	}
 	if (hooked > 0)
 		return r->body || body_await(r, hooked, ret);
 	if (!ret->operation->request)

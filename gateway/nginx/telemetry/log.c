@@ -3,6 +3,7 @@
 #include <limits.h>
 
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/mcp/exchange.h"
 #include "gateway/nginx/client/drain.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
@@ -180,6 +181,8 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	}
 	if (v->operation)
 		add_text(l, ",\"operation\":", span_of(v->operation->id));
+	if (ctx->mcp && ctx->mcp->tool)
+		add_text(l, ",\"tool\":", span_of(ctx->mcp->tool->name));
 	add_text(l, ",\"issuer\":", v->issuer);
 	add_text(l, ",\"user\":", v->subject);
 	add_text(l, ",\"application\":", v->application);
@@ -205,8 +208,10 @@ static void add_request(struct line *l, ngx_http_request_t *r)
 	add(l, "\"");
 }
 
-static ngx_uint_t status_of(const ngx_http_request_t *r)
+static ngx_uint_t status_of(const ngx_http_request_t *r, const struct ctx *ctx)
 {
+	if (ctx && ctx->operation_status)
+		return ctx->operation_status;
 	return r->err_status ? r->err_status : r->headers_out.status;
 }
 
@@ -227,7 +232,7 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 
 	add_time(&l);
 	add_request(&l, r);
-	add_number(&l, ",\"status\":", status_of(r));
+	add_number(&l, ",\"status\":", status_of(r, ctx));
 	add_number(&l, ",\"bytes\":", (uint64_t)ngx_max(r->connection->sent, 0));
 	add_number(&l, ",\"ms\":", duration_ms(r));
 	add_text(&l, ",\"client\":",
@@ -250,18 +255,19 @@ ngx_int_t log_request(ngx_http_request_t *r)
 {
 	static char line[PIPE_BUF]; /* on the stack it would be cleared each time */
 	const struct ctx *ctx = ctx_get(r);
+	const ngx_uint_t status = status_of(r, ctx);
 
 	drain_prepare(r);
 	if (ctx && ctx->is_quiet)
 		return NGX_OK;
 	if (ctx)
 		counters_charge(r, apim_of(r), ctx);
-	metrics_request(apim_of(r), ctx, status_of(r), duration_ms(r));
+	metrics_request(apim_of(r), ctx, status, duration_ms(r));
 	if (ctx) {
-		usage_tell(r, apim_of(r), ctx, status_of(r), duration_ms(r));
-		trace_end(r, apim_of(r), ctx, status_of(r));
+		usage_tell(r, apim_of(r), ctx, status, duration_ms(r));
+		trace_end(r, apim_of(r), ctx, status);
 	}
-	cache_changed(apim_of(r), ctx, status_of(r));
+	cache_changed(apim_of(r), ctx, status);
 	write_line(line, format(r, ctx, line, sizeof(line)));
 	return NGX_OK;
 }

@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 #include <sys/un.h>
 
+#include "gateway/core/mcp/exchange.h"
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/nginx/telemetry/flush.h"
 
@@ -114,6 +115,7 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	u.operation = span_of(v->operation ? v->operation->id : NULL);
 	u.method = span_of(v->operation ? method_name(v->operation->method) : NULL);
 	u.path = span_of(v->operation ? v->path->template : NULL);
+	u.tool = span_of(ctx->mcp && ctx->mcp->tool ? ctx->mcp->tool->name : NULL);
 	u.backend_ms = (uint32_t)ngx_min(request_upstream_ms(r), UINT32_MAX);
 	n_waiting = write_record(&u);
 	n_records++;

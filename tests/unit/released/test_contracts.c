@@ -59,6 +59,7 @@ static void add_verdict(struct str *s, const struct verdict *v)
 		break;
 	case VERDICT_RELAY:
 	case VERDICT_HEALTH:
+	case VERDICT_TOOL_CALL:
 		str_addf(s, "kind %d", v->kind);
 		break;
 	}

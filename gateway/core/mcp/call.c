@@ -1,0 +1,480 @@
+#include "gateway/core/mcp/call.h"
+
+#include <ctype.h>
+
+#include "gateway/core/auth/apikey.h"
+#include "gateway/core/http/header.h"
+#include "gateway/core/mcp/message.h"
+#include "gateway/core/mcp/text.h"
+#include "lib/base/arena.h"
+
+enum {
+	MAX_BYTES = 4 * MCP_MAX_MESSAGE_BYTES, /* of each part of the request */
+	MAX_SHOWN_KEY = 64,
+};
+
+struct encoder {
+	struct arena *a;
+	const struct contract *contract;
+	const struct contract_api *api;
+	const struct mcp_tool *tool;
+	struct violations *violations;
+	const struct mcp_argument *argument; /* that is being written */
+	struct str *out;
+	const char *separator; /* before the next pair */
+};
+
+static void argument_refuse(struct encoder *e, const char *rule, const char *text)
+{
+	violations_add(e->a, e->violations, (struct violation){ e->argument->key, rule, text });
+}
+
+/* ---- text ---- */
+
+static void percent_add(struct str *s, struct span text, const char *kept)
+{
+	size_t from = 0;
+
+	for (size_t i = 0; i < text.n; i++) {
+		const unsigned char c = (unsigned char)text.at[i];
+
+		if (isalnum(c) || (c != '\0' && strchr(kept, c)))
+			continue;
+		str_addn(s, text.at + from, i - from);
+		str_addn(s,
+			(const char[]){
+				'%', "0123456789ABCDEF"[c >> 4], "0123456789ABCDEF"[c & 15] },
+			3);
+		from = i + 1;
+	}
+	str_addn(s, text.at + from, text.n - from);
+}
+
+static void text_add(struct encoder *e, struct span text)
+{
+	if (e->argument->in == PARAMETER_IN_HEADER) {
+		str_add_span(e->out, text);
+	} else if (e->argument->style != STYLE_COOKIE) {
+		percent_add(e->out, text, "-._~");
+	} else {
+		if (text.n > 0 && (!span_is_printable(text) || memchr(text.at, ';', text.n) ||
+					  memchr(text.at, '"', text.n)))
+			argument_refuse(
+				e, "style", "must be ASCII without blanks, quotes and \";\"");
+		str_add_span(e->out, text);
+	}
+}
+
+static struct span scalar_text(struct encoder *e, const struct value *v)
+{
+	if (v->type == VALUE_STRING || v->type == VALUE_NUMBER)
+		return value_span(v);
+	if (v->type == VALUE_BOOLEAN)
+		return span_of(v->n ? "true" : "false");
+	argument_refuse(e, "type", "can contain only strings, numbers and booleans");
+	return span_of("");
+}
+
+/* Backends decode before they split, so no escape protects a delimiter. */
+static void item_add(struct encoder *e, struct span text, char delimiter)
+{
+	if (text.n > 0 && memchr(text.at, delimiter, text.n))
+		argument_refuse(e, "style",
+			arena_printf(e->a, "cannot have \"%c\" within an item", delimiter));
+	text_add(e, text);
+}
+
+static void delimiter_add(struct encoder *e, char delimiter)
+{
+	if (strchr(",.=", delimiter))
+		str_addc(e->out, delimiter);
+	else
+		text_add(e, (struct span){ &delimiter, 1 });
+}
+
+/* A scalar, or the parts of a list or an object with a delimiter between them. */
+static void joined_add(struct encoder *e, const struct value *v, char delimiter, char equals)
+{
+	if (v->type != VALUE_ARRAY && v->type != VALUE_OBJECT) {
+		text_add(e, scalar_text(e, v));
+		return;
+	}
+	for (size_t i = 0; i < v->n; i++) {
+		const bool is_member = v->type == VALUE_OBJECT;
+
+		if (i > 0)
+			delimiter_add(e, delimiter);
+		if (is_member) {
+			item_add(e, value_span(&v->members[i].name), delimiter);
+			delimiter_add(e, equals);
+		}
+		item_add(e, scalar_text(e, is_member ? &v->members[i].value : &v->items[i]),
+			delimiter);
+	}
+}
+
+static void unnamed_add(struct encoder *e, const struct value *v)
+{
+	const enum parameter_style style = e->argument->style;
+	const bool explode = e->argument->explode;
+	char delimiter = ',';
+	struct str json;
+
+	if (style == STYLE_JSON) {
+		str_init(&json, e->a, MAX_BYTES);
+		str_add_value(&json, v);
+		e->out->overflow |= json.overflow;
+		text_add(e, (struct span){ json.ptr, json.len });
+		return;
+	}
+	if (style == STYLE_SPACE_DELIMITED)
+		delimiter = ' ';
+	else if (style == STYLE_PIPE_DELIMITED)
+		delimiter = '|';
+	else if (style == STYLE_TAB_DELIMITED)
+		delimiter = '\t';
+	else if (style == STYLE_LABEL && explode)
+		delimiter = '.';
+	joined_add(e, v, delimiter, (char)(explode ? '=' : delimiter));
+}
+
+/* ---- pairs ---- */
+
+static void pair_begin(struct encoder *e, struct span name)
+{
+	const enum parameter_in in = e->argument->in;
+
+	str_add(e->out, e->separator);
+	e->separator = in == PARAMETER_IN_COOKIE ? "; " : in == PARAMETER_IN_PATH ? ";" : "&";
+	percent_add(e->out, name, "-._~$");
+	str_addc(e->out, '=');
+}
+
+/* The members of an exploded object stand beside the other parameters, under names that the caller
+ * chooses. */
+static bool name_is_taken(const struct encoder *e, struct span name)
+{
+	const enum parameter_in in =
+		e->argument->in == PARAMETER_IN_QUERYSTRING ? PARAMETER_IN_QUERY : e->argument->in;
+	struct span keys;
+
+	for (size_t i = 0; i < e->tool->n_arguments; i++) {
+		const struct mcp_argument *other = &e->tool->arguments[i];
+
+		if (other != e->argument && other->in == in &&
+			name_may_mean(name, span_of(other->name), &keys))
+			return true;
+	}
+	return mcp_place_is_reserved(e->contract, e->api, in, name);
+}
+
+/* name=1&name=2 for a list, and name[key]=1 for an object. */
+static void nested_add(struct encoder *e, struct span name, const struct value *v)
+{
+	if (v->type == VALUE_NULL || e->out->overflow)
+		return;
+	if (v->type != VALUE_ARRAY && v->type != VALUE_OBJECT) {
+		pair_begin(e, name);
+		text_add(e, scalar_text(e, v));
+		return;
+	}
+	if (name.n > CONTRACT_MAX_TEXT / 16) {
+		argument_refuse(e, "style", "has a name that is too long");
+		return;
+	}
+	for (size_t i = 0; i < v->n && v->type == VALUE_ARRAY; i++)
+		nested_add(e,
+			v->items[i].type & (VALUE_ARRAY | VALUE_OBJECT)
+				? span_of(arena_printf(e->a, "%.*s[%zu]", (int)name.n, name.at, i))
+				: name,
+			&v->items[i]);
+	for (size_t i = 0; i < v->n && v->type == VALUE_OBJECT; i++) {
+		const struct span key = value_span(&v->members[i].name);
+
+		if (memchr(key.at, '[', key.n) || memchr(key.at, ']', key.n) ||
+			memchr(key.at, '\0', key.n))
+			argument_refuse(e, "style", "cannot have brackets in the name of a member");
+		nested_add(e,
+			span_of(arena_printf(
+				e->a, "%.*s[%.*s]", (int)name.n, name.at, (int)key.n, key.at)),
+			&v->members[i].value);
+	}
+}
+
+static void members_add(struct encoder *e, const struct value *object)
+{
+	if (object->n > MCP_MAX_ARGUMENTS) {
+		argument_refuse(e, "maxProperties", "has too many members");
+		return;
+	}
+	for (size_t i = 0; i < object->n; i++) {
+		const struct span name = value_span(&object->members[i].name);
+
+		if (name_is_taken(e, name))
+			argument_refuse(e, "style",
+				"has a member with the name of another parameter; remove it");
+		nested_add(e, name, &object->members[i].value);
+	}
+}
+
+static void pairs_add(struct encoder *e, const struct value *v)
+{
+	const struct mcp_argument *arg = e->argument;
+
+	if (arg->style == STYLE_JSON || (!arg->explode && arg->style != STYLE_DEEP_OBJECT)) {
+		pair_begin(e, span_of(arg->name));
+		unnamed_add(e, v);
+	} else if (v->type == VALUE_OBJECT && arg->style != STYLE_DEEP_OBJECT) {
+		members_add(e, v);
+	} else {
+		nested_add(e, span_of(arg->name), v);
+	}
+}
+
+/* ---- places ---- */
+
+static void path_value_add(struct encoder *e, const struct value *v)
+{
+	const size_t n_violations = e->violations->n;
+	const size_t before = e->out->len;
+
+	e->separator = ";";
+	if (e->argument->style == STYLE_LABEL)
+		str_addc(e->out, '.');
+	if (e->argument->style == STYLE_MATRIX)
+		pairs_add(e, v);
+	else
+		unnamed_add(e, v);
+	if (e->out->len == before && e->violations->n == n_violations)
+		argument_refuse(e, "minLength", "must not be empty");
+	else if (!e->api->allows_encoded_slashes && strstr(e->out->ptr + before, "%2F"))
+		argument_refuse(e, "style", "must not contain \"/\"");
+}
+
+static void path_add(struct encoder *e, const struct value *const *values)
+{
+	static const char kept[] = "-._~/:@!$&'()*+,=";
+	struct span rest = span_of(e->tool->template);
+
+	percent_add(e->out, span_of(e->api->base_path), kept);
+	while (rest.n > 0) {
+		const struct span literal = span_before(rest, '{');
+		const struct span name = span_before(span_from(rest, literal.n + 1), '}');
+
+		percent_add(e->out, literal, kept);
+		rest = span_from(rest, literal.n + name.n + 2);
+		for (size_t i = 0; i < e->tool->n_arguments; i++) {
+			e->argument = &e->tool->arguments[i];
+			if (values[i] && e->argument->in == PARAMETER_IN_PATH && name.n > 0 &&
+				span_is(name, e->argument->name))
+				path_value_add(e, values[i]);
+		}
+	}
+}
+
+/* All arguments of one place that consists of pairs. */
+static void place_add(struct encoder *e, enum parameter_in in, const struct value *const *values)
+{
+	for (size_t i = 0; i < e->tool->n_arguments; i++) {
+		e->argument = &e->tool->arguments[i];
+		if (values[i] && e->argument->in == in)
+			pairs_add(e, values[i]);
+	}
+}
+
+static void keys_add(struct encoder *e, struct span query)
+{
+	const struct contract_operation *op = e->tool->operation;
+	struct span key;
+
+	for (size_t i = 0; query.n > 0 && i < op->n_schemes; i++) {
+		const struct contract_scheme *s = &e->contract->schemes[op->schemes[i]];
+
+		if (s->in != KEY_IN_QUERY || !query_find(e->a, query, s->name, &key))
+			continue;
+		/* Two Securities may have their key in one place. */
+		query = query_without(e->a, query, s->name);
+		str_add(e->out, e->separator);
+		e->separator = "&";
+		str_add_url(e->out, s->name);
+		str_addc(e->out, '=');
+		percent_add(e->out, key, "-._~");
+	}
+}
+
+static void header_add(struct encoder *e, const struct value *v, struct mcp_call *ret)
+{
+	struct str value;
+
+	str_init(&value, e->a, MAX_BYTES);
+	e->out = &value;
+	unnamed_add(e, v);
+	e->out = NULL;
+	if (value.overflow || !header_value_is_exact((struct span){ value.ptr, value.len }))
+		argument_refuse(e, "style", "must be one line of text, without blanks at its ends");
+	ret->headers[ret->n_headers++] = (struct answer_header){ e->argument->name, value.ptr };
+}
+
+static void body_add(struct encoder *e, const struct value *v)
+{
+	if (e->argument->style == STYLE_JSON)
+		str_add_value(e->out, v);
+	else if (e->argument->style == STYLE_SIMPLE)
+		str_add_span(e->out, scalar_text(e, v));
+	else
+		pairs_add(e, v);
+}
+
+/* ---- the call ---- */
+
+static void shape_check(struct encoder *e, const struct value *v)
+{
+	const struct mcp_argument *arg = e->argument;
+
+	if (!v && arg->required)
+		argument_refuse(e, "required", "is required");
+	if (!v || arg->style == STYLE_JSON)
+		return;
+	if (v->type == VALUE_ARRAY && !arg->takes_list)
+		argument_refuse(e, "type", "must not be an array");
+	else if (v->type == VALUE_OBJECT && !arg->takes_object)
+		argument_refuse(e, "type", "must not be an object");
+	else if (v->type != VALUE_OBJECT && arg->style == STYLE_FORM && !*arg->name)
+		argument_refuse(e, "type", "must be an object");
+}
+
+static void unknown_refuse(struct encoder *e, struct span key)
+{
+	const char *shown = arena_dupn(e->a, key.at, key.n < MAX_SHOWN_KEY ? key.n : MAX_SHOWN_KEY);
+
+	/* The log shows violations, so one has no other text of the client than a plain name. */
+	violations_add(e->a, e->violations,
+		(struct violation){ mcp_name_is_valid(shown) ? shown : "arguments",
+			"additionalProperties", "is not an argument of this tool" });
+}
+
+/* One for each argument of the tool. Models send null for an argument that they leave out. */
+static const struct value **values_find(struct encoder *e, const struct value *arguments)
+{
+	const struct mcp_tool *t = e->tool;
+	const struct value **values =
+		arena_alloc(e->a, (t->n_arguments + 1) * sizeof(const struct value *));
+
+	for (size_t k = 0; arguments && k < arguments->n && e->violations->n < VIOLATIONS_MAX &&
+			   k <= MCP_MAX_ARGUMENTS;
+		k++) {
+		const struct value_member *m = &arguments->members[k];
+		size_t i = 0;
+
+		while (i < t->n_arguments && !span_is(value_span(&m->name), t->arguments[i].key))
+			i++;
+		if (i == t->n_arguments)
+			unknown_refuse(e, value_span(&m->name));
+		else if (m->value.type != VALUE_NULL)
+			values[i] = &m->value;
+	}
+	for (size_t i = 0; i < t->n_arguments; i++) {
+		e->argument = &t->arguments[i];
+		shape_check(e, values[i]);
+	}
+	return values;
+}
+
+static void part_begin(struct encoder *e, struct str *s)
+{
+	str_init(s, e->a, MAX_BYTES);
+	e->out = s;
+	e->separator = "";
+}
+
+static struct span part_end(struct encoder *e)
+{
+	const struct str *s = e->out;
+
+	if (s->overflow)
+		violations_add(e->a, e->violations,
+			(struct violation){ "arguments", "limit", "are too large" });
+	e->out = NULL;
+	return (struct span){ s->ptr, s->len };
+}
+
+/* The limits of any request. They are violations here, so that the model can act on them. */
+static void sizes_check(struct encoder *e, const struct mcp_call *call)
+{
+	size_t n = call->cookies.n;
+
+	for (size_t i = 0; i < call->n_headers; i++)
+		n += strlen(call->headers[i].name) + strlen(call->headers[i].value);
+	if (n > e->contract->max_header_bytes || call->target.n > e->contract->max_uri_bytes)
+		violations_add(e->a, e->violations,
+			(struct violation){
+				"arguments", "limit", "are too long for a URL or for headers" });
+}
+
+bool mcp_call_make(struct arena *a, const struct contract *c, const struct contract_api *api,
+	const struct mcp_tool *tool, const struct value *arguments, struct span query,
+	struct mcp_call *ret, struct violations *ret_violations)
+{
+	struct encoder e = {
+		.a = a, .contract = c, .api = api, .tool = tool, .violations = ret_violations
+	};
+	const struct value **values = values_find(&e, arguments);
+	struct str part;
+
+	if (ret_violations->n > 0)
+		return false;
+	*ret = (struct mcp_call){ .headers = arena_alloc(
+					  a, (tool->n_arguments + 2) * sizeof(*ret->headers)) };
+	part_begin(&e, &part);
+	path_add(&e, values);
+	e.separator = "?";
+	place_add(&e, PARAMETER_IN_QUERY, values);
+	place_add(&e, PARAMETER_IN_QUERYSTRING, values);
+	keys_add(&e, query);
+	ret->target = part_end(&e);
+
+	part_begin(&e, &part);
+	place_add(&e, PARAMETER_IN_COOKIE, values);
+	ret->cookies = part_end(&e);
+
+	part_begin(&e, &part);
+	place_add(&e, PARAMETER_IN_FORM, values);
+	for (size_t i = 0; i < tool->n_arguments; i++) {
+		e.argument = &tool->arguments[i];
+		if (values[i] && e.argument->in == PARAMETER_IN_BODY)
+			body_add(&e, values[i]);
+	}
+	ret->body = part_end(&e);
+
+	for (size_t i = 0; i < tool->n_arguments; i++) {
+		e.argument = &tool->arguments[i];
+		if (values[i] && e.argument->in == PARAMETER_IN_HEADER)
+			header_add(&e, values[i], ret);
+	}
+	sizes_check(&e, ret);
+	ret->headers[ret->n_headers++] =
+		(struct answer_header){ "Accept", tool->accept ? tool->accept : "*/*" };
+	if (ret->body.n > 0)
+		ret->headers[ret->n_headers++] =
+			(struct answer_header){ "Content-Type", tool->body_type };
+	return ret_violations->n == 0;
+}
+
+bool mcp_call_drops_header(const struct mcp_call *call, struct span name)
+{
+	static const char *const prefixes[] = { "mcp-", "content-", "content_", "if-" };
+	static const char *const names[] = { "accept-encoding", "expect", "last-event-id", "range",
+		"transfer-encoding", "upgrade" };
+
+	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
+		if (name.n > 0 && (*name.at | 0x20) == *prefixes[i] &&
+			span_starts_nocase(name, prefixes[i]))
+			return true;
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (name.n > 0 && (*name.at | 0x20) == *names[i] && span_is_nocase(name, names[i]))
+			return true;
+	for (size_t i = 0; i < call->n_headers; i++)
+		if (header_names_match(name, span_of(call->headers[i].name)))
+			return true;
+	return false;
+}

@@ -1,0 +1,278 @@
+#include "gateway/core/mcp/endpoint.h"
+
+#include "gateway/core/cors.h"
+#include "gateway/core/decision.h"
+#include "gateway/core/fault.h"
+#include "gateway/core/mcp/metadata.h"
+#include "gateway/core/mcp/result.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+static bool route_is_endpoint(const struct route *r)
+{
+	return r->api && r->api->mcp &&
+	       (span_is(r->rest, MCP_PATH) || span_is(r->rest, MCP_PATH "/"));
+}
+
+/* ---- the HTTP request ---- */
+
+/* A name that an attacker has rebound is its own origin, too. Only loopback names cannot be. */
+static bool origin_is_own_loopback(const struct decision *d, struct span origin)
+{
+	static const char *const names[] = { "localhost", "127.0.0.1", "[::1]" };
+	const struct span authority = span_from(origin, span_before(origin, ':').n + strlen("://"));
+	struct span host;
+
+	if (decision_header(d, "host", &host) != 1 || host.n != authority.n ||
+		memcmp(host.at, authority.at, host.n) != 0)
+		return false;
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		const struct span port = span_from(host, strlen(names[i]));
+
+		if (span_starts_nocase(host, names[i]) && (port.n == 0 || *port.at == ':'))
+			return true;
+	}
+	return false;
+}
+
+static bool origin_is_allowed(struct decision *d)
+{
+	struct span origin;
+	const size_t n = decision_header(d, "origin", &origin);
+
+	return n == 0 || d->verdict->cors.origin.n > 0 ||
+	       (n == 1 && origin_is_own_loopback(d, origin)) ||
+	       decision_refuse(d, REFUSAL_MCP_ORIGIN);
+}
+
+static bool body_is_read(struct decision *d)
+{
+	struct wait w = { .kind = WAIT_BODY, .body.max_bytes = MCP_MAX_MESSAGE_BYTES };
+	struct span type;
+
+	if (decision_header(d, "content-type", &type) != 1 ||
+		!span_is_nocase(span_trim(span_before(type, ';')), "application/json"))
+		return decision_refuse(d, REFUSAL_MCP_MEDIA_TYPE);
+	if (!d->request->body)
+		(void)verdict_await(d->request, &w, d->verdict);
+	return d->request->body != NULL;
+}
+
+static struct span header_get(const struct decision *d, const char *name)
+{
+	struct span value;
+	const size_t n = decision_header(d, name, &value);
+
+	return n == 0 ? (struct span){ 0 } : n == 1 ? value : span_of("");
+}
+
+static bool message_refuse(struct decision *d)
+{
+	const bool is_unknown = d->mcp->message.error.code == MCP_METHOD_NOT_FOUND;
+
+	return decision_refuse(d, is_unknown ? REFUSAL_MCP_METHOD : REFUSAL_MCP_MESSAGE);
+}
+
+static bool message_is_valid(struct decision *d)
+{
+	struct mcp_exchange *x = d->mcp;
+	struct mcp_headers headers;
+
+	if (x->has_message)
+		return true;
+	if (!origin_is_allowed(d) || !decision_has_method(d, METHOD_POST, "POST, OPTIONS") ||
+		!body_is_read(d))
+		return false;
+	headers = (struct mcp_headers){ header_get(d, "mcp-protocol-version"),
+		header_get(d, "mcp-method"), header_get(d, "mcp-name") };
+	x->has_message = mcp_message_read(d->a, &headers, *d->request->body, &x->message);
+	return x->has_message || message_refuse(d);
+}
+
+/* ---- the caller ---- */
+
+static bool caller_may_use(struct decision *d, const struct mcp_tool *tool)
+{
+	d->verdict->path = tool->path;
+	d->verdict->operation = tool->operation;
+	return client_is_known(d) && (!credentials_are_needed(d) || caller_is_authorized(d));
+}
+
+static enum mcp_access access_of(enum refusal_id refusal)
+{
+	if (refusal == REFUSAL_NONE)
+		return MCP_ACCESS_ALLOWED;
+	if (refusal == REFUSAL_SCOPE || refusal == REFUSAL_OPAQUE_SCOPE)
+		return MCP_ACCESS_LACKS_SCOPE;
+	return refusals[refusal].rank == RANK_FORBIDDEN ? MCP_ACCESS_FORBIDDEN : MCP_ACCESS_REFUSED;
+}
+
+static void listing_add(struct decision *d, const struct mcp_tool *tool)
+{
+	struct mcp_listing *l = &d->mcp->listing;
+	const struct verdict *v = d->verdict;
+	const enum refusal_rank rank = refusals[v->refusal].rank;
+	const enum mcp_access access = access_of(v->refusal);
+	const bool is_known = access == MCP_ACCESS_LACKS_SCOPE ||
+			      (access == MCP_ACCESS_ALLOWED && tool->operation->secured);
+
+	l->access[l->n_checked] = access;
+	l->has_failed_login |=
+		v->has_wrong_header || rank == RANK_INVALID || rank == RANK_UNAVAILABLE;
+	if (l->is_known || (!is_known && !v->refusal))
+		return;
+	if (!is_known && l->best && rank <= refusals[l->best->refusal].rank)
+		return;
+	l->is_known = is_known;
+	l->best = memcpy(arena_alloc(d->a, sizeof(*v)), v, sizeof(*v));
+}
+
+/* Checks the caller as a call of each tool would. False: it waits. */
+static bool listing_advance(struct decision *d, bool needs_all)
+{
+	const struct contract_mcp *mcp = d->mcp->api->mcp;
+	struct mcp_listing *l = &d->mcp->listing;
+
+	if (!l->access)
+		l->access = arena_alloc(d->a, (mcp->n_tools + 1) * sizeof(*l->access));
+	for (; l->n_checked < mcp->n_tools && (needs_all || !l->is_known); l->n_checked++) {
+		const struct mcp_tool *tool = &mcp->tools[l->n_checked];
+
+		/* No cache keeps invalid credentials, so they are checked only once. */
+		if (l->access[tool->login] == MCP_ACCESS_REFUSED) {
+			l->access[l->n_checked] = MCP_ACCESS_REFUSED;
+			continue;
+		}
+		decision_forget_refusal(d);
+		if (!caller_may_use(d, tool) && d->verdict->kind == VERDICT_WAIT)
+			return false;
+		listing_add(d, tool);
+	}
+	return true;
+}
+
+/* The caller has valid credentials for a tool, or all tools are open. */
+static bool caller_may_list(struct decision *d)
+{
+	const struct mcp_listing *l = &d->mcp->listing;
+	struct verdict *v = d->verdict;
+
+	if (!listing_advance(d, d->mcp->message.method == MCP_LIST))
+		return false;
+	decision_forget_refusal(d);
+	if (l->is_known) {
+		v->issuer = l->best->issuer;
+		v->subject = l->best->subject;
+		v->application = l->best->application;
+	} else if (l->best) {
+		*v = *l->best;
+	}
+	/* The list shows whether a guess was right, so it costs the client's budget. */
+	v->has_wrong_header = l->has_failed_login;
+	return l->is_known || !l->best;
+}
+
+/* ---- tool calls ---- */
+
+/* An argument such as ".." or "me" could lead to another operation. */
+static bool target_is_tools(struct decision *d, struct violations *ret)
+{
+	const struct mcp_exchange *x = d->mcp;
+	const struct route_table *table = d->core->routes;
+	struct route route = { 0 };
+	struct target target;
+	const char *why;
+
+	if (target_read(d->a, x->call.target, &target, &why)) {
+		route_find(table, &target, &route);
+		if (route.path == x->tool->path && !route_refusal(d->a, table, &route, &target) &&
+			!route_is_endpoint(&route) && !target_is_health(&target) &&
+			!span_is(target.path, "/apikey") &&
+			!span_starts_nocase(target.path, MCP_METADATA_PATH "/"))
+			return true;
+	}
+	for (size_t i = 0; i < x->tool->n_arguments; i++)
+		if (x->tool->arguments[i].in == PARAMETER_IN_PATH)
+			violations_add(d->a, ret,
+				(struct violation){ x->tool->arguments[i].key, "style",
+					"must be a plain identifier; this call would lead to another path" });
+	return false;
+}
+
+static void tool_call(struct decision *d)
+{
+	struct mcp_exchange *x = d->mcp;
+	struct verdict *v = d->verdict;
+	struct violations violations = { 0 };
+
+	if (mcp_call_make(d->a, d->core->contract, x->api, x->tool, x->message.arguments,
+		    d->target.query, &x->call, &violations) &&
+		target_is_tools(d, &violations)) {
+		v->kind = VERDICT_TOOL_CALL;
+		x->is_called = true;
+		return;
+	}
+	/* Violations name the tool's arguments, so only a caller of the tool gets them. */
+	if (!caller_may_use(d, x->tool))
+		return;
+	v->violations = violations;
+	fault_describe(d->a, REFUSAL_MCP_ARGUMENTS, violations_text(d->a, &violations), v);
+}
+
+static void message_handle(struct decision *d)
+{
+	struct mcp_exchange *x = d->mcp;
+	struct mcp_message *m = &x->message;
+
+	x->tool = m->method == MCP_CALL ? mcp_tool_find(x->api->mcp, m->tool) : NULL;
+	if (x->tool) {
+		tool_call(d);
+	} else if (!caller_may_list(d)) {
+		return;
+	} else if (m->method == MCP_CALL) {
+		m->error = (struct mcp_error){ MCP_INVALID_PARAMS,
+			"Unknown tool: tools/list has the names" };
+		(void)message_refuse(d);
+	} else if (m->method == MCP_NOTIFICATION) {
+		fault_text(202, "", d->verdict);
+	} else {
+		fault_text(200, mcp_result_of_method(d->a, x).at, d->verdict);
+		d->verdict->content_type = "application/json";
+	}
+}
+
+bool mcp_handle(struct decision *d)
+{
+	const struct contract_api *api = d->route.api;
+
+	if (d->mcp && d->mcp->is_called)
+		return false;
+	if (!route_is_endpoint(&d->route))
+		return mcp_metadata_handle(d);
+	if (!decision_reaches(d, api))
+		return false;
+	if (!d->mcp) {
+		d->mcp = arena_alloc(d->a, sizeof(*d->mcp));
+		d->mcp->api = api;
+	}
+	d->verdict->api = api;
+	if (api->cors)
+		cors_simple(api->cors, d->request, &d->verdict->cors);
+	if (message_is_valid(d))
+		message_handle(d);
+	return true;
+}
+
+void mcp_conclude(struct decision *d)
+{
+	struct verdict *v = d->verdict;
+
+	if (v->operation && mcp_refusal_is_challenge(v->refusal))
+		mcp_challenge_add(d, d->mcp->tool != NULL);
+	/* Another message is no call of the operation whose credentials it has needed. */
+	if (!d->mcp->tool) {
+		v->path = NULL;
+		v->operation = NULL;
+	}
+	v->mcp = d->mcp;
+}

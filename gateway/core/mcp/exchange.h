@@ -1,0 +1,35 @@
+/* One request to an API's MCP endpoint. It lasts through all decisions about that request. */
+#ifndef GATEWAY_CORE_MCP_EXCHANGE_H
+#define GATEWAY_CORE_MCP_EXCHANGE_H
+
+#include "gateway/core/mcp/call.h"
+#include "gateway/core/mcp/message.h"
+
+enum mcp_access {
+	MCP_ACCESS_UNKNOWN,
+	MCP_ACCESS_ALLOWED,
+	MCP_ACCESS_LACKS_SCOPE,
+	MCP_ACCESS_FORBIDDEN, /* for another reason, which may concern only this tool */
+	MCP_ACCESS_REFUSED,   /* the credentials are not valid */
+};
+
+/* The tools that a caller may use, as far as they were checked before the last wait. */
+struct mcp_listing {
+	enum mcp_access *access; /* one for each tool */
+	size_t n_checked;
+	struct verdict *best; /* has the caller, or else the refusal with the highest rank */
+	bool is_known;	      /* the caller's credentials are valid for a secured tool */
+	bool has_failed_login;
+};
+
+struct mcp_exchange {
+	const struct contract_api *api;
+	struct mcp_message message;
+	bool has_message;
+	struct mcp_listing listing;
+	const struct mcp_tool *tool; /* NULL: the message calls none */
+	struct mcp_call call;	     /* after VERDICT_TOOL_CALL */
+	bool is_called;		     /* the request has become that call */
+};
+
+#endif

@@ -1,0 +1,65 @@
+/* One JSON-RPC message of an MCP client: its body, checked against its headers.
+ *
+ * Version 2026-07-28 repeats version and capabilities in each request. Older clients send
+ * `initialize` first. Neither needs a session.
+ */
+#ifndef GATEWAY_CORE_MCP_MESSAGE_H
+#define GATEWAY_CORE_MCP_MESSAGE_H
+
+#include "gateway/schema/value.h"
+
+#define MCP_VERSION "2026-07-28"
+#define MCP_META "io.modelcontextprotocol/"
+
+enum {
+	MCP_MAX_MESSAGE_BYTES = 256 * 1024,
+};
+
+enum mcp_error_code {
+	MCP_PARSE_ERROR = -32700,
+	MCP_INVALID_REQUEST = -32600,
+	MCP_METHOD_NOT_FOUND = -32601,
+	MCP_INVALID_PARAMS = -32602,
+	MCP_HEADER_MISMATCH = -32020,
+	MCP_UNSUPPORTED_VERSION = -32022,
+};
+
+enum mcp_method {
+	MCP_NOTIFICATION,
+	MCP_INITIALIZE,
+	MCP_PING,
+	MCP_DISCOVER,
+	MCP_LIST,
+	MCP_CALL,
+};
+
+/* `at` is NULL if a header is absent. A repeated header is empty, and so matches nothing. */
+struct mcp_headers {
+	struct span version;
+	struct span method;
+	struct span name;
+};
+
+struct mcp_error {
+	int code; /* 0: none */
+	const char *text;
+};
+
+struct mcp_message {
+	const struct value *id; /* NULL: none was readable */
+	enum mcp_method method;
+	bool is_legacy;
+	struct span version;	       /* the client's; for `initialize`, the one agreed on */
+	struct span tool;	       /* MCP_CALL */
+	const struct value *arguments; /* an object; NULL: none */
+	struct mcp_error error;
+};
+
+/* False: ret->error has the reason. *ret points into the arena. */
+bool mcp_message_read(struct arena *a, const struct mcp_headers *headers, struct span body,
+	struct mcp_message *ret) MUST_CHECK;
+
+/* NULL if absent, or if v is no object. */
+const struct value *mcp_member(const struct value *v, const char *name);
+
+#endif

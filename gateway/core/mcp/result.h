@@ -1,0 +1,38 @@
+/* The JSON-RPC responses of an MCP endpoint. */
+#ifndef GATEWAY_CORE_MCP_RESULT_H
+#define GATEWAY_CORE_MCP_RESULT_H
+
+#include "gateway/core/mcp/exchange.h"
+
+enum mcp_body {
+	MCP_BODY_COMPLETE,
+	MCP_BODY_TOO_LARGE,
+	MCP_BODY_STREAM,
+	MCP_BODY_BROKEN,
+	MCP_BODY_NO_MEMORY,
+};
+
+/* The response that a REST client would have got. */
+struct mcp_outcome {
+	int status;
+	enum refusal_id refusal; /* REFUSAL_NONE: it is a backend's, or an example */
+	const struct violations *violations;
+	struct span type;
+	struct span retry_after;
+	struct span location;
+	struct span body;
+	enum mcp_body state;
+};
+
+/* For any method but tools/call. tools/list has the tools that x->listing allows. */
+struct span mcp_result_of_method(struct arena *a, const struct mcp_exchange *x);
+
+/* For a tool call, or a refusal of any message. Returns the HTTP status. Failures that a model can
+ * act on are results with isError. Those that its client must act on keep their status. */
+int mcp_result_of_outcome(struct arena *a, const struct mcp_exchange *x,
+	const struct mcp_outcome *o, struct span *ret);
+
+/* The client must sign in, or ask for more scopes. */
+bool mcp_refusal_is_challenge(enum refusal_id refusal);
+
+#endif

@@ -1,0 +1,165 @@
+#include "gateway/core/mcp/tool.h"
+
+#include <stdlib.h>
+
+#include "gateway/core/auth/authorization.h"
+#include "gateway/core/contract/field.h"
+#include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
+#include "lib/base/err.h"
+#include "lib/base/map.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+bool mcp_name_is_valid(const char *name)
+{
+	const size_t n =
+		strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-");
+
+	return n > 0 && n <= MCP_MAX_NAME && !name[n];
+}
+
+static int name_compare(const void *key, const void *tool)
+{
+	const struct span *name = key;
+	const struct span own = span_of(((const struct mcp_tool *)tool)->name);
+	const int order = memcmp(name->at, own.at, name->n < own.n ? name->n : own.n);
+
+	return order ? order : (name->n > own.n) - (name->n < own.n);
+}
+
+const struct mcp_tool *mcp_tool_find(const struct contract_mcp *mcp, struct span name)
+{
+	if (mcp->n_tools == 0)
+		return NULL;
+	return bsearch(&name, mcp->tools, mcp->n_tools, sizeof(*mcp->tools), name_compare);
+}
+
+/* ---- reserved places ---- */
+
+static bool header_is(struct span name, const char *other)
+{
+	return header_names_match(name, span_of(other));
+}
+
+static bool header_has_rule(const struct header_rules *rules, struct span name)
+{
+	for (size_t i = 0; i < rules->n_set; i++)
+		if (header_is(name, rules->set[i].name))
+			return true;
+	for (size_t i = 0; i < rules->n_from_claims; i++)
+		if (header_is(name, rules->from_claims[i].name))
+			return true;
+	for (size_t i = 0; i < rules->remove.n; i++)
+		if (header_is(name, rules->remove.at[i]))
+			return true;
+	return false;
+}
+
+static bool header_is_reserved(
+	const struct contract *c, const struct contract_api *api, struct span name)
+{
+	static const char *const names[] = { "accept", "accept-encoding", "authorization",
+		"content-type", "cookie", "origin", "range", "traceparent", "tracestate" };
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (header_is(name, names[i]))
+			return true;
+	for (size_t i = 0; api->authorization && i < api->authorization->headers.n; i++)
+		if (header_is(name, api->authorization->headers.at[i]))
+			return true;
+	return !header_name_is_usual(name) || span_starts_nocase(name, "mcp-") ||
+	       header_is_denied(name, HEADER_BY_CLIENT | HEADER_BY_HOOK) ||
+	       header_is(name, api->auth_header) || header_is(name, c->jwt_header) ||
+	       (api->request_headers && header_has_rule(api->request_headers, name));
+}
+
+bool mcp_place_is_reserved(const struct contract *c, const struct contract_api *api,
+	enum parameter_in in, struct span name)
+{
+	struct span keys;
+
+	if (in != PARAMETER_IN_QUERY && in != PARAMETER_IN_HEADER && in != PARAMETER_IN_COOKIE)
+		return false;
+	for (const struct contract_scheme *s = c->schemes; s != c->schemes + c->n_schemes; s++)
+		if (s->type == SCHEME_API_KEY &&
+			(s->in == KEY_IN_QUERY) == (in == PARAMETER_IN_QUERY) &&
+			name_may_mean(name, span_of(s->name), &keys))
+			return true;
+	return in == PARAMETER_IN_HEADER && header_is_reserved(c, api, name);
+}
+
+/* ---- loading ---- */
+
+static bool indices_eq(const size_t *x, size_t n_x, const size_t *y, size_t n_y)
+{
+	return n_x == n_y && (n_x == 0 || memcmp(x, y, n_x * sizeof(*x)) == 0);
+}
+
+static bool logins_eq(const struct contract_operation *x, const struct contract_operation *y)
+{
+	if (x->n_requirements != y->n_requirements || x->optional != y->optional)
+		return false;
+	for (size_t i = 0; i < x->n_requirements; i++) {
+		const struct contract_requirement *p = &x->requirements[i];
+		const struct contract_requirement *q = &y->requirements[i];
+
+		if (p->entry != q->entry ||
+			!indices_eq(p->issuers, p->n_issuers, q->issuers, q->n_issuers) ||
+			!indices_eq(p->schemes, p->n_schemes, q->schemes, q->n_schemes))
+			return false;
+	}
+	return true;
+}
+
+static bool operation_link(
+	const struct contract_api *api, const struct map *paths, struct mcp_tool *t)
+{
+	t->path = map_get(paths, span_of(t->operation_id));
+	for (size_t i = 0; t->path && i < t->path->n_operations; i++)
+		if (str_eq(t->path->operations[i].id, t->operation_id))
+			t->operation = &t->path->operations[i];
+	if (!t->operation || t->operation->method == METHOD_HEAD)
+		return false;
+	while (!logins_eq(api->mcp->tools[t->login].operation, t->operation))
+		t->login++;
+	return true;
+}
+
+static bool tool_finish(struct loader *l, const struct contract_api *api, const struct map *paths,
+	struct mcp_tool *t)
+{
+	struct err ignored;
+
+	if (t > api->mcp->tools && strcmp(t[-1].name, t->name) >= 0)
+		return field_bad(l, "name", "tools sorted by name, each name once");
+	if (!operation_link(api, paths, t))
+		return field_bad(l, "operation", "the id of an operation other than HEAD");
+	if (!contract_template_ok(t->template, l->err))
+		return err_wrap(l->err, "template");
+	if (!json_is_object(json_parse(l->tmp, t->definition, strlen(t->definition), &ignored)))
+		return field_bad(l, "definition", "a JSON object as text");
+	for (size_t i = 0; i < t->n_arguments; i++) {
+		const struct mcp_argument *arg = &t->arguments[i];
+
+		if (mcp_place_is_reserved(l->c, api, arg->in, span_of(arg->name)))
+			return field_bad(l, "arguments", "no credential and no reserved header");
+		if (arg->in >= PARAMETER_IN_FORM && !t->body_type)
+			return field_bad(l, "bodyType", "a media type");
+	}
+	return true;
+}
+
+bool mcp_finish(struct loader *l, struct contract_api *api)
+{
+	struct map paths = { 0 }; /* by the ids of their operations */
+
+	l->c->serves_mcp = true;
+	for (struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
+		for (size_t i = 0; i < p->n_operations; i++)
+			map_set(l->tmp, &paths, span_of(p->operations[i].id), p);
+	for (size_t i = 0; i < api->mcp->n_tools; i++)
+		if (!tool_finish(l, api, &paths, &api->mcp->tools[i]))
+			return field_within(l->err, "mcp.tools", i);
+	return true;
+}
