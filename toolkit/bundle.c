@@ -41,7 +41,7 @@ static bool key_holds_data(const char *parent, const char *key)
 	static const char *const keys[] = { "example", "examples", "enum", "const", "scopes",
 		"mapping", NULL };
 
-	return word_is_among(key, keys) || str_starts(key, "x-") ||
+	return word_is_among(key, keys) || (str_starts(key, "x-") && !str_eq(key, "x-apim-tool")) ||
 	       (str_eq(key, "default") && !str_eq(parent, "responses"));
 }
 
@@ -241,6 +241,39 @@ const char *stage_text(struct arena *a, const struct toolkit_inputs *in)
 	return base64_encode(a, text, n);
 }
 
+const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in)
+{
+	static const struct {
+		const char *key;
+		const char *advice;
+	} parts[] = {
+		{ "certificates",
+			"its certificates: remove some from spec.definition.endpointCertificates, or mount them at /etc/gateway/trust" },
+		{ FIELD_DESCRIPTIONS,
+			"the descriptions of its tools: shorten them, or disable tools in spec.operations" },
+		{ "api", "its fields: remove rules from spec.operations, or shorten their lists" },
+		{ "securities", "its Securities: replace their certificates by jwksURL" },
+		{ "policies", "its RateLimitings: remove some, or their overrides" },
+	};
+	struct json *conf = toolkit_conf_json(a, in);
+	size_t largest = 0;
+	size_t most = 0;
+
+	json_set(
+		a, conf, FIELD_DESCRIPTIONS, json_dup(a, json_get(in->fields, FIELD_DESCRIPTIONS)));
+	json_remove(json_sub(a, conf, "api"), FIELD_DESCRIPTIONS);
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
+		const struct json *part = json_get(conf, parts[i].key);
+		const char *text = part ? json_text(a, part) : "";
+		size_t n;
+
+		(void)gzip_pack(a, text, strlen(text), &n);
+		largest = n > most ? i : largest;
+		most = n > most ? n : most;
+	}
+	return parts[largest].advice;
+}
+
 static bool security_needs_discovery(const struct toolkit_security *s)
 {
 	for (size_t i = 0; i < s->n_issuers; i++)
@@ -252,7 +285,7 @@ static bool security_needs_discovery(const struct toolkit_security *s)
 const char *stage_new_setting(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
-	if (json_first(in->fields))
+	if (json_first(in->fields) && !str_eq(json_key(json_first(in->fields)), FIELD_DESCRIPTIONS))
 		return arena_printf(a, "spec.%s", json_key(json_first(in->fields)));
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (security_needs_discovery(&in->securities[i]))

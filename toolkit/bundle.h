@@ -41,6 +41,9 @@ bool bundle_read(
 /* The file of toolkit/conf.h without scripts: compact JSON, or gzip in base64 if that is long. */
 const char *stage_text(struct arena *a, const struct toolkit_inputs *in);
 
+/* What takes most of the stage when it is packed, and how to make that smaller. */
+const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in);
+
 /* The name of a setting of these inputs that needs a stage of STAGE_VERSION, for messages. NULL:
  * version 1 has all of them. */
 const char *stage_new_setting(

@@ -5,6 +5,7 @@
 #include "toolkit/compile/compile.h"
 #include "toolkit/compile/requirement.h"
 #include "toolkit/compile/scripts.h"
+#include "toolkit/mcp/descriptions.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
 #include "toolkit/setting/rule.h"
@@ -83,6 +84,7 @@ static void add_model(
 		.published_version = m->version,
 		.mode = m->mode,
 		.base_path = m->base_path,
+		.has_mcp = m->mcp != NULL,
 		.hidden = m->hidden,
 	};
 	if (!ret->new_extension)
@@ -122,7 +124,7 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 		vec_add(a, &models, m);
 	}
 	compile_check_fields(&whole, &models);
-	ret->fields = rules_resolve(a, in->fields, &models);
+	ret->fields = descriptions_export(&whole, rules_resolve(a, in->fields, &models), &models);
 	ret->securities = names(a, &f.securities);
 	ret->schemes = names(a, &f.schemes);
 	ret->optional = names(a, &f.optional);

@@ -36,6 +36,9 @@ enum {
 	TOOLKIT_MAX_DIAGNOSTICS = 200,
 };
 
+/* A member that toolkit_scan adds to an API's fields: the descriptions of its tools. */
+#define FIELD_DESCRIPTIONS "descriptions"
+
 /* ---- diagnostics ---- */
 
 enum toolkit_severity {
@@ -201,6 +204,7 @@ struct toolkit_scanned {
 	const char *published_version;
 	const char *mode;      /* x-wso2-mode; NULL: absent */
 	const char *base_path; /* "" is the root; NULL: wrong */
+	bool has_mcp;
 	struct vec hidden; /* const struct json *: hidden operations, and paths with no others */
 };
 

@@ -143,8 +143,8 @@ static bool bundle_and_stage_make(
 		return true;
 	inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_FIELD,
 		"the API's settings, certificates, issuers and limits take %zu kB when packed, the limit is %d kB; "
-		"remove certificates from spec.definition.endpointCertificates, or mount them at /etc/gateway/trust",
-		strlen(ret->stage) / 1024, MAX_STAGE / 1024);
+		"the largest part is %s",
+		strlen(ret->stage) / 1024, MAX_STAGE / 1024, stage_largest_part(scratch, inputs));
 	return false;
 }
 

@@ -177,6 +177,14 @@ spec:
                 timeoutSeconds: {type: integer, minimum: 1, description: How long the gateway waits for the backend.}
                 retries: {type: integer, minimum: 0, description: Further attempts after a failed call to the backend.}
                 maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}
+                mcp:
+                  type: object
+                  description: Serves operations as tools for AI agents, at /mcp below the base path. By default the tools are the GET operations.
+                  required: [enabled]
+                  properties:
+                    enabled: {type: boolean, description: "false also overrides x-apim-mcp of the document."}
+                    maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: A larger response becomes an error for the agent. Default 102400.}
+                    tokenBudget: {type: integer, minimum: 1, description: A longer list of tools gets a warning. Default 10000.}
                 operations:
                   type: array
                   description: Rules for operations. All that match apply in order, and the later one wins for each setting.
@@ -193,6 +201,13 @@ spec:
                       timeoutSeconds: {type: integer, minimum: 1, description: Replaces the API's.}
                       retries: {type: integer, minimum: 0, description: Replaces the API's.}
                       maxBodySize: {x-kubernetes-int-or-string: true, description: Replaces the API's.}
+                      tool:
+                        type: object
+                        description: The operation as a tool of spec.mcp. With tag:NAME, a rule can only disable tools.
+                        properties:
+                          enabled: {type: boolean, description: "Default true for GET, and false for other methods."}
+                          name: {type: string, pattern: "^[A-Za-z0-9_.-]{1,128}$", description: Default the operationId.}
+                          description: {type: string, description: Replaces the operation's summary and description.}
                 interceptorConfName:
                   type: string
                   description: A ConfigMap with Ballerina interceptors, in the oldest form. Not supported.

@@ -16,6 +16,7 @@
 #include "toolkit/compile/limit.h"
 #include "toolkit/compile/scripts.h"
 #include "toolkit/compile/trust.h"
+#include "toolkit/mcp/tools.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
 #include "toolkit/setting/backends.h"
@@ -207,6 +208,7 @@ void compile_check_models(struct reader *whole, const struct vec *models)
 		vec_foreach (const struct model *, other, models)
 			check_hidden(m, other);
 		check_health(m);
+		tools_check_path(m, models);
 		check_every_operation_has_one(m);
 		vec_foreach (const struct model_path *, p, &m->paths)
 			operations += p->operations.n;
@@ -483,8 +485,10 @@ static struct contract *emit(struct compiler *k)
 	if (k->models.n > 1)
 		qsort(k->models.at, k->models.n, sizeof(void *), by_base_path);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
-	vec_foreach (const struct model *, m, &k->models)
-		put_api(k, m, &c->apis[c->n_apis++]);
+	vec_foreach (struct model *, m, &k->models) {
+		put_api(k, m, &c->apis[c->n_apis]);
+		tools_put(m, c, &c->apis[c->n_apis++]);
+	}
 	return c;
 }
 

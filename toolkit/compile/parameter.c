@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/compile/schema.h"
+#include "toolkit/openapi/parameter.h"
 #include "toolkit/openapi/reference.h"
 
 struct compilation {
@@ -46,20 +47,6 @@ static bool position_find(struct arena *a, const char *template, struct contract
 		n_behind++;
 	p->n_parts = p->part + n_behind > 0 ? p->part + n_behind + 1 : 0;
 	return p->n_parts <= PARAMETERS_MAX_ADJACENT;
-}
-
-/* A style of another location counts as the default of this one. */
-static enum parameter_style style_resolve(const struct model_parameter *p)
-{
-	const enum parameter_style s = p->style;
-
-	if (s == STYLE_SPACE_DELIMITED || s == STYLE_PIPE_DELIMITED || s == STYLE_TAB_DELIMITED)
-		return s;
-	if (p->in == PARAMETER_IN_PATH && (s == STYLE_LABEL || s == STYLE_MATRIX))
-		return s;
-	if (p->in == PARAMETER_IN_PATH || p->in == PARAMETER_IN_HEADER)
-		return STYLE_SIMPLE;
-	return s == STYLE_DEEP_OBJECT || s == STYLE_COOKIE ? s : STYLE_FORM;
 }
 
 /* Returns the schema, which is absent for a media type that the gateway cannot read. */
@@ -113,7 +100,7 @@ static bool parameter_compile(const struct compilation *k, const struct model_op
 		return false;
 	*to = (struct contract_parameter){ .name = from->name,
 		.in = from->in,
-		.style = style_resolve(from),
+		.style = parameter_style_resolve(from),
 		.explode = from->explode,
 		.required = from->required,
 		.allows_empty = from->allows_empty && from->in == PARAMETER_IN_QUERY,

@@ -9,6 +9,7 @@
 #include "toolkit/diff/path.h"
 #include "toolkit/diff/schema.h"
 #include "toolkit/diff/security.h"
+#include "toolkit/diff/tools.h"
 #include "toolkit/diff/traffic.h"
 #include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/openapi.h"
@@ -246,6 +247,7 @@ static void models_compare(struct diff d, struct model *old, struct model *fresh
 	d.fresh_model = fresh;
 	roots_compare(&d, old, fresh);
 	diff_traffic(&d, old, fresh);
+	diff_tools(&d, old, fresh);
 	diff_schemes(&d, old);
 	added = paths_added(a, old, fresh);
 	vec_foreach (const struct model_path *, path, &fresh->paths)

@@ -14,6 +14,7 @@
 #include "toolkit/setting/authorization.h"
 #include "toolkit/setting/backends.h"
 #include "toolkit/setting/headers.h"
+#include "toolkit/setting/mcp.h"
 #include "toolkit/setting/rate_limits.h"
 #include "toolkit/setting/traffic.h"
 #include "toolkit/setting/validation.h"
@@ -130,6 +131,8 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, access_read_hidden, "hidden" },
 	{ "x-apim-rate-limits", ROOT | OPERATION | SETTING_ADDS, DIFF_WARNS, rate_limits_read,
 		"rateLimits" },
+	{ "x-apim-mcp", ROOT, DIFF_COMPARES, mcp_read_setting, "mcp" },
+	{ "x-apim-tool", OPERATION, DIFF_COMPARES, NULL, "tool" },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check, NULL },
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL, NULL },
 	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read, NULL },

@@ -14,6 +14,7 @@
 #include "lib/base/vec.h"
 #include "toolkit/openapi/reader.h"
 
+struct model_mcp;
 struct model_operation;
 struct operation_bodies;
 struct setting_row;
@@ -154,6 +155,7 @@ struct model {
 	const char *new_extension; /* one in use that needs STAGE_VERSION; NULL: none */
 	const struct model_security *securities; /* x-apim-security; NULL: none */
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
+	struct model_mcp *mcp;			 /* NULL: the API has no tools */
 	const char *title;
 	const char *version; /* the published one */
 	const char *info_version;

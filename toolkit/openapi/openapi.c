@@ -11,6 +11,7 @@
 #include "toolkit/lint/misplaced.h"
 #include "toolkit/lint/security_warning.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/mcp/tools.h"
 #include "toolkit/openapi/endpoint.h"
 #include "toolkit/openapi/extension.h"
 #include "toolkit/openapi/model.h"
@@ -298,6 +299,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	access_apply(m);
+	tools_read(m);
 	references_check(resources_index(r), NULL, root.at);
 	root_check_fields(r, root);
 	return m;

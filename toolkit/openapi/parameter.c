@@ -134,6 +134,19 @@ struct vec parameters_read(
 	return all;
 }
 
+enum parameter_style parameter_style_resolve(const struct model_parameter *p)
+{
+	const enum parameter_style s = p->style;
+
+	if (s == STYLE_SPACE_DELIMITED || s == STYLE_PIPE_DELIMITED || s == STYLE_TAB_DELIMITED)
+		return s;
+	if (p->in == PARAMETER_IN_PATH && (s == STYLE_LABEL || s == STYLE_MATRIX))
+		return s;
+	if (p->in == PARAMETER_IN_PATH || p->in == PARAMETER_IN_HEADER)
+		return STYLE_SIMPLE;
+	return s == STYLE_DEEP_OBJECT || s == STYLE_COOKIE ? s : STYLE_FORM;
+}
+
 struct model_parameter parameter_of_header(struct reader *r, struct place header)
 {
 	const char *name = json_key(header.at);

@@ -10,6 +10,9 @@
 struct vec parameters_read(
 	struct reader *r, struct place owner, const struct vec *inherited, size_t *total);
 
+/* A style of another location counts as the default of this one. */
+enum parameter_style parameter_style_resolve(const struct model_parameter *p);
+
 struct model_parameter parameter_of_header(struct reader *r, struct place header);
 
 /* What a path's parameter is if the document does not declare it: any text. */

@@ -37,6 +37,7 @@ static const char *const edits[][3] = {
 	{ "timeoutSeconds", "5" },
 	{ "retries", "1" },
 	{ "maxBodySize", "'1Mi'" },
+	{ "mcp", "{'enabled':true}" },
 	{ "operations", "[{'match':'GET /x','hidden':true}]" },
 	{ "replicas", "2" },
 	{ "mode", "'sidecar'" },

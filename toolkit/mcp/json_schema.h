@@ -1,0 +1,32 @@
+/* Schemas of any OpenAPI version, as one JSON Schema 2020-12 that refers only to itself.
+ *
+ * A schema that is used once stands in its place, and others stand in $defs. The result does not
+ * depend on the order of the document's members.
+ */
+#ifndef TOOLKIT_MCP_JSON_SCHEMA_H
+#define TOOLKIT_MCP_JSON_SCHEMA_H
+
+#include "toolkit/openapi/resource.h"
+
+struct export;
+
+/* Clients reject a result that does not fit its schema. So that of a response keeps the shape of
+ * values, and drops their limits. */
+struct export *export_new(struct arena *a, struct resources *all, bool is_response);
+
+/* First count all schemas, then write them, then finish the root. An absent schema allows all. */
+void export_count(struct export *e, struct place schema);
+struct json *export_write(struct export *e, struct place schema);
+void export_finish(struct export *e, struct json *root);
+
+size_t export_size(const struct export *e); /* the schemas counted; counting stops at the limit */
+
+enum {
+	EXPORT_MAX_SCHEMAS = 5000,
+};
+
+/* The types that a schema names, also through references and compositions, as enum value_type.
+ * VALUE_STRING stands for every scalar. */
+unsigned int export_types(struct resources *all, struct place schema);
+
+#endif
