@@ -59,7 +59,8 @@ static const char *forbidden_path(const struct inputs *in, const struct route *r
 	const bool is_shared = str_eq(r->host, routes_common_host(in, r->kind));
 
 	for (size_t i = 0; i < r->n_paths; i++)
-		if (!conf_host_is_allowed(&in->conf, in->ns, r->host, r->paths[i], is_shared))
+		if (!conf_host_is_allowed(&in->conf, in->ns, r->host,
+			    routes_resource_path(r->paths[i]), is_shared))
 			return r->paths[i];
 	return NULL;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
@@ -58,20 +59,31 @@ char *routes_url_path(struct arena *a, const char *base_path)
 	return s.ptr;
 }
 
+const char *routes_resource_path(const char *path)
+{
+	return str_starts(path, MCP_METADATA_PATH "/") && str_ends(path, MCP_PATH)
+		       ? path + strlen(MCP_METADATA_PATH)
+		       : path;
+}
+
 static const char *const all_paths[] = { "" };
 
-/* NULL as long as one is not known. */
-static const char *const *base_paths(const struct inputs *in)
+/* The base paths, then those of MCP metadata. NULL as long as one is not known. */
+static const char *const *paths_of_documents(const struct inputs *in, size_t *ret_n)
 {
-	size_t n = in->scan.n_documents;
-	const char **paths = arena_alloc(in->arena, n * sizeof(*paths) + 1);
+	const size_t n = in->scan.n_documents;
+	const char **paths = arena_alloc(in->arena, 2 * n * sizeof(*paths) + 1);
 
+	*ret_n = n;
 	for (size_t i = 0; i < n; i++) {
 		const char *path = in->scan.documents[i].base_path;
 
 		if (!path)
 			return NULL;
 		paths[i] = *path ? path : "/";
+		if (in->scan.documents[i].has_mcp)
+			paths[(*ret_n)++] =
+				arena_printf(in->arena, MCP_METADATA_PATH "%s" MCP_PATH, path);
 	}
 	return paths;
 }
@@ -162,10 +174,10 @@ static void add_route(const struct inputs *in, const char *const *path, struct v
 		(struct route){ KIND_ROUTE, name, c->host, blind ? all_paths : path, 1, body });
 }
 
-static void add_routes(const struct inputs *in, const char *const *paths, struct vec *ret)
+static void add_routes(const struct inputs *in, const char *const *paths, size_t n, struct vec *ret)
 {
-	size_t n = str_eq(in->conf.route.termination, "passthrough") ? 1 : in->scan.n_documents;
-
+	if (str_eq(in->conf.route.termination, "passthrough"))
+		n = 1;
 	for (size_t i = 0; i < n; i++)
 		add_route(in, &paths[i], ret);
 }
@@ -224,16 +236,17 @@ static struct route virtual_service_for(const struct inputs *in, const char *con
 
 void routes_wanted(const struct inputs *in, struct vec *ret)
 {
-	const char *const *paths = in->scanned ? base_paths(in) : NULL;
+	size_t n = 0;
+	const char *const *paths = in->scanned ? paths_of_documents(in, &n) : NULL;
 
 	if (!paths || in->scan.n_documents < in->n_documents)
 		return;
 	if (routes_want_ingress(in))
-		add(in, ret, ingress_for(in, paths, in->scan.n_documents));
+		add(in, ret, ingress_for(in, paths, n));
 	if (in->conf.mode == OPERATOR_ROUTE)
-		add_routes(in, paths, ret);
+		add_routes(in, paths, n, ret);
 	if (in->conf.mode == OPERATOR_ISTIO)
-		add(in, ret, virtual_service_for(in, paths, in->scan.n_documents));
+		add(in, ret, virtual_service_for(in, paths, n));
 }
 
 struct route routes_extend(const struct inputs *in, const struct route *r, const char *path)

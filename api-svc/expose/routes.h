@@ -40,6 +40,9 @@ int64_t routes_trusted_proxies(const struct inputs *in);
 /* A base path as it stands in a URL. */
 char *routes_url_path(struct arena *a, const char *base_path);
 
+/* For the path of MCP metadata, the endpoint that it describes. Any other path stays. */
+const char *routes_resource_path(const char *path);
+
 /* Adds struct route *; none as long as a base path is not known. */
 void routes_wanted(const struct inputs *in, struct vec *ret);
 

@@ -52,6 +52,18 @@ static void a_host_needs_an_entry_for_the_namespace(void **state UNUSED)
 	}
 }
 
+static void mcp_metadata_goes_with_the_path_of_its_endpoint(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_isolated(a);
+
+	served_configure(s, "controller-config", "{'allowedHosts':'shop: [shop.example/v1]'}");
+	served_spec(s, "{'mcp':{'enabled':true}}");
+	assert_true(gets_ingress(s, "shop.example"));
+	assert_non_null(strstr(json_text(a, served_get(s, KIND_INGRESS, INGRESS)),
+		"\"/.well-known/oauth-protected-resource/v1/mcp\""));
+}
+
 static void a_dns_name_needs_one_too(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -287,6 +299,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_host_needs_an_entry_for_the_namespace),
+		cmocka_unit_test(mcp_metadata_goes_with_the_path_of_its_endpoint),
 		cmocka_unit_test(a_dns_name_needs_one_too),
 		cmocka_unit_test(a_path_below_that_of_another_namespace_is_taken),
 		cmocka_unit_test(the_time_of_a_claim_counts_and_not_the_age_of_its_ingress),
