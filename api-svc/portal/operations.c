@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/mcp/tool.h"
 #include "lib/api/document/outline.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -109,6 +110,14 @@ static const char *field_names(
 	return names.len > 1 ? arena_dupn(a, names.ptr + 1, names.len - 2) : NULL;
 }
 
+static const char *tool_name(const struct contract_api *api, const struct contract_operation *op)
+{
+	for (size_t i = 0; api->mcp && i < api->mcp->n_tools; i++)
+		if (str_eq(api->mcp->tools[i].operation_id, op->id))
+			return api->mcp->tools[i].name;
+	return NULL;
+}
+
 static struct json *listed(struct arena *a, const struct operations_source *from, const char *path,
 	const struct contract_operation *op)
 {
@@ -123,6 +132,7 @@ static struct json *listed(struct arena *a, const struct operations_source *from
 		from->has_fields ? field_names(a, from->root, method, path) : NULL);
 	json_set(a, json, "scopes", scopes(a, op));
 	json_set(a, json, "limit", operations_limit(a, &op->tier, &op->rate_limits));
+	json_set_str(a, json, "tool", tool_name(from->api, op));
 	if (op->n_examples > 0)
 		json_set_bool(a, json, "mock", true);
 	if (op->secured) {

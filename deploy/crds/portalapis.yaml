@@ -117,6 +117,7 @@ spec:
                       tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
                       fields: {type: string, description: "Names of parameters and properties between spaces, for the search."}
                       mock: {type: boolean, description: The gateway responds with an example of the document.}
+                      tool: {type: string, description: "Its name at the MCP endpoint, if it is a tool."}
                       issuers: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The issuers of its JWTs, if the portal is not among them."}
                       scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: One of them is needed.}
                       limit:

@@ -114,6 +114,8 @@ static void add_total(struct report *r, const char *text)
 		row_count(r, "calls", calls);
 	}
 	row_count(r, "operations", json_get(total, "operations"));
+	if (json_get(total, "tools"))
+		row_count(r, "tools", json_get(total, "tools"));
 	row_count(r, "errors", json_get(total, "errors"));
 	if (day == r->days - 2)
 		row_count(r, "yesterday", json_get(total, "operations"));

@@ -14,6 +14,7 @@
 
 enum {
 	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors and keys each, with their numbers */
+	MAX_TOOLS_BYTES = 8 * 1024,
 	NUMBER_BYTES = 20,
 	HOUR_S = 3600,
 	STATUS_CLIENT_GAVE_UP = 499, /* while the gateway waited for the backend */
@@ -121,7 +122,7 @@ static size_t member_bytes(const char *name)
 	return n;
 }
 
-static const char *name_within_bounds(const struct json *object, const char *name)
+static const char *name_within(const struct json *object, const char *name, size_t max_bytes)
 {
 	size_t n = member_bytes(name);
 
@@ -129,7 +130,12 @@ static const char *name_within_bounds(const struct json *object, const char *nam
 		return name;
 	json_foreach (member, object)
 		n += member_bytes(json_key(member));
-	return n <= MAX_NAMES_BYTES ? name : TOTAL_OTHERS;
+	return n <= max_bytes ? name : TOTAL_OTHERS;
+}
+
+static const char *name_within_bounds(const struct json *object, const char *name)
+{
+	return name_within(object, name, MAX_NAMES_BYTES);
 }
 
 static const char *outcome_of(int64_t status, int64_t fault)
@@ -152,6 +158,7 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 	const char *outcome = outcome_of(status, fault);
 	const char *method = json_get_str(l->json, "method");
 	const char *path = json_get_str(l->json, "path");
+	const char *tool = json_get_str(l->json, "tool");
 	const char *hour = arena_printf(a, "%02d", (int)(l->time_s % TOTAL_DAY_S / HOUR_S));
 	struct json *operations = json_sub(a, total, "operations");
 	struct json *errors = json_sub(a, total, "errors");
@@ -161,6 +168,9 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 	if (method && path)
 		total_count(a, operations,
 			name_within_bounds(operations, arena_printf(a, "%s %s", method, path)), n);
+	if (tool)
+		total_count(a, json_sub(a, total, "tools"),
+			name_within(json_get(total, "tools"), tool, MAX_TOOLS_BYTES), n);
 	if (status >= 400)
 		total_count(a, errors,
 			name_within_bounds(

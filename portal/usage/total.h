@@ -6,6 +6,7 @@
  *     position    of the last event in it, so that no event counts twice
  *     hours       {"13": {ok, request, gateway, backend}}: calls by where they failed
  *     operations  {"GET /orders": calls}
+ *     tools       {"list_orders": calls}: those of them that came through MCP; absent without any
  *     errors      {"<where> <status> <fault>": calls}
  *     keys        {"<id of a secret or API key>": Unix time of its last call}
  *     quota       {limit, remaining, resets} at the last call; lowest: the same when least remained

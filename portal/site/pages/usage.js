@@ -54,6 +54,11 @@ function errors(rows, names, column, nameOf) {
 	return lines.length > 0 && [el('h3', {}, 'Errors'), table('Errors', [column, 'Cause', 'Status', 'Calls', 'What the caller can do'], lines.slice(0, 100))]
 }
 
+function tools(rows, column, nameOf) {
+	const lines = rows.flatMap(row => Object.entries(row.tools ?? {}).map(([tool, n]) => [el('code', {}, tool), nameOf(row), n])).sort((x, y) => y[2] - x[2])
+	return lines.length > 0 && [el('h3', {}, 'By tool'), table('Usage by tool', ['Tool', column, 'Calls'], lines.slice(0, 100))]
+}
+
 // first: the promise of the report for so many days. A row is named by nameOf, in that column; details(report) adds tables.
 export function usageView({path, days, first, column, nameOf, details, empty, request = OUTCOMES.request}) {
 	const names = {...OUTCOMES, request}
@@ -61,7 +66,7 @@ export function usageView({path, days, first, column, nameOf, details, empty, re
 	const fill = promise => {
 		const own = el('div', {}, soft('Loading…'))
 		show(place, own)
-		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), errors(report.rows, names, column, nameOf)] : soft(empty)),
+		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf)] : soft(empty)),
 			error => show(own, failure(error)))
 	}
 	fill(first)

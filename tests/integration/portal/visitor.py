@@ -1,6 +1,7 @@
 """A visitor reads the reference and the company's pages. visitor.sh runs it."""
 import json
 import pathlib
+import shlex
 import subprocess
 
 import yaml
@@ -118,6 +119,25 @@ def read_hostile_document(person: Person) -> None:
     assert_inert(person)
 
 
+def read_tools(person: Person) -> None:
+    operations = [{"method": "GET", "path": "/boats", "summary": HOSTILE[:60], "tool": "list_boats", "open": True}, {"method": "PUT", "path": "/boats"}]
+    publish(person, "boats", {"openapi": "3.0.0", "info": {"title": "Boats", "version": "v1", "description": ""}, "paths": {}}, operations=operations)
+    person.go("/devportal/")
+    person.click("Boats", "h3/a")
+    person.see("Tools for AI agents", "h2")
+    assert texts(person, "table[aria-label=Tools] tbody code") == ["list_boats"]
+    assert_inert(person)
+    script = """const [api, done] = arguments
+        import('/devportal/reference/agents.js').then(({agentsView}) => {
+            const view = agentsView({api, outline: {operations: []}})
+            done([...view.querySelectorAll('.tabs button')].map(tab => tab.click() ?? view.querySelector('pre').textContent))})"""
+    keyed = {"method": "GET", "path": "/", "tool": "t", "apiKey": {"in": "header", "name": "it's"}}
+    command, code, cursor = person.driver.execute_async_script(script, {"title": "$(Boats)", "address": "https://a.test/b", "operations": [keyed]})
+    assert shlex.split(command)[5:] == ["boats", "https://a.test/b/mcp", "--header", "it's: YOUR_API_KEY"], command
+    server = {"url": "https://a.test/b/mcp", "headers": {"it's": "YOUR_API_KEY"}}
+    assert (json.loads(code), json.loads(cursor)) == ({"servers": {"boats": server | {"type": "http"}}}, {"mcpServers": {"boats": server}})
+
+
 def read_brand(person: Person) -> None:
     logo = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9" onload="{OWN}"><circle r="9"/><script>{OWN}</script></svg>'
     create("ConfigMap", "portal-brand", data={
@@ -146,7 +166,7 @@ def visitor(person: Person) -> None:
     document = yaml.safe_load((pathlib.Path(__file__).parent / "data/ferry.yaml").read_text(encoding="utf-8"))
     publish(person, "ferry", document, category="Travel")
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
-    for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_brand):
+    for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools, read_brand):
         step(person)
 
 

@@ -6,6 +6,7 @@ import {link, markdown} from '../markdown.js'
 import {hasPlans, planList} from '../plans.js'
 import {portal, store} from '../server.js'
 import {apiHeading, counted, limitText, operationName, waysText} from '../words.js'
+import {agentsView} from './agents.js'
 import {object, text} from './document.js'
 import {columns, externalDocs} from './operation.js'
 
@@ -51,7 +52,7 @@ function aboutFacts({api, root, isPublisher}) {
 
 export function overviewView(context) {
 	const card = (name, content) => el('section', {class: 'card', 'aria-label': name}, el('header', {}, name), el('div', {class: 'inside'}, content))
-	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], contents(context.outline),
+	return columns([apiHeading(context.api), markdown(context.api.description, {level: 2}), externalDocs(context.root)], [contents(context.outline), agentsView(context)],
 		[context.access.view(), hasPlans(context.api.plans) && card('Plans', planList(context.api.plans)), card('Calling this API', securityFacts(context)), card('About', aboutFacts(context))])
 }
 

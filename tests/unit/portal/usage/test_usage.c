@@ -102,6 +102,21 @@ static void report_has_the_latest_quota_of_the_plan(void **state)
 		"{'limit':90,'remaining':81,'resets':99}");
 }
 
+static void calls_of_tools_count_for_the_tool_and_its_operation(void **state)
+{
+	struct scene *s = *state;
+	struct answer report;
+
+	put_both(s);
+	store(s, YESTERDAY, "{" KEY ",'count':1,'method':'GET','path':'/b','tool':'list'}");
+	store(s, TODAY,
+		"{" KEY ",'count':2,'method':'GET','path':'/b','tool':'list'},{" KEY
+		",'count':4,'method':'GET','path':'/b'}");
+	report = ask(s, "GET", USAGE "?days=7", NULL);
+	assert_json(s, of_first_row(report, "tools"), "{'list':3}");
+	assert_json(s, of_first_row(report, "operations"), "{'GET /b':7}");
+}
+
 static void event_that_is_read_again_counts_once(void **state)
 {
 	struct scene *s = *state;
@@ -171,6 +186,7 @@ int main(void)
 		SCENE_TEST(errors_are_split_by_their_cause),
 		SCENE_TEST(report_has_the_days_asked_for_and_the_quota),
 		SCENE_TEST(report_has_the_latest_quota_of_the_plan),
+		SCENE_TEST(calls_of_tools_count_for_the_tool_and_its_operation),
 		SCENE_TEST(event_that_is_read_again_counts_once),
 		SCENE_TEST(foreign_keys_and_damaged_events_count_for_no_application),
 		SCENE_TEST(total_always_fits_into_a_message),
