@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak sanitizers sanitized-services soak fuzz)
+all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak mcp sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=12 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -74,10 +74,14 @@ part_run() {
 		stage "the portal in a browser" "${make[@]}" portal-browser
 		;;
 	keycloak)
-		stage "Keycloak" deploy/local/counterparts.sh keycloak
+		stage "Keycloak and MCP clients" deploy/local/counterparts.sh keycloak mcp
 		scenarios_run keycloak
 		stage "tokens of Keycloak" "${make[@]}" conformance CASES=keycloak
 		stage "people of Keycloak at the portal" "${make[@]}" sign-in
+		;;
+	mcp)
+		stage "MCP clients" deploy/local/counterparts.sh mcp
+		stage "official MCP clients and conformance" "${make[@]}" conformance CASES='mcp official'
 		;;
 	sanitizers)
 		programs_wait

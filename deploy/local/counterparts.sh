@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|kube-router...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|mcp|fastmcp|kube-router...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
@@ -13,6 +13,8 @@
 #   frameworks  FastAPI and NestJS, which run the services of tests/e2e/stack: from PyPI and npm
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   schemathesis  generates valid and invalid requests from a document: from PyPI
+#   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
+#   fastmcp   an MCP server for OpenAPI documents, which bench/gateway compares with the gateway: from PyPI
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
 set -euo pipefail
@@ -37,6 +39,12 @@ GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
 VALIDATOR=jsonschema==4.26.0
 SCHEMATHESIS=schemathesis==4.32.5
+MCP_PYTHON=mcp==2.4.1
+MCP_NODE=(@modelcontextprotocol/client@2.6.0 @modelcontextprotocol/conformance@0.2.0-alpha.12)
+MCP_NODEJS=nodejs=22.22.3
+MICROMAMBA=micromamba-2.9.0-0
+MICROMAMBA_SHA256=8761c382127e6363bd9e0a2451aa3ef90d071a79133f736e2f759a3bf13040dd
+FASTMCP=fastmcp==4.2.11
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 OPA=opa-1.17.0-hfc2019e_0
@@ -118,6 +126,18 @@ install_frameworks() { # FOLDER
 	npm install --silent --no-audit --ignore-scripts --prefix "$1"
 	"$1/node_modules/.bin/tsc" --noCheck --target es2021 --module commonjs --experimentalDecorators --emitDecoratorMetadata "$1/pets.ts"
 }
+install_mcp() { # FOLDER
+	program npm npm
+	install_from_pypi "$1" "$MCP_PYTHON"
+	# The conformance package needs a newer Node.js than Debian's, and that has dependencies.
+	curl -fsS --retry 2 --connect-timeout 10 -o "$1.tar.bz2" "$CONDA_FORGE/$MICROMAMBA.tar.bz2"
+	sha256sum -c --quiet <<<"$MICROMAMBA_SHA256  $1.tar.bz2"
+	python3 -m tarfile -e "$1.tar.bz2" "$1.mamba"
+	"$1.mamba/bin/micromamba" create -qy -r "$1.mamba" -p "$1/node" --override-channels -c "${CONDA_FORGE%/*}" "$MCP_NODEJS"
+	rm -rf "$1.tar.bz2" "$1.mamba"
+	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${MCP_NODE[@]}"
+}
+install_fastmcp() { install_from_pypi "$1" "$FASTMCP"; }
 # Not in tools/go.mod, a change of which rebuilds all programs of the cluster.
 install_kube-router() { # FOLDER
 	"$here/go.sh"
@@ -154,12 +174,14 @@ for name in "${names[@]}"; do
 	opa) key=$(key_of "$OPA_SHA256") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
+	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
+	fastmcp) key=$(key_of "$FASTMCP" "$(python3 -V)") ;;
 	kube-router)
 		program ipset ipset
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis mcp fastmcp kube-router)" >&2
 		exit 2
 		;;
 	esac

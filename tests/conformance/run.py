@@ -38,6 +38,8 @@ import laptop
 import lifecycle
 import limits
 import live
+import mcp_clients
+import mcp_tools
 import openapi
 import own_calls
 import parameters
@@ -60,7 +62,9 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         validation, traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters, keycloak]
+         validation, traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
+         mcp_tools, mcp_clients, keycloak]
+ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official"}  # only with this word in the pattern
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"
@@ -149,7 +153,7 @@ def names_matching(pattern):
 
 
 def units_for(pattern):
-    return [i for i, unit in enumerate(UNITS) if unit is not keycloak or "keycloak" in pattern]
+    return [i for i, unit in enumerate(UNITS) if ON_REQUEST.get(unit, "") in pattern]
 
 
 def play_cases(report, gateway, tokens, pattern):

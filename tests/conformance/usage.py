@@ -6,8 +6,9 @@ import signal
 import subprocess
 import time
 
+import mcp_tools
 from bus import Bus
-from compiled import curl
+from compiled import compile_documents, curl, document
 from world import PATIENCE, free_port, median_ms, running, wait
 
 STORIES = []
@@ -19,8 +20,8 @@ def story(function):
     return function
 
 
-def publishing(world, bus, password="gateway", **environment):
-    gateway = world.gateway(GATEWAY_USAGE_URL=bus.url, GATEWAY_USAGE_API="shop/online.store", GATEWAY_USAGE_SECONDS="1",
+def publishing(world, bus, password="gateway", contract=None, **environment):
+    gateway = world.gateway(contract, GATEWAY_USAGE_URL=bus.url, GATEWAY_USAGE_API="shop/online.store", GATEWAY_USAGE_SECONDS="1",
                             GATEWAY_USAGE_PROGRAM=str(world.build / "bin/gateway-usage"), **environment)
     folder = gateway.folder / "usage"
     folder.mkdir()
@@ -57,6 +58,19 @@ def collect(observer, enough):
 def publisher_of(gateway):
     done = subprocess.run(["pgrep", "-P", str(gateway.process.pid), "-f", "gateway-usage"], capture_output=True, text=True, check=False)
     return int(done.stdout) if done.stdout.strip() else None
+
+
+@story
+def usage_names_the_mcp_tool_and_has_the_status_of_its_operation(world, _):
+    bus = Bus(world.folder).start()
+    observer = bus.observe("evt.usage.>")
+    gateway = publishing(world, bus, contract=compile_documents(world, {"a.yaml": document("Shop", "/a", mcp_tools.SPECIAL)})).start()
+    with running(bus):
+        mcp_tools.failure(gateway, "get", {"what": "own-502"})
+        call(gateway, "/a/files/special/own-502")
+        events = collect(observer, lambda events: number(events) == 2)
+        assert (number(events, operation="get", status=502), number(events, tool="get")) == (2, 1), events
+    return gateway
 
 
 @story
