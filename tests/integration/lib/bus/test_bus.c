@@ -4,7 +4,6 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
-#include "lib/bus/bus.h"
 #include "lib/bus/link.h"
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
