@@ -22,8 +22,8 @@ LABEL = re.compile(r'(COND|REASON)_\w+|[45]\d\d|"[A-Za-z][\w-]*"')
 LOGGERS = ("log_error", "log_info", "log_debug")
 NOT_FOR_PEOPLE = ("strstr", "strcasestr", "sscanf", "_Static_assert", "__asm__", "ROUTE", "seal_mac", "web_reply_header")
 
-REASONS_PAGE = "docs/messages.md"
-CODES_PAGE = "docs/messages-documents.md"
+REASONS_PAGE = "docs/reference/messages/conditions.md"
+CODES_PAGE = "docs/reference/messages/documents.md"
 TAKE_A_REASON = ("check_ok", "check_progressing", "check_failed", "plan_event", "inputs_problem")
 TAKE_A_CODE = ("reader_refuse", "reader_warn", "bad_scheme")
 NAME = re.compile(r"(?!(True|False|Unknown|Normal|Warning)$)([A-Z][a-z0-9]+)+")

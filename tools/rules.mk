@@ -37,7 +37,7 @@ $B/links.log:
 	@tools/check.sh $@ tools/links.py $(call files,'*.md')
 $B/pure.log: tools/pure.sh $(service_obj) $B/libcore.a $B/libgateway.a
 	@tools/check.sh $@ $< $B $(SERVICES)
-$B/messages.log: tools/messages.py $(SOURCES) docs/messages.md docs/messages-documents.md
+$B/messages.log: tools/messages.py $(SOURCES) docs/reference/messages/conditions.md docs/reference/messages/documents.md
 	@tools/check.sh $@ $< --check
 $B/clang-format.log: .clang-format $(SOURCES)
 	@tools/check.sh $@ clang-format --dry-run -Werror $(if $(filter $<,$?),$(SOURCES),$?)

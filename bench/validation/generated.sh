@@ -15,7 +15,7 @@ status=0
 
 Each operation of a published document gets up to 50 valid and 50 invalid requests. The gateway has \`validation.requests: enforce\`.
 The documents lose their servers, their security and their XML request bodies, which the gateway does not validate.
-"Path refused" counts the [documented refusals of paths](../../docs/api/openapi.md#requests).
+"Path refused" counts the [documented refusals of paths](../../docs/reference/openapi.md#requests).
 "Form incomplete" counts refused forms that the client did not send as generated: it drops an empty list, and the values of an object.
 Goal: no other valid request is refused, and no invalid one arrives.
 

@@ -12,7 +12,7 @@ from world import HERE, PATIENCE, api_key, basic, free_port, is_listening, runni
 
 STORIES = []
 OPA = HERE.parent.parent / "build/tools/opa/bin/opa"
-MANUAL = HERE.parent.parent / "docs/api/authorization.md"
+MANUAL = HERE.parent.parent / "docs/reference/authorization.md"
 
 
 def story(function):

@@ -86,7 +86,7 @@ request.query = request.query .. "&added=1"
 
 @story
 def the_manuals_recipe_encodes_a_value_for_the_query(world, _):
-    script = Path("docs/api/hooks.md").read_text().split("Percent-encode a value")[1].split("```lua")[1].split("```")[0]
+    script = Path("docs/reference/hooks.md").read_text().split("Percent-encode a value")[1].split("```lua")[1].split("```")[0]
     gateway = hooked(world, operation("/files/a", script))
     value = "a&b=c +%#\u00e9"
     for query, others in (("", {}), ("?x=1", {"x": ["1"]})):

@@ -44,7 +44,7 @@ labels_of() {
 	curl -fsS "$url/blobs/$config" | jq '.config.Labels | with_entries(.key |= ltrimstr("org.opencontainers.image."))'
 }
 # page_run N: the Nth block of commands of the page.
-page_run() { awk -v n="$1" '/^```/ { fences++; next } fences == 2 * n - 1' docs/promotion.md | bash -euo pipefail; }
+page_run() { awk -v n="$1" '/^```/ { fences++; next } fences == 2 * n - 1' docs/how-to/promote-an-image.md | bash -euo pipefail; }
 export FROM=$staging TO=$production PATH=$TREE/$B/bin:$PATH
 
 staging_token=$(stage_create scenario-7/products-privatejet 1000)

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# Runs the sh blocks of the manual's task pages in one shell, in the order of docs/README.md.
+# Runs the sh blocks of the tutorial in one shell, in the order of docs/README.md.
 # A text block after one has the lines that it must print; "…" stands for any text.
 # full (manual): it builds and rolls out six gateways, one after the other
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "the commands of the manual work as printed"
 
-mapfile -t pages < <(grep -o 'tasks/[a-z-]*\.md' docs/README.md | uniq)
-same "the table of contents lists every task page" "$(cd docs && printf '%s\n' tasks/*.md | sort)" "$(printf '%s\n' "${pages[@]}" | sort)"
-# The last page removes the backend.
-pages=("${pages[@]:0:${#pages[@]}-1}" migration/ingress-nginx.md "${pages[-1]}")
+mapfile -t pages < <(grep -o 'tutorial/[a-z-]*\.md' docs/README.md | uniq)
+same "the table of contents lists every page of the tutorial" "$(cd docs && printf '%s\n' tutorial/*.md | sort)" "$(printf '%s\n' "${pages[@]}" | sort)"
+# Two how-to pages use the same example. The last page removes the backend.
+pages=("${pages[@]:0:${#pages[@]}-1}" how-to/upgrade.md how-to/migrate-from-ingress-nginx.md "${pages[-1]}")
 
 products=$(image products)
 kubectl config view --flatten --minify >"$TMP/kubeconfig"

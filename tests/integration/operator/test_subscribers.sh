@@ -47,7 +47,7 @@ client() { nats --no-context -s "nats://$bus" --tlsca "$TMP/ca.crt" "$@"; }
 publish() {
 	local user=api-svc password=$API_SVC_PASSWORD data
 	[[ $1 != build.* ]] || user=builder-svc password=$BUILDER_SVC_PASSWORD
-	data=$(sed -n "/^### .*$1/,/^\`\`\`\$/p" docs/events-reference.md | grep '^[{ ]' | jq -c --arg ns "$2" --arg name "$3" '.object += {namespace: $ns, name: $name}')
+	data=$(sed -n "/^### .*$1/,/^\`\`\`\$/p" docs/reference/events.md | grep '^[{ ]' | jq -c --arg ns "$2" --arg name "$3" '.object += {namespace: $ns, name: $name}')
 	client --user "$user" --password "$password" --inbox-prefix "_INBOX.$user" request --raw "evt.$1.$2.$3" "$data" \
 		-H "ce-type:com.wso2.apim.$1" -H "ce-subject:$2/$3" | grep '"seq"'
 }

@@ -135,7 +135,7 @@ test_walkthrough_of_the_manual_works() {
 	k patch portalapi online-store --type=merge -p '{"spec": {"scheme": "http", "port": '"$http"'}}'
 	has_url() { store GET "apis/$(store GET apis | jq -r '.list[0].id')" | jq -e '.endpointURLs[0].URLs.http'; }
 	eventually has_url
-	sed -n '/^## From a registration/,/^## Search/p' docs/portal-rest.md | sed -n '/^```sh/,/^```/{/^```/d; s|^PORTAL=.*|PORTAL='"$portal"'|; p}' >"$TMP/manual.sh"
+	sed -n '/^## From a registration/,/^## Search/p' docs/reference/portal-rest.md | sed -n '/^```sh/,/^```/{/^```/d; s|^PORTAL=.*|PORTAL='"$portal"'|; p}' >"$TMP/manual.sh"
 	{
 		echo 'set -euo pipefail'
 		cat "$TMP/manual.sh"

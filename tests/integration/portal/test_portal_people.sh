@@ -58,7 +58,7 @@ test_personal_token_is_a_password_for_programs() {
 		browse ann "$portal/auth/token/revoke" -H "Origin: $portal" -d "id=$id"
 	done
 	expect 'wrong user name or password' program ann "$token"
-	# As an administrator ends all tokens of a person: docs/portal-people.md.
+	# As an administrator ends all tokens of a person: docs/how-to/portal/set-up-sign-in.md.
 	token=$(personal_token ann)
 	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' program ann "$token"
 	k delete configmap -n wso2 "portal-tokens-$(printf %s ann | sha256sum | cut -c1-32)"

@@ -40,15 +40,15 @@ test_only_what_changed_is_checked_again() {
 
 test_a_reason_or_code_that_the_manual_lacks_is_found() {
 	repository reasons
-	mkdir docs toolkit
+	mkdir -p docs/reference/messages toolkit
 	echo '#define REASON_A "ByMacro"' >lib/base/a.h
 	echo 'plan_event(p, "Warning", "ByCall", "%s is gone", "Secret");' >lib/base/a.c
 	echo 'reader_warn(r, "OfCompiler", p, "is ignored");' >toolkit/a.c
-	echo 'Only a row counts: `ByMacro`' | tee docs/messages.md >docs/messages-documents.md
+	echo 'Only a row counts: `ByMacro`' | tee docs/reference/messages/conditions.md >docs/reference/messages/documents.md
 	fails make -s check-messages >"$TMP/out"
 	same 'ByCall ByMacro OfCompiler' "$(sed -n 's/.*: \(\w*\) is not in docs.*/\1/p' "$TMP/out" | xargs)"
-	echo '| `ByMacro`, `ByCall` | cause | remedy |' >docs/messages.md
-	echo '| `OfCompiler` | cause | remedy |' >docs/messages-documents.md
+	echo '| `ByMacro`, `ByCall` | cause | remedy |' >docs/reference/messages/conditions.md
+	echo '| `OfCompiler` | cause | remedy |' >docs/reference/messages/documents.md
 	make -s check-messages
 }
 

@@ -103,7 +103,7 @@ static void schemas_have_the_fields_of_the_tables(void **state UNUSED)
 
 static void the_manual_has_the_tables(void **state UNUSED)
 {
-	static const char path[] = "docs/api/fields.md";
+	static const char path[] = "docs/reference/fields.md";
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *page = test_file(a, path, NULL);
 
