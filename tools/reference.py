@@ -1,0 +1,42 @@
+#!/usr/bin/env python3
+"""reference.py: fails if a table of the code has a name that the tables of its reference page lack."""
+
+import re
+import sys
+from pathlib import Path
+
+# The source, a pattern whose groups form a name, and the pages that may list it.
+TABLES = [
+    ("lib/conf/keys.c", r'^\t(?:PLAIN|RANGE|READ)\(\w+,\s+"([^"]+)"', ["configuration"]),
+    ("toolkit/openapi/extension.c", r'^\t\{ "(x-[^"]+)"', ["openapi"]),
+    ("lib/plan/reasons.h", r'^#define COND_(?!RECONCILING|STALLED)\w+ "(\w+)"', ["api", "security", "ratelimiting", "targetendpoint"]),
+    ("apictl/cli/commands.c", r'\.verb = "([^"]+)",(?:\s+\.noun = "([^"]+)")?', ["apictl"]),
+]
+
+
+def page_names(page: Path) -> set[str]:
+    """The code spans in tables, also without a ConfigMap in front or a value behind."""
+    rows = "\n".join(re.findall(r"^\|.*", page.read_text(encoding="utf-8"), re.M))
+    spans = set(re.findall(r"`([^`]+)`", rows))
+    return spans | {re.sub(r"^[a-z]+-config\.|: .*", "", span) for span in spans}
+
+
+def table_errors(source: str, pattern: str, pages: list[str]) -> list[str]:
+    paths = [Path(f"docs/reference/{page}.md") for page in pages]
+    matches = re.finditer(pattern, Path(source).read_text(encoding="utf-8"), re.M)
+    names = {" ".join(filter(None, match.groups())) for match in matches}
+    if not names:
+        return [f"{source}: its table was not found: correct the pattern in tools/reference.py"]
+    listed = {name for path in paths for name in page_names(path)}
+    return [f"{source}: {name} is not in {' or '.join(map(str, paths))}: add it to a table" for name in sorted(names - listed)]
+
+
+def main() -> int:
+    errors = [error for table in TABLES for error in table_errors(*table)]
+    for error in errors:
+        print(error, file=sys.stderr)
+    return 1 if errors else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
