@@ -22,7 +22,7 @@ SCRIPT_LOGS := $(SCRIPTS:%=$B/shellcheck/%.log)
 TIDY_LOGS   := $(ADDED_C:%.c=$B/clang-tidy/%.log)
 MYPY_LOGS   := $(patsubst %/,$B/mypy/%.log,$(sort $(dir $(filter-out tests/%,$(ADDED_PY)))))
 PYTHON_LOGS := $(if $(ADDED_PY),$B/ruff.log) $(MYPY_LOGS)
-RULE_LOGS   := $B/layers.log $B/circles.log $B/links.log $B/pure.log $B/messages.log $B/clang-format.log $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
+RULE_LOGS   := $B/layers.log $B/circles.log $B/links.log $B/pure.log $B/messages.log $B/reference.log $B/clang-format.log $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
 
 $(HEADER_LOGS): $B/headers/%.log: %
 	@mkdir -p $(@D)
@@ -39,6 +39,8 @@ $B/pure.log: tools/pure.sh $(service_obj) $B/libcore.a $B/libgateway.a
 	@tools/check.sh $@ $< $B $(SERVICES)
 $B/messages.log: tools/messages.py $(SOURCES) docs/reference/messages/conditions.md docs/reference/messages/documents.md
 	@tools/check.sh $@ $< --check
+$B/reference.log: tools/reference.py $(SOURCES) $(wildcard docs/reference/*.md)
+	@tools/check.sh $@ $<
 $B/clang-format.log: .clang-format $(SOURCES)
 	@tools/check.sh $@ clang-format --dry-run -Werror $(if $(filter $<,$?),$(SOURCES),$?)
 # A script is checked again when one that it sources has changed.
@@ -58,14 +60,15 @@ $B/ruff.log: $(ADDED_PY) | build/tools/linters
 $(MYPY_LOGS): $B/mypy/%.log: $$(filter $$(wildcard $$*/*.py),$(ADDED_PY)) | build/tools/linters
 	@tools/check.sh $@ build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=$B/mypy/cache $^
 
-.PHONY: check-headers check-layers check-links check-pure check-messages check-format check-python check-shell
+.PHONY: check-headers check-layers check-links check-pure check-messages check-reference check-format check-python check-shell
 check-headers: $(HEADER_LOGS)
 check-layers: $B/layers.log $B/circles.log
 check-links: $B/links.log
 check-pure: $B/pure.log
 check-messages: $B/messages.log
+check-reference: $B/reference.log
 check-format: $B/clang-format.log
 check-python: $(PYTHON_LOGS)
 check-shell: $(SCRIPT_LOGS)
-check-headers check-layers check-links check-pure check-messages check-format check-python check-shell:
+check-headers check-layers check-links check-pure check-messages check-reference check-format check-python check-shell:
 	$(Q)awk -f tools/count.awk $^
