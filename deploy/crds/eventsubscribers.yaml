@@ -77,9 +77,9 @@ spec:
                     type: object
                     required: [type, status]
                     properties:
-                      type: {type: string}
-                      status: {type: string, enum: ["True", "False", Unknown]}
-                      reason: {type: string}
-                      message: {type: string}
-                      observedGeneration: {type: integer, format: int64}
-                      lastTransitionTime: {type: string, format: date-time}
+                      type: {type: string, description: Ready.}
+                      status: {type: string, enum: ["True", "False", Unknown], description: Whether the condition holds.}
+                      reason: {type: string, description: "The cause, in one word for programs."}
+                      message: {type: string, description: The cause and the remedy.}
+                      observedGeneration: {type: integer, format: int64, description: The generation that this condition is about.}
+                      lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}

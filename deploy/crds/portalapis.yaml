@@ -32,6 +32,7 @@ spec:
             kind: {type: string}
             metadata: {type: object}
             spec:
+              description: What the portal shows about the API.
               type: object
               required: [title, version]
               properties:
@@ -40,16 +41,17 @@ spec:
                 context: {type: string, description: Base path at the gateway.}
                 scheme: {type: string, enum: [http, https], description: "How the gateway serves it; missing: https."}
                 port: {type: integer, minimum: 1, maximum: 65535, description: "Port of the gateway; missing: 9095."}
-                description: {type: string}
+                description: {type: string, description: The text that introduces the API.}
                 provider: {type: string, description: The user who published it.}
                 state:
+                  description: Its lifecycle state.
                   type: string
                   enum: [CREATED, PROTOTYPED, PUBLISHED, BLOCKED, DEPRECATED, RETIRED]
                 visibility:
                   type: string
                   enum: [public, signedIn, roles]
                   description: Who finds it in the portal. With roles, those in the field roles.
-                roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
+                roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The groups that find it if visibility is roles.}
                 approval: {type: boolean, description: A subscription waits until the publisher accepts it.}
                 deprecated: {type: integer, format: int64, description: "When it was deprecated, in Unix time."}
                 successor: {type: string, description: The PortalAPI of this namespace that replaces it.}
@@ -69,7 +71,7 @@ spec:
                   items:
                     type: object
                     properties:
-                      name: {type: string}
+                      name: {type: string, description: The name of the tier.}
                       description: {type: string, description: That of the RateLimiting.}
                       approval: {type: boolean, description: A publisher has to approve each subscriber.}
                       unavailable: {type: boolean, description: "The gateway has no such tier, so nobody can subscribe to it."}
@@ -77,33 +79,34 @@ spec:
                         type: object
                         description: Calls in so many seconds; bytes is a limit of data. Missing for an unlimited plan.
                         properties:
-                          count: {type: integer, format: int64}
-                          seconds: {type: integer, format: int64}
-                          bytes: {type: integer, format: int64}
+                          count: {type: integer, format: int64, description: The calls in a period.}
+                          seconds: {type: integer, format: int64, description: The length of the period.}
+                          bytes: {type: integer, format: int64, description: The data in a period.}
                           soft: {type: boolean, description: "Calls over the limit are counted, but not refused."}
-                tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
+                tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Words for the search.}
                 security:
                   type: array
                   description: How callers prove who they are, one or more of jwt, oauth, basic and apiKey.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 scopes:
+                  description: The scopes that a token can have.
                   type: array
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
                     properties:
-                      name: {type: string}
-                      description: {type: string}
-                      roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
+                      name: {type: string, description: The scope as a token has it.}
+                      description: {type: string, description: What the scope allows.}
+                      roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The owner of an application needs one of these groups to get it.}
                 limit:
                   type: object
                   description: Calls in so many seconds; bytes is a limit of data.
                   properties:
-                    name: {type: string}
-                    count: {type: integer, format: int64}
-                    seconds: {type: integer, format: int64}
-                    bytes: {type: integer, format: int64}
+                    name: {type: string, description: The name of the tier.}
+                    count: {type: integer, format: int64, description: The calls in a period.}
+                    seconds: {type: integer, format: int64, description: The length of the period.}
+                    bytes: {type: integer, format: int64, description: The data in a period.}
                 operations:
                   type: array
                   description: What the gateway serves, as it enforces it.
@@ -111,10 +114,10 @@ spec:
                   items:
                     type: object
                     properties:
-                      method: {type: string}
+                      method: {type: string, description: The HTTP method.}
                       path: {type: string, description: Below the base path.}
-                      summary: {type: string}
-                      tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
+                      summary: {type: string, description: Its summary in the document.}
+                      tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Its tags in the document.}
                       fields: {type: string, description: "Names of parameters and properties between spaces, for the search."}
                       mock: {type: boolean, description: The gateway responds with an example of the document.}
                       tool: {type: string, description: "Its name at the MCP endpoint, if it is a tool."}
@@ -124,17 +127,17 @@ spec:
                         type: object
                         description: As the API's, for this operation alone.
                         properties:
-                          name: {type: string}
-                          count: {type: integer, format: int64}
-                          seconds: {type: integer, format: int64}
-                          bytes: {type: integer, format: int64}
+                          name: {type: string, description: The name of the tier.}
+                          count: {type: integer, format: int64, description: The calls in a period.}
+                          seconds: {type: integer, format: int64, description: The length of the period.}
+                          bytes: {type: integer, format: int64, description: The data in a period.}
                       security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "As the API's, for this operation alone."}
                       apiKey:
                         type: object
                         description: Where an API key is sent.
                         properties:
-                          name: {type: string}
-                          in: {type: string, enum: [header, query]}
+                          name: {type: string, description: The name of the header or parameter.}
+                          in: {type: string, enum: [header, query], description: The part of the request that has it.}
                           required: {type: boolean, description: It is needed in addition to other credentials.}
                       open: {type: boolean, description: No credentials are needed.}
                 api: {type: string, description: The API of this namespace whose gateway serves it.}

@@ -12,10 +12,10 @@ k() { kubectl "$@"; }
 # ---- the kinds ----
 
 test_crds_are_small_and_every_field_is_described() {
-	local kind
-	for kind in "${kinds[@]}"; do
-		(($(wc -c <"deploy/crds/${kind%%.*}.yaml") < 256 * 1024))
-		k get crd "$kind" -o json | jq -e '
+	local file
+	for file in deploy/crds/*.yaml; do
+		(($(wc -c <"$file") < 256 * 1024))
+		k get -f "$file" -o json | jq -e '
 			def fields($at): (.properties // {} | to_entries[] | .key as $key | .value
 				| (if .description then empty else $at + "." + $key end), fields($at + "." + $key)),
 				(.items // empty | fields($at + "[]"));
