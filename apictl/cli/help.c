@@ -1,6 +1,7 @@
 #include "apictl/cli/help.h"
 
 #include "apictl/cli/commands.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 
 const char *help_common_flags(const struct command *c)
@@ -34,12 +35,28 @@ void help_print(const struct command *c, FILE *out)
 	args_each(help_common_flags(c), print_flag, out);
 }
 
+/* A group reaches from its first command to the next group, in the order of the table. */
+static const struct {
+	command_fn *first;
+	const char *heading;
+} groups[] = {
+	{ add_run, "APIs on a cluster" },
+	{ grant_run, "Events and the message bus" },
+	{ env_add_run, "Addresses of portals, and sign-in" },
+	{ init_run, "APIs in a portal" },
+	{ list_apps_run, "Applications in a portal" },
+	{ set_run, "apictl itself" },
+};
+
 void help_print_all(FILE *out)
 {
-	(void)fprintf(out, "apictl manages APIs on Kubernetes and in portals.\n\n");
+	(void)fprintf(out, "apictl manages APIs on Kubernetes and in portals.\n");
 	for (size_t i = 0; i < commands_n; i++) {
 		const struct command *c = &commands[i];
 
+		for (size_t g = 0; g < ARRAY_LEN(groups); g++)
+			if (groups[g].first == c->run)
+				(void)fprintf(out, "\n%s:\n", groups[g].heading);
 		(void)fprintf(out, "  %-13s %-5s %s\n", c->verb, c->noun ? c->noun : "", c->about);
 	}
 	(void)fprintf(out, "\n`apictl help COMMAND` describes one of them.\n");

@@ -16,7 +16,7 @@ static const struct {
 		"  helm uninstall apim\n\n"
 		"To delete every API and its gateway too, make a backup (docs/backup.md), and then run:\n\n"
 		"  kubectl delete crds,namespaces -l app.kubernetes.io/part-of=apim-operator\n\n"
-		"docs/tasks/remove.md covers an installation without Helm." },
+		"docs/tutorial/remove.md covers an installation without Helm." },
 	{ "change",
 		"apictl does not change the registry. Set the registry for gateway images with kubectl:\n\n"
 		"  kubectl create configmap docker-registry-config -n wso2-system \\\n"

@@ -328,7 +328,8 @@ test_mistakes_on_the_command_line_end_with_2() {
 	expect_failure 2 "error: unknown flag --frmo-file
 See 'apictl add api --help'." "$apictl" add api -n store --frmo-file=x
 	fails "$apictl" nonsense
-	"$apictl" --help | grep >/dev/null 'add *api'
+	"$apictl" --help | grep -A1 '^APIs on a cluster:' | grep >/dev/null 'add *api'
+	"$apictl" --help | grep -A1 '^Applications in a portal:' | grep >/dev/null 'list *apps'
 	"$apictl" add api --help | grep >/dev/null -- --from-file=FILE
 	"$apictl" version | grep >/dev/null '^apictl '
 	expect_failure 1 'error: no OpenAPI document is given; name one with --from-file=FILE' "$apictl" add api -n store
