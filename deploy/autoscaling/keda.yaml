@@ -1,5 +1,5 @@
-# Scales each service by the length of its queue, with KEDA in namespace keda. See docs/scaling.md.
-# KEDA reads the monitoring port of the bus: set monitoring to "open" in ConfigMap bus-config (docs/events-access.md).
+# Scales each service by the length of its queue, with KEDA in namespace keda. See docs/how-to/scale-the-operator.md.
+# KEDA reads the monitoring port of the bus: set monitoring to "open" in ConfigMap bus-config (docs/how-to/manage-bus-access.md).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: nats-keda, namespace: wso2-system}

@@ -1,4 +1,4 @@
-# Makes the bus reachable for subscribers outside of the cluster. See docs/events-access.md.
+# Makes the bus reachable for subscribers outside of the cluster. See docs/how-to/manage-bus-access.md.
 apiVersion: v1
 kind: Service
 metadata: {name: nats-external, namespace: wso2-system}

@@ -10,7 +10,7 @@ data:
   dockerRegistry: docker.io/<your-user>
 
   # default: a Service of type LoadBalancer for each gateway. clusterIP: none is visible from outside. ingress, route, istio: an
-  # Ingress, OpenShift Routes or an Istio VirtualService for each; what they look like: docs/configuration.md.
+  # Ingress, OpenShift Routes or an Istio VirtualService for each; what they look like: docs/reference/configuration.md.
   operatorMode: default
 
   # The autoscaler of each gateway: spec.replicas to hpaMaxReplicas, by CPU use in percent of the request.

@@ -14,7 +14,7 @@ portal:
   url: https://wso2apim:32001
   # externalTrafficPolicy: Local. The node ports then answer only on nodes that run the portal.
   preserveClientAddress: false
-  # Entries of ConfigMap portal-brand, as {name: Example Rail, logo.svg: "<svg…"} (docs/portal-brand.md). Other images are in base64.
+  # Entries of ConfigMap portal-brand, as {name: Example Rail, logo.svg: "<svg…"} (docs/how-to/portal/add-your-brand.md). Other images are in base64.
   brand: {}
 
 # Entries of the ConfigMaps controller-config and apim-config, as {operatorMode: ingress}.

@@ -1,5 +1,5 @@
 /* The company's OpenID provider, as ConfigMap PROVIDER_SETTINGS of the portal's namespace names it.
- * docs/portal-people.md lists the entries.
+ * docs/how-to/portal/set-up-sign-in.md lists the entries.
  */
 #ifndef PORTAL_PEOPLE_PROVIDER_H
 #define PORTAL_PEOPLE_PROVIDER_H

@@ -1,5 +1,5 @@
 /* Access tokens for APIs: JSON Web Tokens signed by the installation, or opaque texts, by the
- * application's token type. docs/portal-tokens.md lists the claims.
+ * application's token type. docs/reference/portal-tokens.md lists the claims.
  */
 #ifndef PORTAL_TOKEN_ACCESS_H
 #define PORTAL_TOKEN_ACCESS_H

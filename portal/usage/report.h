@@ -1,4 +1,4 @@
-/* Totals added up over days, for people. docs/portal-usage.md describes the result. */
+/* Totals added up over days, for people. docs/how-to/portal/see-usage.md describes the result. */
 #ifndef PORTAL_USAGE_REPORT_H
 #define PORTAL_USAGE_REPORT_H
 

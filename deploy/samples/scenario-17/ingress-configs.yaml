@@ -1,4 +1,4 @@
-# How the Ingresses of all APIs look. Every key may be left out; docs/configuration.md has the defaults.
+# How the Ingresses of all APIs look. Every key may be left out; docs/reference/configuration.md has the defaults.
 apiVersion: v1
 kind: ConfigMap
 metadata:

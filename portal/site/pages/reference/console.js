@@ -40,7 +40,7 @@ async function send(api, {method, path, query, headers: given, basic, body}) {
 	return ask('POST', portal(`/apis/${api.id}/call`), {method, path: query.length ? `${path}?${new URLSearchParams(query)}` : path, headers, bodyBase64: content ? base64(content.bytes) : undefined})
 }
 
-// The code of an error that the gateway generated, in each of its formats (docs/faults.md). Otherwise 0.
+// The code of an error that the gateway generated, in each of its formats (docs/reference/faults.md). Otherwise 0.
 function faultCode(status, json) {
 	const code = Number(json?.fault?.code ?? json?.ERROR_CODE ?? (json?.type === 'about:blank' && json.code))
 	return status >= 400 && (code === status || code > 100000) ? code : 0
