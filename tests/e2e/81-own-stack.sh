@@ -147,7 +147,8 @@ same "and nothing was built" "$image $jobs" "$(digest pets) $(jobs_of pets)"
 
 edit pets '{"backends": [{"url": "http://pets-ap:8000"}]}'
 reports 30 "a misspelt Service is named" pets '*pets-ap*'
-now "apictl wait --strict fails" sh -c "! $B/bin/apictl wait api/pets --namespace $NS --strict --timeout 20s"
+strict_wait_fails() { ! "$B/bin/apictl" wait api/pets --namespace "$NS" --strict --timeout 60 >"$TMP/said" 2>&1 && grep pets-ap "$TMP/said"; }
+now "apictl wait --strict fails, and names it" strict_wait_fails
 edit pets '{"backends": [{"url": "http://pets-app:8001"}]}'
 reports 30 "so is a wrong port" pets '*8001*'
 edit pets '{"operations": [{"match": "GET /pet", "open": true}]}'
