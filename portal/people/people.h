@@ -2,7 +2,8 @@
  *
  * A person has a session (a cookie) after signing in on the portal's page, programs have a REST
  * token of /oauth2/token. Passwords are accepted for two purposes only: the sign-in page of the
- * local user, and clients of /client-registration. docs/portal-people.md is the manual.
+ * local user, and clients of /client-registration. docs/how-to/portal/set-up-sign-in.md is the
+ * manual.
  *
  * The local user is in Secret PEOPLE_ADMIN_SECRET of the portal's namespace: keys username and
  * password. The portal makes it when it is missing and never changes it, so a user may replace its
