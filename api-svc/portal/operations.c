@@ -16,6 +16,9 @@ enum {
 
 struct json *operations_limit(struct arena *a, const struct tier *tier, const struct tiers *listed)
 {
+	static const char *const per_words[] = { [LIMIT_PER_CLAIM] = "claim",
+		[LIMIT_PER_HEADER] = "header",
+		[LIMIT_PER_ADDRESS] = "address" };
 	const struct limit *limit =
 		tier->limit || listed->n == 0 ? tier->limit : listed->at[0].limit;
 	struct json *json;
@@ -26,6 +29,8 @@ struct json *operations_limit(struct arena *a, const struct tier *tier, const st
 		limit->unit_s * limit->units);
 	if (limit->bytes > 0)
 		json_set_int(a, json, "bytes", limit->bytes);
+	json_set_str(a, json, "per", per_words[limit->per]);
+	json_set_str(a, json, "perName", limit->per_name);
 	return json;
 }
 

@@ -107,6 +107,8 @@ spec:
                     count: {type: integer, format: int64, description: The calls in a period.}
                     seconds: {type: integer, format: int64, description: The length of the period.}
                     bytes: {type: integer, format: int64, description: The data in a period.}
+                    per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
+                    perName: {type: string, description: The name of that claim or header.}
                 operations:
                   type: array
                   description: What the gateway serves, as it enforces it.
@@ -131,6 +133,8 @@ spec:
                           count: {type: integer, format: int64, description: The calls in a period.}
                           seconds: {type: integer, format: int64, description: The length of the period.}
                           bytes: {type: integer, format: int64, description: The data in a period.}
+                          per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
+                          perName: {type: string, description: The name of that claim or header.}
                       security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "As the API's, for this operation alone."}
                       apiKey:
                         type: object

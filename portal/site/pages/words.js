@@ -19,6 +19,12 @@ export function limitText(limit) {
 	return `${counted(limit.count, 'call')}${data} per ${limit.seconds === seconds ? unit : counted(limit.seconds / seconds, unit)}`
 }
 
+// Who shares one counter of a limit.
+export function limitScope({per, perName}) {
+	if (per === 'claim') return perName === 'sub' ? 'each caller' : `each value of the token’s claim ${perName}`
+	return per === 'header' ? `each value of header ${perName}` : per === 'address' ? 'each client address' : 'all callers'
+}
+
 const WAYS = {jwt: 'an access token', oauth: 'an access token', basic: 'user name and password', apiKey: 'an API key'}
 export const waysText = (ways, between = ', or ') => [...new Set(ways.map(way => WAYS[way] ?? way))].join(between)
 

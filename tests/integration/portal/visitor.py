@@ -31,6 +31,12 @@ def publish(person: Person, name: str, document: dict, **spec: object) -> None:
     person.wait(f"{name} is listed", lambda _: f'"/{name}"' in curl(f"{PORTAL}/api/portal/v1/apis"))
 
 
+def visit(person: Person, title: str, paths: dict | None = None, **spec: object) -> None:
+    publish(person, title.lower(), {"openapi": "3.1.0", "info": {"title": title, "version": "v1", "description": ""}, "paths": paths or {}}, **spec)
+    person.go("/devportal/")
+    person.click(title, "h3/a")
+
+
 def texts(person: Person, css: str) -> list[str]:
     return list(person.driver.execute_script(
         "return [...document.querySelectorAll(arguments[0])].filter(e => e.checkVisibility()).map(e => e.textContent)", css))
@@ -138,6 +144,17 @@ def read_tools(person: Person) -> None:
     assert (json.loads(code), json.loads(cursor)) == ({"servers": {"boats": server | {"type": "http"}}}, {"mcpServers": {"boats": server}})
 
 
+def read_limits(person: Person) -> None:
+    limit = {"count": 10, "seconds": 60}
+    scopes = {"all callers": {}, "each client address": {"per": "address"}, "each value of header x-team": {"per": "header", "perName": "x-team"}}
+    operations = [{"method": "GET", "path": f"/{n}", "summary": f"Pier {n}", "open": True, "limit": limit | per} for n, per in enumerate(scopes.values())]
+    visit(person, "Piers", operations=operations, limit=limit | {"per": "claim", "perName": "sub"})
+    person.see("10 calls per minute for each caller", "dd")
+    for n, scope in enumerate(scopes):
+        person.open(f"Pier {n}")
+        person.see(f"10 calls per minute for {scope}, counted for this operation", "dd")
+
+
 def read_brand(person: Person) -> None:
     logo = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9" onload="{OWN}"><circle r="9"/><script>{OWN}</script></svg>'
     create("ConfigMap", "portal-brand", data={
@@ -166,7 +183,8 @@ def visitor(person: Person) -> None:
     document = yaml.safe_load((pathlib.Path(__file__).parent / "data/ferry.yaml").read_text(encoding="utf-8"))
     publish(person, "ferry", document, category="Travel")
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
-    for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools, read_brand):
+    for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools,
+                 read_limits, read_brand):
         step(person)
 
 

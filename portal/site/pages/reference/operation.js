@@ -3,7 +3,7 @@ import {codeBlock} from '../code.js'
 import {faultsOf} from '../codes.js'
 import {copyButton, el, facts, lazyDetails, select, show, soft, table, tabs} from '../dom.js'
 import {link, markdown} from '../markdown.js'
-import {limitText, operationName, statusMark, waysText} from '../words.js'
+import {limitScope, limitText, operationName, statusMark, waysText} from '../words.js'
 import {requestView} from './console.js'
 import {detailsOf, flatten, text} from './document.js'
 import {examplesOf} from './example.js'
@@ -57,7 +57,7 @@ function requirements({api}, {open, security, apiKey, issuers, scopes, limit}) {
 	return api.hasGateway && facts(
 		['Credentials', open ? 'none' : waysText(security, apiKey?.required ? ' and ' : ', or '), issuers && ` of ${issuers.join(' or ')}`],
 		['Scope', scopes?.map((scope, i) => [i > 0 && ' ', el('code', {}, scope)])],
-		['Limit', limitText(limit ?? api.limit), ` for all callers of ${limit ? 'this operation' : 'the API'}`])
+		['Limit', limitText(limit ?? api.limit), ` for ${limitScope(limit ?? api.limit ?? {})}, counted for ${limit ? 'this operation' : 'the whole API'}`])
 }
 
 // ---- the right ----

@@ -5,7 +5,7 @@ import {takesTokens, tokenCommand} from '../key.js'
 import {link, markdown} from '../markdown.js'
 import {hasPlans, planList} from '../plans.js'
 import {portal, store} from '../server.js'
-import {apiHeading, counted, limitText, operationName, waysText} from '../words.js'
+import {apiHeading, counted, limitScope, limitText, operationName, waysText} from '../words.js'
 import {agentsView} from './agents.js'
 import {object, text} from './document.js'
 import {columns, externalDocs} from './operation.js'
@@ -32,7 +32,7 @@ function securityFacts({api, tokenService}) {
 		['Issuer', issuers.join(', ')],
 		['API key', key && [el('code', {}, key.name), ` in the ${key.in}`]],
 		['Scopes', scopes.length > 0 && scopes.map(scope => [el('code', {}, scope), ' '])],
-		['Limit', limitText(api.limit), ' for all callers']),
+		['Limit', limitText(api.limit), api.limit && ` for ${limitScope(api.limit)}`]),
 	api.takesPortalTokens && lazyDetails('How a program gets a token', () => codeBlock(tokenCommand(tokenService, scopes)))]
 }
 

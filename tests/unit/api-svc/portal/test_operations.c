@@ -1,0 +1,43 @@
+/* What the PortalAPI lists of the limits that the gateway enforces. */
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+static void a_limit_is_listed_with_what_it_counts_by(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "", "" },
+		{ ",'per':{'claim':'sub'}", ",'per':'claim','perName':'sub'" },
+		{ ",'per':{'header':'X-Team'}", ",'per':'header','perName':'x-team'" },
+		{ ",'per':{'address':true}", ",'per':'address'" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+		const char *expected =
+			arena_printf(a, "{'name':'ten','count':10,'seconds':60%s}", cases[i][1]);
+
+		served_configure(s, "portal", "{}");
+		served_put(s, "RateLimiting", "ten",
+			arena_printf(a,
+				"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':10}%s}",
+				cases[i][0]));
+		served_spec(s, "{'rateLimits':['ten']}");
+		served_settle(s);
+		assert_string_equal(
+			json_canonical(a, json_path(served_get(s, KIND_PORTAL_API, "store"), "spec",
+						  "limit", NULL)),
+			json_canonical(a, json_format(a, expected)));
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_limit_is_listed_with_what_it_counts_by),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
