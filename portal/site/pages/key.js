@@ -2,7 +2,7 @@
 import {form} from './action.js'
 import {codeBlock} from './code.js'
 import {copyButton, el, facts, select, show, soft} from './dom.js'
-import {planSelect} from './plans.js'
+import {hasPlans, planSelect} from './plans.js'
 import {ask, get, getAll, person, portal, signInLink, store} from './server.js'
 import {createApplication, groupOf, ownerFields, ownerText} from './team.js'
 import {DAY_S, now} from './words.js'
@@ -93,10 +93,19 @@ async function resume(api, subscription, credentials) {
 	return ready(application)
 }
 
-// Null if the portal has no key for the API.
+// Null if the API needs no credentials.
+function otherCredentials({operations, security, plans}) {
+	const issuers = [...new Set(operations.flatMap(operation => operation.issuers ?? []))]
+	if (!issuers.length && !security.includes('basic')) return null
+	return el('p', {}, `The gateway of this API does not accept the portal’s keys and tokens, so you cannot get a key${hasPlans(plans) ? ' or choose a plan' : ''} here. `,
+		issuers.length ? `Tokens come from ${issuers.join(' or ')}.` : 'Ask the publisher for a user name and password.')
+}
+
+// Null if there is nothing to get or to explain.
 export async function keyPanel(api, credentials) {
 	const isOpen = ['PUBLISHED', 'PROTOTYPED'].includes(api.state)
-	if (!api.hasGateway || !(api.takesPortalTokens || api.security.includes('apiKey')) || !(isOpen || api.state === 'DEPRECATED')) return null
+	if (!api.hasGateway || !(isOpen || api.state === 'DEPRECATED')) return null
+	if (!api.takesPortalTokens && !api.security.includes('apiKey')) return otherCredentials(api)
 	if (!await person()) {
 		const link = el('a', {class: 'main small', href: signInLink(), onclick: () => { link.href = signInLink() }}, isOpen ? 'Get a key' : 'Sign in')
 		return el('div', {class: 'heading'}, el('p', {}, 'Sign in to send requests from this page.'), link)

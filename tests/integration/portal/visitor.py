@@ -155,6 +155,13 @@ def read_limits(person: Person) -> None:
         person.see(f"10 calls per minute for {scope}, counted for this operation", "dd")
 
 
+def read_other_issuer(person: Person) -> None:
+    operation = {"method": "GET", "path": "/crew", "summary": "List the crew", "security": ["jwt"], "issuers": ["https://id.example"]}
+    visit(person, "Crew", operations=[operation], security=["jwt"], plans=[{"name": "starter", "limit": {"count": 5, "seconds": 60}}])
+    person.open("List the crew")
+    person.see("cannot get a key or choose a plan here. Tokens come from https://id.example.", "section[@aria-label='Your access']")
+
+
 def read_brand(person: Person) -> None:
     logo = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9" onload="{OWN}"><circle r="9"/><script>{OWN}</script></svg>'
     create("ConfigMap", "portal-brand", data={
@@ -184,7 +191,7 @@ def visitor(person: Person) -> None:
     publish(person, "ferry", document, category="Travel")
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
     for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools,
-                 read_limits, read_brand):
+                 read_limits, read_other_issuer, read_brand):
         step(person)
 
 
