@@ -162,6 +162,15 @@ def read_other_issuer(person: Person) -> None:
     person.see("cannot get a key or choose a plan here. Tokens come from https://id.example.", "section[@aria-label='Your access']")
 
 
+def call_from_a_refused_address(person: Person) -> None:
+    visit(person, "Docks", operations=[{"method": "GET", "path": "/docks", "summary": "List docks", "open": True, "security": []}])
+    person.see("List docks", "a")
+    refusal = {"status": 403, "ms": 1, "headers": [], "body": json.dumps({"fault": {"code": 900805}})}
+    person.driver.execute_script("""const [text, others] = [arguments[0], fetch]
+        window.fetch = (url, options) => url.endsWith('/call') ? Promise.resolve(new Response(text)) : others(url, options)""", json.dumps(refusal))
+    person.send("List docks", "calls through the portal")
+
+
 def read_brand(person: Person) -> None:
     logo = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9" onload="{OWN}"><circle r="9"/><script>{OWN}</script></svg>'
     create("ConfigMap", "portal-brand", data={
@@ -191,7 +200,7 @@ def visitor(person: Person) -> None:
     publish(person, "ferry", document, category="Travel")
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
     for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools,
-                 read_limits, read_other_issuer, read_brand):
+                 read_limits, read_other_issuer, call_from_a_refused_address, read_brand):
         step(person)
 
 

@@ -12,6 +12,7 @@ import {LANGUAGES} from './samples.js'
 
 const MAX_BODY = 1_400_000 // bytes: the portal takes 2 MiB of JSON, which has the body in base64
 const MAX_SECRET = 40 // characters that a sample shows
+const ADDRESS_REFUSED = 900805
 
 let language = 'curl' // stays from one operation to the next
 
@@ -63,6 +64,7 @@ function responseView(response, request, enforced) {
 		el('p', {}, statusMark(status), ` ${sourceOf(response, code, request, enforced)} in ${ms} ms.`,
 			header('ratelimit-remaining') && ` ${header('ratelimit-remaining')} of ${header('ratelimit-limit')} calls are left.`),
 		code > 0 && el('p', {}, remedy(status, code)),
+		code === ADDRESS_REFUSED && el('p', {}, '“Try it” calls through the portal. The gateway sees the portal’s address instead of yours, unless the portal is a trusted proxy. The sample may work from your own machine.'),
 		el('div', {'aria-live': 'off'}, codeBlock(isBinary ? `(${header('content-type')})` : json === undefined ? body || '(no body)' : JSON.stringify(json, null, 2))),
 		lazyDetails('Headers', () => codeBlock(headers.map(([name, value]) => `${name}: ${value}`).join('\n'))))
 }
