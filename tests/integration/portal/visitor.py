@@ -171,6 +171,13 @@ def call_from_a_refused_address(person: Person) -> None:
     person.send("List docks", "calls through the portal")
 
 
+def read_optional_field(person: Person) -> None:
+    schema = {"properties": {"note": {"anyOf": [{"type": "string", "maxLength": 9}, {"type": "null"}], "title": "Note"}}}
+    visit(person, "Notes", {"/notes": {"post": {"summary": "Add a note", "requestBody": {"content": {"application/json": {"schema": schema}}}}}})
+    person.open("Add a note")
+    assert texts(person, ".text .fields > li > *") == ["note string or null ", "at most 9 characters"], person.text()
+
+
 def read_brand(person: Person) -> None:
     logo = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9" onload="{OWN}"><circle r="9"/><script>{OWN}</script></svg>'
     create("ConfigMap", "portal-brand", data={
@@ -200,7 +207,7 @@ def visitor(person: Person) -> None:
     publish(person, "ferry", document, category="Travel")
     publish(person, "ferry-old", document, category="Travel", version="v1", operations=[{"method": "GET", "path": "/trips", "summary": "List trips"}])
     for step in (read_catalogue, read_overview, read_operation, search_by_keyboard, read_hostile_document, read_tools,
-                 read_limits, read_other_issuer, call_from_a_refused_address, read_brand):
+                 read_limits, read_other_issuer, call_from_a_refused_address, read_optional_field, read_brand):
         step(person)
 
 

@@ -33,9 +33,17 @@ export function resolve(root, value) {
 
 export const schemaName = reference => segmentOf(text(reference).match(/^#\/(?:components\/schemas|definitions)\/([^/]+)$/)?.[1] ?? '')
 
+// "anyOf: [X, {type: null}]", as FastAPI writes an optional value, is a nullable X.
+function withoutNullVariant(schema) {
+	const key = schema.oneOf ? 'oneOf' : 'anyOf'
+	const {[key]: variants, ...rest} = schema
+	const others = list(variants).filter(variant => variant?.type !== 'null')
+	return others.length === 1 && variants.length > 1 ? {...rest, nullable: true, allOf: [...list(rest.allOf), ...others]} : schema
+}
+
 // A schema with its reference and allOf merged.
 export function flatten(root, value, seen = new Set()) {
-	const {allOf, ...own} = resolve(root, value)
+	const {allOf, ...own} = withoutNullVariant(resolve(root, value))
 	if (own.$ref && seen.has(own.$ref)) return {}
 	seen.add(own.$ref)
 	if (!list(allOf).length) return own
