@@ -12,7 +12,7 @@ const DEFAULT_DAYS = 365
 const CONSOLE_S = 600
 const OBSTACLES = {
 	ON_HOLD: 'A publisher has to approve the subscription first. Come back then to get the key.',
-	REJECTED: 'A publisher has rejected the subscription. To ask again, unsubscribe on the page of the application first.',
+	REJECTED: 'A publisher has declined the subscription. To ask again, unsubscribe on the page of the application first.',
 }
 
 export const isLive = key => !key.expires || key.expires > now()

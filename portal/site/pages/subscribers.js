@@ -16,7 +16,7 @@ export function decisions({id, name, status, policy, requestedPolicy}, again) {
 	const decide = what => () => ask('POST', publisher(`/subscriptions/${what}-subscription?subscriptionId=${id}`), {}).then(again)
 	if (requestedPolicy) return [button('Approve', () => move(id, requestedPolicy).then(again)), button('Decline', () => move(id, policy).then(again), `Keep ${name} on plan ${policy}?`)]
 	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name}? Its tokens and API keys for this API are revoked within 5 seconds. Its owner can subscribe with another application, unless new subscriptions wait for approval.`)
-	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), button('Reject', decide('block'), `Reject the subscription of ${name}?`)]
+	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), button('Decline', decide('block'), `Decline the subscription of ${name}?`)]
 	return button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock'))
 }
 

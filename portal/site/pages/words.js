@@ -28,7 +28,7 @@ export function limitScope({per, perName}) {
 const WAYS = {jwt: 'an access token', oauth: 'an access token', basic: 'user name and password', apiKey: 'an API key'}
 export const waysText = (ways, between = ', or ') => [...new Set(ways.map(way => WAYS[way] ?? way))].join(between)
 
-export const SUBSCRIPTION_STATES = {UNBLOCKED: 'Active', ON_HOLD: 'Waits for approval', BLOCKED: 'Blocked', PROD_ONLY_BLOCKED: 'Production is blocked', REJECTED: 'Rejected'}
+export const SUBSCRIPTION_STATES = {UNBLOCKED: 'Active', ON_HOLD: 'Waits for approval', BLOCKED: 'Blocked', PROD_ONLY_BLOCKED: 'Production is blocked', REJECTED: 'Declined'}
 
 export function stateMark({state, sunset}) {
 	const words = {CREATED: 'Not published', PROTOTYPED: 'Prototype', BLOCKED: 'Blocked', DEPRECATED: sunset ? `Deprecated, ends ${day(sunset)}` : 'Deprecated', RETIRED: 'Retired'}

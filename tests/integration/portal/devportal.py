@@ -273,6 +273,7 @@ def publisher(person: Person) -> None:
     person.see("has to approve")
     person.click("Manage", "nav/a")
     person.see("Scanner", "td")
+    person.see("Decline", "button")
     person.check("publisher")
     person.click("Approve", "button")
     person.see("No subscription waits")
