@@ -237,6 +237,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	inputs_read(w, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
+	plans_check_credentials(&in, build.contract);
 	inputs_add_checks(p, &in);
 	if (inputs_are_valid(&in)) {
 		ASPECTS_CALL(apply, p, &in);

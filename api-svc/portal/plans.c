@@ -4,8 +4,10 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/stage.h"
+#include "gateway/core/contract/contract.h"
 #include "lib/api/name.h"
 #include "lib/api/policies.h"
+#include "lib/api/portal.h"
 #include "lib/api/ratelimiting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -101,6 +103,51 @@ void plans_read(struct inputs *in)
 			policy_keep(in, deployed);
 		plan_report(in, plan->name, deployed != NULL);
 	}
+}
+
+/* ---- plans without keys ---- */
+
+static bool operation_accepts_portal(
+	const struct contract *c, const struct contract_operation *op, const char *portal_issuer)
+{
+	for (size_t i = 0; i < op->n_schemes; i++)
+		if (c->schemes[op->schemes[i]].type != SCHEME_BASIC)
+			return true;
+	for (size_t i = 0; i < op->n_issuers; i++) {
+		const char *issuer = c->issuers[op->issuers[i]].issuer;
+
+		if (!issuer || str_eq(issuer, portal_issuer))
+			return true;
+	}
+	return false;
+}
+
+static bool contract_excludes_portal(const struct contract *c, const char *portal_issuer)
+{
+	bool is_secured = false;
+
+	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
+		for (size_t i = 0; i < api->n_paths; i++)
+			for (size_t k = 0; k < api->paths[i].n_operations; k++) {
+				const struct contract_operation *op = &api->paths[i].operations[k];
+
+				if (op->secured && operation_accepts_portal(c, op, portal_issuer))
+					return false;
+				is_secured = is_secured || op->secured;
+			}
+	return is_secured;
+}
+
+void plans_check_credentials(struct inputs *in, const struct contract *contract)
+{
+	const struct json *portal =
+		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+	const char *issuer = json_get_str(json_get(portal, "data"), "issuer");
+
+	if (in->api.portal.plans.n > 0 && contract && issuer &&
+		contract_excludes_portal(contract, issuer))
+		finding_add(&in->findings, FINDING_UNUSED, "spec.portal.plans",
+			"has no effect, because the gateway does not accept the portal's keys and tokens; add default-security-jwt to spec.security, or remove the plans");
 }
 
 /* ---- the PortalAPI ---- */

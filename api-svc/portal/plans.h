@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+struct contract;
 struct inputs;
 struct json;
 struct needs;
@@ -13,6 +14,10 @@ struct needs;
  * that name it. */
 void plans_read(struct inputs *in);
 void plans_need(const struct inputs *in, struct needs *n);
+
+/* Adds a finding if the gateway needs credentials, but accepts none of the portal. contract may be
+ * NULL. */
+void plans_check_credentials(struct inputs *in, const struct contract *contract);
 
 /* Sets plans and policies in the spec of a PortalAPI. is_current: the gateway gets in->policies.
  * Otherwise, the limits stay as spec has them, and a new plan is unavailable. */

@@ -1,6 +1,7 @@
 /* spec.portal.plans, from the RateLimiting to the gateway's stage and the PortalAPI. */
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
@@ -121,6 +122,40 @@ static void an_invalid_document_keeps_the_listed_limits(void **state UNUSED)
 		"{'name':'Gold','unavailable':true,'approval':false}]");
 }
 
+/* As security-svc does. */
+static void issuer_publish(struct served *s, const char *secret, const char *issuer)
+{
+	const char *policy = json_text(s->arena,
+		json_format(s->arena,
+			"{'type':'jwt','entries':[{'issuer':%s,'jwksURL':'https://keys'}]}",
+			issuer));
+
+	served_put(s, "Secret", secret,
+		arena_printf(s->arena, "'data':{'security.json':'%s'}",
+			base64_encode(s->arena, policy, strlen(policy))));
+}
+
+static void plans_need_a_security_that_accepts_the_portal(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(a, "[{'name':'Gold'}]");
+
+	served_configure(s, "portal", "{'issuer':'https://portal'}");
+	issuer_publish(s, "own-security", "https://own");
+	issuer_publish(s, "default-security-jwt-security", "https://portal");
+	served_document(s, "v1", "x-wso2-disable-security: false");
+	served_spec(s, "{'security':['own']}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "UnusedFields", "add default-security-jwt to spec.security");
+	served_spec(s, "{'security':['own','default-security-jwt']}");
+	served_settle(s);
+	served_says(s, "Accepted", "True Valid");
+	served_spec(s, "{'security':['own'],'portal':{'plans':[]}}");
+	served_settle(s);
+	served_says(s, "Accepted", "True Valid");
+}
+
 static void invalid_plans_are_refused(void **state UNUSED)
 {
 	static const char *const cases[][2] = {
@@ -147,6 +182,7 @@ int main(void)
 		cmocka_unit_test(a_plan_without_a_policy_is_reported_and_unavailable),
 		cmocka_unit_test(the_gateway_keeps_the_limit_of_a_deleted_plan),
 		cmocka_unit_test(an_invalid_document_keeps_the_listed_limits),
+		cmocka_unit_test(plans_need_a_security_that_accepts_the_portal),
 		cmocka_unit_test(invalid_plans_are_refused),
 	};
 
