@@ -14,6 +14,8 @@
 enum {
 	POLL_MS = 250,
 	DEFAULT_TIMEOUT_S = 600,
+	LASTING_POLLS = 12, /* a problem that ends sooner is part of an ordinary rollout */
+	MAX_PROBLEM = 2048, /* bytes */
 };
 
 /* What one poll has found. */
@@ -21,6 +23,7 @@ struct outcome {
 	const char *state; /* ready, deleted, refused, or timeout while it is none of them */
 	const char *reason;
 	const char *message;
+	const char *problem;	    /* NULL: the wait is for ordinary progress */
 	const struct json *api;	    /* NULL: it is deleted */
 	struct vec warnings;	    /* const struct json *: each has a reason and a message */
 	bool is_warned;		    /* refused only for a warning: the change is live */
@@ -101,6 +104,8 @@ static void outcome_add_input(struct arena *a, struct outcome *o, const struct j
 	else
 		return;
 	o->message = arena_printf(a, "%s: %s", ref_text(a, ref), o->message);
+	if (ref.kind == KIND_SECURITY)
+		o->problem = o->message;
 }
 
 static char *denial_text(struct arena *a, const struct cli *cli, enum kind kind)
@@ -128,6 +133,7 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	if (!publish_get_api(cli, name, &api, err))
 		return false;
 	ret->api = api;
+	ret->problem = json_get_str(json_get(api, "status"), "problem");
 	if (api_refusal(api, goal))
 		outcome_set(ret, "refused", api_refusal(api, goal));
 	else if (status_awaited(api))
@@ -170,6 +176,7 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	ret->message = arena_printf(cli->arena,
 		"the operator has not seen the last change of %s; check that it runs",
 		ref_text(cli->arena, ret->freshness.unseen));
+	ret->problem = ret->message;
 	return true;
 }
 
@@ -216,11 +223,29 @@ static void outcome_print(
 			json_dup(a, json_path(o->api, "status", members[i], NULL)));
 }
 
+struct last_problem {
+	char text[MAX_PROBLEM];
+	int64_t polls; /* that found it in a row */
+};
+
+static void problem_print_once(struct last_problem *last, const char *problem)
+{
+	if (!problem)
+		problem = "";
+	if (strncmp(last->text, problem, sizeof(last->text) - 1) != 0) {
+		(void)snprintf(last->text, sizeof(last->text), "%s", problem);
+		last->polls = 0;
+	}
+	if (++last->polls == LASTING_POLLS && *problem)
+		(void)fprintf(stderr, "waiting: %s\n", problem);
+}
+
 bool wait_for(
 	struct cli *cli, const char *name, enum wait_goal goal, int64_t timeout_s, struct err *err)
 {
 	const int64_t seconds = timeout_s < 0 ? DEFAULT_TIMEOUT_S : timeout_s;
 	const time_t end = time(NULL) + seconds;
+	struct last_problem last = { .polls = 0 };
 
 	for (;;) {
 		AUTO(arena_auto) struct arena *a = arena_new(); /* each poll reads the documents */
@@ -233,6 +258,7 @@ bool wait_for(
 					  : !rollout_poll(&poll, name, goal, is_last, &o, err))
 			return false;
 		if (str_eq(o.state, "timeout") && !is_last) {
+			problem_print_once(&last, o.problem);
 			cli->pause(POLL_MS);
 			continue;
 		}
