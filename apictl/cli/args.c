@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <limits.h>
 
+#include "apictl/cli/duration.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -11,6 +12,7 @@
 #define TEXT(field) FLAG_TEXT, offsetof(struct args, field)
 #define LIST(field) FLAG_LIST, offsetof(struct args, field)
 #define NUMBER(field) FLAG_NUMBER, offsetof(struct args, field)
+#define DURATION "DURATION" /* as the value of a NUMBER: seconds, or a number with a unit */
 #define YES(field) FLAG_YES, offsetof(struct args, field), NULL
 
 static const struct flag_row rows[] = {
@@ -84,7 +86,8 @@ static const struct flag_row rows[] = {
 	{ "output", 'o', TEXT(output), "FORMAT", "text or json" },
 	{ "namespaces", 0, LIST(namespaces), "A,B",
 		"namespaces whose events may be read; '*': all" },
-	{ "timeout", 0, NUMBER(timeout), "SECONDS", "how long to wait; default 600" },
+	{ "timeout", 0, NUMBER(timeout), DURATION,
+		"how long to wait, as 90, 90s or 2m; default 10m" },
 	{ "strict", 0, YES(strict), "fail also on a warning, and wait for an address" },
 	{ "dry-run", 0, YES(dry_run), "show what would change, and change nothing" },
 	{ "wait", 0, YES(wait), "end when the change is rolled out or refused" },
@@ -197,6 +200,16 @@ static bool parse_number(const char *flag, const char *text, int64_t *ret, struc
 	return true;
 }
 
+static bool parse_seconds(const char *flag, const char *text, int64_t *ret, struct err *err)
+{
+	struct err ignored;
+
+	return duration_parse(text, ret) || parse_number(flag, text, ret, &ignored) ||
+	       err_set(err, ERR_INVALID,
+		       "%s: \"%s\" is not a duration, expected seconds or a form like 90s, 2m or 1h30m",
+		       flag, text);
+}
+
 static bool parse_yes(const char *flag, const char *text, bool *ret, struct err *err)
 {
 	if (!text || str_eq(text, "true") || str_eq(text, "false")) {
@@ -231,6 +244,8 @@ static bool set_flag(struct words *w, const struct flag_row *row, const char *va
 	if (str_empty(value))
 		return err_set(err, ERR_INVALID, "%s: expected a value, as in %s=%s", flag, flag,
 			row->value);
+	if (str_eq(row->value, DURATION))
+		return parse_seconds(flag, value, (int64_t *)(void *)field, err);
 	if (row->type == FLAG_NUMBER)
 		return parse_number(flag, value, (int64_t *)(void *)field, err);
 	if (row->type == FLAG_LIST)

@@ -87,9 +87,10 @@ const struct command commands[] = {
 		.reports = true,
 		.flags = "name namespace timeout output strict",
 		.required = "name",
-		.arguments = "NAME [--timeout=SECONDS] [--strict] [-o json]",
+		.arguments = "NAME [--timeout=DURATION] [--strict] [-o json]",
 		.about = "wait until the last change of an API is rolled out or refused",
-		.more = "Ends at once with the reason and exit status 1 if the change is refused.\n\n"
+		.more = "Ends at once with the reason and exit status 1 if the change is refused.\n"
+			"While it waits, it prints each new problem on standard error.\n\n"
 			"  apictl wait api/online-store -n shop",
 	},
 	{

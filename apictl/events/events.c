@@ -1,6 +1,7 @@
 #include <time.h>
 
 #include "apictl/cli/commands.h"
+#include "apictl/cli/duration.h"
 #include "apictl/events/connection.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -18,7 +19,6 @@ enum {
 	BATCH_BYTES = 1024 * 1024,
 	POLL_MS = 250,
 	RECONNECT_MS = 2000,
-	MAX_DIGITS = 6,
 	DAY_S = 24 * 60 * 60,
 };
 
@@ -32,24 +32,6 @@ struct reader {
 };
 
 /* ---- flags ---- */
-
-/* "90s", "1h30m", "2d" */
-static bool duration_parse(const char *text, int64_t *ret_s)
-{
-	static const char units[] = "smhd";
-	static const int64_t seconds[] = { 1, 60, 3600, DAY_S };
-
-	for (*ret_s = 0; *text;) {
-		const size_t digits = strspn(text, "0123456789");
-		const char *unit = strchr(units, text[digits]);
-
-		if (digits == 0 || digits > MAX_DIGITS || !unit || !*unit)
-			return false;
-		*ret_s += strtoll(text, NULL, 10) * seconds[unit - units];
-		text += digits + 1;
-	}
-	return true;
-}
 
 /* A date, or RFC 3339. A fraction of a second is dropped. */
 static bool time_parse(struct arena *a, const char *text, int64_t *ret_s)

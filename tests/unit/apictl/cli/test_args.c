@@ -126,6 +126,25 @@ static void replicas_are_a_number_from_zero(void **state)
 	refuses(a, "-n s --replicas", "expected a value");
 }
 
+static void a_timeout_is_seconds_or_a_duration(void **state UNUSED)
+{
+	static const struct {
+		const char *text;
+		int64_t seconds; /* -1: refused */
+	} cases[] = { { "0", 0 }, { "90", 90 }, { "0s", 0 }, { "4s", 4 }, { "2m", 120 },
+		{ "1h30m", 5400 }, { "1.5m", 90 }, { "500ms", 1 }, { "-1s", -1 }, { "2x", -1 },
+		{ "m", -1 }, { "1m30", -1 }, { "1e9s", -1 }, { "99999999999999999999h", -1 } };
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const bool ok =
+			parse_as(a, "timeout", arena_printf(a, "--timeout=%s", cases[i].text));
+
+		assert_int_equal(ok ? args.timeout : -1, cases[i].seconds);
+		assert_true(ok || strstr(err.msg, "is not a duration"));
+	}
+}
+
 static void override_is_yes_unless_it_says_no(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -226,6 +245,7 @@ int main(void)
 		cmocka_unit_test(a_file_may_be_given_more_than_once),
 		cmocka_unit_test(a_value_may_hold_an_equals_sign),
 		cmocka_unit_test(replicas_are_a_number_from_zero),
+		cmocka_unit_test(a_timeout_is_seconds_or_a_duration),
 		cmocka_unit_test(override_is_yes_unless_it_says_no),
 		cmocka_unit_test(what_a_command_does_not_know_is_refused),
 		cmocka_unit_test(help_is_known_everywhere),
