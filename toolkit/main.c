@@ -361,7 +361,7 @@ static int files_check(
 	if (n > TOOLKIT_MAX_DOCUMENTS)
 		return misuse("check accepts at most 1000 documents");
 	toolkit_check(a, documents, n, &scan);
-	apis = manifests_check(a, &manifests, &scan.diagnostics);
+	apis = manifests_check(a, &manifests, TOOLKIT_WARNING, &scan.diagnostics);
 	for (; *paths; paths++)
 		broken_links_warn(a, *paths, &scan.diagnostics);
 	status = diagnostics_report(a, o, &scan.diagnostics);

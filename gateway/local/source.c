@@ -231,7 +231,7 @@ int source_compile(struct arena *a, const struct source *s, const char *dir, str
 	files = files_assemble(a, &files);
 	api_add_default(a, &files, &manifests);
 	(void)configmaps_generate(a, &files, &manifests);
-	(void)manifests_check(a, &manifests, &diagnostics);
+	(void)manifests_check(a, &manifests, TOOLKIT_ERROR, &diagnostics);
 	report_print(a, &diagnostics);
 	return diagnostics.errors > 0 ? EXIT_FAILURE
 				      : manifests_compile(a, s, &manifests, dir, env);

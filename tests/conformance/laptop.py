@@ -199,6 +199,16 @@ def a_laptop_serves_documents_with_securities_and_no_api(world, _):
 
 
 @story
+def a_laptop_refuses_a_misspelt_field_of_which_toolkit_check_warns(world, _):
+    folder = manifests(world, "misspelt")
+    (folder / "api.yaml").write_text(API + "  ratelimits: [two]")
+    done = without_cluster(world).run("--check", folder)
+    assert done.returncode == 1 and "spec.ratelimits: unknown field; did you mean rateLimits?" in done.stderr, done
+    done = subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, text=True, check=False)
+    assert done.returncode == 0 and "ignored; did you mean rateLimits?" in done.stderr, done
+
+
+@story
 def a_laptop_names_what_is_wrong_with_its_flags(world, _):
     folder = manifests(world, "flags")
     gateway = without_cluster(world)

@@ -344,8 +344,8 @@ static void duplicate_check(struct reader *r, const struct vec *manifests, const
 	}
 }
 
-size_t manifests_check(
-	struct arena *a, const struct vec *manifests, struct toolkit_diagnostics *ret)
+size_t manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_severity unknown,
+	struct toolkit_diagnostics *ret)
 {
 	size_t n = 0;
 
@@ -355,7 +355,7 @@ size_t manifests_check(
 
 		if (kind == KIND_NONE)
 			continue;
-		spec_check(&r, manifest_place(a, m), kind);
+		spec_check(&r, manifest_place(a, m), kind, unknown);
 		duplicate_check(&r, manifests, m);
 		if (kind == KIND_API) {
 			api_check(&r, manifests, m);

@@ -13,9 +13,11 @@ struct manifest {
 bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests);
 
 /* Checks the operator's objects, and the documents of each API together. Adds to *ret. A document
- * is called "FILE#CONFIGMAP". Returns the number of APIs. */
-size_t manifests_check(
-	struct arena *a, const struct vec *manifests, struct toolkit_diagnostics *ret);
+ * is called "FILE#CONFIGMAP". Returns the number of APIs. unknown: the severity of an unknown
+ * field in a spec. kubectl refuses such an object, while Helm and Argo CD apply it without the
+ * field. */
+size_t manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_severity unknown,
+	struct toolkit_diagnostics *ret);
 
 /* The documents and fields of an API, and the names and types of the Securities beside it. A
  * missing document is an error in *ret. */

@@ -92,7 +92,22 @@ static const struct json *tree_of(struct arena *a, const struct spec_field *row)
 	return tree;
 }
 
-static void unknown_fields_check(struct reader *r, struct place p, const struct json *tree)
+static void unknown_field_report(struct reader *r, struct place p, const char *key,
+	const struct json *known, enum toolkit_severity severity)
+{
+	const char *remedy = "check its spelling";
+
+	json_foreach (field, known)
+		if (word_is_close(key, json_key(field)))
+			remedy = arena_printf(r->a, "did you mean %s?", json_key(field));
+	if (severity == TOOLKIT_ERROR)
+		reader_refuse(r, "UnknownField", p, "unknown field; %s", remedy);
+	else
+		reader_warn(r, "UnknownField", p, "unknown field, ignored; %s", remedy);
+}
+
+static void unknown_fields_check(
+	struct reader *r, struct place p, const struct json *tree, enum toolkit_severity severity)
 {
 	size_t i = 0;
 
@@ -100,14 +115,16 @@ static void unknown_fields_check(struct reader *r, struct place p, const struct 
 		return;
 	json_foreach (v, p.at)
 		if (json_is_array(p.at))
-			unknown_fields_check(r, place_element(r, p, i++, v), tree);
+			unknown_fields_check(r, place_element(r, p, i++, v), tree, severity);
 		else if (json_get(tree, json_key(v)))
-			unknown_fields_check(r, place_member(r, p, v), json_get(tree, json_key(v)));
+			unknown_fields_check(
+				r, place_member(r, p, v), json_get(tree, json_key(v)), severity);
 		else
-			field_warn_unknown(r, place_member(r, p, v));
+			unknown_field_report(r, place_member(r, p, v), json_key(v), tree, severity);
 }
 
-void spec_check(struct reader *r, struct place object, enum kind kind)
+void spec_check(
+	struct reader *r, struct place object, enum kind kind, enum toolkit_severity unknown)
 {
 	const struct place spec = { .path = arena_printf(r->a, "%s, spec", object.path),
 		.at = json_get(object.at, "spec") };
@@ -117,5 +134,5 @@ void spec_check(struct reader *r, struct place object, enum kind kind)
 	findings_init(&f, r->a);
 	fields = object_decode(object.at, kind, &f);
 	findings_report(r, object, &f);
-	unknown_fields_check(r, spec, tree_of(r->a, fields));
+	unknown_fields_check(r, spec, tree_of(r->a, fields), unknown);
 }

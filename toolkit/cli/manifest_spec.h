@@ -10,7 +10,9 @@ struct findings;
 /* object.path names the object in messages: "API store". */
 void findings_report(struct reader *r, struct place object, const struct findings *f);
 
-/* Reports the decoder's findings and unknown fields. kind: one for which kind_is_ours holds. */
-void spec_check(struct reader *r, struct place object, enum kind kind);
+/* Reports the decoder's findings, and unknown fields with that severity. kind: one for which
+ * kind_is_ours holds. */
+void spec_check(
+	struct reader *r, struct place object, enum kind kind, enum toolkit_severity unknown);
 
 #endif
