@@ -48,7 +48,7 @@ enum toolkit_severity {
 
 struct toolkit_diagnostic {
 	enum toolkit_severity severity;
-	const char *code;     /* CamelCase, a list stands in docs/api/openapi.md: "InvalidDocument",
+	const char *code;     /* one of docs/reference/messages/documents.md: "InvalidDocument",
 				 "NotEnforced", … */
 	const char *document; /* its name; "" when no single one is meant */
 	const char *file;     /* of a document with several: the one with the line; else NULL */
