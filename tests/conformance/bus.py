@@ -84,7 +84,7 @@ class Client:
 class Bus:
     def __init__(self, folder):
         self.folder = folder / "bus"
-        self.folder.mkdir()
+        self.folder.mkdir(parents=True)
         self.port, self.process = free_port(), None
         text = (ROOT / "deploy/bus/nats.conf").read_text()
         text = "\n".join(line for line in text.splitlines() if "include ../" not in line)

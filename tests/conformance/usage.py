@@ -75,7 +75,7 @@ def usage_names_the_mcp_tool_and_has_the_status_of_its_operation(world, _):
 
 @story
 def usage_is_published_as_cloud_events_in_batches(world, _):
-    bus = Bus(world.folder).start()
+    bus = Bus(world.folder / "batches").start()
     observer = bus.observe("evt.usage.>")
     gateway = publishing(world, bus, GATEWAY_INSTANCE="store-7d4").start()
     with running(bus):
