@@ -109,6 +109,8 @@ bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *
 
 	if (!i)
 		return false;
+	/* Otherwise a request after a large body can wait 40 ms for the ACK of that body. */
+	(void)ngx_tcp_nodelay(c);
 	if (pool->n == MAX_IDLE)
 		idle_close((struct idle *)ngx_queue_last(&pool->connections));
 	ngx_queue_insert_head(&pool->connections, &i->queue);
