@@ -60,9 +60,14 @@ static void validation_end(struct validation *v, ngx_msec_t ms)
 		budget_finish(v->ctx, BUDGET_VALIDATION, v->result.refusal ? 1 + (int64_t)ms : 0);
 }
 
+/* The parsed body is freed here: for a large one that takes milliseconds. */
 static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
 {
-	job.result = body_validate(job.arena, &job.check, job.body);
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct body_result result = body_validate(scratch, &job.check, job.body);
+
+	job.result = (struct body_result){ .refusal = result.refusal };
+	violations_add_all(job.arena, &job.result.violations, &result.violations);
 }
 
 static void job_on_done(ngx_event_t *ev UNUSED)
