@@ -11,6 +11,7 @@ struct request_validation {
 	/* Of a streamed body. */
 	struct multipart *reader; /* NULL: the body is copied */
 	struct body_buffer copy;
+	uint64_t spent_ns;     /* on the event loop, for earlier pieces */
 	ngx_chain_t *held;     /* pieces that wait for the result */
 	bool has_early_result; /* for the fields before the first file */
 	bool is_complete;
@@ -36,6 +37,12 @@ static void stream_end(void *ctx)
 	budget_finish(ctx, BUDGET_VALIDATION, 0);
 }
 
+/* A refusal costs one unit, and one more for each millisecond. */
+static void stream_charge(const struct request_validation *s)
+{
+	budget_finish(s->validation.ctx, BUDGET_VALIDATION, 1 + (int64_t)(s->spent_ns / 1000000));
+}
+
 /* Returns NGX_OK, or the status of the refusal, which response.c turns into the fault. */
 static ngx_int_t stream_conclude(struct request_validation *s, struct body_result result)
 {
@@ -48,7 +55,7 @@ static ngx_int_t stream_conclude(struct request_validation *s, struct body_resul
 	v->is_only_reported = v->violations.n > 0 && !result.refusal;
 	if (!result.refusal)
 		return NGX_OK;
-	budget_finish(ctx, BUDGET_VALIDATION, 1);
+	stream_charge(s);
 	ctx->error = result.refusal;
 	ctx->error_description = violations_text(ctx->arena, &v->violations);
 	return refusals[result.refusal].status;
@@ -58,6 +65,7 @@ static ngx_int_t stream_conclude(struct request_validation *s, struct body_resul
 static ngx_int_t stream_lacks_memory(struct request_validation *s)
 {
 	s->is_concluded = s->is_abandoned = true;
+	stream_charge(s);
 	return s->validation.check.level == VALIDATION_REPORT ? NGX_OK
 							      : NGX_HTTP_SERVICE_UNAVAILABLE;
 }
@@ -110,6 +118,7 @@ static ngx_int_t piece_parse(struct request_validation *s, struct span piece, bo
 /* The reader also sees what follows the closing boundary. */
 static ngx_int_t pieces_read(struct request_validation *s, const ngx_chain_t *in)
 {
+	const uint64_t before_ns = budget_cpu_ns();
 	ngx_int_t rc = NGX_OK;
 
 	for (; in && rc == NGX_OK && !s->is_abandoned; in = in->next) {
@@ -118,6 +127,7 @@ static ngx_int_t pieces_read(struct request_validation *s, const ngx_chain_t *in
 
 		rc = (s->reader ? piece_parse : piece_copy)(s, piece, in->buf->last_buf);
 	}
+	s->spent_ns += budget_cpu_ns() - before_ns;
 	return rc;
 }
 
