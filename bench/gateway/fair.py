@@ -31,6 +31,7 @@ def add_features(field: Field, contract: Any) -> None:
     contract["schemes"] = [{"type": "basic", "security": "users"},
                            {"type": "oauth", "security": "opaque", "url": f"http://127.0.0.1:{field.backend.port}/token/introspect"}]
     contract["schemas"] = [{"type": ["array", "string"], "items": {"type": "integer"}, "pattern": "^(a+)+$"}, {"type": "object"}]
+    contract["apis"][0]["requestValidation"] = "enforce"
     operations = contract["apis"][0]["paths"][-1]["operations"]
     operations.append(operations[0] | {"method": "POST", "id": "post", "schemes": [0, 1],
                                        "request": {"required": True, "types": [{"type": "application/json", "schema": 0},
