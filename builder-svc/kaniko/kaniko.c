@@ -140,7 +140,7 @@ static bool root_is_avoided(const struct build *b)
 	       b->record.result.rootless;
 }
 
-/* NULL: there is none that may run without root. A team must not choose what runs beside the push
+/* NULL: no recipe may run without root. A team must not choose what runs beside the push
  * password in buildNamespace. */
 static const struct build_recipe *rootless_recipe(const struct build *b)
 {

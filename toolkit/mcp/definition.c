@@ -77,7 +77,7 @@ static const char *description_of(struct arena *a, const struct model_operation 
 /* ---- media types ---- */
 
 struct media {
-	const char *type; /* NULL: there is none that a tool can use */
+	const char *type; /* NULL: no media type suits a tool */
 	struct place schema;
 	enum parameter_style style;
 	int rank;

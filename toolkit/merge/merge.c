@@ -132,7 +132,7 @@ static void file_read_in(struct merge *m, struct file *f, struct node ref)
 	vec_add(m->a, &m->parts, part);
 }
 
-/* The file that the string `ref` names. NULL: it is a URL, or there is none. */
+/* The file that the string `ref` names. NULL: it is a URL, or the file is missing. */
 static const struct file *file_find(struct merge *m, struct node ref)
 {
 	const char *name = reference_file(m->a, json_str(ref.v));

@@ -23,7 +23,7 @@ struct multipart_status {
 	bool has_file;		  /* one has begun */
 	bool is_complete;	  /* the closing boundary was read */
 	bool is_too_large;	  /* the form is; this is a failure */
-	struct violation failure; /* its text is NULL if there is none. A failure is final */
+	struct violation failure; /* its text is NULL until the body fails, which is final */
 };
 
 /* type is the Content-Type. The form gets at most max_bytes. */

@@ -20,7 +20,7 @@ struct buffer {
 	enum buffer_state state;
 	struct body_buffer body;
 	size_t max_bytes;
-	struct validation validation; /* check.schema NULL: there is none */
+	struct validation validation; /* check.schema NULL: the body is not validated */
 	ngx_int_t (*release)(ngx_http_request_t *r, struct ctx *ctx, struct span body);
 };
 
