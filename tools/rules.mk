@@ -55,10 +55,10 @@ $(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy
 		$*.c -- -Xclang -analyzer-config -Xclang max-nodes=75000 $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
 $B/ruff.log: $(ADDED_PY) | build/tools/linters
 	@tools/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
-# One run for each folder: scripts of different folders have the same names.
+# One run for each folder: scripts of different folders have the same names. Runs in parallel cannot share a cache.
 .SECONDEXPANSION:
 $(MYPY_LOGS): $B/mypy/%.log: $$(filter $$(wildcard $$*/*.py),$(ADDED_PY)) | build/tools/linters
-	@tools/check.sh $@ build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=$B/mypy/cache $^
+	@tools/check.sh $@ build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=$@.cache $^
 
 .PHONY: check-headers check-layers check-links check-pure check-messages check-reference check-format check-python check-shell
 check-headers: $(HEADER_LOGS)
