@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # addons.sh [dns|metrics|loadbalancer|storage...]: puts what a cluster usually has into this one, and waits for it.
 # Only if it is named: ingress, a controller for Ingresses of class "contour"; policies, which enforces NetworkPolicies
-# until no-policies.
+# until no-policies; traefik, a controller for Gateways and Ingresses of class "traefik".
 set -euo pipefail
 # shellcheck source=env.sh
 LOCAL=$(dirname "$(readlink -f "$0")") && . "$LOCAL/env.sh"
@@ -13,11 +13,11 @@ LOCAL=$(dirname "$(readlink -f "$0")") && . "$LOCAL/env.sh"
 . "$LOCAL/lib/policies.sh"
 kubectl=$LOCAL/kubectl
 all=(storage dns loadbalancer metrics)
-known=("${all[@]}" ingress policies no-policies)
+known=("${all[@]}" ingress traefik policies no-policies)
 
 render() {
 	local name edits=(-e "s|@DNS_IP@|$DNS_IP|" -e "s|@LB_RANGE@|$LB_RANGE|" -e "s|@NATS_VOLUME@|$NATS_VOLUME|")
-	for name in coredns metallb-controller metrics-server contour envoy; do edits+=(-e "s|@$name@|$(image_of "$name")|"); done
+	for name in coredns metallb-controller metrics-server contour envoy traefik; do edits+=(-e "s|@$name@|$(image_of "$name")|"); done
 	sed "${edits[@]}" "$LOCAL/addons/$1.yaml"
 }
 
@@ -29,6 +29,7 @@ image_for() {
 	loadbalancer) echo metallb-controller ;;
 	metrics) echo metrics-server ;;
 	ingress) printf '%s\n' contour envoy ;;
+	traefik) echo traefik ;;
 	esac
 }
 
@@ -47,6 +48,11 @@ install() {
 	policies) policies_start; return ;;
 	no-policies) policies_stop; return ;;
 	loadbalancer) apply "$(module_dir go.universe.tf/metallb)/config/crd/bases" ;;
+	traefik)
+		"$LOCAL/counterparts.sh" gateway-api
+		apply "$REPO/build/tools/gateway-api/"
+		"$kubectl" wait --for=condition=Established -f "$REPO/build/tools/gateway-api/" --timeout=60s >/dev/null
+		;;
 	ingress)
 		module=$(module_dir github.com/projectcontour/contour)/examples/contour
 		apply "$module/00-common.yaml" -f "$module/01-crds.yaml" -f "$module/02-rbac.yaml" -f "$module/02-role-contour.yaml"
@@ -65,6 +71,7 @@ await() {
 		wait_for 90 "kubectl top nodes answers" '' "$kubectl" top nodes
 		;;
 	ingress) rolled_out projectcontour contour ;;
+	traefik) rolled_out traefik traefik ;;
 	loadbalancer)
 		"$kubectl" wait --for=condition=Established crd/ipaddresspools.metallb.io --timeout=30s >/dev/null
 		render address-pool | apply -

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|mcp|fastmcp|kube-router...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|mcp|fastmcp|kube-router|traefik|gateway-api|streams...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
@@ -16,6 +16,9 @@
 #   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
 #   fastmcp   an MCP server for OpenAPI documents, which bench/gateway compares with the gateway: from PyPI
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
+#   traefik   a controller and proxy of the Gateway API: from conda-forge
+#   gateway-api  the standard CRDs of the Gateway API: from its Go module
+#   streams   grpcio and websockets, for tests/e2e/streams.py: from PyPI
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -53,6 +56,11 @@ CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/in
 FRAMEWORKS=("$REPO"/tests/e2e/stack/{requirements.txt,package.json,pets.ts})
 KUBE_ROUTER=github.com/cloudnativelabs/kube-router/v2@v2.1.0
 KUBE_ROUTER_SUM=h1:xWsptKtmZ44L+NjwFKoFAFlVdxCz8fka9A/eYJe95Ok=
+TRAEFIK=traefik-3.7.1-h1266ff2_0
+TRAEFIK_SHA256=3b807f754028a8c3df7e3f3abc88c441b33dc6d85601ec14faaca91b106a448a
+STREAMS=(grpcio==1.86.1 websockets==17.4)
+GATEWAY_API=sigs.k8s.io/gateway-api@v1.5.1
+GATEWAY_API_SUM=h1:RqVRIlkhLhUO8wOHKTLnTJA6o/1un4po4/6M1nRzdd0=
 
 key_of() { printf '%s\n' "$@" | sha256sum | cut -c1-16; }
 
@@ -113,6 +121,14 @@ install_from_conda() { # FOLDER PACKAGE SHA256
 }
 install_helm() { install_from_conda "$1" "$HELM" "$HELM_SHA256"; }
 install_opa() { install_from_conda "$1" "$OPA" "$OPA_SHA256"; }
+install_traefik() { install_from_conda "$1" "$TRAEFIK" "$TRAEFIK_SHA256"; }
+install_gateway-api() { # FOLDER
+	local module
+	"$here/go.sh"
+	module=$(GOWORK=off go mod download -json "$GATEWAY_API" | jq -er --arg sum "$GATEWAY_API_SUM" 'select(.Sum == $sum).Dir')
+	install -D -m 644 -t "$1" "$module"/config/crd/standard/*_{gatewayclasses,gateways,httproutes,grpcroutes,tlsroutes,backendtlspolicies,referencegrants}.yaml
+}
+install_streams() { install_from_pypi "$1" "${STREAMS[@]}"; }
 install_clients() { # FOLDER
 	program npm npm
 	install_from_pypi "$1" -r "${CLIENTS[0]}"
@@ -172,6 +188,9 @@ for name in "${names[@]}"; do
 	schemathesis) key=$(key_of "$SCHEMATHESIS" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
 	opa) key=$(key_of "$OPA_SHA256") ;;
+	traefik) key=$(key_of "$TRAEFIK_SHA256") ;;
+	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
+	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
@@ -181,7 +200,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis mcp fastmcp kube-router)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis mcp fastmcp kube-router traefik gateway-api streams)" >&2
 		exit 2
 		;;
 	esac

@@ -7,7 +7,7 @@ LOCAL=$(dirname "$(readlink -f "$0")") && . "$LOCAL/lib/unit.sh"
 . "$LOCAL/lib/say.sh"
 # shellcheck source=lib/context.sh
 . "$LOCAL/lib/context.sh"
-all=(pause toolbox coredns metallb-controller metrics-server nats kaniko) # contour and envoy only if named
+all=(pause toolbox coredns metallb-controller metrics-server nats kaniko) # contour, envoy and traefik only if named
 
 # ingredients NAME: all that the content of an image depends on. A program's cache path names its version and build.
 ingredients() {
@@ -16,6 +16,7 @@ ingredients() {
 	pause) dpkg-query -W gcc libc6-dev ;;
 	toolbox) dpkg-query -W curl libcurl4 busybox-static ca-certificates ;;
 	envoy) dpkg-query -W libc6 ;;
+	traefik) readlink -f "$REPO/build/tools/traefik" && dpkg-query -W libc6 ;;
 	*) readlink -f "$TOOLS_BIN/$(program_of "$1")" ;;
 	esac
 }
@@ -68,7 +69,11 @@ work=$(mktemp -d "$STATE/images.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 for name in "${names[@]}"; do
 	[[ -d $LOCAL/images/$name ]] || die "no such image: $name (there are: ${all[*]})"
-	[[ $name == pause || $name == toolbox || $name == envoy ]] || "$LOCAL/build.sh" "$(group_of "$name")" 8>&-
+	case $name in
+	pause | toolbox | envoy) ;;
+	traefik) "$LOCAL/counterparts.sh" traefik 8>&- ;;
+	*) "$LOCAL/build.sh" "$(group_of "$name")" 8>&- ;;
+	esac
 	push "$name"
 done
 say "${#names[@]} images are in the registry"
