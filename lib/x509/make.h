@@ -1,8 +1,9 @@
-/* A new key and a certificate for it that it signed itself: for servers that nobody gave one. */
+/* New keys and certificates for servers: self-signed, or from a certificate authority. */
 #ifndef LIB_X509_MAKE_H
 #define LIB_X509_MAKE_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "lib/base/attr.h"
 
@@ -13,5 +14,30 @@ struct err;
  * PEM. */
 bool cert_make(struct arena *a, const char *common_name, const char *names, char **ret_certificate,
 	char **ret_key, struct err *err) MUST_CHECK;
+
+enum {
+	AUTHORITY_SEED_BYTES = 32,
+};
+
+/* A certificate authority whose P-256 key follows from a secret, so that nothing is stored. */
+struct authority {
+	const char *common_name;
+	unsigned char seed[AUTHORITY_SEED_BYTES];
+};
+
+/* All PEM. Every certificate of an authority verifies all that the authority has issued. */
+struct issued {
+	const char *certificate;
+	const char *key;
+	const char *authority;
+};
+
+/* A new P-256 key and a certificate for the host, valid from a day before now_s. */
+bool authority_issue(struct arena *a, const struct authority *ca, const char *host, int64_t now_s,
+	int days, struct issued *ret, struct err *err) MUST_CHECK;
+
+/* The authority has signed both certificates, and the key and the host fit. Dates are not checked.
+ */
+bool authority_has_issued(const struct authority *ca, const char *host, const struct issued *x);
 
 #endif
