@@ -1,5 +1,6 @@
 #include "api-svc/reconcile.h"
 
+#include "api-svc/expose/backend_tls.h"
 #include "api-svc/expose/expose.h"
 #include "api-svc/expose/foreign_services.h"
 #include "api-svc/expose/networkpolicy.h"
@@ -81,6 +82,7 @@ static const struct aspect aspects[] = {
 	{ .read = variables_read },
 	{ .read = logins_read, .need = logins_need, .fill = logins_fill },
 	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .check = clients_check },
+	{ .read = backend_tls_read, .need = backend_tls_need, .fill = backend_tls_fill, .finish = backend_tls_apply },
 	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill },
 	{ .read = scripts_find, .need = scripts_need },
 	{ .read = telemetry_validate, .need = telemetry_need, .apply = telemetry_apply, .fill = telemetry_fill,
@@ -285,5 +287,6 @@ void api_preview(const struct world *w, struct plan *p, struct preview *ret)
 	workload_pod(&in, &ret->pod);
 	ASPECTS_CALL(fill, &in, &ret->pod);
 	credentials_apply(p, &in, false);
+	backend_tls_apply(p, &in, false);
 	plan_check(p, tiers_check(&in));
 }

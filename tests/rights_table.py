@@ -34,7 +34,17 @@ def list_grants(objects):
 
 def describe(rule, resource):
     kind = "Knative services" if "serving.knative.dev" in rule["apiGroups"] else resource
-    return kind + (f" ({', '.join(rule['resourceNames'])})" if "resourceNames" in rule else "")
+    return [f"{kind} ({names})" for names in join_in_lines(rule["resourceNames"], 110)] if "resourceNames" in rule else [kind]
+
+
+def join_in_lines(items, width):
+    lines = []
+    for item in items:
+        if lines and len(lines[-1]) + len(item) < width:
+            lines[-1] += ", " + item
+        else:
+            lines.append(item)
+    return lines
 
 
 def main():
@@ -42,10 +52,11 @@ def main():
     for account, place, rules in list_grants(read_manifests()):
         for rule in rules:
             verbs = ", ".join(sorted(rule["verbs"], key=VERBS.index))
-            rows[account, place, verbs] += [describe(rule, r) for r in rule["resources"]]
+            rows[account, place, verbs] += [text for r in rule["resources"] for text in describe(rule, r)]
     print("| service | where | verbs | kinds (names) |\n|---|---|---|---|")
     for key in sorted(rows, key=lambda k: (k[0], k[1] != EVERYWHERE, k[1] != BOUND, k[1], k[2])):
-        print("|", " | ".join([*key, ", ".join(rows[key])]), "|")
+        for kinds in join_in_lines(rows[key], 125):
+            print("|", " | ".join([*key, kinds]), "|")
 
 
 main()

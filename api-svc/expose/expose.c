@@ -1,10 +1,11 @@
 #include "api-svc/expose/expose.h"
 
+#include "api-svc/expose/backend_tls.h"
+#include "api-svc/expose/claims.h"
+#include "api-svc/expose/httproute.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
-#include "lib/base/clock.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
@@ -12,229 +13,15 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-#define CLAIM_LABEL "apim.wso2.com/claim-"
+static const enum kind kinds[] = { KIND_INGRESS, KIND_ROUTE, KIND_VIRTUAL_SERVICE,
+	KIND_HTTP_ROUTE };
 
-enum {
-	CLAIM_DIGITS = 16,
-	MAX_DEPTH = 8,	      /* each path above a base path costs a request to the API server */
-	LOOK_AGAIN_MS = 2000, /* somebody may have claimed the same at the same moment */
-};
-
-static const enum kind kinds[] = { KIND_INGRESS, KIND_ROUTE, KIND_VIRTUAL_SERVICE };
-
-/* ---- claims ---- */
-
-static const char *claim_key(struct arena *a, const char *host, const char *path)
+static bool is_allowed(const struct inputs *in, const struct route *r)
 {
-	char *text = arena_printf(a, "%s %s", host, path);
-
-	return arena_printf(a, CLAIM_LABEL "%.*s", CLAIM_DIGITS, sha256_hex(a, text, strlen(text)));
-}
-
-static const char *selector(struct arena *a, const struct route *r, const char *path)
-{
-	return arena_printf(a, "%s=true", claim_key(a, r->host, path));
-}
-
-/* The route's own paths; then, with tenant isolation, those above them except the root. */
-static struct vec contested_paths(const struct inputs *in, const struct route *r)
-{
-	struct arena *a = in->arena;
-	struct vec ret = { 0 };
-
-	for (size_t i = 0; i < r->n_paths; i++)
-		vec_add(a, &ret, arena_dup(a, r->paths[i]));
-	for (size_t i = 0; i < r->n_paths && in->conf.tenant_isolation; i++)
-		for (size_t n = 0, depth = 0; r->paths[i][n] && depth < MAX_DEPTH; n++)
-			if (n > 0 && r->paths[i][n] == '/') {
-				vec_add(a, &ret, arena_dupn(a, r->paths[i], n));
-				depth++;
-			}
-	return ret;
-}
-
-/* Returns the first base path that allowedHosts does not give to the API's namespace, or NULL. */
-static const char *forbidden_path(const struct inputs *in, const struct route *r)
-{
-	const bool is_shared = str_eq(r->host, routes_common_host(in, r->kind));
-
-	for (size_t i = 0; i < r->n_paths; i++)
-		if (!conf_host_is_allowed(&in->conf, in->ns, r->host,
-			    routes_resource_path(r->paths[i]), is_shared))
-			return r->paths[i];
-	return NULL;
-}
-
-static bool has_claim(const struct json *object, const char *key)
-{
-	return meta_label(object, key) != NULL;
-}
-
-/* A claim that is added to an existing object gets its time as an annotation. */
-static struct json *with_claims(struct plan *p, const struct inputs *in, const struct route *r)
-{
-	struct arena *a = p->arena;
-	const struct json *live = world_get(p->world, r->kind, in->ns, r->name);
-	struct json *body = json_dup(a, r->body);
-	struct json *meta = json_sub(a, body, "metadata");
-
-	for (size_t i = 0; i < r->n_paths; i++) {
-		const char *key = claim_key(a, r->host, r->paths[i]);
-		const char *since = meta_annotation(live, key);
-
-		if (live && !has_claim(live, key)) {
-			since = clock_rfc3339(a, p->world->now_s * 1000);
-			plan_requeue(p, LOOK_AGAIN_MS);
-		}
-		json_set_str(a, json_sub(a, meta, "labels"), key, "true");
-		if (since)
-			json_set_str(a, json_sub(a, meta, "annotations"), key, since);
-	}
-	return body;
-}
-
-/* When the object made the last of the route's claims. */
-static const char *claimed_at(struct arena *a, const struct object *o, const struct route *r)
-{
-	const char *last = json_str(json_path(o->json, "metadata", "creationTimestamp", NULL));
-
-	for (size_t i = 0; i < r->n_paths; i++) {
-		const char *since = meta_annotation(o->json, claim_key(a, r->host, r->paths[i]));
-
-		if (since && (!last || strcmp(since, last) > 0))
-			last = since;
-	}
-	return last ? last : "";
-}
-
-/* The route with only that path, or with only those below it. */
-static struct route route_part(
-	struct arena *a, const struct route *r, const char *path, bool is_above)
-{
-	const char **paths = arena_alloc(a, r->n_paths * sizeof(*paths));
-	struct route part = { r->kind, r->name, r->host, paths, 0, NULL };
-
-	for (size_t i = 0; i < r->n_paths; i++)
-		if (is_above ? str_starts(r->paths[i], arena_printf(a, "%s/", path))
-			     : str_eq(r->paths[i], path))
-			paths[part.n_paths++] = r->paths[i];
-	return part;
-}
-
-static struct ref owner(const struct object *o, const char **ret_uid)
-{
-	json_foreach (r, json_path(o->json, "metadata", "ownerReferences", NULL)) {
-		if (!str_eq(json_get_str(r, "kind"), kind_info(KIND_API)->kind))
-			continue;
-		*ret_uid = json_get_str(r, "uid");
-		return (struct ref){ KIND_API, o->ref.ns, json_get_str(r, "name") };
-	}
-	return (struct ref){ KIND_NONE, NULL, NULL };
-}
-
-/* Our object, if it has all claims of the route already. */
-static const struct object *holder_of_paths(const struct inputs *in, const struct route *r)
-{
-	const struct object *o = world_find(in->world, r->kind, in->ns, r->name);
-
-	for (size_t i = 0; o && i < r->n_paths; i++)
-		if (!has_claim(o->json, claim_key(in->arena, r->host, r->paths[i])))
-			return NULL;
-	return o;
-}
-
-/* Somebody else's object with one of the same claims that goes before ours. */
-struct rival {
-	const struct object *object;
-	const char *path;
-};
-
-/* Of two claims of the same second, that of the object whose name comes first. */
-static bool claim_is_earlier(struct arena *a, const struct object *other, const char *path,
-	const struct object *ours, const struct route *part)
-{
-	const struct route theirs = { .host = part->host, .paths = &path, .n_paths = 1 };
-	int order;
-
-	if (!ours)
-		return true;
-	order = strcmp(claimed_at(a, other, &theirs), claimed_at(a, ours, part));
-	if (order == 0)
-		order = strcmp(ref_text(a, other->ref), ref_text(a, ours->ref));
-	return order < 0;
-}
-
-static bool find_rival(const struct inputs *in, const struct route *r, const char *path,
-	bool is_above, bool (*counts)(const struct inputs *, const struct object *),
-	struct rival *ret)
-{
-	const struct world_list *l =
-		world_list(in->world, r->kind, NULL, selector(in->arena, r, path));
-	const struct ref own = { r->kind, in->ns, r->name };
-	const struct route part = route_part(in->arena, r, path, is_above);
-	const struct object *ours = is_above ? holder_of_paths(in, &part) : NULL;
-
-	if (!l)
-		return false;
-	vec_foreach (const struct object *, o, &l->items)
-		if (ref_eq(o->ref, own) && !is_above)
-			ours = o;
-	vec_foreach (const struct object *, o, &l->items) {
-		if (ref_eq(o->ref, own) || (is_above && str_eq(o->ref.ns, in->ns)) ||
-			!claim_is_earlier(in->arena, o, path, ours, &part) || !counts(in, o))
-			continue;
-		*ret = (struct rival){ o, path };
-		return true;
-	}
-	return false;
-}
-
-static bool has_owner(const struct inputs *in UNUSED, const struct object *o)
-{
-	const char *uid = NULL;
-
-	return owner(o, &uid).kind == KIND_API;
-}
-
-/* An object outlives its API for a moment. */
-static bool is_alive(const struct inputs *in, const struct object *o)
-{
-	const char *uid = NULL;
-	struct ref api = owner(o, &uid);
-	const struct json *json = world_get(in->world, api.kind, api.ns, api.name);
-
-	return json && !meta_deleting(json) && str_eq(meta_uid(json), uid) &&
-	       !(str_eq(api.ns, in->ns) && str_eq(api.name, in->name));
-}
-
-static bool has_rival(const struct inputs *in, const struct route *r, struct rival *ret)
-{
-	const struct vec paths = contested_paths(in, r);
-
-	for (size_t i = 0; i < paths.n; i++)
-		if (find_rival(in, r, paths.at[i], i >= r->n_paths, is_alive, ret))
-			return true;
-	return false;
+	return !claims_allowed_check(in, r).type;
 }
 
 /* ---- needs ---- */
-
-static void need_rivals(const struct inputs *in, const struct route *r, struct needs *n)
-{
-	const struct vec paths = contested_paths(in, r);
-	struct rival rival;
-
-	for (size_t i = 0; i < paths.n; i++) {
-		const char *uid = NULL;
-		struct ref api;
-
-		need_list(n, r->kind, NULL, selector(in->arena, r, paths.at[i]));
-		if (!find_rival(in, r, paths.at[i], i >= r->n_paths, has_owner, &rival))
-			continue;
-		api = owner(rival.object, &uid);
-		need_input(n, KIND_API, api.ns, api.name);
-	}
-}
 
 /* Whether a kind is served is known when one of it was asked for. */
 static bool is_served(const struct inputs *in, const struct route *r)
@@ -244,15 +31,17 @@ static bool is_served(const struct inputs *in, const struct route *r)
 	return o && !o->no_kind;
 }
 
+static enum kind missing_kind(const struct inputs *in, const struct route *r)
+{
+	if (!is_served(in, r))
+		return r->kind;
+	return r->kind == KIND_HTTP_ROUTE && backend_tls_is_unserved(in) ? KIND_BACKEND_TLS_POLICY
+									 : KIND_NONE;
+}
+
 static struct ref istio_gateway(const struct inputs *in)
 {
-	const char *text = in->conf.istio.gateway;
-	const char *slash = strchr(text, '/');
-
-	if (!slash)
-		return (struct ref){ KIND_ISTIO_GATEWAY, in->ns, text };
-	return (struct ref){ KIND_ISTIO_GATEWAY,
-		arena_dupn(in->arena, text, (size_t)(slash - text)), slash + 1 };
+	return routes_gateway_ref(in, KIND_ISTIO_GATEWAY, in->conf.istio.gateway);
 }
 
 /* Before that, names are those of the defaults. */
@@ -281,7 +70,9 @@ void expose_need(const struct inputs *in, struct needs *n)
 		need_child(n, r->kind, in->ns, r->name);
 		if (!is_served(in, r))
 			continue;
-		need_rivals(in, r, n);
+		claims_need(in, r, n);
+		if (r->kind == KIND_HTTP_ROUTE)
+			httproute_need(in, n);
 		if (r->kind == KIND_INGRESS)
 			need_input(n, KIND_SECRET, in->ns, in->conf.ingress.tls_secret);
 		if (r->kind == KIND_VIRTUAL_SERVICE)
@@ -299,6 +90,18 @@ static bool is_wanted(const struct plan *p, struct ref ref)
 	return false;
 }
 
+static bool hosts_eq(struct arena *a, const struct route *x, const struct route *y)
+{
+	const struct vec xs = routes_by_host(a, x);
+	const struct vec ys = routes_by_host(a, y);
+
+	for (size_t i = 0; i < xs.n && xs.n == ys.n; i++)
+		if (!str_eq(((const struct route *)xs.at[i])->host,
+			    ((const struct route *)ys.at[i])->host))
+			return false;
+	return xs.n == ys.n;
+}
+
 /* While a new host is refused, callers keep the former one, as long as that is allowed. */
 static bool is_former_host(
 	const struct inputs *in, const struct vec *wanted, const struct json *live)
@@ -307,7 +110,8 @@ static bool is_former_host(
 
 	vec_foreach (const struct route *, r, wanted)
 		if (r->kind == former.kind && str_eq(r->name, former.name))
-			return !str_eq(r->host, former.host) && !forbidden_path(in, &former);
+			return !hosts_eq(in->arena, r, &former) && is_allowed(in, &former) &&
+			       !claims_conflict_check(in, &former).type;
 	return false;
 }
 
@@ -317,7 +121,7 @@ static bool is_former_path(const struct inputs *in, const struct json *live)
 	const struct route former = routes_read(in->arena, live);
 
 	return former.kind == KIND_ROUTE && in->conf.mode == OPERATOR_ROUTE &&
-	       str_eq(former.host, in->conf.route.host) && !forbidden_path(in, &former);
+	       str_eq(former.host, in->conf.route.host) && is_allowed(in, &former);
 }
 
 /* The route with the paths that its live object has claimed, as far as they are still allowed. */
@@ -330,11 +134,39 @@ static struct route with_former_paths(const struct inputs *in, const struct rout
 	for (size_t i = 0; i < former.n_paths; i++) {
 		const struct route more = routes_extend(in, &all, former.paths[i]);
 
-		if (has_claim(live, claim_key(in->arena, r->host, former.paths[i])) &&
-			!forbidden_path(in, &more))
+		if (claims_are_held(in->arena, live, r, former.paths[i]) && is_allowed(in, &more))
 			all = more;
 	}
 	return all;
+}
+
+static struct check route_check(const struct route *r, const struct inputs *in);
+
+/* In a handover, running pods may lack the port or the certificate that the object is to use. */
+static bool awaits_pods(const struct inputs *in, const struct route *r)
+{
+	const struct json *live = world_get(in->world, r->kind, in->ns, r->name);
+	struct child recorded;
+
+	if (!routes_are_handed_over(in) || !world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name))
+		return false;
+	return live ? !str_eq(routes_port(live), routes_port(r->body))
+		    : !world_child(in->world, r->kind, r->name, &recorded);
+}
+
+/* In a handover, callers keep an object until all that replace it serve. */
+static bool is_not_replaced_yet(const struct plan *p, const struct inputs *in,
+	const struct vec *wanted, const struct json *live)
+{
+	const struct route former = routes_read(in->arena, live);
+
+	if (!routes_are_handed_over(in) || !is_allowed(in, &former) ||
+		claims_conflict_check(in, &former).type)
+		return false;
+	vec_foreach (const struct route *, r, wanted)
+		if (!plan_apply_find(p, r->kind, r->name) || route_check(r, in).state != CHECK_OK)
+			return true;
+	return false;
 }
 
 static void delete_the_rest(
@@ -347,6 +179,7 @@ static void delete_the_rest(
 
 			if (kind_by_name(json_get_str(c, "kind")) == kinds[i] && live &&
 				!is_wanted(p, ref) && !is_former_host(in, wanted, live) &&
+				!is_not_replaced_yet(p, in, wanted, live) &&
 				(rolled_out || !is_former_path(in, live)))
 				plan_delete(p, ref, meta_uid(live));
 		}
@@ -359,14 +192,14 @@ void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	routes_wanted(in, &wanted);
 	vec_foreach (const struct route *, r, &wanted) {
 		const struct route served = rolled_out ? *r : with_former_paths(in, r);
-		struct rival rival;
 		struct child c;
 
-		if (!is_served(in, r) || forbidden_path(in, r) || has_rival(in, r, &rival))
+		if (missing_kind(in, r) != KIND_NONE || !is_allowed(in, r) ||
+			claims_conflict_check(in, r).type || (!rolled_out && awaits_pods(in, r)))
 			continue;
-		plan_apply(p, with_claims(p, in, &served), 0);
+		plan_apply(p, claims_add(p, in, &served), 0);
 		if (!world_child(p->world, r->kind, r->name, &c))
-			plan_requeue(p, LOOK_AGAIN_MS);
+			plan_requeue(p, CLAIM_RECHECK_MS);
 	}
 	delete_the_rest(p, in, &wanted, rolled_out);
 }
@@ -377,38 +210,35 @@ enum {
 	UNSERVED_S = 60,
 };
 
-static struct check forbidden_check(const struct route *r, const struct inputs *in)
+static struct check unserved_check(const struct inputs *in, enum kind kind)
 {
-	return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED, PATIENCE_NONE,
-		"namespace \"%s\" may not serve %s%s; ask the operator's administrator to add it to "
-		"allowedHosts in ConfigMap controller-config, or choose another host or base path",
-		in->ns, r->host, forbidden_path(in, r));
+	const struct kind_info *info = kind_info(kind);
+
+	if (kind == KIND_HTTP_ROUTE || kind == KIND_BACKEND_TLS_POLICY)
+		return check_failed(in->arena, COND_EXPOSED, REASON_KIND_NOT_SERVED, PATIENCE_NONE,
+			"the cluster does not serve %s of %s; install Gateway API 1.4 or later%s",
+			info->kind, info->api_version,
+			kind == KIND_HTTP_ROUTE
+				? ""
+				: ", or set transportMode to http in ConfigMap gateway-configs");
+	return check_failed(in->arena, COND_EXPOSED, REASON_KIND_NOT_SERVED, PATIENCE_NONE,
+		"the cluster does not serve %s of %s, which operatorMode %s of ConfigMap controller-config needs; "
+		"install it or choose another mode",
+		info->kind, info->api_version, operator_mode_name(in->conf.mode));
 }
 
 static struct check refusal_check(const struct route *r, const struct inputs *in)
 {
-	const struct kind_info *info = kind_info(r->kind);
+	const struct check allowed = claims_allowed_check(in, r);
+	const struct check conflict = claims_conflict_check(in, r);
 	struct ref gateway = istio_gateway(in);
-	struct rival rival;
 
-	if (!is_served(in, r))
-		return check_again(
-			check_failed(in->arena, COND_EXPOSED, REASON_KIND_NOT_SERVED, PATIENCE_NONE,
-				"the cluster does not serve %s of %s, which operatorMode %s of ConfigMap controller-config needs; "
-				"install it or choose another mode",
-				info->kind, info->api_version, operator_mode_name(in->conf.mode)),
-			UNSERVED_S);
-	if (forbidden_path(in, r))
-		return forbidden_check(r, in);
-	if (has_rival(in, r, &rival)) {
-		const char *uid = NULL;
-		struct ref api = owner(rival.object, &uid);
-
-		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
-			PATIENCE_PRUNE,
-			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",
-			r->host, rival.path, api.name, api.ns);
-	}
+	if (missing_kind(in, r) != KIND_NONE)
+		return check_again(unserved_check(in, missing_kind(in, r)), UNSERVED_S);
+	if (allowed.type)
+		return allowed;
+	if (conflict.type)
+		return conflict;
 	if (r->kind == KIND_VIRTUAL_SERVICE && !str_eq(gateway.name, "mesh") &&
 		!world_get(in->world, gateway.kind, gateway.ns, gateway.name))
 		return check_failed(in->arena, COND_EXPOSED, REASON_GATEWAY_NOT_FOUND,
@@ -432,6 +262,8 @@ static struct check route_check(const struct route *r, const struct inputs *in)
 
 	if (refusal.type)
 		return refusal;
+	if (r->kind == KIND_HTTP_ROUTE)
+		return httproute_check(in, r, backend_tls_check(in));
 	if (r->kind == KIND_VIRTUAL_SERVICE)
 		return check_ok(in->arena, COND_EXPOSED, REASON_APPLIED,
 			"VirtualService %s routes traffic from Gateway %s for host %s", r->name,
@@ -488,13 +320,22 @@ static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 			if (kind_by_name(json_get_str(c, "kind")) != kinds[i] || !live)
 				continue;
 			r = routes_read(p->arena, live);
-			if (!forbidden_path(in, &r))
+			if (is_allowed(in, &r))
 				continue;
 			plan_delete(p, ref_of(live), meta_uid(live));
 			json_set_str(p->arena, p->status, "endpoint", "<pending>");
-			found = forbidden_check(&r, in);
+			found = claims_allowed_check(in, &r);
 		}
 	return found;
+}
+
+static const char *route_endpoint(const struct inputs *in, const struct route *r, struct check c)
+{
+	const char *host = r->kind == KIND_HTTP_ROUTE ? httproute_endpoint(in, r) : r->host;
+
+	return host && is_allowed(in, r) && !str_eq(c.reason, REASON_BASE_PATH_CONFLICT)
+		       ? host
+		       : "<pending>";
 }
 
 /* The first route that is not ok is the result. */
@@ -510,10 +351,12 @@ struct check expose_check(struct plan *p, const struct inputs *in)
 		return stored_check(p);
 	vec_foreach (const struct route *, r, &wanted) {
 		c = route_check(r, in);
-		json_set_str(p->arena, p->status, "endpoint",
-			str_eq(c.reason, REASON_BASE_PATH_CONFLICT) || forbidden_path(in, r)
-				? "<pending>"
-				: r->host);
+		if (!refusal_check(r, in).type && !plan_apply_find(p, r->kind, r->name) &&
+			awaits_pods(in, r))
+			c = check_progressing(p->arena, COND_EXPOSED, REASON_NOT_ADMITTED,
+				"%s %s waits for the rollout of the gateway's pods",
+				kind_info(r->kind)->kind, r->name);
+		json_set_str(p->arena, p->status, "endpoint", route_endpoint(in, r, c));
 		if (c.state != CHECK_OK)
 			break;
 	}

@@ -5,15 +5,11 @@
  *   ingress              one Ingress
  *   route                an OpenShift Route for each base path
  *   istio                one VirtualService, at a Gateway that people make
+ *   gateway              one HTTPRoute (httproute.h), with verified TLS (backend_tls.h)
  *
- * spec.ingressHostname asks for an Ingress in any mode. Objects of another mode than the present
- * one are deleted.
- *
- * Gateways share hosts, so that two may claim the same base path of the same host, in any
- * namespace. The earlier claim keeps it. Each carries a label for each of its claims, by which the
- * other is found; the younger one's API depends on the older one's and gets the place when that is
- * given up. With tenant isolation an older claim of another namespace also covers the paths below
- * it, because the longest prefix gets a request. Key allowedHosts decides before any claim.
+ * spec.ingressHostname asks for an Ingress in any mode, and spec.httpRoute for an HTTPRoute.
+ * Objects of another mode than the present one are deleted. claims.h decides between APIs that want
+ * the same base path.
  */
 #ifndef API_SVC_EXPOSE_EXPOSE_H
 #define API_SVC_EXPOSE_EXPOSE_H

@@ -14,6 +14,8 @@ static bool proxy_calls_http(const struct inputs *in, enum kind kind)
 {
 	if (kind == KIND_INGRESS)
 		return !routes_ingress_calls_https(in);
+	if (kind == KIND_HTTP_ROUTE)
+		return str_eq(in->conf.http_route.port, "http");
 	return kind == KIND_ROUTE ? str_eq(in->conf.route.port, "http") : !in->conf.istio.tls;
 }
 
@@ -24,6 +26,8 @@ static bool proxy_ends_tls(const struct inputs *in, enum kind kind)
 		return !str_eq(in->conf.route.termination, "passthrough");
 	if (kind == KIND_VIRTUAL_SERVICE)
 		return !in->conf.istio.tls;
+	if (kind == KIND_HTTP_ROUTE)
+		return true;
 	json_foreach (annotation, in->conf.ingress.annotations)
 		if (strstr(json_key(annotation), "passthrough"))
 			return false;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/expose/httproute.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/name.h"
@@ -9,6 +10,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/world.h"
 
 bool routes_want_ingress(const struct inputs *in)
 {
@@ -18,7 +20,46 @@ bool routes_want_ingress(const struct inputs *in)
 bool routes_are_wanted(const struct inputs *in)
 {
 	return routes_want_ingress(in) || in->conf.mode == OPERATOR_ROUTE ||
-	       in->conf.mode == OPERATOR_ISTIO;
+	       in->conf.mode == OPERATOR_ISTIO || httproute_is_wanted(in);
+}
+
+bool routes_are_handed_over(const struct inputs *in)
+{
+	struct child recorded;
+
+	return httproute_is_wanted(in) ||
+	       world_child(in->world, KIND_HTTP_ROUTE, in->name, &recorded);
+}
+
+const char *routes_port(const struct json *object)
+{
+	const enum kind kind = ref_of(object).kind;
+	const struct json *spec = json_get(object, "spec");
+	const struct json *path =
+		json_first(json_path(json_first(json_get(spec, "rules")), "http", "paths", NULL));
+
+	if (kind == KIND_INGRESS)
+		return json_str(json_path(path, "backend", "service", "port", "name", NULL));
+	if (kind == KIND_ROUTE)
+		return json_str(json_path(spec, "port", "targetPort", NULL));
+	if (kind == KIND_VIRTUAL_SERVICE)
+		return json_get(spec, "tls") ? "https" : "http";
+	return kind == KIND_HTTP_ROUTE ? meta_annotation(object, ANNOTATION_PORT) : NULL;
+}
+
+bool routes_live_call(const struct inputs *in, enum kind kind, const char *port)
+{
+	if (!routes_are_handed_over(in))
+		return false;
+	json_foreach (c, json_path(in->world->root, "status", "children", NULL)) {
+		const enum kind has = kind_by_name(json_get_str(c, "kind"));
+		const struct json *live =
+			world_get(in->world, has, in->ns, json_get_str(c, "name"));
+
+		if (live && (kind == KIND_NONE || kind == has) && str_eq(routes_port(live), port))
+			return true;
+	}
+	return false;
 }
 
 bool routes_allow_http(const struct inputs *in)
@@ -31,7 +72,9 @@ bool routes_allow_http(const struct inputs *in)
 		return false;
 	return (routes_want_ingress(in) && str_eq(c->ingress.port, "http")) ||
 	       (c->mode == OPERATOR_ROUTE && str_eq(c->route.port, "http")) ||
-	       (c->mode == OPERATOR_ISTIO && !c->istio.tls);
+	       (c->mode == OPERATOR_ISTIO && !c->istio.tls) ||
+	       (httproute_is_wanted(in) && str_eq(httproute_port(in), "http")) ||
+	       routes_live_call(in, KIND_NONE, "http");
 }
 
 bool routes_ingress_calls_https(const struct inputs *in)
@@ -247,6 +290,8 @@ void routes_wanted(const struct inputs *in, struct vec *ret)
 		add_routes(in, paths, n, ret);
 	if (in->conf.mode == OPERATOR_ISTIO)
 		add(in, ret, virtual_service_for(in, paths, n));
+	if (httproute_is_wanted(in))
+		add(in, ret, httproute_make(in, paths, n));
 }
 
 struct route routes_extend(const struct inputs *in, const struct route *r, const char *path)
@@ -261,6 +306,8 @@ struct route routes_extend(const struct inputs *in, const struct route *r, const
 	paths[r->n_paths] = path;
 	if (r->kind == KIND_ROUTE || !*path)
 		return *r;
+	if (r->kind == KIND_HTTP_ROUTE)
+		return httproute_make(in, paths, r->n_paths + 1);
 	return r->kind == KIND_INGRESS ? ingress_for(in, paths, r->n_paths + 1)
 				       : virtual_service_for(in, paths, r->n_paths + 1);
 }
@@ -277,6 +324,8 @@ struct route routes_read(struct arena *a, const struct json *object)
 	const char **paths;
 	size_t n = 0;
 
+	if (ref.kind == KIND_HTTP_ROUTE)
+		return httproute_read(a, object);
 	json_foreach (path, json_path(rule, "http", "paths", NULL))
 		json_add(found, json_dup(a, path));
 	json_foreach (match, json_get(json_first(json_get(spec, "http")), "match"))
@@ -296,5 +345,37 @@ const char *routes_common_host(const struct inputs *in, enum kind kind)
 {
 	if (kind == KIND_INGRESS)
 		return in->conf.ingress.host;
+	/* Without a host, a route would also get calls for the hosts of other namespaces. */
+	if (kind == KIND_HTTP_ROUTE && !in->conf.http_route.host)
+		return in->conf.allowed_hosts ? "" : HTTPROUTE_ANY_HOST;
+	if (kind == KIND_HTTP_ROUTE)
+		return in->conf.http_route.host;
 	return kind == KIND_ROUTE ? in->conf.route.host : in->conf.istio.host;
+}
+
+struct vec routes_by_host(struct arena *a, const struct route *r)
+{
+	const struct json *hosts = json_path(r->body, "spec", "hostnames", NULL);
+	const size_t n = json_len(hosts) > 0 ? json_len(hosts) : 1;
+	struct route *all = arena_alloc(a, n * sizeof(*all));
+	struct vec ret = { 0 };
+
+	all[0] = *r;
+	vec_add(a, &ret, &all[0]);
+	json_foreach (host, hosts)
+		if (json_is_str(host) && host != json_first(hosts)) {
+			all[ret.n] = *r;
+			all[ret.n].host = json_str(host);
+			vec_add(a, &ret, &all[ret.n]);
+		}
+	return ret;
+}
+
+struct ref routes_gateway_ref(const struct inputs *in, enum kind kind, const char *text)
+{
+	const char *slash = strchr(text, '/');
+
+	if (!slash)
+		return (struct ref){ kind, in->ns, text };
+	return (struct ref){ kind, arena_dupn(in->arena, text, (size_t)(slash - text)), slash + 1 };
 }

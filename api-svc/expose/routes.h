@@ -1,5 +1,5 @@
-/* The objects that bring requests from outside to a gateway: Ingress, Routes, VirtualService. Pure
- * builders: equal input, equal manifest. */
+/* The objects that bring requests from outside to a gateway: Ingress, Routes, VirtualService,
+ * HTTPRoute. Pure builders: equal input, equal manifest. */
 #ifndef API_SVC_EXPOSE_ROUTES_H
 #define API_SVC_EXPOSE_ROUTES_H
 
@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "lib/api/kind.h"
+#include "lib/api/object.h"
 #include "lib/base/vec.h"
 
 struct arena;
@@ -17,7 +17,7 @@ struct json;
 struct route {
 	enum kind kind;
 	const char *name;
-	const char *host;
+	const char *host;	  /* an HTTPRoute may have more: see routes_by_host */
 	const char *const *paths; /* base paths, "/" for the root; "" alone: all of the host */
 	size_t n_paths;
 	const struct json *body; /* the manifest */
@@ -49,10 +49,27 @@ void routes_wanted(const struct inputs *in, struct vec *ret);
 /* The route with one more base path. An OpenShift Route has only one, and stays as it is. */
 struct route routes_extend(const struct inputs *in, const struct route *r, const char *path);
 
-/* Host and paths of an existing Ingress, Route or VirtualService. */
+/* Host and paths of an existing object. */
 struct route routes_read(struct arena *a, const struct json *object);
 
 /* The host that the configuration gives to all APIs. */
 const char *routes_common_host(const struct inputs *in, enum kind kind);
+
+/* Returns a struct route * for each host of the object. */
+struct vec routes_by_host(struct arena *a, const struct route *r);
+
+/* text: "name", in the API's namespace, or "namespace/name". */
+struct ref routes_gateway_ref(const struct inputs *in, enum kind kind, const char *text);
+
+/* The API has an HTTPRoute or is to get one. Its objects then change in this order, so that no call
+ * fails: pods that serve both the old and the new object, the new object, and only after its
+ * acceptance the old object's deletion. */
+bool routes_are_handed_over(const struct inputs *in);
+
+/* "https" or "http": the port of the Service that an object calls. */
+const char *routes_port(const struct json *object);
+
+/* During a handover, an existing object of that kind calls the port. KIND_NONE: of any kind. */
+bool routes_live_call(const struct inputs *in, enum kind kind, const char *port);
 
 #endif

@@ -38,6 +38,8 @@ static enum operator_mode mode_in_use(const struct inputs *in)
 		return in->conf.mode;
 	if (str_eq(type, "LoadBalancer"))
 		return OPERATOR_DEFAULT;
+	if (has_child(in, KIND_HTTP_ROUTE) && !in->api.http_route.is_set)
+		return OPERATOR_GATEWAY;
 	if (has_child(in, KIND_ROUTE))
 		return OPERATOR_ROUTE;
 	if (has_child(in, KIND_VIRTUAL_SERVICE))
@@ -130,6 +132,9 @@ static void read_conf(const struct world *w, struct inputs *in)
 		drop_build_mounts(in);
 	if (!in->conf.mode_is_known)
 		in->conf.mode = mode_in_use(in);
+	/* Beside a load balancer, callers could forge the address that the Gateway reports. */
+	if (in->api.http_route.is_set && in->conf.mode == OPERATOR_DEFAULT)
+		in->conf.mode = OPERATOR_GATEWAY;
 	withhold_credentials(in);
 }
 

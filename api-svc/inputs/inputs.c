@@ -70,6 +70,8 @@ bool inputs_use(const struct inputs *in, enum conf_object o)
 		return in->conf.mode == OPERATOR_ROUTE;
 	case CONF_ISTIO:
 		return in->conf.mode == OPERATOR_ISTIO;
+	case CONF_GATEWAY:
+		return in->conf.mode == OPERATOR_GATEWAY || in->api.http_route.is_set;
 	case CONF_CONTROLLER:
 	case CONF_APIM:
 	case CONF_REGISTRY:

@@ -178,6 +178,7 @@ static const struct field_check {
 	{ "environmentVariables", check_variables },
 	{ "image", check_image },
 	{ "ingressHostname", NULL }, /* expose.c: a refused host must not hold back the gateway */
+	{ "httpRoute.hostnames", NULL }, /* the same */
 	{ "placement.affinity", check_affinity },
 	{ "service.annotations", check_annotations },
 };

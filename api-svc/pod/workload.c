@@ -102,7 +102,8 @@ static const struct json *service_annotations(const struct inputs *in)
 	const struct json *own = in->api.service_annotations;
 	struct json *all;
 
-	if (!routes_ingress_calls_https(in) || json_get(own, key))
+	if (json_get(own, key) ||
+		!(routes_ingress_calls_https(in) || routes_live_call(in, KIND_INGRESS, "https")))
 		return own;
 	all = own ? json_dup(in->arena, own) : json_object(in->arena);
 	json_set_str(in->arena, all, key, "https");

@@ -1,5 +1,6 @@
 #include "api-svc/status/cloudevents.h"
 
+#include "api-svc/expose/httproute.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
@@ -59,6 +60,8 @@ static const char *route_origin(const struct inputs *in)
 	if (routes.n == 0)
 		return NULL;
 	r = routes.at[0];
+	if (r->kind == KIND_HTTP_ROUTE)
+		return httproute_origin(in, r);
 	if (r->kind == KIND_INGRESS)
 		tls = json_path(r->body, "spec", "tls", NULL) != NULL;
 	else if (r->kind == KIND_ROUTE)

@@ -98,8 +98,8 @@ static bool check_child(struct check *c, const struct json *owner, const struct 
 {
 	struct arena *a = c->cli->arena;
 	const enum kind kind = kind_by_name(json_get_str(child, "kind"));
-	const bool is_route =
-		kind == KIND_INGRESS || kind == KIND_ROUTE || kind == KIND_VIRTUAL_SERVICE;
+	const bool is_route = kind == KIND_INGRESS || kind == KIND_ROUTE ||
+			      kind == KIND_VIRTUAL_SERVICE || kind == KIND_HTTP_ROUTE;
 	struct object o = { .ref = { kind, ref_of(owner).ns, json_get_str(child, "name") } };
 
 	if (kind != KIND_DEPLOYMENT && kind != KIND_SERVICE && !is_route)

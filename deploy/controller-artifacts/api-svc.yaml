@@ -22,7 +22,7 @@ rules:
   - apiGroups: [wso2.com]
     resources: [apis/status]
     verbs: [patch]
-  - apiGroups: [networking.istio.io]
+  - apiGroups: [networking.istio.io, gateway.networking.k8s.io]
     resources: [gateways]
     verbs: [get]
   # Whether a backend's Service in another namespace exists and has the port. Without this rule, those are not checked.
@@ -38,6 +38,9 @@ rules:
     verbs: [list]
   - apiGroups: [networking.istio.io]
     resources: [virtualservices]
+    verbs: [list]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [httproutes]
     verbs: [list]
   # By which other namespaces permit APIs to name TargetEndpoints of theirs.
   - apiGroups: [gateway.networking.k8s.io]
@@ -105,6 +108,9 @@ rules:
     verbs: [create, update]
   - apiGroups: [networking.istio.io]
     resources: [virtualservices]
+    verbs: [get, create, patch, delete]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [httproutes, backendtlspolicies]
     verbs: [get, create, patch, delete]
   # Why a Deployment is not available.
   - apiGroups: [""]

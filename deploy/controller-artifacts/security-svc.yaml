@@ -62,7 +62,7 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [controller-config, apim-config, docker-registry-config, hpa-configs, kaniko-arguments, ingress-configs, route-configs,
-      istio-configs, mgw-deployment-configs, analytics-config, portal]
+      istio-configs, gateway-configs, mgw-deployment-configs, analytics-config, portal]
     verbs: [get]
   - apiGroups: [""]
     resources: [configmaps]

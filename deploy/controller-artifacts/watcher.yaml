@@ -45,7 +45,7 @@ rules:
     resources: [services]
     verbs: [list, watch]
   - apiGroups: [gateway.networking.k8s.io]
-    resources: [referencegrants]
+    resources: [referencegrants, httproutes, backendtlspolicies]
     verbs: [list, watch]
   # It asks for their metadata alone and never sees a value; rights cannot be limited to that.
   - apiGroups: [""]

@@ -9,8 +9,8 @@ data:
   # http:// in front, as in http://registry.example:5000/gateways. Its user and password: docker_secret_template.yaml.
   dockerRegistry: docker.io/<your-user>
 
-  # default: a Service of type LoadBalancer for each gateway. clusterIP: none is visible from outside. ingress, route, istio: an
-  # Ingress, OpenShift Routes or an Istio VirtualService for each; what they look like: docs/reference/configuration.md.
+  # default: a Service of type LoadBalancer for each gateway. clusterIP: none is visible from outside. gateway, ingress, route, istio:
+  # an HTTPRoute, an Ingress, OpenShift Routes or an Istio VirtualService for each; what they look like: docs/reference/configuration.md.
   operatorMode: default
 
   # The autoscaler of each gateway: spec.replicas to hpaMaxReplicas, by CPU use in percent of the request.

@@ -245,6 +245,21 @@ spec:
                     status.image.stageVersion of the API that built spec.image. Needed only if the API has reason ImageTooOld.
                 apiEndPoint: {type: string, description: Accepted without effect; earlier releases wrote it. See status.endpoint.}
                 ingressHostname: {type: string, description: "Host of the Ingress. Asks for an Ingress, whatever the operator's mode is."}
+                httpRoute:
+                  type: object
+                  description: Asks for an HTTPRoute of the Gateway API in any operatorMode. Missing members come from ConfigMap gateway-configs.
+                  properties:
+                    parentRef:
+                      type: object
+                      description: The Gateway that serves the API.
+                      properties:
+                        name: {type: string, description: Name of the Gateway.}
+                        namespace: {type: string, description: "Namespace of the Gateway; by default that of the API."}
+                        sectionName: {type: string, description: "One listener of the Gateway; by default all."}
+                    hostnames:
+                      type: array
+                      description: The hosts of the API, at most 16.
+                      items: {type: string}
                 rollbackTo:
                   type: string
                   description: The first digits of a digest in status.history. That image runs, and edits of the documents wait.

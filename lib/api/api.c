@@ -9,6 +9,7 @@
 
 enum {
 	MAX_PLANS = 20,
+	MAX_HOSTNAMES = 16, /* of an HTTPRoute */
 };
 
 /* Fields as the schemas have them, before they are made one model. */
@@ -61,6 +62,10 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("override", api.override, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("updateTimeStamp", api.update_timestamp, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("ingressHostname", api.ingress_hostname, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRING),
+	SPEC_FIELD("httpRoute.parentRef.name", api.http_route.gateway, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
+	SPEC_FIELD("httpRoute.parentRef.namespace", api.http_route.gateway_ns, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
+	SPEC_FIELD("httpRoute.parentRef.sectionName", api.http_route.section, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
+	SPEC_FIELD("httpRoute.hostnames", api.http_route.hostnames, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS),
 	SPEC_FIELD("tlsSecretName", api.tls_secret, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("backendSecrets", api.backend_secrets, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("resources.requests.cpu", api.resources.request_cpu, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY),
@@ -280,15 +285,37 @@ static void note_unused(const struct json *spec, const struct api *api, struct f
 			"is ignored, because spec.image is set");
 }
 
+static void check_hostname(const char *path, const char *host, struct findings *f)
+{
+	if (host && !name_is_subdomain(host))
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"\"%.64s\" is not a host name: write it like api.corp.example, in lower case, without https:// and path",
+			host);
+}
+
+static void check_http_route(const struct api_http_route *r, struct findings *f)
+{
+	if (r->gateway_ns && !r->gateway)
+		finding_add(f, FINDING_INVALID_FIELD, "spec.httpRoute.parentRef.name",
+			"is missing, expected the name of a Gateway in namespace \"%s\"",
+			r->gateway_ns);
+	if (r->gateway_ns && !name_is_label(r->gateway_ns))
+		finding_add(f, FINDING_INVALID_FIELD, "spec.httpRoute.parentRef.namespace",
+			"\"%.64s\" is not the name of a namespace", r->gateway_ns);
+	if (r->hostnames.n > MAX_HOSTNAMES)
+		finding_add(f, FINDING_INVALID_FIELD, "spec.httpRoute.hostnames",
+			"has %zu entries, expected at most %d", r->hostnames.n, MAX_HOSTNAMES);
+	vec_foreach (const char *, host, &r->hostnames)
+		check_hostname("spec.httpRoute.hostnames", host, f);
+}
+
 static void check(const struct api *api, struct findings *f)
 {
 	if (api->image && !name_is_image(api->image))
 		finding_add(f, FINDING_INVALID_FIELD, "spec.image",
 			"is not an image reference, expected registry/repository:tag");
-	if (api->ingress_hostname && !name_is_subdomain(api->ingress_hostname))
-		finding_add(f, FINDING_INVALID_FIELD, "spec.ingressHostname",
-			"\"%.64s\" is not a host name: write it like api.corp.example, in lower case, without https:// and path",
-			api->ingress_hostname);
+	check_hostname("spec.ingressHostname", api->ingress_hostname, f);
+	check_http_route(&api->http_route, f);
 	if (api->image && api->rollback_to)
 		finding_add(f, FINDING_INVALID_FIELD, "spec.rollbackTo",
 			"cannot be set together with spec.image: remove one of them");
@@ -313,6 +340,7 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 		vec_add(a, &ret->ballerina, arena_dup(a, w.interceptor));
 	decode_definitions(a, definition, &w, ret, f);
 	ret->settings = settings_decode(a, spec);
+	ret->http_route.is_set = json_is_object(json_get(spec, "httpRoute"));
 	decode_envs(a, &w, ret, f);
 	decode_mode(&w, ret, f);
 	decode_plans(a, w.plans, &ret->portal.plans, f);

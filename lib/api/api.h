@@ -44,6 +44,15 @@ struct api_portal {
 	struct vec plans;	/* struct api_plan *, each name once */
 };
 
+/* spec.httpRoute. A member that is NULL or empty comes from ConfigMap gateway-configs. */
+struct api_http_route {
+	bool is_set;
+	const char *gateway;
+	const char *gateway_ns; /* NULL: that of the API */
+	const char *section;
+	struct vec hostnames; /* const char * */
+};
+
 struct api {
 	/* Names: const char *, each once, in order. */
 	struct vec definitions;		  /* ConfigMaps of the OpenAPI texts */
@@ -58,6 +67,7 @@ struct api {
 	struct vec backend_secrets; /* const char *: Secrets with passwords for backends */
 	struct vec env;		    /* struct api_env *, each name once */
 	struct api_portal portal;
+	struct api_http_route http_route;
 	const struct json *settings; /* the fields with FIELD_SETTING, unchecked; NULL: none */
 	int64_t image_stage_version; /* of spec.image; 0: not known */
 

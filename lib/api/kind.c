@@ -41,6 +41,10 @@ static const struct kind_info kinds[KIND_COUNT] = {
 		NULL },
 	[KIND_CLUSTER_ROLE] = { "ClusterRole", "rbac.authorization.k8s.io/v1", "clusterroles",
 		NULL },
+	[KIND_GATEWAY] = { "KubernetesGateway", "gateway.networking.k8s.io/v1", "gateways", NULL },
+	[KIND_HTTP_ROUTE] = { "HTTPRoute", "gateway.networking.k8s.io/v1", "httproutes", NULL },
+	[KIND_BACKEND_TLS_POLICY] = { "BackendTLSPolicy", "gateway.networking.k8s.io/v1",
+		"backendtlspolicies", NULL },
 };
 
 const struct kind_info *kind_info(enum kind kind)
@@ -60,11 +64,15 @@ enum kind kind_of_manifest(const char *api_version, const char *kind)
 {
 	if (str_eq(api_version, kinds[KIND_KNATIVE_SERVICE].api_version))
 		return str_eq(kind, "Service") ? KIND_KNATIVE_SERVICE : KIND_NONE;
+	if (str_eq(api_version, kinds[KIND_GATEWAY].api_version) && str_eq(kind, "Gateway"))
+		return KIND_GATEWAY;
 	return kind_by_name(kind);
 }
 
 const char *kind_in_manifests(enum kind kind)
 {
+	if (kind == KIND_GATEWAY)
+		return "Gateway";
 	return kind == KIND_KNATIVE_SERVICE ? "Service" : kind_info(kind)->kind;
 }
 

@@ -34,6 +34,9 @@ enum kind {
 	KIND_NETWORK_POLICY,
 	KIND_ROLE_BINDING,
 	KIND_CLUSTER_ROLE, /* cluster-scoped */
+	KIND_GATEWAY,	   /* this and the next two: of the Gateway API */
+	KIND_HTTP_ROUTE,
+	KIND_BACKEND_TLS_POLICY,
 	KIND_COUNT,
 };
 
@@ -51,7 +54,8 @@ const struct kind_info *kind_info(enum kind kind);
 enum kind kind_by_name(const char *kind);   /* "ConfigMap" */
 enum kind kind_by_token(const char *token); /* "ratelimiting" */
 
-/* In manifests a KnativeService is a Service, too: of another group. */
+/* In manifests a KnativeService is a Service, and a KubernetesGateway a Gateway: of other groups.
+ */
 enum kind kind_of_manifest(const char *api_version, const char *kind);
 const char *kind_in_manifests(enum kind kind);
 

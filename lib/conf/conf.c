@@ -11,6 +11,7 @@ static const char *const object_names[CONF_OBJECTS] = {
 	[CONF_ISTIO] = "istio-configs",
 	[CONF_MOUNTS] = "mgw-deployment-configs",
 	[CONF_ANALYTICS] = "analytics-config",
+	[CONF_GATEWAY] = "gateway-configs",
 };
 
 const char *conf_object_name(enum conf_object o)
@@ -26,6 +27,7 @@ const char *operator_mode_name(enum operator_mode mode)
 		[OPERATOR_INGRESS] = "ingress",
 		[OPERATOR_ROUTE] = "route",
 		[OPERATOR_ISTIO] = "istio",
+		[OPERATOR_GATEWAY] = "gateway",
 	};
 
 	return modes[mode];

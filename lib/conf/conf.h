@@ -34,6 +34,7 @@ enum conf_object {
 	CONF_ISTIO,	 /* ConfigMap istio-configs */
 	CONF_MOUNTS, /* ConfigMap mgw-deployment-configs; the API's namespace may have one, too */
 	CONF_ANALYTICS, /* ConfigMap analytics-config: of no effect, but told */
+	CONF_GATEWAY,	/* ConfigMap gateway-configs */
 	CONF_OBJECTS,
 };
 
@@ -49,10 +50,11 @@ const char *conf_object_name(enum conf_object o); /* "controller-config", … */
 
 enum operator_mode {
 	OPERATOR_DEFAULT,    /* LoadBalancer Services */
-	OPERATOR_CLUSTER_IP, /* the four others use ClusterIP Services */
+	OPERATOR_CLUSTER_IP, /* all others use ClusterIP Services */
 	OPERATOR_INGRESS,
 	OPERATOR_ROUTE,
 	OPERATOR_ISTIO,
+	OPERATOR_GATEWAY,
 };
 
 const char *operator_mode_name(enum operator_mode mode); /* "default", … */
@@ -109,6 +111,15 @@ struct conf_istio {
 	bool tls; /* passed through to the gateway by server name */
 	int64_t tls_port;
 	const struct json *cors; /* in Istio's shape; NULL: none */
+};
+
+/* Of an HTTPRoute: */
+struct conf_http_route {
+	const char *gateway; /* "name", of the API's namespace, or "namespace/name" */
+	const char *section; /* a listener of it; NULL: all */
+	const char *host;    /* NULL: those of the listeners */
+	const char *port;    /* of the Service: "https" or "http" */
+	bool disables_timeout;
 };
 
 /* A ConfigMap or Secret of the administrator that gateways, or the Jobs that build them, see. */
@@ -187,6 +198,7 @@ struct conf {
 	struct conf_ingress ingress;
 	struct conf_route route;
 	struct conf_istio istio;
+	struct conf_http_route http_route;
 
 	struct vec mounts;		 /* struct conf_mount * */
 	const struct json *host_aliases; /* as in a pod; NULL: none */

@@ -1,4 +1,4 @@
-/* Ingresses, Routes and VirtualServices: what of their configuration is more than one value. */
+/* The keys of Ingresses, Routes, VirtualServices and HTTPRoutes that are more than one value. */
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -175,18 +175,19 @@ static const struct json *read_cors(struct conf_read *r)
 }
 
 /* "name" or "namespace/name"; "mesh" is Istio's word for all sidecars. */
-static void read_gateway(struct conf_read *r, struct conf_istio *ret)
+static void read_gateway(struct conf_read *r, enum conf_object o, const char **ret)
 {
-	const char *text = conf_text(r, CONF_ISTIO, "gatewayName");
+	const char *text = conf_text(r, o, "gatewayName");
 	const char *slash = text ? strchr(text, '/') : NULL;
 
 	if (!text)
 		return;
 	if (name_is_subdomain(slash ? slash + 1 : text) &&
 		(!slash || name_is_label(arena_dupn(r->arena, text, (size_t)(slash - text)))))
-		ret->gateway = text;
+		*ret = text;
 	else
-		finding_add(r->findings, FINDING_INVALID_FIELD, "istio-configs.gatewayName",
+		finding_add(r->findings, FINDING_INVALID_FIELD,
+			arena_printf(r->arena, "%s.gatewayName", conf_object_name(o)),
 			"\"%.64s\" is not valid, expected name or namespace/name; the default is used",
 			text);
 }
@@ -206,7 +207,8 @@ void conf_read_exposure(struct conf_read *r, struct conf *ret)
 	ret->route.annotations =
 		read_properties(r, CONF_ROUTE, "route.properties", route_properties);
 	read_termination(r, ret->https_only, &ret->route);
-	read_gateway(r, &ret->istio);
+	read_gateway(r, CONF_GATEWAY, &ret->http_route.gateway);
+	read_gateway(r, CONF_ISTIO, &ret->istio.gateway);
 	read_tls(r, &ret->istio);
 	ret->istio.cors = read_cors(r);
 }

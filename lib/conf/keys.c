@@ -10,6 +10,7 @@
 #define INGRESS "ingress-configs"
 #define ROUTE "route-configs"
 #define ISTIO "istio-configs"
+#define GATEWAY "gateway-configs"
 #define MOUNTS "mgw-deployment-configs"
 #define ANALYTICS "analytics-config"
 
@@ -175,6 +176,12 @@ const struct conf_key conf_keys[] = {
 	PLAIN(ISTIO, "host", CONF_HOST, istio.host),
 	READ(ISTIO, "tls"),
 	READ(ISTIO, "corsPolicy"),
+
+	READ(GATEWAY, "gatewayName"),
+	PLAIN(GATEWAY, "sectionName", CONF_NAME, http_route.section),
+	PLAIN(GATEWAY, "host", CONF_HOST, http_route.host),
+	PLAIN(GATEWAY, "transportMode", CONF_TRANSPORT, http_route.port),
+	PLAIN(GATEWAY, "disableRouteTimeout", CONF_BOOL, http_route.disables_timeout),
 
 	READ(MOUNTS, "hostAliases"),
 	READ(MOUNTS, "mgwConfigMaps"),

@@ -32,6 +32,7 @@ static const struct conf defaults = {
 		.port = "https" },
 	.route = { .resource = "api-operator-route", .host = "mgw.route.wso2.com", .port = "http" },
 	.istio = { .gateway = "wso2-gateway", .host = "internal.wso2.com", .tls_port = 443 },
+	.http_route = { .gateway = "wso2-gateway", .port = "https", .disables_timeout = true },
 	.log_level = "INFO",
 	.jwt_header = "X-JWT-Assertion",
 	.tracing = { .ratio = "0.1", .port = 4318 },
@@ -107,12 +108,12 @@ static const char *read_bool(const char *text, bool *ret)
 
 static const char *read_mode(const char *text, enum operator_mode *ret)
 {
-	for (enum operator_mode m = OPERATOR_DEFAULT; m <= OPERATOR_ISTIO; m++)
+	for (enum operator_mode m = OPERATOR_DEFAULT; m <= OPERATOR_GATEWAY; m++)
 		if (str_eq_nocase(text, operator_mode_name(m))) {
 			*ret = m;
 			return NULL;
 		}
-	return "default, clusterIP, ingress, route or istio";
+	return "default, clusterIP, gateway, ingress, route or istio";
 }
 
 static const char *read_level(const char *text, const char **ret)

@@ -1,6 +1,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/route_status.h"
 #include "lib/plan/world.h"
 
 enum {
@@ -135,5 +136,7 @@ const char *child_state(struct arena *a, enum kind kind, const struct json *obje
 		return knative_state(object);
 	if (kind == KIND_ROUTE)
 		return route_state(object);
+	if (kind == KIND_HTTP_ROUTE || kind == KIND_BACKEND_TLS_POLICY)
+		return arena_dup(a, route_status_state(object));
 	return kind == KIND_SERVICE || kind == KIND_INGRESS ? addresses(a, object) : "";
 }

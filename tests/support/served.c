@@ -3,6 +3,7 @@
 #include "api-svc/reconcile.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/reasons.h"
@@ -177,4 +178,15 @@ void served_variable(struct served *s, const char *entry)
 {
 	served_spec(s, arena_printf(s->arena, "{'environmentVariables':['%s']}", entry));
 	served_settle(s);
+}
+
+void served_installation_key(struct served *s, char letter)
+{
+	char key[32];
+
+	memset(key, letter, sizeof(key));
+	memory_put(&s->memory,
+		arena_printf(s->arena,
+			"{'kind':'Secret','metadata':{'namespace':'wso2-system','name':'apim-api-keys'},'data':{'key':'%s'}}",
+			base64_encode(s->arena, key, sizeof(key))));
 }

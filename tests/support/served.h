@@ -21,6 +21,9 @@ void served_put(struct served *s, const char *kind, const char *name, const char
 void served_spec(struct served *s, const char *spec);
 void served_configure(struct served *s, const char *config_map, const char *data);
 
+/* Secret apim-api-keys, whose key repeats that letter. */
+void served_installation_key(struct served *s, char letter);
+
 /* Replaces spec.environmentVariables with one entry, and settles. */
 void served_variable(struct served *s, const char *entry);
 

@@ -93,7 +93,7 @@ static void note(struct store *s, struct slot *x, const struct json *before,
 static bool has_generation(enum kind kind)
 {
 	return kind_is_ours(kind) || kind == KIND_DEPLOYMENT || kind == KIND_JOB ||
-	       kind == KIND_INGRESS;
+	       kind == KIND_INGRESS || kind == KIND_HTTP_ROUTE || kind == KIND_BACKEND_TLS_POLICY;
 }
 
 static bool differs_in(const struct json *x, const struct json *y, const char *member)

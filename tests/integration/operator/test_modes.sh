@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# test_modes.sh: operatorMode and what else the configuration makes, with the real definitions of Istio's and OpenShift's kinds: what the operator makes is what the API
+# test_modes.sh: operatorMode and what else the configuration makes, with the real definitions of Istio, OpenShift and the Gateway API: what the operator makes is what the API
 # server accepts; no controller of theirs runs here, their part is written by hand.
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
@@ -151,6 +151,36 @@ test_8_what_administrators_mount_is_copied_and_goes_with_the_entry() {
 	eventually condition api moving ResolvedRefs True Resolved
 }
 
+# accept KIND NAME LIST REFERENCE: writes the status of a Gateway's controller.
+accept() {
+	k get "$1" "$2" -o json | jq --arg list "$3" --arg ref "$4" '.status[$list] = [{($ref): {name: "public"}, controllerName: "example.com/test",
+		conditions: [{type: "Accepted", status: "True", reason: "Accepted", message: "", observedGeneration: .metadata.generation,
+		lastTransitionTime: .metadata.creationTimestamp}]}]' | k replace --subresource=status -f -
+}
+
+# Late, because the secret of the installation gives every gateway another mount.
+test_9_an_http_route_joins_a_gateway() {
+	k create secret generic apim-api-keys -n wso2-system --from-literal=key="$(openssl rand -hex 32)"
+	configure gateway-configs gatewayName=public host=api.example.com
+	configure controller-config operatorMode=gateway
+	api routed /routed
+	eventually condition api routed Exposed False GatewayNotFound
+	is httproute routed '{.spec.hostnames[0]} {.spec.rules[0].matches[0].path.value} {.spec.rules[0].backendRefs[0].port}' 'api.example.com /routed 9095'
+	k apply -f - <<<'{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: public},
+		spec: {gatewayClassName: test, listeners: [{name: web, port: 80, protocol: HTTP}]}}'
+	accept httproute routed parents parentRef
+	eventually says routed 'no controller has accepted BackendTLSPolicy'
+	accept backendtlspolicy routed.mgw ancestors ancestorRef
+	eventually says routed 'serves HTTPRoute routed at http://api.example.com'
+	k get configmap routed.mgw-ca -o 'jsonpath={.data.ca\.crt}' >"$TMP/ca.crt"
+	k get secret routed.mgw-tls -o 'jsonpath={.data.tls\.crt}' | base64 -d |
+		openssl verify -x509_strict -purpose sslserver -CAfile "$TMP/ca.crt" -verify_hostname routed.default.svc
+	api second /routed default 'httpRoute: {hostnames: [own.example.com, api.example.com]}'
+	eventually says second 'api.example.com/routed is taken by API "routed"'
+	gone httproute second
+	k delete api routed second
+}
+
 # Here, because this server has the kinds of Istio and OpenShift by now. Errors name the case by its file.
 test_9_manifests_of_all_golden_plans_pass_a_dry_run() {
 	local plan minor
@@ -181,7 +211,9 @@ test_9_nobody_was_refused_anything() {
 }
 
 install_operator
-{ k apply -f "$istio_kinds" && k wait --for=condition=Established --timeout=120s crd/virtualservices.networking.istio.io crd/gateways.networking.istio.io; } >>"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
+{
+	k apply -f "$istio_kinds" && k create -f build/tools/gateway-api/ && k wait --for=condition=Established --timeout=120s crd --all
+} >>"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 start_bus
 for service in watcher api-svc; do start_service "$service"; done
 run_tests

@@ -49,6 +49,11 @@ static const char *const edits[][3] = {
 	{ "override", "true" },
 	{ "updateTimeStamp", "'2026-01-01T00:00:00Z'" },
 	{ "ingressHostname", "'api.example'" },
+	{ "httpRoute.parentRef.name", "'public'" },
+	{ "httpRoute.parentRef.namespace", "'edge'",
+		"{'httpRoute':{'parentRef':{'name':'public'}}}" },
+	{ "httpRoute.parentRef.sectionName", "'https'" },
+	{ "httpRoute.hostnames", "['api.example']" },
 	{ "tlsSecretName", "'tls'" },
 	{ "backendSecrets", "['login']" },
 	{ "resources.requests.cpu", "1" },
@@ -89,6 +94,7 @@ static struct served *with_all_inputs(struct arena *a)
 			base64_encode(a, key, strlen(key))));
 	served_configure(s, "controller-config", "{'toleratedTaints':'edge'}");
 	served_configure(s, "portal", "{}");
+	served_installation_key(s, 'k');
 	served_put(s, "Secret", "login",
 		"'data':{'api':'c3RvcmU=','backends':'aHR0cDovL2I=','username':'eA==','password':'eA=='}");
 	served_put(s, "Secret", "ca",

@@ -549,7 +549,7 @@ static void what_is_kept_is_said_with_its_value(void **state UNUSED)
 	x.in.objects[CONF_APIM] = NULL;
 	said = json_get_str(conf_report(x.arena, &x.in), "ConfigurationValid");
 	assert_non_null(strstr(said,
-		"controller-config.operatorMode: \"ingres\" is not valid, expected default, clusterIP, ingress, "
+		"controller-config.operatorMode: \"ingres\" is not valid, expected default, clusterIP, gateway, ingress, "
 		"route or istio; the last valid value \"clusterIP\" stays in force"));
 	assert_non_null(strstr(said,
 		"controller-config.hpaMaxReplicas: is missing; the last valid value \"7\" stays in force"));

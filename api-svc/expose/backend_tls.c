@@ -1,0 +1,230 @@
+#include "api-svc/expose/backend_tls.h"
+
+#include <string.h>
+
+#include "api-svc/expose/httproute.h"
+#include "api-svc/expose/routes.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/pod.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "lib/x509/cert.h"
+#include "lib/x509/make.h"
+
+#define AUTHORITY_NAME "apim-operator gateways"
+
+enum {
+	LIFE_DAYS = 90,
+	RENEW_BEFORE_S = 45 * 24 * 60 * 60,
+};
+
+/* With a dot, because <api>-mgw-ca would be the copy of a document in ConfigMap "ca". */
+static struct ref child_ref(const struct inputs *in, enum kind kind)
+{
+	const char *suffix = kind == KIND_SECRET ? "-tls" : kind == KIND_CONFIG_MAP ? "-ca" : "";
+
+	return (struct ref){ kind, in->ns, arena_printf(in->arena, "%s.mgw%s", in->name, suffix) };
+}
+
+static const struct json *child_get(const struct inputs *in, enum kind kind)
+{
+	return world_get(in->world, kind, in->ns, child_ref(in, kind).name);
+}
+
+static bool child_is_recorded(const struct inputs *in, enum kind kind)
+{
+	struct child c;
+
+	return world_child(in->world, kind, child_ref(in, kind).name, &c);
+}
+
+static const char *server_name(const struct inputs *in)
+{
+	return arena_printf(in->arena, "%s.%s.svc", in->name, in->ns);
+}
+
+static bool is_wanted(const struct inputs *in)
+{
+	return in->conf.deploy && httproute_is_wanted(in) && str_eq(httproute_port(in), "https");
+}
+
+/* The pods keep their certificate until the HTTPRoute has changed or is deleted. */
+static bool is_used(const struct inputs *in)
+{
+	return is_wanted(in) || routes_live_call(in, KIND_HTTP_ROUTE, "https");
+}
+
+static const struct object *installation(const struct inputs *in)
+{
+	return world_find(in->world, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
+}
+
+static bool authority_get(const struct inputs *in, struct authority *ret)
+{
+	static const char purpose[] = "certificate authority of gateways";
+	const struct object *o = installation(in);
+	size_t n = 0;
+	const char *secret = o ? data_entry(in->arena, o->json, "key", &n) : NULL;
+
+	if (!secret || n < SHA256_BYTES)
+		return false;
+	ret->common_name = AUTHORITY_NAME;
+	hmac_sha256(secret, n, purpose, strlen(purpose), ret->seed);
+	return true;
+}
+
+void backend_tls_read(struct inputs *in)
+{
+	struct authority ca;
+
+	if (!is_wanted(in))
+		return;
+	if (in->api.tls_secret && !routes_want_ingress(in))
+		finding_add(&in->findings, FINDING_UNUSED, "spec.tlsSecretName",
+			"has no effect behind an HTTPRoute; give the certificate to the Gateway's listener");
+	if (installation(in) && !authority_get(in, &ca))
+		inputs_problem(in,
+			child_get(in, KIND_SECRET) ? PROBLEM_TOLERATED : PROBLEM_UNRESOLVED,
+			REASON_SECRET_NOT_FOUND,
+			"the gateway's certificate cannot be issued: Secret \"" SECURITY_KEYS_SECRET
+			"\" in namespace \"%s\" has no entry \"key\" of 32 bytes or more; see ConfigMap " CONF_STATUS,
+			in->world->system_ns);
+}
+
+void backend_tls_need(const struct inputs *in, struct needs *n)
+{
+	if (!is_used(in))
+		return;
+	need_input(n, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
+	need_child(n, KIND_SECRET, in->ns, child_ref(in, KIND_SECRET).name);
+	need_child(n, KIND_BACKEND_TLS_POLICY, in->ns, child_ref(in, KIND_BACKEND_TLS_POLICY).name);
+}
+
+void backend_tls_fill(const struct inputs *in, struct pod *pod)
+{
+	if (!is_used(in))
+		return;
+	pod_mount_secret(pod, "backend-tls", child_ref(in, KIND_SECRET).name, false);
+	pod_add_variable(pod, "GATEWAY_TLS_DIR", "/etc/gateway/backend-tls");
+}
+
+/* Seconds until the certificate is to be renewed; 0: now. */
+static int64_t renewal_in_s(
+	const struct inputs *in, const struct authority *ca, const struct issued *x)
+{
+	struct cert cert;
+	struct err err;
+
+	if (!authority_has_issued(ca, server_name(in), x) ||
+		!cert_read(in->arena, x->certificate, strlen(x->certificate), &cert, &err) ||
+		cert.not_after - RENEW_BEFORE_S < in->world->now_s)
+		return 0;
+	return cert.not_after - RENEW_BEFORE_S - in->world->now_s;
+}
+
+/* The Secret's present contents, or new ones if they are missing, damaged or old. */
+static bool certificate_get(struct plan *p, const struct inputs *in, struct issued *ret)
+{
+	const struct json *live = child_get(in, KIND_SECRET);
+	struct authority ca;
+	struct err err;
+	int64_t left_s;
+	size_t n;
+
+	if (!authority_get(in, &ca))
+		return false;
+	*ret = (struct issued){ data_entry(p->arena, live, "tls.crt", &n),
+		data_entry(p->arena, live, "tls.key", &n),
+		data_entry(p->arena, live, "ca.crt", &n) };
+	left_s = renewal_in_s(in, &ca, ret);
+	if (left_s > 0) {
+		plan_revisit(p, left_s);
+		return true;
+	}
+	plan_revisit(p, (int64_t)LIFE_DAYS * 24 * 60 * 60 - RENEW_BEFORE_S);
+	return authority_issue(
+		p->arena, &ca, server_name(in), p->world->now_s, LIFE_DAYS, ret, &err);
+}
+
+static const char *encoded(struct arena *a, const char *pem)
+{
+	return base64_encode(a, pem, strlen(pem));
+}
+
+static void certificate_apply(struct plan *p, const struct inputs *in)
+{
+	struct arena *a = p->arena;
+	struct issued x;
+
+	if (!certificate_get(p, in, &x))
+		return;
+	plan_apply(p,
+		json_format(a,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
+			"'data':{'tls.crt':%s,'tls.key':%s,'ca.crt':%s}}",
+			child_ref(in, KIND_SECRET).name, encoded(a, x.certificate),
+			encoded(a, x.key), encoded(a, x.authority)),
+		0);
+	plan_apply(p,
+		json_format(a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s},'data':{'ca.crt':%s}}",
+			child_ref(in, KIND_CONFIG_MAP).name, x.authority),
+		0);
+}
+
+static struct json *policy_manifest(const struct inputs *in)
+{
+	return json_format(in->arena,
+		"{'apiVersion':'gateway.networking.k8s.io/v1','kind':'BackendTLSPolicy','metadata':{'name':%s},"
+		"'spec':{'targetRefs':[{'group':'','kind':'Service','name':%s,'sectionName':'https'}],"
+		"'validation':{'hostname':%s,'caCertificateRefs':[{'group':'','kind':'ConfigMap','name':%s}]}}}",
+		child_ref(in, KIND_BACKEND_TLS_POLICY).name, in->name, server_name(in),
+		child_ref(in, KIND_CONFIG_MAP).name);
+}
+
+static bool policy_is_served(const struct inputs *in)
+{
+	const struct ref ref = child_ref(in, KIND_BACKEND_TLS_POLICY);
+	const struct object *o = world_find(in->world, ref.kind, ref.ns, ref.name);
+
+	return o && !o->no_kind;
+}
+
+void backend_tls_apply(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	static const enum kind kinds[] = { KIND_SECRET, KIND_CONFIG_MAP, KIND_BACKEND_TLS_POLICY };
+
+	if (!is_used(in)) {
+		for (size_t i = 0; i < ARRAY_LEN(kinds) && rolled_out; i++)
+			if (child_is_recorded(in, kinds[i]))
+				plan_delete(p, child_ref(in, kinds[i]), NULL);
+		return;
+	}
+	if (!inputs_are_valid(in) && !child_is_recorded(in, KIND_SECRET))
+		return;
+	certificate_apply(p, in);
+	if (policy_is_served(in))
+		plan_apply(p, policy_manifest(in), 0);
+}
+
+bool backend_tls_is_unserved(const struct inputs *in)
+{
+	return is_wanted(in) && !policy_is_served(in);
+}
+
+struct check backend_tls_check(const struct inputs *in)
+{
+	const struct ref ref = child_ref(in, KIND_BACKEND_TLS_POLICY);
+
+	if (!is_wanted(in))
+		return CHECK_NONE;
+	return httproute_status_check(in, ref, child_get(in, ref.kind),
+		"if the Gateway's controller lacks this kind, set transportMode to http in ConfigMap gateway-configs");
+}

@@ -1,0 +1,300 @@
+#include "api-svc/expose/claims.h"
+
+#include "api-svc/expose/httproute.h"
+#include "api-svc/expose/routes.h"
+#include "api-svc/inputs/inputs.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/conditions.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+#define CLAIM_LABEL "apim.wso2.com/claim-"
+
+enum {
+	CLAIM_DIGITS = 16,
+	MAX_DEPTH = 8, /* each path above a base path costs a request to the API server */
+};
+
+static const char *claim_key(struct arena *a, const char *host, const char *path)
+{
+	char *text = arena_printf(a, "%s %s", host, path);
+
+	return arena_printf(a, CLAIM_LABEL "%.*s", CLAIM_DIGITS, sha256_hex(a, text, strlen(text)));
+}
+
+static const char *selector(struct arena *a, const struct route *r, const char *path)
+{
+	return arena_printf(a, "%s=true", claim_key(a, r->host, path));
+}
+
+/* The route's own paths; then, with tenant isolation, those above them except the root. */
+static struct vec contested_paths(const struct inputs *in, const struct route *r)
+{
+	struct arena *a = in->arena;
+	struct vec ret = { 0 };
+
+	for (size_t i = 0; i < r->n_paths; i++)
+		vec_add(a, &ret, arena_dup(a, r->paths[i]));
+	for (size_t i = 0; i < r->n_paths && in->conf.tenant_isolation; i++)
+		for (size_t n = 0, depth = 0; r->paths[i][n] && depth < MAX_DEPTH; n++)
+			if (n > 0 && r->paths[i][n] == '/') {
+				vec_add(a, &ret, arena_dupn(a, r->paths[i], n));
+				depth++;
+			}
+	return ret;
+}
+
+/* Returns the first base path that allowedHosts does not give to the API's namespace, or NULL. */
+static const char *forbidden_path(const struct inputs *in, const struct route *r)
+{
+	const bool is_shared = str_eq(r->host, routes_common_host(in, r->kind));
+
+	for (size_t i = 0; i < r->n_paths; i++)
+		if (!conf_host_is_allowed(&in->conf, in->ns, r->host,
+			    routes_resource_path(r->paths[i]), is_shared))
+			return r->paths[i];
+	return NULL;
+}
+
+static bool has_claim(const struct json *object, const char *key)
+{
+	return meta_label(object, key) != NULL;
+}
+
+/* A claim that is added to an existing object gets its time as an annotation. */
+static void host_claims_add(
+	struct plan *p, const struct inputs *in, const struct route *r, struct json *meta)
+{
+	struct arena *a = p->arena;
+	const struct json *live = world_get(p->world, r->kind, in->ns, r->name);
+
+	for (size_t i = 0; i < r->n_paths; i++) {
+		const char *key = claim_key(a, r->host, r->paths[i]);
+		const char *since = meta_annotation(live, key);
+
+		if (live && !has_claim(live, key)) {
+			since = clock_rfc3339(a, p->world->now_s * 1000);
+			plan_requeue(p, CLAIM_RECHECK_MS);
+		}
+		json_set_str(a, json_sub(a, meta, "labels"), key, "true");
+		if (since)
+			json_set_str(a, json_sub(a, meta, "annotations"), key, since);
+	}
+}
+
+/* When the object made the last of the route's claims. */
+static const char *claimed_at(struct arena *a, const struct object *o, const struct route *r)
+{
+	const char *last = json_str(json_path(o->json, "metadata", "creationTimestamp", NULL));
+
+	for (size_t i = 0; i < r->n_paths; i++) {
+		const char *since = meta_annotation(o->json, claim_key(a, r->host, r->paths[i]));
+
+		if (since && (!last || strcmp(since, last) > 0))
+			last = since;
+	}
+	return last ? last : "";
+}
+
+/* The route with only that path, or with only those below it. */
+static struct route route_part(
+	struct arena *a, const struct route *r, const char *path, bool is_above)
+{
+	const char **paths = arena_alloc(a, r->n_paths * sizeof(*paths));
+	struct route part = { r->kind, r->name, r->host, paths, 0, NULL };
+
+	for (size_t i = 0; i < r->n_paths; i++)
+		if (is_above ? str_starts(r->paths[i], arena_printf(a, "%s/", path))
+			     : str_eq(r->paths[i], path))
+			paths[part.n_paths++] = r->paths[i];
+	return part;
+}
+
+static struct ref owner(const struct object *o, const char **ret_uid)
+{
+	json_foreach (r, json_path(o->json, "metadata", "ownerReferences", NULL)) {
+		if (!str_eq(json_get_str(r, "kind"), kind_info(KIND_API)->kind))
+			continue;
+		*ret_uid = json_get_str(r, "uid");
+		return (struct ref){ KIND_API, o->ref.ns, json_get_str(r, "name") };
+	}
+	return (struct ref){ KIND_NONE, NULL, NULL };
+}
+
+/* Our object, if it has all claims of the route already. */
+static const struct object *holder_of_paths(const struct inputs *in, const struct route *r)
+{
+	const struct object *o = world_find(in->world, r->kind, in->ns, r->name);
+
+	for (size_t i = 0; o && i < r->n_paths; i++)
+		if (!has_claim(o->json, claim_key(in->arena, r->host, r->paths[i])))
+			return NULL;
+	return o;
+}
+
+/* Somebody else's object with one of the same claims that goes before ours. */
+struct rival {
+	const struct object *object;
+	const char *path;
+};
+
+/* Of two claims of the same second, that of the object whose name comes first. */
+static bool claim_is_earlier(struct arena *a, const struct object *other, const char *path,
+	const struct object *ours, const struct route *part)
+{
+	const struct route theirs = { .host = part->host, .paths = &path, .n_paths = 1 };
+	int order;
+
+	if (!ours)
+		return true;
+	order = strcmp(claimed_at(a, other, &theirs), claimed_at(a, ours, part));
+	if (order == 0)
+		order = strcmp(ref_text(a, other->ref), ref_text(a, ours->ref));
+	return order < 0;
+}
+
+static bool find_rival(const struct inputs *in, const struct route *r, const char *path,
+	bool is_above, bool (*counts)(const struct inputs *, const struct object *),
+	struct rival *ret)
+{
+	const struct world_list *l =
+		world_list(in->world, r->kind, NULL, selector(in->arena, r, path));
+	const struct ref own = { r->kind, in->ns, r->name };
+	const struct route part = route_part(in->arena, r, path, is_above);
+	const struct object *ours = is_above ? holder_of_paths(in, &part) : NULL;
+
+	if (!l)
+		return false;
+	vec_foreach (const struct object *, o, &l->items)
+		if (ref_eq(o->ref, own) && !is_above)
+			ours = o;
+	vec_foreach (const struct object *, o, &l->items) {
+		if (ref_eq(o->ref, own) || (is_above && str_eq(o->ref.ns, in->ns)) ||
+			!claim_is_earlier(in->arena, o, path, ours, &part) || !counts(in, o))
+			continue;
+		*ret = (struct rival){ o, path };
+		return true;
+	}
+	return false;
+}
+
+static bool has_owner(const struct inputs *in UNUSED, const struct object *o)
+{
+	const char *uid = NULL;
+
+	return owner(o, &uid).kind == KIND_API;
+}
+
+/* An object outlives its API for a moment. */
+static bool is_alive(const struct inputs *in, const struct object *o)
+{
+	const char *uid = NULL;
+	struct ref api = owner(o, &uid);
+	const struct json *json = world_get(in->world, api.kind, api.ns, api.name);
+
+	return json && !meta_deleting(json) && str_eq(meta_uid(json), uid) &&
+	       !(str_eq(api.ns, in->ns) && str_eq(api.name, in->name));
+}
+
+static bool has_rival(const struct inputs *in, const struct route *r, struct rival *ret)
+{
+	const struct vec paths = contested_paths(in, r);
+
+	for (size_t i = 0; i < paths.n; i++)
+		if (find_rival(in, r, paths.at[i], i >= r->n_paths, is_alive, ret))
+			return true;
+	return false;
+}
+
+static void need_rivals(const struct inputs *in, const struct route *r, struct needs *n)
+{
+	const struct vec paths = contested_paths(in, r);
+	struct rival rival;
+
+	for (size_t i = 0; i < paths.n; i++) {
+		const char *uid = NULL;
+		struct ref api;
+
+		need_list(n, r->kind, NULL, selector(in->arena, r, paths.at[i]));
+		if (!find_rival(in, r, paths.at[i], i >= r->n_paths, has_owner, &rival))
+			continue;
+		api = owner(rival.object, &uid);
+		need_input(n, KIND_API, api.ns, api.name);
+	}
+}
+
+void claims_need(const struct inputs *in, const struct route *r, struct needs *n)
+{
+	const struct vec hosts = routes_by_host(in->arena, r);
+
+	vec_foreach (const struct route *, one, &hosts)
+		need_rivals(in, one, n);
+}
+
+struct json *claims_add(struct plan *p, const struct inputs *in, const struct route *r)
+{
+	const struct vec hosts = routes_by_host(in->arena, r);
+	struct json *body = json_dup(p->arena, r->body);
+
+	vec_foreach (const struct route *, one, &hosts)
+		host_claims_add(p, in, one, json_sub(p->arena, body, "metadata"));
+	return body;
+}
+
+bool claims_are_held(
+	struct arena *a, const struct json *object, const struct route *r, const char *path)
+{
+	const struct vec hosts = routes_by_host(a, r);
+
+	vec_foreach (const struct route *, one, &hosts)
+		if (!has_claim(object, claim_key(a, one->host, path)))
+			return false;
+	return true;
+}
+
+struct check claims_allowed_check(const struct inputs *in, const struct route *r)
+{
+	const struct vec hosts = routes_by_host(in->arena, r);
+
+	vec_foreach (const struct route *, one, &hosts) {
+		const char *path = forbidden_path(in, one);
+
+		if (path && str_eq(one->host, HTTPROUTE_ANY_HOST))
+			return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED,
+				PATIENCE_NONE,
+				"allowedHosts refuses an HTTPRoute without a host; set spec.httpRoute.hostnames, or ask "
+				"the operator's administrator to set host in ConfigMap gateway-configs");
+		if (path)
+			return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED,
+				PATIENCE_NONE,
+				"namespace \"%s\" may not serve %s%s; ask the operator's administrator to add it to "
+				"allowedHosts in ConfigMap controller-config, or choose another host or base path",
+				in->ns, one->host, path);
+	}
+	return CHECK_NONE;
+}
+
+struct check claims_conflict_check(const struct inputs *in, const struct route *r)
+{
+	const struct vec hosts = routes_by_host(in->arena, r);
+
+	vec_foreach (const struct route *, one, &hosts) {
+		const char *uid = NULL;
+		struct rival rival;
+		struct ref api;
+
+		if (!has_rival(in, one, &rival))
+			continue;
+		api = owner(rival.object, &uid);
+		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
+			PATIENCE_PRUNE,
+			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",
+			one->host, rival.path, api.name, api.ns);
+	}
+	return CHECK_NONE;
+}
