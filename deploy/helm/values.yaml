@@ -27,6 +27,15 @@ newDefaults: false
 # false: administrators create the RoleBindings of the services in each namespace (docs/rights.md).
 bindNamespaces: true
 
+# docs/how-to/set-up-monitoring.md. podMonitors and rules need the Prometheus Operator.
+monitoring:
+  podMonitors: false
+  rules: false
+  # A ConfigMap for Grafana's sidecar.
+  dashboards: false
+  # On all of these objects, as {release: kube-prometheus-stack}.
+  labels: {}
+
 # Images that are built at a time in the whole cluster.
 buildParallelism: 4
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|mcp|fastmcp|kube-router|traefik|gateway-api|streams...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|mcp|fastmcp|kube-router|traefik|gateway-api|streams|prometheus...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
@@ -19,6 +19,7 @@
 #   traefik   a controller and proxy of the Gateway API: from conda-forge
 #   gateway-api  the standard CRDs of the Gateway API: from its Go module
 #   streams   grpcio and websockets, for tests/e2e/streams.py: from PyPI
+#   prometheus  Prometheus and promtool: from Debian, unpacked so that no service starts
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -129,6 +130,13 @@ install_gateway-api() { # FOLDER
 	install -D -m 644 -t "$1" "$module"/config/crd/standard/*_{gatewayclasses,gateways,httproutes,grpcroutes,tlsroutes,backendtlspolicies,referencegrants}.yaml
 }
 install_streams() { install_from_pypi "$1" "${STREAMS[@]}"; }
+install_prometheus() { # FOLDER
+	mkdir -p "$1"
+	cd "$1"
+	apt-get download prometheus
+	dpkg-deb --fsys-tarfile prometheus_*.deb | tar -x --strip-components=2 ./usr/bin
+	rm prometheus_*.deb
+}
 install_clients() { # FOLDER
 	program npm npm
 	install_from_pypi "$1" -r "${CLIENTS[0]}"
@@ -191,6 +199,7 @@ for name in "${names[@]}"; do
 	traefik) key=$(key_of "$TRAEFIK_SHA256") ;;
 	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
 	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;
+	prometheus) key=$(key_of "$(cat /etc/debian_version)") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
@@ -200,7 +209,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis mcp fastmcp kube-router traefik gateway-api streams)" >&2
+		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis mcp fastmcp kube-router traefik gateway-api streams prometheus)" >&2
 		exit 2
 		;;
 	esac

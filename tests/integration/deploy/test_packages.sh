@@ -53,6 +53,15 @@ test_an_overlay_keeps_the_earlier_defaults() {
 	fails grep -x '  name: services' <(kubectl kustomize "$TMP/earlier")
 }
 
+test_the_chart_has_the_files_for_monitoring() {
+	helm template apim "$chart" --set registry.address=r.example -s templates/monitoring.yaml \
+		--set monitoring.podMonitors=true,monitoring.rules=true,monitoring.dashboards=true,monitoring.labels.release=mine | normalize >"$TMP/rendered"
+	expect 'ConfigMap mine 1,PodMonitor mine ,PodMonitor mine ,PrometheusRule mine ' \
+		jq -r 'map([.kind, (.metadata.labels | .release, .grafana_dashboard)] | join(" ")) | join(",")' "$TMP/rendered"
+	diff <(normalize <deploy/monitoring/rules.yaml) <(jq -S '[.[3].spec]' "$TMP/rendered")
+	jq -j '.[0].data["apim-traffic.json"]' "$TMP/rendered" | diff deploy/monitoring/dashboards/traffic.json -
+}
+
 test_wrong_values_are_named() {
 	local value named
 	while read -r value named; do

@@ -1,0 +1,97 @@
+# Alert rules for Prometheus. They need the labels that pod-monitors.yaml sets.
+groups:
+  - name: apim-gateways
+    rules:
+      - alert: ApiErrors
+        expr: |
+          sum by (namespace, gateway) (rate(gateway_requests_total{status="5xx"}[5m]))
+            / sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} fails more than 5% of its calls.
+          description: Read the keys fault and upstream_ms in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}.
+      - alert: ApiSlow
+        expr: |
+          histogram_quantile(0.95, sum by (namespace, gateway, le) (rate(gateway_request_duration_seconds_bucket[5m]))) > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} takes more than a second for 5% of its calls.
+          description: Compare ms with upstream_ms in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}. If they are close, the backend is slow.
+      - alert: ApiRefusesCalls
+        expr: |
+          sum by (namespace, gateway) (rate(gateway_requests_total{status="4xx"}[5m]))
+            / sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.5
+          and sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} refuses more than half of its calls.
+          description: Read the key reason in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}.
+      - alert: ApiBackendDown
+        expr: |
+          sum by (namespace, gateway) (rate(gateway_upstream_errors_total[5m]))
+            / sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.5
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} gets no response from its backend.
+          description: Check the backend's pods, and condition BackendsReady in kubectl describe api -n {{ $labels.namespace }} {{ $labels.gateway }}.
+      - alert: ApiOneBackendDown
+        expr: |
+          sum by (namespace, gateway, backend) (rate(gateway_backend_requests_total{status="error"}[5m]))
+            / sum by (namespace, gateway, backend) (rate(gateway_backend_requests_total[5m])) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} gets no response from {{ $labels.backend }}.
+          description: Mend that backend, or give it weight 0 in spec.backends.
+  - name: apim-operator
+    rules:
+      - alert: ApimCertificateExpires
+        expr: |
+          max(apim_watcher_certificates_expiring) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate of an API or a Security expires within 30 days.
+          description: Renew the certificate that condition CertificatesValid names in kubectl describe apis,securities -A.
+      - alert: ApimObjectStalled
+        expr: |
+          max(apim_watcher_problems) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: An API or another object of the operator has a problem.
+          description: Read column PROBLEM of kubectl get apis,securities,ratelimitings,targetendpoints -A.
+      - alert: ApimQueueLong
+        expr: |
+          max by (component) (workqueue_depth{job="apim-operator"}) > 100
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 100 objects wait for {{ $labels.component }}.
+          description: Look for failed reconciles in its log. If there are none, add a replica.
+      - alert: ApimBusDown
+        expr: |
+          count(apim_reconcile_total{job="apim-operator"}) unless count(workqueue_depth{job="apim-operator"})
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: No service can read its queue on the bus. Calls pass, but edits wait.
+          description: Run kubectl describe pods -n wso2-system -l app.kubernetes.io/name=nats.
+      - alert: ApimServiceDown
+        expr: |
+          absent(apim_watcher_leader{job="apim-operator"} == 1)
+          or max by (component) (up{job="apim-operator", component!="watcher"}) == 0
+          or absent(up{job="apim-operator", component="api-svc"})
+          or absent(up{job="apim-operator", component="builder-svc"})
+          or absent(up{job="apim-operator", component="endpoint-svc"})
+          or absent(up{job="apim-operator", component="ratelimit-svc"})
+          or absent(up{job="apim-operator", component="security-svc"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No pod of {{ or $labels.component "watcher" }} works, or Prometheus cannot reach it.
+          description: Run kubectl get pods -n wso2-system. Prometheus' namespace needs the label apim.wso2.com/monitoring=true.
