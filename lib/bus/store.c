@@ -13,8 +13,10 @@
 
 enum {
 	SILENCE_S = 5,
-	MAX_RECORDS = 50000,	     /* cnats queues 65,536 messages of a subscription */
-	WRONG_LAST_SEQUENCE = 10071, /* JetStream error */
+	MAX_RECORDS = 50000, /* cnats queues 65,536 messages of a subscription */
+	/* JetStream errors; a cluster has both */
+	WRONG_LAST_SEQUENCE = 10071,
+	WRONG_LAST_SEQUENCE_IN_FLIGHT = 10164,
 };
 
 /* Requests with an inbox of their own, so that fibers do not take each other's replies. */
@@ -114,12 +116,14 @@ static const struct json *exchange_next_json(struct exchange *x, struct err *err
 	const char *text = exchange_next(x, err) ? reply_text(x, x->arena) : NULL;
 	const struct json *reply = text ? json_parse(x->arena, text, strlen(text), err) : NULL;
 	const struct json *error = json_get(reply, "error");
+	const int64_t code = json_get_int(error, "err_code", 0);
 
 	if (!error)
 		return reply;
 	err_set(err,
-		json_get_int(error, "err_code", 0) == WRONG_LAST_SEQUENCE ? ERR_CONFLICT
-									  : ERR_UNAVAILABLE,
+		code == WRONG_LAST_SEQUENCE || code == WRONG_LAST_SEQUENCE_IN_FLIGHT
+			? ERR_CONFLICT
+			: ERR_UNAVAILABLE,
 		"bus: %s: %s", x->subject, json_text(x->arena, error));
 	return NULL;
 }
