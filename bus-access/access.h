@@ -20,6 +20,7 @@ struct access {
 	const struct options *options;
 	struct kube_ops kube;
 	int64_t now_s;
+	int replicas;		/* of the server, and so of each stream */
 	struct vec subscribers; /* struct object * */
 	struct vec namespaces;	/* const char *: those that have had APIs since the start */
 
@@ -36,6 +37,9 @@ struct access {
  * the CA to the operator's clients. The server cannot reload whether TLS is required, so that
  * setting counts only `before_start`. */
 bool tls_sync(struct access *x, bool before_start, struct err *err) MUST_CHECK;
+
+/* Writes the certificate for the routes between servers. All pods derive the same CA. */
+bool tls_prepare_routes(const struct access *x, struct err *err) MUST_CHECK;
 
 /* ---- account.c: the NATS account of an EventSubscriber; pure ---- */
 

@@ -54,6 +54,7 @@ static struct access access_new(const struct loop *l)
 		.options = &l->options,
 		.kube = kube_ops(l->kube),
 		.namespaces = l->namespaces,
+		.replicas = str_eq(l->options.bus_replicas, "3") ? 3 : 1,
 		.now_s = clock.now_ms(clock.self) / 1000 };
 }
 
@@ -85,7 +86,8 @@ static bool prepare(const struct loop *l, struct err *err)
 {
 	AUTO(access_free) struct access x = access_new(l);
 
-	return tls_sync(&x, true, err) && accounts_write(&x, err) && store_prepare(&x, err);
+	return tls_sync(&x, true, err) && (x.replicas == 1 || tls_prepare_routes(&x, err)) &&
+	       accounts_write(&x, err) && store_prepare(&x, err);
 }
 
 static bool access_has(const struct access *x, const struct json *subscriber)

@@ -39,7 +39,7 @@ static bool stream_ensure(const struct access *x, const struct account *c, struc
 {
 	AUTO(bus_auto) struct bus *b = admin_connect(x, c, err);
 
-	return b && bus_ensure_mirror(b, c->stored, c->deliver, err);
+	return b && bus_ensure_mirror(b, c->stored, c->deliver, x->replicas, err);
 }
 
 bool subscriber_delete_stream(
@@ -125,6 +125,7 @@ static struct plan *status_begin(const struct access *x, const struct json *subs
 	return p;
 }
 
+/* With a precondition, or another replica could overwrite the record of the Secret. */
 static bool status_write(const struct access *x, const struct plan *p, struct err *err)
 {
 	const struct kind_info *kind = kind_info(KIND_EVENT_SUBSCRIBER);
@@ -137,8 +138,9 @@ static bool status_write(const struct access *x, const struct plan *p, struct er
 	log_info("subscriber reconciled", kv_str("name", w->root_ref.name),
 		kv_str("result", plan_condition_get(p, COND_READY)->message));
 	apply.body = json_format(x->arena,
-		"{'apiVersion':%s,'kind':%s,'metadata':{'name':%s,'uid':%s},'status':%j}",
-		kind->api_version, kind->kind, w->root_ref.name, meta_uid(w->root), status);
+		"{'apiVersion':%s,'kind':%s,'metadata':{'name':%s,'uid':%s,'resourceVersion':%s},'status':%j}",
+		kind->api_version, kind->kind, w->root_ref.name, meta_uid(w->root),
+		meta_version(w->root), status);
 	return x->kube.apply(x->kube.self, x->arena, &apply, 1, err);
 }
 

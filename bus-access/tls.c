@@ -21,8 +21,10 @@
 /* On a certificate that we generated: its names, and its hash, which a replacement changes. */
 #define ANNOTATION_NAMES "apim.wso2.com/generated-for"
 #define ANNOTATION_HASH "apim.wso2.com/generated-hash"
+#define ROUTE_HOSTS "*.nats-headless" /* as in deploy/bus/three/nats.yaml */
 
 enum {
+	ROUTE_CERTIFICATE_DAYS = 3650, /* each start of a pod issues a new one */
 	MAX_PORT = 65535,
 };
 
@@ -258,4 +260,20 @@ bool tls_sync(struct access *x, bool before_start, struct err *err)
 		return err_wrap(err, "%s", ref_text(x->arena, certificate->ref));
 	return entries_publish(x, credentials, gateways_key(x), err) &&
 	       entries_publish(x, portal, NULL, err);
+}
+
+bool tls_prepare_routes(const struct access *x, struct err *err)
+{
+	static const char purpose[] = "certificate authority of routes";
+	const char *secret = x->options->nats_password;
+	const char *dir = x->options->access_dir;
+	struct authority ca = { .common_name = "apim message bus routes", .is_for_peers = true };
+	struct arena *a = x->arena;
+	struct issued own;
+
+	hmac_sha256(secret, strlen(secret), purpose, strlen(purpose), ca.seed);
+	return authority_issue(a, &ca, ROUTE_HOSTS, x->now_s, ROUTE_CERTIFICATE_DAYS, &own, err) &&
+	       file_replace(a, arena_printf(a, "%s/routes.pem", dir),
+		       arena_printf(a, "%s%s", own.certificate, own.key), err) &&
+	       file_replace(a, arena_printf(a, "%s/routes-ca.pem", dir), own.authority, err);
 }

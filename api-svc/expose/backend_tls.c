@@ -75,7 +75,7 @@ static bool authority_get(const struct inputs *in, struct authority *ret)
 
 	if (!secret || n < SHA256_BYTES)
 		return false;
-	ret->common_name = AUTHORITY_NAME;
+	*ret = (struct authority){ .common_name = AUTHORITY_NAME };
 	hmac_sha256(secret, n, purpose, strlen(purpose), ret->seed);
 	return true;
 }

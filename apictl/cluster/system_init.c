@@ -12,9 +12,10 @@
 
 #define PORTAL_USER "portal-svc"
 
-/* Users of the bus, as in deploy/bus/nats.conf. */
+/* Users of the bus, as in deploy/bus/nats.conf and three/cluster.conf. */
 static const char *const users[] = { "watcher", "security-svc", "ratelimit-svc", "endpoint-svc",
-	"api-svc", "builder-svc", PORTAL_USER, "gateway", "observer", "bus-access" };
+	"api-svc", "builder-svc", PORTAL_USER, "gateway", "observer", "bus-access", "backup",
+	"route" };
 
 enum {
 	ATTEMPTS = 5

@@ -1,7 +1,6 @@
 # The message bus. It carries the names of objects to look at again and nothing else: to lose it delays work and spoils none.
 #
-# For a bus that outlives a node: replicas 3 here, the commented cluster block below, and BUS_REPLICAS=3 on the watcher, which
-# then keeps three copies of each stream.
+# deploy/bus/three makes it three servers (docs/how-to/survive-a-lost-node.md).
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -104,18 +103,6 @@ data:
     # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 592 MB.
     jetstream { store_dir: /data, max_mem: 16MB, max_file: 900MB, sync_interval: always }
 
-    # Three servers instead of one:
-    # server_name: $HOSTNAME
-    # cluster {
-    #   name: apim
-    #   listen: 0.0.0.0:6222
-    #   routes: [
-    #     nats://nats-0.nats-headless:6222
-    #     nats://nats-1.nats-headless:6222
-    #     nats://nats-2.nats-headless:6222
-    #   ]
-    # }
-
     # bus-access writes the included files. For a server without it, remove those lines.
     include ../nats-access/monitoring.conf
     include ../nats-access/tls.conf
@@ -199,6 +186,15 @@ data:
                 "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS"
               ]
               subscribe: ["_INBOX.portal-svc.>"]
+          } }
+
+          # For deploy/bus/streams.sh.
+          { user: backup, password: $BACKUP_PASSWORD, permissions: {
+              publish: [
+                "$JS.API.INFO", "$JS.API.STREAM.NAMES", "$JS.API.STREAM.INFO.*", "$JS.API.STREAM.DELETE.*",
+                "$JS.API.STREAM.SNAPSHOT.*", "$JS.API.STREAM.RESTORE.*", "$JS.SNAPSHOT.>"
+              ]
+              subscribe: ["_INBOX.backup.>"]
           } }
 
           # Gateways on a bus without bus-access, and those of the first release. Others have a user for their namespace.
@@ -324,7 +320,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "67a8d9497f4f0781"
+        apim.wso2.com/config-hash: "37b7625388aea1c4"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false
@@ -415,6 +411,9 @@ spec:
             - name: BUS_ACCESS_PASSWORD
               valueFrom:
                 secretKeyRef: {name: apim-bus-credentials, key: bus-access}
+            - name: BACKUP_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: apim-bus-credentials, key: backup}
             # For people: may read evt.>
             - name: OBSERVER_PASSWORD
               valueFrom:

@@ -7,7 +7,7 @@ version=$("$tree/deploy/dist/version.sh")
 chart=$(mktemp -d)
 trap 'rm -rf "$chart"' EXIT
 
-cp -r "$tree"/deploy/helm/* "$tree"/deploy/{earlier-defaults,monitoring} "$tree/LICENSE" "$chart"
+cp -r "$tree"/deploy/helm/* "$tree"/deploy/{earlier-defaults,monitoring,bus/three} "$tree/LICENSE" "$chart"
 cp "$1" "$chart/digests.yaml"
 mkdir "$chart/manifests"
 cp -r "$tree"/deploy/{crds,admission,controller-artifacts,controller-configs,api-portal} "$chart/manifests"

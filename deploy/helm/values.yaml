@@ -39,6 +39,11 @@ monitoring:
 # Images that are built at a time in the whole cluster.
 buildParallelism: 4
 
+bus:
+  # 3: three servers on three nodes, and two replicas of each service.
+  # A change starts with empty streams: move events and usage totals by a backup (docs/how-to/survive-a-lost-node.md).
+  replicas: 1
+
 # For the volume of the message bus. Empty: the cluster's default. It cannot be changed later.
 storageClass: ""
 

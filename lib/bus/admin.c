@@ -35,7 +35,8 @@ bool bus_reload(struct bus *b, struct err *err)
 }
 
 /* Not by lib/json alone, which writes the nanoseconds of max_age with an exponent. */
-static const char *mirror_config(struct arena *a, const struct json *filters, const char *deliver)
+static const char *mirror_config(
+	struct arena *a, const struct json *filters, const char *deliver, int replicas)
 {
 	struct json *sources = json_array(a);
 	const struct json *mirror;
@@ -47,8 +48,10 @@ static const char *mirror_config(struct arena *a, const struct json *filters, co
 		BUS_STREAM_EVENTS, BUS_ORIGIN_API, deliver, sources);
 	return arena_printf(a,
 		"{\"name\":\"" BUS_STREAM_EVENTS "\",\"storage\":\"file\",\"allow_direct\":true,"
-		"\"max_age\":%d000000000,\"max_msgs\":%d,\"max_consumers\":%d,\"mirror\":%s}",
-		BUS_EVENTS_KEPT_S, MIRROR_MESSAGES, MIRROR_CONSUMERS, json_text(a, mirror));
+		"\"max_age\":%d000000000,\"max_msgs\":%d,\"max_consumers\":%d,\"num_replicas\":%d,"
+		"\"mirror\":%s}",
+		BUS_EVENTS_KEPT_S, MIRROR_MESSAGES, MIRROR_CONSUMERS, replicas,
+		json_text(a, mirror));
 }
 
 static bool mirror_is_connected(const struct json *mirror, struct err *err)
@@ -60,11 +63,11 @@ static bool mirror_is_connected(const struct json *mirror, struct err *err)
 		       why ? why : "it is still connecting");
 }
 
-bool bus_ensure_mirror(
-	struct bus *b, const struct json *filters, const char *deliver, struct err *err)
+bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *deliver, int replicas,
+	struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *config = mirror_config(a, filters, deliver);
+	const char *config = mirror_config(a, filters, deliver, replicas);
 	const struct json *info;
 	int64_t code;
 

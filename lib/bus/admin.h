@@ -13,8 +13,8 @@ bool bus_reload(struct bus *b, struct err *err) MUST_CHECK;
 /* Makes stream EVT of the user's account a mirror of the operator's, with the subjects in the list
  * `filters`. `deliver` is the imported prefix on which events arrive. The server cannot change
  * filters, so a stream with others is replaced. ERR_UNAVAILABLE until the mirror is connected. */
-bool bus_ensure_mirror(
-	struct bus *b, const struct json *filters, const char *deliver, struct err *err) MUST_CHECK;
+bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *deliver, int replicas,
+	struct err *err) MUST_CHECK;
 
 /* With its consumers. */
 bool bus_delete_mirror(struct bus *b, struct err *err) MUST_CHECK;

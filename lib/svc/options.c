@@ -33,7 +33,7 @@ static const struct option_row rows[] = {
 	{ "listen-port", "LISTEN_PORT", "8080",
 		"/healthz, /readyz and /metrics; 0: a free one, -1: none", AT(listen_port) },
 	{ "log-level", "LOG_LEVEL", "info", "error, info or debug", AT(log_level) },
-	{ "bus-replicas", "BUS_REPLICAS", "1", "watcher: copies of each stream, 1 or 3",
+	{ "bus-replicas", "BUS_REPLICAS", "1", "watcher, bus-access: copies of each stream, 1 or 3",
 		AT(bus_replicas) },
 	{ "relist-seconds", "RELIST_SECONDS", "600", "watcher: time between full resyncs",
 		AT(relist_seconds) },

@@ -84,10 +84,11 @@ static bool sign(X509 *x, X509 *issuer, EVP_PKEY *issuer_key)
 	       X509_sign(x, issuer_key, EVP_sha256()) > 0;
 }
 
-static bool make_server(X509 *x, const char *names)
+static bool make_server(X509 *x, const char *names, bool is_peer)
 {
 	return add_extension(x, NID_basic_constraints, "critical,CA:FALSE") &&
-	       add_extension(x, NID_ext_key_usage, "serverAuth") &&
+	       add_extension(
+		       x, NID_ext_key_usage, is_peer ? "serverAuth,clientAuth" : "serverAuth") &&
 	       add_extension(x, NID_subject_alt_name, names);
 }
 
@@ -108,8 +109,8 @@ bool cert_make(struct arena *a, const char *common_name, const char *names, char
 	AUTO(free_bio) BIO *certificate_pem = BIO_new(BIO_s_mem());
 
 	if (!key || !x || !key_pem || !certificate_pem ||
-		!fill(x, key, common_name, time(NULL), LIFE_DAYS) || !make_server(x, names) ||
-		!sign(x, x, key) ||
+		!fill(x, key, common_name, time(NULL), LIFE_DAYS) ||
+		!make_server(x, names, false) || !sign(x, x, key) ||
 		PEM_write_bio_PrivateKey(key_pem, key, NULL, NULL, 0, NULL, NULL) != 1 ||
 		PEM_write_bio_X509(certificate_pem, x) != 1)
 		return err_set(err, ERR_BUG, "cannot generate a key and certificate");
@@ -169,7 +170,7 @@ bool authority_issue(struct arena *a, const struct authority *ca, const char *ho
 		fill(root, root_key, ca->common_name, now_s, LIFE_DAYS) && make_authority(root) &&
 		sign(root, root, root_key) &&
 		fill(x, key, arena_printf(a, "%.64s", host), now_s, days) &&
-		make_server(x, arena_printf(a, "DNS:%s", host)) &&
+		make_server(x, arena_printf(a, "DNS:%s", host), ca->is_for_peers) &&
 		add_issued_extension(x, root, NID_authority_key_identifier, "keyid:always") &&
 		sign(x, root, root_key))
 		*ret = (struct issued){ certificate_text(a, x), key_text(a, key),

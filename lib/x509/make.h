@@ -22,6 +22,7 @@ enum {
 /* A certificate authority whose P-256 key follows from a secret, so that nothing is stored. */
 struct authority {
 	const char *common_name;
+	bool is_for_peers; /* its certificates also identify clients */
 	unsigned char seed[AUTHORITY_SEED_BYTES];
 };
 

@@ -18,6 +18,7 @@
       {{- /* security-svc creates the Security. The namespace of the release exists already. */}}
       {{- if and $object (ne $object.kind "Security") (not (and (eq $object.kind "Namespace") (eq $object.metadata.name $.Release.Namespace))) }}
         {{- include "apim.configure" (dict "object" $object "Values" $.Values "Files" $.Files) }}
+        {{- if eq (include "apim.busReplicas" $) "3" }}{{ include "apim.three" (dict "object" $object "Files" $.Files) }}{{ end }}
         {{- if eq $object.metadata.name "controller-config" }}{{ $config = $object.data }}{{ end }}
 ---
 {{ toYaml $object }}

@@ -381,7 +381,7 @@ test_the_bus_gets_passwords_with_the_rights_of_its_own_account() {
 	same '["api-svc"]' "$(k get secret -n wso2-system apim-bus-credentials -o json | jq -c --slurpfile before "$TMP/before" \
 		'.data as $now | [$now | keys[] | select($now[.] != $before[0][.])]')"
 	# Each user of the bus' configuration has a password, and each password a user.
-	diff <(grep -o 'user: [a-z-]*' deploy/bus/nats.conf | cut -d' ' -f2 | sort) <(jq -r 'keys[]' "$TMP/before")
+	diff <(grep -oh 'user: [a-z-]*' deploy/bus/{nats,three/cluster}.conf | cut -d' ' -f2 | sort) <(jq -r 'keys[]' "$TMP/before")
 }
 
 test_two_at_once_make_the_passwords_once() {

@@ -62,6 +62,19 @@ test_the_chart_has_the_files_for_monitoring() {
 	jq -j '.[0].data["apim-traffic.json"]' "$TMP/rendered" | diff deploy/monitoring/dashboards/traffic.json -
 }
 
+test_chart_and_component_make_the_same_bus_of_three() {
+	mkdir "$TMP/three"
+	cp -r deploy "$TMP/three"
+	echo '{resources: [deploy, deploy/api-portal], components: [deploy/bus/three, deploy/bus/three/portal]}' >"$TMP/three/kustomization.yaml"
+	workloads() {
+		normalize | jq -S 'map(select((.kind | IN("Deployment", "StatefulSet", "PodDisruptionBudget")) or .metadata.name == "nats-config"))
+			| del(.. | objects | (.image, select(.name | IN("BUILD_PARALLELISM", "INITIAL_SECURITY")), select((.name // "" | endswith("_IMAGE")))))'
+	}
+	helm template apim "$chart" --set registry.address=r.example,bus.replicas=3 | workloads >"$TMP/rendered"
+	kubectl kustomize "$TMP/three" | workloads | diff - "$TMP/rendered"
+	expect '[2,2,2,2,2,2,2,3]' jq -c 'map(.spec.replicas | values)' "$TMP/rendered"
+}
+
 test_wrong_values_are_named() {
 	local value named
 	while read -r value named; do

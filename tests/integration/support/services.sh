@@ -38,7 +38,7 @@ gone() { ! k get "$@"; }
 export_bus_passwords() {
 	local user name=
 	"$bin/apictl" system init >/dev/null
-	for user in "${services[@]}" portal-svc gateway observer bus-access; do
+	for user in "${services[@]}" portal-svc gateway observer bus-access backup; do
 		name=${user^^}
 		export "${name//-/_}_PASSWORD=$(k get secret -n wso2-system apim-bus-credentials -o json | jq -r --arg user "$user" '.data[$user] | @base64d')"
 	done

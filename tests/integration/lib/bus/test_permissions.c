@@ -86,7 +86,7 @@ static void set_passwords(void)
 		{ "API_SVC_PASSWORD", "api-svc-secret" },
 		{ "BUILDER_SVC_PASSWORD", "builder-svc-secret" },
 		{ "PORTAL_SVC_PASSWORD", "portal-svc-secret" },
-		{ "GATEWAY_PASSWORD", "gateway-secret" },
+		{ "GATEWAY_PASSWORD", "gateway-secret" }, { "BACKUP_PASSWORD", "backup-secret" },
 		{ "BUS_ACCESS_PASSWORD", "bus-access-secret" },
 		{ "OBSERVER_PASSWORD", "observer-secret" } };
 

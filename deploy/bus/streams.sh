@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# streams.sh backup|restore FOLDER, or streams.sh info STREAM: the events and usage on the bus. It needs kubectl, jq and nats.
+# restore replaces the streams, with a copy on each server.
+set -euo pipefail
+if (($# != 2)) || [[ ! $1 =~ ^(backup|restore|info)$ ]]; then
+	sed -n '2,3s/^# //p' "$0" >&2
+	exit 2
+fi
+streams=(EVT USAGE TOTALS)
+tmp=$(mktemp -d)
+k() { kubectl -n wso2-system "$@"; }
+secret() { k get secret "$1" -o "jsonpath={.data.$2}" | base64 -d; }
+
+kubectl -n wso2-system port-forward "${POD:-service/nats}" :4222 >"$tmp/forward" &
+forward=$!
+trap 'kill "$forward" 2>/dev/null; rm -rf "$tmp"' EXIT
+until address=$(grep -om1 '127.0.0.1:[0-9]*' "$tmp/forward"); do
+	kill -0 "$forward"
+	sleep 0.1
+done
+secret apim-bus-tls 'ca\.crt' >"$tmp/ca.crt"
+NATS_PASSWORD=$(secret apim-bus-credentials backup)
+export NATS_PASSWORD NATS_USER=backup
+bus() { nats --no-context --server "$address" --tlsca "$tmp/ca.crt" --inbox-prefix _INBOX.backup "$@"; }
+
+case $1 in
+info) bus request --raw "\$JS.API.STREAM.INFO.$2" '' ;;
+backup)
+	mkdir -p "$2"
+	for stream in "${streams[@]}"; do bus backup stream --no-progress --no-consumers --chunk-size 32KB "$stream" "$2/$stream"; done
+	;;
+restore)
+	for stream in "${streams[@]}"; do
+		jq -e .config.name "$2/$stream/backup.json" >/dev/null
+	done
+	replicas=$(k get statefulset nats -o 'jsonpath={.spec.replicas}')
+	# The watcher would create a deleted stream again.
+	watchers=$(k get deployment watcher -o 'jsonpath={.spec.replicas}')
+	trap 'k scale deployment/watcher --replicas="$watchers"; kill "$forward" 2>/dev/null; rm -rf "$tmp"' EXIT
+	k scale deployment/watcher --replicas=0
+	k wait --for=delete pod -l app.kubernetes.io/name=watcher --timeout=2m
+	for stream in "${streams[@]}"; do
+		bus request --raw "\$JS.API.STREAM.DELETE.$stream" '' >/dev/null
+		bus backup restore stream --no-progress --replicas "$replicas" "$2/$stream"
+	done
+	;;
+esac
