@@ -104,5 +104,4 @@ rows | while read -r _ names _; do
 	for name in ${names//,/ }; do ln -sfnT "$bin/$name" "$TOOLS_BIN/$name"; done
 done
 touch "${bin%/bin}"
-# Builds of other versions that no clone has used for two weeks.
-find "$CACHE" -mindepth 1 -maxdepth 1 -type d -mtime +14 -exec rm -rf {} +
+"$here/prune.sh"
