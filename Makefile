@@ -188,7 +188,7 @@ down: ## stop the local cluster and leave nothing behind
 
 # ---- packages: docs/install.md ----
 DIST := $(BUILD)/dist
-.PHONY: dist dist-images dist-apictl push
+.PHONY: dist dist-images dist-apictl push release
 dist: dist-images ## the archive of images, the Helm chart, and apictl as one file, in build/dist
 	$(Q)$(MAKE) --no-print-directory dist-apictl
 dist-images:
@@ -197,10 +197,12 @@ dist-images:
 	$(Q)deploy/dist/chart.sh $(DIST)/apim-images/digests.yaml $(DIST)
 dist-apictl:
 	$(Q)deploy/dist/apictl.sh amd64 $(DIST) && deploy/dist/apictl.sh arm64 $(DIST)
-push: ## build all images and the chart, and push the images to REGISTRY=registry.example/apim
+release: dist $(if $(COSIGN_KEY),build/tools/cosign) ## the same in build/publish, with lists of components and checksums; COSIGN_KEY=FILE signs them
+	$(Q)PATH=$(CURDIR)/build/tools/cosign/bin:$$PATH deploy/dist/release.sh $(DIST) $(BUILD)/publish
+push: $(if $(COSIGN_KEY),build/tools/cosign) ## build all images and the chart, and push the images to REGISTRY=registry.example/apim
 	$(if $(REGISTRY),,$(error REGISTRY is missing: run make push REGISTRY=registry.example/apim))
 	$(Q)$(MAKE) --no-print-directory dist-images
-	$(Q)$(DIST)/apim-images/push.sh '$(REGISTRY)'
+	$(Q)PATH=$(CURDIR)/build/tools/cosign/bin:$$PATH $(DIST)/apim-images/push.sh '$(REGISTRY)'
 
 .PHONY: help clean messages
 messages: ## list every condition, event, error and log line in the sources (IN=paths: only there)

@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak mcp sanitizers sanitized-services soak fuzz)
+all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak mcp release sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=12 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -82,6 +82,13 @@ part_run() {
 	mcp)
 		stage "MCP clients" deploy/local/counterparts.sh mcp
 		stage "official MCP clients and conformance" "${make[@]}" conformance CASES='mcp official'
+		;;
+	release)
+		programs_wait
+		stage "cosign, syft and actionlint" deploy/local/counterparts.sh cosign syft actionlint
+		stage "the packages" "${make[@]}" dist
+		stage "checksums, signatures and components" tests/release/packages.sh
+		stage "a second build" tests/release/reproducible.sh
 		;;
 	sanitizers)
 		programs_wait

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# apictl.sh ARCHITECTURE OUT: builds OUT/apictl-linux-ARCHITECTURE (amd64 or arm64), which is linked statically.
+# apictl.sh ARCHITECTURE OUT: builds OUT/apictl-linux-ARCHITECTURE (amd64 or arm64), which is linked statically, and its list of components.
 #
 # Libraries are Debian's. Those that Debian has no usable static library of are built from its source packages, once per version.
 set -euo pipefail
@@ -8,6 +8,8 @@ arch=$1 out=$(readlink -m "$2")
 cd "$(dirname "$(readlink -f "$0")")/../.."
 # shellcheck source=deploy/local/env.sh
 . deploy/local/env.sh
+# shellcheck source=deploy/dist/sbom.sh
+. deploy/dist/sbom.sh
 case $arch in
 amd64) triplet=x86_64-linux-gnu ;;
 arm64) triplet=aarch64-linux-gnu ;;
@@ -40,12 +42,16 @@ download() {
 	private_apt download "${binaries[@]}"
 	private_apt source nats.c/trixie
 	for package in *.deb; do dpkg-deb -x "$package" "$root"; done
+	for package in *.deb *.dsc; do
+		if [[ $package == *.deb ]]; then dpkg-deb --field "$package"; else cat "$package"; fi |
+			awk -v name="${package%%_*}" '$1 == "Version:" { print "deb/debian", name, $2; exit }'
+	done >"$root/components"
 	find "$root/usr" -name '*.so' -delete
 }
 
 build_library() { # FOLDER OPTION...
 	cmake -S "$1" -B "$1/out" -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_C_COMPILER="$triplet-gcc" -DCMAKE_CXX_COMPILER="$triplet-g++" \
-		-DCMAKE_C_FLAGS="$includes" -DCMAKE_FIND_ROOT_PATH="$root" -DCMAKE_FIND_ROOT_PATH_MODE_{LIBRARY,INCLUDE}=ONLY \
+		-DCMAKE_C_FLAGS="$includes -ffile-prefix-map=$root=." -DCMAKE_FIND_ROOT_PATH="$root" -DCMAKE_FIND_ROOT_PATH_MODE_{LIBRARY,INCLUDE}=ONLY \
 		-DCMAKE_INSTALL_PREFIX="$root/usr" -DCMAKE_INSTALL_LIBDIR=lib -DCMAKE_BUILD_TYPE=MinSizeRel -DBUILD_{SHARED_LIBS,TESTING}=OFF "${@:2}"
 	cmake --build "$1/out" -j "$(nproc)" --target install
 }
@@ -71,3 +77,4 @@ make --no-print-directory -j "$(nproc)" BUILD="$build" SAN= CC="$triplet-gcc" CF
 	LDLIBS="deploy/dist/static.c -lcurl -lnats_static -lzip -lcjson -lssl -lcrypto -lz -lyaml -llua5.4 -lprotobuf-c -lexpat -lpcre2-8 -lm" \
 	"$build/release/bin/apictl"
 install -D "$build/release/bin/apictl" "$out/apictl-linux-$arch"
+{ cat "$root/components" && components_of_debian libc6; } | sbom_write "apictl-linux-$arch" "$(sha256_of "$out/apictl-linux-$arch")" >"$out/apictl-linux-$arch.spdx.json"

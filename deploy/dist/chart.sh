@@ -4,11 +4,16 @@ set -euo pipefail
 (($# == 2)) || { sed -n '2s/^# //p' "$0" >&2; exit 2; }
 tree=$(readlink -f "$(dirname "$(readlink -f "$0")")/../..")
 version=$("$tree/deploy/dist/version.sh")
-chart=$(mktemp -d)
-trap 'rm -rf "$chart"' EXIT
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+chart=$work/source
+mkdir -p "$chart" "$2"
 
 cp -r "$tree"/deploy/helm/* "$tree"/deploy/{earlier-defaults,monitoring,bus/three} "$tree/LICENSE" "$chart"
 cp "$1" "$chart/digests.yaml"
 mkdir "$chart/manifests"
 cp -r "$tree"/deploy/{crds,admission,controller-artifacts,controller-configs,api-portal} "$chart/manifests"
-"$tree/build/tools/helm/bin/helm" package "$chart" --version "$version" --app-version "$version" --destination "$2"
+"$tree/build/tools/helm/bin/helm" package "$chart" --version "$version" --app-version "$version" --destination "$work" >/dev/null
+# Helm records times.
+tar -C "$work" -xmf "$work/apim-operator-$version.tgz"
+"$tree/deploy/dist/archive.sh" "$work" apim-operator | gzip -n >"$2/apim-operator-$version.tgz"

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# images.sh OUT: writes OUT/apim-images, an OCI layout with all images and push.sh, and the same as OUT/apim-images-VERSION.tar.
+# images.sh OUT: writes OUT/apim-images, an OCI layout with all images, their lists of components and push.sh,
+# and the same as OUT/apim-images-VERSION.tar.
 set -euo pipefail
+umask 022
 out=$(readlink -m "${1:?usage: images.sh OUT}")
 cd "$(dirname "$(readlink -f "$0")")/../.."
 # shellcheck source=deploy/local/env.sh
@@ -10,26 +12,43 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 # shellcheck source=deploy/images/buildah.sh
 . deploy/images/buildah.sh
-for library in deploy/local/lib/context.sh deploy/images/rootfs.sh deploy/images/recipes/*.sh; do
+for library in deploy/dist/sbom.sh deploy/local/lib/context.sh deploy/images/rootfs.sh deploy/images/recipes/*.sh; do
 	# shellcheck source=/dev/null
 	. "$library"
 done
 layout=$out/apim-images
 version=$(deploy/dist/version.sh)
 
+# context_fill NAME FOLDER: prints the image's components.
+context_fill() {
+	if [[ -d deploy/local/images/$1 ]]; then
+		fill "$1" "$2"
+		components_of_go "$2/$(program_of "$1")"
+		[[ $1 != kaniko ]] || components_of_debian ca-certificates
+		return
+	fi
+	rootfs_context "$1" "$2"
+	rootfs_describe "$2/root"
+	# shellcheck disable=SC2046 # one argument each
+	components_of_debian $(ls "$2/root/var/lib/dpkg/status.d")
+	[[ $1 != operator && $1 != portal ]] || components_of_debian uthash-dev # headers only
+	[[ $1 != portal ]] || sed -n 's/^MARKDOWN_IT=/npm markdown-it /p' deploy/local/counterparts.sh
+}
+
 deploy/local/build.sh nats kaniko
 rm -rf "$layout" && mkdir -p "$layout"
 for name in operator portal toolkit gateway nats kaniko products samples; do
 	echo "images: building $name"
 	mkdir "$work/$name"
-	if [[ -d deploy/local/images/$name ]]; then fill "$name" "$work/$name"; else rootfs_context "$name" "$work/$name"; fi
+	context_fill "$name" "$work/$name" >"$work/components"
 	"${buildah[@]}" bud -q --isolation chroot --timestamp 0 -t "$name" "$work/$name" >/dev/null
 	"${buildah[@]}" push -q --digestfile "$work/digest" "$name" "oci:$layout:$name"
 	echo "$name: $(<"$work/digest")" >>"$layout/digests.yaml"
+	sbom_write "$name" "$(cut -d: -f2 "$work/digest")" <"$work/components" >"$layout/apim-image-$name-$version.spdx.json"
 done
 echo "$version" >"$layout/VERSION"
 cp deploy/dist/push.sh LICENSE NOTICE "$layout"
 mkdir "$layout/sample"
 cp deploy/samples/scenario-1/products_{dep,swagger}.yaml tests/data/sample-token.jwt "$layout/sample"
 sed '/^  namespace:/d' deploy/controller-configs/default_security_cr.yaml >"$layout/sample/sample_security.yaml"
-tar -C "$out" -cf "$out/apim-images-$version.tar" apim-images
+deploy/dist/archive.sh "$out" apim-images >"$out/apim-images-$version.tar"

@@ -4,6 +4,8 @@
 #   rootfs_new DIR              an empty system: passwd, CA certificates, name service, temporary folder
 #   rootfs_program DIR FILE...  programs (or FILE=PATH) into /usr/bin, with their libraries
 #   rootfs_file DIR FILE PATH   one file
+#   rootfs_packages DIR         prints the Debian packages that the system has files of
+#   rootfs_describe DIR         adds their records for scanners, and their licences
 #   rootfs_context NAME DIR     the build context of an image, by its recipe
 rootfs_new() {
 	local root=$1
@@ -42,6 +44,24 @@ rootfs_program() {
 
 rootfs_file() {
 	install -D -m 644 "$2" "$1$3"
+}
+
+# Debian 12 has some libraries in /lib, and others in /usr/lib.
+rootfs_packages() {
+	find "$1" -type f \( -name '*.so.*' -o -name nginx \) -printf '*/%P\n' | sed 's|^\*/usr/|*/|' |
+		xargs -d '\n' dpkg-query --admindir="${SYSROOT:-}/var/lib/dpkg" -S | cut -d: -f1 | grep -v '^diversion' | sort -u
+	echo ca-certificates
+}
+
+# The layout is that of the distroless images, which syft, grype and trivy read.
+rootfs_describe() {
+	local package
+	rootfs_file "$1" "${SYSROOT:-}/usr/lib/os-release" /etc/os-release
+	mkdir -p "$1/var/lib/dpkg/status.d"
+	for package in $(rootfs_packages "$1"); do
+		dpkg-query --admindir="${SYSROOT:-}/var/lib/dpkg" -s "$package" >"$1/var/lib/dpkg/status.d/$package"
+		rootfs_file "$1" "${SYSROOT:-}/usr/share/doc/$package/copyright" "/usr/share/doc/$package/copyright"
+	done
 }
 
 rootfs_context() {

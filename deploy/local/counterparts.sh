@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# counterparts.sh [keycloak|moto|axe|markdown-it|references|generator|linters|helm|opa|clients|frameworks|validator|schemathesis|mcp|fastmcp|kube-router|traefik|gateway-api|streams|prometheus...]: installs programs of others that tests and images use, once per machine and version.
+# counterparts.sh [NAME...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
@@ -9,6 +9,9 @@
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   helm      packages and installs the chart: from conda-forge
 #   opa       Open Policy Agent, an authorization service: from conda-forge
+#   cosign    signs releases: from conda-forge
+#   syft      lists the components of an image, to check our lists: from conda-forge
+#   actionlint  checks the workflow that publishes a release: from conda-forge
 #   clients   the NATS clients of examples/events: from PyPI and npm
 #   frameworks  FastAPI and NestJS, which run the services of tests/e2e/stack: from PyPI and npm
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
@@ -53,6 +56,12 @@ HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 OPA=opa-1.17.0-hfc2019e_0
 OPA_SHA256=e3ce2cdba5e28141de81e466294c083f4e2266ebff2c50ebc7e9e4bd6cc235b6
+COSIGN=cosign-3.0.4-ha1ccbab_0
+COSIGN_SHA256=047e710de2ebe65c847d811f9f9d8cc39fec1ecca160ef2d38522bd5e825793b
+SYFT=syft-1.44.0-hfc2019e_0
+SYFT_SHA256=52dd0df33a38f6c4d226431bba6da36e6af9a7ed85d1f30c6909bb307bca5f90
+ACTIONLINT=actionlint-1.7.12-h8bc977c_0
+ACTIONLINT_SHA256=1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209
 CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/inventory/package.json")
 FRAMEWORKS=("$REPO"/tests/e2e/stack/{requirements.txt,package.json,pets.ts})
 KUBE_ROUTER=github.com/cloudnativelabs/kube-router/v2@v2.1.0
@@ -137,6 +146,9 @@ install_prometheus() { # FOLDER
 	dpkg-deb --fsys-tarfile prometheus_*.deb | tar -x --strip-components=2 ./usr/bin
 	rm prometheus_*.deb
 }
+install_cosign() { install_from_conda "$1" "$COSIGN" "$COSIGN_SHA256"; }
+install_syft() { install_from_conda "$1" "$SYFT" "$SYFT_SHA256"; }
+install_actionlint() { install_from_conda "$1" "$ACTIONLINT" "$ACTIONLINT_SHA256"; }
 install_clients() { # FOLDER
 	program npm npm
 	install_from_pypi "$1" -r "${CLIENTS[0]}"
@@ -200,6 +212,9 @@ for name in "${names[@]}"; do
 	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
 	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;
 	prometheus) key=$(key_of "$(cat /etc/debian_version)") ;;
+	cosign) key=$(key_of "$COSIGN_SHA256") ;;
+	syft) key=$(key_of "$SYFT_SHA256") ;;
+	actionlint) key=$(key_of "$ACTIONLINT_SHA256") ;;
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
@@ -209,7 +224,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KUBE_ROUTER_SUM")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: keycloak moto axe markdown-it references generator linters helm opa clients frameworks validator schemathesis mcp fastmcp kube-router traefik gateway-api streams prometheus)" >&2
+		echo "counterparts: no such program: $name (there are: $(sed -n 's/^#   \([a-z-]*\) .*/\1/p' "$0" | xargs))" >&2
 		exit 2
 		;;
 	esac

@@ -1,0 +1,46 @@
+# Publishes the release of a tag. It needs the secrets COSIGN_KEY and COSIGN_PASSWORD: see docs/how-to/build-a-release.md.
+name: release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: write
+  packages: write
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      options: --privileged # buildah mounts folders
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - name: Install git and make
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gh make
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Compare the tag with the version
+        run: |
+          git config --global safe.directory "$PWD"
+          version=v$(deploy/dist/version.sh)
+          [[ $GITHUB_REF_NAME == "$version" ]] || { echo "the tag is $GITHUB_REF_NAME, but lib/base/version.h has $version" && exit 1; }
+      - name: Build
+        run: make dist build/tools/cosign
+      - name: Sign and publish
+        env:
+          COSIGN_KEY: env://PRIVATE_KEY
+          PRIVATE_KEY: ${{ secrets.COSIGN_KEY }}
+          COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          PATH=$PWD/build/tools/cosign/bin:$PWD/build/tools/helm/bin:$PATH
+          registry=ghcr.io/${GITHUB_REPOSITORY,,}
+          deploy/dist/release.sh build/dist build/publish
+          # skopeo and cosign read the login of this command.
+          cosign login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          build/dist/apim-images/push.sh "$registry"
+          helm push build/publish/apim-operator-*.tgz "oci://$registry/charts"
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes build/publish/*
