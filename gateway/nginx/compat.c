@@ -4,8 +4,8 @@
 
 #include "gateway/nginx/context.h"
 
-#if nginx_version < 1022000 || nginx_version >= 1023000
-#error "the module supports nginx 1.22: compare each function of compat.c with the new source, run the conformance tests, and widen this range"
+#if nginx_version / 1000 != 1022 && nginx_version / 1000 != 1026
+#error "the module supports nginx 1.22 and 1.26: compare each function of compat.c with the new source, run the conformance tests, and add the version"
 #endif
 
 enum {

@@ -2,9 +2,11 @@
 #
 # Debian's nginx-dev brings headers and the configure script of exactly the nginx that runs; configure is run once in a copy and
 # tells the headers' settings and the module's place in the filter chain. The module's sources are compiled like all others.
+# configure runs test programs, so it uses this machine's compiler. Its results for amd64 and arm64 give the same structs.
 NGINX_DEV  ?= /usr/share/nginx/src
 NGINX_TREE := $(BUILD)/nginx
-NGINX_INC  := $(addprefix -isystem $(NGINX_TREE)/,src/core src/event src/event/modules src/os/unix objs src/http src/http/modules src/http/v2)
+NGINX_INC  := $(addprefix -isystem $(NGINX_TREE)/,src/core src/event src/event/modules src/os/unix objs src/http src/http/modules src/http/v2 \
+	src/event/quic src/http/v3)
 GATEWAY_MODULE := $B/gateway/ngx_http_apim_module.so
 
 module_obj   := $(call obj,$(call src,gateway/nginx))
@@ -16,7 +18,7 @@ $(NGINX_TREE)/objs/ngx_auto_config.h: gateway/nginx/config $(NGINX_DEV)/conf_fla
 	@echo "  NGINX configure"
 	$(Q)rm -rf $(NGINX_TREE) && mkdir -p $(@D) && cp -r $(NGINX_DEV)/. $(NGINX_TREE)
 	$(Q)module=$(CURDIR)/gateway/nginx && cd $(NGINX_TREE) && . ./conf_flags && \
-		./configure "$${NGX_CONF_FLAGS[@]}" --add-dynamic-module=$$module >configure.log 2>&1 || { tail -20 configure.log; exit 1; }
+		CC=cc CFLAGS= ./configure "$${NGX_CONF_FLAGS[@]}" --add-dynamic-module=$$module >configure.log 2>&1 || { tail -20 configure.log; exit 1; }
 $(NGINX_TREE)/objs/ngx_auto_config.h: SHELL := /bin/bash
 $(NGINX_TREE)/objs/ngx_http_apim_module_modules.c: $(NGINX_TREE)/objs/ngx_auto_config.h
 
