@@ -3,7 +3,7 @@
 #
 # All programs come from one module, so that what they share is compiled once.
 set -euo pipefail
-dir=$1
+dir=$(readlink -m "$1")
 shift
 cd "$(dirname "$(readlink -f "$0")")"
 export GOFLAGS=-mod=readonly GOWORK=off GOTOOLCHAIN=local CGO_ENABLED=0
@@ -27,14 +27,15 @@ stamps+=" -X github.com/projectcontour/contour/internal/build.Version=$(version_
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 go mod download github.com/osscontainertools/kaniko # without it, Go names no folder
-cp -r --no-preserve=mode "$(go list -m -f '{{.Dir}}' github.com/osscontainertools/kaniko)" "$work/kaniko"
-rm "$work"/kaniko/pkg/buildcontext/{gcs,s3,azureblob,git}.go
-cp kaniko/contexts.go "$work/kaniko/pkg/buildcontext/"
-cp go.mod go.sum "$work"
-go mod edit -replace="github.com/osscontainertools/kaniko=$work/kaniko" "$work/go.mod"
+cp -r . "$work/tools"
+cd "$work/tools"
+cp -r --no-preserve=mode "$(go list -m -f '{{.Dir}}' github.com/osscontainertools/kaniko)" ../kaniko
+rm ../kaniko/pkg/buildcontext/{gcs,s3,azureblob,git}.go
+cp kaniko/contexts.go ../kaniko/pkg/buildcontext/
+go mod edit -replace=github.com/osscontainertools/kaniko=../kaniko # a relative path, because the program records it
 
 # Nobody debugs these programs, and debugging information takes a tenth of the time.
-flags=(-modfile="$work/go.mod" -trimpath -buildvcs=false -gcflags=all=-dwarf=false)
+flags=(-trimpath -buildvcs=false -gcflags=all=-dwarf=false)
 
 # count_packages TOTAL: passes the lines on, each of them a package that is built, with the progress that deploy/stage.sh shows.
 count_packages() {

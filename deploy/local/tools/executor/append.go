@@ -69,30 +69,45 @@ func addLabels(image v1.Image, labels []string) (v1.Image, error) {
 	return mutate.Config(image, *settings)
 }
 
-func pushWithFile(options *config.KanikoOptions, base, file, path string) error {
-	if err := executor.CheckPushPermissions(options); err != nil {
-		return fmt.Errorf("error checking push permissions: %w", err)
-	}
+// An edit returns the API's image for a runtime image.
+type edit func(v1.Image) (v1.Image, error)
+
+func pushImage(options *config.KanikoOptions, base string, change edit) (v1.Hash, error) {
 	image, err := remote.RetrieveRemoteImage(base, options.RegistryOptions, options.CustomPlatform)
 	if err != nil {
-		return fmt.Errorf("error pulling image %s: %w", base, err)
+		return v1.Hash{}, fmt.Errorf("error pulling image %s: %w", base, err)
 	}
-	if image, err = addFile(image, file, path); err != nil {
-		return err
+	if image, err = change(image); err != nil {
+		return v1.Hash{}, err
 	}
-	if image, err = addLabels(image, options.Labels); err != nil {
-		return err
-	}
-	digestFile := options.DigestFile
-	options.DigestFile = ""
 	if err := executor.DoPush(image, options); err != nil {
-		return fmt.Errorf("error pushing image: %w", err)
+		return v1.Hash{}, fmt.Errorf("error pushing image: %w", err)
 	}
-	digest, err := image.Digest()
-	if err != nil || digestFile == "" {
-		return err
+	return image.Digest()
+}
+
+// push pushes an index if base is one. Only Kaniko's own pull knows the flags for a platform and for mirrors, and it returns one image.
+func push(options *config.KanikoOptions, base string, hasPlatform bool, change edit) (v1.Hash, error) {
+	if err := executor.CheckPushPermissions(options); err != nil {
+		return v1.Hash{}, fmt.Errorf("error checking push permissions: %w", err)
 	}
-	return os.WriteFile(digestFile, []byte(digest.String()), 0o644)
+	if hasPlatform || len(options.RegistryMaps) > 0 {
+		return pushImage(options, base, change)
+	}
+	index, err := pullIndex(options, base)
+	if err != nil {
+		return v1.Hash{}, fmt.Errorf("error pulling image %s: %w", base, err)
+	}
+	if index == nil {
+		return pushImage(options, base, change)
+	}
+	if index, err = editIndex(index, change); err != nil {
+		return v1.Hash{}, err
+	}
+	if err := pushIndex(options, index); err != nil {
+		return v1.Hash{}, fmt.Errorf("error pushing image: %w", err)
+	}
+	return index.Digest()
 }
 
 // appendCommand does what "FROM base" and "COPY file path" do, without root: it unpacks nothing. It takes Kaniko's flags.
@@ -109,8 +124,20 @@ func appendCommand() *cobra.Command {
 			if err := logging.Configure(logging.DefaultLevel, logging.FormatColor, false); err != nil {
 				return err
 			}
+			hasPlatform, digestFile := options.CustomPlatform != "", options.DigestFile
+			options.DigestFile = "" // Kaniko would write it before the push
 			cmd.ValidateFlags(options)
-			return pushWithFile(options, args[0], args[1], args[2])
+			digest, err := push(options, args[0], hasPlatform, func(image v1.Image) (v1.Image, error) {
+				image, err := addFile(image, args[1], args[2])
+				if err != nil {
+					return nil, err
+				}
+				return addLabels(image, options.Labels)
+			})
+			if err != nil || digestFile == "" {
+				return err
+			}
+			return os.WriteFile(digestFile, []byte(digest.String()), 0o644)
 		},
 	}
 	cmd.AddKanikoOptionsFlags(command, options)
