@@ -100,7 +100,13 @@ $B/bin/$1: $B/obj/$1/main.o $$(call obj,$$(call src,$1)) $B/libcore.a $B/libgate
 endef
 $(foreach p,$(SERVICES) portal-svc bus-access apictl,$(eval $(call program,$p)))
 $B/bin/portal-svc: $(portal_obj)
-$B/bin/apictl: $(call obj,$(call src,portal/project) portal/core/catalog.c portal/core/indexer.c)
+$B/bin/apictl $B/static/apictl: $(call obj,$(call src,portal/project) portal/core/catalog.c portal/core/indexer.c)
+# deploy/dist/apictl.sh builds STATIC_LIBRARIES.
+$B/static/apictl: $(call obj,$(call below,apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)
+	@mkdir -p $(@D)
+	@echo "  LD   $@"
+	$(Q)$(CC) -static -s $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(STATIC_LIBRARIES) \
+		-lssl -lcrypto -lz -lzstd -lyaml -llua5.4 -lprotobuf-c -lexpat -lpcre2-8 -lm
 
 $(PLUGINS:%=$B/bin/%): $B/bin/apictl
 	$(Q)ln -sf apictl $@
@@ -149,7 +155,7 @@ $(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */m
 $B/tests/unit/lib/api/test_tables.c.log: docs/reference/fields.md
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
-	@tools/check.sh $@ $< $* $T
+	@tools/check.sh $@ $(EMULATOR) $< $* $T
 
 .PHONY: unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
 unit: $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
@@ -188,21 +194,24 @@ down: ## stop the local cluster and leave nothing behind
 
 # ---- packages: docs/install.md ----
 DIST := $(BUILD)/dist
-.PHONY: dist dist-images dist-apictl push release
+with_cosign = $(if $(COSIGN_KEY),deploy/local/counterparts.sh cosign && PATH=$(CURDIR)/build/tools/cosign/bin:$$PATH)
+ARCHITECTURES ?= amd64 arm64
+export ARCHITECTURES
+.PHONY: dist dist-images push release
 dist: dist-images ## the archive of images, the Helm chart, and apictl as one file, in build/dist
-	$(Q)$(MAKE) --no-print-directory dist-apictl
+	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/apictl.sh $$arch $(DIST) || exit; done
 dist-images:
-	$(Q)deploy/local/apt.sh skopeo && $(MAKE) --no-print-directory -j$$(nproc) all build/tools/helm
-	$(Q)B=$B deploy/dist/images.sh $(DIST)
+	$(Q)deploy/dist/tools.sh && deploy/local/counterparts.sh helm
+	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/debian.sh $$arch && \
+		deploy/dist/compile.sh $$arch services gateway build/$$arch/release/bin/apictl || exit; done
+	$(Q)deploy/dist/images.sh $(DIST)
 	$(Q)deploy/dist/chart.sh $(DIST)/apim-images/digests.yaml $(DIST)
-dist-apictl:
-	$(Q)deploy/dist/apictl.sh amd64 $(DIST) && deploy/dist/apictl.sh arm64 $(DIST)
-release: dist $(if $(COSIGN_KEY),build/tools/cosign) ## the same in build/publish, with lists of components and checksums; COSIGN_KEY=FILE signs them
-	$(Q)PATH=$(CURDIR)/build/tools/cosign/bin:$$PATH deploy/dist/release.sh $(DIST) $(BUILD)/publish
-push: $(if $(COSIGN_KEY),build/tools/cosign) ## build all images and the chart, and push the images to REGISTRY=registry.example/apim
+release: dist ## the same in build/publish, with lists of components and checksums; COSIGN_KEY=FILE signs them
+	$(Q)$(with_cosign) deploy/dist/release.sh $(DIST) $(BUILD)/publish
+push: ## build all images and the chart, and push the images to REGISTRY=registry.example/apim
 	$(if $(REGISTRY),,$(error REGISTRY is missing: run make push REGISTRY=registry.example/apim))
 	$(Q)$(MAKE) --no-print-directory dist-images
-	$(Q)PATH=$(CURDIR)/build/tools/cosign/bin:$$PATH $(DIST)/apim-images/push.sh '$(REGISTRY)'
+	$(Q)$(with_cosign) $(DIST)/apim-images/push.sh '$(REGISTRY)'
 
 .PHONY: help clean messages
 messages: ## list every condition, event, error and log line in the sources (IN=paths: only there)

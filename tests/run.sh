@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak mcp release sanitizers sanitized-services soak fuzz)
+all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak mcp release images debian13 sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=12 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -90,6 +90,16 @@ part_run() {
 		stage "checksums, signatures and components" tests/release/packages.sh
 		stage "a second build" tests/release/reproducible.sh
 		;;
+	images)
+		programs_wait
+		stage "qemu" deploy/local/apt.sh qemu-user-static
+		stage "OPA" deploy/local/counterparts.sh opa
+		stage "the packages" "${make[@]}" dist
+		stage "the images for amd64 and arm64" tests/release/images.sh
+		stage "conformance of the shipped gateway" tests/release/conformance.sh
+		stage "unit and golden tests for arm64" tests/release/unit-arm64.sh
+		;;
+	debian13) stage "make try and unit tests on Debian 13" tests/release/debian13.sh ;;
 	sanitizers)
 		programs_wait
 		stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j2 conformance

@@ -10,7 +10,7 @@ jobs:
   release:
     runs-on: ubuntu-24.04
     container:
-      image: debian:12
+      image: debian:13
       options: --privileged # buildah mounts folders
     defaults:
       run:
@@ -27,7 +27,7 @@ jobs:
           version=v$(deploy/dist/version.sh)
           [[ $GITHUB_REF_NAME == "$version" ]] || { echo "the tag is $GITHUB_REF_NAME, but lib/base/version.h has $version" && exit 1; }
       - name: Build
-        run: make dist build/tools/cosign
+        run: make dist && deploy/local/counterparts.sh cosign
       - name: Sign and publish
         env:
           COSIGN_KEY: env://PRIVATE_KEY

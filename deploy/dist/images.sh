@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
 # images.sh OUT: writes OUT/apim-images, an OCI layout with all images, their lists of components and push.sh,
-# and the same as OUT/apim-images-VERSION.tar.
+# and the same as OUT/apim-images-VERSION.tar. Each image is an index for $ARCHITECTURES. Run compile.sh first.
 set -euo pipefail
 umask 022
 out=$(readlink -m "${1:?usage: images.sh OUT}")
 cd "$(dirname "$(readlink -f "$0")")/../.."
 # shellcheck source=deploy/local/env.sh
 . deploy/local/env.sh
-B=${B:-build/release}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 # shellcheck source=deploy/images/buildah.sh
 . deploy/images/buildah.sh
+# shellcheck source=deploy/dist/lib.sh
+. deploy/dist/lib.sh
 for library in deploy/dist/sbom.sh deploy/local/lib/context.sh deploy/images/rootfs.sh deploy/images/recipes/*.sh; do
 	# shellcheck source=/dev/null
 	. "$library"
@@ -35,14 +36,29 @@ context_fill() {
 	[[ $1 != portal ]] || sed -n 's/^MARKDOWN_IT=/npm markdown-it /p' deploy/local/counterparts.sh
 }
 
-deploy/local/build.sh nats kaniko
+# image_add NAME ARCHITECTURE: adds an image to the index NAME, and prints its components.
+# shellcheck disable=SC2034 # the recipes read these variables
+image_add() {
+	local B=build/$2/release SYSROOT=$REPO/build/$2/debian TOOLS_BIN=$REPO/build/$2/go TRIPLET context=$work/$1-$2
+	TRIPLET=$(triplet_of "$2")
+	mkdir "$context"
+	context_fill "$1" "$context"
+	"${buildah[@]}" bud -q --isolation chroot --timestamp 0 --identity-label=false --platform "linux/$2" --manifest "$1" "$context" >/dev/null
+}
+
+deploy/local/go.sh
+for arch in "${architectures[@]}"; do
+	echo "images: building NATS and Kaniko for $arch"
+	mkdir -p "build/$arch/go"
+	GOARCH=$arch deploy/local/tools/compile.sh "$REPO/build/$arch/go" github.com/nats-io/nats-server/v2 ./executor >"$work/go.log" ||
+		{ tail -n 20 "$work/go.log" >&2 && exit 1; }
+	ln -sf executor "build/$arch/go/$(program_of kaniko)"
+done
 rm -rf "$layout" && mkdir -p "$layout"
 for name in operator portal toolkit gateway nats kaniko products samples; do
 	echo "images: building $name"
-	mkdir "$work/$name"
-	context_fill "$name" "$work/$name" >"$work/components"
-	"${buildah[@]}" bud -q --isolation chroot --timestamp 0 -t "$name" "$work/$name" >/dev/null
-	"${buildah[@]}" push -q --digestfile "$work/digest" "$name" "oci:$layout:$name"
+	for arch in "${architectures[@]}"; do image_add "$name" "$arch"; done >"$work/components"
+	"${buildah[@]}" manifest push -q --all --digestfile "$work/digest" "$name" "oci:$layout:$name"
 	echo "$name: $(<"$work/digest")" >>"$layout/digests.yaml"
 	sbom_write "$name" "$(cut -d: -f2 "$work/digest")" <"$work/components" >"$layout/apim-image-$name-$version.spdx.json"
 done

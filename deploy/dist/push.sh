@@ -17,7 +17,7 @@ registry=${registry%/}
 
 while IFS=': ' read -r name digest; do
 	target=$registry/$name:$(<"$here/VERSION")
-	skopeo copy -q --preserve-digests --retry-times 2 --dest-tls-verify=$verify "oci:$here:$name" "docker://$target" ||
+	skopeo copy -q --all --preserve-digests --retry-times 2 --dest-tls-verify=$verify "oci:$here:$name" "docker://$target" ||
 		fail "$target was not pushed: check the address (http:// for a registry without TLS), and run skopeo login ${registry%%/*}"
 	[[ -z ${COSIGN_KEY:-} ]] || cosign sign --yes --recursive --key "$COSIGN_KEY" --allow-http-registry=$plain --allow-insecure-registry=$plain \
 		--use-signing-config=false --new-bundle-format=false --tlog-upload=false "$registry/$name@$digest" </dev/null >&2 ||

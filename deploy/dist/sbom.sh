@@ -1,12 +1,10 @@
 # shellcheck shell=bash
 # Lists of components. Sourced after deploy/local/env.sh. A component is a line "TYPE NAME VERSION [QUALIFIERS]".
 
-# components_of_debian PACKAGE...: as they are installed in $SYSROOT, or on this machine.
+# components_of_debian PACKAGE...: as they are in $SYSROOT.
 components_of_debian() {
-	local release
-	release=$(sed -n 's/^VERSION_ID="\(.*\)"/\1/p' "${SYSROOT:-}/usr/lib/os-release")
-	dpkg-query --admindir="${SYSROOT:-}/var/lib/dpkg" -W \
-		-f "deb/debian \${Package} \${Version} arch=\${Architecture}&distro=debian-$release&upstream=\${source:Package}\n" "$@"
+	dpkg-query --admindir="${SYSROOT:?}/var/lib/dpkg" -W \
+		-f "deb/debian \${Package} \${Version} arch=\${Architecture}&distro=debian-13&upstream=\${source:Package}\n" "$@"
 }
 
 # components_of_go PROGRAM: a module that is replaced by a folder has the version that go.mod requires.

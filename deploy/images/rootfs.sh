@@ -3,30 +3,33 @@
 #
 #   rootfs_new DIR              an empty system: passwd, CA certificates, name service, temporary folder
 #   rootfs_program DIR FILE...  programs (or FILE=PATH) into /usr/bin, with their libraries
+#   rootfs_nginx DIR            Debian's nginx, with its libraries
 #   rootfs_file DIR FILE PATH   one file
 #   rootfs_packages DIR         prints the Debian packages that the system has files of
 #   rootfs_describe DIR         adds their records for scanners, and their licences
 #   rootfs_context NAME DIR     the build context of an image, by its recipe
+#
+# System files come from $SYSROOT, a Debian for $TRIPLET. Both default to this machine.
 rootfs_new() {
 	local root=$1
 	rm -rf "$root"
 	mkdir -p "$root"/{etc/ssl/certs,tmp,usr/bin}
 	chmod 1777 "$root/tmp"
-	cp /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/"
+	rootfs_file "$root" "${SYSROOT:-}/etc/ssl/certs/ca-certificates.crt" /etc/ssl/certs/ca-certificates.crt
 	printf 'root:x:0:0:root:/:/sbin/nologin\napim:x:10001:10001:apim:/:/sbin/nologin\n' >"$root/etc/passwd"
 	printf 'root:x:0:\napim:x:10001:\n' >"$root/etc/group"
-	echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
-	rootfs_libraries "$root" /lib/x86_64-linux-gnu/libnss_{dns,files}.so.2
+	echo 'hosts: files dns' >"$root/etc/nsswitch.conf" # both are part of libc
 }
 
-# Each library under the path that the loader looks for, its content from where the link points.
+# rootfs_libraries DIR FILE: the loader and the libraries that FILE needs. ldd would have to run the loader.
 rootfs_libraries() {
-	local root=$1 file library
-	shift
-	for file in "$@"; do
-		for library in $(ldd "$file" 2>/dev/null | grep -o '/[^ ]*') $([[ $file != *.so* ]] || echo "$file"); do
-			[[ -e $root$library ]] || install -D -m 755 "$(readlink -f "$library")" "$root$library"
-		done
+	local root=$1 folder=/lib/${TRIPLET:-$HOSTTYPE-linux-gnu} needed path
+	needed=$(LC_ALL=C readelf -ldW "$2" | sed -nE 's/.*(program interpreter: |Shared library: \[)(.*)\]$/\2/p')
+	for path in $needed; do
+		[[ $path == /* ]] || path=$folder/$path
+		[[ ! -e $root$path && $path != "$folder"/ld-linux* ]] || continue # the loader is there under its own path
+		install -D -m 755 "${SYSROOT:-}/usr$folder/${path##*/}" "$root$path"
+		rootfs_libraries "$root" "$root$path"
 	done
 }
 
@@ -37,28 +40,33 @@ rootfs_program() {
 		file=${spec%%=*} path=/usr/bin/$(basename "$file")
 		[[ $spec != *=* ]] || path=${spec#*=}
 		install -D -m 755 "$file" "$root$path"
-		[[ -n ${KEEP_SYMBOLS:-} ]] || strip --strip-debug "$root$path"
+		[[ -n ${KEEP_SYMBOLS:-} ]] || "${TRIPLET:+$TRIPLET-}strip" --strip-debug "$root$path"
 		rootfs_libraries "$root" "$file"
 	done
+}
+
+rootfs_nginx() {
+	rootfs_program "$1" "${SYSROOT:-}/usr/sbin/nginx=/usr/sbin/nginx"
 }
 
 rootfs_file() {
 	install -D -m 644 "$2" "$1$3"
 }
 
-# Debian 12 has some libraries in /lib, and others in /usr/lib.
+# A library of /lib is in /usr/lib of its package.
 rootfs_packages() {
+	echo ca-certificates
 	find "$1" -type f \( -name '*.so.*' -o -name nginx \) -printf '*/%P\n' | sed 's|^\*/usr/|*/|' |
 		xargs -d '\n' dpkg-query --admindir="${SYSROOT:-}/var/lib/dpkg" -S | cut -d: -f1 | grep -v '^diversion' | sort -u
-	echo ca-certificates
 }
 
 # The layout is that of the distroless images, which syft, grype and trivy read.
 rootfs_describe() {
-	local package
+	local package packages
+	packages=$(rootfs_packages "$1")
 	rootfs_file "$1" "${SYSROOT:-}/usr/lib/os-release" /etc/os-release
 	mkdir -p "$1/var/lib/dpkg/status.d"
-	for package in $(rootfs_packages "$1"); do
+	for package in $packages; do
 		dpkg-query --admindir="${SYSROOT:-}/var/lib/dpkg" -s "$package" >"$1/var/lib/dpkg/status.d/$package"
 		rootfs_file "$1" "${SYSROOT:-}/usr/share/doc/$package/copyright" "/usr/share/doc/$package/copyright"
 	done

@@ -15,7 +15,7 @@ others=(
 	containerd runc containernetworking-plugins docker-registry buildah apache2-utils
 	iptables conntrack iproute2 util-linux procps busybox-static openssl jq zstd
 	# the operator
-	ccache mold clang clang-format clang-tidy llvm libclang-rt-14-dev
+	ccache mold clang clang-format clang-tidy llvm libclang-rt-dev
 	libcurl4-openssl-dev libnats-dev libmicrohttpd-dev libzip-dev uthash-dev
 	# its gateway
 	nginx-dev
@@ -48,7 +48,7 @@ if ((${#missing[@]} == 0)); then
 fi
 
 if ! command -v apt-get >/dev/null; then
-	echo "apt: this machine has no apt-get: use Debian 12, or a container or virtual machine with it" >&2
+	echo "apt: this machine has no apt-get: use Debian 12 or 13, or a container or virtual machine with it" >&2
 	exit 1
 fi
 if ((EUID != 0)); then

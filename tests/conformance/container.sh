@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# container.sh IMAGE [-e NAME=VALUE]... [-v FILE:PATH]...: runs an OCI image, a folder as "oci:FOLDER" makes it, with runc as a pod would
+# container.sh IMAGE [-e NAME=VALUE]... [-v FILE:PATH]... [-x EMULATOR]: runs an OCI image, a folder as "oci:FOLDER" makes it, with runc as a pod would
 # be: its own user, a root that cannot be written to, no capability, no new privileges; /tmp is memory. It has the network of the caller.
 # Ends with it; SIGTERM is passed on.
 set -euo pipefail
 image=$1
 shift
-environment=() volumes=()
-while getopts e:v: option; do
+environment=() volumes=() emulator=
+while getopts e:v:x: option; do
 	case $option in
 	e) environment+=("$OPTARG") ;;
 	v) volumes+=("$OPTARG") ;;
+	x) emulator=$OPTARG ;;
 	*) exit 2 ;;
 	esac
 done
@@ -31,10 +32,11 @@ mounts() {
 	done
 }
 runc spec --bundle "$bundle"
-jq --slurpfile image "$config" --slurpfile mounts <(mounts) '
+jq --arg emulator "$emulator" --slurpfile image "$config" --slurpfile mounts <(mounts) '
 	($image[0].config.User | split(":") | map(tonumber)) as $user
 	| .process.user = {uid: $user[0], gid: $user[1]} | .process.terminal = false | .process.noNewPrivileges = true
-	| .process.args = $image[0].config.Entrypoint + ($image[0].config.Cmd // []) | .process.env = $image[0].config.Env + $ARGS.positional
+	| .process.args = [$emulator | select(. != "")] + $image[0].config.Entrypoint + ($image[0].config.Cmd // [])
+	| .process.env = $image[0].config.Env + $ARGS.positional
 	| .process.cwd = "/" | .process.capabilities = {} | .root = {path: "rootfs", readonly: true}
 	| .mounts += [{destination: "/tmp", type: "tmpfs", source: "tmpfs", options: ["nosuid", "nodev", "mode=1777"]}] + $mounts
 	| .linux.namespaces |= map(select(.type != "network")) | del(.process.rlimits)

@@ -56,8 +56,9 @@ test_a_pushed_image_is_verified_and_a_changed_one_is_not() {
 }
 
 # TYPE:NAME:VERSION of each Debian package and Go module that syft finds.
-components() { # SOURCE
-	syft scan -q "$1" -o json | jq -r '.artifacts[] | select(.type == "deb" or (.type == "go-module" and (.version | test("^(v|go)?[0-9]"))))
+# A note in a library names its source package, which is no second component.
+components() { # scan IMAGE, or convert LIST
+	syft "$@" -q -o syft-json | jq -r '.artifacts[] | select(.foundBy != "elf-binary-package-cataloger") | select(.type == "deb" or (.type == "go-module" and (.version | test("^(v|go)?[0-9]"))))
 		| "\(.type):\(.name):\(.version | ltrimstr("go"))"' | sort -u
 }
 
@@ -68,15 +69,15 @@ test_the_lists_have_what_syft_finds_in_the_images() {
 		list=$out/apim-image-$name-$version.spdx.json
 		same "$digest" "sha256:$(jq -r '.packages[0].checksums[0].checksumValue' "$list")"
 		skopeo copy -q "oci:build/dist/apim-images:$name" "oci:$TMP/$name"
-		components "oci-dir:$TMP/$name" >"$TMP/found"
+		components scan "oci-dir:$TMP/$name" >"$TMP/found"
 		test -s "$TMP/found"
-		same '' "$(components "sbom:$list" | comm -13 - "$TMP/found")"
+		same '' "$(components convert "$list" | comm -13 - "$TMP/found")"
 	done <build/dist/apim-images/digests.yaml
 }
 
 test_apictl_and_the_chart_have_lists() {
 	release
-	same 3 "$(components "sbom:$out/apictl-linux-amd64.spdx.json" | grep -cE '^deb:(curl|libssl-dev|nats.c):')"
+	same 3 "$(components convert "$out/apictl-linux-amd64.spdx.json" | grep -cE '^deb:(libcurl4-openssl-dev|libssl-dev|libnats-dev):')"
 	same "$(cut -d' ' -f2 build/dist/apim-images/digests.yaml | sort)" "$(jq -r '.packages[1:][].versionInfo' "$out/apim-operator-$version.spdx.json" | sort)"
 }
 

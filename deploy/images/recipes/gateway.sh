@@ -3,7 +3,8 @@
 # An API's image adds one file, its contract.
 gateway_files() { # ROOT: also part of the toolkit's image, where every build is proved
 	local module=$B/gateway/ngx_http_apim_module.so
-	rootfs_program "$1" /usr/sbin/nginx=/usr/sbin/nginx "$B/bin/gateway" "$B/bin/toolkit" \
+	rootfs_nginx "$1"
+	rootfs_program "$1" "$B/bin/gateway" "$B/bin/toolkit" \
 		"$module=/usr/lib/nginx/modules/${module##*/}"
 }
 

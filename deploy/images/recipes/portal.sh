@@ -2,7 +2,8 @@
 # The API portal: portal-svc, and nginx in front of it. Each runs in a container of its own.
 recipe_portal() {
 	local file pages=$REPO/portal/site/pages
-	rootfs_program "$1" "$B/bin/portal-svc" /usr/sbin/nginx=/usr/sbin/nginx
+	rootfs_program "$1" "$B/bin/portal-svc"
+	rootfs_nginx "$1"
 	rootfs_file "$1" "$REPO/portal-svc/nginx.conf" /etc/portal/nginx.conf
 	rootfs_file "$1" "$REPO/portal-svc/ipv6.conf" /etc/portal/ipv6.conf
 	"$REPO/deploy/local/counterparts.sh" markdown-it >&2

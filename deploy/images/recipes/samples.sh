@@ -2,7 +2,7 @@
 # The backend of the samples but the first: nginx, a folder of JSON files whose names are paths.
 recipe_samples() {
 	local sample=$REPO/deploy/samples/backend file
-	rootfs_program "$1" /usr/sbin/nginx=/usr/sbin/nginx
+	rootfs_nginx "$1"
 	rootfs_file "$1" "$sample/nginx.conf" /etc/nginx/nginx.conf
 	while IFS= read -r file; do
 		rootfs_file "$1" "$file" "/srv/${file#"$sample/data/"}"

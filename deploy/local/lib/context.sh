@@ -21,7 +21,7 @@ fill() {
 	*) cp -L "$TOOLS_BIN/$(program_of "$name")" "$dir" ;;
 	esac
 	if [[ $name == kaniko ]]; then
-		cp /etc/ssl/certs/ca-certificates.crt "$dir"
+		install -m 644 "${SYSROOT:-}/etc/ssl/certs/ca-certificates.crt" "$dir"
 		echo '{}' >"$dir/config.json"
 		mkdir "$dir/links"
 		for name in append docker-credential-{ecr-login,acr-env}; do ln -s executor "$dir/links/$name"; done
