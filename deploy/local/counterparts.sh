@@ -18,11 +18,14 @@
 #   schemathesis  generates valid and invalid requests from a document: from PyPI
 #   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
 #   fastmcp   an MCP server for OpenAPI documents, which bench/gateway compares with the gateway: from PyPI
+#   flux      Flux's kustomize-controller, and the CRDs of its sources: from their Go modules
+#   keda      KEDA's three programs, and their manifests: from its Go module
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
 #   traefik   a controller and proxy of the Gateway API: from conda-forge
 #   gateway-api  the standard CRDs of the Gateway API: from its Go module
 #   streams   grpcio and websockets, for tests/e2e/streams.py: from PyPI
-#   prometheus  Prometheus and promtool: from Debian, unpacked so that no service starts
+#   prometheus  from conda-forge, because Debian's cannot discover pods
+#   promtool  tests alert rules: from Debian's package, unpacked so that no service starts
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -64,10 +67,18 @@ ACTIONLINT=actionlint-1.7.12-h8bc977c_0
 ACTIONLINT_SHA256=1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209
 CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/inventory/package.json")
 FRAMEWORKS=("$REPO"/tests/e2e/stack/{requirements.txt,package.json,pets.ts})
+FLUX_SOURCE=github.com/fluxcd/source-controller@v1.9.5
+FLUX_SOURCE_SUM=h1:MFPyCodUi9hZIMaKDsC/rYbNoyzpvrAdrPVixj7W9F0=
+FLUX_KUSTOMIZE=github.com/fluxcd/kustomize-controller@v1.9.5
+FLUX_KUSTOMIZE_SUM=h1:/XY2zy3K7fntyppEXIHG7oRMzmfgIt50eJzUfaPX1Kc=
+KEDA=github.com/kedacore/keda/v2@v2.20.2
+KEDA_SUM=h1:SR60v8uIcelbveS8n/1jcl8tLdBBIbHMxmdOHw8tKqA=
 KUBE_ROUTER=github.com/cloudnativelabs/kube-router/v2@v2.1.0
 KUBE_ROUTER_SUM=h1:xWsptKtmZ44L+NjwFKoFAFlVdxCz8fka9A/eYJe95Ok=
 TRAEFIK=traefik-3.7.1-h1266ff2_0
 TRAEFIK_SHA256=3b807f754028a8c3df7e3f3abc88c441b33dc6d85601ec14faaca91b106a448a
+PROMETHEUS=prometheus-2.34.0-ha8f183a_0
+PROMETHEUS_SHA256=8fa3d0b91d722c2e98ce9f74f497f9e5a7134f60cd9454766a84bd887b948954
 STREAMS=(grpcio==1.86.1 websockets==17.4)
 GATEWAY_API=sigs.k8s.io/gateway-api@v1.5.1
 GATEWAY_API_SUM=h1:RqVRIlkhLhUO8wOHKTLnTJA6o/1un4po4/6M1nRzdd0=
@@ -132,18 +143,26 @@ install_from_conda() { # FOLDER PACKAGE SHA256
 install_helm() { install_from_conda "$1" "$HELM" "$HELM_SHA256"; }
 install_opa() { install_from_conda "$1" "$OPA" "$OPA_SHA256"; }
 install_traefik() { install_from_conda "$1" "$TRAEFIK" "$TRAEFIK_SHA256"; }
+# module_fetch MODULE SUM: prints the folder of a Go module.
+module_fetch() { "$here/go.sh" >&2 && GOWORK=off go mod download -json "$1" | jq -er --arg sum "$2" 'select(.Sum == $sum).Dir'; }
 install_gateway-api() { # FOLDER
 	local module
-	"$here/go.sh"
-	module=$(GOWORK=off go mod download -json "$GATEWAY_API" | jq -er --arg sum "$GATEWAY_API_SUM" 'select(.Sum == $sum).Dir')
+	module=$(module_fetch "$GATEWAY_API" "$GATEWAY_API_SUM")
 	install -D -m 644 -t "$1" "$module"/config/crd/standard/*_{gatewayclasses,gateways,httproutes,grpcroutes,tlsroutes,backendtlspolicies,referencegrants}.yaml
 }
 install_streams() { install_from_pypi "$1" "${STREAMS[@]}"; }
 install_prometheus() { # FOLDER
 	mkdir -p "$1"
+	curl -fsS --retry 2 --connect-timeout 10 -o "$1.tar.bz2" "$CONDA_FORGE/$PROMETHEUS.tar.bz2"
+	sha256sum -c --quiet <<<"$PROMETHEUS_SHA256  $1.tar.bz2"
+	python3 -m tarfile -e "$1.tar.bz2" "$1"
+	rm "$1.tar.bz2"
+}
+install_promtool() { # FOLDER
+	mkdir -p "$1"
 	cd "$1"
 	apt-get download prometheus
-	dpkg-deb --fsys-tarfile prometheus_*.deb | tar -x --strip-components=2 ./usr/bin
+	dpkg-deb --fsys-tarfile prometheus_*.deb | tar -x --strip-components=2 ./usr/bin/promtool
 	rm prometheus_*.deb
 }
 install_cosign() { install_from_conda "$1" "$COSIGN" "$COSIGN_SHA256"; }
@@ -182,13 +201,26 @@ install_kube-router() { # FOLDER
 	go mod download -json "$KUBE_ROUTER" | jq -e --arg sum "$KUBE_ROUTER_SUM" '., .Sum == $sum'
 	go install -trimpath -gcflags=all=-dwarf=false -ldflags='-s -w' "${KUBE_ROUTER%@*}/cmd/kube-router@${KUBE_ROUTER#*@}"
 }
+# For modules with replace directives, which go install refuses. Their folder config goes to FOLDER/config.
+install_from_module() { # FOLDER MODULE SUM PACKAGE...
+	local source
+	echo "counterparts: $2: building, which takes some minutes"
+	export GOWORK=off GOTOOLCHAIN=local CGO_ENABLED=0 GOGC=400 GOFLAGS=-mod=mod
+	source=$(module_fetch "$2" "$3")
+	mkdir -p "$1"
+	cp -r --no-preserve=mode "$source" "$1/source"
+	go -C "$1/source" mod edit -dropreplace="${2%@*}/api" # a module of its own, so the archive lacks its folder
+	go -C "$1/source" build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags='-s -w' -o "$1/bin/" "${@:4}"
+	mv "$1/source/config" "$1"
+	rm -r "$1/source"
+}
+install_flux() { # FOLDER
+	install_from_module "$1" "$FLUX_KUSTOMIZE" "$FLUX_KUSTOMIZE_SUM" .
+	install -m 644 -t "$1/config/crd/bases" "$(module_fetch "$FLUX_SOURCE" "$FLUX_SOURCE_SUM")"/config/crd/bases/*.yaml
+}
+install_keda() { install_from_module "$1" "$KEDA" "$KEDA_SUM" ./cmd/{operator,adapter,webhooks}; }
 
 mkdir -p "$TOOLS_BIN" "$CACHE"
-exec 9>"$CACHE/counterparts.lock"
-if ! flock -n 9; then
-	echo "counterparts: waiting for another installation on this machine"
-	flock 9
-fi
 
 names=("$@")
 ((${#names[@]})) || names=(keycloak moto)
@@ -211,7 +243,8 @@ for name in "${names[@]}"; do
 	traefik) key=$(key_of "$TRAEFIK_SHA256") ;;
 	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
 	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;
-	prometheus) key=$(key_of "$(cat /etc/debian_version)") ;;
+	prometheus) key=$(key_of "$PROMETHEUS_SHA256") ;;
+	promtool) key=$(key_of "$(cat /etc/debian_version)") ;;
 	cosign) key=$(key_of "$COSIGN_SHA256") ;;
 	syft) key=$(key_of "$SYFT_SHA256") ;;
 	actionlint) key=$(key_of "$ACTIONLINT_SHA256") ;;
@@ -219,6 +252,8 @@ for name in "${names[@]}"; do
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
 	fastmcp) key=$(key_of "$FASTMCP" "$(python3 -V)") ;;
+	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
+	keda) key=$(key_of "$KEDA_SUM") ;;
 	kube-router)
 		program ipset ipset
 		key=$(key_of "$KUBE_ROUTER_SUM")
@@ -229,6 +264,11 @@ for name in "${names[@]}"; do
 		;;
 	esac
 	folder=$CACHE/$name-$key
+	exec 9>"$CACHE/$name.lock"
+	if ! flock -n 9; then
+		echo "counterparts: $name: waiting for another installation on this machine"
+		flock 9
+	fi
 	if [[ ! -f $folder/complete ]]; then
 		start=$SECONDS log=$CACHE/$name-$key.log
 		rm -rf "$folder" "$folder".*

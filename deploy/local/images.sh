@@ -7,7 +7,7 @@ LOCAL=$(dirname "$(readlink -f "$0")") && . "$LOCAL/lib/unit.sh"
 . "$LOCAL/lib/say.sh"
 # shellcheck source=lib/context.sh
 . "$LOCAL/lib/context.sh"
-all=(pause toolbox coredns metallb-controller metrics-server nats kaniko) # contour, envoy and traefik only if named
+all=(pause toolbox coredns metallb-controller metrics-server nats kaniko) # contour, envoy, traefik and keda only if named
 
 # ingredients NAME: all that the content of an image depends on. A program's cache path names its version and build.
 ingredients() {
@@ -17,6 +17,7 @@ ingredients() {
 	toolbox) dpkg-query -W curl libcurl4 busybox-static ca-certificates ;;
 	envoy) dpkg-query -W libc6 ;;
 	traefik) readlink -f "$REPO/build/tools/traefik" && dpkg-query -W libc6 ;;
+	keda) readlink "$REPO/build/tools/keda" ;;
 	*) readlink -f "$TOOLS_BIN/$(program_of "$1")" ;;
 	esac
 }
@@ -72,6 +73,7 @@ for name in "${names[@]}"; do
 	case $name in
 	pause | toolbox | envoy) ;;
 	traefik) "$LOCAL/counterparts.sh" traefik 8>&- ;;
+	keda) "$LOCAL/counterparts.sh" keda 8>&- ;;
 	*) "$LOCAL/build.sh" "$(group_of "$name")" 8>&- ;;
 	esac
 	push "$name"

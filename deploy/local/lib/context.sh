@@ -18,6 +18,7 @@ fill() {
 	toolbox) fill_toolbox "$dir/root" ;;
 	envoy) fill_envoy "$dir/root" ;;
 	traefik) fill_traefik "$dir/root" ;;
+	keda) cp "$REPO"/build/tools/keda/bin/* "$dir" ;;
 	*) cp -L "$TOOLS_BIN/$(program_of "$name")" "$dir" ;;
 	esac
 	if [[ $name == kaniko ]]; then
@@ -50,8 +51,7 @@ fill_envoy() {
 
 fill_traefik() {
 	install -D -m 755 "$REPO/build/tools/traefik/bin/traefik" "$1/traefik"
-	# shellcheck disable=SC2046 # one argument each
-	add_libraries "$1" $(libraries_of "$1/traefik")
+	add_libraries "$1" /lib64/ld-linux-x86-64.so.2 # it needs the loader and no library
 }
 
 fill_toolbox() {
