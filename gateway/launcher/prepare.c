@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <nginx.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -65,6 +66,7 @@ static bool write_conf(struct arena *a, const struct settings *s, const struct c
 	bool has_key, struct err *err)
 {
 	struct surroundings around = {
+		.has_http2_directive = nginx_version >= 1025001,
 		.workers = s->workers ? s->workers : cpu_workers("/sys/fs/cgroup"),
 		.ipv6 = has_ipv6(),
 		.is_root = geteuid() == 0,

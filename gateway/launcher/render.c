@@ -25,6 +25,13 @@ enum {
 	"gzip on;\n\tgzip_types *;\n\tgzip_proxied any;\n\tgzip_min_length 256;\n"                 \
 	"\tgzip_window 8k;\n\tgzip_hash 16k;\n\tgzip_buffers 4 8k;"
 
+/* One for each port: directive "http2" is for a whole server, and the plain port has no HTTP/2. The
+ * request's target replaces the scheme and host of proxy_pass: see upstream.c. */
+#define API_SERVER                                                                                 \
+	"server {\n\t\t%s\n\n\t\tlocation / {\n\t\t\tapim_gateway on;\n"                           \
+	"\t\t\tproxy_pass https://backend;\n\t\t}\n\n\t\t%s\n\n\t\tlocation @grpc {\n"             \
+	"\t\t\tapim_gateway on;\n\t\t\tgrpc_pass $apim_grpc_scheme://backend;\n\t\t}\n\t}"
+
 /* No cache and no gRPC: what goes to the key manager is passed on as it is. */
 #define TOKEN_SERVER                                                                               \
 	"server {\n\t\t%s\n\n\t\tlocation / {\n\t\t\tapim_gateway on;\n\t\t\tapim_tokens on;\n"    \
@@ -60,6 +67,18 @@ static const char *listen_text(struct arena *a, const struct settings *s, bool i
 	return arena_printf(a, "listen %s backlog=1024;%s", rest,
 		ipv6 ? arena_printf(a, "\n\t\tlisten [::]:%s ipv6only=on backlog=1024;", rest)
 		     : "");
+}
+
+static const char *tls_listen_text(struct arena *a, const struct settings *s,
+	const struct surroundings *around, bool has_http2, unsigned int port,
+	unsigned int otherwise)
+{
+	const bool is_directive = has_http2 && around->has_http2_directive;
+
+	return arena_printf(a, "%s%s",
+		listen_text(a, s, around->ipv6, port, otherwise,
+			has_http2 && !is_directive ? " ssl http2" : " ssl"),
+		is_directive ? "\n\t\thttp2 on;" : "");
 }
 
 static const char *number_text(struct arena *a, int64_t n)
@@ -110,16 +129,17 @@ static char *template_fill(struct arena *a, const struct place *places, struct e
 char *render(struct arena *a, const struct settings *s, const struct contract *c,
 	const struct surroundings *around, struct err *err)
 {
-	const char *tls = c->http2 ? " ssl http2" : " ssl";
 	const bool ipv6 = around->ipv6;
-	const char *tokens = listen_text(a, s, ipv6, s->token_port, c->token_port, tls);
+	const char *cached = c->caches_responses ? cached_location : "";
+	const char *http = listen_text(a, s, ipv6, s->http_port, c->http_port, "");
+	const char *https = tls_listen_text(a, s, around, c->http2, s->https_port, c->https_port);
+	const char *tokens = tls_listen_text(a, s, around, c->http2, s->token_port, c->token_port);
 	const uint32_t header_kb = MAX(c->max_uri_bytes, c->max_header_bytes) / 1024 + 4;
 	const struct place places[] = {
 		/* nginx' 0 is no limit; a contract's 0 is as good as 1. */
 		{ "BODY_BYTES",
 			number_text(a, c->max_body_bytes < 0 ? 0 : MAX(c->max_body_bytes, 1)) },
 		{ "CACHE", c->caches_responses ? arena_printf(a, CACHE, s->run_dir) : "" },
-		{ "CACHED_LOCATION", c->caches_responses ? cached_location : "" },
 		{ "CLIENT_BUDGET", number_text(a, s->client_budget) },
 		{ "CLIENT_CERTIFICATES",
 			c->asks_for_certificates ? clients_text(a, s, around->client_trust) : "" },
@@ -130,10 +150,8 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "DRAIN_SECONDS", number_text(a, s->drain_s) },
 		{ "HEADER_KB", number_text(a, MAX(header_kb, LEAST_BUFFER_KB)) },
 		{ "HOSTS", s->hosts },
-		{ "LISTEN_HTTP",
-			s->https_only ? ""
-				      : listen_text(a, s, ipv6, s->http_port, c->http_port, "") },
-		{ "LISTEN_HTTPS", listen_text(a, s, ipv6, s->https_port, c->https_port, tls) },
+		{ "HTTPS_SERVER", arena_printf(a, API_SERVER, https, cached) },
+		{ "HTTP_SERVER", s->https_only ? "" : arena_printf(a, API_SERVER, http, cached) },
 		{ "LISTEN_METRICS", listen_text(a, s, ipv6, s->metrics_port, c->metrics_port, "") },
 		{ "LOG_LEVEL", s->log_level },
 		{ "MODULE", s->module },

@@ -50,6 +50,12 @@ void compat_tls_contexts_visit(
 	}
 }
 
+/* With a shared session cache, nginx 1.23.2 and later encrypt tickets with keys of their own. */
+void compat_ticket_rotation_stop(SSL_CTX *tls)
+{
+	(void)SSL_CTX_callback_ctrl(tls, SSL_CTRL_SET_TLSEXT_TICKET_KEY_CB, NULL);
+}
+
 ngx_event_handler_pt compat_read_handler_swap(ngx_connection_t *c, ngx_event_handler_pt handler)
 {
 	ngx_event_handler_pt before = c->read->handler;

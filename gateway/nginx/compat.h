@@ -14,6 +14,7 @@ void compat_listeners_intercept(
 	ngx_cycle_t *cycle, void (*accepted)(ngx_connection_t *c, bool is_tls));
 void compat_tls_contexts_visit(
 	ngx_cycle_t *cycle, void (*visit)(SSL_CTX *tls, void *arg), void *arg);
+void compat_ticket_rotation_stop(SSL_CTX *tls);
 
 /* Replaces the handler with which nginx waits for a handshake or the next request. Returns it. */
 ngx_event_handler_pt compat_read_handler_swap(ngx_connection_t *c, ngx_event_handler_pt handler);

@@ -22,6 +22,8 @@ $(NGINX_TREE)/objs/ngx_auto_config.h: gateway/nginx/config $(NGINX_DEV)/conf_fla
 $(NGINX_TREE)/objs/ngx_auto_config.h: SHELL := /bin/bash
 $(NGINX_TREE)/objs/ngx_http_apim_module_modules.c: $(NGINX_TREE)/objs/ngx_auto_config.h
 
+$B/obj/gateway/launcher/prepare.o: ALL_CFLAGS += -isystem $(NGINX_DEV)/src/core # for the version of nginx
+
 # nginx' macros convert freely and have empty arguments: those warnings are off here.
 $B/obj/gateway/nginx/%.o: gateway/nginx/%.c | $(NGINX_TREE)/objs/ngx_auto_config.h
 	@mkdir -p $(@D)

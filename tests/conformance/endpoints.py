@@ -363,9 +363,13 @@ def grpc_and_http_share_no_connection(world, _):
     a = Backend()
     grpc = GrpcBackend(world, a)
     gateway = start(world, {"url": url(grpc.port)})
+    connections = set()
     for _ in range(3):
-        assert call(gateway, "/pool/x")[1]["grpc-status"] == "0"
-        assert ask(gateway)[0] in (400, 500)  # HTTP/1.1 to a server of HTTP/2
+        headers = call(gateway, "/pool/x")[1]
+        assert headers["grpc-status"] == "0"
+        connections.add(headers["x-connection"])
+        ask(gateway)
+    assert len(connections) == 1, "HTTP/1.1 on the connection of gRPC would have ended it"
     return gateway
 
 

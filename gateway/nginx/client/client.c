@@ -150,6 +150,7 @@ static int tickets_on_hello(SSL *ssl, int *alert, void *apim)
 static void tickets_enable(SSL_CTX *tls, void *apim)
 {
 	SSL_CTX_set_client_hello_cb(tls, tickets_on_hello, apim);
+	compat_ticket_rotation_stop(tls);
 	(void)SSL_CTX_set_timeout(tls, 3600);
 }
 

@@ -118,6 +118,15 @@ static void both_families_are_listened_to_where_there_are_both(void **state)
 	contains("listen 127.0.0.1:9090 backlog");
 }
 
+static void a_newer_nginx_gets_the_http2_directive(void **state)
+{
+	(void)state;
+	around.has_http2_directive = true;
+	contains("listen 9095 ssl backlog=1024;\n\t\thttp2 on;");
+	contains("listen 9090 backlog=1024;\n\n");
+	lacks("ssl http2");
+}
+
 static void http2_can_be_off(void **state)
 {
 	(void)state;
@@ -241,6 +250,7 @@ int main(void)
 		TEST(a_key_manager_has_a_listener_of_its_own),
 		TEST(ports_are_the_contracts_unless_set),
 		TEST(both_families_are_listened_to_where_there_are_both),
+		TEST(a_newer_nginx_gets_the_http2_directive),
 		TEST(http2_can_be_off),
 		TEST(limits_are_in_nginx_terms),
 		TEST(the_key_is_the_users_if_there_is_one),
