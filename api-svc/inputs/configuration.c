@@ -16,14 +16,6 @@ static const char *env(const struct world *w, const char *name)
 	return json_get_str(w->env, name);
 }
 
-static bool has_child(const struct inputs *in, enum kind kind)
-{
-	json_foreach (c, json_path(in->world->root, "status", "children", NULL))
-		if (kind_by_name(json_get_str(c, "kind")) == kind)
-			return true;
-	return false;
-}
-
 /* No valid operatorMode is known, not even a former one: the configuration was deleted as a whole,
  * perhaps with its namespace. A gateway that has no public address must not get one by that. */
 static enum operator_mode mode_in_use(const struct inputs *in)
@@ -38,13 +30,13 @@ static enum operator_mode mode_in_use(const struct inputs *in)
 		return in->conf.mode;
 	if (str_eq(type, "LoadBalancer"))
 		return OPERATOR_DEFAULT;
-	if (has_child(in, KIND_HTTP_ROUTE) && !in->api.http_route.is_set)
+	if (inputs_have_child(in, KIND_HTTP_ROUTE) && !in->api.http_route.is_set)
 		return OPERATOR_GATEWAY;
-	if (has_child(in, KIND_ROUTE))
+	if (inputs_have_child(in, KIND_ROUTE))
 		return OPERATOR_ROUTE;
-	if (has_child(in, KIND_VIRTUAL_SERVICE))
+	if (inputs_have_child(in, KIND_VIRTUAL_SERVICE))
 		return OPERATOR_ISTIO;
-	return has_child(in, KIND_INGRESS) ? OPERATOR_INGRESS : OPERATOR_CLUSTER_IP;
+	return inputs_have_child(in, KIND_INGRESS) ? OPERATOR_INGRESS : OPERATOR_CLUSTER_IP;
 }
 
 /* Otherwise people who may create an API could read any Secret that gateways mount, with an image

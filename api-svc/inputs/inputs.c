@@ -6,7 +6,9 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
 
 enum {
 	MESSAGE_MAX = 1000
@@ -58,6 +60,15 @@ void inputs_withhold(struct inputs *in, const char *what, const char *name)
 		what, name, in->api.image, conf_object_name(CONF_CONTROLLER));
 }
 
+bool inputs_have_child(const struct inputs *in, enum kind kind)
+{
+	json_foreach (c, json_path(in->world->root, "status", "children", NULL))
+		if (kind_by_name(json_get_str(c, "kind")) == kind)
+			return true;
+	return false;
+}
+
+/* A route of the former mode needs its configuration until it is replaced. */
 bool inputs_use(const struct inputs *in, enum conf_object o)
 {
 	switch (o) {
@@ -65,13 +76,16 @@ bool inputs_use(const struct inputs *in, enum conf_object o)
 	case CONF_ANALYTICS:
 		return false;
 	case CONF_INGRESS:
-		return in->conf.mode == OPERATOR_INGRESS || in->api.ingress_hostname;
+		return in->conf.mode == OPERATOR_INGRESS || in->api.ingress_hostname ||
+		       inputs_have_child(in, KIND_INGRESS);
 	case CONF_ROUTE:
-		return in->conf.mode == OPERATOR_ROUTE;
+		return in->conf.mode == OPERATOR_ROUTE || inputs_have_child(in, KIND_ROUTE);
 	case CONF_ISTIO:
-		return in->conf.mode == OPERATOR_ISTIO;
+		return in->conf.mode == OPERATOR_ISTIO ||
+		       inputs_have_child(in, KIND_VIRTUAL_SERVICE);
 	case CONF_GATEWAY:
-		return in->conf.mode == OPERATOR_GATEWAY || in->api.http_route.is_set;
+		return in->conf.mode == OPERATOR_GATEWAY || in->api.http_route.is_set ||
+		       inputs_have_child(in, KIND_HTTP_ROUTE);
 	case CONF_CONTROLLER:
 	case CONF_APIM:
 	case CONF_REGISTRY:

@@ -98,6 +98,9 @@ struct inputs {
 	struct vec problems; /* struct problem * */
 };
 
+/* The status records a child of this kind. */
+bool inputs_have_child(const struct inputs *in, enum kind kind);
+
 /* The API is made with this object of the configuration: only what the mode looks at, a change of
  * the rest is no news. */
 bool inputs_use(const struct inputs *in, enum conf_object o);

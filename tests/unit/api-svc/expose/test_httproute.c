@@ -176,9 +176,11 @@ static void an_ingress_stays_until_the_route_serves(void **state UNUSED)
 	struct served *s = in_mode(a, "ingress");
 
 	served_configure(s, "apim-config", "{'httpsOnly':'true'}");
-	served_configure(s, "ingress-configs", "{'ingressTransportMode':'http'}");
+	served_configure(s, "ingress-configs",
+		"{'ingressTransportMode':'http','ingressHostName':'api.example'}");
 	served_settle(s);
-	served_configure(s, "controller-config", "{'operatorMode':'gateway'}");
+	served_configure(
+		s, "controller-config", "{'operatorMode':'gateway','tenantIsolation':'true'}");
 	served_reconcile(s);
 	served_says(s, "Exposed", "HTTPRoute store waits for the rollout");
 	assert_null(route_of(s));
