@@ -37,10 +37,21 @@ static bool has_deployment(const struct inputs *in)
 	return world_child(in->world, KIND_DEPLOYMENT, in->name, &recorded);
 }
 
+/* While a rollout goes on, the check at its start holds. */
+static bool is_checked(const struct inputs *in)
+{
+	const struct json *root = in->world->root;
+
+	return has_deployment(in) && in->world->moved.n > 0 &&
+	       status_condition(root, COND_RECONCILING) &&
+	       !str_eq(json_get_str(status_condition(root, COND_CONFIGURATION_VALID), "status"),
+		       "False");
+}
+
 /* An API's name can be too long for a label's value; another check refuses it. */
 void foreign_services_need(const struct inputs *in, struct needs *n)
 {
-	if (!in->conf.deploy || !name_is_service(in->name) ||
+	if (!in->conf.deploy || !name_is_service(in->name) || is_checked(in) ||
 		!(has_deployment(in) || build_may_have_image(in)))
 		return;
 	need_recent_list(n, KIND_POD, in->ns, foreign_pods_selector(in), NULL);

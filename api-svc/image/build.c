@@ -46,7 +46,7 @@ void build_need(const struct inputs *in, struct needs *n)
 	struct child c;
 
 	if (world_child(w, KIND_CONFIG_MAP, name, &c))
-		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, name);
+		need_kept_child(n, KIND_CONFIG_MAP, w->root_ref.ns, name);
 }
 
 bool build_may_have_image(const struct inputs *in)
