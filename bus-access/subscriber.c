@@ -125,22 +125,25 @@ static struct plan *status_begin(const struct access *x, const struct json *subs
 	return p;
 }
 
-/* With a precondition, or another replica could overwrite the record of the Secret. */
-static bool status_write(const struct access *x, const struct plan *p, struct err *err)
+/* The replica that has created the Secret overwrites any status. All others have a precondition, so
+ * that they cannot remove its record. */
+static bool status_write(
+	const struct access *x, const struct plan *p, bool has_created, struct err *err)
 {
 	const struct kind_info *kind = kind_info(KIND_EVENT_SUBSCRIBER);
 	const struct world *w = p->world;
 	const struct json *status = plan_status_json(p, NULL, NULL);
 	struct kube_apply apply = { .manager = BUS_ACCESS, .force = true, .status = true };
+	struct json *meta;
 
 	if (json_equal(status, json_get(w->root, "status")))
 		return true;
 	log_info("subscriber reconciled", kv_str("name", w->root_ref.name),
 		kv_str("result", plan_condition_get(p, COND_READY)->message));
-	apply.body = json_format(x->arena,
-		"{'apiVersion':%s,'kind':%s,'metadata':{'name':%s,'uid':%s,'resourceVersion':%s},'status':%j}",
-		kind->api_version, kind->kind, w->root_ref.name, meta_uid(w->root),
-		meta_version(w->root), status);
+	meta = json_format(x->arena, "{'name':%s,'uid':%s,'resourceVersion':%s}", w->root_ref.name,
+		meta_uid(w->root), has_created ? NULL : meta_version(w->root));
+	apply.body = json_format(x->arena, "{'apiVersion':%s,'kind':%s,'metadata':%j,'status':%j}",
+		kind->api_version, kind->kind, json_prune(meta), status);
 	return x->kube.apply(x->kube.self, x->arena, &apply, 1, err);
 }
 
@@ -176,9 +179,10 @@ bool subscriber_reconcile(
 				      ref_text(x->arena, ref_of(secret))));
 	if (why.code == ERR_DENIED && subscriber_is_new(x, subscriber))
 		return false;
-	if (status_write(x, p, &why))
+	if (status_write(x, p, created != NULL, &why))
 		return str_eq(plan_condition_get(p, COND_READY)->status, "True");
-	log_error("status update failed", kv_str("err", why.msg));
+	if (why.code != ERR_CONFLICT)
+		log_error("status update failed", kv_str("err", why.msg));
 	/* Without its record, the Secret would count as somebody else's. */
 	if (created &&
 		!x->kube.remove(x->kube.self, x->arena, ref_of(secret), meta_uid(created), &why))

@@ -63,6 +63,7 @@ static bool wait_until_ready(struct cli *cli, const char *name, struct err *err)
 		"the operator has not processed the EventSubscriber: see kubectl logs -n wso2-system nats-0 -c bus-access";
 
 	for (int ms = 0; ms < WAIT_MS; ms += POLL_MS) {
+		const char *before = message;
 		const struct json *live;
 		const struct json *ready;
 
@@ -77,7 +78,9 @@ static bool wait_until_ready(struct cli *cli, const char *name, struct err *err)
 			(void)fprintf(cli->out, "%s\n", message);
 			return true;
 		}
-		if (!str_eq(json_get_str(ready, "reason"), "StreamUnavailable"))
+		/* One replica of the bus may report a failure just before another one succeeds. */
+		if (!str_eq(json_get_str(ready, "reason"), "StreamUnavailable") &&
+			str_eq(message, before))
 			break;
 	}
 	return err_set(err, ERR_INVALID,
