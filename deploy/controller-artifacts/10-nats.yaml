@@ -143,21 +143,21 @@ data:
           { user: security-svc, password: $SECURITY_SVC_PASSWORD, permissions: {
               publish: [
                 "$JS.API.CONSUMER.MSG.NEXT.WORK.security-svc", "$JS.API.CONSUMER.INFO.WORK.security-svc",
-                "$JS.ACK.WORK.security-svc.>"
+                "$JS.ACK.WORK.security-svc.>", "$JS.ACK.*.*.WORK.security-svc.>"
               ]
               subscribe: ["_INBOX.security-svc.>"]
           } }
           { user: ratelimit-svc, password: $RATELIMIT_SVC_PASSWORD, permissions: {
               publish: [
                 "$JS.API.CONSUMER.MSG.NEXT.WORK.ratelimit-svc", "$JS.API.CONSUMER.INFO.WORK.ratelimit-svc",
-                "$JS.ACK.WORK.ratelimit-svc.>"
+                "$JS.ACK.WORK.ratelimit-svc.>", "$JS.ACK.*.*.WORK.ratelimit-svc.>"
               ]
               subscribe: ["_INBOX.ratelimit-svc.>"]
           } }
           { user: endpoint-svc, password: $ENDPOINT_SVC_PASSWORD, permissions: {
               publish: [
                 "$JS.API.CONSUMER.MSG.NEXT.WORK.endpoint-svc", "$JS.API.CONSUMER.INFO.WORK.endpoint-svc",
-                "$JS.ACK.WORK.endpoint-svc.>",
+                "$JS.ACK.WORK.endpoint-svc.>", "$JS.ACK.*.*.WORK.endpoint-svc.>",
                 "evt.endpoint.>", "$JS.API.DIRECT.GET.EVT"
               ]
               subscribe: ["_INBOX.endpoint-svc.>"]
@@ -165,7 +165,7 @@ data:
           { user: api-svc, password: $API_SVC_PASSWORD, permissions: {
               publish: [
                 "$JS.API.CONSUMER.MSG.NEXT.WORK.api-svc", "$JS.API.CONSUMER.INFO.WORK.api-svc",
-                "$JS.ACK.WORK.api-svc.>",
+                "$JS.ACK.WORK.api-svc.>", "$JS.ACK.*.*.WORK.api-svc.>",
                 "build.request.>", "evt.api.>", "evt.deploy.>", "$JS.API.DIRECT.GET.EVT"
               ]
               subscribe: ["_INBOX.api-svc.>"]
@@ -173,7 +173,7 @@ data:
           { user: builder-svc, password: $BUILDER_SVC_PASSWORD, permissions: {
               publish: [
                 "$JS.API.CONSUMER.MSG.NEXT.WORK.builder-svc", "$JS.API.CONSUMER.INFO.WORK.builder-svc",
-                "$JS.ACK.WORK.builder-svc.>",
+                "$JS.ACK.WORK.builder-svc.>", "$JS.ACK.*.*.WORK.builder-svc.>",
                 "build.result.>", "build.request.>", "evt.build.>", "$JS.API.DIRECT.GET.EVT"
               ]
               subscribe: ["_INBOX.builder-svc.>"]
@@ -320,7 +320,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "37b7625388aea1c4"
+        apim.wso2.com/config-hash: "2047dd7d3992224f"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false

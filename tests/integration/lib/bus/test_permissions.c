@@ -291,8 +291,20 @@ static void no_service_wakes_another_or_touches_streams(void **state)
 		is_denied(b, "$JS.API.STREAM.MSG.GET.WORK");
 		is_denied(b, "$JS.API.CONSUMER.CREATE.WORK.x");
 		is_denied(b, "$JS.ACK.WORK.nobody.1.1.1.1.0");
+		is_denied(b, "$JS.ACK._.account.WORK.nobody.1.1.1.1.0");
 		bus_free(b);
 	}
+}
+
+/* The server does not use this form yet, so nobody responds. */
+static void an_acknowledgement_with_domain_and_account_is_permitted(void **state)
+{
+	struct bus *api = user(*state, "api-svc");
+	struct err err;
+
+	assert_false(can_publish(api, "$JS.ACK._.account.WORK.api-svc.1.1.1.1.0", &err));
+	assert_non_null(strstr(err.msg, "no responders"));
+	bus_free(api);
 }
 
 static void who_tells_what_is_as_designed(void **state)
@@ -440,6 +452,7 @@ int main(void)
 		cmocka_unit_test(each_service_works_off_its_own_consumer),
 		cmocka_unit_test(no_service_reads_the_consumer_of_another),
 		cmocka_unit_test(no_service_wakes_another_or_touches_streams),
+		cmocka_unit_test(an_acknowledgement_with_domain_and_account_is_permitted),
 		cmocka_unit_test(who_tells_what_is_as_designed),
 		cmocka_unit_test(gateways_tell_usage_and_nothing_else),
 		cmocka_unit_test(a_foreign_inbox_cannot_be_read),
