@@ -274,6 +274,8 @@ static void term_translate(struct translation *t)
 		replace(t, 1, "|" CALLOUT);
 	else if (quantifier_length(t->at) > 0)
 		quantifier_translate(t);
+	else if (*t->at == '{') /* PCRE2 10.43 and later take {,2} for a quantifier */
+		replace(t, 1, "\\{");
 	else
 		copy(t, 1);
 }
