@@ -26,8 +26,8 @@ UNVERIFIED = ssl._create_unverified_context()  # noqa: S323 the gateways sign th
 OPEN = "\nx-wso2-disable-security: true\nx-wso2-throttling-tier: Unlimited\n"
 
 
-def status_of(address: str, path: str) -> int:
-    connection = http.client.HTTPSConnection(address, 9095, context=UNVERIFIED, timeout=1)
+def status_of(address: str, path: str, connect_s: float) -> int:
+    connection = http.client.HTTPSConnection(address, 9095, context=UNVERIFIED, timeout=connect_s)
     try:
         connection.connect()
         connection.sock.settimeout(10)
@@ -71,7 +71,7 @@ class Speed(Bench):
         self.services = self.watch(self.services_path, lambda _: ["made"])
         self.pods = self.watch(f"/api/v1/namespaces/{self.ns}/pods", pod_facts)
         self.builds_watch = self.watch(self.builds_of("/api/v1/pods"), pod_facts)
-        self.running: list[str] = []
+        self.phase = 0.0
         self.rows: list[str] = []
         self.splits: dict[str, dict[str, float]] = {}
 
@@ -87,11 +87,11 @@ class Speed(Bench):
         return addresses[0]["ip"] if addresses else None
 
     def responds(self, name: str, base: str) -> float:
-        """Asks the Service's address only once a pod is ready: a lost SYN would cost a second."""
+        """A SYN that comes before kube-proxy's rule is lost, so a connection gets little time."""
         def is_served() -> bool:
             pods = [p for p in list(self.pods.last.values()) if p and p["metadata"]["labels"]["app"] == name]
             address = self.address(name)
-            return bool(address and any("ready" in pod_facts(p) for p in pods) and status_of(address, f"/{base}/v1.0.0/products") == 200)
+            return bool(address and any("ready" in pod_facts(p) for p in pods) and status_of(address, f"/{base}/v1.0.0/products", 0.1) == 200)
         return until(f"{name} responds", is_served)
 
     def copy_of(self, watch: Watch, source: str, name: str) -> Object:
@@ -119,7 +119,7 @@ class Speed(Bench):
 
     def await_pods(self, n: int) -> None:
         until("old pods are gone", lambda: sum(p is not None for p in list(self.pods.last.values())) == n)
-        time.sleep(1)
+        time.sleep(1 + self.phase)
 
     def split(self, name: str, start: float, end: float) -> dict[str, float]:
         def first(watch: Watch, fact: str) -> float | None:
@@ -137,10 +137,13 @@ class Speed(Bench):
         return parts
 
     def one_by_one(self, builder: str, goal: float) -> None:
+        """The kubelet looks at its containers once a second, so the runs start at evenly spread parts of that second."""
         builder_set(builder)
         times: list[tuple[float, float, float, float]] = []
         splits = []
-        for _ in range(self.runs):
+        for run in range(self.runs):
+            self.phase = run / self.runs
+            self.await_pods(0)
             name, hand = self.name("api"), self.name("hand")
             start = time.monotonic()
             self.put_map(name, self.document(name) + OPEN)
@@ -161,11 +164,12 @@ class Speed(Bench):
             start = time.monotonic()
             self.by_hand(objects)
             times.append((new, new_by_hand, edit, self.responds(hand, "edited") - start))
+            print(builder, *(f"{t:.2f}" for t in times[-1]), flush=True)
             self.remove([name, hand])
-        new, new_by_hand, edit, edit_by_hand = map(statistics.median, zip(*times, strict=True))
+        new, new_by_hand, edit, edit_by_hand = map(statistics.mean, zip(*times, strict=True))
         self.row(f"apply → first 200; {builder}", new, new_by_hand, goal)
         self.row(f"edit → first new response; {builder}", edit, edit_by_hand, goal)
-        self.splits[builder] = {what: statistics.median(s.get(what, 0) for s in splits) for what in splits[0]}
+        self.splits[builder] = {what: statistics.mean(s.get(what, 0) for s in splits) for what in splits[0]}
 
     def kaniko(self) -> None:
         self.one_by_one("kaniko", 1.8)
@@ -197,6 +201,7 @@ class Speed(Bench):
         by_hand = max(self.responds(f"hand-{name}", name) for name in names) - start
         self.row(f"{len(names)} APIs at once, until all respond; direct", took, by_hand, 1.2)
         self.remove([f"hand-{name}" for name in names])
+        self.kube.request("DELETE", secrets)
 
     def rollouts_under_load(self, names: list[str], begin: Callable[[], object]) -> tuple[float, int]:
         """Seconds until all gateways are replaced, and the number of failed requests."""
@@ -207,7 +212,7 @@ class Speed(Bench):
         def load() -> None:
             while not done.wait(0.05):
                 name = names[len(statuses) % len(names)]
-                statuses.append(status_of(self.address(name) or "", f"/{name}/v1.0.0/products"))
+                statuses.append(status_of(self.address(name) or "", f"/{name}/v1.0.0/products", 10))
         thread = threading.Thread(target=load)
         thread.start()
         start = time.monotonic()
