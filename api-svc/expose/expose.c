@@ -41,7 +41,7 @@ static enum kind missing_kind(const struct inputs *in, const struct route *r)
 
 static struct ref istio_gateway(const struct inputs *in)
 {
-	return routes_gateway_ref(in, KIND_ISTIO_GATEWAY, in->conf.istio.gateway);
+	return route_gateway_ref(in, KIND_ISTIO_GATEWAY, in->conf.istio.gateway);
 }
 
 /* Before that, names are those of the defaults. */

@@ -34,7 +34,7 @@ static struct ref gateway_ref(const struct inputs *in)
 	if (own->gateway)
 		return (struct ref){ KIND_GATEWAY, own->gateway_ns ? own->gateway_ns : in->ns,
 			own->gateway };
-	return routes_gateway_ref(in, KIND_GATEWAY, in->conf.http_route.gateway);
+	return route_gateway_ref(in, KIND_GATEWAY, in->conf.http_route.gateway);
 }
 
 /* The administrator's listener is one of the administrator's Gateway. */
@@ -68,7 +68,7 @@ static struct json *rule(const struct inputs *in, const char *const *paths, size
 
 	for (size_t i = 0; i < n; i++)
 		json_add(matches, json_format(a, "{'path':{'type':'PathPrefix','value':%s}}",
-					  routes_url_path(a, paths[i])));
+					  route_url_path(a, paths[i])));
 	ret = json_format(a,
 		"{'matches':%j,'backendRefs':[{'group':'','kind':'Service','name':%s,'port':%l,'weight':1}]}",
 		matches, in->name, is_https ? in->conf.https_port : in->conf.http_port);

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "api-svc/expose/routes.h"
+#include "api-svc/expose/route.h"
 #include "lib/api/object.h"
 #include "lib/plan/check.h"
 

@@ -53,7 +53,7 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 			"or ask the operator's administrator to pass TLS through",
 			proxy);
 	else if (proxy_ends_tls(in, kind) &&
-		 !str_eq(routes_url_path(in->arena, api->base_path), api->base_path))
+		 !str_eq(route_url_path(in->arena, api->base_path), api->base_path))
 		finding_add(&in->findings, FINDING_ADJUSTED, place,
 			"has characters that need percent-encoding, so the %s may not match it; choose another base path",
 			proxy);

@@ -89,19 +89,6 @@ int64_t routes_trusted_proxies(const struct inputs *in)
 					     : in->conf.mode != OPERATOR_DEFAULT;
 }
 
-char *routes_url_path(struct arena *a, const char *base_path)
-{
-	struct str s;
-
-	str_init(&s, a, 3 * strlen(base_path) + 1);
-	for (const char *c = base_path; *c; c++)
-		if (strchr("/:@!$&'()*+,;=", *c))
-			str_addc(&s, *c);
-		else
-			str_add_url(&s, (const char[]){ *c, '\0' });
-	return s.ptr;
-}
-
 const char *routes_resource_path(const char *path)
 {
 	return str_starts(path, MCP_METADATA_PATH "/") && str_ends(path, MCP_PATH)
@@ -369,13 +356,4 @@ struct vec routes_by_host(struct arena *a, const struct route *r)
 			vec_add(a, &ret, &all[ret.n]);
 		}
 	return ret;
-}
-
-struct ref routes_gateway_ref(const struct inputs *in, enum kind kind, const char *text)
-{
-	const char *slash = strchr(text, '/');
-
-	if (!slash)
-		return (struct ref){ kind, in->ns, text };
-	return (struct ref){ kind, arena_dupn(in->arena, text, (size_t)(slash - text)), slash + 1 };
 }

@@ -7,21 +7,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "api-svc/expose/route.h"
 #include "lib/api/object.h"
 #include "lib/base/vec.h"
 
 struct arena;
 struct inputs;
 struct json;
-
-struct route {
-	enum kind kind;
-	const char *name;
-	const char *host;	  /* an HTTPRoute may have more: see routes_by_host */
-	const char *const *paths; /* base paths, "/" for the root; "" alone: all of the host */
-	size_t n_paths;
-	const struct json *body; /* the manifest */
-};
 
 /* The configuration or the API asks for such objects, whatever its documents say. */
 bool routes_are_wanted(const struct inputs *in);
@@ -36,9 +28,6 @@ bool routes_ingress_calls_https(const struct inputs *in);
 
 /* Key trustedProxies, or the default of the operator's mode. */
 int64_t routes_trusted_proxies(const struct inputs *in);
-
-/* A base path as it stands in a URL. */
-char *routes_url_path(struct arena *a, const char *base_path);
 
 /* For the path of MCP metadata, the endpoint that it describes. Any other path stays. */
 const char *routes_resource_path(const char *path);
@@ -57,9 +46,6 @@ const char *routes_common_host(const struct inputs *in, enum kind kind);
 
 /* Returns a struct route * for each host of the object. */
 struct vec routes_by_host(struct arena *a, const struct route *r);
-
-/* text: "name", in the API's namespace, or "namespace/name". */
-struct ref routes_gateway_ref(const struct inputs *in, enum kind kind, const char *text);
 
 /* The API has an HTTPRoute or is to get one. Its objects then change in this order, so that no call
  * fails: pods that serve both the old and the new object, the new object, and only after its

@@ -80,13 +80,13 @@ static struct json *list_urls(const struct inputs *in, const struct contract *co
 	for (size_t i = 0; in->scanned && i < in->scan.n_documents && i < MAX_URLS; i++) {
 		const char *path = in->scan.documents[i].base_path;
 
-		if (path && strlen(routes_url_path(in->arena, path)) <= MAX_PATH)
+		if (path && strlen(route_url_path(in->arena, path)) <= MAX_PATH)
 			json_add_str(in->arena, urls,
 				arena_printf(in->arena, "%s%s",
 					route ? route
 					      : service_origin(in, host,
 							path_is_http_only(contract, path)),
-					routes_url_path(in->arena, path)));
+					route_url_path(in->arena, path)));
 	}
 	return urls;
 }

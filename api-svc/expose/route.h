@@ -1,0 +1,28 @@
+/* One Ingress, Route, VirtualService or HTTPRoute, and what their builders share. */
+#ifndef API_SVC_EXPOSE_ROUTE_H
+#define API_SVC_EXPOSE_ROUTE_H
+
+#include <stddef.h>
+
+#include "lib/api/object.h"
+
+struct arena;
+struct inputs;
+struct json;
+
+struct route {
+	enum kind kind;
+	const char *name;
+	const char *host;	  /* an HTTPRoute may have more: see routes_by_host */
+	const char *const *paths; /* base paths, "/" for the root; "" alone: all of the host */
+	size_t n_paths;
+	const struct json *body; /* the manifest */
+};
+
+/* A base path as it stands in a URL. */
+char *route_url_path(struct arena *a, const char *base_path);
+
+/* text: "name", in the API's namespace, or "namespace/name". */
+struct ref route_gateway_ref(const struct inputs *in, enum kind kind, const char *text);
+
+#endif
