@@ -31,8 +31,9 @@ within 30 "the second place stands in" has_body 200 $api $base/inventory/301 SUC
 within 30 "and the API says what it misses" is $api ResolvedRefs "False TargetEndpointNotFound: *target-ep-inv*"
 k delete targetendpoint target-ep-rev >/dev/null
 within 60 "another is deleted" none pod -l apim.wso2.com/target-endpoint=target-ep-rev
-within 30 "what nobody answers is a fault" has_body 500 $api $base/inventory/301 101503
-within 30 "whichever operation it is" has_body 500 $api $base/reviews/301 101503
+# A worker that knows the addresses of the deleted Services tries twice, for some seconds each.
+within 30 "what nobody answers is a fault" has_body 500 $api $base/inventory/301 101503 --max-time 15
+within 30 "whichever operation it is" has_body 500 $api $base/reviews/301 101503 --max-time 15
 now "other operations know nothing of it" has_body 200 $api $base/products Apples
 
 run target-ep-inv

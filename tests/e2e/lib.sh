@@ -280,7 +280,7 @@ fault() {
 	request "$code" "$@" && [[ $(jq -r '.fault.code' "$TMP/body") == "$number" ]]
 }
 
-has_body() { request "$1" "$2" "$3" -H "Authorization: Bearer $TOKEN" && grep -q "$4" "$TMP/body"; }
+has_body() { request "$1" "$2" "$3" -H "Authorization: Bearer $TOKEN" "${@:5}" && grep -q "$4" "$TMP/body"; }
 
 # under_load API PATH [LOAD…]: requests by the article's token, or the credentials in LOAD, until no_request_failed. Tokens' tiers allow 500 a minute.
 under_load() {
