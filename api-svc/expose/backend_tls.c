@@ -226,5 +226,5 @@ struct check backend_tls_check(const struct inputs *in)
 	if (!is_wanted(in))
 		return CHECK_NONE;
 	return httproute_status_check(in, ref, child_get(in, ref.kind),
-		"if the Gateway's controller lacks this kind, set transportMode to http in ConfigMap gateway-configs");
+		"if the Gateway's controller cannot use this policy, set transportMode to http in ConfigMap gateway-configs");
 }

@@ -200,9 +200,10 @@ struct check httproute_status_check(
 	if (str_eq(json_get_str(c, "status"), "True"))
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_EXPOSED, REASON_NOT_ADMITTED, PATIENCE_LATE,
-		"the Gateway's controller refuses %s %s: %.100s%s%.500s", kind_info(ref.kind)->kind,
-		ref.name, json_get_str(c, "reason") ? json_get_str(c, "reason") : "no reason",
-		str_empty(message) ? "" : ": ", message ? message : "");
+		"the Gateway's controller refuses %s %s: %.100s%s%.500s; %s",
+		kind_info(ref.kind)->kind, ref.name,
+		json_get_str(c, "reason") ? json_get_str(c, "reason") : "no reason",
+		str_empty(message) ? "" : ": ", message ? message : "", remedy);
 }
 
 static const char *attachment_text(struct arena *a, const struct json *route)
@@ -240,7 +241,8 @@ struct check httproute_check(const struct inputs *in, const struct route *r, str
 					: "gatewayName in ConfigMap gateway-configs"),
 			GATEWAY_POLL_S);
 	c = httproute_status_check(in, (struct ref){ r->kind, in->ns, r->name }, live_route(in, r),
-		arena_printf(a, "see kubectl describe gateways.gateway.networking.k8s.io -n %s %s",
+		arena_printf(a,
+			"check the listeners and their allowedRoutes: kubectl describe gateways.gateway.networking.k8s.io -n %s %s",
 			gateway.ns, gateway.name));
 	if (!c.type)
 		c = policy;

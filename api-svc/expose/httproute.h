@@ -39,8 +39,7 @@ const char *httproute_origin(const struct inputs *in, const struct route *r);
  * BackendTLSPolicy. */
 struct check httproute_check(const struct inputs *in, const struct route *r, struct check policy);
 
-/* No result if a controller has accepted the HTTPRoute or BackendTLSPolicy. remedy: for the case
- * that no controller reports on it. */
+/* No result if a controller has accepted the HTTPRoute or BackendTLSPolicy. */
 struct check httproute_status_check(
 	const struct inputs *in, struct ref ref, const struct json *live, const char *remedy);
 

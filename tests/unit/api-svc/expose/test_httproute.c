@@ -71,7 +71,8 @@ static void exposed_follows_the_route_and_the_policy(void **state UNUSED)
 	served_says(s, "Exposed", "False NotAdmitted: no controller has accepted HTTPRoute store");
 	report(s,
 		"{'type':'Accepted','status':'False','reason':'NotAllowedByListeners','message':'no','observedGeneration':99}");
-	served_says(s, "Exposed", "refuses HTTPRoute store: NotAllowedByListeners: no");
+	served_says(s, "Exposed",
+		"refuses HTTPRoute store: NotAllowedByListeners: no; check the listeners and their allowedRoutes");
 	report(s, ACCEPTED
 		",{'type':'ResolvedRefs','status':'False','reason':'BackendNotFound','observedGeneration':99}");
 	served_says(s, "Exposed", "refuses HTTPRoute store: BackendNotFound");
