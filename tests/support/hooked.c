@@ -147,6 +147,9 @@ enum {
 	SOON_MS = 50
 };
 #endif
+enum {
+	EMULATION_FACTOR = 20
+};
 
 void hooked_ends_soon(struct hooked *f, const char *text)
 {
@@ -156,6 +159,6 @@ void hooked_ends_soon(struct hooked *f, const char *text)
 
 	if (outcome != HOOK_TOO_LONG && outcome != HOOK_TOO_LARGE)
 		fail_msg("%s: outcome %d, %s", text, outcome, f->why);
-	if (ms > SOON_MS)
+	if (ms > (getenv("EMULATOR") ? EMULATION_FACTOR : 1) * SOON_MS)
 		fail_msg("%s: took %d ms", text, (int)ms);
 }

@@ -199,8 +199,11 @@ static size_t needed(int apis, size_t bytes)
 
 static void fits(int apis, size_t bytes)
 {
-	size_t mib = needed(apis, bytes);
+	size_t mib;
 
+	if (getenv("EMULATOR"))
+		skip(); /* it would take many minutes */
+	mib = needed(apis, bytes);
 	print_message("%d APIs with documents of %zu kB: %zu MiB\n", apis, bytes / KB, mib);
 	assert_in_range(mib, 0, LIMIT_MIB - OTHERS_MIB);
 }
