@@ -163,7 +163,7 @@ static void batch_advance(const struct build *b, struct plan *p, size_t copied)
 			"'resourceVersion':%s,'annotations':{'" ANNOTATION_COPIED "':%s}}}",
 			job_get(b)->ref.name, b->config.ns, meta_uid(job_get(b)->json),
 			meta_version(job_get(b)->json), arena_printf(p->arena, "%zu", copied)),
-		PLAN_FOREIGN);
+		PLAN_FOREIGN | PLAN_LATE);
 }
 
 bool copies_complete(const struct build *b, struct plan *p)
@@ -181,13 +181,14 @@ bool copies_complete(const struct build *b, struct plan *p)
 
 		if (copy_is_current(b, copy))
 			continue;
-		is_copied = false;
-		if (copy) /* of an earlier Job of this name */
+		if (copy) { /* of an earlier Job of this name */
 			plan_delete(p, in.copy, meta_uid(copy));
-		else if (object_get(b, in.source))
+			is_copied = false;
+		} else if (object_get(b, in.source)) {
 			copy_create(b, p, &in);
-		else
+		} else {
 			return missing_report(b, p, in.source, "api-svc creates it again");
+		}
 	}
 	if (is_copied && i >= inputs_count(b))
 		return true;

@@ -15,9 +15,8 @@ struct build;
 
 void copies_need(const struct build *b, struct needs *n);
 
-/* Returns true if the Job can be resumed. Otherwise plans the next step, or reports what is
- * missing.
- */
+/* Plans the next copies, or reports what is missing. Returns true if none is left, so that this
+ * plan can resume the Job. */
 bool copies_complete(const struct build *b, struct plan *p);
 
 void copies_delete(const struct build *b, struct plan *p);

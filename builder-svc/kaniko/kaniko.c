@@ -208,7 +208,8 @@ static void job_resume(const struct build *b, struct plan *p)
 		return;
 	queue_take_slot(b, p);
 	result_started(b, p);
-	plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is resumed");
+	if (b->record.is_answered) /* the next reconcile corrects a result about the queue */
+		plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is resumed");
 }
 
 static void job_delete(struct plan *p, const struct object *job)

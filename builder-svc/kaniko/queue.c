@@ -148,7 +148,7 @@ static void set_state(const struct build *b, struct plan *p, const char *state, 
 
 void queue_take_slot(const struct build *b, struct plan *p)
 {
-	set_state(b, p, "running", 0);
+	set_state(b, p, "running", PLAN_LATE); /* its pod mounts the copies */
 }
 
 /* Sorts as text: the fewest running builds of the namespace, then the longest wait, then the name,

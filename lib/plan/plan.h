@@ -36,6 +36,7 @@ enum plan_apply_flags {
 	PLAN_FORCED = 1 << 5,	  /* takes over fields of other managers. With PLAN_FOREIGN */
 	PLAN_OPTIONAL = 1 << 6,	  /* a refusal or a conflict is logged and stops nothing. With
 				     PLAN_FOREIGN or PLAN_CREATE */
+	PLAN_LATE = 1 << 7,	  /* written only after the objects with PLAN_CREATE exist */
 };
 
 struct plan_apply {

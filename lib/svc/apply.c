@@ -19,7 +19,8 @@
 #include "lib/svc/service.h"
 
 enum {
-	HASH_DIGITS = 16
+	HASH_DIGITS = 16,
+	WRITTEN_ALONE = PLAN_CREATE | PLAN_LATE | PLAN_OPTIONAL,
 };
 
 /* A resourceVersion that no object has: whoever made the object before us is met as a conflict. */
@@ -265,12 +266,12 @@ static bool write_alone(struct runtime *rt, struct plan *p, struct item *it, str
 	return true;
 }
 
-/* Those that have exactly these of PLAN_CREATE and PLAN_OPTIONAL. */
+/* Those that have exactly these of the flags WRITTEN_ALONE. */
 static bool write_each(
 	struct runtime *rt, struct plan *p, struct item *items, unsigned int flags, struct err *err)
 {
 	for (struct item *it = items; it < items + p->applies.n; it++)
-		if (it->write && (it->plan->flags & (PLAN_CREATE | PLAN_OPTIONAL)) == flags &&
+		if (it->write && (it->plan->flags & WRITTEN_ALONE) == flags &&
 			!write_alone(rt, p, it, err))
 			return false;
 	return true;
@@ -332,7 +333,7 @@ static bool write_all(
 	size_t count = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!items[i].write || (items[i].plan->flags & (PLAN_CREATE | PLAN_OPTIONAL)))
+		if (!items[i].write || (items[i].plan->flags & WRITTEN_ALONE))
 			continue;
 		if (!prepare(rt, p, &items[i], err))
 			return false;
@@ -443,6 +444,7 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct applied *ret, stru
 	}
 	if (!look(rt, p, items, n, err) || !write_all(rt, p, items, n, err) ||
 		!write_each(rt, p, items, PLAN_CREATE, err) ||
+		!write_each(rt, p, items, PLAN_LATE, err) ||
 		!write_each(rt, p, items, PLAN_OPTIONAL | PLAN_CREATE, err) ||
 		!write_each(rt, p, items, PLAN_OPTIONAL, err)) {
 		for (size_t i = 0; i < n; i++)

@@ -144,7 +144,7 @@ static void the_job_runs_on_copies_which_go_when_it_succeeds(void **state)
 	(void)look(f);
 	assert_non_null(job(f));
 	assert_false(job_runs(f));
-	settle(f);
+	(void)look(f);
 	assert_true(job_runs(f));
 	assert_null(the_job(f));
 	assert_null(json_path(job(f), "metadata", "ownerReferences", NULL));
@@ -158,6 +158,20 @@ static void the_job_runs_on_copies_which_go_when_it_succeeds(void **state)
 	assert_noted(f, BUILD_READY, NULL);
 	assert_null(get(f, KIND_CONFIG_MAP, "builds", JOB "-1"));
 	assert_null(get(f, KIND_SECRET, "builds", JOB));
+}
+
+static void no_failed_call_resumes_a_job_without_its_copies(void **state)
+{
+	struct fixture *f = *state;
+
+	(void)look(f);
+	for (unsigned int i = 1; !job_runs(f); i++) {
+		assert_in_range(i, 1, 50);
+		f->memory.fail_call = f->memory.calls + i;
+		(void)look(f);
+	}
+	assert_non_null(get(f, KIND_CONFIG_MAP, "builds", JOB "-1"));
+	assert_non_null(get(f, KIND_SECRET, "builds", JOB));
 }
 
 static void many_documents_are_copied_in_batches(void **state)
@@ -429,6 +443,7 @@ int main(void)
 #define OF_A_BUILD(test) cmocka_unit_test_setup_teardown(test, begin, build_end)
 	const struct CMUnitTest tests[] = {
 		OF_A_BUILD(the_job_runs_on_copies_which_go_when_it_succeeds),
+		OF_A_BUILD(no_failed_call_resumes_a_job_without_its_copies),
 		OF_A_BUILD(many_documents_are_copied_in_batches),
 		OF_A_BUILD(a_copy_of_an_earlier_job_is_replaced),
 		OF_A_BUILD(a_missing_input_is_reported_and_starts_no_pod),
