@@ -11,6 +11,7 @@ $(integration_c): $B/%.log: $B/tests/integration-tests
 $(integration_sh): $B/%.log: services $B/bin/apictl
 	@tools/check.sh $@ env APICTL=$B/bin/apictl $*
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
+$B/tests/integration/builder-svc/test_proof_pipe.sh.log: gateway
 $B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.

@@ -13,6 +13,7 @@
 #define DOCKER_CONFIG "/kaniko/.docker" /* Kaniko's folder for credentials of registries */
 #define CA_FOLDER "/kaniko/registry"
 #define ANNOTATION_CA "apim.wso2.com/registry-ca" /* mounted by the downward API */
+#define PROOF_PIPE "{'name':'PROOF_PIPE','value':'/out/proof'}"
 
 enum {
 	NAME_MAX_CHARS = 63, /* of a label and of a container */
@@ -285,7 +286,9 @@ static struct json *build_resources(struct arena *a, const struct job *j)
 {
 	struct resources r = { .limit_cpu = j->limit_cpu, .limit_memory = j->limit_memory };
 
-	resources_default(&r, &(struct resources){ "100m", "128Mi", "2000m", "1Gi" });
+	resources_default(&r, j->is_side_by_side
+				      ? &(struct resources){ "50m", "64Mi", "2000m", "1Gi" }
+				      : &(struct resources){ "100m", "128Mi", "2000m", "1Gi" });
 	return resources_json(a, &r);
 }
 
@@ -318,16 +321,21 @@ static struct json *container(
 
 bool job_is_rootless(const struct json *job)
 {
-	return json_path(job, "spec", "template", "spec", "initContainers", NULL) != NULL;
+	const struct json *containers =
+		json_path(job, "spec", "template", "spec", "containers", NULL);
+
+	return json_is_true(
+		json_path(json_first(containers), "securityContext", "runAsNonRoot", NULL));
 }
 
-/* Turns Kaniko's container into the second stage, and returns the first as init containers. The
+/* Turns Kaniko's container into the second stage, and returns the first. The
  * first reads the documents, so it gets nothing under /kaniko, where the credentials are. */
 static struct json *split_stages(
 	struct arena *a, const struct job *j, struct json *second, struct json *volumes)
 {
 	struct json *all = json_dup(a, json_get(second, "volumeMounts"));
 	struct json *mounts = json_array(a);
+	struct json *env = expected_hashes(a, j->request);
 
 	json_add(volumes, json_format(a, "{'name':'out','emptyDir':{}}"));
 	json_set(a, second, "volumeMounts", all);
@@ -342,12 +350,17 @@ static struct json *split_stages(
 		json_format(a,
 			"{'runAsNonRoot':true,'runAsUser':%j,'allowPrivilegeEscalation':false,'capabilities':{'drop':['ALL']}}",
 			j->cluster_user_ids ? NULL : json_number(a, 10001)));
+	if (j->is_side_by_side) {
+		json_set(a, second, "env", json_format(a, "[" PROOF_PIPE "]"));
+		json_add(env, json_format(a, PROOF_PIPE));
+	}
 	return json_format(a,
-		"[{'name':'compile','image':%s,'command':['/usr/bin/build-gateway','/usr/wso2','/out'],"
+		"{'name':'" CONTAINER_COMPILE
+		"','image':%s,'command':['/usr/bin/build-gateway','/usr/wso2','/out'],"
 		"'env':%j,'terminationMessagePolicy':'FallbackToLogsOnError',"
-		"'volumeMounts':%j,'resources':%j,'securityContext':%j}]",
-		j->recipe->toolkit_image, expected_hashes(a, j->request), mounts,
-		json_get(second, "resources"), json_get(second, "securityContext"));
+		"'volumeMounts':%j,'resources':%j,'securityContext':%j}",
+		j->recipe->toolkit_image, env, mounts, json_get(second, "resources"),
+		json_get(second, "securityContext"));
 }
 
 /* ---- the Job ---- */
@@ -391,12 +404,17 @@ static struct json *pod_template(struct arena *a, const struct job *j)
 	struct json *volumes = json_array(a);
 	struct json *mounts = json_array(a);
 	struct json *pull = json_array(a);
+	struct json *init = json_array(a);
+	struct json *containers = json_array(a);
 	struct json *kaniko;
-	struct json *first;
+	struct json *compile;
 
 	add_volumes(a, j, volumes, mounts);
 	kaniko = container(a, j, mounts, mount_what_administrators_want(a, j, volumes, mounts));
-	first = j->rootless ? split_stages(a, j, kaniko, volumes) : NULL;
+	compile = j->rootless ? split_stages(a, j, kaniko, volumes) : NULL;
+	json_add(containers, kaniko);
+	if (compile)
+		json_add(j->is_side_by_side ? containers : init, compile);
 	if (j->credentials)
 		json_add(pull, json_format(a, "{'name':%s}", j->credentials));
 	return json_format(a,
@@ -405,9 +423,9 @@ static struct json *pod_template(struct arena *a, const struct job *j)
 		"'automountServiceAccountToken':false,'enableServiceLinks':false,"
 		"'terminationGracePeriodSeconds':1,"
 		"'securityContext':{'seccompProfile':{'type':'RuntimeDefault'}},"
-		"'imagePullSecrets':%j,'serviceAccountName':%s,'initContainers':%j,'containers':[%j],'volumes':%j}}",
+		"'imagePullSecrets':%j,'serviceAccountName':%s,'initContainers':%j,'containers':%j,'volumes':%j}}",
 		labels(a, j), pod_annotations(a, j), POD_DEADLINE_S, pull, j->service_account,
-		first, kaniko, volumes);
+		json_len(init) > 0 ? init : NULL, containers, volumes);
 }
 
 struct json *job_manifest(struct arena *a, const struct job *j)

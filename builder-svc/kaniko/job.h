@@ -33,6 +33,8 @@ struct json;
 #define ANNOTATION_DOCUMENTS "apim.wso2.com/documents" /* how many copies its pod waits for */
 #define ANNOTATION_OWNER "apim.wso2.com/owner"	       /* the API, whose name may exceed a label */
 
+#define CONTAINER_COMPILE "compile" /* the first stage of a build without root */
+
 struct job {
 	const char *config;
 	const char *name;
@@ -55,6 +57,7 @@ struct job {
 	const char *service_account;
 	const struct build_recipe *recipe; /* NULL: Kaniko builds the whole Dockerfile */
 	bool rootless;			   /* the stages run as two containers (ADR 45) */
+	bool is_side_by_side; /* these start together, and the second waits at a pipe */
 	bool cluster_user_ids;
 };
 

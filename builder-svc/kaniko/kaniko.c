@@ -149,6 +149,14 @@ static const struct build_recipe *rootless_recipe(const struct build *b)
 	return r && !b->config.conf.build_namespace ? r : build_recipe_trusted(b);
 }
 
+/* The kubelet notices the end of an init container up to a second late. But two containers have
+ * twice the limits, which a team's quota may refuse, and a mgwToolkitImg may not know the pipe. */
+static bool stages_can_overlap(const struct build *b)
+{
+	return b->config.conf.build_namespace &&
+	       str_eq(b->config.conf.toolkit_image, json_get_str(b->w->env, "TOOLKIT_IMAGE"));
+}
+
 static struct job job_of(const struct build *b)
 {
 	const struct build_request *request = &b->record.request;
@@ -180,6 +188,7 @@ static struct job job_of(const struct build *b)
 		.cluster_user_ids = conf->cluster_user_ids,
 		.recipe = rootless ? rootless_recipe(b) : request->recipe,
 		.rootless = rootless,
+		.is_side_by_side = stages_can_overlap(b),
 	};
 }
 

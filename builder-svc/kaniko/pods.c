@@ -1,5 +1,6 @@
 #include "builder-svc/kaniko/pods.h"
 
+#include "builder-svc/kaniko/job.h"
 #include "builder-svc/registry/image.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
@@ -14,16 +15,16 @@ enum {
 	DIGEST_CHARS = 7 + 2 * SHA256_BYTES,
 };
 
-/* The pod's only container; NULL while it has none. */
-static const struct json *container_state(const struct object *pod)
+/* State "terminated" of the container that compiles, or of the one that pushes; NULL: none. */
+static const struct json *container_end(const struct object *pod, bool is_compile)
 {
-	return json_get(
-		json_first(json_path(pod->json, "status", "containerStatuses", NULL)), "state");
-}
+	static const char *const lists[] = { "initContainerStatuses", "containerStatuses" };
 
-static const struct json *terminated(const struct object *pod)
-{
-	return json_get(container_state(pod), "terminated");
+	for (size_t i = is_compile ? 0 : 1; i < ARRAY_LEN(lists); i++)
+		json_foreach (c, json_path(pod->json, "status", lists[i], NULL))
+			if (str_eq(json_get_str(c, "name"), CONTAINER_COMPILE) == is_compile)
+				return json_path(c, "state", "terminated", NULL);
+	return NULL;
 }
 
 const char *pods_digest(struct arena *a, const struct world_list *pods)
@@ -31,7 +32,7 @@ const char *pods_digest(struct arena *a, const struct world_list *pods)
 	if (!pods)
 		return NULL;
 	vec_foreach (const struct object *, pod, &pods->items) {
-		const struct json *end = terminated(pod);
+		const struct json *end = container_end(pod, false);
 		const char *message = json_get_str(end, "message");
 
 		if (json_get_int(end, "exitCode", -1) != 0 || !message)
@@ -175,12 +176,10 @@ const char *pods_failure(struct arena *a, const struct world_list *pods, const s
 
 	for (size_t i = 0; pods && i < pods->items.n; i++) {
 		const struct object *pod = pods->items.at[i];
-		const struct json *end = terminated(pod);
+		const struct json *end = container_end(pod, true);
 
-		if (!end)
-			end = json_path(json_first(json_path(pod->json, "status",
-						"initContainerStatuses", NULL)),
-				"state", "terminated", NULL);
+		if (json_get_int(end, "exitCode", 0) == 0)
+			end = container_end(pod, false);
 		if (json_get_int(end, "exitCode", 0) != 0)
 			return exit_message(a, pod->ref, end, login);
 	}

@@ -1,6 +1,7 @@
 #include "gateway/launcher/build.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <ftw.h>
 #include <netinet/in.h>
 #include <signal.h>
@@ -221,7 +222,7 @@ static struct vec toolkit_command(struct arena *a, const struct settings *s, con
 	return args;
 }
 
-int build(struct settings *s, const char *in, const char *out)
+static int build_run(struct settings *s, const char *in, const char *out)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *conf = arena_printf(a, "%s/mgwconf/micro-gw.conf", in);
@@ -246,6 +247,27 @@ int build(struct settings *s, const char *in, const char *out)
 		return status;
 	s->contract = arena_printf(a, "%s/contract.json", out);
 	return build_prove(s);
+}
+
+int build(struct settings *s, const char *in, const char *out)
+{
+	const char *path = getenv("PROOF_PIPE");
+	int status;
+	int fd;
+
+	if (str_empty(path))
+		return build_run(s, in, out);
+	(void)mkfifo(path, 0600); /* the reader may have been first */
+	fd = open(path, O_WRONLY | O_CLOEXEC);
+	if (fd < 0) {
+		(void)fprintf(stderr, "gateway: PROOF_PIPE %s: %s\n", path, strerrordesc_np(errno));
+		return EXIT_FAILURE;
+	}
+	status = build_run(s, in, out);
+	if (status == 0 && write(fd, "\n", 1) != 1)
+		status = EXIT_FAILURE;
+	(void)close(fd);
+	return status;
 }
 
 int build_bundle_and_run(struct settings *s, int (*run)(struct settings *s))

@@ -6,6 +6,9 @@
  * have the hash in DOCUMENTS_SHA256. That and the conf file become OUT/contract.json, which must
  * have the hash in CONTRACT_SHA256. Either variable may be unset. A gateway then starts with the
  * contract on a loopback port, and the toolkit checks its responses.
+ *
+ * PROOF_PIPE names a FIFO that gets one byte if all this succeeds. Its reader also notices a build
+ * that was killed.
  */
 #ifndef GATEWAY_LAUNCHER_BUILD_H
 #define GATEWAY_LAUNCHER_BUILD_H

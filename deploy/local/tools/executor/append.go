@@ -3,10 +3,12 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+	"syscall"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
@@ -20,13 +22,36 @@ import (
 	"github.com/spf13/cobra"
 )
 
+// awaitProof waits for the first stage, which runs beside this one. That stage writes a byte to the FIFO when it has succeeded.
+func awaitProof(path string) error {
+	_ = syscall.Mkfifo(path, 0o600) // the writer may have been first
+	pipe, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW, 0)
+	if err != nil {
+		return err
+	}
+	defer pipe.Close()
+	if _, err := pipe.Read(make([]byte, 1)); err != nil {
+		return errors.New("nothing is pushed, because container compile has failed")
+	}
+	return nil
+}
+
+// readRegular follows no link: the first stage makes the file, and must not reach the registry's password.
+func readRegular(path string) ([]byte, error) {
+	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	if info, err := file.Stat(); err != nil || !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", path)
+	}
+	return io.ReadAll(file)
+}
+
 // addFile returns the image with one more layer, which has the content of file at path.
 func addFile(image v1.Image, file, path string) (v1.Image, error) {
-	// The first stage makes the file, and must not reach the registry's password by a link.
-	if info, err := os.Lstat(file); err == nil && !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s is not a regular file", file)
-	}
-	content, err := os.ReadFile(file)
+	content, err := readRegular(file)
 	if err != nil {
 		return nil, err
 	}

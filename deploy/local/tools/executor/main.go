@@ -57,7 +57,13 @@ func main() {
 	case "docker-credential-acr-env":
 		credentials.Serve(acr.NewACRCredentialsHelper())
 	case "append":
-		err = appendCommand().Execute()
+		// Before the flags are read: the first stage waits until the pipe is open.
+		if pipe := os.Getenv("PROOF_PIPE"); pipe != "" {
+			err = awaitProof(pipe)
+		}
+		if err == nil {
+			err = appendCommand().Execute()
+		}
 	default:
 		// A variable and no flag, because other builds of Kaniko must ignore it.
 		if operands := strings.Fields(os.Getenv("APPEND")); len(operands) > 0 {

@@ -35,6 +35,12 @@ static bool job_runs(struct fixture *f)
 	return job(f) && !json_is_true(json_path(job(f), "spec", "suspend", NULL));
 }
 
+static const char *container_text(struct fixture *f, const char *list, size_t i)
+{
+	return json_text(
+		f->arena, json_at(json_path(job(f), "spec", "template", "spec", list, NULL), i));
+}
+
 static void put(
 	struct fixture *f, const char *kind, const char *ns, const char *name, const char *data)
 {
@@ -215,14 +221,39 @@ static void a_missing_input_is_reported_and_starts_no_pod(void **state)
 static void only_the_container_that_pushes_has_the_push_password(void **state)
 {
 	struct fixture *f = *state;
-	const struct json *pod;
 
 	settle(f);
-	pod = json_path(job(f), "spec", "template", "spec", NULL);
 	assert_true(has_login(f, "builds", "docker-registry-push", "pusher"));
 	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
-	assert_non_null(strstr(json_text(f->arena, json_get(pod, "containers")), "docker-config"));
-	assert_null(strstr(json_text(f->arena, json_get(pod, "initContainers")), "docker-config"));
+	assert_non_null(strstr(container_text(f, "containers", 0), "docker-config"));
+	assert_non_null(strstr(container_text(f, "containers", 1), "build-gateway"));
+	assert_null(strstr(container_text(f, "containers", 1), "docker-config"));
+}
+
+static void both_stages_start_together_and_share_a_pipe(void **state)
+{
+	struct fixture *f = *state;
+
+	settle(f);
+	assert_true(job_is_rootless(job(f)));
+	assert_null(strstr(json_text(f->arena, job(f)), "initContainers\":["));
+	assert_non_null(strstr(container_text(f, "containers", 0), "PROOF_PIPE"));
+	assert_non_null(strstr(container_text(f, "containers", 1), "PROOF_PIPE"));
+}
+
+static void another_toolkit_compiles_in_an_init_container(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+
+	r.recipe = &(struct build_recipe){ .labels = json_object(f->arena),
+		.toolkit_image = "toolkit:0",
+		.runtime_image = "runtime:1" };
+	edit_notes(f, DOCKERFILE, &r);
+	configure(f, ",'buildNamespace':'builds','mgwToolkitImg':'toolkit:0'");
+	settle(f);
+	assert_non_null(strstr(container_text(f, "initContainers", 0), "toolkit:0"));
+	assert_null(strstr(json_text(f->arena, job(f)), "PROOF_PIPE"));
 }
 
 static void a_request_for_other_images_starts_nothing(void **state)
@@ -448,6 +479,8 @@ int main(void)
 		OF_A_BUILD(a_copy_of_an_earlier_job_is_replaced),
 		OF_A_BUILD(a_missing_input_is_reported_and_starts_no_pod),
 		OF_A_BUILD(only_the_container_that_pushes_has_the_push_password),
+		OF_A_BUILD(both_stages_start_together_and_share_a_pipe),
+		OF_A_BUILD(another_toolkit_compiles_in_an_init_container),
 		OF_A_BUILD(a_request_for_other_images_starts_nothing),
 		OF_A_BUILD(a_released_request_without_a_recipe_is_built),
 		OF_A_BUILD(commands_and_mounts_of_a_team_do_not_reach_the_job),

@@ -40,6 +40,23 @@ static void the_digest_is_the_termination_message(void **state)
 	assert_null(pods_digest(a, NULL));
 }
 
+static void the_first_stage_explains_a_failure_and_gives_no_digest(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct world_list *l = pod(a, json_object(a));
+	struct object *o = l->items.at[0];
+	const char *const format =
+		"{'status':{'containerStatuses':["
+		"{'name':'compile','state':{'terminated':{'exitCode':%d,'message':%s}}},"
+		"{'name':'shopgen-container','state':{'terminated':{'exitCode':1,'message':'no push'}}}]}}";
+
+	o->json = json_format(a, format, 1, "no document");
+	assert_string_equal(pods_failure(a, l, &anonymous), "no document");
+	o->json = json_format(a, format, 0, DIGEST);
+	assert_string_equal(pods_failure(a, l, &anonymous), "no push");
+	assert_null(pods_digest(a, l));
+}
+
 static void progress_and_colours_are_left_out(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -156,6 +173,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_digest_is_the_termination_message),
+		cmocka_unit_test(the_first_stage_explains_a_failure_and_gives_no_digest),
 		cmocka_unit_test(progress_and_colours_are_left_out),
 		cmocka_unit_test(the_list_of_all_flags_is_left_out),
 		cmocka_unit_test(a_log_of_progress_alone_is_better_than_none),
