@@ -2,28 +2,33 @@
 """Compares the operator with the same objects applied by hand, on a running cluster, and prints tables.
 
 usage: by_hand.py [--runs 5] [--apis 50] [--idle 1000] [section...]
-sections: kaniko direct burst upgrade crowd   (default: all)
+sections: kaniko direct requests burst upgrade crowd   (default: all)
 
-The cluster needs the sample's backend, Service products of namespace default (make demo). The operator's builder and runtime image are
-changed meanwhile.
+The cluster needs the sample's backend, Service products of namespace default (make demo). The operator's configuration and
+runtime image are changed meanwhile.
 """
 import argparse
 import copy
+import hashlib
 import http.client
 import json
+import signal
 import ssl
 import statistics
+import sys
 import threading
 import time
+import urllib.request
 from collections.abc import Callable
 from typing import Any
 
 from kube import Watch, conditions
-from run import Bench, kubectl, machine, ready
+from run import Bench, kubectl, machine, ready, requests_so_far
 
 Object = dict[str, Any]
 UNVERIFIED = ssl._create_unverified_context()  # noqa: S323 the gateways sign their own certificates
 OPEN = "\nx-wso2-disable-security: true\nx-wso2-throttling-tier: Unlimited\n"
+SMALL_GATEWAYS = {"resourceRequestCPU": "5m", "hpaMaxReplicas": "1"}  # a small node has room for 50, and for their successors
 
 
 def status_of(address: str, path: str, connect_s: float) -> int:
@@ -50,7 +55,7 @@ def until(what: str, is_done: Callable[[], object], limit: float = 600) -> float
 
 def pod_facts(pod: Object) -> list[str]:
     states = [c["state"] for c in pod["status"].get("containerStatuses", [])]
-    return (["made"] + ["started"] * any("waiting" not in s for s in states) + ["ended"] * any("terminated" in s for s in states)
+    return (["made"] + ["started"] * any("waiting" not in s for s in states) + ["ended"] * all("terminated" in s for s in states or [{}])
             + ["ready"] * (conditions(pod).get("Ready") == "True"))
 
 
@@ -76,7 +81,7 @@ class Speed(Bench):
         self.splits: dict[str, dict[str, float]] = {}
 
     def row(self, what: str, operator: float, by_hand: float, goal: float, note: str = "") -> None:
-        self.rows.append(f"| {what} | {operator:.2f} s{note} | {by_hand:.2f} s | {operator / by_hand:.2f} | ≤ {goal} |")
+        self.rows.append(f"| {what} | {operator:.3g} s{note} | {by_hand:.3g} s | {operator / by_hand:.2f} | ≤ {goal} |")
         print(self.rows[-1], flush=True)
 
     def live(self, watch: Watch, name: str) -> Object:
@@ -138,7 +143,7 @@ class Speed(Bench):
 
     def one_by_one(self, builder: str, goal: float) -> None:
         """The kubelet looks at its containers once a second, so the runs start at evenly spread parts of that second."""
-        builder_set(builder)
+        config_set(builder=builder)
         times: list[tuple[float, float, float, float]] = []
         splits = []
         for run in range(self.runs):
@@ -177,8 +182,23 @@ class Speed(Bench):
     def direct(self) -> None:
         self.one_by_one("direct", 1.2)
 
+    def requests(self) -> None:
+        """The first API of a namespace is not counted. Nor is the watcher, which renews its lease and asks nothing for an API."""
+        for builder in ("kaniko", "direct"):
+            config_set(builder=builder)
+            names = self.many(1 + self.runs, "counted")
+            counts = []
+            for name in names:
+                self.api(name)
+                self.api_watch.wait(f"{self.ns}/{name}", "ready", 60)
+                time.sleep(6)  # for the last requeue
+                counts.append(sum(n for (service, _), n in requests_so_far().items() if service != "watcher"))
+            self.rows.append(f"| requests to the API server for a new API; {builder} | {(counts[-1] - counts[0]) / self.runs:.1f} | | | ≤ 30 |")
+            print(self.rows[-1], flush=True)
+            self.remove(names)
+
     def all_at_once(self) -> tuple[list[str], float]:
-        builder_set("direct")
+        config_set(builder="direct")
         names = [self.name("many") for _ in range(self.args.apis)]
         for name in names:
             self.put_map(name, self.document(name) + OPEN)
@@ -227,12 +247,13 @@ class Speed(Bench):
         return took, sum(status != 200 for status in statuses)
 
     def upgrade(self) -> None:
-        """The operator's pods are replaced within the measured time. The new runtime image is the old one under another name."""
+        """The operator's pods are replaced within the measured time."""
         names, _ = self.all_at_once()
         self.await_pods(len(names))
         image = kubectl("get", "deployment", "api-svc", "-o", "jsonpath={..env[?(@.name=='RUNTIME_IMAGE')].value}")
+        upgraded = image_relabelled(image, self.ns)
         try:
-            took, failed = self.rollouts_under_load(names, lambda: runtime_image_set(image.replace("@", ":upgraded@")))
+            took, failed = self.rollouts_under_load(names, lambda: runtime_image_set(upgraded))
             by_hand, _ = self.rollouts_under_load(names, lambda: kubectl("-n", self.ns, "rollout", "restart", "deployments"))
             self.row(f"upgrade with {len(names)} APIs, against `kubectl rollout restart`; direct", took, by_hand, 1.5, f", {failed} failed requests")
             self.remove(names)
@@ -251,7 +272,7 @@ class Speed(Bench):
         return statistics.median(times)
 
     def crowd(self) -> None:
-        builder_set("direct")
+        config_set(builder="direct", operatorMode="clusterIP")  # the load balancer has too few addresses
         name, = self.many(1, "edited")
         self.api(name, replicas=0)
         self.api_watch.wait(f"{self.ns}/{name}", "ready", 60)
@@ -264,9 +285,32 @@ class Speed(Bench):
         self.row(f"one edit among {len(others):,} APIs without pods, against one edit alone", self.edit_time(name), alone, 1.1)
 
 
-def builder_set(builder: str) -> None:
-    kubectl("patch", "configmap", "controller-config", "-p", json.dumps({"data": {"builder": builder}}))
+def config_set(**entries: str | None) -> None:
+    kubectl("patch", "configmap", "controller-config", "-p", json.dumps({"data": entries}))
     time.sleep(1)
+
+
+def image_relabelled(image: str, label: str) -> str:
+    """Pushes a copy with another digest to the local cluster's registry."""
+    name, digest = image.split("@")
+    base = "http://{}/v2/{}".format(*name.split("/", 1))
+    kind = "application/vnd.oci.image.manifest.v1+json"
+
+    def send(method: str, url: str, body: bytes | None = None) -> Any:
+        return urllib.request.urlopen(urllib.request.Request(url, body, {"Accept": kind, "Content-Type": kind}, method=method))  # noqa: S310 http
+
+    def encoded(document: Object) -> tuple[bytes, str]:
+        body = json.dumps(document).encode()
+        return body, f"sha256:{hashlib.sha256(body).hexdigest()}"
+    manifest = json.load(send("GET", f"{base}/manifests/{digest}"))
+    config = json.load(send("GET", f"{base}/blobs/{manifest['config']['digest']}"))
+    config["config"]["Labels"] = {"bench": label}
+    body, digest = encoded(config)
+    send("PUT", f"{send('POST', f'{base}/blobs/uploads/').headers['Location']}&digest={digest}", body)
+    manifest["config"] |= {"digest": digest, "size": len(body)}
+    body, digest = encoded(manifest)
+    send("PUT", f"{base}/manifests/{digest}", body)
+    return f"{name}@{digest}"
 
 
 def runtime_image_set(image: str) -> None:
@@ -278,15 +322,17 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--apis", type=int, default=50)
     parser.add_argument("--idle", type=int, default=1000)
-    parser.add_argument("sections", nargs="*", default=["kaniko", "direct", "burst", "upgrade", "crowd"])
+    parser.add_argument("sections", nargs="*", default=["kaniko", "direct", "requests", "burst", "upgrade", "crowd"])
     args = parser.parse_args()
-    where, builder = machine(), kubectl("get", "configmap", "controller-config", "-o", "jsonpath={.data.builder}")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # the settings are restored all the same
+    where, config = machine(), json.loads(kubectl("get", "configmap", "controller-config", "-o", "json"))["data"]
+    config_set(**SMALL_GATEWAYS)
     speed = Speed(args)
     try:
         for section in args.sections:
             getattr(speed, section)()
     finally:
-        builder_set(builder or "kaniko")
+        config_set(**{key: config.get(key) for key in ("builder", "operatorMode", *SMALL_GATEWAYS)})
         speed.close()
     print(f"\n{where}\n\n| | operator | by hand | ratio | goal |\n|---|---|---|---|---|", *speed.rows, sep="\n")
     for builder, parts in speed.splits.items():
