@@ -165,9 +165,28 @@ void rollout_apply(
 	expose_apply(p, in, !rollout_is_starting(p) && deployment_is_complete(p));
 }
 
+/* A refused plan requests no build, and records no child. */
+static bool preparation_was_refused(const struct inputs *in)
+{
+	const struct json *built = status_condition(in->world->root, COND_BUILT);
+	struct child service;
+
+	return str_eq(json_get_str(built, "reason"), REASON_BUILD_PENDING) &&
+	       !world_child(in->world, KIND_SERVICE, in->name, &service);
+}
+
+static bool service_is_foreign(const struct plan *p)
+{
+	const struct json *service = live(p, KIND_SERVICE);
+
+	return service &&
+	       !str_eq(json_get_str(meta_controller(service), "uid"), meta_uid(p->world->root));
+}
+
+/* Beside a foreign Service of its name no gateway starts, so that refusal may hold up the build. */
 void rollout_prepare(struct plan *p, const struct inputs *in)
 {
-	if (live(p, KIND_DEPLOYMENT))
+	if (live(p, KIND_DEPLOYMENT) || (preparation_was_refused(in) && !service_is_foreign(p)))
 		return;
 	plan_apply(p, workload_service(in), 0);
 	expose_apply(p, in, true);

@@ -18,7 +18,8 @@ void rollout_apply(
 	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod);
 
 /* While the image of an API's first gateway is built: applies Service and routes, so that load
- * balancers and proxies get ready meanwhile. */
+ * balancers and proxies get ready meanwhile. If Kubernetes refuses them, they wait for the image.
+ */
 void rollout_prepare(struct plan *p, const struct inputs *in);
 
 /* The plan changes the spec of the Deployment. */

@@ -96,12 +96,34 @@ static void a_refused_api_is_announced_as_accepted_and_degraded_once(void **stat
 	assert_int_equal(memory_published(&s->memory, "evt.deploy.ready."), 1);
 }
 
+static void a_refused_service_or_route_does_not_hold_up_the_first_build(void **state UNUSED)
+{
+	static const enum kind kinds[] = { KIND_SERVICE, KIND_INGRESS };
+
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_refusing(a, kinds[i]);
+
+		served_configure(s, "controller-config", "{'operatorMode':'ingress'}");
+		served_configure(s, "ingress-configs", "{}");
+		served_reconcile(s);
+		served_says(s, "Programmed", "False Forbidden");
+		served_reconcile_after(s, 5);
+		assert_int_equal(memory_published(&s->memory, "build.request."), 1);
+		served_settle(s);
+		served_says(s, "Built", "True");
+		served_says(s, "Programmed", "False Forbidden");
+		assert_non_null(served_get(s, KIND_DEPLOYMENT, "store"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_password_is_awaited_from_the_time_that_it_is_written),
 		cmocka_unit_test(a_refused_deployment_leaves_the_image_that_runs_in_the_status),
 		cmocka_unit_test(a_refused_api_is_announced_as_accepted_and_degraded_once),
+		cmocka_unit_test(a_refused_service_or_route_does_not_hold_up_the_first_build),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
