@@ -36,7 +36,7 @@ reports 30 "the image cannot be pulled" store 'the image cannot be pulled: *abse
 set_key tenantIsolation false
 # shellcheck disable=SC2016 # Kubernetes expands it, so api-svc cannot refuse it
 edit store '{"image": null, "environmentVariables": ["A=loud", "GATEWAY_LOG_LEVEL=$(A)"]}'
-reports 30 "the gateway exits, with its last lines" store 'container mgwstore exits with code 1*invalid log level*'
+reports 30 "the gateway exits, with its last lines" store 'container mgwstore exits with code 2*GATEWAY_LOG_LEVEL: "loud"*'
 edit store '{"environmentVariables": null}'
 set_key tenantIsolation true
 recovers
