@@ -75,7 +75,7 @@ class Watch(threading.Thread):
         self.changed = threading.Condition()
         version = kube.request("GET", path + ("&" if "?" in path else "?") + "limit=1")["metadata"]["resourceVersion"]
         self.connection = kube.connect()
-        self.connection.request("GET", f"{path}{'&' if '?' in path else '?'}watch=1&resourceVersion={version}")
+        self.connection.request("GET", f"{path}{'&' if '?' in path else '?'}watch=1&timeoutSeconds=86400&resourceVersion={version}")
         self.connection.sock.settimeout(None)  # a watch may be quiet for long
         self.response = self.connection.getresponse()
         self.start()
