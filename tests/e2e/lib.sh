@@ -158,7 +158,9 @@ edit() { k patch api "$1" --type=merge -p "{\"spec\": $2}" >/dev/null; }
 
 # set_key KEY VALUE: in controller-config, until the story ends.
 set_key() {
-	afterwards "ks patch configmap controller-config --type=merge -p '{\"data\": {\"$1\": null}}'; unconfigure"
+	local restore
+	restore=$(ks get configmap controller-config -o json | jq -c --arg key "$1" '{data: {($key): .data[$key]}}')
+	afterwards "ks patch configmap controller-config --type=merge -p ${restore@Q}; unconfigure"
 	ks patch configmap controller-config --type=merge -p "{\"data\": {\"$1\": \"$2\"}}" >/dev/null
 }
 
