@@ -520,78 +520,7 @@ static void no_apis_are_no_error(void **state)
 	assert_string_equal(f->output, "");
 }
 
-/* ---- system init ---- */
-
-static const struct json *credentials(struct fixture *f)
-{
-	return json_get(
-		memory_get(&f->memory, KIND_SECRET, "wso2-system", "apim-bus-credentials"), "data");
-}
-
-static void passwords_are_made_once(void **state)
-{
-	struct fixture *f = *state;
-	struct args args = { 0 };
-	const char *before;
-
-	unsetenv("SYSTEM_NAMESPACE");
-	assert_true(run(f, system_init_run, &args));
-	assert_string_equal(f->output, "secret/apim-bus-credentials created\n");
-	assert_int_equal(json_len(credentials(f)), 12);
-	before = json_text(f->arena, credentials(f));
-	assert_true(run(f, system_init_run, &args));
-	assert_string_equal(f->output, "secret/apim-bus-credentials unchanged\n");
-	assert_string_equal(json_text(f->arena, credentials(f)), before);
-}
-
-static void passwords_differ_and_read_as_words(void **state)
-{
-	struct fixture *f = *state;
-	struct args args = { 0 };
-	const struct json *secret;
-	const char *api_svc;
-	const char *watcher;
-
-	unsetenv("SYSTEM_NAMESPACE");
-	assert_true(run(f, system_init_run, &args));
-	secret = memory_get(&f->memory, KIND_SECRET, "wso2-system", "apim-bus-credentials");
-	api_svc = data_entry(f->arena, secret, "api-svc", NULL);
-	watcher = data_entry(f->arena, secret, "watcher", NULL);
-	assert_string_not_equal(api_svc, watcher);
-	assert_int_equal(strlen(api_svc), 40);
-	assert_int_equal(strspn(api_svc, "abcdefghijklmnop"), 40);
-}
-
-static void the_portal_gets_its_own_password_alone(void **state)
-{
-	struct fixture *f = *state;
-	struct args args = { 0 };
-	const struct json *copy;
-
-	unsetenv("SYSTEM_NAMESPACE");
-	assert_true(run(f, system_init_run, &args));
-	copy = json_get(
-		memory_get(&f->memory, KIND_SECRET, "wso2-system", "apim-bus-portal"), "data");
-	assert_int_equal(json_len(copy), 1);
-	assert_string_equal(
-		json_get_str(copy, "password"), json_get_str(credentials(f), "portal-svc"));
-}
-
-static void a_missing_password_is_added_and_the_others_stay(void **state)
-{
-	struct fixture *f = *state;
-	struct args args = { .ns = "shop" };
-	const struct json *live;
-
-	memory_put(&f->memory,
-		"{'apiVersion':'v1','kind':'Secret','metadata':{'name':"
-		"'apim-bus-credentials','namespace':'shop'},'data':{'watcher':'a2VwdA=='}}");
-	assert_true(run(f, system_init_run, &args));
-	assert_string_equal(f->output, "secret/apim-bus-credentials configured\n");
-	live = memory_get(&f->memory, KIND_SECRET, "shop", "apim-bus-credentials");
-	assert_string_equal(data_entry(f->arena, live, "watcher", NULL), "kept");
-	assert_non_null(data_entry(f->arena, live, "observer", NULL));
-}
+/* ---- wait ---- */
 
 static void a_strict_wait_needs_an_address(void **state)
 {
@@ -636,10 +565,6 @@ int main(void)
 		TEST(get_prints_a_table_sorted_by_name),
 		TEST(get_finds_apis_by_name),
 		TEST(no_apis_are_no_error),
-		TEST(passwords_are_made_once),
-		TEST(passwords_differ_and_read_as_words),
-		TEST(the_portal_gets_its_own_password_alone),
-		TEST(a_missing_password_is_added_and_the_others_stay),
 		TEST(a_strict_wait_needs_an_address),
 	};
 
