@@ -49,6 +49,18 @@ struct pool *pool_find(struct share *s, const struct window_key *key)
 	return NULL;
 }
 
+/* Requests may still wait for a young round. If it made room, two counters of one request could
+ * evict each other until the request gives up. */
+static bool is_evicted_before(const struct share *s, const struct pool *a, const struct pool *b)
+{
+	const bool a_is_young = s->now_ms - a->begun_ms < SHARE_PATIENCE_MS;
+	const bool b_is_young = s->now_ms - b->begun_ms < SHARE_PATIENCE_MS;
+
+	if (a_is_young || b_is_young)
+		return a->begun_ms < b->begun_ms;
+	return a->end_s < b->end_s;
+}
+
 /* What is known in the pool that makes room is asked for again when it is needed. */
 static struct pool *make_room(struct share *s, const struct window_key *key)
 {
@@ -58,7 +70,7 @@ static struct pool *make_room(struct share *s, const struct window_key *key)
 	for (size_t i = 0; i < POOL_WAYS; i++) {
 		if (is_of(&at[i], key))
 			return &at[i];
-		if (at[i].end_s < first->end_s)
+		if (is_evicted_before(s, &at[i], first))
 			first = &at[i];
 	}
 	return first;

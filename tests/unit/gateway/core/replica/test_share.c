@@ -123,6 +123,39 @@ static void limits_that_refuse_nobody_are_not_talked_about(void **state)
 	assert_int_equal(net.n_said, 0);
 }
 
+/* How many exchanges between the replicas a request waits for, if it counts for two keys. */
+static int exchanges_for(const struct limit *l, uint64_t first, uint64_t second)
+{
+	struct share *s = &net.at[0].share;
+	int n = 0;
+
+	for (; n < SHARE_PATIENCE_MS; n++) {
+		struct window_use uses[] = { { .key = { first, first * 31 }, .limit = l },
+			{ .key = { second, second * 31 }, .limit = l } };
+
+		s->now_ms = ++net.now_ms;
+		s->may_wait = true;
+		if (window_take(s->table, s, uses, 2, net.now_ms / 1000) == 2)
+			break;
+		net_deliver();
+	}
+	net_deliver();
+	return n;
+}
+
+/* There are more callers than an owner has pools. */
+static void counters_of_one_request_do_not_evict_each_other(void **state)
+{
+	struct limit l = net_limit(1000000);
+
+	(void)state;
+	l.unit_s = 86400; /* began before the replicas came, so each counter needs a pool */
+	net_meet(3);
+	for (uint64_t api = 1; api <= 8; api++)
+		for (uint64_t caller = 100; caller < 200; caller++)
+			assert_in_range(exchanges_for(&l, api, caller), 0, 4);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -135,6 +168,7 @@ int main(void)
 		ON_A_NETWORK(windows_of_several_units_are_the_same_for_all),
 		ON_A_NETWORK(bytes_count_wherever_they_moved),
 		ON_A_NETWORK(limits_that_refuse_nobody_are_not_talked_about),
+		ON_A_NETWORK(counters_of_one_request_do_not_evict_each_other),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
