@@ -32,7 +32,7 @@ def environments(o, bus, collector):
     def traces(ratio):
         return {"OTEL_EXPORTER_OTLP_ENDPOINT": f"http://127.0.0.1:{collector.port}", "OTEL_TRACES_SAMPLER": "traceidratio",
                 "OTEL_TRACES_SAMPLER_ARG": ratio}
-    return [("tells nothing", {}), ("usage", usage), ("spans of every 100th call", traces("0.01")), ("spans of every 10th call", traces("0.1")),
+    return [("neither", {}), ("usage", usage), ("spans of every 100th call", traces("0.01")), ("spans of every 10th call", traces("0.1")),
             ("spans of every call", traces("1"))]
 
 
@@ -59,13 +59,13 @@ def measure(o, servers, bus, collector):
     usage = [counter(ports["usage"], "gateway_usage_requests_total", r) for r in ("published", "lost")]
     spans = [counter(ports["spans of every call"], "gateway_spans_total", r) for r in ("exported", "dropped")]
     return "\n".join([
-        "# What telling costs", "",
+        "# The cost of usage reports and traces", "",
         f"`bench/gateway/telling.sh`, commit {commit()}, {time.strftime('%Y-%m-%d', time.gmtime())}. Machine: {machine()}; load average before the "
         f"run {o.load_before:.1f}. One worker each, 32 connections, repeated tokens, {o.rounds} interleaved rounds of {o.seconds} s; client, gateway, "
         "backend, bus and collector share the cores. \"Ratio\" is to the first line, CPU is that of all processes of the gateway.", "",
         "| | requests/s | ratio | CPU µs/request | p50 ms | p99 ms |", "|---|---|---|---|---|---|", *[row(c, candidates[0]) for c in candidates], "",
-        f"Usage of {usage[0]} calls was published, of {usage[1]} lost. With every call recorded, {spans[0]} spans were taken by the collector and "
-        f"{spans[1]} found no room: at a worker's full speed it takes fewer than are made, on the same two cores.", ""])
+        f"The usage of {usage[0]} calls was published, and that of {usage[1]} was lost. With every call sampled, the collector received {spans[0]} "
+        f"spans, and the gateway dropped {spans[1]}. It drops spans when the collector, on the same cores, cannot keep up.", ""])
 
 
 def main():
