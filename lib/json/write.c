@@ -30,11 +30,24 @@ char *json_pretty(struct arena *a, const struct json *v)
 	return text;
 }
 
+/* Without printf: a text may consist of such characters, and a hook's time is short. */
+static void escape_add(struct str *s, unsigned char c)
+{
+	static const char letters[] = "btn\0fr";
+	static const char hex[] = "0123456789abcdef";
+
+	str_addc(s, '\\');
+	if (c == '"' || c == '\\')
+		str_addc(s, (char)c);
+	else if (c >= '\b' && c <= '\r' && letters[c - '\b'])
+		str_addc(s, letters[c - '\b']);
+	else
+		str_addn(s, (const char[]){ 'u', '0', '0', hex[c >> 4], hex[c & 15] }, 5);
+}
+
 /* As cJSON prints strings, without its buffers. */
 void json_add_quoted(struct str *s, const char *text)
 {
-	static const char plain[] = "btn\0fr";
-
 	if (!text) {
 		str_add(s, "null");
 		return;
@@ -50,12 +63,7 @@ void json_add_quoted(struct str *s, const char *text)
 		if (c == '\0')
 			break;
 		from = text + 1;
-		if (c == '"' || c == '\\')
-			str_addf(s, "\\%c", c);
-		else if (c >= '\b' && c <= '\r' && plain[c - '\b'])
-			str_addf(s, "\\%c", plain[c - '\b']);
-		else
-			str_addf(s, "\\u%04x", c);
+		escape_add(s, c);
 	}
 	str_addc(s, '"');
 }
