@@ -23,6 +23,16 @@ static enum schema_outcome validate(
 	return outcome;
 }
 
+/* A schema that refers to its own negation has no opposite. */
+static bool is_self_contained(struct arena *a, const struct json *entry)
+{
+	struct schema_set *set = schema_set_new(a);
+	struct err err;
+	size_t number;
+
+	return schema_set_add(set, entry, &err) && schema_set_link(set, &number, &err);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -45,7 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	result = validate(a, s, &v, false);
 	/* readOnly means less below `not`. */
 	if (result != SCHEMA_TOO_COSTLY && !memmem(text.at, text.n, "Only", 4) &&
-		validate(a, negated, &v, false) == result)
+		validate(a, negated, &v, false) == result && is_self_contained(a, entry))
 		abort();
 	return 0;
 }
