@@ -15,7 +15,7 @@ stages_prepare() { # NAME
 	mkdir "$out"
 }
 
-compile() { "$bin/build-gateway" "$TMP/in" "$out"; }
+compile() { timeout 60 env "${nginx_variables[@]}" "$bin/build-gateway" "$TMP/in" "$out"; }
 append() { timeout 60 "$TMP/append" "$registry/gateway:1" "$out/documents.jsonl" /documents.jsonl --destination="$registry/$name:1" --insecure --insecure-pull --push-retry="${retries:-0}"; }
 is_pushed() { skopeo inspect --tls-verify=false "docker://$registry/$name:1" >/dev/null; }
 
@@ -40,7 +40,7 @@ test_a_failed_proof_pushes_nothing() {
 
 test_a_wrong_flag_does_not_leave_the_first_stage_waiting() {
 	stages_prepare flag
-	timeout 60 "$bin/build-gateway" "$TMP/in" "$out" &
+	compile &
 	retries=often fails append
 	wait $!
 }

@@ -20,6 +20,12 @@ unset XDG_CONFIG_HOME
 # AddressSanitizer reserves terabytes and keeps freed memory, so bounds of memory hold only without it.
 is_sanitized() { [[ ${APICTL:-} == */san-* ]]; }
 
+# Variables for a program that starts nginx. nginx is not sanitized, and loads a module that is; the conformance suite
+# looks for its leaks.
+nginx_variables=()
+# shellcheck disable=SC2034 # tests use it
+if is_sanitized; then nginx_variables=(ASAN_OPTIONS=detect_leaks=0 "LD_PRELOAD=$(gcc -print-file-name=libasan.so)"); fi
+
 # expect TEXT CMD…: CMD succeeds and prints exactly TEXT.
 expect() {
 	local want=$1 got
