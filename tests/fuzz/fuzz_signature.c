@@ -160,12 +160,12 @@ static bool is_text(const json_t *claims, const char *name, const char *ours)
 	return strcmp(ours, theirs ? theirs : "") == 0;
 }
 
-/* To us 1e3 is an integer, and there are 53 bits of them. */
+/* We drop the fraction of a time. */
 static bool is_time(const json_t *claims, const char *name, bool has, int64_t ours)
 {
 	const json_t *theirs = json_object_get(claims, name);
 
-	return has ? json_is_number(theirs) && json_number_value(theirs) == (double)ours : !theirs;
+	return has ? json_is_number(theirs) && (int64_t)json_number_value(theirs) == ours : !theirs;
 }
 
 static bool is_audience(const json_t *theirs, struct texts ours)
