@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154,SC2317 # for tests, called by name; variables of shell.sh
+# shellcheck shell=bash disable=SC2034,SC2317 # for tests, called by name
 # portal-svc on loopback, against the API server of shell.sh. Sourced after it. APICTL names an apictl beside which it stands.
 
 bin=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")")
@@ -65,6 +65,7 @@ start_pages() {
 
 # run_gateway PORT [VARIABLE=VALUE…]: $TMP/contract.json, as api-svc runs it for API default/online-store; sets $gateway.
 run_gateway() {
+	# shellcheck disable=SC2154 # shell.sh sets nginx_variables
 	setpriv --pdeathsig TERM -- env "${nginx_variables[@]}" GATEWAY_CONTRACT="$TMP/contract.json" GATEWAY_RUN_DIR="$TMP/run" GATEWAY_MODULE="$bin/../gateway/ngx_http_apim_module.so" \
 		GATEWAY_CREDENTIALS_DIR="$TMP/credentials" GATEWAY_TLS_DIR="$TMP/tls" GATEWAY_BIND=127.0.0.1 GATEWAY_HTTP_PORT="$1" \
 		GATEWAY_HTTPS_PORT="$(free_port)" GATEWAY_METRICS_PORT="$(free_port)" GATEWAY_PRE_STOP_SECONDS=0 GATEWAY_NGINX="${GATEWAY_NGINX:-/usr/sbin/nginx}" \
