@@ -326,8 +326,8 @@ def report(candidates, ops, kinds, starts, memories, compiled, options):
         f"`bench/gateway/run.sh`, commit {commit()}, {time.strftime('%Y-%m-%d', time.gmtime())}. Machine: {machine()}; load average "
         f"before the run {options.load_before:.1f}. nginx {version}.", "",
         f"One worker each; client (wrk, 32 connections), candidate and backend share the cores; {TOKENS} RS256 tokens of about "
-        f"1 kB in turn; {options.rounds} interleaved rounds of {options.seconds} s. Medians, with ranges in brackets. \"Ratio\" is to the first line, "
-        "round by round; CPU is that of the candidate's own processes. Latency is that of h2load's requests at a fixed rate, the same for both. Other load on the machine moves requests/s much and CPU little.", "",
+        f"1 kB in turn; {options.rounds} interleaved rounds of {options.seconds} s.\nMedians, with ranges in brackets.\n\"Ratio\" is to the first line, "
+        "round by round; CPU is that of the candidate's own processes.\nLatency is that of h2load's requests at a fixed rate, the same for both. Other load on the machine moves requests/s much and CPU little.", "",
         "| | requests/s | ratio | CPU µs/request | p50 ms | p99 ms |", "|---|---|---|---|---|---|",
         *[row(c, plain) for c in candidates + kinds], "",
         "| figure | measured | to reach |", "|---|---|---|",

@@ -61,11 +61,11 @@ def measure(o, servers, bus, collector):
     return "\n".join([
         "# The cost of usage reports and traces", "",
         f"`bench/gateway/telling.sh`, commit {commit()}, {time.strftime('%Y-%m-%d', time.gmtime())}. Machine: {machine()}; load average before the "
-        f"run {o.load_before:.1f}. One worker each, 32 connections, repeated tokens, {o.rounds} interleaved rounds of {o.seconds} s; client, gateway, "
-        "backend, bus and collector share the cores. \"Ratio\" is to the first line, CPU is that of all processes of the gateway.", "",
+        f"run {o.load_before:.1f}.\nOne worker each, 32 connections, repeated tokens, {o.rounds} interleaved rounds of {o.seconds} s; client, gateway, "
+        "backend, bus and collector share the cores.\n\"Ratio\" is to the first line, CPU is that of all processes of the gateway.", "",
         "| | requests/s | ratio | CPU µs/request | p50 ms | p99 ms |", "|---|---|---|---|---|---|", *[row(c, candidates[0]) for c in candidates], "",
         f"The usage of {usage[0]} calls was published, and that of {usage[1]} was lost. With every call sampled, the collector received {spans[0]} "
-        f"spans, and the gateway dropped {spans[1]}. It drops spans when the collector, on the same cores, cannot keep up.", ""])
+        f"spans, and the gateway dropped {spans[1]}.\nIt drops spans when the collector, on the same cores, cannot keep up.", ""])
 
 
 def main():
