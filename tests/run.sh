@@ -61,7 +61,7 @@ part_run() {
 	case $1 in
 	every-change) every_change_run ;;
 	helm)
-		stage "skopeo, podman and qemu" deploy/local/apt.sh skopeo podman qemu-user-static
+		stage "podman and qemu" deploy/local/apt.sh podman qemu-user-static
 		scenarios_run helm
 		;;
 	exposure)
@@ -121,7 +121,7 @@ part_run() {
 	esac
 }
 
-stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium python3-jsonschema
+stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium python3-jsonschema skopeo
 stage_begin "$programs" deploy/local/build.sh nats etcd kubernetes coredns kaniko metrics-server metallb kstatus otel
 stage "build" "${make[@]}" -j2 all
 for part in "${parts[@]}"; do part_run "$part"; done
