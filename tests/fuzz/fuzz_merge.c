@@ -17,6 +17,16 @@ static const char *bundle_of(struct arena *a, const struct toolkit_document *d)
 	return bundle_text(a, &(struct toolkit_inputs){ .documents = d, .n_documents = 1 }, &err);
 }
 
+/* libyaml refuses a key of 1,024 characters, and an escape has six. The JSON parser then reads the
+ * one file, and does not keep the spelling of numbers. */
+static bool has_long_key(const struct json *v)
+{
+	json_foreach (m, v)
+		if (span_of(json_key(m)).n >= 1024 / 6 || has_long_key(m))
+			return true;
+	return false;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	static const char *const keys[] = { "api.yaml", "a.yaml", "s_b.yaml", "c.json" };
@@ -42,7 +52,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		abort();
 	one.text = whole.errors.n > 0 ? NULL : document_text(a, &whole, &err);
 	one.n = span_of(one.text).n;
-	if (one.text && !str_eq(bundle_of(a, &whole), bundle_of(a, &one)))
+	if (one.text && !has_long_key(whole.root) &&
+		!str_eq(bundle_of(a, &whole), bundle_of(a, &one)))
 		abort();
 	return 0;
 }
