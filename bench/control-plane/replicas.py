@@ -25,6 +25,8 @@ INPUTS: dict[str, tuple[str, str, dict[str, Any]]] = {
     "api-svc": API,
     "builder-svc": API,
 }
+# No garbage collector runs here. What a run leaves slows the next one, and its Services use up the node ports.
+LEFTOVERS = (("apis/batch/v1", "jobs"), ("apis/apps/v1", "deployments"), ("api/v1", "services"), ("api/v1", "configmaps"), ("api/v1", "secrets"))
 
 
 def start_proxy(port: int, delay_s: float) -> int:
@@ -115,7 +117,7 @@ class Bench:
             self.drain(before, 1, self.kube.port)
         took = self.drain(service, replicas, port)
         for ns in namespaces:
-            for group, plural in (("apis/wso2.com/v1alpha1", INPUTS[source][1]), ("apis/batch/v1", "jobs"), ("api/v1", "configmaps")):
+            for group, plural in (("apis/wso2.com/v1alpha1", INPUTS[source][1]), *LEFTOVERS):
                 self.kube.request("DELETE", f"/{group}/namespaces/{ns}/{plural}?propagationPolicy=Background")
         self.purge()
         return OBJECTS / took
