@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # build.sh [GROUP...]: provides the programs of tools/programs.txt, once per machine and version. Without a group, those that the
 # local cluster needs. They come from conda-forge where tools/conda-forge.txt names a package, and are built from pinned Go modules
-# otherwise. They are kept in a cache outside the clone, under a key made from all that they depend on; build/tools/bin has links to
-# them.
+# otherwise. They are kept in a cache outside the clone, each group under a key made from all that it depends on; build/tools/bin
+# has links to them.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 # shellcheck source=env.sh
@@ -19,9 +19,20 @@ for group in "${groups[@]}"; do
 done
 
 "$here/go.sh"
-# All that the programs are made from: the module's files and the compiler.
-key=$(cd "$here/tools" && { find . -type f ! -name keycloak.sh -print0 | sort -z | xargs -0 sha256sum && go env GOVERSION; } | sha256sum | cut -c1-16)
-bin=$CACHE/tools-$key/bin
+
+# inputs GROUP: all that its programs are made from. Its own sources are its main packages and the folder of its name.
+inputs() (
+	local folder
+	cd "$here/tools"
+	awk -v group="$1" '$1 == group { print $2, $3 }' programs.txt conda-forge.txt
+	for folder in "./$1" $(awk -v group="$1" '$1 == group { print $3 }' programs.txt); do
+		[[ ! -d $folder ]] || find "$folder" -type f -exec sha256sum {} +
+	done | LC_ALL=C sort -u
+	grep -q "^$1 " conda-forge.txt || { sha256sum go.mod go.sum compile.sh && go env GOVERSION; }
+)
+declare -A bin
+for group in "${groups[@]}"; do bin[$group]=$CACHE/tools-$group-$(inputs "$group" | sha256sum | cut -c1-16)/bin; done
+partial=$CACHE/tools.partial
 
 # rows: the table's rows of the wanted groups, as GROUP NAMES PACKAGE.
 rows() {
@@ -31,37 +42,37 @@ rows() {
 	done <<<"$table"
 }
 
-is_there() { # NAME,...
+is_there() { # GROUP NAME,...
 	local name
-	for name in ${1//,/ }; do [[ -x $bin/$name ]] || return; done
+	for name in ${2//,/ }; do [[ -x ${bin[$1]}/$name ]] || return; done
 }
 
 missing_packages() {
-	local names package
-	rows | while read -r _ names package; do is_there "$names" || echo "$package"; done
+	local group names package
+	rows | while read -r group names package; do is_there "$group" "$names" || echo "$package"; done
 }
 
 # fetch GROUP: unpacks the group's packages of conda-forge.
 fetch() {
-	local sum file dir=$bin.partial
-	rm -rf "$dir"
-	mkdir -p "$dir" "$bin"
+	local sum file
+	rm -rf "$partial"
+	mkdir -p "$partial" "${bin[$1]}"
 	while read -r sum file; do
 		echo "build: fetching $file"
-		curl -fsS --retry 2 --connect-timeout 10 -o "$dir/$file" "$CONDA_FORGE/$file" || return
-		sha256sum -c --quiet <<<"$sum  $dir/$file" || return
-		python3 -m zipfile -e "$dir/$file" "$dir" || return
-		tar -I zstd -C "$dir" -xf "$dir/pkg-${file%.conda}.tar.zst" bin || return
+		curl -fsS --retry 2 --connect-timeout 10 -o "$partial/$file" "$CONDA_FORGE/$file" || return
+		sha256sum -c --quiet <<<"$sum  $partial/$file" || return
+		python3 -m zipfile -e "$partial/$file" "$partial" || return
+		tar -I zstd -C "$partial" -xf "$partial/pkg-${file%.conda}.tar.zst" bin || return
 	done < <(awk -v group="$1" '$1 == group { print $2, $3 }' "$here/tools/conda-forge.txt")
-	mv "$dir"/bin/* "$bin"
-	rm -r "$dir"
+	mv "$partial"/bin/* "${bin[$1]}"
+	rm -r "$partial"
 }
 
 # fetch_missing: what cannot be fetched is built, which takes longer.
 fetch_missing() {
 	local group names package
 	[[ $(uname -m) == x86_64 ]] || return 0
-	rows | while read -r group names package; do is_there "$names" || echo "$group"; done | uniq |
+	rows | while read -r group names package; do is_there "$group" "$names" || echo "$group"; done | uniq |
 		grep -xFf <(awk '!/^#/ { print $1 }' "$here/tools/conda-forge.txt") |
 		while read -r group; do fetch "$group" || echo "build: conda-forge has not answered: building $group instead"; done || true
 }
@@ -74,17 +85,17 @@ built_name() {
 }
 
 build() {
-	local packages names package partial=$bin.partial
+	local packages group names package
 	mapfile -t packages < <(missing_packages)
 	((${#packages[@]})) || return 0
 	echo "build: ${#packages[@]} programs: ${packages[*]##*/}"
 	rm -rf "$partial"
-	mkdir -p "$partial" "$bin"
+	mkdir -p "$partial" "${bin[@]}"
 	"$here/tools/compile.sh" "$partial" "${packages[@]}"
-	rows | while read -r _ names package; do
+	rows | while read -r group names package; do
 		[[ -f $partial/$(built_name "$package") ]] || continue
-		mv "$partial/$(built_name "$package")" "$bin/${names%%,*}"
-		for name in ${names//,/ }; do [[ -e $bin/$name ]] || ln -s "${names%%,*}" "$bin/$name"; done
+		mv "$partial/$(built_name "$package")" "${bin[$group]}/${names%%,*}"
+		for name in ${names//,/ }; do [[ -e ${bin[$group]}/$name ]] || ln -s "${names%%,*}" "${bin[$group]}/$name"; done
 	done
 	rm -r "$partial"
 	echo "build: done in ${SECONDS}s"
@@ -100,8 +111,8 @@ if [[ -n $(missing_packages) ]]; then
 	}
 	{ fetch_missing && build; } 9>&-
 fi
-rows | while read -r _ names _; do
-	for name in ${names//,/ }; do ln -sfnT "$bin/$name" "$TOOLS_BIN/$name"; done
+rows | while read -r group names _; do
+	for name in ${names//,/ }; do ln -sfnT "${bin[$group]}/$name" "$TOOLS_BIN/$name"; done
 done
-touch "${bin%/bin}"
+touch "${bin[@]%/bin}"
 "$here/prune.sh"
