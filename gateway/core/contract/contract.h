@@ -381,6 +381,10 @@ struct contract {
 	int64_t api_key_max_s; /* of keys that are issued; 0: no limit. Filled in the same way */
 };
 
+/* All that nginx.conf takes from a contract. A running gateway takes only contracts with the same
+ * text; any other needs a new pod. */
+const char *contract_listener_text(struct arena *a, const struct contract *c);
+
 #define TOKEN_CACHE_S 900 /* unless settings say otherwise */
 
 #endif

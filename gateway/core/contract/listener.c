@@ -1,0 +1,24 @@
+#include "gateway/core/contract/contract.h"
+#include "lib/base/arena.h"
+
+static const char *on_off(bool is_on)
+{
+	return is_on ? "on" : "off";
+}
+
+/* A contract of the compiler lacks the members that the loader derives. */
+const char *contract_listener_text(struct arena *a, const struct contract *c)
+{
+	bool asks_for_certificates = false;
+	bool caches = false;
+
+	for (size_t i = 0; i < c->n_apis; i++) {
+		asks_for_certificates |= c->apis[i].transport.client_cert != CLIENT_CERT_NONE;
+		caches |= c->apis[i].cache_s > 0;
+	}
+	return arena_printf(a,
+		"ports %u %u %u %u, HTTP/2 %s, sizes %u %u %lld, client certificates %s, cache %s",
+		c->http_port, c->https_port, c->metrics_port, c->token_port, on_off(c->http2),
+		c->max_uri_bytes, c->max_header_bytes, (long long)c->max_body_bytes,
+		on_off(asks_for_certificates), on_off(caches));
+}
