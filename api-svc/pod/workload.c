@@ -6,6 +6,7 @@
 #include "api-svc/pod/pod.h"
 #include "lib/base/arena.h"
 #include "lib/conf/metrics.h"
+#include "lib/conf/pod.h"
 #include "lib/json/json.h"
 
 enum {
@@ -79,6 +80,10 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 
 struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64_t replicas)
 {
+	struct json *template = pod_template(pod);
+
+	conf_pod_apply_to(
+		in->arena, in->conf.gateway_pod, template, json_get_str(pod->gateway, "name"));
 	return json_format(in->arena,
 		"{'apiVersion':'apps/v1','kind':'Deployment','metadata':{'name':%s,'labels':%j},"
 		"'spec':{'replicas':%l,'revisionHistoryLimit':%d,'progressDeadlineSeconds':%d,"
@@ -86,7 +91,7 @@ struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64
 		"'strategy':{'type':'RollingUpdate','rollingUpdate':{'maxSurge':1,'maxUnavailable':0}},"
 		"'template':%j}}",
 		in->name, gateway_labels(in), replicas, REVISIONS_KEPT, PROGRESS_DEADLINE_S,
-		gateway_labels(in), pod_template(pod));
+		gateway_labels(in), template);
 }
 
 static struct json *service_port(struct arena *a, const char *name, int64_t port)
@@ -99,15 +104,14 @@ static struct json *service_port(struct arena *a, const char *name, int64_t port
 static const struct json *service_annotations(const struct inputs *in)
 {
 	static const char key[] = "projectcontour.io/upstream-protocol.tls";
-	const struct json *own = in->api.service_annotations;
-	struct json *all;
+	struct json *all = json_dup(in->arena, in->conf.default_service_annotations);
 
-	if (json_get(own, key) ||
-		!(routes_ingress_calls_https(in) || routes_live_call(in, KIND_INGRESS, "https")))
-		return own;
-	all = own ? json_dup(in->arena, own) : json_object(in->arena);
-	json_set_str(in->arena, all, key, "https");
-	return all;
+	json_foreach (own, in->api.service_annotations)
+		json_set(in->arena, all, json_key(own), json_dup(in->arena, own));
+	if (!json_get(all, key) &&
+		(routes_ingress_calls_https(in) || routes_live_call(in, KIND_INGRESS, "https")))
+		json_set_str(in->arena, all, key, "https");
+	return json_len(all) > 0 ? all : NULL;
 }
 
 struct json *workload_service(const struct inputs *in)

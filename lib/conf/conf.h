@@ -19,6 +19,7 @@
 #include "lib/base/vec.h"
 
 struct arena;
+struct conf_pod;
 struct findings;
 struct json;
 
@@ -169,6 +170,10 @@ struct conf {
 	struct vec tolerated_taints; /* const char *: keys that an API may tolerate */
 	struct resources backend;    /* complete; for what a TargetEndpoint does not say */
 
+	/* NULL: not set. See lib/conf/pod.h. */
+	const struct conf_pod *gateway_pod;
+	const struct conf_pod *build_pod;
+
 	struct conf_probe startup; /* no key: every second, without delay */
 	struct conf_probe readiness;
 	struct conf_probe liveness;
@@ -195,6 +200,7 @@ struct conf {
 					   a star */
 	const struct json *allowed_hosts; /* {"shop":["*.shop.example"]}; NULL: not set */
 
+	const struct json *default_service_annotations; /* never NULL */
 	struct conf_ingress ingress;
 	struct conf_route route;
 	struct conf_istio istio;

@@ -204,6 +204,8 @@ void conf_read_exposure(struct conf_read *r, struct conf *ret)
 		json_set_str(r->arena, annotations, "kubernetes.io/ingress.allow-http", "false");
 	}
 	ret->ingress.annotations = annotations;
+	ret->default_service_annotations =
+		read_properties(r, CONF_CONTROLLER, "serviceAnnotations", "");
 	ret->route.annotations =
 		read_properties(r, CONF_ROUTE, "route.properties", route_properties);
 	read_termination(r, ret->https_only, &ret->route);

@@ -484,6 +484,8 @@ static void read_all(
 	read_list(&r, CONF_APIM, "jwtRestrictedClaims", &c.backend_jwt_restricted);
 	read_autoscaling(&r, &c);
 	read_kaniko(&r, &c);
+	c.gateway_pod = conf_read_pod(&r, "gatewayPod");
+	c.build_pod = conf_read_pod(&r, "buildPod");
 	conf_read_exposure(&r, &c);
 	conf_read_hosts(&r, &c);
 	conf_read_mounts(&r, &c);

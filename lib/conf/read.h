@@ -33,6 +33,8 @@ bool conf_is_default(enum conf_type type, const char *text);
 void conf_read_exposure(struct conf_read *r, struct conf *ret);
 void conf_read_hosts(struct conf_read *r, struct conf *ret);
 void conf_read_mounts(struct conf_read *r, struct conf *ret);
+/* NULL: the key of controller-config is not set, or not valid. */
+const struct conf_pod *conf_read_pod(struct conf_read *r, const char *key);
 void conf_read_tracing(struct conf_read *r, struct conf_tracing *t);
 /* Names between commas; one that is not valid as that of `what` ("a Secret") is a finding at the
  * path. */

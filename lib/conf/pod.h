@@ -1,0 +1,17 @@
+/* What the administrator adds to the pods of gateways or builds: gatewayPod and buildPod. */
+#ifndef LIB_CONF_POD_H
+#define LIB_CONF_POD_H
+
+struct arena;
+struct conf_pod;
+struct json;
+
+/* Adds the settings to a pod template, {"metadata":…,"spec":…}, and their variables to each of its
+ * containers. A label, variable or field that the template has stays. settings may be NULL. */
+void conf_pod_apply(struct arena *a, const struct conf_pod *settings, struct json *template);
+
+/* The same, but only the container of that name gets the variables. */
+void conf_pod_apply_to(struct arena *a, const struct conf_pod *settings, struct json *template,
+	const char *container);
+
+#endif
