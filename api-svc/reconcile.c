@@ -3,6 +3,7 @@
 #include "api-svc/expose/backend_tls.h"
 #include "api-svc/expose/expose.h"
 #include "api-svc/expose/foreign_services.h"
+#include "api-svc/expose/health_check.h"
 #include "api-svc/expose/networkpolicy.h"
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
@@ -92,6 +93,7 @@ static const struct aspect aspects[] = {
 	{ .need = build_need },
 	{ .need = rollout_need },
 	{ .need = expose_need },
+	{ .need = health_check_need, .apply = health_check_apply },
 	{ .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
 	{ .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },
 	{ .apply = networkpolicy_apply },

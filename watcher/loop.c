@@ -40,6 +40,7 @@ static const struct watch_spec watches[] = {
 	{ .kind = KIND_VIRTUAL_SERVICE, .selector = OURS, .optional = true },
 	{ .kind = KIND_HTTP_ROUTE, .selector = OURS, .optional = true },
 	{ .kind = KIND_BACKEND_TLS_POLICY, .selector = OURS, .optional = true },
+	{ .kind = KIND_HEALTH_CHECK_POLICY, .selector = OURS, .optional = true },
 	/* Made by people, named in istio-configs. */
 	{ .kind = KIND_ISTIO_GATEWAY, .metadata_only = true, .optional = true },
 	{ .kind = KIND_KNATIVE_SERVICE, .selector = OURS, .optional = true },

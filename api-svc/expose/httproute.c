@@ -132,6 +132,11 @@ static const struct json *gateway_get(const struct inputs *in)
 	return world_get(in->world, gateway.kind, gateway.ns, gateway.name);
 }
 
+const char *httproute_gateway_class(const struct inputs *in)
+{
+	return json_str(json_path(gateway_get(in), "spec", "gatewayClassName", NULL));
+}
+
 static bool listener_serves(const struct json *listener, const char *host)
 {
 	const char *own = json_get_str(listener, "hostname");

@@ -29,6 +29,9 @@ struct route httproute_read(struct arena *a, const struct json *object);
  * others. */
 void httproute_need(const struct inputs *in, struct needs *n);
 
+/* NULL unless the Gateway was needed and exists. */
+const char *httproute_gateway_class(const struct inputs *in);
+
 /* The route's first host; without one, the listener's host or the Gateway's address. */
 const char *httproute_endpoint(const struct inputs *in, const struct route *r);
 

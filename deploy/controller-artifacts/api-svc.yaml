@@ -112,6 +112,9 @@ rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [httproutes, backendtlspolicies]
     verbs: [get, create, patch, delete]
+  - apiGroups: [networking.gke.io]
+    resources: [healthcheckpolicies]
+    verbs: [get, create, patch, delete]
   # Why a Deployment is not available.
   - apiGroups: [""]
     resources: [pods, events]

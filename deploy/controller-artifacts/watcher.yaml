@@ -47,6 +47,9 @@ rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [referencegrants, httproutes, backendtlspolicies]
     verbs: [list, watch]
+  - apiGroups: [networking.gke.io]
+    resources: [healthcheckpolicies]
+    verbs: [list, watch]
   # It asks for their metadata alone and never sees a value; rights cannot be limited to that.
   - apiGroups: [""]
     resources: [configmaps]

@@ -45,6 +45,8 @@ static const struct kind_info kinds[KIND_COUNT] = {
 	[KIND_HTTP_ROUTE] = { "HTTPRoute", "gateway.networking.k8s.io/v1", "httproutes", NULL },
 	[KIND_BACKEND_TLS_POLICY] = { "BackendTLSPolicy", "gateway.networking.k8s.io/v1",
 		"backendtlspolicies", NULL },
+	[KIND_HEALTH_CHECK_POLICY] = { "HealthCheckPolicy", "networking.gke.io/v1",
+		"healthcheckpolicies", NULL },
 };
 
 const struct kind_info *kind_info(enum kind kind)

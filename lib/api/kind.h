@@ -37,6 +37,7 @@ enum kind {
 	KIND_GATEWAY,	   /* this and the next two: of the Gateway API */
 	KIND_HTTP_ROUTE,
 	KIND_BACKEND_TLS_POLICY,
+	KIND_HEALTH_CHECK_POLICY, /* of GKE */
 	KIND_COUNT,
 };
 

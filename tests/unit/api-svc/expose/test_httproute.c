@@ -214,6 +214,27 @@ static void the_route_stays_until_an_ingress_serves(void **state UNUSED)
 	assert_null(served_get(s, KIND_BACKEND_TLS_POLICY, "store.mgw"));
 }
 
+static void a_gateway_of_gke_checks_the_health_path(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = in_mode(a, "gateway");
+
+	assert_null(served_get(s, KIND_HEALTH_CHECK_POLICY, "store-mgw"));
+	memory_put(&s->memory,
+		"{'apiVersion':'gateway.networking.k8s.io/v1','kind':'Gateway','metadata':{'namespace':'edge','name':'google'},"
+		"'spec':{'gatewayClassName':'gke-l7-rilb'}}");
+	served_configure(s, "gateway-configs", "{'gatewayName':'edge/google'}");
+	served_settle(s);
+	served_assert_has(s, served_get(s, KIND_HEALTH_CHECK_POLICY, "store-mgw"), "/health");
+	served_configure(s, "controller-config", "{'operatorMode':'ingress'}");
+	served_settle(s);
+	assert_non_null(served_get(s, KIND_HEALTH_CHECK_POLICY, "store-mgw"));
+	served_put(s, "Ingress", INGRESS,
+		"'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.7'}]}}");
+	served_settle(s);
+	assert_null(served_get(s, KIND_HEALTH_CHECK_POLICY, "store-mgw"));
+}
+
 static void the_route_changes_its_port_after_the_rollout(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -241,6 +262,7 @@ int main(void)
 		cmocka_unit_test(a_damaged_or_foreign_certificate_is_replaced),
 		cmocka_unit_test(an_ingress_stays_until_the_route_serves),
 		cmocka_unit_test(the_route_stays_until_an_ingress_serves),
+		cmocka_unit_test(a_gateway_of_gke_checks_the_health_path),
 		cmocka_unit_test(the_route_changes_its_port_after_the_rollout),
 	};
 
