@@ -6,7 +6,8 @@
 #include "lib/conf/read.h"
 #include "lib/json/json.h"
 
-/* Every text is a value of such a key, "default" too: an empty one stands for the default. */
+/* Every text is a value of such a key, "default" too: an empty one stands for the default.
+ * deploy/dist/chart.sh has the same list. */
 static bool is_free(enum conf_type type)
 {
 	return type == CONF_TEXT || type == CONF_NAME || type == CONF_HOST || type == CONF_READ;
@@ -106,10 +107,29 @@ static bool keep_object(struct conf_read *r, struct conf_input *in, enum conf_ob
 	return true;
 }
 
+static bool chart_renders(const struct conf_input *in, enum conf_object o)
+{
+	const char *names =
+		json_str(json_path(in->objects[CONF_CONTROLLER], "data", "chartConfigMaps", NULL));
+
+	return names && strstr(names, conf_object_name(o));
+}
+
+/* The record has an entry with the ConfigMap's name, since the chart changes its list before it
+ * deletes the ConfigMap. */
+static bool chart_has_rendered(const struct conf_input *in, enum conf_object o)
+{
+	return json_get(in->kept[o], conf_object_name(o)) != NULL;
+}
+
+/* A ConfigMap that a rollback of the chart has deleted is not missing. */
 void conf_keep_missing(struct conf_read *r, struct conf_input *in)
 {
-	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
+	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++) {
+		if (!in->objects[o] && chart_has_rendered(in, o) && !chart_renders(in, o))
+			in->kept[o] = NULL;
 		(void)keep_object(r, in, o, NULL);
+	}
 }
 
 bool conf_keep_invalid(struct conf_read *r, struct conf_input *in, const struct findings *found)
@@ -125,6 +145,8 @@ bool conf_keep_invalid(struct conf_read *r, struct conf_input *in, const struct 
 void conf_add_valid(struct arena *a, const struct conf_input *used, const struct findings *found,
 	enum conf_object o, struct json *ret)
 {
+	if (chart_renders(used, o) || chart_has_rendered(used, o))
+		json_set_str(a, ret, conf_object_name(o), "from the chart");
 	for (size_t i = 0; i < conf_keys_n; i++) {
 		const struct conf_key *k = &conf_keys[i];
 		const char *path;

@@ -97,6 +97,7 @@ const struct conf_key conf_keys[] = {
 	READ(CONTROLLER, "allowedHosts"),
 	READ(CONTROLLER, "allowedServiceAnnotations"),
 	PLAIN(CONTROLLER, "networkPolicies", CONF_BOOL, network_policies),
+	READ(CONTROLLER, "chartConfigMaps"),
 
 	PLAIN(APIM, "verifyHostname", CONF_BOOL, verify_hostname),
 	PLAIN(APIM, "httpsOnly", CONF_BOOL, https_only),

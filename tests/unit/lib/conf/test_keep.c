@@ -103,12 +103,35 @@ static void many_unknown_keys_hide_no_misspelt_value(void **state UNUSED)
 	assert_true(x.conf.mode_is_known);
 }
 
+static void a_config_map_that_the_chart_withdraws_keeps_nothing(void **state UNUSED)
+{
+	AUTO(release) struct fixture x = a_conf();
+
+	conf_has(&x, CONF_CONTROLLER, "{'chartConfigMaps':'gateway-configs,ingress-configs'}");
+	conf_has(&x, CONF_GATEWAY, "{'host':'withdrawn.example'}");
+	conf_has(&x, CONF_INGRESS, "{'ingressHostName':'deleted.example'}");
+	conf_has(&x, CONF_ROUTE, "{'routeHost':'own.example'}");
+	remember(&x);
+	conf_has(&x, CONF_CONTROLLER, "{'chartConfigMaps':'ingress-configs'}");
+	remember(&x);
+	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
+		x.in.objects[o] = NULL;
+	for (int pass = 0; pass < 2; pass++) {
+		read_conf(&x);
+		assert_null(x.conf.http_route.host);
+		assert_string_equal(x.conf.ingress.host, "deleted.example");
+		assert_string_equal(x.conf.route.host, "own.example");
+		assert_null(json_get(remember(&x), "gateway-configs"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_key_keeps_its_last_valid_value),
 		cmocka_unit_test(what_is_kept_is_said_with_its_value),
 		cmocka_unit_test(a_default_comes_back_when_it_is_asked_for),
+		cmocka_unit_test(a_config_map_that_the_chart_withdraws_keeps_nothing),
 		cmocka_unit_test(many_unknown_keys_hide_no_misspelt_value),
 	};
 
