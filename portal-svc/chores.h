@@ -19,7 +19,9 @@ void chore_tls(struct txn *t);
 /* A PEM text that chore_tls found or made; NULL: the Secret has none. */
 const char *chore_tls_entry(struct txn *t, const char *secret, const char *key);
 
-/* ConfigMap ANNOUNCEMENT of the operator's namespace. */
+/* ConfigMap ANNOUNCEMENT of the operator's namespace. CA_CONFIG_MAP has the same certificate in
+ * the portal's, for a BackendTLSPolicy. */
+#define CA_CONFIG_MAP "wso2apim-ca"
 #define ANNOUNCEMENT "portal"
 void chore_announce(struct txn *t);
 

@@ -21,7 +21,7 @@ BEGIN {
 	may["builder-svc"] = "lib/ toolkit/bundle.h toolkit/toolkit.h"
 	may["api-svc"] = "lib/ toolkit gateway/core/auth/backend_jwt.h gateway/core/contract/contract.h gateway/core/contract/endpoint.h gateway/core/contract/load.h gateway/core/contract/setting.h gateway/core/mcp/tool.h gateway/core/replica/share.h"
 	may["watcher"] = may["bus-access"] = "lib/"
-	may["portal-svc"] = "lib/ portal/"
+	may["portal-svc"] = "lib/ portal/ gateway/core/contract/contract.h"
 	may["portal/web"] = "lib/base lib/json"
 	may["portal/core"] = "lib/base lib/json lib/api lib/kube/ops.h portal/web"
 	may["portal/token"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/core portal/web portal/people/people.h"

@@ -44,6 +44,20 @@ test_certificate_and_announcement_are_made_once() {
 	same "$(jq .data "$TMP/before")" "$(k get secret wso2apim-tls -n wso2 -o json | jq .data)"
 }
 
+certificate_serves() { k get secret wso2apim-tls -n wso2 -o 'jsonpath={.data.tls\.crt}' | base64 -d | openssl x509 -noout "$@" | grep 'does match'; }
+
+test_certificate_follows_the_url() {
+	local portal probe portal_pid
+	start_portal named '' https://portal.example.com:8443
+	eventually certificate_serves -checkhost portal.example.com
+	kill "$portal_pid"
+	start_portal numbered '' 'https://[::1]'
+	eventually certificate_serves -checkip ::1
+	kill "$portal_pid"
+	start_portal again
+	eventually fails certificate_serves -checkip ::1
+}
+
 # As in its pod: portal-svc behind a socket, and the nginx.conf of the image with ports and a folder of ours.
 test_nginx_serves_both_ports_by_tls() {
 	local portal probe portal_pid nginx_pid run=$TMP/run first second
@@ -74,6 +88,7 @@ test_nginx_serves_both_ports_by_tls() {
 	is_own
 	# Gateways go on with the one that they know.
 	k get configmap portal -n wso2-system -o 'jsonpath={.data.ca\.crt}' >"$TMP/gateways.crt"
+	expect "$(<"$TMP/gateways.crt")" k get configmap wso2apim-ca -n wso2 -o 'jsonpath={.data.ca\.crt}'
 	curl -sf --max-time 5 --cacert "$TMP/gateways.crt" --resolve "wso2apim.wso2.svc:$first:127.0.0.1" "https://wso2apim.wso2.svc:$first/oauth2/jwks"
 	kill "$nginx_pid"
 }
