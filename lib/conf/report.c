@@ -2,6 +2,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
+#include "lib/conf/read.h"
 #include "lib/json/json.h"
 
 enum {
@@ -40,6 +41,14 @@ static void add_quiet(
 	}
 }
 
+static bool key_is_set(const struct conf_input *in, const char *key)
+{
+	const char *text = json_str(json_path(in->objects[CONF_CONTROLLER], "data", key, NULL));
+
+	return !str_empty(text) &&
+	       !conf_is_default(conf_key_find(conf_object_name(CONF_CONTROLLER), key)->type, text);
+}
+
 static void job_keys_add(struct str *s, const struct conf_input *in, const struct conf *c)
 {
 	static const char *const keys[] = { "kanikoImg", "buildLimitCPU", "buildLimitMemory",
@@ -48,8 +57,7 @@ static void job_keys_add(struct str *s, const struct conf_input *in, const struc
 		"needs a Job, and builder is direct; remove it, or set builder to kaniko";
 
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
-		if (!str_empty(
-			    json_get_str(json_get(in->objects[CONF_CONTROLLER], "data"), keys[i])))
+		if (key_is_set(in, keys[i]))
 			add_line(s, arena_printf(s->arena, "controller-config.%s", keys[i]),
 				message);
 	if (c->kaniko_arguments.n > 0)
