@@ -16,7 +16,7 @@ mkdir -p "$W"
 
 if [[ ! -e $W/root/.complete ]]; then
 	apt-get -q update
-	DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 -q -y --no-install-recommends install mmdebstrap python3-venv
+	DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 -q -y --no-remove --no-install-recommends install mmdebstrap python3-venv
 	rm -rf "$W/root"
 	# From the mirror that this machine uses.
 	# shellcheck disable=SC2016 # apt fills it in

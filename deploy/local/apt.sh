@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # apt.sh [PACKAGE...]: installs the Debian packages that the project builds, tests and runs with, and those named. Does nothing
-# when all are there.
+# when all are there, and never removes a package.
 # apt.sh --gateway [PACKAGE...]: the same with only what builds and runs the toolkit and a gateway, but for the headers that
 # deploy/try.sh unpacks.
 set -euo pipefail
@@ -12,7 +12,7 @@ gateway=(
 )
 others=(
 	# the local cluster
-	containerd runc containernetworking-plugins docker-registry buildah apache2-utils
+	containernetworking-plugins docker-registry buildah apache2-utils
 	iptables conntrack iproute2 util-linux procps busybox-static openssl jq zstd
 	# the operator
 	ccache mold clang clang-format clang-tidy llvm libclang-rt-dev
@@ -22,6 +22,8 @@ others=(
 	# its tests
 	libcmocka-dev libcjose-dev libjansson-dev valgrind cppcheck shellcheck universal-ctags wrk nghttp2-client python3 python3-pip python3-yaml lua5.4 git
 )
+# Docker's own package has both programs, and conflicts with Debian's.
+for program in containerd runc; do command -v "$program" >/dev/null || others+=("$program"); done
 case ${1:-} in
 --gateway) packages=("${gateway[@]}" "${@:2}") ;;
 -*)
@@ -68,12 +70,17 @@ echo "apt: installing ${#missing[@]} of ${#packages[@]} packages: ${missing[*]}"
 export DEBIAN_FRONTEND=noninteractive
 options=(-o DPkg::Lock::Timeout=600 -q -y --no-install-recommends)
 apt-get -q update || fail "apt-get update"
-install() { apt-get install "${options[@]}" "${missing[@]}"; }
+removed=$(apt-get install --simulate "${options[@]}" "${missing[@]}" | awk '$1 == "Remv" { print $2 }' | xargs) || true
+if [[ -n $removed ]]; then
+	echo "apt: installing these packages would remove $removed: remove that yourself, or use another machine" >&2
+	exit 1
+fi
+install() { apt-get install --no-remove "${options[@]}" "${missing[@]}"; }
 # After an interrupted installation apt-get refuses to work until dpkg has completed it.
 install || { dpkg --configure -a && install; } || fail "apt-get install"
 # Nor may they occupy our ports after a reboot.
 if [[ -d /run/systemd/system ]]; then
-	for daemon in docker-registry nginx; do
+	for daemon in containerd docker-registry nginx; do
 		[[ " ${missing[*]} " != *" $daemon "* ]] || systemctl disable -q "$daemon" || true
 	done
 fi

@@ -86,7 +86,7 @@ GATEWAY_API_SUM=h1:RqVRIlkhLhUO8wOHKTLnTJA6o/1un4po4/6M1nRzdd0=
 key_of() { printf '%s\n' "$@" | sha256sum | cut -c1-16; }
 
 # program NAME PACKAGE: NAME can be called; its Debian package is installed if it cannot.
-program() { command -v "$1" >/dev/null || "$here/apt.sh" "$2"; }
+program() { command -v "$1" >/dev/null || "$here/apt.sh" --gateway "$2"; }
 
 install_keycloak() { # FOLDER
 	local zip=${KEYCLOAK#*:} file=$1.zip
@@ -105,7 +105,7 @@ install_keycloak() { # FOLDER
 }
 
 install_from_pypi() { # FOLDER PACKAGE...
-	dpkg-query -W python3-venv >/dev/null 2>&1 || "$here/apt.sh" python3-venv
+	dpkg-query -W python3-venv >/dev/null 2>&1 || "$here/apt.sh" --gateway python3-venv
 	echo "counterparts: fetching from PyPI: ${*:2}"
 	python3 -m venv "$1"
 	"$1/bin/pip" install -q --disable-pip-version-check "${@:2}"

@@ -12,7 +12,7 @@ is_new_enough() { printf '%s\n' "$needed" "$(go env GOVERSION 2>/dev/null)" | so
 
 install() {
 	local module partial=$GO_ROOT.partial
-	command -v go >/dev/null || "$here/apt.sh" golang-go
+	command -v go >/dev/null || "$here/apt.sh" --gateway golang-go
 	module=golang.org/toolchain@v0.0.1-$GO_RELEASE.linux-$(go env GOARCH)
 	GOFLAGS='' go mod download "$module"
 	rm -rf "$partial"

@@ -13,7 +13,8 @@ in_release() { (cd "$old" && env -u MAKEFLAGS -u MAKELEVEL -u BUILD HOME="$OWN_H
 # release_build IMAGE...: its programs, and these images in $TMP/images.env. The other images are those of this tree.
 release_build() {
 	[[ -e $old/Makefile ]] || { mkdir -p "$old" && git archive "$release" | tar -x -C "$old"; }
-	in_release deploy/local/apt.sh &&
+	# What earlier releases need beyond our packages. Their own apt.sh would remove Docker.
+	deploy/local/apt.sh g++ libvalijson-dev rapidjson-dev libre2-dev &&
 		in_release make --no-print-directory -j2 all &&
 		in_release deploy/images/build.sh "$LOCAL_REGISTRY/$release" "$@" &&
 		sed '/^nats=/d; /^kaniko=/d' "$old/build/release/images.env" >"$TMP/images.env" &&
