@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# check.sh LOG COMMAND...: runs one check of `make check`, whose output becomes LOG.
+# check.sh LOG COMMAND...: runs one check of `make check`, whose output becomes LOG, followed by its duration.
 #
 # A check that fails stops neither make nor other checks: its output is shown, and the time of LOG is 0, so that the check
 # runs again the next time. count.awk reads all logs and fails.
@@ -12,7 +12,8 @@ result='^(\[ +OK \]|\[  FAILED  \]|ok - |not ok - )'
 
 mkdir -p "${log%/*}"
 start=$(date +%s.%N)
-"$@" >"$log.new" 2>&1
+TIMEFORMAT="# $name: %0Rs, CPU %1U+%1Ss"
+{ time "$@"; } >"$log.new" 2>&1
 status=$?
 if ((status == 0)); then
 	grep -qE "$result" "$log.new" || echo "ok - $name" >>"$log.new"

@@ -1,12 +1,14 @@
 # Counts the results in logs of tools/check.sh: awk -f tools/count.awk [-v all=1] LOG...
 #
-# Prints what failed, with all=1 also what passed, and "N passed, N failed". Fails if something failed or nothing ran.
+# Prints what failed, with all=1 also what passed and how long it took, and "N passed, N failed". Fails if something failed or nothing ran.
 
 /^\[ +OK \] |^ok - / {
 	passed++
 	if (all)
 		print
 }
+
+all && /^# .*: [0-9]+s(, CPU .*)?$/
 
 # cmocka names what failed twice: when it happens, and at the end after "[  FAILED  ] 1 test(s), listed below:".
 /^\[  FAILED  \] / && !/listed below:$/ && !((FILENAME, $4) in seen) {

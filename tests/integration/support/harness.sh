@@ -46,7 +46,7 @@ keep() {
 	# shellcheck disable=SC2016
 	setpriv --pdeathsig TERM -- bash -c '
 		files=$1; shift
-		trap "kill -KILL \$server; exit 0" TERM
+		trap "kill -KILL \$server; wait; exit 0" TERM
 		for (( ; ; )); do
 			setpriv --pdeathsig KILL -- "$@" & server=$!
 			echo "$server" >"$files.pid.new" && mv "$files.pid.new" "$files.pid"

@@ -64,8 +64,9 @@ note_failure() {
 }
 
 run_tests() {
-	local name failed=0
+	local name test_since failed=0
 	for name in $(declare -F | sed -n 's/^declare -f \(test_.*\)/\1/p'); do
+		test_since=$SECONDS
 		# Not as a condition: set -e would not hold inside.
 		# shellcheck disable=SC2064 # a test may have variables of these names
 		(set -eE; trap "note_failure $BASHPID '$TMP/$name.at'" ERR; "$name") >"$TMP/$name.log" 2>&1
@@ -77,6 +78,7 @@ run_tests() {
 			sed -s 's/^/       /' "$TMP/$name".{log,at} 2>/dev/null
 			failed=1
 		fi
+		((SECONDS - test_since < 5)) || echo "# ${name#test_}: $((SECONDS - test_since))s"
 	done
 	exit "$failed"
 }
