@@ -10,6 +10,8 @@ E2E=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 TREE=$(readlink -f "$E2E/../..")
 STORY=$(basename "${BASH_SOURCE[1]}" .sh)
 cd "$TREE"
+# shellcheck source=tests/poll.sh
+. tests/poll.sh
 
 CLUSTER=${CLUSTER:-local}
 B=${B:-build/release}
@@ -77,17 +79,8 @@ picture() {
 	} 2>&1 | sed 's/^/    /'
 }
 
-# asked SECONDS COMMAND…: asks until the command succeeds; every half second in the end, since to ask takes processor time from what it
-# is waited for.
-asked() {
-	local end=$((SECONDS + $1)) pause=1
-	shift
-	until "$@" >"$TMP/seen" 2>&1; do
-		((SECONDS < end)) || return 1
-		sleep "0.$pause"
-		((pause == 5)) || pause=$((pause + 1))
-	done
-}
+# asked SECONDS COMMAND…: the command succeeds in time.
+asked() { poll "$1" "$TMP/seen" "${@:2}"; }
 
 # within SECONDS SENTENCE COMMAND…: the command succeeds in time; proves the sentence or ends the story.
 within() {

@@ -38,13 +38,6 @@ old_definition() { # KIND PLURAL SINGULAR
 	as_of_v1beta1 "$2.wso2.com"
 	eventually keeps_unknown_fields "$2.wso2.com"
 }
-eventually() {
-	local end=$((SECONDS + 120)) # a busy machine may take long
-	until "$@"; do
-		((SECONDS < end)) || { echo "never: $*"; return 1; }
-		sleep 0.05
-	done
-}
 
 test_definitions_of_version_1_are_replaced_and_their_objects_stay() {
 	old_definition API apis api

@@ -13,13 +13,10 @@ for program in watcher security-svc api-svc builder-svc; do
 done
 command -v docker-registry >/dev/null || { echo "test_builds.sh: SKIPPED: docker-registry is missing" >&2; exit 77; }
 k() { kubectl "$@"; }
-# eventually CMD…: within 30 s.
-eventually() {
-	local end=$((SECONDS + 120)) # a busy machine may take long
-	until "$@" >/dev/null 2>&1; do
-		((SECONDS < end)) || { echo "never: $*"; "$@" || true; k get api,job,pod -A; k get api -A -o json | jq -c ".items[] | [.metadata.name, (.status.conditions[]? | select(.type==\"Built\").message)]"; tail -n 6 "$TMP"/*.out; return 1; }
-		sleep 0.05
-	done
+diagnose() {
+	k get api,job,pod -A
+	k get api -A -o json | jq -c '.items[] | [.metadata.name, (.status.conditions[]? | select(.type == "Built").message)]'
+	tail -n 6 "$TMP"/*.out
 }
 condition() { # NAME TYPE PATTERN
 	local seen

@@ -13,14 +13,7 @@ for program in "${services[@]}"; do
 	[[ -x $bin/$program ]] || { echo "test_small_services.sh: SKIPPED: $bin/$program is missing (make)" >&2; exit 77; }
 done
 k() { kubectl "$@"; }
-# eventually CMD…: within 20 s.
-eventually() {
-	local end=$((SECONDS + 120)) # a busy machine may take long
-	until "$@" >/dev/null 2>&1; do
-		((SECONDS < end)) || { echo "never: $*"; "$@"; tail -n 5 "$TMP"/*.out; return 1; }
-		sleep 0.05
-	done
-}
+diagnose() { tail -n 5 "$TMP"/*.out; }
 condition() { # KIND NAME TYPE STATUS REASON
 	[[ $(k get "$1" "$2" -o "jsonpath={.status.conditions[?(@.type=='$3')].status} {.status.conditions[?(@.type=='$3')].reason}") == "$4 $5" ]]
 }

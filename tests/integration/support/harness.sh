@@ -5,6 +5,8 @@
 # once, and leaves nothing behind however it ends.
 
 REPO=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../../..")
+# shellcheck source=tests/poll.sh
+. "$REPO/tests/poll.sh"
 HARNESS=$(basename "$0")
 DIR=
 PIDS=()
@@ -58,16 +60,10 @@ keep() {
 
 # wait_until SECONDS WHAT LOG CMD…: polls until CMD succeeds; shows the log and gives up otherwise.
 wait_until() {
-	local deadline=$((SECONDS + $1)) what=$2 log=$DIR/$3
-	shift 3
-	until "$@" >/dev/null 2>&1; do
-		if ((SECONDS >= deadline)); then
-			tail -n 20 "$log" >&2
-			echo "$HARNESS: $what did not come up in time" >&2
-			exit 1
-		fi
-		sleep 0.05
-	done
+	poll "$1" /dev/null "${@:4}" && return
+	tail -n 20 "$DIR/$3" >&2
+	echo "$HARNESS: $2 did not come up in time" >&2
+	exit 1
 }
 
 clean_up() {

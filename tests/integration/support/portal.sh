@@ -10,14 +10,6 @@ free_port() {
 	until port=$((15000 + RANDOM % 17000)) && [[ -z $(ss -Htan "sport = :$port") ]]; do :; done
 	echo "$port"
 }
-# eventually CMD…: within 60 s.
-eventually() {
-	local end=$((SECONDS + 60))
-	until "$@" >/dev/null 2>&1; do
-		((SECONDS < end)) || { echo "never: $*"; "$@"; return 1; }
-		sleep 0.05
-	done
-}
 
 {
 	k apply -f deploy/crds/ && k wait --for=condition=Established --timeout=120s crd/portalapis.wso2.com crd/portalapplications.wso2.com

@@ -20,15 +20,6 @@ start() {
 	shift
 	setpriv --pdeathsig KILL -- "$@" >"$TMP/$log.log" 2>&1 &
 }
-# eventually CMD…: within $PATIENCE s.
-PATIENCE=120
-eventually() {
-	local end=$((SECONDS + PATIENCE))
-	until "$@" >/dev/null 2>&1; do
-		((SECONDS < end)) || { echo "never: $*"; "$@"; return 1; }
-		sleep 0.1
-	done
-}
 condition() { # KIND NAME TYPE STATUS REASON [NAMESPACE]
 	[[ $(k get "$1" "$2" -n "${6:-default}" -o "jsonpath={.status.conditions[?(@.type=='$3')].status} {.status.conditions[?(@.type=='$3')].reason}") == "$4 $5" ]]
 }

@@ -16,6 +16,8 @@ TMP=$(mktemp -d)
 trap 'rm -rf "$TMP"' EXIT
 export HOME=$TMP KUBECACHEDIR=$TMP/kubectl-cache
 unset XDG_CONFIG_HOME
+# shellcheck source=tests/poll.sh
+. tests/poll.sh
 
 # AddressSanitizer reserves terabytes and keeps freed memory, so bounds of memory hold only without it.
 is_sanitized() { [[ ${APICTL:-} == */san-* ]]; }
@@ -49,6 +51,17 @@ fails() {
 		echo "succeeded, but should not: $*"
 		return 1
 	fi
+}
+
+# eventually CMD…: CMD succeeds within $PATIENCE seconds. A script may define diagnose, which then prints more.
+PATIENCE=120
+diagnose() { :; }
+eventually() {
+	poll "$PATIENCE" /dev/null "$@" && return
+	echo "never: $*"
+	"$@" || true
+	diagnose
+	return 1
 }
 
 same() {
