@@ -6,8 +6,11 @@ integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN)
 .PHONY: integration $(integration_c) $(integration_sh)
 integration: $(integration_sh) $(integration_c) ## tests against a real API server and message bus (T=text: as for unit)
 	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
+$B/tests/integration/lib/kube/%: servers := apiserver
+$B/tests/integration/lib/bus/%: servers := nats
+$B/tests/integration/watcher/%: servers := apiserver nats
 $(integration_c): $B/%.log: $B/tests/integration-tests
-	@tools/check.sh $@ tests/integration/support/with-apiserver.sh tests/integration/support/with-nats.sh $< $* $T
+	@tools/check.sh $@ $(servers:%=tests/integration/support/with-%.sh) $< $* $T
 $(integration_sh): $B/%.log: services $B/bin/apictl
 	@tools/check.sh $@ env APICTL=$B/bin/apictl $*
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
