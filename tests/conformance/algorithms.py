@@ -1,5 +1,6 @@
 """Keys of every kind that tokens may be signed with, and such tokens."""
 import base64
+import functools
 import json
 import subprocess
 
@@ -33,6 +34,7 @@ def make_keys(folder):
     return keys
 
 
+@functools.cache
 def public(key):
     return openssl("pkey", "-in", key, "-pubout").decode()
 

@@ -7,6 +7,7 @@ complained, when a line of the log is not JSON, or when a secret is in it.
 """
 import json
 import multiprocessing
+import os
 import re
 import shutil
 import signal
@@ -146,14 +147,19 @@ def name_matches(pattern, name):
     return re.search(pattern.replace("_", " "), name.replace("_", " "))
 
 
+def names_of(unit):
+    if unit is CASES:
+        return [name for path in (HERE / "cases").glob("*.case") for name, _ in read_cases(path)]
+    return [f.__name__ for f in unit.STORIES]
+
+
 def names_matching(pattern):
-    cases = [name for path in (HERE / "cases").glob("*.case") for name, _ in read_cases(path)]
-    functions = [f.__name__ for i in units_for(pattern) if UNITS[i] is not CASES for f in UNITS[i].STORIES]
-    return [name for name in cases + functions if name_matches(pattern, name)]
+    return [name for i in units_for(pattern) for name in names_of(UNITS[i]) if name_matches(pattern, name)]
 
 
 def units_for(pattern):
-    return [i for i, unit in enumerate(UNITS) if ON_REQUEST.get(unit, "") in pattern]
+    return [i for i, unit in enumerate(UNITS)
+            if ON_REQUEST.get(unit, "") in pattern and any(name_matches(pattern, name) for name in names_of(unit))]
 
 
 def play_cases(report, gateway, tokens, pattern):
@@ -172,12 +178,12 @@ def tell(report, world, gateway, functions, pattern):
     for function in functions:
         name = function.__name__.replace("_", " ")
         if name_matches(pattern, name):
-            since = time.monotonic()
+            since, cpu = time.monotonic(), sum(os.times()[:4])
             own = report.attempt(name, lambda function=function: function(world, gateway))
             if own:
                 report.attempt(name + AFTERWARDS, lambda own=own: look_back(own, world.tokens))
             if (took := time.monotonic() - since) >= LONG:
-                print(f"# {name}: {took:.0f}s", flush=True)
+                print(f"# {name}: {took:.0f}s, CPU {sum(os.times()[:4]) - cpu:.1f}s", flush=True)
 
 
 def play_on(report, world, pattern, todo):
@@ -207,15 +213,17 @@ def lane(build, pattern, todo, reports):
 def play_all(build, pattern):
     """How many passed, what failed, and where its logs are."""
     todo, reports = multiprocessing.SimpleQueue(), multiprocessing.SimpleQueue()
-    for i in units_for(pattern) + [None] * LANES:
+    units = units_for(pattern)
+    lanes = min(LANES, len(units))
+    for i in units + [None] * lanes:
         todo.put(i)
-    players = [multiprocessing.Process(target=lane, args=(build, pattern, todo, reports)) for _ in range(LANES)]
+    players = [multiprocessing.Process(target=lane, args=(build, pattern, todo, reports)) for _ in range(lanes)]
     for p in players:
         p.start()
     for p in players:
         p.join()
     ended = [reports.get() for p in players if p.exitcode == 0]
-    failed = [name for _, names, _ in ended for name in names] + [LANE_DIED] * (LANES - len(ended))
+    failed = [name for _, names, _ in ended for name in names] + [LANE_DIED] * (lanes - len(ended))
     return sum(passed for passed, _, _ in ended), failed, [folder for _, names, folder in ended if names]
 
 

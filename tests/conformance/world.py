@@ -1,6 +1,7 @@
 """Keys, tokens, certificates and a running gateway: what the conformance tests stand on."""
 import base64
 import contextlib
+import functools
 import hashlib
 import hmac
 import http.client
@@ -25,11 +26,11 @@ CLAIMS = {"iss": "https://issuer.test/token", "aud": "http://gateway.test", "sub
 
 
 def wait(what, done, seconds=PATIENCE):
-    end = time.monotonic() + seconds
+    since = time.monotonic()
     while not (value := done()):
-        if time.monotonic() > end:
+        if (waited := time.monotonic() - since) > seconds:
             raise AssertionError(f"timed out waiting for {what}")
-        time.sleep(0.01)
+        time.sleep(min(0.1, max(0.01, waited / 20)))
     return value
 
 
@@ -217,6 +218,7 @@ CREDENTIALS = {
 } | {name: key_manager() for name in ("km", "pinned", "untrusted", "wrong-name", "plain", "refused", "soap", "soap-untrusted", "soap-refused")}
 
 
+@functools.cache
 def credentials_of(folder):
     """By the name of the Security: what a gateway of the suite's contract has mounted."""
     pinned = openssl("x509", "-in", folder / "untrusted.crt", "-noout", "-pubkey").decode()
