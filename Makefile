@@ -169,17 +169,19 @@ golden-update: $B/tests/unit-tests ## write what they and the toolkit make of it
 include tests/tests.mk
 
 # ---- rules that programs check ----
-ifneq ($(filter check%,$(MAKECMDGOALS)),)
+ifneq ($(filter lint check%,$(MAKECMDGOALS)),)
 include tools/rules.mk
 endif
 
 # ---- what people call ----
-.PHONY: check check-rules test try try-stop demo up down
+.PHONY: check lint sanitize test try try-stop demo up down
 check: all $(UNIT_LOGS) $(GOLDEN_LOGS) $(RULE_LOGS) ## what to run every few minutes: unit and golden tests, rules, linters; only for what changed
 	$(Q)$(no_history) awk -f tools/count.awk $(filter %.log,$^)
-check-rules: $(RULE_LOGS) ## rules and linters alone
-	$(Q)$(no_history) awk -f tools/count.awk -v all=1 $^
-test: ## what every change must pass: all of check, real servers, sanitizers, a cluster (FULL=part: see HACKING.md)
+lint: $(RULE_LOGS) ## rules and linters alone
+	$(Q)$(no_history) awk -f tools/count.awk $^
+sanitize: ## unit and golden tests with AddressSanitizer and UndefinedBehaviorSanitizer
+	$(Q)$(MAKE) --no-print-directory SAN=address,undefined unit golden
+test: ## unit and golden tests, the simulation, real servers, a cluster (FULL=part: see HACKING.md)
 	$(Q)tests/run.sh
 try: ## a first look without a cluster: the gateway with a sample API on this machine (API=FOLDER: with your manifests)
 	$(Q)B=$B deploy/try.sh

@@ -7,7 +7,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak mcp flux keda release images debian13 sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
-'') parts=(every-change) STAGES=12 ;;
+'') parts=(every-change) STAGES=10 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
 *)
 	parts=("$FULL")
@@ -38,8 +38,6 @@ cluster_start() {
 
 every_change_run() {
 	stage "unit and golden tests" "${make[@]}" -j2 unit golden
-	stage "rules and linters" "${make[@]}" -j2 check-rules
-	stage "sanitizers: unit and golden tests" "${sanitized[@]}" -j2 unit golden
 	stage "simulation" "${make[@]}" -j2 sim SEEDS=1000
 	cluster_start
 	# Scenarios wait for pods and builds most of the time: what needs no cluster runs beside them.
