@@ -203,7 +203,7 @@ export ARCHITECTURES
 dist: dist-images ## the archive of images, the Helm chart, and apictl as one file, in build/dist
 	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/apictl.sh $$arch $(DIST) || exit; done
 dist-images:
-	$(Q)deploy/dist/tools.sh && deploy/local/counterparts.sh helm
+	$(Q)deploy/local/preflight.sh packages && deploy/dist/tools.sh && deploy/local/counterparts.sh helm
 	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/debian.sh $$arch && \
 		deploy/dist/compile.sh $$arch services gateway build/$$arch/release/bin/apictl || exit; done
 	$(Q)deploy/dist/images.sh $(DIST)

@@ -13,6 +13,7 @@ CLUSTER=${CLUSTER:-local}
 
 case $CLUSTER in
 local)
+	deploy/local/preflight.sh cluster
 	# shellcheck source=deploy/local/env.sh
 	. "$HERE/local/env.sh"
 	export KUBECONFIG=$ADMIN_CONF KUBECTL=$TOOLS_BIN/kubectl

@@ -15,6 +15,7 @@ case ${FULL:-} in
 	;;
 esac
 
+deploy/local/preflight.sh cluster
 STAGE_LOGS=$PWD/build/logs/test
 rm -rf "$STAGE_LOGS"
 # shellcheck source=deploy/stage.sh

@@ -43,6 +43,12 @@ MAX_NODES=3
 node_ip() { echo "172.30.0.$((10 + $1))"; }
 pod_subnet() { echo "10.244.$1.0/24"; }
 
+# No proxy can reach these. Python does not read ranges, so the addresses that it calls are named, too.
+no_proxy=${no_proxy:-${NO_PROXY:-}}
+[[ $no_proxy == '*' || $no_proxy == *$LB_NET* ]] ||
+	no_proxy+=${no_proxy:+,}localhost,127.0.0.1,$HOST_IP,$(node_ip 1),$HOST_NET,$LB_NET,$POD_NET,$SERVICE_NET
+export no_proxy NO_PROXY=$no_proxy
+
 API_SERVER=https://$HOST_IP:6443
 ETCD=https://$HOST_IP:2379
 LOCAL_REGISTRY=$HOST_IP:5000 # plain http, no password

@@ -17,7 +17,7 @@ NODES=${NODES:-1}
 
 check_machine() {
 	local program
-	((EUID == 0)) || die "needs root: namespaces, mounts, routes"
+	"$LOCAL/preflight.sh" cluster
 	[[ $NODES == [1-$MAX_NODES] ]] || die "NODES must be 1..$MAX_NODES, not $NODES"
 	for program in containerd runc docker-registry buildah iptables conntrack ip nsenter unshare openssl curl jq go; do
 		command -v "$program" >/dev/null || die "$program is missing; deploy/local/apt.sh installs what is needed"
@@ -52,10 +52,7 @@ make_bridge() {
 	ip link add "$BRIDGE" type bridge
 	ip addr add "$HOST_IP/24" dev "$BRIDGE"
 	ip link set "$BRIDGE" up
-	# On a host that forwards nothing by default (as with Docker), nodes could not reach each other over the bridge.
-	if iptables -w -S FORWARD 2>/dev/null | grep >/dev/null -xF -- '-P FORWARD DROP'; then
-		iptables -w -I FORWARD -i "$BRIDGE" -o "$BRIDGE" -j ACCEPT
-	fi
+	firewall_open
 }
 
 # The host has no kube-proxy: it sends what is for a Service to node1, which has one.

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
 # Removes from the machine whatever a cluster leaves behind, whether it was stopped in order or killed.
+# shellcheck source=lib/firewall.sh
+. "$LOCAL/lib/firewall.sh"
 
 kernel_settings=(kernel.panic kernel.panic_on_oops vm.overcommit_memory vm.panic_on_oom kernel.keys.root_maxkeys kernel.keys.root_maxbytes)
 
@@ -49,8 +51,7 @@ sweep_network() {
 	# iproute2 keeps the folder mounted on itself; it is in use as long as anyone has a namespace in it.
 	[[ -n $(ls -A /run/netns 2>/dev/null) ]] || umount /run/netns 2>/dev/null || true
 	ip link delete "$BRIDGE" 2>/dev/null || true
-	# Only when it was needed (see up.sh) is there a rule.
-	while iptables -w -D FORWARD -i "$BRIDGE" -o "$BRIDGE" -j ACCEPT 2>/dev/null; do :; done
+	firewall_restore
 }
 
 sweep() {
