@@ -4,10 +4,15 @@ on:
   push:
     tags: ["v*"]
 permissions:
-  contents: write
-  packages: write
+  contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/test.yaml
   release:
+    needs: test
+    permissions:
+      contents: write
+      packages: write
     runs-on: ubuntu-24.04
     container:
       image: debian:13

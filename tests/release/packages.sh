@@ -81,8 +81,8 @@ test_apictl_and_the_chart_have_lists() {
 	same "$(cut -d' ' -f2 build/dist/apim-images/digests.yaml | sort)" "$(jq -r '.packages[1:][].versionInfo' "$out/apim-operator-$version.spdx.json" | sort)"
 }
 
-test_the_workflow_passes_actionlint() {
-	actionlint .github/workflows/release.yaml
+test_the_workflows_pass_actionlint() {
+	actionlint .github/workflows/*.yaml
 }
 
 printf '%s\n' 'version: 0.1' 'log: {level: error}' "storage: {filesystem: {rootdirectory: $TMP/registry}}" "http: {addr: '${registry%/*}'}" >"$TMP/registry.yml"
