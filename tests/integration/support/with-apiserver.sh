@@ -22,6 +22,8 @@ for needed in openssl curl ss setpriv; do
 	command -v "$needed" >/dev/null || skip "$needed is missing"
 done
 begin
+# For the servers and for kubectl: with less garbage collection, they take less processor time and a third more memory.
+export GOGC=400
 
 new_key() { openssl ecparam -name prime256v1 -genkey -noout -out "$DIR/$1.key"; }
 
