@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""reference.py: fails if a table of the code has a name that the tables of its reference page lack."""
+"""reference.py: fails if a table of the code has a name that the tables of its reference page lack,
+or if the manual names packages of another version."""
 
 import re
 import sys
@@ -31,8 +32,19 @@ def table_errors(source: str, pattern: str, pages: list[str]) -> list[str]:
     return [f"{source}: {name} is not in {' or '.join(map(str, paths))}: add it to a table" for name in sorted(names - listed)]
 
 
+def version_errors() -> list[str]:
+    """The manual's commands name packages and images, which have the version of lib/base/version.h."""
+    version = re.findall(r'APIM_VERSION "(.*)"', Path("lib/base/version.h").read_text(encoding="utf-8"))[0]
+    pattern = r"(?:apim-(?:operator|images)-|/apim/\w+:)(\d+\.\d+\.\d+)"
+    return [
+        f"{page}: names version {found}: write {version}"
+        for page in sorted(Path("docs").rglob("*.md"))
+        for found in set(re.findall(pattern, page.read_text(encoding="utf-8"))) - {version}
+    ]
+
+
 def main() -> int:
-    errors = [error for table in TABLES for error in table_errors(*table)]
+    errors = [error for table in TABLES for error in table_errors(*table)] + version_errors()
     for error in errors:
         print(error, file=sys.stderr)
     return 1 if errors else 0

@@ -1,9 +1,7 @@
-/* The version of everything that is built here, stamped by the Makefile. */
+/* The version of all programs, images and packages. Scripts read it with deploy/dist/version.sh. */
 #ifndef LIB_BASE_VERSION_H
 #define LIB_BASE_VERSION_H
 
-#ifndef APIM_VERSION
-#define APIM_VERSION "0.1.0"
-#endif
+#define APIM_VERSION "0.2.0"
 
 #endif

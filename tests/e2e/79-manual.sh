@@ -23,7 +23,7 @@ cd "$TMP/work"
 # split_page PAGE FOLDER: writes the blocks to FOLDER/LINE.sh, and their expected output to FOLDER/LINE.text.
 split_page() {
 	mkdir -p "$2"
-	sed "s|registry.example/apim/products:0.1.0|$products|" "$TREE/docs/$1" | awk -v folder="$2" '
+	sed "s|registry.example/apim/products:[0-9.]*|$products|" "$TREE/docs/$1" | awk -v folder="$2" '
 		/^```sh$/ { block = sprintf("%s/%03d", folder, NR); file = block ".sh"; next }
 		/^```text$/ { file = block ".text"; next }
 		/^```/ { file = "" }

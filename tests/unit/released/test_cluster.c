@@ -1,5 +1,5 @@
 /* What a released operator left in a cluster and on the bus: the present operator takes over
- * without a build or a rollout, finishes a build that was running, reads each message, and tells
+ * with one rollout of each API, finishes a build that was running, reads each message, and tells
  * scripts and subscribers the same.
  *
  * Both operators run in the simulation of tests/sim, without trouble. tests/released/<version> has
@@ -102,14 +102,14 @@ static const struct json *spec_without_behavior(struct arena *a, const struct js
 	return spec;
 }
 
-/* Images of format 1 hold a contract, and later ones hold documents (ADR 48). Each API of format 1
- * is therefore built and rolled out once. */
-static size_t rollouts_expected(void)
+/* The input of a build, and a certificate whose key the recording leaves out. */
+static bool secret_is_rewritten(const char *name)
 {
-	return str_starts(recording.version, "1-") ? 1 : 0;
+	return str_ends(name, "-mgw-conf") || str_ends(name, ".mgw-tls");
 }
 
-/* Each API is reached as before, and lets in the same callers. */
+/* Each API is reached as before, and lets in the same callers. An image names the operator's
+ * version, so each is built and rolled out once. */
 static void gateways_are_taken_over(struct sim *s, const struct json *file)
 {
 	json_foreach (item, json_get(file, "objects")) {
@@ -118,14 +118,15 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 		const struct json *is = store_get(&s->store, ref);
 
 		if (ref.kind == KIND_API)
-			assert_int_equal(rollouts(s, ref.name), rollouts_expected());
-		if (ref.kind == KIND_SERVICE || ref.kind == KIND_HPA)
-			is_the_same(s, ref, "spec", json_get(was, "spec"),
+			assert_int_equal(rollouts(s, ref.name), 1);
+		if (ref.kind == KIND_SERVICE || ref.kind == KIND_HPA || ref.kind == KIND_INGRESS ||
+			ref.kind == KIND_HTTP_ROUTE || ref.kind == KIND_BACKEND_TLS_POLICY)
+			is_the_same(s, ref, "spec", spec_without_behavior(s->arena, was),
 				spec_without_behavior(s->arena, is));
-		if (ref.kind == KIND_SECRET)
+		if (ref.kind == KIND_SECRET && !secret_is_rewritten(ref.name))
 			is_the_same(s, ref, "data", json_get(was, "data"), json_get(is, "data"));
 	}
-	assert_true(builds(s) <= rollouts_expected() * s->store.slots[KIND_API].n);
+	assert_true(builds(s) <= s->store.slots[KIND_API].n);
 }
 
 /* ---- what scripts and subscribers are told ---- */
@@ -271,11 +272,21 @@ static void nothing_differs_from_what_statuses_record(void **state)
 				json_get_str(json_get(m, "wake"), "cause"));
 }
 
+/* Loads the settled cluster for a release, which brings images of its own. */
+static const struct json *cluster_upgrade(struct sim *s)
+{
+	for (size_t i = 0; i < s->n_processes; i++)
+		s->processes[i]->rt.env = json_format(s->arena,
+			"{'TOOLKIT_IMAGE':'toolkit:2','RUNTIME_IMAGE':'gateway:2','KANIKO_IMAGE':'kaniko:2',"
+			"'BUILD_PARALLELISM':'2'}");
+	return recording_load_cluster(s, "settled.json");
+}
+
 static void no_api_owns_its_documents_any_more(void **state)
 {
 	struct sim *s = *state;
 
-	(void)recording_load_cluster(s, "settled.json");
+	(void)cluster_upgrade(s);
 	recording_run_for(s, SETTLE_US);
 	gateways_are_taken_over(s, recording_read(s->arena, "settled.json"));
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_CONFIG_MAP])
@@ -284,19 +295,12 @@ static void no_api_owns_its_documents_any_more(void **state)
 			fail_msg("%s has an owner", ref_text(s->arena, x->ref));
 }
 
-/* A release brings images of its own: every gateway is built with them once, and rolled out. */
 static void gateways_get_the_images_of_the_release(void **state)
 {
 	struct sim *s = *state;
-	const struct json *file;
-	size_t before;
+	const struct json *file = cluster_upgrade(s);
+	const size_t before = s->images.n;
 
-	for (size_t i = 0; i < s->n_processes; i++)
-		s->processes[i]->rt.env = json_format(s->arena,
-			"{'TOOLKIT_IMAGE':'toolkit:2','RUNTIME_IMAGE':'gateway:2','KANIKO_IMAGE':'kaniko:2',"
-			"'BUILD_PARALLELISM':'2'}");
-	file = recording_load_cluster(s, "settled.json");
-	before = s->images.n;
 	recording_run_for(s, SETTLE_US);
 	all_are_ready(s);
 	assert_int_equal(s->images.n, 2 * before);
@@ -334,17 +338,17 @@ static void the_portal_replaces_each_gateway_once(void **state)
 	struct err err;
 	size_t built;
 
-	(void)recording_load_cluster(s, "settled.json");
+	(void)cluster_upgrade(s);
 	recording_run_for(s, SETTLE_US);
-	each_is_replaced(s, rollouts_expected());
+	each_is_replaced(s, 1);
 	built = builds(s);
 	user_put_all(s, announcement);
 	recording_run_for(s, SETTLE_US);
-	each_is_replaced(s, rollouts_expected() + 1);
+	each_is_replaced(s, 2);
 	assert_true(k.remove(k.self, s->arena, (struct ref){ KIND_CONFIG_MAP, SYSTEM_NS, "portal" },
 		NULL, &err));
 	recording_run_for(s, SETTLE_US);
-	each_is_replaced(s, rollouts_expected() + 2);
+	each_is_replaced(s, 3);
 	assert_int_equal(builds(s), built);
 }
 
