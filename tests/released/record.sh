@@ -29,11 +29,15 @@ for contract in tests/golden/toolkit/*/contract.json; do
 done
 
 RECORD=$name $B/tests/unit-tests tests/unit/released/test_cluster.c
+# Private keys stay out of the repository: the operator issues the gateways' certificates again.
+sed -i -E 's/,"tls\.(crt|key)":"[^"]*"//g' "tests/released/$name"/{building,settled}.json
 # The samples' contracts and images, from what api-svc gave to their builds and pods.
 cluster=tests/released/$name/settled.json
 for api in $(jq -r '.objects[].object | select(.kind == "API").metadata.name' "$cluster"); do
 	mkdir "$tmp/sample-$api"
-	jq -r --arg name "$api-swagger-mgw" '.objects[].object | select(.metadata.name == $name).data[]' "$cluster" >"$tmp/sample-$api/swagger.json"
+	jq -r --arg name "$api-dockerfile" '[.objects[].object] |
+		(.[].metadata | select(.name == $name).annotations."apim.wso2.com/build" | fromjson.definitions[0]) as $copy |
+		.[] | select(.metadata.name == $copy).data[]' "$cluster" >"$tmp/sample-$api/swagger.json"
 	jq -r --arg name "$api-mgw-conf" '.objects[].object | select(.metadata.name == $name).data[] | @base64d' "$cluster" >"$tmp/$api.conf"
 	compile "sample-$api" "$tmp/sample-$api" "$tmp/$api.conf"
 	$B/bin/toolkit bundle --swagger "$tmp/sample-$api" --conf "$tmp/$api.conf" --out "$tmp/out" >/dev/null

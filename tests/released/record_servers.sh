@@ -43,6 +43,12 @@ apiVersion: wso2.com/v1alpha1
 kind: PortalAPI
 metadata: {name: store, namespace: default}
 spec: {title: Store, version: v1, context: /store, state: PUBLISHED, api: store, operations: [{method: GET, path: /products}]}
+---
+apiVersion: wso2.com/v1alpha1
+kind: PortalAPI
+metadata: {name: orders, namespace: default}
+spec: {title: Orders, version: v1, context: /orders, state: PUBLISHED, api: orders, operations: [{method: GET, path: /orders}],
+  plans: [{name: starter, limit: {count: 1000, seconds: 86400}}, {name: Gold, approval: true, limit: {count: 5000, seconds: 60}}]}
 END
 
 # ---- a subscriber of events ----
@@ -61,7 +67,8 @@ json=(-H 'Content-Type: application/json')
 program=$(ask POST /client-registration/v0.17/register -u "bob:$personal" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
 rest=$(ask POST /oauth2/token -u "$program" -d grant_type=password -d username=bob -d "password=$personal" -d scope=apim:subscribe | jq -er .access_token)
 store() { ask POST "/api/am/store/v1/$1" -H "Authorization: Bearer $rest" "${json[@]}" -d "$2"; }
-api=$(ask GET /api/am/store/v1/apis -H "Authorization: Bearer $rest" | jq -er '.list[0].id')
+api_id() { ask GET /api/am/store/v1/apis -H "Authorization: Bearer $rest" | jq -er --arg name "$1" '.list[] | select(.name == $name).id'; }
+api=$(api_id Store)
 
 # application NAME TOKEN_TYPE: sets $application and $client.
 application() {
@@ -82,6 +89,13 @@ valid=$(token) revoked=$(token)
 ask POST /oauth2/revoke -u "$client" -d "token=$revoked"
 api_key >/dev/null
 store "applications/$application/api-keys/PRODUCTION/revoke" '{"apikey": "'"$(api_key)"'"}'
+
+# ---- a team's application, which has a plan and has asked for another ----
+
+orders=$(api_id Orders)
+shared=$(store applications '{"name": "shared", "owner": "group:sales", "contact": "sales@example.com"}' | jq -er .applicationId)
+subscription=$(store subscriptions '{"applicationId": "'"$shared"'", "apiId": "'"$orders"'", "throttlingPolicy": "starter"}' | jq -er .subscriptionId)
+ask PUT "/api/am/store/v1/subscriptions/$subscription" -H "Authorization: Bearer $rest" "${json[@]}" -d '{"throttlingPolicy": "Gold"}' | jq -e .subscriptionId
 
 # ---- usage ----
 
@@ -118,6 +132,9 @@ dialogs() {
 	for path in apis applications "applications/$application" "applications/$application/keys" "subscriptions?applicationId=$application"; do
 		dialog "the store's $path" fromjson GET "/api/am/store/v1/$path" "Bearer $rest"
 	done
+	dialog "a team's application" fromjson GET "/api/am/store/v1/applications/$shared" "Bearer $rest"
+	dialog "its plan, and the requested one" fromjson GET "/api/am/store/v1/subscriptions?applicationId=$shared" "Bearer $rest"
+	dialog "an API's plans" 'fromjson | {plans}' GET "/api/portal/v1/apis/$orders" "Bearer $rest"
 	dialog "usage" fromjson GET "$usage" "Bearer $rest"
 	dialog "the list for gateways" . GET /gateway/live ""
 	dialog "a valid token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$valid"
@@ -128,10 +145,12 @@ dialogs() {
 }
 
 # Private keys stay out of the repository: the test makes new ones, and signs the recorded claims again.
+# The portal lists applications in the order in which it has learned of them.
 objects() {
 	{ k get portalapis,portalapplications --all-namespaces -o json && k get configmaps,secrets -n wso2 -o json; } | jq -s '[.[].items[] |
 		del(.metadata.managedFields, .metadata.annotations."kubectl.kubernetes.io/last-applied-configuration") |
-		select(.type != "kubernetes.io/tls") | if .data then .data |= with_entries(select(.key | test("\\.(pem|key)$") | not)) else . end]'
+		select(.type != "kubernetes.io/tls") | if .data then .data |= with_entries(select(.key | test("\\.(pem|key)$") | not)) else . end] |
+		sort_by(.metadata.resourceVersion | tonumber)'
 }
 jq -n --arg url "$portal" --argjson objects "$(objects)" --argjson totals "$(totals)" --argjson dialogs "$(dialogs | jq -s .)" \
 	'{now: (now | floor), $url, $objects, $totals, $dialogs}' >"$out/portal.json"

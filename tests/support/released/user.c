@@ -146,4 +146,5 @@ void user_put_samples(struct sim *s)
 	add_api(s, "store-sidecar", "scenario-8/swagger.yaml");
 	add_api(s, "petstore-key", "scenario-19/swagger.yaml");
 	user_put_all(s, applied);
+	user_put_all(s, test_file(s->arena, "tests/released/fields.yaml", NULL));
 }
