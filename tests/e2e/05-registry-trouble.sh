@@ -29,8 +29,7 @@ document refused '!/products' | give refused-swagger
 api refused
 within 30 "wrong credentials: Built is False, naming registry and Secret" is refused Built "False RegistryDenied:*$AUTH_REGISTRY*docker-secret*"
 echo "# $(condition refused Built)"
-discreet() { ! condition refused Built | grep wrong-word; }
-now "the password is not in it" discreet
+now "the password is not in it" lacks wrong-word k get api refused -o json
 same "no Job" "" "$(jobs_of refused)"
 credentials builder open-sesame
 within 120 "corrected, the API becomes ready by itself" ready refused

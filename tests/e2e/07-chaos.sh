@@ -66,5 +66,6 @@ now "the Jobs were watched to the end" kill -0 "$watching"
 now "services were killed" test "$(wc -l <"$TMP/killed")" -ge "$runs"
 jq -r 'select(.type == "ADDED") | .object.metadata | "\(.labels["apim.wso2.com/input-hash"]) \(.uid)"' "$TMP/jobs" | sort -u >"$TMP/unique"
 echo "# Jobs: $(wc -l <"$TMP/unique"), hashes: $(cut -d' ' -f1 "$TMP/unique" | sort -u | wc -l)"
+now "the watch saw Jobs" test -s "$TMP/unique"
 same "at most one Job per input hash" "" "$(cut -d' ' -f1 "$TMP/unique" | sort | uniq -d)"
 within 120 "the operator is whole again" operator_ready

@@ -34,7 +34,7 @@ now "in the order in which it happened" test "$(first_line build.started)" -lt "
 cloud_event() { grep -i 'ce-specversion: 1.0' "$TMP/events" && grep -i 'ce-type: com.wso2.apim.build.image-ready' "$TMP/events" && grep -i "ce-subject: $NS/seen" "$TMP/events"; }
 now "as CloudEvents" cloud_event
 
-observed() { k get api seen -o json | jq -e '.metadata.generation == .status.observedGeneration and all(.status.conditions[]; .observedGeneration == .observedGeneration)'; }
+observed() { k get api seen -o json | jq -e '[.metadata.generation] == ([.status, .status.conditions[] | .observedGeneration] | unique)'; }
 now "status says which generation it is about" observed
 now "status names the image by digest" eval 'digest seen | grep -E "^sha256:[0-9a-f]{64}$"'
 depends() { k get api seen -o json | jq -e '[.status.dependencies[] | select(.kind == "ConfigMap" and .name == "seen-swagger")] | length == 1'; }

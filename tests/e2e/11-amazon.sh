@@ -53,6 +53,5 @@ image_ref() { k get api amazon -o jsonpath='{.status.image.ref}'; }
 now "all gateways share a repository, and the tag says whose it is" grep -q "^$AUTH_REGISTRY/gateways:$NS.amazon-1.0.0-" < <(image_ref)
 token() { k get secret docker-registry-credentials -o jsonpath='{.data.\.dockerconfigjson}' | base64 -d | jq -r '.auths[].auth' | base64 -d; }
 same "the namespace has a token" AWS:123456789012-auth-token "$(token)"
-seen() { k get secret,configmap,job,pod -o json | jq -r '.. | strings, (strings | @base64d? // empty)' | grep -F "$(part SecretAccessKey)"; }
-hidden() { ! seen; }
-now "the key is nowhere in it" hidden
+seen() { k get secret,configmap,job,pod -o json | jq -r '.. | strings, (strings | @base64d? // empty)'; }
+now "the key is nowhere in it" lacks "$(part SecretAccessKey | sed 's/+/[+]/g')" seen

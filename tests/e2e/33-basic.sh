@@ -14,9 +14,8 @@ now "a user whose Secret has its hash" by 200 'keeper:of pets'
 now "nobody else: 401, 900911" fault 401 900911 petstore-basic /petstorebasic/v1/pet/55 -u admin:wrong
 now "a token is no user: 401, 900917" fault 401 900917 petstore-basic /petstorebasic/v1/pet/55 -H "Authorization: Bearer $TOKEN"
 now "nothing at all: 401, 900902" fault 401 900902 petstore-basic /petstorebasic/v1/pet/55
-in_contract() { k get configmap,deployment -o json | grep >/dev/null 'of pets\|8c6976e5b5410415bde908bd4dee15dfb167a9c873fc4bb8a81f6f2ab448a918'; }
-leaked() { ! in_contract; }
-now "no ConfigMap or Deployment holds a password or its hash" leaked
+now "no ConfigMap or Deployment holds a password or its hash" \
+	lacks 'of pets|8c6976e5b5410415bde908bd4dee15dfb167a9c873fc4bb8a81f6f2ab448a918' k get configmap,deployment -o json
 
 under_load petstore-basic /petstorebasic/v1/pet/55 --rate=4 --header="Authorization: Basic $(printf 'keeper:of pets' | base64)"
 before="$(digest petstore-basic) $(pods_of petstore-basic) $(jobs_of petstore-basic) $(rollout_of petstore-basic)"

@@ -28,7 +28,7 @@ within 60 "another image reaches every pod" runs "$(again "$(image samples)")"
 within 60 "and is rolled out" ready inventory-sc
 same "without a build" "$jobs" "$(jobs_of inventory-sc)"
 same "and with the gateway's image as it was" "$image_first" "$(digest inventory-sc)"
-ended() { ! k get pods -l app=inventory-sc --no-headers | grep >/dev/null Terminating; }
+ended() { lacks Terminating k get pods -l app=inventory-sc --no-headers; }
 within 90 "the old pod comes to its end" ended
 no_request_failed "no request failed"
 

@@ -39,7 +39,7 @@ now "apictl wait ends, too" documented 3,4
 same "then no old pod can answer on an open connection" 0 "$(k get pods -l app=store -o json |
 	jq '[.items[] | select(.metadata.deletionTimestamp) | .status.containerStatuses[] | select(.state.running)] | length')"
 same "pruning has kept the backend" "$before" "$(backend_is)"
-same "the former ConfigMap and its copy are gone" "" "$(k get configmaps -o name | grep -F "$former" || true)"
+now "the former ConfigMap and its copy are gone" lacks "$former" k get configmaps -o name
 
 k set env deployment/store GATEWAY_WORKERS=1 >/dev/null
 now "a variable that was added by hand is refused" grep '"reason":"DeploymentEdited"' <(apictl wait api/store -n "$NS" --timeout=120 -o json)
@@ -53,5 +53,5 @@ now "a later wait is refused, because edits are held back" grep '"state":"refuse
 echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: last}}' >"$repo/manifests.yaml"
 echo 'resources: [manifests.yaml]' >"$repo/kustomization.yaml"
 now "the API and the backend leave the manifests" documented 2
-nothing_is_left() { ! k get apim,deployments,services,hpa,jobs,configmaps -o name | grep -E 'store|products'; }
+nothing_is_left() { lacks 'store|products' k get apim,deployments,services,hpa,jobs,configmaps -o name; }
 within 90 "nothing of them is left" nothing_is_left

@@ -103,5 +103,5 @@ printf '%s\n' 'apiVersion: v1' 'kind: ConfigMap' 'metadata: {name: last}' >"$rep
 echo 'resources: [manifests.yaml]' >"$repo/kustomization.yaml"
 commit
 within 120 "Flux prunes the API and its backend" is_applied
-nothing_is_left() { k get apim,deployments,services,hpa,jobs,configmaps -o name >"$TMP/left" && ! grep -E 'store|products' "$TMP/left"; }
+nothing_is_left() { lacks 'store|products' k get apim,deployments,services,hpa,jobs,configmaps -o name; }
 within 90 "nothing of them is left" nothing_is_left

@@ -35,6 +35,8 @@ CLEANUP=() # commands, run in reverse order however the story ends
 
 k() { kubectl -n "$NS" "$@"; }
 ks() { kubectl -n "$SYSTEM" "$@"; }
+# With -e, jq 1.6 succeeds on empty input. A check that has seen nothing must fail.
+jq() { if [[ $1 == -e* ]]; then command jq "$@" | grep ''; else command jq "$@"; fi; }
 # Deletes ConfigMaps of the operator and the record of their last valid values: the defaults are back.
 unconfigure() { ks delete configmap "$@" operator-status --ignore-not-found --wait=false >/dev/null; }
 
@@ -232,7 +234,7 @@ digest() { k get api "$1" -o jsonpath='{.status.image.digest}'; }
 builds() { kubectl get "$1" -A -l "apim.wso2.com/owner-namespace=$NS${2:+,apim.wso2.com/owner=$2}" -o name | sed "s|/$NS\.|/|" | sort; }
 jobs_of() { builds jobs "$1"; }
 has_job() { [[ -n $(jobs_of "$1") ]]; }
-no_builds() { [[ -z $(builds jobs,pods "$@") ]]; }
+no_builds() { lacks . builds jobs,pods "$@"; }
 build_namespace() { ks get configmap controller-config -o jsonpath='{.data.buildNamespace}'; }
 # build_in NAMESPACE: sets buildNamespace until the story ends; "" removes it.
 build_in() {
@@ -297,8 +299,14 @@ no_request_failed() {
 	now "$1" none_of_the_load_failed
 }
 
-gone() { ! k get "$@" >/dev/null 2>&1; }
-none() { [[ -z $(k get "$@" -o name) ]]; }
+# lacks PATTERN COMMAND…: the command succeeds, and no line of its output matches. "! COMMAND | grep" also passes if it fails.
+lacks() {
+	local output
+	output=$("${@:2}") && ! grep -E -- "$1" <<<"$output"
+}
+
+gone() { lacks . k get "$@" --ignore-not-found -o name; }
+none() { lacks . k get "$@" -o name; }
 
 # events API REASON: how many times it was told.
 events() {
