@@ -10,37 +10,71 @@ STAGE_LOGS=$REPO/build/logs
 if [[ ${CLUSTER:-local} == local ]]; then
 	export STAGES=13 # nine of them in up.sh
 	stages_done=9
-	stage_cluster
+	[[ ! -w /run ]] || stage_cluster # up.sh refuses other users and systems
 	"$HERE/up.sh"
 	# shellcheck source=deploy/local/env.sh
 	. "$HERE/local/env.sh"
 	export KUBECONFIG=$ADMIN_CONF PATH=$TOOLS_BIN:$PATH
 else
 	"$HERE/up.sh"
+	kubectl() { command "${KUBECTL:-kubectl}" "$@"; }
 fi
 apictl=$REPO/build/release/bin/apictl
 token=$(tr -d '\n' <tests/data/sample-token.jwt)
 
-products() {
-	sed "s|172.30.0.1:5000/products:latest|$(sed -n 's/^products=//p' build/release/images.env)|" deploy/samples/scenario-1/products_dep.yaml |
-		kubectl apply -f -
-	kubectl rollout status --timeout=120s deployment/products-deployment
+pull_secret() { # HOST
+	jq -n --arg host "$1" '{auths: {($host): {username: env.DOCKER_PULL_USERNAME, password: env.DOCKER_PULL_PASSWORD}}} |
+		{apiVersion: "v1", kind: "Secret", metadata: {name: "products-registry"}, type: "kubernetes.io/dockerconfigjson",
+			stringData: {".dockerconfigjson": tojson}}'
 }
 
-online_store() {
-	"$apictl" set --mode k8s
-	# The portal of another cluster may be out of reach, so this namespace trusts the sample token.
-	[[ ${CLUSTER:-local} == local ]] || kubectl get security default-security-jwt >/dev/null 2>&1 ||
+products() {
+	local image edits
+	image=$(sed -n 's/^products=//p' build/release/images.env)
+	edits="s|172.30.0.1:5000/products:latest|$image|"
+	# On a cloud, a load balancer would publish the backend beside its gateway.
+	[[ ${CLUSTER:-local} == local ]] || edits+='; /type: LoadBalancer/d'
+	if [[ -n ${DOCKER_PULL_USERNAME:-} ]]; then
+		pull_secret "${image%%/*}" | kubectl apply --server-side -f -
+		edits+='; s|^\( *\)containers:|\1imagePullSecrets: [{name: products-registry}]\n&|'
+	fi
+	sed "$edits" deploy/samples/scenario-1/products_dep.yaml | kubectl apply -f -
+	kubectl rollout status --timeout=300s deployment/products-deployment
+}
+
+# The portal of another cluster may be out of reach, so this namespace trusts the sample token.
+add_by_kubectl() {
+	kubectl get security default-security-jwt >/dev/null 2>&1 ||
 		sed '/^  namespace:/d' deploy/controller-configs/default_security_cr.yaml | kubectl apply -f -
+	kubectl create configmap online-store-swagger --from-file=deploy/samples/scenario-1/products_swagger.yaml --dry-run=client -o json |
+		kubectl apply -f -
+	kubectl apply -f - <<-END
+		apiVersion: wso2.com/v1alpha1
+		kind: API
+		metadata: {name: online-store}
+		spec: {definition: {configmapName: online-store-swagger}}
+	END
+}
+
+add_by_apictl() {
+	"$apictl" set --mode k8s
 	if kubectl get api online-store >/dev/null 2>&1; then
 		"$apictl" update api -n online-store --from-file=deploy/samples/scenario-1/products_swagger.yaml
 	else
 		"$apictl" add api -n online-store --from-file=deploy/samples/scenario-1/products_swagger.yaml
 	fi
-	kubectl wait --for=condition=Ready --timeout=180s api/online-store || {
-		kubectl get api online-store -o jsonpath='{range .status.conditions[*]}{.type}={.status} {.reason}: {.message}{"\n"}{end}'
-		return 1
-	}
+}
+
+# A cloud takes minutes to create a load balancer.
+online_store() {
+	local condition
+	if [[ ${CLUSTER:-local} == local ]]; then add_by_apictl; else add_by_kubectl; fi
+	for condition in Ready Exposed; do
+		kubectl wait --for=condition=$condition --timeout=300s api/online-store || {
+			kubectl get api online-store -o jsonpath='{range .status.conditions[*]}{.type}={.status} {.reason}: {.message}{"\n"}{end}'
+			return 1
+		}
+	done
 }
 
 # What a developer does. The environment is kept here, not in the user's own configuration.
@@ -57,12 +91,12 @@ portal_token() {
 
 address() { kubectl get api online-store -o jsonpath='{.status.endpoint}'; }
 
-# A load balancer's address may need a moment to reach the node.
+# A load balancer's name and health checks may need minutes more.
 first_answer() {
-	local end=$((SECONDS + 30))
+	local end=$((SECONDS + 300))
 	until curl -sk --fail --max-time 2 -o /dev/null "https://$(address):9095/store/v1.0.0/products" -H "Authorization: Bearer $token"; do
-		((SECONDS < end)) || { curl -sk --max-time 2 "https://$(address):9095/store/v1.0.0/products" -H "Authorization: Bearer $token"; return 1; }
-		sleep 0.1
+		((SECONDS < end)) || { curl -sSk --max-time 2 "https://$(address):9095/store/v1.0.0/products" -H "Authorization: Bearer $token"; return 1; }
+		sleep 0.5
 	done
 }
 

@@ -19,12 +19,7 @@ local)
 	export KUBECONFIG=$ADMIN_CONF KUBECTL=$TOOLS_BIN/kubectl
 	export DOCKER_REGISTRY=${DOCKER_REGISTRY:-http://$REGISTRY} SAMPLE_TOKENS=${SAMPLE_TOKENS-1}
 	;;
-existing)
-	: "${KUBECONFIG:?names the cluster}" "${REGISTRY:?where images can be pushed to and pulled from}"
-	plain=
-	! curl -sf --max-time 5 -o /dev/null "http://${REGISTRY%%/*}/v2/" || plain=http://
-	export KUBECTL=${KUBECTL:-kubectl} DOCKER_REGISTRY=${DOCKER_REGISTRY:-$plain$REGISTRY} APIM_REGISTRY=$REGISTRY
-	;;
+existing) exec deploy/existing.sh ;;
 *)
 	echo "CLUSTER: \"$CLUSTER\" is neither local nor existing" >&2
 	exit 2
@@ -38,21 +33,14 @@ images_and_addons() { deploy/local/images.sh && deploy/local/addons.sh; }
 
 stage "Debian packages" deploy/local/apt.sh
 stage_begin "operator, toolkit and gateway" make --no-print-directory all
-if [[ $CLUSTER == local ]]; then
-	stage "Kubernetes, etcd, CoreDNS and NATS" deploy/local/build.sh kubernetes etcd coredns nats
-	# What follows needs little of the processors, so the other programs are built beside it.
-	stage_begin "Kaniko and add-ons" deploy/local/build.sh
-	stage "cluster" deploy/local/up.sh
-	stage "storage, DNS and NATS' image" storage_dns_nats
-else
-	stage "Kaniko and NATS" deploy/local/build.sh kaniko nats
-	stage "images of Kaniko and NATS" deploy/local/images.sh nats kaniko
-fi
+stage "Kubernetes, etcd, CoreDNS and NATS" deploy/local/build.sh kubernetes etcd coredns nats
+# What follows needs little of the processors, so the other programs are built beside it.
+stage_begin "Kaniko and add-ons" deploy/local/build.sh
+stage "cluster" deploy/local/up.sh
+stage "storage, DNS and NATS' image" storage_dns_nats
 stage_join "operator, toolkit and gateway"
 stage "images of the operator" deploy/images/build.sh "$REGISTRY"
 IMAGES=$REPO/build/release/images.env stage "CRDs, bus and operator" deploy/install.sh
-if [[ $CLUSTER == local ]]; then
-	stage_join "Kaniko and add-ons"
-	stage "Kaniko's image and add-ons" images_and_addons
-fi
+stage_join "Kaniko and add-ons"
+stage "Kaniko's image and add-ons" images_and_addons
 printf '  %-50s %5s\n' "in all" "$(minutes $((SECONDS - stages_started)))"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# build.sh REGISTRY [NAME...]: builds our images and pushes them, when their content is not there already.
+# build.sh REGISTRY [NAME...]: builds our images and pushes them to the local cluster's registry, when their content is not there already.
 #
 # A tag is the hash of an image's content, so equal content is pushed once and a changed image never hides behind an old tag.
 # Writes NAME=IMAGE@DIGEST lines to build/<variant>/images.env (B=build/release; B=build/san-address-undefined for sanitized ones).
@@ -31,11 +31,9 @@ content_hash() { # of names, modes and bytes; times do not count
 manifest_digest() { # REPOSITORY TAG
 	curl -sfI --max-time 10 -H 'Accept: application/vnd.oci.image.manifest.v1+json' \
 		-H 'Accept: application/vnd.docker.distribution.manifest.v2+json' \
-		"$scheme://${registry%%/*}/v2/$1/manifests/$2" | tr -d '\r' | awk 'tolower($1) == "docker-content-digest:" { print $2 }'
+		"http://${registry%%/*}/v2/$1/manifests/$2" | tr -d '\r' | awk 'tolower($1) == "docker-content-digest:" { print $2 }'
 }
 
-scheme=https
-! curl -sf --max-time 5 -o /dev/null "http://${registry%%/*}/v2/" || scheme=http
 path=
 [[ $registry != */* ]] || path=${registry#*/}/
 # shellcheck source=deploy/images/buildah.sh
@@ -50,7 +48,7 @@ digest_of() { # NAME: builds and pushes if need be; prints IMAGE@DIGEST
 	digest=$(manifest_digest "$path$name" "$tag" || true)
 	if [[ -z $digest ]]; then
 		"${buildah[@]}" bud -q --isolation chroot --timestamp 0 -t "$registry/$name:$tag" "$dir" >/dev/null
-		"${buildah[@]}" push -q --tls-verify="$([[ $scheme == https ]] && echo true || echo false)" "$registry/$name:$tag" >&2
+		"${buildah[@]}" push -q --tls-verify=false "$registry/$name:$tag" >&2
 		"${buildah[@]}" rmi "$registry/$name:$tag" >/dev/null
 		digest=$(manifest_digest "$path$name" "$tag")
 		echo "pushed $registry/$name:$tag" >&2
