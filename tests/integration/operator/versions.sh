@@ -24,6 +24,6 @@ for version; do
 	[[ -x $folder/kube-apiserver ]] || build_apiserver "$version" "$folder"
 	echo "# $("$folder/kube-apiserver" --version)"
 	for test in small_services builds modes; do
-		KUBEBUILDER_ASSETS=$folder "tests/integration/test_$test.sh"
+		KUBEBUILDER_ASSETS=$folder "tests/integration/operator/test_$test.sh"
 	done
 done
