@@ -39,8 +39,9 @@ cluster_start() {
 
 every_change_run() {
 	stage "unit and golden tests" "${make[@]}" -j2 unit golden
-	stage "simulation" "${make[@]}" -j2 sim SEEDS=1000
+	stage_begin "simulation" "${make[@]}" sim SEEDS=128
 	cluster_start
+	stage_join "simulation"
 	# Scenarios wait for pods and builds most of the time: what needs no cluster runs beside them.
 	stage_begin "scenarios on the cluster" "${make[@]}" e2e FULL=
 	stage "programs that tests talk to" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
@@ -114,7 +115,10 @@ part_run() {
 		stage "sanitizers: build" "${sanitized[@]}" -j2 all
 		stage "scenarios with sanitized services" tests/e2e/sanitized.sh
 		;;
-	soak) stage "simulation: 10,000 more seeds" "${make[@]}" -j2 soak FROM=1001 SEEDS=10000 ;;
+	soak)
+		stage "simulation: 11,000 seeds" "${make[@]}" -j2 soak SEEDS=11000
+		stage "1,500 changes of schemas" env SCHEMA_SEEDS=1500 "${make[@]}" integration T=test_pipelines
+		;;
 	fuzz) stage "fuzzers, a minute each" "${make[@]}" -j2 fuzz TIME=60 ;;
 	*) scenarios_run "$1" ;;
 	esac

@@ -511,7 +511,7 @@ END
 }
 
 test_a_silent_diff_agrees_with_a_validator() {
-	"${schema_changes[@]}" toolkit "${SCHEMA_SEEDS:-1500}"
+	"${schema_changes[@]}" toolkit "${SCHEMA_SEEDS:-150}"
 }
 
 # A folder with a generated document and its API. generated FOLDER [SED]: SED edits both files.
