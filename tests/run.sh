@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(upgrade helm faults registries exposure gateways manual portal keycloak mcp flux keda release images debian13 sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp flux keda release images debian13 sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=10 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -37,17 +37,22 @@ cluster_start() {
 	stage "cluster and operator" deploy/up.sh
 }
 
+# Scenarios often wait for pods and builds, so the integration tests run beside them.
+servers_run() { # PART
+	cluster_start
+	stage_begin "scenarios: $1" "${make[@]}" e2e FULL="${1#every-change}"
+	stage "programs that tests talk to" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
+	stage "integration: $1" "${make[@]}" -j3 integration PART="$1"
+	stage_join "scenarios: $1"
+}
+
 every_change_run() {
 	stage "unit and golden tests" "${make[@]}" -j2 unit golden
 	stage_begin "simulation" "${make[@]}" sim SEEDS=128
 	cluster_start
 	stage_join "simulation"
-	# Scenarios wait for pods and builds most of the time: what needs no cluster runs beside them.
-	stage_begin "scenarios on the cluster" "${make[@]}" e2e FULL=
-	stage "programs that tests talk to" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
-	stage "integration: real servers" "${make[@]}" -j2 integration
+	servers_run every-change
 	stage "conformance of the gateway" "${make[@]}" conformance
-	stage_join "scenarios on the cluster"
 }
 
 # The scenarios that are marked "# full (PART): why".
@@ -60,6 +65,7 @@ scenarios_run() { # PART
 part_run() {
 	case $1 in
 	every-change) every_change_run ;;
+	features | outages) servers_run "$1" ;;
 	helm)
 		stage "podman and qemu" deploy/local/apt.sh podman qemu-user-static
 		scenarios_run helm

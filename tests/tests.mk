@@ -1,8 +1,10 @@
 # ---- integration: against real servers, started and stopped by tests/integration/support/with-*.sh ----
 # Every test file has servers of its own, so any number of them can run at once.
-integration_c  := $(patsubst %,$B/%.log,$(call matching,$(INTEGRATION)))
+# PART=name: only the files with a comment "full (name): why"; PART=every-change: those without one.
+of_part = $(if $(PART),$(shell grep -E $(if $(filter every-change,$(PART)),-L '^..? full [(].*[)]:',-l '^..? full [(]$(PART)[)]:') $1),$1)
+integration_c  := $(patsubst %,$B/%.log,$(call matching,$(call of_part,$(INTEGRATION))))
 # make try runs the ordinary build only.
-integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(call below,tests/integration,test_*.sh))))
+integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(call of_part,$(call below,tests/integration,test_*.sh)))))
 .PHONY: integration $(integration_c) $(integration_sh)
 integration: $(integration_sh) $(integration_c) ## tests against a real API server and message bus (T=text: as for unit)
 	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
@@ -28,7 +30,7 @@ $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
 $B/tests/integration/deploy/test_packages.sh.log: | build/tools/helm
 $B/tests/integration/operator/test_subscribers.sh.log: build/examples/wait | build/tools/clients
 build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/go.*)
-	$(Q)deploy/local/go.sh && . deploy/local/env.sh && cd examples/events/wait && CGO_ENABLED=0 go build -buildvcs=false -o $(CURDIR)/$@ .
+	$(Q)deploy/local/go.sh && . deploy/local/env.sh && cd examples/events/wait && CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -buildvcs=false -o $(CURDIR)/$@ .
 
 .PHONY: sign-in
 sign-in: services | build/tools/keycloak ## people of two realms of Keycloak at the portal

@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, sanitize, test, demo]
+        target: [lint, sanitize, test, test FULL=features, test FULL=outages, demo]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - if: matrix.target == 'lint' || matrix.target == 'sanitize'
         run: deploy/local/apt.sh && make -j "$(nproc)" ${{ matrix.target }}
-      - if: matrix.target == 'test' || matrix.target == 'demo'
+      - if: startsWith(matrix.target, 'test') || matrix.target == 'demo'
         run: make ${{ matrix.target }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The registry refuses, is away, or Kaniko cannot push: told, tried again, recovered without any other touch.
 # alone: it changes the operator's registry
+# full (outages): a rare fault
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "a registry with a password"

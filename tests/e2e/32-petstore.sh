@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 2: a backend of which only the URL is known.
+# full (features): a further sample
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "an API for a service somewhere else"

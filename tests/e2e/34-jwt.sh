@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 4: tokens of issuers with keys of their own: one, two, a chain, keys at a URL, a certificate that ends.
+# full (features): a further sample
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "an issuer publishes its keys on its machine"

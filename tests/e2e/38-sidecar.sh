@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 8: a backend in the gateway's pod, and what its edits touch.
+# full (features): a further sample
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "a sidecar runs beside the gateway"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 9: several backends of one API, one of them with a second place.
+# full (features): a further sample
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "each operation has its own backend"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 10: scripts that look at requests and answers. What is wrong with one never reaches a pod; one that breaks harms nobody.
+# full (features): a further sample
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "hooks change requests and answers, as the scripts of a ConfigMap say"

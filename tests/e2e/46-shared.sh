@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 16: one gateway for two documents, each with its own base path and Security.
+# full (features): a further sample
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "two documents share a gateway and nothing else"

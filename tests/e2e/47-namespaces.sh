@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Namespaces: what may be named across them, and that equal names in two of them have nothing to do with each other.
+# full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "a namespace's backends are its own until it permits others"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The dialogs of the conformance suite against the gateway's image in a pod, with backends and key managers outside of the cluster.
+# full (features): make conformance plays the same dialogs
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "a gateway in the cluster talks as the suite says"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Scenario 19: keys are issued by one gateway pod and known to the others.
+# full (features): a further sample
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "callers are let in by keys that the gateway issued"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Two APIs are made from one ConfigMap. It stays when one of them goes. Their namespace ends, and nobody takes that for a failure.
+# full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "two APIs of one document, until their namespace ends"

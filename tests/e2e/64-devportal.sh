@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A developer who knows only the portal's address, in a browser.
+# full (features): test_devportal.sh takes the same steps
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "an API found, a key and an answer, on one page"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A team reads the events of its namespace: from a pod, and from outside through a load balancer.
+# full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "a subscriber follows an API from kubectl apply to its rollout"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A namespace with Pod Security restricted and a quota; settings of one API; a bad edit is undone.
+# full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "an API is built without root, sized, and rolled back"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # An image of a test namespace runs in production with production's issuer, limit and backend.
 # long: two builds and four rollouts
+# full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "one tested image runs in every stage"

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "the services have rights only where they have work"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The manifests and commands of docs/pipelines.md: hashed names, pruning, and what Ready and apictl wait promise.
+# full (features): it needs builds and rollouts of its own
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "a pipeline applies, prunes and waits"

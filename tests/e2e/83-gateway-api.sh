@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # APIs behind a Gateway of Traefik: verified TLS to the pods, WebSocket, gRPC, and changes of mode under load.
 # alone: it changes the operator's mode
+# full (features): it installs Traefik
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 only_locally "it brings a Gateway's controller"

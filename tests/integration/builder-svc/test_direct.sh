@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # test_direct.sh: builder: direct, with the real services and two registries. One has a password and gets the images. skopeo reads them.
+# full (features): the builder of few installations
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # test_crds.sh: deploy/crds over the definitions that version 1.x of the operator left in a cluster.
+# full (features): a step of few installations
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # test_modes.sh: operatorMode and what else the configuration makes, with the real definitions of Istio, OpenShift and the Gateway API: what the operator makes is what the API
 # server accepts; no controller of theirs runs here, their part is written by hand.
+# full (features): golden tests have the same objects
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

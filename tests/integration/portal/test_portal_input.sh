@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # test_portal_input.sh: requests that are too large, too slow, guessed or from elsewhere, at the portal as it runs in its pod. Each gets a clear
 # refusal, and others notice nothing.
+# full (outages): it waits for timeouts
 # shellcheck disable=SC2317,SC2154 # tests are called by name; variables of portal.sh
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # test_portal_usage.sh: replicas add up usage on a real bus, each event once, whatever happens to them or to it.
+# full (outages): it waits for leases
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh

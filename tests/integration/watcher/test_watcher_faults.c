@@ -1,4 +1,5 @@
 /* The watcher when it, the bus or both were away. */
+/* full (outages): rare faults */
 #include <signal.h>
 
 #include "lib/base/arena.h"

@@ -1,4 +1,5 @@
 /* What becomes of a bus whose server dies, hangs or forgets. */
+/* full (outages): rare faults */
 #include <pthread.h>
 #include <unistd.h>
 
