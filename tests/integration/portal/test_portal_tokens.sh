@@ -41,7 +41,8 @@ secret() {
 	purpose=$(printf 'mac client secret' | hmac "$(entry wso2apim-keys master | xxd -p -c 64)" | xxd -p -c 64)
 	printf '%s PRODUCTION 1' "$app" | hmac "$purpose" | url64
 }
-token() { curl -s --max-time 10 -u "$client:$(secret)" -d grant_type=client_credentials "$1/oauth2/token" | jq -r .access_token; }
+client_secret=$(secret)
+token() { curl -s --max-time 10 -u "$client:$client_secret" -d grant_type=client_credentials "$1/oauth2/token" | jq -r .access_token; }
 payload() { cut -d. -f2 <<<"$1" | unurl64; }
 
 test_openssl_verifies_a_token_with_the_published_certificate() {
@@ -77,7 +78,7 @@ test_revocation_reaches_the_other_replica_and_outlives_both() {
 	local t jti portal probe portal_pid
 	t=$(token "$one") jti=$(payload "$t" | jq -r .jti)
 	fails is_live "$two" "$jti"
-	same 200 "$(curl -s -o "$TMP/body" -w '%{http_code}' -u "$client:$(secret)" -d "token=$t" "$one/revoke")"
+	same 200 "$(curl -s -o "$TMP/body" -w '%{http_code}' -u "$client:$client_secret" -d "token=$t" "$one/revoke")"
 	eventually is_live "$two" "$jti"
 	start_portal three # knows nothing but what is stored
 	is_live "$portal" "$jti"
