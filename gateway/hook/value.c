@@ -49,6 +49,8 @@ static void push_number(lua_State *L, const struct json *v)
 	(void)json_num(v, &number);
 	if (json_int(v, &whole))
 		lua_pushinteger(L, whole);
+	else if (json_id(box_of(L)->a, v)) /* as floats, two long ids would be equal */
+		lua_pushstring(L, json_id(box_of(L)->a, v));
 	else
 		lua_pushnumber(L, number);
 }

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdarg.h>
 
+#include "lib/base/arena.h"
 #include "lib/json/node.h"
 
 const struct json *json_get(const struct json *object, const char *key)
@@ -56,6 +57,15 @@ bool json_int(const struct json *v, int64_t *ret)
 		return false;
 	*ret = (int64_t)d;
 	return true;
+}
+
+const char *json_id(struct arena *a, const struct json *v)
+{
+	int64_t n;
+
+	if (cJSON_IsRaw(raw_const(v)))
+		return raw_const(v)->valuestring;
+	return json_int(v, &n) ? arena_printf(a, "%lld", (long long)n) : json_str(v);
 }
 
 int64_t json_get_int(const struct json *object, const char *key, int64_t otherwise)

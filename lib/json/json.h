@@ -29,6 +29,10 @@ enum {
 /* NULL on failure; err says line and column. */
 struct json *json_parse(struct arena *a, const char *text, size_t n, struct err *err) MUST_CHECK;
 
+/* The same, but integers keep all of their digits, as those of json_long_integer do. */
+struct json *json_parse_exact(
+	struct arena *a, const char *text, size_t n, struct err *err) MUST_CHECK;
+
 /* ---- reading ---- */
 
 const struct json *json_get(const struct json *object, const char *key);
@@ -40,6 +44,8 @@ const char *json_str(const struct json *v); /* NULL unless v is a string */
 const char *json_get_str(const struct json *object, const char *key);
 bool json_int(const struct json *v, int64_t *ret); /* false unless v is an integer in ±2^53 */
 int64_t json_get_int(const struct json *object, const char *key, int64_t otherwise);
+/* A string, or the digits of an exact integer; else NULL. */
+const char *json_id(struct arena *a, const struct json *v);
 bool json_num(const struct json *v, double *ret);
 bool json_get_bool(const struct json *object, const char *key, bool otherwise);
 

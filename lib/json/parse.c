@@ -1,4 +1,5 @@
 #include <ctype.h>
+#include <float.h>
 #include <math.h>
 
 #include "lib/base/arena.h"
@@ -150,4 +151,41 @@ struct json *json_parse(struct arena *a, const char *text, size_t n, struct err 
 	where(text, end ? end : text, &line, &column);
 	err_set(err, ERR_INVALID, "not JSON: line %zu, column %zu", line, column);
 	return NULL;
+}
+
+/* In valid JSON that has a further number. `at` is outside of strings. */
+static const char *number_find(const char *at)
+{
+	for (bool in_text = false; in_text || (*at != '-' && !isdigit((unsigned char)*at)); at++) {
+		in_text ^= *at == '"';
+		at += *at == '\\';
+	}
+	return at;
+}
+
+/* The tree has its numbers in the order of the text. Returns the end of v's last number. */
+static const char *digits_keep(struct arena *a, cJSON *v, const char *at, const char *end)
+{
+	const char *from;
+
+	for (cJSON *m = v->child; m; m = m->next)
+		at = digits_keep(a, m, at, end);
+	if (!cJSON_IsNumber(v))
+		return at;
+	from = number_find(at);
+	at = digits(from + 1, end);
+	if (at != number(from, end) || at - from <= DBL_DIG)
+		return number(from, end);
+	v->type = cJSON_Raw;
+	v->valuestring = arena_dupn(a, from, (size_t)(at - from));
+	return at;
+}
+
+struct json *json_parse_exact(struct arena *a, const char *text, size_t n, struct err *err)
+{
+	struct json *v = json_parse(a, text, n, err);
+
+	if (v)
+		(void)digits_keep(a, raw(v), text, text + n);
+	return v;
 }

@@ -142,19 +142,11 @@ static void say(struct claims *c, const char *name, const char *text)
 			c->a, c->to, arena_printf(c->a, "%s/%s", c->settings->dialect, name), text);
 }
 
-/* API Manager writes ids as numbers. */
-static const char *text_or_number(struct arena *a, const struct json *v)
-{
-	int64_t n;
-
-	return json_int(v, &n) ? arena_printf(a, "%lld", (long long)n) : json_str(v);
-}
-
 static void say_application(struct claims *c, const struct json *application, const char *otherwise)
 {
 	const char *name = json_get_str(application, "name");
 
-	say(c, "applicationid", text_or_number(c->a, json_get(application, "id")));
+	say(c, "applicationid", json_id(c->a, json_get(application, "id")));
 	say(c, "applicationUUId", json_get_str(application, "uuid"));
 	say(c, "subscriber", json_get_str(application, "owner"));
 	say(c, "applicationname", str_empty(name) ? otherwise : name);

@@ -35,7 +35,7 @@ static void read_active(
 
 	ret->is_active = true;
 	t->payload = o;
-	t->subject = *user ? user : text(o, "sub");
+	t->subject = *user ? user : span_of(json_id(a, json_get(o, "sub"))).at;
 	t->id = text(o, "jti");
 	t->issuer = text(o, "iss");
 	t->client = text(o, "client_id");
@@ -80,7 +80,7 @@ void introspection_read(struct arena *a, int status, struct span body, int64_t n
 
 	if (!introspection_begin(a, status, now_s, believe_s, ret))
 		return;
-	o = json_parse(a, body.at, body.n, &ignored);
+	o = json_parse_exact(a, body.at, body.n, &ignored);
 	if (!json_is_bool(json_get(o, "active"))) {
 		ret->failure = "key manager: no answer of RFC 7662";
 		return;

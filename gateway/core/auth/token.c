@@ -28,7 +28,7 @@ static struct json *json_part(struct arena *a, struct span part)
 	struct err ignored;
 	size_t n = 0;
 	char *text = part.n > 0 ? base64url_decode(a, part.at, part.n, &n) : NULL;
-	struct json *v = text && utf8_ok(text, n) ? json_parse(a, text, n, &ignored) : NULL;
+	struct json *v = text && utf8_ok(text, n) ? json_parse_exact(a, text, n, &ignored) : NULL;
 
 	return json_is_object(v) ? v : NULL;
 }
@@ -133,16 +133,6 @@ struct texts token_subscribed(struct arena *a, const struct json *apis)
 	return (struct texts){ s.ptr, s.len };
 }
 
-/* API Manager writes the application's id as a number, newer releases as a text. */
-static const char *read_id(struct arena *a, const struct json *application)
-{
-	int64_t id;
-
-	if (json_int(json_get(application, "id"), &id))
-		return arena_printf(a, "%lld", (long long)id);
-	return or_empty(json_get_str(application, "id"));
-}
-
 /* OpenID Connect, RFC 9068, Okta, and version 1 of Entra ID. */
 static const char *client_id_read(const struct json *claims)
 {
@@ -158,7 +148,7 @@ void token_read_application(
 	struct arena *a, const struct json *claims, const struct json *application, struct token *t)
 {
 	const char *name = json_get_str(application, "name");
-	const char *id = read_id(a, application);
+	const char *id = or_empty(json_id(a, json_get(application, "id")));
 
 	t->has_application = *id != '\0';
 	t->application_id = t->has_application ? id : client_id_read(claims);
@@ -187,7 +177,7 @@ static enum refusal_id read_claims(struct arena *a, const struct json *claims, s
 	t->backend_jwt = token_backend_jwt(json_get_str(claims, "backendJwt"));
 	t->id = or_empty(json_get_str(claims, "jti"));
 	t->client = "";
-	t->subject = or_empty(json_get_str(claims, "sub"));
+	t->subject = or_empty(json_id(a, json_get(claims, "sub")));
 	token_read_application(a, claims, json_get(claims, "application"), t);
 	t->scope = token_scopes(a, claims);
 	t->subscribed = token_subscribed(a, json_get(claims, "subscribedAPIs"));

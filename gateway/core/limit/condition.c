@@ -1,7 +1,6 @@
 #include "gateway/core/limit/condition.h"
 
 #include <arpa/inet.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "lib/base/str.h"
@@ -85,34 +84,28 @@ static bool address_is(const struct limit *l, struct span text)
 }
 
 /* Numbers as they are written without a fraction. */
-static bool value_is(const struct json *v, const char *value)
+static bool value_is(struct arena *a, const struct json *v, const char *value)
 {
-	char number[24];
-	int64_t n;
-
 	if (json_is_bool(v))
 		return str_eq(json_is_true(v) ? "true" : "false", value);
-	if (!json_int(v, &n))
-		return str_eq(json_str(v), value);
-	(void)snprintf(number, sizeof(number), "%lld", (long long)n);
-	return str_eq(number, value);
+	return str_eq(json_id(a, v), value);
 }
 
-static bool claim_is(const struct limit *l, const struct json *claims)
+static bool claim_is(struct arena *a, const struct limit *l, const struct json *claims)
 {
 	const struct json *claim = json_get(claims, l->claim);
 
 	if (!l->claim_value || !json_is_array(claim))
-		return claim && (!l->claim_value || value_is(claim, l->claim_value));
+		return claim && (!l->claim_value || value_is(a, claim, l->claim_value));
 	json_foreach (v, claim)
-		if (value_is(v, l->claim_value))
+		if (value_is(a, v, l->claim_value))
 			return true;
 	return false;
 }
 
-bool condition_holds(const struct limit *l, const struct condition_facts *facts)
+bool condition_holds(struct arena *a, const struct limit *l, const struct condition_facts *facts)
 {
 	return (!l->header || header_is(l, facts->request)) &&
 	       (!l->has_address || address_is(l, facts->address)) &&
-	       (!l->claim || claim_is(l, facts->claims));
+	       (!l->claim || claim_is(a, l, facts->claims));
 }

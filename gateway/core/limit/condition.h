@@ -34,6 +34,6 @@ struct condition_facts {
 
 /* Whether they satisfy every condition of the limit. A header that is sent more than once satisfies
  * its condition: it may mean any of its values. So does a claim that is a list with the value. */
-bool condition_holds(const struct limit *l, const struct condition_facts *facts);
+bool condition_holds(struct arena *a, const struct limit *l, const struct condition_facts *facts);
 
 #endif

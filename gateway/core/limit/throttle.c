@@ -144,7 +144,7 @@ static bool applies(struct levels *l, const struct limit *limit)
 {
 	if (limit->claim && !l->facts.claims)
 		l->facts.claims = token_payload(l->a, l->token);
-	return condition_holds(limit, &l->facts);
+	return condition_holds(l->a, limit, &l->facts);
 }
 
 static void add(
