@@ -3,6 +3,7 @@
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/base/vec.h"
 
 enum {
 	MAX_BOUNDARY = 70,	/* RFC 2046 */
@@ -48,9 +49,11 @@ struct multipart {
 	size_t n_parts;
 	struct str form;
 	struct str line;
+	struct vec members; /* the names in the schema: const struct value * */
 
 	/* The current part. */
 	struct str name;
+	struct span meant; /* that name as the document spells it */
 	struct str type;
 	unsigned int headers; /* enum part_header */
 	struct schema_size limits;
@@ -125,10 +128,39 @@ static void form_remove(struct multipart *m, struct span text)
 
 /* ---- parts ---- */
 
-/* For "files", "files[]" and "user[photo]". NULL: the schema does not describe the part. */
-static const struct schema *part_schema(const struct multipart *m)
+static bool name_is_spelt_as(struct span name, struct span declared)
 {
-	struct span rest = span_of_str(&m->name);
+	struct span keys;
+
+	return name_may_mean(name, declared, &keys) && declared.n + keys.n == name.n &&
+	       memcmp(name.at, declared.at, declared.n) == 0;
+}
+
+/* "Pics[]" is "pics[]", unless the document has "Pics", too. A name with an encoding wins. */
+static struct span name_settle(const struct multipart *m)
+{
+	const struct span sent = span_of_str(&m->name);
+	struct span meant = sent;
+	struct span keys;
+
+	for (size_t i = 0; i < m->members.n + m->media->n_encodings; i++) {
+		const struct span declared =
+			i < m->members.n ? value_span(m->members.at[i])
+					 : span_of(m->media->encodings[i - m->members.n].name);
+
+		if (!name_may_mean(sent, declared, &keys))
+			continue;
+		if (name_is_spelt_as(sent, declared))
+			return sent;
+		meant = span_of(arena_printf(
+			m->a, "%.*s%.*s", (int)declared.n, declared.at, (int)keys.n, keys.at));
+	}
+	return meant;
+}
+
+/* For "files", "files[]" and "user[photo]". NULL: the schema does not describe the part. */
+static const struct schema *part_schema(const struct multipart *m, struct span rest)
+{
 	const struct schema *s = schema_member(m->schema, rest);
 	struct span key;
 
@@ -138,6 +170,17 @@ static const struct schema *part_schema(const struct multipart *m)
 							: schema_item(s, 0);
 	return s && (shapes_of(s) & (VALUE_ARRAY | VALUE_STRING)) == VALUE_ARRAY ? schema_item(s, 0)
 										 : s;
+}
+
+/* The type of "pics" is that of "pics[0]", but an object's is not that of "user[photo]". */
+static bool encoding_applies(const struct multipart *m, const struct contract_encoding *e)
+{
+	const struct schema *s;
+
+	if (!e->types || !name_is_spelt_as(m->meant, span_of(e->name)))
+		return false;
+	s = part_schema(m, span_of(e->name));
+	return span_is(m->meant, e->name) || !s || schema_types(s) & VALUE_STRING;
 }
 
 static void file_check_type(struct multipart *m)
@@ -150,7 +193,7 @@ static void file_check_type(struct multipart *m)
 		struct span ranges = span_of(e->types);
 		struct span range;
 
-		if (!e->types || !str_eq(e->name, m->name.ptr))
+		if (!encoding_applies(m, e))
 			continue;
 		while (span_next(&ranges, ',', &range))
 			if (media_fit(media_essence(range), type) > 0)
@@ -162,9 +205,11 @@ static void file_check_type(struct multipart *m)
 
 static void part_begin(struct multipart *m)
 {
-	const struct schema *s = part_schema(m);
+	const struct schema *s;
 	bool is_file;
 
+	m->meant = name_settle(m);
+	s = part_schema(m, m->meant);
 	m->limits = (struct schema_size){ .max = SIZE_MAX };
 	is_file = (!s || schema_types(s) == 0 || schema_limits_only_size(s, &m->limits)) &&
 		  (m->limits.is_file || (m->headers & HAS_FILENAME));
@@ -198,6 +243,8 @@ static void file_end(struct multipart *m, size_t size)
 		m->limits.min > PLACEHOLDER_DIGITS ? m->limits.min : PLACEHOLDER_DIGITS;
 	size_t number = m->n_parts;
 
+	if (size > 0 && (m->headers & HAS_EMPTY_FILENAME))
+		file_check_type(m);
 	file_check_max(m, size);
 	if (size < m->limits.min)
 		part_fail(m, "minLength",
@@ -402,6 +449,7 @@ struct multipart *multipart_new(struct arena *a, struct span type,
 	struct span boundary;
 
 	*m = (struct multipart){ .a = a, .media = media, .schema = schema };
+	m->members = schema_member_names(a, schema, &(int64_t){ SCHEMA_MAX_STEPS });
 	m->status.form = span_of("");
 	m->scanner = (struct scanner){ .last = { '\r', '\n' } };
 	str_init(&m->form, a, max_bytes);
