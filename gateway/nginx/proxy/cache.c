@@ -54,11 +54,13 @@ bool cache_configure(ngx_conf_t *cf, struct apim *m)
 
 /* ---- which request ---- */
 
+/* A body is no part of the key. */
 bool cache_has(const struct ctx *ctx)
 {
 	const ngx_http_request_t *r = ctx->request;
 
 	return ctx->verdict.api->cache_s > 0 && (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
+	       r->headers_in.content_length_n <= 0 && !r->headers_in.chunked &&
 	       !ctx->is_websocket && !ctx->is_grpc;
 }
 
