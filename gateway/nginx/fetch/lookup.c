@@ -16,18 +16,6 @@ struct lookup_config {
 
 static void name_ask(struct lookup *l);
 
-/* Asking for IPv6 addresses that cannot be reached only costs time. */
-static bool has_ipv6(void)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *interfaces = resolv_read(a, "/proc/net/if_inet6");
-	size_t n = 0;
-
-	for (const char *p = interfaces; (p = strchr(p, '\n')); p++)
-		n++;
-	return n > 1; /* the loop-back interface has one */
-}
-
 static bool make_resolver(ngx_conf_t *cf, struct arena *a, struct lookup_config *config)
 {
 	const struct resolv *resolv = &config->resolv;
@@ -44,7 +32,8 @@ static bool make_resolver(ngx_conf_t *cf, struct arena *a, struct lookup_config 
 	}
 	if (n == 0)
 		return true;
-	if (!has_ipv6())
+	/* Asking for IPv6 addresses that cannot be reached only costs time. */
+	if (!resolv_has_ipv6(a, resolv_read(a, "/proc/net/if_inet6")))
 		names[n++] = (ngx_str_t){ sizeof(without_ipv6) - 1, without_ipv6 };
 	config->resolver = ngx_resolver_create(cf, names, n);
 	return config->resolver != NULL;

@@ -115,6 +115,20 @@ const char **resolv_hosts(struct arena *a, const char *text, const char *host)
 	return found;
 }
 
+bool resolv_has_ipv6(struct arena *a, const char *text)
+{
+	for (const char *at = text; *at; at = next_line(at)) {
+		const char *rest = at;
+		const char *scope = NULL;
+
+		for (int column = 0; column < 4; column++)
+			scope = word(a, &rest);
+		if (scope && strcmp(scope, "10") != 0 && strcmp(scope, "20") != 0)
+			return true;
+	}
+	return false;
+}
+
 const char *resolv_read(struct arena *a, const char *path)
 {
 	struct err ignored;

@@ -8,6 +8,7 @@
 #ifndef GATEWAY_NGINX_FETCH_RESOLV_H
 #define GATEWAY_NGINX_FETCH_RESOLV_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "lib/base/attr.h"
@@ -36,6 +37,9 @@ const char **resolv_candidates(struct arena *a, const struct resolv *r, const ch
 
 /* The addresses that a hosts file gives a name, NULL at the end. */
 const char **resolv_hosts(struct arena *a, const char *text, const char *host);
+
+/* The text of /proc/net/if_inet6 has an address that reaches beyond the host and its link. */
+bool resolv_has_ipv6(struct arena *a, const char *text);
 
 /* A whole small file, "" when it cannot be read. */
 const char *resolv_read(struct arena *a, const char *path);

@@ -60,13 +60,14 @@ struct peer {
 	const struct contract_endpoint *contract;
 	struct health *health;
 	struct backend *backend;
-	size_t target;	      /* among the endpoint's */
-	uint32_t retries;     /* the operation's, or else the endpoint's */
-	uint32_t tried;	      /* a bit for each */
-	bool needs_next;      /* the next attempt takes another target */
-	bool is_bad;	      /* the response counts as a failure */
-	bool is_trial;	      /* of a half-open circuit */
-	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
+	size_t target;		   /* among the endpoint's */
+	uint32_t retries;	   /* the operation's, or else the endpoint's */
+	uint32_t tried;		   /* a bit for each */
+	bool needs_next;	   /* the next attempt takes another target */
+	bool is_bad;		   /* the response counts as a failure */
+	bool is_trial;		   /* of a half-open circuit */
+	bool is_inconclusive;	   /* the client may have caused the last attempt's outcome */
+	sa_family_t failed_family; /* of the last address that failed; else AF_UNSPEC */
 	struct remote remote;
 	ngx_str_t name;
 };
@@ -319,6 +320,16 @@ static bool peer_take_next(struct peer *p)
 	return p->backend == before || compat_upstream_request_rebuild(r);
 }
 
+/* A whole family may be unreachable, and have more addresses than a request has tries. */
+static const struct address *address_pick(struct backend *b, sa_family_t avoided)
+{
+	const struct address *next = &b->addresses[b->turn++ % b->n_addresses];
+
+	for (size_t i = 0; i < b->n_addresses && next->socket.sockaddr.sa_family == avoided; i++)
+		next = &b->addresses[b->turn++ % b->n_addresses];
+	return next;
+}
+
 static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 {
 	struct peer *p = data;
@@ -334,7 +345,7 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	pc->connection = idle_take(peer_pool(p), pc->log, to);
 	pc->cached = pc->connection != NULL;
 	if (!pc->cached) {
-		to->address = p->backend->addresses[p->backend->turn++ % p->backend->n_addresses];
+		to->address = *address_pick(p->backend, p->failed_family);
 		to->text_len = ngx_sock_ntop(&to->address.socket.sockaddr, to->address.len,
 			to->text, sizeof(to->text), 1);
 	}
@@ -376,6 +387,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	struct peer *p = data;
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
 	ngx_connection_t *c = pc->connection;
+	const bool has_timed_out = c && (c->read->timedout || c->write->timedout);
 
 	trace_backend_ends(p->ctx);
 	pc->tries -= pc->tries > 0;
@@ -383,8 +395,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	if (p->contract->n_weights > 0)
 		attempt_count(p, pc, state);
 	/* The backend may still be at work, so only endpoints that ask for it try again. */
-	if (c && u->request_sent && (c->read->timedout || c->write->timedout) && p->retries == 0 &&
-		!p->contract->failover)
+	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
 	if (c && !(state & NGX_PEER_FAILED) && u->keepalive && u->request_body_sent &&
 		idle_put(peer_pool(p), c, &p->remote))
@@ -392,9 +403,11 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	if (!p->is_bad && !(state & NGX_PEER_FAILED)) {
 		if (u->headers_in.status_n != 0) /* else the client went away */
 			balance_worked(&p->health->balance, p->target);
-	} else if (!p->is_bad && pc->cached) {
+	} else if (!p->is_bad && pc->cached && !has_timed_out) {
 		p->needs_next = false; /* a closed idle connection says nothing about the target */
 	} else if (!p->is_inconclusive) {
+		p->failed_family =
+			p->is_bad ? AF_UNSPEC : p->remote.address.socket.sockaddr.sa_family;
 		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 		if (!p->is_bad && !p->backend->has_failed)
 			p->backend->lookup_at = ngx_current_msec;

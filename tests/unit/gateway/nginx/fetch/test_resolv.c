@@ -136,9 +136,21 @@ static void a_file_that_is_not_there_is_empty(void **state)
 	assert_string_equal(resolv_read(a, "/nonexistent/file"), "");
 }
 
+static void a_link_local_address_is_no_ipv6(void **state UNUSED)
+{
+	const char *local = "00000000000000000000000000000001 01 80 10 80       lo\n"
+			    "fe80000000000000004200fffe110002 02 40 20 80     eth0\n";
+	const char *unique = "fd000010024400000000000000000005 02 40 00 80     eth0\n";
+
+	assert_false(resolv_has_ipv6(a, ""));
+	assert_false(resolv_has_ipv6(a, local));
+	assert_true(resolv_has_ipv6(a, arena_printf(a, "%s%s", local, unique)));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(a_link_local_address_is_no_ipv6, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(the_file_of_a_pod_is_read, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 			an_empty_file_means_one_dot_and_nothing_else, set_up, tear_down),
