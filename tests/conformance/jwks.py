@@ -22,13 +22,14 @@ class Issuer:
 
     def __init__(self, certificate=None, key=None):
         self.keys, self.status, self.body, self.asked, self.hold = [], 200, None, [], threading.Event()
-        self.configuration = None
+        self.configuration = self.headers = None
         self.hold.set()
         issuer = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):  # pylint: disable=invalid-name
                 issuer.asked.append(self.path)
+                issuer.headers = self.headers
                 issuer.hold.wait(PATIENCE)
                 body = issuer.body if issuer.body is not None else json.dumps({"keys": issuer.keys}).encode()
                 if self.path.endswith("/.well-known/openid-configuration"):
@@ -82,6 +83,7 @@ def keys_are_taken_from_a_url_by_their_names(world, _):
         {"kty": "oct", "k": "c2VjcmV0", "kid": "oct"}, algorithms.jwk(world.tokens.other, "RSA", kid="encryption", use="enc")]
     gateway = started(world, f"http://127.0.0.1:{issuer.port}/keys?policy=one")
     assert set(issuer.asked) == {"/keys?policy=one"}, issuer.asked
+    assert issuer.headers.get("User-Agent", "").startswith("apim-gateway/") and "Content-Length" not in issuer.headers, issuer.headers.items()
     for kind, algorithm in (("P-256", "ES256"), ("P-384", "ES384"), ("P-521", "ES512"), ("Ed25519", "EdDSA")):
         assert status(gateway, token(world, kind, algorithm, kind)) == 200, kind
         assert status(gateway, token(world, kind, algorithm)) == 200, kind

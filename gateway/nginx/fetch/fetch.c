@@ -1,6 +1,7 @@
 #include "gateway/nginx/fetch/fetch.h"
 
 #include "lib/base/str.h"
+#include "lib/base/version.h"
 
 enum {
 	SOON_MS = 1,
@@ -253,7 +254,12 @@ static void request_format(struct fetch *f, const struct fetch_request *r)
 	str_addf(&f->request, "%s %s HTTP/1.1\r\nHost: %s", r->method, r->target, to->host);
 	if (to->port != (to->tls ? 443 : 80))
 		str_addf(&f->request, ":%u", to->port);
-	str_addf(&f->request, "\r\nContent-Length: %zu\r\n%s\r\n", r->body.n, r->headers);
+	if (!str_eq(r->method, "GET"))
+		str_addf(&f->request, "\r\nContent-Length: %zu", r->body.n);
+	if (!span_starts_nocase(span_of(r->headers), "user-agent:") &&
+		!strcasestr(r->headers, "\nuser-agent:"))
+		str_add(&f->request, "\r\nUser-Agent: apim-gateway/" APIM_VERSION);
+	str_addf(&f->request, "\r\n%s\r\n", r->headers);
 	str_addn(&f->request, r->body.at, r->body.n);
 }
 
