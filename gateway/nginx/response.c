@@ -81,13 +81,14 @@ static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (ctx->refusal == REFUSAL_CLIENT_BUDGET)
 		return number_add(r, ctx, "Retry-After", 5) ? NGX_OK : NGX_ERROR;
+	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
+		!number_add(r, ctx, "Retry-After", l->reset_s))
+		return NGX_ERROR;
 	if (l->count == 0 || ctx->has_limit_headers || !apim_of(r)->contract->limit_headers)
 		return NGX_OK;
-	ctx->has_limit_headers =
-		number_add(r, ctx, "RateLimit-Limit", l->count) &&
-		number_add(r, ctx, "RateLimit-Remaining", l->remaining) &&
-		number_add(r, ctx, "RateLimit-Reset", l->reset_s) &&
-		(ctx->verdict.status != 429 || number_add(r, ctx, "Retry-After", l->reset_s));
+	ctx->has_limit_headers = number_add(r, ctx, "RateLimit-Limit", l->count) &&
+				 number_add(r, ctx, "RateLimit-Remaining", l->remaining) &&
+				 number_add(r, ctx, "RateLimit-Reset", l->reset_s);
 	return ctx->has_limit_headers ? NGX_OK : NGX_ERROR;
 }
 
@@ -102,6 +103,16 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 		core_redirect(apim_of(r)->core, ctx->arena, &ctx->verdict, span_of_ngx(&h->value)));
 	compat_location_keep_relative(r);
 	return NGX_OK;
+}
+
+static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *ctx)
+{
+	if (ctx->verdict.cors.origin.n == 0)
+		return span_of("");
+	if (ctx->has_limit_headers)
+		return span_of(
+			"Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset");
+	return span_of(r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ? "Retry-After" : "");
 }
 
 /* The gateway's headers replace the backend's: browsers refuse two. */
@@ -122,7 +133,8 @@ static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 	     header_add(list, "Access-Control-Allow-Credentials",
 		     span_of(c->credentials ? "true" : "")) &&
 	     header_add(list, "Access-Control-Allow-Methods", c->methods) &&
-	     header_add(list, "Access-Control-Allow-Headers", c->headers);
+	     header_add(list, "Access-Control-Allow-Headers", c->headers) &&
+	     header_add(list, "Access-Control-Expose-Headers", cors_exposed(r, ctx));
 	return ok ? NGX_OK : NGX_ERROR;
 }
 

@@ -88,7 +88,7 @@ def the_refusal_is_the_originals_byte_for_byte(world, _):
     n, (status, body, r) = passed(gateway, "/store/v1.0.0/files/x", 3)
     assert (n, status, body) == (2, 429, BODY % 900802), (n, status, body)
     assert r.headers["Content-Type"] == "application/json" and r.headers["Content-Length"] == str(len(body))
-    assert not r.headers["Retry-After"] and not r.headers["RateLimit-Limit"]
+    assert r.headers["Retry-After"] and not r.headers["RateLimit-Limit"]
     n, (status, body, r) = passed(gateway, "/backends/hosts", 2)
     assert (n, status, body) == (1, 429, BODY % 900800), (n, status, body)
     assert ask(gateway, "/backends/short")[1] == BODY % 900800  # all operations together

@@ -163,7 +163,11 @@ static void add_resource(struct levels *l, enum refusal_id refusal, const struct
 
 	if (!applies(l, limit))
 		return;
-	if (limit->per != LIMIT_PER_NOTHING) {
+	if (limit->per == LIMIT_PER_CLAIM && !l->caller) {
+		/* The address stands in the issuer's place, so that it equals no claim. */
+		texts[n++] = span_of("");
+		texts[n++] = address_network(l->facts.address, buffer);
+	} else if (limit->per != LIMIT_PER_NOTHING) {
 		const struct span value = per_value(limit, l->facts.request, l->caller, buffer);
 
 		texts[n++] = value;
@@ -344,6 +348,19 @@ static void tell_nearest(const struct levels *l, struct verdict *ret)
 		tell(nearest, ret);
 }
 
+/* Of the limits that are reached, the one that ends last: a retry before that would fail. */
+static void tell_last_to_end(const struct levels *l, size_t refused, struct verdict *ret)
+{
+	const struct window_use *last = &l->uses[refused];
+
+	for (const struct window_use *u = last + 1; u < l->uses + l->n; u++)
+		if (!u->limit->over_quota && u->reset_s > last->reset_s &&
+			(u->left <= 0 || (u->limit->bytes > 0 && u->bytes >= u->limit->bytes)))
+			last = u;
+	tell(last, ret);
+	ret->limit.remaining = 0;
+}
+
 /* What the end of the request has to be told to. */
 static void keep_charged(struct arena *a, const struct levels *l, struct verdict *ret)
 {
@@ -388,7 +405,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		keep_charged(a, &l, ret);
 		return true;
 	}
-	tell(&l.uses[refused], ret);
+	tell_last_to_end(&l, refused, ret);
 	fault_set(a, l.refusals[refused], ret);
 	return false;
 }
