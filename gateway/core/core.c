@@ -9,7 +9,8 @@
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
-#include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/reading.h"
+#include "gateway/core/http/settled.h"
 #include "gateway/core/http/source_ranges.h"
 #include "gateway/core/limit/throttle.h"
 #include "gateway/core/mcp/endpoint.h"
@@ -109,7 +110,8 @@ static bool target_is_clear(struct decision *d)
 	}
 	if (target_read(d->a, d->request->target, &d->target, &why)) {
 		route_find(d->core->routes, &d->target, &d->route);
-		why = route_refusal(d->a, d->core->routes, &d->route, &d->target);
+		why = route_refusal(
+			d->a, d->core->routes, &d->route, &d->target, d->request->method);
 	}
 	if (!why)
 		return true;
@@ -295,8 +297,6 @@ static void forward(struct decision *d)
 	v->forward = route_forward(d->a, &d->route, query_for_backend(d));
 	v->is_base_path = d->route.is_base_path;
 	v->strip_auth = c->remove_auth_header && v->operation->secured;
-	if (v->api->request_headers && v->api->request_headers->n_from_claims > 0)
-		v->claim_values = header_rules_claims(d->a, v->api->request_headers, d->token);
 }
 
 static bool path_is_no_endpoint_of_ours(struct decision *d)
@@ -307,8 +307,13 @@ static bool path_is_no_endpoint_of_ours(struct decision *d)
 
 static bool caller_is_admitted(struct decision *d)
 {
-	return (!credentials_are_needed(d) || caller_is_authorized(d)) &&
-	       (!d->route.api->authorization || service_allows_call(d));
+	const struct contract_api *api = d->route.api;
+
+	if (credentials_are_needed(d) && !caller_is_authorized(d))
+		return false;
+	if (api->request_headers || api->authorization)
+		d->request = request_settle(d->a, d->request, d->token, d->verdict);
+	return !api->authorization || service_allows_call(d);
 }
 
 /* A body of unknown length is counted while the module reads it. */

@@ -16,6 +16,7 @@ struct ctx {
 	ngx_uint_t http_version;   /* of the client */
 	bool is_websocket;
 	bool is_grpc;
+	bool has_gzip_etag; /* in a condition; see compression.c */
 
 	/* Results of its steps. */
 	struct verdict verdict;

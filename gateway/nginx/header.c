@@ -153,3 +153,43 @@ bool headers_filter(
 	}
 	return true;
 }
+
+/* nginx replaces these two, and a WebSocket is recognised by them. */
+static bool header_outlasts_hop(const void *connection, ngx_table_elt_t *h)
+{
+	return !header_name_is_listed(span_of_ngx(&h->key), *(const struct span *)connection) ||
+	       header_is(h, "connection") || header_is(h, "upgrade");
+}
+
+bool headers_drop_hop_by_hop(ngx_http_request_t *r, struct arena *a)
+{
+	const struct span connection = header_list(r, a, "connection");
+
+	/* The usual value names a header that nginx never forwards. */
+	return connection.n == 0 || span_is_nocase(connection, "keep-alive") ||
+	       headers_filter(r, header_outlasts_hop, &connection);
+}
+
+static bool header_has_other_name(const void *name, ngx_table_elt_t *h)
+{
+	return !header_name_is(span_of_ngx(&h->key), name);
+}
+
+bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name)
+{
+	const char *separator = str_eq(name, "cookie") ? "; " : ", ";
+	bool is_plain = true;
+	struct str all;
+	size_t n = 0;
+
+	str_init(&all, a, MAX_LIST);
+	header_foreach (h, &r->headers_in.headers) {
+		if (header_has_other_name(name, h))
+			continue;
+		is_plain = n == 0 && header_is(h, name);
+		str_add(&all, n++ > 0 ? separator : "");
+		str_addn(&all, h->value.data, h->value.len);
+	}
+	return is_plain || (headers_filter(r, header_has_other_name, name) &&
+				   header_push(&r->headers_in.headers, name, span_of(all.ptr)));
+}

@@ -19,6 +19,12 @@ bool header_add(ngx_list_t *list, const char *name, struct span value);
 bool headers_filter(
 	ngx_http_request_t *r, bool (*stays)(const void *arg, ngx_table_elt_t *h), const void *arg);
 
+/* Those that Connection names (RFC 9110, 7.6.1). */
+bool headers_drop_hop_by_hop(ngx_http_request_t *r, struct arena *a);
+
+/* All headers that a backend might take for this lower-case name become one of that name. */
+bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name);
+
 /* Asked for as RFC 6455, section 4.1, says. */
 bool header_asks_for_websocket(ngx_http_request_t *r, struct arena *a);
 

@@ -5,6 +5,7 @@
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/credential_files.h"
+#include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/mcp.h"
 #include "gateway/nginx/client/budget.h"
@@ -90,14 +91,21 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 
 static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
+	const bool fits = headers_fit(r, m);
+
 	ctx->http_version = r->http_version;
 	ctx->id = request_id(r, ctx->arena);
 	ctx->client = client_address(r, ctx->arena);
 	if (m->contract->caches_responses)
 		ctx->forwarded_for = header_list(r, ctx->arena, "x-forwarded-for");
+	if (m->contract->compresses)
+		compression_restore_etags(r, ctx);
+	/* Before all guards, but a client must not remove its proxy's X-Forwarded-For. */
+	if (fits && !headers_drop_hop_by_hop(r, ctx->arena))
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
 	ctx->is_grpc = grpc_is_call(r);
 	trace_begin(r, m, ctx);
-	return headers_fit(r, m) ? NGX_OK : request_fail(ctx, REFUSAL_HEADERS_TOO_LARGE);
+	return fits ? NGX_OK : request_fail(ctx, REFUSAL_HEADERS_TOO_LARGE);
 }
 
 static struct core_request request_describe(ngx_http_request_t *r, struct ctx *ctx)

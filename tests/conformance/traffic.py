@@ -319,3 +319,64 @@ def a_limit_for_each_user_is_exact_over_replicas(world, _):
     for sub, count in [("bob", 5), ("carol", 5), ("customer-42", 60)]:
         assert_limit(r, saturated(r.all, path="/a/user", refusals=30, **bearer(world, "staff", sub=sub)), count)
     return r.end()
+
+
+@story
+def a_limit_per_claim_counts_anonymous_callers_by_address(world, _):
+    stay_in_window()
+    text, policies = limited(status=daily(2, per={"claim": "sub"}, overrides=[{"value": "127.0.0.2", "limit": 9}]))
+    gateway = serve(world, text, policies=policies)
+    for source in ("127.0.0.1", "127.0.0.2"):
+        assert [call(gateway, "/a/status", source=source).status for _ in range(3)] == [200, 200, 429], source
+    return gateway
+
+
+@story
+def retry_after_is_that_of_the_reached_limit_that_ends_last(world, _):
+    stay_in_window()
+    policies = {"short": daily(1), "long": daily(1, unitTime=3), "unreached": daily(9, unitTime=9)}
+    gateway = serve(world, OPEN + ANY, api={"rateLimits": list(policies), "cors": {"allowOrigins": ["https://shop.example"]}},
+                    policies={"resourcePolicies": [{name: policy} for name, policy in policies.items()]})
+    assert call(gateway, "/a/x").getheader("Retry-After") is None
+    for origin, exposed in (("https://shop.example", "Retry-After"), ("https://other.example", None)):
+        refused = call(gateway, "/a/x", {"Origin": origin})
+        assert 2 * 86400 < int(refused.getheader("Retry-After", "0")) <= 3 * 86400, refused.getheaders()
+        assert refused.getheader("Access-Control-Expose-Headers") == exposed
+    return gateway
+
+
+@story
+def the_etag_of_a_compressed_response_returns_to_the_backend_as_its_own(world, _):
+    on, wants = OPEN + ANY + "x-apim-compression: true\n", {"Accept-Encoding": "gzip"}
+    gateway = serve(world, on, {"cached": on + CACHED})
+    for own in ('"v,7"', 'W/"v7"'):
+        path = say("{k}", "ETag:" + own, "Cache-Control:max-age=60")
+        tag = call(gateway, "/cached" + path, wants).getheader("ETag")
+        assert tag.startswith("W/") and call(gateway, "/cached" + path).getheader("ETag") == own
+        assert call(gateway, "/a" + say("short", "ETag:" + own), wants).getheader("ETag") == own
+        for name in ("if-match", "if-none-match"):
+            assert dict(seen(call(gateway, "/a/x", {name: f'{tag}, W/"x", {tag}'}, "POST")))[name] == f'{own}, W/"x", {own}'
+        for target in ("/cached" + path, "/a" + say("", "ETag:" + own, status=304)):
+            confirmed = call(gateway, target, wants | {"If-None-Match": tag})
+            assert (confirmed.status, confirmed.getheader("ETag")) == (304, tag), target
+    return gateway
+
+
+@story
+def after_a_timeout_on_a_kept_connection_the_retry_takes_the_next_backend(world, _):
+    with running(Backend(), Backend()) as (first, second):
+        backends = [{"url": url(first.port), "weight": 90}, {"url": url(second.port), "weight": 10}]
+        gateway = serve(world, OPEN + ANY, api={"backends": backends, "retries": 1, "timeoutSeconds": 2})
+        assert json.loads(call(gateway, "/a/x").body)["port"] == first.port
+        first.always = "nothing"
+        assert (call(gateway, "/a/x").status, first.requests, second.requests) == (200, 2, 1)
+    return gateway
+
+
+@story
+def after_a_failed_connection_the_retry_takes_the_other_address_family(world, _):
+    hosts = world.folder / "hosts-of-both-families"
+    hosts.write_text("::1 both.test\n" * 4 + "127.0.0.1 both.test\n")
+    gateway = serve(world, OPEN + ANY, environment={"GATEWAY_HOSTS": str(hosts)}, api={"backends": [{"url": f"http://both.test:{world.backend.port}"}]})
+    assert call(gateway, "/a/x").status == 200
+    gateway.stop()  # nginx logs an alert on a machine without IPv6

@@ -1,5 +1,7 @@
 #include "gateway/core/http/route.h"
 
+#include <strings.h>
+
 #include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
@@ -13,6 +15,7 @@ struct child {
 
 struct node {
 	struct span segment; /* literal that leads here */
+	struct span lower;   /* the same in lower case, if it has parameters */
 	struct child
 		*children; /* sorted by compare(): keys lie together, so a search reads one text */
 	size_t n;
@@ -27,6 +30,7 @@ struct node {
 struct route_base {
 	const struct contract_api *api;
 	struct node *paths;
+	bool *may_have_rival; /* for each of api->paths */
 };
 
 struct route_table {
@@ -35,13 +39,13 @@ struct route_table {
 
 /* ---- building ---- */
 
-/* FNV-1a. Texts of one key are sorted like all others: whoever finds many slows nothing down. */
+/* FNV-1a, alike for both letter cases. Texts of one key are sorted, so collisions cost little. */
 static uint64_t key_of(struct span segment)
 {
 	uint64_t key = UINT64_C(0xcbf29ce484222325);
 
 	for (size_t i = 0; i < segment.n; i++)
-		key = (key ^ (unsigned char)segment.at[i]) * UINT64_C(0x100000001b3);
+		key = (key ^ ((unsigned char)segment.at[i] | 0x20U)) * UINT64_C(0x100000001b3);
 	return key;
 }
 
@@ -126,6 +130,7 @@ static struct node *partly_made(struct arena *a, struct node *node, struct span 
 		grown[k + (k >= i)] = node->partly[k];
 	grown[i] = arena_alloc(a, sizeof(struct node));
 	grown[i]->segment = segment;
+	grown[i]->lower = span_of(str_lower(a, arena_dupn(a, segment.at, segment.n)));
 	node->partly = grown;
 	node->n_partly++;
 	return grown[i];
@@ -169,6 +174,42 @@ static void add_path(struct arena *a, struct node *node, const struct contract_p
 	node->here = p;
 }
 
+static bool child_shares_key(const struct node *node, size_t i)
+{
+	return (i > 0 && node->children[i - 1].key == node->children[i].key) ||
+	       (i + 1 < node->n && node->children[i + 1].key == node->children[i].key);
+}
+
+/* has_fork: on the way here, another spelling could take a branch that is tried no later. */
+static void rivals_mark(const struct route_base *base, const struct node *node, bool has_fork)
+{
+	const struct contract_path *here = node->here;
+	const size_t n_texts = node->n + node->n_partly;
+
+	if (here)
+		base->may_have_rival[here - base->api->paths] = has_fork;
+	if (node->rest)
+		base->may_have_rival[node->rest - base->api->paths] =
+			has_fork || n_texts > 0 || node->any;
+	for (size_t i = 0; i < node->n; i++)
+		rivals_mark(base, node->children[i].node, has_fork || child_shares_key(node, i));
+	for (size_t i = 0; i < node->n_partly; i++)
+		rivals_mark(base, node->partly[i], has_fork || n_texts > 1);
+	if (node->any)
+		rivals_mark(base, node->any, has_fork || n_texts > 0);
+}
+
+static bool base_path_has_longer(const struct contract *c, const char *base_path)
+{
+	const size_t n = strlen(base_path);
+
+	for (size_t i = 0; i < c->n_apis; i++)
+		if (strncasecmp(c->apis[i].base_path, base_path, n) == 0 &&
+			c->apis[i].base_path[n] == '/')
+			return true;
+	return false;
+}
+
 struct route_table *route_table_new(struct arena *a, const struct contract *c)
 {
 	struct route_table *table = arena_alloc(a, sizeof(*table));
@@ -186,6 +227,8 @@ struct route_table *route_table_new(struct arena *a, const struct contract *c)
 		base->paths = arena_alloc(a, sizeof(*base->paths));
 		for (size_t k = 0; k < api->n_paths; k++)
 			add_path(a, base->paths, &api->paths[k]);
+		base->may_have_rival = arena_alloc(a, (api->n_paths + 1) * sizeof(bool));
+		rivals_mark(base, base->paths, base_path_has_longer(c, api->base_path));
 		node->here = base;
 	}
 	return table;
@@ -238,8 +281,7 @@ static const char *decode(struct arena *a, struct target *t)
 	return NULL;
 }
 
-/* The path for a backend that decodes "%2f" before it splits. */
-static struct span path_with_slashes(struct arena *a, const struct target *t)
+struct span target_with_slashes(struct arena *a, const struct target *t)
 {
 	char *path;
 
@@ -276,7 +318,7 @@ bool target_read(struct arena *a, struct span raw, struct target *ret, const cha
 	for (size_t i = 0; !*ret_why && i < t.query.n; i++)
 		if ((unsigned char)t.query.at[i] <= ' ' || strchr("#\x7f", t.query.at[i]))
 			*ret_why = "fragment or control character in the query";
-	if (!*ret_why && has_dot_segment(path_with_slashes(a, &t)))
+	if (!*ret_why && has_dot_segment(target_with_slashes(a, &t)))
 		*ret_why = "dot segment in the path";
 	if (*ret_why)
 		return false;
@@ -366,6 +408,7 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 		rest.n--;
 	if (!has_empty_segment(rest))
 		ret->path = match(base->paths, rest);
+	ret->may_have_rival = !ret->path || base->may_have_rival[ret->path - base->api->paths];
 	if (ret->path && !ret->is_base_path && t->sent.at)
 		ret->sent = sent_end(t, ret->rest.n);
 }
@@ -391,92 +434,93 @@ struct route_capture route_capture(
 		slot > 0 || segment_has_parameter(span_from(own, span_before(own, '}').n)) };
 }
 
-static bool numbers_are_equal(const size_t *x, size_t n_x, const size_t *y, size_t n_y)
+/* ---- finding without regard to case ---- */
+
+struct search {
+	const struct route *route; /* the exact one */
+	const struct contract_api *api;
+	bool (*accepts)(const void *arg, const struct route *rival);
+	const void *arg;
+};
+
+static bool spans_eq_nocase(struct span x, struct span y)
 {
-	return n_x == n_y && (n_x == 0 || memcmp(x, y, n_x * sizeof(*x)) == 0);
+	return x.n == y.n && strncasecmp(x.at, y.at, x.n) == 0;
 }
 
-static bool security_is_equal(
-	const struct contract_operation *x, const struct contract_operation *y)
+static int segment_rank(struct span segment)
 {
-	bool is = x->secured == y->secured && x->optional == y->optional &&
-		  x->all_scopes == y->all_scopes && x->n_requirements == y->n_requirements;
+	return span_is(segment, "*")
+		       ? 3
+		       : segment_has_parameter(segment) + segment_is_parameter(segment);
+}
 
-	for (size_t i = 0; is && i < x->n_requirements; i++) {
-		const struct contract_requirement *p = &x->requirements[i];
-		const struct contract_requirement *q = &y->requirements[i];
+/* In the order of match(). Templates that differ only in case show that the backend minds it. */
+static bool template_precedes(struct span x, struct span y)
+{
+	while (x.n > 0 && y.n > 0) {
+		const struct span s = cut(&x), t = cut(&y);
+		int order = segment_rank(s) - segment_rank(t);
 
-		is = p->entry == q->entry && p->scopes.n == q->scopes.n &&
-		     numbers_are_equal(p->issuers, p->n_issuers, q->issuers, q->n_issuers) &&
-		     numbers_are_equal(p->schemes, p->n_schemes, q->schemes, q->n_schemes);
-		for (size_t k = 0; is && k < p->scopes.n; k++)
-			is = strcmp(p->scopes.at[k], q->scopes.at[k]) == 0;
+		if (order == 0 && segment_rank(s) == 1 && !spans_eq_nocase(s, t))
+			order = segment_compare(s, t);
+		if (order != 0)
+			return order < 0;
 	}
-	return is;
+	return y.n > 0;
 }
 
-/* Servlets drop ";…" and empty segments before they route. */
-static struct target target_of_servlet(struct arena *a, struct span left)
+static bool rival_is_accepted(const struct search *s, const struct contract_path *p)
 {
-	char *path = arena_alloc(a, left.n + 1);
-	size_t n = 0;
+	const struct route *own = s->route;
 
-	while (left.n > 0) {
-		const struct span bare = span_before(cut(&left), ';');
+	if (!p)
+		return false;
+	if (s->api == own->api ? own->path && !template_precedes(span_of(p->template),
+						      span_of(own->path->template))
+			       : strlen(s->api->base_path) <= strlen(own->api->base_path))
+		return false;
+	return s->accepts(s->arg, &(struct route){ .api = s->api, .path = p });
+}
 
-		if (bare.n > 0)
-			path[n++] = '/';
-		memcpy(path + n, bare.at, bare.n);
-		n += bare.n;
+/* s.api is NULL while the node belongs to a base path. */
+static bool rivals_search(struct search s, const struct node *node, struct span left)
+{
+	struct span segment;
+	uint64_t key;
+
+	if (!s.api && node->here) {
+		const struct route_base *base = node->here;
+
+		if (rivals_search((struct search){ s.route, base->api, s.accepts, s.arg },
+			    base->paths, left))
+			return true;
 	}
-	return (struct target){ .path = { path, n } };
-}
-
-static bool route_bypasses(const struct route *route, const struct route *other)
-{
-	if (route->path && other->path && route->path != other->path && other->path->hidden)
+	if (s.api && rival_is_accepted(&s, node->rest))
 		return true;
-	for (size_t i = 0; route->path && other->path && i < other->path->n_operations; i++)
-		for (size_t k = 0; k < route->path->n_operations; k++) {
-			const struct contract_operation *theirs = &other->path->operations[i];
-			const struct contract_operation *ours = &route->path->operations[k];
-
-			if (theirs->method == ours->method && theirs->secured &&
-				!security_is_equal(theirs, ours))
-				return true;
-		}
-	return other->api != route->api;
+	if (left.n == 0)
+		return s.api && rival_is_accepted(&s, node->here);
+	segment = cut(&left);
+	key = key_of(segment);
+	for (size_t i = position(node, key, span_of(""));
+		i < node->n && node->children[i].key == key; i++)
+		if (spans_eq_nocase(node->children[i].node->segment, segment) &&
+			rivals_search(s, node->children[i].node, left))
+			return true;
+	for (size_t i = 0; i < node->n_partly; i++)
+		if (segment_matches(node->partly[i]->lower, segment) &&
+			rivals_search(s, node->partly[i], left))
+			return true;
+	return node->any && rivals_search(s, node->any, left);
 }
 
-static bool reading_bypasses(struct arena *a, const struct route_table *table,
-	const struct route *route, struct span path)
+bool route_has_rival(const struct route_table *table, const struct route *route, struct span lower,
+	bool (*accepts)(const void *arg, const struct route *rival), const void *arg)
 {
-	const struct target bare = target_of_servlet(a, path);
-	struct route other;
-
-	route_find(table, &bare, &other);
-	return route_bypasses(route, &other);
+	return rivals_search((struct search){ route, NULL, accepts, arg }, table->bases, lower);
 }
 
-const char *route_refusal(struct arena *a, const struct route_table *table,
-	const struct route *route, const struct target *t)
-{
-	struct span left = route->path ? route->rest : t->path;
-
-	if (t->has_encoded_slash &&
-		(!route->api || !route->api->allows_encoded_slashes ||
-			reading_bypasses(a, table, route, path_with_slashes(a, t))))
-		return "encoded slash in the path";
-	if (!memchr(left.at, ';', left.n))
-		return NULL;
-	for (uint32_t matrix = route->path ? route->path->matrix : 0; left.n > 0; matrix >>= 1) {
-		const struct span segment = cut(&left);
-
-		if (!(matrix & 1) && memchr(segment.at, ';', segment.n))
-			return "path parameter";
-	}
-	return reading_bypasses(a, table, route, t->path) ? "path parameter" : NULL;
-}
+/* ---- forwarding ---- */
 
 /* Characters that stand for themselves in a path: RFC 3986, pchar and "/". */
 static bool stands_for_itself(unsigned char c)

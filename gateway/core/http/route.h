@@ -40,14 +40,18 @@ struct target {
 /* Decodes; *ret_why says what is wrong with a target that is refused. */
 bool target_read(struct arena *a, struct span raw, struct target *ret, const char **ret_why);
 
+/* The path for a backend that decodes "%2f" before it splits. */
+struct span target_with_slashes(struct arena *a, const struct target *t);
+
 bool target_is_health(const struct target *t);
 
 struct route {
 	const struct contract_api *api;	  /* NULL: no document has this base path */
 	const struct contract_path *path; /* NULL: the document has no such path */
 	struct span rest;		  /* decoded path below the base path, "/" at least */
-	const char *sent;  /* rest as it was sent; NULL: only its decoded form counts */
-	bool is_base_path; /* nothing followed it, not even a slash */
+	const char *sent;    /* rest as it was sent; NULL: only its decoded form counts */
+	bool is_base_path;   /* nothing followed it, not even a slash */
+	bool may_have_rival; /* false: route_has_rival need not be asked */
 };
 
 void route_find(const struct route_table *table, const struct target *t, struct route *ret);
@@ -61,11 +65,10 @@ struct route_capture {
 struct route_capture route_capture(
 	const struct route *route, size_t segment, size_t slot, bool is_greedy);
 
-/* Why the target is a bad request; else NULL. ";" is only allowed in parameters of style matrix,
- * and "%2f" only if the API allows it. Backends may drop the first and decode the second before
- * they route, so the path that results must need no other credentials. */
-const char *route_refusal(struct arena *a, const struct route_table *table,
-	const struct route *route, const struct target *t);
+/* A rival matches the path without regard to case, and goes before the route. `lower` is a whole
+ * path in lower case, without a last slash. The route has an API. Without a path, it goes last. */
+bool route_has_rival(const struct route_table *table, const struct route *route, struct span lower,
+	bool (*accepts)(const void *arg, const struct route *rival), const void *arg);
 
 /* What stands behind the path of a backend's target: rest, encoded anew, and query. Reserved
  * characters that are escaped in `sent` stay so. */

@@ -3,6 +3,7 @@
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/reading.h"
 #include "gateway/core/mcp/metadata.h"
 #include "gateway/core/mcp/result.h"
 #include "lib/base/arena.h"
@@ -185,7 +186,8 @@ static bool target_is_tools(struct decision *d, struct violations *ret)
 
 	if (target_read(d->a, x->call.target, &target, &why)) {
 		route_find(table, &target, &route);
-		if (route.path == x->tool->path && !route_refusal(d->a, table, &route, &target) &&
+		if (route.path == x->tool->path &&
+			!route_refusal(d->a, table, &route, &target, x->tool->operation->method) &&
 			!route_is_endpoint(&route) && !target_is_health(&target) &&
 			!span_is(target.path, "/apikey") &&
 			!span_starts_nocase(target.path, MCP_METADATA_PATH "/"))
@@ -205,6 +207,9 @@ static void tool_call(struct decision *d)
 	struct verdict *v = d->verdict;
 	struct violations violations = { 0 };
 
+	/* Encoding is costly, and violations name the tool's arguments. */
+	if (!caller_may_use(d, x->tool))
+		return;
 	if (mcp_call_make(d->a, d->core->contract, x->api, x->tool, x->message.arguments,
 		    d->target.query, &x->call, &violations) &&
 		target_is_tools(d, &violations)) {
@@ -212,9 +217,6 @@ static void tool_call(struct decision *d)
 		x->is_called = true;
 		return;
 	}
-	/* Violations name the tool's arguments, so only a caller of the tool gets them. */
-	if (!caller_may_use(d, x->tool))
-		return;
 	v->violations = violations;
 	fault_describe(d->a, REFUSAL_MCP_ARGUMENTS, violations_text(d->a, &violations), v);
 }

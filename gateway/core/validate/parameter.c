@@ -3,7 +3,6 @@
 #include "gateway/core/contract/field.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
-#include "gateway/core/http/header.h"
 #include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -56,15 +55,6 @@ struct attempt {
 	bool has_shared_segment;
 };
 
-/* The gateway removes the headers that Connection names. */
-static void hop_headers_remove(struct pairs headers, struct span connection)
-{
-	for (struct span name; span_next(&connection, ',', &name);)
-		for (size_t i = 0; i < headers.n; i++)
-			if (header_names_match(headers.at[i].name, name))
-				headers.at[i].is_shadow = true;
-}
-
 static struct pairs headers_parse(const struct decision *d)
 {
 	const struct core_request *r = d->request;
@@ -72,9 +62,6 @@ static struct pairs headers_parse(const struct decision *d)
 
 	if (r->headers)
 		r->headers(r->arg, d->a, &all);
-	for (size_t i = 0; i < all.n; i++)
-		if (span_is(all.at[i].name, "connection"))
-			hop_headers_remove(all, all.at[i].value);
 	return all;
 }
 
@@ -84,7 +71,7 @@ static struct span cookies_join(struct arena *a, struct pairs headers)
 
 	str_init(&s, a, MAX_COOKIES);
 	for (const struct pair *h = headers.at; h < headers.at + headers.n; h++)
-		if (!h->is_shadow && span_is(h->name, "cookie")) {
+		if (span_is(h->name, "cookie")) {
 			str_addn(&s, h->value.at, h->value.n);
 			str_addc(&s, ';');
 		}

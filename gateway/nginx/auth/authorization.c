@@ -2,6 +2,7 @@
 
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/http/settled.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/header.h"
@@ -52,36 +53,26 @@ static void inquiry_cancel(void *ctx)
 
 /* ---- the request ---- */
 
-/* Credentials stay hidden, as from hooks: a token may be valid for other teams' APIs, too. */
-static struct span header_value(const struct ctx *ctx, const ngx_table_elt_t *h)
-{
-	const struct contract_operation *op = ctx->verdict.operation;
-	const struct contract_scheme *schemes = apim_of(ctx->request)->contract->schemes;
-	struct span value = span_of_ngx(&h->value);
-
-	for (size_t i = 0; i < op->n_schemes; i++)
-		if (schemes[op->schemes[i]].in == KEY_IN_COOKIE && header_is(h, "cookie"))
-			value = cookie_without(ctx->arena, value, schemes[op->schemes[i]].name);
-	return value;
-}
-
-/* All headers that a backend might take for this one, as one list. NULL: there is none. */
+/* NULL: there is none. Credentials stay hidden, as from hooks: a token may be valid for other
+ * teams' APIs, too. */
 static const char *header_text(const struct ctx *ctx, const char *name)
 {
-	const char *separator = str_eq(name, "cookie") ? "; " : ", ";
-	struct str s;
-	size_t n = 0;
+	const struct contract_operation *op = ctx->verdict.operation;
+	const struct apim *m = apim_of(ctx->request);
+	struct span value = { 0 };
+	size_t n;
 
-	if (header_is_credential(apim_of(ctx->request), &ctx->verdict, span_of(name)))
+	if (!header_is_supplied(&ctx->verdict, span_of(name), &value))
+		(void)header_find(ctx->request, name, &value, &n);
+	if (!value.at || header_is_credential(m, &ctx->verdict, span_of(name)))
 		return NULL;
-	str_init(&s, ctx->arena, JSON_MAX_TEXT); /* the contract bounds all headers */
-	header_foreach (h, &ctx->request->headers_in.headers)
-		if (header_name_is(span_of_ngx(&h->key), name)) {
-			const struct span value = header_value(ctx, h);
+	for (size_t i = 0; i < op->n_schemes; i++) {
+		const struct contract_scheme *s = &m->contract->schemes[op->schemes[i]];
 
-			str_addf(&s, "%s%.*s", n++ > 0 ? separator : "", (int)value.n, value.at);
-		}
-	return n > 0 ? s.ptr : NULL;
+		if (s->in == KEY_IN_COOKIE && str_eq(name, "cookie"))
+			value = cookie_without(ctx->arena, value, s->name);
+	}
+	return arena_dupn(ctx->arena, value.at, value.n);
 }
 
 static struct span request_body(const struct ctx *ctx, const struct wait *w)
@@ -152,7 +143,7 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 	const struct contract_authorization *service = ctx->verdict.api->authorization;
 	const struct contract_target *to = &service->target;
 	struct inquiry *q = ctx_state(ctx, FEATURE_AUTHORIZATION, sizeof(*q), inquiry_cancel);
-	const struct fetch_request request = {
+	struct fetch_request request = {
 		.to = { .target = to },
 		.method = "POST",
 		.target = arena_printf(ctx->arena, "%s%s", to->path,
@@ -160,13 +151,18 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 		.headers = arena_printf(ctx->arena,
 			"Content-Type: application/json\r\nX-Request-ID: %.*s\r\n", (int)ctx->id.n,
 			ctx->id.at),
-		.body = request_body(ctx, w),
 		.max_bytes = AUTHORIZATION_MAX_BYTES,
 		.timeout_ms = service->timeout_ms,
 		.done = inquiry_on_response,
 		.arg = ctx,
 	};
 
+	/* Backends read repeated and misspelt headers differently, so they get what was approved.
+	 */
+	for (size_t i = 0; i < service->headers.n; i++)
+		if (!headers_join(ctx->request, ctx->arena, service->headers.at[i]))
+			return NGX_HTTP_INTERNAL_SERVER_ERROR;
+	request.body = request_body(ctx, w);
 	*q = (struct inquiry){ .claims = w->authorization.claims, .started_ms = ngx_current_msec };
 	q->call = fetch_start(apim_of(ctx->request), &request);
 	request_wait(ctx, NULL);

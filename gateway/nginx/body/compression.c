@@ -2,6 +2,72 @@
 
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
+#include "lib/base/str.h"
+
+/* nginx turns the strong "v7" into W/"v7", which satisfies no If-Match. A backend's own weak tag
+ * must come back as it is. So a tag that the gateway weakens gets this end, and is restored. */
+#define MARK "-apim-gzip\""
+
+enum {
+	MIN_BYTES = 256, /* gzip_min_length */
+};
+
+static struct span etags_restore(struct arena *a, struct span list)
+{
+	struct str s;
+
+	str_init(&s, a, list.n);
+	for (const char *mark; (mark = memmem(list.at, list.n, MARK, strlen(MARK)));) {
+		const char *quote = memrchr(list.at, '"', (size_t)(mark - list.at));
+		const char *tag = quote ? quote : list.at;
+		const bool is_weak = tag - list.at >= 2 && memcmp(tag - 2, "W/", 2) == 0;
+
+		str_addn(&s, list.at, (size_t)(tag - list.at) - (is_weak ? 2 : 0));
+		str_addn(&s, tag, (size_t)(mark - tag));
+		str_addc(&s, '"');
+		list = span_from(list, (size_t)(mark - list.at) + strlen(MARK));
+	}
+	str_addn(&s, list.at, list.n);
+	return (struct span){ s.ptr, s.len };
+}
+
+/* Not If-Range: a range of the backend's bytes does not continue compressed ones. */
+void compression_restore_etags(ngx_http_request_t *r, struct ctx *ctx)
+{
+	ngx_table_elt_t *const conditions[] = { r->headers_in.if_match,
+		r->headers_in.if_none_match };
+
+	for (size_t i = 0; i < ARRAY_LEN(conditions); i++) {
+		ngx_table_elt_t *h = conditions[i];
+
+		if (!h || !memmem(h->value.data, h->value.len, MARK, strlen(MARK)))
+			continue;
+		h->value = span_to_ngx(etags_restore(ctx->arena, span_of_ngx(&h->value)));
+		ctx->has_gzip_etag = true;
+	}
+}
+
+/* A 304 repeats the tag that the client has. */
+static bool response_is_gzipped(ngx_http_request_t *r, const struct ctx *ctx)
+{
+	const ngx_http_headers_out_t *out = &r->headers_out;
+
+	if (out->status == NGX_HTTP_NOT_MODIFIED)
+		return ctx->has_gzip_etag;
+	return out->status == NGX_HTTP_OK && !out->content_encoding &&
+	       (out->content_length_n < 0 || out->content_length_n >= MIN_BYTES) &&
+	       ngx_http_gzip_ok(r) == NGX_OK;
+}
+
+static void etag_mark(ngx_http_request_t *r, const struct ctx *ctx)
+{
+	ngx_str_t *tag = r->headers_out.etag ? &r->headers_out.etag->value : NULL;
+
+	if (tag && tag->len >= 2 && tag->data[0] == '"' && tag->data[tag->len - 1] == '"' &&
+		response_is_gzipped(r, ctx))
+		*tag = span_to_ngx(span_of(
+			arena_printf(ctx->arena, "W/%.*s" MARK, (int)tag->len - 1, tag->data)));
+}
 
 static bool response_lists(const ngx_http_request_t *r, const char *header, const char *item)
 {
@@ -30,6 +96,7 @@ ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx)
 		compat_gzip_skip(r);
 		return NGX_OK;
 	}
+	etag_mark(r, ctx);
 	return response_lists(r, "vary", "accept-encoding") ||
 			       header_push(
 				       &r->headers_out.headers, "Vary", span_of("Accept-Encoding"))

@@ -10,4 +10,7 @@
 /* A step of response.c. It adds Vary, or keeps the filter away. */
 ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx);
 
+/* In the request's conditions, the ETags of compressed responses become the backend's again. */
+void compression_restore_etags(ngx_http_request_t *r, struct ctx *ctx);
+
 #endif

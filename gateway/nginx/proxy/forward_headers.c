@@ -37,7 +37,6 @@ static bool header_goes_to_backend(
 struct stripping {
 	const struct apim *m;
 	const struct ctx *ctx;
-	struct span connection; /* RFC 9110, 7.6.1: names headers that are for this hop only */
 };
 
 static bool header_stays(const void *arg, ngx_table_elt_t *h)
@@ -53,8 +52,7 @@ static bool header_stays(const void *arg, ngx_table_elt_t *h)
 			h->value = span_to_ngx(
 				cookie_without(s->ctx->arena, span_of_ngx(&h->value), key->name));
 	}
-	return header_goes_to_backend(s->m, s->ctx, h) &&
-	       !header_name_is_listed(span_of_ngx(&h->key), s->connection);
+	return header_goes_to_backend(s->m, s->ctx, h);
 }
 
 static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
@@ -72,7 +70,7 @@ static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
 
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
-	const struct stripping s = { m, ctx, header_list(r, ctx->arena, "connection") };
+	const struct stripping s = { m, ctx };
 	ngx_list_t *list = &r->headers_in.headers;
 
 	return headers_filter(r, header_stays, &s) && header_rules_add(list, &ctx->verdict) &&

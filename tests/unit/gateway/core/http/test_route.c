@@ -1,4 +1,4 @@
-#include "gateway/core/http/route.h"
+#include "gateway/core/http/reading.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "tests/support/gateway.h"
@@ -26,7 +26,7 @@ static const char *found(struct arena *a, const struct contract *c, const char *
 	if (!target_read(a, (struct span){ target, strlen(target) }, &t, &why))
 		return why;
 	route_find(table, &t, &r);
-	why = route_refusal(a, table, &r, &t);
+	why = route_refusal(a, table, &r, &t, METHOD_GET);
 	if (why)
 		return why;
 	if (!r.api)

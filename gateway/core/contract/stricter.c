@@ -1,0 +1,141 @@
+#include "gateway/core/contract/stricter.h"
+
+#include "lib/base/str.h"
+
+static bool numbers_are_among(const size_t *some, size_t n_some, const size_t *all, size_t n_all)
+{
+	for (size_t i = 0; i < n_some; i++) {
+		size_t k = 0;
+
+		while (k < n_all && all[k] != some[i])
+			k++;
+		if (k == n_all)
+			return false;
+	}
+	return true;
+}
+
+static size_t words_count_among(const struct contract_words *some, const struct contract_words *all)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < some->n; i++) {
+		size_t k = 0;
+
+		while (k < all->n && !str_eq(all->at[k], some->at[i]))
+			k++;
+		n += k < all->n;
+	}
+	return n;
+}
+
+static bool scopes_imply(const struct contract_words *had, bool has_all,
+	const struct contract_words *needed, bool needs_all)
+{
+	if (needed->n == 0)
+		return true;
+	if (has_all)
+		return words_count_among(needed, had) >= (needs_all ? needed->n : 1);
+	return had->n > 0 && words_count_among(had, needed) == had->n &&
+	       (!needs_all || needed->n == 1);
+}
+
+/* The entry needs that API key; for SIZE_MAX, credentials other than a key. */
+static bool entry_needs(const struct contract_operation *op, uint32_t entry, size_t key)
+{
+	for (size_t i = 0; i < op->n_requirements; i++) {
+		const struct contract_requirement *r = &op->requirements[i];
+
+		if (r->entry == entry && key == (r->is_key ? r->schemes[0] : SIZE_MAX))
+			return true;
+	}
+	return false;
+}
+
+/* A key beside other credentials admits nobody by itself. */
+static bool requirement_admits(
+	const struct contract_operation *op, const struct contract_requirement *r)
+{
+	return !r->is_key || !entry_needs(op, r->entry, SIZE_MAX);
+}
+
+/* Each includes the API keys of its entry. */
+static bool requirement_implies(const struct contract_operation *ours,
+	const struct contract_requirement *p, const struct contract_operation *theirs,
+	const struct contract_requirement *q)
+{
+	if (!q->is_key &&
+		!(numbers_are_among(p->issuers, p->n_issuers, q->issuers, q->n_issuers) &&
+			numbers_are_among(p->schemes, p->n_schemes, q->schemes, q->n_schemes) &&
+			scopes_imply(&p->scopes, ours->all_scopes, &q->scopes, theirs->all_scopes)))
+		return false;
+	for (size_t i = 0; i < theirs->n_requirements; i++) {
+		const struct contract_requirement *r = &theirs->requirements[i];
+
+		if (r->is_key && r->entry == q->entry &&
+			!entry_needs(ours, p->entry, r->schemes[0]))
+			return false;
+	}
+	return requirement_admits(theirs, q);
+}
+
+static bool security_is_stricter(
+	const struct contract_operation *theirs, const struct contract_operation *ours)
+{
+	if (!theirs->secured)
+		return false;
+	if (!ours->secured || (ours->optional && !theirs->optional))
+		return true;
+	for (size_t i = 0; i < ours->n_requirements; i++) {
+		const struct contract_requirement *p = &ours->requirements[i];
+		bool is_implied = !requirement_admits(ours, p);
+
+		for (size_t k = 0; !is_implied && k < theirs->n_requirements; k++)
+			is_implied = requirement_implies(ours, p, theirs, &theirs->requirements[k]);
+		if (!is_implied)
+			return true;
+	}
+	return false;
+}
+
+bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
+{
+	const struct contract_api *api = theirs.api;
+
+	if (api != ours.api &&
+		(api->source_ranges || api->transport.only != TRANSPORT_BOTH ||
+			api->transport.client_cert == CLIENT_CERT_MANDATORY ||
+			theirs.operation->secured)) /* it has its own subscriptions */
+		return true;
+	return security_is_stricter(theirs.operation, ours.operation);
+}
+
+static bool hooks_are_stricter(
+	const struct contract_hooks *theirs, const struct contract_hooks *ours)
+{
+	return (theirs->request && theirs->request != ours->request) ||
+	       (theirs->response && theirs->response != ours->response);
+}
+
+static bool validation_is_enforced(struct api_operation o)
+{
+	const enum validation_level level = o.api->validation.requests;
+
+	return (o.operation->n_parameters > 0 && level == VALIDATION_ENFORCE) ||
+	       (o.operation->request && level != VALIDATION_REPORT);
+}
+
+/* The service and the API's request hook may decide by the operation. Limits have own counters. */
+bool checks_are_stricter(struct api_operation theirs, struct api_operation ours)
+{
+	const struct contract_operation *x = theirs.operation, *y = ours.operation;
+	const struct contract_api *api = theirs.api;
+
+	if (api != ours.api && (api->tier.name || api->rate_limits.n > 0 || api->hooks.response))
+		return true;
+	return api->authorization || api->hooks.request ||
+	       hooks_are_stricter(&x->hooks, &y->hooks) || x->tier.name || x->rate_limits.n > 0 ||
+	       validation_is_enforced(theirs) ||
+	       (x->max_body_bytes > 0 &&
+		       (y->max_body_bytes == 0 || x->max_body_bytes < y->max_body_bytes));
+}

@@ -1,0 +1,124 @@
+#include "gateway/core/http/reading.h"
+
+#include "gateway/core/contract/stricter.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+/* The request as the gateway reads it. */
+struct reading {
+	struct arena *a;
+	const struct route_table *table;
+	const struct route *route;
+	enum method method;
+};
+
+static struct api_operation operation_find(const struct route *route, enum method method)
+{
+	const struct contract_path *p = route->path;
+
+	if (p && method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
+		method = METHOD_GET;
+	for (size_t i = 0; p && i < p->n_operations; i++)
+		if (p->operations[i].method == method)
+			return (struct api_operation){ route->api, &p->operations[i] };
+	return (struct api_operation){ route->api, NULL };
+}
+
+static bool route_is_stricter(const struct reading *r, const struct route *other, bool only_access)
+{
+	const struct api_operation ours = operation_find(r->route, r->method);
+	const struct api_operation theirs = operation_find(other, r->method);
+
+	if (!ours.operation || !other->path || other->path == r->route->path)
+		return false;
+	if (other->path->hidden & r->method)
+		return true;
+	if (!theirs.operation)
+		return r->method == METHOD_HEAD && (other->path->hidden & METHOD_GET);
+	return access_is_stricter(theirs, ours) ||
+	       (!only_access && checks_are_stricter(theirs, ours));
+}
+
+static bool rival_is_stricter(const void *reading, const struct route *rival)
+{
+	return route_is_stricter(reading, rival, false);
+}
+
+/* In any letter case, with and without a suffix. `exact` is the route of the path as it is. */
+static bool spelling_bypasses(const struct reading *r, const struct route *exact, struct span path)
+{
+	const size_t n = path.n - (path.n > 0 && path.at[path.n - 1] == '/');
+	const char *lower = str_lower(r->a, arena_dupn(r->a, path.at, n));
+	const char *slash = strrchr(lower, '/');
+	const char *name = slash && slash[1] ? slash + 2 : ""; /* ".well-known" has no suffix */
+	const char *const ends[] = { lower + n, strrchr(name, '.'), strchr(name, '.') };
+
+	for (size_t i = 0; i < ARRAY_LEN(ends) && ends[i]; i++)
+		if (route_has_rival(r->table, exact,
+			    (struct span){ lower, (size_t)(ends[i] - lower) }, rival_is_stricter,
+			    r))
+			return true;
+	return false;
+}
+
+/* Servlets drop ";…" and empty segments before they route. */
+static struct target target_of_servlet(struct arena *a, struct span left)
+{
+	char *path = arena_alloc(a, left.n + 1);
+	size_t n = 0;
+
+	while (left.n > 0) {
+		const struct span segment = span_before(span_from(left, 1), '/');
+		const struct span bare = span_before(segment, ';');
+
+		if (bare.n > 0)
+			path[n++] = '/';
+		memcpy(path + n, bare.at, bare.n);
+		n += bare.n;
+		left = span_from(left, segment.n + 1);
+	}
+	return (struct target){ .path = { path, n } };
+}
+
+static bool reading_bypasses(const struct reading *r, struct span path, bool only_access)
+{
+	const struct target bare = target_of_servlet(r->a, path);
+	struct route other;
+
+	route_find(r->table, &bare, &other);
+	if (other.api != r->route->api || route_is_stricter(r, &other, only_access))
+		return true;
+	/* A backend goes on to the next path that has the method. */
+	if (!operation_find(&other, r->method).operation)
+		other.path = NULL;
+	return spelling_bypasses(r, &other, bare.path);
+}
+
+static bool semicolons_are_in_matrix(const struct route *route)
+{
+	struct span left = span_from(route->rest, 1);
+	struct span segment;
+
+	for (uint32_t matrix = route->path->matrix; span_next(&left, '/', &segment); matrix >>= 1)
+		if (!(matrix & 1) && span_before(segment, ';').n < segment.n)
+			return false;
+	return true;
+}
+
+const char *route_refusal(struct arena *a, const struct route_table *table,
+	const struct route *route, const struct target *t, enum method method)
+{
+	const struct reading r = { a, table, route, method };
+
+	if (t->has_encoded_slash && (!route->api || !route->api->allows_encoded_slashes ||
+					    reading_bypasses(&r, target_with_slashes(a, t), false)))
+		return "encoded slash in the path";
+	/* Every call of "/cars/;id=1" may be read as "/cars", so only access is compared. */
+	if (memchr(t->path.at, ';', t->path.n) &&
+		(!route->path || !semicolons_are_in_matrix(route) ||
+			reading_bypasses(&r, t->path, true)))
+		return "path parameter";
+	if (route->may_have_rival && route->path && spelling_bypasses(&r, route, t->path))
+		return "another spelling of a guarded path";
+	return NULL;
+}
