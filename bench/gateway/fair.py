@@ -129,14 +129,14 @@ def measure(options: Any, servers: list[Any]) -> str:
            "multipart bodies without end": functools.partial(flood, item, [token, f"{work}/endless", "Content-Type", "multipart/form-data; boundary=b"]),
            "stalled bodies": functools.partial(stall, field.header),
            "datagrams without the key": functools.partial(datagrams)}
-    pairs = list(zip(field.others(True), field.others(True), strict=True))
+    pairs = list(zip(field.others(True), field.others(True), strict=True)) if any(options.only in title for title in common) else []
     lines = [f"| abusive client | this gateway | {' | '.join(PEERS)} |", "|---" * 5 + "|"]
     for title, abuse in (common | own).items():
         if options.only not in title:
             continue
         ours = [field.ours(functools.partial(add_features, field), "datagrams" in title) for _ in range(2)]
         cells = [cell(field, abuse, ours, b"[1]" if title in own else None)]
-        cells += ["–" if title in own else cell(field, abuse, pair, None) for pair in pairs]
+        cells += ["–"] * len(PEERS) if title in own else [cell(field, abuse, pair, None) for pair in pairs]
         lines.append(f"| {title} | {' | '.join(cells)} |")
     return "\n".join(["# One bad client beside a good one", "", field.origin("bench/gateway/fair"), "",
                       METHOD.format(rounds=options.rounds, seconds=options.seconds), *lines, ""])

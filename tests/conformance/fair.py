@@ -1,10 +1,16 @@
 """One bad client harms only itself. It calls from 127.0.0.2, the good one from 127.0.0.1."""
 import contextlib
 import json
+import os
+import re
+import signal
 import socket
 import ssl
+from pathlib import Path
 
 from backend import Backend
+from compiled import curl
+from mcp_tools import MCP, rpc
 from openapi import OPEN, bearer, call, serve
 from world import PATIENCE, api_key, basic, free_port, in_parallel, running, wait
 
@@ -138,3 +144,42 @@ def replicas_resume_each_others_sessions(world, _):
         assert any(tls_get(context, other, tls_get(context, first)[1])[0] for _i in range(2)) == resumes
         other.stop()
     return first
+
+
+@story
+def a_tool_call_without_credentials_is_not_encoded(world, _):
+    gateway = serve(world, MCP + "paths: {/x: {get: {operationId: find, parameters: [{name: f, in: query, style: deepObject, schema: {type: object}}]}}}")
+    worker, = gateway.workers()
+
+    def peak_kb_after(tool):
+        assert rpc(gateway, "tools/call", {"name": tool, "arguments": {"f": {"k" * 240: [[]] * 60000}}}).status == 401
+        return int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{worker}/status").read_text())[1])
+    parsed = peak_kb_after("unknown")
+    assert (more := peak_kb_after("find") - parsed) < 10000, more
+    return gateway
+
+
+@story
+def multipart_bodies_take_turns_with_other_requests(world, _):
+    gateway = serve(world, OPEN + """x-apim-validation: {requests: enforce}
+paths: {/x: {post: {requestBody: {content: {multipart/form-data: {schema: {type: object}}}}}}}""")
+    worker, = map(int, gateway.workers())
+    body = b'--b\r\nContent-Disposition: form-data; name="a"\r\n\r\n' + b"%-" * 5000 + b"\n--b"  # invalid at its end
+    head = b"POST /a/x HTTP/1.1\r\nHost: x\r\nContent-Type: multipart/form-data; boundary=b\r\nContent-Length: 99999\r\n\r\n"
+    with contextlib.ExitStack() as stack:
+        good, *bad = (stack.enter_context(connect(gateway.http, source)) for source in [gateway.client()] + [BAD] * 20)
+        assert call(gateway, "/a/accepted").status == 404
+        os.kill(worker, signal.SIGSTOP)  # so that one poll finds all requests, the good one last
+        try:
+            for s in bad:
+                s.sendall(head + body)
+            good.sendall(b"GET /a/good HTTP/1.1\r\nHost: x\r\n\r\n")
+        finally:
+            os.kill(worker, signal.SIGCONT)
+        assert {line["status"] for line in gateway.logged("/a/x", 20)} == {400} and gateway.logged("/a/good")
+    assert (place := [line["path"] for line in gateway.log()].index("/a/good")) < 10, place
+    field = world.folder / "costly-field"
+    field.write_text("%-" * 100000)
+    ways = [["--http1.1"], ["--http1.1", "-H", "Transfer-Encoding: chunked"], ["--http2"], ["--http2", "-H", "Content-Length:"]]
+    assert in_parallel(8, lambda i: curl(gateway, "/a/x", "-m", PATIENCE, "-F", f"a=<{field}", *ways[i % 4])[0]) == [200] * 8
+    return gateway

@@ -4,6 +4,11 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/validation.h"
 #include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/client/timeslice.h"
+
+enum {
+	MAX_PIECE_BYTES = 8 * 1024, /* the costliest takes about one time slice */
+};
 
 struct request_validation {
 	struct validation validation;
@@ -11,8 +16,12 @@ struct request_validation {
 	/* Of a streamed body. */
 	struct multipart *reader; /* NULL: the body is copied */
 	struct body_buffer copy;
-	uint64_t spent_ns;     /* on the event loop, for earlier pieces */
-	ngx_chain_t *held;     /* pieces that wait for the result */
+	uint64_t spent_ns; /* on the event loop, for earlier pieces */
+	ngx_chain_t *held; /* buffers that wait for a slice, or for the result */
+	ngx_chain_t **held_end;
+	ngx_chain_t *unread; /* within held */
+	size_t offset;	     /* in its first buffer */
+	struct timeslice slice;
 	bool has_early_result; /* for the fields before the first file */
 	bool is_complete;
 	bool is_concluded; /* the verdict has a result */
@@ -116,18 +125,47 @@ static ngx_int_t piece_parse(struct request_validation *s, struct span piece, bo
 }
 
 /* The reader also sees what follows the closing boundary. */
-static ngx_int_t pieces_read(struct request_validation *s, const ngx_chain_t *in)
+static ngx_int_t piece_read(struct request_validation *s)
 {
 	const uint64_t before_ns = budget_cpu_ns();
-	ngx_int_t rc = NGX_OK;
+	ngx_chain_t *link = s->unread;
+	const size_t left = (size_t)ngx_buf_size(link->buf) - s->offset;
+	const struct span piece = { left > 0 ? (const char *)link->buf->pos + s->offset : "",
+		ngx_min(left, MAX_PIECE_BYTES) };
+	const ngx_int_t rc = (s->reader ? piece_parse : piece_copy)(
+		s, piece, link->buf->last_buf && piece.n == left);
+	const uint64_t ns = budget_cpu_ns() - before_ns;
 
-	for (; in && rc == NGX_OK && !s->is_abandoned; in = in->next) {
-		const struct span piece = { (const char *)in->buf->pos,
-			(size_t)ngx_buf_size(in->buf) };
+	s->offset = piece.n < left ? s->offset + piece.n : 0;
+	s->unread = piece.n < left ? link : link->next;
+	s->spent_ns += ns;
+	timeslice_spend(ns);
+	return rc;
+}
 
-		rc = (s->reader ? piece_parse : piece_copy)(s, piece, in->buf->last_buf);
+/* nginx reads no further from the client while its buffer is held. */
+static bool pieces_hold(struct request_validation *s, ngx_pool_t *pool, ngx_chain_t *in)
+{
+	if (!s->held)
+		s->held_end = &s->held;
+	if (ngx_chain_add_copy(pool, s->held_end, in) != NGX_OK)
+		return false;
+	if (!s->unread)
+		s->unread = *s->held_end;
+	while (*s->held_end)
+		s->held_end = &(*s->held_end)->next;
+	return true;
+}
+
+static ngx_int_t pieces_release(struct request_validation *s, ngx_http_request_t *r)
+{
+	const ngx_int_t rc = next_filter(r, s->held);
+
+	for (ngx_chain_t *link; (link = s->held);) {
+		s->held = link->next;
+		ngx_free_chain(r->pool, link);
 	}
-	s->spent_ns += budget_cpu_ns() - before_ns;
+	s->unread = NULL;
 	return rc;
 }
 
@@ -135,23 +173,26 @@ static ngx_int_t stream_filter(ngx_http_request_t *r, ngx_chain_t *in)
 {
 	const struct ctx *ctx = ctx_get(r);
 	struct request_validation *s = ctx ? ctx->features[FEATURE_VALIDATION] : NULL;
-	ngx_int_t rc;
+	ngx_int_t rc = NGX_OK;
 
 	if (!s || !s->validation.check.is_streamed)
 		return next_filter(r, in);
-	rc = pieces_read(s, in);
-	if (rc != NGX_OK)
-		return rc;
-	if (!s->is_complete)
-		return next_filter(r, in);
-	if (ngx_chain_add_copy(r->pool, &s->held, in) != NGX_OK)
+	if (!pieces_hold(s, r->pool, in))
 		return NGX_HTTP_INTERNAL_SERVER_ERROR;
-	if (!s->is_concluded && !validation_run(&s->validation))
-		return NGX_OK;
-	rc = s->is_concluded ? NGX_OK : stream_conclude(s, s->validation.result);
-	in = s->held;
-	s->held = NULL;
-	return rc == NGX_OK ? next_filter(r, in) : rc;
+	while (rc == NGX_OK && s->unread && !s->is_abandoned) {
+		if (!timeslice_take(&s->slice))
+			return NGX_OK;
+		rc = piece_read(s);
+	}
+	if (rc == NGX_OK && s->is_complete && !s->is_concluded) {
+		if (!validation_run(&s->validation))
+			return NGX_OK;
+		rc = stream_conclude(s, s->validation.result);
+	}
+	if (rc == NGX_OK)
+		return pieces_release(s, r);
+	s->held = s->unread = NULL;
+	return rc;
 }
 
 void request_validation_init(void)
@@ -166,6 +207,7 @@ static void stream_begin(struct request_validation *s)
 	struct body_check *check = &v->check;
 
 	v->resume = stream_resume;
+	s->slice = (struct timeslice){ .ctx = v->ctx, .resume = stream_resume };
 	arena_defer(v->ctx->arena, stream_end, v->ctx);
 	if (check->format != MEDIA_MULTIPART || check->coding != CODING_NONE)
 		return;

@@ -14,6 +14,7 @@ struct budget {
 	} buckets[BUDGET_KINDS];
 	size_t held;		  /* body.c: bytes */
 	uint64_t validation_turn; /* validation.c: its last one */
+	uint64_t last_slice;	  /* timeslice.c */
 };
 
 enum claim_state {
