@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp flux keda release images debian13 sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks flux keda release images debian13 sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=10 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -88,6 +88,10 @@ part_run() {
 	mcp)
 		stage "MCP clients" deploy/local/counterparts.sh mcp
 		stage "official MCP clients and conformance" "${make[@]}" conformance CASES='mcp official'
+		;;
+	frameworks)
+		stage "Express, FastAPI and Go" deploy/local/counterparts.sh frameworks mux
+		stage "spellings of requests" "${make[@]}" conformance CASES=frameworks
 		;;
 	flux | keda)
 		stage "$1, from its sources" deploy/local/counterparts.sh "$1"

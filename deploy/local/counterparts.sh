@@ -14,6 +14,7 @@
 #   actionlint  checks the workflow that publishes a release: from conda-forge
 #   clients   the NATS clients of examples/events: from PyPI and npm
 #   frameworks  FastAPI and NestJS, which run the services of tests/e2e/stack: from PyPI and npm
+#   mux       a backend on Go's own router: from tests/conformance/frameworks
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   schemathesis  generates valid and invalid requests from a document: from PyPI
 #   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
@@ -67,6 +68,7 @@ ACTIONLINT=actionlint-1.7.12-h8bc977c_0
 ACTIONLINT_SHA256=1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209
 CLIENTS=("$REPO/examples/events/chat/requirements.txt" "$REPO/examples/events/inventory/package.json")
 FRAMEWORKS=("$REPO"/tests/e2e/stack/{requirements.txt,package.json,pets.ts})
+MUX=$REPO/tests/conformance/frameworks/mux.go
 FLUX_SOURCE=github.com/fluxcd/source-controller@v1.9.5
 FLUX_SOURCE_SUM=h1:MFPyCodUi9hZIMaKDsC/rYbNoyzpvrAdrPVixj7W9F0=
 FLUX_KUSTOMIZE=github.com/fluxcd/kustomize-controller@v1.9.5
@@ -181,6 +183,10 @@ install_frameworks() { # FOLDER
 	npm install --silent --no-audit --ignore-scripts --prefix "$1"
 	"$1/node_modules/.bin/tsc" --noCheck --target es2021 --module commonjs --experimentalDecorators --emitDecoratorMetadata "$1/pets.ts"
 }
+install_mux() { # FOLDER
+	"$here/go.sh"
+	GOWORK=off CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -o "$1/mux" "$MUX"
+}
 install_mcp() { # FOLDER
 	program npm npm
 	install_from_pypi "$1" "$MCP_PYTHON"
@@ -251,6 +257,7 @@ for name in "${names[@]}"; do
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
+	mux) key=$(key_of "$(cat "$MUX")") ;;
 	fastmcp) key=$(key_of "$FASTMCP" "$(python3 -V)") ;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;

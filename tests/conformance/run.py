@@ -27,6 +27,8 @@ import credentials
 import endpoints
 import fair
 import fields
+import frameworks
+import guards
 import hook_bodies
 import hooks
 import hostile
@@ -64,8 +66,8 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
          validation, traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
-         mcp_tools, mcp_clients, keycloak]
-ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official"}  # only with this word in the pattern
+         guards, frameworks, mcp_tools, mcp_clients, keycloak]
+ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official", frameworks: "frameworks"}  # only with this word in the pattern
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"
