@@ -31,6 +31,7 @@ def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
   /o/search: {get: {parameters: [{name: q, in: query, required: true, schema: {type: string}}]}}
   /Twin: {get: {}}
   /twin: {get: *closed}
+  /twin.{format}: {get: {}}
   /Pets/{id}: {get: {}}
   /pets/all: {get: *hidden}
   /f/**: {get: {}}
@@ -43,7 +44,7 @@ def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
     reader = bearer(world, "staff", scope="read")
     refused = """/o/Export /o/%45xport/ /o/export.json /o/EXPORT.tar.gz /o/export. /o/auditall /o/1:STOP /o/1:stop.json /o/Limited /o/Hooked /o/Search
                  /Pets/all /f/Admin/1 /s/Both /s/Other /s/Keyed"""
-    passed = "/o/Ab12 /o/exports /o/a.export /o/.export /o/export.txt /o/Latest /o/latest.json /Twin /Pets/1 /f/Admin /f/admin.d/1 /s/Wider"
+    passed = "/o/Ab12 /o/exports /o/a.export /o/.export /o/export.txt /o/Latest /o/latest.json /Twin /twin.csv /Pets/1 /f/Admin /f/admin.d/1 /s/Wider"
     expect(gateway, [(path, reader, status) for paths, status in ((refused, 400), (passed, 200)) for path in paths.split()])
     assert [call(gateway, "/a/o/" + name, None, method).status for name in ("Export", "AuditAll") for method in ("HEAD", "PUT")] == [400, 200] * 2
     assert gateway.logged("/a/o/Export")[0]["reason"] == "another spelling of a guarded path"

@@ -39,13 +39,9 @@ static bool route_is_stricter(const struct reading *r, const struct route *other
 	       (!only_access && checks_are_stricter(theirs, ours));
 }
 
-static bool rival_is_stricter(const void *reading, const struct route *rival)
-{
-	return route_is_stricter(reading, rival, false);
-}
-
 /* In any letter case, with and without a suffix. `exact` is the route of the path as it is. */
-static bool spelling_bypasses(const struct reading *r, const struct route *exact, struct span path)
+static bool spelling_has_rival(const struct reading *r, const struct route *exact, struct span path,
+	bool (*accepts)(const void *arg, const struct route *rival), const void *arg)
 {
 	const size_t n = path.n - (path.n > 0 && path.at[path.n - 1] == '/');
 	const char *lower = str_lower(r->a, arena_dupn(r->a, path.at, n));
@@ -55,10 +51,27 @@ static bool spelling_bypasses(const struct reading *r, const struct route *exact
 
 	for (size_t i = 0; i < ARRAY_LEN(ends) && ends[i]; i++)
 		if (route_has_rival(r->table, exact,
-			    (struct span){ lower, (size_t)(ends[i] - lower) }, rival_is_stricter,
-			    r))
+			    (struct span){ lower, (size_t)(ends[i] - lower) }, accepts, arg))
 			return true;
 	return false;
+}
+
+static bool rival_has_path(const void *path, const struct route *rival)
+{
+	return rival->path == path;
+}
+
+/* Not if the document itself has that spelling, as in "/export.{format}" beside "/export". */
+static bool rival_is_bypassed(const void *reading, const struct route *rival)
+{
+	const struct reading *r = reading;
+	const char *written;
+
+	if (!route_is_stricter(r, rival, false))
+		return false;
+	written = arena_printf(r->a, "%s%s", r->route->api->base_path,
+		contract_template_shape(r->a, r->route->path->template));
+	return !spelling_has_rival(r, r->route, span_of(written), rival_has_path, rival->path);
 }
 
 /* Servlets drop ";…" and empty segments before they route. */
@@ -91,7 +104,7 @@ static bool reading_bypasses(const struct reading *r, struct span path, bool onl
 	/* A backend goes on to the next path that has the method. */
 	if (!operation_find(&other, r->method).operation)
 		other.path = NULL;
-	return spelling_bypasses(r, &other, bare.path);
+	return spelling_has_rival(r, &other, bare.path, rival_is_bypassed, r);
 }
 
 static bool semicolons_are_in_matrix(const struct route *route)
@@ -118,7 +131,8 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 		(!route->path || !semicolons_are_in_matrix(route) ||
 			reading_bypasses(&r, t->path, true)))
 		return "path parameter";
-	if (route->may_have_rival && route->path && spelling_bypasses(&r, route, t->path))
+	if (route->may_have_rival && route->path &&
+		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
 		return "another spelling of a guarded path";
 	return NULL;
 }
