@@ -1,13 +1,16 @@
 """Stories of keys that issuers publish at a URL."""
 import http.server
 import json
+import select
+import socket
 import ssl
 import threading
 import time
 
 import algorithms
+from backend import Backend
 from compiled import compile_documents, curl, document
-from world import CLAIMS, PATIENCE, median_ms, running, wait
+from world import CLAIMS, PATIENCE, basic, median_ms, running, wait
 
 STORIES = []
 
@@ -238,4 +241,42 @@ def discovery_that_fails_admits_nobody_and_names_the_cause(world, _):
         issuer.configuration["issuer"] = name
         wait("the corrected configuration", lambda: status(gateway, good) == 200)
         assert gateway.metric("gateway_issuer_keys_error") == 0
+    return gateway
+
+
+class Tunnel(http.server.BaseHTTPRequestHandler):
+    """A proxy for which every host is this machine."""
+
+    def do_CONNECT(self):
+        self.server.asked.append(self.path)
+        if self.headers["Proxy-Authorization"] != basic("ann", "p@secret"):
+            self.send_error(407)
+            return
+        with socket.create_connection(("127.0.0.1", int(self.path.split(":")[1]))) as server:
+            self.send_response(200)
+            self.end_headers()
+            other = {server: self.connection, self.connection: server}
+            while data := (ready := select.select(other, [], [])[0][0]).recv(65536):
+                other[ready].sendall(data)
+
+    def log_message(self, *_):
+        pass
+
+
+@story
+def keys_are_fetched_through_https_proxy_unless_no_proxy_has_the_host(world, _):
+    with running(Issuer(world.folder / "server.crt", world.folder / "server.key"), Backend()) as (issuer, proxy):
+        issuer.keys, proxy.RequestHandlerClass = [algorithms.jwk(world.tokens.key, "RSA")], Tunnel
+        at = f"127.0.0.1:{proxy.port}"
+        good = f"http://ann:p%40secret@{at}/"
+        for host, url, no_proxy, is_asked, error in [
+                ("tls.test", good, "ls.test,,10.0.0.0/8", True, None), ("tls.test", good, "a.example, .TEST", False, None),
+                ("only-for-the-proxy.test", good, "", True, "is not trusted"), ("tls.test", at, "", True, f"through https_proxy {at}: CONNECT got status 407"),
+                ("tls.test", f"socks5://ann:secret@{at}", "", False, "https_proxy is not valid")]:
+            proxy.asked.clear()
+            gateway = started(world, f"https://{host}:{issuer.port}/keys", https_proxy=url, no_proxy=no_proxy, GATEWAY_WORKERS="1")
+            assert status(gateway, world.tokens.get("")) == (503 if error else 200), url
+            gateway.stop()
+            log = gateway.err_path.read_text()
+            assert (f"{host}:{issuer.port}" in proxy.asked) == is_asked and (error or "") in log and "secret" not in log, (url, proxy.asked, log)
     return gateway

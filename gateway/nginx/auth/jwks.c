@@ -34,6 +34,7 @@ struct fetchers {
 	struct fetcher *at;
 	const char *first_issuer; /* the portal, whose keys the gateway starts with; NULL: none */
 	const char *first_keys;
+	const struct https_proxy *proxy; /* NULL: none */
 };
 
 /* A request waits for one fetch of one issuer. */
@@ -106,6 +107,9 @@ static void url_get(struct fetcher *f, const char *url,
 	f->url = url;
 	if (!jwks_url_parse(f->arena, url, target, &request.target, &err))
 		abort(); /* the contract's loader or discovery_read has checked it */
+	if (https_proxy_applies(fetchers_of(f->apim)->proxy, target) &&
+		!str_eq(issuer_of(f)->issuer, fetchers_of(f->apim)->first_issuer))
+		request.to.proxy = fetchers_of(f->apim)->proxy;
 	f->call = fetch_start(f->apim, &request);
 }
 
@@ -215,6 +219,7 @@ bool jwks_configure(ngx_conf_t *cf, struct apim *m)
 		all->first_keys = arena_dup(m->arena, keys);
 	}
 	all->at = arena_alloc(m->arena, (number_of_urls(m) + 1) * sizeof(*all->at));
+	all->proxy = https_proxy_parse(m->arena, getenv("https_proxy"), getenv("no_proxy"));
 	m->features[FEATURE_JWKS] = all;
 	return !any_url_has_tls(m) || trust_require(cf, m);
 }

@@ -2,9 +2,11 @@
 
 #include <openssl/x509v3.h>
 
+#include "gateway/core/limit/condition.h"
 #include "gateway/nginx/fetch/trust.h"
 
 enum {
+	MAX_PROXY_RESPONSE = 16 * 1024,
 	POOL_BYTES = 1024,
 	LOOKUP_TIMEOUT_MS = 3000,
 	CONNECT_MS = 1500, /* for each address but the last: time for one repeated SYN */
@@ -89,15 +91,16 @@ static void on_handshake(ngx_connection_t *peer)
 static bool set_checks(const struct connector *c, SSL *ssl)
 {
 	X509_STORE *trust = c->to.trust ? c->to.trust : trust_default_store(c->apim);
+	const char *host = host_without_brackets(c->arena, c->to.target->host);
+	unsigned char address[ADDRESS_BYTES];
 
 	/* RFC 6066 allows no address as a server name. */
-	if (!c->lookup.is_literal && SSL_set_tlsext_host_name(ssl, c->lookup.host) != 1)
+	if (!address_parse(span_of(host), address) && SSL_set_tlsext_host_name(ssl, host) != 1)
 		return false;
 	if (c->to.n_keys > 0)
 		return true;
 	SSL_set_verify(ssl, SSL_VERIFY_NONE, NULL);
-	return SSL_set1_verify_cert_store(ssl, trust) == 1 &&
-	       trust_expect_name(ssl, c->lookup.host);
+	return SSL_set1_verify_cert_store(ssl, trust) == 1 && trust_expect_name(ssl, host);
 }
 
 static void start_tls(struct connector *c, ngx_connection_t *peer)
@@ -117,6 +120,48 @@ static void start_tls(struct connector *c, ngx_connection_t *peer)
 		peer->ssl->handler = on_handshake;
 	else
 		on_handshake(peer);
+}
+
+/* ---- a tunnel through a proxy ---- */
+
+/* Nothing follows the response, because the client speaks first in TLS. */
+static void tunnel_on_event(ngx_event_t *ev)
+{
+	ngx_connection_t *peer = ev->data;
+	struct connector *c = peer->data;
+	struct str *response = &c->proxy_response;
+	ngx_int_t status = NGX_ERROR;
+	u_char chunk[1024];
+	ssize_t n = 0;
+
+	while (!response->overflow && (n = peer->recv(peer, chunk, sizeof(chunk))) > 0)
+		str_addn(response, chunk, (size_t)n);
+	if (n == NGX_AGAIN && !strstr(response->ptr, "\r\n\r\n") &&
+		ngx_handle_read_event(peer->read, 0) == NGX_OK)
+		return;
+	if (str_starts(response->ptr, "HTTP/1.") && response->len > strlen("HTTP/1.1 200"))
+		status = ngx_atoi((u_char *)response->ptr + strlen("HTTP/1.1 "), 3);
+	if (status / 100 == 2)
+		start_tls(c, peer);
+	else if (status == NGX_ERROR)
+		address_failed(c, "the response to CONNECT is not HTTP");
+	else
+		address_failed(c, arena_printf(c->arena, "CONNECT got status %d", (int)status));
+}
+
+static void tunnel_open(struct connector *c, ngx_connection_t *peer)
+{
+	const struct contract_target *to = c->to.target;
+	char *request = arena_printf(c->arena, "CONNECT %s:%u HTTP/1.1\r\nHost: %s:%u\r\n%s\r\n",
+		to->host, to->port, to->host, to->port, c->to.proxy->login);
+
+	str_init(&c->proxy_response, c->arena, MAX_PROXY_RESPONSE);
+	peer->read->handler = peer->write->handler = tunnel_on_event;
+	/* The buffer of a new socket takes all of it. */
+	if (peer->send(peer, (u_char *)request, strlen(request)) == (ssize_t)strlen(request))
+		tunnel_on_event(peer->read);
+	else
+		address_failed(c, "connection lost");
 }
 
 /* ---- TCP ---- */
@@ -148,6 +193,8 @@ static void on_connected(ngx_event_t *ev)
 		ngx_del_timer(peer->write);
 	if (code != 0)
 		address_failed(c, no_connection(c, code));
+	else if (c->to.proxy)
+		tunnel_open(c, peer);
 	else if (c->to.target->tls)
 		start_tls(c, peer);
 	else
@@ -202,11 +249,17 @@ static void on_lookup(void *arg, const struct lookup_result *found)
 
 void connector_start(struct connector *c)
 {
-	c->lookup = (struct lookup){ .done = on_lookup,
-		.arg = c,
-		.timeout_ms = LOOKUP_TIMEOUT_MS,
-		.port = c->to.target->port };
+	const struct https_proxy *proxy = c->to.proxy;
+	const struct contract_target *first = proxy ? &proxy->target : c->to.target;
+
+	if (proxy && proxy->error) {
+		c->done(c->arg, NULL, proxy->error);
+		return;
+	}
+	c->lookup = (struct lookup){
+		.done = on_lookup, .arg = c, .timeout_ms = LOOKUP_TIMEOUT_MS, .port = first->port
+	};
 	c->n_tried = 0;
-	lookup_init(&c->lookup, c->arena, c->apim, c->to.target->host);
+	lookup_init(&c->lookup, c->arena, c->apim, first->host);
 	lookup_start(&c->lookup);
 }

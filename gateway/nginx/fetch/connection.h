@@ -7,13 +7,16 @@
 #ifndef GATEWAY_NGINX_FETCH_CONNECTION_H
 #define GATEWAY_NGINX_FETCH_CONNECTION_H
 
+#include "gateway/core/http/https_proxy.h"
 #include "gateway/nginx/fetch/idle.h"
+#include "lib/base/str.h"
 
 struct connection_to {
 	const struct contract_target *target; /* scheme, host and port */
 	EVP_PKEY *const *keys;
 	size_t n_keys;
-	X509_STORE *trust; /* NULL: the CAs of backends */
+	X509_STORE *trust;		 /* NULL: the CAs of backends */
+	const struct https_proxy *proxy; /* NULL: connect directly */
 };
 
 struct connector {
@@ -28,7 +31,8 @@ struct connector {
 	void (*done)(void *arg, ngx_connection_t *c, const char *why);
 	void *arg;
 
-	struct lookup lookup;
+	struct lookup lookup; /* of the proxy, if there is one */
+	struct str proxy_response;
 	struct address *addresses;
 	size_t n_addresses;
 	size_t n_tried;

@@ -131,9 +131,14 @@ void fetch_cancel(struct fetch *f)
 static void fetch_on_timer(ngx_event_t *ev)
 {
 	struct fetch *f = ev->data;
+	const struct https_proxy *proxy = f->connector.to.proxy;
+	const char *why = f->why ? f->why : "timed out";
 
+	if (proxy && !proxy->error)
+		why = arena_printf(
+			f->arena, "through https_proxy %s: %s", proxy->target.authority, why);
 	fetch_disconnect(f);
-	f->done(f->arg, NULL, f->why ? f->why : "timed out");
+	f->done(f->arg, NULL, why);
 	fetch_cancel(f);
 }
 
