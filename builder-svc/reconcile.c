@@ -25,7 +25,8 @@ static const struct builder *builder_choose(const struct build *b)
 {
 	const bool job_is_queued = b->record.has_result && b->record.result.state == BUILD_QUEUED;
 
-	return b->config.conf.builds_directly && !job_is_queued ? &direct_builder : &kaniko_builder;
+	return b->config.conf.builder == BUILDER_DIRECT && !job_is_queued ? &direct_builder
+									  : &kaniko_builder;
 }
 
 void build_load(struct arena *a, const struct world *w, struct build *ret)

@@ -280,7 +280,8 @@ static struct check result_check(const struct plan *p, const struct build_result
 			return check_ok(p->arena, COND_BUILT, REASON_IMAGE_EXISTS,
 				"the registry has the image for this content");
 		return check_ok(p->arena, COND_BUILT, REASON_BUILD_SUCCEEDED,
-			"the image for this content was built and pushed");
+			"the image for this content was built and pushed%s%.16s",
+			r->builder ? " by builder " : "", r->builder ? r->builder : "");
 	case BUILD_QUEUED:
 		return check_progressing(p->arena, COND_BUILT, REASON_BUILD_PENDING, "%s",
 			r->message ? r->message : "waiting for other builds to finish");

@@ -52,6 +52,12 @@ bool build_result_is(const struct build *b, enum build_state state)
 	return b->record.is_answered && b->record.result.state == state;
 }
 
+bool build_root_was_refused(const struct build *b)
+{
+	return b->record.result.rootless &&
+	       (b->record.is_answered || !b->config.conf.build_namespace);
+}
+
 bool build_is_unpulled(const struct build *b)
 {
 	return build_result_is(b, BUILD_READY) &&

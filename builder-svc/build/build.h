@@ -70,6 +70,10 @@ const char *build_settings_name(const struct build *b); /* of the Secret with th
 const struct build_recipe *build_recipe_trusted(const struct build *b);
 const char *build_recipe_problem(const struct build *b);
 
+/* The namespace of the build has refused root. That of an API is not tried again. buildNamespace is
+ * tried for each request, so that its administrator can admit Kaniko later. */
+bool build_root_was_refused(const struct build *b);
+
 /* The API exists and has spec.image. */
 bool build_image_is_provided(const struct build *b);
 

@@ -32,12 +32,13 @@ enum attempt_phase {
 struct attempt {
 	bool is_read; /* the world has what the phase depends on */
 	enum attempt_phase phase;
-	const char *name;   /* in results and CloudEvents; in phase NONE that of the next attempt */
-	const char *title;  /* in messages: "Job store-kaniko" */
-	const char *uid;    /* tells attempts of one name apart */
-	bool has_started;   /* RUNNING: it is past the point at which it could be refused */
-	const char *digest; /* SUCCEEDED; NULL if the builder has lost it */
-	const char *reason; /* FAILED: of condition Built */
+	const char *name;  /* in results and CloudEvents; in phase NONE that of the next attempt */
+	const char *title; /* in messages: "Job store-kaniko" */
+	const char *uid;   /* tells attempts of one name apart */
+	const char *builder; /* "kaniko", "append" or "direct"; NULL: not known yet */
+	bool has_started;    /* RUNNING: it is past the point at which it could be refused */
+	const char *digest;  /* SUCCEEDED; NULL if the builder has lost it */
+	const char *reason;  /* FAILED: of condition Built */
 	const char *message; /* QUEUED, BLOCKED and FAILED: why */
 };
 

@@ -45,7 +45,7 @@ static bool result_write(const struct build *b, struct plan *p, struct build_res
 	r.image = record->request.image;
 	r.force = *force ? force : NULL;
 	r.job = b->attempt.name; /* even if nothing was built: ADR 25 */
-	r.rootless = r.rootless || record->result.rootless;
+	r.rootless = r.rootless || build_root_was_refused(b);
 	r.build_namespace =
 		b->config.problem ? record->result.build_namespace : b->config.conf.build_namespace;
 	return annotation_write(b, p, &r);
@@ -76,26 +76,28 @@ static void image_ready_publish(
 }
 
 static struct json *image_ready_data(
-	const struct build *b, struct plan *p, const char *digest, const char *source)
+	const struct build *b, struct plan *p, const struct build_result *r)
 {
-	return json_format(p->arena,
-		"{'image':%s,'digest':%s,'reference':%s,'inputHash':%s,'source':%s}",
-		b->record.request.image, digest, image_reference(b, p, digest),
-		b->record.request.input_hash, source);
+	return json_prune(json_format(p->arena,
+		"{'image':%s,'digest':%s,'reference':%s,'inputHash':%s,'source':%s,'builder':%s}",
+		b->record.request.image, r->digest, image_reference(b, p, r->digest),
+		b->record.request.input_hash, r->source, r->builder));
 }
 
-static void ready_write(
-	const struct build *b, struct plan *p, const char *digest, const char *source)
+static void ready_write(const struct build *b, struct plan *p, struct build_result r)
 {
-	(void)result_write(b, p,
-		(struct build_result){ .state = BUILD_READY, .digest = digest, .source = source });
-	plan_cloud_event(p, "build.image-ready", image_ready_data(b, p, digest, source));
+	r.state = BUILD_READY;
+	(void)result_write(b, p, r);
+	plan_cloud_event(p, "build.image-ready", image_ready_data(b, p, &r));
 }
 
 void result_built(const struct build *b, struct plan *p, const char *digest)
 {
-	image_ready_publish(b, p, digest, "image is built");
-	ready_write(b, p, digest, "build");
+	image_ready_publish(
+		b, p, digest, arena_printf(p->arena, "image is built by %s", b->attempt.builder));
+	ready_write(b, p,
+		(struct build_result){
+			.digest = digest, .source = "build", .builder = b->attempt.builder });
 	plan_event(p, "Normal", REASON_BUILD_SUCCEEDED, "Image %s is built, digest %s",
 		b->record.request.image, digest);
 }
@@ -103,7 +105,7 @@ void result_built(const struct build *b, struct plan *p, const char *digest)
 void result_found(const struct build *b, struct plan *p, const char *digest)
 {
 	image_ready_publish(b, p, digest, "image exists");
-	ready_write(b, p, digest, "registry");
+	ready_write(b, p, (struct build_result){ .digest = digest, .source = "registry" });
 	plan_event(p, "Normal", REASON_IMAGE_EXISTS, "Image %s exists, digest %s, nothing to build",
 		b->record.request.image, digest);
 }
@@ -120,8 +122,7 @@ void result_repeat(const struct build *b, struct plan *p)
 {
 	const struct build_result *r = &b->record.result;
 
-	plan_cloud_event_if_missing(
-		p, "build.image-ready", image_ready_data(b, p, r->digest, r->source));
+	plan_cloud_event_if_missing(p, "build.image-ready", image_ready_data(b, p, r));
 	if (image_ready_is_expected(b))
 		image_ready_publish(b, p, r->digest, "image is ready");
 }
@@ -224,7 +225,7 @@ void result_rootless(const struct build *b, struct plan *p)
 		    (struct build_result){ .state = BUILD_QUEUED,
 			    .reason = REASON_BUILD_PENDING,
 			    .message =
-				    "the namespace forbids running as root, so the image is built as a non-root user",
+				    "the namespace forbids running as root, so builder append builds the image instead of Kaniko",
 			    .rootless = true }))
 		plan_publish(p, SUBJECT_BUILD_PROGRESS, "build without root");
 }

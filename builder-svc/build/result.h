@@ -30,7 +30,7 @@ void result_pending(
 /* Events only. A result would cost each build a write, and api-svc a reconcile. */
 void result_started(const struct build *b, struct plan *p);
 
-/* Records that later attempts of this API must not run as root. */
+/* Records that the next attempt must not run as root. */
 void result_rootless(const struct build *b, struct plan *p);
 
 /* Records that the API's namespace has no push password any more. Needs no request. */

@@ -20,9 +20,11 @@
 
 static void direct_read(struct build *b)
 {
-	b->attempt = (struct attempt){
-		.is_read = true, .phase = ATTEMPT_NONE, .name = "direct", .title = "builder-svc"
-	};
+	b->attempt = (struct attempt){ .is_read = true,
+		.phase = ATTEMPT_NONE,
+		.name = "direct",
+		.builder = "direct",
+		.title = "builder-svc" };
 	if (b->auth.login.has_helper)
 		build_problem_set(b, REASON_REGISTRY_NOT_CONFIGURED,
 			arena_printf(b->arena,

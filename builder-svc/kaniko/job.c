@@ -1,19 +1,14 @@
 #include "builder-svc/kaniko/job.h"
 
+#include "builder-svc/kaniko/containers.h"
 #include "lib/api/build.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
-#include "lib/api/resources.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
-
-#define DOCKER_CONFIG "/kaniko/.docker" /* Kaniko's folder for credentials of registries */
-#define CA_FOLDER "/kaniko/registry"
-#define ANNOTATION_CA "apim.wso2.com/registry-ca" /* mounted by the downward API */
-#define PROOF_PIPE "{'name':'PROOF_PIPE','value':'/out/proof'}"
 
 enum {
 	NAME_MAX_CHARS = 63, /* of a label and of a container */
@@ -104,7 +99,7 @@ const char *job_copy_name(struct arena *a, const char *job, size_t document)
 }
 
 /* Containers have no dots in their names. */
-static const char *container_name(struct arena *a, const char *api)
+const char *job_container_name(struct arena *a, const char *api)
 {
 	char *name = arena_dup(a, fitted(a, api, "gen-container", NAME_MAX_CHARS));
 
@@ -114,210 +109,7 @@ static const char *container_name(struct arena *a, const char *api)
 	return name;
 }
 
-/* ---- the container ---- */
-
-/* Command "append" makes the last stage, so that the digest depends on no clock. An administrator's
- * arguments may need all of Kaniko. */
-static bool job_appends(const struct job *j)
-{
-	return j->recipe && (j->rootless || j->arguments.n == 0);
-}
-
-/* Kubernetes replaces "$(NAME)" in an argument, and "$$" by "$". */
-static const char *label_argument(struct arena *a, const char *key, const char *value)
-{
-	struct str s;
-
-	str_init(&s, a, SIZE_MAX);
-	str_addf(&s, "--label=%s=", key);
-	for (const char *c = value; *c; c++)
-		str_addn(&s, *c == '$' ? "$$" : c, *c == '$' ? 2 : 1);
-	return s.ptr;
-}
-
-/* The variables of the first stage: the hashes that the toolkit must arrive at. */
-static struct json *expected_hashes(struct arena *a, const struct build_request *r)
-{
-	struct json *env = json_array(a);
-
-	if (r->contract_sha256)
-		json_add(env, json_format(a, "{'name':'CONTRACT_SHA256','value':%s}",
-				      r->contract_sha256));
-	if (r->documents_sha256)
-		json_add(env, json_format(a, "{'name':'DOCUMENTS_SHA256','value':%s}",
-				      r->documents_sha256));
-	return env;
-}
-
-static struct json *arguments(struct arena *a, const struct job *j)
-{
-	struct json *args = json_array(a);
-
-	json_add_str(a, args, "--dockerfile=/usr/wso2/dockerfile/Dockerfile");
-	json_add_str(a, args, "--context=/usr/wso2/");
-	json_add_str(a, args, arena_printf(a, "--destination=%s", j->request->image));
-	json_add_str(a, args, "--digest-file=/dev/termination-log");
-	/* One look at names, sizes and times instead of one at every byte. */
-	json_add_str(a, args, "--snapshot-mode=redo");
-	json_foreach (hash, expected_hashes(a, j->request))
-		json_add_str(a, args,
-			arena_printf(a, "--build-arg=%s=%s", json_get_str(hash, "name"),
-				json_get_str(hash, "value")));
-	if (j->ca)
-		json_add_str(a, args,
-			arena_printf(
-				a, "--registry-certificate=%s=" CA_FOLDER "/ca.crt", j->registry));
-	if (j->plain_http) {
-		json_add_str(a, args, "--insecure");
-		json_add_str(a, args, "--insecure-pull");
-	}
-	if (job_appends(j))
-		json_foreach (label, j->recipe->labels)
-			json_add_str(a, args, label_argument(a, json_key(label), json_str(label)));
-	/* A forced build replaces the pods, which takes another digest. */
-	if (job_appends(j) && *j->force)
-		json_add_str(a, args, label_argument(a, ANNOTATION_FORCE, j->force));
-	vec_foreach (const char *, argument, &j->arguments)
-		json_add_str(a, args, argument);
-	return args;
-}
-
-static void add_volume(struct arena *a, struct json *volumes, struct json *mounts, const char *name,
-	struct json *source, const char *path, const char *sub_path)
-{
-	struct json *volume = json_object(a);
-
-	json_set_str(a, volume, "name", name);
-	json_set(a, volume, json_key(json_first(source)), json_dup(a, json_first(source)));
-	json_add(volumes, volume);
-	json_add(mounts,
-		json_prune(json_format(a, "{'name':%s,'mountPath':%s,'subPath':%s,'readOnly':true}",
-			name, path, sub_path)));
-}
-
-/* Nothing but the document: version 1.x of the operator left an entry of its own, which would be
- * compiled as well. */
-static struct json *document(struct arena *a, const char *config_map, const char *entry)
-{
-	struct json *items = entry ? json_format(a, "[{'key':%s,'path':%s}]", entry, entry) : NULL;
-
-	return json_format(a, "{'configMap':%j}",
-		json_prune(json_format(a, "{'name':%s,'items':%j}", config_map, items)));
-}
-
-/* Kubernetes refuses a pod with two mounts at one path, and the administrator's is a choice. */
-static bool mounts_docker_config(const struct job *j)
-{
-	json_foreach (m, j->mounts) {
-		const char *path = json_get_str(m, "path");
-
-		if (path && str_starts(path, DOCKER_CONFIG))
-			return true;
-	}
-	return false;
-}
-
-static void add_volumes(
-	struct arena *a, const struct job *j, struct json *volumes, struct json *mounts)
-{
-	const struct build_request *r = j->request;
-
-	for (size_t i = 0; i < r->definitions.n; i++)
-		add_volume(a, volumes, mounts, arena_printf(a, "swagger-%zu", i + 1),
-			j->build_namespace ? document(a, job_copy_name(a, j->name, i), NULL)
-					   : document(a, r->definitions.at[i],
-						     i < r->entries.n ? r->entries.at[i] : NULL),
-			arena_printf(a, "/usr/wso2/swagger/project-%zu", i + 1), NULL);
-	if (!j->build_namespace) {
-		add_volume(a, volumes, mounts, "dockerfile",
-			document(a, arena_printf(a, "%s-dockerfile", j->api), NULL),
-			"/usr/wso2/dockerfile", NULL);
-		add_volume(a, volumes, mounts, "policy",
-			json_format(a, "{'configMap':{'name':'policy-configmap','optional':true}}"),
-			"/usr/wso2/policy", NULL);
-	}
-	add_volume(a, volumes, mounts, "mgwconf",
-		json_format(a, "{'secret':{'secretName':%s}}",
-			j->build_namespace ? j->name : arena_printf(a, "%s-mgw-conf", j->api)),
-		"/usr/wso2/mgwconf", NULL);
-	if (j->ca)
-		add_volume(a, volumes, mounts, "registry-ca",
-			json_format(a,
-				"{'downwardAPI':{'items':[{'path':'ca.crt','fieldRef':{'fieldPath':%s}}]}}",
-				"metadata.annotations['" ANNOTATION_CA "']"),
-			CA_FOLDER, NULL);
-	if (j->credentials && !mounts_docker_config(j))
-		add_volume(a, volumes, mounts, "docker-config",
-			json_format(a,
-				"{'secret':{'secretName':%s,'items':[{'key':'.dockerconfigjson',"
-				"'path':'config.json'}]}}",
-				j->credentials),
-			DOCKER_CONFIG, NULL);
-}
-
-static struct json *mount_what_administrators_want(
-	struct arena *a, const struct job *j, struct json *volumes, struct json *mounts)
-{
-	struct json *env_from = json_array(a);
-	size_t number = 0;
-
-	json_foreach (m, j->mounts) {
-		const char *name = json_get_str(m, "name");
-		const char *path = json_get_str(m, "path");
-		bool secret = str_eq(json_get_str(m, "kind"), "Secret");
-
-		if (path)
-			add_volume(a, volumes, mounts, arena_printf(a, "mount-%zu", ++number),
-				json_format(a,
-					secret ? "{'secret':{'secretName':%s}}"
-					       : "{'configMap':{'name':%s}}",
-					name),
-				path, json_get_str(m, "subPath"));
-		else
-			json_add(env_from, json_format(a,
-						   secret ? "{'secretRef':{'name':%s}}"
-							  : "{'configMapRef':{'name':%s}}",
-						   name));
-	}
-	return env_from;
-}
-
-static struct json *build_resources(struct arena *a, const struct job *j)
-{
-	struct resources r = { .limit_cpu = j->limit_cpu, .limit_memory = j->limit_memory };
-
-	resources_default(&r, j->is_side_by_side
-				      ? &(struct resources){ "50m", "64Mi", "2000m", "1Gi" }
-				      : &(struct resources){ "100m", "128Mi", "2000m", "1Gi" });
-	return resources_json(a, &r);
-}
-
-/* Kaniko unpacks images over its own root: it must be root there and may give files away, and a RUN
- * may change its user. It needs nothing else. A quota of limits.cpu admits no container without
- * that limit; where a gateway has room, its build has. */
-static struct json *container(
-	struct arena *a, const struct job *j, struct json *mounts, struct json *env_from)
-{
-	struct json *c = json_format(a,
-		"{'name':%s,'image':%s,'imagePullPolicy':'IfNotPresent','args':%j,'volumeMounts':%j,"
-		"'terminationMessagePolicy':'FallbackToLogsOnError',"
-		"'resources':%j,"
-		"'securityContext':{'runAsUser':0,'allowPrivilegeEscalation':false,'capabilities':{"
-		"'drop':['ALL'],'add':['CHOWN','DAC_OVERRIDE','FOWNER','SETGID','SETUID']}}}",
-		container_name(a, j->api), j->kaniko_image, arguments(a, j), mounts,
-		build_resources(a, j));
-
-	if (json_len(env_from) > 0)
-		json_set(a, c, "envFrom", env_from);
-	if (job_appends(j) && !j->rootless)
-		json_set(a, c, "env",
-			json_format(a, "[{'name':'APPEND','value':%s}]",
-				arena_printf(a, "%s %s %s", j->recipe->runtime_image, BUNDLE_OUTPUT,
-					BUNDLE_IN_IMAGE)));
-	return c;
-}
-
-/* ---- without root ---- */
+/* ---- the Job ---- */
 
 bool job_is_rootless(const struct json *job)
 {
@@ -327,43 +119,6 @@ bool job_is_rootless(const struct json *job)
 	return json_is_true(
 		json_path(json_first(containers), "securityContext", "runAsNonRoot", NULL));
 }
-
-/* Turns Kaniko's container into the second stage, and returns the first. The
- * first reads the documents, so it gets nothing under /kaniko, where the credentials are. */
-static struct json *split_stages(
-	struct arena *a, const struct job *j, struct json *second, struct json *volumes)
-{
-	struct json *all = json_dup(a, json_get(second, "volumeMounts"));
-	struct json *mounts = json_array(a);
-	struct json *env = expected_hashes(a, j->request);
-
-	json_add(volumes, json_format(a, "{'name':'out','emptyDir':{}}"));
-	json_set(a, second, "volumeMounts", all);
-	json_add(all, json_format(a, "{'name':'out','mountPath':'/out'}"));
-	json_foreach (m, all)
-		if (!str_starts(json_get_str(m, "mountPath"), "/kaniko/"))
-			json_add(mounts, json_dup(a, m));
-	json_set(a, second, "command",
-		json_format(a, "['/kaniko/append',%s,%s,%s]", j->recipe->runtime_image,
-			BUNDLE_OUTPUT, BUNDLE_IN_IMAGE));
-	json_set(a, second, "securityContext",
-		json_format(a,
-			"{'runAsNonRoot':true,'runAsUser':%j,'allowPrivilegeEscalation':false,'capabilities':{'drop':['ALL']}}",
-			j->cluster_user_ids ? NULL : json_number(a, 10001)));
-	if (j->is_side_by_side) {
-		json_set(a, second, "env", json_format(a, "[" PROOF_PIPE "]"));
-		json_add(env, json_format(a, PROOF_PIPE));
-	}
-	return json_format(a,
-		"{'name':'" CONTAINER_COMPILE
-		"','image':%s,'command':['/usr/bin/build-gateway','/usr/wso2','/out'],"
-		"'env':%j,'terminationMessagePolicy':'FallbackToLogsOnError',"
-		"'volumeMounts':%j,'resources':%j,'securityContext':%j}",
-		j->recipe->toolkit_image, env, mounts, json_get(second, "resources"),
-		json_get(second, "securityContext"));
-}
-
-/* ---- the Job ---- */
 
 static struct json *labels(struct arena *a, const struct job *j)
 {
@@ -394,38 +149,27 @@ static struct json *pod_annotations(struct arena *a, const struct job *j)
 	struct json *annotations = json_object(a);
 
 	json_set_str(a, annotations, "sidecar.istio.io/inject", "false");
-	json_set_str(a, annotations, ANNOTATION_CA, j->ca);
 	annotate(a, j, annotations);
 	return annotations;
 }
 
 static struct json *pod_template(struct arena *a, const struct job *j)
 {
-	struct json *volumes = json_array(a);
-	struct json *mounts = json_array(a);
 	struct json *pull = json_array(a);
-	struct json *init = json_array(a);
-	struct json *containers = json_array(a);
-	struct json *kaniko;
-	struct json *compile;
+	struct json *pod;
 
-	add_volumes(a, j, volumes, mounts);
-	kaniko = container(a, j, mounts, mount_what_administrators_want(a, j, volumes, mounts));
-	compile = j->rootless ? split_stages(a, j, kaniko, volumes) : NULL;
-	json_add(containers, kaniko);
-	if (compile)
-		json_add(j->is_side_by_side ? containers : init, compile);
 	if (j->credentials)
 		json_add(pull, json_format(a, "{'name':%s}", j->credentials));
-	return json_format(a,
+	pod = json_format(a,
 		"{'metadata':{'labels':%j,'annotations':%j},"
 		"'spec':{'restartPolicy':'Never','activeDeadlineSeconds':%d,"
 		"'automountServiceAccountToken':false,'enableServiceLinks':false,"
 		"'terminationGracePeriodSeconds':1,"
 		"'securityContext':{'seccompProfile':{'type':'RuntimeDefault'}},"
-		"'imagePullSecrets':%j,'serviceAccountName':%s,'initContainers':%j,'containers':%j,'volumes':%j}}",
-		labels(a, j), pod_annotations(a, j), POD_DEADLINE_S, pull, j->service_account,
-		json_len(init) > 0 ? init : NULL, containers, volumes);
+		"'imagePullSecrets':%j,'serviceAccountName':%s}}",
+		labels(a, j), pod_annotations(a, j), POD_DEADLINE_S, pull, j->service_account);
+	containers_add(a, j, pod);
+	return pod;
 }
 
 struct json *job_manifest(struct arena *a, const struct job *j)

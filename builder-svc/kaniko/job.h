@@ -1,9 +1,7 @@
 /* The Kaniko Job that builds one gateway image.
  *
- * Names, container, mounts and the first three arguments are what users of the original know. The
- * inputs are mounted under /usr/wso2: swagger/project-<i>/ (one per document), dockerfile/,
- * policy/, mgwconf/. The image's digest is the pod's termination message; when Kaniko fails, the
- * end of its log is.
+ * Its name and that of its first container are those of WSO2's operator. That container's
+ * termination message is the image's digest, or the end of the log after a failure.
  */
 #ifndef BUILDER_SVC_KANIKO_JOB_H
 #define BUILDER_SVC_KANIKO_JOB_H
@@ -12,6 +10,7 @@
 #include <stdint.h>
 
 #include "lib/api/object.h"
+#include "lib/api/resources.h"
 #include "lib/base/vec.h"
 
 struct arena;
@@ -33,7 +32,7 @@ struct json;
 #define ANNOTATION_DOCUMENTS "apim.wso2.com/documents" /* how many copies its pod waits for */
 #define ANNOTATION_OWNER "apim.wso2.com/owner"	       /* the API, whose name may exceed a label */
 
-#define CONTAINER_COMPILE "compile" /* the first stage of a build without root */
+#define CONTAINER_COMPILE "compile" /* the first stage */
 
 struct job {
 	const char *config;
@@ -52,12 +51,11 @@ struct job {
 	const char *registry;	 /* host and port */
 	/* NULL: none, or the default. */
 	const char *ca;
-	const char *limit_cpu;
-	const char *limit_memory;
+	struct resources resources;
 	const char *service_account;
 	const struct build_recipe *recipe; /* NULL: Kaniko builds the whole Dockerfile */
-	bool rootless;			   /* the stages run as two containers (ADR 45) */
-	bool is_side_by_side; /* these start together, and the second waits at a pipe */
+	bool rootless;			   /* builder append (ADR 45); needs a recipe */
+	bool is_side_by_side; /* both stages start together, and the second waits at a pipe */
 	bool cluster_user_ids;
 };
 
@@ -77,6 +75,8 @@ struct ref job_api(const struct json *job);
 
 /* Of the ConfigMap with the copy of a document; they are counted from 0. */
 const char *job_copy_name(struct arena *a, const char *job, size_t document);
+
+const char *job_container_name(struct arena *a, const char *api); /* of the one that pushes */
 
 bool job_is_rootless(const struct json *job);
 

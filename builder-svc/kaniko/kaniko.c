@@ -82,6 +82,7 @@ static struct attempt attempt_of_job(const struct build *b, const struct job_sta
 		.phase = phase_of_job(b, s),
 		.name = s->job->ref.name,
 		.uid = meta_uid(s->job->json),
+		.builder = job_is_rootless(s->job->json) ? "append" : "kaniko",
 		.has_started = s->pods && s->pods->items.n > 0,
 		.digest = s->digest,
 		.message = s->blocker,
@@ -134,15 +135,29 @@ static void kaniko_needs(const struct build *b, struct needs *n)
 
 /* ---- starting ---- */
 
+/* An installation without the key `builder` has a build namespace that refuses root. */
 static bool root_is_avoided(const struct build *b)
 {
-	return b->config.conf.build_namespace || b->config.conf.cluster_user_ids ||
-	       b->record.result.rootless;
+	const struct conf *conf = &b->config.conf;
+
+	return conf->builder == BUILDER_APPEND ||
+	       (conf->build_namespace && conf->builder != BUILDER_KANIKO) ||
+	       conf->cluster_user_ids || build_root_was_refused(b);
 }
 
-/* NULL: no recipe may run without root. A team must not choose what runs beside the push
- * password in buildNamespace. */
-static const struct build_recipe *rootless_recipe(const struct build *b)
+/* kanikoImg lacks the operator's commands, and an older api-svc wrote no recipe. */
+static bool dockerfile_runs_whole(const struct build *b)
+{
+	const struct conf *conf = &b->config.conf;
+
+	return !conf->build_namespace && !root_is_avoided(b) &&
+	       (!b->record.request.recipe ||
+		       !str_eq(conf->kaniko_image, json_get_str(b->w->env, "KANIKO_IMAGE")));
+}
+
+/* NULL: none may run. A team must not choose what runs beside the push password in
+ * buildNamespace. */
+static const struct build_recipe *recipe_allowed(const struct build *b)
 {
 	const struct build_recipe *r = b->record.request.recipe;
 
@@ -161,7 +176,7 @@ static struct job job_of(const struct build *b)
 {
 	const struct build_request *request = &b->record.request;
 	const struct conf *conf = &b->config.conf;
-	const bool rootless = root_is_avoided(b);
+	const bool is_whole = dockerfile_runs_whole(b);
 
 	return (struct job){
 		.name = b->attempt.name,
@@ -171,9 +186,8 @@ static struct job job_of(const struct build *b)
 		.mounts = conf->build_namespace ? copies_mounts(b) : request->mounts,
 		.request = request,
 		.force = build_force(b->arena, request),
-		/* kanikoImg lacks command "append". */
 		.kaniko_image =
-			rootless ? json_get_str(b->w->env, "KANIKO_IMAGE") : conf->kaniko_image,
+			is_whole ? conf->kaniko_image : json_get_str(b->w->env, "KANIKO_IMAGE"),
 		.plain_http = conf->registry.insecure,
 		.credentials = b->auth.push_config ? auth_push_secret(b).name : NULL,
 		.arguments = conf->kaniko_arguments,
@@ -182,12 +196,11 @@ static struct job job_of(const struct build *b)
 		.config = b->config.fingerprint,
 		.ca = conf->registry.ca,
 		.registry = b->config.image.registry,
-		.limit_cpu = conf->build_limit_cpu,
-		.limit_memory = conf->build_limit_memory,
+		.resources = conf->build_resources,
 		.service_account = conf->build_service_account,
 		.cluster_user_ids = conf->cluster_user_ids,
-		.recipe = rootless ? rootless_recipe(b) : request->recipe,
-		.rootless = rootless,
+		.recipe = is_whole ? NULL : recipe_allowed(b),
+		.rootless = root_is_avoided(b),
 		.is_side_by_side = stages_can_overlap(b),
 	};
 }
@@ -197,7 +210,7 @@ static void job_create(const struct build *b, struct plan *p)
 {
 	const struct job j = job_of(b);
 
-	if (j.rootless && !j.recipe) {
+	if (!j.recipe && !dockerfile_runs_whole(b)) {
 		result_waiting(b, p, REASON_BUILD_PENDING, build_recipe_problem(b));
 		return;
 	}

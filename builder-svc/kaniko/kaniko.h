@@ -1,4 +1,4 @@
-/* The builder that runs each attempt as a Kaniko Job. */
+/* Runs each attempt as a Job: builders kaniko and append. */
 #ifndef BUILDER_SVC_KANIKO_KANIKO_H
 #define BUILDER_SVC_KANIKO_KANIKO_H
 

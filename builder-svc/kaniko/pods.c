@@ -127,11 +127,13 @@ struct failure pods_blocker(struct arena *a, const struct world_list *pods)
 
 static const char *log_remedy(const char *log)
 {
+	static const char out_of_memory[] =
+		"; it probably ran out of memory: raise buildLimitMemory in ConfigMap controller-config";
 	static const char *const remedies[][2] = {
 		{ "NAME_UNKNOWN",
 			"; create that repository, or set singleRepository in ConfigMap docker-registry-config" },
-		{ "exit status 137",
-			"; it probably ran out of memory: raise buildLimitMemory in ConfigMap controller-config" },
+		{ "exit status 137", out_of_memory },
+		{ "signal: killed", out_of_memory },
 		{ "x509: ",
 			"; put the registry's CA into caCertificate of ConfigMap docker-registry-config" },
 		{ "TOOMANYREQUESTS",
@@ -159,7 +161,7 @@ static const char *exit_message(
 	if (str_empty(log))
 		return arena_printf(a, "%s, exit code %lld", reason ? reason : "Error",
 			(long long)json_get_int(end, "exitCode", 0));
-	/* Other builds of Kaniko than ours write the digest before they push. */
+	/* Without /kaniko/build, the executor writes the digest before it pushes. */
 	if (str_starts(log, "sha256:"))
 		return arena_printf(a,
 			"the image was built, but its push failed; see kubectl logs -n %s %s",

@@ -68,7 +68,7 @@ image_of() {
 	local tag
 	case $1 in
 	nats) tag=$(module_version github.com/nats-io/nats-server/v2) ;;
-	kaniko) tag=$(module_version github.com/osscontainertools/kaniko)-4 ;; # raise the suffix with every change of tools/executor
+	kaniko) tag=$(module_version github.com/osscontainertools/kaniko)-5 ;; # raise the suffix with every change of tools/assemble
 	coredns) tag=$(module_version github.com/coredns/coredns) ;;
 	metrics-server) tag=$(module_version sigs.k8s.io/metrics-server) ;;
 	metallb-controller) tag=$(module_version go.universe.tf/metallb) ;;

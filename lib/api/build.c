@@ -174,6 +174,7 @@ bool build_result_read(struct arena *a, const struct json *config_map, struct bu
 		.image = json_get_str(n, "image"),
 		.digest = json_get_str(n, "digest"),
 		.source = json_get_str(n, "source"),
+		.builder = json_get_str(n, "builder"),
 		.reason = json_get_str(n, "reason"),
 		.message = json_get_str(n, "message"),
 		.job = json_get_str(n, "job"),
@@ -213,6 +214,7 @@ char *build_result_text(struct arena *a, const struct build_result *r)
 		build_state_name(r->state), r->input_hash, r->force, r->image, r->digest, r->source,
 		r->reason, r->message, r->job, r->job_uid, r->config);
 
+	json_set_str(a, n, "builder", r->builder);
 	json_set_str(a, n, "buildNamespace", r->build_namespace);
 	if (r->rootless)
 		json_set_bool(a, n, "rootless", true);

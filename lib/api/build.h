@@ -76,9 +76,10 @@ struct build_result {
 				   history */
 	const char *force;	/* build_force() of that request */
 	const char *image;
-	const char *digest; /* "sha256:…", when ready */
-	const char *source; /* "build" or "registry", when ready */
-	const char *reason; /* of condition Built, unless ready */
+	const char *digest;  /* "sha256:…", when ready */
+	const char *source;  /* "build" or "registry", when ready */
+	const char *builder; /* "kaniko", "append" or "direct", with source "build" */
+	const char *reason;  /* of condition Built, unless ready */
 	const char *message;
 	const char *job; /* that was last looked at */
 	const char *job_uid;

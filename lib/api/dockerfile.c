@@ -29,3 +29,11 @@ char *dockerfile_text(struct arena *a, const struct build_recipe *r)
 	str_add(&text, "COPY --from=build " BUNDLE_OUTPUT " " BUNDLE_IN_IMAGE "\n");
 	return text.ptr;
 }
+
+/* Without --chown, Kaniko gives the file to the user that the gateway runs as. */
+char *dockerfile_last_stage(struct arena *a, const struct build_recipe *r)
+{
+	return arena_printf(a,
+		"FROM %s\nCOPY --chown=0:0 " BUNDLE_IN_CONTEXT " " BUNDLE_IN_IMAGE "\n",
+		r->runtime_image);
+}

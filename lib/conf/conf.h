@@ -60,6 +60,13 @@ enum operator_mode {
 
 const char *operator_mode_name(enum operator_mode mode); /* "default", … */
 
+enum conf_builder {
+	BUILDER_UNSET,	/* append with buildNamespace, otherwise kaniko */
+	BUILDER_KANIKO, /* a Job runs Kaniko's executor, as root */
+	BUILDER_APPEND, /* a Job without root adds a layer */
+	BUILDER_DIRECT, /* builder-svc adds it, without a Job */
+};
+
 enum registry_type {
 	REGISTRY_NONE, /* not configured: nothing can be built */
 	REGISTRY_DOCKER_HUB,
@@ -157,9 +164,8 @@ struct conf {
 	const char *toolkit_image;
 	const char *runtime_image;
 	const char *kaniko_image;
-	bool builds_directly;		/* builder-svc pushes the images itself, without a Job */
-	const char *build_limit_memory; /* NULL: the default */
-	const char *build_limit_cpu;
+	enum conf_builder builder;
+	struct resources build_resources; /* of each container; NULL: the default */
 	const char *build_service_account;
 	const char *build_namespace; /* NULL: a build runs in the namespace of its API */
 	bool cluster_user_ids;	     /* pods name no user: OpenShift assigns one */

@@ -53,10 +53,10 @@ enum {
 const struct conf_key conf_keys[] = {
 	PLAIN(CONTROLLER, "mgwToolkitImg", CONF_IMAGE, toolkit_image),
 	PLAIN(CONTROLLER, "mgwRuntimeImg", CONF_IMAGE, runtime_image),
-	PLAIN(CONTROLLER, "builder", CONF_BUILDER, builds_directly),
+	PLAIN(CONTROLLER, "builder", CONF_BUILDER, builder),
 	PLAIN(CONTROLLER, "kanikoImg", CONF_IMAGE, kaniko_image),
-	PLAIN(CONTROLLER, "buildLimitCPU", CONF_QUANTITY, build_limit_cpu),
-	PLAIN(CONTROLLER, "buildLimitMemory", CONF_QUANTITY, build_limit_memory),
+	PLAIN(CONTROLLER, "buildLimitCPU", CONF_QUANTITY, build_resources.limit_cpu),
+	PLAIN(CONTROLLER, "buildLimitMemory", CONF_QUANTITY, build_resources.limit_memory),
 	PLAIN(CONTROLLER, "buildServiceAccount", CONF_NAME, build_service_account),
 	PLAIN(CONTROLLER, "buildNamespace", CONF_NAME, build_namespace),
 	PLAIN(CONTROLLER, "clusterAssignsUserIds", CONF_BOOL, cluster_user_ids),

@@ -18,7 +18,7 @@ enum conf_type {
 	CONF_LEVEL,	/* const char * */
 	CONF_HOST,	/* const char *: host name, perhaps with a wildcard in front */
 	CONF_TRANSPORT, /* const char *: "http" or "https" */
-	CONF_BUILDER,	/* bool: "direct" and not "kaniko" */
+	CONF_BUILDER,	/* enum conf_builder */
 	CONF_READ,	/* known; read by code of its own */
 	CONF_IGNORED,	/* known; without effect */
 };

@@ -201,11 +201,16 @@ static const char *read_transport(const char *text, const char **ret)
 	return NULL;
 }
 
-static const char *read_builder(const char *text, bool *ret_is_direct)
+static const char *read_builder(const char *text, enum conf_builder *ret)
 {
-	if (!str_eq_nocase(text, "kaniko") && !str_eq_nocase(text, "direct"))
-		return "kaniko or direct";
-	*ret_is_direct = str_eq_nocase(text, "direct");
+	if (str_eq_nocase(text, "kaniko"))
+		*ret = BUILDER_KANIKO;
+	else if (str_eq_nocase(text, "append"))
+		*ret = BUILDER_APPEND;
+	else if (str_eq_nocase(text, "direct"))
+		*ret = BUILDER_DIRECT;
+	else
+		return "kaniko, append or direct";
 	return NULL;
 }
 

@@ -147,7 +147,7 @@ struct json *conf_report(struct arena *a, const struct conf_input *in)
 			arena_printf(a, "%zu more that are not listed", f.left_out));
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
 		add_quiet(&unused, in, o, &f);
-	if (c.builds_directly)
+	if (c.builder == BUILDER_DIRECT)
 		job_keys_add(&unused, in, &c);
 	json_set_str(a, report, "ConfigurationValid", verdict(&invalid));
 	json_set_str(a, report, "EveryKeyHasEffect", verdict(&unused));

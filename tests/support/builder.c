@@ -135,7 +135,7 @@ void job_ends(struct fixture *f, const char *name, const char *type, const char 
 	json_set(f->arena, job, "status",
 		json_format(f->arena, "{'conditions':[{'type':%s,'status':'True','reason':'R'}]}",
 			type));
-	memory_put(&f->memory, json_text(f->arena, job));
+	store_update(&f->memory.store, ref_of(job), job, "user");
 	memory_put(&f->memory,
 		arena_printf(f->arena,
 			"{'kind':'Pod','metadata':{'namespace':'shop','name':'%s-x','labels':"

@@ -24,8 +24,9 @@ fill() {
 	if [[ $name == kaniko ]]; then
 		install -m 644 "${SYSROOT:-}/etc/ssl/certs/ca-certificates.crt" "$dir"
 		echo '{}' >"$dir/config.json"
+		cp -L "$TOOLS_BIN/assemble" "$dir"
 		mkdir "$dir/links"
-		for name in append docker-credential-{ecr-login,acr-env}; do ln -s executor "$dir/links/$name"; done
+		for name in build append docker-credential-{ecr-login,acr-env}; do ln -s assemble "$dir/links/$name"; done
 	fi
 }
 

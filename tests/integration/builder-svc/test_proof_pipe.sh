@@ -60,7 +60,7 @@ mkdir -p "$TMP/in/swagger/project-1"
 cp deploy/samples/scenario-1/products_swagger.yaml "$TMP/in/swagger/project-1"
 echo 'x-wso2-disable-security: true' >>"$TMP/in/swagger/project-1/products_swagger.yaml"
 deploy/local/build.sh kaniko >&2 || exit 1
-ln -s "$TREE/build/tools/bin/kaniko-executor" "$TMP/append"
+ln -s "$TREE/build/tools/bin/assemble" "$TMP/append"
 tar -C "$TMP" -czf "$TMP/base.tar.gz" registry.yml
 eventually skopeo copy -q --dest-tls-verify=false "tarball:$TMP/base.tar.gz" "docker://$registry/gateway:1" || exit 1
 run_tests

@@ -1,6 +1,7 @@
 # Kaniko unpacks the image under construction over its own root, and spares /kaniko: all that it needs lives there.
 FROM scratch
 COPY kaniko-executor /kaniko/executor
+COPY assemble /kaniko/assemble
 COPY links/ /kaniko/
 COPY ca-certificates.crt /kaniko/ssl/certs/ca-certificates.crt
 COPY config.json /kaniko/.docker/config.json

@@ -103,7 +103,7 @@ static int begin(void **state)
 
 	f->rt.env = json_format(f->arena,
 		"{'TOOLKIT_IMAGE':'toolkit:1','RUNTIME_IMAGE':'runtime:1','KANIKO_IMAGE':'kaniko:1'}");
-	configure(f, ",'buildNamespace':'builds'");
+	configure(f, ",'buildNamespace':'builds','builder':'kaniko'");
 	edit_notes(f, DOCKERFILE, NULL);
 	put(f, "ConfigMap", "shop", "online-store-swagger-mgw", "'a.json':'document'");
 	put(f, "Secret", "shop", "online-store-mgw-conf", "'micro-gw.conf':'e30='");
@@ -230,12 +230,76 @@ static void only_the_container_that_pushes_has_the_push_password(void **state)
 	assert_null(strstr(container_text(f, "containers", 1), "docker-config"));
 }
 
+static void kaniko_runs_a_dockerfile_that_the_compiler_cannot_reach(void **state)
+{
+	struct fixture *f = *state;
+
+	settle(f);
+	assert_string_equal(meta_annotation(json_path(job(f), "spec", "template", NULL),
+				    "apim.wso2.com/dockerfile"),
+		"FROM runtime:1\nCOPY --chown=0:0 documents.jsonl /etc/gateway/documents.jsonl\n");
+	assert_null(strstr(container_text(f, "containers", 0), "/usr/wso2"));
+	assert_null(strstr(container_text(f, "containers", 1), "/kaniko"));
+	assert_non_null(strstr(container_text(f, "containers", 1), "\"runAsNonRoot\":true"));
+}
+
+static void the_configuration_chooses_the_builder_and_the_result_names_it(void **state)
+{
+	static const char *const cases[][3] = {
+		{ ",'builder':'kaniko'", "kaniko", "/kaniko/build" },
+		{ ",'builder':'kaniko','kanikoImg':'other:1'", "kaniko", "/kaniko/build" },
+		{ ",'builder':'kaniko','clusterAssignsUserIds':'true'", "append",
+			"/kaniko/append" },
+		{ ",'builder':'append'", "append", "/kaniko/append" },
+		{ ",'builder':'default'", "append", "/kaniko/append" },
+		{ "", "append", "/kaniko/append" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct build_result r;
+		struct fixture *f;
+
+		(void)build_end(state);
+		(void)begin(state);
+		f = *state;
+		configure(f, arena_printf(f->arena, ",'buildNamespace':'builds'%s", cases[i][0]));
+		settle(f);
+		assert_non_null(strstr(container_text(f, "containers", 0), cases[i][2]));
+		assert_non_null(strstr(container_text(f, "containers", 0), "\"kaniko:1\""));
+		pod_ends(f, JOB_BUILT);
+		assert_true(result(f, &r));
+		assert_string_equal(r.builder, cases[i][1]);
+	}
+}
+
+static void a_refusal_of_root_holds_for_one_request(void **state)
+{
+	struct fixture *f = *state;
+	const struct json *next;
+
+	settle(f);
+	memory_put(&f->memory,
+		arena_printf(f->arena,
+			"{'kind':'Event','metadata':{'namespace':'builds','name':'e'},'reason':'FailedCreate',"
+			"'involvedObject':{'uid':'%s'},'lastTimestamp':'2026-01-01T00:00:00Z','message':'Error creating: violates PodSecurity'}",
+			meta_uid(job(f))));
+	settle(f);
+	assert_true(job_runs(f));
+	assert_true(job_is_rootless(job(f)));
+	memory_delete(&f->memory, KIND_EVENT, "builds", "e");
+	pod_ends(f, JOB_BUILT);
+	request(f, HASH_B, false);
+	settle(f);
+	next = get(f, KIND_JOB, "builds", JOB "-99999999");
+	assert_non_null(next);
+	assert_false(job_is_rootless(next));
+}
+
 static void both_stages_start_together_and_share_a_pipe(void **state)
 {
 	struct fixture *f = *state;
 
 	settle(f);
-	assert_true(job_is_rootless(job(f)));
 	assert_null(strstr(json_text(f->arena, job(f)), "initContainers\":["));
 	assert_non_null(strstr(container_text(f, "containers", 0), "PROOF_PIPE"));
 	assert_non_null(strstr(container_text(f, "containers", 1), "PROOF_PIPE"));
@@ -283,7 +347,7 @@ static void a_released_request_without_a_recipe_is_built(void **state)
 	edit_notes(f, DOCKERFILE "RUN [\"mine\"]\n", &r);
 	settle(f);
 	assert_true(job_runs(f));
-	assert_non_null(strstr(json_text(f->arena, job(f)), "[\"/kaniko/append\",\"runtime:1\","));
+	assert_non_null(strstr(json_text(f->arena, job(f)), "[\"/kaniko/build\",\"runtime:1\","));
 	assert_null(strstr(json_text(f->arena, job(f)), "mine"));
 	pod_ends(f, JOB_BUILT);
 	assert_noted(f, BUILD_READY, NULL);
@@ -479,6 +543,9 @@ int main(void)
 		OF_A_BUILD(a_copy_of_an_earlier_job_is_replaced),
 		OF_A_BUILD(a_missing_input_is_reported_and_starts_no_pod),
 		OF_A_BUILD(only_the_container_that_pushes_has_the_push_password),
+		OF_A_BUILD(kaniko_runs_a_dockerfile_that_the_compiler_cannot_reach),
+		OF_A_BUILD(the_configuration_chooses_the_builder_and_the_result_names_it),
+		OF_A_BUILD(a_refusal_of_root_holds_for_one_request),
 		OF_A_BUILD(both_stages_start_together_and_share_a_pipe),
 		OF_A_BUILD(another_toolkit_compiles_in_an_init_container),
 		OF_A_BUILD(a_request_for_other_images_starts_nothing),

@@ -194,7 +194,7 @@ static const struct build_recipe *a_recipe(struct arena *a)
 	return r;
 }
 
-static void both_kinds_of_build_append_the_same_file_and_labels(void **state UNUSED)
+static void kaniko_and_append_get_the_same_file_and_labels(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct build_request r = a_request(a);
@@ -204,8 +204,9 @@ static void both_kinds_of_build_append_the_same_file_and_labels(void **state UNU
 	j.recipe = a_recipe(a);
 	job = job_manifest(a, &j);
 	assert_true(has_argument(job, "--label=title=a $$(PASSWORD)"));
-	assert_string_equal(json_get_str(json_first(json_get(container(job), "env")), "value"),
-		"runtime:1 /out/documents.jsonl /etc/gateway/documents.jsonl");
+	assert_true(has_argument(job, "--reproducible"));
+	assert_string_equal(json_text(a, json_get(container(job), "command")),
+		"[\"/kaniko/build\",\"runtime:1\",\"/out/documents.jsonl\",\"documents.jsonl\"]");
 	j.rootless = true;
 	job = job_manifest(a, &j);
 	assert_true(has_argument(job, "--label=title=a $$(PASSWORD)"));
@@ -222,17 +223,6 @@ static void a_forced_build_has_another_digest(void **state UNUSED)
 	j.recipe = a_recipe(a);
 	j.force = "2024";
 	assert_true(has_argument(job_manifest(a, &j), "--label=apim.wso2.com/force=2024"));
-}
-
-static void with_arguments_of_the_administrator_kaniko_builds_both_stages(void **state UNUSED)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct build_request r = a_request(a);
-	struct job j = a_job(&r);
-
-	j.recipe = a_recipe(a);
-	vec_add(a, &j.arguments, arena_dup(a, "--cache=true"));
-	assert_null(json_get(container(job_manifest(a, &j)), "env"));
 }
 
 static void the_gateways_service_does_not_select_the_job(void **state)
@@ -306,9 +296,8 @@ int main(void)
 		cmocka_unit_test(credentials_are_mounted_where_kaniko_looks),
 		cmocka_unit_test(credentials_of_the_administrator_replace_those_of_the_operator),
 		cmocka_unit_test(what_administrators_mount_into_builds_is_there),
-		cmocka_unit_test(both_kinds_of_build_append_the_same_file_and_labels),
+		cmocka_unit_test(kaniko_and_append_get_the_same_file_and_labels),
 		cmocka_unit_test(a_forced_build_has_another_digest),
-		cmocka_unit_test(with_arguments_of_the_administrator_kaniko_builds_both_stages),
 		cmocka_unit_test(the_gateways_service_does_not_select_the_job),
 		cmocka_unit_test(a_long_or_dotted_name_still_makes_valid_names),
 		cmocka_unit_test(the_update_time_stamp_is_the_suffix_if_it_can),

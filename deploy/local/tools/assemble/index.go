@@ -2,12 +2,14 @@ package main
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
+	"github.com/google/go-containerregistry/pkg/v1/types"
 	"github.com/osscontainertools/kaniko/pkg/config"
 	"github.com/osscontainertools/kaniko/pkg/creds"
 	"github.com/osscontainertools/kaniko/pkg/util"
@@ -45,8 +47,11 @@ func pullIndex(options *config.KanikoOptions, base string) (v1.ImageIndex, error
 	return found.ImageIndex()
 }
 
-// editIndex returns an index of the changed images. It leaves out attestations, which describe the unchanged ones.
-func editIndex(base v1.ImageIndex, change edit) (v1.ImageIndex, error) {
+// An imageMaker returns the API's image for an entry of the runtime image's index.
+type imageMaker func(v1.Descriptor) (v1.Image, error)
+
+// joinIndex leaves out attestations, which describe the runtime image.
+func joinIndex(base v1.ImageIndex, kind types.MediaType, makeImage imageMaker) (v1.ImageIndex, error) {
 	manifest, err := base.IndexManifest()
 	if err != nil {
 		return nil, err
@@ -56,11 +61,8 @@ func editIndex(base v1.ImageIndex, change edit) (v1.ImageIndex, error) {
 		if !entry.MediaType.IsImage() || entry.Platform == nil || entry.Platform.OS != "linux" {
 			continue
 		}
-		image, err := base.Image(entry.Digest)
+		image, err := makeImage(entry)
 		if err != nil {
-			return nil, err
-		}
-		if image, err = change(image); err != nil {
 			return nil, err
 		}
 		entries = append(entries, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: entry.Platform}})
@@ -68,20 +70,24 @@ func editIndex(base v1.ImageIndex, change edit) (v1.ImageIndex, error) {
 	if len(entries) == 0 {
 		return nil, errors.New("the index of the runtime image has no image for Linux")
 	}
-	kind, err := base.MediaType()
-	return mutate.AppendManifests(mutate.IndexMediaType(empty.Index, kind), entries...), err
+	return mutate.AppendManifests(mutate.IndexMediaType(empty.Index, kind), entries...), nil
 }
 
-func pushIndex(options *config.KanikoOptions, index v1.ImageIndex) error {
-	for _, destination := range options.Destinations {
-		reference, access, err := locate(options, destination, options.Insecure)
+// pushIndex pushes an index with an image for each platform of the runtime image.
+func pushIndex(o order, kind types.MediaType, makeImage imageMaker) (v1.Hash, error) {
+	index, err := joinIndex(o.index, kind, makeImage)
+	if err != nil {
+		return v1.Hash{}, err
+	}
+	for _, destination := range o.options.Destinations {
+		reference, access, err := locate(o.options, destination, o.options.Insecure)
 		if err != nil {
-			return err
+			return v1.Hash{}, err
 		}
 		write := func() error { return remote.WriteIndex(reference, index, access...) }
-		if err := util.Retry(write, options.PushRetry, retryDelayMs); err != nil {
-			return err
+		if err := util.Retry(write, o.options.PushRetry, retryDelayMs); err != nil {
+			return v1.Hash{}, fmt.Errorf("error pushing image: %w", err)
 		}
 	}
-	return nil
+	return index.Digest()
 }

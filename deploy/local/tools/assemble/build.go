@@ -1,0 +1,86 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+	"github.com/google/go-containerregistry/pkg/v1/types"
+)
+
+const (
+	executorPath    = "/kaniko/executor"
+	executorDigest  = "/kaniko/digest"
+	destinationFlag = "--destination="
+	maxTag          = 128 // of the distribution specification
+	hashInTag       = 13  // the end of an API's tag: a dash and digits of the input hash
+)
+
+var errReported = errors.New("the executor has printed its error")
+
+// Without the first, --reproducible rewrites the runtime image's layers, and nodes pull them again.
+// With the second, the registry links these layers instead of receiving them for each API.
+var featureFlags = []string{"FF_KANIKO_REPRODUCIBLE_PRESERVE_BASE_LAYERS=true", "FF_KANIKO_CROSS_REPO_MOUNT=true"}
+
+// execute has Kaniko build and push one image. The context gets a copy of the file, which the first stage cannot change.
+func execute(o order, flags []string) (v1.Hash, error) {
+	if err := os.MkdirAll(o.options.SrcContext, 0o755); err != nil {
+		return v1.Hash{}, err
+	}
+	if err := os.WriteFile(filepath.Join(o.options.SrcContext, o.path), o.content, 0o644); err != nil {
+		return v1.Hash{}, err
+	}
+	executor := exec.Command(executorPath, slices.Concat(flags, []string{"--digest-file=" + executorDigest})...)
+	executor.Dir = "/" // --cleanup deletes the working directory
+	executor.Env = slices.Concat(featureFlags, os.Environ())
+	executor.Stdin, executor.Stdout, executor.Stderr = os.Stdin, os.Stdout, os.Stderr
+	if err := executor.Run(); executor.ProcessState.ExitCode() > 0 {
+		return v1.Hash{}, errReported
+	} else if err != nil {
+		return v1.Hash{}, fmt.Errorf("%s: %w", executorPath, err)
+	}
+	digest, err := os.ReadFile(executorDigest)
+	if err != nil {
+		return v1.Hash{}, err
+	}
+	return v1.NewHash(string(digest))
+}
+
+// platformTag returns IMAGE:TAG-ARCHITECTURE. Kaniko pushes to tags only, and the API's own tag must never name half of an index.
+func platformTag(image string, platform *v1.Platform) string {
+	suffix := "-" + platform.Architecture + platform.Variant
+	tag := image[strings.LastIndex(image, ":")+1:]
+	if excess := len(tag) + len(suffix) - maxTag; excess > 0 {
+		hash := len(image) - hashInTag
+		image = image[:hash-excess] + image[hash:]
+	}
+	return image + suffix
+}
+
+func executeFor(o order, platform *v1.Platform) (v1.Image, error) {
+	destination := platformTag(o.options.Destinations[0], platform)
+	flags := slices.DeleteFunc(slices.Clone(o.flags), func(flag string) bool { return strings.HasPrefix(flag, destinationFlag) })
+	digest, err := execute(o, append(flags, destinationFlag+destination, "--custom-platform="+platform.String(), "--cleanup"))
+	if err != nil {
+		return nil, err
+	}
+	reference, access, err := locate(o.options, destination+"@"+digest.String(), o.options.Insecure)
+	if err != nil {
+		return nil, err
+	}
+	return remote.Image(reference, access...)
+}
+
+func build(o order) (v1.Hash, error) {
+	if o.index == nil {
+		return execute(o, o.flags)
+	}
+	// --reproducible writes manifests in Docker's format, so the index has that format too.
+	return pushIndex(o, types.DockerManifestList, func(entry v1.Descriptor) (v1.Image, error) { return executeFor(o, entry.Platform) })
+}

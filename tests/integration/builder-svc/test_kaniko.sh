@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# test_kaniko.sh: /kaniko/build with Kaniko's executor and a registry. Each build has a root folder of its own.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+APISERVER=none # no server is needed
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+# shellcheck source=tests/integration/support/services.sh
+. tests/integration/support/services.sh
+export no_proxy=127.0.0.1
+tools=$TREE/build/tools/bin
+
+root_prepare() { # BASE-TAG
+	root=$(mktemp -d -p "$TMP") base=$registry/gateway:$1
+	mkdir "$root"/{kaniko,proc,out}
+	cp "$tools/kaniko-executor" "$root/kaniko/executor"
+	cp "$tools/assemble" "$root/kaniko/build"
+	printf 'FROM %s\nCOPY --chown=0:0 bundle /etc/gateway/bundle\n' "$base" >"$root/kaniko/recipe"
+	echo documents >"$root/out/bundle"
+}
+
+# build IMAGE [FLAG...]: Kaniko replaces the files of its root. It does not recognize this kind of container, hence --force.
+build() {
+	unshare --map-root-user --pid --fork --mount-proc --root "${root:?}" /kaniko/build "$base" /out/bundle bundle --force \
+		--dockerfile=/kaniko/recipe --context=/kaniko/context --reproducible --digest-file=/kaniko/result \
+		--insecure --insecure-pull --destination="$registry/$1" "${@:2}"
+}
+
+inspect() { skopeo inspect --tls-verify=false "${@:2}" "docker://$registry/$1"; }
+
+test_the_executor_is_kanikos_main_package() {
+	grep -aq $'path\tgithub.com/osscontainertools/kaniko/cmd/executor$' "$tools/kaniko-executor"
+}
+
+test_each_architecture_is_built_and_the_index_is_reproducible() {
+	local arch digest
+	root_prepare both
+	build shop:1 --label='title=a, "b"' 2>&1 | tee "$TMP/log"
+	same 2 "$(grep -c 'Pushed ' "$TMP/log")"
+	digest=$(<"$root/kaniko/result")
+	for arch in amd64 arm64; do
+		inspect shop:1 --override-arch "$arch" >"$TMP/image"
+		same "$digest $arch a, \"b\"" "$(jq -r '"\(.Digest) \(.Architecture) \(.Labels.title)"' "$TMP/image")"
+		same "$(inspect "gateway:$arch" | jq '.Layers[0]')" "$(jq '.Layers[0]' "$TMP/image")"
+		same documents "$(curl -fsS "http://$registry/v2/shop/blobs/$(jq -r '.Layers[1]' "$TMP/image")" | tar -xzO)"
+	done
+	root_prepare both
+	build "bank:$(printf 'x%.0s' {1..128})" --label='title=a, "b"' # the longest tag
+	same "$digest" "$(<"$root/kaniko/result")"
+}
+
+test_a_failed_build_writes_no_digest() {
+	root_prepare amd64
+	fails build failed:1 --label=broken 2>"$TMP/log"
+	tail -n 1 "$TMP/log" | grep 'labels must be of the form key=value'
+	test ! -e "$root/kaniko/result"
+}
+
+test_only_a_regular_file_reaches_kaniko() {
+	root_prepare amd64
+	ln -sf /kaniko/recipe "$root/out/bundle"
+	fails build linked:1 2>"$TMP/log"
+	grep 'too many levels of symbolic links' "$TMP/log"
+	fails inspect linked:1
+}
+
+# base_push ARCHITECTURE: prints its entry of an index.
+base_push() {
+	touch "$TMP/$1"
+	tar -C "$TMP" --owner=0 --group=0 -czf "$TMP/base.tar.gz" "$1"
+	eventually skopeo copy -q --dest-tls-verify=false "tarball:$TMP/base.tar.gz" "docker://$registry/gateway:$1" >&2 || return
+	inspect "gateway:$1" --raw >"$TMP/manifest"
+	jq -n --arg architecture "$1" --arg digest "$(skopeo manifest-digest "$TMP/manifest")" --argjson size "$(wc -c <"$TMP/manifest")" \
+		'{mediaType: "application/vnd.oci.image.manifest.v1+json", $digest, $size, platform: {os: "linux", $architecture}}'
+}
+
+registry=127.0.0.1:$(free_port)
+printf '%s\n' 'version: 0.1' 'log: {level: error}' "storage: {filesystem: {rootdirectory: $TMP/registry}}" "http: {addr: '$registry'}" >"$TMP/registry.yml"
+start registry docker-registry serve "$TMP/registry.yml"
+deploy/local/build.sh kaniko >&2 || exit 1
+index=application/vnd.oci.image.index.v1+json
+{ base_push amd64 && base_push arm64; } | jq -s --arg mediaType "$index" '{schemaVersion: 2, $mediaType, manifests: .}' |
+	curl -fsS -X PUT -H "Content-Type: $index" --data-binary @- "http://$registry/v2/gateway/manifests/both" || exit 1
+run_tests
