@@ -5,7 +5,7 @@
 #   IMAGES        file with NAME=IMAGE lines (images by digest)
 #   NO_PORTAL     set: without the API portal
 #   NO_BINDER     set: administrators create the services' RoleBindings (docs/rights.md); an upgrade remembers it
-#   NEW_DEFAULTS  set: an upgrade also sets the keys of earlier-defaults/keys.yaml as a new installation has them
+#   NEW_DEFAULTS  set: an upgrade also sets the keys of earlier-defaults/keys.yaml and the Pod Security of builds as in a new installation
 #   SAMPLE_TOKENS set: the default Security accepts the public sample token. For demos and tests only
 #   DOCKER_REGISTRY, DOCKER_USERNAME, DOCKER_PASSWORD   where gateway images go; default: REGISTRY
 #   DOCKER_PULL_USERNAME, DOCKER_PULL_PASSWORD          a user who can only pull them
@@ -38,6 +38,13 @@ keep_keys() {
 	done < <(awk -F '[ :]+' '/^  name:/ { map = $3 } /^(data:|---)/ { is_key = /^data/; next } is_key { print map, $2 }' "$HERE/earlier-defaults/keys.yaml")
 }
 
+# Whether builds may run as root is the administrator's choice.
+keep_pod_security() {
+	local live
+	live=$("$kubectl" get namespace wso2-builds --ignore-not-found -o 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}')
+	sed -i "s|/enforce: baseline|/enforce: ${live:-restricted}|" "$out/controller-artifacts/20-builds.yaml"
+}
+
 upgrades=$("$kubectl" get configmap controller-config -n wso2-system --ignore-not-found -o name)
 apply crds
 "$kubectl" wait --for=condition=Established --timeout=60s crd/apis.wso2.com crd/targetendpoints.wso2.com crd/securities.wso2.com crd/ratelimitings.wso2.com \
@@ -53,8 +60,11 @@ if [[ $("$kubectl" get --raw /apis/admissionregistration.k8s.io/v1) == *validati
 else
 	echo "install: before Kubernetes 1.30, no policy limits the RoleBindings that the watcher can create. See docs/rights.md"
 fi
+if [[ -n $upgrades && -z ${NEW_DEFAULTS:-} ]]; then
+	keep_keys
+	keep_pod_security
+fi
 apply controller-artifacts
-[[ -z $upgrades || -n ${NEW_DEFAULTS:-} ]] || keep_keys
 if ! grep -qiE '^  networkPolicies: "?true' "$out/controller-configs/controller_conf.yaml"; then
 	"$kubectl" delete --ignore-not-found -f "$out/controller-configs/network_policy.yaml"
 	rm "$out/controller-configs/network_policy.yaml"

@@ -17,7 +17,7 @@ local)
 	# shellcheck source=deploy/local/env.sh
 	. "$HERE/local/env.sh"
 	export KUBECONFIG=$ADMIN_CONF KUBECTL=$TOOLS_BIN/kubectl
-	export DOCKER_REGISTRY=${DOCKER_REGISTRY:-http://$REGISTRY} SAMPLE_TOKENS=${SAMPLE_TOKENS-1}
+	export DOCKER_REGISTRY=${DOCKER_REGISTRY:-http://$REGISTRY} SAMPLE_TOKENS=${SAMPLE_TOKENS-1} NEW_DEFAULTS=${NEW_DEFAULTS-1}
 	;;
 existing) exec deploy/existing.sh ;;
 *)

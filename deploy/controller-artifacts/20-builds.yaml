@@ -1,9 +1,10 @@
 # The namespace for builds (buildNamespace of controller-config). It holds the registry's push password: give teams no rights in it.
+# Kaniko runs as root, which needs Pod Security baseline. The other builders work with restricted.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: wso2-builds
-  labels: {app.kubernetes.io/part-of: apim-operator, pod-security.kubernetes.io/enforce: restricted}
+  labels: {app.kubernetes.io/part-of: apim-operator, pod-security.kubernetes.io/enforce: baseline}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -25,8 +25,8 @@ data:
   # dockerRegistry names; "*": all.
   imagesWithCredentials: own
 
-  # kaniko: a Job builds each image. direct: builder-svc pushes it, without a pod.
-  # builder: kaniko
+  # kaniko: a Job runs Kaniko, as root. append: a Job without root adds one layer. direct: builder-svc adds it, without a pod.
+  builder: kaniko
 
   # All builds run in this namespace, and no other gets the push password. A registry with a password also needs Secret
   # docker-pull-secret: docs/registries.md.

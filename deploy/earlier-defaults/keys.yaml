@@ -1,4 +1,4 @@
-# The keys that are stricter in a new installation, with the values of the first release; null: it had no such key.
+# The keys that differ in a new installation, with the values of the first release; null: it had no such key.
 # On an upgrade, install.sh and the chart leave these keys as the cluster has them. kustomize applies this file as a patch.
 apiVersion: v1
 kind: ConfigMap
@@ -7,6 +7,7 @@ metadata:
   namespace: wso2-system
 data:
   buildNamespace: null
+  builder: null
   imagesWithCredentials: null
   networkPolicies: null
   preserveClientAddress: null

@@ -1,6 +1,7 @@
 # For an overlay that upgrades an installation of the first release: see docs/install.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+components: [builder]
 patches:
   - path: keys.yaml
   - patch: |

@@ -29,7 +29,7 @@ now "and its namespace has the push password" has_user pusher
 kubectl label namespace "$NS" pod-security.kubernetes.io/enforce=restricted >/dev/null 2>&1
 api strict "$same_document"
 within 120 "where root is refused, it is built without" ready strict
-same "with the same digest" "$(digest old)" "$(digest strict)"
+now "by builder append" is strict Built '*by builder append'
 
 set_build_namespace wso2-builds
 within 60 "with buildNamespace, that password is removed" gone secret docker-registry-credentials
@@ -41,13 +41,13 @@ within 10 "and answers" request 200 new /store/1.0.0/products
 now "its namespace has the pull password" has_user puller
 now "its Job is in the build namespace" kb get job "$NS.new-kaniko"
 now "and not in its own" none jobs -l apim.wso2.com/owner=new
-same "its image has the same digest" "$(digest old)" "$(digest new)"
+same "its image has the digest of Kaniko's first" "$(digest old)" "$(digest new)"
 within 10 "the copies of its inputs are gone" no_copies
 
 ks create configmap kaniko-arguments --from-literal=kanikoArguments=--label=broken >/dev/null
 document store '!/products' /more | give more-swagger
 api more
-reports 60 "a failed build reaches the API" more '*--label is "broken"*'
+reports 60 "a failed build reaches the API" more '*key=value, got broken*'
 k delete api new more >/dev/null
 within 30 "a deleted API leaves no build" no_builds new
 within 30 "nor does one whose build failed" no_builds more

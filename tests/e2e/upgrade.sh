@@ -95,6 +95,9 @@ none_failed() {
 upgrade_check() {
 	local pid
 	within 480 "every gateway is built with the new images and rolled out" all_upgraded
+	same "the build namespace refuses root" restricted \
+		"$(kubectl get namespace wso2-builds -o 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}')"
+	now "builder kaniko is not set for the administrator" test "$(ks get configmap controller-config -o 'jsonpath={.data.builder}')" != kaniko
 	now "the gateway's API key still works" request 200 petstore-key /petstorekey/v1/pet/55 -H "X-Pet-Key: $gateway_key"
 	now "another one is issued" request 200 petstore-key /apikey -u 'keeper:of pets'
 	same "a script reads the output of apictl" "$(printf '%s True ' "${apis[@]}" | xargs)" "$(table_of "$B/bin/apictl")"

@@ -338,6 +338,7 @@ install() {
 	KUBECTL=$TMP/kubectl REGISTRY=registry.example OUT=$TMP/install NO_PORTAL=1 deploy/install.sh
 }
 settings() { k get configmap controller-config apim-config -n wso2-system -o json | jq -S '[.items[].data | del(.dockerRegistry)]'; }
+builds_level() { k get namespace wso2-builds -o 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}'; }
 
 test_install_gives_strict_values_to_new_installations_alone() {
 	local new
@@ -346,17 +347,22 @@ test_install_gives_strict_values_to_new_installations_alone() {
 	fails grep stays "$TMP/said"
 	new=$(settings)
 	same own "$(jq -r '.[0].imagesWithCredentials' <<<"$new")"
+	same 'kaniko baseline' "$(jq -r '.[0].builder' <<<"$new") $(builds_level)"
 
+	k label --overwrite namespace wso2-builds pod-security.kubernetes.io/enforce=restricted
+	k apply -f deploy/controller-artifacts/20-builds.yaml -l 'pod-security.kubernetes.io/enforce!=baseline' # as the manual upgrades
 	k apply -f tests/data/released-configuration.yaml
 	k patch configmap apim-config -n wso2-system -p '{"data": {"verifyHostname": "a \"b\" & \\c"}}'
 	settings >"$TMP/before"
 	install >"$TMP/said"
 	grep -F 'imagesWithCredentials of ConfigMap controller-config stays unset; a new installation has own' "$TMP/said"
 	diff "$TMP/before" <(settings)
+	same restricted "$(builds_level)"
 	fails k get networkpolicy services -n wso2-system
 
 	NEW_DEFAULTS=1 install
 	same "$new" "$(settings)"
+	same baseline "$(builds_level)"
 	k get networkpolicy services -n wso2-system
 }
 

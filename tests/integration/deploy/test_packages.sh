@@ -50,7 +50,7 @@ test_an_overlay_keeps_the_earlier_defaults() {
 	echo '{resources: [deploy], components: [deploy/earlier-defaults]}' >"$TMP/earlier/kustomization.yaml"
 	settings() { normalize | jq -S 'map(select(.metadata.name | IN("controller-config", "apim-config")).data)'; }
 	diff <(settings <tests/data/released-configuration.yaml) <(kubectl kustomize "$TMP/earlier" | settings)
-	fails grep -x '  name: services' <(kubectl kustomize "$TMP/earlier")
+	fails grep -E '^  name: services$|enforce: baseline' <(kubectl kustomize "$TMP/earlier")
 }
 
 test_the_chart_has_the_files_for_monitoring() {
