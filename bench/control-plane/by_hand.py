@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Compares the operator with the same objects applied by hand, on a running cluster, and prints tables.
 
-usage: by_hand.py [--runs 5] [--apis 50] [--idle 1000] [section...]
-sections: kaniko direct requests burst upgrade crowd   (default: all)
+usage: by_hand.py [--runs 5] [--apis 50] [--idle 1000] [--no-edits] [section...]
+sections: kaniko append direct requests burst upgrade crowd   (default: all)
 
 The cluster needs the sample's backend, Service products of namespace default (make demo). The operator's configuration and
 runtime image are changed meanwhile.
@@ -141,10 +141,21 @@ class Speed(Bench):
                 parts[what], start = at - start, at
         return parts
 
+    def edit_times(self, name: str, hand: str) -> tuple[float, float]:
+        self.await_pods(2)
+        start = time.monotonic()
+        self.put_map(name, self.document("edited") + OPEN + f"x-run: {name}\n")
+        edit = self.responds(name, "edited") - start
+        self.await_pods(2)
+        objects = [self.copy_of(self.deployments, name, hand)]
+        start = time.monotonic()
+        self.by_hand(objects)
+        return edit, self.responds(hand, "edited") - start
+
     def one_by_one(self, builder: str, goal: float) -> None:
         """The kubelet looks at its containers once a second, so the runs start at evenly spread parts of that second."""
         config_set(builder=builder)
-        times: list[tuple[float, float, float, float]] = []
+        times: list[tuple[float, ...]] = []
         splits = []
         for run in range(self.runs):
             self.phase = run / self.runs
@@ -160,24 +171,23 @@ class Speed(Bench):
             start = time.monotonic()
             self.by_hand(objects)
             new_by_hand = self.responds(hand, name) - start
-            self.await_pods(2)
-            start = time.monotonic()
-            self.put_map(name, self.document("edited") + OPEN + f"x-run: {name}\n")
-            edit = self.responds(name, "edited") - start
-            self.await_pods(2)
-            objects = [self.copy_of(self.deployments, name, hand)]
-            start = time.monotonic()
-            self.by_hand(objects)
-            times.append((new, new_by_hand, edit, self.responds(hand, "edited") - start))
+            built = kubectl("-n", self.ns, "get", "api", name, "-o", "jsonpath={.status.conditions[?(@.type=='Built')].message}")
+            if f"builder {builder}" not in built:
+                raise RuntimeError(f"expected builder {builder}, but {built}; check the Pod Security of the build namespace")
+            times.append((new, new_by_hand, *(() if self.args.no_edits else self.edit_times(name, hand))))
             print(builder, *(f"{t:.2f}" for t in times[-1]), flush=True)
             self.remove([name, hand])
-        new, new_by_hand, edit, edit_by_hand = map(statistics.mean, zip(*times, strict=True))
+        new, new_by_hand, *edits = map(statistics.mean, zip(*times, strict=True))
         self.row(f"apply → first 200; {builder}", new, new_by_hand, goal)
-        self.row(f"edit → first new response; {builder}", edit, edit_by_hand, goal)
+        if edits:
+            self.row(f"edit → first new response; {builder}", edits[0], edits[1], goal)
         self.splits[builder] = {what: statistics.mean(s.get(what, 0) for s in splits) for what in splits[0]}
 
     def kaniko(self) -> None:
-        self.one_by_one("kaniko", 1.8)
+        self.one_by_one("kaniko", 2.5)
+
+    def append(self) -> None:
+        self.one_by_one("append", 1.8)
 
     def direct(self) -> None:
         self.one_by_one("direct", 1.2)
@@ -322,7 +332,8 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--apis", type=int, default=50)
     parser.add_argument("--idle", type=int, default=1000)
-    parser.add_argument("sections", nargs="*", default=["kaniko", "direct", "requests", "burst", "upgrade", "crowd"])
+    parser.add_argument("--no-edits", action="store_true", help="of a builder, measure only apply → first 200")
+    parser.add_argument("sections", nargs="*", default=["kaniko", "append", "direct", "requests", "burst", "upgrade", "crowd"])
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # the settings are restored all the same
     where, config = machine(), json.loads(kubectl("get", "configmap", "controller-config", "-o", "json"))["data"]
