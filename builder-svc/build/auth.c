@@ -84,6 +84,16 @@ static const char *token_stored(const struct build *b)
 	return config;
 }
 
+/* Without a password, the Job logs in as its ServiceAccount: Kaniko knows the clouds' ways. */
+static bool job_has_identity(const struct build *b)
+{
+	const struct conf *conf = &b->config.conf;
+
+	return conf->build_service_account && conf->builder != BUILDER_DIRECT &&
+	       !b->auth.login.username && !b->auth.login.identity_token &&
+	       !data_entry(b->arena, b->auth.secret, AWS_CREDENTIALS, NULL);
+}
+
 static void push_read(struct build *b)
 {
 	const struct conf_registry *r = &b->config.conf.registry;
@@ -91,13 +101,16 @@ static void push_read(struct build *b)
 
 	auth->secret = world_get(b->w, KIND_SECRET, b->w->system_ns, r->secret);
 	auth->push_config = conf_docker_config(b->arena, r, auth->secret);
-	if (!auth->push_config && r->type == REGISTRY_AMAZON_ECR) {
+	if (!auth->push_config && r->type == REGISTRY_AMAZON_ECR && !job_has_identity(b)) {
 		auth->push_config =
 			b->lookup.token ? conf_docker_login(b->arena, r, ECR_USER, b->lookup.token)
 					: token_stored(b);
 		auth->lacks_token = !auth->push_config;
 	}
 	auth->login = auth_login(b, &b->config.image);
+	/* builder-svc lacks that identity, so its own refusal must not stop the Job. */
+	if (b->lookup.is_denied && job_has_identity(b))
+		b->lookup = (struct lookup){ .outcome = LOOKUP_HIDDEN };
 }
 
 /* Nodes need no password if they have a role at Amazon or the teams' own Secrets. A Secret without

@@ -149,6 +149,12 @@ static struct json *pod_annotations(struct arena *a, const struct job *j)
 	struct json *annotations = json_object(a);
 
 	json_set_str(a, annotations, "sidecar.istio.io/inject", "false");
+	if (j->service_account) { /* a workload identity's token is a push password */
+		json_set_str(
+			a, annotations, "eks.amazonaws.com/skip-containers", CONTAINER_COMPILE);
+		json_set_str(a, annotations, "azure.workload.identity/skip-containers",
+			CONTAINER_COMPILE);
+	}
 	annotate(a, j, annotations);
 	return annotations;
 }

@@ -300,6 +300,53 @@ static void a_forced_build_of_an_immutable_tag_takes_the_image_that_is_there(voi
 	assert_string_equal(r.source, "registry");
 }
 
+static void identity_configure(struct fixture *f)
+{
+	memory_put(&f->memory,
+		"{'kind':'ConfigMap','metadata':{'namespace':'wso2-system','name':'controller-config'},"
+		"'data':{'buildServiceAccount':'builds'}}");
+	registry.says = "{\"error\":\"denied\",\"message\":\"no\"}";
+}
+
+static void a_workload_identity_needs_no_password(void **state)
+{
+	struct fixture *f = *state;
+
+	identity_configure(f);
+	(void)look(f);
+	assert_non_null(the_job(f));
+}
+
+static void a_workload_identity_needs_no_aws_key(void **state)
+{
+	struct fixture *f = *state;
+
+	identity_configure(f);
+	memory_put(&f->memory,
+		"{'kind':'ConfigMap','metadata':{'namespace':'wso2-system','name':'docker-registry-config'},"
+		"'data':{'registryType':'AMAZON_ECR','repositoryName':'123456789012.dkr.ecr.eu-west-1.amazonaws.com/gw'}}");
+	request_at(f,
+		"123456789012.dkr.ecr.eu-west-1.amazonaws.com/gw:shop.online-store-v1-aaaaaaaabbbb",
+		HASH_A, false);
+	(void)look(f);
+	assert_non_null(the_job(f));
+	assert_int_equal(registry.tokens, 0);
+}
+
+static void a_wrong_password_is_reported_beside_a_service_account(void **state)
+{
+	struct fixture *f = *state;
+	struct build_result r;
+
+	identity_configure(f);
+	memory_put(&f->memory,
+		"{'kind':'Secret','metadata':{'namespace':'wso2-system','name':'docker-secret'},"
+		"'data':{'username':'dQ==','password':'cA=='}}");
+	(void)look(f);
+	assert_true(result(f, &r));
+	assert_string_equal(r.reason, REASON_REGISTRY_DENIED);
+}
+
 static void with_a_credential_helper_only_the_job_asks(void **state)
 {
 	static const char config[] = "{\"credHelpers\":{\"reg:5000\":\"acr-env\"}}";
@@ -339,6 +386,9 @@ int main(void)
 		OF_A_BUILD(a_complete_job_whose_image_vanished_is_repeated),
 		OF_A_BUILD(the_registry_is_left_alone_until_its_retry_after),
 		OF_A_BUILD(a_forced_build_of_an_immutable_tag_takes_the_image_that_is_there),
+		OF_A_BUILD(a_workload_identity_needs_no_password),
+		OF_A_BUILD(a_workload_identity_needs_no_aws_key),
+		OF_A_BUILD(a_wrong_password_is_reported_beside_a_service_account),
 		OF_A_BUILD(with_a_credential_helper_only_the_job_asks),
 	};
 
