@@ -7,6 +7,7 @@ metadata:
 data:
   # SET THIS. Gateway images are pushed to <dockerRegistry>/<namespace>.<api>. For a registry that speaks plain http, write
   # http:// in front, as in http://registry.example:5000/gateways. Its user and password: docker_secret_template.yaml.
+  # Images contain the APIs' documents, and Docker Hub makes new repositories public: see docs/registries.md#docker-hub.
   dockerRegistry: docker.io/<your-user>
 
   # default: a Service of type LoadBalancer for each gateway. clusterIP: none is visible from outside. gateway, ingress, route, istio:

@@ -296,6 +296,8 @@ char *conf_image(struct arena *a, const struct conf_registry *r, struct ref api,
 bool conf_image_is_of(
 	struct arena *a, const struct conf_registry *r, struct ref api, const char *image);
 
+bool conf_registry_is_docker_hub(struct arena *a, const struct conf_registry *r);
+
 /* A gateway of this image may see credentials. */
 bool conf_image_gets_credentials(struct arena *a, const struct conf_registry *r, const char *image);
 

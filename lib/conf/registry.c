@@ -269,6 +269,12 @@ static const char *full_name(struct arena *a, const char *repository)
 	return has_host(a, repository) ? repository : arena_printf(a, "docker.io/%s", repository);
 }
 
+bool conf_registry_is_docker_hub(struct arena *a, const struct conf_registry *r)
+{
+	return r->repository && (str_starts(full_name(a, r->repository), "docker.io/") ||
+					str_starts(r->repository, "registry-1.docker.io/"));
+}
+
 /* Of the repository itself, or of one below it. */
 static bool is_image_of(struct arena *a, const char *repository, const char *image)
 {

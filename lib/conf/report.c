@@ -90,7 +90,7 @@ static bool gives_all_images_credentials(const struct conf *c)
 	return false;
 }
 
-/* Keys that an upgrade leaves weaker than a new installation has them. */
+/* Keys that an upgrade leaves weaker than a new installation has them, and a public registry. */
 static const char *secure_defaults(struct arena *a, const struct conf *c)
 {
 	const struct {
@@ -109,6 +109,9 @@ static const char *secure_defaults(struct arena *a, const struct conf *c)
 		{ !c->keep_client_address && c->mode == OPERATOR_DEFAULT && c->trusted_proxies <= 0,
 			"controller-config.preserveClientAddress",
 			"the access log and the budgets may see a node's address instead of the caller's; set it to \"true\"" },
+		{ conf_registry_is_docker_hub(a, &c->registry) && !c->registry.is_single,
+			"docker-registry-config.singleRepository",
+			"each API gets a repository on Docker Hub, which is public by default, and its image has the API's documents; name one private repository and set it to \"true\" (docs/registries.md#docker-hub)" },
 		{ !c->https_only, "apim-config.httpsOnly",
 			"gateways accept passwords and tokens without TLS; set it to \"true\"" },
 		{ !c->verify_hostname, "apim-config.verifyHostname",

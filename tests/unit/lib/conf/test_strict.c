@@ -91,6 +91,28 @@ static void an_upgraded_installation_gets_a_notice(void **state UNUSED)
 		assert_non_null(strstr(text, keys[i]));
 }
 
+static bool repository_gets_warning(const char *repository, const char *is_single)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct conf_input in = {
+		.objects[CONF_CONTROLLER] =
+			json_format(a, "{'data':{'dockerRegistry':%s}}", repository),
+		.objects[CONF_REGISTRY] =
+			json_format(a, "{'data':{'singleRepository':%s}}", is_single),
+	};
+
+	return strstr(json_get_str(conf_report(a, &in), "SecureDefaults"), "Docker Hub");
+}
+
+static void new_repositories_on_docker_hub_get_a_warning(void **state UNUSED)
+{
+	assert_true(repository_gets_warning("me", "false"));
+	assert_true(repository_gets_warning("docker.io/me", "false"));
+	assert_true(repository_gets_warning("https://index.docker.io/me", "false"));
+	assert_false(repository_gets_warning("docker.io/me/gateways", "true"));
+	assert_false(repository_gets_warning("registry.example/me", "false"));
+}
+
 static void a_new_installation_gets_none(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -112,6 +134,7 @@ int main(void)
 		cmocka_unit_test(a_list_that_is_not_valid_allows_no_host),
 		cmocka_unit_test(without_the_keys_every_host_is_allowed),
 		cmocka_unit_test(an_upgraded_installation_gets_a_notice),
+		cmocka_unit_test(new_repositories_on_docker_hub_get_a_warning),
 		cmocka_unit_test(a_new_installation_gets_none),
 	};
 
