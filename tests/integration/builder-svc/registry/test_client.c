@@ -2,8 +2,10 @@
  * service; and Amazon's tokens. */
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -134,7 +136,7 @@ static void run_registry(struct fixture *f, const char *auth)
 
 	fprintf(out,
 		"version: 0.1\nlog: {level: error}\nstorage: {filesystem: {rootdirectory: %s/data}}\n"
-		"http: {addr: '127.0.0.1:%d'}\n%s",
+		"http:\n  addr: '127.0.0.1:%d'\n%s",
 		f->dir, f->port, auth);
 	fclose(out);
 	close(fd);
@@ -464,6 +466,53 @@ static void an_amazon_that_is_away_is_unavailable(void **state)
 
 /* ---- */
 
+/* Asks from a process whose /etc/ssl/certs has only a bundle, as in the operator's image. */
+static bool is_trusted(struct fixture *f, const char *bundle, const char *ca)
+{
+	struct arena *a = f->arena;
+	const struct login login = { .ca = sh(a, arena_printf(a, "cat %s/%s/*.crt", f->dir, ca)) };
+	const pid_t pid = fork();
+	int status = -1;
+
+	if (pid == 0) {
+		struct err err = { .code = ERR_NONE };
+		struct registry_answer answer;
+		struct image image;
+
+		_exit(unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0 ||
+			mount(arena_printf(a, "%s/%s", f->dir, bundle), "/etc/ssl/certs", "none",
+				MS_BIND, NULL) != 0 ||
+			!image_parse(
+				a, arena_printf(a, "127.0.0.1:%d/x:1", f->port), &image, &err) ||
+			!registry_look(a, &image, false, login, &answer, &err));
+	}
+	waitpid(pid, &status, 0);
+	return status == 0;
+}
+
+static void a_private_ca_is_added_to_the_public_ones(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct fixture f = { .arena = a, .dir = sh(a, "mktemp -d") };
+	const char *trusted;
+
+	sh(a, arena_printf(a,
+		      "cd %s; for n in own other; do mkdir $n; openssl req -x509 -newkey ed25519 -nodes -subj /CN=$n "
+		      "-addext subjectAltName=IP:127.0.0.1 -keyout $n.key -out $n/ca-certificates.crt 2>&1; done",
+		      f.dir));
+	run_registry(&f,
+		arena_printf(a, "  tls: {certificate: %s/own/ca-certificates.crt, key: %s/own.key}",
+			f.dir, f.dir));
+	sh(a, arena_printf(a,
+		      "curl -sk --noproxy '*' --retry 60 --retry-delay 1 --retry-connrefused https://127.0.0.1:%d/v2/",
+		      f.port));
+	trusted =
+		arena_printf(a, "public %d, private %d, neither %d", is_trusted(&f, "own", "other"),
+			is_trusted(&f, "other", "own"), is_trusted(&f, "other", "other"));
+	stop(&f);
+	assert_string_equal(trusted, "public 1, private 1, neither 0");
+}
+
 static void a_registry_that_is_down_is_unavailable(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -529,6 +578,7 @@ int main(void)
 		cmocka_unit_test(amazons_token_opens_its_registry),
 		cmocka_unit_test(a_temporary_key_brings_its_session),
 		cmocka_unit_test(an_amazon_that_is_away_is_unavailable),
+		cmocka_unit_test(a_private_ca_is_added_to_the_public_ones),
 		cmocka_unit_test(a_registry_that_is_down_is_unavailable),
 		cmocka_unit_test(a_registry_that_hangs_costs_seconds_not_minutes),
 		cmocka_unit_test(a_server_that_is_no_registry_is_unavailable),
