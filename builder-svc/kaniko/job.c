@@ -7,6 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/conf/pod.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 
@@ -175,6 +176,8 @@ static struct json *pod_template(struct arena *a, const struct job *j)
 		"'imagePullSecrets':%j,'serviceAccountName':%s}}",
 		labels(a, j), pod_annotations(a, j), POD_DEADLINE_S, pull, j->service_account);
 	containers_add(a, j, pod);
+	/* Variables may be credentials, so container "compile" gets none. */
+	conf_pod_apply_to(a, j->pod, pod, job_container_name(a, j->api));
 	return pod;
 }
 

@@ -16,6 +16,7 @@
 struct arena;
 struct build_recipe;
 struct build_request;
+struct conf_pod;
 struct json;
 
 /* Which build a Job stands for. */
@@ -53,6 +54,7 @@ struct job {
 	const char *ca;
 	struct resources resources;
 	const char *service_account;
+	const struct conf_pod *pod;
 	const struct build_recipe *recipe; /* NULL: Kaniko builds the whole Dockerfile */
 	bool rootless;			   /* builder append (ADR 45); needs a recipe */
 	bool is_side_by_side; /* both stages start together, and the second waits at a pipe */

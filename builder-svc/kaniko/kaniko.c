@@ -197,6 +197,7 @@ static struct job job_of(const struct build *b)
 		.ca = conf->registry.ca,
 		.registry = b->config.image.registry,
 		.resources = conf->build_resources,
+		.pod = conf->build_pod,
 		.service_account = conf->build_service_account,
 		.cluster_user_ids = conf->cluster_user_ids,
 		.recipe = is_whole ? NULL : recipe_allowed(b),

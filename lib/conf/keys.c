@@ -55,6 +55,8 @@ const struct conf_key conf_keys[] = {
 	PLAIN(CONTROLLER, "mgwRuntimeImg", CONF_IMAGE, runtime_image),
 	PLAIN(CONTROLLER, "builder", CONF_BUILDER, builder),
 	PLAIN(CONTROLLER, "kanikoImg", CONF_IMAGE, kaniko_image),
+	PLAIN(CONTROLLER, "buildRequestCPU", CONF_QUANTITY, build_resources.request_cpu),
+	PLAIN(CONTROLLER, "buildRequestMemory", CONF_QUANTITY, build_resources.request_memory),
 	PLAIN(CONTROLLER, "buildLimitCPU", CONF_QUANTITY, build_resources.limit_cpu),
 	PLAIN(CONTROLLER, "buildLimitMemory", CONF_QUANTITY, build_resources.limit_memory),
 	PLAIN(CONTROLLER, "buildServiceAccount", CONF_NAME, build_service_account),

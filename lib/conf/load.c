@@ -66,6 +66,12 @@ static const struct resources backend_paths = {
 	.limit_cpu = "controller-config.resourceLimitCPUTarget",
 	.limit_memory = "controller-config.resourceLimitMemoryTarget",
 };
+static const struct resources build_paths = {
+	.request_cpu = "controller-config.buildRequestCPU",
+	.request_memory = "controller-config.buildRequestMemory",
+	.limit_cpu = "controller-config.buildLimitCPU",
+	.limit_memory = "controller-config.buildLimitMemory",
+};
 
 /* ---- one value ---- */
 
@@ -479,6 +485,8 @@ static void read_all(
 		read_object(&r, o, &c);
 	complete(&r, &c.gateway, &gateway_resources, &gateway_paths);
 	complete(&r, &c.backend, &backend_resources, &backend_paths);
+	resources_check(&c.build_resources, &build_paths, f);
+	resources_mend(&c.build_resources);
 	check_ports(&r, &c);
 	read_exposure_of_all(&r, &c);
 	read_deploy(&r, &c);

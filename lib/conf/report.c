@@ -52,7 +52,7 @@ static bool key_is_set(const struct conf_input *in, const char *key)
 static void job_keys_add(struct str *s, const struct conf_input *in, const struct conf *c)
 {
 	static const char *const keys[] = { "kanikoImg", "buildLimitCPU", "buildLimitMemory",
-		"buildServiceAccount" };
+		"buildRequestCPU", "buildRequestMemory", "buildServiceAccount", "buildPod" };
 	static const char message[] =
 		"needs a Job, and builder is direct; remove it, or set builder to kaniko";
 

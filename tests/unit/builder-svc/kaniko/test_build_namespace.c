@@ -272,6 +272,20 @@ static void the_configuration_chooses_the_builder_and_the_result_names_it(void *
 	}
 }
 
+static void the_administrator_sizes_and_places_the_pod(void **state)
+{
+	struct fixture *f = *state;
+
+	configure(f, ",'buildNamespace':'builds','buildRequestCPU':'300m','buildPod':"
+		     "'{nodeSelector: {pool: ci}, env: [{name: https_proxy, value: proxy}]}'");
+	settle(f);
+	assert_non_null(
+		json_path(job(f), "spec", "template", "spec", "nodeSelector", "pool", NULL));
+	assert_non_null(strstr(container_text(f, "containers", 0), "300m"));
+	assert_non_null(strstr(container_text(f, "containers", 0), "https_proxy"));
+	assert_null(strstr(container_text(f, "containers", 1), "https_proxy"));
+}
+
 static void a_refusal_of_root_holds_for_one_request(void **state)
 {
 	struct fixture *f = *state;
@@ -545,6 +559,7 @@ int main(void)
 		OF_A_BUILD(only_the_container_that_pushes_has_the_push_password),
 		OF_A_BUILD(kaniko_runs_a_dockerfile_that_the_compiler_cannot_reach),
 		OF_A_BUILD(the_configuration_chooses_the_builder_and_the_result_names_it),
+		OF_A_BUILD(the_administrator_sizes_and_places_the_pod),
 		OF_A_BUILD(a_refusal_of_root_holds_for_one_request),
 		OF_A_BUILD(both_stages_start_together_and_share_a_pipe),
 		OF_A_BUILD(another_toolkit_compiles_in_an_init_container),
