@@ -3,6 +3,7 @@
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed
+"$(dirname "$0")/../../../deploy/local/build.sh" kaniko >&2 || exit 1 # before shell.sh hides the caches in HOME
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
 # shellcheck source=tests/integration/support/services.sh
@@ -77,7 +78,6 @@ base_push() {
 registry=127.0.0.1:$(free_port)
 printf '%s\n' 'version: 0.1' 'log: {level: error}' "storage: {filesystem: {rootdirectory: $TMP/registry}}" "http: {addr: '$registry'}" >"$TMP/registry.yml"
 start registry docker-registry serve "$TMP/registry.yml"
-deploy/local/build.sh kaniko >&2 || exit 1
 index=application/vnd.oci.image.index.v1+json
 { base_push amd64 && base_push arm64; } | jq -s --arg mediaType "$index" '{schemaVersion: 2, $mediaType, manifests: .}' |
 	curl -fsS -X PUT -H "Content-Type: $index" --data-binary @- "http://$registry/v2/gateway/manifests/both" || exit 1

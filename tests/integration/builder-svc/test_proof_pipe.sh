@@ -3,6 +3,7 @@
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 APISERVER=none # no server is needed
+"$(dirname "$0")/../../../deploy/local/build.sh" kaniko >&2 || exit 1 # before shell.sh hides the caches in HOME
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
 # shellcheck source=tests/integration/support/services.sh
@@ -59,7 +60,6 @@ start registry docker-registry serve "$TMP/registry.yml"
 mkdir -p "$TMP/in/swagger/project-1"
 cp deploy/samples/scenario-1/products_swagger.yaml "$TMP/in/swagger/project-1"
 echo 'x-wso2-disable-security: true' >>"$TMP/in/swagger/project-1/products_swagger.yaml"
-deploy/local/build.sh kaniko >&2 || exit 1
 ln -s "$TREE/build/tools/bin/assemble" "$TMP/append"
 tar -C "$TMP" -czf "$TMP/base.tar.gz" registry.yml
 eventually skopeo copy -q --dest-tls-verify=false "tarball:$TMP/base.tar.gz" "docker://$registry/gateway:1" || exit 1
