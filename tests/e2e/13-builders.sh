@@ -35,3 +35,21 @@ k delete api twin --cascade=foreground >/dev/null
 api twin "$without_pods"
 within 60 "another builder reuses Kaniko's tag" is twin Built 'True ImageExists*'
 same "the first API has kept its image, pod and Job" "$before" "$(digest store) $(pods_of store) $(jobs_of store)"
+
+# The packages' runtime image is an index. Here both of its entries are this machine's image.
+only_locally "it pushes an index"
+k delete api append direct strict twin >/dev/null
+runtime=$(image gateway)
+manifest() { skopeo inspect --raw --tls-verify=false "docker://$1"; }
+index=application/vnd.oci.image.index.v1+json
+jq -n --arg mediaType "$index" --arg digest "${runtime#*@}" --argjson size "$(manifest "$runtime" | wc -c)" '{schemaVersion: 2, $mediaType,
+	manifests: [{mediaType: "application/vnd.oci.image.manifest.v1+json", $digest, $size, platform: {os: "linux", architecture: ("arm64", "amd64")}}]}' |
+	curl -fsS -X PUT -H "Content-Type: $index" --data-binary @- "http://$LOCAL_REGISTRY/v2/gateway/manifests/index"
+before=$(digest store)
+is_replaced() { [[ $(digest store) != "$before" ]] && ready store; }
+set_key builder kaniko
+set_key mgwRuntimeImg "$LOCAL_REGISTRY/gateway:index"
+within 180 "on an index, the API is built and rolled out" is_replaced
+now "by Kaniko" built_by store kaniko
+same "for both architectures" 'arm64 amd64' \
+	"$(manifest "$LOCAL_REGISTRY/$NS.store@$(digest store)" | jq -r '.manifests[].platform.architecture' | xargs)"

@@ -8,7 +8,7 @@ APISERVER=none # no server is needed
 . "$(dirname "$0")/../support/shell.sh"
 # shellcheck source=tests/integration/support/services.sh
 . tests/integration/support/services.sh
-export no_proxy=127.0.0.1
+export no_proxy=127.0.0.1 USER=root # the image sets USER
 tools=$TREE/build/tools/bin
 
 root_prepare() { # BASE-TAG
