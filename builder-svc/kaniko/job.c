@@ -1,13 +1,11 @@
 #include "builder-svc/kaniko/job.h"
 
-#include "builder-svc/kaniko/containers.h"
 #include "lib/api/build.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
-#include "lib/conf/pod.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 
@@ -16,12 +14,7 @@ enum {
 	HASH_LABEL_DIGITS = 40,
 	SUFFIX_DIGITS = 8,
 	ATTEMPT_MAX = 16,
-	POD_DEADLINE_S = 570, /* the pod ends first, so that its log can still be read */
-	JOB_DEADLINE_S = 600,
-	KEEP_FINISHED_S = 3600,
 };
-
-/* ---- names ---- */
 
 /* `<stem><end>` within `max` characters; what is cut off is replaced by digits of its hash. */
 static const char *fitted(struct arena *a, const char *stem, const char *end, size_t max)
@@ -110,18 +103,7 @@ const char *job_container_name(struct arena *a, const char *api)
 	return name;
 }
 
-/* ---- the Job ---- */
-
-bool job_is_rootless(const struct json *job)
-{
-	const struct json *containers =
-		json_path(job, "spec", "template", "spec", "containers", NULL);
-
-	return json_is_true(
-		json_path(json_first(containers), "securityContext", "runAsNonRoot", NULL));
-}
-
-static struct json *labels(struct arena *a, const struct job *j)
+struct json *job_labels(struct arena *a, const struct job *j)
 {
 	struct json *l = json_object(a);
 	const char *name = fitted(a, j->api, "-job", NAME_MAX_CHARS);
@@ -137,73 +119,11 @@ static struct json *labels(struct arena *a, const struct job *j)
 	return l;
 }
 
-/* Of the Job and of its pod: each says for which request it is. */
-static void annotate(struct arena *a, const struct job *j, struct json *annotations)
+bool job_is_rootless(const struct json *job)
 {
-	json_set_str(a, annotations, ANNOTATION_IMAGE, j->request->image);
-	if (*j->force)
-		json_set_str(a, annotations, ANNOTATION_FORCE, j->force);
-}
+	const struct json *containers =
+		json_path(job, "spec", "template", "spec", "containers", NULL);
 
-static struct json *pod_annotations(struct arena *a, const struct job *j)
-{
-	struct json *annotations = json_object(a);
-
-	json_set_str(a, annotations, "sidecar.istio.io/inject", "false");
-	if (j->service_account) { /* a workload identity's token is a push password */
-		json_set_str(
-			a, annotations, "eks.amazonaws.com/skip-containers", CONTAINER_COMPILE);
-		json_set_str(a, annotations, "azure.workload.identity/skip-containers",
-			CONTAINER_COMPILE);
-	}
-	annotate(a, j, annotations);
-	return annotations;
-}
-
-static struct json *pod_template(struct arena *a, const struct job *j)
-{
-	struct json *pull = json_array(a);
-	struct json *pod;
-
-	if (j->credentials)
-		json_add(pull, json_format(a, "{'name':%s}", j->credentials));
-	pod = json_format(a,
-		"{'metadata':{'labels':%j,'annotations':%j},"
-		"'spec':{'restartPolicy':'Never','activeDeadlineSeconds':%d,"
-		"'automountServiceAccountToken':false,'enableServiceLinks':false,"
-		"'terminationGracePeriodSeconds':1,"
-		"'securityContext':{'seccompProfile':{'type':'RuntimeDefault'}},"
-		"'imagePullSecrets':%j,'serviceAccountName':%s}}",
-		labels(a, j), pod_annotations(a, j), POD_DEADLINE_S, pull, j->service_account);
-	containers_add(a, j, pod);
-	/* Variables may be credentials, so container "compile" gets none. */
-	conf_pod_apply_to(a, j->pod, pod, job_container_name(a, j->api));
-	return pod;
-}
-
-struct json *job_manifest(struct arena *a, const struct job *j)
-{
-	struct json *job = json_format(a,
-		"{'apiVersion':'batch/v1','kind':'Job','metadata':{'name':%s,'labels':%j,"
-		"'annotations':{}},'spec':{'backoffLimit':0,'activeDeadlineSeconds':%d,"
-		"'ttlSecondsAfterFinished':%d,'template':%j}}",
-		j->name, labels(a, j), JOB_DEADLINE_S, KEEP_FINISHED_S, pod_template(a, j));
-	struct json *meta = json_sub(a, job, "metadata");
-
-	annotate(a, j, json_sub(a, meta, "annotations"));
-	json_set_str(a, json_sub(a, meta, "labels"), LABEL_BUILD_STATE,
-		j->queued_at ? "queued" : "running");
-	json_set_str(a, json_sub(a, meta, "annotations"), ANNOTATION_CONFIG, j->config);
-	if (j->build_namespace) {
-		json_set_str(a, meta, "namespace", j->build_namespace);
-		json_set_str(a, json_sub(a, meta, "annotations"), ANNOTATION_OWNER, j->api);
-		json_set_str(a, json_sub(a, meta, "annotations"), ANNOTATION_DOCUMENTS,
-			arena_printf(a, "%zu", j->request->definitions.n));
-	}
-	if (j->queued_at) {
-		json_set_bool(a, json_sub(a, job, "spec"), "suspend", true);
-		json_set_str(a, json_sub(a, meta, "annotations"), ANNOTATION_QUEUED_AT,
-			arena_printf(a, "%lld", (long long)j->queued_at));
-	}
-	return job;
+	return json_is_true(
+		json_path(json_first(containers), "securityContext", "runAsNonRoot", NULL));
 }

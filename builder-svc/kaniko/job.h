@@ -61,7 +61,7 @@ struct job {
 	bool cluster_user_ids;
 };
 
-struct json *job_manifest(struct arena *a, const struct job *j);
+struct json *job_labels(struct arena *a, const struct job *j); /* also of its pod */
 
 /* "<api>-kaniko", at most 63 characters: the name also becomes a label. */
 const char *job_name(struct arena *a, const char *api);

@@ -5,6 +5,7 @@
 #include "builder-svc/build/result.h"
 #include "builder-svc/kaniko/copies.h"
 #include "builder-svc/kaniko/job.h"
+#include "builder-svc/kaniko/manifest.h"
 #include "builder-svc/kaniko/pods.h"
 #include "builder-svc/kaniko/queue.h"
 #include "builder-svc/kaniko/status.h"

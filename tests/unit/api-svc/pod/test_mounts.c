@@ -1,6 +1,7 @@
 /* What gateways and builds mount themselves is what lib/conf/mounts.c reserves. */
 #include "api-svc/names.h"
 #include "builder-svc/kaniko/job.h"
+#include "builder-svc/kaniko/manifest.h"
 #include "lib/api/build.h"
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"

@@ -1,4 +1,5 @@
 #include "builder-svc/kaniko/job.h"
+#include "builder-svc/kaniko/manifest.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
