@@ -17,17 +17,18 @@
 enum {
 	OWN_COUNTERS = 4096, /* where there are no shared ones: tests, tools */
 	PER_TEXTS = 2,	     /* of a key: the value and its issuer */
-	MINUTE_S = 60,
 };
 
 struct throttle {
 	const struct contract *contract;
 	struct core_counters counters;
 	void *own; /* memory of counters that nobody shares */
+	struct arena *arena;
+	struct span *documents; /* for each API of the contract: its name in keys */
 };
 
-/* Part of every counter's key, so that levels never share one. Do not renumber: counters live on
- * when a gateway of a newer version reloads. */
+/* Part of every counter's key, so that levels never share one. Do not renumber: stored counts
+ * outlive an upgrade. The same holds for the texts of each key. */
 enum level {
 	LEVEL_API = 'a',
 	LEVEL_OPERATION = 'o',
@@ -40,6 +41,7 @@ enum level {
 struct levels {
 	const struct throttle *throttle;
 	struct arena *a;
+	struct span document;
 	const struct token *caller; /* NULL: unknown */
 	struct condition_facts facts;
 	struct span token; /* whose claims are read when a limit asks for them */
@@ -47,6 +49,18 @@ struct levels {
 	enum refusal_id refusals[WINDOW_USES];
 	size_t n;
 };
+
+/* Only as much as distinguishes it from the gateway's other documents, so that edits keep the
+ * counts. The version changes with each release, and the base path often contains it. */
+static const char *document_name(struct arena *a, const struct contract *c, size_t index)
+{
+	const struct contract_api *api = &c->apis[index];
+
+	for (size_t i = 0; i < c->n_apis; i++)
+		if (i != index && str_eq(c->apis[i].title, api->title))
+			return arena_printf(a, "%s\n%s", api->title, api->base_path);
+	return c->n_apis > 1 ? api->title : "";
+}
 
 struct throttle *throttle_new(const struct contract *c, const struct core_counters *counters)
 {
@@ -56,6 +70,10 @@ struct throttle *throttle_new(const struct contract *c, const struct core_counte
 	if (!t)
 		abort();
 	t->contract = c;
+	t->arena = arena_new();
+	t->documents = arena_alloc(t->arena, c->n_apis * sizeof(*t->documents));
+	for (size_t i = 0; i < c->n_apis; i++)
+		t->documents[i] = span_of(document_name(t->arena, c, i));
 	if (counters) {
 		t->counters = *counters;
 	} else {
@@ -71,6 +89,7 @@ void throttle_free(struct throttle *t)
 {
 	if (!t)
 		return;
+	arena_free(t->arena);
 	free(t->own);
 	free(t);
 }
@@ -97,30 +116,21 @@ static struct window_key key_hash(const struct throttle *t, struct arena *a, enu
 	return (struct window_key){ hash[0], hash[1] };
 }
 
-static struct window_key address_key(
-	struct throttle *t, struct arena *a, const struct contract_api *api, struct span address)
+static struct window_key address_key(const struct levels *l)
 {
 	char buffer[ADDRESS_BYTES];
-	const struct span texts[] = { span_of(api->base_path), span_of(api->version),
-		address_network(address, buffer) };
+	const struct span texts[] = { l->document, address_network(l->facts.address, buffer) };
 
-	return key_hash(t, a, LEVEL_ADDRESS, texts, ARRAY_LEN(texts));
+	return key_hash(l->throttle, l->a, LEVEL_ADDRESS, texts, ARRAY_LEN(texts));
 }
 
-/* After a change of plan, an application has tokens with both plans. On one counter, windows of
- * different lengths would reset each other. A minute adds nothing to the key, so that the built-in
- * tiers share their counters with older pods. */
-static struct window_key subscription_key(struct throttle *t, struct arena *a,
-	const struct contract_api *api, const struct caller *who, const struct limit *limit)
+static struct window_key subscription_key(const struct levels *l, const struct caller *who)
 {
-	struct span texts[] = { span_of(api->base_path), span_of(api->version),
-		span_of(who->application), span_of(who->user), span_of(who->issuer) };
-	const int64_t window_s = limit_window_s(limit);
-	size_t n = ARRAY_LEN(texts) - (who->has_application ? 2 : 0);
+	const struct span texts[] = { l->document, span_of(who->application), span_of(who->user),
+		span_of(who->issuer) };
 
-	if (who->has_application && window_s != MINUTE_S)
-		texts[n++] = (struct span){ (const char *)&window_s, sizeof(window_s) };
-	return key_hash(t, a, LEVEL_SUBSCRIPTION, texts, n);
+	return key_hash(l->throttle, l->a, LEVEL_SUBSCRIPTION, texts,
+		ARRAY_LEN(texts) - (who->has_application ? 2 : 0));
 }
 
 static struct window_key application_key(
@@ -150,6 +160,9 @@ static bool applies(struct levels *l, const struct limit *limit)
 static void add(
 	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
 {
+	/* Each period has its own counter. After a change of plan, an application has tokens with
+	 * both plans, whose windows would reset each other. */
+	key.b ^= (uint64_t)limit_window_s(limit);
 	l->uses[l->n] = (struct window_use){ .key = key, .limit = limit };
 	l->refusals[l->n++] = refusal;
 }
@@ -178,20 +191,19 @@ static void add_resource(struct levels *l, enum refusal_id refusal, const struct
 	add(l, refusal, limit, key_hash(l->throttle, l->a, level, texts, n));
 }
 
-static void add_api(const struct limit *limit, const struct verdict *v, struct levels *l)
+static void add_api(const struct limit *limit, struct levels *l)
 {
-	struct span texts[3 + PER_TEXTS] = { span_of(v->api->base_path), span_of(v->api->version),
-		span_of("") };
+	struct span texts[1 + PER_TEXTS] = { l->document };
 
-	add_resource(l, REFUSAL_API_LIMIT, limit, LEVEL_API, texts, 3);
+	add_resource(l, REFUSAL_API_LIMIT, limit, LEVEL_API, texts, 1);
 }
 
 static void add_operation(const struct limit *limit, const struct verdict *v, struct levels *l)
 {
-	struct span texts[4 + PER_TEXTS] = { span_of(v->api->base_path), span_of(v->api->version),
-		span_of(v->path->template), span_of(method_name(v->operation->method)) };
+	struct span texts[3 + PER_TEXTS] = { l->document, span_of(v->path->template),
+		span_of(method_name(v->operation->method)) };
 
-	add_resource(l, REFUSAL_OPERATION_LIMIT, limit, LEVEL_OPERATION, texts, 4);
+	add_resource(l, REFUSAL_OPERATION_LIMIT, limit, LEVEL_OPERATION, texts, 3);
 }
 
 /* The same, counted and never reached. */
@@ -205,16 +217,16 @@ static const struct limit *without_end(struct arena *a, const struct limit *limi
 }
 
 /* template and method: of the operation, or "" for the API's list. */
-static void add_listed(const struct contract_api *api, const struct tiers *list,
-	const char *template, const char *method, struct levels *l)
+static void add_listed(
+	const struct tiers *list, const char *template, const char *method, struct levels *l)
 {
 	for (size_t i = 0; i < list->n; i++) {
 		const struct limit *limit = list->at[i].limit;
-		struct span texts[5 + PER_TEXTS] = { span_of(api->base_path), span_of(api->version),
-			span_of(template), span_of(method), span_of(limit->name) };
+		struct span texts[4 + PER_TEXTS] = { l->document, span_of(template),
+			span_of(method), span_of(limit->name) };
 
 		add_resource(l, *template ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
-			LEVEL_LISTED, texts, 5);
+			LEVEL_LISTED, texts, 4);
 	}
 }
 
@@ -226,13 +238,13 @@ static bool add_documented(const struct verdict *v, struct levels *l)
 	if ((api->name && !api->limit) || (operation->name && !operation->limit))
 		return false;
 	if (api->limit)
-		add_api(api->limit, v, l);
+		add_api(api->limit, l);
 	if (operation->limit)
 		add_operation(operation->limit, v, l);
 	if (v->api->rate_limits.n > 0)
-		add_listed(v->api, &v->api->rate_limits, "", "", l);
+		add_listed(&v->api->rate_limits, "", "", l);
 	if (v->operation->rate_limits.n > 0)
-		add_listed(v->api, &v->operation->rate_limits, v->path->template,
+		add_listed(&v->operation->rate_limits, v->path->template,
 			method_name(v->operation->method), l);
 	return true;
 }
@@ -247,7 +259,7 @@ static bool add_caller(
 		limit = limits_find(limits, LIMIT_RESOURCE, who->api_tier);
 		if (!limit)
 			return false;
-		add_api(limit, v, l);
+		add_api(limit, l);
 	}
 	if (!is_unlimited(who->subscription_tier) &&
 		!(v->api->replaces_default_limits && str_eq(who->subscription_tier, "Default"))) {
@@ -257,7 +269,7 @@ static bool add_caller(
 		if (applies(l, limit))
 			add(l, REFUSAL_SUBSCRIPTION_LIMIT,
 				who->over_quota ? without_end(l->a, limit) : limit,
-				subscription_key(t, l->a, v->api, who, limit));
+				subscription_key(l, who));
 	}
 	if (!is_unlimited(who->application_tier)) {
 		limit = limits_find(limits, LIMIT_APPLICATION, who->application_tier);
@@ -279,8 +291,7 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 	if (!limit)
 		return false;
 	if (applies(l, limit))
-		add(l, REFUSAL_ADDRESS_LIMIT, limit,
-			address_key(t, l->a, v->api, l->facts.address));
+		add(l, REFUSAL_ADDRESS_LIMIT, limit, address_key(l));
 	return true;
 }
 
@@ -381,6 +392,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 {
 	struct levels l = { .throttle = t,
 		.a = a,
+		.document = t->documents[ret->api - t->contract->apis],
 		.caller = who->token,
 		.facts = { r, r->client, NULL },
 		.token = ret->token };

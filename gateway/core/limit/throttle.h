@@ -1,6 +1,6 @@
 /* Which limits a request falls under, and whether it is within all of them.
  *
- * - API (900800): the tier at the root, else the key manager's; for base path and version
+ * - API (900800): the tier at the root, else the key manager's; for the document
  * - operation (900802): the operation's tier; for the operation
  * - rateLimits of the API (900800), which replace Default and Unauthenticated, and of the operation
  *   (900802); each has a counter of its own
