@@ -164,6 +164,10 @@ void net_leave(size_t i, int64_t ms)
 {
 	net.at[i].share.is_leaving = true;
 	net_pass_time(ms);
+	net.at[i].share.now_ms = net.now_ms;
+	while (!share_hand_over(&net.at[i].share))
+		net_pass_time(10);
+	net_deliver();
 	net.at[i].is_up = false;
 	net_list();
 }

@@ -13,9 +13,9 @@ static bool is_reached(struct share *share, struct window_use *u)
 
 	if (l->over_quota)
 		return false;
-	if (share && share_is_divided(share, l))
-		return !share_has_room(share, u);
-	return u->left <= 0 || (l->bytes > 0 && u->bytes >= l->bytes);
+	if (u->left <= 0 || (l->bytes > 0 && u->bytes >= l->bytes - u->other_bytes))
+		return true;
+	return share && share_is_divided(share, l) && !share_has_room(share, u);
 }
 
 size_t window_take(struct window_table *t, struct share *share, struct window_use *uses, size_t n,

@@ -65,8 +65,7 @@ static int64_t next_end(const struct limit *l, int64_t now_s)
 	return now_s - now_s % l->unit_s + limit_window_s(l);
 }
 
-/* Also ended when no window of the limit would end then: the limit was edited, or the clock was put
- * back. */
+/* Also ended when no window of the limit would end then: the clock was put back. */
 static bool has_ended(const struct window_entry *e, const struct limit *l, int64_t now_s)
 {
 	if (l->units == 1)
@@ -77,6 +76,11 @@ static bool has_ended(const struct window_entry *e, const struct limit *l, int64
 size_t window_entries(const struct window_table *t)
 {
 	return t->n_buckets * WINDOW_WAYS;
+}
+
+struct window_entry *window_at(struct window_table *t, size_t index)
+{
+	return &t->entries[index];
 }
 
 size_t window_index(const struct window_table *t, const struct window_entry *e)
@@ -104,7 +108,10 @@ static bool is_among(const struct window_entry *e, struct window_entry *const *k
 
 static bool goes_first(const struct window_entry *a, const struct window_entry *b)
 {
-	return a->end_s != b->end_s ? a->end_s < b->end_s : a->count < b->count;
+	if (a->end_s != b->end_s)
+		return a->end_s < b->end_s;
+	return a->count + window_others(a, WINDOW_CALLS) <
+	       b->count + window_others(b, WINDOW_CALLS);
 }
 
 /* A place for a new counter; the other counters of the same request stay. */
@@ -126,9 +133,7 @@ static struct window_entry *make_room(struct window_table *t, const struct windo
 
 static void begin(struct window_entry *e, const struct limit *l, int64_t now_s)
 {
-	e->count = 0;
-	e->bytes = 0;
-	e->end_s = next_end(l, now_s);
+	*e = (struct window_entry){ .key = e->key, .end_s = next_end(l, now_s) };
 }
 
 struct window_entry *window_open(
@@ -143,19 +148,32 @@ struct window_entry *window_open(
 	return e;
 }
 
+struct window_entry *window_join(
+	struct window_table *t, const struct window_key *key, int64_t end_s, int64_t now_s)
+{
+	struct window_entry *e = end_s > now_s ? window_open(t, key, end_s, now_s) : NULL;
+
+	if (e && e->end_s > end_s)
+		e->end_s = end_s;
+	return e;
+}
+
 /* What the counter says now, without changing anything. */
 static void look(const struct window_entry *e, struct window_use *u, int64_t now_s)
 {
 	u->count = 0;
 	u->bytes = 0;
+	u->other_bytes = 0;
+	u->left = u->limit->count;
 	u->end_s = next_end(u->limit, now_s);
 	if (e && !has_ended(e, u->limit, now_s)) {
 		u->count = e->count;
 		u->bytes = e->bytes;
+		u->other_bytes = window_others(e, WINDOW_BYTES);
+		u->left -= e->count + window_others(e, WINDOW_CALLS);
 		u->end_s = e->end_s;
 	}
 	u->reset_s = u->end_s - now_s;
-	u->left = u->limit->count - u->count;
 	u->is_lacking = false;
 }
 
@@ -167,6 +185,7 @@ static struct window_entry *current(struct window_table *t, const struct window_
 
 	if (has_ended(e, u->limit, now_s))
 		begin(e, u->limit, now_s);
+	e->is_quota = limit_window_s(u->limit) >= WINDOW_QUOTA_S;
 	return e;
 }
 

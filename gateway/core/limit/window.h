@@ -24,7 +24,11 @@ enum {
 	WINDOW_WAYS = 8,			 /* places that a key may have */
 	WINDOW_USES = 4 + 2 * LIMITS_MAX_LISTED, /* counters that one request may need */
 	WINDOW_SECRET_BYTES = 16,
+	WINDOW_QUOTA_S = 3600, /* a limit with a period of this length or more is a quota */
 };
+
+/* Of calls or bytes, in a datagram and in the store. */
+#define WINDOW_MAX_AMOUNT ((INT64_C(1) << 48) - 1)
 
 struct window_key {
 	uint64_t a, b;
@@ -54,22 +58,44 @@ struct window_use {
 	/* what window_take found */
 	int64_t count; /* with this request if it was counted */
 	int64_t bytes;
-	int64_t end_s;	 /* of the window */
-	int64_t reset_s; /* until then */
+	int64_t other_bytes; /* see window_others */
+	int64_t end_s;	     /* of the window */
+	int64_t reset_s;     /* until then */
 	int64_t left;	 /* that may still pass, as far as it is known here: 0 if this may not */
 	bool is_lacking; /* not reached: other replicas have to be asked first */
 	bool is_alone;	 /* not reached as far as is known here: they did not answer */
 };
 
-/* ---- for count.h and share.h ---- */
+/* ---- for count.h, share.h and the store of quotas ---- */
+
+enum window_measure {
+	WINDOW_CALLS,
+	WINDOW_BYTES,
+	WINDOW_MEASURES,
+};
 
 struct window_entry {
 	struct window_key key;
 	int64_t end_s; /* 0: never used */
-	int64_t count;
+	int64_t count; /* of this replica, and of those that handed theirs over to it */
 	int64_t bytes;
+	int64_t saved[WINDOW_MEASURES];	 /* the part of these two that was added to the store */
+	int64_t stored[WINDOW_MEASURES]; /* the store's total of all replicas, living or not */
+	bool is_quota;
 };
 
+static inline int64_t *window_own(struct window_entry *e, enum window_measure m)
+{
+	return m == WINDOW_CALLS ? &e->count : &e->bytes;
+}
+
+/* Other replicas have counted at least so much, according to the store. */
+static inline int64_t window_others(const struct window_entry *e, enum window_measure m)
+{
+	return e->stored[m] > e->saved[m] ? e->stored[m] - e->saved[m] : 0;
+}
+
+struct window_entry *window_at(struct window_table *t, size_t index);
 size_t window_entries(const struct window_table *t);
 size_t window_index(const struct window_table *t, const struct window_entry *e);
 
@@ -78,6 +104,11 @@ struct window_entry *window_find(struct window_table *t, const struct window_key
 
 /* The counter in a window that ends then: begun anew if it was in an earlier one. */
 struct window_entry *window_open(
+	struct window_table *t, const struct window_key *key, int64_t end_s, int64_t now_s);
+
+/* The counter for a count from elsewhere; NULL if that window has ended. Replicas may have begun a
+ * window of several units at different times: the earlier end holds. */
+struct window_entry *window_join(
 	struct window_table *t, const struct window_key *key, int64_t end_s, int64_t now_s);
 
 /* Fills the results of the uses from their counters, which do not change. */

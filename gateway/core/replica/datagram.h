@@ -10,7 +10,8 @@
  * Numbers are big-endian. The MAC (HMAC-SHA-256, its first half) covers the addresses of sender and
  * receiver too, which are not sent: a datagram is good for the pair of replicas that it was made
  * for. It is good for DATAGRAM_FRESH_MS; within that time a second copy says nothing new, since all
- * that is said are totals. Without the key nothing can be said, and nothing is answered.
+ * that is said are totals or has a sequence number. Without the key nothing can be said, and
+ * nothing is answered.
  */
 #ifndef GATEWAY_CORE_REPLICA_DATAGRAM_H
 #define GATEWAY_CORE_REPLICA_DATAGRAM_H

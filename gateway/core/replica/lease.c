@@ -86,6 +86,7 @@ static void ask(struct share *s, size_t owner, const struct window_entry *e, str
 	if (!member_send(s, owner, &item))
 		return;
 	l->is_told = true;
+	l->limit = limit->count;
 	l->window_s = limit->units > 1 ? limit_window_s(limit) : 0;
 	l->asked_ms = s->now_ms;
 	if (s->memory->members[owner].asked_ms == 0)
@@ -117,7 +118,7 @@ static bool has_own_part(const struct share *s, const struct lease *l, struct wi
 {
 	int64_t most = l && l->answered_ms != 0 ? l->alone : u->limit->count / members(s);
 
-	u->left = most - u->count;
+	u->left = most - u->count - (l ? l->handed_over : 0);
 	u->is_alone = u->left > 0;
 	return u->is_alone;
 }
@@ -158,6 +159,8 @@ static bool lease_has_room(
 		u->left = l->held - u->count + l->left;
 		return true;
 	}
+	if (u->limit->count > l->limit) /* raised by an edit */
+		l->is_dry = false;
 	if (l->is_dry && s->now_ms - l->answered_ms < DRY_MS)
 		return false;
 	if (l->wanted < UINT32_MAX)
@@ -175,14 +178,12 @@ bool share_has_room(struct share *s, struct window_use *u)
 	size_t owner;
 
 	u->is_alone = false;
-	if (u->left <= 0)
-		return false;
 	member_be_awake(s);
 	if (e && e->end_s == u->end_s)
 		is_told = member_lease(s, e)->is_told;
 	else
 		e = NULL;
-	if (!is_told && u->count < untold(s, u->limit, u->end_s) && has_bytes(u, 0))
+	if (!is_told && u->count < untold(s, u->limit, u->end_s))
 		return true;
 	owner = member_owner(s, &u->key);
 	if (owner == MEMBER_SELF)
@@ -340,6 +341,19 @@ void share_receive(struct share *s, size_t from, const struct share_item *item)
 		break;
 	case SHARE_DECLARE:
 		pool_declare(s, from, item);
+		break;
+	case SHARE_ENDING:
+		s->memory->members[from].is_ending = true;
+		break;
+	case SHARE_MOVE_CALLS:
+	case SHARE_MOVE_BYTES:
+		handover_inherit(s, from, item);
+		break;
+	case SHARE_MOVED:
+		handover_confirm(s, from, item);
+		break;
+	case SHARE_ENDED:
+		member_end(s, from);
 		break;
 	case SHARE_NOTHING:
 	case SHARE_KINDS:

@@ -5,6 +5,10 @@
 enum {
 	GONE_MS = 1200,	    /* silence of a guest */
 	FORGIVEN_MS = 1000, /* an answer that did not come, by a member that is heard */
+	/* The top of the id of a replica that knows the handover. Gateways of version 0.1 accept
+	 * no new value in any other field. */
+	ID_MARK = 0xa91c02,
+	ID_MARK_SHIFT = 40,
 };
 
 size_t share_memory_bytes(size_t counters)
@@ -19,7 +23,7 @@ struct share_memory *share_memory_init(void *memory, size_t counters, uint64_t i
 	struct share_memory *m = memory;
 	struct member *self = &m->members[MEMBER_SELF];
 
-	m->id = id;
+	m->id = (uint64_t)ID_MARK << ID_MARK_SHIFT | id % (UINT64_C(1) << ID_MARK_SHIFT);
 	m->n_leases = counters;
 	m->n_pools = pool_count(counters);
 	m->n_members = 1;
@@ -27,7 +31,7 @@ struct share_memory *share_memory_init(void *memory, size_t counters, uint64_t i
 	self->is_used = true;
 	self->is_listed = true;
 	self->is_guest = true;
-	self->id = id;
+	self->id = m->id;
 	self->heard_ms = now_ms;
 	return m;
 }
@@ -114,8 +118,6 @@ static void count(struct share *s)
 		m->n_away += m->members[i].is_used && m->members[i].is_away;
 	}
 	pool_check_owners(s);
-	if (s->is_leaving && m->members[MEMBER_SELF].is_guest)
-		pool_hand_over(s);
 }
 
 static size_t add(struct share *s, const unsigned char address[ADDRESS_BYTES])
@@ -157,7 +159,7 @@ static bool look_at(struct share *s, size_t i)
 
 	if (!m->is_used)
 		return false;
-	m->is_away = is_silent(s, m);
+	m->is_away = was_away || is_silent(s, m);
 	if (m->is_away || s->now_ms - m->asked_ms > FORGIVEN_MS)
 		m->asked_ms = 0;
 	if (!m->is_away || m->is_listed)
@@ -282,6 +284,10 @@ size_t share_hear(
 		pool_drop_member(s, at); /* begun anew: it does not know what it had */
 		m->since_ms = s->now_ms;
 	}
+	if (m->id != id) {
+		m->is_ending = false;
+		memset(s->memory->inherited[at], 0, sizeof(s->memory->inherited[at]));
+	}
 	if (m->is_away)
 		pool_doubt_member(s, at);
 	m->id = id;
@@ -290,6 +296,17 @@ size_t share_hear(
 	count(s);
 	s->memory->beat_ms = 0; /* whoever comes hears of us at once */
 	return at;
+}
+
+void member_end(struct share *s, size_t member)
+{
+	struct member *m = &s->memory->members[member];
+
+	m->is_ending = true;
+	pool_drop_member(s, member);
+	m->is_used = m->is_listed;
+	m->is_away = true;
+	count(s);
 }
 
 bool share_looks_up(struct share *s, int64_t every_ms)
@@ -337,9 +354,32 @@ size_t member_owner(const struct share *s, const struct window_key *key)
 	return owner;
 }
 
+bool member_knows_handover(const struct member *m)
+{
+	return m->is_used && m->id >> ID_MARK_SHIFT == ID_MARK;
+}
+
+bool member_can_inherit(const struct member *m)
+{
+	return member_knows_handover(m) && !m->is_away && !m->is_ending;
+}
+
+size_t member_heir(const struct share *s, const struct window_key *key)
+{
+	const struct member *members = s->memory->members;
+	const size_t owner = member_owner(s, key);
+
+	if (owner != MEMBER_SELF && member_can_inherit(&members[owner]))
+		return owner;
+	for (size_t i = 1; i < SHARE_MEMBERS; i++)
+		if (member_can_inherit(&members[i]))
+			return i;
+	return MEMBER_SELF;
+}
+
 bool member_send(struct share *s, size_t to, const struct share_item *item)
 {
-	if (s->n_out == SHARE_OUT)
+	if (s->n_out == SHARE_OUT || s->memory->handover.is_done)
 		return false;
 	s->out[s->n_out].item = *item;
 	memcpy(s->out[s->n_out++].to, s->memory->members[to].address, ADDRESS_BYTES);

@@ -6,7 +6,8 @@
 
 enum {
 	MEMBER_SELF = 0,
-	POOL_WAYS = 4, /* places that a key may have */
+	POOL_WAYS = 4,	      /* places that a key may have */
+	HANDOVER_SLOTS = 128, /* counts that may wait for an acknowledgement */
 };
 
 struct member {
@@ -18,7 +19,8 @@ struct member {
 	bool is_used;	  /* the slot has a member */
 	bool is_listed;	  /* the Service's name has it */
 	bool is_away;
-	bool is_guest; /* it said so: it has just come or will end, and owns nothing */
+	bool is_guest;	/* it said so: it has just come or will end, and owns nothing */
+	bool is_ending; /* it hands over its counts */
 };
 
 /* What this replica knows as the owner of a key, in one window. */
@@ -28,6 +30,7 @@ struct pool {
 	int64_t limit;
 	int64_t absent;	    /* held by replicas that are no members any more, and by absentees */
 	uint32_t absentees; /* members that were away when another owner told of absent */
+	int64_t restored;   /* in the store, and held by no member */
 	bool is_owned;	    /* by this replica, since what follows was begun */
 	int64_t round;
 	int64_t begun_ms;  /* the round */
@@ -59,9 +62,25 @@ struct lease {
 	int64_t answered_ms; /* the last answer */
 	int64_t begun_ms;    /* of the use that the next ask is about */
 	int64_t begun_count;
-	uint32_t wanted; /* requests that found nothing since */
-	bool is_told;	 /* somebody knows what is held here: no more than that passes */
-	bool is_dry;	 /* the owner has nothing left */
+	int64_t limit;	     /* of the last ask */
+	int64_t handed_over; /* calls that passed here and are in an heir's count */
+	uint32_t wanted;     /* requests that found nothing since */
+	bool is_told;	     /* somebody knows what is held here: no more than that passes */
+	bool is_dry;	     /* the owner has nothing left */
+};
+
+struct handover_slot {
+	size_t heir; /* MEMBER_SELF: the slot is free */
+	int64_t sent_ms;
+	struct share_item item;
+};
+
+struct handover {
+	int64_t begun_ms; /* 0: not yet */
+	bool is_done;
+	size_t cursor; /* over the measures of all counters */
+	int64_t sequence;
+	struct handover_slot slots[HANDOVER_SLOTS];
 };
 
 struct share_memory {
@@ -79,6 +98,8 @@ struct share_memory {
 	size_t n_members;
 	size_t n_away;
 	struct member members[SHARE_MEMBERS];
+	struct handover handover;
+	int64_t inherited[SHARE_MEMBERS][HANDOVER_SLOTS]; /* the last sequence numbers */
 	size_t n_leases;
 	size_t n_pools;
 	struct lease leases[]; /* behind them the pools */
@@ -87,16 +108,30 @@ struct share_memory {
 /* The member that owns the key: of those that are there and stay. */
 size_t member_owner(const struct share *s, const struct window_key *key);
 
+bool member_knows_handover(const struct member *m);
+bool member_can_inherit(const struct member *m);
+
+/* The member that gets this replica's count, if possible the owner. MEMBER_SELF: there is none. */
+size_t member_heir(const struct share *s, const struct window_key *key);
+
+/* The member has ended. It stays away as long as DNS lists it. */
+void member_end(struct share *s, size_t member);
+
 struct lease *member_lease(struct share *s, const struct window_entry *e);
 
 /* Before anything is relied on: whether this replica stood still so long that others went on
  * without it. */
 void member_be_awake(struct share *s);
 
-/* False: out is full. */
+/* False: out is full, or this replica has ended. */
 bool member_send(struct share *s, size_t to, const struct share_item *item);
 
-/* ---- pool.c: the owner's part ---- */
+/* ---- handover.c ---- */
+
+void handover_inherit(struct share *s, size_t from, const struct share_item *item);
+void handover_confirm(struct share *s, size_t from, const struct share_item *item);
+
+/* ---- owner.c: the owner's part ---- */
 
 size_t pool_count(size_t counters);
 struct pool *pools_of(struct share_memory *m);
@@ -130,9 +165,8 @@ int64_t pool_moved(const struct pool *p, size_t but);
 void pool_ask(struct share *s, size_t from, const struct share_item *item);
 void pool_declare(struct share *s, size_t from, const struct share_item *item);
 
-/* This replica owns nothing any more: whoever does is told what it passed, and will ask the rest.
- */
-void pool_hand_over(struct share *s);
+/* The counter now includes that member's count. */
+void pool_inherit(struct share *s, size_t from, const struct window_entry *e);
 
 /* The member is no more, or not the one that it was. */
 void pool_drop_member(struct share *s, size_t member);

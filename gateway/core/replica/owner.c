@@ -5,9 +5,8 @@
 enum {
 	COUNTERS_OF_A_POOL = 32, /* few limits are near their end at a time */
 	PROBE_AGAIN_MS = 10,
-	RECALL_MS = 20,	     /* a lease is left alone, so that those who wait for it can use it */
-	EVERYBODY_GETS = 2,  /* a lease is at most the fair share of what is left, through this */
-	STRANGER_MS = 10000, /* a member that was never heard may still come */
+	RECALL_MS = 20,	    /* a lease is left alone, so that those who wait for it can use it */
+	EVERYBODY_GETS = 2, /* a lease is at most the fair share of what is left, through this */
 };
 
 size_t pool_count(size_t counters)
@@ -97,18 +96,18 @@ bool pool_waits(const struct share *s, const struct pool *p)
 	return !are_all(s, p->declared) && s->now_ms - p->begun_ms < SHARE_PATIENCE_MS;
 }
 
-/* It may be well, and think of us what we think of it. */
-static bool may_be_alone(const struct share *s, const struct member *m)
+/* It may be well, and think of us what we think of it. DNS also lists pods that have not started
+ * or have ended: those were never heard, or last as guests. */
+static bool may_be_alone(const struct member *m)
 {
-	return m->is_used && m->is_away &&
-	       (m->heard_ms != 0 || s->now_ms - m->since_ms < STRANGER_MS);
+	return m->is_used && m->is_away && m->heard_ms != 0 && !m->is_guest;
 }
 
 /* By a member that is away: what absent does not have already. */
 static int64_t held_away(const struct share *s, const struct pool *p, size_t i, int64_t least)
 {
 	const int64_t counted = p->absentees & bit(i) ? p->held[i] : 0;
-	const bool may_hold_more = p->held[i] < least && may_be_alone(s, &s->memory->members[i]);
+	const bool may_hold_more = p->held[i] < least && may_be_alone(&s->memory->members[i]);
 
 	return (may_hold_more ? least : p->held[i]) - counted;
 }
@@ -117,7 +116,7 @@ int64_t pool_left(const struct share *s, const struct pool *p)
 {
 	const struct share_memory *m = s->memory;
 	const int64_t alone = p->limit / (int64_t)m->n_members;
-	int64_t left = p->limit - p->absent;
+	int64_t left = p->limit - p->absent - p->restored;
 
 	for (size_t i = 0; i < SHARE_MEMBERS && left > 0; i++)
 		left -= m->members[i].is_used && m->members[i].is_away ? held_away(s, p, i, alone)
@@ -128,7 +127,8 @@ int64_t pool_left(const struct share *s, const struct pool *p)
 /* One that fell silent before another came is no member to that one. */
 static bool is_absent_to(const struct member *other, const struct member *m)
 {
-	return m->is_used && m != other && (m->is_away || m->heard_ms < other->since_ms);
+	return m->is_used && m != other && !m->is_ending &&
+	       (m->is_away || m->heard_ms < other->since_ms);
 }
 
 int64_t pool_absent(const struct share *s, const struct pool *p, size_t to)
@@ -174,6 +174,8 @@ static void probe(struct share *s, struct pool *p)
 
 	if (p->probed_ms != 0 && s->now_ms - p->probed_ms < PROBE_AGAIN_MS)
 		return;
+	if (p->probed_ms == 0) /* requests wait from the first probe on */
+		p->begun_ms = s->now_ms;
 	p->probed_ms = s->now_ms;
 	for (size_t i = 1; i < SHARE_MEMBERS; i++) {
 		const struct member *m = &s->memory->members[i];
@@ -225,15 +227,36 @@ static void begin(struct share *s, struct pool *p)
 	count_own(s, p);
 }
 
+/* The store's total beyond the members' counts is that of replicas that have ended. It replaces
+ * `absent`, which counts a replica twice if it returns. The store lags behind the members, so the
+ * largest difference is the best. */
+static void pool_restore(const struct share *s, struct pool *p)
+{
+	const struct window_entry *e = window_find(s->table, &p->key);
+	int64_t missing;
+
+	if (!e || e->end_s != p->end_s || e->stored[WINDOW_CALLS] == 0)
+		return;
+	p->absent = 0;
+	p->absentees = 0;
+	missing = window_others(e, WINDOW_CALLS);
+	for (size_t i = 1; i < SHARE_MEMBERS; i++)
+		missing -= p->held[i];
+	if (!pool_is_complete(s, p))
+		p->restored = 0;
+	else if (p->restored < missing)
+		p->restored = missing;
+}
+
 struct pool *pool_open(struct share *s, const struct window_key *key, int64_t end_s, int64_t limit)
 {
+	const struct window_entry *own = window_find(s->table, key);
+	const bool own_runs = own && own->end_s > s->now_ms / 1000;
 	struct pool *p = pool_find(s, key);
 
-	if (!p) {
-		const struct window_entry *own = window_find(s->table, key);
-
-		if (own && own->end_s > s->now_ms / 1000)
-			end_s = own->end_s;
+	if (own_runs)
+		end_s = own->end_s;
+	if (!p || (own_runs && end_s < p->end_s)) { /* window_join can shorten a window */
 		if (end_s <= s->now_ms / 1000)
 			return NULL;
 		p = make_room(s, key);
@@ -242,8 +265,11 @@ struct pool *pool_open(struct share *s, const struct window_key *key, int64_t en
 	p->limit = limit;
 	if (!p->is_owned)
 		begin(s, p);
+	else if (own_runs && own->count > p->held[MEMBER_SELF]) /* it was alone meanwhile */
+		count_own(s, p);
 	if (!are_all(s, p->declared))
 		probe(s, p);
+	pool_restore(s, p);
 	return p;
 }
 
@@ -350,36 +376,31 @@ void pool_declare(struct share *s, size_t from, const struct share_item *item)
 	p->known |= bit(from);
 	learn_bytes(p, from, item);
 	learn_absent(s, p, item->amount);
+	pool_restore(s, p);
 	answer_all(s, p);
 }
 
-/* Others are to ask, and to know, before this replica is gone. */
-void pool_hand_over(struct share *s)
+void pool_inherit(struct share *s, size_t from, const struct window_entry *e)
 {
-	struct pool *all = pools_of(s->memory);
+	struct pool *p = pool_find(s, &e->key);
 
-	for (size_t i = 0; i < s->memory->n_pools; i++) {
-		struct pool *p = &all[i];
-		struct share_item item = { .kind = SHARE_ASK,
-			.key = p->key,
-			.end_s = p->end_s,
-			.round = p->round,
-			.limit = p->limit,
-			.held = p->held[MEMBER_SELF],
-			.bytes = p->moved[MEMBER_SELF] };
-		size_t to = member_owner(s, &p->key);
-
-		if (p->end_s > s->now_ms / 1000 && to != MEMBER_SELF && !member_send(s, to, &item))
-			return;
-	}
+	if (!p)
+		return;
+	p->held[from] = 0;
+	p->moved[from] = 0;
+	p->restored = 0;
+	count_own(s, p);
 }
 
 void pool_drop_member(struct share *s, size_t member)
 {
+	const bool has_heirs = s->memory->members[member].is_ending;
 	struct pool *all = pools_of(s->memory);
 
+	if (has_heirs)
+		pool_doubt_all(s);
 	for (size_t i = 0; i < s->memory->n_pools; i++) {
-		if (!(all[i].absentees & bit(member)))
+		if (!has_heirs && !(all[i].absentees & bit(member)))
 			all[i].absent += all[i].held[member];
 		if (all[i].absent > all[i].limit)
 			all[i].absent = all[i].limit;
@@ -400,6 +421,7 @@ void pool_doubt_member(struct share *s, size_t member)
 	for (size_t i = 0; i < s->memory->n_pools; i++) {
 		all[i].known &= ~bit(member);
 		all[i].declared &= ~bit(member);
+		all[i].probed_ms = 0;
 	}
 }
 

@@ -17,14 +17,18 @@
  *
  * Replicas are those that the name of a Service has, and those that were heard in the last seconds.
  * One that is listed and silent is away: it owns nothing, and limit / N is kept for it, because it
- * may be well and alone (not for long if it was never heard: it does not start). One that comes is
+ * may be well and alone (not if it was never heard, or has ended). One that comes is
  * a guest and owns nothing before it has met the others; then it asks them what they hold, and what
  * they know of others that it never met. So what passes is
  * never more than the limit, but for what an owner itself passed before it was lost, and the small
  * parts of those that were killed.
  *
- * All that is said is a total of a window ("holds 120"), never a change ("20 more"), and belongs to
- * a round of questions: what is lost is said again, what comes twice or late changes nothing.
+ * A replica that ends moves its counts to the others (handover.c). The counts of quotas are in a
+ * store, too (gateway/usage/quota/ledger.h), from which an owner learns those of killed replicas.
+ *
+ * All else that is said is a total of a window ("holds 120"), never a change ("20 more"), and
+ * belongs to a round of questions: what is lost is said again, what comes twice or late changes
+ * nothing.
  *
  * The block of memory is shared by the workers of a gateway and lives as long as its counters. As
  * with those there are no locks: whoever shares the block lets one in at a time.
@@ -44,7 +48,7 @@ struct share_memory;
 
 enum {
 	SHARE_MEMBERS = 32,   /* replicas; more than these are not met */
-	SHARE_OUT = 256,      /* items that wait to be sent */
+	SHARE_OUT = 512,      /* items that wait to be sent */
 	SHARE_MOST_LOG2 = 48, /* limits of more than two to this are none: nobody gets that far */
 	SHARE_NOBODY = SHARE_MEMBERS,
 
@@ -59,6 +63,15 @@ enum share_kind {
 	SHARE_ANSWER,  /* from it: you hold, so much is left */
 	SHARE_PROBE,   /* from an owner: keep what you passed, give back the rest */
 	SHARE_DECLARE, /* to it: I hold */
+
+	/* Gateways of version 0.1 refuse a datagram with one of these. */
+	SHARE_ENDING, /* the sender hands over its counts, and inherits none */
+	/* To an heir. round: a sequence number; held: the count; amount, limit and bytes: saved,
+	 * stored and is_quota of struct window_entry. */
+	SHARE_MOVE_CALLS,
+	SHARE_MOVE_BYTES,
+	SHARE_MOVED, /* acknowledges that sequence number */
+	SHARE_ENDED, /* the sender's last item */
 	SHARE_KINDS,
 };
 
@@ -123,6 +136,10 @@ bool share_is_guest(const struct share *s);
 
 /* Now and then: who is away, who is gone; all others hear of this one. */
 void share_tick(struct share *s);
+
+/* In place of share_tick once this replica accepts no more requests: moves its counts to the
+ * others. Call it every few milliseconds until it returns true, after three seconds at most. */
+bool share_hand_over(struct share *s);
 
 /* True every so many milliseconds, for one of the workers. */
 bool share_looks_up(struct share *s, int64_t every_ms);

@@ -9,6 +9,7 @@
 
 enum {
 	TICK_MS = 100,
+	HANDOVER_TICK_MS = 10,
 	LOOKUP_EVERY_MS = 2000,
 	LOOKUP_TIMEOUT_MS = 1500, /* per name */
 	WAIT_LOOK_MS = 1,	  /* whether another worker heard what requests wait for */
@@ -330,6 +331,33 @@ static void close_socket(struct replicas *p)
 	p->connection = NULL;
 }
 
+/* Its timer keeps the worker alive. */
+static void handover_on_tick(ngx_event_t *ev)
+{
+	struct replicas *p = ev->data;
+	bool is_done;
+
+	replicas_lock(p);
+	is_done = share_hand_over(&p->share);
+	replicas_unlock(p);
+	send_all(&p->sending);
+	if (is_done || !p->connection)
+		close_socket(p);
+	else
+		ngx_add_timer(ev, HANDOVER_TICK_MS);
+}
+
+static void handover_begin(struct replicas *p)
+{
+	p->connection->close = 0;
+	p->connection->idle = 0;
+	if (p->tick.timer_set)
+		ngx_del_timer(&p->tick);
+	p->tick.handler = handover_on_tick;
+	p->tick.cancelable = 0;
+	ngx_add_timer(&p->tick, HANDOVER_TICK_MS);
+}
+
 static void on_readable(ngx_event_t *ev)
 {
 	ngx_connection_t *c = ev->data;
@@ -337,6 +365,8 @@ static void on_readable(ngx_event_t *ev)
 	unsigned char bytes[DATAGRAM_BYTES + 1]; /* one more: what is longer is none of ours */
 	struct sockaddr_storage from;
 
+	if (c->close && c->idle && apim_is_ending(p->apim))
+		handover_begin(p);
 	/* The worker ends: the others go on. */
 	if (c->close) {
 		close_socket(p);

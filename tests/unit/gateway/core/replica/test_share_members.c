@@ -112,11 +112,8 @@ static void what_a_replica_had_that_left_is_known_to_an_owner_that_comes(void **
 		net_begin_again();
 		net_meet(3);
 		assert_int_equal(net_passing(0, 3, &l, key, 90), 60);
-		net.at[2].share.is_leaving = true;
-		net_pass_time(1000);
-		net.at[2].is_up = false;
 		net.at[2].is_cached = true;
-		net_list();
+		net_leave(2, 1000);
 		net_pass_time(1500);
 		net_come(3);
 		net_pass_time(1000);
@@ -152,8 +149,7 @@ static void all_may_be_replaced_in_one_window(void **state)
 			net.at[i].share.is_leaving = true;
 			net_pass_time(200);
 			passed += net_passing(i, 3, &l, key, 60);
-			net.at[i].is_up = false;
-			net_list();
+			net_leave(i, 0);
 			net_pass_time(SHARE_AWAY_MS + 500);
 		}
 		passed += net_passing(2, 2, &l, key, 600);
@@ -161,7 +157,6 @@ static void all_may_be_replaced_in_one_window(void **state)
 	}
 }
 
-/* The others still count it as one of them, and will not be asked again before all is used. */
 static void what_a_replica_had_that_ended_is_known_to_one_that_comes_at_once(void **state)
 {
 	struct limit l = net_limit(600);
@@ -177,7 +172,7 @@ static void what_a_replica_had_that_ended_is_known_to_one_that_comes_at_once(voi
 		net_pass_time(200);
 		net_come(2);
 		net_pass_time(300);
-		assert_int_equal(share_members(&net.at[1].share), 3);
+		assert_int_equal(share_members(&net.at[1].share), 2);
 		net.at[1].share.is_leaving = true;
 		net_pass_time(100);
 		passed += net_passing(1, 2, &l, key, 600);

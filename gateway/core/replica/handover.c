@@ -1,0 +1,158 @@
+/* A replica that ends moves its counts to the others.
+ *
+ * The heir adds a count to its own, so each must arrive exactly once. A count leaves the table for
+ * one of HANDOVER_SLOTS, and is sent until it is acknowledged. The heir remembers the last sequence
+ * number of each slot.
+ */
+#include "gateway/core/replica/member.h"
+
+enum {
+	RESEND_MS = 50,
+	DEADLINE_MS = 3000,
+};
+
+static int64_t wire_clamp(int64_t n)
+{
+	return n < WINDOW_MAX_AMOUNT ? n : WINDOW_MAX_AMOUNT;
+}
+
+/* NULL: the window has ended. */
+static struct window_entry *count_add(struct share *s, const struct share_item *item)
+{
+	const enum window_measure m = item->kind == SHARE_MOVE_CALLS ? WINDOW_CALLS : WINDOW_BYTES;
+	struct window_entry *e = window_join(s->table, &item->key, item->end_s, s->now_ms / 1000);
+
+	if (!e)
+		return NULL;
+	*window_own(e, m) = wire_clamp(wire_clamp(*window_own(e, m)) + item->held);
+	e->saved[m] = wire_clamp(e->saved[m] + item->amount);
+	if (e->stored[m] < item->limit)
+		e->stored[m] = item->limit;
+	e->is_quota = e->is_quota || item->bytes != 0;
+	return e;
+}
+
+static void slot_send(struct share *s, struct handover_slot *slot)
+{
+	if (member_send(s, slot->heir, &slot->item))
+		slot->sent_ms = s->now_ms;
+}
+
+/* With the next count of the table, if there is one and an heir for it. */
+static void slot_fill(struct share *s, size_t index)
+{
+	struct handover *h = &s->memory->handover;
+	struct handover_slot *slot = &h->slots[index];
+
+	while (h->cursor < window_entries(s->table) * WINDOW_MEASURES) {
+		const enum window_measure m = (enum window_measure)(h->cursor % WINDOW_MEASURES);
+		struct window_entry *e = window_at(s->table, h->cursor++ / WINDOW_MEASURES);
+		struct lease *lease;
+
+		if (e->end_s <= s->now_ms / 1000 || (*window_own(e, m) == 0 && e->stored[m] == 0))
+			continue;
+		slot->heir = member_heir(s, &e->key);
+		if (slot->heir == MEMBER_SELF)
+			continue;
+		slot->item = (struct share_item){
+			.kind = m == WINDOW_CALLS ? SHARE_MOVE_CALLS : SHARE_MOVE_BYTES,
+			.key = e->key,
+			.end_s = e->end_s,
+			.round = ++h->sequence * HANDOVER_SLOTS + (int64_t)index,
+			.held = wire_clamp(*window_own(e, m)),
+			.amount = wire_clamp(e->saved[m]),
+			.limit = wire_clamp(e->stored[m]),
+			.bytes = e->is_quota,
+		};
+		lease = member_lease(s, e);
+		lease->handed_over += m == WINDOW_CALLS ? e->count : 0;
+		lease->held = 0;
+		lease->is_told = true;
+		*window_own(e, m) = 0;
+		e->saved[m] = 0;
+		slot_send(s, slot);
+		return;
+	}
+}
+
+/* The count returns to the table, for another heir or for the store. */
+static void slot_cancel(struct share *s, struct handover_slot *slot)
+{
+	(void)count_add(s, &slot->item);
+	slot->heir = MEMBER_SELF;
+	s->memory->handover.cursor = 0;
+}
+
+static void members_notify(struct share *s, enum share_kind kind)
+{
+	for (size_t i = 1; i < SHARE_MEMBERS; i++)
+		if (member_knows_handover(&s->memory->members[i]))
+			(void)member_send(s, i, &(struct share_item){ .kind = kind });
+}
+
+bool share_hand_over(struct share *s)
+{
+	struct handover *h = &s->memory->handover;
+	bool is_waiting = false;
+	bool is_late;
+
+	if (h->is_done)
+		return true;
+	s->is_leaving = true;
+	share_tick(s);
+	if (h->begun_ms == 0)
+		h->begun_ms = s->now_ms;
+	is_late = s->now_ms - h->begun_ms >= DEADLINE_MS;
+	members_notify(s, SHARE_ENDING);
+	for (size_t i = 0; i < HANDOVER_SLOTS; i++) {
+		struct handover_slot *slot = &h->slots[i];
+
+		if (slot->heir != MEMBER_SELF &&
+			(is_late || !member_can_inherit(&s->memory->members[slot->heir])))
+			slot_cancel(s, slot);
+	}
+	for (size_t i = 0; i < HANDOVER_SLOTS && !is_late; i++) {
+		struct handover_slot *slot = &h->slots[i];
+
+		if (slot->heir == MEMBER_SELF)
+			slot_fill(s, i);
+		else if (s->now_ms - slot->sent_ms >= RESEND_MS)
+			slot_send(s, slot);
+		is_waiting = is_waiting || slot->heir != MEMBER_SELF;
+	}
+	if (is_waiting)
+		return false;
+	members_notify(s, SHARE_ENDED);
+	h->is_done = true;
+	return true;
+}
+
+void handover_inherit(struct share *s, size_t from, const struct share_item *item)
+{
+	int64_t *last = &s->memory->inherited[from][item->round % HANDOVER_SLOTS];
+
+	s->memory->members[from].is_ending = true;
+	if (item->round > *last) {
+		const struct window_entry *e;
+
+		if (s->memory->handover.begun_ms != 0)
+			return; /* SHARE_ENDING makes the sender choose another heir */
+		*last = item->round;
+		e = count_add(s, item);
+		if (e)
+			pool_inherit(s, from, e);
+	}
+	(void)member_send(
+		s, from, &(struct share_item){ .kind = SHARE_MOVED, .round = item->round });
+}
+
+void handover_confirm(struct share *s, size_t from, const struct share_item *item)
+{
+	const size_t index = (size_t)(item->round % HANDOVER_SLOTS);
+	struct handover_slot *slot = &s->memory->handover.slots[index];
+
+	if (slot->heir != from || slot->item.round != item->round)
+		return;
+	slot->heir = MEMBER_SELF;
+	slot_fill(s, index);
+}
