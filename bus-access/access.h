@@ -13,6 +13,7 @@
 #define GATEWAY_ACCOUNT "GATEWAYS"
 #define ACCOUNT_PREFIX "subscriber-"
 
+struct bus;
 struct options;
 
 struct access {
@@ -64,7 +65,19 @@ const char *accounts_text(const struct access *x);
 const char *gateways_key(const struct access *x);  /* for entry BUS_GATEWAY_KEY */
 const char *gateways_text(const struct access *x); /* their users, for the server */
 
+/* ---- quotas.c ---- */
+
+const char *quotas_text(const struct access *x); /* the accounts of namespaces, for the server */
+
+/* Creates the namespace's stream if it has APIs, and deletes it otherwise. */
+bool quotas_reconcile(
+	const struct access *x, const char *ns, bool *ret_exists, struct err *err) MUST_CHECK;
+
 /* ---- subscriber.c ---- */
+
+/* To the server of this pod, as the user who manages an account's stream. */
+struct bus *admin_connect(
+	const struct access *x, const char *user, const char *password, struct err *err) MUST_CHECK;
 
 /* Writes stream, Secret and status, and returns whether the subscriber is Ready. The server has the
  * account already. tls_failure is the error of tls_sync, or NULL. */

@@ -21,11 +21,21 @@ enum {
 	RETRY_MS = 250,
 	RESYNC_MS = 30 * 1000,
 	CONNECT_MS = 2000,
+	STREAM_RETRY_MS = 2000,
 };
 
 static const char about[] =
 	"manages TLS and the subscribers of the NATS server in its pod.\n"
 	"\"" BUS_ACCESS " prepare\" writes the server's files once, before it starts";
+
+static const struct watch_spec apis = { .kind = KIND_API, .metadata_only = true, .optional = true };
+
+struct quota_stream {
+	const char *ns;
+	bool exists;
+	unsigned int session; /* with the server, of the last reconcile; 0: one is needed */
+	int64_t retry_ms;
+};
 
 struct loop {
 	struct options options;
@@ -35,6 +45,7 @@ struct loop {
 	struct access loaded; /* of the last reconcile that the server has loaded */
 	struct arena *arena;
 	struct vec namespaces; /* only grows, so a copy of it stays valid */
+	struct vec streams;    /* struct quota_stream *, for each of them */
 	int64_t due_ms;	       /* monotonic */
 	int64_t backoff_ms;
 };
@@ -76,7 +87,7 @@ static bool accounts_write(struct access *x, struct err *err)
 			vec_add(x->arena, &x->subscribers, o);
 	return file_replace(x->arena,
 		       arena_printf(x->arena, "%s/subscribers.conf", x->options->access_dir),
-		       accounts_text(x), err) &&
+		       arena_printf(x->arena, "%s%s", accounts_text(x), quotas_text(x)), err) &&
 	       file_replace(x->arena,
 		       arena_printf(x->arena, "%s/gateways.conf", x->options->access_dir),
 		       gateways_text(x), err);
@@ -160,14 +171,65 @@ static void on_api(void *arg, size_t watch UNUSED, enum watch_event event,
 	const struct json *object, const char *version UNUSED)
 {
 	struct loop *l = arg;
+	struct quota_stream *added;
+	char *ns;
 
-	if (event != WATCH_UPSERT)
+	if (event != WATCH_UPSERT && event != WATCH_DELETE)
 		return;
-	vec_foreach (const char *, ns, &l->namespaces)
-		if (str_eq(ns, ref_of(object).ns))
-			return;
-	vec_add(l->arena, &l->namespaces, arena_dup(l->arena, ref_of(object).ns));
+	vec_foreach (struct quota_stream *, s, &l->streams) {
+		if (!str_eq(s->ns, ref_of(object).ns))
+			continue;
+		if (event == WATCH_DELETE || !s->exists)
+			s->session = 0;
+		return;
+	}
+	ns = arena_dup(l->arena, ref_of(object).ns);
+	added = arena_alloc(l->arena, sizeof(*added));
+	added->ns = ns;
+	vec_add(l->arena, &l->namespaces, ns);
+	vec_add(l->arena, &l->streams, added);
 	l->due_ms = 0;
+}
+
+/* The server recovers only the streams of accounts that it starts with. */
+static bool namespaces_list(struct loop *l, struct err *err)
+{
+	struct kube_watch *watch = kube_watch_new(l->kube, &apis, 1, on_api, l);
+	bool ok = true;
+
+	while (ok && !kube_watch_synced(watch) && !kube_watch_error(watch))
+		ok = kube_watch_run(watch, TURN_MS, err);
+	kube_watch_free(watch);
+	return ok;
+}
+
+static void stream_reconcile(const struct loop *l, struct quota_stream *s)
+{
+	AUTO(access_free) struct access x = access_new(l);
+	const unsigned int session = bus_session(l->system);
+	struct err err;
+
+	if (quotas_reconcile(&x, s->ns, &s->exists, &err)) {
+		s->session = session;
+		return;
+	}
+	s->retry_ms = monotonic_ms() + STREAM_RETRY_MS;
+	log_error("cannot reconcile the stream of quotas, requeued", kv_str("namespace", s->ns),
+		kv_str("err", err.msg));
+}
+
+/* Of the accounts that the server has loaded. For one turn only, so that the probe stays current.
+ */
+static void streams_reconcile(const struct loop *l)
+{
+	const int64_t now_ms = monotonic_ms();
+
+	for (size_t i = 0; i < l->loaded.namespaces.n && monotonic_ms() - now_ms < TURN_MS; i++) {
+		struct quota_stream *s = l->streams.at[i];
+
+		if (s->session != bus_session(l->system) && s->retry_ms <= now_ms)
+			stream_reconcile(l, s);
+	}
 }
 
 static void reconcile_and_requeue(struct loop *l)
@@ -211,9 +273,6 @@ static bool serve(struct loop *l, struct err *err)
 		.name = BUS_ACCESS,
 		.is_local = true };
 	const struct watch_spec spec = { .kind = KIND_EVENT_SUBSCRIBER, .optional = true };
-	const struct watch_spec apis = {
-		.kind = KIND_API, .metadata_only = true, .optional = true
-	};
 	struct kube_watch *watch;
 	bool ok = true;
 
@@ -222,18 +281,17 @@ static bool serve(struct loop *l, struct err *err)
 		return false;
 	watch = kube_watch_new(l->kube, &spec, 1, on_change, l);
 	(void)kube_watch_add(watch, &apis, 0, on_api, l);
-	l->arena = arena_new();
 	while (ok && !signals_stop_requested()) {
 		/* A reload before the APIs are listed would disconnect their gateways. */
 		if (monotonic_ms() >= l->due_ms &&
 			(kube_watch_synced(watch) || kube_watch_error(watch)))
 			reconcile_and_requeue(l);
 		probe_update(l);
+		streams_reconcile(l);
 		ok = kube_watch_run(watch, TURN_MS, err);
 	}
 	kube_watch_free(watch);
 	access_free(&l->loaded);
-	arena_free(l->arena);
 	bus_free(l->system);
 	return ok;
 }
@@ -261,9 +319,12 @@ int main(int argc, char **argv)
 	l.kube = kube_new(&(struct kube_options){ .kubeconfig = l.options.kubeconfig,
 				  .user_agent = BUS_ACCESS },
 		&err);
-	ok = l.kube && (prepares ? prepare(&l, &err) : probe_open(&l, &err) && serve(&l, &err));
+	l.arena = arena_new();
+	ok = l.kube && (prepares ? namespaces_list(&l, &err) && prepare(&l, &err)
+				 : probe_open(&l, &err) && serve(&l, &err));
 	if (!ok)
 		log_error("cannot start", kv_str("err", err.msg));
+	arena_free(l.arena);
 	probe_free(l.probe);
 	kube_free(l.kube);
 	return ok ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -5,6 +5,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/bus/admin.h"
+#include "lib/bus/topology.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -20,11 +21,12 @@ enum {
 
 /* ---- the stream ---- */
 
-static struct bus *admin_connect(const struct access *x, const struct account *c, struct err *err)
+struct bus *admin_connect(
+	const struct access *x, const char *user, const char *password, struct err *err)
 {
 	const struct bus_options options = { .url = x->options->nats_url,
-		.user = c->admin,
-		.password = c->admin_password,
+		.user = user,
+		.password = password,
 		.name = BUS_ACCESS,
 		.is_local = true };
 	struct bus *b = bus_new(&options, err);
@@ -37,7 +39,7 @@ static struct bus *admin_connect(const struct access *x, const struct account *c
 
 static bool stream_ensure(const struct access *x, const struct account *c, struct err *err)
 {
-	AUTO(bus_auto) struct bus *b = admin_connect(x, c, err);
+	AUTO(bus_auto) struct bus *b = admin_connect(x, c->admin, c->admin_password, err);
 
 	return b && bus_ensure_mirror(b, c->stored, c->deliver, x->replicas, err);
 }
@@ -46,9 +48,9 @@ bool subscriber_delete_stream(
 	const struct access *x, const struct json *subscriber, struct err *err)
 {
 	const struct account c = account_of(x, subscriber);
-	AUTO(bus_auto) struct bus *b = admin_connect(x, &c, err);
+	AUTO(bus_auto) struct bus *b = admin_connect(x, c.admin, c.admin_password, err);
 
-	return b && bus_delete_mirror(b, err);
+	return b && bus_delete_stream(b, BUS_STREAM_EVENTS, err);
 }
 
 /* ---- the Secret ---- */

@@ -11,6 +11,7 @@ enum {
 	/* A bound in bytes would reserve that much storage for each subscriber. */
 	MIRROR_MESSAGES = 10000,
 	MIRROR_CONSUMERS = 100,
+	QUOTA_APIS = 128, /* of a namespace; beyond them, the oldest batches are dropped */
 	/* JetStream errors */
 	MIRROR_DIFFERS = 10055,
 	STREAM_UNKNOWN = 10059,
@@ -74,20 +75,41 @@ bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *de
 	if (link_ask_api(
 		    b, a, "$JS.API.STREAM.UPDATE." BUS_STREAM_EVENTS, config, &info, &code, err))
 		return mirror_is_connected(json_get(info, "mirror"), err);
-	if (code != STREAM_UNKNOWN && (code != MIRROR_DIFFERS || !bus_delete_mirror(b, err)))
+	if (code != STREAM_UNKNOWN &&
+		(code != MIRROR_DIFFERS || !bus_delete_stream(b, BUS_STREAM_EVENTS, err)))
 		return false;
 	return link_ask_api(b, a, "$JS.API.STREAM.CREATE." BUS_STREAM_EVENTS, config, &info, &code,
 		       err) &&
 	       mirror_is_connected(json_get(info, "mirror"), err);
 }
 
-bool bus_delete_mirror(struct bus *b, struct err *err)
+bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *config = json_text(a,
+		json_format(a,
+			"{'name':%s,'subjects':[%s],'storage':'file','allow_direct':true,'max_msgs':%d,"
+			"'max_msgs_per_subject':%d,'max_msg_size':%d,'num_replicas':%d}",
+			BUS_STREAM_QUOTAS, BUS_QUOTA_PREFIX ">", QUOTA_APIS * BUS_QUOTA_BATCHES,
+			BUS_QUOTA_BATCHES, BUS_QUOTA_BATCH_BYTES, replicas));
+	const struct json *info;
+	int64_t code;
+
+	if (link_ask_api(
+		    b, a, "$JS.API.STREAM.UPDATE." BUS_STREAM_QUOTAS, config, &info, &code, err))
+		return true;
+	return code == STREAM_UNKNOWN &&
+	       link_ask_api(
+		       b, a, "$JS.API.STREAM.CREATE." BUS_STREAM_QUOTAS, config, &info, &code, err);
+}
+
+bool bus_delete_stream(struct bus *b, const char *name, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct json *answer;
 	int64_t code;
 
-	return link_ask_api(
-		       b, a, "$JS.API.STREAM.DELETE." BUS_STREAM_EVENTS, "", &answer, &code, err) ||
+	return link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.DELETE.%s", name), "", &answer,
+		       &code, err) ||
 	       code == STREAM_UNKNOWN;
 }

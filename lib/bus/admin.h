@@ -1,4 +1,5 @@
-/* Administration of the server: its configuration, and the streams of subscribers' accounts. */
+/* Administration of the server: its configuration, and the streams of subscribers and namespaces.
+ */
 #ifndef LIB_BUS_ADMIN_H
 #define LIB_BUS_ADMIN_H
 
@@ -16,7 +17,10 @@ bool bus_reload(struct bus *b, struct err *err) MUST_CHECK;
 bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *deliver, int replicas,
 	struct err *err) MUST_CHECK;
 
+/* Creates or updates stream QUOTAS of the user's account. */
+bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err) MUST_CHECK;
+
 /* With its consumers. */
-bool bus_delete_mirror(struct bus *b, struct err *err) MUST_CHECK;
+bool bus_delete_stream(struct bus *b, const char *name, struct err *err) MUST_CHECK;
 
 #endif

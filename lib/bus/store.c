@@ -53,7 +53,7 @@ static bool exchange_begin(struct exchange *x, struct err *err)
 static bool exchange_send(struct exchange *x, size_t number, struct bus_message m, struct err *err)
 {
 	x->subject = m.subject;
-	m.n = strlen(m.data);
+	m.n = m.n > 0 ? m.n : strlen(m.data);
 	return link_send(x->bus, &m, arena_printf(x->arena, "%s%zu", x->inbox, number), err);
 }
 
@@ -152,6 +152,7 @@ static bool get_direct(struct bus *b, struct arena *a, const struct bus_range *r
 		r = arena_alloc(a, sizeof(*r));
 		*r = (struct bus_record){ .subject = arena_dup(a, reply_header(&x, "Nats-Subject")),
 			.text = reply_text(&x, a),
+			.n = (size_t)natsMsg_GetDataLength(x.reply),
 			.ce_subject = arena_dup(a, reply_header(&x, "ce-subject")),
 			.sequence = reply_sequence(&x),
 			.event = range->as_events ? event_decode(a, x.reply) : NULL };
@@ -215,6 +216,7 @@ bool bus_write(struct bus *b, const struct vec *records, struct err *err)
 		const struct bus_record *r = records->at[i];
 		const struct bus_message m = { .subject = r->subject,
 			.data = r->text,
+			.n = r->is_binary ? r->n : 0,
 			.replaces = arena_printf(x.arena, "%" PRId64, r->sequence) };
 
 		if (!exchange_send(&x, i, m, err))

@@ -18,6 +18,8 @@ struct bus_record {
 	const char *ce_subject; /* NULL: none */
 	int64_t sequence;
 	const struct json *event; /* in the JSON format of CloudEvents, with as_events */
+	size_t n;		  /* bytes of text; a write uses it only with is_binary */
+	bool is_binary;
 };
 
 struct bus_range {

@@ -10,6 +10,10 @@
  *                            out neither the others nor, beyond a bound for each API, each other's
  * TOTALS totals.>            one message per subject, 91 days: usage as the portal has added it up
  * DLQ   advisories           what was delivered too often or terminated, 14 days
+ *
+ * bus-access creates one more in an account of each namespace:
+ *
+ * QUOTAS quotas.>            a log of counts for each API (gateway/usage/quota/ledger.h)
  */
 #ifndef LIB_BUS_TOPOLOGY_H
 #define LIB_BUS_TOPOLOGY_H
@@ -25,11 +29,16 @@ struct err;
 #define BUS_STREAM_EVENTS "EVT"
 #define BUS_STREAM_USAGE "USAGE"
 #define BUS_STREAM_TOTALS "TOTALS"
+#define BUS_STREAM_QUOTAS "QUOTAS"
+#define BUS_QUOTA_PREFIX "quotas."
 
 enum {
 	BUS_ACK_WAIT_S = 10,
 	BUS_EVENTS_KEPT_S = 7 * 24 * 60 * 60,
 	BUS_MAX_MESSAGE = 64 * 1024,
+	/* Gateways of all versions rely on these two. */
+	BUS_QUOTA_BATCHES = 32, /* kept of each API */
+	BUS_QUOTA_BATCH_BYTES = 16 * 1024,
 };
 
 /* Creates or updates all streams and consumers; idempotent. `replicas`: of the streams, 1 or 3.

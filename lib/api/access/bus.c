@@ -21,3 +21,8 @@ char *bus_gateway_user(struct arena *a, const char *ns)
 {
 	return arena_printf(a, "gateway-%s", ns);
 }
+
+char *bus_quota_user(struct arena *a, const char *ns)
+{
+	return arena_printf(a, "quotas-%s", ns);
+}
