@@ -4,10 +4,13 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "gateway/core/limit/window.h"
 #include "gateway/launcher/settings.h"
 
 enum {
@@ -16,14 +19,35 @@ enum {
 	POLL_MS = 10,
 };
 
-void companion_init(struct companion *c, const struct settings *s)
+void companion_prepare(const struct settings *s)
 {
-	*c = (struct companion){ .settings = s, .start_ms = s->usage_url && !s->quiet ? 0 : -1 };
+	char text[16];
+	int fd;
+
+	(void)unsetenv(WINDOW_FD_VARIABLE);
+	if (!s->quotas_url || !s->replicas || s->quiet)
+		return;
+	fd = memfd_create("counters", 0);
+	(void)snprintf(text, sizeof(text), "%d", fd);
+	if (fd < 0 || setenv(WINDOW_FD_VARIABLE, text, 1) != 0)
+		(void)fprintf(stderr, "gateway: quotas are not stored: memfd_create: %s\n",
+			strerrordesc_np(errno));
 }
 
-static _Noreturn void become(const struct settings *s)
+void companion_init(struct companion *c, const struct settings *s)
 {
-	char *const argv[] = { (char[]){ "gateway-usage" }, strdup(s->run_dir), NULL };
+	c->settings = s;
+	c->processes[0] = (struct companion_process){ .name = "gateway-usage",
+		.argument = s->run_dir,
+		.start_ms = s->usage_url && !s->quiet ? 0 : -1 };
+	c->processes[1] = (struct companion_process){ .name = "gateway-quotas",
+		.argument = s->replicas_key,
+		.start_ms = getenv(WINDOW_FD_VARIABLE) ? 0 : -1 };
+}
+
+static _Noreturn void become(const struct settings *s, const struct companion_process *p)
+{
+	char *const argv[] = { strdup(p->name), strdup(p->argument), NULL };
 
 	(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
 	(void)execv(s->usage_program, argv);
@@ -33,45 +57,62 @@ static _Noreturn void become(const struct settings *s)
 
 void companion_run(struct companion *c, int64_t now_ms)
 {
-	if (c->pid != 0 || c->start_ms < 0 || now_ms < c->start_ms)
-		return;
-	c->pid = fork();
-	if (c->pid == 0)
-		become(c->settings);
-	c->start_ms = now_ms + AGAIN_MS; /* should there be no process */
-	if (c->pid < 0)
-		c->pid = 0;
+	for (size_t i = 0; i < ARRAY_LEN(c->processes); i++) {
+		struct companion_process *p = &c->processes[i];
+
+		if (p->pid != 0 || p->start_ms < 0 || now_ms < p->start_ms)
+			continue;
+		p->pid = fork();
+		if (p->pid == 0)
+			become(c->settings, p);
+		p->start_ms = now_ms + AGAIN_MS; /* should there be no process */
+		if (p->pid < 0)
+			p->pid = 0;
+	}
 }
 
 int64_t companion_due_ms(const struct companion *c)
 {
-	return c->pid == 0 ? c->start_ms : -1;
+	int64_t due_ms = -1;
+
+	for (size_t i = 0; i < ARRAY_LEN(c->processes); i++) {
+		const struct companion_process *p = &c->processes[i];
+
+		if (p->pid == 0 && p->start_ms >= 0 && (due_ms < 0 || p->start_ms < due_ms))
+			due_ms = p->start_ms;
+	}
+	return due_ms;
 }
 
 void companion_ended(struct companion *c, pid_t pid, int status, int64_t now_ms)
 {
-	if (pid != c->pid)
-		return;
-	(void)fprintf(stderr, "gateway: gateway-usage exited with status %d, restarting it\n",
-		WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
-	c->pid = 0;
-	c->start_ms = now_ms + AGAIN_MS;
-}
+	for (size_t i = 0; i < ARRAY_LEN(c->processes); i++) {
+		struct companion_process *p = &c->processes[i];
 
-static bool has_ended(const struct companion *c)
-{
-	return waitpid(c->pid, NULL, WNOHANG) != 0;
+		if (pid != p->pid)
+			continue;
+		(void)fprintf(stderr, "gateway: %s exited with status %d, restarting it\n", p->name,
+			WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
+		p->pid = 0;
+		p->start_ms = now_ms + AGAIN_MS;
+	}
 }
 
 void companion_stop(struct companion *c)
 {
 	const struct timespec pause = { .tv_nsec = POLL_MS * 1000000L };
+	int ms = 0;
 
-	if (c->pid == 0)
-		return;
-	(void)kill(c->pid, SIGTERM);
-	for (int ms = 0; ms < LAST_MS && !has_ended(c); ms += POLL_MS)
-		(void)nanosleep(&pause, NULL);
-	(void)kill(c->pid, SIGKILL);
-	(void)waitpid(c->pid, NULL, 0);
+	for (size_t i = 0; i < ARRAY_LEN(c->processes); i++)
+		if (c->processes[i].pid != 0)
+			(void)kill(c->processes[i].pid, SIGTERM);
+	for (size_t i = 0; i < ARRAY_LEN(c->processes); i++) {
+		const pid_t pid = c->processes[i].pid;
+
+		for (; pid != 0 && waitpid(pid, NULL, WNOHANG) == 0; ms += POLL_MS) {
+			if (ms >= LAST_MS)
+				(void)kill(pid, SIGKILL);
+			(void)nanosleep(&pause, NULL);
+		}
+	}
 }

@@ -45,6 +45,7 @@ static const struct {
 	TEXT("GATEWAY_CA_BUNDLE", ca_bundle, "/etc/ssl/certs/ca-certificates.crt"),
 	TEXT("GATEWAY_RESOLV_CONF", resolv_conf, "/etc/resolv.conf"),
 	TEXT("GATEWAY_HOSTS", hosts, "/etc/hosts"),
+	TEXT("GATEWAY_QUOTAS_URL", quotas_url, NULL),
 	TEXT("GATEWAY_USAGE_URL", usage_url, NULL),
 	TEXT("GATEWAY_USAGE_PROGRAM", usage_program, "/usr/bin/gateway-usage"),
 };

@@ -27,8 +27,8 @@
  * - GATEWAY_PRE_STOP_SECONDS (4): how long requests are still taken after SIGTERM, until no one
  *   sends any
  * - GATEWAY_DRAIN_SECONDS (20): how long requests in progress may take after that
- * - GATEWAY_LIMIT_COUNTERS (65536): how many counters of rate limits are kept, 40 bytes each; with
- *   other replicas 200
+ * - GATEWAY_LIMIT_COUNTERS (65536): how many counters of rate limits are kept, 80 bytes each; with
+ *   other replicas 240
  * - GATEWAY_TRUSTED_PROXIES (0): how many proxies in front append to X-Forwarded-For
  * - GATEWAY_CLIENT_BUDGET (100): percent of the usual budget of a client address; 0: no budgets
  * - GATEWAY_REPLICAS: the name whose addresses are those of all replicas, which share their limits
@@ -36,6 +36,8 @@
  * - GATEWAY_REPLICAS_PORT (9798): by UDP, of all replicas
  * - GATEWAY_REPLICAS_KEY (/etc/gateway/replicas/key): a file of 16 bytes or more that all of them
  *   have, and nobody else
+ * - GATEWAY_QUOTAS_URL: the bus that stores the counts of quotas, with GATEWAY_REPLICAS. The files
+ *   username, password and ca.crt are beside the key
  * - GATEWAY_INSTANCE: how usage and traces name this gateway; default: its host's name
  * - GATEWAY_LOG_LEVEL (warn): of nginx' own messages on standard error
  * - GATEWAY_HTTPS_ONLY (0): 1 leaves out the listener without TLS
@@ -81,7 +83,8 @@ struct settings {
 	const char *ca_bundle;
 	const char *resolv_conf;
 	const char *hosts;
-	const char *usage_url; /* NULL: usage is not published */
+	const char *quotas_url; /* NULL: quotas are not stored */
+	const char *usage_url;	/* NULL: usage is not published */
 	const char *usage_program;
 	bool quiet;	      /* nginx writes no access log; not from the environment */
 	unsigned int workers; /* 0: from the processors */

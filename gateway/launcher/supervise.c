@@ -72,8 +72,10 @@ static _Noreturn void become_nginx(const struct settings *s)
 
 pid_t supervise_start(const struct settings *s)
 {
-	pid_t pid = fork();
+	pid_t pid;
 
+	companion_prepare(s);
+	pid = fork();
 	if (pid == 0)
 		become_nginx(s);
 	return pid;

@@ -22,7 +22,8 @@ static const char *const usual_paths[][2] = {
 };
 
 /* Of what a single gateway outside a cluster cannot reach. */
-static const char *const cluster_variables[] = { "GATEWAY_REPLICAS", "GATEWAY_USAGE_", "PORTAL_" };
+static const char *const cluster_variables[] = { "GATEWAY_REPLICAS", "GATEWAY_QUOTAS_",
+	"GATEWAY_USAGE_", "PORTAL_" };
 
 struct mount {
 	const struct cluster *cluster;

@@ -50,7 +50,7 @@ static const struct {
 	[FEATURE_FETCH] = { .stop = fetch_stop },
 	[FEATURE_REPLICAS] = { replicas_configure, replicas_start, replicas_stop,
 		replicas_are_known },
-	[FEATURE_COUNTERS] = { .configure = counters_configure },
+	[FEATURE_COUNTERS] = { .configure = counters_configure, .is_ready = counters_are_loaded },
 	[FEATURE_CORE] = { .start = core_start, .stop = core_stop },
 	[FEATURE_CLIENT] = { .start = client_start },
 	[FEATURE_CREDENTIALS] = { .start = credential_files_start, .stop = credential_files_stop },

@@ -54,8 +54,8 @@ $B/bin/gateway-local: $(local_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
-# Beside nginx, when usage is published: the only part of a gateway that knows the bus.
-usage_obj := $(call obj,$(call src,gateway/usage)) $B/obj/gateway/nginx/telemetry/text.o
+# Beside nginx, for usage and stored quotas: the only part of a gateway that knows the bus.
+usage_obj := $(call obj,$(call src,gateway/usage)) $B/obj/gateway/nginx/telemetry/text.o $B/obj/gateway/nginx/limit/memory.o
 $B/bin/gateway-usage: $B/obj/gateway/usage/main.o $(usage_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"

@@ -1,5 +1,5 @@
 /* gateway-usage RUN_DIR: adds up what nginx' workers tell about requests and publishes it. Started
- * by the launcher, beside nginx. */
+ * by the launcher, beside nginx. As gateway-quotas KEY_FILE: see quota/sync.h. */
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
@@ -10,6 +10,7 @@
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/usage/collect.h"
 #include "gateway/usage/publish.h"
+#include "gateway/usage/quota/sync.h"
 #include "gateway/usage/tally.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -145,6 +146,8 @@ int main(int argc, char **argv)
 		return EXIT_USAGE;
 	}
 	block_signals();
+	if (str_eq(argv[0], "gateway-quotas"))
+		return quotas_sync(argv[1]);
 	if (run(a, argv[1], &err))
 		return EXIT_SUCCESS;
 	(void)fprintf(stderr, "gateway-usage: %s\n", err.msg);

@@ -2,9 +2,9 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <unistd.h>
 
 #include "gateway/usage/collect.h"
+#include "gateway/usage/login.h"
 #include "gateway/usage/tally.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -15,7 +15,6 @@
 
 enum {
 	RETRY_MS = 200,
-	MAX_FILE = 64 * 1024,
 	ENVELOPE = 1024, /* of BUS_MAX_MESSAGE, for headers */
 };
 
@@ -38,37 +37,9 @@ static int64_t monotonic_ms(void)
 	return clock.monotonic_us(clock.self) / 1000;
 }
 
-/* Without the line's end that editors leave; NULL: there is no such file. */
-static const char *read_word(struct arena *a, const char *folder, const char *name)
-{
-	FILE *f = fopen(arena_printf(a, "%s/%s", folder, name), "re");
-	char *text = arena_alloc(a, MAX_FILE);
-	size_t n;
-
-	if (!f)
-		return NULL;
-	n = fread(text, 1, MAX_FILE - 1, f);
-	(void)fclose(f);
-	while (n > 0 && (text[n - 1] == '\n' || text[n - 1] == '\r'))
-		text[--n] = '\0';
-	return text;
-}
-
-/* The files may be others than the last time: passwords change. */
 static bool open_bus(struct publisher *p, struct err *err)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *folder = p->options.folder;
-	const char *ca = arena_printf(a, "%s/ca.crt", folder);
-	struct bus_options o = {
-		.url = p->options.url,
-		.user = read_word(a, folder, "username"),
-		.password = read_word(a, folder, "password"),
-		.name = "gateway",
-		.ca_file = access(ca, R_OK) == 0 ? ca : NULL,
-	};
-
-	p->bus = bus_new(&o, err);
+	p->bus = login_open(p->options.url, p->options.folder, err);
 	return p->bus != NULL;
 }
 

@@ -62,6 +62,7 @@ class Client:
         self.say(f"PUB {subject} {self.inbox}.1 {len(text)}", text)
         answer = json.loads(self.next()[2])
         assert "error" not in answer, answer
+        return answer
 
     def next(self, seconds=PATIENCE):
         """Subject, headers and bytes of the next message; None when none comes in time."""

@@ -47,6 +47,7 @@ import openapi
 import own_calls
 import parameters
 import remote
+import quotas
 import replicas
 import revoked
 import rolling
@@ -64,7 +65,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
-UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
+UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
          validation, traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
          guards, frameworks, mcp_tools, mcp_clients, keycloak]
 ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official", frameworks: "frameworks"}  # only with this word in the pattern

@@ -126,6 +126,8 @@ static const struct setting settings[] = {
 	PATH("GATEWAY_USAGE_PROGRAM"),
 	{ "GATEWAY_USAGE_URL", text_is_valid, "only letters, digits and /._-:,[]",
 	  .characters = PATH_CHARACTERS ":,[]" },
+	{ "GATEWAY_QUOTAS_URL", text_is_valid, "only letters, digits and /._-:,[]",
+	  .characters = PATH_CHARACTERS ":,[]" },
 	{ "GATEWAY_REPLICAS", text_is_valid, "a host name in lower case",
 	  .characters = LOWER DIGITS "-.", .companion = "GATEWAY_REPLICAS_ADDRESS" },
 	OTHER("GATEWAY_REPLICAS_ADDRESS", address_is_valid, "an IP address"),

@@ -28,7 +28,8 @@ static struct window_entry *count_add(struct share *s, const struct share_item *
 	e->saved[m] = wire_clamp(e->saved[m] + item->amount);
 	if (e->stored[m] < item->limit)
 		e->stored[m] = item->limit;
-	e->is_quota = e->is_quota || item->bytes != 0;
+	if (item->bytes != 0)
+		window_mark_quota(s->table, e);
 	return e;
 }
 

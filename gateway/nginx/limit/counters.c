@@ -2,15 +2,19 @@
 
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
+#include "gateway/nginx/limit/memory.h"
 #include "gateway/nginx/limit/replicas.h"
 
 enum {
-	DEFAULT_COUNTERS = 65536, /* 2.5 MiB */
-	SILENT_S = 60,		  /* between two complaints of a worker */
+	DEFAULT_COUNTERS = 65536, /* 5 MiB */
+	LOAD_TIMEOUT_MS = 1500,
+	SILENT_S = 60, /* between two complaints of a worker */
 };
 
 /* In the zone. */
 struct zone {
+	struct counter_memory *memory;
+	ngx_msec_t created_ms;
 	struct window_table *table;
 	struct share_memory *share; /* NULL: no other replicas */
 };
@@ -20,9 +24,9 @@ static ngx_shm_zone_t *zone_of(const struct apim *m)
 	return m->features[FEATURE_COUNTERS];
 }
 
-static ngx_slab_pool_t *pool_of(const struct apim *m)
+static struct counter_memory *memory_of(const struct apim *m)
 {
-	return (ngx_slab_pool_t *)zone_of(m)->shm.addr;
+	return ((const struct zone *)zone_of(m)->data)->memory;
 }
 
 static size_t entries_of(const struct apim *m)
@@ -30,21 +34,37 @@ static size_t entries_of(const struct apim *m)
 	return m->n_counters == NGX_CONF_UNSET_UINT ? DEFAULT_COUNTERS : m->n_counters;
 }
 
+static struct counter_memory *memory_new(ngx_slab_pool_t *pool, size_t bytes)
+{
+	const int fd = counter_memory_fd();
+	struct counter_memory *memory;
+
+	if (fd >= 0)
+		return ftruncate(fd, (off_t)bytes) == 0 ? counter_memory_map(fd) : NULL;
+	memory = ngx_slab_calloc(pool, bytes);
+	if (memory)
+		memory->is_loaded = true;
+	return memory;
+}
+
 static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
 {
 	unsigned char secret[WINDOW_SECRET_BYTES];
-	void *memory = ngx_slab_calloc(pool, window_table_bytes(entries_of(m)));
+	void *memory;
 
-	if (!memory)
+	if (replicas_of(m))
+		replicas_window_secret(replicas_of(m), secret);
+	else if (RAND_bytes(secret, sizeof(secret)) != 1)
 		return false;
-	if (!replicas_of(m)) {
-		if (RAND_bytes(secret, sizeof(secret)) != 1)
-			return false;
-		z->table = window_table_init(memory, entries_of(m), secret);
+	z->memory = memory_new(pool, counter_memory_bytes(entries_of(m)));
+	if (!z->memory)
+		return false;
+	counter_memory_init(z->memory, entries_of(m), secret);
+	z->table = counter_memory_table(z->memory);
+	ngx_time_update(); /* a large contract takes long to load */
+	z->created_ms = ngx_current_msec;
+	if (!replicas_of(m))
 		return true;
-	}
-	replicas_window_secret(replicas_of(m), secret);
-	z->table = window_table_init(memory, entries_of(m), secret);
 	memory = ngx_slab_calloc(pool, share_memory_bytes(window_entries(z->table)));
 	z->share =
 		memory ? replicas_memory(replicas_of(m), memory, window_entries(z->table)) : NULL;
@@ -64,7 +84,7 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 	}
 	zone->data = pool->data = z;
 	if (replicas_of(m))
-		replicas_attach(replicas_of(m), z->table, z->share, &pool->mutex);
+		replicas_attach(replicas_of(m), z->memory, z->share);
 	return NGX_OK;
 }
 
@@ -72,7 +92,7 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 static ngx_str_t *name_of(const struct apim *m)
 {
 	const char *suffix = replicas_of(m) ? replicas_fingerprint(replicas_of(m)) : "";
-	const char *text = arena_printf(m->arena, "apim_counters_4%s", suffix);
+	const char *text = arena_printf(m->arena, "apim_counters_5%s", suffix);
 	ngx_str_t *name = arena_alloc(m->arena, sizeof(*name));
 
 	*name = (ngx_str_t){ strlen(text), (u_char *)(uintptr_t)text };
@@ -81,7 +101,7 @@ static ngx_str_t *name_of(const struct apim *m)
 
 bool counters_configure(ngx_conf_t *cf, struct apim *m)
 {
-	size_t bytes = window_table_bytes(entries_of(m));
+	size_t bytes = counter_memory_bytes(entries_of(m));
 
 	if (replicas_of(m))
 		bytes += share_memory_bytes(entries_of(m) + WINDOW_WAYS);
@@ -100,7 +120,7 @@ static void lock(void *m)
 	if (replicas_of(m))
 		replicas_lock(replicas_of(m));
 	else
-		ngx_shmtx_lock(&pool_of(m)->mutex);
+		counter_memory_lock(memory_of(m));
 }
 
 static void unlock(void *m)
@@ -108,7 +128,7 @@ static void unlock(void *m)
 	if (replicas_of(m))
 		replicas_unlock(replicas_of(m));
 	else
-		ngx_shmtx_unlock(&pool_of(m)->mutex);
+		counter_memory_unlock(memory_of(m));
 }
 
 struct core_counters counters_of(struct apim *m)
@@ -122,6 +142,18 @@ struct core_counters counters_of(struct apim *m)
 uint64_t counters_evicted(const struct apim *m)
 {
 	return window_table_evicted(((const struct zone *)zone_of(m)->data)->table);
+}
+
+bool counters_are_loaded(const struct apim *m)
+{
+	const struct zone *z = zone_of(m)->data;
+
+	return z->memory->is_loaded || ngx_current_msec - z->created_ms >= LOAD_TIMEOUT_MS;
+}
+
+bool counters_are_stored(const struct apim *m)
+{
+	return memory_of(m)->is_stored;
 }
 
 void counters_complain(ngx_http_request_t *r, const struct apim *m)

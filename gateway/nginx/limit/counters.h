@@ -1,7 +1,6 @@
 /* The counters of rate limits: one zone for all workers, kept over a reload.
  *
- * The lock is the zone's own, which nginx releases when a worker dies with it. It is held for a few
- * memory accesses: keys are made before. */
+ * The lock (memory.h) is held for a few memory accesses: keys are made before. */
 #ifndef GATEWAY_NGINX_LIMIT_COUNTERS_H
 #define GATEWAY_NGINX_LIMIT_COUNTERS_H
 
@@ -12,6 +11,10 @@ bool counters_configure(ngx_conf_t *cf, struct apim *m);
 struct core_counters counters_of(struct apim *m);
 const unsigned char *counters_secret(const struct apim *m); /* the same in all replicas */
 uint64_t counters_evicted(const struct apim *m);
+
+/* The stored quotas are loaded, or the bus has had its time. */
+bool counters_are_loaded(const struct apim *m);
+bool counters_are_stored(const struct apim *m); /* the bus is in reach */
 
 /* Logs, once a minute, when counters had to make room. */
 void counters_complain(ngx_http_request_t *r, const struct apim *m);

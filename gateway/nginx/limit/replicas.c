@@ -4,6 +4,7 @@
 #include "gateway/core/replica/datagram.h"
 #include "gateway/core/replica/share.h"
 #include "gateway/nginx/fetch/lookup.h"
+#include "gateway/nginx/limit/memory.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 
@@ -26,7 +27,7 @@ struct replicas {
 	unsigned char address[ADDRESS_BYTES];
 	in_port_t port;
 	const char *fingerprint;
-	ngx_shmtx_t *mutex; /* of the counters */
+	struct counter_memory *counters;
 
 	/* of a worker */
 	struct share share;
@@ -136,11 +137,11 @@ struct share_memory *replicas_memory(const struct replicas *p, void *memory, siz
 	return share_memory_init(memory, counters, id, p->address, now_ms());
 }
 
-void replicas_attach(struct replicas *p, struct window_table *table, struct share_memory *memory,
-	ngx_shmtx_t *mutex)
+void replicas_attach(
+	struct replicas *p, struct counter_memory *counters, struct share_memory *memory)
 {
-	p->share = (struct share){ .memory = memory, .table = table };
-	p->mutex = mutex;
+	p->share = (struct share){ .memory = memory, .table = counter_memory_table(counters) };
+	p->counters = counters;
 }
 
 struct share *replicas_share(struct replicas *p)
@@ -150,13 +151,13 @@ struct share *replicas_share(struct replicas *p)
 
 void replicas_lock(struct replicas *p)
 {
-	ngx_shmtx_lock(p->mutex);
+	counter_memory_lock(p->counters);
 	p->share.now_ms = window_now_ms(p->share.table, now_ms());
 }
 
 void replicas_unlock(struct replicas *p)
 {
-	ngx_shmtx_unlock(p->mutex);
+	counter_memory_unlock(p->counters);
 	if (p->share.n_out > 0 && p->sending.handler) {
 		ngx_post_event(&p->sending, &ngx_posted_events);
 	}

@@ -12,9 +12,9 @@
 #include "gateway/core/limit/window.h"
 #include "gateway/nginx/context.h"
 
+struct counter_memory;
 struct share;
 struct share_memory;
-struct window_table;
 
 /* Reads directive apim_replicas and its key. */
 bool replicas_configure(ngx_conf_t *cf, struct apim *m);
@@ -26,8 +26,8 @@ void replicas_window_secret(const struct replicas *p, unsigned char ret[WINDOW_S
 struct share_memory *replicas_memory(const struct replicas *p, void *memory, size_t counters);
 
 /* When that zone exists. */
-void replicas_attach(struct replicas *p, struct window_table *table, struct share_memory *memory,
-	ngx_shmtx_t *mutex);
+void replicas_attach(
+	struct replicas *p, struct counter_memory *counters, struct share_memory *memory);
 struct share *replicas_share(struct replicas *p);
 
 /* Around every use of the counters. Unlocking sends what the other replicas have to know. */

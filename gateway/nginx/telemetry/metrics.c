@@ -432,6 +432,8 @@ static void limits_add(struct out *o, struct apim *m)
 	sample_add(o, n.away, "state", "away", NULL);
 	single_add(o, "gateway_limit_datagrams_refused_total", n.refused,
 		"Datagrams rejected because of a wrong key or clock skew.");
+	single_add(o, "gateway_quota_store_up", counters_are_stored(m),
+		"1 if the last exchange of quota counts with the bus has succeeded.");
 	single_add(o, "gateway_limit_alone_total", n.alone,
 		"Requests admitted without a reply from the replica that owns their counter.");
 }

@@ -1,0 +1,40 @@
+#include "gateway/usage/login.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/file.h"
+
+enum {
+	MAX_FILE = 1024 * 1024,
+};
+
+/* Without the line's end that editors leave; NULL: there is no such file. */
+static const char *word_read(struct arena *a, const char *folder, const char *name)
+{
+	struct err ignored;
+	size_t n;
+	char *text = file_read(a, arena_printf(a, "%s/%s", folder, name), MAX_FILE, &n, &ignored);
+
+	if (text)
+		text[strcspn(text, "\r\n")] = '\0';
+	return text;
+}
+
+struct bus *login_open(const char *url, const char *folder, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct err ignored;
+	size_t n;
+	const struct bus_options options = {
+		.url = url,
+		.user = word_read(a, folder, "username"),
+		.password = word_read(a, folder, "password"),
+		.name = "gateway",
+		.ca_pem =
+			file_read(a, arena_printf(a, "%s/ca.crt", folder), MAX_FILE, &n, &ignored),
+	};
+
+	return bus_new(&options, err);
+}

@@ -1,0 +1,11 @@
+/* A gateway's connection to the bus. */
+#ifndef GATEWAY_USAGE_LOGIN_H
+#define GATEWAY_USAGE_LOGIN_H
+
+#include "lib/bus/bus.h"
+
+/* bus_new with the folder's files username, password and, for TLS, ca.crt. They can change, so call
+ * it again after ERR_DENIED. */
+struct bus *login_open(const char *url, const char *folder, struct err *err) MUST_CHECK;
+
+#endif

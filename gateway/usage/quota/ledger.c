@@ -1,0 +1,328 @@
+#include "gateway/usage/quota/ledger.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "gateway/core/limit/window.h"
+#include "lib/bus/topology.h"
+
+enum {
+	MAGIC_BYTES = 4,
+	NUMBER_BYTES = 6,
+	RECORD_BYTES = 16 + (1 + WINDOW_MEASURES) * NUMBER_BYTES,
+	HEADER_BYTES = 256, /* of the message, which count against its limit */
+	BATCH_RECORDS = (BUS_QUOTA_BATCH_BYTES - HEADER_BYTES - MAGIC_BYTES) / RECORD_BYTES,
+	INDEX_SLOTS = 2 * BUS_QUOTA_BATCHES * BATCH_RECORDS,
+	ENTRIES_PER_LOCK = 128,
+};
+
+static const unsigned char magic[MAGIC_BYTES] = { 'A', 'P', 'Q', '1' };
+
+struct record {
+	struct window_key key;
+	int64_t end_s;
+	int64_t total[WINDOW_MEASURES];
+};
+
+struct batch {
+	size_t n;
+	bool is_merged;
+	struct record records[BATCH_RECORDS];
+};
+
+struct ledger {
+	struct core_counters counters;
+	struct batch log[BUS_QUOTA_BATCHES]; /* a ring */
+	size_t oldest;
+	const struct record *index[INDEX_SLOTS]; /* the last record of each key */
+	size_t n_live;				 /* of these, in a window that still runs */
+	int64_t index_expires_s;
+	size_t cursor; /* in the table of counters */
+	bool has_overflowed;
+
+	/* of the last ledger_take */
+	struct batch taken;
+	int64_t added[BATCH_RECORDS][WINDOW_MEASURES];
+	size_t taken_from;
+	unsigned char bytes[BUS_QUOTA_BATCH_BYTES];
+};
+
+struct ledger *ledger_new(const struct core_counters *counters)
+{
+	struct ledger *l = calloc(1, sizeof(*l));
+
+	if (!l)
+		abort();
+	l->counters = *counters;
+	return l;
+}
+
+void ledger_free(struct ledger *l)
+{
+	free(l);
+}
+
+/* ---- the format ---- */
+
+static void number_put(unsigned char **at, size_t bytes, uint64_t value)
+{
+	while (bytes-- > 0)
+		*(*at)++ = (unsigned char)(value >> (8 * bytes));
+}
+
+static uint64_t number_get(const unsigned char **at, size_t bytes)
+{
+	uint64_t value = 0;
+
+	while (bytes-- > 0)
+		value = value << 8 | *(*at)++;
+	return value;
+}
+
+static struct span batch_encode(const struct batch *b, unsigned char *bytes)
+{
+	unsigned char *at = mempcpy(bytes, magic, MAGIC_BYTES);
+
+	for (const struct record *r = b->records; r < b->records + b->n; r++) {
+		number_put(&at, sizeof(r->key.a), r->key.a);
+		number_put(&at, sizeof(r->key.b), r->key.b);
+		number_put(&at, NUMBER_BYTES, (uint64_t)r->end_s);
+		for (size_t m = 0; m < WINDOW_MEASURES; m++)
+			number_put(&at, NUMBER_BYTES, (uint64_t)r->total[m]);
+	}
+	return (struct span){ (const char *)bytes, (size_t)(at - bytes) };
+}
+
+static void batch_decode(struct span bytes, struct batch *ret)
+{
+	const unsigned char *at = (const unsigned char *)bytes.at;
+
+	ret->n = 0;
+	ret->is_merged = false;
+	if (bytes.n % RECORD_BYTES != MAGIC_BYTES || bytes.n / RECORD_BYTES > BATCH_RECORDS ||
+		memcmp(at, magic, MAGIC_BYTES) != 0)
+		return;
+	at += MAGIC_BYTES;
+	ret->n = bytes.n / RECORD_BYTES;
+	for (struct record *r = ret->records; r < ret->records + ret->n; r++) {
+		r->key.a = number_get(&at, sizeof(r->key.a));
+		r->key.b = number_get(&at, sizeof(r->key.b));
+		r->end_s = (int64_t)number_get(&at, NUMBER_BYTES);
+		for (size_t m = 0; m < WINDOW_MEASURES; m++)
+			r->total[m] = (int64_t)number_get(&at, NUMBER_BYTES);
+	}
+}
+
+/* ---- from the log to the counters ---- */
+
+void ledger_clear(struct ledger *l)
+{
+	for (size_t i = 0; i < BUS_QUOTA_BATCHES; i++)
+		l->log[i].n = 0;
+	l->index_expires_s = 0;
+}
+
+void ledger_append(struct ledger *l, struct span batch)
+{
+	batch_decode(batch, &l->log[l->oldest]);
+	l->oldest = (l->oldest + 1) % BUS_QUOTA_BATCHES;
+	l->index_expires_s = 0;
+}
+
+/* Keys are hashes already, and at least half of the slots are free. */
+static const struct record **index_slot(struct ledger *l, const struct window_key *key)
+{
+	size_t i = key->a % INDEX_SLOTS;
+
+	while (l->index[i] && (l->index[i]->key.a != key->a || l->index[i]->key.b != key->b))
+		i = (i + 1) % INDEX_SLOTS;
+	return &l->index[i];
+}
+
+static const struct record *record_find(
+	struct ledger *l, const struct window_key *key, int64_t now_s)
+{
+	const struct record *r = *index_slot(l, key);
+
+	return r && r->end_s > now_s ? r : NULL;
+}
+
+/* Of a window that still runs. The caller holds the lock. */
+static struct window_entry *record_merge(struct ledger *l, const struct record *r, int64_t now_s)
+{
+	struct window_entry *e = window_join(l->counters.table, &r->key, r->end_s, now_s);
+
+	window_mark_quota(l->counters.table, e);
+	for (size_t m = 0; m < WINDOW_MEASURES; m++)
+		if (e->stored[m] < r->total[m])
+			e->stored[m] = r->total[m];
+	return e;
+}
+
+/* Newer batches are in the index already. */
+static void batch_index(struct ledger *l, struct batch *b, int64_t now_s)
+{
+	for (const struct record *r = b->records; r < b->records + b->n; r++) {
+		const struct record **slot = index_slot(l, &r->key);
+
+		if (*slot)
+			continue;
+		*slot = r;
+		if (r->end_s <= now_s)
+			continue;
+		l->n_live++;
+		if (l->index_expires_s > r->end_s)
+			l->index_expires_s = r->end_s;
+		if (b->is_merged)
+			continue;
+		l->counters.lock(l->counters.arg);
+		(void)record_merge(l, r, now_s);
+		l->counters.unlock(l->counters.arg);
+	}
+	b->is_merged = true;
+}
+
+void ledger_merge(struct ledger *l, int64_t now_s)
+{
+	if (now_s < l->index_expires_s)
+		return;
+	memset(l->index, 0, sizeof(l->index));
+	l->n_live = 0;
+	l->index_expires_s = INT64_MAX;
+	for (size_t i = BUS_QUOTA_BATCHES; i-- > 0;)
+		batch_index(l, &l->log[(l->oldest + i) % BUS_QUOTA_BATCHES], now_s);
+}
+
+/* ---- from the counters to the log ---- */
+
+static int64_t entry_unsaved(struct window_entry *e, enum window_measure m)
+{
+	const int64_t unsaved = *window_own(e, m) - e->saved[m];
+	const int64_t room = WINDOW_MAX_AMOUNT - e->stored[m];
+
+	return unsaved < room ? unsaved : room;
+}
+
+/* Also if the log has lost a total. r may be NULL. */
+static bool entry_is_ahead(struct window_entry *e, const struct record *r)
+{
+	for (enum window_measure m = 0; m < WINDOW_MEASURES; m++)
+		if (e->stored[m] + entry_unsaved(e, m) > (r ? r->total[m] : 0))
+			return true;
+	return r && r->end_s != e->end_s;
+}
+
+static void entry_take(struct ledger *l, struct window_entry *e)
+{
+	int64_t *added = l->added[l->taken.n];
+	struct record *r = &l->taken.records[l->taken.n++];
+
+	*r = (struct record){ .key = e->key, .end_s = e->end_s };
+	for (enum window_measure m = 0; m < WINDOW_MEASURES; m++) {
+		added[m] = entry_unsaved(e, m);
+		e->saved[m] += added[m];
+		e->stored[m] += added[m];
+		r->total[m] = e->stored[m];
+	}
+}
+
+static bool record_is_oldest(const struct ledger *l, const struct record *r)
+{
+	const struct batch *b = &l->log[l->oldest];
+
+	return r && r >= b->records && r < b->records + b->n;
+}
+
+/* Advances the cursor to the next counter that is to be written, and returns it with the lock held.
+ * NULL at the end of the table. */
+static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
+{
+	const struct core_counters *c = &l->counters;
+
+	c->lock(c->arg);
+	for (const size_t n = window_entries(c->table); l->cursor < n; l->cursor++) {
+		struct window_entry *e = window_at(c->table, l->cursor);
+		const struct record *r;
+
+		if (l->cursor % ENTRIES_PER_LOCK == 0) {
+			c->unlock(c->arg);
+			c->lock(c->arg);
+		}
+		if (!e->is_quota || e->end_s <= now_s)
+			continue;
+		r = record_find(l, &e->key, now_s);
+		if (r) /* the table may have evicted the counter since ledger_merge */
+			(void)record_merge(l, r, now_s);
+		if (!entry_is_ahead(e, r))
+			continue;
+		if (r || l->n_live < LEDGER_MAX_COUNTERS)
+			return e;
+		l->has_overflowed = true;
+	}
+	c->unlock(c->arg);
+	return NULL;
+}
+
+static void oldest_repeat(struct ledger *l, int64_t now_s)
+{
+	const struct batch *b = &l->log[l->oldest];
+
+	for (const struct record *r = b->records; r < b->records + b->n; r++) {
+		if (record_find(l, &r->key, now_s) != r)
+			continue;
+		l->counters.lock(l->counters.arg);
+		entry_take(l, record_merge(l, r, now_s));
+		l->counters.unlock(l->counters.arg);
+	}
+}
+
+struct span ledger_take(struct ledger *l, int64_t now_s)
+{
+	struct window_entry *e;
+
+	l->taken.n = 0;
+	if (!changed_entry_lock(l, now_s)) {
+		l->cursor = 0;
+		return span_of("");
+	}
+	l->counters.unlock(l->counters.arg);
+	l->taken_from = l->cursor;
+	l->index_expires_s = 0; /* n_live will include counters that may not get stored */
+	oldest_repeat(l, now_s);
+	for (; l->taken.n < BATCH_RECORDS && (e = changed_entry_lock(l, now_s)); l->cursor++) {
+		const struct record *r = record_find(l, &e->key, now_s);
+
+		l->n_live += r == NULL;
+		if (!record_is_oldest(l, r))
+			entry_take(l, e);
+		l->counters.unlock(l->counters.arg);
+	}
+	return batch_encode(&l->taken, l->bytes);
+}
+
+void ledger_undo(struct ledger *l)
+{
+	l->counters.lock(l->counters.arg);
+	for (size_t i = 0; i < l->taken.n; i++) {
+		const struct record *r = &l->taken.records[i];
+		struct window_entry *e = window_find(l->counters.table, &r->key);
+
+		for (size_t m = 0; e && e->end_s == r->end_s && m < WINDOW_MEASURES; m++) {
+			if (e->saved[m] < l->added[i][m]) /* handed over meanwhile */
+				continue;
+			e->saved[m] -= l->added[i][m];
+			e->stored[m] -= l->added[i][m];
+		}
+	}
+	l->counters.unlock(l->counters.arg);
+	l->taken.n = 0;
+	l->cursor = l->taken_from;
+}
+
+bool ledger_has_overflowed(struct ledger *l)
+{
+	const bool has_overflowed = l->has_overflowed;
+
+	l->has_overflowed = false;
+	return has_overflowed;
+}

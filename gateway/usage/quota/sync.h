@@ -1,0 +1,9 @@
+/* gateway-quotas: exchanges the pod's counters with the bus, every second (ledger.h). */
+#ifndef GATEWAY_USAGE_QUOTA_SYNC_H
+#define GATEWAY_USAGE_QUOTA_SYNC_H
+
+/* Runs until SIGTERM, which must be blocked, and saves once more. The bus login is in the folder of
+ * `key_file`. Returns the exit status. */
+int quotas_sync(const char *key_file);
+
+#endif
