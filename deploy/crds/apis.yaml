@@ -102,7 +102,7 @@ spec:
                   description: The path below which callers find the API, such as /orders/v1. Replaces that of the only document.
                 publishedVersion:
                   type: string
-                  description: The version for subscriptions, counters and the portal. Default info.version, which generated documents often change.
+                  description: The version for subscriptions and the portal. Default info.version, which generated documents often change.
                 backends:
                   type: array
                   description: Replace all production backends of the documents. Calls are divided by weight.
