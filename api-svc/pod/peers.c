@@ -5,8 +5,10 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/pod/telemetry.h"
 #include "api-svc/status/metrics.h"
 #include "gateway/core/replica/share.h"
+#include "lib/api/access/bus.h"
 #include "lib/api/api.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -27,11 +29,6 @@ enum {
 	VERSION_DIGITS = 16,
 };
 
-static bool can_be_several(const struct inputs *in)
-{
-	return in->conf.deploy && (in->api.replicas > 1 || in->conf.max_replicas > 1);
-}
-
 /* The stored status shows that a rollout has not been reported as complete yet. */
 static bool replicas_may_be_joining(const struct inputs *in)
 {
@@ -46,8 +43,9 @@ void peers_need(const struct inputs *in, struct needs *n)
 {
 	if (replicas_may_be_joining(in))
 		metrics_need(in->world, n);
-	if (can_be_several(in)) {
+	if (in->conf.deploy) {
 		need_input(n, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
+		need_input(n, KIND_SECRET, in->world->system_ns, BUS_SECRET);
 		need_input(n, KIND_SECRET, in->ns, API_REPLICAS);
 		need_input(n, KIND_SERVICE, in->ns, API_REPLICAS);
 	}
@@ -86,7 +84,7 @@ void peers_validate(struct inputs *in)
 	const struct object *secret =
 		world_find(in->world, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
 
-	if (can_be_several(in) && object_exists(secret) && !key(in))
+	if (in->conf.deploy && object_exists(secret) && !key(in))
 		finding_add(&in->conf_findings, FINDING_ADJUSTED, "rate limits",
 			"are counted separately in each gateway pod: Secret \"" SECURITY_KEYS_SECRET
 			"\" in namespace \"%s\" has no entry \"key\" of 32 bytes or more",
@@ -103,7 +101,7 @@ static void add_field_variable(struct pod *pod, const char *name, const char *pa
 
 void peers_fill(const struct inputs *in, struct pod *pod)
 {
-	const char *k = can_be_several(in) && !in->no_credentials ? key(in) : NULL;
+	const char *k = in->conf.deploy && !in->no_credentials ? key(in) : NULL;
 	struct arena *a = in->arena;
 
 	if (!k)
@@ -118,6 +116,7 @@ void peers_fill(const struct inputs *in, struct pod *pod)
 			REPLICAS_PORT));
 	pod_mount_secret(pod, "replicas", API_REPLICAS, false);
 	add_field_variable(pod, "GATEWAY_INSTANCE", "metadata.name"); /* all have one host name */
+	pod_add_variable(pod, "GATEWAY_QUOTAS_URL", telemetry_bus_url(in));
 	if (pod_has_variable(pod, "GATEWAY_REPLICAS") ||
 		pod_has_variable(pod, "GATEWAY_REPLICAS_ADDRESS"))
 		return;
@@ -140,15 +139,22 @@ static struct json *headless_service(struct arena *a)
 
 void peers_apply(struct plan *p, const struct inputs *in)
 {
-	const char *k = can_be_several(in) ? key(in) : NULL;
+	const char *k = in->conf.deploy ? key(in) : NULL;
+	struct json *data;
 
 	if (!k)
 		return;
+	data = telemetry_bus_login(in, bus_quota_user(p->arena, in->ns));
+	if (!data)
+		data = json_object(p->arena);
+	else if (!json_get(data, "ca.crt")) /* a missing entry would not replace an old one */
+		json_set_str(p->arena, data, "ca.crt", "");
+	json_set_str(p->arena, data, "key", k);
 	plan_apply(p,
 		json_format(p->arena,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':'" API_REPLICAS
-			"'},'type':'Opaque','data':{'key':%s}}",
-			k),
+			"'},'type':'Opaque','data':%j}",
+			data),
 		PLAN_UNOWNED | PLAN_UNRECORDED);
 	plan_apply(p, headless_service(p->arena), PLAN_UNOWNED | PLAN_UNRECORDED);
 }

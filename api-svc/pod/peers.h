@@ -1,7 +1,8 @@
 /* What lets the pods of a gateway share its limits (gateway/core/replica/share.h): a name that has
  * all their addresses, and a key that only the gateways of the namespace have.
  *
- * Made where there can be more than one pod. The key is HMAC-SHA-256 of the namespace with the
+ * Every gateway gets them, because a rollout has two pods. The Secret also has the login for the
+ * stored quotas. The key is HMAC-SHA-256 of the namespace with the
  * installation's secret: nothing has to be remembered, and who reads one namespace's key learns
  * nothing about another's. Another secret rolls the pods. The name is that of the pods' common host
  * within a headless Service of the whole namespace. Secret and Service belong to no API and are

@@ -71,18 +71,34 @@ static const char *base64_text(struct arena *a, const char *text)
 	return base64_encode(a, text, strlen(text));
 }
 
-static struct json *credentials(const struct inputs *in)
+const char *telemetry_bus_url(const struct inputs *in)
+{
+	return arena_printf(in->arena, "nats://nats.%s:4222", in->world->system_ns);
+}
+
+static struct json *login_entries(const struct inputs *in, const char *user, const char *encoded)
+{
+	const char *ca = bus_entry(in, BUS_CA);
+
+	return json_prune(json_format(in->arena, "{'username':%s,'password':%s,'ca.crt':%s}",
+		base64_text(in->arena, user), encoded, str_empty(ca) ? NULL : ca));
+}
+
+struct json *telemetry_bus_login(const struct inputs *in, const char *user)
 {
 	struct arena *a = in->arena;
 	const char *key =
 		data_entry(a, world_get(in->world, KIND_SECRET, in->world->system_ns, BUS_SECRET),
 			BUS_GATEWAY_KEY, NULL);
-	const char *user = key ? bus_gateway_user(a, in->ns) : BUS_USER;
-	const char *ca = bus_entry(in, BUS_CA);
 
-	return json_format(a, "{'username':%s,'password':%s,'ca.crt':%s}", base64_text(a, user),
-		key ? base64_text(a, bus_derive(a, key, user)) : password(in),
-		str_empty(ca) ? NULL : ca);
+	return key ? login_entries(in, user, base64_text(a, bus_derive(a, key, user))) : NULL;
+}
+
+static struct json *credentials(const struct inputs *in)
+{
+	struct json *own = telemetry_bus_login(in, bus_gateway_user(in->arena, in->ns));
+
+	return own ? own : login_entries(in, BUS_USER, password(in));
 }
 
 void telemetry_apply(struct plan *p, const struct inputs *in)
@@ -123,8 +139,7 @@ static void add_usage(const struct inputs *in, struct pod *pod)
 	struct arena *a = in->arena;
 
 	pod_mount_secret(pod, "usage", secret_name(in), false);
-	pod_add_variable(pod, "GATEWAY_USAGE_URL",
-		arena_printf(a, "nats://nats.%s:4222", in->world->system_ns));
+	pod_add_variable(pod, "GATEWAY_USAGE_URL", telemetry_bus_url(in));
 	pod_add_variable(pod, "GATEWAY_USAGE_API", arena_printf(a, "%s/%s", in->ns, in->name));
 	pod_add_variable(pod, "GATEWAY_USAGE_SECONDS",
 		arena_printf(a, "%lld", (long long)in->conf.usage_seconds));

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 
 struct inputs;
+struct json;
 struct needs;
 struct plan;
 struct vec;
@@ -25,5 +26,10 @@ void telemetry_apply(struct plan *p, const struct inputs *in);
 void telemetry_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
 
 void telemetry_fill(const struct inputs *in, struct pod *pod);
+
+const char *telemetry_bus_url(const struct inputs *in);
+
+/* The entries of a Secret for a user that bus-access creates. NULL on a bus without it. */
+struct json *telemetry_bus_login(const struct inputs *in, const char *user);
 
 #endif

@@ -232,6 +232,40 @@ test_gateways_report_usage_of_their_namespace_only() {
 	k delete api store -n shop
 }
 
+test_each_namespace_has_its_own_bounded_store_of_quotas() {
+	start_pod
+	k apply -n wso2-system -f - <<<'{apiVersion: v1, kind: ConfigMap, metadata: {name: controller-config}, data: {dockerRegistry: registry.example}}'
+	printf 'openapi: 3.0.0\ninfo: {title: t, version: v1}\nx-wso2-basePath: /t\nx-wso2-disable-security: true\nx-wso2-production-endpoints: {urls: [http://products]}\npaths: {/x: {get: {responses: {200: {description: ok}}}}}\n' >"$TMP/api.yaml"
+	for service in security-svc api-svc; do NATS_CA_PEM=$(entry apim-bus-credentials wso2-system ca.crt) start_service "$service"; done
+	local -A password
+	for ns in red blue; do
+		k create namespace "$ns"
+		apictl add api -n store --namespace "$ns" "--from-file=$TMP/api.yaml"
+		eventually exists secret mgw-replicas -n "$ns"
+		same "quotas-$ns" "$(entry mgw-replicas "$ns" username)"
+		password[$ns]=$(entry mgw-replicas "$ns" password)
+	done
+	as() { client --user "quotas-$1" --password "${password[$1]}" --inbox-prefix _INBOX.gateway --timeout 2s request --raw "${@:2}"; }
+	writes() { as "$1" quotas.store "${@:2}" | grep -v error | grep '"stream":"QUOTAS"'; }
+	oldest_is() { as "$1" '$JS.API.DIRECT.GET.QUOTAS' '{"seq": 1, "next_by_subj": "quotas.>"}' | grep -x "$2"; }
+	eventually writes red of-red
+	eventually writes blue of-blue
+	oldest_is blue of-blue
+	writes blue later --count 32
+	oldest_is blue later
+	oldest_is red of-red
+	fails writes red "$(printf '%17000s' large)"
+	as red '$JS.API.STREAM.UPDATE.QUOTAS' '{}' || true
+	eventually grep -F 'Publish Violation - Subject "$JS.API.STREAM.UPDATE.QUOTAS"' "$TMP/nats.log"
+
+	k delete api store -n blue
+	eventually fails test -e "$STORE_DIR/jetstream/quotas-blue/streams/QUOTAS"
+	for pid in "$sidecar" "$server"; do stop "$pid"; done
+	start_server
+	eventually oldest_is red of-red
+	k delete api store -n red
+}
+
 test_examples_of_the_manual_follow_the_schemas() {
 	tests/event_schemas.py --manual
 	fails tests/event_schemas.py deploy.ready <<<'{}'
