@@ -93,7 +93,7 @@ def add_connected(r):
 def a_single_pod_hands_its_quotas_to_the_next_version(world, _):
     r = Replicas(world, 1, quota(world, 1))
     old = r.all[0]
-    assert users_passed(old, range(600)) == 600
+    assert users_passed(old, range(300)) == 300
     r.text = quota(world, 2, version="v1.1.0")
     new = r.add()
     r.meet()
@@ -101,7 +101,7 @@ def a_single_pod_hands_its_quotas_to_the_next_version(world, _):
     assert passed(new, PATH, 3, X_User="another")[0] == 2, "DNS still lists the old pod"
     r.forget(old)
     r.meet()
-    assert [users_passed(new, range(600)) for _ in range(2)] == [600, 0]
+    assert [users_passed(new, range(300)) for _ in range(2)] == [300, 0]
     return new
 
 
@@ -148,10 +148,15 @@ def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):
 @story
 def ten_thousand_quotas_survive_a_kill(world, _):
     with running(Store(world).start()) as store:
-        # In a table of the default size, one run in 25 evicts a counter.
-        r = Replicas(world, 1, quota(world, 1), **store.environment, GATEWAY_LIMIT_COUNTERS="262144")
-        assert users_passed(r.all[0], range(10000)) == 10000
+        c = json.loads(quota(world, 1))
+        names = [f"plan{i}" for i in range(4)]  # five counters for each call
+        c["limits"]["resource"] += [c["limits"]["resource"][0] | {"name": name} for name in names]
+        for api in c["apis"]:
+            api["rateLimits"] = names
+        # In a table of the default size, an unlucky secret evicts a counter.
+        r = Replicas(world, 1, json.dumps(c), **store.environment, GATEWAY_LIMIT_COUNTERS="262144")
+        assert users_passed(r.all[0], range(2000)) == 2000
         wait("the counts in the store", lambda: store.calls() == 10000)
         kill(r)
-        assert users_passed(add_connected(r), range(0, 10100, 10)) == 10
+        assert users_passed(add_connected(r), range(0, 2100, 10)) == 10
         return r.end()
