@@ -91,7 +91,7 @@ bool subscriber_delete_stream(
 /* ---- store.c ---- */
 
 /* Before the server starts: adopts streams of earlier releases, and deletes those of subscribers
- * that no longer exist. */
+ * that no longer exist and of namespaces without APIs. */
 bool store_prepare(const struct access *x, struct err *err) MUST_CHECK;
 
 #endif

@@ -197,8 +197,10 @@ static bool namespaces_list(struct loop *l, struct err *err)
 	struct kube_watch *watch = kube_watch_new(l->kube, &apis, 1, on_api, l);
 	bool ok = true;
 
-	while (ok && !kube_watch_synced(watch) && !kube_watch_error(watch))
-		ok = kube_watch_run(watch, TURN_MS, err);
+	while (ok && !kube_watch_synced(watch))
+		ok = kube_watch_error(watch) ? err_set(err, ERR_UNAVAILABLE, "cannot list APIs: %s",
+						       kube_watch_error(watch))
+					     : kube_watch_run(watch, TURN_MS, err);
 	kube_watch_free(watch);
 	return ok;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "bus-access/access.h"
+#include "lib/api/access/bus.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -37,6 +38,9 @@ static bool folder_is_in_use(const struct access *x, const char *folder)
 	vec_foreach (const struct object *, subscriber, &x->subscribers)
 		if (str_ends(folder, meta_uid(subscriber->json)))
 			return true;
+	vec_foreach (const char *, ns, &x->namespaces)
+		if (str_eq(strrchr(folder, '/') + 1, bus_quota_user(x->arena, ns)))
+			return true;
 	return false;
 }
 
@@ -46,15 +50,21 @@ static int remove_entry(
 	return remove(path);
 }
 
-bool store_prepare(const struct access *x, struct err *err)
+static void folders_remove_unused(const struct access *x, const char *pattern)
 {
 	glob_t found = { 0 };
 
-	if (glob(account_folder(x, ACCOUNT_PREFIX "*"), 0, NULL, &found) == 0)
+	if (glob(account_folder(x, pattern), 0, NULL, &found) == 0)
 		for (size_t i = 0; i < found.gl_pathc; i++)
 			if (!folder_is_in_use(x, found.gl_pathv[i]))
 				(void)nftw(found.gl_pathv[i], remove_entry, OPEN_FOLDERS,
 					FTW_DEPTH | FTW_PHYS);
 	globfree(&found);
+}
+
+bool store_prepare(const struct access *x, struct err *err)
+{
+	folders_remove_unused(x, ACCOUNT_PREFIX "*");
+	folders_remove_unused(x, bus_quota_user(x->arena, "*"));
 	return adopt_global_account(x, err);
 }

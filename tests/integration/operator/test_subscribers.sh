@@ -236,7 +236,8 @@ test_each_namespace_has_its_own_bounded_store_of_quotas() {
 	start_pod
 	k apply -n wso2-system -f - <<<'{apiVersion: v1, kind: ConfigMap, metadata: {name: controller-config}, data: {dockerRegistry: registry.example}}'
 	printf 'openapi: 3.0.0\ninfo: {title: t, version: v1}\nx-wso2-basePath: /t\nx-wso2-disable-security: true\nx-wso2-production-endpoints: {urls: [http://products]}\npaths: {/x: {get: {responses: {200: {description: ok}}}}}\n' >"$TMP/api.yaml"
-	for service in security-svc api-svc; do NATS_CA_PEM=$(entry apim-bus-credentials wso2-system ca.crt) start_service "$service"; done
+	k create secret generic apim-api-keys -n wso2-system "--from-literal=key=$(openssl rand -hex 32)"
+	NATS_CA_PEM=$(entry apim-bus-credentials wso2-system ca.crt) start_service api-svc
 	local -A password
 	for ns in red blue; do
 		k create namespace "$ns"
@@ -264,6 +265,9 @@ test_each_namespace_has_its_own_bounded_store_of_quotas() {
 	start_server
 	eventually oldest_is red of-red
 	k delete api store -n red
+	stop "$server"
+	prepare
+	[[ ! -e $STORE_DIR/jetstream/quotas-red ]]
 }
 
 test_examples_of_the_manual_follow_the_schemas() {
