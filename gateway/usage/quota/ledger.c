@@ -119,6 +119,7 @@ void ledger_clear(struct ledger *l)
 {
 	for (size_t i = 0; i < BUS_QUOTA_BATCHES; i++)
 		l->log[i].n = 0;
+	l->cursor = 0;
 	l->index_expires_s = 0;
 }
 

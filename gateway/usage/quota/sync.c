@@ -169,7 +169,8 @@ static void sync_once(struct sync *s)
 	if (ok)
 		return;
 	s->session = 0;
-	if (err.code == ERR_DENIED) { /* the login may have changed */
+	/* The login may have changed, and cnats would try to connect five times a second. */
+	if (s->bus && !bus_connected(s->bus)) {
 		bus_free(s->bus);
 		s->bus = NULL;
 	}
@@ -195,7 +196,7 @@ int quotas_sync(const char *key_file)
 		.unlock = counter_memory_unlock,
 		.arg = s.memory });
 	do {
-		if (round++ % IDLE_ROUNDS == 0 || has_quotas(&s) || !s.memory->is_stored)
+		if (++round < IDLE_ROUNDS || round % IDLE_ROUNDS == 0 || has_quotas(&s))
 			sync_once(&s);
 	} while (pause_ms(INTERVAL_MS));
 	if (has_quotas(&s))
