@@ -19,7 +19,8 @@ CALLERS = ["anonymous", "guest", "admin"]
 RULES = [{"x-wso2-disable-security": True}, {"security": [{"staff": []}]}, {"security": [{"staff": ["admin"]}]}, {"x-apim-hidden": True}]
 # The index of each path's rule, which is also that of the first caller who meets it. Backends try them in this order.
 PATHS = {"/orders/export": 3, "/orders/auditLog": 2, "/orders/latest": 0, "/orders/all.csv": 1, "/orders/{id}/refunds": 2, "/orders/{id}": 0,
-         "/users/me": 0, "/users/root": 2, "/users/{id}": 1, "/cars/fleet": 2, "/cars/{matrix}": 0, "/files/private/{id}": 1, "/files/*": 0}
+         "/users/me": 0, "/users/root": 2, "/users/{id}": 1, "/cars/fleet": 2, "/cars/{matrix}": 0, "/files/private/{id}": 1, "/files/*": 0,
+         "/vault/about": 0, "/vault/*": 2}
 
 
 def story(function):

@@ -1,11 +1,12 @@
 """A guard checks the request that the backend acts on."""
 import json
+import subprocess
 
 from authorization import Service
 from limits import stay_in_window
 from mcp_tools import MCP, failure, use
 from openapi import OPEN, bearer, call, expect
-from traffic import ANY, CACHED, SECURED, daily, say, seen, serve
+from traffic import ANY, CACHED, SECURED, daily, say, seen, serve, url
 from world import running
 
 STORIES = []
@@ -36,6 +37,11 @@ def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
   /pets/all: {get: *hidden}
   /f/**: {get: {}}
   /f/admin/{x}: {get: *closed}
+  /v/**: {get: *closed}
+  /v/bare: {get: {}}
+  /v/slash/: {get: {security: [staff: []], <<: *closed}}
+  /v/open/**: {get: {}}
+  /v/open/x: {get: {}}
   /s/{id}: {get: {<<: *closed, security: [staff: [read]]}}
   /s/wider: {get: {<<: *closed, security: [partner: [], staff: [admin, read]]}}
   /s/both: {get: {<<: *closed, security: [staff: [admin, read]], x-wso2-scopes: all}}
@@ -43,12 +49,13 @@ def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
   /s/keyed: {get: {<<: *closed, security: [{staff: [read], keys: []}]}}""", policies={"resourcePolicies": [{"few": daily(1)}]})
     reader = bearer(world, "staff", scope="read")
     refused = """/o/Export /o/%45xport/ /o/export.json /o/EXPORT.tar.gz /o/export. /o/auditall /o/1:STOP /o/1:stop.json /o/Limited /o/Hooked /o/Search
-                 /Pets/all /f/Admin/1 /s/Both /s/Other /s/Keyed"""
-    passed = "/o/Ab12 /o/exports /o/a.export /o/.export /o/export.txt /o/Latest /o/latest.json /Twin /twin.csv /Pets/1 /f/Admin /f/admin.d/1 /s/Wider"
+                 /Pets/all /f/Admin/1 /s/Both /s/Other /s/Keyed /v/bare/ /v/slash"""
+    passed = "/o/Ab12 /o/exports /o/a.export /o/.export /o/export.txt /o/Latest /o/latest.json /Twin /twin.csv /Pets/1 /f/Admin /f/admin.d/1 /s/Wider /v/bare /v/slash/ /v/open/x/"
     expect(gateway, [(path, reader, status) for paths, status in ((refused, 400), (passed, 200)) for path in paths.split()])
     assert [call(gateway, "/a/o/" + name, None, method).status for name in ("Export", "AuditAll") for method in ("HEAD", "PUT")] == [400, 200] * 2
     assert gateway.logged("/a/o/Export")[0]["reason"] == "another spelling of a guarded path"
     assert "another path" in failure(gateway, "show", {"id": "Export"})
+    subprocess.run([world.build / "bin/toolkit", "prove", "--contract", gateway.contract, "--url", url(gateway.http)], stdout=subprocess.DEVNULL, check=True)
     return gateway
 
 

@@ -208,9 +208,10 @@ static bool answer_refuses_address(const struct answer *answer, enum method meth
 }
 
 static bool refuses_strangers(const struct gateway *g, const struct contract_api *api,
-	const char *template, const struct contract_operation *op, struct err *err)
+	const struct contract_path *p, const struct contract_operation *op, struct err *err)
 {
-	const char *path = example(g->a, api->base_path, template);
+	const char *path = arena_printf(g->a, "%s%s", example(g->a, api->base_path, p->template),
+		p->ending == PATH_ENDS_IN_SLASH ? "/" : "");
 	const char *fault = api->transport.client_cert == CLIENT_CERT_MANDATORY ? "\"code\":900901"
 										: "\"code\":900902";
 	const char *method = method_name(op->method);
@@ -258,7 +259,7 @@ static bool prove_api(
 
 			/* Only http is spoken here. */
 			if (op->secured && api->transport.only != TRANSPORT_HTTPS &&
-				!refuses_strangers(&here, api, api->paths[p].template, op, err))
+				!refuses_strangers(&here, api, &api->paths[p], op, err))
 				return false;
 			*(op->secured ? &ret->secured : &ret->open) += 1;
 		}

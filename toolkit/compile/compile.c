@@ -413,6 +413,21 @@ static void put_path(struct compiler *k, const struct model_path *from, struct c
 	}
 }
 
+/* Only a "*" takes a path with the other ending. Each request for "/" is forwarded alike. */
+static void put_endings(const struct model *from, struct contract_api *to)
+{
+	struct contract_path *path = to->paths;
+	bool has_rest = false;
+
+	vec_foreach (const struct model_path *, p, &from->paths)
+		has_rest |= str_ends(p->template, "/*");
+	vec_foreach (const struct model_path *, p, &from->paths) {
+		if (has_rest && !str_ends(p->template, "/*") && !str_eq(p->template, "/"))
+			path->ending = p->ending;
+		path++;
+	}
+}
+
 static void put_api(struct compiler *k, const struct model *from, struct contract_api *to)
 {
 	*to = from->contract;
@@ -428,6 +443,7 @@ static void put_api(struct compiler *k, const struct model *from, struct contrac
 	to->paths = arena_alloc(k->a, from->paths.n * sizeof(*to->paths));
 	vec_foreach (const struct model_path *, p, &from->paths)
 		put_path(k, p, &to->paths[to->n_paths++]);
+	put_endings(from, to);
 }
 
 /* Others are not built anew when the setting changes. */

@@ -141,6 +141,7 @@ struct model_operation {
 struct model_path {
 	struct place place;
 	const char *template;  /* decoded */
+	uint32_t ending;       /* enum path_ending */
 	uint32_t matrix;       /* as in the contract */
 	struct vec operations; /* struct model_operation *, by method; without hidden ones */
 	uint32_t hidden;       /* as in the contract */

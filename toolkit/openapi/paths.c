@@ -229,7 +229,7 @@ static bool follow(struct reader *r, struct root *root, struct place *p)
 		reference_remedy(r->a, ref));
 }
 
-static bool read_template(struct reader *r, struct place p, const char *key, const char **ret)
+static bool read_template(struct reader *r, struct place p, const char *key, struct model_path *ret)
 {
 	/* Publishers add a fragment or a query to describe one operation several times. */
 	char *template = model_path_decode(r->a, arena_dupn(r->a, key, strcspn(key, "#?")));
@@ -242,12 +242,13 @@ static bool read_template(struct reader *r, struct place p, const char *key, con
 	if (strstr(key, "/:"))
 		reader_warn(r, "NotSupported", p,
 			"\":name\" is matched literally; write a parameter as {name}");
+	ret->ending = n > 1 && template[n - 1] == '/' ? PATH_ENDS_IN_SLASH : PATH_ENDS_BARE;
 	/* A slash at the end is ignored when matching, and two stars mean the same as one. */
 	if (n > 1 && (template[n - 1] == '/' || str_ends(template, "/**")))
 		template[n - 1] = '\0';
 	if (!template || !contract_template_ok(template, &err))
 		return reader_refuse(r, "InvalidTemplate", p, "%s", err.msg);
-	*ret = template;
+	ret->template = template;
 	return true;
 }
 
@@ -256,7 +257,7 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 	struct model_path *path = arena_alloc(r->a, sizeof(*path));
 	struct item item = { .path = path };
 
-	if (!read_template(r, p, json_key(p.at), &path->template))
+	if (!read_template(r, p, json_key(p.at), path))
 		return;
 	path->place = p = place_settle(r, p);
 	if (!json_is_object(p.at)) {

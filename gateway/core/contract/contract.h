@@ -246,6 +246,12 @@ struct contract_operation {
 	int64_t max_body_bytes; /* of requests; 0: only the contract's limit applies */
 };
 
+/* How a document writes a path. Joined paths may have both bits. */
+enum path_ending {
+	PATH_ENDS_BARE = 1 << 0,
+	PATH_ENDS_IN_SLASH = 1 << 1,
+};
+
 /* One path template of one document. */
 struct contract_path {
 	const char *template; /* below the base path: "/products/{id}"; a last segment "*" is any
@@ -253,6 +259,7 @@ struct contract_path {
 	struct contract_operation *operations;
 	size_t n_operations;
 	uint32_t matrix;      /* a bit for each segment that may contain ";" */
+	uint32_t ending;      /* enum path_ending; 0 if no "*" could take the other one */
 	unsigned int methods; /* union of enum method of the operations */
 	uint32_t hidden;      /* the same of hidden operations, which are not among them */
 };

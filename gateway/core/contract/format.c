@@ -411,6 +411,7 @@ static const struct form operation_form = { operation_rows, sizeof(OF), operatio
 #define OF struct contract_path
 static const struct row path_rows[] = {
 	{ "template", ROW_TEXT, ONE(template), REQUIRED },
+	{ "ending", ROW_NUMBER, ONE(ending), RANGE(1, PATH_ENDS_BARE | PATH_ENDS_IN_SLASH) },
 	{ "matrix", ROW_NUMBER, ONE(matrix), RANGE(1, UINT32_MAX) },
 	{ "operations", ROW_OBJECT, LIST(operations, n_operations, CONTRACT_MAX_OPERATIONS),
 		REQUIRED, .form = &operation_form },

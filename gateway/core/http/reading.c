@@ -10,6 +10,7 @@ struct reading {
 	const struct route_table *table;
 	const struct route *route;
 	enum method method;
+	struct span path;
 };
 
 static struct api_operation operation_find(const struct route *route, enum method method)
@@ -74,6 +75,33 @@ static bool rival_is_bypassed(const void *reading, const struct route *rival)
 	return !spelling_has_rival(r, r->route, span_of(written), rival_has_path, rival->path);
 }
 
+static bool rival_takes_rest(const void *reading, const struct route *rival)
+{
+	const struct reading *r = reading;
+
+	return rival->api == r->route->api && str_ends(rival->path->template, "/*") &&
+	       (rival->path->hidden || operation_find(rival, r->method).operation);
+}
+
+static bool rest_is_bypassed(const void *reading, const struct route *rival)
+{
+	const struct reading *r = reading;
+
+	return rival_takes_rest(r, rival) && route_is_stricter(r, rival, false) &&
+	       !spelling_has_rival(r, rival, r->path, rival_takes_rest, r);
+}
+
+/* With another ending than the document's, a strict backend goes on to the nearest "*". */
+static bool ending_bypasses(const struct reading *r)
+{
+	const uint32_t written = r->route->path->ending;
+	const bool has_slash = r->path.at[r->path.n - 1] == '/';
+
+	return written == (has_slash ? PATH_ENDS_BARE : PATH_ENDS_IN_SLASH) &&
+	       spelling_has_rival(
+		       r, &(struct route){ .api = r->route->api }, r->path, rest_is_bypassed, r);
+}
+
 /* Servlets drop ";…" and empty segments before they route. */
 static struct target target_of_servlet(struct arena *a, struct span left)
 {
@@ -121,7 +149,7 @@ static bool semicolons_are_in_matrix(const struct route *route)
 const char *route_refusal(struct arena *a, const struct route_table *table,
 	const struct route *route, const struct target *t, enum method method)
 {
-	const struct reading r = { a, table, route, method };
+	const struct reading r = { a, table, route, method, t->path };
 
 	if (t->has_encoded_slash && (!route->api || !route->api->allows_encoded_slashes ||
 					    reading_bypasses(&r, target_with_slashes(a, t), false)))
@@ -134,5 +162,7 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 	if (route->may_have_rival && route->path &&
 		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
 		return "another spelling of a guarded path";
+	if (route->path && ending_bypasses(&r))
+		return "the last slash differs from the document";
 	return NULL;
 }

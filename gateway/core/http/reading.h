@@ -3,6 +3,7 @@
  * - Express and ASP.NET Core ignore letter case.
  * - Rails and older Spring drop a suffix, such as ".json".
  * - FastAPI decodes "%2f" before it splits. Only an API that allows "%2f" forwards it.
+ * - Go and FastAPI mind the last slash.
  * - Servlets drop ";…". Only a parameter of style matrix may have it.
  *
  * A request is refused if such a reading leads to an operation with stricter rules.
