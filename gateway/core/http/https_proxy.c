@@ -13,7 +13,7 @@ const struct https_proxy *https_proxy_parse(struct arena *a, const char *url, co
 	struct err ignored;
 	const char *at;
 
-	if (str_empty(url))
+	if (!url || !*url)
 		return NULL;
 	p = arena_alloc(a, sizeof(*p));
 	p->no_proxy = arena_printf(
