@@ -3,6 +3,7 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -194,6 +195,41 @@ static bool row_read(struct loader *l, const struct row *r, const struct json *o
 	       (r->form && err_wrap(l->err, "%s", r->key));
 }
 
+struct shared_member {
+	const char *pointer;
+	size_t n;
+};
+
+static bool shared_row_read(
+	struct loader *l, const struct row *r, const struct json *o, char *object)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	const char *text = arena_printf(tmp, "%s %s", r->key, json_text(tmp, json_get(o, r->key)));
+	struct arena *own = l->a;
+	unsigned char key[SHA256_BYTES];
+	struct shared_member *member;
+	bool ok;
+
+	sha256(text, strlen(text), key);
+	member = map_get(&l->shared->members, MAP_KEY(key));
+	if (member) {
+		memcpy(object + r->offset, &member->pointer, sizeof(member->pointer));
+		if (r->most > 0)
+			memcpy(object + r->count_offset, &member->n, sizeof(member->n));
+		return true;
+	}
+	l->a = l->shared->arena;
+	ok = row_read(l, r, o, object);
+	l->a = own;
+	if (!ok)
+		return false;
+	member = arena_alloc(l->shared->arena, sizeof(*member));
+	member->pointer = pointer_load(object, r->offset);
+	member->n = r->most > 0 ? count_load(object, r->count_offset) : 0;
+	map_set(l->shared->arena, &l->shared->members, MAP_KEY(key), member);
+	return true;
+}
+
 bool form_read(struct loader *l, const struct form *f, const struct json *v, void *object)
 {
 	const char *keys[32];
@@ -203,9 +239,12 @@ bool form_read(struct loader *l, const struct form *f, const struct json *v, voi
 		keys[n] = f->rows[n].key;
 	if (!field_object(l, v, keys, n))
 		return false;
-	for (const struct row *r = f->rows; r->key; r++)
-		if (!row_read(l, r, v, object))
+	for (const struct row *r = f->rows; r->key; r++) {
+		const bool is_shared = r->is_shared && l->shared && json_get(v, r->key);
+
+		if (!(is_shared ? shared_row_read : row_read)(l, r, v, object))
 			return false;
+	}
 	return !f->finish || f->finish(l, object);
 }
 

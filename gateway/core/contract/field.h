@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "lib/base/attr.h"
+#include "lib/base/map.h"
 
 struct arena;
 struct contract;
@@ -15,12 +16,21 @@ struct err;
 struct json;
 struct schema_set;
 
+/* The members of shared rows, for all revisions of a contract that have the same schemas. */
+struct contract_shared {
+	struct arena *arena;
+	const char *schemas_sha256;
+	struct map members; /* by a hash of the row's key and JSON */
+	size_t n_users;
+};
+
 struct loader {
 	struct arena *a;   /* the contract's */
 	struct arena *tmp; /* JSON, dead when the contract is loaded */
 	struct contract *c;
 	struct err *err;
-	struct schema_set *schemas; /* NULL until the first is read */
+	struct schema_set *schemas;	/* NULL until the first is read */
+	struct contract_shared *shared; /* NULL: the contract owns all its members */
 };
 
 /* Both return false. The first puts a place before a message: "paths[3]" + "method: …"; the second
@@ -60,6 +70,7 @@ struct row {
 	size_t count_offset; /* and their number stands here */
 	bool required;	     /* else it is not written while it has the value `absent` */
 	bool not_empty;	     /* of a list */
+	bool is_shared;	     /* a list or pointer that depends only on its JSON and the schemas */
 	int64_t absent;
 	int64_t min, max;
 	const char *const *words;

@@ -118,6 +118,7 @@ _Static_assert(offsetof(struct tier, name) == 0, "a tier is read as a text");
 	.size = sizeof(*((OF *)0)->member), .most = (limit), .count_offset = offsetof(OF, count)
 #define ALL(member, limit) LIST(member.at, member.n, limit)
 #define REQUIRED .required = true
+#define SHARED .is_shared = true
 #define NOT_EMPTY REQUIRED, .not_empty = true
 #define RANGE(least, greatest) .min = (least), .max = (greatest)
 #define WORDS(list, text) .words = (list), .max = ARRAY_LEN(list), .expected = (text)
@@ -395,12 +396,12 @@ static const struct row operation_rows[] = {
 	{ "requestHook", ROW_REFERENCE, ONE(hooks.request), A_SCRIPT },
 	{ "responseHook", ROW_REFERENCE, ONE(hooks.response), A_SCRIPT },
 	{ "parameters", ROW_OBJECT, LIST(parameters, n_parameters, PARAMETERS_MAX),
-		.form = &parameter_form },
-	{ "request", ROW_POINTER, ONE(request), .form = &request_form },
+		.form = &parameter_form, SHARED },
+	{ "request", ROW_POINTER, ONE(request), .form = &request_form, SHARED },
 	{ "responses", ROW_OBJECT, LIST(answers, n_answers, BODY_MAX_ANSWERS),
-		.form = &response_form },
+		.form = &response_form, SHARED },
 	{ "examples", ROW_OBJECT, LIST(examples, n_examples, MOCK_MAX_EXAMPLES), .not_empty = true,
-		.form = &example_form },
+		.form = &example_form, SHARED },
 	{ "timeoutMs", ROW_NUMBER, ONE(timeout_ms), RANGE(1, DAY_MS) },
 	{ "attempts", ROW_NUMBER, ONE(attempts), RANGE(1, CONTRACT_MAX_RETRIES + 1) },
 	{ "maxBodyBytes", ROW_NUMBER, ONE(max_body_bytes), RANGE(1, 1LL << 50) },
@@ -459,12 +460,13 @@ static const struct row tool_rows[] = {
 	{ "name", ROW_TEXT, ONE(name), REQUIRED, VALID(mcp_name_is_valid, "a plain name") },
 	{ "operation", ROW_TEXT, ONE(operation_id), REQUIRED },
 	{ "template", ROW_TEXT, ONE(template), REQUIRED },
-	{ "definition", ROW_TEXT, ONE(definition), REQUIRED, .max = 2 * (int64_t)MCP_MAX_LIST_BYTES },
+	{ "definition", ROW_TEXT, ONE(definition), REQUIRED, SHARED,
+		.max = 2 * (int64_t)MCP_MAX_LIST_BYTES },
 	{ "bodyType", ROW_TEXT, ONE(body_type), VALID(text_is_header_value, "a media type") },
 	{ "accept", ROW_TEXT, ONE(accept), VALID(text_is_header_value, "a media type") },
 	{ "output", ROW_WORD, ONE(output), WORDS(mcp_outputs, "object or wrapped") },
 	{ "arguments", ROW_OBJECT, LIST(arguments, n_arguments, MCP_MAX_ARGUMENTS),
-		.form = &argument_form },
+		.form = &argument_form, SHARED },
 	{ 0 } };
 static const struct form tool_form = { tool_rows, sizeof(OF), NULL };
 #undef OF
@@ -551,7 +553,7 @@ static const struct row contract_rows[] = {
 	{ "hooks", ROW_OBJECT, ONE(scripts), .form = &scripts_form,
 		.is_written = contract_has_hooks },
 	{ "schemas", ROW_CUSTOM, LIST(schemas, n_schemas, SCHEMA_MAX_ENTRIES),
-		.read = body_schema_read, .write = body_schema_write },
+		.read = body_schema_read, .write = body_schema_write, SHARED },
 	{ "backendJwt", ROW_POINTER, ONE(assertion), .form = &assertion_form },
 	{ "limits", ROW_OBJECT, ONE(limits), .form = &limits_form,
 		.is_written = contract_has_limits },

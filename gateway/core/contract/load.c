@@ -4,6 +4,8 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/file.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 
 struct json *contract_json(struct arena *a, const struct contract *c)
@@ -11,13 +13,48 @@ struct json *contract_json(struct arena *a, const struct contract *c)
 	return form_write(a, c, &contract_form, c);
 }
 
-struct contract *contract_load(struct arena *a, const char *text, size_t n, struct err *err)
+static void shared_release(void *contract_shared)
+{
+	struct contract_shared *s = contract_shared;
+
+	if (--s->n_users == 0)
+		arena_free(s->arena);
+}
+
+static struct contract_shared *shared_join(
+	struct arena *user, struct contract_shared *s, const struct json *schemas)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	const char *text = schemas ? json_text(tmp, schemas) : "";
+	const char *sum = sha256_hex(tmp, text, strlen(text));
+
+	if (!s || !str_eq(s->schemas_sha256, sum)) {
+		struct arena *a = arena_new();
+
+		s = arena_alloc(a, sizeof(*s));
+		s->arena = a;
+		s->schemas_sha256 = arena_dup(a, sum);
+	}
+	s->n_users++;
+	arena_defer(user, shared_release, s);
+	return s;
+}
+
+size_t contract_shared_bytes(const struct contract_shared *shared)
+{
+	return arena_used(shared->arena);
+}
+
+struct contract *contract_load_sharing(struct arena *a, const char *text, size_t n,
+	struct contract_shared **shared, struct err *err)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
 	struct contract *c = arena_alloc(a, sizeof(*c));
 	struct loader l = { .a = a, .tmp = tmp, .c = c, .err = err };
 	const struct json *root = json_parse(tmp, text, n, err);
 
+	if (shared)
+		l.shared = *shared = shared_join(a, *shared, json_get(root, "schemas"));
 	/* Before the fields, which may be others in another version. */
 	if (root && json_get_int(root, "version", 0) != CONTRACT_VERSION)
 		err_set(err, ERR_INVALID, "version: expected %d", CONTRACT_VERSION);
@@ -25,6 +62,11 @@ struct contract *contract_load(struct arena *a, const char *text, size_t n, stru
 		return c;
 	err_wrap(err, "contract");
 	return NULL;
+}
+
+struct contract *contract_load(struct arena *a, const char *text, size_t n, struct err *err)
+{
+	return contract_load_sharing(a, text, n, NULL, err);
 }
 
 struct contract *contract_load_file(struct arena *a, const char *path, struct err *err)
