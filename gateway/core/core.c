@@ -55,6 +55,15 @@ void core_free(struct core *core)
 	free(core);
 }
 
+size_t core_retire(struct core *core)
+{
+	cache_disable(core->cache);
+	cache_disable(core->active);
+	cache_disable(core->inactive);
+	cache_disable(core->keys);
+	return arena_used(core->arena);
+}
+
 void core_set_revoked(struct core *core, const struct revoked *revoked)
 {
 	core->revoked = revoked;
@@ -78,6 +87,11 @@ bool core_take_keys(struct core *core, size_t issuer, const char *text, size_t n
 	/* Entries point to the keys that signed. */
 	cache_clear(core->cache);
 	return true;
+}
+
+void core_share_keys(struct core *core, size_t issuer, const struct core *from, size_t from_issuer)
+{
+	jwks_share(core->jwks, issuer, from->jwks, from_issuer);
 }
 
 bool core_set_portal(struct core *core, const char *issuer, const char *keys, struct err *err)

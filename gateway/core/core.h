@@ -31,6 +31,9 @@ struct core_options {
 struct core *core_new(const struct contract *c, const struct core_options *options);
 void core_free(struct core *core);
 
+/* For a core that only finishes its requests: frees the caches. Returns the bytes that remain. */
+size_t core_retire(struct core *core);
+
 /* Until the next call; keeps the pointer. Without credentials users are refused as an internal
  * error. */
 void core_set_credentials(struct core *core, const struct credentials *credentials);
@@ -47,6 +50,9 @@ const struct deprecation *core_deprecation(const struct core *core, const struct
 /* Keys that an issuer publishes: see jwks_take. */
 bool core_take_keys(
 	struct core *core, size_t issuer, const char *text, size_t n, struct err *err) MUST_CHECK;
+
+/* For a new core: the keys that another has for the same issuer. */
+void core_share_keys(struct core *core, size_t issuer, const struct core *from, size_t from_issuer);
 
 /* Operations that accept API keys accept those that the portal signed, too: to be called once, with
  * its issuer and its JWK set. */

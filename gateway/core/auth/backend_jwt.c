@@ -50,6 +50,11 @@ void assertions_free(struct assertions *s)
 	free(s);
 }
 
+void assertions_retire(struct assertions *s)
+{
+	cache_disable(s->made);
+}
+
 static int no_password(char *buf, int size, int rw, void *arg)
 {
 	(void)buf;

@@ -30,7 +30,8 @@ struct assertions;
 
 /* Keeps a pointer to c. */
 struct assertions *assertions_new(const struct contract *c);
-void assertions_free(struct assertions *s); /* accepts NULL */
+void assertions_free(struct assertions *s);   /* accepts NULL */
+void assertions_retire(struct assertions *s); /* as core_retire */
 
 /* A private key in PEM, RSA of 2048 bits or more, without a password. What was made with another
  * one is forgotten. */

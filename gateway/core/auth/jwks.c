@@ -19,6 +19,7 @@ enum {
 
 struct known {
 	struct arena *arena; /* NULL: nothing taken yet */
+	size_t *n_users;     /* of the arena */
 	struct jwk_set set;
 	unsigned char digest[SHA256_BYTES];
 };
@@ -217,12 +218,18 @@ struct jwks *jwks_new(const struct contract *c)
 	return k;
 }
 
+static void known_release(const struct known *known)
+{
+	if (known->arena && --*known->n_users == 0)
+		arena_free(known->arena);
+}
+
 void jwks_free(struct jwks *k)
 {
 	if (!k)
 		return;
 	for (size_t i = 0; i < k->n; i++)
-		arena_free(k->issuers[i].arena);
+		known_release(&k->issuers[i]);
 	free(k->issuers);
 	free(k);
 }
@@ -239,9 +246,21 @@ bool jwks_take(struct jwks *k, size_t issuer, const char *text, size_t n, struct
 		arena_free(fresh.arena);
 		return false;
 	}
-	arena_free(to->arena);
+	fresh.n_users = arena_alloc(fresh.arena, sizeof(*fresh.n_users));
+	*fresh.n_users = 1;
+	known_release(to);
 	*to = fresh;
 	return true;
+}
+
+void jwks_share(struct jwks *k, size_t issuer, const struct jwks *from, size_t from_issuer)
+{
+	const struct known *known = &from->issuers[from_issuer];
+
+	if (known->arena)
+		++*known->n_users;
+	known_release(&k->issuers[issuer]);
+	k->issuers[issuer] = *known;
 }
 
 bool jwks_has_keys(const struct jwks *k, size_t issuer)

@@ -242,6 +242,15 @@ void cache_clear(struct cache *c)
 		drop(c, c->oldest);
 }
 
+void cache_disable(struct cache *c)
+{
+	cache_clear(c);
+	free(c->buckets);
+	*c = (struct cache){ .buckets = calloc(1, sizeof(struct entry *)) };
+	if (!c->buckets)
+		abort();
+}
+
 size_t cache_entries(const struct cache *c)
 {
 	return c->n;

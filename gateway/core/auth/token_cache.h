@@ -38,6 +38,7 @@ void cache_put(struct cache *c, const struct cache_key *key, const struct token 
 
 /* Forgets everything. */
 void cache_clear(struct cache *c);
+void cache_disable(struct cache *c); /* frees its memory; it keeps nothing from now on */
 
 size_t cache_entries(const struct cache *c);
 

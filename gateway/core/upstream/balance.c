@@ -11,6 +11,16 @@ void balance_init(struct balance *b, const struct contract_endpoint *e)
 		.weights = e->n_weights > 0 ? e->weights : NULL };
 }
 
+void balance_inherit(struct balance *b, const struct balance *old)
+{
+	memcpy(b->down_until_ms, old->down_until_ms, sizeof(b->down_until_ms));
+	if (b->failover == old->failover)
+		b->turn = old->turn;
+	if (b->weights && old->weights &&
+		memcmp(b->weights, old->weights, b->n * sizeof(*b->weights)) == 0)
+		memcpy(b->credits, old->credits, sizeof(b->credits));
+}
+
 static bool target_is_candidate(
 	const struct balance *b, uint32_t excluded, size_t i, int64_t now_ms)
 {

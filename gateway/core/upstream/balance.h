@@ -23,6 +23,9 @@ struct balance {
 /* Keeps a pointer to the endpoint's weights. */
 void balance_init(struct balance *b, const struct contract_endpoint *e);
 
+/* From the same targets in an earlier revision. */
+void balance_inherit(struct balance *b, const struct balance *old);
+
 /* The target to try, as an index into the endpoint's targets; SIZE_MAX if none is left. excluded
  * has a bit for each target that must not be picked. */
 size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms);

@@ -5,6 +5,15 @@ void breaker_init(struct breaker *b, const struct contract_breaker *contract)
 	*b = (struct breaker){ .contract = contract };
 }
 
+void breaker_inherit(struct breaker *b, const struct breaker *old)
+{
+	b->state = old->state;
+	b->opened_ms = old->opened_ms;
+	if (b->contract->window_ms == old->contract->window_ms &&
+		b->contract->bucket_ms == old->contract->bucket_ms)
+		memcpy(b->buckets, old->buckets, sizeof(b->buckets));
+}
+
 bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial)
 {
 	*ret_is_trial = false;

@@ -39,6 +39,7 @@ enum breaker_outcome {
 };
 
 void breaker_init(struct breaker *b, const struct contract_breaker *contract);
+void breaker_inherit(struct breaker *b, const struct breaker *old); /* of an earlier revision */
 bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial);
 void breaker_tell(struct breaker *b, enum breaker_outcome outcome, bool is_trial, int64_t now_ms);
 
