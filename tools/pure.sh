@@ -24,9 +24,9 @@ declare -A pure_part=(
 	[watcher]='compare.o graph.o index.o lease.o message.o requeue.o schedule.o upgrade.o'
 )
 
-# clock_real is the clock; contract_load_file reads a file. The rest of these folders is pure.
+# clock_real is the clock; contract_load_file and offer_* use files. The rest of these folders is pure.
 libraries=(lib/base lib/json lib/yaml lib/x509 lib/api lib/conf lib/msg lib/plan toolkit gateway/core)
-impure_exports='^(clock_real|contract_load_file|main)$'
+impure_exports='^(clock_real|contract_load_file|offer_(read|write)|main)$'
 checked_libraries=(lib/api lib/conf lib/msg lib/plan)
 
 libc='^(mem(chr|cmp|cpy|mem|move|set)|str(chr|rchr|chrnul|cmp|ncmp|casecmp|ncasecmp|len|nlen|spn|cspn|pbrk|str|casestr|toll|toull|tol|toul|tod)|v?snprintf|(qsort|bsearch)|abort|__ctype_(b|tolower|toupper)_loc|(to(lower|upper))|(pow|floor|ceil|fabs|trunc|round)|(timegm|gmtime_r|strptime)|inet_(pton|ntop)|__errno_location)$'

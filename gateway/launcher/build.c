@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
+#include <malloc.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
@@ -10,7 +11,6 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <sysexits.h>
 #include <unistd.h>
 
 #include "gateway/launcher/prepare.h"
@@ -36,7 +36,8 @@ static int wait_for(pid_t pid)
 	return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-static pid_t start(struct arena *a, struct vec *args)
+/* messages: a file for its standard error, or NULL. */
+static pid_t start(struct arena *a, struct vec *args, const char *messages)
 {
 	char **argv;
 	pid_t pid;
@@ -49,6 +50,8 @@ static pid_t start(struct arena *a, struct vec *args)
 
 		(void)sigemptyset(&none);
 		(void)sigprocmask(SIG_SETMASK, &none, NULL);
+		if (messages)
+			(void)dup2(creat(messages, 0600), STDERR_FILENO);
 		(void)execv(argv[0], argv);
 		(void)fprintf(stderr, "build-gateway: %s: %s\n", argv[0], strerrordesc_np(errno));
 		_exit(127);
@@ -106,7 +109,7 @@ static int prove(struct arena *a, const struct settings *s, pid_t nginx)
 	add(a, &args, "prove");
 	add_option(a, &args, "--contract", s->contract);
 	add_option(a, &args, "--url", arena_printf(a, "http://127.0.0.1:%u", s->http_port));
-	prover = start(a, &args);
+	prover = start(a, &args, NULL);
 	if (prover > 0 && first_to_end(prover, nginx) == nginx) {
 		(void)kill(prover, SIGKILL);
 		(void)wait_for(prover);
@@ -135,9 +138,9 @@ static int remove_entry(const char *path, const struct stat *st, int type, struc
 	return remove(path);
 }
 
-static void remove_run_dir(const struct settings *s)
+void build_folder_remove(const char *path)
 {
-	(void)nftw(s->run_dir, remove_entry, 8, FTW_DEPTH | FTW_PHYS);
+	(void)nftw(path, remove_entry, 8, FTW_DEPTH | FTW_PHYS);
 }
 
 int build_check(struct settings *s)
@@ -155,8 +158,8 @@ int build_check(struct settings *s)
 	add(a, &argv, s->run_dir);
 	add_option(a, &argv, "-c", arena_printf(a, "%s/nginx.conf", s->run_dir));
 	if (prepare(s))
-		status = wait_for(start(a, &argv));
-	remove_run_dir(s);
+		status = wait_for(start(a, &argv, NULL));
+	build_folder_remove(s->run_dir);
 	return status;
 }
 
@@ -182,30 +185,27 @@ int build_prove(struct settings *s)
 		(void)kill(nginx, SIGTERM);
 		(void)wait_for(nginx);
 	}
-	remove_run_dir(s);
+	build_folder_remove(s->run_dir);
 	return status;
 }
 
 /* expected: NULL or "" checks nothing. */
-static bool bundle_has_hash(const char *path, const char *expected, const char *message)
+static bool bundle_has_hash(
+	const char *path, const char *expected, const char *message, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *text, *sum;
-	struct err err;
 	size_t n;
 
 	if (str_empty(expected))
 		return true;
-	text = file_read(a, path, JSON_MAX_TEXT, &n, &err);
-	if (!text) {
-		(void)fprintf(stderr, "gateway: %s\n", err.msg);
+	text = file_read(a, path, JSON_MAX_TEXT, &n, err);
+	if (!text)
 		return false;
-	}
 	sum = sha256_hex(a, text, n);
-	if (!str_eq(sum, expected))
-		(void)fprintf(stderr, "gateway: %s (SHA-256 %.12s, expected %.12s)\n", message, sum,
-			expected);
-	return str_eq(sum, expected);
+	return str_eq(sum, expected) ||
+	       err_set(err, ERR_CONFLICT, "%s (SHA-256 %.12s, expected %.12s)", message, sum,
+		       expected);
 }
 
 /* The first arguments of a command of the toolkit. */
@@ -229,20 +229,23 @@ static int build_run(struct settings *s, const char *in, const char *out)
 	const char *bundle = arena_printf(a, "%s/documents.jsonl", out);
 	const char *contract_sha256 = getenv("CONTRACT_SHA256");
 	struct vec args = toolkit_command(a, s, "bundle", conf, out);
+	struct err err;
 	int status;
 
 	add_option(a, &args, "--swagger", arena_printf(a, "%s/swagger", in));
-	status = wait_for(start(a, &args));
+	status = wait_for(start(a, &args, NULL));
 	if (status != 0)
 		return status;
 	if (!bundle_has_hash(bundle, getenv("DOCUMENTS_SHA256"),
-		    "the documents or hooks have changed since the build was requested"))
+		    "the documents or hooks have changed since the build was requested", &err)) {
+		(void)fprintf(stderr, "gateway: %s\n", err.msg);
 		return EXIT_FAILURE;
+	}
 	args = toolkit_command(a, s, "compile", conf, out);
 	add_option(a, &args, "--bundle", bundle);
 	if (!str_empty(contract_sha256))
 		add_option(a, &args, "--expect", contract_sha256);
-	status = wait_for(start(a, &args));
+	status = wait_for(start(a, &args, NULL));
 	if (status != 0)
 		return status;
 	s->contract = arena_printf(a, "%s/contract.json", out);
@@ -270,27 +273,53 @@ int build(struct settings *s, const char *in, const char *out)
 	return status;
 }
 
-int build_bundle_and_run(struct settings *s, int (*run)(struct settings *s))
+/* Prints the toolkit's messages. If it has failed, err gets the first error instead. */
+static bool toolkit_conclude(
+	struct arena *a, const char *dir, const char *messages, int status, struct err *err)
+{
+	size_t n;
+	char *rest = file_read(a, messages, JSON_MAX_TEXT, &n, &(struct err){ 0 });
+	const char *prefix = arena_printf(a, "toolkit: %s/", dir);
+	const char *error = NULL;
+
+	(void)unlink(messages);
+	while (!str_empty(rest)) {
+		const char *line = strsep(&rest, "\n");
+
+		if (status != 0 && !error && !strstr(line, "warning: "))
+			error = line;
+		else
+			(void)fprintf(stderr, "%s\n", line);
+	}
+	/* The copy of the stage has another path at each attempt, and means nothing to a user. */
+	if (error && str_starts(error, prefix))
+		error += strlen(prefix);
+	if (error)
+		return err_set(err, ERR_INVALID, "%s", error);
+	return status == 0 ||
+	       err_set(err, ERR_UNAVAILABLE,
+		       "the compiler ended with status %d: check the gateway's memory limit",
+		       status);
+}
+
+bool build_contract(const struct settings *s, const char *conf, const char *documents_sha256,
+	const char *dir, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *conf = arena_printf(a, "%s/conf", s->stage_dir);
-	struct vec args = toolkit_command(a, s, "compile", conf, s->run_dir);
-	struct err none;
-	size_t n;
-	const char *expected =
-		file_read(a, arena_printf(a, "%s/documents.sha256", s->stage_dir), 128, &n, &none);
+	const char *copy = conf ? arena_printf(a, "%s/conf", dir) : "";
+	const char *messages = arena_printf(a, "%s/messages", dir);
+	struct vec args;
 
-	if (!bundle_has_hash(s->bundle, expected,
-		    "the image has other documents or hooks than the API: update spec.image, or apply its documents"))
-		return EX_CONFIG; /* api-svc reports it as ImageMismatch */
+	if (!bundle_has_hash(s->bundle, documents_sha256,
+		    "the image has other documents or hooks than the API: update spec.image, or apply its documents",
+		    err))
+		return false;
+	(void)malloc_trim(0); /* the bundle's text */
+	if (mkdir(dir, 0750) != 0 && errno != EEXIST)
+		return err_set(err, ERR_UNAVAILABLE, "%s: %s", dir, strerrordesc_np(errno));
+	if (conf && !file_replace(a, copy, conf, err))
+		return false;
+	args = toolkit_command(a, s, "compile", copy, dir);
 	add_option(a, &args, "--bundle", s->bundle);
-	(void)mkdir(s->run_dir, 0750); /* the toolkit reports a failure */
-	if (wait_for(start(a, &args)) != 0) {
-		(void)fprintf(stderr,
-			"gateway: not started; issuers, limits and backends are read from %s\n",
-			conf);
-		return EXIT_FAILURE;
-	}
-	s->contract = arena_printf(a, "%s/contract.json", s->run_dir);
-	return run(s);
+	return toolkit_conclude(a, dir, messages, wait_for(start(a, &args, messages)), err);
 }

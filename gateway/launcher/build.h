@@ -15,13 +15,18 @@
 
 #include <stdbool.h>
 
+struct err;
 struct settings;
 
 /* Exit status. */
 int build(struct settings *s, const char *in, const char *out);
 
-/* Compiles the image's bundle with the mounted stage, and calls run with settings for it. */
-int build_bundle_and_run(struct settings *s, int (*run)(struct settings *s));
+/* Compiles the image's bundle with the text of a stage to dir/contract.json. conf and the hash are
+ * optional. ERR_CONFLICT: the bundle has another hash. */
+bool build_contract(const struct settings *s, const char *conf, const char *documents_sha256,
+	const char *dir, struct err *err);
+
+void build_folder_remove(const char *path);
 
 /* Loads the contract of the settings and checks the configuration, without starting anything. */
 int build_check(struct settings *s);

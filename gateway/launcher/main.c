@@ -5,8 +5,10 @@
 #include <unistd.h>
 
 #include "gateway/launcher/build.h"
+#include "gateway/launcher/mounted.h"
 #include "gateway/launcher/prepare.h"
 #include "gateway/launcher/settings.h"
+#include "gateway/launcher/stage.h"
 #include "gateway/launcher/supervise.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -49,13 +51,15 @@ static const char help[] =
 
 static int serve(struct settings *s)
 {
+	const struct mounted mounted = mounted_read(s);
 	pid_t nginx;
 
 	supervise_block_signals();
 	if (!prepare(s))
 		return EXIT_FAILURE;
+	stage_start(s);
 	nginx = supervise_start(s);
-	return nginx < 0 ? EXIT_FAILURE : supervise(s, nginx);
+	return nginx < 0 ? EXIT_FAILURE : supervise(s, nginx, &mounted, stage_poll);
 }
 
 static int prepare_only(struct settings *s)
@@ -138,7 +142,7 @@ int main(int argc, char **argv)
 		return misuse();
 	if (argc == at && run != print_help && run != print_version &&
 		access(s.contract, F_OK) != 0 && access(s.bundle, F_OK) == 0)
-		return build_bundle_and_run(&s, run);
+		return stage_compile_and_run(&s, run);
 	if (argc > at && !settings_of_directory(&s, argv[at], &err)) {
 		(void)fprintf(stderr, "gateway: %s\n", err.msg);
 		return EXIT_USAGE;

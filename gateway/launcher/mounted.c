@@ -6,6 +6,8 @@
 #include "gateway/launcher/clients.h"
 #include "gateway/launcher/settings.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/file.h"
 #include "lib/base/str.h"
 
 enum {
@@ -39,4 +41,27 @@ struct mounted mounted_read(const struct settings *s)
 			(void)add_file(&files, *f);
 	sha256(files.ptr, files.len, m.version);
 	return m;
+}
+
+static void directive_add(struct str *s, const char *path)
+{
+	struct err ignored;
+	size_t n = 0;
+	const char *text = file_read(s->arena, path, MAX_TEXT, &n, &ignored);
+
+	if (text)
+		str_addf(s, "apim_mounted %s %.16s;\n\t", path, sha256_hex(s->arena, text, n));
+}
+
+const char *mounted_directives(struct arena *a, const struct settings *s)
+{
+	const char *const dirs[] = { s->client_trust_dir, s->trust_dir };
+	struct str text;
+
+	str_init(&text, a, MAX_TEXT);
+	directive_add(&text, arena_printf(a, "%s/tls.crt", s->tls_dir));
+	for (size_t i = 0; i < ARRAY_LEN(dirs); i++)
+		for (const char *const *f = certificate_files(a, dirs[i], NULL); *f; f++)
+			directive_add(&text, *f);
+	return text.ptr;
 }

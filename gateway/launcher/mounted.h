@@ -16,4 +16,7 @@ struct mounted {
 
 struct mounted mounted_read(const struct settings *s);
 
+/* An apim_mounted for each certificate. Call it before the files are read for use. */
+const char *mounted_directives(struct arena *a, const struct settings *s);
+
 #endif

@@ -72,6 +72,7 @@ static bool write_conf(struct arena *a, const struct settings *s, const struct c
 		.is_root = geteuid() == 0,
 		.user_key = has_key,
 		.trust = certificate_files(a, s->trust_dir, s->ca_bundle),
+		.mounted = mounted_directives(a, s),
 	};
 	const char *conf;
 

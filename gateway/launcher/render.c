@@ -19,12 +19,6 @@ enum {
 	"proxy_cache_path %s/cache levels=1:2 keys_zone=answers:2m max_size=64m inactive=1d "      \
 	"use_temp_path=off;"
 
-/* The module decides by API and media type, and adds Vary. Short bodies would grow. With these
- * sizes a response in flight holds about 90 kB; nginx's defaults take 400 kB. */
-#define COMPRESSION                                                                                \
-	"gzip on;\n\tgzip_types *;\n\tgzip_proxied any;\n\tgzip_min_length 256;\n"                 \
-	"\tgzip_window 8k;\n\tgzip_hash 16k;\n\tgzip_buffers 4 8k;"
-
 /* One for each port: directive "http2" is for a whole server, and the plain port has no HTTP/2. The
  * request's target replaces the scheme and host of proxy_pass: see upstream.c. */
 #define API_SERVER                                                                                 \
@@ -126,6 +120,7 @@ static char *template_fill(struct arena *a, const struct place *places, struct e
 	return str_ok(&out, "nginx.conf", err) ? out.ptr : NULL;
 }
 
+/* What this reads of the contract must be in contract_listener_text. */
 char *render(struct arena *a, const struct settings *s, const struct contract *c,
 	const struct surroundings *around, struct err *err)
 {
@@ -143,7 +138,6 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "CLIENT_BUDGET", number_text(a, s->client_budget) },
 		{ "CLIENT_CERTIFICATES",
 			c->asks_for_certificates ? clients_text(a, s, around->client_trust) : "" },
-		{ "COMPRESSION", c->compresses ? COMPRESSION : "" },
 		{ "CONTRACT", s->contract },
 		{ "COUNTERS", number_text(a, s->limit_counters) },
 		{ "CREDENTIALS", s->credentials_dir },
@@ -155,19 +149,17 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "LISTEN_METRICS", listen_text(a, s, ipv6, s->metrics_port, c->metrics_port, "") },
 		{ "LOG_LEVEL", s->log_level },
 		{ "MODULE", s->module },
+		{ "MOUNTED", around->mounted ? around->mounted : "" },
 		{ "REPLICAS", !s->replicas ? ""
 					   : arena_printf(a, "apim_replicas %s %s %u %s;",
 						     s->replicas, s->replicas_address,
 						     s->replicas_port, s->replicas_key) },
 		{ "RESOLV_CONF", s->resolv_conf },
-		{ "REVISION", !s->revision
-				      ? ""
-				      : arena_printf(a,
-						"apim_revision %s;\n\tapim_revision_everywhere %u;",
-						s->revision, s->revision_header) },
+		{ "REVISION",
+			s->revision ? arena_printf(a, "apim_revision %s;", s->revision) : "" },
+		{ "REVISION_HEADER", number_text(a, s->revision_header) },
 		{ "REVOKED", s->revoked },
 		{ "RUN", s->run_dir },
-		{ "THREAD_POOL", c->n_schemas > 0 ? "thread_pool validation threads=1;" : "" },
 		{ "TLS_DIR", around->user_key ? s->tls_dir : s->run_dir },
 		{ "TOKEN_SERVER", c->token_port != 0 ? arena_printf(a, TOKEN_SERVER, tokens) : "" },
 		{ "TRUST", trust_text(a, around->trust) },

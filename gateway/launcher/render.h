@@ -18,6 +18,7 @@ struct surroundings {
 	bool is_root;		  /* nginx wants to be told whom to run as */
 	bool user_key;		  /* the TLS directory holds tls.crt and tls.key */
 	const char *const *trust; /* certificate files, NULL at the end */
+	const char *mounted;	  /* of mounted_directives; optional */
 	bool has_http2_directive; /* nginx 1.25.1 and later warn of "listen ... http2" */
 	bool client_trust;	  /* run_dir/clients.crt is there */
 };

@@ -3,7 +3,7 @@
  *
  * - GATEWAY_CONTRACT (/etc/gateway/contract.json)
  * - GATEWAY_BUNDLE (/etc/gateway/documents.jsonl), GATEWAY_STAGE_DIR (/etc/gateway/stage): compiled
- *   at the start where there is no contract
+ *   where there is no contract: at the start, and after each change if it has a file revision
  * - GATEWAY_REVISION: header X-Apim-Revision of /health; with GATEWAY_REVISION_HEADER=1 of all
  *   responses
  * - GATEWAY_RUN_DIR (/tmp/gateway): the only place that is written to
@@ -86,6 +86,7 @@ struct settings {
 	const char *quotas_url; /* NULL: quotas are not stored */
 	const char *usage_url;	/* NULL: usage is not published */
 	const char *usage_program;
+	struct stage *stage;  /* NULL: no stage is followed; not from the environment */
 	bool quiet;	      /* nginx writes no access log; not from the environment */
 	unsigned int workers; /* 0: from the processors */
 	unsigned int revision_header;

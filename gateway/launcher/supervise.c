@@ -279,9 +279,10 @@ static int64_t sooner(int64_t x, int64_t y)
 	return x < 0 || (y >= 0 && y < x) ? y : x;
 }
 
-int supervise(const struct settings *s, pid_t nginx)
+int supervise(const struct settings *s, pid_t nginx, const struct mounted *mounted,
+	int64_t (*poll)(const struct settings *s, int64_t now_ms))
 {
-	struct supervisor v = { .settings = s, .nginx = nginx, .mounted = mounted_read(s) };
+	struct supervisor v = { .settings = s, .nginx = nginx, .mounted = *mounted };
 	struct companion c;
 	int status = 0;
 	sigset_t set;
@@ -291,10 +292,12 @@ int supervise(const struct settings *s, pid_t nginx)
 	v.has_key = v.mounted.has_key;
 	v.until_ms = now_ms() + LOOK_MS;
 	for (;;) {
+		const int64_t poll_ms = v.phase == STOPPING ? -1 : poll(s, now_ms());
 		int number;
 
 		companion_run(&c, now_ms());
-		number = next_signal(&set, sooner(v.until_ms, companion_due_ms(&c)));
+		number = next_signal(
+			&set, sooner(sooner(v.until_ms, poll_ms), companion_due_ms(&c)));
 		if (number == SIGCHLD && reap(nginx, &c, &status))
 			break;
 		if (number != 0)

@@ -45,13 +45,14 @@ static inline void *pool_find(const ngx_pool_t *pool, ngx_pool_cleanup_pt handle
 
 /* ---- configuration: http {} ---- */
 
-/* The rows of the table in features.c. They are configured and started in this order, and stopped
- * in the reverse order. */
+/* The rows of the table in features.c. They are configured, started and loaded in this order, and
+ * stopped in the reverse order. */
 enum feature {
 	FEATURE_LOG,
 	FEATURE_CONTEXTS,
 	FEATURE_COMPAT,
 	FEATURE_METRICS,
+	FEATURE_SERIES,
 	FEATURE_LOOKUP,
 	FEATURE_TRUST,
 	FEATURE_FETCH,
@@ -79,18 +80,38 @@ enum feature {
 	FEATURES,
 };
 
-/* Features read this struct, and write only their own slot. */
+/* One revision in one worker: a contract, and the features' state for it. It begins as a copy of
+ * the root, which is nginx's configuration and has the state that outlives revisions. The root
+ * serves no request, and its contract is only the one that nginx started with.
+ *
+ * Features read this struct, and write only their own slot. */
 struct apim {
+	struct apim *root;
 	struct contract *contract;
+	struct contract_shared *shared;
+	const char *contract_path;
 	const char *fingerprint;	     /* first 12 digits of the contract's SHA-256 */
 	struct arena *arena;		     /* of the contract and all that is derived from it */
 	const char **auth_headers;	     /* of all APIs, each once, NULL at the end */
 	const volatile unsigned char *state; /* first byte of the launcher's state file */
-	struct core *core;		     /* NULL outside of workers */
 	void *features[FEATURES]; /* the private state of each; NULL: it is off, or has none */
+	struct apim *next; /* the list of a worker's revisions begins at the root, latest first */
+
+	/* of a revision */
+	struct core *core;
+	ngx_queue_t requests; /* struct ctx */
+	size_t n_holds;	      /* its other users */
+	size_t retired_bytes; /* 0: it has not been replaced */
+
+	/* of the root */
+	struct apim *current;	  /* for new requests; NULL outside of workers */
+	const char **environment; /* the master's: nginx removes it from workers */
+	ngx_shm_zone_t *progress; /* see revision/follow.c */
+	bool has_changes;	  /* of the revision or of files, which are not reported yet */
 
 	/* directives */
 	ngx_str_t contract_file;
+	ngx_str_t offer_file;
 	ngx_str_t resolv_file;
 	ngx_str_t hosts_file;
 	ngx_str_t state_file;
@@ -101,13 +122,14 @@ struct apim {
 	ngx_str_t revision;
 	ngx_uint_t revision_everywhere; /* 1: not only on /health */
 	ngx_array_t *trust_files;	/* ngx_str_t */
+	ngx_array_t *mounted_files;	/* ngx_keyval_t: path and hash; NULL: none */
 	ngx_uint_t n_counters;
 	ngx_uint_t proxies;	   /* trusted, in front of the gateway */
 	ngx_uint_t budget_percent; /* 0: clients have no budgets */
 	ngx_str_t *replicas_args;  /* name, address, port, key file; NULL: no others */
 };
 
-static inline struct apim *apim_of(const ngx_http_request_t *r)
+static inline struct apim *apim_root_of(const ngx_http_request_t *r)
 {
 	return ngx_http_get_module_main_conf(r, ngx_http_apim_module);
 }

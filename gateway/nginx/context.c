@@ -37,6 +37,7 @@ static void release(void *data)
 		ngx_queue_remove(&ctx->waiting); /* a macro of several statements */
 	}
 	arena_give(ctx->arena);
+	ngx_queue_remove(&ctx->of_revision);
 }
 
 struct ctx *ctx_get(const ngx_http_request_t *r)
@@ -59,6 +60,8 @@ struct ctx *ctx_ensure(ngx_http_request_t *r)
 	if (!ctx || !cleanup)
 		return NULL;
 	ctx->request = r;
+	ctx->apim = apim_root_of(r)->current;
+	ngx_queue_insert_tail(&ctx->apim->requests, &ctx->of_revision);
 	ctx->arena = arena_take();
 	cleanup->handler = release;
 	cleanup->data = ctx;

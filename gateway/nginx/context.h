@@ -6,6 +6,8 @@
 
 struct ctx {
 	ngx_http_request_t *request;
+	struct apim *apim; /* its revision, from the first step to the log */
+	ngx_queue_t of_revision;
 	struct arena *arena;
 	void *features[FEATURES]; /* the private state of each: see ctx_state */
 
@@ -53,6 +55,16 @@ struct ctx *ctx_get(const ngx_http_request_t *r); /* NULL when there is none */
 struct ctx *ctx_ensure(ngx_http_request_t *r);	  /* NULL when memory is short */
 void contexts_stop(struct apim *m);
 
+/* The request's revision. Do not keep the pointer beyond the request: keep its root. */
+static inline struct apim *apim_of(const ngx_http_request_t *r)
+{
+	const struct ctx *ctx = ngx_http_get_module_ctx(r, ngx_http_apim_module);
+
+	if (!ctx)
+		ctx = ctx_get(r);
+	return ctx ? ctx->apim : apim_root_of(r)->current;
+}
+
 /* A feature's state for this request. The first call makes it, zeroed. `end` is optional, and is
  * called with the ctx when the request has ended. */
 void *ctx_state_new(struct ctx *ctx, enum feature feature, size_t size, void (*end)(void *ctx));
@@ -71,7 +83,7 @@ static inline const struct contract_api *ctx_response_api(const struct ctx *ctx)
 		return ctx->verdict.api;
 	return ctx->is_quiet || ctx->verdict.kind == VERDICT_RELAY
 		       ? NULL
-		       : apim_of(ctx->request)->contract->common_api;
+		       : ctx->apim->contract->common_api;
 }
 
 struct span request_target(const ngx_http_request_t *r);   /* as the client sent it */

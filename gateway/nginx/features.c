@@ -12,27 +12,30 @@
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/lookup.h"
+#include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/telemetry/log.h"
 #include "gateway/nginx/telemetry/metrics.h"
+#include "gateway/nginx/telemetry/series.h"
 #include "gateway/nginx/telemetry/spans.h"
 #include "gateway/nginx/telemetry/usage.h"
 
-static bool core_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
+static void core_unload(void *core)
 {
-	const struct core_counters counters = counters_of(m);
-
-	m->core = core_new(m->contract, &(struct core_options){ .counters = &counters });
-	return true;
+	core_free(core);
 }
 
-static void core_stop(struct apim *m)
+static bool core_load(struct apim *m, struct err *err UNUSED)
 {
-	core_free(m->core);
-	m->core = NULL;
+	const struct core_counters counters = counters_of(m->root);
+
+	m->core = core_new(m->contract, &(struct core_options){ .counters = &counters });
+	arena_defer(m->arena, core_unload, m->core);
+	revocation_files_apply(m);
+	return true;
 }
 
 /* Each function is optional. A feature without a row has state only in requests, or makes it on
@@ -46,27 +49,41 @@ static const struct {
 	[FEATURE_LOG] = { .stop = log_stop },
 	[FEATURE_CONTEXTS] = { .stop = contexts_stop },
 	[FEATURE_METRICS] = { .configure = metrics_configure },
+	[FEATURE_SERIES] = { .configure = series_configure },
 	[FEATURE_LOOKUP] = { .configure = lookup_configure },
+	[FEATURE_TRUST] = { .configure = trust_configure },
 	[FEATURE_FETCH] = { .stop = fetch_stop },
 	[FEATURE_REPLICAS] = { replicas_configure, replicas_start, replicas_stop,
 		replicas_are_known },
 	[FEATURE_COUNTERS] = { .configure = counters_configure, .is_ready = counters_are_loaded },
-	[FEATURE_CORE] = { .start = core_start, .stop = core_stop },
 	[FEATURE_CLIENT] = { .start = client_start },
-	[FEATURE_CREDENTIALS] = { .start = credential_files_start, .stop = credential_files_stop },
-	[FEATURE_INTROSPECTION] = { .configure = introspect_configure, .stop = introspect_stop },
-	[FEATURE_JWKS] = { jwks_configure, jwks_start, jwks_stop, jwks_are_tried },
-	[FEATURE_AUTHORIZATION] = { .configure = authorization_configure },
+	[FEATURE_JWKS] = { .configure = jwks_configure, .is_ready = jwks_are_tried },
 	[FEATURE_REVOCATION_POLL] = { revocation_poll_configure, revocation_poll_start,
 		revocation_poll_stop, NULL },
 	[FEATURE_REVOCATION_FILES] = { NULL, revocation_files_start, revocation_files_stop,
 		revocation_files_are_read },
 	[FEATURE_VALIDATION] = { .configure = validation_configure },
-	[FEATURE_HOOKS] = { hook_configure, hook_start, hook_stop, NULL },
-	[FEATURE_UPSTREAM] = { upstream_configure, upstream_start, upstream_stop, NULL },
+	[FEATURE_HOOKS] = { .configure = hook_configure },
 	[FEATURE_CACHE] = { .configure = cache_configure },
 	[FEATURE_TRACES] = { .configure = spans_configure, .stop = spans_stop },
 	[FEATURE_USAGE] = { .configure = usage_configure, .stop = usage_stop },
+};
+
+/* The features with state for each revision. All others have the root's slot there. */
+static const struct {
+	bool (*load)(struct apim *m, struct err *err);
+	void (*replace)(struct apim *m, struct apim *old);
+} of_revisions[FEATURES] = {
+	[FEATURE_SERIES] = { .load = series_load },
+	[FEATURE_TRUST] = { .load = trust_load },
+	[FEATURE_FETCH] = { .load = fetch_load },
+	[FEATURE_CORE] = { .load = core_load },
+	[FEATURE_CREDENTIALS] = { credential_files_load, credential_files_replace },
+	[FEATURE_INTROSPECTION] = { .load = introspect_load },
+	[FEATURE_JWKS] = { jwks_load, jwks_replace },
+	[FEATURE_AUTHORIZATION] = { .load = authorization_load },
+	[FEATURE_HOOKS] = { .load = hook_load },
+	[FEATURE_UPSTREAM] = { upstream_load, upstream_replace },
 };
 
 bool features_configure(ngx_conf_t *cf, struct apim *m)
@@ -90,6 +107,25 @@ void features_stop(struct apim *m)
 	for (size_t i = FEATURES; i-- > 0;)
 		if (features[i].stop)
 			features[i].stop(m);
+}
+
+bool features_load(struct apim *m, struct err *err)
+{
+	for (size_t i = 0; i < FEATURES; i++) {
+		if (!of_revisions[i].load)
+			continue;
+		m->features[i] = NULL;
+		if (!of_revisions[i].load(m, err))
+			return false;
+	}
+	return true;
+}
+
+void features_replace(struct apim *m, struct apim *old)
+{
+	for (size_t i = 0; i < FEATURES; i++)
+		if (of_revisions[i].replace)
+			of_revisions[i].replace(m, old);
 }
 
 bool features_are_ready(const struct apim *m)

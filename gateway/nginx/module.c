@@ -1,8 +1,6 @@
 #include <fcntl.h>
 #include <sys/mman.h>
 
-#include "gateway/core/contract/endpoint.h"
-#include "gateway/core/contract/load.h"
 #include "gateway/nginx/apim.h"
 #include "gateway/nginx/body/mcp.h"
 #include "gateway/nginx/body/request_validation.h"
@@ -12,10 +10,11 @@
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/response.h"
+#include "gateway/nginx/revision/follow.h"
+#include "gateway/nginx/revision/revision.h"
 #include "gateway/nginx/telemetry/log.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/variable.h"
-#include "lib/json/json.h"
 
 /* ---- configuration ---- */
 
@@ -74,6 +73,11 @@ static char *health_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf)
 	return set_handler(cf, health_handler);
 }
 
+static char *stage_directive(ngx_conf_t *cf, ngx_command_t *cmd UNUSED, void *conf UNUSED)
+{
+	return set_handler(cf, follow_report_handler);
+}
+
 static char *replicas_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf)
 {
 	struct apim *m = conf;
@@ -97,6 +101,11 @@ static ngx_command_t commands[] = {
 	/* http: what the gateway serves. Loaded by `nginx -t` too; a contract that is refused never
 	   starts. */
 	MAIN_FILE("apim_contract", contract_file),
+	/* http: the revisions that replace that contract; the file may be missing */
+	MAIN_FILE("apim_offer", offer_file),
+	/* http, may stand several times: path and hash of a certificate, for the report */
+	{ ngx_string("apim_mounted"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE2, ngx_conf_set_keyval_slot,
+		NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, mounted_files), NULL },
 	/* http: default /etc/resolv.conf and /etc/hosts */
 	MAIN_FILE("apim_resolv_conf", resolv_file),
 	MAIN_FILE("apim_hosts", hosts_file),
@@ -143,54 +152,19 @@ static ngx_command_t commands[] = {
 		NULL },
 	{ ngx_string("apim_health"), NGX_HTTP_LOC_CONF | NGX_CONF_NOARGS, health_directive, 0, 0,
 		NULL },
+	{ ngx_string("apim_stage"), NGX_HTTP_LOC_CONF | NGX_CONF_NOARGS, stage_directive, 0, 0,
+		NULL },
 	/* upstream: the verdict's backend */
 	{ ngx_string("apim_balancer"), NGX_HTTP_UPS_CONF | NGX_CONF_NOARGS, upstream_directive, 0,
 		0, NULL },
 	ngx_null_command,
 };
 
-/* ---- what is derived from the contract ---- */
+/* ---- the root ---- */
 
 static void free_arena(void *a)
 {
 	arena_free(a);
-}
-
-/* A function of its own: getenv returns what may be changed. */
-static const char *from_environment(const void *self, const char *name)
-{
-	(void)self;
-	return getenv(name);
-}
-
-static bool load_contract(struct apim *m, struct err *err)
-{
-	const char *path = apim_text(m, &m->contract_file, "");
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-
-	m->contract = contract_load_file(m->arena, path, err);
-	if (!m->contract)
-		return false;
-	m->fingerprint =
-		arena_dupn(m->arena, json_sha256(tmp, contract_json(tmp, m->contract)), 12);
-	return contract_override(
-		m->arena, m->contract, &(struct environment){ from_environment, NULL }, err);
-}
-
-static void gather_auth_headers(struct apim *m)
-{
-	const struct contract *c = m->contract;
-	size_t n = 0;
-
-	m->auth_headers = arena_alloc(m->arena, (c->n_apis + 1) * sizeof(*m->auth_headers));
-	for (size_t i = 0; i < c->n_apis; i++) {
-		size_t k = 0;
-
-		while (k < n && strcmp(m->auth_headers[k], c->apis[i].auth_header) != 0)
-			k++;
-		if (k == n)
-			m->auth_headers[n++] = c->apis[i].auth_header;
-	}
 }
 
 static void unmap(void *page)
@@ -221,12 +195,11 @@ static bool prepare(ngx_conf_t *cf, struct apim *m)
 {
 	struct err err;
 
-	if (!load_contract(m, &err)) {
+	if (!revision_root_load(m, &err)) {
 		ngx_conf_log_error(NGX_LOG_EMERG, cf, 0, "%s", err.msg);
 		return false;
 	}
-	gather_auth_headers(m);
-	return map_state(cf, m) && features_configure(cf, m);
+	return map_state(cf, m) && features_configure(cf, m) && follow_configure(cf, m);
 }
 
 static char *init_main(ngx_conf_t *cf, void *conf)
@@ -264,7 +237,7 @@ static ngx_int_t postconfiguration(ngx_conf_t *cf)
 	if (!add_handler(cf, NGX_HTTP_ACCESS_PHASE, request_access) ||
 		!add_handler(cf, NGX_HTTP_LOG_PHASE, log_request))
 		return NGX_ERROR;
-	mcp_init(ngx_http_conf_get_module_main_conf(cf, ngx_http_apim_module));
+	mcp_init();
 	response_init();
 	request_validation_init();
 	size_limit_init();
@@ -286,15 +259,17 @@ static ngx_int_t init_process(ngx_cycle_t *cycle)
 
 	if (!m || !m->contract || ngx_process == NGX_PROCESS_HELPER)
 		return NGX_OK; /* no http {}, or the cache manager */
-	return features_start(m, cycle) ? NGX_OK : NGX_ERROR;
+	return features_start(m, cycle) && follow_start(m) ? NGX_OK : NGX_ERROR;
 }
 
 static void exit_process(ngx_cycle_t *cycle)
 {
 	struct apim *m = apim_of_cycle(cycle);
 
-	if (m && m->core)
-		features_stop(m);
+	if (!m || !m->current)
+		return;
+	follow_stop(m);
+	features_stop(m);
 }
 
 static ngx_http_module_t http = {

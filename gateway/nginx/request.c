@@ -230,8 +230,8 @@ static const struct {
 
 ngx_int_t request_access(ngx_http_request_t *r)
 {
-	struct apim *m = apim_of(r);
 	struct ctx *ctx = ctx_ensure(r);
+	struct apim *m = apim_of(r);
 
 	if (!ctx || !location_of(r)->gateway)
 		return ctx ? NGX_DECLINED : NGX_HTTP_INTERNAL_SERVER_ERROR;

@@ -234,13 +234,13 @@ static bool (*const readers[])(
 	[SCHEME_API_KEY] = read_rules,
 };
 
-bool credentials_read(struct arena *a, struct credentials *to, const struct contract *c,
-	size_t scheme, const char *text, size_t n, struct err *err)
+bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *text, size_t n,
+	struct credential_set *ret, struct err *err)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
 	static const char *const names[] = { "type", "entries" };
 	struct loader l = { .a = a, .tmp = tmp, .err = err };
-	const char *type = scheme_type_name(c->schemes[scheme].type);
+	const char *type = scheme_type_name(scheme);
 	struct credential_set set = { .is_loaded = true };
 	const struct json *root;
 
@@ -252,8 +252,8 @@ bool credentials_read(struct arena *a, struct credentials *to, const struct cont
 		return false;
 	if (!str_eq(json_get_str(root, "type"), type))
 		return err_set(err, ERR_INVALID, "type: expected \"%s\"", type);
-	if (!readers[c->schemes[scheme].type](&l, root, &set))
+	if (!readers[scheme](&l, root, &set))
 		return false;
-	to->sets[scheme] = set;
+	*ret = set;
 	return true;
 }

@@ -74,10 +74,9 @@ struct credentials {
 /* Nothing is loaded yet. */
 struct credentials *credentials_new(struct arena *a, const struct contract *c);
 
-/* The file of contract.schemes[scheme]. On failure its set stays as it is; err names the place,
- * never a value. */
-bool credentials_read(struct arena *a, struct credentials *to, const struct contract *c,
-	size_t scheme, const char *text, size_t n, struct err *err) MUST_CHECK;
+/* The file of a scheme. On failure *ret stays as it is; err names the place, never a value. */
+bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *text, size_t n,
+	struct credential_set *ret, struct err *err) MUST_CHECK;
 
 /* The same for those who want an API key: by any scheme of type apikey, which is *ret_scheme. */
 enum refusal_id api_key_user_check(struct arena *a, const struct contract *c,

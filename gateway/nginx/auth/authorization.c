@@ -4,7 +4,6 @@
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/http/settled.h"
 #include "gateway/nginx/fetch/fetch.h"
-#include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "lib/base/str.h"
@@ -27,17 +26,11 @@ struct inquiry {
 	struct authorization result;
 };
 
-bool authorization_configure(ngx_conf_t *cf, struct apim *m)
+bool authorization_load(struct apim *m, struct err *err UNUSED)
 {
-	const struct contract *c = m->contract;
-
-	if (!c->asks_for_authorization)
-		return true;
-	m->features[FEATURE_AUTHORIZATION] =
-		arena_alloc(m->arena, c->n_apis * sizeof(struct service));
-	for (size_t i = 0; i < c->n_apis; i++)
-		if (c->apis[i].authorization && c->apis[i].authorization->target.tls)
-			return trust_require(cf, m);
+	if (m->contract->asks_for_authorization)
+		m->features[FEATURE_AUTHORIZATION] =
+			arena_alloc(m->arena, m->contract->n_apis * sizeof(struct service));
 	return true;
 }
 

@@ -4,7 +4,7 @@
 
 #include "gateway/nginx/context.h"
 
-bool authorization_configure(ngx_conf_t *cf, struct apim *m);
+bool authorization_load(struct apim *m, struct err *err);
 
 /* WAIT_AUTHORIZATION. */
 bool authorization_poll(struct ctx *ctx, struct wait *w);

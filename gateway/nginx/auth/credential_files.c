@@ -1,164 +1,249 @@
 #include "gateway/nginx/auth/credential_files.h"
 
-#include <sys/stat.h>
-
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/auth/credentials.h"
 #include "lib/base/file.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 enum {
-	LOOK_MS = 1000
+	MAX_LABEL = 128,
+};
+
+struct contents {
+	struct arena *arena; /* NULL: the file has never been valid */
+	const char *label;
+	struct credential_set set; /* of a Security */
+	struct span key;	   /* of backend JWTs, as PEM */
 };
 
 struct watched_file {
+	ngx_queue_t queue;
+	struct arena *arena;
+	size_t n_users;
+	const char *name;
+	const char *path;
+	const char *label_path;
+	bool is_key; /* of backend JWTs; otherwise a Security of that type */
+	enum scheme_type type;
 	struct file_version version;
-	struct arena *arena; /* of the credentials in use; NULL: none */
+	struct file_version label_version;
+	struct contents contents;
+	struct err err; /* of the last failure */
 };
 
-struct watch {
-	struct apim *apim;
+/* Of a revision. */
+struct used_files {
+	struct watched_file **at; /* parallel to contract.schemes, then the key */
+	size_t n;
 	struct credentials *credentials;
 	struct assertions *assertions; /* NULL: backends get no JWT */
-	struct watched_file *files;
-	ngx_event_t timer;
 };
 
-static struct watch *watch_of(const struct apim *m)
+static ngx_queue_t files = { &files, &files }; /* a worker has one thread */
+
+static struct used_files *used_by(const struct apim *m)
 {
 	return m->features[FEATURE_CREDENTIALS];
 }
 
-/* Behind the schemes stands the key that the gateway's own tokens are signed with. */
-static size_t n_files(const struct apim *m)
+static bool key_is_valid(struct span pem, struct err *err)
 {
-	return m->contract->n_schemes + (m->contract->assertion != NULL);
+	static const struct contract none;
+	struct assertions *trial = assertions_new(&none);
+	const bool ok = assertions_take_key(trial, pem.at, pem.n, err);
+
+	assertions_free(trial);
+	return ok;
 }
 
-static const char *path_of(struct arena *a, const struct apim *m, size_t scheme)
-{
-	if (scheme == m->contract->n_schemes)
-		return arena_printf(a, "%.*s/backend-jwt.key", (int)m->credentials_dir.len,
-			m->credentials_dir.data);
-	return arena_printf(a, "%.*s/%s.json", (int)m->credentials_dir.len, m->credentials_dir.data,
-		m->contract->schemes[scheme].security);
-}
-
-static bool read_scheme(struct arena *a, struct credentials *to, const struct apim *m, size_t i)
+/* The label is read first: if both change meanwhile, it does not claim too much. */
+static bool contents_read(struct watched_file *f, struct contents *c)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const char *path = path_of(tmp, m, i);
-	struct err err;
 	size_t n = 0;
-	const char *text = file_read(tmp, path, CREDENTIALS_MAX_BYTES, &n, &err);
+	const char *label = file_read(tmp, f->label_path, MAX_LABEL, &n, &f->err);
+	const char *text = file_read(tmp, f->path, CREDENTIALS_MAX_BYTES, &n, &f->err);
 
-	if (text && credentials_read(a, to, m->contract, i, text, n, &err))
-		return true;
-	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "credentials \"%s\": %s", path, err.msg);
+	if (!text)
+		return false;
+	c->label = label ? arena_dupn(c->arena, label, strcspn(label, "\r\n")) : "";
+	if (!f->is_key)
+		return credential_set_read(c->arena, f->type, text, n, &c->set, &f->err);
+	c->key = (struct span){ arena_dupn(c->arena, text, n), n };
+	return key_is_valid(c->key, &f->err);
+}
+
+static void file_apply(const struct watched_file *f, const struct apim *m)
+{
+	const struct used_files *used = used_by(m);
+	const struct contents *c = &f->contents;
+	struct err err;
+
+	for (size_t i = 0; c->arena && i < used->n; i++) {
+		if (used->at[i] != f)
+			continue;
+		if (!f->is_key) {
+			used->credentials->sets[i] = c->set;
+			core_set_credentials(m->core, used->credentials);
+		} else if (!assertions_take_key(used->assertions, c->key.at, c->key.n, &err)) {
+			abort(); /* contents_read has checked it */
+		}
+	}
+}
+
+static bool file_is_stale(struct watched_file *f)
+{
+	const bool has_new_label = file_has_changed(f->label_path, &f->label_version);
+
+	return file_has_changed(f->path, &f->version) || has_new_label;
+}
+
+static void file_reload(struct apim *root, struct watched_file *f)
+{
+	struct contents fresh = { .arena = arena_new() };
+
+	if (!contents_read(f, &fresh)) {
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "%s \"%s\": %s",
+			f->is_key ? "key of backend JWTs" : "credentials", f->path, f->err.msg);
+		arena_free(fresh.arena);
+		return;
+	}
+	arena_free(f->contents.arena);
+	f->contents = fresh;
+	for (const struct apim *m = root->next; m; m = m->next)
+		file_apply(f, m);
+	root->has_changes = true;
+}
+
+void credential_files_poll(struct apim *root)
+{
+	for (ngx_queue_t *q = files.next; q != &files; q = q->next) {
+		struct watched_file *f = ngx_queue_data(q, struct watched_file, queue);
+
+		if (!file_is_stale(f))
+			continue;
+		file_reload(root, f);
+		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "credentials reloaded");
+	}
+}
+
+static void file_release(void *watched_file)
+{
+	struct watched_file *f = watched_file;
+
+	if (--f->n_users > 0)
+		return;
+	ngx_queue_remove(&f->queue);
+	arena_free(f->contents.arena);
+	arena_free(f->arena);
+}
+
+/* scheme NULL: the key of backend JWTs. */
+static struct watched_file *file_ensure(const struct apim *m, const struct contract_scheme *scheme)
+{
+	const char *name =
+		scheme ? arena_printf(m->arena, "%s.json", scheme->security) : "backend-jwt.key";
+	struct watched_file *f;
+	struct arena *a;
+
+	for (ngx_queue_t *q = files.next; q != &files; q = q->next) {
+		f = ngx_queue_data(q, struct watched_file, queue);
+		if (str_eq(f->name, name) && (!scheme || f->type == scheme->type))
+			return f;
+	}
+	a = arena_new();
+	f = arena_alloc(a, sizeof(*f));
+	*f = (struct watched_file){ .arena = a, .name = arena_dup(a, name), .is_key = !scheme };
+	if (scheme)
+		f->type = scheme->type;
+	f->path = arena_printf(a, "%s/%s", apim_text(m, &m->credentials_dir, ""), name);
+	f->label_path = arena_printf(a, "%s.version", f->path);
+	ngx_queue_insert_tail(&files, &f->queue);
+	(void)file_is_stale(f);
+	file_reload(m->root, f);
+	return f;
+}
+
+static void file_use(const struct apim *m, struct watched_file *f)
+{
+	used_by(m)->at[used_by(m)->n++] = f;
+	f->n_users++;
+	arena_defer(m->arena, file_release, f);
+	file_apply(f, m);
+}
+
+static void assertions_unload(void *assertions)
+{
+	assertions_free(assertions);
+}
+
+bool credential_files_load(struct apim *m, struct err *err UNUSED)
+{
+	const struct contract *c = m->contract;
+	struct used_files *used = arena_alloc(m->arena, sizeof(*used));
+
+	m->features[FEATURE_CREDENTIALS] = used;
+	used->at = arena_alloc(m->arena, (c->n_schemes + 1) * sizeof(struct watched_file *));
+	used->credentials = credentials_new(m->arena, c);
+	for (size_t i = 0; i < c->n_schemes; i++)
+		file_use(m, file_ensure(m, &c->schemes[i]));
+	if (c->assertion) {
+		used->assertions = assertions_new(c);
+		arena_defer(m->arena, assertions_unload, used->assertions);
+		file_use(m, file_ensure(m, NULL));
+	}
+	return true;
+}
+
+void credential_files_replace(struct apim *m UNUSED, struct apim *old)
+{
+	if (used_by(old)->assertions)
+		assertions_retire(used_by(old)->assertions);
+}
+
+static bool file_is_used(const struct watched_file *f, const struct apim *m)
+{
+	for (size_t i = 0; i < used_by(m)->n; i++)
+		if (used_by(m)->at[i] == f)
+			return true;
 	return false;
 }
 
-/* One that is broken changes nothing: the one before is used on. */
-static void read_key(const struct apim *m)
+bool credential_files_check_added(const struct apim *m, struct err *err)
 {
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const char *path = path_of(tmp, m, m->contract->n_schemes);
-	struct err err;
-	size_t n = 0;
-	const char *text = file_read(tmp, path, CREDENTIALS_MAX_BYTES, &n, &err);
+	for (size_t i = 0; i < used_by(m)->n; i++) {
+		const struct watched_file *f = used_by(m)->at[i];
 
-	if (!text || !assertions_take_key(watch_of(m)->assertions, text, n, &err))
-		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "key of backend JWTs \"%s\": %s",
-			path, err.msg);
-}
-
-/* A file that is missing or invalid keeps its last valid credentials. */
-static void scheme_reload(struct watch *w, size_t i)
-{
-	struct arena *a = arena_new();
-
-	if (!read_scheme(a, w->credentials, w->apim, i)) {
-		arena_free(a);
-		return;
+		if (!f->contents.arena && !file_is_used(f, m->root->current))
+			return err_set(err, ERR_UNAVAILABLE, "cannot read the credentials %s: %s",
+				f->name, f->err.msg);
 	}
-	core_set_credentials(w->apim->core, w->credentials);
-	arena_free(w->files[i].arena);
-	w->files[i].arena = a;
-}
-
-/* True: a file has changed. */
-static bool files_reload(struct watch *w, bool is_first)
-{
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const struct apim *m = w->apim;
-	bool has_changed = false;
-
-	for (size_t i = 0; i < n_files(m); i++) {
-		if (!file_has_changed(path_of(tmp, m, i), &w->files[i].version) && !is_first)
-			continue;
-		has_changed = true;
-		if (i < m->contract->n_schemes)
-			scheme_reload(w, i);
-		else
-			read_key(m);
-	}
-	return has_changed;
-}
-
-static void look(ngx_event_t *ev)
-{
-	struct watch *w = ev->data;
-
-	if (ngx_exiting)
-		return;
-	if (files_reload(w, false))
-		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "credentials reloaded");
-	ngx_add_timer(&w->timer, LOOK_MS);
-}
-
-bool credential_files_start(struct apim *m, ngx_cycle_t *cycle)
-{
-	size_t n = n_files(m);
-	struct watch *w;
-
-	if (n == 0)
-		return true;
-	w = ngx_pcalloc(cycle->pool, sizeof(*w));
-	if (!w)
-		return false;
-	w->files = arena_alloc(m->arena, n * sizeof(*w->files));
-	w->credentials = credentials_new(m->arena, m->contract);
-	w->apim = m;
-	m->features[FEATURE_CREDENTIALS] = w;
-	if (m->contract->assertion)
-		w->assertions = assertions_new(m->contract);
-	(void)files_reload(w, true);
-	w->timer = (ngx_event_t){ .handler = look, .data = w, .log = cycle->log, .cancelable = 1 };
-	ngx_add_timer(&w->timer, LOOK_MS);
 	return true;
+}
+
+void credential_files_describe(
+	struct arena *a, const struct apim *m, struct json *labels, struct json *hashes)
+{
+	for (size_t i = 0; i < used_by(m)->n; i++) {
+		const struct watched_file *f = used_by(m)->at[i];
+		const struct span key = f->contents.key;
+
+		if (key.n > 0)
+			json_set_str(a, hashes, f->path,
+				arena_printf(a, "%.16s", sha256_hex(a, key.at, key.n)));
+		else
+			json_set_str(a, labels, f->name, f->contents.label);
+	}
 }
 
 const struct credentials *credential_files_get(const struct apim *m)
 {
-	return watch_of(m) ? watch_of(m)->credentials : NULL;
+	return used_by(m)->credentials;
 }
 
 struct assertions *credential_files_assertions(const struct apim *m)
 {
-	return watch_of(m)->assertions;
-}
-
-void credential_files_stop(struct apim *m)
-{
-	struct watch *w = watch_of(m);
-
-	if (!w)
-		return;
-	if (w->timer.timer_set)
-		ngx_del_timer(&w->timer);
-	core_set_credentials(m->core, NULL);
-	assertions_free(w->assertions);
-	for (size_t i = 0; i < n_files(m); i++)
-		arena_free(w->files[i].arena);
-	m->features[FEATURE_CREDENTIALS] = NULL;
+	return used_by(m)->assertions;
 }

@@ -1,15 +1,28 @@
-/* Credentials are files that may change while the gateway runs: each worker looks once a second
- * whether they are others, and reads them again. A file that cannot be read changes nothing: the
- * worker goes on with what it has. */
+/* The mounted files of credentials. A worker reads each once for all its revisions, so a change
+ * applies whichever revision serves. A file that is missing or invalid keeps its last contents.
+ *
+ * FILE.version is an optional label of FILE for the report. A hash would let readers of the report
+ * test guessed passwords. */
 #ifndef GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
 #define GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
 
 #include "gateway/nginx/context.h"
 
-/* Reads the credentials of all schemes for this worker's core, now and whenever they change. */
-bool credential_files_start(struct apim *m, ngx_cycle_t *cycle);
-void credential_files_stop(struct apim *m);
-const struct credentials *credential_files_get(const struct apim *m); /* NULL: none */
+bool credential_files_load(struct apim *m, struct err *err);
+void credential_files_replace(struct apim *m, struct apim *old);
+
+/* Reads the files that have changed. */
+void credential_files_poll(struct apim *root);
+
+/* Fails if a file that the current revision does not use has never been valid. */
+bool credential_files_check_added(const struct apim *m, struct err *err);
+
+/* Adds the revision's loaded files to two objects: the labels of Securities by name, and the hash
+ * of the key by path. */
+void credential_files_describe(
+	struct arena *a, const struct apim *m, struct json *labels, struct json *hashes);
+
+const struct credentials *credential_files_get(const struct apim *m);
 struct assertions *credential_files_assertions(const struct apim *m); /* if the contract has them */
 
 #endif

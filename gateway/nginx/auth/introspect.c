@@ -5,7 +5,6 @@
 #include "gateway/core/auth/soap.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/fetch/fetch.h"
-#include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/send.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -111,13 +110,13 @@ static const char *headers(
 		s->is_soap ? soap : form);
 }
 
-static struct question *find(const struct core_question *asked)
+static struct question *find(const struct apim *m, const struct core_question *asked)
 {
 	for (ngx_queue_t *i = ngx_queue_head(&questions); i != ngx_queue_sentinel(&questions);
 		i = ngx_queue_next(i)) {
 		struct question *q = ngx_queue_data(i, struct question, queue);
 
-		if (question_eq(&q->asked, asked))
+		if (q->apim == m && question_eq(&q->asked, asked))
 			return q;
 	}
 	return NULL;
@@ -183,7 +182,7 @@ ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w)
 {
 	const struct core_question *asked = &w->introspection.question;
 	struct apim *m = apim_of(ctx->request);
-	struct question *q = find(asked);
+	struct question *q = find(m, asked);
 
 	if (!q && !can_ask(m, asked))
 		return request_fail(ctx, REFUSAL_KEY_MANAGER_FAILED);
@@ -196,22 +195,24 @@ ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w)
 	return NGX_AGAIN;
 }
 
-bool introspect_configure(ngx_conf_t *cf, struct apim *m)
+/* A question outlives the requests that have given up on it. */
+static void questions_cancel(void *apim)
 {
-	for (size_t i = 0; i < m->contract->n_schemes; i++)
-		if (m->contract->schemes[i].key_manager.tls)
-			return trust_require(cf, m);
-	return true;
-}
+	for (ngx_queue_t *i = questions.next, *next; i != &questions; i = next) {
+		struct question *q = ngx_queue_data(i, struct question, queue);
 
-void introspect_stop(struct apim *m UNUSED)
-{
-	while (!ngx_queue_empty(&questions)) {
-		struct question *q =
-			ngx_queue_data(ngx_queue_head(&questions), struct question, queue);
-
+		next = i->next;
+		if (q->apim != apim)
+			continue;
 		fetch_cancel(q->call);
 		ngx_queue_remove(&q->queue);
+		n_questions--;
 		question_release(q);
 	}
+}
+
+bool introspect_load(struct apim *m, struct err *err UNUSED)
+{
+	arena_defer(m->arena, questions_cancel, m);
+	return true;
 }

@@ -9,7 +9,6 @@
 bool introspect_poll(struct ctx *ctx, struct wait *w);
 ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w);
 
-bool introspect_configure(ngx_conf_t *cf, struct apim *m);
-void introspect_stop(struct apim *m);
+bool introspect_load(struct apim *m, struct err *err);
 
 #endif

@@ -24,7 +24,8 @@ struct fetcher {
 	ngx_event_t timer;   /* of the next one */
 	ngx_msec_t started;  /* the last one */
 	ngx_msec_t retry_ms;
-	ngx_uint_t n_done;   /* fetches */
+	ngx_uint_t n_done; /* fetches */
+	bool has_keys;
 	ngx_queue_t waiting; /* requests with an unknown kid */
 	char error[600];     /* of the last fetch, with the URL; empty: none */
 };
@@ -75,6 +76,7 @@ static void refresh_end(struct fetcher *f, const char *why)
 	} else {
 		f->retry_ms = FIRST_RETRY_MS;
 		f->error[0] = '\0';
+		f->has_keys = true;
 		plan(f, REFRESH_MS);
 	}
 	request_resume_all(&f->waiting);
@@ -162,6 +164,7 @@ static void take_first_keys(struct fetcher *f)
 
 	if (!str_eq(issuer_of(f)->issuer, fetchers_of(m)->first_issuer))
 		return;
+	f->has_keys = true;
 	if (!core_take_keys(m->core, f->issuer, fetchers_of(m)->first_keys,
 		    strlen(fetchers_of(m)->first_keys), &err) &&
 		err.code != ERR_NONE)
@@ -170,45 +173,16 @@ static void take_first_keys(struct fetcher *f)
 
 static void on_timer(ngx_event_t *ev)
 {
-	if (!ngx_exiting || !ev->cancelable)
-		refresh_start(ev->data);
+	struct fetcher *f = ev->data;
+
+	/* A timer that cannot be cancelled has a request waiting for it. */
+	if (!ev->cancelable || (!ngx_exiting && f->apim->retired_bytes == 0))
+		refresh_start(f);
 }
 
 /* ---- for the rest of the module ---- */
 
-static size_t number_of_urls(const struct apim *m)
-{
-	size_t n = 0;
-
-	for (size_t i = 0; i < m->contract->n_issuers; i++)
-		n += m->contract->issuers[i].jwks_url != NULL;
-	return n;
-}
-
-/* Discovery may lead from http to https. */
-static bool any_url_has_tls(const struct apim *m)
-{
-	for (size_t i = 0; i < m->contract->n_issuers; i++)
-		if (m->contract->issuers[i].uses_discovery ||
-			span_starts_nocase(span_of(m->contract->issuers[i].jwks_url), "https:"))
-			return true;
-	return false;
-}
-
-static bool make_trust(struct fetcher *f, ngx_cycle_t *cycle)
-{
-	const struct contract_issuer *s = issuer_of(f);
-
-	if (!s->jwks_ca)
-		return true;
-	f->trust = trust_store_new(s->jwks_ca);
-	if (!f->trust)
-		ngx_log_error(NGX_LOG_EMERG, cycle->log, 0,
-			"jwksCa of issuer \"%s\" contains no valid PEM certificate", s->issuer);
-	return f->trust != NULL;
-}
-
-bool jwks_configure(ngx_conf_t *cf, struct apim *m)
+bool jwks_configure(ngx_conf_t *cf UNUSED, struct apim *m)
 {
 	struct fetchers *all = arena_alloc(m->arena, sizeof(*all));
 	const char *issuer = getenv("PORTAL_ISSUER");
@@ -218,10 +192,9 @@ bool jwks_configure(ngx_conf_t *cf, struct apim *m)
 		all->first_issuer = arena_dup(m->arena, issuer);
 		all->first_keys = arena_dup(m->arena, keys);
 	}
-	all->at = arena_alloc(m->arena, (number_of_urls(m) + 1) * sizeof(*all->at));
 	all->proxy = https_proxy_parse(m->arena, getenv("https_proxy"), getenv("no_proxy"));
 	m->features[FEATURE_JWKS] = all;
-	return !any_url_has_tls(m) || trust_require(cf, m);
+	return true;
 }
 
 /* A contract whose operations accept nothing but API keys names no issuer. */
@@ -234,44 +207,134 @@ static void trust_portal(struct apim *m)
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "PORTAL_KEYS: %s", err.msg);
 }
 
-bool jwks_start(struct apim *m, ngx_cycle_t *cycle)
+/* The current revision's fetcher of the same keys, or NULL. */
+static const struct fetcher *fetcher_find_current(const struct fetcher *f)
 {
-	struct fetchers *all = fetchers_of(m);
+	const struct apim *current = f->apim->root->current;
+	const struct contract_issuer *x = issuer_of(f);
 
+	for (size_t i = 0; current && i < fetchers_of(current)->n; i++) {
+		const struct contract_issuer *y = issuer_of(&fetchers_of(current)->at[i]);
+
+		if (str_eq(x->issuer, y->issuer) && str_eq(x->jwks_url, y->jwks_url) &&
+			x->uses_discovery == y->uses_discovery && str_eq(x->jwks_ca, y->jwks_ca))
+			return &fetchers_of(current)->at[i];
+	}
+	return NULL;
+}
+
+/* The schedule carries over, so that frequent edits cannot keep a retired key alive. */
+static void fetcher_inherit(struct fetcher *f, const struct fetcher *old)
+{
+	const ngx_msec_int_t left_ms = (ngx_msec_int_t)(old->timer.timer.key - ngx_current_msec);
+
+	core_share_keys(f->apim->core, f->issuer, old->apim->core, old->issuer);
+	f->has_keys = old->has_keys;
+	f->started = old->started;
+	f->retry_ms = old->retry_ms;
+	f->n_done = old->n_done;
+	memcpy(f->error, old->error, sizeof(f->error));
+	if (old->call || !old->timer.timer_set || left_ms <= 0)
+		refresh_start(f);
+	else
+		plan(f, (ngx_msec_t)left_ms);
+}
+
+static void fetcher_unload(void *fetcher)
+{
+	struct fetcher *f = fetcher;
+
+	if (f->timer.timer_set)
+		ngx_del_timer(&f->timer);
+	fetch_cancel(f->call);
+	arena_free(f->arena);
+	X509_STORE_free(f->trust);
+}
+
+static bool fetcher_load(struct fetcher *f, struct err *err)
+{
+	const struct contract_issuer *s = issuer_of(f);
+	const struct fetcher *old = fetcher_find_current(f);
+
+	f->trust = s->jwks_ca ? trust_store_new(s->jwks_ca) : NULL;
+	if (s->jwks_ca && !f->trust)
+		return err_set(err, ERR_INVALID,
+			"jwksCa of issuer \"%s\" contains no valid PEM certificate", s->issuer);
+	f->timer = (ngx_event_t){ .handler = on_timer, .data = f, .log = ngx_cycle->log };
+	ngx_queue_init(&f->waiting);
+	f->arena = arena_new();
+	arena_defer(f->apim->arena, fetcher_unload, f);
+	if (old) {
+		fetcher_inherit(f, old);
+		return true;
+	}
+	take_first_keys(f);
+	refresh_start(f);
+	return true;
+}
+
+bool jwks_load(struct apim *m, struct err *err)
+{
+	struct fetchers *all = arena_alloc(m->arena, sizeof(*all));
+
+	*all = *fetchers_of(m->root);
+	all->at = arena_alloc(m->arena, m->contract->n_issuers * sizeof(*all->at));
+	m->features[FEATURE_JWKS] = all;
 	trust_portal(m);
 	for (size_t i = 0; i < m->contract->n_issuers; i++) {
-		struct fetcher *f = &all->at[all->n];
-
 		if (!m->contract->issuers[i].jwks_url)
 			continue;
-		*f = (struct fetcher){ .apim = m, .issuer = i, .retry_ms = FIRST_RETRY_MS };
-		if (!make_trust(f, cycle))
+		all->at[all->n] =
+			(struct fetcher){ .apim = m, .issuer = i, .retry_ms = FIRST_RETRY_MS };
+		if (!fetcher_load(&all->at[all->n++], err))
 			return false;
-		f->timer = (ngx_event_t){
-			.handler = on_timer, .data = f, .log = cycle->log, .cancelable = 1
-		};
-		ngx_queue_init(&f->waiting);
-		f->arena = arena_new();
-		all->n++;
-		take_first_keys(f);
-		refresh_start(f);
 	}
 	return true;
 }
 
-void jwks_stop(struct apim *m)
+/* While a candidate waited, the current revision may have fetched newer keys. */
+void jwks_replace(struct apim *m, struct apim *old UNUSED)
 {
 	for (size_t i = 0; i < fetchers_of(m)->n; i++) {
 		struct fetcher *f = &fetchers_of(m)->at[i];
+		const struct fetcher *current = fetcher_find_current(f);
 
-		if (f->timer.timer_set)
-			ngx_del_timer(&f->timer);
-		fetch_cancel(f->call);
-		f->call = NULL;
-		arena_free(f->arena);
-		X509_STORE_free(f->trust);
-		f->trust = NULL;
+		if (current && current->has_keys)
+			fetcher_inherit(f, current);
 	}
+}
+
+static bool fetcher_fail(const struct fetcher *f, struct err *err)
+{
+	return err_set(err, ERR_UNAVAILABLE,
+		"cannot fetch the keys of the new issuer \"%.150s\": %s", issuer_of(f)->issuer,
+		f->error);
+}
+
+bool jwks_check_added(const struct apim *m, struct err *err)
+{
+	for (size_t i = 0; i < fetchers_of(m)->n; i++) {
+		const struct fetcher *f = &fetchers_of(m)->at[i];
+
+		if (!f->has_keys && !fetcher_find_current(f))
+			return fetcher_fail(f, err);
+	}
+	return true;
+}
+
+bool jwks_check_listed(const struct apim *m, const char *issuers, struct err *err)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	const char *lines = arena_printf(tmp, "\n%s\n", issuers);
+
+	for (size_t i = 0; i < fetchers_of(m)->n; i++) {
+		const struct fetcher *f = &fetchers_of(m)->at[i];
+
+		if (!f->has_keys &&
+			strstr(lines, arena_printf(tmp, "\n%s\n", issuer_of(f)->issuer)))
+			return fetcher_fail(f, err);
+	}
+	return true;
 }
 
 static struct fetcher *fetcher_of(const struct ctx *ctx, const struct wait *w)

@@ -8,8 +8,15 @@
 #include "gateway/nginx/context.h"
 
 bool jwks_configure(ngx_conf_t *cf, struct apim *m);
-bool jwks_start(struct apim *m, ngx_cycle_t *cycle);
-void jwks_stop(struct apim *m);
+
+/* An issuer that the current revision has, too, keeps its keys and its schedule. */
+bool jwks_load(struct apim *m, struct err *err);
+void jwks_replace(struct apim *m, struct apim *old);
+
+/* These fail if an issuer has no keys: one that the current revision lacks, or one that is a line
+ * of the text. */
+bool jwks_check_added(const struct apim *m, struct err *err);
+bool jwks_check_listed(const struct apim *m, const char *issuers, struct err *err);
 
 /* WAIT_ISSUER_KEYS. A poll starts a fetch, once a second at most. */
 bool jwks_poll(struct ctx *ctx, struct wait *w);

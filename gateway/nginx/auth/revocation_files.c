@@ -5,7 +5,9 @@
 #include "gateway/core/auth/revoked.h"
 #include "gateway/nginx/auth/revocation_poll.h"
 #include "lib/base/file.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 enum {
 	LOOK_MS = 1000,
@@ -15,6 +17,8 @@ enum {
 struct list {
 	const char *path;    /* NULL: not configured */
 	struct arena *arena; /* of the list in use; NULL: none yet */
+	const struct revoked *revoked;
+	const char *hash;
 	struct file_version seen;
 };
 
@@ -31,10 +35,22 @@ static struct revocations *revocations_of(const struct apim *m)
 	return m->features[FEATURE_REVOCATION_FILES];
 }
 
+void revocation_files_apply(const struct apim *m)
+{
+	core_set_revoked(m->core, revocations_of(m)->user.revoked);
+	core_set_live(m->core, revocations_of(m)->live.revoked);
+}
+
+void revocation_files_describe(struct arena *a, const struct apim *m, struct json *hashes)
+{
+	const struct list *l = &revocations_of(m)->user;
+
+	if (l->hash)
+		json_set_str(a, hashes, l->path, l->hash);
+}
+
 static void list_reload(const struct revocations *v, struct list *l)
 {
-	struct core *core = v->apim->core;
-	const struct revoked *r;
 	struct arena *a;
 	const char *text;
 	struct err err;
@@ -50,12 +66,14 @@ static void list_reload(const struct revocations *v, struct list *l)
 		arena_free(a);
 		return;
 	}
-	if (l == &v->live)
-		core_set_live(core, r = revoked_read_live(a, text, n, v->apim->contract->object));
-	else
-		core_set_revoked(core, r = revoked_read(a, text, n));
+	l->hash = arena_printf(a, "%.16s", sha256_hex(a, text, n));
+	l->revoked = l == &v->live ? revoked_read_live(a, text, n, v->apim->contract->object)
+				   : revoked_read(a, text, n);
+	for (const struct apim *m = v->apim->next; m; m = m->next)
+		revocation_files_apply(m);
+	v->apim->has_changes = true;
 	ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "%uz revoked tokens and keys in \"%s\"",
-		revoked_count(r), l->path);
+		revoked_count(l->revoked), l->path);
 	arena_free(l->arena);
 	l->arena = a;
 }
@@ -76,19 +94,11 @@ static void on_timer(ngx_event_t *ev)
 		look(ev->data);
 }
 
-static bool takes_tokens(const struct contract *c)
-{
-	return c->n_issuers > 0 || c->n_schemes > 0;
-}
-
 bool revocation_files_start(struct apim *m, ngx_cycle_t *cycle)
 {
 	const ngx_str_t *file = &m->revoked_file;
-	struct revocations *v;
+	struct revocations *v = ngx_pcalloc(cycle->pool, sizeof(*v));
 
-	if ((file->len == 0 || !takes_tokens(m->contract)) && !revocation_poll_file(m))
-		return true;
-	v = ngx_pcalloc(cycle->pool, sizeof(*v));
 	if (!v)
 		return false;
 	v->apim = m;
@@ -104,7 +114,7 @@ bool revocation_files_start(struct apim *m, ngx_cycle_t *cycle)
 
 bool revocation_files_are_read(const struct apim *m)
 {
-	return !revocations_of(m) || revocations_of(m)->is_known;
+	return revocations_of(m)->is_known;
 }
 
 void revocation_files_stop(struct apim *m)
@@ -115,8 +125,6 @@ void revocation_files_stop(struct apim *m)
 		return;
 	if (v->timer.timer_set)
 		ngx_del_timer(&v->timer);
-	core_set_revoked(m->core, NULL);
-	core_set_live(m->core, NULL);
 	arena_free(v->user.arena);
 	arena_free(v->live.arena);
 	m->features[FEATURE_REVOCATION_FILES] = NULL;

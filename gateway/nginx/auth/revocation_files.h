@@ -9,6 +9,10 @@
 
 bool revocation_files_start(struct apim *m, ngx_cycle_t *cycle);
 void revocation_files_stop(struct apim *m);
+void revocation_files_apply(const struct apim *m); /* to a new revision */
+
+/* Adds the hash of the user's list to an object, by its path. */
+void revocation_files_describe(struct arena *a, const struct apim *m, struct json *hashes);
 bool revocation_files_are_read(
 	const struct apim *m); /* this worker read the portal's list, if any */
 

@@ -90,8 +90,6 @@ static bool response_is_compressible(const ngx_http_request_t *r, const struct c
 
 ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx)
 {
-	if (!apim_of(r)->contract->compresses)
-		return NGX_OK;
 	if (!response_is_compressible(r, ctx)) {
 		compat_gzip_skip(r);
 		return NGX_OK;

@@ -56,22 +56,18 @@ bool hook_configure(ngx_conf_t *cf, struct apim *m)
 	return h != NULL;
 }
 
-bool hook_start(struct apim *m, ngx_cycle_t *cycle)
+static void hook_unload(void *hooks)
 {
-	struct err err;
-
-	if (m->contract->scripts.n == 0)
-		return true;
-	m->features[FEATURE_HOOKS] = compile(&m->contract->scripts, &err);
-	if (!hooks_of(m))
-		ngx_log_error(NGX_LOG_EMERG, cycle->log, 0, "%s", err.msg);
-	return hooks_of(m) != NULL;
+	hooks_free(hooks);
 }
 
-void hook_stop(struct apim *m)
+bool hook_load(struct apim *m, struct err *err)
 {
-	hooks_free(hooks_of(m));
-	m->features[FEATURE_HOOKS] = NULL;
+	if (m->contract->scripts.n == 0)
+		return true;
+	m->features[FEATURE_HOOKS] = compile(&m->contract->scripts, err);
+	arena_defer(m->arena, hook_unload, hooks_of(m));
+	return hooks_of(m) != NULL;
 }
 
 /* ---- running ---- */

@@ -17,9 +17,7 @@
 /* Whether all scripts compile: for `nginx -t`. */
 bool hook_configure(ngx_conf_t *cf, struct apim *m);
 
-/* For this worker; nothing without scripts. */
-bool hook_start(struct apim *m, ngx_cycle_t *cycle);
-void hook_stop(struct apim *m);
+bool hook_load(struct apim *m, struct err *err);
 
 /* A step of request.c. */
 ngx_int_t hook_request(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);

@@ -189,10 +189,8 @@ static ngx_int_t mcp_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	return rc;
 }
 
-void mcp_init(const struct apim *m)
+void mcp_init(void)
 {
-	if (!m->contract || !m->contract->serves_mcp)
-		return;
 	next_header = ngx_http_top_header_filter;
 	ngx_http_top_header_filter = mcp_header_filter;
 	next_body = ngx_http_top_body_filter;

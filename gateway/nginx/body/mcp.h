@@ -6,7 +6,7 @@
 #include "gateway/nginx/context.h"
 
 /* Before response_init, so that these filters see what a REST client would get. */
-void mcp_init(const struct apim *m);
+void mcp_init(void);
 
 /* After each decision with an exchange. Carries out VERDICT_TOOL_CALL. False: memory is short. */
 bool mcp_verdict_apply(ngx_http_request_t *r, struct ctx *ctx);

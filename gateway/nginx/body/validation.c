@@ -13,6 +13,7 @@ enum {
 /* The thread touches nothing but this. It has a copy of the body: the request may end meanwhile. */
 static struct {
 	struct arena *arena; /* NULL: the thread is idle */
+	struct apim *apim;   /* held for its schemas */
 	struct body_check check;
 	struct span body;
 	struct body_result result;
@@ -35,9 +36,8 @@ bool validation_configure(ngx_conf_t *cf, struct apim *m)
 {
 	static ngx_str_t name = ngx_string("validation");
 
-	if (m->contract->n_schemas > 0)
-		m->features[FEATURE_VALIDATION] = ngx_thread_pool_add(cf, &name);
-	return m->features[FEATURE_VALIDATION] || m->contract->n_schemas == 0;
+	m->features[FEATURE_VALIDATION] = ngx_thread_pool_add(cf, &name);
+	return feature_is_on(m, FEATURE_VALIDATION);
 }
 
 static void validation_dequeue(void *validation)
@@ -82,6 +82,7 @@ static void job_on_done(ngx_event_t *ev UNUSED)
 	}
 	arena_free(job.arena);
 	job.arena = NULL;
+	job.apim->n_holds--;
 	if (busy.timer_set)
 		ngx_del_timer(&busy);
 	if (v)
@@ -115,13 +116,14 @@ static void job_start(void)
 	least->validation_turn = ++turns;
 	started_ms = ngx_current_msec;
 	job.arena = arena_new();
+	job.apim = served->ctx->apim;
+	job.apim->n_holds++;
 	job.check = served->check;
 	job.check.type = span_copy(job.arena, served->check.type);
 	job.body = span_copy(job.arena, served->body);
 	busy.log = ngx_cycle->log;
 	ngx_add_timer(&busy, MAX_JOB_MS);
-	if (ngx_thread_task_post(
-		    apim_of(served->ctx->request)->features[FEATURE_VALIDATION], &task) != NGX_OK)
+	if (ngx_thread_task_post(job.apim->features[FEATURE_VALIDATION], &task) != NGX_OK)
 		abort(); /* its queue has room for one task */
 }
 

@@ -40,7 +40,7 @@ bool client_has_bad_certificate(const ngx_http_request_t *r)
 struct span client_address(ngx_http_request_t *r, struct arena *a)
 {
 	const struct span peer = span_of_ngx(&r->connection->addr_text);
-	const ngx_uint_t proxies = apim_of(r)->proxies;
+	const ngx_uint_t proxies = apim_root_of(r)->proxies;
 
 	return proxies == 0
 		       ? peer

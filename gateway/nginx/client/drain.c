@@ -74,7 +74,7 @@ void drain_prepare(ngx_http_request_t *r)
 			return;
 		l = cleanup->data;
 		*l = (struct sparing){
-			.connection = c, .apim = apim_of(r), .is_http2 = r->stream != NULL
+			.connection = c, .apim = apim_root_of(r), .is_http2 = r->stream != NULL
 		};
 		l->event.handler = after_request;
 		l->event.data = l;

@@ -108,6 +108,17 @@ void fetch_stop(struct apim *m)
 	servers_trim(m, 0);
 }
 
+static void fetch_unload(void *apim)
+{
+	fetch_stop(apim);
+}
+
+bool fetch_load(struct apim *m, struct err *err UNUSED)
+{
+	arena_defer(m->arena, fetch_unload, m);
+	return true;
+}
+
 /* ---- the end of a call ---- */
 
 static void fetch_disconnect(struct fetch *f)

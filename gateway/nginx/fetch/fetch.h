@@ -33,6 +33,9 @@ struct fetch_request {
 struct fetch *fetch_start(struct apim *m, const struct fetch_request *request);
 void fetch_cancel(struct fetch *f); /* accepts NULL */
 
+/* A revision has its own connections, since it may trust other certificates. */
+bool fetch_load(struct apim *m, struct err *err);
+
 /* After all calls have ended. */
 void fetch_stop(struct apim *m);
 

@@ -1,18 +1,21 @@
 #include "gateway/nginx/fetch/trust.h"
 
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/credentials.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/fetch/lookup.h"
+#include "lib/base/str.h"
 
 struct trust {
 	X509_STORE *store;
 	ngx_ssl_t tls; /* for the gateway's own connections */
+	size_t n_users;
 };
 
 X509_STORE *trust_default_store(const struct apim *m)
 {
-	const struct trust *t = m->features[FEATURE_TRUST];
+	const struct trust *t = (m->current ? m->current : m)->features[FEATURE_TRUST];
 
 	return t ? t->store : NULL;
 }
@@ -77,47 +80,102 @@ bool trust_is_by_key(X509 *certificate, const char *host, EVP_PKEY *const *keys,
 	return is_trusted;
 }
 
-static void free_trust(void *store)
+static void trust_release(void *trust)
 {
-	X509_STORE_free(store);
+	struct trust *t = trust;
+
+	if (--t->n_users > 0)
+		return;
+	X509_STORE_free(t->store);
+	if (t->tls.ctx)
+		ngx_ssl_cleanup_ctx(&t->tls);
+	free(t);
 }
 
-static bool make_tls(ngx_conf_t *cf, ngx_ssl_t *tls)
+static void trust_use(struct apim *m, struct trust *t)
 {
-	ngx_pool_cleanup_t *cleanup = ngx_pool_cleanup_add(cf->pool, 0);
+	t->n_users++;
+	m->features[FEATURE_TRUST] = t;
+	arena_defer(m->arena, trust_release, t);
+}
 
-	tls->log = cf->log;
-	if (!cleanup || ngx_ssl_create(tls, NGX_SSL_TLSv1_2 | NGX_SSL_TLSv1_3, NULL) != NGX_OK)
-		return false;
-	cleanup->handler = ngx_ssl_cleanup_ctx;
-	cleanup->data = tls;
+static bool trust_make(struct apim *m, ngx_log_t *log, struct err *err)
+{
+	const ngx_str_t *files = m->trust_files->elts;
+	struct trust *t = calloc(1, sizeof(*t));
+
+	if (!t)
+		abort();
+	trust_use(m, t);
+	t->store = X509_STORE_new();
+	t->tls.log = log;
+	if (!t->store || ngx_ssl_create(&t->tls, NGX_SSL_TLSv1_2 | NGX_SSL_TLSv1_3, NULL) != NGX_OK)
+		return err_set(err, ERR_UNAVAILABLE, "cannot initialize TLS");
+	for (ngx_uint_t i = 0; i < m->trust_files->nelts; i++)
+		if (X509_STORE_load_file(t->store, (const char *)files[i].data) != 1) {
+			ERR_clear_error();
+			return err_set(err, ERR_INVALID,
+				"apim_trust \"%s\": contains no valid PEM certificate",
+				(const char *)files[i].data);
+		}
+	for (size_t i = 0; i < m->contract->trust.n; i++)
+		if (!store_add(t->store, m->contract->trust.at[i]))
+			return err_set(
+				err, ERR_INVALID, "trust[%zu]: expected PEM certificates", i);
 	return true;
+}
+
+static bool contract_uses_tls(const struct contract *c)
+{
+	bool uses_tls = false;
+
+	for (size_t i = 0; i < c->n_targets; i++)
+		uses_tls |= c->targets[i].tls;
+	for (size_t i = 0; i < c->n_schemes; i++)
+		uses_tls |= c->schemes[i].key_manager.tls;
+	for (size_t i = 0; i < c->n_apis; i++)
+		uses_tls |= c->apis[i].authorization && c->apis[i].authorization->target.tls;
+	/* Discovery may lead from http to https. */
+	for (size_t i = 0; i < c->n_issuers; i++)
+		uses_tls |= c->issuers[i].uses_discovery ||
+			    span_starts_nocase(span_of(c->issuers[i].jwks_url), "https:");
+	return uses_tls;
 }
 
 bool trust_require(ngx_conf_t *cf, struct apim *m)
 {
-	const ngx_str_t *files = m->trust_files->elts;
-	struct trust *t;
+	struct err err;
 
-	if (feature_is_on(m, FEATURE_TRUST))
+	if (feature_is_on(m, FEATURE_TRUST) || trust_make(m, cf->log, &err))
 		return true;
-	t = m->features[FEATURE_TRUST] = arena_alloc(m->arena, sizeof(*t));
-	t->store = X509_STORE_new();
-	arena_defer(m->arena, free_trust, t->store);
-	if (!t->store || !make_tls(cf, &t->tls))
-		return false;
-	for (ngx_uint_t i = 0; i < m->trust_files->nelts; i++)
-		if (X509_STORE_load_file(trust_default_store(m), (const char *)files[i].data) !=
-			1) {
-			ngx_conf_log_error(NGX_LOG_EMERG, cf, 0,
-				"apim_trust \"%V\": contains no valid PEM certificate", &files[i]);
-			ERR_clear_error();
+	ngx_conf_log_error(NGX_LOG_EMERG, cf, 0, "%s", err.msg);
+	return false;
+}
+
+bool trust_configure(ngx_conf_t *cf, struct apim *m)
+{
+	return !contract_uses_tls(m->contract) || trust_require(cf, m);
+}
+
+static bool words_eq(const struct contract_words *x, const struct contract_words *y)
+{
+	for (size_t i = 0; x->n == y->n && i < x->n; i++)
+		if (!str_eq(x->at[i], y->at[i]))
 			return false;
+	return x->n == y->n;
+}
+
+bool trust_load(struct apim *m, struct err *err)
+{
+	if (!contract_uses_tls(m->contract) && !feature_is_on(m->root, FEATURE_TRUST))
+		return true;
+	for (const struct apim *other = m->root; other; other = other->next)
+		if (feature_is_on(other, FEATURE_TRUST) &&
+			words_eq(&other->contract->trust, &m->contract->trust)) {
+			trust_use(m, other->features[FEATURE_TRUST]);
+			return true;
 		}
-	for (size_t i = 0; i < m->contract->trust.n; i++)
-		if (!store_add(trust_default_store(m), m->contract->trust.at[i]))
-			return false;
-	return true;
+	return trust_make(m, ngx_cycle->log, err);
 }
 
 /* NULL: the key manager's credentials are not loaded yet. */

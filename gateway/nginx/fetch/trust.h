@@ -4,10 +4,14 @@
 
 #include "gateway/nginx/apim.h"
 
-/* For the configuration of each feature that uses TLS. The first call loads the certificates. */
+/* These load the certificates if the contract names a server with TLS. Revisions share them. */
+bool trust_configure(ngx_conf_t *cf, struct apim *m);
+bool trust_load(struct apim *m, struct err *err);
+
+/* For the configuration of a feature that uses TLS whatever the contract has. */
 bool trust_require(ngx_conf_t *cf, struct apim *m);
 
-/* NULL without trust_require. */
+/* NULL if they are not loaded. For the root, the store is that of the current revision. */
 X509_STORE *trust_default_store(const struct apim *m);
 ngx_ssl_t *trust_client_context(const struct apim *m);
 

@@ -11,6 +11,7 @@
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/trace.h"
 #include "lib/base/hash.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 
 enum {
@@ -154,15 +155,16 @@ static void endpoint_start(struct arena *a, struct endpoint *e, const struct con
 	}
 }
 
-bool upstream_configure(ngx_conf_t *cf, struct apim *m)
+static void backend_unload(void *backend)
 {
-	for (size_t i = 0; i < m->contract->n_targets; i++)
-		if (m->contract->targets[i].tls)
-			return trust_require(cf, m);
-	return true;
+	struct backend *b = backend;
+
+	lookup_cancel(&b->lookup);
+	b->n_addresses = 0;
+	backend_prune(b);
 }
 
-bool upstream_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
+bool upstream_load(struct apim *m, struct err *err UNUSED)
 {
 	const struct contract *c = m->contract;
 
@@ -185,17 +187,63 @@ bool upstream_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
 		ngx_queue_init(&b->waiting);
 		idle_init(&b->idle, IDLE_MS);
 		idle_init(&b->idle_grpc, IDLE_MS);
+		arena_defer(m->arena, backend_unload, b);
 	}
 	return true;
 }
 
-void upstream_stop(struct apim *m)
+static struct span endpoint_key(struct arena *a, const struct contract_endpoint *e)
 {
-	for (size_t i = 0; i < m->contract->n_targets; i++) {
-		lookup_cancel(&upstreams_of(m)->backends[i].lookup);
-		upstreams_of(m)->backends[i].n_addresses = 0;
-		backend_prune(&upstreams_of(m)->backends[i]);
+	const char *key = span_of(e->name).at;
+
+	for (size_t i = 0; i < e->n_urls; i++)
+		key = arena_printf(a, "%s\n%s", key, e->urls[i]);
+	return span_of(key);
+}
+
+static void endpoints_inherit(const struct apim *m, const struct apim *old)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	struct map known = { 0 };
+
+	for (size_t i = 0; i < old->contract->n_endpoints; i++)
+		map_set(tmp, &known, endpoint_key(tmp, &old->contract->endpoints[i]),
+			&upstreams_of(old)->endpoints[i]);
+	for (size_t i = 0; i < m->contract->n_endpoints; i++) {
+		const struct endpoint *from =
+			map_get(&known, endpoint_key(tmp, &m->contract->endpoints[i]));
+		struct health *to = upstreams_of(m)->endpoints[i].health;
+
+		for (size_t k = 0; from && k < PROTOCOLS; k++) {
+			balance_inherit(&to[k].balance, &from->health[k].balance);
+			if (to[k].breaker && from->health[k].breaker)
+				breaker_inherit(to[k].breaker, from->health[k].breaker);
+		}
 	}
+}
+
+void upstream_replace(struct apim *m, struct apim *old)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	struct map known = { 0 };
+
+	for (size_t i = 0; i < old->contract->n_targets; i++)
+		map_set(tmp, &known, span_of(old->contract->targets[i].url),
+			&upstreams_of(old)->backends[i]);
+	for (size_t i = 0; i < m->contract->n_targets; i++) {
+		struct backend *from = map_get(&known, span_of(m->contract->targets[i].url));
+		struct backend *to = &upstreams_of(m)->backends[i];
+
+		if (!from)
+			continue;
+		ngx_memcpy(to->addresses, from->addresses, sizeof(to->addresses));
+		to->n_addresses = from->n_addresses;
+		to->has_failed = from->has_failed;
+		to->turn = from->turn;
+		idle_prune(&from->idle, NULL, 0);
+		idle_prune(&from->idle_grpc, NULL, 0);
+	}
+	endpoints_inherit(m, old);
 }
 
 /* ---- a request's target ---- */

@@ -17,9 +17,10 @@
 #include "gateway/nginx/telemetry/metrics.h"
 
 char *upstream_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf); /* apim_balancer */
-bool upstream_configure(ngx_conf_t *cf, struct apim *m);
-bool upstream_start(struct apim *m, ngx_cycle_t *cycle);
-void upstream_stop(struct apim *m);
+bool upstream_load(struct apim *m, struct err *err);
+
+/* Addresses, failures and breakers carry over. Connections do not: the trust may have changed. */
+void upstream_replace(struct apim *m, struct apim *old);
 
 /* A step of request.c: sets ctx->target as soon as one has an address. */
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);

@@ -8,13 +8,13 @@
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
 #include "gateway/nginx/send.h"
+#include "gateway/nginx/telemetry/series.h"
 #include "gateway/nginx/telemetry/text.h"
 #include "gateway/nginx/telemetry/usage.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 
 enum {
-	CLASSES = 5, /* 1xx … 5xx */
 	BUCKETS = 12,
 };
 
@@ -31,12 +31,7 @@ static const char *const hook_results[HOOK_OUTCOMES] = { "ok", "answered", "fail
 
 static const char *const upstream_errors[UPSTREAM_ERRORS] = { "name", "connect", "timeout" };
 
-static const char *const classes[CLASSES] = { "1xx", "2xx", "3xx", "4xx", "5xx" };
-
-struct backend_counters {
-	ngx_atomic_t attempts[1 + CLASSES]; /* the first: without a response */
-	ngx_atomic_t ms;
-};
+static const char *const classes[STATUS_CLASSES] = { "1xx", "2xx", "3xx", "4xx", "5xx" };
 
 /* In the zone. */
 struct counters {
@@ -53,9 +48,6 @@ struct counters {
 	ngx_atomic_t cache_misses;
 	ngx_atomic_t duration[BUCKETS + 1]; /* the last one: longer */
 	ngx_atomic_t duration_ms;
-	/* [operation, the last one: none][class], [api][kept, not], [operation][request, response],
-	 * and a struct backend_counters for each target */
-	ngx_atomic_t requests[];
 };
 
 static ngx_shm_zone_t *zone_of(const struct apim *m)
@@ -63,40 +55,26 @@ static ngx_shm_zone_t *zone_of(const struct apim *m)
 	return m->features[FEATURE_METRICS];
 }
 
-static size_t zone_bytes(const struct apim *m)
-{
-	return sizeof(struct counters) + m->contract->n_targets * sizeof(struct backend_counters) +
-	       ((m->contract->n_operations + 1) * CLASSES + 2 * m->contract->n_apis +
-		       2 * m->contract->n_operations) *
-		       sizeof(ngx_atomic_t);
-}
-
 static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 {
 	ngx_slab_pool_t *pool = (ngx_slab_pool_t *)zone->shm.addr;
-	struct apim *m = zone->data;
 
 	if (old || zone->shm.exists) {
 		zone->data = pool->data;
 		return NGX_OK;
 	}
-	pool->data = ngx_slab_calloc(pool, zone_bytes(m));
+	pool->data = ngx_slab_calloc(pool, sizeof(struct counters));
 	zone->data = pool->data;
 	return pool->data ? NGX_OK : NGX_ERROR;
 }
 
 bool metrics_configure(ngx_conf_t *cf, struct apim *m)
 {
-	ngx_str_t name;
+	static ngx_str_t name = ngx_string("apim_metrics");
 
-	name.len = strlen("apim_") + strlen(m->fingerprint);
-	name.data = ngx_pnalloc(cf->pool, name.len + 1);
-	if (!name.data)
-		return false;
-	(void)ngx_sprintf(name.data, "apim_%s%Z", m->fingerprint);
 	/* The slab allocator's own needs, rounded up generously. */
 	m->features[FEATURE_METRICS] = ngx_shared_memory_add(
-		cf, &name, zone_bytes(m) * 5 / 4 + 16 * ngx_pagesize, &ngx_http_apim_module);
+		cf, &name, sizeof(struct counters) + 16 * ngx_pagesize, &ngx_http_apim_module);
 	if (!zone_of(m))
 		return false;
 	zone_of(m)->init = on_zone;
@@ -115,22 +93,19 @@ static void count(ngx_atomic_t *counter, ngx_atomic_int_t n)
 		(void)ngx_atomic_fetch_add(counter, n);
 }
 
-/* Two numbers for each API: answers that were kept, and those that a backend was asked for. */
 static ngx_atomic_t *answers_of(const struct apim *m, size_t api)
 {
-	return &numbers_of(m)->requests[(m->contract->n_operations + 1) * CLASSES + 2 * api];
+	return series_of(m)->apis[api]->api.responses;
 }
 
-/* Two numbers for each operation: requests and responses that passed with violations. */
+static ngx_atomic_t *requests_of(const struct apim *m, size_t operation)
+{
+	return series_of(m)->operations[operation]->operation.requests;
+}
+
 static ngx_atomic_t *reports_of(const struct apim *m, const struct contract_operation *op)
 {
-	return answers_of(m, m->contract->n_apis) + 2 * op->number;
-}
-
-static struct backend_counters *backends_of(const struct apim *m)
-{
-	return (void *)(uintptr_t)(answers_of(m, m->contract->n_apis) +
-				   2 * m->contract->n_operations);
+	return series_of(m)->operations[op->number]->operation.reports;
 }
 
 static void count_answer(struct apim *m, const struct ctx *ctx)
@@ -159,12 +134,10 @@ void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, u
 	struct counters *c = numbers_of(m);
 	static const struct verdict none;
 	const struct verdict *v = ctx ? &ctx->verdict : &none;
-	size_t class = status >= 100 && status < 600 ? status / 100 - 1 : CLASSES - 1;
+	size_t class = status >= 100 && status < 600 ? status / 100 - 1 : STATUS_CLASSES - 1;
+	const size_t operation = v->operation ? v->operation->number : m->contract->n_operations;
 
-	count(&c->requests[(v->operation ? v->operation->number : m->contract->n_operations) *
-				   CLASSES +
-			   class],
-		1);
+	count(&requests_of(m, operation)[class], 1);
 	count_duration(c, ms);
 	if (ctx && ctx->fault != 0)
 		count(&c->faults[fault_find(ctx->fault) - faults], 1);
@@ -186,10 +159,10 @@ void metrics_upstream_error(struct apim *m, enum upstream_error e)
 void metrics_backend(
 	const struct apim *m, const struct contract_target *t, ngx_uint_t status, uint64_t ms)
 {
-	struct backend_counters *c = &backends_of(m)[t - m->contract->targets];
+	union series *c = series_of(m)->backends[t - m->contract->targets];
 
-	count(&c->attempts[ngx_min(status / 100, CLASSES)], 1);
-	count(&c->ms, (ngx_atomic_int_t)ms);
+	count(&c->backend.attempts[ngx_min(status / 100, STATUS_CLASSES)], 1);
+	count(&c->backend.ms, (ngx_atomic_int_t)ms);
 }
 
 void metrics_over_budget(const struct apim *m, enum budget_kind kind)
@@ -265,20 +238,21 @@ static void single_add(struct out *o, const char *name, uint64_t n, const char *
 	sample_add(o, n, NULL);
 }
 
-static void operation_add(struct out *o, const struct counters *c, const struct contract_api *api,
+static void operation_add(struct out *o, const struct apim *m, const struct contract_api *api,
 	const char *operation, size_t number)
 {
-	const ngx_atomic_t *n = &c->requests[number * CLASSES];
+	const ngx_atomic_t *n = requests_of(m, number);
 
-	for (size_t i = 0; i < CLASSES; i++)
+	for (size_t i = 0; i < STATUS_CLASSES; i++)
 		if (n[i] > 0)
 			sample_add(o, n[i], "api", api ? api->title : "", "version",
 				api ? api->version : "", "operation", operation, "status",
 				classes[i], NULL);
 }
 
-static void requests_add(struct out *o, const struct contract *all, const struct counters *c)
+static void requests_add(struct out *o, const struct apim *m, const struct counters *c)
 {
+	const struct contract *all = m->contract;
 	uint64_t sum = 0;
 
 	family_begin(o, "gateway_requests_total",
@@ -287,8 +261,8 @@ static void requests_add(struct out *o, const struct contract *all, const struct
 		for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
 			for (size_t i = 0; i < p->n_operations; i++)
 				operation_add(
-					o, c, api, p->operations[i].id, p->operations[i].number);
-	operation_add(o, c, NULL, "", all->n_operations);
+					o, m, api, p->operations[i].id, p->operations[i].number);
+	operation_add(o, m, NULL, "", all->n_operations);
 	family_begin(o, "gateway_request_duration_seconds",
 		"Time from the first byte of the request to the last byte of the response.");
 	o->name = "gateway_request_duration_seconds_bucket";
@@ -356,8 +330,7 @@ static void failures_add(struct out *o, const struct apim *m, const struct count
 }
 
 /* A backend with a weight has all its samples from the start, so that rates begin at 0. */
-static void backends_add(
-	struct out *o, const struct contract *all, const struct backend_counters *c)
+static void backends_add(struct out *o, const struct contract *all, union series *const *c)
 {
 	bool *has_weight = arena_alloc(o->text.arena, all->n_targets + 1);
 	bool has_any = false;
@@ -370,17 +343,17 @@ static void backends_add(
 	family_begin(o, "gateway_backend_requests_total",
 		"Attempts at each backend, by status class. Status error: there was no response.");
 	for (size_t i = 0; i < all->n_targets; i++)
-		for (size_t k = 0; has_weight[i] && k <= CLASSES; k++)
-			sample_add(o, c[i].attempts[k], "backend", all->targets[i].url, "status",
-				k > 0 ? classes[k - 1] : "error", NULL);
+		for (size_t k = 0; has_weight[i] && k <= STATUS_CLASSES; k++)
+			sample_add(o, c[i]->backend.attempts[k], "backend", all->targets[i].url,
+				"status", k > 0 ? classes[k - 1] : "error", NULL);
 	family_begin(o, "gateway_backend_seconds_total", "Time of these attempts.");
 	for (size_t i = 0; i < all->n_targets; i++) {
 		if (!has_weight[i])
 			continue;
 		/* Whole seconds, and then the fraction in place of the line's end. */
-		sample_add(o, c[i].ms / 1000, "backend", all->targets[i].url, NULL);
+		sample_add(o, c[i]->backend.ms / 1000, "backend", all->targets[i].url, NULL);
 		str_cut(&o->text, o->text.len - 1);
-		str_addf(&o->text, ".%03u\n", (unsigned int)(c[i].ms % 1000));
+		str_addf(&o->text, ".%03u\n", (unsigned int)(c[i]->backend.ms % 1000));
 	}
 }
 
@@ -498,10 +471,10 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 		sample_add(&o, 1, "error", jwks_error(m), NULL);
 	}
 	limits_add(&o, m);
-	requests_add(&o, m->contract, c);
+	requests_add(&o, m, c);
 	failures_add(&o, m, c);
 	reports_add(&o, m);
-	backends_add(&o, m->contract, backends_of(m));
+	backends_add(&o, m->contract, series_of(m)->backends);
 	authorizations_add(&o, m, c);
 	caches_add(&o, m, c);
 	exports_add(&o, m, c);

@@ -1,8 +1,7 @@
 /* Counters in shared memory, written by all workers, read by whichever answers /metrics.
  *
- * Labels are bounded: operations come from the contract, never from a request. The zone's name
- * carries the contract's fingerprint, so that after a reload equal contracts go on counting and
- * others begin anew. */
+ * Labels are bounded: operations come from the contract, never from a request. All counters go on
+ * over edits and reloads. */
 #ifndef GATEWAY_NGINX_TELEMETRY_METRICS_H
 #define GATEWAY_NGINX_TELEMETRY_METRICS_H
 

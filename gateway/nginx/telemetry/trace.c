@@ -399,7 +399,7 @@ static void tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, n
 		add_client_span(&o, r, ctx);
 		spans++;
 	}
-	spans_add(m, text, (size_t)(o.at - text), spans);
+	spans_add(m->root, text, (size_t)(o.at - text), spans);
 }
 
 void trace_end(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ngx_uint_t status)

@@ -17,7 +17,8 @@ static bool reads(struct arena *a, struct credentials *to, size_t scheme, const 
 {
 	struct err err = { .msg = "" };
 
-	if (credentials_read(a, to, &contract, scheme, text, strlen(text), &err))
+	if (credential_set_read(
+		    a, contract.schemes[scheme].type, text, strlen(text), &to->sets[scheme], &err))
 		return true;
 	assert_null(strstr(err.msg, "hunter2"));
 	return false;

@@ -1,0 +1,32 @@
+/* The revisions that a running gateway should serve: the candidate if it is usable, and otherwise
+ * the accepted one. The launcher or gateway-local writes this file, and each worker follows it.
+ */
+#ifndef GATEWAY_CORE_CONTRACT_OFFER_H
+#define GATEWAY_CORE_CONTRACT_OFFER_H
+
+#include <stdbool.h>
+
+#include "lib/base/attr.h"
+
+struct arena;
+struct err;
+
+#define OFFER_FILE "offer.json" /* in the run folder */
+
+struct offered {
+	const char *name;
+	const char *contract; /* a path that no other revision has had; NULL: nothing is offered */
+	const char *error;    /* why that file could not be made; NULL: it was */
+};
+
+struct offer {
+	struct offered accepted;
+	struct offered candidate;
+	const char
+		*new_issuers; /* one on each line: the gateway needs their keys to become ready */
+};
+
+bool offer_write(const char *run_dir, const struct offer *o, struct err *err) MUST_CHECK;
+bool offer_read(struct arena *a, const char *path, struct offer *ret, struct err *err) MUST_CHECK;
+
+#endif

@@ -1,0 +1,262 @@
+#include "gateway/launcher/stage.h"
+
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "gateway/core/contract/offer.h"
+#include "gateway/launcher/build.h"
+#include "gateway/launcher/settings.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/file.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	POLL_MS = 50,
+	RETRY_MS = 15 * 1000, /* of a failed compilation: memory or disk may have been short */
+	MAX_NAME = 64,
+};
+
+enum stage_file {
+	CONF,
+	REVISION,
+	CANDIDATE,
+	CANDIDATE_REVISION,
+	DOCUMENTS_SHA256,
+	NEW_ISSUERS,
+	STAGE_FILES,
+};
+
+static const char *const file_names[STAGE_FILES] = { "conf", "revision", "candidate",
+	"candidate.revision", "documents.sha256", "new-issuers" };
+
+/* The files at one moment. NULL: missing or empty. */
+struct snapshot {
+	const char *texts[STAGE_FILES];
+};
+
+struct compiled {
+	struct arena *arena;
+	const char *inputs_sha256;
+	const char *dir; /* NULL: the run folder, whose contract nginx reads again at a reload */
+	struct offered offered;
+};
+
+struct stage {
+	const char *paths[STAGE_FILES];
+	struct file_version versions[STAGE_FILES];
+	const char *revisions_dir;
+	struct compiled *accepted;
+	struct compiled *candidate; /* NULL: none */
+	uint64_t n_compiled;
+	int64_t retry_ms; /* 0: nothing has failed */
+};
+
+/* ---- the files ---- */
+
+static bool files_have_changed(struct stage *g)
+{
+	bool has_changed = false;
+
+	for (size_t i = 0; i < STAGE_FILES; i++)
+		has_changed |= file_has_changed(g->paths[i], &g->versions[i]);
+	return has_changed;
+}
+
+/* The kubelet may replace all files between two reads. */
+static struct snapshot snapshot_take(struct arena *a, struct stage *g)
+{
+	struct snapshot now;
+
+	(void)files_have_changed(g);
+	do {
+		for (size_t i = 0; i < STAGE_FILES; i++) {
+			struct err ignored;
+			size_t n = 0;
+			char *text = file_read(a, g->paths[i], JSON_MAX_TEXT, &n, &ignored);
+
+			if (text &&
+				(i == REVISION || i == CANDIDATE_REVISION || i == DOCUMENTS_SHA256))
+				text[strcspn(text, "\r\n")] = '\0';
+			now.texts[i] = str_empty(text) ? NULL : text;
+		}
+	} while (files_have_changed(g));
+	return now;
+}
+
+/* ---- compiling ---- */
+
+struct inputs {
+	const char *conf;
+	const char *name;
+	const char *documents_sha256;
+};
+
+static const char *text_or_empty(const char *text)
+{
+	return text ? text : "";
+}
+
+static const char *inputs_sha256(struct arena *a, const struct inputs *in)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	const char *text = arena_printf(tmp, "%s\n%s\n%s", text_or_empty(in->name),
+		text_or_empty(in->documents_sha256), text_or_empty(in->conf));
+
+	return sha256_hex(a, text, strlen(text));
+}
+
+/* It becomes the value of a header. */
+static bool name_check(const char *name, struct err *err)
+{
+	static const char letters[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+
+	return !name || (strlen(name) <= MAX_NAME && name[strspn(name, letters)] == '\0') ||
+	       err_set(err, ERR_INVALID,
+		       "revision: is \"%.100s\", expected at most %d letters, digits and \"._-\"",
+		       name, MAX_NAME);
+}
+
+/* *ret_err is set if the result has an error. */
+static struct compiled *compiled_new(
+	const struct settings *s, const struct inputs *in, const char *dir, struct err *ret_err)
+{
+	struct arena *a = arena_new();
+	struct compiled *c = arena_alloc(a, sizeof(*c));
+	const char *out = dir ? dir : s->run_dir;
+
+	c->arena = a;
+	c->inputs_sha256 = inputs_sha256(a, in);
+	c->dir = arena_dup(a, dir);
+	c->offered.name = arena_dup(a, in->name);
+	c->offered.contract = arena_printf(a, "%s/contract.json", out);
+	if (!name_check(in->name, ret_err) ||
+		!build_contract(s, in->conf, in->documents_sha256, out, ret_err))
+		c->offered.error = arena_dup(a, ret_err->msg);
+	return c;
+}
+
+static void compiled_free(struct compiled *c)
+{
+	if (!c)
+		return;
+	if (c->dir)
+		build_folder_remove(c->dir);
+	arena_free(c->arena);
+}
+
+/* A candidate that becomes the accepted stage keeps its contract, so workers have nothing to do. */
+static struct compiled *compiled_ensure(const struct settings *s, const struct inputs *in)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	struct stage *g = s->stage;
+	struct compiled *const known[] = { g->accepted, g->candidate };
+	const char *sum = inputs_sha256(tmp, in);
+	struct err err;
+
+	for (size_t i = 0; i < ARRAY_LEN(known); i++)
+		if (known[i] && !known[i]->offered.error && str_eq(known[i]->inputs_sha256, sum))
+			return known[i];
+	(void)mkdir(g->revisions_dir, 0750); /* build_contract reports a failure */
+	return compiled_new(s, in,
+		arena_printf(tmp, "%s/%llu", g->revisions_dir, (unsigned long long)++g->n_compiled),
+		&err);
+}
+
+/* ---- offering ---- */
+
+/* False: something has failed. */
+static bool stage_offer(const struct settings *s)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct stage *g = s->stage;
+	const struct snapshot now = snapshot_take(a, g);
+	const char *const *t = now.texts;
+	struct compiled *const old[] = { g->accepted, g->candidate };
+	struct compiled *accepted = g->accepted;
+	struct compiled *candidate = NULL;
+	struct offer offer = { .new_issuers = t[NEW_ISSUERS] };
+	struct err err;
+	bool ok;
+
+	if (t[CONF] && t[REVISION])
+		accepted = compiled_ensure(
+			s, &(struct inputs){ t[CONF], t[REVISION], t[DOCUMENTS_SHA256] });
+	if (t[CANDIDATE] && t[CANDIDATE_REVISION])
+		candidate =
+			compiled_ensure(s, &(struct inputs){ t[CANDIDATE], t[CANDIDATE_REVISION],
+						   t[DOCUMENTS_SHA256] });
+	g->accepted = accepted;
+	g->candidate = candidate == accepted ? NULL : candidate;
+	offer.accepted = accepted->offered;
+	if (g->candidate)
+		offer.candidate = g->candidate->offered;
+	ok = offer_write(s->run_dir, &offer, &err);
+	if (!ok)
+		(void)fprintf(stderr, "gateway: %s\n", err.msg);
+	for (size_t i = 0; i < ARRAY_LEN(old); i++)
+		if (old[i] != accepted && old[i] != candidate)
+			compiled_free(old[i]);
+	return ok && !offer.accepted.error && !offer.candidate.error;
+}
+
+void stage_start(const struct settings *s)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	(void)unlink(arena_printf(a, "%s/" OFFER_FILE, s->run_dir));
+	if (!s->stage)
+		return;
+	build_folder_remove(s->stage->revisions_dir);
+	if (!stage_offer(s))
+		s->stage->retry_ms = 1; /* at the first poll */
+}
+
+int64_t stage_poll(const struct settings *s, int64_t now_ms)
+{
+	struct stage *g = s->stage;
+
+	if (!g)
+		return -1;
+	if (files_have_changed(g) || (g->retry_ms != 0 && now_ms >= g->retry_ms))
+		g->retry_ms = stage_offer(s) ? 0 : now_ms + RETRY_MS;
+	return now_ms + POLL_MS;
+}
+
+int stage_compile_and_run(struct settings *s, int (*run)(struct settings *s))
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct stage *g = arena_alloc(a, sizeof(*g));
+	struct err err = { .code = ERR_NONE };
+	struct snapshot now;
+	int status = EXIT_FAILURE;
+
+	for (size_t i = 0; i < STAGE_FILES; i++)
+		g->paths[i] = arena_printf(a, "%s/%s", s->stage_dir, file_names[i]);
+	g->revisions_dir = arena_printf(a, "%s/revisions", s->run_dir);
+	now = snapshot_take(a, g);
+	g->accepted = compiled_new(s,
+		&(struct inputs){
+			now.texts[CONF], now.texts[REVISION], now.texts[DOCUMENTS_SHA256] },
+		NULL, &err);
+	if (!g->accepted->offered.error) {
+		s->contract = arena_dup(a, g->accepted->offered.contract);
+		s->stage = now.texts[REVISION] ? g : NULL;
+		status = run(s);
+	} else if (err.code == ERR_CONFLICT) {
+		(void)fprintf(stderr, "gateway: %s\n", err.msg);
+		status = EX_CONFIG; /* api-svc reports it as ImageMismatch */
+	} else {
+		(void)fprintf(stderr,
+			"gateway: %s\ngateway: not started; issuers, limits and backends are read from %s\n",
+			err.msg, g->paths[CONF]);
+	}
+	compiled_free(g->accepted);
+	compiled_free(g->candidate);
+	return status;
+}

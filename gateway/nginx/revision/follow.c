@@ -1,0 +1,312 @@
+#include "gateway/nginx/revision/follow.h"
+
+#include "gateway/core/contract/offer.h"
+#include "gateway/nginx/auth/credential_files.h"
+#include "gateway/nginx/auth/jwks.h"
+#include "gateway/nginx/auth/revocation_files.h"
+#include "gateway/nginx/revision/revision.h"
+#include "gateway/nginx/send.h"
+#include "lib/base/file.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	POLL_MS = 50,
+};
+
+/* In shared memory, so it outlives workers and reloads. */
+struct progress {
+	ngx_atomic_t has_started;
+	ngx_atomic_t passed; /* hash of the path of the last candidate that a worker has taken */
+	ngx_atomic_t served[NGX_MAX_PROCESSES]; /* by worker: hash of served_json */
+};
+
+/* An offered revision in this worker. */
+struct trial {
+	struct offered offered;
+	struct apim *loaded; /* held while it waits for keys or credentials */
+	const char *reason;  /* of its refusal; NULL: none */
+	struct err err;
+};
+
+/* A worker has one thread. */
+static struct {
+	ngx_event_t timer;
+	const char *path;
+	struct file_version version;
+	struct arena *arena; /* of the offer */
+	struct trial accepted;
+	struct trial candidate;
+	const char *new_issuers;
+} follower;
+
+static struct progress *progress_of(const struct apim *root)
+{
+	return root->progress->data;
+}
+
+static ngx_atomic_uint_t text_hash(const char *text)
+{
+	static const unsigned char no_secret[SIPHASH_KEY_BYTES];
+	uint64_t hash[2];
+
+	siphash(no_secret, text, strlen(text), hash);
+	return hash[0];
+}
+
+/* ---- trials ---- */
+
+static void trial_reset(struct trial *t, const struct offered *offered)
+{
+	if (t->loaded)
+		t->loaded->n_holds--;
+	*t = (struct trial){ .offered = *offered };
+}
+
+static void trial_refuse(struct trial *t, const char *reason)
+{
+	if (!str_eq(t->reason, reason))
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "revision %s is refused: %s",
+			span_of(t->offered.name).at, t->err.msg);
+	t->reason = reason;
+}
+
+/* A failure is final for this offer. */
+static bool trial_load(struct apim *root, struct trial *t)
+{
+	if (t->loaded || t->reason || !t->offered.contract)
+		return t->loaded != NULL;
+	if (t->offered.error)
+		err_set(&t->err, ERR_INVALID, "%s", t->offered.error);
+	else
+		t->loaded = revision_load(root, t->offered.contract, t->offered.name, &t->err);
+	if (!t->loaded)
+		trial_refuse(t, t->err.code == ERR_CONFLICT ? "RestartRequired" : "StageInvalid");
+	return t->loaded != NULL;
+}
+
+static void trial_serve(struct trial *t)
+{
+	ngx_log_error(
+		NGX_LOG_NOTICE, ngx_cycle->log, 0, "serving revision %V", &t->loaded->revision);
+	revision_serve(t->loaded);
+	t->loaded = NULL;
+	t->reason = NULL;
+}
+
+static bool trial_is_served(const struct apim *root, const struct trial *t)
+{
+	return str_eq(t->offered.contract, root->current->contract_path);
+}
+
+/* One worker's success counts for all, so that they never settle on different revisions. */
+static bool candidate_has_passed(const struct apim *root)
+{
+	const char *path = follower.candidate.offered.contract;
+
+	return path && progress_of(root)->passed == text_hash(path);
+}
+
+static void candidate_check(const struct apim *root, struct trial *t)
+{
+	if (!credential_files_check_added(t->loaded, &t->err))
+		trial_refuse(t, "CredentialsUnavailable");
+	else if (!jwks_check_added(t->loaded, &t->err))
+		trial_refuse(t, "IssuerKeysUnavailable");
+	else
+		progress_of(root)->passed = text_hash(t->offered.contract);
+}
+
+/* False: it waits for a first attempt to fetch keys. */
+static bool trial_run(struct apim *root, struct trial *t)
+{
+	const bool is_candidate = t == &follower.candidate;
+
+	if (trial_is_served(root, t) || !trial_load(root, t))
+		return true;
+	if (!jwks_are_tried(t->loaded))
+		return false;
+	if (is_candidate && !candidate_has_passed(root))
+		candidate_check(root, t);
+	if (!is_candidate || candidate_has_passed(root))
+		trial_serve(t);
+	return true;
+}
+
+/* ---- the report ---- */
+
+static struct json *served_json(struct arena *a, const struct apim *root)
+{
+	const struct apim *m = root->current;
+	struct json *labels = json_object(a);
+	struct json *files = json_object(a);
+
+	for (ngx_uint_t i = 0; root->mounted_files && i < root->mounted_files->nelts; i++) {
+		const ngx_keyval_t *file = (const ngx_keyval_t *)root->mounted_files->elts + i;
+
+		json_set_str(
+			a, files, (const char *)file->key.data, (const char *)file->value.data);
+	}
+	credential_files_describe(a, m, labels, files);
+	revocation_files_describe(a, root, files);
+	return json_format(a, "{'revision':%s,'credentials':%j,'files':%j}",
+		arena_dupn(a, m->revision.data, m->revision.len), labels, files);
+}
+
+static void served_publish(struct apim *root)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	progress_of(root)->served[ngx_worker] = text_hash(json_text(a, served_json(a, root)));
+	root->has_changes = false;
+}
+
+static bool workers_serve(const struct apim *root, ngx_atomic_uint_t hash)
+{
+	const ngx_core_conf_t *core = (void *)ngx_get_conf(ngx_cycle->conf_ctx, ngx_core_module);
+
+	for (ngx_int_t i = 0; i < (core->master ? core->worker_processes : 1); i++)
+		if (progress_of(root)->served[i] != hash)
+			return false;
+	return true;
+}
+
+static bool new_issuers_check(const struct apim *root, struct err *err)
+{
+	return follow_has_started(root) || !follower.new_issuers ||
+	       jwks_check_listed(root->current, follower.new_issuers, err);
+}
+
+/* NULL: nothing is refused. */
+static struct json *refused_json(struct arena *a, const struct apim *root)
+{
+	static const char form[] = "{'revision':%s,'reason':%s,'message':%s}";
+	const struct trial *t =
+		follower.candidate.offered.contract ? &follower.candidate : &follower.accepted;
+	const ngx_str_t *name = &root->current->revision;
+	struct err err;
+
+	if (t->reason)
+		return json_format(a, form, t->offered.name, t->reason, t->err.msg);
+	if (jwks_are_tried(root->current) && !new_issuers_check(root, &err))
+		return json_format(a, form, arena_dupn(a, name->data, name->len),
+			"IssuerKeysUnavailable", err.msg);
+	return NULL;
+}
+
+ngx_int_t follow_report_handler(ngx_http_request_t *r)
+{
+	const struct apim *root = apim_root_of(r);
+	struct ctx *ctx = ctx_ensure(r);
+	struct json *report;
+
+	if (!ctx)
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
+	if (!(r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)))
+		return NGX_HTTP_NOT_ALLOWED;
+	ctx->is_quiet = true;
+	report = served_json(ctx->arena, root);
+	if (!workers_serve(root, text_hash(json_text(ctx->arena, report))))
+		report = json_object(ctx->arena);
+	json_set(ctx->arena, report, "refused", refused_json(ctx->arena, root));
+	return response_send(r, NGX_HTTP_OK, span_of("application/json"),
+		span_of(json_text(ctx->arena, report)));
+}
+
+/* ---- following ---- */
+
+static void offer_poll(void)
+{
+	struct offer offer;
+	struct arena *a;
+	struct err err;
+
+	if (!file_has_changed(follower.path, &follower.version))
+		return;
+	a = arena_new();
+	if (!offer_read(a, follower.path, &offer, &err)) {
+		follower.version = (struct file_version){ 0 }; /* descriptors may be short */
+		arena_free(a);
+		return;
+	}
+	trial_reset(&follower.accepted, &offer.accepted);
+	trial_reset(&follower.candidate, &offer.candidate);
+	follower.new_issuers = offer.new_issuers;
+	arena_free(follower.arena);
+	follower.arena = a;
+}
+
+static void follow_on_timer(ngx_event_t *ev)
+{
+	struct apim *root = ev->data;
+	struct err err;
+
+	if (ngx_exiting)
+		return;
+	credential_files_poll(root);
+	offer_poll();
+	if (trial_run(root, &follower.candidate) &&
+		(trial_is_served(root, &follower.candidate) ||
+			trial_run(root, &follower.accepted)) &&
+		new_issuers_check(root, &err))
+		progress_of(root)->has_started = 1;
+	revisions_sweep(root);
+	if (root->has_changes)
+		served_publish(root);
+	ngx_add_timer(ev, POLL_MS);
+}
+
+/* After a reload or a crash, the contract of nginx.conf may be out of date. */
+bool follow_start(struct apim *root)
+{
+	struct trial first = { .offered.contract = root->contract_path };
+
+	follower.path = apim_text(root, &root->offer_file, "");
+	offer_poll();
+	if (candidate_has_passed(root) && trial_load(root, &follower.candidate))
+		trial_serve(&follower.candidate);
+	else if (trial_load(root, &follower.accepted))
+		trial_serve(&follower.accepted);
+	else if (trial_load(root, &first))
+		trial_serve(&first);
+	else
+		return false;
+	follower.timer = (ngx_event_t){
+		.handler = follow_on_timer, .data = root, .log = ngx_cycle->log, .cancelable = 1
+	};
+	follow_on_timer(&follower.timer);
+	return true;
+}
+
+void follow_stop(struct apim *root)
+{
+	if (follower.timer.timer_set)
+		ngx_del_timer(&follower.timer);
+	revisions_free(root);
+	arena_free(follower.arena);
+}
+
+bool follow_has_started(const struct apim *root)
+{
+	return progress_of(root)->has_started != 0;
+}
+
+static ngx_int_t progress_on_zone(ngx_shm_zone_t *zone, void *old)
+{
+	zone->data =
+		old ? old
+		    : ngx_slab_calloc((ngx_slab_pool_t *)zone->shm.addr, sizeof(struct progress));
+	return zone->data ? NGX_OK : NGX_ERROR;
+}
+
+bool follow_configure(ngx_conf_t *cf, struct apim *root)
+{
+	static ngx_str_t name = ngx_string("apim_progress");
+
+	root->progress = ngx_shared_memory_add(
+		cf, &name, sizeof(struct progress) + 16 * ngx_pagesize, &ngx_http_apim_module);
+	if (root->progress)
+		root->progress->init = progress_on_zone;
+	return root->progress != NULL;
+}

@@ -1,0 +1,41 @@
+/* The counters of each operation, API and backend, in shared memory. They are found by name, so all
+ * workers and revisions count in the same ones. */
+#ifndef GATEWAY_NGINX_TELEMETRY_SERIES_H
+#define GATEWAY_NGINX_TELEMETRY_SERIES_H
+
+#include "gateway/nginx/apim.h"
+
+enum {
+	STATUS_CLASSES = 5, /* 1xx … 5xx */
+};
+
+union series {
+	struct {
+		ngx_atomic_t requests[STATUS_CLASSES];
+		ngx_atomic_t reports[2]; /* requests and responses that passed with violations */
+	} operation;
+	struct {
+		ngx_atomic_t responses[2]; /* from the cache, from the backend */
+	} api;
+	struct {
+		ngx_atomic_t attempts[1 + STATUS_CLASSES]; /* the first: without a response */
+		ngx_atomic_t ms;
+	} backend;
+};
+
+/* Of a revision, parallel to the lists of its contract. */
+struct series_index {
+	union series **operations; /* the last is for requests without an operation */
+	union series **apis;
+	union series **backends;
+};
+
+bool series_configure(ngx_conf_t *cf, struct apim *m);
+bool series_load(struct apim *m, struct err *err);
+
+static inline const struct series_index *series_of(const struct apim *m)
+{
+	return m->features[FEATURE_SERIES];
+}
+
+#endif
