@@ -24,6 +24,7 @@ import bodies
 import clients
 import connections
 import credentials
+import edits
 import endpoints
 import fair
 import fields
@@ -65,7 +66,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
-UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
+UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, edits, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
          validation, traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
          guards, frameworks, mcp_tools, mcp_clients, keycloak]
 ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official", frameworks: "frameworks"}  # only with this word in the pattern
