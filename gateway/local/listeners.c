@@ -60,12 +60,12 @@ static bool port_open(struct listeners *l, const char *address, unsigned int por
 		       port, strerrordesc_np(error));
 }
 
-static bool port_is_open(const struct listeners *l, unsigned int port)
+int listeners_find(const struct listeners *l, unsigned int port)
 {
 	for (size_t i = 0; i < l->n; i++)
 		if (l->at[i].port == port)
-			return true;
-	return false;
+			return l->at[i].fd;
+	return -1;
 }
 
 static void others_close(struct listeners *l, const unsigned int *ports, size_t n)
@@ -91,7 +91,7 @@ bool listeners_set(struct listeners *l, const char *address, const unsigned int 
 	const size_t before = l->n;
 
 	for (size_t i = 0; i < n; i++) {
-		if (ports[i] == 0 || port_is_open(l, ports[i]) ||
+		if (ports[i] == 0 || listeners_find(l, ports[i]) >= 0 ||
 			port_open(l, address, ports[i], err))
 			continue;
 		while (l->n > before)

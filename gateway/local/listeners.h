@@ -27,6 +27,9 @@ struct listeners {
 bool listeners_set(struct listeners *l, const char *address, const unsigned int *ports, size_t n,
 	struct err *err) MUST_CHECK;
 
+/* A socket of that port, or -1. */
+int listeners_find(const struct listeners *l, unsigned int port);
+
 /* The value of nginx's variable NGINX. */
 char *listeners_text(struct arena *a, const struct listeners *l);
 

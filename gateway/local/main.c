@@ -1,6 +1,6 @@
 /* gateway-local: what the launcher becomes for `gateway FOLDER`. It compiles the folder, and starts
- * the launcher on the result. With --watch, each valid edit starts a new gateway, and the old one
- * drains, as in a rollout.
+ * the launcher on the result. With --watch, an edit applies in place. One that would replace a pod
+ * starts a new gateway, and the old one drains.
  */
 #include <errno.h>
 #include <ftw.h>
@@ -17,6 +17,7 @@
 #include "gateway/core/contract/load.h"
 #include "gateway/launcher/settings.h"
 #include "gateway/local/backends.h"
+#include "gateway/local/edit.h"
 #include "gateway/local/listeners.h"
 #include "gateway/local/process.h"
 #include "gateway/local/source.h"
@@ -37,6 +38,8 @@ enum {
 struct gateway {
 	pid_t pid; /* 0: it has ended */
 	const char *dir;
+	const char *served_dir; /* that, or the folder of its last edit */
+	const char *template;	/* see edit_template */
 };
 
 struct local {
@@ -119,21 +122,19 @@ static void urls_print(const struct settings *s, const struct contract *c)
 			port_or(s->https_port, c->https_port), c->apis[i].base_path);
 }
 
-/* Compiles the source, and starts the launcher on it. Returns an exit status. */
-static int gateway_start(struct local *l, struct gateway *g)
+/* Starts the launcher on a compiled state. Returns an exit status. */
+static int gateway_start(
+	struct local *l, const char *dir, const struct contract *c, const struct json *variables)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *launcher = settings_sibling(a, "gateway");
-	struct json *env = json_object(a);
-	const int status = source_compile(a, &l->source, g->dir, env);
-	const struct contract *c;
+	struct gateway *g = arena_alloc(l->arena, sizeof(*g));
+	struct json *env = json_dup(a, variables);
 	struct err err;
 
-	if (status != 0)
-		return status;
-	c = contract_load_file(a, arena_printf(a, "%s/contract.json", g->dir), &err);
-	if (!c || !backends_redirect(a, &l->backends, c, env, &err) ||
-		(l->watch && !listeners_share(a, l, c, env, &err)))
+	g->dir = g->served_dir = dir;
+	g->template = arena_dup(l->arena, edit_template(a, c, env, dir));
+	if (l->watch && !listeners_share(a, l, c, env, &err))
 		return fail(&err);
 	g->pid = process_start(l->mode ? (const char *[]){ launcher, l->mode, g->dir, NULL }
 				       : (const char *[]){ launcher, g->dir, NULL },
@@ -145,33 +146,68 @@ static int gateway_start(struct local *l, struct gateway *g)
 		urls_print(&l->settings, c);
 	else if (l->watch)
 		return EXIT_FAILURE;
-	return EXIT_SUCCESS;
-}
-
-/* Replaces the current gateway if the source is valid. Returns an exit status. */
-static int roll_out(struct local *l)
-{
-	struct gateway *g = arena_alloc(l->arena, sizeof(*g));
-	int status;
-
-	g->dir = mkdtemp(arena_printf(l->arena, "%s/XXXXXX", l->dir));
-	if (!g->dir) {
-		(void)fprintf(stderr, "gateway: %s: %s\n", l->dir, strerrordesc_np(errno));
-		return EXIT_FAILURE;
-	}
-	status = gateway_start(l, g);
-	if (status != 0) {
-		folder_remove(g->dir);
-		(void)fprintf(stderr, "gateway: %s\n",
-			l->current ? "the edit is not applied; the last valid state is served"
-			: l->watch ? "not started; waiting for an edit"
-				   : "not started");
-		return status;
-	}
 	if (l->current)
 		(void)kill(l->current->pid, SIGQUIT);
 	l->current = g;
 	return EXIT_SUCCESS;
+}
+
+static int gateway_edit(struct local *l, const char *dir, const struct contract *c)
+{
+	struct gateway *g = l->current;
+	const struct edit edit = { .gateway_dir = g->dir,
+		.served_dir = g->served_dir,
+		.dir = dir,
+		.metrics_fd = listeners_find(
+			&l->listeners, port_or(l->settings.metrics_port, c->metrics_port)) };
+	struct err err;
+
+	if (!edit_apply(&edit, &err))
+		return fail(&err);
+	if (g->served_dir != g->dir)
+		folder_remove(g->served_dir);
+	g->served_dir = dir;
+	urls_print(&l->settings, c);
+	return EXIT_SUCCESS;
+}
+
+static int source_serve(struct local *l, const char *dir)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct json *env = json_object(a);
+	const int status = source_compile(a, &l->source, dir, env);
+	const struct contract *c;
+	struct err err;
+
+	if (status != 0)
+		return status;
+	c = contract_load_file(a, arena_printf(a, "%s/contract.json", dir), &err);
+	if (!c || !backends_redirect(a, &l->backends, c, env, &err))
+		return fail(&err);
+	if (l->current && str_eq(l->current->template, edit_template(a, c, env, dir)))
+		return gateway_edit(l, dir, c);
+	return gateway_start(l, dir, c, env);
+}
+
+/* Serves the source if it is valid. Returns an exit status. */
+static int roll_out(struct local *l)
+{
+	const char *dir = mkdtemp(arena_printf(l->arena, "%s/XXXXXX", l->dir));
+	int status;
+
+	if (!dir) {
+		(void)fprintf(stderr, "gateway: %s: %s\n", l->dir, strerrordesc_np(errno));
+		return EXIT_FAILURE;
+	}
+	status = source_serve(l, dir);
+	if (status != 0) {
+		folder_remove(dir);
+		(void)fprintf(stderr, "gateway: %s\n",
+			l->current ? "the edit is not applied; the last valid state is served"
+			: l->watch ? "not started; waiting for an edit"
+				   : "not started");
+	}
+	return status;
 }
 
 /* ---- all gateways ---- */
@@ -187,6 +223,7 @@ static void children_reap(struct local *l, int *ret_status)
 				continue;
 			g->pid = 0;
 			folder_remove(g->dir);
+			folder_remove(g->served_dir);
 			if (g == l->current)
 				*ret_status = process_exit_status(status);
 		}

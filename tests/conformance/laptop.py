@@ -1,4 +1,5 @@
 """The manifests of a cluster, served by `gateway FOLDER`."""
+import http.client
 import json
 import signal
 import socket
@@ -142,7 +143,8 @@ def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     thread = threading.Thread(target=connect)
     thread.start()
     try:
-        (folder / "openapi.json").write_text(document("/new"))
+        cached = json.loads(document("/new")) | {"x-wso2-response-cache": {"enabled": True}}  # needs a new gateway
+        (folder / "openapi.json").write_text(json.dumps(cached))
         wait("the new operation", lambda: get(gateway, "/orders/new")[0] == 200)
         (folder / "securities.yaml").write_text(SECURITIES.replace("wonderland", "looking-glass"))
         wait("the new password", lambda: get(gateway, "/orders/users", headers={"Authorization": basic("alice", "looking-glass")})[0] == 200)
@@ -153,6 +155,26 @@ def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     assert get(gateway, "/orders/keys", headers={"X-Key": key})[0] == 200
     assert gateway.stop(signal.SIGINT) == 0
     assert not says_healthy("127.0.0.1", gateway.http)
+
+
+@story
+def a_laptop_keeps_counts_and_connections_over_an_edit(world, _):
+    folder = manifests(world, "in-place")
+    (folder / "securities.yaml").write_text(SECURITIES.replace("hour", "year"))
+    gateway = serve(world, folder, "--watch")
+    kept = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
+    assert [get(gateway, "/orders/limited", connection=kept)[0] for _ in range(3)] == [200, 200, 429]
+    (folder / "openapi.json").write_text(document("/new"))
+    printed(gateway, "gateway: serving", 2)
+    assert [get(gateway, path, connection=kept)[0] for path in ("/orders/new", "/orders/limited")] == [200, 429]
+
+    issuer = {"apiVersion": "wso2.com/v1alpha1", "kind": "Security", "metadata": {"name": "login"},
+              "spec": {"type": "JWT", "securityConfig": [{"issuer": f"https://127.0.0.1:{world.refused}", "audience": "orders"}]}}
+    (folder / "api.yaml").write_text(API + "  security: [login]\n---\n" + json.dumps(issuer))
+    printed(gateway, "the last valid state is served")
+    assert "gateway: cannot fetch the keys of the new issuer" in gateway.err_path.read_text(), gateway.err_path.read_text()
+    assert get(gateway, "/orders/users", headers=ALICE, connection=kept)[0] == 200
+    assert gateway.stop(signal.SIGQUIT) == 0
 
 
 @story
