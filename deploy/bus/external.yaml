@@ -7,7 +7,7 @@ spec:
   # loadBalancerSourceRanges: [192.0.2.0/24]
   selector: {app.kubernetes.io/name: nats}
   ports:
-    - {name: client, port: 4222, targetPort: client}
+    - {name: client, port: 4222, targetPort: client, appProtocol: tcp}
 ---
 # A load balancer hides the client's address, so this admits every source to the client port.
 apiVersion: networking.k8s.io/v1

@@ -251,7 +251,8 @@ metadata:
 spec:
   selector: {app.kubernetes.io/name: nats}
   ports:
-    - {name: client, port: 4222, targetPort: client}
+    # The server speaks first, so a service mesh cannot detect the protocol.
+    - {name: client, port: 4222, targetPort: client, appProtocol: tcp}
 ---
 apiVersion: v1
 kind: Service
@@ -264,7 +265,7 @@ spec:
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: nats}
   ports:
-    - {name: client, port: 4222, targetPort: client}
+    - {name: client, port: 4222, targetPort: client, appProtocol: tcp}
     - {name: monitor, port: 8222, targetPort: monitor}
 ---
 # The pods that may connect to the bus, where the cluster's network enforces policies.
