@@ -8,6 +8,7 @@
 #include "lib/base/file.h"
 #include "lib/base/str.h"
 #include "lib/bus/admin.h"
+#include "lib/http/http.h"
 #include "lib/json/json.h"
 #include "lib/kube/kube.h"
 #include "lib/svc/log.h"
@@ -22,6 +23,9 @@ enum {
 	RESYNC_MS = 30 * 1000,
 	CONNECT_MS = 2000,
 	STREAM_RETRY_MS = 2000,
+	HEALTH_MS = 1000,
+	CATCH_UP_MS = 45 * 1000, /* less than the liveness probe allows */
+	MAX_HEALTH_BYTES = 64 * 1024,
 };
 
 static const char about[] =
@@ -48,6 +52,8 @@ struct loop {
 	struct vec streams;    /* struct quota_stream *, for each of them */
 	int64_t due_ms;	       /* monotonic */
 	int64_t backoff_ms;
+	int64_t ready_at_ms;   /* at the latest; 0: not connected */
+	int64_t health_due_ms; /* the server logs each failed check */
 };
 
 static int64_t monotonic_ms(void)
@@ -257,14 +263,53 @@ static bool probe_open(struct loop *l, struct err *err)
 	return port < 0 || (l->probe = probe_new((int)port, err)) != NULL;
 }
 
+/* A server of three fails this until it has a leader, and its streams are current. */
+static bool server_is_healthy(void)
+{
+	static const struct http_options options = {
+		.agent = BUS_ACCESS, .timeout_ms = HEALTH_MS, .max_body = MAX_HEALTH_BYTES
+	};
+	static const struct http_request request = { .whom = "the server's monitoring port",
+		.url = "http://127.0.0.1:8222/healthz",
+		.plain_http = true };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	AUTO(http_auto) struct http *http = http_new(&options);
+	struct http_response response;
+	struct err err;
+
+	return http && http_ask(a, http, &request, &response, &err) && response.status == 200;
+}
+
+/* A server that has caught up stays ready: an election must not take all three out of the Service.
+ * The wait has a limit: a stream may be damaged, and a new cluster has no leader before the rollout
+ * has reached its third server. */
+static bool server_is_ready(struct loop *l, struct err *err)
+{
+	const int64_t now_ms = monotonic_ms();
+
+	if (!bus_wait_connected(l->system, 0, err)) {
+		l->ready_at_ms = 0;
+		return false;
+	}
+	if (l->ready_at_ms == 0)
+		l->ready_at_ms = now_ms + (str_eq(l->options.bus_replicas, "3") ? CATCH_UP_MS : 0);
+	if (now_ms < l->ready_at_ms && now_ms >= l->health_due_ms) {
+		l->health_due_ms = now_ms + HEALTH_MS;
+		if (server_is_healthy())
+			l->ready_at_ms = now_ms;
+	}
+	return now_ms >= l->ready_at_ms ||
+	       err_set(err, ERR_UNAVAILABLE, "the server is catching up: see its log");
+}
+
 /* The kubelet cannot reach the server's monitoring port, so it asks here. */
-static void probe_update(const struct loop *l)
+static void probe_update(struct loop *l)
 {
 	struct err err = { .code = ERR_NONE };
-	const bool is_connected = bus_wait_connected(l->system, 0, &err);
+	const bool is_ready = server_is_ready(l, &err);
 
 	probe_alive(l->probe);
-	probe_ready(l->probe, is_connected, is_connected ? NULL : err.msg);
+	probe_ready(l->probe, is_ready, is_ready ? NULL : err.msg);
 }
 
 static bool serve(struct loop *l, struct err *err)

@@ -4,16 +4,24 @@ kind: StatefulSet
 metadata: {name: nats, namespace: wso2-system}
 spec:
   replicas: 3
-  # A restarted server catches up before the next one stops.
+  # Clients reconnect before the next server stops.
   minReadySeconds: 20
   template:
     spec:
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {app.kubernetes.io/name: nats}
+      # One server on a node. GKE Autopilot allows anti-affinity only to larger pods.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          minDomains: 3
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: nats}
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: nats}
+        - $patch: replace
       initContainers:
         - name: credentials
         - name: prepare
@@ -21,6 +29,11 @@ spec:
       containers:
         - name: nats
           args: [--config, /etc/nats/cluster.conf]
+          # It is not ready while it catches up.
+          startupProbe:
+            httpGet: {path: /readyz, port: 8080}
+            periodSeconds: 2
+            failureThreshold: 150
           env:
             - name: POD_NAME
               valueFrom:

@@ -13,11 +13,11 @@
     {{- $patch := (.Files.Get "three/nats.yaml" | fromYaml).spec }}
     {{- $pod := $o.spec.template.spec }}
     {{- range $key, $value := omit $patch "template" }}{{ $_ := set $o.spec $key $value }}{{ end }}
-    {{- $_ := set $pod "affinity" $patch.template.spec.affinity }}
+    {{- $_ := set $pod "topologySpreadConstraints" (without $patch.template.spec.topologySpreadConstraints (dict "$patch" "replace")) }}
     {{- range $container := concat $pod.initContainers $pod.containers }}
       {{- range concat $patch.template.spec.initContainers $patch.template.spec.containers }}
         {{- if and (eq .name $container.name) .env }}{{ $_ := set $container "env" (concat .env $container.env) }}{{ end }}
-        {{- if and (eq .name $container.name) .args }}{{ $_ := set $container "args" .args }}{{ end }}
+        {{- if eq .name $container.name }}{{ $_ := mergeOverwrite $container (omit . "env") }}{{ end }}
       {{- end }}
     {{- end }}
   {{- end }}
