@@ -12,8 +12,8 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       relabelings:
-        - {targetLabel: job, replacement: apim-gateways}
-        - {targetLabel: gateway, sourceLabels: [__meta_kubernetes_pod_label_apim_wso2_com_gateway]}
+        - {action: replace, targetLabel: job, replacement: apim-gateways}
+        - {action: replace, targetLabel: gateway, sourceLabels: [__meta_kubernetes_pod_label_apim_wso2_com_gateway]}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -31,5 +31,5 @@ spec:
   podMetricsEndpoints:
     - port: http
       relabelings:
-        - {targetLabel: job, replacement: apim-operator}
-        - {targetLabel: component, sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]}
+        - {action: replace, targetLabel: job, replacement: apim-operator}
+        - {action: replace, targetLabel: component, sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]}
