@@ -9,12 +9,6 @@ set -uo pipefail
 # shellcheck source=tests/integration/support/services.sh
 . "$(dirname "$0")/../support/services.sh"
 
-# definition MODULE FILE: prints the path of a file of a pinned Go module.
-definition() {
-	local dir
-	dir=$(cd tests/data/crds && HOME=$real_home go mod download -json "$1" | jq -r .Dir) && echo "$dir/$2"
-}
-real_home=$(getent passwd "$(id -u)" | cut -d: -f6)
 command -v go >/dev/null || { echo "test_modes.sh: SKIPPED: go is missing" >&2; exit 77; }
 istio_kinds=$(definition istio.io/api kubernetes/customresourcedefinitions.gen.yaml)
 route_kind=$(definition github.com/openshift/api route/v1/zz_generated.crd-manifests/routes.crd.yaml)
@@ -168,11 +162,13 @@ test_9_an_http_route_joins_a_gateway() {
 	eventually condition api routed Exposed False GatewayNotFound
 	is httproute routed '{.spec.hostnames[0]} {.spec.rules[0].matches[0].path.value} {.spec.rules[0].backendRefs[0].port}' 'api.example.com /routed 9095'
 	k apply -f - <<<'{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: public},
-		spec: {gatewayClassName: test, listeners: [{name: web, port: 80, protocol: HTTP}]}}'
+		spec: {gatewayClassName: gke-l7-rilb, listeners: [{name: web, port: 80, protocol: HTTP}]}}'
 	accept httproute routed parents parentRef
 	eventually says routed 'no controller has accepted BackendTLSPolicy'
 	accept backendtlspolicy routed.mgw ancestors ancestorRef
 	eventually says routed 'serves HTTPRoute routed at http://api.example.com'
+	k delete healthcheckpolicy routed-mgw
+	eventually is healthcheckpolicy routed-mgw '{..targetRef.name} {..port} {..requestPath}' 'routed 9095 /health'
 	k get configmap routed.mgw-ca -o 'jsonpath={.data.ca\.crt}' >"$TMP/ca.crt"
 	k get secret routed.mgw-tls -o 'jsonpath={.data.tls\.crt}' | base64 -d |
 		openssl verify -x509_strict -purpose sslserver -CAfile "$TMP/ca.crt" -verify_hostname routed.default.svc
@@ -213,7 +209,7 @@ test_9_nobody_was_refused_anything() {
 
 install_operator
 {
-	k apply -f "$istio_kinds" && k create -f build/tools/gateway-api/ && k wait --for=condition=Established --timeout=120s crd --all
+	k apply -f "$istio_kinds" -f tests/data/crds/healthcheckpolicies.yaml && k create -f build/tools/gateway-api/ && k wait --for=condition=Established --timeout=120s crd --all
 } >>"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 start_bus
 for service in watcher api-svc; do start_service "$service"; done

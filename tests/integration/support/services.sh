@@ -26,6 +26,12 @@ condition() { # KIND NAME TYPE STATUS REASON [NAMESPACE]
 exists() { k get "$@"; }
 gone() { ! k get "$@"; }
 
+# definition MODULE FILE: prints the path of a file of a Go module that tests/data/crds pins.
+definition() {
+	local dir
+	dir=$(cd tests/data/crds && HOME=$(getent passwd "$(id -u)" | cut -d: -f6) go mod download -json "$1" | jq -r .Dir) && echo "$dir/$2"
+}
+
 export_bus_passwords() {
 	local user name=
 	"$bin/apictl" system init >/dev/null
