@@ -28,6 +28,7 @@ $B/tests/integration/toolkit/test_pipelines.sh.log: | build/tools/validator
 $B/tests/integration/operator/test_modes.sh.log: | build/tools/gateway-api
 $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
 $B/tests/integration/deploy/test_packages.sh.log: | build/tools/helm
+$B/tests/integration/deploy/test_chart.sh.log: | build/tools/helm build/tools/gateway-api
 $B/tests/integration/operator/test_subscribers.sh.log: build/examples/wait | build/tools/clients
 build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/go.*)
 	$(Q)deploy/local/go.sh && . deploy/local/env.sh && cd examples/events/wait && CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -buildvcs=false -o $(CURDIR)/$@ .

@@ -9,8 +9,13 @@ trap 'rm -rf "$work"' EXIT
 chart=$work/source
 mkdir -p "$chart" "$2"
 
-cp -r "$tree"/deploy/helm/* "$tree"/deploy/{earlier-defaults,monitoring,bus/three} "$tree/LICENSE" "$chart"
+cp -r "$tree"/deploy/helm/* "$tree"/deploy/{autoscaling,earlier-defaults,monitoring,bus/three} "$tree/LICENSE" "$chart"
 cp "$1" "$chart/digests.yaml"
+# Each configuration key with the text that resets it: see is_free in lib/conf/keep.c.
+jq -Rs '([scan("#define (\\w+) \"(.+)\"") | {(.[0]): .[1]}] | add) as $names
+	| reduce scan("\t(PLAIN|RANGE|READ)\\((\\w+),\\s+\"([^\"]+)\",?\\s*(\\w*)") as [$row, $object, $key, $type] ({};
+		.[$names[$object]][$key] = if $row == "READ" or ($type | IN("CONF_TEXT", "CONF_NAME", "CONF_HOST")) then "" else "default" end)' \
+	"$tree/lib/conf/keys.c" >"$chart/keys.yaml"
 mkdir "$chart/manifests"
 cp -r "$tree"/deploy/{crds,admission,controller-artifacts,controller-configs,api-portal} "$chart/manifests"
 "$tree/build/tools/helm/bin/helm" package "$chart" --version "$version" --app-version "$version" --destination "$work" >/dev/null

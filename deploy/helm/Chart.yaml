@@ -1,4 +1,4 @@
-# deploy/dist/chart.sh adds the manifests, the digests of the images, and the version.
+# deploy/dist/chart.sh adds the manifests, the configuration keys, the digests of the images, and the version.
 apiVersion: v2
 name: apim-operator
 description: API management for Kubernetes. Builds and runs a gateway for each OpenAPI document.

@@ -1,3 +1,4 @@
+# docs/reference/chart.md explains all values. The folder clouds has examples for EKS, GKE and AKS.
 registry:
   # Required. Where push.sh put the images, as registry.example/apim; with http:// in front if it has no TLS.
   # The images of gateways are pushed there too, unless config.dockerRegistry names another repository.
@@ -7,6 +8,29 @@ registry:
   # If the registry has a password: a user who can only pull. The namespaces of APIs get this one.
   pullUsername: ""
   pullPassword: ""
+  # In place of these users: Secrets of type kubernetes.io/dockerconfigjson in wso2-system. The portal needs the second in wso2, too.
+  existingSecret: ""
+  existingPullSecret: ""
+
+# Other images than those at registry.address, for operator, portal, nats, kaniko, toolkit and gateway.
+images: {}
+
+# For watcher, api-svc, builder-svc, endpoint-svc, ratelimit-svc, security-svc, portal-svc and nats; common for all of these;
+# and for the pods of builds and gateways.
+components: {}
+#  common:
+#    nodeSelector: {pool: system}
+#    priorityClassName: platform
+#  api-svc:
+#    resources: {limits: {memory: 1Gi}}
+#    autoscaling: {type: keda, maxReplicas: 6}
+#  gateways:
+#    podLabels: {cost-center: apis}
+
+# For outgoing HTTPS, as http://proxy.example:3128. The cluster's own names need no entry in noProxy.
+proxy:
+  url: ""
+  noProxy: []
 
 portal:
   enabled: true
@@ -14,12 +38,28 @@ portal:
   url: https://wso2apim:32001
   # externalTrafficPolicy: Local. The node ports then answer only on nodes that run the portal.
   preserveClientAddress: false
+  service:
+    # NodePort, LoadBalancer or ClusterIP.
+    type: NodePort
+    annotations: {}
+    loadBalancerSourceRanges: []
+  # Both serve the host of url.
+  ingress:
+    enabled: false
+    className: ""
+    annotations: {}
+    tlsSecretName: wso2apim-tls
+  httpRoute:
+    enabled: false
+    parentRefs: []
   # Entries of ConfigMap portal-brand, as {name: Example Rail, logo.svg: "<svg…"} (docs/how-to/portal/add-your-brand.md). Other images are in base64.
   brand: {}
 
 # Entries of the ConfigMaps controller-config and apim-config, as {operatorMode: ingress}.
 config: {}
 gatewayConfig: {}
+# The operator's other ConfigMaps, as {gateway-configs: {host: api.example.com}}.
+configMaps: {}
 
 # Some of those entries are stricter in a new installation, and an upgrade leaves them as they are. true: it sets them too.
 newDefaults: false
@@ -49,3 +89,9 @@ storageClass: ""
 
 # Pods name no user or group, and images are built without root, as SCC restricted-v2 demands.
 openshift: false
+
+# Those of wso2-system, wso2-builds and wso2 that you create yourself.
+existingNamespaces: []
+
+# Further objects of the release, such as an ExternalSecret or a Certificate.
+extraObjects: []

@@ -14,32 +14,27 @@
   {{- end }}
 {{- end }}
 
-{{- /* Sets the entries of a ConfigMap. toJson writes large numbers without an exponent. */}}
-{{- define "apim.setData" }}
-  {{- range $key, $value := .entries }}
-    {{- $_ := set $.object.data $key (kindIs "string" $value | ternary $value (toJson $value)) }}
+{{- /* The names of the Secrets that the operator's own pods pull with, as JSON. */}}
+{{- define "apim.pullSecrets" }}
+  {{- $secrets := list }}
+  {{- range list (and .username "apim-registry") (or .existingPullSecret .existingSecret) | compact }}
+    {{- $secrets = append $secrets (dict "name" .) }}
   {{- end }}
+  {{- toJson $secrets }}
 {{- end }}
 
-{{- /* On an upgrade, the keys of earlier-defaults/keys.yaml stay as the cluster has them. Prints a line for each that differs. */}}
-{{- define "apim.keepKeys" }}
+{{- define "apim.portalService" }}
   {{- $o := .object }}
-  {{- if and (not .Values.newDefaults) (lookup "v1" "ConfigMap" "wso2-system" "controller-config") }}
-    {{- $live := (lookup "v1" "ConfigMap" "wso2-system" $o.metadata.name).data | default dict }}
-    {{- $given := eq $o.metadata.name "apim-config" | ternary .Values.gatewayConfig .Values.config }}
-    {{- range .Files.Get "earlier-defaults/keys.yaml" | splitList "\n---\n" }}
-      {{- $kept := fromYaml . }}
-      {{- range $key := eq $kept.metadata.name $o.metadata.name | ternary $kept.data dict | keys | sortAlpha }}
-        {{- if and (hasKey $o.data $key) (not (hasKey $given $key)) (ne (get $live $key) (get $o.data $key)) }}
-          {{- printf "%s of ConfigMap %s stays %s; a new installation has %q.\n" $key $o.metadata.name (hasKey $live $key | ternary (quote (get $live $key)) "unset") (get $o.data $key) }}
-          {{- if hasKey $live $key }}{{ $_ := set $o.data $key (get $live $key) }}{{ else }}{{ $_ := unset $o.data $key }}{{ end }}
-        {{- end }}
-      {{- end }}
-    {{- end }}
-  {{- end }}
+  {{- $service := .portal.service | default dict }}
+  {{- $_ := set $o.spec "type" ($service.type | default "NodePort") }}
+  {{- if ne $o.spec.type "NodePort" }}{{ range $o.spec.ports }}{{ $_ := unset . "nodePort" }}{{ end }}{{ end }}
+  {{- if and .portal.preserveClientAddress (ne $o.spec.type "ClusterIP") }}{{ $_ := set $o.spec "externalTrafficPolicy" "Local" }}{{ end }}
+  {{- if (.portal.ingress).enabled }}{{ $_ := set $o.metadata "annotations" (dict "projectcontour.io/upstream-protocol.tls" "https") }}{{ end }}
+  {{- include "apim.add" (dict "object" $o.metadata "members" (pick $service "annotations")) }}
+  {{- include "apim.add" (dict "object" $o.spec "members" (pick $service "loadBalancerSourceRanges")) }}
 {{- end }}
 
-{{- /* Changes .object as .Values ask, and prints nothing. */}}
+{{- /* Changes .object as .Values and .config, the data of controller-config, ask, and prints nothing. */}}
 {{- define "apim.configure" }}
   {{- $o := .object }}
   {{- $registry := .Values.registry }}
@@ -48,37 +43,45 @@
     {{- $pod := $o.spec.template.spec }}
     {{- $_ := set $pod "securityContext" (omit $pod.securityContext "runAsUser" "runAsGroup" "fsGroup") }}
   {{- end }}
-  {{- if and $registry.username (has $o.kind (list "Deployment" "StatefulSet")) }}
+  {{- $pullSecrets := include "apim.pullSecrets" $registry | fromJsonArray }}
+  {{- if and $pullSecrets (has $o.kind (list "Deployment" "StatefulSet")) }}
     {{- /* Also in the template, so that an upgrade that adds the password replaces the pods that cannot pull. */}}
-    {{- $_ := set $o.spec.template.spec "imagePullSecrets" (list (dict "name" "apim-registry")) }}
+    {{- $_ := set $o.spec.template.spec "imagePullSecrets" $pullSecrets }}
   {{- end }}
   {{- if has $o.kind (list "CustomResourceDefinition" "Namespace") }}
     {{- /* Deleting them would delete every API, key and application. */}}
     {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
+  {{- end }}
+  {{- if and (eq $o.kind "CustomResourceDefinition") (hasKey $o.spec "preserveUnknownFields") }}
+    {{- /* The API server does not store false, which Argo CD reports as a difference. Only WSO2's definitions have true. */}}
+    {{- if not ((lookup $o.apiVersion $o.kind "" $o.metadata.name).spec).preserveUnknownFields }}{{ $_ := unset $o.spec "preserveUnknownFields" }}{{ end }}
+  {{- else if eq $id "Namespace/wso2-builds" }}
+    {{- $needsRoot := and (eq (lower .config.builder) "kaniko") (ne (lower .config.clusterAssignsUserIds) "true") }}
+    {{- $_ := set $o.metadata.labels "pod-security.kubernetes.io/enforce" ($needsRoot | ternary "baseline" "restricted") }}
+  {{- else if and (eq $id "NetworkPolicy/builds") ((.Values.components).builds).allowMetadataServer }}
+    {{- range $o.spec.egress }}{{ range .to }}{{ $_ := unset .ipBlock "except" }}{{ end }}{{ end }}
+  {{- else if eq $id "Role/builder-svc" }}
+    {{- range $o.rules }}
+      {{- if has "docker-secret" .resourceNames }}
+        {{- $_ := set . "resourceNames" (list $.config.imagePushSecretName $.config.imagePullSecretName | concat .resourceNames | compact | uniq) }}
+      {{- end }}
+    {{- end }}
   {{- else if eq $id "Deployment/security-svc" }}
     {{- /* The Security is no object of the release: its CRD does not exist yet, and afterwards it is the administrator's. */}}
     {{- $security := .Files.Get "manifests/controller-configs/default_security_cr.yaml" | splitList "\n---\n" | first | fromYaml }}
     {{- $container := first $o.spec.template.spec.containers }}
     {{- $_ := set $container "env" (append $container.env (dict "name" "INITIAL_SECURITY" "value" (toJson $security))) }}
-  {{- else if eq $id "ConfigMap/controller-config" }}
-    {{- $_ := include "apim.keepKeys" . }}
-    {{- $_ := set $o.data "dockerRegistry" ($registry.address | trimPrefix "https://" | trimSuffix "/") }}
-    {{- if .Values.openshift }}{{ $_ := set $o.data "clusterAssignsUserIds" "true" }}{{ end }}
-    {{- include "apim.setData" (dict "object" $o "entries" .Values.config) }}
-  {{- else if eq $id "ConfigMap/apim-config" }}
-    {{- $_ := include "apim.keepKeys" . }}
-    {{- include "apim.setData" (dict "object" $o "entries" .Values.gatewayConfig) }}
   {{- else if eq $id "Secret/docker-secret" }}
     {{- $_ := set $o "data" (dict "username" (b64enc $registry.username) "password" (b64enc $registry.password)) }}
-  {{- else if and (eq $o.kind "ServiceAccount") $registry.username }}
-    {{- $_ := set $o "imagePullSecrets" (list (dict "name" "apim-registry")) }}
+  {{- else if and (eq $o.kind "ServiceAccount") $pullSecrets }}
+    {{- $_ := set $o "imagePullSecrets" $pullSecrets }}
   {{- else if and (eq $id "StatefulSet/nats") .Values.storageClass }}
     {{- $_ := set (first $o.spec.volumeClaimTemplates).spec "storageClassName" .Values.storageClass }}
   {{- else if eq $id "Deployment/builder-svc" }}
     {{- $container := first $o.spec.template.spec.containers }}
     {{- $_ := set $container "env" (append $container.env (dict "name" "BUILD_PARALLELISM" "value" (toString .Values.buildParallelism))) }}
-  {{- else if and (eq $id "Service/wso2apim") .Values.portal.preserveClientAddress }}
-    {{- $_ := set $o.spec "externalTrafficPolicy" "Local" }}
+  {{- else if eq $id "Service/wso2apim" }}
+    {{- include "apim.portalService" (dict "object" $o "portal" .Values.portal) }}
   {{- else if eq $id "Deployment/wso2apim" }}
     {{- range (first $o.spec.template.spec.containers).env }}
       {{- if eq .name "PORTAL_URL" }}{{ $_ := set . "value" $.Values.portal.url }}{{ end }}

@@ -1,3 +1,6 @@
+{{- range $secret, $user := dict "existingSecret" "username" "existingPullSecret" "pullUsername" }}
+  {{- if and (get $.Values.registry $secret) (get $.Values.registry $user) }}{{ fail (printf "registry has %s and %s: remove one of the two" $secret $user) }}{{ end }}
+{{- end }}
 {{- if .Values.registry.username }}
 {{- $_ := required "registry.password is missing: set it, or remove registry.username" .Values.registry.password }}
 {{- $host := include "apim.registry" . | splitList "/" | first }}

@@ -6,14 +6,8 @@ set -uo pipefail
 . "$(dirname "$0")/../support/shell.sh"
 # shellcheck source=tests/integration/support/services.sh
 . "$(dirname "$0")/../support/services.sh"
-PATH=$TREE/build/tools/helm/bin:$PATH
-digest=sha256:$(printf '%064d' 0)
-images=(operator portal toolkit gateway nats kaniko)
-
-normalize() {
-	/usr/bin/python3 -c 'import json, sys, yaml; print(json.dumps([o for o in yaml.safe_load_all(sys.stdin) if o]))' |
-		jq -S 'sort_by(.kind, .metadata.namespace, .metadata.name)'
-}
+# shellcheck source=tests/integration/support/chart.sh
+. "$(dirname "$0")/../support/chart.sh"
 
 plain_manifests() {
 	for name in "${images[@]}"; do echo "$name=registry.example/apim/$name@$digest"; done >"$TMP/images.env"
@@ -22,9 +16,10 @@ plain_manifests() {
 }
 
 test_the_chart_has_the_plain_manifests() {
-	DOCKER_REGISTRY=registry.example/apim plain_manifests >"$TMP/wanted"
+	DOCKER_REGISTRY=registry.example/apim plain_manifests | jq 'del(.[].spec.preserveUnknownFields)' >"$TMP/wanted"
 	helm template apim "$chart" --kube-version 1.27.0 --set registry.address=https://registry.example/apim/ | normalize |
-		jq -S '. + [.. | objects | select(.name == "INITIAL_SECURITY").value | fromjson] | del(.[].metadata.annotations | select(tojson | test("helm.sh/")))
+		jq -S '. + [.. | objects | select(.name == "INITIAL_SECURITY").value | fromjson] | del(.[].metadata.annotations | select(tojson | test("helm.sh/|/inherited")))
+			| (.[] | select(.kind == "ConfigMap").data) |= with_entries(select(.key == "operatorMode" or (.value | IN("", "default") | not)))
 			| del(.. | objects | select(.name | IN("BUILD_PARALLELISM", "INITIAL_SECURITY")))' | jq -S 'sort_by(.kind, .metadata.namespace, .metadata.name)' |
 		diff "$TMP/wanted" -
 }
@@ -75,6 +70,25 @@ test_chart_and_component_make_the_same_bus_of_three() {
 	expect '[2,2,2,2,2,2,2,3]' jq -c 'map(.spec.replicas | values)' "$TMP/rendered"
 }
 
+test_every_key_of_the_operator_is_rendered() {
+	tar -xOf "$chart" apim-operator/keys.yaml | jq '{configMaps: (del(.["controller-config", "apim-config"]) | map_values({}))}' >"$TMP/all.yaml"
+	render -f "$TMP/all.yaml" -s templates/config.yaml >"$TMP/rendered"
+	expect "$(sed -n '/conf_keys\[\] = {/,/^};/p' lib/conf/keys.c | grep -cP '^\t(?!IGNORED)[A-Z{]')" jq 'map(.data | length) | add' "$TMP/rendered"
+}
+
+test_it_works_as_a_subchart() {
+	mkdir -p "$TMP/parent/charts"
+	cp "$chart" "$TMP/parent/charts"
+	echo '{apiVersion: v2, name: platform, version: 1.0.0, dependencies: [{name: apim-operator, version: "*", alias: apim, condition: apim.enabled}]}' >"$TMP/parent/Chart.yaml"
+	helm template apim "$TMP/parent" -n wso2-system --set apim.enabled=true,apim.registry.address=r.example,global.region=eu | normalize | diff - <(render)
+}
+
+test_keda_takes_the_replicas_of_its_services() {
+	render --set bus.replicas=3,components.api-svc.autoscaling.type=keda,components.builder-svc.autoscaling.type=keda,components.api-svc.autoscaling.queueLength=50 >"$TMP/rendered"
+	expect '["50","200"] 1 null' jq -j '[.[].spec.triggers[0].metadata.lagThreshold | values], " ", (map(select(.metadata.name == "nats-keda")) | length), " ",
+		(.[] | select(.kind == "Deployment" and .metadata.name == "api-svc").spec.replicas)' -c "$TMP/rendered"
+}
+
 test_wrong_values_are_named() {
 	local value named
 	while read -r value named; do
@@ -87,6 +101,12 @@ test_wrong_values_are_named() {
 		registry.pullUsername=u registry.pullPassword is missing
 		portal.enabled=yes enabled
 		buildParallelism=0 buildParallelism
+		components.apisvc.replicas=2 apisvc
+		components.builds.replicas=2 replicas
+		components.api-svc.autoscaling.type=hpa,components.api-svc.autoscaling.minReplicas=5 autoscaling.maxReplicas is 4
+		configMaps.gateway-configs.hots=a configMaps.gateway-configs.hots is unknown
+		components.gateways.priorityClassName=a,config.gatewayPod=b config.gatewayPod also follows
+		portal.ingress.enabled=true portal.url is "https://wso2apim:32001"
 		registry.address=localhost:5001/apim registry.address is "localhost:5001/apim", a loopback address
 		registry.address=http://127.0.0.1:5001 registry.address is "http://127.0.0.1:5001", a loopback address
 		config.dockerRegistry=k3d.localhost/apim config.dockerRegistry is "k3d.localhost/apim", a loopback address
@@ -155,17 +175,6 @@ test_helm_installs_upgrades_and_uninstalls() {
 	expect Local kubectl get service wso2apim -n wso2 -o 'jsonpath={.spec.externalTrafficPolicy}'
 	expect 'Rail: <b> YQD/' kubectl get configmap portal-brand -n wso2 -o 'jsonpath={.data.name} {.binaryData.logo\.png}'
 
-	limit() { kubectl get configmap controller-config -n wso2-system -o 'jsonpath={.data.imagesWithCredentials}'; }
-	expect own limit
-	kubectl patch configmap controller-config -n wso2-system -p '{"data": {"imagesWithCredentials": null, "networkPolicies": null}}'
-	helm upgrade apim "$chart" -n wso2-system --reuse-values >"$TMP/notes"
-	grep -F 'imagesWithCredentials of ConfigMap controller-config stays unset; a new installation has "own"' "$TMP/notes"
-	expect '' limit
-	fails kubectl get networkpolicy services -n wso2-system
-	helm upgrade apim "$chart" -n wso2-system --reuse-values --set newDefaults=true
-	expect own limit
-	kubectl get networkpolicy services -n wso2-system
-
 	helm uninstall apim -n wso2-system
 	fails kubectl get deployment api-svc -n wso2-system
 	expect Message columns
@@ -191,7 +200,4 @@ test_paths_of_the_original_tutorial_exist() {
 	ls scenarios/scenario-1/products_{dep,swagger}.yaml k8s-artifacts/api-portal/portal.yaml
 }
 
-printf "%s: $digest\n" "${images[@]}" >"$TMP/digests.yaml"
-deploy/dist/chart.sh "$TMP/digests.yaml" "$TMP" >/dev/null || exit 1
-chart=$(echo "$TMP"/apim-operator-*.tgz)
 run_tests

@@ -1,0 +1,36 @@
+# EKS: all APIs behind one Application Load Balancer, and builds that push to ECR with an IAM role.
+# Replace account, region, role and hosts. docs/how-to/install-on-a-cloud.md lists what must exist.
+registry:
+  address: 123456789012.dkr.ecr.eu-central-1.amazonaws.com/apim
+storageClass: gp2
+config:
+  operatorMode: ingress
+configMaps:
+  docker-registry-config:
+    registryType: AMAZON_ECR
+    repositoryName: 123456789012.dkr.ecr.eu-central-1.amazonaws.com/gateways
+  ingress-configs:
+    ingressHostName: api.example.com
+    ingress.properties: |
+      kubernetes.io/ingress.class: alb
+      alb.ingress.kubernetes.io/group.name: apis
+      alb.ingress.kubernetes.io/scheme: internet-facing
+      alb.ingress.kubernetes.io/listen-ports: [{"HTTPS": 443}]
+      alb.ingress.kubernetes.io/target-type: ip
+      alb.ingress.kubernetes.io/backend-protocol: HTTPS
+      alb.ingress.kubernetes.io/healthcheck-path: /health
+components:
+  builds:
+    workloadIdentity: true
+    serviceAccountAnnotations: {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/apim-builds"}
+portal:
+  url: https://portal.example.com
+  service: {type: ClusterIP}
+  ingress:
+    enabled: true
+    className: alb
+    annotations:
+      alb.ingress.kubernetes.io/listen-ports: '[{"HTTPS": 443}]'
+      alb.ingress.kubernetes.io/target-type: ip
+      alb.ingress.kubernetes.io/backend-protocol: HTTPS
+      alb.ingress.kubernetes.io/healthcheck-path: /openapi.json
