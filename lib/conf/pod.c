@@ -175,7 +175,7 @@ static void containers_merge(struct arena *a, struct json *spec, const char *lis
 	json_foreach (container, json_get(spec, list)) {
 		struct json *copy = json_dup(a, container);
 
-		if (!name || str_eq(json_get_str(container, "name"), name))
+		if (str_eq(json_get_str(container, "name"), name))
 			member_merge(a, copy, value);
 		json_add(all, copy);
 	}
@@ -199,9 +199,4 @@ void conf_pod_apply_to(struct arena *a, const struct conf_pod *settings, struct 
 			containers_merge(a, spec, "containers", value, container);
 		}
 	}
-}
-
-void conf_pod_apply(struct arena *a, const struct conf_pod *settings, struct json *template)
-{
-	conf_pod_apply_to(a, settings, template, NULL);
 }

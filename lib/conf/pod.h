@@ -6,11 +6,8 @@ struct arena;
 struct conf_pod;
 struct json;
 
-/* Adds the settings to a pod template, {"metadata":…,"spec":…}, and their variables to each of its
- * containers. A label, variable or field that the template has stays. settings may be NULL. */
-void conf_pod_apply(struct arena *a, const struct conf_pod *settings, struct json *template);
-
-/* The same, but only the container of that name gets the variables. */
+/* Adds the settings to a pod template, {"metadata":…,"spec":…}, and their variables to the named
+ * container. A label, variable or field that the template has stays. settings may be NULL. */
 void conf_pod_apply_to(struct arena *a, const struct conf_pod *settings, struct json *template,
 	const char *container);
 

@@ -22,7 +22,8 @@ static void a_template_keeps_what_it_has(void **state UNUSED)
 	settings_read(&x,
 		"serviceAccountName: other\r\npriorityClassName: low\r\nlabels: {use: 'true'}\r\n"
 		"nodeSelector: {}\r\ntolerations: [{key: a}, {key: b}]\r\nenv: [{name: A, value: x}]\r\n");
-	conf_pod_apply(x.arena, x.conf.build_pod, template);
+	conf_pod_apply_to(x.arena, x.conf.build_pod, template, "i");
+	conf_pod_apply_to(x.arena, x.conf.build_pod, template, "c");
 	assert_string_equal(json_canonical(x.arena, template),
 		json_canonical(x.arena,
 			json_format(x.arena,
