@@ -25,6 +25,7 @@
 #include "api-svc/pod/mounts.h"
 #include "api-svc/pod/peers.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/sizing.h"
 #include "api-svc/pod/stage.h"
 #include "api-svc/pod/telemetry.h"
@@ -81,6 +82,7 @@ static const struct aspect aspects[] = {
 	  .check = mounts_check, .finish = mounts_finish },
 	{ .read = isolation_check },
 	{ .read = variables_read },
+	{ .read = shutdown_read, .fill = shutdown_fill },
 	{ .read = logins_read, .need = logins_need, .fill = logins_fill },
 	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .check = clients_check },
 	{ .read = backend_tls_read, .need = backend_tls_need, .fill = backend_tls_fill, .finish = backend_tls_apply },

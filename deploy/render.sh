@@ -8,6 +8,7 @@
 # The two values that a user edits are filled in when they stand in the environment: DOCKER_REGISTRY (with http:// for a
 # registry without TLS), DOCKER_USERNAME and DOCKER_PASSWORD. DOCKER_PULL_USERNAME and DOCKER_PULL_PASSWORD, of a user who
 # cannot push, add Secret docker-pull-secret. SAMPLE_TOKENS, if set, turns trustSampleCertificate on.
+# LOAD_BALANCER_DELAY sets loadBalancerDelaySeconds.
 set -euo pipefail
 HERE=$(dirname "$(readlink -f "$0")")
 # shellcheck source=deploy/local/env.sh disable=SC2153
@@ -30,6 +31,7 @@ if [[ -n ${DOCKER_REGISTRY:-} ]]; then
 	echo "s|^  dockerRegistry:.*|  dockerRegistry: \"$(quoted "$DOCKER_REGISTRY")\"|" >>"$script"
 fi
 [[ -z ${SAMPLE_TOKENS:-} ]] || echo 's|^  trustSampleCertificate:.*|  trustSampleCertificate: "true"|' >>"$script"
+[[ -z ${LOAD_BALANCER_DELAY:-} ]] || echo "s|^  loadBalancerDelaySeconds:.*|  loadBalancerDelaySeconds: \"$(quoted "$LOAD_BALANCER_DELAY")\"|" >>"$script"
 if [[ -n ${DOCKER_USERNAME:-} ]]; then
 	echo "s|^  username: \"\"|  username: $(printf %s "$DOCKER_USERNAME" | base64 -w0)|" >>"$script"
 	echo "s|^  password: \"\"|  password: $(printf %s "${DOCKER_PASSWORD:-}" | base64 -w0)|" >>"$script"

@@ -16,6 +16,7 @@ local)
 	deploy/local/preflight.sh cluster
 	# shellcheck source=deploy/local/env.sh
 	. "$HERE/local/env.sh"
+	export LOAD_BALANCER_DELAY=${LOAD_BALANCER_DELAY-4} # its load balancer has no health checks
 	export KUBECONFIG=$ADMIN_CONF KUBECTL=$TOOLS_BIN/kubectl
 	export DOCKER_REGISTRY=${DOCKER_REGISTRY:-http://$REGISTRY} SAMPLE_TOKENS=${SAMPLE_TOKENS-1} NEW_DEFAULTS=${NEW_DEFAULTS-1}
 	;;

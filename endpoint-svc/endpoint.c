@@ -192,7 +192,7 @@ static void run(struct plan *p, const struct target_endpoint *te, const struct c
 	deployment_retry_refused_pods(p, te->min_replicas);
 	plan_check(p, rollout_check(p, te, deployment));
 	plan_check(p, deployment_replicas_check(p->world, te->min_replicas));
-	plan_check(p, deployment_drain_check(p->world));
+	plan_check(p, deployment_drain_check(p->world, 0));
 	plan_apply(p, backend_service(p->arena, &b), 0);
 	plan_apply(p, backend_hpa(p->arena, &b), 0);
 }

@@ -3,6 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/workload.h"
 #include "lib/api/access/grant.h"
 #include "lib/api/finding.h"
@@ -13,12 +14,15 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-enum {
-	/* A gateway that is told to end serves on for up to 24 s; its backend must outlast it. */
-	LINGER_S = 25,
-};
-
 /* ---- beside the gateway ---- */
+
+/* A backend must outlast its gateway. */
+static int linger_s(const struct inputs *in)
+{
+	const struct shutdown s = shutdown_of(in);
+
+	return s.accept_s + s.drain_s + 1;
+}
 
 static const char *container_with_port(const struct json *containers, int64_t port)
 {
@@ -78,7 +82,7 @@ static void add_sidecar(struct inputs *in, struct target_endpoint *te)
 	resources_default(&te->resources, &in->conf.backend);
 	te->confined = in->conf.tenant_isolation;
 	if (fits(in, te))
-		json_add(in->sidecars, target_endpoint_container(in->arena, te, LINGER_S));
+		json_add(in->sidecars, target_endpoint_container(in->arena, te, linger_s(in)));
 }
 
 /* ---- each that a document names ---- */

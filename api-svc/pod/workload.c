@@ -10,7 +10,6 @@
 #include "lib/json/json.h"
 
 enum {
-	DRAIN_S = 40, /* of which the launcher keeps serving the first seconds */
 	REVISIONS_KEPT = 3,
 	STARTUP_TRIES = 60, /* one a second */
 	LIVENESS_TRIES = 3,
@@ -57,9 +56,8 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 		GATEWAY_METRICS_PORT);
 	ret->spec = json_format(a,
 		"{'automountServiceAccountToken':false,'enableServiceLinks':false,"
-		"'terminationGracePeriodSeconds':%d,"
 		"'securityContext':{'fsGroup':%j,'seccompProfile':{'type':'RuntimeDefault'}}}",
-		DRAIN_S, id);
+		id);
 	ret->gateway = json_format(a,
 		"{'name':%s,'resources':%j,'startupProbe':%j,'readinessProbe':%j,'livenessProbe':%j,"
 		"'terminationMessagePolicy':'FallbackToLogsOnError',"

@@ -7,6 +7,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/workload.h"
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/drift.h"
@@ -308,7 +309,7 @@ void rollout_add_checks(struct plan *p, const struct inputs *in)
 
 	if (!plan_check_get(p, COND_PROGRAMMED)) /* it may wait for a backend */
 		plan_check(p, programmed_check(p, in));
-	plan_check(p, deployment_drain_check(p->world));
+	plan_check(p, deployment_drain_check(p->world, shutdown_awaited_s(in)));
 	if (wanted(p))
 		plan_check(p, deployment_replicas_check(p->world, in->api.replicas));
 	exposed = expose_check(p, in);

@@ -321,6 +321,11 @@ spec:
                       description: Node labels, as topology.kubernetes.io/zone. Pods are spread over their values where possible.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
+                drainSeconds:
+                  type: integer
+                  minimum: 1
+                  maximum: 3600
+                  description: How long open calls and streams may finish when a pod is replaced. Default 20.
                 disruptionBudget:
                   type: object
                   description: Asks for a PodDisruptionBudget.

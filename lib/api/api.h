@@ -83,6 +83,7 @@ struct api {
 	int64_t max_replicas;
 	int64_t cpu_percent;
 	int64_t max_unavailable;
+	int64_t drain_s;
 	const struct json *node_selector;
 	const struct json *affinity;
 	const struct json *tolerations;

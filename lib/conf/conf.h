@@ -200,6 +200,7 @@ struct conf {
 	bool observability;	  /* the metrics port is part of the Service */
 	bool network_policies;	  /* each gateway gets one */
 	bool keep_client_address; /* load balancers get externalTrafficPolicy Local */
+	int64_t balancer_delay_s; /* how long a deleted pod then keeps accepting */
 	bool trust_sample;     /* the default Security accepts tokens of the sample certificate */
 	bool tenant_isolation; /* the rules of docs/security.md bind the authors of APIs */
 	struct vec service_annotations; /* const char *: keys that tenants may set; or prefixes with

@@ -96,6 +96,7 @@ const struct conf_key conf_keys[] = {
 	PLAIN(CONTROLLER, "tenantIsolation", CONF_BOOL, tenant_isolation),
 	PLAIN(CONTROLLER, "trustSampleCertificate", CONF_BOOL, trust_sample),
 	PLAIN(CONTROLLER, "preserveClientAddress", CONF_BOOL, keep_client_address),
+	RANGE(CONTROLLER, "loadBalancerDelaySeconds", balancer_delay_s, 0, MAX_SECONDS),
 	READ(CONTROLLER, "allowedHosts"),
 	READ(CONTROLLER, "allowedServiceAnnotations"),
 	PLAIN(CONTROLLER, "networkPolicies", CONF_BOOL, network_policies),

@@ -24,6 +24,7 @@ static const struct conf defaults = {
 	.scale_up_window_s = 120, /* a burst can raise two of metrics-server's samples of 60 s */
 	.max_replicas = 5,
 	.trusted_proxies = -1,
+	.balancer_delay_s = 30,
 	.deploy = true,
 	.http_port = 9090,
 	.https_port = 9095,

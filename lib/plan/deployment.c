@@ -117,10 +117,11 @@ static struct drain deployment_drain(const struct world *w)
 	return d;
 }
 
-struct check deployment_drain_check(const struct world *w)
+struct check deployment_drain_check(const struct world *w, int awaited_s)
 {
-	const struct drain d = deployment_drain(w);
+	struct drain d = deployment_drain(w);
 
+	d.awaited_s = awaited_s;
 	return drain_check(w, &d);
 }
 

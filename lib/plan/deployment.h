@@ -33,8 +33,8 @@ struct rollout_messages {
 struct check deployment_check(
 	const struct world *w, bool is_changing, const struct rollout_messages *m);
 
-/* Draining, while deleted pods of the Deployment still answer. */
-struct check deployment_drain_check(const struct world *w);
+/* Draining, while deleted pods of the Deployment still answer. awaited_s: see struct drain. */
+struct check deployment_drain_check(const struct world *w, int awaited_s);
 
 /* ReplicasAvailable fails while a rolled-out Deployment has fewer pods than the minimum. The
  * autoscaler adds them some seconds after the minimum is raised. */

@@ -28,6 +28,11 @@ static bool pod_deadline(const struct json *pod, int64_t *ret_s)
 	return clock_parse(json_str(json_path(pod, "metadata", "deletionTimestamp", NULL)), ret_s);
 }
 
+static int64_t pod_grace_s(const struct json *pod)
+{
+	return json_get_int(json_get(pod, "metadata"), "deletionGracePeriodSeconds", 0);
+}
+
 /* A pod of a lost node stays for ever, so none counts beyond its grace period. Knative's pods have
  * the labels of the Deployment that they replace. */
 static bool pod_is_draining(const struct world *w, const struct drain *d, const struct json *pod)
@@ -36,7 +41,11 @@ static bool pod_is_draining(const struct world *w, const struct drain *d, const 
 
 	if (meta_label(pod, "serving.knative.dev/service") || !container_runs(pod, d->container))
 		return false;
-	return pod_deadline(pod, &deadline_s) ? deadline_s >= w->now_s : d->is_removed;
+	if (!pod_deadline(pod, &deadline_s))
+		return d->is_removed;
+	if (d->awaited_s > 0 && d->awaited_s < pod_grace_s(pod))
+		deadline_s -= pod_grace_s(pod) - d->awaited_s;
+	return deadline_s >= w->now_s;
 }
 
 static struct vec drain_pods(const struct world *w, const struct drain *d)
@@ -64,8 +73,7 @@ bool drain_is_routed(const struct world *w, const struct drain *d)
 	const struct vec pods = drain_pods(w, d);
 
 	vec_foreach (const struct object *, pod, &pods) {
-		const int64_t grace_s = json_get_int(
-			json_get(pod->json, "metadata"), "deletionGracePeriodSeconds", 0);
+		const int64_t grace_s = pod_grace_s(pod->json);
 		int64_t deadline_s;
 
 		if (pod_is_draining(w, d, pod->json) && pod_deadline(pod->json, &deadline_s) &&

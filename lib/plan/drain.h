@@ -14,6 +14,7 @@ struct drain {
 	const char *container;	   /* that takes the requests; NULL: each */
 	const char *template_hash; /* of the pods that stay */
 	bool is_removed;	   /* no pod stays, even if it is not deleted yet */
+	int awaited_s; /* after its deletion, a pod counts so long at most; 0: its grace period */
 };
 
 /* Progressing with reason Draining while an old pod's container runs. */

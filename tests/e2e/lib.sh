@@ -26,7 +26,7 @@ SERVICES=(watcher security-svc ratelimit-svc endpoint-svc api-svc builder-svc)
 NS=e2e-$STORY-$$
 TMP=$(mktemp -d)
 TOKEN=$(tr -d '\n' <tests/data/sample-token.jwt)
-export SAMPLE_TOKENS=1 # for scenarios that install the operator again
+export SAMPLE_TOKENS=1 LOAD_BALANCER_DELAY=4 # for scenarios that install the operator again
 # OWN_HOME: where programs that were built are kept.
 export OWN_HOME=$HOME KUBECACHEDIR=$TMP/kubectl-cache HOME=$TMP
 CLEANUP=() # commands, run in reverse order however the story ends

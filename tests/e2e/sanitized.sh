@@ -11,7 +11,7 @@ release=$PWD/build/release
 services=(watcher security-svc ratelimit-svc endpoint-svc api-svc builder-svc)
 k() { kubectl -n wso2-system "$@"; }
 
-install_from() { SAMPLE_TOKENS=1 IMAGES=$1/images.env deploy/install.sh >/dev/null; }
+install_from() { SAMPLE_TOKENS=1 LOAD_BALANCER_DELAY=4 IMAGES=$1/images.env deploy/install.sh >/dev/null; }
 
 # In a container without the right to trace, the leak check at exit cannot work; valgrind looks for leaks elsewhere.
 loosen() {

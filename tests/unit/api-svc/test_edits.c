@@ -67,6 +67,7 @@ static const char *const edits[][3] = {
 	{ "placement.tolerations", "[{'key':'edge'}]" },
 	{ "placement.spreadOver", "['zone']" },
 	{ "disruptionBudget.maxUnavailable", "1" },
+	{ "drainSeconds", "300" },
 	{ "service.annotations", "{'a':'b'}" },
 	{ "service.dualStack", "true" },
 	{ "portal.state", "'BLOCKED'" },
