@@ -68,6 +68,11 @@ char *names_credentials(struct arena *a, const char *api, const char *security)
 	return arena_printf(a, "%s-credentials-%s", api, security);
 }
 
+char *names_stage(struct arena *a, const char *api, const char *hash)
+{
+	return arena_printf(a, "%s-stage-%s", api, hash);
+}
+
 char *names_gateway_container(struct arena *a, const char *api)
 {
 	const int room = MAX_LABEL - (int)strlen(CONTAINER_PREFIX);

@@ -33,6 +33,9 @@ char *names_portal_api(struct arena *a, const char *api, size_t document);
 /* Secret <api>-credentials-<security> */
 char *names_credentials(struct arena *a, const char *api, const char *security);
 
+/* Secret <api>-stage-<hash of the pod template> */
+char *names_stage(struct arena *a, const char *api, const char *hash);
+
 /* mgw<api>; the end of a name of more than 60 characters becomes digits of its hash. */
 char *names_gateway_container(struct arena *a, const char *api);
 

@@ -33,7 +33,9 @@
 #include "api-svc/portal/plans.h"
 #include "api-svc/portal/portal.h"
 #include "api-svc/rollout/backend_wait.h"
+#include "api-svc/rollout/refresh.h"
 #include "api-svc/rollout/rollout.h"
+#include "api-svc/rollout/stage_secret.h"
 #include "api-svc/rollout/volume_sync.h"
 #include "api-svc/status/backend_services.h"
 #include "api-svc/status/cloudevents.h"
@@ -94,6 +96,8 @@ static const struct aspect aspects[] = {
 	{ .read = peers_validate, .need = peers_need, .apply = peers_apply, .fill = peers_fill },
 	{ .need = build_need },
 	{ .need = rollout_need },
+	{ .need = stage_secret_need, .finish = stage_secret_delete_unused },
+	{ .need = refresh_need },
 	{ .need = expose_need },
 	{ .need = health_check_need, .apply = health_check_apply },
 	{ .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
@@ -200,12 +204,13 @@ static struct check blocked_build_check(const struct plan *p)
 								    : COND_ACCEPTED);
 }
 
-static void gateway_add_checks(struct plan *p, const struct inputs *in, const struct build *build)
+static void gateway_add_checks(
+	struct plan *p, const struct inputs *in, const struct build *build, struct check staged)
 {
 	for (size_t i = 0; i < ARRAY_LEN(aspects); i++)
 		if (aspects[i].check)
 			plan_check(p, aspects[i].check(in));
-	rollout_add_checks(p, in);
+	rollout_add_checks(p, in, staged);
 	plan_check(p, securities_check(in, build->contract));
 	plan_check(p, history_edits_check(in));
 	if (is_programmed(p))
@@ -233,6 +238,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 {
 	struct image image = { .ref = NULL };
 	struct build build = { .image = NULL };
+	struct check staged = CHECK_NONE;
 	const char *revision = NULL;
 	struct inputs in;
 
@@ -252,19 +258,20 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		plan_check(p, blocked_build_check(p));
 	}
 	if (image.ref && in.conf.deploy) {
+		const struct stage stage = stage_make(&in, &build, &image);
 		struct pod pod;
 
 		workload_pod(&in, &pod);
-		revision = stage_revision(&in, &build, &image);
-		stage_fill(&in, &build, revision, &pod);
+		revision = stage.revision;
+		stage_fill(&in, &build, &image, &pod);
 		ASPECTS_CALL(fill, &in, &pod);
-		rollout_apply(p, &in, &image, &pod);
+		staged = rollout_apply(p, &in, &image, &stage, &pod);
 	} else if (in.conf.deploy && inputs_are_valid(&in) &&
 		   plan_check_get(p, COND_BUILT)->state == CHECK_PROGRESSING) {
 		rollout_prepare(p, &in);
 	}
 	build_follow(p, &in);
-	gateway_add_checks(p, &in, &build);
+	gateway_add_checks(p, &in, &build, staged);
 	set_status(p, &in, &image);
 	stage_record(p, is_programmed(p) ? revision : NULL);
 	ASPECTS_CALL(finish, p, &in, revision && is_programmed(p));

@@ -108,7 +108,8 @@ static struct toolkit_inputs compile_inputs(const struct inputs *in)
 		in->n_securities, in->endpoints, in->n_endpoints, in->policies, s, in->certificates,
 		in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in),
 		.fields = in->scan.fields };
-	ret.stage_version = stage_new_setting(in->arena, &ret, &in->scan) ? STAGE_VERSION : 1;
+	ret.stage_version =
+		stage_new_setting(in->arena, &ret, &in->scan) ? STAGE_VERSION_SETTINGS : 1;
 	return ret;
 }
 

@@ -34,5 +34,5 @@ void stage_version_refuse(struct inputs *in, const char *setting)
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_TOO_OLD,
 			"%s needs an image with stageVersion %d, which spec.image %s is not known to have; "
 			"copy status.image.stageVersion of the API that built it to spec.imageStageVersion, or build the image again",
-			setting, STAGE_VERSION, in->api.image);
+			setting, STAGE_VERSION_SETTINGS, in->api.image);
 }

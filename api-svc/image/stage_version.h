@@ -6,6 +6,12 @@
 
 struct inputs;
 
+/* The first version of an image that has each ability. */
+enum {
+	STAGE_VERSION_SETTINGS = 2, /* those that stage_new_setting names */
+	STAGE_VERSION_IN_PLACE = 3,
+};
+
 /* The newest version of a stage that the API's image is known to read. is_own_build: the tag of
  * spec.image is the one that this operator would give it. */
 int stage_version_of_image(const struct inputs *in, bool is_own_build);

@@ -1,14 +1,20 @@
 #include "api-svc/pod/credentials.h"
 
+#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
+
+enum {
+	VERSION_DIGITS = 16,
+};
 
 /* The Security that a recorded child is a copy of; NULL: it is something else. */
 static const char *copied(const struct world *w, const struct json *child)
@@ -64,6 +70,13 @@ void credentials_need(const struct inputs *in, struct needs *n)
 			n, KIND_SECRET, w->root_ref.ns, security_policy_name(w->arena, security));
 }
 
+/* In base64. Readers of a pod's report cannot read the uid, so they cannot test a guess. */
+static const char *version_of(struct arena *a, const struct json *source, const char *text)
+{
+	return base64_encode(a, json_sha256(a, json_format(a, "[%s,%s]", meta_uid(source), text)),
+		VERSION_DIGITS);
+}
+
 /* A Security that is gone leaves its copy as it is. */
 static void copy(struct plan *p, const struct inputs *in, const char *security)
 {
@@ -75,8 +88,9 @@ static void copy(struct plan *p, const struct inputs *in, const char *security)
 		plan_apply_secret(p,
 			json_format(p->arena,
 				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
-				"'data':{'" SECURITY_POLICY_KEY "':%s}}",
-				names_credentials(p->arena, in->name, security), text),
+				"'data':{'" SECURITY_POLICY_KEY "':%s,%s:%s}}",
+				names_credentials(p->arena, in->name, security), text,
+				CREDENTIALS_VERSION, version_of(p->arena, from, text)),
 			from);
 }
 
@@ -100,6 +114,18 @@ void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	}
 }
 
+static struct json *copy_items(const struct inputs *in, const char *security)
+{
+	struct arena *a = in->arena;
+	struct json *items = json_format(a, "[{'key':%s,'path':%s}]", SECURITY_POLICY_KEY,
+		arena_printf(a, "%s.json", security));
+
+	if (in->image_stage_version >= STAGE_VERSION_IN_PLACE)
+		json_add(items, json_format(a, "{'key':%s,'path':%s}", CREDENTIALS_VERSION,
+					arena_printf(a, "%s.json.version", security)));
+	return items;
+}
+
 /* The gateway reads them again when they change: Kubernetes renews mounted Secrets in place. */
 void credentials_fill(const struct inputs *in, struct pod *pod)
 {
@@ -108,19 +134,18 @@ void credentials_fill(const struct inputs *in, struct pod *pod)
 	struct json *sources = json_array(a);
 
 	vec_foreach (const char *, security, &used)
-		json_add(sources,
-			json_format(a, "{'secret':{'name':%s,'items':[{'key':%s,'path':%s}]}}",
-				names_credentials(a, in->name, security), SECURITY_POLICY_KEY,
-				arena_printf(a, "%s.json", security)));
+		json_add(sources, json_format(a, "{'secret':{'name':%s,'items':%j}}",
+					  names_credentials(a, in->name, security),
+					  copy_items(in, security)));
 	if (in->conf.backend_jwt)
 		json_add(sources,
 			json_format(a,
-				"{'secret':{'name':%s,'items':[{'key':'tls.key','path':'backend-jwt.key'}]}}",
-				BACKEND_JWT_SECRET));
+				"{'secret':{'name':%s,'items':[{'key':'tls.key','path':%s}]}}",
+				BACKEND_JWT_SECRET, CREDENTIALS_SIGNING_KEY));
 	if (json_len(sources) > 0)
 		pod_mount(pod,
 			json_format(a,
 				"{'name':'credentials','projected':{'defaultMode':%d,'sources':%j}}",
 				0440, sources),
-			"/etc/gateway/credentials", NULL);
+			CREDENTIALS_FOLDER, NULL);
 }

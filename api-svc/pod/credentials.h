@@ -1,6 +1,6 @@
 /* Copies of the credentials that an API's gateways check callers against.
  *
- * The keys of a JWT Security are in the image; those of the other types are in the Security's
+ * The keys of a JWT Security are in the stage; those of the other types are in the Security's
  * Secret, which goes with the Security. A gateway mounts a copy that is the API's, so what is in
  * use may be deleted: new pods start, and go on with what was last known. A copy follows its
  * Security whatever else is wrong with the API: a password that leaked is not to wait for a
@@ -15,6 +15,10 @@ struct inputs;
 struct needs;
 struct plan;
 struct pod;
+
+#define CREDENTIALS_FOLDER "/etc/gateway/credentials"
+#define CREDENTIALS_SIGNING_KEY "backend-jwt.key"
+#define CREDENTIALS_VERSION "version" /* entry of a copy: what a pod reports once it uses it */
 
 void credentials_need(const struct inputs *in, struct needs *n);
 

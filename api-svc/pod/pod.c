@@ -37,6 +37,14 @@ void pod_mount_secret(struct pod *pod, const char *name, const char *secret, boo
 		arena_printf(a, "/etc/gateway/%s", name), NULL);
 }
 
+const char *pod_sha256(const struct pod *pod)
+{
+	return json_sha256(pod->arena,
+		json_prune(json_format(pod->arena, "[%j,%j,%j,%j,%j,%j,%j,%j,%j]", pod->labels,
+			pod->annotations, pod->spec, pod->gateway, pod->sidecars, pod->volumes,
+			pod->mounts, pod->env, pod->ports)));
+}
+
 struct json *pod_template(struct pod *pod)
 {
 	struct arena *a = pod->arena;
@@ -49,4 +57,18 @@ struct json *pod_template(struct pod *pod)
 	json_set(a, pod->spec, "volumes", pod->volumes);
 	return json_format(a, "{'metadata':{'labels':%j,'annotations':%j},'spec':%j}", pod->labels,
 		pod->annotations, pod->spec);
+}
+
+const struct json *pod_member(const struct json *pod, const char *list, const char *name)
+{
+	json_foreach (member, json_path(pod, "spec", list, NULL))
+		if (str_eq(json_get_str(member, "name"), name))
+			return member;
+	return NULL;
+}
+
+const char *pod_stage_secret(const struct json *pod)
+{
+	return json_get_str(
+		json_get(pod_member(pod, "volumes", POD_STAGE_VOLUME), "secret"), "secretName");
 }

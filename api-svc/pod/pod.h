@@ -7,6 +7,8 @@
 struct arena;
 struct json;
 
+#define POD_STAGE_VOLUME "stage"
+
 struct pod {
 	struct arena *arena;
 	/* Objects. */
@@ -14,6 +16,7 @@ struct pod {
 	struct json *annotations;
 	struct json *spec;
 	struct json *gateway; /* its container */
+	struct json *stage;   /* the volume of its stage's Secret; NULL: none */
 	/* Lists. */
 	struct json *sidecars;
 	struct json *volumes;
@@ -34,7 +37,18 @@ void pod_mount(struct pod *pod, struct json *volume, const char *path, const cha
 /* Mounts a Secret at /etc/gateway/<name>. */
 void pod_mount_secret(struct pod *pod, const char *name, const char *secret, bool optional);
 
+/* Of all that the pod has so far. */
+const char *pod_sha256(const struct pod *pod);
+
 /* {"metadata":…,"spec":…}; takes the members of pod. */
 struct json *pod_template(struct pod *pod);
+
+/* ---- a live pod or pod template ---- */
+
+/* The element of spec.<list> with that name; NULL: none. */
+const struct json *pod_member(const struct json *pod, const char *list, const char *name);
+
+/* The name of the Secret with its stage; NULL: it mounts none. */
+const char *pod_stage_secret(const struct json *pod);
 
 #endif

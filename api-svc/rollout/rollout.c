@@ -8,9 +8,11 @@
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/pod/shutdown.h"
+#include "api-svc/pod/stage.h"
 #include "api-svc/pod/workload.h"
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/drift.h"
+#include "api-svc/rollout/stage_secret.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -138,18 +140,22 @@ static bool scales(const struct plan *p, const char *autoscaler)
 	return world_child(p->world, KIND_HPA, autoscaler, &c) || deployment_is_complete(p);
 }
 
-void rollout_apply(
-	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
+struct check rollout_apply(struct plan *p, const struct inputs *in, const struct image *image,
+	const struct stage *stage, struct pod *pod)
 {
 	const struct check wait = backends_wait_check(in, live(p, KIND_DEPLOYMENT));
 	struct json *deployment;
 	struct json *autoscaler;
+	struct check staged;
+	const char *secret;
 
 	plan_check(p, wait);
 	if (wait.type)
-		return;
+		return CHECK_NONE;
 	drift_announce(p, in, live(p, KIND_DEPLOYMENT));
 	set_image(p, in, image, pod);
+	secret = stage_name_secret(in, pod);
+	staged = secret ? stage_secret_apply(p, in, secret, stage) : CHECK_NONE;
 	deployment = workload_deployment(in, pod, replicas(p, in));
 	backends_annotate(in, deployment);
 	json_set_str(p->arena,
@@ -163,7 +169,8 @@ void rollout_apply(
 	autoscaler = workload_hpa(in);
 	if (scales(p, ref_of(autoscaler).name))
 		plan_apply(p, autoscaler, 0);
-	expose_apply(p, in, !rollout_is_starting(p) && deployment_is_complete(p));
+	expose_apply(p, in, !rollout_is_starting(p) && deployment_is_complete(p) && !staged.type);
+	return staged;
 }
 
 /* A refused plan requests no build, and records no child. */
@@ -303,12 +310,14 @@ static struct check service_check(struct plan *p, const struct inputs *in)
 		in->ns, in->name);
 }
 
-void rollout_add_checks(struct plan *p, const struct inputs *in)
+void rollout_add_checks(struct plan *p, const struct inputs *in, struct check staged)
 {
+	const struct check followed = stage_secret_follow(p, in);
 	struct check exposed;
 
+	plan_revisit(p, followed.recheck_s);
 	if (!plan_check_get(p, COND_PROGRAMMED)) /* it may wait for a backend */
-		plan_check(p, programmed_check(p, in));
+		plan_check(p, check_worse(programmed_check(p, in), wanted(p) ? staged : followed));
 	plan_check(p, deployment_drain_check(p->world, shutdown_awaited_s(in)));
 	if (wanted(p))
 		plan_check(p, deployment_replicas_check(p->world, in->api.replicas));

@@ -4,18 +4,22 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct image;
 struct inputs;
 struct needs;
 struct plan;
 struct pod;
+struct stage;
 
 /* Children that the last pass recorded, to look at their status. */
 void rollout_need(const struct inputs *in, struct needs *n);
 
-/* Applies Deployment, Service, HPA, and what brings requests to them, for the image. */
-void rollout_apply(
-	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod);
+/* Applies the stage, Deployment, Service, HPA, and what brings requests to them, for the image.
+ * Returns the result of stage_secret_apply. */
+struct check rollout_apply(struct plan *p, const struct inputs *in, const struct image *image,
+	const struct stage *stage, struct pod *pod);
 
 /* While the image of an API's first gateway is built: applies Service and routes, so that load
  * balancers and proxies get ready meanwhile. If Kubernetes refuses them, they wait for the image.
@@ -26,7 +30,7 @@ void rollout_prepare(struct plan *p, const struct inputs *in);
 bool rollout_is_starting(const struct plan *p);
 
 /* Checks the live Deployment, Service and routes, and sets status.endpoint. Call after
- * rollout_apply if that is called at all. */
-void rollout_add_checks(struct plan *p, const struct inputs *in);
+ * rollout_apply if that is called at all; staged is its result. */
+void rollout_add_checks(struct plan *p, const struct inputs *in, struct check staged);
 
 #endif

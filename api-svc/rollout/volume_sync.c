@@ -2,7 +2,11 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
+#include "api-svc/pod/pod.h"
+#include "api-svc/rollout/loaded_files.h"
+#include "api-svc/rollout/refresh.h"
 #include "api-svc/rollout/rollout.h"
+#include "api-svc/status/reports.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -14,8 +18,6 @@
 #include "lib/plan/world.h"
 
 enum {
-	/* kubelet syncs a pod every 60 to 90 seconds by default. A gateway reloads within 5. */
-	SYNC_S = 100,
 	HASH_DIGITS = 16,
 };
 
@@ -90,6 +92,8 @@ static struct json *volumes_hash(const struct plan *p, const struct inputs *in, 
 	struct json *hashes = kept ? json_dup(p->arena, kept) : json_object(p->arena);
 
 	json_foreach (v, json_path(deployment, "spec", "template", "spec", "volumes", NULL)) {
+		if (str_eq(json_get_str(v, "name"), POD_STAGE_VOLUME))
+			continue;
 		source_add(p, in, KIND_SECRET, json_get_str(json_get(v, "secret"), "secretName"),
 			hashes);
 		source_add(p, in, KIND_CONFIG_MAP, json_get_str(json_get(v, "configMap"), "name"),
@@ -113,45 +117,117 @@ static bool contents_have_changed(const struct inputs *in, const struct json *ha
 	return false;
 }
 
-/* When the contents changed; 0: all pods have the present ones. */
-static int64_t pending_since_s(
+/* For pods that cannot be asked. */
+static struct check timer_check(const struct inputs *in, int64_t since_s)
+{
+	const int64_t until_s = since_s + REFRESH_CERTAIN_S;
+	struct arena *a = in->arena;
+
+	if (in->world->now_s >= until_s)
+		return CHECK_NONE;
+	return check_again(
+		check_progressing(a, CHECK_LIVE, REASON_VOLUMES_SYNCING,
+			"a mounted Secret or ConfigMap has changed, and pods that cannot be asked may use its old contents until %s; "
+			"to be done sooner, replace the pods that were created until %s: kubectl rollout restart deployment -n %s %s",
+			clock_rfc3339(a, until_s * 1000), clock_rfc3339(a, since_s * 1000), in->ns,
+			in->name),
+		until_s - in->world->now_s);
+}
+
+static struct check loading_check(const struct inputs *in, int64_t since_s)
+{
+	return refresh_poll(in->world,
+		check_progressing(in->arena, CHECK_LIVE, REASON_VOLUMES_SYNCING,
+			"a mounted Secret or ConfigMap has changed, and the gateway's pods are loading it"),
+		since_s);
+}
+
+static struct check report_check(
+	const struct plan *p, const struct inputs *in, const struct report *r, int64_t since_s)
+{
+	const char *stale = loaded_files_find_stale(p, in, r);
+
+	if (!stale)
+		return CHECK_NONE;
+	if (in->world->now_s < since_s + REFRESH_CERTAIN_S)
+		return loading_check(in, since_s);
+	return check_again(
+		check_failed(in->arena, CHECK_LIVE, REASON_VOLUMES_SYNCING, PATIENCE_NONE,
+			"pod %s has not loaded the new contents of %.300s; see kubectl logs -n %s %s",
+			r->name, stale, in->ns, r->name),
+		PLAN_POLL_S);
+}
+
+static bool pod_is_newer(const struct json *pod, int64_t than_s)
+{
+	int64_t created_s;
+
+	return clock_parse(json_str(json_path(pod, "metadata", "creationTimestamp", NULL)),
+		       &created_s) &&
+	       created_s > than_s;
+}
+
+/* No result: the pod uses the contents that changed at since_s. */
+static struct check pod_check(
+	const struct plan *p, const struct inputs *in, const struct report *r, int64_t since_s)
+{
+	struct check timer;
+
+	if (r->body && r->is_ready)
+		return report_check(p, in, r, since_s);
+	timer = pod_is_newer(r->pod, since_s) ? CHECK_NONE : timer_check(in, since_s);
+	if (!timer.type || !r->secret)
+		return timer;
+	return r->error ? refresh_poll(in->world, timer, since_s) : loading_check(in, since_s);
+}
+
+/* Returns false once all pods use the present contents. */
+static bool pods_await(
+	struct plan *p, const struct inputs *in, const struct json *hashes, int64_t since_s)
+{
+	const struct vec reports = reports_read(in->world);
+	bool is_pending = false;
+
+	/* The next reconcile lists the pods, and those that were created meanwhile. */
+	if (contents_have_changed(in, hashes)) {
+		plan_check(p, loading_check(in, since_s));
+		is_pending = true;
+	}
+	vec_foreach (const struct report *, r, &reports) {
+		const struct check c = pod_check(p, in, r, since_s);
+
+		if (!c.type)
+			continue;
+		refresh_pod(p, r, json_sha256(p->arena, hashes), since_s);
+		if (r->secret && !r->is_ready)
+			continue; /* it takes no calls, and may never start */
+		plan_check(p, c);
+		is_pending = true;
+	}
+	return is_pending;
+}
+
+/* When the contents changed; 0: all pods were found to have the present ones. */
+static int64_t changed_at_s(
 	const struct plan *p, const struct inputs *in, const struct json *hashes)
 {
-	const struct world *w = in->world;
 	int64_t since_s;
 
 	/* Times are in seconds, and the pods of this rollout have to count as newer. */
 	if (contents_have_changed(in, hashes))
-		return rollout_is_starting(p) ? w->now_s - 1 : w->now_s;
-	if (clock_parse(json_str(recorded(in, "changedAt")), &since_s) &&
-		w->now_s < since_s + SYNC_S && !deployment_pods_are_newer(w, since_s))
-		return since_s;
-	return 0;
-}
-
-static struct check sync_check(const struct inputs *in, int64_t since_s)
-{
-	struct arena *a = in->arena;
-	const struct check c = check_progressing(a, CHECK_LIVE, REASON_VOLUMES_SYNCING,
-		"a mounted Secret or ConfigMap has changed, and pods may use its old contents until %s; "
-		"to be done sooner, replace the pods that were created until %s: kubectl rollout restart deployment -n %s %s",
-		clock_rfc3339(a, (since_s + SYNC_S) * 1000), clock_rfc3339(a, since_s * 1000),
-		in->ns, in->name);
-
-	/* Only the next reconcile lists the pods. */
-	return check_again(c, recorded(in, "changedAt") ? since_s + SYNC_S - in->world->now_s : 1);
+		return rollout_is_starting(p) ? in->world->now_s - 1 : in->world->now_s;
+	return clock_parse(json_str(recorded(in, "changedAt")), &since_s) ? since_s : 0;
 }
 
 void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct arena *a = p->arena;
 	const struct json *hashes = volumes_hash(p, in, rolled_out);
-	const int64_t since_s = pending_since_s(p, in, hashes);
+	const int64_t since_s = changed_at_s(p, in, hashes);
+	const bool is_pending = since_s && pods_await(p, in, hashes, since_s);
 
 	if (json_len(hashes) > 0)
 		json_set(a, p->status, "volumes",
 			json_prune(json_format(a, "{'hashes':%j,'changedAt':%s}", hashes,
-				since_s ? clock_rfc3339(a, since_s * 1000) : NULL)));
-	if (since_s)
-		plan_check(p, sync_check(in, since_s));
+				is_pending ? clock_rfc3339(a, since_s * 1000) : NULL)));
 }

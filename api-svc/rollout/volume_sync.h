@@ -14,8 +14,8 @@ void volumes_read(struct inputs *in);
 
 void volumes_need(const struct inputs *in, struct needs *n);
 
-/* Writes status.volumes, and adds the check VolumesSyncing. Call it after all copies are in the
- * plan. */
+/* Writes status.volumes, refreshes the pods, and adds the check VolumesSyncing. Call it after all
+ * copies are in the plan. */
 void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
 #endif

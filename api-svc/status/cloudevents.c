@@ -146,6 +146,13 @@ static bool address_has_changed(const struct plan *p)
 	       !str_eq(json_get_str(p->status, "endpoint"), json_get_str(before, "endpoint"));
 }
 
+static bool revision_has_changed(const struct plan *p)
+{
+	const char *before = json_get_str(json_get(p->world->root, "status"), "revision");
+
+	return before && !str_eq(json_get_str(p->status, "revision"), before);
+}
+
 /* NULL: the rollout has not changed. */
 static const char *rollout_event(const struct plan *p, const struct condition *programmed)
 {
@@ -154,7 +161,7 @@ static const char *rollout_event(const struct plan *p, const struct condition *p
 	/* An edit was undone before its rollout: the gateway that runs is current again. */
 	if (ready && condition_is_true(p, COND_BUILT) && !condition_was_true(p, COND_BUILT))
 		return "deploy.ready";
-	if (!plan_changed(p, COND_PROGRAMMED))
+	if (!plan_changed(p, COND_PROGRAMMED) && !revision_has_changed(p))
 		return ready && condition_is_true(p, COND_EXPOSED) && address_has_changed(p)
 			       ? "deploy.exposed"
 			       : NULL;

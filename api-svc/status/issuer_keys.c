@@ -78,7 +78,7 @@ static struct check metrics_check(const struct inputs *in)
 	if (metrics)
 		return check_ok(in->arena, COND_KEYS_AVAILABLE, "Fetched",
 			"the gateway reports no failed JWKS fetch");
-	if (in->world->observed)
+	if (json_get_str(in->world->observed, "error"))
 		return check_failed(in->arena, COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE,
 			PATIENCE_NONE,
 			"%s; allow namespace \"%s\" to reach port %d of the gateway's pods",

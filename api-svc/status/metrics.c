@@ -63,12 +63,15 @@ bool metrics_have_new_pods(const struct world *w)
 	return false;
 }
 
+char *metrics_port_url(struct arena *a, const char *ip, const char *path)
+{
+	return arena_printf(a, strchr(ip, ':') ? "http://[%s]:%d%s" : "http://%s:%d%s", ip,
+		GATEWAY_METRICS_PORT, path);
+}
+
 static char *pod_url(struct arena *a, const struct json *pod)
 {
-	const char *ip = pod_address(pod);
-
-	return arena_printf(a, strchr(ip, ':') ? "http://[%s]:%d/metrics" : "http://%s:%d/metrics",
-		ip, GATEWAY_METRICS_PORT);
+	return metrics_port_url(a, pod_address(pod), "/metrics");
 }
 
 struct vec metrics_urls(const struct world *w)

@@ -7,6 +7,7 @@
 
 #include "lib/base/vec.h"
 
+struct arena;
 struct err;
 struct needs;
 struct world;
@@ -19,11 +20,13 @@ struct vec metrics_pods(const struct world *w);
 /* Some of them became ready less than a minute ago. */
 bool metrics_have_new_pods(const struct world *w);
 
+char *metrics_port_url(struct arena *a, const char *ip, const char *path);
+
 /* const char *: the URLs to read: those of the new pods, else that of one ready pod. */
 struct vec metrics_urls(const struct world *w);
 
 /* The effect (scrape.c): w->observed becomes {"metrics": [text of each pod]}. It stops at the first
- * pod that does not respond, and adds "error". */
+ * pod that does not respond, and adds "error". It also adds the "reports" of reports.h. */
 bool metrics_scrape(struct world *w, struct err *err);
 
 #endif

@@ -1,34 +1,90 @@
 #include "api-svc/status/metrics.h"
+#include "api-svc/status/reports.h"
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/http/http.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
+
+enum {
+	MAX_TIMEOUTS = 3, /* a NetworkPolicy that drops these drops the others, too */
+};
 
 /* The series that matter stand first, so the rest may be cut off. */
 static const struct http_options options = {
 	.agent = "api-svc", .timeout_ms = 1000, .max_body = 65536, .gives_way = true
 };
 
-bool metrics_scrape(struct world *w, struct err *err UNUSED)
+static bool pod_get(struct arena *a, const char *url, struct http_response *ret, struct err *err)
 {
-	const struct vec urls = metrics_urls(w);
-	AUTO(http_auto) struct http *http = urls.n > 0 ? http_new(&options) : NULL;
-	struct json *texts = json_array(w->arena);
-	struct err why = { .code = ERR_NONE };
+	const struct http_request request = {
+		.whom = "the gateway", .url = url, .plain_http = true
+	};
+	AUTO(http_auto) struct http *http = http_new(&options);
 
 	if (!http)
-		return true;
-	vec_foreach (const char *, url, &urls) {
-		const struct http_request request = {
-			.whom = "the gateway", .url = url, .plain_http = true
-		};
-		struct http_response response;
+		return err_set(err, ERR_UNAVAILABLE, "libcurl does not start");
+	return http_ask(a, http, &request, ret, err) || ret->body.overflow;
+}
 
-		if (!http_ask(w->arena, http, &request, &response, &why) && !response.body.overflow)
+static void metrics_get(const struct world *w, struct json *observed)
+{
+	const struct vec urls = metrics_urls(w);
+	struct json *texts = json_array(w->arena);
+
+	vec_foreach (const char *, url, &urls) {
+		struct http_response response = { 0 };
+		struct err why;
+
+		if (!pod_get(w->arena, url, &response, &why)) {
+			json_set_str(w->arena, observed, "error", why.msg);
 			break;
+		}
 		json_add_str(w->arena, texts, response.body.ptr);
 	}
-	w->observed = json_format(w->arena, "{'metrics':%j,'error':%s}", texts,
-		json_len(texts) < urls.n ? why.msg : NULL);
+	json_set(w->arena, observed, "metrics", texts);
+}
+
+/* A proxy of a service mesh may respond in the gateway's place. */
+static struct json *report_parse(struct arena *a, const struct http_response *response)
+{
+	struct err ignored;
+	const struct json *body = json_parse(a, response->body.ptr, response->body.len, &ignored);
+
+	if (response->status == 200 && json_is_object(body))
+		return json_format(a, "{'status':200,'body':%j}", body);
+	return json_format(a, "{'status':%d,'error':%s}", (int)response->status,
+		arena_printf(a, "the response has status %ld and no report", response->status));
+}
+
+static void reports_get(const struct world *w, struct json *responses)
+{
+	const struct vec reports = reports_read(w);
+	struct err why = { .code = ERR_NONE };
+	struct arena *a = w->arena;
+	int timeouts = 0;
+
+	vec_foreach (const struct report *, r, &reports) {
+		struct http_response response = { 0 };
+
+		if (!report_is_wanted(w, r))
+			continue;
+		if (timeouts < MAX_TIMEOUTS &&
+			pod_get(a, metrics_port_url(a, r->address, "/stage"), &response, &why)) {
+			json_set(a, responses, r->name, report_parse(a, &response));
+			continue;
+		}
+		timeouts += why.code == ERR_TIMEOUT;
+		json_set(a, responses, r->name, json_format(a, "{'error':%s}", why.msg));
+	}
+}
+
+bool metrics_scrape(struct world *w, struct err *err UNUSED)
+{
+	struct json *observed = json_object(w->arena);
+
+	reports_get(w, json_sub(w->arena, observed, "reports"));
+	metrics_get(w, observed);
+	w->observed = observed;
 	return true;
 }

@@ -119,6 +119,10 @@ rules:
   - apiGroups: [""]
     resources: [pods, events]
     verbs: [list]
+  # An annotation makes the kubelet update the files of a gateway's pod at once.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [patch]
   # Events on the objects that it looks after.
   - apiGroups: [""]
     resources: [events]

@@ -28,7 +28,7 @@ struct written {
 const struct spec_field api_fields[] = {
 	SPEC_FIELD("definition.configmapName", configmap, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("definition.swaggerConfigmapNames", configmaps, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRINGS, FIELD_NAME),
-	SPEC_FIELD("definition.endpointCertificates", api.endpoint_certificates, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
+	SPEC_FIELD("definition.endpointCertificates", api.endpoint_certificates, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("definition.hooks", api.hooks, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("definition.type", type, EFFECT_NOTHING, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("definition.interceptors.ballerina", api.ballerina, EFFECT_REFUSAL, TENANTS_ALLOWED, FIELD_STRINGS),
@@ -57,7 +57,7 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("version", api.version, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("environmentVariables", env, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS),
 	SPEC_FIELD("image", api.image, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRING),
-	SPEC_FIELD("imageStageVersion", api.image_stage_version, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, 1000),
+	SPEC_FIELD("imageStageVersion", api.image_stage_version, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, 0, 1, 1000),
 	SPEC_FIELD("rollbackTo", api.rollback_to, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("override", api.override, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("updateTimeStamp", api.update_timestamp, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),

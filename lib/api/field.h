@@ -53,7 +53,8 @@ void fields_read(struct findings *f, const char *path, const struct json *object
 /* The most that an edit causes. */
 enum effect {
 	EFFECT_NOTHING,
-	EFFECT_UPDATE, /* of other objects; no pod is replaced */
+	EFFECT_UPDATE,	 /* of other objects; no pod is replaced */
+	EFFECT_IN_PLACE, /* running pods take a new stage */
 	EFFECT_ROLLOUT,
 	EFFECT_BUILD,
 	EFFECT_REFUSAL,
@@ -91,7 +92,7 @@ struct spec_field {
 #define SPEC_UNUSED(path, type) \
 	{ .field = { .key = (path), 0, (type), FIELD_BY_HAND }, .tenants = TENANTS_ALLOWED }
 #define SPEC_SETTING(path, tenants_, type) \
-	{ .field = { .key = (path), 0, (type), FIELD_BY_HAND | FIELD_SETTING }, EFFECT_ROLLOUT, \
+	{ .field = { .key = (path), 0, (type), FIELD_BY_HAND | FIELD_SETTING }, EFFECT_IN_PLACE, \
 	  SPEC_TENANTS(tenants_) }
 #define SPEC_GROUP(path, effect, tenants, fields) \
 	{ { .key = (path), .flags = FIELD_BY_HAND }, (effect), SPEC_TENANTS(tenants), (fields), \

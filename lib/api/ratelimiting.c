@@ -20,17 +20,17 @@ struct written {
 
 /* clang-format off */
 const struct spec_field rate_limiting_fields[] = {
-	SPEC_FIELD("type", type, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
-	SPEC_FIELD("timeUnit", time_unit, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
-	SPEC_FIELD("unitTime", unit_time, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT32_MAX),
-	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_BOOL),
-	SPEC_FIELD("requestCount.limit", count, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
-	SPEC_GROUP("per.", EFFECT_ROLLOUT, TENANTS_ALLOWED, per_fields),
-	SPEC_GROUP("overrides[].", EFFECT_ROLLOUT, TENANTS_ALLOWED, override_fields),
-	SPEC_GROUP("bandwidth.", EFFECT_ROLLOUT, TENANTS_ALLOWED, bandwidth_fields),
-	SPEC_GROUP("conditions.headerCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, header_fields),
-	SPEC_GROUP("conditions.ipCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, ip_fields),
-	SPEC_GROUP("conditions.jwtClaimsCondition.", EFFECT_ROLLOUT, TENANTS_ALLOWED, claim_fields),
+	SPEC_FIELD("type", type, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_FIELD("timeUnit", time_unit, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
+	SPEC_FIELD("unitTime", unit_time, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT32_MAX),
+	SPEC_FIELD("stopOnQuotaReach", stop, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_BOOL),
+	SPEC_FIELD("requestCount.limit", count, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_INT, FIELD_REQUIRED, 1, INT64_MAX),
+	SPEC_GROUP("per.", EFFECT_IN_PLACE, TENANTS_ALLOWED, per_fields),
+	SPEC_GROUP("overrides[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, override_fields),
+	SPEC_GROUP("bandwidth.", EFFECT_IN_PLACE, TENANTS_ALLOWED, bandwidth_fields),
+	SPEC_GROUP("conditions.headerCondition.", EFFECT_IN_PLACE, TENANTS_ALLOWED, header_fields),
+	SPEC_GROUP("conditions.ipCondition.", EFFECT_IN_PLACE, TENANTS_ALLOWED, ip_fields),
+	SPEC_GROUP("conditions.jwtClaimsCondition.", EFFECT_IN_PLACE, TENANTS_ALLOWED, claim_fields),
 	SPEC_FIELD("description", description, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	{ .field.key = NULL },
 };

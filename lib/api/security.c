@@ -46,8 +46,8 @@ struct written {
 /* clang-format off */
 const struct spec_field security_fields[] = {
 	SPEC_FIELD("type", type, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
-	SPEC_GROUP("securityConfig[].", EFFECT_ROLLOUT, TENANTS_ALLOWED, entry_fields),
-	SPEC_GROUP("", EFFECT_ROLLOUT, TENANTS_ALLOWED, entry_fields),
+	SPEC_GROUP("securityConfig[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, entry_fields),
+	SPEC_GROUP("", EFFECT_IN_PLACE, TENANTS_ALLOWED, entry_fields),
 	{ .field.key = NULL },
 };
 /* clang-format on */

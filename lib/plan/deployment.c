@@ -70,21 +70,9 @@ void deployment_need_all_pods(const struct world *w, struct needs *n)
 		need_recent_list(n, KIND_POD, w->root_ref.ns, pods_selector(w), NULL);
 }
 
-bool deployment_pods_are_newer(const struct world *w, int64_t than_s)
+const struct world_list *deployment_all_pods(const struct world *w)
 {
-	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
-	int64_t created_s;
-
-	if (!pods)
-		return false;
-	vec_foreach (const struct object *, pod, &pods->items)
-		if (!meta_deleting(pod->json) &&
-			clock_parse(json_str(json_path(
-					    pod->json, "metadata", "creationTimestamp", NULL)),
-				&created_s) &&
-			created_s <= than_s)
-			return false;
-	return true;
+	return world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
 }
 
 /* ---- pods of the previous rollout ---- */

@@ -10,14 +10,15 @@
 struct needs;
 struct plan;
 struct world;
+struct world_list;
 
 /* Asks for its pods and their Events while it is not available, and at the end of a rollout. */
 void deployment_need_pods(const struct world *w, struct needs *n);
 
 void deployment_need_all_pods(const struct world *w, struct needs *n);
 
-/* Each pod that is not terminating was created after that time. False if they were not listed. */
-bool deployment_pods_are_newer(const struct world *w, int64_t than_s);
+/* NULL: they were not listed. */
+const struct world_list *deployment_all_pods(const struct world *w);
 
 struct failure deployment_failure(const struct world *w);
 

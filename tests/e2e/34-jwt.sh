@@ -49,8 +49,7 @@ python3 -m http.server --bind "$HOST_IP" --directory "$TMP/published" "$port" >"
 afterwards "kill $!"
 sed "s/:8090/:$port/" "$here/jwks-security.yaml" | k apply -f - >/dev/null
 within 150 "an issuer that publishes its keys is let in" by 200 "$third"
-rolled() { ready petstore-jwt && k rollout status deployment/petstore-jwt --timeout=1s; }
-within 60 "that is rolled out" rolled
+within 60 "the API is ready with it" ready petstore-jwt
 before="$(digest petstore-jwt) $(jobs_of petstore-jwt) $(rollout_of petstore-jwt)"
 fourth=$(ISSUER=https://third.example issue fourth)
 now "a key that it does not publish is no good" no "$fourth"

@@ -33,15 +33,13 @@ now "a token with the scope has" by 200 $inventory "$(token -d grant_type=client
 alice=$(realm token -u 'pets-app:of pets' -d grant_type=password -d username=alice -d password=wonder)
 now "a user's token lets her in" by 200 $pet "$(jq -r .access_token <<<"$alice")"
 
-# Whoever wants it forgets sooner: a setting of the operator, which rolls the gateways that ask.
+# Whoever wants it forgets sooner: a setting of the operator, which reaches the gateways that ask.
 remembered=$(ks get configmap apim-config -o jsonpath='{.data.jwtTokenCacheExpiryTime}')
 afterwards "ks patch configmap apim-config --type=merge -p '{\"data\":{\"jwtTokenCacheExpiryTime\":\"${remembered:-default}\"}}'"
 first=$(revision petstore-oauth)
 under_load petstore-oauth $pet --rate=4 --header="Authorization: Bearer $mine"
 ks patch configmap apim-config --type=merge -p '{"data":{"jwtTokenCacheExpiryTime":"2000"}}' >/dev/null
 within 120 "gateways may be told to remember for two seconds only" revised petstore-oauth "$first"
-rolled() { k rollout status deployment/petstore-oauth --timeout=1s; }
-within 60 "which is rolled out" rolled
 no_request_failed "and no request failed meanwhile"
 
 realm revoke -u 'pets-app:of pets' -d token="$mine"

@@ -50,16 +50,14 @@ for _ in 1 2 3 4; do now "a subscription's tier lets a call pass" inventory 200 
 now "the fifth gets 429, 900804" fault 429 900804 petstore-rate /petstore-rate/v1/store/inventory -H "Authorization: Bearer $four"
 now "a tier that does not exist: 500, 900809" fault 500 900809 petstore-rate /petstore-rate/v1/store/inventory -H "Authorization: Bearer $(of 9 huge Unlimited)"
 
-# An edit rolls what uses the policy, and touches nothing else.
+# An edit reaches what uses the policy, and touches nothing else.
 other_is() { k get api other -o jsonpath='{.metadata.resourceVersion}'; jobs_of other; rollout_of other; }
 before=$(other_is)
-first=$(revision petstore-rate) image=$(digest petstore-rate)
+first=$(revision petstore-rate) pods=$(pods_of petstore-rate)
 k patch ratelimiting fivereqpolicy --type=merge -p '{"spec":{"requestCount":{"limit":7}}}' >/dev/null
-within 120 "an edited limit is rolled out" revised petstore-rate "$first"
-same "with the same image" "$image" "$(digest petstore-rate)"
-one_pod() { [[ $(pods_of petstore-rate | wc -l) == 1 ]]; }
-within 60 "the old pod is gone" one_pod
-# What passed before counts on in the new pod, as long as the minute lasts.
+within 120 "an edited limit is served" revised petstore-rate "$first"
+same "by the same pod" "$pods" "$(pods_of petstore-rate)"
+# What passed before counts on, as long as the minute lasts.
 new_minute() { [[ $(date +%M) != "$minute" ]] && young 30; }
 within 70 "a new minute is young" new_minute
 now "in the next minute calls pass again, seven by now" passing 7

@@ -52,7 +52,7 @@ first=$(revision products-pj)
 target $te '{"port": 81}'
 has_url() { [[ $(k get targetendpoint $te -o jsonpath='{.status.url}') == "$1" ]]; }
 within 30 "another port is another URL" has_url "http://$te.$NS:81"
-within 120 "with which the gateway is rolled out" revised products-pj "$first"
+within 120 "which the gateway takes" revised products-pj "$first"
 within 60 "and answers" has_body 200 products-pj /storepj/v1.0.0/products Apples
 
 k delete targetendpoint $te >/dev/null

@@ -32,7 +32,7 @@ NS=$here
 now "each has a tag of its own" test "$image_there" != "$(k get api products-pj -o jsonpath='{.status.image.ref}')"
 first=$(revision products-pj)
 target products-privatejet '{"port": 81, "deploy": {"memoryLimit": "72Mi"}}'
-within 120 "an edit in one is rolled out" revised products-pj "$first"
+within 120 "an edit in one is served" revised products-pj "$first"
 NS=$there
 same "touches nothing in the other" "$before" "$(rollout_of products-pj) $(template_of products-privatejet) $(jobs_of products-pj)"
 NS=$here

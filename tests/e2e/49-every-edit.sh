@@ -97,11 +97,11 @@ all_went_well() {
 
 # ---- the table ----
 
-declare -A JOBS ROLLOUTS
+declare -A JOBS ROLLOUTS REVISIONS
 rollouts() { k get deployment "$1" -o jsonpath='{.metadata.annotations.deployment\.kubernetes\.io/revision}'; }
 remember() {
 	local name
-	for name in edits bystander; do JOBS[$name]=$(jobs_of "$name") ROLLOUTS[$name]=$(rollouts "$name"); done
+	for name in edits bystander; do JOBS[$name]=$(jobs_of "$name") ROLLOUTS[$name]=$(rollouts "$name") REVISIONS[$name]=$(revision "$name"); done
 }
 # since API: what happened to it since: "builds=1 rollouts=1".
 since() {
@@ -109,11 +109,11 @@ since() {
 	built=$(comm -13 <(printf '%s\n' "${JOBS[$1]}") <(jobs_of "$1") | wc -l)
 	echo "builds=$built rollouts=$(($(rollouts "$1") - ROLLOUTS[$1]))"
 }
-declare -A OUTCOME=([nothing]="builds=0 rollouts=0" [rolled]="builds=0 rollouts=1" [built]="builds=1 rollouts=1")
+declare -A OUTCOME=([nothing]="builds=0 rollouts=0" [loaded]="builds=0 rollouts=0" [rolled]="builds=0 rollouts=1" [built]="builds=1 rollouts=1")
 QUIET=() # edits that nothing should follow from: that is known when something has followed from a later one
 happened() { echo "$1: $(since "$1"), $2 expected"; [[ $(since "$1") == "${OUTCOME[$2]}" ]] && ready "$1" && k rollout status "deployment/$1" --timeout=1s; }
 
-# row USING BESIDE EDIT COMMAND…: what becomes of the API that uses it, and of the one beside it: nothing, rolled or built.
+# row USING BESIDE EDIT COMMAND…: what becomes of the API that uses it, and of the one beside it: nothing, loaded, rolled or built.
 row() {
 	local using=$1 beside=$2 edit=$3 quiet
 	shift 3
@@ -122,6 +122,7 @@ row() {
 		QUIET+=("$edit")
 		return
 	fi
+	[[ $using != loaded ]] || quietly_within 60 "$edit: the pods serve it" revised edits "${REVISIONS[edits]}"
 	within 150 "$edit: $using" happened edits "$using"
 	[[ $beside == nothing ]] || quietly_within 150 "$edit: $beside beside it, too" happened bystander "$beside"
 	same "- and once; beside it: $beside" "${OUTCOME[$using]}; ${OUTCOME[$beside]}" "$(since edits); $(since bystander)"
@@ -149,14 +150,14 @@ row nothing nothing "its mode" target unused '{"mode": "sidecar"}'
 row nothing nothing "a comment in the document" operation '# nothing new'
 row built nothing "an operation of the document" operation '  /products/401: {get: {responses: {"200": {description: fine}}}}'
 within 30 "which it answers" secured 200 edits /edits/1.0.0/products/401
-row rolled nothing "TargetEndpoint, port" target store '{"port": 81}'
+row loaded nothing "TargetEndpoint, port" target store '{"port": 81}'
 ports() { k get service store -o json | jq -r '[.spec.ports[].port] | sort | join(" ")'; }
 same "the former port is kept for gateways that go" "80 81" "$(ports)"
-row rolled nothing "RateLimiting" limit plenty 900
-row rolled nothing "Security" patch security partner '{"spec": {"securityConfig": [{"certificate": "partner-certificate", "issuer": "https://partner.example"}]}}'
+row loaded nothing "RateLimiting" limit plenty 900
+row loaded nothing "Security" patch security partner '{"spec": {"securityConfig": [{"certificate": "partner-certificate", "issuer": "https://partner.example"}]}}'
 rm "$TMP"/partner.{key,crt}
 NEW_PARTNER=$(partner)
-row rolled nothing "its certificate Secret" certificate partner-certificate
+row loaded nothing "its certificate Secret" certificate partner-certificate
 within 30 "by which the partner's new tokens count" by_partner 200 "$NEW_PARTNER"
 ends() { by_partner 401 "$OLD_PARTNER"; }
 within 60 "and the old ones no longer" ends

@@ -47,5 +47,5 @@ one_pod() { [[ $(pods_of petstore-told | wc -l) == 1 ]]; }
 within 60 "the pod without a key is gone" one_pod
 before="$(digest petstore-told) $(pods_of petstore-told) $(jobs_of petstore-told)"
 key two
-within 150 "another key counts once Kubernetes has renewed what is mounted" signed two
+within 45 "another key counts" signed two
 same "nothing was built, no pod was replaced" "$before" "$(digest petstore-told) $(pods_of petstore-told) $(jobs_of petstore-told)"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An API has a certificate of its own, which is renewed without a restart.
-# full (exposure): the kubelet takes a minute to renew a mounted Secret
+# full (exposure): the conformance suite renews a certificate without a cluster
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/lib.sh"
 story "callers verify the certificate of an API"
@@ -22,5 +22,6 @@ within 60 "curl needs no -k" is_trusted
 now "the certificate's end is announced" is store CertificatesValid 'True CertificateExpiresSoon: *store-tls*'
 pods=$(pods_of store)
 certify 90
-within 180 "a renewed certificate is served" is_trusted
+quietly_within 30 "the edit is awaited" "$B/bin/apictl" wait api/store -n "$NS" --timeout=45
+now "after apictl wait, a renewed certificate is served" is_trusted
 same "by the same pods" "$pods" "$(pods_of store)"

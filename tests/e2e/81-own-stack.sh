@@ -141,7 +141,7 @@ now "a valid body passes" post 201 pets /pets "$one" '{"name": "Rex", "kind": "d
 
 image=$(digest pets) before=$(revision pets) jobs=$(jobs_of pets)
 edit pets "{\"sourceRanges\": {\"allow\": [\"192.0.2.0/24\"]}}"
-within 90 "an edit of a field is rolled out" revised pets "$before"
+within 90 "an edit of a field is served" revised pets "$before"
 within 30 "another address gets 403 before its credentials are read" request 403 pets /pets/v1/pets/7
 same "and nothing was built" "$image $jobs" "$(digest pets) $(jobs_of pets)"
 

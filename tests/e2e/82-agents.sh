@@ -138,7 +138,7 @@ within 120 "the portal counts them by tool" counts_tool
 
 image=$(digest tools) before=$(revision tools) jobs=$(jobs_of tools)
 document_give "Lists all fruit"
-within 120 "an edit of a description is rolled out" revised tools "$before"
+within 120 "an edit of a description is served" revised tools "$before"
 describes() {
 	request 200 tools /tools/v1/mcp -H "api_key: $(jq -r .headers.api_key <<<"$key")" -H 'Content-Type: application/json' \
 		-d '{"jsonrpc": "2.0", "id": 1, "method": "tools/list"}' && grep -q 'Lists all fruit' "$TMP/body"

@@ -1,5 +1,6 @@
 #include "tests/support/served.h"
 
+#include "api-svc/pod/pod.h"
 #include "api-svc/reconcile.h"
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
@@ -130,6 +131,20 @@ const struct json *served_status(struct served *s, const char *member)
 const struct json *served_template(struct served *s)
 {
 	return json_path(served_get(s, KIND_DEPLOYMENT, "store"), "spec", "template", NULL);
+}
+
+const struct json *served_stage_secret(struct served *s)
+{
+	const char *name = pod_stage_secret(served_template(s));
+
+	return name ? served_get(s, KIND_SECRET, name) : NULL;
+}
+
+const char *served_stage(struct served *s)
+{
+	const char *text = meta_annotation(served_template(s), "apim.wso2.com/stage");
+
+	return text ? text : data_entry(s->arena, served_stage_secret(s), "conf", NULL);
 }
 
 void served_says(struct served *s, const char *type, const char *text)

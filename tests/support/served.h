@@ -39,7 +39,9 @@ void served_settle(struct served *s);
 
 const struct json *served_get(struct served *s, enum kind kind, const char *name);
 const struct json *served_status(struct served *s, const char *member);
-const struct json *served_template(struct served *s); /* of the gateway's pods */
+const struct json *served_template(struct served *s);	  /* of the gateway's pods */
+const struct json *served_stage_secret(struct served *s); /* that the template mounts */
+const char *served_stage(struct served *s);		  /* the accepted one */
 
 /* Fails unless "<status> <reason>: <message>" of the condition contains the text. */
 void served_says(struct served *s, const char *type, const char *text);

@@ -44,7 +44,7 @@ static const char *const edits[][3] = {
 	{ "version", "'v9'", "{'definition':{'swaggerConfigmapNames':['doc','other']}}" },
 	{ "environmentVariables", "['A=b']" },
 	{ "image", "'other:1'" },
-	{ "imageStageVersion", "2", "{'image':'other:1'}" },
+	{ "imageStageVersion", "3", "{'image':'other:1'}" },
 	{ "rollbackTo", "%s", "{'definition':{'configmapName':'other'}}" },
 	{ "override", "true" },
 	{ "updateTimeStamp", "'2026-01-01T00:00:00Z'" },
@@ -128,8 +128,9 @@ static struct json *outcome_of(struct served *s)
 	json_foreach (child, served_status(s, "children"))
 		if (!str_eq(json_get_str(child, "kind"), "ConfigMap"))
 			json_set_str(s->arena, applied, json_get_str(child, "applied"), "");
-	return json_format(s->arena, "[0,%j,%j,[%s,%s],%j]", applied, served_template(s), r.image,
-		r.force, json_get(json_first(served_status(s, "conditions")), "status"));
+	return json_format(s->arena, "[0,%j,%s,%j,[%s,%s],%j]", applied, served_stage(s),
+		served_template(s), r.image, r.force,
+		json_get(json_first(served_status(s, "conditions")), "status"));
 }
 
 static int effect_of(const char *const edit[3])

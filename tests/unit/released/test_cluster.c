@@ -124,7 +124,9 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 			is_the_same(s, ref, "spec", spec_without_behavior(s->arena, was),
 				spec_without_behavior(s->arena, is));
 		if (ref.kind == KIND_SECRET && !secret_is_rewritten(ref.name))
-			is_the_same(s, ref, "data", json_get(was, "data"), json_get(is, "data"));
+			json_foreach (entry, json_get(was, "data"))
+				is_the_same(s, ref, json_key(entry), entry,
+					json_path(is, "data", json_key(entry), NULL));
 	}
 	assert_true(builds(s) <= s->store.slots[KIND_API].n);
 }

@@ -30,11 +30,6 @@ static void generate(struct served *s, const char *version, const char *tag)
 				arena_printf(a, GENERATED, version, tag))));
 }
 
-static const char *stage_of(struct served *s)
-{
-	return meta_annotation(served_template(s), "apim.wso2.com/stage");
-}
-
 static const char *image_of(struct served *s, const char *key)
 {
 	return arena_dup(s->arena, json_get_str(served_status(s, "image"), key));
@@ -75,8 +70,8 @@ static void a_stage_without_settings_has_no_new_member(void **state UNUSED)
 
 	served_spec(s, "{'operations':[],'basePath':''}");
 	served_settle(s);
-	assert_null(strstr(stage_of(s), "\"api\""));
-	assert_null(strstr(stage_of(s), "\"version\""));
+	assert_null(strstr(served_stage(s), "\"api\""));
+	assert_null(strstr(served_stage(s), "\"version\""));
 }
 
 static void the_stage_has_method_and_path_for_each_match(void **state UNUSED)
@@ -84,22 +79,22 @@ static void the_stage_has_method_and_path_for_each_match(void **state UNUSED)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = generated(a);
 
-	assert_non_null(strstr(stage_of(s), "{\"/orders/v1\":[\"GET /status\"]}"));
-	assert_non_null(strstr(stage_of(s), "{\"/orders/v1\":[\"GET /audit\"]}"));
-	assert_non_null(strstr(stage_of(s), "\"version\":2"));
+	assert_non_null(strstr(served_stage(s), "{\"/orders/v1\":[\"GET /status\"]}"));
+	assert_non_null(strstr(served_stage(s), "{\"/orders/v1\":[\"GET /audit\"]}"));
+	assert_non_null(strstr(served_stage(s), "\"version\":2"));
 }
 
 static void a_rule_without_an_operation_keeps_the_gateway_as_it_is(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = generated(a);
-	const struct json *before = json_dup(a, served_template(s));
+	const struct json *before = served_stage_secret(s);
 
 	generate(s, "0.4.18", "Internal");
 	served_settle(s);
 	served_says(s, "Accepted",
 		"False InvalidField: spec.operations[1].match: \"tag:internal\" matches no operation; did you mean \"tag:Internal\"?");
-	assert_true(json_equal(before, served_template(s)));
+	assert_true(json_equal(before, served_stage_secret(s)));
 }
 
 static void the_portal_shows_the_published_version_without_hidden_parts(void **state UNUSED)
@@ -218,7 +213,7 @@ static void a_promoted_image_keeps_its_settings_through_an_upgrade(void **state 
 	served_spec(s, "{'basePath':'/orders/v2'}");
 	served_settle(s);
 	served_says(s, "Ready", "True");
-	assert_non_null(strstr(stage_of(s), "/orders/v2"));
+	assert_non_null(strstr(served_stage(s), "/orders/v2"));
 }
 
 static void a_rollback_needs_an_image_with_settings(void **state UNUSED)
@@ -232,7 +227,7 @@ static void a_rollback_needs_an_image_with_settings(void **state UNUSED)
 	served_spec(s, arena_printf(a, "{'rollbackTo':'%s'}", first));
 	served_settle(s);
 	served_says(s, "Ready", "True");
-	assert_non_null(strstr(stage_of(s), "GET /audit"));
+	assert_non_null(strstr(served_stage(s), "GET /audit"));
 	status_forget_stage_versions(s);
 	served_settle(s);
 	served_says(
@@ -254,7 +249,7 @@ static void a_rollback_hides_by_the_last_tags_of_its_image(void **state UNUSED)
 		generate(s, "1", "other");
 		served_settle(s);
 		served_says(s, "Ready", "True");
-		assert_null(strstr(stage_of(s), both));
+		assert_null(strstr(served_stage(s), both));
 		first = image_of(s, "digest");
 		if (returns) {
 			generate(s, "3", "orders");
@@ -268,7 +263,7 @@ static void a_rollback_hides_by_the_last_tags_of_its_image(void **state UNUSED)
 		served_spec(s, arena_printf(a, "{'rollbackTo':'%s'}", first));
 		served_settle(s);
 		served_says(s, "RolledBack", "True");
-		assert_non_null(strstr(stage_of(s), both));
+		assert_non_null(strstr(served_stage(s), both));
 	}
 }
 

@@ -98,12 +98,12 @@ static void the_gateway_keeps_the_limit_of_a_deleted_plan(void **state UNUSED)
 	limit_put(s, "subscription");
 	limit_publish(s, 5);
 	served_settle(s);
-	before = json_dup(a, served_template(s));
+	before = json_dup(a, served_stage_secret(s));
 	memory_delete(&s->memory, KIND_RATE_LIMITING, "shop", "starter");
 	memory_delete(&s->memory, KIND_CONFIG_MAP, "shop", CALLER_POLICIES_CONFIG_MAP);
 	served_settle(s);
 	served_says(s, "ResolvedRefs", "the gateway keeps its last limit");
-	assert_true(json_equal(served_template(s), before));
+	assert_true(json_equal(served_stage_secret(s), before));
 }
 
 static void an_invalid_document_keeps_the_listed_limits(void **state UNUSED)

@@ -35,8 +35,8 @@ static void a_failed_discovery_is_in_the_status(void **state UNUSED)
 			base64_encode(a, policy, strlen(policy))));
 	served_document(s, "v1", "x-wso2-disable-security: false");
 	served_settle(s);
-	served_assert_has(s, served_template(s), "https://i");
-	served_assert_lacks(s, served_template(s), "jwksUrl");
+	assert_non_null(strstr(served_stage(s), "https://i"));
+	assert_null(strstr(served_stage(s), "jwksUrl"));
 	served_says(s, "Ready", "True");
 	served_says(s, "KeysAvailable",
 		"False FetchFailed: the gateway cannot fetch the keys at " CAUSE);

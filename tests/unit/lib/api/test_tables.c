@@ -30,7 +30,8 @@ static void add_row(struct arena *a, struct json *rows, const char *prefix, cons
 		[FIELD_QUANTITY] = "quantity",
 		[FIELD_OBJECT] = "object",
 		[FIELD_LIST] = "array" };
-	static const char *const effects[] = { "nothing", "update", "rollout", "build", "refusal" };
+	static const char *const effects[] = { "nothing", "update", "in place", "rollout", "build",
+		"refusal" };
 	static const char *const rules[] = { [TENANTS_REFUSED] = "refused",
 		[TENANTS_CHECKED] = "checked",
 		[TENANTS_ALLOWED] = "allowed" };

@@ -1,0 +1,142 @@
+#include "api-svc/rollout/loaded_files.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/credentials.h"
+#include "api-svc/pod/pod.h"
+#include "api-svc/status/reports.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+enum {
+	HASH_DIGITS = 16,
+};
+
+struct comparison {
+	const struct plan *plan;
+	const struct inputs *in;
+	const struct json *mounts; /* of the gateway's container */
+	const struct json *files;  /* hashes by path, as reported */
+};
+
+/* As it will be after the plan. NULL: not known. A missing object has no entries. */
+static const struct json *source_get(const struct comparison *c, enum kind kind, const char *name)
+{
+	const struct plan_apply *copy = plan_apply_find(c->plan, kind, name);
+	const struct object *read = world_find(c->in->world, kind, c->in->ns, name);
+
+	if (copy)
+		return copy->body;
+	if (!read)
+		return NULL;
+	return read->json ? read->json : json_object(c->in->arena);
+}
+
+static bool file_is_current(
+	const struct comparison *c, const char *path, const struct json *source, const char *entry)
+{
+	struct arena *a = c->in->arena;
+	size_t n = 0;
+	const char *bytes = data_entry(a, source, entry, &n);
+
+	json_foreach (mount, c->mounts)
+		if (str_eq(json_get_str(mount, "mountPath"), path))
+			return true; /* a single file hides this one, and its edits roll the pods */
+	return bytes && str_eq(json_get_str(c->files, path),
+				arena_dupn(a, sha256_hex(a, bytes, n), HASH_DIGITS));
+}
+
+/* A gateway loads such a file as soon as it appears. */
+static bool file_is_expected(const char *folder, const char *entry)
+{
+	if (str_eq(folder, "/etc/gateway/trust/") || str_eq(folder, "/etc/gateway/clients/"))
+		return entry[0] != '.' && (str_ends(entry, ".crt") || str_ends(entry, ".pem"));
+	return str_eq(folder, "/etc/gateway/revoked/") && str_eq(entry, "list");
+}
+
+/* folder ends with a slash. */
+static const char *folder_find_stale(
+	const struct comparison *c, const char *folder, const struct json *source)
+{
+	json_foreach (file, c->files) {
+		const char *path = json_key(file);
+
+		if (path && str_starts(path, folder) && !strchr(path + strlen(folder), '/') &&
+			!file_is_current(c, path, source, path + strlen(folder)))
+			return path;
+	}
+	json_foreach (entry, json_get(source, "data")) {
+		const char *path = arena_printf(c->in->arena, "%s%s", folder, json_key(entry));
+
+		if (file_is_expected(folder, json_key(entry)) &&
+			!file_is_current(c, path, source, json_key(entry)))
+			return path;
+	}
+	return NULL;
+}
+
+static const char *mount_find_stale(
+	const struct comparison *c, const struct json *pod, const struct json *mount)
+{
+	const struct json *volume = pod_member(pod, "volumes", json_get_str(mount, "name"));
+	const char *secret = json_get_str(json_get(volume, "secret"), "secretName");
+	const char *path = json_get_str(mount, "mountPath");
+	const struct json *source =
+		secret ? source_get(c, KIND_SECRET, secret)
+		       : source_get(c, KIND_CONFIG_MAP,
+				 json_get_str(json_get(volume, "configMap"), "name"));
+
+	if (!source || !path || json_get(mount, "subPath"))
+		return NULL;
+	return folder_find_stale(c,
+		arena_printf(c->in->arena, "%s%s", path, str_ends(path, "/") ? "" : "/"), source);
+}
+
+/* labels: the version of each <security>.json. A pod omits them while its workers differ. */
+static const char *credentials_find_stale(const struct comparison *c, const struct json *labels)
+{
+	static const char key_path[] = CREDENTIALS_FOLDER "/" CREDENTIALS_SIGNING_KEY;
+	const struct json *key = source_get(c, KIND_SECRET, BACKEND_JWT_SECRET);
+	struct arena *a = c->in->arena;
+
+	if (!json_is_object(labels))
+		return CREDENTIALS_FOLDER;
+	json_foreach (label, labels) {
+		const char *file = json_key(label);
+		const struct json *copy;
+
+		if (!str_ends(file, ".json"))
+			continue;
+		copy = source_get(c, KIND_SECRET,
+			names_credentials(a, c->in->name,
+				arena_dupn(a, file, strlen(file) - strlen(".json"))));
+		if (copy &&
+			!str_eq(json_str(label), data_entry(a, copy, CREDENTIALS_VERSION, NULL)))
+			return arena_printf(a, CREDENTIALS_FOLDER "/%s", file);
+	}
+	if (key && json_get(c->files, key_path) && !file_is_current(c, key_path, key, "tls.key"))
+		return key_path;
+	return NULL;
+}
+
+const char *loaded_files_find_stale(
+	const struct plan *p, const struct inputs *in, const struct report *r)
+{
+	const struct json *gateway =
+		pod_member(r->pod, "containers", names_gateway_container(in->arena, in->name));
+	const struct comparison c = { p, in, json_get(gateway, "volumeMounts"),
+		json_get(r->body, "files") };
+	const char *stale = credentials_find_stale(&c, json_get(r->body, "credentials"));
+
+	if (!c.files)
+		return "/etc/gateway";
+	json_foreach (mount, c.mounts)
+		stale = stale ? stale : mount_find_stale(&c, r->pod, mount);
+	return stale;
+}

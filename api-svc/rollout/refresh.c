@@ -1,0 +1,75 @@
+#include "api-svc/rollout/refresh.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/status/reports.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/deployment.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+#define ANNOTATION_REFRESH "apim.wso2.com/refresh"
+
+enum {
+	RECENT_S = 15,
+};
+
+static bool input_has_changed(const struct world *w)
+{
+	const struct json *status = json_get(w->root, "status");
+
+	json_foreach (d, json_get(status, "dependencies")) {
+		const struct object *o = world_find(w, kind_by_name(json_get_str(d, "kind")),
+			json_get_str(d, "namespace"), json_get_str(d, "name"));
+
+		if (o && !str_eq(o->json ? meta_version(o->json) : "",
+				 json_get_str(d, "resourceVersion")))
+			return true;
+	}
+	return json_get_int(status, "observedGeneration", 0) != meta_generation(w->root);
+}
+
+void refresh_need(const struct inputs *in, struct needs *n)
+{
+	if (json_path(in->world->root, "status", "revision", NULL) && input_has_changed(in->world))
+		deployment_need_all_pods(in->world, n);
+}
+
+/* The kubelet may see the pod change before the Secret, so the annotation changes again after 2, 4,
+ * 8 and more seconds. */
+static int attempt_at(int64_t age_s)
+{
+	int attempt = 1;
+
+	for (int64_t due_s = 2; due_s <= age_s && due_s < REFRESH_CERTAIN_S; due_s *= 2)
+		attempt++;
+	return attempt;
+}
+
+/* The annotation keeps the mark before this one, because a stage and a file may both be awaited.
+ * The uid keeps the apply from creating a pod that was just deleted. */
+void refresh_pod(struct plan *p, const struct report *r, const char *version, int64_t since_s)
+{
+	struct arena *a = p->arena;
+	const char *live = meta_annotation(r->pod, ANNOTATION_REFRESH);
+	const char *mark = arena_printf(a, "%.16s/%lld/%d", version, (long long)since_s,
+		attempt_at(p->world->now_s - since_s));
+
+	if ((live && strstr(live, mark)) || plan_apply_find(p, KIND_POD, r->name))
+		return;
+	plan_apply(p,
+		json_format(a,
+			"{'apiVersion':'v1','kind':'Pod','metadata':{'name':%s,'uid':%s,'annotations':{%s:%s}}}",
+			r->name, meta_uid(r->pod), ANNOTATION_REFRESH,
+			live ? arena_printf(a, "%s %.*s", mark, (int)strcspn(live, " "), live)
+			     : mark),
+		PLAN_FOREIGN | PLAN_FORCED | PLAN_OPTIONAL);
+}
+
+struct check refresh_poll(const struct world *w, struct check c, int64_t since_s)
+{
+	return check_again(c, w->now_s < since_s + RECENT_S ? 1 : PLAN_POLL_S);
+}

@@ -1,0 +1,297 @@
+#include "api-svc/rollout/stage_secret.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/shutdown.h"
+#include "api-svc/pod/stage.h"
+#include "api-svc/pod/workload.h"
+#include "api-svc/rollout/new_issuers.h"
+#include "api-svc/rollout/refresh.h"
+#include "api-svc/status/reports.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/deployment.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+/* "none", "offered" or "refused". */
+#define ANNOTATION_CANDIDATE "apim.wso2.com/candidate"
+#define ANNOTATION_OFFERED "apim.wso2.com/offered-at"
+
+/* One stage on its way to the pods of one template. */
+struct trial {
+	const struct inputs *in;
+	const char *name;
+	const struct json *live; /* the Secret; NULL: it is missing */
+	const struct stage *wanted;
+	bool is_mounted; /* by the live Deployment */
+	bool is_written; /* the Secret has the wanted stage, as its newest one */
+	bool is_refused; /* by a pod, now or earlier */
+	int64_t since_s;
+
+	size_t n_pods;
+	size_t n_ready;
+	size_t n_serving;		  /* of the ready pods */
+	size_t n_unreachable;		  /* of the ready pods */
+	bool has_stale_pod;		  /* a ready pod reports another revision */
+	struct vec awaited;		  /* struct report *: neither serve nor refuse it */
+	const struct report *refusing;	  /* NULL: none */
+	const struct report *unreachable; /* NULL: none */
+};
+
+/* ---- reading ---- */
+
+static const struct json *secret_get(const struct inputs *in, const char *name)
+{
+	return world_get(in->world, KIND_SECRET, in->ns, name);
+}
+
+static bool secret_has(const struct json *secret, const char *entry)
+{
+	return json_path(secret, "data", entry, NULL) != NULL;
+}
+
+/* The status lacks the live Deployment's Secret if a reconcile has ended before recording it. */
+static struct vec secret_names(const struct inputs *in)
+{
+	const char *prefix = names_stage(in->arena, in->name, "");
+	const char *live = stage_live_secret(in);
+	struct vec names = { 0 };
+
+	if (live)
+		vec_add(in->arena, &names, arena_dup(in->arena, live));
+	json_foreach (child, json_path(in->world->root, "status", "children", NULL)) {
+		const char *name = json_get_str(child, "name");
+
+		if (kind_by_name(json_get_str(child, "kind")) == KIND_SECRET && name &&
+			str_starts(name, prefix) && !str_eq(name, live))
+			vec_add(in->arena, &names, arena_dup(in->arena, name));
+	}
+	return names;
+}
+
+void stage_secret_need(const struct inputs *in, struct needs *n)
+{
+	const struct json *live = secret_get(in, stage_live_secret(in));
+	const struct vec names = secret_names(in);
+
+	vec_foreach (const char *, name, &names)
+		need_kept_child(n, KIND_SECRET, in->ns, name);
+	if (secret_has(live, STAGE_CANDIDATE) || secret_has(live, STAGE_NEW_ISSUERS))
+		deployment_need_all_pods(in->world, n);
+}
+
+static void trial_count(struct trial *t, struct report *r)
+{
+	const char *served = json_get_str(r->body, "revision");
+	const char *refused = json_get_str(json_get(r->body, "refused"), "revision");
+	const bool serves = t->is_written && str_eq(served, t->wanted->revision);
+
+	t->n_pods++;
+	if (t->is_written && str_eq(refused, t->wanted->revision))
+		t->refusing = t->refusing ? t->refusing : r;
+	else if (!serves)
+		vec_add(t->in->arena, &t->awaited, r);
+	if (!r->is_ready)
+		return;
+	t->n_ready++;
+	t->n_serving += serves;
+	t->has_stale_pod |= served && !serves;
+	if (r->error && t->n_unreachable++ == 0)
+		t->unreachable = r;
+}
+
+static struct trial trial_read(
+	const struct inputs *in, const char *name, const struct stage *wanted)
+{
+	const struct json *live = secret_get(in, name);
+	const struct stage newest = stage_of_secret(in, live);
+	const struct vec reports = reports_read(in->world);
+	struct trial t = { .in = in, .name = name, .live = live, .wanted = wanted };
+
+	t.is_mounted = str_eq(name, stage_live_secret(in));
+	t.is_written =
+		str_eq(newest.revision, wanted->revision) && str_eq(newest.text, wanted->text);
+	if (!t.is_written || !clock_parse(meta_annotation(live, ANNOTATION_OFFERED), &t.since_s))
+		t.since_s = in->world->now_s;
+	vec_foreach (struct report *, r, &reports)
+		if (str_eq(r->secret, name))
+			trial_count(&t, r);
+	t.is_refused =
+		t.refusing ||
+		(t.is_written && str_eq(meta_annotation(live, ANNOTATION_CANDIDATE), "refused"));
+	return t;
+}
+
+/* ---- deciding ---- */
+
+static bool deployment_has_state(const struct trial *t, const char *state)
+{
+	const struct inputs *in = t->in;
+
+	return t->is_mounted &&
+	       str_eq(child_state(in->arena, KIND_DEPLOYMENT,
+			      world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name)),
+		       state);
+}
+
+/* No pod will become ready with the accepted stage, so none could try a candidate. */
+static bool template_is_down(const struct trial *t)
+{
+	const struct world *w = t->in->world;
+
+	if (!deployment_all_pods(w) || t->n_ready > 0)
+		return false;
+	if (deployment_has_state(t, REASON_SCALED_TO_ZERO))
+		return true;
+	return !t->is_refused && (t->n_pods == 0 || secret_has(t->live, STAGE_NEW_ISSUERS) ||
+					 deployment_failure(w).reason);
+}
+
+static bool pods_serve(const struct trial *t)
+{
+	const bool is_certain =
+		!t->is_refused && t->in->world->now_s >= t->since_s + REFRESH_CERTAIN_S;
+
+	return t->n_ready > 0 && !t->refusing &&
+	       t->n_serving + (is_certain ? t->n_unreachable : 0) == t->n_ready;
+}
+
+/* An undo is a candidate, too: pods may have taken the edit before it. */
+static bool trial_is_open(const struct trial *t)
+{
+	if (!t->live && !t->is_mounted)
+		return false;
+	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
+		return t->has_stale_pod;
+	return !template_is_down(t) && !pods_serve(t);
+}
+
+static struct check trial_check(const struct trial *t, bool is_open)
+{
+	const struct world *w = t->in->world;
+	struct arena *a = t->in->arena;
+
+	if (t->refusing) {
+		const char *why = json_get_str(json_get(t->refusing->body, "refused"), "message");
+
+		return check_again(
+			check_failed(a, COND_PROGRAMMED, REASON_REVISION_REFUSED, PATIENCE_NONE,
+				"the gateway refuses the edit and keeps its last settings: %.600s; correct or undo the edit",
+				why ? why : "see its log"),
+			PLAN_POLL_S);
+	}
+	if (!is_open && (t->is_written || !t->is_mounted))
+		return CHECK_NONE;
+	if (t->unreachable)
+		return refresh_poll(w,
+			check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
+				"pod %s cannot be asked for its settings, so the edit is awaited for %d s; allow namespace \"%s\" to reach port %d of the gateway's pods",
+				t->unreachable->name, REFRESH_CERTAIN_S, w->system_ns,
+				GATEWAY_METRICS_PORT),
+			t->since_s);
+	return refresh_poll(w,
+		check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
+			"the gateway's pods are loading the new settings"),
+		t->since_s);
+}
+
+/* ---- writing ---- */
+
+static void entry_set(struct arena *a, struct json *data, const char *entry, const char *text)
+{
+	if (text)
+		json_set_str(a, data, entry, base64_encode(a, text, strlen(text)));
+}
+
+/* Once a pod is ready, the issuers are known: their outage must not keep further pods away. */
+static const char *new_issuers(const struct trial *t)
+{
+	const struct inputs *in = t->in;
+	const struct vec names = secret_names(in);
+
+	if (t->n_ready > 0 || deployment_has_state(t, "Available") ||
+		deployment_has_state(t, REASON_SCALED_TO_ZERO))
+		return NULL;
+	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
+		return data_entry(in->arena, t->live, STAGE_NEW_ISSUERS, NULL);
+	return new_issuers_list(in, t->wanted->text, &names);
+}
+
+static struct json *secret_data(const struct trial *t, bool is_open)
+{
+	struct arena *a = t->in->arena;
+	struct json *data = json_object(a);
+
+	entry_set(a, data, STAGE_ACCEPTED, t->wanted->text);
+	entry_set(a, data, STAGE_ACCEPTED_REVISION, t->wanted->revision);
+	entry_set(a, data, STAGE_DOCUMENTS, t->wanted->documents_sha256);
+	if (is_open) {
+		static const char *const kept[] = { STAGE_ACCEPTED, STAGE_ACCEPTED_REVISION,
+			STAGE_NEW_ISSUERS };
+
+		for (size_t i = 0; i < ARRAY_LEN(kept); i++)
+			entry_set(a, data, kept[i], data_entry(a, t->live, kept[i], NULL));
+		entry_set(a, data, STAGE_CANDIDATE, t->wanted->text);
+		entry_set(a, data, STAGE_CANDIDATE_REVISION, t->wanted->revision);
+	} else {
+		entry_set(a, data, STAGE_NEW_ISSUERS, new_issuers(t));
+	}
+	return data;
+}
+
+static struct json *secret_annotations(const struct trial *t, bool is_open)
+{
+	struct arena *a = t->in->arena;
+
+	if (!is_open)
+		return json_format(a, "{%s:'none'}", ANNOTATION_CANDIDATE);
+	return json_format(a, "{%s:%s,%s:%s}", ANNOTATION_CANDIDATE,
+		t->is_refused ? "refused" : "offered", ANNOTATION_OFFERED,
+		clock_rfc3339(a, t->since_s * 1000));
+}
+
+struct check stage_secret_apply(
+	struct plan *p, const struct inputs *in, const char *name, const struct stage *wanted)
+{
+	const struct trial t = trial_read(in, name, wanted);
+	const bool is_open = trial_is_open(&t);
+
+	plan_apply(p,
+		json_format(p->arena,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque','data':%j}",
+			name, secret_annotations(&t, is_open), secret_data(&t, is_open)),
+		0);
+	if (is_open || !t.is_written || secret_has(t.live, STAGE_CANDIDATE)) {
+		vec_foreach (const struct report *, r, &t.awaited)
+			refresh_pod(p, r, wanted->revision, t.since_s);
+	}
+	return trial_check(&t, is_open);
+}
+
+struct check stage_secret_follow(struct plan *p, const struct inputs *in)
+{
+	const char *name = stage_live_secret(in);
+	const struct stage newest = stage_of_secret(in, secret_get(in, name));
+
+	if (!newest.text || !newest.revision || plan_apply_find(p, KIND_SECRET, name))
+		return CHECK_NONE;
+	return stage_secret_apply(p, in, name, &newest);
+}
+
+void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	const struct vec names = secret_names(in);
+
+	if (!rolled_out || deployment_drain_check(in->world, shutdown_awaited_s(in)).type)
+		return;
+	vec_foreach (const char *, name, &names)
+		if (!plan_apply_find(p, KIND_SECRET, name))
+			plan_delete(p, (struct ref){ KIND_SECRET, in->ns, name }, NULL);
+}

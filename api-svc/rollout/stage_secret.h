@@ -1,0 +1,32 @@
+/* The Secret with the stage of one pod template (ADR 100).
+ *
+ * An edit is written beside the accepted stage, as the candidate. It becomes the accepted stage
+ * once every ready pod reports it. The Secret holds all state of that, so any replica continues.
+ */
+#ifndef API_SVC_ROLLOUT_STAGE_SECRET_H
+#define API_SVC_ROLLOUT_STAGE_SECRET_H
+
+#include <stdbool.h>
+
+#include "lib/plan/check.h"
+
+struct inputs;
+struct needs;
+struct plan;
+struct stage;
+
+void stage_secret_need(const struct inputs *in, struct needs *n);
+
+/* Takes the Secret one step towards that stage. A result is Programmed: the pods do not serve the
+ * stage yet, or refuse it. */
+struct check stage_secret_apply(
+	struct plan *p, const struct inputs *in, const char *name, const struct stage *wanted);
+
+/* The same for the live Deployment's Secret and its own newest stage, unless the plan has it. So an
+ * edit is completed while the next one is invalid or being built. */
+struct check stage_secret_follow(struct plan *p, const struct inputs *in);
+
+/* Deletes the Secrets of earlier templates once their pods have stopped. */
+void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
+
+#endif
