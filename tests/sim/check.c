@@ -11,6 +11,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "tests/sim/gateways.h"
 #include "tests/sim/script.h"
 #include "tests/sim/sim.h"
 
@@ -209,11 +210,21 @@ static bool is_recorded(const struct json *root, struct ref ref)
 	return false;
 }
 
+/* api-svc cannot list Secrets. One that it wrote just before a crash, for a template that the next
+ * edit replaces, stays until its API goes. */
+static bool is_forgotten_stage(struct sim *s, const struct slot *x)
+{
+	const struct ref api = { KIND_API, x->ref.ns, meta_label(x->json, LABEL_OWNER) };
+	const struct json *root = strstr(x->ref.name, "-stage-") ? store_get(&s->store, api) : NULL;
+
+	return root && !is_recorded(root, x->ref);
+}
+
 /* Which of them exist depends on what happened before. */
-static bool is_history(const struct slot *x)
+static bool is_history(struct sim *s, const struct slot *x)
 {
 	return x->ref.kind == KIND_JOB || str_eq(x->ref.ns, BUILD_NS) ||
-	       strstr(x->ref.name, "-history-");
+	       strstr(x->ref.name, "-history-") || is_forgotten_stage(s, x);
 }
 
 static void check_child(struct sim *s, const struct slot *x)
@@ -228,7 +239,7 @@ static void check_child(struct sim *s, const struct slot *x)
 		if (!str_eq(meta_uid(root), json_get_str(o, "uid")))
 			sim_violated(s, "%s has outlived %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
-		else if (!is_history(x) && !is_recorded(root, x->ref))
+		else if (!is_history(s, x) && !is_recorded(root, x->ref))
 			sim_violated(s, "%s is no recorded child of %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
 	}
@@ -245,6 +256,7 @@ static bool is_judged(struct sim *s, enum kind kind)
 
 void check_quiet(struct sim *s)
 {
+	gateways_check_quiet(s);
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind]) {
 			if (!x->json || !is_judged(s, kind))
@@ -342,7 +354,7 @@ char *check_dump(struct sim *s, struct arena *a)
 
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
-			if (x->json && is_judged(s, kind) && !is_history(x))
+			if (x->json && is_judged(s, kind) && !is_history(s, x))
 				vec_add(a, &lines,
 					arena_printf(a, "%s %s", ref_text(a, x->ref),
 						json_canonical(a, plain(a, x))));

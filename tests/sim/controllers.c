@@ -5,6 +5,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "tests/sim/gateways.h"
 #include "tests/sim/inside.h"
 #include "tests/sim/sim.h"
 
@@ -141,6 +142,7 @@ static void rollout_ends(struct sim *s, struct task *t)
 	if (!d || meta_generation(d) != t->number)
 		return;
 	sim_trace(s, controller, "%s is rolled out", ref_text(s->arena, t->ref));
+	gateways_delete_old(s, d);
 	set_rollout(s, t, d, true);
 }
 
@@ -150,6 +152,7 @@ static void rollout_begins(struct sim *s, struct task *t)
 
 	if (!d || meta_generation(d) != t->number)
 		return;
+	gateways_create(s, d);
 	set_rollout(s, t, d, false);
 	later(s, soon(s, 200, 4000), rollout_ends, t->ref, t->uid, t->number);
 }

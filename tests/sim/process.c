@@ -20,6 +20,7 @@
 #include "ratelimit-svc/ratelimit.h"
 #include "security-svc/security.h"
 #include "tests/sim/feeds.h"
+#include "tests/sim/gateways.h"
 #include "tests/sim/inside.h"
 #include "tests/sim/sim.h"
 #include "watcher/loop.h"
@@ -285,6 +286,12 @@ static bool observe(struct world *w, struct err *err)
 	return true;
 }
 
+static bool observe_gateways(struct world *w, struct err *err UNUSED)
+{
+	gateways_observe(current->sim, w);
+	return true;
+}
+
 /* ---- services, as their main.c has them ---- */
 
 static const char *const names[] = {
@@ -296,7 +303,9 @@ static const char *const names[] = {
 };
 
 static const struct service services[] = {
-	[ROLE_API] = { .needs = api_needs, .reconcile = api_reconcile },
+	[ROLE_API] = { .needs = api_needs,
+		.reconcile = api_reconcile,
+		.observe = observe_gateways },
 	[ROLE_BUILDER] = { .needs = build_needs,
 		.reconcile = build_reconcile,
 		.is_serial = true,

@@ -6,6 +6,7 @@
 #include "lib/base/str.h"
 #include "tests/sim/check.h"
 #include "tests/sim/controllers.h"
+#include "tests/sim/gateways.h"
 #include "tests/sim/process.h"
 
 static const struct {
@@ -32,6 +33,7 @@ static void on_change(void *arg, const struct change *c)
 
 	check_change(s, c);
 	controllers_see(s, c);
+	gateways_see(s, c);
 }
 
 struct sim *sim_new(uint64_t script, uint64_t seed, const struct trouble *t, bool trace)

@@ -13,6 +13,8 @@ enum {
 	TIERS = 3,
 	ENDPOINTS = 2,
 	DOCUMENTS = 3, /* contents of a document */
+	SETTING_EDITS = 8,
+	ROLLED_OUT_S = 90, /* after so long, most gateways run */
 };
 
 const char *script_certificate;
@@ -26,7 +28,8 @@ struct entry {
 	int security; /* -1: the default one */
 	int endpoint; /* -1: a URL */
 	int replicas;
-	bool image; /* is given: nothing is built */
+	int timeout_s; /* a setting; 0: none */
+	bool image;    /* is given: nothing is built */
 };
 
 struct user {
@@ -176,6 +179,9 @@ static void put_api(struct user *u, struct entry *e)
 
 	if (e->image)
 		json_set_str(u->arena, json_sub(u->arena, api, "spec"), "image", "gateway:given");
+	else if (e->timeout_s > 0)
+		json_set_int(
+			u->arena, json_sub(u->arena, api, "spec"), "timeoutSeconds", e->timeout_s);
 	e->exists = true;
 	plan_put(u, api);
 }
@@ -371,6 +377,22 @@ static void edit(struct user *u)
 	}
 }
 
+/* Quick edits and undos of settings, some of which pods refuse: issuer 2 is GATEWAYS_BAD_ISSUER. */
+static void edit_settings(struct user *u)
+{
+	for (int i = 0; i < SETTING_EDITS; i++) {
+		struct entry *e = any_api(u);
+
+		u->now_us += (int64_t)any(u, (size_t)3 * US_PER_S);
+		e->timeout_s = (int)any(u, 3);
+		if (e->security >= 0 && any(u, 2) == 0)
+			put_security(
+				u, e->ns, numbered(u, "sec", (size_t)e->security), 0, any(u, 3));
+		else if (e->exists)
+			put_api(u, e);
+	}
+}
+
 /* ---- the whole ---- */
 
 static void begin(struct user *u, const struct script_size *size)
@@ -436,5 +458,11 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 	}
 	u.now_us += US_PER_S;
 	mend(&u);
+	if (s->script % 4 >= 2) {
+		u.now_us += (int64_t)ROLLED_OUT_S * US_PER_S;
+		edit_settings(&u);
+		u.now_us += US_PER_S;
+		mend(&u);
+	}
 	return u.now_us;
 }
