@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks flux keda release images debian13 sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks flux keda release images debian13 container sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=10 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -114,6 +114,7 @@ part_run() {
 		stage "unit and golden tests for arm64" tests/release/unit-arm64.sh
 		;;
 	debian13) stage "make try and unit tests on Debian 13" tests/release/debian13.sh ;;
+	container) stage "make in a container" tests/release/container.sh ;;
 	sanitizers)
 		programs_wait
 		stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j2 conformance

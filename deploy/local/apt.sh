@@ -50,7 +50,7 @@ if ((${#missing[@]} == 0)); then
 fi
 
 if ! command -v apt-get >/dev/null; then
-	echo "apt: this machine has no apt-get: use Debian 12 or 13, or a container or virtual machine with it" >&2
+	echo "apt: this machine has no apt-get: use Debian 12 or 13, or run make through deploy/container.sh" >&2
 	exit 1
 fi
 if ((EUID != 0)); then

@@ -71,7 +71,7 @@ cluster)
 	list_changes
 	;;
 packages)
-	check_system "$(os_release ID)" "build in a container (docs/how-to/build-a-release.md)"
+	check_system "$(os_release ID)" "run deploy/container.sh dist"
 	list_downloads
 	;;
 *) die "usage: preflight.sh cluster|packages" ;;
