@@ -87,7 +87,7 @@ steady() {
 steady /products "Authorization: Bearer $TOKEN"
 steady /inventory/301 "Authorization: Bearer $TOKEN"
 steady /products/151 "Authorization: Basic $(printf steady:steady | base64)"
-none_failed() { cat "$TMP"/load-*; [[ -z $(grep -L ' failed=0 ' "$TMP"/load-*) ]]; }
+none_failed() { cat "$TMP"/load-* && lacks . grep -L ' failed=0 ' "$TMP"/load-*; }
 all_went_well() {
 	kill -TERM "${LOADS[@]}"
 	wait "${LOADS[@]}" || true
