@@ -55,6 +55,8 @@ static struct json *arguments(struct arena *a, const struct job *j)
 		json_add_str(a, args, "--dockerfile=" DOCKERFILE_FOLDER "/" DOCKERFILE_KEY);
 		json_add_str(a, args, "--context=/kaniko/context");
 		json_add_str(a, args, "--reproducible");
+		/* Under cgroup v2, Kaniko may not recognize a container without overlayfs. */
+		json_add_str(a, args, "--force");
 	}
 	json_add_str(a, args, arena_printf(a, "--destination=%s", j->request->image));
 	json_add_str(a, args, "--digest-file=/dev/termination-log");

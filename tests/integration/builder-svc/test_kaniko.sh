@@ -20,7 +20,7 @@ root_prepare() { # BASE-TAG
 	echo documents >"$root/out/bundle"
 }
 
-# build IMAGE [FLAG...]: Kaniko replaces the files of its root. It does not recognize this kind of container, hence --force.
+# build IMAGE [FLAG...]: Kaniko replaces the files of its root.
 build() {
 	unshare --map-root-user --pid --fork --mount-proc --root "${root:?}" /kaniko/build "$base" /out/bundle bundle --force \
 		--dockerfile=/kaniko/recipe --context=/kaniko/context --reproducible --digest-file=/kaniko/result \
