@@ -6,6 +6,7 @@
 #include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/response_buffer.h"
 #include "gateway/nginx/client/client.h"
+#include "gateway/nginx/client/unread_body.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/proxy/cache.h"
@@ -245,6 +246,7 @@ static const struct {
 	{ grpc_answer, ALL },
 	{ server_hide, ALL },
 	{ connection_drain, ALL },
+	{ unread_body_slice, ALL },
 };
 
 static ngx_int_t steps_run(ngx_http_request_t *r, struct ctx *ctx)

@@ -1,5 +1,6 @@
 """One bad client harms only itself. It calls from 127.0.0.2, the good one from 127.0.0.1."""
 import contextlib
+import http.client
 import json
 import os
 import re
@@ -17,6 +18,8 @@ from world import PATIENCE, api_key, basic, free_port, in_parallel, running, wai
 BAD = "127.0.0.2"
 JSON = {"Content-Type": "application/json"}
 VALIDATED = OPEN + "paths: {/x: {post: {requestBody: {content: {application/json: {schema: {type: array, items: {type: integer}}}}}}}}"
+FORM = OPEN + """x-apim-validation: {requests: enforce}
+paths: {/x: {post: {requestBody: {content: {multipart/form-data: {schema: {type: object}}}}}}}"""
 TIGHT = {"GATEWAY_CLIENT_BUDGET": "1"}  # 3 logins at once and one in 4 s, so that a slow machine exceeds it, too
 STORIES = []
 
@@ -161,8 +164,7 @@ def a_tool_call_without_credentials_is_not_encoded(world, _):
 
 @story
 def multipart_bodies_take_turns_with_other_requests(world, _):
-    gateway = serve(world, OPEN + """x-apim-validation: {requests: enforce}
-paths: {/x: {post: {requestBody: {content: {multipart/form-data: {schema: {type: object}}}}}}}""")
+    gateway = serve(world, FORM)
     worker, = map(int, gateway.workers())
     body = b'--b\r\nContent-Disposition: form-data; name="a"\r\n\r\n' + b"%-" * 5000 + b"\n--b"  # invalid at its end
     head = b"POST /a/x HTTP/1.1\r\nHost: x\r\nContent-Type: multipart/form-data; boundary=b\r\nContent-Length: 99999\r\n\r\n"
@@ -182,4 +184,20 @@ paths: {/x: {post: {requestBody: {content: {multipart/form-data: {schema: {type:
     field.write_text("%-" * 100000)
     ways = [["--http1.1"], ["--http1.1", "-H", "Transfer-Encoding: chunked"], ["--http2"], ["--http2", "-H", "Content-Length:"]]
     assert in_parallel(8, lambda i: curl(gateway, "/a/x", "-m", PATIENCE, "-F", f"a=<{field}", *ways[i % 4])[0]) == [200] * 8
+    return gateway
+
+
+@story
+def a_body_that_is_dropped_in_slices_gets_its_response_and_so_does_the_next_request(world, _):
+    gateway = serve(world, FORM)
+
+    def statuses(i):
+        c = (http.client.HTTPSConnection("127.0.0.1", gateway.https, timeout=PATIENCE, context=tls_client()) if i % 2
+             else http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE))
+        for path, size in (("/a/none", 8000000), ("/a/none", 1), ("/a/x", 8000000)):
+            c.request("POST", path, b"x" * size, {"Content-Type": "multipart/form-data; boundary=b"})
+            with c.getresponse() as response:
+                yield response.read() and response.status
+        c.close()
+    assert (found := in_parallel(4, lambda i: list(statuses(i)))) == [[404, 404, 400]] * 4, found
     return gateway

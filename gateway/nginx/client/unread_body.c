@@ -1,0 +1,83 @@
+#include "gateway/nginx/client/unread_body.h"
+
+#include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/client/timeslice.h"
+
+struct unread_body {
+	struct timeslice slice;
+	ngx_event_t begin;
+	ngx_recv_pt recv; /* nginx's own */
+};
+
+static void recv_restore(void *unread);
+
+static ssize_t recv_in_slices(ngx_connection_t *c, u_char *buffer, size_t size)
+{
+	const ngx_http_request_t *r = c->data;
+	struct unread_body *u = pool_find(r->pool, recv_restore);
+	uint64_t before_ns;
+	ssize_t n;
+
+	if (!timeslice_take(&u->slice)) {
+		c->read->ready = 0;
+		return NGX_AGAIN;
+	}
+	before_ns = budget_cpu_ns();
+	n = u->recv(c, buffer, size);
+	timeslice_spend(budget_cpu_ns() - before_ns);
+	return n;
+}
+
+/* Pausing has hidden data of the socket, which may be the next request. */
+static void recv_restore(void *unread)
+{
+	struct unread_body *u = unread;
+	ngx_connection_t *c = u->slice.ctx->request->connection;
+
+	if (u->begin.posted) {
+		ngx_delete_posted_event((&u->begin));
+	}
+	if (c->recv == recv_in_slices)
+		c->recv = u->recv;
+	c->read->ready = 1;
+}
+
+static void reading_resume(void *arg)
+{
+	const struct ctx *ctx = arg;
+	struct unread_body *u = pool_find(ctx->request->pool, recv_restore);
+	ngx_connection_t *c = ctx->request->connection;
+
+	if (c->recv != recv_in_slices) {
+		u->recv = c->recv;
+		c->recv = recv_in_slices;
+	}
+	c->read->ready = 1;
+	ngx_post_event(c->read, &ngx_posted_events);
+}
+
+/* Posted, because nginx sets c->recv anew when it ends TLS after the response. */
+static void slicing_begin(ngx_event_t *ev)
+{
+	reading_resume(ev->data);
+}
+
+/* HTTP/2 resets the stream instead. */
+ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx)
+{
+	ngx_pool_cleanup_t *cleanup;
+	struct unread_body *u;
+
+	if (!(r->reading_body || r->discard_body) || r->stream || pool_find(r->pool, recv_restore))
+		return NGX_OK;
+	cleanup = ngx_pool_cleanup_add(r->pool, 0);
+	if (!cleanup)
+		return NGX_ERROR;
+	cleanup->handler = recv_restore;
+	cleanup->data = u = arena_alloc(ctx->arena, sizeof(*u));
+	u->slice = (struct timeslice){ .ctx = ctx, .resume = reading_resume };
+	r->connection->read->ready = 0;
+	u->begin = (ngx_event_t){ .handler = slicing_begin, .data = ctx, .log = ngx_cycle->log };
+	ngx_post_event((&u->begin), &ngx_posted_events);
+	return NGX_OK;
+}

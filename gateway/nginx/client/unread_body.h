@@ -1,0 +1,11 @@
+/* After an early response, nginx reads and drops the rest of the request's body for as long as the
+ * socket has data. Here that reading takes time slices. */
+#ifndef GATEWAY_NGINX_CLIENT_UNREAD_BODY_H
+#define GATEWAY_NGINX_CLIENT_UNREAD_BODY_H
+
+#include "gateway/nginx/context.h"
+
+/* A step of the response. */
+ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx);
+
+#endif
