@@ -7,10 +7,12 @@ import os
 import signal
 import subprocess
 
+import edits
 from bus import Bus, Client
 from limits import DAY, ask, contract, limit, passed, stay_in_window
+from pod import Pod
 from replicas import PATH, Replicas, assert_limit, numbers, processes, saturated
-from world import PATIENCE, running, wait
+from world import PATIENCE, free_port, running, wait
 
 STORIES = []
 RECORD_BYTES = 34
@@ -160,3 +162,20 @@ def ten_thousand_quotas_survive_a_kill(world, _):
         kill(r)
         assert users_passed(add_connected(r), range(0, 2100, 10)) == 10
         return r.end()
+
+
+@story
+def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
+    with running(Store(world).start()) as store:
+        pod = Pod(world, edits.document(world.backend.port), **store.environment,
+                  GATEWAY_REPLICAS="alone", GATEWAY_REPLICAS_ADDRESS="127.0.0.1", GATEWAY_REPLICAS_PORT=str(free_port()))
+        gateway = pod.gateway.start()
+        pod.edit(api={"rateLimits": ["quota"]}, policies=edits.quota(5))
+        assert passed(gateway, "/shop/open", 7)[0] == 5
+        pod.edit(api={"rateLimits": ["quota"], "publishedVersion": "2"}, policies=edits.quota(8))
+        assert passed(gateway, "/shop/open", 7)[0] == 3
+        gateway.stop()
+        gateway.start()
+        wait("the store", lambda: gateway.metric("gateway_quota_store_up"))
+        assert passed(gateway, "/shop/open", 1)[0] == 0
+        return gateway
