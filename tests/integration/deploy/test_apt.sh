@@ -12,7 +12,8 @@ offered() { package "$@" "Filename: ./$1.deb" 'Size: 1'; }
 
 mkdir -p "$TMP"/{dpkg,archive,lists/partial,cache/archives/partial,empty}
 {
-	awk -v RS= -v ORS='\n\n' '$2 !~ /^(containerd|containerd\.io|runc|docker\.io|docker-ce)$/' /var/lib/dpkg/status
+	awk -v RS= -v ORS='\n\n' '$2 !~ /^(containerd|containerd\.io|runc|docker\.io|docker-ce)$/' /var/lib/dpkg/status |
+		grep -vE '^(Pre-Depends|Depends|Conflicts|Breaks):' # podman, for one, depends on Debian's runc
 	installed containerd.io 'Provides: containerd, runc' 'Conflicts: containerd, runc' 'Replaces: containerd, runc'
 	installed docker-ce 'Depends: containerd.io'
 } >"$TMP/dpkg/status"
