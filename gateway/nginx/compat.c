@@ -152,6 +152,16 @@ void compat_request_upgrade_drop(ngx_http_request_t *r)
 	r->headers_in.upgrade = NULL;
 }
 
+/* As ngx_shutdown_timer_handler does. */
+void compat_request_terminate(ngx_http_request_t *r)
+{
+	ngx_connection_t *c = r->connection;
+
+	c->close = 1;
+	c->error = 1;
+	c->read->handler(c->read);
+}
+
 /* ---- upstream ---- */
 
 /* The handlers of the proxy or gRPC module, and those that run after them. */

@@ -48,6 +48,9 @@ void compat_request_line_set(ngx_http_request_t *r, enum method method, struct s
 /* A backend that switches protocols anyway is not followed. */
 void compat_request_upgrade_drop(ngx_http_request_t *r);
 
+/* From outside its own events. Closes its connection, or resets its HTTP/2 stream. */
+void compat_request_terminate(ngx_http_request_t *r);
+
 /* ---- upstream ---- */
 
 /* From the balancer's init. Interim responses (1xx) are dropped. `accepts` sees each final header;

@@ -4,6 +4,7 @@
 
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/features.h"
 #include "lib/base/file.h"
@@ -167,14 +168,11 @@ static void requests_terminate(struct apim *m)
 	ngx_queue_init(&m->requests);
 	while (!ngx_queue_empty(&left)) {
 		struct ctx *ctx = ngx_queue_data(ngx_queue_head(&left), struct ctx, of_revision);
-		ngx_connection_t *c = ctx->request->connection;
 
 		ngx_queue_remove(&ctx->of_revision);
 		ngx_queue_insert_tail(&m->requests, &ctx->of_revision);
 		ctx->reason = "its revision was replaced too long ago";
-		c->error = 1;
-		ngx_http_finalize_request(ctx->request, NGX_ERROR);
-		ngx_http_run_posted_requests(c);
+		compat_request_terminate(ctx->request);
 	}
 }
 
