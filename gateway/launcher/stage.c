@@ -192,8 +192,8 @@ static bool stage_offer(const struct settings *s)
 			compiled_ensure(s, &(struct inputs){ t[CANDIDATE], t[CANDIDATE_REVISION],
 						   t[DOCUMENTS_SHA256] });
 	g->accepted = accepted;
-	g->candidate = candidate == accepted ? NULL : candidate;
 	offer.accepted = accepted->offered;
+	g->candidate = candidate == accepted ? NULL : candidate;
 	if (g->candidate)
 		offer.candidate = g->candidate->offered;
 	ok = offer_write(s->run_dir, &offer, &err);
