@@ -128,6 +128,7 @@ part_run() {
 		;;
 	soak)
 		stage "simulation: 11,000 seeds" "${make[@]}" -j2 soak SEEDS=11000
+		stage "100 edits with open streams" "${make[@]}" conformance CASES=many_edits
 		stage "1,500 changes of schemas" env SCHEMA_SEEDS=1500 "${make[@]}" integration T=test_pipelines
 		;;
 	fuzz) stage "fuzzers, a minute each" "${make[@]}" -j2 fuzz TIME=60 ;;

@@ -16,7 +16,6 @@ from world import CLAIMS, PATIENCE, Load, basic, get, is_listening, running, say
 
 STORIES = []
 OPEN = {"x-wso2-disable-security": True}
-SHIPPED_LIMIT_MIB = 128
 
 
 def story(function):
@@ -138,14 +137,14 @@ def an_edit_keeps_counts_and_metrics(world, _):
 
 @story
 def an_edit_keeps_a_breaker_open(world, _):
-    breaker = {"rollingWindow": {"requestVolumeThreshold": 2, "timeWindowInMillis": 100000}, "resetTimeInMillis": 1000000}
+    breaker = {"rollingWindow": {"requestVolumeThreshold": 2, "timeWindowInMillis": 100000}, "resetTimeInMillis": 1000000, "statusCodes": [500]}
     with running(Backend()) as backend:
         backend.always = 500
         pod = Pod(world, document(backend.port, advanceEndpointConfig={"circuitBreaker": breaker}), GATEWAY_WORKERS="1")
         gateway = pod.gateway.start()
-        wait("an open breaker", lambda: get(gateway, "/shop/open")[1] != b"as told")
+        assert [get(gateway, "/shop/open")[1] for _ in range(2)] == [b"as told"] * 2
         pod.edit(api=marked("new"))
-        assert get(gateway, "/shop/open")[1] != b"as told"
+        assert (get(gateway, "/shop/open")[0], backend.requests) == (500, 2)
     return gateway
 
 
@@ -299,19 +298,15 @@ def an_edit_frees_a_revision_with_calls_of_its_own_under_way(world, _):
     return gateway
 
 
-def large_schema():
-    return {"properties": {f"p{i}": {"type": "string", "maxLength": i + 1} for i in range(1000)}}
-
-
-@story
-def a_hundred_edits_under_load_cut_no_stream_and_fit_the_memory_limit(world, _):
+def edit_under_load(world, count, schema=None):
+    """Opens three streams before each edit. Returns the gateway, and its memory while all are open."""
     with running(streams.StreamBackend()) as backend:
         api = {"validation": {"requests": "enforce"}, "timeoutSeconds": 3600, "rateLimits": ["quota"]}
-        pod = Pod(world, document(backend.port, large_schema()), {"api": api, "policies": quota(10**9)})
+        pod = Pod(world, document(backend.port, schema), {"api": api, "policies": quota(10**9)})
         gateway, opened = pod.gateway.start(), []
         workers = gateway.workers()
         with Load(gateway, "/shop/open", 1) as load:
-            for n in range(100):
+            for n in range(count):
                 opened += streams.open_all(gateway, "/shop/stream", backend)
                 weights = [{"url": url(backend.port) + "/a", "weight": n}, {"url": url(backend.port) + "/b", "weight": 100 - n}]
                 pod.edit(api=api | marked(str(n)) | {"backends": weights}, policies=quota(10**9 + n))
@@ -321,9 +316,12 @@ def a_hundred_edits_under_load_cut_no_stream_and_fit_the_memory_limit(world, _):
         for stream in opened:
             stream.echo()
             stream.socket.close()
-    print(f"# 100 edits, {len(opened)} streams, {load.done} calls: {memory:.0f} MiB", flush=True)
     assert load.done > 0 and not load.failures and load.closed == 0, load.failures[:3]
     assert gateway.workers() == workers
-    assert memory < SHIPPED_LIMIT_MIB / 2 or "san-" in world.build.name, memory
     assert len(list((gateway.folder / "run/revisions").iterdir())) <= 2
-    return gateway
+    return gateway, memory
+
+
+@story
+def an_edit_under_load_fails_no_call_and_cuts_no_stream(world, _):
+    return edit_under_load(world, 3)[0]

@@ -42,6 +42,7 @@ import laptop
 import lifecycle
 import limits
 import live
+import many_edits
 import mcp_clients
 import mcp_tools
 import openapi
@@ -68,8 +69,8 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, edits, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
          validation, traffic, connections, clients, telling, standalone, laptop, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
-         guards, frameworks, mcp_tools, mcp_clients, keycloak]
-ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official", frameworks: "frameworks"}  # only with this word in the pattern
+         guards, frameworks, mcp_tools, mcp_clients, many_edits, keycloak]
+ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official", many_edits: "many_edits", frameworks: "frameworks"}  # only with this word in the pattern
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"

@@ -1,5 +1,6 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/load.h"
+#include "gateway/core/validate/body.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -223,6 +224,35 @@ static void shapes_forget_the_names_of_parameters(void **state)
 	assert_string_equal(contract_template_shape(a, "/f/*"), "/f/*");
 }
 
+static const struct contract *revision_with_schema(
+	struct arena *a, const char *type, struct contract_shared **shared)
+{
+	const char *text = replaced(a, test_file(a, valid, NULL), "{",
+		arena_printf(a, "{\"schemas\":[{\"type\":[\"%s\"]}],", type));
+	struct err err;
+	const struct contract *c = contract_load_sharing(a, text, strlen(text), shared, &err);
+
+	if (!c)
+		fail_msg("%s", err.msg);
+	return c;
+}
+
+static void revisions_share_equal_schemas_beyond_the_first_ones_end(void **state)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct arena *first = arena_new();
+	struct contract_shared *shared = NULL;
+	const struct contract_schema *schemas =
+		revision_with_schema(first, "string", &shared)->schemas;
+
+	(void)state;
+	assert_ptr_equal(revision_with_schema(a, "string", &shared)->schemas, schemas);
+	arena_free(first);
+	assert_non_null(
+		strstr(revision_with_schema(a, "number", &shared)->schemas->text, "number"));
+	assert_non_null(strstr(schemas->text, "string"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -230,6 +260,7 @@ int main(void)
 		cmocka_unit_test(every_broken_reference_and_bound_is_named),
 		cmocka_unit_test(a_scheme_is_of_a_known_type_and_named_like_a_file),
 		cmocka_unit_test(rsa_keys_of_less_than_2048_bits_are_refused),
+		cmocka_unit_test(revisions_share_equal_schemas_beyond_the_first_ones_end),
 		cmocka_unit_test(a_missing_file_is_not_found),
 		cmocka_unit_test(urls_are_split_and_checked),
 		cmocka_unit_test(methods_have_one_spelling),
