@@ -106,6 +106,16 @@ static bool has_drifted(const struct plan *p, const struct item *it, const struc
 		       !contains(it->live, wanted) || is_still_marked(it->live, wanted));
 }
 
+/* A Deployment's version covers only its spec. A reconcile whose status was not written may have
+ * changed only its annotations. */
+static bool annotations_have_drifted(const struct item *it, const struct json *wanted)
+{
+	const struct json *annotations = json_path(wanted, "metadata", "annotations", NULL);
+
+	return it->ref.kind == KIND_DEPLOYMENT && it->live && json_len(annotations) > 0 &&
+	       !contains(json_path(it->live, "metadata", "annotations", NULL), annotations);
+}
+
 static void item_compare(struct plan *p, struct item *it)
 {
 	const struct world *w = p->world;
@@ -122,7 +132,8 @@ static void item_compare(struct plan *p, struct item *it)
 	it->hash = hash_of(p->arena, wanted, it->plan->salt);
 	it->recorded = world_child(w, it->ref.kind, it->ref.name, &it->record);
 	it->write = !it->recorded || !str_eq(it->record.applied, it->hash) ||
-		    (it->looked && !it->live) || has_drifted(p, it, wanted);
+		    (it->looked && !it->live) || has_drifted(p, it, wanted) ||
+		    annotations_have_drifted(it, wanted);
 }
 
 /* What exists and will be written again must be looked at first. */
