@@ -10,6 +10,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "tests/sim/sim.h"
 
@@ -140,7 +141,8 @@ void gateways_observe(struct sim *s, struct world *w)
 
 /* ---- invariants ---- */
 
-/* A paused process may act on what it saw minutes ago. The next reconcile corrects that. */
+/* A paused process may act on what it saw minutes ago, and a first gateway that a crash has left
+ * unrecorded is taken for new. Later reconciles correct both. */
 static void check_served(struct sim *s, struct ref secret, const char *revision, const char *claim)
 {
 	if (s->trouble.stall > 0)
@@ -156,21 +158,22 @@ static void check_served(struct sim *s, struct ref secret, const char *revision,
 	}
 }
 
+static const char *api_revision(const struct json *api)
+{
+	return json_get_str(json_get(api, "status"), "revision");
+}
+
 static void secret_see(struct sim *s, const struct change *c)
 {
 	const char *before = data_entry(s->arena, c->before, STAGE_ACCEPTED_REVISION, NULL);
 	const char *after = data_entry(s->arena, c->after, STAGE_ACCEPTED_REVISION, NULL);
+	const struct ref api = { KIND_API, c->ref.ns, meta_label(c->after, LABEL_OWNER) };
 
-	if (before && after && !str_eq(before, after))
+	if (before && after && !str_eq(before, after) && api_revision(store_get(&s->store, api)))
 		check_served(s, c->ref, after, "accepted");
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_POD])
 		if (pod_mounts(x, c->ref))
 			load_later(s, x->json, pod_report(x->json) ? SYNC_MS : REFRESH_MS);
-}
-
-static const char *api_revision(const struct json *api)
-{
-	return json_get_str(json_get(api, "status"), "revision");
 }
 
 static void api_see(struct sim *s, const struct change *c)
@@ -179,7 +182,8 @@ static void api_see(struct sim *s, const struct change *c)
 		store_get(&s->store, (struct ref){ KIND_DEPLOYMENT, c->ref.ns, c->ref.name });
 	const char *secret = pod_stage_secret(json_path(d, "spec", "template", NULL));
 
-	if (secret && !str_eq(api_revision(c->before), api_revision(c->after)))
+	if (secret && api_revision(c->before) &&
+		!str_eq(api_revision(c->before), api_revision(c->after)))
 		check_served(s, (struct ref){ KIND_SECRET, c->ref.ns, secret },
 			api_revision(c->after), "in the status");
 }
