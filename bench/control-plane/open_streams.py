@@ -4,6 +4,7 @@ import http.server
 import logging
 import queue
 import socket
+import ssl
 import threading
 import time
 from collections.abc import Callable
@@ -68,8 +69,11 @@ def events_open(address: str, _certificate: bytes) -> Stream:
     return passes
 
 
-def websocket_open(address: str, _certificate: bytes) -> Stream:
-    connection = connect(f"wss://{address}/websocket/echo", sock=socket.create_connection((address, PORT)), ssl=UNVERIFIED)
+def websocket_open(address: str, certificate: bytes) -> Stream:
+    """The library reads and writes in two threads, which can collide over the session tickets of TLS 1.3."""
+    context = ssl.create_default_context(cadata=certificate[certificate.index(b"-----BEGIN CERT"):].decode())
+    context.maximum_version = ssl.TLSVersion.TLSv1_2
+    connection = connect("wss://gateway/websocket/echo", sock=socket.create_connection((address, PORT)), ssl=context)
 
     def passes() -> bool:
         connection.send("a")
