@@ -17,6 +17,7 @@
 #include "toolkit/cli/configmaps.h"
 #include "toolkit/cli/files.h"
 #include "toolkit/cli/manifest.h"
+#include "toolkit/cli/overlay_files.h"
 #include "toolkit/cli/prove.h"
 #include "toolkit/cli/report.h"
 #include "toolkit/cli/show.h"
@@ -49,6 +50,8 @@ static const char help[] =
 	"  toolkit diff OLD NEW [--strict] [--format text|json|sarif|github]\n"
 	"        name the changes that break callers, and fail if there are any; OLD and NEW are\n"
 	"        documents, manifests, or folders with both\n"
+	"  toolkit overlay DOCUMENT OVERLAY...\n"
+	"      print the document with the overlays applied\n"
 	"  toolkit show CONTRACT\n"
 	"      print a contract for people\n"
 	"  toolkit prove --contract FILE --url http://HOST:PORT [--wait SECONDS]\n"
@@ -157,10 +160,29 @@ static bool read_scripts(
 	return true;
 }
 
+static bool read_documents(
+	struct arena *a, const struct options *o, struct toolkit_inputs *ret, struct err *err)
+{
+	struct toolkit_document *found;
+	struct toolkit_inputs applied;
+	struct vec files = { 0 };
+	size_t n;
+
+	if (!documents_load(a, o->swagger, o->reach, &found, &n, err))
+		return false;
+	for (size_t i = 0; i < n; i++)
+		vec_add(a, &files, &found[i]);
+	applied = overlay_files_apply(a, &files);
+	ret->documents = applied.documents;
+	ret->n_documents = applied.n_documents;
+	return ret->n_documents > 0 ||
+	       err_set(err, ERR_INVALID, "%s has only overlays; add their OpenAPI document",
+		       o->swagger);
+}
+
 static bool read_inputs(
 	struct arena *a, const struct options *o, struct toolkit_inputs *ret, struct err *err)
 {
-	struct toolkit_document *documents;
 	const char *text = "{}";
 	size_t n = 2;
 
@@ -177,10 +199,7 @@ static bool read_inputs(
 		text = file_read(a, o->bundle, BUNDLE_MAX_BYTES, &n, err);
 		return text && (bundle_read(a, text, ret, err) || err_wrap(err, "%s", o->bundle));
 	}
-	if (!documents_load(a, o->swagger, o->reach, &documents, &ret->n_documents, err))
-		return false;
-	ret->documents = documents;
-	return read_scripts(a, o->swagger, ret, err);
+	return read_documents(a, o, ret, err) && read_scripts(a, o->swagger, ret, err);
 }
 
 /* The library's messages advise Kubernetes objects. */
@@ -345,22 +364,25 @@ static void scan_print(const struct toolkit_scan *scan)
 static int files_check(
 	struct arena *a, const struct options *o, char **paths, const struct vec *files)
 {
-	struct toolkit_document *documents = arena_alloc(a, (files->n + 1) * sizeof(*documents));
+	struct toolkit_diagnostics unused = { 0 };
+	struct toolkit_inputs in;
 	struct vec manifests = { 0 }, plain = { 0 };
 	struct toolkit_scan scan;
-	size_t n = 0, apis;
+	size_t apis;
 	int status;
 
 	vec_foreach (struct toolkit_document *, file, files)
 		if (!manifests_add(a, file, &manifests))
 			vec_add(a, &plain, file);
 	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
-	plain = configmaps_generate(a, &plain, &manifests);
-	vec_foreach (const struct toolkit_document *, file, &plain)
-		documents[n++] = *file;
-	if (n > TOOLKIT_MAX_DOCUMENTS)
+	plain = configmaps_generate(a, &plain, &manifests, &unused);
+	in = overlay_files_apply(a, &plain);
+	if (in.n_documents > TOOLKIT_MAX_DOCUMENTS)
 		return misuse("check accepts at most 1000 documents");
-	toolkit_check(a, documents, n, &scan);
+	toolkit_check(a, in.documents, in.n_documents, &scan);
+	vec_foreach (struct toolkit_diagnostic *, d, &unused.list)
+		vec_add(a, &scan.diagnostics.list, d);
+	scan.diagnostics.warnings += unused.warnings;
 	apis = manifests_check(a, &manifests, TOOLKIT_WARNING, &scan.diagnostics);
 	for (; *paths; paths++)
 		broken_links_warn(a, *paths, &scan.diagnostics);
@@ -369,7 +391,7 @@ static int files_check(
 		scan_print(&scan);
 	if (str_eq(o->format, "text") && apis > 0)
 		(void)printf("APIs in manifests: %zu\n", apis);
-	if (files->n > 0 && n + apis == 0)
+	if (files->n > 0 && in.n_documents + apis == 0)
 		return fail(
 			EXIT_WRONG, &(struct err){ .msg = "found no OpenAPI document and no API" });
 	return status;
@@ -410,6 +432,24 @@ static int diff(struct arena *a, int argc, char **argv)
 		return fail(status_of(&err), &err);
 	compare_files(a, &before, &after, &changes);
 	return diagnostics_report(a, &o, &changes);
+}
+
+static int overlay(struct arena *a, int argc, char **argv)
+{
+	struct toolkit_diagnostics diagnostics = { 0 };
+	struct vec files = { 0 };
+	const char *text;
+	struct err err;
+
+	if (argc < 3 || path_is_folder(argv[1]))
+		return misuse("overlay needs the file of a document, and at least one overlay");
+	for (int i = 1; i < argc; i++)
+		if (!path_files_read(a, argv[i], &files, &err))
+			return fail(status_of(&err), &err);
+	text = overlay_files_render(a, &files, &diagnostics);
+	report_print(a, &diagnostics);
+	(void)fputs(text ? text : "", stdout);
+	return text ? EXIT_SUCCESS : EXIT_WRONG;
 }
 
 static int show(struct arena *a, int argc, char **argv)
@@ -462,6 +502,7 @@ static const struct {
 	{ "bundle", bundle },
 	{ "check", check },
 	{ "diff", diff },
+	{ "overlay", overlay },
 	{ "show", show },
 	{ "prove", prove },
 };

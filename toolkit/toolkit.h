@@ -82,7 +82,8 @@ struct toolkit_document {
 	/* Of a document that was merged from several files (merge/merge.h). Its text is the root's.
 	 */
 	struct vec parts; /* struct toolkit_document *: the others, named by their ConfigMap keys */
-	struct vec errors; /* struct toolkit_diagnostic * */
+	struct vec errors;   /* struct toolkit_diagnostic * */
+	struct vec warnings; /* the same. Overlays add to both (overlay/overlay.h) */
 };
 
 /* Parses the text once for all later calls. False: toolkit_scan will say what is wrong with it. */

@@ -41,7 +41,10 @@ void history_read(struct inputs *in)
 		vec_add(in->arena, &in->sources, map);
 	vec_foreach (char *, map, &in->api.hooks)
 		vec_add(in->arena, &in->sources, map);
+	vec_foreach (char *, map, &in->api.overlays)
+		vec_add(in->arena, &in->sources, map);
 	if (in->rollback) {
+		in->api.overlays.n = 0; /* the saved documents contain theirs */
 		in->api.definitions = json_texts(in->arena, json_get(in->rollback, "documents"));
 	} else if (in->api.rollback_to && !in->api.image) {
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.rollbackTo",

@@ -16,6 +16,7 @@
 #include "lib/plan/world.h"
 #include "toolkit/bundle.h"
 #include "toolkit/merge/configmap.h"
+#include "toolkit/overlay/overlay.h"
 
 #define PACKED_ENTRY "openapi.gz"
 #define MERGED_ENTRY "openapi.json"
@@ -57,24 +58,61 @@ static void find_document(struct inputs *in, const char *map)
 			"ConfigMap \"%s\": its entry is not valid base64", map);
 }
 
-/* Builds and the history get a document with several files as one text. */
-static bool entries_merge(struct arena *a, const struct inputs *in, const char *map,
-	struct toolkit_document *ret, struct err *err)
+static bool overlays_are_found(struct inputs *in)
 {
-	if (!configmap_merge(a, world_get(in->world, KIND_CONFIG_MAP, in->ns, map), "", ret, err))
-		return false;
-	if (ret->errors.n > 0)
-		return true; /* the scan reports them */
-	ret->text = document_text(a, ret, err);
-	ret->n = span_of(ret->text).n;
-	return ret->text != NULL;
+	bool ok = true;
+
+	vec_foreach (const char *, map, &in->api.overlays) {
+		const struct object *o = world_find(in->world, KIND_CONFIG_MAP, in->ns, map);
+
+		if (o && !o->json)
+			inputs_problem(in, PROBLEM_UNRESOLVED, REASON_DEFINITION_NOT_FOUND,
+				"ConfigMap \"%s\" not found in namespace \"%s\"; create it with the overlay as its "
+				"entry, or correct spec.definition.overlays",
+				map, in->ns);
+		ok = ok && o && o->json;
+	}
+	return ok;
+}
+
+/* Builds and the history get a document with several files or with overlays as one text. */
+static bool document_is_rewritten(const struct inputs *in, size_t i)
+{
+	return !in->definitions[i].bytes || in->api.overlays.n > 0;
+}
+
+/* Returns an error, or NULL. The scan reports those inside documents and overlays. */
+static const char *documents_finish(
+	struct arena *a, const struct inputs *in, struct toolkit_document *documents)
+{
+	struct vec overlays = { 0 };
+	struct err err;
+
+	vec_foreach (const char *, map, &in->api.overlays)
+		if (!overlays_add(a, world_get(in->world, KIND_CONFIG_MAP, in->ns, map), map,
+			    &overlays, &err))
+			return arena_printf(a, "ConfigMap \"%s\" %s", map, err.msg);
+	overlays_apply(a, &overlays, documents, &in->api.definitions);
+	for (size_t i = 0; i < in->n_documents; i++) {
+		struct toolkit_document *d = &documents[i];
+
+		if (!document_is_rewritten(in, i) || !d->root || d->errors.n > 0)
+			continue;
+		d->text = document_text(a, d, &err);
+		d->n = span_of(d->text).n;
+		if (!d->text)
+			return arena_printf(a, "ConfigMap \"%s\", %s", d->name, err.msg);
+	}
+	return NULL;
 }
 
 static bool document_parse(struct arena *a, const struct inputs *in, const struct definition *from,
 	struct toolkit_document *ret, struct err *err)
 {
 	if (!from->bytes)
-		return entries_merge(a, in, from->config_map, ret, err);
+		return configmap_merge(a,
+			world_get(in->world, KIND_CONFIG_MAP, in->ns, from->config_map), "", ret,
+			err);
 	ret->text = arena_dupn(a, from->bytes, from->n);
 	ret->n = from->n;
 	/* The scan parses a small broken document again, for its diagnostics. */
@@ -105,6 +143,9 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
 		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", d->name, err.msg);
 		return ret;
 	}
+	ret->error = documents_finish(a, in, ret->documents);
+	if (ret->error)
+		return ret;
 	toolkit_scan(a,
 		&(struct toolkit_inputs){ .documents = ret->documents,
 			.n_documents = n,
@@ -126,7 +167,7 @@ static void scan_documents(struct inputs *in)
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
 	for (size_t i = 0; in->scanned && i < in->n_documents; i++)
-		if (!in->definitions[i].bytes)
+		if (document_is_rewritten(in, i))
 			in->definitions[i] = (struct definition){ in->definitions[i].config_map,
 				MERGED_ENTRY, in->documents[i].text, in->documents[i].n };
 	if (parsed->error)
@@ -148,7 +189,7 @@ void definitions_read(struct inputs *in)
 	in->definitions = arena_alloc(in->arena, (n + 1) * sizeof(*in->definitions));
 	vec_foreach (const char *, map, &in->api.definitions)
 		find_document(in, map);
-	if (n > 0 && in->n_documents == n)
+	if (overlays_are_found(in) && n > 0 && in->n_documents == n)
 		scan_documents(in);
 	in->mode = api_effective_mode(&in->api,
 		in->scan.n_documents == 1 ? in->scan.documents[0].mode : NULL, &in->findings);
@@ -163,6 +204,8 @@ static bool copy_is_recorded(const struct inputs *in, const char *name)
 
 void definitions_need(const struct inputs *in, struct needs *n)
 {
+	vec_foreach (const char *, map, &in->api.overlays)
+		need_input(n, KIND_CONFIG_MAP, in->ns, map);
 	vec_foreach (const char *, map, &in->api.definitions) {
 		const char *usual = names_processed(in->arena, in->name, map);
 		const char *spare = names_processed_long(in->arena, in->name, map);

@@ -11,7 +11,7 @@ struct needs;
 void definitions_read(struct inputs *in);
 void definitions_need(const struct inputs *in, struct needs *n);
 
-/* A ConfigMap with document i as its author wrote it, in gzip. */
+/* A ConfigMap with document i and its descriptions, in gzip. */
 struct json *definitions_packed(const struct inputs *in, size_t i, const char *name);
 
 /* ConfigMap store-v2 is named after APIs store and store-v2. The later one gets the long name for

@@ -11,16 +11,18 @@ enum {
 	MESSAGE_MAX = 1000
 };
 
-/* `ConfigMap "store-swagger", line 12, paths./products.get: what is wrong` */
-static char *error_text(struct arena *a, const struct toolkit_diagnostic *d)
+char *diagnostics_text(struct arena *a, const struct toolkit_diagnostic *d)
 {
+	const char *slash = d->file ? strchr(d->file, '/') : NULL; /* an overlay: "NAME/KEY" */
 	struct str s;
 
 	str_init(&s, a, MESSAGE_MAX);
-	if (!str_empty(d->document))
+	if (slash)
+		str_addf(&s, "ConfigMap \"%.*s\", ", (int)(slash - d->file), d->file);
+	else if (!str_empty(d->document))
 		str_addf(&s, "ConfigMap \"%s\", ", d->document);
 	if (d->file)
-		str_addf(&s, "entry \"%s\", ", d->file);
+		str_addf(&s, "entry \"%s\", ", slash ? slash + 1 : d->file);
 	if (d->line > 0)
 		str_addf(&s, "line %zu, ", d->line);
 	if (!str_empty(d->path))
@@ -70,7 +72,7 @@ static char *joined(struct arena *a, const struct vec *list, size_t not_kept)
 
 	str_init(&s, a, 4 * (size_t)MESSAGE_MAX);
 	vec_foreach (const struct toolkit_diagnostic *, x, list) {
-		const char *text = error_text(a, x);
+		const char *text = diagnostics_text(a, x);
 
 		if (s.len > 0 && s.len + strlen(text) > MESSAGE_MAX)
 			break;

@@ -3,7 +3,11 @@
 #define API_SVC_INPUTS_DIAGNOSTICS_H
 
 struct arena;
+struct toolkit_diagnostic;
 struct toolkit_diagnostics;
+
+/* `ConfigMap "store-swagger", line 12, paths./products.get: what is wrong` */
+char *diagnostics_text(struct arena *a, const struct toolkit_diagnostic *d);
 
 /* Errors of a diagnostics list as one message of bounded length. */
 char *diagnostics_errors(struct arena *a, const struct toolkit_diagnostics *d);

@@ -1,6 +1,7 @@
 #include "api-svc/inputs/isolation.h"
 
 #include "api-svc/expose/routes.h"
+#include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/variables.h"
 #include "lib/api/field.h"
@@ -73,10 +74,14 @@ static void check_mounted_passwords(struct inputs *in)
 static void check_document_passwords(struct inputs *in)
 {
 	vec_foreach (const struct toolkit_diagnostic *, d, &in->scan.diagnostics.list)
-		if (str_eq(d->code, "PasswordInDocument"))
-			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
-				"ConfigMap \"%s\", line %zu, %s: tenantIsolation refuses a password in a document; " PASSWORD_REMEDY,
-				d->document, d->line, d->path);
+		if (str_eq(d->code, "PasswordInDocument")) {
+			struct toolkit_diagnostic refusal = *d;
+
+			refusal.message =
+				"tenantIsolation refuses a password in a document; " PASSWORD_REMEDY;
+			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s",
+				diagnostics_text(in->arena, &refusal));
+		}
 }
 
 /* ---- hosts and ports ---- */

@@ -38,6 +38,8 @@ static const char *ignored_objects(struct arena *a, const struct inputs *in)
 	for (size_t i = 0; i < in->scan.tiers.n; i++)
 		if (world_get(in->world, KIND_RATE_LIMITING, in->ns, in->scan.tiers.at[i]))
 			add_ignored(&s, &left_out, KIND_RATE_LIMITING, in->scan.tiers.at[i]);
+	vec_foreach (const char *, map, &in->api.overlays)
+		add_ignored(&s, &left_out, KIND_CONFIG_MAP, map);
 	vec_foreach (const char *, map, &in->api.hooks)
 		add_ignored(&s, &left_out, KIND_CONFIG_MAP, map);
 	vec_foreach (const char *, secret, &in->api.endpoint_certificates)

@@ -117,7 +117,7 @@ bool add_run(struct cli *cli, const struct args *args, struct err *err)
 		!look(cli, args, &add, err))
 		return false;
 	body = publish_api_body(cli->arena, cli, args, &add.configmaps, add.api);
-	if (!precheck_api(cli->arena, body, add.api, &add.documents, err))
+	if (!precheck_api(cli, body, add.api, &add.documents, err))
 		return false;
 	if (make_configmaps(cli, &add, err) && publish_api(cli, body, add.api, err)) {
 		publish_warn_of_rollback(add.api);

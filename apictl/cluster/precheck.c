@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "apictl/cluster/document.h"
+#include "apictl/cluster/publish.h"
 #include "gateway/core/contract/setting.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
@@ -11,6 +12,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/overlay/overlay.h"
 #include "toolkit/toolkit.h"
 
 static struct findings spec_decode(struct arena *a, const struct json *object, struct api *ret)
@@ -55,8 +57,22 @@ static bool spec_check(struct arena *a, const struct json *body, const struct js
 	return true;
 }
 
-static bool documents_check(
-	struct arena *a, const struct api *api, const struct vec *documents, struct err *err)
+/* The operator waits for an overlay that is missing. */
+static bool overlays_get(struct cli *cli, const struct json *live, struct vec *ret, struct err *err)
+{
+	const struct vec names =
+		json_texts(cli->arena, json_path(live, "spec", "definition", "overlays", NULL));
+	const struct json *map;
+
+	vec_foreach (const char *, name, &names)
+		if (!publish_get(cli, KIND_CONFIG_MAP, name, &map, err) ||
+			(map && !overlays_add(cli->arena, map, name, ret, err)))
+			return err_wrap(err, "ConfigMap %s", name);
+	return true;
+}
+
+static bool documents_check(struct arena *a, const struct api *api, const struct vec *documents,
+	const struct vec *overlays, struct err *err)
 {
 	struct toolkit_document *texts = arena_alloc(a, (documents->n + 1) * sizeof(*texts));
 	struct toolkit_scan scan;
@@ -64,6 +80,8 @@ static bool documents_check(
 
 	vec_foreach (const struct document *, d, documents)
 		texts[n++] = *d->whole;
+	if (n == api->definitions.n)
+		overlays_apply(a, overlays, texts, &api->definitions);
 	/* An API with an image of its own is not compiled. */
 	(api->image ? toolkit_scan : toolkit_check_inputs)(a,
 		&(struct toolkit_inputs){
@@ -77,10 +95,13 @@ static bool documents_check(
 		       scan.diagnostics.errors, scan.diagnostics.errors == 1 ? "" : "s");
 }
 
-bool precheck_api(struct arena *a, const struct json *body, const struct json *live,
+bool precheck_api(struct cli *cli, const struct json *body, const struct json *live,
 	const struct vec *documents, struct err *err)
 {
+	struct vec overlays = { 0 };
 	struct api api;
 
-	return spec_check(a, body, live, &api, err) && documents_check(a, &api, documents, err);
+	return spec_check(cli->arena, body, live, &api, err) &&
+	       overlays_get(cli, live, &overlays, err) &&
+	       documents_check(cli->arena, &api, documents, &overlays, err);
 }

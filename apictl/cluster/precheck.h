@@ -10,14 +10,14 @@
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 
-struct arena;
+struct cli;
 struct err;
 struct json;
 
 /* body: the manifest to write. live: the API as it is, or NULL; its own errors are tolerated, so
  * that an edit can correct them one by one. documents: struct document *, may be empty. Their
  * errors and warnings go to standard error. */
-bool precheck_api(struct arena *a, const struct json *body, const struct json *live,
+bool precheck_api(struct cli *cli, const struct json *body, const struct json *live,
 	const struct vec *documents, struct err *err) MUST_CHECK;
 
 #endif

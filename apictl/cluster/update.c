@@ -91,7 +91,7 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 	if (settings && !documents.n && !documents_get(cli, &names, &stored, err))
 		return false;
 	body = publish_api_body(cli->arena, cli, args, &names, api);
-	if (!precheck_api(cli->arena, body, api, documents.n ? &documents : &stored, err) ||
+	if (!precheck_api(cli, body, api, documents.n ? &documents : &stored, err) ||
 		!update_documents(cli, &documents, &names, err) ||
 		(spec && !publish_api(cli, body, api, err)))
 		return false;

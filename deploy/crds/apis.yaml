@@ -67,6 +67,13 @@ spec:
                         gateway serves them all. A name that occurs twice counts once.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
+                    overlays:
+                      type: array
+                      description: >-
+                        ConfigMaps of the same namespace whose entries are OpenAPI Overlay documents, version 1.0 or 1.1. They correct
+                        the API's documents, in this order, and the result becomes part of the image.
+                      x-kubernetes-list-type: atomic
+                      items: {type: string}
                     type: {type: string, description: Accepted without effect. Clients write swagger.}
                     interceptors:
                       type: object

@@ -19,6 +19,7 @@
 #include "toolkit/cli/configmaps.h"
 #include "toolkit/cli/files.h"
 #include "toolkit/cli/manifest.h"
+#include "toolkit/cli/overlay_files.h"
 #include "toolkit/cli/report.h"
 
 /* The options of toolkit build: name, variable, usual file. */
@@ -192,6 +193,7 @@ static void api_add_default(struct arena *a, const struct vec *files, struct vec
 {
 	struct manifest *api = arena_alloc(a, sizeof(*api));
 	struct json *names = json_array(a);
+	struct json *overlays = json_array(a);
 
 	vec_foreach (const struct manifest *, m, manifests)
 		if (ref_of(m->object).kind == KIND_API)
@@ -199,11 +201,13 @@ static void api_add_default(struct arena *a, const struct vec *files, struct vec
 	vec_foreach (struct toolkit_document *, file, files)
 		if (file_is_openapi(a, file))
 			json_add_str(a, names, configmap_name_of(a, file->name));
+		else if (file_is_overlay(a, file))
+			json_add_str(a, overlays, configmap_name_of(a, file->name));
 	*api = (struct manifest){ "",
 		json_format(a,
 			"{'apiVersion':%s,'kind':'API','metadata':{'name':'local'},"
-			"'spec':{'replicas':1,'definition':{'swaggerConfigmapNames':%j}}}",
-			kind_info(KIND_API)->api_version, names) };
+			"'spec':{'replicas':1,'definition':{'swaggerConfigmapNames':%j,'overlays':%j}}}",
+			kind_info(KIND_API)->api_version, names, overlays) };
 	if (json_len(names) > 0)
 		vec_add(a, manifests, api);
 }
@@ -230,7 +234,7 @@ int source_compile(struct arena *a, const struct source *s, const char *dir, str
 		return documents_compile(s, dir);
 	files = files_assemble(a, &files);
 	api_add_default(a, &files, &manifests);
-	(void)configmaps_generate(a, &files, &manifests);
+	(void)configmaps_generate(a, &files, &manifests, &diagnostics);
 	(void)manifests_check(a, &manifests, TOOLKIT_ERROR, &diagnostics);
 	report_print(a, &diagnostics);
 	return diagnostics.errors > 0 ? EXIT_FAILURE

@@ -28,6 +28,7 @@ struct written {
 const struct spec_field api_fields[] = {
 	SPEC_FIELD("definition.configmapName", configmap, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("definition.swaggerConfigmapNames", configmaps, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRINGS, FIELD_NAME),
+	SPEC_FIELD("definition.overlays", api.overlays, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("definition.endpointCertificates", api.endpoint_certificates, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("definition.hooks", api.hooks, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("definition.type", type, EFFECT_NOTHING, TENANTS_ALLOWED, FIELD_STRING),

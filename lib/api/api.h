@@ -56,6 +56,7 @@ struct api_http_route {
 struct api {
 	/* Names: const char *, each once, in order. */
 	struct vec definitions;		  /* ConfigMaps of the OpenAPI texts */
+	struct vec overlays;		  /* ConfigMaps of corrections to them */
 	struct vec ballerina;		  /* ConfigMaps of interceptors, which stop the build */
 	struct vec java;		  /* the same */
 	struct vec hooks;		  /* ConfigMaps of scripts, *.lua */

@@ -30,5 +30,6 @@ bool apictl_api_names(const struct json *api, const char *config_map)
 
 	return str_eq(json_get_str(definition, "configmapName"), config_map) ||
 	       list_has(json_get(definition, "swaggerConfigmapNames"), config_map) ||
+	       list_has(json_get(definition, "overlays"), config_map) ||
 	       list_has(json_get(definition, "hooks"), config_map);
 }

@@ -17,6 +17,7 @@ struct writer {
 	yaml_emitter_t emitter;
 	struct arena *arena;
 	struct str text;
+	const struct yaml_lines *lines;
 };
 
 static int append(void *arg, unsigned char *bytes, size_t n)
@@ -78,7 +79,9 @@ static void value(struct writer *w, const struct json *v, int depth)
 		return;
 	}
 	if (!is_map && !json_is_array(v)) {
-		scalar(w, json_text(w->arena, v), YAML_PLAIN_SCALAR_STYLE);
+		const char *written = json_is_num(v) ? yaml_written(w->lines, v) : NULL;
+
+		scalar(w, written ? written : json_text(w->arena, v), YAML_PLAIN_SCALAR_STYLE);
 		return;
 	}
 	emit(w, &e,
@@ -98,7 +101,12 @@ static void value(struct writer *w, const struct json *v, int depth)
 
 char *yaml_text(struct arena *a, const struct json *v)
 {
-	struct writer w = { .arena = a };
+	return yaml_text_as_written(a, v, NULL);
+}
+
+char *yaml_text_as_written(struct arena *a, const struct json *v, const struct yaml_lines *lines)
+{
+	struct writer w = { .arena = a, .lines = lines };
 	yaml_event_t e;
 
 	str_init(&w.text, a, JSON_MAX_TEXT);

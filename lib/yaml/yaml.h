@@ -35,4 +35,7 @@ struct json *yaml_parse_all(
  * see another type, so that every client reads back the same value. */
 char *yaml_text(struct arena *a, const struct json *v);
 
+/* The same, but numbers keep the spelling that `lines` has for them. */
+char *yaml_text_as_written(struct arena *a, const struct json *v, const struct yaml_lines *lines);
+
 #endif

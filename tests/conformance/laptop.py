@@ -128,6 +128,23 @@ def a_laptop_serves_a_document_in_several_files(world, _):
 
 
 @story
+def a_laptop_applies_the_overlays_of_its_folder(world, _):
+    folder = manifests(world, "overlaid")
+    (folder / "api.yaml").write_text(API.replace("[orders-openapi]", "[orders-openapi], overlays: [routes]"))
+    (folder / "routes.yaml").write_text("""\
+overlay: 1.1.0
+actions:
+  - {target: $.paths, update: {/files/*: {get: {x-wso2-disable-security: true}}}}
+  - {target: "$.paths['/open']", remove: true}
+""")
+    for _ in ("with an API", "without one"):
+        gateway = serve(world, folder)
+        assert [get(gateway, f"/orders/{path}")[0] for path in ("files/a/b", "open")] == [200, 404]
+        assert gateway.stop(signal.SIGQUIT) == 0
+        (folder / "api.yaml").unlink(missing_ok=True)
+
+
+@story
 def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     folder = manifests(world, "edited")
     gateway = serve(world, folder, "--watch")

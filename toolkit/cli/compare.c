@@ -5,6 +5,7 @@
 #include "lib/base/str.h"
 #include "toolkit/cli/configmaps.h"
 #include "toolkit/cli/manifest.h"
+#include "toolkit/cli/overlay_files.h"
 #include "toolkit/cli/parts.h"
 #include "toolkit/diff/diff.h"
 #include "toolkit/openapi/reader.h"
@@ -16,16 +17,14 @@ struct version {
 	struct toolkit_inputs inputs;
 };
 
-static struct version *version_of_documents(struct arena *a, const struct vec *files)
+static void documents_add(struct arena *a, const struct vec *files, struct vec *versions)
 {
-	struct toolkit_document *documents = arena_alloc(a, files->n * sizeof(*documents));
 	struct version *v = arena_alloc(a, sizeof(*v));
 
-	vec_foreach (const struct toolkit_document *, file, files)
-		documents[v->inputs.n_documents++] = *file;
-	v->inputs.documents = documents;
-	v->file = documents[0].name;
-	return v;
+	v->inputs = overlay_files_apply(a, files);
+	v->file = v->inputs.documents[0].name;
+	if (v->inputs.n_documents > 0)
+		vec_add(a, versions, v);
 }
 
 static struct vec versions_find(
@@ -37,7 +36,7 @@ static struct vec versions_find(
 		if (!manifests_add(a, file, &manifests))
 			vec_add(a, &plain, file);
 	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
-	plain = configmaps_generate(a, &plain, &manifests);
+	plain = configmaps_generate(a, &plain, &manifests, &(struct toolkit_diagnostics){ 0 });
 	vec_foreach (const struct manifest *, m, &manifests) {
 		struct version *v = arena_alloc(a, sizeof(*v));
 
@@ -47,8 +46,8 @@ static struct vec versions_find(
 			manifest_inputs(a, &manifests, m, ret) };
 		vec_add(a, &versions, v);
 	}
-	if (versions.n == 0 && plain.n > 0)
-		vec_add(a, &versions, version_of_documents(a, &plain));
+	if (versions.n == 0)
+		documents_add(a, &plain, &versions);
 	if (versions.n == 0)
 		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
 			"NotCompared", (struct place){ .path = "" },

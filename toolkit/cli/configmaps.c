@@ -12,6 +12,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/cli/manifest.h"
+#include "toolkit/cli/overlay_files.h"
 #include "toolkit/merge/merge.h"
 
 struct generator {
@@ -19,6 +20,12 @@ struct generator {
 	const struct vec *files;
 	struct vec *manifests;
 	struct vec used; /* of files */
+};
+
+/* The ConfigMaps that one field of an API names, and the files that can stand for them. */
+struct wanted {
+	const struct vec *names;
+	bool (*file_fits)(struct arena *a, struct toolkit_document *file);
 };
 
 static const char *base_name(const char *path)
@@ -51,14 +58,15 @@ static bool paths_share_folder(const char *x, const char *y)
 }
 
 static struct toolkit_document *document_find(
-	const struct generator *g, const struct manifest *api, const char *name, bool is_only_one)
+	const struct generator *g, const struct manifest *api, const char *name, struct wanted w)
 {
+	const bool is_only_one = w.names->n == 1;
 	struct vec named = { 0 }, beside = { 0 }, all = { 0 };
 
 	vec_foreach (struct toolkit_document *, file, g->files) {
 		const char *own = configmap_name_of(g->a, file->name);
 
-		if (!file_is_openapi(g->a, file))
+		if (!w.file_fits(g->a, file))
 			continue;
 		if (str_eq(own, name) || str_ends(own, arena_printf(g->a, "-%s", name)))
 			vec_add(g->a, &named, file);
@@ -94,18 +102,18 @@ static struct json *configmap_add(
 	return object;
 }
 
-static void documents_add(struct generator *g, const struct manifest *m, const struct api *api)
+static void documents_add(struct generator *g, const struct manifest *m, struct wanted w)
 {
 	const char *ns = ref_of(m->object).ns;
 
-	vec_foreach (const char *, name, &api->definitions) {
-		struct toolkit_document *file =
-			configmap_exists(g, ns, name)
-				? NULL
-				: document_find(g, m, name, api->definitions.n == 1);
+	vec_foreach (const char *, name, w.names) {
+		struct toolkit_document *file = document_find(g, m, name, w);
+		const bool exists = configmap_exists(g, ns, name);
 		struct json *entries;
 
-		if (!file)
+		if (file && (!exists || file_is_overlay(g->a, file)))
+			vec_add(g->a, &g->used, file);
+		if (!file || exists)
 			continue;
 		entries = json_sub(g->a, configmap_add(g, file->name, ns, name), "binaryData");
 		json_set_str(g->a, entries, path_as_key(g->a, base_name(file->name)),
@@ -113,7 +121,6 @@ static void documents_add(struct generator *g, const struct manifest *m, const s
 		vec_foreach (const struct toolkit_document *, part, &file->parts)
 			json_set_str(g->a, entries, part->name,
 				base64_encode(g->a, part->text, part->n));
-		vec_add(g->a, &g->used, file);
 	}
 }
 
@@ -139,11 +146,13 @@ static bool file_is_used(const struct generator *g, const struct toolkit_documen
 	return false;
 }
 
-struct vec configmaps_generate(struct arena *a, const struct vec *files, struct vec *manifests)
+struct vec configmaps_generate(struct arena *a, const struct vec *files, struct vec *manifests,
+	struct toolkit_diagnostics *ret)
 {
 	struct generator g = { a, files, manifests, { 0 } };
 	const size_t n = manifests->n;
 	struct vec unused = { 0 };
+	bool has_api = false;
 
 	for (size_t i = 0; i < n; i++) {
 		const struct manifest *m = manifests->at[i];
@@ -152,13 +161,15 @@ struct vec configmaps_generate(struct arena *a, const struct vec *files, struct 
 
 		if (ref_of(m->object).kind != KIND_API)
 			continue;
+		has_api = true;
 		findings_init(&ignored, a);
 		api_decode(a, m->object, &api, &ignored);
-		documents_add(&g, m, &api);
+		documents_add(&g, m, (struct wanted){ &api.definitions, file_is_openapi });
+		documents_add(&g, m, (struct wanted){ &api.overlays, file_is_overlay });
 		hooks_add(&g, m, &api);
 	}
 	vec_foreach (struct toolkit_document *, file, files)
 		if (!file_is_used(&g, file))
 			vec_add(a, &unused, file);
-	return unused;
+	return has_api ? overlay_files_reject(a, &unused, ret) : unused;
 }

@@ -16,6 +16,7 @@
 #include "toolkit/lint/spelling.h"
 #include "toolkit/merge/configmap.h"
 #include "toolkit/openapi/reader.h"
+#include "toolkit/overlay/overlay.h"
 
 static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
 {
@@ -121,6 +122,27 @@ static bool document_find(
 	return true;
 }
 
+static struct vec overlays_find(const struct api_manifest *k)
+{
+	struct vec overlays = { 0 };
+	struct reader *r = k->r;
+	struct err err;
+
+	vec_foreach (const char *, name, &k->api.overlays) {
+		const struct place p = { .path = arena_printf(r->a, "ConfigMap %s", name) };
+		const struct manifest *m = configmap_find(k, name);
+
+		if (!m)
+			reader_refuse(r, "DefinitionNotFound", p,
+				"is not among the manifests for the namespace of its API; add it or the overlay %s.yaml, or correct the name",
+				name);
+		else if (!overlays_add(r->a, m->object, arena_printf(r->a, "%s#%s", m->file, name),
+				 &overlays, &err))
+			reader_refuse(r, "InvalidOverlay", p, "%s", err.msg);
+	}
+	return overlays;
+}
+
 /* Sets no scripts if one of their ConfigMaps is not among the manifests. */
 static void scripts_find(const struct api_manifest *k, struct toolkit_inputs *ret)
 {
@@ -209,9 +231,12 @@ static struct toolkit_inputs inputs_find(const struct api_manifest *k)
 	struct toolkit_document *documents =
 		arena_alloc(k->r->a, (k->api.definitions.n + 1) * sizeof(*documents));
 	struct toolkit_inputs in = { .documents = documents, .fields = k->api.settings };
+	const struct vec overlays = overlays_find(k);
 
 	vec_foreach (const char *, name, &k->api.definitions)
 		in.n_documents += document_find(k, name, &documents[in.n_documents]);
+	if (in.n_documents == k->api.definitions.n)
+		overlays_apply(k->r->a, &overlays, documents, &k->api.definitions);
 	return in;
 }
 

@@ -88,7 +88,7 @@ static bool file_is_document(const struct disk *d, const struct toolkit_document
 	if (is_part)
 		return file_has_version(file) && json_first(json_get(file->root, "paths"));
 	return !file->root || file_has_version(file) || json_get(file->root, "paths") ||
-	       json_get(file->root, "info");
+	       json_get(file->root, "info") || json_get(file->root, "overlay");
 }
 
 struct vec documents_assemble(

@@ -11,8 +11,9 @@ enum reach {
 			 unless it is hidden */
 };
 
-/* Returns the documents among the files, each merged with the files that it refers to. Both lists
- * have struct toolkit_document *. The names of the files are relative to `folder`, which may be "".
+/* Returns the overlays and documents among the files, merged with the files that they refer to.
+ * Both lists have struct toolkit_document *. The names of the files are relative to `folder`, which
+ * may be "".
  */
 struct vec documents_assemble(
 	struct arena *a, const char *folder, const struct vec *files, enum reach reach);

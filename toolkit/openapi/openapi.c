@@ -60,18 +60,24 @@ bool toolkit_parse(struct arena *a, struct toolkit_document *d, struct err *err)
 	return d->root != NULL;
 }
 
+static size_t diagnostics_copy(struct reader *r, const struct vec *list)
+{
+	vec_foreach (const struct toolkit_diagnostic *, d, list) {
+		struct toolkit_diagnostic *copy = arena_alloc(r->a, sizeof(*copy));
+
+		*copy = *d;
+		copy->document = r->document;
+		vec_add(r->a, &r->diagnostics->list, copy);
+	}
+	return list->n;
+}
+
 bool openapi_parse(struct reader *r, struct toolkit_document *d)
 {
 	struct err err;
 
-	vec_foreach (const struct toolkit_diagnostic *, error, &d->errors) {
-		struct toolkit_diagnostic *copy = arena_alloc(r->a, sizeof(*copy));
-
-		*copy = *error;
-		copy->document = r->document;
-		vec_add(r->a, &r->diagnostics->list, copy);
-		r->diagnostics->errors++;
-	}
+	r->diagnostics->errors += diagnostics_copy(r, &d->errors);
+	r->diagnostics->warnings += diagnostics_copy(r, &d->warnings);
 	if (d->errors.n > 0)
 		return false;
 	if (toolkit_parse(r->a, d, &err)) {

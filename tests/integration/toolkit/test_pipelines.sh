@@ -597,4 +597,22 @@ test_diff_compares_security_types() {
 	fails_with 1 'paths./typed.get: needs other credentials' toolkit diff old.yaml new.yaml
 }
 
+test_all_commands_apply_overlays() {
+	repository
+	cp -r apis old
+	printf '\xef\xbb\xbfoverlay: 1.1.0\r\nactions:\r\n- {target: $..delete, remove: true}\r\n' >apis/fixes.yaml
+	fails_with 1 'delete: was removed' toolkit diff old apis
+	toolkit overlay apis/store.yaml apis/fixes.yaml >printed.yaml
+	toolkit bundle --swagger apis --out applied
+	toolkit bundle --swagger printed.yaml --out printed
+	cmp applied/documents.jsonl printed/documents.jsonl
+	fails_with 1 'name the document first' toolkit overlay apis/fixes.yaml apis/store.yaml
+	echo '- {target: $.gone, remove: true}' >>apis/fixes.yaml
+	fails_with 1 'fixes.yaml:4: warning: ' toolkit check apis --strict
+	echo '{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: a}, spec: {definition: {configmapName: store}}}' >apis/api.yaml
+	fails_with 1 'no API uses this overlay' toolkit check apis --strict
+	sed -i 's/store/store, overlays: [fixes]/' apis/api.yaml
+	fails_with 1 'delete: was removed' toolkit diff old apis
+}
+
 run_tests "$@"

@@ -15,6 +15,7 @@
 static const char *const edits[][3] = {
 	{ "definition.configmapName", "'other'" },
 	{ "definition.swaggerConfigmapNames", "['doc','other']" },
+	{ "definition.overlays", "['fixes']" },
 	{ "definition.endpointCertificates", "['ca']" },
 	{ "definition.hooks", "['other-hooks']" },
 	{ "definition.type", "'swagger'" },
@@ -104,6 +105,8 @@ static struct served *with_all_inputs(struct arena *a)
 	served_put(s, "ConfigMap", "other",
 		arena_printf(a, "'data':{'b.yaml':%s}",
 			json_text(a, json_string(a, served_text(s, "v2", "")))));
+	served_put(s, "ConfigMap", "fixes",
+		"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: $.paths, update: {/new: {get: {}}}}]}'}");
 	served_put(s, "ConfigMap", "hooks", "'data':{'a.lua':'local a = 1'}");
 	served_put(s, "ConfigMap", "other-hooks", "'data':{'a.lua':'local a = 2'}");
 	served_put(s, "TargetEndpoint", "pets",
