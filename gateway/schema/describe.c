@@ -106,8 +106,20 @@ bool violate(struct evaluation *e, const struct frame *f, const struct value *na
 	place = place_begin(e, f);
 	if (name)
 		token_add(&place, name);
-	violations_add(e->a, e->violations,
-		(struct violation){ place.ptr, rule, utf8_repair(e->a, text) });
+	violations_add_caused(e->a, e->violations,
+		(struct violation){ place.ptr, rule, utf8_repair(e->a, text) },
+		cause_find(e, f, name));
+	return false;
+}
+
+bool violate_several(struct evaluation *e, const struct frame *f, size_t n_alternatives)
+{
+	const size_t i = e->violations ? e->violations->n : 0;
+
+	(void)violate(e, f, NULL, "oneOf",
+		"must match exactly one of %zu alternatives but matches several", n_alternatives);
+	if (e->violations && e->violations->n > i)
+		e->violations->causes[i].got = "several";
 	return false;
 }
 

@@ -281,6 +281,7 @@ enum schema_outcome schema_validate(struct arena *a, const struct schema *s, con
 		.max_violations = VIOLATIONS_MAX,
 		.a = a,
 		.place = options->place ? options->place : "",
+		.media_type = options->media_type,
 	};
 	bool ok;
 

@@ -21,6 +21,7 @@ struct evaluation {
 	size_t max_violations;
 	struct arena *a;
 	const char *place;
+	const char *media_type;
 	struct pattern_memory patterns;
 };
 
@@ -82,10 +83,15 @@ static inline void seen_set(uint64_t *seen, size_t i)
 bool violate(struct evaluation *e, const struct frame *f, const struct value *name,
 	const char *rule, const char *fmt, ...) PRINTF_LIKE(5, 6) __attribute__((cold));
 bool violate_type(struct evaluation *e, const struct frame *f, unsigned int types);
+bool violate_several(struct evaluation *e, const struct frame *f, size_t n_alternatives);
 
 /* As violate, with the text `before` followed by the names: "a" or "b". */
 bool violate_choice(struct evaluation *e, const struct frame *f, const struct value *name,
 	const char *rule, const char *before, const struct named_list *names);
+
+/* cause.c; name is as for violate. */
+struct violation_cause cause_find(
+	struct evaluation *e, const struct frame *f, const struct value *name);
 
 /* The place of the frame's value, in the arena. */
 const char *frame_place(const struct evaluation *e, const struct frame *f);

@@ -170,8 +170,7 @@ static bool one_of_check(struct evaluation *e, const struct frame *f)
 		return true;
 	if (n == 0)
 		return alternatives_refuse(e, f, list, "oneOf");
-	return violate(e, f, NULL, "oneOf",
-		"must match exactly one of %zu alternatives but matches several", list->n);
+	return violate_several(e, f, list->n);
 }
 
 static bool alternatives_check(struct evaluation *e, const struct frame *f)

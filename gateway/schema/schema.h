@@ -47,10 +47,11 @@ bool schema_set_link(struct schema_set *set, size_t *ret_entry, struct err *err)
 /* ---- validating ---- */
 
 struct schema_options {
-	const char *place; /* precedes the JSON pointer of each violation; NULL: nothing */
-	int64_t max_steps; /* 0: SCHEMA_MAX_STEPS */
-	int64_t *steps;	   /* replaces max_steps, and loses the steps that were taken */
-	bool is_response;  /* writeOnly applies instead of readOnly */
+	const char *place;	/* precedes the JSON pointer of each violation; NULL: nothing */
+	const char *media_type; /* of a body, for the causes of violations */
+	int64_t max_steps;	/* 0: SCHEMA_MAX_STEPS */
+	int64_t *steps;		/* replaces max_steps, and loses the steps that were taken */
+	bool is_response;	/* writeOnly applies instead of readOnly */
 
 	/* The object may get further members. Only the scalars that it has are checked, and only
 	 * against the schemas that apply whatever follows. */

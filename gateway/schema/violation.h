@@ -27,14 +27,26 @@ struct violation {
 	const char *text;  /* continues the place: "must be at least 1" */
 };
 
+/* The schema that a violation comes from, for `toolkit learn` (ADR 102). All NULL: no schema. */
+struct violation_cause {
+	const char *part; /* "query seats", or the media type of a body */
+	const char
+		*location;  /* the keywords from the part's schema to this one: "/properties/due" */
+	const char *member; /* that is missing or not allowed; NULL: the rule is about the value */
+	const char *got;    /* the value's type, or "empty" for an empty string */
+};
+
 /* Zero-initialised is empty. */
 struct violations {
 	struct violation *at;
 	size_t n;
+	struct violation_cause *causes; /* parallel to at */
 };
 
 /* Copies the strings. Ignores a violation that the list has, and all after VIOLATIONS_MAX. */
 void violations_add(struct arena *a, struct violations *list, struct violation v);
+void violations_add_caused(
+	struct arena *a, struct violations *list, struct violation v, struct violation_cause cause);
 void violations_add_all(struct arena *a, struct violations *list, const struct violations *more);
 
 /* "/seats: must be at least 1, /name: is required". The place "" is written as "body". */

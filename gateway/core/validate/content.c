@@ -49,6 +49,7 @@ static struct body_result json_validate(
 	struct arena *a, struct arena *scratch, const struct body_check *check, struct span body)
 {
 	struct schema_options options = { .max_steps = check->max_steps,
+		.media_type = check->media ? check->media->type : NULL,
 		.is_response = check->is_response };
 	struct violations strict = { 0 };
 	struct violations lenient = { 0 };
@@ -82,8 +83,9 @@ static struct body_result form_validate(
 		.steps = check->max_steps > 0 ? check->max_steps : SCHEMA_MAX_STEPS,
 		.place = "",
 		.violations = &list };
-	const struct schema_options options = { .steps = &d.steps,
-		.is_partial = check->is_partial };
+	const struct schema_options options = {
+		.steps = &d.steps, .media_type = check->media->type, .is_partial = check->is_partial
+	};
 	struct value value;
 
 	for (size_t i = 0; i < n; i++) {

@@ -85,6 +85,7 @@ static ngx_int_t refuse(ngx_http_request_t *r, struct ctx *ctx, const struct vio
 {
 	struct verdict fault = { 0 };
 
+	ctx->response_violations = *list;
 	fault_describe(
 		ctx->arena, REFUSAL_RESPONSE_INVALID, violations_text(ctx->arena, list), &fault);
 	return send_fault(r, ctx, &fault);

@@ -8,6 +8,7 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/telemetry/causes.h"
 #include "gateway/nginx/telemetry/flush.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/text.h"
@@ -246,6 +247,9 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 		add_text(&l, ",\"traceparent\":", trace_of_log(ctx));
 	else if (header_find(r, "traceparent", &trace, &n) && is_traceparent(trace))
 		add_text(&l, ",\"traceparent\":", trace);
+	if (ctx && ctx->verdict.violations.n + ctx->response_violations.n > 0)
+		l.at = causes_write(l.at, l.end - sizeof(",\"tls\":true}\n"),
+			&ctx->verdict.violations, &ctx->response_violations);
 	add(&l, r->connection->ssl || r->http_version == NGX_HTTP_VERSION_20 ? ",\"tls\":true}\n"
 									     : "}\n");
 	return (size_t)(l.at - to);

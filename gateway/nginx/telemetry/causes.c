@@ -1,0 +1,56 @@
+#include "gateway/nginx/telemetry/causes.h"
+
+#include "gateway/nginx/telemetry/text.h"
+#include "gateway/schema/violation.h"
+
+enum {
+	MAX_TEXT = 500,
+	MAX_CAUSE = 6 * MAX_TEXT, /* five texts and their keys */
+};
+
+struct list {
+	const char *start;
+	char *at;
+	const char *end;
+};
+
+static char *member_write(char *at, const char *before, const char *text)
+{
+	if (!text)
+		return at;
+	at = mempcpy(at, before, strlen(before));
+	at = text_json(at, at + MAX_TEXT, span_of(text));
+	*at = '"';
+	return at + 1;
+}
+
+static void cause_add(
+	struct list *l, const char *key, const struct violation *v, const struct violation_cause *c)
+{
+	const char *before = l->at == l->start ? ",\"causes\":[" : ",";
+	char text[MAX_CAUSE];
+	char *at = member_write(text, key, c->part ? c->part : *v->place ? v->place : "body");
+	size_t n;
+
+	at = member_write(at, ",\"schema\":\"", c->location);
+	at = member_write(at, ",\"keyword\":\"", v->rule);
+	at = member_write(at, ",\"member\":\"", c->member);
+	at = member_write(at, ",\"got\":\"", c->got);
+	*at++ = '}';
+	n = (size_t)(at - text);
+	if (l->end - l->at > (ptrdiff_t)(strlen(before) + n) &&
+		!memmem(l->start, (size_t)(l->at - l->start), text, n))
+		l->at = mempcpy(text_add(l->at, l->end, before), text, n);
+}
+
+char *causes_write(char *at, const char *end, const struct violations *of_request,
+	const struct violations *of_response)
+{
+	struct list l = { at, at, end };
+
+	for (size_t i = 0; i < of_request->n; i++)
+		cause_add(&l, "{\"request\":\"", &of_request->at[i], &of_request->causes[i]);
+	for (size_t i = 0; i < of_response->n; i++)
+		cause_add(&l, "{\"response\":\"", &of_response->at[i], &of_response->causes[i]);
+	return l.at == at ? at : text_add(l.at, end, "]");
+}

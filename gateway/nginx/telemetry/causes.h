@@ -1,0 +1,12 @@
+/* The key "causes" of the access log, which `toolkit learn` reads. */
+#ifndef GATEWAY_NGINX_TELEMETRY_CAUSES_H
+#define GATEWAY_NGINX_TELEMETRY_CAUSES_H
+
+struct violations;
+
+/* Writes the key with its comma, and each different cause that fits before `end`. Returns the new
+ * `at`. */
+char *causes_write(char *at, const char *end, const struct violations *of_request,
+	const struct violations *of_response);
+
+#endif
