@@ -16,6 +16,7 @@
 #include "toolkit/cli/compare.h"
 #include "toolkit/cli/configmaps.h"
 #include "toolkit/cli/files.h"
+#include "toolkit/cli/logs.h"
 #include "toolkit/cli/manifest.h"
 #include "toolkit/cli/overlay_files.h"
 #include "toolkit/cli/prove.h"
@@ -52,6 +53,8 @@ static const char help[] =
 	"        documents, manifests, or folders with both\n"
 	"  toolkit overlay DOCUMENT OVERLAY...\n"
 	"      print the document with the overlays applied\n"
+	"  toolkit learn FOLDER ACCESS_LOG|-... [--document NAME]\n"
+	"      print an overlay that admits the violations of calls that succeeded\n"
 	"  toolkit show CONTRACT\n"
 	"      print a contract for people\n"
 	"  toolkit prove --contract FILE --url http://HOST:PORT [--wait SECONDS]\n"
@@ -93,6 +96,7 @@ struct options {
 	const char *wait;
 	const char *format;
 	const char *strict;
+	const char *document;
 	enum reach reach;
 };
 
@@ -110,11 +114,13 @@ static bool parse(int argc, char **argv, struct options *ret)
 		{ "format", required_argument, NULL, 'f' },
 		{ "strict", no_argument, NULL, 't' },
 		{ "bundle", required_argument, NULL, 'b' },
+		{ "document", required_argument, NULL, 'd' },
 		{ 0 },
 	};
-	static const char letters[] = "scpoekuwftb";
+	static const char letters[] = "scpoekuwftbd";
 	const char **at[] = { &ret->swagger, &ret->conf, &ret->policy, &ret->out, &ret->expect,
-		&ret->contract, &ret->url, &ret->wait, &ret->format, &ret->strict, &ret->bundle };
+		&ret->contract, &ret->url, &ret->wait, &ret->format, &ret->strict, &ret->bundle,
+		&ret->document };
 	int c;
 
 	while ((c = getopt_long(argc, argv, "", longs, NULL)) != -1) {
@@ -452,6 +458,21 @@ static int overlay(struct arena *a, int argc, char **argv)
 	return text ? EXIT_SUCCESS : EXIT_WRONG;
 }
 
+static int learn(struct arena *a, int argc, char **argv)
+{
+	struct options o = { 0 };
+	const char *text;
+	struct err err;
+
+	if (!parse(argc, argv, &o) || optind + 2 > argc)
+		return misuse("learn needs the folder of an API, and at least one access log");
+	text = logs_learn(a, argv + optind, o.document, &err);
+	if (!text)
+		return fail(status_of(&err), &err);
+	(void)fputs(text, stdout);
+	return EXIT_SUCCESS;
+}
+
 static int show(struct arena *a, int argc, char **argv)
 {
 	struct contract *c;
@@ -503,6 +524,7 @@ static const struct {
 	{ "check", check },
 	{ "diff", diff },
 	{ "overlay", overlay },
+	{ "learn", learn },
 	{ "show", show },
 	{ "prove", prove },
 };

@@ -3,57 +3,9 @@
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
-#include "toolkit/cli/configmaps.h"
-#include "toolkit/cli/manifest.h"
-#include "toolkit/cli/overlay_files.h"
-#include "toolkit/cli/parts.h"
+#include "toolkit/cli/versions.h"
 #include "toolkit/diff/diff.h"
 #include "toolkit/openapi/reader.h"
-
-/* An API in one of its two versions. */
-struct version {
-	struct ref ref;	  /* without a name if the files have only documents */
-	const char *file; /* of its manifest */
-	struct toolkit_inputs inputs;
-};
-
-static void documents_add(struct arena *a, const struct vec *files, struct vec *versions)
-{
-	struct version *v = arena_alloc(a, sizeof(*v));
-
-	v->inputs = overlay_files_apply(a, files);
-	v->file = v->inputs.documents[0].name;
-	if (v->inputs.n_documents > 0)
-		vec_add(a, versions, v);
-}
-
-static struct vec versions_find(
-	struct arena *a, const struct vec *files, struct toolkit_diagnostics *ret)
-{
-	struct vec manifests = { 0 }, plain = { 0 }, versions = { 0 };
-
-	vec_foreach (struct toolkit_document *, file, files)
-		if (!manifests_add(a, file, &manifests))
-			vec_add(a, &plain, file);
-	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
-	plain = configmaps_generate(a, &plain, &manifests, &(struct toolkit_diagnostics){ 0 });
-	vec_foreach (const struct manifest *, m, &manifests) {
-		struct version *v = arena_alloc(a, sizeof(*v));
-
-		if (ref_of(m->object).kind != KIND_API)
-			continue;
-		*v = (struct version){ ref_of(m->object), m->file,
-			manifest_inputs(a, &manifests, m, ret) };
-		vec_add(a, &versions, v);
-	}
-	if (versions.n == 0)
-		documents_add(a, &plain, &versions);
-	if (versions.n == 0)
-		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
-			"NotCompared", (struct place){ .path = "" },
-			"one side has no OpenAPI document and no API; check both paths");
-	return versions;
-}
 
 static const struct version *successor_find(const struct version *old, const struct vec *versions)
 {
@@ -83,6 +35,10 @@ void compare_files(struct arena *a, const struct vec *before, const struct vec *
 {
 	const struct vec olds = versions_find(a, before, ret), news = versions_find(a, after, ret);
 
+	if (olds.n == 0 || news.n == 0)
+		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
+			"NotCompared", (struct place){ .path = "" },
+			"one side has no OpenAPI document and no API; check both paths");
 	if (ret->errors > 0)
 		return;
 	vec_foreach (const struct version *, old, &olds) {

@@ -1,0 +1,21 @@
+/* Proposes an overlay that admits the violations in an access log (ADR 102).
+ *
+ * Callers choose much of a log's text. It reaches only comments: targets and values come from the
+ * document.
+ */
+#ifndef TOOLKIT_LEARN_LEARN_H
+#define TOOLKIT_LEARN_LEARN_H
+
+#include "toolkit/openapi/model.h"
+
+struct learner;
+
+struct learner *learner_new(struct model *m); /* in the model's arena */
+
+/* False: the line is not about this document. Keeps no pointer into the line. */
+bool learner_read(struct learner *l, const struct json *line);
+
+/* The overlay as YAML. extends may be NULL. */
+const char *learner_overlay(struct learner *l, const char *extends);
+
+#endif

@@ -1,0 +1,28 @@
+/* From a cause in the access log (gateway/schema/violation.h) to its place in the document. */
+#ifndef TOOLKIT_LEARN_LOCATE_H
+#define TOOLKIT_LEARN_LOCATE_H
+
+#include "toolkit/openapi/model.h"
+#include "toolkit/openapi/resource.h"
+
+/* Each member is NULL if the document has no such place. */
+struct site {
+	const struct model_parameter *parameter; /* if the cause is about all of its value */
+	const struct json *body;		 /* the object with `required`, likewise */
+	const struct json *schema;		 /* that has the keyword */
+
+	/* The outermost schema of the same value. A change here spares the other users of a
+	 * component. */
+	const struct json *use;
+};
+
+struct site site_find(struct resources *all, const struct model_operation *op, int status,
+	const struct json *cause);
+
+/* The JSONPath of a value of the document. */
+const char *site_path(struct arena *a, const struct json *root, const struct json *v);
+
+/* A string literal of JSONPath. */
+const char *site_quote(struct arena *a, const char *text);
+
+#endif
