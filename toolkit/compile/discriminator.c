@@ -7,6 +7,7 @@
 enum {
 	MAX_SUBTYPES = 50 * 1000, /* of all discriminators of a document */
 	MAX_VISITS = 100,	  /* of schemas, in the search for a candidate's enum */
+	MAX_PARENT_VISITS = 12,
 };
 
 /* The higher rank wins if two candidates have the same value. */
@@ -268,10 +269,48 @@ static int selections_compare(const void *x, const void *y)
 	return strcmp((*p)->value, (*q)->value);
 }
 
+/* The schema with a discriminator that s is or extends. Its place.at is NULL if there is none. */
+static struct located parent_find(struct resources *all, struct located s, int *visits)
+{
+	struct located found = { 0 };
+	struct located part = s;
+
+	if (json_get(s.place.at, "discriminator"))
+		return s;
+	if (++*visits > MAX_PARENT_VISITS)
+		return found;
+	if (ref_follow(all, s, &part))
+		return parent_find(all, part, visits);
+	for (const struct json *v = json_first(json_get(s.place.at, "allOf"));
+		v && !found.place.at && *visits <= MAX_PARENT_VISITS; v = json_next(v))
+		found = parent_find(
+			all, part_of(all, s, (struct place){ .path = "", .at = v }), visits);
+	return found;
+}
+
+/* The parent that all alternatives of the oneOf share, as springdoc writes it, or else s. */
+static struct located owner_find(struct resources *all, struct located s)
+{
+	struct located owner = s;
+
+	json_foreach (
+		v, json_get(s.place.at, "discriminator") ? NULL : json_get(s.place.at, "oneOf")) {
+		const struct located parent = parent_find(
+			all, part_of(all, s, (struct place){ .path = "", .at = v }), &(int){ 0 });
+
+		if (!parent.place.at ||
+			(owner.place.at != s.place.at && owner.place.at != parent.place.at))
+			return s;
+		owner = parent;
+	}
+	return owner;
+}
+
 bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct located schema,
 	struct discriminator_table *ret)
 {
-	const struct json *v = json_get(schema.place.at, "discriminator");
+	const struct located owner = owner_find(all, schema);
+	const struct json *v = json_get(owner.place.at, "discriminator");
 	struct reading d = { .all = all, .a = all->r->a, .table = ret };
 	const struct json *one = json_get(schema.place.at, "oneOf");
 	const struct json *any = json_get(schema.place.at, "anyOf");
@@ -281,12 +320,20 @@ bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct
 	};
 	if (!ret->property || (one && any))
 		return false;
+	if (owner.place.at != schema.place.at) {
+		subtypes->n_visited += json_len(json_get(v, "mapping"));
+		if (subtypes->n_visited > MAX_SUBTYPES)
+			return subtypes_warn(all->r, owner.place);
+	}
 	if (one || any)
 		alternatives_add(
 			&d, schema, place_get(all->r, schema.place, one ? "oneOf" : "anyOf"));
 	else if (!descendants_add(&d, subtypes, schema))
 		return subtypes_warn(all->r, schema.place);
-	mapping_add(&d, schema, one || any);
+	mapping_add(&d, owner, one || any);
+	/* The document may not know the backend's values: for others, the oneOf decides. */
+	if (owner.place.at != schema.place.at)
+		ret->otherwise = schema;
 	if (!one && !any && d.candidates.n == 1 && ret->selections.n == 0)
 		return false;
 	vec_foreach (const struct candidate *, c, &d.candidates)

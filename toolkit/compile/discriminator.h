@@ -3,6 +3,7 @@
  * The candidates are the alternatives of the oneOf or anyOf beside it. Without those, they are the
  * components that extend its schema through allOf. A candidate's values are those of `mapping`, of
  * its own enum or const for the property, or else the name of its component.
+ * A oneOf without a discriminator has the one that all its alternatives inherit.
  */
 #ifndef TOOLKIT_COMPILE_DISCRIMINATOR_H
 #define TOOLKIT_COMPILE_DISCRIMINATOR_H

@@ -415,6 +415,8 @@ struct json *schema_lower(struct lowering *l, struct located s)
 
 		if (k && (!has_only_ref || k->lower == ref_lower))
 			present[k - keywords] = m;
+		if (!has_only_ref && str_eq(json_key(m), "oneOf")) /* it may inherit one */
+			present[keyword_find("discriminator") - keywords] = m;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
 		if (present[i])

@@ -15,6 +15,9 @@
 
 enum {
 	MAX_PATH = 1024,
+	MAX_GENERATIONS = 8,		/* of subtypes */
+	MAX_SEARCHED = 5 * 1000 * 1000, /* values, for all subtypes */
+	SEARCHED_PER_REFERENCE = 50,
 };
 
 struct file {
@@ -47,6 +50,7 @@ struct merge {
 	struct toolkit_diagnostics errors;
 	size_t n_values;
 	size_t n_bytes;
+	size_t n_searched;
 	bool is_too_large;
 };
 
@@ -297,6 +301,31 @@ static const char *reference_rewrite(struct merge *m, struct node ref, struct no
 		m->a, merge_is_swagger2(m) ? "#/definitions" : "#/components/schemas", c->name);
 }
 
+/* A discriminator selects the schemas that extend its own, although nothing refers to them.
+ * Searches the parent's file from v down. */
+static void subtypes_import(
+	struct merge *m, struct node parent, const struct json *v, int generation)
+{
+	const struct node child = { parent.file, v };
+
+	if (++m->n_searched > MAX_SEARCHED || generation > MAX_GENERATIONS)
+		return;
+	json_foreach (conjunct, json_key(v) ? json_get(v, "allOf") : NULL) {
+		const struct node ref = { parent.file, json_get(conjunct, "$ref") };
+
+		m->n_searched += SEARCHED_PER_REFERENCE;
+		if (*span_of(json_str(ref.v)).at != '#' || target_find(m, ref).v != parent.v)
+			continue;
+		if (!component_find(m, v))
+			vec_add(m->a, &m->added, component_new(m, component_name(m, child), child));
+		subtypes_import(m, child, parent.file->document->root, generation + 1);
+	}
+	json_foreach (member, v)
+		if (!str_eq(json_key(member), "properties") && !str_eq(json_key(member), "items") &&
+			!str_eq(json_key(member), "schema"))
+			subtypes_import(m, parent, member, generation);
+}
+
 /* ---- copying ---- */
 
 /* What a value is. */
@@ -443,6 +472,8 @@ static struct json *value_copy(struct merge *m, struct node n, enum kind kind, i
 		target = target_find(m, node_get(n, "$ref"));
 	if (target.v && target_is_copied(m, n, target, kind))
 		return target_copy(m, n, target, kind, depth);
+	if (kind == KIND_SCHEMA && n.file != m->root && json_get(n.v, "discriminator"))
+		subtypes_import(m, n, n.file->document->root, 0);
 	if (kind == KIND_REFERENCE && json_is_str(n.v))
 		copy = json_string(m->a, reference_rewrite(m, n, target_find(m, n)));
 	else if (json_is_object(n.v) || json_is_array(n.v))

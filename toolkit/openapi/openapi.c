@@ -136,9 +136,20 @@ static void identity_read(struct model *m, struct place info)
 	struct reader *r = &m->reader;
 	const struct place published = setting_place(m, NULL, "x-apim-published-version");
 
-	m->title = read_info(r, place_get(r, info, "title"));
+	if (!str_eq(json_get_str(info.at, "title"), ""))
+		m->title = read_info(r, place_get(r, info, "title"));
 	m->info_version = read_info(r, place_get(r, info, "version"));
 	m->version = published.at ? read_info(r, published) : m->info_version;
+}
+
+/* For an empty title, which drf-spectacular writes by default: "/orders/v1" gives "orders-v1". */
+static const char *title_derive(struct arena *a, const char *base_path)
+{
+	char *title = arena_dup(a, str_empty(base_path) ? "API" : base_path + 1);
+
+	for (char *c = strchr(title, '/'); c; c = strchr(c, '/'))
+		*c = '-';
+	return title;
 }
 
 /* ---- base path ---- */
@@ -293,6 +304,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	identity_read(m, place_get(r, root, "info"));
 	m->mode = json_get_str(root.at, "x-wso2-mode");
 	m->base_path = read_base_path(r, m, root);
+	m->title = m->title ? m->title : title_derive(a, m->base_path);
 	m->tier = extension_tier_of(r, NULL, root);
 	m->hooks = extension_hooks_of(r, root);
 	m->contract.transport = transport_of(r, root);

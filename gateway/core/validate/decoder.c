@@ -132,13 +132,20 @@ static bool json_read(struct decoder *d, struct span text, struct value *ret)
 	return value_parse(d->a, text, ret, &err) || decoder_fail(d, arena_dup(d->a, err.msg));
 }
 
+static bool text_opens_json(struct span text)
+{
+	while (text.n > 0 && text.at[0] && strchr(" \t\r\n", text.at[0]))
+		text = span_from(text, 1);
+	return text.n > 0 && (text.at[0] == '{' || text.at[0] == '[');
+}
+
 static bool part_read(struct decoder *d, struct span text, enum escaping escaping,
 	const struct schema *s, struct value *ret)
 {
 	if (!text_decode(d, text, escaping, &text))
 		return false;
-	if (text.n > 0 && (text.at[0] == '{' || text.at[0] == '[') &&
-		(shapes_of(s) & (VALUE_OBJECT | VALUE_ARRAY)) && !(shapes_of(s) & VALUE_STRING))
+	if (text_opens_json(text) && (shapes_of(s) & (VALUE_OBJECT | VALUE_ARRAY)) &&
+		!(shapes_of(s) & VALUE_STRING))
 		return json_read(d, text, ret);
 	return scalar_read(d, text, s, ret);
 }

@@ -217,6 +217,17 @@ static enum field_state parameter_decode(
 	return field_decode(d, t->pairs[p->in], &p->field, ret);
 }
 
+/* Nothing is sent for an exploded object without members, such as springdoc's Pageable. */
+static bool absence_is_value(struct decoder *d, const struct contract_parameter *p)
+{
+	const struct schema_options options = { .steps = &d->steps };
+	const struct value empty = value_object(NULL, 0);
+
+	return p->in == PARAMETER_IN_QUERY && (p->explode || p->style == STYLE_DEEP_OBJECT) &&
+	       shapes_of(p->field.schema) == VALUE_OBJECT &&
+	       schema_validate(d->a, p->field.schema, &empty, &options, NULL) == SCHEMA_VALID;
+}
+
 static void parameter_validate(struct attempt *t, const struct contract_parameter *p)
 {
 	struct decoder *d = &t->decoder;
@@ -229,7 +240,8 @@ static void parameter_validate(struct attempt *t, const struct contract_paramete
 		decoder_report(d, p->place);
 	if (state == FIELD_FOUND || state == FIELD_MISSPELT)
 		decoder_validate(d, p->field.schema, &value, p->place);
-	if (p->required && (state == FIELD_ABSENT || state == FIELD_MISSPELT))
+	if (p->required &&
+		(state == FIELD_MISSPELT || (state == FIELD_ABSENT && !absence_is_value(d, p))))
 		violations_add(d->a, d->violations,
 			(struct violation){ p->place, "required", "is required" });
 }

@@ -213,6 +213,16 @@ static void any_split_of_the_schemas_gives_the_same_document(void **state UNUSED
 	}
 }
 
+static void a_parent_brings_its_subtypes(void **state UNUSED)
+{
+	assert_true(MERGE("api.yaml", HEAD "paths: {/a: " POST("{$ref: 'pets.yaml#/Pet'}") "}",
+		"pets.yaml",
+		"Pet: {discriminator: {propertyName: type}}\nLion: {allOf: [$ref: '#/Cat']}\n"
+		"Cat: {allOf: [$ref: '#/Pet']}\nBowl: {}"));
+	assert_non_null(json_path(whole.root, "components", "schemas", "Lion", NULL));
+	assert_int_equal(json_len(json_path(whole.root, "components", "schemas", NULL)), 3);
+}
+
 // NOLINTEND(bugprone-suspicious-missing-comma)
 
 int main(void)
@@ -223,6 +233,7 @@ int main(void)
 		cmocka_unit_test(an_error_names_the_file_and_line_of_its_author),
 		cmocka_unit_test(references_that_never_end_or_multiply_are_refused),
 		cmocka_unit_test(the_root_has_a_version_and_paths_and_is_no_part),
+		cmocka_unit_test(a_parent_brings_its_subtypes),
 		cmocka_unit_test(paths_are_resolved_as_text),
 		cmocka_unit_test(any_split_of_the_schemas_gives_the_same_document),
 	};
