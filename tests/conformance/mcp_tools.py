@@ -131,7 +131,8 @@ def mcp_a_tool_call_is_one_call_of_its_operation(world, _):
     assert (seen["method"], seen["target"], seen["body"]) == ("GET", "/orders?page%5Bsize%5D=5&tag=a%20b&tag=c%26d%3De", 0), seen
     headers = {name.lower(): value for name, value in seen["headers"]}
     assert {"x-user": "alice", "x-port": "kiel", "cookie": "visit=1%3B%20admin%3D1", "accept": "application/json"}.items() <= headers.items()
-    assert not {"authorization", "content-length", "content-type", "mcp-name", "if-none-match", "accept-encoding"} & headers.keys(), headers
+    assert not {"authorization", "content-length", "content-type", "mcp-name", "if-none-match"} & headers.keys(), headers
+    assert headers["accept-encoding"] == "identity"
     assert response.getheader("X-Frame-Options") == "DENY"
 
     seen = use(gateway, "place_order", {"body": {"seats": 12345678901234567890}}, alice)["structuredContent"]
@@ -208,6 +209,8 @@ def mcp_speaks_both_versions_and_refuses_bad_messages(world, gateway_without):
     hello = legacy("initialize", id="a\n", params={"protocolVersion": "2025-11-25"})
     assert hello.json == {"jsonrpc": "2.0", "id": "a\n", "result": {
         "protocolVersion": "2025-11-25", "serverInfo": {"name": "Shop", "version": "v1"}, "capabilities": {"tools": {}}}}
+    older = post(gateway, json.dumps({"jsonrpc": "2.0", "id": 1, "method": "initialize"}), {"MCP-Protocol-Version": "2024-11-05"})
+    assert older.json["result"]["protocolVersion"] == "2025-11-25"
     assert hello.getheader("Mcp-Session-Id") is None
     assert legacy("notifications/initialized").status == 202 and legacy("ping", id=1).json["result"] == {}
     assert legacy("tools/call", id=2, params={"name": "get", "arguments": {"what": "chunked"}}).json["result"] == {

@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/compile/form.h"
 #include "toolkit/mcp/json_schema.h"
 #include "toolkit/openapi/parameter.h"
 #include "toolkit/openapi/reference.h"
@@ -231,6 +232,18 @@ static bool input_exists(const struct maker *k, enum parameter_in in, const char
 	return false;
 }
 
+static void encodings_read(struct maker *k, struct place content)
+{
+	struct contract_media form = { 0 };
+
+	json_foreach (v, str_eq(k->tool->body_type, FORM_TYPE) ? content.at : NULL)
+		if (span_is_nocase(media_essence(span_of(json_key(v))), FORM_TYPE))
+			form_read_encodings(
+				k->r, place_followed(k->r, place_member(k->r, content, v)), &form);
+	k->tool->encodings = form.encodings;
+	k->tool->n_encodings = form.n_encodings;
+}
+
 static void inputs_read(struct maker *k)
 {
 	const struct place body = place_followed(k->r, k->op->request_body);
@@ -246,6 +259,7 @@ static void inputs_read(struct maker *k)
 	}
 	if (body.at && !k->r->swagger2)
 		body_add(k, media_of_content(k->r, place_get(k->r, body, "content")), body.at);
+	encodings_read(k, place_get(k->r, body, "content"));
 }
 
 /* The body and the path keep their names, so that a new optional parameter renames neither. */
@@ -384,6 +398,7 @@ struct model_tool *definition_make(struct resources *all, const struct model_ope
 	t->op = op;
 	t->contract = (struct mcp_tool){ .name = name ? name : name_of(a, op),
 		.operation_id = op->id,
+		.has_last_slash = op->has_last_slash,
 		.template = op->template };
 	t->definition = json_format(
 		a, "{'name':%s,'annotations':%j}", t->contract.name, hints_make(a, op->method));

@@ -121,6 +121,7 @@ struct model_operation {
 	struct place produces;
 	struct vec rules;		   /* struct model_rule *: those that match, in order */
 	const struct vec *required_scopes; /* x-apim-scopes; NULL: none */
+	bool has_last_slash;		   /* in the document; template lacks it */
 	bool is_hidden;
 	bool secured;
 	bool optional;			   /* a client certificate is enough */

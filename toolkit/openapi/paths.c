@@ -44,6 +44,13 @@ struct item {
 
 /* ---- operations ---- */
 
+static bool key_has_last_slash(const char *key)
+{
+	const size_t n = strcspn(key, "#?");
+
+	return n > 1 && key[n - 1] == '/';
+}
+
 /* Operation before path item, an extension before servers. */
 static struct model_endpoint *own_production(
 	struct model *m, struct place item, const struct model_operation *op, const char *owner)
@@ -143,6 +150,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	op->place = p = place_settle(r, p);
 	op->method = method;
 	op->template = item->path->template;
+	op->has_last_slash = key_has_last_slash(json_key(item->path->place.at));
 	op->operation_id = json_get_str(p.at, "operationId");
 	op->tags = json_get(p.at, "tags");
 	rules_match(m, op);

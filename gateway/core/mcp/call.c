@@ -6,11 +6,15 @@
 #include "gateway/core/http/header.h"
 #include "gateway/core/mcp/message.h"
 #include "gateway/core/mcp/text.h"
+#include "gateway/core/validate/media.h"
+#include "gateway/schema/decimal.h"
 #include "lib/base/arena.h"
 
 enum {
 	MAX_BYTES = 4 * MCP_MAX_MESSAGE_BYTES, /* of each part of the request */
 	MAX_SHOWN_KEY = 64,
+	MAX_NESTED_VALUES = 10 * 1000, /* an empty list costs time, and adds no byte */
+	MAX_WHOLE_DIGITS = 20,
 };
 
 struct encoder {
@@ -22,6 +26,7 @@ struct encoder {
 	const struct mcp_argument *argument; /* that is being written */
 	struct str *out;
 	const char *separator; /* before the next pair */
+	size_t n_nested;
 };
 
 static void argument_refuse(struct encoder *e, const char *rule, const char *text)
@@ -65,8 +70,29 @@ static void text_add(struct encoder *e, struct span text)
 	}
 }
 
+/* 5.0 and 1e2 are integers in JSON Schema, but not for the parser of a parameter. */
+static struct span number_text(struct arena *a, struct span written)
+{
+	const struct decimal d = decimal_of(written);
+	const char *digit = d.digits;
+	char text[MAX_WHOLE_DIGITS + 1] = "-";
+	size_t n = d.sign < 0;
+
+	if (d.sign == 0)
+		return span_of("0");
+	if (!decimal_is_integer(&d) || d.exponent > MAX_WHOLE_DIGITS)
+		return written;
+	for (size_t i = 0; i < (size_t)d.exponent; i++) {
+		digit += i < d.n && *digit == '.';
+		text[n++] = (char)(i < d.n ? *digit++ : '0');
+	}
+	return (struct span){ arena_dupn(a, text, n), n };
+}
+
 static struct span scalar_text(struct encoder *e, const struct value *v)
 {
+	if (v->type == VALUE_NUMBER && !v->is_plain)
+		return number_text(e->a, value_span(v));
 	if (v->type == VALUE_STRING || v->type == VALUE_NUMBER)
 		return value_span(v);
 	if (v->type == VALUE_BOOLEAN)
@@ -171,6 +197,7 @@ static bool name_is_taken(const struct encoder *e, struct span name)
 /* name=1&name=2 for a list, and name[key]=1 for an object. */
 static void nested_add(struct encoder *e, struct span name, const struct value *v)
 {
+	e->out->overflow |= ++e->n_nested > MAX_NESTED_VALUES;
 	if (v->type == VALUE_NULL || e->out->overflow)
 		return;
 	if (v->type != VALUE_ARRAY && v->type != VALUE_OBJECT) {
@@ -182,13 +209,13 @@ static void nested_add(struct encoder *e, struct span name, const struct value *
 		argument_refuse(e, "style", "has a name that is too long");
 		return;
 	}
-	for (size_t i = 0; i < v->n && v->type == VALUE_ARRAY; i++)
+	for (size_t i = 0; i < v->n && v->type == VALUE_ARRAY && !e->out->overflow; i++)
 		nested_add(e,
 			v->items[i].type & (VALUE_ARRAY | VALUE_OBJECT)
 				? span_of(arena_printf(e->a, "%.*s[%zu]", (int)name.n, name.at, i))
 				: name,
 			&v->items[i]);
-	for (size_t i = 0; i < v->n && v->type == VALUE_OBJECT; i++) {
+	for (size_t i = 0; i < v->n && v->type == VALUE_OBJECT && !e->out->overflow; i++) {
 		const struct span key = value_span(&v->members[i].name);
 
 		if (memchr(key.at, '[', key.n) || memchr(key.at, ']', key.n) ||
@@ -199,6 +226,31 @@ static void nested_add(struct encoder *e, struct span name, const struct value *
 				e->a, "%.*s[%.*s]", (int)name.n, name.at, (int)key.n, key.at)),
 			&v->members[i].value);
 	}
+}
+
+static void pairs_add(struct encoder *e, const struct value *v);
+
+/* A member of a form with an `encoding` is written as a parameter of that style. */
+static void member_add(struct encoder *e, struct span name, const struct value *v)
+{
+	const struct mcp_argument *whole = e->argument;
+
+	for (size_t i = 0; whole->in == PARAMETER_IN_BODY && i < e->tool->n_encodings; i++) {
+		const struct contract_encoding *c = &e->tool->encodings[i];
+		const struct mcp_argument field = { .key = whole->key,
+			.name = c->name,
+			.in = PARAMETER_IN_FORM,
+			.style = c->style,
+			.explode = c->explode };
+
+		if (c->style == STYLE_UNKNOWN || v->type == VALUE_NULL || !span_is(name, c->name))
+			continue;
+		e->argument = &field;
+		pairs_add(e, v);
+		e->argument = whole;
+		return;
+	}
+	nested_add(e, name, v);
 }
 
 static void members_add(struct encoder *e, const struct value *object)
@@ -213,7 +265,7 @@ static void members_add(struct encoder *e, const struct value *object)
 		if (name_is_taken(e, name))
 			argument_refuse(e, "style",
 				"has a member with the name of another parameter; remove it");
-		nested_add(e, name, &object->members[i].value);
+		member_add(e, name, &object->members[i].value);
 	}
 }
 
@@ -226,6 +278,9 @@ static void pairs_add(struct encoder *e, const struct value *v)
 		unnamed_add(e, v);
 	} else if (v->type == VALUE_OBJECT && arg->style != STYLE_DEEP_OBJECT) {
 		members_add(e, v);
+	} else if (arg->style == STYLE_DEEP_OBJECT && v->type == VALUE_ARRAY && v->n > 0 &&
+		   !(v->items[0].type & (VALUE_ARRAY | VALUE_OBJECT))) {
+		nested_add(e, span_of(arena_printf(e->a, "%s[]", arg->name)), v);
 	} else {
 		nested_add(e, span_of(arg->name), v);
 	}
@@ -270,6 +325,8 @@ static void path_add(struct encoder *e, const struct value *const *values)
 				path_value_add(e, values[i]);
 		}
 	}
+	if (e->tool->has_last_slash)
+		str_addc(e->out, '/');
 }
 
 /* All arguments of one place that consists of pairs. */
@@ -424,7 +481,7 @@ bool mcp_call_make(struct arena *a, const struct contract *c, const struct contr
 	if (ret_violations->n > 0)
 		return false;
 	*ret = (struct mcp_call){ .headers = arena_alloc(
-					  a, (tool->n_arguments + 2) * sizeof(*ret->headers)) };
+					  a, (tool->n_arguments + 3) * sizeof(*ret->headers)) };
 	part_begin(&e, &part);
 	path_add(&e, values);
 	e.separator = "?";
@@ -454,6 +511,7 @@ bool mcp_call_make(struct arena *a, const struct contract *c, const struct contr
 	sizes_check(&e, ret);
 	ret->headers[ret->n_headers++] =
 		(struct answer_header){ "Accept", tool->accept ? tool->accept : "*/*" };
+	ret->headers[ret->n_headers++] = (struct answer_header){ "Accept-Encoding", "identity" };
 	if (ret->body.n > 0)
 		ret->headers[ret->n_headers++] =
 			(struct answer_header){ "Content-Type", tool->body_type };
@@ -463,7 +521,7 @@ bool mcp_call_make(struct arena *a, const struct contract *c, const struct contr
 bool mcp_call_drops_header(const struct mcp_call *call, struct span name)
 {
 	static const char *const prefixes[] = { "mcp-", "content-", "content_", "if-" };
-	static const char *const names[] = { "accept-encoding", "expect", "last-event-id", "range",
+	static const char *const names[] = { "expect", "last-event-id", "range",
 		"transfer-encoding", "upgrade" };
 
 	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)

@@ -11,7 +11,7 @@ enum {
 	MAX_ID_BYTES = 1024,
 };
 
-static const char *const legacy_versions[] = { "2025-11-25", "2025-06-18", "2025-03-26" };
+static const char *const legacy_versions[] = { MCP_LEGACY_VERSIONS };
 
 static const struct {
 	const char *name;
@@ -194,9 +194,11 @@ bool mcp_message_read(struct arena *a, const struct mcp_headers *headers, struct
 	method = value_span(mcp_member(&root, "method"));
 	params = mcp_member(&root, "params");
 	meta = mcp_member(params, "_meta");
-	ret->is_legacy = !mcp_member(meta, MCP_META "protocolVersion") &&
-			 !span_is(method, "server/discover") &&
-			 (!headers->version.at || version_is_legacy(headers->version));
+	ret->is_legacy =
+		!mcp_member(meta, MCP_META "protocolVersion") &&
+		!span_is(method, "server/discover") &&
+		(!headers->version.at || version_is_legacy(headers->version) ||
+			(span_is(method, "initialize") && !span_is(headers->version, MCP_VERSION)));
 	if (!ret->is_legacy && !version_read(headers, meta, ret))
 		return false;
 	/* A proxy may have routed by the header, whatever the version is. */

@@ -9,6 +9,7 @@
 #include "gateway/schema/value.h"
 
 #define MCP_VERSION "2026-07-28"
+#define MCP_LEGACY_VERSIONS "2025-11-25", "2025-06-18", "2025-03-26" /* with `initialize` */
 #define MCP_META "io.modelcontextprotocol/"
 
 enum {

@@ -127,7 +127,9 @@ static int error_write(struct arena *a, const struct mcp_exchange *x, const stru
 	str_addf(&s, "\"error\":{\"code\":%d,\"message\":", e.code);
 	str_add_quoted(&s, span_of(e.text));
 	if (e.code == MCP_UNSUPPORTED_VERSION) {
-		str_add(&s, ",\"data\":{\"supported\":[\"" MCP_VERSION "\"],\"requested\":");
+		str_addf(&s,
+			",\"data\":{\"supported\":[\"%s\",\"%s\",\"%s\",\"%s\"],\"requested\":",
+			MCP_VERSION, MCP_LEGACY_VERSIONS);
 		str_add_quoted(&s, x->message.version);
 		str_addc(&s, '}');
 	}

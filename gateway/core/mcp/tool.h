@@ -5,6 +5,7 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/validate/parameter.h"
 
+struct contract_encoding;
 struct loader;
 
 enum {
@@ -37,11 +38,14 @@ enum mcp_output {
 
 struct mcp_tool {
 	const char *name;
-	const char *operation_id; /* contract_operation.id */
-	const char *template;	  /* with the names of its own parameters */
-	const char *definition;	  /* its entry in tools/list, as JSON */
-	const char *body_type;	  /* NULL: it sends no body */
-	const char *accept;	  /* NULL: any type */
+	const char *operation_id;	     /* contract_operation.id */
+	const char *template;		     /* with the names of its own parameters */
+	const char *definition;		     /* its entry in tools/list, as JSON */
+	const char *body_type;		     /* NULL: it sends no body */
+	const char *accept;		     /* NULL: any type */
+	bool has_last_slash;		     /* after the template */
+	struct contract_encoding *encodings; /* of the members of a form */
+	size_t n_encodings;
 	enum mcp_output output;
 	struct mcp_argument *arguments;
 	size_t n_arguments;

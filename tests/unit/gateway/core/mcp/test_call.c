@@ -51,6 +51,8 @@ static void each_style_is_written_as_openapi_defines_it(void **state)
 		{ "query", "{'form':{'R':1},'csv':['a','b'],'pipes':[1,2]}",
 			"/s/q?R=1&csv=a,b&pipes=1%7C2|||" },
 		{ "query", "{'deep':{'a':{'b':1}}}", "/s/q?deep%5Ba%5D%5Bb%5D=1|||" },
+		{ "query", "{'form':[5.0,-1.25e3,0.0,0.5]}",
+			"/s/q?form=5&form=-1250&form=0&form=0.5|||" },
 		{ "query", "{'json':{'a':[null]}}", "/s/q?json=%7B%22a%22%3A%5Bnull%5D%7D|||" },
 		{ "query", "{'header_n':['a b',2],'c':['x;','y']}", "/s/q|a b,2|c=x%3B; c=y|" },
 		{ "json", "{'body':{'a':'\\u0000\\n\\\\é','b':0.10}}",
