@@ -30,6 +30,7 @@ import fair
 import fields
 import frameworks
 import guards
+import generators
 import hook_bodies
 import hooks
 import hostile
@@ -69,7 +70,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, edits, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         validation, traffic, connections, clients, telling, standalone, laptop, learning, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
+         validation, traffic, connections, clients, telling, standalone, laptop, learning, generators, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
          guards, frameworks, mcp_tools, mcp_clients, many_edits, keycloak]
 ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official", many_edits: "many_edits", frameworks: "frameworks"}  # only with this word in the pattern
 LANES = 3

@@ -294,7 +294,7 @@ static void keys_choose(struct maker *k)
 static struct json *input_schema_make(struct maker *k)
 {
 	struct arena *a = k->r->a;
-	struct export *e = export_new(a, k->all, false);
+	struct export *e = export_new(a, k->all, EXPORT_REQUEST);
 	struct json *root =
 		json_format(a, "{'type':'object','properties':{},'additionalProperties':false}");
 
@@ -359,12 +359,13 @@ static struct place success_schema(struct maker *k)
 }
 
 /* A large schema would cost more tokens than it saves. */
-static struct json *output_schema_make(struct maker *k)
+static struct json *output_schema_make(struct maker *k, bool is_enforced)
 {
 	struct arena *a = k->r->a;
 	const struct place schema = success_schema(k);
 	const unsigned int types = export_types(k->all, schema);
-	struct export *e = export_new(a, k->all, true);
+	struct export *e =
+		export_new(a, k->all, is_enforced ? EXPORT_ENFORCED_RESPONSE : EXPORT_RESPONSE);
 	struct json *root;
 
 	export_count(e, schema);
@@ -388,8 +389,9 @@ static struct json *hints_make(struct arena *a, enum method method)
 		is_safe, !is_safe, is_safe || method == METHOD_PUT || method == METHOD_DELETE);
 }
 
-struct model_tool *definition_make(struct resources *all, const struct model_operation *op,
-	const char *name, const char *description, const char **ret_why)
+struct model_tool *definition_make(const struct model *m, struct resources *all,
+	const struct model_operation *op, const char *name, const char *description,
+	const char **ret_why)
 {
 	struct arena *a = all->r->a;
 	struct model_tool *t = arena_alloc(a, sizeof(*t));
@@ -414,7 +416,10 @@ struct model_tool *definition_make(struct resources *all, const struct model_ope
 	if (!k.why) {
 		keys_choose(&k);
 		json_set(a, t->definition, "inputSchema", input_schema_make(&k));
-		json_set(a, t->definition, "outputSchema", output_schema_make(&k));
+		json_set(a, t->definition, "outputSchema",
+			output_schema_make(
+				&k, m->contract.validation.responses == VALIDATION_ENFORCE &&
+					    !op->is_mocked));
 	}
 	*ret_why = k.why;
 	return k.why ? NULL : t;

@@ -15,7 +15,8 @@ struct model_tool {
 
 /* name and description may be NULL: they come from the operation then. Returns NULL if the
  * operation cannot be a tool; *ret_why then continues "cannot be a tool, because ". */
-struct model_tool *definition_make(struct resources *all, const struct model_operation *op,
-	const char *name, const char *description, const char **ret_why);
+struct model_tool *definition_make(const struct model *m, struct resources *all,
+	const struct model_operation *op, const char *name, const char *description,
+	const char **ret_why);
 
 #endif

@@ -13,6 +13,7 @@ enum {
 	MAX_INLINE_DEPTH = 12, /* a deeper reference stays one */
 	MAX_DEPTH = 30,	       /* a deeper schema allows all: two levels of JSON each */
 	MAX_TYPE_STEPS = 200,
+	MAX_SEARCH_STEPS = 5000, /* of one export, through compositions */
 };
 
 struct target {
@@ -20,6 +21,7 @@ struct target {
 	const char *ref;
 	const char *name; /* in $defs; NULL: it is not there */
 	size_t uses;
+	bool is_parent; /* it is written without its alternatives */
 };
 
 struct export
@@ -27,18 +29,26 @@ struct export
 	struct arena *a;
 	struct resources *all;
 	bool is_response;
-	struct map targets; /* by the address of the schema */
+	bool asserts;
+	int steps;
+	struct located whole;	 /* the outermost schema of the value that is being written */
+	struct map by_reference; /* struct target *, by the address of the schema with the $ref */
+	struct map targets;	 /* by the address of the schema */
 	struct map names;
 	struct vec uncounted; /* struct target * */
 	struct vec defined;   /* struct target * */
 	size_t size;
 };
 
-struct export *export_new(struct arena *a, struct resources *all, bool is_response)
+struct export *export_new(struct arena *a, struct resources *all, enum export_kind kind)
 {
 	struct export *e = arena_alloc(a, sizeof(*e));
 
-	*e = (struct export){ .a = a, .all = all, .is_response = is_response };
+	*e = (struct export){ .a = a,
+		.all = all,
+		.is_response = kind != EXPORT_REQUEST,
+		.asserts = kind != EXPORT_RESPONSE,
+		.steps = MAX_SEARCH_STEPS };
 	return e;
 }
 
@@ -71,16 +81,16 @@ enum keyword_kind {
 
 static enum keyword_kind keyword_kind(const struct export *e, const struct json *member)
 {
-	static const char *const of_shape[] = { "description", "enum", "const" };
+	static const char *const of_shape[] = { "enum", "const" };
 	static const char *const of_limits[] = { "default", "deprecated", "format", "pattern",
 		"minLength", "maxLength", "minimum", "maximum", "multipleOf", "minItems",
 		"maxItems", "uniqueItems", "minProperties", "maxProperties" };
 	static const char *const lists[] = { "allOf", "anyOf", "oneOf", "prefixItems" };
 	const char *key = json_key(member);
 
-	if (str_eq(key, "description") && !json_is_str(member))
-		return KEYWORD_DROPPED;
-	if (word_is_among(key, of_shape, ARRAY_LEN(of_shape)))
+	if (str_eq(key, "description"))
+		return json_is_str(member) ? KEYWORD_VALUE : KEYWORD_DROPPED;
+	if (e->asserts && word_is_among(key, of_shape, ARRAY_LEN(of_shape)))
 		return !str_eq(key, "enum") || json_is_array(member) ? KEYWORD_VALUE
 								     : KEYWORD_DROPPED;
 	if (word_is_among(key, of_limits, ARRAY_LEN(of_limits)))
@@ -88,7 +98,7 @@ static enum keyword_kind keyword_kind(const struct export *e, const struct json 
 	if (word_is_among(key, lists, ARRAY_LEN(lists)))
 		return json_is_array(member) && json_first(member) ? KEYWORD_SCHEMAS
 								   : KEYWORD_DROPPED;
-	if (str_eq(key, "properties") || str_eq(key, "patternProperties"))
+	if (str_eq(key, "properties") || (e->asserts && str_eq(key, "patternProperties")))
 		return json_is_object(member) ? KEYWORD_SCHEMAS : KEYWORD_DROPPED;
 	if (str_eq(key, "items") || str_eq(key, "additionalProperties"))
 		return json_is_object(member) || (json_is_bool(member) && !e->is_response)
@@ -106,6 +116,24 @@ static bool property_is_omitted(const struct export *e, struct located s)
 	return json_get_bool(s.place.at, flag, false) ||
 	       (reference_resolve(e->all, s, &target) &&
 		       json_get_bool(target.place.at, flag, false));
+}
+
+/* One schema may require a member that another one of its allOf declares. */
+static bool member_is_omitted(struct export *e, struct located s, const char *name, int depth)
+{
+	const struct json *property = json_path(s.place.at, "properties", name, NULL);
+	struct located target;
+
+	if (property && property_is_omitted(e, child_locate(e->all, s, property)))
+		return true;
+	json_foreach (v, depth < MAX_DEPTH ? json_get(s.place.at, "allOf") : NULL) {
+		if (--e->steps < 0)
+			return e->is_response;
+		if (member_is_omitted(e, child_locate(e->all, s, v), name, depth + 1))
+			return true;
+	}
+	return depth < MAX_DEPTH && reference_resolve(e->all, s, &target) &&
+	       member_is_omitted(e, target, name, depth + 1);
 }
 
 static int keys_compare(const void *x, const void *y)
@@ -127,21 +155,48 @@ static struct vec members_sorted(struct arena *a, const struct json *v)
 
 /* ---- counting ---- */
 
+/* Whether s, which is or lies below `parent`, applies `reference` to its own value. True in doubt.
+ */
+static bool reference_is_below(struct export *e, struct located s, const struct json *parent,
+	const struct json *reference, int depth)
+{
+	static const char *const lists[] = { "allOf", "anyOf", "oneOf" };
+	struct located target;
+
+	if (s.place.at == reference || --e->steps < 0 || depth > MAX_DEPTH)
+		return true;
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_foreach (v, json_get(s.place.at, lists[i]))
+			if (reference_is_below(
+				    e, child_locate(e->all, s, v), parent, reference, depth + 1))
+				return true;
+	return reference_resolve(e->all, s, &target) && target.place.at != parent &&
+	       reference_is_below(e, target, parent, reference, depth + 1);
+}
+
+/* A subtype gets its parent without the alternatives: clients would follow that cycle for ever. */
 static struct target *target_of(struct export *e, struct located s)
 {
+	const uintptr_t reference = (uintptr_t)s.place.at;
+	struct target *t = map_get(&e->by_reference, MAP_KEY(reference));
 	struct located found;
-	struct target *t;
-	uintptr_t address;
+	uintptr_t key;
+	bool is_parent;
 
-	if (!reference_resolve(e->all, s, &found))
-		return NULL;
-	address = (uintptr_t)found.place.at;
-	t = map_get(&e->targets, MAP_KEY(address));
+	if (t || !reference_resolve(e->all, s, &found))
+		return t;
+	is_parent = !json_key(s.place.at) && json_get(found.place.at, "discriminator") &&
+		    reference_is_below(e, found, found.place.at, s.place.at, 0);
+	key = (uintptr_t)found.place.at + is_parent;
+	t = map_get(&e->targets, MAP_KEY(key));
 	if (!t) {
 		t = arena_alloc(e->a, sizeof(*t));
-		*t = (struct target){ .schema = found, .ref = json_get_str(s.place.at, "$ref") };
-		map_set(e->a, &e->targets, MAP_KEY(address), t);
+		*t = (struct target){ .schema = found,
+			.ref = json_get_str(s.place.at, "$ref"),
+			.is_parent = is_parent };
+		map_set(e->a, &e->targets, MAP_KEY(key), t);
 	}
+	map_set(e->a, &e->by_reference, MAP_KEY(reference), t);
 	return t;
 }
 
@@ -176,7 +231,19 @@ void export_count(struct export *e, struct place schema)
 
 /* ---- writing ---- */
 
-static struct json *schema_write(struct export *e, struct located s, int depth);
+static struct json *schema_write(struct export *e, struct located s, bool is_parent, int depth);
+
+/* The schema of another value than the one around it. */
+static struct json *part_write(struct export *e, struct located s, int depth)
+{
+	const struct located around = e->whole;
+	struct json *to;
+
+	e->whole = s;
+	to = schema_write(e, s, false, depth);
+	e->whole = around;
+	return to;
+}
 
 static const char *target_define(struct export *e, struct target *t)
 {
@@ -216,6 +283,21 @@ static void type_write(struct export *e, const struct json *from, struct json *t
 			json_len(list) > 1 ? list : json_dup(e->a, json_first(list)));
 }
 
+/* Model APIs refuse a tool with an array whose `items` is no object. */
+static void items_ensure(struct arena *a, struct json *schema)
+{
+	const struct json *items = json_get(schema, "items");
+	bool is_array = str_eq(json_get_str(schema, "type"), "array");
+
+	json_foreach (v, json_get(schema, "type"))
+		is_array |= str_eq(json_str(v), "array");
+	if (json_is_bool(items) && !json_is_true(items) && !json_get(schema, "maxItems"))
+		json_set_int(
+			a, schema, "maxItems", (int64_t)json_len(json_get(schema, "prefixItems")));
+	if (is_array)
+		(void)json_sub(a, schema, "items");
+}
+
 /* Before OpenAPI 3.1, the exclusive keyword is a flag of the other. */
 static void bound_write(struct export *e, const struct json *from, struct json *to,
 	const char *inclusive, const char *exclusive)
@@ -232,16 +314,14 @@ static void bound_write(struct export *e, const struct json *from, struct json *
 
 static void required_write(struct export *e, struct located s, struct json *to)
 {
-	const struct json *properties = json_get(s.place.at, "properties");
 	struct json *list = json_array(e->a);
 	struct map listed = { 0 };
 
 	json_foreach (name, json_get(s.place.at, "required")) {
 		const char *text = json_str(name);
-		const struct json *property = text ? json_get(properties, text) : NULL;
 
-		if (!text || map_get(&listed, span_of(text)) ||
-			(property && property_is_omitted(e, child_locate(e->all, s, property))))
+		if (!text || map_get(&listed, span_of(text)) || member_is_omitted(e, s, text, 0) ||
+			member_is_omitted(e, e->whole, text, 0))
 			continue;
 		map_set(e->a, &listed, span_of(text), list);
 		json_add_str(e->a, list, text);
@@ -259,16 +339,19 @@ static struct json *schemas_write(
 	vec_foreach (const struct json *, v, &members) {
 		const struct located child = child_locate(e->all, s, v);
 
-		if (json_is_array(all))
-			json_add(to, schema_write(e, child, depth + 1));
+		if (str_eq(json_key(all), "prefixItems"))
+			json_add(to, part_write(e, child, depth + 1));
+		else if (json_is_array(all))
+			json_add(to, schema_write(e, child, false, depth + 1));
 		else if (!property_is_omitted(e, child))
-			json_append(e->a, to, json_key(v), schema_write(e, child, depth + 1));
+			json_append(e->a, to, json_key(v), part_write(e, child, depth + 1));
 	}
 	return to;
 }
 
 /* A discriminator may select one of several alternatives that all fit, so oneOf is too strict. */
-static void keywords_write(struct export *e, struct located s, struct json *to, int depth)
+static void keywords_write(
+	struct export *e, struct located s, bool is_parent, struct json *to, int depth)
 {
 	const struct vec members = members_sorted(e->a, s.place.at);
 
@@ -282,14 +365,17 @@ static void keywords_write(struct export *e, struct located s, struct json *to, 
 			json_set(e->a, to, key,
 				json_is_bool(m)
 					? json_dup(e->a, m)
-					: schema_write(e, child_locate(e->all, s, m), depth + 1));
-		else if (kind == KEYWORD_SCHEMAS)
+					: part_write(e, child_locate(e->all, s, m), depth + 1));
+		else if (kind == KEYWORD_SCHEMAS && !(is_parent && str_eq(key, "anyOf")))
 			json_set(e->a, to, key, schemas_write(e, s, m, depth));
 	}
+	if (!e->asserts)
+		return;
 	type_write(e, s.place.at, to);
 	required_write(e, s, to);
 	if (e->is_response)
 		return;
+	items_ensure(e->a, to);
 	bound_write(e, s.place.at, to, "minimum", "exclusiveMinimum");
 	bound_write(e, s.place.at, to, "maximum", "exclusiveMaximum");
 	if (json_get(s.place.at, "example"))
@@ -319,7 +405,7 @@ static struct json *reference_write(struct export *e, struct target *t, struct j
 			e->a, own, "$ref", arena_printf(e->a, "#/$defs/%s", target_define(e, t)));
 		return own;
 	}
-	to = schema_write(e, t->schema, depth + 1);
+	to = schema_write(e, t->schema, t->is_parent, depth + 1);
 	json_foreach (m, own)
 		json_set(e->a, to, json_key(m), json_dup(e->a, m));
 	return to;
@@ -339,36 +425,39 @@ static struct json *null_allow(struct export *e, struct json *schema)
 	return schema;
 }
 
-static struct json *schema_write(struct export *e, struct located s, int depth)
+static struct json *schema_write(struct export *e, struct located s, bool is_parent, int depth)
 {
 	const struct json *from = s.place.at;
 	struct json *to = json_object(e->a);
 	struct target *t;
 
-	if (json_is_bool(from) && !json_is_true(from))
+	if (e->asserts && json_is_bool(from) && !json_is_true(from))
 		return json_format(e->a, "{'not':{}}");
 	if (!json_is_object(from) || depth > MAX_DEPTH)
 		return to;
-	keywords_write(e, s, to, depth);
+	keywords_write(e, s, is_parent, to, depth);
 	t = target_of(e, s);
 	if (t)
 		to = reference_write(e, t, to, depth);
-	return json_get_bool(from, "nullable", false) || json_get_bool(from, "x-nullable", false)
+	return e->asserts && (json_get_bool(from, "nullable", false) ||
+				     json_get_bool(from, "x-nullable", false))
 		       ? null_allow(e, to)
 		       : to;
 }
 
 struct json *export_write(struct export *e, struct place schema)
 {
-	return schema.at ? schema_write(e, resources_locate(e->all, NULL, schema), 0)
+	return schema.at ? part_write(e, resources_locate(e->all, NULL, schema), 0)
 			 : json_object(e->a);
 }
 
 void export_finish(struct export *e, struct json *root)
 {
-	vec_foreach (const struct target *, t, &e->defined)
+	vec_foreach (const struct target *, t, &e->defined) {
+		e->whole = t->schema;
 		json_append(e->a, json_sub(e->a, root, "$defs"), t->name,
-			schema_write(e, t->schema, 0));
+			schema_write(e, t->schema, t->is_parent, 0));
+	}
 }
 
 /* ---- types ---- */

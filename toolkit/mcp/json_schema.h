@@ -10,9 +10,14 @@
 
 struct export;
 
-/* Clients reject a result that does not fit its schema. So that of a response keeps the shape of
- * values, and drops their limits. */
-struct export *export_new(struct arena *a, struct resources *all, bool is_response);
+/* Clients reject a result that does not fit its schema, after the call has taken effect. */
+enum export_kind {
+	EXPORT_REQUEST,
+	EXPORT_ENFORCED_RESPONSE, /* keeps the shape of values, and drops their limits */
+	EXPORT_RESPONSE,	  /* keeps names and descriptions, and asserts nothing */
+};
+
+struct export *export_new(struct arena *a, struct resources *all, enum export_kind kind);
 
 /* First count all schemas, then write them, then finish the root. An absent schema allows all. */
 void export_count(struct export *e, struct place schema);

@@ -19,7 +19,7 @@ enum {
 
 /* ---- checks ---- */
 
-/* "get_Order-s" → "getorder": what is left of a name for a reader in a hurry. */
+/* "get_Order" → "getorder": what is left of a name for a reader in a hurry. */
 static const char *name_skeleton(struct arena *a, const char *name)
 {
 	char *skeleton = arena_alloc(a, strlen(name) + 1);
@@ -28,8 +28,6 @@ static const char *name_skeleton(struct arena *a, const char *name)
 	for (const char *c = name; *c; c++)
 		if (isalnum((unsigned char)*c))
 			skeleton[n++] = (char)tolower((unsigned char)*c);
-	if (n > 1 && skeleton[n - 1] == 's')
-		skeleton[n - 1] = '\0';
 	return skeleton;
 }
 
@@ -56,6 +54,10 @@ static void names_check(struct model *m)
 			reader_warn(r, "ToolName", t->op->place,
 				"some clients reject the tool \"%s\", because it has more than %d characters; set tool.name",
 				name, MAX_PORTABLE_NAME);
+		else if (strchr(name, '.'))
+			reader_warn(r, "ToolName", t->op->place,
+				"model APIs reject the tool \"%s\", because it has a dot; set tool.name",
+				name);
 		map_set(r->a, &skeletons, skeleton, t);
 		before = t;
 	}
@@ -121,7 +123,7 @@ static size_t tool_read(struct model *m, struct resources *all, const struct mod
 
 	if (!(s.enabled.at ? json_is_true(s.enabled.at) : op->method == METHOD_GET))
 		return 0;
-	t = definition_make(all, op, json_str(s.name.at), json_str(s.description.at), &why);
+	t = definition_make(m, all, op, json_str(s.name.at), json_str(s.description.at), &why);
 	if (t) {
 		vec_add(m->reader.a, &m->mcp->tools, t);
 		return strlen(json_text(m->reader.a, t->definition));

@@ -25,7 +25,7 @@ paths:
       responses:
         201: {description: ok, content: {application/json: {schema: {$ref: "#/components/schemas/Order"}}}}
   /{id}:
-    get: {operationId: listOrder}
+    get: {operationId: listOrders}
     delete:
       x-apim-tool: {enabled: true}
       summary: Cancels an order
