@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks flux keda release images debian13 container sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks applications flux keda release images debian13 container sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=10 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -92,6 +92,10 @@ part_run() {
 	frameworks)
 		stage "Express, FastAPI and Go" deploy/local/counterparts.sh frameworks mux
 		stage "spellings of requests" "${make[@]}" conformance CASES=frameworks
+		;;
+	applications)
+		stage "Gitea, Prefect and Alertmanager" deploy/local/counterparts.sh applications
+		stage "their clients, with learned overlays" "${make[@]}" conformance CASES='real applications'
 		;;
 	flux | keda)
 		stage "$1, from its sources" deploy/local/counterparts.sh "$1"

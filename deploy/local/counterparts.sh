@@ -19,6 +19,7 @@
 #   schemathesis  generates valid and invalid requests from a document: from PyPI
 #   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
 #   fastmcp   an MCP server for OpenAPI documents, which bench/gateway compares with the gateway: from PyPI
+#   applications  Gitea, Prefect and Alertmanager, with their clients: from conda-forge, a Go module, PyPI and Debian
 #   flux      Flux's kustomize-controller, and the CRDs of its sources: from their Go modules
 #   keda      KEDA's three programs, and their manifests: from its Go module
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
@@ -56,6 +57,11 @@ MCP_NODEJS=nodejs=22.22.3
 MICROMAMBA=micromamba-2.9.0-0
 MICROMAMBA_SHA256=8761c382127e6363bd9e0a2451aa3ef90d071a79133f736e2f759a3bf13040dd
 FASTMCP=fastmcp==4.2.11
+GITEA=gitea-1.25.5-h6950dcc_0
+GITEA_SHA256=cc3c56f4561c7ca362adb860708c3b686ff3ecaa31d70242cd59a77dd6c820ec
+GITEA_SDK=code.gitea.io/sdk/gitea@v0.22.1
+GITEA_CLIENT=$REPO/tests/conformance/sdk/gitea.go
+PREFECT=prefect==3.9.8
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 OPA=opa-1.17.0-hfc2019e_0
@@ -199,6 +205,22 @@ install_mcp() { # FOLDER
 	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${MCP_NODE[@]}"
 }
 install_fastmcp() { install_from_pypi "$1" "$FASTMCP"; }
+install_applications() { # FOLDER
+	install_from_pypi "$1" --no-compile "$PREFECT"
+	install_from_conda "$1" "$GITEA" "$GITEA_SHA256"
+	cd "$1"
+	apt-get download prometheus-alertmanager
+	dpkg-deb --fsys-tarfile prometheus-alertmanager_*.deb | tar -x --strip-components=2 ./usr
+	rm prometheus-alertmanager_*.deb
+	# Debian's build reads its templates from a fixed path. This one has the same length.
+	LC_ALL=C sed -i 's|/usr/share/prometheus/alertmanager|.////share/prometheus/alertmanager|g' bin/prometheus-alertmanager
+	"$here/go.sh"
+	export GOWORK=off GOTOOLCHAIN=local CGO_ENABLED=0 GOGC=400
+	install -D "$GITEA_CLIENT" client/main.go
+	go -C client mod init client
+	go -C client get "$GITEA_SDK"
+	go -C client build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags='-s -w' -o "$1/bin/gitea-client"
+}
 # Not in tools/go.mod, a change of which rebuilds all programs of the cluster.
 install_kube-router() { # FOLDER
 	"$here/go.sh"
@@ -259,6 +281,7 @@ for name in "${names[@]}"; do
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
 	mux) key=$(key_of "$(cat "$MUX")") ;;
 	fastmcp) key=$(key_of "$FASTMCP" "$(python3 -V)") ;;
+	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;
 	kube-router)

@@ -18,6 +18,7 @@ import traceback
 from pathlib import Path
 
 import algorithms
+import applications
 import assertion
 import authorization
 import bodies
@@ -29,8 +30,8 @@ import endpoints
 import fair
 import fields
 import frameworks
-import guards
 import generators
+import guards
 import hook_bodies
 import hooks
 import hostile
@@ -71,8 +72,8 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, edits, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
          validation, traffic, connections, clients, telling, standalone, laptop, learning, generators, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
-         guards, frameworks, mcp_tools, mcp_clients, many_edits, keycloak]
-ON_REQUEST = {keycloak: "keycloak", mcp_clients: "official", many_edits: "many_edits", frameworks: "frameworks"}  # only with this word in the pattern
+         guards, frameworks, mcp_tools, mcp_clients, many_edits, applications, keycloak]
+ON_REQUEST = {applications: "real applications", keycloak: "keycloak", mcp_clients: "official", many_edits: "many_edits", frameworks: "frameworks"}  # only with this word in the pattern
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told
 AFTERWARDS = ": afterwards"
