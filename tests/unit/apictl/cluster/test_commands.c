@@ -348,6 +348,23 @@ static void an_update_changes_the_entry_under_its_old_key(void **state)
 	assert_null(meta_annotation(live, ANNOTATION_CREATED_BY));
 }
 
+static void an_update_checks_the_document_with_its_overlays(void **state)
+{
+	struct fixture *f = *state;
+	struct args args = api(f, "mine", 1);
+
+	memory_put(&f->memory,
+		"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'name':'mine','namespace':'shop'},"
+		"'spec':{'definition':{'configmapName':'text','overlays':['fixes']},"
+		"'operations':[{'match':'GET /z','open':true}]}}");
+	write_file(f, NEW);
+	assert_false(run(f, update_run, &args));
+	memory_put(&f->memory,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'fixes','namespace':'shop'},"
+		"'data':{'a':'{overlay: 1.1.0, actions: [{target: $.paths, update: {/z: {get: {}}}}]}'}}");
+	assert_true(run(f, update_run, &args));
+}
+
 static void an_update_without_a_change_writes_nothing(void **state)
 {
 	struct fixture *f = *state;
@@ -554,6 +571,7 @@ int main(void)
 		TEST(a_bad_document_is_refused_before_anything_is_made),
 		TEST(an_api_needs_a_name_and_a_document),
 		TEST(an_update_changes_the_entry_under_its_old_key),
+		TEST(an_update_checks_the_document_with_its_overlays),
 		TEST(an_update_without_a_change_writes_nothing),
 		TEST(an_update_mends_a_configmap_of_two_documents),
 		TEST(a_persons_configmap_stays_theirs_when_it_is_mended),
