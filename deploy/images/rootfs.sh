@@ -45,8 +45,11 @@ rootfs_program() {
 	done
 }
 
+# glibc loads libgcc_s when a thread ends. Without it, a worker with a thread pool aborts at its exit.
 rootfs_nginx() {
+	local unwinder=/lib/${TRIPLET:-$HOSTTYPE-linux-gnu}/libgcc_s.so.1
 	rootfs_program "$1" "${SYSROOT:-}/usr/sbin/nginx=/usr/sbin/nginx"
+	rootfs_program "$1" "${SYSROOT:-}/usr$unwinder=$unwinder"
 }
 
 rootfs_file() {

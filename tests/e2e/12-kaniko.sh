@@ -16,5 +16,6 @@ now "Kaniko's log has the stage" grep -F "Building stage '$(image gateway)'" "$T
 now "its COPY" grep -E 'Unpacking rootfs as cmd COPY .* /etc/gateway/documents.jsonl' "$TMP/log"
 running=$(k get pods -l app=store -o jsonpath='{.items[0].spec.containers[0].image}')
 now "and the push of the image that runs" grep -E "Pushed .*/$NS.store@${running#*@}" "$TMP/log"
+now "the build's test gateway ended without an alert of nginx" lacks '\[alert\]' kubectl logs -n wso2-builds "job/$NS.store-kaniko" -c compile
 now "condition Built names the builder" is store Built 'True BuildSucceeded: *by builder kaniko'
 within 10 "so does the event image-ready" grep -F '"builder":"kaniko"' "$TMP/events"
