@@ -31,7 +31,7 @@ if [[ -n ${DOCKER_REGISTRY:-} ]]; then
 	echo "s|^  dockerRegistry:.*|  dockerRegistry: \"$(quoted "$DOCKER_REGISTRY")\"|" >>"$script"
 fi
 [[ -z ${SAMPLE_TOKENS:-} ]] || echo 's|^  trustSampleCertificate:.*|  trustSampleCertificate: "true"|' >>"$script"
-[[ -z ${LOAD_BALANCER_DELAY:-} ]] || echo "s|^  loadBalancerDelaySeconds:.*|  loadBalancerDelaySeconds: \"$(quoted "$LOAD_BALANCER_DELAY")\"|" >>"$script"
+[[ -z ${LOAD_BALANCER_DELAY:-} ]] || echo "s|^  # loadBalancerDelaySeconds:.*|  loadBalancerDelaySeconds: \"$(quoted "$LOAD_BALANCER_DELAY")\"|" >>"$script"
 if [[ -n ${DOCKER_USERNAME:-} ]]; then
 	echo "s|^  username: \"\"|  username: $(printf %s "$DOCKER_USERNAME" | base64 -w0)|" >>"$script"
 	echo "s|^  password: \"\"|  password: $(printf %s "${DOCKER_PASSWORD:-}" | base64 -w0)|" >>"$script"
