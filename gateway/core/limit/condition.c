@@ -11,7 +11,7 @@ bool address_parse(struct span text, unsigned char ret[ADDRESS_BYTES])
 	static const unsigned char mapped[] = { 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff };
 	char copy[INET6_ADDRSTRLEN];
 
-	if (text.n >= sizeof(copy))
+	if (text.n == 0 || text.n >= sizeof(copy))
 		return false;
 	memcpy(copy, text.at, text.n);
 	copy[text.n] = '\0';
