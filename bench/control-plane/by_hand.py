@@ -344,6 +344,7 @@ def main() -> None:
             getattr(speed, section)()
     finally:
         config_set(**{key: config.get(key) for key in ("builder", "operatorMode", *SMALL_GATEWAYS)})
+        kubectl("delete", "configmap", "operator-status")  # it keeps the value of a removed key in force
         speed.close()
     print(f"\n{where}\n\n| | operator | by hand | ratio | goal |\n|---|---|---|---|---|", *speed.rows, sep="\n")
     for builder, parts in speed.splits.items():
