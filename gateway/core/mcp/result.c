@@ -63,6 +63,12 @@ static void tools_add(struct str *s, const struct mcp_exchange *x)
 	str_addc(s, ']');
 }
 
+static void versions_add(struct str *s, const char *member)
+{
+	str_addf(s, "\"%s\":[\"%s\",\"%s\",\"%s\",\"%s\"]", member, MCP_VERSION,
+		MCP_LEGACY_VERSIONS);
+}
+
 static void capabilities_add(struct str *s, const struct mcp_exchange *x)
 {
 	if (x->message.is_legacy) {
@@ -71,7 +77,7 @@ static void capabilities_add(struct str *s, const struct mcp_exchange *x)
 		str_add(s, ",\"serverInfo\":");
 		server_info_add(s, x->api);
 	} else {
-		str_add(s, "\"supportedVersions\":[\"" MCP_VERSION "\"]");
+		versions_add(s, "supportedVersions");
 	}
 	str_add(s, ",\"capabilities\":{\"tools\":{}}");
 	if (x->api->mcp->instructions) {
@@ -127,9 +133,9 @@ static int error_write(struct arena *a, const struct mcp_exchange *x, const stru
 	str_addf(&s, "\"error\":{\"code\":%d,\"message\":", e.code);
 	str_add_quoted(&s, span_of(e.text));
 	if (e.code == MCP_UNSUPPORTED_VERSION) {
-		str_addf(&s,
-			",\"data\":{\"supported\":[\"%s\",\"%s\",\"%s\",\"%s\"],\"requested\":",
-			MCP_VERSION, MCP_LEGACY_VERSIONS);
+		str_add(&s, ",\"data\":{");
+		versions_add(&s, "supported");
+		str_add(&s, ",\"requested\":");
 		str_add_quoted(&s, x->message.version);
 		str_addc(&s, '}');
 	}
