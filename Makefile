@@ -121,6 +121,14 @@ $B/bin/toolkit: $B/obj/toolkit/main.o $B/libgateway.a
 
 include gateway/nginx/module.mk
 
+# A gateway for manifests without a cluster: the pure parts of three services.
+laptop_obj := $(call obj,$(wildcard laptop/*.c) gateway/launcher/settings.c $(filter-out %/observe.c %/initial.c %/scrape.c, \
+	$(foreach d,api-svc security-svc ratelimit-svc lib/conf lib/msg lib/plan,$(call src,$d)))) $B/gen/proto/bus.pb-c.o
+$B/bin/gateway-local: $(laptop_obj) $B/libgateway.a
+	@mkdir -p $(@D)
+	@echo "  LD   $@"
+	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
+
 # ---- tests: tests/unit mirrors the tree ----
 # One program has all test files of a kind; each file runs in a process of its own (tests/runner.c).
 LINK_TEST := $(CC) $(ALL_LDFLAGS) $(if $(shell command -v mold),-fuse-ld=mold -Wl$(comma)--no-fork)

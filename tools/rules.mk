@@ -3,7 +3,7 @@
 files = $(wildcard $(shell git ls-files -co --exclude-standard -- $1))
 SOURCES := $(or $(call files,'*.[ch]'),$(error git ls-files lists no sources))
 SCRIPTS := $(call files,'*.sh' .ci/run deploy/local/kubectl)
-HEADERS := $(call below,lib *-svc watcher bus-access portal toolkit gateway/core gateway/hook gateway/schema apictl,*.h)
+HEADERS := $(call below,lib *-svc watcher bus-access portal toolkit gateway/core gateway/hook gateway/schema laptop apictl,*.h)
 
 # clang-tidy, ruff and mypy check only files added since this commit: older files are not rewritten for them.
 ADDED_SINCE := 687bd54

@@ -47,13 +47,6 @@ $B/bin/gateway: $(launcher_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS)
-# For manifests without a cluster: the pure parts of three services.
-local_obj := $(call obj,$(wildcard gateway/local/*.c) gateway/launcher/settings.c $(filter-out %/observe.c %/initial.c %/scrape.c, \
-	$(foreach d,api-svc security-svc ratelimit-svc lib/conf lib/msg lib/plan,$(call src,$d)))) $B/gen/proto/bus.pb-c.o
-$B/bin/gateway-local: $(local_obj) $B/libgateway.a
-	@mkdir -p $(@D)
-	@echo "  LD   $@"
-	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
 # Beside nginx, for usage and stored quotas: the only part of a gateway that knows the bus.
 usage_obj := $(call obj,$(call src,gateway/usage)) $B/obj/gateway/nginx/telemetry/text.o $B/obj/gateway/nginx/limit/memory.o
 $B/bin/gateway-usage: $B/obj/gateway/usage/main.o $(usage_obj) $B/libcore.a $B/libgateway.a

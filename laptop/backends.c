@@ -1,4 +1,4 @@
-#include "gateway/local/backends.h"
+#include "laptop/backends.h"
 
 #include <string.h>
 

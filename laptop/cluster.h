@@ -1,7 +1,7 @@
 /* A cluster in memory: the objects of a folder, and what the services' pure functions make of them.
  */
-#ifndef GATEWAY_LOCAL_CLUSTER_H
-#define GATEWAY_LOCAL_CLUSTER_H
+#ifndef LAPTOP_CLUSTER_H
+#define LAPTOP_CLUSTER_H
 
 #include "lib/api/object.h"
 #include "lib/base/vec.h"

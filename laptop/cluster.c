@@ -1,4 +1,4 @@
-#include "gateway/local/cluster.h"
+#include "laptop/cluster.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "gateway/local/process.h"
+#include "laptop/process.h"
 
 #include <errno.h>
 #include <signal.h>

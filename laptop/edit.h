@@ -1,6 +1,6 @@
 /* Applies an edit to a running gateway, as api-svc and the kubelet do in a cluster. */
-#ifndef GATEWAY_LOCAL_EDIT_H
-#define GATEWAY_LOCAL_EDIT_H
+#ifndef LAPTOP_EDIT_H
+#define LAPTOP_EDIT_H
 
 #include <stdbool.h>
 

@@ -1,9 +1,9 @@
-#include "gateway/local/pod.h"
+#include "laptop/pod.h"
 
 #include <string.h>
 
 #include "api-svc/pod/pod.h"
-#include "gateway/local/cluster.h"
+#include "laptop/cluster.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -1,6 +1,6 @@
 /* The programs that gateway-local starts. */
-#ifndef GATEWAY_LOCAL_PROCESS_H
-#define GATEWAY_LOCAL_PROCESS_H
+#ifndef LAPTOP_PROCESS_H
+#define LAPTOP_PROCESS_H
 
 #include <sys/types.h>
 

@@ -1,6 +1,6 @@
 /* The flag --backend: sends calls to another address than the manifests say. */
-#ifndef GATEWAY_LOCAL_BACKENDS_H
-#define GATEWAY_LOCAL_BACKENDS_H
+#ifndef LAPTOP_BACKENDS_H
+#define LAPTOP_BACKENDS_H
 
 #include <stdbool.h>
 

@@ -1,6 +1,6 @@
 /* What a kubelet does for the gateway's container: its volumes and variables. */
-#ifndef GATEWAY_LOCAL_POD_H
-#define GATEWAY_LOCAL_POD_H
+#ifndef LAPTOP_POD_H
+#define LAPTOP_POD_H
 
 #include <stdbool.h>
 

@@ -1,4 +1,4 @@
-#include "gateway/local/source.h"
+#include "laptop/source.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "api-svc/reconcile.h"
-#include "gateway/local/cluster.h"
-#include "gateway/local/pod.h"
-#include "gateway/local/process.h"
+#include "laptop/cluster.h"
+#include "laptop/pod.h"
+#include "laptop/process.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -3,8 +3,8 @@
  * Kubernetes manifests go through the services' own functions. Documents without any manifest go
  * through toolkit build, with the files of GATEWAY_CONF and GATEWAY_POLICY.
  */
-#ifndef GATEWAY_LOCAL_SOURCE_H
-#define GATEWAY_LOCAL_SOURCE_H
+#ifndef LAPTOP_SOURCE_H
+#define LAPTOP_SOURCE_H
 
 struct arena;
 struct json;

@@ -1,7 +1,7 @@
 /* The listening sockets of --watch. Each nginx inherits them, so no connection is refused while one
  * replaces another. */
-#ifndef GATEWAY_LOCAL_LISTENERS_H
-#define GATEWAY_LOCAL_LISTENERS_H
+#ifndef LAPTOP_LISTENERS_H
+#define LAPTOP_LISTENERS_H
 
 #include <stdbool.h>
 #include <stddef.h>

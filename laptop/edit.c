@@ -1,4 +1,4 @@
-#include "gateway/local/edit.h"
+#include "laptop/edit.h"
 
 #include <dirent.h>
 #include <signal.h>

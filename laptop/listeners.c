@@ -1,4 +1,4 @@
-#include "gateway/local/listeners.h"
+#include "laptop/listeners.h"
 
 #include <errno.h>
 #include <netdb.h>
