@@ -75,7 +75,7 @@ static const struct aspect aspects[] = {
 	{ .read = definitions_read, .need = definitions_need, .check = warnings_check },
 	{ .need = documents_need, .finish = documents_apply },
 	{ .read = securities_read, .need = securities_need, .check = expiry_check, .finish = securities_record },
-	{ .need = issuers_need, .check = issuers_check },
+	{ .need = issuers_need, .check = issuers_check, .finish = issuers_record },
 	{ .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
 	{ .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ .read = plans_read, .need = plans_need },
@@ -128,6 +128,10 @@ void api_needs(const struct world *w, struct needs *n)
 {
 	struct inputs in;
 
+	if (w->is_key_check) {
+		issuers_recheck_need(w, n);
+		return;
+	}
 	if (!w->root)
 		documents_need_orphans(w, n);
 	if (is_gone(w))
@@ -242,6 +246,10 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	const char *revision = NULL;
 	struct inputs in;
 
+	if (w->is_key_check) {
+		issuers_recheck(p);
+		return true;
+	}
 	if (is_gone(w)) {
 		reconcile_deleted(p);
 		return true;

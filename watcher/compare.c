@@ -161,7 +161,7 @@ static bool edges_want(struct index *ix, struct root *r, int *ret_wait_ms)
 
 static bool root_wants(const struct root *r)
 {
-	return r->forced || r->gone || (r->deleting && !r->told_deleting) ||
+	return r->forced || r->keys.is_requested || r->gone || (r->deleting && !r->told_deleting) ||
 	       (r->generation != r->observed && r->told_generation != r->generation) ||
 	       (r->labels.live != r->labels.observed && r->labels.told != r->labels.live);
 }

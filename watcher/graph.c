@@ -113,6 +113,7 @@ void graph_drop_root(struct index *ix, struct root *r)
 
 	graph_not_due(ix, r);
 	graph_not_waiting(ix, r);
+	graph_leave_group(ix, r);
 	drop_edges(ix, r->edges, r->n_edges);
 	n->root = NULL;
 	release(ix, r, sizeof(*r));
@@ -250,6 +251,50 @@ void graph_not_waiting(struct index *ix, struct root *r)
 	TAILQ_REMOVE(&ix->waiting, r, waiting);
 }
 
+void graph_not_delayed(struct index *ix, struct root *r)
+{
+	if (r->keys.due_s == 0)
+		return;
+	r->keys.due_s = 0;
+	TAILQ_REMOVE(&ix->keys.delayed, r, keys.delayed);
+}
+
+/* ---- groups ---- */
+
+void graph_join_group(struct index *ix, struct root *r, uint64_t key)
+{
+	struct key_group *g = r->keys.group;
+
+	if (g && g->key == key)
+		return;
+	graph_leave_group(ix, r);
+	HASH_FIND(hh, ix->keys.groups, &key, sizeof(key), g);
+	if (!g) {
+		g = allocate(ix, sizeof(*g));
+		g->key = key;
+		TAILQ_INIT(&g->members);
+		HASH_ADD(hh, ix->keys.groups, key, sizeof(key), g);
+	}
+	r->keys.group = g;
+	TAILQ_INSERT_TAIL(&g->members, r, keys.member);
+}
+
+void graph_leave_group(struct index *ix, struct root *r)
+{
+	struct key_group *g = r->keys.group;
+
+	if (!g)
+		return;
+	graph_not_delayed(ix, r);
+	r->keys.is_requested = false;
+	r->keys.group = NULL;
+	TAILQ_REMOVE(&g->members, r, keys.member);
+	if (!TAILQ_EMPTY(&g->members))
+		return;
+	HASH_DEL(ix->keys.groups, g);
+	release(ix, g, sizeof(*g));
+}
+
 void graph_free(struct index *ix)
 {
 	for (size_t kind = 0; kind < KIND_COUNT; kind++) {
@@ -297,6 +342,7 @@ void graph_bury_root(struct index *ix, struct root *r)
 	graph_set_edges(ix, r, NULL, 0);
 	graph_not_waiting(ix, r);
 	graph_not_due(ix, r);
+	graph_leave_group(ix, r);
 	r->gone = true;
 	r->since_us = graph_now_us(ix);
 	graph_due(ix, r);

@@ -62,6 +62,13 @@ struct edge {
 	enum edge_role role;
 };
 
+/* The APIs of a namespace that fetch the keys of the same issuers. It has at least one. */
+struct key_group {
+	UT_hash_handle hh; /* in index.keys.groups, by key */
+	uint64_t key;
+	struct root_list members; /* the first is checked next */
+};
+
 /* An object of ours. */
 struct root {
 	struct node *node;
@@ -102,6 +109,15 @@ struct root {
 		int64_t due_s;	 /* at_s, or the next repetition */
 		int64_t repeats; /* requests so far */
 	} requeue;
+	struct {			 /* of an API: key_check.h */
+		struct key_group *group; /* NULL: its keys are not checked */
+		TAILQ_ENTRY(root) member;
+		TAILQ_ENTRY(root) delayed; /* in index.keys.delayed, unless due_s is 0 */
+		int64_t due_s;
+		uint64_t reason;   /* fingerprint of that of KeysAvailable; 0: none */
+		uint32_t requests; /* so far; part of message ids */
+		bool is_requested; /* and not published yet */
+	} keys;
 	uint64_t trace[3];
 	size_t n_edges;
 	struct edge *edges;
@@ -141,6 +157,11 @@ struct index {
 		size_t n_outdated;
 		char stopped_by[KEY_SIZE]; /* an API that did not become ready again; "": none */
 	} upgrade;
+	struct {
+		struct key_group *groups;
+		struct root_list delayed; /* the earliest first */
+		int64_t ticked_s;
+	} keys;
 	int64_t portal_us;    /* not before then another API is told of the portal */
 	int64_t requeue_s;    /* no requeue is requested before then */
 	uint64_t system_mark; /* the last change in it */
@@ -205,6 +226,11 @@ void graph_due_job(struct index *ix, struct job *j);
 void graph_not_due_job(struct index *ix, struct job *j);
 void graph_wait(struct index *ix, struct root *r, int64_t until_us); /* the earlier end counts */
 void graph_not_waiting(struct index *ix, struct root *r);
+void graph_not_delayed(struct index *ix, struct root *r);
+
+/* A root is in one group at most. Leaving it cancels the root's checks. */
+void graph_join_group(struct index *ix, struct root *r, uint64_t key);
+void graph_leave_group(struct index *ix, struct root *r);
 
 void graph_bury_root(struct index *ix, struct root *r);
 

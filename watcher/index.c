@@ -11,6 +11,7 @@
 #include "lib/plan/world.h"
 #include "watcher/compare.h"
 #include "watcher/graph.h"
+#include "watcher/key_check.h"
 #include "watcher/requeue.h"
 #include "watcher/upgrade.h"
 
@@ -43,6 +44,7 @@ struct index *index_new(const struct clock_ops *clock, unsigned int kinds, const
 	TAILQ_INIT(&ix->due);
 	TAILQ_INIT(&ix->due_jobs);
 	TAILQ_INIT(&ix->waiting);
+	TAILQ_INIT(&ix->keys.delayed);
 	return ix;
 }
 
@@ -177,8 +179,10 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->ready = status_is_settled(object);
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
 	r->expires = certificate_expires(object);
-	if (n->kind == KIND_API)
+	if (n->kind == KIND_API) {
 		upgrade_read(ix, r, object);
+		key_check_read(ix, r, object);
+	}
 	r->patient = false;
 	requeue_read(ix, r, object);
 	graph_not_waiting(ix, r);

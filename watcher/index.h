@@ -11,6 +11,7 @@
  *   - ConfigMap `portal` of the operator's namespace changed: one API at a time;
  *   - it was reconciled with other images of the operator than the present ones (upgrade.h);
  *   - status.requeue is due;
+ *   - it is an API, and a check of its issuers' keys is due (key_check.h);
  *   - a complete comparison begins (index_compare_all) and it is not Ready, or Reconciling.
  * and a Job's owner when the Job, or already its pod, ends. Each cause is told once; what was not
  * yet said to be told (index_told) is told again. Only an object that changed, or that records an

@@ -88,7 +88,9 @@ static const char *cause(
 		return edge_words(a, first, moved - 1);
 	if (r->upgrade.is_outdated)
 		return "the operator's images changed";
-	return r->requeue.repeats > 0 ? "requeue" : "not reconciled yet";
+	if (r->requeue.repeats > 0)
+		return "requeue";
+	return r->keys.is_requested ? "check of issuer keys" : "not reconciled yet";
 }
 
 /* ---- messages ---- */
@@ -99,12 +101,20 @@ static uint64_t mix(uint64_t h, uint64_t v)
 	return h * UINT64_C(0xff51afd7ed558ccd);
 }
 
+/* The stream keeps one message for each object, so a check must not replace a request for a
+ * reconcile that may still wait there. */
+static bool only_keys_are_due(const struct index *ix, const struct root *r)
+{
+	return r->keys.is_requested && !r->forced && r->requeue.repeats == 0 &&
+	       !r->upgrade.is_outdated && compare_is_settled(ix, r);
+}
+
 static void about_root(struct index *ix, struct arena *a, struct root *r, struct index_message *ret)
 {
 	const struct node *n = r->node;
 	const struct edge *first = NULL;
 	struct msg *w = &ret->msg;
-	uint64_t moved = (uint64_t)r->requeue.repeats;
+	uint64_t moved = (uint64_t)r->requeue.repeats + ((uint64_t)r->keys.requests << 32);
 
 	w->ref = *node_ref(a, n);
 	for (size_t i = 0; i < r->n_edges; i++) {
@@ -122,6 +132,7 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 	w->generation = r->generation;
 	w->resource_version = version_text(a, n);
 	w->cause = cause(a, r, first, w->moved.n);
+	w->is_key_check = only_keys_are_due(ix, r);
 	w->traceparent = trace(ix, a, r);
 	w->system_mark = ix->system_mark;
 	ret->since_us = r->since_us;
@@ -200,6 +211,7 @@ static void told_root(struct index *ix, struct root *r)
 	r->labels.told = r->labels.live;
 	r->told_deleting = r->deleting;
 	r->forced = false;
+	r->keys.is_requested = false;
 	r->patient = false;
 	compare_root(ix, r);
 }

@@ -7,6 +7,7 @@
 #include "watcher/compare.h"
 #include "watcher/graph.h"
 #include "watcher/index.h"
+#include "watcher/key_check.h"
 #include "watcher/requeue.h"
 #include "watcher/upgrade.h"
 
@@ -180,6 +181,7 @@ int index_tick(struct index *ix, int most)
 			most = UPGRADE_TICK_MS;
 		tell_next_of_portal(ix, now);
 		requeue_tick(ix);
+		key_check_tick(ix);
 	}
 	if (compare_is_active(ix) && ix->n_due > 0)
 		return 0;

@@ -10,19 +10,27 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 enum {
-	SCRAPE_S = 20,
+	FAILING_S = 20, /* between two reconciles of an API whose keys cannot be fetched */
+	HASH_DIGITS = 16,
 };
 
-/* Gateways get the portal's keys with their pods. */
-static bool keys_are_fetched(const struct inputs *in)
+static const char *issuer_key(struct arena *a, const struct toolkit_issuer *i)
+{
+	return json_text(a, json_format(a, "[%s,%s,%s]", i->issuer, i->jwks_url, i->jwks_ca));
+}
+
+/* The set of issuers whose keys the gateway fetches. It gets the portal's keys with its pods. */
+static struct json *fetched_issuers(const struct inputs *in)
 {
 	const struct json *map =
 		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
 	struct portal_trust portal = { 0 };
+	struct json *set = json_object(in->arena);
 	struct err ignored;
 
 	if (map && !portal_trust_read(in->arena, map, &portal, &ignored))
@@ -33,13 +41,15 @@ static bool keys_are_fetched(const struct inputs *in)
 			if ((s->issuers[i].jwks_url ||
 				    toolkit_issuer_uses_discovery(&s->issuers[i])) &&
 				!str_eq(s->issuers[i].issuer, portal.issuer))
-				return true;
-	return false;
+				json_set_bool(in->arena, set, issuer_key(in->arena, &s->issuers[i]),
+					true);
+	return set;
 }
 
 static bool keys_are_checked(const struct inputs *in)
 {
-	return keys_are_fetched(in) && world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
+	return json_len(fetched_issuers(in)) > 0 &&
+	       world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
 }
 
 void issuers_need(const struct inputs *in, struct needs *n)
@@ -62,13 +72,13 @@ static const char *fetch_error(struct arena *a, const char *metrics)
 	return json_str(json_parse(a, from, (size_t)(to - from), &ignored));
 }
 
-static struct check metrics_check(const struct inputs *in)
+static struct check metrics_check(const struct world *w)
 {
-	const char *metrics = json_str(json_first(json_get(in->world->observed, "metrics")));
-	const char *error = metrics ? fetch_error(in->arena, metrics) : NULL;
+	const char *metrics = json_str(json_first(json_get(w->observed, "metrics")));
+	const char *error = metrics ? fetch_error(w->arena, metrics) : NULL;
 
 	if (error)
-		return check_failed(in->arena, COND_KEYS_AVAILABLE, REASON_FETCH_FAILED,
+		return check_failed(w->arena, COND_KEYS_AVAILABLE, REASON_FETCH_FAILED,
 			PATIENCE_LATE,
 			"the gateway cannot fetch the keys at %.600s; check jwksURL or issuer of the Security%s",
 			error,
@@ -76,18 +86,47 @@ static struct check metrics_check(const struct inputs *in)
 				? ", and mount a private CA at /etc/gateway/trust"
 				: "");
 	if (metrics)
-		return check_ok(in->arena, COND_KEYS_AVAILABLE, "Fetched",
+		return check_ok(w->arena, COND_KEYS_AVAILABLE, "Fetched",
 			"the gateway reports no failed JWKS fetch");
-	if (json_get_str(in->world->observed, "error"))
-		return check_failed(in->arena, COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE,
+	if (json_get_str(w->observed, "error"))
+		return check_failed(w->arena, COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE,
 			PATIENCE_NONE,
 			"%s; allow namespace \"%s\" to reach port %d of the gateway's pods",
-			json_get_str(in->world->observed, "error"), in->world->system_ns,
-			GATEWAY_METRICS_PORT);
+			json_get_str(w->observed, "error"), w->system_ns, GATEWAY_METRICS_PORT);
 	return CHECK_NONE;
 }
 
 struct check issuers_check(const struct inputs *in)
 {
-	return keys_are_checked(in) ? check_again(metrics_check(in), SCRAPE_S) : CHECK_NONE;
+	const struct check c = keys_are_checked(in) ? metrics_check(in->world) : CHECK_NONE;
+
+	return check_again(c, str_eq(c.reason, REASON_FETCH_FAILED) ? FAILING_S : 0);
+}
+
+void issuers_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
+{
+	const struct json *deployment = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
+
+	if (keys_are_checked(in) &&
+		json_get_int(json_get(deployment, "status"), "availableReplicas", 0) > 0)
+		json_set_str(p->arena, p->status, STATUS_ISSUERS_HASH,
+			arena_dupn(
+				p->arena, json_sha256(p->arena, fetched_issuers(in)), HASH_DIGITS));
+}
+
+/* ---- without a reconcile ---- */
+
+void issuers_recheck_need(const struct world *w, struct needs *n)
+{
+	if (w->root)
+		metrics_need(w, n);
+}
+
+void issuers_recheck(struct plan *p)
+{
+	const struct json *stored = status_condition(p->world->root, COND_KEYS_AVAILABLE);
+
+	p->keep_status = true;
+	if (!str_eq(metrics_check(p->world).reason, json_get_str(stored, "reason")))
+		plan_requeue(p, 1);
 }

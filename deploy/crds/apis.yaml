@@ -455,6 +455,9 @@ spec:
                 problem:
                   type: string
                   description: The message of the first condition that needs attention, shortened. Absent when all is well.
+                issuersHash:
+                  type: string
+                  description: Identifies the issuers whose keys the gateway fetches. APIs of a namespace with the same value share their checks.
                 requeue:
                   type: object
                   description: The next reconcile that happens without a change. Absent when none is needed.

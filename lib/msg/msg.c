@@ -72,6 +72,7 @@ struct wire {
 	char **traceparent;
 	uint64_t *system_mark;
 	char **image;
+	protobuf_c_boolean *key_check;
 };
 
 static void *field_find(ProtobufCMessage *m, const char *name)
@@ -103,6 +104,7 @@ static struct wire wire_of(ProtobufCMessage *m)
 		.traceparent = field_get(m, "traceparent"),
 		.system_mark = field_get(m, "system_mark"),
 		.image = field_find(m, "image"),
+		.key_check = field_find(m, "key_check"),
 	};
 }
 
@@ -162,6 +164,8 @@ void msg_encode(struct arena *a, const struct msg *m, const void **ret_bytes, si
 	*w.system_mark = m->system_mark;
 	if (w.image)
 		*w.image = text_cut(a, m->image, MSG_MAX_IMAGE);
+	if (w.key_check)
+		*w.key_check = m->is_key_check;
 	if (m->type == MSG_RESOURCE_CHANGED)
 		encode_moved(a, &m->moved, (Apim__V1__ResourceChanged *)out);
 	bytes = arena_alloc(a, protobuf_c_message_get_packed_size(out));
@@ -267,6 +271,7 @@ bool msg_decode(struct arena *a, enum msg_type type, const void *bytes, size_t n
 		.traceparent = *w.traceparent,
 		.system_mark = *w.system_mark,
 		.image = w.image ? *w.image : "",
+		.is_key_check = w.key_check && *w.key_check,
 	};
 	if (!decode_ref(*w.object, "object", false, &m.ref, err) || !check_hints(&m, err))
 		return false;

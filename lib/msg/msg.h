@@ -38,6 +38,7 @@ struct msg {
 	uint64_t system_mark;
 	/* ResourceChanged: inputs and children (struct ref *) that differ from the status. */
 	struct vec moved;
+	bool is_key_check; /* ResourceChanged: see key_check in proto/bus.proto */
 	const char *image; /* ImageReady and BuildFailed: for the log */
 };
 

@@ -40,6 +40,7 @@ struct world {
 	int64_t now_s;
 	int64_t published_s;  /* when the message was published; 0: unknown */
 	unsigned int attempt; /* deliveries of this message so far, from 1 */
+	bool is_key_check;    /* the first delivery of a message that asks only for that */
 };
 
 /* All objects of a kind in a namespace (and with a label selector) at one moment. */
@@ -141,6 +142,9 @@ const struct json *status_condition(const struct json *object, const char *type)
 #define STATUS_OBSERVED_LABELS "observedLabels"
 
 const char *labels_version(struct arena *a, const struct json *object);
+
+/* Of an API whose running gateway fetches keys. The watcher groups the checks of keys by it. */
+#define STATUS_ISSUERS_HASH "issuersHash"
 
 /* ---- how a child is judged, by watcher (live) and services (recorded) alike ---- */
 

@@ -140,12 +140,26 @@ static struct outcome not_done(
 	return o;
 }
 
+static void success_log(
+	const struct world *w, const struct msg *msg, int64_t took_us, int64_t requeue_ms)
+{
+	if (w->is_key_check)
+		log_info("issuer keys checked", kv_int("us", took_us),
+			kv_int("again_ms", requeue_ms));
+	else
+		log_info("reconciled", kv_str("cause", msg->cause),
+			kv_int("moved", (int64_t)msg->moved.n), kv_int("us", took_us),
+			kv_int("again_ms", requeue_ms), kv_str("event", msg_type_name(msg->type)),
+			str_empty(msg->image) ? KV_END : kv_str("image", msg->image));
+}
+
 struct outcome runtime_reconcile(
 	struct runtime *rt, struct arena *a, const struct msg *msg, unsigned int attempt)
 {
 	struct world w = { .arena = a,
 		.published_s = rt->in_hand ? rt->in_hand->stored_s : 0,
-		.attempt = attempt };
+		.attempt = attempt,
+		.is_key_check = msg->is_key_check && attempt == 1 };
 	struct err err = { .code = ERR_NONE };
 	int64_t start = rt->clock.monotonic_us(rt->clock.self);
 	struct result result = { 0 };
@@ -157,12 +171,8 @@ struct outcome runtime_reconcile(
 	if (run_steps(rt, &w, msg, &result, &err)) {
 		rt->counts.succeeded++;
 		o = (struct outcome){ result.requeue_ms > 0, result.requeue_ms };
-		log_info("reconciled", kv_str("cause", msg->cause),
-			kv_int("moved", (int64_t)msg->moved.n),
-			kv_int("us", rt->clock.monotonic_us(rt->clock.self) - start),
-			kv_int("again_ms", result.requeue_ms),
-			kv_str("event", msg_type_name(msg->type)),
-			str_empty(msg->image) ? KV_END : kv_str("image", msg->image));
+		success_log(
+			&w, msg, rt->clock.monotonic_us(rt->clock.self) - start, result.requeue_ms);
 	} else {
 		o = not_done(rt, msg, &err, attempt);
 	}
