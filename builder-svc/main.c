@@ -26,7 +26,7 @@ static const struct service builder_svc = {
 	.needs = build_needs,
 	.observe = build_observe,
 	.reconcile = build_reconcile,
-	.is_serial = true, /* each reconcile counts the running Jobs */
+	.serial = SERIAL_IN_CLUSTER, /* each reconcile counts the running Jobs */
 	.show_refusal = build_show_refusal,
 };
 

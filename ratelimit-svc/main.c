@@ -10,7 +10,7 @@ static const struct service ratelimit_svc = {
 	.about = "renders the rate-limit policies of a namespace",
 	.needs = ratelimit_needs,
 	.reconcile = ratelimit_reconcile,
-	.is_serial = true, /* the policies of a namespace share one document */
+	.serial = SERIAL_IN_NAMESPACE, /* the policies of a namespace share one document */
 };
 
 int main(int argc, char **argv)

@@ -303,14 +303,17 @@ bool scheduler_is_idle(const struct scheduler *s)
 }
 
 /* While a backlog advances, further messages are left to other replicas. Behind a lane that is
- * stuck, they may be of other namespaces. */
+ * stuck, they may be of other namespaces. So they may behind a serial namespace, whose messages
+ * would only conflict in another replica. */
 static bool backlog_advances(const struct scheduler *s, int64_t now)
 {
-	for (const struct task *t = s->waiting; t; t = t->next)
-		if (!t->root->is_slow && !t->root->is_running &&
-			now - t->root->tenant->normal.advanced_ms < STUCK_MS)
-			return true;
-	return false;
+	const size_t allowed = s->rt->service->serial == SERIAL_IN_NAMESPACE ? SCHEDULER_FIBERS : 0;
+	size_t n = 0;
+
+	for (const struct task *t = s->waiting; t && n <= allowed; t = t->next)
+		n += !t->root->is_slow && !t->root->is_running &&
+		     now - t->root->tenant->normal.advanced_ms < STUCK_MS;
+	return n > allowed;
 }
 
 bool scheduler_fetch_is_due(const struct scheduler *s)
@@ -342,13 +345,17 @@ bool scheduler_fetch(struct scheduler *s, int timeout_ms, struct err *err)
 
 /* ---- scheduling ---- */
 
-/* A serial service waits for a reconcile unless its lane is known to be slow. */
-static bool serial_must_wait(struct scheduler *s)
+static void lanes_count_overdue(struct scheduler *s)
 {
 	for (const struct task *t = s->running; t; t = t->next)
 		root_lane(t->root)->overdue = 0;
 	for (const struct task *t = s->running; t; t = t->next)
 		root_lane(t->root)->overdue += task_is_slow(s, t);
+}
+
+/* SERIAL_IN_CLUSTER waits for a reconcile unless its lane is known to be slow. */
+static bool cluster_must_wait(const struct scheduler *s)
+{
 	for (const struct task *t = s->running; t; t = t->next)
 		if (!t->root->is_slow && root_lane(t->root)->overdue == 0)
 			return true;
@@ -359,7 +366,7 @@ static bool lane_has_room(const struct service *service, const struct root *x)
 {
 	const struct lane *lane = root_lane(x);
 
-	if (service->is_serial && lane->running > (x->is_slow ? 0 : lane->overdue))
+	if (service->serial != SERIAL_NOWHERE && lane->running > (x->is_slow ? 0 : lane->overdue))
 		return false;
 	return lane->running < (x->is_slow ? SCHEDULER_SLOW_LANE : SCHEDULER_LANE);
 }
@@ -371,7 +378,10 @@ static struct task *waiting_next(struct scheduler *s)
 	struct task *best = NULL;
 	size_t fewest = SIZE_MAX;
 
-	if (s->n_running == SCHEDULER_FIBERS || (service->is_serial && serial_must_wait(s)))
+	if (service->serial != SERIAL_NOWHERE)
+		lanes_count_overdue(s);
+	if (s->n_running == SCHEDULER_FIBERS ||
+		(service->serial == SERIAL_IN_CLUSTER && cluster_must_wait(s)))
 		return NULL;
 	for (struct task *t = s->waiting; t; t = t->next) {
 		const size_t running = root_lane(t->root)->running;

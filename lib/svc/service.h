@@ -22,6 +22,14 @@ struct plan;
 struct runtime;
 struct world;
 
+/* Where reconciles of different objects share state, so that concurrent ones would conflict. There,
+ * one starts only when those that run are slow. */
+enum serial {
+	SERIAL_NOWHERE,
+	SERIAL_IN_NAMESPACE,
+	SERIAL_IN_CLUSTER,
+};
+
 struct service {
 	const char *name;  /* field manager, consumer, NATS user, log field */
 	const char *about; /* one sentence for --help */
@@ -41,9 +49,7 @@ struct service {
 	 * input is a condition, not an error; false is for our own bugs. Pure. */
 	bool (*reconcile)(const struct world *w, struct plan *p, struct err *err) MUST_CHECK;
 
-	/* Reconciles of different objects share state, and concurrent ones would conflict. One
-	 * starts only when those that run are slow. */
-	bool is_serial;
+	enum serial serial;
 
 	/* Optional effect of a service of its own (builder-svc asks the registry): runs between
 	 * needs and reconcile and leaves what it found in w->observed. */

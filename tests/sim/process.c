@@ -308,13 +308,13 @@ static const struct service services[] = {
 		.observe = observe_gateways },
 	[ROLE_BUILDER] = { .needs = build_needs,
 		.reconcile = build_reconcile,
-		.is_serial = true,
+		.serial = SERIAL_IN_CLUSTER,
 		.show_refusal = build_show_refusal,
 		.observe = observe },
 	[ROLE_SECURITY] = { .needs = security_needs, .reconcile = security_reconcile },
 	[ROLE_RATELIMIT] = { .needs = ratelimit_needs,
 		.reconcile = ratelimit_reconcile,
-		.is_serial = true },
+		.serial = SERIAL_IN_NAMESPACE },
 	[ROLE_ENDPOINT] = { .needs = endpoint_needs, .reconcile = endpoint_reconcile },
 };
 

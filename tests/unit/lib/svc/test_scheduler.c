@@ -58,7 +58,7 @@ static const struct service one_by_one = {
 	.needs = no_needs,
 	.observe = wait_a_turn,
 	.reconcile = decide,
-	.is_serial = true,
+	.serial = SERIAL_IN_CLUSTER,
 };
 
 struct fixture {
@@ -199,6 +199,37 @@ static void a_serial_service_reconciles_one_at_a_time(void **state UNUSED)
 	end(&f);
 }
 
+static void namespaces_overlap_if_only_each_is_serial(void **state UNUSED)
+{
+	struct service by_namespace = one_by_one;
+	struct fixture f;
+
+	by_namespace.serial = SERIAL_IN_NAMESPACE;
+	start(&f, &by_namespace);
+	comes(&f, "cr.a", "a");
+	comes(&f, "cr.b", "b");
+	publish(&f, "cr.c", "market", "c");
+	run_all(&f);
+	assert_string_equal(story, "+a +c -a -c +b -b ");
+	end(&f);
+}
+
+static void a_serial_namespace_does_not_hide_the_messages_behind_it(void **state UNUSED)
+{
+	struct service by_namespace = one_by_one;
+	struct fixture f;
+
+	by_namespace.serial = SERIAL_IN_NAMESPACE;
+	start(&f, &by_namespace);
+	for (int i = 0; i < 2 * SCHEDULER_LANE; i++)
+		comes(&f, arena_printf(f.arena, "cr.%d", i), arena_printf(f.arena, "%d", i));
+	publish(&f, "cr.other", "market", "other");
+	while (f.rt.counts.succeeded < SCHEDULER_LANE / 2)
+		step(&f);
+	assert_non_null(strstr(story, "-other"));
+	end(&f);
+}
+
 static void reconciles_of_the_same_object_do_not_overlap(void **state UNUSED)
 {
 	struct fixture f;
@@ -290,7 +321,7 @@ static bool count_healthy(const struct world *w, struct plan *p, struct err *err
 static const struct service hanging = { "hanging", "test", .needs = need_document,
 	.observe = hang_if_slow, .reconcile = count_healthy };
 static const struct service hanging_serial = { "serial", "test", .needs = need_document,
-	.observe = hang_if_slow, .reconcile = count_healthy, .is_serial = true };
+	.observe = hang_if_slow, .reconcile = count_healthy, .serial = SERIAL_IN_CLUSTER };
 
 static void run_for(struct fixture *f, int64_t ms)
 {
@@ -513,6 +544,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reconciles_of_different_objects_overlap),
 		cmocka_unit_test(a_serial_service_reconciles_one_at_a_time),
+		cmocka_unit_test(namespaces_overlap_if_only_each_is_serial),
+		cmocka_unit_test(a_serial_namespace_does_not_hide_the_messages_behind_it),
 		cmocka_unit_test(reconciles_of_the_same_object_do_not_overlap),
 		cmocka_unit_test(of_two_messages_of_a_subject_the_newer_counts),
 		cmocka_unit_test(a_failure_and_nonsense_do_not_stop_the_others),
