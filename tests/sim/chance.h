@@ -7,6 +7,9 @@
 
 struct chance {
 	uint64_t state;
+	/* chance_of returns a third of its range, so no delay depends on another. A build then
+	 * takes 3.5 s, as on the local cluster. */
+	bool is_fixed;
 };
 
 static inline uint64_t chance_next(struct chance *c)
@@ -21,6 +24,8 @@ static inline uint64_t chance_next(struct chance *c)
 /* 0 … n-1 */
 static inline uint64_t chance_of(struct chance *c, uint64_t n)
 {
+	if (c->is_fixed)
+		return n / 3;
 	return n ? chance_next(c) % n : 0;
 }
 

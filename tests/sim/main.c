@@ -54,7 +54,7 @@ static struct trouble trouble_of(uint64_t seed)
 	static const uint32_t often[] = { 0, 0, 200, 2000 };
 	static const int64_t call_ms[] = { 1, 5, 20, 200 };
 	static const int64_t lag_ms[] = { 1, 10, 100, 3000 };
-	struct chance c = { seed * UINT64_C(104729) + 1 };
+	struct chance c = { .state = seed * UINT64_C(104729) + 1 };
 
 #define PICK(list) list[chance_of(&c, ARRAY_LEN(list))]
 	return (struct trouble){

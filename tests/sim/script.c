@@ -434,7 +434,7 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 {
 	struct user u = { .sim = s,
 		.arena = s->arena,
-		.chance = { s->script * UINT64_C(7919) },
+		.chance = { .state = s->script * UINT64_C(7919) },
 		.now_us = s->now_us + US_PER_S };
 
 	begin(&u, size);
