@@ -282,7 +282,7 @@ static bool security_needs_discovery(const struct toolkit_security *s)
 	return false;
 }
 
-const char *stage_new_setting(
+static const char *setting_of_version_2(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
 	if (json_first(in->fields) && !str_eq(json_key(json_first(in->fields)), FIELD_DESCRIPTIONS))
@@ -296,6 +296,28 @@ const char *stage_new_setting(
 			if (p->per != POLICY_PER_NOTHING)
 				return arena_printf(a, "spec.per of RateLimiting \"%s\"", p->name);
 	return scan->new_extension;
+}
+
+static const char *setting_of_version_3(
+	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
+{
+	for (size_t list = 0; in->policies && list < POLICY_LISTS; list++)
+		vec_foreach (const struct policy *, p, &in->policies->lists[list])
+			if (policy_unit_s(p) == 1)
+				return arena_printf(
+					a, "timeUnit sec of RateLimiting \"%s\"", p->name);
+	return scan->setting_of_version_3;
+}
+
+struct stage_need stage_need_of(
+	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
+{
+	const char *setting = setting_of_version_3(a, in, scan);
+
+	if (setting)
+		return (struct stage_need){ 3, setting };
+	setting = setting_of_version_2(a, in, scan);
+	return (struct stage_need){ setting ? 2 : 1, setting };
 }
 
 bool stage_read(

@@ -44,9 +44,12 @@ const char *stage_text(struct arena *a, const struct toolkit_inputs *in);
 /* What takes most of the stage when it is packed, and how to make that smaller. */
 const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in);
 
-/* The name of a setting of these inputs that needs a stage of STAGE_VERSION, for messages. NULL:
- * version 1 has all of them. */
-const char *stage_new_setting(
+struct stage_need {
+	int version;	     /* the lowest that has all settings */
+	const char *setting; /* one that needs it, for messages; NULL with version 1 */
+};
+
+struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan);
 
 /* Reads the text of stage_text, or any other file of toolkit/conf.h. */

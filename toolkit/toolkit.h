@@ -225,7 +225,8 @@ struct toolkit_scan {
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */
-	const char *new_extension; /* one in use that needs STAGE_VERSION; NULL: none */
+	const char *new_extension; /* one in use that needs a stage of version 2; NULL: none */
+	const char *setting_of_version_3; /* the same */
 	struct toolkit_diagnostics diagnostics;
 };
 

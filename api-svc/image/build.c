@@ -108,8 +108,7 @@ static struct toolkit_inputs compile_inputs(const struct inputs *in)
 		in->n_securities, in->endpoints, in->n_endpoints, in->policies, s, in->certificates,
 		in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in),
 		.fields = in->scan.fields };
-	ret.stage_version =
-		stage_new_setting(in->arena, &ret, &in->scan) ? STAGE_VERSION_SETTINGS : 1;
+	ret.stage_version = stage_need_of(in->arena, &ret, &in->scan).version;
 	return ret;
 }
 
@@ -171,7 +170,7 @@ void build_compile(struct inputs *in, struct build *ret)
 	is_own_build = in->api.image && image_has_these_documents(in, ret);
 	in->image_stage_version = stage_version_of_image(in, is_own_build);
 	if (in->image_stage_version < inputs.stage_version) {
-		stage_version_refuse(in, stage_new_setting(in->arena, &inputs, &in->scan));
+		stage_version_refuse(in, stage_need_of(in->arena, &inputs, &in->scan));
 		return;
 	}
 	if (in->api.image && !is_own_build && in->image_stage_version == 1)

@@ -5,6 +5,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "toolkit/bundle.h"
 #include "toolkit/conf.h"
 
 int stage_version_of_image(const struct inputs *in, bool is_own_build)
@@ -23,16 +24,21 @@ int stage_version_of_image(const struct inputs *in, bool is_own_build)
 	return 1;
 }
 
-void stage_version_refuse(struct inputs *in, const char *setting)
+void stage_version_refuse(struct inputs *in, struct stage_need need)
 {
 	if (in->rollback)
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_TOO_OLD,
 			"%s is not supported by the image of %s, to which the API is rolled back; "
 			"choose a newer image of status.history, or restore its documents and end the rollback",
-			setting, json_get_str(in->rollback, "time"));
+			need.setting, json_get_str(in->rollback, "time"));
+	else if (in->api.image_stage_version > 0)
+		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_TOO_OLD,
+			"%s needs an image with stageVersion %d, and spec.imageStageVersion is %d; "
+			"build the image again with this operator, and copy its status.image.stageVersion",
+			need.setting, need.version, in->image_stage_version);
 	else
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_TOO_OLD,
 			"%s needs an image with stageVersion %d, which spec.image %s is not known to have; "
 			"copy status.image.stageVersion of the API that built it to spec.imageStageVersion, or build the image again",
-			setting, STAGE_VERSION_SETTINGS, in->api.image);
+			need.setting, need.version, in->api.image);
 }

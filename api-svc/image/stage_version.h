@@ -5,10 +5,10 @@
 #include <stdbool.h>
 
 struct inputs;
+struct stage_need;
 
 /* The first version of an image that has each ability. */
 enum {
-	STAGE_VERSION_SETTINGS = 2, /* those that stage_new_setting names */
 	STAGE_VERSION_IN_PLACE = 3,
 };
 
@@ -17,6 +17,6 @@ enum {
 int stage_version_of_image(const struct inputs *in, bool is_own_build);
 
 /* Adds the problem that the image cannot have the setting. */
-void stage_version_refuse(struct inputs *in, const char *setting);
+void stage_version_refuse(struct inputs *in, struct stage_need need);
 
 #endif

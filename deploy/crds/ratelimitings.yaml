@@ -57,8 +57,8 @@ spec:
                     matter.
                 timeUnit:
                   type: string
-                  pattern: (?i)^(min|hour|day|week|month|year)$
-                  description: min, hour, day, week, month or year.
+                  pattern: (?i)^(sec|min|hour|day|week|month|year)$
+                  description: sec, min, hour, day, week, month or year.
                 unitTime:
                   type: integer
                   format: int64

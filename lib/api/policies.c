@@ -43,6 +43,7 @@ static const struct unit {
 	const char *name;
 	int64_t seconds;
 } units[] = {
+	{ "sec", 1 },
 	{ "min", 60 },
 	{ "hour", 3600 },
 	{ "day", 86400 },
@@ -235,7 +236,8 @@ static void read_policy(struct arena *a, const struct json *item, const char *pa
 	unit = policy_time_unit(w.time_unit);
 	if (w.time_unit && !unit)
 		finding_add(f, FINDING_INVALID_FIELD, field_path(f, path, "timeUnit"),
-			"is \"%.16s\", expected min, hour, day, week, month or year", w.time_unit);
+			"is \"%.16s\", expected sec, min, hour, day, week, month or year",
+			w.time_unit);
 	p = (struct policy){ .name = arena_dup(a, json_key(only)),
 		.count = w.count,
 		.unit_time = w.unit_time,

@@ -29,7 +29,7 @@ struct policy {
 	const char *name;
 	int64_t count;	       /* requests … */
 	int64_t unit_time;     /* … in so many … */
-	const char *time_unit; /* … of "min", "hour", "day", "week", "month", "year" */
+	const char *time_unit; /* … of "sec", "min", "hour", "day", "week", "month", "year" */
 	bool over_quota;       /* counted, but not refused when the limit is reached */
 
 	/* lib/api/conditions.h */

@@ -104,7 +104,8 @@ void rate_limiting_decode(
 	ret->policy.over_quota = !w.stop;
 	if (w.time_unit && !ret->policy.time_unit)
 		finding_add(f, FINDING_INVALID_FIELD, "spec.timeUnit",
-			"is \"%.32s\", expected min, hour, day, week, month or year", w.time_unit);
+			"is \"%.32s\", expected sec, min, hour, day, week, month or year",
+			w.time_unit);
 	conditions_read(f, "spec", spec, &ret->policy);
 	per_read(f, "spec", spec, ret->list, &ret->policy);
 }

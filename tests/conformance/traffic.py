@@ -15,8 +15,8 @@ from endpoints import GrpcBackend
 from endpoints import call as grpc_call
 from limits import passed, stay_in_window
 from openapi import OPEN, bearer, call
-from replicas import Replicas, assert_limit, saturated
-from world import PATIENCE, basic, key_manager, running, users
+from replicas import Clients, Replicas, alone, assert_limit, saturated
+from world import PATIENCE, basic, key_manager, running, users, wait
 
 STORIES = []
 ANY = "paths: {/**: {get: {}, post: {}}}\n"
@@ -318,6 +318,19 @@ def a_limit_for_each_user_is_exact_over_replicas(world, _):
     r = Replicas(world, 2, contract(world, text.replace(SECURED, "security: [staff: []]\n"), policies=policies))
     for sub, count in [("bob", 5), ("carol", 5), ("customer-42", 60)]:
         assert_limit(r, saturated(r.all, path="/a/user", refusals=30, **bearer(world, "staff", sub=sub)), count)
+    return r.end()
+
+
+@story
+def replicas_share_a_limit_per_second(world, _):
+    text, policies = limited(burst={"count": 5, "unitTime": 1, "timeUnit": "sec"})
+    r = Replicas(world, 2, contract(world, text.replace(SECURED, ""), policies=policies))
+    started = time.time()
+    clients = Clients(r.all, path="/a/burst", refusals=10 ** 9)
+    wait("calls to pass in a third second", lambda: clients.passed > 10)
+    clients.stopping = True
+    n, seconds = clients.join(), int(time.time()) - int(started) + 1
+    assert n <= 5 * seconds + sum(alone(g) for g in r.all) and not clients.failures, (n, seconds, clients.failures)
     return r.end()
 
 

@@ -63,7 +63,7 @@ void net_list(void)
 		if (net.at[i].is_up || net.at[i].is_cached)
 			memcpy(addresses[n++], net.at[i].address, ADDRESS_BYTES);
 	for (size_t i = 0; i < net.n; i++) {
-		net.at[i].share.now_ms = net.now_ms;
+		net.at[i].share.now_ms = net.now_ms + net.at[i].ahead_ms;
 		if (net.at[i].is_up)
 			assert_true(share_list(&net.at[i].share,
 				(const unsigned char(*)[ADDRESS_BYTES])addresses, n));
@@ -108,7 +108,7 @@ static void arrive(const struct flying *f)
 
 	if (!to->is_up || to->is_cut || net.at[f->from].is_cut)
 		return;
-	to->share.now_ms = net.now_ms;
+	to->share.now_ms = net.now_ms + to->ahead_ms;
 	from = share_hear(&to->share, net.at[f->from].address, share_id(&net.at[f->from].share),
 		share_is_guest(&net.at[f->from].share));
 	if (from != SHARE_NOBODY)
@@ -146,7 +146,7 @@ void net_pass_time(int64_t ms)
 	for (int64_t end = net.now_ms + ms; net.now_ms < end;) {
 		net.now_ms += end - net.now_ms < 100 ? end - net.now_ms : 100;
 		for (size_t i = 0; i < net.n; i++) {
-			net.at[i].share.now_ms = net.now_ms;
+			net.at[i].share.now_ms = net.now_ms + net.at[i].ahead_ms;
 			if (net.at[i].is_up && !net.at[i].is_frozen)
 				share_tick(&net.at[i].share);
 		}
@@ -164,7 +164,7 @@ void net_leave(size_t i, int64_t ms)
 {
 	net.at[i].share.is_leaving = true;
 	net_pass_time(ms);
-	net.at[i].share.now_ms = net.now_ms;
+	net.at[i].share.now_ms = net.now_ms + net.at[i].ahead_ms;
 	while (!share_hand_over(&net.at[i].share))
 		net_pass_time(10);
 	net_deliver();
@@ -204,9 +204,9 @@ static enum tried try_once(size_t i, const struct limit *l, uint64_t key, bool m
 	struct share *s = &net.at[i].share;
 	struct window_use u = { .key = { key, key * 31 }, .limit = l };
 
-	s->now_ms = net.now_ms;
+	s->now_ms = net.now_ms + net.at[i].ahead_ms;
 	s->may_wait = may_wait;
-	if (window_take(s->table, s, &u, 1, net.now_ms / 1000) == 1)
+	if (window_take(s->table, s, &u, 1, s->now_ms / 1000) == 1)
 		return PASSED;
 	if (u.is_lacking)
 		return LACKING;

@@ -19,9 +19,10 @@ struct replica {
 	struct share share;
 	unsigned char address[ADDRESS_BYTES];
 	bool is_up;
-	bool is_cut;	/* from all others */
-	bool is_frozen; /* does nothing; what comes waits */
-	bool is_cached; /* the name has it though it is not up */
+	bool is_cut;	  /* from all others */
+	bool is_frozen;	  /* does nothing; what comes waits */
+	bool is_cached;	  /* the name has it though it is not up */
+	int64_t ahead_ms; /* of its clock */
 };
 
 struct flying {

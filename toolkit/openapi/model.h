@@ -154,7 +154,8 @@ struct model {
 	size_t n_settings;
 	struct place fields;	   /* of the API */
 	struct vec rules;	   /* struct model_rule * */
-	const char *new_extension; /* one in use that needs STAGE_VERSION; NULL: none */
+	const char *new_extension; /* one in use that needs a stage of version 2; NULL: none */
+	const char *setting_of_version_3; /* the same */
 	const struct model_security *securities; /* x-apim-security; NULL: none */
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
 	struct model_mcp *mcp;			 /* NULL: the API has no tools */

@@ -186,6 +186,23 @@ static void an_unknown_image_gets_no_limit_for_each_user(void **state UNUSED)
 	served_says(s, "Accepted", "False ImageTooOld: spec.per of RateLimiting \"gold\" needs");
 }
 
+static void a_released_image_gets_no_limit_in_seconds(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_put(s, "RateLimiting", "burst",
+		"'spec':{'type':'advance','timeUnit':'sec','unitTime':1,'requestCount':{'limit':5}}");
+	served_spec(s, "{'image':'other:1','imageStageVersion':2,'rateLimits':['burst']}");
+	served_settle(s);
+	served_says(s, "Accepted",
+		"False ImageTooOld: timeUnit sec of RateLimiting \"burst\" needs an image with stageVersion 3, "
+		"and spec.imageStageVersion is 2");
+	served_spec(s, "{'imageStageVersion':3}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+}
+
 static void a_backend_of_another_namespace_needs_its_permission(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -279,6 +296,7 @@ int main(void)
 		cmocka_unit_test(an_unknown_image_gets_no_setting),
 		cmocka_unit_test(an_unknown_image_gets_no_new_extension),
 		cmocka_unit_test(an_unknown_image_gets_no_limit_for_each_user),
+		cmocka_unit_test(a_released_image_gets_no_limit_in_seconds),
 		cmocka_unit_test(a_backend_of_another_namespace_needs_its_permission),
 		cmocka_unit_test(a_promoted_image_keeps_its_settings_through_an_upgrade),
 		cmocka_unit_test(a_rollback_needs_an_image_with_settings),

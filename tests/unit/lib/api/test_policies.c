@@ -72,10 +72,9 @@ static void a_damaged_document_is_refused_with_the_path(void **state UNUSED)
 	assert_string_equal(refusal(a, "{'resourcePolicies':[{'a':{},'b':{}}]}"),
 		"resourcePolicies[0]: expected a map of one policy");
 	assert_string_equal(
-		refusal(a,
-			"{'resourcePolicies':[{'a':{'count':0,'unitTime':1,'timeUnit':'sec'}}]}"),
+		refusal(a, "{'resourcePolicies':[{'a':{'count':0,'unitTime':1,'timeUnit':'ms'}}]}"),
 		"resourcePolicies[0].a.count: is 0, expected 1 to 9223372036854775807; "
-		"resourcePolicies[0].a.timeUnit: is \"sec\", expected min, hour, day, week, month or year");
+		"resourcePolicies[0].a.timeUnit: is \"ms\", expected sec, min, hour, day, week, month or year");
 	assert_string_equal(refusal(a, "{'applicationPolicies':null}"), "");
 }
 

@@ -89,6 +89,40 @@ static void windows_of_several_units_are_the_same_for_all(void **state)
 	assert_int_equal(net_passing(0, 3, &l, 7, 200), 100);
 }
 
+/* Calls come to three replicas in turn, for 20 seconds. */
+static int64_t passing_in_seconds(const struct limit *l, uint64_t key, int64_t every_ms)
+{
+	int64_t passed = 0;
+
+	net_pass_time(2500 - net.now_ms % 1000);
+	for (int64_t i = 0, end_ms = net.now_ms + 19400; net.now_ms < end_ms; i++) {
+		passed += net_passes((size_t)i % 3, l, key);
+		net_pass_time(every_ms);
+	}
+	return passed;
+}
+
+static void a_limit_per_second_is_exact_although_clocks_differ(void **state)
+{
+	static const int64_t skews_ms[] = { 0, 3, 60 };
+	const struct limit five = { .name = "l", .count = 5, .unit_s = 1, .units = 1 };
+	const struct limit many = { .name = "l", .count = 100, .unit_s = 1, .units = 1 };
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(skews_ms); i++) {
+		net_begin_again();
+		net.at[0].ahead_ms = -skews_ms[i];
+		net.at[2].ahead_ms = skews_ms[i];
+		net_meet(3);
+		for (size_t owner = 0; owner < 3; owner++) {
+			const uint64_t key = net_key_of(owner);
+
+			assert_int_equal(passing_in_seconds(&five, key, 17), 20 * 5);
+			assert_int_equal(passing_in_seconds(&many, key, 1), 20 * 100);
+		}
+	}
+}
+
 static void bytes_count_wherever_they_moved(void **state)
 {
 	struct limit l = {
@@ -166,6 +200,7 @@ int main(void)
 		ON_A_NETWORK(far_below_a_limit_nothing_is_said),
 		ON_A_NETWORK(few_words_are_enough_for_many_requests),
 		ON_A_NETWORK(windows_of_several_units_are_the_same_for_all),
+		ON_A_NETWORK(a_limit_per_second_is_exact_although_clocks_differ),
 		ON_A_NETWORK(bytes_count_wherever_they_moved),
 		ON_A_NETWORK(limits_that_refuse_nobody_are_not_talked_about),
 		ON_A_NETWORK(counters_of_one_request_do_not_evict_each_other),
