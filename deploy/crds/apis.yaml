@@ -171,7 +171,7 @@ spec:
                   description: The web pages that may call the API. Replaces x-wso2-cors.
                   required: [allowOrigins]
                   properties:
-                    allowOrigins: {type: array, items: {type: string}, description: "Such as https://shop.example, or * for all."}
+                    allowOrigins: {type: array, items: {type: string}, description: "Such as https://shop.example, https://*.shop.example for its subdomains, or * for all."}
                     allowMethods: {type: array, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
                     allowHeaders: {type: array, items: {type: string}, description: "Request headers. The default has Authorization and Content-Type."}
                     allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}

@@ -23,11 +23,58 @@ bool cors_finish(struct loader *l, void *object)
 	return true;
 }
 
+bool cors_origin_is_wildcard(const char *origin)
+{
+	const char *host = strstr(origin, "://");
+
+	return host && host > origin && strchr(origin, '*') == host + 3 && host[4] == '.' &&
+	       host[5] && !strchr(".:", host[5]) && !strchr(host + 4, '*');
+}
+
+/* One or more labels of a host name, as browsers send them. */
+static bool labels_are_valid(struct span s)
+{
+	char before = '.';
+
+	for (size_t i = 0; i < s.n; before = s.at[i++]) {
+		const char c = s.at[i];
+		const bool is_plain =
+			(c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
+
+		if (!is_plain && (c != '.' || before == '.'))
+			return false;
+	}
+	return before != '.';
+}
+
+bool cors_wildcard_matches(const char *wildcard, struct span origin)
+{
+	const size_t head = strcspn(wildcard, "*");
+	size_t tail;
+
+	if (!wildcard[head] || !cors_origin_is_wildcard(wildcard))
+		return false;
+	tail = strlen(wildcard + head + 1);
+	return origin.n > head + tail && memcmp(origin.at, wildcard, head) == 0 &&
+	       span_is(span_from(origin, origin.n - tail), wildcard + head + 1) &&
+	       labels_are_valid((struct span){ origin.at + head, origin.n - head - tail });
+}
+
 static bool has(const struct contract_words *list, struct span s, bool ignore_case)
 {
 	for (size_t i = 0; i < list->n; i++)
 		if (str_eq(list->at[i], "*") ||
 			(ignore_case ? span_is_nocase : span_is)(s, list->at[i]))
+			return true;
+	return false;
+}
+
+static bool origin_is_allowed(const struct contract_cors *c, struct span origin)
+{
+	if (has(&c->origins, origin, false))
+		return true;
+	for (size_t i = 0; i < c->origins.n; i++)
+		if (cors_wildcard_matches(c->origins.at[i], origin))
 			return true;
 	return false;
 }
@@ -49,7 +96,7 @@ void cors_simple(const struct contract_cors *c, const struct core_request *r, st
 
 	*ret = (struct cors){ .is_on = true };
 	if (origin.n == 0 || origin.n > MAX_ORIGIN || !span_is_printable(origin) ||
-		!has(&c->origins, origin, false))
+		!origin_is_allowed(c, origin))
 		return;
 	ret->origin = origin;
 	ret->credentials = c->credentials;

@@ -15,6 +15,11 @@
 
 struct arena;
 
+/* A wildcard has "*." at the start of its host. That stands for one or more labels; scheme and port
+ * must be equal. Any other text matches nothing here. */
+bool cors_origin_is_wildcard(const char *origin);
+bool cors_wildcard_matches(const char *wildcard, struct span origin);
+
 /* Any answer to that request. */
 void cors_simple(const struct contract_cors *c, const struct core_request *r, struct cors *ret);
 

@@ -189,6 +189,21 @@ def a_grpc_call_is_not_compressed_whatever_type_its_response_has(world, _):
     return gateway
 
 
+@story
+def a_wildcard_origin_allows_subdomains_and_nothing_that_looks_like_them(world, _):
+    gateway = serve(world, OPEN + ANY, api={"cors": {"allowOrigins": ["https://*.shop.example", "http://*.localhost:3000"], "allowCredentials": True}})
+    allowed = ["https://a.shop.example", "https://pr-7.preview.shop.example", "http://app.localhost:3000"]
+    others = ["https://shop.example", "https://.shop.example", "https://a..shop.example", "https://othershop.example", "http://a.shop.example",
+              "https://a.shop.example:8443", "https://a.shop.example.other.example", "https://other.example/.shop.example",
+              "https://other.example#.shop.example", "https://user@a.shop.example", "http://app.localhost", "null"]
+    for origin in allowed + others:
+        for method, more in [("GET", {}), ("OPTIONS", {"Access-Control-Request-Method": "POST"})]:
+            response = call(gateway, "/a/x", {"Origin": origin} | more, method)
+            found = response.getheader("Access-Control-Allow-Origin"), response.getheader("Access-Control-Allow-Credentials")
+            assert found == ((origin, "true") if origin in allowed else (None, None)), (origin, method, found)
+    return gateway
+
+
 def problem(response):
     assert response.getheader("Content-Type") == "application/problem+json", (response.status, response.body)
     body = json.loads(response.body)

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "gateway/core/cors.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -185,10 +186,26 @@ static bool words_are_kept(const struct contract_words *old, const struct contra
 	return true;
 }
 
-static bool cors_is_kept(const struct contract_cors *old, const struct contract_cors *fresh)
+/* A wildcard that matches one origin of another wildcard matches all of them. */
+static bool origin_is_kept(struct arena *a, const char *old, const struct contract_words *fresh)
 {
-	return !old || (fresh && words_are_kept(&old->origins, &fresh->origins) &&
-			       words_are_kept(&old->methods, &fresh->methods) &&
+	char *example = arena_dup(a, old);
+
+	if (cors_origin_is_wildcard(old))
+		*strchr(example, '*') = '_';
+	for (size_t i = 0; i < fresh->n; i++)
+		if (cors_wildcard_matches(fresh->at[i], span_of(example)))
+			return true;
+	return words_contain(fresh, old);
+}
+
+static bool cors_is_kept(
+	struct arena *a, const struct contract_cors *old, const struct contract_cors *fresh)
+{
+	for (size_t i = 0; old && fresh && i < old->origins.n; i++)
+		if (!origin_is_kept(a, old->origins.at[i], &fresh->origins))
+			return false;
+	return !old || (fresh && words_are_kept(&old->methods, &fresh->methods) &&
 			       words_are_kept(&old->headers, &fresh->headers) &&
 			       (fresh->credentials || !old->credentials));
 }
@@ -210,7 +227,7 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 	if (!str_eq(old->title, fresh->title) || !str_eq(old->version, fresh->version))
 		reader_warn(d->fresh, "IdentityChanged", place_get(d->fresh, root, "info"),
 			"title or version changed; subscriptions and endpoint variables that name the former ones no longer match");
-	if (!cors_is_kept(x->cors, y->cors))
+	if (!cors_is_kept(d->fresh->a, x->cors, y->cors))
 		reader_refuse(d->fresh, "CorsNarrowed", cors,
 			"browsers lose an origin, a method, a header or their credentials");
 	if (y->cors && !x->cors)

@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "gateway/core/cors.h"
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -31,9 +32,9 @@ static bool is_origin(struct reader *r, struct place p, const char *word)
 		reader_warn(r, "InvalidCors", p,
 			"\"%.100s\" matches no browser's Origin header: write scheme://host[:port], as in \"https://shop.example\"",
 			word);
-	else if (host && strchr(host, '*'))
+	else if (host && strchr(word, '*') && !cors_origin_is_wildcard(word))
 		reader_warn(r, "InvalidCors", p,
-			"\"%.100s\" is compared literally and matches no browser's Origin header: list each origin",
+			"\"%.100s\" is compared literally and matches no browser's Origin header: write * only as the first label, as in \"https://*.shop.example\"",
 			word);
 	else if (strpbrk(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") ||
 		 (str_starts(word, "https:") && str_ends(word, ":443")) ||

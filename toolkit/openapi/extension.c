@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "gateway/core/cors.h"
 #include "gateway/core/http/header.h"
 #include "lib/api/mode.h"
 #include "lib/base/arena.h"
@@ -83,7 +84,13 @@ static void cache_read(const struct setting *f)
 
 static void cors_read(const struct setting *f)
 {
-	f->m->contract.cors = cors_of(f->r, f->p);
+	struct contract_cors *cors = cors_of(f->r, f->p);
+
+	f->m->contract.cors = cors;
+	for (size_t i = 0; cors && i < cors->origins.n; i++)
+		if (cors_origin_is_wildcard(cors->origins.at[i]))
+			f->m->setting_of_version_3 =
+				arena_printf(f->r->a, "the CORS origin \"%.100s\"", cors->origins.at[i]);
 }
 
 static void auth_header_read(const struct setting *f)

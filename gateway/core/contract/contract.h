@@ -266,7 +266,7 @@ struct contract_path {
 
 /* Which web pages may read an API's answers. "*" in a list is everything. */
 struct contract_cors {
-	struct contract_words origins; /* "https://shop.example", compared byte by byte */
+	struct contract_words origins; /* "https://shop.example", or a wildcard of cors.h */
 	struct contract_words methods;
 	struct contract_words headers; /* of requests; compared without regard to case */
 	bool credentials;	       /* never together with the origin "*" */

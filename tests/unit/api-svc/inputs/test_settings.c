@@ -203,6 +203,30 @@ static void a_released_image_gets_no_limit_in_seconds(void **state UNUSED)
 	served_says(s, "Ready", "True");
 }
 
+static void a_released_image_gets_no_setting_that_it_would_ignore(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "{'cors':{'allowOrigins':['https://*.shop.example']}}",
+			"the CORS origin \"https://*.shop.example\"" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+
+		served_spec(s,
+			"{'image':'other:1','imageStageVersion':2,'backends':[{'url':'http://a'}],"
+			"'cors':{'allowOrigins':['*']}}");
+		served_settle(s);
+		served_says(s, "Ready", "True");
+		served_spec(s, cases[i][0]);
+		served_settle(s);
+		served_says(s, "Accepted",
+			arena_printf(a, "False ImageTooOld: %s needs an image with stageVersion 3",
+				cases[i][1]));
+	}
+}
+
 static void a_backend_of_another_namespace_needs_its_permission(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -297,6 +321,7 @@ int main(void)
 		cmocka_unit_test(an_unknown_image_gets_no_new_extension),
 		cmocka_unit_test(an_unknown_image_gets_no_limit_for_each_user),
 		cmocka_unit_test(a_released_image_gets_no_limit_in_seconds),
+		cmocka_unit_test(a_released_image_gets_no_setting_that_it_would_ignore),
 		cmocka_unit_test(a_backend_of_another_namespace_needs_its_permission),
 		cmocka_unit_test(a_promoted_image_keeps_its_settings_through_an_upgrade),
 		cmocka_unit_test(a_rollback_needs_an_image_with_settings),
