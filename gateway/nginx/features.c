@@ -15,8 +15,8 @@
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
+#include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
-#include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/telemetry/log.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/series.h"
@@ -83,7 +83,7 @@ static const struct {
 	[FEATURE_JWKS] = { jwks_load, jwks_replace },
 	[FEATURE_AUTHORIZATION] = { .load = authorization_load },
 	[FEATURE_HOOKS] = { .load = hook_load },
-	[FEATURE_UPSTREAM] = { upstream_load, upstream_replace },
+	[FEATURE_UPSTREAM] = { backends_load, backends_replace },
 };
 
 bool features_configure(ngx_conf_t *cf, struct apim *m)

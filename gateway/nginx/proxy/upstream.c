@@ -1,58 +1,19 @@
 #include "gateway/nginx/proxy/upstream.h"
 
 #include "gateway/core/contract/endpoint.h"
-#include "gateway/core/upstream/balance.h"
-#include "gateway/core/upstream/breaker.h"
 #include "gateway/nginx/compat.h"
-#include "gateway/nginx/fetch/idle.h"
 #include "gateway/nginx/fetch/trust.h"
+#include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/trace.h"
-#include "lib/base/hash.h"
-#include "lib/base/map.h"
 #include "lib/base/str.h"
 
 enum {
-	MAX_ADDRESSES = 16,
-	LOOKUP_TIMEOUT_MS = 3000,
-	LOOKUP_RETRY_MS = 1000,
-	MAX_TTL_S = 300,
-	IDLE_MS = 4000, /* below the idle time-out of common servers (5 s and up) */
 	MIN_TRIES = 2,	/* of a single target: its addresses */
 	MAX_TRIES = 3,
 	CONNECT_MS = 5000,
-};
-
-/* The client chooses it, and the backend may not speak it. */
-enum protocol {
-	PROTOCOL_HTTP,
-	PROTOCOL_WEBSOCKET,
-	PROTOCOL_GRPC,
-	PROTOCOLS,
-};
-
-/* What is known of an endpoint's failures in one protocol. */
-struct health {
-	struct balance balance;
-	struct breaker *breaker; /* optional */
-};
-
-struct endpoint {
-	struct health health[PROTOCOLS];
-	struct span login;
-};
-
-struct backend {
-	struct lookup lookup;
-	struct address addresses[MAX_ADDRESSES];
-	size_t n_addresses;
-	size_t turn;
-	ngx_msec_t lookup_at; /* the next one is due */
-	bool has_failed;      /* the last one */
-	ngx_queue_t waiting;  /* requests that need the first addresses */
-	struct idle_pool idle, idle_grpc;
 };
 
 struct peer {
@@ -73,177 +34,9 @@ struct peer {
 	ngx_str_t name;
 };
 
-struct upstreams {
-	struct endpoint *endpoints; /* parallel to contract.endpoints */
-	struct backend *backends;   /* parallel to contract.targets */
-};
-
-static struct upstreams *upstreams_of(const struct apim *m)
-{
-	return m->features[FEATURE_UPSTREAM];
-}
-
 static struct peer *peer_of(const struct ctx *ctx)
 {
 	return ctx->features[FEATURE_UPSTREAM];
-}
-
-/* ---- backends ---- */
-
-/* Closes idle connections to addresses that the backend no longer has. */
-static void backend_prune(struct backend *b)
-{
-	idle_prune(&b->idle, b->addresses, b->n_addresses);
-	idle_prune(&b->idle_grpc, b->addresses, b->n_addresses);
-}
-
-static void backend_on_lookup(void *arg, const struct lookup_result *found)
-{
-	struct backend *b = arg;
-
-	b->has_failed = found->n == 0;
-	if (b->has_failed) {
-		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-			"DNS lookup for backend \"%s\" failed: %s", b->lookup.host,
-			ngx_resolver_strerror(found->state));
-	} else {
-		b->n_addresses = ngx_min(found->n, MAX_ADDRESSES);
-		ngx_memcpy(b->addresses, found->addresses, b->n_addresses * sizeof(*b->addresses));
-		backend_prune(b);
-	}
-	b->lookup_at =
-		ngx_current_msec +
-		(ngx_msec_t)ngx_max(ngx_min(found->ttl_s, MAX_TTL_S) * 1000, LOOKUP_RETRY_MS);
-	request_resume_all(&b->waiting);
-}
-
-/* Starts the lookups that are due. Returns a backend to wait for: one whose first lookup is under
- * way, or one that failed before if no other has an address. */
-static struct backend *backends_refresh(struct apim *m, const struct contract_endpoint *e)
-{
-	struct backend *first = NULL, *failed = NULL;
-	bool is_any_known = false;
-
-	for (size_t i = 0; i < e->n_urls; i++) {
-		struct backend *b = &upstreams_of(m)->backends[e->targets[i]];
-
-		if (e->n_weights > 0 && e->weights[i] == 0)
-			continue; /* drained: its name may be gone */
-		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
-			lookup_start(&b->lookup);
-		is_any_known |= b->n_addresses > 0;
-		if (b->n_addresses == 0 && b->lookup.running)
-			*(b->has_failed ? &failed : &first) = b;
-	}
-	return first || is_any_known ? first : failed;
-}
-
-static void endpoint_start(struct arena *a, struct endpoint *e, const struct contract_endpoint *c)
-{
-	for (struct health *h = e->health; h < e->health + PROTOCOLS; h++) {
-		balance_init(&h->balance, c);
-		if (c->breaker) {
-			h->breaker = arena_alloc(a, sizeof(*h->breaker));
-			breaker_init(h->breaker, c->breaker);
-		}
-	}
-	if (c->username) {
-		const char *pair = arena_printf(a, "%s:%s", c->username, span_of(c->password).at);
-
-		e->login =
-			span_of(arena_printf(a, "Basic %s", base64_encode(a, pair, strlen(pair))));
-	}
-}
-
-static void backend_unload(void *backend)
-{
-	struct backend *b = backend;
-
-	lookup_cancel(&b->lookup);
-	b->n_addresses = 0;
-	backend_prune(b);
-}
-
-bool upstream_load(struct apim *m, struct err *err UNUSED)
-{
-	const struct contract *c = m->contract;
-
-	m->features[FEATURE_UPSTREAM] = arena_alloc(m->arena, sizeof(struct upstreams));
-	upstreams_of(m)->endpoints =
-		arena_alloc(m->arena, (c->n_endpoints + 1) * sizeof(*upstreams_of(m)->endpoints));
-	upstreams_of(m)->backends =
-		arena_alloc(m->arena, (c->n_targets + 1) * sizeof(*upstreams_of(m)->backends));
-	for (size_t i = 0; i < c->n_endpoints; i++)
-		endpoint_start(m->arena, &upstreams_of(m)->endpoints[i], &c->endpoints[i]);
-	for (size_t i = 0; i < c->n_targets; i++) {
-		struct backend *b = &upstreams_of(m)->backends[i];
-
-		b->lookup = (struct lookup){ .done = backend_on_lookup,
-			.arg = b,
-			.timeout_ms = LOOKUP_TIMEOUT_MS,
-			.port = c->targets[i].port };
-		lookup_init(&b->lookup, m->arena, m, c->targets[i].host);
-		b->lookup_at = ngx_current_msec;
-		ngx_queue_init(&b->waiting);
-		idle_init(&b->idle, IDLE_MS);
-		idle_init(&b->idle_grpc, IDLE_MS);
-		arena_defer(m->arena, backend_unload, b);
-	}
-	return true;
-}
-
-static struct span endpoint_key(struct arena *a, const struct contract_endpoint *e)
-{
-	const char *key = span_of(e->name).at;
-
-	for (size_t i = 0; i < e->n_urls; i++)
-		key = arena_printf(a, "%s\n%s", key, e->urls[i]);
-	return span_of(key);
-}
-
-static void endpoints_inherit(const struct apim *m, const struct apim *old)
-{
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	struct map known = { 0 };
-
-	for (size_t i = 0; i < old->contract->n_endpoints; i++)
-		map_set(tmp, &known, endpoint_key(tmp, &old->contract->endpoints[i]),
-			&upstreams_of(old)->endpoints[i]);
-	for (size_t i = 0; i < m->contract->n_endpoints; i++) {
-		const struct endpoint *from =
-			map_get(&known, endpoint_key(tmp, &m->contract->endpoints[i]));
-		struct health *to = upstreams_of(m)->endpoints[i].health;
-
-		for (size_t k = 0; from && k < PROTOCOLS; k++) {
-			balance_inherit(&to[k].balance, &from->health[k].balance);
-			if (to[k].breaker && from->health[k].breaker)
-				breaker_inherit(to[k].breaker, from->health[k].breaker);
-		}
-	}
-}
-
-void upstream_replace(struct apim *m, struct apim *old)
-{
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	struct map known = { 0 };
-
-	for (size_t i = 0; i < old->contract->n_targets; i++)
-		map_set(tmp, &known, span_of(old->contract->targets[i].url),
-			&upstreams_of(old)->backends[i]);
-	for (size_t i = 0; i < m->contract->n_targets; i++) {
-		struct backend *from = map_get(&known, span_of(m->contract->targets[i].url));
-		struct backend *to = &upstreams_of(m)->backends[i];
-
-		if (!from)
-			continue;
-		ngx_memcpy(to->addresses, from->addresses, sizeof(to->addresses));
-		to->n_addresses = from->n_addresses;
-		to->has_failed = from->has_failed;
-		to->turn = from->turn;
-		idle_prune(&from->idle, NULL, 0);
-		idle_prune(&from->idle_grpc, NULL, 0);
-	}
-	endpoints_inherit(m, old);
 }
 
 /* ---- a request's target ---- */

@@ -1,0 +1,71 @@
+/* What one worker knows about the backends of a revision.
+ *
+ * - An endpoint has targets that take turns, and a circuit breaker. It counts failures for each
+ *   protocol, and none that a client may have caused.
+ * - A backend is one target: its addresses, and idle connections to them.
+ *
+ * Addresses are looked up again after their TTL by the next request, which goes on with the old
+ * ones. Connections belong to a backend, so one that was checked for a host never serves another.
+ */
+#ifndef GATEWAY_NGINX_PROXY_BACKENDS_H
+#define GATEWAY_NGINX_PROXY_BACKENDS_H
+
+#include "gateway/core/upstream/balance.h"
+#include "gateway/core/upstream/breaker.h"
+#include "gateway/nginx/context.h"
+#include "gateway/nginx/fetch/idle.h"
+
+enum {
+	BACKEND_MAX_ADDRESSES = 16,
+};
+
+/* The client chooses it, and the backend may not speak it. */
+enum protocol {
+	PROTOCOL_HTTP,
+	PROTOCOL_WEBSOCKET,
+	PROTOCOL_GRPC,
+	PROTOCOLS,
+};
+
+/* What is known of an endpoint's failures in one protocol. */
+struct health {
+	struct balance balance;
+	struct breaker *breaker; /* optional */
+};
+
+struct endpoint {
+	struct health health[PROTOCOLS];
+	struct span login;
+};
+
+struct backend {
+	struct lookup lookup;
+	struct address addresses[BACKEND_MAX_ADDRESSES];
+	size_t n_addresses;
+	size_t turn;
+	ngx_msec_t lookup_at; /* the next one is due */
+	bool has_failed;      /* the last one */
+	ngx_queue_t waiting;  /* requests that need the first addresses */
+	struct idle_pool idle, idle_grpc;
+};
+
+struct upstreams {
+	struct endpoint *endpoints; /* parallel to contract.endpoints */
+	struct backend *backends;   /* parallel to contract.targets */
+};
+
+static inline struct upstreams *upstreams_of(const struct apim *m)
+{
+	return m->features[FEATURE_UPSTREAM];
+}
+
+bool backends_load(struct apim *m, struct err *err);
+
+/* Addresses, failures and breakers carry over. Connections do not: the trust may have changed. */
+void backends_replace(struct apim *m, struct apim *old);
+
+/* Starts the lookups that are due. Returns a backend to wait for: one whose first lookup is under
+ * way, or one that failed before if no other has an address. */
+struct backend *backends_refresh(struct apim *m, const struct contract_endpoint *e);
+
+#endif
