@@ -4,6 +4,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/endpoint.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -107,7 +108,7 @@ void backend_services_collect(struct inputs *in, const struct contract *c)
 	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
 		e++)
 		for (size_t i = 0; i < e->n_urls && !e->key_manager; i++)
-			if (e->n_weights == 0 || e->weights[i] > 0)
+			if (!endpoint_url_is_drained(e, i))
 				call_add(in, e->urls[i]);
 }
 

@@ -119,7 +119,14 @@ spec:
                     properties:
                       url: {type: string, description: "Such as http://orders-svc:8000. Set either this or targetEndpoint."}
                       targetEndpoint: {type: string, description: "A TargetEndpoint, as name or name.namespace."}
-                      weight: {type: integer, minimum: 0, description: "Its share of the calls. Default 1; 0 drains the backend."}
+                      weight: {type: integer, minimum: 0, description: "Its share of the calls. Default 1, or 0 if it has the field when."}
+                      when:
+                        type: object
+                        description: Calls with this header go to this backend, whatever the weights, and past the response cache.
+                        required: [header]
+                        properties:
+                          header: {type: string, description: "Such as X-Canary."}
+                          value: {type: string, description: "Compared exactly. Default: any value."}
                 security:
                   type: array
                   description: Securities, as alternatives. They replace the documents' schemes. Scopes and open operations stay.

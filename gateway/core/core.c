@@ -290,6 +290,20 @@ static struct span query_for_backend(const struct decision *d)
 	return query;
 }
 
+static const struct contract_when *when_find(
+	const struct decision *d, const struct contract_endpoint *e)
+{
+	for (size_t i = 0; i < e->n_whens; i++) {
+		const struct contract_when *w = &e->whens[i];
+		struct span value;
+
+		if (decision_header(d, w->header, &value) > 0 &&
+			(!w->value || span_is(value, w->value)))
+			return w;
+	}
+	return NULL;
+}
+
 static void forward(struct decision *d)
 {
 	const struct contract *c = d->core->contract;
@@ -308,6 +322,7 @@ static void forward(struct decision *d)
 	}
 	v->kind = VERDICT_FORWARD;
 	v->endpoint = &c->endpoints[i];
+	v->when = when_find(d, v->endpoint);
 	v->forward = route_forward(d->a, &d->route, query_for_backend(d));
 	v->is_base_path = d->route.is_base_path;
 	v->strip_auth = c->remove_auth_header && v->operation->secured;

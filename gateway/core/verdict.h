@@ -91,6 +91,7 @@ struct verdict {
 
 	/* VERDICT_FORWARD, VERDICT_RELAY; the latter has no operation */
 	const struct contract_endpoint *endpoint;
+	const struct contract_when *when; /* of the endpoint; NULL: its weights decide */
 	struct span forward; /* request target below the target's own path, query kept as sent */
 	bool is_base_path;   /* the client sent no more than that: the "/" of forward is ours */
 	bool strip_auth;     /* remove the credentials header */

@@ -79,6 +79,10 @@ static void show_endpoint(struct str *s, const char *lead, const struct contract
 		str_addf(s, "%s%s", i == 0 ? "" : e->failover ? ", else " : " or ", e->urls[i]);
 		if (e->n_weights > 1)
 			str_addf(s, " weight %u", e->weights[i]);
+		for (size_t k = 0; k < e->n_whens; k++)
+			if (e->whens[k].url == i)
+				str_addf(s, " when %s: %s", e->whens[k].header,
+					e->whens[k].value ? e->whens[k].value : "any value");
 	}
 	if (!str_empty(e->name))
 		str_addf(s, " (%s)", e->name);

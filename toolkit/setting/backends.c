@@ -1,6 +1,9 @@
 #include "toolkit/setting/backends.h"
 
+#include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/openapi/endpoint.h"
 #include "toolkit/setting/value.h"
@@ -26,9 +29,52 @@ static struct model_target *target_read(const struct setting *s, struct place en
 	return NULL;
 }
 
+static const char *when_header_read(struct reader *r, struct place p)
+{
+	const struct span name = span_of(json_str(p.at));
+
+	if (name.n > HEADER_RULES_MAX_NAME || !header_name_is_valid(name))
+		value_refuse(r, p, "a header name such as X-Canary");
+	return str_lower(r->a, name.at);
+}
+
+/* It may be a secret, so it is not quoted. */
+static const char *when_value_read(struct reader *r, struct place p)
+{
+	const char *value = reader_text(r, p.at);
+	const char *why = value ? header_rule_value_error(value) : "is not a string; write one";
+
+	if (!why && !header_value_is_exact(span_of(value)))
+		why = "is empty, or begins or ends with a blank; remove the blanks, or the field for any value";
+	if (p.at && why)
+		reader_refuse(r, "InvalidSetting", p, "%s", why);
+	return value;
+}
+
+/* For the backend that was added last. */
+static void when_read(const struct setting *s, struct place p, struct model_endpoint *e)
+{
+	static const char *const known[] = { "header", "value", NULL };
+	struct contract_endpoint *c = &e->contract;
+	struct contract_when w = { .url = (uint32_t)e->targets.n - 1 };
+
+	if (!value_is_object(s->r, p, known))
+		return;
+	w.header = when_header_read(s->r, place_get(s->r, p, "header"));
+	w.value = when_value_read(s->r, place_get(s->r, p, "value"));
+	for (const struct contract_when *x = c->whens; x < c->whens + c->n_whens; x++)
+		if (*w.header && str_eq(x->header, w.header) &&
+			(!x->value || str_eq(x->value, w.value)))
+			reader_refuse(s->r, "InvalidEndpoint", p,
+				"never applies, because the earlier backend [%u] gets these calls; give each its own value",
+				x->url);
+	c->whens[c->n_whens++] = w;
+	s->m->setting_of_version_3 = place_settle(s->r, p).path;
+}
+
 void backends_read(const struct setting *s)
 {
-	static const char *const known[] = { "url", "targetEndpoint", "weight", NULL };
+	static const char *const known[] = { "url", "targetEndpoint", "weight", "when", NULL };
 	struct model_endpoint *e;
 	bool is_any_used = false;
 	size_t i = 0;
@@ -38,18 +84,22 @@ void backends_read(const struct setting *s)
 	e = endpoint_of_root(s->r, s->m, s->p);
 	e->contract.weights =
 		arena_alloc(s->r->a, json_len(s->p.at) * sizeof(*e->contract.weights));
+	e->contract.whens = arena_alloc(s->r->a, json_len(s->p.at) * sizeof(*e->contract.whens));
 	json_foreach (v, s->p.at) {
 		const struct place entry = place_element(s->r, s->p, i++, v);
 		const struct place weight = place_get(s->r, entry, "weight");
+		const struct place when = place_get(s->r, entry, "when");
+		const uint32_t default_weight = when.at ? 0 : 1;
 		struct model_target *t =
 			value_is_object(s->r, entry, known) ? target_read(s, entry) : NULL;
 
-		is_any_used |= !t || json_get_int(v, "weight", 1) != 0;
+		is_any_used |= !t || json_get_int(v, "weight", default_weight) != 0;
 		if (!t)
 			continue;
 		vec_add(s->r->a, &e->targets, t);
 		e->contract.weights[e->contract.n_weights++] =
-			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT) : 1;
+			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT) : default_weight;
+		when_read(s, when, e);
 	}
 	if (!is_any_used)
 		reader_refuse(s->r, "InvalidEndpoint", s->p,

@@ -137,6 +137,13 @@ struct contract_breaker {
 	struct contract_codes codes; /* count as failures, besides no answer at all */
 };
 
+/* Requests with this header go to one URL of an endpoint, whatever the weights. */
+struct contract_when {
+	uint32_t url;	    /* index into the endpoint's */
+	const char *header; /* in lower case */
+	const char *value;  /* NULL: any */
+};
+
 /* A backend as operations name it: one place or several. */
 struct contract_endpoint {
 	const char *name; /* "inventory_prod": what environment variables call it; see endpoint.h */
@@ -146,6 +153,8 @@ struct contract_endpoint {
 	struct contract_words further_urls;
 	uint32_t *weights;   /* one for each URL; 0 drains it */
 	size_t n_weights;    /* 0: the URLs have equal shares */
+	struct contract_when *whens; /* the first that matches applies */
+	size_t n_whens;
 	bool failover;	     /* the first that works; else all in turn */
 	uint32_t timeout_ms; /* 0: 60 s */
 	uint32_t retries;    /* further attempts, besides those that several places bring */

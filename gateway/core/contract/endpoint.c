@@ -82,6 +82,14 @@ bool contract_codes_have(const struct contract_codes *codes, unsigned int status
 	return false;
 }
 
+bool endpoint_url_is_drained(const struct contract_endpoint *e, size_t url)
+{
+	for (size_t i = 0; i < e->n_whens; i++)
+		if (e->whens[i].url == url)
+			return false;
+	return !endpoint_url_has_share(e, url);
+}
+
 /* ---- in the contract's file ---- */
 
 bool breaker_finish(struct loader *l, void *object)
@@ -129,6 +137,9 @@ bool endpoint_finish(struct loader *l, void *object)
 			return field_bad(l, "scheme", "one endpoint with it");
 	if (e->n_weights > 0 && !weights_are_valid(e))
 		return field_bad(l, "weights", "one for each URL, not all 0, and no failover");
+	for (size_t i = 0; i < e->n_whens; i++)
+		if (e->whens[i].url >= e->n_urls)
+			return field_bad(l, "when", "the numbers of existing URLs");
 	if (e->password && !e->username)
 		return field_bad(l, "username", "a text");
 	return login_ok(l, "username", e->username, ":") &&

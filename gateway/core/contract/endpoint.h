@@ -37,6 +37,14 @@ struct json *endpoint_json(struct arena *a, const struct contract_endpoint *e);
 
 bool contract_codes_have(const struct contract_codes *codes, unsigned int status);
 
+/* It gets some of the requests that no `when` selects. */
+static inline bool endpoint_url_has_share(const struct contract_endpoint *e, size_t url)
+{
+	return e->n_weights == 0 || e->weights[url] > 0;
+}
+
+bool endpoint_url_is_drained(const struct contract_endpoint *e, size_t url); /* it gets none */
+
 /* Credentials, and the only backends that may get them. */
 struct login {
 	struct vec backends; /* struct contract_target * */

@@ -185,6 +185,15 @@ static const struct row breaker_rows[] = {
 static const struct form breaker_form = { breaker_rows, sizeof(OF), breaker_finish };
 #undef OF
 
+#define OF struct contract_when
+static const struct row when_rows[] = {
+	{ "url", ROW_NUMBER, ONE(url), REQUIRED, RANGE(0, CONTRACT_MAX_TARGETS - 1) },
+	{ "header", ROW_TEXT, ONE(header), REQUIRED, A_HEADER },
+	{ "value", ROW_TEXT, ONE(value) },
+	{ 0 } };
+static const struct form when_form = { when_rows, sizeof(OF), NULL };
+#undef OF
+
 #define OF struct contract_endpoint
 static const struct row endpoint_rows[] = {
 	{ "name", ROW_TEXT, ONE(name) },
@@ -192,6 +201,7 @@ static const struct row endpoint_rows[] = {
 	{ "further", ROW_TEXT, ALL(further_urls, CONTRACT_MAX_TARGETS - 1) },
 	{ "weights", ROW_NUMBER, LIST(weights, n_weights, CONTRACT_MAX_TARGETS),
 		RANGE(0, CONTRACT_MAX_WEIGHT) },
+	{ "when", ROW_OBJECT, LIST(whens, n_whens, CONTRACT_MAX_TARGETS), .form = &when_form },
 	{ "failover", ROW_FLAG, ONE(failover) },
 	{ "timeoutMs", ROW_NUMBER, ONE(timeout_ms), RANGE(1, DAY_MS) },
 	{ "retries", ROW_NUMBER, ONE(retries), RANGE(0, CONTRACT_MAX_RETRIES) },

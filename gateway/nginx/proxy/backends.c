@@ -1,5 +1,6 @@
 #include "gateway/nginx/proxy/backends.h"
 
+#include "gateway/core/contract/endpoint.h"
 #include "lib/base/hash.h"
 #include "lib/base/map.h"
 
@@ -37,16 +38,17 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 	request_resume_all(&b->waiting);
 }
 
-struct backend *backends_refresh(struct apim *m, const struct contract_endpoint *e)
+struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 {
+	const struct contract_endpoint *e = v->endpoint;
 	struct backend *first = NULL, *failed = NULL;
 	bool is_any_known = false;
 
 	for (size_t i = 0; i < e->n_urls; i++) {
 		struct backend *b = &upstreams_of(m)->backends[e->targets[i]];
 
-		if (e->n_weights > 0 && e->weights[i] == 0)
-			continue; /* drained: its name may be gone */
+		if (v->when ? i != v->when->url : !endpoint_url_has_share(e, i))
+			continue; /* its name may be gone */
 		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
 			lookup_start(&b->lookup);
 		is_any_known |= b->n_addresses > 0;

@@ -66,6 +66,6 @@ void backends_replace(struct apim *m, struct apim *old);
 
 /* Starts the lookups that are due. Returns a backend to wait for: one whose first lookup is under
  * way, or one that failed before if no other has an address. */
-struct backend *backends_refresh(struct apim *m, const struct contract_endpoint *e);
+struct backend *backends_refresh(struct apim *m, const struct verdict *v);
 
 #endif

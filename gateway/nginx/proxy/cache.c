@@ -54,14 +54,14 @@ bool cache_configure(ngx_conf_t *cf, struct apim *m)
 
 /* ---- which request ---- */
 
-/* A body is no part of the key. */
+/* A body is no part of the key, and neither is the backend. */
 bool cache_has(const struct ctx *ctx)
 {
 	const ngx_http_request_t *r = ctx->request;
 
 	return ctx->verdict.api->cache_s > 0 && (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
 	       r->headers_in.content_length_n <= 0 && !r->headers_in.chunked &&
-	       !ctx->is_websocket && !ctx->is_grpc;
+	       !ctx->is_websocket && !ctx->is_grpc && !ctx->verdict.when;
 }
 
 ngx_int_t cache_forward(ngx_http_request_t *r)

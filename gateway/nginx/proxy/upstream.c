@@ -61,13 +61,17 @@ static void target_set(struct peer *p, size_t i)
 
 static bool target_pick(struct peer *p)
 {
+	const struct contract_when *when = p->ctx->verdict.when;
 	uint32_t excluded = p->tried;
 	size_t i;
 
 	for (i = 0; i < p->contract->n_urls; i++)
 		if (upstreams_of(p->apim)->backends[p->contract->targets[i]].n_addresses == 0)
 			excluded |= UINT32_C(1) << i;
-	i = balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
+	if (when)
+		i = excluded & UINT32_C(1) << when->url ? SIZE_MAX : when->url;
+	else
+		i = balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
 	if (i != SIZE_MAX)
 		target_set(p, i);
 	return i != SIZE_MAX;
@@ -85,7 +89,7 @@ static void breaker_count(void *peer);
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const struct contract_endpoint *c = ctx->verdict.endpoint;
-	struct backend *missing = backends_refresh(m, c);
+	struct backend *missing = backends_refresh(m, &ctx->verdict);
 	struct peer *p = arena_alloc(ctx->arena, sizeof(*p));
 
 	if (missing) {
@@ -293,10 +297,11 @@ static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 	const struct contract_endpoint *c = p->contract;
 	const uint32_t attempts = op ? op->attempts : 0;
 	const uint32_t timeout_ms = op && op->timeout_ms > 0 ? op->timeout_ms : c->timeout_ms;
+	const size_t n_targets = p->ctx->verdict.when ? 1 : c->n_urls;
 	ngx_http_upstream_conf_t *conf;
 
 	p->retries = attempts > 0 ? attempts - 1 : c->retries;
-	u->peer.tries = attempts > 0 ? attempts : c->n_urls + c->retries;
+	u->peer.tries = attempts > 0 ? attempts : n_targets + c->retries;
 	if (u->peer.tries == 1 && attempts == 0)
 		u->peer.tries = ngx_min(ngx_max(p->backend->n_addresses, MIN_TRIES), MAX_TRIES);
 	if (timeout_ms == 0 && p->retries == 0 && !c->failover)

@@ -208,6 +208,8 @@ static void a_released_image_gets_no_setting_that_it_would_ignore(void **state U
 	static const char *const cases[][2] = {
 		{ "{'cors':{'allowOrigins':['https://*.shop.example']}}",
 			"the CORS origin \"https://*.shop.example\"" },
+		{ "{'backends':[{'url':'http://a'},{'url':'http://b','when':{'header':'X'}}]}",
+			"spec.backends[1].when" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
