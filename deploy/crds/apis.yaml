@@ -127,6 +127,12 @@ spec:
                         properties:
                           header: {type: string, description: "Such as X-Canary."}
                           value: {type: string, description: "Compared exactly. Default: any value."}
+                ejection:
+                  type: object
+                  description: Skips a backend that keeps failing, and then tries it again. At most half of the backends with a weight are out.
+                  properties:
+                    failures: {type: integer, minimum: 1, maximum: 1000, description: "Statuses 5xx or attempts without a response, in a row. Default 5."}
+                    seconds: {type: integer, minimum: 1, maximum: 3600, description: How long it is skipped. Default 30.}
                 security:
                   type: array
                   description: Securities, as alternatives. They replace the documents' schemes. Scopes and open operations stay.

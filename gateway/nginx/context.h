@@ -35,7 +35,8 @@ struct ctx {
 	ngx_uint_t operation_status; /* before it became a result of MCP; 0: it did not */
 	const char *reason;
 	struct violations response_violations; /* that were only reported */
-	bool is_quiet;			       /* health and metrics */
+	const char *ejected; /* the URL of a backend that it has caused to be ejected */
+	bool is_quiet;	     /* health and metrics */
 
 	/* Where request.c and response.c are in their steps. */
 	size_t step;

@@ -84,6 +84,9 @@ static void show_endpoint(struct str *s, const char *lead, const struct contract
 				str_addf(s, " when %s: %s", e->whens[k].header,
 					e->whens[k].value ? e->whens[k].value : "any value");
 	}
+	if (e->ejection)
+		str_addf(s, ", ejected for %u s after %u failures", e->ejection->seconds,
+			e->ejection->failures);
 	if (!str_empty(e->name))
 		str_addf(s, " (%s)", e->name);
 }

@@ -190,7 +190,7 @@ static void read_breaker(struct reader *r, struct place p, struct contract_endpo
 	if (!object_in(r, p, "circuitBreaker", &breaker))
 		return;
 	*b = (struct contract_breaker){ DEFAULT_WINDOW_MS, DEFAULT_BUCKET_MS, DEFAULT_VOLUME,
-		DEFAULT_PERCENT, DEFAULT_RESET_MS, { 0 } };
+		DEFAULT_PERCENT, DEFAULT_RESET_MS, { 0 }, 0 };
 	fields_check(r, breaker, known, ARRAY_LEN(known));
 	read_window(r, breaker, b);
 	read_threshold(r, breaker, b);

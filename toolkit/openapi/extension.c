@@ -89,8 +89,8 @@ static void cors_read(const struct setting *f)
 	f->m->contract.cors = cors;
 	for (size_t i = 0; cors && i < cors->origins.n; i++)
 		if (cors_origin_is_wildcard(cors->origins.at[i]))
-			f->m->setting_of_version_3 =
-				arena_printf(f->r->a, "the CORS origin \"%.100s\"", cors->origins.at[i]);
+			f->m->setting_of_version_3 = arena_printf(
+				f->r->a, "the CORS origin \"%.100s\"", cors->origins.at[i]);
 }
 
 static void auth_header_read(const struct setting *f)
@@ -123,6 +123,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-security", ROOT, DIFF_COMPARES, access_read_securities, "security" },
 	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, access_read_scopes, "scopes" },
 	{ "x-apim-backends", ROOT, DIFF_COMPARES, backends_read, "backends" },
+	{ "x-apim-ejection", ROOT, DIFF_IGNORES, backends_read_ejection, "ejection" },
 	{ "x-apim-authorization", ROOT, DIFF_WARNS, authorization_read_setting, "authorization" },
 	{ "x-apim-source-ranges", ROOT, DIFF_COMPARES, traffic_read_source_ranges, "sourceRanges" },
 	{ "x-apim-headers", ROOT, DIFF_WARNS, headers_read, "headers" },

@@ -155,9 +155,10 @@ struct model {
 	struct place fields;	   /* of the API */
 	struct vec rules;	   /* struct model_rule * */
 	const char *new_extension; /* one in use that needs a stage of version 2; NULL: none */
-	const char *setting_of_version_3; /* the same */
+	const char *setting_of_version_3;	 /* the same */
 	const struct model_security *securities; /* x-apim-security; NULL: none */
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
+	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */
 	struct model_mcp *mcp;			 /* NULL: the API has no tools */
 	const char *title;
 	const char *version; /* the published one */

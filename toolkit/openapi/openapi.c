@@ -314,6 +314,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 		endpoint_read_named(r, m, root);
 	rules_read(m);
 	paths_read(r, m, root);
+	backends_apply_ejection(m);
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	access_apply(m);

@@ -8,6 +8,11 @@
 #include "toolkit/openapi/endpoint.h"
 #include "toolkit/setting/value.h"
 
+enum {
+	DEFAULT_FAILURES = 5,
+	DEFAULT_EJECTION_S = 30,
+};
+
 static struct model_target *target_read(const struct setting *s, struct place entry)
 {
 	const struct place url = place_get(s->r, entry, "url");
@@ -98,7 +103,8 @@ void backends_read(const struct setting *s)
 			continue;
 		vec_add(s->r->a, &e->targets, t);
 		e->contract.weights[e->contract.n_weights++] =
-			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT) : default_weight;
+			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT)
+				  : default_weight;
 		when_read(s, when, e);
 	}
 	if (!is_any_used)
@@ -106,6 +112,30 @@ void backends_read(const struct setting *s)
 			"all weights are 0; give at least one backend a higher weight");
 	if (e->targets.n > 0)
 		s->m->backends = e;
+}
+
+void backends_read_ejection(const struct setting *s)
+{
+	static const char *const known[] = { "failures", "seconds", NULL };
+	const struct place failures = place_get(s->r, s->p, "failures");
+	const struct place seconds = place_get(s->r, s->p, "seconds");
+	struct contract_ejection *e = arena_alloc(s->r->a, sizeof(*e));
+
+	if (!value_is_object(s->r, s->p, known))
+		return;
+	e->failures = failures.at ? value_integer(s->r, failures, 1, CONTRACT_MAX_FAILURES)
+				  : DEFAULT_FAILURES;
+	e->seconds = seconds.at ? value_integer(s->r, seconds, 1, CONTRACT_MAX_EJECTION_S)
+				: DEFAULT_EJECTION_S;
+	s->m->ejection = e;
+	s->m->setting_of_version_3 = place_settle(s->r, s->p).path;
+}
+
+void backends_apply_ejection(struct model *m)
+{
+	vec_foreach (struct model_endpoint *, e, &m->endpoints)
+		if (e->targets.n > 1)
+			e->contract.ejection = m->ejection;
 }
 
 bool backends_are_given(struct model *m)

@@ -79,6 +79,8 @@ enum {
 	CONTRACT_MAX_CODES = 100,  /* statuses of one list */
 	CONTRACT_MAX_RETRIES = 10,
 	CONTRACT_MAX_WEIGHT = 1000000,
+	CONTRACT_MAX_FAILURES = 1000, /* before an ejection */
+	CONTRACT_MAX_EJECTION_S = 3600,
 	CONTRACT_MAX_BUCKETS = 100, /* of a circuit breaker's window */
 	CONTRACT_MAX_CORS = 100,    /* entries of one list */
 	CONTRACT_MAX_SEGMENTS = 64, /* of a base path or a template */
@@ -135,6 +137,14 @@ struct contract_breaker {
 	uint32_t percent; /* of failures above which it opens */
 	uint32_t reset_ms;
 	struct contract_codes codes; /* count as failures, besides no answer at all */
+	uint32_t
+		in_a_row; /* not 0: so many failures open it, instead of the window. Not in files */
+};
+
+/* See upstream/ejection.h. */
+struct contract_ejection {
+	uint32_t failures;
+	uint32_t seconds;
 };
 
 /* Requests with this header go to one URL of an endpoint, whatever the weights. */
@@ -151,8 +161,8 @@ struct contract_endpoint {
 	size_t n_urls;
 	const char *first_url; /* the same as the file has them */
 	struct contract_words further_urls;
-	uint32_t *weights;   /* one for each URL; 0 drains it */
-	size_t n_weights;    /* 0: the URLs have equal shares */
+	uint32_t *weights;	     /* one for each URL; 0 drains it */
+	size_t n_weights;	     /* 0: the URLs have equal shares */
 	struct contract_when *whens; /* the first that matches applies */
 	size_t n_whens;
 	bool failover;	     /* the first that works; else all in turn */
@@ -160,6 +170,7 @@ struct contract_endpoint {
 	uint32_t retries;    /* further attempts, besides those that several places bring */
 	struct contract_codes retry_codes;
 	struct contract_breaker *breaker;	   /* NULL: none */
+	struct contract_ejection *ejection;	   /* NULL: none */
 	const char *username;			   /* NULL: the backend asks for no credentials */
 	const char *password;			   /* NULL: given at run time */
 	const struct contract_scheme *key_manager; /* whose /token and so on this is; NULL: it is a

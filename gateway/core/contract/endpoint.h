@@ -45,6 +45,12 @@ static inline bool endpoint_url_has_share(const struct contract_endpoint *e, siz
 
 bool endpoint_url_is_drained(const struct contract_endpoint *e, size_t url); /* it gets none */
 
+/* Its attempts have metrics for each URL. */
+static inline bool endpoint_is_metered(const struct contract_endpoint *e)
+{
+	return e->n_weights > 0 || e->ejection;
+}
+
 /* Credentials, and the only backends that may get them. */
 struct login {
 	struct vec backends; /* struct contract_target * */

@@ -185,6 +185,14 @@ static const struct row breaker_rows[] = {
 static const struct form breaker_form = { breaker_rows, sizeof(OF), breaker_finish };
 #undef OF
 
+#define OF struct contract_ejection
+static const struct row ejection_rows[] = {
+	{ "failures", ROW_NUMBER, ONE(failures), REQUIRED, RANGE(1, CONTRACT_MAX_FAILURES) },
+	{ "seconds", ROW_NUMBER, ONE(seconds), REQUIRED, RANGE(1, CONTRACT_MAX_EJECTION_S) },
+	{ 0 } };
+static const struct form ejection_form = { ejection_rows, sizeof(OF), NULL };
+#undef OF
+
 #define OF struct contract_when
 static const struct row when_rows[] = {
 	{ "url", ROW_NUMBER, ONE(url), REQUIRED, RANGE(0, CONTRACT_MAX_TARGETS - 1) },
@@ -207,6 +215,7 @@ static const struct row endpoint_rows[] = {
 	{ "retries", ROW_NUMBER, ONE(retries), RANGE(0, CONTRACT_MAX_RETRIES) },
 	{ "retryCodes", ROW_NUMBER, ALL(retry_codes, CONTRACT_MAX_CODES), RANGE(100, 599) },
 	{ "breaker", ROW_POINTER, ONE(breaker), .form = &breaker_form },
+	{ "ejection", ROW_POINTER, ONE(ejection), .form = &ejection_form },
 	{ "username", ROW_TEXT, ONE(username) },
 	{ "password", ROW_TEXT, ONE(password) },
 	{ "scheme", ROW_REFERENCE, ONE(key_manager), INTO(schemes, n_schemes, "scheme") },

@@ -9,9 +9,15 @@ void breaker_inherit(struct breaker *b, const struct breaker *old)
 {
 	b->state = old->state;
 	b->opened_ms = old->opened_ms;
+	b->in_a_row = old->in_a_row;
 	if (b->contract->window_ms == old->contract->window_ms &&
 		b->contract->bucket_ms == old->contract->bucket_ms)
 		memcpy(b->buckets, old->buckets, sizeof(b->buckets));
+}
+
+bool breaker_refuses(const struct breaker *b, int64_t now_ms)
+{
+	return b->state != BREAKER_CLOSED && now_ms - b->opened_ms < b->contract->reset_ms;
 }
 
 bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial)
@@ -19,7 +25,7 @@ bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial)
 	*ret_is_trial = false;
 	if (b->state == BREAKER_CLOSED)
 		return true;
-	if (now_ms - b->opened_ms < b->contract->reset_ms)
+	if (breaker_refuses(b, now_ms))
 		return false;
 	b->opened_ms = now_ms;
 	b->state = BREAKER_TRYING;
@@ -55,6 +61,17 @@ static bool is_too_much(const struct breaker *b, int64_t now_ms)
 	return calls >= b->contract->volume && failures * 100 > calls * b->contract->percent;
 }
 
+/* True if this outcome opens it. */
+static bool outcome_add(struct breaker *b, bool failed, int64_t now_ms)
+{
+	if (b->contract->in_a_row > 0) {
+		b->in_a_row = failed ? b->in_a_row + 1 : 0;
+		return b->in_a_row >= b->contract->in_a_row;
+	}
+	count(b, failed, now_ms);
+	return failed && is_too_much(b, now_ms);
+}
+
 static void after_trial(struct breaker *b, enum breaker_outcome outcome, int64_t now_ms)
 {
 	if (outcome == BREAKER_SUCCESS) {
@@ -75,8 +92,7 @@ void breaker_tell(struct breaker *b, enum breaker_outcome outcome, bool is_trial
 	}
 	if (b->state != BREAKER_CLOSED || outcome == BREAKER_NOTHING)
 		return;
-	count(b, outcome == BREAKER_FAILURE, now_ms);
-	if (outcome == BREAKER_FAILURE && is_too_much(b, now_ms)) {
+	if (outcome_add(b, outcome == BREAKER_FAILURE, now_ms)) {
 		b->state = BREAKER_OPEN;
 		b->opened_ms = now_ms;
 	}

@@ -1,6 +1,6 @@
-/* A circuit breaker: when too many calls of the last while failed, none are made until it was quiet
- * for some time. Then one call is a trial. A trial that takes longer than the reset time gives way
- * to the next one, since its client may be stalling it. Pure.
+/* A circuit breaker: when too many calls failed, recently or in a row, none are made until it was
+ * quiet for some time. Then one call is a trial. A trial that takes longer than the reset time
+ * gives way to the next one, since its client may be stalling it. Pure.
  *
  * Every call that breaker_allows let through must be told of: failed, not failed, or without
  * outcome (the client went away).
@@ -29,6 +29,7 @@ struct breaker {
 	const struct contract_breaker *contract;
 	enum breaker_state state;
 	int64_t opened_ms; /* or when the last trial began */
+	uint32_t in_a_row; /* failures since the last success */
 	struct breaker_bucket buckets[CONTRACT_MAX_BUCKETS];
 };
 
@@ -40,6 +41,7 @@ enum breaker_outcome {
 
 void breaker_init(struct breaker *b, const struct contract_breaker *contract);
 void breaker_inherit(struct breaker *b, const struct breaker *old); /* of an earlier revision */
+bool breaker_refuses(const struct breaker *b, int64_t now_ms);	    /* begins no trial */
 bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial);
 void breaker_tell(struct breaker *b, enum breaker_outcome outcome, bool is_trial, int64_t now_ms);
 

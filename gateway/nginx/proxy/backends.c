@@ -1,6 +1,7 @@
 #include "gateway/nginx/proxy/backends.h"
 
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/nginx/telemetry/metrics.h"
 #include "lib/base/hash.h"
 #include "lib/base/map.h"
 
@@ -62,6 +63,7 @@ static void endpoint_start(struct arena *a, struct endpoint *e, const struct con
 {
 	for (struct health *h = e->health; h < e->health + PROTOCOLS; h++) {
 		balance_init(&h->balance, c);
+		h->ejection = ejection_new(a, c);
 		if (c->breaker) {
 			h->breaker = arena_alloc(a, sizeof(*h->breaker));
 			breaker_init(h->breaker, c->breaker);
@@ -138,6 +140,27 @@ static void endpoints_inherit(const struct apim *m, const struct apim *old)
 			balance_inherit(&to[k].balance, &from->health[k].balance);
 			if (to[k].breaker && from->health[k].breaker)
 				breaker_inherit(to[k].breaker, from->health[k].breaker);
+			if (to[k].ejection && from->health[k].ejection)
+				ejection_inherit(to[k].ejection, from->health[k].ejection);
+		}
+	}
+}
+
+/* For the targets that this worker has out. */
+static void ejections_publish(const struct apim *m, bool is_serving)
+{
+	for (size_t i = 0; i < m->contract->n_endpoints; i++) {
+		const struct contract_endpoint *e = &m->contract->endpoints[i];
+
+		for (size_t k = 0; e->ejection && k < PROTOCOLS * e->n_urls; k++) {
+			const size_t target = k / PROTOCOLS;
+			const int64_t until_ms = ejection_until_ms(
+				upstreams_of(m)->endpoints[i].health[k % PROTOCOLS].ejection,
+				target);
+
+			if (until_ms > (int64_t)ngx_current_msec)
+				metrics_ejected_until(
+					m, e->targets[target], is_serving ? until_ms : 0);
 		}
 	}
 }
@@ -164,4 +187,31 @@ void backends_replace(struct apim *m, struct apim *old)
 		idle_prune(&from->idle_grpc, NULL, 0);
 	}
 	endpoints_inherit(m, old);
+	ejections_publish(old, false);
+	ejections_publish(m, true);
+}
+
+void backends_report(const struct apim *m, const struct contract_endpoint *e, size_t target,
+	enum ejection_change change)
+{
+	const char *url = e->urls[target];
+	const uint32_t seconds = e->ejection->seconds;
+
+	if (change == EJECTION_ENDED) {
+		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
+			"backend \"%s\" is no longer ejected: its trial has succeeded", url);
+		return;
+	}
+	if (change == EJECTION_BEGUN) {
+		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
+			"backend \"%s\" is ejected for %uD s after %uD failures in a row", url,
+			seconds, e->ejection->failures);
+	} else {
+		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
+			"backend \"%s\" is ejected for %uD s more: its trial has failed", url,
+			seconds);
+	}
+	metrics_ejection(m, e->targets[target]);
+	metrics_ejected_until(
+		m, e->targets[target], (int64_t)ngx_current_msec + (int64_t)seconds * 1000);
 }

@@ -1,7 +1,7 @@
 /* What one worker knows about the backends of a revision.
  *
- * - An endpoint has targets that take turns, and a circuit breaker. It counts failures for each
- *   protocol, and none that a client may have caused.
+ * - An endpoint has targets that take turns, a circuit breaker and an ejection. It counts failures
+ * for each protocol, and none that a client may have caused.
  * - A backend is one target: its addresses, and idle connections to them.
  *
  * Addresses are looked up again after their TTL by the next request, which goes on with the old
@@ -11,7 +11,7 @@
 #define GATEWAY_NGINX_PROXY_BACKENDS_H
 
 #include "gateway/core/upstream/balance.h"
-#include "gateway/core/upstream/breaker.h"
+#include "gateway/core/upstream/ejection.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/fetch/idle.h"
 
@@ -30,7 +30,8 @@ enum protocol {
 /* What is known of an endpoint's failures in one protocol. */
 struct health {
 	struct balance balance;
-	struct breaker *breaker; /* optional */
+	struct breaker *breaker;   /* optional */
+	struct ejection *ejection; /* optional */
 };
 
 struct endpoint {
@@ -67,5 +68,9 @@ void backends_replace(struct apim *m, struct apim *old);
 /* Starts the lookups that are due. Returns a backend to wait for: one whose first lookup is under
  * way, or one that failed before if no other has an address. */
 struct backend *backends_refresh(struct apim *m, const struct verdict *v);
+
+/* Writes the change of a target's ejection to the log and the metrics. */
+void backends_report(const struct apim *m, const struct contract_endpoint *e, size_t target,
+	enum ejection_change change);
 
 #endif

@@ -11,7 +11,7 @@
 #include "lib/base/str.h"
 
 enum {
-	MIN_TRIES = 2,	/* of a single target: its addresses */
+	MIN_TRIES = 2, /* of a single target: its addresses */
 	MAX_TRIES = 3,
 	CONNECT_MS = 5000,
 };
@@ -21,6 +21,7 @@ struct peer {
 	struct apim *apim;
 	const struct contract_endpoint *contract;
 	struct health *health;
+	struct ejection *ejection; /* NULL if a `when` chose the target, too */
 	struct backend *backend;
 	size_t target;		   /* among the endpoint's */
 	uint32_t retries;	   /* the operation's, or else the endpoint's */
@@ -28,6 +29,8 @@ struct peer {
 	bool needs_next;	   /* the next attempt takes another target */
 	bool is_bad;		   /* the response counts as a failure */
 	bool is_trial;		   /* of a half-open circuit */
+	bool awaits_count;	   /* the ejection has not had the outcome of this attempt */
+	bool is_target_trial;	   /* of an ejected target */
 	bool is_inconclusive;	   /* the client may have caused the last attempt's outcome */
 	sa_family_t failed_family; /* of the last address that failed; else AF_UNSPEC */
 	struct remote remote;
@@ -68,6 +71,8 @@ static bool target_pick(struct peer *p)
 	for (i = 0; i < p->contract->n_urls; i++)
 		if (upstreams_of(p->apim)->backends[p->contract->targets[i]].n_addresses == 0)
 			excluded |= UINT32_C(1) << i;
+	if (p->ejection)
+		excluded |= ejection_skipped(p->ejection, (int64_t)ngx_current_msec);
 	if (when)
 		i = excluded & UINT32_C(1) << when->url ? SIZE_MAX : when->url;
 	else
@@ -101,6 +106,7 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	p->contract = c;
 	p->health =
 		&upstreams_of(m)->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
+	p->ejection = ctx->verdict.when ? NULL : p->health->ejection;
 	if (c->breaker &&
 		!breaker_allows(p->health->breaker, (int64_t)ngx_current_msec, &p->is_trial))
 		return request_fail(ctx, REFUSAL_CIRCUIT_OPEN);
@@ -185,6 +191,11 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 		return NGX_BUSY;
 	p->needs_next = true;
 	p->is_bad = false;
+	if (p->ejection) {
+		p->awaits_count = true;
+		p->is_target_trial =
+			ejection_attempt(p->ejection, p->target, (int64_t)ngx_current_msec);
+	}
 	compat_upstream_tls_set(p->ctx->request, p->ctx->target->tls);
 	trace_backend_begins(p->ctx);
 	pc->connection = idle_take(peer_pool(p), pc->log, to);
@@ -214,17 +225,43 @@ static bool attempt_is_inconclusive(const struct ctx *ctx, const ngx_connection_
 	       (ctx->is_grpc && grpc_deadline_has_passed(ctx->request));
 }
 
+static void ejection_tell(struct peer *p, enum breaker_outcome outcome)
+{
+	const enum ejection_change change = ejection_count(
+		p->ejection, p->target, outcome, p->is_target_trial, (int64_t)ngx_current_msec);
+
+	p->awaits_count = false;
+	if (change == EJECTION_UNCHANGED)
+		return;
+	if (change != EJECTION_ENDED)
+		p->ctx->ejected = p->ctx->target->url;
+	backends_report(p->apim, p->contract, p->target, change);
+}
+
 /* Each attempt counts, so that a retry does not hide a failing backend. */
-static void attempt_count(const struct peer *p, const ngx_peer_connection_t *pc, ngx_uint_t state)
+static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_uint_t state)
 {
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
 	const bool has_failed = (state & NGX_PEER_FAILED) && !p->is_bad;
 	const bool was_stale = pc->cached && pc->connection && !pc->connection->read->timedout;
+	const bool counts =
+		has_failed ? !p->is_inconclusive && !was_stale : u->headers_in.status_n != 0;
 
-	if (has_failed ? p->is_inconclusive || was_stale : u->headers_in.status_n == 0)
-		return;
-	metrics_backend(p->apim, p->ctx->target, has_failed ? 0 : u->headers_in.status_n,
-		ngx_current_msec - u->start_time);
+	if (p->awaits_count)
+		ejection_tell(p, counts && has_failed ? BREAKER_FAILURE : BREAKER_NOTHING);
+	if (counts)
+		metrics_backend(p->apim, p->ctx->target, has_failed ? 0 : u->headers_in.status_n,
+			ngx_current_msec - u->start_time);
+}
+
+/* At its headers, because a stream may last for hours. */
+static enum breaker_outcome response_outcome(const struct ctx *ctx)
+{
+	const ngx_http_upstream_t *u = ctx->request->upstream;
+
+	if (u->headers_in.status_n < NGX_HTTP_INTERNAL_SERVER_ERROR)
+		return BREAKER_SUCCESS;
+	return attempt_is_inconclusive(ctx, u->peer.connection) ? BREAKER_NOTHING : BREAKER_FAILURE;
 }
 
 static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
@@ -237,7 +274,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	trace_backend_ends(p->ctx);
 	pc->tries -= pc->tries > 0;
 	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
-	if (p->contract->n_weights > 0)
+	if (endpoint_is_metered(p->contract))
 		attempt_count(p, pc, state);
 	/* The backend may still be at work, so only endpoints that ask for it try again. */
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
@@ -283,6 +320,8 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	const ngx_uint_t status = r->upstream->headers_in.status_n;
 	const struct contract_endpoint *c = p->contract;
 
+	if (p->awaits_count)
+		ejection_tell(p, response_outcome(p->ctx));
 	p->is_bad = (c->failover && status >= 501 && status <= 504) ||
 		    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
 	if (!p->is_bad || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||

@@ -165,6 +165,14 @@ static void add_upstream(struct line *l, const ngx_http_request_t *r)
 		add_number(l, ",\"upstream_tries\":", r->upstream_states->nelts);
 }
 
+static void add_backend(struct line *l, const struct ctx *ctx)
+{
+	if (ctx->apim->contract->n_targets > 1 || ctx->verdict.endpoint->n_weights > 0)
+		add_text(l, ",\"backend\":", span_of(ctx->target->url));
+	if (ctx->ejected)
+		add_text(l, ",\"ejected\":", span_of(ctx->ejected));
+}
+
 static void add_violations(
 	struct line *l, const char *key, const struct ctx *ctx, const struct violations *list)
 {
@@ -239,8 +247,8 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 	add_text(&l, ",\"client\":",
 		ctx && ctx->client.n > 0 ? ctx->client : span_of_ngx(&r->connection->addr_text));
 	add_upstream(&l, r);
-	if (ctx && ctx->target && r->upstream_states && ctx->verdict.endpoint->n_weights > 0)
-		add_text(&l, ",\"backend\":", span_of(ctx->target->url));
+	if (ctx && ctx->target && r->upstream_states)
+		add_backend(&l, ctx);
 	if (ctx)
 		add_verdict(&l, ctx);
 	if (trace_of_log(ctx).n > 0)

@@ -1,6 +1,7 @@
 #include "gateway/nginx/telemetry/metrics.h"
 
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/contract/endpoint.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/hook/hook.h"
@@ -163,6 +164,19 @@ void metrics_backend(
 
 	count(&c->backend.attempts[ngx_min(status / 100, STATUS_CLASSES)], 1);
 	count(&c->backend.ms, (ngx_atomic_int_t)ms);
+}
+
+void metrics_ejection(const struct apim *m, size_t target)
+{
+	count(&series_of(m)->backends[target]->backend.ejections, 1);
+}
+
+void metrics_ejected_until(const struct apim *m, size_t target, int64_t until_ms)
+{
+	ngx_atomic_t *until = &series_of(m)->backends[target]->backend.ejected_until_ms;
+
+	if (until_ms == 0 || (ngx_atomic_uint_t)until_ms > *until)
+		*until = (ngx_atomic_uint_t)until_ms;
 }
 
 void metrics_over_budget(const struct apim *m, enum budget_kind kind)
@@ -329,26 +343,59 @@ static void failures_add(struct out *o, const struct apim *m, const struct count
 					NULL);
 }
 
-/* A backend with a weight has all its samples from the start, so that rates begin at 0. */
-static void backends_add(struct out *o, const struct contract *all, union series *const *c)
+static bool endpoint_ejects(const struct contract_endpoint *e)
 {
-	bool *has_weight = arena_alloc(o->text.arena, all->n_targets + 1);
+	return e->ejection != NULL;
+}
+
+/* For each target, whether such an endpoint has it. NULL: none has any. */
+static const bool *targets_select(struct arena *a, const struct contract *c,
+	bool (*is_wanted)(const struct contract_endpoint *e))
+{
+	bool *selected = arena_alloc(a, c->n_targets + 1);
 	bool has_any = false;
 
-	for (size_t i = 0; i < all->n_endpoints; i++)
-		for (size_t k = 0; k < all->endpoints[i].n_weights; k++)
-			has_any = has_weight[all->endpoints[i].targets[k]] = true;
-	if (!has_any)
+	for (size_t i = 0; i < c->n_endpoints; i++)
+		for (size_t k = 0; is_wanted(&c->endpoints[i]) && k < c->endpoints[i].n_urls; k++)
+			has_any = selected[c->endpoints[i].targets[k]] = true;
+	return has_any ? selected : NULL;
+}
+
+static void ejections_add(struct out *o, const struct contract *all, union series *const *c)
+{
+	const bool *has_ejection = targets_select(o->text.arena, all, endpoint_ejects);
+
+	if (!has_ejection)
+		return;
+	family_begin(o, "gateway_backend_ejections_total",
+		"Ejections of each backend by a worker, also after a failed trial.");
+	for (size_t i = 0; i < all->n_targets; i++)
+		if (has_ejection[i])
+			sample_add(
+				o, c[i]->backend.ejections, "backend", all->targets[i].url, NULL);
+	family_begin(o, "gateway_backend_ejected", "1 while a worker skips the backend.");
+	for (size_t i = 0; i < all->n_targets; i++)
+		if (has_ejection[i])
+			sample_add(o, c[i]->backend.ejected_until_ms > ngx_current_msec, "backend",
+				all->targets[i].url, NULL);
+}
+
+/* A backend has all its samples from the start, so that rates begin at 0. */
+static void backends_add(struct out *o, const struct contract *all, union series *const *c)
+{
+	const bool *is_metered = targets_select(o->text.arena, all, endpoint_is_metered);
+
+	if (!is_metered)
 		return;
 	family_begin(o, "gateway_backend_requests_total",
 		"Attempts at each backend, by status class. Status error: there was no response.");
 	for (size_t i = 0; i < all->n_targets; i++)
-		for (size_t k = 0; has_weight[i] && k <= STATUS_CLASSES; k++)
+		for (size_t k = 0; is_metered[i] && k <= STATUS_CLASSES; k++)
 			sample_add(o, c[i]->backend.attempts[k], "backend", all->targets[i].url,
 				"status", k > 0 ? classes[k - 1] : "error", NULL);
 	family_begin(o, "gateway_backend_seconds_total", "Time of these attempts.");
 	for (size_t i = 0; i < all->n_targets; i++) {
-		if (!has_weight[i])
+		if (!is_metered[i])
 			continue;
 		/* Whole seconds, and then the fraction in place of the line's end. */
 		sample_add(o, c[i]->backend.ms / 1000, "backend", all->targets[i].url, NULL);
@@ -475,6 +522,7 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 	failures_add(&o, m, c);
 	reports_add(&o, m);
 	backends_add(&o, m->contract, series_of(m)->backends);
+	ejections_add(&o, m->contract, series_of(m)->backends);
 	authorizations_add(&o, m, c);
 	caches_add(&o, m, c);
 	exports_add(&o, m, c);

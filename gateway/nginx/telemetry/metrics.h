@@ -33,9 +33,12 @@ struct live_numbers *metrics_live(const struct apim *m);
 bool metrics_configure(ngx_conf_t *cf, struct apim *m);
 void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, uint64_t ms);
 void metrics_upstream_error(struct apim *m, enum upstream_error e);
-/* One attempt at a backend with a weight. status 0: there was no response. */
+/* One attempt at a backend of a metered endpoint. status 0: there was no response. */
 void metrics_backend(
 	const struct apim *m, const struct contract_target *t, ngx_uint_t status, uint64_t ms);
+/* target: index into the contract's. until_ms 0: an edit has ended the ejection. */
+void metrics_ejection(const struct apim *m, size_t target);
+void metrics_ejected_until(const struct apim *m, size_t target, int64_t until_ms);
 void metrics_over_budget(const struct apim *m, enum budget_kind kind);
 void metrics_authorization(const struct apim *m, const struct authorization *result);
 void metrics_spans(struct apim *m, enum spans_outcome o, unsigned int n);

@@ -20,6 +20,8 @@ union series {
 	struct {
 		ngx_atomic_t attempts[1 + STATUS_CLASSES]; /* the first: without a response */
 		ngx_atomic_t ms;
+		ngx_atomic_t ejections;
+		ngx_atomic_t ejected_until_ms; /* by ngx_current_msec, in any worker */
 	} backend;
 };
 

@@ -25,6 +25,7 @@ static const char *const edits[][3] = {
 	{ "basePath", "'/other'" },
 	{ "publishedVersion", "'1'" },
 	{ "backends", "[{'url':'http://a'},{'targetEndpoint':'pets','weight':9}]" },
+	{ "ejection", "{'failures':3}" },
 	{ "security", "['staff']" },
 	{ "authorization", "{'url':'http://opa:8181/v1/data/allow'}" },
 	{ "rateLimits", "['10kPerMin']" },

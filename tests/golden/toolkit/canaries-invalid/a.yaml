@@ -8,5 +8,6 @@ x-apim-backends:
   - {url: "http://c", when: {header: "X Canary", value: " 1"}}
   - {url: "http://d", when: {cookie: canary, value: [1]}}
   - {url: "http://e", when: X-Canary}
+x-apim-ejection: {failures: 0, seconds: 30s, percent: 50}
 paths:
   /x: {get: {}}

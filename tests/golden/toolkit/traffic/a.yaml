@@ -11,6 +11,7 @@ x-apim-backends:
   - {url: "https://old.example/v1", weight: 0}
   - {url: "http://canary", when: {header: X-Canary, value: 1}}
   - {url: "http://preview", weight: 1, when: {header: X-Canary}}
+x-apim-ejection: {seconds: 10}
 x-apim-source-ranges: {allow: [10.0.0.0/8, "2001:db8::/32"], deny: [10.9.0.1]}
 x-apim-headers:
   request: {set: {X-Team: shop, X-Api-Key: k, A-Version: 1.10}, fromClaims: {X-User: sub}, remove: [Cookie, Authorization]}

@@ -210,6 +210,7 @@ static void a_released_image_gets_no_setting_that_it_would_ignore(void **state U
 			"the CORS origin \"https://*.shop.example\"" },
 		{ "{'backends':[{'url':'http://a'},{'url':'http://b','when':{'header':'X'}}]}",
 			"spec.backends[1].when" },
+		{ "{'ejection':{}}", "spec.ejection" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
