@@ -118,8 +118,10 @@ struct verdict {
 	bool is_only_reported;			   /* it has some, and passed */
 	const struct authorization *authorization; /* NULL: no service was asked */
 	bool sandbox;
-	struct verdict_limit limit;	  /* the one that the client meets first */
-	struct verdict_limit plan_limit;  /* that of the caller's subscription */
+	struct verdict_limit limit;	 /* the one that the client meets first */
+	struct verdict_limit plan_limit; /* that of the caller's subscription */
+	const char *limit_name;		 /* that refused the call, or that does not exist */
+	const char *limit_key; /* the value of its `per`; NULL: none, or it may be a secret */
 	const struct window_use *charged; /* limits on bytes: for core_charge */
 	size_t n_charged;
 	struct span

@@ -313,6 +313,23 @@ def a_limit_counts_for_each_claim_header_or_address(world, _):
 
 
 @story
+def a_refusal_logs_its_limit_and_the_key_unless_the_caller_sent_that(world, _):
+    stay_in_window()
+    policies = {"user": daily(1, per={"claim": "sub"}), "tenant": daily(1, per={"header": "X-Tenant"}), "key": daily(1, per={"header": "X-Key"})}
+    paths = {"/" + name: {"get": {"x-apim-rate-limits": [name]}} for name in policies} | {"/gone": {"get": {"x-wso2-throttling-tier": "gone"}}}
+    gateway = serve(world, SECURED + f"paths: {json.dumps(paths)}", api={"rateLimits": ["many"], "headers": {"request": {"fromClaims": {"X-Tenant": "tenant"}}}},
+                    policies={"resourcePolicies": [{name: policy} for name, policy in (policies | {"many": daily(100)}).items()]})
+    headers = bearer(world, "staff", sub='b"ob', tenant="red") | {"X-Key": "of-the-caller"}
+    for name, key in [("user", 'b"ob'), ("tenant", "red"), ("key", None)]:
+        assert [call(gateway, "/a/" + name, headers).status for _ in range(2)] == [200, 429]
+        found = [(line.get("reason"), line.get("limit"), line.get("limit_key")) for line in gateway.logged("/a/" + name, 2)]
+        assert found == [(None, None, None), ("limit of the operation", name, key)], found
+    assert call(gateway, "/a/gone", headers).status == 500
+    assert {"reason": "no such policy", "limit": "gone"}.items() <= gateway.logged("/a/gone")[0].items()
+    return gateway
+
+
+@story
 def a_flood_of_header_values_stays_in_the_table_and_spares_a_busy_counter(world, _):
     stay_in_window()
     text, policies = limited(tenant=daily(3, per={"header": "X-Tenant"}))

@@ -5,6 +5,7 @@
 
 #include "gateway/core/auth/token.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/settled.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/limit/count.h"
 #include "gateway/core/limit/per.h"
@@ -47,6 +48,7 @@ struct levels {
 	struct span token; /* whose claims are read when a limit asks for them */
 	struct window_use uses[WINDOW_USES];
 	enum refusal_id refusals[WINDOW_USES];
+	const char *missing; /* a tier without a policy */
 	size_t n;
 };
 
@@ -230,13 +232,22 @@ static void add_listed(
 	}
 }
 
+/* Returns false. */
+static bool tier_is_missing(struct levels *l, const char *name)
+{
+	l->missing = name;
+	return false;
+}
+
 static bool add_documented(const struct verdict *v, struct levels *l)
 {
 	const struct tier *api = &v->api->tier;
 	const struct tier *operation = &v->operation->tier;
 
-	if ((api->name && !api->limit) || (operation->name && !operation->limit))
-		return false;
+	if (api->name && !api->limit)
+		return tier_is_missing(l, api->name);
+	if (operation->name && !operation->limit)
+		return tier_is_missing(l, operation->name);
 	if (api->limit)
 		add_api(api->limit, l);
 	if (operation->limit)
@@ -258,14 +269,14 @@ static bool add_caller(
 	if (!v->api->tier.name && !is_unlimited(who->api_tier)) {
 		limit = limits_find(limits, LIMIT_RESOURCE, who->api_tier);
 		if (!limit)
-			return false;
+			return tier_is_missing(l, who->api_tier);
 		add_api(limit, l);
 	}
 	if (!is_unlimited(who->subscription_tier) &&
 		!(v->api->replaces_default_limits && str_eq(who->subscription_tier, "Default"))) {
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)
-			return false;
+			return tier_is_missing(l, who->subscription_tier);
 		if (applies(l, limit))
 			add(l, REFUSAL_SUBSCRIPTION_LIMIT,
 				who->over_quota ? without_end(l->a, limit) : limit,
@@ -274,7 +285,7 @@ static bool add_caller(
 	if (!is_unlimited(who->application_tier)) {
 		limit = limits_find(limits, LIMIT_APPLICATION, who->application_tier);
 		if (!limit)
-			return false;
+			return tier_is_missing(l, who->application_tier);
 		if (applies(l, limit))
 			add(l, REFUSAL_APPLICATION_LIMIT, limit, application_key(t, l->a, who));
 	}
@@ -289,7 +300,7 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 	if (v->api->replaces_default_limits)
 		return true;
 	if (!limit)
-		return false;
+		return tier_is_missing(l, "Unauthenticated");
 	if (applies(l, limit))
 		add(l, REFUSAL_ADDRESS_LIMIT, limit, address_key(l));
 	return true;
@@ -372,6 +383,21 @@ static void tell_last_to_end(const struct levels *l, size_t refused, struct verd
 	ret->limit.remaining = 0;
 }
 
+/* A header that the caller sent may be its key, so only one that the gateway set is named. */
+static void refusal_name_limit(const struct levels *l, size_t refused, struct verdict *ret)
+{
+	const struct limit *limit = l->uses[refused].limit;
+	struct span value = { 0 };
+	char buffer[ADDRESS_BYTES];
+
+	if (limit->per == LIMIT_PER_CLAIM && l->caller)
+		value = per_value(limit, l->facts.request, l->caller, buffer);
+	else if (limit->per == LIMIT_PER_HEADER)
+		(void)header_is_supplied(ret, span_of(limit->per_name), &value);
+	ret->limit_name = limit->name;
+	ret->limit_key = value.n > 0 ? arena_dupn(l->a, value.at, value.n) : NULL;
+}
+
 /* What the end of the request has to be told to. */
 static void keep_charged(struct arena *a, const struct levels *l, struct verdict *ret)
 {
@@ -403,6 +429,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 	if (!add_documented(ret, &l) ||
 		!(who->is_known ? add_caller(t, who, ret, &l) : add_address(t, ret, &l))) {
 		fault_set(a, REFUSAL_NO_POLICY, ret);
+		ret->limit_name = arena_dup(a, l.missing);
 		return false;
 	}
 	refused = take(t, &l, r->now_s, true);
@@ -419,6 +446,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 	}
 	tell_last_to_end(&l, refused, ret);
 	fault_set(a, l.refusals[refused], ret);
+	refusal_name_limit(&l, refused, ret);
 	return false;
 }
 

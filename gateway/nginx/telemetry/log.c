@@ -202,6 +202,10 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	if (ctx->fault != 0)
 		add_number(l, ",\"fault\":", (uint64_t)ctx->fault);
 	add_text(l, ",\"reason\":", span_of(ctx->reason));
+	if (v->limit_name) {
+		add_text(l, ",\"limit\":", span_of(v->limit_name));
+		add_text(l, ",\"limit_key\":", span_of(v->limit_key));
+	}
 	add_violations(l, ",\"violations\":", ctx, &v->violations);
 	add_violations(l, ",\"response_violations\":", ctx, &ctx->response_violations);
 	add_text(l, ",\"request_id\":", ctx->id);
