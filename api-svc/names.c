@@ -2,13 +2,12 @@
 
 #include <string.h>
 
+#include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/attr.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
-
-#define CONTAINER_PREFIX "mgw"
 
 enum {
 	MAX_LABEL = 63, /* characters of one label of a name */
@@ -75,12 +74,12 @@ char *names_stage(struct arena *a, const char *api, const char *hash)
 
 char *names_gateway_container(struct arena *a, const char *api)
 {
-	const int room = MAX_LABEL - (int)strlen(CONTAINER_PREFIX);
+	const int room = MAX_LABEL - (int)strlen(GATEWAY_CONTAINER_PREFIX);
 	size_t n = strlen(api);
 
 	if (n <= (size_t)room)
-		return arena_printf(a, CONTAINER_PREFIX "%s", api);
-	return arena_printf(a, CONTAINER_PREFIX "%.*s-%.*s", room - HASH_DIGITS - 1, api,
+		return arena_printf(a, GATEWAY_CONTAINER_PREFIX "%s", api);
+	return arena_printf(a, GATEWAY_CONTAINER_PREFIX "%.*s-%.*s", room - HASH_DIGITS - 1, api,
 		HASH_DIGITS, sha256_hex(a, api, n));
 }
 

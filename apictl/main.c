@@ -11,6 +11,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 #include "lib/kube/kube.h"
@@ -91,6 +92,17 @@ static bool verb_is_for_kubectl(const char *verb)
 			is_ours = true;
 		}
 	return !is_ours;
+}
+
+/* `top pods` */
+static bool noun_is_for_kubectl(const struct command *c, const char *noun)
+{
+	struct span rest = span_of(c->kubectl_nouns), word;
+
+	while (c->kubectl_nouns && noun && span_next(&rest, ' ', &word))
+		if (span_is(word, noun))
+			return true;
+	return false;
 }
 
 static void print_nouns(const char *verb)
@@ -180,6 +192,7 @@ static bool run_in_cluster(
 		return err_set(err, ERR_INVALID, "%.400s%s", why.msg,
 			is_missing ? ": name the cluster's kubeconfig with --kubeconfig=FILE" : "");
 	}
+	cli->client = kube;
 	cli->kube = kube_ops(kube);
 	if (!cli->ns)
 		cli->ns = kube_default_namespace(kube);
@@ -297,6 +310,8 @@ static int apictl(struct arena *a, int argc, char **argv)
 		(c->reports && !change_check_args(c->run, &args, &err)))
 		return c->kubectl && set_mode_is_kubernetes(a) ? run_kubectl(a, argc, argv)
 							       : usage_error(err.msg, c);
+	if (noun_is_for_kubectl(c, args.name) && set_mode_is_kubernetes(a))
+		return run_kubectl(a, argc, argv);
 	if (args.help) {
 		help_print(c, stdout);
 		return EXIT_SUCCESS;

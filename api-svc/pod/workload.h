@@ -9,12 +9,11 @@
 
 #include <stdint.h>
 
+#include "lib/api/gateway_pod.h"
+
 struct inputs;
 struct json;
 struct pod;
-
-/* Beside `app: <api>`, which pods of other people may have, too. */
-#define LABEL_GATEWAY "apim.wso2.com/gateway"
 
 enum {
 	GATEWAY_METRICS_PORT = 9797,

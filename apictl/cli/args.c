@@ -80,8 +80,8 @@ static const struct flag_row rows[] = {
 	{ "limit", 'l', NUMBER(limit), "N", "maximum number of entries to list" },
 	{ "format", 0, TEXT(format), "FORMAT", "see above" },
 
-	{ "since", 0, TEXT(since), "TIME", "as 30m, 1h, 2d or 2026-12-24T18:00:00Z; default: 1h" },
-	{ "follow", 'f', YES(follow), "keep printing new events" },
+	{ "since", 0, TEXT(since), "TIME", "as 30m, 1h, 2d or 2026-12-24T18:00:00Z" },
+	{ "follow", 'f', YES(follow), "keep printing what is new" },
 	{ "api", 0, TEXT(api), "NAME", "only events of APIs with this name" },
 	{ "output", 'o', TEXT(output), "FORMAT", "text or json" },
 	{ "namespaces", 0, LIST(namespaces), "A,B",

@@ -12,10 +12,12 @@
 struct arena;
 struct err;
 struct json;
+struct kube;
 
 struct cli {
 	struct arena *arena;
 	struct kube_ops kube; /* unset for commands that need no cluster */
+	struct kube *client;  /* behind kube, for logs */
 	const char *ns;	      /* of --namespace or the kubeconfig */
 	FILE *out;
 	int64_t now_s;

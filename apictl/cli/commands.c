@@ -71,6 +71,21 @@ const struct command commands[] = {
 			"  apictl status online-store\n  apictl status online-store -n shop",
 	},
 	{
+		.verb = "top",
+		.run = top_run,
+		.cluster = true,
+		.kubectl = true,
+		.kubectl_nouns = "pod pods po node nodes no",
+		.flags = "name namespace since follow limit output",
+		.required = "name",
+		.arguments = "NAME [--since=TIME] [-o json]",
+		.about = "show the calls, errors, latency and refusals of an API",
+		.more = "Follows the access logs of all pods, and shows the last minute by operation, backend and\n"
+			"caller. With --since it prints that period once, unless --follow is given. Rows with most\n"
+			"errors come first; --limit sets their number for each table.\n\n"
+			"  apictl top online-store\n  apictl top online-store -n shop --since 10m",
+	},
+	{
 		.verb = "history",
 		.run = history_run,
 		.cluster = true,
@@ -151,7 +166,8 @@ const struct command commands[] = {
 		.flags = "since follow api output namespace all-namespaces",
 		.arguments = "[--since=TIME] [--follow] [--api=NAME]",
 		.about = "print the events of builds and rollouts",
-		.more = "Without --namespace, it prints those of all namespaces. -o json prints one CloudEvent per line.\n\n"
+		.more = "Without --namespace, it prints those of all namespaces. --since is 1h by default.\n"
+			"-o json prints one CloudEvent per line.\n\n"
 			"With the variables of a subscriber's Secret (NATS_URL, NATS_USER, NATS_PASSWORD, NATS_CA_PEM),\n"
 			"it needs no cluster. Otherwise it runs kubectl port-forward, with an administrator's rights.\n\n"
 			"  apictl events --since 1h --follow --api shop",

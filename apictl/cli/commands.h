@@ -20,13 +20,14 @@ struct command {
 	const char *noun;   /* NULL: none */
 	const char *plural; /* of the noun, also understood */
 	command_fn *run;
-	command_fn *run_portal; /* instead of run if --environment is given; NULL: run */
-	bool cluster;		/* run needs an API server */
-	bool local;		/* run reaches no server */
-	bool reports;		/* runs through change_run (change.h) */
-	bool kubectl;		/* kubectl has the same command, with more flags */
-	const char *flags;	/* that it knows, separated by spaces */
-	const char *required;	/* of these */
+	command_fn *run_portal;	   /* instead of run if --environment is given; NULL: run */
+	bool cluster;		   /* run needs an API server */
+	bool local;		   /* run reaches no server */
+	bool reports;		   /* runs through change_run (change.h) */
+	bool kubectl;		   /* kubectl has the same command, with more flags */
+	const char *kubectl_nouns; /* after the verb, these are kubectl's; separated by spaces */
+	const char *flags;	   /* that it knows, separated by spaces */
+	const char *required;	   /* of these */
 	const char *operand;   /* what the one word after it is: "ENV", also given as --environment;
 				  NULL: there is none */
 	bool takes_words;      /* run looks at the words after it */
@@ -46,6 +47,7 @@ command_fn delete_run; /* removes an API and the ConfigMaps that add_run made fo
 			  that another API names */
 command_fn get_run;    /* prints APIs as a table, all of a namespace or those named */
 command_fn status_run; /* how far an API is, and what to do next */
+command_fn top_run;    /* sums up the access logs of an API's pods */
 command_fn wait_run;
 command_fn history_run;
 command_fn rollback_run;

@@ -1,11 +1,8 @@
-#include <time.h>
-
 #include "apictl/cli/commands.h"
-#include "apictl/cli/duration.h"
+#include "apictl/cli/since.h"
 #include "apictl/events/connection.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
-#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/bus/store.h"
@@ -19,7 +16,6 @@ enum {
 	BATCH_BYTES = 1024 * 1024,
 	POLL_MS = 250,
 	RECONNECT_MS = 2000,
-	DAY_S = 24 * 60 * 60,
 };
 
 struct reader {
@@ -33,39 +29,15 @@ struct reader {
 
 /* ---- flags ---- */
 
-/* A date, or RFC 3339. A fraction of a second is dropped. */
-static bool time_parse(struct arena *a, const char *text, int64_t *ret_s)
-{
-	struct tm tm = { 0 };
-	const char *zone = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
-	const char *end = zone ? strptime(zone + strspn(zone, ".0123456789"), "%z", &tm) : NULL;
-
-	if (!end || *end)
-		return clock_parse(text, ret_s);
-	if (!clock_parse(arena_printf(a, "%.*sZ", (int)(zone - text), text), ret_s))
-		return false;
-	*ret_s -= tm.tm_gmtoff;
-	return true;
-}
-
 static bool read_flags(
 	struct cli *cli, const struct args *args, struct bus_range *ret, struct err *err)
 {
-	const char *since = args->since ? args->since : "1h";
-	int64_t duration;
-
 	*ret = (struct bus_range){ .stream = BUS_STREAM_EVENTS,
 		.filter = "evt.>",
 		.max_bytes = BATCH_BYTES,
 		.as_events = true };
-	if (duration_parse(since, &duration))
-		ret->since_s = cli->now_s - duration;
-	else if (!time_parse(cli->arena, since, &ret->since_s))
-		return cli_misused(cli, err,
-			"--since is \"%.40s\": use a form like 30m, 1h, 2d or 2026-12-24T18:00:00Z",
-			since);
-	if (ret->since_s > cli->now_s + DAY_S)
-		return cli_misused(cli, err, "--since is \"%.40s\", which is in the future", since);
+	if (!since_parse(cli, args->since ? args->since : "1h", &ret->since_s, err))
+		return false;
 	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
 		return cli_misused(
 			cli, err, "--output is \"%.40s\": use text or json", args->output);

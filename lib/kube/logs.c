@@ -1,0 +1,161 @@
+#include "lib/kube/logs.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/span.h"
+#include "lib/base/str.h"
+#include "lib/base/vec.h"
+#include "lib/kube/client.h"
+#include "lib/kube/path.h"
+#include "lib/kube/status.h"
+#include "lib/kube/wire.h"
+
+enum {
+	MAX_READS = 1024, /* each has a connection */
+	MAX_LINE = 1024 * 1024,
+	MAX_UNREAD = 64 * 1024 * 1024,
+	READ_TIMEOUT_MS = 120 * 1000,
+	STAMP_BYTES = sizeof("2026-12-24T18:00:00.123456789+01:00"),
+};
+
+struct kube_logs {
+	struct arena *arena;
+	struct wire *wire;
+	struct vec logs; /* struct kube_log * */
+	stream_fn *fn;
+	void *arg;
+};
+
+struct kube_log {
+	struct kube_logs *all;
+	struct ref pod;
+	const char *container;
+	struct exchange *exchange; /* NULL: it is not reading */
+	struct lines lines;
+	struct err err;
+	/* The timestamps of a node have one width, so they are compared as texts. */
+	char last[STAMP_BYTES];
+	char delivered[STAMP_BYTES]; /* the last of earlier reads */
+};
+
+struct kube_logs *kube_logs_new(struct kube *k, stream_fn *fn, void *arg)
+{
+	struct arena *a = arena_new();
+	struct kube_logs *all = arena_alloc(a, sizeof(*all));
+
+	*all = (struct kube_logs){ .arena = a, .fn = fn, .arg = arg };
+	all->wire = wire_new(&k->config, &k->token, k->user_agent, MAX_READS);
+	return all;
+}
+
+void kube_logs_free(struct kube_logs *all)
+{
+	if (!all)
+		return;
+	vec_foreach (struct kube_log *, log, &all->logs)
+		kube_log_stop(log);
+	wire_free(all->wire);
+	arena_free(all->arena);
+}
+
+struct kube_log *kube_logs_add(struct kube_logs *all, struct ref pod, const char *container)
+{
+	struct arena *a = all->arena;
+	struct kube_log *log = arena_alloc(a, sizeof(*log));
+
+	log->all = all;
+	log->pod = (struct ref){ KIND_POD, arena_dup(a, pod.ns), arena_dup(a, pod.name) };
+	log->container = arena_dup(a, container);
+	vec_add(a, &all->logs, log);
+	return log;
+}
+
+/* The kubelet reports a log that it cannot read in a line without a timestamp, with status 200. */
+static bool line_check(struct span line, struct err *err)
+{
+	return line.n == 0 || (line.at[0] >= '0' && line.at[0] <= '9') ||
+	       err_set(err, ERR_UNAVAILABLE, "%.*s", (int)line.n, line.at);
+}
+
+static bool line_deliver(void *arg, const char *text, size_t n, struct err *err)
+{
+	struct kube_log *log = arg;
+	const struct span line = { text, n };
+	const struct span stamp = span_before(line, ' ');
+	const struct span rest = span_from(line, stamp.n + 1);
+	char now[STAMP_BYTES] = "";
+
+	if (!line_check(line, err))
+		return false;
+	memcpy(now, stamp.at, stamp.n < sizeof(now) ? stamp.n : sizeof(now) - 1);
+	if (strcmp(now, log->delivered) <= 0)
+		return true;
+	if (strcmp(now, log->last) > 0)
+		memcpy(log->last, now, sizeof(now));
+	return log->all->fn(log->all->arg, rest.at, rest.n, err);
+}
+
+void kube_log_read(struct kube_log *log, enum kube_log_part part, int64_t since_s)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct request request = { .method = "GET",
+		.accept = "*/*",
+		.max_response = MAX_UNREAD,
+		.timeout_ms = part == KUBE_LOG_FOLLOW ? 0 : READ_TIMEOUT_MS };
+	struct str path;
+
+	if (!path_object(a, log->pod, "log", &request.path, &log->err))
+		return;
+	path = path_begin(a, request.path);
+	path_query(&path, "container", log->container);
+	path_query(&path, "timestamps", "true");
+	path_query(&path, "sinceTime", clock_rfc3339(a, since_s * 1000));
+	path_query(&path, "previous", part == KUBE_LOG_PREVIOUS ? "true" : NULL);
+	path_query(&path, "follow", part == KUBE_LOG_FOLLOW ? "true" : NULL);
+	request.path = path.ptr;
+	memcpy(log->delivered, log->last, sizeof(log->last));
+	lines_init(&log->lines, MAX_LINE, line_deliver, log);
+	log->exchange = wire_start(log->all->wire, &request);
+}
+
+void kube_log_stop(struct kube_log *log)
+{
+	exchange_free(log->exchange);
+	log->exchange = NULL;
+	lines_free(&log->lines);
+}
+
+/* False ends the read. */
+static bool log_take(struct kube_log *log)
+{
+	struct exchange *x = log->exchange;
+
+	if (x->status != 0 && status_code(x->status) != ERR_NONE)
+		return !x->done || status_err(x->status, x->body.ptr, x->body.n, &log->err);
+	if (x->status != 0 || x->done)
+		log->err = x->err;
+	if (!lines_feed(&log->lines, x->body.ptr, x->body.n, &log->err))
+		return false;
+	buffer_clear(&x->body);
+	if (x->done)
+		(void)line_check(
+			span_of(log->lines.partial.n ? log->lines.partial.ptr : ""), &log->err);
+	return !x->done;
+}
+
+void kube_logs_turn(struct kube_logs *all, int timeout_ms)
+{
+	wire_turn(all->wire, timeout_ms);
+	vec_foreach (struct kube_log *, log, &all->logs)
+		if (log->exchange && !log_take(log))
+			kube_log_stop(log);
+}
+
+bool kube_log_is_reading(const struct kube_log *log)
+{
+	return log->exchange != NULL;
+}
+
+const struct err *kube_log_error(const struct kube_log *log)
+{
+	return log->err.code == ERR_NONE ? NULL : &log->err;
+}
