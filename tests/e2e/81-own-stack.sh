@@ -12,24 +12,13 @@ HOME=$OWN_HOME deploy/local/counterparts.sh frameworks opa | sed 's/^/# /'
 afterwards "deploy/local/keycloak.sh stop"
 deploy/local/keycloak.sh start "$stack/realm.json" | sed 's/^/# /'
 
-serve() { # SERVICE PORT COMMAND…: the Service's port is 8000
-	"${@:3}" >"$TMP/$1.log" 2>&1 &
-	afterwards "kill $!"
-	k apply -f - >/dev/null <<-END
-		{apiVersion: v1, kind: Service, metadata: {name: $1}, spec: {ports: [{port: 8000}]}}
-		---
-		{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: $1, labels: {kubernetes.io/service-name: $1}},
-		  addressType: IPv4, ports: [{name: "", port: $2}], endpoints: [{addresses: [$HOST_IP]}]}
-	END
-	quietly_within 60 "$1 runs" curl -s "http://$HOST_IP:$2/"
-}
-fastapi() { serve "$1" "$2" env NAME="$1" VERSION="$3" "$tools/frameworks/bin/uvicorn" --app-dir "$stack" --host "$HOST_IP" --port "$2" orders:app; }
+fastapi() { serve_on_host "$1" "$2" env NAME="$1" VERSION="$3" "$tools/frameworks/bin/uvicorn" --app-dir "$stack" --host "$HOST_IP" --port "$2" orders:app; }
 export PYTHONDONTWRITEBYTECODE=1
 fastapi orders-app 18001 0.1.0
 fastapi orders-next 18002 0.2.0
-serve pets-app 18003 node "$tools/frameworks/pets.js" "$HOST_IP" 18003
+serve_on_host pets-app 18003 node "$tools/frameworks/pets.js" "$HOST_IP" 18003
 printf 'package pets\nallow if input.claims.sub == "user-1"\n' >"$TMP/pets.rego"
-serve opa 18004 "$tools/opa/bin/opa" run --server --disable-telemetry --addr "$HOST_IP:18004" "$TMP/pets.rego"
+serve_on_host opa 18004 "$tools/opa/bin/opa" run --server --disable-telemetry --addr "$HOST_IP:18004" "$TMP/pets.rego"
 
 curl -sSf "http://$HOST_IP:18001/openapi.json" | give orders-openapi openapi.json
 curl -sSf "http://$HOST_IP:18003/api-json" | give pets-openapi openapi.json

@@ -120,6 +120,19 @@ backend() {
 	quietly_within 60 "the backend runs" k rollout status deployment/products --timeout=1s
 }
 
+# serve_on_host SERVICE PORT COMMAND…: the command listens on the cluster's machine, behind a Service with port 8000.
+serve_on_host() {
+	"${@:3}" >"$TMP/$1.log" 2>&1 &
+	afterwards "kill $!"
+	k apply -f - >/dev/null <<-END
+		{apiVersion: v1, kind: Service, metadata: {name: $1}, spec: {ports: [{port: 8000}]}}
+		---
+		{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: $1, labels: {kubernetes.io/service-name: $1}},
+		  addressType: IPv4, ports: [{name: "", port: $2}], endpoints: [{addresses: [$HOST_IP]}]}
+	END
+	quietly_within 60 "$1 runs" curl -s "http://$HOST_IP:$2/"
+}
+
 # document TITLE [PATH…]: an API at /TITLE/1.0.0; a path with "!" in front of it is open to everybody.
 document() {
 	local title=$1 path open
