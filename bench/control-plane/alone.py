@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts what the control plane costs, without a cluster. Started by alone.sh, which says more.
 
-usage: alone.py [requests] [burst] [many=1000]
+usage: alone.py [burst] [many=1000]
 """
 import collections
 import ctypes
@@ -31,7 +31,7 @@ class Controllers:
     def __init__(self, kube, build_s=2.0, start_s=1.0):
         self.kube, self.build_s, self.start_s = kube, build_s, start_s
         self.seen = set()
-        self.jobs = Watch(kube, f"/apis/batch/v1/namespaces/{NS}/jobs", self.job)
+        self.jobs = Watch(kube, "/apis/batch/v1/jobs", self.job)
         self.deployments = Watch(kube, f"/apis/apps/v1/namespaces/{NS}/deployments", self.deployment)
         self.services = Watch(kube, f"/api/v1/namespaces/{NS}/services", self.service)
 
@@ -53,14 +53,14 @@ class Controllers:
         template, name = job["spec"]["template"], job["metadata"]["name"]
         meta = dict(template["metadata"], name=f"{name}-x")
         meta["labels"] = dict(meta["labels"], **{"batch.kubernetes.io/job-name": name})
-        self.kube.request("POST", f"/api/v1/namespaces/{NS}/pods", {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": template["spec"]})
-        self.status(f"/api/v1/namespaces/{NS}/pods/{name}-x", {"phase": "Running"})
+        self.kube.request("POST", f"/api/v1/namespaces/{job['metadata']['namespace']}/pods", {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": template["spec"]})
+        self.status(f"/api/v1/namespaces/{job['metadata']['namespace']}/pods/{name}-x", {"phase": "Running"})
         threading.Timer(self.build_s, self.pod_ends, [job]).start()
 
     def pod_ends(self, job):
         name = job["metadata"]["name"]
         ended = {"exitCode": 0, "reason": "Completed", "message": f"sha256:{abs(hash(name)):064x}"}
-        self.status(f"/api/v1/namespaces/{NS}/pods/{name}-x",
+        self.status(f"/api/v1/namespaces/{job['metadata']['namespace']}/pods/{name}-x",
                     {"phase": "Succeeded", "containerStatuses": [{"name": "x", "image": "k:1", "imageID": "", "ready": False, "restartCount": 0,
                                                                   "state": {"terminated": ended}}]})
         threading.Timer(0.5, self.job_completes, [job]).start()
@@ -68,7 +68,7 @@ class Controllers:
     def job_completes(self, job):
         at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         why = {"status": "True", "reason": "CompletionsReached", "message": "", "lastProbeTime": at, "lastTransitionTime": at}
-        self.status(f"/apis/batch/v1/namespaces/{NS}/jobs/{job['metadata']['name']}",
+        self.status(f"/apis/batch/v1/namespaces/{job['metadata']['namespace']}/jobs/{job['metadata']['name']}",
                     {"startTime": at, "completionTime": at, "succeeded": 1,
                      "conditions": [dict(why, type="SuccessCriteriaMet"), dict(why, type="Complete")]})
 
@@ -78,8 +78,8 @@ class Controllers:
 
     def rollout(self, deployment, ready):
         at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-        progress = {"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable" if ready else "ReplicaSetUpdated", "message": "",
-                    "lastUpdateTime": at, "lastTransitionTime": at}
+        progress = {"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable" if ready else "ReplicaSetUpdated",
+                    "message": 'ReplicaSet "gateway-5d9f7b" is progressing.', "lastUpdateTime": at, "lastTransitionTime": at}
         self.status(f"/apis/apps/v1/namespaces/{NS}/deployments/{deployment['metadata']['name']}",
                     {"observedGeneration": deployment["metadata"]["generation"], "replicas": 1, "updatedReplicas": 1, "readyReplicas": ready,
                      "availableReplicas": ready, "unavailableReplicas": 1 - ready, "conditions": [progress]})
@@ -151,27 +151,6 @@ class Alone:
             found[(entry["user"]["username"].split(":")[-1], entry["verb"], what.get("resource", "") + ("/status" if what.get("subresource") else ""),
                    ("system/" if system else "") + name, entry["responseStatus"]["code"])] += 1
         return found
-
-    def requests(self):
-        Controllers(self.kube)
-        time.sleep(10)
-        before = self.audit()
-        time.sleep(30)
-        idle = sum((self.audit() - before).values()) / 30
-        before, start = self.audit(), time.monotonic()
-        count = 0
-        for _ in range(3):
-            names = self.make(4)
-            for name in names:
-                self.apis.wait(f"{NS}/{name}", "ready", 60)
-            count += len(names)
-            time.sleep(5)
-        time.sleep(35)  # whoever wanted to look again has looked
-        made = self.audit() - before
-        idle *= time.monotonic() - start
-        table(made, count)
-        print(f"API server requests per API, create → Ready: {(sum(made.values()) - idle) / count:.1f} (n={count}), what idle services ask taken off")
-        self.report("idle")
 
     def cpu(self):
         ticks = {}
@@ -249,7 +228,7 @@ def die_with_us():
 
 def main():
     alone = Alone()
-    for section in sys.argv[1:] or ["requests", "burst"]:
+    for section in sys.argv[1:] or ["burst"]:
         name, _, n = section.partition("=")
         getattr(alone, name)(*([int(n)] if n else []))
 

@@ -33,14 +33,11 @@ install_operator
 k apply -f deploy/controller-configs >/dev/null
 k patch configmap controller-config -n wso2-system --type=merge -p "{\"data\":{\"dockerRegistry\":\"http://$registry/gateways\",\"allowLoopbackRegistry\":\"true\",\"imagesWithCredentials\":\"*\",\"buildNamespace\":null,\"trustSampleCertificate\":\"true\"}}" >/dev/null
 start_bus
-# replicas.py empties the queues between its runs.
-# shellcheck disable=SC2016 # a subject
-sed -i 's/"cr.>",/& "$JS.API.STREAM.PURGE.WORK",/' "$TMP/nats.conf"
-eventually grep 'Server is ready' "$TMP/nats.log" && kill -HUP $!
 for service in "${services[@]}"; do
 	start_service "$service"
 done
 disown -a # those that are killed need no mention
 script=alone.py
 [[ ! ${1:-} =~ ^(replicas|size|slow)$ ]] || script=$1.py
+[[ ${1:-} != requests ]] || script=new_api.py
 PIDS=$(pgrep -P $$ | tr '\n' ' ') TMP=$TMP python3 "$here/$script" "$@"

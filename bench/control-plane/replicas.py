@@ -1,138 +1,134 @@
 #!/usr/bin/env python3
-"""How fast each service empties its queue with 1, 2 and 4 replicas. Started by `alone.sh replicas`.
+"""How fast each service works off a backlog with 1, 2 and 4 replicas. Started by `alone.sh replicas [SERVICE...]`; needs root.
 
-The objects are created while the service is stopped. The clock runs from its start until it has handled all of them.
+Each replica has the same small CPU quota, so that the API server is not the limit. The objects are edited while the replicas are
+paused. The clock runs from their resumption until each object has its final state.
 """
-import asyncio
-import importlib
+import contextlib
+import json
 import os
-import pathlib
 import signal
-import statistics
-import subprocess
-import threading
+import sys
 import time
-from typing import Any, Callable
+from typing import Any, NamedTuple
 
-alone: Any = importlib.import_module("alone")  # has no annotations
-OBJECTS, NAMESPACES, ROUNDS = 100, 10, 3
-TMP = pathlib.Path(os.environ["TMP"])
-API = ("API", "apis", {"definition": {"configmapName": "document"}, "replicas": 1})
-INPUTS: dict[str, tuple[str, str, dict[str, Any]]] = {
-    "security-svc": ("Security", "securities", {"type": "basic", "credentials": "login"}),
-    "ratelimit-svc": ("RateLimiting", "ratelimitings", {"type": "advance", "timeUnit": "min", "unitTime": 1, "requestCount": {"limit": 5}}),
-    "endpoint-svc": ("TargetEndpoint", "targetendpoints", {"protocol": "http", "port": 80, "deploy": {"name": "backend", "dockerImage": "backend:1"}}),
-    "api-svc": API,
-    "builder-svc": API,
-}
-# No garbage collector runs here. What a run leaves slows the next one, and its Services use up the node ports.
-LEFTOVERS = (("apis/batch/v1", "jobs"), ("apis/apps/v1", "deployments"), ("api/v1", "services"), ("api/v1", "configmaps"), ("api/v1", "secrets"))
+from plane import ISSUER, Object, Plane, Quota, alone, document, run, until
+
+OBJECTS = int(os.environ.get("OBJECTS", "400"))
+CORES = float(os.environ.get("CORES", "0.01"))
+NAMESPACES = 50
+FETCH_S = 5.2  # an idle replica's request for messages expires
+DOCUMENT_BYTES = 2000
+KINDS = {"security-svc": "Security", "ratelimit-svc": "RateLimiting", "endpoint-svc": "TargetEndpoint", "api-svc": "API", "builder-svc": "API"}
+NAMES = [(f"team-{i % NAMESPACES}", f"o{i}") for i in range(OBJECTS)]
 
 
-def start_proxy(port: int, delay_s: float) -> int:
-    """Forwards to the API server, and delays what is sent to it. Returns its own port."""
-    loop = asyncio.new_event_loop()
+class Result(NamedTuple):
+    per_s: float
+    requests: float  # for each object, as is the next
+    cpu_ms: float
+    server_cores: float
 
-    async def pipe(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, delay: float) -> None:
-        try:
-            while data := await reader.read(65536):
-                loop.call_later(delay, writer.write, data)
-        finally:
-            loop.call_later(delay, writer.close)
 
-    async def accept(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        answers, requests = await asyncio.open_connection("127.0.0.1", port)
-        await asyncio.gather(pipe(reader, requests, delay_s), pipe(answers, writer, 0), return_exceptions=True)
+def spec_of(kind: str, name: str, version: int) -> Object:
+    specs: dict[str, Object] = {
+        "Security": ISSUER | {"audience": f"v{version}"},
+        "RateLimiting": {"type": "advance", "timeUnit": "min", "unitTime": 1, "requestCount": {"limit": 1 + version}},
+        "TargetEndpoint": {"protocol": "http", "port": 80, "deploy": {"name": f"backend-{name}", "dockerImage": f"backend:{version}"}},
+        "API": {"definition": {"configmapName": name}, "replicas": 0, "timeoutSeconds": 1 + version},
+    }
+    return specs[kind]
 
-    server = loop.run_until_complete(asyncio.start_server(accept, "127.0.0.1", 0))
-    threading.Thread(target=loop.run_forever, daemon=True).start()
-    return int(server.sockets[0].getsockname()[1])
+
+def build_facts(config_map: Object) -> list[str]:
+    """"requested v3" and "built v3", by the tag of the image."""
+    notes = config_map["metadata"].get("annotations", {})
+    return [f"{fact} {json.loads(notes[key])['image'].rsplit(':', 1)[1].split('-')[0]}"
+            for fact, key in (("requested", "apim.wso2.com/build"), ("built", "apim.wso2.com/build-result")) if key in notes]
 
 
 class Bench:
     def __init__(self) -> None:
-        self.alone = alone.Alone()
-        self.kube = self.alone.kube
-        self.runs = 0
-        self.commands = {}
-        time.sleep(5)  # the default Security is compiled
-        for name in alone.SERVICES:
-            process = pathlib.Path(f"/proc/{self.alone.pids[name]}")
-            variables = dict(entry.split("=", 1) for entry in (process / "environ").read_text().split("\0") if entry)
-            self.commands[name] = ((process / "exe").readlink(), variables | {"BUILD_PARALLELISM": "1000"})
-            os.kill(self.alone.pids.pop(name), signal.SIGTERM)
+        self.plane = Plane()
+        self.plane.skip_builds_and_pods()
+        self.watches: dict[str, Any] = {}
+        self.version = 0
+        self.plane.each(lambda i: self.plane.kube.request("POST", "/api/v1/namespaces", {"metadata": {"name": f"team-{i}"}}), range(NAMESPACES))
 
-    def start(self, service: str, replicas: int, port: int) -> list[subprocess.Popen[bytes]]:
-        program, variables = self.commands[service]
-        config = TMP / f"{service}-{port}.kubeconfig"
-        config.write_text(pathlib.Path(variables["KUBECONFIG"]).read_text().replace(f":{self.kube.port}", f":{port}"))
-        with open(TMP / f"{service}.log", "wb") as log:
-            return [subprocess.Popen([program, "--kubeconfig", config, "--pod-name", f"{service}-{i}"], env=variables, stderr=log,
-                                     preexec_fn=alone.die_with_us) for i in range(replicas)]
+    def create(self, service: str) -> None:
+        kind = KINDS[service]
+        if kind in self.watches:
+            return
+        watch = self.watches[kind] = self.plane.watch(kind)
+        if kind == "API":
+            self.edit_documents()
+        self.plane.each(lambda o: self.plane.create(kind, o[0], kind_name(kind, o[1]), spec_of(kind, o[1], 0)), NAMES)
+        for ns, name in NAMES:
+            watch.wait(f"{ns}/{kind_name(kind, name)}", "ready 1", 600)
 
-    def create(self, service: str) -> list[str]:
-        kind, plural, spec = INPUTS[service]
-        self.runs += 1
-        namespaces = [f"run{self.runs}-{i}" for i in range(NAMESPACES)]
-        for ns in namespaces:
-            self.kube.request("POST", "/api/v1/namespaces", {"metadata": {"name": ns}})
-            self.kube.request("POST", f"/api/v1/namespaces/{ns}/configmaps", {"metadata": {"name": "document"}, "data": {"a.yaml": alone.DOCUMENT}})
-            self.kube.request("POST", f"/api/v1/namespaces/{ns}/secrets", {"metadata": {"name": "login"}, "stringData": {"username": "u", "password": "p"}})
-        for i in range(OBJECTS):
-            self.kube.request("POST", f"/apis/wso2.com/v1alpha1/namespaces/{namespaces[i % NAMESPACES]}/{plural}",
-                              {"apiVersion": "wso2.com/v1alpha1", "kind": kind, "metadata": {"name": f"o{i}"}, "spec": spec})
-        return namespaces
+    def edit_documents(self) -> None:
+        self.plane.each(lambda o: self.plane.put_document(o[0], o[1], document(o[1], DOCUMENT_BYTES, self.version)), NAMES)
 
-    def wait(self, service: str, is_done: Callable[[str], bool]) -> None:
-        """Until the log has such a line for each object of this run."""
-        deadline = time.monotonic() + 120
-        while time.monotonic() < deadline:
-            lines = (TMP / f"{service}.log").read_text().splitlines()
-            if len({line.split(" msg=")[0].split("key=")[-1] for line in lines if f"run{self.runs}-" in line and is_done(line)}) >= OBJECTS:
-                return
-            time.sleep(0.02)
-        raise TimeoutError(f"{service}: {lines[-3:]}")
+    def edit_specs(self, kind: str) -> tuple[Any, list[tuple[str, str]]]:
+        """Returns a watch, and the names and facts that it has to see."""
+        facts = self.plane.each(lambda o: self.plane.edit(kind, o[0], kind_name(kind, o[1]), spec_of(kind, o[1], self.version)), NAMES)
+        return self.watches[kind], [(f"{ns}/{kind_name(kind, name)}", fact) for (ns, name), fact in zip(NAMES, facts, strict=True)]
 
-    def drain(self, service: str, replicas: int, port: int) -> float:
-        began = time.monotonic()
-        processes = self.start(service, replicas, port)
-        self.wait(service, lambda line: ('msg=reconciled' in line and "/o" in line) or ('msg="reconcile requested"' in line and ".o" in line))
-        took = time.monotonic() - began
-        for process in processes:
-            process.terminate()
-        for process in processes:
-            process.wait()
-        return took
+    def request_builds(self) -> tuple[Any, list[tuple[str, str]]]:
+        """api-svc is paused afterwards: its rollouts would load the API server."""
+        if "builds" not in self.watches:
+            self.watches["builds"] = alone.Watch(self.plane.kube, "/api/v1/configmaps?labelSelector=app.kubernetes.io/managed-by=api-svc", build_facts)
+        maps = [f"{ns}/{name}-dockerfile" for ns, name in NAMES]
+        self.edit_documents()
+        self.plane.send("api-svc", signal.SIGCONT)
+        for name in maps:
+            self.watches["builds"].wait(name, f"requested v{self.version}", 600)
+        self.await_quiet("api-svc")
+        self.plane.send("api-svc", signal.SIGSTOP)
+        return self.watches["builds"], [(name, f"built v{self.version}") for name in maps]
 
-    def purge(self) -> None:
-        """Requeued and follow-up work of this run must not slow the next."""
-        variables = self.commands["watcher"][1]
-        subprocess.run(["nats", "--no-context", "--inbox-prefix", "_INBOX.watcher", "request", "$JS.API.STREAM.PURGE.WORK", ""],
-                       env=variables, check=True, capture_output=True)
+    def await_quiet(self, service: str) -> None:
+        """Until it has written nothing for half a second."""
+        def is_quiet() -> bool:
+            time.sleep(0.5)
+            return not any(who == service and verb not in ("get", "list") for who, verb, _ in self.plane.requests())
+        until(f"{service} is quiet", is_quiet)
 
-    def measure(self, service: str, replicas: int, port: int) -> float:
-        source = "security-svc" if service == "watcher" else service
-        namespaces = self.create(source)
-        for before in {"watcher": [], "builder-svc": ["watcher", "api-svc"]}.get(service, ["watcher"]):
-            self.drain(before, 1, self.kube.port)
-        took = self.drain(service, replicas, port)
-        for ns in namespaces:
-            for group, plural in (("apis/wso2.com/v1alpha1", INPUTS[source][1]), *LEFTOVERS):
-                self.kube.request("DELETE", f"/{group}/namespaces/{ns}/{plural}?propagationPolicy=Background")
-        self.purge()
-        return OBJECTS / took
+    def measure(self, service: str, replicas: int) -> Result:
+        plane = self.plane
+        self.version += 1
+        self.await_quiet(service)
+        plane.scale(service, replicas)
+        plane.send(service, signal.SIGSTOP)
+        time.sleep(FETCH_S)
+        watch, awaited = self.request_builds() if service == "builder-svc" else self.edit_specs(KINDS[service])
+        plane.requests()
+        with contextlib.ExitStack() as quotas:
+            for pid in plane.pids[service]:
+                quotas.enter_context(Quota(pid, CORES))
+            start, own, server = time.monotonic(), plane.cpu_s(service), plane.cpu_s("kube-apiserver") + plane.cpu_s("etcd")
+            plane.send(service, signal.SIGCONT)
+            took = max(watch.wait(name, fact, 600) for name, fact in awaited) - start
+            own, server = plane.cpu_s(service) - own, plane.cpu_s("kube-apiserver") + plane.cpu_s("etcd") - server
+        requests = sum(n for (who, _, _), n in plane.requests().items() if who == service)
+        return Result(OBJECTS / took, requests / OBJECTS, own * 1000 / OBJECTS, server / took)
+
+
+def kind_name(kind: str, name: str) -> str:
+    """An API and a TargetEndpoint of one name would want the same Service."""
+    return name if kind == "API" else f"{kind[0].lower()}{name}"
 
 
 def main() -> None:
     bench = Bench()
-    ports = {"loopback": bench.kube.port, "+10 ms": start_proxy(bench.kube.port, 0.010)}
-    print("| service | API server | objects/s, 1 replica | 2 replicas | 4 replicas |\n|---|---|---|---|---|")
-    for service in alone.SERVICES:
-        for distance, port in ports.items():
-            rounds = [[bench.measure(service, replicas, port) for replicas in (1, 2, 4)] for _ in range(ROUNDS)]
-            one, two, four = (statistics.median(column) for column in zip(*rounds, strict=True))
-            print(f"| {service} | {distance} | {one:.0f} | × {two / one:.1f} | × {four / one:.1f} |", flush=True)
+    print("| service | replicas | objects/s | factor | requests for an object | CPU time for an object | cores of API server and etcd |\n|---|---|---|---|---|---|---|")
+    for service in sys.argv[2:] or KINDS:
+        bench.plane.scale(service, 4)  # they open their connections while the objects are created
+        bench.create(service)
+        results = {replicas: bench.measure(service, replicas) for replicas in (4, 2, 1)}
+        for replicas, r in sorted(results.items()):
+            print(f"| {service} | {replicas} | {r.per_s:.1f} | × {r.per_s / results[1].per_s:.2f} | {r.requests:.2f} | {r.cpu_ms:.1f} ms | {r.server_cores:.2f} |", flush=True)
+        bench.plane.send("api-svc", signal.SIGCONT)
 
 
-main()
-os._exit(0)
+run(main)

@@ -1,90 +1,141 @@
 #!/usr/bin/env python3
-"""Memory, idle processor time and restart with 5,000 APIs. Started by `alone.sh size [NUMBER]`.
+"""What many APIs cost: memory, idle CPU time, an edit, a restart and a backlog. Started by `alone.sh size [plain] [NUMBER...]`; needs root.
 
-The registry is a mock that has every image, so that each document is compiled and none is built.
+The cluster grows to each NUMBER of APIs in turn, 40 to a namespace. They use an issuer with OpenID discovery, or with `plain` the
+default Security. No image is built, and no pod runs.
 """
 import concurrent.futures
-import hashlib
-import http.server
-import importlib
-import os
-import pathlib
-import re
-import signal
-import subprocess
+import statistics
 import sys
-import threading
 import time
-from typing import Any
+from collections.abc import Callable
 
-alone: Any = importlib.import_module("alone")  # has no annotations
-TMP = pathlib.Path(os.environ["TMP"])
+from plane import ISSUER, SYSTEM, Plane, Quota, alone, document, run, until
+
 PROGRAMS = [*alone.SERVICES, "nats-server"]
-OPERATION = "  /p%d:\n    get: {summary: One of many operations, parameters: [{name: q, in: query, schema: {type: string}}], responses: {default: {description: fine}}}\n"
+PER_NAMESPACE = 40
+DEDUPLICATION_S, IDLE_S = 120, 60  # the bus remembers message ids for two minutes
+EDITS = 21
+BACKLOG, BACKLOG_CORES = 1000, 0.03
 
 
-class Registry(http.server.BaseHTTPRequestHandler):
-    def do_HEAD(self) -> None:
-        self.send_response_only(200)
-        self.send_header("Docker-Content-Digest", "sha256:" + hashlib.sha256(self.path.encode()).hexdigest())
-        self.end_headers()
+def place_of(number: int) -> tuple[str, str]:
+    return f"team-{number // PER_NAMESPACE}", f"a{number}"
 
 
-def add_api(bench: Any, number: int) -> None:
-    """Returns when it is Ready."""
-    name, size = f"a{number}", 100_000 if number % 100 == 0 else 20_000 if number % 10 == 0 else 2_000
-    text = f"openapi: 3.0.0\ninfo: {{title: {name}, version: v1}}\nx-wso2-basePath: /{name}\nx-wso2-production-endpoints: {{urls: ['http://b']}}\npaths:\n"
-    text += "".join(OPERATION % i for i in range(size // len(OPERATION)))
-    bench.kube.request("POST", "/api/v1/namespaces/default/configmaps", {"metadata": {"name": name}, "data": {"a.yaml": text}})
-    bench.kube.request("POST", alone.APIS, {"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": name},
-                                            "spec": {"definition": {"configmapName": name}, "replicas": 1}})
-    bench.deployments.wait(f"default/{name}", "made", 300)
-    bench.kube.request("PATCH", f"/apis/apps/v1/namespaces/default/deployments/{name}/status", {"status": {
-        "observedGeneration": 1, "replicas": 1, "updatedReplicas": 1, "readyReplicas": 1, "availableReplicas": 1,
-        "conditions": [{"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable"}]}}, "application/merge-patch+json")
-    bench.apis.wait(f"default/{name}", "ready", 300)
+def median_ms(time_one: Callable[[], float]) -> float:
+    times = []
+    for _ in range(EDITS):
+        times.append(time_one())
+        time.sleep(0.2)
+    return statistics.median(times) * 1000
 
 
-def print_memory(bench: Any, when: str, file: str, key: str) -> None:
-    sizes = {name: int(re.findall(rf"{key}:\s+(\d+)", pathlib.Path(f"/proc/{bench.pids[name]}/{file}").read_text())[0]) / 1000 for name in PROGRAMS}
-    print(f"{when}: {sum(sizes.values()):.0f} MB: " + ", ".join(f"{name} {size:.0f}" for name, size in sizes.items()), flush=True)
+class Bench:
+    def __init__(self, security: str | None) -> None:
+        self.plane = Plane()
+        self.deployments = self.plane.skip_builds_and_pods()
+        self.apis = self.plane.watch("API")
+        self.securities = self.plane.watch("Security")
+        self.security = security
+        self.count = self.namespaces = self.edits = 0
+
+    def add_namespace(self, number: int) -> None:
+        ns = f"team-{number}"
+        self.plane.kube.request("POST", "/api/v1/namespaces", {"metadata": {"name": ns}})
+        if self.security:
+            self.plane.create("Security", ns, self.security, ISSUER)
+            self.securities.wait(f"{ns}/{self.security}", "ready 1", 600)
+
+    def add_api(self, number: int) -> None:
+        ns, name = place_of(number)
+        size = 100_000 if number % 100 == 99 else 20_000 if number % 10 == 9 else 2_000
+        self.plane.put_document(ns, name, document(name, size, 0, self.security))
+        self.plane.create("API", ns, name, {"definition": {"configmapName": name}, "replicas": 1})
+        self.apis.wait(f"{ns}/{name}", "ready 1", 600)
+
+    def grow(self, count: int) -> None:
+        namespaces = count // PER_NAMESPACE + 1
+        self.plane.each(self.add_namespace, range(self.namespaces, namespaces))
+        with concurrent.futures.ThreadPoolExecutor(16) as pool:
+            list(pool.map(self.add_api, range(self.count, count)))
+        self.count, self.namespaces = count, namespaces
+
+    def cpu_s(self) -> dict[str, float]:
+        return {name: self.plane.cpu_s(name) for name in PROGRAMS}
+
+    def edit_document(self) -> float:
+        """Until the Deployment has the new image."""
+        ns, name = place_of(0)
+        self.edits += 1
+        generation, start = self.deployments.last[f"{ns}/{name}"]["metadata"]["generation"], time.monotonic()
+        self.plane.put_document(ns, name, document(name, 2_000, self.edits, self.security))
+        return float(self.deployments.wait(f"{ns}/{name}", str(generation + 1), 60) - start)
+
+    def edit_security(self) -> float:
+        self.edits += 1
+        start = time.monotonic()
+        fact = self.plane.edit("Security", "team-0", "unused", {"audience": f"v{self.edits}"})
+        return float(self.securities.wait("team-0/unused", fact, 60) - start)
+
+    def edit_cost(self) -> tuple[float, float]:
+        """Milliseconds: the median duration, and the operator's CPU time."""
+        before = sum(self.cpu_s().values())
+        return median_ms(self.edit_document), (sum(self.cpu_s().values()) - before) * 1000 / EDITS
+
+    def idle(self) -> None:
+        time.sleep(DEDUPLICATION_S - IDLE_S)
+        self.plane.requests()
+        logged = {message: self.plane.logged("api-svc", message) for message in ("reconciled", '"issuer keys checked"')}
+        before = self.cpu_s()
+        time.sleep(IDLE_S)
+        show("idle CPU", {name: (spent - before[name]) * 100 / IDLE_S for name, spent in self.cpu_s().items()}, "% of a core", 2)
+        compiled, checked = (self.plane.logged("api-svc", message) - n for message, n in logged.items())
+        print(f"  an idle minute: {compiled} APIs compiled, {checked} checks of keys, {self.plane.requests().total()} requests")
+        show("memory (PSS)", {name: self.plane.memory_mb(name) for name in PROGRAMS}, "MB", 0)
+
+    def restart(self) -> None:
+        start = time.monotonic()
+        self.plane.restart()
+        self.grow(self.count + 1)
+        print(f"  restart until a new API is Ready: {time.monotonic() - start:.1f} s; the watcher's CPU time: {self.plane.cpu_s('watcher'):.1f} s")
+
+    def backlog(self) -> None:
+        """Every API depends on apim-config."""
+        plane = self.plane
+        quiet, done = median_ms(self.edit_security), plane.logged("api-svc", "reconciled") + self.count
+        published = plane.logged("watcher", '"reconcile requested"') + self.count
+
+        def report(how: str) -> None:
+            busy = median_ms(self.edit_security)
+            print(f"  edit of a Security, api-svc {how}: {busy:.1f} ms, × {busy / quiet:.2f} of {quiet:.1f} ms; {done - plane.logged('api-svc', 'reconciled')} APIs still wait")
+        with Quota(plane.pids["api-svc"][0], BACKLOG_CORES):
+            plane.kube.merge(f"{SYSTEM}/configmaps/apim-config", {"metadata": {"annotations": {"bench": "backlog"}}})
+            until("the backlog is published", lambda: plane.logged("watcher", '"reconcile requested"') >= published)
+            report(f"with {BACKLOG_CORES} cores")
+        report("without a quota")
 
 
-def restart(bench: Any) -> None:
-    for name in alone.SERVICES:
-        process = pathlib.Path(f"/proc/{bench.pids[name]}")
-        program = (process / "exe").readlink()
-        variables = dict(entry.split("=", 1) for entry in (process / "environ").read_text().split("\0") if entry)
-        os.kill(bench.pids[name], signal.SIGKILL)
-        with open(TMP / f"{name}.log", "wb") as log:
-            bench.pids[name] = subprocess.Popen([program], env=variables, stderr=log, preexec_fn=alone.die_with_us).pid
+def show(what: str, figures: dict[str, float], unit: str, digits: int) -> None:
+    print(f"  {what}: {sum(figures.values()):.{digits}f} {unit}: " + ", ".join(f"{name} {x:.{digits}f}" for name, x in figures.items()), flush=True)
 
 
 def main() -> None:
-    count = int(sys.argv[2]) if len(sys.argv) > 2 else 5000
-    registry = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Registry)
-    threading.Thread(target=registry.serve_forever, daemon=True).start()
-    bench = alone.Alone()
-    bench.deployments = alone.Watch(bench.kube, "/apis/apps/v1/namespaces/default/deployments", lambda _: ["made"])
-    settings = {"dockerRegistry": f"http://127.0.0.1:{registry.server_port}/gateways", "allowLoopbackRegistry": "true", "operatorMode": "clusterIP"}
-    bench.kube.request("PATCH", "/api/v1/namespaces/wso2-system/configmaps/controller-config", {"data": settings}, "application/merge-patch+json")
-    began = time.monotonic()
-    with concurrent.futures.ThreadPoolExecutor(16) as pool:
-        list(pool.map(lambda number: add_api(bench, number), range(count)))
-    print(f"{count} APIs are Ready after {time.monotonic() - began:.0f} s")
-    time.sleep(130)  # the bus remembers message ids for two minutes
-    before = bench.cpu()
-    time.sleep(60)
-    shares = {name: (bench.cpu()[name] - before[name]) / 600 for name in PROGRAMS}
-    print(f"idle: {sum(shares.values()):.2f} % of a core: " + ", ".join(f"{name} {share:.2f}" for name, share in shares.items()))
-    print_memory(bench, "idle (PSS)", "smaps_rollup", "Pss")
-    print_memory(bench, "peaks (RSS)", "status", "VmHWM")
-    began = time.monotonic()
-    restart(bench)
-    add_api(bench, count + 1)
-    print(f"restart until a new API is Ready: {time.monotonic() - began:.1f} s; the watcher used {bench.cpu()['watcher'] / 1000:.1f} s of processor time")
-    print_memory(bench, "peaks after the restart (RSS)", "status", "VmHWM")
+    bench = Bench(None if "plain" in sys.argv else "idp")
+    bench.grow(1)
+    bench.plane.create("Security", "team-0", "unused", ISSUER)
+    alone_ms, alone_cpu_ms = bench.edit_cost()
+    for count in [int(word) for word in sys.argv[2:] if word != "plain"] or [2000]:
+        start, added, before = time.monotonic(), count - bench.count, sum(bench.cpu_s().values())
+        bench.grow(count)
+        print(f"{count} APIs, after {time.monotonic() - start:.0f} s; {(sum(bench.cpu_s().values()) - before) * 1000 / added:.1f} ms of CPU time for each new one", flush=True)
+        bench.idle()
+        took_ms, cpu_ms = bench.edit_cost()
+        print(f"  an edit: {took_ms:.0f} ms, × {took_ms / alone_ms:.2f} of {alone_ms:.0f} ms alone; CPU time {cpu_ms:.1f} ms, × {cpu_ms / alone_cpu_ms:.2f}")
+        bench.restart()
+        sys.stdout.flush()
+    if bench.count > BACKLOG:
+        bench.backlog()
 
 
-main()
-os._exit(0)
+run(main)
