@@ -21,7 +21,7 @@ effects=(
 
 # Programs of another shape: only these files of them decide.
 declare -A pure_part=(
-	[watcher]='compare.o graph.o index.o lease.o message.o requeue.o schedule.o upgrade.o'
+	[watcher]='compare.o graph.o index.o key_check.o lease.o message.o requeue.o schedule.o upgrade.o'
 )
 
 # clock_real is the clock; contract_load_file and offer_* use files. The rest of these folders is pure.
