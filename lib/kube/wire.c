@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
+#include <utlist.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -18,6 +19,7 @@ enum {
 	KEEPALIVE_PROBES = 3,
 	UNACKNOWLEDGED_MS = 20000,
 	IDLE_CONNECTION_S = 75, /* the API server closes after 90 s */
+	SLOW_MS = 100,
 };
 
 struct wire {
@@ -28,7 +30,9 @@ struct wire {
 	CURLM *multi;
 	unsigned long news; /* grows when bytes arrive or an exchange ends */
 	size_t exchanges;
-	int also; /* a descriptor that ends a turn; -1: none */
+	struct transfer *queued; /* oldest first; libcurl does not have them yet */
+	struct transfer *active; /* the calls that libcurl has; no streams */
+	int also;		 /* a descriptor that ends a turn; -1: none */
 	bool was_called;
 	bool worn; /* its connections are to be closed as soon as nothing uses them */
 };
@@ -36,6 +40,9 @@ struct wire {
 struct transfer {
 	struct exchange x; /* first: an exchange is a transfer to us */
 	struct wire *wire;
+	struct transfer **list; /* wire.queued, wire.active or NULL */
+	struct transfer *prev, *next;
+	int64_t sent_us; /* 0: it has no connection yet */
 	CURL *easy;
 	struct curl_slist *headers;
 	struct curl_slist *connect_to;
@@ -91,6 +98,51 @@ void wire_free(struct wire *w)
 	check_multi(curl_multi_cleanup(w->multi));
 	curl_global_cleanup();
 	free(w);
+}
+
+/* ---- admission ---- */
+
+static int64_t now_us(void)
+{
+	const struct clock_ops clock = clock_real();
+
+	return clock.monotonic_us(clock.self);
+}
+
+/* NOLINTNEXTLINE(readability-function-size): it counts the macros of utlist */
+static void transfer_move(struct transfer *t, struct transfer **list)
+{
+	if (t->list)
+		DL_DELETE(*t->list, t);
+	t->list = list;
+	if (list)
+		DL_APPEND(*list, t);
+}
+
+/* A TLS handshake costs as much CPU time as dozens of calls. Under a CPU limit, those of a whole
+ * burst would time out together. Responses must have been read just before, or a process that was
+ * throttled takes all its calls for slow. */
+static void queued_admit(struct wire *w)
+{
+	const int64_t slow_us = now_us() - SLOW_MS * 1000LL;
+	size_t fast = 0;
+
+	for (const struct transfer *t = w->active; t; t = t->next)
+		fast += t->sent_us == 0 || t->sent_us > slow_us;
+	for (; w->queued && fast < WIRE_FAST_CALLS; fast++) {
+		check_multi(curl_multi_add_handle(w->multi, w->queued->easy));
+		transfer_move(w->queued, &w->active);
+	}
+}
+
+/* NOLINTNEXTLINE(readability-non-const-parameter,readability-function-size): libcurl's signature */
+static int on_request(
+	void *arg, char *ip UNUSED, char *own_ip UNUSED, int port UNUSED, int own_port UNUSED)
+{
+	struct transfer *t = arg;
+
+	t->sent_us = now_us();
+	return CURL_PREREQFUNC_OK;
 }
 
 /* ---- starting ---- */
@@ -235,8 +287,7 @@ static void set_request(struct transfer *t, const struct request *r)
 {
 	AUTO(arena_auto) struct arena *mem = arena_new();
 	const struct wire *w = t->wire;
-	const struct clock_ops clock = clock_real();
-	const char *token = token_get(w->token, clock.monotonic_us(clock.self));
+	const char *token = token_get(w->token, now_us());
 	const char *server = set_server(t, mem);
 
 	SET(t->easy, CURLOPT_URL, arena_printf(mem, "%s%s", server, r->path));
@@ -278,7 +329,12 @@ struct exchange *wire_start(struct wire *w, const struct request *r)
 	SET(t->easy, CURLOPT_HEADERDATA, t);
 	SET(t->easy, CURLOPT_ERRORBUFFER, t->error);
 	SET(t->easy, CURLOPT_PRIVATE, t);
-	check_multi(curl_multi_add_handle(w->multi, t->easy));
+	SET(t->easy, CURLOPT_PREREQFUNCTION, on_request);
+	SET(t->easy, CURLOPT_PREREQDATA, t);
+	if (r->timeout_ms > 0)
+		transfer_move(t, &w->queued);
+	else
+		check_multi(curl_multi_add_handle(w->multi, t->easy));
 	return &t->x;
 }
 
@@ -328,6 +384,7 @@ static void collect(struct wire *w)
 		if (m->data.result != CURLE_OK)
 			fail(t, m->data.result);
 		note_status(t);
+		transfer_move(t, NULL);
 		t->x.done = true;
 		w->news++;
 	}
@@ -337,6 +394,11 @@ static void perform(struct wire *w)
 {
 	int running;
 
+	check_multi(curl_multi_perform(w->multi, &running));
+	collect(w);
+	if (!w->queued)
+		return;
+	queued_admit(w);
 	check_multi(curl_multi_perform(w->multi, &running));
 	collect(w);
 }
@@ -350,6 +412,8 @@ void wire_turn(struct wire *w, int timeout_ms)
 	perform(w);
 	if (w->news != before || timeout_ms <= 0)
 		return;
+	if (w->queued && timeout_ms > SLOW_MS)
+		timeout_ms = SLOW_MS;
 	check_multi(curl_multi_poll(w->multi, &also, also.fd >= 0, timeout_ms, NULL));
 	w->was_called = also.revents != 0;
 	/* Who was called is in a hurry: the next turn moves what has arrived here. */
@@ -374,7 +438,9 @@ void exchange_free(struct exchange *x)
 	if (!t)
 		return;
 	t->wire->exchanges--;
-	check_multi(curl_multi_remove_handle(t->wire->multi, t->easy));
+	if (t->list != &t->wire->queued)
+		check_multi(curl_multi_remove_handle(t->wire->multi, t->easy));
+	transfer_move(t, NULL);
 	curl_easy_cleanup(t->easy);
 	curl_slist_free_all(t->headers);
 	curl_slist_free_all(t->connect_to);

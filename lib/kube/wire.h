@@ -19,6 +19,12 @@ struct kube_config;
 struct token;
 struct wire;
 
+enum {
+	/* Exchanges with a timeout that run at once. Those that the server has left unanswered for
+	 * 100 ms do not count, so they do not hold up the others. */
+	WIRE_FAST_CALLS = 16,
+};
+
 struct request {
 	const char *method;	  /* "GET" */
 	const char *path;	  /* with query; percent-encoded */
