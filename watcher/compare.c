@@ -120,12 +120,14 @@ bool compare_is_settled(const struct index *ix, const struct root *r)
 }
 
 /* A note on a ConfigMap of an object that is not Ready yet is told to its service by whoever made
- * it, and the status that records it follows. */
+ * it, and the status that records it follows. So does the status of a new generation, seconds after
+ * its children if the service has a backlog. */
 static int patience_ms(const struct edge *e)
 {
 	bool noted = e->role == EDGE_CHILD && compare_by_version(e->node->kind);
+	bool is_edited = e->root->generation != e->root->observed;
 
-	return noted && !e->root->ready ? INDEX_COMPANY_MS : INDEX_PATIENCE_MS;
+	return is_edited || (noted && !e->root->ready) ? INDEX_COMPANY_MS : INDEX_PATIENCE_MS;
 }
 
 static void shorten(int *wait_ms, int ms)

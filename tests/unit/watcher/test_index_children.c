@@ -18,6 +18,23 @@ static void a_child_that_becomes_ready_wakes_at_once(void **state)
 	is_quiet(s);
 }
 
+static void a_child_of_an_edited_object_waits_for_a_slow_status(void **state)
+{
+	SCENE;
+
+	settle_with_deployment(s, deployment_new, deployment_new);
+	puts_api(s, &(struct api){ .generation = 2,
+			    .observed = 1,
+			    .children = list_of(
+				    s, child(s, KIND_DEPLOYMENT, "store", deployment_new), NULL) });
+	wakes(s, "generation 2");
+	puts_object(s, KIND_DEPLOYMENT, "store", deployment_bent);
+	passes(s, INDEX_COMPANY_MS - 1);
+	is_quiet(s);
+	passes(s, 1);
+	assert_true(names(wakes(s, "generation 2"), KIND_DEPLOYMENT, "store"));
+}
+
 static const char service_new[] = "\"spec\":{\"type\":\"LoadBalancer\"}";
 static const char service_exposed[] =
 	"\"spec\":{\"type\":\"LoadBalancer\"},\"status\":{\"loadBalancer\":{\"ingress\":[{\"ip\":"
@@ -397,6 +414,7 @@ int main(void)
 #define IN_A_SCENE(test) cmocka_unit_test_setup_teardown(test, index_begin, index_end)
 	const struct CMUnitTest tests[] = {
 		IN_A_SCENE(a_child_that_becomes_ready_wakes_at_once),
+		IN_A_SCENE(a_child_of_an_edited_object_waits_for_a_slow_status),
 		IN_A_SCENE(an_address_is_told_together_with_the_pods_becoming_ready),
 		IN_A_SCENE(an_address_does_not_wait_for_pods_that_take_too_long),
 		IN_A_SCENE(an_address_that_changes_later_is_told_at_once),
