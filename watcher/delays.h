@@ -4,8 +4,8 @@
 
 enum {
 	INDEX_PATIENCE_MS = 150,      /* how long record and child may disagree */
-	INDEX_COMPANY_MS = 3000,      /* how long the address and the notes of an object that is not
-					 Ready wait for other news */
+	INDEX_COMPANY_MS = 5000,      /* how long the address and the notes of an object that is not
+					 Ready wait for other news, such as the end of a build */
 	INDEX_PORTAL_MS = 1000,	      /* between the change events of two APIs when the portal is
 					 installed or removed: each may replace its gateway */
 	INDEX_PORTAL_FIRST_MS = 5000, /* before the first: security-svc changes the default Security

@@ -164,7 +164,7 @@ struct index {
 	} keys;
 	int64_t portal_us;    /* not before then another API is told of the portal */
 	int64_t requeue_s;    /* no requeue is requested before then */
-	uint64_t system_mark; /* the last change in it */
+	uint64_t system_mark; /* lib/plan/mark.h */
 	unsigned int listed;  /* bit set: listed at least once */
 	bool may_lack_portal; /* false saves the search for an API with an old record of the portal
 			       */

@@ -7,6 +7,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
+#include "lib/plan/mark.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "watcher/compare.h"
@@ -284,18 +285,21 @@ static void advance(struct index *ix, enum kind kind, const char *version)
 		ix->stream[kind] = v;
 }
 
-static void mark(struct index *ix, enum kind kind, uint64_t version)
+static void mark(struct index *ix, uint64_t version)
 {
-	if ((kind == KIND_CONFIG_MAP || kind == KIND_SECRET) && version > ix->system_mark)
+	if (version > ix->system_mark)
 		ix->system_mark = version;
 }
 
 static void mark_change(struct index *ix, const struct node *n)
 {
+	const struct ref ref = { n->kind, arena_dupn(ix->scratch, n->key, n->ns_len),
+		node_name(n) };
+
 	if (compare_is_for_all(ix, n))
 		ix->portal_us = graph_now_us(ix) + (int64_t)INDEX_PORTAL_FIRST_MS * US_PER_MS;
-	if (strlen(ix->system_ns) == n->ns_len && memcmp(ix->system_ns, n->key, n->ns_len) == 0)
-		mark(ix, n->kind, n->version);
+	if (mark_covers(ix->system_ns, ref))
+		mark(ix, n->version);
 }
 
 /* Adds an object to its collection, or takes it out again. */
@@ -446,7 +450,7 @@ void index_list_ended(struct index *ix, enum kind kind, const char *version)
 	sweep(ix, kind, NULL);
 	/* What was deleted before we began to watch left no trace. */
 	if (!(ix->listed & 1U << kind))
-		mark(ix, kind, number(version));
+		mark(ix, number(version));
 	ix->listed |= 1U << kind;
 	if (!complete && index_is_complete(ix))
 		index_compare_all(ix);

@@ -156,10 +156,10 @@ void auth_pull_need(const struct build *b, struct needs *n)
 
 	if (!auth_pull_is_managed(b))
 		return;
-	if (b->record.has_request)
-		auth_push_need(b, n); /* a registry without a login needs no pull password */
+	if (b->record.has_request) /* a registry without a login needs no pull password */
+		need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.secret);
 	need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.pull_secret);
-	need_child(n, pull.kind, pull.ns, pull.name);
+	need_kept_child(n, pull.kind, pull.ns, pull.name);
 }
 
 /* ---- writing ---- */

@@ -42,7 +42,7 @@ static struct input input_at(const struct build *b, size_t i)
 {
 	const struct build_request *r = &b->record.request;
 	const struct ref *api = &b->w->root_ref;
-	const char *job = job_get(b)->ref.name;
+	const char *job = b->attempt.name;
 
 	if (i == r->definitions.n)
 		return (struct input){
@@ -93,6 +93,26 @@ static const struct json *object_get(const struct build *b, struct ref ref)
 	return world_get(b->w, ref.kind, ref.ns, ref.name);
 }
 
+/* An attempt that has a result may have left copies, which have to be read first. */
+static bool new_job_may_start(const struct build *b)
+{
+	return b->config.conf.build_namespace && !job_get(b) && !b->record.is_answered &&
+	       b->record.request.definitions.n < BATCH && queue_is_read(b) && queue_has_slot(b);
+}
+
+bool copies_fit_new_job(const struct build *b)
+{
+	if (!new_job_may_start(b))
+		return false;
+	json_foreach (m, copies_mounts(b))
+		if (!object_get(b, mount_source(b, m)))
+			return false;
+	for (size_t i = 0; i <= b->record.request.definitions.n; i++)
+		if (!object_get(b, input_at(b, i).source))
+			return false;
+	return true;
+}
+
 void copies_need(const struct build *b, struct needs *n)
 {
 	const struct job_status *status = job_status_of(b);
@@ -101,10 +121,12 @@ void copies_need(const struct build *b, struct needs *n)
 		(status->job && !status->is_suspended))
 		return;
 	need_input(n, KIND_CONFIG_MAP, b->w->system_ns, conf_object_name(CONF_MOUNTS));
-	if (!status->job || !queue_is_read(b) || !queue_has_slot(b))
+	if (status->job ? !queue_is_read(b) || !queue_has_slot(b) : !new_job_may_start(b))
 		return;
 	json_foreach (m, copies_mounts(b))
 		need_ref(n, mount_source(b, m));
+	for (size_t i = 0; !status->job && i <= b->record.request.definitions.n; i++)
+		need_ref(n, input_at(b, i).source);
 	for (size_t i = batch_start(b); i < inputs_count(b) && i < batch_start(b) + BATCH; i++) {
 		const struct input in = input_at(b, i);
 		const struct object *copy =

@@ -15,6 +15,9 @@ struct build;
 
 void copies_need(const struct build *b, struct needs *n);
 
+/* The plan that creates the Job can make all copies, too: it has a slot and all their sources. */
+bool copies_fit_new_job(const struct build *b);
+
 /* Plans the next copies, or reports what is missing. Returns true if none is left, so that this
  * plan can resume the Job. */
 bool copies_complete(const struct build *b, struct plan *p);

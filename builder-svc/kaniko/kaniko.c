@@ -207,6 +207,22 @@ static struct job job_of(const struct build *b)
 	};
 }
 
+/* Saves a second reconcile. If a write fails, job_resume continues with the suspended Job. */
+static void created_job_resume(const struct build *b, struct plan *p)
+{
+	const struct object job = { .ref = { KIND_JOB, b->config.ns, b->attempt.name },
+		.json = json_format(p->arena, "{'metadata':{'uid':'" PLAN_CREATED_UID "'}}") };
+	struct job_status status = *job_status_of(b);
+	struct build created = *b;
+
+	status.job = &job;
+	created.builder_data = &status;
+	if (!copies_complete(&created, p))
+		return;
+	queue_take_slot(&created, p);
+	result_started(&created, p);
+}
+
 /* The result about a queued Job follows in the next reconcile, because the Job may be refused. */
 static void job_create(const struct build *b, struct plan *p)
 {
@@ -219,7 +235,9 @@ static void job_create(const struct build *b, struct plan *p)
 	auth_push_write(b, p);
 	plan_apply(p, job_manifest(p->arena, &j),
 		PLAN_CREATE | (j.build_namespace ? PLAN_UNOWNED : 0));
-	if (j.queued_at)
+	if (copies_fit_new_job(b))
+		created_job_resume(b, p);
+	else if (j.queued_at)
 		plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is queued");
 	else
 		result_started(b, p);

@@ -33,8 +33,8 @@ struct msg {
 	const char *resource_version;
 	const char *cause; /* for the log: "generation 3", "ConfigMap store-swagger changed" */
 	const char *traceparent;
-	/* resourceVersion of the last change of a ConfigMap or Secret in the operator's namespace
-	 * that the watcher had seen; 0 if unknown. */
+	/* resourceVersion of the last change of a shared input (lib/plan/mark.h) that the watcher
+	 * had seen; 0 if unknown. */
 	uint64_t system_mark;
 	/* ResourceChanged: inputs and children (struct ref *) that differ from the status. */
 	struct vec moved;

@@ -39,6 +39,10 @@ enum plan_apply_flags {
 	PLAN_LATE = 1 << 7,	  /* written only after the objects with PLAN_CREATE exist */
 };
 
+/* In place of metadata.uid, or of the uid of the one owner reference: that of the first object that
+ * this plan creates. With PLAN_CREATE or PLAN_LATE. */
+#define PLAN_CREATED_UID "(created)"
+
 struct plan_apply {
 	struct json *body;
 	unsigned int flags;

@@ -77,7 +77,7 @@ bool world_has_moved(const struct world *w, struct ref ref);
 enum ref_role {
 	REF_INPUT, /* recorded in status.dependencies: its change causes a ResourceChanged */
 	REF_CHILD, /* something of ours that is to be looked at (its status); not a dependency */
-	REF_KEPT,  /* a child that is not read again for a message that names other objects */
+	REF_KEPT,  /* a child that is read again only if the message names it */
 };
 
 struct need {
@@ -107,8 +107,8 @@ void need_input(struct needs *n, enum kind kind, const char *ns, const char *nam
 void need_optional_input(struct needs *n, struct ref ref);
 void need_child(struct needs *n, enum kind kind, const char *ns, const char *name);
 
-/* A ConfigMap or Secret of the root's. What is decided from it may be from a moment ago: who writes
- * it has to name the resourceVersion that was read. */
+/* A child that is compared by resourceVersion, or one that mark.h covers. It may be a moment old,
+ * so a write has to name the resourceVersion that was read. */
 void need_kept_child(struct needs *n, enum kind kind, const char *ns, const char *name);
 void need_list(struct needs *n, enum kind kind, const char *ns, const char *selector);
 

@@ -277,14 +277,36 @@ static bool write_alone(struct runtime *rt, struct plan *p, struct item *it, str
 	return true;
 }
 
+static void created_uid_fill(struct plan *p, const struct item *items, struct json *body)
+{
+	struct json *meta = json_sub(p->arena, body, "metadata");
+	const struct json *owner = json_first(json_get(meta, "ownerReferences"));
+	const char *uid = NULL;
+
+	for (const struct item *it = items; !uid && it < items + p->applies.n; it++)
+		if (it->plan->flags & PLAN_CREATE)
+			uid = meta_uid(it->live);
+	if (uid && str_eq(json_get_str(meta, "uid"), PLAN_CREATED_UID))
+		json_set_str(p->arena, meta, "uid", uid);
+	if (uid && str_eq(json_get_str(owner, "uid"), PLAN_CREATED_UID)) {
+		struct json *filled = json_dup(p->arena, owner);
+
+		json_set_str(p->arena, filled, "uid", uid);
+		json_set(p->arena, meta, "ownerReferences", json_format(p->arena, "[%j]", filled));
+	}
+}
+
 /* Those that have exactly these of the flags WRITTEN_ALONE. */
 static bool write_each(
 	struct runtime *rt, struct plan *p, struct item *items, unsigned int flags, struct err *err)
 {
-	for (struct item *it = items; it < items + p->applies.n; it++)
-		if (it->write && (it->plan->flags & WRITTEN_ALONE) == flags &&
-			!write_alone(rt, p, it, err))
+	for (struct item *it = items; it < items + p->applies.n; it++) {
+		if (!it->write || (it->plan->flags & WRITTEN_ALONE) != flags)
+			continue;
+		created_uid_fill(p, items, it->plan->body);
+		if (!write_alone(rt, p, it, err))
 			return false;
+	}
 	return true;
 }
 
@@ -335,6 +357,16 @@ static void read_again(struct runtime *rt, const struct world *w, const struct i
 	}
 }
 
+/* The kinds that services ask for with need_kept_child, and that others seldom write. */
+static void response_keep(struct runtime *rt, const struct world *w, const struct item *it)
+{
+	const struct object o = { .ref = it->ref, .json = it->live };
+
+	if (o.ref.kind == KIND_SECRET || o.ref.kind == KIND_PORTAL_API)
+		object_cache_put(
+			rt->cache, w->arena, &o, w->system_mark, rt->clock.now_ms(rt->clock.self));
+}
+
 static bool write_all(
 	struct runtime *rt, struct plan *p, struct item *items, size_t n, struct err *err)
 {
@@ -368,6 +400,8 @@ static bool write_all(
 		of[i]->looked = true;
 		if (of[i]->plan->flags & (PLAN_FOREIGN | PLAN_UNRECORDED))
 			read_again(rt, p->world, of[i]);
+		else
+			response_keep(rt, p->world, of[i]);
 	}
 	rt->counts.applied += count;
 	return true;
@@ -430,6 +464,7 @@ static bool delete_all(struct runtime *rt, struct plan *p, struct err *err)
 {
 	vec_foreach (const struct plan_delete *, d, &p->deletes) {
 		runtime_keep_alive(rt);
+		object_cache_forget(rt->cache, p->arena, d->ref);
 		if (!rt->kube.remove(rt->kube.self, p->arena, d->ref, d->uid, err))
 			return err_wrap(err, "delete %s", ref_text(p->arena, d->ref));
 	}

@@ -18,7 +18,7 @@ struct entry {
 };
 
 struct object_cache {
-	struct entry *entries; /* oldest first */
+	struct entry *entries; /* the least recently used first */
 };
 
 struct object_cache *object_cache_new(void)
@@ -62,11 +62,14 @@ static struct entry *find(struct object_cache *c, struct arena *a, struct ref re
 
 static bool is_current(const struct entry *e, const struct object_cache_hint *hint)
 {
+	const bool is_new = hint->now_ms - e->read_ms <= OBJECT_CACHE_NEW_MS;
+
 	if (hint->recorded)
-		return str_eq(hint->recorded, e->version);
+		return str_eq(hint->recorded, e->version) ||
+		       (hint->may_be_newer && is_new && version_before(hint->recorded, e->version));
 	if (hint->mark)
 		return e->mark >= hint->mark && hint->now_ms - e->read_ms <= OBJECT_CACHE_MARKED_MS;
-	return hint->now_ms - e->read_ms <= OBJECT_CACHE_NEW_MS;
+	return is_new;
 }
 
 bool object_cache_get(
@@ -77,6 +80,8 @@ bool object_cache_get(
 
 	if (!e || e->expected || !is_current(e, &hint))
 		return false;
+	HASH_DEL(c->entries, e);
+	HASH_ADD_KEYPTR(hh, c->entries, e->key, strlen(e->key), e);
 	o->json = e->text ? json_parse(a, e->text, strlen(e->text), &err) : NULL;
 	return !e->text || o->json;
 }

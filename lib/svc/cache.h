@@ -8,13 +8,12 @@
  * sees that it is old and says so.
  *
  * What the status does not know yet is told by a mark where there is one: the message says up to
- * which change of the operator's own namespace the watcher had seen (msg.system_mark), and what was
+ * which change of the shared inputs the watcher had seen (lib/plan/mark.h), and what was
  * read for a message with that mark, or a later one, is current; for ten minutes at most, since a
  * cluster may be set back to a backup.
  *
  * An object on its way to Ready is looked at several times: it is kept as the service that writes
- * its status left it, and taken while the message names
- * the same version.
+ * its status left it, and taken while the message names no later version.
  *
  * A watch of the operator's namespace in each process would be simpler. It would need the right to
  * list the Secrets there, which no service has, and it would not cover the inputs of other
@@ -47,6 +46,7 @@ struct object_cache_hint {
 				 missing, NULL if it says nothing */
 	uint64_t mark;	      /* 0: none */
 	int64_t now_ms;
+	bool may_be_newer; /* a later version than `recorded` is good for OBJECT_CACHE_NEW_MS */
 };
 
 /* Fills o->json from memory (NULL: known to be missing). False: read it. Accepts a NULL cache. */

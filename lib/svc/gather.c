@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/mark.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/denied.h"
@@ -81,17 +82,17 @@ static const char *recorded(const struct world *w, struct ref ref)
 /* A message that comes back may have been on its way for long. */
 static uint64_t mark_of(const struct world *w, struct ref ref)
 {
-	bool told = ref.kind == KIND_CONFIG_MAP || ref.kind == KIND_SECRET;
-
-	return told && w->attempt == 1 && str_eq(ref.ns, w->system_ns) ? w->system_mark : 0;
+	return w->attempt == 1 && mark_covers(w->system_ns, ref) ? w->system_mark : 0;
 }
 
-/* The version that a kept child still has, as far as the message and the root's status say. */
+/* The version that a kept child still has, as far as the message and the root's status say.
+ * The messages of builder-svc name no child, although its result is in a ConfigMap. */
 static const char *recorded_child(const struct world *w, struct ref ref)
 {
 	struct child c;
 
-	if (w->attempt > 1 || w->moved.n == 0 || !world_child(w, ref.kind, ref.name, &c))
+	if (w->attempt > 1 || (w->moved.n == 0 && ref.kind == KIND_CONFIG_MAP) ||
+		!world_child(w, ref.kind, ref.name, &c))
 		return NULL;
 	return c.version;
 }
@@ -99,13 +100,14 @@ static const char *recorded_child(const struct world *w, struct ref ref)
 static bool is_known(
 	struct runtime *rt, struct world *w, const struct need *need, struct object *ret)
 {
-	struct object_cache_hint hint = { recorded(w, need->ref), mark_of(w, need->ref),
-		rt->clock.now_ms(rt->clock.self) };
+	struct object_cache_hint hint = { .recorded = recorded(w, need->ref),
+		.mark = mark_of(w, need->ref),
+		.now_ms = rt->clock.now_ms(rt->clock.self) };
 
 	ret->ref = need->ref;
 	if (need->role == REF_CHILD || world_has_moved(w, need->ref))
 		return false;
-	if (need->role == REF_KEPT && !(hint.recorded = recorded_child(w, need->ref)))
+	if (need->role == REF_KEPT && !(hint.recorded = recorded_child(w, need->ref)) && !hint.mark)
 		return false;
 	if (!object_cache_get(rt->cache, w->arena, ret, hint))
 		return false;
@@ -238,14 +240,17 @@ static void need_moved_children(const struct world *w, struct needs *n)
 			need_child(n, r->kind, r->ns, r->name);
 }
 
-/* Nobody has written the root since we wrote or read it: the message has that version. Should it be
- * newer after all, the status cannot be written, and the next attempt reads. */
+/* The cached root is as new as the message, or newer: builder-svc may read an API before its status
+ * is written. If it is stale after all, the status cannot be written, and the next attempt reads.
+ */
 static bool read_root(struct runtime *rt, struct world *w, const struct msg *msg,
 	struct object *ret, struct err *err)
 {
 	bool known = w->attempt == 1 && !str_empty(msg->resource_version) &&
 		     object_cache_get(rt->cache, w->arena, ret,
-			     (struct object_cache_hint){ .recorded = msg->resource_version });
+			     (struct object_cache_hint){ .recorded = msg->resource_version,
+				     .now_ms = rt->clock.now_ms(rt->clock.self),
+				     .may_be_newer = true });
 
 	rt->counts.cached += known;
 	return known || get(rt, w, ret, 1, err);

@@ -108,6 +108,16 @@ static void a_wake_names_the_last_change_of_the_operators_namespace(void **state
 	end(&s);
 }
 
+static void a_shared_input_of_any_namespace_advances_the_mark(void **state UNUSED)
+{
+	struct scene s;
+
+	start(&s, "50");
+	puts_map(&s, "shop", "mgw-deployment-configs", "60");
+	assert_int_equal(told_mark(&s, "a"), 60);
+	end(&s);
+}
+
 static void what_is_deleted_there_is_a_change_too(void **state UNUSED)
 {
 	struct scene s;
@@ -179,6 +189,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_wake_names_the_last_change_of_the_operators_namespace),
+		cmocka_unit_test(a_shared_input_of_any_namespace_advances_the_mark),
 		cmocka_unit_test(what_is_deleted_there_is_a_change_too),
 		cmocka_unit_test(what_was_deleted_before_we_watched_is_older_than_the_mark),
 		cmocka_unit_test(a_note_on_the_way_to_ready_waits_for_the_status_that_records_it),

@@ -148,10 +148,11 @@ static void the_job_runs_on_copies_which_go_when_it_succeeds(void **state)
 	struct fixture *f = *state;
 
 	(void)look(f);
-	assert_non_null(job(f));
-	assert_false(job_runs(f));
-	(void)look(f);
 	assert_true(job_runs(f));
+	assert_string_equal(json_get_str(json_first(json_path(get(f, KIND_SECRET, "builds", JOB),
+						 "metadata", "ownerReferences", NULL)),
+				    "uid"),
+		meta_uid(job(f)));
 	assert_null(the_job(f));
 	assert_null(json_path(job(f), "metadata", "ownerReferences", NULL));
 	assert_string_equal(
@@ -170,7 +171,6 @@ static void no_failed_call_resumes_a_job_without_its_copies(void **state)
 {
 	struct fixture *f = *state;
 
-	(void)look(f);
 	for (unsigned int i = 1; !job_runs(f); i++) {
 		assert_in_range(i, 1, 50);
 		f->memory.fail_call = f->memory.calls + i;

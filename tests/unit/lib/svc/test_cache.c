@@ -89,6 +89,37 @@ static void without_a_mark_it_is_believed_for_a_moment(void **state UNUSED)
 	object_cache_free(m);
 }
 
+static void a_root_may_be_newer_than_its_message_for_a_moment(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct object_cache *m = object_cache_new();
+	struct object_cache_hint hint = { .recorded = "11", .may_be_newer = true };
+
+	keeps(m, a, "10", 0, 0);
+	assert_false(knows(m, a, hint));
+	hint.recorded = "9";
+	assert_true(knows(m, a, hint));
+	hint.now_ms = OBJECT_CACHE_NEW_MS + 1; /* the cluster may have been restored */
+	assert_false(knows(m, a, hint));
+	object_cache_free(m);
+}
+
+static void an_entry_that_is_used_outlasts_newer_ones(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct object_cache *m = object_cache_new();
+
+	keeps(m, a, "7", 0, 0);
+	for (int i = 0; i < 2 * OBJECT_CACHE_ENTRIES; i++) {
+		const struct object other = { .ref = { KIND_SECRET, "shop",
+						      arena_printf(a, "s%d", i) } };
+
+		object_cache_put(m, a, &other, 0, 0);
+		assert_true(knows(m, a, (struct object_cache_hint){ .recorded = "7" }));
+	}
+	object_cache_free(m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -97,6 +128,8 @@ int main(void)
 		cmocka_unit_test(a_change_since_it_was_read_counts_at_once),
 		cmocka_unit_test(no_mark_is_good_for_ever),
 		cmocka_unit_test(without_a_mark_it_is_believed_for_a_moment),
+		cmocka_unit_test(a_root_may_be_newer_than_its_message_for_a_moment),
+		cmocka_unit_test(an_entry_that_is_used_outlasts_newer_ones),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -82,7 +82,7 @@ static void an_object_that_nobody_has_written_since_we_did_is_not_read_again(voi
 	f.rt.cache = object_cache_new();
 	copier_look(&f, NULL); /* the original is missing: not Ready */
 	assert_int_equal(reads_when_told_of_version(&f, meta_version(copier_root(&f))), 0);
-	assert_int_equal(reads_when_told_of_version(&f, "999"), 1);
+	assert_int_equal(reads_when_told_of_version(&f, "999999"), 1);
 	copier_put_original(&f);
 	copier_look(&f, "original");
 	assert_string_equal(json_get_str(copier_ready(&f), "status"), "True");

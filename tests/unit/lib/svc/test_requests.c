@@ -18,7 +18,7 @@
 #include "tests/support/unit.h"
 
 enum {
-	SETTLE_S = 60,
+	SETTLE_S = 30, /* the periodic check of keys then falls into the idle minutes */
 	KEY_PERIOD_S = 300,
 	MAX_REPORT = 16 * 1024,
 };
