@@ -188,6 +188,14 @@ static struct json *plan_listed(struct arena *a, const struct json *spec, const 
 	return NULL;
 }
 
+static void flag_set(struct arena *a, struct json *plan, const char *name, bool is_set)
+{
+	if (is_set)
+		json_set_bool(a, plan, name, true);
+	else
+		json_remove(plan, name);
+}
+
 void plans_list(const struct inputs *in, bool is_current, struct json *spec)
 {
 	struct arena *a = in->arena;
@@ -201,6 +209,7 @@ void plans_list(const struct inputs *in, bool is_current, struct json *spec)
 		if (!plan)
 			plan = json_format(a, "{'name':%s,'unavailable':true}", wanted->name);
 		json_set_bool(a, plan, "approval", wanted->approval);
+		flag_set(a, plan, "customers", wanted->customers);
 		json_add(plans, plan);
 		json_add_str(a, names, wanted->name);
 	}

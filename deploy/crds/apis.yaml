@@ -409,6 +409,9 @@ spec:
                           approval:
                             type: boolean
                             description: A publisher has to approve each subscriber of this plan. Default false.
+                          customers:
+                            type: boolean
+                            description: The plan is offered to the portal's role customer. Customers see only APIs with such a plan. Default false.
                     successor:
                       type: string
                       description: The API of this namespace that replaces this one. The portal links to it after the deprecation.

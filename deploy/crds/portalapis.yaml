@@ -74,6 +74,7 @@ spec:
                       name: {type: string, description: The name of the tier.}
                       description: {type: string, description: That of the RateLimiting.}
                       approval: {type: boolean, description: A publisher has to approve each subscriber.}
+                      customers: {type: boolean, description: It is offered to the role customer.}
                       unavailable: {type: boolean, description: "The gateway has no such tier, so nobody can subscribe to it."}
                       limit:
                         type: object

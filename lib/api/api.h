@@ -30,6 +30,7 @@ struct api_env {
 struct api_plan {
 	const char *name; /* of a tier of type subscription */
 	bool approval;
+	bool customers; /* it is offered to the portal's role customer */
 };
 
 /* spec.portal: how the portal lists it. */

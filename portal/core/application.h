@@ -17,6 +17,7 @@ struct json;
 
 enum {
 	APPLICATION_MAX_PER_OWNER = 500, /* each may need four wildcards in the denylist */
+	APPLICATION_MAX_PER_CUSTOMER = 20,
 	APPLICATION_MAX_SUBSCRIPTIONS = 1000,
 	APPLICATION_MAX_API_KEYS = 100,
 	KEY_ID_CHARACTERS = 28,

@@ -30,7 +30,9 @@ bool owner_includes(const char *owner, const struct caller *c)
 {
 	const char *group = owner_group(owner);
 
-	return c->user && (group ? texts_contain(&c->groups, group) : str_eq(owner, c->user));
+	if (group)
+		return c->user && c->role != ROLE_CUSTOMER && texts_contain(&c->groups, group);
+	return c->user && str_eq(owner, c->user);
 }
 
 struct vec owners_of_caller(struct arena *a, const struct caller *c)
@@ -42,7 +44,7 @@ struct vec owners_of_caller(struct arena *a, const struct caller *c)
 	vec_foreach (const char *, group, &c->groups) {
 		const char *owner = owner_of_group(a, group);
 
-		if (!texts_contain(&owners, owner))
+		if (owner_includes(owner, c) && !texts_contain(&owners, owner))
 			vec_add(a, &owners, arena_dup(a, owner));
 	}
 	return owners;

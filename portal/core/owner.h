@@ -2,6 +2,8 @@
  * provider.
  *
  * Sign-in refuses names with a colon. A user who has such a name by other means owns nothing by it.
+ * Customers own nothing through groups: accounts that registered themselves share the provider's
+ * default groups, and a colleague may have subscribed a group's application to any API.
  */
 #ifndef PORTAL_CORE_OWNER_H
 #define PORTAL_CORE_OWNER_H

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
+#include "portal/core/txn.h"
 
 static struct json *plans_built_in(struct arena *a, const struct entry *e)
 {
@@ -18,14 +19,33 @@ static struct json *plans_built_in(struct arena *a, const struct entry *e)
 	return plans;
 }
 
-struct json *plans_offered(struct arena *a, const struct entry *e)
+static bool plan_is_for_customers(const struct json *plan)
+{
+	return json_get_bool(plan, "customers", false);
+}
+
+bool plans_admit_customers(const struct entry *e)
+{
+	json_foreach (plan, e->plans)
+		if (plan_is_for_customers(plan))
+			return true;
+	return false;
+}
+
+static bool caller_is_outside(const struct entry *e, const struct caller *c)
+{
+	return c->role == ROLE_CUSTOMER || (c->role == ROLE_NONE && plans_admit_customers(e));
+}
+
+struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c)
 {
 	struct json *offered = json_array(a);
 
 	json_foreach (plan, e->plans ? e->plans : plans_built_in(a, e)) {
 		struct json *copy;
 
-		if (!json_get_str(plan, "name") || json_get_bool(plan, "unavailable", false))
+		if (!json_get_str(plan, "name") || json_get_bool(plan, "unavailable", false) ||
+			(caller_is_outside(e, c) && !plan_is_for_customers(plan)))
 			continue;
 		copy = json_dup(a, plan);
 		json_set_bool(
@@ -33,6 +53,17 @@ struct json *plans_offered(struct arena *a, const struct entry *e)
 		json_add(offered, copy);
 	}
 	return offered;
+}
+
+struct json *plans_names(struct arena *a, const struct entry *e, const struct caller *c)
+{
+	struct json *names = json_array(a);
+
+	if (!caller_is_outside(e, c))
+		return json_of_texts(a, &e->policies);
+	json_foreach (plan, plans_offered(a, e, c))
+		json_add_str(a, names, json_get_str(plan, "name"));
+	return names;
 }
 
 const struct json *plans_find(const struct json *plans, const char *name)

@@ -126,7 +126,8 @@ static bool has_scope(const struct caller *c, const char *wanted)
 
 const char *role_name(enum role r)
 {
-	static const char *const names[] = { "anybody", "subscriber", "publisher", "admin" };
+	static const char *const names[] = { "anybody", "customer", "subscriber", "publisher",
+		"admin" };
 
 	return names[r];
 }

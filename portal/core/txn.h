@@ -30,7 +30,8 @@ typedef void txn_fn(struct txn *t);
 
 /* Who asks, as far as the request proves it. */
 enum role {
-	ROLE_NONE, /* nobody has signed in */
+	ROLE_NONE,     /* nobody has signed in */
+	ROLE_CUSTOMER, /* from outside the company: see plans.h */
 	ROLE_SUBSCRIBER,
 	ROLE_PUBLISHER,
 	ROLE_ADMIN,

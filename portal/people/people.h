@@ -54,7 +54,7 @@ void people_chore(struct txn *t);
 
 /* Whether the portal shows the API to this caller. Publishers see all. Others see prototypes and
  * published APIs, if spec.visibility includes them; a deprecated API only serves those who have
- * subscribed to it already. */
+ * subscribed to it already. For customers it also needs a plan that is offered to them. */
 bool people_may_see(const struct caller *c, const struct entry *e);
 
 /* Whether the caller may read it by its id: also when it is deprecated or retired, so that

@@ -30,7 +30,7 @@ static bool group_has_application(const struct txn *t, const char *group)
 static bool is_known(const struct txn *t, const struct provider *p, const char *group)
 {
 	if (list_has(p->admins, group) || list_has(p->publishers, group) ||
-		list_has(p->subscribers, group))
+		list_has(p->subscribers, group) || list_has(p->customers, group))
 		return true;
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		vec_foreach (const char *, role, &e->roles)
@@ -99,7 +99,7 @@ const char *person_refusal(struct txn *t, const struct provider *p, const struct
 				"requiredClaims in ConfigMap " PROVIDER_SETTINGS ".",
 				c->name);
 	if (provider_role(p, &groups) == ROLE_NONE)
-		return "Your account may not use this portal: it is in no group of subscribers, "
+		return "Your account may not use this portal: it is in no group of customers, subscribers, "
 		       "publishers or admins in ConfigMap " PROVIDER_SETTINGS ".";
 	return NULL;
 }

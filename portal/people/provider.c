@@ -52,19 +52,24 @@ bool provider_get(struct txn *t, struct provider *ret)
 	const struct json *s;
 	const char *user_claim;
 	const char *groups_claim;
+	const char *default_role;
 
 	if (!settings_get(t, KIND_CONFIG_MAP, PROVIDER_SETTINGS, &s))
 		return false;
 	user_claim = entry(a, s, "userClaim");
 	groups_claim = entry(a, s, "groupsClaim");
+	default_role = entry(a, s, "defaultRole");
+	if (!default_role)
+		default_role = entry(a, s, "subscribers") ? "none" : "subscriber";
 	*ret = (struct provider){ .issuer = entry(a, s, "issuer"),
 		.client_id = entry(a, s, "clientId"),
 		.user_claim = user_claim ? user_claim : "preferred_username",
 		.groups_claim = groups_claim ? groups_claim : "groups",
 		.admins = data_entry(a, s, "admins", NULL),
 		.publishers = data_entry(a, s, "publishers", NULL),
-		.subscribers =
-			entry(a, s, "subscribers") ? data_entry(a, s, "subscribers", NULL) : NULL,
+		.subscribers = data_entry(a, s, "subscribers", NULL),
+		.customers = data_entry(a, s, "customers", NULL),
+		.default_role = default_role,
 		.required_claims =
 			required_claims_read(a, data_entry(a, s, "requiredClaims", NULL)),
 		.logout_url = entry(a, s, "logoutUrl"),
@@ -73,12 +78,23 @@ bool provider_get(struct txn *t, struct provider *ret)
 	return true;
 }
 
+static enum role role_by_default(const struct provider *p)
+{
+	if (str_eq(p->default_role, "customer"))
+		return ROLE_CUSTOMER;
+	return str_eq(p->default_role, "subscriber") ? ROLE_SUBSCRIBER : ROLE_NONE;
+}
+
 const char *provider_error(struct arena *a, const struct provider *p)
 {
 	const char *url = p->logout_url;
 
 	if (!p->client_id)
 		return "has no clientId";
+	if (role_by_default(p) == ROLE_NONE && !str_eq(p->default_role, "none"))
+		return arena_printf(a,
+			"is invalid: defaultRole is \"%s\", expected customer, subscriber or none",
+			p->default_role);
 	if (url && !str_eq(url, PROVIDER_NO_LOGOUT) && !str_starts(url, "https://") &&
 		!str_starts(url, "http://"))
 		return arena_printf(a,
@@ -123,17 +139,16 @@ bool list_has(const char *list, const char *text)
 
 enum role provider_role(const struct provider *p, const struct vec *groups)
 {
-	enum role role = p->subscribers ? ROLE_NONE : ROLE_SUBSCRIBER;
+	const char *const lists[] = { [ROLE_CUSTOMER] = p->customers,
+		[ROLE_SUBSCRIBER] = p->subscribers,
+		[ROLE_PUBLISHER] = p->publishers,
+		[ROLE_ADMIN] = p->admins };
 
-	vec_foreach (const char *, group, groups) {
-		if (list_has(p->admins, group))
-			return ROLE_ADMIN;
-		if (list_has(p->publishers, group))
-			role = ROLE_PUBLISHER;
-		if (role == ROLE_NONE && list_has(p->subscribers, group))
-			role = ROLE_SUBSCRIBER;
-	}
-	return role;
+	for (enum role role = ROLE_ADMIN; role > ROLE_NONE; role--)
+		vec_foreach (const char *, group, groups)
+			if (list_has(lists[role], group))
+				return role;
+	return role_by_default(p);
 }
 
 /* ---- hosts ---- */

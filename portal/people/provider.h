@@ -26,7 +26,9 @@ struct provider {
 	const char *groups_claim; /* a name or a path, see openid_claim */
 	const char *admins;	  /* groups, one a line, as publishers; NULL: none */
 	const char *publishers;
-	const char *subscribers;    /* NULL: every person is one */
+	const char *subscribers;
+	const char *customers;
+	const char *default_role;   /* of people in none of these groups; never NULL */
 	struct vec required_claims; /* struct required_claim * */
 	const char *logout_url;	    /* NULL: the provider's own; or PROVIDER_NO_LOGOUT */
 	const char *hosts;	    /* besides that of PORTAL_URL, one a line; NULL: none */
@@ -42,7 +44,7 @@ bool provider_secret(struct txn *t, const char **ret) MUST_CHECK;
 /* What is wrong with the entries, to follow the ConfigMap's name in a sentence; NULL: nothing. */
 const char *provider_error(struct arena *a, const struct provider *p);
 
-/* ROLE_NONE: the groups do not allow a sign-in. */
+/* The highest role that a group gives, else the default. ROLE_NONE: no sign-in is allowed. */
 enum role provider_role(const struct provider *p, const struct vec *groups);
 
 /* Whether a text is one of the lines of a list; NULL: an empty list. */

@@ -113,7 +113,7 @@ static const struct route routes[] = {
 		.handle = password_sent },
 	{ .method = "GET",
 		.path = "/auth/me",
-		.role = ROLE_SUBSCRIBER,
+		.role = ROLE_CUSTOMER,
 		.summary = "who has signed in: user, role, groups",
 		.handle = me },
 };

@@ -1,5 +1,6 @@
 #include "lib/base/str.h"
 #include "portal/core/catalog.h"
+#include "portal/core/plans.h"
 #include "portal/people/people.h"
 
 static bool is_in_group(const struct caller *c, const struct vec *roles)
@@ -13,6 +14,8 @@ static bool is_in_group(const struct caller *c, const struct vec *roles)
 
 static bool is_visible(const struct caller *c, const struct entry *e)
 {
+	if (c->role == ROLE_CUSTOMER && !plans_admit_customers(e))
+		return false;
 	switch (e->visibility) {
 	case VISIBLE_TO_ALL:
 		return true;

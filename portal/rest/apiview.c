@@ -5,6 +5,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/plans.h"
 #include "portal/core/txn.h"
 
 bool is_old_family(const struct txn *t)
@@ -118,11 +119,12 @@ static struct json *operations(struct arena *a, const struct json *document)
 }
 
 struct json *api_details(
-	struct arena *a, const struct entry *e, const struct json *document, bool is_old)
+	const struct txn *t, const struct entry *e, const struct json *document, bool is_old)
 {
+	struct arena *a = t->arena;
 	struct json *v = api_item(a, e, is_old);
 
-	json_set(a, v, is_old ? "tiers" : "policies", json_of_texts(a, &e->policies));
+	json_set(a, v, is_old ? "tiers" : "policies", plans_names(a, e, &t->caller));
 	json_set(a, v, "tags", json_of_texts(a, &e->tags));
 	json_set(a, v, "transport", json_format(a, "[%s]", e->scheme));
 	json_set_bool(a, v, "isDefaultVersion", false);
@@ -139,12 +141,12 @@ struct json *api_details(
 	return v;
 }
 
-static struct json *tiers(struct arena *a, const struct entry *e)
+static struct json *tiers(struct arena *a, const struct json *names)
 {
 	struct json *list = json_array(a);
 
-	vec_foreach (const char *, name, &e->policies)
-		json_add(list, json_format(a, "{'tierName':%s,'tierPlan':'FREE'}", name));
+	json_foreach (name, names)
+		json_add(list, json_format(a, "{'tierName':%s,'tierPlan':'FREE'}", json_str(name)));
 	return list;
 }
 
@@ -156,8 +158,9 @@ static struct json *urls_of(struct arena *a, const struct entry *e, const char *
 	return urls;
 }
 
-struct json *api_offer(struct arena *a, const struct entry *e, const char *url)
+struct json *api_offer(const struct txn *t, const struct entry *e, const char *url)
 {
+	struct arena *a = t->arena;
 	struct json *v = api_item(a, e, false);
 	struct json *scopes = json_array(a);
 	struct json *urls = json_array(a);
@@ -168,7 +171,7 @@ struct json *api_offer(struct arena *a, const struct entry *e, const char *url)
 			json_format(a,
 				"{'environmentName':'Default','environmentType':'hybrid','URLs':%j}",
 				urls_of(a, e, url)));
-	json_set(a, v, "tiers", tiers(a, e));
+	json_set(a, v, "tiers", tiers(a, plans_names(a, e, &t->caller)));
 	json_set(a, v, "tags", json_of_texts(a, &e->tags));
 	json_set(a, v, "transport", json_format(a, "[%s]", e->scheme));
 	json_set_str(a, v, "authorizationHeader", "Authorization");

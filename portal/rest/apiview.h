@@ -24,10 +24,10 @@ const char *api_verb_member(const char *verb);
 
 /* Of the publisher; document: its OpenAPI document or NULL. */
 struct json *api_details(
-	struct arena *a, const struct entry *e, const struct json *document, bool is_old);
+	const struct txn *t, const struct entry *e, const struct json *document, bool is_old);
 
 /* Of the store, whose tiers are objects; url: of the gateway, or NULL. */
-struct json *api_offer(struct arena *a, const struct entry *e, const char *url);
+struct json *api_offer(const struct txn *t, const struct entry *e, const char *url);
 
 /* [{key, name, roles, description}]: what callers may ask for. */
 void api_add_scopes(struct arena *a, struct json *list, const struct entry *e, bool is_old);

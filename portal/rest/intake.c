@@ -133,6 +133,5 @@ void intake_reply(struct txn *t, const struct record *r, const struct project *p
 		e.visibility = r->entry->visibility;
 		e.roles = r->entry->roles;
 	}
-	web_reply_json(
-		t->arena, &t->response, status, api_details(t->arena, &e, p->document, false));
+	web_reply_json(t->arena, &t->response, status, api_details(t, &e, p->document, false));
 }

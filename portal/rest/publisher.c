@@ -53,8 +53,8 @@ void rest_api(struct txn *t)
 	const struct json *document = NULL;
 
 	if (e && (is_old_family(t) || record_document(t, e, &document)))
-		web_reply_json(t->arena, &t->response, 200,
-			api_details(t->arena, e, document, is_old_family(t)));
+		web_reply_json(
+			t->arena, &t->response, 200, api_details(t, e, document, is_old_family(t)));
 }
 
 /* What runs in the cluster would be listed again. An import that nobody subscribed to may leave:

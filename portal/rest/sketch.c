@@ -105,7 +105,7 @@ const struct json *sketch_api(struct txn *t, const struct json *fields, const st
 
 const struct json *sketch_change(struct txn *t, const struct entry *e, const struct project *p)
 {
-	const struct json *now = api_details(t->arena, e, p->document, false);
+	const struct json *now = api_details(t, e, p->document, false);
 	static const struct {
 		const char *field;
 		const char *remedy;

@@ -37,7 +37,7 @@ void rest_offer(struct txn *t)
 
 	if (e)
 		web_reply_json(t->arena, &t->response, 200,
-			api_offer(t->arena, e, offer_address(t->arena, t->portal, e).url));
+			api_offer(t, e, offer_address(t->arena, t->portal, e).url));
 }
 
 /* A parsed document is several times as large as its text, so it does not outlive the handler. */
@@ -72,7 +72,7 @@ static void tiers_add_plans(struct txn *t, const struct entry *e, struct json *t
 {
 	if (!e->plans || !api_is_offered(t, e))
 		return;
-	json_foreach (plan, plans_offered(t->arena, e)) {
+	json_foreach (plan, plans_offered(t->arena, e, &t->caller)) {
 		const struct json *limit = json_get(plan, "limit");
 		const char *name = json_get_str(plan, "name");
 
@@ -96,9 +96,10 @@ void rest_tiers(struct txn *t)
 
 	if (!page_read(t, &page))
 		return;
-	vec_foreach (const struct policy *, p, built_in)
-		json_add(tiers, tier_view(t, p->name, tier_text(t->arena, p), p->count,
-					policy_unit_s(p), false));
+	if (is_application || t->caller.role > ROLE_CUSTOMER)
+		vec_foreach (const struct policy *, p, built_in)
+			json_add(tiers, tier_view(t, p->name, tier_text(t->arena, p), p->count,
+						policy_unit_s(p), false));
 	if (!is_application)
 		vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 			tiers_add_plans(t, e, tiers);

@@ -106,8 +106,8 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 		json_add(operations, site_operation(a, o));
 	json_set(a, api, "operations", operations);
 	json_set(a, api, "security", json_of_texts(a, &e->security));
-	json_set(a, api, "policies", json_of_texts(a, &e->policies));
-	json_set(a, api, "plans", plans_offered(a, e));
+	json_set(a, api, "policies", plans_names(a, e, &t->caller));
+	json_set(a, api, "plans", plans_offered(a, e, &t->caller));
 	json_set(a, api, "successor", site_successor(t, e));
 	json_set(a, api, "versions", versions_of(t, e));
 	json_set(a, api, "limit", e->limit ? json_dup(a, e->limit) : NULL);
@@ -129,6 +129,6 @@ void site_api(struct txn *t)
 	else
 		fault_reply(t, 404, "there is no API \"%.100s\"%s", t->params[0],
 			t->caller.user
-				? " that you may see: it may be deleted, blocked or restricted to some groups"
+				? " that you may see: it may be deleted, blocked, restricted to some groups, or not offered to customers"
 				: " that is visible without signing in: sign in");
 }

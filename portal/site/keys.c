@@ -59,7 +59,8 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 					s->policy_changed_s, s->since_s, e->id, e->title,
 					e->version, lifecycle_name(e->state), e->sunset_s,
 					json_of_texts(t->arena, &e->security),
-					plans_offered(t->arena, e), site_successor(t, e)));
+					plans_offered(t->arena, e, &t->caller),
+					site_successor(t, e)));
 	}
 	return list;
 }

@@ -16,6 +16,7 @@
 
 enum {
 	MAX_USER_MARKS = 500,
+	ROLE_BASE = ROLE_SUBSCRIBER - 1, /* tokens have 1 for a subscriber, and 0 for a customer */
 };
 
 /* ---- clients ---- */
@@ -186,8 +187,9 @@ bool rest_grant(struct txn *t, const char *client, const struct caller *caller, 
 	scope = granted_scope(t->arena, scope);
 	grant = json_format(t->arena,
 		"{'user':%s,'role':%d,'groups':%j,'scope':%s,'client':%s,'grant':%s,'serial':1,'end':%l}",
-		caller->user, (int)caller->role, json_of_texts(t->arena, &caller->groups), scope,
-		client, txn_uuid(t), t->now_s + REST_GRANT_LIFE_S);
+		caller->user, (int)caller->role - ROLE_BASE,
+		json_of_texts(t->arena, &caller->groups), scope, client, txn_uuid(t),
+		t->now_s + REST_GRANT_LIFE_S);
 	return issue(t, grant, scope, life_s, ret);
 }
 
@@ -230,7 +232,7 @@ bool rest_token_read(struct txn *t, const char *text, struct caller *ret)
 		return false;
 	*ret = (struct caller){ .user = json_get_str(token, "user"),
 		.groups = json_texts(t->arena, json_get(token, "groups")),
-		.role = (enum role)json_get_int(token, "role", ROLE_NONE),
+		.role = (enum role)(ROLE_BASE + json_get_int(token, "role", 0)),
 		.scope = json_get_str(token, "scope") };
 	return true;
 }

@@ -146,9 +146,9 @@ static const struct json *read_upload(struct txn *t)
 }
 
 /* The plan of that name, else the default. NULL: the API offers none. */
-static const struct json *plan_for(struct arena *a, const struct entry *e, const char *name)
+static const struct json *plan_for(struct txn *t, const struct entry *e, const char *name)
 {
-	const struct json *plans = plans_offered(a, e);
+	const struct json *plans = plans_offered(t->arena, e, &t->caller);
 	const struct json *plan = plans_find(plans, name);
 
 	return plan ? plan : json_first(plans);
@@ -164,7 +164,7 @@ static struct json *subscribe_all(struct txn *t, struct application *app, const 
 		const struct entry *e =
 			api_named(t, json_get_str(id, "apiName"), json_get_str(id, "version"));
 		const struct json *plan =
-			e ? plan_for(t->arena, e, json_get_str(item, "throttlingPolicy")) : NULL;
+			e ? plan_for(t, e, json_get_str(item, "throttlingPolicy")) : NULL;
 
 		if (e && application_subscription(app, e->id))
 			continue;

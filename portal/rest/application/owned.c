@@ -267,15 +267,17 @@ static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSE
 static bool owner_has_room(struct txn *t, const char *owner)
 {
 	const char *group = owner_group(owner);
+	const size_t most = t->caller.role == ROLE_CUSTOMER ? APPLICATION_MAX_PER_CUSTOMER
+							    : APPLICATION_MAX_PER_OWNER;
 	size_t n = 0;
 
 	if (t->caller.role == ROLE_ADMIN)
 		return true;
 	indexer_each(t->portal->applications, owner, application_count, &n);
-	if (n < APPLICATION_MAX_PER_OWNER)
+	if (n < most)
 		return denylist_require_room(t, owner);
-	fault_reply(t, 409, "%s \"%s\" has %d applications, which is the limit: delete one",
-		group ? "group" : "user", group ? group : owner, APPLICATION_MAX_PER_OWNER);
+	fault_reply(t, 409, "%s \"%s\" has %zu applications, which is the limit: delete one",
+		group ? "group" : "user", group ? group : owner, most);
 	return false;
 }
 
@@ -288,6 +290,9 @@ static bool owner_is_allowed(struct txn *t, const char *owner)
 			"owner: expected a user or group:NAME, with a name of 1 to 200 bytes without control characters");
 	else if (t->caller.role == ROLE_ADMIN || owner_includes(owner, &t->caller))
 		return true;
+	else if (t->caller.role == ROLE_CUSTOMER)
+		fault_reply(t, 403,
+			"a customer's application cannot belong to a group: leave owner out");
 	else if (group)
 		fault_reply(t, 403,
 			"you are not a member of group \"%s\": choose one that /auth/me lists, or sign in again",

@@ -275,7 +275,7 @@ static bool is_open(struct txn *t, const struct entry *e)
 /* An empty name selects the default. NULL: the response is set. */
 static const struct json *plan_choose(struct txn *t, const struct entry *e, const char *name)
 {
-	const struct json *plans = plans_offered(t->arena, e);
+	const struct json *plans = plans_offered(t->arena, e, &t->caller);
 	const struct json *chosen = str_empty(name) ? json_first(plans) : plans_find(plans, name);
 	const char *all = NULL;
 

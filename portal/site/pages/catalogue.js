@@ -32,6 +32,7 @@ function categoryLinks({categories}, chosen) {
 }
 
 function empty(who) {
+	if (who?.role === 'customer') return el('p', {class: 'panel'}, 'No API is offered to customers yet.')
 	return el('div', {class: 'panel'},
 		el('p', {}, who ? 'There is no API yet.' : 'No API is public. Sign in to see those that are meant for you.'),
 		who ? el('p', {}, 'A publisher adds one with ', el('code', {}, 'kubectl apply'), ' or ', el('code', {}, 'apictl add api'), '.')

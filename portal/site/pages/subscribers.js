@@ -40,6 +40,6 @@ export function plansView({plans}, subscribers) {
 	const where = ['RateLimitings of type subscription that ', el('code', {}, 'spec.portal.plans'), ' of the API names']
 	if (!plans.length) return el('p', {class: 'bad'}, 'Nobody can subscribe: the gateway has none of the ', where, '. The status of the API has the cause.')
 	if (!hasPlans(plans)) return soft('Subscriptions have no limit of their own. Plans are the ', where, '.')
-	return [table('Plans', ['Plan', 'Limit', 'New subscribers', 'Subscribers'], plans.map(plan =>
-		[plan.name, planLimit(plan), plan.approval ? 'Wait for approval' : 'Start at once', subscribers.filter(({policy}) => policy === plan.name).length])), soft('Plans are the ', where, '.')]
+	return [table('Plans', ['Plan', 'Limit', 'Offered to', 'New subscribers', 'Subscribers'], plans.map(plan =>
+		[plan.name, planLimit(plan), plan.customers ? 'Customers and staff' : 'Staff', plan.approval ? 'Wait for approval' : 'Start at once', subscribers.filter(({policy}) => policy === plan.name).length])), soft('Plans are the ', where, '.')]
 }

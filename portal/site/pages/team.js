@@ -10,21 +10,22 @@ export const ownerText = owner => groupOf(owner) ? `team ${groupOf(owner)}` : ow
 export const mailLink = address => address && el('a', {href: `mailto:${address.split('@').map(encodeURIComponent).join('@')}`}, address)
 export const createApplication = async fields => (await ask('POST', store('/applications'), fields)).applicationId
 
-const groupOptions = who => [...new Set(who.groups)].sort().map(group => [GROUP + group, `Team ${group}`])
+const teamsOf = who => who.role === 'customer' ? [] : [...new Set(who.groups)].sort()
+const groupOptions = who => teamsOf(who).map(group => [GROUP + group, `Team ${group}`])
 const contactInput = value => el('input', {type: 'email', value, maxlength: 254, placeholder: 'team@example.com'})
 
 // {labels, read()} for the form of a new application.
 export function ownerFields(who) {
 	const owner = select({}, [['', 'Only me'], ...groupOptions(who)])
 	const contact = contactInput()
-	return {labels: [who.groups.length > 0 && el('label', {}, 'Owner', owner), el('label', {}, 'Contact (optional)', contact)].filter(Boolean),
+	return {labels: [teamsOf(who).length > 0 && el('label', {}, 'Owner', owner), el('label', {}, 'Contact (optional)', contact)].filter(Boolean),
 		read: () => ({owner: owner.value, contact: contact.value.trim()})}
 }
 
 // Administrators may name any user or group.
 function transferForm({id, name, owner: present}, who, again) {
 	const isAdmin = who.role === 'admin'
-	if (!isAdmin && (groupOf(present) || !who.groups.length)) return null
+	if (!isAdmin && (groupOf(present) || !teamsOf(who).length)) return null
 	const owner = isAdmin ? el('input', {required: true, placeholder: 'ann, or group:payments'}) : select({}, groupOptions(who))
 	return form(el('label', {}, 'New owner', owner), 'Transfer', () => confirmation('Transfer', [
 		el('h2', {}, `Give ${name} to ${ownerText(owner.value)}?`),

@@ -11,8 +11,8 @@
 #define APPLICATION STORE "/applications/{application}"
 #define ID "/0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa"
 
-/* A cell for each method. "*": everybody gets the same answer; "s", "p", "a": subscribers,
- * publishers or administrators and whoever may more; ".": there is no such method. */
+/* A cell for each method. "*": everybody gets the same answer; "c", "s", "p", "a": customers,
+ * subscribers, publishers or administrators and whoever may more; ".": there is no such method. */
 static const char *const methods[] = { "GET", "POST", "PUT", "PATCH", "DELETE" };
 static const struct {
 	const char *path;
@@ -26,7 +26,7 @@ static const struct {
 	{ "/auth/token", "**..." },
 	{ "/auth/token/revoke", ".*..." },
 	{ "/auth/password", "**..." },
-	{ "/auth/me", "s...." },
+	{ "/auth/me", "c...." },
 
 	/* These check credentials of their own. */
 	{ "/client-registration/v0.16/register", ".*..." },
@@ -45,18 +45,18 @@ static const struct {
 	{ ADMIN "/export/api", "p...." },
 	{ ADMIN "/import/applications", ".s..." },
 	{ ADMIN "/export/applications", "s...." },
-	{ ADMIN "/applications", "s...." },
+	{ ADMIN "/applications", "c...." },
 	{ ADMIN "/applications/{application}/change-owner", ".s..." },
 
-	{ PUBLISHER "/apis", "sp..." },
-	{ PUBLISHER "/search", "s...." },
+	{ PUBLISHER "/apis", "cp..." },
+	{ PUBLISHER "/search", "c...." },
 	/* With other methods these words are ids. */
-	{ PUBLISHER "/apis/change-lifecycle", "spp.p" },
+	{ PUBLISHER "/apis/change-lifecycle", "cpp.p" },
 	{ PUBLISHER "/apis/export", "p.p.p" },
-	{ PUBLISHER "/apis/import-openapi", "spp.p" },
-	{ PUBLISHER "/apis/validate-openapi", "spp.p" },
-	{ PUBLISHER "/apis/copy-api", "spp.p" },
-	{ PUBLISHER "/apis" ID, "s.p.p" },
+	{ PUBLISHER "/apis/import-openapi", "cpp.p" },
+	{ PUBLISHER "/apis/validate-openapi", "cpp.p" },
+	{ PUBLISHER "/apis/copy-api", "cpp.p" },
+	{ PUBLISHER "/apis" ID, "c.p.p" },
 	{ PUBLISHER "/apis" ID "/swagger", "p.p.." },
 	{ PUBLISHER "/apis" ID "/thumbnail", "p.p.." },
 	{ PUBLISHER "/apis" ID "/lifecycle-state", "p...." },
@@ -69,32 +69,33 @@ static const struct {
 	{ STORE "/apis", "*...." },
 	{ STORE "/apis" ID, "*...." },
 	{ STORE "/apis" ID "/swagger", "*...." },
-	{ STORE "/throttling-policies/application", "s...." },
-	{ STORE "/applications", "ss..." },
-	{ APPLICATION, "s.s.s" },
-	{ APPLICATION "/generate-keys", ".s..." },
-	{ APPLICATION "/map-keys", ".s..." },
-	{ APPLICATION "/keys", "s...." },
-	{ APPLICATION "/keys/PRODUCTION", "s.s.." },
-	{ APPLICATION "/keys/PRODUCTION/regenerate-secret", ".s..." },
-	{ APPLICATION "/keys/PRODUCTION/generate-token", ".s..." },
-	{ APPLICATION "/api-keys/PRODUCTION/generate", ".s..." },
-	{ APPLICATION "/api-keys/PRODUCTION/revoke", ".s..." },
-	{ STORE "/subscriptions", "ss..." },
-	{ STORE "/subscriptions/{subscription}", "s.s.s" },
+	{ STORE "/throttling-policies/application", "c...." },
+	{ STORE "/throttling-policies/subscription", "c...." },
+	{ STORE "/applications", "cc..." },
+	{ APPLICATION, "c.c.c" },
+	{ APPLICATION "/generate-keys", ".c..." },
+	{ APPLICATION "/map-keys", ".c..." },
+	{ APPLICATION "/keys", "c...." },
+	{ APPLICATION "/keys/PRODUCTION", "c.c.." },
+	{ APPLICATION "/keys/PRODUCTION/regenerate-secret", ".c..." },
+	{ APPLICATION "/keys/PRODUCTION/generate-token", ".c..." },
+	{ APPLICATION "/api-keys/PRODUCTION/generate", ".c..." },
+	{ APPLICATION "/api-keys/PRODUCTION/revoke", ".c..." },
+	{ STORE "/subscriptions", "cc..." },
+	{ STORE "/subscriptions/{subscription}", "c.c.c" },
 
-	{ OLD "/apis", "s...." },
-	{ OLD "/applications", "ss..." },
-	{ OLD "/applications/{application}", "s.s.." },
-	{ OLD "/applications/scopes/{application}", "s...." },
-	{ OLD "/applications/generate-keys", "sss.." },
-	{ OLD "/applications/regenerate-consumersecret", "sss.." },
-	{ OLD "/subscriptions", "ss..." },
+	{ OLD "/apis", "c...." },
+	{ OLD "/applications", "cc..." },
+	{ OLD "/applications/{application}", "c.c.." },
+	{ OLD "/applications/scopes/{application}", "c...." },
+	{ OLD "/applications/generate-keys", "ccc.." },
+	{ OLD "/applications/regenerate-consumersecret", "ccc.." },
+	{ OLD "/subscriptions", "cc..." },
 
 	/* The portal's own pages. */
 	{ "/api/portal/v1/apis", "*...." },
 	{ "/api/portal/v1/apis" ID, "*...." },
-	{ "/api/portal/v1/apis" ID "/call", ".s..." },
+	{ "/api/portal/v1/apis" ID "/call", ".c..." },
 	{ "/api/portal/v1/apis" ID "/markdown", "*...." },
 	{ "/api/portal/v1/apis" ID "/usage", "p...." },
 	{ "/api/portal/v1/apis" ID "/impact", ".p..." },
@@ -104,10 +105,10 @@ static const struct {
 	{ "/api/portal/v1/brand/files/logo.svg", "*...." },
 	{ "/api/portal/v1/token-service", "*...." },
 	{ "/api/portal/v1/requests", "p...." },
-	{ "/api/portal/v1/applications/{application}", "s...." },
-	{ "/api/portal/v1/applications/{application}/keys", ".s..." },
-	{ "/api/portal/v1/applications/{application}/keys/any", "....s" },
-	{ "/api/portal/v1/applications/{application}/usage", "s...." },
+	{ "/api/portal/v1/applications/{application}", "c...." },
+	{ "/api/portal/v1/applications/{application}/keys", ".c..." },
+	{ "/api/portal/v1/applications/{application}/keys/any", "....c" },
+	{ "/api/portal/v1/applications/{application}/usage", "c...." },
 	{ "/api/portal/v1/catalog-info.yaml", "*...." },
 	{ "/llms.txt", "*...." },
 
@@ -152,6 +153,7 @@ static struct answer ask_as(
 		.portal = &s->portal,
 		.router = &portal_router,
 		.request = &r,
+		.usage = &(struct totals_ops){ s, scene_read_totals },
 		.clock = &s->clock,
 		.now_s = s->memory.now_ms / 1000 };
 	struct err ignored;
@@ -163,6 +165,7 @@ static struct answer ask_as(
 		web_add(s->a, &r.headers, "Authorization", arena_printf(s->a, "Bearer %s", token));
 	txn_run(&t, router_handle, &s->kube);
 	return (struct answer){ .status = t.response.status,
+		.text = t.response.body ? t.response.body : "",
 		.json = json_parse(
 			s->a, t.response.body ? t.response.body : "", t.response.body_n, &ignored),
 		.headers = t.response.headers };
@@ -181,7 +184,8 @@ static const char *path_for(
 
 static enum role least(char cell)
 {
-	return cell == 's'   ? ROLE_SUBSCRIBER
+	return cell == 'c'   ? ROLE_CUSTOMER
+	       : cell == 's' ? ROLE_SUBSCRIBER
 	       : cell == 'p' ? ROLE_PUBLISHER
 	       : cell == 'a' ? ROLE_ADMIN
 			     : ROLE_NONE;
@@ -200,7 +204,7 @@ static bool is_right(char cell, enum role role, int status, int of_nobody)
 
 static void every_cell_is_as_the_table_has_it(void **state)
 {
-	static const char *const users[] = { NULL, "ann", "pat", "admin" };
+	static const char *const users[] = { NULL, "cus", "ann", "pat", "admin" };
 	struct scene *s = *state;
 	const char *callers[ROLE_ADMIN + 1];
 
@@ -306,7 +310,7 @@ static void somebody_elses_application_is_not_found(void **state)
 		const char *row = rights[c / ARRAY_LEN(methods)].path;
 		const char *path = path_for(s, row, id, subscription);
 
-		if (rights[c / ARRAY_LEN(methods)].cells[c % ARRAY_LEN(methods)] != 's')
+		if (!strchr("cs", rights[c / ARRAY_LEN(methods)].cells[c % ARRAY_LEN(methods)]))
 			continue;
 		if (str_ends(path, "/generate-keys") || str_ends(path, "/subscriptions"))
 			path = arena_printf(s->a, "%s?applicationId=%s", path, id);
@@ -321,6 +325,42 @@ static void somebody_elses_application_is_not_found(void **state)
 	}
 	assert_string_equal(before,
 		json_text(s->a, memory_get(&s->memory, KIND_PORTAL_APPLICATION, "wso2", id)));
+}
+
+/* By every route, also by those that are added later. */
+static void customer_learns_nothing_of_what_is_not_offered(void **state)
+{
+	struct scene *s = *state;
+	const char *token = token_of(s, "cus", ROLE_CUSTOMER, all_scopes);
+	const char *apis[] = { put_running(s, "Payroll", "v1", ",'visibility':'public'"),
+		put_running(s, "Shop", "v1",
+			",'plans':[{'name':'Gold'},{'name':'free','customers':true}]") };
+	const char *id =
+		text_of(ask_as(s, token, "POST", STORE "/applications", "{'name':'own'}").json,
+			"applicationId");
+	size_t n_offers = 0;
+
+	for (size_t c = 0; c < ARRAY_LEN(rights) * ARRAY_LEN(methods) * ARRAY_LEN(apis); c++) {
+		const char *api = apis[c % ARRAY_LEN(apis)];
+		const char *method = methods[c / ARRAY_LEN(apis) % ARRAY_LEN(methods)];
+		const char *path =
+			path_for(s, rights[c / ARRAY_LEN(apis) / ARRAY_LEN(methods)].path, id, id);
+		const char *at = strstr(path, ID);
+		const char *text;
+
+		if (str_eq(method, "DELETE"))
+			continue;
+		if (at)
+			path = arena_printf(
+				s->a, "%.*s/%s%s", (int)(at - path), path, api, at + strlen(ID));
+		text = ask_as(s, token, method, path,
+			arena_printf(s->a, "{'applicationId':'%s','apiId':'%s'}", id, api))
+			       .text;
+		if (strstr(text, "Payroll") || strstr(text, "Gold"))
+			fail_msg("%s %s: %s", method, path, text);
+		n_offers += strstr(text, "\"free\"") != NULL;
+	}
+	assert_true(n_offers > 3);
 }
 
 static int status_with(struct scene *s, const char *authorization, const char *path)
@@ -356,6 +396,7 @@ int main(void)
 		SCENE_TEST(table_has_every_route),
 		SCENE_TEST(scopes_of_the_originals_clients_are_enough),
 		SCENE_TEST(somebody_elses_application_is_not_found),
+		SCENE_TEST(customer_learns_nothing_of_what_is_not_offered),
 		SCENE_TEST(credentials_that_are_sent_have_to_be_good),
 	};
 

@@ -70,6 +70,19 @@ static void plans_are_listed_with_their_limits(void **state UNUSED)
 	assert_null(listed(s, "plans"));
 }
 
+static void an_offer_to_customers_ends_also_while_the_api_is_invalid(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(a, "[{'name':'Unlimited','customers':true}]");
+
+	served_settle(s);
+	assert_json(
+		s, listed(s, "plans"), "[{'name':'Unlimited','approval':false,'customers':true}]");
+	served_spec(s, "{'rateLimits':['missing'],'portal':{'plans':[{'name':'Unlimited'}]}}");
+	served_settle(s);
+	assert_json(s, listed(s, "plans"), "[{'name':'Unlimited','approval':false}]");
+}
+
 static void a_plan_without_a_policy_is_reported_and_unavailable(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -179,6 +192,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(plans_are_listed_with_their_limits),
+		cmocka_unit_test(an_offer_to_customers_ends_also_while_the_api_is_invalid),
 		cmocka_unit_test(a_plan_without_a_policy_is_reported_and_unavailable),
 		cmocka_unit_test(the_gateway_keeps_the_limit_of_a_deleted_plan),
 		cmocka_unit_test(an_invalid_document_keeps_the_listed_limits),

@@ -51,6 +51,32 @@ static enum role role_of(struct scene *s, const char *token)
 	return scene_run(s, password_check).caller.role;
 }
 
+static void customer_is_given_by_a_group_or_as_the_default(void **state)
+{
+	static const struct {
+		const char *entries;
+		enum role role;
+	} cases[] = {
+		{ "'customers':'other'", ROLE_SUBSCRIBER },
+		{ "'customers':'shops'", ROLE_CUSTOMER },
+		{ "'customers':'shops','subscribers':'other'", ROLE_CUSTOMER },
+		{ "'customers':'shops','subscribers':'shops'", ROLE_SUBSCRIBER },
+		{ "'defaultRole':'customer','subscribers':'other'", ROLE_CUSTOMER },
+		{ "'defaultRole':'customer','publishers':'shops'", ROLE_PUBLISHER },
+		{ "'defaultRole':'none'", ROLE_NONE },
+		{ "'defaultRole':'costumer'", ROLE_NONE },
+	};
+	struct scene *s = *state;
+	const char *token = personal_token_new(s, session_of(s, "{'groups':['shops']}"));
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		configure(s, cases[i].entries);
+		assert_int_equal(role_of(s, token), cases[i].role);
+	}
+	assert_non_null(strstr(get(s, "/auth/login", NULL, "portal").body,
+		"expected customer, subscriber or none"));
+}
+
 static void name_that_changes_hands_is_refused(void **state)
 {
 	struct scene *s = *state;
@@ -233,6 +259,7 @@ static void guesses_from_the_same_address_do_not_delay_a_personal_token(void **s
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		TEST(customer_is_given_by_a_group_or_as_the_default),
 		TEST(name_that_changes_hands_is_refused),
 		TEST(person_keeps_the_first_name),
 		TEST(replica_that_has_not_seen_the_binding_obeys_it),

@@ -513,7 +513,7 @@ static void operations_show_scopes_and_who_may_call(void **state)
 		"'/open':{'get':{'x-wso2-disable-security':true}},'/none':{'get':{'x-auth-type':'None'}},"
 		"'/closed':{'get':{'x-scope':'one','x-auth-type':'None','x-wso2-disable-security':false}}}}");
 	const struct entry *e = catalog_by_id(s->portal.catalog, put_running(s, "Shop", "v1", ""));
-	const struct json *api = api_details(s->a, e, document, false);
+	const struct json *api = api_details(&(struct txn){ .arena = s->a }, e, document, false);
 
 	for (size_t i = 0; i < ARRAY_LEN(expected); i++) {
 		const struct json *o = operation_of(api, expected[i].target);
