@@ -54,7 +54,7 @@ void page_reply(struct txn *t, int status, const char *title, const char *html)
 			"<link rel=\"stylesheet\" href=\"/api/portal/v1/brand/style.css\">\n"
 			"<script type=\"module\" src=\"/devportal/brand.js\"></script>\n"
 			"<header><a class=\"brand\" href=\"/devportal/\">API portal</a></header>\n"
-			"<main class=\"narrow\"><h1>%s</h1>\n%s\n</main>\n",
+			"<main class=\"narrow\"><h1>%s</h1>\n%s\n</main>\n<footer hidden></footer>\n",
 			title, title, html));
 	add_headers(t);
 }

@@ -85,6 +85,11 @@ static enum role role_by_default(const struct provider *p)
 	return str_eq(p->default_role, "subscriber") ? ROLE_SUBSCRIBER : ROLE_NONE;
 }
 
+bool provider_offers_registration(const struct provider *p)
+{
+	return p->issuer && role_by_default(p) == ROLE_CUSTOMER;
+}
+
 const char *provider_error(struct arena *a, const struct provider *p)
 {
 	const char *url = p->logout_url;

@@ -47,6 +47,9 @@ const char *provider_error(struct arena *a, const struct provider *p);
 /* The highest role that a group gives, else the default. ROLE_NONE: no sign-in is allowed. */
 enum role provider_role(const struct provider *p, const struct vec *groups);
 
+/* Whether people may create their own accounts: only if those become customers. */
+bool provider_offers_registration(const struct provider *p);
+
 /* Whether a text is one of the lines of a list; NULL: an empty list. */
 bool list_has(const char *list, const char *text);
 

@@ -5,6 +5,7 @@
 #include "portal/core/route.h"
 #include "portal/people/page.h"
 #include "portal/people/people.h"
+#include "portal/people/provider.h"
 #include "portal/people/session.h"
 #include "portal/people/sign_in.h"
 #include "portal/people/token_page.h"
@@ -75,11 +76,30 @@ static void me(struct txn *t)
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
+static void options(struct txn *t)
+{
+	struct provider p;
+
+	if (provider_get(t, &p))
+		web_reply_json(t->arena, &t->response, 200,
+			json_format(
+				t->arena, "{'registration':%b}", provider_offers_registration(&p)));
+}
+
 static const struct route routes[] = {
 	{ .method = "GET",
 		.path = "/auth/login",
 		.summary = "sign-in at the OpenID provider, or the page for a password; then to",
 		.handle = sign_in },
+	{ .method = "GET",
+		.path = "/auth/register",
+		.summary =
+			"registration at the OpenID provider, if the default role is customer; then to",
+		.handle = sign_up },
+	{ .method = "GET",
+		.path = "/auth/options",
+		.summary = "whether /auth/register is offered",
+		.handle = options },
 	{ .method = "GET",
 		.path = "/auth/callback",
 		.summary = "where the OpenID provider sends people back",

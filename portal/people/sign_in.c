@@ -73,7 +73,7 @@ static bool has(const struct json *list, const char *text)
 }
 
 static void go(struct txn *t, const struct provider *p, const struct json *metadata,
-	const char *own, const char *to)
+	const char *own, const char *to, bool is_registration)
 {
 	const char *mark = browser(t);
 	const char *state = seal_text(t, SEAL_SIGN_IN,
@@ -97,6 +97,9 @@ static void go(struct txn *t, const struct provider *p, const struct json *metad
 		has(json_get(metadata, "scopes_supported"), "groups")
 			? "openid profile email groups"
 			: "openid profile email");
+	/* Initiating User Registration 1.0. Other providers link to it from their sign-in page. */
+	if (is_registration && has(json_get(metadata, "prompt_values_supported"), "create"))
+		add(&url, "prompt", "create");
 	add(&url, "state", state);
 	add(&url, "nonce", nonce_of(t, state));
 	add(&url, "code_challenge", base64url_encode(t->arena, challenge, sizeof(challenge)));
@@ -105,7 +108,7 @@ static void go(struct txn *t, const struct provider *p, const struct json *metad
 	cookie_set(t, SIGN_IN_COOKIE, mark, SIGN_IN_LIFE_S);
 }
 
-void sign_in(struct txn *t)
+static void begin(struct txn *t, bool is_registration)
 {
 	const char *to = page_own_path(web_get(&t->request->query, "to"));
 	const struct json *metadata;
@@ -116,6 +119,11 @@ void sign_in(struct txn *t)
 
 	if (!provider_get(t, &p))
 		return;
+	if (is_registration && !provider_offers_registration(&p)) {
+		page_refuse(t, 404,
+			"This portal has no registration. Ask its administrator for an account.");
+		return;
+	}
 	if (!p.issuer) {
 		str_init(&url, t->arena, MAX_URL);
 		str_add(&url, "/auth/password");
@@ -129,7 +137,17 @@ void sign_in(struct txn *t)
 		return;
 	}
 	if ((own = own_url(t, &p)) && (metadata = openid_metadata(t, &p)))
-		go(t, &p, metadata, own, to);
+		go(t, &p, metadata, own, to, is_registration);
+}
+
+void sign_in(struct txn *t)
+{
+	begin(t, false);
+}
+
+void sign_up(struct txn *t)
+{
+	begin(t, true);
 }
 
 /* ---- and back ---- */

@@ -16,8 +16,9 @@ enum {
 #define SIGN_IN_COOKIE "__Host-apim-sign-in"
 #define ID_TOKEN_COOKIE "__Host-apim-id-token" /* for the sign-out */
 
-/* Handlers of /auth/login, /auth/callback and /auth/logout. */
+/* Handlers of /auth/login, /auth/register, /auth/callback and /auth/logout. */
 void sign_in(struct txn *t);
+void sign_up(struct txn *t);
 void sign_in_callback(struct txn *t);
 void sign_out(struct txn *t);
 

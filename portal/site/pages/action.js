@@ -1,11 +1,17 @@
 // Buttons and forms that ask the portal, and show its refusal beside them.
 import {dialog, el, show} from './dom.js'
-import {signInLink} from './server.js'
+import {offersRegistration, signInLink} from './server.js'
 
 // The portal's messages begin in lower case, some of them with a name that has to stay so.
 export function failure(error) {
 	if (error.status === 401) return el('p', {class: 'bad', role: 'alert'}, 'You are not signed in. ', el('a', {href: signInLink()}, 'Sign in'))
 	return el('p', {class: 'bad', role: 'alert'}, error.message.replace(/^(there|the|no|an?|usage|application|too) /, word => word[0].toUpperCase() + word.slice(1)))
+}
+
+// Null unless people can register. It returns to the view that is open when it is pressed.
+export async function registrationLink(style) {
+	const link = el('a', {class: style, href: signInLink('register'), onclick: () => { link.href = signInLink('register') }}, 'Create an account')
+	return await offersRegistration() ? link : null
 }
 
 // A disabled button would lose the keyboard's focus, so a second press is ignored instead.

@@ -1,4 +1,5 @@
 // The first page: the company's welcome, and the APIs by category.
+import {registrationLink} from './action.js'
 import {brand, brandLinks} from './brand.js'
 import {el, show} from './dom.js'
 import {lead, markdown} from './markdown.js'
@@ -31,12 +32,12 @@ function categoryLinks({categories}, chosen) {
 		item('', 'All'), Object.keys(categories).sort().map(name => item(name, `${name} (${categories[name]})`)))
 }
 
-function empty(who) {
+async function empty(who) {
 	if (who?.role === 'customer') return el('p', {class: 'panel'}, 'No API is offered to customers yet.')
 	return el('div', {class: 'panel'},
 		el('p', {}, who ? 'There is no API yet.' : 'No API is public. Sign in to see those that are meant for you.'),
 		who ? el('p', {}, 'A publisher adds one with ', el('code', {}, 'kubectl apply'), ' or ', el('code', {}, 'apictl add api'), '.')
-			: el('a', {class: 'main', href: signInLink()}, 'Sign in'))
+			: el('div', {class: 'row'}, el('a', {class: 'main', href: signInLink()}, 'Sign in'), await registrationLink()))
 }
 
 // The search field and the APIs. below: where the pages of the APIs are.
@@ -49,7 +50,7 @@ export async function finder(below) {
 			history.replaceState(null, '', q ? `?q=${encodeURIComponent(q)}` : location.pathname)
 		}
 		if (q) return [await countText(found, q), resultsView(found.apis, q, below)]
-		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found.apis, below)]] : ['', empty(await person())]
+		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found.apis, below)]] : ['', await empty(await person())]
 	})
 	await box.update({category})
 	return box.element

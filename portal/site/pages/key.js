@@ -1,5 +1,5 @@
 // From nothing to a key: application, subscription, secret. Each step is taken only if it is missing.
-import {form} from './action.js'
+import {form, registrationLink} from './action.js'
 import {codeBlock} from './code.js'
 import {copyButton, el, facts, select, show, soft} from './dom.js'
 import {hasPlans, planSelect} from './plans.js'
@@ -108,7 +108,7 @@ export async function keyPanel(api, credentials) {
 	if (!api.takesPortalTokens && !api.security.includes('apiKey')) return otherCredentials(api)
 	if (!await person()) {
 		const link = el('a', {class: 'main small', href: signInLink(), onclick: () => { link.href = signInLink() }}, isOpen ? 'Get a key' : 'Sign in')
-		return el('div', {class: 'heading'}, el('p', {}, 'Sign in to send requests from this page.'), link)
+		return el('div', {class: 'heading'}, el('p', {}, 'Sign in to send requests from this page. ', isOpen && await registrationLink()), link)
 	}
 	const [own, subscriptions] = await Promise.all([getAll(store('/applications?')), getAll(store(`/subscriptions?apiId=${api.id}`))])
 	const known = subscriptions.find(subscription => subscription.status === 'UNBLOCKED') ?? subscriptions[0]

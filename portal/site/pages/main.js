@@ -1,5 +1,5 @@
 // Which page an address shows. The addresses of WSO2's portal lead to the same pages.
-import {failure} from './action.js'
+import {failure, registrationLink} from './action.js'
 import {brand} from './brand.js'
 import {cataloguePage} from './catalogue.js'
 import {el, show} from './dom.js'
@@ -28,7 +28,7 @@ async function showPerson() {
 	show(document.getElementById('person'), who
 		? el('details', {class: 'menu'}, el('summary', {}, who.user),
 			el('div', {}, el('a', {href: '/auth/token'}, 'Personal tokens'), el('a', {href: '/auth/logout'}, 'Sign out')))
-		: el('a', {href: signInLink()}, 'Sign in'))
+		: [el('a', {href: signInLink()}, 'Sign in'), await registrationLink()])
 	document.getElementById('manage').hidden = !who || !await isPublisher()
 }
 

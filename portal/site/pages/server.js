@@ -51,5 +51,8 @@ export function person() {
 	return known
 }
 
+let options
+
+export const offersRegistration = async () => (await (options ??= get('/auth/options').catch(() => ({})))).registration === true
 export const isPublisher = async () => ['publisher', 'admin'].includes((await person())?.role)
-export const signInLink = () => `/auth/login?to=${encodeURIComponent(location.pathname + location.search + location.hash)}`
+export const signInLink = (way = 'login') => `/auth/${way}?to=${encodeURIComponent(location.pathname + location.search + location.hash)}`

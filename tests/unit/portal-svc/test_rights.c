@@ -21,6 +21,8 @@ static const struct {
 	{ "/openapi.json", "*...." },
 
 	{ "/auth/login", "*...." },
+	{ "/auth/register", "*...." },
+	{ "/auth/options", "*...." },
 	{ "/auth/callback", "*...." },
 	{ "/auth/logout", "*...." },
 	{ "/auth/token", "**..." },

@@ -106,6 +106,7 @@ static inline void fetch(void *self, struct arena *a, struct txn_fetch *f)
 				json_format(a,
 					"{'issuer':%s,'authorization_endpoint':'https://id.example/auth?a=b',"
 					"'token_endpoint':'https://id.example/token','jwks_uri':'https://id.example/keys',"
+					"'prompt_values_supported':['login','create'],"
 					"'userinfo_endpoint':'https://id.example/me',"
 					"'end_session_endpoint':'https://id.example/end'}",
 					provider.issuer)));

@@ -77,6 +77,29 @@ static void customer_is_given_by_a_group_or_as_the_default(void **state)
 		"expected customer, subscriber or none"));
 }
 
+static const char *location_of(struct scene *s, const char *path)
+{
+	const struct web_response r = get(s, path, NULL, "portal");
+
+	assert_int_equal(r.status, 303);
+	return web_get(&r.headers, "Location");
+}
+
+static void registration_is_offered_only_if_new_accounts_are_customers(void **state)
+{
+	struct scene *s = *state;
+
+	configure(s, "'customers':'shops'");
+	assert_string_equal(
+		get(s, "/auth/options", NULL, "portal").body, "{\"registration\":false}");
+	assert_int_equal(get(s, "/auth/register", NULL, "portal").status, 404);
+	configure(s, "'defaultRole':'customer'");
+	assert_string_equal(
+		get(s, "/auth/options", NULL, "portal").body, "{\"registration\":true}");
+	assert_non_null(strstr(location_of(s, "/auth/register"), "&prompt=create&"));
+	assert_null(strstr(location_of(s, "/auth/login"), "prompt="));
+}
+
 static void name_that_changes_hands_is_refused(void **state)
 {
 	struct scene *s = *state;
@@ -260,6 +283,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(customer_is_given_by_a_group_or_as_the_default),
+		TEST(registration_is_offered_only_if_new_accounts_are_customers),
 		TEST(name_that_changes_hands_is_refused),
 		TEST(person_keeps_the_first_name),
 		TEST(replica_that_has_not_seen_the_binding_obeys_it),
