@@ -210,6 +210,7 @@ void plans_list(const struct inputs *in, bool is_current, struct json *spec)
 			plan = json_format(a, "{'name':%s,'unavailable':true}", wanted->name);
 		json_set_bool(a, plan, "approval", wanted->approval);
 		flag_set(a, plan, "customers", wanted->customers);
+		flag_set(a, plan, "onePerOwner", wanted->one_per_owner);
 		json_add(plans, plan);
 		json_add_str(a, names, wanted->name);
 	}

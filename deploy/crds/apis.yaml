@@ -412,6 +412,9 @@ spec:
                           customers:
                             type: boolean
                             description: The plan is offered to the portal's role customer. Customers see only APIs with such a plan. Default false.
+                          onePerOwner:
+                            type: boolean
+                            description: Only one application of each user or group can have the plan. Default false.
                     successor:
                       type: string
                       description: The API of this namespace that replaces this one. The portal links to it after the deprecation.

@@ -75,6 +75,7 @@ spec:
                       description: {type: string, description: That of the RateLimiting.}
                       approval: {type: boolean, description: A publisher has to approve each subscriber.}
                       customers: {type: boolean, description: It is offered to the role customer.}
+                      onePerOwner: {type: boolean, description: Only one application of each owner can have it.}
                       unavailable: {type: boolean, description: "The gateway has no such tier, so nobody can subscribe to it."}
                       limit:
                         type: object

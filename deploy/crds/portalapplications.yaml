@@ -94,5 +94,17 @@ spec:
                       policy: {type: string, description: The plan that new tokens and API keys have.}
                       policyChanged: {type: integer, format: int64, description: "When the plan last changed, in Unix time."}
                       requestedPolicy: {type: string, description: Another plan that waits for a publisher's approval.}
+                      formerPolicy: {type: string, description: The plan before the last change.}
+                      user: {type: string, description: "The user who subscribed, or made the last request."}
+                      reason: {type: string, description: That user's reason for the request that waits.}
+                      requested: {type: integer, format: int64, description: The Unix time of the last request.}
+                      decision:
+                        type: object
+                        description: A publisher's response to the last request.
+                        properties:
+                          policy: {type: string, description: The plan that was requested.}
+                          approved: {type: boolean, description: False if it was declined.}
+                          reason: {type: string, description: The publisher's text for the subscriber.}
+                          time: {type: integer, format: int64, description: The Unix time of the decision.}
                       status: {type: string, enum: [UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED], description: UNBLOCKED is active. ON_HOLD waits for a publisher's approval.}
                       since: {type: integer, format: int64, description: The Unix time of its creation.}

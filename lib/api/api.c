@@ -247,6 +247,7 @@ static void decode_plans(
 		{ "name", offsetof(struct api_plan, name), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
 		{ "approval", offsetof(struct api_plan, approval), FIELD_BOOL, 0, 0, 0 },
 		{ "customers", offsetof(struct api_plan, customers), FIELD_BOOL, 0, 0, 0 },
+		{ "onePerOwner", offsetof(struct api_plan, one_per_owner), FIELD_BOOL, 0, 0, 0 },
 	};
 
 	if (json_len(list) > MAX_PLANS) {

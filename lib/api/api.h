@@ -31,6 +31,7 @@ struct api_plan {
 	const char *name; /* of a tier of type subscription */
 	bool approval;
 	bool customers; /* it is offered to the portal's role customer */
+	bool one_per_owner;
 };
 
 /* spec.portal: how the portal lists it. */

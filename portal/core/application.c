@@ -127,6 +127,7 @@ static void decode_long_key(struct arena *a, const struct json *k, struct vec *r
 static void decode_subscription(struct arena *a, const struct json *s, struct vec *ret)
 {
 	struct subscription *sub = arena_alloc(a, sizeof(*sub));
+	const struct json *decision = json_get(s, "decision");
 
 	*sub = (struct subscription){ .id = json_get_str(s, "id"),
 		.api = json_get_str(s, "api"),
@@ -134,7 +135,14 @@ static void decode_subscription(struct arena *a, const struct json *s, struct ve
 		.requested_policy = json_get_str(s, "requestedPolicy"),
 		.policy_changed_s = json_get_int(s, "policyChanged", 0),
 		.status = text_or(s, "status", "UNBLOCKED"),
-		.since_s = json_get_int(s, "since", 0) };
+		.since_s = json_get_int(s, "since", 0),
+		.former_policy = json_get_str(s, "formerPolicy"),
+		.user = json_get_str(s, "user"),
+		.reason = json_get_str(s, "reason"),
+		.requested_s = json_get_int(s, "requested", 0),
+		.decision = { json_get_str(decision, "policy"),
+			json_get_bool(decision, "approved", false),
+			json_get_str(decision, "reason"), json_get_int(decision, "time", 0) } };
 	if (sub->id && sub->api)
 		vec_add(a, ret, sub);
 }
@@ -190,6 +198,14 @@ static struct json *long_key_json(struct arena *a, const struct long_key *k)
 		key_type_name(k->type), k->issued_s, k->expires_s);
 }
 
+struct json *plan_decision_json(struct arena *a, const struct plan_decision *d)
+{
+	if (!d->policy)
+		return NULL;
+	return json_prune(json_format(a, "{'policy':%s,'approved':%b,'reason':%s,'time':%l}",
+		d->policy, d->is_approved, d->reason, d->time_s));
+}
+
 static struct json *subscription_json(struct arena *a, const struct subscription *s)
 {
 	struct json *json = json_format(a,
@@ -198,6 +214,12 @@ static struct json *subscription_json(struct arena *a, const struct subscription
 
 	if (s->policy_changed_s > 0)
 		json_set_int(a, json, "policyChanged", s->policy_changed_s);
+	if (s->requested_s > 0)
+		json_set_int(a, json, "requested", s->requested_s);
+	json_set_str(a, json, "formerPolicy", s->former_policy);
+	json_set_str(a, json, "user", s->user);
+	json_set_str(a, json, "reason", s->reason);
+	json_set(a, json, "decision", plan_decision_json(a, &s->decision));
 	return json;
 }
 
@@ -236,6 +258,27 @@ struct subscription *application_subscription(const struct application *app, con
 		if (str_eq(s->api, api))
 			return s;
 	return NULL;
+}
+
+bool subscription_is_waiting(const struct subscription *s)
+{
+	return s->requested_policy || str_eq(s->status, "ON_HOLD");
+}
+
+void subscription_request(struct subscription *s, const char *reason, int64_t now_s)
+{
+	s->reason = reason;
+	s->requested_s = now_s;
+	s->decision = (struct plan_decision){ .policy = NULL };
+}
+
+void subscription_decide(
+	struct subscription *s, bool is_approved, const char *reason, int64_t now_s)
+{
+	s->decision = (struct plan_decision){ s->requested_policy ? s->requested_policy : s->policy,
+		is_approved, reason, now_s };
+	s->requested_policy = NULL;
+	s->reason = NULL;
 }
 
 bool subscription_is_active(const struct subscription *s, enum key_type type)

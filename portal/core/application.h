@@ -73,6 +73,14 @@ struct long_key {
 	int64_t expires_s; /* 0: never */
 };
 
+/* A publisher's response to the last request of a subscription. */
+struct plan_decision {
+	const char *policy; /* that was requested; NULL: there is no decision */
+	bool is_approved;
+	const char *reason; /* the publisher's; NULL: none */
+	int64_t time_s;
+};
+
 struct subscription {
 	const char *id;
 	const char *api;	      /* id of the entry in the catalog */
@@ -81,6 +89,11 @@ struct subscription {
 	int64_t policy_changed_s;     /* 0: never */
 	const char *status;	      /* UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED */
 	int64_t since_s;
+	const char *former_policy; /* of tokens from before policy_changed_s; NULL: none */
+	const char *user;	   /* who subscribed, or made the last request; NULL: not known */
+	const char *reason;	   /* for the request that waits; NULL: none */
+	int64_t requested_s;	   /* of that request; 0: not known */
+	struct plan_decision decision;
 };
 
 struct application {
@@ -109,6 +122,19 @@ struct json *application_json(struct arena *a, const struct application *app, co
 const char *application_owner(const struct json *object);
 
 struct subscription *application_subscription(const struct application *app, const char *api);
+
+/* Whether the subscription, or another plan for it, waits for a publisher. */
+bool subscription_is_waiting(const struct subscription *s);
+
+/* Records the time of a request, and forgets the last decision. */
+void subscription_request(struct subscription *s, const char *reason, int64_t now_s);
+
+/* Records the decision on what waits. The caller then changes the status or the plan. */
+void subscription_decide(
+	struct subscription *s, bool is_approved, const char *reason, int64_t now_s);
+
+/* {policy, approved, reason, time}; NULL: there is none. */
+struct json *plan_decision_json(struct arena *a, const struct plan_decision *d);
 
 /* Whether calls are let through: with a blocked one they are not. */
 bool subscription_is_active(const struct subscription *s, enum key_type type);

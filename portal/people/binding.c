@@ -32,7 +32,7 @@ static struct binding binding_decode(const struct json *object)
 	const struct json *data = json_get(object, "data");
 
 	return (struct binding){ json_get_str(data, "user"), json_get_str(data, "issuer"),
-		json_get_str(data, "subject") };
+		json_get_str(data, "subject"), json_get_str(data, "email"), object };
 }
 
 bool binding_get(struct txn *t, const char *user, struct binding *ret)
@@ -79,12 +79,16 @@ bool binding_find(struct txn *t, const char *issuer, const char *subject, struct
 	return !s.user || binding_get(t, s.user, ret);
 }
 
-void binding_create(struct txn *t, const struct binding *b)
+void binding_write(struct txn *t, const struct binding *b)
 {
-	txn_create(t,
-		json_prune(json_format(t->arena,
-			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
-			"'labels':{%s:%s}},'data':{'user':%s,'issuer':%s,'subject':%s}}",
-			t->portal->ns, binding_object(t, b->user), LABEL_PART_OF, PART_OF, b->user,
-			b->issuer, b->subject)));
+	struct json *object = json_prune(json_format(t->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
+		"'labels':{%s:%s}},'data':{'user':%s,'issuer':%s,'subject':%s,'email':%s}}",
+		t->portal->ns, binding_object(t, b->user), LABEL_PART_OF, PART_OF, b->user,
+		b->issuer, b->subject, b->email));
+
+	if (b->object)
+		txn_update(t, b->object, object);
+	else
+		txn_create(t, object);
 }

@@ -3,6 +3,7 @@
  * Applications and personal tokens belong to names, and a provider can give a name to another
  * person. So the first sign-in binds the name to the ID token's iss and sub, in a ConfigMap with
  * the entries user, issuer and subject. That of the local user has neither issuer nor subject.
+ * Entry email is the address that the provider had verified at the last sign-in.
  *
  * All functions that return false need an object to be read first: return at once.
  */
@@ -13,12 +14,15 @@
 
 #include "lib/base/attr.h"
 
+struct json;
 struct txn;
 
 struct binding {
 	const char *user; /* NULL: there is no binding */
 	const char *issuer;
 	const char *subject;
+	const char *email;	   /* NULL: none */
+	const struct json *object; /* NULL: it is not stored yet */
 };
 
 /* "portal-user-", and the first 32 digits of the name's SHA-256. */
@@ -33,6 +37,6 @@ bool binding_find(
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject);
 
 /* If another replica binds the name first, the handler runs again and gets that binding. */
-void binding_create(struct txn *t, const struct binding *b);
+void binding_write(struct txn *t, const struct binding *b);
 
 #endif

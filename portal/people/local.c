@@ -84,6 +84,6 @@ void people_chore(struct txn *t)
 		return;
 	/* After a rename, no person of the provider gets the applications of the former name. */
 	if (!binding.user)
-		binding_create(t, &(struct binding){ .user = user.name });
+		binding_write(t, &(struct binding){ .user = user.name });
 	t->response.status = 200;
 }

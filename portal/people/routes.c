@@ -3,6 +3,7 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "portal/core/route.h"
+#include "portal/people/binding.h"
 #include "portal/people/page.h"
 #include "portal/people/people.h"
 #include "portal/people/provider.h"
@@ -70,9 +71,14 @@ static void password_sent(struct txn *t)
 
 static void me(struct txn *t)
 {
+	struct binding binding;
+
+	if (!binding_get(t, t->caller.user, &binding))
+		return;
 	web_reply_json(t->arena, &t->response, 200,
-		json_format(t->arena, "{'user':%s,'role':%s,'groups':%j}", t->caller.user,
-			role_name(t->caller.role), json_of_texts(t->arena, &t->caller.groups)));
+		json_prune(json_format(t->arena, "{'user':%s,'role':%s,'groups':%j,'email':%s}",
+			t->caller.user, role_name(t->caller.role),
+			json_of_texts(t->arena, &t->caller.groups), binding.email)));
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
@@ -134,7 +140,7 @@ static const struct route routes[] = {
 	{ .method = "GET",
 		.path = "/auth/me",
 		.role = ROLE_CUSTOMER,
-		.summary = "who has signed in: user, role, groups",
+		.summary = "who has signed in: user, role, groups, and a verified email",
 		.handle = me },
 };
 

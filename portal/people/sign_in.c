@@ -7,6 +7,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/email.h"
 #include "portal/core/txn.h"
 #include "portal/people/binding.h"
 #include "portal/people/local.h"
@@ -198,10 +199,10 @@ static const char *user_of(struct txn *t, const struct provider *p, const struct
 	return user;
 }
 
-/* The person's name in the portal: the bound one, or a free one (*ret_is_new). NULL: return at
- * once. */
-static const char *user_resolve(
-	struct txn *t, const struct provider *p, const struct json *claims, bool *ret_is_new)
+/* The person's name in the portal: the bound one, or a free one, for which *ret_bound has no
+ * user. NULL: return at once. */
+static const char *user_resolve(struct txn *t, const struct provider *p, const struct json *claims,
+	struct binding *ret_bound)
 {
 	const char *subject = json_get_str(claims, "sub");
 	struct local_user local;
@@ -227,7 +228,7 @@ static const char *user_resolve(
 			user, binding_object(t, user));
 		return NULL;
 	}
-	*ret_is_new = !binding.user;
+	*ret_bound = binding;
 	return user;
 }
 
@@ -242,12 +243,25 @@ static bool groups_are_withheld(struct txn *t, const struct provider *p, const s
 	"The OpenID provider did not send your groups, because you have too many. An administrator " \
 	"can use application roles instead: groupsClaim in ConfigMap " PROVIDER_SETTINGS "."
 
+static void binding_renew(struct txn *t, const struct provider *p, const struct json *claims,
+	const char *user, const struct binding *bound)
+{
+	const char *email = json_get_str(claims, "email");
+
+	if (!email_is_valid(email) || !openid_claim_has(t, claims, "email_verified", "true"))
+		email = NULL;
+	if (!bound->user || !str_eq(bound->email, email))
+		binding_write(t, &(struct binding){ user, p->issuer, json_get_str(claims, "sub"),
+					 email, bound->object });
+}
+
 static void begin_session(struct txn *t, const struct provider *p, const struct json *claims,
 	const char *id_token, const char *to)
 {
 	const bool is_withheld = groups_are_withheld(t, p, claims);
-	bool is_new = false;
-	const char *user = user_resolve(t, p, claims, &is_new);
+	struct binding bound = { .user = NULL };
+	const char *user = user_resolve(t, p, claims, &bound);
+	const bool is_new = !bound.user;
 	const struct json *person;
 	const char *refusal;
 
@@ -255,9 +269,8 @@ static void begin_session(struct txn *t, const struct provider *p, const struct 
 		return;
 	person = person_json(t, p, user, claims);
 	refusal = person_refusal(t, p, person);
-	if (is_new && !refusal)
-		binding_create(
-			t, &(struct binding){ user, p->issuer, json_get_str(claims, "sub") });
+	if (!refusal)
+		binding_renew(t, p, claims, user, &bound);
 	/* The owner of the name renews the tokens also when refused: they lose the groups, too. */
 	if (!is_withheld && !(is_new && refusal) && !personal_renew(t, user, person))
 		return;

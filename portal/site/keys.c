@@ -53,12 +53,14 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 			json_add(list,
 				json_format(t->arena,
 					"{'id':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
+					"'formerPolicy':%s,'reason':%s,'decision':%j,"
 					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j,"
 					"'plans':%j,'successor':%j}}",
 					s->id, s->status, s->policy, s->requested_policy,
-					s->policy_changed_s, s->since_s, e->id, e->title,
-					e->version, lifecycle_name(e->state), e->sunset_s,
-					json_of_texts(t->arena, &e->security),
+					s->policy_changed_s, s->since_s, s->former_policy,
+					s->reason, plan_decision_json(t->arena, &s->decision),
+					e->id, e->title, e->version, lifecycle_name(e->state),
+					e->sunset_s, json_of_texts(t->arena, &e->security),
 					plans_offered(t->arena, e, &t->caller),
 					site_successor(t, e)));
 	}

@@ -9,6 +9,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/listed.h"
@@ -137,14 +138,16 @@ static bool add_requests(void *arg, const char *text, size_t n)
 	vec_foreach (const struct subscription *, s, &app.subscriptions) {
 		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
 
-		if (e && (str_eq(s->status, "ON_HOLD") || s->requested_policy))
+		if (e && subscription_is_waiting(s))
 			json_add(all->list,
 				json_format(a,
 					"{'id':%s,'name':%s,'owner':%s,'contact':%s,'since':%l,'policy':%s,"
-					"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s}}",
+					"'requested':%l,'reason':%s,"
+					"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s,'plans':%j}}",
 					s->id, app.name, app.owner, app.contact, s->since_s,
-					s->policy, s->requested_policy, e->id, e->title,
-					e->version));
+					s->policy, s->requested_s > 0 ? s->requested_s : s->since_s,
+					s->reason, s->requested_policy, e->id, e->title, e->version,
+					plans_offered(a, e, &all->t->caller)));
 	}
 	return json_len(all->list) < MAX_REQUESTS;
 }

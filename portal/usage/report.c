@@ -85,6 +85,10 @@ static void row_keep_latest(struct report *r, const struct json *total)
 	json_set(a, r->row, "quota", json_dup(a, json_get(total, "quota")));
 	if (json_get(total, "planQuota"))
 		json_set(a, r->row, "planQuota", json_dup(a, json_get(total, "planQuota")));
+	json_foreach (quota, json_get(total, "planQuotas"))
+		if (json_key(quota))
+			json_set(a, json_sub(a, r->row, "planQuotas"), json_key(quota),
+				json_dup(a, quota));
 	if (json_get_int(lowest, "remaining", INT64_MAX) <
 		json_get_int(json_get(r->row, "lowest"), "remaining", INT64_MAX))
 		json_set(a, r->row, "lowest", json_dup(a, lowest));

@@ -15,6 +15,7 @@
 enum {
 	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors and keys each, with their numbers */
 	MAX_TOOLS_BYTES = 8 * 1024,
+	MAX_PLAN_QUOTAS = 8,
 	NUMBER_BYTES = 20,
 	HOUR_S = 3600,
 	STATUS_CLIENT_GAVE_UP = 499, /* while the gateway waited for the backend */
@@ -180,11 +181,11 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 		json_set_int(a, keys, name_within_bounds(keys, l->key), l->time_s);
 }
 
-static struct json *quota_copy(struct arena *a, const struct json *seen)
+static struct json *quota_copy(struct arena *a, const struct json *seen, int64_t time_s)
 {
-	return json_format(a, "{'limit':%l,'remaining':%l,'resets':%l}",
+	return json_format(a, "{'limit':%l,'remaining':%l,'resets':%l,'time':%l}",
 		json_get_int(seen, "limit", 0), json_get_int(seen, "remaining", 0),
-		json_get_int(seen, "resets", 0));
+		json_get_int(seen, "resets", 0), time_s);
 }
 
 static bool quota_is_lower(const struct json *seen, const struct json *kept)
@@ -193,27 +194,33 @@ static bool quota_is_lower(const struct json *seen, const struct json *kept)
 }
 
 /* Lines of one window come in any order, and round its end differently. */
-static void quota_keep_latest(
-	struct arena *a, struct json *total, const struct json *line, const char *member)
+static void quota_keep_latest(struct arena *a, struct json *owner, const char *member,
+	const struct json *seen, int64_t time_s)
 {
-	const struct json *seen = json_get(line, member);
-	const struct json *last = json_get(total, member);
+	const struct json *last = json_get(owner, member);
+	bool is_later;
 
-	if (seen && (quota_is_lower(seen, last) ||
-			    json_get_int(seen, "limit", 0) != json_get_int(last, "limit", 0) ||
-			    llabs(json_get_int(seen, "resets", 0) -
-				    json_get_int(last, "resets", 0)) > 2))
-		json_set(a, total, member, quota_copy(a, seen));
+	if (!seen)
+		return;
+	is_later = quota_is_lower(seen, last) ||
+		   json_get_int(seen, "limit", 0) != json_get_int(last, "limit", 0) ||
+		   llabs(json_get_int(seen, "resets", 0) - json_get_int(last, "resets", 0)) > 2;
+	json_set(a, owner, member, quota_copy(a, is_later ? seen : last, time_s));
 }
 
-static void add_quotas(struct arena *a, struct json *total, const struct json *line)
+static void add_quotas(struct arena *a, struct json *total, const struct usage_line *l)
 {
-	const struct json *nearest = json_get(line, "quota");
+	const struct json *nearest = json_get(l->json, "quota");
+	const struct json *of_plan = json_get(l->json, "planQuota");
+	const struct json *by_limit = json_get(total, "planQuotas");
+	const char *limit = arena_printf(a, "%lld", (long long)json_get_int(of_plan, "limit", 0));
 
 	if (nearest && quota_is_lower(nearest, json_get(total, "lowest")))
-		json_set(a, total, "lowest", quota_copy(a, nearest));
-	quota_keep_latest(a, total, line, "quota");
-	quota_keep_latest(a, total, line, "planQuota");
+		json_set(a, total, "lowest", quota_copy(a, nearest, l->time_s));
+	quota_keep_latest(a, total, "quota", nearest, l->time_s);
+	quota_keep_latest(a, total, "planQuota", of_plan, l->time_s);
+	if (of_plan && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))
+		quota_keep_latest(a, json_sub(a, total, "planQuotas"), limit, of_plan, l->time_s);
 }
 
 static struct json *total_new(struct arena *a, const struct usage_line *l)
@@ -243,7 +250,7 @@ const char *total_add(struct arena *a, const char *stored, const struct vec *lin
 		if (l->position <= position)
 			continue;
 		add_calls(scratch, total, l);
-		add_quotas(scratch, total, l->json);
+		add_quotas(scratch, total, l);
 	}
 	json_set_int(scratch, total, "position", last->position);
 	return json_text(a, total);

@@ -9,7 +9,9 @@
  *     tools       {"list_orders": calls}: those of them that came through MCP; absent without any
  *     errors      {"<where> <status> <fault>": calls}
  *     keys        {"<id of a secret or API key>": Unix time of its last call}
- *     quota       {limit, remaining, resets} at the last call; lowest: the same when least remained
+ *     quota       {limit, remaining, resets, time} at the last call; lowest: when least remained
+ *     planQuota   the same for the subscription's limit
+ *     planQuotas  {"<limit>": the same}: after a change of plan, tokens of both plans are in use
  *
  * Any gateway can publish anything, so a total has bounds: it stays below the bus's 64 kB.
  */

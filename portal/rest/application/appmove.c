@@ -14,6 +14,7 @@
 #include "portal/core/txn.h"
 #include "portal/project/archive.h"
 #include "portal/rest/application/appview.h"
+#include "portal/rest/application/claim.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
@@ -169,7 +170,8 @@ static struct json *subscribe_all(struct txn *t, struct application *app, const 
 		if (e && application_subscription(app, e->id))
 			continue;
 		if (plan && api_is_offered(t, e) &&
-			app->subscriptions.n < APPLICATION_MAX_SUBSCRIPTIONS)
+			app->subscriptions.n < APPLICATION_MAX_SUBSCRIPTIONS &&
+			plan_claim(t, app, e, plan))
 			(void)subscription_add(t, app, e, plan);
 		else
 			json_add(skipped, json_dup(t->arena, id));

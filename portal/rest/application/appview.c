@@ -121,5 +121,6 @@ struct json *subscription_view(struct txn *t, const struct application *app,
 		s->id, app->id, s->api, s->policy, s->status,
 		api ? api_item(t->arena, api, false) : NULL, application_item(t, app, false));
 	json_set_str(t->arena, v, "requestedThrottlingPolicy", s->requested_policy);
+	json_set(t->arena, v, "decision", plan_decision_json(t->arena, &s->decision));
 	return v;
 }

@@ -11,11 +11,14 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "portal/core/catalog.h"
+#include "portal/core/email.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
+#include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/rest/application/claim.h"
 #include "portal/rest/tiers.h"
 #include "portal/token/longkey.h"
 #include "portal/token/revocation/denylist.h"
@@ -25,7 +28,6 @@
 
 enum {
 	TEXT_MAX_BYTES = 4096,
-	EMAIL_MAX_BYTES = 254, /* RFC 5321, 4.5.3.1.3 */
 	TOKEN_LIFE_S = 3600,
 };
 
@@ -335,6 +337,18 @@ static bool name_is_free(struct txn *t, const struct application *app)
 	return false;
 }
 
+static bool plans_claim_all(struct txn *t, const struct application *app)
+{
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+		if (e && (!plan_claim(t, app, e, plans_find(e->plans, s->policy)) ||
+				 !plan_claim(t, app, e, plans_find(e->plans, s->requested_policy))))
+			return false;
+	}
+	return true;
+}
+
 bool application_transfer(struct txn *t, struct application *app, const char *owner)
 {
 	if (owner_group(app->owner) && t->caller.role != ROLE_ADMIN) {
@@ -346,7 +360,8 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 	app->owner = owner;
 	for (int type = 0; type < KEY_TYPES; type++)
 		app->keys[type].groups = owner_groups(t, owner, (struct vec){ .n = 0 });
-	return owner_is_allowed(t, owner) && name_is_free(t, app) && owner_has_room(t, owner);
+	return owner_is_allowed(t, owner) && name_is_free(t, app) && owner_has_room(t, owner) &&
+	       (t->caller.role == ROLE_ADMIN || plans_claim_all(t, app));
 }
 
 /* ---- what it has ---- */
@@ -363,6 +378,9 @@ struct subscription *subscription_add(
 		.policy = json_get_str(plan, "name"),
 		.status = json_get_bool(plan, "approval", true) ? "ON_HOLD" : "UNBLOCKED",
 		.since_s = t->now_s };
+	s->user = t->caller.user;
+	if (subscription_is_waiting(s))
+		subscription_request(s, NULL, t->now_s);
 	vec_add(t->arena, &app->subscriptions, s);
 	return s;
 }
@@ -456,17 +474,6 @@ static bool read_name(struct txn *t, const struct json *from, struct application
 	return name_is_free(t, app);
 }
 
-/* One address, which stays one in a mailto: link and in a list. */
-static bool is_email(const char *text)
-{
-	const char *at = strchr(text, '@');
-
-	for (const char *c = text; *c; c++)
-		if ((unsigned char)*c <= ' ' || *c == 0x7f || strchr("\"(),:;<>[\\]", *c))
-			return false;
-	return at && at != text && at[1] && !strchr(at + 1, '@') && strlen(text) <= EMAIL_MAX_BYTES;
-}
-
 static bool read_contact(struct txn *t, const struct json *from, struct application *app)
 {
 	const struct json *v = json_get(from, "contact");
@@ -475,7 +482,7 @@ static bool read_contact(struct txn *t, const struct json *from, struct applicat
 	if (!v || json_is_null(v))
 		return true;
 	app->contact = str_empty(text) ? NULL : text;
-	if (text && (!*text || is_email(text)))
+	if (text && (!*text || email_is_valid(text)))
 		return true;
 	fault_reply(t, 400,
 		"contact is %.100s: use one email address such as \"team@example.com\", or \"\" for none",

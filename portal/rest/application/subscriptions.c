@@ -12,6 +12,7 @@
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
+#include "portal/rest/application/claim.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
@@ -19,6 +20,7 @@
 
 enum {
 	UUID_CHARACTERS = 36,
+	MAX_REASON = 1000, /* bytes */
 };
 
 /* ---- lists ---- */
@@ -93,9 +95,9 @@ static void list_subscriber(void *arg, const struct application *app, const stru
 		json_add(l->list,
 			json_prune(json_format(a,
 				"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
-				"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s}",
+				"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s,'reason':%s}",
 				s->id, application_item(l->t, app, false), s->policy,
-				s->requested_policy, s->status)));
+				s->requested_policy, s->status, s->reason)));
 }
 
 void rest_subscribers(struct txn *t)
@@ -152,6 +154,8 @@ static void announce(struct txn *t, const struct application *app, const struct 
 		e ? e->version : NULL, s->policy, s->status, t->caller.user);
 
 	json_set_str(t->arena, data, "requestedPolicy", s->requested_policy);
+	json_set_str(t->arena, data, "reason", s->reason);
+	json_set(t->arena, data, "decision", plan_decision_json(t->arena, &s->decision));
 	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name), data);
 }
 
@@ -244,6 +248,19 @@ static const char *field(const struct txn *t, const char *key, const char *old_k
 	return text ? text : json_get_str(t->json, old_key);
 }
 
+/* Of a request or a decision: in the body, or else in the query. *ret NULL: none. */
+static bool reason_read(struct txn *t, const char **ret)
+{
+	const struct json *v = json_get(t->json, "reason");
+	const char *text = v ? json_str(v) : web_get(&t->request->query, "reason");
+
+	*ret = str_empty(text) ? NULL : text;
+	if (text ? strlen(text) <= MAX_REASON : !v || json_is_null(v))
+		return true;
+	fault_reply(t, 400, "reason: expected a text of up to %d bytes", MAX_REASON);
+	return false;
+}
+
 /* The action that publishes an API in this state; NULL: there is none. */
 static const char *publishing_action(enum lifecycle from)
 {
@@ -298,11 +315,13 @@ void rest_subscribe(struct txn *t)
 {
 	const struct entry *e = api_listed(t, field(t, "apiId", "apiIdentifier"));
 	const char *policy = field(t, "throttlingPolicy", "tier");
-	const struct subscription *s;
 	const struct json *plan;
+	struct subscription *s;
 	struct application app;
+	const char *reason;
 
-	if (!e || !application_open(t, json_get_str(t->json, "applicationId"), &app))
+	if (!e || !reason_read(t, &reason) ||
+		!application_open(t, json_get_str(t->json, "applicationId"), &app))
 		return;
 	s = application_subscription(&app, e->id);
 	/* Two pipelines may ask at a time. */
@@ -325,7 +344,11 @@ void rest_subscribe(struct txn *t)
 			app.name, APPLICATION_MAX_SUBSCRIPTIONS);
 		return;
 	}
+	if (!plan_claim(t, &app, e, plan))
+		return;
 	s = subscription_add(t, &app, e, plan);
+	if (subscription_is_waiting(s))
+		s->reason = reason;
 	application_write(t, &app);
 	announce(t, &app, s, "subscription.created");
 	reply(t, &app, s, 201);
@@ -333,60 +356,92 @@ void rest_subscribe(struct txn *t)
 
 /* ---- another plan ---- */
 
-/* Tokens and API keys name their plan, so the change applies to those that are issued later.
- * Choosing the present plan ends a request. */
-static void plan_change(struct txn *t, struct application *app, struct subscription *s,
-	const char *name, bool is_approved)
+/* *ret NULL: it is the present plan, which the API may have stopped offering. False: the response
+ * is set. */
+static bool plan_read(struct txn *t, const struct entry *e, const struct subscription *s,
+	const char *name, const struct json **ret)
 {
-	const struct entry *e = api_listed(t, s->api);
-	const struct json *plan = NULL;
-
-	if (!e)
-		return;
+	*ret = NULL;
 	if (str_empty(name)) {
 		fault_reply(t, 400, "throttlingPolicy is missing: send the name of a plan");
-		return;
+		return false;
 	}
-	if (!str_eq(name, s->policy)) {
-		plan = plan_choose(t, e, name);
-		if (!plan)
-			return;
-	}
-	s->requested_policy = !is_approved && json_get_bool(plan, "approval", false) ? name : NULL;
-	if (plan && !s->requested_policy) {
-		s->policy = name;
-		s->policy_changed_s = t->now_s;
-	}
+	if (str_eq(name, s->policy))
+		return true;
+	*ret = plan_choose(t, e, name);
+	return *ret != NULL;
+}
+
+/* Tokens and API keys name their plan, so the change applies to those that are issued later. */
+static void plan_set(struct txn *t, struct subscription *s, const char *name)
+{
+	s->former_policy = s->policy;
+	s->policy = name;
+	s->policy_changed_s = t->now_s;
+}
+
+static void change_finish(
+	struct txn *t, const struct application *app, const struct subscription *s)
+{
 	application_write(t, app);
 	announce(t, app, s, "subscription.changed");
 	reply(t, app, s, 200);
 }
 
-/* WSO2's clients send the present plan, and the new one beside it. */
+/* WSO2's clients send the present plan, and the new one beside it. Choosing the present plan ends a
+ * request. */
 void rest_subscription_update(struct txn *t)
 {
 	const char *name = field(t, "requestedThrottlingPolicy", "throttlingPolicy");
+	const struct json *plan;
+	const struct entry *e;
 	struct subscription *s;
 	struct application app;
+	const char *reason;
 
-	if (!open_subscription(t, t->params[1], false, &app, &s))
+	if (!reason_read(t, &reason) || !open_subscription(t, t->params[1], false, &app, &s))
 		return;
-	if (str_eq(s->status, "UNBLOCKED"))
-		plan_change(t, &app, s, name, false);
-	else
+	if (!str_eq(s->status, "UNBLOCKED")) {
 		fault_reply(t, 409,
 			"the subscription has status %s: only a publisher can change its plan",
 			s->status);
+		return;
+	}
+	e = api_listed(t, s->api);
+	if (!e || !plan_read(t, e, s, name, &plan) || !plan_claim(t, &app, e, plan))
+		return;
+	s->user = t->caller.user;
+	s->requested_policy = json_get_bool(plan, "approval", false) ? name : NULL;
+	s->reason = NULL;
+	if (s->requested_policy)
+		subscription_request(s, reason, t->now_s);
+	else if (plan)
+		plan_set(t, s, name);
+	change_finish(t, &app, s);
 }
 
+/* Any other plan than the requested one declines a request. */
 void rest_subscription_move(struct txn *t)
 {
 	const struct vec *query = &t->request->query;
+	const char *name = web_get(query, "throttlingPolicy");
+	const struct json *plan;
+	const struct entry *e;
 	struct subscription *s;
 	struct application app;
+	const char *reason;
 
-	if (open_subscription(t, web_get(query, "subscriptionId"), true, &app, &s))
-		plan_change(t, &app, s, web_get(query, "throttlingPolicy"), true);
+	if (!reason_read(t, &reason) ||
+		!open_subscription(t, web_get(query, "subscriptionId"), true, &app, &s))
+		return;
+	e = api_listed(t, s->api);
+	if (!e || !plan_read(t, e, s, name, &plan))
+		return;
+	if (s->requested_policy)
+		subscription_decide(s, str_eq(name, s->requested_policy), reason, t->now_s);
+	if (plan)
+		plan_set(t, s, name);
+	change_finish(t, &app, s);
 }
 
 /* ---- publishers decide ---- */
@@ -396,19 +451,19 @@ static void change(struct txn *t, const char *status, bool is_end)
 	const char *id = web_get(&t->request->query, "subscriptionId");
 	struct subscription *s;
 	struct application app;
+	const char *reason;
 
-	if (!open_subscription(t, id, true, &app, &s))
+	if (!reason_read(t, &reason) || !open_subscription(t, id, true, &app, &s))
 		return;
 	if (is_end && str_eq(s->status, "ON_HOLD"))
 		status = "REJECTED";
 	if (is_end && !subscription_revoke(t, &app, s))
 		return;
+	if (is_end ? subscription_is_waiting(s)
+		   : str_eq(s->status, "ON_HOLD") || str_eq(s->status, "REJECTED"))
+		subscription_decide(s, !is_end, reason, t->now_s);
 	s->status = status;
-	if (is_end)
-		s->requested_policy = NULL;
-	application_write(t, &app);
-	announce(t, &app, s, "subscription.changed");
-	reply(t, &app, s, 200);
+	change_finish(t, &app, s);
 }
 
 void rest_subscription_block(struct txn *t)

@@ -1,10 +1,11 @@
 // One application: its usage, its keys, the APIs that it may call, and its owner.
 import {button, form} from './action.js'
 import {copyButton, el, facts, select, show, soft, table} from './dom.js'
-import {isLive, isOfConsole, newKey} from './key.js'
+import {hasFormerPlan, isLive, isOfConsole, newKey} from './key.js'
 import {ask, get, person, portal, store} from './server.js'
-import {apiLink, subscriptionsView} from './subscriptions.js'
+import {apiLink, newsView, subscriptionsView} from './subscriptions.js'
 import {contactForm, ownerView} from './team.js'
+import {PLAN_LIMIT_REACHED, upgradeView} from './upgrade.js'
 import {callsOf, fittingDays, readUsage, share, usageView} from './usage.js'
 import {day, DAY_S, moment, now} from './words.js'
 
@@ -16,7 +17,7 @@ const WARN_S = 30 * DAY_S
 const apiName = row => row.api ? apiLink({...row, id: row.api}) : `${row.title} ${row.version} (deleted)`
 
 const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', 'Calls', 'Errors', 'Lowest quota left'], report.rows.map(row =>
-	[apiName(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok, row.lowest ? `${share(row.lowest.remaining, row.lowest.limit)} on ${day(row.lowest.resets)}` : '–']))]
+	[apiName(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok, row.lowest ? `${share(row.lowest.remaining, row.lowest.limit)} on ${day(row.lowest.time ?? row.lowest.resets - 1)}` : '–']))]
 
 // ---- keys ----
 
@@ -36,11 +37,8 @@ function lastUsed(key, usage) {
 	return place
 }
 
-// An API key names the plans of the day it was issued.
-const hasFormerPlan = (key, subscriptions) => key.kind === 'apiKey' && subscriptions.some(({since, policyChanged}) => since <= key.issued && key.issued < policyChanged)
-
 function keysView({id, keys: all, subscriptions}, usage, again) {
-	const nameCell = key => [keyName(key), ' ', hasFormerPlan(key, subscriptions) && el('span', {class: 'mark warn'}, 'Has a former plan')]
+	const nameCell = key => [keyName(key), ' ', subscriptions.some(subscription => hasFormerPlan(key, subscription)) && el('span', {class: 'mark warn'}, 'Has a former plan')]
 	const keys = all.filter(key => !isOfConsole(key))
 	const consumerKey = (name, type) => {
 		const text = keys.find(key => key.consumerKey && key.keyType === type)?.consumerKey
@@ -76,15 +74,28 @@ export async function applicationPage(main, id) {
 	const keys = el('div', {})
 	const subscriptions = el('div', {})
 	const again = () => get(portal(path)).then(fill)
+	const news = el('div', {})
+	const upgrades = [] // [element, id of the API], beside each 429 of a plan
+	let shown
+	const showUpgrade = ([place, api]) => show(place, shown.subscriptions.filter(subscription => subscription.api.id === api).map(subscription => upgradeView(subscription, again)))
+	function action(row, code) {
+		if (code !== PLAN_LIMIT_REACHED) return null
+		upgrades.push([el('div', {}), row.api])
+		showUpgrade(upgrades.at(-1))
+		return upgrades.at(-1)[0]
+	}
 	function fill(current) {
+		shown = current
+		upgrades.forEach(showUpgrade)
+		show(news, newsView(current, report?.rows))
 		show(keys, keysView(current, usage, again))
 		show(subscriptions, subscriptionsView(current, report?.rows, again))
 		show(owner, ownerView(current, who, again))
 	}
 	fill(application)
 	const days = report ? fittingDays(report) : 7
-	show(main, el('h1', {}, application.name),
-		usageView({path, days, first: readUsage(path, days), column: 'API', nameOf: apiName, details: byApi, empty: 'No calls in this period. A call is counted within half a minute.'}),
+	show(main, el('h1', {}, application.name), news,
+		usageView({path, days, first: readUsage(path, days), column: 'API', nameOf: apiName, details: byApi, action, empty: 'No calls in this period. A call is counted within half a minute.'}),
 		el('h2', {}, 'Keys'), soft('To replace a key without an outage: add a second one, give it to your program, and revoke the first when it makes no more calls.'),
 		keys, keyForm(application, again),
 		el('h2', {}, 'Subscriptions'), subscriptions,

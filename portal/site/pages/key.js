@@ -2,10 +2,10 @@
 import {form, registrationLink} from './action.js'
 import {codeBlock} from './code.js'
 import {copyButton, el, facts, select, show, soft} from './dom.js'
-import {hasPlans, planSelect} from './plans.js'
+import {hasPlans, planNamed, planSelect, reasonField} from './plans.js'
 import {ask, get, getAll, person, portal, signInLink, store} from './server.js'
 import {createApplication, groupOf, ownerFields, ownerText} from './team.js'
-import {DAY_S, now} from './words.js'
+import {DAY_S, moment, now} from './words.js'
 
 const DEFAULT_NAME = 'My application'
 const DEFAULT_DAYS = 365
@@ -17,6 +17,8 @@ const OBSTACLES = {
 
 export const isLive = key => !key.expires || key.expires > now()
 export const isOfConsole = key => key.kind === 'apiKey' && key.expires - key.issued === CONSOLE_S
+// An API key names the plans of the day it was issued.
+export const hasFormerPlan = (key, {since, policyChanged}) => key.kind === 'apiKey' && since <= key.issued && key.issued < policyChanged
 export const takesTokens = ways => ways.includes('jwt') || ways.includes('oauth')
 
 export const tokenCommand = ({url, selfSigned}, scopes) => [`curl${selfSigned ? ' -k' : ''} ${url}`, '-u "$CLIENT_ID:$CLIENT_SECRET"', '-d grant_type=client_credentials',
@@ -24,8 +26,26 @@ export const tokenCommand = ({url, selfSigned}, scopes) => [`curl${selfSigned ? 
 
 const scopesOf = api => [...new Set(api.operations.flatMap(operation => operation.scopes ?? []))]
 const copyable = value => [el('code', {}, value.length > 60 ? `${value.slice(0, 40)}…` : value), ' ', copyButton(() => value)]
-const issueApiKey = async (application, seconds, type = 'PRODUCTION') =>
+export const issueApiKey = async (application, seconds, type = 'PRODUCTION') =>
 	(await ask('POST', store(`/applications/${application}/api-keys/${type}/generate`), {validityPeriod: seconds})).apikey
+
+// {accessToken, validityTime} with all scopes of the API. Without seconds, it lasts as long as those of programs.
+export const issueToken = (application, api, seconds) =>
+	ask('POST', store(`/applications/${application}/keys/PRODUCTION/generate-token`), {validityPeriod: seconds, scopes: scopesOf(api)})
+
+export async function newToken(application, apiId) {
+	const {accessToken, validityTime} = await issueToken(application, await get(portal(`/apis/${apiId}`)))
+	return facts(['Access token', copyable(accessToken)], ['Expires', moment(now() + validityTime)])
+}
+
+// The claims of a token or API key of the portal. Empty for any other text.
+export function claimsOf(text) {
+	try {
+		return JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(text.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')), c => c.charCodeAt(0)))) ?? {}
+	} catch {
+		return {}
+	}
+}
 
 // Makes a key of kind 'secret' or 'apiKey', and returns the only view that there will be of it. days 0: no end.
 export async function newKey(application, kind, days, keyType, scopes = []) {
@@ -41,6 +61,7 @@ export async function newKey(application, kind, days, keyType, scopes = []) {
 export class Credentials extends EventTarget {
 	#api
 	#kept = {}
+	#plan
 	application = null
 
 	constructor(api) {
@@ -54,6 +75,12 @@ export class Credentials extends EventTarget {
 		this.dispatchEvent(new Event('change'))
 	}
 
+	// Credentials that were issued with another plan are dropped.
+	follow(plan) {
+		if (plan !== this.#plan) this.#kept = {}
+		this.#plan = plan
+	}
+
 	// kind: 'token' or 'apiKey'. Undefined without an application.
 	async get(kind) {
 		const kept = this.#kept
@@ -63,7 +90,7 @@ export class Credentials extends EventTarget {
 
 	async #issue(kind) {
 		if (kind === 'apiKey') return issueApiKey(this.application, CONSOLE_S)
-		return (await ask('POST', store(`/applications/${this.application}/keys/PRODUCTION/generate-token`), {validityPeriod: CONSOLE_S, scopes: scopesOf(this.#api)})).accessToken
+		return (await issueToken(this.application, this.#api, CONSOLE_S)).accessToken
 	}
 }
 
@@ -73,10 +100,10 @@ const obstacle = status => el('p', {}, OBSTACLES[status] ?? 'A publisher has blo
 const ready = application => el('p', {}, 'Requests from this page are sent as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
 
 // Returns [a sentence, the view of a new key if one was made].
-async function getKey(api, id, plan, credentials) {
+async function getKey(api, id, choice, credentials) {
 	const application = await get(portal(`/applications/${id}`))
 	const known = application.subscriptions.find(subscription => subscription.api.id === api.id)
-	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, throttlingPolicy: plan})
+	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, ...choice})
 	if (status !== 'UNBLOCKED') return [obstacle(status)]
 	// An API key opens only the APIs that were subscribed to when it was made.
 	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, kindFor(api), DEFAULT_DAYS, 'PRODUCTION', scopesOf(api))
@@ -86,7 +113,7 @@ async function getKey(api, id, plan, credentials) {
 
 // Somebody who comes back can send at once.
 async function resume(api, subscription, credentials) {
-	if (subscription.status !== 'UNBLOCKED') return obstacle(subscription.status)
+	if (subscription.status !== 'UNBLOCKED') return [obstacle(subscription.status), subscription.status === 'REJECTED' && subscription.decision?.reason && el('p', {class: 'lines reason'}, subscription.decision.reason)]
 	const application = await get(portal(`/applications/${subscription.applicationId}`))
 	if (!hasKey(application, api)) return el('p', {}, `${application.name} is subscribed, and has no key yet.`)
 	credentials.use(application.id)
@@ -120,10 +147,12 @@ export async function keyPanel(api, credentials) {
 	const naming = [el('label', {}, 'Name of the application', name), ...fields.labels]
 	const plan = planSelect(api.plans)
 	const planning = el('label', {class: 'wide'}, 'Plan', plan)
+	const reason = reasonField('What do you need it for? The publisher reads this.')
 	const subscribed = new Set(subscriptions.map(subscription => subscription.applicationId))
 	const showFields = () => {
 		for (const label of naming) label.hidden = label.lastChild.disabled = choice.value !== ''
 		planning.hidden = api.plans.length < 2 || subscribed.has(choice.value)
+		reason.view.hidden = !planNamed(api.plans, plan.value)?.approval || subscribed.has(choice.value)
 	}
 	const optionOf = ({applicationId, name, owner}) => [applicationId, groupOf(owner) ? `${name} (${ownerText(owner)})` : name]
 	const choice = select({onchange: showFields}, [...own.map(optionOf), ['', 'A new one']], known?.applicationId)
@@ -133,20 +162,21 @@ export async function keyPanel(api, credentials) {
 		details.open = !credentials.application
 		show(summary, credentials.application ? 'Use another application' : 'Your key')
 	}
-	const details = el('details', {}, summary, form([el('label', {hidden: !own.length}, 'Application', choice), naming, planning], 'Get a key', async () => {
+	const details = el('details', {}, summary, form([el('label', {hidden: !own.length}, 'Application', choice), naming, planning, reason.view], 'Get a key', async () => {
 		if (!choice.value) {
 			choice.prepend(el('option', {value: await createApplication({name: name.value.trim(), ...fields.read()})}, name.value))
 			choice.selectedIndex = 0
 			choice.parentElement.hidden = false
 			showFields()
 		}
-		const [text, key] = await getKey(api, choice.value, plan.value, credentials)
+		const [text, key] = await getKey(api, choice.value, {throttlingPolicy: plan.value, reason: reason.read()}, credentials)
 		subscribed.add(choice.value)
 		showFields()
 		show(state, text)
 		if (key) show(secret, key)
 		fold()
 	}, 'row'))
+	plan.addEventListener('change', showFields)
 	showFields()
 	fold()
 	return [el('div', {'aria-live': 'polite'}, state, secret), details]

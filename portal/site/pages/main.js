@@ -4,7 +4,7 @@ import {brand} from './brand.js'
 import {cataloguePage} from './catalogue.js'
 import {el, show} from './dom.js'
 import {openSearch} from './search.js'
-import {isPublisher, person, signInLink} from './server.js'
+import {get, isPublisher, person, portal, signInLink} from './server.js'
 
 const later = (file, name) => async (...given) => (await import(file))[name](...given)
 
@@ -23,6 +23,11 @@ const main = document.getElementById('main')
 let current = {} // {prefix, view} of a page with views
 let shownAddress
 
+async function showRequests() {
+	const {requests} = await get(portal('/requests')).catch(() => ({requests: []}))
+	show(document.getElementById('manage'), 'Manage', requests.length > 0 && el('span', {class: 'badge'}, requests.length, el('span', {class: 'unseen'}, ' waiting')))
+}
+
 async function showPerson() {
 	const who = await person().catch(() => null)
 	show(document.getElementById('person'), who
@@ -30,6 +35,7 @@ async function showPerson() {
 			el('div', {}, el('a', {href: '/auth/token'}, 'Personal tokens'), el('a', {href: '/auth/logout'}, 'Sign out')))
 		: [el('a', {href: signInLink()}, 'Sign in'), await registrationLink()])
 	document.getElementById('manage').hidden = !who || !await isPublisher()
+	if (!document.getElementById('manage').hidden) await showRequests()
 }
 
 async function setTitle(title) {
@@ -58,7 +64,7 @@ async function load(page, [prefix, ...parameters]) {
 async function open() {
 	const [pattern, section, page] = pages.find(([pattern]) => pattern.test(location.pathname))
 	const match = location.pathname.match(pattern)
-	for (const link of document.querySelectorAll('header nav a')) link.setAttribute('aria-current', link.textContent === section && 'page')
+	for (const link of document.querySelectorAll('header nav a')) link.setAttribute('aria-current', link.firstChild.textContent === section && 'page')
 	showPerson()
 	if (current.prefix === match[0]) setTitle(current.view())
 	else await load(page, match)
@@ -85,6 +91,7 @@ document.addEventListener('keydown', event => {
 	openSearch()
 })
 document.getElementById('search').addEventListener('click', openSearch)
+addEventListener('decision', showRequests)
 addEventListener('popstate', () => shownAddress === location.pathname + location.search || open()) // not for a link to a heading
 
 open()

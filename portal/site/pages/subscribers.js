@@ -1,7 +1,7 @@
 // The subscribers of an API, as its publisher sees and changes them.
-import {button} from './action.js'
+import {button, confirmation} from './action.js'
 import {el, soft, table} from './dom.js'
-import {choosePlan, hasPlans, planLimit, planSummary} from './plans.js'
+import {choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField} from './plans.js'
 import {ask, publisher} from './server.js'
 import {mailLink, ownerText} from './team.js'
 import {SUBSCRIPTION_STATES} from './words.js'
@@ -9,14 +9,26 @@ import {SUBSCRIPTION_STATES} from './words.js'
 export const callerName = row => row.name ? `${row.name} (${ownerText(row.owner)})` : row.application === 'others' ? 'Callers without a key of this portal' : 'A deleted application'
 export const ownerCell = ({owner, contact}) => [el('div', {}, ownerText(owner)), mailLink(contact)]
 
-const move = (id, plan) => ask('POST', publisher(`/subscriptions/change-business-plan?subscriptionId=${id}&throttlingPolicy=${encodeURIComponent(plan)}`))
+const post = (action, query) => ask('POST', publisher(`/subscriptions/${action}?${new URLSearchParams(query)}`), {}).then(() => dispatchEvent(new Event('decision')))
+const move = (id, plan, reason = '') => post('change-business-plan', {subscriptionId: id, throttlingPolicy: plan, reason})
+
+export const reasonView = reason => reason && el('div', {class: 'lines reason'}, reason)
+
+function declineButton(question, act) {
+	return button('Decline', () => {
+		const reason = reasonField('Reason, which the subscriber reads')
+		return confirmation('Decline', [el('h2', {}, question), reason.view], () => act(reason.read()))
+	})
+}
 
 // The buttons for a subscription in this state. Moving it to its present plan declines a request.
-export function decisions({id, name, status, policy, requestedPolicy}, again) {
-	const decide = what => () => ask('POST', publisher(`/subscriptions/${what}-subscription?subscriptionId=${id}`), {}).then(again)
-	if (requestedPolicy) return [button('Approve', () => move(id, requestedPolicy).then(again)), button('Decline', () => move(id, policy).then(again), `Keep ${name} on plan ${policy}?`)]
+export function decisions(plans, {id, name, status, policy, requestedPolicy}, again) {
+	const decide = what => (reason = '') => post(`${what}-subscription`, {subscriptionId: id, reason}).then(again)
+	if (requestedPolicy) {
+		return [button('Approve', () => move(id, requestedPolicy).then(again)), declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, reason => move(id, policy, reason).then(again))]
+	}
 	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name}? Its tokens and API keys for this API are revoked within 5 seconds. Its owner can subscribe with another application, unless new subscriptions wait for approval.`)
-	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), button('Decline', decide('block'), `Decline the subscription of ${name}?`)]
+	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), declineButton(`Decline the subscription of ${name}?`, decide('block'))]
 	return button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock'))
 }
 
@@ -27,13 +39,13 @@ const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan
 
 // From an item of the publisher's list of subscriptions.
 export const subscriberOf = item => ({...item.applicationInfo, id: item.subscriptionId, status: item.subscriptionStatus,
-	policy: item.throttlingPolicy, requestedPolicy: item.requestedThrottlingPolicy})
+	policy: item.throttlingPolicy, requestedPolicy: item.requestedThrottlingPolicy, reason: item.reason})
 
 export function subscribersView({plans}, subscribers, again) {
 	if (!subscribers.length) return soft('Nobody has subscribed yet. People do that with “Get a key” on the page of the API.')
 	return table('Subscribers', ['Application', 'Owner', 'Plan', 'State', 'Action'], subscribers.map(subscriber =>
-		[subscriber.name, ownerCell(subscriber), planSummary(plans, subscriber.policy, subscriber.requestedPolicy), SUBSCRIPTION_STATES[subscriber.status],
-			el('div', {class: 'actions'}, moveButton(plans, subscriber, again), decisions(subscriber, again))]))
+		[subscriber.name, ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], SUBSCRIPTION_STATES[subscriber.status],
+			el('div', {class: 'actions'}, moveButton(plans, subscriber, again), decisions(plans, subscriber, again))]))
 }
 
 export function plansView({plans}, subscribers) {
@@ -41,5 +53,5 @@ export function plansView({plans}, subscribers) {
 	if (!plans.length) return el('p', {class: 'bad'}, 'Nobody can subscribe: the gateway has none of the ', where, '. The status of the API has the cause.')
 	if (!hasPlans(plans)) return soft('Subscriptions have no limit of their own. Plans are the ', where, '.')
 	return [table('Plans', ['Plan', 'Limit', 'Offered to', 'New subscribers', 'Subscribers'], plans.map(plan =>
-		[plan.name, planLimit(plan), plan.customers ? 'Customers and staff' : 'Staff', plan.approval ? 'Wait for approval' : 'Start at once', subscribers.filter(({policy}) => policy === plan.name).length])), soft('Plans are the ', where, '.')]
+		[plan.title ?? plan.name, planLimit(plan), plan.customers ? 'Customers and staff' : 'Staff', plan.approval ? 'Wait for approval' : 'Start at once', subscribers.filter(({policy}) => policy === plan.name).length])), soft('Plans are the ', where, '.')]
 }

@@ -1,8 +1,10 @@
 // The subscriptions of an application, with plan and remaining quota.
 import {button} from './action.js'
 import {el, soft, table} from './dom.js'
-import {choosePlan, planNamed, planSummary, quotaView} from './plans.js'
+import {planSummary} from './plans.js'
+import {quotaView, usesFormerPlan} from './quota.js'
 import {ask, store} from './server.js'
+import {changeButton, planNews} from './upgrade.js'
 import {stateMark, SUBSCRIPTION_STATES} from './words.js'
 
 export const apiLink = api => el('a', {href: `/devportal/apis/${api.id}`}, `${api.title} ${api.version}`)
@@ -10,20 +12,18 @@ export const apiLink = api => el('a', {href: `/devportal/apis/${api.id}`}, `${ap
 const apiCell = api => [['BLOCKED', 'CREATED'].includes(api.state) ? `${api.title} ${api.version}` : apiLink(api), ' ', stateMark(api),
 	api.successor && el('div', {class: 'soft'}, 'Successor: ', apiLink(api.successor))]
 
-function changeButton({id, api, policy, status}, again) {
-	if (status !== 'UNBLOCKED' || !['PUBLISHED', 'PROTOTYPED', 'DEPRECATED'].includes(api.state) || api.plans.every(plan => plan.name === policy)) return null
-	return button('Change plan', () => choosePlan({heading: `Plan for ${api.title} ${api.version}`, verb: 'Change plan', plans: api.plans, current: policy, marksApproval: true,
-		text: 'Tokens and API keys that you get after the change have the new plan. Until an approval, the present plan stays.'},
-	name => ask('PUT', store(`/subscriptions/${id}`), {throttlingPolicy: name}).then(again)))
-}
+const rowOf = (rows, {api}) => rows?.find(row => row.api === api.id)
+
+export const newsView = (application, rows) => application.subscriptions.map(subscription =>
+	planNews(application, subscription, usesFormerPlan(subscription, application.keys, rowOf(rows, subscription))))
 
 // rows: of the usage report; null if it cannot be read.
-export function subscriptionsView({subscriptions}, rows, again) {
+export function subscriptionsView({subscriptions, keys}, rows, again) {
 	if (!subscriptions.length) return soft('It may call no API yet. ', el('a', {href: '/devportal/'}, 'Find one'), ' and press “Get a key”.')
 	return table('Subscriptions', ['API', 'Plan', 'Quota left', 'State', 'Action'], subscriptions.map(subscription => {
 		const {id, api, policy, requestedPolicy, status} = subscription
 		const isEnded = api.state === 'RETIRED'
-		const quota = rows && status === 'UNBLOCKED' && !isEnded && quotaView(planNamed(api.plans, policy), rows.find(row => row.api === api.id))
+		const quota = rows && status === 'UNBLOCKED' && !isEnded && quotaView(subscription, keys, rowOf(rows, subscription))
 		return [apiCell(api), planSummary(api.plans, policy, requestedPolicy), quota || '–', isEnded ? 'Ended' : SUBSCRIPTION_STATES[status],
 			el('div', {class: 'actions'}, changeButton(subscription, again), button('Unsubscribe', () => ask('DELETE', store(`/subscriptions/${id}`)).then(again),
 				`Unsubscribe from ${api.title}? All tokens of the application are revoked, and its API keys for this API. Its secrets stay.`))]

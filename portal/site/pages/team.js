@@ -17,7 +17,7 @@ const contactInput = value => el('input', {type: 'email', value, maxlength: 254,
 // {labels, read()} for the form of a new application.
 export function ownerFields(who) {
 	const owner = select({}, [['', 'Only me'], ...groupOptions(who)])
-	const contact = contactInput()
+	const contact = contactInput(who.email)
 	return {labels: [teamsOf(who).length > 0 && el('label', {}, 'Owner', owner), el('label', {}, 'Contact (optional)', contact)].filter(Boolean),
 		read: () => ({owner: owner.value, contact: contact.value.trim()})}
 }

@@ -46,10 +46,10 @@ function chart(series, names) {
 	]
 }
 
-function errors(rows, names, column, nameOf) {
+function errors(rows, names, column, nameOf, action) {
 	const lines = rows.flatMap(row => Object.entries(row.errors).map(([error, n]) => {
 		const [where, status, code] = error.split(' ')
-		return status ? [nameOf(row), names[where], Number(code) ? `${status}, code ${code}` : status, n, remedy(Number(status), Number(code))] : [nameOf(row), '', 'others', n, '']
+		return status ? [nameOf(row), names[where], Number(code) ? `${status}, code ${code}` : status, n, [remedy(Number(status), Number(code)), action?.(row, Number(code))]] : [nameOf(row), '', 'others', n, '']
 	})).sort((x, y) => y[3] - x[3])
 	return lines.length > 0 && [el('h3', {}, 'Errors'), table('Errors', [column, 'Cause', 'Status', 'Calls', 'What the caller can do'], lines.slice(0, 100))]
 }
@@ -59,14 +59,14 @@ function tools(rows, column, nameOf) {
 	return lines.length > 0 && [el('h3', {}, 'By tool'), table('Usage by tool', ['Tool', column, 'Calls'], lines.slice(0, 100))]
 }
 
-// first: the promise of the report for so many days. A row is named by nameOf, in that column; details(report) adds tables.
-export function usageView({path, days, first, column, nameOf, details, empty, request = OUTCOMES.request}) {
+// first: the promise of the report for so many days. A row is named by nameOf, in that column; details(report) adds tables, action(row, code) a button to an error.
+export function usageView({path, days, first, column, nameOf, details, action, empty, request = OUTCOMES.request}) {
 	const names = {...OUTCOMES, request}
 	const place = el('div', {})
 	const fill = promise => {
 		const own = el('div', {}, soft('Loading…'))
 		show(place, own)
-		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf)] : soft(empty)),
+		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf, action)] : soft(empty)),
 			error => show(own, failure(error)))
 	}
 	fill(first)

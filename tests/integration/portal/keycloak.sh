@@ -59,8 +59,8 @@ at_bank() {
 
 test_groups_of_one_realm_are_roles() {
 	at_shop
-	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' sign_in ann secret
-	expect '{"user":"bob","role":"subscriber","groups":["sales"]}' sign_in bob secret
+	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"],"email":"ann@example.com"}' sign_in ann secret
+	expect '{"user":"bob","role":"subscriber","groups":["sales"],"email":"bob@example.com"}' sign_in bob secret
 	sign_in eve secret | grep 'Invalid username or password'
 }
 
@@ -74,7 +74,7 @@ test_personal_token_ends_with_the_provider() {
 	at_shop
 	sign_in ann secret
 	token=$(personal_token ann)
-	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' program ann "$token"
+	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"],"email":"ann@example.com"}' program ann "$token"
 	at_bank
 	expect 'wrong user name or password' program ann "$token"
 	same null "$(me ann | jq .user)"

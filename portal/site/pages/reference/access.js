@@ -1,8 +1,10 @@
 // The caller's own access, beside each view: the key, the plan, the remaining quota, and the calls of this operation.
 import {el, facts, show} from '../dom.js'
 import {keyPanel} from '../key.js'
-import {hasPlans, planNamed, planSummary, quotaView} from '../plans.js'
+import {hasPlans, planNamed, planSummary} from '../plans.js'
+import {quotaView, usesFormerPlan} from '../quota.js'
 import {get, portal} from '../server.js'
+import {planNews} from '../upgrade.js'
 import {callsOf, readUsage} from '../usage.js'
 import {counted, DAY_S} from '../words.js'
 
@@ -10,31 +12,39 @@ const DAYS = 7
 const MAX_DAYS = 90
 const COUNTED_MS = 35000 // until a call is in the usage
 
-// {subscription, row, quotaRow}. The last call of a long quota window may be older than DAYS.
-async function readAccess(api, application) {
-	const path = `/applications/${application}`
-	const rowOf = async days => (await readUsage(path, days)).rows.find(row => row.api === api.id) ?? null
-	const [{subscriptions}, row] = await Promise.all([get(portal(path)), rowOf(DAYS).catch(() => undefined)])
-	const subscription = subscriptions.find(subscription => subscription.api.id === api.id)
-	const days = Math.ceil(planNamed(api.plans, subscription?.policy)?.limit?.seconds / DAY_S) + 1
-	return {subscription, row, quotaRow: row === null && days > DAYS ? await rowOf(Math.min(days, MAX_DAYS)) : row}
+async function readSubscription(api, id) {
+	const application = await get(portal(`/applications/${id}`))
+	return {application, subscription: application.subscriptions.find(subscription => subscription.api.id === api.id)}
 }
 
-// {view(operation), refresh()}. There is one card, so a new secret stays visible from one view to the next.
+// {application, subscription, row, quotaRow}. The last call of a long quota window may be older than DAYS.
+async function readAccess(api, id) {
+	const rowOf = async days => (await readUsage(`/applications/${id}`, days)).rows.find(row => row.api === api.id) ?? null
+	const [{application, subscription}, row] = await Promise.all([readSubscription(api, id), rowOf(DAYS).catch(() => undefined)])
+	const days = Math.ceil(planNamed(api.plans, subscription?.policy)?.limit?.seconds / DAY_S) + 1
+	return {application, subscription, row, quotaRow: row === null && days > DAYS ? await rowOf(Math.min(days, MAX_DAYS)) : row}
+}
+
+// {view(operation), refresh(), subscription()}. There is one card, so a new secret stays visible from one view to the next.
 export function accessCard(api, credentials) {
 	const key = el('div', {})
 	const usage = el('div', {})
-	const card = el('section', {class: 'card', 'aria-label': 'Your access', hidden: true}, el('div', {class: 'inside'}, key, usage))
+	const news = el('div', {})
+	const card = el('section', {class: 'card', 'aria-label': 'Your access', hidden: true}, el('div', {class: 'inside'}, key, news, usage))
 	let access = {} // its rows are null without calls, and undefined if the usage is not known
 	let timer
+	let shownNews // a token that it shows must outlast the next refresh
 	let operation
 
 	function showUsage() {
-		const {subscription, row, quotaRow} = access
+		const {application, subscription, row, quotaRow} = access
 		const calls = operation ? row?.operations[`${operation.method} ${operation.path}`] ?? 0 : row ? callsOf(row.calls) : 0
 		show(usage, subscription && facts(['Plan', hasPlans(api.plans) && planSummary(api.plans, subscription.policy, subscription.requestedPolicy)],
-			['Quota left', row !== undefined && quotaView(planNamed(api.plans, subscription.policy), quotaRow)],
+			['Quota left', row !== undefined && quotaView(subscription, application.keys, quotaRow)],
 			['Your usage', row !== undefined && `${counted(calls, 'call')} of this ${operation ? 'operation' : 'API'} in ${DAYS} days`]))
+		if (shownNews === JSON.stringify(subscription)) return
+		shownNews = JSON.stringify(subscription)
+		show(news, subscription && planNews(application, subscription, usesFormerPlan(subscription, application.keys, quotaRow)))
 	}
 
 	async function load() {
@@ -42,6 +52,7 @@ export function accessCard(api, credentials) {
 		const found = application && await readAccess(api, application).catch(() => null)
 		if (application !== credentials.application) return
 		access = found ?? {}
+		credentials.follow(access.subscription?.policy)
 		showUsage()
 	}
 
@@ -51,12 +62,19 @@ export function accessCard(api, credentials) {
 		return load()
 	}
 
+	// As it is now: a publisher may have changed the plan while the page was open.
+	async function subscription() {
+		const current = credentials.application && (await readSubscription(api, credentials.application)).subscription
+		credentials.follow(current?.policy)
+		return current
+	}
+
 	credentials.addEventListener('change', load)
 	keyPanel(api, credentials).catch(error => error.message).then(panel => {
 		show(key, panel)
 		card.hidden = !panel
 	})
-	return {refresh, view: shown => {
+	return {refresh, subscription, view: shown => {
 		operation = shown
 		showUsage()
 		return card

@@ -1,11 +1,14 @@
 // The request of an operation: its samples, and a console. Calls go through the portal, because browsers may not call the gateway from here.
-import {failure, form} from '../action.js'
+import {button, failure, form} from '../action.js'
 import {codeBlock} from '../code.js'
 import {remedy} from '../codes.js'
 import {copyButton, el, lazyDetails, show, tabs} from '../dom.js'
+import {claimsOf} from '../key.js'
+import {planTitle} from '../plans.js'
 import {ask, portal} from '../server.js'
+import {PLAN_LIMIT_REACHED, upgradeView} from '../upgrade.js'
 import {statusMark} from '../words.js'
-import {isJson} from './document.js'
+import {isJson, list} from './document.js'
 import {parseExactly} from './example.js'
 import {bodyField, credentialFields, parameterFields} from './inputs.js'
 import {LANGUAGES} from './samples.js'
@@ -54,16 +57,39 @@ function sourceOf({status, body}, code, request, {mock}) {
 	return mock ? 'The gateway answered with an example of the document' : 'The backend answered'
 }
 
-function responseView(response, request, enforced) {
+// What the caller can do about the limit of a plan. A pasted token may have an earlier plan than the subscription.
+function limitView({api, access}, subscription, secrets, renew) {
+	const place = el('div', {})
+	const planOf = secret => list(claimsOf(secret.value).subscribedAPIs).find(claim => claim?.name === api.title && claim.version === api.version)?.subscriptionTier
+	const outdated = secrets.find(secret => planOf(secret) && planOf(secret) !== subscription.policy)
+	const isReady = plan => show(place, el('p', {}, `The console now has ${planTitle(api.plans, plan)}. Send the request again.`))
+	async function again() {
+		const current = await access.subscription()
+		await Promise.all([access.refresh(), renew()])
+		if (current.policy === subscription.policy) show(place, upgradeView(current, again))
+		else isReady(current.policy)
+	}
+	show(place, !outdated ? upgradeView(subscription, again) : [
+		el('p', {}, `These credentials were issued with ${planTitle(api.plans, planOf(outdated))}. Your subscription now has ${planTitle(api.plans, subscription.policy)}.`),
+		button('Use new credentials', () => {
+			outdated.value = ''
+			return renew().then(() => isReady(subscription.policy))
+		})])
+	return {isOutdated: Boolean(outdated), view: place}
+}
+
+// limit: of limitView, if the caller has a subscription.
+function responseView(response, request, enforced, limit) {
 	const {status, ms, headers, body} = response
 	const json = parseExactly(body)
 	const code = faultCode(status, json)
+	const isLimit = code === PLAN_LIMIT_REACHED && Boolean(limit)
 	const header = wanted => headers.find(([name]) => name.toLowerCase() === wanted)?.[1]
 	const isBinary = /^(image\/(?!svg)|audio\/|video\/)|octet-stream|pdf|zip/.test(header('content-type') ?? '')
 	return el('div', {class: 'response'},
 		el('p', {}, statusMark(status), ` ${sourceOf(response, code, request, enforced)} in ${ms} ms.`,
 			header('ratelimit-remaining') && ` ${header('ratelimit-remaining')} of ${header('ratelimit-limit')} calls are left.`),
-		code > 0 && el('p', {}, remedy(status, code)),
+		code > 0 && !(isLimit && limit.isOutdated) && el('p', {}, remedy(status, code)), isLimit && limit.view,
 		code === ADDRESS_REFUSED && el('p', {}, '“Try it” calls through the portal. The gateway sees the portal’s address instead of yours, unless the portal is a trusted proxy. The sample may work from your own machine.'),
 		el('div', {'aria-live': 'off'}, codeBlock(isBinary ? `(${header('content-type')})` : json === undefined ? body || '(no body)' : JSON.stringify(json, null, 2))),
 		lazyDetails('Headers', () => codeBlock(headers.map(([name, value]) => `${name}: ${value}`).join('\n'))))
@@ -76,12 +102,13 @@ function consoleView(context, operation, fields, {current, renew}) {
 	return el('section', {class: 'card console', 'aria-label': 'Console', hidden: true},
 		form([fields.filter(field => field.required).map(field => field.view),
 			optional.length > 0 && el('details', {open: optional.length <= 3}, el('summary', {}, `Optional parameters (${optional.length})`), optional.map(field => field.view))], 'Send', async () => {
+			const subscription = await context.access.subscription()
 			await renew()
 			if (fields.some(field => field.secret?.value === '')) throw new Error('This call needs a key and an active subscription. Press “Get a key”, or paste your own.')
 			const request = current()
 			const response = await send(context.api, request)
 			context.access.refresh()
-			return responseView(response, request, operation.enforced)
+			return responseView(response, request, operation.enforced, subscription && limitView(context, subscription, fields.map(field => field.secret).filter(Boolean), renew))
 		}))
 }
 

@@ -100,6 +100,20 @@ static void registration_is_offered_only_if_new_accounts_are_customers(void **st
 	assert_null(strstr(location_of(s, "/auth/login"), "prompt="));
 }
 
+static void only_a_verified_address_is_kept(void **state)
+{
+	struct scene *s = *state;
+
+	assert_non_null(
+		strstr(me(s, session_of(s, "{'email':'a@b.example','email_verified':true}")),
+			"\"email\":\"a@b.example\""));
+	assert_null(strstr(
+		me(s, session_of(s, "{'email':'c@b.example','email_verified':false}")), "email"));
+	assert_null(strstr(
+		me(s, session_of(s, "{'email':'a@b.example,c@d.example','email_verified':true}")),
+		"email"));
+}
+
 static void name_that_changes_hands_is_refused(void **state)
 {
 	struct scene *s = *state;
@@ -284,6 +298,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(customer_is_given_by_a_group_or_as_the_default),
 		TEST(registration_is_offered_only_if_new_accounts_are_customers),
+		TEST(only_a_verified_address_is_kept),
 		TEST(name_that_changes_hands_is_refused),
 		TEST(person_keeps_the_first_name),
 		TEST(replica_that_has_not_seen_the_binding_obeys_it),

@@ -133,7 +133,7 @@ static void claims_are_found_by_name_path_and_in_userinfo(void **state)
 		{ "email", "realm_access.roles",
 			"{'sub':'1','email':'a@b.example','email_verified':true,'realm_access':{'roles':['x']}}",
 			NULL,
-			"{\"user\":\"a@b.example\",\"role\":\"subscriber\",\"groups\":[\"x\"]}" },
+			"{\"user\":\"a@b.example\",\"role\":\"subscriber\",\"groups\":[\"x\"],\"email\":\"a@b.example\"}" },
 		{ "missing", "https://b.example/roles", "{'https://b.example/roles':'one'}",
 			"{'sub':'4711'}",
 			"{\"user\":\"4711\",\"role\":\"subscriber\",\"groups\":[\"one\"]}" },

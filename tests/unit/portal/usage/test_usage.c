@@ -99,7 +99,10 @@ static void report_has_the_latest_quota_of_the_plan(void **state)
 		",'count':1,'planQuota':{'limit':90,'remaining':81,'resets':99}}");
 	store(s, TODAY, "{" KEY ",'count':1,'quota':{'limit':5,'remaining':0,'resets':10}}");
 	assert_json(s, of_first_row(ask(s, "GET", USAGE "?days=7", NULL), "planQuota"),
-		"{'limit':90,'remaining':81,'resets':99}");
+		"{'limit':90,'remaining':81,'resets':99,'time':1796774400}");
+	assert_json(s,
+		json_get(of_first_row(ask(s, "GET", USAGE "?days=7", NULL), "planQuotas"), "9"),
+		"{'limit':9,'remaining':1,'resets':99,'time':1796774400}");
 }
 
 static void calls_of_tools_count_for_the_tool_and_its_operation(void **state)

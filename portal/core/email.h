@@ -1,0 +1,11 @@
+/* Email addresses. */
+#ifndef PORTAL_CORE_EMAIL_H
+#define PORTAL_CORE_EMAIL_H
+
+#include <stdbool.h>
+
+/* One address, which stays one in a mailto: link, a list, a header and an SMTP command. Accepts
+ * NULL. */
+bool email_is_valid(const char *text);
+
+#endif

@@ -1,0 +1,105 @@
+#include "portal/rest/application/claim.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+
+enum {
+	MIN_HOLD_S = 60, /* until every replica has seen the subscription */
+	MS_PER_S = 1000,
+};
+
+struct claim {
+	struct txn *t;
+	const struct application *app;
+	const struct entry *api;
+	const char *plan;
+	const char *holder; /* the name of another application that has the plan; NULL: none */
+};
+
+static bool holder_find(void *arg, const char *text, size_t n)
+{
+	struct claim *c = arg;
+	const struct subscription *s;
+	struct application other;
+	struct err impossible;
+
+	if (!memmem(text, n, c->api->id, strlen(c->api->id)))
+		return true;
+	application_decode(c->t->arena, json_parse(c->t->arena, text, n, &impossible), &other);
+	s = application_subscription(&other, c->api->id);
+	if (s && !str_eq(other.id, c->app->id) && !str_eq(s->status, "REJECTED") &&
+		(str_eq(s->policy, c->plan) || str_eq(s->requested_policy, c->plan)))
+		c->holder = other.name;
+	return !c->holder;
+}
+
+static struct ref claim_ref(const struct claim *c)
+{
+	struct arena *a = c->t->arena;
+	const char *key =
+		json_text(a, json_format(a, "[%s,%s,%s]", c->app->owner, c->api->id, c->plan));
+
+	return (struct ref){ KIND_CONFIG_MAP, c->t->portal->ns,
+		arena_printf(a, "portal-plan-%.32s", sha256_hex(a, key, strlen(key))) };
+}
+
+static void claim_write(const struct claim *c, const struct json *live)
+{
+	struct txn *t = c->t;
+	struct json *object = json_format(t->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,'labels':{%s:%s}},"
+		"'data':{'owner':%s,'api':%s,'plan':%s,'application':%s,'since':%s}}",
+		t->portal->ns, claim_ref(c).name, LABEL_PART_OF, PART_OF, c->app->owner, c->api->id,
+		c->plan, c->app->id, clock_rfc3339(t->arena, t->now_s * MS_PER_S));
+
+	if (live)
+		txn_update(t, live, object);
+	else
+		txn_create(t, object);
+}
+
+bool plan_claim(struct txn *t, const struct application *app, const struct entry *api,
+	const struct json *plan)
+{
+	struct claim c = { t, app, api, json_get_str(plan, "name"), NULL };
+	const int64_t hold_s = MAX(MIN_HOLD_S, json_get_int(json_get(plan, "limit"), "seconds", 0));
+	const struct json *live;
+	int64_t since_s;
+
+	if (!json_get_bool(plan, "onePerOwner", false))
+		return true;
+	indexer_each(t->portal->applications, app->owner, holder_find, &c);
+	if (c.holder) {
+		fault_reply(t, 409,
+			"the plan %s allows one subscription for each owner, and application \"%s\" has it: use that application, or choose another plan",
+			c.plan, c.holder);
+		return false;
+	}
+	if (!txn_get(t, claim_ref(&c), &live))
+		return false;
+	if (str_eq(json_get_str(json_get(live, "data"), "application"), app->id))
+		return true;
+	if (clock_parse(json_get_str(json_get(live, "data"), "since"), &since_s) &&
+		t->now_s < since_s + hold_s) {
+		fault_reply(t, 409,
+			"the plan %s allows one subscription for each owner, and another application had it in this period: wait until %s, or choose another plan",
+			c.plan, clock_rfc3339(t->arena, (since_s + hold_s) * MS_PER_S));
+		return false;
+	}
+	claim_write(&c, live);
+	return true;
+}
