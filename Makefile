@@ -18,7 +18,7 @@ Q       := $(if $(V),,@)
 PLUGINS  := kubectl-apim kubectl-add kubectl-update apimcli
 SERVICES := security-svc ratelimit-svc endpoint-svc api-svc builder-svc watcher
 LIBS     := base json yaml x509 api conf msg plan http kube bus svc
-PORTAL   := web core token project people rest usage site
+PORTAL   := web core token project people mail rest usage site
 
 # What another clone or variant compiled alike is used again. Debug information is relative to the top of the tree.
 COMPILE   = $(CCACHE) $(CC)

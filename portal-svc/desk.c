@@ -7,6 +7,7 @@
 #include "lib/base/fiber.h"
 #include "lib/svc/log.h"
 #include "portal-svc/events.h"
+#include "portal-svc/mailer.h"
 #include "portal/core/portal.h"
 #include "portal/core/route.h"
 #include "portal/core/txn.h"
@@ -122,6 +123,8 @@ static void end(struct job *j)
 		end_request(j);
 	vec_foreach (const struct txn_event *, e, &j->txn.events)
 		events_add(d->options.events, e, &d->options.clock);
+	vec_foreach (const struct json *, notice, &j->txn.notices)
+		mailer_add(d->options.mailer, notice);
 	arena_free(j->txn.arena);
 	j->busy = false;
 }

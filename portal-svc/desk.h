@@ -15,6 +15,7 @@
 
 struct desk;
 struct events;
+struct mailer;
 struct portal;
 struct router;
 struct web_exchange;
@@ -29,6 +30,7 @@ struct desk_options {
 	const struct router *router;
 	struct kube_ops kube;
 	struct events *events; /* where those of successful requests go */
+	struct mailer *mailer; /* and their notices */
 	struct clock_ops clock;
 	struct fetch_ops fetch; /* to other servers */
 	struct totals_ops usage;

@@ -20,6 +20,8 @@
 #include "portal-svc/desk.h"
 #include "portal-svc/events.h"
 #include "portal-svc/fetch.h"
+#include "portal-svc/mailer.h"
+#include "portal-svc/outbox.h"
 #include "portal-svc/routes.h"
 #include "portal-svc/tls.h"
 #include "portal-svc/totals.h"
@@ -53,6 +55,8 @@ struct serving {
 	unsigned char bus_login[SHA256_BYTES]; /* of the password and CA in use */
 	struct portal portal;
 	struct events *events;
+	struct outbox *outbox;
+	struct mailer *mailer;
 	struct fetcher *fetcher;
 	struct totals *totals;
 	struct desk *desk;
@@ -133,6 +137,9 @@ static void publish_figures(struct serving *s)
 	add(&text, "requests_failed_total", desk_figures(s->desk)->failed);
 	add(&text, "events_waiting", events_waiting(s->events));
 	add(&text, "events_dropped_total", events_dropped(s->events));
+	add(&text, "mails_waiting", outbox_counts(s->outbox)->waiting);
+	add(&text, "mails_sent_total", outbox_counts(s->outbox)->sent);
+	add(&text, "mails_dropped_total", outbox_counts(s->outbox)->dropped);
 	add(&text, "usage_failures_total", totals_failures(s->totals));
 	kube_stats(s->kube, add_request, &text);
 	probe_metrics(s->probe, text.ptr, text.len);
@@ -243,7 +250,8 @@ static void turn(struct serving *s)
 	/* Usage of APIs and applications that are not listed yet would be dropped. */
 	const bool is_adding =
 		totals_turn(s->totals, kube_watch_synced(s->watch) && bus_connected(s->bus));
-	const bool busy = desk_turn(s->desk) > 0 || is_adding;
+	const bool is_composing = mailer_turn(s->mailer, kube_watch_synced(s->watch));
+	const bool busy = desk_turn(s->desk) > 0 || is_adding || is_composing;
 	const int wait_ms = web_server_wait_ms(s->server, busy ? BUSY_MS : TURN_MS);
 	struct err err;
 
@@ -263,7 +271,9 @@ static void finish(struct serving *s)
 {
 	const int64_t end_us = now_us(s) + LAST_REQUESTS_US;
 
-	while ((desk_turn(s->desk) > 0 || totals_turn(s->totals, false)) && now_us(s) < end_us)
+	while ((desk_turn(s->desk) > 0 || totals_turn(s->totals, false) ||
+		       mailer_turn(s->mailer, false)) &&
+		now_us(s) < end_us)
 		kube_turn(s->kube, BUSY_MS);
 	desk_abandon(s->desk);
 	web_server_run(s->server);
@@ -293,12 +303,15 @@ static bool open_server(struct serving *s, struct err *err)
 	if (fd < 0)
 		return false;
 	s->events = events_new();
+	s->outbox = outbox_new();
+	s->mailer = mailer_new(&s->portal, kube_ops(s->kube), s->clock, s->outbox);
 	s->fetcher = fetcher_new(s->clock);
 	s->totals = totals_new(s->bus, &s->portal, s->clock);
 	s->desk = desk_new(&(struct desk_options){ .portal = &s->portal,
 		.router = &portal_router,
 		.kube = kube_ops(s->kube),
 		.events = s->events,
+		.mailer = s->mailer,
 		.clock = s->clock,
 		.usage = totals_ops(s->totals),
 		.fetch = fetch_ops(s->fetcher) });
@@ -329,6 +342,8 @@ static void close_all(struct serving *s)
 {
 	web_server_free(s->server);
 	desk_free(s->desk);
+	mailer_free(s->mailer);
+	outbox_free(s->outbox);
 	totals_free(s->totals);
 	fetcher_free(s->fetcher);
 	events_free(s->events);

@@ -54,6 +54,19 @@ portal:
     parentRefs: []
   # Entries of ConfigMap portal-brand, as {name: Example Rail, logo.svg: "<svg…"} (docs/how-to/portal/add-your-brand.md). Other images are in base64.
   brand: {}
+  # Requests, decisions and deprecations by mail (docs/how-to/portal/send-mail.md).
+  mail:
+    # As smtp://mail.example.com:587 or smtps://mail.example.com:465. Empty: no mail.
+    server: ""
+    from: ""
+    # An existing Secret of namespace wso2, with the keys username and password.
+    secretName: ""
+    # required, or none for a relay without TLS.
+    tls: required
+    # PEM, if the system does not trust the server's certificate.
+    ca: ""
+    # Addresses that get requests. Empty: the publishers who have signed in.
+    requestsTo: []
 
 # Entries of the ConfigMaps controller-config and apim-config, as {operatorMode: ingress}.
 config: {}

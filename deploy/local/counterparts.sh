@@ -2,6 +2,7 @@
 # counterparts.sh [NAME...]: installs programs of others that tests and images use, once per machine and version.
 #   keycloak  an OAuth2 and OpenID Connect server: from Maven, for a Java runtime of Debian
 #   moto      Amazon's APIs on this machine, which verify what is signed: from PyPI
+#   smtp      aiosmtpd, a mail server for the portal's tests: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
 #   markdown-it  parses Markdown in the portal's pages, and is part of its image: from npm
 #   references  Scalar and Redoc, which bench/portal compares with the portal: from npm
@@ -39,6 +40,7 @@ KEYCLOAK_SHA256=490189d9dff05272432d51f71a069462eeca97f2920a694d539a1e6c26a5a347
 KEYCLOAK_BUILD=(--db=dev-mem) # in memory: an instance leaves nothing behind
 MAVEN_COPY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy
 MOTO=(moto==5.2.5 flask==3.1.3 flask-cors==6.0.5)
+SMTP=aiosmtpd==1.4.6
 AXE=4.14.1
 AXE_SHA256=e6b0ce02b84d892e2e33e403485e7f3d6c29e2be6df65daf44d89ba564139745
 MARKDOWN_IT=15.0.3
@@ -118,6 +120,7 @@ install_from_pypi() { # FOLDER PACKAGE...
 	python3 -m venv "$1"
 	"$1/bin/pip" install -q --disable-pip-version-check "${@:2}"
 }
+install_smtp() { install_from_pypi "$1" "$SMTP"; }
 install_moto() { install_from_pypi "$1" "${MOTO[@]}"; }
 install_from_npm() { # FOLDER PACKAGE SHA256 FILE...: only these files of the package, without their folders
 	local archive files=("${@:4}")
@@ -259,6 +262,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$KEYCLOAK" "$KEYCLOAK_SHA256" "${KEYCLOAK_BUILD[@]}")
 		;;
 	moto) key=$(key_of "${MOTO[@]}" "$(python3 -V)") ;;
+	smtp) key=$(key_of "$SMTP" "$(python3 -V)") ;;
 	axe) key=$(key_of "$AXE_SHA256") ;;
 	markdown-it) key=$(key_of "$MARKDOWN_IT_SHA256") ;;
 	references) key=$(key_of "$SCALAR_SHA256" "$REDOC_SHA256") ;;

@@ -8,13 +8,12 @@
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"
-#include "lib/base/file.h"
+#include "lib/http/trust.h"
 
 enum {
 	CONNECT_MS = 2000,
 	MAX_HEADER = 8 * 1024,
 	MAX_HEADERS = 100,
-	MAX_CA_BUNDLE = 4 * 1024 * 1024,
 };
 
 struct http {
@@ -91,31 +90,13 @@ const char *http_header(const struct http_response *r, const char *name)
 	return all;
 }
 
-/* libcurl reads a blob instead of the system's bundle, and our images have no other certificates.
- */
-static void ca_add(CURL *c, const char *ca)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct curl_blob blob = { .flags = CURL_BLOB_COPY };
-	struct err ignored = { .code = ERR_NONE };
-	const char *bundle = NULL;
-	char *path = NULL;
-	size_t n;
-
-	if (curl_easy_getinfo(c, CURLINFO_CAINFO, &path) == CURLE_OK && path)
-		bundle = file_read(a, path, MAX_CA_BUNDLE, &n, &ignored);
-	blob.data = arena_printf(a, "%s\n%s", bundle ? bundle : "", ca);
-	blob.len = strlen(blob.data);
-	curl_easy_setopt(c, CURLOPT_CAINFO_BLOB, &blob);
-}
-
 static void set_trust(CURL *c, const struct http_options *o)
 {
 	if (o->insecure) {
 		curl_easy_setopt(c, CURLOPT_SSL_VERIFYPEER, 0L);
 		curl_easy_setopt(c, CURLOPT_SSL_VERIFYHOST, 0L);
 	} else if (o->ca) {
-		ca_add(c, o->ca);
+		trust_add(c, o->ca);
 	}
 }
 

@@ -80,7 +80,7 @@ static void begin(struct txn *t)
 {
 	t->response = (struct web_response){ .status = 500 };
 	t->changes = (struct vec){ .n = 0 };
-	t->events = (struct vec){ .n = 0 };
+	t->events = t->notices = (struct vec){ .n = 0 };
 	t->incomplete = false;
 }
 
@@ -88,7 +88,7 @@ static void refuse(struct txn *t, const struct err *err)
 {
 	const bool later = err->code == ERR_TIMEOUT || err->code == ERR_UNAVAILABLE;
 
-	t->events = (struct vec){ .n = 0 };
+	t->events = t->notices = (struct vec){ .n = 0 };
 	t->response = (struct web_response){ .status = 0 };
 	if (err->code == ERR_CONFLICT)
 		fault_reply(t, 409,

@@ -82,6 +82,7 @@ struct txn {
 	struct vec fetches; /* struct txn_fetch * */
 	struct vec changes; /* struct txn_change * */
 	struct vec events;  /* struct txn_event * */
+	struct vec notices; /* struct json *: see portal/mail/notice.h */
 	struct txn_totals totals;
 	bool incomplete; /* something has to be read first */
 

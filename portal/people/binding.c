@@ -32,7 +32,8 @@ static struct binding binding_decode(const struct json *object)
 	const struct json *data = json_get(object, "data");
 
 	return (struct binding){ json_get_str(data, "user"), json_get_str(data, "issuer"),
-		json_get_str(data, "subject"), json_get_str(data, "email"), object };
+		json_get_str(data, "subject"), json_get_str(data, "email"),
+		json_get_str(data, "publisherGroup"), object };
 }
 
 bool binding_get(struct txn *t, const char *user, struct binding *ret)
@@ -79,13 +80,43 @@ bool binding_find(struct txn *t, const char *issuer, const char *subject, struct
 	return !s.user || binding_get(t, s.user, ret);
 }
 
+struct publishers {
+	struct txn *t;
+	struct vec bindings;
+};
+
+static bool publisher_add(void *arg, const char *text, size_t n)
+{
+	struct publishers *all = arg;
+	struct arena *a = all->t->arena;
+	struct err impossible;
+	struct binding *b;
+
+	if (!memmem(text, n, "\"publisherGroup\"", strlen("\"publisherGroup\"")))
+		return true;
+	b = arena_alloc(a, sizeof(*b));
+	*b = binding_decode(json_parse(a, text, n, &impossible));
+	if (b->user && b->publisher_group &&
+		str_eq(ref_of(b->object).name, binding_object(all->t, b->user)))
+		vec_add(a, &all->bindings, b);
+	return true;
+}
+
+struct vec bindings_of_publishers(struct txn *t)
+{
+	struct publishers all = { .t = t };
+
+	indexer_each(t->portal->settings, NULL, publisher_add, &all);
+	return all.bindings;
+}
+
 void binding_write(struct txn *t, const struct binding *b)
 {
 	struct json *object = json_prune(json_format(t->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
-		"'labels':{%s:%s}},'data':{'user':%s,'issuer':%s,'subject':%s,'email':%s}}",
+		"'labels':{%s:%s}},'data':{'user':%s,'issuer':%s,'subject':%s,'email':%s,'publisherGroup':%s}}",
 		t->portal->ns, binding_object(t, b->user), LABEL_PART_OF, PART_OF, b->user,
-		b->issuer, b->subject, b->email));
+		b->issuer, b->subject, b->email, b->publisher_group));
 
 	if (b->object)
 		txn_update(t, b->object, object);

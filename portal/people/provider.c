@@ -7,24 +7,6 @@
 #include "portal/core/portal.h"
 #include "portal/people/settings.h"
 
-/* The first line that is not empty, without the blanks around it; NULL: there is none. */
-static const char *first_line(struct arena *a, const char *text)
-{
-	size_t n;
-
-	if (!text)
-		return NULL;
-	text += strspn(text, " \r\n\t");
-	for (n = strcspn(text, "\r\n"); n > 0 && strchr(" \t", text[n - 1]);)
-		n--;
-	return n > 0 ? arena_dupn(a, text, n) : NULL;
-}
-
-static const char *entry(struct arena *a, const struct json *settings, const char *key)
-{
-	return first_line(a, data_entry(a, settings, key, NULL));
-}
-
 static struct vec required_claims_read(struct arena *a, const char *text)
 {
 	char *rest = arena_dup(a, text);
@@ -32,9 +14,9 @@ static struct vec required_claims_read(struct arena *a, const char *text)
 	char *line;
 
 	while ((line = strsep(&rest, "\n"))) {
-		const char *whole = first_line(a, line);
-		const char *name = first_line(a, strsep(&line, "="));
-		const char *value = name ? first_line(a, line) : NULL;
+		const char *whole = settings_first_line(a, line);
+		const char *name = settings_first_line(a, strsep(&line, "="));
+		const char *value = name ? settings_first_line(a, line) : NULL;
 		struct required_claim *c;
 
 		if (!whole)
@@ -56,13 +38,13 @@ bool provider_get(struct txn *t, struct provider *ret)
 
 	if (!settings_get(t, KIND_CONFIG_MAP, PROVIDER_SETTINGS, &s))
 		return false;
-	user_claim = entry(a, s, "userClaim");
-	groups_claim = entry(a, s, "groupsClaim");
-	default_role = entry(a, s, "defaultRole");
+	user_claim = settings_line(a, s, "userClaim");
+	groups_claim = settings_line(a, s, "groupsClaim");
+	default_role = settings_line(a, s, "defaultRole");
 	if (!default_role)
-		default_role = entry(a, s, "subscribers") ? "none" : "subscriber";
-	*ret = (struct provider){ .issuer = entry(a, s, "issuer"),
-		.client_id = entry(a, s, "clientId"),
+		default_role = settings_line(a, s, "subscribers") ? "none" : "subscriber";
+	*ret = (struct provider){ .issuer = settings_line(a, s, "issuer"),
+		.client_id = settings_line(a, s, "clientId"),
 		.user_claim = user_claim ? user_claim : "preferred_username",
 		.groups_claim = groups_claim ? groups_claim : "groups",
 		.admins = data_entry(a, s, "admins", NULL),
@@ -72,7 +54,7 @@ bool provider_get(struct txn *t, struct provider *ret)
 		.default_role = default_role,
 		.required_claims =
 			required_claims_read(a, data_entry(a, s, "requiredClaims", NULL)),
-		.logout_url = entry(a, s, "logoutUrl"),
+		.logout_url = settings_line(a, s, "logoutUrl"),
 		.hosts = data_entry(a, s, "hosts", NULL),
 		.ca = data_entry(a, s, "ca.crt", NULL) };
 	return true;
@@ -119,7 +101,7 @@ bool provider_secret(struct txn *t, const char **ret)
 
 	if (!settings_get(t, KIND_SECRET, PROVIDER_SETTINGS, &secret))
 		return false;
-	*ret = entry(t->arena, secret, "clientSecret");
+	*ret = settings_line(t->arena, secret, "clientSecret");
 	return true;
 }
 
@@ -140,6 +122,11 @@ bool list_has(const char *list, const char *text)
 			return true;
 	}
 	return false;
+}
+
+bool provider_group_publishes(const struct provider *p, const char *group)
+{
+	return list_has(p->publishers, group) || list_has(p->admins, group);
 }
 
 enum role provider_role(const struct provider *p, const struct vec *groups)

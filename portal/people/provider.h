@@ -47,6 +47,8 @@ const char *provider_error(struct arena *a, const struct provider *p);
 /* The highest role that a group gives, else the default. ROLE_NONE: no sign-in is allowed. */
 enum role provider_role(const struct provider *p, const struct vec *groups);
 
+bool provider_group_publishes(const struct provider *p, const char *group);
+
 /* Whether people may create their own accounts: only if those become customers. */
 bool provider_offers_registration(const struct provider *p);
 

@@ -1,5 +1,8 @@
 #include "portal/people/settings.h"
 
+#include <string.h>
+
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/plan/reasons.h"
 #include "portal/core/indexer.h"
@@ -16,4 +19,21 @@ bool settings_get(struct txn *t, enum kind kind, const char *name, const struct 
 		return true;
 	}
 	return txn_get(t, (struct ref){ kind, t->portal->ns, name }, ret);
+}
+
+const char *settings_first_line(struct arena *a, const char *text)
+{
+	size_t n;
+
+	if (!text)
+		return NULL;
+	text += strspn(text, " \r\n\t");
+	for (n = strcspn(text, "\r\n"); n > 0 && strchr(" \t", text[n - 1]);)
+		n--;
+	return n > 0 ? arena_dupn(a, text, n) : NULL;
+}
+
+const char *settings_line(struct arena *a, const struct json *settings, const char *key)
+{
+	return settings_first_line(a, data_entry(a, settings, key, NULL));
 }

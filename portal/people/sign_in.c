@@ -243,16 +243,25 @@ static bool groups_are_withheld(struct txn *t, const struct provider *p, const s
 	"The OpenID provider did not send your groups, because you have too many. An administrator " \
 	"can use application roles instead: groupsClaim in ConfigMap " PROVIDER_SETTINGS "."
 
+/* A person who is refused gets no more mail. */
 static void binding_renew(struct txn *t, const struct provider *p, const struct json *claims,
-	const char *user, const struct binding *bound)
+	const struct json *person, const struct binding *bound)
 {
 	const char *email = json_get_str(claims, "email");
+	struct binding b = { .user = json_get_str(person, "user"),
+		.issuer = p->issuer,
+		.subject = json_get_str(claims, "sub"),
+		.object = bound->object };
 
-	if (!email_is_valid(email) || !openid_claim_has(t, claims, "email_verified", "true"))
-		email = NULL;
-	if (!bound->user || !str_eq(bound->email, email))
-		binding_write(t, &(struct binding){ user, p->issuer, json_get_str(claims, "sub"),
-					 email, bound->object });
+	if (email_is_valid(email) && openid_claim_has(t, claims, "email_verified", "true") &&
+		!person_refusal(t, p, person))
+		b.email = email;
+	json_foreach (group, json_get(person, "groups"))
+		if (b.email && provider_group_publishes(p, json_str(group)))
+			b.publisher_group = json_str(group);
+	if (!bound->user || !str_eq(bound->email, b.email) ||
+		!str_eq(bound->publisher_group, b.publisher_group))
+		binding_write(t, &b);
 }
 
 static void begin_session(struct txn *t, const struct provider *p, const struct json *claims,
@@ -269,8 +278,8 @@ static void begin_session(struct txn *t, const struct provider *p, const struct 
 		return;
 	person = person_json(t, p, user, claims);
 	refusal = person_refusal(t, p, person);
-	if (!refusal)
-		binding_renew(t, p, claims, user, &bound);
+	if (!refusal || !is_new)
+		binding_renew(t, p, claims, person, &bound);
 	/* The owner of the name renews the tokens also when refused: they lose the groups, too. */
 	if (!is_withheld && !(is_new && refusal) && !personal_renew(t, user, person))
 		return;

@@ -12,6 +12,7 @@
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/mail/notice.h"
 #include "portal/project/archive.h"
 #include "portal/rest/application/appview.h"
 #include "portal/rest/application/claim.h"
@@ -155,6 +156,15 @@ static const struct json *plan_for(struct txn *t, const struct entry *e, const c
 	return plan ? plan : json_first(plans);
 }
 
+static void subscribe_one(
+	struct txn *t, struct application *app, const struct entry *e, const struct json *plan)
+{
+	const struct subscription *s = subscription_add(t, app, e, plan);
+
+	if (subscription_is_waiting(s))
+		notice_request(t, app, s);
+}
+
 /* Returns what the application cannot subscribe to here. */
 static struct json *subscribe_all(struct txn *t, struct application *app, const struct json *list)
 {
@@ -172,7 +182,7 @@ static struct json *subscribe_all(struct txn *t, struct application *app, const 
 		if (plan && api_is_offered(t, e) &&
 			app->subscriptions.n < APPLICATION_MAX_SUBSCRIPTIONS &&
 			plan_claim(t, app, e, plan))
-			(void)subscription_add(t, app, e, plan);
+			subscribe_one(t, app, e, plan);
 		else
 			json_add(skipped, json_dup(t->arena, id));
 	}

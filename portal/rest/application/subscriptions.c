@@ -10,6 +10,7 @@
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/mail/notice.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
 #include "portal/rest/application/claim.h"
@@ -347,8 +348,10 @@ void rest_subscribe(struct txn *t)
 	if (!plan_claim(t, &app, e, plan))
 		return;
 	s = subscription_add(t, &app, e, plan);
-	if (subscription_is_waiting(s))
+	if (subscription_is_waiting(s)) {
 		s->reason = reason;
+		notice_request(t, &app, s);
+	}
 	application_write(t, &app);
 	announce(t, &app, s, "subscription.created");
 	reply(t, &app, s, 201);
@@ -413,10 +416,12 @@ void rest_subscription_update(struct txn *t)
 	s->user = t->caller.user;
 	s->requested_policy = json_get_bool(plan, "approval", false) ? name : NULL;
 	s->reason = NULL;
-	if (s->requested_policy)
+	if (s->requested_policy) {
 		subscription_request(s, reason, t->now_s);
-	else if (plan)
+		notice_request(t, &app, s);
+	} else if (plan) {
 		plan_set(t, s, name);
+	}
 	change_finish(t, &app, s);
 }
 
@@ -437,8 +442,10 @@ void rest_subscription_move(struct txn *t)
 	e = api_listed(t, s->api);
 	if (!e || !plan_read(t, e, s, name, &plan))
 		return;
-	if (s->requested_policy)
+	if (s->requested_policy) {
 		subscription_decide(s, str_eq(name, s->requested_policy), reason, t->now_s);
+		notice_decision(t, &app, s);
+	}
 	if (plan)
 		plan_set(t, s, name);
 	change_finish(t, &app, s);
@@ -460,8 +467,10 @@ static void change(struct txn *t, const char *status, bool is_end)
 	if (is_end && !subscription_revoke(t, &app, s))
 		return;
 	if (is_end ? subscription_is_waiting(s)
-		   : str_eq(s->status, "ON_HOLD") || str_eq(s->status, "REJECTED"))
+		   : str_eq(s->status, "ON_HOLD") || str_eq(s->status, "REJECTED")) {
 		subscription_decide(s, !is_end, reason, t->now_s);
+		notice_decision(t, &app, s);
+	}
 	s->status = status;
 	change_finish(t, &app, s);
 }

@@ -166,13 +166,15 @@ test_helm_installs_upgrades_and_uninstalls() {
 	kubectl scale deployment api-svc -n wso2-system --replicas=3
 
 	helm upgrade apim "$chart" -n wso2-system --reuse-values -f - <<<'{portal: {enabled: true, url: "https://p.example", preserveClientAddress: true,
-		brand: {name: "Rail: <b>", logo.png: "YQD/\n"}}, config: {hpaMaxReplicas: 2000000}}'
+		brand: {name: "Rail: <b>", logo.png: "YQD/\n"},
+		mail: {server: "smtp://mail:587", from: a@example.com, secretName: login, requestsTo: [b@example.com, c@example.com]}}, config: {hpaMaxReplicas: 2000000}}'
 	expect Message columns
 	expect https://mine.example issuer
 	expect 3 kubectl get deployment api-svc -n wso2-system -o 'jsonpath={.spec.replicas}'
 	expect 2000000 kubectl get configmap controller-config -n wso2-system -o 'jsonpath={.data.hpaMaxReplicas}'
 	expect https://p.example kubectl get deployment wso2apim -n wso2 -o 'jsonpath={..env[?(@.name=="PORTAL_URL")].value}'
 	expect Local kubectl get service wso2apim -n wso2 -o 'jsonpath={.spec.externalTrafficPolicy}'
+	expect $'smtp://mail:587 login b@example.com\nc@example.com' kubectl get configmap portal-mail -n wso2 -o 'jsonpath={.data.server} {.data.secretName} {.data.requestsTo}'
 	expect 'Rail: <b> YQD/' kubectl get configmap portal-brand -n wso2 -o 'jsonpath={.data.name} {.binaryData.logo\.png}'
 
 	helm uninstall apim -n wso2-system

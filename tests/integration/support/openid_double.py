@@ -2,6 +2,7 @@
 
 It knows the client "portal" with the secret "s&cret", and the people below, whose password is their name. Its page for the sign-in is a form with
 username and password, like Keycloak's. Whatever a client does against RFC 6749 or RFC 7636 is answered with an error.
+With --email after these arguments, all people have an address, and that of dan is not verified.
 """
 
 import base64
@@ -92,6 +93,8 @@ class Provider(BaseHTTPRequestHandler):
         now = int(time.time())
         claims = {"iss": URL, "aud": ["portal"], "sub": "id of " + user, "preferred_username": user, "iat": now, "exp": now + 60, "nonce": asked["nonce"],
                   "groups": PEOPLE[user] if "groups" in asked["scope"].split() else []}
+        if "--email" in sys.argv:
+            claims |= {"email": f"{user}@example.com", "email_verified": user != "dan"}
         return 200, {"id_token": id_token(claims), "access_token": "opaque", "token_type": "Bearer"}
 
 

@@ -1,0 +1,93 @@
+#include "lib/http/smtp.h"
+
+#include <curl/curl.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/base/err.h"
+#include "lib/http/trust.h"
+
+enum {
+	MS_PER_S = 1000,
+	REPLY_CLOSING = 421,
+	REPLY_NEEDS_AUTHENTICATION = 530,
+};
+
+struct smtp {
+	CURL *curl;
+	const char *unsent; /* of the current message */
+	char error[CURL_ERROR_SIZE];
+};
+
+static size_t message_read(char *to, size_t size, size_t n, void *arg)
+{
+	struct smtp *s = arg;
+	const size_t bytes = strnlen(s->unsent, size * n);
+
+	memcpy(to, s->unsent, bytes);
+	s->unsent += bytes;
+	return bytes;
+}
+
+struct smtp *smtp_new(const struct smtp_options *o)
+{
+	struct smtp *s = calloc(1, sizeof(*s));
+	CURL *c = curl_easy_init();
+
+	if (!s || !c)
+		abort();
+	s->curl = c;
+	curl_easy_setopt(c, CURLOPT_ERRORBUFFER, s->error);
+	curl_easy_setopt(c, CURLOPT_URL, o->url);
+	curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
+	curl_easy_setopt(
+		c, CURLOPT_USE_SSL, (long)(o->without_tls ? CURLUSESSL_NONE : CURLUSESSL_ALL));
+	curl_easy_setopt(c, CURLOPT_USERNAME, o->user);
+	curl_easy_setopt(c, CURLOPT_PASSWORD, o->password);
+	curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
+	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)o->timeout_ms);
+	/* Only this one also limits the wait for the reply to QUIT. */
+	curl_easy_setopt(c, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)o->timeout_ms / MS_PER_S);
+	curl_easy_setopt(c, CURLOPT_UPLOAD, 1L);
+	curl_easy_setopt(c, CURLOPT_READFUNCTION, message_read);
+	curl_easy_setopt(c, CURLOPT_READDATA, s);
+	if (o->ca)
+		trust_add(c, o->ca);
+	return s;
+}
+
+void smtp_auto(struct smtp **s)
+{
+	curl_easy_cleanup((*s)->curl);
+	free(*s);
+}
+
+/* libcurl reports a refused MAIL, RCPT or DATA as a send error, and a refused text as a weird
+ * reply. */
+static enum err_code failure_code(CURLcode code, long reply)
+{
+	if ((code != CURLE_SEND_ERROR && code != CURLE_WEIRD_SERVER_REPLY) || reply < 400 ||
+		reply == REPLY_CLOSING || reply == REPLY_NEEDS_AUTHENTICATION)
+		return ERR_UNAVAILABLE;
+	return reply < 500 ? ERR_LIMIT : ERR_INVALID;
+}
+
+bool smtp_send(
+	struct smtp *s, const char *from, const char *to, const char *message, struct err *err)
+{
+	struct curl_slist *recipients = curl_slist_append(NULL, to);
+	long reply = 0;
+	CURLcode code;
+
+	s->unsent = message;
+	curl_easy_setopt(s->curl, CURLOPT_MAIL_FROM, from);
+	curl_easy_setopt(s->curl, CURLOPT_MAIL_RCPT, recipients);
+	code = curl_easy_perform(s->curl);
+	curl_easy_setopt(s->curl, CURLOPT_MAIL_RCPT, NULL);
+	curl_slist_free_all(recipients);
+	if (code == CURLE_OK)
+		return true;
+	curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &reply);
+	return err_set(err, failure_code(code, reply), "%s (last reply: %ld)",
+		s->error[0] ? s->error : curl_easy_strerror(code), reply);
+}

@@ -1,0 +1,87 @@
+#include "portal/mail/ledger.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "portal/core/catalog.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+
+static struct json *entry_parse(struct arena *a, const char *text)
+{
+	struct err ignored;
+	struct json *v = text ? json_parse(a, text, strlen(text), &ignored) : NULL;
+
+	return json_is_object(v) ? v : json_object(a);
+}
+
+bool ledger_open(struct txn *t, struct ledger *ret)
+{
+	const struct json *data;
+	bool is_today;
+
+	*ret = (struct ledger){ .t = t };
+	if (!txn_get(t, (struct ref){ KIND_CONFIG_MAP, t->portal->ns, MAIL_LEDGER }, &ret->object))
+		return false;
+	data = json_get(ret->object, "data");
+	is_today = str_eq(json_get_str(data, "day"), clock_date(t->arena, t->now_s));
+	ret->counts = entry_parse(t->arena, is_today ? json_get_str(data, "counts") : NULL);
+	ret->deprecations = entry_parse(t->arena, json_get_str(data, "deprecations"));
+	return true;
+}
+
+static bool count_take(struct ledger *l, const char *key, int64_t most)
+{
+	const int64_t n = json_get_int(l->counts, key, 0);
+
+	if (n >= most)
+		return false;
+	json_set_int(l->t->arena, l->counts, key, n + 1);
+	l->is_changed = true;
+	return true;
+}
+
+bool ledger_take_request(struct ledger *l, const char *user)
+{
+	return json_get_int(l->counts, "requests", 0) < LEDGER_MAX_REQUESTS &&
+	       count_take(l, arena_printf(l->t->arena, "user %s", user),
+		       LEDGER_MAX_ACCOUNT_REQUESTS) &&
+	       count_take(l, "requests", LEDGER_MAX_REQUESTS);
+}
+
+bool ledger_take_deprecation(struct ledger *l, const char *api, const char *terms)
+{
+	if (str_eq(json_get_str(l->deprecations, api), terms) ||
+		!count_take(l, arena_printf(l->t->arena, "api %s", api), LEDGER_MAX_API_NOTICES))
+		return false;
+	json_set_str(l->t->arena, l->deprecations, api, terms);
+	return true;
+}
+
+void ledger_write(const struct ledger *l)
+{
+	struct txn *t = l->t;
+	struct arena *a = t->arena;
+	struct json *listed = json_object(a);
+	struct json *object;
+
+	if (!l->is_changed)
+		return;
+	json_foreach (terms, l->deprecations)
+		if (catalog_by_id(t->portal->catalog, json_key(terms)))
+			json_set_str(a, listed, json_key(terms), json_str(terms));
+	object = json_format(a,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,'labels':{%s:%s}},"
+		"'data':{'day':%s,'counts':%s,'deprecations':%s}}",
+		t->portal->ns, MAIL_LEDGER, LABEL_PART_OF, PART_OF, clock_date(a, t->now_s),
+		json_text(a, l->counts), json_text(a, listed));
+	if (l->object)
+		txn_update(t, l->object, object);
+	else
+		txn_create(t, object);
+}

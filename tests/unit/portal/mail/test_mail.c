@@ -1,0 +1,175 @@
+/* Which mails notices and deprecations become, and their text. */
+#include "lib/base/hash.h"
+#include "portal/mail/compose.h"
+#include "portal/mail/ledger.h"
+#include "portal/mail/message.h"
+#include "tests/unit/portal/rest/scene.h"
+
+#define SERVER "'server':'smtp://mail','from':'apis@example.com'"
+
+static struct mailing mailing;
+static struct json *notices;
+
+static void config_put(struct scene *s, const char *name, const char *data)
+{
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s',"
+		       "'labels':{'app.kubernetes.io/part-of':'apim.wso2.com'}},'data':{%s}}",
+		       name, data));
+}
+
+static void user_put(struct scene *s, const char *user, const char *issuer, const char *group)
+{
+	config_put(s, arena_printf(s->a, "portal-user-%.32s", sha256_hex(s->a, user, strlen(user))),
+		arena_printf(s->a,
+			"'user':'%s','issuer':'%s','email':'%s@example.com','publisherGroup':'%s'",
+			user, issuer, user, group));
+}
+
+static const char *portal_prepare(struct scene *s)
+{
+	config_put(s, "portal-people", "'issuer':'https://id','publishers':'makers'");
+	config_put(s, MAIL_SETTINGS, SERVER);
+	user_put(s, "pat", "https://id", "makers");
+	user_put(s, "former", "https://id", "former-makers");
+	user_put(s, "stranger", "https://other", "makers");
+	notices = json_array(s->a);
+	return put_running(s, "Shop", "v1", "");
+}
+
+static void handle(struct txn *t)
+{
+	mail_compose(t, notices, &mailing);
+}
+
+static size_t compose(struct scene *s)
+{
+	struct txn t = { .arena = s->a,
+		.portal = &s->portal,
+		.clock = &s->clock,
+		.now_s = s->memory.now_ms / 1000 };
+
+	txn_run(&t, handle, &s->kube);
+	assert_int_equal(t.response.status, 204);
+	notices = json_array(s->a);
+	return mailing.mails.n;
+}
+
+static void requests_add(struct scene *s, const char *api, const char *user, int n)
+{
+	for (int i = 0; i < n; i++)
+		json_add(notices,
+			json_format(s->a,
+				"{'kind':'request','user':%s,'api':%s,'name':'a','owner':%s,'plan':'Gold'}",
+				user, api, user));
+}
+
+static void request_goes_to_present_publishers_only(void **state)
+{
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+
+	requests_add(s, api, "cus", 1);
+	assert_int_equal(compose(s), 1);
+	assert_string_equal(((struct mail *)mailing.mails.at[0])->to, "pat@example.com");
+}
+
+static void accounts_cause_few_mails_a_day(void **state)
+{
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+
+	requests_add(s, api, "cus", 3);
+	assert_int_equal(compose(s), 3);
+	requests_add(s, api, "cus", 50);
+	assert_int_equal(compose(s), LEDGER_MAX_ACCOUNT_REQUESTS - 3);
+	for (int i = 0; i < LEDGER_MAX_REQUESTS; i++)
+		requests_add(s, api, arena_printf(s->a, "cus%d", i), 1);
+	assert_int_equal(compose(s), LEDGER_MAX_REQUESTS - LEDGER_MAX_ACCOUNT_REQUESTS);
+	s->memory.now_ms += 86400000L;
+	requests_add(s, api, "cus", 1);
+	assert_int_equal(compose(s), 1);
+}
+
+static size_t compose_in_state(struct scene *s, const char *state)
+{
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop','name':'a0'},'spec':{'state':'%s'}}",
+		       state));
+	return compose(s);
+}
+
+static void deprecation_is_mailed_once_to_each_owner_and_few_times_a_day(void **state)
+{
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+
+	as("pat", ROLE_SUBSCRIBER);
+	for (int i = 0; i < 2; i++) {
+		const struct answer app = ask(s, "POST", "/api/am/store/v1/applications",
+			arena_printf(s->a, "{'name':'a%d'}", i));
+
+		ask(s, "POST", "/api/am/store/v1/subscriptions",
+			arena_printf(s->a, "{'applicationId':'%s','apiId':'%s'}",
+				text_of(app.json, "applicationId"), api));
+	}
+	assert_int_equal(compose(s), 0);
+	assert_int_equal(compose_in_state(s, "DEPRECATED"), 1);
+	assert_int_equal(compose(s), 0);
+	assert_int_equal(compose_in_state(s, "PUBLISHED"), 1);
+	assert_int_equal(compose_in_state(s, "DEPRECATED"), 1);
+	assert_int_equal(compose_in_state(s, "PUBLISHED"), 0);
+	s->memory.now_ms += 86400000L;
+	assert_int_equal(compose(s), 1);
+}
+
+static void invalid_settings_are_named_and_send_nothing(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "'server':'mail:25'", "server is \"mail:25\": use smtp://" },
+		{ "'server':'smtp://a:b@mail'", "server contains credentials" },
+		{ "'server':'smtp://mail','from':'APIs <a@b>'", "from is \"APIs <a@b>\"" },
+		{ SERVER ",'tls':'off'", "tls is \"off\"" },
+		{ SERVER ",'tls':'required','requestsTo':'team'", "requestsTo has \"team\"" },
+		{ SERVER ",'requestsTo':'','secretName':'login'",
+			"secretName is \"login\": create" },
+		{ SERVER ",'tls':'none','secretName':'login'", "tls is \"none\", so the password" },
+	};
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		config_put(s, MAIL_SETTINGS, cases[i][0]);
+		requests_add(s, api, "cus", 1);
+		assert_int_equal(compose(s), 0);
+		assert_non_null(mailing.settings.error);
+		assert_memory_equal(mailing.settings.error, cases[i][1], strlen(cases[i][1]));
+	}
+}
+
+static void subject_adds_no_header_and_no_encoded_word(void **state)
+{
+	struct scene *s = *state;
+	struct txn t = { .arena = s->a, .clock = &s->clock };
+	struct mail m = { "a@example.com", "b@example.com", "x\r\nBcc: y", "" };
+
+	assert_non_null(strstr(message_text(&t, &m), "\r\nSubject: x  Bcc: y\r\nAuto"));
+	m.subject = "=?a";
+	assert_non_null(strstr(message_text(&t, &m), "\r\nSubject: =?UTF-8?B?PT9h?=\r\nAuto"));
+	m.subject = arena_printf(s->a, "%038dé", 0);
+	assert_non_null(strstr(message_text(&t, &m), "?=\r\n =?UTF-8?B?w6k=?=\r\nAuto"));
+	assert_string_equal(message_quote(s->a, "a\nb\u2028c"), "> a\n> b c\n");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		SCENE_TEST(request_goes_to_present_publishers_only),
+		SCENE_TEST(accounts_cause_few_mails_a_day),
+		SCENE_TEST(deprecation_is_mailed_once_to_each_owner_and_few_times_a_day),
+		SCENE_TEST(invalid_settings_are_named_and_send_nothing),
+		SCENE_TEST(subject_adds_no_header_and_no_encoded_word),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
