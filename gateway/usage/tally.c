@@ -86,7 +86,7 @@ static uint64_t hash_of(const struct usage *u)
 	uint64_t h = UINT64_C(0xcbf29ce484222325);
 	uint32_t kind = (uint32_t)u->status << 1 | u->sandbox;
 
-	for (size_t i = 0; i < USAGE_TEXTS; i++)
+	for (size_t i = 0; i < USAGE_KEY_TEXTS; i++)
 		h = mix(h, usage_text(u, i).at, usage_text(u, i).n);
 	h = mix(h, &kind, sizeof(kind));
 	return h ^ h >> 32;
@@ -104,7 +104,7 @@ static bool is_about(const struct line *l, const struct usage *u, uint64_t hash)
 	if (l->hash != hash || k->status != u->status || k->sandbox != u->sandbox ||
 		k->fault != u->fault)
 		return false;
-	for (size_t i = 0; i < USAGE_TEXTS; i++)
+	for (size_t i = 0; i < USAGE_KEY_TEXTS; i++)
 		if (!same(usage_text(k, i), usage_text(u, i)))
 			return false;
 	return true;
@@ -242,6 +242,8 @@ static void add_if_known(struct out *o, const struct line *l)
 	}
 	if (k->tool.n > 0)
 		add_text(o, ",\"tool\":", k->tool);
+	if (k->request_id.n > 0)
+		add_text(o, ",\"requestId\":", k->request_id);
 	if (k->fault != 0)
 		add_number(o, ",\"fault\":", k->fault);
 	quota_write(o, ",\"quota\":", &l->quota);

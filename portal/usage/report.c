@@ -83,6 +83,10 @@ static void row_keep_latest(struct report *r, const struct json *total)
 		if (json_key(key))
 			json_set(a, json_sub(a, r->row, "keys"), json_key(key), json_dup(a, key));
 	json_set(a, r->row, "quota", json_dup(a, json_get(total, "quota")));
+	if (json_get(total, "recent"))
+		json_set(a, r->row, "recent",
+			total_recent_join(
+				a, json_get(total, "recent"), json_get(r->row, "recent")));
 	if (json_get(total, "planQuota"))
 		json_set(a, r->row, "planQuota", json_dup(a, json_get(total, "planQuota")));
 	json_foreach (quota, json_get(total, "planQuotas"))

@@ -15,6 +15,7 @@
 enum {
 	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors and keys each, with their numbers */
 	MAX_TOOLS_BYTES = 8 * 1024,
+	MAX_RECENT_BYTES = 2 * 1024,
 	MAX_PLAN_QUOTAS = 8,
 	NUMBER_BYTES = 20,
 	HOUR_S = 3600,
@@ -181,6 +182,56 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 		json_set_int(a, keys, name_within_bounds(keys, l->key), l->time_s);
 }
 
+struct json *total_recent_join(struct arena *a, const struct json *newer, const struct json *older)
+{
+	const struct json *const lists[] = { newer, older };
+	struct json *kept = json_array(a);
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_foreach (error, lists[i]) {
+			bytes += strlen(json_text(a, error)) + 1;
+			if (bytes > MAX_RECENT_BYTES)
+				return kept;
+			json_add(kept, json_dup(a, error));
+		}
+	return kept;
+}
+
+/* NULL: the calls succeeded. */
+static struct json *error_of(struct arena *a, const struct usage_line *l)
+{
+	const char *method = json_get_str(l->json, "method");
+	const char *path = json_get_str(l->json, "path");
+	const int64_t status = json_get_int(l->json, "status", 0);
+
+	if (status < 400)
+		return NULL;
+	return json_prune(json_format(a,
+		"{'time':%l,'status':%l,'fault':%l,'calls':%l,'operation':%s,'requestId':%s}",
+		l->time_s, status, json_get_int(l->json, "fault", 0),
+		json_get_int(l->json, "count", 0),
+		method && path ? arena_printf(a, "%s %s", method, path) : NULL,
+		json_get_str(l->json, "requestId")));
+}
+
+static void add_recent(
+	struct arena *a, struct json *total, const struct vec *lines, int64_t position)
+{
+	struct json *newer = json_array(a);
+
+	for (size_t i = lines->n; i-- > 0;) {
+		const struct usage_line *l = lines->at[i];
+		struct json *error = l->position > position ? error_of(a, l) : NULL;
+
+		if (error)
+			json_add(newer, error);
+	}
+	if (json_first(newer))
+		json_set(
+			a, total, "recent", total_recent_join(a, newer, json_get(total, "recent")));
+}
+
 static struct json *quota_copy(struct arena *a, const struct json *seen, int64_t time_s)
 {
 	return json_format(a, "{'limit':%l,'remaining':%l,'resets':%l,'time':%l}",
@@ -252,6 +303,7 @@ const char *total_add(struct arena *a, const char *stored, const struct vec *lin
 		add_calls(scratch, total, l);
 		add_quotas(scratch, total, l);
 	}
+	add_recent(scratch, total, lines, position);
 	json_set_int(scratch, total, "position", last->position);
 	return json_text(a, total);
 }

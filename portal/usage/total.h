@@ -8,10 +8,11 @@
  *     operations  {"GET /orders": calls}
  *     tools       {"list_orders": calls}: those of them that came through MCP; absent without any
  *     errors      {"<where> <status> <fault>": calls}
- *     keys        {"<id of a secret or API key>": Unix time of its last call}
- *     quota       {limit, remaining, resets, time} at the last call; lowest: when least remained
- *     planQuota   the same for the subscription's limit
- *     planQuotas  {"<limit>": the same}: after a change of plan, tokens of both plans are in use
+ *     recent      [{time, status, fault, operation, calls, requestId}]: the last errors, latest
+ * first keys        {"<id of a secret or API key>": Unix time of its last call} quota       {limit,
+ * remaining, resets, time} at the last call; lowest: when least remained planQuota   the same for
+ * the subscription's limit planQuotas  {"<limit>": the same}: after a change of plan, tokens of
+ * both plans are in use
  *
  * Any gateway can publish anything, so a total has bounds: it stays below the bus's 64 kB.
  */
@@ -60,6 +61,9 @@ const char *total_add(struct arena *a, const char *stored, const struct vec *lin
 
 /* Of the totals of an API and an application; either may be "*". */
 const char *total_filter(struct arena *a, const char *api, const char *application);
+
+/* The elements of both lists of recent errors, the newer list first, as far as the bounds allow. */
+struct json *total_recent_join(struct arena *a, const struct json *newer, const struct json *older);
 
 /* Adds n to a member of an object. */
 void total_count(struct arena *a, struct json *counts, const char *name, int64_t n);

@@ -28,7 +28,8 @@ struct usage {
 	struct span key_id;
 	struct span method; /* of the operation, and its path as the document has it */
 	struct span path;
-	struct span tool; /* empty: it was no call of a tool */
+	struct span tool;	/* empty: it was no call of a tool */
+	struct span request_id; /* only of a request that failed */
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
 	uint32_t fault; /* 0: none */
@@ -39,7 +40,8 @@ struct usage {
 };
 
 enum {
-	USAGE_TEXTS = 9,
+	USAGE_TEXTS = 10,
+	USAGE_KEY_TEXTS = 9, /* the first ones, by which requests are added up */
 };
 
 /* The texts of a usage, in a fixed order; i < USAGE_TEXTS. */

@@ -116,6 +116,8 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	u.method = span_of(v->operation ? method_name(v->operation->method) : NULL);
 	u.path = span_of(v->operation ? v->path->template : NULL);
 	u.tool = span_of(ctx->mcp && ctx->mcp->tool ? ctx->mcp->tool->name : NULL);
+	if (status >= NGX_HTTP_BAD_REQUEST)
+		u.request_id = ctx->id;
 	u.backend_ms = (uint32_t)ngx_min(request_upstream_ms(r), UINT32_MAX);
 	n_waiting = write_record(&u);
 	n_records++;

@@ -54,6 +54,13 @@ function errors(rows, names, column, nameOf, action) {
 	return lines.length > 0 && [el('h3', {}, 'Errors'), table('Errors', [column, 'Cause', 'Status', 'Calls', 'What the caller can do'], lines.slice(0, 100))]
 }
 
+// The gateway sends the id of one call for each operation, status and period.
+function recentErrors(rows, column, nameOf) {
+	const all = rows.flatMap(row => (row.recent ?? []).map(error => ({...error, row}))).sort((x, y) => y.time - x.time).slice(0, 20)
+	return all.length > 0 && [el('h3', {}, 'Recent errors'), table('Recent errors', ['Time', column, 'Operation', 'Status', 'Calls', 'Request id of one'], all.map(({row, time, operation, status, fault, calls, requestId}) =>
+		[moment(time), nameOf(row), operation ?? '–', fault ? `${status}, code ${fault}` : String(status), calls, requestId ? el('code', {}, requestId) : '–']))]
+}
+
 function tools(rows, column, nameOf) {
 	const lines = rows.flatMap(row => Object.entries(row.tools ?? {}).map(([tool, n]) => [el('code', {}, tool), nameOf(row), n])).sort((x, y) => y[2] - x[2])
 	return lines.length > 0 && [el('h3', {}, 'By tool'), table('Usage by tool', ['Tool', column, 'Calls'], lines.slice(0, 100))]
@@ -66,7 +73,8 @@ export function usageView({path, days, first, column, nameOf, details, action, e
 	const fill = promise => {
 		const own = el('div', {}, soft('Loading…'))
 		show(place, own)
-		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf, action)] : soft(empty)),
+		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf, action),
+			recentErrors(report.rows, column, nameOf)] : soft(empty)),
 			error => show(own, failure(error)))
 	}
 	fill(first)

@@ -67,6 +67,27 @@ static void errors_are_split_by_their_cause(void **state)
 	assert_json(s, json_get(report.json, "keys"), "{'" CLIENT ".2':1796995800}");
 }
 
+static void report_has_the_latest_errors_with_their_request_ids(void **state)
+{
+	struct scene *s = *state;
+	const char *lines = "{" KEY ",'count':1,'status':200}";
+	const struct json *recent;
+
+	put_both(s);
+	for (int i = 0; i < 100; i++)
+		lines = arena_printf(
+			s->a, "%s,{" KEY ",'count':1,'status':500,'requestId':'old%d'}", lines, i);
+	store(s, YESTERDAY, lines);
+	store(s, TODAY,
+		"{" KEY
+		",'count':4,'status':429,'fault':900804,'method':'GET','path':'/b','requestId':'new'}");
+	recent = of_first_row(ask(s, "GET", USAGE, NULL), "recent");
+	assert_json(s, json_first(recent),
+		"{'time':1796995800,'status':429,'fault':900804,'calls':4,'operation':'GET /b','requestId':'new'}");
+	assert_string_equal(text_of(json_at(recent, 1), "requestId"), "old99");
+	assert_in_range(json_len(recent), 10, 40);
+}
+
 static void report_has_the_days_asked_for_and_the_quota(void **state)
 {
 	struct scene *s = *state;
@@ -186,6 +207,7 @@ static void removed_operation_names_its_callers(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		SCENE_TEST(report_has_the_latest_errors_with_their_request_ids),
 		SCENE_TEST(errors_are_split_by_their_cause),
 		SCENE_TEST(report_has_the_days_asked_for_and_the_quota),
 		SCENE_TEST(report_has_the_latest_quota_of_the_plan),
