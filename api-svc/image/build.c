@@ -93,7 +93,7 @@ static struct toolkit_inputs compile_inputs(const struct inputs *in)
 	s.default_security = DEFAULT_SECURITY;
 	s.jwt_header = in->conf.jwt_header;
 	s.verify_hostname = in->conf.verify_hostname;
-	s.limit_headers = in->conf.limit_headers;
+	s.limit_headers = in->conf.limit_headers || in->api.portal.plans.n > 0;
 	s.hook_ms = (uint32_t)in->conf.hook_ms;
 	s.hook_kilobytes = (uint32_t)in->conf.hook_kilobytes;
 	s.validate_requests = in->conf.validate_requests;

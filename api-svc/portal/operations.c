@@ -1,6 +1,7 @@
 #include "api-svc/portal/operations.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/mcp/tool.h"
@@ -8,10 +9,12 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/openapi/model.h"
 
 enum {
 	MAX_SUMMARY = 120, /* bytes */
-	MAX_FIELDS = 500,  /* bytes of field names for each operation */
+	MAX_DESCRIPTION = 300,
+	MAX_FIELDS = 500, /* bytes of field names for each operation */
 };
 
 struct json *operations_limit(struct arena *a, const struct tier *tier, const struct tiers *listed)
@@ -34,21 +37,32 @@ struct json *operations_limit(struct arena *a, const struct tier *tier, const st
 	return json;
 }
 
+static const char *text_cut(struct arena *a, const char *text, size_t n)
+{
+	n = strnlen(text, n);
+	while (((unsigned char)text[n] & 0xc0) == 0x80)
+		n--;
+	return arena_dupn(a, text, n);
+}
+
 /* The summary, or the first line of the description. */
 static const char *summary(struct arena *a, const struct json *operation)
 {
 	const char *text = json_get_str(operation, "summary");
-	size_t n;
 
 	if (str_empty(text))
 		text = json_get_str(operation, "description");
-	if (str_empty(text))
-		return NULL;
-	n = strcspn(text, "\r\n");
-	if (n > MAX_SUMMARY)
-		for (n = MAX_SUMMARY; ((unsigned char)text[n] & 0xc0) == 0x80;)
-			n--;
-	return arena_dupn(a, text, n);
+	return str_empty(text) ? NULL : text_cut(a, text, MIN(strcspn(text, "\r\n"), MAX_SUMMARY));
+}
+
+/* Its beginning, for the search. NULL: the summary has all of it. */
+static const char *description(struct arena *a, const struct json *operation)
+{
+	const char *text = json_get_str(operation, "description");
+
+	return str_empty(text) || str_eq(text, summary(a, operation))
+		       ? NULL
+		       : text_cut(a, text, MAX_DESCRIPTION);
 }
 
 static struct json *scopes(struct arena *a, const struct contract_operation *op)
@@ -124,17 +138,19 @@ static const char *tool_name(const struct contract_api *api, const struct contra
 }
 
 static struct json *listed(struct arena *a, const struct operations_source *from, const char *path,
-	const struct contract_operation *op)
+	const char *key, const struct contract_operation *op)
 {
 	const char *method = method_name(op->method);
-	const struct json *written = outline_operation(a, from->root, method, path);
+	const struct json *written = outline_operation(a, from->root, method, key);
 	const struct vec tags = json_texts(a, json_get(written, "tags"));
 	struct json *json = json_format(a, "{'method':%s,'path':%s}", method, path);
 
+	json_set_str(a, json, "documentPath", str_eq(key, path) ? NULL : key);
 	json_set_str(a, json, "summary", summary(a, written));
+	json_set_str(a, json, "description", from->has_fields ? description(a, written) : NULL);
 	json_set(a, json, "tags", tags.n > 0 ? json_of_texts(a, &tags) : NULL);
 	json_set_str(a, json, "fields",
-		from->has_fields ? field_names(a, from->root, method, path) : NULL);
+		from->has_fields ? field_names(a, from->root, method, key) : NULL);
 	json_set(a, json, "scopes", scopes(a, op));
 	json_set(a, json, "limit", operations_limit(a, &op->tier, &op->rate_limits));
 	json_set_str(a, json, "tool", tool_name(from->api, op));
@@ -149,14 +165,60 @@ static struct json *listed(struct arena *a, const struct operations_source *from
 	return json;
 }
 
+/* A key of the document's paths. Those of one shape match the same requests. */
+struct key {
+	const char *text;
+	const char *shape; /* NULL: it is no path */
+};
+
+static struct vec keys_read(struct arena *a, const struct json *root)
+{
+	struct vec keys = { .n = 0 };
+
+	json_foreach (item, json_get(root, "paths")) {
+		const char *template =
+			json_key(item) ? model_path_template(a, json_key(item)) : NULL;
+		struct key *k = arena_alloc(a, sizeof(*k));
+
+		*k = (struct key){ json_key(item),
+			template ? contract_template_shape(a, template) : NULL };
+		vec_add(a, &keys, k);
+	}
+	return keys;
+}
+
+/* The gateway has one operation where the document may have several, as "/a" and "/a#copy". */
+static void operation_list(struct arena *a, const struct operations_source *from,
+	const struct vec *keys, const char *path, const struct contract_operation *op,
+	struct json *list)
+{
+	const char *shape = contract_template_shape(a, path);
+	size_t n = 0;
+
+	vec_foreach (const struct key *, k, keys) {
+		struct json *json;
+
+		if (!str_eq(k->shape, shape) ||
+			!outline_operation(a, from->root, method_name(op->method), k->text))
+			continue;
+		json = listed(a, from, path, k->text, op);
+		if (n++ > 0)
+			json_remove(json, "tool");
+		json_add(list, json);
+	}
+	if (n == 0)
+		json_add(list, listed(a, from, path, path, op));
+}
+
 struct json *operations_listed(struct arena *a, const struct operations_source *from)
 {
 	const struct contract_api *api = from->api;
+	const struct vec keys = keys_read(a, from->root);
 	struct json *list = json_array(a);
 
 	for (size_t i = 0; i < api->n_paths; i++)
 		for (size_t k = 0; k < api->paths[i].n_operations; k++)
-			json_add(list, listed(a, from, api->paths[i].template,
-					       &api->paths[i].operations[k]));
+			operation_list(a, from, &keys, api->paths[i].template,
+				&api->paths[i].operations[k], list);
 	return list;
 }

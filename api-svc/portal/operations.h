@@ -17,7 +17,7 @@ struct operations_source {
 	const struct contract_api *api;
 	const struct json *root; /* of the document */
 	const char *portal_issuer;
-	bool has_fields; /* with the names of parameters and properties */
+	bool has_fields; /* with descriptions, and the names of parameters and properties */
 };
 
 /* spec.operations of a PortalAPI, in the order of the contract. */

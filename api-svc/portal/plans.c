@@ -208,6 +208,7 @@ void plans_list(const struct inputs *in, bool is_current, struct json *spec)
 
 		if (!plan)
 			plan = json_format(a, "{'name':%s,'unavailable':true}", wanted->name);
+		json_set_str(a, plan, "title", str_empty(wanted->title) ? NULL : wanted->title);
 		json_set_bool(a, plan, "approval", wanted->approval);
 		flag_set(a, plan, "customers", wanted->customers);
 		flag_set(a, plan, "onePerOwner", wanted->one_per_owner);

@@ -406,6 +406,10 @@ spec:
                             type: string
                             minLength: 1
                             description: A RateLimiting of type subscription in this namespace, or Bronze, Silver, Gold or Unlimited.
+                          title:
+                            type: string
+                            maxLength: 100
+                            description: What the portal calls the plan. Default is its name.
                           approval:
                             type: boolean
                             description: A publisher has to approve each subscriber of this plan. Default false.

@@ -59,6 +59,8 @@ spec:
                 category: {type: string, description: Its heading in the catalogue.}
                 digest: {type: string, description: Of the gateway's image that has these operations.}
                 authHeader: {type: string, description: "The header with tokens and passwords; missing: Authorization."}
+                errors: {type: string, description: "The format of the gateway's errors; missing: wso2."}
+                limitHeaders: {type: boolean, description: Responses have RateLimit headers.}
                 policies:
                   type: array
                   description: Tiers that a subscription can have.
@@ -72,6 +74,7 @@ spec:
                     type: object
                     properties:
                       name: {type: string, description: The name of the tier.}
+                      title: {type: string, description: "Its name for people; missing: name."}
                       description: {type: string, description: That of the RateLimiting.}
                       approval: {type: boolean, description: A publisher has to approve each subscriber.}
                       customers: {type: boolean, description: It is offered to the role customer.}
@@ -120,6 +123,8 @@ spec:
                     properties:
                       method: {type: string, description: The HTTP method.}
                       path: {type: string, description: Below the base path.}
+                      documentPath: {type: string, description: "Its key in the document's paths, if that differs from path."}
+                      description: {type: string, description: "The beginning of its description, for the search."}
                       summary: {type: string, description: Its summary in the document.}
                       tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Its tags in the document.}
                       fields: {type: string, description: "Names of parameters and properties between spaces, for the search."}

@@ -88,7 +88,7 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("portal.visibility", api.portal.visibility, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.roles", api.portal.roles, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("portal.approval", api.portal.approval, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL),
-	SPEC_FIELD("portal.plans", plans, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_LIST),
+	SPEC_FIELD("portal.plans", plans, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_LIST),
 	SPEC_FIELD("portal.successor", api.portal.successor, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("portal.sunset", api.portal.sunset, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.category", api.portal.category, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
@@ -245,6 +245,7 @@ static void decode_plans(
 {
 	static const struct field fields[] = {
 		{ "name", offsetof(struct api_plan, name), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
+		{ "title", offsetof(struct api_plan, title), FIELD_STRING, 0, 0, 0 },
 		{ "approval", offsetof(struct api_plan, approval), FIELD_BOOL, 0, 0, 0 },
 		{ "customers", offsetof(struct api_plan, customers), FIELD_BOOL, 0, 0, 0 },
 		{ "onePerOwner", offsetof(struct api_plan, one_per_owner), FIELD_BOOL, 0, 0, 0 },

@@ -28,7 +28,8 @@ struct api_env {
 
 /* An item of spec.portal.plans. */
 struct api_plan {
-	const char *name; /* of a tier of type subscription */
+	const char *name;  /* of a tier of type subscription */
+	const char *title; /* for people; NULL: the name */
 	bool approval;
 	bool customers; /* it is offered to the portal's role customer */
 	bool one_per_owner;

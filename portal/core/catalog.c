@@ -162,6 +162,8 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.operations = json_get(spec, "operations"),
 		.api = { KIND_API, r.ns, json_get_str(spec, "api") },
 		.digest = json_get_str(spec, "digest"),
+		.errors = json_get_str(spec, "errors"),
+		.has_limit_headers = json_get_bool(spec, "limitHeaders", false),
 		.auth_header = text_or(spec, "authHeader", "Authorization"),
 		.deprecated_s = json_get_int(spec, "deprecated", 0),
 		.document = r };
@@ -174,6 +176,13 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		e->own_state = own_state(a, object, e->state);
 	if (e->policies.n == 0) /* a client of the original crashes without one */
 		vec_add(a, &e->policies, arena_dup(a, "Unlimited"));
+}
+
+const char *operation_document_path(const struct json *operation)
+{
+	const char *key = json_get_str(operation, "documentPath");
+
+	return key ? key : json_get_str(operation, "path");
 }
 
 bool entry_is_deprecated(const struct entry *e)

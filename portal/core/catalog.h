@@ -84,6 +84,8 @@ struct entry {
 	const char *usage_id;	       /* as id, but an import does not change it */
 	const char *digest;	       /* of the gateway's image; NULL: not known */
 	const char *auth_header;
+	const char *errors; /* the gateway's format; NULL: wso2 */
+	bool has_limit_headers;
 	int64_t deprecated_s;	      /* 0: it is not, or the time is not known */
 	int64_t sunset_s;	      /* 0: none */
 	const char *successor;	      /* id or usage_id of an entry; NULL: none */
@@ -96,6 +98,9 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e);
 
 /* {audience: {visibility, roles}, approval, sunset, successor}; the last two may be "". */
 struct json *entry_settings(struct arena *a, const struct entry *e);
+
+/* The key that an item of entry.operations has in the document's paths. */
+const char *operation_document_path(const struct json *operation);
 
 bool entry_is_deprecated(const struct entry *e); /* or retired */
 

@@ -239,7 +239,7 @@ static void operation_set_security(
 	struct rewrite *r, struct json *document, const struct json *operation)
 {
 	struct arena *a = r->arena;
-	const char *path = json_get_str(operation, "path");
+	const char *path = operation_document_path(operation);
 	const char *method = str_lower(a, json_get_str(operation, "method"));
 	struct json *security = security_of(r, operation);
 

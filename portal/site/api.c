@@ -49,6 +49,7 @@ struct json *site_operation(struct arena *a, const struct json *operation)
 	struct json *copy = json_dup(a, operation);
 
 	json_remove(copy, "fields");
+	json_remove(copy, "description");
 	return copy;
 }
 
@@ -113,6 +114,9 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set(a, api, "limit", e->limit ? json_dup(a, e->limit) : NULL);
 	json_set_str(a, api, "description", e->description);
 	json_set_str(a, api, "digest", sees_cluster(t) ? e->digest : NULL);
+	json_set_str(a, api, "object", sees_cluster(t) ? e->api.name : NULL);
+	json_set_str(a, api, "errors", e->errors);
+	json_set_bool(a, api, "limitHeaders", e->has_limit_headers);
 	json_set_str(a, api, "authHeader", e->auth_header);
 	json_set_str(a, api, "address", address.url);
 	json_set_bool(a, api, "selfSigned", address.is_self_signed);

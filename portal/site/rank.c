@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/attr.h"
@@ -18,6 +19,7 @@ enum weight {
 	WEIGHT_RESOURCE = 3, /* the last segment of the path */
 	WEIGHT_SUMMARY = 4,
 	WEIGHT_METHOD = 4,
+	WEIGHT_WHOLE_SUMMARY = 12, /* by the share of its words that the query has */
 	WEIGHT_CALLED_PATH = 20,
 	WEIGHT_TITLE = 20,
 };
@@ -31,13 +33,16 @@ enum quality {
 
 enum {
 	MIN_PLURAL = 4, /* letters */
+	MIN_TYPO = 4,
 };
 
-static const struct rank_word verbs[] = { { "create", "POST" }, { "add", "POST" },
-	{ "new", "POST" }, { "post", "POST" }, { "get", "GET" }, { "list", "GET" },
-	{ "read", "GET" }, { "update", "PUT PATCH" }, { "change", "PUT PATCH" }, { "put", "PUT" },
-	{ "patch", "PATCH" }, { "delete", "DELETE" }, { "remove", "DELETE" }, { "head", "HEAD" },
-	{ "option", "OPTIONS" } };
+static const struct verb {
+	const char *text;
+	const char *methods;
+} verbs[] = { { "create", "POST" }, { "add", "POST" }, { "new", "POST" }, { "post", "POST" },
+	{ "get", "GET" }, { "list", "GET" }, { "read", "GET" }, { "update", "PUT PATCH" },
+	{ "change", "PUT PATCH" }, { "put", "PUT" }, { "patch", "PATCH" }, { "delete", "DELETE" },
+	{ "remove", "DELETE" }, { "head", "HEAD" }, { "option", "OPTIONS" } };
 
 struct rank_query rank_query_parse(struct arena *a, const char *text)
 {
@@ -61,10 +66,58 @@ struct rank_query rank_query_parse(struct arena *a, const char *text)
 	return q;
 }
 
-static int quality_of(const char *text, const char *word)
+bool rank_query_allow_typos(struct rank_query *q)
 {
-	int best = MATCH_NONE;
+	bool is_any = false;
 
+	for (struct rank_word *w = q->words; w < q->words + q->n; w++) {
+		w->allows_typo = strlen(w->text) >= MIN_TYPO && *w->text != '/';
+		is_any = is_any || w->allows_typo;
+	}
+	return is_any;
+}
+
+/* Moves *at to the next word, and returns its length; 0: there is none. */
+static size_t word_next(const char **at)
+{
+	size_t n = 0;
+
+	while (**at && !isalnum((unsigned char)**at))
+		++*at;
+	while (isalnum((unsigned char)(*at)[n]))
+		n++;
+	return n;
+}
+
+/* x has n letters, y has m. */
+static bool words_differ_by_typo(const char *x, size_t n, const char *y, size_t m)
+{
+	for (; n > 0 && m > 0 && strncasecmp(x, y, 1) == 0; n--, m--) {
+		x++;
+		y++;
+	}
+	for (; n > 0 && m > 0 && strncasecmp(x + n - 1, y + m - 1, 1) == 0; m--)
+		n--;
+	return (n <= 1 && m <= 1) ||
+	       (n == 2 && m == 2 && strncasecmp(x, y + 1, 1) == 0 && strncasecmp(x + 1, y, 1) == 0);
+}
+
+static bool word_is_typo_of(const struct rank_word *w, const char *at, size_t n)
+{
+	return w->allows_typo && (words_differ_by_typo(at, n, w->text, strlen(w->text)) ||
+					 (at[n - 1] == 's' && words_differ_by_typo(at, n - 1,
+								      w->text, strlen(w->text))));
+}
+
+static int quality_of(const char *text, const struct rank_word *w)
+{
+	const char *word = w->text;
+	int best = MATCH_NONE;
+	size_t n;
+
+	for (const char *at = text; at && w->allows_typo && !best && (n = word_next(&at)) > 0;
+		at += n)
+		best = word_is_typo_of(w, at, n) ? MATCH_PREFIX : MATCH_NONE;
 	for (const char *at = text; at && (at = strcasestr(at, word)); at++) {
 		const char *end = at + strlen(word);
 
@@ -84,14 +137,14 @@ int rank_api(const struct rank_query *q, const struct entry *e)
 	int sum = 1;
 
 	for (const struct rank_word *w = q->words; w < q->words + q->n; w++) {
-		int score = WEIGHT_TITLE * quality_of(e->title, w->text) +
-			    WEIGHT_PATH * quality_of(e->context, w->text) +
-			    WEIGHT_TAG * quality_of(e->category, w->text);
+		int score = WEIGHT_TITLE * quality_of(e->title, w) +
+			    WEIGHT_PATH * quality_of(e->context, w) +
+			    WEIGHT_TAG * quality_of(e->category, w);
 
 		for (size_t i = 0; i < e->tags.n && score == 0; i++)
-			score = WEIGHT_TAG * quality_of(e->tags.at[i], w->text);
+			score = WEIGHT_TAG * quality_of(e->tags.at[i], w);
 		if (score == 0)
-			score = WEIGHT_DESCRIPTION * quality_of(e->description, w->text);
+			score = WEIGHT_DESCRIPTION * quality_of(e->description, w);
 		if (score == 0)
 			return 0;
 		sum += score;
@@ -118,22 +171,55 @@ static bool template_matches(const struct entry *e, const char *template, const 
 static int word_score(const struct rank_word *w, const struct entry *e, const struct json *o)
 {
 	const char *path = json_get_str(o, "path");
-	const int in_path = quality_of(path, w->text);
+	const int in_path = quality_of(path, w);
 	int in_tag = MATCH_NONE;
-	int score = WEIGHT_SUMMARY * quality_of(json_get_str(o, "summary"), w->text);
+	int score = WEIGHT_SUMMARY * quality_of(json_get_str(o, "summary"), w);
 
 	if (w->methods && json_get_str(o, "method") &&
 		strstr(w->methods, json_get_str(o, "method")))
 		score += WEIGHT_METHOD * MATCH_WORD;
 	for (const struct json *tag = json_first(json_get(o, "tags")); tag && !in_tag;
 		tag = json_next(tag))
-		in_tag = quality_of(json_str(tag), w->text);
+		in_tag = quality_of(json_str(tag), w);
 	if (in_path)
-		score += WEIGHT_PATH * in_path +
-			 WEIGHT_RESOURCE * quality_of(strrchr(path, '/'), w->text);
+		score +=
+			WEIGHT_PATH * in_path + WEIGHT_RESOURCE * quality_of(strrchr(path, '/'), w);
 	if (template_matches(e, path, w->text))
 		score += WEIGHT_CALLED_PATH * MATCH_WORD;
 	return score + WEIGHT_TAG * in_tag;
+}
+
+/* In a long text, a word inside another one is mostly chance. */
+static int description_score(const struct rank_word *w, const struct json *operation)
+{
+	const int quality = quality_of(json_get_str(operation, "description"), w);
+
+	return quality >= MATCH_PREFIX ? WEIGHT_DESCRIPTION * quality : 0;
+}
+
+static bool query_has(const struct rank_query *q, const char *at, size_t n)
+{
+	for (const struct rank_word *w = q->words; w < q->words + q->n; w++)
+		if (strncasecmp(at, w->text, strlen(w->text)) == 0 || word_is_typo_of(w, at, n))
+			return true;
+	return false;
+}
+
+/* "upload file" is all of "Upload a file", and a part of "Upload part of file". */
+static int summary_score(const struct rank_query *q, const char *summary)
+{
+	int words = 0;
+	int asked = 0;
+	size_t n;
+
+	for (const char *at = summary; at && (n = word_next(&at)) > 0; at += n) {
+		if (strncasecmp(at, "an", n) == 0 ||
+			(n == strlen("the") && strncasecmp(at, "the", n) == 0))
+			continue;
+		words++;
+		asked += query_has(q, at, n);
+	}
+	return words > 0 ? WEIGHT_WHOLE_SUMMARY * MATCH_WORD * asked * asked / (words * words) : 0;
 }
 
 struct rank_match rank_operation(
@@ -144,17 +230,19 @@ struct rank_match rank_operation(
 	for (const struct rank_word *w = q->words; w < q->words + q->n; w++) {
 		int score = word_score(w, e, operation);
 
-		if (score == 0 &&
-			(strcasestr(e->title, w->text) || strcasestr(e->context, w->text)))
+		if (score == 0 && (quality_of(e->title, w) || quality_of(e->context, w)))
 			continue;
+		if (score == 0)
+			score = description_score(w, operation);
 		if (score == 0) {
-			score = WEIGHT_FIELD *
-				quality_of(json_get_str(operation, "fields"), w->text);
+			score = WEIGHT_FIELD * quality_of(json_get_str(operation, "fields"), w);
 			match.field = w->text;
 		}
 		if (score == 0)
 			return (struct rank_match){ .score = 0 };
 		match.score += score;
 	}
+	if (match.score > 0)
+		match.score += summary_score(q, json_get_str(operation, "summary"));
 	return match;
 }

@@ -2,6 +2,7 @@
 #ifndef PORTAL_SITE_RANK_H
 #define PORTAL_SITE_RANK_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;
@@ -16,11 +17,15 @@ struct rank_query {
 	struct rank_word {
 		const char *text;    /* without the "s" of a plural */
 		const char *methods; /* that the word means, as "PUT PATCH"; NULL: none */
+		bool allows_typo;    /* one letter may be wrong, missing, added or swapped */
 	} words[RANK_MAX_WORDS];
 	size_t n;
 };
 
 struct rank_query rank_query_parse(struct arena *a, const char *text);
+
+/* For a query that has found nothing. Returns false if all its words are too short for that. */
+bool rank_query_allow_typos(struct rank_query *q);
 
 /* 0: a word is missing. Without words, every API matches. */
 int rank_api(const struct rank_query *q, const struct entry *e);

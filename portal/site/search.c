@@ -129,12 +129,14 @@ static struct vec apis_find(struct txn *t, const struct rank_query *q, struct js
 void site_search(struct txn *t)
 {
 	struct arena *a = t->arena;
-	const struct rank_query q = rank_query_parse(a, web_get(&t->request->query, "q"));
+	struct rank_query q = rank_query_parse(a, web_get(&t->request->query, "q"));
 	const bool is_within = !str_empty(web_get(&t->request->query, "api"));
 	struct json *categories = json_object(a);
-	const struct vec hits = apis_find(t, &q, categories);
+	struct vec hits = apis_find(t, &q, categories);
 	struct json *list = json_array(a);
 
+	if (hits.n == 0 && rank_query_allow_typos(&q))
+		hits = apis_find(t, &q, categories);
 	for (size_t i = 0; i < hits.n && i < MAX_APIS; i++) {
 		const struct hit *hit = hits.at[i];
 		struct json *api = site_api_summary(t, hit->api);

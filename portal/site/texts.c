@@ -50,26 +50,61 @@ void site_llms(struct txn *t)
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
 
+static void add_values(struct arena *a, struct str *text, const struct json *schema)
+{
+	static const char *const keywords[][2] = { { "format", "format" }, { "const", "always" },
+		{ "enum", "one of" }, { "default", "default" }, { "minimum", "minimum" },
+		{ "maximum", "maximum" } };
+
+	for (size_t i = 0; i < ARRAY_LEN(keywords); i++) {
+		const struct json *v = json_get(schema, keywords[i][0]);
+
+		if (v)
+			str_addf(text, ", %s", keywords[i][1]);
+		if (v && !json_is_array(v))
+			str_addf(text, " %s", plain(a, json_text(a, v)));
+		json_foreach (item, json_is_array(v) ? v : NULL)
+			str_addf(text, " %s", plain(a, json_text(a, item)));
+	}
+}
+
+static void add_field(struct arena *a, struct str *text, const struct outline_field *f)
+{
+	str_addf(text, "    %s- `%s` (%s", f->variant ? "  " : "", plain(a, f->path),
+		f->type ? plain(a, f->type) : "any");
+	if (f->in)
+		str_addf(text, ", in %s", plain(a, f->in));
+	if (f->required)
+		str_add(text, ", required");
+	add_values(a, text, f->schema);
+	str_addf(text, ")%s%s\n", f->description ? ": " : "",
+		f->description ? plain(a, f->description) : "");
+}
+
 static void add_fields(
 	struct arena *a, struct str *text, const struct json *document, const struct json *o)
 {
 	static const char *const parts[] = { [OUTLINE_PARAMETER] = "Parameters",
 		[OUTLINE_REQUEST] = "Request body",
 		[OUTLINE_RESPONSE] = "Response body" };
-	const struct vec fields =
-		outline_fields(a, document, json_get_str(o, "method"), json_get_str(o, "path"));
-	const char *heading = NULL;
+	const char *method = json_get_str(o, "method");
+	const char *path = operation_document_path(o);
+	const char *description =
+		json_get_str(outline_operation(a, document, method, path), "description");
+	const struct vec fields = outline_fields(a, document, method, path);
+	const struct outline_field *last = NULL;
 
+	if (!str_empty(description) && !str_eq(description, json_get_str(o, "summary")))
+		str_addf(text, "  - %s\n", plain(a, description));
 	vec_foreach (const struct outline_field *, f, &fields) {
-		if (heading != parts[f->part])
+		const bool is_first = !last || last->part != f->part;
+
+		if (is_first)
 			str_addf(text, "  - %s\n", parts[f->part]);
-		heading = parts[f->part];
-		str_addf(text, "    - `%s` (%s", plain(a, f->path),
-			f->type ? plain(a, f->type) : "any");
-		if (f->in)
-			str_addf(text, ", in %s", plain(a, f->in));
-		str_addf(text, "%s)%s%s\n", f->required ? ", required" : "",
-			f->description ? ": " : "", f->description ? plain(a, f->description) : "");
+		if (f->variant && (is_first || !str_eq(f->variant, last->variant)))
+			str_addf(text, "    - Variant %s\n", plain(a, f->variant));
+		add_field(a, text, f);
+		last = f;
 	}
 }
 

@@ -184,6 +184,9 @@ enum method model_method_of(const struct reader *r, const char *key);
 /* "%20" → " ". Returns NULL for an invalid escape, "%00" or "%2F". */
 char *model_path_decode(struct arena *a, const char *text);
 
+/* The template that a key of `paths` stands for. NULL: as for model_path_decode. */
+char *model_path_template(struct arena *a, const char *key);
+
 /* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
 bool model_status_parse(const char *key, uint16_t *ret);
 

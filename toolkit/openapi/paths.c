@@ -237,12 +237,22 @@ static bool follow(struct reader *r, struct root *root, struct place *p)
 		reference_remedy(r->a, ref));
 }
 
-static bool read_template(struct reader *r, struct place p, const char *key, struct model_path *ret)
+char *model_path_template(struct arena *a, const char *key)
 {
 	/* Publishers add a fragment or a query to describe one operation several times. */
-	char *template = model_path_decode(r->a, arena_dupn(r->a, key, strcspn(key, "#?")));
+	char *template = model_path_decode(a, arena_dupn(a, key, strcspn(key, "#?")));
+	const size_t n = template ? strlen(template) : 0;
+
+	/* A slash at the end is ignored when matching, and two stars mean the same as one. */
+	if (n > 1 && (template[n - 1] == '/' || str_ends(template, "/**")))
+		template[n - 1] = '\0';
+	return template;
+}
+
+static bool read_template(struct reader *r, struct place p, const char *key, struct model_path *ret)
+{
+	const char *template = model_path_template(r->a, key);
 	struct err err = { .msg = "invalid percent-encoding, or an encoded slash" };
-	size_t n = template ? strlen(template) : 0;
 
 	if (strchr(key, '?') && !reader_has_reported(r, "QueryInPath"))
 		reader_warn(r, "QueryInPath", p,
@@ -250,10 +260,7 @@ static bool read_template(struct reader *r, struct place p, const char *key, str
 	if (strstr(key, "/:"))
 		reader_warn(r, "NotSupported", p,
 			"\":name\" is matched literally; write a parameter as {name}");
-	ret->ending = n > 1 && template[n - 1] == '/' ? PATH_ENDS_IN_SLASH : PATH_ENDS_BARE;
-	/* A slash at the end is ignored when matching, and two stars mean the same as one. */
-	if (n > 1 && (template[n - 1] == '/' || str_ends(template, "/**")))
-		template[n - 1] = '\0';
+	ret->ending = key_has_last_slash(key) ? PATH_ENDS_IN_SLASH : PATH_ENDS_BARE;
 	if (!template || !contract_template_ok(template, &err))
 		return reader_refuse(r, "InvalidTemplate", p, "%s", err.msg);
 	ret->template = template;

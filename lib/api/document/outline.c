@@ -65,6 +65,7 @@ struct visit {
 	const struct json *schema; /* resolved */
 	const char *prefix;
 	int depth;
+	const char *variant;
 };
 
 static struct outline_field *field_add(
@@ -76,25 +77,27 @@ static struct outline_field *field_add(
 	*f = (struct outline_field){ .part = part,
 		.name = name,
 		.path = name,
+		.schema = schema,
 		.type = json_str(json_is_array(type) ? json_first(type) : type),
 		.description = json_get_str(schema, "description") };
 	vec_add(w->arena, &w->fields, f);
 	return f;
 }
 
-static void visit_queue(struct walk *w, const struct json *schema, const char *prefix, int depth)
+static void visit_queue(struct walk *w, const struct json *schema, struct visit place)
 {
 	static const char *const nested[] = { "$ref", "properties", "items", "allOf", "oneOf",
 		"anyOf" };
 
-	for (size_t i = 0; i < ARRAY_LEN(nested) && depth < MAX_DEPTH && w->queue.n < MAX_SCHEMAS;
-		i++) {
+	for (size_t i = 0;
+		i < ARRAY_LEN(nested) && place.depth < MAX_DEPTH && w->queue.n < MAX_SCHEMAS; i++) {
 		struct visit *v;
 
 		if (!json_get(schema, nested[i]))
 			continue;
 		v = arena_alloc(w->arena, sizeof(*v));
-		*v = (struct visit){ resolve(w->arena, w->root, schema), prefix, depth };
+		*v = place;
+		v->schema = resolve(w->arena, w->root, schema);
 		vec_add(w->arena, &w->queue, v);
 		return;
 	}
@@ -120,30 +123,59 @@ static void properties_add(struct walk *w, enum outline_part part, const struct 
 			continue;
 		f = field_add(w, part, json_key(property), schema);
 		f->path = arena_printf(w->arena, "%s%s", v->prefix, f->name);
+		f->variant = v->variant;
 		f->required = is_required(v->schema, f->name);
 		if (json_get_str(property, "description"))
 			f->description = json_get_str(property, "description");
-		visit_queue(w, schema, arena_printf(w->arena, "%s.", f->path), v->depth + 1);
+		visit_queue(w, schema,
+			(struct visit){ NULL, arena_printf(w->arena, "%s.", f->path), v->depth + 1,
+				v->variant });
+	}
+}
+
+static void variants_queue(struct walk *w, const struct visit *v, const char *keyword)
+{
+	const struct json *list = json_get(v->schema, keyword);
+	struct visit place = *v;
+	size_t n_values = 0;
+	size_t i = 0;
+
+	json_foreach (schema, list)
+		n_values += !str_eq(json_get_str(schema, "type"), "null");
+	json_foreach (schema, list) {
+		const char *name = json_get_str(resolve(w->arena, w->root, schema), "title");
+		const char *pointer = json_get_str(schema, "$ref");
+
+		i++;
+		if (!name && pointer && strrchr(pointer, '/'))
+			name = strrchr(pointer, '/') + 1;
+		if (!name)
+			name = arena_printf(w->arena, "%zu", i);
+		if (n_values > 1)
+			place.variant = v->variant
+						? arena_printf(w->arena, "%s, %s", v->variant, name)
+						: name;
+		visit_queue(w, schema, place);
 	}
 }
 
 /* Breadth first, so that the limits cut off the deepest fields. */
 static void body_add(struct walk *w, enum outline_part part, const struct json *body)
 {
-	static const char *const lists[] = { "allOf", "oneOf", "anyOf" };
 	const struct json *media =
 		resolve(w->arena, w->root, json_first(json_get(body, "content")));
 
 	w->queue = (struct vec){ .n = 0 };
-	visit_queue(w, json_get(media ? media : body, "schema"), "", 0);
+	visit_queue(w, json_get(media ? media : body, "schema"), (struct visit){ .prefix = "" });
 	for (size_t i = 0; i < w->queue.n; i++) {
 		const struct visit *v = w->queue.at[i];
 
 		properties_add(w, part, v);
-		visit_queue(w, json_get(v->schema, "items"), v->prefix, v->depth);
-		for (size_t k = 0; k < ARRAY_LEN(lists); k++)
-			json_foreach (schema, json_get(v->schema, lists[k]))
-				visit_queue(w, schema, v->prefix, v->depth);
+		visit_queue(w, json_get(v->schema, "items"), *v);
+		json_foreach (schema, json_get(v->schema, "allOf"))
+			visit_queue(w, schema, *v);
+		variants_queue(w, v, "oneOf");
+		variants_queue(w, v, "anyOf");
 	}
 }
 

@@ -22,6 +22,8 @@ struct outline_field {
 	const char *in;		 /* of a parameter: "query"; otherwise NULL */
 	const char *type;	 /* NULL: not declared */
 	const char *description; /* NULL: none */
+	const char *variant;	 /* the member of oneOf or anyOf that has it: "Card"; NULL: none */
+	const struct json *schema;
 	bool required;
 };
 

@@ -49,7 +49,7 @@ export async function finder(below) {
 			category = ''
 			history.replaceState(null, '', q ? `?q=${encodeURIComponent(q)}` : location.pathname)
 		}
-		if (q) return [await countText(found, q), resultsView(found.apis, q, below)]
+		if (q) return [await countText(found, q), resultsView(found, q, below)]
 		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found.apis, below)]] : ['', await empty(await person())]
 	})
 	await box.update({category})

@@ -2,7 +2,7 @@
 
 // code: [status, cause and remedy]
 const FAULTS = {
-	400: [400, 'The path has a character that is not allowed, or a parameter or the body does not match the document.'],
+	400: [400, 'A parameter or the body does not match the document, and the response names which. The document’s own example can be wrong, too. Rarely, the path has a forbidden character.'],
 	429: [429, 'Too many requests from your address have failed. Stop them, and retry after Retry-After.'],
 	500: [500, 'The response of the backend does not match the document. Tell the publisher.'],
 	101503: [500, 'The backend cannot be reached. Retry later; tell the publisher if it lasts.'],

@@ -45,12 +45,19 @@ async function affectedView(api, all) {
 
 // ---- deprecation ----
 
+// APIs of the same title and version differ by their objects in the cluster.
+async function optionOf({id, name, version}, all) {
+	if (!all.some(other => other.id !== id && other.name === name && other.version === version)) return [id, `${name} ${version}`]
+	const {namespace, object} = await get(portal(`/apis/${id}`))
+	return [id, `${name} ${version} (${object ? `${namespace}/${object}` : 'imported'})`]
+}
+
 // {fields, save()}. Other versions of the API come first, and a new deprecation suggests the newest.
 async function deprecationFields(api) {
 	const [settings, offered] = await Promise.all([get(portal(`/apis/${api.id}/settings`)), getAll(store('/apis?'))])
 	const others = offered.filter(({id}) => id !== api.id)
 	const versions = others.filter(({name}) => name === api.title).sort(newestFirst)
-	const options = [...new Set([...versions, ...others])].map(({id, name, version}) => [id, `${name} ${version}`])
+	const options = await Promise.all([...new Set([...versions, ...others])].map(other => optionOf(other, offered)))
 	const newer = api.state !== 'DEPRECATED' && versions.find(other => newestFirst(other, api) < 0)
 	const successor = select({}, [['', 'None'], ...options], api.successor?.id ?? (settings.successor || newer?.id))
 	const tomorrow = new Date((now() + DAY_S) * 1000).toISOString().slice(0, 10)

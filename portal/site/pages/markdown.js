@@ -59,9 +59,13 @@ function append(root, tokens, options) {
 	return root
 }
 
+// Documents written for MDX wrap paragraphs in components, as <Message warning>…</Message>. Their text stays.
+const withoutComponents = text => text.split(/(```[^]*?```|`[^`\n]*`)/).map((part, i) => i % 2 ? part :
+	part.replace(/<\/?([A-Z][a-z]\w*)(?: [^<>\n]*)?>/g, (tag, name) => text.includes(`</${name}>`) ? '' : tag)).join('')
+
 // options: {level, link, image}; the last two map a relative URL to one of the portal. Null without a text.
 export function markdown(text, options = {}) {
-	return typeof text === 'string' && text.trim() ? append(el('div', {class: 'prose'}), parser.parse(text, {}), {...options, open: []}) : null
+	return typeof text === 'string' && text.trim() ? append(el('div', {class: 'prose'}), parser.parse(withoutComponents(text), {}), {...options, open: []}) : null
 }
 
 // The first paragraph as plain text.

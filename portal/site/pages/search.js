@@ -1,8 +1,9 @@
 // Searching APIs and operations: the field, its results, and the dialog that every page opens.
 import {button} from './action.js'
 import {dialog, el, show} from './dom.js'
+import {findGuides} from './guide.js'
 import {get, person, portal} from './server.js'
-import {counted, operationName, stateMark} from './words.js'
+import {counted, operationKey, operationName, stateMark} from './words.js'
 
 const WAIT_MS = 120 // while somebody types
 
@@ -10,7 +11,7 @@ const find = (parameters, signal) => get(portal(`/apis?${new URLSearchParams(par
 
 // The page of the API replaces this fragment by the operation's own URL.
 function operationItem(api, operation) {
-	return el('li', {}, el('a', {href: `/devportal/apis/${api.id}#${encodeURI(`${operation.method} ${operation.path}`)}`},
+	return el('li', {}, el('a', {href: `/devportal/apis/${api.id}#${encodeURI(operationKey(operation))}`},
 		operationName(operation), el('span', {class: 'soft'}, operation.summary, operation.field && [' · field ', el('code', {}, operation.field)])))
 }
 
@@ -25,9 +26,15 @@ function apiItem(api, q, below) {
 	return el('li', {}, el('h2', {}, el('a', {href: `${below}/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api)), list, more)
 }
 
-export const resultsView = (apis, q, below) => el('ul', {class: 'results'}, apis.map(api => apiItem(api, q, below)))
+const guideItem = ({title, url, places}) => el('li', {}, el('h2', {}, el('a', {href: url}, title), ' ', el('span', {class: 'soft'}, 'Guide')),
+	el('ul', {class: 'found'}, places.map(place => el('li', {}, el('a', {href: place.url}, el('span', {class: 'method'}, 'GUIDE'), place.heading)))))
 
-export async function countText({total, apis}, q) {
+// A guide with the words in a heading comes before the APIs.
+export const resultsView = ({apis, guides}, q, below) => el('ul', {class: 'results'},
+	guides.filter(guide => guide.isInHeading).map(guideItem), apis.map(api => apiItem(api, q, below)), guides.filter(guide => !guide.isInHeading).map(guideItem))
+
+export async function countText({total, apis, guides}, q) {
+	if (!total && guides.length) return counted(guides.length, 'guide')
 	const matches = apis.reduce((n, api) => n + api.matches, 0)
 	if (!total && q) return `No API and no operation has “${q}”. Try a part of a word, or a path such as /orders.${await person() ? '' : ' More APIs may be shown when you have signed in.'}`
 	if (total > apis.length) return `${apis.length} of ${total} APIs. Type a word to narrow the list.`
@@ -58,13 +65,15 @@ export function searchBox(value, render) {
 	async function update(parameters = {}) {
 		const q = input.value.trim()
 		request?.abort()
-		request = new AbortController()
-		const [text, view] = await render(await find({q, ...parameters}, request.signal), q)
+		const {signal} = request = new AbortController()
+		const [found, guides] = await Promise.all([find({q, ...parameters}, signal), findGuides(q)])
+		const [text, view] = await render({...found, guides}, q)
+		if (signal.aborted) return
 		show(count, text)
 		show(results, view)
 	}
 
-	const input = el('input', {class: 'search', type: 'search', value, placeholder: 'Search APIs, operations and fields', 'aria-label': 'Find an API or an operation', oninput: () => {
+	const input = el('input', {class: 'search', type: 'search', value, placeholder: 'Search APIs, operations and guides', 'aria-label': 'Find an API or an operation', oninput: () => {
 		clearTimeout(timer)
 		timer = setTimeout(() => update().catch(error => { if (error.name !== 'AbortError') show(count, error.message) }), WAIT_MS)
 	}})
@@ -75,5 +84,5 @@ export function searchBox(value, render) {
 export function openSearch() {
 	const isOpen = api => Number(location.pathname.includes(api.id))
 	dialog('Search', {class: 'searching'}, searchBox('', async (found, q) =>
-		q ? [await countText(found, q), resultsView(found.apis.sort((x, y) => isOpen(y) - isOpen(x)), q, '/devportal/apis')] : []).element)
+		q ? [await countText(found, q), resultsView({...found, apis: found.apis.sort((x, y) => isOpen(y) - isOpen(x))}, q, '/devportal/apis')] : []).element)
 }

@@ -39,4 +39,6 @@ export const apiHeading = api => el('h1', {}, api.title, ' ', el('span', {class:
 export const newestFirst = (x, y) => y.version.localeCompare(x.version, 'en', {numeric: true})
 export const methodMark = method => el('span', {class: 'method', 'data-method': method}, method)
 export const statusMark = status => el('span', {class: 'status', 'data-class': String(status)[0]}, String(status))
+// Names an operation among those of its API. Several can have one path: the document then has "/a" and "/a#copy".
+export const operationKey = ({method, path, documentPath}) => `${method} ${documentPath ?? path}`
 export const operationName = ({method, path}) => [methodMark(method), ' ', el('span', {class: 'path'}, path.split(/(?=\/)/).map((segment, i) => [i > 0 && el('wbr'), segment]))]

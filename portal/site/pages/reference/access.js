@@ -38,7 +38,7 @@ export function accessCard(api, credentials) {
 
 	function showUsage() {
 		const {application, subscription, row, quotaRow} = access
-		const calls = operation ? row?.operations[`${operation.method} ${operation.path}`] ?? 0 : row ? callsOf(row.calls) : 0
+		const calls = operation ? row?.operations[`${operation.method} ${operation.enforced.path}`] ?? 0 : row ? callsOf(row.calls) : 0
 		show(usage, subscription && facts(['Plan', hasPlans(api.plans) && planSummary(api.plans, subscription.policy, subscription.requestedPolicy)],
 			['Quota left', row !== undefined && quotaView(subscription, application.keys, quotaRow)],
 			['Your usage', row !== undefined && `${counted(calls, 'call')} of this ${operation ? 'operation' : 'API'} in ${DAYS} days`]))

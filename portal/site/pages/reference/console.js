@@ -99,9 +99,10 @@ function responseView(response, request, enforced, limit) {
 
 function consoleView(context, operation, fields, {current, renew}) {
 	const optional = fields.filter(field => !field.required)
-	return el('section', {class: 'card console', 'aria-label': 'Console', hidden: true},
+	const panel = el('section', {class: 'card console', 'aria-label': 'Console', hidden: true},
 		form([fields.filter(field => field.required).map(field => field.view),
-			optional.length > 0 && el('details', {open: optional.length <= 3}, el('summary', {}, `Optional parameters (${optional.length})`), optional.map(field => field.view))], 'Send', async () => {
+			optional.length > 0 && el('details', {open: optional.length <= 3}, el('summary', {}, `Optional parameters (${optional.length})`), optional.map(field => field.view)),
+			!operation.enforced.mock && el('p', {}, el('span', {class: 'mark caution'}, 'Production'), ' ', el('span', {class: 'soft'}, 'With a production key, this is a real call.'))], 'Send', async () => {
 			const subscription = await context.access.subscription()
 			await renew()
 			if (fields.some(field => field.secret?.value === '')) throw new Error('This call needs a key and an active subscription. Press “Get a key”, or paste your own.')
@@ -110,6 +111,9 @@ function consoleView(context, operation, fields, {current, renew}) {
 			context.access.refresh()
 			return responseView(response, request, operation.enforced, subscription && limitView(context, subscription, fields.map(field => field.secret).filter(Boolean), renew))
 		}))
+	// Otherwise the result may appear below the window, and the user sends again.
+	new MutationObserver(() => panel.lastChild.firstChild?.scrollIntoView({block: 'nearest'})).observe(panel.lastChild, {childList: true})
+	return panel
 }
 
 // Samples read secrets from the environment until the console is open. Then they have the caller's own.

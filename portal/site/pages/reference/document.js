@@ -1,5 +1,6 @@
 // An OpenAPI document as the pages need it. Swagger 2 gets the shapes of OpenAPI 3.
 // The gateway reads only a part of a document, so any other value may have any type.
+import {operationKey} from '../words.js'
 
 const METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head', 'options', 'trace', 'query']
 const MAX_REFERENCES = 8 // in a chain
@@ -134,13 +135,13 @@ function operationsOf(root, paths) {
 
 // Only what the gateway serves, if that is known. `enforced` is the gateway's view of an operation.
 function servedOperations(root, api) {
-	const keyOf = ({method, path}) => `${method} ${path}`
-	const written = new Map(operationsOf(root, root.paths).map(operation => [keyOf(operation), operation]))
+	const withRequestPath = operation => ({...operation, documentPath: operation.path, path: operation.path.replace(/[#?].*/, '')})
+	const written = new Map(operationsOf(root, root.paths).map(operation => [operationKey(operation), withRequestPath(operation)]))
 	if (!api.operations.length) return [...written.values()].map(operation => ({...operation, enforced: {security: api.security}}))
-	const served = new Map(api.operations.map(operation => [keyOf(operation), {security: operation.open ? [] : api.security, ...operation}]))
+	const served = new Map(api.operations.map(operation => [operationKey(operation), {security: operation.open ? [] : api.security, ...operation}]))
 	return [...new Set([...written.keys(), ...served.keys()])].filter(key => served.has(key)).map(key => {
 		const enforced = served.get(key)
-		return {method: enforced.method, path: enforced.path, item: {}, written: {}, title: enforced.summary ?? enforced.path, ...written.get(key), enforced}
+		return {method: enforced.method, path: enforced.path, documentPath: enforced.documentPath, item: {}, written: {}, title: enforced.summary ?? enforced.path, ...written.get(key), enforced}
 	})
 }
 

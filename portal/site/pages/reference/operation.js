@@ -7,6 +7,7 @@ import {limitScope, limitText, operationName, statusMark, waysText} from '../wor
 import {requestView} from './console.js'
 import {detailsOf, flatten, text} from './document.js'
 import {examplesOf} from './example.js'
+import {withLimitResponse} from './limits.js'
 import {expandButton, parametersView, schemaView, typeView} from './schema.js'
 
 const PLACES = {path: 'Path parameters', query: 'Query parameters', querystring: 'Query string', header: 'Headers', cookie: 'Cookies'}
@@ -17,6 +18,7 @@ export const externalDocs = ({externalDocs: docs}) => text(docs?.url) ? el('p', 
 // ---- the left ----
 
 function bodyView(context, {type, schema}, direction) {
+	if (!schema) return el('div', {class: 'media'}, el('span', {class: 'type'}, type))
 	const tree = el('div', {}, schemaView(context, schema, {direction}))
 	const named = flatten(context.root, schema)
 	return [el('div', {class: 'media'}, type && el('span', {class: 'type'}, type), type && named.$ref && typeView(context, named), expandButton(tree)), tree]
@@ -83,12 +85,14 @@ const responseCard = (root, {responses}) => responses.length > 0 && el('section'
 export function operationView(context, operation) {
 	const {written, enforced} = operation
 	const details = detailsOf(context.root, operation)
+	const toExamples = event => event.target.closest('.columns').querySelector('.examples').scrollIntoView()
+	if (enforced) details.responses = withLimitResponse(context.api, enforced, details.responses)
 	return columns(
 		[el('h1', {}, operation.title, ' ', written.deprecated === true && el('span', {class: 'mark warn'}, 'Deprecated')),
 			el('p', {class: 'endpoint'}, operationName(operation), !enforced && el('span', {class: 'mark'}, 'Webhook'), copyButton(() => location.href, 'Copy link')),
 			!enforced && soft('The API sends this request to your server.'),
 			text(written.description).trim().replace(/\.$/, '') !== operation.title && markdown(written.description, {level: 2}), externalDocs(written),
-			enforced && requirements(context, enforced)],
+			enforced && requirements(context, enforced), el('button', {type: 'button', class: 'small jump', onclick: toExamples}, 'Go to samples')],
 		[requestParts(context, details, 'h2'), el('h2', {}, enforced ? 'Responses' : 'Responses of your server'), responsesView(context, details, enforced), callbacksView(context, details)],
 		enforced ? [!enforced.open && context.access.view(operation), requestView(context, operation, details), responseCard(context.root, details)]
 			: exampleCard('Request example', context.root, details.body.content, 'request'))

@@ -3,7 +3,7 @@ import {failure} from '../action.js'
 import {el, show} from '../dom.js'
 import {Credentials, takesTokens} from '../key.js'
 import {get, isPublisher, portal, store} from '../server.js'
-import {day} from '../words.js'
+import {day, operationKey} from '../words.js'
 import {accessCard} from './access.js'
 import {object, outlineOf} from './document.js'
 import {modelView, operationView} from './operation.js'
@@ -64,7 +64,7 @@ export async function apiPage(main, id) {
 	main.className = 'reference'
 	show(main, contents.element, view)
 	return () => {
-		const linked = context.outline.operations.find(({method, path}) => location.hash === `#${encodeURI(`${method} ${path}`)}`)
+		const linked = context.outline.operations.find(operation => location.hash === `#${encodeURI(operationKey(operation))}`)
 		if (linked) history.replaceState(null, '', linked.url)
 		lifetime?.abort()
 		lifetime = new AbortController()

@@ -33,9 +33,31 @@ static void a_limit_is_listed_with_what_it_counts_by(void **state UNUSED)
 	}
 }
 
+static void each_operation_of_the_document_is_listed(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_configure(s, "portal", "{}");
+	served_put(s, "ConfigMap", "doc",
+		"'data':{'a.yaml':'{openapi: 3.0.0, info: {title: Store, version: v1}, x-wso2-disable-security: true, "
+		"x-wso2-basePath: /store, x-wso2-production-endpoints: {urls: [http://b]}, paths: {"
+		"/a: {put: {summary: Update}}, /a#share: {put: {summary: Share, description: By a link}}, "
+		"/b/: {get: {summary: Slash}}}}'}");
+	served_settle(s);
+	assert_string_equal(json_canonical(a, json_path(served_get(s, KIND_PORTAL_API, "store"),
+						      "spec", "operations", NULL)),
+		json_canonical(a,
+			json_format(a,
+				"[{'method':'PUT','path':'/a','summary':'Update','open':true},"
+				"{'method':'PUT','path':'/a','documentPath':'/a#share','summary':'Share','description':'By a link','open':true},"
+				"{'method':'GET','path':'/b','documentPath':'/b/','summary':'Slash','open':true}]")));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(each_operation_of_the_document_is_listed),
 		cmocka_unit_test(a_limit_is_listed_with_what_it_counts_by),
 	};
 

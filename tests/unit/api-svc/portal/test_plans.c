@@ -70,6 +70,22 @@ static void plans_are_listed_with_their_limits(void **state UNUSED)
 	assert_null(listed(s, "plans"));
 }
 
+static void plans_have_titles_and_turn_the_limit_headers_on(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = api_with_plans(a, "[]");
+
+	served_settle(s);
+	assert_null(strstr(served_stage(s), "\"limitHeaders\":true"));
+	served_spec(
+		s, "{'errors':'problem','portal':{'plans':[{'name':'Gold','title':'For shops'}]}}");
+	served_settle(s);
+	assert_non_null(strstr(served_stage(s), "\"limitHeaders\":true"));
+	assert_json(s, listed(s, "limitHeaders"), "true");
+	assert_string_equal(json_str(listed(s, "errors")), "problem");
+	assert_string_equal(json_get_str(json_first(listed(s, "plans")), "title"), "For shops");
+}
+
 static void an_offer_to_customers_ends_also_while_the_api_is_invalid(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -191,6 +207,7 @@ static void invalid_plans_are_refused(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(plans_have_titles_and_turn_the_limit_headers_on),
 		cmocka_unit_test(plans_are_listed_with_their_limits),
 		cmocka_unit_test(an_offer_to_customers_ends_also_while_the_api_is_invalid),
 		cmocka_unit_test(a_plan_without_a_policy_is_reported_and_unavailable),

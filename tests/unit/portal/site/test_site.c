@@ -115,6 +115,24 @@ static void search_finds_tags_and_fields(void **state)
 		"passenger_name");
 }
 
+static void search_prefers_whole_summaries_and_tolerates_typos(void **state)
+{
+	struct scene *s = *state;
+
+	put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop',"
+	       "'name':'box'},'spec':{'title':'Box','version':'v1','context':'/box','api':'box','operations':["
+	       "{'method':'PUT','path':'/files/upload','summary':'Upload part of file','tags':['Uploads']},"
+	       "{'method':'POST','path':'/files/content','summary':'Upload file','tags':['Uploads']},"
+	       "{'method':'GET','path':'/bookings/{id}','summary':'Get a booking'},"
+	       "{'method':'DELETE','path':'/bookings/{id}','summary':'Delete a booking',"
+	       "'description':'Deletes a booking, cancelling the hold.'}]}}");
+	assert_string_equal(found(s, "upload file"), "Box: POST /files/content PUT /files/upload");
+	assert_string_equal(found(s, "cancel booking"), "Box: DELETE /bookings/{id}");
+	assert_string_equal(found(s, "bookng"), "Box: GET /bookings/{id} DELETE /bookings/{id}");
+	assert_string_equal(found(s, "delete bokoing"), "Box: DELETE /bookings/{id}");
+	assert_string_equal(found(s, "bokng"), "");
+}
+
 static void catalogue_is_ordered_and_filtered_by_category(void **state)
 {
 	struct scene *s = *state;
@@ -178,6 +196,27 @@ static void markdown_has_parameters_and_bodies_of_a_packed_document(void **state
 				     "  - Request body\n    - `name` (string, required): Full\n"));
 	assert_non_null(strstr(text, "`parent.parent.name`"));
 	assert_null(strstr(text, "`id`"));
+}
+
+static void markdown_keeps_variants_apart(void **state)
+{
+	struct scene *s = *state;
+	const struct json *document = json_format(s->a,
+		"{'openapi':'3.1.0','paths':{'/a#pay':{'post':{'requestBody':{'content':{'application/json':{'schema':"
+		"{'properties':{'currency':{'enum':['eur','gbp']},'source':{'oneOf':["
+		"{'title':'Card','properties':{'name':{}}},{'title':'Bank','properties':{'name':{}}}]}}}}}}}}}}");
+
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop',"
+		       "'name':'a'},'spec':{'title':'A','version':'v1','context':'/a','api':'a','document':'%s',"
+		       "'operations':[{'method':'POST','path':'/a','documentPath':'/a#pay'}]}}",
+		       published_pack(s->a, json_text(s->a, document))));
+	assert_non_null(strstr(
+		text_at(s, arena_printf(s->a, APIS "/%s/markdown",
+				   catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "shop", "a" }))),
+		"    - `currency` (any, one of \"eur\" \"gbp\")\n    - `source` (any)\n"
+		"    - Variant Card\n      - `source.name` (any)\n"
+		"    - Variant Bank\n      - `source.name` (any)\n"));
 }
 
 /* ---- calls ---- */
@@ -285,9 +324,11 @@ int main(void)
 		a_test(search_finds_apis_and_operations),
 		a_test(hidden_apis_are_not_found),
 		a_test(search_ranks_operations_and_counts_them),
+		a_test(search_prefers_whole_summaries_and_tolerates_typos),
 		a_test(search_finds_tags_and_fields),
 		a_test(catalogue_is_ordered_and_filtered_by_category),
 		a_test(only_publishers_see_namespaces_and_digests),
+		a_test(markdown_keeps_variants_apart),
 		a_test(catalogue_is_there_as_text),
 		a_test(markdown_has_parameters_and_bodies_of_a_packed_document),
 		a_test(body_in_base64_keeps_every_byte),
