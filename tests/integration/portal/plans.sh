@@ -12,7 +12,7 @@ set -uo pipefail
 . tests/integration/support/browser.sh
 
 front=$(free_port) http=$(free_port) provider=$(free_port)
-mkdir -p "$TMP"/{front,swagger,credentials,usage}
+mkdir -p "$TMP"/{front,swagger}
 
 install_operator
 start_streams
@@ -60,25 +60,9 @@ objects_create() {
 	eventually k get portalapi online-store online-store-v2
 }
 
-# No image is built here, so the gateway is compiled from the same document and the policies of ratelimit-svc.
-gateway_compile() {
-	document v1 >"$TMP/swagger/store.yaml"
-	cat >"$TMP/conf.yaml" <<-END
-		settings: {}
-		securities: [{name: default-security-jwt, type: JWT, issuers: [{issuer: 'https://127.0.0.1:$front/oauth2/token',
-		  audience: 'http://org.wso2.apimgt/gateway', jwksUrl: 'http://127.0.0.1:$http/keys'}]}]
-		policies:
-		$(k get configmap policy-configmap -o 'jsonpath={.data.policies\.yaml}' | sed 's/^/  /')
-	END
-	"$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.yaml" --out "$TMP"
-}
-
-{ objects_create && gateway_compile; } >"$TMP/objects.log" 2>&1 || { cat "$TMP/objects.log"; exit 1; }
-echo gateway >"$TMP/usage/username"
-echo "$GATEWAY_PASSWORD" >"$TMP/usage/password"
-run_gateway "$http" GATEWAY_WORKERS=1 PORTAL_ISSUER="https://127.0.0.1:$front/oauth2/token" PORTAL_KEYS="$(curl -sk "https://127.0.0.1:$front/oauth2/jwks")" \
-	PORTAL_LIVE_URL="https://127.0.0.1:$front/gateway/live" PORTAL_CA="$(cat "$TMP/front/tls.crt")" GATEWAY_USAGE_URL="nats://$bus" \
-	GATEWAY_USAGE_API=default/online-store GATEWAY_USAGE_SECONDS=1 GATEWAY_USAGE_DIR="$TMP/usage" GATEWAY_USAGE_PROGRAM="$bin/gateway-usage"
+objects_create >"$TMP/objects.log" 2>&1 || { cat "$TMP/objects.log"; exit 1; }
+document v1 >"$TMP/swagger/store.yaml"
+run_gateway_with_plans "$front" "$http"
 trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 
 export TMP PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}

@@ -32,7 +32,7 @@ class Handler:
         message = email.message_from_bytes(envelope.content, policy=email.policy.strict)
         with (FOLDER / "mails").open("a") as mails:
             print(json.dumps({"to": envelope.rcpt_tos, "headers": message.keys(), "subject": message["subject"], "type": message.get_content_type(),
-                              "body": message.get_content().replace("\r\n", "\n")}), file=mails)
+                              "body": message.get_body(("plain",)).get_content().replace("\r\n", "\n")}), file=mails)
         return "250 OK"
 
 

@@ -66,6 +66,26 @@ run_gateway() {
 	eventually curl -sf "http://127.0.0.1:$1/health" || { cat "$TMP/gateway.log"; exit 1; }
 }
 
+# run_gateway_with_plans PORTAL_PORT PORT [VARIABLE=VALUE…]: no image is built here, so the gateway is compiled from $TMP/swagger and the
+# policies of ratelimit-svc. It trusts the portal in $TMP/front, and reports its usage.
+run_gateway_with_plans() {
+	local url=https://127.0.0.1:$1
+	mkdir -p "$TMP"/{credentials,usage}
+	cat >"$TMP/conf.yaml" <<-END
+		settings: {limitHeaders: true}
+		securities: [{name: default-security-jwt, type: JWT, issuers: [{issuer: '$url/oauth2/token',
+		  audience: 'http://org.wso2.apimgt/gateway', jwksUrl: 'http://127.0.0.1:$2/keys'}]}]
+		policies:
+		$(k get configmap policy-configmap -o 'jsonpath={.data.policies\.yaml}' | sed 's/^/  /')
+	END
+	"$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.yaml" --out "$TMP" >"$TMP/compile.log" 2>&1 || { cat "$TMP/compile.log"; exit 1; }
+	echo gateway >"$TMP/usage/username"
+	echo "$GATEWAY_PASSWORD" >"$TMP/usage/password"
+	run_gateway "$2" GATEWAY_WORKERS=1 PORTAL_ISSUER="$url/oauth2/token" PORTAL_KEYS="$(curl -sk "$url/oauth2/jwks")" \
+		PORTAL_LIVE_URL="$url/gateway/live" PORTAL_CA="$(cat "$TMP/front/tls.crt")" GATEWAY_USAGE_URL="nats://$bus" \
+		GATEWAY_USAGE_API=default/online-store GATEWAY_USAGE_SECONDS=1 GATEWAY_USAGE_DIR="$TMP/usage" GATEWAY_USAGE_PROGRAM="$bin/gateway-usage" "${@:3}"
+}
+
 # start_streams: the bus with its users, and a watcher that makes its streams. Source services.sh before this file.
 start_streams() {
 	start_bus
