@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "api-svc/expose/httproute.h"
-#include "api-svc/expose/routes.h"
+#include "api-svc/expose/ingress.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
 #include "lib/api/security.h"
@@ -52,13 +52,14 @@ static const char *server_name(const struct inputs *in)
 
 static bool is_wanted(const struct inputs *in)
 {
-	return in->conf.deploy && httproute_is_wanted(in) && str_eq(httproute_port(in), "https");
+	return in->conf.deploy && httproute_is_wanted(in) &&
+	       str_eq(in->conf.http_route.port, "https");
 }
 
 /* The pods keep their certificate until the HTTPRoute has changed or is deleted. */
 static bool is_used(const struct inputs *in)
 {
-	return is_wanted(in) || routes_live_call(in, KIND_HTTP_ROUTE, "https");
+	return is_wanted(in) || httproute_live_calls_https(in);
 }
 
 static const struct object *installation(const struct inputs *in)
@@ -86,7 +87,7 @@ void backend_tls_read(struct inputs *in)
 
 	if (!is_wanted(in))
 		return;
-	if (in->api.tls_secret && !routes_want_ingress(in))
+	if (in->api.tls_secret && !ingress_is_wanted(in))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.tlsSecretName",
 			"has no effect behind an HTTPRoute; give the certificate to the Gateway's listener");
 	if (installation(in) && !authority_get(in, &ca))

@@ -1,6 +1,7 @@
 #include "api-svc/expose/claims.h"
 
 #include "api-svc/expose/httproute.h"
+#include "api-svc/expose/route_kinds.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
@@ -52,7 +53,7 @@ static struct vec contested_paths(const struct inputs *in, const struct route *r
 /* Returns the first base path that allowedHosts does not give to the API's namespace, or NULL. */
 static const char *forbidden_path(const struct inputs *in, const struct route *r)
 {
-	const bool is_shared = str_eq(r->host, routes_common_host(in, r->kind));
+	const bool is_shared = str_eq(r->host, route_kind_find(r->kind)->common_host(in));
 
 	for (size_t i = 0; i < r->n_paths; i++)
 		if (!conf_host_is_allowed(&in->conf, in->ns, r->host,

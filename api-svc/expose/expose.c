@@ -1,8 +1,7 @@
 #include "api-svc/expose/expose.h"
 
-#include "api-svc/expose/backend_tls.h"
 #include "api-svc/expose/claims.h"
-#include "api-svc/expose/httproute.h"
+#include "api-svc/expose/route_kinds.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
@@ -13,8 +12,22 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-static const enum kind kinds[] = { KIND_INGRESS, KIND_ROUTE, KIND_VIRTUAL_SERVICE,
-	KIND_HTTP_ROUTE };
+/* An entry of status.children; KIND_NONE if it is no route. */
+static struct ref child_route(const struct inputs *in, const struct json *child)
+{
+	const enum kind kind = kind_by_name(json_get_str(child, "kind"));
+
+	return (struct ref){ route_kind_find(kind) ? kind : KIND_NONE, in->ns,
+		json_get_str(child, "name") };
+}
+
+/* NULL: it is missing, or no route. */
+static const struct json *child_route_get(const struct inputs *in, const struct json *child)
+{
+	const struct ref ref = child_route(in, child);
+
+	return ref.kind == KIND_NONE ? NULL : world_get(in->world, ref.kind, ref.ns, ref.name);
+}
 
 static bool is_allowed(const struct inputs *in, const struct route *r)
 {
@@ -22,27 +35,6 @@ static bool is_allowed(const struct inputs *in, const struct route *r)
 }
 
 /* ---- needs ---- */
-
-/* Whether a kind is served is known when one of it was asked for. */
-static bool is_served(const struct inputs *in, const struct route *r)
-{
-	const struct object *o = world_find(in->world, r->kind, in->ns, r->name);
-
-	return o && !o->no_kind;
-}
-
-static enum kind missing_kind(const struct inputs *in, const struct route *r)
-{
-	if (!is_served(in, r))
-		return r->kind;
-	return r->kind == KIND_HTTP_ROUTE && backend_tls_is_unserved(in) ? KIND_BACKEND_TLS_POLICY
-									 : KIND_NONE;
-}
-
-static struct ref istio_gateway(const struct inputs *in)
-{
-	return route_gateway_ref(in, KIND_ISTIO_GATEWAY, in->conf.istio.gateway);
-}
 
 /* Before that, names are those of the defaults. */
 static bool conf_is_read(const struct inputs *in)
@@ -58,25 +50,23 @@ void expose_need(const struct inputs *in, struct needs *n)
 {
 	struct vec wanted = { 0 };
 
-	json_foreach (c, json_path(in->world->root, "status", "children", NULL))
-		for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
-			if (kind_by_name(json_get_str(c, "kind")) == kinds[i])
-				need_child(n, kinds[i], in->ns, json_get_str(c, "name"));
+	json_foreach (c, json_path(in->world->root, "status", "children", NULL)) {
+		const struct ref ref = child_route(in, c);
+
+		if (ref.kind != KIND_NONE)
+			need_child(n, ref.kind, ref.ns, ref.name);
+	}
 	if (conf_is_read(in))
 		routes_wanted(in, &wanted);
 	vec_foreach (const struct route *, r, &wanted) {
-		struct ref gateway = istio_gateway(in);
+		const struct route_kind *k = route_kind_find(r->kind);
 
 		need_child(n, r->kind, in->ns, r->name);
-		if (!is_served(in, r))
+		if (!route_kind_is_served(in, r))
 			continue;
 		claims_need(in, r, n);
-		if (r->kind == KIND_HTTP_ROUTE)
-			httproute_need(in, n);
-		if (r->kind == KIND_INGRESS)
-			need_input(n, KIND_SECRET, in->ns, in->conf.ingress.tls_secret);
-		if (r->kind == KIND_VIRTUAL_SERVICE)
-			need_input(n, KIND_ISTIO_GATEWAY, gateway.ns, gateway.name);
+		if (k->need)
+			k->need(in, n);
 	}
 }
 
@@ -119,9 +109,10 @@ static bool is_former_host(
 static bool is_former_path(const struct inputs *in, const struct json *live)
 {
 	const struct route former = routes_read(in->arena, live);
+	const struct route_kind *k = route_kind_find(former.kind);
 
-	return former.kind == KIND_ROUTE && in->conf.mode == OPERATOR_ROUTE &&
-	       str_eq(former.host, in->conf.route.host) && is_allowed(in, &former);
+	return k->has_one_path && k->is_wanted(in) && str_eq(former.host, k->common_host(in)) &&
+	       is_allowed(in, &former);
 }
 
 /* The route with the paths that its live object has claimed, as far as they are still allowed. */
@@ -172,17 +163,15 @@ static bool is_not_replaced_yet(const struct plan *p, const struct inputs *in,
 static void delete_the_rest(
 	struct plan *p, const struct inputs *in, const struct vec *wanted, bool rolled_out)
 {
-	json_foreach (c, json_path(p->world->root, "status", "children", NULL))
-		for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
-			struct ref ref = { kinds[i], in->ns, json_get_str(c, "name") };
-			const struct json *live = world_get(p->world, ref.kind, ref.ns, ref.name);
+	json_foreach (c, json_path(p->world->root, "status", "children", NULL)) {
+		const struct ref ref = child_route(in, c);
+		const struct json *live = child_route_get(in, c);
 
-			if (kind_by_name(json_get_str(c, "kind")) == kinds[i] && live &&
-				!is_wanted(p, ref) && !is_former_host(in, wanted, live) &&
-				!is_not_replaced_yet(p, in, wanted, live) &&
-				(rolled_out || !is_former_path(in, live)))
-				plan_delete(p, ref, meta_uid(live));
-		}
+		if (live && !is_wanted(p, ref) && !is_former_host(in, wanted, live) &&
+			!is_not_replaced_yet(p, in, wanted, live) &&
+			(rolled_out || !is_former_path(in, live)))
+			plan_delete(p, ref, meta_uid(live));
+	}
 }
 
 void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
@@ -194,7 +183,7 @@ void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 		const struct route served = rolled_out ? *r : with_former_paths(in, r);
 		struct child c;
 
-		if (missing_kind(in, r) != KIND_NONE || !is_allowed(in, r) ||
+		if (route_kind_find(r->kind)->served_check(in, r).type || !is_allowed(in, r) ||
 			claims_conflict_check(in, r).type || (!rolled_out && awaits_pods(in, r)))
 			continue;
 		plan_apply(p, claims_add(p, in, &served), 0);
@@ -210,78 +199,27 @@ enum {
 	UNSERVED_S = 60,
 };
 
-static struct check unserved_check(const struct inputs *in, enum kind kind)
-{
-	const struct kind_info *info = kind_info(kind);
-
-	if (kind == KIND_HTTP_ROUTE || kind == KIND_BACKEND_TLS_POLICY)
-		return check_failed(in->arena, COND_EXPOSED, REASON_KIND_NOT_SERVED, PATIENCE_NONE,
-			"the cluster does not serve %s of %s; install Gateway API 1.4 or later%s",
-			info->kind, info->api_version,
-			kind == KIND_HTTP_ROUTE
-				? ""
-				: ", or set transportMode to http in ConfigMap gateway-configs");
-	return check_failed(in->arena, COND_EXPOSED, REASON_KIND_NOT_SERVED, PATIENCE_NONE,
-		"the cluster does not serve %s of %s, which operatorMode %s of ConfigMap controller-config needs; "
-		"install it or choose another mode",
-		info->kind, info->api_version, operator_mode_name(in->conf.mode));
-}
-
 static struct check refusal_check(const struct route *r, const struct inputs *in)
 {
+	const struct route_kind *k = route_kind_find(r->kind);
+	const struct check unserved = k->served_check(in, r);
 	const struct check allowed = claims_allowed_check(in, r);
 	const struct check conflict = claims_conflict_check(in, r);
-	struct ref gateway = istio_gateway(in);
 
-	if (missing_kind(in, r) != KIND_NONE)
-		return check_again(unserved_check(in, missing_kind(in, r)), UNSERVED_S);
+	if (unserved.type)
+		return check_again(unserved, UNSERVED_S);
 	if (allowed.type)
 		return allowed;
 	if (conflict.type)
 		return conflict;
-	if (r->kind == KIND_VIRTUAL_SERVICE && !str_eq(gateway.name, "mesh") &&
-		!world_get(in->world, gateway.kind, gateway.ns, gateway.name))
-		return check_failed(in->arena, COND_EXPOSED, REASON_GATEWAY_NOT_FOUND,
-			PATIENCE_LATE,
-			"Istio's Gateway \"%s\" not found in namespace \"%s\"; create it, or correct gatewayName in "
-			"ConfigMap istio-configs",
-			gateway.name, gateway.ns);
-	if (r->kind == KIND_INGRESS && in->conf.ingress.tls_secret &&
-		!world_get(in->world, KIND_SECRET, in->ns, in->conf.ingress.tls_secret))
-		return check_failed(in->arena, COND_EXPOSED, REASON_SECRET_NOT_FOUND, PATIENCE_LATE,
-			"Secret \"%s\" not found in namespace \"%s\"; create it with the certificate of %s, or correct tlsSecretName in ConfigMap ingress-configs",
-			in->conf.ingress.tls_secret, in->ns, r->host);
-	return CHECK_NONE;
+	return k->refs_check ? k->refs_check(in, r) : CHECK_NONE;
 }
 
 static struct check route_check(const struct route *r, const struct inputs *in)
 {
-	const struct json *live = world_get(in->world, r->kind, in->ns, r->name);
-	const char *state = child_state(in->arena, r->kind, live);
 	const struct check refusal = refusal_check(r, in);
 
-	if (refusal.type)
-		return refusal;
-	if (r->kind == KIND_HTTP_ROUTE)
-		return httproute_check(in, r, backend_tls_check(in));
-	if (r->kind == KIND_VIRTUAL_SERVICE)
-		return check_ok(in->arena, COND_EXPOSED, REASON_APPLIED,
-			"VirtualService %s routes traffic from Gateway %s for host %s", r->name,
-			in->conf.istio.gateway, r->host);
-	if (r->kind == KIND_INGRESS && *state)
-		return check_ok(in->arena, COND_EXPOSED, REASON_ADDRESS_ASSIGNED,
-			"Ingress %s serves host %s at %s", r->name, r->host, state);
-	if (r->kind == KIND_INGRESS)
-		return check_failed(in->arena, COND_EXPOSED, REASON_ADDRESS_PENDING, PATIENCE_NONE,
-			"Ingress %s has no address yet; check that an ingress controller runs",
-			r->name);
-	if (str_eq(state, "Admitted"))
-		return check_ok(in->arena, COND_EXPOSED, REASON_ADDRESS_ASSIGNED,
-			"host %s is served by Route %s", r->host, r->name);
-	return check_failed(in->arena, COND_EXPOSED, REASON_NOT_ADMITTED, PATIENCE_LATE,
-		"Route %s %s", r->name,
-		*state ? "was rejected by the router; see kubectl describe route"
-		       : "is not admitted by a router yet");
+	return refusal.type ? refusal : route_kind_find(r->kind)->check(in, r);
 }
 
 /* While nothing is rolled out, what was true of the last rollout still is. */
@@ -311,27 +249,26 @@ static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 {
 	struct check found = CHECK_NONE;
 
-	json_foreach (c, json_path(p->world->root, "status", "children", NULL))
-		for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
-			const struct json *live =
-				world_get(p->world, kinds[i], in->ns, json_get_str(c, "name"));
-			struct route r;
+	json_foreach (c, json_path(p->world->root, "status", "children", NULL)) {
+		const struct json *live = child_route_get(in, c);
+		struct route r;
 
-			if (kind_by_name(json_get_str(c, "kind")) != kinds[i] || !live)
-				continue;
-			r = routes_read(p->arena, live);
-			if (is_allowed(in, &r))
-				continue;
-			plan_delete(p, ref_of(live), meta_uid(live));
-			json_set_str(p->arena, p->status, "endpoint", "<pending>");
-			found = claims_allowed_check(in, &r);
-		}
+		if (!live)
+			continue;
+		r = routes_read(p->arena, live);
+		if (is_allowed(in, &r))
+			continue;
+		plan_delete(p, ref_of(live), meta_uid(live));
+		json_set_str(p->arena, p->status, "endpoint", "<pending>");
+		found = claims_allowed_check(in, &r);
+	}
 	return found;
 }
 
 static const char *route_endpoint(const struct inputs *in, const struct route *r, struct check c)
 {
-	const char *host = r->kind == KIND_HTTP_ROUTE ? httproute_endpoint(in, r) : r->host;
+	const struct route_kind *k = route_kind_find(r->kind);
+	const char *host = k->endpoint ? k->endpoint(in, r) : r->host;
 
 	return host && is_allowed(in, r) && !str_eq(c.reason, REASON_BASE_PATH_CONFLICT)
 		       ? host

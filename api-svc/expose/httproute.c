@@ -22,9 +22,31 @@ bool httproute_is_wanted(const struct inputs *in)
 	return in->conf.mode == OPERATOR_GATEWAY || in->api.http_route.is_set;
 }
 
-const char *httproute_port(const struct inputs *in)
+bool httproute_calls_http(const struct inputs *in)
 {
-	return in->conf.http_route.port;
+	return str_eq(in->conf.http_route.port, "http");
+}
+
+/* Without a host, a route would also get calls for the hosts of other namespaces. */
+const char *httproute_common_host(const struct inputs *in)
+{
+	if (in->conf.http_route.host)
+		return in->conf.http_route.host;
+	return in->conf.allowed_hosts ? "" : HTTPROUTE_ANY_HOST;
+}
+
+const char *httproute_port(const struct json *object)
+{
+	return meta_annotation(object, ANNOTATION_PORT);
+}
+
+bool httproute_live_calls_https(const struct inputs *in)
+{
+	struct child recorded;
+
+	return world_child(in->world, KIND_HTTP_ROUTE, in->name, &recorded) &&
+	       str_eq(httproute_port(world_get(in->world, KIND_HTTP_ROUTE, in->ns, in->name)),
+		       "https");
 }
 
 static struct ref gateway_ref(const struct inputs *in)
@@ -62,7 +84,7 @@ static struct json *hostnames(const struct inputs *in)
 static struct json *rule(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;
-	const bool is_https = str_eq(httproute_port(in), "https");
+	const bool is_https = str_eq(in->conf.http_route.port, "https");
 	struct json *matches = json_array(a);
 	struct json *ret;
 
@@ -93,8 +115,8 @@ struct route httproute_make(const struct inputs *in, const char *const *paths, s
 		"':%s}},"
 		"'spec':{'parentRefs':[{'group':'gateway.networking.k8s.io','kind':'Gateway',"
 		"'name':%s,'namespace':%s,'sectionName':%s}],'hostnames':%j,'rules':[%j]}}",
-		in->name, arena_printf(a, "%.63s", in->name), httproute_port(in), gateway.name,
-		gateway.ns, section_name(in), hosts, rule(in, paths, n));
+		in->name, arena_printf(a, "%.63s", in->name), in->conf.http_route.port,
+		gateway.name, gateway.ns, section_name(in), hosts, rule(in, paths, n));
 
 	return (struct route){ KIND_HTTP_ROUTE, in->name, first_host(hosts), paths, n, body };
 }

@@ -19,8 +19,13 @@ struct needs;
 
 bool httproute_is_wanted(const struct inputs *in);
 
-/* The name of the Service's port that the route is to call: "https" or "http". */
-const char *httproute_port(const struct inputs *in);
+/* See route_kinds.h. */
+bool httproute_calls_http(const struct inputs *in);
+const char *httproute_common_host(const struct inputs *in);
+const char *httproute_port(const struct json *object);
+
+/* The API's existing HTTPRoute calls the https port. */
+bool httproute_live_calls_https(const struct inputs *in);
 
 struct route httproute_make(const struct inputs *in, const char *const *paths, size_t n);
 struct route httproute_read(struct arena *a, const struct json *object);

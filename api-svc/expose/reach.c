@@ -1,42 +1,16 @@
 #include "api-svc/expose/reach.h"
 
-#include <string.h>
-
+#include "api-svc/expose/route_kinds.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
-#include "lib/json/json.h"
-
-static bool proxy_calls_http(const struct inputs *in, enum kind kind)
-{
-	if (kind == KIND_INGRESS)
-		return !routes_ingress_calls_https(in);
-	if (kind == KIND_HTTP_ROUTE)
-		return str_eq(in->conf.http_route.port, "http");
-	return kind == KIND_ROUTE ? str_eq(in->conf.route.port, "http") : !in->conf.istio.tls;
-}
-
-/* Ingress controllers have annotations such as "nginx.ingress.kubernetes.io/ssl-passthrough". */
-static bool proxy_ends_tls(const struct inputs *in, enum kind kind)
-{
-	if (kind == KIND_ROUTE)
-		return !str_eq(in->conf.route.termination, "passthrough");
-	if (kind == KIND_VIRTUAL_SERVICE)
-		return !in->conf.istio.tls;
-	if (kind == KIND_HTTP_ROUTE)
-		return true;
-	json_foreach (annotation, in->conf.ingress.annotations)
-		if (strstr(json_key(annotation), "passthrough"))
-			return false;
-	return true;
-}
 
 static void document_check(struct inputs *in, enum kind kind, const struct contract_api *api)
 {
-	const bool calls_http = proxy_calls_http(in, kind);
+	const bool calls_http = route_kind_find(kind)->calls_http(in);
 	const bool is_mutual = api->transport.client_cert == CLIENT_CERT_MANDATORY;
 	const char *proxy = kind_info(kind)->kind;
 	const char *place = arena_printf(in->arena, "base path %.200s/", api->base_path);
@@ -47,12 +21,12 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 			"the %s calls the %s port, where this document is not served; change x-wso2-transports "
 			"and x-wso2-mutual-ssl, or ask the operator's administrator for the other port",
 			proxy, calls_http ? "http" : "https");
-	else if (is_mutual && proxy_ends_tls(in, kind))
+	else if (is_mutual && route_kind_find(kind)->ends_tls(in))
 		finding_add(&in->findings, FINDING_ADJUSTED, place,
 			"the %s ends TLS, so no client certificate reaches the gateway; remove x-wso2-mutual-ssl, "
 			"or ask the operator's administrator to pass TLS through",
 			proxy);
-	else if (proxy_ends_tls(in, kind) &&
+	else if (route_kind_find(kind)->ends_tls(in) &&
 		 !str_eq(route_url_path(in->arena, api->base_path), api->base_path))
 		finding_add(&in->findings, FINDING_ADJUSTED, place,
 			"has characters that need percent-encoding, so the %s may not match it; choose another base path",
@@ -91,7 +65,7 @@ static const char *address_flaw(const struct inputs *in, enum kind kind)
 	const bool is_default =
 		in->conf.trusted_proxies < 0 && !api_sets_variable(&in->api, PROXIES_VARIABLE);
 
-	if (kind != KIND_NONE && !proxy_ends_tls(in, kind))
+	if (kind != KIND_NONE && !route_kind_find(kind)->ends_tls(in))
 		return arena_printf(in->arena,
 			"the %s passes TLS through, so %s; ask the operator's administrator to end TLS there",
 			kind_info(kind)->kind,

@@ -19,10 +19,19 @@ struct route {
 	const struct json *body; /* the manifest */
 };
 
+/* The paths of a route that passes TLS through. */
+extern const char *const route_all_paths[1];
+
 /* A base path as it stands in a URL. */
 char *route_url_path(struct arena *a, const char *base_path);
 
 /* text: "name", in the API's namespace, or "namespace/name". */
 struct ref route_gateway_ref(const struct inputs *in, enum kind kind, const char *text);
+
+/* Host and paths of an existing Ingress, Route or VirtualService. */
+struct route route_read(struct arena *a, const struct json *object);
+
+/* The child_state of its live object. */
+const char *route_state(const struct inputs *in, const struct route *r);
 
 #endif

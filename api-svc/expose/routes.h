@@ -1,5 +1,5 @@
 /* The objects that bring requests from outside to a gateway: Ingress, Routes, VirtualService,
- * HTTPRoute. Pure builders: equal input, equal manifest. */
+ * HTTPRoute. These functions cover all kinds of route_kinds.h. */
 #ifndef API_SVC_EXPOSE_ROUTES_H
 #define API_SVC_EXPOSE_ROUTES_H
 
@@ -17,14 +17,10 @@ struct json;
 
 /* The configuration or the API asks for such objects, whatever its documents say. */
 bool routes_are_wanted(const struct inputs *in);
-bool routes_want_ingress(const struct inputs *in);
 
 /* The gateway has a port without TLS. With httpsOnly it has one only inside the cluster, for a
  * proxy that is configured to call it. */
 bool routes_allow_http(const struct inputs *in);
-
-/* The API has an Ingress, whose backend is the gateway's https port. */
-bool routes_ingress_calls_https(const struct inputs *in);
 
 /* Key trustedProxies, or the default of the operator's mode. */
 int64_t routes_trusted_proxies(const struct inputs *in);
@@ -40,9 +36,6 @@ struct route routes_extend(const struct inputs *in, const struct route *r, const
 
 /* Host and paths of an existing object. */
 struct route routes_read(struct arena *a, const struct json *object);
-
-/* The host that the configuration gives to all APIs. */
-const char *routes_common_host(const struct inputs *in, enum kind kind);
 
 /* Returns a struct route * for each host of the object. */
 struct vec routes_by_host(struct arena *a, const struct route *r);

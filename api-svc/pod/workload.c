@@ -1,5 +1,6 @@
 #include "api-svc/pod/workload.h"
 
+#include "api-svc/expose/ingress.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
@@ -107,7 +108,7 @@ static const struct json *service_annotations(const struct inputs *in)
 	json_foreach (own, in->api.service_annotations)
 		json_set(in->arena, all, json_key(own), json_dup(in->arena, own));
 	if (!json_get(all, key) &&
-		(routes_ingress_calls_https(in) || routes_live_call(in, KIND_INGRESS, "https")))
+		(ingress_calls_https(in) || routes_live_call(in, KIND_INGRESS, "https")))
 		json_set_str(in->arena, all, key, "https");
 	return json_len(all) > 0 ? all : NULL;
 }

@@ -1,6 +1,6 @@
 #include "api-svc/status/expiry.h"
 
-#include "api-svc/expose/routes.h"
+#include "api-svc/expose/ingress.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "lib/base/arena.h"
@@ -35,7 +35,7 @@ static const struct json *ingress_secret(const struct inputs *in)
 {
 	const char *name = in->conf.ingress.tls_secret;
 
-	return name && !in->api.tls_secret && routes_want_ingress(in)
+	return name && !in->api.tls_secret && ingress_is_wanted(in)
 		       ? world_get(in->world, KIND_SECRET, in->ns, name)
 		       : NULL;
 }

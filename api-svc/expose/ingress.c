@@ -1,0 +1,107 @@
+#include "api-svc/expose/ingress.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/conditions.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+bool ingress_is_wanted(const struct inputs *in)
+{
+	return in->conf.mode == OPERATOR_INGRESS || in->api.ingress_hostname;
+}
+
+/* httpsOnly closes the http port of a load balancer. */
+bool ingress_calls_http(const struct inputs *in)
+{
+	return str_eq(in->conf.ingress.port, "http") &&
+	       !(in->conf.https_only && in->conf.mode == OPERATOR_DEFAULT);
+}
+
+bool ingress_calls_https(const struct inputs *in)
+{
+	return ingress_is_wanted(in) && !ingress_calls_http(in);
+}
+
+/* Ingress controllers have annotations such as "nginx.ingress.kubernetes.io/ssl-passthrough". */
+bool ingress_ends_tls(const struct inputs *in)
+{
+	json_foreach (annotation, in->conf.ingress.annotations)
+		if (strstr(json_key(annotation), "passthrough"))
+			return false;
+	return true;
+}
+
+const char *ingress_common_host(const struct inputs *in)
+{
+	return in->conf.ingress.host;
+}
+
+struct route ingress_make(const struct inputs *in, const char *const *paths, size_t n)
+{
+	struct arena *a = in->arena;
+	const struct conf_ingress *c = &in->conf.ingress;
+	const char *host = in->api.ingress_hostname ? in->api.ingress_hostname : c->host;
+	const char *name = arena_printf(a, "%s-%s", c->resource, in->name);
+	const char *port = ingress_calls_https(in) ? "https" : "http";
+	struct json *list = json_array(a);
+	struct json *body;
+
+	for (size_t i = 0; i < n; i++)
+		json_add(list,
+			json_format(a,
+				"{'path':%s,'pathType':'Prefix','backend':{'service':{'name':%s,'port':{'name':%s}}}}",
+				paths[i], in->name, port));
+	body = json_format(a,
+		"{'apiVersion':'networking.k8s.io/v1','kind':'Ingress',"
+		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"
+		"'spec':{'rules':[{'host':%s,'http':{'paths':%j}}]}}",
+		name, arena_printf(a, "%.63s", in->name), c->annotations, host, list);
+	/* The administrator's annotations are for the port that httpsOnly has closed. */
+	if (!str_eq(port, c->port))
+		json_set_str(a, json_sub(a, json_sub(a, body, "metadata"), "annotations"),
+			"nginx.ingress.kubernetes.io/backend-protocol", "HTTPS");
+	if (c->tls_secret || in->conf.https_only)
+		json_set(a, json_sub(a, body, "spec"), "tls",
+			json_prune(json_format(
+				a, "[{'hosts':[%s],'secretName':%s}]", host, c->tls_secret)));
+	return (struct route){ KIND_INGRESS, name, host, paths, n, body };
+}
+
+const char *ingress_port(const struct json *object)
+{
+	const struct json *rule = json_first(json_path(object, "spec", "rules", NULL));
+	const struct json *path = json_first(json_path(rule, "http", "paths", NULL));
+
+	return json_str(json_path(path, "backend", "service", "port", "name", NULL));
+}
+
+void ingress_need(const struct inputs *in, struct needs *n)
+{
+	need_input(n, KIND_SECRET, in->ns, in->conf.ingress.tls_secret);
+}
+
+struct check ingress_refs_check(const struct inputs *in, const struct route *r)
+{
+	if (in->conf.ingress.tls_secret &&
+		!world_get(in->world, KIND_SECRET, in->ns, in->conf.ingress.tls_secret))
+		return check_failed(in->arena, COND_EXPOSED, REASON_SECRET_NOT_FOUND, PATIENCE_LATE,
+			"Secret \"%s\" not found in namespace \"%s\"; create it with the certificate of %s, or correct tlsSecretName in ConfigMap ingress-configs",
+			in->conf.ingress.tls_secret, in->ns, r->host);
+	return CHECK_NONE;
+}
+
+struct check ingress_check(const struct inputs *in, const struct route *r)
+{
+	const char *address = route_state(in, r);
+
+	if (*address)
+		return check_ok(in->arena, COND_EXPOSED, REASON_ADDRESS_ASSIGNED,
+			"Ingress %s serves host %s at %s", r->name, r->host, address);
+	return check_failed(in->arena, COND_EXPOSED, REASON_ADDRESS_PENDING, PATIENCE_NONE,
+		"Ingress %s has no address yet; check that an ingress controller runs", r->name);
+}

@@ -1,0 +1,93 @@
+#include "api-svc/expose/openshift_route.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/conditions.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+bool openshift_route_is_wanted(const struct inputs *in)
+{
+	return in->conf.mode == OPERATOR_ROUTE;
+}
+
+bool openshift_route_calls_http(const struct inputs *in)
+{
+	return str_eq(in->conf.route.port, "http");
+}
+
+bool openshift_route_ends_tls(const struct inputs *in)
+{
+	return !str_eq(in->conf.route.termination, "passthrough");
+}
+
+const char *openshift_route_common_host(const struct inputs *in)
+{
+	return in->conf.route.host;
+}
+
+/* `<resource>-<api><base path with / as ->`; what a name cannot hold becomes "-", and then digits
+ * of the path's hash tell such names apart. */
+static const char *route_name(struct arena *a, const char *stem, const char *path)
+{
+	char *name = arena_printf(a, "%s%s", stem, str_eq(path, "/") ? "" : path);
+	bool changed = false;
+
+	for (char *c = name; *c; c++) {
+		bool fits = (*c >= 'a' && *c <= 'z') || (*c >= '0' && *c <= '9') || *c == '-' ||
+			    *c == '.';
+
+		changed = changed || (!fits && *c != '/');
+		if (!fits)
+			*c = '-';
+	}
+	if (!changed && name_is_subdomain(name))
+		return name;
+	return arena_printf(a, "%.200s-%.8s", stem, sha256_hex(a, path, strlen(path)));
+}
+
+/* Passing TLS through, a router sees the server's name alone. */
+struct route openshift_route_make(const struct inputs *in, const char *const *path, size_t n UNUSED)
+{
+	struct arena *a = in->arena;
+	const struct conf_route *c = &in->conf.route;
+	bool blind = !openshift_route_ends_tls(in);
+	const char *stem = arena_printf(a, "%s-%s", c->resource, in->name);
+	const char *name = blind ? stem : route_name(a, stem, *path);
+	struct json *body = json_format(a,
+		"{'apiVersion':'route.openshift.io/v1','kind':'Route',"
+		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"
+		"'spec':{'host':%s,'path':%s,'to':{'kind':'Service','name':%s,'weight':100},"
+		"'port':{'targetPort':%s},'wildcardPolicy':'None'}}",
+		name, arena_printf(a, "%.63s", in->name), c->annotations, c->host,
+		blind ? NULL : *path, in->name, c->port);
+
+	if (c->termination)
+		json_set_str(a, json_sub(a, json_sub(a, body, "spec"), "tls"), "termination",
+			c->termination);
+	return (struct route){ KIND_ROUTE, name, c->host, blind ? route_all_paths : path, 1, body };
+}
+
+const char *openshift_route_port(const struct json *object)
+{
+	return json_str(json_path(object, "spec", "port", "targetPort", NULL));
+}
+
+struct check openshift_route_check(const struct inputs *in, const struct route *r)
+{
+	const char *state = route_state(in, r);
+
+	if (str_eq(state, "Admitted"))
+		return check_ok(in->arena, COND_EXPOSED, REASON_ADDRESS_ASSIGNED,
+			"host %s is served by Route %s", r->host, r->name);
+	return check_failed(in->arena, COND_EXPOSED, REASON_NOT_ADMITTED, PATIENCE_LATE,
+		"Route %s %s", r->name,
+		*state ? "was rejected by the router; see kubectl describe route"
+		       : "is not admitted by a router yet");
+}

@@ -1,0 +1,46 @@
+/* The kinds of route, as a table. A new kind needs a file and a row. */
+#ifndef API_SVC_EXPOSE_ROUTE_KINDS_H
+#define API_SVC_EXPOSE_ROUTE_KINDS_H
+
+#include <stdbool.h>
+
+#include "api-svc/expose/route.h"
+#include "lib/plan/check.h"
+
+struct needs;
+
+struct route_kind {
+	enum kind kind;
+	bool has_one_path; /* each base path is an object of its own */
+
+	/* The configuration. */
+	bool (*is_wanted)(const struct inputs *in);
+	bool (*calls_http)(const struct inputs *in); /* and not the gateway's https port */
+	bool (*ends_tls)(const struct inputs *in);
+	const char *(*common_host)(const struct inputs *in); /* that of all APIs */
+	struct route (*make)(const struct inputs *in, const char *const *paths, size_t n);
+
+	/* An existing object. */
+	struct route (*read)(struct arena *a, const struct json *object);
+	const char *(*port)(const struct json *object); /* of the Service: "https" or "http" */
+
+	/* Condition Exposed. With a result of served_check or refs_check, `check` is not asked. */
+	struct check (*served_check)(const struct inputs *in, const struct route *r);
+	void (*need)(const struct inputs *in, struct needs *n); /* may be NULL */
+	struct check (*refs_check)(
+		const struct inputs *in, const struct route *r); /* may be NULL */
+	struct check (*check)(const struct inputs *in, const struct route *r);
+	const char *(*endpoint)(
+		const struct inputs *in, const struct route *r); /* NULL: its host */
+};
+
+/* Ends with a row of KIND_NONE. */
+extern const struct route_kind route_kinds[];
+
+/* NULL: no kind of route. */
+const struct route_kind *route_kind_find(enum kind kind);
+
+/* Known only after the object was needed. */
+bool route_kind_is_served(const struct inputs *in, const struct route *r);
+
+#endif
