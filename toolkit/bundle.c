@@ -301,6 +301,10 @@ static const char *setting_of_version_2(
 static const char *setting_of_version_3(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
+	if (json_get(in->fields, FIELD_API_POLICIES))
+		vec_foreach (const struct toolkit_change *, c, &scan->changes)
+			if (!c->is_report)
+				return arena_printf(a, "APIPolicy \"%s\"", c->policy);
 	for (size_t list = 0; in->policies && list < POLICY_LISTS; list++)
 		vec_foreach (const struct policy *, p, &in->policies->lists[list])
 			if (policy_unit_s(p) == 1)

@@ -373,6 +373,7 @@ static int files_check(
 	struct toolkit_diagnostics unused = { 0 };
 	struct toolkit_inputs in;
 	struct vec manifests = { 0 }, plain = { 0 };
+	const struct json *policies;
 	struct toolkit_scan scan;
 	size_t apis;
 	int status;
@@ -385,7 +386,13 @@ static int files_check(
 	in = overlay_files_apply(a, &plain);
 	if (in.n_documents > TOOLKIT_MAX_DOCUMENTS)
 		return misuse("check accepts at most 1000 documents");
-	toolkit_check(a, in.documents, in.n_documents, &scan);
+	policies = manifests_add_policies(a, &manifests, NULL, NULL);
+	toolkit_check_inputs(a,
+		&(struct toolkit_inputs){ .documents = in.documents,
+			.n_documents = in.n_documents,
+			.fields = policies },
+		&scan);
+	changes_note(a, "the documents", &scan.changes, &scan.diagnostics);
 	vec_foreach (struct toolkit_diagnostic *, d, &unused.list)
 		vec_add(a, &scan.diagnostics.list, d);
 	scan.diagnostics.warnings += unused.warnings;
@@ -397,7 +404,7 @@ static int files_check(
 		scan_print(&scan);
 	if (str_eq(o->format, "text") && apis > 0)
 		(void)printf("APIs in manifests: %zu\n", apis);
-	if (files->n > 0 && in.n_documents + apis == 0)
+	if (files->n > 0 && in.n_documents + apis == 0 && !policies && status == EXIT_SUCCESS)
 		return fail(
 			EXIT_WRONG, &(struct err){ .msg = "found no OpenAPI document and no API" });
 	return status;

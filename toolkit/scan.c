@@ -8,6 +8,7 @@
 #include "toolkit/mcp/descriptions.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
+#include "toolkit/policy/apply.h"
 #include "toolkit/setting/rule.h"
 
 /* Names as they are found, with repetitions. */
@@ -126,7 +127,8 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 		vec_add(a, &models, m);
 	}
 	compile_check_fields(&whole, &models);
-	ret->fields = descriptions_export(&whole, rules_resolve(a, in->fields, &models), &models);
+	ret->fields = descriptions_export(&whole,
+		policy_export(a, rules_resolve(a, in->fields, &models), &models, ret), &models);
 	ret->securities = names(a, &f.securities);
 	ret->schemes = names(a, &f.schemes);
 	ret->optional = names(a, &f.optional);

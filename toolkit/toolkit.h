@@ -39,6 +39,9 @@ enum {
 /* A member that toolkit_scan adds to an API's fields: the descriptions of its tools. */
 #define FIELD_DESCRIPTIONS "descriptions"
 
+/* Another one, from policy/policy.h: the APIPolicies of the API. */
+#define FIELD_API_POLICIES "apiPolicies"
+
 /* ---- diagnostics ---- */
 
 enum toolkit_severity {
@@ -63,6 +66,7 @@ struct toolkit_diagnostics {
 			    warnings as found */
 	size_t errors;
 	size_t warnings;
+	struct vec notes; /* const char *: neither errors nor warnings; only for people */
 };
 
 const char *diagnostic_file(const struct toolkit_diagnostic *d); /* file, or else document */
@@ -209,6 +213,13 @@ struct toolkit_scanned {
 	struct vec hidden; /* const struct json *: hidden operations, and paths with no others */
 };
 
+/* What an APIPolicy changes, or would change. */
+struct toolkit_change {
+	const char *policy;
+	bool is_report;
+	const char *text; /* "errors: problem instead of wso2" */
+};
+
 struct toolkit_scan {
 	struct toolkit_scanned *documents; /* those that could be read */
 	size_t n_documents;
@@ -227,6 +238,7 @@ struct toolkit_scan {
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */
 	const char *new_extension; /* one in use that needs a stage of version 2; NULL: none */
 	const char *setting_of_version_3; /* the same */
+	struct vec changes;		  /* struct toolkit_change * */
 	struct toolkit_diagnostics diagnostics;
 };
 

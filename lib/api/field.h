@@ -100,6 +100,7 @@ struct spec_field {
 /* clang-format on */
 
 extern const struct spec_field api_fields[];
+extern const struct spec_field api_policy_fields[];
 extern const struct spec_field rate_limiting_fields[];
 extern const struct spec_field security_fields[];
 extern const struct spec_field target_endpoint_fields[];

@@ -47,7 +47,10 @@ static const struct kind_info kinds[KIND_COUNT] = {
 		"backendtlspolicies", NULL },
 	[KIND_HEALTH_CHECK_POLICY] = { "HealthCheckPolicy", "networking.gke.io/v1",
 		"healthcheckpolicies", NULL },
+	[KIND_API_POLICY] = { "APIPolicy", "wso2.com/v1alpha1", "apipolicies", NULL },
 };
+
+_Static_assert(KIND_COUNT <= 32, "the watcher keeps sets of kinds in an unsigned int");
 
 const struct kind_info *kind_info(enum kind kind)
 {
@@ -89,4 +92,10 @@ enum kind kind_by_token(const char *token)
 bool kind_is_ours(enum kind kind)
 {
 	return kind >= KIND_API && kind <= KIND_RATE_LIMITING;
+}
+
+bool kind_is_cluster_scoped(enum kind kind)
+{
+	return kind == KIND_EVENT_SUBSCRIBER || kind == KIND_CLUSTER_ROLE ||
+	       kind == KIND_API_POLICY;
 }

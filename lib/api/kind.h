@@ -38,6 +38,8 @@ enum kind {
 	KIND_HTTP_ROUTE,
 	KIND_BACKEND_TLS_POLICY,
 	KIND_HEALTH_CHECK_POLICY, /* of GKE */
+	KIND_API_POLICY, /* cluster-scoped; as an input it is filed under the operator's namespace
+			  */
 	KIND_COUNT,
 };
 
@@ -62,5 +64,8 @@ const char *kind_in_manifests(enum kind kind);
 
 /* One of the four kinds of group wso2.com. */
 bool kind_is_ours(enum kind kind);
+
+/* A request for such objects ignores the namespace, as kubectl does. */
+bool kind_is_cluster_scoped(enum kind kind);
 
 #endif

@@ -12,7 +12,7 @@ bool ref_eq(struct ref x, struct ref y)
 
 char *ref_text(struct arena *a, struct ref r)
 {
-	if (r.kind == KIND_EVENT_SUBSCRIBER)
+	if (kind_is_cluster_scoped(r.kind))
 		return arena_printf(a, "%s \"%s\"", kind_info(r.kind)->kind, r.name);
 	return arena_printf(a, "%s \"%s/%s\"", kind_info(r.kind)->kind, r.ns ? r.ns : "", r.name);
 }

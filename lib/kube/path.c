@@ -32,7 +32,7 @@ static bool add_collection(struct str *s, enum kind kind, const char *ns, struct
 		return false;
 	str_add(s, strchr(info->api_version, '/') ? "/apis/" : "/api/");
 	str_add(s, info->api_version);
-	if (ns) {
+	if (ns && !kind_is_cluster_scoped(kind)) {
 		str_add(s, "/namespaces/");
 		str_add_url(s, ns);
 	}
@@ -57,7 +57,7 @@ bool path_object(
 {
 	struct str s;
 
-	if (!ref.ns && ref.kind != KIND_EVENT_SUBSCRIBER && ref.kind != KIND_CLUSTER_ROLE)
+	if (!ref.ns && !kind_is_cluster_scoped(ref.kind))
 		ref.ns = ""; /* refused below */
 	str_init(&s, a, PATH_MAX_BYTES);
 	if (!check_segment("name", ref.name, MAX_NAME, err) ||

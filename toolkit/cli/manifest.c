@@ -17,6 +17,7 @@
 #include "toolkit/merge/configmap.h"
 #include "toolkit/openapi/reader.h"
 #include "toolkit/overlay/overlay.h"
+#include "toolkit/policy/policy.h"
 
 static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
 {
@@ -61,6 +62,28 @@ static struct place manifest_place(struct arena *a, const struct manifest *m)
 	return (struct place){ .path = arena_printf(a, "%.64s %.253s", kind ? kind : "object",
 				       name ? name : "without a name"),
 		.at = m->object };
+}
+
+/* ---- APIPolicies ---- */
+
+const struct json *manifests_add_policies(
+	struct arena *a, const struct vec *manifests, const char *ns, const struct json *fields)
+{
+	struct vec selected = { 0 };
+
+	vec_foreach (const struct manifest *, m, manifests)
+		if (ref_of(m->object).kind == KIND_API_POLICY)
+			policy_select(a, m->object, ns, &selected);
+	return policy_add_to_fields(a, fields, &selected);
+}
+
+void changes_note(struct arena *a, const char *subject, const struct vec *changes,
+	struct toolkit_diagnostics *ret)
+{
+	vec_foreach (const struct toolkit_change *, c, changes)
+		vec_add(a, &ret->notes,
+			arena_printf(a, "note: APIPolicy %s %s %s: %s", c->policy,
+				c->is_report ? "would change" : "changes", subject, c->text));
 }
 
 /* ---- an API and its ConfigMaps ---- */
@@ -230,7 +253,9 @@ static struct toolkit_inputs inputs_find(const struct api_manifest *k)
 {
 	struct toolkit_document *documents =
 		arena_alloc(k->r->a, (k->api.definitions.n + 1) * sizeof(*documents));
-	struct toolkit_inputs in = { .documents = documents, .fields = k->api.settings };
+	struct toolkit_inputs in = { .documents = documents,
+		.fields = manifests_add_policies(k->r->a, k->all,
+			manifest_meta(k->manifest, "namespace"), k->api.settings) };
 	const struct vec overlays = overlays_find(k);
 
 	vec_foreach (const char *, name, &k->api.definitions)
@@ -285,6 +310,7 @@ static void api_check(struct reader *r, const struct vec *manifests, const struc
 			api_interceptor(&k.api));
 	documents_check(&k, &scan);
 	diagnostics_add(r, &scan.diagnostics);
+	changes_note(r->a, p.path, &scan.changes, r->diagnostics);
 	findings_init(&f, r->a); /* spec_check reports those of the decoder */
 	(void)api_effective_mode(&k.api, scan.n_documents == 1 ? scan.documents[0].mode : NULL, &f);
 	findings_report(r, p, &f);
@@ -328,7 +354,7 @@ static enum kind kind_meant(struct arena *a, const char *version, const char *ki
 	for (enum kind k = KIND_API; kind_is_ours(k); k++)
 		if (word_is_close(kind, kind_info(k)->kind))
 			return k;
-	return KIND_NONE;
+	return word_is_close(kind, kind_info(KIND_API_POLICY)->kind) ? KIND_API_POLICY : KIND_NONE;
 }
 
 /* KIND_NONE: not an object of the operator. */

@@ -12,6 +12,15 @@ struct manifest {
 /* Adds the file's objects to a list of struct manifest. False: it holds no Kubernetes objects. */
 bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests);
 
+/* The fields of an API in that namespace, with the APIPolicies among the manifests. ns NULL: with
+ * all of them. */
+const struct json *manifests_add_policies(
+	struct arena *a, const struct vec *manifests, const char *ns, const struct json *fields);
+
+/* Adds a note for each struct toolkit_change. subject: "API orders". */
+void changes_note(struct arena *a, const char *subject, const struct vec *changes,
+	struct toolkit_diagnostics *ret);
+
 /* Checks the operator's objects, and the documents of each API together. Adds to *ret. A document
  * is called "FILE#CONFIGMAP". Returns the number of APIs. unknown: the severity of an unknown
  * field in a spec. kubectl refuses such an object, while Helm and Argo CD apply it without the

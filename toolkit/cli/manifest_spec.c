@@ -14,6 +14,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
+#include "toolkit/policy/policy.h"
 
 void findings_report(struct reader *r, struct place object, const struct findings *f)
 {
@@ -55,6 +56,10 @@ static const struct spec_field *object_decode(
 	if (kind == KIND_API) {
 		api_decode(f->arena, object, &(struct api){ 0 }, f);
 		return api_fields;
+	}
+	if (kind == KIND_API_POLICY) {
+		api_policy_decode(f->arena, object, &(struct api_policy){ 0 }, f);
+		return api_policy_fields;
 	}
 	if (kind == KIND_SECURITY) {
 		security_check(object, f);
@@ -123,6 +128,21 @@ static void unknown_fields_check(
 			unknown_field_report(r, place_member(r, p, v), json_key(v), tree, severity);
 }
 
+/* The readers of settings name no file for a field. */
+static void policy_settings_check(struct reader *r, struct place object, const char *spec)
+{
+	const struct vec *list = &r->diagnostics->list;
+	const size_t before = list->n;
+	struct api_policy policy;
+	struct findings ignored;
+
+	findings_init(&ignored, r->a);
+	api_policy_decode(r->a, object.at, &policy, &ignored);
+	policy_check(r, spec, &policy);
+	for (size_t i = before; i < list->n; i++)
+		((struct toolkit_diagnostic *)list->at[i])->document = r->document;
+}
+
 void spec_check(
 	struct reader *r, struct place object, enum kind kind, enum toolkit_severity unknown)
 {
@@ -135,4 +155,6 @@ void spec_check(
 	fields = object_decode(object.at, kind, &f);
 	findings_report(r, object, &f);
 	unknown_fields_check(r, spec, tree_of(r->a, fields), unknown);
+	if (kind == KIND_API_POLICY)
+		policy_settings_check(r, object, spec.path);
 }

@@ -90,4 +90,6 @@ void report_print(struct arena *a, const struct toolkit_diagnostics *list)
 		(void)fprintf(stderr, "%s\n", toolkit_diagnostic_text(a, d));
 	if (list->errors + list->warnings > kept)
 		(void)fprintf(stderr, "and %zu more\n", list->errors + list->warnings - kept);
+	vec_foreach (const char *, note, &list->notes)
+		(void)fprintf(stderr, "%s\n", note);
 }

@@ -134,11 +134,12 @@ enum field {
 	N_FIELDS
 };
 
+static const char *const of_api[N_FIELDS] = { "allowOrigins", "allowMethods", "allowHeaders",
+	"allowCredentials" };
+
 /* N_FIELDS: unknown. */
 static enum field field_of(struct place p, const char *key)
 {
-	static const char *const of_api[N_FIELDS] = { "allowOrigins", "allowMethods",
-		"allowHeaders", "allowCredentials" };
 	static const char *const names[N_FIELDS] = { "accesscontrolalloworigins",
 		"accesscontrolallowmethods", "accesscontrolallowheaders",
 		"accesscontrolallowcredentials", "corsconfigurationenabled" };
@@ -224,4 +225,19 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 				"in %s",
 				origins);
 	return is_on ? c : NULL;
+}
+
+struct json *cors_as_field(struct reader *r, struct place p)
+{
+	struct json *field = json_object(r->a);
+
+	json_foreach (v, json_is_object(p.at) ? p.at : NULL) {
+		const enum field f = field_of(p, json_key(v));
+
+		if (f == ENABLED && !json_is_true(v))
+			return json_boolean(r->a, false);
+		if (f < ENABLED)
+			json_set(r->a, field, of_api[f], json_dup(r->a, v));
+	}
+	return field;
 }

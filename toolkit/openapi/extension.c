@@ -23,6 +23,7 @@
 enum {
 	ROOT = 1 << EXTENSION_AT_ROOT,
 	OPERATION = 1 << EXTENSION_AT_OPERATION,
+	POLICY = SETTING_IN_POLICY,
 };
 
 static void interceptor_refuse(const struct setting *f)
@@ -123,23 +124,27 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-security", ROOT, DIFF_COMPARES, access_read_securities, "security" },
 	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, access_read_scopes, "scopes" },
 	{ "x-apim-backends", ROOT, DIFF_COMPARES, backends_read, "backends" },
-	{ "x-apim-ejection", ROOT, DIFF_IGNORES, backends_read_ejection, "ejection" },
-	{ "x-apim-authorization", ROOT, DIFF_WARNS, authorization_read_setting, "authorization" },
-	{ "x-apim-source-ranges", ROOT, DIFF_COMPARES, traffic_read_source_ranges, "sourceRanges" },
-	{ "x-apim-headers", ROOT, DIFF_WARNS, headers_read, "headers" },
-	{ "x-apim-compression", ROOT, DIFF_IGNORES, traffic_read_compression, "compression" },
-	{ "x-apim-errors", ROOT, DIFF_COMPARES, traffic_read_errors, "errors" },
-	{ "x-apim-encoded-slashes", ROOT, DIFF_COMPARES, traffic_read_encoded_slashes,
+	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, backends_read_ejection, "ejection" },
+	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, authorization_read_setting,
+		"authorization" },
+	{ "x-apim-source-ranges", ROOT | POLICY, DIFF_COMPARES, traffic_read_source_ranges,
+		"sourceRanges" },
+	{ "x-apim-headers", ROOT | POLICY, DIFF_WARNS, headers_read, "headers" },
+	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, traffic_read_compression,
+		"compression" },
+	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, traffic_read_errors, "errors" },
+	{ "x-apim-encoded-slashes", ROOT | POLICY, DIFF_COMPARES, traffic_read_encoded_slashes,
 		"encodedSlashes" },
-	{ "x-apim-timeout-seconds", ROOT | OPERATION, DIFF_WARNS, traffic_read_timeout,
+	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, traffic_read_timeout,
 		"timeoutSeconds" },
-	{ "x-apim-retries", ROOT | OPERATION, DIFF_IGNORES, traffic_read_retries, "retries" },
-	{ "x-apim-max-body-size", ROOT | OPERATION, DIFF_COMPARES, traffic_read_body_size,
+	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, traffic_read_retries,
+		"retries" },
+	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, traffic_read_body_size,
 		"maxBodySize" },
 	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, access_read_hidden, "hidden" },
 	{ "x-apim-rate-limits", ROOT | OPERATION | SETTING_ADDS, DIFF_WARNS, rate_limits_read,
 		"rateLimits" },
-	{ "x-apim-mcp", ROOT, DIFF_COMPARES, mcp_read_setting, "mcp" },
+	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, mcp_read_setting, "mcp" },
 	{ "x-apim-tool", OPERATION, DIFF_COMPARES, NULL, "tool" },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check, NULL },
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL, NULL },
@@ -157,8 +162,8 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse, NULL },
 	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
 	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
-	{ "x-apim-validation", ROOT, DIFF_WARNS, validation_read, "validation" },
-	{ "x-wso2-cors", ROOT, DIFF_COMPARES, cors_read, "cors" },
+	{ "x-apim-validation", ROOT | POLICY, DIFF_WARNS, validation_read, "validation" },
+	{ "x-wso2-cors", ROOT | POLICY, DIFF_COMPARES, cors_read, "cors" },
 	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, cache_read, NULL },
 	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
 	{ "x-mediation-script", OPERATION, DIFF_IGNORES, script_warn, NULL },
@@ -198,7 +203,7 @@ const char *extension_levels(const char *name)
 
 	if (!e || (e->levels & ROOT && e->levels & OPERATION))
 		return "root or the operation";
-	return e->levels == ROOT ? "root" : "operation";
+	return e->levels & ROOT ? "root" : "operation";
 }
 
 static void extension_warn_unknown(struct reader *r, struct place p)

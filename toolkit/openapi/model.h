@@ -154,6 +154,8 @@ struct model {
 	size_t n_settings;
 	struct place fields;	   /* of the API */
 	struct vec rules;	   /* struct model_rule * */
+	struct vec policies;	   /* of policy/apply.c, the weakest first */
+	struct vec changes;	   /* struct toolkit_change * */
 	const char *new_extension; /* one in use that needs a stage of version 2; NULL: none */
 	const char *setting_of_version_3;	 /* the same */
 	const struct model_security *securities; /* x-apim-security; NULL: none */

@@ -20,6 +20,7 @@
 #include "toolkit/openapi/resource.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
+#include "toolkit/policy/apply.h"
 #include "toolkit/setting/access.h"
 #include "toolkit/setting/backends.h"
 #include "toolkit/setting/rule.h"
@@ -309,6 +310,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	m->hooks = extension_hooks_of(r, root);
 	m->contract.transport = transport_of(r, root);
 	extensions_read(m, NULL, root, EXTENSION_AT_ROOT);
+	policy_apply_to_root(m);
 	security_check_types(r, root);
 	if (!backends_are_given(m))
 		endpoint_read_named(r, m, root);
@@ -318,6 +320,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	access_apply(m);
+	policy_lock_headers(m);
 	tools_read(m);
 	references_check(resources_index(r), NULL, root.at);
 	root_check_fields(r, root);

@@ -16,6 +16,7 @@
 #include "toolkit/openapi/reference.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
+#include "toolkit/policy/apply.h"
 #include "toolkit/setting/backends.h"
 #include "toolkit/setting/rule.h"
 
@@ -154,7 +155,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	op->operation_id = json_get_str(p.at, "operationId");
 	op->tags = json_get(p.at, "tags");
 	rules_match(m, op);
-	op->secured = security_is_required(m, op);
+	op->secured = security_is_required(m, op) || policy_closes(m, op);
 	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
 	op->security = security_of(r, p);
 	if (!op->security)
@@ -173,6 +174,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	security_check_types(r, p);
 	op->contract = m->inherited;
 	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
+	policy_apply_to_operation(m, op);
 	security_warning_check(m, op);
 	operation_check_fields(r, p);
 	vec_add(r->a, &item->path->operations, op);

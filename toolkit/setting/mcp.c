@@ -26,8 +26,7 @@ void mcp_read_setting(const struct setting *s)
 			 : DEFAULT_RESULT_BYTES;
 	mcp->token_budget =
 		budget.at ? value_integer(s->r, budget, 1, INT32_MAX) : DEFAULT_TOKEN_BUDGET;
-	if (value_flag(s->r, place_get(s->r, s->p, "enabled")))
-		s->m->mcp = mcp;
+	s->m->mcp = value_flag(s->r, place_get(s->r, s->p, "enabled")) ? mcp : NULL;
 }
 
 static struct tool_setting source_read(struct reader *r, struct place p)

@@ -12,8 +12,7 @@
 
 /* ---- reading ---- */
 
-/* "GET /items/{id}/" → "GET /items/{}". NULL if the text has another form. */
-static const char *route_shape(struct arena *a, const char *text)
+char *rule_route_shape(struct arena *a, const char *text)
 {
 	const size_t n = strcspn(text, " ");
 	char *path;
@@ -46,7 +45,7 @@ static bool match_read(struct model *m, struct model_rule *rule)
 		return true;
 	}
 	rule->operation_id = text;
-	rule->shape = route_shape(r->a, text);
+	rule->shape = rule_route_shape(r->a, text);
 	return true;
 }
 

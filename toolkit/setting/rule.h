@@ -12,6 +12,9 @@ enum {
 	RULES_MAX = 256,
 };
 
+/* "GET /items/{id}/" → "GET /items/{}". NULL if the text has another form. */
+char *rule_route_shape(struct arena *a, const char *text);
+
 /* Sets m->rules from m->fields. */
 void rules_read(struct model *m);
 

@@ -56,6 +56,7 @@ void settings_read_fields(struct model *m, struct model_operation *op)
 	json_foreach (v, op ? NULL : m->fields.at)
 		if (!str_eq(json_key(v), "operations") &&
 			!str_eq(json_key(v), FIELD_DESCRIPTIONS) &&
+			!str_eq(json_key(v), FIELD_API_POLICIES) &&
 			!setting_has_field(m, json_key(v), level))
 			reader_refuse(r, "UnknownField", place_member(r, m->fields, v),
 				"is not a setting of the gateway; check its spelling, or remove it");

@@ -3,6 +3,7 @@
  * A setting has up to two sources: an extension of the document, and a field of the API. From the
  * weakest to the strongest: the root's extension, the operation's extension, the API's field, and
  * the last matching rule of spec.operations. openapi/extension.c has the table of all settings.
+ * APIPolicies add defaults below these and overrides above them: see policy/apply.h.
  */
 #ifndef TOOLKIT_SETTING_SETTING_H
 #define TOOLKIT_SETTING_SETTING_H
@@ -18,6 +19,9 @@ enum extension_level {
 enum {
 	/* An operation's value adds to the root's, so the API's field does not replace it. */
 	SETTING_ADDS = 1 << 3,
+	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
+	 * counts. */
+	SETTING_IN_POLICY = 1 << 4,
 };
 
 /* What `toolkit diff` does with a changed value. */
@@ -37,7 +41,7 @@ struct setting {
 
 struct setting_row {
 	const char *name;    /* of the extension */
-	unsigned int levels; /* a bit for each enum extension_level, and SETTING_ADDS */
+	unsigned int levels; /* a bit for each enum extension_level, and SETTING_* */
 	enum diff_rule diff;
 	void (*read)(const struct setting *s);
 	const char *field; /* below spec, or in a rule of spec.operations; NULL: none */

@@ -69,7 +69,9 @@ void traffic_read_errors(const struct setting *s)
 {
 	if (str_eq(json_str(s->p.at), "problem"))
 		s->m->contract.errors = ERRORS_PROBLEM;
-	else if (!str_eq(json_str(s->p.at), "wso2"))
+	else if (str_eq(json_str(s->p.at), "wso2"))
+		s->m->contract.errors = ERRORS_WSO2;
+	else
 		value_refuse(s->r, s->p, "problem or wso2");
 }
 

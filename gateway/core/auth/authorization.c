@@ -160,6 +160,23 @@ static struct span claims_of(const struct decision *d)
 	return span_of(json_text(d->a, claims));
 }
 
+static const struct authorization *without_locked_headers(
+	struct arena *a, const struct header_rules *rules, const struct authorization *result)
+{
+	struct authorization *copy;
+
+	if (!rules || !rules->locks_service)
+		return result;
+	copy = arena_alloc(a, sizeof(*copy));
+	*copy = *result;
+	copy->headers = arena_alloc(a, (result->n_headers + 1) * sizeof(*copy->headers));
+	copy->n_headers = 0;
+	for (size_t i = 0; i < result->n_headers; i++)
+		if (!header_rules_lock(rules, result->headers[i].name))
+			copy->headers[copy->n_headers++] = result->headers[i];
+	return copy;
+}
+
 bool service_allows_call(struct decision *d)
 {
 	struct wait w = { .kind = WAIT_AUTHORIZATION,
@@ -167,7 +184,8 @@ bool service_allows_call(struct decision *d)
 
 	if (!verdict_await(d->request, &w, d->verdict))
 		return false;
-	d->verdict->authorization = w.authorization.result;
+	d->verdict->authorization = without_locked_headers(
+		d->a, d->verdict->api->request_headers, w.authorization.result);
 	if (w.authorization.result->outcome == AUTHORIZATION_ALLOWED)
 		return true;
 	return decision_refuse(d, w.authorization.result->outcome == AUTHORIZATION_DENIED

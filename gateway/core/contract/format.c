@@ -357,6 +357,8 @@ static const struct row header_rules_rows[] = {
 	{ "fromClaims", ROW_OBJECT, LIST(from_claims, n_from_claims, HEADER_RULES_MAX),
 		.form = &header_form },
 	{ "remove", ROW_TEXT, ALL(remove, HEADER_RULES_MAX) },
+	{ "locked", ROW_TEXT, ALL(locked, 3 * (size_t)HEADER_RULES_MAX) },
+	{ "locksService", ROW_FLAG, ONE(locks_service) },
 	{ 0 } };
 static const struct form request_headers_form = { header_rules_rows, sizeof(OF),
 	request_headers_finish };

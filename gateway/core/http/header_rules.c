@@ -118,6 +118,14 @@ bool header_rules_replace(const struct header_rules *rules, struct span name)
 	return false;
 }
 
+bool header_rules_lock(const struct header_rules *rules, const char *name)
+{
+	for (size_t i = 0; rules && i < rules->locked.n; i++)
+		if (name_is(span_of(name), rules->locked.at[i]))
+			return true;
+	return false;
+}
+
 struct span *header_rules_claims(
 	struct arena *a, const struct header_rules *rules, const struct token *t)
 {

@@ -23,6 +23,9 @@ struct header_rules {
 	struct answer_header *from_claims; /* the value is the claim's name; only in requests */
 	size_t n_from_claims;
 	struct contract_words remove;
+	/* Only in requests: names that an APIPolicy has decided, and hooks cannot change. */
+	struct contract_words locked;
+	bool locks_service; /* the authorization service cannot change them either */
 	struct span *names; /* filled by the loader: those of all three lists */
 	size_t n_names;
 };
@@ -33,6 +36,9 @@ const char *header_rule_value_error(const char *value);
 
 /* The message loses its own header of this name, in any spelling that backends take for it. */
 bool header_rules_replace(const struct header_rules *rules, struct span name);
+
+/* rules may be NULL. */
+bool header_rules_lock(const struct header_rules *rules, const char *name);
 
 /* One value for each entry of from_claims, in the arena. A value is empty if the claim is missing,
  * or if a header cannot carry it unchanged. t may be NULL. */

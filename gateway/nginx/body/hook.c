@@ -3,6 +3,7 @@
 #include <time.h>
 
 #include "gateway/core/fault.h"
+#include "gateway/core/http/header_rules.h"
 #include "gateway/hook/hook.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/hook_view.h"
@@ -204,10 +205,21 @@ static struct span digits_of(struct arena *a, const struct hook_changes *changes
 	return span_of(sha256_hex(a, s.ptr, s.len));
 }
 
+static void locked_headers_keep(const struct header_rules *rules, struct hook_changes *changes)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < changes->n_headers; i++)
+		if (!header_rules_lock(rules, changes->headers[i]->name))
+			changes->headers[n++] = changes->headers[i];
+	changes->n_headers = n;
+}
+
 /* False: the request cannot go on. */
 static bool change_request(
-	ngx_http_request_t *r, const struct apim *m, struct ctx *ctx, const struct hook_changes *c)
+	ngx_http_request_t *r, const struct apim *m, struct ctx *ctx, struct hook_changes *c)
 {
+	locked_headers_keep(ctx->verdict.api->request_headers, c);
 	change_query(ctx, c);
 	if (m->contract->caches_responses)
 		ctx->hooked = digits_of(ctx->arena, c);

@@ -18,6 +18,7 @@ static const struct kind_table {
 	{ "TargetEndpoint", "targetendpoints", target_endpoint_fields },
 	{ "Security", "securities", security_fields },
 	{ "RateLimiting", "ratelimitings", rate_limiting_fields },
+	{ "APIPolicy", "apipolicies", api_policy_fields },
 };
 
 static void add_row(struct arena *a, struct json *rows, const char *prefix, const struct field *f,

@@ -1,0 +1,77 @@
+#include "lib/api/apipolicy.h"
+
+#include <string.h>
+
+#include "lib/api/field.h"
+#include "lib/api/finding.h"
+#include "lib/api/name.h"
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+struct written {
+	struct api_policy policy;
+	const char *mode;
+};
+
+/* clang-format off */
+const struct spec_field api_policy_fields[] = {
+	SPEC_FIELD("namespaces", policy.namespaces, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_STRINGS),
+	SPEC_FIELD("defaults", policy.defaults, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_OBJECT),
+	SPEC_FIELD("overrides", policy.overrides, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_OBJECT),
+	SPEC_FIELD("openOperations", policy.open_operations, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_LIST),
+	SPEC_FIELD("mode", mode, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_STRING),
+	{ .field.key = NULL },
+};
+/* clang-format on */
+
+static bool pattern_is_valid(struct arena *a, const char *pattern)
+{
+	char *name = arena_dup(a, pattern);
+	char *star = strchr(name, '*');
+
+	if (star)
+		*star = 'x';
+	return name_is_label(name);
+}
+
+void api_policy_decode(
+	struct arena *a, const struct json *object, struct api_policy *ret, struct findings *f)
+{
+	const struct json *spec = json_get(object, "spec");
+	const char *name = ref_of(object).name;
+	struct written w = { .policy.name = name ? name : "", .mode = "enforce" };
+
+	spec_read(f, spec, api_policy_fields, &w);
+	*ret = w.policy;
+	ret->is_report = str_eq(w.mode, "report");
+	if (!ret->is_report && !str_eq(w.mode, "enforce"))
+		finding_add(f, FINDING_INVALID_FIELD, "spec.mode",
+			"is \"%.32s\", expected enforce or report", w.mode);
+	if (json_is_array(json_get(spec, "namespaces")) && ret->namespaces.n == 0)
+		finding_add(f, FINDING_INVALID_FIELD, "spec.namespaces",
+			"is empty; list namespaces, or remove it to select all");
+	vec_foreach (const char *, pattern, &ret->namespaces)
+		if (!pattern_is_valid(a, pattern))
+			finding_add(f, FINDING_INVALID_FIELD, "spec.namespaces",
+				"has \"%.64s\", expected the name of a namespace with at most one \"*\", such as team-*",
+				pattern);
+}
+
+static bool pattern_matches(const char *pattern, const char *ns)
+{
+	const size_t n = strcspn(pattern, "*");
+
+	if (pattern[n] == '\0')
+		return str_eq(pattern, ns);
+	return strncmp(pattern, ns, n) == 0 && str_ends(ns + n, pattern + n + 1);
+}
+
+bool api_policy_selects(const struct api_policy *policy, const char *ns)
+{
+	vec_foreach (const char *, pattern, &policy->namespaces)
+		if (ns && pattern_matches(pattern, ns))
+			return true;
+	return !ns || policy->namespaces.n == 0;
+}

@@ -1,0 +1,389 @@
+#include "toolkit/policy/apply.h"
+
+#include <strings.h>
+
+#include "gateway/core/http/header_rules.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "toolkit/openapi/cors.h"
+#include "toolkit/policy/merge.h"
+#include "toolkit/setting/rule.h"
+#include "toolkit/setting/setting.h"
+
+#define IS_OVERRIDDEN "APIPolicy \"%.253s\" overrides this (%s); remove it, or ask an administrator"
+
+enum {
+	MAX_COMPARED_CHANGES = 256, /* for repetitions among documents */
+};
+
+struct model_policy {
+	const char *name;
+	bool is_report;
+	const struct json *defaults;
+	const struct json *overrides;
+	bool limits_open;
+	struct vec open; /* const char *: "GET /items/{}" */
+};
+
+static void policies_attach(struct model *m)
+{
+	struct arena *a = m->reader.a;
+
+	json_foreach (v, json_get(m->fields.at, FIELD_API_POLICIES)) {
+		struct model_policy *p = arena_alloc(a, sizeof(*p));
+
+		p->name = json_get_str(v, "name") ? json_get_str(v, "name") : "";
+		p->is_report = json_get_bool(v, "report", false);
+		p->defaults = json_get(v, "defaults");
+		p->overrides = json_get(v, "overrides");
+		p->limits_open = json_get(v, "openOperations") != NULL;
+		json_foreach (route, json_get(v, "openOperations"))
+			if (json_is_str(route))
+				vec_add(a, &p->open, rule_route_shape(a, json_str(route)));
+		vec_add(a, &m->policies, p);
+	}
+}
+
+/* Steps through the policies in force, from the strongest. *i begins as their number.
+ * trial: a policy in mode report that counts as enforced, or NULL. */
+static const struct model_policy *policy_next(
+	const struct model *m, const struct model_policy *trial, size_t *i)
+{
+	while (*i > 0) {
+		const struct model_policy *p = m->policies.at[--*i];
+
+		if (!p->is_report || p == trial)
+			return p;
+	}
+	return NULL;
+}
+
+/* The strongest that overrides the field; NULL: none. */
+static const struct model_policy *overrider(
+	const struct model *m, const struct model_policy *trial, const char *field)
+{
+	const struct model_policy *p;
+
+	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));)
+		if (json_get(p->overrides, field))
+			break;
+	return p;
+}
+
+static void change_add(struct model *m, const struct model_policy *p, const char *text)
+{
+	struct toolkit_change *c = arena_alloc(m->reader.a, sizeof(*c));
+
+	*c = (struct toolkit_change){ p->name, p->is_report, text };
+	vec_add(m->reader.a, &m->changes, c);
+}
+
+/* One setting of the root or of an operation, while policies are applied to it. */
+struct subject {
+	struct model *m;
+	const char *field;
+	const char *path;    /* in the text of a change */
+	struct place source; /* the API's own */
+};
+
+static void changes_add(const struct subject *s, const struct model_policy *p,
+	const struct json *before, const struct json *after)
+{
+	struct vec differences = { 0 };
+
+	policy_differences(s->m->reader.a, s->path, before, after, &differences);
+	vec_foreach (const struct policy_difference *, d, &differences) {
+		change_add(s->m, p, d->text);
+		if (d->is_loss && !p->is_report)
+			reader_warn(&s->m->reader, "OverriddenByPolicy", s->source, IS_OVERRIDDEN,
+				p->name, d->text);
+	}
+}
+
+/* ---- the root ---- */
+
+/* A document may write a header's value as a number. */
+static struct json *scalars_as_text(struct reader *r, const struct json *v)
+{
+	struct json *copy;
+
+	if (!json_is_object(v))
+		return reader_text(r, v) ? json_string(r->a, reader_text(r, v)) : json_dup(r->a, v);
+	copy = json_object(r->a);
+	json_foreach (member, v)
+		json_append(r->a, copy, json_key(member), scalars_as_text(r, member));
+	return copy;
+}
+
+static const struct json *own_value(const struct subject *s)
+{
+	if (!s->source.at || s->source.is_field)
+		return s->source.at;
+	if (str_eq(s->field, "cors"))
+		return cors_as_field(&s->m->reader, s->source);
+	return str_eq(s->field, "headers") ? scalars_as_text(&s->m->reader, s->source.at)
+					   : s->source.at;
+}
+
+/* Rules for responses apply after CORS, and would undo it. */
+static const struct json *headers_without_cors(struct arena *a, const struct json *headers)
+{
+	const struct json *rules = json_get(headers, "response");
+	const struct vec names = policy_header_names(a, rules);
+	struct json *copy = json_dup(a, headers);
+	struct vec dropped = { 0 };
+
+	vec_foreach (char *, name, &names)
+		if (strncasecmp(name, "access-control-allow-", strlen("access-control-allow-")) ==
+			0)
+			vec_add(a, &dropped, name);
+	if (dropped.n > 0)
+		json_set(a, copy, "response", policy_headers_without(a, rules, &dropped));
+	return copy;
+}
+
+static const struct json *step(const struct subject *s, const struct model_policy *p, bool records,
+	const struct json *before, const struct json *after)
+{
+	if (records)
+		changes_add(s, p, before, after);
+	return after;
+}
+
+/* From the strongest source to the weakest, so that no step undoes a change that is recorded.
+ * Without a trial, it records the changes. */
+static const struct json *value_govern(const struct subject *s, const struct model_policy *trial)
+{
+	const struct model_policy *p = overrider(s->m, trial, "cors");
+	const struct json *own = own_value(s), *overrides = NULL, *value;
+	struct arena *a = s->m->reader.a;
+
+	if (p && own && str_eq(s->field, "headers"))
+		own = step(s, p, !trial, own, headers_without_cors(a, own));
+	value = own;
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
+		overrides = policy_merge(a, s->field, json_get(p->overrides, s->field), overrides);
+		value = step(s, p, !trial, value, policy_merge(a, s->field, own, overrides));
+	}
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));)
+		value = step(s, p, !trial, value,
+			policy_merge(a, s->field, json_get(p->defaults, s->field), value));
+	return value;
+}
+
+/* Each part of the value was read before, so only an error of the combination is news. */
+static void value_read(struct model *m, struct model_operation *op, const struct setting_row *row,
+	const struct json *value)
+{
+	const bool is_valid_so_far = m->reader.diagnostics->errors == 0;
+	struct toolkit_diagnostics found = { 0 };
+	struct reader r = m->reader;
+
+	r.diagnostics = &found;
+	/* A document's unknown members must stay warnings. own_value has removed those of CORS. */
+	row->read(&(struct setting){ &r, m, op,
+		{ .path = arena_printf(r.a, "spec.%s", row->field),
+			.at = value,
+			.is_field = str_eq(row->field, "cors") } });
+	vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
+		if (is_valid_so_far && d->severity == TOOLKIT_ERROR)
+			reader_refuse(&m->reader, "PolicyConflict",
+				(struct place){ .path = d->path, .is_field = true },
+				"is not valid together with the APIPolicies: %s", d->message);
+}
+
+static void root_govern(struct model *m, const struct setting_row *row)
+{
+	const struct subject s = { m, row->field, row->field, setting_source(m, NULL, row) };
+	const size_t before = m->changes.n;
+	const struct json *value = value_govern(&s, NULL);
+
+	if (m->changes.n > before)
+		value_read(m, NULL, row, value);
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (p->is_report)
+			changes_add(&s, p, value, value_govern(&s, p));
+}
+
+void policy_apply_to_root(struct model *m)
+{
+	policies_attach(m);
+	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
+		if (m->settings[i].levels & SETTING_IN_POLICY)
+			root_govern(m, &m->settings[i]);
+}
+
+/* ---- operations ---- */
+
+static const char *route_text(struct model *m, const struct model_operation *op)
+{
+	return arena_printf(m->reader.a, "%s %.200s", method_name(op->method), op->template);
+}
+
+/* The strongest with openOperations, unless it lists the shape; else NULL. */
+static const struct model_policy *closer(
+	const struct model *m, const struct model_policy *trial, const char *shape)
+{
+	const struct model_policy *p;
+
+	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));) {
+		vec_foreach (const char *, open, &p->open)
+			if (str_eq(open, shape))
+				return NULL;
+		if (p->limits_open)
+			break;
+	}
+	return p;
+}
+
+bool policy_closes(struct model *m, const struct model_operation *op)
+{
+	struct arena *a = m->reader.a;
+
+	if (m->policies.n == 0)
+		return false;
+	const char *shape = arena_printf(
+		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
+	const struct model_policy *closing = closer(m, NULL, shape);
+	const struct place source = setting_place(m, op, "x-wso2-disable-security");
+
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (p == closing || (p->is_report && !closer(m, p, shape) != !closing))
+			change_add(m, p,
+				arena_printf(a, "%s: %s", route_text(m, op),
+					closing && p != closing ? "open" : "needs credentials"));
+	if (closing)
+		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
+			"%s needs credentials, because openOperations of APIPolicy \"%.253s\" does not list it; secure the operation, or ask an administrator",
+			route_text(m, op), closing->name);
+	return closing != NULL;
+}
+
+/* A backend's own timeout and retries are the document's, and so stronger than a default. */
+static void default_yield(
+	struct model *m, struct model_operation *op, const struct setting_row *row)
+{
+	const struct contract_endpoint *e = op->production ? &op->production->contract : NULL;
+
+	if (!e || setting_source(m, NULL, row).at)
+		return;
+	if (str_eq(row->field, "timeoutSeconds") && e->timeout_ms > 0)
+		op->contract.timeout_ms = 0;
+	if (str_eq(row->field, "retries") && e->retries > 0)
+		op->contract.attempts = 0;
+}
+
+static void operation_govern(
+	struct model *m, struct model_operation *op, const struct setting_row *row)
+{
+	const struct model_policy *enforcing = overrider(m, NULL, row->field);
+	struct subject s = { m, row->field, NULL, setting_source(m, op, row) };
+	const struct json *value = s.source.at;
+
+	if (!value && !enforcing)
+		default_yield(m, op, row);
+	if (!value)
+		return;
+	s.path = arena_printf(m->reader.a, "%s, %s", route_text(m, op), row->field);
+	if (enforcing) {
+		value = step(
+			&s, enforcing, true, value, json_get(enforcing->overrides, row->field));
+		value_read(m, op, row, value);
+	}
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (p->is_report && overrider(m, p, row->field) == p)
+			changes_add(&s, p, value, json_get(p->overrides, row->field));
+}
+
+void policy_apply_to_operation(struct model *m, struct model_operation *op)
+{
+	const unsigned int wanted = SETTING_IN_POLICY | 1U << EXTENSION_AT_OPERATION;
+
+	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
+		if ((m->settings[i].levels & wanted) == wanted)
+			operation_govern(m, op, &m->settings[i]);
+}
+
+/* ---- hooks ---- */
+
+static bool has_request_hook(const struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->hooks.request)
+				return true;
+	return m->hooks.request != NULL;
+}
+
+static struct vec request_headers_of(struct arena *a, const struct json *headers)
+{
+	return policy_header_names(a, json_get(headers, "request"));
+}
+
+void policy_lock_headers(struct model *m)
+{
+	struct header_rules *rules = m->contract.request_headers;
+	const bool has_own_service =
+		m->contract.authorization && !overrider(m, NULL, "authorization");
+	const struct json *overrides = NULL;
+	struct arena *a = m->reader.a;
+	struct vec names;
+
+	if (m->policies.n == 0 || (!has_own_service && !has_request_hook(m)))
+		return;
+	vec_foreach (const struct model_policy *, p, &m->policies) {
+		const struct json *headers = json_get(p->overrides, "headers");
+
+		names = request_headers_of(a, headers);
+		vec_foreach (const char *, name, &names)
+			change_add(m, p,
+				arena_printf(a, "%s cannot change the request header %.128s",
+					has_own_service ? "hooks and the authorization service"
+							: "hooks",
+					name));
+		if (!p->is_report)
+			overrides = policy_merge(a, "headers", overrides, headers);
+	}
+	names = request_headers_of(a, overrides);
+	if (!rules || names.n == 0)
+		return;
+	rules->locks_service = has_own_service;
+	rules->locked.at = arena_alloc(a, names.n * sizeof(*rules->locked.at));
+	vec_foreach (const char *, name, &names)
+		rules->locked.at[rules->locked.n++] = name;
+}
+
+/* ---- for the stage ---- */
+
+static bool changes_contain(const struct vec *changes, const struct toolkit_change *c)
+{
+	for (size_t i = 0; i < changes->n && i < MAX_COMPARED_CHANGES; i++) {
+		const struct toolkit_change *other = changes->at[i];
+
+		if (str_eq(other->text, c->text) && str_eq(other->policy, c->policy))
+			return true;
+	}
+	return false;
+}
+
+struct json *policy_export(
+	struct arena *a, struct json *fields, const struct vec *models, struct toolkit_scan *ret)
+{
+	struct json *enforced = json_array(a);
+	bool is_changed = false;
+
+	if (!json_get(fields, FIELD_API_POLICIES))
+		return fields;
+	vec_foreach (const struct model *, m, models)
+		vec_foreach (struct toolkit_change *, c, &m->changes) {
+			is_changed |= !c->is_report;
+			if (!changes_contain(&ret->changes, c))
+				vec_add(a, &ret->changes, c);
+		}
+	json_foreach (p, json_get(fields, FIELD_API_POLICIES))
+		if (!json_get_bool(p, "report", false))
+			json_add(enforced, json_dup(a, p));
+	json_set(a, fields, FIELD_API_POLICIES, is_changed ? enforced : NULL);
+	return json_first(fields) ? fields : NULL;
+}

@@ -1,0 +1,30 @@
+/* APIPolicies as a source of a model's settings (ADR 105).
+ *
+ * From the weakest to the strongest: the policies' defaults, the API's own source (setting.h), and
+ * the policies' overrides. Among policies, the later name is the stronger. Each effect is recorded
+ * in m->changes, so a model without changes compiles as it would without policies.
+ */
+#ifndef TOOLKIT_POLICY_APPLY_H
+#define TOOLKIT_POLICY_APPLY_H
+
+#include "toolkit/openapi/model.h"
+
+/* After the root's own settings are read. Sets m->policies from m->fields. */
+void policy_apply_to_root(struct model *m);
+
+/* For an operation that its own sources open. Needs its method, template and rules. */
+bool policy_closes(struct model *m, const struct model_operation *op);
+
+/* After the operation's own settings and its backends are read. */
+void policy_apply_to_operation(struct model *m, struct model_operation *op);
+
+/* After all operations are read: keeps hooks and the API's own authorization service from changing
+ * the request headers that overrides name. */
+void policy_lock_headers(struct model *m);
+
+/* Sets ret->changes. Leaves in fields what a gateway needs: the enforced policies, if they change
+ * anything. Returns NULL if no field remains. */
+struct json *policy_export(
+	struct arena *a, struct json *fields, const struct vec *models, struct toolkit_scan *ret);
+
+#endif
