@@ -7,6 +7,7 @@
 #include "api-svc/expose/networkpolicy.h"
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
+#include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/configuration.h"
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/document_cleanup.h"
@@ -72,6 +73,7 @@ static const struct aspect aspects[] = {
 	{ .read = configuration_read, .need = configuration_need, .fill = configuration_fill },
 	{ .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
 	{ .read = history_read, .need = history_need, .check = history_check, .finish = history_record },
+	{ .read = api_policies_read, .need = api_policies_need, .finish = api_policies_record },
 	{ .read = definitions_read, .need = definitions_need, .check = warnings_check },
 	{ .need = documents_need, .finish = documents_apply },
 	{ .read = securities_read, .need = securities_need, .check = expiry_check, .finish = securities_record },

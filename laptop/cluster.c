@@ -45,7 +45,10 @@ void cluster_apply(struct cluster *c, const struct json *manifest, const char *n
 		return;
 	json = json_dup(a, manifest);
 	json_remove(json, "status");
-	if (!ref.ns)
+	if (ref.kind == KIND_API_POLICY)
+		json_set_str(
+			a, json_sub(a, json, "metadata"), "namespace", CLUSTER_SYSTEM_NAMESPACE);
+	else if (!ref.ns)
 		json_set_str(a, json_sub(a, json, "metadata"), "namespace", ns);
 	if (ref.kind == KIND_SECRET)
 		string_data_encode(a, json);

@@ -115,6 +115,23 @@ static bool api_choose(struct arena *a, const struct source *s, const struct vec
 		       "a gateway serves one API: choose one of %.300s with --api NAME", names);
 }
 
+static bool api_names_namespace(const struct vec *manifests, struct ref api)
+{
+	vec_foreach (const struct manifest *, m, manifests)
+		if (ref_eq(ref_of(m->object), api))
+			return true;
+	return false;
+}
+
+/* As in toolkit check, every APIPolicy applies to an API without a namespace. */
+static const struct json *policy_for_all_namespaces(struct arena *a, const struct json *policy)
+{
+	struct json *copy = json_dup(a, policy);
+
+	json_remove(json_sub(a, copy, "spec"), "namespaces");
+	return copy;
+}
+
 /* The API is compiled from its documents, even if it names an image. */
 static struct cluster cluster_make(
 	struct arena *a, const struct source *s, const struct vec *manifests, struct ref api)
@@ -128,7 +145,11 @@ static struct cluster cluster_make(
 			SECURITY_KEYS_SECRET, s->key_seed),
 		CLUSTER_SYSTEM_NAMESPACE);
 	vec_foreach (const struct manifest *, m, manifests)
-		cluster_apply(&c, m->object, api.ns);
+		if (ref_of(m->object).kind == KIND_API_POLICY &&
+			!api_names_namespace(manifests, api))
+			cluster_apply(&c, policy_for_all_namespaces(a, m->object), api.ns);
+		else
+			cluster_apply(&c, m->object, api.ns);
 	object = json_dup(a, cluster_get(&c, api));
 	json_remove(json_sub(a, object, "spec"), "image");
 	json_remove(json_sub(a, object, "spec"), "rollbackTo");

@@ -19,7 +19,7 @@ bool compare_is_active(const struct index *ix)
 
 bool compare_is_collected(enum kind kind)
 {
-	return kind == KIND_REFERENCE_GRANT;
+	return kind == KIND_REFERENCE_GRANT || kind == KIND_API_POLICY;
 }
 
 bool compare_by_version(enum kind kind)
@@ -46,9 +46,10 @@ static enum verdict compare_version(const struct index *ix, const struct edge *e
 
 	if (known == e->recorded)
 		return VERDICT_SETTLED;
-	/* Which of two versions of a collection is the later one cannot be seen. */
+	/* Which of two versions of a collection is the later one cannot be seen. An edit that
+	 * follows a policy must not be reconciled without it. */
 	if (compare_is_collected(n->kind))
-		return VERDICT_UNSURE;
+		return n->kind == KIND_API_POLICY ? VERDICT_MOVED : VERDICT_UNSURE;
 	/* Of other kinds only our own objects are watched, so an unknown one may exist. */
 	if (n->version == 0 && !compare_by_version(n->kind) && n->kind != KIND_SERVICE)
 		return VERDICT_SETTLED;

@@ -82,7 +82,8 @@ struct root {
 	bool ready;
 	bool has_problem;
 	bool expires; /* a certificate, soon or already */
-	bool forced;  /* reconcile even if nothing changed */
+	bool lacks_policy;
+	bool forced; /* reconcile even if nothing changed */
 	bool told_deleting;
 	struct upgrade {	  /* of an API */
 		bool is_outdated; /* reconciled with other images of the operator */
@@ -177,9 +178,10 @@ struct index {
 	struct job_list due_jobs;
 	struct root_list waiting;
 	size_t n_present;
-	size_t n_roots; /* without tombstones, as the next two */
+	size_t n_roots; /* without tombstones, as the next three */
 	size_t n_problems;
 	size_t n_expiring;
+	size_t n_without_policy;
 	size_t n_due;
 	size_t n_edges;
 	size_t bytes;

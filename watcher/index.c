@@ -120,6 +120,13 @@ static bool certificate_expires(const struct json *object)
 	return str_eq(reason, REASON_CERT_EXPIRES_SOON) || str_eq(reason, REASON_CERT_EXPIRED);
 }
 
+static bool policy_is_pending(const struct json *object)
+{
+	const struct json *applied = status_condition(object, COND_POLICY_APPLIED);
+
+	return applied && !str_eq(json_get_str(applied, "status"), "True");
+}
+
 static void set_uid(char uid[UID_SIZE], const struct json *object)
 {
 	(void)snprintf(
@@ -139,6 +146,7 @@ static void node_count(struct index *ix, const struct node *n, int sign)
 	ix->n_roots += (size_t)(r ? sign : 0);
 	ix->n_problems += (size_t)(r && r->has_problem ? sign : 0);
 	ix->n_expiring += (size_t)(r && r->expires ? sign : 0);
+	ix->n_without_policy += (size_t)(r && r->lacks_policy ? sign : 0);
 }
 
 /* Until a status has a record, the labels that were seen first count as observed. */
@@ -180,6 +188,7 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->ready = status_is_settled(object);
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
 	r->expires = certificate_expires(object);
+	r->lacks_policy = policy_is_pending(object);
 	if (n->kind == KIND_API) {
 		upgrade_read(ix, r, object);
 		key_check_read(ix, r, object);
@@ -314,9 +323,18 @@ static void toggle(struct index *ix, const struct node *n)
 	graph_release(ix, all);
 }
 
-void index_upsert(struct index *ix, enum kind kind, const struct json *object, const char *version)
+static struct ref event_ref(const struct index *ix, enum kind kind, const struct json *object)
 {
 	struct ref ref = ref_of(object);
+
+	if (kind == KIND_API_POLICY)
+		ref.ns = ix->system_ns;
+	return ref;
+}
+
+void index_upsert(struct index *ix, enum kind kind, const struct json *object, const char *version)
+{
+	struct ref ref = event_ref(ix, kind, object);
 	uint64_t v = number(meta_version(object));
 	struct node *n;
 
@@ -389,7 +407,7 @@ static void gone(struct index *ix, struct node *n, uint64_t version)
 
 void index_delete(struct index *ix, enum kind kind, const struct json *object, const char *version)
 {
-	struct ref ref = ref_of(object);
+	struct ref ref = event_ref(ix, kind, object);
 	uint64_t v = number(meta_version(object));
 	struct node *n;
 
@@ -474,6 +492,7 @@ struct index_figures index_figures(const struct index *ix)
 		.roots = ix->n_roots,
 		.problems = ix->n_problems,
 		.expiring = ix->n_expiring,
+		.without_policy = ix->n_without_policy,
 		.records = ix->n_edges,
 		.due = ix->n_due,
 		.outdated = ix->upgrade.n_outdated,

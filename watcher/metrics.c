@@ -65,6 +65,7 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	add(&s, "roots", known.roots);
 	add(&s, "problems", known.problems);
 	add(&s, "certificates_expiring", known.expiring);
+	add(&s, "policy_not_applied", known.without_policy);
 	add(&s, "upgrade_pending", known.outdated);
 	add(&s, "upgrade_stopped", known.upgrade_stopped_by != NULL);
 	add(&s, "records", known.records);

@@ -3,6 +3,7 @@
 #include "api-svc/expose/reach.h"
 #include "api-svc/image/recipe.h"
 #include "api-svc/image/stage_version.h"
+#include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
@@ -173,8 +174,10 @@ void build_compile(struct inputs *in, struct build *ret)
 		stage_version_refuse(in, stage_need_of(in->arena, &inputs, &in->scan));
 		return;
 	}
-	if (in->api.image && !is_own_build && in->image_stage_version == 1)
+	if (in->api.image && !is_own_build && in->image_stage_version == 1) {
+		api_policies_refuse_image(in);
 		return;
+	}
 	c = toolkit_compile(in->arena, &inputs, &in->diagnostics);
 	if (!c) {
 		inputs_problem(in, PROBLEM_INVALID, diagnostics_reason(&in->diagnostics), "%s",

@@ -10,6 +10,7 @@ struct stage_need;
 /* The first version of an image that has each ability. */
 enum {
 	STAGE_VERSION_IN_PLACE = 3,
+	STAGE_VERSION_POLICIES = 3,
 };
 
 /* The newest version of a stage that the API's image is known to read. is_own_build: the tag of

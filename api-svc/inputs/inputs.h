@@ -60,6 +60,7 @@ struct inputs {
 	struct conf conf;
 	struct findings conf_findings; /* of the operator's configuration; never fatal */
 	struct findings own_findings;  /* of the namespace's own mgw-deployment-configs */
+	struct vec api_policies;       /* struct selected_policy *, by name */
 	enum mode mode;
 	const struct json *rollback; /* the entry of status.history that is to run; NULL: none */
 	struct vec sources;	     /* const char *: the ConfigMaps that spec.definition names */

@@ -192,6 +192,21 @@ static bool check_rate_limitings(struct check *c)
 	return true;
 }
 
+/* Teams usually may not list them. */
+static bool check_api_policies(struct check *c, const struct json *dependency)
+{
+	const struct kube_query query = { .kind = KIND_API_POLICY };
+	struct vec all = { 0 };
+	const char *version;
+
+	if (!c->cli->kube.list(c->cli->kube.self, c->cli->arena, &query, &all, c->err))
+		return c->err->code == ERR_DENIED || c->err->code == ERR_NOT_FOUND;
+	version = meta_version(collection_json(c->cli->arena, &all));
+	if (!str_eq(version ? version : "", json_get_str(dependency, "resourceVersion")))
+		check_note_unseen(c, dependency_ref(dependency));
+	return true;
+}
+
 /* The Security records the version of the Secret that it wrote, so a user without the right to read
  * Secrets can compare it, too. */
 static bool check_security(struct check *c, const struct json *security, const struct json *secret)
@@ -231,6 +246,8 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 	const struct json *live = NULL;
 	bool source_is_missing = false;
 
+	if (ref.kind == KIND_API_POLICY)
+		return check_api_policies(c, dependency);
 	if (ref.kind == KIND_CONFIG_MAP && str_eq(ref.name, CALLER_POLICIES_CONFIG_MAP) &&
 		!check_rate_limitings(c))
 		return false;

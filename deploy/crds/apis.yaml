@@ -524,6 +524,18 @@ spec:
                         description: How it fares, in a word, such as Available or Failed; empty when there is nothing to tell.
                       applied: {type: string, description: Fingerprint of what the operator sent.}
                 mode: {type: string, description: The mode in effect.}
+                policies:
+                  type: array
+                  description: The APIPolicies that select this API, the strongest last. Condition PolicyApplied says whether the gateway serves them.
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    properties:
+                      name: {type: string, description: Of the APIPolicy.}
+                      mode: {type: string, description: enforce or report.}
+                      changes: {type: array, items: {type: string}, description: "What it changes, or in mode report would change."}
+                      error: {type: string, description: Why the APIPolicy is not valid.}
+                policyHash: {type: string, description: Identifies the enforced APIPolicies that the gateway serves.}
                 boundSchemes:
                   type: array
                   description: The Securities that schemes of the documents have found. The default Security never replaces them.

@@ -65,6 +65,14 @@ groups:
         annotations:
           summary: An API or another object of the operator has a problem.
           description: Read column PROBLEM of kubectl get apis,securities,ratelimitings,targetendpoints -A.
+      - alert: ApimPolicyNotApplied
+        expr: |
+          max(apim_watcher_policy_not_applied) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A gateway does not serve the present version of an APIPolicy.
+          description: Find the API in column PROBLEM of kubectl get apis -A, and read its condition PolicyApplied.
       - alert: ApimQueueLong
         expr: |
           max by (component) (workqueue_depth{job="apim-operator"}) > 100

@@ -38,6 +38,8 @@ static const struct condition_rule api[] = {
 	  .flags = SHOW_PROBLEM, .failed_status = "True" },
 	{ COND_ROLLED_BACK, .role = ROLE_ADVISORY, .flags = SHOW_PROBLEM, .failed_status = "True",
 	  .title = "rolled back" },
+	/* It fails only beside a required check. */
+	{ COND_POLICY_APPLIED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .title = "APIPolicy" },
 	/* A name that is no Service may still resolve, through a search domain of the nodes. */
 	{ COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_OBSTACLE, .title = "backends" },

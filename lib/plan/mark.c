@@ -24,6 +24,8 @@ static const struct {
 
 bool mark_covers(const char *system_ns, struct ref ref)
 {
+	if (ref.kind == KIND_API_POLICY)
+		return true;
 	if ((ref.kind == KIND_CONFIG_MAP || ref.kind == KIND_SECRET) && str_eq(ref.ns, system_ns))
 		return true;
 	for (size_t i = 0; i < ARRAY_LEN(shared); i++)

@@ -9,7 +9,8 @@
 
 #include "lib/api/object.h"
 
-/* The ConfigMaps and Secrets of system_ns, and the objects with fixed names in any namespace. */
+/* APIPolicies, the ConfigMaps and Secrets of system_ns, and the objects with fixed names in any
+ * namespace. */
 bool mark_covers(const char *system_ns, struct ref ref);
 
 #endif

@@ -19,6 +19,7 @@
 #define COND_KEYS_AVAILABLE "KeysAvailable"	      /* of issuers with a jwksURL */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
+#define COND_POLICY_APPLIED "PolicyApplied" /* absent unless an APIPolicy selects the API */
 #define COND_READY "Ready"
 #define COND_RECONCILING "Reconciling" /* kstatus */
 #define COND_STALLED "Stalled"	       /* kstatus */
@@ -43,6 +44,9 @@
 #define REASON_TARGET_ENDPOINT_INVALID "TargetEndpointInvalid"
 #define REASON_SIDECAR_CONFLICT "SidecarConflict"
 #define REASON_REF_NOT_PERMITTED "RefNotPermitted"
+#define REASON_INVALID_API_POLICY "InvalidApiPolicy"
+/* PolicyApplied */
+#define REASON_REPORT_ONLY "ReportOnly"
 /* Built */
 #define REASON_BUILD_PENDING "BuildPending"
 #define REASON_BUILD_RUNNING "BuildRunning"

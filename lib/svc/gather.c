@@ -53,14 +53,17 @@ static bool get_reachable(struct runtime *rt, struct world *w, const struct need
 	return true;
 }
 
-/* A kind that the server does not know has no objects. */
+/* A kind that the server does not know has no objects. An outdated list would stay until the next
+ * resync, which is too long for policies. */
 static bool get_all(struct runtime *rt, struct world *w, struct object *o, struct err *err)
 {
 	struct vec items = { 0 };
 
 	runtime_keep_alive(rt);
 	if (!rt->kube.list(rt->kube.self, w->arena,
-		    &(struct kube_query){ .kind = o->ref.kind, .ns = o->ref.ns, .recent = true },
+		    &(struct kube_query){ .kind = o->ref.kind,
+			    .ns = o->ref.ns,
+			    .recent = o->ref.kind != KIND_API_POLICY },
 		    &items, err) &&
 		err->code != ERR_NOT_FOUND)
 		return false;

@@ -256,7 +256,7 @@ static bool list(
 						  : x->json;
 		struct object *o;
 
-		if (!json || (q->ns && !str_eq(q->ns, x->ref.ns)) ||
+		if (!json || (q->ns && x->ref.ns && !str_eq(q->ns, x->ref.ns)) ||
 			!store_selects(q->labels, json) || !fields_match(a, q->fields, json))
 			continue;
 		o = arena_alloc(a, sizeof(*o));

@@ -141,7 +141,8 @@ static const struct json *answer(struct test_world *t, struct ref ref)
 	if (!str_eq(ref.name, ALL_NAMES))
 		return stored(t, ref);
 	vec_foreach (struct object *, o, &t->cluster)
-		if (o->ref.kind == ref.kind && str_eq(o->ref.ns, ref.ns) &&
+		if (o->ref.kind == ref.kind &&
+			(kind_is_cluster_scoped(ref.kind) || str_eq(o->ref.ns, ref.ns)) &&
 			stored(t, o->ref) == o->json)
 			vec_add(t->world.arena, &items, o);
 	return collection_json(t->world.arena, &items);

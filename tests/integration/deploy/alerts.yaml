@@ -47,6 +47,7 @@ tests:
       - {series: 'workqueue_depth{job="apim-operator", component="api-svc"}', values: 0x55 900x14}
       - {series: 'apim_watcher_problems{job="apim-operator"}', values: 0x55 3x14}
       - {series: 'apim_watcher_certificates_expiring{job="apim-operator"}', values: 0x70}
+      - {series: 'apim_watcher_policy_not_applied{job="apim-operator"}', values: 0x60 60x9}
       - {series: 'workqueue_depth{job="another"}', values: 900x70}
     promql_expr_test:
       - expr: count by (alertname, gateway, component) (ALERTS{alertstate="firing"})
@@ -65,12 +66,14 @@ tests:
       - {series: 'workqueue_depth{job="apim-operator", component="api-svc"}', values: 900x70}
       - {series: 'apim_watcher_problems{job="apim-operator"}', values: 1x70}
       - {series: 'apim_watcher_certificates_expiring{job="apim-operator"}', values: 1x70}
+      - {series: 'apim_watcher_policy_not_applied{job="apim-operator"}', values: 1x70}
     promql_expr_test:
       - expr: count by (alertname, gateway, component) (ALERTS{alertstate="firing"})
         eval_time: 65m
         exp_samples:
           - {labels: '{alertname="ApimCertificateExpires"}', value: 1}
           - {labels: '{alertname="ApimObjectStalled"}', value: 1}
+          - {labels: '{alertname="ApimPolicyNotApplied"}', value: 1}
           - {labels: '{alertname="ApimQueueLong", component="api-svc"}', value: 1}
           - {labels: '{alertname="ApimServiceDown", component="builder-svc"}', value: 1}
   - name: without the bus, the services report no queue
