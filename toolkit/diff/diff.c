@@ -226,7 +226,12 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 			"the base path changed from %s/ to %s/", old->base_path, fresh->base_path);
 	if (!str_eq(old->title, fresh->title) || !str_eq(old->version, fresh->version))
 		reader_warn(d->fresh, "IdentityChanged", place_get(d->fresh, root, "info"),
-			"title or version changed; subscriptions and endpoint variables that name the former ones no longer match");
+			"title or version changed; subscriptions and endpoint variables that name the former ones no longer match%s",
+			str_eq(old->version, fresh->version)
+				? ""
+				: arena_printf(d->fresh->a,
+					  "; to keep them, set spec.publishedVersion of the API to \"%.60s\"",
+					  old->version));
 	if (!cors_is_kept(d->fresh->a, x->cors, y->cors))
 		reader_refuse(d->fresh, "CorsNarrowed", cors,
 			"browsers lose an origin, a method, a header or their credentials");

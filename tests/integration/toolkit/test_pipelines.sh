@@ -564,7 +564,7 @@ test_diff_reads_the_fields_of_an_api() {
 	local edit text
 	cd "$(mktemp -d -p "$TMP")" || return
 	generated old
-	for edit in 's/0.4.17/0.5.0/' 's/HTTPBearer/bearer/g' 's/\[staff\]/[partner, staff]/' 's/orders:8000/other/' 's|/audit|/log|'; do
+	for edit in 's/0.4.17/0.5.0/' 's/HTTPBearer/bearer/g' 's/\[staff\]/[partner, staff]/' 's/orders:8000/other/' 's|/audit|/log|' 's|//shop.example|//*.example|'; do
 		generated new "$edit"
 		toolkit diff old new --strict
 	done
@@ -574,6 +574,7 @@ test_diff_reads_the_fields_of_an_api() {
 	done <<'END'
 s,/orders/v1,/orders/v2,|new/api.yaml: spec.basePath: the base path changed
 s/Version: v1/Version: v2/|title or version changed
+s/Version: v1/Version: v2/|set spec.publishedVersion of the API to "v1"
 s/\[staff\]/[partner]/|paths./orders.post: needs other credentials
 s/type: basic/type: apiKey/|paths./orders.post: needs other credentials
 s/orders.write/orders.admin/|paths./orders.post: needs other credentials
