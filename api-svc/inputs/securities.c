@@ -107,6 +107,19 @@ static void security_not_ready(
 		name, ns, name, ns);
 }
 
+static bool api_names_securities(const struct inputs *in)
+{
+	return json_get(in->api.settings, "security") != NULL;
+}
+
+static const char *missing_security_remedy(const struct inputs *in, const char *name)
+{
+	if (str_eq(name, DEFAULT_SECURITY))
+		return " or in the operator's namespace; apply deploy/controller-configs/default_security_cr.yaml";
+	return api_names_securities(in) ? "; create it, or correct spec.security of the API"
+					: "; create it or correct the document";
+}
+
 static void missing_security(const struct world *w, struct inputs *in, const char *name)
 {
 	const struct object *o = world_find(w, KIND_SECURITY, in->ns, name);
@@ -118,9 +131,7 @@ static void missing_security(const struct world *w, struct inputs *in, const cha
 	else
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECURITY_NOT_FOUND,
 			"Security \"%s\" not found in namespace \"%s\"%s", name, in->ns,
-			str_eq(name, DEFAULT_SECURITY)
-				? " or in the operator's namespace; apply deploy/controller-configs/default_security_cr.yaml"
-				: "; create it or correct the document");
+			missing_security_remedy(in, name));
 }
 
 static void read_security(const struct world *w, struct inputs *in, const char *name, bool required)
@@ -166,6 +177,36 @@ struct check securities_check(const struct inputs *in, const struct contract *co
 		return check_failed(in->arena, COND_KEY_COMPROMISED, REASON_PRIVATE_KEY_IS_PUBLIC,
 			PATIENCE_NONE, "%s", json_get_str(before, "message"));
 	return CHECK_NONE;
+}
+
+static bool contract_trusts_default(const struct contract *c)
+{
+	for (size_t i = 0; c && i < c->n_issuers; i++)
+		if (str_eq(c->issuers[i].security, DEFAULT_SECURITY))
+			return true;
+	return false;
+}
+
+/* WSO2's documents call its scheme "default". */
+static bool names_have_default(const struct toolkit_names *names)
+{
+	for (size_t i = 0; i < names->n; i++)
+		if (str_eq(names->at[i], "default") || str_eq(names->at[i], DEFAULT_SECURITY))
+			return true;
+	return false;
+}
+
+/* A document with its own backends was written for this gateway, and may rely on the default. */
+struct check securities_default_check(const struct inputs *in, const struct contract *contract)
+{
+	if (!json_get(in->api.settings, "backends") || api_names_securities(in) ||
+		!contract_trusts_default(contract) || names_have_default(&in->scan.schemes) ||
+		names_have_default(&in->scan.optional) || names_have_default(&in->scan.securities))
+		return CHECK_NONE;
+	return check_failed(in->arena, COND_DEFAULT_SECURITY, REASON_SECURITY_NOT_SET,
+		PATIENCE_NONE,
+		"spec.security is not set, so tokens of the default Security are accepted; "
+		"set it to your Security, or to [" DEFAULT_SECURITY "] to confirm this");
 }
 
 static const struct json *bound_schemes(const struct inputs *in)

@@ -19,6 +19,9 @@ void securities_need(const struct inputs *in, struct needs *n);
  */
 struct check securities_check(const struct inputs *in, const struct contract *contract);
 
+/* Condition DefaultSecurity: the default applies although neither API nor document names it. */
+struct check securities_default_check(const struct inputs *in, const struct contract *contract);
+
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
 #endif

@@ -43,6 +43,9 @@ static const struct condition_rule api[] = {
 	/* A name that is no Service may still resolve, through a search domain of the nodes. */
 	{ COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_OBSTACLE, .title = "backends" },
+	/* No warning: pipelines with --strict may rely on the default. */
+	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
+	  .failed_status = "True", .title = "default security" },
 	/* Many clusters never assign an address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },

@@ -18,6 +18,7 @@
 #define COND_REPLICAS_AVAILABLE "ReplicasAvailable"   /* False or absent */
 #define COND_KEYS_AVAILABLE "KeysAvailable"	      /* of issuers with a jwksURL */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
+#define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
 #define COND_POLICY_APPLIED "PolicyApplied" /* absent unless an APIPolicy selects the API */
 #define COND_READY "Ready"
@@ -36,6 +37,7 @@
 #define REASON_RESOLVED "Resolved"
 #define REASON_DEFINITION_NOT_FOUND "DefinitionNotFound"
 #define REASON_SECURITY_NOT_FOUND "SecurityNotFound"
+#define REASON_SECURITY_NOT_SET "SecurityNotSet"
 #define REASON_SECURITY_NOT_READY "SecurityNotReady"
 #define REASON_SECRET_NOT_FOUND "SecretNotFound"
 #define REASON_INVALID_SECRET "InvalidSecret"

@@ -1,5 +1,6 @@
 /* The API's settings on their way to the stage, the routes and the portal. */
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
@@ -137,8 +138,39 @@ static void a_missing_security_or_rate_limit_holds_the_rollout_back(void **state
 		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':5}}");
 	served_spec(s, "{'security':['keycloak'],'operations':[{'match':'GET /x','open':false}]}");
 	served_settle(s);
-	served_says(s, "ResolvedRefs", "Security \"keycloak\" not found");
+	served_says(s, "ResolvedRefs",
+		"Security \"keycloak\" not found in namespace \"shop\"; create it, or correct spec.security of the API");
 	assert_null(served_template(s));
+}
+
+static void a_forgotten_security_is_a_problem(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *policy = json_text(a,
+		json_format(a,
+			"{'type':'jwt','entries':[{'issuer':'https://i','jwksURL':'https://keys'}]}"));
+
+	served_put(s, "Secret", "default-security-jwt-security",
+		arena_printf(a, "'data':{'security.json':'%s'}",
+			base64_encode(a, policy, strlen(policy))));
+	served_document(s, "v1",
+		"x-wso2-disable-security: false\nx-wso2-production-endpoints: {urls: [\"http://192.0.2.1\"]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_null(served_status(s, "problem"));
+	served_spec(s, "{'backends':[{'url':'http://192.0.2.2'}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "DefaultSecurity", "True SecurityNotSet");
+	served_assert_has(s, served_status(s, "problem"), "spec.security is not set");
+	served_spec(s, "{'operations':[{'match':'GET /x','open':true}]}");
+	served_settle(s);
+	assert_null(served_status(s, "problem"));
+	served_spec(s, "{'operations':[],'security':['default-security-jwt']}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_null(served_status(s, "problem"));
 }
 
 static void an_unknown_image_gets_no_setting(void **state UNUSED)
@@ -320,6 +352,7 @@ int main(void)
 		cmocka_unit_test(the_portal_shows_the_published_version_without_hidden_parts),
 		cmocka_unit_test(the_ingress_has_the_base_path_of_the_field),
 		cmocka_unit_test(a_missing_security_or_rate_limit_holds_the_rollout_back),
+		cmocka_unit_test(a_forgotten_security_is_a_problem),
 		cmocka_unit_test(an_unknown_image_gets_no_setting),
 		cmocka_unit_test(an_unknown_image_gets_no_new_extension),
 		cmocka_unit_test(an_unknown_image_gets_no_limit_for_each_user),
