@@ -213,7 +213,7 @@ spec:
                     type: object
                     required: [match]
                     properties:
-                      match: {type: string, description: "An operationId, METHOD /path without the base path, or tag:NAME."}
+                      match: {type: string, description: "An operationId, METHOD /path without the base path, tag:NAME, or * for all operations."}
                       open: {type: boolean, description: "Callers need no credentials. true is refused with tag:NAME."}
                       scopes: {type: array, items: {type: string}, description: "Replace the document's scopes. Callers need all of them."}
                       rateLimits: {type: array, items: {type: string}, description: "Up to 4 RateLimitings, besides the API's. Each operation counts alone."}
@@ -223,7 +223,7 @@ spec:
                       maxBodySize: {x-kubernetes-int-or-string: true, description: Replaces the API's.}
                       tool:
                         type: object
-                        description: The operation as a tool of spec.mcp. With tag:NAME, a rule can only disable tools.
+                        description: The operation as a tool of spec.mcp. With tag:NAME or *, a rule can only disable tools.
                         properties:
                           enabled: {type: boolean, description: "Default true for GET, and false for other methods."}
                           name: {type: string, pattern: "^[A-Za-z0-9_.-]{1,128}$", description: Default the operationId.}

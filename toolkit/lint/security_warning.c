@@ -6,6 +6,7 @@
 #include "toolkit/lint/spelling.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/security.h"
+#include "toolkit/setting/rule.h"
 #include "toolkit/setting/setting.h"
 
 enum {
@@ -192,7 +193,8 @@ void security_warning_check_document(struct reader *r, const struct model *m)
 	struct vec lists = model_security_lists(r->a, m, true);
 	size_t compared = 0;
 
-	if (ignored && security_is_deliberate(ignored) && !root_list_find(r, &lists))
+	if (ignored && security_is_deliberate(ignored) && !root_list_find(r, &lists) &&
+		!rules_open_all(m))
 		reader_warn(r, "SecurityNotUsable", ignored->place,
 			"secures no operation, because x-wso2-disable-security or x-auth-type opens each one that inherits it; "
 			"remove one of them");

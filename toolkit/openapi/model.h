@@ -102,6 +102,7 @@ struct model_rule {
 	const char *operation_id;
 	const char *shape; /* "GET /items/{}" */
 	const char *tag;
+	bool is_for_all;	     /* "*" */
 	const struct json *resolved; /* a list: "GET /items/{id}" */
 	struct vec operations;	     /* struct model_operation *: those that it matches */
 };

@@ -5,6 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/openapi/security.h"
+#include "toolkit/setting/rule.h"
 
 enum {
 	MAX_SECURITIES = 16,
@@ -178,8 +179,22 @@ static void path_hide_operations(struct model *m, struct model_path *p)
 		hidden_add(m, p->place.at);
 }
 
+/* The API would look protected. */
+static void securities_check_use(struct model *m)
+{
+	if (!m->securities || !rules_open_all(m))
+		return;
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->secured)
+				return;
+	reader_warn(&m->reader, "SecurityNotUsable", m->securities->place,
+		"secures no operation, because the rule for \"*\" opens all; remove one of them, or add rules with open: false");
+}
+
 void access_apply(struct model *m)
 {
+	securities_check_use(m);
 	vec_foreach (struct model_path *, p, &m->paths) {
 		path_hide_operations(m, p);
 		vec_foreach (struct model_operation *, op, &p->operations)

@@ -67,6 +67,10 @@ void tool_rules_check(struct model *m)
 			reader_refuse(r, "InvalidRule", p,
 				"can only be {enabled: false} with a tag, because a new operation with that tag would be a tool, too; "
 				"write one rule for each operation");
+		else if (rule->is_for_all)
+			reader_refuse(r, "InvalidRule", p,
+				"can only be {enabled: false} with \"*\", because each new operation would be a tool, too; "
+				"write one rule for each operation");
 		else if (rule->operation_id && !rule->shape && rule->operations.n > 1)
 			reader_refuse(r, "InvalidRule", place_get(r, rule->place, "match"),
 				"\"%.100s\" is the operationId of several operations; write \"METHOD /path\" to make one of them a tool",

@@ -9,6 +9,7 @@
 #include "toolkit/setting/setting.h"
 
 #define TAG_PREFIX "tag:"
+#define MATCH_ALL "*"
 
 /* ---- reading ---- */
 
@@ -39,7 +40,13 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	}
 	if (str_empty(text))
 		return reader_refuse(r, "InvalidRule", match,
-			"is missing; write an operationId, \"GET /path\" or \"tag:NAME\"");
+			"is missing; write an operationId, \"GET /path\", \"tag:NAME\" or \"*\"");
+	if (str_eq(text, MATCH_ALL)) {
+		rule->is_for_all = true;
+		m->setting_of_version_3 =
+			arena_printf(r->a, "%s \"*\"", place_settle(r, match).path);
+		return true;
+	}
 	if (str_starts(text, TAG_PREFIX)) {
 		rule->tag = text + strlen(TAG_PREFIX);
 		return true;
@@ -47,6 +54,29 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	rule->operation_id = text;
 	rule->shape = rule_route_shape(r->a, text);
 	return true;
+}
+
+/* `tool` and `validation` apply member by member. */
+static bool value_replaces(const struct json *later, const struct json *earlier)
+{
+	if (!json_is_object(later))
+		return earlier && !json_equal(later, earlier);
+	json_foreach (member, later)
+		if (value_replaces(member, json_get(earlier, json_key(member))))
+			return true;
+	return false;
+}
+
+/* Those who expect the most specific rule to win would leave an operation open. */
+static void order_check(struct model *m, const struct model_rule *all)
+{
+	vec_foreach (const struct model_rule *, rule, &m->rules)
+		json_foreach (v, all->place.at)
+			if (!str_eq(json_key(v), "match") &&
+				value_replaces(v, json_get(rule->place.at, json_key(v))))
+				reader_warn(&m->reader, "InvalidRule",
+					place_get(&m->reader, rule->place, json_key(v)),
+					"is replaced by a later rule for \"*\"; move that rule to the top");
 }
 
 static void settings_check(struct model *m, const struct model_rule *rule)
@@ -65,10 +95,12 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 	if (json_is_true(open.at) && rule->tag)
 		reader_refuse(r, "InvalidRule", open,
 			"cannot be used with a tag, because a new operation with that tag would be open, too; "
-			"write one rule for each operation");
+			"write one rule for each operation, or match \"*\" to open all");
 	if (json_is_true(open.at) && json_len(json_get(rule->place.at, "scopes")) > 0)
 		reader_refuse(r, "InvalidRule", open,
 			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
+	if (rule->is_for_all)
+		order_check(m, rule);
 }
 
 void rules_read(struct model *m)
@@ -94,6 +126,14 @@ void rules_read(struct model *m)
 		else if (match_read(m, rule))
 			settings_check(m, rule);
 	}
+}
+
+bool rules_open_all(const struct model *m)
+{
+	vec_foreach (const struct model_rule *, rule, &m->rules)
+		if (rule->is_for_all && json_is_true(json_get(rule->place.at, "open")))
+			return true;
+	return false;
 }
 
 /* ---- matching ---- */
@@ -135,7 +175,8 @@ void rules_match(struct model *m, struct model_operation *op)
 	const char *shape = route_of(a, op->method, contract_template_shape(a, op->template));
 
 	vec_foreach (struct model_rule *, rule, &m->rules)
-		if (list_has(rule->resolved, route) || list_has(op->tags, rule->tag) ||
+		if (rule->is_for_all || list_has(rule->resolved, route) ||
+			list_has(op->tags, rule->tag) ||
 			(rule->shape ? str_eq(rule->shape, shape)
 				     : op->operation_id &&
 						str_eq(rule->operation_id, op->operation_id)))
@@ -205,7 +246,7 @@ static const char *match_remedy(struct arena *a, const struct vec *models, const
 				if (meant)
 					return arena_printf(a, "did you mean \"%.200s\"?", meant);
 			}
-	return "write an operationId, \"GET /path\" without the base path, or \"tag:NAME\", or remove the rule";
+	return "write an operationId, \"GET /path\" without the base path, \"tag:NAME\" or \"*\", or remove the rule";
 }
 
 void rules_check_matches(const struct vec *models)
@@ -265,7 +306,7 @@ struct json *rules_resolve(struct arena *a, const struct json *fields, const str
 	vec_foreach (const struct model_rule *, rule, &first->rules) {
 		struct json *copy = json_dup(a, rule->place.at);
 
-		if (json_is_object(copy))
+		if (json_is_object(copy) && !rule->is_for_all)
 			json_set(a, copy, "match", match_resolve(a, models, rule_i));
 		json_add(rules, copy);
 	}

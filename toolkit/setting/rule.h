@@ -1,7 +1,7 @@
 /* The rules of spec.operations: which operations each one matches.
  *
- * A user's `match` is an operationId, "METHOD /path" or "tag:NAME". A bundle has no tags, so a
- * stage has the resolved form instead: {"/base/path": ["GET /status"]}.
+ * A user's `match` is an operationId, "METHOD /path", "tag:NAME" or "*". A bundle has no tags, so a
+ * stage has all but "*" in the resolved form: {"/base/path": ["GET /status"]}.
  */
 #ifndef TOOLKIT_SETTING_RULE_H
 #define TOOLKIT_SETTING_RULE_H
@@ -17,6 +17,9 @@ char *rule_route_shape(struct arena *a, const char *text);
 
 /* Sets m->rules from m->fields. */
 void rules_read(struct model *m);
+
+/* A rule for "*" has open: true. Later rules may close operations again. */
+bool rules_open_all(const struct model *m);
 
 /* Sets op->rules. Needs the operation's method, template, operationId and tags. */
 void rules_match(struct model *m, struct model_operation *op);
