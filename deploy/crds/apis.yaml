@@ -221,6 +221,12 @@ spec:
                       timeoutSeconds: {type: integer, minimum: 1, description: Replaces the API's.}
                       retries: {type: integer, minimum: 0, description: Replaces the API's.}
                       maxBodySize: {x-kubernetes-int-or-string: true, description: Replaces the API's.}
+                      validation:
+                        type: object
+                        description: Each member replaces the API's.
+                        properties:
+                          requests: {type: string, enum: [none, report, enforce], description: Default as spec.validation.}
+                          responses: {type: string, enum: [none, report, enforce], description: Default as spec.validation.}
                       tool:
                         type: object
                         description: The operation as a tool of spec.mcp. With tag:NAME or *, a rule can only disable tools.

@@ -276,23 +276,21 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 {
 	struct operation_bodies *to = op->bodies = arena_alloc(b->a, sizeof(*to));
 	struct body *request = arena_alloc(b->a, sizeof(*request));
+	const struct contract_validation levels = validation_of(&m->contract, &op->contract);
 	struct reader *r = &m->reader;
 	bool has_schema = false;
 
-	*request = (struct body){
-		.required = true, .is_request = true, .level = m->contract.validation.requests
-	};
+	*request = (struct body){ .required = true, .is_request = true, .level = levels.requests };
 	for (size_t i = 0; i <= op->twins.n; i++) {
 		const struct model_operation *one = i == 0 ? op : op->twins.at[i - 1];
 		const struct place responses = one->responses;
 
-		if (m->contract.validation.requests != VALIDATION_NONE &&
-			read_request(b, r, one, request))
+		if (levels.requests != VALIDATION_NONE && read_request(b, r, one, request))
 			to->request = request;
 		else
 			request->required = false;
 		/* An example is the document's own. */
-		if (m->contract.validation.responses != VALIDATION_NONE && !op->is_mocked)
+		if (levels.responses != VALIDATION_NONE && !op->is_mocked)
 			json_foreach (v, responses.at)
 				read_answer(b, r, one, place_member(r, responses, v), to);
 	}
@@ -314,14 +312,13 @@ static int by_base_path(const void *x, const void *y)
 		(*a)->base_path ? (*a)->base_path : "", (*b)->base_path ? (*b)->base_path : "");
 }
 
-/* x-apim-validation wins over the settings. False: nothing is validated. */
-static bool levels_resolve(struct contract_validation *v, const struct toolkit_settings *s)
+/* x-apim-validation wins over the settings. */
+static void levels_resolve(struct contract_validation *v, const struct toolkit_settings *s)
 {
 	if (v->requests == VALIDATION_COMPATIBLE)
 		v->requests = s->validate_requests ? s->request_level : VALIDATION_NONE;
 	if (v->responses == VALIDATION_COMPATIBLE && !s->validate_responses)
 		v->responses = VALIDATION_NONE;
-	return v->requests != VALIDATION_NONE || v->responses != VALIDATION_NONE;
 }
 
 struct bodies *bodies_read(
@@ -331,16 +328,21 @@ struct bodies *bodies_read(
 	struct vec sorted = { 0 }; /* the order of the documents must not change the contract */
 
 	*b = (struct bodies){ .a = a, .schemas = schemas_new(a) };
-	vec_foreach (struct model *, m, models)
-		if (levels_resolve(&m->contract.validation, s))
-			vec_add(a, &sorted, m);
+	vec_foreach (struct model *, m, models) {
+		levels_resolve(&m->contract.validation, s);
+		vec_add(a, &sorted, m);
+	}
 	if (sorted.n > 1)
 		qsort(sorted.at, sorted.n, sizeof(void *), by_base_path);
 	vec_foreach (struct model *, m, &sorted)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (struct model_operation *, op, &p->operations) {
-				read_operation(b, m, op);
-				if (m->contract.validation.requests != VALIDATION_NONE)
+				const struct contract_validation v =
+					validation_of(&m->contract, &op->contract);
+
+				if (v.requests != VALIDATION_NONE || v.responses != VALIDATION_NONE)
+					read_operation(b, m, op);
+				if (v.requests != VALIDATION_NONE)
 					parameters_compile(b->schemas, s, m, op);
 			}
 	schemas_finish(b->schemas);
@@ -349,10 +351,8 @@ struct bodies *bodies_read(
 
 /* ---- into the contract ---- */
 
-struct contract_validation bodies_levels(const struct model *m)
+struct contract_validation bodies_levels(struct contract_validation v)
 {
-	const struct contract_validation v = m->contract.validation;
-
 	return (struct contract_validation){
 		v.requests == VALIDATION_NONE ? VALIDATION_COMPATIBLE : v.requests,
 		v.responses == VALIDATION_NONE ? VALIDATION_COMPATIBLE : v.responses,
@@ -376,6 +376,7 @@ static void put_body(const struct bodies *b, const struct body *from, struct con
 void bodies_put(
 	const struct bodies *b, const struct model_operation *from, struct contract_operation *to)
 {
+	to->validation = bodies_levels(from->contract.validation);
 	if (!from->bodies)
 		return;
 	if (from->bodies->request) {

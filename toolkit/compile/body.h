@@ -12,7 +12,7 @@ struct bodies;
  */
 struct bodies *bodies_read(
 	struct arena *a, const struct toolkit_settings *s, const struct vec *models);
-struct contract_validation bodies_levels(const struct model *m); /* as a contract has them */
+struct contract_validation bodies_levels(struct contract_validation v); /* as a contract has them */
 struct contract_schema *bodies_schemas(struct bodies *b, size_t *ret_n);
 void bodies_put(
 	const struct bodies *b, const struct model_operation *from, struct contract_operation *to);

@@ -431,7 +431,7 @@ static void put_endings(const struct model *from, struct contract_api *to)
 static void put_api(struct compiler *k, const struct model *from, struct contract_api *to)
 {
 	*to = from->contract;
-	to->validation = bodies_levels(from);
+	to->validation = bodies_levels(from->contract.validation);
 	to->title = from->title;
 	to->version = from->version;
 	to->base_path = from->base_path;

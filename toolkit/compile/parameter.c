@@ -119,7 +119,7 @@ void parameters_compile(struct schemas *schemas, const struct toolkit_settings *
 	struct model *m, struct model_operation *op)
 {
 	const struct compilation k = { &m->reader, schemas, settings->jwt_header,
-		m->contract.validation.requests == VALIDATION_ENFORCE };
+		validation_of(&m->contract, &op->contract).requests == VALIDATION_ENFORCE };
 	size_t most = op->parameters.n;
 	struct contract_parameter *list;
 	bool accepts_all = false;

@@ -418,7 +418,8 @@ struct model_tool *definition_make(const struct model *m, struct resources *all,
 		json_set(a, t->definition, "inputSchema", input_schema_make(&k));
 		json_set(a, t->definition, "outputSchema",
 			output_schema_make(
-				&k, m->contract.validation.responses == VALIDATION_ENFORCE &&
+				&k, validation_of(&m->contract, &op->contract).responses ==
+						    VALIDATION_ENFORCE &&
 					    !op->is_mocked));
 	}
 	*ret_why = k.why;

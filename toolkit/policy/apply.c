@@ -274,6 +274,22 @@ static void default_yield(
 		op->contract.attempts = 0;
 }
 
+/* As value_govern. Defaults are not needed: the operation inherits the root's. */
+static const struct json *operation_value_govern(
+	const struct subject *s, const struct model_policy *trial)
+{
+	const struct json *value = s->source.at, *overrides = NULL;
+	struct arena *a = s->m->reader.a;
+	const struct model_policy *p;
+
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
+		overrides = policy_merge(a, s->field, json_get(p->overrides, s->field), overrides);
+		value = step(
+			s, p, !trial, value, policy_merge(a, s->field, s->source.at, overrides));
+	}
+	return value;
+}
+
 static void operation_govern(
 	struct model *m, struct model_operation *op, const struct setting_row *row)
 {
@@ -287,13 +303,12 @@ static void operation_govern(
 		return;
 	s.path = arena_printf(m->reader.a, "%s, %s", route_text(m, op), row->field);
 	if (enforcing) {
-		value = step(
-			&s, enforcing, true, value, json_get(enforcing->overrides, row->field));
+		value = operation_value_govern(&s, NULL);
 		value_read(m, op, row, value);
 	}
 	vec_foreach (const struct model_policy *, p, &m->policies)
-		if (p->is_report && overrider(m, p, row->field) == p)
-			changes_add(&s, p, value, json_get(p->overrides, row->field));
+		if (p->is_report)
+			changes_add(&s, p, value, operation_value_govern(&s, p));
 }
 
 void policy_apply_to_operation(struct model *m, struct model_operation *op)

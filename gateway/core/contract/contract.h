@@ -230,6 +230,11 @@ struct contract_requirement {
 	bool is_key; /* filled by the loader: schemes[0] is an API key */
 };
 
+struct contract_validation {
+	enum validation_level requests;
+	enum validation_level responses;
+};
+
 struct contract_operation {
 	enum method method;
 	const char *id; /* operationId or "<METHOD> <path>" */
@@ -254,6 +259,7 @@ struct contract_operation {
 	struct tier tier; /* only if the API has none */
 	struct tiers rate_limits;	       /* besides the API's */
 	struct contract_hooks hooks;	       /* besides the API's */
+	struct contract_validation validation; /* VALIDATION_COMPATIBLE: as the API has it */
 	struct contract_parameter *parameters; /* those that are validated */
 	size_t n_parameters;
 	struct contract_body *request; /* NULL: requests are not validated */
@@ -318,11 +324,6 @@ struct contract_transport {
 	enum client_cert client_cert;
 };
 
-struct contract_validation {
-	enum validation_level requests;
-	enum validation_level responses;
-};
-
 enum error_format {
 	ERRORS_WSO2,
 	ERRORS_PROBLEM, /* RFC 9457 */
@@ -357,6 +358,17 @@ struct contract_api {
 	struct contract_path *paths;
 	size_t n_paths;
 };
+
+static inline struct contract_validation validation_of(
+	const struct contract_api *api, const struct contract_operation *op)
+{
+	const struct contract_validation own = op->validation;
+
+	return (struct contract_validation){
+		own.requests == VALIDATION_COMPATIBLE ? api->validation.requests : own.requests,
+		own.responses == VALIDATION_COMPATIBLE ? api->validation.responses : own.responses,
+	};
+}
 
 struct contract {
 	int version;

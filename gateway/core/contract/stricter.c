@@ -119,7 +119,7 @@ static bool hooks_are_stricter(
 
 static bool validation_is_enforced(struct api_operation o)
 {
-	const enum validation_level level = o.api->validation.requests;
+	const enum validation_level level = validation_of(o.api, o.operation).requests;
 
 	return (o.operation->n_parameters > 0 && level == VALIDATION_ENFORCE) ||
 	       (o.operation->request && level != VALIDATION_REPORT);

@@ -88,6 +88,11 @@ static struct body_check check_of_type(
 
 /* ---- requests ---- */
 
+static enum validation_level request_level(const struct verdict *v)
+{
+	return validation_of(v->api, v->operation).requests;
+}
+
 static size_t header_get(const struct core_request *r, const char *name, struct span *ret)
 {
 	size_t n = 0;
@@ -114,7 +119,7 @@ static struct body_check request_check(
 
 	if (header_get(r, "content-type", &type) == 1)
 		check = check_of_type(c, v->operation->request, type);
-	check.level = v->api->validation.requests;
+	check.level = request_level(v);
 	/* Released gateways did not validate forms. */
 	if (check.schema && check.format != MEDIA_JSON && check.level == VALIDATION_COMPATIBLE)
 		check.level = VALIDATION_REPORT;
@@ -154,7 +159,7 @@ static bool type_refuse(struct arena *a, const struct core_request *r, struct ve
 		str_addf(&s, "%s%s", i > 0 ? " or " : "", b->types[i].type);
 	if (b->n_types > 0)
 		violation = (struct violation){ "header Content-Type", "content", s.ptr };
-	return violation_apply(a, v->api->validation.requests, violation, v);
+	return violation_apply(a, request_level(v), violation, v);
 }
 
 /* False: the request is refused, or waits. */
@@ -255,8 +260,8 @@ bool body_is_as_documented(struct arena *a, const struct contract *c, const stru
 	check = request_check(c, r, ret);
 	/* A form without fields is empty, too. Released gateways took it for a missing body. */
 	if (r->body->n == 0 && (check.format != MEDIA_FORM || !check.schema ||
-				       ret->api->validation.requests == VALIDATION_COMPATIBLE))
-		return violation_apply(a, ret->api->validation.requests,
+				       request_level(ret) == VALIDATION_COMPATIBLE))
+		return violation_apply(a, request_level(ret),
 			(struct violation){ "", "required", "is required" }, ret);
 	if (!check.media)
 		return type_refuse(a, r, ret);
@@ -284,7 +289,7 @@ struct body_check body_response_check(
 	}
 	if (best && media_format_of(media_essence(type)) == MEDIA_JSON)
 		check = check_of_type(c, best, type);
-	check.level = v->api->validation.responses;
+	check.level = validation_of(v->api, op).responses;
 	check.is_response = true;
 	return check;
 }

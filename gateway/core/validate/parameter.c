@@ -305,7 +305,7 @@ bool parameters_are_admitted(struct decision *d)
 
 	if (found.n == 0)
 		return true;
-	if (v->api->validation.requests != VALIDATION_ENFORCE) {
+	if (validation_of(v->api, v->operation).requests != VALIDATION_ENFORCE) {
 		violations_add_all(d->a, &v->violations, &found);
 		v->is_only_reported = v->refusal == REFUSAL_NONE;
 		return true;

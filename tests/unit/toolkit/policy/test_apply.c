@@ -393,9 +393,21 @@ static void the_schema_has_the_settings_of_the_table_as_an_api_has_them(void **s
 	assert_int_equal(json_len(of_policy), n);
 }
 
+static void no_rule_escapes_an_override_of_validation(void **state)
+{
+	const struct result r = governed(*state, OPEN PATH,
+		"{operations: [{match: '*', validation: {requests: report}}, {match: GET /a, validation: {responses: none}}]}",
+		"{a: {overrides: {validation: {requests: enforce}}}, b: {overrides: {validation: {responses: report}}}}");
+	const struct contract_validation v = validation_of(r.contract->apis, operation(r, 0));
+
+	assert_int_equal(v.requests, VALIDATION_ENFORCE);
+	assert_int_equal(v.responses, VALIDATION_REPORT);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		WITH_ARENA(no_rule_escapes_an_override_of_validation),
 		WITH_ARENA(the_order_is_default_document_field_override),
 		WITH_ARENA(an_override_can_switch_a_setting_off),
 		WITH_ARENA(an_empty_map_switches_ejection_on),
