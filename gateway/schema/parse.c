@@ -12,6 +12,8 @@
 
 enum {
 	PADDING = 16,
+	RESERVE = VALUE_MAX_DEPTH +
+		  4,		    /* values: one member, and the containers that close after it */
 	MAX_FILTERED_MEMBERS = 128, /* larger objects are sorted to find duplicates */
 };
 
@@ -20,6 +22,7 @@ enum {
 struct parser {
 	struct value *open;   /* the next free place of the stack */
 	struct value *closed; /* the lowest of the moved values */
+	ptrdiff_t reserve;    /* 0 if the text is too short to fill the room */
 	const char *error_at;
 	const char *error;
 	bool is_json; /* the error is a limit of ours */
@@ -194,10 +197,10 @@ static inline char *word_read(struct parser *p, char *at, const char *word, stru
 
 /* ---- containers ---- */
 
-static int names_compare(const void *x, const void *y)
+static int names_compare(const void *x, const void *y, void *parts)
 {
-	const struct value *p = x;
-	const struct value *q = y;
+	const struct value *p = (const struct value *)parts + *(const uint32_t *)x;
+	const struct value *q = (const struct value *)parts + *(const uint32_t *)y;
 
 	return p->n != q->n ? (p->n > q->n) - (p->n < q->n) : memcmp(p->text, q->text, p->n);
 }
@@ -205,17 +208,18 @@ static int names_compare(const void *x, const void *y)
 /* Both return the text of a duplicate name, or NULL. Names stand at the even places of parts. */
 static const char *duplicate_find_sorted(const struct value *parts, size_t n)
 {
-	struct value *names = malloc(n * sizeof(*names));
+	uint32_t *names = malloc(n * sizeof(*names)); /* their places: a quarter of the memory */
+	void *all = (void *)(uintptr_t)parts;
 	const char *found = NULL;
 
 	if (!names)
 		abort();
 	for (size_t i = 0; i < n; i++)
-		names[i] = parts[2 * i];
-	qsort(names, n, sizeof(*names), names_compare);
+		names[i] = (uint32_t)(2 * i);
+	qsort_r(names, n, sizeof(*names), names_compare, all);
 	for (size_t i = 1; i < n && !found; i++)
-		if (names_compare(&names[i - 1], &names[i]) == 0)
-			found = names[i].text;
+		if (names_compare(&names[i - 1], &names[i], all) == 0)
+			found = parts[names[i]].text;
 	free(names);
 	return found;
 }
@@ -287,10 +291,13 @@ static char *container_read(struct parser *p, char *at, int depth)
 	const char *duplicate;
 
 	_Static_assert(VALUE_MAX_DEPTH == 48, "the message names the limit");
+	_Static_assert(VALUE_MAX_COUNT == 1000000, "the message names the limit");
 	at = space_skip(at + 1);
 	if (*at != last && depth == VALUE_MAX_DEPTH)
 		return limit_fail(p, at, "is nested deeper than 48 levels");
 	for (bool has_more = *at != last; has_more;) {
+		if (p->closed - p->open < p->reserve)
+			return limit_fail(p, at, "has more than a million values");
 		at = is_object ? member_read(p, at, depth) : part_read(p, at, depth);
 		if (!at)
 			return NULL;
@@ -340,7 +347,8 @@ static bool error_describe(const struct parser *p, const char *text, size_t n, s
 bool value_parse(struct arena *a, struct span text, struct value *ret, struct err *err)
 {
 	/* Each value but the last takes two bytes at least, counting its separator or brackets. */
-	const size_t most = text.n / 2 + 2;
+	const bool may_overflow = text.n / 2 + 2 > VALUE_MAX_COUNT;
+	const size_t most = may_overflow ? VALUE_MAX_COUNT + RESERVE : text.n / 2 + 2;
 	struct value *values;
 	struct parser p;
 	char *copy;
@@ -353,7 +361,9 @@ bool value_parse(struct arena *a, struct span text, struct value *ret, struct er
 	if (!values)
 		abort();
 	arena_defer(a, free, values);
-	p = (struct parser){ .open = values, .closed = values + most };
+	p = (struct parser){
+		.open = values, .closed = values + most, .reserve = may_overflow ? RESERVE : 0
+	};
 	copy = (char *)(values + most);
 	memcpy(copy, text.n > 0 ? text.at : "", text.n);
 	memset(copy + text.n, 0, PADDING);

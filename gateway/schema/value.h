@@ -20,7 +20,8 @@ struct value_member;
 
 enum {
 	VALUE_MAX_TEXT = 16 * 1024 * 1024,
-	VALUE_MAX_DEPTH = 48, /* levels below the root */
+	VALUE_MAX_DEPTH = 48,	       /* levels below the root */
+	VALUE_MAX_COUNT = 1000 * 1000, /* values and names of members in one text */
 };
 
 /* Bits, so that a set of types is a mask. A value never has the type VALUE_INTEGER. */
@@ -54,8 +55,8 @@ struct value_member {
 
 /* Reads JSON as RFC 8259 defines it. Duplicate members are refused, because a backend may read the
  * other one. An escaped surrogate without its partner becomes U+FFFD. The value takes at most nine
- * times the size of the text, in the arena. The message of err continues the name of the text:
- * "is not valid JSON: …". */
+ * times the size of the text, and at most 16 MB more than the text, in the arena. The message of
+ * err continues the name of the text: "is not valid JSON: …". */
 bool value_parse(struct arena *a, struct span text, struct value *ret, struct err *err) MUST_CHECK;
 
 /* ---- building ---- */

@@ -10,6 +10,7 @@
 #include "toolkit/compile/parameter.h"
 #include "toolkit/compile/schema.h"
 #include "toolkit/openapi/reference.h"
+#include "toolkit/setting/traffic.h"
 
 /* What a contract_body will be made of. */
 struct media {
@@ -272,6 +273,19 @@ static void read_answer(struct bodies *b, struct reader *r, const struct model_o
 			BODY_MAX_ANSWERS);
 }
 
+/* The gateway reads all of such a body to validate it. */
+static bool body_is_held(const struct body *body)
+{
+	vec_foreach (const struct media *, m, &body->types) {
+		const enum media_format format = media_format_of(span_of(m->contract.type));
+
+		if (m->contract.schema != SIZE_MAX &&
+			(format == MEDIA_JSON || format == MEDIA_FORM))
+			return true;
+	}
+	return false;
+}
+
 static void read_operation(struct bodies *b, struct model *m, struct model_operation *op)
 {
 	struct operation_bodies *to = op->bodies = arena_alloc(b->a, sizeof(*to));
@@ -295,6 +309,8 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 				read_answer(b, r, one, place_member(r, responses, v), to);
 	}
 	(void)body_compile(b, r, request);
+	if (body_is_held(request))
+		traffic_check_validated_size(m, op);
 	if (to->answers.n > 1)
 		qsort(to->answers.at, to->answers.n, sizeof(void *), by_status);
 	vec_foreach (struct body *, body, &to->answers)

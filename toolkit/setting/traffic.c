@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "gateway/core/http/source_ranges.h"
+#include "gateway/core/validate/content.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -128,20 +129,31 @@ void traffic_read_body_size(const struct setting *s)
 			"a number of bytes above 0, or a whole number with k, M, G, Ki, Mi or Gi, such as 10Mi");
 }
 
-void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes)
+static struct place body_size_place(struct model *m, const struct model_operation *op)
 {
 	static const char name[] = "x-apim-max-body-size";
+	const struct place own = setting_place(m, op, name);
 
+	return own.at ? own : setting_place(m, NULL, name);
+}
+
+void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes)
+{
 	vec_foreach (const struct model_path *, path, &m->paths)
-		vec_foreach (const struct model_operation *, op, &path->operations) {
-			struct place p;
+		vec_foreach (const struct model_operation *, op, &path->operations)
+			if (gateway_bytes >= 0 && op->contract.max_body_bytes > gateway_bytes)
+				reader_warn(&m->reader, "BodySizeCapped", body_size_place(m, op),
+					"is above the setting maxBodyBytes of %lld, which still applies; lower it, or raise that setting",
+					(long long)gateway_bytes);
+}
 
-			if (gateway_bytes < 0 || op->contract.max_body_bytes <= gateway_bytes)
-				continue;
-			p = setting_place(m, op, name);
-			reader_warn(&m->reader, "BodySizeCapped",
-				p.at ? p : setting_place(m, NULL, name),
-				"is above the setting maxBodyBytes of %lld, which still applies; lower it, or raise that setting",
-				(long long)gateway_bytes);
-		}
+void traffic_check_validated_size(struct model *m, const struct model_operation *op)
+{
+	_Static_assert(BODY_MAX_LARGE_BYTES == 8 << 20, "the message names the limit");
+	if (op->contract.max_body_bytes > BODY_MAX_LARGE_BYTES &&
+		validation_of(&m->contract, &op->contract).requests != VALIDATION_REPORT)
+		reader_warn(&m->reader, "BodySizeCapped", body_size_place(m, op),
+			"is above 8Mi, the largest body that is validated, so %s %.200s refuses a larger one; "
+			"lower it, or give the operation validation: {requests: report}",
+			method_name(op->method), op->template);
 }

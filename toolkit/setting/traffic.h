@@ -18,4 +18,7 @@ void traffic_read_body_size(const struct setting *s);
 /* Warns of sizes above the gateway's own limit, which still applies. It is -1 if there is none. */
 void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes);
 
+/* For an operation whose JSON or URL-encoded body has a schema. */
+void traffic_check_validated_size(struct model *m, const struct model_operation *op);
+
 #endif

@@ -111,6 +111,17 @@ static enum body_coding request_coding(const struct core_request *r)
 	return body_coding_of(coding);
 }
 
+/* Not if it is compressed: a small request would cost as much as a large one. The fields of a
+ * multipart form are copied several times, and its files have no limit anyway. */
+static size_t request_max_bytes(const struct contract_operation *op, const struct body_check *check)
+{
+	if (op->max_body_bytes <= BODY_MAX_BYTES || !check->schema ||
+		check->coding != CODING_NONE || check->format == MEDIA_MULTIPART)
+		return BODY_MAX_BYTES;
+	return op->max_body_bytes < BODY_MAX_LARGE_BYTES ? (size_t)op->max_body_bytes
+							 : BODY_MAX_LARGE_BYTES;
+}
+
 static struct body_check request_check(
 	const struct contract *c, const struct core_request *r, const struct verdict *v)
 {
@@ -125,6 +136,7 @@ static struct body_check request_check(
 		check.level = VALIDATION_REPORT;
 	if (check.schema)
 		check.coding = request_coding(r);
+	check.max_bytes = request_max_bytes(v->operation, &check);
 	return check;
 }
 
@@ -203,8 +215,9 @@ static bool unread_body_is_admitted(
 		return type_refuse(a, r, v);
 	if (check.media && !check.schema)
 		return true;
-	if (!has_files && r->body_length > BODY_MAX_BYTES) {
-		const struct body_result result = body_result_too_large(a, check.level);
+	if (!has_files && r->body_length > (int64_t)check.max_bytes) {
+		const struct body_result result =
+			body_result_too_large(a, check.level, check.max_bytes);
 
 		return body_result_apply(a, &result, v);
 	}
@@ -213,7 +226,7 @@ static bool unread_body_is_admitted(
 	if (check.is_streamed)
 		return request_validate(a, &check, (struct span){ 0 }, r, v);
 	return r->early_body.n > 0 ? request_validate(a, &check, r->early_body, r, v)
-				   : body_await(r, BODY_MAX_BYTES, v);
+				   : body_await(r, check.max_bytes, v);
 }
 
 size_t body_hooked(const struct core_request *r, const struct verdict *v)

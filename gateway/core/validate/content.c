@@ -17,12 +17,13 @@ struct body_result body_result_of(
 	return result;
 }
 
-struct body_result body_result_too_large(struct arena *a, enum validation_level level)
+struct body_result body_result_too_large(
+	struct arena *a, enum validation_level level, size_t max_bytes)
 {
 	return body_result_of(a, level, REFUSAL_BODY_TOO_LARGE,
 		(struct violation){ "", "limit",
 			arena_printf(
-				a, "must have at most %d bytes to be validated", BODY_MAX_BYTES) });
+				a, "must have at most %zu bytes to be validated", max_bytes) });
 }
 
 struct body_result body_result_of_multipart(
@@ -139,7 +140,7 @@ static struct body_result coded_validate(
 		if (gzip_unpack(scratch, &body.at, &body.n, BODY_MAX_BYTES, &err))
 			return plain_validate(a, scratch, check, body);
 		if (err.code == ERR_LIMIT)
-			return body_result_too_large(a, level);
+			return body_result_too_large(a, level, BODY_MAX_BYTES);
 	}
 	/* Released gateways ignored this header in a request. Some clients send a charset in it. */
 	if (level == VALIDATION_COMPATIBLE && !check->is_response &&

@@ -12,8 +12,10 @@
 struct multipart_status;
 
 enum {
-	BODY_MAX_BYTES =
-		1024 * 1024, /* that are validated, after decompression and without files */
+	/* That are validated, after decompression and without files. */
+	BODY_MAX_BYTES = 1024 * 1024,
+	/* The same for a request whose operation allows more. A worker holds 32 MiB of bodies. */
+	BODY_MAX_LARGE_BYTES = 8 * 1024 * 1024,
 };
 
 enum body_coding {
@@ -35,6 +37,7 @@ struct body_check {
 	bool is_streamed;  /* it is validated on its way to the backend */
 	bool is_partial;   /* further fields of the form may follow */
 	int64_t max_steps; /* 0: all that a body may take */
+	size_t max_bytes;  /* of a request; those who read the body apply it */
 };
 
 struct body_result {
@@ -48,7 +51,8 @@ struct body_result body_validate(struct arena *a, const struct body_check *check
 /* Results without a validation. */
 struct body_result body_result_of(
 	struct arena *a, enum validation_level level, enum refusal_id refusal, struct violation v);
-struct body_result body_result_too_large(struct arena *a, enum validation_level level);
+struct body_result body_result_too_large(
+	struct arena *a, enum validation_level level, size_t max_bytes);
 struct body_result body_result_of_multipart(
 	struct arena *a, enum validation_level level, const struct multipart_status *failed);
 

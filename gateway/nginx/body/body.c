@@ -1,5 +1,8 @@
 #include "gateway/nginx/body/body.h"
 
+#include <malloc.h>
+
+#include "gateway/core/validate/content.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/compat.h"
 
@@ -12,9 +15,16 @@ enum {
 
 static size_t held; /* a worker has one thread */
 
+struct body_block {
+	u_char *bytes;
+	size_t room;
+	struct budget *budget;
+	size_t n_users;
+};
+
 struct body_state {
 	struct body_buffer request_body;
-	size_t held; /* bytes of the request's and the response's body */
+	size_t held; /* bytes outside of blocks */
 	ngx_event_t *progress;
 	size_t progress_bytes; /* at its last check */
 };
@@ -27,22 +37,32 @@ static struct body_state *state_of(struct ctx *ctx)
 }
 
 /* An address holds no more than it leaves free for the others. */
-bool body_hold(struct ctx *ctx, size_t n)
+static bool share_take(struct budget *own, size_t n)
 {
-	struct budget *own = budget_of(ctx->client);
-
 	if (held + own->held + 2 * n > MAX_HELD)
 		return false;
 	held += n;
 	own->held += n;
+	return true;
+}
+
+static void share_return(struct budget *own, size_t n)
+{
+	held -= n;
+	own->held -= n;
+}
+
+bool body_hold(struct ctx *ctx, size_t n)
+{
+	if (!share_take(budget_of(ctx->client), n))
+		return false;
 	state_of(ctx)->held += n;
 	return true;
 }
 
 static void unhold(struct ctx *ctx, size_t n)
 {
-	held -= n;
-	budget_of(ctx->client)->held -= n;
+	share_return(budget_of(ctx->client), n);
 	state_of(ctx)->held -= n;
 }
 
@@ -56,30 +76,85 @@ static void body_release(void *arg)
 		ngx_del_timer(state_of(ctx)->progress);
 }
 
+static void block_empty(struct body_block *block)
+{
+	share_return(block->budget, block->room);
+	free(block->bytes);
+	block->bytes = NULL;
+	block->room = 0;
+}
+
+static void block_release(void *arg)
+{
+	struct body_block *block = arg;
+
+	if (--block->n_users > 0)
+		return;
+	block_empty(block);
+	free(block);
+}
+
+void body_block_share(struct body_block *block, struct arena *a)
+{
+	block->n_users++;
+	arena_defer(a, block_release, block);
+}
+
+struct body_block *body_block_of(const struct ctx *ctx, struct span bytes)
+{
+	const struct body_state *s = ctx->features[FEATURE_BODY];
+
+	return s && bytes.at == (const char *)s->request_body.at ? s->request_body.block : NULL;
+}
+
+void body_expect(const struct ctx *ctx, struct body_buffer *b, size_t max_bytes)
+{
+	const off_t declared = ctx->request->headers_in.content_length_n;
+
+	b->final_bytes = declared > 0 ? ngx_min((size_t)declared, max_bytes) : max_bytes;
+}
+
+/* glibc raises its thresholds to the largest block that was freed, and then keeps twice that. */
+static void large_blocks_unmap_when_freed(void)
+{
+	(void)mallopt(M_MMAP_THRESHOLD, BODY_MAX_BYTES);
+	(void)mallopt(M_TRIM_THRESHOLD, 2 * BODY_MAX_BYTES);
+}
+
+static bool buffer_grow(struct ctx *ctx, struct body_buffer *b, size_t room)
+{
+	if (!b->block) {
+		b->block = calloc(1, sizeof(*b->block));
+		if (!b->block)
+			abort();
+		b->block->budget = budget_of(ctx->client);
+		body_block_share(b->block, ctx->arena);
+	}
+	if (!share_take(b->block->budget, room - b->room))
+		return false;
+	if (room > BODY_MAX_BYTES)
+		large_blocks_unmap_when_freed();
+	b->at = b->block->bytes = realloc(b->block->bytes, room);
+	if (!b->at)
+		abort();
+	b->room = b->block->room = room;
+	return true;
+}
+
 bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more)
 {
-	const size_t n = more.n;
 	size_t room = b->room > 0 ? b->room : FIRST_BYTES;
-	u_char *wider;
 
-	if (n == 0)
+	if (more.n == 0)
 		return true;
-	while (room - b->n < n)
+	while (room - b->n < more.n)
 		room *= 2;
-	if (room > b->room) {
-		if (!body_hold(ctx, room - b->room))
-			return false;
-		wider = ngx_palloc(ctx->request->pool, room);
-		if (!wider)
-			return false;
-		ngx_memcpy(wider, b->at ? b->at : wider, b->n);
-		if (b->at)
-			ngx_pfree(ctx->request->pool, b->at);
-		b->at = wider;
-		b->room = room;
-	}
-	ngx_memcpy(b->at + b->n, more.at, n);
-	b->n += n;
+	if (room > BODY_MAX_BYTES && b->final_bytes >= b->n + more.n)
+		room = b->final_bytes;
+	if (room > b->room && !buffer_grow(ctx, b, room))
+		return false;
+	ngx_memcpy(b->at + b->n, more.at, more.n);
+	b->n += more.n;
 	return true;
 }
 
@@ -87,10 +162,11 @@ bool body_replace(struct ctx *ctx, struct body_buffer *b, struct span by)
 {
 	if (!body_hold(ctx, by.n))
 		return false;
-	if (b->at && !b->is_foreign)
-		ngx_pfree(ctx->request->pool, b->at);
-	unhold(ctx, b->room);
-	*b = (struct body_buffer){ (u_char *)(uintptr_t)by.at, by.n, by.n, true };
+	if (b->block)
+		block_empty(b->block);
+	else
+		unhold(ctx, b->room);
+	*b = (struct body_buffer){ (u_char *)(uintptr_t)by.at, by.n, by.n, NULL, 0 };
 	return true;
 }
 
@@ -223,6 +299,7 @@ ngx_int_t body_wait(struct ctx *ctx, const struct wait *w)
 
 	if (r->headers_in.content_length_n > (off_t)w->body.max_bytes)
 		return NGX_HTTP_REQUEST_ENTITY_TOO_LARGE;
+	body_expect(ctx, &state_of(ctx)->request_body, w->body.max_bytes);
 	r->request_body_no_buffering = 1;
 	rc = ngx_http_read_client_request_body(r, begin);
 	if (rc >= NGX_HTTP_SPECIAL_RESPONSE)

@@ -5,12 +5,16 @@
 
 #include "gateway/nginx/context.h"
 
-/* Bytes of a body, in the request's pool, or what a hook put in their place. */
+/* The memory of one body. It counts against its client's share until its last user has ended. */
+struct body_block;
+
+/* Bytes of a body, or what a hook put in their place. */
 struct body_buffer {
 	u_char *at;
 	size_t n;
 	size_t room;
-	bool is_foreign; /* not the pool's */
+	struct body_block *block; /* NULL: it is empty, or the bytes are a hook's */
+	size_t final_bytes;	  /* the most that it can grow to; 0: not known */
 };
 
 /* In the access phase, for WAIT_BODY: reads all of the body, then the request goes on with
@@ -25,6 +29,16 @@ bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t m
  * kept elsewhere until the request ends. */
 bool body_hold(struct ctx *ctx, size_t n);
 bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more);
+
+/* For the request's body: beyond 1 MiB it takes all of its room at once, so that large bodies do
+ * not all fail halfway. */
+void body_expect(const struct ctx *ctx, struct body_buffer *b, size_t max_bytes);
+
+/* NULL unless these bytes are the request's body as it was read. */
+struct body_block *body_block_of(const struct ctx *ctx, struct span bytes);
+
+/* Keeps a complete body as long as the arena, which may outlive the request. */
+void body_block_share(struct body_block *block, struct arena *a);
 
 /* Other bytes, which live as long as the request. false: more than may be held. */
 bool body_replace(struct ctx *ctx, struct body_buffer *b, struct span by);

@@ -83,11 +83,13 @@ static ngx_int_t piece_copy(struct request_validation *s, struct span piece, boo
 {
 	struct validation *v = &s->validation;
 
-	if (piece.n > BODY_MAX_BYTES - s->copy.n)
-		return stream_conclude(s, body_result_too_large(v->ctx->arena, v->check.level));
+	if (piece.n > v->check.max_bytes - s->copy.n)
+		return stream_conclude(s,
+			body_result_too_large(v->ctx->arena, v->check.level, v->check.max_bytes));
 	if (!body_append(v->ctx, &s->copy, piece))
 		return stream_lacks_memory(s);
 	v->body = (struct span){ (const char *)s->copy.at, s->copy.n };
+	v->block = s->copy.block;
 	s->is_complete = is_last && s->copy.n > 0;
 	return NGX_OK;
 }
@@ -209,6 +211,7 @@ static void stream_begin(struct request_validation *s)
 	v->resume = stream_resume;
 	s->slice = (struct timeslice){ .ctx = v->ctx, .resume = stream_resume };
 	arena_defer(v->ctx->arena, stream_end, v->ctx);
+	body_expect(v->ctx, &s->copy, check->max_bytes);
 	if (check->format != MEDIA_MULTIPART || check->coding != CODING_NONE)
 		return;
 	s->reader = multipart_new(
@@ -230,6 +233,7 @@ bool request_validation_poll(struct ctx *ctx, struct wait *w)
 		*v = (struct validation){ .ctx = ctx,
 			.check = *check,
 			.body = w->validation.body,
+			.block = body_block_of(ctx, w->validation.body),
 			.resume = request_resume };
 		if (check->is_streamed)
 			stream_begin(s);

@@ -209,6 +209,7 @@ static ngx_int_t validate(ngx_http_request_t *r, struct ctx *ctx)
 	struct validation *v = &buffer_of(ctx)->validation;
 
 	v->body = body_of(buffer_of(ctx));
+	v->block = buffer_of(ctx)->body.block;
 	v->resume = validation_resume;
 	if (validation_run(v))
 		return validation_conclude(r, ctx);
@@ -256,7 +257,7 @@ static ngx_int_t held_add(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *i
 	drop(in);
 	if (!b->validation.check.schema)
 		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
-	result = body_result_too_large(ctx->arena, VALIDATION_ENFORCE);
+	result = body_result_too_large(ctx->arena, VALIDATION_ENFORCE, BODY_MAX_BYTES);
 	return refuse(r, ctx, &result.violations);
 }
 
@@ -271,7 +272,8 @@ static void copy_add(ngx_http_request_t *r, struct ctx *ctx, const ngx_chain_t *
 
 		if (piece.n > BODY_MAX_BYTES - b->body.n) {
 			ctx->response_violations =
-				body_result_too_large(ctx->arena, VALIDATION_REPORT).violations;
+				body_result_too_large(ctx->arena, VALIDATION_REPORT, BODY_MAX_BYTES)
+					.violations;
 			b->state = BUFFER_PASSES;
 		} else if (!body_append(ctx, &b->body, piece)) {
 			b->state = BUFFER_PASSES;

@@ -2,6 +2,7 @@
 
 #include <ngx_thread_pool.h>
 
+#include "gateway/nginx/body/body.h"
 #include "gateway/nginx/client/budget.h"
 
 enum {
@@ -10,7 +11,8 @@ enum {
 	MAX_JOB_MS = 60 * 1000,
 };
 
-/* The thread touches nothing but this. It has a copy of the body: the request may end meanwhile. */
+/* The thread touches nothing but this. It shares or copies the body: the request may end meanwhile.
+ */
 static struct {
 	struct arena *arena; /* NULL: the thread is idle */
 	struct apim *apim;   /* held for its schemas */
@@ -120,7 +122,9 @@ static void job_start(void)
 	job.apim->n_holds++;
 	job.check = served->check;
 	job.check.type = span_copy(job.arena, served->check.type);
-	job.body = span_copy(job.arena, served->body);
+	job.body = served->block ? served->body : span_copy(job.arena, served->body);
+	if (served->block)
+		body_block_share(served->block, job.arena);
 	busy.log = ngx_cycle->log;
 	ngx_add_timer(&busy, MAX_JOB_MS);
 	if (ngx_thread_task_post(job.apim->features[FEATURE_VALIDATION], &task) != NGX_OK)

@@ -6,11 +6,14 @@
 #include "gateway/core/validate/content.h"
 #include "gateway/nginx/context.h"
 
-/* It lives in the request's arena. The caller sets the first four members, and zeroes the rest. */
+struct body_block;
+
+/* It lives in the request's arena. The caller sets the first five members, and zeroes the rest. */
 struct validation {
 	struct ctx *ctx;
 	struct body_check check;
 	struct span body;
+	struct body_block *block; /* that has the body; NULL: the thread needs a copy */
 	void (*resume)(
 		void *ctx); /* the thread has finished; not called if the request has ended */
 

@@ -195,9 +195,36 @@ static int stop(void **state UNUSED)
 	return 0;
 }
 
+/* The arrays close after the last check of the room, and each takes a further place. */
+static void a_text_may_have_a_million_values(void **state UNUSED)
+{
+	const size_t most = VALUE_MAX_COUNT - VALUE_MAX_DEPTH;
+
+	for (size_t n = most; n <= VALUE_MAX_COUNT + 4; n += VALUE_MAX_DEPTH / 2 + 2) {
+		AUTO(arena_auto) struct arena *own = arena_new();
+		const size_t size = 2 * (n + VALUE_MAX_DEPTH) - 1;
+		char *text = memset(arena_alloc(own, size), ']', size);
+		struct value v;
+		struct err err;
+
+		memset(text, '[', VALUE_MAX_DEPTH);
+		for (size_t i = 0; i < 2 * n - 1; i++)
+			text[VALUE_MAX_DEPTH + i] = i % 2 ? ',' : '7';
+		if (!value_parse(own, (struct span){ text, size }, &v, &err)) {
+			assert_true(n > most && strstr(err.msg, "more than a million values"));
+			continue;
+		}
+		for (int depth = 1; depth < VALUE_MAX_DEPTH; depth++)
+			v = v.items[0];
+		assert_true(n <= VALUE_MAX_COUNT && v.n == n);
+		assert_true(span_is(value_span(&v.items[0]), "7"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_text_may_have_a_million_values),
 		cmocka_unit_test(only_json_is_read),
 		cmocka_unit_test(strings_are_decoded),
 		cmocka_unit_test(duplicate_members_are_refused_in_objects_of_any_size),
