@@ -9,6 +9,7 @@
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
 #include "toolkit/policy/apply.h"
+#include "toolkit/setting/mcp.h"
 #include "toolkit/setting/rule.h"
 
 /* Names as they are found, with repetitions. */
@@ -85,7 +86,7 @@ static void add_model(
 		.published_version = m->version,
 		.mode = m->mode,
 		.base_path = m->base_path,
-		.has_mcp = m->mcp != NULL,
+		.mcp_path = m->mcp ? m->mcp->path : NULL,
 		.hidden = m->hidden,
 	};
 	if (!ret->new_extension)

@@ -209,7 +209,7 @@ struct toolkit_scanned {
 	const char *published_version;
 	const char *mode;      /* x-wso2-mode; NULL: absent */
 	const char *base_path; /* "" is the root; NULL: wrong */
-	bool has_mcp;
+	const char *mcp_path;  /* below the base path; NULL: it has no MCP endpoint */
 	struct vec hidden; /* const struct json *: hidden operations, and paths with no others */
 };
 

@@ -71,9 +71,7 @@ int64_t routes_trusted_proxies(const struct inputs *in)
 
 const char *routes_resource_path(const char *path)
 {
-	return str_starts(path, MCP_METADATA_PATH "/") && str_ends(path, MCP_PATH)
-		       ? path + strlen(MCP_METADATA_PATH)
-		       : path;
+	return str_starts(path, MCP_METADATA_PATH "/") ? path + strlen(MCP_METADATA_PATH) : path;
 }
 
 /* The base paths, then those of MCP metadata. NULL as long as one is not known. */
@@ -89,9 +87,9 @@ static const char *const *paths_of_documents(const struct inputs *in, size_t *re
 		if (!path)
 			return NULL;
 		paths[i] = *path ? path : "/";
-		if (in->scan.documents[i].has_mcp)
-			paths[(*ret_n)++] =
-				arena_printf(in->arena, MCP_METADATA_PATH "%s" MCP_PATH, path);
+		if (in->scan.documents[i].mcp_path)
+			paths[(*ret_n)++] = arena_printf(in->arena, MCP_METADATA_PATH "%s%s", path,
+				in->scan.documents[i].mcp_path);
 	}
 	return paths;
 }

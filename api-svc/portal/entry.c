@@ -229,6 +229,8 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 		e.scanned->title, e.scanned->published_version,
 		str_empty(e.scanned->base_path) ? "/" : e.scanned->base_path, description(&e),
 		in->name));
+	if (!str_eq(e.scanned->mcp_path, MCP_DEFAULT_PATH))
+		json_set_str(e.a, spec, "mcpPath", e.scanned->mcp_path);
 	set_listener(&e, spec);
 	set_list(e.a, spec, "tags", tags(&e));
 	set_list(e.a, spec, "scopes", scopes(&e));

@@ -199,10 +199,12 @@ spec:
                 maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}
                 mcp:
                   type: object
-                  description: Serves operations as tools for AI agents, at /mcp below the base path. By default the tools are the GET operations.
+                  description: Serves operations as tools for AI agents. By default the tools are the GET operations.
                   required: [enabled]
                   properties:
                     enabled: {type: boolean, description: "false also overrides x-apim-mcp of the document."}
+                    path: {type: string, description: "The endpoint, below the base path. Default /mcp."}
+                    outputSchemas: {type: boolean, description: "false leaves the schemas of results out of the list of tools. Default true."}
                     maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: A larger response becomes an error for the agent. Default 102400.}
                     tokenBudget: {type: integer, minimum: 1, description: A longer list of tools gets a warning. Default 10000.}
                 operations:

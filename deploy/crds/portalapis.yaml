@@ -61,6 +61,7 @@ spec:
                 authHeader: {type: string, description: "The header with tokens and passwords; missing: Authorization."}
                 errors: {type: string, description: "The format of the gateway's errors; missing: wso2."}
                 limitHeaders: {type: boolean, description: Responses have RateLimit headers.}
+                mcpPath: {type: string, description: "The MCP endpoint, below the context; missing: /mcp."}
                 policies:
                   type: array
                   description: Tiers that a subscription can have.

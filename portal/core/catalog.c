@@ -165,6 +165,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.errors = json_get_str(spec, "errors"),
 		.has_limit_headers = json_get_bool(spec, "limitHeaders", false),
 		.auth_header = text_or(spec, "authHeader", "Authorization"),
+		.mcp_path = text_or(spec, "mcpPath", "/mcp"),
 		.deprecated_s = json_get_int(spec, "deprecated", 0),
 		.document = r };
 	e->usage_id = e->id;

@@ -86,6 +86,7 @@ struct entry {
 	const char *auth_header;
 	const char *errors; /* the gateway's format; NULL: wso2 */
 	bool has_limit_headers;
+	const char *mcp_path;
 	int64_t deprecated_s;	      /* 0: it is not, or the time is not known */
 	int64_t sunset_s;	      /* 0: none */
 	const char *successor;	      /* id or usage_id of an entry; NULL: none */

@@ -118,6 +118,7 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set_str(a, api, "errors", e->errors);
 	json_set_bool(a, api, "limitHeaders", e->has_limit_headers);
 	json_set_str(a, api, "authHeader", e->auth_header);
+	json_set_str(a, api, "mcpPath", e->mcp_path);
 	json_set_str(a, api, "address", address.url);
 	json_set_bool(a, api, "selfSigned", address.is_self_signed);
 	json_set_bool(a, api, "approval", e->approval);

@@ -87,6 +87,9 @@ void diff_tools(struct diff *d, const struct model *old, const struct model *fre
 	vec_foreach (const struct model_tool *, t, &old->mcp->tools)
 		if (!tool_by_name(fresh, t->contract.name))
 			missing_report(d, t, fresh);
+	if (!str_eq(old->mcp->path, fresh->mcp->path))
+		reader_refuse(d->fresh, "ToolChanged", fresh->mcp->place,
+			"the MCP endpoint moved from %s to %s", old->mcp->path, fresh->mcp->path);
 	if (fresh->mcp->max_result_bytes < old->mcp->max_result_bytes)
 		reader_refuse(d->fresh, "ToolChanged", fresh->mcp->place,
 			"responses of more than %u bytes are errors now",

@@ -10,6 +10,7 @@
 #include "toolkit/mcp/json_schema.h"
 #include "toolkit/openapi/parameter.h"
 #include "toolkit/openapi/reference.h"
+#include "toolkit/setting/mcp.h"
 
 #define FORM_TYPE "application/x-www-form-urlencoded"
 
@@ -359,10 +360,9 @@ static struct place success_schema(struct maker *k)
 }
 
 /* A large schema would cost more tokens than it saves. */
-static struct json *output_schema_make(struct maker *k, bool is_enforced)
+static struct json *output_schema_make(struct maker *k, struct place schema, bool is_enforced)
 {
 	struct arena *a = k->r->a;
-	const struct place schema = success_schema(k);
 	const unsigned int types = export_types(k->all, schema);
 	struct export *e =
 		export_new(a, k->all, is_enforced ? EXPORT_ENFORCED_RESPONSE : EXPORT_RESPONSE);
@@ -414,13 +414,16 @@ struct model_tool *definition_make(const struct model *m, struct resources *all,
 	else if (k.inputs.n > MCP_MAX_ARGUMENTS)
 		k.why = arena_printf(a, "it has more than %d parameters", MCP_MAX_ARGUMENTS);
 	if (!k.why) {
+		const struct place success = success_schema(&k);
+		const bool is_enforced =
+			!op->is_mocked &&
+			validation_of(&m->contract, &op->contract).responses == VALIDATION_ENFORCE;
+
 		keys_choose(&k);
 		json_set(a, t->definition, "inputSchema", input_schema_make(&k));
-		json_set(a, t->definition, "outputSchema",
-			output_schema_make(
-				&k, validation_of(&m->contract, &op->contract).responses ==
-						    VALIDATION_ENFORCE &&
-					    !op->is_mocked));
+		if (m->mcp->has_output_schemas)
+			json_set(a, t->definition, "outputSchema",
+				output_schema_make(&k, success, is_enforced));
 	}
 	*ret_why = k.why;
 	return k.why ? NULL : t;

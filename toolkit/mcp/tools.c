@@ -96,20 +96,32 @@ static void list_check(struct model *m)
 			most / BYTES_PER_TOKEN, m->mcp->token_budget);
 }
 
+static bool path_is_within(const char *path, const char *base)
+{
+	return str_starts(path, base) && strchr("/", path[strlen(base)]);
+}
+
 void tools_check_path(struct model *m, const struct vec *models)
 {
+	const char *path;
+
 	if (!m->mcp || !m->base_path)
 		return;
+	path = arena_printf(m->reader.a, "%s%s", m->base_path, m->mcp->path);
 	vec_foreach (const struct model_path *, p, &m->paths)
-		if (str_eq(p->template, MCP_PATH) && p->operations.n > 0)
+		if (str_eq(p->template, m->mcp->path) && p->operations.n > 0)
 			reader_refuse(&m->reader, "DuplicatePath", p->place,
-				"is the path of the MCP endpoint; hide its operations, or disable mcp");
+				"is the path of the MCP endpoint; set mcp.path to another one, such as /tools");
 	vec_foreach (const struct model *, other, models)
-		if (str_eq(other->base_path,
-			    arena_printf(m->reader.a, "%s" MCP_PATH, m->base_path)))
+		if (other->base_path && strlen(other->base_path) > strlen(m->base_path) &&
+			path_is_within(path, other->base_path))
 			reader_refuse(&m->reader, "DuplicateBasePath", m->mcp->place,
-				"the MCP endpoint would have the base path of %.200s; change a base path, or disable mcp",
+				"the MCP endpoint would be in the base path of %.200s; set mcp.path, or change a base path",
 				other->reader.document);
+	if (!*m->base_path && (path_is_within(path, "/health") || str_eq(path, "/apikey")))
+		reader_refuse(&m->reader, "InvalidSetting",
+			place_get(&m->reader, m->mcp->place, "path"),
+			"\"%s\" is reserved for the gateway; choose another path", path);
 }
 
 /* ---- reading ---- */
@@ -212,7 +224,9 @@ void tools_put(struct model *m, const struct contract *c, struct contract_api *a
 	if (!m->mcp)
 		return;
 	mcp = arena_alloc(a, sizeof(*mcp));
-	*mcp = (struct contract_mcp){ .instructions = m->mcp->instructions,
+	*mcp = (struct contract_mcp){ .path = str_eq(m->mcp->path, MCP_DEFAULT_PATH) ? NULL
+										     : m->mcp->path,
+		.instructions = m->mcp->instructions,
 		.max_result_bytes = m->mcp->max_result_bytes,
 		.tools = arena_alloc(a, (m->mcp->tools.n + 1) * sizeof(*mcp->tools)) };
 	vec_foreach (const struct model_tool *, t, &m->mcp->tools)

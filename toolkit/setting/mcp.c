@@ -11,9 +11,34 @@ enum {
 	DEFAULT_TOKEN_BUDGET = 10000,
 };
 
+static const char *path_read(const struct setting *s)
+{
+	const struct place p = place_get(s->r, s->p, "path");
+
+	if (!p.at)
+		return MCP_DEFAULT_PATH;
+	s->m->setting_of_version_3 = place_settle(s->r, p).path;
+	if (json_is_str(p.at) && mcp_path_is_valid(json_str(p.at)))
+		return json_str(p.at);
+	value_refuse(s->r, p,
+		"a path such as /tools, of up to 128 letters, digits, \"_\", \"-\" and inner dots, without a last slash");
+	return MCP_DEFAULT_PATH;
+}
+
+static bool output_schemas_read(const struct setting *s)
+{
+	const struct place p = place_get(s->r, s->p, "outputSchemas");
+
+	if (!p.at)
+		return true;
+	s->m->setting_of_version_3 = place_settle(s->r, p).path;
+	return value_flag(s->r, p);
+}
+
 void mcp_read_setting(const struct setting *s)
 {
-	static const char *const known[] = { "enabled", "maxResultBytes", "tokenBudget", NULL };
+	static const char *const known[] = { "enabled", "path", "outputSchemas", "maxResultBytes",
+		"tokenBudget", NULL };
 	const struct place bytes = place_get(s->r, s->p, "maxResultBytes");
 	const struct place budget = place_get(s->r, s->p, "tokenBudget");
 	struct model_mcp *mcp = arena_alloc(s->r->a, sizeof(*mcp));
@@ -21,6 +46,8 @@ void mcp_read_setting(const struct setting *s)
 	if (!value_is_object(s->r, s->p, known))
 		return;
 	mcp->place = s->p;
+	mcp->path = path_read(s);
+	mcp->has_output_schemas = output_schemas_read(s);
 	mcp->max_result_bytes =
 		bytes.at ? value_integer(s->r, bytes, MCP_MIN_RESULT_BYTES, MCP_MAX_RESULT_BYTES)
 			 : DEFAULT_RESULT_BYTES;

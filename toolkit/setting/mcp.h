@@ -6,6 +6,8 @@
 
 struct model_mcp {
 	struct place place;
+	const char *path; /* below the base path */
+	bool has_output_schemas;
 	uint32_t max_result_bytes;
 	uint32_t token_budget;
 	const char *instructions; /* NULL: none */

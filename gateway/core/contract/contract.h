@@ -330,7 +330,7 @@ enum error_format {
 };
 
 /* An API's MCP endpoint is below its base path. Its metadata has this prefix before both. */
-#define MCP_PATH "/mcp"
+#define MCP_DEFAULT_PATH "/mcp"
 #define MCP_METADATA_PATH "/.well-known/oauth-protected-resource"
 
 /* One OpenAPI document. */

@@ -501,6 +501,7 @@ static const struct form tool_form = { tool_rows, sizeof(OF), NULL };
 
 #define OF struct contract_mcp
 static const struct row mcp_rows[] = {
+	{ "path", ROW_TEXT, ONE(path), VALID(mcp_path_is_valid, "a plain path") },
 	{ "instructions", ROW_TEXT, ONE(instructions) },
 	{ "maxResultBytes", ROW_NUMBER, ONE(max_result_bytes), REQUIRED,
 		RANGE(MCP_MIN_RESULT_BYTES, MCP_MAX_RESULT_BYTES) },

@@ -11,8 +11,12 @@
 
 static bool route_is_endpoint(const struct route *r)
 {
-	return r->api && r->api->mcp &&
-	       (span_is(r->rest, MCP_PATH) || span_is(r->rest, MCP_PATH "/"));
+	struct span rest = r->rest;
+
+	if (!r->api || !r->api->mcp)
+		return false;
+	rest.n -= rest.n > 0 && rest.at[rest.n - 1] == '/';
+	return span_is(rest, mcp_path(r->api->mcp));
 }
 
 /* ---- the HTTP request ---- */

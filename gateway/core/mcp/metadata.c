@@ -40,7 +40,7 @@ static const char *url_of(
 {
 	const struct span proto = header_first(d, "x-forwarded-proto");
 	const bool is_tls = proto.n > 0 ? span_is_nocase(proto, "https") : d->request->is_tls;
-	const char *path = arena_printf(d->a, "%s%s" MCP_PATH, prefix, api->base_path);
+	const char *path = arena_printf(d->a, "%s%s%s", prefix, api->base_path, mcp_path(api->mcp));
 	struct span host = header_first(d, "x-forwarded-host");
 	const struct span encoded = route_forward(
 		d->a, &(struct route){ .api = api, .rest = span_of(path) }, span_of(""));
@@ -109,7 +109,7 @@ static const struct contract_api *api_of_metadata(const struct decision *d)
 		const size_t base = strlen(api->base_path);
 
 		if (api->mcp && rest.n > base && memcmp(rest.at, api->base_path, base) == 0 &&
-			span_is(span_from(rest, base), MCP_PATH))
+			span_is(span_from(rest, base), mcp_path(api->mcp)))
 			return decision_reaches(d, api) ? api : NULL;
 	}
 	return NULL;

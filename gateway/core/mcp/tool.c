@@ -28,6 +28,23 @@ static int name_compare(const void *key, const void *tool)
 	return order ? order : (name->n > own.n) - (name->n < own.n);
 }
 
+/* It stands in URLs, routes and challenges as it is. */
+bool mcp_path_is_valid(const char *path)
+{
+	static const char letters[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./";
+	const size_t n = strspn(path, letters);
+	struct err ignored;
+
+	return n > 0 && n <= MCP_MAX_NAME && !path[n] && !strstr(path, "/.") &&
+	       contract_base_path_ok(path, &ignored);
+}
+
+const char *mcp_path(const struct contract_mcp *mcp)
+{
+	return mcp->path ? mcp->path : MCP_DEFAULT_PATH;
+}
+
 const struct mcp_tool *mcp_tool_find(const struct contract_mcp *mcp, struct span name)
 {
 	if (mcp->n_tools == 0)

@@ -57,6 +57,7 @@ struct mcp_tool {
 };
 
 struct contract_mcp {
+	const char *path;	  /* below the base path; NULL: the default. See mcp_path */
 	const char *instructions; /* NULL: none */
 	uint32_t max_result_bytes;
 	struct mcp_tool *tools; /* sorted by name */
@@ -64,6 +65,8 @@ struct contract_mcp {
 };
 
 bool mcp_name_is_valid(const char *name);
+bool mcp_path_is_valid(const char *path);
+const char *mcp_path(const struct contract_mcp *mcp);
 const struct mcp_tool *mcp_tool_find(const struct contract_mcp *mcp, struct span name);
 
 /* The place belongs to a credential, to HTTP, to MCP or to the gateway. No argument may have it. */

@@ -14,7 +14,7 @@ const json = value => JSON.stringify(value, null, 2)
 
 // Clients sign in at another issuer by themselves. The portal's own credentials are a header.
 function serverOf(api, tools, secret) {
-	const url = `${api.address.replace(/\/$/, '')}/mcp`
+	const url = `${api.address.replace(/\/$/, '')}${api.mcpPath}`
 	const secured = tools.filter(tool => !tool.open)
 	const key = secured.find(tool => tool.apiKey)?.apiKey
 	if (!secured.length) return {url}
