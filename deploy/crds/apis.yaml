@@ -138,6 +138,12 @@ spec:
                   description: Securities, as alternatives. They replace the documents' schemes. Scopes and open operations stay.
                   minItems: 1
                   items: {type: string}
+                authHeader:
+                  type: object
+                  description: Where callers send their token or password. Replaces x-wso2-auth-header.
+                  properties:
+                    name: {type: string, description: "The header. Default Authorization. With another one, Authorization reaches the backend."}
+                    scheme: {type: string, description: "A word that may stand before a token instead of Bearer, such as token. Empty: the token may stand alone."}
                 authorization:
                   type: object
                   description: An outside service that decides about each call after authentication, in the form of OPA's data API.

@@ -210,7 +210,7 @@ static bool cors_is_kept(
 			       (fresh->credentials || !old->credentials));
 }
 
-static void roots_compare(struct diff *d, const struct model *old, const struct model *fresh)
+static void roots_compare(struct diff *d, const struct model *old, struct model *fresh)
 {
 	const struct place root = { .path = "", .at = d->fresh->root };
 	const struct place cors = setting_place(d->fresh_model, NULL, "x-wso2-cors");
@@ -240,8 +240,13 @@ static void roots_compare(struct diff *d, const struct model *old, const struct 
 			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
 	if (!str_eq(x->auth_header, y->auth_header))
 		reader_refuse(d->fresh, "SecurityChanged",
-			place_get(d->fresh, root, "x-wso2-auth-header"),
+			setting_place(fresh, NULL, "x-wso2-auth-header"),
 			"callers must now send credentials in another header");
+	else if (x->auth_scheme &&
+		 !(y->auth_scheme && str_eq_nocase(x->auth_scheme, y->auth_scheme)))
+		reader_refuse(d->fresh, "SecurityChanged",
+			setting_place(fresh, NULL, "x-wso2-auth-header"),
+			"tokens with the scheme \"%s\" get 401 now", x->auth_scheme);
 	if (y->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		x->transport.client_cert != CLIENT_CERT_MANDATORY)
 		reader_refuse(d->fresh, "SecurityChanged",

@@ -3,7 +3,6 @@
 #include <strings.h>
 
 #include "gateway/core/cors.h"
-#include "gateway/core/http/header.h"
 #include "lib/api/mode.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -12,6 +11,7 @@
 #include "toolkit/openapi/cors.h"
 #include "toolkit/openapi/model.h"
 #include "toolkit/setting/access.h"
+#include "toolkit/setting/auth_header.h"
 #include "toolkit/setting/authorization.h"
 #include "toolkit/setting/backends.h"
 #include "toolkit/setting/headers.h"
@@ -94,18 +94,6 @@ static void cors_read(const struct setting *f)
 				f->r->a, "the CORS origin \"%.100s\"", cors->origins.at[i]);
 }
 
-static void auth_header_read(const struct setting *f)
-{
-	const char *name = json_str(f->p.at);
-
-	if (str_empty(name) || strlen(name) > 128)
-		reader_refuse(f->r, "InvalidDocument", f->p, "expected a header name");
-	else if (!header_name_is_valid(span_of(name)))
-		reader_refuse(f->r, "InvalidDocument", f->p,
-			"\"%.100s\" is not a valid header name", name);
-	f->m->contract.auth_header = name;
-}
-
 static void scopes_read(const struct setting *f)
 {
 	const char *word = json_str(f->p.at);
@@ -148,7 +136,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-tool", OPERATION, DIFF_COMPARES, NULL, "tool" },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check, NULL },
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL, NULL },
-	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read, NULL },
+	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read, "authHeader" },
 	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, NULL, NULL },
 	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
 	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },

@@ -37,6 +37,21 @@ static bool user_is_good(struct decision *d)
 	return true;
 }
 
+/* Bearer always counts: the portal's samples and MCP clients know no other scheme. */
+static bool token_find(const struct contract_api *api, struct span header, struct span *ret)
+{
+	if (credentials_by(header, "bearer", ret))
+		return true;
+	if (!api->auth_scheme)
+		return false;
+	if (*api->auth_scheme)
+		return credentials_by(header, api->auth_scheme, ret);
+	if (span_before(header, ' ').n < header.n)
+		return false;
+	*ret = header;
+	return true;
+}
+
 static bool header_is_good(struct decision *d)
 {
 	struct span value;
@@ -46,7 +61,7 @@ static bool header_is_good(struct decision *d)
 		return decision_refuse(d, REFUSAL_NO_CREDENTIALS);
 	if (n > 1)
 		return decision_refuse(d, REFUSAL_CREDENTIALS_TWICE);
-	if (credentials_by(value, "bearer", &d->credentials))
+	if (token_find(d->route.api, value, &d->credentials))
 		return bearer_is_good(d);
 	if (!credentials_by(value, "basic", &d->credentials))
 		return decision_refuse(d, REFUSAL_UNKNOWN_SCHEME);

@@ -339,6 +339,8 @@ struct contract_api {
 	const char *version;
 	const char *base_path;	 /* "/store/v1.0.0", never with a trailing slash; "" is the root */
 	const char *auth_header; /* lower case: "authorization" */
+	const char
+		*auth_scheme; /* before a token, besides Bearer; "": no word; NULL: only Bearer */
 	struct contract_transport transport;
 	struct contract_authorization *authorization; /* NULL: no service is asked */
 	struct contract_validation validation;

@@ -516,6 +516,7 @@ static const struct row api_rows[] = {
 	{ "version", ROW_TEXT, ONE(version), REQUIRED },
 	{ "basePath", ROW_TEXT, ONE(base_path), REQUIRED },
 	{ "authHeader", ROW_TEXT, ONE(auth_header), REQUIRED, .max = 128, A_HEADER },
+	{ "authScheme", ROW_TEXT, ONE(auth_scheme), .max = 128 },
 	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
 	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form },
 	{ "tier", ROW_TEXT, ONE(tier.name) },

@@ -1,0 +1,10 @@
+/* The setting `authHeader`: where callers send their token. */
+#ifndef TOOLKIT_SETTING_AUTH_HEADER_H
+#define TOOLKIT_SETTING_AUTH_HEADER_H
+
+#include "toolkit/setting/setting.h"
+
+/* The value is {name, scheme}. The extension may also be a name alone. */
+void auth_header_read(const struct setting *s);
+
+#endif
