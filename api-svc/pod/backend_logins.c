@@ -2,7 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
-#include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/login.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -21,10 +21,11 @@ static const struct json *secret_of(const struct inputs *in, const char *name)
 static bool login_of(const struct inputs *in, const char *name, struct login *ret, struct err *err)
 {
 	const struct json *secret = secret_of(in, name);
+	const char *entries[LOGIN_ENTRIES];
 
-	return login_read(in->arena, data_entry(in->arena, secret, "backends", NULL),
-		data_entry(in->arena, secret, "username", NULL),
-		data_entry(in->arena, secret, "password", NULL), ret, err);
+	for (size_t i = 0; i < LOGIN_ENTRIES; i++)
+		entries[i] = data_entry(in->arena, secret, login_entry_names[i], NULL);
+	return login_read(in->arena, entries, ret, err);
 }
 
 static bool secret_names_api(const struct inputs *in, const struct json *secret)
@@ -45,7 +46,8 @@ static void check_secret(struct inputs *in, const char *name)
 	if (!o->json)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECRET_NOT_FOUND,
 			"Secret \"%s\" of spec.backendSecrets not found; create it: kubectl create secret generic %s -n %s "
-			"--from-literal=api=%s --from-literal=backends=URL --from-literal=username=NAME --from-file=password=FILE",
+			"--from-literal=api=%s --from-literal=backends=URL --from-literal=username=NAME --from-file=password=FILE "
+			"(or with the entries header and value, or tls.crt and tls.key)",
 			name, name, in->ns, in->name);
 	else if (!secret_names_api(in, o->json))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
@@ -56,6 +58,9 @@ static void check_secret(struct inputs *in, const char *name)
 			"Secret \"%s\" of spec.backendSecrets, entry %s", name, err.msg);
 	else if (in->no_credentials)
 		inputs_withhold(in, "Secret", name);
+	else if (login.header || login.certificate)
+		in->scan.setting_of_version_3 = arena_printf(in->arena,
+			"the entry %s of Secret \"%s\"", login.header ? "header" : "tls.crt", name);
 }
 
 void logins_read(struct inputs *in)
@@ -77,7 +82,6 @@ void logins_need(const struct inputs *in, struct needs *n)
 
 void logins_fill(const struct inputs *in, struct pod *pod)
 {
-	static const char *const entries[] = { "backends", "username", "password" };
 	struct arena *a = in->arena;
 	const char *versions = NULL;
 
@@ -86,48 +90,52 @@ void logins_fill(const struct inputs *in, struct pod *pod)
 		const char *version =
 			json_get_str(json_get(secret_of(in, name), "metadata"), "resourceVersion");
 
-		for (size_t k = 0; k < ARRAY_LEN(entries); k++)
-			json_add(pod->env,
-				json_format(a,
-					"{'name':%s,'valueFrom':{'secretKeyRef':{'name':%s,'key':%s}}}",
-					login_variable(a, i, entries[k]), name, entries[k]));
+		for (size_t k = 0; k < LOGIN_ENTRIES; k++)
+			if (data_entry(a, secret_of(in, name), login_entry_names[k], NULL))
+				json_add(pod->env,
+					json_format(a,
+						"{'name':%s,'valueFrom':{'secretKeyRef':{'name':%s,'key':%s}}}",
+						login_variable(a, i, login_entry_names[k]), name,
+						login_entry_names[k]));
 		versions = versions ? arena_printf(a, "%s,%s", versions, version) : version;
 	}
 	json_set_str(a, pod->annotations, ANNOTATION_LOGINS, versions);
 }
 
-/* The last Secret that lists an endpoint's URLs wins. NULL: none does. */
-static const char *endpoint_secret(const struct inputs *in, const struct contract_endpoint *e)
-{
-	const char *last = NULL;
+/* A valid Secret of spec.backendSecrets. */
+struct named_login {
+	const char *name;
 	struct login login;
-	struct err err;
+};
 
-	vec_foreach (const char *, name, &in->api.backend_secrets)
-		if (login_of(in, name, &login, &err) && login_is_for(in->arena, &login, e))
-			last = name;
+/* The last Secret that gives the endpoint a part that `rival` has, too. NULL: none does. */
+static const struct named_login *winner_find(struct arena *a, const struct vec *logins,
+	const struct contract_endpoint *e, const struct login *rival)
+{
+	const struct named_login *last = NULL;
+
+	vec_foreach (const struct named_login *, l, logins)
+		if (logins_overlap(rival, &l->login) && login_is_for(a, &l->login, e))
+			last = l;
 	return last;
 }
 
-static void secret_note_unused(struct inputs *in, const char *name, const struct contract *c)
+static void secret_note_unused(struct inputs *in, const struct vec *logins,
+	const struct named_login *l, const struct contract *c)
 {
 	const char *winner = NULL;
-	struct login login;
-	struct err err;
 
-	if (!login_of(in, name, &login, &err))
-		return;
-	for (size_t i = 0; i < c->n_endpoints && !str_eq(winner, name); i++)
-		if (login_is_for(in->arena, &login, &c->endpoints[i]))
-			winner = endpoint_secret(in, &c->endpoints[i]);
+	for (size_t i = 0; i < c->n_endpoints && !str_eq(winner, l->name); i++)
+		if (login_is_for(in->arena, &l->login, &c->endpoints[i]))
+			winner = winner_find(in->arena, logins, &c->endpoints[i], &l->login)->name;
 	if (!winner)
 		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
 			"no backend gets Secret \"%s\": list all URLs of an endpoint in its entry backends",
-			name);
-	else if (!str_eq(winner, name))
+			l->name);
+	else if (!str_eq(winner, l->name))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
 			"Secret \"%s\" replaces Secret \"%s\", because it lists the same backends; remove one of them",
-			winner, name);
+			winner, l->name);
 }
 
 /* A mount or "$(NAME)" may supply a password that is not known here. */
@@ -142,17 +150,17 @@ static bool variables_are_known(const struct inputs *in)
 	return true;
 }
 
-static void endpoint_note_login(struct inputs *in, const struct contract_endpoint *e)
+static void endpoint_note_login(
+	struct inputs *in, const struct vec *logins, const struct contract_endpoint *e)
 {
-	const char *secret = endpoint_secret(in, e);
-	struct login login;
-	struct err err;
+	const struct named_login *secret =
+		winner_find(in->arena, logins, e, &(struct login){ .header = "Authorization" });
 
-	if (secret && login_of(in, secret, &login, &err) &&
-		(e->password || (e->username && !str_eq(e->username, login.username))))
+	if (secret &&
+		(e->password || (e->username && !str_eq(e->username, secret->login.username))))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
 			"Secret \"%s\" replaces the user name or password that a document or variable sets for endpoint %.100s; remove one of them",
-			secret, e->name);
+			secret->name, e->name);
 	else if (!secret && e->username && !e->password && variables_are_known(in))
 		finding_add(&in->findings, FINDING_ADJUSTED, "spec.backendSecrets",
 			"endpoint %.100s has a user name but no password, so an empty one is sent; add a Secret for it",
@@ -161,8 +169,18 @@ static void endpoint_note_login(struct inputs *in, const struct contract_endpoin
 
 void logins_note_unused(struct inputs *in, const struct contract *contract)
 {
-	vec_foreach (const char *, name, &in->api.backend_secrets)
-		secret_note_unused(in, name, contract);
+	struct vec logins = { 0 };
+	struct err ignored;
+
+	vec_foreach (const char *, name, &in->api.backend_secrets) {
+		struct named_login *l = arena_alloc(in->arena, sizeof(*l));
+
+		l->name = name;
+		if (login_of(in, name, &l->login, &ignored))
+			vec_add(in->arena, &logins, l);
+	}
+	vec_foreach (const struct named_login *, l, &logins)
+		secret_note_unused(in, &logins, l, contract);
 	for (size_t i = 0; i < contract->n_endpoints; i++)
-		endpoint_note_login(in, &contract->endpoints[i]);
+		endpoint_note_login(in, &logins, &contract->endpoints[i]);
 }

@@ -1,7 +1,8 @@
-/* spec.backendSecrets: the user names and passwords that a gateway sends to backends.
+/* spec.backendSecrets: the passwords, headers and client certificates that a gateway sends to
+ * backends.
  *
  * The Secret decides, not the API: its entries name the API that may use it and the backends that
- * may get it. The gateway compares the backends (gateway/core/contract/endpoint.h), because
+ * may get it. The gateway compares the backends (gateway/core/contract/login.h), because
  * documents, variables and images all may change a URL. The pod template holds only references.
  */
 #ifndef API_SVC_POD_BACKEND_LOGINS_H

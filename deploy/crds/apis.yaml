@@ -372,8 +372,8 @@ spec:
                 backendSecrets:
                   type: array
                   description: >-
-                    Secrets with passwords for backends. Entries: api (the name of this API), backends (the URLs that may get
-                    the password), username, password.
+                    Secrets with credentials for backends. Entries: api (the name of this API), backends (the URLs that may get
+                    them), and username and password, header and value, or tls.crt and tls.key.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 service:

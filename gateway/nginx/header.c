@@ -1,5 +1,6 @@
 #include "gateway/nginx/header.h"
 
+#include "gateway/core/contract/login.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/validate/pair.h"
 #include "lib/base/str.h"
@@ -93,7 +94,8 @@ bool header_is_credential(const struct apim *m, const struct verdict *v, struct 
 {
 	return header_name_is(name, "authorization") ||
 	       header_name_is(name, m->contract->jwt_header) || name_is_auth_header(name, m) ||
-	       header_name_is_api_key(name, m, v->operation);
+	       header_name_is_api_key(name, m, v->operation) ||
+	       (v->endpoint && endpoint_has_secret_header(v->endpoint, name));
 }
 
 bool headers_fit(ngx_http_request_t *r, const struct apim *m)

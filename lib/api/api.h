@@ -68,7 +68,7 @@ struct api {
 	enum mode mode; /* of spec; MODE_UNSET: not said */
 	int64_t replicas;
 	bool override;
-	struct vec backend_secrets; /* const char *: Secrets with passwords for backends */
+	struct vec backend_secrets; /* const char *: Secrets with credentials for backends */
 	struct vec env;		    /* struct api_env *, each name once */
 	struct api_portal portal;
 	struct api_http_route http_route;

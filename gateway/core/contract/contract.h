@@ -18,6 +18,7 @@
 #include "gateway/core/contract/script.h"
 #include "gateway/schema/violation.h"
 #include "lib/base/attr.h"
+#include "lib/base/vec.h"
 
 struct arena;
 struct err;
@@ -31,6 +32,7 @@ struct contract_mcp;
 struct contract_parameter;
 struct contract_schema;
 struct header_rules;
+struct login;
 struct source_ranges;
 
 enum {
@@ -117,6 +119,7 @@ struct contract_target {
 	const char *path;      /* "" or "/x": put before the forwarded path */
 	const struct contract_scheme *key_manager; /* its certificate is checked as where that
 						      scheme asks; NULL: a backend's */
+	const struct login *client; /* has the client certificate; NULL: none. Never written */
 };
 
 /* Splits and checks an absolute http or https URL. User info, query, fragment, dot segments are
@@ -175,7 +178,8 @@ struct contract_endpoint {
 	const char *password;			   /* NULL: given at run time */
 	const struct contract_scheme *key_manager; /* whose /token and so on this is; NULL: it is a
 						      backend. One has one URL */
-	size_t *targets; /* filled by the loader: indices into contract.targets, by url */
+	struct vec header_logins; /* struct login *, each with another header. Never written */
+	size_t *targets;	  /* filled by the loader: indices into contract.targets, by url */
 };
 
 /* A Security of another type than JWT. What proves its users is no part of a contract: see

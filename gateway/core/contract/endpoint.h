@@ -7,11 +7,7 @@
  *   inventory_prod_basic_username
  *   inventory_prod_basic_password
  *
- * A login is bound to backends instead of a name, and goes before those variables. From 0 on:
- *
- *   GATEWAY_LOGIN_0_backends         "https://a.example, https://b.example:8443"
- *   GATEWAY_LOGIN_0_username
- *   GATEWAY_LOGIN_0_password
+ * A login (login.h) is bound to backends instead of a name, and goes before those variables.
  *
  * API_NAMESPACE and API_NAME name the API object that the gateway serves.
  * GATEWAY_API_KEY_MAX_SECONDS is the longest life of an API key that it issues.
@@ -23,7 +19,6 @@
 
 #include "gateway/core/contract/contract.h"
 #include "lib/base/attr.h"
-#include "lib/base/vec.h"
 
 struct arena;
 struct err;
@@ -50,26 +45,6 @@ static inline bool endpoint_is_metered(const struct contract_endpoint *e)
 {
 	return e->n_weights > 0 || e->ejection;
 }
-
-/* Credentials, and the only backends that may get them. */
-struct login {
-	struct vec backends; /* struct contract_target * */
-	const char *username;
-	const char *password;
-};
-
-#define LOGIN_VARIABLE "GATEWAY_LOGIN_"
-
-/* entry: "backends", "username" or "password". */
-char *login_variable(struct arena *a, size_t number, const char *entry);
-
-/* The texts may be NULL and may end with a line break. err begins with the entry and quotes no
- * value. */
-bool login_read(struct arena *a, const char *backends, const char *username, const char *password,
-	struct login *ret, struct err *err) MUST_CHECK;
-
-/* Scheme, host and port of every URL of the endpoint are those of one of the login's backends. */
-bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e);
 
 /* For a variable that sets an endpoint's URL or login: what is expected, or NULL if text is valid.
  */

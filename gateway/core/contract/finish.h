@@ -29,4 +29,7 @@ bool body_schema_read(struct loader *l, const struct json *v, void *schema);
 bool body_schemas_link(struct loader *l); /* after the last */
 struct json *body_schema_write(struct arena *a, const void *schema);
 
+/* A user name or password, which may be NULL, has no control character and none of `refused`. */
+bool login_ok(struct loader *l, const char *key, const char *text, const char *refused);
+
 #endif

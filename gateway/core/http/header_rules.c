@@ -34,7 +34,7 @@ const char *header_rule_name_error(const char *name, enum header_action action)
 	if (name_is_reserved(s, action))
 		return "is reserved for the gateway; remove this entry";
 	if (action == HEADER_SET_IN_REQUEST && name_is(s, "authorization"))
-		return "carries a secret, which does not belong here; use spec.backendSecrets of the API";
+		return "carries a secret, which does not belong here; use a Secret of spec.backendSecrets with the entries header and value";
 	return NULL;
 }
 

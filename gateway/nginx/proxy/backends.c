@@ -86,7 +86,7 @@ static void backend_unload(void *backend)
 	backend_prune(b);
 }
 
-bool backends_load(struct apim *m, struct err *err UNUSED)
+bool backends_load(struct apim *m, struct err *err)
 {
 	const struct contract *c = m->contract;
 
@@ -110,6 +110,13 @@ bool backends_load(struct apim *m, struct err *err UNUSED)
 		idle_init(&b->idle, IDLE_MS);
 		idle_init(&b->idle_grpc, IDLE_MS);
 		arena_defer(m->arena, backend_unload, b);
+		if (!c->targets[i].client)
+			continue;
+		b->certificate = client_certificate_load(m->arena, c->targets[i].client);
+		if (!b->certificate)
+			return err_set(err, ERR_INVALID,
+				"cannot load the client certificate for backend %s",
+				c->targets[i].url);
 	}
 	return true;
 }

@@ -14,6 +14,7 @@
 #include "gateway/core/upstream/ejection.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/fetch/idle.h"
+#include "gateway/nginx/proxy/client_certificate.h"
 
 enum {
 	BACKEND_MAX_ADDRESSES = 16,
@@ -48,6 +49,7 @@ struct backend {
 	bool has_failed;      /* the last one */
 	ngx_queue_t waiting;  /* requests that need the first addresses */
 	struct idle_pool idle, idle_grpc;
+	struct client_certificate *certificate; /* optional */
 };
 
 struct upstreams {

@@ -1,6 +1,7 @@
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/apikey.h"
+#include "gateway/core/contract/login.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/header.h"
@@ -68,12 +69,29 @@ static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
 	return true;
 }
 
+static bool header_is_no_secret(const void *endpoint, ngx_table_elt_t *h)
+{
+	return !endpoint_has_secret_header(endpoint, span_of_ngx(&h->key));
+}
+
+/* They replace the caller's, and those of rules. */
+static bool secret_headers_set(ngx_http_request_t *r, const struct contract_endpoint *e)
+{
+	if (e->header_logins.n > 0 && !headers_filter(r, header_is_no_secret, e))
+		return false;
+	vec_foreach (const struct login *, l, &e->header_logins)
+		if (!header_push(&r->headers_in.headers, l->header, span_of(l->value)))
+			return false;
+	return true;
+}
+
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
 	const struct stripping s = { m, ctx };
 	ngx_list_t *list = &r->headers_in.headers;
 
 	return headers_filter(r, header_stays, &s) && header_rules_add(list, &ctx->verdict) &&
+	       secret_headers_set(r, ctx->verdict.endpoint) &&
 	       header_add(list, "Authorization", upstream_login(m, ctx)) &&
 	       header_add(list, m->contract->jwt_header, ctx->verdict.backend_jwt) &&
 	       header_add(list, "traceparent", trace_of_backend(ctx));

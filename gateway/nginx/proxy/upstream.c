@@ -300,6 +300,9 @@ static ngx_int_t peer_before_handshake(ngx_peer_connection_t *pc, void *data)
 {
 	const struct peer *p = data;
 
+	if (p->backend->certificate &&
+		!client_certificate_use(p->backend->certificate, pc->connection->ssl->connection))
+		return NGX_ERROR;
 	return trust_expect_target(p->apim, pc->connection->ssl->connection, p->ctx->target,
 		       p->backend->lookup.host)
 		       ? NGX_OK

@@ -127,6 +127,39 @@ static void a_user_name_that_is_replaced_or_lacks_its_password_is_reported(void 
 	served_says(s, "UnusedFields", "absent");
 }
 
+/* The value is "sesame", and the backend http://products. */
+static void header_secret_put(struct served *s, const char *name, const char *header)
+{
+	served_put(s, "Secret", name,
+		arena_printf(s->arena,
+			"'data':{'api':'c3RvcmU=','backends':'aHR0cDovL3Byb2R1Y3Rz','header':'%s','value':'c2VzYW1l'}",
+			base64_encode(s->arena, header, strlen(header))));
+}
+
+static void a_secrets_header_is_only_referred_to_and_needs_a_new_image(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	header_secret_put(s, "id", "X-Id");
+	header_secret_put(s, "key", "X-Key");
+	served_spec(s, "{'backendSecrets':['id','key']}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "absent");
+	served_assert_has(s, served_template(s),
+		"{\"name\":\"GATEWAY_LOGIN_1_value\",\"valueFrom\":{\"secretKeyRef\":{\"key\":\"value\",\"name\":\"key\"}}}");
+	served_assert_lacks(s, served_template(s), "_password");
+	served_assert_lacks(s, served_template(s), "sesame");
+	assert_null(strstr(served_stage(s), "sesame"));
+	header_secret_put(s, "key", "x_id");
+	served_settle(s);
+	served_says(s, "UnusedFields", "Secret \"key\" replaces Secret \"id\"");
+	served_spec(s, "{'image':'other:1','imageStageVersion':2}");
+	served_settle(s);
+	served_says(s, "Accepted",
+		"the entry header of Secret \"key\" needs an image with stageVersion 3");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -136,6 +169,7 @@ int main(void)
 		cmocka_unit_test(a_secret_has_to_name_the_api_and_its_backends),
 		cmocka_unit_test(a_secret_that_a_variable_or_another_secret_displaces_is_reported),
 		cmocka_unit_test(a_user_name_that_is_replaced_or_lacks_its_password_is_reported),
+		cmocka_unit_test(a_secrets_header_is_only_referred_to_and_needs_a_new_image),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,6 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
+#include "gateway/core/contract/login.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -188,19 +189,37 @@ static void a_login_goes_only_to_its_backends(void **state UNUSED)
 
 static void a_wrong_login_is_named_without_its_values(void **state UNUSED)
 {
-	static const char *const cases[][4] = { { NULL, "u", "p", "backends" },
-		{ " ", "u", "p", "backends" }, { "sesame", "u", "p", "backends" },
-		{ "http://a/sesame", "u", "p", "backends" }, { "http://a", NULL, "p", "username" },
-		{ "http://a", "sesame:", "p", "username" }, { "http://a", "u", "\n", "password" },
-		{ "http://a", "u", "sesame\r\nx", "password" } };
+	static const struct {
+		const char *start;
+		const char *entries[LOGIN_ENTRIES];
+	} cases[] = {
+		{ "backends", { NULL, "u", "p" } },
+		{ "backends", { " ", "u", "p" } },
+		{ "backends", { "sesame", "u", "p" } },
+		{ "backends", { "http://a/sesame", "u", "p" } },
+		{ "username, header or tls.crt", { "http://a" } },
+		{ "username", { "http://a", NULL, "p" } },
+		{ "username", { "http://a", "sesame:", "p" } },
+		{ "password", { "http://a", "u", "\n" } },
+		{ "password", { "http://a", "u", "sesame\r\nx" } },
+		{ "header", { "http://a", [LOGIN_VALUE] = "sesame" } },
+		{ "header", { "http://a", [LOGIN_HEADER] = "X-Key: sesame", "v" } },
+		{ "header", { "http://a", [LOGIN_HEADER] = "Content-Length", "1" } },
+		{ "header", { "http://a", "u", "p", "authorization", "sesame" } },
+		{ "value", { "http://a", [LOGIN_HEADER] = "X-Key" } },
+		{ "value", { "http://a", [LOGIN_HEADER] = "X-Key", "sesame\r\nHost: b" } },
+		{ "tls.key", { "https://a", [LOGIN_CERTIFICATE] = "sesame" } },
+		{ "tls.crt", { "https://a", [LOGIN_CERTIFICATE] = "sesame", "sesame" } },
+		{ "backends", { "https://a, http://b", [LOGIN_CERTIFICATE] = "sesame", "sesame" } },
+	};
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct login l;
 		struct err err;
 
-		assert_false(login_read(a, cases[i][0], cases[i][1], cases[i][2], &l, &err));
-		assert_true(str_starts(err.msg, cases[i][3]));
+		assert_false(login_read(a, cases[i].entries, &l, &err));
+		assert_true(str_starts(err.msg, cases[i].start));
 		assert_null(strstr(err.msg, "sesame"));
 	}
 }

@@ -1,0 +1,203 @@
+#include "gateway/core/contract/login.h"
+
+#include "gateway/core/contract/finish.h"
+#include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/x509/pair.h"
+
+enum {
+	MAX_PEM = 64 * 1024, /* Linux allows a variable twice that */
+};
+
+const char *const login_entry_names[LOGIN_ENTRIES] = { "backends", "username", "password", "header",
+	"value", "tls.crt", "tls.key" };
+
+char *login_variable(struct arena *a, size_t number, const char *entry_name)
+{
+	return endpoint_variable_for_shells(
+		a, arena_printf(a, LOGIN_VARIABLE "%zu_%s", number, entry_name));
+}
+
+/* ---- reading ---- */
+
+static const char *without_line_break(struct arena *a, const char *text)
+{
+	size_t n = text ? strlen(text) : 0;
+
+	while (n > 0 && strchr("\r\n", text[n - 1]))
+		n--;
+	return n > 0 ? arena_dupn(a, text, n) : NULL;
+}
+
+static bool read_backends(struct arena *a, const char *text, struct vec *ret)
+{
+	static const char between[] = ", \r\n";
+	struct err ignored;
+
+	for (text += strspn(text, between); *text; text += strspn(text, between)) {
+		const char *url = arena_dupn(a, text, strcspn(text, between));
+		struct contract_target *t = arena_alloc(a, sizeof(*t));
+
+		if (!contract_target_parse(a, url, t, &ignored) || *t->path)
+			return false;
+		vec_add(a, ret, t);
+		text += strlen(url);
+	}
+	return ret->n > 0;
+}
+
+/* `first` and the entry after it belong together. */
+static bool pair_is_complete(const char *const *texts, enum login_entry first, struct err *err)
+{
+	const bool has_first = texts[first] != NULL;
+
+	return has_first == (texts[first + 1] != NULL) ||
+	       err_set(err, ERR_INVALID, "%s: expected a text, because there is an entry %s",
+		       login_entry_names[first + has_first], login_entry_names[first + !has_first]);
+}
+
+static bool name_is_authorization(struct span name)
+{
+	return header_names_match(name, span_of("authorization"));
+}
+
+static bool header_check(const struct login *l, struct err *err)
+{
+	const bool is_authorization = name_is_authorization(span_of(l->header));
+	const char *why = header_rule_value_error(l->value);
+
+	if (!is_authorization && header_rule_name_error(l->header, HEADER_SET_IN_REQUEST))
+		return err_set(err, ERR_INVALID,
+			"header: expected a header name that the gateway does not reserve, such as Authorization or X-API-Key");
+	if (is_authorization && l->username)
+		return err_set(err, ERR_INVALID,
+			"header: username and password are sent in Authorization, too; remove them, or header and value");
+	return !why || err_set(err, ERR_INVALID, "value: %s", why);
+}
+
+static bool certificate_check(const struct login *l, struct err *err)
+{
+	vec_foreach (const struct contract_target *, t, &l->backends)
+		if (!t->tls)
+			return err_set(err, ERR_INVALID,
+				"backends: expected only https URLs, because there is an entry tls.crt");
+	if (strlen(l->certificate) > MAX_PEM || strlen(l->key) > MAX_PEM)
+		return err_set(err, ERR_INVALID,
+			"tls.crt and tls.key may each have %d bytes; remove certificates from the chain",
+			MAX_PEM);
+	return pair_is_valid(l->certificate, l->key, err) &&
+	       (pair_chain_is_loadable(l->certificate, err) || err_wrap(err, "tls.crt"));
+}
+
+bool login_read(struct arena *a, const char *const entries[LOGIN_ENTRIES], struct login *ret,
+	struct err *err)
+{
+	struct loader l = { .a = a, .err = err };
+	const char *texts[LOGIN_ENTRIES];
+
+	for (size_t i = 0; i < LOGIN_ENTRIES; i++)
+		texts[i] = without_line_break(a, entries[i]);
+	*ret = (struct login){ .username = texts[LOGIN_USERNAME],
+		.password = texts[LOGIN_PASSWORD],
+		.header = texts[LOGIN_HEADER],
+		.value = texts[LOGIN_VALUE],
+		.certificate = texts[LOGIN_CERTIFICATE],
+		.key = texts[LOGIN_KEY] };
+	if (!texts[LOGIN_BACKENDS] || !read_backends(a, texts[LOGIN_BACKENDS], &ret->backends))
+		return field_bad(&l, "backends",
+			"URLs without a path, such as https://orders.example:8443, between commas");
+	if (!pair_is_complete(texts, LOGIN_USERNAME, err) ||
+		!pair_is_complete(texts, LOGIN_HEADER, err) ||
+		!pair_is_complete(texts, LOGIN_CERTIFICATE, err))
+		return false;
+	if (!ret->username && !ret->header && !ret->certificate)
+		return err_set(err, ERR_INVALID,
+			"username, header or tls.crt is missing; add username and password, header and value, or tls.crt and tls.key");
+	return login_ok(&l, "username", ret->username, ":") &&
+	       login_ok(&l, "password", ret->password, "") &&
+	       (!ret->header || header_check(ret, err)) &&
+	       (!ret->certificate || certificate_check(ret, err));
+}
+
+/* ---- endpoints ---- */
+
+static bool login_lists(const struct login *l, const struct contract_target *t)
+{
+	vec_foreach (const struct contract_target *, b, &l->backends)
+		if (b->tls == t->tls && b->port == t->port && str_eq_nocase(b->host, t->host))
+			return true;
+	return false;
+}
+
+bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e)
+{
+	struct contract_target t;
+	struct err ignored;
+
+	for (size_t i = 0; i < e->n_urls; i++)
+		if (!contract_target_parse(a, e->urls[i], &t, &ignored) || !login_lists(l, &t))
+			return false;
+	return !e->key_manager;
+}
+
+bool login_sets_header(const struct login *l, struct span name)
+{
+	return (l->username && name_is_authorization(name)) ||
+	       (l->header && header_names_match(span_of(l->header), name));
+}
+
+bool logins_overlap(const struct login *x, const struct login *y)
+{
+	return (x->certificate && y->certificate) ||
+	       (x->username && login_sets_header(y, span_of("authorization"))) ||
+	       (x->header && login_sets_header(y, span_of(x->header)));
+}
+
+bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span name)
+{
+	vec_foreach (const struct login *, l, &e->header_logins)
+		if (header_names_match(span_of(l->header), name))
+			return true;
+	return false;
+}
+
+static void login_give(
+	struct arena *a, struct login *l, struct contract *c, struct contract_endpoint *e)
+{
+	struct vec kept = { 0 };
+
+	vec_foreach (struct login *, earlier, &e->header_logins)
+		if (!login_sets_header(l, span_of(earlier->header)))
+			vec_add(a, &kept, earlier);
+	if (l->header)
+		vec_add(a, &kept, l);
+	e->header_logins = kept;
+	if (login_sets_header(l, span_of("authorization"))) {
+		e->username = l->username;
+		e->password = l->password;
+	}
+	for (size_t i = 0; l->certificate && i < e->n_urls; i++)
+		c->targets[e->targets[i]].client = l;
+}
+
+bool logins_give(
+	struct arena *a, struct contract *c, const struct environment *env, struct err *err)
+{
+	for (size_t n = 0; env->get(env->self, login_variable(a, n, "backends")); n++) {
+		struct login *l = arena_alloc(a, sizeof(*l));
+		const char *entries[LOGIN_ENTRIES];
+
+		for (size_t i = 0; i < LOGIN_ENTRIES; i++)
+			entries[i] =
+				env->get(env->self, login_variable(a, n, login_entry_names[i]));
+		if (!login_read(a, entries, l, err))
+			return err_wrap(err, "%s", login_variable(a, n, "*"));
+		for (size_t i = 0; i < c->n_endpoints; i++)
+			if (login_is_for(a, l, &c->endpoints[i]))
+				login_give(a, l, c, &c->endpoints[i]);
+	}
+	return true;
+}

@@ -1,0 +1,68 @@
+/* Credentials for backends, and the only backends that may get them (ADR 56).
+ *
+ * A login has a password, a header or a client certificate, or several of them. It comes from the
+ * environment, and is never part of a contract's file. From 0 on:
+ *
+ *   GATEWAY_LOGIN_0_backends         "https://a.example, https://b.example:8443"
+ *   GATEWAY_LOGIN_0_username, GATEWAY_LOGIN_0_password
+ *   GATEWAY_LOGIN_0_header, GATEWAY_LOGIN_0_value
+ *   GATEWAY_LOGIN_0_tls_crt, GATEWAY_LOGIN_0_tls_key
+ *
+ * An endpoint gets all logins that are for it. Of two with the same header, or with a certificate
+ * each, it gets that part of the later one.
+ */
+#ifndef GATEWAY_CORE_CONTRACT_LOGIN_H
+#define GATEWAY_CORE_CONTRACT_LOGIN_H
+
+#include "gateway/core/contract/endpoint.h"
+#include "lib/base/span.h"
+#include "lib/base/vec.h"
+
+#define LOGIN_VARIABLE "GATEWAY_LOGIN_"
+
+enum login_entry {
+	LOGIN_BACKENDS,
+	LOGIN_USERNAME,
+	LOGIN_PASSWORD,
+	LOGIN_HEADER,
+	LOGIN_VALUE,
+	LOGIN_CERTIFICATE,
+	LOGIN_KEY,
+	LOGIN_ENTRIES,
+};
+
+/* As a Secret names them. */
+extern const char *const login_entry_names[LOGIN_ENTRIES];
+
+/* Both members of a pair are NULL, or neither is. */
+struct login {
+	struct vec backends; /* struct contract_target * */
+	const char *username, *password;
+	const char *header, *value;
+	const char *certificate, *key; /* PEM; the chain follows the certificate */
+};
+
+char *login_variable(struct arena *a, size_t number, const char *entry_name);
+
+/* An entry may be NULL and may end with a line break. err begins with the entry's name and quotes
+ * no value. */
+bool login_read(struct arena *a, const char *const entries[LOGIN_ENTRIES], struct login *ret,
+	struct err *err) MUST_CHECK;
+
+/* Scheme, host and port of every URL of the endpoint are those of one of the login's backends. */
+bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e);
+
+/* It sets that header, in any spelling that backends take for it. */
+bool login_sets_header(const struct login *l, struct span name);
+
+/* An endpoint cannot get all parts of both. */
+bool logins_overlap(const struct login *x, const struct login *y);
+
+/* One of the endpoint's header_logins has that header. */
+bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span name);
+
+/* Call it after the URLs are final and linked. */
+bool logins_give(struct arena *a, struct contract *c, const struct environment *env,
+	struct err *err) MUST_CHECK;
+
+#endif
