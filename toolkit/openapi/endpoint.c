@@ -95,6 +95,18 @@ const char *endpoint_server_url(struct reader *r, struct place p)
 	return NULL;
 }
 
+const char *endpoint_url_path(struct arena *a, const char *url)
+{
+	const char *authority = strstr(url, "://");
+	const char *path = authority ? strchr(authority + 3, '/') : url;
+
+	if (str_starts(url, "//"))
+		path = strchr(url + 2, '/');
+	if (!path)
+		return "/";
+	return *path == '/' ? path : arena_printf(a, "/%s", path);
+}
+
 /* ---- values ---- */
 
 static bool is_object_name(const char *text)

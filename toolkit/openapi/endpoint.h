@@ -37,4 +37,7 @@ void endpoint_check_servers(struct reader *r, struct place p);
  * NULL if there is none, or after reporting an invalid one. */
 const char *endpoint_server_url(struct reader *r, struct place p);
 
+/* "https://host:1/a/b" → "/a/b"; "/" if it has none. The URL may be relative. */
+const char *endpoint_url_path(struct arena *a, const char *url);
+
 #endif

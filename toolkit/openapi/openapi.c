@@ -155,19 +155,6 @@ static const char *title_derive(struct arena *a, const char *base_path)
 
 /* ---- base path ---- */
 
-/* "https://host:1/a/b" → "/a/b". */
-static const char *path_of_url(struct arena *a, const char *url)
-{
-	const char *authority = strstr(url, "://");
-	const char *path = authority ? strchr(authority + 3, '/') : url;
-
-	if (str_starts(url, "//"))
-		path = strchr(url + 2, '/');
-	if (!path)
-		return "/";
-	return *path == '/' ? path : arena_printf(a, "/%s", path);
-}
-
 static const char *with_version(struct arena *a, const char *text, const char *version)
 {
 	static const char mark[] = "{version}";
@@ -206,7 +193,7 @@ static const char *find_base_path(
 	*ret = place_get(r, root, r->swagger2 ? "basePath" : "servers");
 	url = r->swagger2 ? reader_text(r, ret->at) : endpoint_server_url(r, root);
 	if (url)
-		return path_of_url(r->a, url);
+		return endpoint_url_path(r->a, url);
 	if (!r->swagger2 && json_len(ret->at) > 0)
 		return NULL; /* told by server_url */
 	*ret = root;

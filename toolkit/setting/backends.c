@@ -34,6 +34,33 @@ static struct model_target *target_read(const struct setting *s, struct place en
 	return NULL;
 }
 
+/* Where the document says that its server has the operations. With WSO2's extension, that server is
+ * a gateway. Errors in `servers` do not count here. */
+static const char *server_path(const struct setting *s)
+{
+	struct toolkit_diagnostics ignored = { 0 };
+	struct reader r = *s->r;
+	const char *url;
+
+	r.diagnostics = &ignored;
+	url = r.swagger2 ? json_get_str(r.root, "basePath")
+			 : endpoint_server_url(&r, (struct place){ .path = "", .at = r.root });
+	return url && !json_get(r.root, "x-wso2-production-endpoints") ? endpoint_url_path(r.a, url)
+								       : "/";
+}
+
+static void path_check(const struct setting *s, const struct model_target *t)
+{
+	const char *path = server_path(s);
+	const char *authority = t->url ? strstr(t->url, "://") : NULL;
+
+	if (authority && !strchr(authority + strlen("://"), '/') && !str_eq(path, "/"))
+		reader_warn(s->r, "BackendPathMissing", t->place,
+			"has no path, so the backend gets calls without the document's %.200s; "
+			"write %.200s%.200s, or end the URL with \"/\" if that is right",
+			path, t->url, path);
+}
+
 static const char *when_header_read(struct reader *r, struct place p)
 {
 	const struct span name = span_of(json_str(p.at));
@@ -102,6 +129,7 @@ void backends_read(const struct setting *s)
 		if (!t)
 			continue;
 		vec_add(s->r->a, &e->targets, t);
+		path_check(s, t);
 		e->contract.weights[e->contract.n_weights++] =
 			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT)
 				  : default_weight;
