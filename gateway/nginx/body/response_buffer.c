@@ -120,6 +120,8 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 
 	if (buffer_of(ctx)->state != BUFFER_HELD)
 		return;
+	if (rc == NGX_HTTP_CLIENT_CLOSED_REQUEST)
+		ctx->reason = "client left a held response";
 	if (rc == NGX_ERROR && !r->connection->error) {
 		send_backend_failure(r, ctx);
 	} else if (rc >= NGX_HTTP_SPECIAL_RESPONSE) {
