@@ -200,6 +200,7 @@ spec:
                   enum: [wso2, problem]
                   description: The form of the gateway's own errors. problem is RFC 9457, with 502, 503 and 504 for backends. Default wso2.
                 encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it as it came. Default false."}
+                encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Default false."}
                 timeoutSeconds: {type: integer, minimum: 1, description: How long the gateway waits for the backend.}
                 retries: {type: integer, minimum: 0, description: Further attempts after a failed call to the backend.}
                 maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}

@@ -114,9 +114,14 @@ void core_stats(const struct core *core, struct core_stats *ret)
 
 /* ---- steps ---- */
 
+static bool api_admits_source(const struct contract_api *api, const struct core_request *r)
+{
+	return !api->source_ranges || source_ranges_admit(api->source_ranges, r->client);
+}
+
 static bool target_is_clear(struct decision *d)
 {
-	const char *why;
+	const char *why, *remedy;
 
 	if (d->request->target.n > d->core->contract->max_uri_bytes) {
 		fault_set(d->a, REFUSAL_TARGET_TOO_LONG, d->verdict);
@@ -129,7 +134,15 @@ static bool target_is_clear(struct decision *d)
 	}
 	if (!why)
 		return true;
-	fault_set(d->a, REFUSAL_BAD_PATH, d->verdict);
+	/* Only an address that may call the API learns about its settings. */
+	remedy = d->route.api && api_admits_source(d->route.api, d->request)
+			 ? route_refusal_remedy(&d->route, &d->target)
+			 : NULL;
+	fault_describe(d->a, REFUSAL_BAD_PATH,
+		remedy ? arena_printf(
+				 d->a, "%s: %s", refusals[REFUSAL_BAD_PATH].description, remedy)
+		       : NULL,
+		d->verdict);
 	d->verdict->reason = why;
 	return false;
 }
@@ -145,11 +158,6 @@ static bool health_handle(struct decision *d)
 	d->verdict->content_type = "application/json";
 	d->verdict->body = (struct span){ body, sizeof(body) - 1 };
 	return true;
-}
-
-static bool api_admits_source(const struct contract_api *api, const struct core_request *r)
-{
-	return !api->source_ranges || source_ranges_admit(api->source_ranges, r->client);
 }
 
 /* The endpoints for API keys and tokens belong to no API. They serve the addresses of all. */

@@ -22,6 +22,10 @@ void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
 		reader_refuse(d->fresh, "ValuesNarrowed",
 			setting_place(fresh, NULL, "x-apim-encoded-slashes"),
 			"path parameters with an encoded slash get 400 now");
+	if (x->allows_encoded_semicolons && !y->allows_encoded_semicolons)
+		reader_refuse(d->fresh, "ValuesNarrowed",
+			setting_place(fresh, NULL, "x-apim-encoded-semicolons"),
+			"path parameters with an encoded semicolon get 400 now");
 }
 
 void diff_body_size(

@@ -123,6 +123,8 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, traffic_read_errors, "errors" },
 	{ "x-apim-encoded-slashes", ROOT | POLICY, DIFF_COMPARES, traffic_read_encoded_slashes,
 		"encodedSlashes" },
+	{ "x-apim-encoded-semicolons", ROOT | POLICY, DIFF_COMPARES,
+		traffic_read_encoded_semicolons, "encodedSemicolons" },
 	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, traffic_read_timeout,
 		"timeoutSeconds" },
 	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, traffic_read_retries,

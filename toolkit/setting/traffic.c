@@ -81,6 +81,12 @@ void traffic_read_encoded_slashes(const struct setting *s)
 	s->m->contract.allows_encoded_slashes = value_flag(s->r, s->p);
 }
 
+void traffic_read_encoded_semicolons(const struct setting *s)
+{
+	s->m->contract.allows_encoded_semicolons = value_flag(s->r, s->p);
+	s->m->setting_of_version_3 = place_settle(s->r, s->p).path;
+}
+
 /* ---- for each operation ---- */
 
 static struct contract_operation *operation_of(const struct setting *s)

@@ -361,6 +361,7 @@ struct contract_api {
 	enum error_format errors;
 	bool compresses;
 	bool allows_encoded_slashes;
+	bool allows_encoded_semicolons;
 	struct contract_path *paths;
 	size_t n_paths;
 };

@@ -538,6 +538,7 @@ static const struct row api_rows[] = {
 	{ "errors", ROW_WORD, ONE(errors), WORDS(error_formats, "problem") },
 	{ "compression", ROW_FLAG, ONE(compresses) },
 	{ "encodedSlashes", ROW_FLAG, ONE(allows_encoded_slashes) },
+	{ "encodedSemicolons", ROW_FLAG, ONE(allows_encoded_semicolons) },
 	{ "mcp", ROW_POINTER, ONE(mcp), .form = &mcp_form },
 	{ "paths", ROW_OBJECT, LIST(paths, n_paths, CONTRACT_MAX_OPERATIONS), NOT_EMPTY,
 		.form = &path_form },

@@ -154,15 +154,31 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 	if (t->has_encoded_slash && (!route->api || !route->api->allows_encoded_slashes ||
 					    reading_bypasses(&r, target_with_slashes(a, t), false)))
 		return "encoded slash in the path";
+	if (t->has_encoded_semicolon &&
+		(!route->path || !route->api->allows_encoded_semicolons ||
+			reading_bypasses(&r, t->path, false) ||
+			reading_bypasses(&r, target_with_slashes(a, t), false)))
+		return "encoded semicolon in the path";
 	/* Every call of "/cars/;id=1" may be read as "/cars", so only access is compared. */
-	if (memchr(t->path.at, ';', t->path.n) &&
+	if (memchr(t->sent.at, ';', t->sent.n) &&
 		(!route->path || !semicolons_are_in_matrix(route) ||
 			reading_bypasses(&r, t->path, true)))
-		return "path parameter";
+		return "semicolon in the path";
 	if (route->may_have_rival && route->path &&
 		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
 		return "another spelling of a guarded path";
 	if (route->path && ending_bypasses(&r))
 		return "the last slash differs from the document";
+	return NULL;
+}
+
+const char *route_refusal_remedy(const struct route *route, const struct target *t)
+{
+	if (t->has_encoded_slash && !route->api->allows_encoded_slashes)
+		return "it has %2F, which needs the API's setting encodedSlashes";
+	if (t->has_encoded_semicolon && !route->api->allows_encoded_semicolons)
+		return "it has %3B, which needs the API's setting encodedSemicolons";
+	if (memchr(t->sent.at, ';', t->sent.n))
+		return "it has a semicolon, which needs %3B and the API's setting encodedSemicolons";
 	return NULL;
 }

@@ -17,4 +17,8 @@
 const char *route_refusal(struct arena *a, const struct route_table *table,
 	const struct route *route, const struct target *t, enum method method);
 
+/* For the response to a refused target of an API: the setting that would admit it. NULL: there is
+ * none. */
+const char *route_refusal_remedy(const struct route *route, const struct target *t);
+
 #endif

@@ -243,8 +243,6 @@ static const char *refused(unsigned char c, bool encoded)
 		return "control character in the path";
 	if (c == '\\')
 		return "backslash in the path";
-	if (c == ';' && encoded)
-		return "path parameter";
 	return c == '#' && !encoded ? "fragment in the path" : NULL;
 }
 
@@ -275,6 +273,7 @@ static const char *decode(struct arena *a, struct target *t)
 			c = ROUTE_ENCODED_SLASH;
 			t->has_encoded_slash = true;
 		}
+		t->has_encoded_semicolon |= encoded && c == ';';
 		out[n++] = (char)c;
 	}
 	t->path = (struct span){ out, n };
@@ -534,7 +533,7 @@ static bool stands_for_itself(unsigned char c)
 /* RFC 3986, 2.2: "%2C" and "," differ where a comma separates values. */
 static bool is_reserved(unsigned char c)
 {
-	return c != '\0' && strchr("!$&'()*+,=:@", c) != NULL;
+	return c != '\0' && strchr("!$&'()*+,;=:@", c) != NULL;
 }
 
 struct span route_forward(struct arena *a, const struct route *route, struct span query)

@@ -35,6 +35,7 @@ struct target {
 	struct span query; /* as sent, with its "?"; empty when there is none */
 	struct span path;  /* decoded */
 	bool has_encoded_slash;
+	bool has_encoded_semicolon;
 };
 
 /* Decodes; *ret_why says what is wrong with a target that is refused. */

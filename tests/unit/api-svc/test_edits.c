@@ -37,6 +37,7 @@ static const char *const edits[][3] = {
 	{ "compression", "true" },
 	{ "errors", "'problem'" },
 	{ "encodedSlashes", "true" },
+	{ "encodedSemicolons", "true" },
 	{ "timeoutSeconds", "5" },
 	{ "retries", "1" },
 	{ "maxBodySize", "'1Mi'" },
