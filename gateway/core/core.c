@@ -151,7 +151,7 @@ static bool health_handle(struct decision *d)
 {
 	static const char body[] = "{\"status\":\"healthy\"}";
 
-	if (!target_is_health(&d->target))
+	if (!route_is_health(&d->route, &d->target))
 		return false;
 	d->verdict->kind = VERDICT_HEALTH;
 	d->verdict->status = 200;
@@ -166,7 +166,7 @@ static bool source_is_allowed(struct decision *d)
 	const struct contract *c = d->core->contract;
 	const struct contract_api *api = d->route.api;
 
-	if ((api && api_admits_source(api, d->request)) || target_is_health(&d->target))
+	if ((api && api_admits_source(api, d->request)) || route_is_health(&d->route, &d->target))
 		return true;
 	for (size_t i = 0; !api && i < c->n_apis; i++)
 		if (api_admits_source(&c->apis[i], d->request))

@@ -126,8 +126,7 @@ static void check_health(struct model *m)
 	if (*m->base_path)
 		return;
 	vec_foreach (const struct model_path *, p, &m->paths)
-		if (strncmp(p->template, health, n) == 0 &&
-			(p->template[n] == '/' || p->template[n] == '\0'))
+		if (str_eq(p->template, health))
 			reader_warn(&m->reader, "Unreachable", p->place,
 				"with base path \"/\" this path is unreachable: the gateway serves /health itself");
 }

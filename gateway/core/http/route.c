@@ -325,11 +325,13 @@ bool target_read(struct arena *a, struct span raw, struct target *ret, const cha
 	return true;
 }
 
-bool target_is_health(const struct target *t)
+bool route_is_health(const struct route *route, const struct target *t)
 {
 	static const char health[] = "/health";
 	const size_t n = sizeof(health) - 1;
 
+	if (route->path && t->path.n > n + 1 && str_starts(route->path->template, "/health/"))
+		return false;
 	return t->path.n >= n && memcmp(t->path.at, health, n) == 0 &&
 	       (t->path.n == n || t->path.at[n] == '/');
 }

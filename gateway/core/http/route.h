@@ -44,8 +44,6 @@ bool target_read(struct arena *a, struct span raw, struct target *ret, const cha
 /* The path for a backend that decodes "%2f" before it splits. */
 struct span target_with_slashes(struct arena *a, const struct target *t);
 
-bool target_is_health(const struct target *t);
-
 struct route {
 	const struct contract_api *api;	  /* NULL: no document has this base path */
 	const struct contract_path *path; /* NULL: the document has no such path */
@@ -56,6 +54,9 @@ struct route {
 };
 
 void route_find(const struct route_table *table, const struct target *t, struct route *ret);
+
+/* "/health" and all below it, except a path that a document writes as "/health/…". */
+bool route_is_health(const struct route *route, const struct target *t);
 
 struct route_capture {
 	struct span sent;

@@ -192,7 +192,7 @@ static bool target_is_tools(struct decision *d, struct violations *ret)
 		route_find(table, &target, &route);
 		if (route.path == x->tool->path &&
 			!route_refusal(d->a, table, &route, &target, x->tool->operation->method) &&
-			!route_is_endpoint(&route) && !target_is_health(&target) &&
+			!route_is_endpoint(&route) && !route_is_health(&route, &target) &&
 			!span_is(target.path, "/apikey") &&
 			!span_starts_nocase(target.path, MCP_METADATA_PATH "/"))
 			return true;
