@@ -68,6 +68,10 @@ void core_decide(
 struct span core_redirect(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span location);
 
+/* The same for each URL of a Link header (RFC 8288). */
+struct span core_redirect_links(
+	const struct core *core, struct arena *a, const struct verdict *v, struct span links);
+
 /* Keeps what a key manager said, for the next time it would be asked. Failures are not kept. */
 void core_learn(struct core *core, const struct core_question *asked,
 	const struct introspection *introspection);

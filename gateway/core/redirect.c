@@ -1,7 +1,12 @@
-/* Backends redirect to their own name and path, which clients cannot reach. */
+/* Backends redirect and link to their own name and path, which clients cannot reach. */
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_LINKS_BYTES = 64 * 1024,
+};
 
 /* Cuts off a prefix that ends at a boundary of the URL. */
 static bool url_skip(struct span *url, const char *prefix)
@@ -46,8 +51,8 @@ struct span core_redirect(
 
 		if ((!is_path && !url_skip_origin(a, &rest, t)) || !url_skip(&rest, t->path))
 			continue;
-		ours = span_of(arena_printf(
-			a, "%s%.*s", *base || *rest.at == '/' ? base : "/", (int)rest.n, rest.at));
+		ours = span_of(arena_printf(a, "%s%.*s",
+			*base || span_starts_nocase(rest, "/") ? base : "/", (int)rest.n, rest.at));
 		/* Browsers would read "//x" and its relatives as another host. */
 		if (ours.n > 1 && strchr("/\\\t", ours.at[1]))
 			break;
@@ -61,4 +66,28 @@ struct span core_redirect(
 			return ours;
 	}
 	return location;
+}
+
+struct span core_redirect_links(
+	const struct core *core, struct arena *a, const struct verdict *v, struct span links)
+{
+	bool is_quoted = false;
+	struct str s;
+
+	str_init(&s, a, MAX_LINKS_BYTES);
+	for (size_t i = 0; i < links.n; i++) {
+		str_addc(&s, links.at[i]);
+		if (is_quoted && links.at[i] == '\\' && i + 1 < links.n) {
+			str_addc(&s, links.at[++i]);
+		} else if (links.at[i] == '"') {
+			is_quoted = !is_quoted;
+		} else if (!is_quoted && links.at[i] == '<') {
+			const struct span url = span_before(span_from(links, i + 1), '>');
+			const struct span ours = core_redirect(core, a, v, url);
+
+			str_addn(&s, ours.at, ours.n);
+			i += url.n;
+		}
+	}
+	return s.overflow ? links : (struct span){ s.ptr, s.len };
 }

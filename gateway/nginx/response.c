@@ -106,6 +106,15 @@ static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
+static ngx_int_t links_rewrite(ngx_http_request_t *r, struct ctx *ctx)
+{
+	header_foreach (h, &r->headers_out.headers)
+		if (h->hash != 0 && header_is(h, "link"))
+			h->value = span_to_ngx(core_redirect_links(apim_of(r)->core, ctx->arena,
+				&ctx->verdict, span_of_ngx(&h->value)));
+	return NGX_OK;
+}
+
 static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *ctx)
 {
 	if (ctx->verdict.cors.origin.n == 0)
@@ -237,6 +246,7 @@ static const struct {
 	{ limit_add, ALL },
 	{ cache_apply, BACKENDS },
 	{ location_rewrite, BACKENDS },
+	{ links_rewrite, BACKENDS },
 	{ buffer_begin, BACKENDS }, /* hooks and validation; may hold the response */
 	{ cors_add, ALL },
 	{ deprecation_add, ALL },

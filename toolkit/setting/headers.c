@@ -172,6 +172,9 @@ void headers_read(const struct setting *s)
 	s->m->contract.request_headers = rules_read(s->r, place_get(s->r, s->p, "request"), true);
 	s->m->contract.response_headers =
 		rules_read(s->r, place_get(s->r, s->p, "response"), false);
+	if (s->m->contract.request_headers &&
+		rules_set(s->m->contract.request_headers, "X-Forwarded-Prefix"))
+		s->m->setting_of_version_3 = "a rule for the header X-Forwarded-Prefix";
 }
 
 void headers_check_jwt(struct model *m, const char *jwt_header)

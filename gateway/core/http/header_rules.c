@@ -21,6 +21,9 @@ static bool name_is_reserved(struct span name, enum header_action action)
 		return true;
 	if (action == HEADER_CHANGE_IN_RESPONSE)
 		return name_is(name, "vary");
+	/* The gateway drops the caller's, and has none of its own. */
+	if (action == HEADER_SET_IN_REQUEST && name_is(name, "x-forwarded-prefix"))
+		return false;
 	return header_is_denied(name, HEADER_BY_CLIENT) ||
 	       (action == HEADER_SET_IN_REQUEST && name_is(name, "traceparent"));
 }
