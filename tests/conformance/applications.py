@@ -47,10 +47,9 @@ def application(port, probe, *command, **options):
 def three_steps(world, document, port, base_path, client, routes, invalid):
     """client(url) returns the results of its steps. invalid: five requests that must still be refused."""
     folder = Path(tempfile.mkdtemp(dir=world.folder))
-    spec = {"basePath": base_path, "backends": [{"url": f"http://127.0.0.1:{port}{base_path}"}]}
-    added = {"x-wso2-disable-security": True, "paths": routes}
+    spec = {"basePath": base_path, "backends": [{"url": f"http://127.0.0.1:{port}{base_path}"}], "operations": [{"match": "*", "open": True}]}
     (folder / "openapi.json").write_text(document)
-    (folder / "routes.json").write_text(json.dumps({"overlay": "1.1.0", "actions": [{"target": "$", "update": added}]}))
+    (folder / "routes.json").write_text(json.dumps({"overlay": "1.1.0", "actions": [{"target": "$.paths", "update": routes}]}))
     direct = client(f"http://127.0.0.1:{port}")
     with served(world, folder, spec, "report", ["routes"]) as gateway:
         assert client(f"http://127.0.0.1:{gateway.http}") == direct
