@@ -46,6 +46,7 @@ import learning
 import lifecycle
 import limits
 import live
+import manifest
 import many_edits
 import mcp_clients
 import mcp_tools
@@ -73,7 +74,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 # What has stories, longest first; those of a file are told in their order, files side by side.
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, edits, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
-         validation, traffic, canaries, connections, clients, telling, standalone, laptop, policy, learning, generators, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
+         validation, traffic, canaries, connections, clients, telling, standalone, laptop, policy, learning, manifest, generators, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
          guards, frameworks, mcp_tools, mcp_clients, many_edits, applications, keycloak]
 ON_REQUEST = {applications: "real applications", keycloak: "keycloak", mcp_clients: "official", many_edits: "many_edits", frameworks: "frameworks"}  # only with this word in the pattern
 LANES = 3
