@@ -66,7 +66,7 @@ void refresh_pod(struct plan *p, const struct report *r, const char *version, in
 			r->name, meta_uid(r->pod), ANNOTATION_REFRESH,
 			live ? arena_printf(a, "%s %.*s", mark, (int)strcspn(live, " "), live)
 			     : mark),
-		PLAN_FOREIGN | PLAN_FORCED | PLAN_OPTIONAL);
+		PLAN_FOREIGN | PLAN_FORCED | PLAN_OPTIONAL | PLAN_URGENT);
 }
 
 struct check refresh_poll(const struct world *w, struct check c, int64_t since_s)

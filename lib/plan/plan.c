@@ -100,7 +100,7 @@ void plan_apply(struct plan *p, struct json *body, unsigned int flags)
 
 void plan_apply_secret(struct plan *p, struct json *body, const struct json *source)
 {
-	add_apply(p, body, 0, meta_uid(source));
+	add_apply(p, body, PLAN_URGENT, meta_uid(source));
 }
 
 const struct plan_apply *plan_apply_find(const struct plan *p, enum kind kind, const char *name)

@@ -37,6 +37,7 @@ enum plan_apply_flags {
 	PLAN_OPTIONAL = 1 << 6,	  /* a refusal or a conflict is logged and stops nothing. With
 				     PLAN_FOREIGN or PLAN_CREATE */
 	PLAN_LATE = 1 << 7,	  /* written only after the objects with PLAN_CREATE exist */
+	PLAN_URGENT = 1 << 8,	  /* also written if another object of the plan is refused */
 };
 
 /* In place of metadata.uid, or of the uid of the one owner reference: that of the first object that
@@ -106,7 +107,8 @@ struct plan *plan_new_refused(struct arena *a, const struct world *w, struct che
 void plan_apply(struct plan *p, struct json *body, unsigned int flags);
 
 /* The same for a Secret with contents of Secret `source`. Readers of the status see its hash, so
- * the hash is salted with the source's uid, which they cannot read. source may be NULL. */
+ * the hash is salted with the source's uid, which they cannot read. source may be NULL.
+ * It is PLAN_URGENT, because it may take access away. */
 void plan_apply_secret(struct plan *p, struct json *body, const struct json *source);
 void plan_delete(struct plan *p, struct ref ref, const char *uid);
 

@@ -407,6 +407,19 @@ static bool write_all(
 	return true;
 }
 
+/* The refusal is what gets reported, and the next attempt repeats these writes. */
+static void write_urgent(struct runtime *rt, struct plan *p, struct item *items, bool is_optional)
+{
+	struct err ignored = { .code = ERR_NONE };
+
+	for (struct item *it = items; it < items + p->applies.n; it++)
+		if (it->write && (it->plan->flags & PLAN_URGENT) &&
+			((it->plan->flags & PLAN_OPTIONAL) != 0) == is_optional) {
+			(void)write_alone(rt, p, it, &ignored);
+			object_cache_forget(rt->cache, p->arena, it->ref);
+		}
+}
+
 static struct json *record_json(struct plan *p, const struct item *it)
 {
 	const char *version = it->record.version;
@@ -496,6 +509,10 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct applied *ret, stru
 		for (size_t i = 0; i < n; i++)
 			ret->name_is_taken |=
 				items[i].name_is_taken && !(items[i].plan->flags & PLAN_OPTIONAL);
+		if (err->code == ERR_INVALID || err->code == ERR_DENIED) {
+			write_urgent(rt, p, items, false);
+			write_urgent(rt, p, items, true);
+		}
 		return false;
 	}
 	if (!delete_all(rt, p, err))
