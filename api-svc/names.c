@@ -67,6 +67,11 @@ char *names_credentials(struct arena *a, const char *api, const char *security)
 	return arena_printf(a, "%s-credentials-%s", api, security);
 }
 
+char *names_deny_lists(struct arena *a, const char *api)
+{
+	return arena_printf(a, "%s-deny-lists", api);
+}
+
 char *names_stage(struct arena *a, const char *api, const char *hash)
 {
 	return arena_printf(a, "%s-stage-%s", api, hash);

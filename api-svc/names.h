@@ -33,6 +33,8 @@ char *names_portal_api(struct arena *a, const char *api, size_t document);
 /* Secret <api>-credentials-<security> */
 char *names_credentials(struct arena *a, const char *api, const char *security);
 
+char *names_deny_lists(struct arena *a, const char *api); /* Secret <api>-deny-lists */
+
 /* Secret <api>-stage-<hash of the pod template> */
 char *names_stage(struct arena *a, const char *api, const char *hash);
 

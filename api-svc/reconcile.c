@@ -23,6 +23,7 @@
 #include "api-svc/pod/backend_logins.h"
 #include "api-svc/pod/client_cas.h"
 #include "api-svc/pod/credentials.h"
+#include "api-svc/pod/deny_lists.h"
 #include "api-svc/pod/mounts.h"
 #include "api-svc/pod/peers.h"
 #include "api-svc/pod/pod.h"
@@ -42,6 +43,7 @@
 #include "api-svc/status/cloudevents.h"
 #include "api-svc/status/expiry.h"
 #include "api-svc/status/issuer_keys.h"
+#include "api-svc/status/old_gateway.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -79,6 +81,7 @@ static const struct aspect aspects[] = {
 	{ .read = securities_read, .need = securities_need, .check = expiry_check, .finish = securities_record },
 	{ .need = issuers_need, .check = issuers_check, .finish = issuers_record },
 	{ .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
+	{ .need = deny_lists_need, .check = old_gateway_check, .finish = deny_lists_apply },
 	{ .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ .read = plans_read, .need = plans_need },
 	{ .read = targets_read, .need = targets_need, .fill = targets_fill, .check = backends_check },
@@ -309,6 +312,7 @@ void api_preview(const struct world *w, struct plan *p, struct preview *ret)
 	workload_pod(&in, &ret->pod);
 	ASPECTS_CALL(fill, &in, &ret->pod);
 	credentials_apply(p, &in, false);
+	deny_lists_apply(p, &in, false);
 	backend_tls_apply(p, &in, false);
 	plan_check(p, tiers_check(&in));
 }

@@ -216,9 +216,16 @@ static const char *derived_key(struct compiler *c)
 
 /* ---- entries ---- */
 
+static const struct json *entry_claims(const struct security_entry *e)
+{
+	return json_len(e->claims) > 0 ? e->claims : NULL;
+}
+
 static bool same_issuer(const struct security_policy_entry *x, const struct security_entry *y)
 {
 	return str_eq(x->issuer, y->issuer) && str_eq(x->audience, y->audience) &&
+	       (x->claims ? json_equal(x->claims, y->claims) : !entry_claims(y)) &&
+	       str_eq(x->scope_prefix, y->scope_prefix) &&
 	       x->validate_subscription == y->validate_subscription &&
 	       x->uses_discovery == security_entry_uses_discovery(SECURITY_JWT, y) &&
 	       (!x->jwks_url || !y->jwks_url || str_eq(x->jwks_url, y->jwks_url));
@@ -263,6 +270,8 @@ static void add_entry(struct compiler *c, const struct security *s, const struct
 		to->audience = e->audience;
 	if (s->type == SECURITY_JWT) {
 		to->validate_subscription = e->validate_subscription;
+		to->claims = entry_claims(e);
+		to->scope_prefix = e->scope_prefix;
 		to->uses_discovery = security_entry_uses_discovery(s->type, e);
 		if (!e->certificate)
 			to->jwks_url = to->uses_discovery ? e->issuer : e->jwks_url;
@@ -306,7 +315,8 @@ static bool is_portal(const struct portal_trust *portal, const struct security_e
 	return portal && !e->certificate && str_eq(e->jwks_url, portal->jwks_url);
 }
 
-static void add_portal(struct compiler *c, const struct portal_trust *portal)
+static void add_portal(
+	struct compiler *c, const struct security *s, const struct portal_trust *portal)
 {
 	struct security_policy_entry *e = arena_alloc(c->arena, sizeof(*e));
 
@@ -315,6 +325,9 @@ static void add_portal(struct compiler *c, const struct portal_trust *portal)
 		.jwks_url = portal->jwks_url,
 		.jwks_ca = portal->ca,
 		.validate_subscription = true };
+	vec_foreach (const struct security_entry *, named, &s->entries)
+		if (is_portal(portal, named) && entry_claims(named))
+			e->claims = named->claims;
 	vec_add(c->arena, &c->out->policy.entries, e);
 }
 
@@ -323,7 +336,11 @@ void compile(struct arena *a, const struct world *w, const struct security *s, s
 {
 	struct compiler c = { .arena = a, .world = w, .out = ret, .findings = f };
 
-	*ret = (struct compiled){ .policy = { .type = s->type } };
+	*ret = (struct compiled){
+		.policy = { .type = s->type, .deny = s->deny, .consumers = s->consumers.valid }
+	};
+	if (s->consumers.valid)
+		return;
 	str_init(&c.problems, a, MAX_PROBLEMS);
 	if (s->type == SECURITY_JWT)
 		find_portal(&c);
@@ -331,7 +348,7 @@ void compile(struct arena *a, const struct world *w, const struct security *s, s
 		if (!is_portal(ret->portal, e) && !entry_is_ignored(&c, e))
 			add_entry(&c, s, e);
 	if (ret->portal)
-		add_portal(&c, ret->portal);
+		add_portal(&c, s, ret->portal);
 	if (ret->reason)
 		ret->problem = c.problems.ptr;
 }

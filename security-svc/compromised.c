@@ -20,16 +20,18 @@ static const char *keys_of(const struct compiled *c, const struct security_entry
 }
 
 /* The earlier form, fields directly in the spec, has none for the address of keys. */
-static struct json *as_list(struct arena *a, const struct security_entry *e, const char *url)
+static struct json *as_list(
+	struct arena *a, const struct compiled *c, const struct security_entry *e, const char *url)
 {
-	struct json *entry = json_prune(json_format(
-		a, "{'issuer':%s,'audience':%s,'jwksURL':%s}", e->issuer, e->audience, url));
+	struct json *entry = json_prune(json_format(a,
+		"{'issuer':%s,'audience':%s,'jwksURL':%s,'claims':%j,'scopePrefix':%s}", e->issuer,
+		e->audience, url, e->claims, e->scope_prefix));
 
 	if (e->validate_subscription)
 		json_set_bool(a, entry, "validateSubscription", true);
-	return json_format(a,
-		"{'op':'replace','path':'/spec','value':{'type':'JWT','securityConfig':[%j]}}",
-		entry);
+	return json_format(a, "{'op':'replace','path':'/spec','value':%j}",
+		json_prune(json_format(a, "{'type':'JWT','securityConfig':[%j],'deny':%j}", entry,
+			c->policy.deny)));
 }
 
 /* "spec.securityConfig[2]" → "/spec/securityConfig/2" (RFC 6901) */
@@ -68,7 +70,7 @@ static struct json *patch(struct arena *a, const struct compiled *c, bool *ret_i
 
 		*ret_is_complete = *ret_is_complete && known;
 		if (str_eq(e->path, "spec"))
-			json_add(list, as_list(a, e, url));
+			json_add(list, as_list(a, c, e, url));
 		else
 			exchange(a, list, e, url);
 	}

@@ -92,7 +92,8 @@ static const struct object *user_of_the_secret(const struct world *w)
 
 		findings_init(&ignored, w->arena);
 		security_decode(w->arena, o->json, &s, &ignored);
-		if (s.type == SECURITY_APIKEY && was_compiled(w->arena, o->json))
+		if (s.type == SECURITY_APIKEY && !s.consumers.valid &&
+			was_compiled(w->arena, o->json))
 			return o;
 	}
 	return NULL;

@@ -16,6 +16,7 @@
 #include "security-svc/compile.h"
 #include "security-svc/compromised.h"
 #include "security-svc/operator.h"
+#include "security-svc/outdated.h"
 
 enum {
 	MAX_NAME = 244, /* so that <name>-security is a name, too */
@@ -45,6 +46,8 @@ void security_needs(const struct world *w, struct needs *n)
 		need_kept_child(n, KIND_SECRET, w->root_ref.ns, compiled);
 	findings_init(&ignored, n->arena);
 	security_decode(n->arena, w->root, &s, &ignored);
+	if (s.consumers.valid)
+		return;
 	if (s.type == SECURITY_APIKEY)
 		need_input(n, KIND_SECRET, w->system_ns, SECURITY_KEYS_SECRET);
 	vec_foreach (const struct security_entry *, e, &s.entries) {
@@ -150,24 +153,6 @@ static struct json *secret_manifest(
 		security_policy_name(a, security), base64_encode(a, text, strlen(text)));
 }
 
-/* Gateways go on with the content as it is. The annotation tells api-svc, which reads the Secret
- * and not the Security. */
-static void mark_outdated(struct plan *p)
-{
-	const struct ref *root = &p->world->root_ref;
-	const char *name = security_policy_name(p->arena, root->name);
-	const struct json *live = world_get(p->world, KIND_SECRET, root->ns, name);
-
-	if (live)
-		plan_apply_secret(p,
-			json_format(p->arena,
-				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,"
-				"'annotations':{'" ANNOTATION_OUTDATED
-				"':'true'}},'type':'Opaque','data':%j}",
-				name, json_get(live, "data")),
-			live);
-}
-
 static void check_and_apply(struct plan *p, const struct compiled *c)
 {
 	plan_check(p, refs_check(p->world, c));
@@ -199,7 +184,7 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	else
 		check_and_apply(p, &c);
 	if (findings_fatal(&f) || c.problem)
-		mark_outdated(p);
+		outdated_secret_apply(p, &s);
 	operator_report(p);
 	operator_keep_secret(p);
 	plan_readiness(p);

@@ -1,8 +1,7 @@
 /* One Security: its Secrets → Secret `<security>-security` with the compiled policy.
  *
  * Conditions: Accepted, ResolvedRefs (make up Ready), CertificatesValid, KeyCompromised,
- * UnusedFields. While it is not Ready the Secret stays as it was: gateways go on with what they
- * have.
+ * UnusedFields. While it is not Ready, gateways go on with the keys that they have (outdated.h).
  */
 #ifndef SECURITY_SVC_SECURITY_H
 #define SECURITY_SVC_SECURITY_H

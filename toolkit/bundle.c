@@ -298,6 +298,20 @@ static const char *setting_of_version_2(
 	return scan->new_extension;
 }
 
+/* NULL: it has none. */
+static const char *security_field_of_version_3(const struct toolkit_security *s)
+{
+	for (size_t i = 0; i < s->n_issuers; i++) {
+		if (s->issuers[i].claims)
+			return "claims";
+		if (s->issuers[i].scope_prefix)
+			return "scopePrefix";
+	}
+	if (s->has_deny)
+		return "spec.deny";
+	return s->has_consumers ? "spec.consumers" : NULL;
+}
+
 static const char *setting_of_version_3(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
@@ -310,6 +324,11 @@ static const char *setting_of_version_3(
 			if (policy_unit_s(p) == 1)
 				return arena_printf(
 					a, "timeUnit sec of RateLimiting \"%s\"", p->name);
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (security_field_of_version_3(&in->securities[i]))
+			return arena_printf(a, "%s of Security \"%s\"",
+				security_field_of_version_3(&in->securities[i]),
+				in->securities[i].name);
 	return scan->setting_of_version_3;
 }
 

@@ -9,23 +9,10 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
+#include "toolkit/conf_field.h"
 #include "toolkit/toolkit.h"
 
-/* ---- fields as a table, for reading and writing alike ---- */
-
-enum field_type {
-	FIELD_TEXT,
-	FIELD_BOOL,
-	FIELD_U16,
-	FIELD_U32,
-	FIELD_I64
-};
-
-static const struct field {
-	const char *key;
-	enum field_type type;
-	size_t offset;
-} settings_fields[] = {
+static const struct field settings_fields[] = {
 	{ "defaultSecurity", FIELD_TEXT, offsetof(struct toolkit_settings, default_security) },
 	{ "authHeader", FIELD_TEXT, offsetof(struct toolkit_settings, auth_header) },
 	{ "removeAuthHeader", FIELD_BOOL, offsetof(struct toolkit_settings, remove_auth_header) },
@@ -46,104 +33,6 @@ static const struct field {
 	{ "http2", FIELD_BOOL, offsetof(struct toolkit_settings, http2) },
 	{ "limitHeaders", FIELD_BOOL, offsetof(struct toolkit_settings, limit_headers) },
 };
-
-struct conf {
-	struct arena *a;
-	struct err *err;
-};
-
-static bool expected(struct conf *c, const char *path, const char *key, const char *what)
-{
-	return err_set(c->err, ERR_INVALID, "%s.%s: expected %s", path, key, what);
-}
-
-static bool put_number(const struct field *f, int64_t n, void *at)
-{
-	if (f->type == FIELD_U16 && n >= 1 && n <= UINT16_MAX)
-		*(uint16_t *)at = (uint16_t)n;
-	else if (f->type == FIELD_U32 && n >= 0 && n <= UINT32_MAX)
-		*(uint32_t *)at = (uint32_t)n;
-	else if (f->type == FIELD_I64)
-		*(int64_t *)at = n;
-	else
-		return false;
-	return true;
-}
-
-static bool put_field(
-	struct conf *c, const char *path, const struct field *f, const struct json *v, void *at)
-{
-	int64_t n;
-
-	switch (f->type) {
-	case FIELD_TEXT:
-		if (!json_is_str(v))
-			return expected(c, path, f->key, "a text");
-		*(const char **)at = arena_dup(c->a, json_str(v));
-		return true;
-	case FIELD_BOOL:
-		if (!json_is_bool(v))
-			return expected(c, path, f->key, "true or false");
-		*(bool *)at = str_eq(json_text(c->a, v), "true");
-		return true;
-	case FIELD_U16:
-	case FIELD_U32:
-	case FIELD_I64:
-		return (json_int(v, &n) && put_number(f, n, at)) ||
-		       expected(c, path, f->key, "an integer in its range");
-	}
-	return false;
-}
-
-/* Reads the members of an object into a struct; unknown ones are errors. */
-static bool read_fields(struct conf *c, const char *path, const struct json *o,
-	const struct field *fields, size_t n, void *ret)
-{
-	if (!json_is_object(o))
-		return err_set(
-			c->err, ERR_INVALID, "%s: %s, expected an object", path, json_type_name(o));
-	json_foreach (v, o) {
-		const struct field *f = fields;
-
-		while (f < fields + n && !str_eq(f->key, json_key(v)))
-			f++;
-		if (f == fields + n)
-			return err_set(
-				c->err, ERR_INVALID, "%s.%.100s: unknown field", path, json_key(v));
-		if (!put_field(c, path, f, v, (char *)ret + f->offset))
-			return false;
-	}
-	return true;
-}
-
-static struct json *write_fields(
-	struct arena *a, const struct field *fields, size_t n, const void *from)
-{
-	struct json *o = json_object(a);
-
-	for (size_t i = 0; i < n; i++) {
-		const void *at = (const char *)from + fields[i].offset;
-
-		switch (fields[i].type) {
-		case FIELD_TEXT:
-			json_set_str(a, o, fields[i].key, *(const char *const *)at);
-			break;
-		case FIELD_BOOL:
-			json_set_bool(a, o, fields[i].key, *(const bool *)at);
-			break;
-		case FIELD_U16:
-			json_set_int(a, o, fields[i].key, *(const uint16_t *)at);
-			break;
-		case FIELD_U32:
-			json_set_int(a, o, fields[i].key, *(const uint32_t *)at);
-			break;
-		case FIELD_I64:
-			json_set_int(a, o, fields[i].key, *(const int64_t *)at);
-			break;
-		}
-	}
-	return o;
-}
 
 /* ---- reading lists ---- */
 
@@ -188,7 +77,7 @@ static bool read_key(struct conf *c, const char *path, const struct json *v, voi
 	struct key_fields f = { 0 };
 	struct toolkit_key *key = ret;
 
-	if (!read_fields(c, path, v, key_fields, ARRAY_LEN(key_fields), &f))
+	if (!conf_fields_read(c, path, v, key_fields, ARRAY_LEN(key_fields), &f))
 		return false;
 	if (!f.pem == !f.der)
 		return err_set(c->err, ERR_INVALID, "%s: expected either pem or der", path);
@@ -196,7 +85,7 @@ static bool read_key(struct conf *c, const char *path, const struct json *v, voi
 	key->not_after = f.not_after;
 	key->bytes = f.pem ? f.pem : base64_decode(c->a, f.der, strlen(f.der), &key->n);
 	if (!key->bytes)
-		return expected(c, path, "der", "base64");
+		return conf_expected(c, path, "der", "base64");
 	if (f.pem)
 		key->n = strlen(f.pem);
 	return true;
@@ -222,6 +111,8 @@ static const struct field issuer_fields[] = {
 		offsetof(struct toolkit_issuer, validate_subscription) },
 	{ "jwksUrl", FIELD_TEXT, offsetof(struct toolkit_issuer, jwks_url) },
 	{ "jwksCa", FIELD_TEXT, offsetof(struct toolkit_issuer, jwks_ca) },
+	{ "claims", FIELD_JSON, offsetof(struct toolkit_issuer, claims) },
+	{ "scopePrefix", FIELD_TEXT, offsetof(struct toolkit_issuer, scope_prefix) },
 };
 
 static bool read_issuer(struct conf *c, const char *path, const struct json *v, void *ret)
@@ -229,13 +120,13 @@ static bool read_issuer(struct conf *c, const char *path, const struct json *v, 
 	struct toolkit_issuer *issuer = ret;
 	void *keys;
 
-	if (!read_fields(
+	if (!conf_fields_read(
 		    c, path, without(c, v, "keys"), issuer_fields, ARRAY_LEN(issuer_fields), ret) ||
 		!read_list(c, arena_printf(c->a, "%s.keys", path), json_get(v, "keys"),
 			sizeof(*issuer->keys), read_key, &keys, &issuer->n_keys))
 		return false;
 	issuer->keys = keys;
-	return issuer->issuer || expected(c, path, "issuer", "a text");
+	return issuer->issuer || conf_expected(c, path, "issuer", "a text");
 }
 
 static const struct field security_fields[] = {
@@ -243,6 +134,8 @@ static const struct field security_fields[] = {
 	{ "type", FIELD_TEXT, offsetof(struct toolkit_security, type) },
 	{ "audience", FIELD_TEXT, offsetof(struct toolkit_security, audience) },
 	{ "endpoint", FIELD_TEXT, offsetof(struct toolkit_security, endpoint) },
+	{ "deny", FIELD_FLAG, offsetof(struct toolkit_security, has_deny) },
+	{ "consumers", FIELD_FLAG, offsetof(struct toolkit_security, has_consumers) },
 };
 
 static bool read_security(struct conf *c, const char *path, const struct json *v, void *ret)
@@ -250,13 +143,14 @@ static bool read_security(struct conf *c, const char *path, const struct json *v
 	struct toolkit_security *security = ret;
 	void *issuers;
 
-	if (!read_fields(c, path, without(c, v, "issuers"), security_fields,
+	if (!conf_fields_read(c, path, without(c, v, "issuers"), security_fields,
 		    ARRAY_LEN(security_fields), ret) ||
 		!read_list(c, arena_printf(c->a, "%s.issuers", path), json_get(v, "issuers"),
 			sizeof(*security->issuers), read_issuer, &issuers, &security->n_issuers))
 		return false;
 	security->issuers = issuers;
-	return (security->name && security->type) || expected(c, path, "name", "name and type");
+	return (security->name && security->type) ||
+	       conf_expected(c, path, "name", "name and type");
 }
 
 static const struct field endpoint_fields[] = {
@@ -268,8 +162,8 @@ static bool read_endpoint(struct conf *c, const char *path, const struct json *v
 {
 	struct toolkit_endpoint_ref *e = ret;
 
-	return read_fields(c, path, v, endpoint_fields, ARRAY_LEN(endpoint_fields), ret) &&
-	       ((e->name && e->url) || expected(c, path, "name", "name and url"));
+	return conf_fields_read(c, path, v, endpoint_fields, ARRAY_LEN(endpoint_fields), ret) &&
+	       ((e->name && e->url) || conf_expected(c, path, "name", "name and url"));
 }
 
 /* ---- hooks ---- */
@@ -288,10 +182,10 @@ static bool read_script(struct conf *c, const char *path, const struct json *v, 
 {
 	struct toolkit_document *script = ret;
 
-	if (!read_fields(c, path, v, script_fields, ARRAY_LEN(script_fields), ret))
+	if (!conf_fields_read(c, path, v, script_fields, ARRAY_LEN(script_fields), ret))
 		return false;
 	if (!script->name || !script->text)
-		return expected(c, path, "name", "name and text");
+		return conf_expected(c, path, "name", "name and text");
 	script->n = strlen(script->text);
 	return true;
 }
@@ -305,8 +199,8 @@ static bool read_hooks(struct conf *c, const struct json *root, struct toolkit_i
 		return false;
 	ret->scripts = scripts;
 	return !json_get(root, "hooks") ||
-	       read_fields(c, "hooks", json_get(root, "hooks"), hook_fields, ARRAY_LEN(hook_fields),
-		       &ret->settings);
+	       conf_fields_read(c, "hooks", json_get(root, "hooks"), hook_fields,
+		       ARRAY_LEN(hook_fields), &ret->settings);
 }
 
 /* ---- what backends are told ---- */
@@ -324,10 +218,10 @@ static bool read_words(
 
 	ret->at = arena_alloc(c->a, (json_len(list) + 1) * sizeof(*ret->at));
 	if (list && !json_is_array(list))
-		return expected(c, "backendJwt", key, "a list");
+		return conf_expected(c, "backendJwt", key, "a list");
 	json_foreach (v, list) {
 		if (!json_is_str(v))
-			return expected(c, "backendJwt", key, "texts");
+			return conf_expected(c, "backendJwt", key, "texts");
 		ret->at[ret->n++] = arena_dup(c->a, json_str(v));
 	}
 	return true;
@@ -341,7 +235,7 @@ static bool read_backend_jwt(struct conf *c, const struct json *o, struct toolki
 	*s = (struct contract_assertion){ .issuer = "wso2.org/products/am",
 		.dialect = "http://wso2.org/claims",
 		.lifetime_s = 900 };
-	if (!read_fields(
+	if (!conf_fields_read(
 		    c, "backendJwt", plain, backend_jwt_fields, ARRAY_LEN(backend_jwt_fields), s) ||
 		!read_words(c, o, "audience", &s->audience) ||
 		!read_words(c, o, "restricted", &s->restricted))
@@ -370,16 +264,16 @@ static bool read_certificate(struct conf *c, const char *path, const struct json
 	struct toolkit_certificate *to = ret;
 	struct certificate_fields f = { 0 };
 
-	if (!read_fields(c, path, v, certificate_fields, ARRAY_LEN(certificate_fields), &f))
+	if (!conf_fields_read(c, path, v, certificate_fields, ARRAY_LEN(certificate_fields), &f))
 		return false;
 	if (!f.name)
-		return expected(c, path, "name", "a text");
+		return conf_expected(c, path, "name", "a text");
 	if (!f.pem == !f.der)
 		return err_set(c->err, ERR_INVALID, "%s: expected either pem or der", path);
 	to->name = f.name;
 	to->bytes = f.pem ? f.pem : base64_decode(c->a, f.der, strlen(f.der), &to->n);
 	if (!to->bytes)
-		return expected(c, path, "der", "base64");
+		return conf_expected(c, path, "der", "base64");
 	if (f.pem)
 		to->n = strlen(f.pem);
 	return true;
@@ -422,7 +316,7 @@ static bool read_conf(struct conf *c, const struct json *root, struct toolkit_in
 		return err_set(c->err, ERR_INVALID, "api: expected fields of an API's spec");
 	ret->settings = toolkit_settings_default();
 	if (json_get(root, "settings") &&
-		!read_fields(c, "settings", json_get(root, "settings"), settings_fields,
+		!conf_fields_read(c, "settings", json_get(root, "settings"), settings_fields,
 			ARRAY_LEN(settings_fields), &ret->settings))
 		return false;
 	if (!read_list(c, "securities", json_get(root, "securities"), sizeof(*ret->securities),
@@ -472,7 +366,7 @@ static struct json *write_key(struct arena *a, const struct toolkit_key *k)
 		f.pem = arena_dupn(a, k->bytes, k->n);
 	else
 		f.der = base64_encode(a, k->bytes, k->n);
-	return write_fields(a, key_fields, ARRAY_LEN(key_fields), &f);
+	return conf_fields_write(a, key_fields, ARRAY_LEN(key_fields), &f);
 }
 
 static struct json *write_certificate(struct arena *a, const struct toolkit_certificate *c)
@@ -483,17 +377,17 @@ static struct json *write_certificate(struct arena *a, const struct toolkit_cert
 		f.pem = arena_dupn(a, c->bytes, c->n);
 	else
 		f.der = base64_encode(a, c->bytes, c->n);
-	return write_fields(a, certificate_fields, ARRAY_LEN(certificate_fields), &f);
+	return conf_fields_write(a, certificate_fields, ARRAY_LEN(certificate_fields), &f);
 }
 
 static struct json *write_security(struct arena *a, const struct toolkit_security *s)
 {
-	struct json *o = write_fields(a, security_fields, ARRAY_LEN(security_fields), s);
+	struct json *o = conf_fields_write(a, security_fields, ARRAY_LEN(security_fields), s);
 	struct json *issuers = json_array(a);
 
 	for (size_t i = 0; i < s->n_issuers; i++) {
-		struct json *issuer =
-			write_fields(a, issuer_fields, ARRAY_LEN(issuer_fields), &s->issuers[i]);
+		struct json *issuer = conf_fields_write(
+			a, issuer_fields, ARRAY_LEN(issuer_fields), &s->issuers[i]);
 		struct json *keys = json_array(a);
 
 		for (size_t k = 0; k < s->issuers[i].n_keys; k++)
@@ -540,21 +434,21 @@ static void write_hooks(struct arena *a, const struct toolkit_inputs *in, struct
 	struct json *list = json_array(a);
 
 	for (size_t i = 0; i < in->n_scripts; i++)
-		json_add(
-			list, write_fields(a, script_fields, ARRAY_LEN(script_fields), scripts[i]));
+		json_add(list,
+			conf_fields_write(a, script_fields, ARRAY_LEN(script_fields), scripts[i]));
 	if (in->n_scripts > 0)
 		json_set(a, root, "scripts", list);
 	if (in->settings.hook_ms != usual.hook_ms ||
 		in->settings.hook_kilobytes != usual.hook_kilobytes)
 		json_set(a, root, "hooks",
-			write_fields(a, hook_fields, ARRAY_LEN(hook_fields), &in->settings));
+			conf_fields_write(a, hook_fields, ARRAY_LEN(hook_fields), &in->settings));
 }
 
 /* What is as usual with younger settings is not said: a build of an earlier release reads it, too.
  */
 static struct json *write_settings(struct arena *a, const struct toolkit_settings *s)
 {
-	struct json *o = write_fields(a, settings_fields, ARRAY_LEN(settings_fields), s);
+	struct json *o = conf_fields_write(a, settings_fields, ARRAY_LEN(settings_fields), s);
 
 	if (s->token_port == toolkit_settings_default().token_port)
 		json_remove(o, "tokenPort");
@@ -573,8 +467,8 @@ struct json *toolkit_conf_json(struct arena *a, const struct toolkit_inputs *in)
 	for (size_t i = 0; i < in->n_securities; i++)
 		json_add(security_list, write_security(a, securities[i]));
 	for (size_t i = 0; i < in->n_endpoints; i++)
-		json_add(endpoint_list,
-			write_fields(a, endpoint_fields, ARRAY_LEN(endpoint_fields), endpoints[i]));
+		json_add(endpoint_list, conf_fields_write(a, endpoint_fields,
+						ARRAY_LEN(endpoint_fields), endpoints[i]));
 	json_set(a, root, "settings", write_settings(a, &in->settings));
 	json_set(a, root, "securities", security_list);
 	json_set(a, root, "endpoints", endpoint_list);

@@ -30,9 +30,12 @@
  *   securities:
  *     - name: default-security-jwt
  *       type: jwt
+ *       deny: true                                         # its file has one; also: consumers
  *       issuers:
  *         - issuer: https://wso2apim:32001/oauth2/token
  *           audience: http://org.wso2.apimgt/gateway      # absent or "": not checked
+ *           claims: {client_id: [shop, kiosk]}
+ *           scopePrefix: api://shop/
  *           validateSubscription: false
  *           keys:
  *             # A certificate or public key; or `der:` with base64 of a DER certificate.

@@ -110,6 +110,8 @@ struct toolkit_issuer {
 	size_t n_keys;
 	const char *jwks_url; /* where the issuer publishes keys; optional */
 	const char *jwks_ca;  /* PEM: the authority of the server there; NULL: as of backends */
+	const struct json *claims; /* see lib/api/caller/claims.h; NULL: none */
+	const char *scope_prefix;  /* optional */
 };
 
 /* Its keys are found by OpenID discovery. */
@@ -128,6 +130,8 @@ struct toolkit_security {
 	const struct toolkit_issuer *issuers;
 	size_t n_issuers;
 	const char *audience; /* "oauth"; NULL or "": not checked */
+	bool has_deny;	      /* its file has a deny list */
+	bool has_consumers;   /* "apikey": its file has consumers, whose keys have scopes */
 };
 
 /* A TargetEndpoint by the name documents use, "products" or "products.backends", and where it is.

@@ -11,6 +11,7 @@ struct stage_need;
 enum {
 	STAGE_VERSION_IN_PLACE = 3,
 	STAGE_VERSION_POLICIES = 3,
+	STAGE_VERSION_DENY = 3, /* and consumers */
 };
 
 /* The newest version of a stage that the API's image is known to read. is_own_build: the tag of

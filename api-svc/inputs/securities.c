@@ -19,8 +19,8 @@ static const char *policy_secret(const struct world *w, const char *security)
 	return security_policy_name(w->arena, security);
 }
 
-/* The compiled policy of a Security: the namespace's own, else, for a default one that the
- * namespace does not have, the operator's. */
+/* The namespace's own, else, for a default Security that the namespace does not have, the
+ * operator's. */
 static const struct json *find_policy(const struct world *w, const char *ns, const char *security)
 {
 	const char *secret = policy_secret(w, security);
@@ -29,6 +29,20 @@ static const struct json *find_policy(const struct world *w, const char *ns, con
 	if (own || !str_eq(security, DEFAULT_SECURITY) || world_get(w, KIND_SECURITY, ns, security))
 		return own;
 	return world_get(w, KIND_SECRET, w->system_ns, secret);
+}
+
+static bool policy_parse(struct arena *a, const struct json *secret, struct security_policy *ret)
+{
+	size_t n = 0;
+	const char *text = data_entry(a, secret, SECURITY_POLICY_KEY, &n);
+	struct err ignored;
+
+	return text && security_policy_read(a, text, n, ret, &ignored);
+}
+
+bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret)
+{
+	return policy_parse(in->arena, find_policy(in->world, in->ns, name), ret);
 }
 
 static void fill_issuer(
@@ -41,7 +55,7 @@ static void fill_issuer(
 		keys[n++] =
 			(struct toolkit_key){ k->pem, strlen(k->pem), k->not_before, k->not_after };
 	*ret = (struct toolkit_issuer){ e->issuer, e->audience, e->validate_subscription, keys, n,
-		e->uses_discovery ? NULL : e->jwks_url, e->jwks_ca };
+		e->uses_discovery ? NULL : e->jwks_url, e->jwks_ca, e->claims, e->scope_prefix };
 }
 
 static bool policy_trusts_sample(const struct security_policy *policy)
@@ -57,15 +71,11 @@ static bool read_policy(struct inputs *in, const char *name, const struct json *
 	struct toolkit_security *ret)
 {
 	const struct world *w = in->world;
-	struct err err = { .code = ERR_NONE };
 	struct security_policy policy;
 	struct toolkit_issuer *issuers;
-	const char *text;
 	size_t i = 0;
-	size_t n = 0;
 
-	text = data_entry(w->arena, secret, SECURITY_POLICY_KEY, &n);
-	if (!text || !security_policy_read(w->arena, text, n, &policy, &err))
+	if (!policy_parse(w->arena, secret, &policy))
 		return false;
 	if (policy_trusts_sample(&policy))
 		vec_add(w->arena, &in->compromised, arena_dup(w->arena, name));
@@ -76,7 +86,9 @@ static bool read_policy(struct inputs *in, const char *name, const struct json *
 	*ret = (struct toolkit_security){ .name = name,
 		.type = security_type_name(policy.type),
 		.issuers = issuers,
-		.n_issuers = i };
+		.n_issuers = i,
+		.has_deny = policy.deny != NULL,
+		.has_consumers = policy.consumers != NULL };
 	if (policy.type == SECURITY_OAUTH && policy.entries.n > 0) {
 		const struct security_policy_entry *e = policy.entries.at[0];
 
@@ -271,9 +283,9 @@ void securities_read(struct inputs *in)
 			inputs_withhold(in, "Security", in->securities[i].name);
 }
 
-static void need_security(
-	const struct world *w, const struct inputs *in, struct needs *n, const char *name)
+void securities_need_policy(const struct inputs *in, struct needs *n, const char *name)
 {
+	const struct world *w = in->world;
 	const char *secret = policy_secret(w, name);
 
 	need_input(n, KIND_SECRET, in->ns, secret);
@@ -288,9 +300,9 @@ static void need_security(
 void securities_need(const struct inputs *in, struct needs *n)
 {
 	for (size_t i = 0; i < in->scan.securities.n; i++)
-		need_security(in->world, in, n, in->scan.securities.at[i]);
+		securities_need_policy(in, n, in->scan.securities.at[i]);
 	for (size_t i = 0; i < in->scan.schemes.n; i++)
-		need_security(in->world, in, n, in->scan.schemes.at[i]);
+		securities_need_policy(in, n, in->scan.schemes.at[i]);
 	if (in->scan.needs_default_security || in->scan.optional.n > 0)
-		need_security(in->world, in, n, DEFAULT_SECURITY);
+		securities_need_policy(in, n, DEFAULT_SECURITY);
 }

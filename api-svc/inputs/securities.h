@@ -10,9 +10,14 @@ struct contract;
 struct inputs;
 struct needs;
 struct plan;
+struct security_policy;
 
 void securities_read(struct inputs *in);
 void securities_need(const struct inputs *in, struct needs *n);
+
+/* The compiled policy of one Security, also if the documents no longer name it. */
+void securities_need_policy(const struct inputs *in, struct needs *n, const char *name);
+bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret);
 
 /* Condition KeyCompromised. contract may be NULL. A refused API keeps its gateway, and so the
  * condition.

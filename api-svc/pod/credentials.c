@@ -3,6 +3,7 @@
 #include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
+#include "api-svc/pod/deny_lists.h"
 #include "api-svc/pod/pod.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -27,8 +28,7 @@ static const char *copied(const struct world *w, const struct json *child)
 	return name + strlen(prefix);
 }
 
-/* Securities of which there are copies. */
-static struct vec recorded(const struct world *w)
+struct vec credentials_recorded(const struct world *w)
 {
 	struct vec ret = { 0 };
 
@@ -63,7 +63,7 @@ static bool contains(const struct vec *names, const char *name)
 void credentials_need(const struct inputs *in, struct needs *n)
 {
 	const struct world *w = in->world;
-	struct vec copies = recorded(w);
+	struct vec copies = credentials_recorded(w);
 
 	vec_foreach (const char *, security, &copies)
 		need_input(
@@ -97,7 +97,7 @@ static void copy(struct plan *p, const struct inputs *in, const char *security)
 void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct vec used = wanted(in);
-	struct vec copies = recorded(p->world);
+	struct vec copies = credentials_recorded(p->world);
 
 	vec_foreach (const char *, security, &used)
 		copy(p, in, security);
@@ -132,7 +132,11 @@ void credentials_fill(const struct inputs *in, struct pod *pod)
 	const struct vec used = wanted(in);
 	struct arena *a = in->arena;
 	struct json *sources = json_array(a);
+	struct json *deny_lists = deny_lists_source(in);
 
+	/* While a Security changes its type, both Secrets have its file. The later source wins. */
+	if (deny_lists)
+		json_add(sources, deny_lists);
 	vec_foreach (const char *, security, &used)
 		json_add(sources, json_format(a, "{'secret':{'name':%s,'items':%j}}",
 					  names_credentials(a, in->name, security),
@@ -144,8 +148,7 @@ void credentials_fill(const struct inputs *in, struct pod *pod)
 				BACKEND_JWT_SECRET, CREDENTIALS_SIGNING_KEY));
 	if (json_len(sources) > 0)
 		pod_mount(pod,
-			json_format(a,
-				"{'name':'credentials','projected':{'defaultMode':%d,'sources':%j}}",
-				0440, sources),
+			json_format(a, "{'name':%s,'projected':{'defaultMode':%d,'sources':%j}}",
+				POD_CREDENTIALS_VOLUME, 0440, sources),
 			CREDENTIALS_FOLDER, NULL);
 }

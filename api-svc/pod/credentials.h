@@ -11,14 +11,20 @@
 
 #include <stdbool.h>
 
+#include "lib/base/vec.h"
+
 struct inputs;
 struct needs;
 struct plan;
 struct pod;
+struct world;
 
 #define CREDENTIALS_FOLDER "/etc/gateway/credentials"
 #define CREDENTIALS_SIGNING_KEY "backend-jwt.key"
 #define CREDENTIALS_VERSION "version" /* entry of a copy: what a pod reports once it uses it */
+
+/* const char *: the Securities of which there are copies. */
+struct vec credentials_recorded(const struct world *w);
 
 void credentials_need(const struct inputs *in, struct needs *n);
 

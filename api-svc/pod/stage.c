@@ -113,6 +113,11 @@ static bool image_has_proved_old(const struct inputs *in, const struct image *im
 	return str_eq(meta_annotation(live_template(in), ANNOTATION_OLD_IMAGE), image_id(image));
 }
 
+bool stage_image_has_proved_old(const struct json *pod)
+{
+	return meta_annotation(pod, ANNOTATION_OLD_IMAGE) != NULL;
+}
+
 void stage_fill(
 	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod)
 {

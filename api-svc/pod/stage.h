@@ -5,6 +5,8 @@
 #ifndef API_SVC_POD_STAGE_H
 #define API_SVC_POD_STAGE_H
 
+#include <stdbool.h>
+
 struct build;
 struct image;
 struct inputs;
@@ -45,5 +47,8 @@ const char *stage_of_deployment(const struct inputs *in);
 
 /* Sets status.revision. rolled_out is NULL until all pods have the present revision. */
 void stage_record(struct plan *p, const char *rolled_out);
+
+/* pod: a live pod or pod template. Its image lacks what its stage version promises. */
+bool stage_image_has_proved_old(const struct json *pod);
 
 #endif

@@ -111,7 +111,8 @@ static bool operation_accepts_portal(
 	const struct contract *c, const struct contract_operation *op, const char *portal_issuer)
 {
 	for (size_t i = 0; i < op->n_schemes; i++)
-		if (c->schemes[op->schemes[i]].type != SCHEME_BASIC)
+		if (c->schemes[op->schemes[i]].type != SCHEME_BASIC &&
+			!c->schemes[op->schemes[i]].has_consumers)
 			return true;
 	for (size_t i = 0; i < op->n_issuers; i++) {
 		const char *issuer = c->issuers[op->issuers[i]].issuer;

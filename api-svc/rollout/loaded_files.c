@@ -125,6 +125,22 @@ static const char *credentials_find_stale(const struct comparison *c, const stru
 	return NULL;
 }
 
+/* A pod reports only those of the Securities that it uses. */
+static const char *deny_lists_find_stale(const struct comparison *c)
+{
+	const struct json *secret =
+		source_get(c, KIND_SECRET, names_deny_lists(c->in->arena, c->in->name));
+
+	json_foreach (entry, json_get(secret, "data")) {
+		const char *path =
+			arena_printf(c->in->arena, CREDENTIALS_FOLDER "/%s", json_key(entry));
+
+		if (json_get(c->files, path) && !file_is_current(c, path, secret, json_key(entry)))
+			return path;
+	}
+	return NULL;
+}
+
 const char *loaded_files_find_stale(
 	const struct plan *p, const struct inputs *in, const struct report *r)
 {
@@ -136,6 +152,7 @@ const char *loaded_files_find_stale(
 
 	if (!c.files)
 		return "/etc/gateway";
+	stale = stale ? stale : deny_lists_find_stale(&c);
 	json_foreach (mount, c.mounts)
 		stale = stale ? stale : mount_find_stale(&c, r->pod, mount);
 	return stale;

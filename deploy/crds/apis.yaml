@@ -225,6 +225,10 @@ spec:
                       match: {type: string, description: "An operationId, METHOD /path without the base path, tag:NAME, or * for all operations."}
                       open: {type: boolean, description: "Callers need no credentials. true is refused with tag:NAME."}
                       scopes: {type: array, items: {type: string}, description: "Replace the document's scopes. Callers need all of them."}
+                      claims:
+                        type: object
+                        description: "Each of these claims must have one of its values, as in {realm_access.roles: [admin]}. Other callers get 403."
+                        additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
                       rateLimits: {type: array, items: {type: string}, description: "Up to 4 RateLimitings, besides the API's. Each operation counts alone."}
                       hidden: {type: boolean, description: "Calls get 404, and the portal does not show the operation."}
                       timeoutSeconds: {type: integer, minimum: 1, description: Replaces the API's.}

@@ -93,6 +93,13 @@ spec:
                       jwksURL:
                         type: string
                         description: Where the issuer publishes its keys, instead of certificate. JWT.
+                      claims:
+                        type: object
+                        description: "Each of these claims must have one of its values, as in {client_id: [shop, kiosk]}. JWT."
+                        additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
+                      scopePrefix:
+                        type: string
+                        description: Stands before each scope that MCP clients are told to ask for, such as api://shop/ for Entra ID. JWT.
                 certificate:
                   type: string
                   description: A Secret whose only entry is a certificate, PEM or DER, under whatever key. JWT, Oauth.
@@ -125,6 +132,50 @@ spec:
                 audience:
                   type: string
                   description: The aud claim that tokens must carry; not checked when absent. JWT, apiKey.
+                claims:
+                  type: object
+                  description: As in securityConfig, for a single entry.
+                  additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
+                scopePrefix:
+                  type: string
+                  description: As in securityConfig, for a single entry.
+                deny:
+                  type: array
+                  description: Callers that get 403 although their credentials are valid. All types.
+                  x-kubernetes-list-type: atomic
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required: [claim, values]
+                    properties:
+                      claim: {type: string, minLength: 1, description: "The claim's name, such as sub or realm_access.roles."}
+                      values:
+                        type: array
+                        description: A caller is refused if its claim has one of these strings, integers or booleans.
+                        minItems: 1
+                        items: {x-kubernetes-preserve-unknown-fields: true}
+                consumers:
+                  type: array
+                  description: The callers of type apiKey. With this list, even an empty one, only their keys are accepted.
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [name]
+                  maxItems: 5000
+                  items:
+                    type: object
+                    required: [name, keySha256]
+                    properties:
+                      name: {type: string, description: "The claim sub, for limits, headers, the log and usage."}
+                      keySha256:
+                        type: array
+                        description: The SHA-256 of its key in hex, or of two keys during a rotation. apictl key new prints one.
+                        minItems: 1
+                        maxItems: 4
+                        items: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
+                      scopes: {type: array, items: {type: string}, description: The scopes that its keys have.}
+                      claims:
+                        type: object
+                        description: "Further claims, for rules, limits and headers, as in {tenant: red}."
+                        x-kubernetes-preserve-unknown-fields: true
             status:
               type: object
               description: What is. Only the operator writes it.

@@ -38,6 +38,7 @@ struct core *core_new(const struct contract *c, const struct core_options *optio
 	core->keys = cache_new(entries);
 	core->jwks = jwks_new(c);
 	core->throttle = throttle_new(c, options ? options->counters : NULL);
+	deny_lists_update(core);
 	return core;
 }
 
@@ -78,6 +79,7 @@ void core_set_credentials(struct core *core, const struct credentials *credentia
 {
 	core->credentials = credentials;
 	cache_clear(core->keys);
+	deny_lists_update(core);
 }
 
 bool core_take_keys(struct core *core, size_t issuer, const char *text, size_t n, struct err *err)

@@ -3,6 +3,7 @@
 #include <openssl/evp.h>
 #include <strings.h>
 
+#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/fault.h"
 
@@ -10,6 +11,13 @@ bool decision_refuse(struct decision *d, enum refusal_id refusal)
 {
 	fault_set(d->a, refusal, d->verdict);
 	return false;
+}
+
+bool decision_refuse_audience(
+	struct decision *d, const struct token *t, const struct contract_words *expected)
+{
+	d->verdict->detail = claim_mismatch_text(d->a, "aud", t->audience, expected);
+	return decision_refuse(d, REFUSAL_AUDIENCE);
 }
 
 void decision_forget_refusal(struct decision *d)

@@ -37,6 +37,8 @@ struct core {
 	const struct credentials *credentials; /* NULL: none yet */
 	const struct revoked *revoked;	       /* by the user's list */
 	const struct revoked *live;	       /* by the portal */
+	bool has_deny_lists;		       /* or lacks one that it needs */
+	uint64_t denied_claims[2];	       /* a hash of the names in them */
 	uint64_t hits;
 	uint64_t misses;
 };
@@ -62,6 +64,10 @@ struct decision {
 
 /* false; always. */
 bool decision_refuse(struct decision *d, enum refusal_id refusal);
+
+/* The same for a token with another audience, and tells the log both values. */
+bool decision_refuse_audience(
+	struct decision *d, const struct token *t, const struct contract_words *expected);
 
 /* For another try: what is known of the request stays. */
 void decision_forget_refusal(struct decision *d);
@@ -104,6 +110,15 @@ bool credentials_are_needed(const struct decision *d);
 /* authenticate.c: the caller satisfies an entry of the operation's `security`. */
 bool caller_is_authorized(struct decision *d);
 void challenges_add(struct decision *d); /* WWW-Authenticate */
+
+/* deny.c. The first is called whenever core.credentials change. The second fills t->values from
+ * t->payload, before t is cached. */
+void deny_lists_update(struct core *core);
+void token_select_values(struct arena *a, const struct core *core, struct token *t);
+
+/* t is d->key, or the credentials of the header. So that no other Security is a way around a list,
+ * it meets those of all the operation's Securities with its issuer, or else with its type. */
+bool caller_is_not_denied(struct decision *d, const struct token *t);
 
 /* authorization.c: for an API that has a service. */
 bool service_allows_call(struct decision *d);

@@ -87,6 +87,7 @@ struct verdict {
 	int fault_code;		 /* 900901 …; 0: none. For logs and metrics */
 	enum refusal_id refusal; /* REFUSAL_NONE for an example or a preflight */
 	const char *reason;	 /* the refusal's, or a more exact one; only for people */
+	const char *detail;	 /* the values that led to it, only for the log; NULL: none */
 	const char *description; /* of a fault; NULL: the body is its text */
 
 	/* VERDICT_FORWARD, VERDICT_RELAY; the latter has no operation */
@@ -114,6 +115,7 @@ struct verdict {
 	struct span key_id; /* see usage_key_id; also of a genuine token that was refused */
 	struct span
 		token; /* a JWT that was verified, in the request; empty: none. Shown to nobody */
+	struct span consumer;			   /* the claims of a caller that is one, as JSON */
 	struct violations violations;		   /* of the request against the document */
 	bool is_only_reported;			   /* it has some, and passed */
 	const struct authorization *authorization; /* NULL: no service was asked */

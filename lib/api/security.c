@@ -1,13 +1,17 @@
 #include "lib/api/security.h"
 
+#include "lib/api/caller/claims.h"
+#include "lib/api/caller/deny.h"
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
 	MAX_ENTRIES = 64,
+	MAX_SCOPE_PREFIX = 256,
 	JWT = 1 << SECURITY_JWT,
 	OAUTH = 1 << SECURITY_OAUTH,
 	BASIC = 1 << SECURITY_BASIC,
@@ -33,6 +37,8 @@ static const struct field entry_fields[] = {
 	{ "issuer", offsetof(struct security_entry, issuer), FIELD_STRING, 0, 0, 0 },
 	{ "audience", offsetof(struct security_entry, audience), FIELD_STRING, 0, 0, 0 },
 	{ "jwksURL", offsetof(struct security_entry, jwks_url), FIELD_STRING, 0, 0, 0 },
+	{ "claims", offsetof(struct security_entry, claims), FIELD_OBJECT, 0, 0, 0 },
+	{ "scopePrefix", offsetof(struct security_entry, scope_prefix), FIELD_STRING, 0, 0, 0 },
 	{ "validateSubscription", offsetof(struct security_entry, validate_subscription),
 		FIELD_BOOL, 0, 0, 0 },
 	{ "validateAllowedAPIs", offsetof(struct security_entry, validate_allowed_apis), FIELD_BOOL,
@@ -48,6 +54,8 @@ const struct spec_field security_fields[] = {
 	SPEC_FIELD("type", type, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
 	SPEC_GROUP("securityConfig[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, entry_fields),
 	SPEC_GROUP("", EFFECT_IN_PLACE, TENANTS_ALLOWED, entry_fields),
+	SPEC_GROUP("deny[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, deny_fields),
+	SPEC_GROUP("consumers[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, consumer_fields),
 	{ .field.key = NULL },
 };
 /* clang-format on */
@@ -65,6 +73,7 @@ static const struct use {
 	{ "issuer", JWT | APIKEY },
 	{ "audience", JWT | OAUTH | APIKEY },
 	{ "jwksURL", JWT },
+	{ "scopePrefix", JWT },
 	{ "validateSubscription", JWT },
 	{ "validateAllowedAPIs", APIKEY },
 };
@@ -158,13 +167,39 @@ static void check_external(
 			other, e->external ? "true" : "false");
 }
 
-static void note_unused(enum security_type type, const struct json *object,
+/* Claims keep callers out, so they are refused where they would have no effect. */
+static void check_claims(
+	enum security_type type, const struct security_entry *e, struct findings *f)
+{
+	const char *why = e->claims ? claims_error(f->arena, e->claims) : NULL;
+	const char *prefix = e->scope_prefix;
+
+	if (e->claims && type != SECURITY_JWT)
+		why = "needs type JWT; require the claims in spec.operations of the API instead";
+	if (why)
+		finding_add(f, FINDING_INVALID_FIELD, field_path(f, e->path, "claims"), "%s", why);
+	if (prefix && (strlen(prefix) > MAX_SCOPE_PREFIX || !span_is_printable(span_of(prefix)) ||
+			      strpbrk(prefix, "\"\\")))
+		finding_add(f, FINDING_INVALID_FIELD, field_path(f, e->path, "scopePrefix"),
+			"is \"%.64s\", expected up to %d characters without spaces, quotes and backslashes, such as api://shop/",
+			prefix, MAX_SCOPE_PREFIX);
+}
+
+static void note_unused(const struct security *s, const struct json *object,
 	const struct security_entry *e, struct findings *f)
 {
-	for (size_t i = 0; i < ARRAY_LEN(uses); i++)
-		if (!(uses[i].types & 1u << type) && field_given(object, uses[i].key))
+	const enum security_type type = s->type;
+
+	for (size_t i = 0; i < ARRAY_LEN(uses); i++) {
+		if (!field_given(object, uses[i].key))
+			continue;
+		if (!(uses[i].types & 1u << type))
 			finding_add(f, FINDING_UNUSED, field_path(f, e->path, uses[i].key),
 				"has no effect on type %s", security_type_name(type));
+		else if (type == SECURITY_APIKEY && s->consumers.valid)
+			finding_add(f, FINDING_UNUSED, field_path(f, e->path, uses[i].key),
+				"is ignored, because only the keys of spec.consumers are accepted");
+	}
 	if (type == SECURITY_JWT && e->certificate && e->jwks_url)
 		finding_add(f, FINDING_UNUSED, field_path(f, e->path, "jwksURL"),
 			"is ignored, because certificate is set");
@@ -189,7 +224,8 @@ static void add_entry(struct arena *a, const struct json *object, const char *pa
 	check_entry(ret->type, e, f);
 	check_urls(e, f);
 	check_external(object, e, f);
-	note_unused(ret->type, object, e, f);
+	check_claims(ret->type, e, f);
+	note_unused(ret, object, e, f);
 }
 
 static void decode_list(struct arena *a, const struct json *spec, const struct json *list,
@@ -209,6 +245,9 @@ static void decode_list(struct arena *a, const struct json *spec, const struct j
 		if (field_given(spec, uses[i].key))
 			finding_add(f, FINDING_UNUSED, field_path(f, "spec", uses[i].key),
 				"is ignored, because securityConfig is set");
+	if (field_given(spec, "claims"))
+		finding_add(f, FINDING_INVALID_FIELD, "spec.claims",
+			"cannot stand beside securityConfig; move it into the entry of its issuer");
 }
 
 /* One key manager per gateway: several entries that say different things cannot all be obeyed. */
@@ -243,6 +282,12 @@ void security_decode(
 		return;
 	}
 	decode_type(spec, ret, f);
+	ret->deny = deny_decode(f, spec);
+	if (ret->type == SECURITY_APIKEY)
+		ret->consumers = consumers_decode(f, spec);
+	else if (ret->type != SECURITY_UNKNOWN && field_given(spec, "consumers"))
+		finding_add(f, FINDING_INVALID_FIELD, "spec.consumers",
+			"needs type apiKey; move the consumers into a Security of that type");
 	if (field_given(spec, "securityConfig") && !json_is_array(list))
 		finding_add(f, FINDING_INVALID_FIELD, "spec.securityConfig",
 			"is a %s, expected a list", json_type_name(list));

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/api/caller/consumers.h"
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 
@@ -38,6 +39,8 @@ struct security_entry {
 	const char *issuer;
 	const char *audience;
 	const char *jwks_url;
+	const struct json *claims; /* that its tokens need: see caller/claims.h */
+	const char *scope_prefix;
 	bool validate_subscription;
 	bool validate_allowed_apis;
 };
@@ -45,6 +48,8 @@ struct security_entry {
 struct security {
 	enum security_type type;
 	struct vec entries; /* struct security_entry *: securityConfig, or the flat fields as one */
+	const struct json *deny; /* see deny_decode */
+	struct consumers consumers;
 };
 
 /* object: the whole Security. A type that misses what it needs has a fatal finding. */
@@ -89,7 +94,7 @@ struct security_key {
 
 /* What a gateway needs of one entry; which members are set depends on the type:
  *   jwt     issuer, audience?, validate_subscription, keys, jwks_url (keys or a URL), jwks_ca?,
- *           uses_discovery
+ *           uses_discovery, claims?, scope_prefix?
  *   apikey  issuer?, audience?, alias?, validate_allowed_apis, key; username and password (a hash)
  *           of who may have keys, if anybody
  *   oauth   endpoint, username, password, keys (the key manager's, may be empty)
@@ -105,6 +110,8 @@ struct security_policy_entry {
 	const char *password;
 	const char *key;    /* 64 hex digits: MACs API keys */
 	const char *scopes; /* of the user: "read,write" */
+	const struct json *claims;
+	const char *scope_prefix;
 	bool validate_subscription;
 	bool validate_allowed_apis;
 	/* jwks_url is the issuer then. An api-svc that does not know this flag finds no key there,
@@ -116,7 +123,9 @@ struct security_policy_entry {
 
 struct security_policy {
 	enum security_type type;
-	struct vec entries; /* struct security_policy_entry * */
+	struct vec entries;	      /* struct security_policy_entry * */
+	const struct json *deny;      /* as decoded; NULL: nobody */
+	const struct json *consumers; /* the same. Unless it is NULL, no entry admits a key */
 };
 
 /* A user's password as gateways get it: "@sha256:{hex}". One that is a hash already, @sha256:{hex},

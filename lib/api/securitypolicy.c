@@ -22,6 +22,9 @@ static const struct field entry_fields[] = {
 	{ "password", offsetof(struct security_policy_entry, password), FIELD_STRING, 0, 0, 0 },
 	{ "key", offsetof(struct security_policy_entry, key), FIELD_STRING, 0, 0, 0 },
 	{ "scopes", offsetof(struct security_policy_entry, scopes), FIELD_STRING, 0, 0, 0 },
+	{ "claims", offsetof(struct security_policy_entry, claims), FIELD_OBJECT, 0, 0, 0 },
+	{ "scopePrefix", offsetof(struct security_policy_entry, scope_prefix), FIELD_STRING, 0, 0,
+		0 },
 	{ "validateSubscription", offsetof(struct security_policy_entry, validate_subscription),
 		FIELD_BOOL, 0, 0, 0 },
 	{ "validateAllowedAPIs", offsetof(struct security_policy_entry, validate_allowed_apis),
@@ -83,9 +86,9 @@ static struct json *entry_json(
 {
 	struct json *v = json_prune(json_format(a,
 		"{'issuer':%s,'audience':%s,'alias':%s,'endpoint':%s,'username':%s,'password':%s,"
-		"'scopes':%s,'jwksURL':%s,'jwksCA':%s}",
+		"'scopes':%s,'jwksURL':%s,'jwksCA':%s,'claims':%j,'scopePrefix':%s}",
 		e->issuer, e->audience, e->alias, e->endpoint, e->username, e->password, e->scopes,
-		e->jwks_url, e->jwks_ca));
+		e->jwks_url, e->jwks_ca, e->claims, e->scope_prefix));
 
 	if (type == SECURITY_JWT)
 		json_set_bool(a, v, "validateSubscription", e->validate_subscription);
@@ -109,6 +112,8 @@ struct json *security_policy_json(struct arena *a, const struct security_policy 
 		json_add(entries, entry_json(a, p->type, e));
 	json_set_str(a, v, "type", security_type_name(p->type));
 	json_set(a, v, "entries", entries);
+	json_set(a, v, "deny", json_dup(a, p->deny));
+	json_set(a, v, "consumers", json_dup(a, p->consumers));
 	return v;
 }
 
@@ -153,6 +158,8 @@ bool security_policy_read(
 			p.type = t;
 	if (p.type == SECURITY_UNKNOWN)
 		return err_set(err, ERR_INVALID, "type: unknown value");
+	p.deny = json_get(v, "deny");
+	p.consumers = json_get(v, "consumers");
 	findings_init(&f, a);
 	json_foreach (item, json_get(v, "entries"))
 		read_entry(a, item, arena_printf(a, "entries[%zu]", i++), &p, &f);

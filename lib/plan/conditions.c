@@ -12,6 +12,8 @@ static const struct condition_rule api[] = {
 	{ COND_BUILT, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
 	{ COND_PROGRAMMED, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
 
+	{ COND_ACCESS_ENFORCED, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .flags = SHOW_WARNING,
+	  .title = "access" },
 	{ COND_EXPOSED, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .flags = SHOW_OBSTACLE },
 	{ COND_EXPOSED, REASON_NOT_ADMITTED, .role = ROLE_DEGRADING, .event = EVENT_ON_STALLED,
 	  .flags = SHOW_OBSTACLE },

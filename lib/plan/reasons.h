@@ -16,6 +16,7 @@
 #define COND_DOCUMENT_WARNINGS "DocumentWarnings"     /* True or absent */
 #define COND_BACKENDS_READY "BackendsReady"	      /* False or absent */
 #define COND_REPLICAS_AVAILABLE "ReplicasAvailable"   /* False or absent */
+#define COND_ACCESS_ENFORCED "AccessEnforced"	      /* False or absent */
 #define COND_KEYS_AVAILABLE "KeysAvailable"	      /* of issuers with a jwksURL */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
 #define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */

@@ -1,4 +1,5 @@
 """The manifests of a cluster, served by `gateway FOLDER`."""
+import hashlib
 import http.client
 import json
 import signal
@@ -107,6 +108,19 @@ def a_laptop_serves_the_manifests_of_a_cluster(world, _):
     assert (status, get(gateway, "/orders/keys", headers={"X-Key": key})[0]) == (200, 200)
     assert 429 in [get(gateway, "/orders/limited")[0] for _ in range(5)]
     printed(gateway, f"serving Orders 1 at https://127.0.0.1:{gateway.https}/orders")
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def a_laptop_knows_consumers_and_follows_a_deny_list(world, _):
+    folder = manifests(world, "callers")
+    listed = f"consumers: [{{name: job, keySha256: [{hashlib.sha256(b'key').hexdigest()}]}}]"
+    securities = SECURITIES.replace("securityConfig: [{credentials: alice, validateAllowedAPIs: false}]", listed)
+    (folder / "securities.yaml").write_text(securities)
+    gateway = serve(world, folder, "--watch")
+    assert [get(gateway, "/orders/keys", headers={"X-Key": key})[0] for key in ("key", "other")] == [200, 401]
+    (folder / "securities.yaml").write_text(securities.replace(listed, listed + ", deny: [{claim: sub, values: [job]}]"))
+    wait("the refusal", lambda: get(gateway, "/orders/keys", headers={"X-Key": "key"})[0] == 403)
     assert gateway.stop(signal.SIGQUIT) == 0
 
 

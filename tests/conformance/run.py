@@ -22,6 +22,7 @@ import applications
 import assertion
 import authorization
 import bodies
+import callers
 import canaries
 import clients
 import connections
@@ -75,7 +76,7 @@ from world import HERE, Gateway, Tokens, free_port, make_certificates
 CASES = "cases"
 UNITS = [hostile, CASES, endpoints, limits, bodies, replicas, quotas, edits, fair, openapi, lifecycle, rolling, transport, jwks, keymanager, hooks, hook_bodies, usage, tracing, image, credentials,
          validation, traffic, canaries, connections, clients, telling, standalone, laptop, policy, learning, manifest, generators, fields, revoked, live, assertion, workers, isolation, own_calls, authorization, parameters,
-         guards, frameworks, mcp_tools, mcp_clients, many_edits, applications, keycloak]
+         guards, callers, frameworks, mcp_tools, mcp_clients, many_edits, applications, keycloak]
 ON_REQUEST = {applications: "real applications", keycloak: "keycloak", mcp_clients: "official", many_edits: "many_edits", frameworks: "frameworks"}  # only with this word in the pattern
 LANES = 3
 LONG = 5  # seconds, from which on a story's time is told

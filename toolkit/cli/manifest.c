@@ -337,7 +337,8 @@ struct toolkit_inputs manifest_inputs(struct arena *a, const struct vec *manifes
 			continue;
 		security_decode(a, m->object, &s, &ignored);
 		securities[in.n_securities++] = (struct toolkit_security){ .name = name,
-			.type = security_type_name(s.type) };
+			.type = security_type_name(s.type),
+			.has_consumers = s.consumers.valid != NULL };
 	}
 	return in;
 }

@@ -1,6 +1,7 @@
 #include "toolkit/cli/show.h"
 
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
@@ -57,6 +58,15 @@ static void show_security(
 		str_addf(s, "%s%s", i == 0 ? " scope " : op->all_scopes ? "+" : "|", op->scopes[i]);
 }
 
+static void show_claims(struct str *s, const struct claim_rules *rules)
+{
+	for (size_t i = 0; i < rules->n; i++) {
+		str_addf(s, " claim %s", rules->at[i].name);
+		for (size_t k = 0; k < rules->at[i].values.n; k++)
+			str_addf(s, "%c%s", k == 0 ? '=' : '|', rules->at[i].values.at[k]);
+	}
+}
+
 static void show_tier(struct str *s, const struct tier *t)
 {
 	if (t->limit)
@@ -96,6 +106,7 @@ static void show_operation(struct str *s, const struct contract *c, const char *
 {
 	str_addf(s, "    %-7s %-40s ", method_name(op->method), template);
 	show_security(s, c, op);
+	show_claims(s, &op->claims);
 	if (op->endpoint != SIZE_MAX)
 		show_endpoint(s, " -> ", &c->endpoints[op->endpoint]);
 	if (op->sandbox != SIZE_MAX)
@@ -132,6 +143,7 @@ static void show_issuer(struct arena *a, struct str *s, const struct contract_is
 	str_addf(s, "  %s: %s", issuer->security, issuer->issuer);
 	if (issuer->audience)
 		str_addf(s, " audience %s", issuer->audience);
+	show_claims(s, &issuer->claims);
 	if (issuer->validate_subscription)
 		str_add(s, ", subscriptions checked");
 	str_addc(s, '\n');

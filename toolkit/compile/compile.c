@@ -381,7 +381,7 @@ static void put_operation(
 	to->method = from->method;
 	to->id = from->id;
 	to->secured = from->secured;
-	to->optional = from->optional;
+	to->optional = from->optional && to->claims.n == 0; /* a certificate has no claims */
 	to->endpoint = from->production ? from->production->number : SIZE_MAX;
 	to->sandbox = from->sandbox ? from->sandbox->number : SIZE_MAX;
 	to->tier = limits_tier(&k->limits, &from->tier);

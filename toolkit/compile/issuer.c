@@ -12,6 +12,7 @@
 #include "toolkit/compile/keymanager.h"
 #include "toolkit/compile/requirement.h"
 #include "toolkit/openapi/security.h"
+#include "toolkit/setting/claims.h"
 
 enum {
 	MAX_WEIGHT = 1000 * 1000,
@@ -330,6 +331,12 @@ static void put_issuer(struct issuers *s, const struct toolkit_security *securit
 	to->issuer = from->issuer;
 	to->audience = str_empty(from->audience) ? NULL : from->audience;
 	to->validate_subscription = from->validate_subscription;
+	to->claims = claim_rules_read(
+		s->whole, (struct place){ .path = arena_printf(s->a, "%s.issuers[%zu].claims",
+						  security->name, number),
+				  .at = from->claims });
+	to->scope_prefix = str_empty(from->scope_prefix) ? NULL : from->scope_prefix;
+	to->needs_deny_list = security->has_deny;
 	to->keys = arena_alloc(s->a, (from->n_keys + 1) * sizeof(*to->keys));
 	if (str_empty(from->issuer))
 		bad_key(s, security->name, number, "the issuer's name is missing");
@@ -441,6 +448,7 @@ static void put_schemes(struct issuers *s)
 		if (!is_scheme(s->used.securities[i], &to->type))
 			continue;
 		to->security = s->used.securities[i]->name;
+		to->has_consumers = security_has_consumers(s->used.securities[i]);
 		if (to->type == SCHEME_OAUTH)
 			(void)put_key_manager(s, s->used.securities[i], to);
 		if (to->type == SCHEME_API_KEY)

@@ -66,6 +66,17 @@ bool security_is_key(const struct toolkit_security *s)
 	return s && str_eq_nocase(s->type, scheme_type_name(SCHEME_API_KEY));
 }
 
+bool security_has_consumers(const struct toolkit_security *s)
+{
+	return security_is_key(s) && s->has_consumers;
+}
+
+/* Only the keys of consumers have scopes. */
+static bool security_lacks_scopes(const struct toolkit_security *s)
+{
+	return security_is_key(s) && !s->has_consumers;
+}
+
 static const char *scheme_remedy(struct arena *a, const struct model_name *n)
 {
 	const char *name = scheme_object_name(a, n->name);
@@ -138,6 +149,16 @@ static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 			n->scheme, n->security->name, type);
 }
 
+static void key_scopes_warn(struct reader *r, const struct model_name *n)
+{
+	if (str_eq(n->scheme, "apiKey") && n->scopes.n > 0 &&
+		!reader_has_reported_at(r, "ScopeDropped", n->name))
+		reader_warn(r, "ScopeDropped", n->place,
+			"issued API keys have no scopes, so these are not checked; "
+			"declare spec.consumers in Security \"%s\", or remove the scopes",
+			n->security->name);
+}
+
 static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
 {
 	n->security = security_find(in, n->name);
@@ -145,6 +166,8 @@ static void name_resolve(struct reader *r, const struct toolkit_inputs *in, stru
 		n->security = security_find(in, scheme_object_name(r->a, n->name));
 	if (n->security)
 		type_mismatch_warn(r, n);
+	if (security_lacks_scopes(n->security) && !n->place.is_field)
+		key_scopes_warn(r, n);
 	if (!n->security && scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
 		n->stands_in = scheme_may_get_stand_in(n);
@@ -211,7 +234,7 @@ static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
 		s->names = kept;
 }
 
-/* An API key has no scopes, so an entry with nothing else would be a way around them. */
+/* An issued key has no scopes, so an entry with nothing else would be a way around them. */
 static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 {
 	const struct model_operation *op = s->scoped_operation;
@@ -221,7 +244,7 @@ static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 		bool is_kept = false;
 
 		vec_foreach (const struct model_name *, y, &s->names)
-			is_kept |= x->entry == y->entry && !security_is_key(y->security);
+			is_kept |= x->entry == y->entry && !security_lacks_scopes(y->security);
 		if (is_kept)
 			vec_add(r->a, &kept, x);
 	}
@@ -230,7 +253,7 @@ static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 	else if (s->names.n > 0)
 		reader_refuse(r, "SecurityNotUsable", s->place,
 			"names only API keys, which have no scopes, but %s %.200s needs scopes; "
-			"add a Security for tokens, or give the operation a rule with scopes: []",
+			"declare spec.consumers in the Security, add a Security for tokens, or give the operation a rule with scopes: []",
 			method_name(op->method), op->template);
 }
 
@@ -281,6 +304,17 @@ static bool name_has_scope(const struct model_name *n, const char *scope)
 	return false;
 }
 
+/* Beside a token, a key needs only the scopes that the document lists for it. */
+static bool key_needs_scope(
+	const struct model_operation *op, const struct model_name *n, const char *scope)
+{
+	if (!n->security->has_consumers)
+		return false;
+	if (op->scopes != &op->security->scopes)
+		return entry_of(op->security, n->entry).others == 0;
+	return name_has_scope(n, scope);
+}
+
 /* A scheme without scopes needs those of the schemes that share its header and entry. Otherwise it
  * would be a way around them. */
 static bool name_needs_scope(
@@ -302,7 +336,8 @@ static struct contract_words scopes_needed(
 	struct contract_words scopes = { arena_alloc(a, (op->scopes->n + 1) * sizeof(char *)), 0 };
 
 	vec_foreach (const char *, scope, op->scopes)
-		if (!security_is_key(n->security) && name_needs_scope(op, n, scope))
+		if ((security_is_key(n->security) ? key_needs_scope : name_needs_scope)(
+			    op, n, scope))
 			scopes.at[scopes.n++] = scope;
 	return scopes;
 }
@@ -347,7 +382,7 @@ void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 		to->key_too &= e.keys > 0 && e.others > 0;
 		/* The loader derives the same only for alternatives with equal scopes. */
 		to->has_derived_requirements &= security_is_key(n->security)
-							? e.keys + e.others == 1
+							? e.keys + e.others == 1 && r.scopes.n == 0
 							: r.scopes.n == op->scopes->n;
 	}
 }

@@ -11,7 +11,8 @@ const char *scheme_object_name(struct arena *a, const char *name);
 bool scheme_may_use_default(const struct model_name *n);
 
 const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name);
-bool security_is_key(const struct toolkit_security *s); /* accepts NULL */
+bool security_is_key(const struct toolkit_security *s);	       /* accepts NULL */
+bool security_has_consumers(const struct toolkit_security *s); /* the same */
 
 /* Sets `security` of each name, or reports why there is none. */
 void requirements_resolve(

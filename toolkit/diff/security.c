@@ -1,5 +1,6 @@
 #include "toolkit/diff/security.h"
 
+#include "gateway/core/auth/claim_rule.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/compile/requirement.h"
@@ -164,10 +165,16 @@ void diff_security(
 		reader_refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
 			old->secured ? "other credentials or scopes"
 				     : "credentials now, but needed none before");
+	else if (!claim_rules_imply(&old->contract.claims, &fresh->contract.claims))
+		reader_refuse(d->fresh, "SecurityChanged", fresh->place,
+			"needs another claim, or accepts fewer of a claim's values");
 	else if (old->secured && !fresh->secured)
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"needs no credentials any more; check that everybody may call it");
 	else if (fresh->optional && !old->optional)
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"a client certificate is enough now; check that its holders may call it");
+	else if (!claim_rules_imply(&fresh->contract.claims, &old->contract.claims))
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"accepts callers with other claims now; check that they may call it");
 }

@@ -140,9 +140,6 @@ static void key_scheme_check(struct reader *r, const struct model_name *n)
 		reader_warn(r, "UnknownValue", place_get(r, scheme, "name"),
 			"\"%.100s\" is not a valid header name; write one such as X-API-Key",
 			n->place_name);
-	if (n->scopes.n > 0 && !reader_has_reported_at(r, "ScopeDropped", n->name))
-		reader_warn(r, "ScopeDropped", n->place,
-			"API keys have no scopes, so these are not checked; remove them, or list them for a scheme with tokens");
 }
 
 static void scheme_check(struct reader *r, const struct model_name *n)

@@ -14,6 +14,7 @@
 #include "toolkit/setting/auth_header.h"
 #include "toolkit/setting/authorization.h"
 #include "toolkit/setting/backends.h"
+#include "toolkit/setting/claims.h"
 #include "toolkit/setting/headers.h"
 #include "toolkit/setting/mcp.h"
 #include "toolkit/setting/rate_limits.h"
@@ -111,6 +112,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-published-version", ROOT, DIFF_COMPARES, NULL, "publishedVersion" },
 	{ "x-apim-security", ROOT, DIFF_COMPARES, access_read_securities, "security" },
 	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, access_read_scopes, "scopes" },
+	{ "x-apim-claims", OPERATION, DIFF_COMPARES, claims_read_setting, "claims" },
 	{ "x-apim-backends", ROOT, DIFF_COMPARES, backends_read, "backends" },
 	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, backends_read_ejection, "ejection" },
 	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, authorization_read_setting,

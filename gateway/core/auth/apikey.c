@@ -128,6 +128,7 @@ enum refusal_id api_key_read(
 		return REFUSAL_KEY_EXPIRED;
 	if (!json_get_str(claims, "iss"))
 		return REFUSAL_ISSUER;
+	ret->payload = claims;
 	ret->issuer = json_get_str(claims, "iss");
 	ret->audience = token_audience(a, json_get(claims, "aud"));
 	ret->subscribed = token_subscribed(a, json_get(claims, "allowedAPIs"));

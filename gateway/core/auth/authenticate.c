@@ -1,5 +1,8 @@
 /* Who calls, and whether that satisfies an entry of the operation's `security`. */
 #include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/claims.h"
+#include "gateway/core/auth/consumers.h"
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/auth/token_cache.h"
@@ -33,6 +36,7 @@ static bool user_is_good(struct decision *d)
 	d->user.application = d->user.application_id = "anonymous";
 	d->user.application_tier = "Unlimited";
 	d->user.scope = u->scopes;
+	token_select_values(d->a, d->core, &d->user);
 	d->token = &d->user;
 	return true;
 }
@@ -89,6 +93,7 @@ static bool key_is_genuine(struct decision *d, size_t scheme, struct span sent)
 {
 	const struct cache_key key =
 		question_key(&(struct core_question){ .scheme = scheme, .token = sent });
+	const struct credential_set *set = &d->core->credentials->sets[scheme];
 	const struct token *known = cache_get(d->core->keys, &key);
 	enum refusal_id why = REFUSAL_NONE;
 
@@ -98,22 +103,44 @@ static bool key_is_genuine(struct decision *d, size_t scheme, struct span sent)
 	}
 	if (!decision_may_log_in(d))
 		return false;
-	if (!portal_key_read(d->a, &d->core->portal, sent, &d->key))
-		why = api_key_read(d->a, &d->core->credentials->sets[scheme], sent, &d->key);
+	if (set->has_consumers)
+		why = consumer_find(d->a, &set->consumers, sent, &d->key);
+	else if (!portal_key_read(d->a, &d->core->portal, sent, &d->key))
+		why = api_key_read(d->a, set, sent, &d->key);
 	if (why)
 		return decision_refuse(d, why);
+	if (d->key.is_consumer)
+		claims_select(d->a, d->core->contract, &d->key);
+	token_select_values(d->a, d->core, &d->key);
 	cache_put(d->core->keys, &key, &d->key);
 	return true;
+}
+
+/* The portal's keys are signed, and those of gateways have a MAC. */
+static bool issued_key_is_valid(struct decision *d, const struct credential_set *set)
+{
+	const struct contract *c = d->core->contract;
+	const int64_t now_s = d->request->now_s;
+	const char *audience =
+		d->key.signer ? API_KEY_PORTAL_AUDIENCE : set->rules[set->n_rules - 1].audience;
+	enum refusal_id why =
+		d->key.signer ? portal_key_judge(&d->core->portal, &d->key, d->route.api, c->object,
+					c->clock_skew_s, now_s)
+			      : api_key_judge(set, &d->key, d->route.api, c->clock_skew_s, now_s);
+
+	if (why == REFUSAL_AUDIENCE)
+		return decision_refuse_audience(
+			d, &d->key, &(struct contract_words){ &audience, 1 });
+	if (!why && token_is_revoked(d->core, &d->key))
+		why = REFUSAL_REVOKED;
+	return !why || decision_refuse(d, why);
 }
 
 static bool key_is_good(struct decision *d, size_t scheme)
 {
 	const struct credentials *credentials = d->core->credentials;
-	const struct contract *c = d->core->contract;
-	const int64_t now_s = d->request->now_s;
 	struct span sent;
-	const size_t n = key_find(d, &c->schemes[scheme], &sent);
-	enum refusal_id why;
+	const size_t n = key_find(d, &d->core->contract->schemes[scheme], &sent);
 
 	if (n == 0)
 		return decision_refuse(d, d->token ? REFUSAL_NO_API_KEY : REFUSAL_NO_CREDENTIALS);
@@ -125,14 +152,7 @@ static bool key_is_good(struct decision *d, size_t scheme)
 		return false;
 	if (!d->token)
 		d->token = &d->key;
-	/* The portal's keys are signed, the others have a MAC. */
-	why = d->key.signer ? portal_key_judge(&d->core->portal, &d->key, d->route.api, c->object,
-				      c->clock_skew_s, now_s)
-			    : api_key_judge(&credentials->sets[scheme], &d->key, d->route.api,
-				      c->clock_skew_s, now_s);
-	if (!why && token_is_revoked(d->core, &d->key))
-		why = REFUSAL_REVOKED;
-	return !why || decision_refuse(d, why);
+	return d->key.is_consumer || issued_key_is_valid(d, &credentials->sets[scheme]);
 }
 
 /* ---- entries of `security` ---- */
@@ -142,33 +162,62 @@ static struct span text_copy(struct arena *a, const char *text)
 	return span_of(str_empty(text) ? "" : arena_dup(a, text));
 }
 
-static bool scopes_suffice(const struct decision *d)
+static bool scopes_suffice(
+	const struct decision *d, const struct contract_requirement *r, const struct token *t)
 {
-	const struct contract_words *scopes = &d->required->scopes;
+	const struct contract_words *scopes = &r->scopes;
 
-	if (scopes->n == 0 || d->required->is_key || d->token->is_judged)
+	if (scopes->n == 0 || t->is_judged)
 		return true;
 	for (size_t i = 0; d->verdict->operation->all_scopes && i < scopes->n; i++)
-		if (!token_has_scope(d->token, &scopes->at[i], 1))
+		if (!token_has_scope(t, &scopes->at[i], 1))
 			return false;
-	return token_has_scope(d->token, scopes->at, scopes->n);
+	return token_has_scope(t, scopes->at, scopes->n);
 }
 
-static bool caller_is_permitted(struct decision *d)
+static void caller_describe(struct decision *d)
+{
+	const struct token *t = d->token;
+	struct verdict *v = d->verdict;
+
+	if (!t->has_application)
+		v->issuer = text_copy(d->a, t->issuer);
+	v->subject = text_copy(d->a, t->subject);
+	v->application = text_copy(d->a, t->application);
+	v->sandbox = t->sandbox;
+	v->backend_jwt = text_copy(d->a, t->backend_jwt);
+	if (d->issuer)
+		v->token = d->credentials;
+	if (t->is_consumer)
+		v->consumer =
+			(struct span){ arena_dupn(d->a, t->introspected.at, t->introspected.bytes),
+				t->introspected.bytes };
+}
+
+static bool claims_suffice(struct decision *d)
+{
+	const struct claim_rule *unmet =
+		claim_rules_find_unmet(&d->verdict->operation->claims, d->token);
+
+	if (!unmet)
+		return true;
+	d->verdict->detail = claim_rule_explain(d->a, unmet, d->token);
+	return decision_refuse(d, REFUSAL_CLAIM);
+}
+
+/* Claims go before scopes: a client would ask for more scopes in vain. */
+static bool caller_is_permitted(struct decision *d, bool keys_have_scopes)
 {
 	const struct contract_api *api = d->route.api;
 
-	if (!d->token->has_application)
-		d->verdict->issuer = text_copy(d->a, d->token->issuer);
-	d->verdict->subject = text_copy(d->a, d->token->subject);
-	d->verdict->application = text_copy(d->a, d->token->application);
-	d->verdict->sandbox = d->token->sandbox;
-	d->verdict->backend_jwt = text_copy(d->a, d->token->backend_jwt);
-	if (d->issuer)
-		d->verdict->token = d->credentials;
+	if (d->core->has_deny_lists && !d->required->is_key && !caller_is_not_denied(d, d->token))
+		return false;
 	if (revoked_blocks_api(d->core->live))
 		return decision_refuse(d, REFUSAL_API_BLOCKED);
-	if (!scopes_suffice(d))
+	if (d->verdict->operation->claims.n > 0 && !claims_suffice(d))
+		return false;
+	if (!keys_have_scopes ||
+		(!d->required->is_key && !scopes_suffice(d, d->required, d->token)))
 		return decision_refuse(d, d->is_opaque ? REFUSAL_OPAQUE_SCOPE : REFUSAL_SCOPE);
 	if ((d->token->needs_subscription || (d->issuer && d->issuer->validate_subscription)) &&
 		!token_is_subscribed(d->token, api->title, api->version, d->core->contract->object))
@@ -181,11 +230,18 @@ static bool entry_is_satisfied(struct decision *d)
 {
 	const struct contract_operation *op = d->verdict->operation;
 	bool ok = d->required->is_key || header_is_good(d);
+	bool keys_have_scopes = true;
 	struct span key;
 
-	for (size_t i = 0; ok && i < op->n_requirements; i++)
-		if (op->requirements[i].is_key && op->requirements[i].entry == d->required->entry)
-			ok = key_is_good(d, op->requirements[i].schemes[0]);
+	for (size_t i = 0; ok && i < op->n_requirements; i++) {
+		const struct contract_requirement *r = &op->requirements[i];
+
+		if (!r->is_key || r->entry != d->required->entry)
+			continue;
+		ok = key_is_good(d, r->schemes[0]) &&
+		     (!d->core->has_deny_lists || caller_is_not_denied(d, &d->key));
+		keys_have_scopes = keys_have_scopes && ok && scopes_suffice(d, r, &d->key);
+	}
 	if (!d->token)
 		return false;
 	/* A genuine token counts for its application even if it is expired or revoked. */
@@ -193,7 +249,9 @@ static bool entry_is_satisfied(struct decision *d)
 	if (key.n > 0)
 		d->verdict->key_id = (struct span){ arena_dupn(d->a, key.at, key.n), key.n };
 	d->verdict->application_id = text_copy(d->a, d->token->application_id);
-	return ok && caller_is_permitted(d);
+	if (ok || d->verdict->refusal == REFUSAL_DENIED)
+		caller_describe(d);
+	return ok && caller_is_permitted(d, keys_have_scopes);
 }
 
 /* An API key is tried by itself only where its entry has nothing but keys. */

@@ -213,7 +213,7 @@ static const char *claims_text(struct arena *a, const struct contract *contract,
 	const struct verdict *v, int64_t now_s, const char *id)
 {
 	struct claims c = { a, contract->assertion, json_object(a) };
-	const struct json *payload = token_payload(a, v->token);
+	const struct json *payload = verdict_claims(a, v);
 
 	say_standard(&c, v, now_s, id);
 	say(&c, "enduser", text_of(a, v->subject));
@@ -266,7 +266,7 @@ bool assertion_for(struct assertions *s, struct arena *a, const struct verdict *
 {
 	/* A key manager that is asked by SOAP names one application for both types of keys. */
 	const struct span caller[] = { span_of(v->api->base_path), span_of(v->sandbox ? "s" : "p"),
-		v->token, v->subject, v->application };
+		v->token.n > 0 ? v->token : v->consumer, v->subject, v->application };
 	const struct cache_key key = cache_key_of(caller, ARRAY_LEN(caller));
 	const struct token *known = cache_get(s->made, &key);
 	struct token made = { .exp = now_s + s->contract->assertion->lifetime_s / 2 };

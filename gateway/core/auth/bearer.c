@@ -1,5 +1,6 @@
 /* Tokens in the header: those that say themselves what they are, and those that a key manager
  * knows. */
+#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/claims.h"
 #include "gateway/core/auth/introspection.h"
 #include "gateway/core/auth/jwks.h"
@@ -21,6 +22,7 @@ void core_learn(struct core *core, const struct core_question *asked,
 	if (introspection->failure)
 		return;
 	claims_select(a, core->contract, &t);
+	token_select_values(a, core, &t);
 	if (!core->contract->asks_for_authorization)
 		t.introspected.bytes = 0;
 	cache_put(introspection->is_active ? core->active : core->inactive, &key, &t);
@@ -85,7 +87,7 @@ static bool introspection_is_accepted(
 	if (!is_active)
 		return decision_refuse(d, inactive_refusal(t));
 	if (audience && !texts_have(t->audience, audience))
-		return decision_refuse(d, REFUSAL_AUDIENCE);
+		return decision_refuse_audience(d, t, &(struct contract_words){ &audience, 1 });
 	return is_not_revoked(d);
 }
 
@@ -113,6 +115,7 @@ static bool opaque_is_good(struct decision *d, size_t scheme)
 	if (!result->failure) {
 		d->user = result->token;
 		claims_select(d->a, d->core->contract, &d->user);
+		token_select_values(d->a, d->core, &d->user);
 		return introspection_is_accepted(d, scheme, &d->user, result->is_active);
 	}
 	(void)decision_refuse(d, REFUSAL_KEY_MANAGER_FAILED);
@@ -185,16 +188,46 @@ static enum refusal_id issuer_find(
 			why = signature_verify(d, s, unverified);
 		else if (!why && !signer_is_trusted(d, s, t->signer))
 			why = REFUSAL_SIGNATURE;
+		if (!why && unverified)
+			token_select_values(d->a, d->core, &unverified->token);
+		if (!why && s->claims.n > 0 && claim_rules_find_unmet(&s->claims, t))
+			why = REFUSAL_ISSUER_CLAIM;
 		if (!why) {
 			d->issuer = s;
 			d->verdict->kind =
 				VERDICT_FORWARD; /* no wait for an earlier issuer's keys */
 			return REFUSAL_NONE;
 		}
-		if (refusals[why].rank >= refusals[closest].rank)
+		/* An entry that refuses only a claim came closer than one for another audience. */
+		if (refusals[why].rank >= refusals[closest].rank &&
+			(closest != REFUSAL_ISSUER_CLAIM || why != REFUSAL_AUDIENCE))
 			closest = why;
 	}
 	return closest;
+}
+
+/* Tells the log what the Security's entries for the token's issuer expect. */
+static bool token_refuse(struct decision *d, const struct token *t, enum refusal_id why)
+{
+	const struct contract_requirement *r = d->required;
+	struct contract_words audiences = { 0 };
+
+	if (why != REFUSAL_AUDIENCE && why != REFUSAL_ISSUER_CLAIM)
+		return decision_refuse(d, why);
+	audiences.at = arena_alloc(d->a, r->n_issuers * sizeof(*audiences.at));
+	for (size_t i = 0; i < r->n_issuers; i++) {
+		const struct contract_issuer *s = &d->core->contract->issuers[r->issuers[i]];
+		const struct claim_rule *unmet = claim_rules_find_unmet(&s->claims, t);
+
+		if (!str_eq(s->issuer, t->issuer))
+			continue;
+		if (s->audience && !texts_have(t->audience, s->audience))
+			audiences.at[audiences.n++] = s->audience;
+		else if (unmet && why == REFUSAL_ISSUER_CLAIM)
+			d->verdict->detail = claim_rule_explain(d->a, unmet, t);
+	}
+	return why == REFUSAL_AUDIENCE ? decision_refuse_audience(d, t, &audiences)
+				       : decision_refuse(d, why);
 }
 
 static bool token_is_good(struct decision *d)
@@ -208,7 +241,7 @@ static bool token_is_good(struct decision *d)
 		d->verdict->token_cached = true;
 		d->core->hits++;
 		if (why != REFUSAL_SIGNATURE)
-			return !why || decision_refuse(d, why);
+			return !why || token_refuse(d, d->token, why);
 		/* Another operation trusts another key: verify for this one. */
 	}
 	d->verdict->token_cached = false;
@@ -219,7 +252,7 @@ static bool token_is_good(struct decision *d)
 	if (!why)
 		why = issuer_find(d, &d->parts.token, &d->parts);
 	if (why)
-		return d->verdict->kind != VERDICT_WAIT && decision_refuse(d, why);
+		return d->verdict->kind != VERDICT_WAIT && token_refuse(d, &d->parts.token, why);
 	claims_select(d->a, d->core->contract, &d->parts.token);
 	d->token = &d->parts.token;
 	cache_put(d->core->cache, &key, d->token);

@@ -11,10 +11,8 @@ enum {
 	MAX_VALUE_BYTES = 8000, /* common servers refuse longer header lines */
 };
 
-bool claims_register(struct loader *l, const char *name)
+bool claims_register(struct loader *l, struct contract_words *names, const char *name)
 {
-	struct contract_words *names = &l->c->claims;
-
 	for (size_t i = 0; i < names->n; i++)
 		if (str_eq(names->at[i], name))
 			return true;
@@ -26,12 +24,40 @@ bool claims_register(struct loader *l, const char *name)
 	return true;
 }
 
-/* The whole name goes first: many claims are URLs, which have dots. */
-static const struct json *claim_find(struct arena *a, const struct json *v, const char *name)
+static const struct json *member_find(const struct json *object, struct span key)
 {
-	for (const char *dot; v && !json_get(v, name) && (dot = strchr(name, '.')); name = dot + 1)
-		v = json_get(v, arena_dupn(a, name, (size_t)(dot - name)));
-	return json_get(v, name);
+	json_foreach (member, json_is_object(object) ? object : NULL)
+		if (span_is(key, json_key(member)))
+			return member;
+	return NULL;
+}
+
+/* The whole name goes first: many claims are URLs, which have dots. Each value of the token is
+ * visited at most once, and JSON_MAX_DEPTH bounds the recursion. */
+static const struct json *path_follow(const struct json *v, const char *name, bool *is_hidden)
+{
+	const struct json *found = json_get(v, name);
+
+	*is_hidden |= !json_is_object(v) && !json_is_null(v);
+	for (const char *dot = strchr(name, '.'); dot && !found; dot = strchr(dot + 1, '.')) {
+		const struct json *step =
+			member_find(v, (struct span){ name, (size_t)(dot - name) });
+
+		found = step ? path_follow(step, dot + 1, is_hidden) : NULL;
+	}
+	return found;
+}
+
+const struct json *claim_find(const struct json *claims, const char *name, bool *ret_is_hidden)
+{
+	bool is_hidden = false;
+	const struct json *found = claims ? path_follow(claims, name, &is_hidden) : NULL;
+
+	/* OpenID Connect Core, 5.6.2: Entra ID moves `groups` elsewhere if there are many. */
+	if (ret_is_hidden)
+		*ret_is_hidden =
+			!found && (is_hidden || json_path(claims, "_claim_names", name, NULL));
+	return found;
 }
 
 /* NULL if it is too long. */
@@ -62,7 +88,7 @@ void claims_select(struct arena *a, const struct contract *c, struct token *t)
 	str_init(&s, a, c->claims.n * (CONTRACT_MAX_TEXT + MAX_VALUE_BYTES + 2));
 	for (size_t i = 0; i < c->claims.n; i++) {
 		const char *name = c->claims.at[i];
-		const char *text = value_text(a, claim_find(a, t->payload, name));
+		const char *text = value_text(a, claim_find(t->payload, name, NULL));
 
 		if (str_empty(text))
 			continue;

@@ -5,6 +5,8 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
+#include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/consumers.h"
 #include "gateway/core/contract/field.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -16,7 +18,8 @@ struct credentials *credentials_new(struct arena *a, const struct contract *c)
 {
 	struct credentials *to = arena_alloc(a, sizeof(*to));
 
-	to->sets = arena_alloc(a, (c->n_schemes + 1) * sizeof(*to->sets));
+	to->sets = arena_alloc(a, (c->n_schemes + c->n_issuers + 1) * sizeof(*to->sets));
+	to->issuers = to->sets + c->n_schemes;
 	return to;
 }
 
@@ -214,6 +217,9 @@ static bool read_rules(struct loader *l, const struct json *root, struct credent
 {
 	size_t n;
 
+	set->has_consumers = json_get(root, "consumers") != NULL;
+	if (set->has_consumers)
+		return consumers_read(l, root, &set->consumers);
 	if (!field_list(l, root, "entries", CREDENTIALS_MAX_USERS, &n))
 		return false;
 	if (n == 0)
@@ -227,33 +233,64 @@ static bool read_rules(struct loader *l, const struct json *root, struct credent
 	return true;
 }
 
-static bool (*const readers[])(
-	struct loader *l, const struct json *root, struct credential_set *set) = {
+/* ---- files ---- */
+
+typedef bool entries_read_fn(struct loader *l, const struct json *root, struct credential_set *set);
+
+static entries_read_fn *const readers[] = {
 	[SCHEME_BASIC] = read_users,
 	[SCHEME_OAUTH] = read_one,
 	[SCHEME_API_KEY] = read_rules,
 };
 
-bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *text, size_t n,
+static bool read_deny(struct loader *l, const struct json *root, struct claim_rules *ret)
+{
+	size_t n = 0;
+
+	if (json_get(root, "deny") && !field_list(l, root, "deny", CREDENTIALS_MAX_DENY, &n))
+		return false;
+	ret->at = arena_alloc(l->a, (n + 1) * sizeof(*ret->at));
+	json_foreach (v, json_get(root, "deny")) {
+		if (!form_read(l, &claim_rule_form, v, &ret->at[ret->n]))
+			return field_within(l->err, "deny", ret->n);
+		ret->n++;
+	}
+	return true;
+}
+
+/* read NULL: the entries are not needed. */
+static bool read_file(struct arena *a, const char *type, entries_read_fn *read, struct span text,
 	struct credential_set *ret, struct err *err)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
-	static const char *const names[] = { "type", "entries" };
+	static const char *const names[] = { "type", "entries", "deny", "consumers" };
 	struct loader l = { .a = a, .tmp = tmp, .err = err };
-	const char *type = scheme_type_name(scheme);
 	struct credential_set set = { .is_loaded = true };
 	const struct json *root;
 
-	if (n > CREDENTIALS_MAX_BYTES)
-		return err_set(
-			err, ERR_LIMIT, "%zu bytes, the limit is %d", n, CREDENTIALS_MAX_BYTES);
-	root = json_parse(tmp, text, n, err);
-	if (!root || !field_object(&l, root, names, ARRAY_LEN(names)))
+	if (text.n > CREDENTIALS_MAX_BYTES)
+		return err_set(err, ERR_LIMIT, "%zu bytes, the limit is %d", text.n,
+			CREDENTIALS_MAX_BYTES);
+	root = json_parse(tmp, text.at, text.n, err);
+	if (!root || !field_object(&l, root, names, ARRAY_LEN(names) - (read != read_rules)))
 		return false;
 	if (!str_eq(json_get_str(root, "type"), type))
 		return err_set(err, ERR_INVALID, "type: expected \"%s\"", type);
-	if (!readers[scheme](&l, root, &set))
+	if (!read_deny(&l, root, &set.deny) || (read && !read(&l, root, &set)))
 		return false;
 	*ret = set;
 	return true;
+}
+
+bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *text, size_t n,
+	struct credential_set *ret, struct err *err)
+{
+	return read_file(
+		a, scheme_type_name(scheme), readers[scheme], (struct span){ text, n }, ret, err);
+}
+
+bool credential_set_read_jwt(
+	struct arena *a, const char *text, size_t n, struct credential_set *ret, struct err *err)
+{
+	return read_file(a, "jwt", NULL, (struct span){ text, n }, ret, err);
 }

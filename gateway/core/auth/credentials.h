@@ -1,6 +1,8 @@
 /* What proves who somebody is and must not lie in an image: credentials of a contract's schemes.
  *
- * One file per scheme, <security>.json, as security-svc writes it: {"type": …, "entries": […]}.
+ * One file per Security, <security>.json, as security-svc writes it: {"type": …, "entries": […]}.
+ * It may also have "deny" (claim_rule.h), and for API keys "consumers" (consumers.h). Of type jwt,
+ * only "deny" is read: the contract has the issuers.
  * They are mounted into the gateway's pod and read again when they change, so a new password needs
  * no build. Passwords are hashes in the forms users of the original know: 40 hex digits (SHA-1),
  * "@sha256:{hex}", "@sha384:{hex}", "@sha512:{hex}". What the gateway says itself, to a key
@@ -17,6 +19,7 @@
 
 #include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
+#include "lib/base/map.h"
 
 struct arena;
 struct contract;
@@ -28,6 +31,7 @@ enum {
 	CREDENTIALS_MAX_BYTES = 1024 * 1024, /* a Secret holds no more */
 	CREDENTIALS_MAX_USERS = 1000,	     /* per scheme */
 	CREDENTIALS_MAX_KEYS = 20,
+	CREDENTIALS_MAX_DENY = 10000,
 	PASSWORD_MAX_DIGEST = 64,
 };
 
@@ -50,6 +54,8 @@ struct api_key_rule {
 
 struct credential_set {
 	bool is_loaded;
+	bool is_invalid;	 /* not loaded, although its file exists */
+	struct claim_rules deny; /* a caller that matches any of them */
 
 	/* basic: who may call; apikey: who may have keys */
 	struct user *users; /* by name; two entries of one name are two passwords */
@@ -61,6 +67,10 @@ struct credential_set {
 	struct evp_pkey_st **keys; /* empty: any certificate that is trusted */
 	size_t n_keys;
 
+	/* apikey with consumers: no other key is accepted, and the members below are empty */
+	bool has_consumers;
+	struct map consumers; /* by the SHA-256 of each key */
+
 	/* apikey: at least one rule; the first is that of new keys */
 	unsigned char mac_key[32];
 	struct api_key_rule *rules;
@@ -68,7 +78,8 @@ struct credential_set {
 };
 
 struct credentials {
-	struct credential_set *sets; /* parallel to contract.schemes */
+	struct credential_set *sets;	/* parallel to contract.schemes, followed by: */
+	struct credential_set *issuers; /* parallel to contract.issuers */
 };
 
 /* Nothing is loaded yet. */
@@ -76,6 +87,10 @@ struct credentials *credentials_new(struct arena *a, const struct contract *c);
 
 /* The file of a scheme. On failure *ret stays as it is; err names the place, never a value. */
 bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *text, size_t n,
+	struct credential_set *ret, struct err *err) MUST_CHECK;
+
+/* The same for the Security of an issuer. */
+bool credential_set_read_jwt(struct arena *a, const char *text, size_t n,
 	struct credential_set *ret, struct err *err) MUST_CHECK;
 
 /* The same for those who want an API key: by any scheme of type apikey, which is *ret_scheme. */

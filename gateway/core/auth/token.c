@@ -228,6 +228,15 @@ struct span token_payload_text(struct arena *a, struct span verified)
 	return text;
 }
 
+const struct json *verdict_claims(struct arena *a, const struct verdict *v)
+{
+	struct err ignored;
+
+	if (v->consumer.n > 0)
+		return json_parse_exact(a, v->consumer.at, v->consumer.n, &ignored);
+	return token_payload(a, v->token);
+}
+
 /* ---- verifying ---- */
 
 bool token_signed_by(const struct token_parts *p, const struct contract_key *k)

@@ -43,10 +43,12 @@ struct token {
 	const char *api_tier;	    /* of the API that is called, unless its document names one */
 	const char *scope;	    /* words between blanks; from a text or a list of words */
 	struct texts subscribed;    /* name, version, tier, gateway, name, … */
-	struct texts introspected;  /* the key manager's JSON, for an authorization service */
+	struct texts introspected;  /* all claims as JSON: the key manager's, or a consumer's */
 	struct texts claims;	    /* name, value, name, …: see claims.h */
+	struct texts values;	    /* of the claims that rules name: see claim_rule.h */
 	const struct json *payload; /* all claims, or NULL. The token cache does not keep them */
 	bool has_application; /* all users of the application share its subscription's limit */
+	bool is_consumer;
 	bool has_exp;
 	bool has_nbf;
 	int64_t exp;
@@ -95,6 +97,9 @@ enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts
 /* All claims of a token that has been verified; NULL when it is none. */
 const struct json *token_payload(struct arena *a, struct span verified);
 struct span token_payload_text(struct arena *a, struct span verified); /* the same as JSON */
+
+/* All claims of the caller's JWT, or those of a consumer; NULL for other callers. */
+const struct json *verdict_claims(struct arena *a, const struct verdict *v);
 
 bool token_signed_by(const struct token_parts *p, const struct contract_key *k);
 

@@ -172,6 +172,7 @@ static const size_t lists[] = {
 	offsetof(struct token, audience),
 	offsetof(struct token, subscribed),
 	offsetof(struct token, claims),
+	offsetof(struct token, values),
 	offsetof(struct token, introspected),
 };
 

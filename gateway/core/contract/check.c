@@ -178,6 +178,8 @@ bool operation_finish(struct loader *l, void *object)
 			l, "issuers", "at least one, or a scheme, since the operation is secured");
 	if ((op->endpoint == SIZE_MAX && op->sandbox == SIZE_MAX) == (op->n_examples == 0))
 		return field_bad(l, "endpoint", "an endpoint or a sandbox, or examples");
+	if (op->claims.n > 0 && (!op->secured || op->optional))
+		return field_bad(l, "claims", "an operation that always needs credentials");
 	if (op->secured && op->n_requirements == 0)
 		requirements_derive(l, op);
 	op->number = l->c->n_operations++;

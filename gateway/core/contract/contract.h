@@ -25,6 +25,7 @@ struct err;
 struct json;
 struct signature_key;
 struct contract_target;
+struct claim_rule;
 struct contract_authorization;
 struct contract_body;
 struct contract_example;
@@ -90,6 +91,12 @@ enum {
 	CONTRACT_MIN_RSA_BITS = 2048,
 };
 
+/* A caller needs all of them: see auth/claim_rule.h. */
+struct claim_rules {
+	struct claim_rule *at;
+	size_t n;
+};
+
 /* One trusted issuer of tokens: entry of a Security of type JWT. */
 struct contract_issuer {
 	const char *security; /* name of the Security it came from */
@@ -102,6 +109,9 @@ struct contract_issuer {
 	bool uses_discovery;  /* that URL is the OpenID configuration, which names the real one */
 	const char *jwks_ca;  /* PEM: what the certificate there has to lead to; NULL: to what a
 				 backend's may */
+	struct claim_rules claims;
+	const char *scope_prefix; /* in the scopes that clients are told to ask for; NULL: none */
+	bool needs_deny_list;	  /* its tokens are refused while the Security's file is missing */
 };
 
 struct contract_words {
@@ -204,7 +214,8 @@ struct contract_scheme {
 	bool is_soap;			    /* by soap.h, else by RFC 7662 */
 	const char *audience;		    /* SCHEME_OAUTH; NULL: not checked */
 	enum key_place in;
-	const char *name; /* SCHEME_API_KEY: of that header, lower case, or parameter */
+	const char *name;   /* SCHEME_API_KEY: of that header, lower case, or parameter */
+	bool has_consumers; /* SCHEME_API_KEY: for people and the portal; its file decides */
 };
 
 /* "basic" … */
@@ -252,7 +263,8 @@ struct contract_operation {
 	bool key_too;	     /* an API key is needed besides what the other ones ask for */
 	const char **scopes; /* of all requirements */
 	size_t n_scopes;
-	bool all_scopes; /* else one of a requirement's suffices */
+	bool all_scopes;	   /* else one of a requirement's suffices */
+	struct claim_rules claims; /* of the caller, whichever requirement admits it */
 	struct contract_requirement *requirements;
 	size_t n_requirements;
 	bool has_derived_requirements; /* from the members above, which are all that most files have
@@ -404,6 +416,7 @@ struct contract {
 	bool serves_mcp;
 	bool compresses;
 	struct contract_words claims; /* filled by the loader: those that limits and headers use */
+	struct contract_words rule_claims; /* the same for issuers and operations */
 	const struct contract_api
 		*common_api;	   /* filled by the loader: its error format and response
 				      headers are those of all APIs; NULL: they differ */

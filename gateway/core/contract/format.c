@@ -4,6 +4,7 @@
 
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/backend_jwt.h"
+#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/http/header.h"
@@ -131,6 +132,7 @@ _Static_assert(offsetof(struct tier, name) == 0, "a tier is read as a text");
 #define POLICIES(which) LIST(lists[which], n[which], LIMITS_MAX), .form = &limit_form
 #define ISSUERS LIST(issuers, n_issuers, CONTRACT_MAX_ISSUERS), INDEX(issuers, n_issuers, "issuer")
 #define SCHEMES LIST(schemes, n_schemes, CONTRACT_MAX_SCHEMES), INDEX(schemes, n_schemes, "scheme")
+#define CLAIMS ALL(claims, CLAIM_RULES_MAX), .form = &claim_rule_form
 #define A_SCRIPT INTO(scripts.at, scripts.n, "script")
 #define A_HEADER VALID(header_name_is_lower, "a header name in lower case")
 #define A_LIST_ITEM .max = 512, VALID(text_is_list_item, "strings without spaces and commas")
@@ -155,6 +157,9 @@ static const struct row issuer_rows[] = {
 	{ "jwksUrl", ROW_TEXT, ONE(jwks_url) },
 	{ "discovery", ROW_FLAG, ONE(uses_discovery) },
 	{ "jwksCa", ROW_TEXT, ONE(jwks_ca), .max = MAX_PEM },
+	{ "claims", ROW_OBJECT, CLAIMS },
+	{ "scopePrefix", ROW_TEXT, ONE(scope_prefix), VALID(text_is_scope, "a word") },
+	{ "deny", ROW_FLAG, ONE(needs_deny_list) },
 	{ 0 } };
 static const struct form issuer_form = { issuer_rows, sizeof(OF), issuer_finish };
 #undef OF
@@ -169,6 +174,7 @@ static const struct row scheme_rows[] = {
 	{ "audience", ROW_TEXT, ONE(audience) },
 	{ "in", ROW_WORD, ONE(in), WORDS(key_places, "header, query or cookie") },
 	{ "name", ROW_TEXT, ONE(name), .max = 128 },
+	{ "consumers", ROW_FLAG, ONE(has_consumers) },
 	{ 0 } };
 static const struct form scheme_form = { scheme_rows, sizeof(OF), scheme_finish };
 #undef OF
@@ -408,6 +414,7 @@ static const struct row operation_rows[] = {
 	{ "scopes", ROW_TEXT, LIST(scopes, n_scopes, CONTRACT_MAX_SCOPES), REQUIRED,
 		VALID(text_is_scope, "words") },
 	{ "allScopes", ROW_FLAG, ONE(all_scopes) },
+	{ "claims", ROW_OBJECT, CLAIMS },
 	{ "security", ROW_OBJECT, LIST(requirements, n_requirements, CONTRACT_MAX_REQUIREMENTS),
 		.form = &requirement_form, .is_written = operation_lists_requirements },
 	{ "endpoint", ROW_INDEX, ONE(endpoint), INDEX(endpoints, n_endpoints, "endpoint") },

@@ -1,5 +1,6 @@
 #include "gateway/core/contract/stricter.h"
 
+#include "gateway/core/auth/claim_rule.h"
 #include "lib/base/str.h"
 
 static bool numbers_are_among(const size_t *some, size_t n_some, const size_t *all, size_t n_all)
@@ -40,23 +41,24 @@ static bool scopes_imply(const struct contract_words *had, bool has_all,
 	       (!needs_all || needed->n == 1);
 }
 
-/* The entry needs that API key; for SIZE_MAX, credentials other than a key. */
-static bool entry_needs(const struct contract_operation *op, uint32_t entry, size_t key)
+/* The entry's requirement of that API key; for SIZE_MAX, of other credentials. NULL: none. */
+static const struct contract_requirement *entry_find(
+	const struct contract_operation *op, uint32_t entry, size_t key)
 {
 	for (size_t i = 0; i < op->n_requirements; i++) {
 		const struct contract_requirement *r = &op->requirements[i];
 
 		if (r->entry == entry && key == (r->is_key ? r->schemes[0] : SIZE_MAX))
-			return true;
+			return r;
 	}
-	return false;
+	return NULL;
 }
 
 /* A key beside other credentials admits nobody by itself. */
 static bool requirement_admits(
 	const struct contract_operation *op, const struct contract_requirement *r)
 {
-	return !r->is_key || !entry_needs(op, r->entry, SIZE_MAX);
+	return !r->is_key || !entry_find(op, r->entry, SIZE_MAX);
 }
 
 /* Each includes the API keys of its entry. */
@@ -71,9 +73,13 @@ static bool requirement_implies(const struct contract_operation *ours,
 		return false;
 	for (size_t i = 0; i < theirs->n_requirements; i++) {
 		const struct contract_requirement *r = &theirs->requirements[i];
+		const struct contract_requirement *own;
 
-		if (r->is_key && r->entry == q->entry &&
-			!entry_needs(ours, p->entry, r->schemes[0]))
+		if (!r->is_key || r->entry != q->entry)
+			continue;
+		own = entry_find(ours, p->entry, r->schemes[0]);
+		if (!own || !scopes_imply(
+				    &own->scopes, ours->all_scopes, &r->scopes, theirs->all_scopes))
 			return false;
 	}
 	return requirement_admits(theirs, q);
@@ -84,7 +90,8 @@ static bool security_is_stricter(
 {
 	if (!theirs->secured)
 		return false;
-	if (!ours->secured || (ours->optional && !theirs->optional))
+	if (!ours->secured || (ours->optional && !theirs->optional) ||
+		!claim_rules_imply(&ours->claims, &theirs->claims))
 		return true;
 	for (size_t i = 0; i < ours->n_requirements; i++) {
 		const struct contract_requirement *p = &ours->requirements[i];

@@ -9,7 +9,7 @@ struct api_operation {
 	const struct contract_operation *operation;
 };
 
-/* Credentials, scopes, client certificates and source ranges. */
+/* Credentials, scopes, claims, client certificates and source ranges. */
 bool access_is_stricter(struct api_operation theirs, struct api_operation ours);
 
 /* The authorization service, hooks, rate limits, validation and the body's size. */

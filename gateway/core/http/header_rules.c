@@ -76,7 +76,7 @@ static bool rules_finish(struct loader *l, struct header_rules *rules, enum head
 	}
 	for (size_t i = 0; i < rules->n_from_claims; i++)
 		if (!name_add(l, rules, rules->from_claims[i].name, set) ||
-			!claims_register(l, rules->from_claims[i].value))
+			!claims_register(l, &l->c->claims, rules->from_claims[i].value))
 			return false;
 	for (size_t i = 0; i < rules->remove.n; i++)
 		if (!name_add(l, rules, rules->remove.at[i], remove))

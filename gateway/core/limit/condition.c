@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <string.h>
 
+#include "gateway/core/auth/claims.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -93,7 +94,7 @@ static bool value_is(struct arena *a, const struct json *v, const char *value)
 
 static bool claim_is(struct arena *a, const struct limit *l, const struct json *claims)
 {
-	const struct json *claim = json_get(claims, l->claim);
+	const struct json *claim = claim_find(claims, l->claim, NULL);
 
 	if (!l->claim_value || !json_is_array(claim))
 		return claim && (!l->claim_value || value_is(a, claim, l->claim_value));

@@ -46,7 +46,7 @@ bool per_finish(struct loader *l, struct limit *limit)
 		return field_bad(l, "perName", "a header name in lower case");
 	if (limit->per == LIMIT_PER_CLAIM && str_empty(limit->per_name))
 		return field_bad(l, "perName", "a claim's name");
-	if (limit->per == LIMIT_PER_CLAIM && !claims_register(l, limit->per_name))
+	if (limit->per == LIMIT_PER_CLAIM && !claims_register(l, &l->c->claims, limit->per_name))
 		return false;
 	return limit->n_overrides == 0 || overrides_index(l, limit);
 }

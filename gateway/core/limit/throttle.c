@@ -45,7 +45,7 @@ struct levels {
 	struct span document;
 	const struct token *caller; /* NULL: unknown */
 	struct condition_facts facts;
-	struct span token; /* whose claims are read when a limit asks for them */
+	const struct verdict *verdict; /* whose claims are read when a limit asks for them */
 	struct window_use uses[WINDOW_USES];
 	enum refusal_id refusals[WINDOW_USES];
 	const char *missing; /* a tier without a policy */
@@ -155,7 +155,7 @@ static bool is_unlimited(const char *tier)
 static bool applies(struct levels *l, const struct limit *limit)
 {
 	if (limit->claim && !l->facts.claims)
-		l->facts.claims = token_payload(l->a, l->token);
+		l->facts.claims = verdict_claims(l->a, l->verdict);
 	return condition_holds(l->a, limit, &l->facts);
 }
 
@@ -421,7 +421,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		.document = t->documents[ret->api - t->contract->apis],
 		.caller = who->token,
 		.facts = { r, r->client, NULL },
-		.token = ret->token };
+		.verdict = ret };
 	size_t refused;
 
 	if (!t->contract->limits.given)

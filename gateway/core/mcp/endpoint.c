@@ -107,7 +107,7 @@ static enum mcp_access access_of(enum refusal_id refusal)
 {
 	if (refusal == REFUSAL_NONE)
 		return MCP_ACCESS_ALLOWED;
-	if (refusal == REFUSAL_SCOPE || refusal == REFUSAL_OPAQUE_SCOPE)
+	if (refusal == REFUSAL_SCOPE || refusal == REFUSAL_OPAQUE_SCOPE || refusal == REFUSAL_CLAIM)
 		return MCP_ACCESS_LACKS_SCOPE;
 	return refusals[refusal].rank == RANK_FORBIDDEN ? MCP_ACCESS_FORBIDDEN : MCP_ACCESS_REFUSED;
 }

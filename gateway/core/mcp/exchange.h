@@ -8,9 +8,9 @@
 enum mcp_access {
 	MCP_ACCESS_UNKNOWN,
 	MCP_ACCESS_ALLOWED,
-	MCP_ACCESS_LACKS_SCOPE,
-	MCP_ACCESS_FORBIDDEN, /* for another reason, which may concern only this tool */
-	MCP_ACCESS_REFUSED,   /* the credentials are not valid */
+	MCP_ACCESS_LACKS_SCOPE, /* or a claim */
+	MCP_ACCESS_FORBIDDEN,	/* for another reason, which may concern only this tool */
+	MCP_ACCESS_REFUSED,	/* the credentials are not valid */
 };
 
 /* The tools that a caller may use, as far as they were checked before the last wait. */

@@ -86,14 +86,37 @@ static struct json *servers_of(const struct decision *d, const struct contract_a
 	return list;
 }
 
-static struct json *scopes_of(struct arena *a, const struct contract_mcp *mcp)
+/* The scope as a client asks that server for it. Entra ID puts only the short name into tokens. */
+static const char *scope_at_server(const struct decision *d, const struct contract_operation *op,
+	struct span server, const char *scope)
 {
-	struct json *list = json_array(a);
+	for (size_t i = 0; i < op->n_issuers; i++) {
+		const struct contract_issuer *s = &d->core->contract->issuers[op->issuers[i]];
+
+		if (s->scope_prefix && span_is(server, s->issuer))
+			return arena_printf(d->a, "%s%s", s->scope_prefix, scope);
+	}
+	return scope;
+}
+
+static struct span server_first(const struct json *servers)
+{
+	return span_of(json_str(json_first(servers)));
+}
+
+static struct json *scopes_of(
+	const struct decision *d, const struct contract_mcp *mcp, struct span server)
+{
+	struct json *list = json_array(d->a);
 	struct map listed = { 0 };
 
-	for (size_t i = 0; i < mcp->n_tools; i++)
-		for (size_t k = 0; k < mcp->tools[i].operation->n_scopes; k++)
-			word_add(a, list, &listed, mcp->tools[i].operation->scopes[k]);
+	for (size_t i = 0; i < mcp->n_tools; i++) {
+		const struct contract_operation *op = mcp->tools[i].operation;
+
+		for (size_t k = 0; k < op->n_scopes; k++)
+			word_add(
+				d->a, list, &listed, scope_at_server(d, op, server, op->scopes[k]));
+	}
 	return json_len(list) > 0 ? list : NULL;
 }
 
@@ -137,7 +160,7 @@ bool mcp_metadata_handle(struct decision *d)
 				"{'resource':%s,'resource_name':%s,'authorization_servers':%j,"
 				"'scopes_supported':%j,'bearer_methods_supported':['header']}",
 				url_of(d, api, ""), api->title, servers,
-				scopes_of(d->a, api->mcp)))),
+				scopes_of(d, api->mcp, server_first(servers))))),
 		v);
 	v->content_type = "application/json";
 	v->headers = headers;
@@ -147,15 +170,22 @@ bool mcp_metadata_handle(struct decision *d)
 
 /* ---- challenges ---- */
 
-static void scopes_add(struct str *s, const struct contract_operation *op)
+/* A caller with a token returns to that token's issuer. */
+static void scopes_add(const struct decision *d, const struct json *servers, struct str *s)
 {
+	const struct verdict *v = d->verdict;
+	const struct contract_operation *op = v->operation;
+	const struct span server = v->issuer.n > 0 ? v->issuer : server_first(servers);
 	const char *before = ", scope=\"";
 
-	for (size_t i = 0; i < op->n_scopes; i++)
-		if (span_is_printable(span_of(op->scopes[i])) && !strpbrk(op->scopes[i], "\"\\")) {
-			str_addf(s, "%s%s", before, op->scopes[i]);
+	for (size_t i = 0; i < op->n_scopes; i++) {
+		const char *scope = scope_at_server(d, op, server, op->scopes[i]);
+
+		if (span_is_printable(span_of(scope)) && !strpbrk(scope, "\"\\")) {
+			str_addf(s, "%s%s", before, scope);
 			before = " ";
 		}
+	}
 	str_add(s, *before == ' ' ? "\"" : "");
 }
 
@@ -166,6 +196,7 @@ void mcp_challenge_add(struct decision *d, bool names_scopes)
 	struct answer_header *headers = arena_alloc(d->a, (v->n_headers + 2) * sizeof(*headers));
 	const char *bearer =
 		v->status == 403 ? "Bearer realm=\"api\", error=\"insufficient_scope\"" : NULL;
+	const struct json *servers = servers_of(d, v->api);
 	size_t n = 1;
 	struct str s;
 
@@ -178,10 +209,10 @@ void mcp_challenge_add(struct decision *d, bool names_scopes)
 		return;
 	str_init(&s, d->a, MAX_CHALLENGE);
 	str_add(&s, bearer);
-	if (json_len(servers_of(d, v->api)) > 0)
+	if (json_len(servers) > 0)
 		str_addf(&s, ", resource_metadata=\"%s\"", url_of(d, v->api, MCP_METADATA_PATH));
 	if (names_scopes)
-		scopes_add(&s, v->operation);
+		scopes_add(d, servers, &s);
 	headers[0] = (struct answer_header){ "WWW-Authenticate", s.overflow ? bearer : s.ptr };
 	if (v->cors.origin.n > 0)
 		headers[n++] = (struct answer_header){ "Access-Control-Expose-Headers",

@@ -11,9 +11,16 @@ enum {
 	MAX_LABEL = 128,
 };
 
+enum file_kind {
+	FILE_OF_SCHEME,
+	FILE_OF_ISSUER, /* may be missing */
+	FILE_SIGNING_KEY,
+};
+
 struct contents {
 	struct arena *arena; /* NULL: the file has never been valid */
 	const char *label;
+	const char *sha256;	   /* NULL for the file of a scheme, which has passwords */
 	struct credential_set set; /* of a Security */
 	struct span key;	   /* of backend JWTs, as PEM */
 };
@@ -25,8 +32,8 @@ struct watched_file {
 	const char *name;
 	const char *path;
 	const char *label_path;
-	bool is_key; /* of backend JWTs; otherwise a Security of that type */
-	enum scheme_type type;
+	enum file_kind kind;
+	enum scheme_type type; /* of FILE_OF_SCHEME */
 	struct file_version version;
 	struct file_version label_version;
 	struct contents contents;
@@ -35,7 +42,7 @@ struct watched_file {
 
 /* Of a revision. */
 struct used_files {
-	struct watched_file **at; /* parallel to contract.schemes, then the key */
+	struct watched_file **at; /* parallel to credentials.sets, then the key */
 	size_t n;
 	struct credentials *credentials;
 	struct assertions *assertions; /* NULL: backends get no JWT */
@@ -69,28 +76,36 @@ static bool contents_read(struct watched_file *f, struct contents *c)
 	if (!text)
 		return false;
 	c->label = label ? arena_dupn(c->arena, label, strcspn(label, "\r\n")) : "";
-	if (!f->is_key)
+	if (f->kind == FILE_OF_SCHEME)
 		return credential_set_read(c->arena, f->type, text, n, &c->set, &f->err);
+	c->sha256 = sha256_hex(c->arena, text, n);
+	if (f->kind == FILE_OF_ISSUER)
+		return credential_set_read_jwt(c->arena, text, n, &c->set, &f->err);
 	c->key = (struct span){ arena_dupn(c->arena, text, n), n };
 	return key_is_valid(c->key, &f->err);
 }
 
+/* Several issuers may share the file, and the core reads all sets. So it is told at the end. */
 static void file_apply(const struct watched_file *f, const struct apim *m)
 {
 	const struct used_files *used = used_by(m);
 	const struct contents *c = &f->contents;
+	bool has_set = false;
 	struct err err;
 
-	for (size_t i = 0; c->arena && i < used->n; i++) {
+	for (size_t i = 0; i < used->n; i++) {
 		if (used->at[i] != f)
 			continue;
-		if (!f->is_key) {
+		if (f->kind != FILE_SIGNING_KEY) {
 			used->credentials->sets[i] = c->set;
-			core_set_credentials(m->core, used->credentials);
-		} else if (!assertions_take_key(used->assertions, c->key.at, c->key.n, &err)) {
+			has_set = true;
+		} else if (c->arena &&
+			   !assertions_take_key(used->assertions, c->key.at, c->key.n, &err)) {
 			abort(); /* contents_read has checked it */
 		}
 	}
+	if (has_set)
+		core_set_credentials(m->core, used->credentials);
 }
 
 static bool file_is_stale(struct watched_file *f)
@@ -104,14 +119,21 @@ static void file_reload(struct apim *root, struct watched_file *f)
 {
 	struct contents fresh = { .arena = arena_new() };
 
-	if (!contents_read(f, &fresh)) {
-		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "%s \"%s\": %s",
-			f->is_key ? "key of backend JWTs" : "credentials", f->path, f->err.msg);
+	if (contents_read(f, &fresh)) {
+		arena_free(f->contents.arena);
+		f->contents = fresh;
+	} else {
+		const bool is_missing = f->err.code == ERR_NOT_FOUND;
+
+		if (f->kind != FILE_OF_ISSUER || !is_missing)
+			ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "%s \"%s\": %s",
+				f->kind == FILE_SIGNING_KEY ? "key of backend JWTs" : "credentials",
+				f->path, f->err.msg);
 		arena_free(fresh.arena);
-		return;
+		if (f->contents.arena)
+			return;
+		f->contents.set.is_invalid = !is_missing;
 	}
-	arena_free(f->contents.arena);
-	f->contents = fresh;
 	for (const struct apim *m = root->next; m; m = m->next)
 		file_apply(f, m);
 	root->has_changes = true;
@@ -140,24 +162,24 @@ static void file_release(void *watched_file)
 	arena_free(f->arena);
 }
 
-/* scheme NULL: the key of backend JWTs. */
-static struct watched_file *file_ensure(const struct apim *m, const struct contract_scheme *scheme)
+static struct watched_file *file_ensure(
+	const struct apim *m, enum file_kind kind, const char *security, enum scheme_type type)
 {
 	const char *name =
-		scheme ? arena_printf(m->arena, "%s.json", scheme->security) : "backend-jwt.key";
+		security ? arena_printf(m->arena, "%s.json", security) : "backend-jwt.key";
 	struct watched_file *f;
 	struct arena *a;
 
 	for (ngx_queue_t *q = files.next; q != &files; q = q->next) {
 		f = ngx_queue_data(q, struct watched_file, queue);
-		if (str_eq(f->name, name) && (!scheme || f->type == scheme->type))
+		if (str_eq(f->name, name) && f->kind == kind && f->type == type)
 			return f;
 	}
 	a = arena_new();
 	f = arena_alloc(a, sizeof(*f));
-	*f = (struct watched_file){ .arena = a, .name = arena_dup(a, name), .is_key = !scheme };
-	if (scheme)
-		f->type = scheme->type;
+	*f = (struct watched_file){
+		.arena = a, .name = arena_dup(a, name), .kind = kind, .type = type
+	};
 	f->path = arena_printf(a, "%s/%s", apim_text(m, &m->credentials_dir, ""), name);
 	f->label_path = arena_printf(a, "%s.version", f->path);
 	ngx_queue_insert_tail(&files, &f->queue);
@@ -185,14 +207,18 @@ bool credential_files_load(struct apim *m, struct err *err UNUSED)
 	struct used_files *used = arena_alloc(m->arena, sizeof(*used));
 
 	m->features[FEATURE_CREDENTIALS] = used;
-	used->at = arena_alloc(m->arena, (c->n_schemes + 1) * sizeof(struct watched_file *));
+	used->at = arena_alloc(
+		m->arena, (c->n_schemes + c->n_issuers + 1) * sizeof(struct watched_file *));
 	used->credentials = credentials_new(m->arena, c);
 	for (size_t i = 0; i < c->n_schemes; i++)
-		file_use(m, file_ensure(m, &c->schemes[i]));
+		file_use(m,
+			file_ensure(m, FILE_OF_SCHEME, c->schemes[i].security, c->schemes[i].type));
+	for (size_t i = 0; i < c->n_issuers; i++)
+		file_use(m, file_ensure(m, FILE_OF_ISSUER, c->issuers[i].security, 0));
 	if (c->assertion) {
 		used->assertions = assertions_new(c);
 		arena_defer(m->arena, assertions_unload, used->assertions);
-		file_use(m, file_ensure(m, NULL));
+		file_use(m, file_ensure(m, FILE_SIGNING_KEY, NULL, 0));
 	}
 	return true;
 }
@@ -211,12 +237,25 @@ static bool file_is_used(const struct watched_file *f, const struct apim *m)
 	return false;
 }
 
+/* i: an index of used_files.at. */
+static bool file_is_lacking(const struct apim *m, size_t i)
+{
+	const struct watched_file *f = used_by(m)->at[i];
+
+	if (f->contents.arena)
+		return false;
+	if (f->kind != FILE_OF_ISSUER)
+		return !file_is_used(f, m->root->current);
+	return f->contents.set.is_invalid ||
+	       m->contract->issuers[i - m->contract->n_schemes].needs_deny_list;
+}
+
 bool credential_files_check_added(const struct apim *m, struct err *err)
 {
 	for (size_t i = 0; i < used_by(m)->n; i++) {
 		const struct watched_file *f = used_by(m)->at[i];
 
-		if (!f->contents.arena && !file_is_used(f, m->root->current))
+		if (file_is_lacking(m, i))
 			return err_set(err, ERR_UNAVAILABLE, "cannot read the credentials %s: %s",
 				f->name, f->err.msg);
 	}
@@ -228,12 +267,11 @@ void credential_files_describe(
 {
 	for (size_t i = 0; i < used_by(m)->n; i++) {
 		const struct watched_file *f = used_by(m)->at[i];
-		const struct span key = f->contents.key;
 
-		if (key.n > 0)
-			json_set_str(a, hashes, f->path,
-				arena_printf(a, "%.16s", sha256_hex(a, key.at, key.n)));
-		else
+		if (f->contents.sha256)
+			json_set_str(
+				a, hashes, f->path, arena_printf(a, "%.16s", f->contents.sha256));
+		else if (f->kind != FILE_OF_ISSUER)
 			json_set_str(a, labels, f->name, f->contents.label);
 	}
 }

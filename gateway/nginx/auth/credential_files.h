@@ -14,11 +14,11 @@ void credential_files_replace(struct apim *m, struct apim *old);
 /* Reads the files that have changed. */
 void credential_files_poll(struct apim *root);
 
-/* Fails if a file that the current revision does not use has never been valid. */
+/* Fails if a file that the current revision does not need has never been valid. */
 bool credential_files_check_added(const struct apim *m, struct err *err);
 
-/* Adds the revision's loaded files to two objects: the labels of Securities by name, and the hash
- * of the key by path. */
+/* Adds the revision's loaded files to two objects: the labels of schemes by name, and the hashes
+ * of the other files by path. */
 void credential_files_describe(
 	struct arena *a, const struct apim *m, struct json *labels, struct json *hashes);
 

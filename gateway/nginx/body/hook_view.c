@@ -31,12 +31,11 @@ static bool find_response_header(void *arg, const char *name, struct span *ret)
 	return h != NULL;
 }
 
-/* The token's second part: its signature was verified by the decision. */
 static const struct json *find_claims(void *arg)
 {
 	const struct looked_at *l = arg;
 
-	return token_payload(l->ctx->arena, l->ctx->verdict.token);
+	return verdict_claims(l->ctx->arena, &l->ctx->verdict);
 }
 
 static bool is_reserved(void *arg, const char *name)

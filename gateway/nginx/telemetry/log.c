@@ -202,6 +202,7 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	if (ctx->fault != 0)
 		add_number(l, ",\"fault\":", (uint64_t)ctx->fault);
 	add_text(l, ",\"reason\":", span_of(ctx->reason));
+	add_text(l, ",\"detail\":", span_of(v->detail));
 	if (v->limit_name) {
 		add_text(l, ",\"limit\":", span_of(v->limit_name));
 		add_text(l, ",\"limit_key\":", span_of(v->limit_key));

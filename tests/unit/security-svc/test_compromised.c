@@ -135,6 +135,21 @@ static void another_issuer_is_not_replaced_by_the_portal(void **state UNUSED)
 		"[{\"issuer\":\"https://partner.example\",\"jwksURL\":\"URL\"}]}}]");
 }
 
+static void the_command_keeps_the_rules_on_callers(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct json *objects = installed(a,
+		"{type: JWT, " ISSUER ", certificate: wso2am300-secret, claims: {azp: [shop]},\n"
+		"  deny: [{claim: sub, values: [mallory]}]}");
+	const char *after;
+
+	carry_out(a, (struct json *)(uintptr_t)json_first(objects),
+		proposed(a, reconciled(a, objects, true)));
+	after = policy(a, reconciled(a, objects, true));
+	assert_non_null(strstr(after, "mallory"));
+	assert_non_null(strstr(after, "\"claims\":{\"azp\":[\"shop\"]}"));
+}
+
 static void a_name_does_not_end_the_quotes_of_the_command(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -222,6 +237,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_command_leaves_the_portal),
 		cmocka_unit_test(another_issuer_is_not_replaced_by_the_portal),
+		cmocka_unit_test(the_command_keeps_the_rules_on_callers),
 		cmocka_unit_test(a_name_does_not_end_the_quotes_of_the_command),
 		cmocka_unit_test(a_command_without_an_address_changes_no_gateway),
 		cmocka_unit_test(the_released_conditions_stay_as_they_were),

@@ -1,0 +1,109 @@
+#include "api-svc/pod/deny_lists.h"
+
+#include <string.h>
+
+#include "api-svc/image/stage_version.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/pod.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+#define SUFFIX ".json"
+
+static const char *secret_name(const struct inputs *in)
+{
+	return names_deny_lists(in->arena, in->name);
+}
+
+static const struct json *live_secret(const struct inputs *in)
+{
+	return world_get(in->world, KIND_SECRET, in->ns, secret_name(in));
+}
+
+struct vec deny_lists_securities(const struct inputs *in)
+{
+	struct vec names = { 0 };
+
+	json_foreach (entry, json_get(live_secret(in), "data")) {
+		const char *key = json_key(entry);
+
+		if (key && str_ends(key, SUFFIX))
+			vec_add(in->arena, &names,
+				arena_dupn(in->arena, key, strlen(key) - strlen(SUFFIX)));
+	}
+	return names;
+}
+
+void deny_lists_need(const struct inputs *in, struct needs *n)
+{
+	const struct vec names = deny_lists_securities(in);
+	struct child recorded;
+
+	if (world_child(in->world, KIND_SECRET, secret_name(in), &recorded))
+		need_kept_child(n, KIND_SECRET, in->ns, secret_name(in));
+	vec_foreach (const char *, name, &names)
+		securities_need_policy(in, n, name);
+}
+
+/* A Security that is gone, or has another type now, leaves its entry as it is. */
+static void entry_update(const struct inputs *in, const char *security, struct json *data)
+{
+	struct arena *a = in->arena;
+	struct security_policy policy;
+	const char *text;
+
+	if (!securities_policy_get(in, security, &policy) || policy.type != SECURITY_JWT)
+		return;
+	text = json_canonical(a, json_prune(json_format(a, "{'type':%s,'deny':%j}",
+					 security_type_name(SECURITY_JWT), policy.deny)));
+	json_set_str(a, data, arena_printf(a, "%s" SUFFIX, security),
+		base64_encode(a, text, strlen(text)));
+}
+
+static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unused)
+{
+	const struct json *last = keeps_unused ? json_get(live_secret(in), "data") : NULL;
+	const struct vec names = last ? deny_lists_securities(in) : (struct vec){ 0 };
+	struct json *data = last ? json_dup(p->arena, last) : json_object(p->arena);
+
+	vec_foreach (const char *, name, &names)
+		entry_update(in, name, data);
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
+			entry_update(in, in->securities[i].name, data);
+	plan_apply(p,
+		json_format(p->arena,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque','data':%j}",
+			secret_name(in), data),
+		PLAN_URGENT);
+}
+
+void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	if ((in->conf.deploy && inputs_are_valid(in)) || inputs_have_child(in, KIND_DEPLOYMENT))
+		secret_apply(p, in, !rolled_out);
+}
+
+struct json *deny_lists_source(const struct inputs *in)
+{
+	if (in->image_stage_version < STAGE_VERSION_DENY)
+		return NULL;
+	return json_format(in->arena, "{'secret':{'name':%s}}", secret_name(in));
+}
+
+bool deny_lists_are_mounted(const struct inputs *in, const struct json *pod)
+{
+	const struct json *volume = pod_member(pod, "volumes", POD_CREDENTIALS_VOLUME);
+
+	json_foreach (source, json_path(volume, "projected", "sources", NULL))
+		if (str_eq(json_get_str(json_get(source, "secret"), "name"), secret_name(in)))
+			return true;
+	return false;
+}

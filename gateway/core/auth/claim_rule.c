@@ -1,0 +1,199 @@
+#include "gateway/core/auth/claim_rule.h"
+
+#include "gateway/core/auth/claims.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_VALUES = 100000,
+	MAX_SHOWN = 100, /* bytes of each side of a mismatch: a log line has 256 for both */
+};
+
+/* The first byte of each text in token.values. A claim's values follow its name. */
+enum {
+	MARK_NAME = 'n',
+	MARK_VALUE = 'v',
+	MARK_UNREADABLE = 'u',
+};
+
+static bool rule_finish(struct loader *l, void *object)
+{
+	struct claim_rule *rule = object;
+
+	for (size_t i = 0; i < rule->values.n; i++)
+		map_set(l->a, &rule->set, span_of(rule->values.at[i]), rule);
+	return !l->c || claims_register(l, &l->c->rule_claims, rule->name);
+}
+
+static const struct row rule_rows[] = {
+	{ "claim", ROW_TEXT, offsetof(struct claim_rule, name), sizeof(char *), .required = true },
+	{ "values", ROW_TEXT, offsetof(struct claim_rule, values.at), sizeof(char *), MAX_VALUES,
+		offsetof(struct claim_rule, values.n), .required = true, .not_empty = true },
+	{ 0 },
+};
+
+const struct form claim_rule_form = { rule_rows, sizeof(struct claim_rule), rule_finish };
+
+/* ---- a token's values ---- */
+
+static void text_add(struct str *values, char mark, const char *text)
+{
+	str_addc(values, mark);
+	str_addn(values, text, strlen(text) + 1);
+}
+
+static void value_add(struct str *values, const struct json *v)
+{
+	const char *text =
+		json_is_bool(v) ? json_text(values->arena, v) : json_id(values->arena, v);
+
+	if (!json_is_null(v))
+		text_add(values, text ? MARK_VALUE : MARK_UNREADABLE, text ? text : "");
+}
+
+void claim_values_add(struct str *values, const struct token *t, const char *name)
+{
+	bool is_hidden;
+	const struct json *claim = claim_find(t->payload, name, &is_hidden);
+
+	text_add(values, MARK_NAME, name);
+	if (json_is_array(claim)) {
+		json_foreach (element, claim)
+			value_add(values, element);
+	} else if (claim) {
+		value_add(values, claim);
+	} else if (is_hidden) {
+		text_add(values, MARK_UNREADABLE, "");
+	} else if (str_eq(name, "sub")) {
+		text_add(values, MARK_VALUE, t->subject);
+	}
+}
+
+/* The text after the claim's name; NULL: it was not selected. */
+static const char *values_find(struct texts values, const char *name)
+{
+	for (size_t at = 0; at < values.bytes;) {
+		const char *text = values.at + at;
+
+		at += strlen(text) + 1;
+		if (*text == MARK_NAME && strcmp(text + 1, name) == 0)
+			return values.at + at;
+	}
+	return NULL;
+}
+
+bool claim_values_have(struct texts values, const char *name)
+{
+	return values_find(values, name) != NULL;
+}
+
+static bool value_is_at(const struct token *t, const char *at)
+{
+	return at && at < t->values.at + t->values.bytes && *at != MARK_NAME;
+}
+
+/* ---- matching ---- */
+
+enum claim_match claim_rule_match(const struct claim_rule *rule, const struct token *t)
+{
+	const char *at = values_find(t->values, rule->name);
+	enum claim_match result = at ? CLAIM_DIFFERS : CLAIM_UNREADABLE;
+
+	while (value_is_at(t, at)) {
+		const struct span value = span_of(at + 1);
+
+		if (*at == MARK_UNREADABLE)
+			return CLAIM_UNREADABLE;
+		if (result == CLAIM_DIFFERS && map_get(&rule->set, value))
+			result = CLAIM_MATCHES;
+		at += value.n + 2;
+	}
+	return result;
+}
+
+const struct claim_rule *claim_rules_find_unmet(
+	const struct claim_rules *rules, const struct token *t)
+{
+	for (size_t i = 0; i < rules->n; i++)
+		if (claim_rule_match(&rules->at[i], t) != CLAIM_MATCHES)
+			return &rules->at[i];
+	return NULL;
+}
+
+/* Without the loader's sets, so that the toolkit can ask, too. */
+static bool rule_implies(const struct claim_rule *had, const struct claim_rule *needed)
+{
+	if (!str_eq(had->name, needed->name))
+		return false;
+	for (size_t i = 0; i < had->values.n; i++) {
+		size_t k = 0;
+
+		while (k < needed->values.n && !str_eq(needed->values.at[k], had->values.at[i]))
+			k++;
+		if (k == needed->values.n)
+			return false;
+	}
+	return true;
+}
+
+bool claim_rules_imply(const struct claim_rules *had, const struct claim_rules *needed)
+{
+	for (size_t i = 0; i < needed->n; i++) {
+		size_t k = 0;
+
+		while (k < had->n && !rule_implies(&had->at[k], &needed->at[i]))
+			k++;
+		if (k == had->n)
+			return false;
+	}
+	return true;
+}
+
+/* ---- for the log ---- */
+
+static void shown_add(struct str *s, const char *separator, const char *text)
+{
+	if (s->len < MAX_SHOWN)
+		str_addf(s, "%s\"%.*s\"", s->len > 0 ? separator : "", MAX_SHOWN, text);
+}
+
+static const char *shown_text(const struct str *s)
+{
+	if (s->len <= MAX_SHOWN)
+		return s->ptr;
+	return arena_printf(
+		s->arena, "%s...", utf8_repair(s->arena, arena_dupn(s->arena, s->ptr, MAX_SHOWN)));
+}
+
+const char *claim_mismatch_text(struct arena *a, const char *name, struct texts found,
+	const struct contract_words *expected)
+{
+	struct str has, wants;
+
+	str_init(&has, a, (size_t)3 * MAX_SHOWN);
+	str_init(&wants, a, (size_t)3 * MAX_SHOWN);
+	for (size_t at = 0; at < found.bytes; at += strlen(found.at + at) + 1)
+		shown_add(&has, ", ", found.at + at);
+	for (size_t i = 0; i < expected->n; i++)
+		shown_add(&wants, " or ", expected->at[i]);
+	return arena_printf(a, "claim %s is %s, expected %s", name,
+		has.len > 0 ? shown_text(&has) : "missing", shown_text(&wants));
+}
+
+const char *claim_rule_explain(
+	struct arena *a, const struct claim_rule *rule, const struct token *t)
+{
+	struct str found;
+
+	if (claim_rule_match(rule, t) == CLAIM_UNREADABLE)
+		return arena_printf(a,
+			"claim %s cannot be read, expected a string, an integer, a boolean or a list of them",
+			rule->name);
+	str_init(&found, a, t->values.bytes);
+	for (const char *at = values_find(t->values, rule->name); value_is_at(t, at);
+		at += strlen(at) + 1)
+		str_addn(&found, at + 1, strlen(at));
+	return claim_mismatch_text(
+		a, rule->name, (struct texts){ found.ptr, found.len }, &rule->values);
+}

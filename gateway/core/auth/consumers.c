@@ -1,0 +1,120 @@
+#include "gateway/core/auth/consumers.h"
+
+#include "gateway/core/contract/field.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/map.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_CONSUMERS = 10000,
+	MAX_KEYS = 4,
+};
+
+struct consumer {
+	const char *name;
+	const char *scopes; /* words between blanks */
+	const char *claims; /* a JSON object, with `sub` and `scope` */
+};
+
+static bool scopes_read(struct loader *l, const struct json *v, struct consumer *ret)
+{
+	const struct json *scopes = json_get(v, "scopes");
+	struct str words;
+
+	if (scopes && !json_is_array(scopes))
+		return field_bad(l, "scopes", "a list of words");
+	str_init(&words, l->tmp, JSON_MAX_TEXT);
+	json_foreach (scope, scopes) {
+		if (str_empty(json_str(scope)) || strchr(json_str(scope), ' '))
+			return field_bad(l, "scopes", "a list of words");
+		str_addf(&words, "%s%s", words.len > 0 ? " " : "", json_str(scope));
+	}
+	ret->scopes = arena_dup(l->a, words.ptr);
+	return true;
+}
+
+static bool claims_read(struct loader *l, const struct json *v, struct consumer *ret)
+{
+	const struct json *written = json_get(v, "claims");
+	struct json *claims = written ? json_dup(l->tmp, written) : json_object(l->tmp);
+
+	if (!json_is_object(claims))
+		return field_bad(l, "claims", "an object");
+	json_set_str(l->tmp, claims, "sub", ret->name);
+	json_set_str(l->tmp, claims, "scope", *ret->scopes ? ret->scopes : NULL);
+	ret->claims = arena_dup(l->a, json_text(l->tmp, claims));
+	return true;
+}
+
+static bool hash_parse(const char *text, unsigned char ret[SHA256_BYTES])
+{
+	if (!text || strlen(text) != (size_t)2 * SHA256_BYTES)
+		return false;
+	for (size_t i = 0; i < SHA256_BYTES; i++) {
+		const int high = hex_digit(text[2 * i]), low = hex_digit(text[2 * i + 1]);
+
+		if (high < 0 || low < 0)
+			return false;
+		ret[i] = (unsigned char)(high * 16 + low);
+	}
+	return true;
+}
+
+static bool consumer_read(struct loader *l, const struct json *v, struct map *ret)
+{
+	static const char *const names[] = { "name", "keySha256", "scopes", "claims" };
+	struct consumer *c = arena_alloc(l->a, sizeof(*c));
+	unsigned char hash[SHA256_BYTES];
+	size_t n;
+
+	if (!field_object(l, v, names, ARRAY_LEN(names)) || !field_text(l, v, "name", &c->name) ||
+		!field_list(l, v, "keySha256", MAX_KEYS, &n) || !scopes_read(l, v, c) ||
+		!claims_read(l, v, c))
+		return false;
+	if (!*c->name)
+		return field_bad(l, "name", "a non-empty string");
+	json_foreach (text, json_get(v, "keySha256")) {
+		if (!hash_parse(json_str(text), hash) || map_get(ret, MAP_KEY(hash)))
+			return field_bad(l, "keySha256", "hashes of 64 hex digits, each once");
+		map_set(l->a, ret, MAP_KEY(hash), c);
+	}
+	return true;
+}
+
+bool consumers_read(struct loader *l, const struct json *root, struct map *ret)
+{
+	size_t i = 0, n;
+
+	if (!field_list(l, root, "consumers", MAX_CONSUMERS, &n))
+		return false;
+	json_foreach (v, json_get(root, "consumers")) {
+		if (!consumer_read(l, v, ret))
+			return field_within(l->err, "consumers", i);
+		i++;
+	}
+	return true;
+}
+
+enum refusal_id consumer_find(
+	struct arena *a, const struct map *consumers, struct span key, struct token *ret)
+{
+	unsigned char hash[SHA256_BYTES];
+	const struct consumer *c;
+	struct err ignored;
+
+	sha256(key.at, key.n, hash);
+	c = key.n > 0 ? map_get(consumers, MAP_KEY(hash)) : NULL;
+	if (!c)
+		return REFUSAL_UNKNOWN_KEY;
+	*ret = token_empty();
+	ret->is_consumer = true;
+	ret->subject = ret->application = ret->application_id = c->name;
+	ret->application_tier = "Unlimited";
+	ret->scope = c->scopes;
+	ret->introspected = (struct texts){ c->claims, strlen(c->claims) };
+	ret->payload = json_parse_exact(a, c->claims, ret->introspected.bytes, &ignored);
+	return REFUSAL_NONE;
+}

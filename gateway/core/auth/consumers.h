@@ -1,0 +1,21 @@
+/* The callers that a Security of type apiKey declares, by the SHA-256 of their keys:
+ * "consumers": [{"name": …, "keySha256": [hex], "scopes": […], "claims": {…}}].
+ *
+ * A key is random, so a fast hash without a salt protects it, and finds its consumer in one step.
+ */
+#ifndef GATEWAY_CORE_AUTH_CONSUMERS_H
+#define GATEWAY_CORE_AUTH_CONSUMERS_H
+
+#include "gateway/core/auth/token.h"
+
+struct loader;
+struct map;
+
+bool consumers_read(struct loader *l, const struct json *root, struct map *ret) MUST_CHECK;
+
+/* The key's consumer as a token, whose `sub` and application are the consumer's name. It points
+ * into the consumers. */
+enum refusal_id consumer_find(
+	struct arena *a, const struct map *consumers, struct span key, struct token *ret);
+
+#endif

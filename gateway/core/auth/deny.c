@@ -1,0 +1,142 @@
+/* The deny lists of Securities. They come from files, and change while tokens are cached. */
+#include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/credentials.h"
+#include "gateway/core/decision.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_VALUES_BYTES =
+		256 * 1024, /* of one token; beyond that, none of its claims is readable */
+};
+
+static size_t sets_count(const struct core *core)
+{
+	return core->credentials ? core->contract->n_schemes + core->contract->n_issuers : 0;
+}
+
+static bool issuer_lacks_list(const struct core *core, size_t issuer)
+{
+	const struct credential_set *set =
+		core->credentials ? &core->credentials->issuers[issuer] : NULL;
+
+	if (set && (set->is_loaded || set->is_invalid))
+		return set->is_invalid;
+	return core->contract->issuers[issuer].needs_deny_list;
+}
+
+void deny_lists_update(struct core *core)
+{
+	uint64_t names[2] = { 0 };
+
+	core->has_deny_lists = false;
+	for (size_t i = 0; i < core->contract->n_issuers; i++)
+		core->has_deny_lists |= issuer_lacks_list(core, i);
+	for (size_t i = 0; i < sets_count(core); i++) {
+		const struct claim_rules *deny = &core->credentials->sets[i].deny;
+
+		core->has_deny_lists |= deny->n > 0;
+		for (size_t k = 0; k < deny->n; k++)
+			siphash((const unsigned char *)names, deny->at[k].name,
+				strlen(deny->at[k].name), names);
+	}
+	/* A cached token has only the claims that were named when it was verified. */
+	if (memcmp(names, core->denied_claims, sizeof(names)) != 0) {
+		cache_clear(core->cache);
+		cache_clear(core->active);
+	}
+	memcpy(core->denied_claims, names, sizeof(names));
+}
+
+void token_select_values(struct arena *a, const struct core *core, struct token *t)
+{
+	const struct contract_words *names = &core->contract->rule_claims;
+	struct str values;
+
+	if (names->n == 0 && !core->has_deny_lists)
+		return;
+	str_init(&values, a, MAX_VALUES_BYTES);
+	for (size_t i = 0; i < names->n; i++)
+		claim_values_add(&values, t, names->at[i]);
+	for (size_t i = 0; i < sets_count(core); i++) {
+		const struct claim_rules *deny = &core->credentials->sets[i].deny;
+
+		for (size_t k = 0; k < deny->n && !values.overflow; k++)
+			if (!claim_values_have(
+				    (struct texts){ values.ptr, values.len }, deny->at[k].name))
+				claim_values_add(&values, t, deny->at[k].name);
+	}
+	t->values = (struct texts){ values.ptr, values.overflow ? 0 : values.len };
+}
+
+/* The log's `user` of an opaque token is its username, and people copy that into `sub`. */
+static enum claim_match rule_match(
+	const struct decision *d, const struct claim_rule *rule, const struct token *t)
+{
+	if (d->is_opaque && str_eq(rule->name, "sub") && map_get(&rule->set, span_of(t->subject)))
+		return CLAIM_MATCHES;
+	return claim_rule_match(rule, t);
+}
+
+static bool list_admits(struct decision *d, const struct token *t, const struct claim_rules *deny,
+	const char *security)
+{
+	for (size_t i = 0; i < deny->n; i++) {
+		const enum claim_match match = rule_match(d, &deny->at[i], t);
+
+		if (match == CLAIM_DIFFERS)
+			continue;
+		d->verdict->detail = arena_printf(d->a, "claim %s %s deny of Security %s",
+			deny->at[i].name, match == CLAIM_MATCHES ? "matches" : "cannot be read for",
+			security);
+		return decision_refuse(d, REFUSAL_DENIED);
+	}
+	return true;
+}
+
+static bool issuers_admit(struct decision *d, const struct token *t)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	const struct core *core = d->core;
+
+	for (size_t i = 0; i < op->n_issuers; i++) {
+		const struct contract_issuer *s = &core->contract->issuers[op->issuers[i]];
+
+		if (!str_eq(s->issuer, t->issuer) && s != d->issuer)
+			continue;
+		if (issuer_lacks_list(core, op->issuers[i]))
+			return decision_refuse(d, REFUSAL_CREDENTIALS_NOT_LOADED);
+		if (core->credentials &&
+			!list_admits(d, t, &core->credentials->issuers[op->issuers[i]].deny,
+				s->security))
+			return false;
+	}
+	return true;
+}
+
+static bool schemes_admit(struct decision *d, const struct token *t, enum scheme_type type)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	const struct core *core = d->core;
+
+	for (size_t i = 0; core->credentials && i < op->n_schemes; i++) {
+		const struct contract_scheme *s = &core->contract->schemes[op->schemes[i]];
+
+		if (s->type == type &&
+			!list_admits(
+				d, t, &core->credentials->sets[op->schemes[i]].deny, s->security))
+			return false;
+	}
+	return true;
+}
+
+bool caller_is_not_denied(struct decision *d, const struct token *t)
+{
+	if (t == &d->key)
+		return schemes_admit(d, t, SCHEME_API_KEY);
+	if (d->issuer)
+		return issuers_admit(d, t);
+	if (d->is_opaque)
+		return schemes_admit(d, t, SCHEME_OAUTH) && issuers_admit(d, t);
+	return schemes_admit(d, t, SCHEME_BASIC);
+}

@@ -1,0 +1,25 @@
+/* spec.consumers of a Security of type apiKey: callers that are declared with the hashes of their
+ * keys. */
+#ifndef LIB_API_CALLER_CONSUMERS_H
+#define LIB_API_CALLER_CONSUMERS_H
+
+#include "lib/api/field.h"
+#include "lib/base/vec.h"
+
+enum {
+	CONSUMERS_MAX = 5000,
+	CONSUMERS_MAX_BYTES = 768 * 1024, /* as JSON; a Secret has room for this and a deny list */
+};
+
+extern const struct field consumer_fields[4];
+
+struct consumers {
+	struct json *valid; /* [{name, keySha256, scopes, claims}]; NULL: the field is absent */
+	struct vec invalid; /* const char *: each key of the other entries, as consumer_key_id */
+};
+
+char *consumer_key_id(struct arena *a, const char *name, const char *hash);
+
+struct consumers consumers_decode(struct findings *f, const struct json *spec);
+
+#endif

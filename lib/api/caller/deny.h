@@ -1,0 +1,21 @@
+/* spec.deny of a Security: the callers that it refuses although their credentials are valid. */
+#ifndef LIB_API_CALLER_DENY_H
+#define LIB_API_CALLER_DENY_H
+
+#include "lib/api/field.h"
+
+enum {
+	DENY_MAX_ENTRIES = 1000,
+	DENY_MAX_BYTES = 128 * 1024, /* as JSON; the lists of an API's issuers share one Secret */
+};
+
+extern const struct field deny_fields[2];
+
+/* Returns [{claim, values}] with each claim once and its values as strings; NULL: nobody is denied.
+ * What is not valid is a finding and is left out. */
+struct json *deny_decode(struct findings *f, const struct json *spec);
+
+/* The callers of either of two such lists. Each may be NULL, and so may the result. */
+struct json *deny_union(struct arena *a, const struct json *x, const struct json *y);
+
+#endif

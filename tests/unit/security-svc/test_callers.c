@@ -1,0 +1,163 @@
+/* `claims`, `deny` and `consumers`, also while the Security has a mistake. */
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "security-svc/security.h"
+#include "tests/support/gateway.h"
+#include "tests/support/unit.h"
+#include "tests/support/world.h"
+
+#define HASH(digit) "abcdef000000000000000000000000000000000000000000000000000000000" #digit
+#define JOB(name, digit) "{name: " #name ", keySha256: [" HASH(digit) "]}"
+#define JWT "type: JWT, issuer: 'https://i.example'"
+
+/* last: the policy of the live Secret, or NULL. */
+static struct plan *reconciled(struct arena *a, const char *spec, const char *last)
+{
+	struct test_world *t = test_world_new(a);
+
+	test_world_add(t,
+		arena_printf(a,
+			"kind: Security\nmetadata: {name: s, namespace: n}\nspec: {%s}\n"
+			"status: {children: [{kind: Secret, name: s-security, version: a, state: '', applied: b}]}\n",
+			spec));
+	if (last)
+		test_world_add(t,
+			arena_printf(a,
+				"kind: Secret\nmetadata: {name: s-security, namespace: n}\ndata: {security.json: %s}\n",
+				base64_encode(a, last, strlen(last))));
+	test_world_root(t, KIND_SECURITY, "n", "s");
+	return test_world_run(t, security_needs, security_reconcile);
+}
+
+static const char *policy_after(struct arena *a, const char *spec, const char *last)
+{
+	const char *text =
+		data_entry(a, test_applied(reconciled(a, spec, last), KIND_SECRET, "s-security"),
+			SECURITY_POLICY_KEY, NULL);
+
+	assert_non_null(text);
+	return text;
+}
+
+static void assert_contains(const char *text, const char *part)
+{
+	if (!strstr(text, part))
+		fail_msg("no %s in %s", part, text);
+}
+
+static void a_mistake_names_its_field_and_the_remedy(void **state)
+{
+	static const char *const cases[][2] = {
+		{ JWT ", claims: {azp: shop}", "claim \"azp\" is \"shop\", expected a list" },
+		{ JWT ", claims: {azp: []}", "expected a list of values" },
+		{ JWT ", claims: {a: {b: [c]}}", "name its member as \"a.b\"" },
+		{ JWT ", claims: {version: [1.5]}", "put other numbers in quotes" },
+		{ JWT ", scopePrefix: 'a b'", "spec.scopePrefix" },
+		{ "type: JWT, claims: {a: [b]}, securityConfig: [{issuer: 'https://i.example'}]",
+			"move it into the entry" },
+		{ "type: apiKey, claims: {a: [b]}", "needs type JWT" },
+		{ JWT ", deny: {sub: [a]}", "spec.deny" },
+		{ JWT ", deny: [{values: [a]}]", "spec.deny[0].claim" },
+		{ JWT ", deny: [{claim: sub, values: []}]", "spec.deny[0].values" },
+		{ JWT ", deny: [{claim: sub, values: ['']}]", "spec.deny[0].values" },
+		{ JWT ", consumers: []", "needs type apiKey" },
+		{ "type: apiKey, consumers: [{name: a}]", "spec.consumers[0].keySha256" },
+		{ "type: apiKey, consumers: [{name: a, keySha256: [apim_secret]}]",
+			"apictl key new" },
+		{ "type: apiKey, consumers: [" JOB(a b, 1) "]", "spec.consumers[0].name" },
+		{ "type: apiKey, consumers: [" JOB(a, 1) "," JOB(a, 2) "]",
+			"also the name of spec.consumers[0]" },
+		{ "type: apiKey, consumers: [" JOB(a, 1) "," JOB(b, 1) "]",
+			"already a key of spec.consumers[0]" },
+		{ "type: apiKey, consumers: [{name: a, keySha256: [" HASH(1) "], scopes: ['a b']}]",
+			"one scope in each element" },
+		{ "type: apiKey, consumers: [{name: a, keySha256: [" HASH(
+			  1) "], claims: {sub: b}}]",
+			"has sub or scope" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct plan *p = reconciled(*state, cases[i][0], NULL);
+		const char *message = plan_condition_get(p, COND_ACCEPTED)->message;
+
+		assert_contains(message, cases[i][1]);
+		assert_null(strstr(message, "apim_secret"));
+		assert_int_equal(p->applies.n, 0);
+	}
+}
+
+static void entries_with_other_claims_stay_apart(void **state)
+{
+	const char *policy = policy_after(*state,
+		"type: JWT, securityConfig: [{issuer: 'https://i.example', audience: x, claims: {azp: [a]}},"
+		" {issuer: 'https://i.example', audience: x, claims: {azp: [b]}, scopePrefix: 'api://x/'}]",
+		NULL);
+
+	assert_contains(policy, "\"claims\":{\"azp\":[\"a\"]}");
+	assert_contains(policy, "\"claims\":{\"azp\":[\"b\"]}");
+	assert_contains(policy, "\"scopePrefix\":\"api://x/\"");
+}
+
+static void an_empty_list_of_consumers_accepts_no_other_key(void **state)
+{
+	assert_string_equal(policy_after(*state, "type: apiKey, consumers: []", NULL),
+		"{\"consumers\":[],\"entries\":[],\"type\":\"apikey\"}");
+}
+
+static void a_broken_security_denies_more_callers_and_never_fewer(void **state)
+{
+	const char *first = policy_after(*state, JWT ", deny: [{claim: sub, values: [a]}]", NULL);
+	const char *second = policy_after(
+		*state, JWT ", certificate: gone, deny: [{claim: sub, values: [b]}]", first);
+	const char *third =
+		policy_after(*state, JWT ", deny: [{claim: sub, values: [1.5, 7]}]", second);
+
+	assert_contains(third, "\"deny\":[{\"claim\":\"sub\",\"values\":[\"a\",\"b\",\"7\"]}]");
+	assert_contains(third, "https://i.example");
+	assert_null(strstr(policy_after(*state, JWT, third), "deny"));
+}
+
+static void a_broken_consumer_keeps_no_other_one_in(void **state)
+{
+	const char *first = policy_after(*state,
+		"type: apiKey, consumers: [" JOB(a, 1) "," JOB(b, 2) "," JOB(c, 3) "]", NULL);
+	const char *second = policy_after(*state,
+		"type: apiKey, consumers: [{name: a, keySha256: [" HASH(1) ", typo]}," JOB(
+			c, 4) "]",
+		first);
+
+	assert_contains(second, HASH(1));
+	assert_contains(second, HASH(4));
+	assert_null(strstr(second, HASH(2)));
+	assert_null(strstr(second, HASH(3)));
+}
+
+/* The leaked key is gone from the spec, whatever else is wrong with its entry. */
+static void a_broken_consumer_loses_a_key_that_it_no_longer_lists(void **state)
+{
+	const char *first = policy_after(*state, "type: apiKey, consumers: [" JOB(a, 1) "]", NULL);
+
+	assert_null(strstr(policy_after(*state,
+				   "type: apiKey, consumers: [{name: a, keySha256: [" HASH(
+					   2) "], scopes: ['a b']}]",
+				   first),
+		HASH(1)));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_ARENA(a_mistake_names_its_field_and_the_remedy),
+		WITH_ARENA(entries_with_other_claims_stay_apart),
+		WITH_ARENA(an_empty_list_of_consumers_accepts_no_other_key),
+		WITH_ARENA(a_broken_security_denies_more_callers_and_never_fewer),
+		WITH_ARENA(a_broken_consumer_keeps_no_other_one_in),
+		WITH_ARENA(a_broken_consumer_loses_a_key_that_it_no_longer_lists),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
