@@ -173,6 +173,17 @@ const struct command commands[] = {
 			"  apictl events --since 1h --follow --api shop",
 	},
 	{
+		.verb = "key",
+		.noun = "new",
+		.run = key_new_run,
+		.local = true,
+		.flags = "output",
+		.arguments = "[-o json]",
+		.about = "print a random API key and its hash",
+		.more = "Give the key to the caller, and put the hash into spec.consumers of a Security of type apiKey.\n"
+			"The hash is safe in git. The key is stored nowhere.",
+	},
+	{
 		.verb = "system",
 		.noun = "init",
 		.run = system_init_run,

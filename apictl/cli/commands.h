@@ -62,6 +62,7 @@ command_fn revoke_run; /* deletes it */
 
 command_fn set_run; /* changes the settings that are given; prints the mode when none is */
 command_fn version_run;
+command_fn key_new_run;	   /* prints a random API key and its SHA-256 */
 command_fn init_run;	   /* makes a project folder from an OpenAPI document */
 command_fn completion_run; /* prints a script for bash or zsh */
 command_fn manual_run;	   /* prints the manual page */

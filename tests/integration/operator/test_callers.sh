@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# test_callers.sh: `deny` and `consumers` on their way from a Security to the Secrets that pods mount, against a real API server and
+# bus, with the operator's own rights.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+# shellcheck source=tests/integration/support/services.sh
+. "$(dirname "$0")/../support/services.sh"
+
+diagnose() { k get api,security -o wide; tail -n 5 "$TMP"/*-svc.log; }
+security() { k apply --server-side -f - <<<"{\"apiVersion\": \"wso2.com/v1alpha1\", \"kind\": \"Security\", \"metadata\": {\"name\": \"$1\"}, \"spec\": $2}"; }
+edit() { k patch "$1" "$2" --type=merge -p "{\"spec\": $3}"; }
+# mounted SECRET ENTRY FILTER
+mounted() { k get secret "$1" -o json | jq -e --arg entry "$2" ".data[\$entry] | @base64d | fromjson | $3"; }
+# api NAME STAGE_VERSION SECURITIES
+api() {
+	k apply -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: $1}, spec: {definition: {configmapName: document}, replicas: 1,
+		image: registry.example/$1:1, imageStageVersion: $2, security: [$3]}}"
+	eventually exists deployment "$1"
+}
+
+test_1_a_new_key_becomes_one_of_2000_consumers() {
+	local key hash
+	read -r key hash < <("$bin/apictl" key new -o json | jq -r '"\(.key) \(.keySha256)"')
+	same "$hash  -" "$(printf %s "$key" | sha256sum)"
+	fails grep -F "$key" <("$bin/apictl" key new)
+	security jobs "$(jq -cn --arg hash "$hash" '{type: "apiKey", consumers: ([range(1999) | {name: "job-\(.)", keySha256: [("a" * 64 + "\(.)")[-64:]]}] +
+		[{name: "billing", keySha256: [$hash], scopes: ["read"], claims: {tenant: "red"}}])}')"
+	security staff '{"type": "JWT", "issuer": "https://login.example", "jwksURL": "https://login.example/keys", "claims": {"client_id": ["shop", 7]}}'
+	api store 3 'staff, jobs'
+	eventually mounted store-credentials-jobs security.json '.consumers | length == 2000 and .[-1].claims.tenant == "red"'
+	edit api store '{"operations": [{"match": "GET /x", "claims": {"realm_access.roles": ["admin"]}}]}'
+	eventually eval 'k get secrets -o json | jq -r ".items[].data | .candidate // .conf // empty | @base64d" | grep -F realm_access.roles'
+}
+
+test_2_access_is_taken_away_while_api_and_security_are_invalid() {
+	edit api store '{"operations": [{"match": "misspelt", "open": true}]}'
+	eventually condition api store Accepted False InvalidField
+	edit security staff '{"certificate": "missing", "deny": [{"claim": "sub", "values": ["mallory"]}]}'
+	edit security jobs '{"consumers": []}'
+	eventually mounted store-deny-lists staff.json '.deny == [{claim: "sub", values: ["mallory"]}]'
+	eventually mounted store-credentials-jobs security.json '.consumers == []'
+	condition security staff ResolvedRefs False SecretNotFound
+}
+
+test_3_a_gateway_that_is_too_old_says_so() {
+	security partners '{"type": "JWT", "issuer": "https://login.example", "jwksURL": "https://login.example/keys"}'
+	api old 2 partners
+	edit security partners '{"deny": [{"claim": "sub", "values": ["mallory"]}]}'
+	eventually condition api old AccessEnforced False ImageTooOld
+	"$bin/apictl" status old >"$TMP/status" || true
+	grep -F 'spec.deny of Security "partners" is not enforced' "$TMP/status"
+}
+
+install_operator
+k create configmap document --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
+  x-wso2-production-endpoints: {urls: ["http://products"]}, paths: {/x: {get: {responses: {200: {description: ok}}}}}}' >/dev/null
+start_bus
+for service in watcher security-svc api-svc; do start_service "$service"; done
+run_tests
