@@ -26,7 +26,7 @@ BEGIN {
 	may["portal/core"] = "lib/base lib/json lib/api lib/kube/ops.h portal/web"
 	may["portal/token"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/core portal/web portal/people/people.h"
 	may["portal/project"] = "lib/base lib/json lib/yaml lib/api"
-	may["portal/people"] = "lib/base lib/json lib/api lib/plan/reasons.h gateway/core/auth/jwks.h gateway/core/auth/token.h portal/core portal/web portal/token"
+	may["portal/people"] = "lib/base lib/json lib/api lib/plan/reasons.h gateway/core/auth/claims.h gateway/core/auth/jwks.h gateway/core/auth/token.h portal/core portal/web portal/token"
 	may["portal/mail"] = "lib/base lib/json lib/api lib/plan/reasons.h portal/core portal/people"
 	may["portal/rest"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/"
 	may["portal/site"] = "lib/base lib/json lib/api portal/"

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "gateway/core/auth/claims.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/token.h"
 #include "lib/base/arena.h"
@@ -235,16 +236,9 @@ static const struct json *verified(struct txn *t, const struct provider *p,
 	return claims;
 }
 
-const struct json *openid_claim(struct txn *t, const struct json *claims, const char *name)
+const struct json *openid_claim(struct txn *t UNUSED, const struct json *claims, const char *name)
 {
-	const struct json *v = json_get(claims, name);
-	const char *dot = strchr(name, '.');
-
-	/* "https://example.com/roles" is a name, though it has a dot. */
-	if (v || !dot)
-		return v;
-	v = json_get(claims, arena_dupn(t->arena, name, (size_t)(dot - name)));
-	return v ? openid_claim(t, v, dot + 1) : NULL;
+	return claim_find(claims, name, NULL);
 }
 
 bool openid_claim_has(struct txn *t, const struct json *claims, const char *name, const char *value)
