@@ -7,6 +7,7 @@ A candidate is a build folder, such as build/release, optionally followed by a c
 
 "document" and "conf" are merge patches (RFC 7386) of the full job: a cached JWT, a scope, limits at three levels and the log.
 Its operation is GET /r0/items/{id}. The other members change the request; with a body, it is a POST.
+"credentials" has the files of Securities by their names, such as {"default-security-jwt": {"type": "jwt", "deny": [...]}}.
 """
 import argparse
 import contextlib
@@ -44,13 +45,15 @@ def compile_job(work: pathlib.Path, name: str, programs: pathlib.Path, backend: 
     for file, key in ((folder / "swagger/bench.json", "document"), (folder / "conf.json", "conf")):
         patch = json.loads(json.dumps(job.get(key, {})).replace("@BACKEND@", str(backend)))
         file.write_text(json.dumps(merge(json.loads(file.read_text()), patch)))
+    for security, content in job.get("credentials", {}).items():
+        (folder / f"{security}.json").write_text(json.dumps(content))
     subprocess.run([programs / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder],
                    check=True, stdout=subprocess.DEVNULL)
     return contract
 
 
 def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path) -> Any:
-    settings = bench.settings_of(work, programs, name, contract)
+    settings = bench.settings_of(work, programs, name, contract) | {"GATEWAY_CREDENTIALS_DIR": str(contract.parent)}
     conf = subprocess.run([programs / "bin/gateway", "--prepare"], env=settings, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     server = bench.Server(["valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
                            bench.NGINX, "-e", "stderr", "-c", conf, "-g", "master_process off;"],
