@@ -12,7 +12,7 @@ import streams
 from backend import Backend
 from jwks import Issuer, token
 from pod import Pod, jwt
-from world import CLAIMS, PATIENCE, Load, basic, get, is_listening, running, says_healthy, users, wait
+from world import CLAIMS, PATIENCE, Load, basic, get, is_listening, paused, running, says_healthy, users, wait
 
 STORIES = []
 OPEN = {"x-wso2-disable-security": True}
@@ -256,14 +256,10 @@ def an_edit_of_credentials_is_reported_and_needs_no_valid_stage(world, _):
     def statuses():
         return [get(gateway, "/shop/secured", headers={"Authorization": basic("admin", p)})[0] for p in ("admin", "fresh")]
     assert pod.refusal(pod.offer(unknown=1))
-    stopped = int(gateway.workers().pop())
-    os.kill(stopped, signal.SIGSTOP)
-    try:
+    with paused(int(gateway.workers().pop())):
         gateway.write_credentials("users", users(("admin", "fresh")))
         (gateway.credentials / "users.json.version").write_text("7")
         wait("a report without a revision, since one worker is behind", lambda: "revision" not in pod.report())
-    finally:
-        os.kill(stopped, signal.SIGCONT)
     wait("the label", lambda: pod.report().get("credentials") == {"users.json": "7"})
     assert statuses() == [401, 200]
     gateway.write_credentials("users", "{ broken")

@@ -2,9 +2,7 @@
 import contextlib
 import http.client
 import json
-import os
 import re
-import signal
 import socket
 import ssl
 from pathlib import Path
@@ -13,7 +11,7 @@ from backend import Backend
 from compiled import curl
 from mcp_tools import MCP, rpc
 from openapi import OPEN, bearer, call, serve
-from world import PATIENCE, api_key, basic, free_port, in_parallel, running, wait
+from world import PATIENCE, api_key, basic, free_port, in_parallel, paused, running, wait
 
 BAD = "127.0.0.2"
 JSON = {"Content-Type": "application/json"}
@@ -171,13 +169,10 @@ def multipart_bodies_take_turns_with_other_requests(world, _):
     with contextlib.ExitStack() as stack:
         good, *bad = (stack.enter_context(connect(gateway.http, source)) for source in [gateway.client()] + [BAD] * 20)
         assert call(gateway, "/a/accepted").status == 404
-        os.kill(worker, signal.SIGSTOP)  # so that one poll finds all requests, the good one last
-        try:
+        with paused(worker):  # so that one poll finds all requests, the good one last
             for s in bad:
                 s.sendall(head + body)
             good.sendall(b"GET /a/good HTTP/1.1\r\nHost: x\r\n\r\n")
-        finally:
-            os.kill(worker, signal.SIGCONT)
         assert {line["status"] for line in gateway.logged("/a/x", 20)} == {400} and gateway.logged("/a/good")
     assert (place := [line["path"] for line in gateway.log()].index("/a/good")) < 10, place
     field = world.folder / "costly-field"

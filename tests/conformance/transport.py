@@ -1,6 +1,5 @@
 """Stories of listeners, their keys, and of clients' certificates."""
 import http.client
-import os
 import shutil
 import signal
 import socket
@@ -11,7 +10,7 @@ import time
 from pathlib import Path
 
 from compiled import compile_documents, curl, document
-from world import PATIENCE, Load, openssl, wait
+from world import PATIENCE, Load, openssl, paused, wait
 
 STORIES = []
 
@@ -162,14 +161,11 @@ def answers_end_their_connections_for_as_long_as_a_reload_takes(world, _):
         connection.close()
         return response.will_close
 
-    os.kill(master, signal.SIGSTOP)
-    try:
+    with paused(master):
         gateway.process.send_signal(signal.SIGHUP)
         wait("the reload's beginning", closes)
         time.sleep(3)  # longer than the launcher's fixed pauses
         assert closes()
-    finally:
-        os.kill(master, signal.SIGCONT)
     wait("its end", lambda: not closes())
     return gateway
 

@@ -44,6 +44,17 @@ def running(*servers):
             server.stop()
 
 
+@contextlib.contextmanager
+def paused(pid):
+    """Waits until the signal has taken effect. Until then, the kernel may wake only this worker for a new connection."""
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        wait(f"process {pid} to stop", lambda: "State:\tT" in Path(f"/proc/{pid}/status").read_text())
+        yield
+    finally:
+        os.kill(pid, signal.SIGCONT)
+
+
 class Ports:
     """A port is often bound long after it was chosen. So a process leases blocks of ports and gives out each port once. The lease is an
     abstract socket, which the kernel releases with the process: lanes and other runs on this machine lease other blocks. Outgoing connections
