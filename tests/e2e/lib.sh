@@ -373,11 +373,15 @@ bus_forward() {
 # observe SUBJECT: from now on, nats sub writes these events to $TMP/events.
 observe() {
 	local password
-	bus_forward
 	password=$(ks get secret apim-bus-credentials -o jsonpath='{.data.observer}' | base64 -d)
 	ks get secret apim-bus-tls -o jsonpath='{.data.ca\.crt}' | base64 -d >"$TMP/ca.crt"
-	nats --no-context -s "$(grep -om1 '127.0.0.1:[0-9]*' "$TMP/forward")" --tlsca "$TMP/ca.crt" --user observer --password "$password" \
-		sub "$1" >"$TMP/events" 2>&1 &
-	afterwards "kill $!"
-	quietly_within 30 "nats sub listens" grep -i subscrib "$TMP/events"
+	# nats sub connects only once, and on a busy machine the bus may end the handshake first.
+	for _ in 1 2 3; do
+		bus_forward
+		nats --no-context -s "$(grep -om1 '127.0.0.1:[0-9]*' "$TMP/forward")" --tlsca "$TMP/ca.crt" --user observer --password "$password" \
+			sub "$1" >"$TMP/events" 2>&1 &
+		afterwards "kill $!"
+		! asked 20 grep -i subscrib "$TMP/events" || return 0
+	done
+	not_ok "nats sub listens" < <(cat "$TMP/events" "$TMP/forward")
 }
