@@ -197,7 +197,7 @@ try-stop: ## stop what make try started
 	$(Q)deploy/try.sh stop
 demo: ## a cluster, the operator, a managed API, a secured answer
 	$(Q)deploy/demo.sh
-up: ## the same up to the running operator
+up: ## the same up to the running operator, with metrics-server and the NATS CLI
 	$(Q)deploy/up.sh
 down: ## stop the local cluster and leave nothing behind
 	$(Q)deploy/local/down.sh

@@ -11,7 +11,7 @@ if [[ ${CLUSTER:-local} == local ]]; then
 	export STAGES=13 # nine of them in up.sh
 	stages_done=9
 	[[ ! -w /run ]] || stage_cluster # up.sh refuses other users and systems
-	"$HERE/up.sh"
+	"$HERE/up.sh" --minimal
 	# shellcheck source=deploy/local/env.sh
 	. "$HERE/local/env.sh"
 	export KUBECONFIG=$ADMIN_CONF PATH=$TOOLS_BIN:$PATH
@@ -134,4 +134,6 @@ The portal is at $portal, user admin. Its password, and a new token:
 
   kubectl get secret -n wso2 wso2apim-admin -o jsonpath='{.data.password}' | base64 -d
   HOME=\$PWD/build/demo build/release/bin/apictl get-keys -n Online-Store -v v1.0.0 -e demo -k
+
+"make up" adds metrics-server, which autoscaling needs, and the NATS CLI.
 EOF

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# up.sh: everything up to a running operator, in stages. CLUSTER=local (default) makes the cluster too; CLUSTER=existing takes
-# the one that $KUBECONFIG names and the registry $REGISTRY.
+# up.sh [--minimal]: everything up to a running operator, in stages. CLUSTER=local (default) makes the cluster too;
+# CLUSTER=existing takes the one that $KUBECONFIG names and the registry $REGISTRY.
 set -euo pipefail
 HERE=$(dirname "$(readlink -f "$0")")
 REPO=$(readlink -f "$HERE/..")
@@ -30,13 +30,19 @@ export REGISTRY
 
 storage_dns_nats() { deploy/local/images.sh nats && deploy/local/addons.sh storage dns; }
 
-images_and_addons() { deploy/local/images.sh && deploy/local/addons.sh; }
+# The demo leaves out what its first answer does not need: metrics-server and the NATS CLI.
+if [[ ${1:-} == --minimal ]]; then
+	groups=(kaniko metallb) images=(toolbox kaniko) addons=(loadbalancer)
+else
+	groups=() images=() addons=() # all
+fi
+images_and_addons() { deploy/local/images.sh "${images[@]}" && deploy/local/addons.sh "${addons[@]}"; }
 
 stage "Debian packages" deploy/local/apt.sh
 stage_begin "operator, toolkit and gateway" make --no-print-directory all
 stage "Kubernetes, etcd, CoreDNS and NATS" deploy/local/build.sh kubernetes etcd coredns nats
 # What follows needs little of the processors, so the other programs are built beside it.
-stage_begin "Kaniko and add-ons" deploy/local/build.sh
+stage_begin "Kaniko and add-ons" deploy/local/build.sh "${groups[@]}"
 stage "cluster" deploy/local/up.sh
 stage "storage, DNS and NATS' image" storage_dns_nats
 stage_join "operator, toolkit and gateway"

@@ -141,7 +141,7 @@ part_run() {
 }
 
 stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium python3-jsonschema skopeo
-stage_begin "$programs" deploy/local/build.sh nats etcd kubernetes coredns kaniko metrics-server metallb kstatus otel
+stage_begin "$programs" deploy/local/build.sh nats nats-cli etcd kubernetes coredns kaniko metrics-server metallb kstatus otel
 stage "build" "${make[@]}" -j2 all
 for part in "${parts[@]}"; do part_run "$part"; done
 programs_wait

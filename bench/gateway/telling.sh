@@ -8,5 +8,5 @@ cd "$HERE/../.."
 BUILD=${BUILD:-build}
 B=$BUILD/release
 make --no-print-directory -s "BUILD=$BUILD" gateway "$B/bin/toolkit"
-deploy/local/build.sh nats otel
+deploy/local/build.sh nats nats-cli otel
 exec python3 bench/gateway/telling.py --programs "$B" --work "$BUILD/bench/gateway" --out bench/results/telling.md "$@"

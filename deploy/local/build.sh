@@ -9,7 +9,7 @@ here=$(dirname "$(readlink -f "$0")")
 . "$here/env.sh"
 
 groups=("$@")
-((${#groups[@]})) || groups=(nats etcd kubernetes kaniko coredns metrics-server metallb)
+((${#groups[@]})) || groups=(nats nats-cli etcd kubernetes kaniko coredns metrics-server metallb)
 table=$(grep -v '^#' "$here/tools/programs.txt")
 for group in "${groups[@]}"; do
 	grep -q "^$group " <<<"$table" || {
