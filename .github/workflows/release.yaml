@@ -1,4 +1,4 @@
-# Publishes the release of a tag. It needs the secrets COSIGN_KEY and COSIGN_PASSWORD: see docs/how-to/build-a-release.md.
+# Publishes the release of a tag. It needs the secrets COSIGN_KEY and COSIGN_PASSWORD: see HACKING.md.
 name: release
 on:
   push:

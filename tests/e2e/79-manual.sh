@@ -8,8 +8,9 @@ story "the commands of the manual work as printed"
 
 mapfile -t pages < <(grep -o 'tutorial/[a-z-]*\.md' docs/README.md | uniq)
 same "the table of contents lists every page of the tutorial" "$(cd docs && printf '%s\n' tutorial/*.md | sort)" "$(printf '%s\n' "${pages[@]}" | sort)"
-# Two how-to pages use the same example. The last page removes the backend.
-pages=("${pages[@]:0:${#pages[@]}-1}" how-to/upgrade.md how-to/migrate-from-ingress-nginx.md "${pages[-1]}")
+# Three how-to pages use the same example. The last page removes the backend.
+pages=("${pages[@]:0:3}" how-to/let-an-agent-call-an-api.md "${pages[@]:3:${#pages[@]}-4}"
+	how-to/upgrade.md how-to/migrate-from-ingress-nginx.md "${pages[-1]}")
 
 products=$(image products)
 kubectl config view --flatten --minify >"$TMP/kubeconfig"
