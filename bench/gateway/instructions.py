@@ -7,6 +7,7 @@ A candidate is a build folder, such as build/release, optionally followed by a c
 
 "document" and "conf" are merge patches (RFC 7386) of the full job: a cached JWT, a scope, limits at three levels and the log.
 Its operation is GET /r0/items/{id}. The other members change the request; with a body, it is a POST.
+"@ISSUER@" and "@KEYS@" stand for the issuer of the tokens and its list of keys.
 "credentials" has the files of Securities by their names, such as {"default-security-jwt": {"type": "jwt", "deny": [...]}}.
 """
 import argparse
@@ -42,8 +43,10 @@ def merge(target: Any, patch: Any) -> Any:
 def compile_job(work: pathlib.Path, name: str, programs: pathlib.Path, backend: int, job: dict[str, Any]) -> pathlib.Path:
     contract = pathlib.Path(bench.make_contract(work, name, programs, backend, 1))
     folder = contract.parent
+    issuer = json.loads((folder / "conf.json").read_text())["securities"][0]["issuers"][0]
     for file, key in ((folder / "swagger/bench.json", "document"), (folder / "conf.json", "conf")):
-        patch = json.loads(json.dumps(job.get(key, {})).replace("@BACKEND@", str(backend)))
+        patch = json.loads(json.dumps(job.get(key, {})).replace("@BACKEND@", str(backend)).replace('"@ISSUER@"', json.dumps(issuer["issuer"]))
+                           .replace('"@KEYS@"', json.dumps(issuer["keys"])))
         file.write_text(json.dumps(merge(json.loads(file.read_text()), patch)))
     for security, content in job.get("credentials", {}).items():
         (folder / f"{security}.json").write_text(json.dumps(content))
