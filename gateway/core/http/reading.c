@@ -158,12 +158,12 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 		(!route->path || !route->api->allows_encoded_semicolons ||
 			reading_bypasses(&r, t->path, false) ||
 			reading_bypasses(&r, target_with_slashes(a, t), false)))
-		return "encoded semicolon in the path";
+		return "path parameter";
 	/* Every call of "/cars/;id=1" may be read as "/cars", so only access is compared. */
 	if (memchr(t->sent.at, ';', t->sent.n) &&
 		(!route->path || !semicolons_are_in_matrix(route) ||
 			reading_bypasses(&r, t->path, true)))
-		return "semicolon in the path";
+		return "path parameter";
 	if (route->may_have_rival && route->path &&
 		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
 		return "another spelling of a guarded path";
