@@ -33,7 +33,7 @@ def until(what: str, is_done: Callable[[], object], limit_s: float = 900) -> Non
     while not is_done():
         if time.monotonic() > end:
             raise TimeoutError(what)
-        time.sleep(0.02)
+        time.sleep(0.2)
 
 
 def document(name: str, size: int, version: int = 0, security: str | None = None) -> Object:

@@ -14,12 +14,12 @@ from typing import Any, NamedTuple
 
 from plane import ISSUER, Object, Plane, Quota, alone, document, run, until
 
-OBJECTS = int(os.environ.get("OBJECTS", "400"))
-CORES = float(os.environ.get("CORES", "0.01"))
-NAMESPACES = 50
+OBJECTS = int(os.environ.get("OBJECTS", "256"))
+CORES = float(os.environ.get("CORES", "0.03"))  # of each replica
+NAMESPACES = OBJECTS // 8
 FETCH_S = 5.2  # an idle replica's request for messages expires
 DOCUMENT_BYTES = 2000
-KINDS = {"security-svc": "Security", "ratelimit-svc": "RateLimiting", "endpoint-svc": "TargetEndpoint", "api-svc": "API", "builder-svc": "API"}
+KINDS = {"api-svc": "API", "builder-svc": "API", "endpoint-svc": "TargetEndpoint", "ratelimit-svc": "RateLimiting", "security-svc": "Security"}
 NAMES = [(f"team-{i % NAMESPACES}", f"o{i}") for i in range(OBJECTS)]
 
 

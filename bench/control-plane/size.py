@@ -5,6 +5,7 @@ The cluster grows to each NUMBER of APIs in turn, 40 to a namespace. They use an
 default Security. No image is built, and no pod runs.
 """
 import concurrent.futures
+import os
 import statistics
 import sys
 import time
@@ -108,12 +109,13 @@ class Bench:
 
         def report(how: str) -> None:
             busy = median_ms(self.edit_security)
-            print(f"  edit of a Security, api-svc {how}: {busy:.1f} ms, × {busy / quiet:.2f} of {quiet:.1f} ms; {done - plane.logged('api-svc', 'reconciled')} APIs still wait")
+            print(f"  edit of a Security, api-svc {how}: {busy:.1f} ms, × {busy / quiet:.2f} of {quiet:.1f} ms; {done - plane.logged('api-svc', 'reconciled')} APIs still wait", flush=True)
         with Quota(plane.pids["api-svc"][0], BACKLOG_CORES):
             plane.kube.merge(f"{SYSTEM}/configmaps/apim-config", {"metadata": {"annotations": {"bench": "backlog"}}})
             until("the backlog is published", lambda: plane.logged("watcher", '"reconcile requested"') >= published)
             report(f"with {BACKLOG_CORES} cores")
         report("without a quota")
+        until("the backlog is done", lambda: plane.logged("api-svc", "reconciled") >= done)
 
 
 def show(what: str, figures: dict[str, float], unit: str, digits: int) -> None:
@@ -133,9 +135,9 @@ def main() -> None:
         took_ms, cpu_ms = bench.edit_cost()
         print(f"  an edit: {took_ms:.0f} ms, × {took_ms / alone_ms:.2f} of {alone_ms:.0f} ms alone; CPU time {cpu_ms:.1f} ms, × {cpu_ms / alone_cpu_ms:.2f}")
         bench.restart()
-        sys.stdout.flush()
-    if bench.count > BACKLOG:
-        bench.backlog()
+        print(f"  load average: {os.getloadavg()[0]:.1f}", flush=True)
+        if count > BACKLOG:
+            bench.backlog()
 
 
 run(main)
