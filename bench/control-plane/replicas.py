@@ -2,7 +2,8 @@
 """How fast each service works off a backlog with 1, 2 and 4 replicas. Started by `alone.sh replicas [SERVICE...]`; needs root.
 
 Each replica has the same small CPU quota, so that the API server is not the limit. The objects are edited while the replicas are
-paused. The clock runs from their resumption until each object has its final state.
+paused. The clock runs from their resumption until each object has its final state. The variables OBJECTS and CORES
+change the backlog and the quota.
 """
 import contextlib
 import json
