@@ -34,7 +34,7 @@ always() {
 	[[ $seen == "20 $1" ]]
 }
 log() { k logs -l app=orders -c mgworders --tail=-1 | grep '^{'; }
-logged() { log | jq -ec "select($1)"; }
+logged() { log | jq -sec "map(select($1)) | last"; }
 metrics() {
 	local pod
 	for pod in $(pods_of orders); do k get --raw "/api/v1/namespaces/$NS/pods/${pod#*/}:9797/proxy/metrics"; done
