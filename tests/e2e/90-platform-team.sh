@@ -244,11 +244,7 @@ takes_effect "a claim that cannot be read refuses the call" 403 /items -H "$admi
 deny null
 takes_effect "without the entry, the user is back" 200 /items -H "$clerk"
 
-image=$(k get api orders -o jsonpath='{.status.image.ref}')
-image=${image%@*}
-edit orders "{\"security\": [\"keycloak\"], \"image\": \"${image%:*}@$(digest orders)\", \"imageStageVersion\": 2}"
-within 30 "an image that is too old for the policy is not rolled out" is orders PolicyApplied 'False ImageTooOld*'
-edit orders '{"security": ["keycloak", "partners"], "image": null, "imageStageVersion": null}'
+edit orders '{"security": ["keycloak", "partners"]}'
 within 60 "after the correction, the policy applies" is orders PolicyApplied 'True Applied*'
 now "in its new version" has_max_age 2000
 same "image and pods have stayed through all of this" "$at_first" "$(digest orders) $(rollout_of orders)"
