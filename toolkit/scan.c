@@ -157,7 +157,7 @@ void toolkit_check_inputs(
 		const struct vec lists = model_security_lists(a, m, true);
 
 		vec_foreach (const struct model_security *, s, &lists)
-			requirements_check(&m->reader, s);
+			requirements_check(&m->reader, in, s);
 	}
 }
 

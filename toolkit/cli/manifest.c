@@ -249,6 +249,28 @@ static void variables_check(const struct api_manifest *k, const struct toolkit_i
 		reader_refuse(k->r, "InvalidObject", p, "%s", err.msg);
 }
 
+static void securities_find(const struct api_manifest *k, struct toolkit_inputs *in)
+{
+	struct arena *a = k->r->a;
+	struct toolkit_security *securities = arena_alloc(a, k->all->n * sizeof(*securities));
+	const char *ns = manifest_meta(k->manifest, "namespace");
+	struct findings ignored;
+
+	findings_init(&ignored, a);
+	in->securities = securities;
+	vec_foreach (const struct manifest *, m, k->all) {
+		const char *name = manifest_meta(m, "name");
+		struct security s = { 0 };
+
+		if (!name || !manifest_is(m, "Security", name, ns))
+			continue;
+		security_decode(a, m->object, &s, &ignored);
+		securities[in->n_securities++] = (struct toolkit_security){ .name = name,
+			.type = security_type_name(s.type),
+			.has_consumers = s.consumers.valid != NULL };
+	}
+}
+
 static struct toolkit_inputs inputs_find(const struct api_manifest *k)
 {
 	struct toolkit_document *documents =
@@ -262,6 +284,7 @@ static struct toolkit_inputs inputs_find(const struct api_manifest *k)
 		in.n_documents += document_find(k, name, &documents[in.n_documents]);
 	if (in.n_documents == k->api.definitions.n)
 		overlays_apply(k->r->a, &overlays, documents, &k->api.definitions);
+	securities_find(k, &in);
 	return in;
 }
 
@@ -321,26 +344,11 @@ struct toolkit_inputs manifest_inputs(struct arena *a, const struct vec *manifes
 {
 	struct reader r = { .a = a, .diagnostics = ret, .document = api->file };
 	struct api_manifest k = { .r = &r, .all = manifests, .manifest = api };
-	struct toolkit_security *securities = arena_alloc(a, manifests->n * sizeof(*securities));
-	struct toolkit_inputs in;
 	struct findings ignored;
 
 	findings_init(&ignored, a);
 	api_decode(a, api->object, &k.api, &ignored);
-	in = inputs_find(&k);
-	in.securities = securities;
-	vec_foreach (const struct manifest *, m, manifests) {
-		const char *name = manifest_meta(m, "name");
-		struct security s = { 0 };
-
-		if (!name || !manifest_is(m, "Security", name, manifest_meta(api, "namespace")))
-			continue;
-		security_decode(a, m->object, &s, &ignored);
-		securities[in.n_securities++] = (struct toolkit_security){ .name = name,
-			.type = security_type_name(s.type),
-			.has_consumers = s.consumers.valid != NULL };
-	}
-	return in;
+	return inputs_find(&k);
 }
 
 /* ---- all objects ---- */

@@ -151,22 +151,27 @@ static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 
 static void key_scopes_warn(struct reader *r, const struct model_name *n)
 {
-	if (str_eq(n->scheme, "apiKey") && n->scopes.n > 0 &&
+	if (str_eq(n->scheme, "apiKey") && n->scopes.n > 0 && !n->place.is_field &&
 		!reader_has_reported_at(r, "ScopeDropped", n->name))
 		reader_warn(r, "ScopeDropped", n->place,
 			"issued API keys have no scopes, so these are not checked; "
-			"declare spec.consumers in Security \"%s\", or remove the scopes",
-			n->security->name);
+			"declare spec.consumers in the scheme's Security, or remove the scopes");
+}
+
+static const struct toolkit_security *security_of_name(
+	struct arena *a, const struct toolkit_inputs *in, const struct model_name *n)
+{
+	const struct toolkit_security *s = security_find(in, n->name);
+
+	return s ? s : security_find(in, scheme_object_name(a, n->name));
 }
 
 static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
 {
-	n->security = security_find(in, n->name);
-	if (!n->security)
-		n->security = security_find(in, scheme_object_name(r->a, n->name));
+	n->security = security_of_name(r->a, in, n);
 	if (n->security)
 		type_mismatch_warn(r, n);
-	if (security_lacks_scopes(n->security) && !n->place.is_field)
+	if (security_lacks_scopes(n->security))
 		key_scopes_warn(r, n);
 	if (!n->security && scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
@@ -205,10 +210,14 @@ static bool name_is_declared_without_key(const struct model_name *n)
 	return n->scheme && !word_is_close(n->scheme, "apiKey");
 }
 
-void requirements_check(struct reader *r, const struct model_security *s)
+void requirements_check(
+	struct reader *r, const struct toolkit_inputs *in, const struct model_security *s)
 {
 	if (s->names.n > CONTRACT_MAX_REQUIREMENTS)
 		return; /* reported by security_of */
+	vec_foreach (const struct model_name *, n, &s->names)
+		if (!security_has_consumers(security_of_name(r->a, in, n)))
+			key_scopes_warn(r, n);
 	vec_foreach (const struct model_name *, x, &s->names)
 		vec_foreach (const struct model_name *, y, &s->names)
 			if (x != y && x->entry == y->entry && name_is_declared_without_key(x) &&

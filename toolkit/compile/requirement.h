@@ -18,8 +18,9 @@ bool security_has_consumers(const struct toolkit_security *s); /* the same */
 void requirements_resolve(
 	struct reader *r, const struct toolkit_inputs *in, struct model_security *s);
 
-/* The warnings of requirements_resolve that follow from the declared schemes alone. */
-void requirements_check(struct reader *r, const struct model_security *s);
+/* The warnings of requirements_resolve that need no Security to exist. */
+void requirements_check(
+	struct reader *r, const struct toolkit_inputs *in, const struct model_security *s);
 
 /* `to` has its issuers and schemes, which are indices into these two lists. */
 void requirements_put(struct arena *a, const struct contract_issuer *issuers,

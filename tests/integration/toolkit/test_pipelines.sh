@@ -155,6 +155,27 @@ $ax-wso2-application-security: {optinal: true}|UnknownField
 END
 }
 
+test_scopes_of_a_key_warn_unless_its_security_has_consumers() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >api.yaml <<'END'
+{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: s}, spec: {definition: {configmapName: s}}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: s}
+data:
+  s.yaml: |
+    {openapi: 3.0.0, info: {title: S, version: v1}, x-wso2-basePath: /s, x-wso2-production-endpoints: 'http://b',
+     components: {securitySchemes: {key: {type: apiKey, in: header, name: X-Key}}}, paths: {/p: {get: {security: [key: [admin]]}}}}
+END
+	codes() { # MEMBERS
+		echo "{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: key}, spec: {type: apiKey$1}}" >key.yaml
+		toolkit check api.yaml key.yaml --format json | jq -c '[.diagnostics[].code]'
+	}
+	same '["ScopeDropped"]' "$(codes '')"
+	same '[]' "$(codes ', consumers: []')"
+}
+
 test_values_without_effect_warn() {
 	edits_warn <<'END'
 s/delete: {/&x-throttling-tier: Unlimited, x-wso2-throttling-tier: gold, /|TierDropped
