@@ -104,43 +104,68 @@ static const struct json *schema_target(struct reader *r, const struct json *v)
 	return ref ? reference_target(r->a, r->root, ref) : NULL;
 }
 
+struct schemas {
+	const struct json *old;
+	const struct json *fresh;
+	int depth;
+};
+
+struct equality {
+	const struct diff *d;
+	void *seen;
+	/* Of struct schemas. Targets of `$ref` come last: subtypes share a large parent, and differ
+	 * in their own members. */
+	struct vec targets;
+};
+
+static bool objects_are_equal(struct equality *e, struct schemas p);
+
 static bool values_are_equal(
-	const struct diff *d, void **seen, const struct json *x, const struct json *y, int depth)
+	struct equality *e, const struct json *x, const struct json *y, int depth)
 {
-	const struct json *old = schema_followed(d->old, x), *fresh = schema_followed(d->fresh, y);
+	const struct schemas p = { schema_followed(e->d->old, x), schema_followed(e->d->fresh, y),
+		depth };
 
 	if (json_is_array(x) && json_is_array(y) && json_len(x) == json_len(y)) {
 		y = json_first(y);
 		json_foreach (v, x) {
-			if (!values_are_equal(d, seen, v, y, depth))
+			if (!values_are_equal(e, v, y, depth))
 				return false;
 			y = json_next(y);
 		}
 		return true;
 	}
-	if (!old || !fresh || depth > MAX_DEPTH)
+	if (!p.old || !p.fresh || depth > MAX_DEPTH)
 		return x == y || json_equal(x, y);
-	if (!visit_is_first(d->a, seen, (const void *[]){ old, fresh }, 2))
+	if (!visit_is_first(e->d->a, &e->seen, (const void *[]){ p.old, p.fresh }, 2))
 		return true;
-	if (!values_are_equal(
-		    d, seen, schema_target(d->old, old), schema_target(d->fresh, fresh), depth + 1))
-		return false;
-	json_foreach (v, fresh)
-		if (member_counts(v) && !json_get(old, json_key(v)))
-			return false;
-	json_foreach (v, old)
-		if (member_counts(v) &&
-			!values_are_equal(d, seen, v, json_get(fresh, json_key(v)), depth + 1))
-			return false;
+	if (p.old == x)
+		return objects_are_equal(e, p);
+	vec_add(e->d->a, &e->targets, memcpy(arena_alloc(e->d->a, sizeof(p)), &p, sizeof(p)));
 	return true;
+}
+
+static bool objects_are_equal(struct equality *e, struct schemas p)
+{
+	json_foreach (v, p.fresh)
+		if (member_counts(v) && !json_get(p.old, json_key(v)))
+			return false;
+	json_foreach (v, p.old)
+		if (member_counts(v) &&
+			!values_are_equal(e, v, json_get(p.fresh, json_key(v)), p.depth + 1))
+			return false;
+	return values_are_equal(e, schema_target(e->d->old, p.old),
+		schema_target(e->d->fresh, p.fresh), p.depth + 1);
 }
 
 bool diff_values_are_equal(const struct diff *d, const struct json *old, const struct json *fresh)
 {
-	void *seen = NULL;
-	const bool are_equal = values_are_equal(d, &seen, old, fresh, 0);
+	struct equality e = { .d = d };
+	bool are_equal = values_are_equal(&e, old, fresh, 0);
 
-	tdestroy(seen, visit_leave);
+	for (size_t i = 0; are_equal && i < e.targets.n; i++)
+		are_equal = objects_are_equal(&e, *(const struct schemas *)e.targets.at[i]);
+	tdestroy(e.seen, visit_leave);
 	return are_equal;
 }
 
