@@ -133,7 +133,7 @@ part_run() {
 	soak)
 		stage "simulation: 11,000 seeds" "${make[@]}" -j2 soak SEEDS=11000
 		stage "100 edits with open streams" "${make[@]}" conformance CASES=many_edits
-		stage "1,500 changes of schemas" env SCHEMA_SEEDS=1500 "${make[@]}" integration T=test_pipelines
+		stage "1,500 changes of schemas" env SCHEMA_SEEDS=1500 "${make[@]}" integration T=toolkit/test_diff
 		;;
 	fuzz) stage "fuzzers, a minute each" "${make[@]}" -j2 fuzz TIME=60 ;;
 	*) scenarios_run "$1" ;;

@@ -17,7 +17,7 @@ $(integration_sh): $B/%.log: services $B/bin/apictl
 	@tools/check.sh $@ env APICTL=$B/bin/apictl $*
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
 $B/tests/integration/builder-svc/test_proof_pipe.sh.log: gateway
-$B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
+$B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/toolkit/test_diff.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
 build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/helm build/tools/opa build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
@@ -25,7 +25,7 @@ build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/too
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/portal/test_portal_mail.sh.log: | build/tools/smtp
 $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools/markdown-it
-$B/tests/integration/toolkit/test_pipelines.sh.log: | build/tools/validator
+$B/tests/integration/toolkit/test_diff.sh.log: | build/tools/validator
 $B/tests/integration/operator/test_modes.sh.log: | build/tools/gateway-api
 $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
 $B/tests/integration/deploy/test_packages.sh.log: | build/tools/helm
