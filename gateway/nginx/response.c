@@ -72,8 +72,8 @@ static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 
 static bool number_add(ngx_http_request_t *r, struct ctx *ctx, const char *name, int64_t n)
 {
-	return header_add(&r->headers_out.headers, name,
-		span_of(arena_printf(ctx->arena, "%lld", (long long)n)));
+	return response_header_add(
+		r, name, span_of(arena_printf(ctx->arena, "%lld", (long long)n)));
 }
 
 static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
@@ -129,22 +129,21 @@ static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *c
 static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct cors *c = &ctx->verdict.cors;
-	ngx_list_t *list = &r->headers_out.headers;
 	bool ok;
 
 	if (!c->is_on)
 		return NGX_OK;
-	header_foreach (h, list)
+	header_foreach (h, &r->headers_out.headers)
 		if (span_starts_nocase(span_of_ngx(&h->key), "access-control-") &&
 			!header_is(h, "access-control-expose-headers"))
 			h->hash = 0; /* not sent */
-	ok = header_add(list, "Vary", span_of("Origin")) &&
-	     header_add(list, "Access-Control-Allow-Origin", c->origin) &&
-	     header_add(list, "Access-Control-Allow-Credentials",
+	ok = response_header_add(r, "Vary", span_of("Origin")) &&
+	     response_header_add(r, "Access-Control-Allow-Origin", c->origin) &&
+	     response_header_add(r, "Access-Control-Allow-Credentials",
 		     span_of(c->credentials ? "true" : "")) &&
-	     header_add(list, "Access-Control-Allow-Methods", c->methods) &&
-	     header_add(list, "Access-Control-Allow-Headers", c->headers) &&
-	     header_add(list, "Access-Control-Expose-Headers", cors_exposed(r, ctx));
+	     response_header_add(r, "Access-Control-Allow-Methods", c->methods) &&
+	     response_header_add(r, "Access-Control-Allow-Headers", c->headers) &&
+	     response_header_add(r, "Access-Control-Expose-Headers", cors_exposed(r, ctx));
 	return ok ? NGX_OK : NGX_ERROR;
 }
 
@@ -159,13 +158,13 @@ static ngx_int_t deprecation_add(ngx_http_request_t *r, struct ctx *ctx)
 		return NGX_OK;
 	text = arena_printf(ctx->arena, "@%lld", (long long)d->since_s);
 	if (!response_header(r, "deprecation") &&
-		!header_add(&r->headers_out.headers, "Deprecation", span_of(text)))
+		!response_header_add(r, "Deprecation", span_of(text)))
 		return NGX_ERROR;
 	if (d->sunset_s == 0 || response_header(r, "sunset"))
 		return NGX_OK;
 	text = arena_alloc(ctx->arena, sizeof("Mon, 28 Sep 1970 06:00:00 GMT"));
 	(void)ngx_http_time((u_char *)text, (time_t)d->sunset_s);
-	return header_add(&r->headers_out.headers, "Sunset", span_of(text)) ? NGX_OK : NGX_ERROR;
+	return response_header_add(r, "Sunset", span_of(text)) ? NGX_OK : NGX_ERROR;
 }
 
 /* After the cache and the hooks, which see the backend's own headers. */
@@ -179,16 +178,9 @@ static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
 	header_foreach (h, &r->headers_out.headers)
 		if (header_rules_replace(rules, span_of_ngx(&h->key)))
 			response_header_remove(&r->headers_out, h);
-	for (size_t i = 0; i < rules->n_set; i++) {
-		ngx_table_elt_t *h = ngx_list_push(&r->headers_out.headers);
-
-		if (!h)
+	for (size_t i = 0; i < rules->n_set; i++)
+		if (!response_header_push(r, rules->set[i].name, span_of(rules->set[i].value)))
 			return NGX_ERROR;
-		/* As nginx adds its own: nothing looks up these names, so they need no hash. */
-		*h = (ngx_table_elt_t){ .hash = 1,
-			.key = span_to_ngx(span_of(rules->set[i].name)),
-			.value = span_to_ngx(span_of(rules->set[i].value)) };
-	}
 	return NGX_OK;
 }
 
@@ -199,9 +191,8 @@ static ngx_int_t revision_add(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (!ctx->is_quiet && m->revision_everywhere != 1)
 		return NGX_OK;
-	return header_add(&r->headers_out.headers, "X-Apim-Revision", span_of_ngx(&m->revision))
-		       ? NGX_OK
-		       : NGX_ERROR;
+	return response_header_add(r, "X-Apim-Revision", span_of_ngx(&m->revision)) ? NGX_OK
+										    : NGX_ERROR;
 }
 
 static ngx_int_t server_hide(ngx_http_request_t *r, struct ctx *ctx UNUSED)

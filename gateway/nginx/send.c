@@ -13,6 +13,18 @@ ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name)
 	return NULL;
 }
 
+/* As nginx adds its own: nothing looks up these names, so they need no hash. */
+bool response_header_push(ngx_http_request_t *r, const char *name, struct span value)
+{
+	ngx_table_elt_t *h = ngx_list_push(&r->headers_out.headers);
+
+	if (h)
+		*h = (ngx_table_elt_t){
+			.hash = 1, .key = span_to_ngx(span_of(name)), .value = span_to_ngx(value)
+		};
+	return h != NULL;
+}
+
 /* nginx remembers where some headers are, and would send those all the same. */
 void response_header_remove(ngx_http_headers_out_t *out, ngx_table_elt_t *h)
 {
@@ -38,7 +50,6 @@ void response_set_type(ngx_http_request_t *r, struct span type)
 bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 {
 	const struct contract_api *api = ctx_response_api(ctx);
-	ngx_list_t *headers = &r->headers_out.headers;
 
 	if (api && api->errors == ERRORS_PROBLEM && !ctx->is_grpc)
 		problem_convert(ctx->arena, v);
@@ -52,10 +63,10 @@ bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 	r->headers_out.content_length_n = (off_t)v->body.n;
 	response_set_type(r, span_of(v->content_type));
 	for (size_t i = 0; i < v->n_headers; i++)
-		if (!header_push(headers, v->headers[i].name, span_of(v->headers[i].value)))
+		if (!response_header_push(r, v->headers[i].name, span_of(v->headers[i].value)))
 			return false;
-	return header_add(headers, "Allow", v->allow) &&
-	       (v->fault_code == 0 || header_add(headers, "X-Request-ID", ctx->id));
+	return response_header_add(r, "Allow", v->allow) &&
+	       (v->fault_code == 0 || response_header_add(r, "X-Request-ID", ctx->id));
 }
 
 ngx_int_t response_send_body(ngx_http_request_t *r, ngx_int_t rc, struct span body,

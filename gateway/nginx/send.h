@@ -18,8 +18,15 @@ ngx_int_t response_send_body(ngx_http_request_t *r, ngx_int_t rc, struct span bo
 
 /* Sets status, type, length and headers. False when memory is short. */
 bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v);
+bool response_header_push(ngx_http_request_t *r, const char *name, struct span value);
 void response_header_remove(ngx_http_headers_out_t *out, ngx_table_elt_t *h);
 void response_set_type(ngx_http_request_t *r, struct span type);
 ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name); /* or NULL */
+
+/* Leaves out an empty value. */
+static inline bool response_header_add(ngx_http_request_t *r, const char *name, struct span value)
+{
+	return value.n == 0 || response_header_push(r, name, value);
+}
 
 #endif

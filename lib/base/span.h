@@ -5,26 +5,46 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
+#include <strings.h>
 
 struct span {
 	const char *at;
 	size_t n;
 };
 
-/* NULL is empty. Inline, so that the length of a literal costs nothing. */
+/* NULL is empty. These functions are inline, so that the length of a literal costs nothing. */
 static inline struct span span_of(const char *text)
 {
 	return text ? (struct span){ text, strlen(text) } : (struct span){ "", 0 };
 }
 
-bool span_is(struct span s, const char *text);
-bool span_is_nocase(struct span s, const char *text);
-bool span_starts_nocase(struct span s, const char *prefix);
+static inline bool span_is(struct span s, const char *text)
+{
+	return s.n == strlen(text) && (s.n == 0 || memcmp(s.at, text, s.n) == 0);
+}
+
+static inline bool span_starts_nocase(struct span s, const char *prefix)
+{
+	const size_t n = strlen(prefix);
+
+	return s.n >= n && (n == 0 || strncasecmp(s.at, prefix, n) == 0);
+}
+
+static inline bool span_is_nocase(struct span s, const char *text)
+{
+	return s.n == strlen(text) && span_starts_nocase(s, text);
+}
+
+/* Empty if i is beyond the end. */
+static inline struct span span_from(struct span s, size_t i)
+{
+	return i < s.n ? (struct span){ s.at + i, s.n - i } : span_of("");
+}
+
 bool span_is_printable(struct span s); /* ASCII without blanks */
 
 struct span span_trim(struct span s);		/* of blanks and tabs */
 struct span span_before(struct span s, char c); /* all of s if c is not in it */
-struct span span_from(struct span s, size_t i); /* empty if i is beyond the end */
 
 /* Takes the next item of a list, trimmed. False at its end. */
 bool span_next(struct span *rest, char separator, struct span *ret);

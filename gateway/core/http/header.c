@@ -65,9 +65,11 @@ bool header_names_match(struct span x, struct span y)
 {
 	size_t i = 0;
 
-	while (x.n == y.n && i < x.n && letter_fold(x.at[i]) == letter_fold(y.at[i]))
+	if (x.n != y.n)
+		return false;
+	while (i < x.n && (x.at[i] == y.at[i] || letter_fold(x.at[i]) == letter_fold(y.at[i])))
 		i++;
-	return x.n == y.n && i == x.n;
+	return i == x.n;
 }
 
 bool header_is_denied(struct span name, enum header_author author)

@@ -134,7 +134,7 @@ struct span segment_capture(struct span segment, struct span value, size_t slot,
 		if (!segment.at || literal >= value.n)
 			return (struct span){ value.at, 0 };
 		value = (struct span){ value.at + literal, value.n - literal };
-		n = parameter_length(segment, value, is_greedy || segment.n == 0);
+		n = segment.n > 0 ? parameter_length(segment, value, is_greedy) : value.n;
 		if (slot == 0)
 			return (struct span){ value.at, n };
 		value = (struct span){ value.at + n, value.n - n };

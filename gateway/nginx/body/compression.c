@@ -2,6 +2,7 @@
 
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/send.h"
 #include "lib/base/str.h"
 
 /* nginx turns the strong "v7" into W/"v7", which satisfies no If-Match. A backend's own weak tag
@@ -96,8 +97,7 @@ ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx)
 	}
 	etag_mark(r, ctx);
 	return response_lists(r, "vary", "accept-encoding") ||
-			       header_push(
-				       &r->headers_out.headers, "Vary", span_of("Accept-Encoding"))
+			       response_header_push(r, "Vary", span_of("Accept-Encoding"))
 		       ? NGX_OK
 		       : NGX_ERROR;
 }

@@ -219,8 +219,8 @@ static ngx_int_t add_age(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (before)
 		before->hash = 0;
-	return header_add(&r->headers_out.headers, "Age",
-		       span_of(arena_printf(ctx->arena, "%lld", (long long)age)))
+	return response_header_add(
+		       r, "Age", span_of(arena_printf(ctx->arena, "%lld", (long long)age)))
 		       ? NGX_OK
 		       : NGX_ERROR;
 }

@@ -82,13 +82,11 @@ static const char *message_of(const struct ctx *ctx)
 /* "Trailers-Only": one block of headers, with grpc-status in it, and no body. */
 ngx_int_t grpc_answer(ngx_http_request_t *r, struct ctx *ctx)
 {
-	ngx_list_t *headers = &r->headers_out.headers;
-
 	if (!ctx->is_grpc || (r->upstream && !ctx->is_page))
 		return NGX_OK;
-	if (!header_push(headers, "grpc-status",
-		    span_of(grpc_status(r->headers_out.status, ctx->refusal))) ||
-		!header_push(headers, "grpc-message", span_of(message_of(ctx))))
+	if (!response_header_push(
+		    r, "grpc-status", span_of(grpc_status(r->headers_out.status, ctx->refusal))) ||
+		!response_header_push(r, "grpc-message", span_of(message_of(ctx))))
 		return NGX_ERROR;
 	r->headers_out.status = NGX_HTTP_OK;
 	r->headers_out.status_line.len = 0;
