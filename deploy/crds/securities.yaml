@@ -99,7 +99,7 @@ spec:
                         additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
                       scopePrefix:
                         type: string
-                        description: Stands before each scope that MCP clients are told to ask for, such as api://shop/ for Entra ID. JWT.
+                        description: Stands before each scope that MCP clients should request, such as api://shop/ for Entra ID. JWT.
                 certificate:
                   type: string
                   description: A Secret whose only entry is a certificate, PEM or DER, under whatever key. JWT, Oauth.

@@ -42,7 +42,7 @@ enum claim_match claim_rule_match(const struct claim_rule *rule, const struct to
 const struct claim_rule *claim_rules_find_unmet(
 	const struct claim_rules *rules, const struct token *t);
 
-/* Whoever meets `had` also meets `needed`. */
+/* A token that meets `had` also meets `needed`. */
 bool claim_rules_imply(const struct claim_rules *had, const struct claim_rules *needed);
 
 /* For the log: claim azp is "cli", expected "shop" or "kiosk". */

@@ -110,7 +110,7 @@ struct contract_issuer {
 	const char *jwks_ca;  /* PEM: what the certificate there has to lead to; NULL: to what a
 				 backend's may */
 	struct claim_rules claims;
-	const char *scope_prefix; /* in the scopes that clients are told to ask for; NULL: none */
+	const char *scope_prefix; /* before the scopes that clients should request; NULL: none */
 	bool needs_deny_list;	  /* its tokens are refused while the Security's file is missing */
 };
 

@@ -85,7 +85,7 @@ static bool contents_read(struct watched_file *f, struct contents *c)
 	return key_is_valid(c->key, &f->err);
 }
 
-/* Several issuers may share the file, and the core reads all sets. So it is told at the end. */
+/* Several issuers may share the file, and the core reads all sets. So the core gets them last. */
 static void file_apply(const struct watched_file *f, const struct apim *m)
 {
 	const struct used_files *used = used_by(m);
