@@ -78,6 +78,10 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
 			entry_update(in, in->securities[i].name, data);
+	/* The next reconcile no longer depends on the Security of a dropped entry. */
+	json_foreach (entry, json_get(live_secret(in), "data"))
+		if (!json_get(data, json_key(entry)))
+			plan_requeue(p, 1);
 	plan_apply(p,
 		json_format(p->arena,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque','data':%j}",
