@@ -82,7 +82,8 @@ const struct command commands[] = {
 		.about = "show the calls, errors, latency and refusals of an API",
 		.more = "Follows the access logs of all pods, and shows the last minute by operation, backend and\n"
 			"caller. With --since it prints that period once, unless --follow is given. Rows with most\n"
-			"errors come first; --limit sets their number for each table.\n\n"
+			"errors come first; --limit sets their number for each table. Deleted pods have no log.\n"
+			"After a NAME, -n is the namespace.\n\n"
 			"  apictl top online-store\n  apictl top online-store -n shop --since 10m",
 	},
 	{

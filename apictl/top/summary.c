@@ -58,15 +58,30 @@ static int refused_compare(const void *first, const void *second)
 	return texts_compare(x->call->refused, y->call->refused);
 }
 
-static int rows_compare(const void *first, const void *second)
+static int durations_compare(const struct row *x, const struct row *y)
 {
-	const struct row *x = first, *y = second;
-	int order = numbers_compare(
-		y->client_errors + y->server_errors, x->client_errors + x->server_errors);
+	int order = numbers_compare(y->total_ms, x->total_ms);
 
-	order = order ? order : numbers_compare(y->total_ms, x->total_ms);
 	order = order ? order : numbers_compare((int64_t)y->n, (int64_t)x->n);
 	return order ? order : keys_compare(x->entries, y->entries);
+}
+
+static int by_errors(const void *first, const void *second)
+{
+	const struct row *x = first, *y = second;
+	const int order = numbers_compare(
+		y->client_errors + y->server_errors, x->client_errors + x->server_errors);
+
+	return order ? order : durations_compare(x, y);
+}
+
+/* Nearly every operation has some 4xx. They must not hide a slow one. */
+static int by_server_errors(const void *first, const void *second)
+{
+	const struct row *x = first, *y = second;
+	const int order = numbers_compare(y->server_errors, x->server_errors);
+
+	return order ? order : durations_compare(x, y);
 }
 
 /* The row of the first of n sorted entries. */
@@ -146,12 +161,13 @@ static const struct group {
 	const char *name;
 	const char *qualifier;
 	void (*add)(struct arena *a, const struct row *r, struct json *to);
+	int (*compare)(const void *first, const void *second);
 } groups[CALL_GROUPS] = {
-	[BY_OPERATION] = { "operations", "operation", "api", row_add_numbers },
-	[BY_BACKEND] = { "backends", "backend", NULL, row_add_numbers },
-	[BY_CALLER] = { "callers", "caller", "application", row_add_numbers },
-	[BY_REFUSAL] = { "refusals", "reason", "limit", row_add_refusal },
-	[BY_EJECTION] = { "ejections", "backend", NULL, row_add_last_time },
+	[BY_OPERATION] = { "operations", "operation", "api", row_add_numbers, by_server_errors },
+	[BY_BACKEND] = { "backends", "backend", NULL, row_add_numbers, by_server_errors },
+	[BY_CALLER] = { "callers", "caller", "application", row_add_numbers, by_errors },
+	[BY_REFUSAL] = { "refusals", "reason", "limit", row_add_refusal, by_errors },
+	[BY_EJECTION] = { "ejections", "backend", NULL, row_add_last_time, by_errors },
 };
 
 static struct json *row_json(struct arena *a, const struct group *g, const struct row *r)
@@ -182,7 +198,7 @@ static struct json *group_json(struct arena *a, const struct vec *calls, enum ca
 	qsort(entries, n, sizeof(*entries), entries_compare);
 	for (size_t i = 0; i < n; i += rows[n_rows++].n)
 		rows[n_rows] = row_take(entries + i, n - i);
-	qsort(rows, n_rows, sizeof(*rows), rows_compare);
+	qsort(rows, n_rows, sizeof(*rows), groups[by].compare);
 	for (size_t i = 0; i < n_rows; i++)
 		json_add(list, row_json(a, &groups[by], &rows[i]));
 	return list;

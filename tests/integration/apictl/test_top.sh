@@ -47,8 +47,8 @@ calls: 8   4xx: 5   5xx: 1   p50: 20ms   p95: 900ms   p99: 900ms
 
 OPERATION        CALLS   4XX   5XX   P50     P95     P99     MAX
 list             6       4     1     10ms    20ms    20ms    20ms
-(no operation)   1       1     0     -       -       -       -
 report           1       0     0     900ms   900ms   900ms   900ms
+(no operation)   1       1     0     -       -       -       -
 
 BACKEND    CALLS   4XX   5XX   P50    P95     P99     MAX
 http://b   1       0     1     19ms   19ms    19ms    19ms
