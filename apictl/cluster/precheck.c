@@ -13,6 +13,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/overlay/overlay.h"
+#include "toolkit/policy/policy.h"
 #include "toolkit/toolkit.h"
 
 static struct findings spec_decode(struct arena *a, const struct json *object, struct api *ret)
@@ -71,6 +72,21 @@ static bool overlays_get(struct cli *cli, const struct json *live, struct vec *r
 	return true;
 }
 
+/* Teams usually may not list them, and are checked without. */
+static const struct json *fields_with_policies(
+	struct cli *cli, const char *ns, const struct json *fields)
+{
+	const struct kube_query query = { .kind = KIND_API_POLICY };
+	struct vec all = { 0 }, selected = { 0 };
+	struct err ignored;
+
+	if (!cli->kube.list(cli->kube.self, cli->arena, &query, &all, &ignored))
+		return fields;
+	vec_foreach (const struct object *, o, &all)
+		policy_select(cli->arena, o->json, ns, &selected);
+	return policy_add_to_fields(cli->arena, fields, &selected);
+}
+
 static bool documents_check(struct arena *a, const struct api *api, const struct vec *documents,
 	const struct vec *overlays, struct err *err)
 {
@@ -101,7 +117,9 @@ bool precheck_api(struct cli *cli, const struct json *body, const struct json *l
 	struct vec overlays = { 0 };
 	struct api api;
 
-	return spec_check(cli->arena, body, live, &api, err) &&
-	       overlays_get(cli, live, &overlays, err) &&
-	       documents_check(cli->arena, &api, documents, &overlays, err);
+	if (!spec_check(cli->arena, body, live, &api, err) ||
+		!overlays_get(cli, live, &overlays, err))
+		return false;
+	api.settings = fields_with_policies(cli, cli->ns, api.settings);
+	return documents_check(cli->arena, &api, documents, &overlays, err);
 }

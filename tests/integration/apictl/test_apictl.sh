@@ -201,6 +201,16 @@ test_a_document_in_several_files_becomes_one_configmap() {
 	same 1 "$(k get configmap store-swagger -o json | jq '.data | length')"
 }
 
+test_an_update_is_checked_with_the_policies() {
+	new_namespace governed
+	"$apictl" add api -n store "--from-file=$TMP/products_swagger.yaml"
+	k patch api store --type=merge -p '{"spec": {"operations": [{"match": "GET /x", "claims": {"role": ["admin"]}}]}}'
+	sed 's/{get: {/&x-wso2-disable-security: true, /' "$TMP/next.yaml" >"$TMP/open.yaml"
+	fails "$apictl" update api -n store -f "$TMP/open.yaml" --dry-run
+	k apply -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: APIPolicy, metadata: {name: closed}, spec: {namespaces: [governed], openOperations: []}}'
+	"$apictl" update api -n store -f "$TMP/open.yaml" --dry-run
+}
+
 test_add_and_update_refuse_what_toolkit_check_refuses() {
 	local flag
 	new_namespace checked

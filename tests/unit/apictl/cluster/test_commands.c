@@ -287,7 +287,8 @@ static void what_was_created_is_taken_back_when_the_api_cannot_be(void **state)
 	struct args args = api(f, "online-store", 1);
 
 	write_file(f, OLD);
-	f->memory.fail_call = 4; /* get API, get ConfigMap, create ConfigMap, create API */
+	/* get API, list APIPolicies, get ConfigMap, create ConfigMap, create API */
+	f->memory.fail_call = 5;
 	assert_false(run(f, add_run, &args));
 	assert_int_equal(f->err.code, ERR_UNAVAILABLE);
 	assert_non_null(strstr(f->output, "configmap/online-store-swagger removed again\n"));
