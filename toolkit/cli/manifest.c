@@ -107,6 +107,23 @@ static bool configmaps_are_equal(const struct json *x, const struct json *y)
 	return true;
 }
 
+static bool configmap_refuse_missing(
+	const struct api_manifest *k, struct place p, const char *name, const char *file)
+{
+	const char *own = manifest_meta(k->manifest, "namespace");
+
+	vec_foreach (const struct manifest *, m, k->all) {
+		const char *ns = manifest_meta(m, "namespace");
+
+		if (manifest_is(m, "ConfigMap", name, ns))
+			return reader_refuse(k->r, "DefinitionNotFound", p,
+				"has metadata.namespace \"%.63s\", but its API has \"%.63s\"; give both the same",
+				ns ? ns : "", own ? own : "");
+	}
+	return reader_refuse(k->r, "DefinitionNotFound", p,
+		"is not among the manifests; add it or %s, or correct the name", file);
+}
+
 /* The last one of that name, which kubectl apply leaves in the cluster. */
 static const struct manifest *configmap_find(const struct api_manifest *k, const char *name)
 {
@@ -135,8 +152,7 @@ static bool document_find(
 	size_t count;
 
 	if (!m)
-		return reader_refuse(r, "DefinitionNotFound", p,
-			"is not among the manifests for the namespace of its API; add it or its document, or correct the name");
+		return configmap_refuse_missing(k, p, name, "its document");
 	document = arena_printf(r->a, "%s#%s", m->file, name);
 	if (!data_only_entry(r->a, m->object, &key, &ret->text, &ret->n, &count) &&
 		!configmap_merge(r->a, m->object, arena_printf(r->a, "%s/", document), ret, &err))
@@ -156,9 +172,8 @@ static struct vec overlays_find(const struct api_manifest *k)
 		const struct manifest *m = configmap_find(k, name);
 
 		if (!m)
-			reader_refuse(r, "DefinitionNotFound", p,
-				"is not among the manifests for the namespace of its API; add it or the overlay %s.yaml, or correct the name",
-				name);
+			configmap_refuse_missing(
+				k, p, name, arena_printf(r->a, "the overlay %s.yaml", name));
 		else if (!overlays_add(r->a, m->object, arena_printf(r->a, "%s#%s", m->file, name),
 				 &overlays, &err))
 			reader_refuse(r, "InvalidOverlay", p, "%s", err.msg);

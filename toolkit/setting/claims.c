@@ -44,6 +44,6 @@ void claims_read_setting(const struct setting *s)
 	s->op->contract.claims = claim_rules_read(s->r, s->p);
 	if (!s->op->secured && s->op->contract.claims.n > 0)
 		reader_refuse(s->r, "InvalidSecurity", s->p,
-			"cannot be checked for %s %.200s, which is open; give it a later rule with open: false, or with claims: {}",
+			"cannot be checked for %s %.200s, which is open; close it by a later rule with open: false, or drop its claims by one with claims: {}",
 			method_name(s->op->method), s->op->template);
 }

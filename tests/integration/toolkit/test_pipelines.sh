@@ -240,6 +240,12 @@ s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks,
 END
 }
 
+test_a_configmap_of_another_namespace_is_named() {
+	repository
+	kubectl create configmap store -n shop --from-file=apis/store.yaml --dry-run=client -o yaml >map.yaml
+	fails_with 1 'ConfigMap store: has metadata.namespace "shop", but its API has ""' toolkit check api.yaml map.yaml
+}
+
 test_a_link_without_a_target_warns() {
 	repository
 	ln -s gone apis/notes.txt
