@@ -5,7 +5,7 @@
 #   FULL=1      what every change must pass, and then all parts
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks applications flux keda release images debian13 container sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks applications flux keda envoy-gateway cert-manager cgroup2 release images debian13 container sanitizers sanitized-services soak fuzz)
 case ${FULL:-} in
 '') parts=(every-change) STAGES=10 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
@@ -97,7 +97,7 @@ part_run() {
 		stage "Gitea, Prefect and Alertmanager" deploy/local/counterparts.sh applications
 		stage "their clients, with learned overlays" "${make[@]}" conformance CASES='real applications'
 		;;
-	flux | keda)
+	flux | keda | envoy-gateway | cert-manager)
 		stage "$1, from its sources" deploy/local/counterparts.sh "$1"
 		scenarios_run "$1"
 		;;

@@ -23,6 +23,8 @@
 #   applications  Gitea, Prefect and Alertmanager, with their clients: from conda-forge, a Go module, PyPI and Debian
 #   flux      Flux's kustomize-controller, and the CRDs of its sources: from their Go modules
 #   keda      KEDA's three programs, and their manifests: from its Go module
+#   envoy-gateway  a controller of the Gateway API, and its chart: from its Go module
+#   cert-manager  its controllers for certificates and CA issuers, and its CRDs: from its Go module
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
 #   traefik   a controller and proxy of the Gateway API: from conda-forge
 #   gateway-api  the standard CRDs of the Gateway API: from its Go module
@@ -83,6 +85,11 @@ FLUX_KUSTOMIZE=github.com/fluxcd/kustomize-controller@v1.9.5
 FLUX_KUSTOMIZE_SUM=h1:/XY2zy3K7fntyppEXIHG7oRMzmfgIt50eJzUfaPX1Kc=
 KEDA=github.com/kedacore/keda/v2@v2.20.2
 KEDA_SUM=h1:SR60v8uIcelbveS8n/1jcl8tLdBBIbHMxmdOHw8tKqA=
+ENVOY_GATEWAY=github.com/envoyproxy/gateway@v1.8.3
+ENVOY_GATEWAY_SUM=h1:RY8DKli7Z1w3WuMwbA8J5j2sriIxXTWjVv1Bk77nbHo=
+CERT_MANAGER=github.com/cert-manager/cert-manager@v1.21.3
+CERT_MANAGER_SUM=h1:s5xNJPfWSiBWLAxMmXw8runfcXMVVWM4kcMpZ1OODbY=
+CERT_MANAGER_MAIN=$REPO/tests/e2e/cert-manager.go
 KUBE_ROUTER=github.com/cloudnativelabs/kube-router/v2@v2.1.0
 KUBE_ROUTER_SUM=h1:xWsptKtmZ44L+NjwFKoFAFlVdxCz8fka9A/eYJe95Ok=
 TRAEFIK=traefik-3.7.1-h1266ff2_0
@@ -232,8 +239,8 @@ install_kube-router() { # FOLDER
 	go mod download -json "$KUBE_ROUTER" | jq -e --arg sum "$KUBE_ROUTER_SUM" '., .Sum == $sum'
 	go install -trimpath -gcflags=all=-dwarf=false -ldflags='-s -w' "${KUBE_ROUTER%@*}/cmd/kube-router@${KUBE_ROUTER#*@}"
 }
-# For modules with replace directives, which go install refuses. Their folder config goes to FOLDER/config.
-install_from_module() { # FOLDER MODULE SUM PACKAGE...
+# module_copy FOLDER MODULE SUM: go install refuses a module with replace directives, so it is built in FOLDER/source.
+module_copy() {
 	local source
 	echo "counterparts: $2: building, which takes some minutes"
 	export GOWORK=off GOTOOLCHAIN=local CGO_ENABLED=0 GOGC=400 GOFLAGS=-mod=mod
@@ -241,15 +248,34 @@ install_from_module() { # FOLDER MODULE SUM PACKAGE...
 	mkdir -p "$1"
 	cp -r --no-preserve=mode "$source" "$1/source"
 	go -C "$1/source" mod edit -dropreplace="${2%@*}/api" # a module of its own, so the archive lacks its folder
-	go -C "$1/source" build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags='-s -w' -o "$1/bin/" "${@:4}"
-	mv "$1/source/config" "$1"
+}
+# module_build FOLDER MANIFESTS PACKAGE...: of the source, only the folder MANIFESTS stays.
+# These programs do little in a test, so the compiler does not optimise them.
+module_build() {
+	go -C "$1/source" build -trimpath -buildvcs=false -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o "$1/bin/" "${@:3}"
+	mv "$1/source/$2" "$1"
 	rm -r "$1/source"
 }
 install_flux() { # FOLDER
-	install_from_module "$1" "$FLUX_KUSTOMIZE" "$FLUX_KUSTOMIZE_SUM" .
+	module_copy "$1" "$FLUX_KUSTOMIZE" "$FLUX_KUSTOMIZE_SUM"
+	module_build "$1" config .
 	install -m 644 -t "$1/config/crd/bases" "$(module_fetch "$FLUX_SOURCE" "$FLUX_SOURCE_SUM")"/config/crd/bases/*.yaml
 }
-install_keda() { install_from_module "$1" "$KEDA" "$KEDA_SUM" ./cmd/{operator,adapter,webhooks}; }
+install_keda() { # FOLDER
+	module_copy "$1" "$KEDA" "$KEDA_SUM"
+	module_build "$1" config ./cmd/{operator,adapter,webhooks}
+}
+install_envoy-gateway() { # FOLDER
+	module_copy "$1" "$ENVOY_GATEWAY" "$ENVOY_GATEWAY_SUM"
+	module_build "$1" charts/gateway-helm ./cmd/envoy-gateway
+	# Its release fills in two variables.
+	sed 's/\${[A-Za-z]*}/""/' "$1/gateway-helm/values.tmpl.yaml" >"$1/gateway-helm/values.yaml"
+}
+install_cert-manager() { # FOLDER
+	module_copy "$1" "$CERT_MANAGER" "$CERT_MANAGER_SUM"
+	install -D "$CERT_MANAGER_MAIN" "$1/source/controllers/main.go"
+	module_build "$1" deploy/crds ./controllers
+}
 
 mkdir -p "$TOOLS_BIN" "$CACHE"
 
@@ -288,6 +314,8 @@ for name in "${names[@]}"; do
 	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;
+	envoy-gateway) key=$(key_of "$ENVOY_GATEWAY_SUM") ;;
+	cert-manager) key=$(key_of "$CERT_MANAGER_SUM" "$(cat "$CERT_MANAGER_MAIN")") ;;
 	kube-router)
 		program ipset ipset
 		key=$(key_of "$KUBE_ROUTER_SUM")

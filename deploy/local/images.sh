@@ -7,7 +7,7 @@ LOCAL=$(dirname "$(readlink -f "$0")") && . "$LOCAL/lib/unit.sh"
 . "$LOCAL/lib/say.sh"
 # shellcheck source=lib/context.sh
 . "$LOCAL/lib/context.sh"
-all=(pause toolbox coredns metallb-controller metrics-server nats kaniko) # contour, envoy, traefik and keda only if named
+all=(pause toolbox coredns metallb-controller metrics-server nats kaniko) # the others of images/ only if named
 
 # ingredients NAME: all that the content of an image depends on. A program's cache path names its version and build.
 ingredients() {
@@ -17,7 +17,7 @@ ingredients() {
 	toolbox) dpkg-query -W curl libcurl4 busybox-static ca-certificates ;;
 	envoy) dpkg-query -W libc6 ;;
 	traefik) readlink -f "$REPO/build/tools/traefik" && dpkg-query -W libc6 ;;
-	keda) readlink "$REPO/build/tools/keda" ;;
+	keda | envoy-gateway) readlink "$REPO/build/tools/$1" ;;
 	*) readlink -f "$TOOLS_BIN/$(program_of "$1")" ;;
 	esac
 }
@@ -68,8 +68,7 @@ for name in "${names[@]}"; do
 	[[ -d $LOCAL/images/$name ]] || die "no such image: $name (there are: ${all[*]})"
 	case $name in
 	pause | toolbox | envoy) ;;
-	traefik) "$LOCAL/counterparts.sh" traefik 8>&- ;;
-	keda) "$LOCAL/counterparts.sh" keda 8>&- ;;
+	traefik | keda | envoy-gateway) "$LOCAL/counterparts.sh" "$name" 8>&- ;;
 	*) "$LOCAL/build.sh" "$(group_of "$name")" 8>&- ;;
 	esac
 	push "$name"

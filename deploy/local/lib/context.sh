@@ -18,7 +18,7 @@ fill() {
 	toolbox) fill_toolbox "$dir/root" ;;
 	envoy) fill_envoy "$dir/root" ;;
 	traefik) fill_traefik "$dir/root" ;;
-	keda) cp "$REPO"/build/tools/keda/bin/* "$dir" ;;
+	keda | envoy-gateway) cp "$REPO/build/tools/$name"/bin/* "$dir" ;;
 	*) cp -L "$TOOLS_BIN/$(program_of "$name")" "$dir" ;;
 	esac
 	if [[ $name == kaniko ]]; then
