@@ -20,12 +20,20 @@ jq -n '{conf: {api: {rateLimits: ["burst"]}, policies: {resourcePolicies: [
 	{bench: {count: 1e12, unitTime: 1, timeUnit: "year"}}, {burst: {count: 1e6, unitTime: 1, timeUnit: "sec"}}]}}}' >"$jobs/burst"
 jq -n '{conf: {api: {ejection: {}, backends: [{url: "http://127.0.0.1:@BACKEND@", weight: 90},
 	{url: "http://localhost:@BACKEND@", weight: 10, when: {header: "X-Canary", value: "1"}}]}}}' >"$jobs/canary"
-jq -n '{conf: {api: {cors: {allowOrigins: ["https://*.shop.example"]}}}, headers: {Origin: "https://a.shop.example"}}' >"$jobs/origin"
+jq -n '{conf: {api: {cors: {allowOrigins: ["https://*.shop.example"]}}}}' >"$jobs/origin"
 jq -s 'reduce .[] as $job ({}; . * $job)' "$jobs"/{policy,callers,burst,canary,origin} >"$jobs/all"
 
 # The nearest that an API gets without these rules: it does the same validation, headers, counting and balancing.
-jq '{headers, conf: {policies: (.conf.policies | .resourcePolicies[1].burst.timeUnit = "hour"), api: (.conf.api |
+jq '{conf: {policies: (.conf.policies | .resourcePolicies[1].burst.timeUnit = "hour"), api: (.conf.api |
 	.apiPolicies[0].defaults + .apiPolicies[0].overrides +
 	{rateLimits, backends: (.backends | map(del(.when))), cors: {allowOrigins: ["https://a.shop.example"]}})}}' "$jobs/all" >"$jobs/nearest"
 
-bench/gateway/instructions.py "$@" build/release "build/release,$jobs/"{policy,callers,burst,canary,origin,all,nearest} | sed "s|build/release,$jobs/||"
+# Every candidate gets the same request: a browser sends Origin whatever the API's settings are.
+echo '{}' >"$jobs/none"
+for job in "$jobs"/*; do
+	with_origin=$(jq '.headers.Origin = "https://a.shop.example"' "$job")
+	echo "$with_origin" >"$job"
+done
+
+bench/gateway/instructions.py ${1:+"$1,$jobs/none"} "build/release,$jobs/"{none,policy,callers,burst,canary,origin,all,nearest} |
+	sed "s|build/release,$jobs/||; s|,$jobs/none||"
