@@ -2,8 +2,8 @@
 """How fast each service works off a backlog with 1, 2 and 4 replicas. Started by `alone.sh replicas [SERVICE...]`; needs root.
 
 Each replica has the same small CPU quota, so that the API server is not the limit. The objects are edited while the replicas are
-paused. The clock runs from their resumption until each object has its final state. The variables OBJECTS and CORES
-change the backlog and the quota.
+paused. The clock runs from their resumption until each object has its final state. The variable OBJECTS changes
+the backlog.
 """
 import contextlib
 import json
@@ -16,7 +16,8 @@ from typing import Any, NamedTuple
 from plane import ISSUER, Object, Plane, Quota, alone, document, run, until
 
 OBJECTS = int(os.environ.get("OBJECTS", "256"))
-CORES = float(os.environ.get("CORES", "0.03"))  # of each replica
+# Of each replica. With them, one replica handles about three objects a second, and four leave the API server half idle.
+CORES = {"api-svc": 0.05, "builder-svc": 0.03, "endpoint-svc": 0.03, "ratelimit-svc": 0.01, "security-svc": 0.01}
 NAMESPACES = OBJECTS // 8
 FETCH_S = 5.2  # an idle replica's request for messages expires
 DOCUMENT_BYTES = 2000
@@ -36,7 +37,8 @@ def spec_of(kind: str, name: str, version: int) -> Object:
         "Security": ISSUER | {"audience": f"v{version}"},
         "RateLimiting": {"type": "advance", "timeUnit": "min", "unitTime": 1, "requestCount": {"limit": 1 + version}},
         "TargetEndpoint": {"protocol": "http", "port": 80, "deploy": {"name": f"backend-{name}", "dockerImage": f"backend:{version}"}},
-        "API": {"definition": {"configmapName": name}, "replicas": 0, "timeoutSeconds": 1 + version},
+        # An edit of a setting would wait for pods, and the figure would count how often it asks them.
+        "API": {"definition": {"configmapName": name}, "replicas": 0, "autoscaling": {"maxReplicas": 2 + version}},
     }
     return specs[kind]
 
@@ -106,7 +108,7 @@ class Bench:
         plane.requests()
         with contextlib.ExitStack() as quotas:
             for pid in plane.pids[service]:
-                quotas.enter_context(Quota(pid, CORES))
+                quotas.enter_context(Quota(pid, CORES[service]))
             start, own, server = time.monotonic(), plane.cpu_s(service), plane.cpu_s("kube-apiserver") + plane.cpu_s("etcd")
             plane.send(service, signal.SIGCONT)
             took = max(watch.wait(name, fact, 600) for name, fact in awaited) - start
