@@ -136,7 +136,7 @@ def main() -> None:
         print(f"  an edit: {took_ms:.0f} ms, × {took_ms / alone_ms:.2f} of {alone_ms:.0f} ms alone; CPU time {cpu_ms:.1f} ms, × {cpu_ms / alone_cpu_ms:.2f}")
         bench.restart()
         print(f"  load average: {os.getloadavg()[0]:.1f}", flush=True)
-        if count > BACKLOG:
+        if BACKLOG < count <= 2 * BACKLOG:  # it has all APIs
             bench.backlog()
 
 
