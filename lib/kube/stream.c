@@ -180,6 +180,15 @@ static bool emit_item(struct items *it, const char *bytes, size_t n, struct err 
 	return ok;
 }
 
+/* The next byte that changes the state, or the last one. Most bytes of a list are in strings. */
+static size_t string_skip(const struct items *it, const char *bytes, size_t i, size_t n)
+{
+	if (it->in_string && !it->in_key && !it->escaped)
+		while (i + 1 < n && bytes[i] != '"' && bytes[i] != '\\')
+			i++;
+	return i;
+}
+
 /* Walks the bytes in runs that belong to one element or to the envelope. Commas between elements
  * belong to neither. */
 bool items_feed(struct items *it, const char *bytes, size_t n, struct err *err)
@@ -190,6 +199,7 @@ bool items_feed(struct items *it, const char *bytes, size_t n, struct err *err)
 		bool was_items = it->in_items;
 		bool was_element = in_element(it);
 
+		i = string_skip(it, bytes, i, n);
 		if (!step(it, bytes[i], err))
 			return false;
 		if ((!was_element && in_element(it)) || (was_items && !it->in_items)) {
