@@ -3,10 +3,14 @@
 #include <curl/curl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/epoll.h>
 #include <sys/socket.h>
+#include <unistd.h>
 #include <utlist.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/attr.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/kube/config.h"
@@ -20,6 +24,7 @@ enum {
 	UNACKNOWLEDGED_MS = 20000,
 	IDLE_CONNECTION_S = 75, /* the API server closes after 90 s */
 	SLOW_MS = 100,
+	EVENTS_AT_ONCE = 256,
 };
 
 struct wire {
@@ -28,6 +33,7 @@ struct wire {
 	const char *user_agent;
 	long max_connections;
 	CURLM *multi;
+	int epoll; /* the watcher has a connection for each namespace, and most are quiet */
 	unsigned long news; /* grows when bytes arrive or an exchange ends */
 	size_t exchanges;
 	struct transfer *queued; /* oldest first; libcurl does not have them yet */
@@ -55,14 +61,30 @@ static void check_multi(CURLMcode code)
 		abort();
 }
 
-static CURLM *multi_new(long max_connections)
+static int on_interest(CURL *easy UNUSED, curl_socket_t fd, int what, void *arg, void *own UNUSED)
+{
+	const struct wire *w = arg;
+	struct epoll_event event = { .events = (what & CURL_POLL_IN ? EPOLLIN : 0U) |
+					       (what & CURL_POLL_OUT ? EPOLLOUT : 0U),
+		.data.fd = fd };
+
+	if (what == CURL_POLL_REMOVE)
+		(void)epoll_ctl(w->epoll, EPOLL_CTL_DEL, fd, NULL);
+	else if (epoll_ctl(w->epoll, EPOLL_CTL_MOD, fd, &event) < 0)
+		(void)epoll_ctl(w->epoll, EPOLL_CTL_ADD, fd, &event); /* or else it times out */
+	return 0;
+}
+
+static CURLM *multi_new(struct wire *w)
 {
 	CURLM *multi = curl_multi_init();
 
 	if (!multi)
 		abort();
-	check_multi(curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, max_connections));
-	check_multi(curl_multi_setopt(multi, CURLMOPT_MAX_HOST_CONNECTIONS, max_connections));
+	check_multi(curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, w->max_connections));
+	check_multi(curl_multi_setopt(multi, CURLMOPT_MAX_HOST_CONNECTIONS, w->max_connections));
+	check_multi(curl_multi_setopt(multi, CURLMOPT_SOCKETFUNCTION, on_interest));
+	check_multi(curl_multi_setopt(multi, CURLMOPT_SOCKETDATA, w));
 	return multi;
 }
 
@@ -78,7 +100,10 @@ struct wire *wire_new(const struct kube_config *config, struct token *token, con
 	w->user_agent = user_agent;
 	w->max_connections = max_connections;
 	w->also = -1;
-	w->multi = multi_new(max_connections);
+	w->epoll = epoll_create1(EPOLL_CLOEXEC);
+	if (w->epoll < 0)
+		abort();
+	w->multi = multi_new(w);
 	return w;
 }
 
@@ -88,7 +113,7 @@ void wire_reset(struct wire *w)
 	if (w->worn)
 		return;
 	check_multi(curl_multi_cleanup(w->multi));
-	w->multi = multi_new(w->max_connections);
+	w->multi = multi_new(w);
 }
 
 void wire_free(struct wire *w)
@@ -97,6 +122,7 @@ void wire_free(struct wire *w)
 		return;
 	check_multi(curl_multi_cleanup(w->multi));
 	curl_global_cleanup();
+	(void)close(w->epoll);
 	free(w);
 }
 
@@ -390,22 +416,42 @@ static void collect(struct wire *w)
 	}
 }
 
-static void perform(struct wire *w)
+/* How long libcurl may be left alone. */
+static int wait_ms(const struct wire *w, int max_ms)
+{
+	long ms;
+
+	check_multi(curl_multi_timeout(w->multi, &ms));
+	return ms >= 0 && ms < max_ms ? (int)ms : max_ms;
+}
+
+/* fd: one that is ready, or CURL_SOCKET_TIMEOUT. libcurl asks the socket itself what for. */
+static void act(struct wire *w, curl_socket_t fd)
 {
 	int running;
 
-	check_multi(curl_multi_perform(w->multi, &running));
+	check_multi(curl_multi_socket_action(w->multi, fd, 0, &running));
 	collect(w);
+}
+
+static void perform(struct wire *w)
+{
+	struct epoll_event ready[EVENTS_AT_ONCE];
+	const int n = epoll_wait(w->epoll, ready, EVENTS_AT_ONCE, 0);
+
+	for (int i = 0; i < n; i++)
+		act(w, ready[i].data.fd);
+	act(w, CURL_SOCKET_TIMEOUT);
 	if (!w->queued)
 		return;
 	queued_admit(w);
-	check_multi(curl_multi_perform(w->multi, &running));
-	collect(w);
+	act(w, CURL_SOCKET_TIMEOUT);
 }
 
 void wire_turn(struct wire *w, int timeout_ms)
 {
-	struct curl_waitfd also = { .fd = w->also, .events = CURL_WAIT_POLLIN };
+	struct pollfd fds[] = { { .fd = w->also, .events = POLLIN },
+		{ .fd = w->epoll, .events = POLLIN } };
 	const unsigned long before = w->news;
 
 	w->was_called = false;
@@ -414,8 +460,8 @@ void wire_turn(struct wire *w, int timeout_ms)
 		return;
 	if (w->queued && timeout_ms > SLOW_MS)
 		timeout_ms = SLOW_MS;
-	check_multi(curl_multi_poll(w->multi, &also, also.fd >= 0, timeout_ms, NULL));
-	w->was_called = also.revents != 0;
+	(void)poll(fds, ARRAY_LEN(fds), wait_ms(w, timeout_ms));
+	w->was_called = fds[0].revents & POLLIN;
 	/* Who was called is in a hurry: the next turn moves what has arrived here. */
 	if (!w->was_called)
 		perform(w);
