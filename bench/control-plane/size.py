@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """What many APIs cost: memory, idle CPU time, an edit, a restart and a backlog. Started by `alone.sh size [plain] [NUMBER...]`; needs root.
 
-The cluster grows to each NUMBER of APIs in turn, 40 to a namespace. They use an issuer with OpenID discovery, or with `plain` the
-default Security. No image is built, and no pod runs.
+The cluster grows to each NUMBER of APIs in turn, PER_NAMESPACE (40) to a namespace.
+They use an issuer with OpenID discovery, or with `plain` the default Security. No image is built, and no pod runs.
 """
 import concurrent.futures
 import os
@@ -14,7 +14,7 @@ from collections.abc import Callable
 from plane import ISSUER, SYSTEM, Plane, Quota, alone, document, run, until
 
 PROGRAMS = [*alone.SERVICES, "nats-server"]
-PER_NAMESPACE = 40
+PER_NAMESPACE = int(os.environ.get("PER_NAMESPACE", "40"))
 DEDUPLICATION_S, IDLE_S = 120, 60  # the bus remembers message ids for two minutes
 EDITS = 21
 BACKLOG, BACKLOG_CORES = 1000, 0.03
