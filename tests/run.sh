@@ -46,13 +46,17 @@ servers_run() { # PART
 	stage_join "scenarios: $1"
 }
 
+# The conformance suite uses one core, and often waits.
 every_change_run() {
-	stage "unit and golden tests" "${make[@]}" -j2 unit golden
+	stage_begin "unit and golden tests" "${make[@]}" -j2 unit golden
+	programs_wait
+	stage_begin "conformance of the gateway" "${make[@]}" conformance
+	stage_join "unit and golden tests"
 	stage_begin "simulation" "${make[@]}" sim SEEDS=128
 	cluster_start
 	stage_join "simulation"
 	servers_run every-change
-	stage "conformance of the gateway" "${make[@]}" conformance
+	stage_join "conformance of the gateway"
 }
 
 # The scenarios that are marked "# full (PART): why".

@@ -1,7 +1,8 @@
 # ---- integration: against real servers, started and stopped by tests/integration/support/with-*.sh ----
 # Every test file has servers of its own, so any number of them can run at once.
-# PART=name: only the files with a comment "full (name): why"; PART=every-change: those without one.
-of_part = $(if $(PART),$(shell grep -E $(if $(filter every-change,$(PART)),-L '^..? full [(].*[)]:',-l '^..? full [(]$(PART)[)]:') $1),$1)
+# PART=name: only the tests with a comment "full (name): why"; PART=every-change: the others.
+# On a line of its own, the comment marks its whole file.
+of_part = $(if $(PART),$(shell grep -E $(if $(filter every-change,$(PART)),-L '^..? full [(].*[)]:',-l ' full [(]$(PART)[)]:') $1),$1)
 integration_c  := $(patsubst %,$B/%.log,$(call matching,$(call of_part,$(INTEGRATION))))
 # make try runs the ordinary build only.
 integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(call of_part,$(call below,tests/integration,test_*.sh)))))

@@ -340,7 +340,7 @@ install() {
 settings() { k get configmap controller-config apim-config -n wso2-system -o json | jq -S '[.items[].data | del(.dockerRegistry)]'; }
 builds_level() { k get namespace wso2-builds -o 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}'; }
 
-test_install_gives_strict_values_to_new_installations_alone() {
+test_install_gives_strict_values_to_new_installations_alone() { # full (features): it installs several times
 	local new
 	k delete configmap controller-config apim-config -n wso2-system --ignore-not-found
 	install >"$TMP/said"
@@ -366,7 +366,7 @@ test_install_gives_strict_values_to_new_installations_alone() {
 	k get networkpolicy services -n wso2-system
 }
 
-test_install_remembers_that_administrators_bind() {
+test_install_remembers_that_administrators_bind() { # full (features): it installs several times
 	NO_BINDER=1 install
 	install | grep 'administrators create the RoleBindings'
 	fails k get clusterrolebinding apim-binder

@@ -129,7 +129,7 @@ restart_security_svc() {
 issuer() { kubectl get security default-security-jwt -n wso2-system -o 'jsonpath={.spec.issuer}'; }
 
 # No pod starts here, so that --wait fails.
-test_a_failed_installation_is_mended_by_an_upgrade() {
+test_a_failed_installation_is_mended_by_an_upgrade() { # full (features): a rare fault
 	local shipped=https://wso2apim:32001/oauth2/token
 	fails helm install apim "$chart" -n wso2-system --create-namespace --set registry.address=r.example,portal.enabled=false --wait --timeout 2s
 	helm upgrade apim "$chart" -n wso2-system --reuse-values --set registry.username=u,registry.password=p

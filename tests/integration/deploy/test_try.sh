@@ -22,7 +22,7 @@ test_the_printed_calls_work_until_stop() {
 	fails call one 1
 }
 
-test_two_clones_have_ports_of_their_own() {
+test_two_clones_have_ports_of_their_own() { # full (features): a rare case
 	try one >"$TMP/one.out"
 	try two >"$TMP/two.out"
 	fails cmp <(grep '^  curl ' "$TMP/one.out") <(grep '^  curl ' "$TMP/two.out")
@@ -108,7 +108,7 @@ test_a_folder_is_served_and_watched() {
 }
 
 # Ctrl-C at different moments. A run that was faster has started its gateway.
-test_an_interrupted_run_leaves_no_process() {
+test_an_interrupted_run_leaves_no_process() { # full (features): a rare fault
 	local seconds status
 	for seconds in 0.1 0.5 1 2 3 4; do
 		set -m # without job control a background job ignores SIGINT

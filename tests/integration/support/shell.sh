@@ -76,9 +76,13 @@ note_failure() {
 	[[ -s $2 ]] || echo "at$places: ${BASH_COMMAND%%$'\n'*}" >"$2"
 }
 
+# By the comment "full (PART): why" of the file, or behind the test's name.
+part_of() { sed -nE "s/^($1\(\) \{ )?# full \((.*)\): .*/\2/p" "$script" | grep . || echo every-change; }
+
 run_tests() {
 	local name test_since failed=0
 	for name in $(declare -F | sed -n 's/^declare -f \(test_.*\)/\1/p'); do
+		[[ -z ${PART:-} || $PART == "$(part_of "$name")" ]] || continue
 		test_since=$SECONDS
 		# Not as a condition: set -e would not hold inside.
 		# shellcheck disable=SC2064 # a test may have variables of these names
