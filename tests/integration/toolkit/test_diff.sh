@@ -6,6 +6,16 @@ set -uo pipefail
 . "$(dirname "$0")/lib.sh"
 schema_changes=("$PWD/build/tools/validator/bin/python" "$PWD/tests/integration/toolkit/schema_changes.py")
 
+# Each line of the input is a sed script for old.yaml, "|", and the codes that toolkit diff reports.
+edits_have_codes() {
+	local edit codes
+	while IFS='|' read -r edit codes; do
+		sed "$edit" old.yaml >new.yaml
+		fails cmp -s old.yaml new.yaml
+		same "$edit [$codes]" "$edit $(toolkit diff old.yaml new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done
+}
+
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
@@ -106,7 +116,6 @@ END
 }
 
 test_everyday_rules_are_compared() {
-	local edit codes
 	repository
 	sed '/^paths:/q' apis/store.yaml | cat - /dev/fd/3 3<<'END' >old.yaml
   /x: {get: {}, post: {}}
@@ -120,11 +129,7 @@ x-apim-timeout-seconds: 30
 x-apim-retries: 1
 x-apim-max-body-size: 2Mi
 END
-	while IFS='|' read -r edit codes; do
-		sed "$edit" old.yaml >new.yaml
-		fails cmp -s old.yaml new.yaml
-		same "$edit [$codes]" "$edit $(toolkit diff old.yaml new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
-	done <<'END'
+	edits_have_codes <<'END'
 s/weight: 9/weight: 0/;/compression/d;/retries/d;s/2Mi/3M/|
 s,10.0.0.0/8,10.128.0.0/9\, 10.0.0.0/9,|
 s,10.9.0.0/16,10.8.0.0/15,|SourceRangesNarrowed
@@ -139,7 +144,6 @@ END
 }
 
 test_subtypes_alternatives_and_new_paths_are_compared() {
-	local edit codes
 	repository
 	sed '/^paths:/q' apis/store.yaml | cat - /dev/fd/3 3<<'END' >old.yaml
   /pets/{id}/{part}:
@@ -161,11 +165,7 @@ components:
     Pet: {discriminator: {propertyName: kind}}
     Cat: {allOf: [$ref: '#/components/schemas/Pet', properties: {lives: {type: number}}]}
 END
-	while IFS='|' read -r edit codes; do
-		sed "$edit" old.yaml >new.yaml
-		fails cmp -s old.yaml new.yaml
-		same "$edit [$codes]" "$edit $(toolkit diff old.yaml new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
-	done <<'END'
+	edits_have_codes <<'END'
 s/type: number/type: string/|TypeChanged
 s/Cat:/Kitten:/|TypeChanged
 s/Cat:/Kitten:/; s/propertyName: kind/&, mapping: {Cat: Kitten}/|
