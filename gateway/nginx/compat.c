@@ -116,6 +116,16 @@ ngx_chain_t *compat_request_body_take(ngx_http_request_t *r)
 	return in;
 }
 
+/* ngx_http_read_client_request_body does not set reading_body if a filter refuses the first bytes.
+ * ngx_http_finalize_connection would close at once, or take the rest for the next request. */
+void compat_request_body_abandon(ngx_http_request_t *r)
+{
+	if (r->reading_body || !r->request_body || r->request_body->rest <= 0)
+		return;
+	r->reading_body = 1;
+	r->keepalive = 0;
+}
+
 /* ---- what proxy_pass and grpc_pass send ---- */
 
 void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body)

@@ -37,6 +37,9 @@ struct span compat_request_body_peek(const ngx_http_request_t *r);
 /* While a body is read unbuffered: removes the buffers that have arrived, and returns them. */
 ngx_chain_t *compat_request_body_take(ngx_http_request_t *r);
 
+/* HTTP/1: if reading has failed in mid-body, the rest is dropped and the connection ends. */
+void compat_request_body_abandon(ngx_http_request_t *r);
+
 /* ---- what proxy_pass and grpc_pass send ---- */
 
 void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body);

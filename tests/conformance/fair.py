@@ -196,3 +196,15 @@ def a_body_that_is_dropped_in_slices_gets_its_response_and_so_does_the_next_requ
         c.close()
     assert (found := in_parallel(4, lambda i: list(statuses(i)))) == [[404, 404, 400]] * 4, found
     return gateway
+
+
+@story
+def a_body_that_is_refused_at_its_first_bytes_can_be_sent_to_its_end(world, _):
+    gateway = serve(world, FORM)
+    head = b"POST /a/x HTTP/1.1\r\nHost: x\r\nContent-Type: multipart/form-data; boundary=b\r\n"
+    for framing in (b"Content-Length: 9000000\r\n\r\n", b"Transfer-Encoding: chunked\r\n\r\n895440\r\n"):
+        with connect(gateway.http) as s:
+            s.sendall(head + framing + b"--b\r\nno header\r\n\r\n")
+            assert (response := s.makefile("rb").read()).startswith(b"HTTP/1.1 400 "), response
+            s.sendall(b"x" * 8000000)  # a reset would take the response from a client that reads afterwards
+    return gateway

@@ -2,6 +2,7 @@
 
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/timeslice.h"
+#include "gateway/nginx/compat.h"
 
 struct unread_body {
 	struct timeslice slice;
@@ -68,7 +69,10 @@ ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx)
 	ngx_pool_cleanup_t *cleanup;
 	struct unread_body *u;
 
-	if (!(r->reading_body || r->discard_body) || r->stream || pool_find(r->pool, recv_restore))
+	if (r->stream)
+		return NGX_OK;
+	compat_request_body_abandon(r);
+	if (!(r->reading_body || r->discard_body) || pool_find(r->pool, recv_restore))
 		return NGX_OK;
 	cleanup = ngx_pool_cleanup_add(r->pool, 0);
 	if (!cleanup)
