@@ -15,7 +15,8 @@ enum {
 	TURN_MS = 250,	   /* the longest wait of the loop: how late a reconnection is noticed */
 	TROUBLE_MS = 200,  /* between two attempts at a bus that does not take messages */
 	TELL_AT_ONCE = 64, /* messages between two looks at the watches */
-	TOPOLOGY_EVERY_S = 60, /* somebody may delete a consumer under us */
+	TOPOLOGY_EVERY_S = 60,	     /* somebody may delete a consumer under us */
+	RELISTED_PER_RESYNC = 10000, /* objects, on average: about a second of CPU time */
 	US_PER_MS = 1000,
 	US_PER_S = 1000000,
 };
@@ -132,11 +133,18 @@ static void plan_relist(struct loop *w)
 		       (int64_t)(w->clock.random(w->clock.self) % (uint64_t)(2 * tenth + 1));
 }
 
-static void relist(struct loop *w)
+/* Only a fault of the API server loses an event of a watch, so a large cluster can list seldom. */
+static void resync(struct loop *w)
 {
 	if (now_us(w) < w->relist_us)
 		return;
 	plan_relist(w);
+	w->relist_allowance += RELISTED_PER_RESYNC;
+	if (w->relist_allowance < index_figures(w->index).objects) {
+		compare_all(w, "periodic comparison");
+		return;
+	}
+	w->relist_allowance = 0;
 	w->relisting = (1U << ARRAY_LEN(watches)) - 1;
 	w->ops.relist(w->ops.self);
 }
@@ -279,7 +287,7 @@ void loop_once(struct loop *w)
 
 	arena_reset(w->memory);
 	lead_or_follow(w);
-	relist(w);
+	resync(w);
 	if (!w->ops.run_watches(w->ops.self, patience(w), &err))
 		complain(w, "watch loop failed", err.msg);
 	(void)index_tick(w->index, TURN_MS);

@@ -59,6 +59,7 @@ struct loop {
 	unsigned int relisting; /* watches (bits) whose new list is not complete */
 	int64_t topology_us;	/* next look at it */
 	int64_t relist_us;
+	size_t relist_allowance;  /* objects; grows with each resync that does not list */
 	int64_t bus_us;		  /* not before then another attempt at the bus */
 	const char *last_trouble; /* what was logged last, so that it is logged once */
 	char trouble[512];
