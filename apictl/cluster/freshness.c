@@ -1,6 +1,7 @@
 #include "apictl/cluster/freshness.h"
 
 #include "apictl/cli/commands.h"
+#include "apictl/cluster/publish.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
 #include "lib/api/policies.h"
@@ -192,15 +193,16 @@ static bool check_rate_limitings(struct check *c)
 	return true;
 }
 
-/* Teams usually may not list them. */
 static bool check_api_policies(struct check *c, const struct json *dependency)
 {
-	const struct kube_query query = { .kind = KIND_API_POLICY };
 	struct vec all = { 0 };
 	const char *version;
+	bool is_known;
 
-	if (!c->cli->kube.list(c->cli->kube.self, c->cli->arena, &query, &all, c->err))
-		return c->err->code == ERR_DENIED || c->err->code == ERR_NOT_FOUND;
+	if (!api_policies_list(c->cli, &all, &is_known, c->err))
+		return false;
+	if (!is_known)
+		return true;
 	version = meta_version(collection_json(c->cli->arena, &all));
 	if (!str_eq(version ? version : "", json_get_str(dependency, "resourceVersion")))
 		check_note_unseen(c, dependency_ref(dependency));

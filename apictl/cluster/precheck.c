@@ -72,19 +72,18 @@ static bool overlays_get(struct cli *cli, const struct json *live, struct vec *r
 	return true;
 }
 
-/* Teams usually may not list them, and are checked without. */
-static const struct json *fields_with_policies(
-	struct cli *cli, const char *ns, const struct json *fields)
+static bool policies_add(struct cli *cli, struct api *api, struct err *err)
 {
-	const struct kube_query query = { .kind = KIND_API_POLICY };
 	struct vec all = { 0 }, selected = { 0 };
-	struct err ignored;
+	bool is_known;
 
-	if (!cli->kube.list(cli->kube.self, cli->arena, &query, &all, &ignored))
-		return fields;
+	if (!api_policies_list(cli, &all, &is_known, err))
+		return false;
 	vec_foreach (const struct object *, o, &all)
-		policy_select(cli->arena, o->json, ns, &selected);
-	return policy_add_to_fields(cli->arena, fields, &selected);
+		policy_select(cli->arena, o->json, cli->ns, &selected);
+	if (is_known)
+		api->settings = policy_add_to_fields(cli->arena, api->settings, &selected);
+	return true;
 }
 
 static bool documents_check(struct arena *a, const struct api *api, const struct vec *documents,
@@ -117,9 +116,7 @@ bool precheck_api(struct cli *cli, const struct json *body, const struct json *l
 	struct vec overlays = { 0 };
 	struct api api;
 
-	if (!spec_check(cli->arena, body, live, &api, err) ||
-		!overlays_get(cli, live, &overlays, err))
-		return false;
-	api.settings = fields_with_policies(cli, cli->ns, api.settings);
-	return documents_check(cli->arena, &api, documents, &overlays, err);
+	return spec_check(cli->arena, body, live, &api, err) &&
+	       overlays_get(cli, live, &overlays, err) && policies_add(cli, &api, err) &&
+	       documents_check(cli->arena, &api, documents, &overlays, err);
 }

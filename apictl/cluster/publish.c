@@ -51,6 +51,14 @@ bool publish_get(
 	return true;
 }
 
+bool api_policies_list(struct cli *cli, struct vec *ret, bool *ret_is_known, struct err *err)
+{
+	const struct kube_query query = { .kind = KIND_API_POLICY };
+
+	*ret_is_known = cli->kube.list(cli->kube.self, cli->arena, &query, ret, err);
+	return *ret_is_known || err->code == ERR_DENIED || err->code == ERR_NOT_FOUND;
+}
+
 bool publish_get_api(struct cli *cli, const char *name, const struct json **ret, struct err *err)
 {
 	return publish_get(cli, KIND_API, name, ret, err) &&

@@ -30,6 +30,11 @@ bool publish_get(struct cli *cli, enum kind kind, const char *name, const struct
 bool publish_get_api(
 	struct cli *cli, const char *name, const struct json **ret, struct err *err) MUST_CHECK;
 
+/* All APIPolicies (struct object *). *ret_is_known is false if the user may not list them, as is
+ * usual for teams, or if the cluster lacks the kind. */
+bool api_policies_list(
+	struct cli *cli, struct vec *ret, bool *ret_is_known, struct err *err) MUST_CHECK;
+
 /* ConfigMaps that an API's spec names, in order (const char *). */
 void publish_definitions(struct arena *a, const struct json *api, struct vec *ret);
 

@@ -287,12 +287,26 @@ static void what_was_created_is_taken_back_when_the_api_cannot_be(void **state)
 	struct args args = api(f, "online-store", 1);
 
 	write_file(f, OLD);
-	/* get API, list APIPolicies, get ConfigMap, create ConfigMap, create API */
+	/* get API, get ConfigMap, list APIPolicies, create ConfigMap, create API */
 	f->memory.fail_call = 5;
 	assert_false(run(f, add_run, &args));
 	assert_int_equal(f->err.code, ERR_UNAVAILABLE);
 	assert_non_null(strstr(f->output, "configmap/online-store-swagger removed again\n"));
 	assert_null(memory_get(&f->memory, KIND_CONFIG_MAP, "shop", "online-store-swagger"));
+	assert_true(run(f, add_run, &args));
+}
+
+static void only_a_user_without_the_right_is_checked_without_policies(void **state)
+{
+	struct fixture *f = *state;
+	struct args args = api(f, "online-store", 1);
+
+	write_file(f, OLD);
+	f->memory.fail_call = 3; /* list APIPolicies */
+	assert_false(run(f, add_run, &args));
+	assert_int_equal(f->memory.writes, 0);
+	f->memory.fail_call = f->memory.calls + 3;
+	f->memory.fail_code = ERR_DENIED;
 	assert_true(run(f, add_run, &args));
 }
 
@@ -569,6 +583,7 @@ int main(void)
 		TEST(another_apis_document_is_neither_overwritten_nor_deleted),
 		TEST(an_api_can_be_added_again_right_after_it_was_deleted),
 		TEST(what_was_created_is_taken_back_when_the_api_cannot_be),
+		TEST(only_a_user_without_the_right_is_checked_without_policies),
 		TEST(a_bad_document_is_refused_before_anything_is_made),
 		TEST(an_api_needs_a_name_and_a_document),
 		TEST(an_update_changes_the_entry_under_its_old_key),
