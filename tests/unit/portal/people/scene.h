@@ -5,6 +5,7 @@
 #include "lib/base/arena.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "tests/support/keyring.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
 
@@ -30,6 +31,7 @@ static inline int scene_begin(void **state)
 	s->clock = memory_clock(&s->memory);
 	s->request = (struct web_request){ .method = "GET", .path = "/", .body = "" };
 	portal_init(&s->portal, "wso2", "wso2-system", "https://portal");
+	keyring_put(&s->memory, &s->portal);
 	*state = s;
 	return 0;
 }

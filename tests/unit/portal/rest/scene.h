@@ -16,6 +16,7 @@
 #include "portal/site/site.h"
 #include "portal/token/keys/keyring.h"
 #include "portal/token/routes.h"
+#include "tests/support/keyring.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
 
@@ -196,10 +197,8 @@ static inline struct answer import_project(struct scene *s, const char *query, c
 
 static inline int scene_begin(void **state)
 {
-	static char *keys; /* that the first test has made: they take longest */
 	struct arena *a = arena_new();
 	struct scene *s = arena_alloc(a, sizeof(*s));
-	struct txn t = { .arena = a, .portal = &s->portal, .clock = &s->clock };
 
 	s->a = a;
 	memory_init(&s->memory, a);
@@ -207,21 +206,7 @@ static inline int scene_begin(void **state)
 	s->kube = memory_kube(&s->memory);
 	s->clock = memory_clock(&s->memory);
 	portal_init(&s->portal, "wso2", "wso2-system", "https://wso2apim:32001");
-	if (keys) {
-		put(s, keys);
-	} else {
-		t.now_s = s->memory.now_ms / 1000;
-		txn_run(&t, keyring_keep, &s->kube);
-		keys = strdup(json_text(a,
-			json_format(a,
-				"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2',"
-				"'name':'" KEYRING_SECRET "'},'data':%j}",
-				json_get(
-					memory_get(&s->memory, KIND_SECRET, "wso2", KEYRING_SECRET),
-					"data"))));
-		for (char *c = keys; *c; c++) /* memory_put reads single quotes */
-			*c = *c == '"' ? '\'' : *c;
-	}
+	keyring_put(&s->memory, &s->portal);
 	as("admin", ROLE_ADMIN);
 	*state = s;
 	return 0;

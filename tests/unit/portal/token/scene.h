@@ -14,6 +14,7 @@
 #include "portal/token/client.h"
 #include "portal/token/keys/keyring.h"
 #include "portal/token/routes.h"
+#include "tests/support/keyring.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
 
@@ -194,27 +195,13 @@ static inline int scene_begin_empty(void **state)
 	return 0;
 }
 
-/* With keys that the first test has made: they take longest. */
 static inline int scene_begin(void **state)
 {
-	static char *made;
 	struct scene *s;
 
 	(void)scene_begin_empty(state);
 	s = *state;
-	if (made) {
-		scene_put(s, made);
-		return 0;
-	}
-	assert_int_equal(scene_run(s, keyring_keep).response.status, 204);
-	made = strdup(json_text(
-		s->a, json_format(s->a,
-			      "{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2',"
-			      "'name':'wso2apim-keys'},'data':%j}",
-			      json_get(memory_get(&s->memory, KIND_SECRET, "wso2", "wso2apim-keys"),
-				      "data"))));
-	for (char *c = made; *c; c++)
-		*c = *c == '"' ? '\'' : *c;
+	keyring_put(&s->memory, &s->portal);
 	return 0;
 }
 
