@@ -38,7 +38,7 @@ static bool condition_is_true(const struct json *api, const char *type)
 void upgrade_read(struct index *ix, struct root *r, const struct json *api)
 {
 	struct upgrade *u = &r->upgrade;
-	const bool is_outdated = api_is_outdated(ix, api);
+	const bool is_outdated = r->observed > 0 && api_is_outdated(ix, api);
 	const bool is_ready = condition_is_true(api, COND_READY) && r->generation == r->observed;
 
 	if (u->is_ready && !is_ready) {

@@ -133,6 +133,16 @@ static void a_request_that_the_old_version_took_is_repeated(void **state)
 	assert_int_equal(ticks(s, UPGRADED), 1);
 }
 
+static void a_new_api_begins_no_upgrade(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 0);
+	puts_api(s, &(struct api){ .generation = 1, .not_ready = true });
+	assert_false(upgrade_tick(s->index));
+	assert_int_equal(index_figures(s->index).outdated, 0);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, index_begin, index_end)
@@ -143,6 +153,7 @@ int main(void)
 		TEST(a_gateway_that_stays_unready_stops_the_upgrade),
 		TEST(an_api_that_was_not_ready_stops_nothing),
 		TEST(a_request_that_the_old_version_took_is_repeated),
+		TEST(a_new_api_begins_no_upgrade),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
