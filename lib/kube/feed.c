@@ -200,7 +200,8 @@ static void start(struct feed *f)
 	const bool listing = f->state == FEED_LIST;
 	struct request r = { .method = "GET",
 		.max_response = MAX_WAITING,
-		.timeout_ms = listing ? f->tuning->list_ms : 0 };
+		.timeout_ms = listing ? f->tuning->list_ms : 0,
+		.owner = f };
 	struct err err;
 
 	if (listing && !f->begun) {

@@ -19,6 +19,8 @@ struct kube_watch {
 	struct arena *own;   /* what lives as long as the set */
 	struct arena *event; /* one object at a time */
 	struct feed *feeds;
+	int64_t due_us;	       /* before then, only feeds with news need a step */
+	bool may_have_trouble; /* false saves the search for it */
 };
 
 struct feed *kube_watch_add(
@@ -38,6 +40,7 @@ struct feed *kube_watch_add(
 		.fn = fn,
 		.arg = arg };
 	feed_init(f);
+	w->due_us = 0;
 	while (*end)
 		end = &(*end)->next;
 	return *end = f;
@@ -89,47 +92,7 @@ void watch_tune(struct kube_watch *w, const struct feed_tuning *tuning)
 {
 	for (struct feed *f = w->feeds; f; f = f->next)
 		f->tuning = tuning;
-}
-
-static int wait_ms(const struct kube_watch *w, int64_t deadline_us)
-{
-	int64_t until = deadline_us;
-	int64_t left;
-
-	for (struct feed *f = w->feeds; f; f = f->next)
-		if (feed_due_us(f) < until)
-			until = feed_due_us(f);
-	left = until - kube_now_us(w->kube);
-	return left > 0 ? (int)((left + 999) / 1000) : 0;
-}
-
-bool kube_watch_run(struct kube_watch *w, int timeout_ms, struct err *err)
-{
-	int64_t deadline_us = kube_now_us(w->kube) + timeout_ms * 1000LL;
-	unsigned int delivered = 0;
-
-	(void)err;
-	wire_listen(w->wire, w->kube->listen);
-	do {
-		wire_turn(w->wire, wait_ms(w, deadline_us));
-		for (struct feed *f = w->feeds; f; f = f->next)
-			delivered += feed_step(f);
-	} while (delivered == 0 && !wire_was_called(w->wire) && kube_now_us(w->kube) < deadline_us);
-	return true;
-}
-
-void kube_watch_relist(struct kube_watch *w)
-{
-	for (struct feed *f = w->feeds; f; f = f->next)
-		f->restart = true;
-}
-
-bool kube_watch_synced(const struct kube_watch *w)
-{
-	for (struct feed *f = w->feeds; f; f = f->next)
-		if (!f->synced)
-			return false;
-	return true;
+	w->due_us = 0;
 }
 
 bool kube_watch_is_denied(const struct feed *f)
@@ -145,9 +108,72 @@ static bool has_trouble(const struct feed *f)
 	return f->trouble.code != ERR_NONE;
 }
 
-const char *kube_watch_error(const struct kube_watch *w)
+static int wait_ms(const struct kube_watch *w, int64_t deadline_us)
+{
+	const int64_t until = w->due_us < deadline_us ? w->due_us : deadline_us;
+	const int64_t left = until - kube_now_us(w->kube);
+
+	return left > 0 ? (int)((left + 999) / 1000) : 0;
+}
+
+static unsigned int step(struct kube_watch *w, struct feed *f)
+{
+	const unsigned int delivered = feed_step(f);
+
+	if (feed_due_us(f) < w->due_us)
+		w->due_us = feed_due_us(f);
+	w->may_have_trouble = w->may_have_trouble || has_trouble(f);
+	return delivered;
+}
+
+/* The watcher has a feed for each namespace, and most are quiet. */
+static unsigned int feeds_step(struct kube_watch *w)
+{
+	unsigned int delivered = 0;
+
+	for (struct feed *f; (f = wire_next_news(w->wire));)
+		delivered += step(w, f);
+	if (kube_now_us(w->kube) < w->due_us)
+		return delivered;
+	w->due_us = INT64_MAX;
+	w->may_have_trouble = false;
+	for (struct feed *f = w->feeds; f; f = f->next)
+		delivered += step(w, f);
+	return delivered;
+}
+
+bool kube_watch_run(struct kube_watch *w, int timeout_ms, struct err *err)
+{
+	int64_t deadline_us = kube_now_us(w->kube) + timeout_ms * 1000LL;
+	unsigned int delivered = 0;
+
+	(void)err;
+	wire_listen(w->wire, w->kube->listen);
+	do {
+		wire_turn(w->wire, wait_ms(w, deadline_us));
+		delivered += feeds_step(w);
+	} while (delivered == 0 && !wire_was_called(w->wire) && kube_now_us(w->kube) < deadline_us);
+	return true;
+}
+
+void kube_watch_relist(struct kube_watch *w)
 {
 	for (struct feed *f = w->feeds; f; f = f->next)
+		f->restart = true;
+	w->due_us = 0;
+}
+
+bool kube_watch_synced(const struct kube_watch *w)
+{
+	for (struct feed *f = w->feeds; f; f = f->next)
+		if (!f->synced)
+			return false;
+	return true;
+}
+
+const char *kube_watch_error(const struct kube_watch *w)
+{
+	for (struct feed *f = w->feeds; f && w->may_have_trouble; f = f->next)
 		if (has_trouble(f))
 			return f->trouble.msg;
 	return NULL;

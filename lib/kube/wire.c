@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/epoll.h>
+#include <sys/queue.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include <utlist.h>
@@ -36,9 +37,10 @@ struct wire {
 	int epoll; /* the watcher has a connection for each namespace, and most are quiet */
 	unsigned long news; /* grows when bytes arrive or an exchange ends */
 	size_t exchanges;
-	struct transfer *queued; /* oldest first; libcurl does not have them yet */
-	struct transfer *active; /* the calls that libcurl has; no streams */
-	int also;		 /* a descriptor that ends a turn; -1: none */
+	struct transfer *queued;       /* oldest first; libcurl does not have them yet */
+	struct transfer *active;       /* the calls that libcurl has; no streams */
+	TAILQ_HEAD(, transfer) unseen; /* for wire_next_news */
+	int also;		       /* a descriptor that ends a turn; -1: none */
 	bool was_called;
 	bool worn; /* its connections are to be closed as soon as nothing uses them */
 };
@@ -48,6 +50,9 @@ struct transfer {
 	struct wire *wire;
 	struct transfer **list; /* wire.queued, wire.active or NULL */
 	struct transfer *prev, *next;
+	void *owner;
+	TAILQ_ENTRY(transfer) unseen;
+	bool is_unseen;
 	int64_t sent_us; /* 0: it has no connection yet */
 	CURL *easy;
 	struct curl_slist *headers;
@@ -100,6 +105,7 @@ struct wire *wire_new(const struct kube_config *config, struct token *token, con
 	w->user_agent = user_agent;
 	w->max_connections = max_connections;
 	w->also = -1;
+	TAILQ_INIT(&w->unseen);
 	w->epoll = epoll_create1(EPOLL_CLOEXEC);
 	if (w->epoll < 0)
 		abort();
@@ -171,6 +177,34 @@ static int on_request(
 	return CURL_PREREQFUNC_OK;
 }
 
+/* ---- news ---- */
+
+static void news_add(struct transfer *t)
+{
+	t->wire->news++;
+	if (!t->owner || t->is_unseen)
+		return;
+	t->is_unseen = true;
+	TAILQ_INSERT_TAIL(&t->wire->unseen, t, unseen);
+}
+
+static void news_drop(struct transfer *t)
+{
+	if (t->is_unseen)
+		TAILQ_REMOVE(&t->wire->unseen, t, unseen);
+	t->is_unseen = false;
+}
+
+void *wire_next_news(struct wire *w)
+{
+	struct transfer *t = TAILQ_FIRST(&w->unseen);
+
+	if (!t)
+		return NULL;
+	news_drop(t);
+	return t->owner;
+}
+
 /* ---- starting ---- */
 
 static void note_status(struct transfer *t)
@@ -190,7 +224,7 @@ static size_t on_header(char *bytes, size_t size, size_t n, void *arg)
 	struct transfer *t = arg;
 
 	(void)bytes;
-	t->wire->news++;
+	news_add(t);
 	note_status(t);
 	return size * n;
 }
@@ -199,7 +233,7 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *arg)
 {
 	struct transfer *t = arg;
 
-	t->wire->news++;
+	news_add(t);
 	return buffer_add(&t->x.body, bytes, size * n) ? size * n : 0;
 }
 
@@ -343,6 +377,7 @@ struct exchange *wire_start(struct wire *w, const struct request *r)
 		wire_reset(w);
 	w->exchanges++;
 	t->wire = w;
+	t->owner = r->owner;
 	t->x.body.max = r->max_response;
 	t->easy = curl_easy_init();
 	if (!t->easy)
@@ -412,7 +447,7 @@ static void collect(struct wire *w)
 		note_status(t);
 		transfer_move(t, NULL);
 		t->x.done = true;
-		w->news++;
+		news_add(t);
 	}
 }
 
@@ -484,6 +519,7 @@ void exchange_free(struct exchange *x)
 	if (!t)
 		return;
 	t->wire->exchanges--;
+	news_drop(t);
 	if (t->list != &t->wire->queued)
 		check_multi(curl_multi_remove_handle(t->wire->multi, t->easy));
 	transfer_move(t, NULL);

@@ -34,6 +34,7 @@ struct request {
 	size_t body_n;
 	size_t max_response; /* bytes that may wait in exchange.body */
 	int timeout_ms;	     /* for the whole exchange; 0: it may last for ever */
+	void *owner;	     /* for wire_next_news; may be NULL */
 };
 
 /* All fields but `body` are for reading only. */
@@ -56,6 +57,9 @@ struct exchange *wire_start(struct wire *w, const struct request *r);
 /* Moves bytes for at most timeout_ms; returns as soon as something arrived or an exchange is done.
  */
 void wire_turn(struct wire *w, int timeout_ms);
+
+/* The owner of an exchange that got bytes or ended since it was last returned; NULL: none. */
+void *wire_next_news(struct wire *w);
 
 /* wire_turn also returns when fd is readable (-1: none); wire_was_called: that is why it did. */
 void wire_listen(struct wire *w, int fd);
