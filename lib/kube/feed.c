@@ -51,7 +51,7 @@ static bool set_version(struct feed *f, const char *version, struct err *err)
 static bool on_item(void *arg, const char *text, size_t n, struct err *err)
 {
 	struct feed *f = arg;
-	struct json *object = json_parse(f->arena, text, n, err);
+	struct json *object = stream_parse(f->arena, text, n, err);
 
 	if (object) {
 		list_complete(f->arena, object, f->spec.kind);
@@ -102,7 +102,7 @@ static bool on_event(struct feed *f, struct json *line, struct err *err)
 static bool on_line(void *arg, const char *text, size_t n, struct err *err)
 {
 	struct feed *f = arg;
-	struct json *line = json_parse(f->arena, text, n, err);
+	struct json *line = stream_parse(f->arena, text, n, err);
 	bool ok = false;
 
 	if (line && !json_is_object(line))

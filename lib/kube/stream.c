@@ -1,7 +1,9 @@
 #include "lib/kube/stream.h"
 
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 /* ---- lines ---- */
 
@@ -223,4 +225,41 @@ bool items_end(const struct items *it, struct err *err)
 	if (it->ended)
 		return true;
 	return err_set(err, ERR_INVALID, "the list is truncated");
+}
+
+/* ---- one text ---- */
+
+/* The bracket that closes an array, or NULL. `at` follows the opening one. */
+static const char *array_end(const char *at, const char *end)
+{
+	bool in_string = false;
+
+	for (size_t depth = 1; at < end; at++) {
+		if (*at == '"')
+			in_string = !in_string;
+		else if (in_string)
+			at += *at == '\\' && at + 1 < end;
+		else if (*at == '[')
+			depth++;
+		else if (*at == ']' && --depth == 0)
+			return at;
+	}
+	return NULL;
+}
+
+struct json *stream_parse(struct arena *a, const char *text, size_t n, struct err *err)
+{
+	/* No string contains this, since its quotes are escaped. */
+	static const char member[] = ",\"managedFields\":[";
+	const char *found = memmem(text, n, member, strlen(member));
+	const char *tail = found ? array_end(found + strlen(member), text + n) : NULL;
+	struct str shorter;
+
+	if (!tail)
+		return json_parse(a, text, n, err);
+	str_init(&shorter, a, n);
+	str_reserve(&shorter, n);
+	str_addn(&shorter, text, (size_t)(found - text));
+	str_addn(&shorter, tail + 1, (size_t)(text + n - tail - 1));
+	return json_parse(a, shorter.ptr, shorter.len, err);
 }

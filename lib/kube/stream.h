@@ -15,7 +15,9 @@
 #include "lib/base/attr.h"
 #include "lib/kube/buffer.h"
 
+struct arena;
 struct err;
+struct json;
 
 enum {
 	STREAM_MAX_TEXT =
@@ -64,5 +66,8 @@ bool items_feed(struct items *it, const char *bytes, size_t n, struct err *err) 
 
 /* To be called when nothing more will come: ERR_INVALID if the object is incomplete. */
 bool items_end(const struct items *it, struct err *err) MUST_CHECK;
+
+/* As json_parse, but skips managedFields: a third of the text, which no watch needs. */
+struct json *stream_parse(struct arena *a, const char *text, size_t n, struct err *err) MUST_CHECK;
 
 #endif

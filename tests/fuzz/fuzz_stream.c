@@ -112,6 +112,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *bytes;
+	struct err err;
 	size_t piece;
 
 	if (size < 2 || size > 4096)
@@ -121,5 +122,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	same(run_lines(a, bytes, size - 1, size), run_lines(a, bytes, size - 1, piece));
 	same(run_items(a, bytes, size - 1, size), run_items(a, bytes, size - 1, piece));
 	check_list(a, bytes, size - 1);
+	if (json_parse(a, bytes, size - 1, &err) && !stream_parse(a, bytes, size - 1, &err))
+		abort();
 	return 0;
 }

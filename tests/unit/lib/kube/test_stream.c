@@ -1,6 +1,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/kube/stream.h"
 #include "tests/support/unit.h"
 
@@ -164,6 +165,31 @@ static void the_consumer_can_stop_a_stream(void **state UNUSED)
 	items_free(&it);
 }
 
+static void only_managed_fields_are_skipped(void **state UNUSED)
+{
+	const struct {
+		const char *text;
+		const char *expected; /* NULL: an error */
+	} cases[] = {
+		{ "{\"a\":1,\"managedFields\":[],\"z\":[2]}", "{\"a\":1,\"z\":[2]}" },
+		{ "{\"a\":1,\"managedFields\":[{\"k:[\\\"]\\\\\":[[]]}]}", "{\"a\":1}" },
+		{ "{\"a\":\",\\\"managedFields\\\":[1]\"}",
+			"{\"a\":\",\\\"managedFields\\\":[1]\"}" },
+		{ "{\"a\":1,\"managedFields\":[{\"\\", NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct err err;
+		const struct json *v = stream_parse(a, cases[i].text, strlen(cases[i].text), &err);
+
+		if (cases[i].expected)
+			assert_string_equal(json_text(a, v), cases[i].expected);
+		else
+			assert_null(v);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -175,6 +201,7 @@ int main(void)
 		cmocka_unit_test(what_is_no_list_of_objects_is_refused),
 		cmocka_unit_test(an_item_has_a_limit),
 		cmocka_unit_test(the_consumer_can_stop_a_stream),
+		cmocka_unit_test(only_managed_fields_are_skipped),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
