@@ -24,7 +24,7 @@ const struct feed_tuning feed_default_tuning = {
 	.pause_ms = 100,
 	.longest_pause_ms = 5000,
 	.absent_ms = 30 * 1000,
-	.page = LIST_PAGE,
+	.page = 2000, /* the cost of a page grows with the whole list */
 };
 
 static const char list_accept[] =

@@ -26,6 +26,7 @@ enum {
 	IDLE_CONNECTION_S = 75, /* the API server closes after 90 s */
 	SLOW_MS = 100,
 	EVENTS_AT_ONCE = 256,
+	LEAST_UPLOAD_BUFFER = 16 * 1024, /* a watch keeps its buffer, of 64 KiB by default */
 };
 
 struct wire {
@@ -362,6 +363,8 @@ static void set_request(struct transfer *t, const struct request *r)
 		SET(t->easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)r->body_n);
 		add_header(t, mem, "Content-Type", r->content_type);
 		add_header(t, mem, "Expect", ""); /* no round trip before large bodies */
+	} else {
+		SET(t->easy, CURLOPT_UPLOAD_BUFFERSIZE, (long)LEAST_UPLOAD_BUFFER);
 	}
 	SET(t->easy, CURLOPT_CUSTOMREQUEST, r->method);
 	SET(t->easy, CURLOPT_HTTPHEADER, t->headers);
