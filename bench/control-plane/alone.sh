@@ -9,6 +9,7 @@ ROOT=$(readlink -f "$here/../..")
 export AUDIT_LOG=${AUDIT_LOG:-$(mktemp)}
 export APISERVER_FLAGS="--audit-policy-file=$here/audit.yaml --audit-log-path=$AUDIT_LOG --audit-log-maxsize=2000 --service-cluster-ip-range=10.96.0.0/16"
 export ETCD_QUOTA_BACKEND_BYTES=$((8 << 30)) GOMEMLIMIT=${GOMEMLIMIT:-14GiB} # for 20,000 APIs
+export LISTEN_PORT=0 # metrics are collected, as in a cluster
 if [[ -z ${APISERVER:-} ]]; then
 	exec "$ROOT/tests/integration/support/with-apiserver.sh" "$here/alone.sh" "$@"
 fi

@@ -53,7 +53,7 @@ start_service() {
 	local name=${1^^} password
 	password=${name//-/_}_PASSWORD
 	sed "/client-certificate-data/d; s|client-key-data:.*|token: $(k create token "$1" -n wso2-system --duration=12h)|" "$KUBECONFIG" >"$TMP/$1.kubeconfig"
-	start "$1" env KUBECONFIG="$TMP/$1.kubeconfig" NATS_URL="nats://$bus" NATS_USER="$1" NATS_PASSWORD="${!password}" POD_NAME="$1-0" LISTEN_PORT=-1 \
+	start "$1" env KUBECONFIG="$TMP/$1.kubeconfig" NATS_URL="nats://$bus" NATS_USER="$1" NATS_PASSWORD="${!password}" POD_NAME="$1-0" LISTEN_PORT="${LISTEN_PORT:--1}" \
 		TOOLKIT_IMAGE=registry.example/toolkit:1 RUNTIME_IMAGE=registry.example/gateway:1 KANIKO_IMAGE=registry.example/kaniko:1 "$bin/$1"
 }
 
