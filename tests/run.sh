@@ -26,8 +26,14 @@ make=(make --no-print-directory)
 # shellcheck disable=SC2054 # a list of sanitizers has a comma
 sanitized=(make --no-print-directory SAN=address,undefined)
 programs="Kubernetes and other programs"
+counterparts="programs that tests talk to"
 
 programs_wait() { [[ -z ${stage_pid[$programs]:-} ]] || stage_join "$programs"; }
+
+counterparts_begin() {
+	[[ -n ${stage_pid[$counterparts]:-} ]] ||
+		stage_begin "$counterparts" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
+}
 
 cluster_start() {
 	[[ -z ${has_cluster:-} ]] || return 0
@@ -39,15 +45,17 @@ cluster_start() {
 
 # Scenarios often wait for pods and builds, so the integration tests run beside them.
 servers_run() { # PART
+	counterparts_begin
 	cluster_start
 	stage_begin "scenarios: $1" "${make[@]}" e2e FULL="${1#every-change}"
-	stage "programs that tests talk to" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
+	stage_join "$counterparts"
 	stage "integration: $1" "${make[@]}" -j3 integration PART="$1"
 	stage_join "scenarios: $1"
 }
 
-# The conformance suite uses one core, and often waits.
+# Downloads and the conformance suite often wait, so other stages run beside them.
 every_change_run() {
+	counterparts_begin
 	stage_begin "unit and golden tests" "${make[@]}" -j2 unit golden
 	programs_wait
 	stage_begin "conformance of the gateway" "${make[@]}" conformance
