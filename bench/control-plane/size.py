@@ -126,7 +126,7 @@ def main() -> None:
     bench = Bench(None if "plain" in sys.argv else "idp")
     bench.grow(1)
     bench.plane.create("Security", "team-0", "unused", ISSUER)
-    bench.edit_cost()  # the first edits of a new API server take a third longer
+    bench.edit_cost()  # a warm-up
     alone_ms, alone_cpu_ms = bench.edit_cost()
     for count in [int(word) for word in sys.argv[2:] if word != "plain"] or [2000]:
         start, added, before = time.monotonic(), count - bench.count, sum(bench.cpu_s().values())
