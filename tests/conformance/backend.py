@@ -37,6 +37,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return self.rfile.read(int(self.headers.get("Content-Length", 0)))
 
     def answer(self):
+        self.server.has_headers.set()
         data = self.body()
         with self.server.lock:
             self.server.requests += 1
@@ -252,7 +253,7 @@ class Backend(http.server.ThreadingHTTPServer):
         self.vouches_for = None  # a token that is good whatever it is called
         self.open = []
         self.told, self.always = [], None  # statuses to answer with: the next ones, and then; "nothing" says nothing
-        self.silence = threading.Event()
+        self.silence, self.has_headers = threading.Event(), threading.Event()
         self.holds, self.release = threading.Event(), threading.Event()  # an answer that is held back has begun, may go on
         self.lock = threading.Lock()
         super().__init__(("0.0.0.0", port), Handler)

@@ -86,7 +86,8 @@ def a_body_that_the_client_does_not_finish_opens_no_circuit(world, _):
     for _ in range(4):
         client = Connection(gateway.http)
         client.send(b"POST /pool/x HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nhalf")
-        wait("the backend's connection", lambda: backend.open, 20)
+        wait("the request at the backend", backend.has_headers.is_set, 20)  # one that was not sent yet is tried again
+        backend.has_headers.clear()
         backend.always = "nothing"
         backend.hang_up()  # as a backend does that has waited long enough
         assert client.answer().status == 500
