@@ -20,6 +20,8 @@ for dir in "${KUBEBUILDER_ASSETS:-}" "$ROOT/build/tools/bin"; do
 	[[ -z $dir || ! -x $dir/kubectl ]] || PATH=$dir:$PATH
 done
 export HOME=$TMP
+# shellcheck source=tests/port.sh
+. tests/port.sh
 # shellcheck source=tests/integration/support/services.sh
 . tests/integration/support/services.sh
 

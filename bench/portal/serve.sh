@@ -10,6 +10,8 @@ cd "$ROOT"
 TMP=$(mktemp -d)
 trap 'rm -rf "$TMP"' EXIT
 export HOME=$TMP PATH=$ROOT/build/tools/bin:$PATH
+# shellcheck source=tests/port.sh
+. tests/port.sh
 # shellcheck source=tests/integration/support/portal.sh
 . tests/integration/support/portal.sh
 

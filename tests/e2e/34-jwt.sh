@@ -44,7 +44,7 @@ now "nor is that of the chain's authority" no "$(ISSUER=https://second.example i
 mkdir "$TMP/published"
 third=$(issue third)
 cp "$TMP/third.jwks.json" "$TMP/published/keys.json"
-until port=$((15000 + RANDOM % 17000)) && [[ -z $(ss -Htan "sport = :$port") ]]; do :; done
+port=$(free_port)
 python3 -m http.server --bind "$HOST_IP" --directory "$TMP/published" "$port" >"$TMP/published.log" 2>&1 &
 afterwards "kill $!"
 sed "s/:8090/:$port/" "$here/jwks-security.yaml" | k apply -f - >/dev/null

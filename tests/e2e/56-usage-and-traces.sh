@@ -14,8 +14,7 @@ jobs=$(jobs_of told)
 
 observe "evt.usage.$NS.*"
 
-# Below the range that the kernel gives to outgoing connections.
-port=$((15000 + RANDOM % 17000))
+port=$(free_port)
 jq -n --arg at "$HOST_IP:$port" --arg out "$TMP/spans" '{receivers: {otlp: {protocols: {http: {endpoint: $at}}}},
 	exporters: {file: {path: $out, flush_interval: "100ms"}},
 	service: {pipelines: {traces: {receivers: ["otlp"], exporters: ["file"]}}, telemetry: {metrics: {level: "none"}}}}' >"$TMP/otel.json"

@@ -8,7 +8,7 @@ story "dashboards and alerts have data"
 HOME=$OWN_HOME deploy/local/counterparts.sh prometheus >"$TMP/install" 2>&1 || not_ok "Prometheus is installed" <"$TMP/install"
 monitoring() { /usr/bin/python3 "$E2E/monitoring.py" "$@"; }
 monitoring config "$KUBECONFIG" >"$TMP/prometheus.yaml"
-until port=$((15000 + RANDOM % 17000)) && [[ -z $(ss -Htan "sport = :$port") ]]; do :; done
+port=$(free_port)
 url=http://127.0.0.1:$port
 build/tools/prometheus/bin/prometheus --config.file="$TMP/prometheus.yaml" --storage.tsdb.path="$TMP/data" \
 	--web.listen-address="127.0.0.1:$port" >"$TMP/prometheus.log" 2>&1 &

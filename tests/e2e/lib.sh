@@ -12,6 +12,8 @@ STORY=$(basename "${BASH_SOURCE[1]}" .sh)
 cd "$TREE"
 # shellcheck source=tests/poll.sh
 . tests/poll.sh
+# shellcheck source=tests/port.sh
+. tests/port.sh
 
 CLUSTER=${CLUSTER:-local}
 B=${B:-build/release}

@@ -16,11 +16,6 @@ ln -s "$apictl" "$TMP/bin/apimcli"
 sample=$TREE/deploy/samples/scenario-1/products_swagger.yaml
 password='a&b#c$d+ e%ü='
 
-free_port() {
-	local port
-	until port=$((15000 + RANDOM % 17000)) && [[ -z $(ss -Htan "sport = :$port") ]]; do :; done
-	echo "$port"
-}
 port=$(free_port) secure_port=$(free_port)
 portal=http://127.0.0.1:$port secure=https://127.0.0.1:$secure_port
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=portal \

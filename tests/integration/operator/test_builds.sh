@@ -28,7 +28,7 @@ condition() { # NAME TYPE PATTERN
 exists() { k get "$@"; }
 gone() { ! k get "$@"; }
 
-until registry=127.0.0.1:$((15000 + RANDOM % 17000)) && [[ -z $(ss -Htan "sport = :${registry#*:}") ]]; do :; done
+registry=127.0.0.1:$(free_port)
 cat >"$TMP/registry.yml" <<-END
 	version: 0.1
 	log: {level: error}

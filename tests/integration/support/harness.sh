@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# What the harnesses share: programs, free ports, start, wait, clean up. Sourced by with-*.sh.
+# What the harnesses share: programs, start, wait, clean up. Sourced by with-*.sh.
 #
 # A harness gives its servers a temporary directory and loopback ports of their own, so that any number of them can run at
 # once, and leaves nothing behind however it ends.
@@ -7,11 +7,12 @@
 REPO=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../../..")
 # shellcheck source=tests/poll.sh
 . "$REPO/tests/poll.sh"
+# shellcheck source=tests/port.sh
+. "$REPO/tests/port.sh"
 HARNESS=$(basename "$0")
 DIR=
 PIDS=()
 program= # set by program
-port=    # set by free_port
 
 # Skipping must be seen: exit 77, and an error where tests may not be skipped (CI).
 skip() {
@@ -30,14 +31,6 @@ program() {
 		fi
 	done
 	program=$(command -v "$1") || skip "$1 is neither in KUBEBUILDER_ASSETS nor build/tools/bin nor PATH (deploy/local/build.sh builds it)"
-}
-
-# Below the range that the kernel gives to outgoing connections.
-free_port() {
-	for (( ; ; )); do
-		port=$((15000 + RANDOM % 17000))
-		[[ -n $(ss -Htan "sport = :$port") ]] || return 0
-	done
 }
 
 # keep NAME CMD…: starts a server, and again whenever it dies, but not before the file NAME.hold is gone. NAME.pid has its

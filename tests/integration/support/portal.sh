@@ -5,11 +5,6 @@ bin=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")")
 [[ -x $bin/portal-svc ]] || { echo "$(basename "$0"): SKIPPED: $bin/portal-svc is missing (make)" >&2; exit 77; }
 
 k() { kubectl "$@"; }
-free_port() {
-	local port
-	until port=$((15000 + RANDOM % 17000)) && [[ -z $(ss -Htan "sport = :$port") ]]; do :; done
-	echo "$port"
-}
 
 {
 	k apply -f deploy/crds/ && k wait --for=condition=Established --timeout=120s crd/portalapis.wso2.com crd/portalapplications.wso2.com

@@ -9,11 +9,6 @@ for program in "${services[@]}" apictl; do
 done
 command -v nats-server >/dev/null || { echo "$(basename "$0"): SKIPPED: nats-server is missing" >&2; exit 77; }
 k() { kubectl "$@"; }
-free_port() {
-	local port
-	until port=$((15000 + RANDOM % 17000)) && [[ -z $(ss -Htan "sport = :$port") ]]; do :; done
-	echo "$port"
-}
 # With us, even if we are killed.
 start() {
 	local log=$1

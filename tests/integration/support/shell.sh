@@ -18,6 +18,8 @@ export HOME=$TMP KUBECACHEDIR=$TMP/kubectl-cache
 unset XDG_CONFIG_HOME
 # shellcheck source=tests/poll.sh
 . tests/poll.sh
+# shellcheck source=tests/port.sh
+. tests/port.sh
 
 # AddressSanitizer reserves terabytes and keeps freed memory, so bounds of memory hold only without it.
 is_sanitized() { [[ ${APICTL:-} == */san-* ]]; }

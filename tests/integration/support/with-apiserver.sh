@@ -83,9 +83,9 @@ api() { curl -sf --max-time 5 --noproxy '*' --cacert "$DIR/ca.crt" -H "Authoriza
 # shellcheck disable=SC2317
 is_ready() { api /readyz && api /api/v1/namespaces/default; }
 
-free_port; ETCD=http://127.0.0.1:$port
-free_port; peer=http://127.0.0.1:$port
-free_port; api_port=$port
+ETCD=http://127.0.0.1:$(free_port)
+peer=http://127.0.0.1:$(free_port)
+api_port=$(free_port)
 APISERVER=https://127.0.0.1:$api_port
 APISERVER_CA=$DIR/ca.crt
 APISERVER_PID_FILE=$DIR/apiserver.pid

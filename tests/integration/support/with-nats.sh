@@ -17,8 +17,8 @@ for needed in curl ss setpriv; do
 	command -v "$needed" >/dev/null || skip "$needed is missing"
 done
 begin
-free_port; NATS_URL=nats://127.0.0.1:$port
-free_port; NATS_MONITOR=http://127.0.0.1:$port
+NATS_URL=nats://127.0.0.1:$(free_port)
+NATS_MONITOR=http://127.0.0.1:$(free_port)
 NATS_PID_FILE=$DIR/nats.pid
 NATS_HOLD_FILE=$DIR/nats.hold
 NATS_STORE=$DIR/store
