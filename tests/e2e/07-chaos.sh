@@ -28,14 +28,19 @@ chaos() {
 		sleep 1
 	done
 }
-children() { k get deployment,service,hpa,configmap,secret -l "apim.wso2.com/owner=$1" -o name | sed "s|-history-.*|-history|" | sort -u; }
+children() {
+	k get deployment,service,hpa,configmap,secret -l "apim.wso2.com/owner=$1" -o name | sed 's/-history-.*/-history/' | sort -u |
+		sed "s/$1/NAME/; s/-stage-.*/-stage/"
+}
+# The stage of the earlier pods goes when they have stopped.
+is_as_undisturbed() { diff <(echo "$want") <(children "$1"); }
 
 backend
 quietly_within 120 "the operator runs" operator_ready
 document calm '!/products' | give calm-swagger
 api calm
 within 120 "undisturbed, an API becomes ready" ready calm
-want=$(children calm | sed 's/calm/NAME/g')
+want=$(children calm)
 k delete api calm --timeout=30s >/dev/null
 
 # Every Job that there ever was. (kubectl itself, not a shell around it that would be killed in its place.)
@@ -54,7 +59,7 @@ for ((run = 1; run <= runs; run++)); do
 	document "$name" '!/products' '!/products/101' | give "$name-swagger"
 	within 180 "run $run: the new operation answers" request 200 "$name" "/$name/1.0.0/products/101"
 	within 60 "run $run: it is ready again" ready "$name"
-	same "run $run: the end is the same as undisturbed" "$want" "$(children "$name" | sed "s/$name/NAME/g")"
+	within 120 "run $run: the end is the same as undisturbed" is_as_undisturbed "$name"
 	k delete api "$name" --timeout=60s >/dev/null
 	within 60 "run $run: deleted, nothing is left" none deployment,service,hpa,job,configmap,secret -l "apim.wso2.com/owner=$name"
 	quietly_within 60 "run $run: no build is left" no_builds "$name"
