@@ -16,6 +16,7 @@ from plane import ISSUER, SYSTEM, Plane, Quota, alone, document, run, until
 PROGRAMS = [*alone.SERVICES, "nats-server"]
 PER_NAMESPACE = int(os.environ.get("PER_NAMESPACE", "40"))
 DEDUPLICATION_S, IDLE_S = 120, 60  # the bus remembers message ids for two minutes
+SETTLE_S = 300  # after a burst, until the bus has returned its memory
 EDITS = 21
 BACKLOG, BACKLOG_CORES = 1000, 0.03
 
@@ -84,8 +85,8 @@ class Bench:
         before = sum(self.cpu_s().values())
         return median_ms(self.edit_document), (sum(self.cpu_s().values()) - before) * 1000 / EDITS
 
-    def idle(self) -> None:
-        time.sleep(DEDUPLICATION_S - IDLE_S)
+    def idle(self, after_s: float) -> None:
+        time.sleep(after_s)
         self.plane.requests()
         logged = {message: self.plane.logged("api-svc", message) for message in ("reconciled", '"issuer keys checked"')}
         before = self.cpu_s()
@@ -132,10 +133,12 @@ def main() -> None:
         start, added, before = time.monotonic(), count - bench.count, sum(bench.cpu_s().values())
         bench.grow(count)
         print(f"{count} APIs, after {time.monotonic() - start:.0f} s; {(sum(bench.cpu_s().values()) - before) * 1000 / added:.1f} ms of CPU time for each new one", flush=True)
-        bench.idle()
+        bench.idle(DEDUPLICATION_S - IDLE_S)
         took_ms, cpu_ms = bench.edit_cost()
         print(f"  an edit: {took_ms:.0f} ms, × {took_ms / alone_ms:.2f} of {alone_ms:.0f} ms alone; CPU time {cpu_ms:.1f} ms, × {cpu_ms / alone_cpu_ms:.2f}")
         bench.restart()
+        print(f"  {SETTLE_S // 60} minutes later:", flush=True)
+        bench.idle(SETTLE_S)
         print(f"  load average: {os.getloadavg()[0]:.1f}", flush=True)
         if BACKLOG < count <= 2 * BACKLOG:  # it has all APIs
             bench.backlog()
