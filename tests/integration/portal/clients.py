@@ -103,7 +103,7 @@ def samples(person: Person) -> None:
 def console(person: Person) -> None:
     subscribe(person, "Console")
     person.send("Create a booking", "200 The backend answered")
-    person.write("textarea", ",")
+    person.write(".console textarea", ",")
     person.see("This is not valid JSON")
     for title in ("Add a photo", "Replace the photo"):
         person.open(title)

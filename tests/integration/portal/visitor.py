@@ -138,7 +138,8 @@ def read_tools(person: Person) -> None:
             const view = agentsView({api, outline: {operations: []}})
             done([...view.querySelectorAll('.tabs button')].map(tab => tab.click() ?? view.querySelector('pre').textContent))})"""
     keyed = {"method": "GET", "path": "/", "tool": "t", "apiKey": {"in": "header", "name": "it's"}}
-    command, code, cursor = person.driver.execute_async_script(script, {"title": "$(Boats)", "address": "https://a.test/b", "operations": [keyed]})
+    api = {"title": "$(Boats)", "address": "https://a.test/b", "mcpPath": "/mcp", "operations": [keyed]}
+    command, code, cursor = person.driver.execute_async_script(script, api)
     assert shlex.split(command)[5:] == ["boats", "https://a.test/b/mcp", "--header", "it's: YOUR_API_KEY"], command
     server = {"url": "https://a.test/b/mcp", "headers": {"it's": "YOUR_API_KEY"}}
     assert (json.loads(code), json.loads(cursor)) == ({"servers": {"boats": server | {"type": "http"}}}, {"mcpServers": {"boats": server}})
