@@ -7,6 +7,7 @@
 story "gateways scale"
 afterwards "unconfigure hpa-configs"
 unconfigure hpa-configs
+no_limits
 sample scenario-20/hello-world-service.yaml | k apply -f - >/dev/null
 "$B/bin/apictl" add api -n hello-world --from-file=deploy/samples/scenario-20/swagger.yaml --namespace "$NS" >/dev/null
 within 120 "the API is ready" ready hello-world
@@ -27,14 +28,6 @@ within 20 "unconfigured, it is as before" looks_at "5 cpu"
 same "no pod was replaced for it" "$template" "$(template_of hello-world)"
 same "nothing was built for it" "$jobs" "$(jobs_of hello-world)"
 
-no_limits
-# The API is still Ready before the rollout begins, and an old pod has the old limit until it has stopped.
-allowed() {
-	k get deployment hello-world -o yaml | grep >/dev/null 1000000 && "$B/bin/apictl" wait api/hello-world --namespace "$NS" &&
-		[[ $(pods_of hello-world | wc -l) == 1 ]]
-}
-quietly_within 120 "limits do not stand in the way" allowed
-template=$(template_of hello-world) jobs=$(jobs_of hello-world)
 has_address() { [[ $(address hello-world) =~ ^[0-9] ]]; }
 quietly_within 20 "it has an address" has_address
 quietly_within 30 "it answers" has_body 200 hello-world /scaling/v1/store/inventory available
