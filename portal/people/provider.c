@@ -1,9 +1,11 @@
 #include "portal/people/provider.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "portal/core/portal.h"
 #include "portal/people/settings.h"
 
@@ -56,7 +58,8 @@ bool provider_get(struct txn *t, struct provider *ret)
 			required_claims_read(a, data_entry(a, s, "requiredClaims", NULL)),
 		.logout_url = settings_line(a, s, "logoutUrl"),
 		.hosts = data_entry(a, s, "hosts", NULL),
-		.ca = data_entry(a, s, "ca.crt", NULL) };
+		.ca = data_entry(a, s, "ca.crt", NULL),
+		.entries = json_get(s, "data") };
 	return true;
 }
 
@@ -72,10 +75,45 @@ bool provider_offers_registration(const struct provider *p)
 	return p->issuer && role_by_default(p) == ROLE_CUSTOMER;
 }
 
+/* The name without letter case, separators and a final "s". */
+static const char *entry_stem(struct arena *a, const char *name)
+{
+	char *stem = arena_dup(a, name);
+	size_t n = 0;
+
+	for (const char *c = name; *c; c++)
+		if (isalnum((unsigned char)*c))
+			stem[n++] = (char)tolower((unsigned char)*c);
+	stem[n > 0 && stem[n - 1] == 's' ? n - 1 : n] = '\0';
+	return stem;
+}
+
+/* Without such an entry, a default applies that can admit more people. Other unknown entries are
+ * allowed, as in the releases. */
+static const char *misspelling_error(struct arena *a, const struct json *entries)
+{
+	static const char *const names[] = { "clientId", "userClaim", "groupsClaim", "admins",
+		"publishers", "subscribers", "customers", "defaultRole", "requiredClaims",
+		"logoutUrl", "hosts", "ca.crt" };
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		if (json_get(entries, names[i]))
+			continue;
+		json_foreach (entry, entries)
+			if (str_eq(entry_stem(a, json_key(entry)), entry_stem(a, names[i])))
+				return arena_printf(a, "has the unknown entry %s: rename it to %s",
+					json_key(entry), names[i]);
+	}
+	return NULL;
+}
+
 const char *provider_error(struct arena *a, const struct provider *p)
 {
+	const char *misspelling = misspelling_error(a, p->entries);
 	const char *url = p->logout_url;
 
+	if (misspelling)
+		return misspelling;
 	if (!p->client_id)
 		return "has no clientId";
 	if (role_by_default(p) == ROLE_NONE && !str_eq(p->default_role, "none"))

@@ -33,6 +33,7 @@ struct provider {
 	const char *logout_url;	    /* NULL: the provider's own; or PROVIDER_NO_LOGOUT */
 	const char *hosts;	    /* besides that of PORTAL_URL, one a line; NULL: none */
 	const char *ca;		    /* PEM; NULL: none */
+	const struct json *entries; /* the ConfigMap's data */
 };
 
 /* False: it has to be read first; return at once. */

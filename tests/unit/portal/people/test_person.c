@@ -77,6 +77,24 @@ static void customer_is_given_by_a_group_or_as_the_default(void **state)
 		"expected customer, subscriber or none"));
 }
 
+static void misspelt_entry_stops_the_sign_in(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "'defaultrole':'customer'", "rename it to defaultRole" },
+		{ "'default-role':'customer'", "rename it to defaultRole" },
+		{ "'required_claim':'hd=example.com'", "rename it to requiredClaims" },
+		{ "'subscriber':'staff'", "rename it to subscribers" },
+	};
+	struct scene *s = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		configure(s, cases[i][0]);
+		assert_non_null(strstr(get(s, "/auth/login", NULL, "portal").body, cases[i][1]));
+	}
+	configure(s, "'note':'ours','subscriber':'old','subscribers':'staff'");
+	assert_int_equal(get(s, "/auth/login", NULL, "portal").status, 303);
+}
+
 static const char *location_of(struct scene *s, const char *path)
 {
 	const struct web_response r = get(s, path, NULL, "portal");
@@ -297,6 +315,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(customer_is_given_by_a_group_or_as_the_default),
+		TEST(misspelt_entry_stops_the_sign_in),
 		TEST(registration_is_offered_only_if_new_accounts_are_customers),
 		TEST(only_a_verified_address_is_kept),
 		TEST(name_that_changes_hands_is_refused),
