@@ -118,6 +118,10 @@ static void run_end(struct mailer *m, int64_t now_s)
 		log_error("ConfigMap " MAIL_SETTINGS " is invalid",
 			kv_str("err", result->settings.error));
 	} else if (result->settings.server) {
+		if (result->lacks_publishers)
+			log_error("request not mailed",
+				kv_str("err",
+					"no publisher has signed in with a verified address: set requestsTo"));
 		vec_foreach (const struct mail *, mail, &result->mails)
 			outbox_add(m->outbox, mail->to, message_text(t, mail), now_s);
 		outbox_send(m->outbox, &result->settings, now_s);

@@ -140,6 +140,7 @@ static void request_compose(struct composer *c, const struct entry *e, const str
 	if (!ledger_take_request(&c->ledger, user))
 		return;
 	to = publisher_addresses(c);
+	c->mailing->lacks_publishers = to.n == 0;
 	mails_add(c, &to, arena_printf(a, "%s: request for the plan %s", api_name(a, e), plan),
 		arena_printf(a,
 			"A request for the plan %s of %s waits for approval.\n\n"

@@ -14,7 +14,8 @@ struct txn;
 
 struct mailing {
 	struct mail_settings settings;
-	struct vec mails; /* struct mail *; none without a server, or with invalid settings */
+	struct vec mails;      /* struct mail *; none without a server, or with invalid settings */
+	bool lacks_publishers; /* a request had no recipient */
 };
 
 /* notices: a list. The mails may be sent once the transaction has ended with status 204. */

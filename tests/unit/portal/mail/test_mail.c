@@ -72,6 +72,12 @@ static void request_goes_to_present_publishers_only(void **state)
 	requests_add(s, api, "cus", 1);
 	assert_int_equal(compose(s), 1);
 	assert_string_equal(((struct mail *)mailing.mails.at[0])->to, "pat@example.com");
+	assert_false(mailing.lacks_publishers);
+
+	config_put(s, "portal-people", "'issuer':'https://id','publishers':'new-makers'");
+	requests_add(s, api, "cus", 1);
+	assert_int_equal(compose(s), 0);
+	assert_true(mailing.lacks_publishers);
 }
 
 static void accounts_cause_few_mails_a_day(void **state)
