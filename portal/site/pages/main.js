@@ -53,6 +53,7 @@ async function load(page, [prefix, ...parameters]) {
 	try {
 		result = await page(place, ...parameters)
 	} catch (error) {
+		if (error.status === 401) result = 'Sign in to see this page'
 		place.className = 'page'
 		show(place, el('h1', {}, result), failure(error), el('p', {}, el('a', {href: '/devportal/'}, 'Find an API')))
 	}

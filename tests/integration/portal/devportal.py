@@ -203,6 +203,7 @@ def addresses(person: Person) -> None:
     person.go("/devportal/apis/unknown")
     person.see("There is no API")
     person.go("/publisher/apis")
+    person.see("Sign in to see this page", "h1")
     person.see("You are not signed in")
 
 
