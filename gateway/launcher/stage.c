@@ -16,7 +16,7 @@
 #include "lib/json/json.h"
 
 enum {
-	POLL_MS = 50,
+	POLL_MS = 1000,
 	RETRY_MS = 15 * 1000, /* of a failed compilation: memory or disk may have been short */
 	MAX_NAME = 64,
 };

@@ -14,11 +14,12 @@
 #include "gateway/launcher/prepare.h"
 #include "gateway/launcher/settings.h"
 #include "lib/base/arena.h"
+#include "lib/base/file.h"
 #include "lib/base/str.h"
 
 static void signals_of_interest(sigset_t *ret)
 {
-	static const int numbers[] = { SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGCHLD };
+	static const int numbers[] = { SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGCHLD, SIGIO };
 
 	(void)sigemptyset(ret);
 	for (size_t i = 0; i < ARRAY_LEN(numbers); i++)
@@ -136,6 +137,7 @@ struct supervisor {
 	int64_t until_ms; /* of the phase; -1: for ever */
 	struct mounted mounted;
 	bool has_key; /* else it made its own */
+	int watch;    /* of the stage's folder; -1: none */
 };
 
 static void enter(struct supervisor *v, enum phase phase, enum gateway_state state, int64_t ms)
@@ -252,6 +254,9 @@ static void obey(struct supervisor *v, int number)
 	case SIGUSR1:
 		(void)kill(v->nginx, number);
 		return;
+	case SIGIO:
+		folders_watch_drain(v->watch);
+		return;
 	default:
 		return;
 	}
@@ -279,6 +284,16 @@ static int64_t sooner(int64_t x, int64_t y)
 	return x < 0 || (y >= 0 && y < x) ? y : x;
 }
 
+/* A change in the folder sends SIGIO. */
+static int stage_watch(const struct settings *s)
+{
+	const int fd = folders_watch(&s->stage_dir, 1);
+
+	if (fd >= 0 && fcntl(fd, F_SETOWN, getpid()) == 0)
+		(void)fcntl(fd, F_SETFL, O_ASYNC | O_NONBLOCK);
+	return fd;
+}
+
 int supervise(const struct settings *s, pid_t nginx, const struct mounted *mounted,
 	int64_t (*poll)(const struct settings *s, int64_t now_ms))
 {
@@ -289,6 +304,7 @@ int supervise(const struct settings *s, pid_t nginx, const struct mounted *mount
 
 	signals_of_interest(&set);
 	companion_init(&c, s);
+	v.watch = s->stage ? stage_watch(s) : -1;
 	v.has_key = v.mounted.has_key;
 	v.until_ms = now_ms() + LOOK_MS;
 	for (;;) {
@@ -306,5 +322,7 @@ int supervise(const struct settings *s, pid_t nginx, const struct mounted *mount
 			go_on(&v);
 	}
 	companion_stop(&c);
+	if (v.watch >= 0)
+		(void)close(v.watch);
 	return status;
 }

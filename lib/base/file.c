@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/inotify.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -62,6 +63,24 @@ bool file_has_changed(const char *path, struct file_version *seen)
 		*seen = (struct file_version){ st.st_ino, st.st_size, st.st_mtim.tv_sec,
 			st.st_mtim.tv_nsec };
 	return memcmp(&before, seen, sizeof(before)) != 0;
+}
+
+int folders_watch(const char *const *folders, size_t n)
+{
+	const int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+
+	/* Not IN_CREATE: a new file is still empty. The kubelet ends each update with a removal. */
+	for (size_t i = 0; fd >= 0 && i < n; i++)
+		(void)inotify_add_watch(fd, folders[i], IN_CLOSE_WRITE | IN_MOVED_TO | IN_DELETE);
+	return fd;
+}
+
+void folders_watch_drain(int fd)
+{
+	char events[4096];
+
+	while (read(fd, events, sizeof(events)) > 0)
+		continue;
 }
 
 static bool is_same(const char *path, const char *text, size_t n)

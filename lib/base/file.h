@@ -30,4 +30,12 @@ struct file_version {
 /* Compares the file with *seen, and updates that. */
 bool file_has_changed(const char *path, struct file_version *seen);
 
+/* A descriptor that becomes readable when a file in one of the folders is written, replaced or
+ * removed. It is a hint: a missing folder is left out, and the result is -1 if the kernel's limit
+ * is reached. So the caller also looks from time to time. */
+int folders_watch(const char *const *folders, size_t n);
+
+/* Reads all that is pending. */
+void folders_watch_drain(int fd);
+
 #endif

@@ -3,8 +3,11 @@ import hashlib
 import http.client
 import json
 import os
+import re
 import signal
 import subprocess
+import time
+from pathlib import Path
 
 import algorithms
 import h2
@@ -58,6 +61,24 @@ def publishing(world):
     issuer = Issuer()
     issuer.keys = [algorithms.jwk(world.tokens.key, "RSA", kid="a")]
     return issuer
+
+
+@story
+def an_idle_gateway_sleeps(world, _):
+    """Each wake-up counts against the pod's CPU request, which decides whether the autoscaler removes a pod."""
+    pod = Pod(world, document(1))
+    gateway = pod.gateway.start()
+    pod.edit(api=marked("new"))
+    pids = [gateway.process.pid, *gateway.workers()]
+
+    def wake_ups():
+        return [int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", Path(f"/proc/{pid}/status").read_text(), re.M)[1]) for pid in pids]
+
+    def sleeps():
+        before, since = wake_ups(), time.monotonic()
+        wait("the launcher to look three times", lambda: wake_ups()[0] >= before[0] + 3)
+        return all(now - then < 8 * (time.monotonic() - since) for now, then in zip(wake_ups(), before, strict=True))
+    wait("fewer than eight wake-ups a second", sleeps)
 
 
 @story

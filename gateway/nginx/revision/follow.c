@@ -1,5 +1,7 @@
 #include "gateway/nginx/revision/follow.h"
 
+#include <libgen.h>
+
 #include "gateway/core/contract/offer.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/auth/jwks.h"
@@ -12,7 +14,8 @@
 #include "lib/json/json.h"
 
 enum {
-	POLL_MS = 50,
+	WAIT_MS = 50,	/* while a revision waits for keys */
+	LOOK_MS = 1000, /* without news of the watch */
 };
 
 /* In shared memory, so it outlives workers and reloads. */
@@ -33,6 +36,7 @@ struct trial {
 /* A worker has one thread. */
 static struct {
 	ngx_event_t timer;
+	ngx_connection_t *watch; /* NULL: there is none */
 	const char *path;
 	struct file_version version;
 	struct arena *arena; /* of the offer */
@@ -241,20 +245,60 @@ static void follow_on_timer(ngx_event_t *ev)
 {
 	struct apim *root = ev->data;
 	struct err err;
+	bool is_settled;
 
 	if (ngx_exiting)
 		return;
 	credential_files_poll(root);
 	offer_poll();
-	if (trial_run(root, &follower.candidate) &&
-		(trial_is_served(root, &follower.candidate) ||
-			trial_run(root, &follower.accepted)) &&
-		new_issuers_check(root, &err))
+	is_settled = trial_run(root, &follower.candidate) &&
+		     (trial_is_served(root, &follower.candidate) ||
+			     trial_run(root, &follower.accepted)) &&
+		     new_issuers_check(root, &err);
+	if (is_settled)
 		progress_of(root)->has_started = 1;
 	revisions_sweep(root);
 	if (root->has_changes)
 		served_publish(root);
-	ngx_add_timer(ev, POLL_MS);
+	if (ev->timer_set) /* nginx would keep a timer that is less than 300 ms off */
+		ngx_del_timer(ev);
+	ngx_add_timer(ev, is_settled ? LOOK_MS : WAIT_MS);
+}
+
+static void follow_on_change(ngx_event_t *ev)
+{
+	const ngx_connection_t *c = ev->data;
+
+	folders_watch_drain(c->fd);
+	follow_on_timer(&follower.timer);
+}
+
+static void watch_stop(void)
+{
+	if (follower.watch)
+		ngx_close_connection(follower.watch);
+	follower.watch = NULL;
+}
+
+static void watch_start(const struct apim *root)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *const folders[] = { dirname(arena_dup(a, follower.path)),
+		apim_text(root, &root->credentials_dir, "") };
+	const int fd = folders_watch(folders, ARRAY_LEN(folders));
+
+	if (fd < 0)
+		return;
+	follower.watch = ngx_get_connection(fd, ngx_cycle->log);
+	if (!follower.watch) {
+		(void)close(fd);
+		return;
+	}
+	follower.watch->read->log = ngx_cycle->log;
+	follower.watch->write->log = ngx_cycle->log;
+	follower.watch->read->handler = follow_on_change;
+	if (ngx_handle_read_event(follower.watch->read, 0) != NGX_OK)
+		watch_stop();
 }
 
 /* After a reload or a crash, the contract of nginx.conf may be out of date. */
@@ -275,6 +319,7 @@ bool follow_start(struct apim *root)
 	follower.timer = (ngx_event_t){
 		.handler = follow_on_timer, .data = root, .log = ngx_cycle->log, .cancelable = 1
 	};
+	watch_start(root);
 	follow_on_timer(&follower.timer);
 	return true;
 }
@@ -283,6 +328,7 @@ void follow_stop(struct apim *root)
 {
 	if (follower.timer.timer_set)
 		ngx_del_timer(&follower.timer);
+	watch_stop();
 	revisions_free(root);
 	arena_free(follower.arena);
 }
