@@ -124,8 +124,8 @@ def a_body_that_the_client_does_not_finish_ejects_no_backend(world, _):
         gateway = serve(world, OPEN + ANY, api={"ejection": {"failures": 1}, "backends": [{"url": url(a.port)}, {"url": url(b.port)}]})
         with socket.create_connection(("127.0.0.1", gateway.http), PATIENCE) as client:
             client.sendall(b"POST /a/x HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nhalf")
-            connection = wait("the backend's connection", lambda: a.open)[0]
-            connection.sendall(b"HTTP/1.1 500 Incomplete\r\nContent-Length: 0\r\n\r\n")
+            wait("the request at the backend", a.has_headers.is_set)
+            a.open[0].sendall(b"HTTP/1.1 500 Incomplete\r\nContent-Length: 0\r\n\r\n")
             assert client.recv(12) == b"HTTP/1.1 500"
         assert "ejected" not in gateway.logged("/a/x")[0] and ejection_metrics(gateway, a) == (0, 0)
     return gateway
