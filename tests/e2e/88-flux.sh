@@ -10,7 +10,6 @@ flux=$TREE/build/tools/flux
 repo=$TMP/repository
 export no_proxy=127.0.0.1,$HOST_IP
 
-free_address() { python3 -c 'import socket; s = socket.create_server(("127.0.0.1", 0)); print("%s:%d" % s.getsockname())'; }
 block() { awk -v n="$1" '/^```$/ { inside = 0 } inside; $0 == "```yaml" && ++seen == n { inside = 1 }' docs/pipelines.md; }
 write_document() { document store "$@" | sed 's|"http://products[^"]*"|products|' >"$repo/apis/store.yaml"; }
 
@@ -54,7 +53,7 @@ spec: {port: 80, targetPort: 8080, deploy: {dockerImage: "$(image products)"}}
 END
 write_document '!/products'
 
-server=$(free_address)
+server=127.0.0.1:$(free_port)
 busybox httpd -f -p "$server" -h "$TMP/www" &
 afterwards "kill $!"
 
