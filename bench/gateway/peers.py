@@ -243,7 +243,7 @@ def report(plain, candidates, o):
     return "\n".join([
         "# Gateway against other gateways", "",
         f"`bench/gateway/peers.sh`, commit {bench.commit()}, {time.strftime('%Y-%m-%d', time.gmtime())}. Machine: {bench.machine()}; load average "
-        f"before the run {o.load_before:.1f}. Peers are those of Debian 13; Envoy's is its wheel on PyPI.", "",
+        f"before the run {o.load_before:.1f}.", "Peers are those of Debian 13; Envoy's is its wheel on PyPI.", "",
         f"The same job by all: one route with a parameter, RS256 with claims and a scope, three limits that nobody reaches, rewriting, one JSON line "
         f"for each request, kept connections to the backend.\nEach remembers tokens as it can ({TOKENS} in turn, all fit). Apache has no limits "
         f"by count.\nBefore the run each had to refuse what it should.\nOne worker each; {o.rounds} interleaved rounds of {o.seconds} s; medians, with "

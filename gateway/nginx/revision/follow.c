@@ -36,7 +36,7 @@ struct trial {
 /* A worker has one thread. */
 static struct {
 	ngx_event_t timer;
-	ngx_connection_t *watch; /* NULL: there is none */
+	ngx_connection_t *watch; /* NULL if inotify is not available */
 	const char *path;
 	struct file_version version;
 	struct arena *arena; /* of the offer */
