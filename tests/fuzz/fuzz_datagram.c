@@ -10,6 +10,7 @@
 
 enum {
 	NOW_S = 1700000040,
+	END_S = NOW_S - NOW_S % 60 + 60, /* of the limit's window */
 	COUNTERS = 64,
 	LIMIT = 50,
 };
@@ -72,6 +73,13 @@ static size_t sign(struct datagram_keys *k, const uint8_t *data, size_t n, int64
 	return datagram_write(k, &d, bytes);
 }
 
+/* A replica that ends is believed when it says that a window ends earlier: see window_join. */
+static bool shortens_window(const struct share_item *item)
+{
+	return (item->kind == SHARE_MOVE_CALLS || item->kind == SHARE_MOVE_BYTES) &&
+	       item->key.a == 0 && item->end_s > NOW_S && item->end_s < END_S;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -80,6 +88,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	unsigned char bytes[DATAGRAM_BYTES];
 	struct datagram d = { 0 };
 	int64_t passed = 0;
+	bool is_shortened = false;
 
 	if (!keys)
 		keys = datagram_keys_new("a secret of replicas", 20, "gateways");
@@ -96,8 +105,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		if (!datagram_read(keys, bytes, len, s.now_ms, &d))
 			abort();
 		from = share_hear(&s, d.from, d.id, data[3] & 1);
-		for (size_t i = 0; i < d.n; i++)
+		for (size_t i = 0; i < d.n; i++) {
+			is_shortened = is_shortened || shortens_window(&d.items[i]);
 			share_receive(&s, from, &d.items[i]);
+		}
 		s.may_wait = data[0] & 1;
 		passed += take(&s, data[1]);
 		s.now_ms += data[2];
@@ -105,7 +116,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		data += most;
 		n -= most;
 	}
-	if (passed > LIMIT && s.now_ms / 1000 < NOW_S + 60 - NOW_S % 60)
+	if (passed > LIMIT && s.now_ms / 1000 < END_S && !is_shortened)
 		abort();
 	return 0;
 }
