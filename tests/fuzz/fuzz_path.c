@@ -41,12 +41,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const char *path;
 	struct err err;
 	enum kind kind;
-	size_t depth;
+	size_t root, depth;
 
 	if (size < 4)
 		return 0;
 	kind = (enum kind)(1 + data[0] % (KIND_COUNT - 1));
-	depth = strchr(kind_info(kind)->api_version, '/') ? 7 : 6;
+	root = strchr(kind_info(kind)->api_version, '/') ? 3 : 2;
+	depth = root + (kind_is_cluster_scoped(kind) ? 2 : 4);
 	at = arena_dupn(a, data + 1, size - 1);
 	end = at + size - 1;
 	for (size_t i = 0; i < ARRAY_LEN(text); i++) {
@@ -62,6 +63,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		check(path, depth - 1, 0);
 	if (list_path(a, &(struct kube_query){ .kind = kind, .labels = text[2] }, 500, text[1],
 		    &path, &err))
-		check(path, depth - 3, 1);
+		check(path, root + 1, 1);
 	return 0;
 }
