@@ -160,6 +160,19 @@ static bool is_text(const json_t *claims, const char *name, const char *ours)
 	return strcmp(ours, theirs ? theirs : "") == 0;
 }
 
+/* An integer is an id too. Beyond 2^53 their reader cannot tell whether it is one. */
+static bool is_id(const json_t *claims, const char *name, const char *ours)
+{
+	const json_t *theirs = json_object_get(claims, name);
+	const double value = json_number_value(theirs);
+
+	if (!json_is_number(theirs))
+		return is_text(claims, name, ours);
+	if (*ours)
+		return strtod(ours, NULL) == value;
+	return value <= -0x1p53 || value >= 0x1p53 || value != (double)(int64_t)value;
+}
+
 /* We drop the fraction of a time. */
 static bool is_time(const json_t *claims, const char *name, bool has, int64_t ours)
 {
@@ -198,7 +211,7 @@ static void compare_claims(struct arena *a, struct span signed_bytes, const stru
 		     : NULL;
 
 	if (!json_is_object(claims) || !is_text(claims, "iss", t->issuer) ||
-		!is_text(claims, "sub", t->subject) || !is_text(claims, "jti", t->id) ||
+		!is_id(claims, "sub", t->subject) || !is_text(claims, "jti", t->id) ||
 		!is_time(claims, "exp", t->has_exp, t->exp) ||
 		!is_time(claims, "nbf", t->has_nbf, t->nbf) ||
 		!is_audience(json_object_get(claims, "aud"), t->audience))
