@@ -95,12 +95,13 @@ test_the_cases_pass_in_the_image_for_amd64() {
 }
 
 # The launcher starts nginx through a script, so the kernel needs no handler for arm64.
+# The client budgets count CPU time, of which an emulated handshake takes much more.
 test_the_cases_pass_in_the_image_for_arm64() {
 	mkdir "$TMP/emulator"
 	cp /usr/bin/qemu-aarch64-static /bin/busybox "$TMP/emulator"
 	printf '%s\n' '#!/emulator/busybox sh' 'exec /emulator/qemu-aarch64-static /usr/sbin/nginx "$@"' >"$TMP/emulator/nginx"
 	chmod 755 "$TMP/emulator"{,/nginx}
-	cases_pass arm64 -v "$TMP/emulator:/emulator" -x /emulator/qemu-aarch64-static -e GATEWAY_NGINX=/emulator/nginx
+	cases_pass arm64 -v "$TMP/emulator:/emulator" -x /emulator/qemu-aarch64-static -e GATEWAY_NGINX=/emulator/nginx -e GATEWAY_CLIENT_BUDGET=10000
 }
 
 printf '%s\n' 'version: 0.1' 'log: {level: error}' "storage: {filesystem: {rootdirectory: $TMP/registry}}" "http: {addr: '$registry'}" >"$TMP/registry.yml"
