@@ -116,10 +116,12 @@ def a_start_needs_no_name_server(world, _):
 @story
 def many_requests_wait_for_one_lookup(world, _):
     gateway = world.gateway(GATEWAY_WORKERS="1").start()
-    asked = len(world.names.asked)
+    asked, began = len(world.names.asked), time.monotonic()
     statuses = in_parallel(20, lambda i: get(gateway, "/backends/short")[0])
     assert statuses == [200] * 20, statuses
-    assert world.names.asked[asked:].count("products.default.svc.cluster.local") == 1
+    lookups = world.names.asked[asked:].count("products.default.svc.cluster.local")
+    # A record lasts one second. On a busy machine the requests take longer.
+    assert 1 <= lookups <= 1 + time.monotonic() - began, f"{lookups} lookups"
     return gateway
 
 
