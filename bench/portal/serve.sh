@@ -4,14 +4,9 @@
 # shellcheck disable=SC2154 # portal, portal_pid: of portal.sh
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
-ROOT=$(readlink -f "$here/../..")
-cd "$ROOT"
-[[ -n ${APISERVER:-} ]] || exec tests/integration/support/with-apiserver.sh "$here/serve.sh"
-TMP=$(mktemp -d)
-trap 'rm -rf "$TMP"' EXIT
-export HOME=$TMP PATH=$ROOT/build/tools/bin:$PATH
-# shellcheck source=tests/port.sh
-. tests/port.sh
+[[ -n ${APISERVER:-} ]] || exec "$here/../../tests/integration/support/with-apiserver.sh" "$here/serve.sh"
+# shellcheck source=tests/integration/support/shell.sh
+. "$here/../../tests/integration/support/shell.sh"
 # shellcheck source=tests/integration/support/portal.sh
 . tests/integration/support/portal.sh
 
