@@ -5,6 +5,7 @@ whatever else the machine does meets all of them. Requests per second are compar
 candidate's own worker used, which other load on the machine disturbs least.
 """
 import argparse
+import atexit
 import json
 import os
 import pathlib
@@ -106,6 +107,7 @@ class Server:
         self.log = open(log, "ab", buffering=0)
         self.started = time.monotonic()
         self.process = subprocess.Popen(args, stdout=self.log, stderr=subprocess.STDOUT, env={**os.environ, **(env or {})})
+        atexit.register(self.process.terminate)
 
     def wait_ready(self, path="/health"):
         while not answers(self.port, path):
