@@ -76,6 +76,29 @@ static void an_owner_that_falls_silent_was_heard(void **state)
 	assert_in_range(passed, 240, 300);
 }
 
+/* The newcomer may hold any part of what is left, until it says how much. */
+static void an_owner_keeps_to_its_part_until_a_newcomer_has_answered(void **state)
+{
+	struct limit l = net_limit(300);
+	size_t refused = 0;
+
+	(void)state;
+	net_meet(1);
+	for (uint64_t key = 1; key <= 8; key++)
+		assert_int_equal(net_passing(0, 1, &l, key, 150), 150);
+	net_come(1);
+	net_pass_time(300);
+	net.at[1].is_frozen = true;
+	for (uint64_t key = 1; key <= 8; key++)
+		refused += !net_passes(0, &l, key);
+	assert_int_equal(refused, 8);
+	net.at[1].is_frozen = false;
+	net_deliver();
+	net_pass_time(100);
+	for (uint64_t key = 1; key <= 8; key++)
+		assert_int_equal(net_passing(0, 2, &l, key, 200), 150);
+}
+
 static void an_owner_that_stood_still_asks_what_passed_meanwhile(void **state)
 {
 	struct limit l = net_limit(300);
@@ -173,6 +196,7 @@ int main(void)
 		ON_A_NETWORK(what_passed_without_a_word_of_the_owner_is_counted),
 		ON_A_NETWORK(who_must_not_wait_any_more_is_decided_without_the_others),
 		ON_A_NETWORK(an_owner_that_falls_silent_was_heard),
+		ON_A_NETWORK(an_owner_keeps_to_its_part_until_a_newcomer_has_answered),
 		ON_A_NETWORK(an_owner_that_stood_still_asks_what_passed_meanwhile),
 		ON_A_NETWORK(what_passed_without_an_answer_is_told),
 		ON_A_NETWORK(replicas_that_cannot_meet_have_their_parts),
