@@ -73,13 +73,6 @@ static size_t sign(struct datagram_keys *k, const uint8_t *data, size_t n, int64
 	return datagram_write(k, &d, bytes);
 }
 
-/* A replica that ends is believed when it says that a window ends earlier: see window_join. */
-static bool shortens_window(const struct share_item *item)
-{
-	return (item->kind == SHARE_MOVE_CALLS || item->kind == SHARE_MOVE_BYTES) &&
-	       item->key.a == 0 && item->end_s > NOW_S && item->end_s < END_S;
-}
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -88,7 +81,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	unsigned char bytes[DATAGRAM_BYTES];
 	struct datagram d = { 0 };
 	int64_t passed = 0;
-	bool is_shortened = false;
 
 	if (!keys)
 		keys = datagram_keys_new("a secret of replicas", 20, "gateways");
@@ -105,10 +97,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		if (!datagram_read(keys, bytes, len, s.now_ms, &d))
 			abort();
 		from = share_hear(&s, d.from, d.id, data[3] & 1);
-		for (size_t i = 0; i < d.n; i++) {
-			is_shortened = is_shortened || shortens_window(&d.items[i]);
+		for (size_t i = 0; i < d.n; i++)
 			share_receive(&s, from, &d.items[i]);
-		}
 		s.may_wait = data[0] & 1;
 		passed += take(&s, data[1]);
 		s.now_ms += data[2];
@@ -116,7 +106,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		data += most;
 		n -= most;
 	}
-	if (passed > LIMIT && s.now_ms / 1000 < END_S && !is_shortened)
+	if (passed > LIMIT && s.now_ms / 1000 < END_S)
 		abort();
 	return 0;
 }

@@ -166,7 +166,7 @@ struct window_entry *window_join(
 {
 	struct window_entry *e = end_s > now_s ? window_open(t, key, end_s, now_s) : NULL;
 
-	if (e && e->end_s > end_s)
+	if (e && !e->is_one_unit && e->end_s > end_s)
 		e->end_s = end_s;
 	return e;
 }
@@ -198,6 +198,7 @@ static struct window_entry *current(struct window_table *t, const struct window_
 
 	if (has_ended(e, u->limit, now_s))
 		begin(e, u->limit, now_s);
+	e->is_one_unit = u->limit->units == 1;
 	if (!e->is_quota && limit_window_s(u->limit) >= WINDOW_QUOTA_S)
 		window_mark_quota(t, e);
 	return e;

@@ -86,6 +86,7 @@ struct window_entry {
 	int64_t saved[WINDOW_MEASURES];	 /* the part of these two that was added to the store */
 	int64_t stored[WINDOW_MEASURES]; /* the store's total of all replicas, living or not */
 	bool is_quota;
+	bool is_one_unit; /* the clock alone says when it ends */
 };
 
 static inline int64_t *window_own(struct window_entry *e, enum window_measure m)

@@ -75,6 +75,30 @@ static void windows_of_several_units_begin_with_the_unit_of_the_first_request(vo
 	assert_int_equal(passing(t, &l, 1, MINUTE + 60 + 180, 9), 2);
 }
 
+/* The store still has the end of "60 minutes" after an edit to "1 hour". */
+static void an_earlier_end_from_elsewhere_does_not_reset_a_window_of_one_unit(void **state)
+{
+	struct window_table *t = table(*state, 64);
+	const struct window_key key = use(&five, 1).key;
+
+	assert_int_equal(passing(t, &five, 1, MINUTE + 10, 9), 5);
+	assert_non_null(window_join(t, &key, MINUTE + 30, MINUTE + 10));
+	assert_false(passes(t, &five, 1, MINUTE + 10));
+	assert_false(passes(t, &five, 1, MINUTE + 59));
+}
+
+static void an_earlier_end_from_elsewhere_holds_for_a_window_of_several_units(void **state)
+{
+	const struct limit l = { .name = "l", .count = 2, .unit_s = 60, .units = 3 };
+	struct window_table *t = table(*state, 64);
+	const struct window_key key = use(&l, 1).key;
+
+	assert_int_equal(passing(t, &l, 1, MINUTE, 9), 2);
+	assert_non_null(window_join(t, &key, MINUTE + 60, MINUTE));
+	assert_false(passes(t, &l, 1, MINUTE + 59));
+	assert_true(passes(t, &l, 1, MINUTE + 60));
+}
+
 static void requests_long_after_the_window_begin_a_new_one(void **state)
 {
 	struct window_table *t = table(*state, 64);
@@ -297,6 +321,8 @@ int main(void)
 		WITH_ARENA(exactly_so_many_pass_in_a_window),
 		WITH_ARENA(a_window_ends_with_the_clocks_unit),
 		WITH_ARENA(windows_of_several_units_begin_with_the_unit_of_the_first_request),
+		WITH_ARENA(an_earlier_end_from_elsewhere_does_not_reset_a_window_of_one_unit),
+		WITH_ARENA(an_earlier_end_from_elsewhere_holds_for_a_window_of_several_units),
 		WITH_ARENA(requests_long_after_the_window_begin_a_new_one),
 		WITH_ARENA(the_end_of_the_window_is_told),
 		WITH_ARENA(a_clock_that_was_put_back_does_not_lock_anyone_out),
