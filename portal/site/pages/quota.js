@@ -14,9 +14,17 @@ function meter(seen, limit) {
 		el('meter', {'aria-label': 'Quota left', value: isCurrent ? seen.remaining : limit, max: limit, low: limit / 10, optimum: limit})]
 }
 
+// Plans with the same period share a counter, so the calls under each of them count. Undefined without calls in this window.
+function currentQuota({count, seconds}, plans, row) {
+	const counts = plans.filter(({limit}) => limit?.seconds === seconds).map(({limit}) => limit.count)
+	const seen = seenQuotas(row).filter(({limit, resets}) => counts.includes(limit) && resets > now())
+	const used = Math.max(...seen.map(({limit, remaining}) => limit - remaining))
+	return seen[0] && {...seen[0], limit: count, remaining: Math.max(count - used, 0)}
+}
+
 // Without a limit of the plan, it shows the nearest other limit.
-function planQuota(plan, row) {
-	if (plan?.limit) return meter(seenQuotas(row).find(({limit}) => limit === plan.limit.count), plan.limit.count)
+function planQuota(plan, plans, row) {
+	if (plan?.limit) return meter(currentQuota(plan.limit, plans, row), plan.limit.count)
 	const isOfOtherPlan = plan && seenQuotas(row).some(({limit}) => limit === row.quota?.limit)
 	return row?.quota && !isOfOtherPlan ? quotaText(row.quota) : null
 }
@@ -32,10 +40,10 @@ export function usesFormerPlan({api, policy, policyChanged, since}, keys, row) {
 export function quotaView(subscription, keys, row) {
 	const {api: {plans}, policy, formerPolicy, policyChanged} = subscription
 	const plan = planNamed(plans, policy)
-	if (!usesFormerPlan(subscription, keys, row)) return planQuota(plan, row)
+	if (!usesFormerPlan(subscription, keys, row)) return planQuota(plan, plans, row)
 	const former = planNamed(plans, formerPolicy)
 	const seen = seenQuotas(row).find(({limit}) => limit !== plan?.limit?.count)
-	return [el('div', {class: 'soft'}, `Tokens and keys since ${moment(policyChanged)}:`), el('div', {}, planQuota(plan, row) ?? 'no limit'),
+	return [el('div', {class: 'soft'}, `Tokens and keys since ${moment(policyChanged)}:`), el('div', {}, planQuota(plan, plans, row) ?? 'no limit'),
 		el('div', {class: 'soft'}, `Older ones keep ${formerPolicy ? planTitle(plans, formerPolicy) : 'their plan'}:`),
-		el('div', {}, former ? planQuota(former, row) ?? 'no limit' : seen ? meter(seen, seen.limit) : 'not known')]
+		el('div', {}, former ? planQuota(former, plans, row) ?? 'no limit' : seen ? meter(seen, seen.limit) : 'not known')]
 }

@@ -108,7 +108,8 @@ def customer_uses_the_larger_plan(customer: Person, former: str) -> None:
     assert " 429 " in refused
     customer.see_in_usage(request_id)
     assert "GET /products" in customer.see(request_id, "tr").text
-    assert "Older ones keep Free trial:\n0 of 2" in customer.see("Quota left", "table[@aria-label='Subscriptions']").text
+    quotas = customer.see("Quota left", "table[@aria-label='Subscriptions']").text
+    assert "Older ones keep Free trial:\n0 of 2" in quotas and "\n19,998 of 20,000" in quotas, quotas
     customer.click("Get a new token", "button")
     customer.see("Access token", "dt")
     customer.picture("customer-approved")
@@ -116,7 +117,8 @@ def customer_uses_the_larger_plan(customer: Person, former: str) -> None:
     customer.click("Fill in a new token for 30 days", "button")
     token = re.findall(r"Bearer ([\w.-]+)", customer.see("Bearer ey", "pre").text)[0]
     assert claims_of(token)["exp"] - claims_of(token)["iat"] == 30 * 86400
-    assert "\nRateLimit-Limit: 20000" in call(token)
+    response = call(token)
+    assert "\nRateLimit-Limit: 20000" in response and "\nRateLimit-Remaining: 19997" in response, response
     customer.picture("customer-overview")
     customer.send("All products", "of 20000 calls are left")
 
