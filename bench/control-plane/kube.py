@@ -101,7 +101,7 @@ class Watch(threading.Thread):
             while (name, fact) not in self.seen:
                 left = end - time.monotonic()
                 if left <= 0 or not self.changed.wait(left):
-                    raise TimeoutError(f"{name} was not {fact} within {timeout} s")
+                    raise TimeoutError(f"{name} was not {fact} within {timeout} s; its status: {(self.last.get(name) or {}).get('status')}")
             return self.seen[(name, fact)]
 
 
