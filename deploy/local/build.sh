@@ -20,9 +20,14 @@ done
 
 "$here/go.sh"
 
-# inputs GROUP: all that its programs are made from. Its own sources are its main packages and the folder of its name.
+# inputs GROUP: all that its programs are made from. A test tool's own sources are its main packages.
 inputs() (
 	local folder
+	if folder=$(shipped_module_of "$1"); then
+		cd "$folder"
+		find . -type f ! -name '*_test.go' ! -name '*.md' -exec sha256sum ../../deploy/go-build.sh {} + | LC_ALL=C sort
+		return
+	fi
 	cd "$here/tools"
 	awk -v group="$1" '$1 == group { print $2, $3 }' programs.txt conda-forge.txt
 	for folder in "./$1" $(awk -v group="$1" '$1 == group { print $3 }' programs.txt); do
@@ -47,9 +52,9 @@ is_there() { # GROUP NAME,...
 	for name in ${2//,/ }; do [[ -x ${bin[$1]}/$name ]] || return; done
 }
 
-missing_packages() {
+missing_rows() {
 	local group names package
-	rows | while read -r group names package; do is_there "$group" "$names" || echo "$package"; done
+	rows | while read -r group names package; do is_there "$group" "$names" || echo "$group $names $package"; done
 }
 
 # fetch GROUP: unpacks the group's packages of conda-forge.
@@ -70,9 +75,9 @@ fetch() {
 
 # fetch_missing: what cannot be fetched is built, which takes longer.
 fetch_missing() {
-	local group names package
+	local group
 	[[ $(uname -m) == x86_64 ]] || return 0
-	rows | while read -r group names package; do is_there "$group" "$names" || echo "$group"; done | uniq |
+	missing_rows | cut -d' ' -f1 | uniq |
 		grep -xFf <(awk '!/^#/ { print $1 }' "$here/tools/conda-forge.txt") |
 		while read -r group; do fetch "$group" || echo "build: conda-forge has not answered: building $group instead"; done || true
 }
@@ -84,14 +89,23 @@ built_name() {
 	echo "${package##*/}"
 }
 
+compile_missing() {
+	local group package module packages=()
+	local -A modules=()
+	while read -r group _ package; do
+		if module=$(shipped_module_of "$group"); then modules[$group]=$module; else packages+=("$package"); fi
+	done < <(missing_rows)
+	for module in "${modules[@]}"; do "$module/compile.sh" "$partial"; done
+	((${#packages[@]} == 0)) || "$here/tools/compile.sh" "$partial" "${packages[@]}"
+}
+
 build() {
-	local packages group names package
-	mapfile -t packages < <(missing_packages)
-	((${#packages[@]})) || return 0
-	echo "build: ${#packages[@]} programs: ${packages[*]##*/}"
+	local group names package
+	[[ -n $(missing_rows) ]] || return 0
+	echo "build: $(missing_rows | cut -d' ' -f2 | xargs)"
 	rm -rf "$partial"
 	mkdir -p "$partial" "${bin[@]}"
-	"$here/tools/compile.sh" "$partial" "${packages[@]}"
+	compile_missing
 	rows | while read -r group names package; do
 		[[ -f $partial/$(built_name "$package") ]] || continue
 		mv "$partial/$(built_name "$package")" "${bin[$group]}/${names%%,*}"
@@ -103,7 +117,7 @@ build() {
 
 mkdir -p "$TOOLS_BIN" "$CACHE"
 # One builder per machine at a time: two would compile the same packages.
-if [[ -n $(missing_packages) ]]; then
+if [[ -n $(missing_rows) ]]; then
 	exec 9>"$CACHE/lock"
 	flock -n 9 || {
 		echo "build: waiting for another build on this machine"

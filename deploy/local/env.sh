@@ -60,14 +60,22 @@ KEYCLOAK=$HOST_IP:8443 # an OAuth2 server; runs on demand (keycloak.sh)
 # as a broken disk would: stop the pod, delete what is in the directory (not the directory itself), start the pod.
 NATS_VOLUME=$STATE/volumes/nats
 
-# module_version MODULE: the version that tools/go.mod pins.
-module_version() { awk -v module="$1" '$1 == module && $2 ~ /^v/ { print $2; exit }' "$LOCAL/tools/go.mod"; }
+# The groups of tools/programs.txt that a release ships. Each has its own Go module, so that no test tool decides its libraries.
+shipped_module_of() {
+	case $1 in
+	nats) echo "$REPO/deploy/nats" ;;
+	*) return 1 ;;
+	esac
+}
+
+# module_version MODULE [FOLDER]: the version that FOLDER/go.mod pins, by default that of the test tools.
+module_version() { awk -v module="$1" '$1 == module && $2 ~ /^v/ { print $2; exit }' "${2:-$LOCAL/tools}/go.mod"; }
 
 # image_of NAME: the full name of a third-party image that images.sh pushes.
 image_of() {
 	local tag
 	case $1 in
-	nats) tag=$(module_version github.com/nats-io/nats-server/v2) ;;
+	nats) tag=$(module_version github.com/nats-io/nats-server/v2 "$(shipped_module_of nats)") ;;
 	kaniko) tag=$(module_version github.com/osscontainertools/kaniko)-5 ;; # raise the suffix with every change of tools/assemble
 	coredns) tag=$(module_version github.com/coredns/coredns) ;;
 	metrics-server) tag=$(module_version sigs.k8s.io/metrics-server) ;;
