@@ -144,7 +144,7 @@ $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): ALL_CFLAGS += -Dmain=$(subst .,_,$
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): tests/runner.c
 
 $B/tests/unit-tests: $(call obj,$(UNIT) $(GOLDEN) $(call src,tests/support/released) $(filter-out %/main.c %/keys.c %/log.c,$(wildcard tests/sim/*.c))) $(gateway_test_obj)
-$B/tests/integration-tests: $(call obj,$(INTEGRATION))
+$B/tests/integration-tests: $(call obj,$(INTEGRATION) $(GOLDEN))
 $B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_obj) $(service_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"

@@ -16,6 +16,7 @@ $(integration_c): $B/%.log: $B/tests/integration-tests
 	@tools/check.sh $@ $(servers:%=tests/integration/support/with-%.sh) $< $* $T
 $(integration_sh): $B/%.log: services $B/bin/apictl
 	@tools/check.sh $@ env APICTL=$B/bin/apictl $*
+$B/tests/integration/deploy/test_kstatus.sh.log $B/tests/integration/operator/test_modes.sh.log: $B/tests/integration-tests
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
 $B/tests/integration/builder-svc/test_proof_pipe.sh.log: gateway
 $B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/toolkit/test_diff.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
@@ -48,7 +49,7 @@ $(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | bui
 	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) tools/check.sh $@ env APICTL=$B/bin/apictl $*
 
 .PHONY: versions
-versions: services $B/bin/apictl ## the services against the oldest and the newest API server
+versions: services $B/bin/apictl $B/tests/integration-tests ## the services against the oldest and the newest API server
 	$(Q)tests/integration/operator/versions.sh
 
 .PHONY: leaks

@@ -9,7 +9,7 @@ kstatus=$TREE/build/tools/bin/kstatus
 [[ -x $kstatus ]] || { echo "test_kstatus.sh: SKIPPED: kstatus is missing (deploy/local/build.sh kstatus)" >&2; exit 77; }
 
 # decided KIND CASE: what kstatus says to the status that the golden case ends with.
-decided() { jq --arg kind "$1" '{apiVersion: "wso2.com/v1alpha1", kind: $kind, metadata: {name: "x", generation: .status.observedGeneration}, status}' "tests/golden/$2/plan.json" | "$kstatus"; }
+decided() { jq --arg kind "$1" '{apiVersion: "wso2.com/v1alpha1", kind: $kind, metadata: {name: "x", generation: .status.observedGeneration}, status}' "$TMP/plans/$2.json" | "$kstatus"; }
 says() { # STATUS KIND CASE
 	[[ $(decided "$2" "$3") == "$1: "* ]] || { decided "$2" "$3"; return 1; }
 }
@@ -74,4 +74,5 @@ test_7_ready_does_not_hide_reconciling_or_stalled() {
 		sed 's/"Reconciling"/"Stalled"/' | "$kstatus") == 'Failed: '* ]]
 }
 
+plans_write || exit
 run_tests

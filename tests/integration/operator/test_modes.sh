@@ -184,7 +184,8 @@ test_9_manifests_of_all_golden_plans_pass_a_dry_run() {
 	# The services drop preStop.sleep where the server refuses it.
 	minor=$(k get --raw /version | jq -r '.gitVersion | split(".")[1]')
 	mkdir "$TMP/golden"
-	for plan in tests/golden/*-svc/*/plan.json; do
+	plans_write
+	for plan in "$TMP"/plans/*/*.json; do
 		jq --argjson minor "$minor" '.apply[] | select(.foreign and .body.kind == "Job" | not).body | .metadata.namespace = "golden" | del(.metadata.uid, .metadata.resourceVersion)
 			| del(.spec.template.spec.containers[]?.lifecycle | select($minor < 30 and .preStop.sleep))
 			| if has("data, decoded") then .stringData = .["data, decoded"] | del(.["data, decoded"]) else . end' \

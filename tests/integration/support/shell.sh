@@ -30,6 +30,14 @@ nginx_variables=()
 # shellcheck disable=SC2034 # tests use it
 if is_sanitized; then nginx_variables=(ASAN_OPTIONS=detect_leaks=0 "LD_PRELOAD=$(gcc -print-file-name=libasan.so)"); fi
 
+# plans_write: writes the whole plan of each golden case to $TMP/plans/SERVICE/CASE.json.
+plans_write() {
+	local apictl=${APICTL:-build/release/bin/apictl} service
+	for service in tests/golden/*-svc; do mkdir -p "$TMP/plans/${service##*/}"; done
+	GOLDEN_PLANS=$TMP/plans "${apictl%/bin/*}/tests/integration-tests" tests/golden/golden.c >"$TMP/plans.log" 2>&1 ||
+		{ echo "the golden tests fail: run make golden"; return 1; }
+}
+
 # expect TEXT CMD…: CMD succeeds and prints exactly TEXT.
 expect() {
 	local want=$1 got
