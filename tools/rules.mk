@@ -53,6 +53,10 @@ $(SCRIPT_LOGS): $B/shellcheck/%.log: %
 $(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy
 	@tools/check.sh $@ clang-tidy --quiet --header-filter='/($(subst $(space),|,$(ADDED_H)))$$' $(if $(filter tests/%,$*),--checks='-clang-analyzer-*') \
 		$*.c -- -Xclang -analyzer-config -Xclang max-nodes=75000 $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
+# Not in make check: its first run compiles Kaniko's libraries.
+lint: $B/go-vet.log
+$B/go-vet.log: tools/go-check.sh $(wildcard builder-svc/assemble/*)
+	@tools/check.sh $@ $< lint
 $B/ruff.log: $(ADDED_PY) | build/tools/linters
 	@tools/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
 # One run for each folder: scripts of different folders have the same names. Runs in parallel cannot share a cache.

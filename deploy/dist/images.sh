@@ -50,10 +50,9 @@ deploy/local/go.sh
 for arch in "${architectures[@]}"; do
 	echo "images: building NATS and Kaniko for $arch"
 	mkdir -p "build/$arch/go"
-	GOARCH=$arch deploy/nats/compile.sh "build/$arch/go" >"$work/go.log" || { tail -n 20 "$work/go.log" >&2 && exit 1; }
-	GOARCH=$arch deploy/local/tools/compile.sh "$REPO/build/$arch/go" \
-		github.com/osscontainertools/kaniko/cmd/executor ./assemble >"$work/go.log" ||
-		{ tail -n 20 "$work/go.log" >&2 && exit 1; }
+	for group in nats kaniko; do
+		GOARCH=$arch "$(shipped_module_of $group)/compile.sh" "build/$arch/go" >"$work/go.log" || { tail -n 20 "$work/go.log" >&2 && exit 1; }
+	done
 	ln -sf executor "build/$arch/go/$(program_of kaniko)"
 done
 rm -rf "$layout" && mkdir -p "$layout"

@@ -64,6 +64,7 @@ NATS_VOLUME=$STATE/volumes/nats
 shipped_module_of() {
 	case $1 in
 	nats) echo "$REPO/deploy/nats" ;;
+	kaniko) echo "$REPO/builder-svc/assemble" ;;
 	*) return 1 ;;
 	esac
 }
@@ -76,7 +77,7 @@ image_of() {
 	local tag
 	case $1 in
 	nats) tag=$(module_version github.com/nats-io/nats-server/v2 "$(shipped_module_of nats)") ;;
-	kaniko) tag=$(module_version github.com/osscontainertools/kaniko)-5 ;; # raise the suffix with every change of tools/assemble
+	kaniko) tag=$(module_version github.com/osscontainertools/kaniko "$(shipped_module_of kaniko)")-1 ;; # raise the suffix with every change of that folder
 	coredns) tag=$(module_version github.com/coredns/coredns) ;;
 	metrics-server) tag=$(module_version sigs.k8s.io/metrics-server) ;;
 	metallb-controller) tag=$(module_version go.universe.tf/metallb) ;;

@@ -33,12 +33,21 @@ test_the_executor_is_kanikos_main_package() {
 	grep -aq $'path\tgithub.com/osscontainertools/kaniko/cmd/executor$' "$tools/kaniko-executor"
 }
 
+# Without its build tag, Kaniko skips a cloud's login in silence.
+test_both_programs_have_the_logins_of_the_clouds() {
+	local program cloud
+	for program in kaniko-executor assemble; do
+		for cloud in aws azure google; do grep -aqF "/pkg/creds/$cloud.go" "$tools/$program"; done
+	done
+}
+
 test_each_architecture_is_built_and_the_index_is_reproducible() {
 	local arch digest
 	root_prepare both
 	build shop:1 --label='title=a, "b"' 2>&1 | tee "$TMP/log"
 	same 2 "$(grep -c 'Pushed ' "$TMP/log")"
 	digest=$(<"$root/kaniko/result")
+	same "$index application/vnd.oci.image.manifest.v1+json" "$(inspect shop:1 --raw | jq -r '"\(.mediaType) \(.manifests[0].mediaType)"')"
 	for arch in amd64 arm64; do
 		inspect shop:1 --override-arch "$arch" >"$TMP/image"
 		same "$digest $arch a, \"b\"" "$(jq -r '"\(.Digest) \(.Architecture) \(.Labels.title)"' "$TMP/image")"

@@ -66,7 +66,7 @@ func readOrder(args []string) (o order, err error) {
 
 // run writes --digest-file after the push, where Kaniko writes it before. The file is the termination message of the container,
 // and kubelet reports the log of a failed push only if that message is empty.
-func run(push func(order) (v1.Hash, error)) error {
+func run(push func(order) (v1.Hash, error), args []string) error {
 	// Before the flags are read: the first stage waits until the pipe is open.
 	if pipe := os.Getenv("PROOF_PIPE"); pipe != "" {
 		if err := awaitProof(pipe); err != nil {
@@ -76,7 +76,7 @@ func run(push func(order) (v1.Hash, error)) error {
 	if err := logging.Configure(logging.DefaultLevel, logging.FormatColor, false); err != nil {
 		return err
 	}
-	o, err := readOrder(os.Args[1:])
+	o, err := readOrder(args)
 	if err != nil {
 		return err
 	}
@@ -95,9 +95,9 @@ func main() {
 	case "docker-credential-acr-env":
 		credentials.Serve(acr.NewACRCredentialsHelper())
 	case "append":
-		err = run(appendFile)
+		err = run(appendFile, os.Args[1:])
 	case "build":
-		err = run(build)
+		err = run(build, os.Args[1:])
 	default:
 		err = fmt.Errorf("this program is called %q: call it by a link named build or append", name)
 	}

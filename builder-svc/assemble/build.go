@@ -11,7 +11,6 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
-	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
 const (
@@ -24,10 +23,6 @@ const (
 
 var errReported = errors.New("the executor has printed its error")
 
-// Without the first, --reproducible rewrites the runtime image's layers, and nodes pull them again.
-// With the second, the registry links these layers instead of receiving them for each API.
-var featureFlags = []string{"FF_KANIKO_REPRODUCIBLE_PRESERVE_BASE_LAYERS=true", "FF_KANIKO_CROSS_REPO_MOUNT=true"}
-
 // execute has Kaniko build and push one image. The context gets a copy of the file, which the first stage cannot change.
 func execute(o order, flags []string) (v1.Hash, error) {
 	if err := os.MkdirAll(o.options.SrcContext, 0o755); err != nil {
@@ -38,7 +33,6 @@ func execute(o order, flags []string) (v1.Hash, error) {
 	}
 	executor := exec.Command(executorPath, slices.Concat(flags, []string{"--digest-file=" + executorDigest})...)
 	executor.Dir = "/" // --cleanup deletes the working directory
-	executor.Env = slices.Concat(featureFlags, os.Environ())
 	executor.Stdin, executor.Stdout, executor.Stderr = os.Stdin, os.Stdout, os.Stderr
 	if err := executor.Run(); executor.ProcessState.ExitCode() > 0 {
 		return v1.Hash{}, errReported
@@ -81,6 +75,5 @@ func build(o order) (v1.Hash, error) {
 	if o.index == nil {
 		return execute(o, o.flags)
 	}
-	// --reproducible writes manifests in Docker's format, so the index has that format too.
-	return pushIndex(o, types.DockerManifestList, func(entry v1.Descriptor) (v1.Image, error) { return executeFor(o, entry.Platform) })
+	return pushIndex(o, func(entry v1.Descriptor) (v1.Image, error) { return executeFor(o, entry.Platform) })
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/osscontainertools/kaniko/pkg/config"
 	"github.com/osscontainertools/kaniko/pkg/executor"
 	"github.com/osscontainertools/kaniko/pkg/image/remote"
+	"github.com/osscontainertools/kaniko/pkg/timing"
 )
 
 // addFile returns the image with one more layer, which has content at path.
@@ -68,7 +69,9 @@ func pushImage(options *config.KanikoOptions, base string, change edit) (v1.Hash
 	if image, err = change(image); err != nil {
 		return v1.Hash{}, err
 	}
-	if err := executor.DoPush(image, options); err != nil {
+	span := timing.Start("push")
+	defer span.End()
+	if err := executor.DoPush(&executor.Output{Image: image}, options, span); err != nil {
 		return v1.Hash{}, fmt.Errorf("error pushing image: %w", err)
 	}
 	return image.Digest()
@@ -90,11 +93,7 @@ func appendFile(o order) (v1.Hash, error) {
 	if o.index == nil {
 		return pushImage(o.options, o.base, change)
 	}
-	kind, err := o.index.MediaType()
-	if err != nil {
-		return v1.Hash{}, err
-	}
-	return pushIndex(o, kind, func(entry v1.Descriptor) (v1.Image, error) {
+	return pushIndex(o, func(entry v1.Descriptor) (v1.Image, error) {
 		image, err := o.index.Image(entry.Digest)
 		if err != nil {
 			return nil, err

@@ -9,7 +9,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
-	"github.com/google/go-containerregistry/pkg/v1/types"
 	"github.com/osscontainertools/kaniko/pkg/config"
 	"github.com/osscontainertools/kaniko/pkg/creds"
 	"github.com/osscontainertools/kaniko/pkg/util"
@@ -50,9 +49,13 @@ func pullIndex(options *config.KanikoOptions, base string) (v1.ImageIndex, error
 // An imageMaker returns the API's image for an entry of the runtime image's index.
 type imageMaker func(v1.Descriptor) (v1.Image, error)
 
-// joinIndex leaves out attestations, which describe the runtime image.
-func joinIndex(base v1.ImageIndex, kind types.MediaType, makeImage imageMaker) (v1.ImageIndex, error) {
+// joinIndex keeps the format of base, as the images do. It leaves out attestations, which describe the runtime image.
+func joinIndex(base v1.ImageIndex, makeImage imageMaker) (v1.ImageIndex, error) {
 	manifest, err := base.IndexManifest()
+	if err != nil {
+		return nil, err
+	}
+	kind, err := base.MediaType()
 	if err != nil {
 		return nil, err
 	}
@@ -74,8 +77,8 @@ func joinIndex(base v1.ImageIndex, kind types.MediaType, makeImage imageMaker) (
 }
 
 // pushIndex pushes an index with an image for each platform of the runtime image.
-func pushIndex(o order, kind types.MediaType, makeImage imageMaker) (v1.Hash, error) {
-	index, err := joinIndex(o.index, kind, makeImage)
+func pushIndex(o order, makeImage imageMaker) (v1.Hash, error) {
+	index, err := joinIndex(o.index, makeImage)
 	if err != nil {
 		return v1.Hash{}, err
 	}
