@@ -59,6 +59,17 @@ test_each_architecture_is_built_and_the_index_is_reproducible() {
 	same "$digest" "$(<"$root/kaniko/result")"
 }
 
+test_with_the_images_variables_a_login_holds_for_its_whole_registry() {
+	root_prepare amd64
+	registry=$locked
+	eventually curl -s "http://$registry/"
+	mkdir "$root/kaniko/.docker"
+	jq -n --arg key "$registry/v2/" '{auths: {($key): {username: "user", password: "right"}}}' >"$root/kaniko/.docker/config.json"
+	# shellcheck disable=SC2046 # one argument each
+	export $(grep -oE '(FF_\w+|DOCKER_CONFIG)=\S+' deploy/local/images/kaniko/Dockerfile)
+	build locked:1
+}
+
 test_a_failed_build_writes_no_digest() {
 	root_prepare amd64
 	fails build failed:1 --label=broken 2>"$TMP/log"
@@ -87,6 +98,10 @@ base_push() {
 registry=127.0.0.1:$(free_port)
 printf '%s\n' 'version: 0.1' 'log: {level: error}' "storage: {filesystem: {rootdirectory: $TMP/registry}}" "http: {addr: '$registry'}" >"$TMP/registry.yml"
 start registry docker-registry serve "$TMP/registry.yml"
+locked=127.0.0.1:$(free_port)
+htpasswd -Bbn user right >"$TMP/passwords"
+{ sed "s/$registry/$locked/" "$TMP/registry.yml" && echo "auth: {htpasswd: {realm: test, path: $TMP/passwords}}"; } >"$TMP/locked.yml"
+start locked docker-registry serve "$TMP/locked.yml"
 index=application/vnd.oci.image.index.v1+json
 { base_push amd64 && base_push arm64; } | jq -s --arg mediaType "$index" '{schemaVersion: 2, $mediaType, manifests: .}' |
 	curl -fsS -X PUT -H "Content-Type: $index" --data-binary @- "http://$registry/v2/gateway/manifests/both" || exit 1
