@@ -284,7 +284,7 @@ names=("$@")
 for name in "${names[@]}"; do
 	case $name in
 	keycloak)
-		program java openjdk-17-jre-headless
+		program java default-jre-headless
 		key=$(key_of "$KEYCLOAK" "$KEYCLOAK_SHA256" "${KEYCLOAK_BUILD[@]}")
 		;;
 	moto) key=$(key_of "${MOTO[@]}" "$(python3 -V)") ;;

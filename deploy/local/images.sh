@@ -14,7 +14,7 @@ ingredients() {
 	cat "$LOCAL/images/$1"/*
 	case $1 in
 	pause) dpkg-query -W gcc libc6-dev ;;
-	toolbox) dpkg-query -W curl libcurl4 busybox-static ca-certificates ;;
+	toolbox) dpkg-query -W curl busybox-static ca-certificates ;;
 	envoy) dpkg-query -W libc6 ;;
 	traefik) readlink -f "$REPO/build/tools/traefik" && dpkg-query -W libc6 ;;
 	keda | envoy-gateway) readlink "$REPO/build/tools/$1" ;;

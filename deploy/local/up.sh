@@ -19,6 +19,9 @@ check_machine() {
 	local program
 	"$LOCAL/preflight.sh" cluster
 	[[ $NODES == [1-$MAX_NODES] ]] || die "NODES must be 1..$MAX_NODES, not $NODES"
+	modprobe -qa overlay br_netfilter 2>/dev/null || true # they may be part of the kernel, and a container has no modules
+	[[ -d /proc/sys/net/bridge ]] ||
+		die "the kernel module br_netfilter is not loaded, so pods could not reach Services: run 'modprobe br_netfilter' outside any container"
 	for program in containerd runc docker-registry buildah iptables conntrack ip nsenter unshare openssl curl jq go; do
 		command -v "$program" >/dev/null || die "$program is missing; deploy/local/apt.sh installs what is needed"
 	done
@@ -47,8 +50,6 @@ report() {
 
 make_bridge() {
 	[[ ! -d /sys/class/net/$BRIDGE ]] || return 0
-	# Where these are modules, nobody else may have loaded them. (A failure would show below.)
-	modprobe -qa overlay br_netfilter 2>/dev/null || true
 	ip link add "$BRIDGE" type bridge
 	ip addr add "$HOST_IP/24" dev "$BRIDGE"
 	ip link set "$BRIDGE" up
