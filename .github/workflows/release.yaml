@@ -8,8 +8,12 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/test.yaml
+  packages:
+    uses: ./.github/workflows/make.yaml
+    with:
+      targets: '["test FULL=upgrade", "test FULL=helm", "test FULL=images"]'
   release:
-    needs: test
+    needs: [test, packages]
     permissions:
       contents: write
       packages: write
@@ -23,7 +27,7 @@ jobs:
     steps:
       - name: Install git and make
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gh make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - name: Compare the tag with the version
