@@ -42,8 +42,9 @@ for api in $(jq -r '.objects[].object | select(.kind == "API").metadata.name' "$
 	compile "sample-$api" "$tmp/sample-$api" "$tmp/$api.conf"
 	$B/bin/toolkit bundle --swagger "$tmp/sample-$api" --conf "$tmp/$api.conf" --out "$tmp/out" >/dev/null
 	cp "$tmp/out/documents.jsonl" "$images/$api.jsonl"
-	jq -j --arg name "$api" '.objects[].object | select(.kind == "Deployment" and .metadata.name == $name) |
-		.spec.template.metadata.annotations."apim.wso2.com/stage"' "$cluster" >"$images/$api.stage"
+	jq -j --arg name "$api" '[.objects[].object] |
+		(.[] | select(.kind == "Deployment" and .metadata.name == $name).spec.template.spec.volumes[].secret.secretName) as $secret |
+		.[] | select(.kind == "Secret" and .metadata.name == $secret).data.conf // empty | @base64d' "$cluster" >"$images/$api.stage"
 done
 RECORD=$name $B/tests/unit-tests tests/unit/released/test_contracts.c
 tests/integration/support/with-apiserver.sh tests/released/record_servers.sh "tests/released/$name" >"$tmp/messages" 2>&1 || { cat "$tmp/messages"; exit 1; }

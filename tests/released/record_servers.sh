@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # record_servers.sh FOLDER: uses the portal and bus-access of this tree against real servers, and writes what they stored to
-# FOLDER/portal.json and FOLDER/subscriber.json. record.sh calls it.
+# FOLDER/portal.json, subscriber.json and quotas.json. record.sh calls it.
 # shellcheck disable=SC2016,SC2154 # programs of jq; variables of portal.sh
 set -euo pipefail
 out=${1:?which folder}
@@ -37,7 +37,8 @@ start_portal portal
 k patch secret wso2apim-keys -n wso2 -p '{"stringData": {"master": "test-value-of-no-portal-32-bytes"}}'
 k patch secret wso2apim-admin -n wso2 -p '{"stringData": {"password": "test-value-of-no-admin"}}'
 k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret'
-connect "issuer=https://127.0.0.1:$provider_port" clientId=portal "ca.crt=$(cat "$PROVIDER_CA")" publishers=api-makers
+connect "issuer=https://127.0.0.1:$provider_port" clientId=portal "ca.crt=$(cat "$PROVIDER_CA")" publishers=api-makers \
+	subscribers=sales defaultRole=customer
 k apply -f - <<END
 apiVersion: wso2.com/v1alpha1
 kind: PortalAPI
@@ -48,7 +49,8 @@ apiVersion: wso2.com/v1alpha1
 kind: PortalAPI
 metadata: {name: orders, namespace: default}
 spec: {title: Orders, version: v1, context: /orders, state: PUBLISHED, api: orders, operations: [{method: GET, path: /orders}],
-  plans: [{name: starter, limit: {count: 1000, seconds: 86400}}, {name: Gold, approval: true, limit: {count: 5000, seconds: 60}}]}
+  plans: [{name: starter, limit: {count: 1000, seconds: 86400}}, {name: Gold, approval: true, limit: {count: 5000, seconds: 60}},
+    {name: trial, customers: true, onePerOwner: true, limit: {count: 10, seconds: 2592000}}]}
 END
 
 # ---- a subscriber of events ----
@@ -97,6 +99,15 @@ shared=$(store applications '{"name": "shared", "owner": "group:sales", "contact
 subscription=$(store subscriptions '{"applicationId": "'"$shared"'", "apiId": "'"$orders"'", "throttlingPolicy": "starter"}' | jq -er .subscriptionId)
 ask PUT "/api/am/store/v1/subscriptions/$subscription" -H "Authorization: Bearer $rest" "${json[@]}" -d '{"throttlingPolicy": "Gold"}' | jq -e .subscriptionId
 
+# ---- a customer, whose plan allows one subscription ----
+
+sign_in dan dan | grep customer
+password=$(personal_token dan)
+script=$(ask POST /client-registration/v0.17/register -u "dan:$password" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
+customer=$(ask POST /oauth2/token -u "$script" -d grant_type=password -d username=dan -d "password=$password" -d scope=apim:subscribe | jq -er .access_token)
+trial=$(rest=$customer store applications '{"name": "trial"}' | jq -er .applicationId)
+rest=$customer store subscriptions '{"applicationId": "'"$trial"'", "apiId": "'"$orders"'", "throttlingPolicy": "trial"}' | jq -e .subscriptionId
+
 # ---- usage ----
 
 as_user() { nats --no-context -s "nats://$bus" --user "$1" --password "$2" --inbox-prefix "_INBOX.$1" request --raw "${@:3}"; }
@@ -135,6 +146,10 @@ dialogs() {
 	dialog "a team's application" fromjson GET "/api/am/store/v1/applications/$shared" "Bearer $rest"
 	dialog "its plan, and the requested one" fromjson GET "/api/am/store/v1/subscriptions?applicationId=$shared" "Bearer $rest"
 	dialog "an API's plans" 'fromjson | {plans}' GET "/api/portal/v1/apis/$orders" "Bearer $rest"
+	for path in apis applications "subscriptions?applicationId=$trial"; do
+		dialog "a customer's $path" fromjson GET "/api/am/store/v1/$path" "Bearer $customer"
+	done
+	dialog "a customer's plans" 'fromjson | {plans}' GET "/api/portal/v1/apis/$orders" "Bearer $customer"
 	dialog "usage" fromjson GET "$usage" "Bearer $rest"
 	dialog "the list for gateways" . GET /gateway/live ""
 	dialog "a valid token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$valid"
@@ -154,3 +169,6 @@ objects() {
 }
 jq -n --arg url "$portal" --argjson objects "$(objects)" --argjson totals "$(totals)" --argjson dialogs "$(dialogs | jq -s .)" \
 	'{now: (now | floor), $url, $objects, $totals, $dialogs}' >"$out/portal.json"
+
+# shellcheck source=tests/released/record_quotas.sh
+. tests/released/record_quotas.sh

@@ -24,7 +24,8 @@ static void complete(struct arena *a, struct json *object)
 {
 	struct json *data = json_sub(a, object, "data");
 
-	if (!json_path(object, "metadata", "namespace", NULL))
+	if (!json_path(object, "metadata", "namespace", NULL) &&
+		!str_eq(json_get_str(object, "kind"), "APIPolicy"))
 		json_set_str(a, json_sub(a, object, "metadata"), "namespace", "default");
 	json_foreach (text, json_get(object, "stringData"))
 		json_set_str(a, data, json_key(text),
@@ -147,4 +148,5 @@ void user_put_samples(struct sim *s)
 	add_api(s, "petstore-key", "scenario-19/swagger.yaml");
 	user_put_all(s, applied);
 	user_put_all(s, test_file(s->arena, "tests/released/fields.yaml", NULL));
+	user_put_all(s, test_file(s->arena, "tests/released/platform.yaml", NULL));
 }

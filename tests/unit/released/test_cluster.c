@@ -102,10 +102,11 @@ static const struct json *spec_without_behavior(struct arena *a, const struct js
 	return spec;
 }
 
-/* The input of a build, and a certificate whose key the recording leaves out. */
+/* The input of a build, a certificate whose key the recording leaves out, and a stage, which is
+ * named after its pod template. */
 static bool secret_is_rewritten(const char *name)
 {
-	return str_ends(name, "-mgw-conf") || str_ends(name, ".mgw-tls");
+	return str_ends(name, "-mgw-conf") || str_ends(name, ".mgw-tls") || strstr(name, "-stage-");
 }
 
 /* Each API is reached as before, and lets in the same callers. An image names the operator's

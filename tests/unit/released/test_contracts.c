@@ -12,10 +12,9 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "tests/support/gateway.h"
+#include "tests/support/released/image.h"
 #include "tests/support/unit.h"
-#include "toolkit/bundle.h"
 #include "toolkit/cli/files.h"
-#include "toolkit/toolkit.h"
 
 /* The token in tests/data is from 2019, the certificate of its issuer is good until 2029. */
 enum {
@@ -136,30 +135,12 @@ static const char *verdicts(struct arena *a, const struct contract *c)
 	return s.ptr;
 }
 
-/* As a gateway does at its start. */
-static const char *image_compile(struct arena *a, const char *stem)
-{
-	struct toolkit_diagnostics diagnostics = { 0 };
-	struct toolkit_inputs in = { 0 };
-	struct err err = { .msg = "" };
-	const char *stage = test_file(a, arena_printf(a, "%s.stage", stem), NULL);
-	const struct contract *c;
-
-	if (!stage_read(a, stage, strlen(stage), &in, &err) ||
-		!bundle_read(a, test_file(a, arena_printf(a, "%s.jsonl", stem), NULL), &in, &err))
-		fail_msg("%s is not read: %s", stem, err.msg);
-	c = toolkit_compile(a, &in, &diagnostics);
-	if (!c)
-		fail_msg("%s does not compile", stem);
-	return toolkit_contract_text(a, c);
-}
-
 static void check_file(const char *path, bool record)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *stem = arena_dupn(a, path, (size_t)(strrchr(path, '.') - path));
-	const char *text =
-		str_ends(path, ".jsonl") ? image_compile(a, stem) : test_file(a, path, NULL);
+	const char *text = str_ends(path, ".jsonl") ? released_image_compile(a, stem)
+						    : test_file(a, path, NULL);
 	const char *file = arena_printf(a, "%s.verdicts", stem);
 	struct err err = { .msg = "" };
 	struct contract *c = contract_load(a, text, strlen(text), &err);
