@@ -56,6 +56,10 @@ apis_add() {
 
 load_start() { # API PATH HEADER
 	within 60 "$1 answers" request 200 "$1" "$2" -H "$3"
+	load_run "$@"
+}
+
+load_run() { # API PATH HEADER
 	"$B/tests/e2e/load" --rate=4 --seconds=3600 --connections=2 --header="$3" "https://$(address "$1"):9095$2" >"$TMP/load-$1" 2>&1 &
 	loads+=($!)
 	afterwards "kill $!"
@@ -91,9 +95,16 @@ none_failed() {
 	for name in "${apis[@]}"; do grep -H failed=0 "$TMP/load-$name" || { tail "$TMP/load-$name" && return 1; }; done
 }
 
+loads_check() {
+	local pid
+	kill -TERM "${loads[@]}"
+	for pid in "${loads[@]}"; do wait "$pid" || true; done
+	tail -qn 1 "$TMP"/load-* | sed 's/^/# /'
+	now "no request failed" none_failed
+}
+
 # Waits until all gateways are replaced, and ends the load.
 upgrade_check() {
-	local pid
 	within 480 "every gateway is built with the new images and rolled out" all_upgraded
 	same "the build namespace refuses root" restricted \
 		"$(kubectl get namespace wso2-builds -o 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}')"
@@ -102,10 +113,7 @@ upgrade_check() {
 	now "another one is issued" request 200 petstore-key /apikey -u 'keeper:of pets'
 	same "a script reads the output of apictl" "$(printf '%s True ' "${apis[@]}" | xargs)" "$(table_of "$B/bin/apictl")"
 	same "and that of the release's apictl" "$(table_of "$B/bin/apictl")" "$(table_of "$old/build/release/bin/apictl")"
-	kill -TERM "${loads[@]}"
-	for pid in "${loads[@]}"; do wait "$pid" || true; done
-	tail -qn 1 "$TMP"/load-* | sed 's/^/# /'
-	now "no request failed" none_failed
+	loads_check
 }
 
 # ---- the portal and the subscribers of events ----
