@@ -19,7 +19,7 @@ BEGIN {
 	may["lib/svc"] = "lib/"
 	may["security-svc"] = may["ratelimit-svc"] = may["endpoint-svc"] = "lib/"
 	may["builder-svc"] = "lib/ toolkit/bundle.h toolkit/toolkit.h"
-	may["api-svc"] = "lib/ toolkit gateway/core/auth/backend_jwt.h gateway/core/contract/contract.h gateway/core/contract/endpoint.h gateway/core/contract/login.h gateway/core/contract/load.h gateway/core/contract/setting.h gateway/core/mcp/tool.h gateway/core/replica/share.h"
+	may["api-svc"] = "lib/ toolkit gateway/core/auth/backend_jwt.h gateway/core/contract/contract.h gateway/core/contract/endpoint.h gateway/core/contract/login.h gateway/core/contract/load.h gateway/core/contract/setting.h gateway/core/limit/period.h gateway/core/mcp/tool.h gateway/core/replica/share.h"
 	may["watcher"] = may["bus-access"] = "lib/"
 	may["portal-svc"] = "lib/ portal/ gateway/core/contract/contract.h"
 	may["portal/web"] = "lib/base lib/json"

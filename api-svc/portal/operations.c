@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/limit/period.h"
 #include "gateway/core/mcp/tool.h"
 #include "lib/api/document/outline.h"
 #include "lib/base/arena.h"
@@ -30,6 +31,8 @@ struct json *operations_limit(struct arena *a, const struct tier *tier, const st
 		return NULL;
 	json = json_format(a, "{'name':%s,'count':%l,'seconds':%l}", limit->name, limit->count,
 		limit->unit_s * limit->units);
+	if (period_months(limit) > 0)
+		json_set_int(a, json, "months", period_months(limit));
 	if (limit->bytes > 0)
 		json_set_int(a, json, "bytes", limit->bytes);
 	json_set_str(a, json, "per", per_words[limit->per]);

@@ -23,7 +23,7 @@ struct operations_source {
 /* spec.operations of a PortalAPI, in the order of the contract. */
 struct json *operations_listed(struct arena *a, const struct operations_source *from);
 
-/* {name, count, seconds, bytes, per, perName}; NULL: there is no limit. */
+/* {name, count, seconds, months, bytes, per, perName}; NULL: there is no limit. */
 struct json *operations_limit(struct arena *a, const struct tier *tier, const struct tiers *listed);
 
 #endif

@@ -87,6 +87,7 @@ spec:
                         properties:
                           count: {type: integer, format: int64, description: The calls in a period.}
                           seconds: {type: integer, format: int64, description: The length of the period.}
+                          months: {type: integer, format: int64, description: "The length of a period that follows the calendar. Then seconds has 30 days for a month, and 365 for a year."}
                           bytes: {type: integer, format: int64, description: The data in a period.}
                           soft: {type: boolean, description: "Calls over the limit are counted, but not refused."}
                 tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Words for the search.}
@@ -112,6 +113,7 @@ spec:
                     name: {type: string, description: The name of the tier.}
                     count: {type: integer, format: int64, description: The calls in a period.}
                     seconds: {type: integer, format: int64, description: The length of the period.}
+                    months: {type: integer, format: int64, description: "The length of a period that follows the calendar. Then seconds has 30 days for a month, and 365 for a year."}
                     bytes: {type: integer, format: int64, description: The data in a period.}
                     per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
                     perName: {type: string, description: The name of that claim or header.}
@@ -140,6 +142,7 @@ spec:
                           name: {type: string, description: The name of the tier.}
                           count: {type: integer, format: int64, description: The calls in a period.}
                           seconds: {type: integer, format: int64, description: The length of the period.}
+                          months: {type: integer, format: int64, description: "The length of a period that follows the calendar. Then seconds has 30 days for a month, and 365 for a year."}
                           bytes: {type: integer, format: int64, description: The data in a period.}
                           per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
                           perName: {type: string, description: The name of that claim or header.}

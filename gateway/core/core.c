@@ -275,6 +275,8 @@ static bool is_within_limits(struct decision *d)
 
 		who.user = t->subject;
 		who.issuer = t->issuer;
+		if (str_empty(t->issuer))
+			who.security = d->core->contract->schemes[d->scheme].security;
 		who.application = t->application_id;
 		who.has_application = t->has_application;
 		who.application_tier = t->application_tier;

@@ -57,6 +57,7 @@ struct decision {
 	struct token key;		      /* the last API key */
 	const struct token *token;	      /* in parts, in the cache, user or key */
 	const struct contract_issuer *issuer; /* NULL: not by a token */
+	size_t scheme;			      /* that knows the caller, if issuer is NULL */
 	bool is_opaque;			      /* a key manager knows the token */
 	struct mcp_exchange *mcp;
 	struct verdict *verdict;

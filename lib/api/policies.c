@@ -81,6 +81,10 @@ struct json *policy_limit_json(struct arena *a, const struct policy *p)
 		return NULL;
 	limit = json_format(
 		a, "{'count':%l,'seconds':%l}", p->count, policy_unit_s(p) * p->unit_time);
+	if (str_eq(p->time_unit, "month"))
+		json_set_int(a, limit, "months", p->unit_time);
+	if (str_eq(p->time_unit, "year"))
+		json_set_int(a, limit, "months", INT64_C(12) * p->unit_time);
 	if (p->bytes > 0)
 		json_set_int(a, limit, "bytes", p->bytes);
 	if (p->over_quota)

@@ -155,8 +155,7 @@ def ten_thousand_quotas_survive_a_kill(world, _):
         c["limits"]["resource"] += [c["limits"]["resource"][0] | {"name": name} for name in names]
         for api in c["apis"]:
             api["rateLimits"] = names
-        # In a table of the default size, an unlucky secret evicts a counter.
-        r = Replicas(world, 1, json.dumps(c), **store.environment, GATEWAY_LIMIT_COUNTERS="262144")
+        r = Replicas(world, 1, json.dumps(c), **store.environment)
         assert users_passed(r.all[0], range(2000)) == 2000
         wait("the counts in the store", lambda: store.calls() == 10000)
         kill(r)

@@ -27,8 +27,8 @@ static void begin(struct arena *a, struct share *s)
 	*s = (struct share){ .now_ms = (int64_t)NOW_S * 1000 };
 	s->table =
 		window_table_init(arena_alloc(a, window_table_bytes(COUNTERS)), COUNTERS, secret);
-	s->memory = share_memory_init(
-		arena_alloc(a, share_memory_bytes(COUNTERS)), COUNTERS, 1, addresses[0], s->now_ms);
+	s->memory = share_memory_init(arena_alloc(a, share_memory_bytes(window_entries(s->table))),
+		window_entries(s->table), 1, addresses[0], s->now_ms);
 	(void)share_list(s, addresses, 2);
 }
 

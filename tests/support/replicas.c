@@ -46,8 +46,9 @@ void net_start(size_t i)
 	memset(&r->share, 0, sizeof(r->share));
 	r->share.table = window_table_init(
 		arena_alloc(net.a, window_table_bytes(COUNTERS)), COUNTERS, secret);
-	r->share.memory = share_memory_init(arena_alloc(net.a, share_memory_bytes(COUNTERS)),
-		COUNTERS, ++net.next_id, r->address, net.now_ms);
+	r->share.memory = share_memory_init(
+		arena_alloc(net.a, share_memory_bytes(window_entries(r->share.table))),
+		window_entries(r->share.table), ++net.next_id, r->address, net.now_ms);
 	r->share.now_ms = net.now_ms;
 	r->is_up = true;
 	if (i >= net.n)

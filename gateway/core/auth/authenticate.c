@@ -24,8 +24,8 @@ bool token_is_revoked(const struct core *core, const struct token *t)
 static bool user_is_good(struct decision *d)
 {
 	const struct user *u;
-	const enum refusal_id why = basic_check(
-		d->a, d->core->contract, d->required, d->core->credentials, d->credentials, &u);
+	const enum refusal_id why = basic_check(d->a, d->core->contract, d->required,
+		d->core->credentials, d->credentials, &u, &d->scheme);
 
 	if (why) {
 		d->verdict->subject = basic_user_name(d->a, d->credentials);
@@ -152,6 +152,8 @@ static bool key_is_good(struct decision *d, size_t scheme)
 		return false;
 	if (!d->token)
 		d->token = &d->key;
+	if (d->token == &d->key)
+		d->scheme = scheme;
 	return d->key.is_consumer || issued_key_is_valid(d, &credentials->sets[scheme]);
 }
 

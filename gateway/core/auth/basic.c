@@ -102,7 +102,7 @@ struct span basic_user_name(struct arena *a, struct span sent)
 
 enum refusal_id basic_check(struct arena *a, const struct contract *c,
 	const struct contract_requirement *required, const struct credentials *credentials,
-	struct span sent, const struct user **ret)
+	struct span sent, const struct user **ret, size_t *ret_scheme)
 {
 	bool is_known = true;
 	struct claim claim;
@@ -117,6 +117,7 @@ enum refusal_id basic_check(struct arena *a, const struct contract *c,
 		if (c->schemes[required->schemes[i]].type != SCHEME_BASIC)
 			continue;
 		*ret = set && set->is_loaded ? find(set, &claim) : NULL;
+		*ret_scheme = required->schemes[i];
 		if (*ret)
 			return REFUSAL_NONE;
 		is_known = is_known && set && set->is_loaded;

@@ -83,6 +83,7 @@ static bool introspection_is_accepted(
 	const char *audience = d->core->contract->schemes[scheme].audience;
 
 	d->token = t;
+	d->scheme = scheme;
 	d->is_opaque = true;
 	if (!is_active)
 		return decision_refuse(d, inactive_refusal(t));

@@ -99,10 +99,10 @@ enum refusal_id api_key_user_check(struct arena *a, const struct contract *c,
 	size_t *ret_scheme) MUST_CHECK;
 
 /* RFC 7617: what follows "Basic" in the header. *ret is the user by one of the requirement's basic
- * schemes. */
+ * schemes, which is *ret_scheme. */
 enum refusal_id basic_check(struct arena *a, const struct contract *c,
 	const struct contract_requirement *required, const struct credentials *credentials,
-	struct span sent, const struct user **ret) MUST_CHECK;
+	struct span sent, const struct user **ret, size_t *ret_scheme) MUST_CHECK;
 
 /* The name that a client tried, for the log. */
 struct span basic_user_name(struct arena *a, struct span sent);

@@ -2,6 +2,7 @@
 
 #include <openssl/rand.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "gateway/core/auth/token.h"
 #include "gateway/core/fault.h"
@@ -43,13 +44,16 @@ struct levels {
 	const struct throttle *throttle;
 	struct arena *a;
 	struct span document;
-	const struct token *caller; /* NULL: unknown */
+	const struct caller *who;
 	struct condition_facts facts;
 	const struct verdict *verdict; /* whose claims are read when a limit asks for them */
 	struct window_use uses[WINDOW_USES];
 	enum refusal_id refusals[WINDOW_USES];
 	const char *missing; /* a tier without a policy */
 	size_t n;
+	bool is_former;		      /* makes the keys of 0.2.0: see former_continue */
+	bool has_former;	      /* some of those differ */
+	int64_t carried[WINDOW_USES]; /* calls that former_continue took off each limit */
 };
 
 /* Only as much as distinguishes it from the gateway's other documents, so that edits keep the
@@ -118,6 +122,32 @@ static struct window_key key_hash(const struct throttle *t, struct arena *a, enu
 	return (struct window_key){ hash[0], hash[1] };
 }
 
+/* Without the names of parameters, so that a new name keeps the count. */
+static struct span path_text(struct levels *l, const char *template)
+{
+	if (l->is_former || !strchr(template, '{'))
+		return span_of(template);
+	l->has_former = true;
+	return span_of(contract_template_shape(l->a, template));
+}
+
+/* Two issuers, or two Securities, may give one name to different users. */
+static struct span issuer_text(struct levels *l)
+{
+	if (l->is_former || !l->who->security)
+		return span_of(l->who->issuer);
+	l->has_former = true;
+	return span_of(l->who->security);
+}
+
+static void last_mark_address(struct levels *l)
+{
+	if (l->is_former)
+		return;
+	l->has_former = true;
+	window_key_mark_address(&l->uses[l->n - 1].key);
+}
+
 static struct window_key address_key(const struct levels *l)
 {
 	char buffer[ADDRESS_BYTES];
@@ -126,23 +156,22 @@ static struct window_key address_key(const struct levels *l)
 	return key_hash(l->throttle, l->a, LEVEL_ADDRESS, texts, ARRAY_LEN(texts));
 }
 
-static struct window_key subscription_key(const struct levels *l, const struct caller *who)
+static struct window_key subscription_key(struct levels *l, const struct caller *who)
 {
 	const struct span texts[] = { l->document, span_of(who->application), span_of(who->user),
-		span_of(who->issuer) };
+		issuer_text(l) };
 
 	return key_hash(l->throttle, l->a, LEVEL_SUBSCRIPTION, texts,
 		ARRAY_LEN(texts) - (who->has_application ? 2 : 0));
 }
 
-static struct window_key application_key(
-	struct throttle *t, struct arena *a, const struct caller *who)
+static struct window_key application_key(struct levels *l, const struct caller *who)
 {
 	const struct span texts[] = { span_of(who->application), span_of(who->user),
-		span_of(who->issuer) };
+		issuer_text(l) };
 
-	return key_hash(
-		t, a, LEVEL_APPLICATION, texts, ARRAY_LEN(texts) - (who->has_application ? 1 : 0));
+	return key_hash(l->throttle, l->a, LEVEL_APPLICATION, texts,
+		ARRAY_LEN(texts) - (who->has_application ? 1 : 0));
 }
 
 /* ---- levels ---- */
@@ -170,27 +199,30 @@ static void add(
 }
 
 /* For a limit of type advance, which may have `per`. texts has room for PER_TEXTS more. Requests
- * without a value share one counter. Two issuers may give one name to different users. */
+ * without a value share one counter. */
 static void add_resource(struct levels *l, enum refusal_id refusal, const struct limit *limit,
 	enum level level, struct span *texts, size_t n)
 {
+	const bool is_anonymous = limit->per == LIMIT_PER_CLAIM && !l->who->token;
 	char buffer[ADDRESS_BYTES];
 
 	if (!applies(l, limit))
 		return;
-	if (limit->per == LIMIT_PER_CLAIM && !l->caller) {
+	if (is_anonymous) {
 		/* The address stands in the issuer's place, so that it equals no claim. */
 		texts[n++] = span_of("");
 		texts[n++] = address_network(l->facts.address, buffer);
 	} else if (limit->per != LIMIT_PER_NOTHING) {
-		const struct span value = per_value(limit, l->facts.request, l->caller, buffer);
+		const struct span value = per_value(limit, l->facts.request, l->who->token, buffer);
 
 		texts[n++] = value;
-		texts[n++] = span_of(
-			limit->per == LIMIT_PER_CLAIM && value.n > 0 ? l->caller->issuer : "");
+		texts[n++] =
+			limit->per == LIMIT_PER_CLAIM && value.n > 0 ? issuer_text(l) : span_of("");
 		limit = per_limit(l->a, limit, value);
 	}
 	add(l, refusal, limit, key_hash(l->throttle, l->a, level, texts, n));
+	if (is_anonymous || limit->per == LIMIT_PER_ADDRESS)
+		last_mark_address(l);
 }
 
 static void add_api(const struct limit *limit, struct levels *l)
@@ -202,7 +234,7 @@ static void add_api(const struct limit *limit, struct levels *l)
 
 static void add_operation(const struct limit *limit, const struct verdict *v, struct levels *l)
 {
-	struct span texts[3 + PER_TEXTS] = { l->document, span_of(v->path->template),
+	struct span texts[3 + PER_TEXTS] = { l->document, path_text(l, v->path->template),
 		span_of(method_name(v->operation->method)) };
 
 	add_resource(l, REFUSAL_OPERATION_LIMIT, limit, LEVEL_OPERATION, texts, 3);
@@ -224,7 +256,7 @@ static void add_listed(
 {
 	for (size_t i = 0; i < list->n; i++) {
 		const struct limit *limit = list->at[i].limit;
-		struct span texts[4 + PER_TEXTS] = { l->document, span_of(template),
+		struct span texts[4 + PER_TEXTS] = { l->document, path_text(l, template),
 			span_of(method), span_of(limit->name) };
 
 		add_resource(l, *template ? REFUSAL_OPERATION_LIMIT : REFUSAL_API_LIMIT, limit,
@@ -287,7 +319,7 @@ static bool add_caller(
 		if (!limit)
 			return tier_is_missing(l, who->application_tier);
 		if (applies(l, limit))
-			add(l, REFUSAL_APPLICATION_LIMIT, limit, application_key(t, l->a, who));
+			add(l, REFUSAL_APPLICATION_LIMIT, limit, application_key(l, who));
 	}
 	return true;
 }
@@ -301,9 +333,18 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 		return true;
 	if (!limit)
 		return tier_is_missing(l, "Unauthenticated");
-	if (applies(l, limit))
+	if (applies(l, limit)) {
 		add(l, REFUSAL_ADDRESS_LIMIT, limit, address_key(l));
+		last_mark_address(l);
+	}
 	return true;
+}
+
+static bool add_all(struct throttle *t, struct levels *l)
+{
+	return add_documented(l->verdict, l) &&
+	       (l->who->is_known ? add_caller(t, l->who, l->verdict, l)
+				 : add_address(t, l->verdict, l));
 }
 
 /* ---- the answer ---- */
@@ -318,6 +359,52 @@ static void unlock(const struct core_counters *c)
 {
 	if (c->unlock)
 		c->unlock(c->arg);
+}
+
+static bool has_quota(const struct levels *l)
+{
+	for (size_t i = 0; i < l->n; i++)
+		if (limit_window_s(l->uses[i].limit) >= WINDOW_QUOTA_S)
+			return true;
+	return false;
+}
+
+/* What the counter has left of its limit. */
+static const struct limit *limit_rest(struct arena *a, const struct window_use *u)
+{
+	struct limit *rest = arena_alloc(a, sizeof(*rest));
+
+	*rest = *u->limit;
+	rest->count = u->left;
+	if (rest->bytes > 0)
+		rest->bytes = MAX(rest->bytes - u->bytes - u->other_bytes, 1);
+	return rest;
+}
+
+/* A quota's window that 0.2.0 began keeps its key, under which old pods still count. A pod uses
+ * the present key until it learns of that window, so those calls come off the limit. */
+static void former_continue(struct throttle *t, struct levels *l, int64_t now_s)
+{
+	const struct core_counters *c = &t->counters;
+	struct levels former = *l;
+
+	former.n = 0;
+	former.is_former = true;
+	(void)add_all(t, &former);
+	lock(c);
+	now_s = window_now_ms(c->table, now_s * 1000) / 1000;
+	for (size_t i = 0; i < l->n; i++) {
+		const struct window_entry *e = window_find(c->table, &former.uses[i].key);
+		struct window_use *u = &l->uses[i];
+
+		if (!e || e->end_s <= now_s || e == window_find(c->table, &u->key))
+			continue;
+		window_look(c->table, u, 1, now_s);
+		l->carried[i] = u->limit->count - u->left;
+		u->limit = limit_rest(l->a, u);
+		u->key = e->key;
+	}
+	unlock(c);
 }
 
 static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may_wait)
@@ -335,18 +422,13 @@ static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may
 	return at;
 }
 
-static struct verdict_limit use_quota(const struct window_use *u)
+static struct verdict_limit use_quota(const struct levels *l, const struct window_use *u)
 {
 	return (struct verdict_limit){
-		.count = u->limit->count,
+		.count = u->limit->count + l->carried[u - l->uses],
 		.remaining = u->left > 0 ? u->left : 0,
 		.reset_s = u->reset_s,
 	};
-}
-
-static void tell(const struct window_use *u, struct verdict *ret)
-{
-	ret->limit = use_quota(u);
 }
 
 /* refused: the index of the limit that refused the call, or l->n. */
@@ -355,7 +437,7 @@ static void plan_quota_set(const struct levels *l, size_t refused, struct verdic
 	for (size_t i = 0; i < l->n; i++)
 		if (l->refusals[i] == REFUSAL_SUBSCRIPTION_LIMIT &&
 			(refused == l->n || refused == i))
-			ret->plan_limit = use_quota(&l->uses[i]);
+			ret->plan_limit = use_quota(l, &l->uses[i]);
 }
 
 /* The limit that a client will meet first. */
@@ -367,7 +449,7 @@ static void tell_nearest(const struct levels *l, struct verdict *ret)
 		if (l->uses[i].left < nearest->left)
 			nearest = &l->uses[i];
 	if (l->n > 0)
-		tell(nearest, ret);
+		ret->limit = use_quota(l, nearest);
 }
 
 /* Of the limits that are reached, the one that ends last: a retry before that would fail. */
@@ -379,7 +461,7 @@ static void tell_last_to_end(const struct levels *l, size_t refused, struct verd
 		if (!u->limit->over_quota && u->reset_s > last->reset_s &&
 			(u->left <= 0 || (u->limit->bytes > 0 && u->bytes >= u->limit->bytes)))
 			last = u;
-	tell(last, ret);
+	ret->limit = use_quota(l, last);
 	ret->limit.remaining = 0;
 }
 
@@ -390,8 +472,8 @@ static void refusal_name_limit(const struct levels *l, size_t refused, struct ve
 	struct span value = { 0 };
 	char buffer[ADDRESS_BYTES];
 
-	if (limit->per == LIMIT_PER_CLAIM && l->caller)
-		value = per_value(limit, l->facts.request, l->caller, buffer);
+	if (limit->per == LIMIT_PER_CLAIM && l->who->token)
+		value = per_value(limit, l->facts.request, l->who->token, buffer);
 	else if (limit->per == LIMIT_PER_HEADER)
 		(void)header_is_supplied(ret, span_of(limit->per_name), &value);
 	ret->limit_name = limit->name;
@@ -419,19 +501,20 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 	struct levels l = { .throttle = t,
 		.a = a,
 		.document = t->documents[ret->api - t->contract->apis],
-		.caller = who->token,
+		.who = who,
 		.facts = { r, r->client, NULL },
 		.verdict = ret };
 	size_t refused;
 
 	if (!t->contract->limits.given)
 		return true;
-	if (!add_documented(ret, &l) ||
-		!(who->is_known ? add_caller(t, who, ret, &l) : add_address(t, ret, &l))) {
+	if (!add_all(t, &l)) {
 		fault_set(a, REFUSAL_NO_POLICY, ret);
 		ret->limit_name = arena_dup(a, l.missing);
 		return false;
 	}
+	if (l.has_former && has_quota(&l))
+		former_continue(t, &l, r->now_s);
 	refused = take(t, &l, r->now_s, true);
 	if (refused < l.n && l.uses[refused].is_lacking) {
 		if (!verdict_await(r, &(struct wait){ .kind = WAIT_QUOTA }, ret))

@@ -9,6 +9,7 @@
  * - open (900804), instead of the last two: Unauthenticated; for address and API
  *
  * A caller without an application is its issuer, OAuth client and user, at both of its levels.
+ * Without an issuer, its Security stands in that place.
  *
  * A limit with `per` has a counter for each value within its level: see per.h.
  *
@@ -41,6 +42,7 @@ struct caller {
 	const struct token *token; /* for its claims; may be NULL */
 	bool has_application;
 	const char *issuer;
+	const char *security; /* that knows a caller without an issuer; NULL for others */
 	const char *user;
 	const char *application; /* its id; without has_application, that of the OAuth client */
 	const char *application_tier;

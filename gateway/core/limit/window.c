@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "gateway/core/contract/limits.h"
+#include "gateway/core/limit/period.h"
 
 enum {
 	MAX_LAG_MS = 5000, /* of a worker's clock; one that is further behind was put back */
@@ -16,7 +16,7 @@ struct window_table {
 	uint64_t evicted;
 	atomic_bool has_quotas;
 	uint64_t n_buckets;
-	struct window_entry entries[];
+	struct window_entry entries[]; /* of the buckets, and of the spare one */
 };
 
 static size_t buckets_for(size_t entries)
@@ -27,7 +27,7 @@ static size_t buckets_for(size_t entries)
 size_t window_table_bytes(size_t entries)
 {
 	return sizeof(struct window_table) +
-	       buckets_for(entries) * WINDOW_WAYS * sizeof(struct window_entry);
+	       (buckets_for(entries) + 1) * WINDOW_WAYS * sizeof(struct window_entry);
 }
 
 struct window_table *window_table_init(
@@ -73,22 +73,22 @@ static struct window_entry *bucket(struct window_table *t, const struct window_k
 	return &t->entries[key->a % t->n_buckets * WINDOW_WAYS];
 }
 
-static int64_t next_end(const struct limit *l, int64_t now_s)
+static struct window_entry *spare_bucket(struct window_table *t)
 {
-	return now_s - now_s % l->unit_s + limit_window_s(l);
+	return &t->entries[t->n_buckets * WINDOW_WAYS];
 }
 
 /* Also ended when no window of the limit would end then: the clock was put back. */
 static bool has_ended(const struct window_entry *e, const struct limit *l, int64_t now_s)
 {
-	if (l->units == 1)
-		return e->end_s != next_end(l, now_s);
-	return e->end_s <= now_s || e->end_s - now_s > limit_window_s(l);
+	if (period_is_fixed(l))
+		return e->end_s != period_end_s(l, now_s);
+	return e->end_s <= now_s || e->end_s - now_s > period_longest_s(l);
 }
 
 size_t window_entries(const struct window_table *t)
 {
-	return t->n_buckets * WINDOW_WAYS;
+	return (t->n_buckets + 1) * WINDOW_WAYS;
 }
 
 struct window_entry *window_at(struct window_table *t, size_t index)
@@ -101,14 +101,19 @@ size_t window_index(const struct window_table *t, const struct window_entry *e)
 	return (size_t)(e - t->entries);
 }
 
-struct window_entry *window_find(struct window_table *t, const struct window_key *key)
+static struct window_entry *bucket_find(struct window_entry *at, const struct window_key *key)
 {
-	struct window_entry *at = bucket(t, key);
-
 	for (size_t i = 0; i < WINDOW_WAYS; i++)
 		if (at[i].end_s != 0 && at[i].key.a == key->a && at[i].key.b == key->b)
 			return &at[i];
 	return NULL;
+}
+
+struct window_entry *window_find(struct window_table *t, const struct window_key *key)
+{
+	struct window_entry *e = bucket_find(bucket(t, key), key);
+
+	return e || !window_key_is_address(key) ? e : bucket_find(spare_bucket(t), key);
 }
 
 static bool is_among(const struct window_entry *e, struct window_entry *const *kept, size_t n)
@@ -119,26 +124,40 @@ static bool is_among(const struct window_entry *e, struct window_entry *const *k
 	return false;
 }
 
-static bool goes_first(const struct window_entry *a, const struct window_entry *b)
+static bool yields_to_address(const struct window_entry *e, int64_t now_s)
 {
+	return e->end_s <= now_s || window_key_is_address(&e->key);
+}
+
+static bool goes_first(const struct window_entry *a, const struct window_entry *b, int64_t now_s)
+{
+	if (yields_to_address(a, now_s) != yields_to_address(b, now_s))
+		return yields_to_address(a, now_s);
 	if (a->end_s != b->end_s)
 		return a->end_s < b->end_s;
 	return a->count + window_others(a, WINDOW_CALLS) <
 	       b->count + window_others(b, WINDOW_CALLS);
 }
 
+static struct window_entry *bucket_first_to_go(
+	struct window_entry *at, struct window_entry *const *kept, size_t n_kept, int64_t now_s)
+{
+	struct window_entry *first = NULL;
+
+	for (size_t i = 0; i < WINDOW_WAYS; i++)
+		if (!is_among(&at[i], kept, n_kept) && (!first || goes_first(&at[i], first, now_s)))
+			first = &at[i];
+	return first ? first : at; /* a request may have more counters than a bucket has places */
+}
+
 /* A place for a new counter; the other counters of the same request stay. */
 static struct window_entry *make_room(struct window_table *t, const struct window_key *key,
 	struct window_entry *const *kept, size_t n_kept, int64_t now_s)
 {
-	struct window_entry *at = bucket(t, key);
-	struct window_entry *first = NULL;
+	struct window_entry *first = bucket_first_to_go(bucket(t, key), kept, n_kept, now_s);
 
-	for (size_t i = 0; i < WINDOW_WAYS; i++)
-		if (!is_among(&at[i], kept, n_kept) && (!first || goes_first(&at[i], first)))
-			first = &at[i];
-	if (!first) /* a request may have more counters than a bucket has places */
-		first = at;
+	if (window_key_is_address(key) && !yields_to_address(first, now_s))
+		first = bucket_first_to_go(spare_bucket(t), kept, n_kept, now_s);
 	t->evicted += first->end_s > now_s;
 	*first = (struct window_entry){ .key = *key };
 	return first;
@@ -146,7 +165,7 @@ static struct window_entry *make_room(struct window_table *t, const struct windo
 
 static void begin(struct window_entry *e, const struct limit *l, int64_t now_s)
 {
-	*e = (struct window_entry){ .key = e->key, .end_s = next_end(l, now_s) };
+	*e = (struct window_entry){ .key = e->key, .end_s = period_end_s(l, now_s) };
 }
 
 struct window_entry *window_open(
@@ -166,7 +185,7 @@ struct window_entry *window_join(
 {
 	struct window_entry *e = end_s > now_s ? window_open(t, key, end_s, now_s) : NULL;
 
-	if (e && !e->is_one_unit && e->end_s > end_s)
+	if (e && !e->has_fixed_end && e->end_s > end_s)
 		e->end_s = end_s;
 	return e;
 }
@@ -178,13 +197,14 @@ static void look(const struct window_entry *e, struct window_use *u, int64_t now
 	u->bytes = 0;
 	u->other_bytes = 0;
 	u->left = u->limit->count;
-	u->end_s = next_end(u->limit, now_s);
 	if (e && !has_ended(e, u->limit, now_s)) {
 		u->count = e->count;
 		u->bytes = e->bytes;
 		u->other_bytes = window_others(e, WINDOW_BYTES);
 		u->left -= e->count + window_others(e, WINDOW_CALLS);
 		u->end_s = e->end_s;
+	} else {
+		u->end_s = period_end_s(u->limit, now_s);
 	}
 	u->reset_s = u->end_s - now_s;
 	u->is_lacking = false;
@@ -198,7 +218,7 @@ static struct window_entry *current(struct window_table *t, const struct window_
 
 	if (has_ended(e, u->limit, now_s))
 		begin(e, u->limit, now_s);
-	e->is_one_unit = u->limit->units == 1;
+	e->has_fixed_end = period_is_fixed(u->limit);
 	if (!e->is_quota && limit_window_s(u->limit) >= WINDOW_QUOTA_S)
 		window_mark_quota(t, e);
 	return e;

@@ -7,6 +7,9 @@
  * there is forgotten. Flooding the table with new keys therefore costs other short windows at most,
  * before it costs long or busy ones.
  *
+ * Anybody can call from many addresses, so their counters make room before all others, and never
+ * take another's place. Those that find no place share one spare bucket.
+ *
  * No locks: whoever shares a block lets one in at a time. Nothing here blocks or takes memory.
  */
 #ifndef GATEWAY_CORE_LIMIT_WINDOW_H
@@ -21,7 +24,7 @@
 struct window_table;
 
 enum {
-	WINDOW_WAYS = 8,			 /* places that a key may have */
+	WINDOW_WAYS = 16,			 /* places that a key may have */
 	WINDOW_USES = 4 + 2 * LIMITS_MAX_LISTED, /* counters that one request may need */
 	WINDOW_SECRET_BYTES = 16,
 	WINDOW_QUOTA_S = 3600, /* a limit with a period of this length or more is a quota */
@@ -36,6 +39,20 @@ enum {
 struct window_key {
 	uint64_t a, b;
 };
+
+/* The upper half of `b` marks the counter of an address. The mark is part of the key, so it passes
+ * unchanged through datagrams, the store, and gateways that do not know it. */
+#define WINDOW_ADDRESS_MARK UINT64_C(0x61646472)
+
+static inline void window_key_mark_address(struct window_key *key)
+{
+	key->b = WINDOW_ADDRESS_MARK << 32 | (uint32_t)key->b;
+}
+
+static inline bool window_key_is_address(const struct window_key *key)
+{
+	return key->b >> 32 == WINDOW_ADDRESS_MARK;
+}
 
 /* Rounded up to what the table can be made of. */
 size_t window_table_bytes(size_t entries);
@@ -86,7 +103,7 @@ struct window_entry {
 	int64_t saved[WINDOW_MEASURES];	 /* the part of these two that was added to the store */
 	int64_t stored[WINDOW_MEASURES]; /* the store's total of all replicas, living or not */
 	bool is_quota;
-	bool is_one_unit; /* the clock alone says when it ends */
+	bool has_fixed_end; /* see period_is_fixed */
 };
 
 static inline int64_t *window_own(struct window_entry *e, enum window_measure m)
@@ -112,8 +129,8 @@ struct window_entry *window_find(struct window_table *t, const struct window_key
 struct window_entry *window_open(
 	struct window_table *t, const struct window_key *key, int64_t end_s, int64_t now_s);
 
-/* The counter for a count from elsewhere; NULL if that window has ended. Replicas may have begun a
- * window of several units at different times: the earlier end holds. */
+/* The counter for a count from elsewhere; NULL if that window has ended. Replicas may disagree
+ * about an end that is not fixed: the earlier end holds. */
 struct window_entry *window_join(
 	struct window_table *t, const struct window_key *key, int64_t end_s, int64_t now_s);
 

@@ -1,6 +1,7 @@
 /* A replica's part of share.h: the leases that it holds. */
 #include <string.h>
 
+#include "gateway/core/limit/period.h"
 #include "gateway/core/replica/member.h"
 
 enum {
@@ -11,6 +12,7 @@ enum {
 	REPORT_MS = 100,   /* between two words about bytes */
 	HORIZON_MS = 20,   /* a lease is to last */
 	LONGEST_CLOCK_MS = 60 * 1000,
+	MAX_SKEW_S = 60, /* between the clocks of two replicas */
 };
 
 /* ---- leases ---- */
@@ -34,7 +36,7 @@ static bool is_older(const struct share *s, const struct limit *l, int64_t end_s
 {
 	if (l->units > 1)
 		end_s = s->now_ms / 1000; /* where it began is not known */
-	return s->memory->met_ms == 0 || (end_s - limit_window_s(l)) * 1000 < s->memory->met_ms;
+	return s->memory->met_ms == 0 || (end_s - period_longest_s(l)) * 1000 < s->memory->met_ms;
 }
 
 static int64_t untold(const struct share *s, const struct limit *l, int64_t end_s)
@@ -87,7 +89,7 @@ static void ask(struct share *s, size_t owner, const struct window_entry *e, str
 		return;
 	l->is_told = true;
 	l->limit = limit->count;
-	l->window_s = limit->units > 1 ? limit_window_s(limit) : 0;
+	l->window_s = period_is_fixed(limit) ? 0 : period_longest_s(limit);
 	l->asked_ms = s->now_ms;
 	if (s->memory->members[owner].asked_ms == 0)
 		s->memory->members[owner].asked_ms = s->now_ms;
@@ -250,7 +252,7 @@ void share_moved(struct share *s, struct window_entry *e, const struct window_us
 
 /* ---- what others say ---- */
 
-/* Windows of several units begin with the first request anywhere: the owner's counts. */
+/* A window without a fixed end begins with the first request anywhere: the owner's counts. */
 static bool adopt_window(struct share *s, struct window_entry *e, struct lease *l, int64_t end_s)
 {
 	int64_t now_s = s->now_ms / 1000;
@@ -258,6 +260,9 @@ static bool adopt_window(struct share *s, struct window_entry *e, struct lease *
 	if (e->end_s == end_s)
 		return true;
 	if (e->end_s <= now_s || end_s <= now_s || l->window_s == 0 || end_s - now_s > l->window_s)
+		return false;
+	/* The owner may be in the next month already, which can be shorter than window_s. */
+	if (l->window_s >= WINDOW_QUOTA_S && e->end_s - now_s < MAX_SKEW_S)
 		return false;
 	e->end_s = end_s;
 	l->end_s = end_s;

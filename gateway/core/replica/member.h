@@ -52,7 +52,7 @@ struct lease {
 	struct window_key key;
 	int64_t end_s;
 	int64_t round;	     /* that was heard of last */
-	int64_t window_s;    /* of several units: its owner says when it ends; else 0 */
+	int64_t window_s;    /* the longest, if its owner says when it ends; else 0 */
 	int64_t held;	     /* may pass here, in total */
 	int64_t grant;	     /* what came last */
 	int64_t left;	     /* at the owner, as it said last */

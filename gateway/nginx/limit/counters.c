@@ -104,7 +104,7 @@ bool counters_configure(ngx_conf_t *cf, struct apim *m)
 	size_t bytes = counter_memory_bytes(entries_of(m));
 
 	if (replicas_of(m))
-		bytes += share_memory_bytes(entries_of(m) + WINDOW_WAYS);
+		bytes += share_memory_bytes(entries_of(m) + 2 * WINDOW_WAYS);
 	/* The slab allocator keeps a few bytes about every page. */
 	m->features[FEATURE_COUNTERS] = ngx_shared_memory_add(
 		cf, name_of(m), bytes + bytes / 64 + 16 * ngx_pagesize, &ngx_http_apim_module);

@@ -36,6 +36,7 @@ struct ledger {
 	size_t oldest;
 	const struct record *index[INDEX_SLOTS]; /* the last record of each key */
 	size_t n_live;				 /* of these, in a window that still runs */
+	size_t n_addresses;			 /* of the live ones */
 	int64_t index_expires_s;
 	size_t cursor; /* in the table of counters */
 	bool has_overflowed;
@@ -160,6 +161,12 @@ static struct window_entry *record_merge(struct ledger *l, const struct record *
 	return e;
 }
 
+static void live_add(struct ledger *l, const struct window_key *key)
+{
+	l->n_live++;
+	l->n_addresses += window_key_is_address(key);
+}
+
 /* Newer batches are in the index already. */
 static void batch_index(struct ledger *l, struct batch *b, int64_t now_s)
 {
@@ -171,7 +178,7 @@ static void batch_index(struct ledger *l, struct batch *b, int64_t now_s)
 		*slot = r;
 		if (r->end_s <= now_s)
 			continue;
-		l->n_live++;
+		live_add(l, &r->key);
 		if (l->index_expires_s > r->end_s)
 			l->index_expires_s = r->end_s;
 		if (b->is_merged)
@@ -189,6 +196,7 @@ void ledger_merge(struct ledger *l, int64_t now_s)
 		return;
 	memset(l->index, 0, sizeof(l->index));
 	l->n_live = 0;
+	l->n_addresses = 0;
 	l->index_expires_s = INT64_MAX;
 	for (size_t i = BUS_QUOTA_BATCHES; i-- > 0;)
 		batch_index(l, &l->log[(l->oldest + i) % BUS_QUOTA_BATCHES], now_s);
@@ -234,6 +242,11 @@ static bool record_is_oldest(const struct ledger *l, const struct record *r)
 	return r && r >= b->records && r < b->records + b->n;
 }
 
+static bool log_has_room(const struct ledger *l, const struct window_key *key)
+{
+	return l->n_live - (window_key_is_address(key) ? 0 : l->n_addresses) < LEDGER_MAX_COUNTERS;
+}
+
 /* Advances the cursor to the next counter that is to be written, and returns it with the lock held.
  * NULL at the end of the table. */
 static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
@@ -256,7 +269,7 @@ static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
 			(void)record_merge(l, r, now_s);
 		if (!entry_is_ahead(e, r))
 			continue;
-		if (r || l->n_live < LEDGER_MAX_COUNTERS)
+		if (r || log_has_room(l, &e->key))
 			return e;
 		l->has_overflowed = true;
 	}
@@ -271,6 +284,11 @@ static void oldest_repeat(struct ledger *l, int64_t now_s)
 	for (const struct record *r = b->records; r < b->records + b->n; r++) {
 		if (record_find(l, &r->key, now_s) != r)
 			continue;
+		if (l->n_live > LEDGER_MAX_COUNTERS && window_key_is_address(&r->key)) {
+			l->n_live--;
+			l->n_addresses--;
+			continue;
+		}
 		l->counters.lock(l->counters.arg);
 		entry_take(l, record_merge(l, r, now_s));
 		l->counters.unlock(l->counters.arg);
@@ -293,7 +311,8 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 	for (; l->taken.n < BATCH_RECORDS && (e = changed_entry_lock(l, now_s)); l->cursor++) {
 		const struct record *r = record_find(l, &e->key, now_s);
 
-		l->n_live += r == NULL;
+		if (!r)
+			live_add(l, &e->key);
 		if (!record_is_oldest(l, r))
 			entry_take(l, e);
 		l->counters.unlock(l->counters.arg);

@@ -5,6 +5,9 @@
  * to a total. The bus keeps the last BUS_QUOTA_BATCHES, so each batch repeats the totals that only
  * the oldest one has.
  *
+ * A full log has room for other counters as long as it has those of addresses: it stops repeating
+ * as many of these.
+ *
  * A batch is "APQ1" and records: the key (16 bytes), then the window's end, calls and bytes (6
  * bytes each). Numbers are big-endian.
  */

@@ -18,6 +18,7 @@
 #include "portal/core/txn.h"
 
 enum {
+	LONGEST_MONTH_S = 31 * 86400,
 	MIN_HOLD_S = 60, /* until every replica has seen the subscription */
 	MS_PER_S = 1000,
 };
@@ -76,7 +77,10 @@ bool plan_claim(struct txn *t, const struct application *app, const struct entry
 	const struct json *plan)
 {
 	struct claim c = { t, app, api, json_get_str(plan, "name"), NULL };
-	const int64_t hold_s = MAX(MIN_HOLD_S, json_get_int(json_get(plan, "limit"), "seconds", 0));
+	const struct json *limit = json_get(plan, "limit");
+	const int64_t period_s = MAX(json_get_int(limit, "seconds", 0),
+		json_get_int(limit, "months", 0) * LONGEST_MONTH_S);
+	const int64_t hold_s = MAX(MIN_HOLD_S, period_s);
 	const struct json *live;
 	int64_t since_s;
 

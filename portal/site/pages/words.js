@@ -8,15 +8,20 @@ export const moment = seconds => `${new Date(seconds * 1000).toLocaleString('en-
 export const counted = (n, noun) => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`
 
 const UNITS = [[7 * DAY_S, 'week'], [DAY_S, 'day'], [3600, 'hour'], [60, 'minute'], [1, 'second']]
+const CALENDAR_UNITS = [[12, 'year'], [1, 'month']]
 const SIZES = [[2 ** 30, 'GB'], [2 ** 20, 'MB'], [2 ** 10, 'KB'], [1, 'bytes']]
 
-// A month of a RateLimiting has 30 days and follows no calendar, so it is written in days.
+function periodText({seconds, months}) {
+	const length = months ?? seconds
+	const [size, unit] = (months ? CALENDAR_UNITS : UNITS).find(([size]) => length % size === 0)
+	return length === size ? unit : counted(length / size, unit)
+}
+
 export function limitText(limit) {
 	if (!limit) return null
-	const [seconds, unit] = UNITS.find(([seconds]) => limit.seconds % seconds === 0)
 	const [bytes, size] = SIZES.find(([bytes]) => limit.bytes % bytes === 0) ?? []
 	const data = limit.bytes ? ` or ${(limit.bytes / bytes).toLocaleString('en')} ${size}` : ''
-	return `${counted(limit.count, 'call')}${data} per ${limit.seconds === seconds ? unit : counted(limit.seconds / seconds, unit)}`
+	return `${counted(limit.count, 'call')}${data} per ${periodText(limit)}`
 }
 
 // Who shares one counter of a limit.

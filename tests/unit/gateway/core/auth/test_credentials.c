@@ -52,7 +52,7 @@ static int checked(struct arena *a, const struct credentials *c, const char *use
 	char *sent = base64_encode(a, userpass, n);
 
 	return refusals[basic_check(a, &contract, &required, c, (struct span){ sent, strlen(sent) },
-				ret)]
+				ret, &(size_t){ 0 })]
 		.code;
 }
 
@@ -111,7 +111,7 @@ static void what_is_wrong_with_credentials_has_its_own_code(void **state UNUSED)
 		if (checked(a, known(a), cases[i].sent, cases[i].n, &u) != cases[i].code)
 			fail_msg("%s", cases[i].sent);
 	assert_int_equal(refusals[basic_check(a, &contract, &required, known(a),
-					  (struct span){ "%%%", 3 }, &u)]
+					  (struct span){ "%%%", 3 }, &u, &(size_t){ 0 })]
 				 .code,
 		900900);
 }

@@ -2,6 +2,7 @@
 #include "gateway/core/limit/count.h"
 #include "gateway/core/limit/window.h"
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "tests/support/gateway.h"
 #include "tests/support/unit.h"
 
@@ -278,9 +279,9 @@ static void windows_that_have_ended_make_room_without_loss(void **state)
 {
 	struct window_table *t = table(*state, 8);
 
-	for (uint64_t k = 1; k <= 8; k++)
+	for (uint64_t k = 1; k <= WINDOW_WAYS; k++)
 		assert_true(passes(t, &five, k, MINUTE));
-	for (uint64_t k = 11; k <= 18; k++)
+	for (uint64_t k = 101; k <= 100 + WINDOW_WAYS; k++)
 		assert_true(passes(t, &five, k, MINUTE + 60));
 	assert_int_equal(window_table_evicted(t), 0);
 }
@@ -293,7 +294,7 @@ static void in_a_full_table_short_and_idle_windows_go_first_and_that_is_told(voi
 	assert_int_equal(passing(t, &five, 2, MINUTE, 9), 5);
 	for (uint64_t k = 100; k < 1100; k++)
 		assert_true(passes(t, &five, k, MINUTE));
-	assert_int_equal(window_table_evicted(t), 1000 - 6);
+	assert_int_equal(window_table_evicted(t), 1000 - (WINDOW_WAYS - 2));
 	assert_int_equal(passing(t, &five, 2, MINUTE, 9), 0);
 	assert_int_equal(passing(t, &hourly, 1, MINUTE, 1000), 1000 - 7);
 }
@@ -313,6 +314,75 @@ static void counters_of_one_request_do_not_make_room_for_each_other(void **state
 		for (size_t i = 0; i < 4; i++)
 			assert_int_equal(window_take(t, NULL, &uses[i], 1, MINUTE), 0);
 	}
+}
+
+static int64_t midnight_s(struct arena *a, const char *day)
+{
+	int64_t s;
+
+	assert_true(clock_parse(arena_printf(a, "%sT00:00:00Z", day), &s));
+	return s;
+}
+
+static void weeks_months_and_years_are_the_calendars(void **state)
+{
+	static const struct {
+		int64_t unit_days, units;
+		const char *first_call, *end;
+	} cases[] = {
+		{ 7, 1, "2027-01-03", "2027-01-04" },
+		{ 7, 1, "2027-01-04", "2027-01-11" },
+		{ 7, 2, "2026-12-31", "2027-01-11" },
+		{ 30, 1, "2026-12-01", "2027-01-01" },
+		{ 30, 1, "2027-01-31", "2027-02-01" },
+		{ 30, 1, "2028-02-29", "2028-03-01" },
+		{ 30, 3, "2026-11-01", "2027-02-01" },
+		{ 30, 3, "2027-02-20", "2027-05-01" },
+		{ 365, 1, "2028-01-01", "2029-01-01" },
+		{ 365, 2, "2027-12-31", "2029-01-01" },
+		{ 1, 30, "2027-02-20", "2027-03-22" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct limit l = {
+			.count = 5, .unit_s = cases[i].unit_days * 86400, .units = cases[i].units
+		};
+		const int64_t end_s = midnight_s(*state, cases[i].end);
+		struct window_table *t = table(*state, 8);
+
+		assert_int_equal(passing(t, &l, 1, midnight_s(*state, cases[i].first_call), 3), 3);
+		assert_int_equal(passing(t, &l, 1, end_s - 1, 9), 2);
+		assert_int_equal(passing(t, &l, 1, end_s, 9), 5);
+	}
+}
+
+static void a_running_month_keeps_its_end_and_the_next_is_the_calendars(void **state)
+{
+	const struct limit l = { .count = 5, .unit_s = 30 * 86400, .units = 1 };
+	const int64_t now_s = midnight_s(*state, "2026-12-29");
+	const int64_t end_s = midnight_s(*state, "2027-01-20");
+	struct window_table *t = table(*state, 8);
+
+	window_join(t, &(struct window_key){ 1, 1 }, end_s, now_s)->count = 3;
+	assert_int_equal(passing(t, &l, 1, now_s, 9), 2);
+	assert_int_equal(passing(t, &l, 1, end_s - 1, 9), 0);
+	assert_int_equal(passing(t, &l, 1, end_s, 9), 5);
+	assert_int_equal(passing(t, &l, 1, midnight_s(*state, "2027-02-01"), 9), 5);
+}
+
+static void addresses_yield_to_known_callers_and_are_still_counted(void **state)
+{
+	const uint64_t address = WINDOW_ADDRESS_MARK << 32;
+	struct window_table *t = table(*state, 8);
+
+	for (uint64_t k = 1; k <= WINDOW_WAYS; k++)
+		assert_int_equal(passing(t, &hourly, address + k, MINUTE, 9), 9);
+	for (uint64_t k = 1; k <= WINDOW_WAYS; k++)
+		assert_true(passes(t, &five, k, MINUTE));
+	for (uint64_t k = 100; k < 200; k++)
+		assert_int_equal(passing(t, &five, address + k, MINUTE, 9), 5);
+	for (uint64_t k = 1; k <= WINDOW_WAYS; k++)
+		assert_int_equal(passing(t, &five, k, MINUTE, 9), 4);
 }
 
 int main(void)
@@ -339,6 +409,9 @@ int main(void)
 		WITH_ARENA(windows_that_have_ended_make_room_without_loss),
 		WITH_ARENA(in_a_full_table_short_and_idle_windows_go_first_and_that_is_told),
 		WITH_ARENA(counters_of_one_request_do_not_make_room_for_each_other),
+		WITH_ARENA(weeks_months_and_years_are_the_calendars),
+		WITH_ARENA(a_running_month_keeps_its_end_and_the_next_is_the_calendars),
+		WITH_ARENA(addresses_yield_to_known_callers_and_are_still_counted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

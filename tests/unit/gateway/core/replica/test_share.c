@@ -190,6 +190,39 @@ static void counters_of_one_request_do_not_evict_each_other(void **state)
 			assert_in_range(exchanges_for(&l, api, caller), 0, 4);
 }
 
+static const struct limit monthly = { .name = "l", .count = 100, .unit_s = 30 * 86400, .units = 1 };
+
+static void a_month_that_ends_off_the_calendar_is_the_same_for_all(void **state UNUSED)
+{
+	net_meet(3);
+	for (size_t owner = 0; owner < 2; owner++) {
+		const uint64_t key = net_key_of(owner);
+		const int64_t now_s = net.now_ms / 1000;
+		const int64_t days = owner == 0 ? 2 : 29;
+
+		window_join(net.at[owner].share.table, &(struct window_key){ key, key * 31 },
+			now_s + days * 86400, now_s)
+			->count = 40;
+		assert_int_equal(net_passing(2, 1, &monthly, key, 100), 60);
+	}
+}
+
+static void a_late_clock_carries_no_calls_into_a_shorter_month(void **state UNUSED)
+{
+	const int64_t february_ms = INT64_C(1706745600000);
+	uint64_t key;
+
+	net.now_ms = february_ms - 600000;
+	net_meet(2);
+	key = net_key_of(0);
+	assert_int_equal(net_passing(1, 1, &monthly, key, 40), 40);
+	net.at[0].ahead_ms = 500;
+	net_pass_time(february_ms - 400 - net.now_ms);
+	assert_true(net_passes(0, &monthly, key));
+	net_pass_time(2000);
+	assert_int_equal(net_passing(0, 2, &monthly, key, 200), 99);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -204,6 +237,8 @@ int main(void)
 		ON_A_NETWORK(bytes_count_wherever_they_moved),
 		ON_A_NETWORK(limits_that_refuse_nobody_are_not_talked_about),
 		ON_A_NETWORK(counters_of_one_request_do_not_evict_each_other),
+		ON_A_NETWORK(a_month_that_ends_off_the_calendar_is_the_same_for_all),
+		ON_A_NETWORK(a_late_clock_carries_no_calls_into_a_shorter_month),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -191,6 +191,35 @@ static void a_stored_batch_is_read_and_malformed_ones_are_skipped(void **state U
 	assert_int_equal(pod_call(pod_start(), &daily, 7, 0), 1000 - 256);
 }
 
+static void known_callers_displace_addresses_from_a_full_log(void **state UNUSED)
+{
+	const uint64_t address = WINDOW_ADDRESS_MARK << 32;
+	const uint64_t callers = 12000;
+	struct pod *flooded = pod_start();
+	struct pod *p = pod_start();
+	size_t written;
+
+	for (uint64_t key = 0; key < LEDGER_MAX_COUNTERS + 100; key++)
+		pod_call(flooded, &daily, address + key, 1);
+	pod_sync(flooded);
+	assert_true(ledger_has_overflowed(flooded->ledger));
+	assert_int_equal(pod_call(pod_start(), &daily, address, 0), 999);
+	for (uint64_t key = 0; key < callers; key++)
+		pod_call(p, &daily, key, 1);
+	pod_sync(p);
+	for (int i = 0; i < 40; i++) {
+		pod_call(flooded, &daily, callers, 1);
+		pod_sync(flooded);
+	}
+	written = bus.written;
+	pod_sync(p);
+	pod_sync(flooded);
+	assert_int_equal(bus.written, written);
+	p = pod_start();
+	for (uint64_t key = 0; key < callers; key++)
+		assert_int_equal(pod_call(p, &daily, key, 0), 999);
+}
+
 #define ON_A_BUS(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
 
 int main(void)
@@ -202,6 +231,7 @@ int main(void)
 		ON_A_BUS(bytes_are_stored),
 		ON_A_BUS(a_window_of_several_units_begins_with_the_first_call_of_any_pod),
 		ON_A_BUS(a_stored_batch_is_read_and_malformed_ones_are_skipped),
+		ON_A_BUS(known_callers_displace_addresses_from_a_full_log),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,43 @@
+#include "gateway/core/limit/period.h"
+
+#include <time.h>
+
+enum {
+	DAY_S = 86400,
+	WEEK_S = 7 * DAY_S,
+	MONTH_S = 30 * DAY_S,
+	YEAR_S = 365 * DAY_S,
+	EPOCH_WEEKDAY_S = 3 * DAY_S, /* 1970 began on a Thursday */
+	YEAR_MONTHS = 12,
+	MAX_MONTHS = 1000000, /* for the integers of struct tm */
+};
+
+int64_t period_months(const struct limit *l)
+{
+	if (l->unit_s == YEAR_S)
+		return l->units * YEAR_MONTHS;
+	return l->unit_s == MONTH_S ? l->units : 0;
+}
+
+int64_t period_end_s(const struct limit *l, int64_t now_s)
+{
+	const int64_t months = period_months(l);
+	const int64_t offset_s = l->unit_s == WEEK_S ? EPOCH_WEEKDAY_S : 0;
+	struct tm now;
+
+	if (months == 0 || months > MAX_MONTHS || !gmtime_r(&(time_t){ now_s }, &now))
+		return now_s - (now_s + offset_s) % l->unit_s + limit_window_s(l);
+	return timegm(&(struct tm){ .tm_year = now.tm_year,
+		.tm_mon = (l->unit_s == YEAR_S ? 0 : now.tm_mon) + (int)months,
+		.tm_mday = 1 });
+}
+
+int64_t period_longest_s(const struct limit *l)
+{
+	return limit_window_s(l) + (period_months(l) > 0 ? l->units * DAY_S : 0);
+}
+
+bool period_is_fixed(const struct limit *l)
+{
+	return l->units == 1 && l->unit_s < WEEK_S;
+}
