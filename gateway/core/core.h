@@ -42,6 +42,7 @@ void core_set_credentials(struct core *core, const struct credentials *credentia
  * portal revokes and blocks: a blocked API refuses callers who have proven who they are, and
  * answers those who need not. */
 void core_set_revoked(struct core *core, const struct revoked *revoked);
+/* While this is NULL, credentials of the issuer of core_set_portal get 503. */
 void core_set_live(struct core *core, const struct revoked *live);
 
 /* NULL: the portal has not deprecated the API. Valid until the next core_set_live. */

@@ -74,8 +74,8 @@ bool decision_refuse_audience(
 void decision_forget_refusal(struct decision *d);
 
 /* By the user's list or the portal. Looked at on every request, whatever is remembered about the
- * token. */
-bool token_is_revoked(const struct core *core, const struct token *t);
+ * token. False: the request is refused. */
+bool token_is_not_revoked(struct decision *d, const struct token *t);
 
 /* The requirement's first scheme of that type. */
 bool decision_accepts(const struct decision *d, enum scheme_type type, size_t *ret);

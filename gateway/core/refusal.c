@@ -69,6 +69,11 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900901,
 		.reason = "revoked",
 		.rank = RANK_REVOKED },
+	[REFUSAL_REVOCATIONS_NOT_LOADED] = { .status = 503,
+		.code = 503,
+		.reason = "revocation list not loaded",
+		.rank = RANK_UNAVAILABLE,
+		.description = "The portal's list of revoked credentials cannot be fetched" },
 
 	/* Passwords. */
 	[REFUSAL_BASIC_NOT_BASE64] = { .status = 500,

@@ -40,7 +40,7 @@ static const char help[] =
 	"Settings are environment variables: GATEWAY_CONTRACT (/etc/gateway/contract.json), GATEWAY_RUN_DIR\n"
 	"(/tmp/gateway), GATEWAY_TLS_DIR (/etc/gateway/tls), GATEWAY_TRUST_DIR (/etc/gateway/trust),\n"
 	"GATEWAY_CREDENTIALS_DIR (/etc/gateway/credentials), GATEWAY_REVOKED (/etc/gateway/revoked/list),\n"
-	"GATEWAY_CLIENT_TRUST_DIR (/etc/gateway/clients),\n"
+	"GATEWAY_CLIENT_TRUST_DIR (/etc/gateway/clients), GATEWAY_MEMORY_MIB (the limit of the cgroup),\n"
 	"GATEWAY_WORKERS, GATEWAY_PRE_STOP_SECONDS (4), GATEWAY_DRAIN_SECONDS (20), GATEWAY_LOG_LEVEL (warn),\n"
 	"GATEWAY_LIMIT_COUNTERS (65536), GATEWAY_REPLICAS, GATEWAY_REPLICAS_ADDRESS, GATEWAY_REPLICAS_PORT (9798),\n"
 	"GATEWAY_REPLICAS_KEY (/etc/gateway/replicas/key), GATEWAY_INSTANCE (the host's name),\n"

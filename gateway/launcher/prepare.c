@@ -11,8 +11,8 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/telemetry/usage.h"
+#include "gateway/launcher/cgroup.h"
 #include "gateway/launcher/clients.h"
-#include "gateway/launcher/cpu.h"
 #include "gateway/launcher/key.h"
 #include "gateway/launcher/mounted.h"
 #include "gateway/launcher/render.h"
@@ -68,6 +68,9 @@ static bool write_conf(struct arena *a, const struct settings *s, const struct c
 	struct surroundings around = {
 		.has_http2_directive = nginx_version >= 1025001,
 		.workers = s->workers ? s->workers : cpu_workers("/sys/fs/cgroup"),
+		.memory_mib = s->memory_mib
+				      ? s->memory_mib
+				      : cgroup_memory_mib("/sys/fs/cgroup", "/proc/self/cgroup"),
 		.ipv6 = has_ipv6(),
 		.is_root = geteuid() == 0,
 		.user_key = has_key,

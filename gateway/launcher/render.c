@@ -11,7 +11,8 @@
 
 enum {
 	MAX_CONF = 256 * 1024,
-	LEAST_BUFFER_KB = 20, /* a token of 16 KiB with its header name */
+	UNLIMITED_WORKER_MIB = 128, /* in place of a memory limit */
+	LEAST_BUFFER_KB = 20,	    /* a token of 16 KiB with its header name */
 };
 
 /* 2 MB of keys are about 16,000 responses. */
@@ -148,6 +149,9 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "HTTP_SERVER", s->https_only ? "" : arena_printf(a, API_SERVER, http, cached) },
 		{ "LISTEN_METRICS", listen_text(a, s, ipv6, s->metrics_port, c->metrics_port, "") },
 		{ "LOG_LEVEL", s->log_level },
+		{ "MEMORY_MIB", number_text(a, around->memory_mib
+						       ? around->memory_mib
+						       : around->workers * UNLIMITED_WORKER_MIB) },
 		{ "MODULE", s->module },
 		{ "MOUNTED", around->mounted ? around->mounted : "" },
 		{ "REPLICAS", !s->replicas ? ""

@@ -55,6 +55,7 @@ static const struct {
 	size_t offset;
 } numbers[] = {
 	{ "GATEWAY_WORKERS", offsetof(struct settings, workers) },
+	{ "GATEWAY_MEMORY_MIB", offsetof(struct settings, memory_mib) },
 	{ "GATEWAY_REVISION_HEADER", offsetof(struct settings, revision_header) },
 	{ "GATEWAY_PRE_STOP_SECONDS", offsetof(struct settings, pre_stop_s) },
 	{ "GATEWAY_DRAIN_SECONDS", offsetof(struct settings, drain_s) },

@@ -24,6 +24,7 @@
  * - PORTAL_ISSUER, PORTAL_KEYS: keys of an issuer that publishes them, as it did lately (a JWK
  * set); for tokens they count until its own are there, for API keys always
  * - GATEWAY_WORKERS: as many as the container may use processors
+ * - GATEWAY_MEMORY_MIB: the container's memory limit; without one, 128 for each worker
  * - GATEWAY_PRE_STOP_SECONDS (4): how long requests are still taken after SIGTERM, until no one
  *   sends any
  * - GATEWAY_DRAIN_SECONDS (20): how long requests in progress may take after that
@@ -86,9 +87,10 @@ struct settings {
 	const char *quotas_url; /* NULL: quotas are not stored */
 	const char *usage_url;	/* NULL: usage is not published */
 	const char *usage_program;
-	struct stage *stage;  /* NULL: no stage is followed; not from the environment */
-	bool quiet;	      /* nginx writes no access log; not from the environment */
-	unsigned int workers; /* 0: from the processors */
+	struct stage *stage;	 /* NULL: no stage is followed; not from the environment */
+	bool quiet;		 /* nginx writes no access log; not from the environment */
+	unsigned int workers;	 /* 0: from the processors */
+	unsigned int memory_mib; /* 0: from the cgroup */
 	unsigned int revision_header;
 	unsigned int pre_stop_s;
 	unsigned int drain_s;

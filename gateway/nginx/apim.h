@@ -49,6 +49,7 @@ static inline void *pool_find(const ngx_pool_t *pool, ngx_pool_cleanup_pt handle
  * stopped in the reverse order. */
 enum feature {
 	FEATURE_LOG,
+	FEATURE_POD_MEMORY,
 	FEATURE_CONTEXTS,
 	FEATURE_COMPAT,
 	FEATURE_METRICS,
@@ -124,6 +125,7 @@ struct apim {
 	ngx_array_t *trust_files;	/* ngx_str_t */
 	ngx_array_t *mounted_files;	/* ngx_keyval_t: path and hash; NULL: none */
 	ngx_uint_t n_counters;
+	ngx_uint_t memory_mib;	   /* the pod's limit */
 	ngx_uint_t proxies;	   /* trusted, in front of the gateway */
 	ngx_uint_t budget_percent; /* 0: clients have no budgets */
 	ngx_str_t *replicas_args;  /* name, address, port, key file; NULL: no others */

@@ -270,6 +270,11 @@ bool compat_upstream_request_rebuild(ngx_http_request_t *r)
 	return r->upstream->create_request(r) == NGX_OK;
 }
 
+bool compat_upstream_has_sent_body(const ngx_http_request_t *r)
+{
+	return r->upstream->request_body_sent;
+}
+
 bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r)
 {
 	const ngx_http_upstream_t *u = r->upstream;

@@ -71,6 +71,9 @@ bool compat_upstream_request_rebuild(ngx_http_request_t *r);
 /* In a body filter: the buffers are the end of the backend's body, and their memory stays. */
 bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r);
 
+/* No buffer of nginx refers to the request's body any more. */
+bool compat_upstream_has_sent_body(const ngx_http_request_t *r);
+
 /* In a body filter: nginx reads no more of an unbuffered response, and closes its connection. */
 void compat_upstream_abandon(ngx_http_request_t *r);
 

@@ -15,6 +15,7 @@
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
+#include "gateway/nginx/pod_memory.h"
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/telemetry/log.h"
@@ -47,6 +48,7 @@ static const struct {
 	bool (*is_ready)(const struct apim *m);
 } features[FEATURES] = {
 	[FEATURE_LOG] = { .stop = log_stop },
+	[FEATURE_POD_MEMORY] = { pod_memory_configure, pod_memory_start, pod_memory_stop, NULL },
 	[FEATURE_CONTEXTS] = { .stop = contexts_stop },
 	[FEATURE_METRICS] = { .configure = metrics_configure },
 	[FEATURE_SERIES] = { .configure = series_configure },
@@ -59,9 +61,8 @@ static const struct {
 	[FEATURE_CLIENT] = { .start = client_start },
 	[FEATURE_JWKS] = { .configure = jwks_configure, .is_ready = jwks_are_tried },
 	[FEATURE_REVOCATION_POLL] = { revocation_poll_configure, revocation_poll_start,
-		revocation_poll_stop, NULL },
-	[FEATURE_REVOCATION_FILES] = { NULL, revocation_files_start, revocation_files_stop,
-		revocation_files_are_read },
+		revocation_poll_stop, revocation_poll_is_tried },
+	[FEATURE_REVOCATION_FILES] = { NULL, revocation_files_start, revocation_files_stop, NULL },
 	[FEATURE_VALIDATION] = { .configure = validation_configure },
 	[FEATURE_HOOKS] = { .configure = hook_configure },
 	[FEATURE_CACHE] = { .configure = cache_configure },

@@ -23,8 +23,8 @@ static void *create_main(ngx_conf_t *cf)
 	struct apim *m = ngx_pcalloc(cf->pool, sizeof(*m));
 
 	if (m)
-		m->n_counters = m->proxies = m->budget_percent = m->revision_everywhere =
-			NGX_CONF_UNSET_UINT;
+		m->memory_mib = m->n_counters = m->proxies = m->budget_percent =
+			m->revision_everywhere = NGX_CONF_UNSET_UINT;
 	if (m)
 		m->trust_files = ngx_array_create(cf->pool, 2, sizeof(ngx_str_t));
 	return m && m->trust_files ? m : NULL;
@@ -128,6 +128,8 @@ static ngx_command_t commands[] = {
 	/* http: how many counters of rate limits there is room for */
 	{ ngx_string("apim_counters"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1, ngx_conf_set_num_slot,
 		NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, n_counters), NULL },
+	{ ngx_string("apim_memory_mib"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1, ngx_conf_set_num_slot,
+		NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, memory_mib), NULL },
 	{ ngx_string("apim_trusted_proxies"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1,
 		ngx_conf_set_num_slot, NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, proxies),
 		NULL },

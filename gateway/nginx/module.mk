@@ -59,4 +59,4 @@ $B/bin/build-gateway: $B/bin/gateway
 	$(Q)ln -sf gateway $@
 
 # What unit tests of the gateway need beside the libraries.
-gateway_test_obj := $(addprefix $B/obj/gateway/,nginx/fetch/resolv.o $(addprefix launcher/,cpu.o key.o render.o settings.o template.o)) $(usage_obj)
+gateway_test_obj := $(addprefix $B/obj/gateway/,nginx/fetch/resolv.o $(addprefix launcher/,cgroup.o key.o render.o settings.o template.o)) $(usage_obj)

@@ -5,6 +5,7 @@
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/credential_files.h"
+#include "gateway/nginx/auth/revocation_files.h"
 #include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/mcp.h"
@@ -93,6 +94,7 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 {
 	const bool fits = headers_fit(r, m);
 
+	revocation_files_catch_up(m);
 	ctx->http_version = r->http_version;
 	ctx->id = request_id(r, ctx->arena);
 	ctx->client = client_address(r, ctx->arena);
@@ -138,6 +140,8 @@ static bool login_is_refunded(const struct verdict *v)
 {
 	const struct refusal_row *row = &refusals[v->refusal];
 
+	if (v->refusal == REFUSAL_REVOCATIONS_NOT_LOADED) /* the credentials are genuine */
+		return true;
 	if (v->has_wrong_header)
 		return false;
 	if (v->kind == VERDICT_WAIT)

@@ -3,6 +3,7 @@
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/response_buffer.h"
 #include "gateway/nginx/client/client.h"
@@ -80,7 +81,8 @@ static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct verdict_limit *l = &ctx->verdict.limit;
 
-	if (ctx->refusal == REFUSAL_CLIENT_BUDGET)
+	if (ctx->refusal == REFUSAL_CLIENT_BUDGET || ctx->refusal == REFUSAL_UNAVAILABLE ||
+		ctx->refusal == REFUSAL_REVOCATIONS_NOT_LOADED)
 		return number_add(r, ctx, "Retry-After", 5) ? NGX_OK : NGX_ERROR;
 	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
 		!number_add(r, ctx, "Retry-After", l->reset_s))
@@ -235,6 +237,7 @@ static const struct {
 	{ http09_refuse, ALL },
 	{ error_replace, ALL },
 	{ limit_add, ALL },
+	{ body_drop_sent, BACKENDS },
 	{ cache_apply, BACKENDS },
 	{ location_rewrite, BACKENDS },
 	{ links_rewrite, BACKENDS },

@@ -164,7 +164,7 @@ def bodies_that_are_too_large_to_be_judged_are_refused(world, _):
         """Connections whose answer has begun, with a 503: bodies that are held have none."""
         answered = select.select([c.socket for c in many], [], [], 0)[0]
         return sum(s.recv(12, socket.MSG_PEEK) == b"HTTP/1.1 503" for s in answered)
-    wait("refusals", lambda: refused() >= 20)
+    wait("refusals", lambda: refused() >= 10)
     for c in many:
         c.socket.close()
         c.file.close()

@@ -3,7 +3,6 @@ import contextlib
 import gzip
 import http.client
 import json
-import select
 import signal
 import socket
 import ssl
@@ -157,7 +156,7 @@ def a_validated_body_may_be_as_large_as_max_body_size(world, _):
 
 
 @story
-def large_bodies_of_one_address_leave_memory_for_the_others(world, _):
+def large_bodies_of_clients_that_leave_are_freed(world, _):
     body = vector(8 * MIB)
     head = f"POST /add HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n".encode()
     with serving(world, validation={"requests": "enforce"}, maxBodySize="8Mi") as pod, contextlib.ExitStack() as uploads:
@@ -166,15 +165,11 @@ def large_bodies_of_one_address_leave_memory_for_the_others(world, _):
             with contextlib.suppress(ConnectionError):
                 s.sendall(head + body[:bytes_sent])
             return s
-        refused = select.select([upload(len(body) - 1) for _ in range(3)], [], [], PATIENCE)[0]
-        assert refused[0].recv(12) == b"HTTP/1.1 503"
-        assert post(pod.gateway, "/add", body, source="127.0.0.2")[0] == 200
-        uploads.close()
+        upload(len(body) - 1).close()
         for _ in range(3):  # these may end while the thread has their body
             upload(len(body)).close()
-        wait("the end of all uploads", lambda: len(pod.gateway.log()) == 7)
-        upload(len(body) - 1)
-        wait("room for two bodies again", lambda: post(pod.gateway, "/add", body)[0] == 200)
+        wait("the end of all uploads", lambda: len(pod.gateway.log()) == 4)
+        wait("an empty budget", lambda: pod.gateway.metric("gateway_memory_budget_used_bytes") == 0)
 
 
 @story

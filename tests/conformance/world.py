@@ -273,7 +273,7 @@ class Gateway:
             "GATEWAY_NGINX": os.environ.get("GATEWAY_NGINX", "/usr/sbin/nginx"),
             "GATEWAY_MODULE": str(build / "gateway/ngx_http_apim_module.so"), "GATEWAY_TLS_DIR": str(self.folder / "tls"),
             "GATEWAY_TRUST_DIR": str(folder / "trust"), "GATEWAY_CREDENTIALS_DIR": str(self.credentials),
-            "GATEWAY_CA_BUNDLE": "/nonexistent", "GATEWAY_WORKERS": "2",
+            "GATEWAY_CA_BUNDLE": "/nonexistent", "GATEWAY_WORKERS": "2", "GATEWAY_MEMORY_MIB": "128",
             "GATEWAY_RESOLV_CONF": str(folder / "resolv.conf"), "GATEWAY_HOSTS": str(folder / "hosts"), "GATEWAY_PRE_STOP_SECONDS": "1",
             "GATEWAY_DRAIN_SECONDS": "5", "GATEWAY_BIND": "127.0.0.1", "GATEWAY_HTTP_PORT": str(self.http),
             "GATEWAY_HTTPS_PORT": str(self.https), "GATEWAY_METRICS_PORT": str(self.metrics), "GATEWAY_TOKEN_PORT": str(self.tokens), **environment}

@@ -12,11 +12,22 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
-bool token_is_revoked(const struct core *core, const struct token *t)
+static bool token_is_revoked(const struct core *core, const struct token *t)
 {
 	/* An id contains its client's generation. Without an id, only the client is known. */
 	return revoked_has(core->revoked, t->id) || revoked_has(core->live, t->id) ||
 	       (!*t->id && revoked_has_key(core->live, t->client));
+}
+
+bool token_is_not_revoked(struct decision *d, const struct token *t)
+{
+	const struct core *core = d->core;
+
+	if (token_is_revoked(core, t))
+		return decision_refuse(d, REFUSAL_REVOKED);
+	if (!core->live && core->portal.issuer && str_eq(t->issuer, core->portal.issuer))
+		return decision_refuse(d, REFUSAL_REVOCATIONS_NOT_LOADED);
+	return true;
 }
 
 /* ---- the header ---- */
@@ -131,9 +142,7 @@ static bool issued_key_is_valid(struct decision *d, const struct credential_set 
 	if (why == REFUSAL_AUDIENCE)
 		return decision_refuse_audience(
 			d, &d->key, &(struct contract_words){ &audience, 1 });
-	if (!why && token_is_revoked(d->core, &d->key))
-		why = REFUSAL_REVOKED;
-	return !why || decision_refuse(d, why);
+	return why ? decision_refuse(d, why) : token_is_not_revoked(d, &d->key);
 }
 
 static bool key_is_good(struct decision *d, size_t scheme)

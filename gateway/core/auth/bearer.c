@@ -63,11 +63,6 @@ static const struct token *opaque_cached(
 	return t;
 }
 
-static bool is_not_revoked(struct decision *d)
-{
-	return !token_is_revoked(d->core, d->token) || decision_refuse(d, REFUSAL_REVOKED);
-}
-
 /* A SOAP key manager names a fault code. */
 static enum refusal_id inactive_refusal(const struct token *t)
 {
@@ -89,7 +84,7 @@ static bool introspection_is_accepted(
 		return decision_refuse(d, inactive_refusal(t));
 	if (audience && !texts_have(t->audience, audience))
 		return decision_refuse_audience(d, t, &(struct contract_words){ &audience, 1 });
-	return is_not_revoked(d);
+	return token_is_not_revoked(d, t);
 }
 
 static bool opaque_is_good(struct decision *d, size_t scheme)
@@ -267,7 +262,7 @@ bool bearer_is_good(struct decision *d)
 	size_t scheme;
 
 	if (by_issuer && token_is_good(d))
-		return is_not_revoked(d); /* whatever a key manager says */
+		return token_is_not_revoked(d, d->token); /* whatever a key manager says */
 	if (d->verdict->kind == VERDICT_WAIT || !decision_accepts(d, SCHEME_OAUTH, &scheme))
 		return by_issuer ? false : decision_refuse(d, REFUSAL_TOKEN_NOT_ACCEPTED);
 	decision_forget_refusal(d);

@@ -94,6 +94,7 @@ static bool url_is_valid(const struct setting *s UNUSED, const char *text)
 
 static const struct setting settings[] = {
 	NUMBER("GATEWAY_WORKERS", 0, 0, 256),
+	NUMBER("GATEWAY_MEMORY_MIB", 0, 0, 1048576),
 	NUMBER("GATEWAY_PRE_STOP_SECONDS", 4, 0, 3600),
 	NUMBER("GATEWAY_DRAIN_SECONDS", 20, 0, 3600),
 	NUMBER("GATEWAY_LIMIT_COUNTERS", 65536, 0, 16777216),

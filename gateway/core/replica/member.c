@@ -208,7 +208,7 @@ void member_be_awake(struct share *s)
 	bool stood_still = m->awake_ms != 0 && s->now_ms - m->awake_ms >= SHARE_PATIENCE_MS;
 
 	m->awake_ms = s->now_ms;
-	if (stood_still)
+	if (stood_still && m->n_members > 1) /* a replica that is alone ticks rarely */
 		pool_doubt_all(s);
 }
 

@@ -14,7 +14,7 @@ struct multipart_status;
 enum {
 	/* That are validated, after decompression and without files. */
 	BODY_MAX_BYTES = 1024 * 1024,
-	/* The same for a request whose operation allows more. A worker holds 32 MiB of bodies. */
+	/* The same for a request whose operation allows more. */
 	BODY_MAX_LARGE_BYTES = 8 * 1024 * 1024,
 };
 

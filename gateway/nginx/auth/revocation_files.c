@@ -9,11 +9,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-enum {
-	LOOK_MS = 1000,
-	LOOK_SOON_MS = 20, /* until the first request to the portal has ended */
-};
-
 struct list {
 	const char *path;    /* NULL: not configured */
 	struct arena *arena; /* of the list in use; NULL: none yet */
@@ -26,8 +21,7 @@ struct revocations {
 	struct apim *apim;
 	struct list user;
 	struct list live;
-	bool is_known; /* that request had ended before the last look */
-	ngx_event_t timer;
+	bool is_known; /* it has read a list of the portal since the gateway became ready */
 };
 
 static struct revocations *revocations_of(const struct apim *m)
@@ -78,20 +72,22 @@ static void list_reload(const struct revocations *v, struct list *l)
 	l->arena = a;
 }
 
-static void look(struct revocations *v)
+void revocation_files_poll(const struct apim *m)
 {
-	bool is_tried = revocation_poll_is_tried(v->apim);
+	struct revocations *v = revocations_of(m);
+	const bool is_tried = revocation_poll_is_tried(v->apim);
 
 	list_reload(v, &v->user);
 	list_reload(v, &v->live);
-	v->is_known = is_tried;
-	ngx_add_timer(&v->timer, is_tried ? LOOK_MS : LOOK_SOON_MS);
+	v->is_known = is_tried && v->live.revoked;
 }
 
-static void on_timer(ngx_event_t *ev)
+void revocation_files_catch_up(const struct apim *m)
 {
-	if (!ngx_exiting)
-		look(ev->data);
+	struct revocations *v = revocations_of(m);
+
+	if (!v->is_known)
+		list_reload(v, &v->live);
 }
 
 bool revocation_files_start(struct apim *m, ngx_cycle_t *cycle)
@@ -106,15 +102,10 @@ bool revocation_files_start(struct apim *m, ngx_cycle_t *cycle)
 		v->user.path = arena_dupn(m->arena, (const char *)file->data, file->len);
 	v->live.path = revocation_poll_file(m);
 	m->features[FEATURE_REVOCATION_FILES] = v;
-	v->timer =
-		(ngx_event_t){ .handler = on_timer, .data = v, .log = cycle->log, .cancelable = 1 };
-	look(v);
+	if (!v->live.path) /* there is no list to wait for */
+		v->live.revoked = revoked_read(m->arena, "", 0);
+	revocation_files_poll(m);
 	return true;
-}
-
-bool revocation_files_are_read(const struct apim *m)
-{
-	return revocations_of(m)->is_known;
 }
 
 void revocation_files_stop(struct apim *m)
@@ -123,8 +114,6 @@ void revocation_files_stop(struct apim *m)
 
 	if (!v)
 		return;
-	if (v->timer.timer_set)
-		ngx_del_timer(&v->timer);
 	arena_free(v->user.arena);
 	arena_free(v->live.arena);
 	m->features[FEATURE_REVOCATION_FILES] = NULL;

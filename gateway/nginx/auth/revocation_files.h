@@ -1,6 +1,6 @@
 /* Revoked tokens stand in two files that may change while the gateway runs: the user's list, and
- * the portal's (revocation_poll.c). Each worker checks once a second whether a file is a new one,
- * and reads it again. A file that is missing or cannot be read changes nothing: its last list stays
+ * the portal's (revocation_poll.c). Each worker reads a file again when it changes.
+ * A file that is missing or cannot be read changes nothing: its last list stays
  * in use. */
 #ifndef GATEWAY_NGINX_AUTH_REVOCATION_FILES_H
 #define GATEWAY_NGINX_AUTH_REVOCATION_FILES_H
@@ -13,7 +13,11 @@ void revocation_files_apply(const struct apim *m); /* to a new revision */
 
 /* Adds the hash of the user's list to an object, by its path. */
 void revocation_files_describe(struct arena *a, const struct apim *m, struct json *hashes);
-bool revocation_files_are_read(
-	const struct apim *m); /* this worker read the portal's list, if any */
+
+void revocation_files_poll(const struct apim *m);
+
+/* Before a request: another worker may have reported the gateway ready with the portal's first
+ * list. */
+void revocation_files_catch_up(const struct apim *m);
 
 #endif

@@ -9,10 +9,12 @@
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/telemetry/metrics.h"
+#include "gateway/nginx/tick.h"
 #include "lib/base/str.h"
 
 enum {
-	ASK_MS = 2000,
+	START_MS = 10 * 1000, /* for which a gateway without a list is not ready */
+	START_RETRY_MS = 250,
 	FIRST_PATIENCE_MS = 2000,
 	LONGEST_PATIENCE_MS = 10 * 1000, /* a busy portal is not asked before it can answer */
 	MAX_BYTES = 4 * 1024 * 1024,	 /* the portal's list has up to 1.8 MB */
@@ -32,6 +34,7 @@ struct live {
 	struct fetch *call; /* in progress */
 	ngx_event_t timer;
 	ngx_msec_t patience_ms;
+	ngx_msec_t started_ms;
 	char etag[MAX_ETAG + 1]; /* of the list in the file; "": no list yet */
 	struct stat written;	 /* that file: a worker of another configuration may replace it */
 	char cause[MAX_CAUSE];	 /* of the last failure, which is logged once; "": it answers */
@@ -203,6 +206,11 @@ static bool take(struct live *l, const struct answer *answer, struct err *err)
 	return true;
 }
 
+static bool list_exists(const struct live *l)
+{
+	return access(l->file, F_OK) == 0;
+}
+
 static void note_success(struct live *l)
 {
 	metrics_live(l->apim)->answered_s = (ngx_atomic_t)ngx_time();
@@ -221,9 +229,10 @@ static void note_failure(struct live *l, const char *cause)
 	if (strncmp(l->cause, cause, MAX_CAUSE - 1) == 0)
 		return;
 	(void)snprintf(l->cause, MAX_CAUSE, "%s", cause);
-	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0,
-		"portal \"%s\": %s; its last list of revoked tokens and blocked APIs stays in use",
-		l->url, cause);
+	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "portal \"%s\": %s; %s", l->url, cause,
+		list_exists(l)
+			? "its last list of revoked tokens and blocked APIs stays in use"
+			: "its tokens and API keys get 503 until its revocation list is fetched");
 }
 
 static void on_answer(void *arg, const struct answer *answer, const char *why)
@@ -238,8 +247,10 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 		note_failure(l, err.msg);
 	else
 		note_success(l);
-	metrics_live(l->apim)->is_tried = 1;
-	ngx_add_timer(&l->timer, ASK_MS);
+	if (!revocation_poll_is_tried(l->apim) &&
+		(list_exists(l) || ngx_current_msec - l->started_ms >= START_MS))
+		metrics_live(l->apim)->is_tried = 1;
+	tick_schedule(&l->timer, revocation_poll_is_tried(l->apim) ? TICK_IDLE_MS : START_RETRY_MS);
 }
 
 static void ask(struct live *l)
@@ -257,6 +268,10 @@ static void ask(struct live *l)
 		.arg = l,
 	};
 
+	if (!revocation_poll_is_tried(l->apim))
+		call.timeout_ms = ngx_min(call.timeout_ms,
+			START_MS + START_RETRY_MS -
+				ngx_min(ngx_current_msec - l->started_ms, START_MS));
 	if (!is_in_place(l))
 		l->etag[0] = '\0';
 	if (l->etag[0])
@@ -288,6 +303,7 @@ bool revocation_poll_start(struct apim *m, ngx_cycle_t *cycle)
 	if (!l || ngx_worker != 0)
 		return true;
 	l->apim = m;
+	l->started_ms = ngx_current_msec;
 	if (metrics_live(m)->answered_s == 0)
 		metrics_live(m)->answered_s = (ngx_atomic_t)last_answer(l);
 	l->patience_ms = FIRST_PATIENCE_MS;

@@ -5,20 +5,23 @@
 #include "gateway/core/validate/content.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/compat.h"
+#include "gateway/nginx/pod_memory.h"
 
 enum {
 	PROGRESS_MS = 10 * 1000, /* in which a body has to grow by */
 	PROGRESS_BYTES = 4096,
-	MAX_HELD = 32 * 1024 * 1024, /* in a worker, of all bodies at one time */
 	FIRST_BYTES = 4096,
+	UNCOUNTED_BYTES = 16 * 1024, /* a small body never waits: nginx's own buffers are larger */
+	MAX_WAIT_MS = 10 * 1000,     /* for memory, all pauses of a body together */
+	RETRY_MS = 10,		     /* another worker may have returned memory */
 };
 
-static size_t held; /* a worker has one thread */
+static ngx_queue_t paused = { &paused, &paused }; /* struct body_state; begun bodies first */
 
 struct body_block {
 	u_char *bytes;
-	size_t room;
-	struct budget *budget;
+	size_t counted;
+	size_t *of_client; /* the count of its address */
 	size_t n_users;
 };
 
@@ -27,34 +30,43 @@ struct body_state {
 	size_t held; /* bytes outside of blocks */
 	ngx_event_t *progress;
 	size_t progress_bytes; /* at its last check */
+
+	/* While it waits for memory. */
+	struct ctx *ctx; /* NULL: it does not */
+	ngx_queue_t queue;
+	size_t wanted_bytes;
+	ngx_msec_t paused_at_ms;
+	ngx_msec_t waited_ms; /* in earlier pauses */
 };
 
 static void body_release(void *arg);
+static void read_more(ngx_http_request_t *r);
 
 static struct body_state *state_of(struct ctx *ctx)
 {
 	return ctx_state(ctx, FEATURE_BODY, sizeof(struct body_state), body_release);
 }
 
-/* An address holds no more than it leaves free for the others. */
-static bool share_take(struct budget *own, size_t n)
+static bool share_take(size_t *of_client, size_t n, size_t spare)
 {
-	if (held + own->held + 2 * n > MAX_HELD)
+	if (n > 0 && !pod_memory_take(n, spare))
 		return false;
-	held += n;
-	own->held += n;
+	*of_client += n;
 	return true;
 }
 
-static void share_return(struct budget *own, size_t n)
+static void share_return(size_t *of_client, size_t n)
 {
-	held -= n;
-	own->held -= n;
+	if (n > 0)
+		pod_memory_return(n);
+	*of_client -= n;
 }
 
 bool body_hold(struct ctx *ctx, size_t n)
 {
-	if (!share_take(budget_of(ctx->client), n))
+	size_t *of_client = &budget_of(ctx->client)->held;
+
+	if (!share_take(of_client, n, *of_client))
 		return false;
 	state_of(ctx)->held += n;
 	return true;
@@ -62,7 +74,7 @@ bool body_hold(struct ctx *ctx, size_t n)
 
 static void unhold(struct ctx *ctx, size_t n)
 {
-	share_return(budget_of(ctx->client), n);
+	share_return(&budget_of(ctx->client)->held, n);
 	state_of(ctx)->held -= n;
 }
 
@@ -70,6 +82,9 @@ static void body_release(void *arg)
 {
 	struct ctx *ctx = arg;
 
+	if (state_of(ctx)->ctx) {
+		ngx_queue_remove(&state_of(ctx)->queue);
+	}
 	if (state_of(ctx)->held > 0)
 		unhold(ctx, state_of(ctx)->held);
 	if (state_of(ctx)->progress && state_of(ctx)->progress->timer_set)
@@ -78,10 +93,28 @@ static void body_release(void *arg)
 
 static void block_empty(struct body_block *block)
 {
-	share_return(block->budget, block->room);
 	free(block->bytes);
+	share_return(block->of_client, block->counted);
 	block->bytes = NULL;
-	block->room = 0;
+	block->counted = 0;
+}
+
+void body_drop(struct body_buffer *b)
+{
+	if (b->block)
+		block_empty(b->block);
+	*b = (struct body_buffer){ 0 };
+}
+
+ngx_int_t body_drop_sent(ngx_http_request_t *r, struct ctx *ctx)
+{
+	struct body_state *s = ctx->features[FEATURE_BODY];
+
+	if (s && s->request_body.block && compat_upstream_has_sent_body(r)) {
+		body_drop(&s->request_body);
+		ctx->body = span_of("");
+	}
+	return NGX_OK;
 }
 
 static void block_release(void *arg)
@@ -121,37 +154,77 @@ static void large_blocks_unmap_when_freed(void)
 	(void)mallopt(M_TRIM_THRESHOLD, 2 * BODY_MAX_BYTES);
 }
 
+/* Under a small limit, a body of unknown length must still be able to begin. */
+static size_t buffer_final_room(const struct body_buffer *b, size_t room)
+{
+	return ngx_max(room, ngx_min(b->final_bytes, pod_memory_budget() / 2));
+}
+
+/* What must stay free when the buffer grows. An address leaves as much as its other bodies hold.
+ * A request's body also leaves room for its own rest, and for responses, which cannot wait. */
+static size_t buffer_spare(const struct body_buffer *b, size_t room)
+{
+	const size_t others = *b->block->of_client - b->block->counted;
+	const size_t for_responses = pod_memory_budget() / 8;
+
+	return b->final_bytes == 0 ? others
+				   : others + for_responses + buffer_final_room(b, room) - room;
+}
+
 static bool buffer_grow(struct ctx *ctx, struct body_buffer *b, size_t room)
 {
+	const size_t counted = room > UNCOUNTED_BYTES ? room : 0;
+
 	if (!b->block) {
+		struct budget *own = budget_of(ctx->client);
+
 		b->block = calloc(1, sizeof(*b->block));
 		if (!b->block)
 			abort();
-		b->block->budget = budget_of(ctx->client);
+		b->block->of_client = b->final_bytes > 0 ? &own->uploaded : &own->held;
 		body_block_share(b->block, ctx->arena);
 	}
-	if (!share_take(b->block->budget, room - b->room))
+	if (!share_take(b->block->of_client, counted - b->block->counted, buffer_spare(b, room)))
 		return false;
 	if (room > BODY_MAX_BYTES)
 		large_blocks_unmap_when_freed();
 	b->at = b->block->bytes = realloc(b->block->bytes, room);
 	if (!b->at)
 		abort();
-	b->room = b->block->room = room;
+	b->room = room;
+	b->block->counted = counted;
 	return true;
+}
+
+static bool buffer_reserve(struct ctx *ctx, struct body_buffer *b, size_t n)
+{
+	size_t room = ngx_max(b->room, FIRST_BYTES);
+
+	if (n <= b->room)
+		return true;
+	while (room < n)
+		room *= 2;
+	if (room > BODY_MAX_BYTES) /* or parts of many bodies would leave room to finish only one */
+		room = buffer_final_room(b, room);
+	return buffer_grow(ctx, b, b->final_bytes >= n ? ngx_min(room, b->final_bytes) : room);
+}
+
+static void buffer_shrink(struct body_buffer *b)
+{
+	if (b->n <= UNCOUNTED_BYTES || b->n == b->room)
+		return;
+	b->at = b->block->bytes = realloc(b->at, b->n);
+	if (!b->at)
+		abort();
+	share_return(b->block->of_client, b->room - b->n);
+	b->room = b->block->counted = b->n;
 }
 
 bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more)
 {
-	size_t room = b->room > 0 ? b->room : FIRST_BYTES;
-
 	if (more.n == 0)
 		return true;
-	while (room - b->n < more.n)
-		room *= 2;
-	if (room > BODY_MAX_BYTES && b->final_bytes >= b->n + more.n)
-		room = b->final_bytes;
-	if (room > b->room && !buffer_grow(ctx, b, room))
+	if (!buffer_reserve(ctx, b, b->n + more.n))
 		return false;
 	ngx_memcpy(b->at + b->n, more.at, more.n);
 	b->n += more.n;
@@ -217,6 +290,7 @@ bool body_change(ngx_http_request_t *r, struct ctx *ctx, struct span by)
 static void finish(ngx_http_request_t *r, struct ctx *ctx)
 {
 	r->read_event_handler = ngx_http_block_reading;
+	buffer_shrink(&state_of(ctx)->request_body);
 	if (r->request_body && !give_back(r, &state_of(ctx)->request_body)) {
 		ngx_http_finalize_request(r, NGX_HTTP_INTERNAL_SERVER_ERROR);
 		return;
@@ -227,6 +301,80 @@ static void finish(ngx_http_request_t *r, struct ctx *ctx)
 	r->write_event_handler = ngx_http_core_run_phases;
 	ngx_http_core_run_phases(r);
 }
+
+/* ---- waiting for memory ---- */
+
+static void pause_end(struct body_state *s, bool has_memory)
+{
+	ngx_http_request_t *r = s->ctx->request;
+	ngx_connection_t *c = r->connection;
+
+	ngx_queue_remove(&s->queue);
+	s->ctx = NULL;
+	s->waited_ms += ngx_current_msec - s->paused_at_ms;
+	ngx_http_set_log_request(c->log, r);
+	if (has_memory) {
+		ngx_add_timer(s->progress, PROGRESS_MS);
+		r->read_event_handler = read_more;
+		read_more(r);
+	} else {
+		body_drop(&s->request_body); /* the request lasts while the rest is discarded */
+		r->read_event_handler = ngx_http_block_reading;
+		ngx_http_finalize_request(r, NGX_HTTP_SERVICE_UNAVAILABLE);
+	}
+	ngx_http_run_posted_requests(c);
+}
+
+/* A request that goes on may end others, so a marker keeps the place in the queue. */
+static void paused_retry(ngx_event_t *ev)
+{
+	static ngx_queue_t marker;
+
+	for (ngx_queue_t *q = paused.next; q != &paused;) {
+		struct body_state *s = ngx_queue_data(q, struct body_state, queue);
+		const bool has_memory = buffer_reserve(s->ctx, &s->request_body, s->wanted_bytes);
+
+		ngx_queue_insert_after(q, &marker);
+		if (has_memory ||
+			s->waited_ms + (ngx_current_msec - s->paused_at_ms) >= MAX_WAIT_MS)
+			pause_end(s, has_memory);
+		q = marker.next;
+		ngx_queue_remove(&marker);
+	}
+	if (!ngx_queue_empty(&paused))
+		ngx_add_timer(ev, RETRY_MS);
+}
+
+/* False: the request pauses. A new body lets those that wait try first. */
+static bool room_await(struct ctx *ctx, const ngx_chain_t *in)
+{
+	static ngx_connection_t none = { .fd = (ngx_socket_t)-1 }; /* for nginx's debug log */
+	static ngx_event_t retry = { .handler = paused_retry, .data = &none };
+	struct body_state *s = state_of(ctx);
+	struct body_buffer *b = &s->request_body;
+	const bool is_new = b->room <= UNCOUNTED_BYTES;
+
+	for (s->wanted_bytes = b->n; in; in = in->next)
+		s->wanted_bytes += (size_t)ngx_buf_size(in->buf);
+	if (s->wanted_bytes <= UNCOUNTED_BYTES || s->wanted_bytes > b->final_bytes ||
+		((!is_new || ngx_queue_empty(&paused)) && buffer_reserve(ctx, b, s->wanted_bytes)))
+		return true;
+	s->ctx = ctx;
+	s->paused_at_ms = ngx_current_msec;
+	if (is_new) {
+		ngx_queue_insert_tail(&paused, &s->queue);
+	} else {
+		ngx_queue_insert_head(&paused, &s->queue);
+	}
+	if (s->progress->timer_set)
+		ngx_del_timer(s->progress);
+	ctx->request->read_event_handler = ngx_http_test_reading;
+	retry.log = ngx_cycle->log;
+	ngx_post_event((&retry), &ngx_posted_events);
+	return false;
+}
+
+/* ---- reading ---- */
 
 /* What has come so far, and what is there of the rest. */
 static void read_more(ngx_http_request_t *r)
@@ -242,8 +390,14 @@ static void read_more(ngx_http_request_t *r)
 	for (ngx_chain_t *in = compat_request_body_take(r);;) {
 		ngx_uint_t status = 0;
 
+		if (!room_await(ctx, in)) {
+			compat_request_body_set(r, in);
+			ngx_http_test_reading(r); /* the client may have left already */
+			return;
+		}
 		if (!body_take(ctx, &state_of(ctx)->request_body, in,
 			    ctx->verdict.wait.body.max_bytes, &status)) {
+			body_drop(&state_of(ctx)->request_body);
 			ngx_http_finalize_request(r, (ngx_int_t)status);
 			return;
 		}

@@ -14,25 +14,31 @@ struct body_buffer {
 	size_t n;
 	size_t room;
 	struct body_block *block; /* NULL: it is empty, or the bytes are a hook's */
-	size_t final_bytes;	  /* the most that it can grow to; 0: not known */
+	size_t final_bytes;	  /* the most that a request's body can grow to; 0: it is none */
 };
 
 /* In the access phase, for WAIT_BODY: reads all of the body, then the request goes on with
- * ctx->body. */
+ * ctx->body. Reading pauses while memory is short, and ends with 503 if that lasts too long. */
 ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
 
 /* Takes what a chain holds, up to `most` bytes in all; false: *ret_status says why not. */
 bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t most,
 	ngx_uint_t *ret_status);
 
-/* Both return false if the client, or the worker, holds too much. The first counts bytes that are
+/* Both return false if the client, or the pod, holds too much. The first counts bytes that are
  * kept elsewhere until the request ends. */
 bool body_hold(struct ctx *ctx, size_t n);
 bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more);
 
-/* For the request's body: beyond 1 MiB it takes all of its room at once, so that large bodies do
- * not all fail halfway. */
+/* For the request's body: it grows only while its whole rest would fit. So one body can always be
+ * completed, and bodies do not all wait for each other halfway. */
 void body_expect(const struct ctx *ctx, struct body_buffer *b, size_t max_bytes);
+
+/* Frees the bytes before the request ends. No validation may be using them. */
+void body_drop(struct body_buffer *b);
+
+/* A step of the response: frees the request's body, which cannot be sent again. */
+ngx_int_t body_drop_sent(ngx_http_request_t *r, struct ctx *ctx);
 
 /* NULL unless these bytes are the request's body as it was read. */
 struct body_block *body_block_of(const struct ctx *ctx, struct span bytes);

@@ -61,6 +61,7 @@ static ngx_int_t stream_conclude(struct request_validation *s, struct body_resul
 	s->is_concluded = true;
 	s->is_abandoned = result.violations.n > 0;
 	violations_add_all(ctx->arena, &v->violations, &result.violations);
+	body_drop(&s->copy);
 	v->is_only_reported = v->violations.n > 0 && !result.refusal;
 	if (!result.refusal)
 		return NGX_OK;
@@ -74,6 +75,7 @@ static ngx_int_t stream_conclude(struct request_validation *s, struct body_resul
 static ngx_int_t stream_lacks_memory(struct request_validation *s)
 {
 	s->is_concluded = s->is_abandoned = true;
+	body_drop(&s->copy);
 	stream_charge(s);
 	return s->validation.check.level == VALIDATION_REPORT ? NGX_OK
 							      : NGX_HTTP_SERVICE_UNAVAILABLE;

@@ -4,10 +4,12 @@
 
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/pod_memory.h"
 
 enum {
 	MAX_INLINE_BYTES = 8 * 1024,
-	MAX_INLINE_STEPS = 50 * 1000, /* about 0.5 ms */
+	MAX_INLINE_STEPS = 50 * 1000,	 /* about 0.5 ms */
+	MAX_UNLOCKED_BYTES = 128 * 1024, /* a validation can take 50 times the size of its body */
 	MAX_JOB_MS = 60 * 1000,
 };
 
@@ -19,9 +21,9 @@ static struct {
 	struct body_check check;
 	struct span body;
 	struct body_result result;
+	uint64_t cpu_ns;
 } job;
 static struct validation *served;
-static ngx_msec_t started_ms;
 static ngx_queue_t waiting = { &waiting, &waiting };
 
 static void job_start(void);
@@ -63,13 +65,26 @@ static void validation_end(struct validation *v, ngx_msec_t ms)
 }
 
 /* The parsed body is freed here: for a large one that takes milliseconds. */
-static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
+static void job_validate(void)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct body_result result = body_validate(scratch, &job.check, job.body);
 
 	job.result = (struct body_result){ .refusal = result.refusal };
 	violations_add_all(job.arena, &job.result.violations, &result.violations);
+}
+
+static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
+{
+	const bool is_large = job.body.n > MAX_UNLOCKED_BYTES || job.check.coding == CODING_GZIP;
+	const uint64_t before_ns = budget_cpu_ns();
+
+	if (is_large)
+		pod_memory_validation_lock();
+	job_validate();
+	if (is_large)
+		pod_memory_validation_unlock();
+	job.cpu_ns = budget_cpu_ns() - before_ns;
 }
 
 static void job_on_done(ngx_event_t *ev UNUSED)
@@ -79,7 +94,7 @@ static void job_on_done(ngx_event_t *ev UNUSED)
 	if (v) {
 		v->result = (struct body_result){ .refusal = job.result.refusal };
 		violations_add_all(v->ctx->arena, &v->result.violations, &job.result.violations);
-		validation_end(v, ngx_current_msec - started_ms);
+		validation_end(v, job.cpu_ns / 1000000);
 		validation_dequeue(v);
 	}
 	arena_free(job.arena);
@@ -116,7 +131,6 @@ static void job_start(void)
 	if (!least)
 		return;
 	least->validation_turn = ++turns;
-	started_ms = ngx_current_msec;
 	job.arena = arena_new();
 	job.apim = served->ctx->apim;
 	job.apim->n_holds++;

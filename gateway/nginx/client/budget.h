@@ -12,7 +12,8 @@ struct budget {
 		int64_t full_at_us;
 		unsigned int n_waiting;
 	} buckets[BUDGET_KINDS];
-	size_t held;		  /* body.c: bytes */
+	size_t uploaded;	  /* body.c: bytes of request bodies */
+	size_t held;		  /* body.c: all other bytes */
 	uint64_t validation_turn; /* validation.c: its last one */
 	uint64_t last_slice;	  /* timeslice.c */
 };

@@ -5,17 +5,18 @@
 #include "gateway/core/replica/share.h"
 #include "gateway/nginx/fetch/lookup.h"
 #include "gateway/nginx/limit/memory.h"
+#include "gateway/nginx/tick.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 
 enum {
 	TICK_MS = 100,
 	HANDOVER_TICK_MS = 10,
-	LOOKUP_EVERY_MS = 2000,
-	LOOKUP_TIMEOUT_MS = 1500, /* per name */
-	WAIT_LOOK_MS = 1,	  /* whether another worker heard what requests wait for */
-	WAIT_MOST_LOOKS = 20,	  /* after so many they try again in any case */
-	DATAGRAMS_PER_TURN = 16,  /* of the event loop: a flood must not keep requests waiting */
+	LOOKUP_EVERY_MS = TICK_IDLE_MS - TICK_MS / 2, /* the last tick may have been late */
+	LOOKUP_TIMEOUT_MS = 1500,		      /* per name */
+	WAIT_LOOK_MS = 1,	 /* whether another worker heard what requests wait for */
+	WAIT_MOST_LOOKS = 20,	 /* after so many they try again in any case */
+	DATAGRAMS_PER_TURN = 16, /* of the event loop: a flood must not keep requests waiting */
 	RECEIVE_BUFFER = 1 << 20,
 	FINGERPRINT_DIGITS = 16,
 	SILENT_S = 60, /* between two complaints */
@@ -33,6 +34,7 @@ struct replicas {
 	struct share share;
 	ngx_connection_t *connection; /* NULL: closed, or not opened yet */
 	ngx_event_t tick;
+	bool is_alone; /* when the tick was planned */
 	ngx_event_t sending;
 	ngx_event_t wait_timer;
 	ngx_queue_t waiting; /* struct ctx */
@@ -290,6 +292,20 @@ ngx_int_t replicas_wait(struct ctx *ctx, const struct wait *w UNUSED)
 
 /* ---- receiving ---- */
 
+/* A replica that is alone has nothing to do but to look for others. */
+static void tick_plan(struct replicas *p)
+{
+	p->is_alone = share_is_met(&p->share) && !share_is_guest(&p->share) &&
+		      share_members(&p->share) == 1;
+	tick_schedule(&p->tick, p->is_alone ? TICK_IDLE_MS : TICK_MS);
+}
+
+static void tick_hasten(struct replicas *p)
+{
+	if (p->is_alone && !ngx_exiting && share_members(&p->share) > 1)
+		tick_plan(p);
+}
+
 static void complain(struct replicas *p, const char *about)
 {
 	if (ngx_time() - p->complained_at < SILENT_S)
@@ -321,6 +337,7 @@ static void take_bytes(
 	else
 		share_refuse(&p->share);
 	replicas_unlock(p);
+	tick_hasten(p);
 	if (!ok)
 		complain(p, "rejected a datagram: wrong key, or clocks differ by more than 5 s");
 }
@@ -453,6 +470,7 @@ static void members_on_lookup(void *arg, const struct lookup_result *found)
 	else
 		share_list_failed(&p->share);
 	replicas_unlock(p);
+	tick_hasten(p);
 	if (!all)
 		complain(p, "too many replicas to share rate limits; scale the gateway down");
 }
@@ -479,7 +497,7 @@ static void on_tick(ngx_event_t *ev)
 	if (ngx_exiting || !p->connection)
 		return;
 	look_after_all(p);
-	ngx_add_timer(&p->tick, TICK_MS);
+	tick_plan(p);
 }
 
 static ngx_event_t event_of(struct replicas *p, ngx_event_handler_pt handler, ngx_log_t *log)
@@ -504,7 +522,7 @@ bool replicas_start(struct apim *m, ngx_cycle_t *cycle)
 	if (!open_socket(p, cycle))
 		return false;
 	look_after_all(p);
-	ngx_add_timer(&p->tick, TICK_MS);
+	tick_plan(p);
 	return true;
 }
 

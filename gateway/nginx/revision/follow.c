@@ -8,6 +8,7 @@
 #include "gateway/nginx/auth/revocation_files.h"
 #include "gateway/nginx/revision/revision.h"
 #include "gateway/nginx/send.h"
+#include "gateway/nginx/tick.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -15,7 +16,7 @@
 
 enum {
 	WAIT_MS = 50,	/* while a revision waits for keys */
-	LOOK_MS = 1000, /* without news of the watch */
+	LOOK_MS = 1000, /* without a watch, or while there are several revisions */
 };
 
 /* In shared memory, so it outlives workers and reloads. */
@@ -250,6 +251,7 @@ static void follow_on_timer(ngx_event_t *ev)
 	if (ngx_exiting)
 		return;
 	credential_files_poll(root);
+	revocation_files_poll(root);
 	offer_poll();
 	is_settled = trial_run(root, &follower.candidate) &&
 		     (trial_is_served(root, &follower.candidate) ||
@@ -260,9 +262,10 @@ static void follow_on_timer(ngx_event_t *ev)
 	revisions_sweep(root);
 	if (root->has_changes)
 		served_publish(root);
-	if (ev->timer_set) /* nginx would keep a timer that is less than 300 ms off */
-		ngx_del_timer(ev);
-	ngx_add_timer(ev, is_settled ? LOOK_MS : WAIT_MS);
+	if (!is_settled)
+		tick_schedule(ev, WAIT_MS);
+	else
+		tick_schedule(ev, follower.watch && !root->next->next ? TICK_IDLE_MS : LOOK_MS);
 }
 
 static void follow_on_change(ngx_event_t *ev)
@@ -284,6 +287,7 @@ static void watch_start(const struct apim *root)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *const folders[] = { dirname(arena_dup(a, follower.path)),
+		dirname(arena_dup(a, apim_text(root, &root->revoked_file, follower.path))),
 		apim_text(root, &root->credentials_dir, "") };
 	const int fd = folders_watch(folders, ARRAY_LEN(folders));
 

@@ -7,6 +7,7 @@
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/features.h"
+#include "gateway/nginx/pod_memory.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -14,7 +15,6 @@
 
 enum {
 	FINGERPRINT_DIGITS = 12,
-	MAX_RETIRED_MIB = 32, /* of a worker: a quarter of a pod's default limit */
 };
 
 /* ---- the contract ---- */
@@ -161,8 +161,8 @@ static void requests_terminate(struct apim *m)
 	if (ngx_queue_empty(&m->requests))
 		return;
 	ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-		"replaced revisions take more than %d MiB: ending the open calls of revision %V",
-		MAX_RETIRED_MIB, &m->revision);
+		"replaced revisions take more than %uz MiB: ending the open calls of revision %V; raise the memory limit to keep them",
+		pod_memory_retired_max() >> 20, &m->revision);
 	ngx_queue_init(&left);
 	ngx_queue_add(&left, &m->requests);
 	ngx_queue_init(&m->requests);
@@ -185,17 +185,20 @@ static void retired_limit(const struct apim *root)
 	for (struct apim *m = root->next; m; m = m->next) {
 		if (m->retired_bytes == 0)
 			continue;
-		if (bytes > (size_t)MAX_RETIRED_MIB << 20)
+		if (bytes > pod_memory_retired_max())
 			requests_terminate(m);
 		bytes += m->retired_bytes;
 		if (m->shared != counted && m->shared != root->shared)
 			bytes += contract_shared_bytes(m->shared);
 		counted = m->shared;
 	}
+	pod_memory_retired_set(bytes);
 }
 
 void revisions_sweep(struct apim *root)
 {
+	bool has_freed = false;
+
 	for (struct apim **link = &root->next; *link;) {
 		struct apim *m = *link;
 
@@ -205,7 +208,10 @@ void revisions_sweep(struct apim *root)
 		}
 		*link = m->next;
 		arena_free(m->arena);
+		has_freed = true;
 	}
+	if (has_freed)
+		memory_trim();
 	retired_limit(root);
 }
 

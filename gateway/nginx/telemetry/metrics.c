@@ -8,6 +8,7 @@
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
+#include "gateway/nginx/pod_memory.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/series.h"
 #include "gateway/nginx/telemetry/text.h"
@@ -332,6 +333,10 @@ static void failures_add(struct out *o, const struct apim *m, const struct count
 		"Operations that were delayed or denied because the client had used up its budget.");
 	for (size_t i = 0; i < BUDGET_KINDS; i++)
 		sample_add(o, c->over_budget[i], "step", steps[i], NULL);
+	single_add(o, "gateway_memory_budget_bytes", pod_memory_budget(),
+		"Memory for held bodies and replaced revisions.");
+	single_add(o, "gateway_memory_budget_used_bytes", pod_memory_used(),
+		"The part of that memory that is in use.");
 	if (!feature_is_on(m, FEATURE_HOOKS))
 		return;
 	family_begin(o, "gateway_hooks_total", "Hook runs, by outcome.");

@@ -1,7 +1,9 @@
-#include "gateway/launcher/cpu.h"
+#include "gateway/launcher/cgroup.h"
 
+#include <limits.h>
 #include <sched.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "lib/base/arena.h"
 
@@ -68,4 +70,41 @@ unsigned int cpu_workers(const char *root)
 	if (n == 0)
 		return here < MOST_UNLIMITED ? here : MOST_UNLIMITED;
 	return n < here ? n : here;
+}
+
+/* The path behind a marker such as ":memory:", or "". */
+static const char *path_find(struct arena *a, const char *membership, const char *marker)
+{
+	AUTO(close_file) FILE *f = fopen(membership, "rbe");
+	char line[PATH_MAX];
+
+	while (f && fgets(line, sizeof(line), f)) {
+		const char *at = strstr(line, marker);
+
+		if (at)
+			return arena_dupn(
+				a, at + strlen(marker), strcspn(at, "\n") - strlen(marker));
+	}
+	return "";
+}
+
+/* A container may have its own cgroup mounted as the root, and still see the node's path. */
+unsigned int cgroup_memory_mib(const char *root, const char *membership)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *const files[] = {
+		arena_printf(a, "%s/memory.max", path_find(a, membership, "0::")),
+		"memory.max",
+		arena_printf(
+			a, "memory%s/memory.limit_in_bytes", path_find(a, membership, ":memory:")),
+		"memory/memory.limit_in_bytes",
+	};
+	char text[64] = "";
+	unsigned long long mib;
+
+	for (size_t i = 0; i < ARRAY_LEN(files); i++)
+		if (read_line(root, files[i], text, sizeof(text)))
+			break;
+	mib = strtoull(text, NULL, 10) >> 20; /* no limit is "max", or almost 2^63 in version 1 */
+	return mib <= UINT_MAX ? (unsigned int)mib : 0;
 }

@@ -1,6 +1,6 @@
-/* How many processors a container may use. */
-#ifndef GATEWAY_LAUNCHER_CPU_H
-#define GATEWAY_LAUNCHER_CPU_H
+/* How many processors and how much memory a container may use. */
+#ifndef GATEWAY_LAUNCHER_CGROUP_H
+#define GATEWAY_LAUNCHER_CGROUP_H
 
 #include <stdbool.h>
 
@@ -14,5 +14,8 @@ unsigned int cpu_parse_max(const char *text);
 
 /* Version 1: quota and period in microseconds; quota -1: no limit. */
 unsigned int cpu_of_quota(long quota, long period);
+
+/* The memory limit of this process's cgroup; 0: none. membership is "/proc/self/cgroup". */
+unsigned int cgroup_memory_mib(const char *root, const char *membership);
 
 #endif

@@ -1,7 +1,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "gateway/launcher/cpu.h"
+#include "gateway/launcher/cgroup.h"
 #include "lib/base/arena.h"
 #include "tests/support/unit.h"
 
@@ -19,11 +19,12 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
 	static const char *const files[] = { "cpu.max", "cpu/cpu.cfs_quota_us",
-		"cpu/cpu.cfs_period_us" };
+		"cpu/cpu.cfs_period_us", "self", "memory.max", "pod/memory.max", "pod",
+		"memory/memory.limit_in_bytes", "memory" };
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(files); i++)
-		(void)unlink(arena_printf(a, "%s/%s", root, files[i]));
+		(void)remove(arena_printf(a, "%s/%s", root, files[i]));
 	(void)rmdir(arena_printf(a, "%s/cpu", root));
 	arena_free(a);
 	return rmdir(root);
@@ -85,6 +86,35 @@ static void there_is_always_a_worker_and_never_more_than_processors(void **state
 	assert_in_range(cpu_workers("/nonexistent"), 1, 4);
 }
 
+static void memory_limit_of_version_2_is_that_of_the_own_cgroup(void **state)
+{
+	const char *self = arena_printf(a, "%s/self", root);
+
+	(void)state;
+	assert_int_equal(cgroup_memory_mib(root, self), 0);
+	put("self", "0::/pod\n");
+	put("memory.max", "134217728\n");
+	assert_int_equal(cgroup_memory_mib(root, self), 128);
+	assert_int_equal(mkdir(arena_printf(a, "%s/pod", root), 0700), 0);
+	put("pod/memory.max", "67108864\n");
+	assert_int_equal(cgroup_memory_mib(root, self), 64);
+	put("pod/memory.max", "max\n");
+	assert_int_equal(cgroup_memory_mib(root, self), 0);
+}
+
+static void memory_limit_of_version_1_is_found_in_a_container(void **state)
+{
+	const char *self = arena_printf(a, "%s/self", root);
+
+	(void)state;
+	put("self", "5:cpu:/\n4:memory:/kubepods/pod1/gateway\n0::/\n");
+	assert_int_equal(mkdir(arena_printf(a, "%s/memory", root), 0700), 0);
+	put("memory/memory.limit_in_bytes", "268435456\n");
+	assert_int_equal(cgroup_memory_mib(root, self), 256);
+	put("memory/memory.limit_in_bytes", "9223372036854771712\n");
+	assert_int_equal(cgroup_memory_mib(root, self), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -94,6 +124,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(version_1_is_read, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 			there_is_always_a_worker_and_never_more_than_processors, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			memory_limit_of_version_2_is_that_of_the_own_cgroup, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			memory_limit_of_version_1_is_found_in_a_container, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,137 @@
+#include "gateway/nginx/pod_memory.h"
+
+#include <malloc.h>
+#include <sys/mman.h>
+
+enum {
+	DEFAULT_LIMIT_MIB = 128,
+	BASE_MIB = 16,
+	MIN_BUDGET_MIB = 4,
+	LIMIT_MIB_PER_VALIDATION = 128,
+};
+
+static struct {
+	ngx_atomic_t total;
+	ngx_atomic_t by_process[NGX_MAX_PROCESSES];
+} * used;
+static int used_fd; /* also for locks, which the kernel releases when a worker dies */
+
+/* Of this worker. */
+static size_t budget;
+static size_t n_workers;
+static size_t retired;
+static size_t peak; /* since the last trim */
+static off_t validation_slot;
+
+bool pod_memory_configure(ngx_conf_t *cf, struct apim *m)
+{
+	void *memory = MAP_FAILED;
+
+	ngx_conf_init_uint_value(m->memory_mib, DEFAULT_LIMIT_MIB);
+	if (used)
+		return true;
+	used_fd = memfd_create("budget", MFD_CLOEXEC);
+	if (used_fd >= 0 && ftruncate(used_fd, sizeof(*used)) == 0)
+		memory = mmap(NULL, sizeof(*used), PROT_READ | PROT_WRITE, MAP_SHARED, used_fd, 0);
+	if (memory == MAP_FAILED) {
+		ngx_conf_log_error(NGX_LOG_EMERG, cf, ngx_errno, "cannot map the memory budget");
+		return false;
+	}
+	used = memory;
+	return true;
+}
+
+bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle)
+{
+	const ngx_core_conf_t *core = (void *)ngx_get_conf(cycle->conf_ctx, ngx_core_module);
+	const size_t limit_mib = ngx_max(m->memory_mib, BASE_MIB + 2 * MIN_BUDGET_MIB);
+
+	budget = ((limit_mib - BASE_MIB) << 20) / 2;
+	n_workers = (size_t)core->worker_processes;
+	validation_slot = (off_t)(ngx_worker % ngx_max(limit_mib / LIMIT_MIB_PER_VALIDATION, 1));
+	pod_memory_stop(m); /* a worker that crashed had the same process slot */
+	return true;
+}
+
+void pod_memory_stop(struct apim *m UNUSED)
+{
+	pod_memory_return(used->by_process[ngx_process_slot]);
+}
+
+size_t pod_memory_budget(void)
+{
+	return budget;
+}
+
+size_t pod_memory_used(void)
+{
+	return used->total;
+}
+
+static void own_add(size_t n)
+{
+	used->by_process[ngx_process_slot] += n;
+	peak = ngx_max(peak, used->by_process[ngx_process_slot]);
+}
+
+bool pod_memory_take(size_t n, size_t spare)
+{
+	size_t total;
+
+	do {
+		total = used->total;
+		if (total + n + spare > budget)
+			return false;
+	} while (!ngx_atomic_cmp_set(&used->total, total, total + n));
+	own_add(n);
+	return true;
+}
+
+/* glibc keeps freed memory, which another worker could not use. */
+void pod_memory_return(size_t n)
+{
+	const size_t own = used->by_process[ngx_process_slot] -= n;
+
+	if (peak > own + budget / 4 / n_workers) {
+		(void)malloc_trim(0);
+		peak = own;
+	}
+	(void)ngx_atomic_fetch_add(&used->total, -n);
+}
+
+size_t pod_memory_retired_max(void)
+{
+	return budget / 2 / n_workers;
+}
+
+/* They exist already, so they may overdraw the budget. One huge revision must not stop all bodies.
+ */
+void pod_memory_retired_set(size_t n)
+{
+	n = ngx_min(n, pod_memory_retired_max());
+	if (n > retired) {
+		(void)ngx_atomic_fetch_add(&used->total, n - retired);
+		own_add(n - retired);
+	} else {
+		pod_memory_return(retired - n);
+	}
+	retired = n;
+}
+
+/* nginx's threads block all signals, so the wait is not interrupted. */
+static void validation_lock_set(short type)
+{
+	const struct flock lock = { .l_type = type, .l_start = validation_slot, .l_len = 1 };
+
+	(void)fcntl(used_fd, F_SETLKW, &lock);
+}
+
+void pod_memory_validation_lock(void)
+{
+	validation_lock_set(F_WRLCK);
+}
+
+void pod_memory_validation_unlock(void)
+{
+	validation_lock_set(F_UNLCK);
+}

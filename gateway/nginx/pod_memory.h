@@ -1,0 +1,31 @@
+/* One memory budget for all workers, taken from the pod's limit.
+ *
+ * nginx itself gets 16 MiB. Half of the rest is the budget, for held bodies and replaced revisions.
+ * The other half is for large validations, connections, and compiling an edit.
+ * The count is in shared memory, and outlives reloads. */
+#ifndef GATEWAY_NGINX_POD_MEMORY_H
+#define GATEWAY_NGINX_POD_MEMORY_H
+
+#include "gateway/nginx/apim.h"
+
+bool pod_memory_configure(ngx_conf_t *cf, struct apim *m);
+bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle);
+void pod_memory_stop(struct apim *m);
+
+size_t pod_memory_budget(void);
+size_t pod_memory_used(void);
+
+/* Takes n bytes, if `spare` bytes remain free afterwards. */
+bool pod_memory_take(size_t n, size_t spare);
+void pod_memory_return(size_t n); /* after they were freed */
+
+/* The bytes that this worker's replaced revisions may take, and those that they take now. */
+size_t pod_memory_retired_max(void);
+void pod_memory_retired_set(size_t n);
+
+/* Around a large validation, in its thread. The pod runs one for each 128 MiB of its limit, and the
+ * others block. */
+void pod_memory_validation_lock(void);
+void pod_memory_validation_unlock(void);
+
+#endif
