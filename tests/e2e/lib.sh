@@ -360,6 +360,20 @@ scale_operator() {
 	ks scale --replicas="$1" "${SERVICES[@]/#/deployment/}" >/dev/null
 }
 
+nodes_remove() {
+	kubectl drain node{2,3} --ignore-daemonsets --delete-emptydir-data --force --disable-eviction --timeout=2m
+	deploy/local/node.sh stop 2
+	deploy/local/node.sh stop 3
+	kubectl delete nodes node{2,3}
+	operator_ready
+}
+
+# Until the story ends.
+nodes_add() {
+	afterwards nodes_remove
+	now "two more nodes join" env HOME="$OWN_HOME" NODES=3 deploy/local/up.sh
+}
+
 only_locally() {
 	[[ $CLUSTER == local ]] || { echo "# $STORY: skipped, it needs the local cluster: $*"; exit 0; }
 }
