@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/base/clock.h"
 #include "lib/base/vec.h"
 #include "lib/kube/ops.h"
 
@@ -23,7 +24,7 @@ struct access {
 	int64_t now_s;
 	int replicas;		/* of the server, and so of each stream */
 	struct vec subscribers; /* struct object * */
-	struct vec namespaces;	/* const char *: those that have had APIs since the start */
+	struct vec namespaces;	/* const char *: those that have APIs, or had some lately */
 
 	/* set by tls_sync */
 	bool requires_tls;
@@ -31,6 +32,13 @@ struct access {
 	const char *certificate;
 	const char *ca;
 };
+
+static inline int64_t monotonic_ms(void)
+{
+	const struct clock_ops clock = clock_real();
+
+	return clock.monotonic_us(clock.self) / 1000;
+}
 
 /* ---- tls.c ---- */
 
@@ -65,14 +73,6 @@ const char *accounts_text(const struct access *x);
 const char *gateways_key(const struct access *x);  /* for entry BUS_GATEWAY_KEY */
 const char *gateways_text(const struct access *x); /* their users, for the server */
 
-/* ---- quotas.c ---- */
-
-const char *quotas_text(const struct access *x); /* the accounts of namespaces, for the server */
-
-/* Creates the namespace's stream if it has APIs, and deletes it otherwise. */
-bool quotas_reconcile(
-	const struct access *x, const char *ns, bool *ret_exists, struct err *err) MUST_CHECK;
-
 /* ---- subscriber.c ---- */
 
 /* To the server of this pod, as the user who manages an account's stream. */
@@ -93,5 +93,8 @@ bool subscriber_delete_stream(
 /* Before the server starts: adopts streams of earlier releases, and deletes those of subscribers
  * that no longer exist and of namespaces without APIs. */
 bool store_prepare(const struct access *x, struct err *err) MUST_CHECK;
+
+/* The volume has the stream that an earlier release made for the namespace's quotas. */
+bool store_has_earlier_quotas(const struct access *x, const char *ns);
 
 #endif

@@ -1,7 +1,8 @@
-/* bus-access: gives the NATS server beside it a certificate and the accounts of subscribers. */
+/* bus-access: gives the NATS server beside it a certificate and accounts, and stores quotas. */
 #include <stdio.h>
 
 #include "bus-access/access.h"
+#include "bus-access/quota/quota.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -19,27 +20,20 @@
 enum {
 	EXIT_USAGE = 2,
 	TURN_MS = 200,
+	WATCH_MS = 1, /* of a turn in which gateways are served */
 	RETRY_MS = 250,
 	RESYNC_MS = 30 * 1000,
 	CONNECT_MS = 2000,
-	STREAM_RETRY_MS = 2000,
 	HEALTH_MS = 1000,
 	CATCH_UP_MS = 45 * 1000, /* less than the liveness probe allows */
 	MAX_HEALTH_BYTES = 64 * 1024,
 };
 
 static const char about[] =
-	"manages TLS and the subscribers of the NATS server in its pod.\n"
+	"manages TLS, the subscribers and the stored quotas of the NATS server in its pod.\n"
 	"\"" BUS_ACCESS " prepare\" writes the server's files once, before it starts";
 
 static const struct watch_spec apis = { .kind = KIND_API, .metadata_only = true, .optional = true };
-
-struct quota_stream {
-	const char *ns;
-	bool exists;
-	unsigned int session; /* with the server, of the last reconcile; 0: one is needed */
-	int64_t retry_ms;
-};
 
 struct loop {
 	struct options options;
@@ -47,32 +41,25 @@ struct loop {
 	struct probe *probe;
 	struct bus *system;   /* with the system account */
 	struct access loaded; /* of the last reconcile that the server has loaded */
-	struct arena *arena;
-	struct vec namespaces; /* only grows, so a copy of it stays valid */
-	struct vec streams;    /* struct quota_stream *, for each of them */
-	int64_t due_ms;	       /* monotonic */
+	struct quota_store quotas;
+	int64_t due_ms; /* monotonic */
 	int64_t backoff_ms;
 	int64_t ready_at_ms;   /* at the latest; 0: not connected */
 	int64_t health_due_ms; /* the server logs each failed check */
 };
 
-static int64_t monotonic_ms(void)
-{
-	const struct clock_ops clock = clock_real();
-
-	return clock.monotonic_us(clock.self) / 1000;
-}
-
 static struct access access_new(const struct loop *l)
 {
 	const struct clock_ops clock = clock_real();
-
-	return (struct access){ .arena = arena_new(),
+	struct access x = { .arena = arena_new(),
 		.options = &l->options,
 		.kube = kube_ops(l->kube),
-		.namespaces = l->namespaces,
-		.replicas = str_eq(l->options.bus_replicas, "3") ? 3 : 1,
+		.replicas = l->quotas.replicas,
 		.now_s = clock.now_ms(clock.self) / 1000 };
+
+	for (struct tenant *t = TAILQ_FIRST(&l->quotas.tenants.all); t; t = TAILQ_NEXT(t, link))
+		vec_add(x.arena, &x.namespaces, arena_dup(x.arena, t->ns));
+	return x;
 }
 
 static void access_free(struct access *x)
@@ -123,7 +110,7 @@ static bool server_reload(struct loop *l, const struct access *x, struct err *er
 		return false;
 	before.arena = x->arena;
 	if (l->loaded.arena && str_eq(x->certificate, before.certificate) &&
-		x->namespaces.n == before.namespaces.n &&
+		str_eq(gateways_text(x), gateways_text(&before)) &&
 		str_eq(accounts_text(x), accounts_text(&before)))
 		return true;
 	vec_foreach (const struct object *, o, &before.subscribers)
@@ -177,24 +164,15 @@ static void on_api(void *arg, size_t watch UNUSED, enum watch_event event,
 	const struct json *object, const char *version UNUSED)
 {
 	struct loop *l = arg;
-	struct quota_stream *added;
-	char *ns;
+	struct tenant *t;
 
 	if (event != WATCH_UPSERT && event != WATCH_DELETE)
 		return;
-	vec_foreach (struct quota_stream *, s, &l->streams) {
-		if (!str_eq(s->ns, ref_of(object).ns))
-			continue;
-		if (event == WATCH_DELETE || !s->exists)
-			s->session = 0;
-		return;
-	}
-	ns = arena_dup(l->arena, ref_of(object).ns);
-	added = arena_alloc(l->arena, sizeof(*added));
-	added->ns = ns;
-	vec_add(l->arena, &l->namespaces, ns);
-	vec_add(l->arena, &l->streams, added);
-	l->due_ms = 0;
+	t = tenants_ensure(&l->quotas.tenants, span_of(ref_of(object).ns));
+	if (!t->has_apis)
+		l->due_ms = t->due_ms = 0;
+	t->has_apis = true;
+	t->is_checked = event == WATCH_UPSERT;
 }
 
 /* The server recovers only the streams of accounts that it starts with. */
@@ -209,35 +187,6 @@ static bool namespaces_list(struct loop *l, struct err *err)
 					     : kube_watch_run(watch, TURN_MS, err);
 	kube_watch_free(watch);
 	return ok;
-}
-
-static void stream_reconcile(const struct loop *l, struct quota_stream *s)
-{
-	AUTO(access_free) struct access x = access_new(l);
-	const unsigned int session = bus_session(l->system);
-	struct err err;
-
-	if (quotas_reconcile(&x, s->ns, &s->exists, &err)) {
-		s->session = session;
-		return;
-	}
-	s->retry_ms = monotonic_ms() + STREAM_RETRY_MS;
-	log_error("cannot reconcile the stream of quotas, requeued", kv_str("namespace", s->ns),
-		kv_str("err", err.msg));
-}
-
-/* Of the accounts that the server has loaded. For one turn only, so that the probe stays current.
- */
-static void streams_reconcile(const struct loop *l)
-{
-	const int64_t now_ms = monotonic_ms();
-
-	for (size_t i = 0; i < l->loaded.namespaces.n && monotonic_ms() - now_ms < TURN_MS; i++) {
-		struct quota_stream *s = l->streams.at[i];
-
-		if (s->session != bus_session(l->system) && s->retry_ms <= now_ms)
-			stream_reconcile(l, s);
-	}
 }
 
 static void reconcile_and_requeue(struct loop *l)
@@ -312,6 +261,16 @@ static void probe_update(struct loop *l)
 	probe_ready(l->probe, is_ready, is_ready ? NULL : err.msg);
 }
 
+/* False if it has not waited. */
+static bool quotas_turn(struct loop *l)
+{
+	if (!l->loaded.arena)
+		return false;
+	if (l->quotas.session == bus_session(l->quotas.bus) && bus_connected(l->quotas.bus))
+		quotas_reconcile(&l->quotas, &l->loaded, monotonic_ms() + TURN_MS);
+	return quotas_serve(&l->quotas, monotonic_ms() + TURN_MS);
+}
+
 static bool serve(struct loop *l, struct err *err)
 {
 	const struct bus_options options = { .url = l->options.nats_url,
@@ -323,7 +282,7 @@ static bool serve(struct loop *l, struct err *err)
 	struct kube_watch *watch;
 	bool ok = true;
 
-	l->system = bus_new(&options, err);
+	l->system = quotas_open(&l->quotas, &l->options, err) ? bus_new(&options, err) : NULL;
 	if (!l->system)
 		return false;
 	watch = kube_watch_new(l->kube, &spec, 1, on_change, l);
@@ -334,8 +293,7 @@ static bool serve(struct loop *l, struct err *err)
 			(kube_watch_synced(watch) || kube_watch_error(watch)))
 			reconcile_and_requeue(l);
 		probe_update(l);
-		streams_reconcile(l);
-		ok = kube_watch_run(watch, TURN_MS, err);
+		ok = kube_watch_run(watch, quotas_turn(l) ? WATCH_MS : TURN_MS, err);
 	}
 	kube_watch_free(watch);
 	access_free(&l->loaded);
@@ -366,12 +324,14 @@ int main(int argc, char **argv)
 	l.kube = kube_new(&(struct kube_options){ .kubeconfig = l.options.kubeconfig,
 				  .user_agent = BUS_ACCESS },
 		&err);
-	l.arena = arena_new();
+	l.quotas.replicas = str_eq(l.options.bus_replicas, "3") ? 3 : 1;
+	tenants_init(&l.quotas.tenants);
 	ok = l.kube && (prepares ? namespaces_list(&l, &err) && prepare(&l, &err)
 				 : probe_open(&l, &err) && serve(&l, &err));
 	if (!ok)
 		log_error("cannot start", kv_str("err", err.msg));
-	arena_free(l.arena);
+	bus_free(l.quotas.bus);
+	tenants_release(&l.quotas.tenants);
 	probe_free(l.probe);
 	kube_free(l.kube);
 	return ok ? EXIT_SUCCESS : EXIT_FAILURE;

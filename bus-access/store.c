@@ -2,12 +2,14 @@
 #include <ftw.h>
 #include <glob.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "bus-access/access.h"
 #include "lib/api/access/bus.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/bus/topology.h"
 #include "lib/svc/options.h"
 
 #define GLOBAL_ACCOUNT "$G"
@@ -60,6 +62,13 @@ static void folders_remove_unused(const struct access *x, const char *pattern)
 				(void)nftw(found.gl_pathv[i], remove_entry, OPEN_FOLDERS,
 					FTW_DEPTH | FTW_PHYS);
 	globfree(&found);
+}
+
+bool store_has_earlier_quotas(const struct access *x, const char *ns)
+{
+	const char *folder = account_folder(x, bus_quota_user(x->arena, ns));
+
+	return access(arena_printf(x->arena, "%s/streams/" BUS_STREAM_QUOTAS, folder), F_OK) == 0;
 }
 
 bool store_prepare(const struct access *x, struct err *err)

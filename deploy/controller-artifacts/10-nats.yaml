@@ -101,6 +101,7 @@ data:
     max_payload: 128KB
 
     # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 592 MB.
+    # bus-access keeps the stream of quotas below 128 MB.
     jetstream { store_dir: /data, max_mem: 16MB, max_file: 900MB, sync_interval: always }
 
     # bus-access writes the included files. For a server without it, remove those lines.
@@ -109,6 +110,15 @@ data:
 
     authorization { timeout: 5 }
     system_account: SYSTEM
+
+    # For deploy/bus/streams.sh.
+    BACKUP_PERMISSIONS: {
+      publish: [
+        "$JS.API.INFO", "$JS.API.STREAM.NAMES", "$JS.API.STREAM.INFO.*", "$JS.API.STREAM.DELETE.*",
+        "$JS.API.STREAM.SNAPSHOT.*", "$JS.API.STREAM.RESTORE.*", "$JS.SNAPSHOT.>"
+      ]
+      subscribe: ["_INBOX.backup.>"]
+    }
 
     accounts {
       APIM {
@@ -188,14 +198,7 @@ data:
               subscribe: ["_INBOX.portal-svc.>"]
           } }
 
-          # For deploy/bus/streams.sh.
-          { user: backup, password: $BACKUP_PASSWORD, permissions: {
-              publish: [
-                "$JS.API.INFO", "$JS.API.STREAM.NAMES", "$JS.API.STREAM.INFO.*", "$JS.API.STREAM.DELETE.*",
-                "$JS.API.STREAM.SNAPSHOT.*", "$JS.API.STREAM.RESTORE.*", "$JS.SNAPSHOT.>"
-              ]
-              subscribe: ["_INBOX.backup.>"]
-          } }
+          { user: backup, password: $BACKUP_PASSWORD, permissions: $BACKUP_PERMISSIONS }
 
           # Gateways on a bus without bus-access, and those of the first release. Others have a user for their namespace.
           { user: gateway, password: $GATEWAY_PASSWORD, permissions: {
@@ -211,6 +214,19 @@ data:
         exports: [{ stream: "evt.usage.>" }]
         imports: [{ service: { account: APIM, subject: "evt.usage.>" } }]
         include ../nats-access/gateways.conf
+      }
+
+      # The stream of quotas. Gateways reach it only through bus-access (bus-access/quota/quota.h).
+      QUOTAS {
+        jetstream: enabled
+        exports: [
+          { service: "store.*.quotas.>", response_threshold: "10s" }
+          { service: "store.*.read", response_threshold: "10s", response_type: stream }
+        ]
+        users: [
+          { user: quota-store, password: $BUS_ACCESS_PASSWORD }
+          { user: backup-quotas, password: $BACKUP_PASSWORD, permissions: $BACKUP_PERMISSIONS }
+        ]
       }
 
       # For administrators and `apictl events`: all events, live and stored.
@@ -237,7 +253,7 @@ data:
         ]
       }
 
-      # An account for each EventSubscriber.
+      # An account for each EventSubscriber, and one for the quotas of each namespace.
       include ../nats-access/subscribers.conf
     }
     # end deploy/bus/nats.conf
@@ -321,7 +337,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "2047dd7d3992224f"
+        apim.wso2.com/config-hash: "141ed3989444fe74"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false
@@ -384,7 +400,13 @@ spec:
           image: 172.30.0.1:5000/nats:latest
           args: [--config, /etc/nats/nats.conf]
           env:
-            - {name: GOMEMLIMIT, value: 200MiB}
+            # The server caches blocks of streams until the next garbage collection.
+            - {name: GOGC, value: "40"}
+            # A million bytes for each MiB: 95 % of the container's limit.
+            - name: MEMORY_LIMIT_MIB
+              valueFrom:
+                resourceFieldRef: {resource: limits.memory, divisor: 1Mi}
+            - {name: GOMEMLIMIT, value: $(MEMORY_LIMIT_MIB)000000}
             - name: WATCHER_PASSWORD
               valueFrom:
                 secretKeyRef: {name: apim-bus-credentials, key: watcher}
@@ -457,6 +479,7 @@ spec:
           volumeMounts:
             - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
             - {name: access, mountPath: /etc/nats-access}
+            - {name: data, mountPath: /data, readOnly: true}
           resources:
             requests: {cpu: 10m, memory: 16Mi}
             limits: {memory: 64Mi}

@@ -11,8 +11,8 @@ enum {
 	/* A bound in bytes would reserve that much storage for each subscriber. */
 	MIRROR_MESSAGES = 10000,
 	MIRROR_CONSUMERS = 100,
-	QUOTA_APIS = 128, /* of a namespace; beyond them, the oldest batches are dropped */
 	/* JetStream errors */
+	NO_MESSAGE = 10037,
 	MIRROR_DIFFERS = 10055,
 	STREAM_UNKNOWN = 10059,
 };
@@ -83,15 +83,16 @@ bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *de
 	       mirror_is_connected(json_get(info, "mirror"), err);
 }
 
+/* bus-access bounds its size. With a bound here, NATS would use blocks of 8 MB instead of 4. */
 bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *config = json_text(a,
-		json_format(a,
-			"{'name':%s,'subjects':[%s],'storage':'file','allow_direct':true,'max_msgs':%d,"
-			"'max_msgs_per_subject':%d,'max_msg_size':%d,'num_replicas':%d}",
-			BUS_STREAM_QUOTAS, BUS_QUOTA_PREFIX ">", QUOTA_APIS * BUS_QUOTA_BATCHES,
-			BUS_QUOTA_BATCHES, BUS_QUOTA_BATCH_BYTES, replicas));
+	const char *config = json_text(
+		a, json_format(a,
+			   "{'name':%s,'subjects':[%s],'storage':'file','allow_direct':true,"
+			   "'max_msgs_per_subject':%d,'max_msg_size':%d,'num_replicas':%d}",
+			   BUS_STREAM_QUOTAS, BUS_QUOTA_PREFIX ">", BUS_QUOTA_BATCHES,
+			   BUS_QUOTA_BATCH_BYTES, replicas));
 	const struct json *info;
 	int64_t code;
 
@@ -101,6 +102,30 @@ bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err)
 	return code == STREAM_UNKNOWN &&
 	       link_ask_api(
 		       b, a, "$JS.API.STREAM.CREATE." BUS_STREAM_QUOTAS, config, &info, &code, err);
+}
+
+bool bus_any_subject(
+	struct bus *b, struct arena *a, const char *stream, const char **ret, struct err *err)
+{
+	const struct json *answer = NULL;
+	int64_t code;
+
+	if (!link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.MSG.GET.%s", stream),
+		    "{\"seq\":1,\"next_by_subj\":\">\"}", &answer, &code, err) &&
+		code != STREAM_UNKNOWN && code != NO_MESSAGE)
+		return false;
+	*ret = json_get_str(json_get(answer, "message"), "subject");
+	return true;
+}
+
+bool bus_purge(struct bus *b, const char *stream, const char *filter, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *answer;
+	int64_t code;
+
+	return link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.PURGE.%s", stream),
+		json_text(a, json_format(a, "{'filter':%s}", filter)), &answer, &code, err);
 }
 
 bool bus_delete_stream(struct bus *b, const char *name, struct err *err)

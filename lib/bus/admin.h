@@ -1,5 +1,4 @@
-/* Administration of the server: its configuration, and the streams of subscribers and namespaces.
- */
+/* Administration of the server: its configuration, and the streams of subscribers and quotas. */
 #ifndef LIB_BUS_ADMIN_H
 #define LIB_BUS_ADMIN_H
 
@@ -19,6 +18,12 @@ bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *de
 
 /* Creates or updates stream QUOTAS of the user's account. */
 bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err) MUST_CHECK;
+
+/* The subject of the oldest message; NULL if the stream is empty or does not exist. */
+bool bus_any_subject(struct bus *b, struct arena *a, const char *stream, const char **ret,
+	struct err *err) MUST_CHECK;
+
+bool bus_purge(struct bus *b, const char *stream, const char *filter, struct err *err) MUST_CHECK;
 
 /* With its consumers. */
 bool bus_delete_stream(struct bus *b, const char *name, struct err *err) MUST_CHECK;

@@ -16,6 +16,7 @@ enum {
 	RECONNECT_WAIT_MS = 100,
 	RECONNECT_JITTER_MS = 200,
 	PING_INTERVAL_MS = 2000,
+	SLOWDOWN = 5, /* of the four times above, for one of many clients */
 	PINGS_UNANSWERED = 2,
 	OUTAGE_BUFFER = 64 * 1024,
 	FLUSH_MS = 1000,
@@ -48,17 +49,21 @@ static void ignore_connected(natsConnection *c, void *closure)
 
 static natsStatus set_options(natsOptions *n, const struct bus_options *o)
 {
+	const int64_t factor = o->is_one_of_many ? SLOWDOWN : 1;
+
 	TRY(natsOptions_SetURL(n, o->url));
 	if (o->user)
 		TRY(natsOptions_SetUserInfo(n, o->user, o->password ? o->password : ""));
 	TRY(natsOptions_SetName(n, o->name));
-	TRY(natsOptions_SetTimeout(n, CONNECT_TIMEOUT_MS));
+	TRY(natsOptions_SetTimeout(n, factor * CONNECT_TIMEOUT_MS));
 	TRY(natsOptions_SetMaxReconnect(n, -1));
-	TRY(natsOptions_SetReconnectWait(n, RECONNECT_WAIT_MS));
-	TRY(natsOptions_SetReconnectJitter(n, RECONNECT_JITTER_MS, RECONNECT_JITTER_MS));
+	TRY(natsOptions_SetReconnectWait(n, factor * RECONNECT_WAIT_MS));
+	TRY(natsOptions_SetReconnectJitter(
+		n, factor * RECONNECT_JITTER_MS, factor * RECONNECT_JITTER_MS));
 	TRY(natsOptions_SetReconnectBufSize(n, OUTAGE_BUFFER));
-	TRY(natsOptions_SetPingInterval(n, PING_INTERVAL_MS));
+	TRY(natsOptions_SetPingInterval(n, factor * PING_INTERVAL_MS));
 	TRY(natsOptions_SetMaxPingsOut(n, PINGS_UNANSWERED));
+	TRY(natsOptions_SetNoEcho(n, o->subject != NULL));
 	TRY(natsOptions_SetSendAsap(n, true));
 	TRY(natsOptions_SetErrorHandler(n, ignore_error, NULL));
 	TRY(natsOptions_SetRetryOnFailedConnect(n, true, ignore_connected, NULL));
@@ -140,6 +145,8 @@ struct bus *bus_new(const struct bus_options *options, struct err *err)
 		abort();
 	b->arena = arena_new();
 	b->consumer = arena_dup(b->arena, options->consumer);
+	b->subject = arena_dup(b->arena, options->subject);
+	b->queue = arena_dup(b->arena, options->queue);
 	b->is_stopping = options->is_stopping;
 	name_inboxes(b, options->name);
 	if (natsStatistics_Create(&b->statistics) != NATS_OK)

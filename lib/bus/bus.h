@@ -17,10 +17,14 @@ struct bus_options {
 	const char *password; /* NULL: none */
 	const char *name; /* connection name and inbox prefix `_INBOX.<name>`: the service's name */
 	const char *consumer; /* durable of stream WORK that fetch reads; NULL: publishes only */
-	const char *ca_file;  /* TLS when set */
-	const char *ca_pem;   /* the same as text; empty counts as not set */
-	bool is_local;	      /* the connection stays on loopback or in a tunnel: any certificate is
-				 accepted */
+	const char
+		*subject;  /* instead, for serve.h: the messages of other clients on this subject */
+	const char *queue; /* the queue group that shares them; NULL: none */
+	const char *ca_file; /* TLS when set */
+	const char *ca_pem;  /* the same as text; empty counts as not set */
+	bool is_local;	     /* the connection stays on loopback or in a tunnel: any certificate is
+				accepted */
+	bool is_one_of_many; /* pings and reconnects seldom, because thousands of clients do */
 	bool (*is_stopping)(void); /* optional: ends a fetch that waits */
 };
 

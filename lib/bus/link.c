@@ -14,6 +14,8 @@ enum {
 	API_TIMEOUT_MS = 5000,
 	REOPEN_WAIT_US = 1000 * 1000,
 	US_PER_MS = 1000,
+	PENDING_REQUESTS = 16 * 1024,
+	PENDING_BYTES = 8 * 1024 * 1024,
 };
 
 int64_t link_now_us(void)
@@ -62,6 +64,18 @@ static natsStatus subscribe(struct bus *b, natsSubscription **ret, const char *i
 	return natsConnection_SubscribeSync(ret, b->connection, arena_printf(a, "%s*", inbox));
 }
 
+static natsStatus subject_subscribe(struct bus *b)
+{
+	const natsStatus s =
+		b->queue ? natsConnection_QueueSubscribeSync(
+				   &b->pulled, b->connection, b->subject, b->queue)
+			 : natsConnection_SubscribeSync(&b->pulled, b->connection, b->subject);
+
+	return s == NATS_OK ? natsSubscription_SetPendingLimits(
+				      b->pulled, PENDING_REQUESTS, PENDING_BYTES)
+			    : s;
+}
+
 /* cnats gives up a connection when credentials were refused twice, and only then. */
 static bool is_given_up(const struct bus *b)
 {
@@ -78,7 +92,7 @@ static void open_connection(struct bus *b)
 	if (s == NATS_NOT_YET_CONNECTED)
 		s = NATS_OK;
 	if (s == NATS_OK)
-		s = subscribe(b, &b->pulled, b->pull_inbox);
+		s = b->subject ? subject_subscribe(b) : subscribe(b, &b->pulled, b->pull_inbox);
 	if (s == NATS_OK)
 		s = subscribe(b, &b->answers, b->answer_inbox);
 	if (s == NATS_OK)
@@ -175,7 +189,7 @@ static natsStatus add_headers(natsMsg *msg, const struct bus_message *m)
 	AUTO(arena_auto) struct arena *a = event ? arena_new() : NULL;
 	const char *const headers[][2] = {
 		{ "Nats-Msg-Id", m->id },
-		{ "Nats-Expected-Last-Subject-Sequence", m->replaces },
+		{ LINK_EXPECTED_SEQUENCE, m->replaces },
 		{ "traceparent", m->traceparent },
 		{ "tracestate", m->tracestate },
 		{ "ce-traceparent", event ? m->traceparent : NULL },

@@ -13,11 +13,23 @@
 #include "lib/bus/ops.h"
 #include "lib/msg/subject.h"
 
+#define LINK_EXPECTED_SEQUENCE "Nats-Expected-Last-Subject-Sequence"
+
+enum {
+	LINK_SILENCE_S = 5, /* ends a call of store.h */
+	/* JetStream errors */
+	LINK_ACCOUNT_FULL = 10002,
+	LINK_WRONG_LAST_SEQUENCE = 10071,
+	LINK_WRONG_LAST_SEQUENCE_IN_FLIGHT = 10164, /* only in a cluster */
+};
+
 struct arena;
 
 struct bus {
 	struct arena *arena;  /* lives as long as the bus */
 	const char *consumer; /* NULL: publishes only */
+	const char *subject;  /* `pulled` has its messages instead; NULL: none */
+	const char *queue;
 	bool (*is_stopping)(void);
 	const char *pull_inbox; /* without the last token */
 	const char *answer_inbox;

@@ -9,14 +9,11 @@
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/bus/link.h"
+#include "lib/bus/topology.h"
 #include "lib/json/json.h"
 
 enum {
-	SILENCE_S = 5,
 	MAX_RECORDS = 50000, /* cnats queues 65,536 messages of a subscription */
-	/* JetStream errors; a cluster has both */
-	WRONG_LAST_SEQUENCE = 10071,
-	WRONG_LAST_SEQUENCE_IN_FLIGHT = 10164,
 };
 
 /* Requests with an inbox of their own, so that fibers do not take each other's replies. */
@@ -59,7 +56,7 @@ static bool exchange_send(struct exchange *x, size_t number, struct bus_message 
 
 static bool exchange_next(struct exchange *x, struct err *err)
 {
-	const int64_t deadline_us = link_now_us() + SILENCE_S * INT64_C(1000000);
+	const int64_t deadline_us = link_now_us() + LINK_SILENCE_S * INT64_C(1000000);
 	uint64_t queued = 0;
 	natsStatus s;
 
@@ -68,7 +65,8 @@ static bool exchange_next(struct exchange *x, struct err *err)
 	while (fiber_inside() && natsSubscription_QueuedMsgs(x->replies, &queued) == NATS_OK &&
 		queued == 0 && link_now_us() < deadline_us)
 		fiber_wait();
-	s = natsSubscription_NextMsg(&x->reply, x->replies, fiber_inside() ? 1 : SILENCE_S * 1000);
+	s = natsSubscription_NextMsg(
+		&x->reply, x->replies, fiber_inside() ? 1 : LINK_SILENCE_S * 1000);
 	if (s == NATS_OK)
 		return true;
 	if (!link_up(x->bus, err) || link_denied(x->bus, x->subject, err))
@@ -110,6 +108,13 @@ static char *reply_text(const struct exchange *x, struct arena *a)
 	return arena_dupn(a, n > 0 ? natsMsg_GetData(x->reply) : "", (size_t)n);
 }
 
+static enum err_code error_code_of(int64_t code)
+{
+	if (code == LINK_WRONG_LAST_SEQUENCE || code == LINK_WRONG_LAST_SEQUENCE_IN_FLIGHT)
+		return ERR_CONFLICT;
+	return code == LINK_ACCOUNT_FULL ? ERR_LIMIT : ERR_UNAVAILABLE;
+}
+
 /* The next reply of the JetStream API; NULL after a timeout or an error. */
 static const struct json *exchange_next_json(struct exchange *x, struct err *err)
 {
@@ -120,11 +125,7 @@ static const struct json *exchange_next_json(struct exchange *x, struct err *err
 
 	if (!error)
 		return reply;
-	err_set(err,
-		code == WRONG_LAST_SEQUENCE || code == WRONG_LAST_SEQUENCE_IN_FLIGHT
-			? ERR_CONFLICT
-			: ERR_UNAVAILABLE,
-		"bus: %s: %s", x->subject, json_text(x->arena, error));
+	err_set(err, error_code_of(code), "bus: %s: %s", x->subject, json_text(x->arena, error));
 	return NULL;
 }
 
@@ -165,6 +166,14 @@ static bool get_direct(struct bus *b, struct arena *a, const struct bus_range *r
 		       "bus: stream %s cannot be read (status %" PRId64
 		       "): NATS 2.11 or later is needed",
 		       range->stream, status);
+}
+
+struct bus_range bus_quota_range(const char *filter, int64_t after)
+{
+	return (struct bus_range){ .stream = BUS_STREAM_QUOTAS,
+		.filter = filter,
+		.after = after,
+		.max_bytes = (size_t)BUS_QUOTA_BATCHES * BUS_QUOTA_BATCH_BYTES };
 }
 
 bool bus_read(struct bus *b, struct arena *a, const struct bus_range *range, struct vec *ret,
@@ -234,4 +243,11 @@ bool bus_write(struct bus *b, const struct vec *records, struct err *err)
 				json_get_int(stored, "seq", 0);
 	}
 	return true;
+}
+
+bool bus_write_one(struct bus *b, struct bus_record *r, struct err *err)
+{
+	void *record = r;
+
+	return bus_write(b, &(struct vec){ .at = &record, .n = 1 }, err);
 }

@@ -31,6 +31,9 @@ struct bus_range {
 	bool as_events;
 };
 
+/* Of stream QUOTAS, with room for the whole log of an API. */
+struct bus_range bus_quota_range(const char *filter, int64_t after);
+
 /* Appends struct bus_record * to ret, oldest first. *ret_more: others did not fit. */
 bool bus_read(struct bus *b, struct arena *a, const struct bus_range *range, struct vec *ret,
 	bool *ret_more, struct err *err) MUST_CHECK;
@@ -40,9 +43,10 @@ bool bus_read_last(struct bus *b, struct arena *a, const char *stream, const str
 	struct vec *ret, struct err *err) MUST_CHECK;
 
 /* Stores each struct bus_record * if its sequence is still the last of its subject (0: there is
- * none), and gives it the new one. ERR_CONFLICT otherwise. After an error any of them may be
- * stored. */
+ * none), and gives it the new one. ERR_CONFLICT otherwise, and ERR_LIMIT if there is no room. After
+ * an error any of them may be stored. */
 bool bus_write(struct bus *b, const struct vec *records, struct err *err) MUST_CHECK;
+bool bus_write_one(struct bus *b, struct bus_record *r, struct err *err) MUST_CHECK;
 
 /* The highest sequence number that the stream has given. */
 bool bus_last_sequence(struct bus *b, const char *stream, int64_t *ret, struct err *err) MUST_CHECK;

@@ -11,7 +11,7 @@
  * TOTALS totals.>            one message per subject, 91 days: usage as the portal has added it up
  * DLQ   advisories           what was delivered too often or terminated, 14 days
  *
- * bus-access creates one more in an account of each namespace:
+ * bus-access creates one more in an account of its own:
  *
  * QUOTAS quotas.>            a log of counts for each API (gateway/usage/quota/ledger.h)
  */

@@ -46,6 +46,8 @@ static const struct option_row rows[] = {
 	{ "access-dir", "ACCESS_DIR", "/etc/nats-access",
 		"bus-access: folder of the files that nats.conf includes", AT(access_dir) },
 	{ "store-dir", "STORE_DIR", "/data", "bus-access: store_dir of nats.conf", AT(store_dir) },
+	{ "quota-store-mib", "QUOTA_STORE_MIB", "128", "bus-access: size of the store of quotas",
+		AT(quota_store_mib) },
 };
 
 static const char **field(struct options *o, size_t row)

@@ -23,6 +23,7 @@ struct options {
 	const char *portal_namespace;
 	const char *access_dir; /* bus-access: files that nats.conf includes */
 	const char *store_dir;	/* bus-access: store_dir of nats.conf */
+	const char *quota_store_mib;
 };
 
 enum options_result {

@@ -45,4 +45,4 @@ spec:
             - {name: ROUTE_1, value: '"nats://route:$(ROUTE_PASSWORD)@nats-1.nats-headless:6222"'}
             - {name: ROUTE_2, value: '"nats://route:$(ROUTE_PASSWORD)@nats-2.nats-headless:6222"'}
         - name: bus-access
-          env: [{name: BUS_REPLICAS, value: "3"}]
+          env: [{name: BUS_REPLICAS, value: "3"}, {name: STORE_DIR, value: /data/cluster}]

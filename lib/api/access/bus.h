@@ -26,7 +26,7 @@ char *bus_derive(struct arena *a, const char *key, const char *purpose);
 /* The user of a namespace's gateways, and the purpose of its password. */
 char *bus_gateway_user(struct arena *a, const char *ns);
 
-/* The same for their stored quotas, and the name of that account. */
+/* The same for their stored quotas. */
 char *bus_quota_user(struct arena *a, const char *ns);
 
 #endif

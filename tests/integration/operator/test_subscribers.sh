@@ -7,25 +7,13 @@ set -uo pipefail
 . "$(dirname "$0")/../support/shell.sh"
 # shellcheck source=tests/integration/support/services.sh
 . tests/integration/support/services.sh
+# shellcheck source=tests/integration/support/bus_pod.sh
+. tests/integration/support/bus_pod.sh
 clients=$TREE/build/tools/clients
-port=$(free_port)
-bus=localhost:$port
-export ACCESS_DIR=$TMP/nats-access STORE_DIR=$TMP/bus
 
 program=${STATIC_APICTL:-$bin/apictl}
 apictl() { "$program" "$@"; }
-entry() { k get secret "$1" -n "$2" -o json | jq -r --arg key "$3" '.data[$key] | @base64d'; }
-prepare() { NATS_PASSWORD=$BUS_ACCESS_PASSWORD "$bin/bus-access" prepare --kubeconfig "$TMP/nats.kubeconfig"; }
 configure() { k patch configmap bus-config -n wso2-system --type=merge -p "{\"data\": $1}"; }
-has_ended() { ! ps -o stat= -p "$1" | grep -v Z; }
-stop() { kill "$1" && eventually has_ended "$1"; }
-
-start_server() {
-	prepare
-	entry apim-bus-tls wso2-system ca.crt >"$TMP/ca.crt"
-	start nats nats-server -c "$TMP/nats/nats.conf"
-	server=$!
-}
 
 # Each test has a pod of its own, without subscribers.
 start_pod() {
@@ -33,15 +21,11 @@ start_pod() {
 	k delete eventsubscribers --all
 	eventually fails nats_port_is_open
 	start_server
-	start bus-access env LISTEN_PORT=-1 NATS_URL="nats://$bus" NATS_PASSWORD="$BUS_ACCESS_PASSWORD" "$bin/bus-access" --kubeconfig "$TMP/nats.kubeconfig"
-	sidecar=$!
+	start_sidecar
 	NATS_CA_PEM=$(entry apim-bus-credentials wso2-system ca.crt) start_service watcher
 	watcher=$!
 	eventually publish api.accepted nowhere probe
 }
-nats_port_is_open() { [[ -n $(ss -Htln "sport = :$port") ]]; }
-
-client() { nats --no-context -s "nats://$bus" --tlsca "$TMP/ca.crt" "$@"; }
 
 # publish EVENT NAMESPACE NAME: as the service does it, with the manual's example as data.
 publish() {
@@ -232,44 +216,6 @@ test_gateways_report_usage_of_their_namespace_only() {
 	k delete api store -n shop
 }
 
-test_each_namespace_has_its_own_bounded_store_of_quotas() {
-	start_pod
-	k apply -n wso2-system -f - <<<'{apiVersion: v1, kind: ConfigMap, metadata: {name: controller-config}, data: {dockerRegistry: registry.example}}'
-	printf 'openapi: 3.0.0\ninfo: {title: t, version: v1}\nx-wso2-basePath: /t\nx-wso2-disable-security: true\nx-wso2-production-endpoints: {urls: [http://products]}\npaths: {/x: {get: {responses: {200: {description: ok}}}}}\n' >"$TMP/api.yaml"
-	k create secret generic apim-api-keys -n wso2-system "--from-literal=key=$(openssl rand -hex 32)"
-	NATS_CA_PEM=$(entry apim-bus-credentials wso2-system ca.crt) start_service api-svc
-	local -A password
-	for ns in red blue; do
-		k create namespace "$ns"
-		apictl add api -n store --namespace "$ns" "--from-file=$TMP/api.yaml"
-		eventually exists secret mgw-replicas -n "$ns"
-		same "quotas-$ns" "$(entry mgw-replicas "$ns" username)"
-		password[$ns]=$(entry mgw-replicas "$ns" password)
-	done
-	as() { client --user "quotas-$1" --password "${password[$1]}" --inbox-prefix _INBOX.gateway --timeout 2s request --raw "${@:2}"; }
-	writes() { as "$1" quotas.store "${@:2}" | grep -v error | grep '"stream":"QUOTAS"'; }
-	oldest_is() { as "$1" '$JS.API.DIRECT.GET.QUOTAS' '{"seq": 1, "next_by_subj": "quotas.>"}' | grep -x "$2"; }
-	eventually writes red of-red
-	eventually writes blue of-blue
-	oldest_is blue of-blue
-	writes blue later --count 32
-	oldest_is blue later
-	oldest_is red of-red
-	fails writes red "$(printf '%17000s' large)"
-	as red '$JS.API.STREAM.UPDATE.QUOTAS' '{}' || true
-	eventually grep -F 'Publish Violation - Subject "$JS.API.STREAM.UPDATE.QUOTAS"' "$TMP/nats.log"
-
-	k delete api store -n blue
-	eventually fails test -e "$STORE_DIR/jetstream/quotas-blue/streams/QUOTAS"
-	for pid in "$sidecar" "$server"; do stop "$pid"; done
-	start_server
-	eventually oldest_is red of-red
-	k delete api store -n red
-	stop "$server"
-	prepare
-	[[ ! -e $STORE_DIR/jetstream/quotas-red ]]
-}
-
 test_examples_of_the_manual_follow_the_schemas() {
 	tests/event_schemas.py --manual
 	fails tests/event_schemas.py deploy.ready <<<'{}'
@@ -307,9 +253,5 @@ test_upgrade_keeps_streams_and_clients_without_tls() {
 	grep 'monitoring is \\"yes\\": use' "$TMP/prepare"
 }
 
-install_operator
-export_bus_passwords
-mkdir "$TMP/nats" "$ACCESS_DIR"
-sed "s|^listen:.*|listen: 127.0.0.1:$port|; /^http:/d; /^include.*monitoring/d; s|store_dir: /data|store_dir: $STORE_DIR|" deploy/bus/nats.conf >"$TMP/nats/nats.conf"
-sed "/client-certificate-data/d; s|client-key-data:.*|token: $(k create token nats -n wso2-system)|" "$KUBECONFIG" >"$TMP/nats.kubeconfig"
+install_bus_pod
 run_tests

@@ -1,0 +1,201 @@
+/* Serves the reads and writes of gateways. One at a time: the stream syncs each write anyway, and
+ * the operator's streams then wait for the disk behind one write at most. */
+#include "bus-access/quota/quota.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/bus/admin.h"
+#include "lib/bus/topology.h"
+#include "lib/svc/log.h"
+#include "lib/svc/options.h"
+
+enum {
+	MIB = 1024 * 1024,
+	MAX_STORE_MIB = 1024 * 1024,
+	/* Sizes are read back from the stream, because three replicas may write it. Each can exceed
+	 * a bound by this much, in this many writes. */
+	CREDIT_BYTES = 64 * 1024,
+	CREDIT_WRITES = 32,
+	MAX_RECEIVED = 4096, /* between two requests that are served */
+	RETRY_MS = 1000,
+};
+
+bool quotas_open(struct quota_store *s, const struct options *o, struct err *err)
+{
+	const struct bus_options options = { .url = o->nats_url,
+		.user = QUOTA_USER,
+		.password = o->nats_password,
+		.name = BUS_ACCESS,
+		.subject = QUOTA_REQUEST_PREFIX ">",
+		.queue = BUS_ACCESS,
+		.is_local = true };
+	char *end = NULL;
+	const long mib = strtol(o->quota_store_mib, &end, 10);
+
+	if (*end || mib < 1 || mib > MAX_STORE_MIB)
+		return err_set(err, ERR_INVALID,
+			"quota-store-mib is \"%s\": use a number from 1 to %d", o->quota_store_mib,
+			MAX_STORE_MIB);
+	s->tenants.capacity_bytes = (size_t)mib * MIB;
+	s->bus = bus_new(&options, err);
+	return s->bus != NULL;
+}
+
+const char *quotas_subject(struct arena *a, const char *ns, const char *subject)
+{
+	if (!subject || !str_starts(subject, BUS_QUOTA_PREFIX))
+		return NULL;
+	subject += strlen(BUS_QUOTA_PREFIX);
+	return name_is_subdomain(subject) ? arena_printf(a, BUS_QUOTA_PREFIX "%s.%s", ns, subject)
+					  : NULL;
+}
+
+/* The second token, in requests and in the stream. */
+static struct span subject_namespace(const char *subject)
+{
+	const char *ns = subject + strcspn(subject, ".") + 1;
+
+	return (struct span){ ns, strcspn(ns, ".") };
+}
+
+/* ---- the stream ---- */
+
+/* After each connection: the server may have lost its disk, or have a restored stream. */
+static bool stream_ensure(struct quota_store *s, struct err *err)
+{
+	const unsigned int session = bus_session(s->bus);
+
+	if (s->session == session)
+		return true;
+	if (!bus_ensure_quotas(s->bus, s->replicas, err))
+		return false;
+	for (struct tenant *t = TAILQ_FIRST(&s->tenants.all); t; t = TAILQ_NEXT(t, link))
+		tenant_forget_logs(&s->tenants, t);
+	s->session = session;
+	s->sequence = 0;
+	s->credit_bytes = 0;
+	return true;
+}
+
+/* Reads one page. The last one renews the credit. */
+static bool stream_account(struct quota_store *s, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct bus_range range = bus_quota_range(BUS_QUOTA_PREFIX ">", s->sequence);
+	struct vec records = { 0 };
+	bool has_more;
+
+	if (!bus_read(s->bus, a, &range, &records, &has_more, err))
+		return false;
+	vec_foreach (const struct bus_record *, r, &records) {
+		struct tenant *t = tenants_ensure(&s->tenants, subject_namespace(r->subject));
+
+		tenant_account(&s->tenants, t, r->subject, r->n);
+		s->sequence = r->sequence;
+	}
+	s->credit_bytes = has_more ? 0 : CREDIT_BYTES;
+	return true;
+}
+
+/* ---- requests ---- */
+
+static bool request_read(
+	struct quota_store *s, const struct tenant *t, const struct bus_request *r, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct bus_range asked = bus_request_range(a, r);
+	const struct bus_range range =
+		bus_quota_range(quotas_subject(a, t->ns, asked.filter), asked.after);
+	struct vec records = { 0 };
+	bool has_more;
+
+	if (!range.filter)
+		return err_set(err, ERR_INVALID, "the request names no API");
+	if (!bus_read(s->bus, a, &range, &records, &has_more, err))
+		return false;
+	bus_reply_records(s->bus, r, &records, has_more);
+	return true;
+}
+
+static bool request_write(struct quota_store *s, const struct tenant *t,
+	const struct bus_request *r, const char *subject, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct bus_record record = r->record;
+	const size_t cost = record.n + CREDIT_BYTES / CREDIT_WRITES;
+
+	record.subject = quotas_subject(a, t->ns, subject);
+	if (!record.subject)
+		return err_set(err, ERR_INVALID, "the request names no API");
+	if (!tenant_has_room(&s->tenants, t, record.subject, record.n))
+		return err_set(err, ERR_LIMIT,
+			"the store of quotas is full: the namespace uses %zu of its %zu KiB; see docs/how-to/manage-bus-access.md",
+			t->stored_bytes / 1024, s->tenants.capacity_bytes / 1024);
+	s->credit_bytes -= cost < s->credit_bytes ? cost : s->credit_bytes;
+	if (!bus_write_one(s->bus, &record, err))
+		return false;
+	bus_reply_stored(s->bus, r, record.sequence);
+	return true;
+}
+
+static bool request_serve(
+	struct quota_store *s, const struct tenant *t, const struct bus_request *r, struct err *err)
+{
+	const char *rest = r->record.subject + strlen(QUOTA_REQUEST_PREFIX) + strlen(t->ns);
+
+	if (!t->has_apis || !t->is_migrated || bus_request_is_stale(r))
+		return err_set(err, ERR_UNAVAILABLE, "the store is not ready");
+	return str_starts(rest, "." BUS_QUOTA_PREFIX) ? request_write(s, t, r, rest + 1, err)
+						      : request_read(s, t, r, err);
+}
+
+static void requests_receive(struct quota_store *s, int timeout_ms)
+{
+	for (int i = 0; i < MAX_RECEIVED; i++) {
+		struct bus_request *r = bus_request_next(s->bus, i == 0 ? timeout_ms : 0);
+		struct tenant *t;
+
+		if (!r)
+			return;
+		t = tenants_find(&s->tenants, subject_namespace(r->record.subject));
+		if (!t || r->record.n > BUS_QUOTA_BATCH_BYTES || !tenant_enqueue(&s->tenants, t, r))
+			free(r);
+	}
+}
+
+/* The gateway logs the failure of its request. */
+static bool store_step(struct quota_store *s, int timeout_ms, struct err *err)
+{
+	struct tenant *t = NULL;
+	struct bus_request *r;
+	struct err failure;
+
+	if (!stream_ensure(s, err))
+		return false;
+	if (s->credit_bytes == 0)
+		return stream_account(s, err);
+	requests_receive(s, s->tenants.queued_bytes > 0 ? 0 : timeout_ms);
+	r = tenants_dequeue(&s->tenants, &t);
+	if (r && !request_serve(s, t, r, &failure))
+		bus_reply_error(s->bus, r, &failure);
+	free(r);
+	return true;
+}
+
+bool quotas_serve(struct quota_store *s, int64_t until_ms)
+{
+	struct err err;
+
+	for (int64_t now_ms; (now_ms = monotonic_ms()) < until_ms;) {
+		if (now_ms < s->retry_ms || !bus_connected(s->bus))
+			return false;
+		if (!store_step(s, (int)(until_ms - now_ms), &err)) {
+			log_error("cannot open the stream of quotas, requeued",
+				kv_str("err", err.msg));
+			s->retry_ms = monotonic_ms() + RETRY_MS;
+			return false;
+		}
+	}
+	return true;
+}

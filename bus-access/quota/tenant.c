@@ -1,0 +1,170 @@
+#include "bus-access/quota/tenant.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/base/str.h"
+#include "lib/bus/topology.h"
+
+enum {
+	/* For the subjects and headers of a log's messages. It also bounds the number of logs. */
+	LOG_OVERHEAD_BYTES = 256 * BUS_QUOTA_BATCHES,
+	TENANT_QUEUE_BYTES = 2 * 1024 * 1024,
+	QUEUE_BYTES = 16 * 1024 * 1024,
+};
+
+/* The sizes of the batches that the stream keeps of an API. */
+struct tenant_log {
+	struct tenant_log *next;
+	uint32_t sizes[BUS_QUOTA_BATCHES]; /* a ring */
+	size_t oldest;
+	char subject[];
+};
+
+void tenants_init(struct tenants *ts)
+{
+	*ts = (struct tenants){ 0 };
+	TAILQ_INIT(&ts->all);
+}
+
+void tenants_release(struct tenants *ts)
+{
+	for (struct tenant *t = TAILQ_FIRST(&ts->all), *next; t; t = next) {
+		next = TAILQ_NEXT(t, link);
+		tenants_remove(ts, t);
+	}
+}
+
+struct tenant *tenants_find(const struct tenants *ts, struct span ns)
+{
+	struct tenant *t = TAILQ_FIRST(&ts->all);
+
+	while (t && !span_is(ns, t->ns))
+		t = TAILQ_NEXT(t, link);
+	return t;
+}
+
+struct tenant *tenants_ensure(struct tenants *ts, struct span ns)
+{
+	struct tenant *t = tenants_find(ts, ns);
+
+	if (t)
+		return t;
+	t = calloc(1, sizeof(*t) + ns.n + 1);
+	if (!t)
+		abort();
+	memcpy(t->ns, ns.at, ns.n);
+	TAILQ_INSERT_TAIL(&ts->all, t, link);
+	ts->n++;
+	return t;
+}
+
+static struct bus_request *tenant_dequeue(struct tenants *ts, struct tenant *t)
+{
+	struct bus_request *r = t->first;
+
+	t->first = r->next;
+	t->queued_bytes -= r->bytes;
+	ts->queued_bytes -= r->bytes;
+	return r;
+}
+
+void tenants_remove(struct tenants *ts, struct tenant *t)
+{
+	while (t->first)
+		free(tenant_dequeue(ts, t));
+	tenant_forget_logs(ts, t);
+	TAILQ_REMOVE(&ts->all, t, link);
+	ts->n--;
+	ts->turn = NULL;
+	free(t);
+}
+
+/* ---- space ---- */
+
+static struct tenant_log *log_find(const struct tenant *t, const char *subject)
+{
+	struct tenant_log *log = t->logs;
+
+	while (log && !str_eq(log->subject, subject))
+		log = log->next;
+	return log;
+}
+
+void tenant_account(struct tenants *ts, struct tenant *t, const char *subject, size_t n)
+{
+	struct tenant_log *log = log_find(t, subject);
+
+	ts->stored_bytes -= t->stored_bytes;
+	if (!log) {
+		log = calloc(1, sizeof(*log) + strlen(subject) + 1);
+		if (!log)
+			abort();
+		memcpy(log->subject, subject, strlen(subject) + 1);
+		log->next = t->logs;
+		t->logs = log;
+		t->stored_bytes += LOG_OVERHEAD_BYTES;
+	}
+	t->stored_bytes = t->stored_bytes + n - log->sizes[log->oldest];
+	ts->stored_bytes += t->stored_bytes;
+	log->sizes[log->oldest] = (uint32_t)n;
+	log->oldest = (log->oldest + 1) % BUS_QUOTA_BATCHES;
+}
+
+void tenant_forget_logs(struct tenants *ts, struct tenant *t)
+{
+	while (t->logs) {
+		struct tenant_log *log = t->logs;
+
+		t->logs = log->next;
+		free(log);
+	}
+	ts->stored_bytes -= t->stored_bytes;
+	t->stored_bytes = 0;
+}
+
+bool tenant_has_room(
+	const struct tenants *ts, const struct tenant *t, const char *subject, size_t n)
+{
+	const struct tenant_log *log = log_find(t, subject);
+	const size_t quarter = ts->capacity_bytes / 4;
+	size_t growth;
+
+	if (log && n <= log->sizes[log->oldest])
+		return true;
+	growth = log ? n - log->sizes[log->oldest] : n + LOG_OVERHEAD_BYTES;
+	if (t->stored_bytes + growth <= quarter / ts->n)
+		return ts->stored_bytes + growth <= ts->capacity_bytes;
+	return t->stored_bytes + growth <= 2 * quarter && ts->stored_bytes + growth <= 3 * quarter;
+}
+
+/* ---- time ---- */
+
+bool tenant_enqueue(struct tenants *ts, struct tenant *t, struct bus_request *r)
+{
+	/* Each namespace can queue one request, whatever the others have queued. */
+	if (t->first && (t->queued_bytes > TENANT_QUEUE_BYTES || ts->queued_bytes > QUEUE_BYTES))
+		return false;
+	if (t->first)
+		t->last->next = r;
+	else
+		t->first = r;
+	t->last = r;
+	t->queued_bytes += r->bytes;
+	ts->queued_bytes += r->bytes;
+	return true;
+}
+
+struct bus_request *tenants_dequeue(struct tenants *ts, struct tenant **ret_tenant)
+{
+	while (ts->queued_bytes > 0) {
+		struct tenant *t = ts->turn ? ts->turn : TAILQ_FIRST(&ts->all);
+
+		ts->turn = TAILQ_NEXT(t, link);
+		if (t->first) {
+			*ret_tenant = t;
+			return tenant_dequeue(ts, t);
+		}
+	}
+	return NULL;
+}
