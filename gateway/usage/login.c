@@ -22,7 +22,7 @@ static const char *word_read(struct arena *a, const char *folder, const char *na
 	return text;
 }
 
-struct bus *login_open(const char *url, const char *folder, struct err *err)
+struct bus *login_open(const char *url, const char *folder, const char *subject, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct err ignored;
@@ -32,6 +32,8 @@ struct bus *login_open(const char *url, const char *folder, struct err *err)
 		.user = word_read(a, folder, "username"),
 		.password = word_read(a, folder, "password"),
 		.name = "gateway",
+		.subject = subject,
+		.is_one_of_many = true,
 		.ca_pem =
 			file_read(a, arena_printf(a, "%s/ca.crt", folder), MAX_FILE, &n, &ignored),
 	};

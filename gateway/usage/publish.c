@@ -39,7 +39,7 @@ static int64_t monotonic_ms(void)
 
 static bool open_bus(struct publisher *p, struct err *err)
 {
-	p->bus = login_open(p->options.url, p->options.folder, err);
+	p->bus = login_open(p->options.url, p->options.folder, NULL, err);
 	return p->bus != NULL;
 }
 

@@ -86,7 +86,7 @@ class Bus:
     def __init__(self, folder):
         self.folder = folder / "bus"
         self.folder.mkdir(parents=True)
-        self.port, self.process = free_port(), None
+        self.port, self.monitoring_port, self.process = free_port(), free_port(), None
         text = (ROOT / "deploy/bus/nats.conf").read_text()
         text = "\n".join(line for line in text.splitlines() if "include ../" not in line)
         assert "store_dir: /data" in text
@@ -97,7 +97,7 @@ class Bus:
         environment = {**os.environ} | {f"{user}_PASSWORD": user.lower().replace("_", "-") for user in USERS}
         with open(self.folder / "log", "ab") as log:
             self.process = subprocess.Popen([program("nats-server"), "-c", self.folder / "nats.conf", "-a", "127.0.0.1", "-p", str(self.port),
-                                             "-m", str(free_port())], env=environment, stdout=log, stderr=log)
+                                             "-m", str(self.monitoring_port)], env=environment, stdout=log, stderr=log)
         wait("nats-server", self.is_up)
         # As lib/bus/topology.c has it.
         Client(self.port, "watcher", "_INBOX.watcher").ask("$JS.API.STREAM.CREATE.USAGE", {

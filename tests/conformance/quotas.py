@@ -24,7 +24,7 @@ def story(function):
 
 
 class Store(Bus):
-    """With an account and a stream like those of bus-access. test_subscribers.sh tests the real ones."""
+    """A plain stream, which takes the same requests as bus-access. test_quotas.sh tests that program."""
 
     def __init__(self, world):
         super().__init__(world.folder / f"store{next(numbers)}")
@@ -44,6 +44,11 @@ class Store(Bus):
         super().start()
         self.api("CREATE", {"name": "QUOTAS", "subjects": ["quotas.>"], "allow_direct": True, "max_msgs_per_subject": 32, "max_msg_size": 16384})
         return self
+
+    def gateways(self):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.monitoring_port, timeout=PATIENCE)) as connection:
+            connection.request("GET", "/connz")
+            return [c for c in json.load(connection.getresponse())["connections"] if c.get("name") == "gateway"]
 
     def batches(self):
         state = self.api("INFO", {})["state"]
@@ -169,7 +174,10 @@ def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
         pod = Pod(world, edits.document(world.backend.port), **store.environment,
                   GATEWAY_REPLICAS="alone", GATEWAY_REPLICAS_ADDRESS="127.0.0.1", GATEWAY_REPLICAS_PORT=str(free_port()))
         gateway = pod.gateway.start()
+        wait("gateway-quotas", lambda: gateway.metric("gateway_quota_store_up"))
+        assert not store.gateways()
         pod.edit(api={"rateLimits": ["quota"]}, policies=edits.quota(5))
+        wait("a connection", store.gateways)
         assert passed(gateway, "/shop/open", 7)[0] == 5
         pod.edit(api={"rateLimits": ["quota"], "publishedVersion": "2"}, policies=edits.quota(8))
         assert passed(gateway, "/shop/open", 7)[0] == 3
@@ -177,4 +185,24 @@ def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
         gateway.start()
         wait("the store", lambda: gateway.metric("gateway_quota_store_up"))
         assert passed(gateway, "/shop/open", 1)[0] == 0
+        pod.edit(api={"rateLimits": []})
+        wait("the end of the connection", lambda: not store.gateways())
         return gateway
+
+
+@story
+def an_idle_pod_reads_the_store_only_after_another_has_written(world, _):
+    with running(Store(world).start()) as store:
+        r = Replicas(world, 1, quota(world, 10), **store.environment)
+        idle = r.all[0]
+        wait("the store", lambda: idle.metric("gateway_quota_store_up"))
+        assert passed(idle, PATH, 1)[0] == 1
+        wait("its write", lambda: store.calls() == 1)
+        wait("a connection without messages", lambda: int(store.gateways()[0]["idle"].rstrip("s")) > 4)
+        sent = store.gateways()[0]["in_msgs"]
+        batch = store.batches()[-1]
+        other = Client(store.port, "shop", "")
+        other.say(f"PUB {store.api('MSG.GET', {'seq': 1})['message']['subject']} {len(batch)}", batch[:26] + (8).to_bytes(6, "big") + batch[32:])
+        wait("two reads", lambda: store.gateways()[0]["in_msgs"] == sent + 2)
+        assert passed(idle, PATH, 5)[0] == 2
+        return r.end()

@@ -1,6 +1,5 @@
 #include "gateway/core/limit/window.h"
 
-#include <stdatomic.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -14,7 +13,6 @@ struct window_table {
 	unsigned char secret[WINDOW_SECRET_BYTES];
 	int64_t latest_ms;
 	uint64_t evicted;
-	atomic_bool has_quotas;
 	uint64_t n_buckets;
 	struct window_entry entries[]; /* of the buckets, and of the spare one */
 };
@@ -48,17 +46,6 @@ const unsigned char *window_table_secret(const struct window_table *t)
 uint64_t window_table_evicted(const struct window_table *t)
 {
 	return t->evicted;
-}
-
-bool window_table_has_quotas(const struct window_table *t)
-{
-	return t->has_quotas;
-}
-
-void window_mark_quota(struct window_table *t, struct window_entry *e)
-{
-	e->is_quota = true;
-	t->has_quotas = true;
 }
 
 int64_t window_now_ms(struct window_table *t, int64_t now_ms)
@@ -220,7 +207,7 @@ static struct window_entry *current(struct window_table *t, const struct window_
 		begin(e, u->limit, now_s);
 	e->has_fixed_end = period_is_fixed(u->limit);
 	if (!e->is_quota && limit_window_s(u->limit) >= WINDOW_QUOTA_S)
-		window_mark_quota(t, e);
+		e->is_quota = true;
 	return e;
 }
 

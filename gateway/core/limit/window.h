@@ -64,7 +64,6 @@ struct window_table *window_table_init(
 
 const unsigned char *window_table_secret(const struct window_table *t);
 uint64_t window_table_evicted(const struct window_table *t);
-bool window_table_has_quotas(const struct window_table *t); /* or had any; needs no lock */
 
 /* The time of all processes that share the table. Each worker reads the clock once per turn of its
  * event loop, so two of them may be in different windows; a counter would begin anew with every
@@ -117,7 +116,6 @@ static inline int64_t window_others(const struct window_entry *e, enum window_me
 	return e->stored[m] > e->saved[m] ? e->stored[m] - e->saved[m] : 0;
 }
 
-void window_mark_quota(struct window_table *t, struct window_entry *e);
 struct window_entry *window_at(struct window_table *t, size_t index);
 size_t window_entries(const struct window_table *t);
 size_t window_index(const struct window_table *t, const struct window_entry *e);

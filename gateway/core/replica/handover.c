@@ -29,7 +29,7 @@ static struct window_entry *count_add(struct share *s, const struct share_item *
 	if (e->stored[m] < item->limit)
 		e->stored[m] = item->limit;
 	if (item->bytes != 0)
-		window_mark_quota(s->table, e);
+		e->is_quota = true;
 	return e;
 }
 

@@ -125,6 +125,7 @@ static void lock(void *m)
 
 static void unlock(void *m)
 {
+	memory_of(m)->is_changed = true;
 	if (replicas_of(m))
 		replicas_unlock(replicas_of(m));
 	else
@@ -154,6 +155,31 @@ bool counters_are_loaded(const struct apim *m)
 bool counters_are_stored(const struct apim *m)
 {
 	return memory_of(m)->is_stored;
+}
+
+bool counters_overflow_store(const struct apim *m)
+{
+	return memory_of(m)->is_full;
+}
+
+static enum counter_quotas quotas_of(const struct limits *l)
+{
+	for (size_t list = 0; list < LIMIT_LISTS; list++)
+		for (size_t i = 0; i < l->n[list]; i++)
+			if (limit_window_s(&l->lists[list][i]) >= WINDOW_QUOTA_S)
+				return COUNTER_QUOTAS_SOME;
+	return COUNTER_QUOTAS_NONE;
+}
+
+void counters_load(struct apim *m)
+{
+	if (memory_of(m->root)->quotas != COUNTER_QUOTAS_SOME)
+		counters_replace(m, NULL);
+}
+
+void counters_replace(struct apim *m, struct apim *old UNUSED)
+{
+	memory_of(m->root)->quotas = quotas_of(&m->contract->limits);
 }
 
 void counters_complain(ngx_http_request_t *r, const struct apim *m)

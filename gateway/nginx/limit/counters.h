@@ -15,6 +15,12 @@ uint64_t counters_evicted(const struct apim *m);
 /* The stored quotas are loaded, or the bus has had its time. */
 bool counters_are_loaded(const struct apim *m);
 bool counters_are_stored(const struct apim *m); /* the bus is in reach */
+bool counters_overflow_store(const struct apim *m);
+
+/* gateway-quotas connects when a revision with a quota is loaded, and disconnects when one without
+ * is served. */
+void counters_load(struct apim *m);
+void counters_replace(struct apim *m, struct apim *old);
 
 /* Logs, once a minute, when counters had to make room. */
 void counters_complain(ngx_http_request_t *r, const struct apim *m);

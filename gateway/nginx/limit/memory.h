@@ -11,11 +11,22 @@
 
 #include "gateway/core/limit/window.h"
 
+/* Whether the contract has a quota. */
+enum counter_quotas {
+	COUNTER_QUOTAS_UNKNOWN,
+	COUNTER_QUOTAS_NONE,
+	COUNTER_QUOTAS_SOME,
+};
+
 struct counter_memory {
 	pthread_mutex_t mutex; /* robust: a process may die while it holds it */
 	atomic_bool is_initialized;
+	_Atomic enum counter_quotas quotas;
+	bool is_changed;       /* since gateway-quotas last looked; under the lock */
 	atomic_bool is_loaded; /* the stored quotas are in the table, or there is no store */
-	atomic_bool is_stored; /* the last exchange with the store has succeeded */
+	atomic_bool
+		is_stored;   /* the last exchange with the store has succeeded, or none is needed */
+	atomic_bool is_full; /* it has left counters out */
 	uint64_t table[];
 };
 

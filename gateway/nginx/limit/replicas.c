@@ -319,8 +319,11 @@ static void take(struct replicas *p, const struct datagram *d)
 	struct share *s = &p->share;
 	size_t from = share_hear(s, d->from, d->id, d->is_guest);
 
-	for (size_t i = 0; from != SHARE_NOBODY && i < d->n; i++)
+	for (size_t i = 0; from != SHARE_NOBODY && i < d->n; i++) {
 		share_receive(s, from, &d->items[i]);
+		if (d->items[i].kind == SHARE_MOVE_CALLS || d->items[i].kind == SHARE_MOVE_BYTES)
+			p->counters->is_changed = true;
+	}
 }
 
 static void take_bytes(

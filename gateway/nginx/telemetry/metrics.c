@@ -458,7 +458,9 @@ static void limits_add(struct out *o, struct apim *m)
 	single_add(o, "gateway_limit_datagrams_refused_total", n.refused,
 		"Datagrams rejected because of a wrong key or clock skew.");
 	single_add(o, "gateway_quota_store_up", counters_are_stored(m),
-		"1 if the last exchange of quota counts with the bus has succeeded.");
+		"1 if the last exchange of quota counts with the bus has succeeded, or none is needed.");
+	single_add(o, "gateway_quota_store_full", counters_overflow_store(m),
+		"1 if the bus has no room for some quota counts, which only the pods then have.");
 	single_add(o, "gateway_limit_alone_total", n.alone,
 		"Requests admitted without a reply from the replica that owns their counter.");
 }

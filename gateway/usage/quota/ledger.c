@@ -154,7 +154,7 @@ static struct window_entry *record_merge(struct ledger *l, const struct record *
 {
 	struct window_entry *e = window_join(l->counters.table, &r->key, r->end_s, now_s);
 
-	window_mark_quota(l->counters.table, e);
+	e->is_quota = true;
 	for (size_t m = 0; m < WINDOW_MEASURES; m++)
 		if (e->stored[m] < r->total[m])
 			e->stored[m] = r->total[m];

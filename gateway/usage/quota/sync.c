@@ -12,14 +12,14 @@
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/vec.h"
-#include "lib/bus/store.h"
+#include "lib/bus/serve.h"
 #include "lib/bus/topology.h"
 
 enum {
-	INTERVAL_MS = 1000,
+	TICK_MS = 1000,
+	ROUND_TICKS = 3, /* between two exchanges: all gateways share the writes of one disk */
 	START_POLL_MS = 10,
 	CONNECT_MS = 500,
-	IDLE_ROUNDS = 5,    /* between two reads of a pod that has no quotas */
 	MAX_CONFLICTS = 64, /* in a round */
 	WARNING_INTERVAL_S = 60,
 };
@@ -33,6 +33,8 @@ struct sync {
 	struct bus *bus;      /* NULL: to be opened */
 	unsigned int session; /* in which the ledger was read; 0: it has to be read again */
 	int64_t sequence;     /* of the last batch */
+	int rounds_due;
+	int ticks_to_wait;
 	bool has_logged_failure;
 	int64_t warned_s;
 };
@@ -55,12 +57,6 @@ static bool pause_ms(long ms)
 	return sigtimedwait(&set, NULL, &timeout) < 0;
 }
 
-/* Spares the other pods a pass over their table. */
-static bool has_quotas(const struct sync *s)
-{
-	return window_table_has_quotas(counter_memory_table(s->memory));
-}
-
 static bool log_read(struct sync *s, struct err *err)
 {
 	bool has_more = true;
@@ -72,10 +68,7 @@ static bool log_read(struct sync *s, struct err *err)
 	}
 	while (has_more) {
 		AUTO(arena_auto) struct arena *a = arena_new();
-		const struct bus_range range = { .stream = BUS_STREAM_QUOTAS,
-			.filter = s->subject,
-			.after = s->sequence,
-			.max_bytes = (size_t)BUS_QUOTA_BATCHES * BUS_QUOTA_BATCH_BYTES };
+		const struct bus_range range = bus_quota_range(s->subject, s->sequence);
 		struct vec batches = { 0 };
 
 		if (!bus_read(s->bus, a, &range, &batches, &has_more, err))
@@ -94,17 +87,14 @@ static bool log_write(struct sync *s, struct err *err)
 {
 	struct span batch;
 
-	while (has_quotas(s) && (batch = ledger_take(s->ledger, now_s())).n > 0) {
-		AUTO(arena_auto) struct arena *a = arena_new();
+	while ((batch = ledger_take(s->ledger, now_s())).n > 0) {
 		struct bus_record r = { .subject = s->subject,
 			.text = batch.at,
 			.n = batch.n,
 			.is_binary = true,
 			.sequence = s->sequence };
-		struct vec records = { 0 };
 
-		vec_add(a, &records, &r);
-		if (!bus_write(s->bus, &records, err))
+		if (!bus_write_one(s->bus, &r, err))
 			return false;
 		s->sequence = r.sequence;
 		ledger_append(s->ledger, batch);
@@ -120,9 +110,10 @@ static bool log_exchange(struct sync *s, struct err *err)
 			return false;
 		if (log_write(s, err))
 			return true;
+		if (err->code == ERR_CONFLICT || err->code == ERR_LIMIT)
+			ledger_undo(s->ledger);
 		if (err->code != ERR_CONFLICT)
 			return false;
-		ledger_undo(s->ledger);
 	}
 	return false;
 }
@@ -137,21 +128,19 @@ static bool bus_ensure(struct sync *s, struct err *err)
 			"%s has no password for the bus: check that bus-access runs", s->folder);
 	}
 	if (!s->bus)
-		s->bus = login_open(s->url, s->folder, err);
+		s->bus = login_open(s->url, s->folder, s->subject, err);
 	return s->bus && bus_wait_connected(s->bus, CONNECT_MS, err);
 }
 
 static void result_log(struct sync *s, const struct err *failure)
 {
-	if (!has_quotas(s))
-		return;
 	if (failure && !s->has_logged_failure)
 		(void)fprintf(stderr, "gateway-quotas: cannot store counts, will retry: %s\n",
 			failure->msg);
 	if (!failure && s->has_logged_failure)
 		(void)fputs("gateway-quotas: counts are stored again\n", stderr);
 	s->has_logged_failure = failure != NULL;
-	if (ledger_has_overflowed(s->ledger) && now_s() - s->warned_s >= WARNING_INTERVAL_S) {
+	if (!failure && s->memory->is_full && now_s() - s->warned_s >= WARNING_INTERVAL_S) {
 		s->warned_s = now_s();
 		(void)fprintf(stderr,
 			"gateway-quotas: the store is full: counters beyond %d are kept only in the pods\n",
@@ -159,21 +148,73 @@ static void result_log(struct sync *s, const struct err *failure)
 	}
 }
 
+static void bus_close(struct sync *s)
+{
+	bus_free(s->bus);
+	s->bus = NULL;
+	s->session = 0;
+}
+
 static void sync_once(struct sync *s)
 {
 	struct err err;
-	const bool ok = bus_ensure(s, &err) && log_exchange(s, &err);
+	const bool is_connected = bus_ensure(s, &err);
+	const bool ok = is_connected && log_exchange(s, &err);
+	const bool is_refused = !ok && err.code == ERR_LIMIT;
 
 	s->memory->is_stored = ok;
+	s->memory->is_full = ledger_has_overflowed(s->ledger) || is_refused;
 	result_log(s, ok ? NULL : &err);
-	if (ok)
-		return;
-	s->session = 0;
-	/* The login may have changed, and cnats would try to connect five times a second. */
-	if (s->bus && !bus_connected(s->bus)) {
-		bus_free(s->bus);
-		s->bus = NULL;
+	s->ticks_to_wait = is_connected ? ROUND_TICKS : 1;
+	/* A pass that failed resumes in the middle of the table, so a whole one follows it. */
+	s->rounds_due = ok ? s->rounds_due - 1 : 2;
+	if (!ok && !is_refused)
+		s->session = 0;
+	if (s->bus && bus_is_refused(s->bus)) /* the login may have changed */
+		bus_close(s);
+}
+
+static bool counters_take_change(struct counter_memory *m)
+{
+	bool is_changed;
+
+	counter_memory_lock(m);
+	is_changed = m->is_changed;
+	m->is_changed = false;
+	counter_memory_unlock(m);
+	return is_changed;
+}
+
+/* Sends nothing to the bus. */
+static bool sync_is_due(struct sync *s)
+{
+	const bool is_current =
+		s->bus && bus_connected(s->bus) && s->session == bus_session(s->bus);
+	struct bus_request *write;
+
+	if ((counters_take_change(s->memory) || !is_current) && s->rounds_due == 0)
+		s->rounds_due = 1;
+	/* A replica's write arrives here before it is stored, so the next round may miss it. */
+	while (s->bus && (write = bus_request_next(s->bus, 0))) {
+		free(write);
+		s->rounds_due = 2;
 	}
+	return s->rounds_due > 0;
+}
+
+static void sync_tick(struct sync *s, bool is_last)
+{
+	const bool has_quotas = s->memory->quotas == COUNTER_QUOTAS_SOME;
+
+	s->ticks_to_wait =
+		has_quotas && !is_last && s->ticks_to_wait > 0 ? s->ticks_to_wait - 1 : 0;
+	if ((has_quotas || s->bus) && s->ticks_to_wait == 0 && sync_is_due(s))
+		sync_once(s);
+	if (has_quotas)
+		return;
+	bus_close(s);
+	s->memory->is_loaded = s->memory->is_stored = true;
+	s->memory->is_full = false;
 }
 
 int quotas_sync(const char *key_file)
@@ -182,10 +223,9 @@ int quotas_sync(const char *key_file)
 	struct sync s = { .url = getenv("GATEWAY_QUOTAS_URL"),
 		.folder = dirname(arena_dup(a, key_file)),
 		.subject = arena_printf(a, BUS_QUOTA_PREFIX "%s", getenv("GATEWAY_REPLICAS")) };
-	unsigned int round = 0;
 
-	/* nginx creates the table. */
-	while (!s.memory || !s.memory->is_initialized) {
+	/* nginx creates the table, and loads the contract. */
+	while (!s.memory || s.memory->quotas == COUNTER_QUOTAS_UNKNOWN) {
 		if (!pause_ms(START_POLL_MS))
 			return EXIT_SUCCESS;
 		if (!s.memory)
@@ -196,11 +236,9 @@ int quotas_sync(const char *key_file)
 		.unlock = counter_memory_unlock,
 		.arg = s.memory });
 	do {
-		if (++round < IDLE_ROUNDS || round % IDLE_ROUNDS == 0 || has_quotas(&s))
-			sync_once(&s);
-	} while (pause_ms(INTERVAL_MS));
-	if (has_quotas(&s))
-		sync_once(&s);
+		sync_tick(&s, false);
+	} while (pause_ms(TICK_MS));
+	sync_tick(&s, true);
 	ledger_free(s.ledger);
 	bus_free(s.bus);
 	return EXIT_SUCCESS;

@@ -1,4 +1,7 @@
-/* gateway-quotas: exchanges the pod's counters with the bus, every second (ledger.h). */
+/* gateway-quotas: exchanges the pod's counters with the bus (ledger.h).
+ *
+ * It has a connection only while the contract has a quota. It uses it only after a call, after a
+ * write of another replica, and after a reconnect. */
 #ifndef GATEWAY_USAGE_QUOTA_SYNC_H
 #define GATEWAY_USAGE_QUOTA_SYNC_H
 
