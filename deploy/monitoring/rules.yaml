@@ -47,6 +47,22 @@ groups:
         annotations:
           summary: API {{ $labels.namespace }}/{{ $labels.gateway }} gets no response from {{ $labels.backend }}.
           description: Mend that backend, or give it weight 0 in spec.backends.
+      - alert: ApiQuotaStoreFull
+        expr: |
+          max by (namespace, gateway) (gateway_quota_store_full) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The bus has no room for some quota counts of API {{ $labels.namespace }}/{{ $labels.gateway }}. They end with its pods.
+          description: The lines of gateway-quotas in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }} name the limit.
+      - alert: ApiQuotaStoreDown
+        expr: |
+          min by (namespace, gateway) (gateway_quota_store_up unless gateway_quota_store_full == 1) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} cannot store its quota counts. They end with its pods.
+          description: The lines of gateway-quotas in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }} name the cause.
   - name: apim-operator
     rules:
       - alert: ApimCertificateExpires
