@@ -94,8 +94,10 @@ buildParallelism: 4
 
 bus:
   # 3: three servers on three nodes, and two replicas of each service.
-  # A change starts with empty streams: move events and usage totals by a backup (docs/how-to/survive-a-lost-node.md).
+  # A change starts with empty streams: move events, usage totals and quotas by a backup (docs/how-to/survive-a-lost-node.md).
   replicas: 1
+  # Of each server, in whole Gi. An eighth of it holds quotas. To change it later, see docs/how-to/manage-bus-access.md.
+  volumeSize: 1Gi
 
 # For the volume of the message bus. Empty: the cluster's default. It cannot be changed later.
 storageClass: ""

@@ -21,6 +21,7 @@
       {{- if and $object (ne $object.kind "Security") (not (and (eq $object.kind "Namespace") (has $object.metadata.name $existing))) }}
         {{- include "apim.configure" (dict "object" $object "config" $config "Values" $.Values "Files" $.Files) }}
         {{- if eq (include "apim.busReplicas" $) "3" }}{{ include "apim.three" (dict "object" $object "Files" $.Files) }}{{ end }}
+        {{- include "apim.volume" (dict "object" $object "Values" $.Values) }}
         {{- include "apim.component" (dict "object" $object "Values" $.Values) }}
 ---
 {{ toYaml $object }}

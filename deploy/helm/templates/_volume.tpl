@@ -1,0 +1,14 @@
+{{- /* Scales the bus's volume and the bounds within it, which .object has for 1Gi. Prints nothing. */}}
+{{- define "apim.volume" }}
+  {{- $o := .object }}
+  {{- $gi := (.Values.bus).volumeSize | default "1Gi" | trimSuffix "Gi" | int }}
+  {{- if eq $o.metadata.name "nats-config" }}
+    {{- range $name, $text := $o.data }}
+      {{- $_ := set $o.data $name (replace "max_file: 900MB" (printf "max_file: %dMB" (mul 900 $gi)) $text) }}
+    {{- end }}
+  {{- else if and (eq $o.kind "StatefulSet") (gt $gi 1) }}
+    {{- $_ := set (first $o.spec.volumeClaimTemplates).spec.resources.requests "storage" (printf "%dGi" $gi) }}
+    {{- $size := dict "name" "QUOTA_STORE_MIB" "value" (mul 128 $gi | toString) }}
+    {{- include "apim.setEnv" (dict "container" (last $o.spec.template.spec.containers) "env" (list $size)) }}
+  {{- end }}
+{{- end }}
