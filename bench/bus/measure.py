@@ -1,0 +1,66 @@
+"""Starts the gateways of run.sh, measures the bus, and compares the stored counts with the calls."""
+import hmac
+import importlib
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import sys
+import time
+from typing import Any
+
+clients: Any = importlib.import_module("clients")  # of the fleet's test, without annotations
+TMP = pathlib.Path(sys.argv[1])
+PORT, SERVER, SIDECAR, GATEWAYS, NAMESPACES, COUNTERS, SECONDS = map(int, sys.argv[2:])
+STARTS_PER_S = 20
+SETTLE_S = 10
+
+
+def login(role: str, i: int) -> dict[str, str]:
+    user = f"{role}-team-{i % NAMESPACES}"
+    return {"username": user, "password": hmac.new(os.environ["KEY"].encode(), user.encode(), "sha256").hexdigest()[:40],
+            "ca.crt": (TMP / "ca.crt").read_text()}
+
+
+def start(i: int) -> "subprocess.Popen[bytes]":
+    folder = TMP / f"pod-{i}"
+    for role in ("gateway", "quotas"):
+        (folder / role).mkdir(parents=True)
+        for name, text in login(role, i).items():
+            (folder / role / name).write_text(text)
+    time.sleep(1 / STARTS_PER_S)
+    with open(TMP / "gateways.log", "ab") as log:
+        return subprocess.Popen(["setpriv", "--pdeathsig", "KILL", TMP / "gateway", folder, f"team-{i % NAMESPACES}", f"api-{i}", str(COUNTERS)],
+                                env={"GATEWAY_QUOTAS_URL": f"nats://localhost:{PORT}", "GATEWAY_REPLICAS": f"api-{i}.mgw-replicas"},
+                                stdout=subprocess.PIPE, stderr=log)
+
+
+def cpu_s(pid: int) -> float:
+    return time.clock_gettime(~pid << 3 | 2)  # the kernel's CPU clock of a process
+
+
+def peak_mib(pid: int) -> int:
+    return int(re.findall(r"VmHWM:\s+(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) // 1024
+
+
+def main() -> None:
+    gateways = [start(i) for i in range(GATEWAYS)]
+    before = {pid: cpu_s(pid) for pid in (SERVER, SIDECAR)}
+    time.sleep(SECONDS)
+    usage = [f"{peak_mib(pid)} MiB, {1000 * (cpu_s(pid) - s) / SECONDS:.0f}m" for pid, s in before.items()]
+    for gateway in gateways:
+        gateway.send_signal(signal.SIGUSR1)
+    calls = sum(int(gateway.stdout.readline()) for gateway in gateways if gateway.stdout)
+    time.sleep(SETTLE_S)
+    for gateway in gateways:
+        gateway.kill()
+    stored = sum(clients.stored_calls(("127.0.0.1", PORT), login("quotas", i), f"api-{i}") for i in range(GATEWAYS))
+    disk = sum(file.stat().st_size for file in TMP.glob("bus/jetstream/QUOTAS/**/*.blk")) >> 20
+    failures = (TMP / "gateways.log").read_text().count("cannot store")
+    print("| gateways | namespaces | counters of each | NATS | bus-access | quotas on disk | failed exchanges | lost calls | load |")
+    print("|", " | ".join(map(str, [GATEWAYS, NAMESPACES, COUNTERS, *usage, f"{disk} MiB", failures, calls - stored, f"{os.getloadavg()[0]:.0f}"])), "|")
+
+
+if __name__ == "__main__":
+    main()
