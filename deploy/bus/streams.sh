@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# streams.sh backup|restore FOLDER, or streams.sh info STREAM: the events and usage on the bus. It needs kubectl, jq and nats.
-# restore replaces the streams, with a copy on each server.
+# streams.sh backup|restore FOLDER, or streams.sh info STREAM: the events, usage and quotas on the bus. It needs kubectl, jq and nats.
+# restore replaces the streams, with a copy on each server, and restarts the bus.
 set -euo pipefail
 if (($# != 2)) || [[ ! $1 =~ ^(backup|restore|info)$ ]]; then
 	sed -n '2,3s/^# //p' "$0" >&2
 	exit 2
 fi
-streams=(EVT USAGE TOTALS)
+streams=(EVT USAGE TOTALS QUOTAS)
 tmp=$(mktemp -d)
 k() { kubectl -n wso2-system "$@"; }
 secret() { k get secret "$1" -o "jsonpath={.data.$2}" | base64 -d; }
@@ -20,16 +20,21 @@ until address=$(grep -om1 '127.0.0.1:[0-9]*' "$tmp/forward"); do
 done
 secret apim-bus-tls 'ca\.crt' >"$tmp/ca.crt"
 NATS_PASSWORD=$(secret apim-bus-credentials backup)
-export NATS_PASSWORD NATS_USER=backup
-bus() { nats --no-context --server "$address" --tlsca "$tmp/ca.crt" --inbox-prefix _INBOX.backup "$@"; }
+export NATS_PASSWORD
+bus() { # STREAM ARGUMENT...
+	local user=backup
+	[[ $1 != QUOTAS ]] || user=backup-quotas
+	NATS_USER=$user nats --no-context --server "$address" --tlsca "$tmp/ca.crt" --inbox-prefix _INBOX.backup "${@:2}"
+}
 
 case $1 in
-info) bus request --raw "\$JS.API.STREAM.INFO.$2" '' ;;
+info) bus "$2" request --raw "\$JS.API.STREAM.INFO.$2" '' ;;
 backup)
 	mkdir -p "$2"
-	for stream in "${streams[@]}"; do bus backup stream --no-progress --no-consumers --chunk-size 32KB "$stream" "$2/$stream"; done
+	for stream in "${streams[@]}"; do bus "$stream" backup stream --no-progress --no-consumers --chunk-size 32KB "$stream" "$2/$stream"; done
 	;;
 restore)
+	[[ -e $2/QUOTAS ]] || streams=(EVT USAGE TOTALS) # the backup of an earlier release
 	for stream in "${streams[@]}"; do
 		jq -e .config.name "$2/$stream/backup.json" >/dev/null
 	done
@@ -40,8 +45,11 @@ restore)
 	k scale deployment/watcher --replicas=0
 	k wait --for=delete pod -l app.kubernetes.io/name=watcher --timeout=2m
 	for stream in "${streams[@]}"; do
-		bus request --raw "\$JS.API.STREAM.DELETE.$stream" '' >/dev/null
-		bus backup restore stream --no-progress --replicas "$replicas" "$2/$stream"
+		bus "$stream" request --raw "\$JS.API.STREAM.DELETE.$stream" '' >/dev/null
+		bus "$stream" backup restore stream --no-progress --replicas "$replicas" "$2/$stream"
 	done
+	# Gateways and bus-access read the quotas again when they reconnect.
+	k rollout restart statefulset/nats
+	k rollout status statefulset/nats --timeout=10m
 	;;
 esac

@@ -64,7 +64,7 @@ for name in operator portal toolkit gateway nats kaniko products samples; do
 	sbom_write "$name" "$(cut -d: -f2 "$work/digest")" <"$work/components" >"$layout/apim-image-$name-$version.spdx.json"
 done
 echo "$version" >"$layout/VERSION"
-cp deploy/dist/push.sh deploy/backup.sh LICENSE NOTICE "$layout"
+cp deploy/dist/push.sh deploy/backup.sh deploy/bus/streams.sh LICENSE NOTICE "$layout"
 mkdir "$layout/sample"
 cp deploy/samples/scenario-1/products_{dep,swagger}.yaml tests/data/sample-token.jwt "$layout/sample"
 sed '/^  namespace:/d' deploy/controller-configs/default_security_cr.yaml >"$layout/sample/sample_security.yaml"

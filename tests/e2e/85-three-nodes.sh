@@ -13,20 +13,13 @@ server_on() { ks get pods -l app.kubernetes.io/name=nats --field-selector "spec.
 # What only observes stays on node1, which is never stopped.
 backend
 document store '!/products' | give store-swagger
-api store '{"placement": {"nodeSelector": {"kubernetes.io/hostname": "node1"}}}'
+k apply -f - >/dev/null <<<'{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: quota}, spec: {type: advance, timeUnit: year, unitTime: 2, requestCount: {limit: 100000}}}'
+api store '{"rateLimits": ["quota"], "placement": {"nodeSelector": {"kubernetes.io/hostname": "node1"}}}'
 within 180 "an API is ready" ready store
 quietly_within 30 "it is called" request 200 store /store/1.0.0/products
 quietly_within 120 "its usage is summed up" stream TOTALS '.state.messages > 0'
 
-nodes_remove() {
-	kubectl drain node{2,3} --ignore-daemonsets --delete-emptydir-data --force --disable-eviction --timeout=2m
-	deploy/local/node.sh stop 2
-	deploy/local/node.sh stop 3
-	kubectl delete nodes node{2,3}
-	operator_ready
-}
-afterwards nodes_remove
-now "two more nodes join" env HOME="$OWN_HOME" NODES=3 deploy/local/up.sh
+nodes_add
 
 now "the streams are backed up" deploy/bus/streams.sh backup "$TMP/streams"
 for i in 2 3; do
@@ -56,7 +49,7 @@ is_replicated() { stream "$1" '.cluster.replicas | length == 2 and all(.current)
 within 120 "they form a cluster" is_replicated WORK
 now "the streams are restored" deploy/bus/streams.sh restore "$TMP/streams"
 kubectl rollout restart -n wso2 deployment/wso2apim >/dev/null
-for name in EVT USAGE TOTALS; do
+for name in EVT USAGE TOTALS QUOTAS; do
 	within 60 "$name has three copies" is_replicated "$name"
 	now "and its messages" stream "$name" ".state.last_seq >= $(jq .state.last_seq "$TMP/streams/$name/backup.json")"
 done
@@ -86,6 +79,7 @@ client=$(curl -skf -u "admin:$password" --json '{"clientName": "three"}' "$porta
 token_is_issued() { curl -skf --max-time 2 -u "$client" -d grant_type=password -d username=admin --data-urlencode "password=$password" "$portal/oauth2/token"; }
 edit_is_seen() { k get api store -o json | jq -e '.status.observedGeneration == .metadata.generation'; }
 edit_is_served() { request 200 store /store/1.0.0/products -D "$TMP/headers" && grep -i "^x-edit: $1" "$TMP/headers"; }
+call_is_stored() { request 200 store /store/1.0.0/products && stream QUOTAS ".state.last_seq > $1"; }
 # work_goes_on FAULT: an edit is reconciled and a token is issued, within LIMIT_S of the call.
 work_goes_on() {
 	local began=$SECONDS
@@ -96,6 +90,7 @@ work_goes_on() {
 	echo "# $1: token after $((SECONDS - began)) s"
 	within 120 "the edit is served" edit_is_served "$began"
 	echo "# $1: served after $((SECONDS - began)) s"
+	within 120 "calls are stored" call_is_stored "$(stream QUOTAS .state.last_seq)"
 }
 all_are_back() { kubectl wait --for=condition=Ready nodes --all --timeout=1s && is_replicated WORK && is_replicated EVT && operator_ready; }
 
