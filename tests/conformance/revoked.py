@@ -28,7 +28,7 @@ def a_revoked_token_is_refused_within_five_seconds(world, _):
     replaced = datetime.now(timezone.utc)
     wait("the refusal by all workers", lambda: all(refused(first) for _ in range(8)))
     # By the gateway's own clock: the client may be slow.
-    let_in = [line["time"] for line in gateway.log() if line["status"] == 200]
+    let_in = [line["time"] for line in gateway.logged("/store/v1.0.0/products", 16) if line["status"] == 200]
     assert datetime.fromisoformat(let_in[-1]) - replaced < timedelta(seconds=5), let_in
     assert not refused(second)
     path.unlink()
