@@ -83,6 +83,14 @@ def processes(statuses):
                 yield names[found[0]], process
 
 
+def working_set_mib(process):
+    """Of its container, as the kubelet computes it."""
+    groups = dict(line.split(":", 2)[1:] for line in (process / "cgroup").read_text().splitlines())
+    usage = pathlib.Path("/sys/fs/cgroup" + (f"/memory{groups['memory']}/memory.usage_in_bytes" if "memory" in groups else f"{groups['']}/memory.current"))
+    inactive = re.findall(r"^inactive_file (\d+)", usage.with_name("memory.stat").read_text(), re.MULTILINE)[0]
+    return (int(usage.read_text()) - int(inactive)) / 2**20
+
+
 def memory_mib(statuses):
     """The anonymous memory of each program, as the mean of its processes; and the bus's working set."""
     sizes = collections.defaultdict(list)
@@ -91,7 +99,6 @@ def memory_mib(statuses):
             program = (process / "cmdline").read_text().split("\0")[0].split(" process")[0].split("/")[-1]
             kib = int(re.findall(r"RssAnon:\s+(\d+)", (process / "status").read_text())[0])
             sizes[f"{'gateway' if container.startswith('mgw') else container}: {program}"].append(kib / 1024)
-    for pod in json.loads(kubectl("get", "--raw", "/apis/metrics.k8s.io/v1beta1/namespaces/wso2-system/pods"))["items"]:
-        for amount in (c["usage"]["memory"] for c in pod["containers"] if c["name"] == "nats"):
-            sizes["nats: working set"].append(int(amount.rstrip("KMi")) / (1024 if amount.endswith("Ki") else 1))
+            if container == "nats":
+                sizes["nats: working set"].append(working_set_mib(process))
     return {name: sum(found) / len(found) for name, found in sizes.items()}
