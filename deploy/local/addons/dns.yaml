@@ -69,9 +69,9 @@ spec:
         ports:
         - {containerPort: 53, name: dns, protocol: UDP}
         - {containerPort: 53, name: dns-tcp}
-        readinessProbe: {httpGet: {path: /ready, port: 8181}, periodSeconds: 1}
-        livenessProbe: {httpGet: {path: /health, port: 8080}, initialDelaySeconds: 10}
-        resources: {requests: {cpu: 20m, memory: 32Mi}, limits: {memory: 128Mi}}
+        readinessProbe: {httpGet: {path: /ready, port: 8181}, periodSeconds: 1, timeoutSeconds: 5}
+        livenessProbe: {httpGet: {path: /health, port: 8080}, initialDelaySeconds: 10, timeoutSeconds: 5}
+        resources: {requests: {cpu: 100m, memory: 32Mi}, limits: {memory: 128Mi}}
         securityContext:
           allowPrivilegeEscalation: false
           capabilities: {add: [NET_BIND_SERVICE], drop: [ALL]}

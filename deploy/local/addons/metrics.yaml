@@ -75,9 +75,9 @@ spec:
         - --kubelet-request-timeout=5s
         ports:
         - {containerPort: 10250, name: https}
-        readinessProbe: {httpGet: {path: /readyz, port: https, scheme: HTTPS}, initialDelaySeconds: 1, periodSeconds: 2}
-        livenessProbe: {httpGet: {path: /livez, port: https, scheme: HTTPS}, initialDelaySeconds: 30}
-        resources: {requests: {cpu: 20m, memory: 48Mi}, limits: {memory: 200Mi}}
+        readinessProbe: {httpGet: {path: /readyz, port: https, scheme: HTTPS}, initialDelaySeconds: 1, periodSeconds: 2, timeoutSeconds: 5}
+        livenessProbe: {httpGet: {path: /livez, port: https, scheme: HTTPS}, initialDelaySeconds: 30, timeoutSeconds: 5}
+        resources: {requests: {cpu: 100m, memory: 48Mi}, limits: {memory: 200Mi}}
         securityContext:
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
