@@ -55,10 +55,10 @@ next_call() {
 			{$path, $header, $value, $calls, now: .date | strptime("%a, %d %b %Y %T GMT") | mktime,
 			 remaining: ."ratelimit-remaining" | tonumber, reset: ."ratelimit-reset" | tonumber}'
 }
-# The client ends a message with a line feed.
+# The client ends a message with three line feeds.
 batch() {
 	nats --no-context -s "nats://$bus" --user "$(<"$TMP/replicas/username")" --password "$(<"$TMP/replicas/password")" \
-		--inbox-prefix _INBOX.gateway request --raw '$JS.API.DIRECT.GET.QUOTAS' "{\"seq\": $1}" | head -c -1 | base64 -w0
+		--inbox-prefix _INBOX.gateway request --raw '$JS.API.DIRECT.GET.QUOTAS' "{\"seq\": $1}" | head -c -3 | base64 -w0
 }
 
 gateway_start

@@ -40,6 +40,10 @@ static void the_document_survives_the_trip(void **state UNUSED)
 	assert_string_equal(policies_yaml(a, &back), yaml);
 	assert_true(policies_get(&back, POLICY_RESOURCE, "true")->over_quota);
 	assert_int_equal(policy_unit_s(policies_get(&back, POLICY_RESOURCE, "true")), 30 * 86400);
+	assert_int_equal(
+		json_get_int(policy_limit_json(a, policies_get(&back, POLICY_RESOURCE, "true")),
+			"months", 0),
+		2);
 }
 
 static void a_policy_of_the_same_name_replaces(void **state UNUSED)
