@@ -15,7 +15,7 @@ struct batch {
 	size_t n;
 	size_t begun;
 	size_t in_flight;
-	int64_t deadline_us;
+	int64_t start_us;
 	bool timed_out;
 };
 
@@ -27,12 +27,22 @@ static void begin(struct batch *b, struct call *c)
 		c->request.timeout_ms = b->kube->timeout_ms;
 	c->exchange = wire_start(b->kube->calls, &c->request);
 	b->in_flight++;
-	b->deadline_us = kube_now_us(b->kube) + (c->request.timeout_ms + GRACE_MS) * 1000LL;
+}
+
+/* Only these two statuses say that the request has had no effect. A client that allows its writes
+ * more time can wait as long for a read. */
+static bool call_can_wait(const struct batch *b, const struct call *c, int delay_ms)
+{
+	const int64_t until_ms = (kube_now_us(b->kube) - b->start_us) / 1000 + delay_ms;
+
+	return (c->status == 429 || c->status == 503) && delay_ms > 0 &&
+	       (until_ms < c->request.timeout_ms || until_ms < b->kube->write_timeout_ms);
 }
 
 static void finish(struct batch *b, struct call *c)
 {
 	struct exchange *x = c->exchange;
+	const int retry_after_ms = x->retry_after_s * 1000;
 
 	/* A refusal is one even if the server closes the connection in the middle of its words. */
 	if (x->err.code != ERR_NONE && x->status >= 400)
@@ -51,23 +61,31 @@ static void finish(struct batch *b, struct call *c)
 		token_refused(&b->kube->token, kube_now_us(b->kube))) {
 		c->retried = true;
 		begin(b, c);
+	} else if (call_can_wait(b, c, retry_after_ms)) {
+		c->request.delay_ms = retry_after_ms;
+		begin(b, c);
 	}
 }
 
-static void give_up(struct batch *b)
+/* The time in the wire's queue counts apart: a call that is dropped just after it was sent would
+ * still keep the server busy. */
+static void follow(struct batch *b, struct call *c)
 {
-	for (size_t i = 0; i < b->begun; i++)
-		if (b->calls[i].exchange) {
-			err_set(&b->calls[i].exchange->err, ERR_TIMEOUT, "%s: no answer in time",
-				b->kube->config.server);
-			b->calls[i].retried = true;
-			finish(b, &b->calls[i]);
-		}
+	struct exchange *x = c->exchange;
+
+	if (!x->done) {
+		if (kube_now_us(b->kube) <=
+			x->since_us + (c->request.timeout_ms + GRACE_MS) * 1000LL)
+			return;
+		err_set(&x->err, ERR_TIMEOUT, "%s: no answer in time", b->kube->config.server);
+		c->retried = true;
+	}
+	finish(b, c);
 }
 
 void calls_run(struct kube *k, struct call *calls, size_t n)
 {
-	struct batch b = { .kube = k, .calls = calls, .n = n };
+	struct batch b = { .kube = k, .calls = calls, .n = n, .start_us = kube_now_us(k) };
 
 	while (b.begun < n || b.in_flight > 0) {
 		while (b.begun < n && b.in_flight < k->max_in_flight) {
@@ -84,10 +102,8 @@ void calls_run(struct kube *k, struct call *calls, size_t n)
 		else
 			wire_turn(k->calls, 100);
 		for (size_t i = 0; i < b.begun; i++)
-			if (calls[i].exchange && calls[i].exchange->done)
-				finish(&b, &calls[i]);
-		if (b.in_flight > 0 && kube_now_us(k) > b.deadline_us)
-			give_up(&b);
+			if (calls[i].exchange)
+				follow(&b, &calls[i]);
 	}
 	/* The connection may be dead without a sign of it, and libcurl would go on using it. */
 	if (b.timed_out)

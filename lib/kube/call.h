@@ -28,7 +28,8 @@ struct call {
 };
 
 /* Returns when every call has its answer or has failed. A refused service account token is read
- * again and the call repeated once; nothing else is. */
+ * again and the call repeated once. A 429 or 503 is repeated after its Retry-After, within the
+ * timeout. */
 void calls_run(struct kube *k, struct call *calls, size_t n);
 void calls_free(struct call *calls, size_t n);
 

@@ -126,6 +126,8 @@ static bool prepare_apply(const struct kube *k, struct arena *mem, const struct 
 	path_query(&path, "force", x->force ? "true" : "false");
 	path_query(&path, "dryRun", dry_run_value(k));
 	c->request.path = path.ptr;
+	/* Addresses are allocated under one lock, and a request that timed out keeps its place. */
+	c->request.is_serial = r.kind == KIND_SERVICE && !meta_uid(x->body);
 	body = body_for_apply(mem, x->body, &n);
 	return str_ok(&path, "path", err) && set_body(c, body, n, err);
 }

@@ -1,10 +1,10 @@
 /* What the services may ask of an API server: the table that separates them from it.
  *
  * lib/kube/kube.h fills it over HTTPS; tests/support fills it with a map of objects. Calls block;
- * results live in the arena given. A batch is carried out concurrently. No call retries: an error's
- * code says whether trying again makes sense (ERR_CONFLICT: read again first; ERR_TIMEOUT,
- * ERR_UNAVAILABLE: later; ERR_DENIED: RBAC; ERR_INVALID: the server refused the object, msg carries
- * its words).
+ * results live in the arena given. A batch is carried out concurrently. Only Retry-After repeats a
+ * call: an error's code says whether trying again makes sense (ERR_CONFLICT: read again first;
+ * ERR_TIMEOUT, ERR_UNAVAILABLE: later; ERR_DENIED: RBAC; ERR_INVALID: the server refused the
+ * object, msg carries its words).
  */
 #ifndef LIB_KUBE_OPS_H
 #define LIB_KUBE_OPS_H

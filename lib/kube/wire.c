@@ -43,7 +43,9 @@ struct wire {
 	TAILQ_HEAD(, transfer) unseen; /* for wire_next_news */
 	int also;		       /* a descriptor that ends a turn; -1: none */
 	bool was_called;
-	bool worn; /* its connections are to be closed as soon as nothing uses them */
+	bool worn;	  /* its connections are to be closed as soon as nothing uses them */
+	int64_t cut_us;	  /* when the server was last overloaded; 0: never */
+	size_t cut_limit; /* of active calls, at that time */
 };
 
 struct transfer {
@@ -55,6 +57,8 @@ struct transfer {
 	TAILQ_ENTRY(transfer) unseen;
 	bool is_unseen;
 	int64_t sent_us; /* 0: it has no connection yet */
+	bool is_serial;
+	char ns[64]; /* of the request; empty: none */
 	CURL *easy;
 	struct curl_slist *headers;
 	struct curl_slist *connect_to;
@@ -152,19 +156,64 @@ static void transfer_move(struct transfer *t, struct transfer **list)
 		DL_APPEND(*list, t);
 }
 
+/* Whether fewer than limit of the active calls, or of the serial ones, are in t's way. */
+static bool active_has_room(const struct transfer *t, size_t limit, bool only_serial)
+{
+	size_t all = 0;
+	size_t in_namespace = 0;
+
+	for (const struct transfer *other = t->wire->active; other; other = other->next) {
+		if (only_serial && !other->is_serial)
+			continue;
+		all++;
+		in_namespace += str_eq(other->ns, t->ns);
+	}
+	return all < limit && in_namespace < limit / WIRE_NAMESPACE_SHARES;
+}
+
+static bool transfer_may_start(const struct transfer *t, int64_t now)
+{
+	const struct wire *w = t->wire;
+
+	if (now < t->x.since_us || (t->is_serial && !active_has_room(t, WIRE_SERIAL_CALLS, true)))
+		return false;
+	return w->cut_us == 0 ||
+	       active_has_room(t, w->cut_limit + (size_t)((now - w->cut_us) / 1000000), false);
+}
+
+/* Calls that were sent before the last cut report the overload that caused it. */
+static void overload_note(struct wire *w, const struct transfer *t)
+{
+	size_t n = 0;
+
+	if (t->list != &w->active || t->sent_us <= w->cut_us ||
+		(t->x.status != 429 && t->x.status != 504 && t->x.err.code != ERR_TIMEOUT))
+		return;
+	for (const struct transfer *other = w->active; other; other = other->next)
+		n++;
+	w->cut_limit = n / 2 > WIRE_LEAST_CALLS ? n / 2 : WIRE_LEAST_CALLS;
+	w->cut_us = now_us();
+}
+
 /* A TLS handshake costs as much CPU time as dozens of calls. Under a CPU limit, those of a whole
  * burst would time out together. Responses must have been read just before, or a process that was
  * throttled takes all its calls for slow. */
 static void queued_admit(struct wire *w)
 {
-	const int64_t slow_us = now_us() - SLOW_MS * 1000LL;
+	const int64_t now = now_us();
+	const int64_t slow_us = now - SLOW_MS * 1000LL;
 	size_t fast = 0;
 
 	for (const struct transfer *t = w->active; t; t = t->next)
 		fast += t->sent_us == 0 || t->sent_us > slow_us;
-	for (; w->queued && fast < WIRE_FAST_CALLS; fast++) {
-		check_multi(curl_multi_add_handle(w->multi, w->queued->easy));
-		transfer_move(w->queued, &w->active);
+	for (struct transfer *t = w->queued, *next; t && fast < WIRE_FAST_CALLS; t = next) {
+		next = t->next;
+		if (!transfer_may_start(t, now))
+			continue;
+		check_multi(curl_multi_add_handle(w->multi, t->easy));
+		transfer_move(t, &w->active);
+		t->x.since_us = now;
+		fast++;
 	}
 }
 
@@ -370,6 +419,16 @@ static void set_request(struct transfer *t, const struct request *r)
 	SET(t->easy, CURLOPT_HTTPHEADER, t->headers);
 }
 
+static void set_admission(struct transfer *t, const struct request *r)
+{
+	const char *ns = strstr(r->path, "/namespaces/");
+
+	if (ns)
+		(void)sscanf(ns, "/namespaces/%63[^/?]", t->ns);
+	t->is_serial = r->is_serial;
+	t->x.since_us = now_us() + r->delay_ms * 1000LL;
+}
+
 struct exchange *wire_start(struct wire *w, const struct request *r)
 {
 	struct transfer *t = calloc(1, sizeof(*t));
@@ -387,6 +446,7 @@ struct exchange *wire_start(struct wire *w, const struct request *r)
 		abort();
 	set_connection(t->easy, w);
 	set_request(t, r);
+	set_admission(t, r);
 	SET(t->easy, CURLOPT_WRITEFUNCTION, on_body);
 	SET(t->easy, CURLOPT_WRITEDATA, t);
 	SET(t->easy, CURLOPT_HEADERFUNCTION, on_header);
@@ -448,6 +508,7 @@ static void collect(struct wire *w)
 		if (m->data.result != CURLE_OK)
 			fail(t, m->data.result);
 		note_status(t);
+		overload_note(w, t);
 		transfer_move(t, NULL);
 		t->x.done = true;
 		news_add(t);

@@ -11,6 +11,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "lib/base/err.h"
 #include "lib/kube/buffer.h"
@@ -23,6 +24,13 @@ enum {
 	/* Exchanges with a timeout that run at once. Those that the server has left unanswered for
 	 * 100 ms do not count, so they do not hold up the others. */
 	WIRE_FAST_CALLS = 16,
+	/* Slow ones count against the next two limits. A namespace gets a quarter of each, because
+	 * its admission webhook may hang. */
+	WIRE_SERIAL_CALLS = 8,
+	/* A 429, a 504 or a timeout halves the calls at once, down to this. Each second adds one.
+	 */
+	WIRE_LEAST_CALLS = 8,
+	WIRE_NAMESPACE_SHARES = 4,
 };
 
 struct request {
@@ -34,6 +42,8 @@ struct request {
 	size_t body_n;
 	size_t max_response; /* bytes that may wait in exchange.body */
 	int timeout_ms;	     /* for the whole exchange; 0: it may last for ever */
+	int delay_ms;	     /* before it is sent; only with a timeout */
+	bool is_serial;	     /* the server handles such requests one at a time */
 	void *owner;	     /* for wire_next_news; may be NULL */
 };
 
@@ -43,6 +53,7 @@ struct exchange {
 	int status;	    /* HTTP status; 0 until headers arrived */
 	int retry_after_s;  /* Retry-After of the answer, or 0 */
 	bool done;	    /* nothing more will come */
+	int64_t since_us;   /* monotonic: when it left the queue; until then, when it is due */
 	struct err err;	    /* done without a complete answer; code ERR_NONE otherwise */
 };
 

@@ -231,6 +231,41 @@ static void answers_are_counted_by_verb_and_class(void **state UNUSED)
 	end(&f);
 }
 
+static void a_call_is_repeated_after_its_retry_after(void **state UNUSED)
+{
+	const struct http_step steps[] = {
+		{ "DELETE", 429, "Retry-After: 1", "later", false, false },
+		{ "DELETE", 200, NULL, "{}", false, false },
+	};
+	struct fixture f;
+	int64_t start_us;
+
+	begin(&f, steps, ARRAY_LEN(steps));
+	start_us = kube_now_us(f.kube);
+	assert_true(f.ops.remove(
+		f.ops.self, f.a, (struct ref){ KIND_SECRET, "ns", "x" }, NULL, &f.err));
+	assert_true(kube_now_us(f.kube) - start_us >= 1000000);
+	end(&f);
+}
+
+static void no_call_is_repeated_beyond_its_timeout_or_if_it_may_have_had_an_effect(
+	void **state UNUSED)
+{
+	const struct http_step steps[] = {
+		{ "GET", 429, "Retry-After: 61", "later", false, false },
+		{ "GET", 504, "Retry-After: 1", "timeout", false, false },
+	};
+	const struct json *v;
+	struct fixture f;
+
+	begin(&f, steps, ARRAY_LEN(steps));
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		assert_false(get(&f, &v));
+		assert_non_null(strstr(f.err.msg, steps[i].body));
+	}
+	end(&f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -243,6 +278,9 @@ int main(void)
 		cmocka_unit_test(an_expired_page_starts_a_list_over_once),
 		cmocka_unit_test(a_ping_is_answered_even_by_a_refusal),
 		cmocka_unit_test(answers_are_counted_by_verb_and_class),
+		cmocka_unit_test(a_call_is_repeated_after_its_retry_after),
+		cmocka_unit_test(
+			no_call_is_repeated_beyond_its_timeout_or_if_it_may_have_had_an_effect),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
