@@ -80,6 +80,7 @@
 #define REASON_CONTAINER_FAILED "ContainerFailed"
 #define REASON_SCALED_TO_ZERO "ScaledToZero"
 #define REASON_WEBHOOK_UNAVAILABLE "WebhookUnavailable"
+#define REASON_RETRYING "Retrying"
 #define REASON_NO_WORKLOAD "NoWorkload"
 #define REASON_NOT_STARTED "NotStarted"
 #define REASON_TARGET_ENDPOINT_NOT_READY "TargetEndpointNotReady"

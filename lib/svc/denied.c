@@ -75,21 +75,6 @@ static struct json *denied_status(struct plan *p, const char *message)
 	return status;
 }
 
-static bool status_write(
-	struct runtime *rt, const struct world *w, const struct json *status, struct err *err)
-{
-	const struct kind_info *info = kind_info(w->root_ref.kind);
-	struct kube_apply apply = { .manager = rt->service->name, .force = true, .status = true };
-
-	apply.body = json_format(w->arena,
-		"{'apiVersion':%s,'kind':%s,'metadata':{'name':%s,'namespace':%s,"
-		"'resourceVersion':%s},'status':%j}",
-		info->api_version, info->kind, w->root_ref.name, w->root_ref.ns,
-		meta_version(w->root), status);
-	return json_equal(status, json_get(w->root, "status")) ||
-	       rt->kube.apply(rt->kube.self, w->arena, &apply, 1, err);
-}
-
 bool denied_show(struct runtime *rt, const struct world *w, const struct err *denial)
 {
 	const char *commands = denied_commands(w);
@@ -110,7 +95,7 @@ bool denied_show(struct runtime *rt, const struct world *w, const struct err *de
 			binding_command(w->arena, w->system_ns, rt->service->name, w->root_ref.ns));
 	else
 		return false;
-	if (status_write(rt, w, denied_status(p, message), &err))
+	if (runtime_status_write(rt, p, denied_status(p, message), &err))
 		return true;
 	log_error("missing rights not shown in the status", kv_str("err", err.msg));
 	return false;

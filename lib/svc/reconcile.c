@@ -15,6 +15,13 @@
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 
+enum {
+	/* A failure is shown in the status after so many attempts, or after one that took so long.
+	 */
+	LASTING_ATTEMPTS = 4,
+	LASTING_US = 10 * 1000 * 1000,
+};
+
 /* `apply Service "a/b": 403 from the API server: …` */
 static const char *refusal_message(struct arena *a, const struct err *refusal)
 {
@@ -140,6 +147,14 @@ static struct outcome not_done(
 	return o;
 }
 
+/* Conflicts are the normal case among replicas, and missing rights have their own message. */
+static bool failure_lasts(const struct err *err, unsigned int attempt, int64_t took_us)
+{
+	if (err->code == ERR_CONFLICT || err->code == ERR_DENIED || err->code == ERR_ENDING)
+		return false;
+	return attempt >= LASTING_ATTEMPTS || took_us >= LASTING_US;
+}
+
 static void success_log(
 	const struct world *w, const struct msg *msg, int64_t took_us, int64_t requeue_ms)
 {
@@ -175,6 +190,10 @@ struct outcome runtime_reconcile(
 			&w, msg, rt->clock.monotonic_us(rt->clock.self) - start, result.requeue_ms);
 	} else {
 		o = not_done(rt, msg, &err, attempt);
+		if (!result.is_stored && !rt->service->show_refusal &&
+			failure_lasts(
+				&err, attempt, rt->clock.monotonic_us(rt->clock.self) - start))
+			runtime_status_retrying(rt, &w, &err);
 	}
 	log_context(NULL, NULL);
 	return result.is_stored ? (struct outcome){ false, 0 } : o;

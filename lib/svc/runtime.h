@@ -85,6 +85,12 @@ MUST_CHECK bool runtime_apply(
 /* Writes the status if it differs from the one that was read. */
 MUST_CHECK bool runtime_status(
 	struct runtime *rt, const struct plan *p, const struct json *children, struct err *err);
+MUST_CHECK bool runtime_status_write(
+	struct runtime *rt, const struct plan *p, const struct json *status, struct err *err);
+
+/* Adds Reconciling with the failure to the stored status. It writes once, because the API server
+ * may be overloaded. If that fails too, the next attempt repeats it. */
+void runtime_status_retrying(struct runtime *rt, const struct world *w, const struct err *failure);
 
 /* Publishes before the status is written: after a crash in between, the messages are
  * published again with the same deduplication id. */

@@ -9,6 +9,10 @@
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
 
+enum {
+	LOST_MESSAGE_MS = 120 * 1000, /* longer than the backoff of a message */
+};
+
 /* The inputs that were read, with the versions they had: what the watcher compares. An upgrade
  * changes the images in the environment. */
 static struct json *dependencies(const struct plan *p)
@@ -47,17 +51,13 @@ static void remember_root(struct runtime *rt, const struct plan *p, const struct
 		object_cache_put(rt->cache, p->arena, &root, 0, rt->clock.now_ms(rt->clock.self));
 }
 
-bool runtime_status(
-	struct runtime *rt, const struct plan *p, const struct json *children, struct err *err)
+bool runtime_status_write(
+	struct runtime *rt, const struct plan *p, const struct json *status, struct err *err)
 {
 	const struct world *w = p->world;
 	const struct kind_info *info = kind_info(w->root_ref.kind);
 	struct kube_apply apply = { .manager = rt->service->name, .force = true, .status = true };
-	struct json *status;
 
-	if (!plan_has_status(p))
-		return true;
-	status = plan_status_json(p, dependencies(p), children);
 	if (json_equal(status, json_get(w->root, "status"))) {
 		rt->counts.unchanged++;
 		return true;
@@ -77,4 +77,50 @@ bool runtime_status(
 	remember_root(rt, p, apply.live);
 	rt->counts.applied++;
 	return true;
+}
+
+bool runtime_status(
+	struct runtime *rt, const struct plan *p, const struct json *children, struct err *err)
+{
+	return !plan_has_status(p) ||
+	       runtime_status_write(rt, p, plan_status_json(p, dependencies(p), children), err);
+}
+
+/* Ready and observedGeneration stay: what runs keeps running, and the edit is still to be done. */
+static struct json *retrying_status(struct plan *p, const char *message)
+{
+	const struct json *before = json_get(p->world->root, "status");
+	struct arena *a = p->arena;
+	struct json *conditions;
+	struct json *status;
+
+	if (before)
+		p->status = json_dup(a, before);
+	plan_condition_set(
+		p, (struct condition){ COND_RECONCILING, "True", REASON_RETRYING, message });
+	plan_requeue(p, LOST_MESSAGE_MS);
+	status =
+		plan_status_json(p, json_get(before, "dependencies"), json_get(before, "children"));
+	conditions = json_dup(a, json_get(status, "conditions"));
+	json_foreach (c, json_get(before, "conditions"))
+		if (!str_eq(json_get_str(c, "type"), COND_RECONCILING))
+			json_add(conditions, json_dup(a, c));
+	json_set(a, status, "conditions", conditions);
+	json_set(a, status, "observedGeneration",
+		json_dup(a, json_get(before, "observedGeneration")));
+	json_set_str(a, status, "problem", message);
+	return status;
+}
+
+void runtime_status_retrying(struct runtime *rt, const struct world *w, const struct err *failure)
+{
+	const struct json *shown = status_condition(w->root, COND_RECONCILING);
+	struct plan *p = plan_new(w->arena, w);
+	const char *message = arena_printf(w->arena, "%s keeps failing, and tries again: %s",
+		rt->service->name, utf8_repair(w->arena, failure->msg));
+	struct err ignored;
+
+	if (plan_has_status(p) && !status_condition(w->root, COND_STALLED) &&
+		!str_eq(json_get_str(shown, "reason"), REASON_RETRYING))
+		(void)!runtime_status_write(rt, p, retrying_status(p, message), &ignored);
 }

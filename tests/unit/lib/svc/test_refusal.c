@@ -92,7 +92,7 @@ static void start(struct arena *a)
 	log_open("test", LOG_ERROR);
 }
 
-static struct outcome look(const struct service *s, struct arena *a)
+static struct outcome attempt(const struct service *s, struct arena *a, unsigned int number)
 {
 	struct msg wake = { .ref = { KIND_SECURITY, "shop", "s" }, .cause = "test" };
 	struct runtime rt = { .service = s,
@@ -105,7 +105,12 @@ static struct outcome look(const struct service *s, struct arena *a)
 	rt.kube.self = memory.kube.self;
 	rt.kube.get = memory.kube.get;
 	rt.kube.apply = apply_unless_refused;
-	return runtime_reconcile(&rt, a, &wake, 1);
+	return runtime_reconcile(&rt, a, &wake, number);
+}
+
+static struct outcome look(const struct service *s, struct arena *a)
+{
+	return attempt(s, a, 1);
 }
 
 static const struct json *condition(const char *type)
@@ -205,6 +210,57 @@ static void a_lasting_refusal_is_requeued_without_further_writes(void **state UN
 	assert_null(json_path(store_get(&memory.store, root), "status", "requeue", NULL));
 }
 
+static const struct json *status_member(const char *name)
+{
+	return json_path(memory_get(&memory, KIND_SECURITY, "shop", "s"), "status", name, NULL);
+}
+
+static void a_reconcile_that_keeps_failing_says_so_once(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	unsigned int writes;
+
+	start(a);
+	refusal = ERR_UNAVAILABLE;
+	assert_true(attempt(&ready, a, 1).again);
+	assert_null(condition(COND_RECONCILING));
+	assert_true(attempt(&ready, a, 4).again);
+	assert_non_null(condition(COND_RECONCILING));
+	assert_string_equal(json_get_str(condition(COND_RECONCILING), "reason"), "Retrying");
+	assert_non_null(strstr(json_str(status_member("problem")), "ConfigMap \"shop/copy\""));
+	assert_string_equal(json_text(a, status_member("observedGeneration")), "-1");
+	assert_non_null(status_member("requeue"));
+	writes = memory.writes;
+	memory.now_ms += 7000;
+	assert_true(attempt(&ready, a, 5).again);
+	assert_int_equal(memory.writes, writes);
+	refusal = ERR_NONE;
+	assert_false(attempt(&ready, a, 6).again);
+	assert_null(condition(COND_RECONCILING));
+	assert_null(status_member("problem"));
+	assert_null(status_member("requeue"));
+}
+
+static bool times_out(const struct world *w UNUSED, struct plan *p UNUSED, struct err *err)
+{
+	memory.now_ms += 35000;
+	return err_set(err, ERR_TIMEOUT, "no answer in time");
+}
+
+static void a_slow_failure_is_shown_at_once_and_the_object_stays_ready(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct service slow = { "ready", "test", .needs = needs, .reconcile = times_out };
+
+	start(a);
+	refusal = ERR_NONE;
+	assert_false(look(&ready, a).again);
+	assert_true(look(&slow, a).again);
+	assert_non_null(condition(COND_RECONCILING));
+	assert_string_equal(json_get_str(condition(COND_READY), "status"), "True");
+	assert_int_equal(json_len(status_member("children")), 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -213,6 +269,8 @@ int main(void)
 		cmocka_unit_test(a_service_without_a_status_of_its_own_leaves_an_event),
 		cmocka_unit_test(a_service_shows_a_refused_write_in_its_own_way),
 		cmocka_unit_test(a_lasting_refusal_is_requeued_without_further_writes),
+		cmocka_unit_test(a_reconcile_that_keeps_failing_says_so_once),
+		cmocka_unit_test(a_slow_failure_is_shown_at_once_and_the_object_stays_ready),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
