@@ -20,6 +20,7 @@
 #define ANNOTATION_DOCUMENTS "apim.wso2.com/documents-sha256"
 #define ANNOTATION_LISTENERS "apim.wso2.com/listeners" /* a change of nginx.conf rolls the pods */
 #define ANNOTATION_OLD_IMAGE "apim.wso2.com/image-needs-rollouts"
+#define ANNOTATION_UNCONFIRMED "apim.wso2.com/replaces-unconfirmed"
 #define STAGE_FOLDER "/etc/gateway/stage"
 
 enum {
@@ -118,6 +119,17 @@ bool stage_image_has_proved_old(const struct json *pod)
 	return meta_annotation(pod, ANNOTATION_OLD_IMAGE) != NULL;
 }
 
+/* The name of the last Secret whose candidate needed a rollout; NULL: none did. */
+static const char *unconfirmed_secret(const struct inputs *in)
+{
+	const char *name = stage_live_secret(in);
+	const struct json *secret = world_get(in->world, KIND_SECRET, in->ns, name);
+
+	if (str_eq(meta_annotation(secret, ANNOTATION_CANDIDATE), CANDIDATE_UNCONFIRMED))
+		return name;
+	return meta_annotation(live_template(in), ANNOTATION_UNCONFIRMED);
+}
+
 void stage_fill(
 	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod)
 {
@@ -132,6 +144,7 @@ void stage_fill(
 		return;
 	}
 	json_set_str(a, pod->annotations, ANNOTATION_DOCUMENTS, stage.documents_sha256);
+	json_set_str(a, pod->annotations, ANNOTATION_UNCONFIRMED, unconfirmed_secret(in));
 	json_set_str(
 		a, pod->annotations, ANNOTATION_LISTENERS, contract_listener_text(a, b->contract));
 	pod->stage = json_format(a, "{'name':%s}", POD_STAGE_VOLUME);

@@ -22,6 +22,10 @@ struct pod;
 #define STAGE_DOCUMENTS "documents.sha256"
 #define STAGE_NEW_ISSUERS "new-issuers"
 
+/* Of the Secret: "none", "offered", "refused", or this value, which asks for a rollout. */
+#define ANNOTATION_CANDIDATE "apim.wso2.com/candidate"
+#define CANDIDATE_UNCONFIRMED "unconfirmed"
+
 struct stage {
 	const char *text;
 	const char *revision;	      /* identifies the image and the stage together */

@@ -20,8 +20,6 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* "none", "offered" or "refused". */
-#define ANNOTATION_CANDIDATE "apim.wso2.com/candidate"
 #define ANNOTATION_OFFERED "apim.wso2.com/offered-at"
 
 /* One stage on its way to the pods of one template. */
@@ -163,6 +161,15 @@ static bool pods_serve(const struct trial *t)
 	       t->n_serving + (is_certain ? t->n_unreachable : 0) == t->n_ready;
 }
 
+/* Pods may have refused a new issuer unseen. The pods of a rollout show that by their readiness. */
+static bool trial_needs_rollout(const struct trial *t)
+{
+	const struct vec names = secret_names(t->in);
+
+	return pods_serve(t) && t->n_serving == 0 &&
+	       new_issuers_list(t->in, t->wanted->text, &names);
+}
+
 /* An undo is a candidate, too: pods may have taken the edit before it. */
 static bool trial_is_open(const struct trial *t)
 {
@@ -170,7 +177,7 @@ static bool trial_is_open(const struct trial *t)
 		return false;
 	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
 		return t->has_stale_pod;
-	return !template_is_down(t) && !pods_serve(t);
+	return !template_is_down(t) && (!pods_serve(t) || trial_needs_rollout(t));
 }
 
 static struct check trial_check(const struct trial *t, bool is_open)
@@ -192,7 +199,7 @@ static struct check trial_check(const struct trial *t, bool is_open)
 	if (t->unreachable)
 		return refresh_poll(w,
 			check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
-				"pod %s cannot be asked for its settings, so the edit is awaited for %d s; allow namespace \"%s\" to reach port %d of the gateway's pods",
+				"pod %s cannot be asked for its settings, so the edit is awaited for %d s; allow namespace \"%s\" to reach port %d of the gateway's pods, in NetworkPolicies and without the mTLS of a service mesh",
 				t->unreachable->name, REFRESH_CERTAIN_S, w->system_ns,
 				GATEWAY_METRICS_PORT),
 			t->since_s);
@@ -249,11 +256,12 @@ static struct json *secret_data(const struct trial *t, bool is_open)
 static struct json *secret_annotations(const struct trial *t, bool is_open)
 {
 	struct arena *a = t->in->arena;
+	const char *state = t->is_refused ? "refused" : "offered";
 
 	if (!is_open)
 		return json_format(a, "{%s:'none'}", ANNOTATION_CANDIDATE);
 	return json_format(a, "{%s:%s,%s:%s}", ANNOTATION_CANDIDATE,
-		t->is_refused ? "refused" : "offered", ANNOTATION_OFFERED,
+		trial_needs_rollout(t) ? CANDIDATE_UNCONFIRMED : state, ANNOTATION_OFFERED,
 		clock_rfc3339(a, t->since_s * 1000));
 }
 

@@ -2,6 +2,7 @@
 #include "api-svc/status/reports.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
 #include "lib/svc/service.h"
@@ -325,6 +326,36 @@ static void a_new_or_changed_file_is_awaited_until_the_pod_reports_it(void **sta
 	}
 }
 
+static void an_issuer_that_no_pod_can_confirm_is_tried_by_a_rollout(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = running(a, JWT("good"));
+	const char *old = ref_of(served_stage_secret(s)).name;
+	const char *good = entry(s, "conf");
+	const struct json *template;
+
+	json_set(a, responses, "a", json_format(a, "{'error':'connection reset'}"));
+	security_set(s, JWT("misspelt"));
+	served_reconcile_after(s, 100);
+	assert_true(str_eq(entry(s, "conf"), good));
+	served_says(s, "Ready", "service mesh");
+	served_put(s, "Deployment", "store", "'status':{'updatedReplicas':0}");
+	served_reconcile_after(s, 5);
+	template = served_template(s);
+	pod_create(s, "b", "False");
+	json_set(a, responses, "b", json_format(a, "{'error':'connection reset'}"));
+	served_reconcile_after(s, 200);
+	assert_string_equal(entry(s, "new-issuers"), "misspelt\n");
+	assert_string_equal(data_entry(a, served_get(s, KIND_SECRET, old), "conf", NULL), good);
+
+	security_set(s, JWT("corrected"));
+	served_settle(s);
+	served_reconcile_after(s, 200);
+	served_says(s, "Ready", "True");
+	assert_non_null(strstr(served_stage(s), "corrected"));
+	assert_true(json_equal(template, served_template(s)));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -340,6 +371,7 @@ int main(void)
 		cmocka_unit_test(a_gateway_without_reports_gets_rollouts_from_then_on),
 		cmocka_unit_test(a_password_is_awaited_until_the_pod_reports_it),
 		cmocka_unit_test(a_new_or_changed_file_is_awaited_until_the_pod_reports_it),
+		cmocka_unit_test(an_issuer_that_no_pod_can_confirm_is_tried_by_a_rollout),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
