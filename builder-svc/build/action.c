@@ -63,6 +63,20 @@ void action_renew_secret(const struct build *b, struct plan *p)
 	auth_push_write(b, p);
 }
 
+/* Only a Job can log in, so a build is the only way to find out. */
+void action_rebuild_unseen(const struct build *b, struct plan *p)
+{
+	if (b->config.problem || b->w->now_s < b->record.result.retry_at) {
+		action_renew_secret(b, p);
+		return;
+	}
+	b->builder->discard(b, p);
+	result_waiting(b, p, REASON_IMAGE_MISSING,
+		arena_printf(p->arena,
+			"pods cannot pull image %s, which the registry may have pruned; it is built again",
+			b->record.request.image));
+}
+
 /* ---- it is not ready ---- */
 
 void action_report_config(const struct build *b, struct plan *p)

@@ -18,6 +18,7 @@ void action_repeat_ready(const struct build *b, struct plan *p);
 
 /* Gateways cannot pull: the registry has pruned the image, or their token may have expired. */
 void action_rebuild(const struct build *b, struct plan *p);
+void action_rebuild_unseen(const struct build *b, struct plan *p);
 void action_renew_secret(const struct build *b, struct plan *p);
 
 /* Record why the image is not ready. */

@@ -14,6 +14,7 @@
 enum {
 	RETRY_MIN_S = 10,
 	RETRY_MAX_S = 300,
+	REBUILD_S = 3600, /* pods may fail to pull for a reason that no build mends */
 };
 
 /* Returns false if the annotation has this value already. The uid keeps a deleted ConfigMap from
@@ -87,6 +88,8 @@ static struct json *image_ready_data(
 static void ready_write(const struct build *b, struct plan *p, struct build_result r)
 {
 	r.state = BUILD_READY;
+	if (b->record.request.unpulled)
+		r.retry_at = b->w->now_s + REBUILD_S;
 	(void)result_write(b, p, r);
 	plan_cloud_event(p, "build.image-ready", image_ready_data(b, p, &r));
 }

@@ -42,7 +42,8 @@ static const struct {
 
 #define TO(state) (1U << STATE_##state)
 #define TO_READY (TO(READY) | TO(UNPULLED))
-#define NOT_FOUND (LOOKUP_SKIPPED | LOOKUP_ABSENT | LOOKUP_HIDDEN)
+#define UNKNOWN (LOOKUP_SKIPPED | LOOKUP_HIDDEN)
+#define NOT_FOUND (UNKNOWN | LOOKUP_ABSENT)
 #define EXCEPT(lookup) (LOOKUP_ANY & ~(lookup))
 
 static const struct transition transitions[] = {
@@ -74,7 +75,8 @@ static const struct transition transitions[] = {
 	{ STATE_UNFORCED,       LOOKUP_ANY,             action_take_forced,      TO_READY },
 	{ STATE_READY,          LOOKUP_ANY,             action_repeat_ready,     TO(READY) },
 	{ STATE_UNPULLED,       LOOKUP_ABSENT,          action_rebuild,          TO(DELETING) | TO(PENDING) },
-	{ STATE_UNPULLED,       EXCEPT(LOOKUP_ABSENT),  action_renew_secret,     TO(UNPULLED) },
+	{ STATE_UNPULLED,       UNKNOWN,                action_rebuild_unseen,   TO(DELETING) | TO(PENDING) | TO(UNPULLED) },
+	{ STATE_UNPULLED,       EXCEPT(NOT_FOUND),      action_renew_secret,     TO(UNPULLED) },
 };
 /* clang-format on */
 

@@ -226,6 +226,28 @@ static void a_pruned_image_is_built_again(void **state)
 	assert_null(the_job(f));
 }
 
+/* The nodes may just lack the right to pull, which no build mends. */
+static void an_image_that_only_a_job_can_see_is_built_again_once_an_hour(void **state)
+{
+	struct fixture *f = *state;
+
+	config_put(f, "controller-config", "{'buildServiceAccount':'builds'}");
+	registry.says = "{\"error\":\"denied\",\"message\":\"no\"}";
+	step(f, STATE_PENDING, STATE_RUNNING);
+	job_succeeds(f);
+	step(f, STATE_BUILT, STATE_READY);
+	request_unpulled(f);
+	step(f, STATE_UNPULLED, STATE_PENDING);
+	memory_delete(&f->memory, KIND_POD, "shop", JOB "-x");
+	step(f, STATE_PENDING, STATE_RUNNING);
+	job_succeeds(f);
+	step(f, STATE_BUILT, STATE_UNPULLED);
+	f->memory.now_ms += 3599 * 1000LL;
+	step(f, STATE_UNPULLED, STATE_UNPULLED);
+	f->memory.now_ms += 1000;
+	step(f, STATE_UNPULLED, STATE_PENDING);
+}
+
 static void the_end_of_a_forced_build_keeps_its_image(void **state)
 {
 	struct fixture *f = *state;
@@ -259,6 +281,7 @@ static void (*const stories[])(void **) = {
 	a_blocked_attempt_is_replaced_after_an_edit_of_the_configuration,
 	the_deletion_of_an_attempt_is_awaited,
 	a_pruned_image_is_built_again,
+	an_image_that_only_a_job_can_see_is_built_again_once_an_hour,
 	the_end_of_a_forced_build_keeps_its_image,
 	a_wrong_configuration_starts_nothing,
 };
