@@ -75,6 +75,8 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 	json_add(ret->ports, container_port(a, "metrics", GATEWAY_METRICS_PORT));
 	ret->volumes = json_format(a, "[{'name':'run','emptyDir':{}}]");
 	ret->mounts = json_format(a, "[{'name':'run','mountPath':'/tmp'}]");
+	json_set_str(a, ret->annotations,
+		"cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes", "run");
 }
 
 struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64_t replicas)
@@ -136,12 +138,15 @@ struct json *workload_service(const struct inputs *in)
 struct json *workload_hpa(const struct inputs *in)
 {
 	const int64_t least = in->api.replicas > 0 ? in->api.replicas : 1;
+	const struct json *metrics = in->conf.metrics;
 
+	if (!metrics)
+		metrics = metrics_of_gateway(in->arena, &in->conf, json_len(in->sidecars) > 0);
 	return json_format(in->arena,
 		"{'apiVersion':'autoscaling/v2','kind':'HorizontalPodAutoscaler','metadata':{'name':%s},"
 		"'spec':{'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':%s},"
 		"'minReplicas':%l,'maxReplicas':%l,'metrics':%j,'behavior':%j}}",
 		arena_printf(in->arena, "%s-hpa", in->name), in->name, least,
-		in->api.max_replicas > 0 ? in->api.max_replicas : in->conf.max_replicas,
-		in->conf.metrics, metrics_behavior(in->arena, in->conf.scale_up_window_s));
+		in->api.max_replicas > 0 ? in->api.max_replicas : in->conf.max_replicas, metrics,
+		metrics_behavior(in->arena, in->conf.scale_up_window_s));
 }

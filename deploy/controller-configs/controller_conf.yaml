@@ -14,9 +14,12 @@ data:
   # an HTTPRoute, an Ingress, OpenShift Routes or an Istio VirtualService for each; what they look like: docs/reference/configuration.md.
   operatorMode: default
 
-  # The autoscaler of each gateway: spec.replicas to hpaMaxReplicas, by CPU use in percent of the request.
+  # The autoscaler of each gateway: spec.replicas to hpaMaxReplicas, by CPU use.
   hpaMaxReplicas: "5"
-  hpaTargetAverageUtilizationCPU: "50"
+  # The target of a gateway with the default CPU request. Other pods aim at 50 % of their request.
+  hpaTargetMillicores: "250"
+  # A number here replaces both, in percent of the request.
+  hpaTargetAverageUtilizationCPU: default
 
   # Namespaces, between commas, whose TargetEndpoints the APIs of every namespace may name; "*" for all of them. Others
   # permit it by a ReferenceGrant of their own.

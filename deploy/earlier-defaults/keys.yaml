@@ -8,6 +8,8 @@ metadata:
 data:
   buildNamespace: null
   builder: null
+  hpaTargetAverageUtilizationCPU: "50"
+  hpaTargetMillicores: null
   imagesWithCredentials: null
   networkPolicies: null
   preserveClientAddress: null

@@ -184,11 +184,12 @@ struct conf {
 	struct conf_probe readiness;
 	struct conf_probe liveness;
 
-	int64_t cpu_percent;		    /* of the request, that autoscalers aim at */
-	int64_t scale_up_window_s;	    /* how long load has to last before pods are added */
-	int64_t max_replicas;		    /* of gateways */
-	int64_t backend_max_replicas;	    /* of backends that do not say */
-	const struct json *metrics;	    /* list of autoscaling/v2 metrics for gateways */
+	int64_t cpu_percent;	      /* of the request, that autoscalers aim at; 0: not set */
+	int64_t target_millicores;    /* of gateways, without cpu_percent; 0: not set */
+	int64_t scale_up_window_s;    /* how long load has to last before pods are added */
+	int64_t max_replicas;	      /* of gateways */
+	int64_t backend_max_replicas; /* of backends that do not say */
+	const struct json *metrics;   /* autoscaling/v2 metrics for gateways; NULL: not set */
 	const struct json *backend_metrics; /* and for backends; never NULL */
 
 	enum operator_mode mode;

@@ -67,6 +67,7 @@ const struct conf_key conf_keys[] = {
 	RANGE(CONTROLLER, "trustedProxies", trusted_proxies, 0, 16),
 	RANGE(CONTROLLER, "hpaMaxReplicas", max_replicas, 1, MAX_REPLICAS),
 	RANGE(CONTROLLER, "hpaTargetAverageUtilizationCPU", cpu_percent, 1, 1000),
+	RANGE(CONTROLLER, "hpaTargetMillicores", target_millicores, 1, 100000),
 	RANGE(CONTROLLER, "hpaScaleUpStabilizationSeconds", scale_up_window_s, 0, MAX_SECONDS),
 	PLAIN(CONTROLLER, "resourceRequestCPU", CONF_QUANTITY, gateway.request_cpu),
 	PLAIN(CONTROLLER, "resourceRequestMemory", CONF_QUANTITY, gateway.request_memory),

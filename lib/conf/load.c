@@ -20,7 +20,6 @@ static const struct conf defaults = {
 	.startup = { .delay_s = 0, .period_s = 1 },
 	.readiness = { .delay_s = 0, .period_s = 5 },
 	.liveness = { .delay_s = 0, .period_s = 30 },
-	.cpu_percent = 50,
 	.scale_up_window_s = 120, /* a burst can raise two of metrics-server's samples of 60 s */
 	.max_replicas = 5,
 	.trusted_proxies = -1,
@@ -51,8 +50,8 @@ static const struct conf defaults = {
 };
 
 /* The gateway needs tens of megabytes and next to nothing when idle. A request that is too large
- * would keep it off small nodes and make the autoscaler's percentage meaningless. */
-static const struct resources gateway_resources = { "20m", "32Mi", "2000m", "128Mi" };
+ * would keep it off small nodes. */
+static const struct resources gateway_resources = { GATEWAY_REQUEST_CPU, "32Mi", "2000m", "128Mi" };
 static const struct resources backend_resources = { "50m", "64Mi", "500m", "512Mi" };
 
 static const struct resources gateway_paths = {
@@ -435,7 +434,7 @@ static void read_autoscaling(const struct conf_read *r, struct conf *c)
 	c->metrics = read_metrics(r, "mgwMetrics", "mgwMetricsV2beta1");
 	c->backend_metrics =
 		read_metrics(r, "targetEndpointMetrics", "targetEndpointMetricsV2beta1");
-	if (!c->metrics)
+	if (!c->metrics && c->cpu_percent > 0)
 		c->metrics = metrics_cpu(r->arena, c->cpu_percent);
 	if (!c->backend_metrics)
 		c->backend_metrics = metrics_cpu(r->arena, c->cpu_percent);

@@ -3,11 +3,13 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/conf/conf.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 
 enum {
 	MAX_METRICS = 20,
+	DEFAULT_PERCENT = 50,
 };
 
 struct json *metrics_cpu(struct arena *a, int64_t percent)
@@ -15,7 +17,25 @@ struct json *metrics_cpu(struct arena *a, int64_t percent)
 	return json_format(a,
 		"[{'type':'Resource','resource':{'name':'cpu','target':"
 		"{'type':'Utilization','averageUtilization':%l}}}]",
-		percent);
+		percent > 0 ? percent : DEFAULT_PERCENT);
+}
+
+/* The default request is that of an idle gateway, so a share of it is no sign of load. A request
+ * that somebody has chosen is one, and so is that of a backend in the pod. */
+struct json *metrics_of_gateway(struct arena *a, const struct conf *c, bool has_sidecars)
+{
+	double target = (double)c->target_millicores;
+	double limit;
+
+	if (c->target_millicores == 0 || has_sidecars ||
+		!str_eq(c->gateway.request_cpu, GATEWAY_REQUEST_CPU))
+		return metrics_cpu(a, DEFAULT_PERCENT);
+	if (quantity_parse(c->gateway.limit_cpu, &limit) && limit * 1000 / 2 < target)
+		target = limit * 1000 / 2;
+	return json_format(a,
+		"[{'type':'Resource','resource':{'name':'cpu','target':"
+		"{'type':'AverageValue','averageValue':%s}}}]",
+		arena_printf(a, "%.0fm", target));
 }
 
 struct json *metrics_behavior(struct arena *a, int64_t window_s)

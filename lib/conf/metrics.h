@@ -8,11 +8,17 @@
 #include "lib/base/attr.h"
 
 struct arena;
+struct conf;
 struct err;
 struct json;
 
-/* [{"type":"Resource","resource":{"name":"cpu",…}}] */
+#define GATEWAY_REQUEST_CPU "20m" /* the default */
+
+/* [{"type":"Resource","resource":{"name":"cpu",…}}]. percent 0: the default. */
 struct json *metrics_cpu(struct arena *a, int64_t percent);
+
+/* For a gateway whose metrics nobody has set. */
+struct json *metrics_of_gateway(struct arena *a, const struct conf *c, bool has_sidecars);
 
 /* spec.behavior: the autoscaler adds pods only if all its samples of window_s ask for them.
  * NULL for 0, which leaves the field to the administrator. */

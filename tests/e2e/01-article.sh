@@ -30,8 +30,8 @@ echo "# apply to first answer: $((($(date +%s%N) - started) / 1000000)) ms"
 now "and product 101" has_body 200 online-store /store/v1.0.0/products/101 Apples
 same "the Service is a LoadBalancer with 9095 alone" "LoadBalancer 9095" \
 	"$(k get service online-store -o json | jq -r '[.spec.type] + ([.spec.ports[].port] | sort | map(select(. == 9090 or . == 9095) | tostring)) | join(" ")')"
-same "the autoscaler online-store-hpa is 1 to 5 at 50 % CPU" "1 5 50 Deployment/online-store" \
-	"$(k get hpa online-store-hpa -o json | jq -r '.spec | "\(.minReplicas) \(.maxReplicas) \(.metrics[0].resource.target.averageUtilization) \(.scaleTargetRef.kind)/\(.scaleTargetRef.name)"')"
+same "the autoscaler online-store-hpa is 1 to 5 at 250 millicores" "1 5 250m Deployment/online-store" \
+	"$(k get hpa online-store-hpa -o json | jq -r '.spec | "\(.minReplicas) \(.maxReplicas) \(.metrics[0].resource.target.averageValue) \(.scaleTargetRef.kind)/\(.scaleTargetRef.name)"')"
 same "the Job's container is online-storegen-container" online-storegen-container \
 	"$(kubectl get jobs -A -l "apim.wso2.com/owner-namespace=$NS" -o jsonpath='{.items[0].spec.template.spec.containers[0].name}')"
 
@@ -39,7 +39,7 @@ now "without a token: 401, 900902" fault 401 900902 online-store /store/v1.0.0/p
 now "with a damaged token: 401, 900901" fault 401 900901 online-store /store/v1.0.0/products -H "Authorization: Bearer ${TOKEN%?????}AAAAA"
 now "an unknown path: 404" secured 404 online-store /store/v1.0.0/nothing
 now "a wrong method: 405" secured 405 online-store /store/v1.0.0/products -X DELETE
-knows_cpu() { [[ $(k get hpa online-store-hpa -o json | jq '.status.currentMetrics[0].resource.current.averageUtilization // empty') =~ ^[0-9]+$ ]]; }
+knows_cpu() { [[ $(k get hpa online-store-hpa -o json | jq -r '.status.currentMetrics[0].resource.current.averageValue // empty') =~ ^[0-9]+m?$ ]]; }
 within 120 "the autoscaler knows the CPU use" knows_cpu
 listed() { "$apictl" get apis | grep online-store; }
 now "apictl get apis lists it" listed

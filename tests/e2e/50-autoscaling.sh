@@ -31,17 +31,37 @@ same "nothing was built for it" "$jobs" "$(jobs_of hello-world)"
 has_address() { [[ $(address hello-world) =~ ^[0-9] ]]; }
 quietly_within 20 "it has an address" has_address
 quietly_within 30 "it answers" has_body 200 hello-world /scaling/v1/store/inventory available
-# The burst lasts until the autoscaler has seen it, however busy this machine is.
-cpu_is() { [[ $(hpa ".status.currentMetrics[0].resource.current.averageUtilization | numbers | . $1") == true ]]; }
-under_load hello-world /scaling/v1/store/inventory --rate=150
-within 60 "the autoscaler sees a burst" cpu_is "> 60"
-no_request_failed "no request of the burst failed"
-within 90 "and its end" cpu_is "< 50"
-same "neither the start nor the burst added a pod" "null 1" "$(hpa '"\(.status.lastScaleTime) \(.status.desiredReplicas)"')"
+millicores() { hpa '.status.currentMetrics[0].resource.current.averageValue | strings | if endswith("m") then .[:-1] | tonumber else tonumber * 1000 end'; }
+cpu_is() { [[ $(millicores | jq ". $1") == true ]]; }
+scaling() { hpa '"\(.status.lastScaleTime) \(.status.desiredReplicas)"'; }
+# The gateway answers /health itself, so neither the backend nor the log takes the machine's cores.
+make_busy() {
+	"$B/tests/e2e/load" --rate=100000 --seconds=300 --connections=4 "https://$(address hello-world):9095/health" >/dev/null 2>&1 &
+	busy=$!
+	afterwards "kill $busy"
+}
 
-under_load hello-world /scaling/v1/store/inventory --rate=150
+# For longer than the 120 s that the autoscaler waits.
+under_load hello-world /scaling/v1/store/inventory --rate=200 --seconds=170
+wait "$LOAD" || true
+echo "# 200 calls a second: $(millicores) millicores; $(tail -n 1 "$TMP/load")"
+now "no request failed at 200 a second" none_of_the_load_failed
+now "the autoscaler has seen them" cpu_is "> 5"
+same "one pod has served them" "null 1" "$(scaling)"
+
+# The burst lasts until the autoscaler has seen it. It tolerates a tenth above its target.
+make_busy
+within 60 "the autoscaler sees a burst" cpu_is "> 275"
+echo "# a busy pod: $(millicores) millicores"
+kill "$busy"
+within 90 "and its end" cpu_is "< 250"
+same "the burst added no pod" "null 1" "$(scaling)"
+
+make_busy
+under_load hello-world /scaling/v1/store/inventory
 replicas() { (($(k get deployment hello-world -o jsonpath='{.status.readyReplicas}') >= $1)); }
-within 270 "under steady load there are more pods" replicas 2
+within 270 "a pod that stays busy gets help" replicas 2
+kill "$busy"
 no_request_failed "no request failed while they came"
 under_load hello-world /scaling/v1/store/inventory --rate=5
 alone() { [[ $(k get pods -l app=hello-world --field-selector=status.phase=Running -o name | wc -l) == 1 && $(hpa .status.desiredReplicas) == 1 ]]; }

@@ -13,7 +13,7 @@ data:
     - type: Resource
       resource:
         name: cpu
-        target: {type: Utilization, averageUtilization: 50}
+        target: {type: AverageValue, averageValue: 250m}
     - type: Pods
       pods:
         metric: {name: gateway_requests_per_second}

@@ -21,7 +21,9 @@ static void without_configuration_everything_has_a_default(void **state UNUSED)
 	assert_true(x.conf.deploy);
 	assert_int_equal(x.conf.registry.type, REGISTRY_NONE);
 	assert_int_equal(x.conf.http_port, 9090);
-	assert_int_equal(json_len(x.conf.metrics), 1);
+	assert_null(x.conf.metrics);
+	assert_non_null(
+		strstr(json_text(x.arena, x.conf.backend_metrics), "\"averageUtilization\":50"));
 	assert_int_equal(x.conf.mode, OPERATOR_DEFAULT);
 }
 
@@ -304,8 +306,7 @@ static void bad_metrics_are_a_finding_and_the_default(void **state UNUSED)
 		conf_has(&x, CONF_HPA, texts[i]);
 		read_conf(&x);
 		assert_int_equal(x.findings.all.n, 1);
-		assert_non_null(
-			strstr(json_text(x.arena, x.conf.metrics), "\"averageUtilization\":50"));
+		assert_null(x.conf.metrics);
 	}
 }
 
