@@ -50,7 +50,7 @@
   {{- end }}
   {{- if has $o.kind (list "CustomResourceDefinition" "Namespace") }}
     {{- /* Deleting them would delete every API, key and application. */}}
-    {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
+    {{- $_ := merge $o.metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false")) }}
   {{- end }}
   {{- if and (eq $o.kind "CustomResourceDefinition") (hasKey $o.spec "preserveUnknownFields") }}
     {{- /* The API server does not store false, which Argo CD reports as a difference. Only WSO2's definitions have true. */}}

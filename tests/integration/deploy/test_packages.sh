@@ -16,7 +16,7 @@ plain_manifests() {
 }
 
 test_the_chart_has_the_plain_manifests() {
-	DOCKER_REGISTRY=registry.example/apim plain_manifests | jq 'del(.[].spec.preserveUnknownFields)' >"$TMP/wanted"
+	DOCKER_REGISTRY=registry.example/apim plain_manifests | jq 'del(.[].spec.preserveUnknownFields, (.[].data.hpaTargetAverageUtilizationCPU | select(. == "default")))' >"$TMP/wanted"
 	helm template apim "$chart" --kube-version 1.27.0 --set registry.address=https://registry.example/apim/ | normalize |
 		jq -S '. + [.. | objects | select(.name == "INITIAL_SECURITY").value | fromjson] | del(.[].metadata.annotations | select(tojson | test("helm.sh/|/inherited")))
 			| (.[] | select(.kind == "ConfigMap").data) |= with_entries(select(.key == "operatorMode" or (.value | IN("", "default") | not)))
@@ -28,6 +28,12 @@ test_the_chart_has_the_plain_manifests() {
 test_the_chart_has_no_hook() {
 	helm template apim "$chart" --set registry.address=r.example >"$TMP/rendered"
 	fails grep helm.sh/hook "$TMP/rendered"
+}
+
+test_neither_helm_nor_argo_cd_deletes_namespaces_and_definitions() {
+	render >"$TMP/rendered"
+	expect 'keep Prune=false,Delete=false' jq -r 'map(select(.kind | IN("Namespace", "CustomResourceDefinition")).metadata.annotations
+		| "\(.["helm.sh/resource-policy"]) \(.["argocd.argoproj.io/sync-options"])") | unique[]' "$TMP/rendered"
 }
 
 test_an_overlay_has_the_plain_manifests() {
