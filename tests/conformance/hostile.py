@@ -266,7 +266,9 @@ def tunnels_do_not_keep_old_workers(world, _):
 
 
 @story
-def slow_clients_are_sent_away(*_):
+def slow_clients_are_sent_away(world, _):
+    if not SLOW:
+        slow_clients_hold_nobody_up(world, None)
     gateway, kept = SLOW["gateway"], SLOW["connections"]
     for c in kept:
         c.socket.settimeout(PATIENCE)  # a header has 30 seconds, a handshake 60

@@ -49,7 +49,7 @@ def every_case_holds_for_the_image(world, _):
              "-v $CONFORMANCE_DIR/credentials:/etc/gateway/credentials -v $(readlink -f $CONFORMANCE_DIR/trust):/etc/gateway/trust "
              "-v $CONFORMANCE_DIR/resolv.conf:/etc/resolv.conf -v $CONFORMANCE_DIR/hosts:/etc/hosts "
              + " ".join(f"-e GATEWAY_{name}_PORT={port}" for name, port in ports.items()) + " >$CONFORMANCE_DIR/log 2>$CONFORMANCE_DIR/err")
-    done = subprocess.run([sys.executable, HERE / "run.py", "--url", f"http://127.0.0.1:{ports['HTTP']}", "--https",
+    done = subprocess.run([sys.executable, HERE / "remote.py", "--url", f"http://127.0.0.1:{ports['HTTP']}", "--https",
                            f"https://127.0.0.1:{ports['HTTPS']}", "--tokens", f"https://127.0.0.1:{ports['TOKEN']}",
                            "--metrics", f"http://127.0.0.1:{ports['METRICS']}", "--dir",
                            world.folder / "remote", "--start", start], env={**os.environ, "B": str(world.build)}, capture_output=True, text=True,

@@ -271,7 +271,9 @@ def an_amount_of_data_is_counted_both_ways(world, _):
 
 
 @story
-def after_the_minute_it_passes_again(_world, _gateway):
+def after_the_minute_it_passes_again(world, _):
+    if not MINUTES:
+        a_limit_per_minute_is_reached(world, None)
     gateway = MINUTES["gateway"]
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
 

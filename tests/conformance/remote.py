@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """The cases against a gateway that runs anywhere: standalone, as an image, in a cluster."""
 import argparse
 import ipaddress
@@ -5,12 +6,16 @@ import json
 import os
 import signal
 import subprocess
+import sys
 import tempfile
 import urllib.request
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from world import credentials_of, says_healthy, wait
+from dialog import play
+from dialogs import DIALOGS
+from surroundings import World
+from world import PATIENCE, Tokens, credentials_of, make_certificates, name_matches, says_healthy, wait
 
 HOW = """Makes the folder DIR/gateway with what the gateway has to be started with, starts backends, key managers and a name server at ADDRESS,
 waits until URL/health answers, and plays the cases. The folder holds contract.json, credentials, trust, resolv.conf and hosts: where they
@@ -33,7 +38,7 @@ class Remote:
     def client(self):
         """Our address as the gateway sees it: behind a Service it may be another one than we know."""
         if not self.own:
-            with urllib.request.urlopen(f"http://{self.address}:{self.http}/store/v1.0.0/files/client", timeout=5) as answer:
+            with urllib.request.urlopen(f"http://{self.address}:{self.http}/store/v1.0.0/files/client", timeout=PATIENCE) as answer:
                 seen = [value for name, value in json.load(answer)["headers"] if name.lower() == "x-forwarded-for"]
             self.own = str(ipaddress.ip_address(*seen))
         return self.own
@@ -52,7 +57,7 @@ class Remote:
 
 
 def parse():
-    p = argparse.ArgumentParser(prog="run.py", description=HOW, formatter_class=argparse.RawDescriptionHelpFormatter)
+    p = argparse.ArgumentParser(description=HOW, formatter_class=argparse.RawDescriptionHelpFormatter)
     p.add_argument("--url", required=True, help="http://host:port of the gateway")
     p.add_argument("--https", help="https://host:port of its TLS listener; the same host")
     p.add_argument("--tokens", help="https://host:port of the key manager's endpoints; the same host")
@@ -76,11 +81,25 @@ def write_folder(world, folder):
     (folder / "trust").symlink_to("../trust")
 
 
-def main(new_world, report, play_cases):
+def result_of(gateway, tokens, name, steps):
+    if option := gateway.lacks(steps):
+        print(f"# left out - {name}: needs {option}", flush=True)
+        return "left out"
+    try:
+        play(gateway, tokens, steps)
+    except Exception as e:  # pylint: disable=broad-except
+        print(f"not ok - {name}: {e!r}", flush=True)
+        return "failed"
+    print(f"ok - {name}", flush=True)
+    return "passed"
+
+
+def main():
     options = parse()
     top = Path(options.dir or tempfile.mkdtemp(prefix="conformance-")).resolve()
     top.mkdir(exist_ok=True)
-    world, gateway, process = new_world(None, top, options.at), Remote(options), None
+    make_certificates(top)
+    world, gateway, process = World(None, top, Tokens(top), options.at), Remote(options), None
     write_folder(world, top / "gateway")
     print(f"# the gateway's folder is {top}/gateway", flush=True)
     if options.start:
@@ -91,10 +110,14 @@ def main(new_world, report, play_cases):
         return gateway.is_healthy()
     try:
         wait(f"a gateway at {options.url}", is_up, options.wait)
-        play_cases(report, gateway, world.tokens, options.pattern)
+        results = [result_of(gateway, world.tokens, name, steps) for name, steps in DIALOGS if name_matches(options.pattern, name)]
     finally:
         if process and process.poll() is None:
             os.killpg(process.pid, signal.SIGTERM)
-            process.wait(60)
-    print(f"  conformance of {options.url}: {report.passed} passed, {len(report.failed)} failed, {report.left_out} left out")
-    return 1 if report.failed or report.passed == 0 else 0
+            process.wait(PATIENCE)
+    print(f"  conformance of {options.url}:", ", ".join(f"{results.count(result)} {result}" for result in ("passed", "failed", "left out")))
+    return 1 if "failed" in results or "passed" not in results else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -25,6 +25,11 @@ CLAIMS = {"iss": "https://issuer.test/token", "aud": "http://gateway.test", "sub
           "keytype": "PRODUCTION", "scope": "am_application_scope default", "application": {"id": 3, "name": "app", "tier": "Unlimited"}}
 
 
+def name_matches(pattern, name):
+    """Spaces and underscores count as equal: a test is printed with spaces, and its function has underscores."""
+    return re.search(pattern.replace("_", " "), name.replace("_", " "))
+
+
 def wait(what, done, seconds=PATIENCE):
     since = time.monotonic()
     while not (value := done()):
@@ -57,7 +62,7 @@ def paused(pid):
 
 class Ports:
     """A port is often bound long after it was chosen. So a process leases blocks of ports and gives out each port once. The lease is an
-    abstract socket, which the kernel releases with the process: lanes and other runs on this machine lease other blocks. Outgoing connections
+    abstract socket, which the kernel releases with the process: other workers and runs on this machine lease other blocks. Outgoing connections
     and other tests use ports above all blocks."""
     FIRST, EACH, BLOCKS = 10000, 100, 50
 
@@ -132,7 +137,7 @@ class Tokens:
             "no-exp": lambda: self.sign(without),
             "exp-text": lambda: self.sign({**c, "exp": str(NOW + 3600)}),
             "exp-true": lambda: self.sign({**c, "exp": True}),
-            "not-yet": lambda: self.sign({**c, "nbf": NOW + 1000}),
+            "not-yet": lambda: self.sign({**c, "nbf": int(time.time()) + 1000}),
             "wrong-issuer": lambda: self.sign({**c, "iss": "https://issuer.test/token/"}),
             "wrong-audience": lambda: self.sign({**c, "aud": "http://other.test"}),
             "audience-list": lambda: self.sign({**c, "aud": ["http://other.test", "http://gateway.test"]}),
@@ -291,9 +296,6 @@ class Gateway:
         fresh = self.credentials / f".{name}"
         fresh.write_text(text)
         fresh.rename(self.credentials / f"{name}.json")
-
-    def lacks(self, _steps):
-        return None
 
     def client(self):
         return "127.0.0.1"

@@ -46,7 +46,7 @@ image=$(image gateway)
 k create service clusterip gateway --tcp=9090 --tcp=9095 --tcp=9096 --tcp=9797 >/dev/null
 at=$(k get service gateway -o jsonpath='{.spec.clusterIP}')
 dialogs() {
-	NS=$NS IMAGE=$image tests/conformance/run.py --url "http://$at:9090" --https "https://$at:9095" --tokens "https://$at:9096" --metrics "http://$at:9797" --at "$HOST_IP" \
+	NS=$NS IMAGE=$image tests/conformance/remote.py --url "http://$at:9090" --https "https://$at:9095" --tokens "https://$at:9096" --metrics "http://$at:9797" --at "$HOST_IP" \
 		--dir "$TMP/suite" --wait 120 --start "bash $TMP/start >$TMP/started 2>&1" >"$TMP/suite.log" 2>&1 && return
 	cat "$TMP/started"
 	grep -v '^ok' "$TMP/suite.log"

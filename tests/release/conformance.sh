@@ -11,4 +11,4 @@ libraries=/usr/lib/x86_64-linux-gnu
 
 mount --bind "$debian/usr/sbin/nginx" /usr/sbin/nginx
 mount -t overlay overlay -o "lowerdir=$debian$libraries:$libraries" "$libraries"
-exec tests/conformance/run.py build/amd64/release "$@"
+exec tests/conformance/run.sh build/amd64/release "$@"

@@ -85,7 +85,7 @@ cases_pass() {
 	start+=' -v $CONFORMANCE_DIR/../trust:/etc/gateway/trust -v $CONFORMANCE_DIR/resolv.conf:/etc/resolv.conf -v $CONFORMANCE_DIR/hosts:/etc/hosts'
 	start+=' -e GATEWAY_TOKEN_PORT=9096 -e GATEWAY_PRE_STOP_SECONDS=0 >/dev/null'
 	unpack "oci:$layout:gateway" "$1"
-	tests/conformance/run.py --url http://127.0.0.1:9090 --https https://127.0.0.1:9095 --tokens https://127.0.0.1:9096 \
+	tests/conformance/remote.py --url http://127.0.0.1:9090 --https https://127.0.0.1:9095 --tokens https://127.0.0.1:9096 \
 		--metrics http://127.0.0.1:9797 --dir "$TMP/cases-$1" --start "$start" | tee "$TMP/cases" | grep -v '^ok'
 	grep ' passed, 0 failed, 0 left out' "$TMP/cases"
 }

@@ -1,0 +1,157 @@
+"""Connects the conformance tests to pytest.
+
+A test is a function (world, gateway) in its file's list STORIES. Each file has its own world and gateway. That gateway's logs are checked
+at the end of the file, and those of a gateway that a test returns after the test.
+"""
+import os
+import re
+import shutil
+import signal
+import tempfile
+import textwrap
+import threading
+from pathlib import Path
+
+import pytest
+
+from surroundings import World
+from world import Tokens, make_certificates, name_matches
+
+# These files run only with their name as the pattern, or with this word in it.
+ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_clients": "official", "many_edits": "many_edits",
+              "frameworks": "frameworks"}
+LONG_FILES = {"hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport"}  # start first
+LONG_TEST_S = 5
+FILE_END = "afterwards: no complaints, a log of JSON, no secrets"
+
+
+def pytest_addoption(parser):
+    parser.addoption("--build", default="build/release", help="the folder with the gateway's programs")
+    parser.addoption("--cases", default="", help="a regular expression for names of tests, or the name of a file")
+
+
+def pytest_configure(config):
+    pattern = config.getoption("cases")
+    try:
+        name_matches(pattern, "")
+    except re.error as e:
+        raise pytest.UsageError(f'conformance: "{pattern}" is not a regular expression: {e}') from e
+    if threading.current_thread() is threading.main_thread():
+        signal.signal(signal.SIGTERM, signal.default_int_handler)  # fixtures then stop their servers
+
+
+# ---- fixtures ----
+
+@pytest.fixture(scope="module")
+def job():
+    """See tests/jobs.sh."""
+    if not os.environ.get("JOB_TOKENS"):
+        yield
+        return
+    with open(os.environ["JOB_TOKENS"], "r+b", buffering=0) as pipe:
+        token = pipe.read(1)
+        yield
+        pipe.write(token)
+
+
+@pytest.fixture(scope="session")
+def keys():
+    """RSA keys take long to generate, so files get copies."""
+    with tempfile.TemporaryDirectory(prefix="conformance-keys-") as folder:
+        make_certificates(Path(folder))
+        yield folder, Tokens(Path(folder))
+
+
+@pytest.fixture(scope="module")
+def world(request, job, keys):
+    key_folder, tokens = keys
+    folder, failures = Path(tempfile.mkdtemp(prefix="conformance-")), request.session.testsfailed
+    shutil.copytree(key_folder, folder, dirs_exist_ok=True)
+    made = World(Path(request.config.getoption("build")).resolve(), folder, tokens)
+    yield made
+    made.stop()
+    if request.session.testsfailed == failures:
+        shutil.rmtree(folder)
+
+
+@pytest.fixture(scope="module")
+def gateway(world):
+    return world.gateway().start()
+
+
+@pytest.fixture
+def returned(world, record_property):
+    """The gateways that are checked after the test."""
+    record_property("logs", str(world.folder))
+    gateways = []
+    yield gateways
+    for own in gateways:
+        record_property("afterwards", True)
+        logs_check(world, own)
+
+
+def logs_check(world, gateway):
+    gateway.stop()
+    found = gateway.findings()
+    assert not found, "\n".join(found)[:4000]
+    assert all(isinstance(line, dict) for line in gateway.log())
+    secrets = [token.rsplit(".", 1)[-1] for token in world.tokens.made.values()] + ["secret", "good-", "Authorization"]
+    for path in (gateway.log_path, gateway.err_path):
+        text = path.read_text(errors="replace")
+        found = [secret[:20] for secret in secrets if secret and secret in text]
+        assert not found, f"{path.name} contains {found}"
+
+
+# ---- collection ----
+
+def item_of(collector, name, story):
+    def test(world, gateway, returned):
+        if own := story(world, gateway):
+            returned.append(own)
+    return pytest.Function.from_parent(collector, name=name, callobj=test)
+
+
+def is_selected(pattern, path, name):
+    return pattern == path.name or ON_REQUEST.get(path.stem, "") in pattern and name_matches(pattern, name)
+
+
+def pytest_pycollect_makeitem(collector, name, obj):
+    if name != "STORIES":
+        return []
+    pattern = collector.config.getoption("cases")
+    items = [item_of(collector, story.__name__, story) for story in obj if is_selected(pattern, collector.path, story.__name__)]
+    return items and [*items, item_of(collector, f"{collector.path.stem}: {FILE_END}", logs_check)]
+
+
+def pytest_collection_modifyitems(session, config, items):
+    if not items and not session.testsfailed:
+        raise pytest.UsageError(f'conformance: no test matches "{config.getoption("cases")}"; '
+                                "use words from the name of a test, with spaces or underscores")
+    items.sort(key=lambda item: item.path.stem not in LONG_FILES)
+
+
+# ---- results, in the lines that tests/summary.awk reads ----
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_report_teststatus():
+    """Removes pytest's dots."""
+    outcome = yield
+    category, _, word = outcome.get_result()
+    outcome.force_result((category, "", word))
+
+
+def pytest_runtest_logreport(report):
+    if "PYTEST_XDIST_WORKER" in os.environ:
+        return
+    file, name = report.nodeid.split("::", 1)
+    name = name.replace("_", " ") + (": afterwards" if report.when == "teardown" else "")
+    properties = dict(report.user_properties)
+    if report.failed:
+        reason = textwrap.indent(f"{report.longreprtext}\nlogs: {properties.get('logs', 'none')}", "    ")
+        print(f"not ok - {name}\n{reason}\n# repeat with CASES={file}", flush=True)
+    elif report.passed and (report.when == "call" or "afterwards" in properties):
+        print(f"ok - {name}", flush=True)
+    if report.when == "call":
+        print(report.capstdout, end="")
+        if report.duration >= LONG_TEST_S:
+            print(f"# {name}: {report.duration:.0f}s", flush=True)
