@@ -22,6 +22,8 @@ done
 export HOME=$TMP
 # shellcheck source=tests/port.sh
 . tests/port.sh
+# shellcheck source=tests/poll.sh
+. tests/poll.sh
 # shellcheck source=tests/integration/support/services.sh
 . tests/integration/support/services.sh
 

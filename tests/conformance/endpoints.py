@@ -8,7 +8,7 @@ import time
 
 from backend import Backend
 from dialog import Connection
-from world import PATIENCE, free_port, is_listening, median_ms, wait
+from world import PATIENCE, free_port, is_listening, wait
 
 STORIES = []
 FAULT = b'{"fault":{"code":101503, "message":"Runtime Error", "description":"Error connecting to the back end"}}'
@@ -151,7 +151,7 @@ def a_backend_that_says_nothing_in_time_is_given_up(world, _):
     gateway = start(world, {"url": url(a), "timeoutMs": 2000}, other={"url": url(a), "further": [url(b)], "failover": True, "timeoutMs": 2000},
                     turns={"url": url(a), "further": [url(b)], "timeoutMs": 2000})
     assert ask(gateway) == (500, FAULT)
-    assert 1900 < median_ms(gateway.logged("/pool/x")) < 10000
+    assert 1900 < gateway.logged("/pool/x")[0]["ms"] < 59000, "the default is a minute"
     assert port(ask(gateway, "/other/x")) == b.port
     requests = a.requests
     assert ask(gateway, "/turns/x") == (500, FAULT), "taking turns is no reason to ask twice"

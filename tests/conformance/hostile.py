@@ -131,7 +131,7 @@ def nonsense_from_all_sides_harms_nobody(world, _):
         for data in mutations(seed, 250):
             for port in (gateway.http, gateway.https)[:1 + (seed % 5 == 0)]:
                 try:
-                    with socket.create_connection(("127.0.0.1", port), 5) as s:
+                    with socket.create_connection(("127.0.0.1", port), PATIENCE) as s:
                         s.settimeout(0.05)
                         s.sendall(data)
                         s.recv(4096)
@@ -235,7 +235,7 @@ def handshakes_that_are_given_up_harm_nobody(world, _):
                 half.do_handshake()
             except ssl.SSLWantReadError:
                 pass
-            with socket.create_connection(("127.0.0.1", gateway.https), 5) as s:
+            with socket.create_connection(("127.0.0.1", gateway.https), PATIENCE) as s:
                 s.sendall(outgoing.read()[:10 + i])
     return gateway
 

@@ -86,7 +86,7 @@ def a_body_that_the_client_does_not_finish_opens_no_circuit(world, _):
     for _ in range(4):
         client = Connection(gateway.http)
         client.send(b"POST /pool/x HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nhalf")
-        wait("the request at the backend", backend.has_headers.is_set, 20)  # one that was not sent yet is tried again
+        wait("the request at the backend", backend.has_headers.is_set)  # one that was not sent yet is tried again
         backend.has_headers.clear()
         backend.always = "nothing"
         backend.hang_up()  # as a backend does that has waited long enough
@@ -116,7 +116,7 @@ def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
             clients[-1].send(request)
             return backend.connections > before
         wait("a trial", is_trial)
-        wait("a closed circuit", lambda: endpoints.ask(gateway)[0] == 200, 20)
+        wait("a closed circuit", lambda: endpoints.ask(gateway)[0] == 200, 45)  # the trial itself times out after 60 s
         for client in clients:
             client.close()
     return gateway
@@ -148,7 +148,7 @@ def a_missing_file_of_credentials_does_not_freeze_the_others(world, _):
         return get(gateway, path, headers={"Authorization": basic(*user)})[0]
     (gateway.credentials / "more-users.json").unlink()
     gateway.write_credentials("users", users(("admin", "fresh")))
-    wait("the new password", lambda: status("/users/basic", "admin", "fresh") == 200, 20)
+    wait("the new password", lambda: status("/users/basic", "admin", "fresh") == 200)
     assert status("/users/basic", "admin", "admin") == 401
     assert status("/users/two", "other", "0ther") == 200, "the last valid file stays in use"
     return gateway

@@ -10,7 +10,7 @@ import time
 import algorithms
 from backend import Backend
 from compiled import compile_documents, curl, document
-from world import CLAIMS, PATIENCE, basic, median_ms, running, wait
+from world import CLAIMS, PATIENCE, basic, running, wait
 
 STORIES = []
 
@@ -53,7 +53,7 @@ class Issuer:
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(certificate, key)
-            self.server.socket = context.wrap_socket(self.server.socket, server_side=True)
+            self.server.socket = context.wrap_socket(self.server.socket, server_side=True, do_handshake_on_connect=False)
         self.port = self.server.server_address[1]
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
@@ -158,10 +158,10 @@ def a_url_that_never_answers_stops_nobody(world, _):
         securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": [
             {"issuer": CLAIMS["iss"], "jwksUrl": f"http://127.0.0.1:{issuer.port}/"}]}]))
     gateway.start()  # healthy as soon as one attempt has ended
-    for _ in range(5):
+    for _ in range(10):
         assert curl(gateway, "/a/open", scheme="http") == (200, None)
         assert status(gateway, token(world, "P-256", "ES256", "x")) == 503
-    assert max(median_ms(gateway.logged(path, 5)) for path in ("/a/open", "/a/x")) < 500
+    assert len(issuer.asked) < 10, "each request waited for an attempt"
     issuer.hold.set()
     issuer.stop()
     return gateway

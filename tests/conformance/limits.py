@@ -41,7 +41,7 @@ def contract(world, tiers, resource, application=(), subscription=(), **settings
 
 def stay_in_window(unit_s=DAY, seconds=20):
     if unit_s - time.time() % unit_s < seconds:
-        wait("the next window", lambda: unit_s - time.time() % unit_s > seconds, seconds + 5)
+        wait("the next window", lambda: unit_s - time.time() % unit_s > seconds, seconds + PATIENCE)
 
 
 def in_one_minute(function):

@@ -11,7 +11,7 @@ import time
 from datetime import datetime, timedelta, timezone
 
 from compiled import curl
-from world import CLAIMS, PATIENCE, api_key, free_port, get, median_ms, running, wait
+from world import CLAIMS, PATIENCE, api_key, free_port, get, running, wait
 
 STORIES = []
 SOON = timedelta(seconds=5)
@@ -201,7 +201,8 @@ def one_worker_asks_the_portal_over_one_connection(world, _):
         connections, paths, statuses = zip(*portal.requests, strict=True)
         assert len(set(connections)) == 1 and set(paths) == {"/gateway/live"}, portal.requests
         assert statuses == (200,) + (304,) * (len(statuses) - 1), portal.requests
-        assert gateway.metric("gateway_portal_list_age_seconds") <= 5 and gateway.metric("gateway_portal_failures_total") == 0
+        wait("a 304 to renew the list", lambda: gateway.metric("gateway_portal_list_age_seconds") <= 1)
+        assert gateway.metric("gateway_portal_failures_total") == 0
     wait("a failure and the list's age", lambda: gateway.metric("gateway_portal_failures_total") > 0
          and gateway.metric("gateway_portal_list_age_seconds") > 5)
     return gateway
@@ -256,8 +257,11 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):
         assert refused(gateway, token)
         before = len(errors(gateway))
         portal.broken = [answer for answer in BROKEN.values() for _ in range(2)]
+        served_during_a_fetch = False
         while failures() < 2 * len(BROKEN):
+            begun = 2 * len(BROKEN) - len(portal.broken)
             assert refused(gateway, token), errors(gateway)[before:]
+            served_during_a_fetch |= failures() < begun
             time.sleep(0.1)
         assert {path for _, path, _ in portal.requests} == {"/gateway/live"}, "a redirect is not followed"
     with running(Portal(port, certificate=world.folder / "untrusted.crt", key=world.folder / "untrusted.key")) as stranger:
@@ -267,7 +271,7 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):
     told = [line for line in errors(gateway)[before:] if "connection failed" not in line and "is available again" not in line]
     for line, cause in zip(told, [*BROKEN, "the server's certificate is not trusted: self-signed certificate"], strict=True):
         assert f'portal "https://tls.test:{port}/gateway/live": {cause}' in line, (cause, line)
-    assert median_ms(gateway.log()) < 100, "requests wait for the portal"
+    assert served_during_a_fetch, "requests wait for the portal"
     with running(Portal(port, certificate=world.folder / "server.crt", key=world.folder / "server.key")):
         wait("the portal's list", lambda: by_all_workers(lambda: not refused(gateway, token)))
         wait("the word about it", lambda: "is available again" in errors(gateway)[-1])

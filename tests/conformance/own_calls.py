@@ -75,7 +75,7 @@ def own_calls_use_neither_connection_nor_session_after_the_trusted_key_changed(w
             gateway.write_credentials("km", key_of("untrusted.crt"))
             wait("the right key", lambda: introspect(gateway) == 200)
             gateway.write_credentials("km", credentials)
-            wait("the other key", lambda: introspect(gateway) == 500, 20)
+            wait("the other key", lambda: introspect(gateway) == 500)
             before = server.requests
             assert (introspect(gateway), server.requests) == (500, before)
     return gateway

@@ -117,7 +117,7 @@ def quotas_survive_the_death_of_all_pods(world, _):
     with running(Store(world).start()) as store:
         r = Replicas(world, 3, quota(world, 200), **store.environment)
         assert sum(passed(g, PATH, 40, X_User="alice")[0] for g in r.all) == 120
-        wait("the counts in the store", lambda: store.calls() == 120, 5)
+        wait("the counts in the store", lambda: store.calls() == 120)
         assert not any(b"alice" in batch for batch in store.batches())
         kill(r)
         for _ in range(2):

@@ -9,7 +9,7 @@ import time
 from bus import Bus, program
 from compiled import compile_documents, document
 from usage import collect, number, publishing
-from world import PATIENCE, free_port, in_parallel, median_ms, running, wait
+from world import PATIENCE, free_port, running, wait
 
 STORIES = []
 TRACE, PARENT = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
@@ -70,12 +70,6 @@ class Collector:
             servers = [s for s in spans if s["kind"] == 2 and s["attributes"].get("url.path") == path]
             return [(s, next((c for c in spans if c["kind"] == 3 and c["parentSpanId"] == s["spanId"]), None)) for s in servers]
         return wait(f"{n} spans of {path}", lambda: (found := pairs()) and len(found) >= n and found)
-
-
-def seconds_to_stop(gateway):
-    started = time.monotonic()
-    assert gateway.stop(signal.SIGTERM) == 0
-    return time.monotonic() - started
 
 
 def attributes(of):
@@ -179,11 +173,10 @@ def a_ratio_of_the_calls_is_recorded(world, _):
 @story
 def a_collector_that_is_away_costs_nothing_and_gets_what_was_kept(world, _):
     collector = Collector(world.folder / "otel-away")
-    gateway = traced(world, collector, GATEWAY_WORKERS="1").start()
+    gateway = traced(world, collector, GATEWAY_WORKERS="1", GATEWAY_DRAIN_SECONDS="3600").start()
     with running(collector):
         for _ in range(20):
             assert isinstance(call(gateway, "/store/v1.0.0/files/away"), dict)
-        assert median_ms(gateway.logged("/store/v1.0.0/files/away", 20)) < 500
         wait("a message", lambda: "trace export to" in gateway.err_path.read_text())
         collector.start()
         assert len(collector.of_path("/store/v1.0.0/files/away", 20)) == 20
@@ -194,10 +187,7 @@ def a_collector_that_is_away_costs_nothing_and_gets_what_was_kept(world, _):
         statuses = subprocess.run(command, capture_output=True, text=True, check=True).stdout.split()
         assert statuses == ["200"] * 900, set(statuses)
         wait("a counter", lambda: gateway.metric(r'gateway_spans_total\{result="dropped"\}') > 0)
-        # Nor does it keep the gateway from ending: one without traces takes as long.
-        plain = world.gateway(GATEWAY_WORKERS="1").start()
-        took = in_parallel(2, lambda i: seconds_to_stop((gateway, plain)[i]))
-        assert took[0] < 8 * took[1], took
+        assert gateway.stop(signal.SIGTERM) == 0  # a worker that waited for the collector would drain for an hour
     return gateway
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from compiled import compile_documents, curl, document
 from limits import contract, limit
-from world import Load, get, openssl, wait
+from world import PATIENCE, Load, get, openssl, wait
 
 STORIES = []
 
@@ -27,7 +27,7 @@ def hammer(gateway, path, connections, seconds):
     passed, end = 0, time.monotonic() + seconds
     with selectors.DefaultSelector() as selector:
         for _ in range(connections):
-            s = socket.create_connection((gateway.address, gateway.http), 10)
+            s = socket.create_connection((gateway.address, gateway.http), PATIENCE)
             s.sendall(request)
             selector.register(s, selectors.EVENT_READ)
         while time.monotonic() < end:
@@ -110,7 +110,7 @@ def a_log_that_nobody_reads_stops_no_worker(world, _):
     gateway.process = subprocess.Popen([gateway.binary], env=gateway.environment, stdout=writer, stderr=writer)
     os.close(writer)
     wait("the gateway's health", gateway.is_healthy)
-    c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=10)
+    c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
     path = "/store/v1.0.0/files/" + "x" * 900
     asked = 0
     while gateway.metric("gateway_log_lines_lost_total") == 0 and asked < 1000:

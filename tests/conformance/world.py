@@ -10,7 +10,6 @@ import os
 import re
 import signal
 import socket
-import statistics
 import subprocess
 import threading
 import time
@@ -20,7 +19,7 @@ import algorithms
 
 HERE = Path(__file__).resolve().parent
 NOW = int(time.time())
-PATIENCE = 120  # seconds until a test gives up. Nothing is proven by it: a busy machine may take long.
+PATIENCE = 120 * int(os.environ.get("PATIENCE_SCALE") or 1)  # seconds, as in tests/poll.sh
 CLAIMS = {"iss": "https://issuer.test/token", "aud": "http://gateway.test", "sub": "admin@carbon.super", "exp": NOW + 3600,
           "keytype": "PRODUCTION", "scope": "am_application_scope default", "application": {"id": 3, "name": "app", "tier": "Unlimited"}}
 
@@ -359,11 +358,6 @@ def get(gateway, path, token=None, connection=None, headers=None):
     c.request("GET", path, headers=(headers or {}) | ({"Authorization": "Bearer " + token} if token else {}))
     r = c.getresponse()
     return r.status, r.read()
-
-
-def median_ms(lines):
-    """Of requests in the gateway's log: what it took itself, without the time that a busy client needs."""
-    return statistics.median(line["ms"] for line in lines)
 
 
 def in_parallel(n, function):

@@ -21,7 +21,7 @@ same "apictl says what it says in the article" \
 
 within 30 "a Job builds the image" has_job online-store
 same "its name is that of the article" job.batch/online-store-kaniko "$(jobs_of online-store)"
-now "kubectl wait --for=condition=Ready works" kubectl wait --for=condition=Ready --timeout=120s api/online-store
+now "kubectl wait --for=condition=Ready works" kubectl wait --for=condition=Ready --timeout="${PATIENCE}s" api/online-store
 has_address() { [[ $(address online-store) =~ ^[0-9a-z] ]]; }
 within 30 "a load balancer gives it an address" has_address
 within 30 "the article's token gets the products" has_body 200 online-store /store/v1.0.0/products Apples

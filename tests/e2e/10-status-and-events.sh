@@ -9,7 +9,7 @@ observe 'evt.>'
 
 document seen '!/products' | give seen-swagger
 api seen
-now "kubectl wait --for=condition=Ready works" k wait --for=condition=Ready --timeout=120s api/seen
+now "kubectl wait --for=condition=Ready works" k wait --for=condition=Ready --timeout="${PATIENCE}s" api/seen
 has_address() { [[ $(address seen) =~ ^[0-9a-z] ]]; }
 quietly_within 30 "it has an address" has_address
 

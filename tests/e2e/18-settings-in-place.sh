@@ -10,7 +10,7 @@ issuers() {
 	k apply -f - >/dev/null <<<"{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: staff}, spec: {type: JWT, securityConfig: [$1]}}"
 }
 # Shorter than the kubelet's own period, so the annotation must have worked.
-awaited() { "$B/bin/apictl" wait api/store -n "$NS" --timeout=45; }
+awaited() { "$B/bin/apictl" wait api/store -n "$NS" --timeout="$PATIENCE"; }
 is_refused() { { awaited 2>&1 || true; } | grep 'is refused (RevisionRefused).*misspelt'; }
 has_header() { secured 200 store "$1" -i && grep -i "^$2" "$TMP/body"; }
 products=/store/1.0.0/products

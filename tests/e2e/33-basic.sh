@@ -20,7 +20,7 @@ now "no ConfigMap or Deployment holds a password or its hash" \
 under_load petstore-basic /petstorebasic/v1/pet/55 --rate=4 --header="Authorization: Basic $(printf 'keeper:of pets' | base64)"
 before="$(digest petstore-basic) $(pods_of petstore-basic) $(jobs_of petstore-basic) $(rollout_of petstore-basic)"
 k patch secret petstorebasic-admin -p '{"stringData":{"password":"better"}}' >/dev/null
-"$B/bin/apictl" wait api/petstore-basic -n "$NS" --timeout=150 >/dev/null
+"$B/bin/apictl" wait api/petstore-basic -n "$NS" --timeout="$(patience_for 150)" >/dev/null
 now "after apictl wait, an edited password counts" by 200 admin:better
 now "the old one no longer does" by 401 admin:admin
 same "nothing was built, no pod was replaced" "$before" "$(digest petstore-basic) $(pods_of petstore-basic) $(jobs_of petstore-basic) $(rollout_of petstore-basic)"

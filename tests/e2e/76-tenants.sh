@@ -54,7 +54,7 @@ within 90 "another backend gets no password" backend_gets ""
 edit store "{\"ingressHostname\": \"$NS.example\"}"
 within 30 "a host that the namespace was not given is refused" is store Exposed 'False RefNotPermitted: *allowedHosts*'
 same "apictl wait reports that" "refused RefNotPermitted" \
-	"$("$B/bin/apictl" wait api/store -n "$NS" --timeout=120 -o json 2>/dev/null | jq -r '"\(.state) \(.reason)"')"
+	"$("$B/bin/apictl" wait api/store -n "$NS" --timeout="$PATIENCE" -o json 2>/dev/null | jq -r '"\(.state) \(.reason)"')"
 now "and there is no Ingress" none ingress
 edit store '{"environmentVariables": ["GATEWAY_REVOKED=/none"]}'
 within 30 "a variable that moves a file is refused" is store Accepted 'False InvalidEnvironmentVariable: *GATEWAY_REVOKED*'

@@ -84,9 +84,9 @@ call_is_stored() { request 200 store /store/1.0.0/products && stream QUOTAS ".st
 work_goes_on() {
 	local began=$SECONDS
 	edit store '{"headers": {"response": {"set": {"X-Edit": "'"$began"'"}}}}'
-	within "$LIMIT_S" "after $1, an edit is reconciled" edit_is_seen
+	at_most "$LIMIT_S" "after $1, an edit is reconciled" edit_is_seen
 	echo "# $1: edit after $((SECONDS - began)) s"
-	within $((began + LIMIT_S - SECONDS)) "and a token is issued" token_is_issued
+	at_most $((began + LIMIT_S - SECONDS)) "and a token is issued" token_is_issued
 	echo "# $1: token after $((SECONDS - began)) s"
 	within 120 "the edit is served" edit_is_served "$began"
 	echo "# $1: served after $((SECONDS - began)) s"

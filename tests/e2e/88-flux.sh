@@ -95,7 +95,7 @@ same "the backend's objects are not" "$before" "$(backend_is)"
 
 echo 'paths: [' >"$repo/apis/store.yaml"
 commit
-within 90 "a broken document fails in Flux, before its timeout" has_failed
+at_most 90 "a broken document fails in Flux, before its timeout" has_failed
 now "and the former version answers" always_new
 
 printf '%s\n' 'apiVersion: v1' 'kind: ConfigMap' 'metadata: {name: last}' >"$repo/manifests.yaml"

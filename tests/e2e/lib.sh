@@ -14,6 +14,8 @@ cd "$TREE"
 . tests/poll.sh
 # shellcheck source=tests/port.sh
 . tests/port.sh
+# shellcheck source=tests/jq.sh
+. tests/jq.sh
 
 CLUSTER=${CLUSTER:-local}
 B=${B:-build/release}
@@ -37,8 +39,6 @@ CLEANUP=() # commands, run in reverse order however the story ends
 
 k() { kubectl -n "$NS" "$@"; }
 ks() { kubectl -n "$SYSTEM" "$@"; }
-# With -e, jq 1.6 succeeds on empty input. A check that has seen nothing must fail.
-jq() { if [[ $1 == -e* ]]; then command jq "$@" | grep ''; else command jq "$@"; fi; }
 # Deletes ConfigMaps of the operator and the record of their last valid values: the defaults are back.
 unconfigure() { ks delete configmap "$@" operator-status --ignore-not-found --wait=false >/dev/null; }
 
@@ -86,14 +86,21 @@ picture() {
 # asked SECONDS COMMAND…: the command succeeds in time.
 asked() { poll "$1" "$TMP/seen" "${@:2}"; }
 
-# within SECONDS SENTENCE COMMAND…: the command succeeds in time; proves the sentence or ends the story.
+# within SECONDS SENTENCE COMMAND…: the command succeeds in time; proves the sentence or ends the story. It has at least $PATIENCE.
 within() {
 	quietly_within "$@"
 	ok "$2"
 }
 
 # The same for what is only on the way to something.
-quietly_within() { asked "$1" "${@:3}" || not_ok "$2 (waited $1 s for: ${*:3})" <"$TMP/seen"; }
+quietly_within() { quietly_at_most "$(patience_for "$1")" "${@:2}"; }
+
+# at_most SECONDS SENTENCE COMMAND…: as within, for a time that the product promises. Only for scenarios of the full run.
+at_most() {
+	quietly_at_most "$@"
+	ok "$2"
+}
+quietly_at_most() { asked "$1" "${@:3}" || not_ok "$2 (waited $1 s for: ${*:3})" <"$TMP/seen"; }
 
 # now SENTENCE COMMAND…: it is so at once.
 now() {
@@ -276,7 +283,7 @@ request() {
 	local want=$1 name=$2 path=$3 got at
 	shift 3
 	at=$(address "$name")
-	got=$(curl -sk --max-time 5 -o "$TMP/body" -w '%{http_code}' "$@" "https://$at:9095$path") || true
+	got=$(curl -sk --max-time $((5 * PATIENCE_SCALE)) -o "$TMP/body" -w '%{http_code}' "$@" "https://$at:9095$path") || true
 	echo "https://$at:9095$path: $got"
 	cat "$TMP/body" 2>/dev/null || true
 	[[ $got == "$want" ]]

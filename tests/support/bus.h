@@ -10,12 +10,9 @@
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 #include "lib/bus/bus.h"
+#include "tests/support/patience.h"
 
 struct json;
-
-enum {
-	PATIENCE_MS = 20000, /* for what must happen */
-};
 
 int64_t now_ms(void);
 

@@ -181,7 +181,7 @@ bool watched_hear(struct watched *s, int64_t deadline_ms, struct msg *ret, const
 
 struct msg watched_expect(struct watched *s, const char *subject)
 {
-	int64_t deadline = watched_now_ms() + WATCHED_SOON_MS;
+	int64_t deadline = watched_now_ms() + PATIENCE_MS;
 	const char *got = "";
 	struct msg w;
 
@@ -211,7 +211,7 @@ bool watched_moved(const struct msg *w, enum kind kind, const char *name)
 
 int watched_wait(struct watched *s)
 {
-	int64_t deadline = watched_now_ms() + 30000;
+	int64_t deadline = watched_now_ms() + PATIENCE_MS;
 	const char *subject = "";
 	struct msg w;
 	int others = -1;

@@ -14,13 +14,13 @@
 #include "lib/kube/kube.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/world.h"
+#include "tests/support/patience.h"
 
 struct json;
 struct __natsSubscription;
 
 enum {
-	WATCHED_SOON_MS = 20000, /* in which everything must have happened */
-	WATCHED_QUIET_MS = 400,	 /* in which nothing may happen */
+	WATCHED_QUIET_MS = 400, /* in which nothing may happen */
 };
 
 struct watched {

@@ -38,6 +38,6 @@ class Kubelet(BaseHTTPRequestHandler):
 server = ThreadingHTTPServer(("127.0.0.1", 0), Kubelet)
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 context.load_cert_chain(*sys.argv[2:])
-server.socket = context.wrap_socket(server.socket, server_side=True)
+server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
 (FOLDER / "port").write_text(str(server.server_port))
 server.serve_forever()

@@ -227,16 +227,16 @@ test_5e_a_missing_service_or_port_of_a_backend_is_named() {
 	k patch api store --type=merge -p '{"spec": {"image": "'"$image"'"}}'
 	eventually becomes_ready
 	generation=$(k get deployment store -o 'jsonpath={.metadata.generation}')
-	PATIENCE=30 eventually lists 'Service "stock" not found in namespace "depot"'
+	eventually lists 'Service "stock" not found in namespace "depot"'
 	reports 'refused ServiceNotFound: *' --strict
 	fails apictl status store
 	k create service clusterip stock -n depot --tcp=80:8000
-	PATIENCE=30 eventually lists 'has no port 8000, only 80'
+	eventually lists 'has no port 8000, only 80'
 	k patch service stock -n depot --type=json -p '[{"op": "replace", "path": "/spec/ports/0/port", "value": 8000}]'
-	PATIENCE=30 eventually fails lists 'stock'
+	eventually fails lists 'stock'
 	reports 'ready *'
 	k delete service stock -n depot
-	PATIENCE=30 eventually lists 'Service "stock" not found'
+	eventually lists 'Service "stock" not found'
 	same "$generation" "$(k get deployment store -o 'jsonpath={.metadata.generation}')"
 	k delete configmap controller-config -n wso2-system
 	store_document <<<"$before"
@@ -260,7 +260,7 @@ test_6_flags_that_do_not_fit_are_refused() {
 
 test_7_an_update_and_a_deletion_are_awaited() {
 	k patch deployment store --subresource=status --type=merge -p '{"status": {"replicas": 2, "updatedReplicas": 2, "readyReplicas": 2, "availableReplicas": 2}}'
-	same 'ready configured' "$(apictl update api store --replicas=2 --wait --timeout=120 -o json | jq -r '.state, .changes[].action' | xargs)"
+	same 'ready configured' "$(apictl update api store --replicas=2 --wait --timeout="$PATIENCE" -o json | jq -r '.state, .changes[].action' | xargs)"
 	same 2 "$(k get api store -o 'jsonpath={.status.replicas}')"
 	fails apictl delete api store --wait --timeout=0 2>"$TMP/said"
 	grep 'is not deleted after 0 s (Terminating): Deployment "default/store" still exists' "$TMP/said"

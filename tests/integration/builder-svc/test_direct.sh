@@ -8,7 +8,6 @@ set -uo pipefail
 # shellcheck source=tests/integration/support/services.sh
 . tests/integration/support/services.sh
 export no_proxy=127.0.0.1
-PATIENCE=30
 
 registry_start() { # NAME ADDRESS [SETTING]
 	printf '%s\n' 'version: 0.1' 'log: {level: error}' "storage: {filesystem: {rootdirectory: $TMP/$1}}" "http: {addr: '$2'}" "${3:-}" >"$TMP/$1.yml"

@@ -16,8 +16,8 @@ stages_prepare() { # NAME
 	mkdir "$out"
 }
 
-compile() { timeout 60 env "${nginx_variables[@]}" "$bin/build-gateway" "$TMP/in" "$out"; }
-append() { timeout 60 "$TMP/append" "$registry/gateway:1" "$out/documents.jsonl" /documents.jsonl --destination="$registry/$name:1" --insecure --insecure-pull --push-retry="${retries:-0}"; }
+compile() { timeout "$PATIENCE" env "${nginx_variables[@]}" "$bin/build-gateway" "$TMP/in" "$out"; }
+append() { timeout "$PATIENCE" "$TMP/append" "$registry/gateway:1" "$out/documents.jsonl" /documents.jsonl --destination="$registry/$name:1" --insecure --insecure-pull --push-retry="${retries:-0}"; }
 is_pushed() { skopeo inspect --tls-verify=false "docker://$registry/$name:1" >/dev/null; }
 
 test_the_push_waits_for_the_proof() {

@@ -140,7 +140,7 @@ can() {
 
 # As the watcher does it.
 bind_default() {
-	local service end=$((SECONDS + 60))
+	local service end=$((SECONDS + PATIENCE))
 	for service in "${services[@]}" nats; do
 		k create rolebinding "apim-$service" --clusterrole="apim-$service-namespace" --serviceaccount="wso2-system:$service" --dry-run=client -o json
 	done | k apply -f -
@@ -168,7 +168,7 @@ wso2-system:watcher jobs list watch' "$(<"$TMP/rights")"
 test_the_watcher_can_bind_only_each_service_to_its_own_role() {
 	as_watcher() { k --as=system:serviceaccount:wso2-system:watcher "$@" --dry-run=server 2>&1; }
 	is_refused() { grep "$1" <(as_watcher "${@:2}"); }
-	local own=(apim-api-svc --clusterrole=apim-api-svc-namespace) end=$((SECONDS + 60))
+	local own=(apim-api-svc --clusterrole=apim-api-svc-namespace) end=$((SECONDS + PATIENCE))
 	k create namespace limited
 	k create rolebinding theirs -n limited --clusterrole=view --user=someone
 	is_refused 'not currently held' create rolebinding x -n limited --clusterrole=cluster-admin --serviceaccount=wso2-system:watcher
@@ -374,6 +374,6 @@ test_install_remembers_that_administrators_bind() { # full (features): it instal
 }
 
 kubectl apply -f deploy/crds/ >/dev/null && kubectl apply -f deploy/controller-artifacts/00-namespace.yaml >/dev/null || exit 1
-kubectl wait --for=condition=Established --timeout=120s "${kinds[@]/#/crd/}" >/dev/null || exit 1
+kubectl wait --for=condition=Established --timeout="${PATIENCE}s" "${kinds[@]/#/crd/}" >/dev/null || exit 1
 kubectl apply -f deploy/controller-artifacts/ >/dev/null 2>&1 || exit 1
 run_tests

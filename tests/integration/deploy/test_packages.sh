@@ -127,7 +127,7 @@ restart_security_svc() {
 	INITIAL_SECURITY=$(kubectl get deployment security-svc -n wso2-system -o 'jsonpath={..env[?(@.name=="INITIAL_SECURITY")].value}') \
 	SECURITY_SVC_PASSWORD=unused bus=127.0.0.1:$(free_port) start_service security-svc
 	pid=$!
-	PATIENCE=20 eventually grep -q '"started"' "$TMP/security-svc.log" || cat "$TMP/security-svc.log"
+	eventually grep -q '"started"' "$TMP/security-svc.log" || cat "$TMP/security-svc.log"
 	kill -KILL "$pid"
 	rm "$TMP/security-svc.log"
 }

@@ -58,7 +58,7 @@ test_a_node_reaches_a_host_whose_firewall_drops_input() {
 	iptables -P INPUT DROP
 	fails ping_host
 	firewall_open
-	PATIENCE=20 eventually ping_host
+	eventually ping_host
 	firewall_restore
 	expect '-P INPUT DROP' iptables -S INPUT
 }

@@ -106,7 +106,7 @@ sees_secrets() { # NAMESPACE
 test_8a_a_namespace_gets_the_bindings_that_its_objects_need() {
 	k create namespace team
 	basic_security team
-	k wait --for=condition=Ready --timeout=120s -n team security/basic
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n team security/basic
 	has_bindings team 'apim-security-svc apim-watcher'
 	same "$(k get clusterrole apim-binder -o 'jsonpath={.metadata.uid}')" "$(k get rolebinding apim-watcher -n team -o 'jsonpath={..ownerReferences[0].uid}')"
 	k delete rolebindings --all -n team
@@ -130,7 +130,7 @@ test_8b_without_the_binder_the_status_has_the_commands() {
 	lacks_one() { [[ $(commands security/basic) == 'kubectl create rolebinding apim-security-svc -n bank'*:security-svc ]]; }
 	eventually lacks_one
 	bash -ec "$(commands security/basic)"
-	k wait --for=condition=Ready --timeout=120s -n bank security/basic
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n bank security/basic
 	sees_secrets bank
 }
 

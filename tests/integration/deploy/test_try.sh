@@ -86,7 +86,7 @@ test_messages_of_the_toolkit_are_printed() {
 }
 
 printed() { # PATTERN
-	local end=$((SECONDS + 120))
+	local end=$((SECONDS + PATIENCE))
 	until grep "$1" "$TMP/folder.out"; do
 		((SECONDS < end)) || { cat "$TMP/folder.out"; return 1; }
 		sleep 0.1

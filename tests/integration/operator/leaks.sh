@@ -21,7 +21,7 @@ start() {
 
 give_work() {
 	kubectl create -f deploy/crds
-	kubectl wait --for=condition=Established --timeout=120s crd --all
+	kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
 	kubectl create namespace wso2-system
 	kubectl apply -f deploy/controller-configs
 	kubectl patch configmap controller-config -n wso2-system -p '{"data": {"trustSampleCertificate": "true"}}'
@@ -46,7 +46,7 @@ give_work() {
 
 # wait_condition KIND/NAME TYPE
 wait_condition() {
-	kubectl wait --for="jsonpath={.status.conditions[?(@.type=='$2')].status}" --timeout=120s "$1" "${@:3}"
+	kubectl wait --for="jsonpath={.status.conditions[?(@.type=='$2')].status}" --timeout="${PATIENCE}s" "$1" "${@:3}"
 }
 
 test_every_service_does_its_work_under_valgrind() {

@@ -26,10 +26,10 @@ is_catching_up() { get 8080/readyz | grep 'catching up'; }
 test_a_server_is_ready_when_it_has_joined_its_cluster() {
 	start_server 1
 	start bus-access env BUS_REPLICAS=3 NATS_URL=nats://127.0.0.1:4222 NATS_PASSWORD=secret ACCESS_DIR="$TMP" "$bin/bus-access" --kubeconfig "$TMP/kubeconfig"
-	PATIENCE=30 eventually is_catching_up
+	eventually is_catching_up
 	start_server 2
 	start_server 3
-	PATIENCE=40 eventually get 8080/readyz -f
+	eventually get 8080/readyz -f
 	get 8222/healthz -f
 }
 

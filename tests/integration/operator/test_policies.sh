@@ -23,18 +23,18 @@ test_1_an_api_runs_while_the_crd_is_missing() {
   spec: {definition: {configmapName: store}, replicas: 0, image: "registry.example/store:1", imageStageVersion: 3}}'
 	eventually exists deployment store -n team-a
 	k patch deployment store -n team-a --subresource=status --type=merge -p '{"status": {"observedGeneration": 1}}'
-	k wait --for=condition=Ready --timeout=120s -n team-a api/store
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n team-a api/store
 }
 
 test_2_a_policy_is_reported_and_then_enforced() {
 	k apply -f deploy/crds/apipolicies.yaml
-	k wait --for=condition=Established --timeout=120s crd/apipolicies.wso2.com
+	k wait --for=condition=Established --timeout="${PATIENCE}s" crd/apipolicies.wso2.com
 	eventually policy '{namespaces: ["team-*"], mode: report, defaults: {errors: problem}}'
 	eventually applied True ReportOnly
 	changes '["errors: problem"]'
 	fails staged company
 	policy '{namespaces: ["team-*"], defaults: {errors: problem}}'
-	"$bin/apictl" wait api/store -n team-a --timeout 120
+	"$bin/apictl" wait api/store -n team-a --timeout="$PATIENCE"
 	applied True Applied
 	staged '"errors":"problem"'
 }

@@ -26,7 +26,7 @@ has_no_policy() { ! has_policy "$1"; }
 versions() { k get securities,ratelimitings,targetendpoints,configmaps,secrets,deployments,services,hpa -o 'jsonpath={range .items[*]}{.kind}/{.metadata.name} {.metadata.resourceVersion}{"\n"}{end}'; }
 
 k create -f deploy/crds >/dev/null
-k wait --for=condition=Established crd --all --timeout=120s >/dev/null
+k wait --for=condition=Established crd --all --timeout="${PATIENCE}s" >/dev/null
 k create namespace wso2-system >/dev/null
 for service in "${services[@]}"; do
 	NATS_USER='' LISTEN_PORT=-1 POD_NAME=$service-0 setpriv --pdeathsig KILL -- "$bin/$service" >"$TMP/$service.out" 2>&1 &
@@ -252,12 +252,28 @@ test_9_configuration_reaches_what_runs_already() {
 	eventually condition targetendpoint products Ready True Ready
 }
 
+# round_trip NAMESPACE: each service reconciles a new object there, behind all events that it has now.
+round_trip() {
+	local kind
+	k create namespace "$1"
+	k create -n "$1" -f - <<-END
+		apiVersion: v1
+		kind: List
+		items:
+		- {apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: marker}, spec: {type: JWT, issuer: i, certificate: none}}
+		- {apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: marker}, spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 1}}}
+		- {apiVersion: wso2.com/v1alpha1, kind: TargetEndpoint, metadata: {name: marker}, spec: {port: 80, deploy: {}}}
+	END
+	for kind in security ratelimiting targetendpoint; do eventually is "$kind" marker '{.status.observedGeneration}' 1 -n "$1"; done
+}
+
 test_a_then_nothing_is_written() {
 	local before
 	eventually condition targetendpoint products Reconciling "" "" # settled
-	sleep 3 # longer than any appointment made for a rollout
+	eventually is targetendpoint products '{.status.requeue}' ''
+	round_trip first-marker
 	before=$(versions)
-	sleep 3
+	round_trip second-marker
 	same "$before" "$(versions)"
 }
 

@@ -173,8 +173,8 @@ test_example_wait_ends_with_the_next_rollout() {
 	subscribe pipeline
 	publish deploy.progressing pipeline store
 	publish deploy.ready pipeline store
-	same 192.0.2.10 "$(timeout 100 build/examples/wait | jq -r .address)"
-	SINCE=2000-01-01T00:00:00Z fails timeout 100 build/examples/wait 2>"$TMP/wait"
+	same 192.0.2.10 "$(timeout "$PATIENCE" build/examples/wait | jq -r .address)"
+	SINCE=2000-01-01T00:00:00Z fails timeout "$PATIENCE" build/examples/wait 2>"$TMP/wait"
 	grep api.rejected "$TMP/wait"
 }
 

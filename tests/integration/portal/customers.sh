@@ -42,9 +42,9 @@ objects_create() {
 		{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: business},
 		 spec: {type: subscription, description: For shops in production., timeUnit: day, unitTime: 2, requestCount: {limit: 20000}}}
 	END
-	k wait --for=condition=Ready --timeout=120s ratelimiting --all
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" ratelimiting --all
 	eventually k get configmap portal -n wso2-system
-	k wait --for=condition=Ready --timeout=120s -n wso2-system security --all
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n wso2-system security --all
 	k apply -f - <<-END
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: online-store}, spec: {replicas: 1, definition: {configmapName: store},
 		 portal: {plans: [{name: free, title: Free trial, customers: true, onePerOwner: true},
@@ -57,7 +57,7 @@ objects_create() {
 
 realm_create() {
 	local token
-	PATIENCE=600 eventually curl -sf --max-time 5 "http://$keycloak/realms/master"
+	PATIENCE=$(patience_for 600) eventually curl -sf --max-time 5 "http://$keycloak/realms/master"
 	token=$(curl -sf "http://$keycloak/realms/master/protocol/openid-connect/token" -d grant_type=password -d client_id=admin-cli \
 		-d username=admin -d password=admin | jq -r .access_token)
 	curl -sSf "http://$keycloak/admin/realms" -H "Authorization: Bearer $token" -H 'Content-Type: application/json' -d @- <<-END

@@ -15,7 +15,7 @@ from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.ui import WebDriverWait
 
 PORTAL = os.environ["PORTAL"]
-PATIENCE_S = 60
+PATIENCE_S = 120 * int(os.environ.get("PATIENCE_SCALE") or 1)
 MAX_CLICKS = 6
 
 
@@ -131,7 +131,7 @@ class Person:
 
 
 def curl(*arguments: str) -> str:
-    return subprocess.run(["curl", "-sk", "--max-time", "20", *arguments], capture_output=True, text=True, check=True).stdout
+    return subprocess.run(["curl", "-sk", "--max-time", str(PATIENCE_S), *arguments], capture_output=True, text=True, check=True).stdout
 
 
 def token_of(person: Person) -> str:

@@ -48,9 +48,9 @@ objects_create() {
 		 spec: {type: subscription, description: For shops in production., timeUnit: day, unitTime: 2, requestCount: {limit: 20000},
 		        bandwidth: {dataAmount: '2', dataUnit: GB}}}
 	END
-	k wait --for=condition=Ready --timeout=120s ratelimiting --all
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" ratelimiting --all
 	eventually k get configmap portal -n wso2-system
-	k wait --for=condition=Ready --timeout=120s -n wso2-system security --all
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n wso2-system security --all
 	k apply -f - <<-END
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: online-store}, spec: {replicas: 1, definition: {configmapName: store-v1},
 		 portal: {visibility: public, plans: [{name: starter}, {name: business, approval: true}, {name: Gold, approval: true}]}}}

@@ -100,7 +100,7 @@ eventually admin_password
 # browser TEST: see devportal.py.
 export TMP PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
-browser() { PASSWORD=$(admin_password) timeout 400 /usr/bin/python3 tests/integration/portal/devportal.py "$1"; }
+browser() { PASSWORD=$(admin_password) timeout "$(patience_for 400)" /usr/bin/python3 tests/integration/portal/devportal.py "$1"; }
 
 test_first_answer_within_six_clicks() { browser first_answer; }
 test_search_and_other_addresses_lead_to_the_pages() { browser find; }

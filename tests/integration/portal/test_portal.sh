@@ -93,13 +93,11 @@ test_nginx_serves_both_ports_by_tls() {
 	kill "$nginx_pid"
 }
 
-test_sigterm_ends_it_soon() {
+test_sigterm_ends_it() {
 	local portal probe portal_pid
 	start_portal another
-	local started=$SECONDS
 	kill -TERM "$portal_pid"
-	while [[ -e /proc/$portal_pid ]]; do sleep 0.05; done
-	((SECONDS - started < 30)) # the default grace period of a pod
+	eventually test ! -e "/proc/$portal_pid"
 }
 
 run_tests

@@ -43,7 +43,7 @@ cat >"$TMP/conf.json" <<END
 	"policies": {"subscriptionPolicies": [{"starter": {"count": 2, "unitTime": 2, "timeUnit": "day"}}, {"business": {"count": 3, "unitTime": 2, "timeUnit": "hour"}}]}}
 END
 "$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.json" --out "$TMP" >"$TMP/compile.log" 2>&1 || { cat "$TMP/compile.log"; exit 1; }
-http=$(free_port) keys=$(curl -sf --max-time 10 "$portal/oauth2/jwks")
+http=$(free_port) keys=$(curl -sf --max-time "$PATIENCE" "$portal/oauth2/jwks")
 start_gateway() { run_gateway "$http" GATEWAY_WORKERS=2 PORTAL_LIVE_URL="$portal/gateway/live" PORTAL_ISSUER="$portal/oauth2/token" PORTAL_KEYS="$keys"; }
 has_ended() { ! kill -0 "$1"; }
 stop() {
@@ -61,8 +61,8 @@ hmac() { openssl dgst -sha256 -mac HMAC -macopt "hexkey:$1" -binary; }
 master=$(k get secret -n wso2 wso2apim-keys -o 'jsonpath={.data.master}' | base64 -d | xxd -p -c 64)
 secret=$(printf '%s PRODUCTION 1' "$app" | hmac "$(printf 'mac client secret' | hmac "$master" | xxd -p -c 64)" | basenc --base64url -w0 | tr -d =)
 
-token() { curl -s --max-time 10 -u "$client:$secret" -d grant_type=client_credentials "$portal/oauth2/token" | jq -r .access_token; }
-revoke() { curl -sf --max-time 10 -u "$client:$secret" -d "token=$1" "$portal/revoke"; }
+token() { curl -s --max-time "$PATIENCE" -u "$client:$secret" -d grant_type=client_credentials "$portal/oauth2/token" | jq -r .access_token; }
+revoke() { curl -sf --max-time "$PATIENCE" -u "$client:$secret" -d "token=$1" "$portal/revoke"; }
 fault() { curl -s -H "Authorization: Bearer $1" "http://127.0.0.1:$http/store/products" | jq -r 'if type == "array" then "none" else .fault.code end'; }
 # Two workers answer.
 has_fault() { for _ in {1..8}; do [[ $(fault "$2") == "$1" ]] || return 1; done; }

@@ -36,7 +36,7 @@ configure() {
 with_server() { configure "server=smtp://127.0.0.1:$smtp" "ca.crt=$(cat "$TMP/tls.crt")" "$@"; }
 
 # send PERSON PATH JSON
-send() { browse "$1" "$portal/api/am/$2" --fail --max-time 100 -H "Origin: $portal" -H 'X-Requested-With: test' -H 'Content-Type: application/json' -d "$3"; }
+send() { browse "$1" "$portal/api/am/$2" --fail --max-time "$PATIENCE" -H "Origin: $portal" -H 'X-Requested-With: test' -H 'Content-Type: application/json' -d "$3"; }
 api_id() { browse ann "$portal/api/portal/v1/apis?q=$1" | jq -er '.apis[0].id'; }
 
 # offer TITLE

@@ -78,9 +78,9 @@ test_apictl_signs_in_with_a_personal_token() {
 
 test_host_that_is_not_listed_is_named() {
 	with_provider
-	curl -s --max-time 10 -H 'Host: portal.example.com' "$portal/auth/login" | grep '&quot;portal.example.com&quot; is not a known host name'
+	curl -s --max-time "$PATIENCE" -H 'Host: portal.example.com' "$portal/auth/login" | grep '&quot;portal.example.com&quot; is not a known host name'
 	with_provider hosts=portal.example.com
-	curl -si --max-time 10 -H 'Host: portal.example.com' "$portal/auth/login" | grep -i '^location: .*redirect_uri=http%3A%2F%2Fportal.example.com%2Fauth%2Fcallback'
+	curl -si --max-time "$PATIENCE" -H 'Host: portal.example.com' "$portal/auth/login" | grep -i '^location: .*redirect_uri=http%3A%2F%2Fportal.example.com%2Fauth%2Fcallback'
 }
 
 test_wrong_settings_are_explained() {

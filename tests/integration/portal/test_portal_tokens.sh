@@ -42,7 +42,7 @@ secret() {
 	printf '%s PRODUCTION 1' "$app" | hmac "$purpose" | url64
 }
 client_secret=$(secret)
-token() { curl -s --max-time 10 -u "$client:$client_secret" -d grant_type=client_credentials "$1/oauth2/token" | jq -r .access_token; }
+token() { curl -s --max-time "$PATIENCE" -u "$client:$client_secret" -d grant_type=client_credentials "$1/oauth2/token" | jq -r .access_token; }
 payload() { cut -d. -f2 <<<"$1" | unurl64; }
 
 test_openssl_verifies_a_token_with_the_published_certificate() {

@@ -9,7 +9,7 @@ connect() {
 # browse PERSON URL [CURL OPTION…]: follows redirects and prints the page; $TMP/PERSON.url has its address.
 browse() {
 	local jar=$TMP/$1.jar
-	curl -sL --max-time 20 ${PROVIDER_CA:+--cacert "$PROVIDER_CA"} -b "$jar" -c "$jar" -o "$TMP/$1.html" -w '%{url_effective}' "${@:3}" "$2" >"$TMP/$1.url"
+	curl -sL --max-time "$PATIENCE" ${PROVIDER_CA:+--cacert "$PROVIDER_CA"} -b "$jar" -c "$jar" -o "$TMP/$1.html" -w '%{url_effective}' "${@:3}" "$2" >"$TMP/$1.url"
 	cat "$TMP/$1.html"
 }
 
@@ -39,10 +39,10 @@ personal_token() {
 # program USER PASSWORD: who it is at the REST API, as apictl signs in.
 program() {
 	local client token
-	client=$(curl -s --max-time 10 -u "$1:$2" -H 'Content-Type: application/json' -d '{"clientName":"rest_api_store","grantType":"password"}' \
+	client=$(curl -s --max-time "$PATIENCE" -u "$1:$2" -H 'Content-Type: application/json' -d '{"clientName":"rest_api_store","grantType":"password"}' \
 		"$portal/client-registration/v0.16/register" | jq -r 'if .clientId then "\(.clientId):\(.clientSecret)" else .description end')
 	[[ $client == *:* ]] || { echo "$client"; return; }
-	token=$(curl -s --max-time 10 -u "$client" -d grant_type=password --data-urlencode "username=$1" --data-urlencode "password=$2" \
+	token=$(curl -s --max-time "$PATIENCE" -u "$client" -d grant_type=password --data-urlencode "username=$1" --data-urlencode "password=$2" \
 		-d scope=apim:subscribe "$portal/oauth2/token" | jq -r .access_token)
-	curl -s --max-time 10 -H "Authorization: Bearer $token" "$portal/auth/me"
+	curl -s --max-time "$PATIENCE" -H "Authorization: Bearer $token" "$portal/auth/me"
 }

@@ -53,7 +53,7 @@ keep() {
 
 # wait_until SECONDS WHAT LOG CMD…: polls until CMD succeeds; shows the log and gives up otherwise.
 wait_until() {
-	poll "$1" /dev/null "${@:4}" && return
+	poll "$(patience_for "$1")" /dev/null "${@:4}" && return
 	tail -n 20 "$DIR/$3" >&2
 	echo "$HARNESS: $2 did not come up in time" >&2
 	exit 1

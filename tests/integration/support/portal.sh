@@ -7,7 +7,7 @@ bin=$(readlink -f "$(dirname "${APICTL:-build/release/bin/apictl}")")
 k() { kubectl "$@"; }
 
 {
-	k apply -f deploy/crds/ && k wait --for=condition=Established --timeout=120s crd/portalapis.wso2.com crd/portalapplications.wso2.com
+	k apply -f deploy/crds/ && k wait --for=condition=Established --timeout="${PATIENCE}s" crd/portalapis.wso2.com crd/portalapplications.wso2.com
 	k create namespace wso2 && k create namespace wso2-system
 } >"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 
@@ -92,7 +92,7 @@ admin_password() { k get secret wso2apim-admin -n wso2 -o 'jsonpath={.data.passw
 
 # ask METHOD PATH [CURL OPTION…]: prints the response's body; its status is in $TMP/status.
 ask() {
-	curl -s --max-time 10 -X "$1" -o "$TMP/body" -w '%{http_code}' "${@:3}" "$portal$2" >"$TMP/status"
+	curl -s --max-time "$PATIENCE" -X "$1" -o "$TMP/body" -w '%{http_code}' "${@:3}" "$portal$2" >"$TMP/status"
 	cat "$TMP/body"
 }
 status_is() { same "$1" "$(cat "$TMP/status")"; }

@@ -20,6 +20,8 @@ unset XDG_CONFIG_HOME
 . tests/poll.sh
 # shellcheck source=tests/port.sh
 . tests/port.sh
+# shellcheck source=tests/jq.sh
+. tests/jq.sh
 
 # AddressSanitizer reserves terabytes and keeps freed memory, so bounds of memory hold only without it.
 is_sanitized() { [[ ${APICTL:-} == */san-* ]]; }
@@ -64,7 +66,6 @@ fails() {
 }
 
 # eventually CMD…: CMD succeeds within $PATIENCE seconds. A script may define diagnose, which then prints more.
-PATIENCE=120
 diagnose() { :; }
 eventually() {
 	poll "$PATIENCE" /dev/null "$@" && return

@@ -101,7 +101,7 @@ static void a_labelled_child_wakes_when_it_is_deleted_or_bent_and_not_when_writt
 	watched_put_status(s, "store", 1, true, NULL,
 		watched_list(s, watched_child(s, KIND_DEPLOYMENT, live)));
 	watched_is_quiet(s);
-	for (int64_t deadline = watched_now_ms() + WATCHED_SOON_MS; !recreation_is_quiet(s);)
+	for (int64_t deadline = watched_now_ms() + PATIENCE_MS; !recreation_is_quiet(s);)
 		if (watched_now_ms() > deadline)
 			fail_msg("a child that the status records wakes its owner every time");
 	(void)watched_put_deployment(s, "store", "bent");

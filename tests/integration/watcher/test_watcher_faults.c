@@ -10,7 +10,6 @@
 #include "tests/support/nats.h"
 #include "tests/support/unit.h"
 #include "tests/support/watched.h"
-#include "watcher/lease.h"
 
 static void a_restart_with_nothing_changed_says_nothing(void **state)
 {
@@ -39,7 +38,8 @@ static void a_restart_with_nothing_changed_says_nothing(void **state)
 static void a_standby_takes_over_what_was_not_told(void **state)
 {
 	struct watched *s = *state;
-	int64_t began;
+	struct object lease = { .ref = { KIND_LEASE, "wso2-system", "apim-watcher" } };
+	struct err err;
 
 	watched_put_api(s, "store", 1);
 	(void)watched_expect(s, "cr.api.default.store");
@@ -47,12 +47,12 @@ static void a_standby_takes_over_what_was_not_told(void **state)
 	watched_start(s, 1);
 	watched_is_quiet(s);
 	watched_end(s, 0, SIGTERM);
-	began = watched_now_ms();
+	assert_true(s->ops.get(s->ops.self, s->arena, &lease, 1, &err));
+	assert_non_null(lease.json);
+	assert_false(
+		str_eq(json_get_str(json_get(lease.json, "spec"), "holderIdentity"), "watcher-0"));
 	watched_put_api(s, "store", 2);
 	(void)watched_expect(s, "cr.api.default.store");
-	print_message("taken over in %d ms\n", (int)(watched_now_ms() - began));
-	/* A lease that was not released lasts longer. */
-	assert_in_range(watched_now_ms() - began, 0, (LEASE_DURATION_S - LEASE_RENEW_S) * 1000 - 1);
 	watched_is_quiet(s);
 }
 
@@ -61,7 +61,7 @@ static void a_standby_takes_over_what_was_not_told(void **state)
 static void wait_stored(struct watched *s, const char *subject)
 {
 	const char *question = arena_printf(s->arena, "{\"last_by_subj\":\"%s\"}", subject);
-	const int64_t deadline = watched_now_ms() + WATCHED_SOON_MS;
+	const int64_t deadline = watched_now_ms() + PATIENCE_MS;
 	const struct json *answer;
 	struct err err;
 	int64_t code;

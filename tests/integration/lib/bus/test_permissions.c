@@ -1,11 +1,10 @@
 /* deploy/bus/nats.conf allows each user exactly what it does. */
-#include <arpa/inet.h>
 #include <dlfcn.h>
 #include <ftw.h>
 #include <signal.h>
 #include <spawn.h>
+#include <stdio.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -37,16 +36,12 @@ struct server {
 
 static int free_port(void)
 {
-	struct sockaddr_in at = { .sin_family = AF_INET,
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
-	socklen_t n = sizeof(at);
-	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	FILE *out = popen("bash -c '. tests/port.sh && free_port'", "r");
+	char port[16];
 
-	if (fd < 0 || bind(fd, (struct sockaddr *)&at, n) != 0 ||
-		getsockname(fd, (struct sockaddr *)&at, &n) != 0)
+	if (!out || !fgets(port, sizeof(port), out) || pclose(out) != 0)
 		abort();
-	(void)close(fd);
-	return ntohs(at.sin_port);
+	return (int)strtol(port, NULL, 10);
 }
 
 static const char *program(void)

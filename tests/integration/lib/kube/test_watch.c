@@ -10,12 +10,12 @@
 #include "lib/kube/feed.h"
 #include "lib/kube/kube.h"
 #include "lib/kube/watch.h"
+#include "tests/support/patience.h"
 #include "tests/support/unit.h"
 
 enum {
 	MAX_NAMES = 2000,
 	MAX_WATCHES = 4,
-	PATIENCE_MS = 60 * 1000,
 };
 
 /* What a consumer knows of one watch: the names that exist now, as in lib/kube/kube.h. */
