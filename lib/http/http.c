@@ -11,7 +11,7 @@
 #include "lib/http/trust.h"
 
 enum {
-	CONNECT_MS = 2000,
+	MIN_CONNECT_MS = 2000,
 	MAX_HEADER = 8 * 1024,
 	MAX_HEADERS = 100,
 };
@@ -131,6 +131,7 @@ static curl_mime *form_with_file(CURL *c, const struct http_request *q)
 
 static void prepare(struct http *h, const struct http_request *q, struct http_response *r)
 {
+	const long half_ms = h->options.timeout_ms / 2;
 	CURL *c = h->curl;
 
 	curl_easy_reset(c);
@@ -140,7 +141,9 @@ static void prepare(struct http *h, const struct http_request *q, struct http_re
 	curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, q->plain_http ? "http,https" : "https");
 	curl_easy_setopt(c, CURLOPT_NOBODY, q->head ? 1L : 0L);
 	curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
+	/* Connecting includes the TLS handshake, and parsing all trusted certificates. */
+	curl_easy_setopt(
+		c, CURLOPT_CONNECTTIMEOUT_MS, half_ms > MIN_CONNECT_MS ? half_ms : MIN_CONNECT_MS);
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS,
 		(long)(q->timeout_ms ? q->timeout_ms : h->options.timeout_ms));
 	curl_easy_setopt(c, CURLOPT_USERAGENT, h->options.agent);

@@ -18,7 +18,7 @@ struct http;
 /* Texts are borrowed as long as the client lives. */
 struct http_options {
 	const char *agent; /* User-Agent */
-	int timeout_ms;	   /* of a whole request */
+	int timeout_ms;	   /* of a whole request; connecting may take half of it, or 2 s */
 	size_t max_body;   /* of a response */
 	const char *ca;	   /* PEM: trusted beside the system's certificates; NULL: none */
 	bool insecure;	   /* accepts any certificate */

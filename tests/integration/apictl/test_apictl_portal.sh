@@ -22,8 +22,9 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -su
 	-addext 'subjectAltName=IP:127.0.0.1' -keyout "$TMP/tls.key" -out "$TMP/tls.pem" 2>/dev/null
 setpriv --pdeathsig KILL -- python3 tests/integration/apictl/portal_double.py "$port" "$TMP/log" 2>"$TMP/double.err" &
 setpriv --pdeathsig KILL -- python3 tests/integration/apictl/portal_double.py "$secure_port" "$TMP/log" "$TMP/tls.pem" "$TMP/tls.key" 2>>"$TMP/double.err" &
+secure_pid=$!
 for url in "$portal" "$secure"; do
-	curl -sk --retry 100 --retry-delay 0 --retry-connrefused --max-time 60 "$url/reset" || { cat "$TMP/double.err"; exit 1; }
+	curl -sk --retry 100 --retry-delay 0 --retry-connrefused --max-time "$PATIENCE" "$url/reset" || { cat "$TMP/double.err"; exit 1; }
 done
 
 # fresh [QUERY]: a user who has never used apictl, and an empty portal.
@@ -32,6 +33,11 @@ fresh() {
 	curl -sf "$portal/reset?${1:-}"
 	: >"$TMP/log"
 	cd "$HOME"
+}
+# Each connection with TLS parses the system's certificates, which takes long on a busy machine.
+patient() {
+	fresh
+	apictl set --http-request-timeout=$((PATIENCE * 1000))
 }
 signed_in() {
 	fresh "$@"
@@ -285,7 +291,7 @@ test_wrong_password_and_missing_terminal_are_said() {
 test_interrupted_password_leaves_the_terminal_as_it_was() {
 	fresh
 	apictl add-env -e k8s --apim="$portal"
-	same '2 True' "$(timeout 30 python3 - "$apictl" <<-'END'
+	same '2 True' "$(timeout "$PATIENCE" python3 - "$apictl" <<-'END'
 		import os, pty, sys, termios
 		pid, terminal = pty.fork()
 		if pid == 0:
@@ -329,7 +335,7 @@ test_portal_that_was_set_up_anew_is_joined_again() {
 }
 
 test_certificate_is_trusted_by_file_or_not_at_all() {
-	fresh
+	patient
 	apictl add-env -e k8s --apim="$secure"
 	refuses 1 "--ca-cert=FILE" apictl login k8s -u admin -p "$password"
 	apictl login k8s -u admin -p "$password" -k
@@ -343,20 +349,28 @@ test_certificate_is_trusted_by_file_or_not_at_all() {
 }
 
 test_certificate_of_another_portal_is_said() {
-	fresh
+	patient
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=other -keyout /dev/null -out "$TMP/other.pem" 2>/dev/null
 	apictl add-env -e k8s --apim="$secure" --ca-cert="$TMP/other.pem"
 	refuses 1 'certificate does not match --ca-cert' apictl login k8s -u admin -p "$password"
 }
 
 test_trusted_certificate_for_another_host_is_said() {
-	fresh
+	patient
 	apictl add-env -e k8s --apim="https://localhost:$secure_port" --ca-cert="$TMP/tls.pem"
 	refuses 1 "host name 'localhost'" apictl login k8s -u admin -p "$password"
 	grep -q 'certificate is for the name wso2apim' "$TMP/said"
 	grep -qF "'ADDRESS wso2apim' to /etc/hosts" "$TMP/said"
 	fails grep -F -- --ca-cert=FILE "$TMP/said"
 	apictl login k8s -u admin -p "$password" -k
+}
+
+test_request_timeout_applies_to_a_slow_handshake() {
+	patient
+	apictl add-env -e k8s --apim="$secure" --ca-cert="$TMP/tls.pem"
+	kill -STOP "$secure_pid"
+	{ sleep 3 && kill -CONT "$secure_pid"; } &
+	apictl login k8s -u admin -p "$password"
 }
 
 test_unknown_host_needs_a_line_in_hosts() {
