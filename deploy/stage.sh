@@ -3,7 +3,7 @@
 #
 #   stage NAME COMMAND...         runs the command; its output goes to a log
 #   stage_begin NAME COMMAND...   starts it beside others
-#   stage_join NAME               waits for it; a failure ends the job
+#   stage_join NAME               waits for it; a failure ends the job, unless it defines another stage_ended
 #   stage_cluster                 from here on no other job uses the local cluster: it waits, or they do
 #
 # A command that prints lines "progress: DONE TOTAL UNIT SINCE" (SINCE in seconds of the epoch) has its remaining time estimated.
@@ -13,7 +13,7 @@ STAGE_LOGS=${STAGE_LOGS:?set before sourcing}
 mkdir -p "$STAGE_LOGS"
 # shellcheck disable=SC2034 # read by the scripts that source this file
 stages_started=$SECONDS stages_done=0
-declare -A stage_pid stage_since stage_status
+declare -A stage_command stage_pid stage_since stage_status
 
 # A job that ends early stops the stages that still run.
 stages_stop() {
@@ -42,6 +42,7 @@ stage_begin() {
 	local name=$1 log pipe write read
 	log=$(stage_log "$name")
 	shift
+	stage_command[$name]=$(printf '%q ' "$@")
 	pipe=$(mktemp -u -p "$STAGE_LOGS" .status.XXXXXX)
 	mkfifo "$pipe"
 	# shellcheck disable=SC2094 # both ends of one pipe
@@ -86,7 +87,11 @@ stage_join() {
 	unset "stage_pid[$name]"
 	stages_done=$((stages_done + 1))
 	stage_end "$name" "${status:-killed}" $((${ended:-$SECONDS} - stage_since[$name]))
+	stage_ended "$name" "${status:-killed}" "${stage_command[$name]% }"
 }
+
+# stage_ended NAME STATUS COMMAND: stage_join returns its status.
+stage_ended() { [[ $2 == 0 ]] || exit 1; }
 
 # stage_failures LOG: the first three failed tests, each with its assertion, in at most 24 lines. CI shows only the end of a job.
 # cmocka and tools/check.sh print the reason before the result; scripts indent it below. Of a long reason, both ends are kept.
@@ -133,7 +138,6 @@ stage_end() { # NAME STATUS SECONDS
 	tail -n 25 "$(stage_log "$name")" >&2
 	stage_failures "$(stage_log "$name")" >&2
 	echo "log: $(stage_log "$name")" >&2
-	exit 1
 }
 
 stage() {

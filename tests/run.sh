@@ -1,13 +1,16 @@
 #!/usr/bin/env bash
 # run.sh: what every change must pass, in stages. Each stage's output goes to a log; the closing line counts every test that ran.
+# A failed stage stops only the stages that need it. "run.sh --parts" lists the parts.
 #
 #   FULL=PART   instead, one part of the tests that find faults by length or rarity; HACKING.md lists the parts
 #   FULL=1      what every change must pass, and then all parts
+#   TEST_JOBS=N how many test files and scenarios run at once, in all stages together
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways manual portal keycloak mcp frameworks applications flux keda envoy-gateway cert-manager cgroup2 release images debian13 container sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways fleet manual portal keycloak mcp frameworks applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
+[[ ${1:-} != --parts ]] || exec printf '%s\n' "${all_parts[@]}"
 case ${FULL:-} in
-'') parts=(every-change) STAGES=10 ;;
+'') parts=(every-change) STAGES=11 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
 *)
 	parts=("$FULL")
@@ -22,45 +25,66 @@ rm -rf "$STAGE_LOGS"
 . deploy/stage.sh
 # shellcheck source=deploy/local/env.sh
 . deploy/local/env.sh # Go, which some tests need
-make=(make --no-print-directory)
+# shellcheck source=tests/poll.sh
+. tests/poll.sh # refuses a wrong PATIENCE_SCALE before any test does
+# shellcheck source=tests/jobs.sh
+. tests/jobs.sh
+jobs_share "$STAGE_LOGS/.jobs"
+set +e # a stage that needs another one follows it with && or "|| return"
+
+export GNUMAKEFLAGS='--no-print-directory --keep-going'
+cores=$(((TEST_JOBS + 2) / 3))
 # shellcheck disable=SC2054 # a list of sanitizers has a comma
-sanitized=(make --no-print-directory SAN=address,undefined)
+sanitized=(make SAN=address,undefined)
 programs="Kubernetes and other programs"
 counterparts="programs that tests talk to"
+cluster="cluster and operator"
+declare -A statuses
 
-programs_wait() { [[ -z ${stage_pid[$programs]:-} ]] || stage_join "$programs"; }
+stage_ended() {
+	statuses[$1]=$2
+	printf '%s\t%s\t%s\t%s\n' "$1" "$2" "$(stage_log "$1")" "${3#job_run }" >>"$STAGE_LOGS/stages"
+	[[ $2 == 0 ]]
+}
+
+has_begun() { [[ -n ${stage_command[$1]:-} ]]; }
+
+# stage_wait NAME: waits for the stage if it runs. Succeeds if it has passed.
+stage_wait() {
+	[[ -z ${stage_pid[$1]:-} ]] || stage_join "$1"
+	[[ ${statuses[$1]:-} == 0 ]]
+}
+
+programs_wait() { stage_wait "$programs"; }
 
 counterparts_begin() {
-	[[ -n ${stage_pid[$counterparts]:-} ]] ||
+	has_begun "$counterparts" ||
 		stage_begin "$counterparts" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
 }
 
 cluster_start() {
-	[[ -z ${has_cluster:-} ]] || return 0
-	has_cluster=1
-	programs_wait
-	stage_cluster
-	stage "cluster and operator" deploy/up.sh
+	programs_wait || return
+	has_begun "$cluster" || { stage_cluster && stage_begin "$cluster" job_run deploy/up.sh; }
+	stage_wait "$cluster"
 }
 
-# Scenarios often wait for pods and builds, so the integration tests run beside them.
 servers_run() { # PART
 	counterparts_begin
-	cluster_start
-	stage_begin "scenarios: $1" "${make[@]}" e2e FULL="${1#every-change}"
-	stage_join "$counterparts"
-	stage "integration: $1" "${make[@]}" -j3 integration PART="$1"
-	stage_join "scenarios: $1"
+	cluster_start && stage_begin "scenarios: $1" make e2e FULL="${1#every-change}"
+	stage_wait "$counterparts"
+	programs_wait && stage "integration: $1" make -j"$STAGE_JOBS" integration PART="$1"
+	stage_wait "scenarios: $1"
 }
 
-# Downloads and the conformance suite often wait, so other stages run beside them.
+# Stages that compile the same files run one after the other.
 every_change_run() {
 	counterparts_begin
-	stage_begin "unit and golden tests" "${make[@]}" -j2 unit golden
+	stage_begin "unit tests" make -j"$cores" unit
 	programs_wait
-	stage_begin "conformance of the gateway" "${make[@]}" conformance
-	stage_join "unit and golden tests"
-	stage_begin "simulation" "${make[@]}" sim SEEDS=128
+	stage_begin "conformance of the gateway" make conformance
+	stage_join "unit tests"
+	stage "golden tests" make golden
+	stage_begin "simulation" job_run make sim SEEDS=128
 	cluster_start
 	stage_join "simulation"
 	servers_run every-change
@@ -69,9 +93,7 @@ every_change_run() {
 
 # The scenarios that are marked "# full (PART): why".
 scenarios_run() { # PART
-	cluster_start
-	stage "Helm" deploy/local/counterparts.sh helm
-	stage "scenarios: $1" "${make[@]}" e2e FULL="$1"
+	cluster_start && stage "Helm" deploy/local/counterparts.sh helm && stage "scenarios: $1" make e2e FULL="$1"
 }
 
 part_run() {
@@ -79,88 +101,89 @@ part_run() {
 	every-change) every_change_run ;;
 	features | outages) servers_run "$1" ;;
 	helm)
-		stage "podman and qemu" deploy/local/apt.sh podman qemu-user-static
+		stage "podman and qemu" deploy/local/apt.sh podman qemu-user-static || return
 		scenarios_run helm
 		;;
 	exposure)
-		programs_wait
-		stage "Contour" deploy/local/build.sh contour
+		programs_wait || return
+		stage "Contour" deploy/local/build.sh contour || return
 		scenarios_run exposure
 		;;
 	portal)
-		programs_wait
-		stage "the portal in a browser" "${make[@]}" portal-browser
+		programs_wait || return
+		stage "the portal in a browser" make portal-browser
 		;;
 	keycloak)
-		stage "Keycloak and MCP clients" deploy/local/counterparts.sh keycloak mcp
+		stage "Keycloak and MCP clients" deploy/local/counterparts.sh keycloak mcp || return
 		scenarios_run keycloak
-		stage "tokens of Keycloak" "${make[@]}" conformance CASES=keycloak
-		stage "people of Keycloak at the portal" "${make[@]}" sign-in
+		stage "tokens of Keycloak" make conformance CASES=keycloak
+		stage "people of Keycloak at the portal" make sign-in
 		;;
 	mcp)
-		stage "MCP clients" deploy/local/counterparts.sh mcp
-		stage "official MCP clients and conformance" "${make[@]}" conformance CASES='mcp official'
+		stage "MCP clients" deploy/local/counterparts.sh mcp || return
+		stage "official MCP clients and conformance" make conformance CASES='mcp official'
 		;;
 	frameworks)
-		stage "Express, FastAPI and Go" deploy/local/counterparts.sh frameworks mux
-		stage "spellings of requests" "${make[@]}" conformance CASES=frameworks
+		stage "Express, FastAPI and Go" deploy/local/counterparts.sh frameworks mux || return
+		stage "spellings of requests" make conformance CASES=frameworks
 		;;
 	applications)
-		stage "Gitea, Prefect and Alertmanager" deploy/local/counterparts.sh applications
-		stage "their clients, with learned overlays" "${make[@]}" conformance CASES='real applications'
+		stage "Gitea, Prefect and Alertmanager" deploy/local/counterparts.sh applications || return
+		stage "their clients, with learned overlays" make conformance CASES='real applications'
 		;;
 	flux | keda | envoy-gateway | cert-manager)
-		stage "$1, from its sources" deploy/local/counterparts.sh "$1"
+		stage "$1, from its sources" deploy/local/counterparts.sh "$1" || return
 		scenarios_run "$1"
 		;;
 	release)
-		programs_wait
-		stage "cosign, syft and actionlint" deploy/local/counterparts.sh cosign syft actionlint
-		stage "the packages" "${make[@]}" dist
+		programs_wait || return
+		stage "cosign, syft and actionlint" deploy/local/counterparts.sh cosign syft actionlint || return
+		stage "the packages" make dist || return
 		stage "checksums, signatures and components" tests/release/packages.sh
 		stage "a second build" tests/release/reproducible.sh
 		;;
 	images)
-		programs_wait
-		stage "qemu" deploy/local/apt.sh qemu-user-static
-		stage "OPA" deploy/local/counterparts.sh opa
-		stage "the packages" "${make[@]}" dist
+		programs_wait || return
+		stage "qemu" deploy/local/apt.sh qemu-user-static || return
+		stage "OPA" deploy/local/counterparts.sh opa || return
+		stage "the packages" make dist || return
 		stage "the images for amd64 and arm64" tests/release/images.sh
 		stage "conformance of the shipped gateway" tests/release/conformance.sh
 		stage "unit and golden tests for arm64" tests/release/unit-arm64.sh
 		;;
+	versions) programs_wait && stage "the oldest and the newest API server" make versions ;;
 	debian13) stage "make try and unit tests on Debian 13" tests/release/debian13.sh ;;
 	container) stage "make in a container" tests/release/container.sh ;;
 	sanitizers)
-		programs_wait
-		stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j2 conformance
-		stage "sanitizers: integration, real servers" "${sanitized[@]}" -j2 integration
-		stage "valgrind: no leak on SIGTERM" "${make[@]}" leaks
+		programs_wait || return
+		stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j"$cores" conformance
+		stage "sanitizers: integration, real servers" "${sanitized[@]}" -j"$cores" integration
+		stage "valgrind: no leak on SIGTERM" make leaks
 		;;
 	sanitized-services)
-		cluster_start
-		stage "sanitizers: build" "${sanitized[@]}" -j2 all
+		cluster_start || return
+		stage "sanitizers: build" "${sanitized[@]}" -j"$cores" all || return
 		stage "scenarios with sanitized services" tests/e2e/sanitized.sh
 		;;
 	soak)
-		stage "simulation: 11,000 seeds" "${make[@]}" -j2 soak SEEDS=11000
-		stage "100 edits with open streams" "${make[@]}" conformance CASES=many_edits
-		stage "1,500 changes of schemas" env SCHEMA_SEEDS=1500 "${make[@]}" integration T=toolkit/test_diff
+		stage "simulation: 11,000 seeds" make -j"$cores" soak SEEDS=11000
+		stage "100 edits with open streams" make conformance CASES=many_edits
+		stage "1,500 changes of schemas" make SCHEMA_SEEDS=1500 integration T=toolkit/test_diff
 		;;
-	fuzz) stage "fuzzers, a minute each" "${make[@]}" -j2 fuzz TIME=60 ;;
+	fuzz) stage "fuzzers, a minute each" make -j"$cores" fuzz TIME=60 ;;
 	*) scenarios_run "$1" ;;
 	esac
 }
 
-stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium python3-jsonschema skopeo
-stage_begin "$programs" deploy/local/build.sh nats nats-cli etcd kubernetes coredns kaniko metrics-server metallb kstatus otel
-stage "build" "${make[@]}" -j2 all
-for part in "${parts[@]}"; do part_run "$part"; done
-programs_wait
-printf '  %-50s %5s\n' "in all" "$(minutes $((SECONDS - stages_started)))"
+parts_run() {
+	local part
+	stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium python3-jsonschema skopeo || return
+	stage_begin "$programs" deploy/local/build.sh nats nats-cli etcd kubernetes coredns kaniko metrics-server metallb kstatus otel
+	stage "build" make -j"$cores" all || return
+	for part in "${parts[@]}"; do part_run "$part"; done
+	programs_wait
+}
 
-# The lines of cmocka and of our scripts, in every log of this run.
-passed=$({ grep -hE '^\[ +OK \]|^ok - ' "$STAGE_LOGS"/*.log || true; } | wc -l)
-failed=$({ grep -hE '^\[  FAILED  \] [a-z]|^not ok - ' "$STAGE_LOGS"/*.log || true; } | wc -l)
-printf '\n%d passed, %d failed\n' "$passed" "$failed"
-((failed == 0 && passed > 0))
+parts_run
+printf '  %-50s %5s\n' "in all" "$(minutes $((SECONDS - stages_started)))"
+awk -f tests/summary.awk "$STAGE_LOGS/stages"

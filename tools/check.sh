@@ -4,6 +4,8 @@
 # A check that fails stops neither make nor other checks: its output is shown, and the time of LOG is 0, so that the check
 # runs again the next time. count.awk reads all logs and fails.
 set -uo pipefail
+# shellcheck source=tests/jobs.sh
+[[ -z ${JOB_TOKENS:-} ]] || { . tests/jobs.sh && job_run "$0" "$@"; exit; }
 log=$1
 shift
 name=${log#*/*/}
@@ -22,6 +24,6 @@ if ((status == 0)); then
 fi
 # A program that a signal ended has not named the test that it was in.
 ((status < 128)) && grep -qE '^(\[  FAILED  \]|not ok - )' "$log.new" || echo "not ok - $name: exit status $status" >>"$log.new"
-cat "$log.new"
+grep -avE '^(\[ +OK \]|ok - )' "$log.new" # count.awk prints these
 touch -d @0 "$log.new"
 mv "$log.new" "$log"

@@ -2,6 +2,11 @@
 #
 # Prints what failed, with all=1 also what passed and how long it took, and "N passed, N failed". Fails if something failed or nothing ran.
 
+function filter(file) {
+	file = FILENAME
+	return all && sub(/^.*\/tests\//, "tests/", file) && sub(/(\.some)?\.log$/, "", file) ? "\n# repeat with T=" file : ""
+}
+
 /^\[ +OK \] |^ok - / {
 	passed++
 	if (all)
@@ -13,11 +18,11 @@ all && /^# .*: [0-9]+s(, CPU .*)?$/
 # cmocka names what failed twice: when it happens, and at the end after "[  FAILED  ] 1 test(s), listed below:".
 /^\[  FAILED  \] / && !/listed below:$/ && !((FILENAME, $4) in seen) {
 	seen[FILENAME, $4]
-	failures[++failed] = $0 " (" FILENAME ")"
+	failures[++failed] = $0 " (" FILENAME ")" filter()
 }
 
 /^not ok - / {
-	failures[++failed] = $0
+	failures[++failed] = $0 filter()
 }
 
 END {

@@ -10,6 +10,8 @@
 #   B=build/release    where load, apictl and images.env are
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
+# shellcheck source=tests/jobs.sh
+. "$here/../jobs.sh"
 pattern=${1:-}
 export B=${B:-build/release}
 lanes=${LANES:-3}
@@ -25,6 +27,7 @@ run_scenario() {
 	if ((status != 0)) && ! grep -q '^not ok - ' "$log"; then
 		echo "not ok - $name ended with status $status" >>"$log"
 	fi
+	((status == 0)) || [[ -n ${2:-} ]] || echo "# repeat with E2E=$name" >>"$log"
 	printf '# %s: %ds\n\n' "$name" $((SECONDS - since)) >>"$log"
 	flock "$out" cat "$log"
 }
@@ -58,12 +61,12 @@ if ((${#long[@]} + ${#side_by_side[@]} + ${#alone[@]} == 0)); then
 fi
 for scenario in "${long[@]}" "${side_by_side[@]}"; do
 	while (($(jobs -rp | wc -l) >= lanes)); do wait -n || true; done
-	run_scenario "$scenario" &
+	job_run run_scenario "$scenario" &
 done
 wait
 check_events side-by-side
 for scenario in "${alone[@]}"; do
-	run_scenario "$scenario"
+	job_run run_scenario "$scenario"
 	check_events "$(basename "$scenario" .sh)"
 done
 

@@ -10,7 +10,7 @@ unset MAKEFLAGS MAKELEVEL
 repository() {
 	mkdir "$TMP/$1" && cd "$TMP/$1"
 	git init -q
-	(cd "$TREE" && tar c Makefile .clang-format tools tests/tests.mk gateway/nginx/module.mk) | tar x
+	(cd "$TREE" && tar c Makefile .clang-format tools tests/{jobs.sh,tests.mk} gateway/nginx/module.mk) | tar x
 	printf '/build/\n' >.gitignore
 	mkdir -p lib/base deploy
 	echo 'int a;' >lib/base/a.h

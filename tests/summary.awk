@@ -1,0 +1,43 @@
+# The end of a run: the failed tests, the command that repeats each, and "N passed, N failed".
+#
+# Each line of input is a stage: name, exit status, log and command, with tabs between them. In a log, a line
+# "# repeat with T=file" follows a failed test: with that variable, make runs only the test's file.
+BEGIN { FS = "\t" }
+
+function failure_print(test, command) {
+	if (!failed++)
+		print "\nFailed:"
+	printf "  %s\n      %s\n", substr(test, 1, 200), command
+}
+
+{
+	n = 0
+	split("", filters)
+	split("", has_filter)
+	split("", printed)
+	while ((getline line <$3) > 0) {
+		if (line ~ /^(\[ +OK \]|ok -) /) {
+			passed++
+		} else if (line ~ /^\[  FAILED  \] / && line !~ /listed below:$/) {
+			split(line, words, " ")
+			tests[++n] = words[4]
+		} else if (sub(/^not ok - /, "", line)) {
+			tests[++n] = line
+		} else if (sub(/^# repeat with/, "", line)) {
+			filters[n] = line
+			has_filter[tests[n]]
+		}
+	}
+	close($3)
+	# A test is named when it fails, and again with its filter.
+	for (i = 1; i <= n; i++)
+		if ((i in filters || !(tests[i] in has_filter)) && !printed[tests[i], filters[i]]++)
+			failure_print(tests[i], $4 ($4 ~ /^make / ? filters[i] : ""))
+	if ($2 != 0 && n == 0)
+		failure_print("stage \"" $1 "\"; stages that need it did not run", $4)
+}
+
+END {
+	printf "\n%d passed, %d failed\n", passed, failed
+	exit failed > 0 || passed == 0
+}
