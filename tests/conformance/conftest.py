@@ -20,7 +20,8 @@ from world import Tokens, make_certificates, name_matches
 # These files run only with their name as the pattern, or with this word in it.
 ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_clients": "official", "many_edits": "many_edits",
               "frameworks": "frameworks"}
-LONG_FILES = {"hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport"}  # start first
+# These start first.
+LONG_FILES = {"hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport", "memory"}
 LONG_TEST_S = 5
 FILE_END = "afterwards: no complaints, a log of JSON, no secrets"
 
@@ -151,6 +152,8 @@ def pytest_runtest_logreport(report):
         print(f"not ok - {name}\n{reason}\n# repeat with CASES={file}", flush=True)
     elif report.passed and (report.when == "call" or "afterwards" in properties):
         print(f"ok - {name}", flush=True)
+    elif report.skipped:
+        print(f"# {name}: {report.longrepr[2]}", flush=True)
     if report.when == "call":
         print(report.capstdout, end="")
         if report.duration >= LONG_TEST_S:
