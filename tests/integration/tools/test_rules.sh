@@ -10,8 +10,8 @@ unset MAKEFLAGS MAKELEVEL
 repository() {
 	mkdir "$TMP/$1" && cd "$TMP/$1"
 	git init -q
-	(cd "$TREE" && tar c Makefile .clang-format tools tests/{jobs.sh,tests.mk} gateway/nginx/module.mk) | tar x
-	printf '/build/\n' >.gitignore
+	(cd "$TREE" && tar c Makefile .clang-format tools tests/tests.mk gateway/nginx/module.mk) | tar x
+	printf '/build/\n/tools/\n' >.gitignore
 	mkdir -p lib/base deploy
 	echo 'int a;' >lib/base/a.h
 	printf '#!/bin/bash\necho "%s"\n' one >deploy/one.sh
