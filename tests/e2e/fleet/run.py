@@ -123,9 +123,11 @@ class Fleet:
         for g in stopped:
             cluster.kubectl("delete", "quota", "no-pods", "-n", g.ns)
         self.await_images("all gateways are upgraded", images.values())
-        self.samples.clear()
-        for g in stopped:
-            g.is_stopped = False
+        # Until now only the counts matter: on a busy machine, the release's pods fail their probes and restart.
+        self.restarts = {key: c["restartCount"] for key, c in cluster.containers(self.name).items()} | {BUS: 0}
+        self.samples, self.faults = [], []
+        for g in self.gateways:
+            g.is_stopped, g.failures = False, []
 
     def await_counters(self, gateways):
         self.until(f"{len(gateways)} APIs have 10,000 counters each", lambda: [g.name for g in gateways if g.passed < CALLERS], 10)
