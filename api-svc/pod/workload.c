@@ -11,6 +11,8 @@
 #include "lib/json/json.h"
 
 enum {
+	/* On a busy node, a pod with a small CPU request waits seconds for its TLS handshake. */
+	PROBE_TIMEOUT_S = 10,
 	REVISIONS_KEPT = 3,
 	STARTUP_TRIES = 60, /* one a second */
 	LIVENESS_TRIES = 3,
@@ -26,8 +28,8 @@ static struct json *gateway_labels(const struct inputs *in)
 static struct json *gateway_probe(const struct inputs *in, struct conf_probe times, int tries)
 {
 	struct json *p = json_format(in->arena,
-		"{'httpGet':{'path':'/health','port':%l,'scheme':'HTTPS'},'periodSeconds':%l,'timeoutSeconds':1}",
-		in->conf.https_port, times.period_s);
+		"{'httpGet':{'path':'/health','port':%l,'scheme':'HTTPS'},'periodSeconds':%l,'timeoutSeconds':%d}",
+		in->conf.https_port, times.period_s, PROBE_TIMEOUT_S);
 
 	if (times.delay_s > 0)
 		json_set_int(in->arena, p, "initialDelaySeconds", times.delay_s);

@@ -168,9 +168,11 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
           readinessProbe:
+            timeoutSeconds: 10
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2
           livenessProbe:
+            timeoutSeconds: 10
             httpGet: {path: /healthz, port: http}
             initialDelaySeconds: 10
             periodSeconds: 10
@@ -190,6 +192,7 @@ spec:
             - {name: https, containerPort: 9443}
             - {name: https-gateway, containerPort: 8243}
           readinessProbe:
+            timeoutSeconds: 10
             httpGet: {path: /openapi.json, port: https, scheme: HTTPS}
             periodSeconds: 2
           volumeMounts:

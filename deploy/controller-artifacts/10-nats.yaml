@@ -446,9 +446,11 @@ spec:
             - {name: monitor, containerPort: 8222}
           # The monitoring port is closed to the kubelet, too. bus-access answers whether it is connected to this server.
           readinessProbe:
+            timeoutSeconds: 10
             httpGet: {path: /readyz, port: 8080}
             periodSeconds: 2
           livenessProbe:
+            timeoutSeconds: 10
             httpGet: {path: /readyz, port: 8080}
             initialDelaySeconds: 10
             periodSeconds: 10

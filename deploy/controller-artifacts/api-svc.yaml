@@ -218,9 +218,11 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
           readinessProbe:
+            timeoutSeconds: 10
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2
           livenessProbe:
+            timeoutSeconds: 10
             httpGet: {path: /healthz, port: http}
             initialDelaySeconds: 10
             periodSeconds: 10
