@@ -1,8 +1,6 @@
 #include "gateway/nginx/telemetry/flush.h"
 
-enum {
-	FLUSH_MS = 200
-};
+#include "gateway/nginx/tick.h"
 
 static void on_time(ngx_event_t *ev)
 {
@@ -26,5 +24,5 @@ void flush_later(struct flush *f)
 	f->event.data = &none; /* for nginx' debug messages */
 	f->event.log = ngx_cycle->log;
 	f->event.cancelable = 1;
-	ngx_add_timer(&f->event, FLUSH_MS);
+	tick_schedule(&f->event, f->period_ms);
 }

@@ -8,6 +8,7 @@
 struct flush {
 	ngx_event_t event;
 	void (*write)(void);
+	ngx_msec_t period_ms; /* see tick.h */
 };
 
 void flush_later(struct flush *f);

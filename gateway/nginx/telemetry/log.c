@@ -24,7 +24,7 @@ static void log_flush(void);
 
 static char waiting[PIPE_BUF];
 static size_t n_waiting;
-static struct flush later = { .write = log_flush };
+static struct flush later = { .write = log_flush, .period_ms = 200 };
 
 /* ---- writing ---- */
 

@@ -16,7 +16,7 @@ static char waiting[USAGE_MAX_DATAGRAM];
 static size_t n_waiting;   /* bytes; 0: nothing */
 static uint32_t n_records; /* of them, and */
 static uint32_t n_lost;	   /* those before that were not sent */
-static struct flush later = { .write = usage_flush };
+static struct flush later = { .write = usage_flush, .period_ms = 1000 };
 
 const struct usage_counts *usage_counts_of(const struct apim *m)
 {
