@@ -1,8 +1,8 @@
 package main
 
 import (
-	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,7 +21,10 @@ const (
 	hashInTag       = 13  // the end of an API's tag: a dash and digits of the input hash
 )
 
-var errReported = errors.New("the executor has printed its error")
+// A printedError is the last line of the executor, which has printed it.
+type printedError string
+
+func (e printedError) Error() string { return string(e) }
 
 // execute has Kaniko build and push one image. The context gets a copy of the file, which the first stage cannot change.
 func execute(o order, flags []string) (v1.Hash, error) {
@@ -33,9 +36,11 @@ func execute(o order, flags []string) (v1.Hash, error) {
 	}
 	executor := exec.Command(executorPath, slices.Concat(flags, []string{"--digest-file=" + executorDigest})...)
 	executor.Dir = "/" // --cleanup deletes the working directory
-	executor.Stdin, executor.Stdout, executor.Stderr = os.Stdin, os.Stdout, os.Stderr
+	var log strings.Builder
+	executor.Stdin, executor.Stdout, executor.Stderr = os.Stdin, os.Stdout, io.MultiWriter(os.Stderr, &log)
 	if err := executor.Run(); executor.ProcessState.ExitCode() > 0 {
-		return v1.Hash{}, errReported
+		text := strings.TrimSpace(log.String())
+		return v1.Hash{}, printedError(text[strings.LastIndex(text, "\n")+1:])
 	} else if err != nil {
 		return v1.Hash{}, fmt.Errorf("%s: %w", executorPath, err)
 	}
@@ -61,6 +66,9 @@ func executeFor(o order, platform *v1.Platform) (v1.Image, error) {
 	destination := platformTag(o.options.Destinations[0], platform)
 	flags := slices.DeleteFunc(slices.Clone(o.flags), func(flag string) bool { return strings.HasPrefix(flag, destinationFlag) })
 	digest, err := execute(o, append(flags, destinationFlag+destination, "--custom-platform="+platform.String(), "--cleanup"))
+	if err != nil {
+		digest, err = keepImmutable(o, destination, err)
+	}
 	if err != nil {
 		return nil, err
 	}

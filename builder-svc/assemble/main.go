@@ -81,6 +81,9 @@ func run(push func(order) (v1.Hash, error), args []string) error {
 		return err
 	}
 	digest, err := push(o)
+	if err != nil {
+		digest, err = keepImmutable(o, o.options.Destinations[0], err)
+	}
 	if err != nil || o.digestFile == "" {
 		return err
 	}
@@ -104,7 +107,7 @@ func main() {
 	if err == nil {
 		return
 	}
-	if !errors.Is(err, errReported) {
+	if _, isPrinted := err.(printedError); !isPrinted {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 	}
 	os.Exit(1)

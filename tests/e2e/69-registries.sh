@@ -63,10 +63,16 @@ registry --from-file=caCertificate="$TMP/ca.crt" --from-literal=singleRepository
 within 120 "with the CA the API is ready" ready store
 same "its image is a tag of the one repository" "$front/private" "$(k get api store -o jsonpath='{.status.image.ref}' | cut -d: -f1,2)"
 
+before=$(digest store)
 touch "$TMP/PUT-immutable"
 edit store '{"override": true}'
-reports 90 "a forced build may not replace its tag" store '*immutable*'
-within 60 "then the image that is there is used" is store Built 'True ImageExists*'
+if [[ ${BUILDER:-} == direct ]]; then
+	reports 90 "a forced build may not replace its tag" store '*immutable*'
+	within 60 "then the image that is there is used" is store Built 'True ImageExists*'
+else
+	within 120 "a forced build that may not replace its tag ends" ready store
+fi
+same "the image is the same" "$before" "$(digest store)"
 rm "$TMP/PUT-immutable"
 
 # The node has the image that runs, so this one is pruned before any pod may start.

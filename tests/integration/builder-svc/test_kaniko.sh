@@ -16,13 +16,14 @@ root_prepare() { # BASE-TAG
 	mkdir "$root"/{kaniko,proc,out}
 	cp "$tools/kaniko-executor" "$root/kaniko/executor"
 	cp "$tools/assemble" "$root/kaniko/build"
+	ln -s build "$root/kaniko/append"
 	printf 'FROM %s\nCOPY --chown=0:0 bundle /etc/gateway/bundle\n' "$base" >"$root/kaniko/recipe"
 	echo documents >"$root/out/bundle"
 }
 
 # build IMAGE [FLAG...]: Kaniko replaces the files of its root.
 build() {
-	unshare --map-root-user --pid --fork --mount-proc --root "${root:?}" /kaniko/build "$base" /out/bundle bundle --force \
+	unshare --map-root-user --pid --fork --mount-proc --root "${root:?}" "/kaniko/${builder:-build}" "$base" /out/bundle bundle --force \
 		--dockerfile=/kaniko/recipe --context=/kaniko/context --reproducible --digest-file=/kaniko/result \
 		--insecure --insecure-pull --destination="$registry/$1" "${@:2}"
 }
@@ -68,6 +69,42 @@ test_with_the_images_variables_a_login_holds_for_its_whole_registry() {
 	# shellcheck disable=SC2046 # one argument each
 	export $(grep -oE '(FF_\w+|DOCKER_CONFIG)=\S+' deploy/local/images/kaniko/Dockerfile)
 	build locked:1
+}
+
+# The proxy refuses every push to a tag that begins with "fixed", as Harbor does for one that exists.
+test_an_immutable_tag_gives_the_digest_that_it_has() {
+	local kind builder digest proxy
+	proxy=127.0.0.1:$(free_port)
+	cat >"$TMP/nginx.conf" <<-END
+		daemon off; master_process off; pid $TMP/nginx.pid;
+		events {}
+		http {
+			access_log off; client_body_temp_path $TMP/bodies; proxy_set_header Host \$http_host;
+			server {
+				listen $proxy;
+				if (\$request ~ "^PUT .*/manifests/fixed") { return 412 '{"errors":[{"code":"PRECONDITION","message":"configured as immutable"}]}'; }
+				location / { proxy_pass http://$registry; }
+			}
+		}
+	END
+	nginx -c "$TMP/nginx.conf" -e stderr &
+	# shellcheck disable=SC2064 # the pid of now
+	trap "kill $!" EXIT
+	eventually curl -fs "http://$proxy/v2/"
+	for kind in amd64 both; do
+		root_prepare "$kind"
+		build "$kind:fixed"
+		digest=$(<"$root/kaniko/result")
+		for builder in build append; do
+			root_prepare "$kind"
+			registry=$proxy build "$kind:fixed" --label=forced=1
+			same "$digest" "$(<"$root/kaniko/result")"
+		done
+		builder=build
+	done
+	root_prepare amd64
+	registry=$proxy fails build missing:fixed 2>"$TMP/log"
+	tail -n 1 "$TMP/log" | grep 'configured as immutable'
 }
 
 test_a_failed_build_writes_no_digest() {
