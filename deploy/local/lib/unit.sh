@@ -36,17 +36,13 @@ cpu_weight() {
 	fi
 }
 
-# On a cluster of many machines the control plane has its own. Here fifty pods that start must not keep it, or the pods that
-# run, from working: what starts them takes what is left.
+# Daemons and pods get half of the processors each. A kubelet with less misses its probes and its lease beside sixty gateways.
 cpu_weights() {
 	[[ $cgroup_version == 1 ]] || for dir in "" "/$CGROUP" "/$CGROUP/units"; do enable_controllers "/sys/fs/cgroup$dir"; done
 	cpu_weight "$CGROUP" 800
-	cpu_weight "$CGROUP/units" 200
+	cpu_weight "$CGROUP/units" 400
 	cpu_weight "$CGROUP/pods" 400
-	case $1 in
-	node*) cpu_weight "$CGROUP/units/$1" 25 ;;
-	*) cpu_weight "$CGROUP/units/$1" 400 ;;
-	esac
+	cpu_weight "$CGROUP/units/$1" 400
 }
 
 # unit_start NAME COMMAND...: the log is $LOGS/NAME.log, begun anew.

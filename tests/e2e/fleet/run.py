@@ -173,7 +173,7 @@ class Fleet:
 def main(name, minutes, node, *upgrade):
     fleet = Fleet(name, node)
     fleet.create()
-    filling = threading.Semaphore(3)
+    filling = threading.Semaphore(2)
     with concurrent.futures.ThreadPoolExecutor(APIS) as pool:
         callers = [pool.submit(fleet.call, g, filling) for g in fleet.gateways]
         try:
