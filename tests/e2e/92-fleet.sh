@@ -19,6 +19,9 @@ if [[ -n ${UPGRADE:-} ]]; then
 	upgrade=(bash -c operator_install)
 fi
 backend
+# Without a request it would get no CPU beside the builds.
+k set resources deployment/products --requests=cpu=200m >/dev/null
+quietly_within 60 "the backend has its share" k rollout status deployment/products --timeout=1s
 nodes_add
 afterwards "kubectl delete namespaces,apipolicies -l fleet=$NS --timeout=10m"
 python3 -u "$E2E/fleet/run.py" "$NS" "$MINUTES" "$(node_ip 1)" "${upgrade[@]}"
