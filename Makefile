@@ -161,6 +161,7 @@ GOLDEN_LOGS := $(GOLDEN:%=$B/%$(some).log)
 $(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy/crds deploy/controller-configs deploy/samples)
 $(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c)
 $B/tests/unit/lib/api/test_tables.c.log: docs/reference/fields.md
+$B/tests/unit/toolkit/setting/test_table.c.log: docs/reference/settings.md
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
 	@tools/check.sh $@ $(EMULATOR) $< $* $T

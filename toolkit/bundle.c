@@ -282,8 +282,7 @@ static bool security_needs_discovery(const struct toolkit_security *s)
 	return false;
 }
 
-static const char *setting_of_version_2(
-	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
+static const char *setting_of_version_2(struct arena *a, const struct toolkit_inputs *in)
 {
 	if (json_first(in->fields) && !str_eq(json_key(json_first(in->fields)), FIELD_DESCRIPTIONS))
 		return arena_printf(a, "spec.%s", json_key(json_first(in->fields)));
@@ -295,7 +294,7 @@ static const char *setting_of_version_2(
 		vec_foreach (const struct policy *, p, &in->policies->lists[list])
 			if (p->per != POLICY_PER_NOTHING)
 				return arena_printf(a, "spec.per of RateLimiting \"%s\"", p->name);
-	return scan->new_extension;
+	return NULL;
 }
 
 /* NULL: it has none. */
@@ -329,18 +328,18 @@ static const char *setting_of_version_3(
 			return arena_printf(a, "%s of Security \"%s\"",
 				security_field_of_version_3(&in->securities[i]),
 				in->securities[i].name);
-	return scan->setting_of_version_3;
+	return NULL;
 }
 
 struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
-	const char *setting = setting_of_version_3(a, in, scan);
+	struct stage_need need = { 1, NULL };
 
-	if (setting)
-		return (struct stage_need){ 3, setting };
-	setting = setting_of_version_2(a, in, scan);
-	return (struct stage_need){ setting ? 2 : 1, setting };
+	stage_need_raise(&need, 2, setting_of_version_2(a, in));
+	stage_need_raise(&need, 3, setting_of_version_3(a, in, scan));
+	stage_need_raise(&need, scan->need.version, scan->need.setting);
+	return need;
 }
 
 bool stage_read(

@@ -16,12 +16,10 @@
 
 #include "lib/base/attr.h"
 #include "lib/json/json.h"
+#include "toolkit/toolkit.h"
 
 struct arena;
 struct err;
-struct toolkit_document;
-struct toolkit_inputs;
-struct toolkit_scan;
 
 enum {
 	BUNDLE_MAX_BYTES = JSON_MAX_TEXT,
@@ -43,11 +41,6 @@ const char *stage_text(struct arena *a, const struct toolkit_inputs *in);
 
 /* What takes most of the stage when it is packed, and how to make that smaller. */
 const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in);
-
-struct stage_need {
-	int version;	     /* the lowest that has all settings */
-	const char *setting; /* one that needs it, for messages; NULL with version 1 */
-};
 
 struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan);

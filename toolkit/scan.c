@@ -89,10 +89,7 @@ static void add_model(
 		.mcp_path = m->mcp ? m->mcp->path : NULL,
 		.hidden = m->hidden,
 	};
-	if (!ret->new_extension)
-		ret->new_extension = m->new_extension;
-	if (!ret->setting_of_version_3)
-		ret->setting_of_version_3 = m->setting_of_version_3;
+	stage_need_raise(&ret->need, m->need.version, m->need.setting);
 	ret->has_interceptors = ret->has_interceptors || m->has_interceptors;
 	if (m->contract.transport.client_cert != CLIENT_CERT_NONE)
 		ret->asks_for_client_certificates = true;

@@ -224,6 +224,18 @@ struct toolkit_change {
 	const char *text; /* "errors: problem instead of wso2" */
 };
 
+/* The lowest version of a stage that has all settings (ADR 75). Zero-initialised needs none. */
+struct stage_need {
+	int version;
+	const char *setting; /* one that needs it, for messages; NULL with version 1 */
+};
+
+static inline void stage_need_raise(struct stage_need *need, int version, const char *setting)
+{
+	if (setting && version > 1 && version > need->version)
+		*need = (struct stage_need){ version, setting };
+}
+
 struct toolkit_scan {
 	struct toolkit_scanned *documents; /* those that could be read */
 	size_t n_documents;
@@ -240,9 +252,8 @@ struct toolkit_scan {
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */
-	const char *new_extension; /* one in use that needs a stage of version 2; NULL: none */
-	const char *setting_of_version_3; /* the same */
-	struct vec changes;		  /* struct toolkit_change * */
+	struct stage_need need;
+	struct vec changes; /* struct toolkit_change * */
 	struct toolkit_diagnostics diagnostics;
 };
 

@@ -9,7 +9,7 @@ from pathlib import Path
 # The source, a pattern whose groups form a name, and the pages that may list it.
 TABLES = [
     ("lib/conf/keys.c", r'^\t(?:PLAIN|RANGE|READ)\(\w+,\s+"([^"]+)"', ["configuration"]),
-    ("toolkit/openapi/extension.c", r'^\t\{ "(x-[^"]+)"', ["openapi"]),
+    ("toolkit/openapi/extension.c", r'^\t\{ "(x-[^"]+)"', ["openapi", "settings"]),
     ("lib/plan/reasons.h", r'^#define COND_(?!RECONCILING|STALLED)\w+ "(\w+)"', ["api", "security", "ratelimiting", "targetendpoint"]),
     ("apictl/cli/commands.c", r'\.verb = "([^"]+)",(?:\s+\.noun = "([^"]+)")?', ["apictl"]),
 ]

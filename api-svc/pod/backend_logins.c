@@ -59,8 +59,9 @@ static void check_secret(struct inputs *in, const char *name)
 	else if (in->no_credentials)
 		inputs_withhold(in, "Secret", name);
 	else if (login.header || login.certificate)
-		in->scan.setting_of_version_3 = arena_printf(in->arena,
-			"the entry %s of Secret \"%s\"", login.header ? "header" : "tls.crt", name);
+		stage_need_raise(&in->scan.need, 3,
+			arena_printf(in->arena, "the entry %s of Secret \"%s\"",
+				login.header ? "header" : "tls.crt", name));
 }
 
 void logins_read(struct inputs *in)

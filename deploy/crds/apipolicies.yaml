@@ -56,6 +56,7 @@ spec:
                 defaults:
                   type: object
                   description: Apply where neither the API nor its document has a value. Maps merge by key.
+                  # make golden-update copies these from apis.yaml.
                   properties: &settings
                     ejection:
                       type: object

@@ -18,14 +18,11 @@ void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
 		reader_refuse(d->fresh, "ErrorFormatChanged",
 			setting_place(fresh, NULL, "x-apim-errors"),
 			"the gateway's errors have other bodies, and failures of backends other statuses");
-	if (x->allows_encoded_slashes && !y->allows_encoded_slashes)
-		reader_refuse(d->fresh, "ValuesNarrowed",
-			setting_place(fresh, NULL, "x-apim-encoded-slashes"),
-			"path parameters with an encoded slash get 400 now");
-	if (x->allows_encoded_semicolons && !y->allows_encoded_semicolons)
-		reader_refuse(d->fresh, "ValuesNarrowed",
-			setting_place(fresh, NULL, "x-apim-encoded-semicolons"),
-			"path parameters with an encoded semicolon get 400 now");
+	for (const struct setting_row *row = old->settings; row < old->settings + old->n_settings;
+		row++)
+		if (row->if_turned_off && setting_is_on(old, row) && !setting_is_on(fresh, row))
+			reader_refuse(d->fresh, "ValuesNarrowed", setting_source(fresh, NULL, row),
+				"%s", row->if_turned_off);
 }
 
 void diff_body_size(

@@ -91,8 +91,9 @@ static void cors_read(const struct setting *f)
 	f->m->contract.cors = cors;
 	for (size_t i = 0; cors && i < cors->origins.n; i++)
 		if (cors_origin_is_wildcard(cors->origins.at[i]))
-			f->m->setting_of_version_3 = arena_printf(
-				f->r->a, "the CORS origin \"%.100s\"", cors->origins.at[i]);
+			stage_need_raise(&f->m->need, 3,
+				arena_printf(f->r->a, "the CORS origin \"%.100s\"",
+					cors->origins.at[i]));
 }
 
 static void scopes_read(const struct setting *f)
@@ -104,65 +105,61 @@ static void scopes_read(const struct setting *f)
 	(f->op ? &f->op->contract : &f->m->inherited)->all_scopes = str_eq(word, "all");
 }
 
+#define FLAG(member) .flag = offsetof(struct contract_api, member)
+
 /* Those without a reader depend on each other and are read with their subject, or have no meaning
  * for the gateway. */
+/* clang-format off */
 static const struct setting_row extensions[] = {
-	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, scopes_read, NULL },
-	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, NULL, "basePath" },
-	{ "x-apim-published-version", ROOT, DIFF_COMPARES, NULL, "publishedVersion" },
-	{ "x-apim-security", ROOT, DIFF_COMPARES, access_read_securities, "security" },
-	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, access_read_scopes, "scopes" },
-	{ "x-apim-claims", OPERATION, DIFF_COMPARES, claims_read_setting, "claims" },
-	{ "x-apim-backends", ROOT, DIFF_COMPARES, backends_read, "backends" },
-	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, backends_read_ejection, "ejection" },
-	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, authorization_read_setting,
-		"authorization" },
-	{ "x-apim-source-ranges", ROOT | POLICY, DIFF_COMPARES, traffic_read_source_ranges,
-		"sourceRanges" },
-	{ "x-apim-headers", ROOT | POLICY, DIFF_WARNS, headers_read, "headers" },
-	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, traffic_read_compression,
-		"compression" },
-	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, traffic_read_errors, "errors" },
-	{ "x-apim-encoded-slashes", ROOT | POLICY, DIFF_COMPARES, traffic_read_encoded_slashes,
-		"encodedSlashes" },
-	{ "x-apim-encoded-semicolons", ROOT | POLICY, DIFF_COMPARES,
-		traffic_read_encoded_semicolons, "encodedSemicolons" },
-	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, traffic_read_timeout,
-		"timeoutSeconds" },
-	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, traffic_read_retries,
-		"retries" },
-	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, traffic_read_body_size,
-		"maxBodySize" },
-	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, access_read_hidden, "hidden" },
-	{ "x-apim-rate-limits", ROOT | OPERATION | SETTING_ADDS, DIFF_WARNS, rate_limits_read,
-		"rateLimits" },
-	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, mcp_read_setting, "mcp" },
-	{ "x-apim-tool", OPERATION, DIFF_COMPARES, NULL, "tool" },
-	{ "x-wso2-mode", ROOT, DIFF_IGNORES, mode_check, NULL },
-	{ "x-wso2-owner", ROOT, DIFF_IGNORES, NULL, NULL },
-	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, auth_header_read, "authHeader" },
-	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, NULL, NULL },
-	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
-	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
-	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, NULL, "open" },
-	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
-	{ "x-auth-type", OPERATION, DIFF_COMPARES, NULL, NULL },
-	{ "x-scope", OPERATION, DIFF_COMPARES, NULL, NULL },
-	{ "x-wso2-throttling-tier", ROOT | OPERATION, DIFF_WARNS, tier_check, NULL },
-	{ "x-throttling-tier", OPERATION, DIFF_WARNS, tier_check, NULL },
-	{ "x-wso2-request-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse, NULL },
-	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, interceptor_refuse, NULL },
-	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
-	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, NULL, NULL },
-	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, validation_read,
-		"validation" },
-	{ "x-wso2-cors", ROOT | POLICY, DIFF_COMPARES, cors_read, "cors" },
-	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, cache_read, NULL },
-	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, NULL, NULL },
-	{ "x-mediation-script", OPERATION, DIFF_IGNORES, script_warn, NULL },
-	{ "x-wso2-transports", ROOT, DIFF_COMPARES, NULL, NULL },
-	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, NULL, NULL },
+	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, .since = 1, .read = scopes_read },
+	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, .since = 2, .field = "basePath" },
+	{ "x-apim-published-version", ROOT, DIFF_COMPARES, .since = 2, .field = "publishedVersion" },
+	{ "x-apim-security", ROOT, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities },
+	{ "x-apim-scopes", OPERATION, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes },
+	{ "x-apim-claims", OPERATION, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
+	{ "x-apim-backends", ROOT, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read },
+	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
+	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting },
+	{ "x-apim-source-ranges", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges },
+	{ "x-apim-headers", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read },
+	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, .since = 2, .field = "compression", FLAG(compresses) },
+	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "errors", .read = traffic_read_errors },
+	{ "x-apim-encoded-slashes", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "encodedSlashes", FLAG(allows_encoded_slashes),
+	  .if_turned_off = "path parameters with an encoded slash get 400 now" },
+	{ "x-apim-encoded-semicolons", ROOT | POLICY, DIFF_COMPARES, .since = 3, .field = "encodedSemicolons", FLAG(allows_encoded_semicolons),
+	  .if_turned_off = "path parameters with an encoded semicolon get 400 now" },
+	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout },
+	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, .since = 2, .field = "retries", .read = traffic_read_retries },
+	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size },
+	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden },
+	{ "x-apim-rate-limits", ROOT | OPERATION, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS },
+	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "mcp", .read = mcp_read_setting },
+	{ "x-apim-tool", OPERATION, DIFF_COMPARES, .since = 2, .field = "tool", .merge = MERGE_MEMBERS },
+	{ "x-wso2-mode", ROOT, DIFF_IGNORES, .since = 1, .read = mode_check },
+	{ "x-wso2-owner", ROOT, DIFF_IGNORES, .since = 1 },
+	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, .since = 3, .field = "authHeader", .read = auth_header_read },
+	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, .since = 1 },
+	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "open" },
+	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-auth-type", OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-scope", OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-throttling-tier", ROOT | OPERATION, DIFF_WARNS, .since = 1, .read = tier_check },
+	{ "x-throttling-tier", OPERATION, DIFF_WARNS, .since = 1, .read = tier_check },
+	{ "x-wso2-request-interceptor", ROOT | OPERATION, DIFF_IGNORES, .since = 1, .read = interceptor_refuse },
+	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, .since = 1, .read = interceptor_refuse },
+	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
+	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
+	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS },
+	{ "x-wso2-cors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT },
+	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, .since = 1, .read = cache_read },
+	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-mediation-script", OPERATION, DIFF_IGNORES, .since = 1, .read = script_warn },
+	{ "x-wso2-transports", ROOT, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, .since = 1 },
 };
+/* clang-format on */
 
 static const struct setting_row *extension_find(
 	const char *name, bool (*matches)(const char *, const char *))
@@ -215,15 +212,6 @@ static void extension_warn_unknown(struct reader *r, struct place p)
 			r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
 }
 
-static void extension_use(const struct setting *f, const struct setting_row *e)
-{
-	/* All released extensions with a field begin with x-wso2-. */
-	if (e->field && str_starts(e->name, "x-apim-") && !f->m->new_extension)
-		f->m->new_extension = e->name;
-	if (e->read)
-		e->read(f);
-}
-
 static void extension_read(const struct setting *f, enum extension_level level)
 {
 	const struct setting_row *e = extension_find(json_key(f->p.at), str_eq);
@@ -234,7 +222,7 @@ static void extension_read(const struct setting *f, enum extension_level level)
 		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
 			extension_levels(e->name));
 	else if (setting_source(f->m, f->op, e).at == f->p.at)
-		extension_use(f, e);
+		setting_read(e, f);
 }
 
 void extensions_read(

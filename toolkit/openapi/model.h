@@ -153,12 +153,11 @@ struct model {
 	struct reader reader;
 	const struct setting_row *settings; /* the table of extension.c */
 	size_t n_settings;
-	struct place fields;	   /* of the API */
-	struct vec rules;	   /* struct model_rule * */
-	struct vec policies;	   /* of policy/apply.c, the weakest first */
-	struct vec changes;	   /* struct toolkit_change * */
-	const char *new_extension; /* one in use that needs a stage of version 2; NULL: none */
-	const char *setting_of_version_3;	 /* the same */
+	struct place fields; /* of the API */
+	struct vec rules;    /* struct model_rule * */
+	struct vec policies; /* of policy/apply.c, the weakest first */
+	struct vec changes;  /* struct toolkit_change * */
+	struct stage_need need;
 	const struct model_security *securities; /* x-apim-security; NULL: none */
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
 	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */

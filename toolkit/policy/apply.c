@@ -182,10 +182,10 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 
 	r.diagnostics = &found;
 	/* A document's unknown members must stay warnings. own_value has removed those of CORS. */
-	row->read(&(struct setting){ &r, m, op,
-		{ .path = arena_printf(r.a, "spec.%s", row->field),
-			.at = value,
-			.is_field = str_eq(row->field, "cors") } });
+	setting_read(row, &(struct setting){ &r, m, op,
+				  { .path = arena_printf(r.a, "spec.%s", row->field),
+					  .at = value,
+					  .is_field = str_eq(row->field, "cors") } });
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
 		if (is_valid_so_far && d->severity == TOOLKIT_ERROR)
 			reader_refuse(&m->reader, "PolicyConflict",

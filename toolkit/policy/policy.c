@@ -44,7 +44,8 @@ static void settings_check(struct reader *r, struct place p)
 		const struct setting_row *row = row_find(&unused, json_key(v));
 
 		if (row)
-			row->read(&(struct setting){ r, &unused, NULL, place_member(r, p, v) });
+			setting_read(
+				row, &(struct setting){ r, &unused, NULL, place_member(r, p, v) });
 		else
 			reader_refuse(r, "InvalidSetting", place_member(r, p, v),
 				"is not a setting of policies; remove it, or write one of %s",

@@ -58,5 +58,5 @@ void auth_header_read(const struct setting *s)
 		reader_refuse(s->r, "InvalidSetting", name,
 			"\"%.60s\" is reserved for the gateway; choose a name such as X-Auth-Token",
 			api->auth_header);
-	s->m->setting_of_version_3 = place_settle(s->r, s->p).path;
+	stage_need_raise(&s->m->need, 3, place_settle(s->r, s->p).path);
 }

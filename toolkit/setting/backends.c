@@ -101,7 +101,7 @@ static void when_read(const struct setting *s, struct place p, struct model_endp
 				"never applies, because the earlier backend [%u] gets these calls; give each its own value",
 				x->url);
 	c->whens[c->n_whens++] = w;
-	s->m->setting_of_version_3 = place_settle(s->r, p).path;
+	stage_need_raise(&s->m->need, 3, place_settle(s->r, p).path);
 }
 
 void backends_read(const struct setting *s)
@@ -156,7 +156,6 @@ void backends_read_ejection(const struct setting *s)
 	e->seconds = seconds.at ? value_integer(s->r, seconds, 1, CONTRACT_MAX_EJECTION_S)
 				: DEFAULT_EJECTION_S;
 	s->m->ejection = e;
-	s->m->setting_of_version_3 = place_settle(s->r, s->p).path;
 }
 
 void backends_apply_ejection(struct model *m)

@@ -40,7 +40,6 @@ struct claim_rules claim_rules_read(struct reader *r, struct place p)
 
 void claims_read_setting(const struct setting *s)
 {
-	s->m->setting_of_version_3 = s->p.is_field ? "claims of spec.operations" : "x-apim-claims";
 	s->op->contract.claims = claim_rules_read(s->r, s->p);
 	if (!s->op->secured && s->op->contract.claims.n > 0)
 		reader_refuse(s->r, "InvalidSecurity", s->p,

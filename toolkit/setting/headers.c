@@ -174,7 +174,7 @@ void headers_read(const struct setting *s)
 		rules_read(s->r, place_get(s->r, s->p, "response"), false);
 	if (s->m->contract.request_headers &&
 		rules_set(s->m->contract.request_headers, "X-Forwarded-Prefix"))
-		s->m->setting_of_version_3 = "a rule for the header X-Forwarded-Prefix";
+		stage_need_raise(&s->m->need, 3, "a rule for the header X-Forwarded-Prefix");
 }
 
 void headers_check_jwt(struct model *m, const char *jwt_header)

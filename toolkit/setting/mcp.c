@@ -17,7 +17,7 @@ static const char *path_read(const struct setting *s)
 
 	if (!p.at)
 		return MCP_DEFAULT_PATH;
-	s->m->setting_of_version_3 = place_settle(s->r, p).path;
+	stage_need_raise(&s->m->need, 3, place_settle(s->r, p).path);
 	if (json_is_str(p.at) && mcp_path_is_valid(json_str(p.at)))
 		return json_str(p.at);
 	value_refuse(s->r, p,
@@ -31,7 +31,7 @@ static bool output_schemas_read(const struct setting *s)
 
 	if (!p.at)
 		return true;
-	s->m->setting_of_version_3 = place_settle(s->r, p).path;
+	stage_need_raise(&s->m->need, 3, place_settle(s->r, p).path);
 	return value_flag(s->r, p);
 }
 

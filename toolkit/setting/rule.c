@@ -43,8 +43,8 @@ static bool match_read(struct model *m, struct model_rule *rule)
 			"is missing; write an operationId, \"GET /path\", \"tag:NAME\" or \"*\"");
 	if (str_eq(text, MATCH_ALL)) {
 		rule->is_for_all = true;
-		m->setting_of_version_3 =
-			arena_printf(r->a, "%s \"*\"", place_settle(r, match).path);
+		stage_need_raise(
+			&m->need, 3, arena_printf(r->a, "%s \"*\"", place_settle(r, match).path));
 		return true;
 	}
 	if (str_starts(text, TAG_PREFIX)) {

@@ -4,6 +4,23 @@
 
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/setting/value.h"
+
+void setting_read(const struct setting_row *row, const struct setting *s)
+{
+	if (row->since > s->m->need.version && (s->p.is_field || str_starts(row->name, "x-apim-")))
+		stage_need_raise(&s->m->need, row->since,
+			s->p.is_field ? place_settle(s->r, s->p).path : row->name);
+	if (row->flag > 0)
+		*(bool *)((char *)&s->m->contract + row->flag) = value_flag(s->r, s->p);
+	else if (row->read)
+		row->read(s);
+}
+
+bool setting_is_on(const struct model *m, const struct setting_row *row)
+{
+	return *(const bool *)((const char *)&m->contract + row->flag);
+}
 
 struct place setting_source(
 	struct model *m, const struct model_operation *op, const struct setting_row *row)
@@ -17,7 +34,7 @@ struct place setting_source(
 		return has_field ? place_get(r, m->fields, row->field)
 				 : place_get(r, root, row->name);
 	p = place_get(r, op->place, row->name);
-	if (has_field && !(row->levels & SETTING_ADDS))
+	if (has_field && row->merge != MERGE_ADDS)
 		p.at = NULL;
 	vec_foreach (const struct model_rule *, rule, &op->rules)
 		if (row->field && json_get(rule->place.at, row->field))
@@ -50,8 +67,8 @@ void settings_read_fields(struct model *m, struct model_operation *op)
 		const struct setting_row *row = &m->settings[i];
 		const struct place p = setting_source(m, op, row);
 
-		if (p.is_field && row->read && row->levels & 1U << level)
-			row->read(&(struct setting){ r, m, op, p });
+		if (p.is_field && row->levels & 1U << level)
+			setting_read(row, &(struct setting){ r, m, op, p });
 	}
 	json_foreach (v, op ? NULL : m->fields.at)
 		if (!str_eq(json_key(v), "operations") &&

@@ -17,11 +17,17 @@ enum extension_level {
 };
 
 enum {
-	/* An operation's value adds to the root's, so the API's field does not replace it. */
-	SETTING_ADDS = 1 << 3,
 	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
 	 * counts. */
 	SETTING_IN_POLICY = 1 << 4,
+};
+
+/* What two sources of a setting give. */
+enum merge_rule {
+	MERGE_REPLACES,	     /* the stronger one's value, but a policy's map merges by key */
+	MERGE_WHOLE_DEFAULT, /* the same, but a default applies whole or not at all */
+	MERGE_MEMBERS,	     /* for each member, the value of the strongest source that has it */
+	MERGE_ADDS,	     /* as MERGE_REPLACES, but an operation's list adds to the API's */
 };
 
 /* What `toolkit diff` does with a changed value. */
@@ -43,9 +49,21 @@ struct setting_row {
 	const char *name;    /* of the extension */
 	unsigned int levels; /* a bit for each enum extension_level, and SETTING_* */
 	enum diff_rule diff;
+	/* The first version of a stage that has the field, and an extension x-apim-…. A reader
+	 * raises m->need for a member that came later. */
+	int since;
 	void (*read)(const struct setting *s);
 	const char *field; /* below spec, or in a rule of spec.operations; NULL: none */
+	enum merge_rule merge;
+	size_t flag; /* instead of a reader: the offset of a bool in struct contract_api */
+	const char *if_turned_off; /* of a flag: what breaks for callers; NULL: nothing */
 };
+
+/* Runs the row's reader, and raises the model's need. */
+void setting_read(const struct setting_row *row, const struct setting *s);
+
+/* For a row with a flag. */
+bool setting_is_on(const struct model *m, const struct setting_row *row);
 
 /* The source at the root (op is NULL) or at an operation. Its value is NULL if that level has
  * none. */

@@ -61,11 +61,6 @@ void traffic_read_source_ranges(const struct setting *s)
 		s->m->contract.source_ranges = ranges;
 }
 
-void traffic_read_compression(const struct setting *s)
-{
-	s->m->contract.compresses = value_flag(s->r, s->p);
-}
-
 void traffic_read_errors(const struct setting *s)
 {
 	if (str_eq(json_str(s->p.at), "problem"))
@@ -74,17 +69,6 @@ void traffic_read_errors(const struct setting *s)
 		s->m->contract.errors = ERRORS_WSO2;
 	else
 		value_refuse(s->r, s->p, "problem or wso2");
-}
-
-void traffic_read_encoded_slashes(const struct setting *s)
-{
-	s->m->contract.allows_encoded_slashes = value_flag(s->r, s->p);
-}
-
-void traffic_read_encoded_semicolons(const struct setting *s)
-{
-	s->m->contract.allows_encoded_semicolons = value_flag(s->r, s->p);
-	s->m->setting_of_version_3 = place_settle(s->r, s->p).path;
 }
 
 /* ---- for each operation ---- */

@@ -6,10 +6,7 @@
 #include "toolkit/setting/setting.h"
 
 void traffic_read_source_ranges(const struct setting *s);
-void traffic_read_compression(const struct setting *s);
 void traffic_read_errors(const struct setting *s);
-void traffic_read_encoded_slashes(const struct setting *s);
-void traffic_read_encoded_semicolons(const struct setting *s);
 
 /* For the root or an operation. */
 void traffic_read_timeout(const struct setting *s);

@@ -43,5 +43,5 @@ void validation_read(const struct setting *f)
 		source_read(
 			f, place_get(f->r, rule->place, "validation"), &f->op->contract.validation);
 	source_read(f, f->p, &f->op->contract.validation);
-	f->m->setting_of_version_3 = place_settle(f->r, f->p).path;
+	stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
 }

@@ -10,7 +10,6 @@
 #include "tests/support/gateway.h"
 #include "tests/support/unit.h"
 #include "toolkit/bundle.h"
-#include "toolkit/openapi/extension.h"
 #include "toolkit/policy/policy.h"
 
 #define OPEN "x-wso2-disable-security: true"
@@ -363,36 +362,6 @@ static void an_invalid_policy_names_field_and_remedy(void **state)
 	}
 }
 
-static const struct json *spec_schema(struct arena *a, const char *plural)
-{
-	const struct json *crd =
-		parsed(a, test_file(a, arena_printf(a, "deploy/crds/%s.yaml", plural), NULL));
-
-	return json_path(json_first(json_path(crd, "spec", "versions", NULL)), "schema",
-		"openAPIV3Schema", "properties", "spec", "properties", NULL);
-}
-
-static void the_schema_has_the_settings_of_the_table_as_an_api_has_them(void **state)
-{
-	const struct json *of_api = spec_schema(*state, "apis");
-	const struct json *of_policy =
-		json_path(spec_schema(*state, "apipolicies"), "overrides", "properties", NULL);
-	struct model m = { 0 };
-	size_t n = 0;
-
-	extensions_attach(&m);
-	for (const struct setting_row *row = m.settings; row < m.settings + m.n_settings; row++) {
-		if (!(row->levels & SETTING_IN_POLICY))
-			continue;
-		if (!json_equal(json_get(of_api, row->field), json_get(of_policy, row->field)))
-			fail_msg(
-				"copy the schema of %s from deploy/crds/apis.yaml to apipolicies.yaml",
-				row->field);
-		n++;
-	}
-	assert_int_equal(json_len(of_policy), n);
-}
-
 static void no_rule_escapes_an_override_of_validation(void **state)
 {
 	const struct result r = governed(*state, OPEN PATH,
@@ -423,7 +392,6 @@ int main(void)
 		WITH_ARENA(only_the_policys_own_service_may_set_its_headers),
 		WITH_ARENA(a_pattern_selects_namespaces),
 		WITH_ARENA(an_invalid_policy_names_field_and_remedy),
-		WITH_ARENA(the_schema_has_the_settings_of_the_table_as_an_api_has_them),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
