@@ -9,6 +9,7 @@
 #include "toolkit/openapi/model.h"
 #include "toolkit/openapi/openapi.h"
 #include "toolkit/policy/apply.h"
+#include "toolkit/policy/defaults.h"
 #include "toolkit/setting/mcp.h"
 #include "toolkit/setting/rule.h"
 
@@ -111,13 +112,14 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 {
 	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
 	const size_t n = in->n_documents;
-	struct vec models = { 0 };
+	struct vec models = { 0 }, skipped = { 0 };
+	const struct json *fields = defaults_settle(a, in, &skipped);
 	struct found f = { 0 };
 
 	*ret = (struct toolkit_scan){ 0 };
 	ret->documents = arena_alloc(a, (n + 1) * sizeof(*ret->documents));
 	for (size_t i = 0; i < n && i < TOOLKIT_MAX_DOCUMENTS; i++) {
-		struct model *m = openapi_read(a, &in->documents[i], in->fields, &ret->diagnostics);
+		struct model *m = openapi_read(a, &in->documents[i], fields, &ret->diagnostics);
 
 		if (!m)
 			continue;
@@ -125,8 +127,10 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 		vec_add(a, &models, m);
 	}
 	compile_check_fields(&whole, &models);
-	ret->fields = descriptions_export(&whole,
-		policy_export(a, rules_resolve(a, in->fields, &models), &models, ret), &models);
+	ret->fields = descriptions_export(
+		&whole, policy_export(a, rules_resolve(a, fields, &models), &models, ret), &models);
+	vec_foreach (struct toolkit_change *, c, &skipped)
+		vec_add(a, &ret->changes, c);
 	ret->securities = names(a, &f.securities);
 	ret->schemes = names(a, &f.schemes);
 	ret->optional = names(a, &f.optional);

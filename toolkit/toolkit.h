@@ -222,6 +222,7 @@ struct toolkit_change {
 	const char *policy;
 	bool is_report;
 	const char *text; /* "errors: problem instead of wso2" */
+	bool is_skipped;  /* no change: the text says why a default does not apply */
 };
 
 /* The lowest version of a stage that has all settings (ADR 75). Zero-initialised needs none. */
@@ -258,7 +259,7 @@ struct toolkit_scan {
 };
 
 /* Reports what can be seen without the named objects; names are as complete as the readable
- * documents allow. Reads the documents and the fields of the inputs. */
+ * documents allow. Reads the documents, fields and settings of the inputs. */
 void toolkit_scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
 
 /* Reports as well what a compilation would refuse whatever objects there are. An API with an image

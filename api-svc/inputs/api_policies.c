@@ -81,7 +81,7 @@ static size_t changes_count(const struct inputs *in, const struct selected_polic
 	size_t n = 0;
 
 	vec_foreach (const struct toolkit_change *, c, &in->scan.changes)
-		n += str_eq(c->policy, p->spec.name);
+		n += str_eq(c->policy, p->spec.name) && !c->is_skipped;
 	return n;
 }
 

@@ -149,6 +149,9 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
 	toolkit_scan(a,
 		&(struct toolkit_inputs){ .documents = ret->documents,
 			.n_documents = n,
+			.settings = { .jwt_header = in->conf.jwt_header,
+				.validate_requests = in->conf.validate_requests,
+				.validate_responses = in->conf.validate_responses },
 			.fields = json_dup(a, in->api.settings) },
 		&ret->scan);
 	return ret;

@@ -38,7 +38,7 @@ char *diagnostics_text(struct arena *a, const struct toolkit_diagnostic *d)
 static bool is_grave(const struct toolkit_diagnostic *d)
 {
 	static const char *const codes[] = { "UnknownExtension", "ExtensionIgnored",
-		"PasswordInDocument", "SecurityNotUsable" };
+		"PasswordInDocument", "SecurityNotUsable", "GuardDropped" };
 
 	for (size_t i = 0; i < ARRAY_LEN(codes); i++)
 		if (str_eq(d->code, codes[i]))

@@ -71,19 +71,13 @@ spec:
                       properties:
                         url: {type: string, description: "Such as http://opa:8181/v1/data/orders/allow."}
                         timeoutMs: {type: integer, minimum: 1, maximum: 60000, description: Without a response in this time the call is refused. Default 1000.}
-                        headers: {type: array, items: {type: string}, description: Request headers that the service gets. It never gets credentials.}
-                    validation:
-                      type: object
-                      description: Checks against the documents' schemas. With report a violation is logged and counted, and the call passes.
-                      properties:
-                        requests: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
-                        responses: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
+                        headers: {type: array, maxItems: 64, items: {type: string}, description: Request headers that the service gets. It never gets credentials.}
                     sourceRanges:
                       type: object
                       description: IPv4 and IPv6 ranges, such as 10.0.0.0/8. Other callers get 403 before credentials and limits are checked.
                       properties:
-                        allow: {type: array, items: {type: string}, description: "The only ranges that may call. Default: all."}
-                        deny: {type: array, items: {type: string}, description: "Ranges that may not call, even if allow has them."}
+                        allow: {type: array, minItems: 1, maxItems: 10000, items: {type: string}, description: "The only ranges that may call. Default: all."}
+                        deny: {type: array, maxItems: 10000, items: {type: string}, description: "Ranges that may not call, even if allow has them."}
                     headers:
                       type: object
                       description: Headers that the gateway sets and removes. Their values are not secret.
@@ -92,24 +86,15 @@ spec:
                           type: object
                           description: Of requests to the backend.
                           properties:
-                            set: {type: object, additionalProperties: {type: string}, description: Values by header name.}
-                            fromClaims: {type: object, additionalProperties: {type: string}, description: Claims of the token by header name.}
-                            remove: {type: array, items: {type: string}, description: Header names.}
+                            set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Values by header name.}
+                            fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Claims of the token by header name.}
+                            remove: {type: array, maxItems: 64, items: {type: string}, description: Header names.}
                         response:
                           type: object
                           description: Of responses, including the gateway's own refusals.
                           properties:
-                            set: {type: object, additionalProperties: {type: string}, description: Values by header name.}
-                            remove: {type: array, items: {type: string}, description: Header names.}
-                    cors:
-                      type: object
-                      description: The web pages that may call the API. Replaces x-wso2-cors.
-                      required: [allowOrigins]
-                      properties:
-                        allowOrigins: {type: array, items: {type: string}, description: "Such as https://shop.example, https://*.shop.example for its subdomains, or * for all."}
-                        allowMethods: {type: array, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
-                        allowHeaders: {type: array, items: {type: string}, description: "Request headers. The default has Authorization and Content-Type."}
-                        allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
+                            set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Values by header name.}
+                            remove: {type: array, maxItems: 64, items: {type: string}, description: Header names.}
                     compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Default false.}
                     errors:
                       type: string
@@ -117,8 +102,8 @@ spec:
                       description: The form of the gateway's own errors. problem is RFC 9457, with 502, 503 and 504 for backends. Default wso2.
                     encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it as it came. Default false."}
                     encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Default false."}
-                    timeoutSeconds: {type: integer, minimum: 1, description: How long the gateway waits for the backend.}
-                    retries: {type: integer, minimum: 0, description: Further attempts after a failed call to the backend.}
+                    timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How long the gateway waits for the backend.}
+                    retries: {type: integer, minimum: 0, maximum: 10, description: Further attempts after a failed call to the backend.}
                     maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}
                     mcp:
                       type: object
@@ -129,7 +114,22 @@ spec:
                         path: {type: string, description: "The endpoint, below the base path. Default /mcp."}
                         outputSchemas: {type: boolean, description: "false leaves the schemas of results out of the list of tools. Default true."}
                         maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: A larger response becomes an error for the agent. Default 102400.}
-                        tokenBudget: {type: integer, minimum: 1, description: A longer list of tools gets a warning. Default 10000.}
+                        tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: A longer list of tools gets a warning. Default 10000.}
+                    validation:
+                      type: object
+                      description: Checks against the documents' schemas. With report a violation is logged and counted, and the call passes.
+                      properties:
+                        requests: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
+                        responses: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
+                    cors:
+                      type: object
+                      description: The web pages that may call the API. Replaces x-wso2-cors.
+                      required: [allowOrigins]
+                      properties:
+                        allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Such as https://shop.example, https://*.shop.example for its subdomains, or * for all."}
+                        allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
+                        allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Request headers. The default has Authorization and Content-Type."}
+                        allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
                 overrides:
                   type: object
                   description: Replace what the API, its rules, its document or a hook says. Maps merge by key.

@@ -209,7 +209,9 @@ static bool path_exists(struct decision *d)
 
 	if (d->route.api && !decision_reaches(d, d->route.api))
 		d->route = (struct route){ 0 };
-	if (operation_is_hidden(d))
+	const bool is_hidden = operation_is_hidden(d);
+
+	if (is_hidden)
 		d->route.path = NULL;
 	d->verdict->api = d->route.api;
 	d->verdict->path = d->route.path;
@@ -220,6 +222,8 @@ static bool path_exists(struct decision *d)
 	if (relay_handle(d))
 		return false;
 	fault_set(d->a, d->route.api ? REFUSAL_NO_PATH : REFUSAL_NO_BASE_PATH, d->verdict);
+	if (is_hidden)
+		d->verdict->detail = "hidden";
 	d->verdict->body = span_of(
 		d->route.api ? arena_printf(d->a,
 				       "no matching resource found for path : %.*s , method : %.*s",

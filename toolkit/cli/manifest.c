@@ -83,7 +83,10 @@ void changes_note(struct arena *a, const char *subject, const struct vec *change
 	vec_foreach (const struct toolkit_change *, c, changes)
 		vec_add(a, &ret->notes,
 			arena_printf(a, "note: APIPolicy %s %s %s: %s", c->policy,
-				c->is_report ? "would change" : "changes", subject, c->text));
+				c->is_skipped  ? "yields to"
+				: c->is_report ? "would change"
+					       : "changes",
+				subject, c->text));
 }
 
 /* ---- an API and its ConfigMaps ---- */

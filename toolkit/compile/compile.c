@@ -92,7 +92,7 @@ static void check_hidden(struct model *m, const struct model *other)
 	const size_t n = strlen(rest);
 
 	vec_foreach (const struct model_path *, p, &m->paths)
-		if (str_starts(p->template, rest) &&
+		if (p->operations.n > 0 && str_starts(p->template, rest) &&
 			(p->template[n] == '/' || p->template[n] == '\0'))
 			reader_warn(&m->reader, "Unreachable", p->place,
 				"is unreachable, because calls below %.200s/ go to %.200s; move the path there, or change a base path",
@@ -126,7 +126,7 @@ static void check_health(struct model *m)
 	if (*m->base_path)
 		return;
 	vec_foreach (const struct model_path *, p, &m->paths)
-		if (str_eq(p->template, health))
+		if (p->operations.n > 0 && str_eq(p->template, health))
 			reader_warn(&m->reader, "Unreachable", p->place,
 				"with base path \"/\" this path is unreachable: the gateway serves /health itself");
 }

@@ -41,10 +41,12 @@ static void settings_compare(
 	const struct vec names = extensions_with_diff_warning(d->a);
 
 	vec_foreach (const char *, name, &names) {
-		const struct place x = setting_place(d->old_model, old, name);
-		const struct place y = setting_place(d->fresh_model, fresh, name);
+		const struct setting_row *row = setting_row_get(d->old_model, name);
+		const struct place x = setting_source(d->old_model, old, row);
+		const struct place y = setting_source(d->fresh_model, fresh, row);
 
-		if (!diff_values_are_equal(d, x.at, y.at))
+		if (!diff_values_are_equal(d, setting_own_value(d->old_model, old, row),
+			    setting_own_value(d->fresh_model, fresh, row)))
 			reader_warn(d->fresh, "BehaviorChanged", x.is_field && !y.at ? x : y,
 				"changed; check that callers can cope with it");
 	}
@@ -145,8 +147,9 @@ static void paths_compare(
 			operations_compare(d, op, now);
 		else
 			reader_refuse(d->old, "OperationRemoved", op->place, "%s",
-				fresh && fresh->hidden & op->method ? "is hidden now"
-								    : "was removed");
+				fresh && fresh->hidden & ~fresh->removed & op->method
+					? "is hidden now"
+					: "was removed");
 	}
 	for (size_t i = 0; fresh && i < fresh->operations.n; i++) {
 		const struct model_operation *op = fresh->operations.at[i];

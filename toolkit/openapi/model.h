@@ -142,11 +142,13 @@ struct model_operation {
 
 struct model_path {
 	struct place place;
-	const char *template;  /* decoded */
-	uint32_t ending;       /* enum path_ending */
-	uint32_t matrix;       /* as in the contract */
-	struct vec operations; /* struct model_operation *, by method; without hidden ones */
-	uint32_t hidden;       /* as in the contract */
+	const char *template;	      /* decoded */
+	uint32_t ending;	      /* enum path_ending */
+	uint32_t matrix;	      /* as in the contract */
+	struct vec operations;	      /* struct model_operation *, by method; without hidden ones */
+	uint32_t hidden;	      /* as in the contract */
+	uint32_t removed;	      /* those of them that an overlay has removed */
+	struct vec hidden_operations; /* struct model_operation *: the others */
 };
 
 struct model {
@@ -158,6 +160,7 @@ struct model {
 	struct vec policies; /* of policy/apply.c, the weakest first */
 	struct vec changes;  /* struct toolkit_change * */
 	struct stage_need need;
+	struct stage_need policy_need;		 /* if the stage has the policies */
 	const struct model_security *securities; /* x-apim-security; NULL: none */
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
 	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */

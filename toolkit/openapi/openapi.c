@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
+#include "toolkit/lint/guards.h"
 #include "toolkit/lint/misplaced.h"
 #include "toolkit/lint/security_warning.h"
 #include "toolkit/lint/spelling.h"
@@ -20,6 +21,7 @@
 #include "toolkit/openapi/resource.h"
 #include "toolkit/openapi/security.h"
 #include "toolkit/openapi/transport.h"
+#include "toolkit/overlay/removed.h"
 #include "toolkit/policy/apply.h"
 #include "toolkit/setting/access.h"
 #include "toolkit/setting/backends.h"
@@ -306,7 +308,10 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	backends_apply_ejection(m);
 	if (!m->securities)
 		security_warning_check_document(r, m);
+	guards_check_sources(m);
 	access_apply(m);
+	guards_check_wildcards(m);
+	removed_hide(m);
 	policy_lock_headers(m);
 	tools_read(m);
 	references_check(resources_index(r), NULL, root.at);

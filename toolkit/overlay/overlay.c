@@ -13,6 +13,7 @@
 #include "toolkit/openapi/openapi.h"
 #include "toolkit/overlay/action.h"
 #include "toolkit/overlay/jsonpath.h"
+#include "toolkit/overlay/removed.h"
 
 enum {
 	MAX_STEPS = 30 * 1000 * 1000,
@@ -260,6 +261,7 @@ void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_
 	}
 	for (size_t i = 0; i < names->n && k.diagnostics.errors == 0; i++)
 		if (k.drafts[i].root) {
+			removed_record(&k.drafts[i], documents[i].root);
 			yaml_lines_finish(k.drafts[i].lines);
 			documents[i].root = k.drafts[i].root;
 			documents[i].lines = k.drafts[i].lines;

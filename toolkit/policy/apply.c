@@ -75,15 +75,16 @@ static void change_add(struct model *m, const struct model_policy *p, const char
 {
 	struct toolkit_change *c = arena_alloc(m->reader.a, sizeof(*c));
 
-	*c = (struct toolkit_change){ p->name, p->is_report, text };
+	*c = (struct toolkit_change){ p->name, p->is_report, .text = text };
 	vec_add(m->reader.a, &m->changes, c);
 }
 
 /* One setting of the root or of an operation, while policies are applied to it. */
 struct subject {
 	struct model *m;
-	const char *field;
-	const char *path;    /* in the text of a change */
+	const struct model_operation *op; /* NULL: the root */
+	const struct setting_row *row;
+	const char *path;    /* in the text of a change; NULL: none is recorded */
 	struct place source; /* the API's own */
 };
 
@@ -101,7 +102,7 @@ static void changes_add(const struct subject *s, const struct model_policy *p,
 	}
 }
 
-/* ---- the root ---- */
+/* ---- merging ---- */
 
 /* A document may write a header's value as a number. */
 static struct json *scalars_as_text(struct reader *r, const struct json *v)
@@ -116,14 +117,14 @@ static struct json *scalars_as_text(struct reader *r, const struct json *v)
 	return copy;
 }
 
-static const struct json *own_value(const struct subject *s)
+static const struct json *origin_as_field(const struct subject *s, const struct setting_origin *o)
 {
-	if (!s->source.at || s->source.is_field)
-		return s->source.at;
-	if (str_eq(s->field, "cors"))
-		return cors_as_field(&s->m->reader, s->source);
-	return str_eq(s->field, "headers") ? scalars_as_text(&s->m->reader, s->source.at)
-					   : s->source.at;
+	if (!o->value || o->place.is_field)
+		return o->value;
+	if (str_eq(s->row->field, "cors"))
+		return cors_as_field(&s->m->reader, o->place);
+	return str_eq(s->row->field, "headers") ? scalars_as_text(&s->m->reader, o->value)
+						: o->value;
 }
 
 /* Rules for responses apply after CORS, and would undo it. */
@@ -143,33 +144,90 @@ static const struct json *headers_without_cors(struct arena *a, const struct jso
 	return copy;
 }
 
-static const struct json *step(const struct subject *s, const struct model_policy *p, bool records,
-	const struct json *before, const struct json *after)
+static void step(const struct subject *s, const struct model_policy *p, const struct json *after,
+	struct merged *ret)
 {
-	if (records)
-		changes_add(s, p, before, after);
-	return after;
+	if (s->path)
+		changes_add(s, p, ret->value, after);
+	ret->value = after;
 }
 
-/* From the strongest source to the weakest, so that no step undoes a change that is recorded.
- * Without a trial, it records the changes. */
-static const struct json *value_govern(const struct subject *s, const struct model_policy *trial)
+/* Returns the policy's value, which may be NULL. */
+static const struct json *origin_add(
+	const struct subject *s, const struct model_policy *p, bool is_default, struct merged *ret)
+{
+	const struct json *value = json_get(is_default ? p->defaults : p->overrides, s->row->field);
+	struct setting_origin *o;
+
+	if (!value)
+		return NULL;
+	o = arena_alloc(s->m->reader.a, sizeof(*o));
+	*o = (struct setting_origin){ .value = value, .policy = p->name, .is_default = is_default };
+	vec_add(s->m->reader.a, &ret->origins, o);
+	return value;
+}
+
+static void overrides_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
 	const struct model_policy *p = overrider(s->m, trial, "cors");
-	const struct json *own = own_value(s), *overrides = NULL, *value;
+	const struct json *own, *overrides = NULL;
+	const char *field = s->row->field;
 	struct arena *a = s->m->reader.a;
 
-	if (p && own && str_eq(s->field, "headers"))
-		own = step(s, p, !trial, own, headers_without_cors(a, own));
-	value = own;
+	if (p && ret->value && str_eq(field, "headers"))
+		step(s, p, headers_without_cors(a, ret->value), ret);
+	own = ret->value;
 	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
-		overrides = policy_merge(a, s->field, json_get(p->overrides, s->field), overrides);
-		value = step(s, p, !trial, value, policy_merge(a, s->field, own, overrides));
+		overrides = policy_merge(a, field, origin_add(s, p, false, ret), overrides);
+		step(s, p, policy_merge(a, field, own, overrides), ret);
 	}
-	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));)
-		value = step(s, p, !trial, value,
-			policy_merge(a, s->field, json_get(p->defaults, s->field), value));
-	return value;
+}
+
+static void defaults_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	struct arena *a = s->m->reader.a;
+	const struct model_policy *p;
+
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
+		const struct json *by_key =
+			policy_merge(a, s->row->field, origin_add(s, p, true, ret), ret->value);
+
+		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT)
+			step(s, p, by_key, ret);
+		else if (s->path &&
+			 !json_equal(by_key, ret->value)) /* as older gateways merge it */
+			stage_need_raise(&s->m->policy_need, 4,
+				arena_printf(a, "%s beside the default of APIPolicy \"%.253s\"",
+					s->row->field, p->name));
+	}
+}
+
+/* From the strongest source to the weakest, so that no step undoes a change that is recorded. */
+static struct merged subject_merge(const struct subject *s, const struct model_policy *trial)
+{
+	const struct vec own = setting_origins(s->m, s->op, s->row);
+	struct arena *a = s->m->reader.a;
+	struct merged ret = { 0 };
+
+	vec_foreach (struct setting_origin *, o, &own) {
+		o->value = origin_as_field(s, o);
+		ret.value = policy_merge(a, s->row->field, o->value, ret.value);
+	}
+	if (!s->op || ret.value)
+		overrides_merge(s, trial, &ret);
+	vec_foreach (struct setting_origin *, o, &own)
+		vec_add(a, &ret.origins, o);
+	if (!s->op)
+		defaults_merge(s, trial, &ret);
+	return ret;
+}
+
+struct merged setting_merge(
+	struct model *m, const struct model_operation *op, const struct setting_row *row)
+{
+	return subject_merge(&(struct subject){ m, op, .row = row }, NULL);
 }
 
 /* Each part of the value was read before, so only an error of the combination is news. */
@@ -181,7 +239,8 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 	struct reader r = m->reader;
 
 	r.diagnostics = &found;
-	/* A document's unknown members must stay warnings. own_value has removed those of CORS. */
+	/* A document's unknown members must stay warnings. origin_as_field has removed those of
+	 * CORS. */
 	setting_read(row, &(struct setting){ &r, m, op,
 				  { .path = arena_printf(r.a, "spec.%s", row->field),
 					  .at = value,
@@ -193,17 +252,19 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 				"is not valid together with the APIPolicies: %s", d->message);
 }
 
-static void root_govern(struct model *m, const struct setting_row *row)
+static void setting_govern(struct model *m, struct model_operation *op,
+	const struct setting_row *row, const char *path)
 {
-	const struct subject s = { m, row->field, row->field, setting_source(m, NULL, row) };
+	const struct subject s = { m, op, row, path, setting_source(m, op, row) };
+	const struct subject silent = { m, op, .row = row };
 	const size_t before = m->changes.n;
-	const struct json *value = value_govern(&s, NULL);
+	const struct json *value = subject_merge(&s, NULL).value;
 
 	if (m->changes.n > before)
-		value_read(m, NULL, row, value);
+		value_read(m, op, row, value);
 	vec_foreach (const struct model_policy *, p, &m->policies)
 		if (p->is_report)
-			changes_add(&s, p, value, value_govern(&s, p));
+			changes_add(&s, p, value, subject_merge(&silent, p).value);
 }
 
 void policy_apply_to_root(struct model *m)
@@ -211,7 +272,7 @@ void policy_apply_to_root(struct model *m)
 	policies_attach(m);
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if (m->settings[i].levels & SETTING_IN_POLICY)
-			root_govern(m, &m->settings[i]);
+			setting_govern(m, NULL, &m->settings[i], m->settings[i].field);
 }
 
 /* ---- operations ---- */
@@ -274,41 +335,14 @@ static void default_yield(
 		op->contract.attempts = 0;
 }
 
-/* As value_govern. Defaults are not needed: the operation inherits the root's. */
-static const struct json *operation_value_govern(
-	const struct subject *s, const struct model_policy *trial)
-{
-	const struct json *value = s->source.at, *overrides = NULL;
-	struct arena *a = s->m->reader.a;
-	const struct model_policy *p;
-
-	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
-		overrides = policy_merge(a, s->field, json_get(p->overrides, s->field), overrides);
-		value = step(
-			s, p, !trial, value, policy_merge(a, s->field, s->source.at, overrides));
-	}
-	return value;
-}
-
 static void operation_govern(
 	struct model *m, struct model_operation *op, const struct setting_row *row)
 {
-	const struct model_policy *enforcing = overrider(m, NULL, row->field);
-	struct subject s = { m, row->field, NULL, setting_source(m, op, row) };
-	const struct json *value = s.source.at;
-
-	if (!value && !enforcing)
+	if (setting_source(m, op, row).at)
+		setting_govern(m, op, row,
+			arena_printf(m->reader.a, "%s, %s", route_text(m, op), row->field));
+	else if (!overrider(m, NULL, row->field))
 		default_yield(m, op, row);
-	if (!value)
-		return;
-	s.path = arena_printf(m->reader.a, "%s, %s", route_text(m, op), row->field);
-	if (enforcing) {
-		value = operation_value_govern(&s, NULL);
-		value_read(m, op, row, value);
-	}
-	vec_foreach (const struct model_policy *, p, &m->policies)
-		if (p->is_report)
-			changes_add(&s, p, value, operation_value_govern(&s, p));
 }
 
 void policy_apply_to_operation(struct model *m, struct model_operation *op)
@@ -396,6 +430,10 @@ struct json *policy_export(
 			if (!changes_contain(&ret->changes, c))
 				vec_add(a, &ret->changes, c);
 		}
+	vec_foreach (const struct model *, m, models)
+		if (is_changed)
+			stage_need_raise(
+				&ret->need, m->policy_need.version, m->policy_need.setting);
 	json_foreach (p, json_get(fields, FIELD_API_POLICIES))
 		if (!json_get_bool(p, "report", false))
 			json_add(enforced, json_dup(a, p));

@@ -7,7 +7,19 @@
 #ifndef TOOLKIT_POLICY_APPLY_H
 #define TOOLKIT_POLICY_APPLY_H
 
-#include "toolkit/openapi/model.h"
+#include "toolkit/setting/setting.h"
+
+struct merged {
+	const struct json *value; /* in the form of a field; NULL: no source has one */
+	/* struct setting_origin *, the strongest first. A part of the value is from the first that
+	 * has that part. */
+	struct vec origins;
+};
+
+/* A setting with a field, from all its sources, as the compiler has read it. op NULL: at the root.
+ * An operation inherits what its value lacks. */
+struct merged setting_merge(
+	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
 /* After the root's own settings are read. Sets m->policies from m->fields. */
 void policy_apply_to_root(struct model *m);

@@ -170,6 +170,7 @@ static void path_hide_operations(struct model *m, struct model_path *p)
 			continue;
 		}
 		p->hidden |= op->method;
+		vec_add(m->reader.a, &p->hidden_operations, op);
 		hidden_add(m, op->place.at);
 		vec_foreach (const struct model_operation *, twin, &op->twins)
 			hidden_add(m, twin->place.at);

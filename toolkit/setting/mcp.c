@@ -121,12 +121,11 @@ static void source_apply(struct reader *r, struct place p, struct tool_setting *
 struct tool_setting tool_setting_read(struct model *m, const struct model_operation *op)
 {
 	struct reader *r = &m->reader;
-	const struct place own = place_get(r, op->place, "x-apim-tool");
+	const struct vec origins = setting_origins(m, op, setting_row_get(m, "x-apim-tool"));
 	struct tool_setting t = { 0 };
 
-	source_check(r, own);
-	source_apply(r, own, &t);
-	vec_foreach (const struct model_rule *, rule, &op->rules)
-		source_apply(r, place_get(r, rule->place, "tool"), &t);
+	source_check(r, place_get(r, op->place, "x-apim-tool"));
+	for (size_t i = origins.n; i-- > 0;)
+		source_apply(r, ((const struct setting_origin *)origins.at[i])->place, &t);
 	return t;
 }

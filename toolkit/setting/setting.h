@@ -17,6 +17,8 @@ enum extension_level {
 };
 
 enum {
+	/* Each entry of the value protects the API: see lint/guards.h. */
+	SETTING_HAS_GUARDS = 1 << 3,
 	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
 	 * counts. */
 	SETTING_IN_POLICY = 1 << 4,
@@ -65,8 +67,28 @@ void setting_read(const struct setting_row *row, const struct setting *s);
 /* For a row with a flag. */
 bool setting_is_on(const struct model *m, const struct setting_row *row);
 
-/* The source at the root (op is NULL) or at an operation. Its value is NULL if that level has
- * none. */
+struct setting_origin {
+	struct place place;
+	const struct json *value; /* what the API's stronger sources leave of it; NULL: nothing */
+	const struct model_rule *rule; /* NULL: it is no rule */
+	const char *policy;	       /* its name; NULL: the source is the API's own */
+	bool is_default;	       /* of that policy, and no override */
+};
+
+/* struct setting_origin *, the strongest first: the API's own sources at the root (op is NULL) or
+ * at an operation. */
+struct vec setting_origins(
+	struct model *m, const struct model_operation *op, const struct setting_row *row);
+
+/* What is left of them, as one value. NULL: nothing. */
+const struct json *setting_own_value(
+	struct model *m, const struct model_operation *op, const struct setting_row *row);
+
+/* By the name of an extension of the table. */
+const struct setting_row *setting_row_get(const struct model *m, const char *name);
+
+/* The strongest source at the root (op is NULL) or at an operation. Its value is NULL if that level
+ * has none. */
 struct place setting_source(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
@@ -75,7 +97,8 @@ struct place setting_place(struct model *m, const struct model_operation *op, co
 
 bool setting_has_field(const struct model *m, const char *field, enum extension_level level);
 
-/* Calls the readers of the API's fields (op is NULL), or of the operation's rules. */
+/* Calls the readers of the API's fields (op is NULL), or of the operation's rules, and for what
+ * those leave of an extension. */
 void settings_read_fields(struct model *m, struct model_operation *op);
 
 #endif

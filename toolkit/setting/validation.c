@@ -18,30 +18,18 @@ static void level_read(const struct setting *f, struct place p, enum validation_
 			json_text(f->r->a, p.at));
 }
 
-static void source_read(const struct setting *f, struct place p, struct contract_validation *ret)
-{
-	static const char *const known[] = { "requests", "responses" };
-
-	if (!p.at)
-		return;
-	if (!json_is_object(p.at))
-		reader_refuse(f->r, "InvalidDocument", p,
-			"expected {requests: enforce, responses: report}");
-	fields_check(f->r, p, known, ARRAY_LEN(known));
-	level_read(f, place_get(f->r, p, "requests"), &ret->requests);
-	level_read(f, place_get(f->r, p, "responses"), &ret->responses);
-}
-
 void validation_read(const struct setting *f)
 {
-	if (!f->op) {
-		source_read(f, f->p, &f->m->contract.validation);
-		return;
-	}
-	/* By member, so that a rule for responses does not undo an earlier one for requests. */
-	vec_foreach (const struct model_rule *, rule, &f->op->rules)
-		source_read(
-			f, place_get(f->r, rule->place, "validation"), &f->op->contract.validation);
-	source_read(f, f->p, &f->op->contract.validation);
-	stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
+	static const char *const known[] = { "requests", "responses" };
+	struct contract_validation *to =
+		f->op ? &f->op->contract.validation : &f->m->contract.validation;
+
+	if (!json_is_object(f->p.at))
+		reader_refuse(f->r, "InvalidDocument", f->p,
+			"expected {requests: enforce, responses: report}");
+	fields_check(f->r, f->p, known, ARRAY_LEN(known));
+	level_read(f, place_get(f->r, f->p, "requests"), &to->requests);
+	level_read(f, place_get(f->r, f->p, "responses"), &to->responses);
+	if (f->op)
+		stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
 }

@@ -59,6 +59,7 @@ test_definitions_of_version_1_are_replaced_and_their_objects_stay() {
 wrong='spec.type Security {type: JTW}
 spec.mode API {definition: {configmapName: x}, replicas: 1, mode: privatJet}
 spec.replicas API {definition: {configmapName: x}, replicas: -1}
+spec.retries API {definition: {configmapName: x}, retries: 11}
 spec.mode TargetEndpoint {deploy: {}, mode: shared}
 spec.applicationProtocol TargetEndpoint {deploy: {}, applicationProtocol: tcp}
 spec.port TargetEndpoint {deploy: {}, port: -80}
@@ -75,6 +76,7 @@ refuses() { [[ $(object "$2" new "$3" | k apply --dry-run=server -f - 2>&1) == *
 test_wrong_values_are_refused_unless_they_are_stored_already() {
 	local field kind spec n=0
 	sed -sE '1i---
+		s/ maximum: [0-9]+,//
 		/^ +(pattern|minimum|maximum):/d' deploy/crds/{apis,securities,targetendpoints,ratelimitings}.yaml | k apply -f -
 	while read -r field kind spec; do
 		n=$((n + 1))
@@ -84,6 +86,7 @@ test_wrong_values_are_refused_unless_they_are_stored_already() {
 	while read -r field kind spec; do eventually refuses "$field" "$kind" "$spec"; done <<<"$wrong"
 	k label apis,securities,targetendpoints,ratelimitings --all team=shop
 	k patch api stored-2 --type=merge -p '{"spec": {"replicas": 2}}'
+	k patch api stored-4 --type=merge -p '{"spec": {"timeoutSeconds": 2}}'
 	k patch security stored-1 --subresource=status --type=merge -p '{"status": {"observedGeneration": 1}}'
 	stores Security any-case '{type: oAUTH}'
 	stores API no-mode '{definition: {configmapName: x}, replicas: 0, mode: ""}'

@@ -34,10 +34,7 @@ static const char *const edits[][3] = {
 	{ "sourceRanges", "{'allow':['10.0.0.0/8']}" },
 	{ "headers", "{'request':{'set':{'X-Team':'shop'}}}" },
 	{ "cors", "{'allowOrigins':['*']}" },
-	{ "compression", "true" },
 	{ "errors", "'problem'" },
-	{ "encodedSlashes", "true" },
-	{ "encodedSemicolons", "true" },
 	{ "timeoutSeconds", "5" },
 	{ "retries", "1" },
 	{ "maxBodySize", "'1Mi'" },
@@ -163,12 +160,18 @@ static int effect_of(const char *const edit[3])
 
 static void each_field_has_the_effect_of_its_row(void **state UNUSED)
 {
-	for (size_t i = 0; api_fields[i].field.key; i++) {
-		if (i >= ARRAY_LEN(edits) || !str_eq(edits[i][0], api_fields[i].field.key))
-			fail_msg("add an edit of %s to this test", api_fields[i].field.key);
-		if (effect_of(edits[i]) != (int)api_fields[i].effect)
-			fail_msg("%s has effect %d, expected %d", edits[i][0], effect_of(edits[i]),
-				api_fields[i].effect);
+	size_t i = 0;
+
+	for (const struct spec_field *row = api_fields; row->field.key; row++) {
+		const char *const *edit = (const char *const[3]){ row->field.key, "true" };
+
+		if (i < ARRAY_LEN(edits) && str_eq(edits[i][0], row->field.key))
+			edit = edits[i++];
+		else if (row->field.type != FIELD_BOOL)
+			fail_msg("add an edit of %s to this test", row->field.key);
+		if (effect_of(edit) != (int)row->effect)
+			fail_msg("%s has effect %d, expected %d", edit[0], effect_of(edit),
+				row->effect);
 	}
 }
 

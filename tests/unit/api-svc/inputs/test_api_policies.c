@@ -75,6 +75,19 @@ static void the_status_has_no_new_field_without_a_policy_for_the_namespace(void 
 	assert_null(served_status(s, "policyHash"));
 }
 
+static void a_default_yields_to_the_switch_of_the_cluster(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_configure(s, "apim-config", "{'enableRequestValidation':'true'}");
+	policy_put(s, "{'defaults':{'errors':'problem','validation':{'requests':'report'}}}");
+	served_settle(s);
+	served_says(s, "PolicyApplied", "makes 1 change;");
+	served_assert_has(s, served_status(s, "policies"), "the default report does not apply");
+	assert_null(strstr(served_stage(s), "\"validation\""));
+}
+
 static void mode_report_changes_only_the_status(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -214,6 +227,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_policy_applies_without_a_build_or_a_rollout),
 		cmocka_unit_test(the_status_has_no_new_field_without_a_policy_for_the_namespace),
+		cmocka_unit_test(a_default_yields_to_the_switch_of_the_cluster),
 		cmocka_unit_test(mode_report_changes_only_the_status),
 		cmocka_unit_test(an_invalid_edit_matters_only_when_the_policy_changes),
 		cmocka_unit_test(an_invalid_policy_holds_back_every_edit),

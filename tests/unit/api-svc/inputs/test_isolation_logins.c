@@ -157,7 +157,7 @@ static void a_secrets_header_is_only_referred_to_and_needs_a_new_image(void **st
 	served_spec(s, "{'image':'other:1','imageStageVersion':2}");
 	served_settle(s);
 	served_says(s, "Accepted",
-		"the entry header of Secret \"key\" needs an image with stageVersion 3");
+		"the entry header of Secret \"id\" needs an image with stageVersion 3");
 }
 
 int main(void)

@@ -187,12 +187,18 @@ static void bounds_compare(struct arena *a, struct slot at, const struct json *s
 		fail_msg("%s has other bounds in " API_CRD " than in its reader", at.path);
 }
 
+static const char *required_members(const char *path)
+{
+	if (str_eq(path, "spec.backends[0]"))
+		return "url: 'http://b', ";
+	return str_eq(path, "spec.operations[0]") ? "match: '*', " : "";
+}
+
 static void member_compare(struct arena *a, struct slot around, const struct json *schema)
 {
 	const struct json *items = json_get(schema, "items");
 	struct slot at = { arena_printf(a, "%s.%s", around.path, json_key(schema)),
-		arena_printf(a, "%s{%s%s: ", around.before,
-			str_ends(around.path, "operations[0]") ? "match: '*', " : "",
+		arena_printf(a, "%s{%s%s: ", around.before, required_members(around.path),
 			json_key(schema)),
 		arena_printf(a, "}%s", around.after) };
 
