@@ -66,6 +66,9 @@ obj     = $(patsubst %.c,$B/obj/%.o,$1)
 lib_obj := $(call obj,$(foreach l,$(LIBS),$(call src,lib/$l))) $B/gen/proto/bus.pb-c.o
 # The toolkit, the gateway's core and what they stand on: no network code is linked into them.
 pure_obj := $(call obj,$(foreach l,base json yaml x509 api,$(call src,lib/$l)) $(foreach d,toolkit gateway/core gateway/hook gateway/schema,$(call src,$d)))
+# Manifests without a cluster: the pure parts of three services, and the libraries below them.
+check_obj := $(call obj,$(filter-out %/observe.c %/initial.c %/scrape.c,$(foreach d,laptop/check api-svc security-svc ratelimit-svc,$(call src,$d))))
+decision_obj := $(call obj,$(foreach l,conf msg plan,$(call src,lib/$l))) $B/gen/proto/bus.pb-c.o
 # What the portal decides; portal-svc is the process around it.
 portal_obj := $(call obj,$(foreach d,$(PORTAL),$(call src,portal/$d)))
 
@@ -100,7 +103,7 @@ $B/bin/$1: $B/obj/$1/main.o $$(call obj,$$(call src,$1)) $B/libcore.a $B/libgate
 endef
 $(foreach p,$(SERVICES) portal-svc bus-access apictl,$(eval $(call program,$p)))
 $B/bin/portal-svc: $(portal_obj)
-$B/bin/apictl $B/static/apictl: $(call obj,$(call src,portal/project) portal/core/catalog.c portal/core/indexer.c)
+$B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) portal/core/catalog.c portal/core/indexer.c)
 # deploy/dist/apictl.sh builds STATIC_LIBRARIES.
 $B/static/apictl: $(call obj,$(call below,apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)
 	@mkdir -p $(@D)
@@ -114,17 +117,14 @@ $B/man/apictl.1: $B/bin/apictl
 	@mkdir -p $(@D)
 	$(Q)$< manual >$@
 
-$B/bin/toolkit: $B/obj/toolkit/main.o $B/libgateway.a
+$B/bin/toolkit: $B/obj/toolkit/main.o $(check_obj) $(decision_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
-	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS)
+	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
 
 include gateway/nginx/module.mk
 
-# A gateway for manifests without a cluster: the pure parts of three services.
-laptop_obj := $(call obj,$(wildcard laptop/*.c) gateway/launcher/settings.c $(filter-out %/observe.c %/initial.c %/scrape.c, \
-	$(foreach d,api-svc security-svc ratelimit-svc lib/conf lib/msg lib/plan,$(call src,$d)))) $B/gen/proto/bus.pb-c.o
-$B/bin/gateway-local: $(laptop_obj) $B/libgateway.a
+$B/bin/gateway-local: $(call obj,$(wildcard laptop/*.c) gateway/launcher/settings.c) $(check_obj) $(decision_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
@@ -137,7 +137,7 @@ UNIT        := $(call below,tests/unit,*.c)
 GOLDEN      := tests/golden/golden.c
 INTEGRATION := $(call below,tests/integration,*.c)
 support_obj := $(call obj,$(wildcard tests/support/*.c))
-service_obj := $(call obj,$(foreach s,$(SERVICES) portal-svc bus-access apictl,$(call src,$s))) $(portal_obj)
+service_obj := $(call obj,$(foreach s,$(SERVICES) portal-svc bus-access apictl laptop/check,$(call src,$s))) $(portal_obj)
 
 # What main is called in a test file; tests/runner.c calls it.
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): ALL_CFLAGS += -Dmain=$(subst .,_,$(subst -,_,$(subst /,_,$<)))

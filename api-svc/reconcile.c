@@ -44,6 +44,7 @@
 #include "api-svc/status/expiry.h"
 #include "api-svc/status/issuer_keys.h"
 #include "api-svc/status/old_gateway.h"
+#include "api-svc/status/summary.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -116,7 +117,7 @@ static const struct aspect aspects[] = {
 	for (size_t i = 0; i < ARRAY_LEN(aspects); i++)                                            \
 	aspects[i].function ? aspects[i].function(__VA_ARGS__) : (void)0
 
-static void inputs_read(const struct world *w, struct inputs *ret)
+void api_inputs_read(const struct world *w, struct inputs *ret)
 {
 	*ret = (struct inputs){
 		.world = w, .arena = w->arena, .ns = w->root_ref.ns, .name = w->root_ref.name
@@ -141,7 +142,7 @@ void api_needs(const struct world *w, struct needs *n)
 		documents_need_orphans(w, n);
 	if (is_gone(w))
 		return;
-	inputs_read(w, &in);
+	api_inputs_read(w, &in);
 	ASPECTS_CALL(need, &in, n);
 }
 
@@ -260,7 +261,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		reconcile_deleted(p);
 		return true;
 	}
-	inputs_read(w, &in);
+	api_inputs_read(w, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
 	plans_check_credentials(&in, build.contract);
@@ -289,6 +290,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 	set_status(p, &in, &image);
 	stage_record(p, is_programmed(p) ? revision : NULL);
 	ASPECTS_CALL(finish, p, &in, revision && is_programmed(p));
+	summary_record(p, build.contract, revision && is_programmed(p));
 	list_in_portal(p, &in, &build, &image);
 	plan_readiness(p);
 	plan_warn_configuration(p, &in.conf_findings);
@@ -301,7 +303,7 @@ void api_preview(const struct world *w, struct plan *p, struct preview *ret)
 	struct build build = { .image = NULL };
 	struct inputs in;
 
-	inputs_read(w, &in);
+	api_inputs_read(w, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
 	inputs_add_checks(p, &in);

@@ -9,12 +9,16 @@
 
 struct contract;
 struct err;
+struct inputs;
 struct needs;
 struct plan;
 struct world;
 
 void api_needs(const struct world *w, struct needs *n);
 MUST_CHECK bool api_reconcile(const struct world *w, struct plan *p, struct err *err);
+
+/* The first step of api_reconcile, for the commands that check and explain an API. */
+void api_inputs_read(const struct world *w, struct inputs *ret);
 
 /* A gateway without a cluster. */
 struct preview {

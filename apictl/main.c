@@ -94,11 +94,14 @@ static bool verb_is_for_kubectl(const char *verb)
 	return !is_ours;
 }
 
-/* `top pods` */
-static bool noun_is_for_kubectl(const struct command *c, const char *noun)
+/* `top pods`, `explain pods`, `diff -k FOLDER` */
+static bool noun_is_for_kubectl(const struct command *c, const struct args *args)
 {
 	struct span rest = span_of(c->kubectl_nouns), word;
+	const char *noun = args->name;
 
+	if (c->kubectl_word && args->names.n == 1 && args->files.n == 0)
+		return !str_starts(args->names.at[0], "api/");
 	while (c->kubectl_nouns && noun && span_next(&rest, ' ', &word))
 		if (span_is(word, noun))
 			return true;
@@ -204,15 +207,17 @@ static bool run_in_cluster(
 static int run(struct arena *a, const struct command *c, const struct args *args)
 {
 	const struct clock_ops clock = clock_real();
-	const bool in_portal = args->environment && c->run_portal;
-	const bool in_cluster = c->cluster && !in_portal;
+	command_fn *instead = args->environment	  ? c->run_portal
+			      : args->files.n > 0 ? c->run_files
+						  : NULL;
+	const bool in_cluster = c->cluster && !instead;
 	struct cli cli = { .arena = a, .ns = args->ns, .out = stdout, .pause = pause_ms };
 	struct err err;
 
 	cli.now_s = clock.now_ms(clock.self) / 1000;
 	if (in_cluster ? run_in_cluster(&cli, c, args, &err)
-		       : (in_portal ? c->run_portal : c->run)(&cli, args, &err))
-		return EXIT_SUCCESS;
+		       : (instead ? instead : c->run)(&cli, args, &err))
+		return cli.status;
 	(void)fflush(stdout); /* in a log, the error comes last */
 	if (cli.is_misused)
 		return usage_error(err.msg, c);
@@ -310,7 +315,7 @@ static int apictl(struct arena *a, int argc, char **argv)
 		(c->reports && !change_check_args(c->run, &args, &err)))
 		return c->kubectl && set_mode_is_kubernetes(a) ? run_kubectl(a, argc, argv)
 							       : usage_error(err.msg, c);
-	if (noun_is_for_kubectl(c, args.name) && set_mode_is_kubernetes(a))
+	if (noun_is_for_kubectl(c, &args) && set_mode_is_kubernetes(a))
 		return run_kubectl(a, argc, argv);
 	if (args.help) {
 		help_print(c, stdout);

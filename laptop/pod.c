@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "api-svc/pod/pod.h"
-#include "laptop/cluster.h"
+#include "laptop/check/cluster.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -3,6 +3,7 @@
 
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/load.h"
+#include "laptop/check/commands.h"
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -13,22 +14,14 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "toolkit/bundle.h"
-#include "toolkit/cli/compare.h"
-#include "toolkit/cli/configmaps.h"
 #include "toolkit/cli/files.h"
-#include "toolkit/cli/logs.h"
-#include "toolkit/cli/manifest.h"
 #include "toolkit/cli/overlay_files.h"
 #include "toolkit/cli/prove.h"
 #include "toolkit/cli/report.h"
 #include "toolkit/cli/show.h"
-#include "toolkit/openapi/reader.h"
 #include "toolkit/toolkit.h"
 
 enum {
-	EXIT_WRONG = 1, /* the inputs are wrong */
-	EXIT_USAGE = 2,
-	EXIT_FILES = 3, /* something could not be read, written or reached */
 	MAX_CONF_BYTES = 4 * 1024 * 1024,
 	DEFAULT_WAIT_MS = 10000,
 };
@@ -74,12 +67,6 @@ static int misuse(const char *what)
 {
 	(void)fprintf(stderr, "toolkit: %s; see toolkit --help\n", what);
 	return EXIT_USAGE;
-}
-
-/* Wrong content is the user's, a missing file the caller's. */
-static int status_of(const struct err *err)
-{
-	return err->code == ERR_INVALID || err->code == ERR_LIMIT ? EXIT_WRONG : EXIT_FILES;
 }
 
 /* ---- options ---- */
@@ -245,7 +232,7 @@ static int compile_as(struct arena *a, struct options o)
 	const char *sum;
 
 	if (!read_inputs(a, &o, &in, &err))
-		return fail(status_of(&err), &err);
+		return fail(exit_status_of(&err), &err);
 	c = toolkit_compile(a, &in, &diagnostics);
 	report_print(a, &diagnostics);
 	if (!o.bundle)
@@ -302,7 +289,7 @@ static int bundle(struct arena *a, int argc, char **argv)
 		return misuse("bundle needs --swagger DIR and --out DIR");
 	text = read_inputs(a, &o, &in, &err) ? bundle_text(a, &in, &err) : NULL;
 	if (!text)
-		return fail(status_of(&err), &err);
+		return fail(exit_status_of(&err), &err);
 	if (!folder_make(o.out, &err) ||
 		!file_write(
 			a, arena_printf(a, "%s/documents.jsonl", o.out), text, strlen(text), &err))
@@ -310,174 +297,17 @@ static int bundle(struct arena *a, int argc, char **argv)
 	return EXIT_SUCCESS;
 }
 
-static void print_names(const char *what, const struct toolkit_names *names)
-{
-	for (size_t i = 0; i < names->n; i++)
-		(void)printf(
-			"%s%s%s", i ? ", " : what, names->at[i], i + 1 == names->n ? "\n" : "");
-}
-
-static bool format_is_known(const struct options *o)
-{
-	return str_eq(o->format, "text") || str_eq(o->format, "json") ||
-	       str_eq(o->format, "sarif") || str_eq(o->format, "github");
-}
-
-/* Returns the exit status. */
-static int diagnostics_report(
-	struct arena *a, const struct options *o, const struct toolkit_diagnostics *list)
-{
-	if (str_eq(o->format, "text"))
-		report_print(a, list);
-	else if (str_eq(o->format, "github"))
-		vec_foreach (const struct toolkit_diagnostic *, d, &list->list)
-			(void)puts(report_github(a, d));
-	else
-		(void)puts(
-			str_eq(o->format, "json") ? report_json(a, list) : report_sarif(a, list));
-	return list->errors > 0 || (o->strict && list->warnings > 0) ? EXIT_WRONG : EXIT_SUCCESS;
-}
-
-static void broken_links_warn(struct arena *a, const char *folder, struct toolkit_diagnostics *ret)
-{
-	const struct vec links = broken_links_find(a, folder);
-
-	vec_foreach (const char *, name, &links) {
-		struct reader r = {
-			.a = a, .diagnostics = ret, .document = path_join(a, folder, name)
-		};
-
-		reader_warn(&r, "NotChecked", (struct place){ .path = "" },
-			"is a symbolic link without a target; correct or remove it");
-	}
-}
-
-static void scan_print(const struct toolkit_scan *scan)
-{
-	for (size_t i = 0; i < scan->n_documents; i++)
-		(void)printf("%s: %s %s at %s/\n", scan->documents[i].document,
-			scan->documents[i].title, scan->documents[i].version,
-			scan->documents[i].base_path ? scan->documents[i].base_path : "?");
-	print_names("needs Security: ", &scan->securities);
-	print_names("the default Security can replace: ", &scan->optional);
-	print_names("names schemes: ", &scan->schemes);
-	if (scan->needs_default_security)
-		(void)printf("needs the default Security\n");
-	print_names("needs TargetEndpoint: ", &scan->endpoints);
-	print_names("names throttling tier: ", &scan->tiers);
-}
-
-static int files_check(
-	struct arena *a, const struct options *o, char **paths, const struct vec *files)
-{
-	struct toolkit_diagnostics unused = { 0 };
-	struct toolkit_inputs in;
-	struct vec manifests = { 0 }, plain = { 0 };
-	const struct json *policies;
-	struct toolkit_scan scan;
-	size_t apis;
-	int status;
-
-	vec_foreach (struct toolkit_document *, file, files)
-		if (!manifests_add(a, file, &manifests))
-			vec_add(a, &plain, file);
-	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
-	plain = configmaps_generate(a, &plain, &manifests, &unused);
-	in = overlay_files_apply(a, &plain);
-	if (in.n_documents > TOOLKIT_MAX_DOCUMENTS)
-		return misuse("check accepts at most 1000 documents");
-	policies = manifests_add_policies(a, &manifests, NULL, NULL);
-	toolkit_check_inputs(a,
-		&(struct toolkit_inputs){ .documents = in.documents,
-			.n_documents = in.n_documents,
-			.fields = policies },
-		&scan);
-	changes_note(a, "the documents", &scan.changes, &scan.diagnostics);
-	vec_foreach (struct toolkit_diagnostic *, d, &unused.list)
-		vec_add(a, &scan.diagnostics.list, d);
-	scan.diagnostics.warnings += unused.warnings;
-	apis = manifests_check(a, &manifests, TOOLKIT_WARNING, &scan.diagnostics);
-	for (; *paths; paths++)
-		broken_links_warn(a, *paths, &scan.diagnostics);
-	status = diagnostics_report(a, o, &scan.diagnostics);
-	if (str_eq(o->format, "text"))
-		scan_print(&scan);
-	if (str_eq(o->format, "text") && apis > 0)
-		(void)printf("APIs in manifests: %zu\n", apis);
-	if (files->n > 0 && in.n_documents + apis == 0 && !policies && status == EXIT_SUCCESS)
-		return fail(
-			EXIT_WRONG, &(struct err){ .msg = "found no OpenAPI document and no API" });
-	return status;
-}
-
-static int check(struct arena *a, int argc, char **argv)
-{
-	struct options o = { .format = "text" };
-	struct vec files = { 0 };
-	int unread = 0, status;
-	struct err err;
-
-	if (!parse(argc, argv, &o) || optind == argc || !format_is_known(&o))
-		return misuse(
-			"check needs files or folders; --format is text, json, sarif or github");
-	if (o.conf || o.policy)
-		return misuse(
-			"check takes no --conf or --policy; toolkit build checks documents with them");
-	for (int i = optind; i < argc; i++)
-		if (!path_files_read(a, argv[i], &files, &err))
-			unread = fail(status_of(&err), &err);
-	status = files_check(a, &o, argv + optind, &files);
-	return unread ? unread : status;
-}
-
-static int diff(struct arena *a, int argc, char **argv)
-{
-	struct vec before = { 0 }, after = { 0 };
-	struct toolkit_diagnostics changes = { 0 };
-	struct options o = { .format = "text" };
-	struct err err;
-
-	if (!parse(argc, argv, &o) || optind + 2 != argc || !format_is_known(&o))
-		return misuse(
-			"diff needs two files or folders; --format is text, json, sarif or github");
-	if (!path_files_read(a, argv[optind], &before, &err) ||
-		!path_files_read(a, argv[optind + 1], &after, &err))
-		return fail(status_of(&err), &err);
-	compare_files(a, &before, &after, &changes);
-	return diagnostics_report(a, &o, &changes);
-}
-
-static int overlay(struct arena *a, int argc, char **argv)
-{
-	struct toolkit_diagnostics diagnostics = { 0 };
-	struct vec files = { 0 };
-	const char *text;
-	struct err err;
-
-	if (argc < 3 || path_is_folder(argv[1]))
-		return misuse("overlay needs the file of a document, and at least one overlay");
-	for (int i = 1; i < argc; i++)
-		if (!path_files_read(a, argv[i], &files, &err))
-			return fail(status_of(&err), &err);
-	text = overlay_files_render(a, &files, &diagnostics);
-	report_print(a, &diagnostics);
-	(void)fputs(text ? text : "", stdout);
-	return text ? EXIT_SUCCESS : EXIT_WRONG;
-}
-
-static int learn(struct arena *a, int argc, char **argv)
+static int files_command(struct arena *a, int argc, char **argv, files_command_fn *run)
 {
 	struct options o = { 0 };
-	const char *text;
-	struct err err;
 
-	if (!parse(argc, argv, &o) || optind + 2 > argc)
-		return misuse("learn needs the folder of an API, and at least one access log");
-	text = logs_learn(a, argv + optind, o.document, &err);
-	if (!text)
-		return fail(status_of(&err), &err);
-	(void)fputs(text, stdout);
-	return EXIT_SUCCESS;
+	if (!parse(argc, argv, &o))
+		return misuse("unknown option");
+	if (run == command_check && (o.conf || o.policy))
+		return misuse(
+			"check takes no --conf or --policy; toolkit build checks documents with them");
+	return run(a, &(struct file_options){ "toolkit", argv + optind, (size_t)(argc - optind),
+			      o.format, o.strict != NULL, o.document });
 }
 
 static int show(struct arena *a, int argc, char **argv)
@@ -489,7 +319,7 @@ static int show(struct arena *a, int argc, char **argv)
 		return misuse("show needs a contract file");
 	c = contract_load_file(a, argv[1], &err);
 	if (!c)
-		return fail(status_of(&err), &err);
+		return fail(exit_status_of(&err), &err);
 	(void)fputs(toolkit_show(a, c), stdout);
 	return EXIT_SUCCESS;
 }
@@ -513,7 +343,7 @@ static int prove(struct arena *a, int argc, char **argv)
 	}
 	c = contract_load_file(a, o.contract, &err);
 	if (!c || !toolkit_prove(a, c, o.url, wait_ms, &proof, &err))
-		return fail(status_of(&err), &err);
+		return fail(exit_status_of(&err), &err);
 	(void)printf(
 		"proved: /health, %zu secured operations, an unknown path; %zu open operations "
 		"not called\n",
@@ -528,12 +358,19 @@ static const struct {
 	{ "compile", compile },
 	{ "build", build },
 	{ "bundle", bundle },
-	{ "check", check },
-	{ "diff", diff },
-	{ "overlay", overlay },
-	{ "learn", learn },
 	{ "show", show },
 	{ "prove", prove },
+};
+
+/* apictl has them, too. */
+static const struct {
+	const char *name;
+	files_command_fn *run;
+} shared_commands[] = {
+	{ "check", command_check },
+	{ "diff", command_diff },
+	{ "overlay", command_overlay },
+	{ "learn", command_learn },
 };
 
 static bool asks_for_help(int argc, char **argv)
@@ -560,5 +397,8 @@ int main(int argc, char **argv)
 	for (size_t i = 0; i < ARRAY_LEN(commands); i++)
 		if (str_eq(commands[i].name, name))
 			return commands[i].run(a, argc - 1, argv + 1);
+	for (size_t i = 0; i < ARRAY_LEN(shared_commands); i++)
+		if (str_eq(shared_commands[i].name, name))
+			return files_command(a, argc - 1, argv + 1, shared_commands[i].run);
 	return misuse(*name ? "unknown command" : "a command is missing");
 }

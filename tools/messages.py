@@ -101,7 +101,7 @@ def names_to_document(path: str) -> Iterator[tuple[str, str]]:
             continue
         if literal.call.function in TAKE_A_REASON:
             yield literal.text, REASONS_PAGE
-        elif literal.call.function in TAKE_A_CODE and path.startswith("toolkit/"):
+        elif literal.call.function in TAKE_A_CODE and path.startswith(("toolkit/", "laptop/")):
             yield literal.text, CODES_PAGE
 
 

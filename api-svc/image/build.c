@@ -86,7 +86,7 @@ static const struct contract_assertion *backend_jwt(const struct inputs *in)
 	return s;
 }
 
-static struct toolkit_inputs compile_inputs(const struct inputs *in)
+struct toolkit_inputs build_inputs(const struct inputs *in)
 {
 	struct toolkit_settings s = toolkit_settings_default();
 	struct toolkit_inputs ret;
@@ -159,7 +159,7 @@ static bool image_has_these_documents(const struct inputs *in, const struct buil
 
 void build_compile(struct inputs *in, struct build *ret)
 {
-	const struct toolkit_inputs inputs = compile_inputs(in);
+	const struct toolkit_inputs inputs = build_inputs(in);
 	const struct conf_registry *r = &in->conf.registry;
 	const struct contract *c;
 	bool is_own_build;
@@ -211,7 +211,7 @@ static void apply_definitions(
 
 static void apply_conf(struct plan *p, const struct inputs *in)
 {
-	struct toolkit_inputs inputs = compile_inputs(in);
+	struct toolkit_inputs inputs = build_inputs(in);
 	const char *text = json_pretty(p->arena, toolkit_conf_json(p->arena, &inputs));
 
 	plan_apply(p,

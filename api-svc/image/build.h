@@ -16,6 +16,7 @@ struct inputs;
 struct needs;
 struct plan;
 struct problem;
+struct toolkit_inputs;
 
 /* The image to run. */
 struct image {
@@ -38,6 +39,9 @@ void build_need(const struct inputs *in, struct needs *n);
 
 /* False: build_decide will not yield an image. */
 bool build_may_have_image(const struct inputs *in);
+
+/* What the compiler gets. */
+struct toolkit_inputs build_inputs(const struct inputs *in);
 
 /* Reports what is wrong as problems of the inputs. */
 void build_compile(struct inputs *in, struct build *ret);

@@ -81,6 +81,14 @@ static bool document_is_rewritten(const struct inputs *in, size_t i)
 	return !in->definitions[i].bytes || in->api.overlays.n > 0;
 }
 
+/* In diagnostics. */
+static const char *source_name(struct arena *a, const struct inputs *in, const char *map)
+{
+	const char *file = json_get_str(json_get(in->world->env, ENV_FILES), map);
+
+	return file ? arena_printf(a, "%s#%s", file, map) : arena_dup(a, map);
+}
+
 /* Returns an error, or NULL. The scan reports those inside documents and overlays. */
 static const char *documents_finish(
 	struct arena *a, const struct inputs *in, struct toolkit_document *documents)
@@ -89,8 +97,8 @@ static const char *documents_finish(
 	struct err err;
 
 	vec_foreach (const char *, map, &in->api.overlays)
-		if (!overlays_add(a, world_get(in->world, KIND_CONFIG_MAP, in->ns, map), map,
-			    &overlays, &err))
+		if (!overlays_add(a, world_get(in->world, KIND_CONFIG_MAP, in->ns, map),
+			    source_name(a, in, map), &overlays, &err))
 			return arena_printf(a, "ConfigMap \"%s\" %s", map, err.msg);
 	overlays_apply(a, &overlays, documents, &in->api.definitions);
 	for (size_t i = 0; i < in->n_documents; i++) {
@@ -111,8 +119,11 @@ static bool document_parse(struct arena *a, const struct inputs *in, const struc
 {
 	if (!from->bytes)
 		return configmap_merge(a,
-			world_get(in->world, KIND_CONFIG_MAP, in->ns, from->config_map), "", ret,
-			err);
+			world_get(in->world, KIND_CONFIG_MAP, in->ns, from->config_map),
+			json_get(in->world->env, ENV_FILES)
+				? arena_printf(a, "%s/", source_name(a, in, from->config_map))
+				: "",
+			ret, err);
 	ret->text = arena_dupn(a, from->bytes, from->n);
 	ret->n = from->n;
 	/* The scan parses a small broken document again, for its diagnostics. */
@@ -136,11 +147,11 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
 				"the documents are too large for one gateway: split them among several APIs");
 		else
 			ok = document_parse(a, in, from, d, &err);
-		d->name = arena_dup(a, from->config_map);
+		d->name = source_name(a, in, from->config_map);
 		if (ok)
 			continue;
 		ret->is_ambiguous = err.code == ERR_CONFLICT;
-		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", d->name, err.msg);
+		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", from->config_map, err.msg);
 		return ret;
 	}
 	ret->error = documents_finish(a, in, ret->documents);

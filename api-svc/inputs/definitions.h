@@ -4,6 +4,9 @@
 
 #include <stddef.h>
 
+/* In world->env, only without a cluster: the file of each ConfigMap, by its name. */
+#define ENV_FILES "files"
+
 struct inputs;
 struct json;
 struct needs;

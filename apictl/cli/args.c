@@ -80,6 +80,11 @@ static const struct flag_row rows[] = {
 	{ "limit", 'l', NUMBER(limit), "N", "maximum number of entries to list" },
 	{ "format", 0, TEXT(format), "FORMAT", "see above" },
 
+	{ "document", 0, TEXT(document), "NAME",
+		"the ConfigMap or file of one of several documents" },
+	{ "manifests", 'f', LIST(files), "FOLDER",
+		"read these files instead of the cluster; repeat it for more" },
+
 	{ "since", 0, TEXT(since), "TIME", "as 30m, 1h, 2d or 2026-12-24T18:00:00Z" },
 	{ "follow", 'f', YES(follow), "keep printing what is new" },
 	{ "api", 0, TEXT(api), "NAME", "only events of APIs with this name" },
@@ -88,7 +93,7 @@ static const struct flag_row rows[] = {
 		"namespaces whose events may be read; '*': all" },
 	{ "timeout", 0, NUMBER(timeout), DURATION,
 		"how long to wait, as 90, 90s or 2m; default 10m" },
-	{ "strict", 0, YES(strict), "fail also on a warning, and wait for an address" },
+	{ "strict", 0, YES(strict), "fail also on a warning; a wait also needs an address" },
 	{ "dry-run", 0, YES(dry_run), "show what would change, and change nothing" },
 	{ "wait", 0, YES(wait), "end when the change is rolled out or refused" },
 

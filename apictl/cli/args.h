@@ -95,6 +95,8 @@ struct args {
 	bool dry_run;
 	bool strict;
 
+	const char *document; /* of learn */
+
 	/* lists */
 	const char *format;
 	struct vec queries; /* const char * */

@@ -25,7 +25,8 @@ struct cli {
 	bool dry_run;	       /* the API server stores no write */
 	struct json *report;   /* with -o json: the object that is printed at the end */
 	struct json *changes;  /* with it: a list of the writes */
-	bool is_misused;       /* out: the command line is wrong (exit status 2) */
+	int status;	 /* out: the exit status of a command that has printed its own errors */
+	bool is_misused; /* out: the command line is wrong (exit status 2) */
 };
 
 /* Fails like err_set, for a wrong command line. */

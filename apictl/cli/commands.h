@@ -21,11 +21,13 @@ struct command {
 	const char *plural; /* of the noun, also understood */
 	command_fn *run;
 	command_fn *run_portal;	   /* instead of run if --environment is given; NULL: run */
+	command_fn *run_files;	   /* the same for --manifests */
 	bool cluster;		   /* run needs an API server */
 	bool local;		   /* run reaches no server */
 	bool reports;		   /* runs through change_run (change.h) */
 	bool kubectl;		   /* kubectl has the same command, with more flags */
 	const char *kubectl_nouns; /* after the verb, these are kubectl's; separated by spaces */
+	bool kubectl_word;	   /* so is any single word that does not begin with "api/" */
 	const char *flags;	   /* that it knows, separated by spaces */
 	const char *required;	   /* of these */
 	const char *operand;   /* what the one word after it is: "ENV", also given as --environment;
@@ -41,13 +43,14 @@ extern const size_t commands_n;
 
 /* ---- the cluster ---- */
 
-command_fn add_run;    /* makes ConfigMaps with the documents, then an API that names them */
-command_fn update_run; /* replaces the documents of an API, and the fields that flags name */
-command_fn delete_run; /* removes an API and the ConfigMaps that add_run made for it, except those
-			  that another API names */
-command_fn get_run;    /* prints APIs as a table, all of a namespace or those named */
-command_fn status_run; /* how far an API is, and what to do next */
-command_fn top_run;    /* sums up the access logs of an API's pods */
+command_fn add_run;	/* makes ConfigMaps with the documents, then an API that names them */
+command_fn update_run;	/* replaces the documents of an API, and the fields that flags name */
+command_fn delete_run;	/* removes an API and the ConfigMaps that add_run made for it, except those
+			   that another API names */
+command_fn get_run;	/* prints APIs as a table, all of a namespace or those named */
+command_fn status_run;	/* how far an API is, and what to do next */
+command_fn top_run;	/* sums up the access logs of an API's pods */
+command_fn explain_run; /* prints what applies to a call, and the source of each value */
 command_fn wait_run;
 command_fn history_run;
 command_fn rollback_run;
@@ -62,6 +65,11 @@ command_fn revoke_run; /* deletes it */
 
 command_fn set_run; /* changes the settings that are given; prints the mode when none is */
 command_fn version_run;
+command_fn explain_files_run;
+command_fn files_check_run;
+command_fn files_diff_run;
+command_fn files_overlay_run;
+command_fn files_learn_run;
 command_fn key_new_run;	   /* prints a random API key and its SHA-256 */
 command_fn init_run;	   /* makes a project folder from an OpenAPI document */
 command_fn completion_run; /* prints a script for bash or zsh */

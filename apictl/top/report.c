@@ -133,7 +133,7 @@ static void head_print(struct arena *a, const struct json *summary, FILE *out)
 		cell_text(a, total, "p95Ms"), cell_text(a, total, "p99Ms"));
 }
 
-void report_print(struct arena *a, const struct json *summary, size_t max_rows, FILE *out)
+void top_report_print(struct arena *a, const struct json *summary, size_t max_rows, FILE *out)
 {
 	head_print(a, summary, out);
 	for (const struct section *s = sections; s < sections + ARRAY_LEN(sections); s++)

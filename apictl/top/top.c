@@ -53,7 +53,7 @@ static void summary_print_text(const struct top *t, struct arena *a, const struc
 		rows = report_rows_for(summary, (size_t)screen.ws_row - SPARE_LINES);
 	if (redraws)
 		(void)fputs(CLEAR_SCREEN, out);
-	report_print(a, summary, rows, out);
+	top_report_print(a, summary, rows, out);
 	if (t->pods.follows && !redraws)
 		(void)fputc('\n', out);
 }

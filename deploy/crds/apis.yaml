@@ -29,6 +29,11 @@ spec:
         - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
         - {name: Reason, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
         - {name: Image, type: string, priority: 1, jsonPath: .status.image.ref}
+        - {name: Security, type: string, priority: 1, jsonPath: .status.summary.security}
+        - {name: Open, type: integer, priority: 1, jsonPath: .status.summary.openOperations}
+        - {name: Validation, type: string, priority: 1, jsonPath: .status.summary.validation}
+        - {name: Limits, type: string, priority: 1, jsonPath: .status.summary.limits}
+        - {name: Gateway, type: string, priority: 1, jsonPath: .status.image.builtBy}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
         - {name: Problem, type: string, jsonPath: .status.problem}
       schema:
@@ -557,6 +562,14 @@ spec:
                       mode: {type: string, description: enforce or report.}
                       changes: {type: array, items: {type: string}, description: "What it changes, or in mode report would change."}
                       error: {type: string, description: Why the APIPolicy is not valid.}
+                summary:
+                  type: object
+                  description: What guards the revision that all pods serve. apictl explain has the details.
+                  properties:
+                    security: {type: string, description: The Securities in use.}
+                    openOperations: {type: integer, description: How many operations need no credentials.}
+                    validation: {type: string, description: "The modes in which requests are validated; cluster stands for enableRequestValidation."}
+                    limits: {type: string, description: The rate limits of the API and of its operations.}
                 policyHash: {type: string, description: Identifies the enforced APIPolicies that the gateway serves.}
                 boundSchemes:
                   type: array

@@ -298,14 +298,26 @@ static const struct model_policy *closer(
 	return p;
 }
 
+static const char *route_shape(struct arena *a, const struct model_operation *op)
+{
+	return arena_printf(
+		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
+}
+
+const char *policy_closer(const struct model *m, const struct model_operation *op)
+{
+	const struct model_policy *p = closer(m, NULL, route_shape(m->reader.a, op));
+
+	return p ? p->name : NULL;
+}
+
 bool policy_closes(struct model *m, const struct model_operation *op)
 {
 	struct arena *a = m->reader.a;
 
 	if (m->policies.n == 0)
 		return false;
-	const char *shape = arena_printf(
-		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
+	const char *shape = route_shape(a, op);
 	const struct model_policy *closing = closer(m, NULL, shape);
 	const struct place source = setting_place(m, op, "x-wso2-disable-security");
 

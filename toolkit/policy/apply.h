@@ -27,6 +27,9 @@ void policy_apply_to_root(struct model *m);
 /* For an operation that its own sources open. Needs its method, template and rules. */
 bool policy_closes(struct model *m, const struct model_operation *op);
 
+/* The name of the policy that does so; NULL: none. */
+const char *policy_closer(const struct model *m, const struct model_operation *op);
+
 /* After the operation's own settings and its backends are read. */
 void policy_apply_to_operation(struct model *m, struct model_operation *op);
 

@@ -264,12 +264,32 @@ test_check_reads_the_fields_of_an_api() {
 	fails_with 1 'api/api.yaml: spec.sourceRanges.allow[0]: ' toolkit check api
 }
 
+test_check_refuses_what_the_operator_refuses_and_notes_what_is_missing() {
+	local program
+	cd "$(mktemp -d -p "$TMP")" || return
+	limit() { echo "{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: $1}, spec: {type: $2, timeUnit: min, unitTime: 1, requestCount: {limit: 1}}}" >api/limit.yaml; }
+	generated api 's/^  basePath.*/&\n  placement: {tolerations: [key: edge]}/'
+	for program in toolkit apictl; do
+		limit per-usr advance
+		fails_with 0 'note: API orders: rateLimits names "per-user", which has no policy' "$program" check api --strict
+		limit per-user application
+		fails_with 1 'is not of type advance' "$program" check api
+		fails_with 3 "$program: " "$program" check gone.yaml
+		fails_with 2 'learn needs the folder' "$program" learn api
+	done
+	limit per-user advance
+	generated api 's/type: basic/type: apiKey/'
+	echo '{apiVersion: v1, kind: Secret, metadata: {name: alice}, stringData: {username: a, password: b}}' >api/secret.yaml
+	fails_with 1 'names only API keys, which have no scopes' apictl check api
+}
+
 test_all_commands_apply_overlays() {
 	repository
 	cp -r apis old
 	printf '\xef\xbb\xbfoverlay: 1.1.0\r\nactions:\r\n- {target: $..delete, remove: true}\r\n' >apis/fixes.yaml
 	fails_with 1 'delete: was removed' toolkit diff old apis
 	toolkit overlay apis/store.yaml apis/fixes.yaml >printed.yaml
+	apictl overlay apis/store.yaml apis/fixes.yaml | cmp - printed.yaml
 	toolkit bundle --swagger apis --out applied
 	toolkit bundle --swagger printed.yaml --out printed
 	cmp applied/documents.jsonl printed/documents.jsonl

@@ -1,6 +1,6 @@
 /* The APIs among files, with their documents and overlays. */
-#ifndef TOOLKIT_CLI_VERSIONS_H
-#define TOOLKIT_CLI_VERSIONS_H
+#ifndef LAPTOP_CHECK_VERSIONS_H
+#define LAPTOP_CHECK_VERSIONS_H
 
 #include "lib/api/object.h"
 #include "toolkit/toolkit.h"

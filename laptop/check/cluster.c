@@ -1,10 +1,11 @@
-#include "laptop/cluster.h"
+#include "laptop/check/cluster.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <time.h>
 
+#include "api-svc/inputs/definitions.h"
 #include "api-svc/reconcile.h"
+#include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -15,6 +16,9 @@
 #include "lib/plan/world.h"
 #include "ratelimit-svc/ratelimit.h"
 #include "security-svc/security.h"
+#include "toolkit/cli/manifest.h"
+
+#define DEFAULT_NAMESPACE "default"
 
 /* The services whose output api-svc reads. */
 static const struct service {
@@ -34,7 +38,8 @@ static void string_data_encode(struct arena *a, struct json *secret)
 				base64_encode(a, json_str(entry), strlen(json_str(entry))));
 }
 
-void cluster_apply(struct cluster *c, const struct json *manifest, const char *ns)
+/* As kubectl apply: ns is for an object that names none. */
+static void cluster_apply(struct cluster *c, const struct json *manifest, const char *ns)
 {
 	struct arena *a = c->arena;
 	const struct ref ref = ref_of(manifest);
@@ -43,6 +48,12 @@ void cluster_apply(struct cluster *c, const struct json *manifest, const char *n
 
 	if (ref.kind == KIND_NONE || !ref.name)
 		return;
+	/* Documents are large, and each namespace has a cluster. */
+	if (ref.kind == KIND_CONFIG_MAP && ref.ns) {
+		*o = (struct object){ .ref = ref, .json = manifest };
+		vec_add(a, &c->objects, o);
+		return;
+	}
 	json = json_dup(a, manifest);
 	json_remove(json, "status");
 	if (ref.kind == KIND_API_POLICY)
@@ -60,6 +71,8 @@ const struct json *cluster_get(const struct cluster *c, struct ref ref)
 {
 	const struct json *last = NULL;
 
+	if (c->fetch)
+		return c->fetch(c->arg, ref);
 	vec_foreach (const struct object *, o, &c->objects)
 		if (ref_eq(o->ref, ref))
 			last = o->json;
@@ -82,15 +95,16 @@ static void world_add_objects(const struct cluster *c, struct world *w, const st
 {
 	vec_foreach (const struct need *, need, &n->refs) {
 		const struct ref ref = need->ref;
-		const struct vec all = cluster_list(c, ref.kind, ref.ns);
+		const bool is_list = str_eq(ref.name, ALL_NAMES) && !c->fetch;
+		const struct vec all =
+			is_list ? cluster_list(c, ref.kind, ref.ns) : (struct vec){ 0 };
 		struct object *o;
 
 		if (ref_eq(ref, w->root_ref) || world_find(w, ref.kind, ref.ns, ref.name))
 			continue;
 		o = arena_alloc(c->arena, sizeof(*o));
 		o->ref = ref;
-		o->json = str_eq(ref.name, ALL_NAMES) ? collection_json(c->arena, &all)
-						      : cluster_get(c, ref);
+		o->json = is_list ? collection_json(c->arena, &all) : cluster_get(c, ref);
 		vec_add(c->arena, &w->objects, o);
 	}
 }
@@ -117,8 +131,8 @@ static struct plan *plan_begin(const struct cluster *c, struct ref root,
 		.context = arena_alloc(c->arena, sizeof(*w->context)),
 		.root_ref = root,
 		.root = cluster_get(c, root),
-		.env = json_object(c->arena),
-		.system_ns = CLUSTER_SYSTEM_NAMESPACE,
+		.env = c->env,
+		.system_ns = c->system_ns,
 		.now_s = time(NULL),
 		.attempt = 1 };
 	w->context->arena = c->arena;
@@ -143,8 +157,9 @@ static void plan_carry_out(struct cluster *c, const struct plan *p)
 	json_foreach (condition, json_get(plan_status_json(p, NULL, NULL), "conditions"))
 		if (str_eq(json_get_str(condition, "status"), "False") &&
 			!str_eq(json_get_str(condition, "type"), COND_READY))
-			(void)fprintf(stderr, "%s %s: %s\n", kind_info(root.kind)->kind, root.name,
-				json_get_str(condition, "message"));
+			vec_add(c->arena, &c->problems,
+				arena_printf(c->arena, "%s %s: %s", kind_info(root.kind)->kind,
+					root.name, json_get_str(condition, "message")));
 }
 
 static void service_run(struct cluster *c, const struct service *s)
@@ -158,17 +173,72 @@ static void service_run(struct cluster *c, const struct service *s)
 		if (s->reconcile(p->world, p, &err))
 			plan_carry_out(c, p);
 		else
-			(void)fprintf(stderr, "%s: %s\n", ref_text(c->arena, root->ref), err.msg);
+			vec_add(c->arena, &c->problems,
+				arena_printf(c->arena, "%s: %s", ref_text(c->arena, root->ref),
+					err.msg));
 	}
+}
+
+struct ref cluster_ref(const struct json *manifest)
+{
+	const struct ref ref = ref_of(manifest);
+
+	return (struct ref){ ref.kind, ref.ns ? ref.ns : DEFAULT_NAMESPACE, ref.name };
+}
+
+static void manifest_apply(struct cluster *c, const struct json *manifest, const char *ns)
+{
+	struct arena *a = c->arena;
+	const enum kind kind = ref_of(manifest).kind;
+	struct json *copy =
+		kind == KIND_API || (kind == KIND_API_POLICY && !ns) ? json_dup(a, manifest) : NULL;
+
+	/* An API is compiled from its documents, even if it names an image. */
+	if (json_is_object(json_get(copy, "spec"))) {
+		json_remove(json_sub(a, copy, "spec"), "image");
+		json_remove(json_sub(a, copy, "spec"), "imageStageVersion");
+		json_remove(json_sub(a, copy, "spec"), "rollbackTo");
+		json_remove(json_sub(a, copy, "spec"), "namespaces");
+	}
+	cluster_apply(c, copy ? copy : manifest, ns ? ns : DEFAULT_NAMESPACE);
+}
+
+struct cluster cluster_of_manifests(
+	struct arena *a, const struct vec *manifests, const char *ns, const char *key_seed)
+{
+	struct json *env = json_object(a);
+	struct cluster c = { .arena = a, .system_ns = CLUSTER_SYSTEM_NAMESPACE, .env = env };
+
+	cluster_apply(&c,
+		json_format(a,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'stringData':{'key':%s}}",
+			SECURITY_KEYS_SECRET, key_seed),
+		c.system_ns);
+	vec_foreach (const struct manifest *, m, manifests) {
+		const struct ref ref = ref_of(m->object);
+		const bool is_own = !ref.ns || str_eq(ref.ns, ns ? ns : DEFAULT_NAMESPACE);
+		const bool is_private = ref.kind == KIND_API || ref.kind == KIND_SECURITY ||
+					ref.kind == KIND_RATE_LIMITING;
+
+		if (is_own && ref.kind == KIND_CONFIG_MAP && ref.name)
+			json_set_str(a, json_sub(a, env, ENV_FILES), ref.name, m->file);
+		if (is_own || !is_private || str_eq(ref.ns, c.system_ns))
+			manifest_apply(&c, m->object, ns);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(services); i++)
+		service_run(&c, &services[i]);
+	return c;
+}
+
+void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret)
+{
+	api_inputs_read(plan_begin(c, api, api_needs)->world, ret);
 }
 
 void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)
 {
-	struct plan *p;
+	struct plan *p = plan_begin(c, api, api_needs);
 
-	for (size_t i = 0; i < ARRAY_LEN(services); i++)
-		service_run(c, &services[i]);
-	p = plan_begin(c, api, api_needs);
 	api_preview(p->world, p, ret);
 	plan_carry_out(c, p);
 }

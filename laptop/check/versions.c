@@ -1,10 +1,10 @@
-#include "toolkit/cli/versions.h"
+#include "laptop/check/versions.h"
 
+#include "api-svc/inputs/inputs.h"
+#include "laptop/check/apis.h"
+#include "laptop/check/declared.h"
 #include "lib/base/arena.h"
-#include "toolkit/cli/configmaps.h"
-#include "toolkit/cli/manifest.h"
 #include "toolkit/cli/overlay_files.h"
-#include "toolkit/cli/parts.h"
 
 static void documents_add(struct arena *a, const struct vec *files, struct vec *versions)
 {
@@ -18,20 +18,20 @@ static void documents_add(struct arena *a, const struct vec *files, struct vec *
 
 struct vec versions_find(struct arena *a, const struct vec *files, struct toolkit_diagnostics *ret)
 {
-	struct vec manifests = { 0 }, plain = { 0 }, versions = { 0 };
+	struct vec manifests = { 0 }, versions = { 0 };
+	const struct vec plain =
+		files_sort(a, files, &manifests, &(struct toolkit_diagnostics){ 0 });
+	struct manifest_set set = { a, .manifests = &manifests };
 
-	vec_foreach (struct toolkit_document *, file, files)
-		if (!manifests_add(a, file, &manifests))
-			vec_add(a, &plain, file);
-	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
-	plain = configmaps_generate(a, &plain, &manifests, &(struct toolkit_diagnostics){ 0 });
 	vec_foreach (const struct manifest *, m, &manifests) {
 		struct version *v = arena_alloc(a, sizeof(*v));
+		const struct cluster *c;
+		struct inputs in;
 
-		if (ref_of(m->object).kind != KIND_API)
+		if (!manifest_is_api(m))
 			continue;
-		*v = (struct version){ ref_of(m->object), m->file,
-			manifest_inputs(a, &manifests, m, ret) };
+		c = api_resolve(&set, m, &in, ret);
+		*v = (struct version){ ref_of(m->object), m->file, declared_inputs(c, &in) };
 		vec_add(a, &versions, v);
 	}
 	if (versions.n == 0)

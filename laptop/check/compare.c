@@ -1,9 +1,9 @@
-#include "toolkit/cli/compare.h"
+#include "laptop/check/compare.h"
 
+#include "laptop/check/versions.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
-#include "toolkit/cli/versions.h"
 #include "toolkit/diff/diff.h"
 #include "toolkit/openapi/reader.h"
 

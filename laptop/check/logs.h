@@ -1,6 +1,6 @@
 /* toolkit learn: a folder and access logs, for toolkit/learn. */
-#ifndef TOOLKIT_CLI_LOGS_H
-#define TOOLKIT_CLI_LOGS_H
+#ifndef LAPTOP_CHECK_LOGS_H
+#define LAPTOP_CHECK_LOGS_H
 
 #include "toolkit/toolkit.h"
 

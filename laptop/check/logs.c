@@ -1,15 +1,15 @@
-#include "toolkit/cli/logs.h"
+#include "laptop/check/logs.h"
 
 #include <errno.h>
 #include <stdio.h>
 
+#include "laptop/check/versions.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/cli/files.h"
 #include "toolkit/cli/report.h"
-#include "toolkit/cli/versions.h"
 #include "toolkit/learn/learn.h"
 #include "toolkit/openapi/openapi.h"
 

@@ -1,6 +1,6 @@
 /* `toolkit diff` on files: documents, manifests, or both. */
-#ifndef TOOLKIT_CLI_COMPARE_H
-#define TOOLKIT_CLI_COMPARE_H
+#ifndef LAPTOP_CHECK_COMPARE_H
+#define LAPTOP_CHECK_COMPARE_H
 
 #include "toolkit/toolkit.h"
 

@@ -1,0 +1,16 @@
+/* An API's inputs as its objects declare them. People who check or explain an API often lack its
+ * Secrets, so these inputs have no credentials and no keys, and no gateway is made of them. */
+#ifndef LAPTOP_CHECK_DECLARED_H
+#define LAPTOP_CHECK_DECLARED_H
+
+#include "laptop/check/cluster.h"
+#include "toolkit/toolkit.h"
+
+/* Rules keep their `match`. Without all ConfigMaps of hooks, scripts is NULL. */
+struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inputs *in);
+
+/* Adds a placeholder for each object that is missing, so that the inputs compile. Adds its
+ * description to the list `missing`. */
+void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struct json *missing);
+
+#endif
