@@ -42,7 +42,7 @@ static void add_operation(struct arena *a, const struct model_operation *op, str
 		return;
 	}
 	vec_foreach (const struct model_name *, n, &op->security->names) {
-		const char *name = scheme_object_name(a, n->name);
+		const char *name = n->is_of_policy ? n->name : scheme_object_name(a, n->name);
 
 		add(a, n->scheme ? &f->schemes : &f->securities, name);
 		if (scheme_may_use_default(n) && n->scheme)
@@ -127,6 +127,8 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 		vec_add(a, &models, m);
 	}
 	compile_check_fields(&whole, &models);
+	if (models.n > 0 && (ret->needs_default_security || f.optional.n > 0))
+		ret->default_security = policy_apply_default_security(models.at[0]);
 	ret->fields = descriptions_export(
 		&whole, policy_export(a, rules_resolve(a, fields, &models), &models, ret), &models);
 	vec_foreach (struct toolkit_change *, c, &skipped)

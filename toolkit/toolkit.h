@@ -247,6 +247,7 @@ struct toolkit_scan {
 					 bearer) means the default Security */
 	bool needs_default_security;  /* an operation names nothing usable; also true while any
 					 scheme stands for it */
+	const char *default_security; /* a policy's, in place of the operator's; NULL: none */
 	struct toolkit_names endpoints;	   /* TargetEndpoints, "name" or "name.namespace" */
 	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
 	struct toolkit_names rate_limits;  /* those of them that must exist: of rateLimits */

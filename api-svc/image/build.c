@@ -7,6 +7,7 @@
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/target_endpoints.h"
 #include "api-svc/inputs/variables.h"
 #include "api-svc/names.h"
@@ -91,7 +92,7 @@ struct toolkit_inputs build_inputs(const struct inputs *in)
 	struct toolkit_settings s = toolkit_settings_default();
 	struct toolkit_inputs ret;
 
-	s.default_security = DEFAULT_SECURITY;
+	s.default_security = securities_default(in);
 	s.jwt_header = in->conf.jwt_header;
 	s.verify_hostname = in->conf.verify_hostname;
 	s.limit_headers = in->conf.limit_headers || in->api.portal.plans.n > 0;

@@ -5,6 +5,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "gateway/core/contract/contract.h"
+#include "lib/api/apipolicy.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -14,9 +15,40 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
+static const char *object_name(const char *security)
+{
+	return api_policy_object(security) ? api_policy_object(security) : security;
+}
+
 static const char *policy_secret(const struct world *w, const char *security)
 {
-	return security_policy_name(w->arena, security);
+	return security_policy_name(w->arena, object_name(security));
+}
+
+const char *securities_default(const struct inputs *in)
+{
+	return in->scan.default_security &&
+			       !world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY)
+		       ? in->scan.default_security
+		       : DEFAULT_SECURITY;
+}
+
+static const char *mark_replace(
+	struct arena *a, const char *text, const char *mark, const char *value)
+{
+	const char *at = strstr(text, mark);
+
+	return at ? arena_printf(a, "%.*s%s%s", (int)(at - text), text, value,
+			    mark_replace(a, at + strlen(mark), mark, value))
+		  : text;
+}
+
+const char *securities_audience(const struct inputs *in, const char *name, const char *audience)
+{
+	if (!api_policy_object(name) || !audience || strlen(audience) > CONTRACT_MAX_TEXT)
+		return audience;
+	return mark_replace(in->arena, mark_replace(in->arena, audience, "{namespace}", in->ns),
+		"{api}", in->name);
 }
 
 /* The namespace's own, else, for a default Security that the namespace does not have, the
@@ -24,7 +56,8 @@ static const char *policy_secret(const struct world *w, const char *security)
 static const struct json *find_policy(const struct world *w, const char *ns, const char *security)
 {
 	const char *secret = policy_secret(w, security);
-	const struct json *own = world_get(w, KIND_SECRET, ns, secret);
+	const struct json *own =
+		world_get(w, KIND_SECRET, api_policy_object(security) ? w->system_ns : ns, secret);
 
 	if (own || !str_eq(security, DEFAULT_SECURITY) || world_get(w, KIND_SECURITY, ns, security))
 		return own;
@@ -83,6 +116,8 @@ static bool read_policy(struct inputs *in, const char *name, const struct json *
 	if (policy.type == SECURITY_JWT)
 		vec_foreach (const struct security_policy_entry *, e, &policy.entries)
 			fill_issuer(w->arena, e, &issuers[i++]);
+	for (size_t k = 0; k < i; k++)
+		issuers[k].audience = securities_audience(in, name, issuers[k].audience);
 	*ret = (struct toolkit_security){ .name = name,
 		.type = security_type_name(policy.type),
 		.issuers = issuers,
@@ -146,6 +181,24 @@ static void missing_security(const struct world *w, struct inputs *in, const cha
 			missing_security_remedy(in, name));
 }
 
+/* Only an issuer has no secret that a team's pod would get. */
+static void policy_security_read(struct inputs *in, const char *name, const struct json *secret)
+{
+	const char *object = api_policy_object(name), *ns = in->world->system_ns;
+	struct toolkit_security *s = &in->securities[in->n_securities];
+
+	if (!secret || !read_policy(in, name, secret, s))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECURITY_NOT_FOUND,
+			"an APIPolicy names Security \"%s\", which is missing or not ready in namespace \"%s\"; ask an administrator to create or correct it",
+			object, ns);
+	else if (!str_eq(s->type, security_type_name(SECURITY_JWT)))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_API_POLICY,
+			"an APIPolicy names Security \"%s\" of namespace \"%s\", which is of type %s; ask an administrator to name one of type JWT",
+			object, ns, s->type);
+	else
+		in->n_securities++;
+}
+
 static void read_security(const struct world *w, struct inputs *in, const char *name, bool required)
 {
 	const struct json *secret = find_policy(w, in->ns, name);
@@ -153,12 +206,14 @@ static void read_security(const struct world *w, struct inputs *in, const char *
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (str_eq(in->securities[i].name, name))
 			return;
-	if (secret && read_policy(in, name, secret, &in->securities[in->n_securities]))
+	if (api_policy_object(name))
+		policy_security_read(in, name, secret);
+	else if (secret && read_policy(in, name, secret, &in->securities[in->n_securities]))
 		check_mountable(w, in, &in->securities[in->n_securities++]);
 	else if (required || world_get(w, KIND_SECURITY, in->ns, name))
 		missing_security(w, in, name);
 	if (meta_annotation(secret, ANNOTATION_OUTDATED))
-		security_not_ready(in, PROBLEM_TOLERATED, name,
+		security_not_ready(in, PROBLEM_TOLERATED, object_name(name),
 			json_get_str(json_get(secret, "metadata"), "namespace"));
 }
 
@@ -182,7 +237,7 @@ struct check securities_check(const struct inputs *in, const struct contract *co
 		return check_failed(in->arena, COND_KEY_COMPROMISED, REASON_PRIVATE_KEY_IS_PUBLIC,
 			PATIENCE_NONE,
 			"anybody can sign tokens for this API: Security \"%s\" trusts the sample certificate; see kubectl describe security %s -n %s",
-			name, name,
+			object_name(name), object_name(name),
 			json_str(json_path(find_policy(in->world, in->ns, name), "metadata",
 				"namespace", NULL)));
 	if (!inputs_are_valid(in) && before)
@@ -277,7 +332,7 @@ void securities_read(struct inputs *in)
 	for (size_t i = 0; i < s->schemes.n; i++)
 		read_security(w, in, s->schemes.at[i], scheme_is_bound(in, s->schemes.at[i]));
 	if (uses_default)
-		read_security(w, in, DEFAULT_SECURITY, true);
+		read_security(w, in, securities_default(in), true);
 	for (size_t i = 0; i < in->n_securities && in->no_credentials; i++)
 		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
 			inputs_withhold(in, "Security", in->securities[i].name);
@@ -288,6 +343,10 @@ void securities_need_policy(const struct inputs *in, struct needs *n, const char
 	const struct world *w = in->world;
 	const char *secret = policy_secret(w, name);
 
+	if (api_policy_object(name)) {
+		need_input(n, KIND_SECRET, w->system_ns, secret);
+		return;
+	}
 	need_input(n, KIND_SECRET, in->ns, secret);
 	if (str_eq(name, DEFAULT_SECURITY))
 		need_input(n, KIND_SECRET, w->system_ns, secret);
@@ -304,5 +363,7 @@ void securities_need(const struct inputs *in, struct needs *n)
 	for (size_t i = 0; i < in->scan.schemes.n; i++)
 		securities_need_policy(in, n, in->scan.schemes.at[i]);
 	if (in->scan.needs_default_security || in->scan.optional.n > 0)
-		securities_need_policy(in, n, DEFAULT_SECURITY);
+		securities_need_policy(in, n, securities_default(in));
+	if (in->scan.default_security)
+		need_input(n, KIND_SECURITY, in->ns, DEFAULT_SECURITY);
 }

@@ -15,6 +15,12 @@ struct security_policy;
 void securities_read(struct inputs *in);
 void securities_need(const struct inputs *in, struct needs *n);
 
+/* The name for operations without a Security: an APIPolicy's, unless the namespace has its own. */
+const char *securities_default(const struct inputs *in);
+
+/* In the Security of an APIPolicy, {namespace} and {api} stand for those of the API. */
+const char *securities_audience(const struct inputs *in, const char *name, const char *audience);
+
 /* The compiled policy of one Security, also if the documents no longer name it. */
 void securities_need_policy(const struct inputs *in, struct needs *n, const char *name);
 bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret);

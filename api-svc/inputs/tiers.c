@@ -3,6 +3,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/stage.h"
+#include "lib/api/apipolicy.h"
 #include "lib/api/build.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
@@ -169,6 +170,29 @@ static void alias_warn(struct inputs *in, const struct json *holders, const char
 			holder, tier);
 }
 
+/* The RateLimiting of the operator's namespace; else NULL. A team can write the prefix only in the
+ * name of a throttling tier. */
+static const char *policy_object(const struct inputs *in, const char *tier)
+{
+	return toolkit_names_contain(&in->scan.rate_limits, tier) ? api_policy_object(tier) : NULL;
+}
+
+static void policy_limit_read(struct inputs *in, const char *tier, struct policies *to)
+{
+	const char *why, *ns = in->world->system_ns;
+	struct policy p;
+
+	if (!read_object(in->world, ns, api_policy_object(tier), &p, &why)) {
+		inputs_problem(in, PROBLEM_UNRESOLVED,
+			why ? REASON_INVALID_POLICY : REASON_POLICY_NOT_FOUND,
+			"an APIPolicy names RateLimiting \"%s\" of namespace \"%s\", which %s; ask an administrator to create or correct it",
+			api_policy_object(tier), ns, why ? why : "is missing");
+		return;
+	}
+	p.name = tier;
+	policies_put(in->arena, to, POLICY_RESOURCE, &p);
+}
+
 void tiers_read(struct inputs *in)
 {
 	const struct world *w = in->world;
@@ -184,7 +208,9 @@ void tiers_read(struct inputs *in)
 		struct policy p;
 
 		alias_warn(in, holders, tiers->at[i]);
-		if (find(w, in, &defaults, tiers->at[i], &p))
+		if (policy_object(in, tiers->at[i]))
+			policy_limit_read(in, tiers->at[i], all);
+		else if (find(w, in, &defaults, tiers->at[i], &p))
 			policies_put(w->arena, all, POLICY_RESOURCE, &p);
 		else
 			add_missing(w, in, tiers->at[i]);
@@ -211,6 +237,8 @@ void tiers_need(const struct inputs *in, struct needs *n)
 	for (size_t i = 0; i < tiers->n; i++) {
 		const char *name = tiers->at[i];
 
+		if (policy_object(in, name))
+			need_input(n, KIND_RATE_LIMITING, w->system_ns, policy_object(in, name));
 		if (is_built_in(&defaults, name) || !name_is_subdomain(name))
 			continue;
 		need_input(n, KIND_RATE_LIMITING, in->ns, name);

@@ -55,9 +55,15 @@ spec:
                   items: {type: string, pattern: '^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|QUERY) /'}
                 defaults:
                   type: object
-                  description: Apply where neither the API nor its document has a value. Maps merge by key.
+                  description: Apply where neither the API nor its document has a value. Maps merge by key. security and rateLimits name objects of the operator's namespace.
                   # make golden-update copies these from apis.yaml.
                   properties: &settings
+                    security:
+                      type: array
+                      description: Securities, as alternatives. They replace the documents' schemes. Scopes and open operations stay.
+                      minItems: 1
+                      maxItems: 16
+                      items: {type: string}
                     ejection:
                       type: object
                       description: Skips a backend that keeps failing, and then tries it again. At most half of the backends with a weight are out.
@@ -105,6 +111,11 @@ spec:
                     timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How long the gateway waits for the backend.}
                     retries: {type: integer, minimum: 0, maximum: 10, description: Further attempts after a failed call to the backend.}
                     maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}
+                    rateLimits:
+                      type: array
+                      description: RateLimitings of type advance. They replace the tiers Default and Unauthenticated.
+                      maxItems: 4
+                      items: {type: string}
                     mcp:
                       type: object
                       description: Serves operations as tools for AI agents. By default the tools are the GET operations.
@@ -132,5 +143,5 @@ spec:
                         allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
                 overrides:
                   type: object
-                  description: Replace what the API, its rules, its document or a hook says. Maps merge by key.
+                  description: Replace what the API, its rules, its document or a hook says. Maps merge by key, and rateLimits apply in addition to the API's.
                   properties: *settings

@@ -2,6 +2,8 @@
 
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
+#include "lib/api/apipolicy.h"
 #include "lib/api/policies.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -26,7 +28,10 @@ static void security_add(struct arena *a, struct toolkit_security s, struct tool
 static void security_declare(const struct cluster *c, const struct inputs *in, const char *name,
 	struct toolkit_inputs *to)
 {
-	const struct json *object = cluster_get(c, (struct ref){ KIND_SECURITY, in->ns, name });
+	const struct json *object = cluster_get(
+		c, api_policy_object(name)
+			   ? (struct ref){ KIND_SECURITY, c->system_ns, api_policy_object(name) }
+			   : (struct ref){ KIND_SECURITY, in->ns, name });
 	struct toolkit_security ret = { .name = name, .endpoint = NO_URL };
 	struct toolkit_issuer *issuers;
 	struct security s = { 0 };
@@ -45,7 +50,7 @@ static void security_declare(const struct cluster *c, const struct inputs *in, c
 		if (s.type == SECURITY_JWT)
 			issuers[ret.n_issuers++] =
 				(struct toolkit_issuer){ .issuer = e->issuer ? e->issuer : NO_URL,
-					.audience = e->audience,
+					.audience = securities_audience(in, name, e->audience),
 					.jwks_url = NO_URL,
 					.claims = e->claims };
 	/* The default Security may trust only the portal. */
@@ -117,7 +122,11 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 	to->endpoints = endpoints;
 	to->n_endpoints = scan->endpoints.n;
 	policies_complete(a, in->policies, limits);
-	vec_foreach (const char *, name, &in->missing_tiers) {
+	for (size_t i = 0; i < scan->tiers.n; i++) {
+		const char *name = scan->tiers.at[i];
+
+		if (policies_get(limits, POLICY_RESOURCE, name))
+			continue;
 		policies_put(a, limits, POLICY_RESOURCE,
 			&(struct policy){ name, 1, 1, .time_unit = "min" });
 		json_add_str(a, missing, arena_printf(a, "RateLimiting %s", name));

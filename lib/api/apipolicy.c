@@ -75,3 +75,9 @@ bool api_policy_selects(const struct api_policy *policy, const char *ns)
 			return true;
 	return !ns || policy->namespaces.n == 0;
 }
+
+const char *api_policy_object(const char *name)
+{
+	return name && str_starts(name, API_POLICY_PREFIX) ? name + strlen(API_POLICY_PREFIX)
+							   : NULL;
+}

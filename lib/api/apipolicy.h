@@ -10,6 +10,13 @@ struct arena;
 struct findings;
 struct json;
 
+/* A policy names Securities and RateLimitings of the operator's namespace. In a gateway, their
+ * names have this prefix. No object's name has "_", so a team's object cannot take their place. */
+#define API_POLICY_PREFIX "policy_"
+
+/* The name without that prefix; NULL: it has none. */
+const char *api_policy_object(const char *name);
+
 struct api_policy {
 	const char *name;
 	struct vec namespaces; /* const char *, each with at most one "*"; empty: all */

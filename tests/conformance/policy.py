@@ -5,9 +5,9 @@ import subprocess
 
 from authorization import Service
 from laptop import ALICE, SECURITIES, printed, serve
-from openapi import call
+from openapi import bearer, call
 from traffic import seen
-from world import running, wait
+from world import openssl, running, wait
 
 STORIES = []
 
@@ -109,6 +109,31 @@ def a_teams_authorization_service_cannot_change_the_headers_of_a_policy(world, _
 
 
 @story
+def the_companys_issuer_is_the_only_way_in_and_its_limit_counts_alone(world, _):
+    def status(user, audience="team-shop/orders"):
+        return call(gateway, "/orders/rule", bearer(world, "company", sub=user, aud=audience)).status
+
+    folder = team(world, "company", rateLimits=["calls"])
+    system = {"namespace": "wso2-system"}
+    limit = {"type": "advance", "timeUnit": "year", "unitTime": 1, "per": {"claim": "sub"}}
+    certificate = openssl("req", "-x509", "-key", world.tokens.key, "-subj", "/CN=issuer", "-days", "900").decode()
+    (folder / "key.json").write_text(json.dumps({"apiVersion": "v1", "kind": "Secret", "metadata": system | {"name": "key"},
+                                                 "stringData": {"server.pem": certificate}}))
+    write(folder / "login.json", "Security", system | {"name": "users"},
+          {"type": "JWT", "securityConfig": [{"issuer": "company", "audience": "{namespace}/{api}", "certificate": "key"}],
+           "deny": [{"claim": "sub", "values": ["mallory"]}]})
+    write(folder / "ours.json", "RateLimiting", system | {"name": "calls"}, limit | {"requestCount": {"limit": 3}})
+    write(folder / "theirs.json", "RateLimiting", {"name": "calls"}, limit | {"requestCount": {"limit": 4}})
+    write_policy(folder, overrides={"security": ["users"], "rateLimits": ["calls"]})
+    gateway = serve(world, folder)
+    assert statuses(gateway) == [200, 401, 401, 401]
+    assert call(gateway, "/orders/rule", ALICE).status == 401
+    assert [status("bob", "team-other/orders"), status("mallory")] == [401, 403]
+    assert [status(user) for user in ("ann", "ann", "ann", "ann", "bob")] == [200, 200, 200, 429, 200]
+    assert gateway.stop(signal.SIGINT) == 0
+
+
+@story
 def toolkit_check_reads_a_policy(world, _):
     def check(*paths):
         done = subprocess.run([world.build / "bin/toolkit", "check", "--strict", *paths], capture_output=True, text=True, check=False)
@@ -126,7 +151,7 @@ def toolkit_check_reads_a_policy(world, _):
     assert check(policy) == (0, "")
     write_policy(folder, namespaces=["other"])
     assert check(folder) == (0, "")
-    write_policy(folder, defaults={"security": ["users"]}, overides={})
+    write_policy(folder, defaults={"basePath": "/a"}, overides={})
     status, said = check(policy)
-    assert status == 1 and f"{policy}: APIPolicy company, spec.defaults.security: is not a setting of policies" in said, said
+    assert status == 1 and f"{policy}: APIPolicy company, spec.defaults.basePath: is not a setting of policies" in said, said
     assert "did you mean overrides?" in said, said

@@ -251,3 +251,35 @@ same "image and pods have stayed through all of this" "$at_first" "$(digest orde
 
 edit orders '{"security": null}'
 reports 45 "a forgotten Security is a problem" orders '*spec.security is not set*'
+
+# ---- the company's issuer and limit, once ----
+
+afterwards "kubectl delete -n $SYSTEM security/$NS ratelimiting/$NS"
+# The team has a limit of the same name.
+kubectl apply -f - >/dev/null <<END
+{apiVersion: v1, kind: List, items: [
+  {apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: $NS, namespace: $SYSTEM},
+   spec: {type: JWT, securityConfig: [{issuer: "https://$KEYCLOAK/realms/shop", audience: "{api}"}]}},
+  {apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: $NS, namespace: $SYSTEM},
+   spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 100000}, per: {claim: sub}, overrides: [{value: customer-42, limit: 3}]}},
+  {apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: $NS, namespace: $NS},
+   spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 100000}}}]}
+END
+consumers "$(jq -r .keySha256 "$TMP/key-1")"
+edit orders "{\"security\": [\"partners\"], \"rateLimits\": [\"$NS\"]}"
+within 120 "a team admits only its own keys" always 200 /items -H "$first_key"
+kubectl patch apipolicy "$NS" --type=merge -p "spec: {overrides: {security: [$NS], rateLimits: [$NS]}}" >/dev/null
+shows_company() { k get api orders -o wide | grep -E " policy_$NS +1 .* $NS,policy_$NS"; }
+within 120 "kubectl shows the policy's Security and limit" shows_company
+now "apictl wait ends" awaited
+admin="Authorization: Bearer $(token user-1)" clerk="Authorization: Bearer $(token user-2)" customer="Authorization: Bearer $(token customer-42)"
+within 60 "the company's tokens pass, with the API's name as their audience" always 200 /items -H "$clerk"
+now "one for another audience does not" call 401 /items -H "Authorization: Bearer $(token user-1 other)"
+within 60 "nor does the team's key" always 401 /items -H "$first_key"
+now "the team's rules on claims stay" call 403 /items/audit -H "$clerk"
+now "the company's limit applies beside the team's" grep 429 <(statuses 20 /items -H "$customer")
+explained() { apictl explain orders GET /orders/items/audit -n "$NS" >"$TMP/explained" && top_has "$TMP/explained" "$@"; }
+now "apictl explain names the sources" explained "audience orders  *APIPolicy $NS, override" 'roles: admin  *spec.operations.0., tag:admin'
+ks patch security "$NS" --type=merge -p 'spec: {deny: [{claim: sub, values: [user-2]}]}' >/dev/null
+takes_effect "a deny entry of the company's Security shuts a user out" 403 /items -H "$clerk"
+now "and no other" always 200 /items -H "$admin"

@@ -6,6 +6,7 @@
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "toolkit/openapi/model.h"
 
 /* The lists of lib/api and of the contract are the same, in the same order. */
@@ -161,4 +162,20 @@ void limits_resolve(const struct limits *l, struct tiers *list)
 {
 	for (size_t i = 0; i < list->n; i++)
 		list->at[i].limit = limits_find(l, LIMIT_RESOURCE, list->at[i].name);
+}
+
+bool limits_are_built_in(struct arena *a, const struct policies *p)
+{
+	static const char *const names[] = { POLICY_DEFAULT, POLICY_UNAUTHENTICATED };
+	struct policies all, built_in;
+
+	policies_complete(a, p, &all);
+	policies_defaults(a, &built_in);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (!json_equal(
+			    policy_limit_json(a, policies_get(&all, POLICY_SUBSCRIPTION, names[i])),
+			    policy_limit_json(
+				    a, policies_get(&built_in, POLICY_SUBSCRIPTION, names[i]))))
+			return false;
+	return true;
 }

@@ -21,4 +21,7 @@ struct tier limits_tier(const struct limits *l, const struct model_tier *t);
 /* Sets the policy of each name. */
 void limits_resolve(const struct limits *l, struct tiers *list);
 
+/* The namespace has changed neither the tier Default nor Unauthenticated. */
+bool limits_are_built_in(struct arena *a, const struct policies *p);
+
 #endif

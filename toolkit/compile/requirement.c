@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "lib/api/apipolicy.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -40,7 +41,8 @@ static const char *scheme_security_type(const struct model_name *n)
  * take other credentials than the scheme describes. */
 static bool scheme_may_get_stand_in(const struct model_name *n)
 {
-	return (!n->scheme || scheme_security_type(n)) && !name_is_subdomain(n->name);
+	return (!n->scheme || scheme_security_type(n)) && !n->is_of_policy &&
+	       !name_is_subdomain(n->name);
 }
 
 bool scheme_may_use_default(const struct model_name *n)
@@ -163,7 +165,7 @@ static const struct toolkit_security *security_of_name(
 {
 	const struct toolkit_security *s = security_find(in, n->name);
 
-	return s ? s : security_find(in, scheme_object_name(a, n->name));
+	return s || n->is_of_policy ? s : security_find(in, scheme_object_name(a, n->name));
 }
 
 static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
@@ -176,7 +178,7 @@ static void name_resolve(struct reader *r, const struct toolkit_inputs *in, stru
 	if (!n->security && scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
 		n->stands_in = scheme_may_get_stand_in(n);
-		if (n->security && !n->stands_in)
+		if (n->security && !n->stands_in && !api_policy_object(n->security->name))
 			token_scheme_warn(r, n);
 	}
 	if (n->security && n->stands_in)

@@ -1,6 +1,7 @@
 #include "toolkit/explain/lines.h"
 
 #include "gateway/core/auth/claim_rule.h"
+#include "lib/api/apipolicy.h"
 #include "lib/api/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -84,11 +85,17 @@ static const char *source_or(const struct writer *w, const struct model_operatio
 	return origins.n > 0 ? origin_text(w, origins.at[0]) : otherwise;
 }
 
+/* The source shows that an object is a policy's. */
+static const char *object_name(const char *name)
+{
+	return api_policy_object(name) ? api_policy_object(name) : name;
+}
+
 /* ---- access ---- */
 
 static const char *issuer_text(struct arena *a, const struct contract_issuer *issuer)
 {
-	const char *text = issuer->security;
+	const char *text = object_name(issuer->security);
 
 	if (issuer->audience)
 		text = joined(a, text, ", audience ", issuer->audience);
@@ -144,6 +151,10 @@ static void access_add(const struct writer *w)
 			source_or(w, op, open, place_text(w, nearest(w, "x-auth-type", open))));
 		return;
 	}
+	for (size_t i = 0; policy_of_default_security(w->x->m) && i < compiled->n_issuers; i++)
+		if (api_policy_object(w->x->contract->issuers[compiled->issuers[i]].security))
+			source = arena_printf(
+				w->a, "APIPolicy %s, default", policy_of_default_security(w->x->m));
 	line_add(w, "security", security_text(w), source_or(w, NULL, "x-apim-security", source));
 	if (!security_is_required(w->x->m, op))
 		line_add(w, "open", "false",
@@ -165,6 +176,7 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 	const struct policy *p = policies_get(w->x->limits, list, name);
 	const char *text, *unit;
 
+	name = object_name(name);
 	if (!p)
 		return name;
 	unit = str_eq(p->time_unit, "min")   ? "minute"

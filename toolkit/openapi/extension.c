@@ -25,6 +25,7 @@ enum {
 	ROOT = 1 << EXTENSION_AT_ROOT,
 	OPERATION = 1 << EXTENSION_AT_OPERATION,
 	POLICY = SETTING_IN_POLICY,
+	OBJECTS = SETTING_NAMES_OBJECTS,
 	GUARDS = SETTING_HAS_GUARDS,
 };
 
@@ -115,7 +116,7 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, .since = 1, .read = scopes_read },
 	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, .since = 2, .field = "basePath" },
 	{ "x-apim-published-version", ROOT, DIFF_COMPARES, .since = 2, .field = "publishedVersion" },
-	{ "x-apim-security", ROOT, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities },
+	{ "x-apim-security", ROOT | POLICY | OBJECTS, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities },
 	{ "x-apim-scopes", OPERATION | GUARDS, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes },
 	{ "x-apim-claims", OPERATION | GUARDS, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
 	{ "x-apim-backends", ROOT, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read },
@@ -134,7 +135,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size },
 	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden },
 	{ "x-apim-removed", ROOT, DIFF_COMPARES, .since = 4 },
-	{ "x-apim-rate-limits", ROOT | OPERATION | GUARDS, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS },
+	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS | GUARDS, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS },
 	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "mcp", .read = mcp_read_setting },
 	{ "x-apim-tool", OPERATION, DIFF_COMPARES, .since = 2, .field = "tool", .merge = MERGE_MEMBERS },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, .since = 1, .read = mode_check },

@@ -45,7 +45,8 @@ struct model_name {
 	enum key_place in;  /* an apiKey's place, as the document says it */
 	struct vec scopes;  /* const char *, sorted, each once */
 	const struct toolkit_security *security; /* requirement.c: what the name refers to */
-	bool stands_in; /* that is the default Security, for lack of one of the scheme's type */
+	bool is_of_policy; /* the name has API_POLICY_PREFIX, and no team wrote it */
+	bool stands_in;	   /* that is the default Security, for lack of one of the scheme's type */
 	const char *place_name; /* NULL: it does not say */
 };
 
@@ -176,7 +177,8 @@ struct model {
 	struct contract_api contract;	     /* what extension.c reads */
 	struct contract_operation inherited; /* what operations begin with */
 	bool has_interceptors;
-	struct vec rate_limits; /* struct model_tier *: of the root and of all operations */
+	bool has_default_limits; /* rateLimits is from the defaults of a policy */
+	struct vec rate_limits;	 /* struct model_tier *: of the root and of all operations */
 	struct vec hidden;    /* const struct json *: hidden operations, and paths with no others */
 	struct vec paths;     /* struct model_path *, by template */
 	struct vec targets;   /* struct model_target *: every one the document names, used or not */

@@ -23,7 +23,9 @@ struct reader {
 	const struct json *root;
 	const struct yaml_lines *lines;
 	bool swagger2;
-	bool has_query; /* OpenAPI 3.2 */
+	bool is_after_policies; /* it reads a merged value, which may name the objects of policies
+				 */
+	bool has_query;		/* OpenAPI 3.2 */
 };
 
 struct place {

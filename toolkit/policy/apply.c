@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "gateway/core/http/header_rules.h"
+#include "lib/api/apipolicy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -22,9 +23,28 @@ struct model_policy {
 	bool is_report;
 	const struct json *defaults;
 	const struct json *overrides;
+	const char *default_security; /* it is not merged, because a scheme may have its own */
 	bool limits_open;
 	struct vec open; /* const char *: "GET /items/{}" */
 };
+
+static struct json *names_prefix(struct model *m, const struct json *settings)
+{
+	struct arena *a = m->reader.a;
+	struct json *copy = json_is_object(settings) ? json_dup(a, settings) : json_object(a);
+
+	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings;
+		row++) {
+		if (!(row->levels & SETTING_NAMES_OBJECTS) || !json_get(settings, row->field))
+			continue;
+		const struct vec names = json_texts(a, json_get(settings, row->field));
+
+		vec_foreach (const char *, name, &names)
+			names.at[name_i] = arena_printf(a, API_POLICY_PREFIX "%s", name);
+		json_set(a, copy, row->field, json_of_texts(a, &names));
+	}
+	return copy;
+}
 
 static void policies_attach(struct model *m)
 {
@@ -32,11 +52,14 @@ static void policies_attach(struct model *m)
 
 	json_foreach (v, json_get(m->fields.at, FIELD_API_POLICIES)) {
 		struct model_policy *p = arena_alloc(a, sizeof(*p));
+		struct json *defaults = names_prefix(m, json_get(v, "defaults"));
 
 		p->name = json_get_str(v, "name") ? json_get_str(v, "name") : "";
 		p->is_report = json_get_bool(v, "report", false);
-		p->defaults = json_get(v, "defaults");
-		p->overrides = json_get(v, "overrides");
+		p->default_security = json_str(json_first(json_get(defaults, "security")));
+		json_remove(defaults, "security");
+		p->defaults = defaults;
+		p->overrides = names_prefix(m, json_get(v, "overrides"));
 		p->limits_open = json_get(v, "openOperations") != NULL;
 		json_foreach (route, json_get(v, "openOperations"))
 			if (json_is_str(route))
@@ -204,6 +227,23 @@ static void defaults_merge(
 	}
 }
 
+/* The API's list or else the strongest default, and besides that the strongest override. */
+static void lists_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	const struct model_policy *adding = overrider(s->m, trial, s->row->field), *p;
+	const struct json *added = adding ? origin_add(s, adding, false, ret) : NULL;
+
+	for (size_t i = s->m->policies.n; !ret->value && (p = policy_next(s->m, trial, &i));) {
+		step(s, p, origin_add(s, p, true, ret), ret);
+		if (s->path)
+			s->m->has_default_limits = json_first(ret->value) != NULL;
+	}
+	if (adding && json_first(added))
+		step(s, adding, policy_merge(s->m->reader.a, s->row->field, ret->value, added),
+			ret);
+}
+
 /* From the strongest source to the weakest, so that no step undoes a change that is recorded. */
 static struct merged subject_merge(const struct subject *s, const struct model_policy *trial)
 {
@@ -215,12 +255,12 @@ static struct merged subject_merge(const struct subject *s, const struct model_p
 		o->value = origin_as_field(s, o);
 		ret.value = policy_merge(a, s->row->field, o->value, ret.value);
 	}
-	if (!s->op || ret.value)
+	if (s->row->merge != MERGE_ADDS && (!s->op || ret.value))
 		overrides_merge(s, trial, &ret);
 	vec_foreach (struct setting_origin *, o, &own)
 		vec_add(a, &ret.origins, o);
 	if (!s->op)
-		defaults_merge(s, trial, &ret);
+		(s->row->merge == MERGE_ADDS ? lists_merge : defaults_merge)(s, trial, &ret);
 	return ret;
 }
 
@@ -239,6 +279,9 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 	struct reader r = m->reader;
 
 	r.diagnostics = &found;
+	r.is_after_policies = true;
+	if (row->levels & SETTING_NAMES_OBJECTS)
+		stage_need_raise(&m->need, 4, arena_printf(r.a, "%s of an APIPolicy", row->field));
 	/* A document's unknown members must stay warnings. origin_as_field has removed those of
 	 * CORS. */
 	setting_read(row, &(struct setting){ &r, m, op,
@@ -364,6 +407,41 @@ void policy_apply_to_operation(struct model *m, struct model_operation *op)
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if ((m->settings[i].levels & wanted) == wanted)
 			operation_govern(m, op, &m->settings[i]);
+	if (overrider(m, NULL, "security"))
+		op->optional = false; /* a client certificate would be another way in */
+}
+
+/* ---- the default Security ---- */
+
+static const struct model_policy *security_giver(
+	const struct model *m, const struct model_policy *trial)
+{
+	const struct model_policy *p;
+
+	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));)
+		if (p->default_security)
+			break;
+	return p;
+}
+
+const char *policy_of_default_security(const struct model *m)
+{
+	const struct model_policy *p = security_giver(m, NULL);
+
+	return p ? p->name : NULL;
+}
+
+const char *policy_apply_default_security(struct model *m)
+{
+	const struct model_policy *giver = security_giver(m, NULL);
+
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (security_giver(m, p) == p)
+			change_add(m, p,
+				arena_printf(m->reader.a,
+					"security: %s instead of the operator's default Security",
+					p->default_security));
+	return giver ? giver->default_security : NULL;
 }
 
 /* ---- hooks ---- */

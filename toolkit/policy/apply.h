@@ -37,6 +37,10 @@ void policy_apply_to_operation(struct model *m, struct model_operation *op);
  * the request headers that overrides name. */
 void policy_lock_headers(struct model *m);
 
+/* For an API that may need the default Security: the one that a policy names instead, or NULL. */
+const char *policy_apply_default_security(struct model *m);
+const char *policy_of_default_security(const struct model *m); /* that policy's name */
+
 /* Sets ret->changes. Leaves in fields what a gateway needs: the enforced policies, if they change
  * anything. Returns NULL if no field remains. */
 struct json *policy_export(

@@ -62,8 +62,8 @@ struct json *policy_headers_without(
 /* A policy's list must not take away a protection that an API has added. */
 static bool lists_are_joined(const char *key, const struct json *x, const struct json *y)
 {
-	return (str_eq(key, "remove") || str_eq(key, "deny")) && (!x || json_is_array(x)) &&
-	       (!y || json_is_array(y));
+	return (str_eq(key, "remove") || str_eq(key, "deny") || str_eq(key, "rateLimits")) &&
+	       (!x || json_is_array(x)) && (!y || json_is_array(y));
 }
 
 static struct json *list_without(struct arena *a, const struct json *list, const struct json *other)
@@ -175,7 +175,7 @@ void policy_differences(struct arena *a, const char *path, const struct json *be
 	/* A setting's empty map is a value: `ejection: {}` switches that on. */
 	if (json_is_object(before) || (json_is_object(after) && (dot || json_first(after))))
 		objects_compare(a, path, before, after, ret);
-	else if (dot && lists_are_joined(dot + 1, before, after))
+	else if (lists_are_joined(dot ? dot + 1 : path, before, after))
 		lists_compare(a, path, before, after, ret);
 	else if (!before)
 		difference_add(

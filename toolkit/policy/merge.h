@@ -10,9 +10,9 @@
 struct arena;
 struct json;
 
-/* Maps merge by key, and the lists `remove` and `deny` are joined. Any other value of strong
- * replaces that of weak. A header's name is one key for `set`, `fromClaims` and `remove`, in any
- * spelling. Either value may be NULL. */
+/* Maps merge by key, and the lists `remove`, `deny` and `rateLimits` are joined. Any other value of
+ * strong replaces that of weak. A header's name is one key for `set`, `fromClaims` and `remove`, in
+ * any spelling. Either value may be NULL. */
 const struct json *policy_merge(
 	struct arena *a, const char *field, const struct json *weak, const struct json *strong);
 

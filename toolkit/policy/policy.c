@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "lib/api/finding.h"
+#include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -35,6 +36,20 @@ static const char *rows_text(struct arena *a, const struct model *m)
 	return names.ptr;
 }
 
+static void names_check(struct reader *r, struct place list)
+{
+	size_t i = 0;
+
+	json_foreach (v, list.at) {
+		const struct place at = place_element(r, list, i++, v);
+
+		if (json_is_str(v) && !name_is_label(json_str(v)))
+			reader_refuse(r, "InvalidSetting", at,
+				"is \"%.64s\", expected the name of an object in the operator's namespace, of up to 63 lower-case letters, digits and \"-\"",
+				json_str(v));
+	}
+}
+
 static void settings_check(struct reader *r, struct place p)
 {
 	struct model unused = { .reader = *r };
@@ -43,6 +58,8 @@ static void settings_check(struct reader *r, struct place p)
 	json_foreach (v, p.at) {
 		const struct setting_row *row = row_find(&unused, json_key(v));
 
+		if (row && row->levels & SETTING_NAMES_OBJECTS)
+			names_check(r, place_member(r, p, v));
 		if (row)
 			setting_read(
 				row, &(struct setting){ r, &unused, NULL, place_member(r, p, v) });
@@ -83,6 +100,10 @@ void policy_check(struct reader *r, const char *spec, const struct api_policy *p
 {
 	settings_check(r, field_place(r->a, spec, "defaults", policy->defaults));
 	settings_check(r, field_place(r->a, spec, "overrides", policy->overrides));
+	if (json_len(json_get(policy->defaults, "security")) > 1)
+		reader_refuse(r, "InvalidSecurity",
+			field_place(r->a, spec, "defaults.security", NULL),
+			"takes the place of the default Security, so it has one name; list all issuers in that Security");
 	open_operations_check(
 		r, field_place(r->a, spec, "openOperations", policy->open_operations));
 }

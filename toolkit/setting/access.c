@@ -49,8 +49,9 @@ void access_read_securities(const struct setting *s)
 
 		n->place = place_element(s->r, s->p, i++, v);
 		n->name = json_str(v);
+		n->is_of_policy = s->r->is_after_policies;
 		key_place_read(s->r, n);
-		if (n->name && name_is_subdomain(n->name))
+		if (n->name && (n->is_of_policy || name_is_subdomain(n->name)))
 			vec_add(s->r->a, &list->names, n);
 		else
 			reader_refuse(s->r, "InvalidSecurity", n->place,

@@ -22,6 +22,8 @@ enum {
 	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
 	 * counts. */
 	SETTING_IN_POLICY = 1 << 4,
+	/* The value is a list of objects: see API_POLICY_PREFIX. */
+	SETTING_NAMES_OBJECTS = 1 << 5,
 };
 
 /* What two sources of a setting give. */
@@ -29,7 +31,8 @@ enum merge_rule {
 	MERGE_REPLACES,	     /* the stronger one's value, but a policy's map merges by key */
 	MERGE_WHOLE_DEFAULT, /* the same, but a default applies whole or not at all */
 	MERGE_MEMBERS,	     /* for each member, the value of the strongest source that has it */
-	MERGE_ADDS,	     /* as MERGE_REPLACES, but an operation's list adds to the API's */
+	MERGE_ADDS, /* as MERGE_REPLACES, but the lists of an operation and of an override add to
+		       the API's */
 };
 
 /* What `toolkit diff` does with a changed value. */

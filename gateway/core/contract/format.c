@@ -527,7 +527,7 @@ static const struct row api_rows[] = {
 	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
 	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form },
 	{ "tier", ROW_TEXT, ONE(tier.name) },
-	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_LISTED) },
+	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_OF_API) },
 	{ "replacesDefaultLimits", ROW_FLAG, ONE(replaces_default_limits) },
 	{ "transports", ROW_WORD, ONE(transport.only), WORDS(transports, "http or https") },
 	{ "mutualSsl", ROW_WORD, ONE(transport.client_cert),

@@ -26,6 +26,7 @@ enum {
 	ADDRESS_BYTES = 16,
 	LIMITS_MAX = 20000,    /* policies of one list: more than a ConfigMap holds */
 	LIMITS_MAX_LISTED = 4, /* in rateLimits of an API, or of an operation */
+	LIMITS_MAX_OF_API = 2 * LIMITS_MAX_LISTED, /* with those that an APIPolicy adds */
 	LIMIT_MAX_OVERRIDES = 1000,
 };
 

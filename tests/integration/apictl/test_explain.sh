@@ -74,6 +74,14 @@ test_each_value_has_its_source() {
 	says 'open | false | APIPolicy company, openOperations' of_files orders GET /orders/debug
 }
 
+test_the_objects_of_a_policy_are_those_of_the_operators_namespace() {
+	# shellcheck disable=SC2016 # the backticks are Markdown fences
+	sed -n '/^## 5/,$p' docs/how-to/set-rules-for-all-teams.md | sed -n '/^```yaml/,/^```$/{/```/!p}' >"$TMP/company.yaml"
+	says 'security | company-login, audience default/orders | APIPolicy company-login, override' of_files -f "$TMP/company.yaml" GET /orders/debug
+	says 'rateLimits | per-user, 100 a minute by sub | APIPolicy company-login, default
+validation' of_files -f "$TMP/company.yaml" GET /orders/debug
+}
+
 test_a_call_without_an_operation_gets_the_reason() {
 	expect '404: no such base path; the API is at /orders/' of_files GET /users/7
 	expect '404: no path of the document matches /user/7' of_files GET /orders/user/7

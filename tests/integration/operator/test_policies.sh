@@ -51,7 +51,7 @@ test_3_edits_of_an_api_list_no_policies() {
 }
 
 test_4_a_gateway_that_cannot_take_a_policy_says_so_until_it_is_deleted() {
-	edit '{"retries": 99}'
+	edit '{"maxBodySize": "10m"}'
 	policy '{overrides: {compression: true}}'
 	eventually applied False InvalidField
 	fails staged compression
@@ -69,12 +69,29 @@ test_5_only_administrators_write_policies_and_only_valid_ones() {
 	done
 	fails policy '{namespaces: ["Team *"]}'
 	fails policy '{openOperations: ["tag:public"]}'
-	fails policy '{overrides: {security: [mine]}}'
+	fails policy '{overrides: {basePath: /mine}}'
+	fails policy '{defaults: {retries: 11}}'
+}
+
+test_6_edits_of_the_companys_objects_reach_a_team() {
+	denies() { k get secret store-deny-lists -n team-a -o json | jq -r '.data["policy_login.json"] | @base64d' | grep "$1"; }
+	edit '{"maxBodySize": null, "imageStageVersion": 4}'
+	policy '{openOperations: [], overrides: {security: [login], rateLimits: [all]}}'
+	eventually applied False SecurityNotFound
+	k apply -n wso2-system -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: login},
+  spec: {type: JWT, securityConfig: [{issuer: i, jwksURL: "https://127.0.0.1/keys", audience: "{namespace}/{api}"}]}}'
+	eventually applied False PolicyNotFound
+	k apply -n wso2-system -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: all},
+  spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 7}}}'
+	eventually staged team-a/store
+	k patch security login -n wso2-system --type=merge -p 'spec: {deny: [{claim: sub, values: [mallory]}]}'
+	eventually denies mallory
 }
 
 install_operator
 k delete crd apipolicies.wso2.com >/dev/null || exit 1
 start_bus
 start_service api-svc
+start_service security-svc
 start_service watcher
 run_tests

@@ -95,7 +95,8 @@ static struct result compiled(struct arena *a, struct api api)
 {
 	static const char conf[] =
 		"{securities: [{name: default-security-jwt, type: basic}], policies: {resourcePolicies: ["
-		"guard: &limit {count: 1, unitTime: 1, timeUnit: min}, other: *limit]}}";
+		"guard: &limit {count: 1, unitTime: 1, timeUnit: min}, other: *limit, "
+		"policy_guard: *limit, policy_other: *limit]}}";
 	const struct toolkit_document d = document_of(a, &api);
 	struct toolkit_inputs in = { 0 }, pod = { 0 };
 	struct result r = { .warnings = "", .changes = "" };
@@ -151,7 +152,7 @@ static const struct guard {
 	/* The released ways in which that one drops it, as "first>second". */
 	const char *warned;
 	const char *warning;
-	const char *silent; /* a list of its own for one operation */
+	const char *silent; /* a list of its own for one operation, or instead of a default */
 } guards[] = {
 	{ "x-apim-validation", "{requests: enforce}", "body enforced", "{requests: report}",
 		.beside = "{responses: report}" },
@@ -171,7 +172,7 @@ static const struct guard {
 		BY_RULE " " BY_ALL, .warning = "\"roles\"" },
 	{ "x-apim-scopes", "[admin]", "\"admin\"", "[]", "[read]", BY_ALL, "\"admin\"", BY_RULE },
 	{ "x-apim-rate-limits", "[guard]", "guard: 1 in", "[]", "[other]", "root>field " BY_ALL,
-		"\"guard\"", BY_RULE },
+		"\"guard\"", BY_RULE " default>root default>field" },
 	{ "x-apim-authorization", "{url: 'http://guard'}", "by http://guard",
 		.naming = "{url: 'http://other'}" },
 	{ "x-apim-max-body-size", "7", "up to 7 bytes", .naming = "1Mi" },

@@ -1,0 +1,239 @@
+/* The Securities and RateLimitings that APIPolicies name, as a gateway gets them. */
+#include "gateway/core/contract/contract.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/json/json.h"
+#include "tests/support/gateway.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+#include "toolkit/bundle.h"
+
+#define SYSTEM "wso2-system"
+#define JWT(issuer, more)                                                                          \
+	"{'type':'jwt','entries':[{'issuer':'" issuer                                              \
+	"','audience':'{namespace}/{api}','jwksURL':'https://keys'}]" more "}"
+#define LOGIN "{'overrides':{'security':['login']}}"
+
+static void object_put(
+	struct served *s, const char *kind, const char *ns, const char *name, const char *members)
+{
+	memory_put(&s->memory,
+		arena_printf(s->arena, "{'kind':'%s','metadata':{'namespace':'%s','name':'%s'},%s}",
+			kind, ns, name, members));
+}
+
+static void security_put(struct served *s, const char *ns, const char *name, const char *compiled)
+{
+	struct arena *a = s->arena;
+	const char *text = json_text(a, json_format(a, compiled));
+
+	object_put(s, "Security", ns, name, "'spec':{}");
+	object_put(s, "Secret", ns, arena_printf(a, "%s-security", name),
+		arena_printf(
+			a, "'data':{'security.json':'%s'}", base64_encode(a, text, strlen(text))));
+}
+
+static void limit_put(struct served *s, const char *ns, const char *name, int count)
+{
+	object_put(s, "RateLimiting", ns, name,
+		arena_printf(s->arena,
+			"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':%d}}",
+			count));
+}
+
+static void policy_put(struct served *s, const char *spec)
+{
+	memory_put(&s->memory,
+		arena_printf(s->arena,
+			"{'kind':'APIPolicy','metadata':{'name':'company'},'spec':%s}", spec));
+	served_settle(s);
+}
+
+/* The team has objects with the names of the company's. */
+static struct served *company(struct arena *a, const char *document)
+{
+	struct served *s = served_new(a);
+
+	served_document(s, "v1", document);
+	served_spec(s, "{'operations':[{'match':'*','open':false}]}");
+	security_put(s, SYSTEM, "login", JWT("company", ""));
+	security_put(s, "shop", "login", JWT("team", ""));
+	for (const char *name = "abcd"; *name; name++) {
+		limit_put(s, SYSTEM, name, 100);
+		limit_put(s, "shop", name, 7);
+	}
+	return s;
+}
+
+static const struct contract *contract_served(struct served *s)
+{
+	struct toolkit_document d = { .name = "doc" };
+	struct toolkit_inputs in = { 0 };
+	const struct contract *c;
+	struct err err;
+
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	d.text = json_str(json_first(json_get(served_get(s, KIND_CONFIG_MAP, "doc"), "data")));
+	d.n = strlen(d.text);
+	assert_true(stage_read(s->arena, served_stage(s), strlen(served_stage(s)), &in, &err));
+	in.documents = &d;
+	in.n_documents = 1;
+	c = toolkit_compile(s->arena, &in, &(struct toolkit_diagnostics){ 0 });
+	assert_non_null(c);
+	return c;
+}
+
+static void trusts_only(struct served *s, const char *issuer)
+{
+	const struct contract *c = contract_served(s);
+
+	assert_int_equal(c->n_issuers + c->n_schemes, 1);
+	assert_string_equal(c->issuers->issuer, issuer);
+}
+
+static void an_override_is_the_only_way_in(void **state)
+{
+	struct served *s = company(*state,
+		"security: [login: [read]]\nx-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}");
+	const char *pem = test_file(*state, "tests/data/wso2am300.pem", NULL);
+	const struct contract *c;
+
+	served_put(s, "Secret", "gateway-clients",
+		arena_printf(
+			*state, "'data':{'ca.crt':'%s'}", base64_encode(*state, pem, strlen(pem))));
+	security_put(s, "shop", "keys", "{'type':'apikey','entries':[],'consumers':[]}");
+	served_spec(s, "{'security':['login','keys']}");
+	assert_true(contract_served(s)->apis->paths->operations->optional);
+	policy_put(s, LOGIN);
+	trusts_only(s, "company");
+	c = contract_served(s);
+	assert_string_equal(c->issuers->audience, "shop/store");
+	assert_false(c->apis->paths->operations->optional);
+	assert_int_equal(c->apis->paths->operations->n_scopes, 1);
+	served_spec(s, "{'security':['login']}");
+	trusts_only(s, "company");
+}
+
+static void a_default_replaces_only_the_default_security_of_the_operator(void **state)
+{
+	struct served *s = company(*state,
+		"security: [Bearer: []]\ncomponents: {securitySchemes: {Bearer: {type: http, scheme: bearer}}}");
+
+	policy_put(s, "{'defaults':{'security':['login']}}");
+	trusts_only(s, "company");
+	served_says(s, "DocumentWarnings", "absent");
+	security_put(s, "shop", "bearer", JWT("scheme", ""));
+	trusts_only(s, "scheme");
+	served_document(s, "v1", "");
+	trusts_only(s, "company");
+	security_put(s, "shop", "default-security-jwt", JWT("namespace", ""));
+	trusts_only(s, "namespace");
+}
+
+static void a_deny_entry_reaches_an_api_with_an_invalid_edit(void **state)
+{
+	struct served *s = company(*state, "");
+
+	policy_put(s, LOGIN);
+	served_spec(s, "{'definition':{'configmapName':'gone'}}");
+	security_put(s, SYSTEM, "login",
+		JWT("company", ",'deny':[{'claim':'sub','values':['mallory']}]"));
+	served_settle(s);
+	assert_non_null(strstr(data_entry(*state, served_get(s, KIND_SECRET, "store-deny-lists"),
+				       "policy_login.json", NULL),
+		"mallory"));
+	assert_string_equal(json_canonical(*state, served_status(s, "summary")),
+		"{\"limits\":\"Default\",\"openOperations\":0,\"security\":\"policy_login\",\"validation\":\"none\"}");
+}
+
+static void a_missing_object_or_one_with_secrets_is_refused(void **state)
+{
+	struct served *s = company(*state, "");
+
+	security_put(s, SYSTEM, "login", "{'type':'apikey','entries':[],'consumers':[]}");
+	policy_put(s, LOGIN);
+	served_says(s, "ResolvedRefs", "name one of type JWT");
+	memory_delete(&s->memory, KIND_SECRET, SYSTEM, "login-security");
+	memory_delete(&s->memory, KIND_RATE_LIMITING, SYSTEM, "d");
+	policy_put(s, "{'defaults':{'rateLimits':['d']}}");
+	served_says(s, "ResolvedRefs", "Security \"login\", which is missing");
+	served_says(s, "ResolvedRefs",
+		"RateLimiting \"d\" of namespace \"" SYSTEM "\", which is missing");
+	assert_null(served_template(s));
+}
+
+static void a_team_cannot_name_the_objects_of_policies(void **state)
+{
+	static const char *const ways[] = { "x-apim-security: [policy_login]",
+		"security: [policy_login: []]", "x-apim-rate-limits: [policy_d]",
+		"x-wso2-throttling-tier: policy_d" };
+
+	for (size_t i = 0; i < ARRAY_LEN(ways); i++) {
+		struct served *s = company(*state, ways[i]);
+
+		served_settle(s);
+		served_assert_lacks(s, served_status(s, "dependencies"), "\"login-security\"");
+		served_assert_lacks(s, served_status(s, "dependencies"), "\"name\":\"d\"");
+	}
+}
+
+static void limits_of_an_override_come_beside_the_four_of_a_team(void **state)
+{
+	struct served *s = company(*state, "security: [login: []]");
+	struct tiers limits;
+
+	policy_put(s, "{'overrides':{'rateLimits':['abcd','bcd','cd','d']}}");
+	assert_false(contract_served(s)->apis->replaces_default_limits);
+	served_spec(s, "{'rateLimits':['abcd','bcd','cd','d']}");
+	limits = contract_served(s)->apis->rate_limits;
+	assert_int_equal(limits.n, 8);
+	for (size_t i = 0; i < limits.n; i++)
+		assert_int_equal(limits.at[i].limit->count, i < 4 ? 7 : 100);
+	served_says(s, "DocumentWarnings", "absent");
+}
+
+static void a_default_limit_replaces_only_the_built_in_ones(void **state)
+{
+	struct served *s = company(*state, "security: [login: []]");
+
+	policy_put(s, "{'defaults':{'rateLimits':['d']}}");
+	assert_int_equal(contract_served(s)->apis->rate_limits.at->limit->count, 100);
+	assert_true(contract_served(s)->apis->replaces_default_limits);
+	served_put(s, "ConfigMap", "policy-configmap-callers",
+		"'data':{'policies.yaml':'subscriptionPolicies: [Default: {count: 5, unitTime: 1, timeUnit: min}]'}");
+	assert_false(contract_served(s)->apis->replaces_default_limits);
+	served_spec(s, "{'rateLimits':['d']}");
+	assert_int_equal(contract_served(s)->apis->rate_limits.n, 1);
+	assert_int_equal(contract_served(s)->apis->rate_limits.at->limit->count, 7);
+}
+
+static void an_image_that_would_ignore_them_is_refused(void **state)
+{
+	static const char *const policies[] = { LOGIN, "{'defaults':{'rateLimits':['d']}}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
+		struct served *s = company(*state, "security: [login: []]");
+
+		served_spec(s, "{'image':'other:1','imageStageVersion':3}");
+		policy_put(s, policies[i]);
+		served_says(s, "Accepted", "of an APIPolicy needs an image with stageVersion 4");
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_ARENA(an_override_is_the_only_way_in),
+		WITH_ARENA(a_default_replaces_only_the_default_security_of_the_operator),
+		WITH_ARENA(a_deny_entry_reaches_an_api_with_an_invalid_edit),
+		WITH_ARENA(a_missing_object_or_one_with_secrets_is_refused),
+		WITH_ARENA(a_team_cannot_name_the_objects_of_policies),
+		WITH_ARENA(limits_of_an_override_come_beside_the_four_of_a_team),
+		WITH_ARENA(a_default_limit_replaces_only_the_built_in_ones),
+		WITH_ARENA(an_image_that_would_ignore_them_is_refused),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
