@@ -27,9 +27,9 @@ static void line_add(
 }
 
 static const char *joined(
-	struct arena *a, const char *text, const char *separator, const char *more)
+	struct arena *a, const char *head, const char *separator, const char *more)
 {
-	return *text ? arena_printf(a, "%s%s%s", text, separator, more) : more;
+	return *head ? arena_printf(a, "%s%s%s", head, separator, more) : more;
 }
 
 static const char *words_text(struct arena *a, struct contract_words words, const char *separator)
@@ -121,7 +121,10 @@ static const char *security_text(const struct writer *w)
 			one = joined(
 				w->a, one, " or ", issuer_text(w->a, &c->issuers[r->issuers[k]]));
 		for (size_t k = 0; k < r->n_schemes; k++)
-			one = joined(w->a, one, " or ", c->schemes[r->schemes[k]].security);
+			if (r->is_key == (c->schemes[r->schemes[k]].type == SCHEME_API_KEY))
+				one = joined(w->a, one, " or ", c->schemes[r->schemes[k]].security);
+		if (!*one)
+			continue;
 		if (r->scopes.n < op->n_scopes)
 			one = arena_printf(w->a, "%s (scopes: %s)", one,
 				r->scopes.n > 0 ? words_text(w->a, r->scopes, ", ") : "none");

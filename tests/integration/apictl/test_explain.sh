@@ -100,6 +100,7 @@ test_without_a_call_all_operations_are_listed() {
 test_missing_objects_are_notes_and_wrong_input_is_an_error() {
 	edited() { sed "$1" "$TMP/api/objects.yaml" | explain -f - -f "$TMP/api/orders.yaml" -f "$TMP/api/fixes.yaml" DELETE /orders/users/7; }
 	says 'rateLimits | other | spec.operations[1]' edited 's/\[writes/[other/'
+	says 'security | staff | spec.security' edited 's/type: JWT.*/type: apiKey, consumers: []}}/'
 	says 'note: Security other is missing' edited 's/\[staff/[other/'
 	says 'note: TargetEndpoint app is missing' edited 's/url: .*"/targetEndpoint: app/'
 	says 'matches no operation' edited 's/tag:admin/tag:other/'
