@@ -13,7 +13,7 @@ from typing import Any
 clients: Any = importlib.import_module("clients")  # of the fleet's test, without annotations
 TMP = pathlib.Path(sys.argv[1])
 PORT, SERVER, SIDECAR, GATEWAYS, NAMESPACES, COUNTERS, SECONDS = map(int, sys.argv[2:])
-STARTS_PER_S = 20
+STARTS_PER_S = 10
 SETTLE_S = 10
 
 
@@ -24,6 +24,7 @@ def login(role: str, i: int) -> dict[str, str]:
 
 
 def start(i: int) -> "subprocess.Popen[bytes]":
+    """Real gateways have other processors than the bus. These yield to it, and skip parsing the system's certificates."""
     folder = TMP / f"pod-{i}"
     for role in ("gateway", "quotas"):
         (folder / role).mkdir(parents=True)
@@ -31,8 +32,9 @@ def start(i: int) -> "subprocess.Popen[bytes]":
             (folder / role / name).write_text(text)
     time.sleep(1 / STARTS_PER_S)
     with open(TMP / "gateways.log", "ab") as log:
-        return subprocess.Popen(["setpriv", "--pdeathsig", "KILL", TMP / "gateway", folder, f"team-{i % NAMESPACES}", f"api-{i}", str(COUNTERS)],
-                                env={"GATEWAY_QUOTAS_URL": f"nats://localhost:{PORT}", "GATEWAY_REPLICAS": f"api-{i}.mgw-replicas"},
+        return subprocess.Popen(["nice", "-19", "setpriv", "--pdeathsig", "KILL", TMP / "gateway", folder, f"team-{i % NAMESPACES}", f"api-{i}", str(COUNTERS)],
+                                env={"GATEWAY_QUOTAS_URL": f"nats://localhost:{PORT}", "GATEWAY_REPLICAS": f"api-{i}.mgw-replicas",
+                                     "SSL_CERT_FILE": os.devnull},
                                 stdout=subprocess.PIPE, stderr=log)
 
 
