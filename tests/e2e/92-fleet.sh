@@ -23,5 +23,6 @@ backend
 k set resources deployment/products --requests=cpu=200m >/dev/null
 quietly_within 60 "the backend has its share" k rollout status deployment/products --timeout=1s
 nodes_add
+afterwards "ks delete securities,secrets -l fleet=$NS"
 afterwards "kubectl delete namespaces,apipolicies -l fleet=$NS --timeout=10m"
 python3 -u "$E2E/fleet/run.py" "$NS" "$MINUTES" "$(node_ip 1)" "${upgrade[@]}"

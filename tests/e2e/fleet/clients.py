@@ -24,12 +24,20 @@ class Gateway:
     def connect(self, address):
         self.connection = http.client.HTTPSConnection(address, 9095, timeout=TIMEOUT_S, context=TLS)
 
+    def request(self, token, user):
+        self.connection.request("GET", f"/{self.name}/products", headers={"Authorization": f"Bearer {token}", "X-User": str(user)})
+        response = self.connection.getresponse()
+        return response, response.read()
+
+    def status(self, token):
+        """Of a call that is not counted here, on a new connection."""
+        self.connection.close()
+        return self.request(token, 0)[0].status
+
     def call(self, user):
         """No call is repeated."""
         try:
-            self.connection.request("GET", f"/{self.name}/products", headers={"Authorization": f"Bearer {self.token}", "X-User": str(user)})
-            response = self.connection.getresponse()
-            body = response.read()
+            response, body = self.request(self.token, user)
             if response.status != 200:
                 raise http.client.HTTPException(response.status, body)
         except (OSError, http.client.HTTPException) as error:

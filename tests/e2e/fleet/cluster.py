@@ -6,6 +6,7 @@ import json
 import pathlib
 import re
 import subprocess
+import tempfile
 
 QUOTAS = [f"quota-{i}" for i in range(4)]
 
@@ -51,9 +52,19 @@ def api(fleet, gateway):
     return ours("API", spec, name=gateway.name, namespace=gateway.ns, labels={"fleet": fleet})
 
 
-def policy(fleet, edition):
-    spec = {"namespaces": [f"{fleet}-*"], "overrides": {"headers": {"response": {"set": {"X-Edition": edition}}}}}
+def policy(fleet, edition, **overrides):
+    spec = {"namespaces": [f"{fleet}-*"], "overrides": {"headers": {"response": {"set": {"X-Edition": edition}}}, **overrides}}
     return ours("APIPolicy", spec, name=fleet, labels={"fleet": fleet})
+
+
+def company_login(fleet):
+    """A Security of the operator's namespace with its certificate, and a token of the user "somebody"."""
+    metadata = {"name": fleet, "namespace": "wso2-system", "labels": {"fleet": fleet}}
+    with tempfile.TemporaryDirectory() as folder:
+        token = subprocess.check_output([pathlib.Path("deploy/samples/scenario-16/partner.sh").resolve()], cwd=folder, text=True).strip()
+        secret = {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": {"crt": pathlib.Path(folder, "partner.crt").read_text()}}
+    spec = {"type": "JWT", "securityConfig": [{"issuer": "https://partner.example", "audience": "stores", "certificate": fleet}]}
+    return [secret, ours("Security", spec, **metadata)], token
 
 
 def ready_images(fleet):

@@ -2,6 +2,7 @@
 
 Each API first gets 10,000 counters of quotas, and then a call a second with a token of the portal. Meanwhile a policy is edited,
 documents are rolled out, and the bus is killed. Any other restart, a failed call or a lost count fails the run.
+At the end a policy gives all APIs one issuer, whose Security denies a user.
 With the command UPGRADE, the fleet first crashes the bus of release 0.2.0, which that command then replaces.
 """
 import concurrent.futures
@@ -46,12 +47,13 @@ class Fleet:
                 print(f"# {fault}")
         self.samples.append((time.monotonic(), cluster.memory_mib(statuses)))
 
-    def until(self, sentence, missing, interval_s=5):
+    def until(self, sentence, missing, interval_s=5, inspects=True):
         began = time.monotonic()
         while left := missing():
             if time.monotonic() - began > PATIENCE_S:
                 fail(sentence, left)
-            self.inspect()
+            if inspects:
+                self.inspect()
             time.sleep(interval_s)
         print(f"ok - {sentence}\n# {time.monotonic() - began:.0f} s")
 
@@ -169,6 +171,22 @@ class Fleet:
             fail(sentence, self.faults)
         print(f"ok - {sentence}")
 
+    def await_status(self, sentence, token, status):
+        left = list(self.gateways)
+
+        def missing():
+            left[:] = [g for g in left if g.status(token) != status]
+            return [g.name for g in left]
+        self.until(sentence, missing, 1, inspects=False)
+
+    def deny(self):
+        objects, token = cluster.company_login(self.name)
+        cluster.apply([*objects, cluster.policy(self.name, "third", security=[self.name])])
+        self.await_status("the company's issuer reaches all gateways", token, 200)
+        self.await_images("all APIs are ready with it")
+        cluster.kubectl("patch", "security", self.name, "-n", "wso2-system", "--type=merge", "-p", "spec: {deny: [{claim: sub, values: [somebody]}]}")
+        self.await_status("one deny entry shuts a user out of all gateways", token, 403)
+
 
 def main(name, minutes, node, *upgrade):
     fleet = Fleet(name, node)
@@ -185,6 +203,7 @@ def main(name, minutes, node, *upgrade):
     for caller in callers:
         caller.result()
     fleet.check_counts()
+    fleet.deny()
 
 
 if __name__ == "__main__":
