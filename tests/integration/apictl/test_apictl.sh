@@ -391,7 +391,7 @@ test_the_bus_gets_passwords_with_the_rights_of_its_own_account() {
 	same '["api-svc"]' "$(k get secret -n wso2-system apim-bus-credentials -o json | jq -c --slurpfile before "$TMP/before" \
 		'.data as $now | [$now | keys[] | select($now[.] != $before[0][.])]')"
 	# Each user of the bus' configuration has a password, and each password a user.
-	diff <(grep -oh 'user: [a-z-]*' deploy/bus/{nats,three/cluster}.conf | cut -d' ' -f2 | sort) <(jq -r 'keys[]' "$TMP/before")
+	diff <(grep -ohP 'password: .\K\w+(?=_PASSWORD)' deploy/bus/{nats,three/cluster}.conf | tr 'A-Z_' 'a-z-' | sort -u) <(jq -r 'keys[]' "$TMP/before")
 }
 
 test_two_at_once_make_the_passwords_once() {
