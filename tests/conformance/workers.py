@@ -63,12 +63,15 @@ def preparing_a_run_folder_that_is_in_use_harms_no_worker(world, _):
 
 @story
 def a_check_leaves_nothing_behind(world, _):
-    before = set(Path("/tmp").glob("gateway-*"))
     gateway = world.gateway()
+    nginx = gateway.folder / "nginx-with-arguments"
+    nginx.write_text(f'#!/bin/sh\necho "$@"\nexec {gateway.environment["GATEWAY_NGINX"]} "$@"\n')
+    nginx.chmod(0o755)
+    gateway.environment["GATEWAY_NGINX"] = str(nginx)
     done = gateway.run("--check")
     assert done.returncode == 0, done.stderr
-    left = [folder for folder in set(Path("/tmp").glob("gateway-*")) - before if (folder / "usage.counts").exists()]
-    assert not left, left
+    arguments = done.stdout.split()
+    assert not Path(arguments[arguments.index("-p") + 1]).exists(), arguments
 
 
 def make_authority(world, name):
