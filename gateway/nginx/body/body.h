@@ -14,7 +14,7 @@ struct body_buffer {
 	size_t n;
 	size_t room;
 	struct body_block *block; /* NULL: it is empty, or the bytes are a hook's */
-	size_t final_bytes;	  /* the most that a request's body can grow to; 0: it is none */
+	size_t final_bytes;	  /* the most that a request's body can grow to; 0: a response */
 };
 
 /* In the access phase, for WAIT_BODY: reads all of the body, then the request goes on with

@@ -239,6 +239,8 @@ int quotas_sync(const char *key_file)
 		sync_tick(&s, false);
 	} while (pause_ms(TICK_MS));
 	sync_tick(&s, true);
+	if (s.memory->is_stored) /* a second round is due after a failure */
+		sync_tick(&s, true);
 	ledger_free(s.ledger);
 	bus_free(s.bus);
 	return EXIT_SUCCESS;
