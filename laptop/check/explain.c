@@ -32,6 +32,19 @@ static const char *inputs_error(const struct inputs *in)
 	return in->scanned ? NULL : findings_fatal_text(&in->findings);
 }
 
+/* What somebody wrote, and what does not apply. */
+static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct json *notes)
+{
+	vec_foreach (const struct toolkit_change *, change, &scan->changes)
+		if (change->is_skipped != change->is_report)
+			json_add_str(a, notes,
+				arena_printf(a, "APIPolicy %s%s %s", change->policy,
+					change->is_report ? " only reports:" : ",", change->text));
+	vec_foreach (const struct toolkit_diagnostic *, d, &scan->diagnostics.list)
+		if (str_eq(d->code, "GuardDropped"))
+			json_add_str(a, notes, toolkit_diagnostic_text(a, d));
+}
+
 static struct json *inputs_explain(const struct cluster *c, const struct inputs *in,
 	const struct explain_call *call, struct json *notes, struct err *err)
 {
@@ -52,10 +65,7 @@ static struct json *inputs_explain(const struct cluster *c, const struct inputs 
 			arena_printf(a,
 				"%s is missing, not valid or not readable, so only its name is shown",
 				json_str(object)));
-	vec_foreach (const struct toolkit_change *, change, &in->scan.changes)
-		if (change->is_skipped && !change->is_report)
-			json_add_str(a, notes,
-				arena_printf(a, "APIPolicy %s, %s", change->policy, change->text));
+	scan_note(a, &in->scan, notes);
 	answer = toolkit_explain(a, &declared,
 		&(struct explain_question){
 			call->method, call->target, &limits, { variable_get, &in->api } },

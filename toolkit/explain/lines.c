@@ -188,7 +188,9 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 	text = p->unit_time == 1
 		       ? arena_printf(w->a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
 		       : arena_printf(w->a, "in %lld %ss", (long long)p->unit_time, unit);
-	if (p->per != POLICY_PER_NOTHING)
+	if (p->per == POLICY_PER_CLAIM && !w->x->op->secured)
+		text = joined(w->a, text, " by ", "address");
+	else if (p->per != POLICY_PER_NOTHING)
 		text = joined(w->a, text, " by ", p->per_name ? p->per_name : "address");
 	return arena_printf(w->a, "%s, %lld %s%s%s", name, (long long)p->count, text,
 		p->header || p->claim || p->address_first || p->n_overrides > 0

@@ -9,6 +9,7 @@ apictl=$(readlink -f "${APICTL:-build/release/bin/apictl}")
 k() { kubectl "$@"; }
 explain() { "$apictl" explain "$@" 2>&1 | sed -E "s,${TMP}[^#]*#,,; s/   +/ | /g"; }
 of_files() { explain -f "$TMP/api" "$@"; }
+edited() { sed "$1" "$TMP/api/objects.yaml" | explain -f - -f "$TMP/api/orders.yaml" -f "$TMP/api/fixes.yaml" DELETE /orders/users/7; }
 says() { [[ $("${@:2}") == *"$1"* ]] || same "$1" "$("${@:2}")"; }
 
 mkdir "$TMP/api"
@@ -80,6 +81,12 @@ test_the_objects_of_a_policy_are_those_of_the_operators_namespace() {
 	says 'security | company-login, audience default/orders | APIPolicy company-login, override' of_files -f "$TMP/company.yaml" GET /orders/debug
 	says 'rateLimits | per-user, 100 a minute by sub | APIPolicy company-login, default
 validation' of_files -f "$TMP/company.yaml" GET /orders/debug
+	says 'per-user, 100 a minute by address' of_files -f "$TMP/company.yaml" GET /orders/status
+}
+
+test_what_is_written_and_does_not_apply_is_a_note() {
+	says 'note: APIPolicy company only reports: errors' edited 's/{defaults:/{mode: report, defaults:/'
+	says '"realm_access.roles" does not apply' edited '/tag:admin/a\    - {match: delete_user, claims: {tenant: [a]}}'
 }
 
 test_a_call_without_an_operation_gets_the_reason() {
@@ -98,7 +105,6 @@ test_without_a_call_all_operations_are_listed() {
 }
 
 test_missing_objects_are_notes_and_wrong_input_is_an_error() {
-	edited() { sed "$1" "$TMP/api/objects.yaml" | explain -f - -f "$TMP/api/orders.yaml" -f "$TMP/api/fixes.yaml" DELETE /orders/users/7; }
 	says 'rateLimits | other | spec.operations[1]' edited 's/\[writes/[other/'
 	says 'security | staff | spec.security' edited 's/type: JWT.*/type: apiKey, consumers: []}}/'
 	says 'note: Security other is missing' edited 's/\[staff/[other/'
@@ -106,6 +112,7 @@ test_missing_objects_are_notes_and_wrong_input_is_an_error() {
 	says 'matches no operation' edited 's/tag:admin/tag:other/'
 	says 'they have orders' of_files other
 	says '"GET" is not a path' of_files orders GET
+	says 'the call has no method' of_files orders /orders/status
 	says 'expected text or json' of_files -o yaml
 }
 
