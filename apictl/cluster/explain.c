@@ -7,7 +7,6 @@
 #include "apictl/cli/table.h"
 #include "apictl/cluster/freshness.h"
 #include "apictl/cluster/publish.h"
-#include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -41,11 +40,9 @@ static bool call_parse(
 	ret->target = *target != '/' && strstr(target, "://")
 			      ? strchrnul(strstr(target, "://") + strlen("://"), '/')
 			      : target;
-	if (*ret->target != '/')
-		return cli_misused(cli, err,
-			"\"%s\" is not a path; write one such as /orders/v1/items", target);
-	return name || method_parse(ret->method, strlen(ret->method)) != METHOD_OTHER ||
-	       cli_misused(cli, err, "the call has no method; write one such as GET %s", target);
+	return *ret->target == '/' ||
+	       cli_misused(cli, err, "\"%s\" is not a path; write one such as /orders/v1/items",
+		       target);
 }
 
 /* ---- printing ---- */

@@ -98,6 +98,12 @@ struct json *explain_paths(struct arena *a, const struct vec *paths,
 	const char *names;
 	struct inputs in;
 
+	if (call->method && !call->api.name &&
+		method_parse(call->method, strlen(call->method)) == METHOD_OTHER) {
+		err_set(err, ERR_INVALID, "the call has no method; write one such as GET %.300s",
+			call->target);
+		return NULL;
+	}
 	if (!manifests_read(a, paths, &manifests, &diagnostics, err))
 		return NULL;
 	api = manifests_choose_api(a, &manifests, call->api, &names);
