@@ -8,18 +8,16 @@ from pathlib import Path
 
 # The source, a pattern whose groups form a name, and the pages that may list it.
 TABLES = [
-    ("lib/conf/keys.c", r'^\t(?:PLAIN|RANGE|READ)\(\w+,\s+"([^"]+)"', ["configuration"]),
     ("toolkit/openapi/extension.c", r'^\t\{ "(x-[^"]+)"', ["openapi", "settings"]),
     ("lib/plan/reasons.h", r'^#define COND_(?!RECONCILING|STALLED)\w+ "(\w+)"', ["api", "security", "ratelimiting", "targetendpoint"]),
-    ("apictl/cli/commands.c", r'\.verb = "([^"]+)",(?:\s+\.noun = "([^"]+)")?', ["apictl"]),
 ]
 
 
 def page_names(page: Path) -> set[str]:
-    """The code spans in tables, also without a ConfigMap in front or a value behind."""
+    """The code spans in tables, also without a value behind."""
     rows = "\n".join(re.findall(r"^\|.*", page.read_text(encoding="utf-8"), re.M))
     spans = set(re.findall(r"`([^`]+)`", rows))
-    return spans | {re.sub(r"^[a-z]+-config\.|: .*", "", span) for span in spans}
+    return spans | {re.sub(r": .*", "", span) for span in spans}
 
 
 def table_errors(source: str, pattern: str, pages: list[str]) -> list[str]:

@@ -106,7 +106,7 @@ spec:
                     endpointCertificates:
                       type: array
                       description: >-
-                        Secrets with the entries alias and certificate.crt: certificates that the gateway trusts in backends.
+                        Secrets with an entry certificate.crt: certificates that the gateway trusts in backends.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
                 basePath:
@@ -318,14 +318,14 @@ spec:
                       type: object
                       description: What a node reserves.
                       properties:
-                        cpu: {x-kubernetes-int-or-string: true, description: Such as 500m or 2.}
-                        memory: {x-kubernetes-int-or-string: true, description: Such as 256Mi.}
+                        cpu: {x-kubernetes-int-or-string: true, description: The CPU that a node reserves for a pod. Default 20m as shipped.}
+                        memory: {x-kubernetes-int-or-string: true, description: The memory that a node reserves for a pod. Default 32Mi as shipped.}
                     limits:
                       type: object
                       description: The most that it may use.
                       properties:
-                        cpu: {x-kubernetes-int-or-string: true, description: Such as 500m or 2.}
-                        memory: {x-kubernetes-int-or-string: true, description: Such as 256Mi.}
+                        cpu: {x-kubernetes-int-or-string: true, description: The most CPU that a pod may use. Default 2 as shipped.}
+                        memory: {x-kubernetes-int-or-string: true, description: The most memory that a pod may use. Default 128Mi as shipped.}
                 autoscaling:
                   type: object
                   description: Of the gateway. Its minimum is spec.replicas.

@@ -121,10 +121,10 @@ spec:
                   properties:
                     dataAmount:
                       type: string
-                      description: How much, as a number.
+                      description: The data in a period, as a number in a string.
                     dataUnit:
                       type: string
-                      description: KB, MB or GB.
+                      description: KB, MB or GB, in powers of 1024.
                 conditions:
                   type: object
                   description: Which calls the limit is for, all of them if absent; every condition that is given has to be satisfied.
@@ -135,17 +135,17 @@ spec:
                       properties:
                         headerName:
                           type: string
-                          description: Name of the header.
+                          description: Only calls with this header count.
                         headerValue:
                           type: string
-                          description: Its value.
+                          description: Its value; by default any.
                     ipCondition:
                       type: object
                       description: Calls from certain addresses.
                       properties:
                         type:
                           type: string
-                          description: IPSPECIFIC or IPRANGE.
+                          description: Only calls from one address (IPSPECIFIC) or from a range (IPRANGE) count.
                         specificIp:
                           type: string
                           description: One address.
@@ -164,7 +164,7 @@ spec:
                       properties:
                         claimUrl:
                           type: string
-                          description: Name of the claim.
+                          description: Only callers with this claim count.
                         attribute:
                           type: string
                           description: Its value, or one of them if it is a list.

@@ -66,7 +66,7 @@ spec:
                         description: A Secret whose only entry is a certificate, PEM or DER, under whatever key. JWT, Oauth.
                       alias:
                         type: string
-                        description: Name of the certificate in the gateway's own key store. apiKey.
+                        description: Accepted without effect.
                       endpoint:
                         type: string
                         description: URL of the key manager. Oauth.
@@ -77,13 +77,13 @@ spec:
                           True or absent: it is asked by introspection (RFC 7662). Oauth.
                       credentials:
                         type: string
-                        description: A Secret with the entries username and password. Oauth, basic.
+                        description: A Secret with the entries username and password. Required for Oauth and basic. For apiKey, the user who may request keys.
                       issuer:
                         type: string
                         description: The iss claim that tokens must carry. JWT, apiKey. Without certificate and jwksURL, the keys of a JWT issuer are found by OpenID discovery.
                       audience:
                         type: string
-                        description: The aud claim that tokens must carry; not checked when absent. JWT, apiKey.
+                        description: The aud claim that tokens must carry; not checked when absent. JWT, Oauth, apiKey.
                       validateSubscription:
                         type: boolean
                         description: Accept only tokens of applications that are subscribed to the API. JWT.
@@ -102,21 +102,19 @@ spec:
                         description: Stands before each scope that MCP clients should request, such as api://shop/ for Entra ID. JWT.
                 certificate:
                   type: string
-                  description: A Secret whose only entry is a certificate, PEM or DER, under whatever key. JWT, Oauth.
+                  description: As in securityConfig, for a single entry.
                 alias:
                   type: string
-                  description: Name of the certificate in the gateway's own key store. apiKey.
+                  description: Accepted without effect.
                 endpoint:
                   type: string
-                  description: URL of the key manager. Oauth.
+                  description: As in securityConfig, for a single entry.
                 external:
                   type: boolean
-                  description: >-
-                    false: the key manager is an API Manager that is asked by SOAP (validateKey), as older ones want it.
-                    True or absent: it is asked by introspection (RFC 7662). Oauth.
+                  description: As in securityConfig, for a single entry.
                 credentials:
                   type: string
-                  description: A Secret with the entries username and password. Oauth, basic.
+                  description: As in securityConfig, for a single entry.
                 issuer:
                   type: string
                   description: As in securityConfig, for a single entry.
@@ -131,7 +129,7 @@ spec:
                   description: As in securityConfig, for a single entry.
                 audience:
                   type: string
-                  description: The aud claim that tokens must carry; not checked when absent. JWT, apiKey.
+                  description: As in securityConfig, for a single entry.
                 claims:
                   type: object
                   description: As in securityConfig, for a single entry.

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "gateway/core/contract/setting.h"
 #include "gateway/launcher/build.h"
 #include "gateway/launcher/mounted.h"
 #include "gateway/launcher/prepare.h"
@@ -37,17 +38,7 @@ static const char help[] =
 	"                            compile IN/swagger to OUT/contract.json and prove it\n"
 	"\n"
 	"DIR is what toolkit build made: its contract.json is served, its run is written to.\n"
-	"Settings are environment variables: GATEWAY_CONTRACT (/etc/gateway/contract.json), GATEWAY_RUN_DIR\n"
-	"(/tmp/gateway), GATEWAY_TLS_DIR (/etc/gateway/tls), GATEWAY_TRUST_DIR (/etc/gateway/trust),\n"
-	"GATEWAY_CREDENTIALS_DIR (/etc/gateway/credentials), GATEWAY_REVOKED (/etc/gateway/revoked/list),\n"
-	"GATEWAY_CLIENT_TRUST_DIR (/etc/gateway/clients), GATEWAY_MEMORY_MIB (the limit of the cgroup),\n"
-	"GATEWAY_WORKERS, GATEWAY_PRE_STOP_SECONDS (4), GATEWAY_DRAIN_SECONDS (20), GATEWAY_LOG_LEVEL (warn),\n"
-	"GATEWAY_LIMIT_COUNTERS (65536), GATEWAY_REPLICAS, GATEWAY_REPLICAS_ADDRESS, GATEWAY_REPLICAS_PORT (9798),\n"
-	"GATEWAY_REPLICAS_KEY (/etc/gateway/replicas/key), GATEWAY_INSTANCE (the host's name),\n"
-	"GATEWAY_BIND, GATEWAY_HTTP_PORT, GATEWAY_HTTPS_PORT, GATEWAY_METRICS_PORT,\n"
-	"GATEWAY_HTTPS_ONLY (0), GATEWAY_REVISION, GATEWAY_REVISION_HEADER (0).\n"
-	"Without a contract, GATEWAY_BUNDLE (/etc/gateway/documents.jsonl) is compiled with the file\n"
-	"conf of GATEWAY_STAGE_DIR (/etc/gateway/stage).\n";
+	"Settings are environment variables, here with their defaults:\n";
 
 static int serve(struct settings *s)
 {
@@ -72,7 +63,14 @@ static int prepare_only(struct settings *s)
 static int print_help(struct settings *s)
 {
 	(void)s;
-	return fputs(help, stdout) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+	(void)fputs(help, stdout);
+	for (size_t i = 0; i < setting_variables_n; i++) {
+		const struct setting_variable *v = &setting_variables[i];
+
+		(void)printf("  %s=%s\n      %s\n", v->variable,
+			v->default_text ? v->default_text : "", v->meaning);
+	}
+	return ferror(stdout) ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
 static int print_version(struct settings *s)

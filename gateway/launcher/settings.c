@@ -18,36 +18,31 @@ static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVW
 static const struct {
 	const char *variable;
 	size_t offset;
-	const char *otherwise;
 } texts[] = {
-#define TEXT(variable, member, otherwise)                                                          \
-	{                                                                                          \
-		variable, offsetof(struct settings, member), otherwise                             \
-	}
-	TEXT("GATEWAY_CONTRACT", contract, "/etc/gateway/contract.json"),
-	TEXT("GATEWAY_BUNDLE", bundle, "/etc/gateway/documents.jsonl"),
-	TEXT("GATEWAY_STAGE_DIR", stage_dir, "/etc/gateway/stage"),
-	TEXT("GATEWAY_REVISION", revision, NULL),
-	TEXT("GATEWAY_RUN_DIR", run_dir, "/tmp/gateway"),
-	TEXT("GATEWAY_TLS_DIR", tls_dir, "/etc/gateway/tls"),
-	TEXT("GATEWAY_TRUST_DIR", trust_dir, "/etc/gateway/trust"),
-	TEXT("GATEWAY_CREDENTIALS_DIR", credentials_dir, "/etc/gateway/credentials"),
-	TEXT("GATEWAY_REVOKED", revoked, "/etc/gateway/revoked/list"),
-	TEXT("GATEWAY_REPLICAS", replicas, NULL),
-	TEXT("GATEWAY_REPLICAS_ADDRESS", replicas_address, NULL),
-	TEXT("GATEWAY_REPLICAS_KEY", replicas_key, "/etc/gateway/replicas/key"),
-	TEXT("GATEWAY_CLIENT_TRUST_DIR", client_trust_dir, "/etc/gateway/clients"),
-	TEXT("GATEWAY_LOG_LEVEL", log_level, "warn"),
-	TEXT("GATEWAY_BIND", bind, NULL),
-	TEXT("GATEWAY_NGINX", nginx, "/usr/sbin/nginx"),
-	TEXT("GATEWAY_MODULE", module, "/usr/lib/nginx/modules/ngx_http_apim_module.so"),
-	TEXT("GATEWAY_TOOLKIT", toolkit, "/usr/bin/toolkit"),
-	TEXT("GATEWAY_CA_BUNDLE", ca_bundle, "/etc/ssl/certs/ca-certificates.crt"),
-	TEXT("GATEWAY_RESOLV_CONF", resolv_conf, "/etc/resolv.conf"),
-	TEXT("GATEWAY_HOSTS", hosts, "/etc/hosts"),
-	TEXT("GATEWAY_QUOTAS_URL", quotas_url, NULL),
-	TEXT("GATEWAY_USAGE_URL", usage_url, NULL),
-	TEXT("GATEWAY_USAGE_PROGRAM", usage_program, "/usr/bin/gateway-usage"),
+	{ "GATEWAY_CONTRACT", offsetof(struct settings, contract) },
+	{ "GATEWAY_BUNDLE", offsetof(struct settings, bundle) },
+	{ "GATEWAY_STAGE_DIR", offsetof(struct settings, stage_dir) },
+	{ "GATEWAY_REVISION", offsetof(struct settings, revision) },
+	{ "GATEWAY_RUN_DIR", offsetof(struct settings, run_dir) },
+	{ "GATEWAY_TLS_DIR", offsetof(struct settings, tls_dir) },
+	{ "GATEWAY_TRUST_DIR", offsetof(struct settings, trust_dir) },
+	{ "GATEWAY_CREDENTIALS_DIR", offsetof(struct settings, credentials_dir) },
+	{ "GATEWAY_REVOKED", offsetof(struct settings, revoked) },
+	{ "GATEWAY_REPLICAS", offsetof(struct settings, replicas) },
+	{ "GATEWAY_REPLICAS_ADDRESS", offsetof(struct settings, replicas_address) },
+	{ "GATEWAY_REPLICAS_KEY", offsetof(struct settings, replicas_key) },
+	{ "GATEWAY_CLIENT_TRUST_DIR", offsetof(struct settings, client_trust_dir) },
+	{ "GATEWAY_LOG_LEVEL", offsetof(struct settings, log_level) },
+	{ "GATEWAY_BIND", offsetof(struct settings, bind) },
+	{ "GATEWAY_NGINX", offsetof(struct settings, nginx) },
+	{ "GATEWAY_MODULE", offsetof(struct settings, module) },
+	{ "GATEWAY_TOOLKIT", offsetof(struct settings, toolkit) },
+	{ "GATEWAY_CA_BUNDLE", offsetof(struct settings, ca_bundle) },
+	{ "GATEWAY_RESOLV_CONF", offsetof(struct settings, resolv_conf) },
+	{ "GATEWAY_HOSTS", offsetof(struct settings, hosts) },
+	{ "GATEWAY_QUOTAS_URL", offsetof(struct settings, quotas_url) },
+	{ "GATEWAY_USAGE_URL", offsetof(struct settings, usage_url) },
+	{ "GATEWAY_USAGE_PROGRAM", offsetof(struct settings, usage_program) },
 };
 
 static const struct {
@@ -118,7 +113,6 @@ bool settings_read(struct settings *ret, struct err *err)
 	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
 		const char **to = (const char **)((char *)ret + texts[i].offset);
 
-		*to = texts[i].otherwise;
 		if (!setting_read_text(texts[i].variable, getenv(texts[i].variable), to, err))
 			return false;
 	}

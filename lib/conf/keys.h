@@ -32,6 +32,8 @@ struct conf_key {
 	int64_t max;
 	const char *shipped; /* of CONF_IGNORED: the value that files of the original have, which is
 				not worth a word */
+	const char
+		*meaning; /* of the others, for the manual; with the default if no member has it */
 };
 
 extern const struct conf_key conf_keys[];

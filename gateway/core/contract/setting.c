@@ -18,34 +18,25 @@ enum {
 	MAX_DIGITS = 9,
 };
 
-struct setting {
-	const char *variable;
-	bool (*is_valid)(const struct setting *s, const char *text);
-	const char *expected;
-	const char *characters;		     /* of a text */
-	unsigned int otherwise, least, most; /* of a number */
-	const char *companion;		     /* a variable that has to be set, too */
-};
-
 /* The launcher writes these texts into nginx.conf, so none may contain its syntax. */
-static bool text_is_valid(const struct setting *s, const char *text)
+static bool text_is_valid(const struct setting_variable *s, const char *text)
 {
 	return *text && text[strspn(text, s->characters)] == '\0';
 }
 
-static bool digits_are_valid(const struct setting *s UNUSED, const char *text)
+static bool digits_are_valid(const struct setting_variable *s UNUSED, const char *text)
 {
 	return strlen(text) <= MAX_DIGITS && text[strspn(text, DIGITS)] == '\0';
 }
 
-static bool number_is_valid(const struct setting *s, const char *text)
+static bool number_is_valid(const struct setting_variable *s, const char *text)
 {
 	const unsigned long n = strtoul(text, NULL, 10);
 
 	return *text && digits_are_valid(s, text) && n >= s->least && n <= s->most;
 }
 
-static bool log_level_is_valid(const struct setting *s UNUSED, const char *text)
+static bool log_level_is_valid(const struct setting_variable *s UNUSED, const char *text)
 {
 	static const char *const levels[] = { "debug", "info", "notice", "warn", "error", "crit",
 		"alert", "emerg" };
@@ -56,14 +47,14 @@ static bool log_level_is_valid(const struct setting *s UNUSED, const char *text)
 	return false;
 }
 
-static bool address_is_valid(const struct setting *s UNUSED, const char *text)
+static bool address_is_valid(const struct setting_variable *s UNUSED, const char *text)
 {
 	struct in6_addr ignored;
 
 	return inet_pton(strchr(text, ':') ? AF_INET6 : AF_INET, text, &ignored) == 1;
 }
 
-static bool listen_address_is_valid(const struct setting *s, const char *text)
+static bool listen_address_is_valid(const struct setting_variable *s, const char *text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 
@@ -73,7 +64,7 @@ static bool listen_address_is_valid(const struct setting *s, const char *text)
 	       address_is_valid(s, arena_dupn(a, text + 1, strlen(text) - 2));
 }
 
-static bool url_is_valid(const struct setting *s UNUSED, const char *text)
+static bool url_is_valid(const struct setting_variable *s UNUSED, const char *text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct contract_target target;
@@ -84,72 +75,95 @@ static bool url_is_valid(const struct setting *s UNUSED, const char *text)
 }
 
 /* clang-format off */
-#define NUMBER(name, otherwise_, least_, most_) \
-	{ (name), number_is_valid, "a number from " #least_ " to " #most_, \
-	  .otherwise = (otherwise_), .least = (least_), .most = (most_) }
-#define FLAG(name) { (name), number_is_valid, "0 or 1", .most = 1 }
-#define PATH(name) \
-	{ (name), text_is_valid, "only letters, digits and /._-", .characters = PATH_CHARACTERS }
-#define OTHER(name, check, text) { (name), (check), .expected = (text) }
+#define NUMBER(name, otherwise_, least_, most_, meaning_) \
+	{ (name), number_is_valid, "a number from " #least_ " to " #most_, (meaning_), \
+	  #otherwise_, .otherwise = (otherwise_), .least = (least_), .most = (most_) }
+#define FLAG(name, meaning_) { (name), number_is_valid, "0 or 1", (meaning_), "0", .most = 1 }
+#define PATH(name, otherwise_, meaning_) \
+	{ (name), text_is_valid, "only letters, digits and /._-", (meaning_), (otherwise_), \
+	  .characters = PATH_CHARACTERS }
+#define OTHER(name, otherwise_, check, text, meaning_) \
+	{ (name), (check), (text), (meaning_), .default_text = (otherwise_) }
 
-static const struct setting settings[] = {
-	NUMBER("GATEWAY_WORKERS", 0, 0, 256),
-	NUMBER("GATEWAY_MEMORY_MIB", 0, 0, 1048576),
-	NUMBER("GATEWAY_PRE_STOP_SECONDS", 4, 0, 3600),
-	NUMBER("GATEWAY_DRAIN_SECONDS", 20, 0, 3600),
-	NUMBER("GATEWAY_LIMIT_COUNTERS", 65536, 0, 16777216),
-	NUMBER("GATEWAY_TRUSTED_PROXIES", 0, 0, 16),
-	NUMBER("GATEWAY_CLIENT_BUDGET", 100, 0, 100000),
-	NUMBER("GATEWAY_REPLICAS_PORT", 9798, 1, 65535),
-	NUMBER("GATEWAY_HTTP_PORT", 0, 0, 65535),
-	NUMBER("GATEWAY_HTTPS_PORT", 0, 0, 65535),
-	NUMBER("GATEWAY_METRICS_PORT", 0, 0, 65535),
-	NUMBER("GATEWAY_TOKEN_PORT", 0, 0, 65535),
-	FLAG("GATEWAY_REVISION_HEADER"),
-	FLAG("GATEWAY_HTTPS_ONLY"),
-	PATH("GATEWAY_CONTRACT"),
-	PATH("GATEWAY_BUNDLE"),
-	PATH("GATEWAY_STAGE_DIR"),
-	PATH("GATEWAY_REVISION"),
-	PATH("GATEWAY_RUN_DIR"),
-	PATH("GATEWAY_TLS_DIR"),
-	PATH("GATEWAY_TRUST_DIR"),
-	PATH("GATEWAY_CREDENTIALS_DIR"),
-	PATH("GATEWAY_REVOKED"),
-	PATH("GATEWAY_REPLICAS_KEY"),
-	PATH("GATEWAY_CLIENT_TRUST_DIR"),
-	PATH("GATEWAY_NGINX"),
-	PATH("GATEWAY_MODULE"),
-	PATH("GATEWAY_TOOLKIT"),
-	PATH("GATEWAY_CA_BUNDLE"),
-	PATH("GATEWAY_RESOLV_CONF"),
-	PATH("GATEWAY_HOSTS"),
-	PATH("GATEWAY_USAGE_PROGRAM"),
+const struct setting_variable setting_variables[] = {
+	NUMBER("GATEWAY_WORKERS", 0, 0, 256,
+		"nginx's workers. 0: one for each CPU of the limit; without a limit, up to 4."),
+	NUMBER("GATEWAY_MEMORY_MIB", 0, 0, 1048576,
+		"The memory from which the budget for bodies follows. 0: the cgroup's limit."),
+	NUMBER("GATEWAY_PRE_STOP_SECONDS", 4, 0, 3600, "How long it accepts after SIGTERM."),
+	NUMBER("GATEWAY_DRAIN_SECONDS", 20, 0, 3600, "How long open calls may then finish."),
+	NUMBER("GATEWAY_LIMIT_COUNTERS", 65536, 0, 16777216,
+		"The counters of rate limits that a pod keeps."),
+	NUMBER("GATEWAY_TRUSTED_PROXIES", 0, 0, 16,
+		"The proxies in front that append to X-Forwarded-For."),
+	NUMBER("GATEWAY_CLIENT_BUDGET", 100, 0, 100000,
+		"The budgets of an address for failed requests, in percent. 0: off."),
+	NUMBER("GATEWAY_REPLICAS_PORT", 9798, 1, 65535, "The UDP port for shared limits."),
+	NUMBER("GATEWAY_HTTP_PORT", 0, 0, 65535, "0: as configured, by default 9090."),
+	NUMBER("GATEWAY_HTTPS_PORT", 0, 0, 65535, "0: as configured, by default 9095."),
+	NUMBER("GATEWAY_METRICS_PORT", 0, 0, 65535, "0: as configured, by default 9797."),
+	NUMBER("GATEWAY_TOKEN_PORT", 0, 0, 65535,
+		"For the key manager's endpoints. 0: as configured, by default 9096."),
+	FLAG("GATEWAY_REVISION_HEADER", "1: every response has X-Apim-Revision."),
+	FLAG("GATEWAY_HTTPS_ONLY", "1: closes the plain port."),
+	PATH("GATEWAY_CONTRACT", "/etc/gateway/contract.json", "A compiled contract to serve."),
+	PATH("GATEWAY_BUNDLE", "/etc/gateway/documents.jsonl",
+		"The documents, which are compiled if there is no contract."),
+	PATH("GATEWAY_STAGE_DIR", "/etc/gateway/stage", "The settings to compile them with."),
+	PATH("GATEWAY_REVISION", NULL, "The revision that it starts with."),
+	PATH("GATEWAY_RUN_DIR", "/tmp/gateway", "Where it writes."),
+	PATH("GATEWAY_TLS_DIR", "/etc/gateway/tls", "Its tls.crt and tls.key."),
+	PATH("GATEWAY_TRUST_DIR", "/etc/gateway/trust", "CAs of backends and issuers."),
+	PATH("GATEWAY_CREDENTIALS_DIR", "/etc/gateway/credentials",
+		"Users, consumers and keys of Securities."),
+	PATH("GATEWAY_REVOKED", "/etc/gateway/revoked/list", "Revoked token ids, one on a line."),
+	PATH("GATEWAY_REPLICAS_KEY", "/etc/gateway/replicas/key",
+		"The key that its replicas share."),
+	PATH("GATEWAY_CLIENT_TRUST_DIR", "/etc/gateway/clients", "CAs of client certificates."),
+	PATH("GATEWAY_NGINX", "/usr/sbin/nginx", "The nginx program."),
+	PATH("GATEWAY_MODULE", "/usr/lib/nginx/modules/ngx_http_apim_module.so",
+		"The gateway's module for it."),
+	PATH("GATEWAY_TOOLKIT", "/usr/bin/toolkit", "The compiler of documents."),
+	PATH("GATEWAY_CA_BUNDLE", "/etc/ssl/certs/ca-certificates.crt", "The system's CAs."),
+	PATH("GATEWAY_RESOLV_CONF", "/etc/resolv.conf", "The DNS servers."),
+	PATH("GATEWAY_HOSTS", "/etc/hosts", "Addresses that go before DNS."),
+	PATH("GATEWAY_USAGE_PROGRAM", "/usr/bin/gateway-usage",
+		"The program that sends usage and quotas to the bus."),
 	{ "GATEWAY_USAGE_URL", text_is_valid, "only letters, digits and /._-:,[]",
-	  .characters = PATH_CHARACTERS ":,[]" },
+	  .characters = PATH_CHARACTERS ":,[]", .meaning = "The bus for usage events." },
 	{ "GATEWAY_QUOTAS_URL", text_is_valid, "only letters, digits and /._-:,[]",
-	  .characters = PATH_CHARACTERS ":,[]" },
+	  .characters = PATH_CHARACTERS ":,[]", .meaning = "The bus that stores quotas." },
 	{ "GATEWAY_REPLICAS", text_is_valid, "a host name in lower case",
-	  .characters = LOWER DIGITS "-.", .companion = "GATEWAY_REPLICAS_ADDRESS" },
-	OTHER("GATEWAY_REPLICAS_ADDRESS", address_is_valid, "an IP address"),
-	OTHER("GATEWAY_BIND", listen_address_is_valid, "an IPv4 address, or an IPv6 address in brackets"),
-	OTHER("GATEWAY_LOG_LEVEL", log_level_is_valid, "debug, info, notice, warn, error, crit, alert or emerg"),
-	OTHER("GATEWAY_API_KEY_MAX_SECONDS", digits_are_valid, "a number of seconds"),
-	OTHER("PORTAL_LIVE_URL", url_is_valid, "a URL that begins with http:// or https://"),
+	  .characters = LOWER DIGITS "-.", .companion = "GATEWAY_REPLICAS_ADDRESS",
+	  .meaning = "The DNS name of the replicas that share its limits." },
+	OTHER("GATEWAY_REPLICAS_ADDRESS", NULL, address_is_valid, "an IP address",
+		"Its own address among them."),
+	OTHER("GATEWAY_BIND", NULL, listen_address_is_valid,
+		"an IPv4 address, or an IPv6 address in brackets",
+		"The address to listen on. Default: all."),
+	OTHER("GATEWAY_LOG_LEVEL", "warn", log_level_is_valid,
+		"debug, info, notice, warn, error, crit, alert or emerg",
+		"Of nginx's error log. debug logs passwords and tokens."),
+	OTHER("GATEWAY_API_KEY_MAX_SECONDS", NULL, digits_are_valid, "a number of seconds",
+		"The longest life of an API key that it issues."),
+	OTHER("PORTAL_LIVE_URL", NULL, url_is_valid, "a URL that begins with http:// or https://",
+		"The portal's revocation list."),
 };
 /* clang-format on */
 
-static const struct setting *setting_find(const char *variable)
+const size_t setting_variables_n = ARRAY_LEN(setting_variables);
+
+static const struct setting_variable *setting_find(const char *variable)
 {
-	for (size_t i = 0; i < ARRAY_LEN(settings); i++)
-		if (str_eq(variable, settings[i].variable))
-			return &settings[i];
+	for (size_t i = 0; i < ARRAY_LEN(setting_variables); i++)
+		if (str_eq(variable, setting_variables[i].variable))
+			return &setting_variables[i];
 	return NULL;
 }
 
 const char *setting_expected(const char *variable, const char *text)
 {
-	const struct setting *s = setting_find(variable);
+	const struct setting_variable *s = setting_find(variable);
 
 	return s && !s->is_valid(s, text) ? s->expected : NULL;
 }
@@ -168,16 +182,17 @@ bool setting_check(const char *variable, const char *text, struct err *err)
 
 bool setting_read_text(const char *variable, const char *text, const char **ret, struct err *err)
 {
-	if (!setting_find(variable))
+	const struct setting_variable *s = setting_find(variable);
+
+	if (!s)
 		return err_set(err, ERR_INVALID, "%s: is not a setting of the gateway", variable);
-	if (text)
-		*ret = text;
+	*ret = text ? text : s->default_text;
 	return !text || setting_check(variable, text, err);
 }
 
 bool setting_read_number(const char *variable, const char *text, unsigned int *ret, struct err *err)
 {
-	const struct setting *s = setting_find(variable);
+	const struct setting_variable *s = setting_find(variable);
 
 	if (!s || s->is_valid != number_is_valid)
 		return err_set(err, ERR_INVALID, "%s: is not a number of the gateway", variable);
@@ -188,7 +203,8 @@ bool setting_read_number(const char *variable, const char *text, unsigned int *r
 bool setting_check_companions(
 	bool (*is_set)(const void *self, const char *variable), const void *self, struct err *err)
 {
-	for (const struct setting *s = settings; s < settings + ARRAY_LEN(settings); s++)
+	for (const struct setting_variable *s = setting_variables;
+		s < setting_variables + ARRAY_LEN(setting_variables); s++)
 		if (s->companion && is_set(self, s->variable) && !is_set(self, s->companion))
 			return err_set(err, ERR_INVALID, "%s: is not valid alone; set %s, too",
 				s->variable, s->companion);

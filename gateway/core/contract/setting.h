@@ -4,10 +4,25 @@
 #define GATEWAY_CORE_CONTRACT_SETTING_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "lib/base/attr.h"
 
 struct err;
+
+struct setting_variable {
+	const char *variable;
+	bool (*is_valid)(const struct setting_variable *s, const char *text);
+	const char *expected;
+	const char *meaning;		     /* for --help and the manual */
+	const char *default_text;	     /* NULL: none */
+	const char *characters;		     /* of a text */
+	unsigned int otherwise, least, most; /* of a number */
+	const char *companion;		     /* a variable that has to be set, too */
+};
+
+extern const struct setting_variable setting_variables[];
+extern const size_t setting_variables_n;
 
 /* A variable that is not in the table is valid. err quotes the value. */
 bool setting_check(const char *variable, const char *text, struct err *err) MUST_CHECK;
@@ -20,7 +35,7 @@ bool setting_check_companions(bool (*is_set)(const void *self, const char *varia
 	const void *self, struct err *err) MUST_CHECK;
 
 /* Both fail for a variable that is not in the table, so the launcher cannot have one that api-svc
- * does not check. With text NULL, a number gets its default and a text stays as it is. */
+ * does not check. With text NULL, the result is the default. */
 bool setting_read_text(
 	const char *variable, const char *text, const char **ret, struct err *err) MUST_CHECK;
 bool setting_read_number(

@@ -36,12 +36,11 @@ static void add_row(struct arena *a, struct json *rows, const char *prefix, cons
 	static const char *const rules[] = { [TENANTS_REFUSED] = "refused",
 		[TENANTS_CHECKED] = "checked",
 		[TENANTS_ALLOWED] = "allowed" };
-	const char *bound =
-		f->type == FIELD_STRINGS ? arena_printf(a, "%d entries", FIELD_MAX_ITEMS) : "";
+	const char *bound = "";
 
 	if (f->type == FIELD_INT && f->min >= 0 && !(f->flags & FIELD_SETTING))
-		bound = f->max < INT32_MAX ? arena_printf(a, "%d to %d", (int)f->min, (int)f->max)
-					   : arena_printf(a, "from %d", (int)f->min);
+		bound = f->max < INT32_MAX ? arena_printf(a, ", %d to %d", (int)f->min, (int)f->max)
+					   : arena_printf(a, ", from %d", (int)f->min);
 	json_set(a, rows, arena_printf(a, "%s%s", prefix, f->key),
 		json_format(a, "[%s,%s,%s,%s]", types[f->type], bound, effects[row->effect],
 			rules[row->tenants]));
@@ -59,6 +58,17 @@ static struct json *rows_of(struct arena *a, const struct spec_field *row)
 			add_row(a, rows, row->field.key, &row->members[i], row);
 	}
 	return rows;
+}
+
+/* part: "spec" or "status". */
+static const struct json *schema_of(struct arena *a, const char *plural, const char *part)
+{
+	const char *text = test_file(a, arena_printf(a, "deploy/crds/%s.yaml", plural), NULL);
+	struct err err;
+	const struct json *crd = yaml_parse(a, text, strlen(text), NULL, &err);
+
+	return json_path(json_first(json_path(crd, "spec", "versions", NULL)), "schema",
+		"openAPIV3Schema", "properties", part, NULL);
 }
 
 /* Removes the rows that the schema has. */
@@ -87,20 +97,49 @@ static void schemas_have_the_fields_of_the_tables(void **state UNUSED)
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
-		const char *text =
-			test_file(a, arena_printf(a, "deploy/crds/%s.yaml", kinds[i].plural), NULL);
 		struct json *rows = rows_of(a, kinds[i].rows);
-		struct err err;
-		const struct json *crd = yaml_parse(a, text, strlen(text), NULL, &err);
 
-		match_schema(a, "",
-			json_path(json_first(json_path(crd, "spec", "versions", NULL)), "schema",
-				"openAPIV3Schema", "properties", "spec", NULL),
-			rows);
+		match_schema(a, "", schema_of(a, kinds[i].plural, "spec"), rows);
 		if (json_len(rows) > 0)
 			fail_msg("deploy/crds/%s.yaml lacks %s", kinds[i].plural,
 				json_key(json_first(rows)));
 	}
+}
+
+/* path: as "ports[].name". */
+static const struct json *schema_at(struct arena *a, const struct json *schema, const char *path)
+{
+	while (*path) {
+		const size_t n = strcspn(path, "[.");
+
+		schema = json_path(schema, "properties", arena_dupn(a, path, n), NULL);
+		if (path[n] == '[')
+			schema = json_get(schema, "items");
+		path += n + strspn(path + n, "[].");
+	}
+	return schema;
+}
+
+static void description_add(struct str *s, const struct json *schema)
+{
+	for (const char *c = json_get_str(schema, "description"); *c; c++)
+		if (*c == '<')
+			str_add(s, "&lt;");
+		else
+			str_addf(s, *c == '*' ? "\\%c" : "%c", *c);
+}
+
+static void field_add(struct str *s, const struct json *row, const struct json *schema)
+{
+	str_addf(s, "| `%s` | %s%s", json_key(row), json_str(json_at(row, 0)),
+		json_str(json_at(row, 1)));
+	if (json_get(schema, "maxItems"))
+		str_addf(s, ", up to %d", (int)json_get_int(schema, "maxItems", 0));
+	json_foreach (word, json_get(schema, "enum"))
+		str_addf(s, " `%s`", json_str(word));
+	str_add(s, " | ");
+	description_add(s, schema);
+	str_addf(s, " | %s | %s |\n", json_str(json_at(row, 2)), json_str(json_at(row, 3)));
 }
 
 static void the_manual_has_the_tables(void **state UNUSED)
@@ -108,18 +147,26 @@ static void the_manual_has_the_tables(void **state UNUSED)
 	static const char path[] = "docs/reference/fields.md";
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *page = test_file(a, path, NULL);
+	struct str s;
 
-	page = arena_dupn(a, page, (size_t)(strstr(page, "\n## ") - page));
+	str_init(&s, a, JSON_MAX_TEXT);
+	str_addn(&s, page, (size_t)(strstr(page, "\n## ") - page));
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
-		page = arena_printf(a,
-			"%s\n## %s\n\n| field of `spec` | type | bound | an edit causes | with `tenantIsolation` |\n|---|---|---|---|---|\n",
-			page, kinds[i].kind);
+		const struct json *spec = schema_of(a, kinds[i].plural, "spec");
+
+		str_addf(&s,
+			"\n## %s\n\n| Field of `spec` | Values | Meaning | Edit | Tenants |\n|---|---|---|---|---|\n",
+			kinds[i].kind);
 		json_foreach (row, rows_of(a, kinds[i].rows))
-			page = arena_printf(a, "%s| `%s` | %s | %s | %s | %s |\n", page,
-				json_key(row), json_str(json_at(row, 0)), json_str(json_at(row, 1)),
-				json_str(json_at(row, 2)), json_str(json_at(row, 3)));
+			field_add(&s, row, schema_at(a, spec, json_key(row)));
 	}
-	golden_file(a, path, page);
+	str_add(&s, "\n## Status of an API\n\n| Field of `status` | Meaning |\n|---|---|\n");
+	json_foreach (field, json_get(schema_of(a, "apis", "status"), "properties")) {
+		str_addf(&s, "| `%s` | ", json_key(field));
+		description_add(&s, field);
+		str_add(&s, " |\n");
+	}
+	golden_file(a, path, s.ptr);
 }
 
 int main(void)
