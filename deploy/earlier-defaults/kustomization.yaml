@@ -1,4 +1,4 @@
-# For an overlay that upgrades an installation of the first release: see docs/install.md.
+# For an overlay that upgrades an installation of the first release: see docs/how-to/upgrade.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components: [builder]

@@ -2,13 +2,16 @@
 import hashlib
 import http.client
 import json
+import pathlib
 import signal
 import socket
 import subprocess
 import threading
 
+import algorithms
 from backend import Backend
 from credentials import ask_for_key
+from jwks import Issuer, token
 from world import PATIENCE, basic, get, running, says_healthy, wait
 
 STORIES = []
@@ -96,6 +99,29 @@ def serve(world, folder, *flags):
 
 def printed(gateway, text, times=1):
     wait(f"the message {text}", lambda: gateway.err_path.read_text().count(text) >= times)
+
+
+@story
+def the_example_of_the_readme_needs_only_a_service_and_an_issuer(world, _):
+    example = pathlib.Path("README.md").read_text().split("```yaml\n")[1].split("```")[0]
+    folder = world.folder / "readme"
+    folder.mkdir()
+    (folder / "openapi.json").write_text(json.dumps({"openapi": "3.1.0", "info": {"title": "FastAPI", "version": "0.1.0"}, "paths": {
+        "/items/{id}": {"get": {"parameters": [{"name": "id", "in": "path", "required": True, "schema": {"type": "integer"}}]}}}}))
+    with running(Issuer()) as issuer:
+        name = f"http://127.0.0.1:{issuer.port}"
+        issuer.configuration = {"issuer": name, "jwks_uri": name + "/certs"}
+        issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="k")]
+        for theirs, ours in ("https://login.example/realms/shop", name), ("http://orders-app:8000", "http://orders.shop:8000"):
+            assert theirs in example
+            example = example.replace(theirs, ours)
+        (folder / "orders.yaml").write_text(example)
+        subprocess.run([world.build / "bin/toolkit", "check", "--strict", folder], check=True)
+        gateway = serve(world, folder)
+        calls = ("7", "orders"), ("seven", "orders"), ("7", "other")
+        assert [get(gateway, f"/orders/v1/items/{item}", headers={"Authorization": "Bearer " + token(world, "P-256", "ES256", "k", iss=name, aud=audience)})[0]
+                for item, audience in calls] == [200, 400, 401]
+        gateway.stop()
 
 
 @story

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands of docs/install.md, in a folder that has only the packages, on a cluster without the operator.
+# The commands of the manual's pages on installing, in a folder that has only the packages, on a cluster without the operator.
 # full (helm): it builds the packages and installs the operator four times
 # alone: it removes the operator
 # shellcheck source=tests/e2e/lib.sh
@@ -21,7 +21,7 @@ kubectl config set-context --current --namespace="$NS" >/dev/null
 
 # block TEXT: the manual's block of code that has the text, with our registries and repository.
 block() {
-	awk -v RS='```' -v text="$1" 'NR % 2 == 0 && index($0, text)' "$TREE/docs/install.md" | sed -E "1d
+	awk -v RS='```' -v text="$1" 'FNR % 2 == 0 && index($0, text)' "$TREE"/docs/{install,how-to/install-in-other-ways}.md | sed -E "1d
 		s|https://git.example/apim-operator.git|file://$TMP/repository|
 		s|oci://registry.example|--plain-http oci://$LOCAL_REGISTRY|
 		s|registry.example/apim/|$LOCAL_REGISTRY/packages/|

@@ -27,7 +27,7 @@ empty_the_cluster() {
 	kubectl delete namespace "$NS" wso2 "$SYSTEM" --timeout=3m && kubectl delete -f deploy/crds/ &&
 		rm -rf "${NATS_VOLUME:?}"/* && kubectl patch pv nats-data --type=json -p '[{"op": "remove", "path": "/spec/claimRef"}]'
 }
-restore() { awk -v RS='```' '/-f backup.json/' docs/backup.md | sed "1d; s|backup.json|$TMP/&|; s|deploy/|build/&|g" | bash -ex; }
+restore() { awk -v RS='```' '/controller-artifacts/' docs/backup.md | sed "1d; s|backup.json|$TMP/&|; s|deploy/|build/&|g" | bash -ex; }
 now "the cluster is emptied" empty_the_cluster
 now "the commands of the manual restore it" restore
 restore_streams() { awk -v RS='```' '/restore streams/' docs/backup.md | sed "1d; s| streams\$| $TMP/streams|" | bash -ex; }
