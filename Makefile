@@ -160,6 +160,7 @@ GOLDEN_LOGS := $(GOLDEN:%=$B/%$(some).log)
 # What these tests read, folders included: they change when a file comes or goes.
 $(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy/crds deploy/controller-configs deploy/samples)
 $(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c)
+$B/tests/unit/docs/test_reference.c.log: $(addprefix docs/reference/,keys.md variables.md commands.md)
 $B/tests/unit/lib/api/test_tables.c.log: docs/reference/fields.md
 $B/tests/unit/toolkit/setting/test_table.c.log: docs/reference/settings.md
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
@@ -171,11 +172,17 @@ unit: $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
 unit golden:
 	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
-golden-update: $B/tests/unit-tests ## write what they and the toolkit make of it to tests/golden and docs/reference/fields.md: review it like code
+golden-update: $B/tests/unit-tests ## write what they and the toolkit make of it to tests/golden and docs/reference: review it like code
 	$(Q)for test in $(GOLDEN) $$(grep -l golden_file $(UNIT)); do \
 		GOLDEN_UPDATE=1 $< $$test >$B/golden-update.log || { cat $B/golden-update.log; exit 1; }; done
 
 include tests/tests.mk
+
+# ---- the manual ----
+BUILD_SITE := build/tools/mkdocs/bin/python -B -m mkdocs build
+.PHONY: docs
+docs: | build/tools/mkdocs ## the manual as a site with a search: open build/site/index.html
+	$(Q)$(BUILD_SITE)
 
 # ---- rules that programs check ----
 ifneq ($(filter lint check%,$(MAKECMDGOALS)),)

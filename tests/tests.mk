@@ -22,7 +22,7 @@ $B/tests/integration/builder-svc/test_proof_pipe.sh.log: gateway
 $B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/toolkit/test_diff.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
-build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/helm build/tools/opa build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
+build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/mkdocs build/tools/helm build/tools/opa build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/portal/test_portal_mail.sh.log: | build/tools/smtp
@@ -30,7 +30,7 @@ $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools
 $B/tests/integration/toolkit/test_diff.sh.log: | build/tools/validator
 $B/tests/integration/operator/test_modes.sh.log: | build/tools/gateway-api
 $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
-$B/tests/integration/deploy/test_packages.sh.log: | build/tools/helm
+$B/tests/integration/deploy/test_packages.sh.log $B/tests/integration/deploy/test_manual.sh.log: | build/tools/helm
 $B/tests/integration/deploy/test_chart.sh.log: | build/tools/helm build/tools/gateway-api
 $B/tests/integration/operator/test_subscribers.sh.log: build/examples/wait | build/tools/clients
 build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/go.*)

@@ -57,6 +57,9 @@ $(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy
 lint: $B/go-vet.log
 $B/go-vet.log: tools/go-check.sh $(wildcard builder-svc/assemble/*)
 	@tools/check.sh $@ $< lint
+lint: $B/site.log
+$B/site.log: mkdocs.yml $(call files,docs tools/site) | build/tools/mkdocs
+	@tools/check.sh $@ $(BUILD_SITE)
 $B/ruff.log: $(ADDED_PY) | build/tools/linters
 	@tools/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
 # One run for each folder: scripts of different folders have the same names. Runs in parallel cannot share a cache.

@@ -53,3 +53,24 @@ jobs:
           build/dist/apim-images/push.sh "$registry"
           helm push build/publish/apim-operator-*.tgz "oci://$registry/charts"
           gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes build/publish/*
+  manual:
+    needs: release
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    environment: github-pages
+    runs-on: ubuntu-24.04
+    container: debian:13
+    steps:
+      - name: Install git and make
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make python3-venv
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - name: Build the site
+        run: SOURCE_URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME" make docs
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: build/site
+      - uses: actions/deploy-pages@v4

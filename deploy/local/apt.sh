@@ -60,6 +60,10 @@ if ((EUID != 0)); then
 	exit 1
 fi
 
+# make -j installs several tools at once, and apt-get update does not wait for its lock.
+exec 8<"$0"
+flock 8
+
 # Some of these packages start a daemon when they are installed: forbid it meanwhile.
 if [[ ! -e $policy ]]; then
 	printf '#!/bin/sh\nexit 101\n' >"$policy"

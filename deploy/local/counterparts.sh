@@ -8,6 +8,7 @@
 #   references  Scalar and Redoc, which bench/portal compares with the portal: from npm
 #   generator  openapi-python-client and requests, for the portal's document and samples: from PyPI
 #   linters   ruff and mypy, which check Python files: from PyPI
+#   mkdocs    builds the manual's site: from PyPI
 #   helm      packages and installs the chart: from conda-forge
 #   opa       Open Policy Agent, an authorization service: from conda-forge
 #   cosign    signs releases: from conda-forge
@@ -53,6 +54,7 @@ REDOC=3.0.1
 REDOC_SHA256=d9666cd5a1cb6c08c6d23f2433b025774a11354823d70357c8f506b988dac189
 GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
+MKDOCS=(mkdocs==1.6.1 markdown==3.11.3)
 VALIDATOR=jsonschema==4.26.0
 SCHEMATHESIS=schemathesis==4.32.5
 MCP_PYTHON=mcp==2.4.1
@@ -149,6 +151,7 @@ install_references() {
 }
 install_generator() { install_from_pypi "$1" "${GENERATOR[@]}"; }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
+install_mkdocs() { install_from_pypi "$1" "${MKDOCS[@]}"; }
 install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
 install_schemathesis() { install_from_pypi "$1" "$SCHEMATHESIS"; }
 install_from_conda() { # FOLDER PACKAGE SHA256
@@ -294,6 +297,7 @@ for name in "${names[@]}"; do
 	references) key=$(key_of "$SCALAR_SHA256" "$REDOC_SHA256") ;;
 	generator) key=$(key_of "${GENERATOR[@]}" "$(python3 -V)") ;;
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
+	mkdocs) key=$(key_of "${MKDOCS[@]}" "$(python3 -V)") ;;
 	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
 	schemathesis) key=$(key_of "$SCHEMATHESIS" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
