@@ -5,6 +5,7 @@
 #include "api-svc/expose/foreign_services.h"
 #include "api-svc/expose/health_check.h"
 #include "api-svc/expose/networkpolicy.h"
+#include "api-svc/follow/follow.h"
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
 #include "api-svc/inputs/api_policies.h"
@@ -76,6 +77,7 @@ static const struct aspect aspects[] = {
 	{ .read = configuration_read, .need = configuration_need, .fill = configuration_fill },
 	{ .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
 	{ .read = history_read, .need = history_need, .check = history_check, .finish = history_record },
+	{ .read = follow_read, .need = follow_need },
 	{ .read = api_policies_read, .need = api_policies_need, .finish = api_policies_record },
 	{ .read = definitions_read, .need = definitions_need, .check = warnings_check },
 	{ .need = documents_need, .finish = documents_apply },
@@ -262,6 +264,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		return true;
 	}
 	api_inputs_read(w, &in);
+	follow_apply(p, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
 	plans_check_credentials(&in, build.contract);
@@ -306,6 +309,9 @@ void api_preview(const struct world *w, struct plan *p, struct preview *ret)
 	api_inputs_read(w, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);
+	if (in.api.from_service && in.n_documents == 0)
+		inputs_problem(&in, PROBLEM_UNRESOLVED, REASON_DEFINITION_NOT_FOUND,
+			"spec.definition.fromService needs a cluster; save the service's document beside the manifest");
 	inputs_add_checks(p, &in);
 	ret->contract = inputs_are_valid(&in) ? build.contract : NULL;
 	if (!ret->contract)

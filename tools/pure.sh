@@ -13,7 +13,7 @@ shift
 effects=(
 	security-svc/observe.o  # random bytes, between gather and reconcile
 	security-svc/initial.o  # creates the default Security, at the start
-	api-svc/status/scrape.o # HTTP to a gateway, for its metrics
+	api-svc/status/scrape.o # HTTP to pods, for metrics and documents
 	builder-svc/observe.o   # asks the registry between gather and reconcile
 	builder-svc/registry/{session,client,append}.o # HTTP to the registry
 	builder-svc/registry/ecr.o    # HTTP to Amazon, for a token

@@ -31,15 +31,15 @@ enum {
 
 static const struct role {
 	const char *account;
-	unsigned int kinds; /* bit set: an object of these needs it */
+	uint64_t kinds; /* bit set: an object of these needs it */
 } roles[] = {
-	{ WATCHER, 1U << KIND_API | 1U << KIND_SECURITY },
-	{ "api-svc", 1U << KIND_API },
-	{ "builder-svc", 1U << KIND_API },
-	{ "endpoint-svc", 1U << KIND_TARGET_ENDPOINT },
-	{ "ratelimit-svc", 1U << KIND_RATE_LIMITING },
-	{ "security-svc", 1U << KIND_SECURITY },
-	{ "nats", 1U << KIND_EVENT_SUBSCRIBER },
+	{ WATCHER, KIND_BIT(KIND_API) | KIND_BIT(KIND_SECURITY) },
+	{ "api-svc", KIND_BIT(KIND_API) },
+	{ "builder-svc", KIND_BIT(KIND_API) },
+	{ "endpoint-svc", KIND_BIT(KIND_TARGET_ENDPOINT) },
+	{ "ratelimit-svc", KIND_BIT(KIND_RATE_LIMITING) },
+	{ "security-svc", KIND_BIT(KIND_SECURITY) },
+	{ "nats", KIND_BIT(KIND_EVENT_SUBSCRIBER) },
 };
 
 struct binding {
@@ -119,7 +119,7 @@ static void space_drop(struct bindings *b, struct space *s)
 static bool role_is_needed(const struct bindings *b, const struct space *s, size_t role)
 {
 	for (enum kind k = KIND_API; k < KIND_COUNT; k++)
-		if (roles[role].kinds & 1U << k && b->lists[k] < s->used_until[k])
+		if (roles[role].kinds & KIND_BIT(k) && b->lists[k] < s->used_until[k])
 			return true;
 	return false;
 }
@@ -128,7 +128,7 @@ static bool kinds_are_listed(const struct bindings *b, uint64_t times)
 {
 	for (size_t role = 0; role < ARRAY_LEN(roles); role++)
 		for (enum kind k = KIND_API; k < KIND_COUNT; k++)
-			if (roles[role].kinds & 1U << k && b->lists[k] < times)
+			if (roles[role].kinds & KIND_BIT(k) && b->lists[k] < times)
 				return false;
 	return b->lists[KIND_ROLE_BINDING] > 0;
 }

@@ -19,7 +19,8 @@ bool compare_is_active(const struct index *ix)
 
 bool compare_is_collected(enum kind kind)
 {
-	return kind == KIND_REFERENCE_GRANT || kind == KIND_API_POLICY;
+	return kind == KIND_REFERENCE_GRANT || kind == KIND_API_POLICY ||
+	       kind == KIND_ENDPOINT_SLICE;
 }
 
 bool compare_by_version(enum kind kind)

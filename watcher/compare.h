@@ -27,7 +27,7 @@ enum verdict {
  * only our own objects are watched. */
 bool compare_by_version(enum kind kind);
 
-/* Kinds of which all objects of a namespace together are an input (ALL_NAMES). */
+/* Kinds of which all objects of a namespace (ALL_NAMES) or of a Service together are an input. */
 bool compare_is_collected(enum kind kind);
 
 /* ConfigMap `portal` of the operator's namespace: when the portal comes or goes, each gateway may

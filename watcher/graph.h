@@ -148,7 +148,7 @@ struct job {
 struct index {
 	const struct clock_ops *clock;
 	struct arena *scratch; /* of one event */
-	unsigned int kinds;    /* bit set: watched */
+	uint64_t kinds;	       /* bit set: watched */
 	const char *system_ns;
 	const char *const *images;
 	size_t n_images;
@@ -166,7 +166,7 @@ struct index {
 	int64_t portal_us;    /* not before then another API is told of the portal */
 	int64_t requeue_s;    /* no requeue is requested before then */
 	uint64_t system_mark; /* lib/plan/mark.h */
-	unsigned int listed;  /* bit set: listed at least once */
+	uint64_t listed;      /* bit set: listed at least once */
 	bool may_lack_portal; /* false saves the search for an API with an old record of the portal
 			       */
 	bool leading;

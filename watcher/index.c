@@ -4,6 +4,7 @@
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
@@ -30,7 +31,7 @@ static uint64_t number(const char *version)
 	return end && *end == '\0' ? n : 0;
 }
 
-struct index *index_new(const struct clock_ops *clock, unsigned int kinds, const char *system_ns)
+struct index *index_new(const struct clock_ops *clock, uint64_t kinds, const char *system_ns)
 {
 	struct index *ix = calloc(1, sizeof(*ix));
 
@@ -66,7 +67,7 @@ void index_free(struct index *ix)
 
 static bool is_watched(const struct index *ix, enum kind kind)
 {
-	return kind > KIND_NONE && kind < KIND_COUNT && (ix->kinds & 1U << kind);
+	return kind > KIND_NONE && kind < KIND_COUNT && (ix->kinds & KIND_BIT(kind));
 }
 
 /* ---- what a status records ---- */
@@ -311,13 +312,22 @@ static void mark_change(struct index *ix, const struct node *n)
 		mark(ix, n->version);
 }
 
+/* The node of an EndpointSlice is named "service/slice", and that of its collection "service". */
+static bool node_is_collection(const struct node *n)
+{
+	return n->kind == KIND_ENDPOINT_SLICE ? !strchr(node_name(n), '/')
+					      : str_eq(node_name(n), ALL_NAMES);
+}
+
 /* Adds an object to its collection, or takes it out again. */
 static void toggle(struct index *ix, const struct node *n)
 {
-	struct node *all =
-		graph_node(ix, n->kind, arena_dupn(ix->scratch, n->key, n->ns_len), ALL_NAMES);
+	const char *name = node_name(n);
+	const char *slash = strchr(name, '/');
+	struct node *all = graph_node(ix, n->kind, arena_dupn(ix->scratch, n->key, n->ns_len),
+		slash ? arena_dupn(ix->scratch, name, (size_t)(slash - name)) : ALL_NAMES);
 
-	all->version ^= collection_part(node_name(n), n->version);
+	all->version ^= collection_part(slash ? slash + 1 : name, n->version);
 	all->present = all->version != 0;
 	look_at_users(ix, all);
 	graph_release(ix, all);
@@ -329,6 +339,9 @@ static struct ref event_ref(const struct index *ix, enum kind kind, const struct
 
 	if (kind == KIND_API_POLICY)
 		ref.ns = ix->system_ns;
+	if (kind == KIND_ENDPOINT_SLICE && ref.name)
+		ref.name = arena_printf(ix->scratch, "%s/%s",
+			span_of(meta_label(object, LABEL_SERVICE_NAME)).at, ref.name);
 	return ref;
 }
 
@@ -445,7 +458,7 @@ static void sweep(struct index *ix, enum kind kind, const char *ns)
 	struct vec dead = { 0 };
 
 	for (struct node *n = ix->nodes[kind]; n; n = n->hh.next) {
-		if (!n->present || n->list == ix->list[kind] || str_eq(node_name(n), ALL_NAMES) ||
+		if (!n->present || n->list == ix->list[kind] || node_is_collection(n) ||
 			(ns && !node_is_in(n, ns)))
 			continue;
 		n->owned++;
@@ -467,9 +480,9 @@ void index_list_ended(struct index *ix, enum kind kind, const char *version)
 	advance(ix, kind, version);
 	sweep(ix, kind, NULL);
 	/* What was deleted before we began to watch left no trace. */
-	if (!(ix->listed & 1U << kind))
+	if (!(ix->listed & KIND_BIT(kind)))
 		mark(ix, number(version));
-	ix->listed |= 1U << kind;
+	ix->listed |= KIND_BIT(kind);
 	if (!complete && index_is_complete(ix))
 		index_compare_all(ix);
 }
@@ -479,6 +492,14 @@ void index_namespace_list_ended(
 {
 	advance(ix, kind, version);
 	sweep(ix, kind, ns);
+}
+
+bool index_has_dependents(const struct index *ix, enum kind kind, const char *ns)
+{
+	for (const struct node *n = ix->nodes[kind]; n; n = n->hh.next)
+		if (!LIST_EMPTY(&n->users) && node_is_in(n, ns))
+			return true;
+	return false;
 }
 
 bool index_is_complete(const struct index *ix)

@@ -48,9 +48,9 @@ struct clock_ops;
 struct index;
 struct json;
 
-/* clock and system_ns are borrowed. kinds: bit set (1 << kind) of what will be watched. system_ns:
+/* clock and system_ns are borrowed. kinds: bit set (KIND_BIT) of what will be watched. system_ns:
  * whose ConfigMaps and Secrets msg.system_mark speaks of. */
-struct index *index_new(const struct clock_ops *clock, unsigned int kinds, const char *system_ns);
+struct index *index_new(const struct clock_ops *clock, uint64_t kinds, const char *system_ns);
 void index_free(struct index *ix); /* accepts NULL */
 
 /* The images with which api-svc builds gateways; borrowed, NULL: not compared. */
@@ -68,6 +68,9 @@ void index_list_ended(struct index *ix, enum kind kind, const char *version);
 void index_namespace_list_begins(struct index *ix, enum kind kind, const char *ns);
 void index_namespace_list_ended(
 	struct index *ix, enum kind kind, const char *ns, const char *version);
+
+/* Some status records an object of this kind and namespace. */
+bool index_has_dependents(const struct index *ix, enum kind kind, const char *ns);
 
 bool index_is_complete(const struct index *ix); /* every kind was listed once */
 

@@ -22,7 +22,7 @@ enum {
 };
 
 /* Of ConfigMaps and Secrets all are watched, because users name them, but never their content.
- * Secrets are watched namespace by namespace (secrets.h). */
+ * Secrets and EndpointSlices are watched namespace by namespace (namespaced.h). */
 static const struct watch_spec watches[] = {
 	{ .kind = KIND_API },
 	{ .kind = KIND_TARGET_ENDPOINT },
@@ -49,6 +49,7 @@ static const struct watch_spec watches[] = {
 	{ .kind = KIND_PORTAL_API, .selector = OURS, .metadata_only = true, .optional = true },
 	{ .kind = KIND_REFERENCE_GRANT, .metadata_only = true, .optional = true },
 	{ .kind = KIND_API_POLICY, .metadata_only = true, .optional = true },
+	{ .kind = KIND_ENDPOINT_SLICE, .selector = LABEL_SERVICE_NAME, .metadata_only = true },
 	/* Of builds only: to know a moment earlier than from the Job that one has ended. */
 	{ .kind = KIND_POD,
 		.selector = OURS "," LABEL_OWNER_KIND "=api,batch.kubernetes.io/job-name" },
@@ -299,10 +300,10 @@ void loop_once(struct loop *w)
 
 void loop_init(struct loop *w)
 {
-	unsigned int kinds = 0;
+	uint64_t kinds = 0;
 
 	for (size_t i = 0; i < ARRAY_LEN(watches); i++)
-		kinds |= 1U << watches[i].kind;
+		kinds |= KIND_BIT(watches[i].kind);
 	w->memory = arena_new();
 	w->index = index_new(&w->clock, kinds, w->ns);
 	index_expect_images(w->index, w->images, ARRAY_LEN(w->images));

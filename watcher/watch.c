@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/str.h"
 #include "lib/bus/bus.h"
 #include "lib/bus/topology.h"
 #include "lib/kube/kube.h"
@@ -19,7 +20,7 @@
 #include "watcher/lease.h"
 #include "watcher/loop.h"
 #include "watcher/metrics.h"
-#include "watcher/secrets.h"
+#include "watcher/namespaced.h"
 
 enum {
 	CALL_MS = 3000,
@@ -34,7 +35,8 @@ struct watcher {
 	struct bus *bus;
 	struct kube_watch *watch;
 	struct bindings *bindings;
-	struct secrets *secrets;
+	struct namespaced *secrets; /* of the operator, and where the watcher has a RoleBinding */
+	struct namespaced *slices;  /* where an API follows a Service */
 	struct loop turn;
 	long bus_replicas;
 	bool watch_fails;
@@ -65,8 +67,10 @@ static bool run_watches(void *self, int timeout_ms, struct err *err)
 {
 	struct watcher *w = self;
 	const bool ok = kube_watch_run(w->watch, timeout_ms, err);
+	const bool are_known = bindings_step(w->bindings, lease_leads(&w->turn.lease));
 
-	secrets_step(w->secrets, bindings_step(w->bindings, lease_leads(&w->turn.lease)));
+	namespaced_step(w->secrets, are_known);
+	namespaced_step(w->slices, are_known);
 	return ok;
 }
 
@@ -77,14 +81,23 @@ static void relist(void *self)
 
 /* ---- watches ---- */
 
+static bool slices_are_needed(const struct watcher *w, const char *ns)
+{
+	return index_has_dependents(w->turn.index, KIND_ENDPOINT_SLICE, ns);
+}
+
 static void on_turn_event(void *arg, size_t watch, enum watch_event event, const struct json *json,
 	const char *version)
 {
 	struct watcher *w = arg;
 	size_t n;
+	const enum kind kind = loop_watches(&n)[watch].kind;
+	const char *ns = kind == KIND_API ? ref_of(json).ns : NULL;
 
-	bindings_see(w->bindings, loop_watches(&n)[watch].kind, event, json);
+	bindings_see(w->bindings, kind, event, json);
 	loop_on_event(&w->turn, watch, event, json, version);
+	if (ns)
+		namespaced_want(w->slices, ns, slices_are_needed(w, ns));
 }
 
 static void on_bindings_event(void *arg, size_t kind, enum watch_event event,
@@ -95,7 +108,10 @@ static void on_bindings_event(void *arg, size_t kind, enum watch_event event,
 
 static void on_own_binding(void *arg, const char *ns, bool is_present)
 {
-	secrets_want(((struct watcher *)arg)->secrets, ns, is_present);
+	struct watcher *w = arg;
+
+	namespaced_want(w->secrets, ns, is_present || str_eq(ns, w->turn.ns));
+	namespaced_want(w->slices, ns, is_present && slices_are_needed(w, ns));
 }
 
 static void open_watches(struct watcher *w)
@@ -113,9 +129,12 @@ static void open_watches(struct watcher *w)
 	w->turn.bindings = w->bindings;
 	for (size_t i = 0; i < n; i++)
 		if (specs[i].kind == KIND_SECRET)
-			w->secrets = secrets_new(w->watch, &w->turn, i);
+			w->secrets = namespaced_new(w->watch, &w->turn, i);
+		else if (specs[i].kind == KIND_ENDPOINT_SLICE)
+			w->slices = namespaced_new(w->watch, &w->turn, i);
 		else
 			(void)kube_watch_add(w->watch, &specs[i], i, on_turn_event, w);
+	namespaced_want(w->secrets, w->turn.ns, true);
 	for (size_t i = 0; i < ARRAY_LEN(for_bindings); i++)
 		(void)kube_watch_add(w->watch, &for_bindings[i], for_bindings[i].kind,
 			on_bindings_event, w->bindings);
@@ -244,7 +263,8 @@ static bool open_all(struct watcher *w, struct err *err)
 static void close_all(struct watcher *w)
 {
 	kube_watch_free(w->watch);
-	secrets_free(w->secrets);
+	namespaced_free(w->secrets);
+	namespaced_free(w->slices);
 	bindings_free(w->bindings);
 	loop_fini(&w->turn);
 	bus_free(w->bus);

@@ -39,7 +39,8 @@ static void find_document(struct inputs *in, const char *map)
 	struct definition d = { .config_map = map };
 	size_t entries = 0;
 
-	if (!o)
+	/* follow_apply reports why no document was fetched. */
+	if (!o || (!o->json && in->api.from_service && !in->rollback))
 		return;
 	if (!o->json)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_DEFINITION_NOT_FOUND,
@@ -130,7 +131,8 @@ static bool document_parse(struct arena *a, const struct inputs *in, const struc
 	return toolkit_parse(a, ret, err) || ret->n <= MAX_READABLE;
 }
 
-static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
+static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
+	void (*scan)(struct arena *, const struct toolkit_inputs *, struct toolkit_scan *))
 {
 	struct parsed *ret = arena_alloc(a, sizeof(*ret));
 	size_t n = 0;
@@ -157,7 +159,7 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in)
 	ret->error = documents_finish(a, in, ret->documents);
 	if (ret->error)
 		return ret;
-	toolkit_scan(a,
+	scan(a,
 		&(struct toolkit_inputs){ .documents = ret->documents,
 			.n_documents = n,
 			.settings = { .jwt_header = in->conf.jwt_header,
@@ -175,7 +177,7 @@ static void scan_documents(struct inputs *in)
 	const struct parsed *parsed;
 
 	if (!context->data)
-		context->data = parse_documents(context->arena, in);
+		context->data = parse_documents(context->arena, in, toolkit_scan);
 	parsed = context->data;
 	in->documents = parsed->documents;
 	in->scan = parsed->scan;
@@ -207,6 +209,34 @@ void definitions_read(struct inputs *in)
 		scan_documents(in);
 	in->mode = api_effective_mode(&in->api,
 		in->scan.n_documents == 1 ? in->scan.documents[0].mode : NULL, &in->findings);
+}
+
+const char *definitions_try(const struct inputs *in, const char *text)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct definition d = { in->api.definitions.at[0], MERGED_ENTRY, text, strlen(text) };
+	struct inputs trial = { .world = in->world,
+		.arena = a,
+		.ns = in->ns,
+		.api = in->api,
+		.conf = in->conf,
+		.definitions = &d,
+		.n_documents = 1 };
+	const struct parsed *parsed;
+
+	/* The overlay may correct it. Until it exists, nothing is built. */
+	if (!overlays_are_found(&trial))
+		return NULL;
+	parsed = parse_documents(a, &trial, toolkit_check_inputs);
+	if (parsed->error || parsed->scan.diagnostics.errors == 0)
+		return arena_dup(in->arena, parsed->error);
+	/* No ConfigMap has this text. */
+	vec_foreach (struct toolkit_diagnostic *, x, &parsed->scan.diagnostics.list)
+		if (!x->file) {
+			x->document = "";
+			x->line = 0;
+		}
+	return diagnostics_errors(in->arena, &parsed->scan.diagnostics);
 }
 
 static bool copy_is_recorded(const struct inputs *in, const char *name)

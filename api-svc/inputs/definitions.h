@@ -14,6 +14,9 @@ struct needs;
 void definitions_read(struct inputs *in);
 void definitions_need(const struct inputs *in, struct needs *n);
 
+/* The errors that the API would have with this text as its only document; NULL: none. */
+const char *definitions_try(const struct inputs *in, const char *text);
+
 /* A ConfigMap with document i and its descriptions, in gzip. */
 struct json *definitions_packed(const struct inputs *in, size_t i, const char *name);
 

@@ -83,24 +83,30 @@ void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 
 /* ---- an API that was deleted ---- */
 
-/* The i-th name that apictl can have given: the only document, then those of several. */
+/* The i-th name of a document that goes with the API: the fetched one, apictl's only one, then
+ * those of several. */
 static const char *candidate(const struct world *w, size_t i)
 {
-	return i == 0 ? apictl_document_name(w->arena, w->root_ref.name, 0, 1)
-		      : apictl_document_name(w->arena, w->root_ref.name, i - 1, 2);
+	if (i == 0)
+		return api_fetched_name(w->arena, w->root_ref.name);
+	return i == 1 ? apictl_document_name(w->arena, w->root_ref.name, 0, 1)
+		      : apictl_document_name(w->arena, w->root_ref.name, i - 2, 2);
 }
 
 static const struct json *orphan(const struct world *w, size_t i)
 {
 	const struct json *live = world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
 
-	return apictl_created(live) ? live : NULL;
+	return apictl_created(live) || str_eq(meta_annotation(live, ANNOTATION_CREATED_BY),
+					       CREATED_BY_OPERATOR)
+		       ? live
+		       : NULL;
 }
 
 /* Numbers have no gaps: so many candidates, the first that does not exist included. */
 static size_t count_candidates(const struct world *w)
 {
-	size_t n = 1;
+	size_t n = 2;
 
 	while (world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, n)))
 		n++;
@@ -114,7 +120,7 @@ void documents_need_orphans(const struct world *w, struct needs *n)
 	need_child(
 		n, KIND_CONFIG_MAP, w->root_ref.ns, names_dockerfile(w->arena, w->root_ref.name));
 	/* Twice as many in each round, since there are few rounds. */
-	for (size_t i = 0; i <= 2 * count; i++)
+	for (size_t i = 0; i < 2 * count; i++)
 		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
 	for (size_t i = 0; i < count; i++)
 		if (orphan(w, i))

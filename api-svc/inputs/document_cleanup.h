@@ -1,8 +1,9 @@
 /* The ConfigMaps that hold an API's documents, and what remains of those that it no longer names.
  *
- * A ConfigMap that a person created is never deleted. One that `apictl add api` created is deleted
- * after the API, by this service: an owner reference would become part of every backup, and
- * Kubernetes deletes a restored object whose owner has another uid (ADR 34).
+ * A ConfigMap that a person created is never deleted. One that `apictl add api` created, or that
+ * has a fetched document, is deleted after the API, by this service: an owner reference would
+ * become part of every backup, and Kubernetes deletes a restored object whose owner has another uid
+ * (ADR 34).
  */
 #ifndef API_SVC_INPUTS_DOCUMENT_CLEANUP_H
 #define API_SVC_INPUTS_DOCUMENT_CLEANUP_H

@@ -49,7 +49,7 @@ bool inputs_are_valid(const struct inputs *in)
 	vec_foreach (const struct problem *, p, &in->problems)
 		if (p->kind != PROBLEM_TOLERATED)
 			return false;
-	return !findings_fatal(&in->findings);
+	return in->scanned && !findings_fatal(&in->findings);
 }
 
 void inputs_withhold(struct inputs *in, const char *what, const char *name)

@@ -180,6 +180,7 @@ static const struct field_check {
 } checks[] = {
 	{ "definition.configmapName", check_document_passwords },
 	{ "definition.swaggerConfigmapNames", check_document_passwords },
+	{ "definition.fromService", check_document_passwords },
 	{ "environmentVariables", check_variables },
 	{ "image", check_image },
 	{ "ingressHostname", NULL }, /* expose.c: a refused host must not hold back the gateway */

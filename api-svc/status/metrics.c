@@ -29,9 +29,9 @@ static const char *pod_address(const struct json *pod)
 	return json_get_str(json_get(pod, "status"), "podIP");
 }
 
-struct vec metrics_pods(const struct world *w)
+struct vec pods_ready(const struct world *w, const char *selector)
 {
-	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, pods_selector(w));
+	const struct world_list *pods = world_list(w, KIND_POD, w->root_ref.ns, selector);
 	struct vec ret = { 0 };
 
 	if (!pods)
@@ -42,6 +42,11 @@ struct vec metrics_pods(const struct world *w)
 				"True"))
 			vec_add(w->arena, &ret, (void *)(uintptr_t)pod->json);
 	return ret;
+}
+
+struct vec metrics_pods(const struct world *w)
+{
+	return pods_ready(w, pods_selector(w));
 }
 
 static bool pod_is_new(const struct world *w, const struct json *pod)
@@ -63,10 +68,15 @@ bool metrics_have_new_pods(const struct world *w)
 	return false;
 }
 
+char *address_url(struct arena *a, const char *ip, int port, const char *path)
+{
+	return arena_printf(
+		a, strchr(ip, ':') ? "http://[%s]:%d%s" : "http://%s:%d%s", ip, port, path);
+}
+
 char *metrics_port_url(struct arena *a, const char *ip, const char *path)
 {
-	return arena_printf(a, strchr(ip, ':') ? "http://[%s]:%d%s" : "http://%s:%d%s", ip,
-		GATEWAY_METRICS_PORT, path);
+	return address_url(a, ip, GATEWAY_METRICS_PORT, path);
 }
 
 static char *pod_url(struct arena *a, const struct json *pod)

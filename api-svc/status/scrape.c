@@ -1,3 +1,4 @@
+#include "api-svc/follow/follow.h"
 #include "api-svc/status/metrics.h"
 #include "api-svc/status/reports.h"
 #include "lib/base/arena.h"
@@ -8,6 +9,8 @@
 
 enum {
 	MAX_TIMEOUTS = 3, /* a NetworkPolicy that drops these drops the others, too */
+	MAX_DOCUMENT = 2 * 1024 * 1024,
+	DOCUMENT_MS = 5000,
 };
 
 /* The series that matter stand first, so the rest may be cut off. */
@@ -15,16 +18,23 @@ static const struct http_options options = {
 	.agent = "api-svc", .timeout_ms = 1000, .max_body = 65536, .gives_way = true
 };
 
+static bool pod_ask(struct arena *a, const struct http_request *request, struct http_response *ret,
+	struct err *err)
+{
+	AUTO(http_auto) struct http *http = http_new(&options);
+
+	if (!http)
+		return err_set(err, ERR_UNAVAILABLE, "libcurl does not start");
+	return http_ask(a, http, request, ret, err) || ret->body.overflow;
+}
+
 static bool pod_get(struct arena *a, const char *url, struct http_response *ret, struct err *err)
 {
 	const struct http_request request = {
 		.whom = "the gateway", .url = url, .plain_http = true
 	};
-	AUTO(http_auto) struct http *http = http_new(&options);
 
-	if (!http)
-		return err_set(err, ERR_UNAVAILABLE, "libcurl does not start");
-	return http_ask(a, http, &request, ret, err) || ret->body.overflow;
+	return pod_ask(a, &request, ret, err);
 }
 
 static void metrics_get(const struct world *w, struct json *observed)
@@ -79,10 +89,35 @@ static void reports_get(const struct world *w, struct json *responses)
 	}
 }
 
+/* The Host is the one that the gateway sends: frameworks refuse names that they do not know. */
+static struct json *document_get(struct arena *a, const struct source *s)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const char *const headers[] = { arena_printf(scratch, "Host: %s:%d", s->name, (int)s->port),
+		NULL };
+	const struct http_request request = { .whom = "its pod",
+		.url = s->url,
+		.plain_http = true,
+		.headers = headers,
+		.timeout_ms = DOCUMENT_MS,
+		.expected_bytes = MAX_DOCUMENT };
+	struct http_response response = { 0 };
+	struct err why;
+
+	if (!pod_ask(scratch, &request, &response, &why))
+		return json_format(a, "{'error':%s}", why.msg);
+	if (response.body.overflow)
+		return json_format(a, "{'limit':%d}", MAX_DOCUMENT);
+	return json_format(a, "{'status':%d,'body':%s}", (int)response.status, response.body.ptr);
+}
+
 bool metrics_scrape(struct world *w, struct err *err UNUSED)
 {
 	struct json *observed = json_object(w->arena);
+	struct source source;
 
+	if (follow_fetch_is_due(w, &source))
+		json_set(w->arena, observed, "document", document_get(w->arena, &source));
 	reports_get(w, json_sub(w->arena, observed, "reports"));
 	metrics_get(w, observed);
 	w->observed = observed;

@@ -39,6 +39,9 @@ struct args {
 	const char *hostname;
 	struct vec backends; /* const char *: URLs, or names of TargetEndpoints */
 	const char *base_path;
+	const char *from_service;
+	const char *published_version;
+	struct vec securities; /* const char * */
 	const char *kubeconfig;
 	const char *context;
 	bool override;

@@ -6,7 +6,7 @@
 #define CHANGE_FLAGS "dry-run wait timeout output"
 #define API_FLAGS                                                                                  \
 	"name version namespace from-file backend base-path replicas mode env image hostname "     \
-	"override strict " CHANGE_FLAGS
+	"published-version security override strict " CHANGE_FLAGS
 #define ONE_API "environment name version provider"
 
 /* The order is that of --help. Of several rows with the same verb, the first is shown for
@@ -19,7 +19,7 @@ const struct command commands[] = {
 		.run = add_run,
 		.cluster = true,
 		.reports = true,
-		.flags = API_FLAGS,
+		.flags = API_FLAGS " from-service",
 		.arguments = "-n NAME --from-file=FILE",
 		.about = "add an API from an OpenAPI document",
 		.more = "Makes a ConfigMap with the document and an API that names it. With several documents,\n"
@@ -27,7 +27,9 @@ const struct command commands[] = {
 			"Where the API portal is installed, everybody who has signed in there sees the API, until\n"
 			"spec.portal changes that (kubectl explain api.spec.portal).\n\n"
 			"  apictl add api -n online-store --from-file=products_swagger.yaml\n"
-			"  apictl add api online-store -n shop --from-file=swagger.yaml --replicas=2",
+			"  apictl add api online-store -n shop --from-file=swagger.yaml --replicas=2\n"
+			"  apictl add api orders --from-service=orders-app --base-path=/orders/v1 \\\n"
+			"      --published-version=v1 --security=keycloak",
 	},
 	{
 		.verb = "update",

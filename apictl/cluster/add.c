@@ -77,7 +77,8 @@ static bool look(struct cli *cli, const struct args *args, struct addition *add,
 
 static bool make_configmaps(struct cli *cli, struct addition *add, struct err *err)
 {
-	cli_print(cli, "creating configmap with swagger definition");
+	if (add->documents.n > 0)
+		cli_print(cli, "creating configmap with swagger definition");
 	for (size_t i = 0; i < add->documents.n; i++) {
 		if (!publish_document(
 			    cli, add->configmaps.at[i], add->documents.at[i], add->live.at[i], err))
@@ -110,7 +111,13 @@ bool add_run(struct cli *cli, const struct args *args, struct err *err)
 
 	if (!publish_check_args(cli, args, err))
 		return false;
-	if (!args->files.n)
+	if (args->from_service && args->files.n > 0)
+		return cli_misused(cli, err, "give either --from-service or --from-file");
+	if (args->from_service && !args->override &&
+		(!args->base_path || !args->published_version || args->securities.n == 0))
+		return cli_misused(cli, err,
+			"--from-service needs --base-path, --published-version and --security");
+	if (!args->files.n && !args->from_service)
 		return err_set(err, ERR_INVALID,
 			"no OpenAPI document is given; name one with --from-file=FILE");
 	if (!document_read_all(cli->arena, &args->files, &add.documents, err) ||

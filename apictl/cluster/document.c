@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <sys/stat.h>
 
+#include "apictl/local/download.h"
 #include "apictl/local/path.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -15,6 +16,11 @@
 #include "toolkit/cli/files.h"
 
 /* ---- files ---- */
+
+static bool path_is_url(const char *path)
+{
+	return str_starts(path, "http://") || str_starts(path, "https://");
+}
 
 static bool folder_has_files(const char *path)
 {
@@ -181,23 +187,38 @@ static bool parts_read(struct arena *a, struct document *d, struct err *err)
 
 	*root = (struct toolkit_document){ .name = d->path, .text = d->text, .n = d->n };
 	vec_add(a, &files, root);
+	if (path_is_url(d->path)) /* its $refs must not read local files */
+		d->whole = root;
 	if (!d->whole)
 		d->whole = documents_assemble(a, "", &files, REACH_NEARBY).at[0];
 	return d->whole->parts.n == 0 || entries_make(a, d, err);
 }
 
+static bool bytes_read(struct arena *a, struct document *d, struct err *err)
+{
+	struct stat st;
+
+	if (path_is_url(d->path)) {
+		d->text = download_document(
+			a, d->path, false, TOOLKIT_MAX_DOCUMENT_BYTES, &d->n, err);
+		if (!d->text)
+			err->code = ERR_INVALID; /* any other would blame the API server */
+		return d->text != NULL;
+	}
+	if (stat(d->path, &st) != 0)
+		return err_set(err, ERR_INVALID, "%s: %s; check the path given with --from-file",
+			d->path,
+			strerror(errno)); // NOLINT(concurrency-mt-unsafe)
+	if (S_ISDIR(st.st_mode) && !find_in_folder(a, d->path, d, err))
+		return false;
+	return path_read(a, d->path, &d->text, &d->n, err);
+}
+
 bool document_read(struct arena *a, const char *path, struct document *ret, struct err *err)
 {
 	struct document d = { .path = path };
-	struct stat st;
 
-	if (stat(path, &st) != 0)
-		return err_set(err, ERR_INVALID, "%s: %s; check the path given with --from-file",
-			path,
-			strerror(errno)); // NOLINT(concurrency-mt-unsafe)
-	if (S_ISDIR(st.st_mode) && !find_in_folder(a, path, &d, err))
-		return false;
-	if (!path_read(a, d.path, &d.text, &d.n, err))
+	if (!bytes_read(a, &d, err))
 		return false;
 	if (!gzip_unpack(a, &d.text, &d.n, TOOLKIT_MAX_DOCUMENT_BYTES, err))
 		return err_wrap(err, "%s", d.path);
@@ -215,7 +236,7 @@ bool document_read(struct arena *a, const char *path, struct document *ret, stru
 			err, ERR_INVALID, "%s: is empty; expected an OpenAPI document", d.path);
 	if (!is_openapi(a, &d, err))
 		return false;
-	d.key = entry_key(a, d.path);
+	d.key = path_is_url(path) ? "openapi.yaml" : entry_key(a, d.path);
 	if (!parts_read(a, &d, err))
 		return false;
 	*ret = d;

@@ -32,7 +32,7 @@ struct document {
 	bool is_binary;
 };
 
-/* A file, a folder with one document, or the folder of an API Manager project. UTF-16 with a
+/* A file, a URL, a folder with one document, or the folder of an API Manager project. UTF-16 with a
  * byte-order mark becomes UTF-8. Refused, with what to do about it: missing, empty or too large
  * files, other encodings, what is not YAML or JSON, what is not an OpenAPI document, projects with
  * interceptors. */

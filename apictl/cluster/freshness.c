@@ -193,19 +193,37 @@ static bool check_rate_limitings(struct check *c)
 	return true;
 }
 
+static void check_collection(struct check *c, const struct json *dependency, const struct vec *all)
+{
+	const char *version = meta_version(collection_json(c->cli->arena, all));
+
+	if (!str_eq(version ? version : "", json_get_str(dependency, "resourceVersion")))
+		check_note_unseen(c, dependency_ref(dependency));
+}
+
 static bool check_api_policies(struct check *c, const struct json *dependency)
 {
 	struct vec all = { 0 };
-	const char *version;
 	bool is_known;
 
 	if (!api_policies_list(c->cli, &all, &is_known, c->err))
 		return false;
-	if (!is_known)
-		return true;
-	version = meta_version(collection_json(c->cli->arena, &all));
-	if (!str_eq(version ? version : "", json_get_str(dependency, "resourceVersion")))
-		check_note_unseen(c, dependency_ref(dependency));
+	if (is_known)
+		check_collection(c, dependency, &all);
+	return true;
+}
+
+static bool check_endpoints(struct check *c, const struct json *dependency)
+{
+	const struct ref ref = dependency_ref(dependency);
+	const struct kube_query query = { .kind = ref.kind,
+		.ns = ref.ns,
+		.labels = arena_printf(c->cli->arena, LABEL_SERVICE_NAME "=%s", ref.name) };
+	struct vec all = { 0 };
+
+	if (!c->cli->kube.list(c->cli->kube.self, c->cli->arena, &query, &all, c->err))
+		return check_may_skip(c, ref);
+	check_collection(c, dependency, &all);
 	return true;
 }
 
@@ -248,6 +266,8 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 	const struct json *live = NULL;
 	bool source_is_missing = false;
 
+	if (ref.kind == KIND_ENDPOINT_SLICE)
+		return check_endpoints(c, dependency);
 	if (ref.kind == KIND_API_POLICY)
 		return check_api_policies(c, dependency);
 	if (ref.kind == KIND_CONFIG_MAP && str_eq(ref.name, CALLER_POLICIES_CONFIG_MAP) &&

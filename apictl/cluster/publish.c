@@ -252,6 +252,28 @@ static void add_definition(
 		json_set_str(a, definition, "configmapName", "");
 }
 
+/* Empties the other source of documents, which another field manager may own. */
+static void add_source(
+	struct arena *a, struct json *spec, const char *service, const struct json *live)
+{
+	const struct json *before = json_path(live, "spec", "definition", NULL);
+	struct json *definition = json_sub(a, spec, "definition");
+
+	if (service || json_get(before, "fromService"))
+		json_set_str(a, definition, "fromService", service ? service : "");
+	if (service && json_get(before, "configmapName"))
+		json_set_str(a, definition, "configmapName", "");
+	if (service && !json_get(before, "swaggerConfigmapNames"))
+		json_remove(definition, "swaggerConfigmapNames");
+}
+
+const char *publish_followed_service(const struct json *api)
+{
+	const char *name = json_str(json_path(api, "spec", "definition", "fromService", NULL));
+
+	return str_empty(name) ? NULL : name;
+}
+
 /* A field without a flag keeps its value. It has to be repeated, because an apply removes each
  * field that the previous apply of apictl had and this one lacks. */
 static void spec_set(struct arena *a, struct json *spec, const char *key, struct json *given,
@@ -285,9 +307,16 @@ struct json *publish_api_body(struct arena *a, const struct cli *cli, const stru
 	struct json *spec = json_sub(a, body, "spec");
 
 	add_definition(a, spec, configmaps, live);
+	add_source(a, spec,
+		args->from_service || configmaps->n > 0 ? args->from_service
+							: publish_followed_service(live),
+		live);
 	json_set_int(a, spec, "replicas", args->replicas >= 0 ? args->replicas : before);
 	spec_set(a, spec, "backends", backends_or_null(a, &args->backends), live);
 	spec_set(a, spec, "basePath", text_or_null(a, args->base_path), live);
+	spec_set(a, spec, "publishedVersion", text_or_null(a, args->published_version), live);
+	spec_set(a, spec, "security",
+		args->securities.n > 0 ? json_of_texts(a, &args->securities) : NULL, live);
 	spec_set(a, spec, "mode", text_or_null(a, args->mode), live);
 	spec_set(a, spec, "version", text_or_null(a, args->version), live);
 	spec_set(a, spec, "image", text_or_null(a, args->image), live);

@@ -38,6 +38,9 @@ bool api_policies_list(
 /* ConfigMaps that an API's spec names, in order (const char *). */
 void publish_definitions(struct arena *a, const struct json *api, struct vec *ret);
 
+/* spec.definition.fromService; NULL: it is not set. */
+const char *publish_followed_service(const struct json *api);
+
 /* The name of an API other than `api` whose spec names the ConfigMap; NULL: there is none. */
 bool publish_other_user(struct cli *cli, const char *config_map, const char *api, const char **ret,
 	struct err *err) MUST_CHECK;

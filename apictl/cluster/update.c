@@ -68,7 +68,8 @@ static bool documents_get(
 
 bool update_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	const bool settings = args->backends.n > 0 || args->base_path;
+	const bool settings = args->backends.n > 0 || args->base_path || args->published_version ||
+			      args->securities.n > 0;
 	bool spec = settings || args->replicas >= 0 || args->mode || args->version ||
 		    args->override || args->env.n > 0 || args->image || args->hostname;
 	struct vec documents = { 0 };
@@ -85,6 +86,10 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!document_read_all(cli->arena, &args->files, &documents, err) ||
 		!publish_get_api(cli, args->name, &api, err))
 		return false;
+	if (documents.n && publish_followed_service(api))
+		return err_set(err, ERR_INVALID,
+			"API \"%s\" gets its document from Service \"%s\"; deploy that service, or use apictl add with --override",
+			args->name, publish_followed_service(api));
 	publish_definitions(cli->arena, api, &names);
 	if (documents.n && !same_number(args, documents.n, names.n, err))
 		return false;

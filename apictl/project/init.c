@@ -5,20 +5,14 @@
 
 #include "apictl/cli/commands.h"
 #include "apictl/local/config.h"
+#include "apictl/local/download.h"
 #include "apictl/local/path.h"
-#include "apictl/local/trust.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/base/version.h"
-#include "lib/http/http.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "portal/project/project.h"
-
-enum {
-	FETCH_MS = 10000
-};
 
 static const char readme[] =
 	"# API project\n\n"
@@ -47,37 +41,6 @@ static const char *const folders[] = { "Docs/FileContents", "Image", "Intercepto
 	"Sequences/fault-sequence", "Sequences/in-sequence", "Sequences/out-sequence" };
 
 /* ---- the document ---- */
-
-static bool fetch(
-	struct cli *cli, const struct args *args, const char **ret, size_t *ret_n, struct err *err)
-{
-	struct http_options options = { .agent = "apictl/" APIM_VERSION,
-		.timeout_ms = FETCH_MS,
-		.max_body = PROJECT_MAX_TEXT,
-		.insecure = args->insecure };
-	const struct http_request q = {
-		.whom = args->oas, .url = args->oas, .plain_http = str_starts(args->oas, "http://")
-	};
-	struct http_response r = { 0 };
-	struct http *http;
-	bool ok;
-
-	if (!trust_read_certificates(cli->arena, &options.ca, err))
-		return false;
-	http = http_new(&options);
-	ok = http ? http_ask(cli->arena, http, &q, &r, err)
-		  : err_set(err, ERR_BUG, "cannot initialize libcurl");
-	http_auto(&http);
-	if (!ok)
-		return false;
-	if (r.status != 200)
-		return err_set(err, ERR_UNAVAILABLE,
-			"%s returned status %ld instead of the document: check the URL", args->oas,
-			r.status);
-	*ret = r.body.ptr;
-	*ret_n = r.body.len;
-	return true;
-}
 
 /* A title as part of a path. What paths do not take becomes a hyphen. */
 static const char *title_part(struct arena *a, const char *title)
@@ -121,7 +84,9 @@ static bool read_document(struct cli *cli, const struct args *args, const char *
 		*ret_text = sample(cli->arena, name);
 		n = strlen(*ret_text);
 	} else if (strstr(args->oas, "://")) {
-		if (!fetch(cli, args, ret_text, &n, err))
+		*ret_text = download_document(
+			cli->arena, args->oas, args->insecure, PROJECT_MAX_TEXT, &n, err);
+		if (!*ret_text)
 			return false;
 	} else if (!path_read(cli->arena, args->oas, ret_text, &n, err)) {
 		return err_wrap(err, "--oas");

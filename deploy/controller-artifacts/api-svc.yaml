@@ -118,7 +118,11 @@ rules:
   - apiGroups: [networking.gke.io]
     resources: [healthcheckpolicies]
     verbs: [get, create, patch, delete]
-  # Why a Deployment is not available.
+  # Whether the pods of spec.definition.fromService have changed.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  # Why a Deployment is not available, and which pod to ask for a document.
   - apiGroups: [""]
     resources: [pods, events]
     verbs: [list]

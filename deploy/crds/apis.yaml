@@ -55,10 +55,11 @@ spec:
                 definition:
                   type: object
                   description: Where the OpenAPI documents are.
-                  # Which of the two forms is used depends on the release that an object was written for; one of them is needed.
+                  # Which of the first two forms is used depends on the release that an object was written for.
                   anyOf:
                     - required: [configmapName]
                     - required: [swaggerConfigmapNames]
+                    - required: [fromService]
                   properties:
                     configmapName:
                       type: string
@@ -72,6 +73,12 @@ spec:
                         gateway serves them all. A name that occurs twice counts once.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
+                    fromService:
+                      type: string
+                      description: >-
+                        A Service of the same namespace whose pods serve the document, at the path in its annotation
+                        apim.wso2.com/openapi. The gateway follows each of its releases. It is also the backend, unless backends
+                        is set. Needs basePath, publishedVersion and security.
                     overlays:
                       type: array
                       description: >-
@@ -505,6 +512,7 @@ spec:
                 problem:
                   type: string
                   description: The message of the first condition that needs attention, shortened. Absent when all is well.
+                problemReason: {type: string, description: The reason of that condition. Each change of it is an event on the bus.}
                 issuersHash:
                   type: string
                   description: Identifies the issuers whose keys the gateway fetches. APIs of a namespace with the same value share their checks.

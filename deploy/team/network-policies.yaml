@@ -12,6 +12,12 @@ spec:
         - podSelector: {}
         - namespaceSelector:
             matchLabels: {apim.wso2.com/monitoring: "true"}
+    # api-svc fetches documents for spec.definition.fromService. Without that field, leave this rule out.
+    - from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: wso2-system}
+          podSelector:
+            matchLabels: {app.kubernetes.io/name: api-svc}
 ---
 # Gateways connect to their own namespace, DNS, the bus and the portal. A further policy adds backends and issuers elsewhere.
 apiVersion: networking.k8s.io/v1

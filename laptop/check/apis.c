@@ -214,6 +214,9 @@ static void api_check(
 		build_compile(&k.in, &(struct build){ 0 });
 	diagnostics_add(&k.r, &k.in.diagnostics, false);
 	findings_check(&k);
+	if (k.in.api.from_service && k.in.n_documents == 0)
+		note_add(&k,
+			"its settings are not checked; save the service's document beside the manifest");
 	vec_foreach (const struct problem *, p, &k.in.problems)
 		if (k.in.diagnostics.errors == 0)
 			problem_report(&k, p);

@@ -3,6 +3,7 @@
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
+#include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -28,6 +29,7 @@ struct written {
 const struct spec_field api_fields[] = {
 	SPEC_FIELD("definition.configmapName", configmap, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("definition.swaggerConfigmapNames", configmaps, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRINGS, FIELD_NAME),
+	SPEC_FIELD("definition.fromService", api.from_service, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("definition.overlays", api.overlays, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("definition.endpointCertificates", api.endpoint_certificates, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
 	SPEC_FIELD("definition.hooks", api.hooks, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
@@ -121,15 +123,49 @@ static void decode_definitions(struct arena *a, const struct json *definition,
 	if (json_len(json_get(definition, "swaggerConfigmapNames")) == 0) {
 		if (w->configmap)
 			vec_add(a, &ret->definitions, arena_dup(a, w->configmap));
-		else if (!field_given(definition, "configmapName"))
+		else if (!field_given(definition, "configmapName") &&
+			 !field_given(definition, "fromService"))
 			finding_add(f, FINDING_INVALID_FIELD, "spec.definition",
-				"names no ConfigMap, expected swaggerConfigmapNames or configmapName");
+				"names no ConfigMap, expected swaggerConfigmapNames, configmapName or fromService");
 	} else if (w->configmap) {
 		finding_add(f, FINDING_UNUSED, "spec.definition.configmapName",
 			"is ignored, because swaggerConfigmapNames is set");
 	}
 	if (w->type && !str_eq_nocase(w->type, "swagger"))
 		finding_add(f, FINDING_UNUSED, "spec.definition.type", "has no effect");
+}
+
+char *api_fetched_name(struct arena *a, const char *api)
+{
+	return arena_printf(a, "%s-fetched", api ? api : "");
+}
+
+static void from_service_decode(
+	struct arena *a, const struct json *object, struct api *ret, struct findings *f)
+{
+	static const char *const required[] = { "basePath", "publishedVersion", "security" };
+	static const char path[] = "spec.definition.fromService";
+
+	for (size_t i = 0; i < ARRAY_LEN(required); i++)
+		if (!json_get(ret->settings, required[i]))
+			finding_add(f, FINDING_INVALID_FIELD, field_path(f, "spec", required[i]),
+				"is required with definition.fromService, so that no release changes it; set it");
+	if (ret->definitions.n > 0)
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"cannot be set together with configmapName or swaggerConfigmapNames: remove one of them");
+	else if (!name_is_label(ret->from_service))
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"is \"%.80s\", expected the name of a Service in the API's namespace",
+			ret->from_service);
+	else if (str_eq(ret->from_service, ref_of(object).name))
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"is the API's name, which the gateway's Service gets; rename the API, such as to \"%s-api\"",
+			ret->from_service);
+	else {
+		vec_add(a, &ret->definitions, api_fetched_name(a, ref_of(object).name));
+		return;
+	}
+	ret->from_service = NULL;
 }
 
 /* A template that has no rules writes an empty list, which must not rule out older images. */
@@ -348,6 +384,8 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 		vec_add(a, &ret->ballerina, arena_dup(a, w.interceptor));
 	decode_definitions(a, definition, &w, ret, f);
 	ret->settings = settings_decode(a, spec);
+	if (ret->from_service)
+		from_service_decode(a, object, ret, f);
 	ret->http_route.is_set = json_is_object(json_get(spec, "httpRoute"));
 	decode_envs(a, &w, ret, f);
 	decode_mode(&w, ret, f);

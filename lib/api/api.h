@@ -76,6 +76,7 @@ struct api {
 	int64_t image_stage_version; /* of spec.image; 0: not known */
 
 	/* NULL: not said. */
+	const char *from_service; /* then the only definition is api_fetched_name() */
 	const char *version;
 	const char *image; /* ready-made: nothing is built */
 	const char *ingress_hostname;
@@ -106,6 +107,9 @@ bool api_sets_variable(const void *api, const char *name);
 /* The entry of the API's status.history with this digest prefix; "sha256:" is optional.
  * Returns NULL unless exactly one entry matches. */
 const struct json *api_history_find(const struct json *object, const char *digest);
+
+/* The ConfigMap in which api-svc stores the document of spec.definition.fromService. */
+char *api_fetched_name(struct arena *a, const char *api);
 
 /* object: the whole API object. */
 void api_decode(struct arena *a, const struct json *object, struct api *ret, struct findings *f);

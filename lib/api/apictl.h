@@ -11,6 +11,7 @@ struct json;
 
 #define APICTL "apictl" /* field manager, and value of the annotation */
 #define ANNOTATION_CREATED_BY "apim.wso2.com/created-by"
+#define CREATED_BY_OPERATOR "api-svc" /* a fetched document, which goes in the same way */
 
 /* <api>-swagger of an API with one document; <api>-<i + 1>-swagger of one with several. */
 char *apictl_document_name(struct arena *a, const char *api, size_t i, size_t n);

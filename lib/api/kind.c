@@ -48,9 +48,10 @@ static const struct kind_info kinds[KIND_COUNT] = {
 	[KIND_HEALTH_CHECK_POLICY] = { "HealthCheckPolicy", "networking.gke.io/v1",
 		"healthcheckpolicies", NULL },
 	[KIND_API_POLICY] = { "APIPolicy", "wso2.com/v1alpha1", "apipolicies", NULL },
+	[KIND_ENDPOINT_SLICE] = { "EndpointSlice", "discovery.k8s.io/v1", "endpointslices", NULL },
 };
 
-_Static_assert(KIND_COUNT <= 32, "the watcher keeps sets of kinds in an unsigned int");
+_Static_assert(KIND_COUNT <= 64, "a set of kinds is a uint64_t");
 
 const struct kind_info *kind_info(enum kind kind)
 {

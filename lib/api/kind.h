@@ -3,6 +3,7 @@
 #define LIB_API_KIND_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 enum kind {
 	KIND_NONE,
@@ -40,8 +41,14 @@ enum kind {
 	KIND_HEALTH_CHECK_POLICY, /* of GKE */
 	KIND_API_POLICY, /* cluster-scoped; as an input it is filed under the operator's namespace
 			  */
+	KIND_ENDPOINT_SLICE, /* as an input: all slices of the Service with that name */
 	KIND_COUNT,
 };
+
+#define KIND_BIT(kind) (UINT64_C(1) << (kind))
+
+/* Of an EndpointSlice. */
+#define LABEL_SERVICE_NAME "kubernetes.io/service-name"
 
 struct kind_info {
 	const char *kind;	 /* as in manifests: "ConfigMap"; but see kind_in_manifests */

@@ -45,11 +45,15 @@ bool event_read_last(
 		.n = strlen(request) };
 	natsMsg *reply = NULL;
 	const char *status;
+	struct json *event;
 
 	if (!link_request(self, a, &m, READ_TIMEOUT_MS, &reply, err))
 		return false;
 	status = arena_dup(a, header_get(reply, "Status"));
-	*ret = status ? NULL : event_decode(a, reply);
+	event = status ? NULL : json_dup(a, event_decode(a, reply));
+	if (event)
+		json_set_str(a, event, "sequence", header_get(reply, "Nats-Sequence"));
+	*ret = event;
 	natsMsg_Destroy(reply);
 	return !status || str_eq(status, "404") ||
 	       err_set(err, ERR_UNAVAILABLE, "bus: %s: status %s", m.subject, status);

@@ -69,8 +69,9 @@ struct bus_ops {
 	/* Returns once the stream has stored it. A duplicate id is success. */
 	bool (*publish)(void *self, const struct bus_message *m, struct err *err) MUST_CHECK;
 
-	/* The newest event of stream EVT whose subject matches, in the JSON format of CloudEvents;
-	 * *ret is NULL if none does. NULL: this bus stores no events. */
+	/* The newest event of stream EVT whose subject matches, in the JSON format of CloudEvents,
+	 * with its "sequence" in the stream; *ret is NULL if none does. NULL: this bus stores no
+	 * events. */
 	bool (*last_event)(void *self, struct arena *a, const char *filter, const struct json **ret,
 		struct err *err) MUST_CHECK;
 };

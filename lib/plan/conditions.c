@@ -25,6 +25,7 @@ static const struct condition_rule api[] = {
 	  .title = "keys" },
 	{ COND_BACKENDS_READY, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .flags = SHOW_OBSTACLE,
 	  .title = "backends" },
+	{ COND_DOCUMENT_FETCHED, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .title = "fetch" },
 	{ COND_CONFIGURATION_VALID, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .title = "settings" },
 	{ COND_REPLICAS_AVAILABLE, .role = ROLE_DEGRADING, .event = EVENT_ON_STALLED, .title = "replicas" },
 	{ CHECK_LIVE, .role = ROLE_DEGRADING, .event = EVENT_ON_STALLED },
@@ -48,6 +49,9 @@ static const struct condition_rule api[] = {
 	/* No warning: pipelines with --strict may rely on the default. */
 	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
 	  .failed_status = "True", .title = "default security" },
+	/* A canary of the service may last for days. */
+	{ COND_DOCUMENT_FETCHED, REASON_MIXED_REVISIONS, .role = ROLE_ADVISORY, .flags = SHOW_PENDING,
+	  .failed_status = "Unknown", .title = "fetch" },
 	/* Many clusters never assign an address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },

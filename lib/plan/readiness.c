@@ -166,6 +166,23 @@ static char *without_middle(struct arena *a, const char *text)
 	return arena_printf(a, "%.*s ...%s", (int)(blank - text), text, end + strcspn(end, " "));
 }
 
+void plan_problem(struct plan *p, const char *reason, const char *text)
+{
+	const char *before = json_str(json_path(p->world->root, "status", "problemReason", NULL));
+	struct arena *a = p->arena;
+
+	json_set_str(a, p->status, "problem", text);
+	if (p->world->root_ref.kind != KIND_API)
+		return;
+	json_set_str(a, p->status, "problemReason", reason);
+	if (reason && !str_eq(reason, before))
+		plan_cloud_event(p, "api.problem",
+			json_format(a, "{'reason':%s,'message':%s}", reason, text));
+	else if (!reason && before)
+		plan_cloud_event(p, "api.resolved",
+			json_format(a, "{'reason':%s,'message':'the problem has ended'}", before));
+}
+
 /* `kubectl get` shows it in a column. */
 static void problem_set(struct plan *p, const struct check *c)
 {
@@ -173,7 +190,7 @@ static void problem_set(struct plan *p, const struct check *c)
 
 	for (char *end = text; end && (end = strchr(end, '\n'));)
 		*end = ' ';
-	json_set_str(p->arena, p->status, "problem", text);
+	plan_problem(p, c ? c->reason : NULL, text);
 }
 
 /* ---- Events ---- */

@@ -12,4 +12,8 @@ struct plan;
  * longer than its patience, and else Reconciling. It is never both. */
 void plan_readiness(struct plan *p);
 
+/* Sets status.problem; both are NULL if there is none. An API also gets status.problemReason, and a
+ * CloudEvent when that changes. plan_readiness calls it. */
+void plan_problem(struct plan *p, const char *reason, const char *text);
+
 #endif

@@ -21,7 +21,8 @@
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
 #define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
-#define COND_POLICY_APPLIED "PolicyApplied" /* absent unless an APIPolicy selects the API */
+#define COND_POLICY_APPLIED "PolicyApplied"	/* absent unless an APIPolicy selects the API */
+#define COND_DOCUMENT_FETCHED "DocumentFetched" /* only with spec.definition.fromService */
 #define COND_READY "Ready"
 #define COND_RECONCILING "Reconciling" /* kstatus */
 #define COND_STALLED "Stalled"	       /* kstatus */
@@ -48,6 +49,11 @@
 #define REASON_SIDECAR_CONFLICT "SidecarConflict"
 #define REASON_REF_NOT_PERMITTED "RefNotPermitted"
 #define REASON_INVALID_API_POLICY "InvalidApiPolicy"
+/* DocumentFetched */
+#define REASON_FETCHED "Fetched"
+#define REASON_INVALID_SERVICE "InvalidService"
+#define REASON_SERVICE_NOT_READY "ServiceNotReady"
+#define REASON_MIXED_REVISIONS "MixedRevisions"
 /* PolicyApplied */
 #define REASON_REPORT_ONLY "ReportOnly"
 /* Built */

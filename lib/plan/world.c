@@ -140,6 +140,16 @@ void need_recent_list(
 			      .recent = true });
 }
 
+const char *world_dependency(const struct world *w, struct ref ref)
+{
+	json_foreach (d, json_path(w->root, "status", "dependencies", NULL))
+		if (kind_by_name(json_get_str(d, "kind")) == ref.kind &&
+			str_eq(json_get_str(d, "namespace"), ref.ns) &&
+			str_eq(json_get_str(d, "name"), ref.name))
+			return json_get_str(d, "resourceVersion");
+	return NULL;
+}
+
 bool world_child(const struct world *w, enum kind kind, const char *name, struct child *ret)
 {
 	json_foreach (c, json_path(w->root, "status", "children", NULL)) {

@@ -94,7 +94,7 @@ struct needs {
 
 /* An input named ALL_NAMES is a collection: its JSON is a list with `items`, missing if there is
  * none. Its resourceVersion stands for names and versions of all of them, and is no number that
- * grows. */
+ * grows. So is an input of kind EndpointSlice, with the slices of one Service. */
 
 /* One object's part in that version; the whole is all of them by exclusive or, 0: none. */
 uint64_t collection_part(const char *name, uint64_t version);
@@ -121,6 +121,9 @@ void need_recent_list(
 void need_query(struct needs *n, const struct world_list *wanted);
 
 /* ---- what status remembers of the last pass ---- */
+
+/* The version in root.status.dependencies; "": it was missing; NULL: it was not read. */
+const char *world_dependency(const struct world *w, struct ref ref);
 
 /* One entry of root.status.children: an object that we applied. */
 struct child {

@@ -18,25 +18,44 @@ enum {
 
 struct history {
 	const struct json *last;	  /* about the object */
-	const struct json *last_of_group; /* with the same first word: build, deploy, ... */
+	const struct json *last_of_group; /* of the same pair, or else with the same first word */
 };
+
+/* Replaces *last by the object's last event of that kind, if that is a later one. */
+static bool last_read(
+	struct runtime *rt, const struct plan *p, const char *what, const struct json **last)
+{
+	struct arena *a = p->arena;
+	const struct ref root = p->world->root_ref;
+	const char *filter = subject_for(a, arena_printf(a, "evt.%s", what), root.ns, root.name);
+	const struct json *found;
+	struct err ignored; /* the event is more important than its link */
+
+	if (!rt->bus.last_event(rt->bus.self, a, filter, &found, &ignored))
+		return false;
+	if (!*last || (found && version_before(json_get_str(*last, "sequence"),
+					json_get_str(found, "sequence"))))
+		*last = found;
+	return true;
+}
 
 static bool history_read(
 	struct runtime *rt, const struct plan *p, const struct plan_message *m, struct history *ret)
 {
-	struct arena *a = p->arena;
-	const struct ref root = p->world->root_ref;
+	static const char *const pairs[][2] = { { "api.accepted", "api.rejected" },
+		{ "api.problem", "api.resolved" } };
 	const char *what = m->subject + strlen("evt.");
-	const char *group = arena_printf(a, "evt.%.*s.*", (int)strcspn(what, "."), what);
-	struct err ignored; /* the event is more important than its link */
 
-	if (!rt->bus.last_event ||
-		!rt->bus.last_event(rt->bus.self, a, subject_for(a, "evt.*.*", root.ns, root.name),
-			&ret->last, &ignored))
+	if (!rt->bus.last_event || !last_read(rt, p, "*.*", &ret->last))
 		return false;
-	return !ret->last ||
-	       rt->bus.last_event(rt->bus.self, a, subject_for(a, group, root.ns, root.name),
-		       &ret->last_of_group, &ignored);
+	if (!ret->last)
+		return true;
+	for (size_t i = 0; i < ARRAY_LEN(pairs); i++)
+		if (str_starts(what, pairs[i][0]) || str_starts(what, pairs[i][1]))
+			return last_read(rt, p, pairs[i][0], &ret->last_of_group) &&
+			       last_read(rt, p, pairs[i][1], &ret->last_of_group);
+	return last_read(rt, p, arena_printf(p->arena, "%.*s.*", (int)strcspn(what, "."), what),
+		&ret->last_of_group);
 }
 
 static bool event_is_repeated(

@@ -79,6 +79,7 @@ bool denied_show(struct runtime *rt, const struct world *w, const struct err *de
 {
 	const char *commands = denied_commands(w);
 	struct plan *p = plan_new(w->arena, w);
+	const struct json *status;
 	const char *message;
 	struct err err;
 
@@ -95,7 +96,8 @@ bool denied_show(struct runtime *rt, const struct world *w, const struct err *de
 			binding_command(w->arena, w->system_ns, rt->service->name, w->root_ref.ns));
 	else
 		return false;
-	if (runtime_status_write(rt, p, denied_status(p, message), &err))
+	status = denied_status(p, message);
+	if (runtime_publish(rt, p, &err) && runtime_status_write(rt, p, status, &err))
 		return true;
 	log_error("missing rights not shown in the status", kv_str("err", err.msg));
 	return false;

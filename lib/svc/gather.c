@@ -54,7 +54,7 @@ static bool get_reachable(struct runtime *rt, struct world *w, const struct need
 }
 
 /* A kind that the server does not know has no objects. An outdated list would stay until the next
- * resync, which is too long for policies. */
+ * resync, which is too long for policies and endpoints. */
 static bool get_all(struct runtime *rt, struct world *w, struct object *o, struct err *err)
 {
 	struct vec items = { 0 };
@@ -63,23 +63,16 @@ static bool get_all(struct runtime *rt, struct world *w, struct object *o, struc
 	if (!rt->kube.list(rt->kube.self, w->arena,
 		    &(struct kube_query){ .kind = o->ref.kind,
 			    .ns = o->ref.ns,
-			    .recent = o->ref.kind != KIND_API_POLICY },
+			    .labels = o->ref.kind == KIND_ENDPOINT_SLICE
+					      ? arena_printf(w->arena, LABEL_SERVICE_NAME "=%s",
+							o->ref.name)
+					      : NULL,
+			    .recent = o->ref.kind == KIND_REFERENCE_GRANT },
 		    &items, err) &&
 		err->code != ERR_NOT_FOUND)
 		return false;
 	o->json = collection_json(w->arena, &items);
 	return true;
-}
-
-/* The version that the root's status has of an input; NULL if it says nothing about it. */
-static const char *recorded(const struct world *w, struct ref ref)
-{
-	json_foreach (d, json_path(w->root, "status", "dependencies", NULL))
-		if (kind_by_name(json_get_str(d, "kind")) == ref.kind &&
-			str_eq(json_get_str(d, "namespace"), ref.ns) &&
-			str_eq(json_get_str(d, "name"), ref.name))
-			return json_get_str(d, "resourceVersion");
-	return NULL;
 }
 
 /* A message that comes back may have been on its way for long. */
@@ -103,7 +96,7 @@ static const char *recorded_child(const struct world *w, struct ref ref)
 static bool is_known(
 	struct runtime *rt, struct world *w, const struct need *need, struct object *ret)
 {
-	struct object_cache_hint hint = { .recorded = recorded(w, need->ref),
+	struct object_cache_hint hint = { .recorded = world_dependency(w, need->ref),
 		.mark = mark_of(w, need->ref),
 		.now_ms = rt->clock.now_ms(rt->clock.self) };
 
@@ -192,7 +185,7 @@ static bool read_objects(
 		*ret_grew = true;
 		if (is_known(rt, w, need, &known[n_known])) {
 			vec_add(w->arena, &w->objects, &known[n_known++]);
-		} else if (str_eq(r.name, ALL_NAMES)) {
+		} else if (str_eq(r.name, ALL_NAMES) || r.kind == KIND_ENDPOINT_SLICE) {
 			if (!get_all(rt, w, &known[n_known], err))
 				return false;
 			remember(rt, w, n, &known[n_known]);

@@ -3,6 +3,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
@@ -98,6 +99,7 @@ static struct json *retrying_status(struct plan *p, const char *message)
 		p->status = json_dup(a, before);
 	plan_condition_set(
 		p, (struct condition){ COND_RECONCILING, "True", REASON_RETRYING, message });
+	plan_problem(p, REASON_RETRYING, message);
 	plan_requeue(p, LOST_MESSAGE_MS);
 	status =
 		plan_status_json(p, json_get(before, "dependencies"), json_get(before, "children"));
@@ -108,7 +110,6 @@ static struct json *retrying_status(struct plan *p, const char *message)
 	json_set(a, status, "conditions", conditions);
 	json_set(a, status, "observedGeneration",
 		json_dup(a, json_get(before, "observedGeneration")));
-	json_set_str(a, status, "problem", message);
 	return status;
 }
 
@@ -121,6 +122,7 @@ void runtime_status_retrying(struct runtime *rt, const struct world *w, const st
 	struct err ignored;
 
 	if (plan_has_status(p) && !status_condition(w->root, COND_STALLED) &&
-		!str_eq(json_get_str(shown, "reason"), REASON_RETRYING))
-		(void)!runtime_status_write(rt, p, retrying_status(p, message), &ignored);
+		!str_eq(json_get_str(shown, "reason"), REASON_RETRYING) &&
+		runtime_status_write(rt, p, retrying_status(p, message), &ignored))
+		(void)!runtime_publish(rt, p, &ignored); /* last: the bus may be what fails */
 }

@@ -7,11 +7,13 @@
 #include "lib/api/build.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "tests/sim/gateways.h"
+#include "tests/sim/releases.h"
 #include "tests/sim/script.h"
 #include "tests/sim/sim.h"
 
@@ -133,12 +135,26 @@ static const struct json *condition(const struct json *root, const char *type)
 	return NULL;
 }
 
+/* Only one Service has EndpointSlices. */
+static const struct json *input_get(struct sim *s, struct ref ref)
+{
+	const struct kube_ops k = store_ops(&s->store);
+	struct vec slices = { 0 };
+	struct err ignored;
+
+	if (ref.kind != KIND_ENDPOINT_SLICE)
+		return store_get(&s->store, ref);
+	(void)!k.list(
+		k.self, s->arena, &(struct kube_query){ .kind = ref.kind }, &slices, &ignored);
+	return collection_json(s->arena, &slices);
+}
+
 static void check_dependencies(struct sim *s, const struct slot *x)
 {
 	json_foreach (d, json_path(x->json, "status", "dependencies", NULL)) {
 		struct ref r = { kind_by_name(json_get_str(d, "kind")),
 			json_get_str(d, "namespace"), json_get_str(d, "name") };
-		const char *have = meta_version(store_get(&s->store, r));
+		const char *have = meta_version(input_get(s, r));
 
 		if (str_eq(json_get_str(d, "kind"), DEPENDENCY_VARIABLE))
 			continue;
@@ -174,8 +190,10 @@ static void check_backend(struct sim *s, const struct slot *x)
 	const struct json *service =
 		store_get(&s->store, (struct ref){ KIND_SERVICE, x->ref.ns, SCRIPT_SERVICE });
 	const struct json *port = json_first(json_path(service, "spec", "ports", NULL));
-	const bool is_broken = json_path(x->json, "status", "backendHosts", NULL) &&
-			       json_get_int(port, "port", 0) != 80;
+	const bool is_broken =
+		str_eq(json_str(json_first(json_path(x->json, "status", "backendHosts", NULL))),
+			SCRIPT_SERVICE) &&
+		json_get_int(port, "port", 0) != 80;
 	const char *problem = json_str(json_path(x->json, "status", "problem", NULL));
 
 	if (is_broken != (problem && strstr(problem, "Service \"" SCRIPT_SERVICE "\"")))
@@ -257,6 +275,7 @@ static bool is_judged(struct sim *s, enum kind kind)
 void check_quiet(struct sim *s)
 {
 	gateways_check_quiet(s);
+	releases_check_quiet(s);
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind]) {
 			if (!x->json || !is_judged(s, kind))

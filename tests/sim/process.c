@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "api-svc/follow/follow.h"
 #include "api-svc/reconcile.h"
 #include "builder-svc/observe.h"
 #include "builder-svc/reconcile.h"
@@ -12,6 +13,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
@@ -22,6 +24,7 @@
 #include "tests/sim/feeds.h"
 #include "tests/sim/gateways.h"
 #include "tests/sim/inside.h"
+#include "tests/sim/releases.h"
 #include "tests/sim/sim.h"
 #include "watcher/loop.h"
 
@@ -286,9 +289,19 @@ static bool observe(struct world *w, struct err *err)
 	return true;
 }
 
-static bool observe_gateways(struct world *w, struct err *err UNUSED)
+static bool observe_pods(struct world *w, struct err *err UNUSED)
 {
-	gateways_observe(current->sim, w);
+	struct process *p = current;
+	struct source source;
+	struct json *observed;
+
+	gateways_observe(p->sim, w);
+	if (!follow_fetch_is_due(w, &source))
+		return true;
+	inside_travel(p);
+	w->observed = observed = json_dup(w->arena, w->observed);
+	json_set(w->arena, observed, "document", releases_respond(p->sim, w, source.url));
+	inside_travel(p);
 	return true;
 }
 
@@ -303,9 +316,7 @@ static const char *const names[] = {
 };
 
 static const struct service services[] = {
-	[ROLE_API] = { .needs = api_needs,
-		.reconcile = api_reconcile,
-		.observe = observe_gateways },
+	[ROLE_API] = { .needs = api_needs, .reconcile = api_reconcile, .observe = observe_pods },
 	[ROLE_BUILDER] = { .needs = build_needs,
 		.reconcile = build_reconcile,
 		.serial = SERIAL_IN_CLUSTER,

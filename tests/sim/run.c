@@ -8,6 +8,7 @@
 #include "tests/sim/controllers.h"
 #include "tests/sim/gateways.h"
 #include "tests/sim/process.h"
+#include "tests/sim/releases.h"
 
 static const struct {
 	enum role role;
@@ -34,6 +35,7 @@ static void on_change(void *arg, const struct change *c)
 	check_change(s, c);
 	controllers_see(s, c);
 	gateways_see(s, c);
+	releases_see(s, c);
 }
 
 struct sim *sim_new(uint64_t script, uint64_t seed, const struct trouble *t, bool trace)

@@ -6,6 +6,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "tests/sim/releases.h"
 #include "tests/sim/sim.h"
 
 enum {
@@ -464,5 +465,7 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 		u.now_us += US_PER_S;
 		mend(&u);
 	}
+	if (s->script % 3 == 1)
+		releases_plan(s, u.now_us);
 	return u.now_us;
 }

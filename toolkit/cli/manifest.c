@@ -136,8 +136,8 @@ void manifests_check_configmaps(
 		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name },
 			arena_printf(r->a, "the overlay %s.yaml", name));
 	vec_foreach (const char *, name, &api->definitions)
-		configmap_check(
-			r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name }, "its document");
+		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name },
+			api->from_service ? NULL : "its document");
 	vec_foreach (const char *, name, &api->hooks)
 		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name }, NULL);
 }

@@ -15,6 +15,8 @@
 static const char *const edits[][3] = {
 	{ "definition.configmapName", "'other'" },
 	{ "definition.swaggerConfigmapNames", "['doc','other']" },
+	{ "definition.fromService", "'app'",
+		"{'definition':{'configmapName':'other'},'basePath':'/s','publishedVersion':'v1','security':['staff']}" },
 	{ "definition.overlays", "['fixes']" },
 	{ "definition.endpointCertificates", "['ca']" },
 	{ "definition.hooks", "['other-hooks']" },
@@ -105,6 +107,9 @@ static struct served *with_all_inputs(struct arena *a)
 	served_put(s, "ConfigMap", "other",
 		arena_printf(a, "'data':{'b.yaml':%s}",
 			json_text(a, json_string(a, served_text(s, "v2", "")))));
+	served_put(s, "ConfigMap", "store-fetched",
+		arena_printf(a, "'data':{'openapi.json':%s}",
+			json_text(a, json_string(a, served_text(s, "v3", "")))));
 	served_put(s, "ConfigMap", "fixes",
 		"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: $.paths, update: {/new: {get: {}}}}]}'}");
 	served_put(s, "ConfigMap", "hooks", "'data':{'a.lua':'local a = 1'}");
@@ -151,6 +156,8 @@ static int effect_of(const char *const edit[3])
 	served_spec(s, edit[2] ? edit[2] : "{}");
 	served_settle(s);
 	before = outcome_of(s);
+	if (json_path(spec, "definition", "fromService", NULL))
+		served_spec(s, "{'definition':{'configmapName':''}}");
 	served_spec(s, json_text(a, spec));
 	served_settle(s);
 	while (effect > 0 && json_equal(json_at(before, effect), json_at(outcome_of(s), effect)))

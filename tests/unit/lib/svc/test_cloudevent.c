@@ -37,9 +37,10 @@ static bool stream_last(
 	*ret = NULL;
 	for (const struct bus_message *m = s->at; m < s->at + s->n; m++)
 		if (fnmatch(filter, m->subject, 0) == 0)
-			*ret = json_format(a, "{'id':%s,'type':%s,'traceparent':%s,'data':%j}",
-				m->id, m->ce_type, m->traceparent,
-				json_parse(a, m->data, m->n, err));
+			*ret = json_format(a,
+				"{'sequence':%s,'id':%s,'type':%s,'traceparent':%s,'data':%j}",
+				arena_printf(a, "%d", (int)(m - s->at) + 1), m->id, m->ce_type,
+				m->traceparent, json_parse(a, m->data, m->n, err));
 	return true;
 }
 
@@ -75,6 +76,19 @@ static void a_repeated_reconcile_publishes_once(void **state UNUSED)
 	reconcile(&s, "build.started", "1", TRACE_A);
 	reconcile(&s, "api.accepted", "2", TRACE_B);
 	assert_int_equal(s.n, 2);
+}
+
+static void a_problem_and_a_rejection_do_not_repeat_each_other(void **state UNUSED)
+{
+	static const char *const events[] = { "api.problem", "api.rejected", "api.resolved",
+		"api.accepted" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct stream s = { .arena = a };
+
+	for (size_t change = 0; change < 3; change++)
+		for (size_t i = 0; i < 4; i++)
+			reconcile(&s, events[change % 2 * 2 + i % 2], "1", TRACE_A);
+	assert_int_equal(s.n, 6);
 }
 
 static void a_state_that_returns_has_a_new_id(void **state UNUSED)
@@ -156,6 +170,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_repeated_reconcile_publishes_once),
+		cmocka_unit_test(a_problem_and_a_rejection_do_not_repeat_each_other),
 		cmocka_unit_test(a_state_that_returns_has_a_new_id),
 		cmocka_unit_test(the_id_does_not_depend_on_the_wake),
 		cmocka_unit_test(an_event_links_to_the_previous_of_its_change),

@@ -1,8 +1,7 @@
-#include "watcher/secrets.h"
+#include "watcher/namespaced.h"
 
 #include <stdio.h>
 
-#include "lib/base/str.h"
 #include "watcher/graph.h"
 #include "watcher/loop.h"
 
@@ -12,17 +11,18 @@ enum {
 
 struct space {
 	UT_hash_handle hh;
-	struct secrets *secrets;
+	struct namespaced *all;
 	struct feed *feed; /* NULL until the next step */
 	bool is_wanted;
 	bool is_listed;
 	char ns[];
 };
 
-struct secrets {
+struct namespaced {
 	struct kube_watch *set;
 	struct loop *turn;
 	size_t number;
+	enum kind kind;
 	struct space *spaces;
 	bool has_work;		    /* a watch is to start or stop, or a list is under way */
 	char version[VERSION_SIZE]; /* of the last list */
@@ -32,7 +32,7 @@ static void on_event(void *arg, size_t number, enum watch_event event, const str
 	const char *version)
 {
 	struct space *x = arg;
-	struct secrets *s = x->secrets;
+	struct namespaced *s = x->all;
 
 	if (json) {
 		loop_on_event(s->turn, number, event, json, version);
@@ -41,32 +41,34 @@ static void on_event(void *arg, size_t number, enum watch_event event, const str
 	s->has_work = true;
 	x->is_listed = event == WATCH_SYNCED;
 	if (!x->is_listed) {
-		index_namespace_list_begins(s->turn->index, KIND_SECRET, x->ns);
+		index_namespace_list_begins(s->turn->index, s->kind, x->ns);
 		return;
 	}
-	index_namespace_list_ended(s->turn->index, KIND_SECRET, x->ns, version);
+	index_namespace_list_ended(s->turn->index, s->kind, x->ns, version);
 	(void)snprintf(s->version, sizeof(s->version), "%s", version);
 }
 
 /* NOLINTNEXTLINE(readability-function-size): the statements are those of uthash's macros */
-void secrets_want(struct secrets *s, const char *ns, bool is_wanted)
+void namespaced_want(struct namespaced *s, const char *ns, bool is_wanted)
 {
 	struct space *x = NULL;
 
 	HASH_FIND_STR(s->spaces, ns, x);
+	if (is_wanted == (x && x->is_wanted))
+		return;
 	if (!x) {
 		x = calloc(1, sizeof(*x) + strlen(ns) + 1);
 		if (!x)
 			abort();
-		x->secrets = s;
+		x->all = s;
 		memcpy(x->ns, ns, strlen(ns) + 1);
 		HASH_ADD_STR(s->spaces, ns, x);
 	}
-	x->is_wanted = is_wanted || str_eq(ns, s->turn->ns);
+	x->is_wanted = is_wanted;
 	s->has_work = true;
 }
 
-static void space_start(struct secrets *s, struct space *x)
+static void space_start(struct namespaced *s, struct space *x)
 {
 	size_t n;
 	struct watch_spec spec = loop_watches(&n)[s->number];
@@ -75,24 +77,25 @@ static void space_start(struct secrets *s, struct space *x)
 	x->feed = kube_watch_add(s->set, &spec, s->number, on_event, x);
 }
 
-/* An empty list makes the index forget the namespace's Secrets. */
-static void space_stop(struct secrets *s, struct space *x)
+/* An empty list makes the index forget the namespace's objects. */
+static void space_stop(struct namespaced *s, struct space *x)
 {
 	if (x->feed)
 		kube_watch_remove(s->set, x->feed);
-	index_namespace_list_begins(s->turn->index, KIND_SECRET, x->ns);
-	index_namespace_list_ended(s->turn->index, KIND_SECRET, x->ns, s->version);
+	index_namespace_list_begins(s->turn->index, s->kind, x->ns);
+	index_namespace_list_ended(s->turn->index, s->kind, x->ns, s->version);
 	HASH_DEL(s->spaces, x);
 	free(x);
 }
 
-void secrets_step(struct secrets *s, bool namespaces_are_known)
+void namespaced_step(struct namespaced *s, bool namespaces_are_known)
 {
 	bool are_listed = namespaces_are_known;
 	struct space *x;
 	struct space *next;
 
-	if (!s->has_work)
+	/* Without any watch, no event ends a relist. */
+	if (!s->has_work && (s->spaces || !(s->turn->relisting & 1U << s->number)))
 		return;
 	HASH_ITER(hh, s->spaces, x, next)
 	{
@@ -109,18 +112,22 @@ void secrets_step(struct secrets *s, bool namespaces_are_known)
 		loop_on_event(s->turn, s->number, WATCH_SYNCED, NULL, s->version);
 }
 
-struct secrets *secrets_new(struct kube_watch *set, struct loop *turn, size_t number)
+struct namespaced *namespaced_new(struct kube_watch *set, struct loop *turn, size_t number)
 {
-	struct secrets *s = calloc(1, sizeof(*s));
+	struct namespaced *s = calloc(1, sizeof(*s));
+	size_t n;
 
 	if (!s)
 		abort();
-	*s = (struct secrets){ .set = set, .turn = turn, .number = number };
-	secrets_want(s, turn->ns, true);
+	*s = (struct namespaced){ .set = set,
+		.turn = turn,
+		.number = number,
+		.kind = loop_watches(&n)[number].kind,
+		.has_work = true };
 	return s;
 }
 
-void secrets_free(struct secrets *s)
+void namespaced_free(struct namespaced *s)
 {
 	struct space *x = s ? s->spaces : NULL;
 

@@ -1,0 +1,236 @@
+#include "api-svc/follow/follow.h"
+
+#include "api-svc/follow/response.h"
+#include "api-svc/inputs/definitions.h"
+#include "api-svc/inputs/inputs.h"
+#include "lib/api/apictl.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/gzip.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+#define ENTRY "openapi.json"
+#define ANNOTATION_SOURCE "apim.wso2.com/source-hash"
+#define ANNOTATION_PORT "apim.wso2.com/service-port"
+
+enum {
+	MAX_PLAIN = 256 * 1024,
+	MAX_STORED = 1000 * 1000, /* a ConfigMap holds 1 MiB */
+	RETRY_S = 31,		  /* a prime, so that retries reach each pod */
+	HTTP_OK = 200,
+	HTTP_PORT = 80,
+};
+
+static const char *stored_name(const struct world *w)
+{
+	return api_fetched_name(w->arena, w->root_ref.name);
+}
+
+static const struct json *stored_map(const struct world *w)
+{
+	return world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, stored_name(w));
+}
+
+static struct span stored_bytes(const struct world *w)
+{
+	size_t n = 0;
+	const char *bytes = data_entry(w->arena, stored_map(w), ENTRY, &n);
+
+	return (struct span){ bytes ? bytes : "", n };
+}
+
+/* The stored port keeps the gateway unchanged while the Service or its annotation is missing. */
+void follow_read(struct inputs *in)
+{
+	struct arena *a = in->arena;
+	struct json *settings;
+	const char *port;
+	struct source s;
+
+	if (!in->api.from_service || !in->api.settings || json_get(in->api.settings, "backends"))
+		return;
+	(void)source_read(in->world, in->api.from_service, &s);
+	port = meta_annotation(stored_map(in->world), ANNOTATION_PORT);
+	if (s.port == 0)
+		s.port = port ? strtoll(port, NULL, 10) : HTTP_PORT;
+	in->api.settings = settings = json_dup(a, in->api.settings);
+	json_set(a, settings, "backends",
+		json_format(a, "[{'url':%s}]",
+			arena_printf(a, "http://%s:%lld", s.name, (long long)s.port)));
+}
+
+/* ---- when to fetch ---- */
+
+static bool input_is_unchanged(const struct world *w, enum kind kind, const char *name)
+{
+	const char *version = meta_version(world_get(w, kind, w->root_ref.ns, name));
+
+	return str_eq(world_dependency(w, (struct ref){ kind, w->root_ref.ns, name }),
+		version ? version : "");
+}
+
+/* Most reconciles have other causes, and need no list of pods. */
+static bool status_is_current(const struct world *w, const char *service)
+{
+	const struct json *c = status_condition(w->root, COND_DOCUMENT_FETCHED);
+
+	return str_eq(json_get_str(c, "status"), "True") &&
+	       input_is_unchanged(w, KIND_SERVICE, service) &&
+	       input_is_unchanged(w, KIND_ENDPOINT_SLICE, service) &&
+	       input_is_unchanged(w, KIND_CONFIG_MAP, stored_name(w));
+}
+
+/* The pods are listed a round after the slices, so they are at least as new. */
+void follow_need(const struct inputs *in, struct needs *n)
+{
+	const char *service = in->api.from_service;
+	struct source s;
+
+	need_input(n, KIND_SERVICE, in->ns, service);
+	if (!service || in->rollback)
+		return;
+	need_input(n, KIND_ENDPOINT_SLICE, in->ns, service);
+	if (!source_read(in->world, service, &s).type && !status_is_current(in->world, service))
+		need_list(n, KIND_POD, in->ns, s.selector);
+}
+
+/* It covers the content, so that an edit by hand is undone. */
+static const char *source_hash(struct arena *a, const struct source *s, struct span bytes)
+{
+	return json_sha256(
+		a, json_format(a, "[%s,%l,%j,%s,%s,%s]", s->name, s->port, s->target_port, s->path,
+			   s->revision, sha256_hex(a, bytes.at, bytes.n)));
+}
+
+/* CHECK_NONE: a pod has to be asked. */
+static struct check stored_check(const struct world *w, const char *service, struct source *ret)
+{
+	const struct check current = check_ok(w->arena, COND_DOCUMENT_FETCHED, REASON_FETCHED,
+		"ConfigMap \"%s\" has the document of Service \"%s\"", stored_name(w), service);
+	struct check c = source_read(w, service, ret);
+
+	if (c.type)
+		return c;
+	if (status_is_current(w, service))
+		return current;
+	c = source_choose_pod(w, ret);
+	if (c.type)
+		return c;
+	return str_eq(meta_annotation(stored_map(w), ANNOTATION_SOURCE),
+		       source_hash(w->arena, ret, stored_bytes(w)))
+		       ? current
+		       : CHECK_NONE;
+}
+
+bool follow_fetch_is_due(const struct world *w, struct source *ret)
+{
+	const char *service =
+		json_str(json_path(w->root, "spec", "definition", "fromService", NULL));
+
+	return service && !stored_check(w, service, ret).type;
+}
+
+/* ---- what was fetched ---- */
+
+static const char *source_text(struct arena *a, const struct source *s)
+{
+	return arena_printf(a, "GET %s of Service \"%s\"", s->path, s->name);
+}
+
+/* No event follows when a NetworkPolicy is corrected. */
+static struct check failed_fetch_check(
+	const struct world *w, const struct source *s, const struct json *response)
+{
+	const char *before =
+		json_get_str(status_condition(w->root, COND_DOCUMENT_FETCHED), "reason");
+	const char *error = json_get_str(response, "error");
+	struct arena *a = w->arena;
+
+	return check_again(
+		check_failed(a, COND_DOCUMENT_FETCHED, REASON_FETCH_FAILED, PATIENCE_LATE,
+			"%s: %s; NetworkPolicies and a service mesh must admit plain HTTP from api-svc in namespace %s",
+			source_text(a, s),
+			error ? error
+			      : arena_printf(a,
+					"status %d, expected 200 without a login or a redirect",
+					(int)json_get_int(response, "status", 0)),
+			w->system_ns),
+		str_eq(before, REASON_FETCH_FAILED) ? RETRY_S : PLAN_POLL_S);
+}
+
+/* Returns why the document is refused, or NULL. */
+static const char *document_store(
+	struct plan *p, const struct inputs *in, const struct source *s, const char *body)
+{
+	struct arena *a = p->arena;
+	struct err err;
+	const char *text = response_document(a, body, stored_bytes(p->world), &err);
+	const char *errors = text ? definitions_try(in, text) : arena_dup(a, err.msg);
+	struct span bytes = span_of(text);
+	const bool is_packed = bytes.n > MAX_PLAIN;
+
+	if (errors)
+		return errors;
+	if (is_packed)
+		bytes.at = gzip_pack(a, text, bytes.n, &bytes.n);
+	if (bytes.n > MAX_STORED)
+		return "the document does not fit into a ConfigMap even when compressed; leave out examples";
+	plan_apply(p,
+		json_format(a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':{%s:%s,%s:%s,%s:%s}},"
+			"%s:{'" ENTRY "':%s}}",
+			stored_name(p->world), ANNOTATION_CREATED_BY, CREATED_BY_OPERATOR,
+			ANNOTATION_SOURCE, source_hash(a, s, bytes), ANNOTATION_PORT,
+			arena_printf(a, "%lld", (long long)s->port),
+			is_packed ? "binaryData" : "data",
+			is_packed ? base64_encode(a, bytes.at, bytes.n) : text),
+		PLAN_UNOWNED);
+	return NULL;
+}
+
+static struct check response_apply(struct plan *p, const struct inputs *in, const struct source *s)
+{
+	const struct json *response = json_get(p->world->observed, "document");
+	const int limit = (int)json_get_int(response, "limit", 0);
+	struct arena *a = p->arena;
+	const char *refusal;
+
+	if (limit > 0)
+		refusal = arena_printf(a,
+			"the response has more than %d bytes; leave out examples, or put the document into a ConfigMap",
+			limit);
+	else if (json_get_int(response, "status", 0) == HTTP_OK)
+		refusal = document_store(p, in, s, json_get_str(response, "body"));
+	else
+		return failed_fetch_check(p->world, s, response);
+	if (refusal)
+		return check_failed(a, COND_DOCUMENT_FETCHED, REASON_INVALID_DEFINITION,
+			PATIENCE_NONE, "%s: %s", source_text(a, s), refusal);
+	return check_progressing(a, COND_DOCUMENT_FETCHED, REASON_PROGRESSING,
+		"the document of Service \"%s\" is being stored", s->name);
+}
+
+void follow_apply(struct plan *p, struct inputs *in)
+{
+	struct source s;
+	struct check c;
+
+	if (!in->api.from_service || in->rollback)
+		return;
+	c = stored_check(p->world, in->api.from_service, &s);
+	if (!c.type)
+		c = response_apply(p, in, &s);
+	plan_check(p, c);
+	if (stored_map(p->world) || c.state != CHECK_FAILED)
+		return;
+	if (c.patience == PATIENCE_NONE)
+		inputs_problem(in, PROBLEM_INVALID, c.reason, "%s", c.message);
+	else
+		inputs_problem(
+			in, PROBLEM_UNRESOLVED, REASON_DEFINITION_NOT_FOUND, "%s", c.message);
+}

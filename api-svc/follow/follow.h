@@ -1,0 +1,28 @@
+/* Keeps ConfigMap <api>-fetched equal to the last valid document of spec.definition.fromService
+ * (ADR 110). The other aspects read that ConfigMap like any other, in the reconcile that its change
+ * causes.
+ */
+#ifndef API_SVC_FOLLOW_FOLLOW_H
+#define API_SVC_FOLLOW_FOLLOW_H
+
+#include <stdbool.h>
+
+#include "api-svc/follow/source.h"
+
+struct inputs;
+struct needs;
+struct plan;
+
+/* Makes the Service the backend, unless the API has backends. */
+void follow_read(struct inputs *in);
+void follow_need(const struct inputs *in, struct needs *n);
+
+/* For the effect: ret->url is to be asked. The result belongs into w->observed as "document":
+ * {"status", "body"}, {"error"} without a response, or {"limit"} with the bytes that it exceeds. */
+bool follow_fetch_is_due(const struct world *w, struct source *ret);
+
+/* Stores a fetched document, and checks DocumentFetched. While none is stored, the cause becomes a
+ * problem of the inputs. */
+void follow_apply(struct plan *p, struct inputs *in);
+
+#endif

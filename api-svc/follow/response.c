@@ -1,0 +1,97 @@
+#include "api-svc/follow/response.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "toolkit/bundle.h"
+#include "toolkit/openapi/extension.h"
+
+static const char *setting_remedy(struct arena *a, const char *extension, bool is_root)
+{
+	struct model m = { 0 };
+
+	extensions_attach(&m);
+	if (str_eq(extension, "x-wso2-production-endpoints"))
+		return "set spec.backends";
+	for (const struct setting_row *row = m.settings; row < m.settings + m.n_settings; row++)
+		if (row->field && str_eq(row->name, extension))
+			return arena_printf(a,
+				is_root && !str_eq(row->field, "open")
+					? "set spec.%s"
+					: "set %s in a rule of spec.operations",
+				row->field);
+	return "add it with an overlay in spec.definition.overlays";
+}
+
+/* Two of our extensions only describe the service. The portal grants scopes by the bindings. */
+static bool key_is_setting(const char *key)
+{
+	if (str_eq(key, "x-apim-multi-segment") || str_eq(key, "x-apim-json-types"))
+		return false;
+	return extension_is_ours(key) || str_eq(key, "x-scopes-bindings");
+}
+
+/* Searches the whole document, because a path may be a $ref to any place in it. */
+static bool settings_are_absent(
+	struct arena *a, const struct json *v, bool is_root, struct err *err)
+{
+	const bool has_names = str_eq(json_key(v), "properties") || str_eq(json_key(v), "headers");
+
+	json_foreach (member, v) {
+		const char *key = json_is_object(v) && !has_names ? json_key(member) : NULL;
+
+		if (key && key_is_setting(key))
+			return err_set(err, ERR_INVALID,
+				"a fetched document must not have the setting %.64s; remove it, and %s",
+				key, setting_remedy(a, key, is_root));
+		if (!settings_are_absent(a, member, false, err))
+			return false;
+	}
+	return true;
+}
+
+static void member_remove(const struct json *object, const char *key)
+{
+	if (json_get(object, key))
+		json_remove((struct json *)(uintptr_t)object, key);
+}
+
+/* Generators write the address at which they were asked, or that of the pod. */
+static void servers_remove(const struct json *root)
+{
+	member_remove(root, "servers");
+	member_remove(root, "host");
+	member_remove(root, "schemes");
+	json_foreach (item, json_get(root, "paths")) {
+		member_remove(item, "servers");
+		json_foreach (operation, item)
+			member_remove(operation, "servers");
+	}
+}
+
+const char *response_document(
+	struct arena *a, const char *body, struct span stored, struct err *err)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct toolkit_document fetched = { .text = body, .n = strlen(body) };
+	struct toolkit_document before = { .text = stored.at, .n = stored.n };
+	struct err ignored;
+
+	if (!toolkit_parse(scratch, &fetched, &ignored) ||
+		(!json_get(fetched.root, "openapi") && !json_get(fetched.root, "swagger")) ||
+		!json_is_object(json_get(fetched.root, "paths"))) {
+		err_set(err, ERR_INVALID,
+			"the response is not an OpenAPI document with paths, in JSON or YAML; correct the "
+			"service, or the path in its annotation");
+		return NULL;
+	}
+	if (!settings_are_absent(scratch, fetched.root, true, err))
+		return NULL;
+	servers_remove(fetched.root);
+	/* json_equal takes twice as long for each level of nesting. */
+	if (stored.n > 0 && toolkit_parse(scratch, &before, &ignored) &&
+		str_eq(json_sha256(scratch, before.root), json_sha256(scratch, fetched.root)))
+		return document_text(a, &before, err);
+	return document_text(a, &fetched, err);
+}
