@@ -33,14 +33,17 @@ publish() {
 	[[ $1 != build.* ]] || user=builder-svc password=$BUILDER_SVC_PASSWORD
 	data=$(sed -n "/^### .*$1/,/^\`\`\`\$/p" docs/reference/events.md | grep '^[{ ]' | jq -c --arg ns "$2" --arg name "$3" '.object += {namespace: $ns, name: $name}')
 	client --user "$user" --password "$password" --inbox-prefix "_INBOX.$user" request --raw "evt.$1.$2.$3" "$data" \
-		-H "ce-type:com.wso2.apim.$1" -H "ce-subject:$2/$3" | grep '"seq"'
+		-H "ce-type:com.wso2.apim.$1" -H "ce-subject:$2/$3" -H "ce-id:$SRANDOM" | grep '"seq"'
 }
 
 # subscribe NAME [NAMESPACES]: namespace NAME gets the Secret, and this shell its variables.
 subscribe() {
 	k create namespace "$1" --dry-run=client -o json | k apply -f -
 	eventually apictl events grant "$1" --namespaces "${2:-$1}" -n "$1"
-	eval "$(k get secret "$1-events" -n "$1" -o json | jq -r '.data | to_entries[] | "export \(.key)=\(.value | @base64d | @sh)"')"
+	credentials_export "$1" "$1"
+}
+credentials_export() { # SUBSCRIBER NAMESPACE
+	eval "$(k get secret "$1-events" -n "$2" -o json | jq -r '.data | to_entries[] | "export \(.key)=\(.value | @base64d | @sh)"')"
 	NATS_URL=${NATS_URL/nats.wso2-system:4222/$bus}
 }
 sees() { same "$1" "$(apictl events -o json "${@:2}" | jq -r .subject | xargs)"; }
@@ -163,6 +166,42 @@ server.serve_forever()' "$hook"
 	start_chat
 	eventually grep 'image of second is ready: .*@sha256:' "$TMP/hook.log"
 	same 1 "$(grep -c first "$TMP/hook.log")"
+}
+
+test_example_forward_delivers_once_to_a_server_that_was_down() { # full (outages): it waits for retries
+	local target company
+	target=$(free_port)
+	start_company() { start company nats-server -js -sd "$TMP/company" -a 127.0.0.1 -p "$target" && company=$!; }
+	company() { env -u NATS_USER -u NATS_PASSWORD nats --no-context -s "127.0.0.1:$target" "$@"; }
+	has_stored() { company stream subjects APIM 'evt.*.*.sent.*' --json | jq -e --argjson n "$1" 'length == $n and all(. == 1)'; }
+	start_pod
+	k create namespace apim-events
+	k apply -f examples/events/forward/forward.yaml
+	eventually has_reason forward True Granted
+	credentials_export forward apim-events
+	start_company
+	eventually company stream add APIM --subjects 'evt.>' --dupe-window 1h --defaults
+	start forward env TARGET_URL="nats://127.0.0.1:$target" "$clients/bin/python" examples/events/forward/forward.py
+	publish deploy.ready sent first
+	eventually has_stored 1
+
+	# The server gets this event twice, because its acknowledgement comes too late.
+	kill -STOP "$company"
+	publish api.problem sent second
+	has_tried_twice() { (($(grep -c 'second not stored' "$TMP/forward.log") > 1)); }
+	eventually has_tried_twice
+	kill -CONT "$company"
+	is_idle() { client consumer info EVT forward -j | jq -e '.num_ack_pending + .num_pending == 0'; }
+	eventually is_idle
+
+	stop "$company"
+	publish api.resolved sent third
+	publish deploy.removed sent fourth
+	eventually grep 'third not stored' "$TMP/forward.log"
+	start_company
+	eventually is_idle
+	has_stored 4
+	company stream get APIM --last-for 'evt.>' -j | jq -r '.hdrs | @base64d' | grep 'ce-subject: sent/fourth'
 }
 
 test_example_wait_ends_with_the_next_rollout() {

@@ -1,0 +1,5 @@
+FROM python:3.13-slim
+COPY requirements.txt forward.py /
+RUN pip install --no-cache-dir -r /requirements.txt
+USER 10001
+CMD ["python3", "/forward.py"]
