@@ -7,7 +7,7 @@
 #   TEST_JOBS=N how many test files and scenarios run at once, in all stages together
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways fleet manual portal keycloak mcp frameworks applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
 [[ ${1:-} != --parts ]] || exec printf '%s\n' "${all_parts[@]}"
 case ${FULL:-} in
 '') parts=(every-change) STAGES=11 ;;

@@ -125,6 +125,10 @@ END
 api foreign
 within 180 "an API of team A that names team B's backend is ready" ready foreign
 within 60 "api-svc reads its gateway's metrics" is foreign KeysAvailable 'False FetchFailed: *'
+k annotate service products apim.wso2.com/openapi=/products >/dev/null
+api follower '{"definition": {"fromService": "products"}, "basePath": "/f", "publishedVersion": "v1", "security": ["idp"]}'
+within 60 "api-svc reaches a team's pod for its document" is follower DocumentFetched '*the response is not an OpenAPI document*'
+k delete api follower >/dev/null
 
 # ---- what must be refused ----
 
