@@ -32,7 +32,7 @@ struct ctx {
 	/* What the response was, for log and metrics. */
 	enum refusal_id refusal;
 	int fault;
-	ngx_uint_t operation_status; /* before it became a result of MCP; 0: it did not */
+	ngx_uint_t operation_status; /* before it became a result of MCP or gRPC; 0: it did not */
 	const char *reason;
 	struct violations response_violations; /* that were only reported */
 	const char *ejected; /* the URL of a backend that it has caused to be ejected */

@@ -6,6 +6,23 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
 
+/* https://github.com/grpc/grpc/blob/master/doc/statuscodes.md */
+enum {
+	GRPC_OK = 0,
+	GRPC_CANCELLED = 1,
+	GRPC_UNKNOWN = 2,
+	GRPC_DEADLINE_EXCEEDED = 4,
+	GRPC_PERMISSION_DENIED = 7,
+	GRPC_RESOURCE_EXHAUSTED = 8,
+	GRPC_UNIMPLEMENTED = 12,
+	GRPC_UNAVAILABLE = 14,
+	GRPC_UNAUTHENTICATED = 16,
+};
+
+/* By gRPC's status, as in google/rpc/code.proto. */
+static const uint16_t http_statuses[] = { 200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409,
+	400, 501, 500, 503, 500, 401 };
+
 bool grpc_is_call(ngx_http_request_t *r)
 {
 	static const char type[] = "application/grpc";
@@ -45,29 +62,64 @@ ngx_int_t grpc_forward(ngx_http_request_t *r)
 	return ngx_http_named_location(r, &location);
 }
 
-/* https://github.com/grpc/grpc/blob/master/doc/statuscodes.md */
-static const char *grpc_status(ngx_uint_t status, enum refusal_id refusal)
+static int own_code(ngx_uint_t status, enum refusal_id refusal)
 {
 	if (refusals[refusal].code == refusals[REFUSAL_BACKEND_FAILED].code)
-		return "14"; /* UNAVAILABLE */
+		return GRPC_UNAVAILABLE;
 	if (refusal == REFUSAL_BACKEND_TIMEOUT)
-		return "4"; /* DEADLINE_EXCEEDED */
+		return GRPC_DEADLINE_EXCEEDED;
 	switch (status) {
 	case NGX_HTTP_OK:
-		return "0";
+		return GRPC_OK;
 	case NGX_HTTP_UNAUTHORIZED:
-		return "16"; /* UNAUTHENTICATED */
+		return GRPC_UNAUTHENTICATED;
 	case NGX_HTTP_FORBIDDEN:
-		return "7"; /* PERMISSION_DENIED */
+		return GRPC_PERMISSION_DENIED;
 	case NGX_HTTP_NOT_FOUND:
-		return "12"; /* UNIMPLEMENTED */
+		return GRPC_UNIMPLEMENTED;
 	case NGX_HTTP_TOO_MANY_REQUESTS:
-		return "8"; /* RESOURCE_EXHAUSTED */
+		return GRPC_RESOURCE_EXHAUSTED;
 	case NGX_HTTP_SERVICE_UNAVAILABLE:
-		return "14";
+		return GRPC_UNAVAILABLE;
 	default:
-		return "2"; /* UNKNOWN */
+		return GRPC_UNKNOWN;
 	}
+}
+
+static int code_find(const ngx_list_t *headers)
+{
+	header_foreach (h, headers)
+		if (header_is(h, "grpc-status")) {
+			const ngx_int_t code = ngx_atoi(h->value.data, h->value.len);
+
+			return (size_t)code < ARRAY_LEN(http_statuses) ? (int)code : GRPC_UNKNOWN;
+		}
+	return -1;
+}
+
+int grpc_code(const struct ctx *ctx)
+{
+	const ngx_http_request_t *r = ctx->request;
+	const ngx_http_upstream_t *u = r->upstream;
+	int code;
+
+	if (ctx->operation_status)
+		return own_code(ctx->operation_status, ctx->refusal);
+	if (!u || u->headers_in.status_n != NGX_HTTP_OK)
+		return -1;
+	code = code_find(&u->headers_in.trailers);
+	if (code < 0)
+		code = code_find(&u->headers_in.headers);
+	if (code >= 0)
+		return code;
+	return r->connection->error || r->connection->timedout ? GRPC_CANCELLED : GRPC_UNKNOWN;
+}
+
+ngx_uint_t grpc_http_status(const struct ctx *ctx, ngx_uint_t otherwise)
+{
+	const int code = grpc_code(ctx);
+
+	return code < 0 ? otherwise : http_statuses[code];
 }
 
 static const char *message_of(const struct ctx *ctx)
@@ -84,8 +136,9 @@ ngx_int_t grpc_answer(ngx_http_request_t *r, struct ctx *ctx)
 {
 	if (!ctx->is_grpc || (r->upstream && !ctx->is_page))
 		return NGX_OK;
+	ctx->operation_status = r->headers_out.status;
 	if (!response_header_push(
-		    r, "grpc-status", span_of(grpc_status(r->headers_out.status, ctx->refusal))) ||
+		    r, "grpc-status", span_of(arena_printf(ctx->arena, "%d", grpc_code(ctx)))) ||
 		!response_header_push(r, "grpc-message", span_of(message_of(ctx))))
 		return NGX_ERROR;
 	r->headers_out.status = NGX_HTTP_OK;

@@ -238,30 +238,30 @@ static void ejection_tell(struct peer *p, enum breaker_outcome outcome)
 	backends_report(p->apim, p->contract, p->target, change);
 }
 
+static enum breaker_outcome response_outcome(const struct ctx *ctx, ngx_uint_t status)
+{
+	if (status > 0 && status < NGX_HTTP_INTERNAL_SERVER_ERROR)
+		return BREAKER_SUCCESS;
+	return attempt_is_inconclusive(ctx, ctx->request->upstream->peer.connection)
+		       ? BREAKER_NOTHING
+		       : BREAKER_FAILURE;
+}
+
 /* Each attempt counts, so that a retry does not hide a failing backend. */
 static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_uint_t state)
 {
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
 	const bool has_failed = (state & NGX_PEER_FAILED) && !p->is_bad;
 	const bool was_stale = pc->cached && pc->connection && !pc->connection->read->timedout;
-	const bool counts =
-		has_failed ? !p->is_inconclusive && !was_stale : u->headers_in.status_n != 0;
+	ngx_uint_t status = has_failed ? 0 : u->headers_in.status_n;
+	const bool counts = has_failed ? !p->is_inconclusive && !was_stale : status != 0;
 
+	if (status != 0 && p->ctx->is_grpc)
+		status = grpc_http_status(p->ctx, status);
 	if (p->awaits_count)
-		ejection_tell(p, counts && has_failed ? BREAKER_FAILURE : BREAKER_NOTHING);
+		ejection_tell(p, counts ? response_outcome(p->ctx, status) : BREAKER_NOTHING);
 	if (counts)
-		metrics_backend(p->apim, p->ctx->target, has_failed ? 0 : u->headers_in.status_n,
-			ngx_current_msec - u->start_time);
-}
-
-/* At its headers, because a stream may last for hours. */
-static enum breaker_outcome response_outcome(const struct ctx *ctx)
-{
-	const ngx_http_upstream_t *u = ctx->request->upstream;
-
-	if (u->headers_in.status_n < NGX_HTTP_INTERNAL_SERVER_ERROR)
-		return BREAKER_SUCCESS;
-	return attempt_is_inconclusive(ctx, u->peer.connection) ? BREAKER_NOTHING : BREAKER_FAILURE;
+		metrics_backend(p->apim, p->ctx->target, status, ngx_current_msec - u->start_time);
 }
 
 static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
@@ -323,8 +323,9 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	const ngx_uint_t status = r->upstream->headers_in.status_n;
 	const struct contract_endpoint *c = p->contract;
 
-	if (p->awaits_count)
-		ejection_tell(p, response_outcome(p->ctx));
+	/* Now, because a stream may last for hours. But gRPC has its status at the end. */
+	if (p->awaits_count && !p->ctx->is_grpc)
+		ejection_tell(p, response_outcome(p->ctx, status));
 	p->is_bad = (c->failover && status >= 501 && status <= 504) ||
 		    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
 	if (!p->is_bad || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||

@@ -8,6 +8,7 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/proxy/cache.h"
+#include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/telemetry/causes.h"
 #include "gateway/nginx/telemetry/flush.h"
 #include "gateway/nginx/telemetry/metrics.h"
@@ -224,9 +225,11 @@ static void add_request(struct line *l, ngx_http_request_t *r)
 
 static ngx_uint_t status_of(const ngx_http_request_t *r, const struct ctx *ctx)
 {
+	const ngx_uint_t sent = r->err_status ? r->err_status : r->headers_out.status;
+
 	if (ctx && ctx->operation_status)
 		return ctx->operation_status;
-	return r->err_status ? r->err_status : r->headers_out.status;
+	return ctx && ctx->is_grpc ? grpc_http_status(ctx, sent) : sent;
 }
 
 static uint64_t duration_ms(const ngx_http_request_t *r)
@@ -247,6 +250,8 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 	add_time(&l);
 	add_request(&l, r);
 	add_number(&l, ",\"status\":", status_of(r, ctx));
+	if (ctx && ctx->is_grpc && grpc_code(ctx) >= 0)
+		add_number(&l, ",\"grpc_status\":", (uint64_t)grpc_code(ctx));
 	add_number(&l, ",\"bytes\":", (uint64_t)ngx_max(r->connection->sent, 0));
 	add_number(&l, ",\"ms\":", duration_ms(r));
 	add_text(&l, ",\"client\":",
