@@ -20,10 +20,14 @@ enum {
 	"proxy_cache_path %s/cache levels=1:2 keys_zone=answers:2m max_size=64m inactive=1d "      \
 	"use_temp_path=off;"
 
+/* Many clients read a refusal only after they have sent their body, which may pause as long as an
+ * accepted one. Set for a whole server, this would also delay the end of HTTP/2 connections. */
+#define LINGERING "\t\t\tlingering_timeout 60s;\n\t\t\tlingering_time 1h;\n"
+
 /* One for each port: directive "http2" is for a whole server, and the plain port has no HTTP/2. The
  * request's target replaces the scheme and host of proxy_pass: see upstream.c. */
 #define API_SERVER                                                                                 \
-	"server {\n\t\t%s\n\n\t\tlocation / {\n\t\t\tapim_gateway on;\n"                           \
+	"server {\n\t\t%s\n\n\t\tlocation / {\n\t\t\tapim_gateway on;\n" LINGERING                 \
 	"\t\t\tproxy_pass https://backend;\n\t\t}\n\n\t\t%s\n\n\t\tlocation @grpc {\n"             \
 	"\t\t\tapim_gateway on;\n\t\t\tgrpc_pass $apim_grpc_scheme://backend;\n\t\t}\n\t}"
 
