@@ -87,7 +87,7 @@ def a_failing_canary_is_ejected_and_log_and_metrics_say_so(world, _):
         assert [(i, line["ejected"]) for i, line in enumerate(gateway.logged("/a/x", 38)) if "ejected" in line] == [(17, url(canary.port))]
         assert f'backend "{url(canary.port)}" is ejected for 3600 s after 5 failures in a row' in gateway.err_path.read_text()
         assert statuses(gateway, 1, headers=TESTER) == [500], "testers still reach it"
-        stable.always = 503
+        stable.always = canary.always = 503
         assert statuses(gateway, 20) == [503] * 20 and ejection_metrics(gateway, stable) == (0, 0) and spare.connections == 0
     return gateway
 

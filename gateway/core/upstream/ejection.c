@@ -1,5 +1,7 @@
 #include "gateway/core/upstream/ejection.h"
 
+#include <sys/param.h>
+
 #include "gateway/core/contract/endpoint.h"
 #include "lib/base/arena.h"
 
@@ -8,6 +10,8 @@ struct ejection {
 	struct contract_breaker rule;
 	size_t most_out;
 	size_t n_out;
+	/* Failures in a row. An ejected target counts from its ejection. */
+	uint32_t failures[CONTRACT_MAX_TARGETS];
 	struct breaker breakers[]; /* one for each target */
 };
 
@@ -25,6 +29,7 @@ struct ejection *ejection_new(struct arena *a, const struct contract_endpoint *e
 	for (size_t i = 0; i < endpoint->n_urls; i++) {
 		breaker_init(&e->breakers[i], &e->rule);
 		n_shares += endpoint_url_has_share(endpoint, i);
+		e->failures[i] = endpoint_url_has_share(endpoint, i); /* until it has succeeded */
 	}
 	e->most_out = n_shares / 2;
 	return e;
@@ -42,6 +47,7 @@ void ejection_inherit(struct ejection *e, const struct ejection *old)
 			(target_is_out(old, i) && e->n_out == e->most_out))
 			continue;
 		breaker_inherit(&e->breakers[i], &old->breakers[i]);
+		e->failures[i] = old->failures[i];
 		e->n_out += target_is_out(e, i);
 	}
 }
@@ -49,9 +55,14 @@ void ejection_inherit(struct ejection *e, const struct ejection *old)
 uint32_t ejection_skipped(const struct ejection *e, int64_t now_ms)
 {
 	uint32_t skipped = 0;
+	uint32_t worst = 0;
 
 	for (size_t i = 0; e->n_out > 0 && i < e->endpoint->n_urls; i++)
-		if (breaker_refuses(&e->breakers[i], now_ms))
+		if (!target_is_out(e, i))
+			worst = MAX(worst, e->failures[i]);
+	for (size_t i = 0; e->n_out > 0 && i < e->endpoint->n_urls; i++)
+		if (breaker_refuses(&e->breakers[i], now_ms) &&
+			worst <= MIN(e->failures[i], e->rule.in_a_row))
 			skipped |= UINT32_C(1) << i;
 	return skipped;
 }
@@ -63,9 +74,10 @@ int64_t ejection_until_ms(const struct ejection *e, size_t target)
 
 bool ejection_attempt(struct ejection *e, size_t target, int64_t now_ms)
 {
-	bool is_trial;
+	bool is_due;
 
-	return breaker_allows(&e->breakers[target], now_ms, &is_trial) && is_trial;
+	(void)breaker_allows(&e->breakers[target], now_ms, &is_due);
+	return target_is_out(e, target);
 }
 
 enum ejection_change ejection_count(struct ejection *e, size_t target, enum breaker_outcome outcome,
@@ -73,12 +85,17 @@ enum ejection_change ejection_count(struct ejection *e, size_t target, enum brea
 {
 	const bool was_out = target_is_out(e, target);
 
+	if (outcome != BREAKER_NOTHING && (is_trial || !was_out))
+		e->failures[target] = outcome == BREAKER_FAILURE ? e->failures[target] + 1 : 0;
+	/* A trial before its time can end the ejection, but does not renew it. */
+	is_trial &= outcome == BREAKER_SUCCESS || e->breakers[target].state == BREAKER_TRYING;
 	if (!was_out && outcome == BREAKER_FAILURE && e->n_out == e->most_out)
 		return EJECTION_UNCHANGED;
 	breaker_tell(&e->breakers[target], outcome, is_trial, now_ms);
 	if (target_is_out(e, target) == was_out)
 		return was_out && is_trial && outcome == BREAKER_FAILURE ? EJECTION_RENEWED
 									 : EJECTION_UNCHANGED;
+	e->failures[target] = 0;
 	e->n_out = was_out ? e->n_out - 1 : e->n_out + 1;
 	return was_out ? EJECTION_ENDED : EJECTION_BEGUN;
 }

@@ -65,18 +65,20 @@ static void target_set(struct peer *p, size_t i)
 static bool target_pick(struct peer *p)
 {
 	const struct contract_when *when = p->ctx->verdict.when;
+	const int64_t now_ms = (int64_t)ngx_current_msec;
+	const uint32_t skipped = p->ejection ? ejection_skipped(p->ejection, now_ms) : 0;
 	uint32_t excluded = p->tried;
 	size_t i;
 
 	for (i = 0; i < p->contract->n_urls; i++)
 		if (upstreams_of(p->apim)->backends[p->contract->targets[i]].n_addresses == 0)
 			excluded |= UINT32_C(1) << i;
-	if (p->ejection)
-		excluded |= ejection_skipped(p->ejection, (int64_t)ngx_current_msec);
 	if (when)
 		i = excluded & UINT32_C(1) << when->url ? SIZE_MAX : when->url;
 	else
-		i = balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
+		i = balance_pick(&p->health->balance, excluded | skipped, now_ms);
+	if (i == SIZE_MAX && skipped)
+		i = balance_pick(&p->health->balance, excluded, now_ms);
 	if (i != SIZE_MAX)
 		target_set(p, i);
 	return i != SIZE_MAX;

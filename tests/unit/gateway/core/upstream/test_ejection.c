@@ -54,8 +54,10 @@ static void one_trial_decides_whether_it_returns(void **state UNUSED)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct ejection *e = ejection_of(a, "91");
 
+	attempts(e, 0, "s", START_MS);
 	attempts(e, 1, "fff", START_MS);
-	assert_int_equal(attempts(e, 1, "s", START_MS), EJECTION_UNCHANGED); /* begun earlier */
+	assert_int_equal(ejection_count(e, 1, BREAKER_SUCCESS, false, START_MS),
+		EJECTION_UNCHANGED); /* begun earlier */
 	assert_int_equal(attempts(e, 1, "-", DUE_MS), EJECTION_UNCHANGED);
 	assert_int_equal(ejection_skipped(e, DUE_MS), 0);
 	assert_true(ejection_attempt(e, 1, DUE_MS));
@@ -70,7 +72,7 @@ static void at_most_half_of_those_with_a_weight_are_out(void **state UNUSED)
 {
 	static const struct {
 		const char *weights;
-		uint32_t skipped;
+		uint32_t out;
 	} cases[] = { { "1000", 0 }, { "1100", 1 }, { "1110", 1 }, { "1111", 3 } };
 	AUTO(arena_auto) struct arena *a = arena_new();
 
@@ -79,8 +81,28 @@ static void at_most_half_of_those_with_a_weight_are_out(void **state UNUSED)
 
 		for (size_t k = 0; cases[i].weights[k] == '1'; k++)
 			attempts(e, k, "fffff", START_MS);
-		assert_int_equal(ejection_skipped(e, START_MS), cases[i].skipped);
+		for (size_t k = 0; k < strlen(cases[i].weights); k++)
+			assert_int_equal(ejection_until_ms(e, k) > 0, cases[i].out >> k & 1);
 	}
+}
+
+static void a_backend_is_skipped_only_while_the_others_do_better(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct ejection *e = ejection_of(a, "911");
+
+	attempts(e, 1, "s", START_MS);
+	attempts(e, 0, "fff", START_MS);
+	assert_int_equal(ejection_skipped(e, START_MS), 0); /* the third has never responded */
+	assert_int_equal(attempts(e, 0, "f", START_MS), EJECTION_UNCHANGED);
+	attempts(e, 2, "sf", START_MS);
+	assert_int_equal(ejection_skipped(e, START_MS), 1);
+	attempts(e, 2, "f", START_MS);
+	assert_int_equal(ejection_skipped(e, START_MS), 0);
+	attempts(e, 0, "ffffffff", START_MS);
+	attempts(e, 2, "ff", START_MS);
+	assert_int_equal(ejection_skipped(e, START_MS), 0);
+	assert_int_equal(attempts(e, 0, "s", START_MS), EJECTION_ENDED);
 }
 
 static void a_backend_that_returns_makes_room_for_another(void **state UNUSED)
@@ -103,6 +125,7 @@ static void an_edit_keeps_an_ejection_unless_no_other_has_a_weight(void **state 
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct ejection *old = ejection_of(a, "91");
 
+	attempts(old, 0, "s", START_MS);
 	attempts(old, 1, "fff", START_MS);
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct ejection *e = ejection_of(a, cases[i].weights);
@@ -118,6 +141,7 @@ int main(void)
 		cmocka_unit_test(only_failures_in_a_row_eject),
 		cmocka_unit_test(one_trial_decides_whether_it_returns),
 		cmocka_unit_test(at_most_half_of_those_with_a_weight_are_out),
+		cmocka_unit_test(a_backend_is_skipped_only_while_the_others_do_better),
 		cmocka_unit_test(a_backend_that_returns_makes_room_for_another),
 		cmocka_unit_test(an_edit_keeps_an_ejection_unless_no_other_has_a_weight),
 	};
