@@ -129,16 +129,19 @@ bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *
 	return true;
 }
 
-ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *ret_remote)
+ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *remote)
 {
 	struct idle *i = (struct idle *)ngx_queue_head(&pool->connections);
 	ngx_connection_t *c;
 
-	if (pool->n == 0)
+	while (&i->queue != &pool->connections && remote &&
+		!address_eq(&i->remote.address, &remote->address))
+		i = (struct idle *)i->queue.next;
+	if (&i->queue == &pool->connections)
 		return NULL;
 	idle_remove(i);
-	if (ret_remote)
-		*ret_remote = i->remote;
+	if (remote)
+		*remote = i->remote;
 	c = i->connection;
 	c->idle = 0;
 	c->sent = 0;
@@ -156,7 +159,7 @@ void idle_prune(struct idle_pool *pool, const struct address *addresses, size_t 
 		size_t i = 0;
 
 		next = q->next;
-		while (i < n && memcmp(&addresses[i].socket, &own->socket, own->len) != 0)
+		while (i < n && !address_eq(&addresses[i], own))
 			i++;
 		if (i == n)
 			idle_close((struct idle *)q);

@@ -25,8 +25,9 @@ void idle_init(struct idle_pool *pool, ngx_msec_t timeout_ms);
  * caller's. remote is optional. */
 bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *remote);
 
-/* NULL: there is none. The caller sets its data and handlers. ret_remote is optional. */
-ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *ret_remote);
+/* NULL: there is none. The caller sets its data and handlers. With a remote, only a connection to
+ * its address is taken, and its text is filled. */
+ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *remote);
 
 /* Closes the connections to all other addresses. With n 0, closes all. */
 void idle_prune(struct idle_pool *pool, const struct address *addresses, size_t n);

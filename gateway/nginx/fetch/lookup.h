@@ -10,6 +10,11 @@ struct address {
 	socklen_t len;
 };
 
+static inline bool address_eq(const struct address *x, const struct address *y)
+{
+	return x->len == y->len && memcmp(&x->socket, &y->socket, x->len) == 0;
+}
+
 struct lookup_result {
 	ngx_int_t state; /* NGX_OK or NGX_RESOLVE_*; NXDOMAIN only if none of the names exists */
 	struct address *addresses;

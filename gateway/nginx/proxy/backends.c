@@ -15,8 +15,8 @@ enum {
 /* Closes idle connections to addresses that the backend no longer has. */
 static void backend_prune(struct backend *b)
 {
-	idle_prune(&b->idle, b->addresses, b->n_addresses);
-	idle_prune(&b->idle_grpc, b->addresses, b->n_addresses);
+	idle_prune(&b->idle, b->addresses.at, b->addresses.n);
+	idle_prune(&b->idle_grpc, b->addresses.at, b->addresses.n);
 }
 
 static void backend_on_lookup(void *arg, const struct lookup_result *found)
@@ -29,8 +29,7 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 			"DNS lookup for backend \"%s\" failed: %s", b->lookup.host,
 			ngx_resolver_strerror(found->state));
 	} else {
-		b->n_addresses = ngx_min(found->n, BACKEND_MAX_ADDRESSES);
-		ngx_memcpy(b->addresses, found->addresses, b->n_addresses * sizeof(*b->addresses));
+		addresses_set(&b->addresses, found->addresses, found->n, &b->addresses);
 		backend_prune(b);
 	}
 	b->lookup_at =
@@ -52,8 +51,8 @@ struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 			continue; /* its name may be gone */
 		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
 			lookup_start(&b->lookup);
-		is_any_known |= b->n_addresses > 0;
-		if (b->n_addresses == 0 && b->lookup.running)
+		is_any_known |= b->addresses.n > 0;
+		if (b->addresses.n == 0 && b->lookup.running)
 			*(b->has_failed ? &failed : &first) = b;
 	}
 	return first || is_any_known ? first : failed;
@@ -82,7 +81,7 @@ static void backend_unload(void *backend)
 	struct backend *b = backend;
 
 	lookup_cancel(&b->lookup);
-	b->n_addresses = 0;
+	addresses_clear(&b->addresses);
 	backend_prune(b);
 }
 
@@ -186,10 +185,9 @@ void backends_replace(struct apim *m, struct apim *old)
 
 		if (!from)
 			continue;
-		ngx_memcpy(to->addresses, from->addresses, sizeof(to->addresses));
-		to->n_addresses = from->n_addresses;
+		addresses_set(
+			&to->addresses, from->addresses.at, from->addresses.n, &from->addresses);
 		to->has_failed = from->has_failed;
-		to->turn = from->turn;
 		idle_prune(&from->idle, NULL, 0);
 		idle_prune(&from->idle_grpc, NULL, 0);
 	}

@@ -14,19 +14,8 @@
 #include "gateway/core/upstream/ejection.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/fetch/idle.h"
+#include "gateway/nginx/proxy/addresses.h"
 #include "gateway/nginx/proxy/client_certificate.h"
-
-enum {
-	BACKEND_MAX_ADDRESSES = 16,
-};
-
-/* The client chooses it, and the backend may not speak it. */
-enum protocol {
-	PROTOCOL_HTTP,
-	PROTOCOL_WEBSOCKET,
-	PROTOCOL_GRPC,
-	PROTOCOLS,
-};
 
 /* What is known of an endpoint's failures in one protocol. */
 struct health {
@@ -42,9 +31,7 @@ struct endpoint {
 
 struct backend {
 	struct lookup lookup;
-	struct address addresses[BACKEND_MAX_ADDRESSES];
-	size_t n_addresses;
-	size_t turn;
+	struct addresses addresses;
 	ngx_msec_t lookup_at; /* the next one is due */
 	bool has_failed;      /* the last one */
 	ngx_queue_t waiting;  /* requests that need the first addresses */

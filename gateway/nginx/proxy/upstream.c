@@ -14,6 +14,7 @@ enum {
 	MIN_TRIES = 2, /* of a single target: its addresses */
 	MAX_TRIES = 3,
 	CONNECT_MS = 5000,
+	SEARCH_MS = MAX_TRIES * CONNECT_MS, /* for an address that accepts the connection */
 };
 
 struct peer {
@@ -23,16 +24,15 @@ struct peer {
 	struct health *health;
 	struct ejection *ejection; /* NULL if a `when` chose the target, too */
 	struct backend *backend;
-	size_t target;		   /* among the endpoint's */
-	uint32_t retries;	   /* the operation's, or else the endpoint's */
-	uint32_t tried;		   /* a bit for each */
-	bool needs_next;	   /* the next attempt takes another target */
-	bool is_bad;		   /* the response counts as a failure */
-	bool is_trial;		   /* of a half-open circuit */
-	bool awaits_count;	   /* the ejection has not had the outcome of this attempt */
-	bool is_target_trial;	   /* of an ejected target */
-	bool is_inconclusive;	   /* the client may have caused the last attempt's outcome */
-	sa_family_t failed_family; /* of the last address that failed; else AF_UNSPEC */
+	size_t target;	      /* among the endpoint's */
+	uint32_t retries;     /* the operation's, or else the endpoint's */
+	uint32_t tried;	      /* a bit for each */
+	bool needs_next;      /* the next attempt takes another target */
+	bool is_bad;	      /* the response counts as a failure */
+	bool is_trial;	      /* of a half-open circuit */
+	bool awaits_count;    /* the ejection has not had the outcome of this attempt */
+	bool is_target_trial; /* of an ejected target */
+	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
 	struct remote remote;
 	ngx_str_t name;
 };
@@ -71,7 +71,7 @@ static bool target_pick(struct peer *p)
 	size_t i;
 
 	for (i = 0; i < p->contract->n_urls; i++)
-		if (upstreams_of(p->apim)->backends[p->contract->targets[i]].n_addresses == 0)
+		if (upstreams_of(p->apim)->backends[p->contract->targets[i]].addresses.n == 0)
 			excluded |= UINT32_C(1) << i;
 	if (when)
 		i = excluded & UINT32_C(1) << when->url ? SIZE_MAX : when->url;
@@ -173,16 +173,6 @@ static bool peer_take_next(struct peer *p)
 	return p->backend == before || compat_upstream_request_rebuild(r);
 }
 
-/* A whole family may be unreachable, and have more addresses than a request has tries. */
-static const struct address *address_pick(struct backend *b, sa_family_t avoided)
-{
-	const struct address *next = &b->addresses[b->turn++ % b->n_addresses];
-
-	for (size_t i = 0; i < b->n_addresses && next->socket.sockaddr.sa_family == avoided; i++)
-		next = &b->addresses[b->turn++ % b->n_addresses];
-	return next;
-}
-
 static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 {
 	struct peer *p = data;
@@ -200,13 +190,12 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	}
 	compat_upstream_tls_set(p->ctx->request, p->ctx->target->tls);
 	trace_backend_begins(p->ctx);
+	to->address = *addresses_pick(&p->backend->addresses, protocol_of(p->ctx), &to->address);
 	pc->connection = idle_take(peer_pool(p), pc->log, to);
 	pc->cached = pc->connection != NULL;
-	if (!pc->cached) {
-		to->address = *address_pick(p->backend, p->failed_family);
+	if (!pc->cached)
 		to->text_len = ngx_sock_ntop(&to->address.socket.sockaddr, to->address.len,
 			to->text, sizeof(to->text), 1);
-	}
 	p->name = (ngx_str_t){ to->text_len, to->text };
 	pc->sockaddr = &to->address.socket.sockaddr;
 	pc->socklen = to->address.len;
@@ -266,6 +255,29 @@ static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_u
 		metrics_backend(p->apim, p->ctx->target, status, ngx_current_msec - u->start_time);
 }
 
+/* While its name has another address, the target has not failed. A connection that was not accepted
+ * is then tried there, unless the operation has its own number of attempts. */
+static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
+{
+	const struct verdict *v = &p->ctx->verdict;
+
+	if (!p->backend->has_failed)
+		p->backend->lookup_at = ngx_current_msec;
+	if (!addresses_failed(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address)) {
+		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
+		return;
+	}
+	if (p->ctx->request->upstream->request_sent)
+		return;
+	if (p->awaits_count)
+		ejection_tell(p, BREAKER_NOTHING);
+	if ((v->operation && v->operation->attempts > 0) ||
+		ngx_current_msec - pc->start_time >= SEARCH_MS)
+		return;
+	p->needs_next = false;
+	pc->tries += pc->tries < p->contract->n_urls;
+}
+
 static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 {
 	struct peer *p = data;
@@ -276,26 +288,24 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	trace_backend_ends(p->ctx);
 	pc->tries -= pc->tries > 0;
 	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
-	if (endpoint_is_metered(p->contract))
-		attempt_count(p, pc, state);
 	/* The backend may still be at work, so only endpoints that ask for it try again. */
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
-	if (c && !(state & NGX_PEER_FAILED) && u->keepalive && u->request_body_sent &&
-		idle_put(peer_pool(p), c, &p->remote))
-		pc->connection = NULL;
 	if (!p->is_bad && !(state & NGX_PEER_FAILED)) {
 		if (u->headers_in.status_n != 0) /* else the client went away */
 			balance_worked(&p->health->balance, p->target);
 	} else if (!p->is_bad && pc->cached && !has_timed_out) {
 		p->needs_next = false; /* a closed idle connection says nothing about the target */
-	} else if (!p->is_inconclusive) {
-		p->failed_family =
-			p->is_bad ? AF_UNSPEC : p->remote.address.socket.sockaddr.sa_family;
+	} else if (!p->is_inconclusive && p->is_bad) {
 		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
-		if (!p->is_bad && !p->backend->has_failed)
-			p->backend->lookup_at = ngx_current_msec;
+	} else if (!p->is_inconclusive) {
+		address_fail(p, pc);
 	}
+	if (endpoint_is_metered(p->contract))
+		attempt_count(p, pc, state);
+	if (c && !(state & NGX_PEER_FAILED) && u->keepalive && u->request_body_sent &&
+		idle_put(peer_pool(p), c, &p->remote))
+		pc->connection = NULL;
 }
 
 static ngx_int_t peer_before_handshake(ngx_peer_connection_t *pc, void *data)
@@ -325,6 +335,7 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	const ngx_uint_t status = r->upstream->headers_in.status_n;
 	const struct contract_endpoint *c = p->contract;
 
+	addresses_worked(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
 	/* Now, because a stream may last for hours. But gRPC has its status at the end. */
 	if (p->awaits_count && !p->ctx->is_grpc)
 		ejection_tell(p, response_outcome(p->ctx, status));
@@ -348,7 +359,7 @@ static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 	p->retries = attempts > 0 ? attempts - 1 : c->retries;
 	u->peer.tries = attempts > 0 ? attempts : n_targets + c->retries;
 	if (u->peer.tries == 1 && attempts == 0)
-		u->peer.tries = ngx_min(ngx_max(p->backend->n_addresses, MIN_TRIES), MAX_TRIES);
+		u->peer.tries = ngx_min(ngx_max(p->backend->addresses.n, MIN_TRIES), MAX_TRIES);
 	if (timeout_ms == 0 && p->retries == 0 && !c->failover)
 		return;
 	conf = compat_upstream_conf_copy(p->ctx->request, p->ctx->arena);

@@ -1,0 +1,99 @@
+#include "gateway/nginx/proxy/addresses.h"
+
+enum {
+	MAX_ADDRESSES = 64, /* fewer than a pool's idle connections, so that each keeps one */
+	DOWN_MS = 10000,
+};
+
+struct address_state {
+	uint64_t turn; /* its last one. An index would not do: name servers shuffle their lists */
+	ngx_msec_t down_until_ms[PROTOCOLS]; /* 0: it has not failed since its last response */
+};
+
+static struct address_state *state_find(const struct addresses *list, const struct address *a)
+{
+	for (size_t i = 0; i < list->n; i++)
+		if (address_eq(&list->at[i], a))
+			return &list->states[i];
+	return NULL;
+}
+
+void addresses_set(
+	struct addresses *list, const struct address *at, size_t n, const struct addresses *known)
+{
+	struct addresses fresh = { .n = ngx_min(n, MAX_ADDRESSES) };
+
+	fresh.at = calloc(fresh.n + 1, sizeof(*fresh.at));
+	fresh.states = calloc(fresh.n + 1, sizeof(*fresh.states));
+	if (!fresh.at || !fresh.states)
+		abort();
+	for (size_t i = 0; i < fresh.n; i++) {
+		const struct address_state *state = state_find(known, &at[i]);
+
+		fresh.at[i] = at[i];
+		if (state)
+			fresh.states[i] = *state;
+	}
+	addresses_clear(list);
+	*list = fresh;
+}
+
+void addresses_clear(struct addresses *list)
+{
+	free(list->at);
+	free(list->states);
+	*list = (struct addresses){ 0 };
+}
+
+/* The lowest is the best. A whole family may be unreachable, so a retry prefers the other. */
+static int address_rank(
+	const struct address *a, ngx_msec_t down_until_ms, const struct address *before)
+{
+	if (down_until_ms > ngx_current_msec)
+		return 3 + address_eq(a, before);
+	if (a->socket.sockaddr.sa_family != before->socket.sockaddr.sa_family)
+		return 0;
+	return 1 + address_eq(a, before);
+}
+
+const struct address *addresses_pick(
+	struct addresses *list, enum protocol protocol, const struct address *before)
+{
+	static uint64_t turns;
+	struct address_state *best = list->states;
+	int best_rank = INT_MAX;
+
+	for (size_t i = 0; i < list->n; i++) {
+		struct address_state *s = &list->states[i];
+		const int rank = address_rank(&list->at[i], s->down_until_ms[protocol], before);
+
+		if (rank < best_rank || (rank == best_rank && s->turn < best->turn)) {
+			best = s;
+			best_rank = rank;
+		}
+	}
+	best->turn = ++turns;
+	if (best->down_until_ms[protocol] != 0) /* only one call finds out whether it is back */
+		best->down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
+	return &list->at[best - list->states];
+}
+
+void addresses_worked(struct addresses *list, enum protocol protocol, const struct address *a)
+{
+	struct address_state *state = state_find(list, a);
+
+	if (state)
+		state->down_until_ms[protocol] = 0;
+}
+
+bool addresses_failed(struct addresses *list, enum protocol protocol, const struct address *a)
+{
+	struct address_state *state = state_find(list, a);
+
+	if (state)
+		state->down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
+	for (size_t i = 0; i < list->n; i++)
+		if (list->states[i].down_until_ms[protocol] <= ngx_current_msec)
+			return true;
+	return false;
+}
