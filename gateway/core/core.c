@@ -3,6 +3,7 @@
 #include <openssl/evp.h>
 
 #include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/auth/token_cache.h"
@@ -311,8 +312,11 @@ static const struct contract_when *when_find(
 {
 	for (size_t i = 0; i < e->n_whens; i++) {
 		const struct contract_when *w = &e->whens[i];
+		const char *claim = header_claim(d->verdict, span_of(w->header));
 		struct span value;
 
+		if (claim && w->value && claim_has(d->token, claim, w->value))
+			return w;
 		if (decision_header(d, w->header, &value) > 0 &&
 			(!w->value || span_is(value, w->value)))
 			return w;

@@ -95,6 +95,28 @@ static bool value_is_at(const struct token *t, const char *at)
 
 /* ---- matching ---- */
 
+const char *claim_value_next(const struct token *t, const char *name, const char *before)
+{
+	const char *at;
+
+	if (!t)
+		return NULL;
+	at = before ? before + strlen(before) + 1 : values_find(t->values, name);
+	while (value_is_at(t, at) && *at == MARK_UNREADABLE)
+		at += strlen(at) + 1;
+	return value_is_at(t, at) ? at + 1 : NULL;
+}
+
+bool claim_has(const struct token *t, const char *name, const char *value)
+{
+	if (!value)
+		return t && value_is_at(t, values_find(t->values, name));
+	for (const char *own = NULL; (own = claim_value_next(t, name, own));)
+		if (str_eq(own, value))
+			return true;
+	return false;
+}
+
 enum claim_match claim_rule_match(const struct claim_rule *rule, const struct token *t)
 {
 	const char *at = values_find(t->values, rule->name);

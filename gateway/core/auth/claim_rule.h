@@ -36,6 +36,12 @@ enum claim_match {
 void claim_values_add(struct str *values, const struct token *t, const char *name);
 bool claim_values_have(struct texts values, const char *name);
 
+/* For limits and backends, which pass over unreadable elements. The claim must be among
+ * contract.rule_claims, and t may be NULL. The first returns the value after `before`, or the first
+ * one for NULL; NULL: no more. For the second, a NULL value is any. */
+const char *claim_value_next(const struct token *t, const char *name, const char *before);
+bool claim_has(const struct token *t, const char *name, const char *value);
+
 enum claim_match claim_rule_match(const struct claim_rule *rule, const struct token *t);
 
 /* The first rule that t does not match; NULL: none. */

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "gateway/core/auth/claims.h"
 #include "gateway/core/auth/jwks.h"
 #include "gateway/core/auth/signature.h"
 #include "gateway/core/contract/contract.h"
@@ -104,6 +105,8 @@ bool limit_finish(struct loader *l, void *object)
 		return field_bad(l, "header", "a header name");
 	if (limit->claim_value && !limit->claim)
 		return field_bad(l, "claim", "a claim's name");
+	if (limit->claim && !claims_register(l, &l->c->rule_claims, limit->claim))
+		return false;
 	limit->has_address = limit->address_first || limit->address_last || limit->address_not;
 	if (!limit->has_address)
 		return true;

@@ -416,7 +416,8 @@ struct contract {
 	bool serves_mcp;
 	bool compresses;
 	struct contract_words claims; /* filled by the loader: those that limits and headers use */
-	struct contract_words rule_claims; /* the same for issuers and operations */
+	struct contract_words
+		rule_claims; /* the same for those that are compared: see claim_rule.h */
 	const struct contract_api
 		*common_api;	   /* filled by the loader: its error format and response
 				      headers are those of all APIs; NULL: they differ */

@@ -62,6 +62,20 @@ static bool name_add(
 	return !why || err_set(l->err, ERR_INVALID, "\"%.128s\" %s", name, why);
 }
 
+/* A backend's `when` on the header compares the claim's elements. */
+static bool claim_header_register(struct loader *l, const struct answer_header *h)
+{
+	struct contract *c = l->c;
+	bool is_compared = false;
+
+	for (size_t i = 0; i < c->n_endpoints; i++)
+		for (size_t k = 0; k < c->endpoints[i].n_whens; k++)
+			is_compared |= header_names_match(
+				span_of(h->name), span_of(c->endpoints[i].whens[k].header));
+	return claims_register(l, &c->claims, h->value) &&
+	       (!is_compared || claims_register(l, &c->rule_claims, h->value));
+}
+
 static bool rules_finish(struct loader *l, struct header_rules *rules, enum header_action set,
 	enum header_action remove)
 {
@@ -76,7 +90,7 @@ static bool rules_finish(struct loader *l, struct header_rules *rules, enum head
 	}
 	for (size_t i = 0; i < rules->n_from_claims; i++)
 		if (!name_add(l, rules, rules->from_claims[i].name, set) ||
-			!claims_register(l, &l->c->claims, rules->from_claims[i].value))
+			!claim_header_register(l, &rules->from_claims[i]))
 			return false;
 	for (size_t i = 0; i < rules->remove.n; i++)
 		if (!name_add(l, rules, rules->remove.at[i], remove))

@@ -59,6 +59,15 @@ bool header_is_supplied(const struct verdict *v, struct span name, struct span *
 	return i != SIZE_MAX;
 }
 
+const char *header_claim(const struct verdict *v, struct span name)
+{
+	const struct header_rules *rules = v->api->request_headers;
+	const size_t i = supplied_find(v, name);
+	const size_t first = supplied_count(v) - (rules ? rules->n_from_claims : 0);
+
+	return rules && i != SIZE_MAX && i >= first ? rules->from_claims[i - first].value : NULL;
+}
+
 static bool settled_header(void *arg, const char *name, struct span *ret, size_t *ret_n)
 {
 	const struct settled *s = arg;

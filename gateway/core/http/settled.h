@@ -18,4 +18,7 @@ const struct core_request *request_settle(
 /* True: the caller's header of this name does not count. ret->at is NULL if none replaces it. */
 bool header_is_supplied(const struct verdict *v, struct span name, struct span *ret);
 
+/* The name of the claim that supplies the header; NULL: none does. */
+const char *header_claim(const struct verdict *v, struct span name);
+
 #endif

@@ -3,9 +3,8 @@
 #include <arpa/inet.h>
 #include <string.h>
 
-#include "gateway/core/auth/claims.h"
+#include "gateway/core/auth/claim_rule.h"
 #include "lib/base/str.h"
-#include "lib/json/json.h"
 
 bool address_parse(struct span text, unsigned char ret[ADDRESS_BYTES])
 {
@@ -84,29 +83,9 @@ static bool address_is(const struct limit *l, struct span text)
 	return inside != l->address_not;
 }
 
-/* Numbers as they are written without a fraction. */
-static bool value_is(struct arena *a, const struct json *v, const char *value)
-{
-	if (json_is_bool(v))
-		return str_eq(json_is_true(v) ? "true" : "false", value);
-	return str_eq(json_id(a, v), value);
-}
-
-static bool claim_is(struct arena *a, const struct limit *l, const struct json *claims)
-{
-	const struct json *claim = claim_find(claims, l->claim, NULL);
-
-	if (!l->claim_value || !json_is_array(claim))
-		return claim && (!l->claim_value || value_is(a, claim, l->claim_value));
-	json_foreach (v, claim)
-		if (value_is(a, v, l->claim_value))
-			return true;
-	return false;
-}
-
-bool condition_holds(struct arena *a, const struct limit *l, const struct condition_facts *facts)
+bool condition_holds(const struct limit *l, const struct condition_facts *facts)
 {
 	return (!l->header || header_is(l, facts->request)) &&
 	       (!l->has_address || address_is(l, facts->address)) &&
-	       (!l->claim || claim_is(a, l, facts->claims));
+	       (!l->claim || claim_has(facts->token, l->claim, l->claim_value));
 }

@@ -24,16 +24,16 @@ struct span address_of_client(struct span peer, struct span forwarded_for, unsig
 /* The entries of X-Forwarded-For that no trusted proxy wrote. */
 struct span address_list_untrusted(struct span forwarded_for, unsigned int proxies);
 
-/* What a limit is asked for: a request, its client's address, and the claims of its token, which
- * has been verified (NULL: none). */
+/* What a limit is asked for: a request, its client's address, and its verified JWT or consumer
+ * (NULL: none). */
 struct condition_facts {
 	const struct core_request *request;
 	struct span address;
-	const struct json *claims;
+	const struct token *token;
 };
 
 /* Whether they satisfy every condition of the limit. A header that is sent more than once satisfies
  * its condition: it may mean any of its values. So does a claim that is a list with the value. */
-bool condition_holds(struct arena *a, const struct limit *l, const struct condition_facts *facts);
+bool condition_holds(const struct limit *l, const struct condition_facts *facts);
 
 #endif

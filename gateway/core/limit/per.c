@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/claims.h"
 #include "gateway/core/contract/field.h"
 #include "gateway/core/http/header.h"
@@ -37,7 +38,8 @@ static bool overrides_index(struct loader *l, struct limit *limit)
 	for (size_t i = 1; i < limit->n_overrides; i++)
 		if (overrides_compare(&limit->overrides[i - 1], &limit->overrides[i]) == 0)
 			return field_bad(l, "overrides", "each value once");
-	return true;
+	return limit->per != LIMIT_PER_CLAIM ||
+	       claims_register(l, &l->c->rule_claims, limit->per_name);
 }
 
 bool per_finish(struct loader *l, struct limit *limit)
@@ -65,15 +67,39 @@ struct span per_value(const struct limit *limit, const struct core_request *r,
 										     : span_of("");
 }
 
-const struct limit *per_limit(struct arena *a, const struct limit *limit, struct span value)
+static const struct limit_override *override_find(const struct limit *limit, struct span value)
 {
 	const struct limit_override wanted = { .key = value.at, .key_bytes = value.n };
-	const struct limit_override *found = NULL;
+
+	return bsearch(
+		&wanted, limit->overrides, limit->n_overrides, sizeof(wanted), overrides_compare);
+}
+
+static const struct limit_override *override_of_claim(
+	const struct limit *limit, const struct token *t)
+{
+	const struct limit_override *highest = NULL;
+
+	for (const char *value = NULL; (value = claim_value_next(t, limit->per_name, value));) {
+		const struct limit_override *o = override_find(limit, span_of(value));
+
+		if (o && (!highest || o->count > highest->count))
+			highest = o;
+	}
+	return highest;
+}
+
+const struct limit *per_limit(
+	struct arena *a, const struct limit *limit, struct span value, const struct token *t)
+{
+	const struct limit_override *found;
 	struct limit *copy;
 
-	if (limit->n_overrides > 0)
-		found = bsearch(&wanted, limit->overrides, limit->n_overrides, sizeof(wanted),
-			overrides_compare);
+	if (limit->n_overrides == 0)
+		return limit;
+	found = override_find(limit, value);
+	if (!found && limit->per == LIMIT_PER_CLAIM)
+		found = override_of_claim(limit, t);
 	if (!found)
 		return limit;
 	copy = arena_alloc(a, sizeof(*copy));

@@ -15,7 +15,9 @@ bool per_finish(struct loader *l, struct limit *limit) MUST_CHECK;
 struct span per_value(const struct limit *limit, const struct core_request *r,
 	const struct token *t, char buffer[ADDRESS_BYTES]);
 
-/* The limit itself, or a copy in the arena with the count of the value's override. */
-const struct limit *per_limit(struct arena *a, const struct limit *limit, struct span value);
+/* The limit itself, or a copy in the arena with the count of the value's override. A claim that is
+ * a list gets the highest of its elements. */
+const struct limit *per_limit(
+	struct arena *a, const struct limit *limit, struct span value, const struct token *t);
 
 #endif

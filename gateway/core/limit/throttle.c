@@ -46,7 +46,7 @@ struct levels {
 	struct span document;
 	const struct caller *who;
 	struct condition_facts facts;
-	const struct verdict *verdict; /* whose claims are read when a limit asks for them */
+	const struct verdict *verdict;
 	struct window_use uses[WINDOW_USES];
 	enum refusal_id refusals[WINDOW_USES];
 	const char *missing; /* a tier without a policy */
@@ -181,13 +181,6 @@ static bool is_unlimited(const char *tier)
 	return str_empty(tier) || str_eq(tier, "Unlimited");
 }
 
-static bool applies(struct levels *l, const struct limit *limit)
-{
-	if (limit->claim && !l->facts.claims)
-		l->facts.claims = verdict_claims(l->a, l->verdict);
-	return condition_holds(l->a, limit, &l->facts);
-}
-
 static void add(
 	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
 {
@@ -206,7 +199,7 @@ static void add_resource(struct levels *l, enum refusal_id refusal, const struct
 	const bool is_anonymous = limit->per == LIMIT_PER_CLAIM && !l->who->token;
 	char buffer[ADDRESS_BYTES];
 
-	if (!applies(l, limit))
+	if (!condition_holds(limit, &l->facts))
 		return;
 	if (is_anonymous) {
 		/* The address stands in the issuer's place, so that it equals no claim. */
@@ -218,7 +211,7 @@ static void add_resource(struct levels *l, enum refusal_id refusal, const struct
 		texts[n++] = value;
 		texts[n++] =
 			limit->per == LIMIT_PER_CLAIM && value.n > 0 ? issuer_text(l) : span_of("");
-		limit = per_limit(l->a, limit, value);
+		limit = per_limit(l->a, limit, value, l->who->token);
 	}
 	add(l, refusal, limit, key_hash(l->throttle, l->a, level, texts, n));
 	if (is_anonymous || limit->per == LIMIT_PER_ADDRESS)
@@ -309,7 +302,7 @@ static bool add_caller(
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)
 			return tier_is_missing(l, who->subscription_tier);
-		if (applies(l, limit))
+		if (condition_holds(limit, &l->facts))
 			add(l, REFUSAL_SUBSCRIPTION_LIMIT,
 				who->over_quota ? without_end(l->a, limit) : limit,
 				subscription_key(l, who));
@@ -318,7 +311,7 @@ static bool add_caller(
 		limit = limits_find(limits, LIMIT_APPLICATION, who->application_tier);
 		if (!limit)
 			return tier_is_missing(l, who->application_tier);
-		if (applies(l, limit))
+		if (condition_holds(limit, &l->facts))
 			add(l, REFUSAL_APPLICATION_LIMIT, limit, application_key(l, who));
 	}
 	return true;
@@ -333,7 +326,7 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 		return true;
 	if (!limit)
 		return tier_is_missing(l, "Unauthenticated");
-	if (applies(l, limit)) {
+	if (condition_holds(limit, &l->facts)) {
 		add(l, REFUSAL_ADDRESS_LIMIT, limit, address_key(l));
 		last_mark_address(l);
 	}
@@ -502,7 +495,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		.a = a,
 		.document = t->documents[ret->api - t->contract->apis],
 		.who = who,
-		.facts = { r, r->client, NULL },
+		.facts = { r, r->client, ret->token.n + ret->consumer.n > 0 ? who->token : NULL },
 		.verdict = ret };
 	size_t refused;
 
