@@ -154,10 +154,16 @@ spec:
                   items: {type: string}
                 authHeader:
                   type: object
-                  description: Where callers send their token or password. Replaces x-wso2-auth-header.
+                  description: Where callers send their token, password or API key. Replaces x-wso2-auth-header.
                   properties:
                     name: {type: string, description: "The header. Default Authorization. With another one, Authorization reaches the backend."}
                     scheme: {type: string, description: "A word that may stand before a token instead of Bearer, such as token. Empty: the token may stand alone."}
+                tokenFrom:
+                  type: object
+                  description: Further places of a token, for pages and WebSockets. The header goes first, then the query.
+                  properties:
+                    cookie: {type: string, description: "A cookie's name. It counts only from the same origin, or from one that cors allows with credentials."}
+                    query: {type: string, description: "A query parameter's name, such as access_token."}
                 authorization:
                   type: object
                   description: An outside service that decides about each call after authentication, in the form of OPA's data API.
@@ -216,6 +222,8 @@ spec:
                   description: The form of the gateway's own errors. problem is RFC 9457, with 502, 503 and 504 for backends. Default wso2.
                 encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it as it came. Default false."}
                 encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Default false."}
+                preserveHost: {type: boolean, description: "The backend gets the caller's Host header instead of its own name. Default false."}
+                rewriteCookiePaths: {type: boolean, description: "The Path of the backend's cookies is moved below the base path. Default false."}
                 timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How long the gateway waits for the backend.}
                 retries: {type: integer, minimum: 0, maximum: 10, description: Further attempts after a failed call to the backend.}
                 maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}

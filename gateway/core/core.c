@@ -5,6 +5,7 @@
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/auth/token_cache.h"
 #include "gateway/core/cors.h"
@@ -292,21 +293,6 @@ static bool is_within_limits(struct decision *d)
 	return throttle_admit(d->core->throttle, d->a, d->request, &who, d->verdict);
 }
 
-static struct span query_for_backend(const struct decision *d)
-{
-	const struct contract_operation *op = d->verdict->operation;
-	const struct contract *c = d->core->contract;
-	struct span query = d->target.query;
-
-	for (size_t i = 0; op->secured && i < op->n_schemes; i++) {
-		const struct contract_scheme *s = &c->schemes[op->schemes[i]];
-
-		if (s->in == KEY_IN_QUERY && c->remove_auth_header)
-			query = query_without(d->a, query, s->name);
-	}
-	return query;
-}
-
 static const struct contract_when *when_find(
 	const struct decision *d, const struct contract_endpoint *e)
 {
@@ -343,9 +329,13 @@ static void forward(struct decision *d)
 	v->kind = VERDICT_FORWARD;
 	v->endpoint = &c->endpoints[i];
 	v->when = when_find(d, v->endpoint);
-	v->forward = route_forward(d->a, &d->route, query_for_backend(d));
-	v->is_base_path = d->route.is_base_path;
 	v->strip_auth = c->remove_auth_header && v->operation->secured;
+	v->forward = route_forward(d->a, &d->route,
+		v->strip_auth ? place_strip(d->a, c, v, KEY_IN_QUERY, d->target.query)
+			      : d->target.query);
+	v->is_base_path = d->route.is_base_path;
+	if (v->api->preserves_host)
+		(void)decision_header(d, "host", &v->host);
 }
 
 static bool path_is_no_endpoint_of_ours(struct decision *d)

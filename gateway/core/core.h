@@ -73,6 +73,10 @@ struct span core_redirect(
 struct span core_redirect_links(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span links);
 
+/* A Set-Cookie of that backend, with the Path that callers see. */
+struct span core_redirect_cookie(struct arena *a, const struct contract_api *api,
+	const struct contract_target *t, struct span cookie);
+
 /* Keeps what a key manager said, for the next time it would be asked. Failures are not kept. */
 void core_learn(struct core *core, const struct core_question *asked,
 	const struct introspection *introspection);

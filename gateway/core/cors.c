@@ -102,6 +102,28 @@ void cors_simple(const struct contract_cors *c, const struct core_request *r, st
 	ret->credentials = c->credentials;
 }
 
+/* Origin is missing for images and links, and Sec-Fetch-Site for WebSockets and without TLS.
+ * A proxy may have ended TLS, so an https page of the same host always counts. */
+bool cors_is_same_origin(const struct core_request *r)
+{
+	const struct span site = only(r, "sec-fetch-site"), proto = only(r, "x-forwarded-proto");
+	const bool is_plain = proto.n > 0 ? span_is(proto, "http") : !r->is_tls;
+	const struct span host = only(r, "host");
+	struct span page;
+	size_t n;
+
+	if (site.n > 0 && !span_is(site, "same-origin") && !span_is(site, "none"))
+		return false;
+	if (!r->header(r->arg, "origin", &page, &n) && !r->header(r->arg, "referer", &page, &n))
+		return true;
+	if (!span_starts_nocase(page, "https://") &&
+		!(is_plain && span_starts_nocase(page, "http://")))
+		return false;
+	page = span_before(span_from(page, span_before(page, ':').n + strlen("://")), '/');
+	return n == 1 && host.n > 0 && page.n == host.n &&
+	       strncasecmp(page.at, host.at, host.n) == 0;
+}
+
 /* Every name of the comma-separated list is allowed. */
 static bool headers_allowed(const struct contract_cors *c, struct span list)
 {

@@ -27,4 +27,7 @@ void cors_simple(const struct contract_cors *c, const struct core_request *r, st
 void cors_preflight(struct arena *a, const struct contract_cors *c, unsigned int methods,
 	const struct core_request *r, struct cors *ret);
 
+/* False if a browser shows that a page of another origin has caused the request. */
+bool cors_is_same_origin(const struct core_request *r);
+
 #endif

@@ -1,4 +1,4 @@
-/* Backends redirect and link to their own name and path, which clients cannot reach. */
+/* Redirects, links and cookies have the backend's own name and path, which clients cannot reach. */
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
@@ -38,7 +38,7 @@ static bool path_is_documented(const struct core *core, struct arena *a, struct 
 	return route.path != NULL;
 }
 
-struct span core_redirect(
+static struct span location_map(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span location)
 {
 	const bool is_path =
@@ -68,6 +68,25 @@ struct span core_redirect(
 	return location;
 }
 
+/* With `preserveHost`, the backend names the caller's host. "https" stays: it may ask for TLS. */
+struct span core_redirect(
+	const struct core *core, struct arena *a, const struct verdict *v, struct span location)
+{
+	struct span path = location, ours;
+	const bool is_tls = url_skip(&path, "https:");
+
+	if (!is_tls)
+		(void)url_skip(&path, "http:");
+	if (v->host.n == 0 ||
+		!url_skip(&path, arena_printf(a, "//%.*s", (int)v->host.n, v->host.at)))
+		return location_map(core, a, v, location);
+	ours = location_map(core, a, v, path);
+	if (ours.at == path.at)
+		return location;
+	return span_of(arena_printf(
+		a, "%.*s%s", is_tls ? (int)(location.n - path.n) : 0, location.at, ours.at));
+}
+
 struct span core_redirect_links(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span links)
 {
@@ -90,4 +109,39 @@ struct span core_redirect_links(
 		}
 	}
 	return s.overflow ? links : (struct span){ s.ptr, s.len };
+}
+
+/* A cookie for the backend's whole path, or for more, is one for the whole API. NULL: it is for
+ * another path. */
+static const char *cookie_path_map(
+	struct arena *a, struct span path, const char *inner, const char *base)
+{
+	struct span below = span_of(inner);
+
+	if (!span_starts_nocase(path, "/"))
+		return NULL;
+	if (url_skip(&below, arena_dupn(a, path.at, path.n - (path.at[path.n - 1] == '/'))))
+		return *base ? base : "/";
+	return url_skip(&path, inner) ? arena_printf(a, "%s%.*s", base, (int)path.n, path.at)
+				      : NULL;
+}
+
+struct span core_redirect_cookie(struct arena *a, const struct contract_api *api,
+	const struct contract_target *t, struct span cookie)
+{
+	struct span rest = span_from(cookie, span_before(cookie, ';').n), path = span_of("");
+	const char *ours;
+
+	for (struct span attribute; span_next(&rest, ';', &attribute);) {
+		const struct span name = span_before(attribute, '=');
+
+		if (span_is_nocase(span_trim(name), "path")) /* the last one counts */
+			path = span_trim(span_from(attribute, name.n + 1));
+	}
+	ours = cookie_path_map(a, path, t->path, api->base_path);
+	if (!ours || span_starts_nocase(cookie, "__Host-")) /* browsers take that only for "/" */
+		return cookie;
+	rest = span_from(cookie, (size_t)(path.at - cookie.at) + path.n);
+	return span_of(arena_printf(a, "%.*s%s%.*s", (int)(path.at - cookie.at), cookie.at, ours,
+		(int)rest.n, rest.at));
 }

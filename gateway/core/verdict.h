@@ -94,6 +94,7 @@ struct verdict {
 	const struct contract_endpoint *endpoint;
 	const struct contract_when *when; /* of the endpoint; NULL: its weights decide */
 	struct span forward; /* request target below the target's own path, query kept as sent */
+	struct span host;    /* the caller's, for the backend; empty: it gets its own */
 	bool is_base_path;   /* the client sent no more than that: the "/" of forward is ours */
 	bool strip_auth;     /* remove the credentials header */
 	const struct span *claim_values; /* by api->request_headers->from_claims; NULL: none */

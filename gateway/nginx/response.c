@@ -117,6 +117,17 @@ static ngx_int_t links_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
+static ngx_int_t cookies_rewrite(ngx_http_request_t *r, struct ctx *ctx)
+{
+	if (!ctx->verdict.api->rewrites_cookie_paths)
+		return NGX_OK;
+	header_foreach (h, &r->headers_out.headers)
+		if (h->hash != 0 && header_is(h, "set-cookie"))
+			h->value = span_to_ngx(core_redirect_cookie(
+				ctx->arena, ctx->verdict.api, ctx->target, span_of_ngx(&h->value)));
+	return NGX_OK;
+}
+
 static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *ctx)
 {
 	if (ctx->verdict.cors.origin.n == 0)
@@ -241,6 +252,7 @@ static const struct {
 	{ cache_apply, BACKENDS },
 	{ location_rewrite, BACKENDS },
 	{ links_rewrite, BACKENDS },
+	{ cookies_rewrite, BACKENDS },
 	{ buffer_begin, BACKENDS }, /* hooks and validation; may hold the response */
 	{ cors_add, ALL },
 	{ deprecation_add, ALL },

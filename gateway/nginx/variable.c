@@ -14,7 +14,7 @@ static ngx_int_t give(ngx_http_variable_value_t *v, struct span s)
 
 static struct span host(struct ctx *ctx)
 {
-	return span_of(ctx->target->authority);
+	return ctx->verdict.host.n > 0 ? ctx->verdict.host : span_of(ctx->target->authority);
 }
 
 /* nginx sends no address as a server name, and knows one of IPv6 by its brackets. */

@@ -2,7 +2,7 @@
  * operation of its tool and sets no credential. Every response is JSON. */
 #include <stdint.h>
 
-#include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/http/header.h"
 #include "tests/unit/gateway/core/mcp/shop.h"
 

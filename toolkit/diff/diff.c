@@ -250,6 +250,11 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 		reader_refuse(d->fresh, "SecurityChanged",
 			setting_place(fresh, NULL, "x-wso2-auth-header"),
 			"tokens with the scheme \"%s\" get 401 now", x->auth_scheme);
+	if ((x->token_cookie && !str_eq(x->token_cookie, y->token_cookie)) ||
+		(x->token_query && !str_eq(x->token_query, y->token_query)))
+		reader_refuse(d->fresh, "SecurityChanged",
+			setting_place(fresh, NULL, "x-apim-token-from"),
+			"tokens in the former cookie or query parameter get 401 now");
 	if (y->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		x->transport.client_cert != CLIENT_CERT_MANDATORY)
 		reader_refuse(d->fresh, "SecurityChanged",

@@ -60,3 +60,22 @@ void auth_header_read(const struct setting *s)
 			api->auth_header);
 	stage_need_raise(&s->m->need, 3, place_settle(s->r, s->p).path);
 }
+
+static const char *place_name_read(struct reader *r, struct place p)
+{
+	const struct span name = span_of(json_str(p.at));
+
+	if (p.at && (name.n > HEADER_RULES_MAX_NAME || !header_name_is_valid(name)))
+		value_refuse(r, p, "a name such as access_token");
+	return json_str(p.at);
+}
+
+void auth_header_read_token_from(const struct setting *s)
+{
+	static const char *const known[] = { "cookie", "query", NULL };
+
+	if (!value_is_object(s->r, s->p, known))
+		return;
+	s->m->contract.token_cookie = place_name_read(s->r, place_get(s->r, s->p, "cookie"));
+	s->m->contract.token_query = place_name_read(s->r, place_get(s->r, s->p, "query"));
+}

@@ -1,4 +1,4 @@
-/* The setting `authHeader`: where callers send their token. */
+/* The settings `authHeader` and `tokenFrom`: where callers send their token. */
 #ifndef TOOLKIT_SETTING_AUTH_HEADER_H
 #define TOOLKIT_SETTING_AUTH_HEADER_H
 
@@ -6,5 +6,8 @@
 
 /* The value is {name, scheme}. The extension may also be a name alone. */
 void auth_header_read(const struct setting *s);
+
+/* The value is {cookie, query}. */
+void auth_header_read_token_from(const struct setting *s);
 
 #endif

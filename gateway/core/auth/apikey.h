@@ -55,14 +55,4 @@ bool portal_key_read(struct arena *a, const struct api_key_portal *portal, struc
 enum refusal_id portal_key_judge(const struct api_key_portal *portal, const struct token *key,
 	const struct contract_api *api, const char *object, int64_t skew_s, int64_t now_s);
 
-/* Value of a parameter of the query, decoded; false: it is not there. */
-bool query_find(struct arena *a, struct span query, const char *name, struct span *ret);
-
-/* The query without that parameter; with its "?", or empty. */
-struct span query_without(struct arena *a, struct span query, const char *name);
-
-/* The same for the value of a Cookie header. */
-bool cookie_find(struct span cookies, const char *name, struct span *ret);
-struct span cookie_without(struct arena *a, struct span cookies, const char *name);
-
 #endif

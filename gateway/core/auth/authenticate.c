@@ -4,8 +4,10 @@
 #include "gateway/core/auth/claims.h"
 #include "gateway/core/auth/consumers.h"
 #include "gateway/core/auth/credentials.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/auth/token_cache.h"
+#include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/telemetry/usage.h"
@@ -67,13 +69,35 @@ static bool token_find(const struct contract_api *api, struct span header, struc
 	return true;
 }
 
+/* `tokenFrom`. Browsers also send a cookie with the requests that other sites cause. */
+static enum refusal_id token_find_elsewhere(const struct decision *d, struct span *ret)
+{
+	const struct contract_api *api = d->route.api;
+	struct span cookies;
+
+	if (api->token_query && query_find(d->a, d->target.query, api->token_query, ret) &&
+		ret->n > 0)
+		return REFUSAL_NONE;
+	if (!api->token_cookie || decision_header(d, "cookie", &cookies) == 0 ||
+		!cookie_find(cookies, api->token_cookie, true, ret) || ret->n == 0)
+		return REFUSAL_NO_CREDENTIALS;
+	if (ret->n > 2 && ret->at[0] == '"' && ret->at[ret->n - 1] == '"') /* RFC 6265, 4.1.1 */
+		*ret = (struct span){ ret->at + 1, ret->n - 2 };
+	return d->verdict->cors.credentials || cors_is_same_origin(d->request)
+		       ? REFUSAL_NONE
+		       : REFUSAL_COOKIE_ORIGIN;
+}
+
 static bool header_is_good(struct decision *d)
 {
 	struct span value;
 	size_t n = decision_header(d, d->route.api->auth_header, &value);
 
-	if (value.n == 0)
-		return decision_refuse(d, REFUSAL_NO_CREDENTIALS);
+	if (value.n == 0) {
+		const enum refusal_id why = token_find_elsewhere(d, &d->credentials);
+
+		return why ? decision_refuse(d, why) : bearer_is_good(d);
+	}
 	if (n > 1)
 		return decision_refuse(d, REFUSAL_CREDENTIALS_TWICE);
 	if (token_find(d->route.api, value, &d->credentials))
@@ -95,7 +119,7 @@ static size_t key_find(const struct decision *d, const struct contract_scheme *s
 	if (s->in == KEY_IN_QUERY)
 		return query_find(d->a, d->target.query, s->name, ret);
 	if (s->in == KEY_IN_COOKIE && decision_header(d, "cookie", &cookies) > 0 &&
-		cookie_find(cookies, s->name, ret))
+		cookie_find(cookies, s->name, false, ret))
 		return 1;
 	return decision_header(d, s->name, ret);
 }
@@ -145,11 +169,11 @@ static bool issued_key_is_valid(struct decision *d, const struct credential_set 
 	return why ? decision_refuse(d, why) : token_is_not_revoked(d, &d->key);
 }
 
-static bool key_is_good(struct decision *d, size_t scheme)
+/* If `sent` is empty, the key is in its own place. */
+static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 {
 	const struct credentials *credentials = d->core->credentials;
-	struct span sent;
-	const size_t n = key_find(d, &d->core->contract->schemes[scheme], &sent);
+	const size_t n = sent.n > 0 ? 1 : key_find(d, &d->core->contract->schemes[scheme], &sent);
 
 	if (n == 0)
 		return decision_refuse(d, d->token ? REFUSAL_NO_API_KEY : REFUSAL_NO_CREDENTIALS);
@@ -236,8 +260,8 @@ static bool caller_is_permitted(struct decision *d, bool keys_have_scopes)
 	return true;
 }
 
-/* d->required, and all API keys of its entry. */
-static bool entry_is_satisfied(struct decision *d)
+/* d->required, and all API keys of its entry. first_key is optional. */
+static bool entry_is_satisfied(struct decision *d, struct span first_key)
 {
 	const struct contract_operation *op = d->verdict->operation;
 	bool ok = d->required->is_key || header_is_good(d);
@@ -249,7 +273,7 @@ static bool entry_is_satisfied(struct decision *d)
 
 		if (!r->is_key || r->entry != d->required->entry)
 			continue;
-		ok = key_is_good(d, r->schemes[0]) &&
+		ok = key_is_good(d, r->schemes[0], r == d->required ? first_key : span_of("")) &&
 		     (!d->core->has_deny_lists || caller_is_not_denied(d, &d->key));
 		keys_have_scopes = keys_have_scopes && ok && scopes_suffice(d, r, &d->key);
 	}
@@ -298,7 +322,48 @@ bool credentials_are_needed(const struct decision *d)
 	struct span value;
 
 	return op->secured && (!op->optional || !d->request->client_is_verified ||
-				      decision_header(d, d->route.api->auth_header, &value) > 0);
+				      decision_header(d, d->route.api->auth_header, &value) > 0 ||
+				      token_find_elsewhere(d, &value) == REFUSAL_NONE);
+}
+
+/* The portal signs its tokens as it signs its keys. */
+static bool caller_has_key(const struct decision *d)
+{
+	return d->token && (!d->key.signer || texts_have(d->key.audience, API_KEY_PORTAL_AUDIENCE));
+}
+
+/* Many SDKs send an API key like a token. This is tried last, so that tokens cost no more, but
+ * before a key manager gets to see it. *best is the verdict so far, which stays if this is no key
+ * either. */
+static bool bearer_key_is_good(struct decision *d, struct verdict *best)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	const struct contract_api *api = d->route.api;
+	struct span key, other;
+
+	if (decision_header(d, api->auth_header, &key) != 1 || !token_find(api, key, &key) ||
+		key.n == 0)
+		return false;
+	for (size_t i = 0; i < op->n_requirements; i++) {
+		const struct contract_scheme *s;
+
+		d->required = &op->requirements[i];
+		if (!d->required->is_key || !requirement_leads(op, d->required))
+			continue;
+		s = &d->core->contract->schemes[d->required->schemes[0]];
+		d->verdict->has_wrong_header =
+			!str_eq(s->name, api->auth_header) && key_find(d, s, &other) > 0;
+		if (entry_is_satisfied(d, key))
+			return true;
+		if (d->verdict->kind == VERDICT_WAIT) {
+			*best = *d->verdict;
+			return false;
+		}
+		if (caller_has_key(d) || verdict_rank(best) == RANK_ABSENT)
+			*best = *d->verdict;
+		decision_forget_refusal(d);
+	}
+	return false;
 }
 
 bool caller_is_authorized(struct decision *d)
@@ -318,7 +383,7 @@ bool caller_is_authorized(struct decision *d)
 					     : best_rank == RANK_REVOKED))
 			continue;
 		d->verdict->has_wrong_header = d->required->is_key && has_wrong_header;
-		if (entry_is_satisfied(d))
+		if (entry_is_satisfied(d, span_of("")))
 			return true;
 		if (d->verdict->kind == VERDICT_WAIT && d->verdict->wait.kind == WAIT_LOGIN_BUDGET)
 			return false;
@@ -335,6 +400,8 @@ bool caller_is_authorized(struct decision *d)
 	}
 	if (!best)
 		return decision_refuse(d, REFUSAL_NO_CREDENTIALS);
+	if (best_rank != RANK_FORBIDDEN && best_rank != RANK_REVOKED && bearer_key_is_good(d, best))
+		return true;
 	*d->verdict = *best;
 	return false;
 }

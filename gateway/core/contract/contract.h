@@ -357,6 +357,8 @@ struct contract_api {
 	const char *auth_header; /* lower case: "authorization" */
 	const char
 		*auth_scheme; /* before a token, besides Bearer; "": no word; NULL: only Bearer */
+	const char *token_cookie; /* further places of a token; NULL: none */
+	const char *token_query;
 	struct contract_transport transport;
 	struct contract_authorization *authorization; /* NULL: no service is asked */
 	struct contract_validation validation;
@@ -374,6 +376,8 @@ struct contract_api {
 	bool compresses;
 	bool allows_encoded_slashes;
 	bool allows_encoded_semicolons;
+	bool preserves_host;
+	bool rewrites_cookie_paths;
 	struct contract_path *paths;
 	size_t n_paths;
 };

@@ -2,7 +2,7 @@
 
 #include <ctype.h>
 
-#include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/mcp/message.h"
 #include "gateway/core/mcp/text.h"
@@ -339,21 +339,21 @@ static void place_add(struct encoder *e, enum parameter_in in, const struct valu
 	}
 }
 
-static void keys_add(struct encoder *e, struct span query)
+static void credentials_add(struct encoder *e, struct span query)
 {
-	const struct contract_operation *op = e->tool->operation;
+	const struct api_operation o = { e->api, e->tool->operation };
+	const char *name;
 	struct span key;
 
-	for (size_t i = 0; query.n > 0 && i < op->n_schemes; i++) {
-		const struct contract_scheme *s = &e->contract->schemes[op->schemes[i]];
-
-		if (s->in != KEY_IN_QUERY || !query_find(e->a, query, s->name, &key))
+	for (size_t at = 0;
+		query.n > 0 && (name = place_name_next(e->contract, o, KEY_IN_QUERY, &at));) {
+		if (!query_find(e->a, query, name, &key))
 			continue;
 		/* Two Securities may have their key in one place. */
-		query = query_without(e->a, query, s->name);
+		query = query_without(e->a, query, name);
 		str_add(e->out, e->separator);
 		e->separator = "&";
-		str_add_url(e->out, s->name);
+		str_add_url(e->out, name);
 		str_addc(e->out, '=');
 		percent_add(e->out, key, "-._~");
 	}
@@ -487,7 +487,7 @@ bool mcp_call_make(struct arena *a, const struct contract *c, const struct contr
 	e.separator = "?";
 	place_add(&e, PARAMETER_IN_QUERY, values);
 	place_add(&e, PARAMETER_IN_QUERYSTRING, values);
-	keys_add(&e, query);
+	credentials_add(&e, query);
 	ret->target = part_end(&e);
 
 	part_begin(&e, &part);

@@ -94,6 +94,7 @@ static bool header_is_reserved(
 bool mcp_place_is_reserved(const struct contract *c, const struct contract_api *api,
 	enum parameter_in in, struct span name)
 {
+	const char *token = in == PARAMETER_IN_QUERY ? api->token_query : api->token_cookie;
 	struct span keys;
 
 	if (in != PARAMETER_IN_QUERY && in != PARAMETER_IN_HEADER && in != PARAMETER_IN_COOKIE)
@@ -103,7 +104,9 @@ bool mcp_place_is_reserved(const struct contract *c, const struct contract_api *
 			(s->in == KEY_IN_QUERY) == (in == PARAMETER_IN_QUERY) &&
 			name_may_mean(name, span_of(s->name), &keys))
 			return true;
-	return in == PARAMETER_IN_HEADER && header_is_reserved(c, api, name);
+	if (in == PARAMETER_IN_HEADER)
+		return header_is_reserved(c, api, name);
+	return token && name_may_mean(name, span_of(token), &keys);
 }
 
 /* ---- loading ---- */

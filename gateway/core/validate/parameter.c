@@ -1,5 +1,6 @@
 #include "gateway/core/validate/parameter.h"
 
+#include "gateway/core/auth/place.h"
 #include "gateway/core/contract/field.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
@@ -78,19 +79,15 @@ static struct span cookies_join(struct arena *a, struct pairs headers)
 	return (struct span){ s.ptr, s.len };
 }
 
-/* An object that takes all undeclared pairs must not take an API key. */
+/* An object that takes all undeclared pairs must not take an API key or a token. */
 static void keys_claim(struct attempt *t, enum key_place in, struct pairs pairs)
 {
-	const struct contract_operation *op = t->decision->verdict->operation;
+	const struct decision *d = t->decision;
+	const struct api_operation o = { d->verdict->api, d->verdict->operation };
+	const char *name;
 
-	for (size_t i = 0; i < op->n_schemes; i++) {
-		const struct contract_scheme *s =
-			&t->decision->core->contract->schemes[op->schemes[i]];
-
-		if (s->in == in)
-			field_claim(&t->decoder, pairs,
-				&(struct style_field){ .name = span_of(s->name) });
-	}
+	for (size_t at = 0; (name = place_name_next(d->core->contract, o, in, &at));)
+		field_claim(&t->decoder, pairs, &(struct style_field){ .name = span_of(name) });
 }
 
 static struct pairs pairs_get(struct attempt *t, enum parameter_in in)

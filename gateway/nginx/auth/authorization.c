@@ -1,7 +1,7 @@
 #include "gateway/nginx/auth/authorization.h"
 
-#include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/http/settled.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/header.h"
@@ -50,7 +50,6 @@ static void inquiry_cancel(void *ctx)
  * teams' APIs, too. */
 static const char *header_text(const struct ctx *ctx, const char *name)
 {
-	const struct contract_operation *op = ctx->verdict.operation;
 	const struct apim *m = apim_of(ctx->request);
 	struct span value = { 0 };
 	size_t n;
@@ -59,12 +58,8 @@ static const char *header_text(const struct ctx *ctx, const char *name)
 		(void)header_find(ctx->request, name, &value, &n);
 	if (!value.at || header_is_credential(m, &ctx->verdict, span_of(name)))
 		return NULL;
-	for (size_t i = 0; i < op->n_schemes; i++) {
-		const struct contract_scheme *s = &m->contract->schemes[op->schemes[i]];
-
-		if (s->in == KEY_IN_COOKIE && str_eq(name, "cookie"))
-			value = cookie_without(ctx->arena, value, s->name);
-	}
+	if (str_eq(name, "cookie"))
+		value = place_strip(ctx->arena, m->contract, &ctx->verdict, KEY_IN_COOKIE, value);
 	return arena_dupn(ctx->arena, value.at, value.n);
 }
 

@@ -2,7 +2,7 @@
 
 #include <strings.h>
 
-#include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/auth/token.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
@@ -12,8 +12,13 @@ static bool find_header(void *arg, const char *name, struct span *ret)
 	const struct looked_at *l = arg;
 	size_t n;
 
-	return !header_is_credential(l->m, &l->ctx->verdict, span_of(name)) &&
-	       header_find(l->r, name, ret, &n);
+	if (header_is_credential(l->m, &l->ctx->verdict, span_of(name)) ||
+		!header_find(l->r, name, ret, &n))
+		return false;
+	if (strcmp(name, "cookie") == 0)
+		*ret = place_strip(
+			l->ctx->arena, l->m->contract, &l->ctx->verdict, KEY_IN_COOKIE, *ret);
+	return true;
 }
 
 static bool find_response_header(void *arg, const char *name, struct span *ret)
@@ -53,7 +58,7 @@ struct span view_cut_query(struct span *target)
 	return query;
 }
 
-/* What the backend gets, without keys that it may get as well. */
+/* What the backend gets, without credentials that it may get as well. */
 static struct span shown_query(const struct looked_at *l)
 {
 	const struct verdict *v = &l->ctx->verdict;
@@ -63,14 +68,7 @@ static struct span shown_query(const struct looked_at *l)
 	if (query.n == 0)
 		return query;
 	query = (struct span){ query.at - 1, query.n + 1 }; /* with its "?" */
-
-	for (size_t i = 0; v->operation->secured && i < v->operation->n_schemes; i++) {
-		const struct contract_scheme *s =
-			&l->m->contract->schemes[v->operation->schemes[i]];
-
-		if (s->in == KEY_IN_QUERY)
-			query = query_without(l->ctx->arena, query, s->name);
-	}
+	query = place_strip(l->ctx->arena, l->m->contract, v, KEY_IN_QUERY, query);
 	return query.n > 0 ? (struct span){ query.at + 1, query.n - 1 } : query;
 }
 

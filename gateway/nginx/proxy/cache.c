@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/client/client.h"
@@ -193,10 +194,13 @@ static bool answer_says(ngx_http_request_t *r, const char *directive)
 /* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */
 static bool is_for_all(ngx_http_request_t *r, const struct ctx *ctx)
 {
+	const char *cookie = ctx->verdict.api->token_cookie;
 	struct span value;
 	size_t n;
 
 	if (!ctx->verdict.operation->secured &&
+		!(cookie && header_find(r, "cookie", &value, &n) &&
+			cookie_find(value, cookie, true, &value)) &&
 		!header_find(r, ctx->verdict.api->auth_header, &value, &n) &&
 		!header_find(r, "authorization", &value, &n))
 		return true;

@@ -1,6 +1,6 @@
 #include "gateway/nginx/proxy/forward_headers.h"
 
-#include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/nginx/body/hook.h"
@@ -45,13 +45,11 @@ static bool header_stays(const void *arg, ngx_table_elt_t *h)
 	const struct stripping *s = arg;
 	const struct verdict *v = &s->ctx->verdict;
 
-	for (size_t i = 0; v->strip_auth && i < v->operation->n_schemes; i++) {
-		const struct contract_scheme *key =
-			&s->m->contract->schemes[v->operation->schemes[i]];
-
-		if (key->in == KEY_IN_COOKIE && header_is(h, "cookie"))
-			h->value = span_to_ngx(
-				cookie_without(s->ctx->arena, span_of_ngx(&h->value), key->name));
+	if (v->strip_auth && span_is_nocase(span_of_ngx(&h->key), "cookie")) {
+		h->value = span_to_ngx(place_strip(
+			s->ctx->arena, s->m->contract, v, KEY_IN_COOKIE, span_of_ngx(&h->value)));
+		if (h->value.len == 0)
+			return false;
 	}
 	return header_goes_to_backend(s->m, s->ctx, h);
 }

@@ -29,6 +29,7 @@ static const char *const edits[][3] = {
 	{ "backends", "[{'url':'http://a'},{'targetEndpoint':'pets','weight':9}]" },
 	{ "ejection", "{'failures':3}" },
 	{ "security", "['staff']" },
+	{ "tokenFrom", "{'cookie':'session'}" },
 	{ "authHeader", "{'scheme':'token'}" },
 	{ "authorization", "{'url':'http://opa:8181/v1/data/allow'}" },
 	{ "rateLimits", "['10kPerMin']" },

@@ -64,6 +64,9 @@ static void each_refusal_and_warning_names_its_remedy(void **state)
 		{ "{'mcp':{'enabled':true,'path':'/health/a'},'basePath':'/'}",
 			"choose another path" },
 		{ "{'authHeader':{'name':'X-Token','scheme':''}}", NULL },
+		{ "{'tokenFrom':{'cookie':'__Host-id','query':'token'}}", NULL },
+		{ "{'tokenFrom':{'cookie':'a=b'}}", "a name such as access_token" },
+		{ "{'tokenFrom':{'query':''}}", "a name such as access_token" },
 		{ "{'authHeader':{'name':'Host'}}", "choose a name such as" },
 		{ "{'authHeader':{'scheme':'a b'}}", "one word such as token" },
 		{ "{'authHeader':{'scheme':'basic'}}", "needs no setting" },
@@ -115,6 +118,9 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 {
 	static const char *const rows[][3] = {
 		{ "{}", "{'authHeader':{'scheme':'token'}}", NULL },
+		{ "{}", "{'tokenFrom':{'query':'token'}}", NULL },
+		{ "{'tokenFrom':{'query':'token'}}", "{'tokenFrom':{'cookie':'token'}}",
+			"get 401 now" },
 		{ "{'authHeader':{'scheme':'token'}}", "{}", "get 401 now" },
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },

@@ -1,5 +1,6 @@
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/credentials.h"
+#include "gateway/core/auth/place.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "tests/support/unit.h"

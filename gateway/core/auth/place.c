@@ -1,0 +1,100 @@
+#include "gateway/core/auth/place.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+
+/* As backends read it: "+" is a blank; a broken "%" stands for itself. */
+static struct span decoded(struct arena *a, struct span s)
+{
+	char *out = arena_alloc(a, s.n + 1);
+	size_t n = 0;
+
+	for (size_t i = 0; i < s.n; i++) {
+		int high = s.at[i] == '%' && i + 2 < s.n ? hex_digit(s.at[i + 1]) : -1;
+		int low = high >= 0 ? hex_digit(s.at[i + 2]) : -1;
+
+		out[n] = s.at[i] == '+' ? ' ' : s.at[i];
+		if (low >= 0) {
+			out[n] = (char)(high * 16 + low);
+			i += 2;
+		}
+		n++;
+	}
+	return (struct span){ out, n };
+}
+
+static bool parameter_is_named(struct arena *a, struct span parameter, const char *name)
+{
+	return span_is(decoded(a, span_before(parameter, '=')), name);
+}
+
+bool query_find(struct arena *a, struct span query, const char *name, struct span *ret)
+{
+	for (struct span rest = span_from(query, 1), p; span_next(&rest, '&', &p);)
+		if (parameter_is_named(a, p, name)) {
+			*ret = decoded(a, span_from(p, span_before(p, '=').n + 1));
+			return true;
+		}
+	return false;
+}
+
+struct span query_without(struct arena *a, struct span query, const char *name)
+{
+	struct span rest = span_from(query, 1), p;
+	struct str s;
+
+	if (!query_find(a, query, name, &p))
+		return query;
+	str_init(&s, a, query.n + 1);
+	while (span_next(&rest, '&', &p))
+		if (!parameter_is_named(a, p, name))
+			str_addf(&s, "%c%.*s", s.len > 0 ? '&' : '?', (int)p.n, p.at);
+	return (struct span){ s.ptr, s.len };
+}
+
+bool cookie_find(struct span cookies, const char *name, bool is_exact, struct span *ret)
+{
+	for (struct span cookie; span_next(&cookies, ';', &cookie);)
+		if ((is_exact ? span_is : span_is_nocase)(span_before(cookie, '='), name)) {
+			*ret = span_from(cookie, strlen(name) + 1);
+			return true;
+		}
+	return false;
+}
+
+static struct span cookie_without(struct arena *a, struct span cookies, const char *name)
+{
+	struct str s;
+
+	str_init(&s, a, 2 * cookies.n + 1);
+	for (struct span cookie; span_next(&cookies, ';', &cookie);)
+		if (!span_is_nocase(span_before(cookie, '='), name))
+			str_addf(&s, "%s%.*s", s.len > 0 ? "; " : "", (int)cookie.n, cookie.at);
+	return (struct span){ s.ptr, s.len };
+}
+
+const char *place_name_next(
+	const struct contract *c, struct api_operation o, enum key_place in, size_t *at)
+{
+	while (*at < o.operation->n_schemes) {
+		const struct contract_scheme *s = &c->schemes[o.operation->schemes[(*at)++]];
+
+		if (s->in == in)
+			return s->name;
+	}
+	if ((*at)++ > o.operation->n_schemes)
+		return NULL;
+	return in == KEY_IN_QUERY ? o.api->token_query : o.api->token_cookie;
+}
+
+struct span place_strip(struct arena *a, const struct contract *c, const struct verdict *v,
+	enum key_place in, struct span text)
+{
+	const struct api_operation o = { v->api, v->operation };
+	const char *name;
+
+	for (size_t at = 0; text.n > 0 && (name = place_name_next(c, o, in, &at));)
+		text = (in == KEY_IN_QUERY ? query_without : cookie_without)(a, text, name);
+	return text;
+}
