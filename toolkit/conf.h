@@ -18,8 +18,8 @@
  *     clockSkewSeconds: 60
  *     tokenCacheEntries: 10000
  *     tokenCacheSeconds: 900
- *     maxUriBytes: 4096
- *     maxHeaderBytes: 8192
+ *     maxUriBytes: 8192
+ *     maxHeaderBytes: 32768
  *     maxBodyBytes: -1
  *     httpPort: 9090
  *     httpsPort: 9095

@@ -154,8 +154,8 @@ struct toolkit_settings {
 	int64_t clock_skew_s;		     /* 60 */
 	uint32_t token_cache_entries;	     /* 10000 per worker */
 	int64_t token_cache_s;		     /* 900: how long a key manager's word is believed */
-	uint32_t max_uri_bytes;		     /* 4096 */
-	uint32_t max_header_bytes;	     /* 8192 */
+	uint32_t max_uri_bytes;		     /* 8192 */
+	uint32_t max_header_bytes;	     /* 32768 */
 	int64_t max_body_bytes;		     /* -1: no limit */
 	uint16_t http_port;		     /* 9090 */
 	uint16_t https_port;		     /* 9095 */

@@ -180,6 +180,7 @@ struct upstream_handlers {
 	ngx_int_t (*reinit_request)(ngx_http_request_t *r);
 	void (*finalize_request)(ngx_http_request_t *r, ngx_int_t rc);
 	bool (*accepts)(ngx_http_request_t *r);
+	size_t (*grows)(ngx_http_request_t *r, size_t bytes);
 	void (*ended)(ngx_http_request_t *r, ngx_int_t rc);
 };
 
@@ -210,6 +211,26 @@ static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *
 	return h->reinit_request(r) == NGX_OK;
 }
 
+/* Only after the status line, whose parser has pointers of its own. Complete headers have been
+ * copied. The cache and its pipe rely on the configured size. */
+static void head_buffer_grow(ngx_http_request_t *r, size_t bytes)
+{
+	ngx_buf_t *b = &r->upstream->buffer;
+	u_char **pointers[] = { &r->header_name_start, &r->header_name_end, &r->header_start,
+		&r->header_end, &b->pos, &b->last };
+	u_char *larger = bytes > 0 ? ngx_palloc(r->pool, bytes) : NULL;
+
+	if (!larger)
+		return;
+	ngx_memcpy(larger, b->start, (size_t)(b->end - b->start));
+	for (size_t i = 0; i < ARRAY_LEN(pointers); i++)
+		if (*pointers[i] >= b->start && *pointers[i] <= b->end)
+			*pointers[i] = larger + (*pointers[i] - b->start);
+	b->start = larger;
+	b->end = larger + bytes;
+	r->upstream->cacheable = r->upstream->buffering = 0;
+}
+
 /* The proxy module replaces process_header after the status line, and again for a new attempt. */
 static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 {
@@ -221,6 +242,8 @@ static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 	while ((rc = u->process_header(r)) == NGX_OK && interim_drop(r, h))
 		if (u->state->bytes_received > MAX_INTERIM_BYTES)
 			return NGX_HTTP_UPSTREAM_INVALID_HEADER;
+	if (rc == NGX_AGAIN && u->buffer.last == u->buffer.end && u->headers_in.status_n != 0)
+		head_buffer_grow(r, h->grows(r, (size_t)(u->buffer.end - u->buffer.start)));
 	h->process_header = u->process_header;
 	u->process_header = upstream_process_header;
 	return rc != NGX_OK || h->accepts(r) ? rc : NGX_HTTP_UPSTREAM_INVALID_HEADER;
@@ -239,7 +262,8 @@ static ngx_int_t upstream_reinit_request(ngx_http_request_t *r)
 	return rc;
 }
 
-void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r))
+void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r),
+	size_t (*grows)(ngx_http_request_t *r, size_t bytes))
 {
 	struct upstream_handlers *h = handlers_of(r);
 	ngx_http_upstream_t *u = r->upstream;
@@ -247,6 +271,7 @@ void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_r
 	h->process_header = u->process_header;
 	h->reinit_request = u->reinit_request;
 	h->accepts = accepts;
+	h->grows = grows;
 	u->process_header = upstream_process_header;
 	u->reinit_request = upstream_reinit_request;
 }

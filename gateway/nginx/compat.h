@@ -57,8 +57,10 @@ void compat_request_terminate(ngx_http_request_t *r);
 /* ---- upstream ---- */
 
 /* From the balancer's init. Interim responses (1xx) are dropped. `accepts` sees each final header;
- * false makes nginx try the next peer, or respond with 502. */
-void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r));
+ * false makes nginx try the next peer, or respond with 502. When a head has filled its buffer,
+ * `grows` gets that size and returns a larger one, or 0. Such a response is not cached. */
+void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r),
+	size_t (*grows)(ngx_http_request_t *r, size_t bytes));
 
 /* A copy of the location's timeouts and retry conditions, for this request alone. */
 ngx_http_upstream_conf_t *compat_upstream_conf_copy(ngx_http_request_t *r, struct arena *a);

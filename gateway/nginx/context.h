@@ -16,6 +16,7 @@ struct ctx {
 	struct span client;	   /* its address */
 	struct span forwarded_for; /* as it came; only if the contract has a response cache */
 	ngx_uint_t http_version;   /* of the client */
+	size_t head_bytes;	   /* in memory */
 	bool is_websocket;
 	bool is_grpc;
 	bool has_gzip_etag; /* in a condition; see compression.c */

@@ -7,6 +7,8 @@
 
 enum {
 	MAX_LIST = 16 * 1024 * 1024, /* more than all headers may have */
+	MAX_HEADERS = 1000,
+	MAX_CONNECTION_BYTES = 512, /* each of its names is compared with each header */
 };
 
 bool header_find(void *request, const char *name, struct span *ret, size_t *ret_n)
@@ -98,14 +100,23 @@ bool header_is_credential(const struct apim *m, const struct verdict *v, struct 
 	       (v->endpoint && endpoint_has_secret_header(v->endpoint, name));
 }
 
-bool headers_fit(ngx_http_request_t *r, const struct apim *m)
+bool headers_fit(ngx_http_request_t *r, const struct apim *m, size_t *ret_bytes)
 {
-	size_t n = 0;
+	size_t n = 0, all = 0, credentials = 0, connection = 0;
 
-	header_foreach (h, &r->headers_in.headers)
-		if (!name_is_auth_header(span_of_ngx(&h->key), m))
-			n += h->key.len + h->value.len + strlen(": \r\n");
-	return n <= m->contract->max_header_bytes;
+	header_foreach (h, &r->headers_in.headers) {
+		const size_t bytes = h->key.len + h->value.len + strlen(": \r\n");
+
+		n++;
+		all += bytes;
+		if (name_is_auth_header(span_of_ngx(&h->key), m))
+			credentials += bytes;
+		else if (header_is(h, "connection"))
+			connection += bytes;
+	}
+	*ret_bytes = r->unparsed_uri.len + all + n * sizeof(ngx_table_elt_t);
+	return all - credentials <= m->contract->max_header_bytes && n <= MAX_HEADERS &&
+	       connection <= MAX_CONNECTION_BYTES;
 }
 
 bool header_asks_for_websocket(ngx_http_request_t *r, struct arena *a)

@@ -28,8 +28,9 @@ bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name);
 /* Asked for as RFC 6455, section 4.1, says. */
 bool header_asks_for_websocket(ngx_http_request_t *r, struct arena *a);
 
-/* Whether the client's headers are within the contract's bound; credentials are not counted. */
-bool headers_fit(ngx_http_request_t *r, const struct apim *m);
+/* Whether the client's headers are within the contract's bound; credentials are not counted.
+ * *ret_bytes is the memory of the whole head. */
+bool headers_fit(ngx_http_request_t *r, const struct apim *m, size_t *ret_bytes);
 
 /* Names are compared as backends do: in any case, and with "_" for "-". */
 static inline bool header_name_is(struct span name, const char *other)

@@ -1,7 +1,7 @@
 /* One memory budget for all workers, taken from the pod's limit.
  *
- * nginx itself gets 16 MiB. Half of the rest is the budget, for held bodies and replaced revisions.
- * The other half is for large validations, connections, and compiling an edit.
+ * nginx itself gets 16 MiB. Half of the rest is the budget, for held bodies, large heads and
+ * replaced revisions. The other half is for large validations, connections, and compiling an edit.
  * The count is in shared memory, and outlives reloads. */
 #ifndef GATEWAY_NGINX_POD_MEMORY_H
 #define GATEWAY_NGINX_POD_MEMORY_H

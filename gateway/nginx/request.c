@@ -6,6 +6,7 @@
 #include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/auth/revocation_files.h"
+#include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/body/mcp.h"
@@ -25,6 +26,7 @@
 
 enum {
 	MAX_ID = 64,
+	UNCOUNTED_HEAD_BYTES = 16 * 1024,
 };
 
 /* ---- the request's id ---- */
@@ -92,7 +94,7 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 
 static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
-	const bool fits = headers_fit(r, m);
+	const bool fits = headers_fit(r, m, &ctx->head_bytes);
 
 	revocation_files_catch_up(m);
 	ctx->http_version = r->http_version;
@@ -169,6 +171,9 @@ static ngx_int_t request_set_headers(ngx_http_request_t *r, struct apim *m, stru
 {
 	struct verdict *v = &ctx->verdict;
 
+	/* The backend's request is a second copy. Only admitted callers can use up the budget. */
+	if (ctx->head_bytes > UNCOUNTED_HEAD_BYTES && !body_hold(ctx, 2 * ctx->head_bytes))
+		return request_fail(ctx, REFUSAL_UNAVAILABLE);
 	/* Not if the caller's token brings a JWT for the backend itself. */
 	if (m->contract->assertion && v->backend_jwt.n == 0 && v->token.n + v->subject.n > 0 &&
 		!assertion_for(

@@ -60,7 +60,7 @@ bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 	ctx->reason = v->reason;
 	if (v->refusal == REFUSAL_UNAVAILABLE)
 		ctx->verdict.detail =
-			"no memory for the body: raise the memory limit, or add replicas";
+			"no memory for the body or headers: raise the memory limit, or add replicas";
 	r->headers_out.status = (ngx_uint_t)v->status;
 	r->headers_out.status_line.len = 0;
 	r->headers_out.content_length_n = (off_t)v->body.n;

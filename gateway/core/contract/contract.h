@@ -423,16 +423,15 @@ struct contract {
 	struct contract_words
 		rule_claims; /* the same for those that are compared: see claim_rule.h */
 	const struct contract_api
-		*common_api;	   /* filled by the loader: its error format and response
-				      headers are those of all APIs; NULL: they differ */
-	int64_t clock_skew_s;	   /* 60 */
-	bool remove_auth_header;   /* credentials do not reach the backend */
-	bool verify_hostname;	   /* of backend certificates */
-	const char *jwt_header;	   /* "X-JWT-Assertion": always stripped from clients */
-	uint32_t max_uri_bytes;	   /* 4096 */
-	uint32_t max_header_bytes; /* 8192; what a single token header may need is allowed for (16
-				      KiB) by nginx' buffers */
-	int64_t max_body_bytes;	   /* -1: no limit */
+		*common_api;	      /* filled by the loader: its error format and response
+					 headers are those of all APIs; NULL: they differ */
+	int64_t clock_skew_s;	      /* 60 */
+	bool remove_auth_header;      /* credentials do not reach the backend */
+	bool verify_hostname;	      /* of backend certificates */
+	const char *jwt_header;	      /* "X-JWT-Assertion": always stripped from clients */
+	uint32_t max_uri_bytes;	      /* 8192 */
+	uint32_t max_header_bytes;    /* 32768, besides the header with a token */
+	int64_t max_body_bytes;	      /* -1: no limit */
 	uint32_t token_cache_entries; /* per worker; 0: no cache */
 	int64_t token_cache_s;	      /* how long a key manager's word is believed */
 	uint16_t http_port;	      /* 9090 */

@@ -1,6 +1,7 @@
 #include "gateway/nginx/proxy/upstream.h"
 
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/nginx/body/body.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/proxy/backends.h"
@@ -13,6 +14,7 @@
 enum {
 	MIN_TRIES = 2, /* of a single target: its addresses */
 	MAX_TRIES = 3,
+	MAX_HEAD_BYTES = 64 * 1024, /* of a response */
 	CONNECT_MS = 5000,
 	SEARCH_MS = MAX_TRIES * CONNECT_MS, /* for an address that accepts the connection */
 };
@@ -347,6 +349,14 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	return r->upstream->peer.tries <= 1 && !c->failover;
 }
 
+/* nginx keeps a head three times: as it came, parsed, and as the client gets it. */
+static size_t head_grow(ngx_http_request_t *r, size_t bytes)
+{
+	const size_t larger = ngx_min(4 * bytes, MAX_HEAD_BYTES);
+
+	return larger > bytes && body_hold(ctx_get(r), 3 * larger) ? larger : 0;
+}
+
 static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 {
 	const struct contract_operation *op = p->ctx->verdict.operation;
@@ -380,7 +390,7 @@ static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *
 	(void)us;
 	if (!p)
 		return NGX_ERROR;
-	compat_upstream_intercept(r, response_is_accepted);
+	compat_upstream_intercept(r, response_is_accepted, head_grow);
 	u->peer.data = p;
 	u->peer.get = peer_get;
 	u->peer.free = peer_free;
