@@ -16,6 +16,7 @@ from typing import Any
 from field import ITEMS, PEERS, Field, bench, credentials, peers
 
 RATE = 500
+LONG_QUERY, COOKIES = "?q=" + "q" * 8000, "c=" + "c" * 32000
 METHOD = f"""The well-behaved client sends {RATE} requests a second over one connection, from an address of its own, and needs 200 for each.
 A cell has its p99 in ms while the abusive client calls the same server, the same while it calls a second instance of that server, and their ratio.
 The goal is a ratio of 2 at most. Each is the median of {{rounds}} interleaved rounds of {{seconds}} s, which begin after 0.5 s of abuse.
@@ -73,6 +74,13 @@ def stall(header: str, server: Any) -> None:
     time.sleep(60)
 
 
+def stall_headers(header: str, server: Any) -> None:
+    sockets = [socket.create_connection(("127.0.0.1", server.port)) for _ in range(900)]
+    for s in sockets:
+        s.sendall(f"POST {ITEMS}1{LONG_QUERY} HTTP/1.1\r\nHost: x\r\n{header}\r\nCookie: {COOKIES}\r\n".encode())
+    time.sleep(60)
+
+
 def datagrams(server: Any) -> None:
     s = socket.socket(type=socket.SOCK_DGRAM)
     while True:
@@ -127,6 +135,8 @@ def measure(options: Any, servers: list[Any]) -> str:
            "bodies for a catastrophic pattern": functools.partial(flood, item, [token, f"{work}/costly"]),
            "bodies that unpack to 100 MB": functools.partial(flood, item, [token, f"{work}/bomb", "Content-Encoding", "gzip"]),
            "multipart bodies without end": functools.partial(flood, item, [token, f"{work}/endless", "Content-Type", "multipart/form-data; boundary=b"]),
+           "invented tokens with 40 kB of query and headers": functools.partial(flood, item + LONG_QUERY, ["Bearer ########", f"{work}/small", "Cookie", COOKIES]),
+           "unfinished headers of 40 kB": functools.partial(stall_headers, field.header),
            "stalled bodies": functools.partial(stall, field.header),
            "datagrams without the key": functools.partial(datagrams)}
     pairs = list(zip(field.others(True), field.others(True), strict=True)) if any(options.only in title for title in common) else []
