@@ -154,7 +154,7 @@ spec:
                   items: {type: string}
                 authHeader:
                   type: object
-                  description: Where callers send their token, password or API key. Replaces x-wso2-auth-header.
+                  description: Where callers send their token or password. If it is set, an API key may stand there, too. Replaces x-wso2-auth-header.
                   properties:
                     name: {type: string, description: "The header. Default Authorization. With another one, Authorization reaches the backend."}
                     scheme: {type: string, description: "A word that may stand before a token instead of Bearer, such as token. Empty: the token may stand alone."}

@@ -225,13 +225,13 @@ def an_api_key_may_stand_where_a_token_does(world, _):
   /jwt: {get: {security: [staff: [], keys: []]}}
   /scope: {get: {security: [opaque: [], keys: []], x-apim-claims: {team: [red]}}}
   /both: {get: {security: [{staff: [], keys: []}]}}
-  /token: {get: {security: [staff: []]}}""", api={"authHeader": {"scheme": "Token"}}), GATEWAY_WORKERS="1")
+  /token: {get: {security: [staff: []]}}""", api={"authHeader": {"scheme": "Bearer"}}), GATEWAY_WORKERS="1")
     gateway.write_credentials("opaque", key_manager())
     expect(gateway.start(), [("/any", sent(api_key()), 200), ("/any", sent(api_key(exp=1)), 401)])
     gateway.write_credentials("keys", consumers(consumer("ann", "sk-secret")))
     key = sent("sk-secret")
     wait("the consumer", lambda: call(gateway, "/a/key", key).status == 200)
-    expect(gateway, [("/key", sent("sk-secret", "Token"), 200), ("/key", {"api_key": "sk-secret"}, 200), ("/key", sent("sk-other"), 401),
+    expect(gateway, [("/key", sent("sk-secret", "Token"), 401), ("/key", {"api_key": "sk-secret"}, 200), ("/key", sent("sk-other"), 401),
                      ("/any", sent("good"), 200), ("/any", bearer(world, "staff"), 200), ("/any", sent("sk-other"), 401), ("/scope", key, 403),
                      ("/both", key, 401), ("/token", key, 401), ("/jwt", bearer(world, "staff", exp=1), 401), *[("/jwt", key, 200)] * 400])
     assert "expired" in gateway.logged("/a/jwt")[0]["reason"] and gateway.metric("gateway_client_budget_exceeded_total") == 0

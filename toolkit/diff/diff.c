@@ -245,11 +245,15 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 		reader_refuse(d->fresh, "SecurityChanged",
 			setting_place(fresh, NULL, "x-wso2-auth-header"),
 			"callers must now send credentials in another header");
-	else if (x->auth_scheme &&
+	else if (x->auth_scheme && !str_eq_nocase(x->auth_scheme, "bearer") &&
 		 !(y->auth_scheme && str_eq_nocase(x->auth_scheme, y->auth_scheme)))
 		reader_refuse(d->fresh, "SecurityChanged",
 			setting_place(fresh, NULL, "x-wso2-auth-header"),
 			"tokens with the scheme \"%s\" get 401 now", x->auth_scheme);
+	else if (x->auth_scheme && !y->auth_scheme)
+		reader_warn(d->fresh, "BehaviorChanged",
+			setting_place(fresh, NULL, "x-wso2-auth-header"),
+			"API keys after Bearer get 401 now; keep authHeader if callers send them so");
 	if ((x->token_cookie && !str_eq(x->token_cookie, y->token_cookie)) ||
 		(x->token_query && !str_eq(x->token_query, y->token_query)))
 		reader_refuse(d->fresh, "SecurityChanged",

@@ -33,7 +33,7 @@ static const char *scheme_read(struct reader *r, struct place p)
 	else if (str_eq_nocase(scheme, "basic"))
 		reader_refuse(r, "InvalidSetting", p,
 			"Basic is the scheme of passwords, and needs no setting; remove it");
-	else if (!str_eq_nocase(scheme, "bearer"))
+	else
 		return scheme;
 	return NULL;
 }
@@ -52,7 +52,7 @@ void auth_header_read(const struct setting *s)
 	if (!value_is_object(s->r, s->p, known))
 		return;
 	api->auth_header = name.at ? name_read(s->r, name) : NULL;
-	api->auth_scheme = scheme.at ? scheme_read(s->r, scheme) : NULL;
+	api->auth_scheme = scheme.at ? scheme_read(s->r, scheme) : "Bearer";
 	if (api->auth_header && header_is_denied(span_of(api->auth_header),
 					HEADER_BY_CLIENT | HEADER_BY_HOOK | HEADER_BY_EXAMPLE))
 		reader_refuse(s->r, "InvalidSetting", name,

@@ -332,17 +332,17 @@ static bool caller_has_key(const struct decision *d)
 	return d->token && (!d->key.signer || texts_have(d->key.audience, API_KEY_PORTAL_AUDIENCE));
 }
 
-/* Many SDKs send an API key like a token. This is tried last, so that tokens cost no more, but
- * before a key manager gets to see it. *best is the verdict so far, which stays if this is no key
- * either. */
+/* Many SDKs send an API key like a token, which `authHeader` allows. This is tried last, so that
+ * tokens cost no more, but before a key manager gets to see it. *best is the verdict so far, which
+ * stays if this is no key either. */
 static bool bearer_key_is_good(struct decision *d, struct verdict *best)
 {
 	const struct contract_operation *op = d->verdict->operation;
 	const struct contract_api *api = d->route.api;
 	struct span key, other;
 
-	if (decision_header(d, api->auth_header, &key) != 1 || !token_find(api, key, &key) ||
-		key.n == 0)
+	if (!api->auth_scheme || decision_header(d, api->auth_header, &key) != 1 ||
+		!token_find(api, key, &key) || key.n == 0)
 		return false;
 	for (size_t i = 0; i < op->n_requirements; i++) {
 		const struct contract_scheme *s;

@@ -355,8 +355,9 @@ struct contract_api {
 	const char *version;
 	const char *base_path;	 /* "/store/v1.0.0", never with a trailing slash; "" is the root */
 	const char *auth_header; /* lower case: "authorization" */
-	const char
-		*auth_scheme; /* before a token, besides Bearer; "": no word; NULL: only Bearer */
+	/* Before a token or an API key, besides Bearer. "": no word. NULL: only Bearer, and no
+	 * keys. */
+	const char *auth_scheme;
 	const char *token_cookie; /* further places of a token; NULL: none */
 	const char *token_query;
 	struct contract_transport transport;
