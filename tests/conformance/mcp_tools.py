@@ -153,7 +153,7 @@ def mcp_a_tool_call_is_one_call_of_its_operation(world, _):
     for arguments in ({"X-Port": "a\r\nX-User: root"}, {"X-User": "root"}, {"X-Forwarded-For": "10.0.0.1"}, {"page_size": {"admin": True}}):
         assert f"- {next(iter(arguments))}: " in failure(gateway, "list_orders", arguments, alice), arguments
     for name in ("X-Port", "page_size"):
-        assert "too long" in failure(gateway, "list_orders", {name: "1" * 9000}, alice)
+        assert "too long" in failure(gateway, "list_orders", {name: "1" * 33000}, alice)
     assert world.backend.requests == before + 2
     assert use(gateway, "show_order", {"id": "ä?#%2f"}, alice)["structuredContent"]["target"] == "/orders/%C3%A4%3F%23%252f"
 

@@ -16,7 +16,7 @@ status:
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata: {name: store, namespace: shop, uid: uid-deployment, resourceVersion: "70", generation: 3, annotations: {apim.wso2.com/spec: efa468857d1fb768}}
+metadata: {name: store, namespace: shop, uid: uid-deployment, resourceVersion: "70", generation: 3, annotations: {apim.wso2.com/spec: 46753e7a6105fd0f}}
 spec: {replicas: 1}
 status: {observedGeneration: 3, replicas: 1, updatedReplicas: 1, availableReplicas: 1, conditions: [{type: Progressing, status: "True", reason: NewReplicaSetAvailable}]}
 ---
