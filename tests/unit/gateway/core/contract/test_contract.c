@@ -81,7 +81,7 @@ static void every_broken_reference_and_bound_is_named(void **state)
 		{ "\"clockSkewSeconds\":60", "\"clockSkewSeconds\":1e9", "clockSkewSeconds" },
 		{ "\"httpPort\":9090", "\"httpPort\":0", "httpPort" },
 		{ "\"httpPort\":9090", "\"httpPort\":65536", "httpPort" },
-		{ "\"maxUriBytes\":4096", "\"maxUriBytes\":1", "maxUriBytes" },
+		{ "\"maxUriBytes\":8192", "\"maxUriBytes\":1", "maxUriBytes" },
 		{ "\"http2\":true", "\"http2\":\"yes\"", "http2" },
 		{ "\"title\":\"Store\"", "\"title\":null", "apis[0].title" },
 		{ "{\"version\"", "[{\"version\"", "not JSON" },
