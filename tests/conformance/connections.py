@@ -88,12 +88,13 @@ def names_are_looked_up_again(world, gateway):
 
 @story
 def a_name_that_vanishes_leaves_its_addresses(world, gateway):
-    assert get(gateway, "/backends/short")[0] == 200
+    c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)  # another worker may never have had the addresses
+    assert get(gateway, "/backends/short", connection=c)[0] == 200
     kept = world.names.names.pop("products.default.svc.cluster.local")
     asked = len(world.names.asked)
-    wait("a lookup that fails", lambda: get(gateway, "/backends/short")[0] == 200 and
+    wait("a lookup that fails", lambda: get(gateway, "/backends/short", connection=c)[0] == 200 and
          any(n.startswith("products") for n in world.names.asked[asked:]))
-    assert get(gateway, "/backends/short")[0] == 200
+    assert get(gateway, "/backends/short", connection=c)[0] == 200
     world.names.names["products.default.svc.cluster.local"] = kept
 
 
