@@ -3,6 +3,7 @@ import contextlib
 import http.client
 import http.server
 import json
+import re
 import signal
 import subprocess
 import threading
@@ -86,9 +87,9 @@ def learn(world, folder, name):
     return (folder / f"{name}.yaml").read_text()
 
 
-def send(port, method, target, body=None):
+def send(port, method, target, body=None, kind="application/json"):
     with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)) as connection:
-        connection.request(method, target, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
+        connection.request(method, target, None if body is None else json.dumps(body), {"Content-Type": kind})
         response = connection.getresponse()
         return response.status, response.read().decode()
 
@@ -120,7 +121,11 @@ def three_steps(world, version, spec):
         orders_get(gateway, NOTED + FAILED + NEVER_SENT, 400)
     assert "selects nothing" not in gateway.err_path.read_text()
     (folder / "access.log").write_text("nginx: started\n[pod/a] " + log.replace("\n", "\r\n[pod/a] "))
-    assert "actions: []" in (again := learn(world, folder, "again")), again
+    assert "\n- " not in (again := learn(world, folder, "again")), again
+    (folder / "learned.yaml").write_text(re.sub("(?m)^#", "", overlay))
+    with served(world, folder, spec, "enforce", ["learned"]) as gateway:
+        orders_get(gateway, ADMITTED + NOTED, 200)
+        orders_get(gateway, FAILED + NEVER_SENT, 400)
 
 
 @story

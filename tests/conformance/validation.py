@@ -184,7 +184,7 @@ def a_compressed_body_is_validated_within_a_bound(world, _):
 @story
 def the_mode_report_validates_streamed_bodies_and_refuses_none(world, _):
     gateway = serve(world, "report")
-    too_large = "body: must have at most 1048576 bytes to be validated"
+    too_large = "body: must have at most 1048576 bytes to be validated; the API's setting maxBodySize raises this limit"
     cases = [(iter([b"{", b"}"]), "application/json", "/title: is required"),
              (iter([b'{"title": 1}']), "application/json", None),
              (b"{}" + b" " * 100_000, "application/json", "/title: is required"),

@@ -18,6 +18,7 @@ struct media {
 	struct vec places; /* struct place *: a body may satisfy any of these schemas */
 	bool is_free;	   /* one of the alternatives has no schema */
 	bool is_form;
+	struct place unchecked; /* a schema for a type that the gateway cannot read */
 	const struct model_operation
 		*form_parameters; /* Swagger 2: its parameters are the fields */
 };
@@ -26,11 +27,13 @@ struct body {
 	uint16_t status;
 	bool required;
 	bool is_request;
-	enum validation_level level; /* of a request */
-	struct vec types;	     /* struct media *, by type */
+	enum validation_level level;
+	const struct json *json_types; /* of its operation */
+	struct vec types;	       /* struct media *, by type */
 };
 
 struct operation_bodies {
+	enum validation_level response_level;
 	struct body *request;
 	struct vec answers; /* struct body *, by status */
 };
@@ -63,17 +66,31 @@ static bool is_form(const char *type)
 	return format == MEDIA_FORM || format == MEDIA_MULTIPART;
 }
 
+/* Some texts would violate it. */
+static bool schema_restricts_text(struct reader *r, const struct json *schema)
+{
+	static const char *const keywords[] = { "properties", "required", "items", "allOf", "anyOf",
+		"oneOf", "enum", "const", "pattern", "minLength", "maxLength" };
+	const struct json *s = reference_followed(r->a, r->root, schema);
+	bool restricts = json_get(s, "type") && !str_eq(json_get_str(s, "type"), "string");
+
+	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
+		restricts |= json_get(s, keywords[i]) != NULL;
+	return restricts && !schema_is_file(r, s);
+}
+
 /* A type may come again, with other parameters or from a joined operation. NULL: it is refused. */
 static struct media *add_media(struct bodies *b, struct reader *r, struct body *to, struct place p,
 	const char *key, struct place schema)
 {
-	const char *type = media_type(b->a, key);
+	const char *type = media_type(b->a, span_of(key).at);
 	struct media *m = NULL;
+	bool is_read;
 
 	vec_foreach (struct media *, other, &to->types)
 		if (str_eq(other->contract.type, type))
 			m = other;
-	if (!body_type_ok(type)) {
+	if (!body_type_ok(type) || strlen(type) > CONTRACT_MAX_TEXT) {
 		reader_refuse(r, "InvalidDocument", p,
 			"\"%.100s\" is not a media type such as application/json", type);
 		return NULL;
@@ -87,14 +104,45 @@ static struct media *add_media(struct bodies *b, struct reader *r, struct body *
 	if (!m) {
 		m = arena_alloc(b->a, sizeof(*m));
 		m->contract = (struct contract_media){ .type = type, .schema = SIZE_MAX };
-		m->is_form = to->is_request && is_form(type);
+		json_foreach (v, to->json_types)
+			m->contract.is_json |=
+				str_eq(json_str(v), type) &&
+				(to->is_request || schema_restricts_text(r, schema.at));
+		m->is_form = to->is_request && is_form(type) && !m->contract.is_json;
 		vec_add(b->a, &to->types, m);
 	}
-	m->is_free |=
-		!schema.at || !(m->is_form || may_be_json(type)) || schema_is_file(r, schema.at);
+	is_read = m->is_form || m->contract.is_json || may_be_json(type);
+	m->is_free |= !schema.at || !is_read || schema_is_file(r, schema.at);
+	if (!is_read && schema_restricts_text(r, schema.at))
+		m->unchecked = schema;
 	vec_add(b->a, &m->places,
 		memcpy(arena_alloc(b->a, sizeof(schema)), &schema, sizeof(schema)));
 	return m;
+}
+
+/* Those that the request lacks, or has without a schema, get the schema of its JSON. */
+static void json_types_add(
+	struct bodies *b, struct reader *r, struct place operation, struct body *to)
+{
+	const struct media *json = NULL;
+
+	vec_foreach (const struct media *, m, &to->types)
+		if (!m->is_free && may_be_json(m->contract.type) &&
+			(!json || str_eq(m->contract.type, "application/json")))
+			json = m;
+	json_foreach (v, json ? to->json_types : NULL) {
+		struct media *own = NULL;
+
+		vec_foreach (struct media *, m, &to->types)
+			own = str_eq(m->contract.type, json_str(v)) ? m : own;
+		own = own ? own
+			  : add_media(
+				    b, r, to, operation, json_str(v), (struct place){ .path = "" });
+		if (own && own->is_free) {
+			own->places = json->places;
+			own->is_free = false;
+		}
+	}
 }
 
 static int by_type(const void *x, const void *y)
@@ -114,7 +162,8 @@ static bool body_compile(struct bodies *b, struct reader *r, struct body *body)
 		qsort(body->types.at, body->types.n, sizeof(void *), by_type);
 	vec_foreach (struct media *, m, &body->types) {
 		/* Released toolkits did not read the schemas of forms. */
-		const bool only_warns = m->is_form && body->level == VALIDATION_COMPATIBLE;
+		const bool only_warns = body->level == VALIDATION_REPORT ||
+					(m->is_form && body->level == VALIDATION_COMPATIBLE);
 
 		if (m->form_parameters)
 			form_read_parameters(
@@ -123,6 +172,13 @@ static bool body_compile(struct bodies *b, struct reader *r, struct body *body)
 			m->contract.schema = schemas_add(b->schemas, r, &m->places, only_warns);
 		has_schema |= m->contract.schema != SIZE_MAX;
 	}
+	vec_foreach (const struct media *, m, &body->types)
+		if (m->unchecked.at && body->level != VALIDATION_COMPATIBLE &&
+			(body->is_request || !has_schema))
+			reader_warn(r, "SchemaNotChecked", m->unchecked,
+				"is not checked for %.100s; if such a body is JSON, list the type in the operation's " EXTENSION_JSON_TYPES
+				", else remove the type or its schema",
+				m->contract.type);
 	return has_schema;
 }
 
@@ -252,14 +308,22 @@ static void read_answer(struct bodies *b, struct reader *r, const struct model_o
 	struct body *body = NULL;
 	uint16_t status;
 
-	if (!model_status_parse(json_key(p.at), &status))
+	if (!json_key(p.at) || !model_status_parse(json_key(p.at), &status))
 		return; /* an extension, or nothing that is ever answered */
 	vec_foreach (struct body *, have, &to->answers)
 		if (have->status == status)
 			body = have;
+	if (!body && to->answers.n == BODY_MAX_ANSWERS) {
+		reader_refuse(r, "LimitExceeded", p,
+			"more than %d responses; remove some, or use a range such as 4XX",
+			BODY_MAX_ANSWERS);
+		return;
+	}
 	if (!body) {
 		body = arena_alloc(b->a, sizeof(*body));
 		body->status = status;
+		body->level = to->response_level;
+		body->json_types = json_get(op->place.at, EXTENSION_JSON_TYPES);
 		vec_add(b->a, &to->answers, body);
 	}
 	p = followed(r, p);
@@ -267,10 +331,6 @@ static void read_answer(struct bodies *b, struct reader *r, const struct model_o
 		read_content(b, r, p, body);
 	else if (json_get(p.at, "schema"))
 		read_types(b, r, op->place, op->produces.at, place_get(r, p, "schema"), body);
-	if (to->answers.n > BODY_MAX_ANSWERS)
-		reader_refuse(r, "LimitExceeded", p,
-			"more than %d responses; remove some, or use a range such as 4XX",
-			BODY_MAX_ANSWERS);
 }
 
 /* The gateway reads all of such a body to validate it. */
@@ -280,7 +340,7 @@ static bool body_is_held(const struct body *body)
 		const enum media_format format = media_format_of(span_of(m->contract.type));
 
 		if (m->contract.schema != SIZE_MAX &&
-			(format == MEDIA_JSON || format == MEDIA_FORM))
+			(m->contract.is_json || format == MEDIA_JSON || format == MEDIA_FORM))
 			return true;
 	}
 	return false;
@@ -295,19 +355,25 @@ static void read_operation(struct bodies *b, struct model *m, struct model_opera
 	bool has_schema = false;
 
 	*request = (struct body){ .required = true, .is_request = true, .level = levels.requests };
+	request->json_types = json_get(op->place.at, EXTENSION_JSON_TYPES);
+	to->response_level = levels.responses;
 	for (size_t i = 0; i <= op->twins.n; i++) {
 		const struct model_operation *one = i == 0 ? op : op->twins.at[i - 1];
 		const struct place responses = one->responses;
 
+		r->only_warns = levels.requests == VALIDATION_REPORT;
 		if (levels.requests != VALIDATION_NONE && read_request(b, r, one, request))
 			to->request = request;
 		else
 			request->required = false;
+		r->only_warns = levels.responses == VALIDATION_REPORT;
 		/* An example is the document's own. */
 		if (levels.responses != VALIDATION_NONE && !op->is_mocked)
 			json_foreach (v, responses.at)
 				read_answer(b, r, one, place_member(r, responses, v), to);
 	}
+	r->only_warns = false;
+	json_types_add(b, r, op->place, request);
 	(void)body_compile(b, r, request);
 	if (body_is_held(request))
 		traffic_check_validated_size(m, op);
@@ -337,31 +403,54 @@ static void levels_resolve(struct contract_validation *v, const struct toolkit_s
 		v->responses = VALIDATION_NONE;
 }
 
+/* Returns whether the operation has the mode report. */
+static bool operation_compile(struct bodies *b, const struct toolkit_settings *s, struct model *m,
+	struct model_operation *op, bool drops_reports)
+{
+	struct contract_validation v = validation_of(&m->contract, &op->contract);
+
+	if (drops_reports && v.requests == VALIDATION_REPORT)
+		v.requests = op->contract.validation.requests = VALIDATION_NONE;
+	if (drops_reports && v.responses == VALIDATION_REPORT)
+		v.responses = op->contract.validation.responses = VALIDATION_NONE;
+	op->bodies = NULL;
+	op->contract.n_parameters = 0;
+	if (v.requests != VALIDATION_NONE || v.responses != VALIDATION_NONE)
+		read_operation(b, m, op);
+	if (v.requests != VALIDATION_NONE)
+		parameters_compile(b->schemas, s, m, op);
+	return v.requests == VALIDATION_REPORT || v.responses == VALIDATION_REPORT;
+}
+
+/* False: the schemas cannot be loaded, perhaps because of those that only report. */
+static bool models_compile(struct bodies *b, const struct toolkit_settings *s,
+	const struct vec *models, bool drops_reports)
+{
+	bool reports = false;
+
+	b->schemas = schemas_new(b->a);
+	vec_foreach (struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (struct model_operation *, op, &p->operations)
+				reports |= operation_compile(b, s, m, op, drops_reports);
+	return schemas_finish(b->schemas, reports) || !reports;
+}
+
 struct bodies *bodies_read(
 	struct arena *a, const struct toolkit_settings *s, const struct vec *models)
 {
 	struct bodies *b = arena_alloc(a, sizeof(*b));
 	struct vec sorted = { 0 }; /* the order of the documents must not change the contract */
 
-	*b = (struct bodies){ .a = a, .schemas = schemas_new(a) };
+	b->a = a;
 	vec_foreach (struct model *, m, models) {
 		levels_resolve(&m->contract.validation, s);
 		vec_add(a, &sorted, m);
 	}
 	if (sorted.n > 1)
 		qsort(sorted.at, sorted.n, sizeof(void *), by_base_path);
-	vec_foreach (struct model *, m, &sorted)
-		vec_foreach (const struct model_path *, p, &m->paths)
-			vec_foreach (struct model_operation *, op, &p->operations) {
-				const struct contract_validation v =
-					validation_of(&m->contract, &op->contract);
-
-				if (v.requests != VALIDATION_NONE || v.responses != VALIDATION_NONE)
-					read_operation(b, m, op);
-				if (v.requests != VALIDATION_NONE)
-					parameters_compile(b->schemas, s, m, op);
-			}
-	schemas_finish(b->schemas);
+	if (!models_compile(b, s, &sorted, false))
+		(void)models_compile(b, s, &sorted, true);
 	return b;
 }
 

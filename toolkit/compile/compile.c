@@ -402,6 +402,7 @@ static void put_operation(
 
 static void put_path(struct compiler *k, const struct model_path *from, struct contract_path *to)
 {
+	to->spanning = from->spanning;
 	to->matrix = from->matrix;
 	to->hidden = from->hidden;
 	to->template = from->template;
@@ -412,16 +413,17 @@ static void put_path(struct compiler *k, const struct model_path *from, struct c
 	}
 }
 
-/* Only a "*" takes a path with the other ending. Each request for "/" is forwarded alike. */
+/* Only a rest takes a path with the other ending. Each request for "/" is forwarded alike. */
 static void put_endings(const struct model *from, struct contract_api *to)
 {
 	struct contract_path *path = to->paths;
 	bool has_rest = false;
 
 	vec_foreach (const struct model_path *, p, &from->paths)
-		has_rest |= str_ends(p->template, "/*");
+		has_rest |= contract_template_takes_rest(p->template, p->spanning);
 	vec_foreach (const struct model_path *, p, &from->paths) {
-		if (has_rest && !str_ends(p->template, "/*") && !str_eq(p->template, "/"))
+		if (has_rest && !contract_template_takes_rest(p->template, p->spanning) &&
+			!str_eq(p->template, "/"))
 			path->ending = p->ending;
 		path++;
 	}

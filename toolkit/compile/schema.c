@@ -11,6 +11,7 @@
 
 enum {
 	MAX_LOADED_MIB = 32, /* in a gateway, and for a moment in the operator */
+	MAX_SKIPPED = 20,    /* the list is loaded again for each */
 };
 
 struct schemas *schemas_new(struct arena *a)
@@ -53,6 +54,7 @@ static struct schema_entry *entry_of_text(
 		e->text = arena_dup(l->all->a, text);
 		map_set(l->all->a, &l->all->by_text, span_of(text), e);
 	}
+	e->is_needed |= !l->k.only_warns;
 	return e;
 }
 
@@ -130,51 +132,59 @@ static void entry_compile(struct schemas *all, struct schema_entry *e, struct ar
 	arena_reset(scratch);
 }
 
-static void entry_refuse(const struct schema_entry *e, const char *code, const char *why)
-{
-	reader_refuse(e->document->resources->r, code, e->schema.place,
-		"%s; correct the schema, or switch validation off", why);
-}
-
-/* Loads the list as a gateway does, to report cycles at their lines. */
-static void entries_check(const struct schemas *all, struct arena *scratch)
+/* Loads the list as a gateway does. Returns the entry at which that fails, or NULL. */
+static struct schema_entry *entries_check(
+	const struct schemas *all, struct arena *scratch, struct err *err)
 {
 	AUTO(arena_auto) struct arena *loaded = arena_new();
 	struct schema_set *set = schema_set_new(loaded);
-	struct err err;
 	size_t number;
 
 	if (all->entries.n > SCHEMA_MAX_ENTRIES) {
-		entry_refuse(all->entries.at[SCHEMA_MAX_ENTRIES], "LimitExceeded",
-			arena_printf(
-				scratch, "more than %d schemas are in use", SCHEMA_MAX_ENTRIES));
-		return;
+		err_set(err, ERR_LIMIT, "more than %d schemas are in use", SCHEMA_MAX_ENTRIES);
+		return all->entries.at[SCHEMA_MAX_ENTRIES];
 	}
 	schema_set_limit_memory(set, MAX_LOADED_MIB);
-	vec_foreach (const struct schema_entry *, e, &all->entries) {
-		const struct json *v = json_parse(scratch, e->text, strlen(e->text), &err);
+	vec_foreach (struct schema_entry *, e, &all->entries) {
+		const struct json *v = json_parse(scratch, e->text, strlen(e->text), err);
 
-		if (!v || !schema_set_add(set, v, &err)) {
-			entry_refuse(e, err.code == ERR_LIMIT ? "LimitExceeded" : "InvalidSchema",
-				err.msg);
-			return;
-		}
+		if (!v || !schema_set_add(set, v, err))
+			return e;
 		arena_reset(scratch);
 	}
-	if (!schema_set_link(set, &number, &err))
-		entry_refuse(all->entries.at[number], "InvalidSchema", err.msg);
+	if (schema_set_link(set, &number, err))
+		return NULL;
+	err->code = ERR_INVALID; /* also a chain that is too long is the fault of one schema */
+	return all->entries.at[number];
 }
 
-void schemas_finish(struct schemas *all)
+bool schemas_finish(struct schemas *all, bool only_warns)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct schema_entry *e;
+	struct err err;
 
 	/* Both lists grow meanwhile. */
 	for (size_t i = 0; i < all->needed.n; i++)
 		entry_compile(all, all->needed.at[i], scratch);
 	for (size_t i = 0; i < all->entries.n; i++)
 		entry_compile(all, all->entries.at[i], scratch);
-	entries_check(all, scratch);
+	for (int i = 0; (e = entries_check(all, scratch, &err)); i++) {
+		struct reader *r = e->document->resources->r;
+		const bool skips = !e->is_needed && err.code != ERR_LIMIT && i < MAX_SKIPPED;
+
+		if (!only_warns)
+			return reader_refuse(r,
+				err.code == ERR_LIMIT ? "LimitExceeded" : "InvalidSchema",
+				e->schema.place, "%s; correct the schema, or switch validation off",
+				err.msg);
+		reader_warn(r, "SchemaNotChecked", e->schema.place, "%s, so %s; correct the schema",
+			err.msg, skips ? "it is ignored" : "the mode report checks nothing");
+		if (!skips)
+			return false;
+		e->text = "{}";
+	}
+	return true;
 }
 
 struct contract_schema *schemas_list(const struct schemas *all, size_t *ret_n)

@@ -25,8 +25,9 @@ size_t schemas_add(struct schemas *all, struct reader *r, struct vec *places, bo
 size_t schemas_add_lowered(
 	struct schemas *all, struct reader *r, struct place p, const struct json *lowered);
 
-/* Compiles the schemas that those refer to. Errors go to the reader of their document. */
-void schemas_finish(struct schemas *all);
+/* Compiles the schemas that those refer to. Errors go to the reader of their document.
+ * False: a gateway could not load the list. With only_warns, that is no error. */
+bool schemas_finish(struct schemas *all, bool only_warns);
 
 struct contract_schema *schemas_list(const struct schemas *all, size_t *ret_n);
 

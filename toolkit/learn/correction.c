@@ -54,7 +54,7 @@ static const struct schema *schema_compile(struct reader *r, const struct json *
 
 	vec_add(r->a, &places, &p);
 	number = schemas_add(all, r, &places, true);
-	schemas_finish(all);
+	(void)schemas_finish(all, false);
 	list = schemas_list(all, &n);
 	for (size_t i = 0; i < n; i++) {
 		list[i].compiled = schema_set_add(
@@ -115,8 +115,11 @@ static struct json *alternatives_add(struct arena *a, struct json *list, unsigne
 
 static void action_add(struct writer *w, const char *target, const char *verb, const struct json *v)
 {
-	json_add(w->actions, json_format(w->a, "{'target':%s,'description':%s,%s:%j}", target,
-				     w->description, verb, v));
+	struct json *action = json_format(w->a, "{'target':%s}", target);
+
+	json_set_str(w->a, action, "description", w->description);
+	json_set(w->a, action, verb, json_dup(w->a, v));
+	json_add(w->actions, action);
 }
 
 static void removal_add(struct writer *w, const char *path, const char *below)
@@ -267,11 +270,12 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 {
 	struct arena *a = w->a;
 
-	w->description = arena_printf(a, "%zu call%s %s in the %s", c->n_calls,
-		c->n_calls == 1 ? "" : "s", reason_describe(a, c),
-		!c->in_response ? "request"
-		: c->in_request ? "request or response"
-				: "response");
+	if (c->n_calls > 0) /* a proposal is counted by its comment */
+		w->description = arena_printf(a, "%zu call%s %s in the %s", c->n_calls,
+			c->n_calls == 1 ? "" : "s", reason_describe(a, c),
+			!c->in_response ? "request"
+			: c->in_request ? "request or response"
+					: "response");
 	switch (c->kind) {
 	case CORRECTION_VALUES:
 		values_admit(w, c->path, c->at, c->values);

@@ -4,21 +4,23 @@
 
 #include "gateway/core/refusal.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
+#include "toolkit/bundle.h"
 #include "toolkit/learn/correction.h"
-#include "toolkit/learn/locate.h"
+#include "toolkit/learn/unknown_call.h"
 #include "toolkit/lint/spelling.h"
 
 enum {
 	MAX_NOTES = 10 * 1000, /* of each list: callers can invent any number of names and paths */
-	MAX_SHOWN_NOTES = 100,
+	MAX_SHOWN_NOTES = 1000,
 };
 
 /* A comment of the overlay. */
 struct note {
-	const char *text;
+	struct proposal proposal;
 	size_t n_calls;
 };
 
@@ -30,7 +32,7 @@ struct notes {
 /* What one cause of one operation leads to. Neither: the document admits it already. */
 struct lesson {
 	struct correction *correction;
-	const char *note;
+	struct proposal note;
 };
 
 struct learner {
@@ -43,8 +45,11 @@ struct learner {
 	struct vec corrections;
 	struct notes violations;
 	struct notes paths;
+	struct notes rules;
+	struct map written; /* the proposed actions, by their text */
+	size_t n_lines;
 	size_t n_calls;	  /* that the backend answered with 2xx */
-	size_t n_ignored; /* others with violations */
+	size_t n_ignored; /* others with violations that are not used */
 };
 
 struct learner *learner_new(struct model *m)
@@ -62,14 +67,15 @@ struct learner *learner_new(struct model *m)
 
 /* ---- comments ---- */
 
-static void note_add(struct arena *a, struct notes *to, const char *text)
+static void note_add(struct arena *a, struct notes *to, struct proposal p)
 {
-	struct note *n = map_get(&to->by_text, span_of(text));
+	struct note *n = map_get(&to->by_text, span_of(p.text));
 
 	if (!n && to->list.n < MAX_NOTES) {
 		n = arena_alloc(a, sizeof(*n));
-		n->text = arena_dup(a, text);
-		map_set(a, &to->by_text, span_of(text), n);
+		n->proposal = (struct proposal){ arena_dup(a, p.text), json_dup(a, p.actions),
+			p.otherwise, json_dup(a, p.alternative), p.is_rule };
+		map_set(a, &to->by_text, span_of(p.text), n);
 		vec_add(a, &to->list, n);
 	}
 	if (n)
@@ -83,26 +89,48 @@ static int notes_compare(const void *x, const void *y)
 
 	if (p->n_calls != q->n_calls)
 		return p->n_calls > q->n_calls ? -1 : 1;
-	return strcmp(p->text, q->text);
+	return strcmp(p->proposal.text, q->proposal.text);
 }
 
-/* In printable ASCII: YAML also ends a line at U+0085 and U+2028. */
-static void notes_write(struct str *s, const char *heading, struct vec *notes)
+/* YAML also ends a line at U+0085 and U+2028, which document_text escapes. */
+static const char *line_of(struct arena *a, const struct json *v)
+{
+	struct err ignored;
+
+	return span_of(document_text(a, &(struct toolkit_document){ .root = v }, &ignored)).at;
+}
+
+/* All but actions has "##", and so stays a comment if one "#" is removed from each line. */
+static void note_write(struct learner *l, struct str *s, const struct note *n)
+{
+	const struct proposal *p = &n->proposal;
+
+	str_addf(s, "##   %zu call%s: ", n->n_calls, n->n_calls == 1 ? "" : "s");
+	for (const unsigned char *c = (const unsigned char *)p->text; *c; c++)
+		str_addf(s, *c < ' ' || *c > '~' ? "\\x%02x" : "%c", *c);
+	str_addc(s, '\n');
+	json_foreach (action, p->actions) {
+		const char *line = line_of(l->a, action);
+		const struct span key = span_of(line);
+
+		if (!map_get(&l->written, key))
+			str_addf(s, "#- %s\n", line);
+		map_set(l->a, &l->written, key, l);
+	}
+	if (p->otherwise)
+		str_addf(s, "##   %s:\n##- %s\n", p->otherwise, line_of(l->a, p->alternative));
+}
+
+static void notes_write(struct learner *l, struct str *s, const char *heading, struct vec *notes)
 {
 	if (notes->n == 0)
 		return;
 	qsort(notes->at, notes->n, sizeof(void *), notes_compare);
-	str_addf(s, "\n# %s\n", heading);
-	for (size_t i = 0; i < notes->n && i < MAX_SHOWN_NOTES; i++) {
-		const struct note *n = notes->at[i];
-
-		str_addf(s, "#   %zu call%s: ", n->n_calls, n->n_calls == 1 ? "" : "s");
-		for (const unsigned char *c = (const unsigned char *)n->text; *c; c++)
-			str_addf(s, *c < ' ' || *c > '~' ? "\\x%02x" : "%c", *c);
-		str_addc(s, '\n');
-	}
+	str_addf(s, "\n## %s\n", heading);
+	for (size_t i = 0; i < notes->n && i < MAX_SHOWN_NOTES; i++)
+		note_write(l, s, notes->at[i]);
 	if (notes->n > MAX_SHOWN_NOTES)
-		str_add(s, "#   and more\n");
+		str_add(s, "##   and more\n");
 }
 
 /* ---- causes ---- */
@@ -151,9 +179,6 @@ static bool cause_correct(const struct learner *l, const struct site *s, const s
 	const struct model_parameter *p = s->parameter;
 	const char *keyword = text_get(cause, "keyword");
 
-	/* These often carry credentials. */
-	if (p && (p->in == PARAMETER_IN_HEADER || p->in == PARAMETER_IN_COOKIE))
-		return false;
 	if (str_eq(keyword, "required"))
 		return absence_correct(s, json_get_str(cause, "member"), ret);
 	if (str_eq(keyword, "oneOf") && str_eq(text_get(cause, "got"), "several")) {
@@ -212,11 +237,24 @@ static struct lesson *lesson_new(
 	const struct site s = op ? site_find(l->resources, op, status, cause) : (struct site){ 0 };
 	struct lesson *lesson = arena_alloc(l->a, sizeof(*lesson));
 	struct correction c = { .member = "" };
+	const bool is_known = cause_correct(l, &s, cause, &c);
+	/* These often carry credentials. */
+	const bool needs_review = s.parameter && (s.parameter->in == PARAMETER_IN_HEADER ||
+							 s.parameter->in == PARAMETER_IN_COOKIE);
 
-	if (!cause_correct(l, &s, cause, &c))
-		lesson->note = cause_describe(l, operation, &s, cause);
-	else if (c.at)
-		lesson->correction = correction_merge(l, c);
+	if (is_known && (!c.at || !needs_review)) {
+		lesson->correction = c.at ? correction_merge(l, c) : NULL;
+		return lesson;
+	}
+	lesson->note = (struct proposal){ cause_describe(l, operation, &s, cause),
+		.actions = json_array(l->a) };
+	if (is_known) {
+		c.path = site_path(l->a, l->model->reader.root, c.at);
+		lesson->note.actions = corrections_write(
+			l->resources, &(struct vec){ .at = (void *[]){ &c }, .n = 1 });
+	} else if (op) {
+		proposal_admit(&l->model->reader, op, &s, cause, &lesson->note);
+	}
 	return lesson;
 }
 
@@ -229,20 +267,20 @@ static void cause_read(
 	struct lesson *lesson = map_get(&l->lessons, key);
 	struct correction *c;
 
-	if (!lesson && l->violations.list.n == MAX_NOTES && !json_get(cause, "got") &&
-		!str_eq(text_get(cause, "keyword"), "required"))
+	if (!lesson && l->violations.list.n + l->rules.list.n >= MAX_NOTES &&
+		!json_get(cause, "got") && !str_eq(text_get(cause, "keyword"), "required"))
 		return;
 	if (!lesson) {
 		lesson = lesson_new(l, operation, status, cause);
 		map_set(l->a, &l->lessons, key, lesson);
 	}
-	if (lesson->note)
-		note_add(l->a, &l->violations, lesson->note);
+	if (lesson->note.text)
+		note_add(l->a, lesson->note.is_rule ? &l->rules : &l->violations, lesson->note);
 	c = lesson->correction;
 	if (!c)
 		return;
-	c->n_calls += c->last_call != l->n_calls;
-	c->last_call = l->n_calls;
+	c->n_calls += c->last_call != l->n_lines;
+	c->last_call = l->n_lines;
 	*(json_get(cause, "request") ? &c->in_request : &c->in_response) = true;
 }
 
@@ -254,11 +292,13 @@ static bool unknown_path_read(struct learner *l, const struct json *line)
 	const char *base = l->model->base_path;
 	const char *path = text_get(line, "path");
 
-	if (!str_starts(path, base) || path[strlen(base)] != '/')
+	if (!str_starts(path, base) || !strchr("/", path[strlen(base)]))
 		return false;
-	note_add(l->a, &l->paths,
-		arena_printf(
-			scratch, "%.20s %.200s", text_get(line, "method"), path + strlen(base)));
+	path += strlen(base);
+	if (!str_eq(text_get(line, "detail"), "hidden"))
+		note_add(l->a, &l->paths,
+			unknown_call_propose(
+				scratch, l->model, text_get(line, "method"), *path ? path : "/"));
 	return true;
 }
 
@@ -266,6 +306,9 @@ bool learner_read(struct learner *l, const struct json *line)
 {
 	const int64_t status = json_get_int(line, "status", 0);
 	const char *reason = text_get(line, "reason");
+	const bool is_of_backend = json_get(line, "upstream_ms") && !json_get(line, "fault");
+	const bool is_success = is_of_backend && status / 100 == 2;
+	bool is_ignored = false;
 
 	if (json_get(line, "api") && (!str_eq(text_get(line, "api"), l->model->title) ||
 					     !str_eq(text_get(line, "version"), l->model->version)))
@@ -275,17 +318,19 @@ bool learner_read(struct learner *l, const struct json *line)
 		return unknown_path_read(l, line);
 	if (!json_get(line, "api"))
 		return false;
-	if (status / 100 != 2 || !json_get(line, "upstream_ms")) {
-		l->n_ignored += json_get(line, "causes") != NULL;
-		return true;
-	}
-	l->n_calls++;
-	if (!json_get(line, "causes") &&
+	l->n_lines++;
+	l->n_calls += is_success;
+	if (is_success && !json_get(line, "causes") &&
 		(json_get(line, "violations") || json_get(line, "response_violations")))
 		note_add(l->a, &l->violations,
-			"the log has no causes; the gateway's image must be of version 0.2.0 or later");
+			(struct proposal){
+				.text = "the log has no causes; the gateway's image must be of version 0.2.0 or later" });
 	json_foreach (cause, json_get(line, "causes"))
-		cause_read(l, text_get(line, "operation"), (int)status, cause);
+		if (json_get(cause, "request") ? is_success : is_of_backend)
+			cause_read(l, text_get(line, "operation"), (int)status, cause);
+		else
+			is_ignored = true;
+	l->n_ignored += is_ignored;
 	return true;
 }
 
@@ -294,18 +339,23 @@ const char *learner_overlay(struct learner *l, const char *extends)
 	struct json *overlay =
 		json_format(l->a, "{'overlay':'1.1.0','info':{'title':%s,'version':'1'}}",
 			arena_printf(l->a, "Corrections to %s", l->model->title));
+	const struct json *actions = corrections_write(l->resources, &l->corrections);
 	struct str s;
 
 	json_set_str(l->a, overlay, "extends", extends);
-	json_set(l->a, overlay, "actions", corrections_write(l->resources, &l->corrections));
 	str_init(&s, l->a, JSON_MAX_TEXT);
 	str_addf(&s,
-		"# Review each action: any caller can send what a lax backend accepts.\n"
-		"# Calls that the backend answered with 2xx: %zu. Other calls with violations, not used: %zu.\n%s",
+		"## Review each action: any caller can send what a lax backend accepts.\n"
+		"## Calls that the backend answered with 2xx: %zu. Other calls with violations, not used: %zu.\n%s",
 		l->n_calls, l->n_ignored, yaml_text(l->a, overlay));
-	notes_write(
-		&s, "Not admitted. Write an action, or correct the sender:", &l->violations.list);
-	notes_write(&s, "Not in the document. Add those that the backend serves to $.paths:",
+	str_addf(&s, "actions:\n%s", json_first(actions) ? yaml_text(l->a, actions) : "");
+	notes_write(l, &s, "Not admitted. Correct the sender, or remove the # before the action:",
+		&l->violations.list);
+	notes_write(l, &s,
+		"Not in the document. Remove the # if the backend serves it; a new operation has no scopes of its own:",
 		&l->paths.list);
+	notes_write(l, &s,
+		"Not for this file. Append these rules, without the #, to spec.operations of the API:",
+		&l->rules.list);
 	return s.ptr;
 }

@@ -1,7 +1,6 @@
 /* Proposes an overlay that admits the violations in an access log (ADR 102).
  *
- * Callers choose much of a log's text. It reaches only comments: targets and values come from the
- * document.
+ * Callers choose much of a log's text. It reaches only comments, and cannot end one.
  */
 #ifndef TOOLKIT_LEARN_LEARN_H
 #define TOOLKIT_LEARN_LEARN_H

@@ -29,7 +29,7 @@ static const struct model_parameter *parameter_find(
 	return NULL;
 }
 
-static const struct json *request_find(const struct reader *r, const struct model_operation *op)
+const struct json *site_request(const struct reader *r, const struct model_operation *op)
 {
 	vec_foreach (const struct model_parameter *, p, &op->parameters)
 		if (r->swagger2 && p->in == PARAMETER_IN_BODY)
@@ -55,7 +55,12 @@ static const struct json *body_schema(
 	const struct reader *r, const struct json *body, const char *type)
 {
 	json_foreach (v, json_get(body, "content"))
-		if (span_is_nocase(media_essence(span_of(json_key(v))), type))
+		if (span_is_nocase(media_essence(span_of(json_key(v))), type) &&
+			json_get(followed(r, v), "schema"))
+			return json_get(followed(r, v), "schema");
+	/* A type of x-apim-json-types has the schema of JSON. */
+	json_foreach (v, strchr(type, '/') ? json_get(body, "content") : NULL)
+		if (media_format_of(media_essence(span_of(json_key(v)))) == MEDIA_JSON)
 			return json_get(followed(r, v), "schema");
 	return strchr(type, '/') ? json_get(body, "schema") : NULL;
 }
@@ -160,7 +165,7 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 	const char *request = json_get_str(cause, "request");
 	const char *part = request ? request : span_of(json_get_str(cause, "response")).at;
 	const char *location = json_get_str(cause, "schema");
-	const struct json *body = request ? request_find(r, op) : response_find(r, op, status);
+	const struct json *body = request ? site_request(r, op) : response_find(r, op, status);
 	const struct model_parameter *p = parameter_find(r->a, op, request);
 	struct vec steps = steps_split(r->a, span_of(location).at);
 	const struct json *root = body_schema(r, body, part);

@@ -19,6 +19,9 @@ struct site {
 struct site site_find(struct resources *all, const struct model_operation *op, int status,
 	const struct json *cause);
 
+/* The requestBody, or the body parameter of Swagger 2. NULL: none. */
+const struct json *site_request(const struct reader *r, const struct model_operation *op);
+
 /* The JSONPath of a value of the document. */
 const char *site_path(struct arena *a, const struct json *root, const struct json *v);
 

@@ -200,7 +200,7 @@ static void siblings_compare(
 
 			if (guard)
 				reader_warn(&m->reader, "GuardDropped", wild->place,
-					"lacks %s of %s %.200s, and takes its calls that have more segments; give both the same guards",
+					"lacks %s of %s %.200s, and takes its calls that have more segments; give both the same guards, or replace the wildcard by " EXTENSION_MULTI_SEGMENT,
 					guard, method_name(sibling->method), sibling->template);
 		}
 }

@@ -10,6 +10,8 @@ static bool member_is_setting(const struct json *v)
 {
 	if (str_eq(json_key(v), "security"))
 		return json_is_array(v);
+	if (str_eq(json_key(v), EXTENSION_MULTI_SEGMENT))
+		return false;
 	/* A parameter or an API key may be named like an extension. */
 	return json_key(v) && extension_is_ours(json_key(v)) && !json_get(v, "in");
 }

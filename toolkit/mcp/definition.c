@@ -308,7 +308,8 @@ static struct json *input_schema_make(struct maker *k)
 	}
 	k->tool->arguments = arena_alloc(a, (k->inputs.n + 1) * sizeof(*k->tool->arguments));
 	vec_foreach (const struct input *, in, &k->inputs) {
-		struct json *schema = export_write(e, in->schema);
+		struct json *schema =
+			export_write_argument(e, in->schema, in->argument.in == PARAMETER_IN_BODY);
 
 		if (!str_empty(in->description))
 			json_set_str(a, schema, "description", in->description);
@@ -332,6 +333,24 @@ static struct media media_of_response(struct maker *k, struct place response)
 		       : (struct media){ 0 };
 }
 
+/* Lines of JSON, or text with another schema. An argument often chooses them, and not Accept. */
+static bool response_has_other_form(
+	const struct maker *k, const struct json *response, const struct json *schema)
+{
+	json_foreach (v, k->r->swagger2 ? k->op->produces.at : json_get(response, "content")) {
+		const struct span type =
+			media_essence(span_of(k->r->swagger2 ? json_str(v) : json_key(v)));
+
+		if (media_format_of(type) == MEDIA_JSON || span_is(type, "text/event-stream"))
+			continue;
+		if (strstr(type.at, "json") ||
+			(!k->r->swagger2 && span_starts_nocase(type, "text/") &&
+				!json_equal(json_get(v, "schema"), schema)))
+			return true;
+	}
+	return false;
+}
+
 /* The schema that all successful responses have; absent if they differ, or one is not JSON. */
 static struct place success_schema(struct maker *k)
 {
@@ -340,12 +359,14 @@ static struct place success_schema(struct maker *k)
 	uint16_t status;
 
 	json_foreach (v, json_is_object(k->op->responses.at) ? k->op->responses.at : NULL) {
+		const struct place response =
+			place_followed(k->r, place_member(k->r, k->op->responses, v));
 		struct media m;
 
 		if (!model_status_parse(json_key(v), &status) || (status != 2 && status / 100 != 2))
 			continue;
-		m = media_of_response(
-			k, place_followed(k->r, place_member(k->r, k->op->responses, v)));
+		m = media_of_response(k, response);
+		is_common &= !response_has_other_form(k, response.at, m.schema.at);
 		/* A range often stands for text or files. */
 		is_common &= m.rank > 3 && m.schema.at &&
 			     (!schema.at || (json_get(schema.at, "$ref") &&

@@ -16,6 +16,10 @@ enum {
 	MAX_SEARCH_STEPS = 5000, /* of one export, through compositions */
 };
 
+/* By the bits of enum value_type. */
+static const char *const type_names[] = { "string", "number", "integer", "boolean", "object",
+	"array", "null" };
+
 struct target {
 	struct located schema;
 	const char *ref;
@@ -263,24 +267,32 @@ static const char *target_define(struct export *e, struct target *t)
 	return t->name;
 }
 
-static void type_write(struct export *e, const struct json *from, struct json *to)
+static unsigned int type_bit(const char *name)
 {
-	static const char *const types[] = { "string", "number", "integer", "boolean", "object",
-		"array", "null" };
-	const struct json *type = json_get(from, "type");
-	struct json *list = json_array(e->a);
+	for (size_t i = 0; i < ARRAY_LEN(type_names); i++)
+		if (str_eq(name, type_names[i]))
+			return 1U << i;
+	return 0;
+}
 
-	for (size_t i = 0; i < ARRAY_LEN(types); i++) {
-		bool is_named = str_eq(json_str(type), types[i]);
+static unsigned int types_named(const struct json *type)
+{
+	unsigned int types = type_bit(json_str(type));
 
-		json_foreach (v, type)
-			is_named |= str_eq(json_str(v), types[i]);
-		if (is_named)
-			json_add_str(e->a, list, types[i]);
-	}
+	json_foreach (v, type)
+		types |= type_bit(json_str(v));
+	return types;
+}
+
+static void types_write(struct arena *a, unsigned int types, struct json *to)
+{
+	struct json *list = json_array(a);
+
+	for (size_t i = 0; i < ARRAY_LEN(type_names); i++)
+		if (types & 1U << i)
+			json_add_str(a, list, type_names[i]);
 	if (json_first(list))
-		json_set(e->a, to, "type",
-			json_len(list) > 1 ? list : json_dup(e->a, json_first(list)));
+		json_set(a, to, "type", json_len(list) > 1 ? list : json_dup(a, json_first(list)));
 }
 
 /* Model APIs refuse a tool with an array whose `items` is no object. */
@@ -371,7 +383,7 @@ static void keywords_write(
 	}
 	if (!e->asserts)
 		return;
-	type_write(e, s.place.at, to);
+	types_write(e->a, types_named(json_get(s.place.at, "type")), to);
 	required_write(e, s, to);
 	if (e->is_response)
 		return;
@@ -451,6 +463,19 @@ struct json *export_write(struct export *e, struct place schema)
 			 : json_object(e->a);
 }
 
+struct json *export_write_argument(struct export *e, struct place schema, bool is_body)
+{
+	const unsigned int types = export_types(e->all, schema);
+	struct json *to = export_write(e, schema);
+
+	if (!json_get(to, "type") && (is_body || (types & (VALUE_OBJECT | VALUE_ARRAY)))) {
+		/* A body that is null is left out, and more clients understand a single type. */
+		types_write(e->a, is_body ? types & ~(unsigned int)VALUE_NULL : types, to);
+		items_ensure(e->a, to);
+	}
+	return to;
+}
+
 void export_finish(struct export *e, struct json *root)
 {
 	vec_foreach (const struct target *, t, &e->defined) {
@@ -462,31 +487,21 @@ void export_finish(struct export *e, struct json *root)
 
 /* ---- types ---- */
 
-static unsigned int type_bit(const char *name)
-{
-	if (!name)
-		return 0;
-	if (str_eq(name, "null"))
-		return VALUE_NULL;
-	return str_eq(name, "object")  ? VALUE_OBJECT
-	       : str_eq(name, "array") ? VALUE_ARRAY
-				       : VALUE_STRING;
-}
-
 static unsigned int types_collect(struct resources *all, struct located s, int *steps)
 {
 	static const char *const lists[] = { "allOf", "anyOf", "oneOf" };
 	const struct json *type = json_get(s.place.at, "type");
-	unsigned int types = type_bit(json_str(type));
+	unsigned int types = types_named(type);
 	struct located target;
 
-	json_foreach (v, type)
-		types |= type_bit(json_str(v));
 	if (json_get_bool(s.place.at, "nullable", false) ||
 		json_get_bool(s.place.at, "x-nullable", false))
 		types |= VALUE_NULL;
 	if (type || --*steps < 0)
 		return types;
+	types |= type_bit(json_type_name(json_get(s.place.at, "const")));
+	json_foreach (v, json_get(s.place.at, "enum"))
+		types |= type_bit(json_type_name(v));
 	if (json_get(s.place.at, "properties") || json_get(s.place.at, "additionalProperties"))
 		types |= VALUE_OBJECT;
 	if (json_get(s.place.at, "items"))

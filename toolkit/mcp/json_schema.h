@@ -30,8 +30,10 @@ enum {
 	EXPORT_MAX_SCHEMAS = 5000,
 };
 
-/* The types that a schema names, also through references and compositions, as enum value_type.
- * VALUE_STRING stands for every scalar. */
+/* The types that a schema names, also through references and compositions, as enum value_type. */
 unsigned int export_types(struct resources *all, struct place schema);
+
+/* As export_write, with a `type` at the top: without one, clients send an object as a string. */
+struct json *export_write_argument(struct export *e, struct place schema, bool is_body);
 
 #endif

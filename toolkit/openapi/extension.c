@@ -158,6 +158,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
 	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
 	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS },
+	{ "x-apim-json-types", OPERATION, DIFF_WARNS, .since = 4, .read = validation_check_json_types },
 	{ "x-wso2-cors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT },
 	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, .since = 1, .read = cache_read },
 	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },

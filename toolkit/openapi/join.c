@@ -88,6 +88,8 @@ void join_paths(struct reader *r, struct model *m)
 		}
 		vec_foreach (struct model_operation *, op, &shapes[i].path->operations)
 			operation_join(r, shapes[first].path, op);
+		if (!shapes[first].path->spanning)
+			shapes[first].path->spanning = shapes[i].path->spanning;
 		shapes[first].path->matrix |= shapes[i].path->matrix;
 		shapes[first].path->ending |= shapes[i].path->ending;
 		shapes[i].path->operations.n = 0;

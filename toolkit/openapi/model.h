@@ -14,6 +14,9 @@
 #include "lib/base/vec.h"
 #include "toolkit/openapi/reader.h"
 
+#define EXTENSION_MULTI_SEGMENT "x-apim-multi-segment" /* of a parameter */
+#define EXTENSION_JSON_TYPES "x-apim-json-types"
+
 struct model_mcp;
 struct model_operation;
 struct operation_bodies;
@@ -146,6 +149,7 @@ struct model_path {
 	const char *template;	      /* decoded */
 	uint32_t ending;	      /* enum path_ending */
 	uint32_t matrix;	      /* as in the contract */
+	uint32_t spanning;	      /* the same */
 	struct vec operations;	      /* struct model_operation *, by method; without hidden ones */
 	uint32_t hidden;	      /* as in the contract */
 	uint32_t removed;	      /* those of them that an overlay has removed */

@@ -96,6 +96,37 @@ static void matrix_mark(struct reader *r, const struct model_operation *op, stru
 	}
 }
 
+static void spanning_mark(struct model *m, const struct vec *parameters, struct model_path *path)
+{
+	struct reader *r = &m->reader;
+
+	vec_foreach (const struct model_parameter *, p, parameters) {
+		const struct place mark = place_get(r, p->place, EXTENSION_MULTI_SEGMENT);
+		const char *at;
+		uint32_t segment;
+
+		if (!mark.at || (json_is_bool(mark.at) && !json_is_true(mark.at)))
+			continue;
+		at = strstr(path->template, arena_printf(r->a, "{%s}", p->name));
+		segment = at ? contract_template_segment(path->template, at) : 0;
+		if (!json_is_bool(mark.at))
+			reader_refuse(r, "InvalidSetting", mark, "is %.60s, expected true or false",
+				json_text(r->a, mark.at));
+		else if (p->in != PARAMETER_IN_PATH || !at)
+			reader_refuse(r, "InvalidSetting", mark,
+				"\"%.100s\" is no parameter in the path %.200s; remove the extension",
+				p->name, path->template);
+		else if (str_ends(path->template, "/*") ||
+			 (path->spanning && path->spanning != segment))
+			reader_refuse(r, "InvalidSetting", mark,
+				"another part of %.200s takes several segments, too; keep one of them",
+				path->template);
+		else
+			path->spanning = segment;
+		stage_need_raise(&m->need, 4, EXTENSION_MULTI_SEGMENT);
+	}
+}
+
 static struct place own_or_roots(
 	struct reader *r, struct place own, struct place root, const char *key)
 {
@@ -162,6 +193,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 		op->security = root->security;
 	op->scopes = security_scopes_of(r, p, op->security);
 	interface_read(r, root, item, op);
+	spanning_mark(m, &op->parameters, item->path);
 	endpoint_check_servers(r, p);
 	op->tier = extension_tier_of(r, m, p);
 	op->hooks = extension_hooks_of(r, p);

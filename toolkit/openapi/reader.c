@@ -66,7 +66,7 @@ bool reader_refuse(struct reader *r, const char *code, struct place p, const cha
 	va_list ap;
 
 	va_start(ap, fmt);
-	add(r, TOOLKIT_ERROR, code, p, fmt, ap);
+	add(r, r->only_warns ? TOOLKIT_WARNING : TOOLKIT_ERROR, code, p, fmt, ap);
 	va_end(ap);
 	return false;
 }

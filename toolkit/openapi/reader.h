@@ -23,6 +23,7 @@ struct reader {
 	const struct json *root;
 	const struct yaml_lines *lines;
 	bool swagger2;
+	bool only_warns;	/* errors count as warnings */
 	bool is_after_policies; /* it reads a merged value, which may name the objects of policies
 				 */
 	bool has_query;		/* OpenAPI 3.2 */

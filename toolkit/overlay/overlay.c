@@ -216,7 +216,7 @@ static bool overlay_run(struct application *k, struct reader *r)
 			"is missing or not supported, expected 1.0.0 or 1.1.0");
 	if (!budget_check(k, r, root) || !fields_are_known(r, root, known, ARRAY_LEN(known)))
 		return false;
-	if (!json_is_array(actions.at))
+	if (!json_is_array(actions.at) && !json_is_null(actions.at)) /* all may be comments */
 		return reader_refuse(r, "InvalidOverlay", actions, "%s, expected a list",
 			json_type_name(actions.at));
 	if (extends.at && k->names->n > 1 && !extended_find(k, r, extends, &only))

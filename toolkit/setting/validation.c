@@ -1,9 +1,11 @@
 #include "toolkit/setting/validation.h"
 
+#include "gateway/core/validate/body.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "toolkit/lint/spelling.h"
 #include "toolkit/openapi/model.h"
+#include "toolkit/setting/value.h"
 
 static void level_read(const struct setting *f, struct place p, enum validation_level *ret)
 {
@@ -32,4 +34,15 @@ void validation_read(const struct setting *f)
 	level_read(f, place_get(f->r, f->p, "responses"), &to->responses);
 	if (f->op)
 		stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
+}
+
+void validation_check_json_types(const struct setting *f)
+{
+	bool ok = json_is_array(f->p.at);
+
+	json_foreach (v, f->p.at)
+		ok = ok && json_is_str(v) && body_type_ok(json_str(v));
+	if (!ok)
+		value_refuse(
+			f->r, f->p, "a list of media types in lower case, such as [text/plain]");
 }

@@ -5,5 +5,6 @@
 #include "toolkit/setting/setting.h"
 
 void validation_read(const struct setting *f); /* x-apim-validation */
+void validation_check_json_types(const struct setting *f);
 
 #endif

@@ -228,6 +228,12 @@ const char *scheme_type_name(enum scheme_type t);
 bool contract_base_path_ok(const char *path, struct err *err) MUST_CHECK;
 bool contract_template_ok(const char *path, struct err *err) MUST_CHECK;
 
+/* The number, from 1, of the segment that contains `at`. */
+uint32_t contract_template_segment(const char *path, const char *at);
+
+/* It ends with "*", or with its spanning segment. */
+bool contract_template_takes_rest(const char *path, uint32_t spanning);
+
 /* The template with its parameter names left out: "/p/{id}" → "/p/{}". Equal shapes match the same
  * paths. */
 char *contract_template_shape(struct arena *a, const char *path);
@@ -300,6 +306,7 @@ struct contract_path {
 				 rest */
 	struct contract_operation *operations;
 	size_t n_operations;
+	uint32_t spanning;    /* the segment, from 1, that stands for one or more; 0: none */
 	uint32_t matrix;      /* a bit for each segment that may contain ";" */
 	uint32_t ending;      /* enum path_ending; 0 if no "*" could take the other one */
 	unsigned int methods; /* union of enum method of the operations */

@@ -325,6 +325,7 @@ static const struct row media_rows[] = {
 	{ "type", ROW_TEXT, ONE(type), REQUIRED,
 		VALID(body_type_ok, "a media type in lower case, without parameters") },
 	{ "schema", ROW_INDEX, ONE(schema), INDEX(schemas, n_schemas, "schema") },
+	{ "json", ROW_FLAG, ONE(is_json) },
 	{ "encodings", ROW_OBJECT, LIST(encodings, n_encodings, MEDIA_MAX_ENCODINGS),
 		.form = &encoding_form },
 	{ 0 } };
@@ -445,6 +446,7 @@ static const struct form operation_form = { operation_rows, sizeof(OF), operatio
 static const struct row path_rows[] = {
 	{ "template", ROW_TEXT, ONE(template), REQUIRED },
 	{ "ending", ROW_NUMBER, ONE(ending), RANGE(1, PATH_ENDS_BARE | PATH_ENDS_IN_SLASH) },
+	{ "spanning", ROW_NUMBER, ONE(spanning), RANGE(1, CONTRACT_MAX_SEGMENTS) },
 	{ "matrix", ROW_NUMBER, ONE(matrix), RANGE(1, UINT32_MAX) },
 	{ "operations", ROW_OBJECT, LIST(operations, n_operations, CONTRACT_MAX_OPERATIONS),
 		REQUIRED, .form = &operation_form },

@@ -77,6 +77,21 @@ bool contract_template_ok(const char *path, struct err *err)
 	return str_eq(path, "/") || segments_ok(path, templated, err);
 }
 
+uint32_t contract_template_segment(const char *path, const char *at)
+{
+	uint32_t n = 0;
+
+	for (; path < at; path++)
+		n += *path == '/';
+	return n;
+}
+
+bool contract_template_takes_rest(const char *path, uint32_t spanning)
+{
+	return str_ends(path, "/*") ||
+	       spanning == contract_template_segment(path, strchr(path, '\0'));
+}
+
 char *contract_template_shape(struct arena *a, const char *path)
 {
 	char *shape = arena_alloc(a, strlen(path) + 1);

@@ -87,6 +87,9 @@ static bool rest_is_bypassed(const void *reading, const struct route *rival)
 {
 	const struct reading *r = reading;
 
+	if (rival->path->spanning)
+		return contract_template_takes_rest(rival->path->template, rival->path->spanning) &&
+		       route_is_stricter(r, rival, false);
 	return rival_takes_rest(r, rival) && route_is_stricter(r, rival, false) &&
 	       !spelling_has_rival(r, rival, r->path, rival_takes_rest, r);
 }

@@ -13,6 +13,14 @@ struct child {
 	struct node *node;
 };
 
+/* A template from one of its segments with a parameter on. */
+struct tail {
+	const struct contract_path *path;
+	uint32_t segment;
+	struct span text;
+	struct span lower;
+};
+
 struct node {
 	struct span segment; /* literal that leads here */
 	struct span lower;   /* the same in lower case, if it has parameters */
@@ -25,6 +33,7 @@ struct node {
 	struct node *any; /* "{x}" */
 	const void *here; /* what ends at this node: contract_path, or route_base of a base path */
 	const struct contract_path *rest; /* "*" below this node */
+	struct vec tails; /* that begin below this node; only in an API with a spanning segment */
 };
 
 struct route_base {
@@ -148,7 +157,23 @@ static struct span cut(struct span *path)
 	return segment;
 }
 
-static void add_path(struct arena *a, struct node *node, const struct contract_path *p)
+static uint32_t segments_count(struct span path)
+{
+	return contract_template_segment(path.at, path.at + path.n);
+}
+
+static void tail_add(
+	struct arena *a, struct node *node, const struct contract_path *p, const char *text)
+{
+	struct tail *t = arena_alloc(a, sizeof(*t));
+
+	*t = (struct tail){ p, contract_template_segment(p->template, text + 1), span_of(text),
+		span_of(str_lower(a, text)) };
+	vec_add(a, &node->tails, t);
+}
+
+static void add_path(
+	struct arena *a, struct node *node, const struct contract_path *p, bool with_tails)
 {
 	struct span left = { p->template, strlen(p->template) };
 
@@ -161,6 +186,8 @@ static void add_path(struct arena *a, struct node *node, const struct contract_p
 			node->rest = p;
 			return;
 		}
+		if (with_tails && segment_has_parameter(segment))
+			tail_add(a, node, p, segment.at - 1);
 		if (segment_is_parameter(segment)) {
 			if (!node->any)
 				node->any = arena_alloc(a, sizeof(*node->any));
@@ -220,15 +247,18 @@ struct route_table *route_table_new(struct arena *a, const struct contract *c)
 		struct span left = { api->base_path, strlen(api->base_path) };
 		struct route_base *base = arena_alloc(a, sizeof(*base));
 		struct node *node = table->bases;
+		bool spans = false;
 
 		while (left.n > 0)
 			node = literal_made(a, node, cut(&left));
 		base->api = api;
 		base->paths = arena_alloc(a, sizeof(*base->paths));
 		for (size_t k = 0; k < api->n_paths; k++)
-			add_path(a, base->paths, &api->paths[k]);
+			spans |= api->paths[k].spanning > 0;
+		for (size_t k = 0; k < api->n_paths; k++)
+			add_path(a, base->paths, &api->paths[k], spans);
 		base->may_have_rival = arena_alloc(a, (api->n_paths + 1) * sizeof(bool));
-		rivals_mark(base, base->paths, base_path_has_longer(c, api->base_path));
+		rivals_mark(base, base->paths, spans || base_path_has_longer(c, api->base_path));
 		node->here = base;
 	}
 	return table;
@@ -338,6 +368,51 @@ bool route_is_health(const struct route *route, const struct target *t)
 
 /* ---- finding ---- */
 
+static bool spans_eq_nocase(struct span x, struct span y)
+{
+	return x.n == y.n && strncasecmp(x.at, y.at, x.n) == 0;
+}
+
+static int segment_rank(struct span segment)
+{
+	return span_is(segment, "*")
+		       ? 3
+		       : segment_has_parameter(segment) + segment_is_parameter(segment);
+}
+
+/* In the order of match(). Templates that differ only in case show that the backend minds it.
+ * Backends agree on no order from a spanning segment on, so there each precedes the other. */
+static bool template_precedes(
+	struct span x, struct span y, uint32_t x_spanning, uint32_t y_spanning)
+{
+	for (uint32_t i = 1; x.n > 0 && y.n > 0; i++) {
+		const struct span s = cut(&x), t = cut(&y);
+		int order = segment_rank(s) - segment_rank(t);
+
+		if (i == y_spanning || (i == x_spanning && segment_rank(t) > 0))
+			return true;
+		if (order == 0 && segment_rank(s) == 1 && !spans_eq_nocase(s, t))
+			order = segment_compare(s, t);
+		if (order != 0)
+			return order < 0;
+	}
+	return y.n > 0;
+}
+
+/* Of several, the one with the most segments. */
+static const struct contract_path *tails_match(const struct node *node, struct span left)
+{
+	const struct tail *best = NULL;
+
+	vec_foreach (const struct tail *, t, &node->tails)
+		if (t->segment == t->path->spanning && segments_match_spanning(t->text, left) &&
+			(!best || segments_count(t->text) > segments_count(best->text) ||
+				(segments_count(t->text) == segments_count(best->text) &&
+					template_precedes(t->text, best->text, 0, 0))))
+			best = t;
+	return best ? best->path : NULL;
+}
+
 /* Each node of the trie is visited at most once, since only one path leads to it. */
 static const struct contract_path *match(const struct node *node, struct span left)
 {
@@ -361,6 +436,8 @@ static const struct contract_path *match(const struct node *node, struct span le
 				found = match(node->partly[i], below);
 		if (!found && node->any && !hides)
 			found = match(node->any, below);
+		if (!found && !hides)
+			found = tails_match(node, left);
 	}
 	return found ? found : node->rest;
 }
@@ -409,6 +486,9 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 		rest.n--;
 	if (!has_empty_segment(rest))
 		ret->path = match(base->paths, rest);
+	if (ret->path && ret->path->spanning)
+		ret->n_surplus =
+			segments_count(rest) - segments_count(span_of(ret->path->template));
 	ret->may_have_rival = !ret->path || base->may_have_rival[ret->path - base->api->paths];
 	if (ret->path && !ret->is_base_path && t->sent.at)
 		ret->sent = sent_end(t, ret->rest.n);
@@ -428,6 +508,9 @@ struct route_capture route_capture(
 			return (struct route_capture){ span_of(""), false };
 		own = cut(&template);
 		value = cut(&left);
+		for (size_t k = 0;
+			k < route->n_surplus && i + 1 == route->path->spanning && left.n > 0; k++)
+			value.n += 1 + cut(&left).n;
 	}
 	value = segment_capture(own, value, slot, is_greedy);
 	sent = sent_skip(route->sent, (size_t)(value.at - route->rest.at));
@@ -444,33 +527,6 @@ struct search {
 	const void *arg;
 };
 
-static bool spans_eq_nocase(struct span x, struct span y)
-{
-	return x.n == y.n && strncasecmp(x.at, y.at, x.n) == 0;
-}
-
-static int segment_rank(struct span segment)
-{
-	return span_is(segment, "*")
-		       ? 3
-		       : segment_has_parameter(segment) + segment_is_parameter(segment);
-}
-
-/* In the order of match(). Templates that differ only in case show that the backend minds it. */
-static bool template_precedes(struct span x, struct span y)
-{
-	while (x.n > 0 && y.n > 0) {
-		const struct span s = cut(&x), t = cut(&y);
-		int order = segment_rank(s) - segment_rank(t);
-
-		if (order == 0 && segment_rank(s) == 1 && !spans_eq_nocase(s, t))
-			order = segment_compare(s, t);
-		if (order != 0)
-			return order < 0;
-	}
-	return y.n > 0;
-}
-
 static bool rival_is_accepted(const struct search *s, const struct contract_path *p)
 {
 	const struct route *own = s->route;
@@ -478,10 +534,27 @@ static bool rival_is_accepted(const struct search *s, const struct contract_path
 	if (!p)
 		return false;
 	if (s->api == own->api ? own->path && !template_precedes(span_of(p->template),
-						      span_of(own->path->template))
+						      span_of(own->path->template), p->spanning,
+						      own->path->spanning)
 			       : strlen(s->api->base_path) <= strlen(own->api->base_path))
 		return false;
 	return s->accepts(s->arg, &(struct route){ .api = s->api, .path = p });
+}
+
+/* An author may have marked "/files/{p}" and forgotten "/files/{p}/lock". A path that an overlay
+ * has removed has no marks. */
+static bool tail_may_span(const struct tail *t, const struct contract_path *own)
+{
+	struct span left, name = span_of("");
+
+	if (t->segment == t->path->spanning)
+		return true;
+	if (!own || !own->spanning || t->segment < own->spanning)
+		return false;
+	left = span_of(own->template);
+	for (uint32_t i = 0; i < own->spanning && left.n > 0; i++)
+		name = cut(&left);
+	return t->path->n_operations == 0 || strncmp(t->text.at + 1, name.at, name.n) == 0;
 }
 
 /* s.api is NULL while the node belongs to a base path. */
@@ -501,6 +574,10 @@ static bool rivals_search(struct search s, const struct node *node, struct span 
 		return true;
 	if (left.n == 0)
 		return s.api && rival_is_accepted(&s, node->here);
+	vec_foreach (const struct tail *, t, &node->tails)
+		if (tail_may_span(t, s.route->path) && segments_match_spanning(t->lower, left) &&
+			rival_is_accepted(&s, t->path))
+			return true;
 	segment = cut(&left);
 	key = key_of(segment);
 	for (size_t i = position(node, key, span_of(""));
@@ -545,7 +622,7 @@ struct span route_forward(struct arena *a, const struct route *route, struct spa
 	struct span template = span_of(route->path ? route->path->template : ""), own = template;
 	static const char digits[] = "0123456789ABCDEF";
 	char *out = arena_alloc(a, 3 * rest.n + query.n + 1);
-	size_t n = 0;
+	size_t n = 0, n_cut = 0, n_surplus = route->n_surplus;
 
 	for (size_t i = 0; i < rest.n; i++) {
 		unsigned char c = (unsigned char)rest.at[i];
@@ -558,8 +635,12 @@ struct span route_forward(struct arena *a, const struct route *route, struct spa
 			n += 3;
 			continue;
 		}
-		if (c == '/' && template.n > 0)
+		if (c == '/' && n_surplus > 0 && n_cut == route->path->spanning) {
+			n_surplus--;
+		} else if (c == '/' && template.n > 0) {
 			own = cut(&template);
+			n_cut++;
+		}
 		/* A character of the template's own segment has one spelling: with another one it
 		 * could be another operation of the backend. */
 		if (escaped && c != '*' && memchr(own.at, c, own.n))

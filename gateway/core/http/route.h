@@ -12,7 +12,8 @@
  * An API may allow "%2f" in parameters. It is forwarded as sent, and separates dot segments.
  *
  * The longest base path wins; below it a literal segment goes before "{x}.json", that before
- * "{x}", that before "*". "*" matches any rest, also none.
+ * "{x}", that before a parameter that takes several segments, that before "*". "*" matches any
+ * rest, also none.
  */
 #ifndef GATEWAY_CORE_HTTP_ROUTE_H
 #define GATEWAY_CORE_HTTP_ROUTE_H
@@ -49,6 +50,7 @@ struct route {
 	const struct contract_path *path; /* NULL: the document has no such path */
 	struct span rest;		  /* decoded path below the base path, "/" at least */
 	const char *sent;    /* rest as it was sent; NULL: only its decoded form counts */
+	size_t n_surplus;    /* segments that the spanning one takes besides its first */
 	bool is_base_path;   /* nothing followed it, not even a slash */
 	bool may_have_rival; /* false: route_has_rival need not be asked */
 };

@@ -80,6 +80,27 @@ bool segment_matches(struct span segment, struct span value)
 	return value.n == 0;
 }
 
+static struct span last_cut(struct span *path)
+{
+	const struct span whole = *path;
+
+	path->n = (size_t)((const char *)memrchr(whole.at, '/', whole.n) - whole.at);
+	return span_from(whole, path->n + 1);
+}
+
+bool segments_match_spanning(struct span template, struct span path)
+{
+	while (path.n > 0) {
+		const struct span segment = last_cut(&template);
+
+		if (template.n == 0)
+			return segment_matches(segment, span_from(path, 1));
+		if (!segment_matches(segment, last_cut(&path)))
+			break;
+	}
+	return false;
+}
+
 static size_t own_text(struct span segment)
 {
 	size_t n = 0;

@@ -22,6 +22,9 @@ bool segment_is_parameter(struct span segment); /* nothing else: "{id}" */
 /* The value matches a segment that has parameters. */
 bool segment_matches(struct span segment, struct span value);
 
+/* Both begin with "/". The template's first segment takes all that its others leave of the path. */
+bool segments_match_spanning(struct span template, struct span path);
+
 /* The part of a matching value for the parameter of that number. "a.b.c" in "{x}.{y}" gives x the
  * value "a", or with is_greedy "a.b". */
 struct span segment_capture(struct span segment, struct span value, size_t slot, bool is_greedy);

@@ -27,6 +27,7 @@ struct encoder {
 	struct str *out;
 	const char *separator; /* before the next pair */
 	size_t n_nested;
+	bool keeps_slashes;
 };
 
 static void argument_refuse(struct encoder *e, const char *rule, const char *text)
@@ -60,7 +61,7 @@ static void text_add(struct encoder *e, struct span text)
 	if (e->argument->in == PARAMETER_IN_HEADER) {
 		str_add_span(e->out, text);
 	} else if (e->argument->style != STYLE_COOKIE) {
-		percent_add(e->out, text, "-._~");
+		percent_add(e->out, text, e->keeps_slashes ? "-._~/" : "-._~");
 	} else {
 		if (text.n > 0 && (!span_is_printable(text) || memchr(text.at, ';', text.n) ||
 					  memchr(text.at, '"', text.n)))
@@ -317,6 +318,9 @@ static void path_add(struct encoder *e, const struct value *const *values)
 		const struct span name = span_before(span_from(rest, literal.n + 1), '}');
 
 		percent_add(e->out, literal, kept);
+		e->keeps_slashes =
+			e->tool->path->spanning ==
+			contract_template_segment(e->tool->template, rest.at + literal.n);
 		rest = span_from(rest, literal.n + name.n + 2);
 		for (size_t i = 0; i < e->tool->n_arguments; i++) {
 			e->argument = &e->tool->arguments[i];
@@ -325,6 +329,7 @@ static void path_add(struct encoder *e, const struct value *const *values)
 				path_value_add(e, values[i]);
 		}
 	}
+	e->keeps_slashes = false;
 	if (e->tool->has_last_slash)
 		str_addc(e->out, '/');
 }

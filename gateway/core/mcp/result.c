@@ -181,8 +181,12 @@ static void violations_describe(
 	}
 }
 
-static const char *status_advice(int status, bool is_read_only)
+static const char *status_advice(int status, enum refusal_id refusal, bool is_read_only)
 {
+	if (refusal == REFUSAL_RESPONSE_INVALID)
+		return is_read_only
+			       ? "The response violates the API's document. Do not repeat the call."
+			       : "The response violates the API's document. The call may have taken effect: do not repeat it.";
 	if (status == 401 || status == 403)
 		return "The caller is not allowed to do this. Do not repeat the call.";
 	if (status == 404 || status == 410)
@@ -203,7 +207,7 @@ static void status_describe(struct str *s, const struct mcp_tool *tool, const st
 	const size_t n = o->body.n < MAX_ERROR_BYTES ? o->body.n : MAX_ERROR_BYTES;
 
 	str_addf(s, "The call failed with HTTP status %d. %s", o->status,
-		status_advice(o->status, tool->operation->method == METHOD_GET));
+		status_advice(o->status, o->refusal, tool->operation->method == METHOD_GET));
 	if (o->retry_after.n > 0)
 		str_addf(s, "\nRetry-After: %.*s", (int)o->retry_after.n, o->retry_after.at);
 	if (o->location.n > 0)

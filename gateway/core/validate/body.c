@@ -11,6 +11,7 @@
 
 enum {
 	MAX_TYPES_TEXT = 1024,
+	MAX_LOGGED_TYPE = 100,
 	MAX_SMALL_BYTES = 16 * 1024, /* nginx's buffer: such a body is always read first */
 };
 
@@ -77,6 +78,8 @@ static struct body_check check_of_type(
 			check.media = &b->types[i];
 		}
 	}
+	if (check.media && check.media->is_json)
+		check.format = MEDIA_JSON;
 	if (check.media && check.media->schema != SIZE_MAX && check.format != MEDIA_OTHER)
 		check.schema = c->schemas[check.media->schema].compiled;
 	/* Such a schema describes the form as one text. */
@@ -111,12 +114,9 @@ static enum body_coding request_coding(const struct core_request *r)
 	return body_coding_of(coding);
 }
 
-/* Not if it is compressed: a small request would cost as much as a large one. The fields of a
- * multipart form are copied several times, and its files have no limit anyway. */
-static size_t request_max_bytes(const struct contract_operation *op, const struct body_check *check)
+static size_t check_max_bytes(const struct contract_operation *op, const struct body_check *check)
 {
-	if (op->max_body_bytes <= BODY_MAX_BYTES || !check->schema ||
-		check->coding != CODING_NONE || check->format == MEDIA_MULTIPART)
+	if (op->max_body_bytes <= BODY_MAX_BYTES || !body_limit_can_rise(check))
 		return BODY_MAX_BYTES;
 	return op->max_body_bytes < BODY_MAX_LARGE_BYTES ? (size_t)op->max_body_bytes
 							 : BODY_MAX_LARGE_BYTES;
@@ -136,7 +136,7 @@ static struct body_check request_check(
 		check.level = VALIDATION_REPORT;
 	if (check.schema)
 		check.coding = request_coding(r);
-	check.max_bytes = request_max_bytes(v->operation, &check);
+	check.max_bytes = check_max_bytes(v->operation, &check);
 	return check;
 }
 
@@ -161,8 +161,11 @@ static bool type_refuse(struct arena *a, const struct core_request *r, struct ve
 {
 	const struct contract_body *b = v->operation->request;
 	struct violation violation = { "", "content", "is not allowed" };
-	struct span type;
+	struct span type = span_of("");
 	const bool is_repeated = header_get(r, "content-type", &type) > 1;
+	const struct span essence = media_essence(type);
+	const char *got = str_lower(a, arena_dupn(a, essence.at, essence.n));
+	struct body_result result;
 	struct str s;
 
 	str_init(&s, a, MAX_TYPES_TEXT);
@@ -171,7 +174,10 @@ static bool type_refuse(struct arena *a, const struct core_request *r, struct ve
 		str_addf(&s, "%s%s", i > 0 ? " or " : "", b->types[i].type);
 	if (b->n_types > 0)
 		violation = (struct violation){ "header Content-Type", "content", s.ptr };
-	return violation_apply(a, request_level(v), violation, v);
+	result = body_result_of(a, request_level(v), REFUSAL_BODY_INVALID, violation);
+	if (!is_repeated && essence.n <= MAX_LOGGED_TYPE && body_type_ok(got))
+		result.violations.causes->got = got;
+	return body_result_apply(a, &result, v);
 }
 
 /* False: the request is refused, or waits. */
@@ -217,7 +223,7 @@ static bool unread_body_is_admitted(
 		return true;
 	if (!has_files && r->body_length > (int64_t)check.max_bytes) {
 		const struct body_result result =
-			body_result_too_large(a, check.level, check.max_bytes);
+			body_result_too_large(a, &check, (size_t)r->body_length);
 
 		return body_result_apply(a, &result, v);
 	}
@@ -300,8 +306,11 @@ struct body_check body_response_check(
 		if (b->status == status / 100 || (b->status == 0 && !best))
 			best = b;
 	}
-	if (best && media_format_of(media_essence(type)) == MEDIA_JSON)
+	if (best)
 		check = check_of_type(c, best, type);
+	if (check.format != MEDIA_JSON)
+		check.schema = NULL;
+	check.max_bytes = check_max_bytes(op, &check);
 	check.level = validation_of(v->api, op).responses;
 	check.is_response = true;
 	return check;

@@ -18,12 +18,18 @@ struct body_result body_result_of(
 }
 
 struct body_result body_result_too_large(
-	struct arena *a, enum validation_level level, size_t max_bytes)
+	struct arena *a, const struct body_check *check, size_t n_bytes)
 {
-	return body_result_of(a, level, REFUSAL_BODY_TOO_LARGE,
+	const bool can_fit = body_limit_can_rise(check) && n_bytes <= BODY_MAX_LARGE_BYTES;
+	const struct body_result result = body_result_of(a, check->level, REFUSAL_BODY_TOO_LARGE,
 		(struct violation){ "", "limit",
-			arena_printf(
-				a, "must have at most %zu bytes to be validated", max_bytes) });
+			arena_printf(a, "must have at most %zu bytes to be validated%s",
+				body_limit_can_rise(check) ? check->max_bytes : BODY_MAX_BYTES,
+				can_fit ? "; the API's setting maxBodySize raises this limit"
+					: "") });
+
+	result.violations.causes->got = can_fit ? "large" : NULL;
+	return result;
 }
 
 struct body_result body_result_of_multipart(
@@ -140,7 +146,7 @@ static struct body_result coded_validate(
 		if (gzip_unpack(scratch, &body.at, &body.n, BODY_MAX_BYTES, &err))
 			return plain_validate(a, scratch, check, body);
 		if (err.code == ERR_LIMIT)
-			return body_result_too_large(a, level, BODY_MAX_BYTES);
+			return body_result_too_large(a, check, SIZE_MAX);
 	}
 	/* Released gateways ignored this header in a request. Some clients send a charset in it. */
 	if (level == VALIDATION_COMPATIBLE && !check->is_response &&

@@ -14,7 +14,7 @@ struct multipart_status;
 enum {
 	/* That are validated, after decompression and without files. */
 	BODY_MAX_BYTES = 1024 * 1024,
-	/* The same for a request whose operation allows more. */
+	/* The same for a body whose operation allows more. */
 	BODY_MAX_LARGE_BYTES = 8 * 1024 * 1024,
 };
 
@@ -37,7 +37,7 @@ struct body_check {
 	bool is_streamed;  /* it is validated on its way to the backend */
 	bool is_partial;   /* further fields of the form may follow */
 	int64_t max_steps; /* 0: all that a body may take */
-	size_t max_bytes;  /* of a request; those who read the body apply it */
+	size_t max_bytes;  /* those who read the body apply it */
 };
 
 struct body_result {
@@ -48,11 +48,18 @@ struct body_result {
 
 struct body_result body_validate(struct arena *a, const struct body_check *check, struct span body);
 
+/* Whether maxBodySize raises max_bytes. Not if the body is compressed: a small one would cost as
+ * much as a large one. The fields of a multipart form are copied several times. */
+static inline bool body_limit_can_rise(const struct body_check *check)
+{
+	return check->schema && check->coding == CODING_NONE && check->format != MEDIA_MULTIPART;
+}
+
 /* Results without a validation. */
 struct body_result body_result_of(
 	struct arena *a, enum validation_level level, enum refusal_id refusal, struct violation v);
 struct body_result body_result_too_large(
-	struct arena *a, enum validation_level level, size_t max_bytes);
+	struct arena *a, const struct body_check *check, size_t n_bytes);
 struct body_result body_result_of_multipart(
 	struct arena *a, enum validation_level level, const struct multipart_status *failed);
 

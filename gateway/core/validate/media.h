@@ -24,6 +24,7 @@ struct contract_encoding {
 struct contract_media {
 	const char *type; /* lower case, without parameters; may be a range */
 	size_t schema;	  /* index into contract.schemas; SIZE_MAX: not validated */
+	bool is_json;	  /* whatever its type is */
 	struct contract_encoding *encodings;
 	size_t n_encodings;
 };

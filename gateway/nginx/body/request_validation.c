@@ -86,8 +86,8 @@ static ngx_int_t piece_copy(struct request_validation *s, struct span piece, boo
 	struct validation *v = &s->validation;
 
 	if (piece.n > v->check.max_bytes - s->copy.n)
-		return stream_conclude(s,
-			body_result_too_large(v->ctx->arena, v->check.level, v->check.max_bytes));
+		return stream_conclude(
+			s, body_result_too_large(v->ctx->arena, &v->check, s->copy.n + piece.n));
 	if (!body_append(v->ctx, &s->copy, piece))
 		return stream_lacks_memory(s);
 	v->body = (struct span){ (const char *)s->copy.at, s->copy.n };

@@ -20,8 +20,15 @@ struct buffer {
 	enum buffer_state state;
 	struct body_buffer body;
 	size_t max_bytes;
+	size_t passed_bytes;	      /* of a response that is copied */
 	struct validation validation; /* check.schema NULL: the body is not validated */
 	ngx_int_t (*release)(ngx_http_request_t *r, struct ctx *ctx, struct span body);
+};
+
+/* A copied response of unknown length has this violation until it ends. */
+static const struct violations unfinished = {
+	&(struct violation){ "", "end", "did not end, so enforce would not deliver it" }, 1,
+	&(struct violation_cause){ 0 }
 };
 
 static struct buffer *buffer_of(const struct ctx *ctx)
@@ -168,9 +175,11 @@ ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
 	if (!validation_prepare(r, ctx))
 		return NGX_OK;
 	if (buffer_of(ctx)->validation.check.level != VALIDATION_REPORT)
-		return hold(r, ctx, BODY_MAX_BYTES);
+		return hold(r, ctx, buffer_of(ctx)->validation.check.max_bytes);
 	r->filter_need_in_memory = 1;
 	buffer_of(ctx)->state = BUFFER_COPIED;
+	if (r->headers_out.content_length_n < 0)
+		ctx->response_violations = unfinished;
 	return NGX_OK;
 }
 
@@ -259,7 +268,12 @@ static ngx_int_t held_add(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *i
 	drop(in);
 	if (!b->validation.check.schema)
 		return hook_failed(r, ctx, REFUSAL_HOOK_RESPONSE_TOO_LARGE);
-	result = body_result_too_large(ctx->arena, VALIDATION_ENFORCE, BODY_MAX_BYTES);
+	if (status == NGX_HTTP_SERVICE_UNAVAILABLE)
+		result = body_result_of(ctx->arena, VALIDATION_ENFORCE, REFUSAL_RESPONSE_INVALID,
+			(struct violation){
+				"", "limit", "does not fit into the gateway's free memory" });
+	else
+		result = body_result_too_large(ctx->arena, &b->validation.check, b->max_bytes + 1);
 	return refuse(r, ctx, &result.violations);
 }
 
@@ -267,22 +281,26 @@ static ngx_int_t held_add(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *i
 static void copy_add(ngx_http_request_t *r, struct ctx *ctx, const ngx_chain_t *in)
 {
 	struct buffer *b = buffer_of(ctx);
+	const struct body_check *check = &b->validation.check;
 
 	for (; in && b->state == BUFFER_COPIED; in = in->next) {
 		const struct span piece = { (const char *)in->buf->pos,
 			ngx_buf_in_memory(in->buf) ? (size_t)(in->buf->last - in->buf->pos) : 0 };
 
-		if (piece.n > BODY_MAX_BYTES - b->body.n) {
+		b->passed_bytes += piece.n;
+		if (b->passed_bytes > check->max_bytes || b->body.n + piece.n < b->passed_bytes ||
+			!body_append(ctx, &b->body, piece))
+			body_drop(&b->body);
+		if (!in->buf->last_buf)
+			continue;
+		b->state = BUFFER_PASSES;
+		ctx->response_violations = (struct violations){ 0 };
+		if (b->passed_bytes > check->max_bytes)
 			ctx->response_violations =
-				body_result_too_large(ctx->arena, VALIDATION_REPORT, BODY_MAX_BYTES)
+				body_result_too_large(ctx->arena, check, b->passed_bytes)
 					.violations;
-			b->state = BUFFER_PASSES;
-		} else if (!body_append(ctx, &b->body, piece)) {
-			b->state = BUFFER_PASSES;
-		} else if (in->buf->last_buf) {
-			b->state = BUFFER_PASSES;
+		else if (b->body.n == b->passed_bytes)
 			(void)validate(r, ctx);
-		}
 	}
 }
 
