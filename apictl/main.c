@@ -94,12 +94,14 @@ static bool verb_is_for_kubectl(const char *verb)
 	return !is_ours;
 }
 
-/* `top pods`, `explain pods`, `diff -k FOLDER` */
+/* `top pods`, `explain pods`, `diff -k FOLDER`, `diff -f FILE` */
 static bool noun_is_for_kubectl(const struct command *c, const struct args *args)
 {
 	struct span rest = span_of(c->kubectl_nouns), word;
 	const char *noun = args->name;
 
+	if (c->run_offline && args->names.n == 0 && args->files.n > 0)
+		return true;
 	if (c->kubectl_word && args->names.n == 1 && args->files.n == 0)
 		return !str_starts(args->names.at[0], "api/");
 	while (c->kubectl_nouns && noun && span_next(&rest, ' ', &word))
@@ -207,9 +209,10 @@ static bool run_in_cluster(
 static int run(struct arena *a, const struct command *c, const struct args *args)
 {
 	const struct clock_ops clock = clock_real();
-	command_fn *instead = args->environment	  ? c->run_portal
-			      : args->files.n > 0 ? c->run_files
-						  : NULL;
+	command_fn *instead = c->run_offline && args->files.n == 0 ? c->run_offline
+			      : args->environment		   ? c->run_portal
+			      : args->files.n > 0		   ? c->run_files
+								   : NULL;
 	const bool in_cluster = c->cluster && !instead;
 	struct cli cli = { .arena = a, .ns = args->ns, .out = stdout, .pause = pause_ms };
 	struct err err;

@@ -38,7 +38,7 @@ BEGIN {
 	may["laptop"] = "lib/base lib/json lib/yaml lib/api lib/plan toolkit api-svc security-svc ratelimit-svc gateway/core gateway/launcher/settings.h"
 	may["gateway/hook"] = "lib/base lib/json gateway/core/core.h gateway/core/http/header.h"
 	may["gateway/nginx"] = may["gateway/module"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/hook/hook.h lib/base lib/json lib/x509"
-	may["apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan/conditions.h lib/plan/reasons.h lib/plan/world.h portal/project portal/core/catalog.h portal/core/indexer.h toolkit/toolkit.h toolkit/cli/files.h toolkit/cli/parts.h toolkit/merge/configmap.h toolkit/overlay/overlay.h toolkit/policy/policy.h laptop/check/commands.h laptop/check/explain.h gateway/core/contract/setting.h"
+	may["apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan/conditions.h lib/plan/reasons.h lib/plan/world.h portal/project portal/core/catalog.h portal/core/indexer.h toolkit/toolkit.h toolkit/cli/files.h toolkit/cli/parts.h toolkit/merge/configmap.h toolkit/overlay/overlay.h toolkit/policy/policy.h laptop/check/commands.h laptop/check/cluster.h laptop/check/compare.h laptop/check/explain.h gateway/core/contract/setting.h"
 
 	internal["gateway/core/decision.h"] = 1
 	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1

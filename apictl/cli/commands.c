@@ -201,15 +201,18 @@ const struct command commands[] = {
 	},
 	{
 		.verb = "diff",
-		.run = files_diff_run,
-		.local = true,
+		.run = diff_run,
+		.run_offline = files_diff_run,
+		.cluster = true,
 		.kubectl = true,
 		.kubectl_word = true,
-		.flags = "format strict",
+		.flags = "format strict from-file namespace environment",
 		.takes_words = true,
-		.arguments = "OLD NEW",
+		.arguments = "OLD NEW | NAME --from-file=FILE [-e ENV]",
 		.about = "name the changes that break callers",
-		.more = "OLD and NEW are documents, manifests, or folders. FORMAT is text, json, sarif or github.",
+		.more = "OLD and NEW are documents, manifests, or folders. FORMAT is text, json, sarif or github.\n"
+			"With NAME, it compares FILE with what that API serves, under the API's settings.\n"
+			"The portal of ENV names the clients that called each broken operation in the last 30 days.",
 	},
 	{
 		.verb = "overlay",

@@ -22,6 +22,7 @@ struct command {
 	command_fn *run;
 	command_fn *run_portal;	   /* instead of run if --environment is given; NULL: run */
 	command_fn *run_files;	   /* the same for --manifests */
+	command_fn *run_offline;   /* instead of run if no --from-file is given */
 	bool cluster;		   /* run needs an API server */
 	bool local;		   /* run reaches no server */
 	bool reports;		   /* runs through change_run (change.h) */
@@ -51,6 +52,7 @@ command_fn get_run;	/* prints APIs as a table, all of a namespace or those named
 command_fn status_run;	/* how far an API is, and what to do next */
 command_fn top_run;	/* sums up the access logs of an API's pods */
 command_fn explain_run; /* prints what applies to a call, and the source of each value */
+command_fn diff_run;	/* compares documents with those that an API serves */
 command_fn wait_run;
 command_fn history_run;
 command_fn rollback_run;

@@ -5,14 +5,11 @@
 
 #include "apictl/cli/commands.h"
 #include "apictl/cli/table.h"
-#include "apictl/cluster/freshness.h"
-#include "apictl/cluster/publish.h"
+#include "apictl/cluster/view.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/reasons.h"
-#include "lib/plan/world.h"
 
 /* [NAME] [METHOD PATH]. The path may be a whole URL. */
 static bool call_parse(
@@ -134,99 +131,32 @@ bool explain_files_run(struct cli *cli, const struct args *args, struct err *err
 		       notes);
 }
 
-/* ---- the cluster ---- */
-
-struct view {
-	struct cli *cli;
-	const struct json *api;
-	struct vec policies;
-	struct json *notes;
-	bool has_failed;
-	struct err err;
-};
-
-/* No Secret is read. What the user may not read in other namespaces counts as missing. */
-static const struct json *object_fetch(void *arg, struct ref ref)
-{
-	struct view *v = arg;
-	struct cli *cli = v->cli;
-	struct object o = { .ref = ref };
-
-	if (ref.kind == KIND_API_POLICY)
-		return collection_json(cli->arena, &v->policies);
-	if (v->has_failed || str_eq(ref.name, ALL_NAMES) ||
-		(ref.kind != KIND_CONFIG_MAP && !kind_is_ours(ref.kind)))
-		return NULL;
-	if (cli->kube.get(cli->kube.self, cli->arena, &o, 1, &v->err))
-		return o.json;
-	v->has_failed = v->err.code != ERR_DENIED || str_eq(ref.ns, cli->ns);
-	if (!v->has_failed && str_eq(ref.name, "apim-config"))
-		json_add_str(cli->arena, v->notes,
-			"you may not read ConfigMap apim-config, so the cluster's switches for validation are not applied");
-	return NULL;
-}
-
-static bool policies_fetch(struct view *v, struct err *err)
-{
-	bool is_known;
-
-	if (!api_policies_list(v->cli, &v->policies, &is_known, err))
-		return false;
-	json_foreach (policy, json_path(v->api, "status", "policies", NULL))
-		if (!is_known && json_get(policy, "changes") &&
-			str_eq(json_get_str(policy, "mode"), "enforce"))
-			return err_set(err, ERR_DENIED,
-				"APIPolicy \"%s\" changes this API; ask an administrator for the right to list apipolicies.wso2.com",
-				json_get_str(policy, "name"));
-	return true;
-}
-
-static const char *system_namespace(const struct json *api)
-{
-	json_foreach (read, json_path(api, "status", "dependencies", NULL))
-		if (str_eq(json_get_str(read, "name"), "controller-config") &&
-			json_get_str(read, "namespace"))
-			return json_get_str(read, "namespace");
-	return CLUSTER_SYSTEM_NAMESPACE;
-}
-
-static bool api_is_served(const struct json *api, const struct freshness *f)
-{
-	return f->unseen.kind == KIND_NONE &&
-	       json_get_int(json_get(api, "status"), "observedGeneration", 0) ==
-		       meta_generation(api) &&
-	       str_eq(json_get_str(api_condition(api, COND_READY), "status"), "True");
-}
-
 bool explain_run(struct cli *cli, const struct args *args, struct err *err)
 {
 	struct arena *a = cli->arena;
-	struct view v = { .cli = cli, .notes = json_array(a) };
-	struct cluster c = { .arena = a, .fetch = object_fetch, .arg = &v };
-	struct freshness fresh = { 0 };
+	struct view v;
+	struct cluster c;
 	struct explain_call call;
 	const char *revision;
 	struct json *result;
 
-	if (!call_parse(cli, args, &call, err) ||
-		!publish_get_api(cli, call.api.name, &v.api, err) || !policies_fetch(&v, err) ||
-		!freshness_check(cli, v.api, &fresh, err))
+	if (!call_parse(cli, args, &call, err) || !view_open(cli, call.api.name, &v, err))
 		return false;
 	revision = json_str(json_path(v.api, "status", "revision", NULL));
-	if (!api_is_served(v.api, &fresh))
+	if (!v.is_served)
 		json_add_str(a, v.notes,
 			arena_printf(a, "%s%s; see apictl status %s -n %s",
 				revision
 					? "this is not rolled out, and the pods may serve the older revision "
 					: "no pod serves this yet",
 				revision ? revision : "", call.api.name, cli->ns));
-	c.system_ns = system_namespace(v.api);
+	c = view_cluster(&v);
 	result = explain_cluster(&c, &call, v.notes, err);
 	if (v.has_failed) {
 		*err = v.err;
 		return false;
 	}
 	if (result)
-		json_set_bool(a, result, "served", api_is_served(v.api, &fresh));
+		json_set_bool(a, result, "served", v.is_served);
 	return result_print(cli, args, result, v.notes);
 }

@@ -18,8 +18,11 @@ bool files_check_run(struct cli *cli, const struct args *args, struct err *err U
 	return files_run(cli, args, command_check);
 }
 
-bool files_diff_run(struct cli *cli, const struct args *args, struct err *err UNUSED)
+bool files_diff_run(struct cli *cli, const struct args *args, struct err *err)
 {
+	if (args->environment || args->ns)
+		return cli_misused(
+			cli, err, "--environment and --namespace need NAME --from-file=FILE");
 	return files_run(cli, args, command_diff);
 }
 

@@ -188,6 +188,8 @@ static const char *part_url(const struct portal *p, enum portal_part part)
 		return arena_printf(p->cli->arena, "%s/api/am/publisher/v1", p->env.publisher);
 	case STORE:
 		return arena_printf(p->cli->arena, "%s/api/am/store/v1", p->env.devportal);
+	case SITE:
+		return arena_printf(p->cli->arena, "%s/api/portal/v1", p->env.publisher);
 	case ADMIN:
 		break;
 	}

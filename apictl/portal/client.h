@@ -34,6 +34,7 @@ enum portal_part {
 	PUBLISHER, /* /api/am/publisher/v1 */
 	STORE,	   /* /api/am/store/v1 */
 	ADMIN,	   /* /api/am/admin/v0.16 */
+	SITE,	   /* /api/portal/v1, which only our portal has */
 };
 
 struct portal_request {

@@ -143,6 +143,28 @@ static bool several(
 		args->name, list.ptr, found->n > SHOWN ? "\n  ..." : "");
 }
 
+bool api_find_served(struct portal *p, const struct args *args, struct ref object,
+	const struct json **ret, struct err *err)
+{
+	struct arena *a = p->cli->arena;
+	const struct json *found;
+
+	if (!portal_get(p, PUBLISHER, search_path(a, args), &found, err))
+		return false;
+	json_foreach (api, json_get(found, "list")) {
+		if (!str_eq(json_get_str(api, "name"), args->name) ||
+			!str_eq(json_get_str(api, "version"), args->version))
+			continue;
+		if (!portal_get(p, SITE, arena_printf(a, "/apis/%s", json_get_str(api, "id")), ret,
+			    err))
+			return false;
+		if (str_eq(json_get_str(*ret, "namespace"), object.ns) &&
+			str_eq(json_get_str(*ret, "object"), object.name))
+			return true;
+	}
+	return not_found(p, args, err);
+}
+
 bool api_find(struct portal *p, const struct args *args, const struct json **ret, struct err *err)
 {
 	struct matches best = { .n = 0 };

@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+#include "lib/api/object.h"
 #include "lib/base/attr.h"
 
 struct args;
@@ -19,6 +20,10 @@ struct portal;
  * ERR_NOT_FOUND names the command that lists them; ERR_CONFLICT their ids if several would do. */
 bool api_find(struct portal *p, const struct args *args, const struct json **ret,
 	struct err *err) MUST_CHECK;
+
+/* Of those with that name and version, the one that this API object serves. */
+bool api_find_served(struct portal *p, const struct args *args, struct ref object,
+	const struct json **ret, struct err *err) MUST_CHECK;
 
 /* Where the gateway serves the API: "" if none has an address yet, NULL if the portal does not
  * tell. */

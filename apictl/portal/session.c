@@ -4,16 +4,25 @@
 #include "apictl/cli/cli.h"
 #include "apictl/portal/login.h"
 
+bool session_open(struct cli *cli, const struct args *args, struct portal *ret, struct err *err)
+{
+	if (!portal_connect(cli, args, args->environment, ret, err))
+		return false;
+	if (config_credentials(cli->arena, ret->env.name, &ret->who, err) &&
+		(ret->who.client_id || login_ask(ret, err)) && portal_authorize(ret, err))
+		return true;
+	portal_close(ret);
+	return false;
+}
+
 bool session_run(struct cli *cli, const struct args *args, session_fn *fn, struct err *err)
 {
 	struct portal p;
 	bool ok;
 
-	if (!portal_connect(cli, args, args->environment, &p, err))
+	if (!session_open(cli, args, &p, err))
 		return false;
-	ok = config_credentials(cli->arena, p.env.name, &p.who, err) &&
-	     (p.who.client_id || login_ask(&p, err)) && portal_authorize(&p, err) &&
-	     fn(&p, args, err);
+	ok = fn(&p, args, err);
 	portal_close(&p);
 	return ok;
 }

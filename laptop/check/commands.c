@@ -42,14 +42,13 @@ static void print_names(const char *what, const struct toolkit_names *names)
 			"%s%s%s", i ? ", " : what, names->at[i], i + 1 == names->n ? "\n" : "");
 }
 
-static bool format_is_known(const struct file_options *o)
+bool format_is_known(const struct file_options *o)
 {
 	return format_is_text(o) || str_eq(o->format, "json") || str_eq(o->format, "sarif") ||
 	       str_eq(o->format, "github");
 }
 
-/* Returns the exit status. */
-static int diagnostics_report(
+int diagnostics_report(
 	struct arena *a, const struct file_options *o, const struct toolkit_diagnostics *list)
 {
 	if (format_is_text(o))

@@ -8,6 +8,7 @@
 
 struct arena;
 struct err;
+struct toolkit_diagnostics;
 
 enum {
 	EXIT_WRONG = 1, /* the inputs are wrong */
@@ -26,6 +27,12 @@ struct file_options {
 	bool strict;
 	const char *document;
 };
+
+bool format_is_known(const struct file_options *o);
+
+/* Returns the exit status. */
+int diagnostics_report(
+	struct arena *a, const struct file_options *o, const struct toolkit_diagnostics *list);
 
 typedef int files_command_fn(struct arena *a, const struct file_options *o);
 

@@ -9,6 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "toolkit/compile/requirement.h"
 #include "toolkit/policy/defaults.h"
@@ -57,6 +58,14 @@ static void security_declare(const struct cluster *c, const struct inputs *in, c
 	if (s.type == SECURITY_JWT && ret.n_issuers == 0)
 		issuers[ret.n_issuers++] = (struct toolkit_issuer){ .issuer = NO_URL };
 	security_add(in->arena, ret, to);
+}
+
+const char *declared_error(const struct inputs *in)
+{
+	vec_foreach (const struct problem *, p, &in->problems)
+		if (!in->scanned || str_eq(p->reason, REASON_INVALID_API_POLICY))
+			return p->message;
+	return in->scanned ? NULL : findings_fatal_text(&in->findings);
 }
 
 struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inputs *in)

@@ -6,6 +6,9 @@
 #include "laptop/check/cluster.h"
 #include "toolkit/toolkit.h"
 
+/* NULL: the documents and policies are there, and valid by themselves. */
+const char *declared_error(const struct inputs *in);
+
 /* Rules keep their `match`. Without all ConfigMaps of hooks, scripts is NULL. */
 struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inputs *in);
 

@@ -11,7 +11,6 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/reasons.h"
 #include "toolkit/cli/report.h"
 #include "toolkit/explain/explain.h"
 
@@ -21,15 +20,6 @@ static const char *variable_get(const void *api, const char *name)
 		if (str_eq(e->name, name) && !strstr(e->value, "$("))
 			return e->value;
 	return NULL;
-}
-
-/* NULL: the documents and policies are there, and valid by themselves. */
-static const char *inputs_error(const struct inputs *in)
-{
-	vec_foreach (const struct problem *, p, &in->problems)
-		if (!in->scanned || str_eq(p->reason, REASON_INVALID_API_POLICY))
-			return p->message;
-	return in->scanned ? NULL : findings_fatal_text(&in->findings);
 }
 
 /* What somebody wrote, and what does not apply. */
@@ -54,8 +44,8 @@ static struct json *inputs_explain(const struct cluster *c, const struct inputs 
 	struct json *missing = json_array(a), *answer;
 	struct policies limits;
 
-	if (inputs_error(in)) {
-		err_set(err, ERR_INVALID, "API %s: %s", in->name, inputs_error(in));
+	if (declared_error(in)) {
+		err_set(err, ERR_INVALID, "API %s: %s", in->name, declared_error(in));
 		return NULL;
 	}
 	policies_complete(a, in->policies, &limits);

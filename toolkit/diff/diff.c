@@ -90,6 +90,8 @@ static void implied_compare(
 	const struct model_operation *options = path_operation(fresh, METHOD_OPTIONS);
 	const struct model_operation *get = path_operation(old, METHOD_GET);
 
+	if (d->only)
+		return;
 	if (head && get && !path_operation(old, METHOD_HEAD))
 		diff_security(d, get, head);
 	if (options && !path_operation(old, METHOD_OPTIONS))
@@ -118,7 +120,8 @@ static void shadow_compare(
 	vec_foreach (const struct model_operation *, op, &old->operations) {
 		const struct model_operation *now = path_operation(added, op->method);
 
-		if (!template_takes_calls(d->old, added->template, old->template, op))
+		if ((d->only && op != d->only) ||
+			!template_takes_calls(d->old, added->template, old->template, op))
 			continue;
 		takes_calls = true;
 		if (now)
@@ -143,6 +146,12 @@ static void paths_compare(
 		const struct model_operation *now =
 			fresh ? path_operation(fresh, op->method) : NULL;
 
+		if (d->only && op != d->only)
+			continue;
+		if (now && old->spanning && old->spanning != fresh->spanning)
+			reader_refuse(d->fresh, "OperationRemoved", now->place,
+				"has lost " EXTENSION_MULTI_SEGMENT
+				", so it takes no values with a slash");
 		if (now)
 			operations_compare(d, op, now);
 		else
@@ -275,10 +284,43 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 			"the API is no longer served over one of http and https");
 }
 
-static void models_compare(struct diff d, struct model *old, struct model *fresh)
+static void calls_compare(struct diff *d, const struct model_path *old,
+	const struct model_path *fresh, const struct vec *added)
+{
+	const char *template =
+		old->spanning && contract_template_takes_rest(old->template, old->spanning)
+			? arena_printf(d->a, "%s/*", old->template)
+			: old->template;
+
+	vec_foreach (const struct model_path *, other, added)
+		if (template_shadows(other->template, template))
+			shadow_compare(d, old, other);
+	paths_compare(d, old, fresh);
+}
+
+/* A shared schema is reported once, so each operation is compared anew. */
+static bool operation_breaks(struct diff d, const struct model_operation *op,
+	const struct model_path *old, const struct model_path *fresh, const struct vec *added)
+{
+	struct toolkit_diagnostics *all = d.old->diagnostics, own = { 0 };
+
+	d.only = op;
+	d.compared = NULL;
+	d.old->diagnostics = d.fresh->diagnostics = &own;
+	calls_compare(&d, old, fresh, added);
+	d.old->diagnostics = d.fresh->diagnostics = all;
+	diff_release(&d);
+	return own.errors > 0;
+}
+
+static void models_compare(
+	struct diff d, struct model *old, struct model *fresh, struct vec *ret_broken)
 {
 	struct arena *a = d.a;
 	struct vec shapes = { 0 }, added;
+	const size_t errors = old->reader.diagnostics->errors;
+	struct broken_document *broken = arena_alloc(a, sizeof(*broken));
+	bool breaks_all;
 
 	d.old = &old->reader;
 	d.fresh = &fresh->reader;
@@ -286,18 +328,26 @@ static void models_compare(struct diff d, struct model *old, struct model *fresh
 	d.fresh_model = fresh;
 	roots_compare(&d, old, fresh);
 	diff_traffic(&d, old, fresh);
-	diff_tools(&d, old, fresh);
 	diff_schemes(&d, old);
+	breaks_all = old->reader.diagnostics->errors > errors;
+	diff_tools(&d, old, fresh);
 	added = paths_added(a, old, fresh);
 	vec_foreach (const struct model_path *, path, &fresh->paths)
 		vec_add(a, &shapes, contract_template_shape(a, path->template));
 	vec_foreach (const struct model_path *, path, &old->paths) {
-		vec_foreach (const struct model_path *, other, &added)
-			if (template_shadows(other->template, path->template))
-				shadow_compare(&d, path, other);
-		paths_compare(&d, path,
-			path_find(fresh, &shapes, contract_template_shape(a, path->template)));
+		const struct model_path *now =
+			path_find(fresh, &shapes, contract_template_shape(a, path->template));
+
+		calls_compare(&d, path, now, &added);
+		vec_foreach (struct model_operation *, op, &path->operations)
+			if (ret_broken &&
+				(breaks_all || operation_breaks(d, op, path, now, &added)))
+				vec_add(a, &broken->operations, op);
 	}
+	broken->title = old->title;
+	broken->version = old->version;
+	if (broken->operations.n > 0)
+		vec_add(a, ret_broken, broken);
 	diff_release(&d);
 }
 
@@ -330,7 +380,7 @@ static struct model *successor_find(const struct model *old, const struct vec *m
 }
 
 void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
-	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret)
+	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret, struct vec *ret_broken)
 {
 	const struct vec olds = models_read(a, before, ret), news = models_read(a, after, ret);
 	const struct diff d = { .a = a, .before = before, .after = after };
@@ -343,7 +393,7 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);
 
 		if (fresh)
-			models_compare(d, old, fresh);
+			models_compare(d, old, fresh, ret_broken);
 		else
 			reader_refuse(&old->reader, "OperationRemoved",
 				(struct place){ .path = "" },

@@ -237,7 +237,7 @@ size_t parts_closed(const struct vec *parts)
 	return n;
 }
 
-static bool part_is_nullable(const struct json *part)
+bool part_is_nullable(const struct json *part)
 {
 	return json_is_true(json_get(part, "nullable")) ||
 	       json_is_true(json_get(part, "x-nullable"));
@@ -314,6 +314,12 @@ const struct json *parts_values(struct arena *a, const struct vec *parts)
 	const struct json *one = parts_get(parts, "const", NULL);
 
 	return one ? json_format(a, "[%j]", one) : parts_get(parts, "enum", NULL);
+}
+
+const struct json *part_values(struct arena *a, const struct json *part)
+{
+	return parts_values(
+		a, &(struct vec){ .at = (void *[]){ (void *)(uintptr_t)part }, .n = 1 });
 }
 
 const struct json *parts_first(const struct vec *parts)

@@ -15,6 +15,7 @@ struct diff {
 	const struct toolkit_inputs
 		*before; /* for the types of Securities, as far as they are known */
 	const struct toolkit_inputs *after;
+	const struct model_operation *only; /* NULL: all operations are compared */
 };
 
 void diff_release(struct diff *d);
@@ -23,6 +24,8 @@ void diff_release(struct diff *d);
 bool diff_values_are_equal(const struct diff *d, const struct json *old, const struct json *fresh);
 bool diff_list_has(const struct json *list, const struct json *wanted);
 bool schema_is_false(const struct json *schema);
+bool part_is_nullable(const struct json *part);
+const struct json *part_values(struct arena *a, const struct json *part); /* as parts_values */
 bool keyword_is_annotation(const char *keyword);
 
 /* name may be NULL. An absent schema has no parts, and allows every value. */

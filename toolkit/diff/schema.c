@@ -3,6 +3,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/diff/null.h"
 #include "toolkit/diff/variant.h"
 #include "toolkit/lint/spelling.h"
 
@@ -25,15 +26,26 @@ static bool keyword_has_rule(const char *keyword)
 
 /* ---- types and values ---- */
 
+/* Without a type, those of its values. */
+static const struct json *sender_types(const struct comparison *c)
+{
+	struct json *types = parts_types(c->d->a, SENDER(c));
+	int64_t n;
+
+	json_foreach (v, json_first(types) ? NULL : parts_values(c->d->a, SENDER(c)))
+		json_add_str(c->d->a, types, json_int(v, &n) ? "integer" : json_type_name(v));
+	return types;
+}
+
 static void types_compare(const struct comparison *c)
 {
 	struct arena *a = c->d->a;
-	const struct json *sent = parts_types(a, SENDER(c)), *taken = parts_types(a, RECEIVER(c));
-	const struct json *old = c->is_request ? sent : taken;
+	const struct json *sent = sender_types(c), *taken = parts_types(a, RECEIVER(c));
+	const struct json *old = parts_types(a, &c->old);
 	bool fit = json_len(sent) > 0;
 
 	json_foreach (type, sent)
-		fit = fit && (diff_list_has(taken, type) ||
+		fit = fit && (diff_list_has(taken, type) || str_eq(json_str(type), "null") ||
 				     (str_eq(json_str(type), "integer") &&
 					     diff_list_has(taken, json_string(a, "number"))));
 	if (!fit && json_len(taken) > 0)
@@ -53,13 +65,27 @@ static void values_report(const struct comparison *c, const char *narrowed, cons
 		reader_warn(c->d->fresh, "ValuesWidened", c->place, "%s", widened);
 }
 
-static bool parts_keep_bound(const struct vec *parts, const char *keyword, double bound)
+/* For "minimum" or "maximum". Before OpenAPI 3.1, the exclusive keyword is a flag of that one. */
+static bool exclusive_bound_get(const struct json *part, const char *keyword, double *ret)
 {
+	const struct json *v = json_get(
+		part, str_eq(keyword, "minimum") ? "exclusiveMinimum" : "exclusiveMaximum");
+
+	return str_ends(keyword, "imum") &&
+	       json_num(json_is_true(v) ? json_get(part, keyword) : v, ret);
+}
+
+static bool parts_keep_bound(
+	const struct vec *parts, const char *keyword, double bound, bool is_exclusive)
+{
+	const double sign = str_starts(keyword, "max") ? -1 : 1;
 	double own;
 
 	vec_foreach (const struct json *, part, parts)
-		if (json_num(json_get(part, keyword), &own) &&
-			(str_starts(keyword, "max") ? own <= bound : own >= bound))
+		if ((json_num(json_get(part, keyword), &own) &&
+			    (is_exclusive ? sign * own > sign * bound
+					  : sign * own >= sign * bound)) ||
+			(exclusive_bound_get(part, keyword, &own) && sign * own >= sign * bound))
 			return true;
 	return bound <= 0 && str_starts(keyword, "min") && !str_eq(keyword, "minimum");
 }
@@ -71,7 +97,7 @@ static void bounds_compare(const struct comparison *c, const struct json *receiv
 
 	for (const char *const *keyword = bounds; keyword < bounds + ARRAY_LEN(bounds); keyword++)
 		if (json_num(json_get(receiver, *keyword), &bound) &&
-			!parts_keep_bound(SENDER(c), *keyword, bound))
+			!parts_keep_bound(SENDER(c), *keyword, bound, false))
 			values_report(c, arena_printf(a, "has a tighter %s: %g", *keyword, bound),
 				arena_printf(a, "no longer keeps %s %g", *keyword, bound));
 }
@@ -86,13 +112,13 @@ static bool parts_allow(const struct vec *parts, const struct json *value)
 
 static void enums_compare(const struct comparison *c)
 {
-	const struct json *sent = parts_get(SENDER(c), "enum", NULL);
+	const struct json *sent = parts_values(c->d->a, SENDER(c));
 	struct arena *a = c->d->a;
 
 	if (!sent && parts_get(RECEIVER(c), "enum", NULL))
 		values_report(c, "now accepts only the values of its enum", "lost its enum");
 	json_foreach (v, sent)
-		if (parts_allow(SENDER(c), v) && !parts_allow(RECEIVER(c), v))
+		if (!json_is_null(v) && parts_allow(SENDER(c), v) && !parts_allow(RECEIVER(c), v))
 			values_report(c,
 				arena_printf(a, "no longer accepts %.100s", json_text(a, v)),
 				arena_printf(a, "may now be %.100s", json_text(a, v)));
@@ -146,8 +172,28 @@ static void encodings_compare(const struct comparison *c)
 		reader_refuse(c->d->fresh, "EncodingChanged", c->place, "has another %s", keyword);
 }
 
-static bool sender_has_constraint(const struct comparison *c, const struct json *constraint)
+static bool sender_has_only(const struct comparison *c, const struct json *value)
 {
+	const struct json *sent = parts_values(c->d->a, SENDER(c));
+
+	json_foreach (v, sent)
+		if (!json_is_null(v) && !json_equal(v, value))
+			return false;
+	return sent != NULL;
+}
+
+static bool sender_has_constraint(
+	const struct comparison *c, const struct json *receiver, const struct json *constraint)
+{
+	const char *inclusive = str_ends(json_key(constraint), "Minimum") ? "minimum" : "maximum";
+	double bound;
+
+	if (str_eq(json_key(constraint), "const") && sender_has_only(c, constraint))
+		return true;
+	if (str_starts(json_key(constraint), "exclusiveM") &&
+		(!exclusive_bound_get(receiver, inclusive, &bound) ||
+			parts_keep_bound(SENDER(c), inclusive, bound, true)))
+		return true;
 	vec_foreach (const struct json *, part, SENDER(c)) {
 		const struct json *own = json_get(part, json_key(constraint));
 
@@ -155,9 +201,7 @@ static bool sender_has_constraint(const struct comparison *c, const struct json 
 				  : diff_values_are_equal(c->d, constraint, own))
 			return true;
 	}
-	return schema_is_false(constraint) &&
-	       (str_eq(json_key(constraint), "uniqueItems") ||
-		       str_starts(json_key(constraint), "exclusive"));
+	return schema_is_false(constraint) && str_eq(json_key(constraint), "uniqueItems");
 }
 
 static void constraint_report(const struct comparison *c, const char *keyword)
@@ -172,7 +216,7 @@ static void others_compare(const struct comparison *c, const struct json *receiv
 {
 	json_foreach (v, receiver)
 		if (!keyword_is_annotation(json_key(v)) && !keyword_has_rule(json_key(v)) &&
-			!sender_has_constraint(c, v))
+			!sender_has_constraint(c, receiver, v))
 			constraint_report(c, json_key(v));
 }
 
@@ -372,10 +416,9 @@ static void members_compare(const struct comparison *c)
 		comparison_run(&more);
 }
 
-static void comparison_run(const struct comparison *c)
+static void keywords_compare(const struct comparison *c)
 {
-	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)) || !comparison_is_new(c) ||
-		!variants_compare(c, comparison_run))
+	if (!variants_compare(c, comparison_run))
 		return;
 	if (parts_allow_nothing(RECEIVER(c)))
 		values_report(c, "no longer accepts any value", "may now have a value");
@@ -389,6 +432,19 @@ static void comparison_run(const struct comparison *c)
 		bounds_compare(c, part);
 		others_compare(c, part);
 	}
+}
+
+static void comparison_run(const struct comparison *c)
+{
+	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)))
+		return;
+	if (comparison_is_new(c)) {
+		const struct comparison plain = comparison_without_null(c);
+
+		keywords_compare(&plain);
+	}
+	if (!c->outer) /* any alternative may have the null */
+		nulls_compare(c);
 }
 
 void diff_schemas(struct diff *d, const struct json *old, struct place fresh, bool is_request)

@@ -5,6 +5,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "toolkit/diff/null.h"
 #include "toolkit/openapi/reference.h"
 
 static void variant_compare(const struct comparison *c, comparison_fn *compare, const char *name,
@@ -198,6 +199,7 @@ static const struct json *alternative_find(
 		if (c->is_request ? diff_values_are_equal(c->d, one, v)
 				  : diff_values_are_equal(c->d, v, one))
 			return v;
+	i += schema_is_null(json_first(taken));
 	return diff_list_has(parts_alternatives(SENDER(c)), json_at(taken, i)) ? NULL
 									       : json_at(taken, i);
 }
@@ -209,8 +211,9 @@ static void alternatives_compare(const struct comparison *c, comparison_fn *comp
 	size_t i = 0;
 
 	json_foreach (one, sent)
-		variant_compare(
-			c, compare, json_key(taken), one, alternative_find(c, taken, one, i++));
+		if (!schema_is_null(one))
+			variant_compare(c, compare, json_key(taken), one,
+				alternative_find(c, taken, one, i++));
 	if (!c->is_request || !str_eq(json_key(taken), "oneOf"))
 		return;
 	/* Each subtype includes the list of its parent. */

@@ -83,7 +83,8 @@ s/integer/&, multipleOf: 5/|ConstraintChanged
 s/integer/&, writeOnly: true/|PropertyRemoved
 s/integer/&, description: more, example: 1/|
 s/maxLength: 9/&, pattern: ^f/|ConstraintChanged
-s/maxLength: 9/&, type: string/|TypeChanged
+s/maxLength: 9/&, type: string/|
+s/maxLength: 9/&, type: integer/|TypeChanged
 s/default: 20/default: 10/|BehaviorChanged
 s/name: mode/name: speed/|BehaviorChanged
 s/in: query/&, explode: false/|EncodingChanged
@@ -112,6 +113,50 @@ $ax-wso2-owner: team|
 s/x-wso2-production-endpoints/x-wso2-sandbox-endpoints/|BackendRemoved
 s/delete: {/&x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}, /|BackendRemoved
 $ax-wso2-transports: [https]|TransportRemoved
+END
+}
+
+# The schemas of one line are equal. Each differs from the first of the line before it, as a request or as a response.
+test_the_spellings_of_generators_are_no_change() {
+	local group x y before=
+	repository
+	with() { sed "s|count: {type: integer}|count: $1|; s|NULL|{type: 'null'}|; s|PET|{\$ref: '#/components/schemas/Pet'}|
+\$a\    Pet: {type: object, properties: {age: {type: integer}}}" apis/store.yaml >"$2"; }
+	while IFS='|' read -ra group; do
+		for x in "${group[@]}"; do
+			with "$x" old.yaml
+			for y in "${group[@]}"; do
+				with "$y" new.yaml
+				same "$x $y " "$x $y $(toolkit diff old.yaml new.yaml 2>&1)"
+			done
+			with "${before:-PET}" new.yaml
+			fails toolkit diff old.yaml new.yaml --strict
+			fails toolkit diff new.yaml old.yaml --strict
+		done
+		before=${group[0]}
+	done <<'END'
+{allOf: [PET], nullable: true}|{oneOf: [NULL, PET]}|{anyOf: [PET, NULL], title: x}
+{type: string, maxLength: 9}
+{type: string, maxLength: 9, nullable: true}|{type: [string, "null"], maxLength: 9}|{anyOf: [{type: string, maxLength: 9}, NULL]}
+{anyOf: [{type: string, maxLength: 8}, NULL]}
+{anyOf: [{type: string}, PET]}
+{anyOf: [{type: string}, PET], nullable: true}|{anyOf: [NULL, {type: string}, PET]}|{anyOf: [{type: string, nullable: true}, PET]}
+{const: a}|{enum: [a]}|{type: string, const: a, enum: [a]}
+{type: string, enum: [a, null], nullable: true}|{anyOf: [{const: a}, NULL]}|{enum: [a, null]}
+{type: number, minimum: 0}|{type: number, minimum: 0, exclusiveMinimum: false}
+{type: number, minimum: 0, exclusiveMinimum: true}|{type: number, exclusiveMinimum: 0}
+{type: number, maximum: 5, exclusiveMaximum: true}|{type: number, exclusiveMaximum: 5}
+{type: number, exclusiveMaximum: 4}
+END
+}
+
+test_a_parameter_with_several_segments_is_compared() {
+	repository
+	sed 's/in: path/&, x-apim-multi-segment: true/' apis/store.yaml >old.yaml
+	toolkit diff apis/store.yaml old.yaml --strict
+	edits_have_codes <<'END'
+s/segment: true/segment: false/|OperationRemoved
+s,^paths:,&\n  /orders/a/b: {post: {}},|OperationRemoved
 END
 }
 

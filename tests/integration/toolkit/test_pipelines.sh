@@ -7,7 +7,7 @@ set -uo pipefail
 page=$PWD/docs/pipelines.md
 
 # shellcheck disable=SC2016 # the backticks are Markdown fences
-documented() { bash -eo pipefail -c "$(sed -n '/^```sh/,/^```$/{/```/!p}' "$page" | sed -n "$1p")"; }
+documented() { TMPDIR=$TMP bash -eo pipefail -c "$(sed -n '/^```sh/,/^```$/{/```/!p}' "$page" | sed -n "$1p")"; }
 
 test_the_documented_commands_pass_and_fail() {
 	repository
@@ -22,6 +22,14 @@ test_the_documented_commands_pass_and_fail() {
 	fails documented 2
 	same 'warning UnknownExtension error InvalidHook' "$(jq -r '.runs[0].results[] | .level, .ruleId' toolkit.sarif | xargs)"
 	fails_with 1 '::warning file=apis/store.yaml,line=22,title=UnknownExtension::' toolkit check apis --format github
+}
+
+test_the_documented_diff_passes_a_rise_of_the_version() {
+	repository
+	sed 's/replicas: 1/publishedVersion: v1/' api.yaml >apis/api.yaml
+	git add . && git -c user.name=test -c user.email=test@example.com commit -qm second
+	sed -i 's/version: v1/version: 1.1.0/' apis/store.yaml
+	TARGET=HEAD documented 3
 }
 
 test_documents_with_one_base_path_are_refused_and_help_is_no_file() {

@@ -111,7 +111,7 @@ static void diff_reports_what_breaks_a_tool(void **state)
 		struct toolkit_diagnostics found = { 0 };
 		const char *code;
 
-		toolkit_diff(*state, &old, &fresh, &found);
+		toolkit_diff(*state, &old, &fresh, &found, NULL);
 		code = found.list.n > 0 ? ((struct toolkit_diagnostic *)found.list.at[0])->code
 					: NULL;
 		if (!str_eq(code, rows[i].code))

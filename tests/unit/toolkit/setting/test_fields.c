@@ -133,7 +133,7 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		const struct toolkit_inputs fresh = inputs_of(*state, SERVER, rows[i][1]);
 		struct toolkit_diagnostics found = { 0 };
 
-		toolkit_diff(*state, &old, &fresh, &found);
+		toolkit_diff(*state, &old, &fresh, &found, NULL);
 		assert_one_diagnostic(*state, &found, rows[i][2], rows[i][1]);
 	}
 }
