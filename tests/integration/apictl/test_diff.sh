@@ -60,7 +60,7 @@ test_each_broken_operation_has_its_callers() {
 	eventually nats --no-context -s "nats://$bus" --user gateway --password "$GATEWAY_PASSWORD" --inbox-prefix _INBOX.gateway \
 		request evt.usage.default.orders -H ce-subject:default/orders "$(jq -nc '{to: (now | todate), usage: [
 		["POST", "/orders", "till"], ["PUT", "/orders/{id}", "billing"], ["PUT", "/orders/{n}", "billing"], ["GET", "/orders/{id}", "reader"] |
-		{api: "Orders", version: "v1", method: .[0], path: .[1], client: .[2], status: 200, count: 3}]}')"
+		{api: "Orders", version: "v1", method: .[0], path: .[1], application: .[2], status: 200, count: 3}]}')"
 	eventually says 'called by till' callers
 	eventually says 'called by billing' callers
 	expect 'POST /orders, called by till: 3 calls in the last 30 days

@@ -277,7 +277,7 @@ static void a_default_that_would_make_the_api_invalid_yields_alone(void **state)
 	const struct result r = compiled(*state,
 		(struct api){
 			.members[DEFAULT] =
-				"validation: {requests: report}, mcp: {enabled: true}, headers: {request: {remove: [Via]}}",
+				"validation: {requests: enforce}, mcp: {enabled: true}, headers: {request: {remove: [Via]}}",
 			.paths =
 				"/mcp: {put: {requestBody: {content: {application/json: {schema: {$ref: '#/gone'}}}}}}" });
 
