@@ -259,6 +259,13 @@ static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 		if (is_kept)
 			vec_add(r->a, &kept, x);
 	}
+	/* The scopes of a rule are meant for these Securities. */
+	if (kept.n > 0 && kept.n < s->names.n && !op->required_scopes &&
+		!reader_has_reported(r, "KeysLackScopes"))
+		reader_warn(r, "KeysLackScopes", s->place,
+			"names API keys, which have no scopes, so operations with scopes refuse them, such as %s %.200s; "
+			"give those a rule with scopes: [] to admit keys, or with their scopes to confirm it",
+			method_name(op->method), op->template);
 	if (kept.n > 0)
 		s->names = kept;
 	else if (s->names.n > 0)
