@@ -12,6 +12,7 @@ enum {
 	STAGE_VERSION_IN_PLACE = 3,
 	STAGE_VERSION_POLICIES = 3,
 	STAGE_VERSION_DENY = 3, /* and consumers */
+	STAGE_VERSION_LIVE_PLANS = 4,
 };
 
 /* The newest version of a stage that the API's image is known to read. is_own_build: the tag of

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/stage.h"
 #include "gateway/core/contract/contract.h"
@@ -149,6 +150,11 @@ void plans_check_credentials(struct inputs *in, const struct contract *contract)
 		contract_excludes_portal(contract, issuer))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.portal.plans",
 			"has no effect, because the gateway does not accept the portal's keys and tokens; add default-security-jwt to spec.security, or remove the plans");
+	if (in->api.portal.plans.n > 0 && in->image_stage_version > 0 &&
+		in->image_stage_version < STAGE_VERSION_LIVE_PLANS)
+		finding_add(&in->findings, FINDING_ADJUSTED, "spec.portal.plans",
+			"keys and tokens keep the plan that they were issued with, because the image has stageVersion %d; end the rollback, or name an image with spec.imageStageVersion %d",
+			in->image_stage_version, STAGE_VERSION_LIVE_PLANS);
 }
 
 /* ---- the PortalAPI ---- */

@@ -270,14 +270,28 @@ static bool method_exists(struct decision *d)
 	return false;
 }
 
+/* A token names the plan of the day when it was issued. "": it names no subscription. */
+static const char *plan_find(const struct decision *d)
+{
+	const struct contract_api *api = d->route.api;
+	const struct token *t = d->token;
+	const char *issued =
+		token_subscription_tier(t, api->title, api->version, d->core->contract->object);
+	const char *changed =
+		*issued ? revoked_plan(d->core->live, d->a, *t->id ? t->id : t->client, api->title,
+				  api->version)
+			: NULL;
+
+	return changed ? changed : issued;
+}
+
 static bool is_within_limits(struct decision *d)
 {
 	const struct token *t = d->token;
 	struct caller who = { .is_known = t != NULL, .token = t };
 
 	if (who.is_known) {
-		const char *tier = token_subscription_tier(
-			t, d->route.api->title, d->route.api->version, d->core->contract->object);
+		const char *tier = plan_find(d);
 
 		who.user = t->subject;
 		who.issuer = t->issuer;
@@ -289,6 +303,8 @@ static bool is_within_limits(struct decision *d)
 		who.api_tier = t->api_tier;
 		who.over_quota = t->over_quota;
 		who.subscription_tier = *tier ? tier : "Default";
+		if (d->verdict->key_id.n > 0)
+			d->verdict->plan = arena_dup(d->a, tier);
 	}
 	return throttle_admit(d->core->throttle, d->a, d->request, &who, d->verdict);
 }

@@ -123,6 +123,7 @@ struct verdict {
 	bool sandbox;
 	struct verdict_limit limit;	 /* the one that the client meets first */
 	struct verdict_limit plan_limit; /* that of the caller's subscription */
+	const char *plan;		 /* of a caller with a key_id; NULL: none */
 	const char *limit_name;		 /* that refused the call, or that does not exist */
 	const char *limit_key; /* the value of its `per`; NULL: none, or it may be a secret */
 	const struct window_use *charged; /* limits on bytes: for core_charge */

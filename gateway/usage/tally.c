@@ -236,6 +236,8 @@ static void add_if_known(struct out *o, const struct line *l)
 		add_text(o, ",\"applicationId\":", k->application_id);
 	if (k->key_id.n > 0)
 		add_text(o, ",\"keyId\":", k->key_id);
+	if (k->plan.n > 0)
+		add_text(o, ",\"plan\":", k->plan);
 	if (k->path.n > 0) {
 		add_text(o, ",\"method\":", k->method);
 		add_text(o, ",\"path\":", k->path);

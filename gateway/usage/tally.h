@@ -1,4 +1,5 @@
-/* Usage added up: one line for each API, version, operation, application, key, status and fault.
+/* Usage added up: one line for each API, version, operation, application, key, plan, status and
+ * fault.
  *
  * What a tally needs of memory is bounded by TALLY_MAX_LINES, whatever the number of requests, so a
  * bus that is away for long costs the times of single requests and nothing else. Requests that

@@ -26,7 +26,10 @@ bool token_is_not_revoked(struct decision *d, const struct token *t)
 	const struct core *core = d->core;
 
 	if (token_is_revoked(core, t))
-		return decision_refuse(d, REFUSAL_REVOKED);
+		return decision_refuse(
+			d, revoked_is_suspended(core->live, d->a, *t->id ? t->id : t->client)
+				   ? REFUSAL_SUSPENDED
+				   : REFUSAL_REVOKED);
 	if (!core->live && core->portal.issuer && str_eq(t->issuer, core->portal.issuer))
 		return decision_refuse(d, REFUSAL_REVOCATIONS_NOT_LOADED);
 	return true;

@@ -3,11 +3,16 @@
 #include <stdint.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 
+#define HASH_PREFIX "hash:"
+
 enum {
+	HASH_BYTES = 12,
+	CLIENT_TYPE_BYTES = 2, /* "P_" or "S_" */
 	MAX_TIME_DIGITS = 12,
 };
 
@@ -20,6 +25,9 @@ struct set {
 struct revoked {
 	struct set ids;
 	struct set keys;
+	struct set hashes; /* the rest of each one's line follows it, before end */
+	const char *end;
+	const char *api;
 	size_t n;
 	bool api_is_blocked;
 	struct vec deprecations; /* struct deprecation * */
@@ -204,11 +212,19 @@ struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, c
 
 	set_init(&r->ids, a, occurrences(text, n, '\n') + 1);
 	set_init(&r->keys, a, occurrences(text, n, '*'));
+	if (api && memmem(text, n, HASH_PREFIX, strlen(HASH_PREFIX)))
+		set_init(&r->hashes, a, occurrences(text, n, ':'));
+	r->end = text + n;
+	r->api = arena_dup(a, api);
 	while (next_entry(&left, &entry)) {
 		if (word_length(entry) == entry.n) {
 			struct set *to = is_key(&entry) ? &r->keys : &r->ids;
 
 			add(r, to, entry);
+		} else if (own && entry.n > strlen(HASH_PREFIX) &&
+			   str_starts(entry.at, HASH_PREFIX)) {
+			entry = next_word(&entry);
+			*slot_of(&r->hashes, entry) = entry;
 		} else if (own && equals(next_word(&entry), own)) {
 			read_api_state(a, r, entry);
 		}
@@ -235,6 +251,45 @@ bool revoked_has(const struct revoked *r, const char *id)
 bool revoked_has_key(const struct revoked *r, const char *key_id)
 {
 	return r && r->n > 0 && set_has(&r->keys, (struct span){ key_id, strlen(key_id) });
+}
+
+/* The random part of the client id is the key, so only its holders can find a line. */
+const char *revoked_hash(
+	struct arena *a, const char *id, const char *api, const char *title, const char *version)
+{
+	const size_t n = strlen(api) + strlen(title) + strlen(version) + 3;
+	char *text = arena_alloc(a, n + sizeof(HASH_PREFIX) + (size_t)2 * HASH_BYTES);
+	uint64_t sum[2];
+
+	if (strlen(id) < CLIENT_TYPE_BYTES + SIPHASH_KEY_BYTES || id[1] != '_')
+		return NULL;
+	stpcpy(stpcpy(stpcpy(text, api) + 1, title) + 1, version);
+	siphash((const unsigned char *)id + CLIENT_TYPE_BYTES, text, n, sum);
+	stpcpy(stpcpy(text, HASH_PREFIX), hex(a, sum, HASH_BYTES));
+	return text;
+}
+
+static const char *hash_value(const struct revoked *r, struct arena *a, const char *word)
+{
+	struct span rest = *slot_of(&r->hashes, span_of(word));
+
+	if (!rest.at)
+		return NULL;
+	rest = span_from((struct span){ rest.at, (size_t)(r->end - rest.at) }, rest.n);
+	rest = line_of(&rest);
+	return arena_dupn(a, rest.at, rest.n);
+}
+
+const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
+	const char *title, const char *version)
+{
+	return r && r->hashes.slots ? hash_value(r, a, revoked_hash(a, id, r->api, title, version))
+				    : NULL;
+}
+
+bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id)
+{
+	return r && r->hashes.slots && hash_value(r, a, revoked_hash(a, id, "", "", ""));
 }
 
 bool revoked_blocks_api(const struct revoked *r)

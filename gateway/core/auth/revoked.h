@@ -1,4 +1,4 @@
-/* Tokens that are refused although nothing else is wrong with them, and a blocked API.
+/* Tokens that are refused although nothing else is wrong with them, a blocked API, and plans.
  *
  * Two texts with one entry per line; blank lines and those that begin with "#" are skipped.
  *
@@ -10,6 +10,9 @@
  *     api:<namespace>/<API> blocked    calls of that API are refused
  *     api:<namespace>/<API> deprecated <since> <sunset> <base path>
  *                                      its responses have headers; Unix times, sunset 0: none
+ *     hash:<of a subscription> <plan>  replaces the plan that its tokens and API keys name
+ *     hash:<of an application> suspended
+ *                                      the reason why other lines revoke all its keys
  *
  *   Other lines of more than one word are skipped: a newer portal may write them.
  *
@@ -39,6 +42,16 @@ bool revoked_has(const struct revoked *r, const char *id); /* the token, or its 
 bool revoked_has_key(const struct revoked *r, const char *key_id);
 bool revoked_blocks_api(const struct revoked *r);
 size_t revoked_count(const struct revoked *r); /* tokens and keys */
+
+/* The first word of a line about an application's subscription, or with three empty texts about the
+ * application. id begins with one of its client ids; NULL if it does not. */
+const char *revoked_hash(
+	struct arena *a, const char *id, const char *api, const char *title, const char *version);
+
+/* id: as above. NULL: the subscription's plan has never changed. */
+const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
+	const char *title, const char *version);
+bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id);
 
 struct deprecation {
 	const char *base_path;

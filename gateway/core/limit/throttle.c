@@ -184,8 +184,7 @@ static bool is_unlimited(const char *tier)
 static void add(
 	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
 {
-	/* Each period has its own counter. After a change of plan, an application has tokens with
-	 * both plans, whose windows would reset each other. */
+	/* Each period has its own counter, so a change of plan and back resets none. */
 	key.b ^= (uint64_t)limit_window_s(limit);
 	l->uses[l->n] = (struct window_use){ .key = key, .limit = limit };
 	l->refusals[l->n++] = refusal;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 enum {
-	MAGIC = 0x75736735, /* the number at its end is the layout's */
+	MAGIC = 0x75736736, /* the number at its end is the layout's */
 	CLIENT_ID_BYTES = 28,
 };
 
@@ -16,7 +16,7 @@ static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, api),
 	offsetof(struct usage, version), offsetof(struct usage, operation),
 	offsetof(struct usage, application), offsetof(struct usage, application_id),
 	offsetof(struct usage, key_id), offsetof(struct usage, method),
-	offsetof(struct usage, path), offsetof(struct usage, tool),
+	offsetof(struct usage, path), offsetof(struct usage, tool), offsetof(struct usage, plan),
 	offsetof(struct usage, request_id) };
 
 /* The texts follow without anything between them. */

@@ -26,6 +26,7 @@ struct usage {
 	struct span application;
 	struct span application_id;
 	struct span key_id;
+	struct span plan;
 	struct span method; /* of the operation, and its path as the document has it */
 	struct span path;
 	struct span tool;	/* empty: it was no call of a tool */
@@ -40,8 +41,8 @@ struct usage {
 };
 
 enum {
-	USAGE_TEXTS = 10,
-	USAGE_KEY_TEXTS = 9, /* the first ones, by which requests are added up */
+	USAGE_TEXTS = 11,
+	USAGE_KEY_TEXTS = 10, /* the first ones, by which requests are added up */
 };
 
 /* The texts of a usage, in a fixed order; i < USAGE_TEXTS. */

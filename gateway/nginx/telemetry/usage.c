@@ -111,6 +111,7 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	if (!usage_counts_of(m) || !v->api)
 		return;
 	u.api = span_of(v->api->title);
+	u.plan = span_of(v->plan);
 	u.version = span_of(v->api->version);
 	u.operation = span_of(v->operation ? v->operation->id : NULL);
 	u.method = span_of(v->operation ? method_name(v->operation->method) : NULL);
