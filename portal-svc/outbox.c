@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/queue.h>
+#include <unistd.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -14,7 +15,8 @@
 #include "portal/mail/settings.h"
 
 enum {
-	TIMEOUT_MS = 10000, /* with the last requests, less than the pod's grace period */
+	TIMEOUT_MS = 10 * 60 * 1000, /* RFC 5321, 4.5.3.2.6: giving up earlier duplicates mail */
+	LAST_MAIL_MS = 10000,	     /* with the last requests, less than the pod's grace period */
 	MAX_PAUSE_S = 300,
 };
 
@@ -143,10 +145,13 @@ void outbox_free(struct outbox *o)
 	if (!o)
 		return;
 	o->is_stopping = true;
-	if (o->batch.arena)
-		batch_end(o, 0);
+	for (int ms = 0; ms < LAST_MAIL_MS && o->batch.arena && !o->is_done; ms += 10)
+		(void)usleep(10 * 1000);
+	(void)outbox_turn(o, 0);
 	if (o->counts.waiting > 0)
 		log_error("mail lost at shutdown", kv_int("mails", (int64_t)o->counts.waiting));
+	if (o->batch.arena)
+		return; /* the thread uses it until the process ends */
 	while ((w = waiting_take(&o->mails)))
 		waiting_free(w);
 	free(o);

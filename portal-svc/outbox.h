@@ -25,7 +25,7 @@ struct outbox_counts {
 
 struct outbox *outbox_new(void);
 
-/* Waits for the mail that is being sent. Accepts NULL. */
+/* At the end of the process: waits some seconds for the mail that is being sent. Accepts NULL. */
 void outbox_free(struct outbox *o);
 
 void outbox_add(struct outbox *o, const char *to, const char *message, int64_t now_s);

@@ -9,7 +9,10 @@
 
 enum {
 	MS_PER_S = 1000,
+	CONNECT_MS = 30 * MS_PER_S,
+	MAX_REFUSAL = 200,
 	REPLY_CLOSING = 421,
+	REPLY_BAD_PARAMETER = 504, /* such as the name in EHLO */
 	REPLY_NEEDS_AUTHENTICATION = 530,
 };
 
@@ -17,6 +20,7 @@ struct smtp {
 	CURL *curl;
 	const char *unsent; /* of the current message */
 	char error[CURL_ERROR_SIZE];
+	char refusal[MAX_REFUSAL]; /* the server's, of the current message */
 };
 
 static size_t message_read(char *to, size_t size, size_t n, void *arg)
@@ -27,6 +31,19 @@ static size_t message_read(char *to, size_t size, size_t n, void *arg)
 	memcpy(to, s->unsent, bytes);
 	s->unsent += bytes;
 	return bytes;
+}
+
+static size_t reply_read(char *line, size_t size UNUSED, size_t n, void *arg)
+{
+	struct smtp *s = arg;
+	size_t kept = strlen(s->refusal);
+
+	for (size_t i = 0; i < n && kept + 1 < MAX_REFUSAL && (*line == '4' || *line == '5'); i++)
+		if (line[i] != '\r')
+			s->refusal[kept++] =
+				(char)(line[i] >= ' ' && line[i] <= '~' ? line[i] : ' ');
+	s->refusal[kept] = '\0';
+	return n;
 }
 
 struct smtp *smtp_new(const struct smtp_options *o)
@@ -48,6 +65,9 @@ struct smtp *smtp_new(const struct smtp_options *o)
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)o->timeout_ms);
 	/* Only this one also limits the wait for the reply to QUIT. */
 	curl_easy_setopt(c, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)o->timeout_ms / MS_PER_S);
+	curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
+	curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, reply_read);
+	curl_easy_setopt(c, CURLOPT_HEADERDATA, s);
 	curl_easy_setopt(c, CURLOPT_UPLOAD, 1L);
 	curl_easy_setopt(c, CURLOPT_READFUNCTION, message_read);
 	curl_easy_setopt(c, CURLOPT_READDATA, s);
@@ -63,13 +83,14 @@ void smtp_auto(struct smtp **s)
 }
 
 /* libcurl reports a refused MAIL, RCPT or DATA as a send error, and a refused text as a weird
- * reply. */
-static enum err_code failure_code(CURLcode code, long reply)
+ * reply. 5.4.5 is Gmail's daily limit. */
+static enum err_code failure_code(CURLcode code, long reply, const char *text)
 {
 	if ((code != CURLE_SEND_ERROR && code != CURLE_WEIRD_SERVER_REPLY) || reply < 400 ||
-		reply == REPLY_CLOSING || reply == REPLY_NEEDS_AUTHENTICATION)
+		reply == REPLY_CLOSING || reply == REPLY_NEEDS_AUTHENTICATION ||
+		strstr(text, "5.4.5 "))
 		return ERR_UNAVAILABLE;
-	return reply < 500 ? ERR_LIMIT : ERR_INVALID;
+	return reply < 500 || reply == REPLY_BAD_PARAMETER ? ERR_LIMIT : ERR_INVALID;
 }
 
 bool smtp_send(
@@ -80,6 +101,7 @@ bool smtp_send(
 	CURLcode code;
 
 	s->unsent = message;
+	s->refusal[0] = '\0';
 	curl_easy_setopt(s->curl, CURLOPT_MAIL_FROM, from);
 	curl_easy_setopt(s->curl, CURLOPT_MAIL_RCPT, recipients);
 	code = curl_easy_perform(s->curl);
@@ -88,6 +110,6 @@ bool smtp_send(
 	if (code == CURLE_OK)
 		return true;
 	curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &reply);
-	return err_set(err, failure_code(code, reply), "%s (last reply: %ld)",
-		s->error[0] ? s->error : curl_easy_strerror(code), reply);
+	return err_set(err, failure_code(code, reply, s->refusal), "%s (last reply: %ld) %s",
+		s->error[0] ? s->error : curl_easy_strerror(code), reply, s->refusal);
 }

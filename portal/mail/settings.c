@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "portal/core/email.h"
+#include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/settings.h"
 
@@ -40,6 +41,21 @@ static const char *entries_check(struct arena *a, const struct mail_settings *s,
 				"requestsTo has \"%.100s\": write one address on each line",
 				address);
 	return NULL;
+}
+
+/* libcurl sends the URL's path with EHLO. Its default is the pod's name, which strict servers
+ * refuse (RFC 5321, 4.1.4). */
+static const char *server_with_domain(const struct txn *t, const char *server)
+{
+	const char *path = strchrnul(strstr(server, "//") + 2, '/');
+	const char *host = strstr(t->portal->url, "//");
+	const size_t n = host ? strcspn(host += 2, ":/[") : 0;
+
+	if (n == 0 || strlen(path) > 1)
+		return server;
+	return arena_printf(t->arena,
+		strspn(host, "0123456789.") == n ? "%.*s/%%5B%.*s%%5D" : "%.*s/%.*s",
+		(int)(path - server), server, (int)n, host);
 }
 
 static bool credentials_get(struct txn *t, const char *name, struct mail_settings *s)
@@ -80,5 +96,7 @@ bool mail_settings_get(struct txn *t, struct mail_settings *ret)
 		ret->error = entries_check(a, ret, tls);
 	else if (entries)
 		ret->error = "server is missing: use smtp://host:587, or delete the ConfigMap";
+	if (ret->server && !ret->error)
+		ret->server = server_with_domain(t, ret->server);
 	return !secret || ret->error || credentials_get(t, secret, ret);
 }

@@ -103,7 +103,7 @@ test_mail_waits_for_the_right_password_and_a_refused_recipient_stops_no_other() 
 	eventually grep 'mail not sent, will retry.*535' "$TMP/one.log"
 	with_server secretName=login
 	eventually expect '["team@example.com"]' mails Login to
-	eventually grep 'mail refused.*550' "$TMP/one.log"
+	eventually grep 'mail refused.*550 no such user' "$TMP/one.log"
 }
 
 test_server_without_tls_gets_mail_only_if_that_is_allowed() {
@@ -113,6 +113,27 @@ test_server_without_tls_gets_mail_only_if_that_is_allowed() {
 	eventually grep 'mail not sent, will retry.*STARTTLS' "$TMP/one.log"
 	configure "server=smtp://127.0.0.1:$relay" tls=none
 	eventually mails Relay to
+}
+
+test_slow_server_gets_a_mail_once_and_a_daily_limit_loses_none() {
+	with_server secretName=login $'requestsTo=slow@example.com\nlimit@example.com'
+	offer Slow
+	request dan Slow
+	eventually expect $'slow@example.com\nlimit@example.com' mails Slow 'to[0]'
+	same '[127.0.0.1]' "$(mails Slow ehlo | sort -u)"
+	fails grep -i 'timed out\|timeout' "$TMP/one.log"
+}
+
+test_stalled_server_does_not_keep_the_portal_from_ending() {
+	with_server secretName=login
+	offer End
+	rm -f "$TMP/stalled"
+	touch "$TMP/stall"
+	request dan End
+	eventually test -e "$TMP/stalled"
+	kill "$portal_pid"
+	eventually grep 'mail lost at shutdown' "$TMP/one.log"
+	eventually fails kill -0 "$portal_pid"
 }
 
 run_tests
