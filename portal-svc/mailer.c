@@ -12,10 +12,12 @@
 #include "portal/core/txn.h"
 #include "portal/mail/compose.h"
 #include "portal/mail/message.h"
+#include "portal/mail/notice.h"
 
 enum {
 	MAX_NOTICES = 1000, /* that wait for the API server */
 	EVERY_S = 60,
+	EXPIRY_EVERY_S = 3600,
 	RETRY_S = 5,
 	MS_PER_S = 1000,
 };
@@ -38,6 +40,7 @@ struct mailer {
 	uint64_t api_changes; /* that the last run has seen */
 	int64_t earliest_s;   /* of the next run */
 	int64_t latest_s;
+	int64_t expiry_s; /* of the next look at all keys */
 };
 
 struct mailer *mailer_new(
@@ -92,6 +95,10 @@ static void run_in_fiber(void *arg)
 
 static void run_prepare(struct mailer *m, int64_t now_s)
 {
+	if (now_s >= m->expiry_s) {
+		json_add(m->notices, json_format(m->arena, "{'kind':%s}", NOTICE_EXPIRY));
+		m->expiry_s = now_s + EXPIRY_EVERY_S;
+	}
 	m->run = (struct run){ .notices = m->notices,
 		.txn = { .arena = m->arena,
 			.portal = m->portal,

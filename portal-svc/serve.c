@@ -306,7 +306,7 @@ static bool open_server(struct serving *s, struct err *err)
 	s->outbox = outbox_new();
 	s->mailer = mailer_new(&s->portal, kube_ops(s->kube), s->clock, s->outbox);
 	s->fetcher = fetcher_new(s->clock);
-	s->totals = totals_new(s->bus, &s->portal, s->clock);
+	s->totals = totals_new(s->bus, &s->portal, s->mailer, s->clock);
 	s->desk = desk_new(&(struct desk_options){ .portal = &s->portal,
 		.router = &portal_router,
 		.kube = kube_ops(s->kube),

@@ -8,6 +8,9 @@
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
 #include "lib/svc/log.h"
+#include "portal-svc/mailer.h"
+#include "portal/mail/notice.h"
+#include "portal/usage/month.h"
 #include "portal/usage/total.h"
 
 #define CURSOR_SUBJECT "totals.cursor"
@@ -15,6 +18,7 @@
 
 enum {
 	LEASE_S = 20,
+	LATE_EVENTS_S = 60, /* a month ends this much later */
 	MIN_PAUSE_US = 2 * 1000 * 1000,
 	MAX_PAUSE_US = 15 * 1000 * 1000,
 	PAUSE_PER_WORK =
@@ -28,6 +32,7 @@ enum {
 struct totals {
 	struct bus *bus;
 	struct portal *portal;
+	struct mailer *mailer;
 	struct clock_ops clock;
 	int64_t id; /* of this replica */
 	struct fiber *fiber;
@@ -39,7 +44,8 @@ struct totals {
 	size_t waiting;
 };
 
-struct totals *totals_new(struct bus *bus, struct portal *portal, struct clock_ops clock)
+struct totals *totals_new(
+	struct bus *bus, struct portal *portal, struct mailer *mailer, struct clock_ops clock)
 {
 	struct totals *x = calloc(1, sizeof(*x));
 
@@ -47,6 +53,7 @@ struct totals *totals_new(struct bus *bus, struct portal *portal, struct clock_o
 		abort();
 	*x = (struct totals){ .bus = bus,
 		.portal = portal,
+		.mailer = mailer,
 		.clock = clock,
 		.id = (uint32_t)clock.random(clock.self),
 		.fiber = fiber_new() };
@@ -81,6 +88,7 @@ struct cursor {
 	int64_t base;  /* plus a sequence number is a position; grows when USAGE is created anew */
 	int64_t holder;
 	int64_t until_s;
+	const char *month; /* that has not ended; NULL: months were not counted so far */
 };
 
 static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, struct err *err)
@@ -100,6 +108,7 @@ static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, s
 	ret->base = json_get_int(json, "base", 0);
 	ret->holder = json_get_int(json, "holder", -1);
 	ret->until_s = json_get_int(json, "until", 0);
+	ret->month = json_get_str(json, "month");
 	return true;
 }
 
@@ -109,9 +118,9 @@ static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, st
 
 	c->holder = x->id;
 	c->until_s = now_s(x) + LEASE_S;
-	c->record.text =
-		json_text(a, json_format(a, "{'after':%l,'base':%l,'holder':%l,'until':%l}",
-				     c->after, c->base, c->holder, c->until_s));
+	c->record.text = json_text(
+		a, json_format(a, "{'after':%l,'base':%l,'holder':%l,'until':%l,'month':%s}",
+			   c->after, c->base, c->holder, c->until_s, c->month));
 	vec_add(a, &one, &c->record);
 	return bus_write(x->bus, &one, err);
 }
@@ -120,6 +129,40 @@ static bool cursor_hold(struct totals *x, struct arena *a, struct cursor *c, str
 {
 	return (c->holder == x->id && c->until_s > now_s(x) + LEASE_S / 2) ||
 	       cursor_write(x, a, c, err);
+}
+
+/* A conflict means that the month has this mark already. */
+static bool mark_write(
+	struct totals *x, struct arena *a, const char *month, const char *mark, struct err *err)
+{
+	const char *day = clock_date(a, now_s(x));
+	struct bus_record r = { .subject =
+					arena_printf(a, MONTH_PREFIX "%s.%s.%s", month, mark, day),
+		.text = json_text(a, json_format(a, "{'mark':%s,'day':%s}", mark, day)) };
+
+	return bus_write_one(x->bus, &r, err) || err->code == ERR_CONFLICT;
+}
+
+static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	const char *month = month_of(a, now_s(x));
+
+	if (!c->month)
+		c->month = month;
+	return mark_write(x, a, c->month, MONTH_GAP, err) &&
+	       mark_write(x, a, month, MONTH_GAP, err);
+}
+
+/* Call it when all events are added up. */
+static bool cursor_follow_month(
+	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	const char *ended = c->month;
+
+	c->month = month_of(a, now_s(x) - LATE_EVENTS_S);
+	return !ended || strcmp(c->month, ended) <= 0 ||
+	       (mark_write(x, a, ended, MONTH_END, err) &&
+		       mark_write(x, a, c->month, MONTH_BEGIN, err) && cursor_write(x, a, c, err));
 }
 
 static bool cursor_follow_new_stream(
@@ -133,7 +176,7 @@ static bool cursor_follow_new_stream(
 		return true;
 	c->base += POSITIONS_OF_A_STREAM;
 	c->after = 0;
-	return cursor_write(x, a, c, err);
+	return cursor_mark_gap(x, a, c, err) && cursor_write(x, a, c, err);
 }
 
 /* ---- adding up ---- */
@@ -157,6 +200,18 @@ static struct bus_record *record_of(struct arena *a, const struct vec *stored, c
 	fresh = arena_alloc(a, sizeof(*fresh));
 	fresh->subject = subject;
 	return fresh;
+}
+
+static const char *day_add(
+	struct totals *x, struct arena *a, const char *stored, const struct vec *lines)
+{
+	struct json *alert = total_quota_alert(a, stored, lines);
+
+	if (alert) {
+		json_set_str(a, alert, "kind", NOTICE_QUOTA);
+		mailer_add(x->mailer, alert);
+	}
+	return total_add(a, stored, lines);
 }
 
 /* The lines from *next on, of up to BUS_MAX_BATCH subjects. */
@@ -183,7 +238,8 @@ static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, s
 	for (size_t i = 0; i < subjects.n; i++) {
 		struct bus_record *r = record_of(a, &stored, subjects.at[i]);
 
-		r->text = total_add(a, r->text, &groups[i]);
+		r->text = str_starts(r->subject, MONTH_PREFIX) ? month_add(a, r->text, &groups[i])
+							       : day_add(x, a, r->text, &groups[i]);
 		if (r->text)
 			vec_add(a, &changed, r);
 	}
@@ -208,6 +264,8 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	struct vec events = { .n = 0 };
 	struct vec lines = { .n = 0 };
 	struct cursor c;
+	int64_t last;
+	bool is_whole;
 
 	if (!cursor_read(x, a, &c, err))
 		return false;
@@ -217,20 +275,26 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	if (!bus_read(x->bus, a, &range, &events, ret_more, err))
 		return false;
 	if (events.n == 0)
-		return cursor_follow_new_stream(x, a, &c, err);
+		return cursor_follow_new_stream(x, a, &c, err) &&
+		       cursor_follow_month(x, a, &c, err);
+	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
+	is_whole = c.month && last - c.after == (int64_t)events.n;
 	vec_foreach (const struct bus_record *, e, &events)
 		if (is_from_its_namespace(a, e))
-			usage_event_read(a, x->portal,
+			is_whole &= usage_event_read(a, x->portal,
 				&(struct usage_event){
 					e->ce_subject, e->text, c.base + e->sequence },
 				now_s(x), &lines);
+	if (!is_whole && !cursor_mark_gap(x, a, &c, err))
+		return false;
+	month_lines_add(a, &lines);
 	if (lines.n > 0)
 		qsort(lines.at, lines.n, sizeof(void *), line_compare);
 	for (size_t next = 0; next < lines.n;)
 		if (!cursor_hold(x, a, &c, err) || !add_batch(x, &lines, &next, err))
 			return false;
-	c.after = ((const struct bus_record *)events.at[events.n - 1])->sequence;
-	return cursor_write(x, a, &c, err);
+	c.after = last;
+	return cursor_write(x, a, &c, err) && (*ret_more || cursor_follow_month(x, a, &c, err));
 }
 
 static void run_round(void *arg)

@@ -11,11 +11,13 @@
 #include "portal/core/txn.h"
 
 struct bus;
+struct mailer;
 struct portal;
 struct totals;
 
-/* Keeps both pointers. */
-struct totals *totals_new(struct bus *bus, struct portal *portal, struct clock_ops clock);
+/* Keeps the pointers. */
+struct totals *totals_new(
+	struct bus *bus, struct portal *portal, struct mailer *mailer, struct clock_ops clock);
 void totals_free(struct totals *x); /* accepts NULL */
 
 /* Continues a round of adding up, or begins one that is due if may_begin. True: it is in progress.

@@ -19,7 +19,7 @@ $(integration_sh): $B/%.log: services $B/bin/apictl
 $B/tests/integration/deploy/test_kstatus.sh.log $B/tests/integration/operator/test_modes.sh.log: $B/tests/integration-tests
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
 $B/tests/integration/builder-svc/test_proof_pipe.sh.log: gateway
-$B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/toolkit/test_diff.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
+$B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/toolkit/test_diff.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
 build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/mkdocs build/tools/helm build/tools/opa build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:

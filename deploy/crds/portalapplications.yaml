@@ -63,6 +63,8 @@ spec:
                             generation: {type: integer, format: int64, description: The number from which the secret is derived.}
                             issued: {type: integer, format: int64, description: When the secret was created.}
                             expires: {type: integer, format: int64, description: 0 for a secret that does not expire.}
+                            name: {type: string, description: The name that its owner gave it.}
+                            suffix: {type: string, description: Its last four characters.}
                       validitySeconds: {type: integer, format: int64, description: Of access tokens.}
                       callbackUrl: {type: string, description: Kept for clients of WSO2's REST API. No grant uses it.}
                       ownerGroups:
@@ -82,6 +84,8 @@ spec:
                       type: {type: string, enum: [PRODUCTION, SANDBOX], description: Which backend the key reaches.}
                       issued: {type: integer, format: int64, description: The Unix time of its creation.}
                       expires: {type: integer, format: int64, description: 0 for a key that does not expire.}
+                      name: {type: string, description: The name that its owner gave it.}
+                      suffix: {type: string, description: Its last four characters.}
                 subscriptions:
                   description: The APIs that it has subscribed to.
                   type: array
@@ -91,7 +95,7 @@ spec:
                     properties:
                       id: {type: string, description: Id of the subscription.}
                       api: {type: string, description: Id of the API in the portal.}
-                      policy: {type: string, description: The plan that new tokens and API keys have.}
+                      policy: {type: string, description: The plan.}
                       policyChanged: {type: integer, format: int64, description: "When the plan last changed, in Unix time."}
                       requestedPolicy: {type: string, description: Another plan that waits for a publisher's approval.}
                       formerPolicy: {type: string, description: The plan before the last change.}

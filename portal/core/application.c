@@ -5,8 +5,10 @@
 
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/indexer.h"
 
 enum {
 	TOKEN_LIFE_S = 3600,
@@ -49,7 +51,8 @@ bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s)
 			key_remove_secret(k, i);
 	if (k->n_secrets == KEY_MAX_SECRETS)
 		return false;
-	k->secrets[k->n_secrets++] = (struct key_secret){ ++k->generation, now_s, expires_s };
+	k->secrets[k->n_secrets++] =
+		(struct key_secret){ ++k->generation, now_s, expires_s, { 0 } };
 	return true;
 }
 
@@ -91,15 +94,16 @@ static void decode_secrets(const struct json *k, struct client_key *ret)
 		if (ret->n_secrets < KEY_MAX_SECRETS)
 			ret->secrets[ret->n_secrets++] =
 				(struct key_secret){ json_get_int(s, "generation", 1),
-					json_get_int(s, "issued", 0),
-					json_get_int(s, "expires", 0) };
+					json_get_int(s, "issued", 0), json_get_int(s, "expires", 0),
+					{ json_get_str(s, "name"), json_get_str(s, "suffix") } };
 	if (json_get(k, "secrets"))
 		return;
 	/* As earlier versions stored it. */
 	if (ret->generation > 1)
-		ret->secrets[ret->n_secrets++] =
-			(struct key_secret){ ret->generation - 1, 0, changed_s + SECRET_GRACE_S };
-	ret->secrets[ret->n_secrets++] = (struct key_secret){ ret->generation, changed_s, 0 };
+		ret->secrets[ret->n_secrets++] = (struct key_secret){ ret->generation - 1, 0,
+			changed_s + SECRET_GRACE_S, { 0 } };
+	ret->secrets[ret->n_secrets++] =
+		(struct key_secret){ ret->generation, changed_s, 0, { 0 } };
 }
 
 static void decode_key(struct arena *a, const struct json *k, struct client_key *ret)
@@ -119,7 +123,8 @@ static void decode_long_key(struct arena *a, const struct json *k, struct vec *r
 
 	*key = (struct long_key){ .id = json_get_str(k, "id"),
 		.issued_s = json_get_int(k, "issued", 0),
-		.expires_s = json_get_int(k, "expires", 0) };
+		.expires_s = json_get_int(k, "expires", 0),
+		.label = { json_get_str(k, "name"), json_get_str(k, "suffix") } };
 	if (key->id && key_type_parse(json_get_str(k, "type"), &key->type))
 		vec_add(a, ret, key);
 }
@@ -171,6 +176,33 @@ void application_decode(struct arena *a, const struct json *object, struct appli
 		decode_subscription(a, s, &ret->subscriptions);
 }
 
+struct visit {
+	const char *text;
+	application_fn *fn;
+	void *arg;
+};
+
+static bool visit_step(void *arg, const char *text, size_t n)
+{
+	const struct visit *v = arg;
+
+	if (memmem(text, n, v->text, strlen(v->text))) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct application app;
+		struct err impossible;
+
+		application_decode(a, json_parse(a, text, n, &impossible), &app);
+		v->fn(v->arg, &app);
+	}
+	return true;
+}
+
+void applications_each(
+	const struct indexer *x, const char *owner, const char *text, application_fn *fn, void *arg)
+{
+	indexer_each(x, owner, visit_step, &(struct visit){ text, fn, arg });
+}
+
 /* ---- writing ---- */
 
 static struct json *key_json(struct arena *a, enum key_type type, const struct client_key *k)
@@ -179,8 +211,11 @@ static struct json *key_json(struct arena *a, enum key_type type, const struct c
 	struct json *json;
 
 	for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
-		json_add(secrets, json_format(a, "{'generation':%l,'issued':%l,'expires':%l}",
-					  s->generation, s->issued_s, s->expires_s));
+		json_add(secrets,
+			json_format(a,
+				"{'generation':%l,'issued':%l,'expires':%l,'name':%s,'suffix':%s}",
+				s->generation, s->issued_s, s->expires_s, s->label.name,
+				s->label.suffix));
 	json = json_format(a,
 		"{'type':%s,'generation':%l,'secrets':%j,'validitySeconds':%l,'callbackUrl':%s,"
 		"'ownerGroups':%j}",
@@ -194,8 +229,9 @@ static struct json *key_json(struct arena *a, enum key_type type, const struct c
 
 static struct json *long_key_json(struct arena *a, const struct long_key *k)
 {
-	return json_format(a, "{'id':%s,'type':%s,'issued':%l,'expires':%l}", k->id,
-		key_type_name(k->type), k->issued_s, k->expires_s);
+	return json_format(a, "{'id':%s,'type':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s}",
+		k->id, key_type_name(k->type), k->issued_s, k->expires_s, k->label.name,
+		k->label.suffix);
 }
 
 struct json *plan_decision_json(struct arena *a, const struct plan_decision *d)

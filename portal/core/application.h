@@ -34,10 +34,17 @@ enum key_type {
 const char *key_type_name(enum key_type t);		   /* "PRODUCTION" */
 bool key_type_parse(const char *text, enum key_type *ret); /* any case */
 
+/* How people recognise a secret or an API key. Either may be NULL. */
+struct key_label {
+	const char *name;
+	const char *suffix; /* its last characters */
+};
+
 struct key_secret {
 	int64_t generation; /* from 1 */
 	int64_t issued_s;
 	int64_t expires_s; /* 0: never */
+	struct key_label label;
 };
 
 /* An OAuth client: its id names application and type, its secret is derived (token/keys/seal.h). */
@@ -71,6 +78,7 @@ struct long_key {
 	enum key_type type;
 	int64_t issued_s;
 	int64_t expires_s; /* 0: never */
+	struct key_label label;
 };
 
 /* A publisher's response to the last request of a subscription. */
@@ -89,7 +97,7 @@ struct subscription {
 	int64_t policy_changed_s;     /* 0: never */
 	const char *status;	      /* UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED */
 	int64_t since_s;
-	const char *former_policy; /* of tokens from before policy_changed_s; NULL: none */
+	const char *former_policy; /* before policy_changed_s; NULL: none */
 	const char *user;	   /* who subscribed, or made the last request; NULL: not known */
 	const char *reason;	   /* for the request that waits; NULL: none */
 	int64_t requested_s;	   /* of that request; 0: not known */
@@ -117,6 +125,12 @@ void application_decode(struct arena *a, const struct json *object, struct appli
 
 /* The object to be written, in namespace ns. */
 struct json *application_json(struct arena *a, const struct application *app, const char *ns);
+
+/* Calls fn for each application of the owner (NULL: of all) whose object contains the text. The
+ * application is valid only during the call. */
+typedef void application_fn(void *arg, const struct application *app);
+void applications_each(const struct indexer *x, const char *owner, const char *text,
+	application_fn *fn, void *arg);
 
 /* The group under which an indexer keeps applications. */
 const char *application_owner(const struct json *object);

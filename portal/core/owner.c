@@ -4,9 +4,17 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
 #include "portal/core/txn.h"
 
 #define GROUP_PREFIX "group:"
+#define DELETED "portal-deleted" /* its entry has lines "<application> <owner>", latest first */
+
+enum {
+	MAX_DELETED_BYTES = 32 * 1024,
+};
 
 const char *owner_of_group(struct arena *a, const char *group)
 {
@@ -48,4 +56,31 @@ struct vec owners_of_caller(struct arena *a, const struct caller *c)
 			vec_add(a, &owners, arena_dup(a, owner));
 	}
 	return owners;
+}
+
+bool owner_remember(struct txn *t, const char *application, const char *owner)
+{
+	const struct json *live;
+	const char *before;
+	char *text;
+
+	if (!txn_get(t, (struct ref){ KIND_CONFIG_MAP, t->portal->ns, DELETED }, &live))
+		return false;
+	before = json_get_str(json_get(live, "data"), "owners");
+	text = arena_printf(t->arena, "\n%s %s%.*s", application, owner, MAX_DELETED_BYTES,
+		str_empty(before) ? "\n" : before);
+	strrchr(text, '\n')[1] = '\0';
+	txn_put_config_map(t, live, DELETED, json_format(t->arena, "{'owners':%s}", text));
+	return true;
+}
+
+const char *owner_remembered(struct arena *a, const struct portal *p, const char *application)
+{
+	const char *text = json_get_str(
+		json_get(indexer_get(p->settings, a, p->ns, DELETED), "data"), "owners");
+	const char *start = arena_printf(a, "\n%s ", application);
+	const char *line = text ? strstr(text, start) : NULL;
+
+	return line ? arena_dupn(a, line + strlen(start), strcspn(line + strlen(start), "\n"))
+		    : NULL;
 }

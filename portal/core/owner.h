@@ -10,10 +10,13 @@
 
 #include <stdbool.h>
 
+#include "lib/base/attr.h"
 #include "lib/base/vec.h"
 
 struct arena;
 struct caller;
+struct portal;
+struct txn;
 
 const char *owner_of_group(struct arena *a, const char *group);
 
@@ -25,5 +28,10 @@ bool owner_includes(const char *owner, const struct caller *c);
 
 /* const char *: each owner that includes the caller, once. */
 struct vec owners_of_caller(struct arena *a, const struct caller *c);
+
+/* The last calls of an application are counted after its deletion, so a ConfigMap keeps the owners
+ * of the latest deleted ones. False: it has to be read first; return at once. */
+bool owner_remember(struct txn *t, const char *application, const char *owner) MUST_CHECK;
+const char *owner_remembered(struct arena *a, const struct portal *p, const char *application);
 
 #endif

@@ -7,6 +7,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/reasons.h"
 #include "portal/core/portal.h"
 
 struct txn_read *txn_read_entry(struct txn *t, struct ref ref)
@@ -85,6 +86,19 @@ void txn_update(struct txn *t, const struct json *from, struct json *body)
 void txn_delete(struct txn *t, const struct json *object)
 {
 	change(t, CHANGE_DELETE, ref_of(object))->uid = meta_uid(object);
+}
+
+void txn_put_config_map(
+	struct txn *t, const struct json *from, const char *name, const struct json *data)
+{
+	struct json *body = json_prune(json_format(t->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,'labels':{%s:%s}},'data':%j}",
+		t->portal->ns, name, LABEL_PART_OF, PART_OF, data));
+
+	if (from)
+		txn_update(t, from, body);
+	else
+		txn_create(t, body);
 }
 
 void txn_event(struct txn *t, const char *what, const char *subject, struct json *data)

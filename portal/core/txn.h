@@ -163,6 +163,10 @@ void txn_create(struct txn *t, struct json *body);
 void txn_update(struct txn *t, const struct json *from, struct json *body);
 void txn_delete(struct txn *t, const struct json *object);
 
+/* Creates a ConfigMap that the portal watches, or updates the one that was read. */
+void txn_put_config_map(
+	struct txn *t, const struct json *from, const char *name, const struct json *data);
+
 void txn_event(struct txn *t, const char *what, const char *subject, struct json *data);
 
 /* A new UUID of version 4. */

@@ -4,7 +4,6 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
-#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/application.h"
@@ -19,6 +18,12 @@
 #include "portal/mail/notice.h"
 #include "portal/people/binding.h"
 #include "portal/people/provider.h"
+
+enum {
+	HOUR_S = 3600,
+	DAY_S = 24 * HOUR_S,
+	EXPIRY_DAYS = 7,
+};
 
 struct composer {
 	struct txn *t;
@@ -47,15 +52,9 @@ static const char *binding_address(const struct composer *c, const struct bindin
 static const char *user_address(const struct composer *c, const char *user)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	struct txn *t = c->t;
-	struct binding b;
+	const struct binding b = binding_watched(c->t, scratch, user ? user : "");
 
-	if (!user ||
-		!indexer_get(
-			t->portal->settings, scratch, t->portal->ns, binding_object(t, user)) ||
-		!binding_get(t, user, &b))
-		return NULL;
-	return binding_address(c, &b);
+	return arena_dup(c->t->arena, binding_address(c, &b));
 }
 
 static struct vec publisher_addresses(const struct composer *c)
@@ -78,22 +77,14 @@ struct subscribers {
 	struct vec addresses;
 };
 
-static bool subscriber_add(void *arg, const char *text, size_t n)
+static void subscriber_add(void *arg, const struct application *app)
 {
-	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct subscribers *all = arg;
-	const struct subscription *s;
-	struct application app;
-	struct err impossible;
+	const struct subscription *s = application_subscription(app, all->api);
 
-	if (!memmem(text, n, all->api, strlen(all->api)))
-		return true;
-	application_decode(scratch, json_parse(scratch, text, n, &impossible), &app);
-	s = application_subscription(&app, all->api);
 	if (s && !str_eq(s->status, "REJECTED"))
 		address_add(all->composer->t->arena, &all->addresses,
-			user_address(all->composer, notice_recipient(&app, s)));
-	return true;
+			user_address(all->composer, notice_recipient(app, s)));
 }
 
 /* ---- texts ---- */
@@ -107,6 +98,21 @@ static void mails_add(
 		*m = (struct mail){ c->mailing->settings.from, address, subject, body };
 		vec_add(c->t->arena, &c->mailing->mails, m);
 	}
+}
+
+static void user_mail_add(
+	const struct composer *c, const char *user, const char *subject, const char *body)
+{
+	struct vec to = { .n = 0 };
+
+	address_add(c->t->arena, &to, user_address(c, user));
+	mails_add(c, &to, subject, body);
+}
+
+static const char *application_text(const struct composer *c, const char *name, const char *id)
+{
+	return arena_printf(c->t->arena, "Application: %s\n%s/devportal/applications/%s\n",
+		message_inline(c->t->arena, name), c->t->portal->url, id);
 }
 
 static const char *api_name(struct arena *a, const struct entry *e)
@@ -159,20 +165,108 @@ static void decision_compose(struct composer *c, const struct entry *e, const st
 	const bool is_approved = json_get_bool(notice, "approved", false);
 	const char *verb = is_approved ? "approved" : "declined";
 	const char *plan = plan_title(a, e, notice);
-	struct vec to = { .n = 0 };
 
-	address_add(a, &to, user_address(c, json_get_str(notice, "user")));
-	mails_add(c, &to, arena_printf(a, "%s: the plan %s was %s", api_name(a, e), plan, verb),
-		arena_printf(a,
-			"Your request for the plan %s of %s was %s.\n%s\n"
-			"Application: %s\n%s/devportal/applications/%s\n%s",
-			plan, api_name(a, e), verb,
-			is_approved
-				? "The plan applies to tokens and API keys that you get from now on.\n"
-				: "",
-			message_inline(a, json_get_str(notice, "name")), c->t->portal->url,
-			json_get_str(notice, "application"),
+	user_mail_add(c, json_get_str(notice, "user"),
+		arena_printf(a, "%s: the plan %s was %s", api_name(a, e), plan, verb),
+		arena_printf(a, "Your request for the plan %s of %s was %s.\n\n%s%s", plan,
+			api_name(a, e), verb,
+			application_text(c, json_get_str(notice, "name"),
+				json_get_str(notice, "application")),
 			reason_text(a, "The publisher wrote:", notice)));
+}
+
+static void suspension_compose(const struct composer *c, const struct json *notice)
+{
+	const bool is_end = !json_get_str(notice, "reason");
+
+	user_mail_add(c, json_get_str(notice, "user"),
+		is_end ? "Your API access is resumed" : "Your API access is suspended",
+		arena_printf(c->t->arena,
+			"Your keys and tokens %s.\n\n%s/devportal/applications\n%s",
+			is_end ? "work again"
+			       : "are refused until a publisher resumes your account",
+			c->t->portal->url,
+			reason_text(c->t->arena, "The publisher wrote:", notice)));
+}
+
+static void quota_compose(struct composer *c, const struct entry *e, const struct json *notice)
+{
+	struct txn *t = c->t;
+	struct arena *a = t->arena;
+	const long long percent = json_get_int(notice, "percent", 0);
+	const long long count = json_get_int(json_get(notice, "quota"), "limit", 0);
+	/* These quotas end at a full hour, and gateways report it a few seconds off. */
+	const int64_t end_s = (json_get_int(json_get(notice, "quota"), "resets", 0) + HOUR_S / 2) /
+			      HOUR_S * HOUR_S;
+	const struct subscription *s;
+	const struct json *limit;
+	struct application app;
+	const char *id;
+	bool is_new;
+
+	application_decode(a,
+		indexer_get(t->portal->applications, a, t->portal->ns,
+			json_get_str(notice, "application")),
+		&app);
+	s = application_subscription(&app, e->id);
+	limit = json_get(plans_find(e->plans, s ? s->policy : NULL), "limit");
+	if (!s || json_get_int(limit, "seconds", 0) < DAY_S ||
+		json_get_int(limit, "count", 0) != count || end_s <= t->now_s ||
+		end_s > t->now_s + 2 * json_get_int(limit, "seconds", 0))
+		return;
+	id = arena_printf(a, "%s %s %s %lld", app.id, e->id, s->policy, count);
+	is_new = ledger_take_warning(&c->ledger, id, end_s);
+	if (percent == 100 ? ledger_take_warning(&c->ledger, arena_printf(a, "%s end", id), end_s)
+			   : is_new)
+		user_mail_add(c, notice_recipient(&app, s),
+			arena_printf(
+				a, "%s: %lld %% of your quota is used", api_name(a, e), percent),
+			arena_printf(a,
+				"Your plan allows %lld calls until %s.\nYou can change it on the application's page.\n\n%s",
+				count, clock_rfc3339(a, end_s * 1000),
+				application_text(c, app.name, app.id)));
+}
+
+/* Appends the key to the text of the day on which it expires, if that is soon. */
+static void expiry_add(const struct txn *t, struct json *days, int64_t issued_s, int64_t expires_s,
+	struct key_label label)
+{
+	const int64_t due_s = (expires_s / DAY_S - EXPIRY_DAYS) * DAY_S;
+	const char *day, *before;
+
+	if (issued_s >= due_s || t->now_s < due_s || t->now_s >= expires_s)
+		return;
+	day = clock_date(t->arena, expires_s);
+	before = json_get_str(days, day);
+	json_set_str(t->arena, days, day,
+		arena_printf(t->arena, "%s- %s, created on %s\n", before ? before : "",
+			label.name ? message_inline(t->arena, label.name) : "a key without a name",
+			clock_date(t->arena, issued_s)));
+}
+
+static void expiry_compose(void *arg, const struct application *app)
+{
+	struct composer *c = arg;
+	struct arena *a = c->t->arena;
+	struct json *days = json_object(a);
+
+	for (const struct client_key *k = app->keys; k < app->keys + KEY_TYPES; k++)
+		for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
+			if (s->expires_s >
+				c->t->now_s + SECRET_GRACE_S) /* not one that was replaced */
+				expiry_add(c->t, days, s->issued_s, s->expires_s, s->label);
+	vec_foreach (const struct long_key *, k, &app->long_keys)
+		expiry_add(c->t, days, k->issued_s, k->expires_s, k->label);
+	json_foreach (keys, app->subscriptions.n > 0 ? days : NULL)
+		if (ledger_take_warning(&c->ledger,
+			    arena_printf(a, "%s %s", app->id, json_key(keys)),
+			    c->t->now_s + (int64_t)(EXPIRY_DAYS + 1) * DAY_S))
+			user_mail_add(c, notice_recipient(app, app->subscriptions.at[0]),
+				arena_printf(
+					a, "A key of %s expires on %s", app->name, json_key(keys)),
+				arena_printf(a,
+					"Add a new key for each of these, and give it to your program:\n\n%s\n%s",
+					json_str(keys), application_text(c, app->name, app->id)));
 }
 
 /* The successor is not named: only its page knows whether the reader may see it. */
@@ -198,7 +292,7 @@ static void deprecation_compose(struct composer *c, const struct entry *e)
 	if ((!is_deprecated && e->state != STATE_PUBLISHED) ||
 		!ledger_take_deprecation(&c->ledger, e->id, terms))
 		return;
-	indexer_each(c->t->portal->applications, NULL, subscriber_add, &all);
+	applications_each(c->t->portal->applications, NULL, e->id, subscriber_add, &all);
 	mails_add(c, &all.addresses,
 		arena_printf(a, "%s is %s", api_name(a, e),
 			is_deprecated ? "deprecated" : "not deprecated any more"),
@@ -206,6 +300,24 @@ static void deprecation_compose(struct composer *c, const struct entry *e)
 			api_name(a, e), deprecation_text(a, e),
 			is_deprecated ? "Its page names a successor, if there is one" : "Its page",
 			c->t->portal->url, e->id));
+}
+
+static void notice_compose(struct composer *c, const struct json *notice)
+{
+	const char *kind = json_get_str(notice, "kind");
+	const char *api = json_get_str(notice, "api");
+
+	if (str_eq(kind, NOTICE_SUSPENSION))
+		suspension_compose(c, notice);
+	else if (str_eq(kind, NOTICE_EXPIRY))
+		applications_each(c->t->portal->applications, NULL, "expires", expiry_compose, c);
+	vec_foreach (const struct entry *, e, catalog_entries(c->t->portal->catalog))
+		if (str_eq(kind, NOTICE_QUOTA) && str_eq(api, e->usage_id))
+			quota_compose(c, e, notice);
+		else if (str_eq(kind, NOTICE_REQUEST) && str_eq(api, e->id))
+			request_compose(c, e, notice);
+		else if (str_eq(kind, NOTICE_DECISION) && str_eq(api, e->id))
+			decision_compose(c, e, notice);
 }
 
 void mail_compose(struct txn *t, const struct json *notices, struct mailing *ret)
@@ -217,15 +329,8 @@ void mail_compose(struct txn *t, const struct json *notices, struct mailing *ret
 	if (!mail_settings_get(t, &ret->settings) || !ret->settings.server || ret->settings.error ||
 		!provider_get(t, &c.provider) || !ledger_open(t, &c.ledger))
 		return;
-	json_foreach (notice, notices) {
-		const struct entry *e =
-			catalog_by_id(t->portal->catalog, json_get_str(notice, "api"));
-
-		if (e && str_eq(json_get_str(notice, "kind"), NOTICE_REQUEST))
-			request_compose(&c, e, notice);
-		else if (e)
-			decision_compose(&c, e, notice);
-	}
+	json_foreach (notice, notices)
+		notice_compose(&c, notice);
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		deprecation_compose(&c, e);
 	ledger_write(&c.ledger);

@@ -1,16 +1,21 @@
 #include "portal/mail/ledger.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/reasons.h"
 #include "portal/core/catalog.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+
+enum {
+	MAX_WARNINGS_BYTES = 720 * 1000, /* 30,000 lines */
+};
 
 static struct json *entry_parse(struct arena *a, const char *text)
 {
@@ -24,6 +29,7 @@ bool ledger_open(struct txn *t, struct ledger *ret)
 {
 	const struct json *data;
 	bool is_today;
+	char *lines;
 
 	*ret = (struct ledger){ .t = t };
 	if (!txn_get(t, (struct ref){ KIND_CONFIG_MAP, t->portal->ns, MAIL_LEDGER }, &ret->object))
@@ -32,6 +38,11 @@ bool ledger_open(struct txn *t, struct ledger *ret)
 	is_today = str_eq(json_get_str(data, "day"), clock_date(t->arena, t->now_s));
 	ret->counts = entry_parse(t->arena, is_today ? json_get_str(data, "counts") : NULL);
 	ret->deprecations = entry_parse(t->arena, json_get_str(data, "deprecations"));
+	lines = arena_dup(t->arena, json_get_str(data, "warnings"));
+	str_init(&ret->warnings, t->arena, MAX_WARNINGS_BYTES);
+	for (const char *line; (line = strsep(&lines, "\n"));)
+		if (strtoll(line, NULL, 10) > t->now_s)
+			str_addf(&ret->warnings, "%s\n", line);
 	return true;
 }
 
@@ -63,25 +74,31 @@ bool ledger_take_deprecation(struct ledger *l, const char *api, const char *term
 	return true;
 }
 
+bool ledger_take_warning(struct ledger *l, const char *id, int64_t until_s)
+{
+	const char *hash =
+		arena_printf(l->t->arena, " %.12s\n", sha256_hex(l->t->arena, id, strlen(id)));
+
+	if (strstr(l->warnings.ptr, hash))
+		return false;
+	str_addf(&l->warnings, "%lld%s", (long long)until_s, hash);
+	l->is_changed = true;
+	return !l->warnings.overflow;
+}
+
 void ledger_write(const struct ledger *l)
 {
 	struct txn *t = l->t;
 	struct arena *a = t->arena;
 	struct json *listed = json_object(a);
-	struct json *object;
 
 	if (!l->is_changed)
 		return;
 	json_foreach (terms, l->deprecations)
 		if (catalog_by_id(t->portal->catalog, json_key(terms)))
 			json_set_str(a, listed, json_key(terms), json_str(terms));
-	object = json_format(a,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,'labels':{%s:%s}},"
-		"'data':{'day':%s,'counts':%s,'deprecations':%s}}",
-		t->portal->ns, MAIL_LEDGER, LABEL_PART_OF, PART_OF, clock_date(a, t->now_s),
-		json_text(a, l->counts), json_text(a, listed));
-	if (l->object)
-		txn_update(t, l->object, object);
-	else
-		txn_create(t, object);
+	txn_put_config_map(t, l->object, MAIL_LEDGER,
+		json_format(a, "{'day':%s,'counts':%s,'deprecations':%s,'warnings':%s}",
+			clock_date(a, t->now_s), json_text(a, l->counts), json_text(a, listed),
+			l->warnings.ptr));
 }

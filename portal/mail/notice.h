@@ -8,6 +8,9 @@
 
 #define NOTICE_REQUEST "request"
 #define NOTICE_DECISION "decision"
+#define NOTICE_SUSPENSION "suspension" /* without a reason: its end */
+#define NOTICE_QUOTA "quota"	       /* has the members of total_quota_alert */
+#define NOTICE_EXPIRY "expiry"	       /* look for keys that expire soon */
 
 struct application;
 struct subscription;

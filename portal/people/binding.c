@@ -7,7 +7,6 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/reasons.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
@@ -45,6 +44,12 @@ bool binding_get(struct txn *t, const char *user, struct binding *ret)
 	*ret = binding_decode(object);
 	ret->user = object ? user : NULL;
 	return true;
+}
+
+struct binding binding_watched(struct txn *t, struct arena *a, const char *user)
+{
+	return binding_decode(
+		indexer_get(t->portal->settings, a, t->portal->ns, binding_object(t, user)));
 }
 
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject)
@@ -112,14 +117,8 @@ struct vec bindings_of_publishers(struct txn *t)
 
 void binding_write(struct txn *t, const struct binding *b)
 {
-	struct json *object = json_prune(json_format(t->arena,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
-		"'labels':{%s:%s}},'data':{'user':%s,'issuer':%s,'subject':%s,'email':%s,'publisherGroup':%s}}",
-		t->portal->ns, binding_object(t, b->user), LABEL_PART_OF, PART_OF, b->user,
-		b->issuer, b->subject, b->email, b->publisher_group));
-
-	if (b->object)
-		txn_update(t, b->object, object);
-	else
-		txn_create(t, object);
+	txn_put_config_map(t, b->object, binding_object(t, b->user),
+		json_format(t->arena,
+			"{'user':%s,'issuer':%s,'subject':%s,'email':%s,'publisherGroup':%s}",
+			b->user, b->issuer, b->subject, b->email, b->publisher_group));
 }

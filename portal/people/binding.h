@@ -33,6 +33,9 @@ const char *binding_object(struct txn *t, const char *user);
 
 bool binding_get(struct txn *t, const char *user, struct binding *ret) MUST_CHECK;
 
+/* The same from the cache alone, in the arena. */
+struct binding binding_watched(struct txn *t, struct arena *a, const char *user);
+
 /* The binding of an account, among those that this replica has seen. */
 bool binding_find(
 	struct txn *t, const char *issuer, const char *subject, struct binding *ret) MUST_CHECK;

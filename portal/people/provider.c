@@ -57,6 +57,7 @@ bool provider_get(struct txn *t, struct provider *ret)
 		.required_claims =
 			required_claims_read(a, data_entry(a, s, "requiredClaims", NULL)),
 		.logout_url = settings_line(a, s, "logoutUrl"),
+		.trust_email = settings_line(a, s, "trustEmail"),
 		.hosts = data_entry(a, s, "hosts", NULL),
 		.ca = data_entry(a, s, "ca.crt", NULL),
 		.entries = json_get(s, "data") };
@@ -94,7 +95,7 @@ static const char *misspelling_error(struct arena *a, const struct json *entries
 {
 	static const char *const names[] = { "clientId", "userClaim", "groupsClaim", "admins",
 		"publishers", "subscribers", "customers", "defaultRole", "requiredClaims",
-		"logoutUrl", "hosts", "ca.crt" };
+		"logoutUrl", "hosts", "ca.crt", "trustEmail" };
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
 		if (json_get(entries, names[i]))
@@ -120,6 +121,9 @@ const char *provider_error(struct arena *a, const struct provider *p)
 		return arena_printf(a,
 			"is invalid: defaultRole is \"%s\", expected customer, subscriber or none",
 			p->default_role);
+	if (p->trust_email && !str_eq(p->trust_email, "true") && !str_eq(p->trust_email, "false"))
+		return arena_printf(a, "is invalid: trustEmail is \"%s\", expected true or false",
+			p->trust_email);
 	if (url && !str_eq(url, PROVIDER_NO_LOGOUT) && !str_starts(url, "https://") &&
 		!str_starts(url, "http://"))
 		return arena_printf(a,

@@ -30,6 +30,7 @@ struct provider {
 	const char *customers;
 	const char *default_role;   /* of people in none of these groups; never NULL */
 	struct vec required_claims; /* struct required_claim * */
+	const char *trust_email;    /* "true": an address without email_verified gets mail */
 	const char *logout_url;	    /* NULL: the provider's own; or PROVIDER_NO_LOGOUT */
 	const char *hosts;	    /* besides that of PORTAL_URL, one a line; NULL: none */
 	const char *ca;		    /* PEM; NULL: none */

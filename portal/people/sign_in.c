@@ -248,13 +248,15 @@ static void binding_renew(struct txn *t, const struct provider *p, const struct 
 	const struct json *person, const struct binding *bound)
 {
 	const char *email = json_get_str(claims, "email");
+	const bool is_verified = json_get(claims, "email_verified")
+					 ? openid_claim_has(t, claims, "email_verified", "true")
+					 : str_eq(p->trust_email, "true");
 	struct binding b = { .user = json_get_str(person, "user"),
 		.issuer = p->issuer,
 		.subject = json_get_str(claims, "sub"),
 		.object = bound->object };
 
-	if (email_is_valid(email) && openid_claim_has(t, claims, "email_verified", "true") &&
-		!person_refusal(t, p, person))
+	if (email_is_valid(email) && is_verified && !person_refusal(t, p, person))
 		b.email = email;
 	json_foreach (group, json_get(person, "groups"))
 		if (b.email && provider_group_publishes(p, json_str(group)))

@@ -141,7 +141,7 @@ static const struct route routes[] = {
 		"scopes validityPeriod consumerSecret"),
 	ROUTE("POST", STORE "/applications/{id}/api-keys/{type}/generate", ROLE_CUSTOMER, API_KEY,
 		BODY_JSON, "an API key for the APIs that the application subscribed to",
-		rest_api_key_generate, "validityPeriod"),
+		rest_api_key_generate, "validityPeriod name"),
 	ROUTE("POST", STORE "/applications/{id}/api-keys/{type}/revoke", ROLE_CUSTOMER, API_KEY,
 		BODY_JSON, "end an API key", rest_api_key_revoke, "apikey!"),
 	ROUTE("GET", STORE "/subscriptions", ROLE_CUSTOMER, SUBSCRIBE, BODY_NONE,

@@ -29,7 +29,14 @@ void site_key_revoke(struct txn *t);
 /* usage.c */
 void site_application_usage(struct txn *t);
 void site_api_usage(struct txn *t);
+void site_clients(struct txn *t);
 void site_impact(struct txn *t);
+
+/* customers.c */
+void site_customers(struct txn *t);
+void site_suspend(struct txn *t);
+void site_resume(struct txn *t);
+void site_month(struct txn *t);
 
 /* publisher.c */
 void site_settings(struct txn *t);

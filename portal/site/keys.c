@@ -6,6 +6,7 @@
 #include "portal/core/fault.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/rest/application/owned.h"
 #include "portal/site/api.h"
@@ -29,16 +30,17 @@ static struct json *keys_json(struct arena *a, const struct application *app)
 		for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
 			json_add(list,
 				json_format(a,
-					"{'id':%s,'kind':'secret','keyType':%s,'consumerKey':%s,'issued':%l,'expires':%l}",
+					"{'id':%s,'kind':'secret','keyType':%s,'consumerKey':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s}",
 					secret_id(a, app->id, type, s->generation),
 					key_type_name(type), client_id(a, app->id, type),
-					s->issued_s, s->expires_s));
+					s->issued_s, s->expires_s, s->label.name, s->label.suffix));
 	}
 	vec_foreach (const struct long_key *, k, &app->long_keys)
 		json_add(list,
 			json_format(a,
-				"{'id':%s,'kind':'apiKey','keyType':%s,'issued':%l,'expires':%l}",
-				k->id, key_type_name(k->type), k->issued_s, k->expires_s));
+				"{'id':%s,'kind':'apiKey','keyType':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s}",
+				k->id, key_type_name(k->type), k->issued_s, k->expires_s,
+				k->label.name, k->label.suffix));
 	return list;
 }
 
@@ -74,19 +76,20 @@ void site_application(struct txn *t)
 	if (application_open(t, t->params[0], &app) && long_keys_forget_revoked(t, &app))
 		web_reply_json(t->arena, &t->response, 200,
 			json_format(t->arena,
-				"{'id':%s,'name':%s,'owner':%s,'contact':%s,'keys':%j,'subscriptions':%j}",
+				"{'id':%s,'name':%s,'owner':%s,'contact':%s,'keys':%j,'subscriptions':%j,'suspensionReason':%s}",
 				app.id, app.name, app.owner, app.contact, keys_json(t->arena, &app),
-				subscriptions_json(t, &app)));
+				subscriptions_json(t, &app),
+				json_get_str(suspension_of(t, app.owner), "reason")));
 }
 
 /* A misspelt field would make a secret for production that never expires. */
 static bool fields_are_known(struct txn *t)
 {
 	json_foreach (v, t->json)
-		if (!str_eq(json_key(v), "validityDays") &&
+		if (!str_eq(json_key(v), "validityDays") && !str_eq(json_key(v), "name") &&
 			!(str_eq(json_key(v), "keyType") && json_is_str(v))) {
 			fault_reply(t, 400,
-				"%.50s: unknown field or wrong type, expected keyType (a string) or validityDays (a number)",
+				"%.50s: unknown field or wrong type, expected name, keyType (a string) or validityDays (a number)",
 				json_key(v));
 			return false;
 		}
@@ -117,6 +120,7 @@ void site_secret_add(struct txn *t)
 	const char *secret;
 
 	if (!application_open(t, t->params[0], &app) || !fields_are_known(t) ||
+		!key_name_is_valid(t) ||
 		!key_type_read(t, type_name ? type_name : "PRODUCTION", &type) ||
 		!read_expiry(t, &expires_s))
 		return;
@@ -129,6 +133,7 @@ void site_secret_add(struct txn *t)
 	secret = client_secret(t, &app, type);
 	if (!secret)
 		return;
+	app.keys[type].secrets[app.keys[type].n_secrets - 1].label = key_label_make(t, secret);
 	application_write(t, &app);
 	key_announce(t, &app, type, "key.generated");
 	web_reply_json(t->arena, &t->response, 201,

@@ -8,6 +8,7 @@
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/people/people.h"
 #include "portal/project/project.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/listed.h"
@@ -18,14 +19,16 @@
 
 enum {
 	DEFAULT_DAYS = 7,
+	DEFAULT_CLIENT_DAYS = 30,
 };
 
 /* NULL: return at once. */
-static struct json *read_report(struct txn *t, const char *api, const char *application)
+static struct json *read_report(
+	struct txn *t, const char *api, const char *application, int64_t default_days)
 {
 	const char *text = web_get(&t->request->query, "days");
 	char *end = NULL;
-	const int64_t days = text ? strtoll(text, &end, 10) : DEFAULT_DAYS;
+	const int64_t days = text ? strtoll(text, &end, 10) : default_days;
 	const struct vec *totals;
 
 	if (text && (*end || days < 1 || days > TOTAL_DAYS)) {
@@ -67,31 +70,45 @@ static const struct entry *entry_of_row(struct txn *t, const struct json *row)
 	return NULL;
 }
 
-/* e: of all rows; NULL: each has its own. */
 static void name_rows(struct txn *t, struct json *report, const struct entry *e)
 {
 	struct json *rows = json_array(t->arena);
 
 	json_foreach (row, json_get(report, "rows"))
-		json_add(rows, row_with_names(t, row, e ? e : entry_of_row(t, row)));
+		json_add(rows, row_with_names(t, row, e));
 	json_set(t->arena, report, "rows", rows);
+}
+
+/* A token also counts at the gateway of an API that its owner may not know of. */
+static bool row_is_visible(const struct txn *t, const struct application *app,
+	const struct json *row, const struct entry *e)
+{
+	if (application_subscription(app, e ? e->id : json_get_str(row, "api")))
+		return true;
+	return e ? people_may_open(&t->caller, e)
+		 : json_get_int(json_get(row, "calls"), "ok", 0) > 0;
 }
 
 void site_application_usage(struct txn *t)
 {
+	struct json *rows = json_array(t->arena);
 	struct application app;
 	struct json *report;
 
-	if (!application_open(t, t->params[0], &app) || !(report = read_report(t, "*", app.id)))
+	if (!application_open(t, t->params[0], &app) ||
+		!(report = read_report(t, "*", app.id, DEFAULT_DAYS)))
 		return;
-	name_rows(t, report, NULL);
+	json_foreach (row, json_get(report, "rows"))
+		if (row_is_visible(t, &app, row, entry_of_row(t, row)))
+			json_add(rows, row_with_names(t, row, entry_of_row(t, row)));
+	json_set(t->arena, report, "rows", rows);
 	web_reply_json(t->arena, &t->response, 200, report);
 }
 
 void site_api_usage(struct txn *t)
 {
 	const struct entry *e = api_listed(t, t->params[0]);
-	struct json *report = e ? read_report(t, e->usage_id, "*") : NULL;
+	struct json *report = e ? read_report(t, e->usage_id, "*", DEFAULT_DAYS) : NULL;
 
 	if (!report)
 		return;
@@ -101,6 +118,54 @@ void site_api_usage(struct txn *t)
 }
 
 /* ---- before a change ---- */
+
+static void clients_add(
+	struct arena *a, struct json *list, const struct json *row, const char *operation)
+{
+	const struct json *clients = json_path(row, "clients", operation, NULL);
+	const char *name = json_get_str(row, "name");
+	int64_t rest = json_get_int(json_get(row, "operations"), operation, 0);
+
+	json_foreach (c, clients) {
+		json_add(list,
+			json_format(a, "{'kind':'client','name':%s,'calls':%j}", json_key(c), c));
+		rest -= json_get_int(clients, json_key(c), 0);
+	}
+	/* A deleted application has no name, and no change can break it. */
+	if (rest > 0 && (name || str_eq(json_get_str(row, "application"), TOTAL_OTHERS)))
+		json_add(list,
+			json_prune(json_format(a, "{'kind':%s,'name':%s,'owner':%s,'calls':%l}",
+				name ? "application" : TOTAL_OTHERS, name ? name : TOTAL_OTHERS,
+				json_get_str(row, "owner"), rest)));
+}
+
+void site_clients(struct txn *t)
+{
+	struct arena *a = t->arena;
+	const struct entry *e = api_listed(t, t->params[0]);
+	struct json *report = e ? read_report(t, e->usage_id, "*", DEFAULT_CLIENT_DAYS) : NULL;
+	struct json *called = json_object(a);
+	struct json *list = json_array(a);
+
+	if (!report)
+		return;
+	name_rows(t, report, e);
+	json_foreach (row, json_get(report, "rows"))
+		json_foreach (operation, json_get(row, "operations"))
+			(void)json_sub(a, called, json_key(operation));
+	json_foreach (operation, called) {
+		char *path = arena_dup(a, json_key(operation));
+		const char *method = strsep(&path, " ");
+		struct json *clients = json_array(a);
+
+		json_foreach (row, json_get(report, "rows"))
+			clients_add(a, clients, row, json_key(operation));
+		if (path && json_first(clients))
+			json_add(list, json_format(a, "{'method':%s,'path':%s,'clients':%j}",
+					       method, path, clients));
+	}
+	web_reply_json(a, &t->response, 200, json_format(a, "{'operations':%j}", list));
+}
 
 /* Callers do not notice the names of parameters: "/a/{id}" is "/a/{key}". */
 static bool paths_are_alike(const char *x, const char *y)
@@ -148,7 +213,7 @@ void site_impact(struct txn *t)
 {
 	const struct entry *e = api_listed(t, t->params[0]);
 	const struct web_file *file = e ? upload_file(t) : NULL;
-	struct json *report = file ? read_report(t, e->usage_id, "*") : NULL;
+	struct json *report = file ? read_report(t, e->usage_id, "*", DEFAULT_DAYS) : NULL;
 	struct json *removed = json_array(t->arena);
 	const struct json *document;
 	struct err err;

@@ -6,6 +6,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/token/claims.h"
 #include "portal/token/client.h"
@@ -55,7 +56,7 @@ static char *access_new_id(
 	uint64_t bits[2] = { t->clock->random(t->clock->self), t->clock->random(t->clock->self) };
 	struct application renewed = *app;
 
-	if (!key_id_renew(t, &renewed, type))
+	if (!suspension_require_none(t, app->owner) || !key_id_renew(t, &renewed, type))
 		return NULL;
 	return arena_printf(t->arena, "%s.%lld.%s", access_key_id(t, &renewed, type),
 		(long long)generation, base64url_encode(t->arena, bits, sizeof(bits)));

@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
@@ -73,7 +74,7 @@ static const char *new_id(struct txn *t, const char *family)
 
 /* ---- issuing ---- */
 
-const struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
+struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
 	int64_t validity_s, const char **ret_text)
 {
 	const struct keyring *k = keyring_get(t);
@@ -81,7 +82,7 @@ const struct long_key *long_key_issue(struct txn *t, struct application *app, en
 	struct long_key *key;
 	struct json *claims;
 
-	if (!family || !long_keys_forget_revoked(t, app))
+	if (!family || !suspension_require_none(t, app->owner) || !long_keys_forget_revoked(t, app))
 		return NULL;
 	forget_expired(t, app);
 	if (app->long_keys.n >= APPLICATION_MAX_API_KEYS) {

@@ -21,7 +21,7 @@ struct txn;
 
 /* ret_text: the key, which nobody can read again. validity_s: -1 for no end. NULL: return at once;
  * the response is set if the application has too many. */
-const struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
+struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
 	int64_t validity_s, const char **ret_text) MUST_CHECK;
 
 /* Leaves out the keys that a wildcard of the denylist has revoked. False: return at once. */

@@ -12,6 +12,7 @@ enum {
 	HOURS = 24,
 	MAX_HOURLY_DAYS = 2,
 	OUTCOMES = 4,
+	MAX_CLIENTS = 500, /* of an operation */
 };
 
 static const char *const outcomes[OUTCOMES] = { "ok", "request", "gateway", "backend" };
@@ -73,6 +74,18 @@ static void row_count(struct report *r, const char *member, const struct json *c
 			total_count(r->row_arena, sums, json_key(count), n);
 }
 
+static void row_count_clients(struct report *r, const struct json *clients)
+{
+	struct arena *a = r->row_arena;
+	struct json *sums = json_sub(a, json_sub(a, r->row, "clients"), json_key(clients));
+	int64_t n;
+
+	json_foreach (c, clients)
+		if (json_int(c, &n) &&
+			(json_get(sums, json_key(c)) || json_len(sums) < MAX_CLIENTS))
+			total_count(a, sums, json_key(c), n);
+}
+
 /* Days come in their order. */
 static void row_keep_latest(struct report *r, const struct json *total)
 {
@@ -124,6 +137,8 @@ static void add_total(struct report *r, const char *text)
 	row_count(r, "operations", json_get(total, "operations"));
 	if (json_get(total, "tools"))
 		row_count(r, "tools", json_get(total, "tools"));
+	json_foreach (clients, json_get(total, "clients"))
+		row_count_clients(r, clients);
 	row_count(r, "errors", json_get(total, "errors"));
 	if (day == r->days - 2)
 		row_count(r, "yesterday", json_get(total, "operations"));

@@ -1,5 +1,6 @@
 #include "portal/usage/total.h"
 
+#include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -8,15 +9,17 @@
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
 #include "portal/core/indexer.h"
+#include "portal/core/owner.h"
 #include "portal/core/portal.h"
 
 #define MAX_COUNT INT64_C(100000000000000) /* lib/json writes larger numbers with an exponent */
 
 enum {
-	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors and keys each, with their numbers */
+	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors, and keys or clients each */
 	MAX_TOOLS_BYTES = 8 * 1024,
 	MAX_RECENT_BYTES = 2 * 1024,
 	MAX_PLAN_QUOTAS = 8,
+	ALERT_PERCENT = 80,
 	NUMBER_BYTES = 20,
 	HOUR_S = 3600,
 	STATUS_CLIENT_GAVE_UP = 499, /* while the gateway waited for the backend */
@@ -57,25 +60,42 @@ static const struct entry *entry_of_line(const struct vec *entries, const struct
 	return found;
 }
 
+/* Gateways name no plan for a call that was refused early, and released images never do. */
+static const char *plan_of_line(const struct usage_line *l, const struct subscription *s)
+{
+	if (name_is_title(json_get_str(l->json, "plan")))
+		return json_get_str(l->json, "plan");
+	if (!s)
+		return "";
+	return s->former_policy && l->time_s < s->policy_changed_s ? s->former_policy : s->policy;
+}
+
 /* By keyId: applicationId is a number that other issuers give as well. */
-static void identify_caller(struct arena *a, const struct portal *p, struct usage_line *l)
+static void identify_caller(
+	struct arena *a, const struct portal *p, const struct entry *e, struct usage_line *l)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const char *key = json_get_str(l->json, "keyId");
 	const char *dot = key ? strchr(key, '.') : NULL;
 	const char *application;
+	struct application app;
 	enum key_type type;
 
 	l->application = TOTAL_OTHERS;
 	if (!dot ||
-		!client_id_parse(a, arena_dupn(a, key, strcspn(key, "-.")), &application, &type) ||
-		!indexer_get(p->applications, scratch, p->ns, application))
+		!client_id_parse(a, arena_dupn(a, key, strcspn(key, "-.")), &application, &type))
 		return;
+	application_decode(
+		scratch, indexer_get(p->applications, scratch, p->ns, application), &app);
+	l->owner = arena_dup(a, *app.owner ? app.owner : owner_remembered(scratch, p, application));
+	if (!l->owner)
+		return;
+	l->plan = arena_dup(a, plan_of_line(l, application_subscription(&app, e->id)));
 	l->application = application;
 	l->key = dot[-1] == 'k' ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));
 }
 
-void usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
+bool usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
 	int64_t now_s, struct vec *ret)
 {
 	struct err ignored;
@@ -85,7 +105,7 @@ void usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 
 	if (!clock_parse(json_get_str(json, "to"), &time_s) || time_s > now_s + TOTAL_DAY_S ||
 		time_s < now_s - TOTAL_DAYS * TOTAL_DAY_S)
-		return;
+		return true;
 	json_foreach (line, json_get(json, "usage")) {
 		const struct entry *e = entry_of_line(&entries, line);
 		struct usage_line *l;
@@ -94,14 +114,16 @@ void usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 			continue;
 		l = arena_alloc(a, sizeof(*l));
 		*l = (struct usage_line){ .api = arena_dup(a, e->usage_id),
+			.gateway = event->gateway,
 			.time_s = time_s,
 			.position = event->position,
 			.json = line };
-		identify_caller(a, p, l);
+		identify_caller(a, p, e, l);
 		l->subject = arena_printf(
 			a, "totals.%s.%s.%s", l->api, l->application, clock_date(a, time_s));
 		vec_add(a, ret, l);
 	}
+	return entries.n == 0 || json_get_int(json, "lost", 0) == 0;
 }
 
 /* ---- totals ---- */
@@ -152,6 +174,28 @@ static const char *outcome_of(int64_t status, int64_t fault)
 		       : "gateway";
 }
 
+/* Calls beyond the bound count only for their operation. Users with a password are "anonymous". */
+static void add_client(
+	struct arena *a, struct json *total, const char *operation, const struct json *line)
+{
+	const char *name = json_get_str(line, "application");
+	size_t n;
+
+	if (str_empty(name) || str_eq(name, "anonymous") || json_get(line, "keyId"))
+		return;
+	n = member_bytes(operation) + member_bytes(name);
+	json_foreach (clients, json_path(total, "clients", operation, name, NULL)
+				       ? NULL
+				       : json_get(total, "clients")) {
+		n += member_bytes(json_key(clients));
+		json_foreach (client, clients)
+			n += member_bytes(json_key(client));
+	}
+	if (n <= MAX_NAMES_BYTES)
+		total_count(a, json_sub(a, json_sub(a, total, "clients"), operation), name,
+			json_get_int(line, "count", 0));
+}
+
 static void add_calls(struct arena *a, struct json *total, const struct usage_line *l)
 {
 	const int64_t n = json_get_int(l->json, "count", 0);
@@ -167,9 +211,13 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 	struct json *keys = json_sub(a, total, "keys");
 
 	total_count(a, json_sub(a, json_sub(a, total, "hours"), hour), outcome, n);
-	if (method && path)
-		total_count(a, operations,
-			name_within_bounds(operations, arena_printf(a, "%s %s", method, path)), n);
+	if (method && path) {
+		const char *operation =
+			name_within_bounds(operations, arena_printf(a, "%s %s", method, path));
+
+		total_count(a, operations, operation, n);
+		add_client(a, total, operation, l->json);
+	}
 	if (tool)
 		total_count(a, json_sub(a, total, "tools"),
 			name_within(json_get(total, "tools"), tool, MAX_TOOLS_BYTES), n);
@@ -244,7 +292,14 @@ static bool quota_is_lower(const struct json *seen, const struct json *kept)
 	return json_get_int(seen, "remaining", 0) < json_get_int(kept, "remaining", INT64_MAX);
 }
 
-/* Lines of one window come in any order, and round its end differently. */
+/* Lines of one window round its end differently. */
+static bool quota_is_another(const struct json *seen, const struct json *last)
+{
+	return json_get_int(seen, "limit", 0) != json_get_int(last, "limit", 0) ||
+	       llabs(json_get_int(seen, "resets", 0) - json_get_int(last, "resets", 0)) > 2;
+}
+
+/* Lines of one window come in any order. */
 static void quota_keep_latest(struct arena *a, struct json *owner, const char *member,
 	const struct json *seen, int64_t time_s)
 {
@@ -253,9 +308,7 @@ static void quota_keep_latest(struct arena *a, struct json *owner, const char *m
 
 	if (!seen)
 		return;
-	is_later = quota_is_lower(seen, last) ||
-		   json_get_int(seen, "limit", 0) != json_get_int(last, "limit", 0) ||
-		   llabs(json_get_int(seen, "resets", 0) - json_get_int(last, "resets", 0)) > 2;
+	is_later = quota_is_lower(seen, last) || quota_is_another(seen, last);
 	json_set(a, owner, member, quota_copy(a, is_later ? seen : last, time_s));
 }
 
@@ -272,6 +325,38 @@ static void add_quotas(struct arena *a, struct json *total, const struct usage_l
 	quota_keep_latest(a, total, "planQuota", of_plan, l->time_s);
 	if (of_plan && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))
 		quota_keep_latest(a, json_sub(a, total, "planQuotas"), limit, of_plan, l->time_s);
+}
+
+static int quota_percent(const struct json *quota)
+{
+	const int64_t remaining = json_get_int(quota, "remaining", 1);
+
+	if (remaining <= 0)
+		return 100;
+	return remaining * 100 <= json_get_int(quota, "limit", 0) * (100 - ALERT_PERCENT)
+		       ? ALERT_PERCENT
+		       : 0;
+}
+
+struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines)
+{
+	const struct usage_line *first = lines->at[0];
+	const struct json *most = NULL;
+	const struct json *known;
+	struct err ignored;
+
+	vec_foreach (const struct usage_line *, l, lines)
+		if (quota_percent(json_get(l->json, "planQuota")) >= quota_percent(most))
+			most = json_get(l->json, "planQuota");
+	if (!first->owner || quota_percent(most) == 0)
+		return NULL;
+	known = json_get(
+		stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL, "planQuota");
+	if (!quota_is_another(most, known) && quota_percent(known) >= quota_percent(most))
+		return NULL;
+	return json_format(a, "{'application':%s,'api':%s,'percent':%d,'quota':%j}",
+		first->application, first->api, quota_percent(most),
+		quota_copy(a, most, first->time_s));
 }
 
 static struct json *total_new(struct arena *a, const struct usage_line *l)

@@ -8,17 +8,19 @@
  *     operations  {"GET /orders": calls}
  *     tools       {"list_orders": calls}: those of them that came through MCP; absent without any
  *     errors      {"<where> <status> <fault>": calls}
- *     recent      [{time, status, fault, operation, calls, requestId}]: the last errors, latest
- * first keys        {"<id of a secret or API key>": Unix time of its last call} quota       {limit,
- * remaining, resets, time} at the last call; lowest: when least remained planQuota   the same for
- * the subscription's limit planQuotas  {"<limit>": the same}: after a change of plan, tokens of
- * both plans are in use
+ *     clients     {"GET /orders": {"<OpenID client or consumer>": calls}}: only for TOTAL_OTHERS
+ *     recent      [{time, status, fault, operation, calls, requestId}]: errors, the latest first
+ *     keys        {"<id of a secret or API key>": Unix time of its last call}
+ *     quota       {limit, remaining, resets, time} at the last call; lowest: when least remained
+ *     planQuota   the same for the subscription's limit
+ *     planQuotas  {"<limit>": the same}: for each plan that it had
  *
  * Any gateway can publish anything, so a total has bounds: it stays below the bus's 64 kB.
  */
 #ifndef PORTAL_USAGE_TOTAL_H
 #define PORTAL_USAGE_TOTAL_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -39,7 +41,10 @@ struct usage_line {
 	const char *subject; /* of its total */
 	const char *api;
 	const char *application;
-	const char *key; /* NULL: none */
+	const char *key;   /* NULL: none */
+	const char *owner; /* NULL for TOTAL_OTHERS */
+	const char *plan;
+	const char *gateway;
 	int64_t time_s;
 	int64_t position;
 	const struct json *json;
@@ -52,12 +57,16 @@ struct usage_event {
 };
 
 /* Appends struct usage_line * to ret. Skips what is damaged, older than TOTAL_DAYS, from the
- * future, or of an API that is not listed. */
-void usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
+ * future, or of an API that is not listed. False: the gateway could not count some calls. */
+bool usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
 	int64_t now_s, struct vec *ret);
 
 /* stored (NULL: none yet) with the lines of its subject, oldest first. NULL: it has them all. */
 const char *total_add(struct arena *a, const char *stored, const struct vec *lines);
+
+/* {application, api, percent, quota} if the lines bring the plan's quota to 80 or 100 percent for
+ * the first time in this total. Otherwise NULL. */
+struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines);
 
 /* Of the totals of an API and an application; either may be "*". */
 const char *total_filter(struct arena *a, const char *api, const char *application);

@@ -48,18 +48,19 @@ static bool has_no_limits(struct txn *t)
 
 void rest_api_key_generate(struct txn *t)
 {
-	const struct long_key *key;
+	struct long_key *key;
 	struct application app;
 	enum key_type type;
 	int64_t validity_s;
 	const char *text;
 
-	if (!read_validity(t, &validity_s) || !has_no_limits(t) ||
+	if (!read_validity(t, &validity_s) || !has_no_limits(t) || !key_name_is_valid(t) ||
 		!open_application(t, &app, &type))
 		return;
 	key = long_key_issue(t, &app, type, validity_s, &text);
 	if (!key)
 		return;
+	key->label = key_label_make(t, text);
 	application_write(t, &app);
 	long_key_announce(t, &app, type, key->id, "apikey.generated");
 	web_reply_json(t->arena, &t->response, 200,

@@ -156,7 +156,8 @@ void rest_application_delete(struct txn *t)
 {
 	struct application app;
 
-	if (!application_open(t, t->params[1], &app) || !application_revoke(t, &app))
+	if (!application_open(t, t->params[1], &app) || !application_revoke(t, &app) ||
+		!owner_remember(t, app.id, app.owner))
 		return;
 	delete_one(t, &app);
 	application_announce(t, &app, "application.deleted");

@@ -5,15 +5,12 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
-#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/reasons.h"
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
-#include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 
@@ -31,21 +28,14 @@ struct claim {
 	const char *holder; /* the name of another application that has the plan; NULL: none */
 };
 
-static bool holder_find(void *arg, const char *text, size_t n)
+static void holder_find(void *arg, const struct application *other)
 {
 	struct claim *c = arg;
-	const struct subscription *s;
-	struct application other;
-	struct err impossible;
+	const struct subscription *s = application_subscription(other, c->api->id);
 
-	if (!memmem(text, n, c->api->id, strlen(c->api->id)))
-		return true;
-	application_decode(c->t->arena, json_parse(c->t->arena, text, n, &impossible), &other);
-	s = application_subscription(&other, c->api->id);
-	if (s && !str_eq(other.id, c->app->id) && !str_eq(s->status, "REJECTED") &&
+	if (s && !str_eq(other->id, c->app->id) && !str_eq(s->status, "REJECTED") &&
 		(str_eq(s->policy, c->plan) || str_eq(s->requested_policy, c->plan)))
-		c->holder = other.name;
-	return !c->holder;
+		c->holder = arena_dup(c->t->arena, other->name);
 }
 
 static struct ref claim_ref(const struct claim *c)
@@ -61,16 +51,11 @@ static struct ref claim_ref(const struct claim *c)
 static void claim_write(const struct claim *c, const struct json *live)
 {
 	struct txn *t = c->t;
-	struct json *object = json_format(t->arena,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,'labels':{%s:%s}},"
-		"'data':{'owner':%s,'api':%s,'plan':%s,'application':%s,'since':%s}}",
-		t->portal->ns, claim_ref(c).name, LABEL_PART_OF, PART_OF, c->app->owner, c->api->id,
-		c->plan, c->app->id, clock_rfc3339(t->arena, t->now_s * MS_PER_S));
 
-	if (live)
-		txn_update(t, live, object);
-	else
-		txn_create(t, object);
+	txn_put_config_map(t, live, claim_ref(c).name,
+		json_format(t->arena, "{'owner':%s,'api':%s,'plan':%s,'application':%s,'since':%s}",
+			c->app->owner, c->api->id, c->plan, c->app->id,
+			clock_rfc3339(t->arena, t->now_s * MS_PER_S)));
 }
 
 bool plan_claim(struct txn *t, const struct application *app, const struct entry *api,
@@ -86,7 +71,7 @@ bool plan_claim(struct txn *t, const struct application *app, const struct entry
 
 	if (!json_get_bool(plan, "onePerOwner", false))
 		return true;
-	indexer_each(t->portal->applications, app->owner, holder_find, &c);
+	applications_each(t->portal->applications, app->owner, api->id, holder_find, &c);
 	if (c.holder) {
 		fault_reply(t, 409,
 			"the plan %s allows one subscription for each owner, and application \"%s\" has it: use that application, or choose another plan",

@@ -9,7 +9,6 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/reasons.h"
 #include "portal/core/catalog.h"
 #include "portal/core/email.h"
 #include "portal/core/fault.h"
@@ -17,6 +16,7 @@
 #include "portal/core/owner.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/rest/application/claim.h"
 #include "portal/rest/tiers.h"
@@ -27,6 +27,7 @@
 #define NUMBERS "portal-numbers"
 
 enum {
+	KEY_SUFFIX_BYTES = 4,
 	TEXT_MAX_BYTES = 4096,
 	TOKEN_LIFE_S = 3600,
 };
@@ -127,6 +128,23 @@ bool key_type_read(struct txn *t, const char *text, enum key_type *ret)
 	fault_reply(t, 400, "there is no key type \"%.50s\": use PRODUCTION or SANDBOX",
 		text ? text : "");
 	return false;
+}
+
+bool key_name_is_valid(struct txn *t)
+{
+	const struct json *v = json_get(t->json, "name");
+
+	if (!v || json_is_null(v) || name_is_title(json_str(v)))
+		return true;
+	fault_reply(t, 400, "name is %.50s: use 1 to 200 bytes without control characters",
+		json_text(t->arena, v));
+	return false;
+}
+
+struct key_label key_label_make(const struct txn *t, const char *text)
+{
+	return (struct key_label){ json_get_str(t->json, "name"),
+		text + strlen(text) - KEY_SUFFIX_BYTES };
 }
 
 /* ---- searching: most objects are passed over as text ---- */
@@ -241,22 +259,15 @@ static bool next_number(struct txn *t, int64_t *ret)
 	const struct ref ref = { KIND_CONFIG_MAP, t->portal->ns, NUMBERS };
 	struct scan s = { .t = t, .text = "", .arg = ret };
 	const struct json *before;
-	struct json *after;
 
 	if (!txn_get(t, ref, &before))
 		return false;
 	if (!read_number(json_get_str(json_get(before, "data"), "last"), ret))
 		indexer_each(t->portal->applications, NULL, find_highest, &s);
 	++*ret;
-	after = json_format(t->arena,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
-		"'labels':{%s:%s}},'data':{'last':%s}}",
-		t->portal->ns, NUMBERS, LABEL_PART_OF, PART_OF,
-		arena_printf(t->arena, "%lld", (long long)*ret));
-	if (before)
-		txn_update(t, before, after);
-	else
-		txn_create(t, after);
+	txn_put_config_map(t, before, NUMBERS,
+		json_format(
+			t->arena, "{'last':%s}", arena_printf(t->arena, "%lld", (long long)*ret)));
 	return true;
 }
 
@@ -357,6 +368,8 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 			app->name, owner_group(app->owner));
 		return false;
 	}
+	if (t->caller.role != ROLE_ADMIN && !suspension_require_none(t, app->owner))
+		return false;
 	app->owner = owner;
 	for (int type = 0; type < KEY_TYPES; type++)
 		app->keys[type].groups = owner_groups(t, owner, (struct vec){ .n = 0 });

@@ -63,6 +63,13 @@ struct subscription *subscription_add(
 /* "PRODUCTION" or "SANDBOX" of a request. False: the response is set. */
 bool key_type_read(struct txn *t, const char *text, enum key_type *ret) MUST_CHECK;
 
+/* For a new key with that text, and the request's `name`. key_name_is_valid sets the response. */
+bool key_name_is_valid(struct txn *t) MUST_CHECK;
+struct key_label key_label_make(const struct txn *t, const char *text);
+
+/* In the body, or else in the query. *ret NULL: none. False: the response is set. */
+bool reason_read(struct txn *t, const char **ret) MUST_CHECK;
+
 /* Note the events "key.…" and "apikey.…". */
 void key_announce(
 	struct txn *t, const struct application *app, enum key_type type, const char *what);

@@ -249,8 +249,7 @@ static const char *field(const struct txn *t, const char *key, const char *old_k
 	return text ? text : json_get_str(t->json, old_key);
 }
 
-/* Of a request or a decision: in the body, or else in the query. *ret NULL: none. */
-static bool reason_read(struct txn *t, const char **ret)
+bool reason_read(struct txn *t, const char **ret)
 {
 	const struct json *v = json_get(t->json, "reason");
 	const char *text = v ? json_str(v) : web_get(&t->request->query, "reason");
@@ -375,7 +374,7 @@ static bool plan_read(struct txn *t, const struct entry *e, const struct subscri
 	return *ret != NULL;
 }
 
-/* Tokens and API keys name their plan, so the change applies to those that are issued later. */
+/* Gateways learn of it from token/revocation/live.c. */
 static void plan_set(struct txn *t, struct subscription *s, const char *name)
 {
 	s->former_policy = s->policy;

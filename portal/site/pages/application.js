@@ -1,11 +1,12 @@
-// One application: its usage, its keys, the APIs that it may call, and its owner.
+// One application: its keys, the APIs that it may call, its usage, and its owner.
 import {button, form} from './action.js'
 import {copyButton, el, facts, select, show, soft, table} from './dom.js'
-import {hasFormerPlan, isLive, isOfConsole, newKey} from './key.js'
+import {isLive, isOfConsole, newKey} from './key.js'
+import {planNamed, planTitle} from './plans.js'
 import {ask, get, person, portal, store} from './server.js'
-import {apiLink, newsView, subscriptionsView} from './subscriptions.js'
+import {apiLink, subscriptionsView} from './subscriptions.js'
 import {contactForm, ownerView} from './team.js'
-import {PLAN_LIMIT_REACHED, upgradeView} from './upgrade.js'
+import {PLAN_LIMIT_REACHED, planNews, suspensionNews, upgradeView} from './upgrade.js'
 import {callsOf, fittingDays, readUsage, share, usageView} from './usage.js'
 import {day, DAY_S, moment, now} from './words.js'
 
@@ -22,7 +23,7 @@ const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', '
 // ---- keys ----
 
 function keyName(key) {
-	const name = key.kind === 'secret' ? `Secret ${key.id.split('.')[1]}` : `API key ${key.id.slice(-4)}`
+	const name = key.name ?? (key.kind === 'secret' ? `Secret ${key.id.split('.')[1]}` : 'API key')
 	return key.keyType === 'SANDBOX' ? `${name} (sandbox)` : name
 }
 
@@ -37,8 +38,8 @@ function lastUsed(key, usage) {
 	return place
 }
 
-function keysView({id, keys: all, subscriptions}, usage, again) {
-	const nameCell = key => [keyName(key), ' ', subscriptions.some(subscription => hasFormerPlan(key, subscription)) && el('span', {class: 'mark warn'}, 'Has a former plan')]
+function keysView({id, keys: all}, usage, again) {
+	const nameCell = key => [keyName(key), ' ', key.suffix && el('code', {}, `…${key.suffix}`), key.name && el('div', {class: 'soft'}, key.kind === 'secret' ? 'Secret' : 'API key')]
 	const keys = all.filter(key => !isOfConsole(key))
 	const consumerKey = (name, type) => {
 		const text = keys.find(key => key.consumerKey && key.keyType === type)?.consumerKey
@@ -53,17 +54,26 @@ function keysView({id, keys: all, subscriptions}, usage, again) {
 
 function keyForm({id, subscriptions}, again) {
 	const takesApiKeys = subscriptions.some(({api}) => api.security.includes('apiKey'))
+	const name = el('input', {maxlength: 50, placeholder: 'Where it is used'})
 	const kind = select({}, [['secret', 'Secret, to fetch tokens'], ['apiKey', 'API key']])
 	const type = select({}, [['PRODUCTION', 'Production'], ['SANDBOX', 'Sandbox']])
 	const days = select({}, [[30, 'In 30 days'], [90, 'In 90 days'], [365, 'In a year'], [0, 'Never']], 365)
 	const shown = el('div', {'aria-live': 'polite'}) // stays when the button is pressed again
-	return [form([takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days)], 'Add a key', async () => {
-		shown.prepend(el('div', {class: 'panel'}, await newKey(id, kind.value, Number(days.value), type.value)))
+	return [form([el('label', {}, 'Name of the key', name), takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days)], 'Add a key', async () => {
+		shown.prepend(el('div', {class: 'panel'}, await newKey(id, {kind: kind.value, days: Number(days.value), keyType: type.value, name: name.value.trim() || undefined})))
+		name.value = ''
 		await again()
 	}, 'row'), shown]
 }
 
 // ---- the page ----
+
+function deleteButton({id, name, subscriptions}) {
+	const warnings = subscriptions.filter(({api, policy}) => planNamed(api.plans, policy)?.onePerOwner).map(({api, policy}) =>
+		` A new application may have to wait a whole period of the quota for the plan ${planTitle(api.plans, policy)} of ${api.title}. If you only need a new key, add one here.`)
+	return button('Delete this application', () => ask('DELETE', store(`/applications/${id}`)).then(() => location.assign('/devportal/applications')),
+		[`Delete ${name}? All its keys and tokens are revoked.`, el('strong', {}, warnings)])
+}
 
 export async function applicationPage(main, id) {
 	const path = `/applications/${id}`
@@ -75,6 +85,7 @@ export async function applicationPage(main, id) {
 	const subscriptions = el('div', {})
 	const again = () => get(portal(path)).then(fill)
 	const news = el('div', {})
+	const foot = el('div', {class: 'foot'})
 	const upgrades = [] // [element, id of the API], beside each 429 of a plan
 	let shown
 	const showUpgrade = ([place, api]) => show(place, shown.subscriptions.filter(subscription => subscription.api.id === api).map(subscription => upgradeView(subscription, again)))
@@ -87,20 +98,20 @@ export async function applicationPage(main, id) {
 	function fill(current) {
 		shown = current
 		upgrades.forEach(showUpgrade)
-		show(news, newsView(current, report?.rows))
+		show(news, suspensionNews(current), current.subscriptions.map(planNews))
 		show(keys, keysView(current, usage, again))
 		show(subscriptions, subscriptionsView(current, report?.rows, again))
+		show(foot, deleteButton(current))
 		show(owner, ownerView(current, who, again))
 	}
 	fill(application)
 	const days = report ? fittingDays(report) : 7
 	show(main, el('h1', {}, application.name), news,
-		usageView({path, days, first: readUsage(path, days), column: 'API', nameOf: apiName, details: byApi, action, empty: 'No calls in this period. A call is counted within half a minute.'}),
 		el('h2', {}, 'Keys'), soft('To replace a key without an outage: add a second one, give it to your program, and revoke the first when it makes no more calls.'),
 		keys, keyForm(application, again),
 		el('h2', {}, 'Subscriptions'), subscriptions,
+		usageView({path, days, first: readUsage(path, days), column: 'API', nameOf: apiName, details: byApi, action, empty: 'No calls in this period. A call is counted within half a minute.'}),
 		el('h2', {}, 'Owner and contact'), owner, contactForm(application),
-		el('div', {class: 'foot'}, button('Delete this application', () => ask('DELETE', store(path)).then(() => location.assign('/devportal/applications')),
-			`Delete ${application.name}? All its keys and tokens are revoked.`)))
+		foot)
 	return application.name
 }

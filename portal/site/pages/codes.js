@@ -19,7 +19,7 @@ const FAULTS = {
 	900901: [401, 'The token or key is expired, revoked, or from an issuer that this API does not trust. Get a new one.'],
 	900902: [401, 'The request has no credentials. Send them as in the example.'],
 	900907: [401, 'The publisher has blocked or retired the API. Use another version, or ask the publisher.'],
-	900908: [403, 'The token or key was issued without a subscription to this API. Subscribe, then get a new one. With a subscription, the API’s own authorization rules denied the call.'],
+	900908: [403, 'The token or key was issued without a subscription to this API. Subscribe, then get a new one. With a subscription, your account is suspended, or the API’s own authorization rules denied the call.'],
 	900910: [403, 'The token lacks the scope. Fetch it with scope=…; some scopes need a group.'],
 	900911: [401, 'User name or password is wrong. The publisher has the list of users.'],
 	900917: [401, 'The operation does not accept this kind of credentials. Send them as in the example.'],

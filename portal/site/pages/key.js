@@ -5,7 +5,7 @@ import {copyButton, el, facts, select, show, soft} from './dom.js'
 import {hasPlans, planNamed, planSelect, reasonField} from './plans.js'
 import {ask, get, getAll, person, portal, signInLink, store} from './server.js'
 import {createApplication, groupOf, ownerFields, ownerText} from './team.js'
-import {DAY_S, moment, now} from './words.js'
+import {DAY_S, now} from './words.js'
 
 const DEFAULT_NAME = 'My application'
 const DEFAULT_DAYS = 365
@@ -17,42 +17,26 @@ const OBSTACLES = {
 
 export const isLive = key => !key.expires || key.expires > now()
 export const isOfConsole = key => key.kind === 'apiKey' && key.expires - key.issued === CONSOLE_S
-// An API key names the plans of the day it was issued.
-export const hasFormerPlan = (key, {since, policyChanged}) => key.kind === 'apiKey' && since <= key.issued && key.issued < policyChanged
 export const takesTokens = ways => ways.includes('jwt') || ways.includes('oauth')
 
 export const tokenCommand = ({url, selfSigned}, scopes) => [`curl${selfSigned ? ' -k' : ''} ${url}`, '-u "$CLIENT_ID:$CLIENT_SECRET"', '-d grant_type=client_credentials',
 	scopes.length > 0 && `-d 'scope=${scopes.join(' ').replaceAll("'", '%27')}'`].filter(Boolean).join(' \\\n  ')
 
 const scopesOf = api => [...new Set(api.operations.flatMap(operation => operation.scopes ?? []))]
-const copyable = value => [el('code', {}, value.length > 60 ? `${value.slice(0, 40)}…` : value), ' ', copyButton(() => value)]
-export const issueApiKey = async (application, seconds, type = 'PRODUCTION') =>
-	(await ask('POST', store(`/applications/${application}/api-keys/${type}/generate`), {validityPeriod: seconds})).apikey
+const copyable = value => [el('code', {}, value.length > 60 ? `${value.slice(0, 36)}…${value.slice(-4)}` : value), ' ', copyButton(() => value)]
+export const issueApiKey = async (application, seconds, type = 'PRODUCTION', name) =>
+	(await ask('POST', store(`/applications/${application}/api-keys/${type}/generate`), {validityPeriod: seconds, name})).apikey
 
 // {accessToken, validityTime} with all scopes of the API. Without seconds, it lasts as long as those of programs.
 export const issueToken = (application, api, seconds) =>
 	ask('POST', store(`/applications/${application}/keys/PRODUCTION/generate-token`), {validityPeriod: seconds, scopes: scopesOf(api)})
 
-export async function newToken(application, apiId) {
-	const {accessToken, validityTime} = await issueToken(application, await get(portal(`/apis/${apiId}`)))
-	return facts(['Access token', copyable(accessToken)], ['Expires', moment(now() + validityTime)])
-}
-
-// The claims of a token or API key of the portal. Empty for any other text.
-export function claimsOf(text) {
-	try {
-		return JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(text.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')), c => c.charCodeAt(0)))) ?? {}
-	} catch {
-		return {}
-	}
-}
-
 // Makes a key of kind 'secret' or 'apiKey', and returns the only view that there will be of it. days 0: no end.
-export async function newKey(application, kind, days, keyType, scopes = []) {
+export async function newKey(application, {kind, days, keyType, name, scopes = []}) {
 	const once = noun => el('p', {}, el('strong', {}, `Copy the ${noun} now: it is not shown again.`), days > 0 && ` It expires in ${days} days.`)
-	if (kind === 'apiKey') return [once('API key'), facts(['API key', copyable(await issueApiKey(application, days * DAY_S || -1, keyType))])]
+	if (kind === 'apiKey') return [once('API key'), facts(['API key', copyable(await issueApiKey(application, days * DAY_S || -1, keyType, name))])]
 	const service = await get(portal('/token-service'))
-	const {consumerKey, consumerSecret} = await ask('POST', portal(`/applications/${application}/keys`), {keyType, validityDays: days})
+	const {consumerKey, consumerSecret} = await ask('POST', portal(`/applications/${application}/keys`), {keyType, validityDays: days, name})
 	return [once('secret'), facts(['Client ID', copyable(consumerKey)], ['Client secret', copyable(consumerSecret)]),
 		soft('Your program exchanges both for an access token, and sends that token with each call:'), codeBlock(tokenCommand(service, scopes))]
 }
@@ -61,7 +45,6 @@ export async function newKey(application, kind, days, keyType, scopes = []) {
 export class Credentials extends EventTarget {
 	#api
 	#kept = {}
-	#plan
 	application = null
 
 	constructor(api) {
@@ -73,12 +56,6 @@ export class Credentials extends EventTarget {
 		this.application = application
 		this.#kept = {}
 		this.dispatchEvent(new Event('change'))
-	}
-
-	// Credentials that were issued with another plan are dropped.
-	follow(plan) {
-		if (plan !== this.#plan) this.#kept = {}
-		this.#plan = plan
 	}
 
 	// kind: 'token' or 'apiKey'. Undefined without an application.
@@ -106,7 +83,7 @@ async function getKey(api, id, choice, credentials) {
 	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, ...choice})
 	if (status !== 'UNBLOCKED') return [obstacle(status)]
 	// An API key opens only the APIs that were subscribed to when it was made.
-	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, kindFor(api), DEFAULT_DAYS, 'PRODUCTION', scopesOf(api))
+	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, {kind: kindFor(api), days: DEFAULT_DAYS, keyType: 'PRODUCTION', scopes: scopesOf(api)})
 	credentials.use(id)
 	return [[ready(application), !key && soft('It has a key already. If you do not have that key, add another on the page of the application.')], key]
 }

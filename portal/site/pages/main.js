@@ -17,6 +17,7 @@ const pages = [
 	[/^\/devportal\/applications/, 'Applications', later('./applications.js', 'applicationsPage')],
 	[/^\/devportal\/publisher\/([^/]+)/, 'Manage', later('./manage.js', 'managePage')],
 	[/^\/devportal\/publisher/, 'Manage', later('./publisher.js', 'publisherPage')],
+	[/^\/devportal\/customers/, 'Customers', later('./customers.js', 'customersPage')],
 	[/^\/devportal/, 'APIs', cataloguePage],
 ]
 const main = document.getElementById('main')
@@ -34,7 +35,7 @@ async function showPerson() {
 		? el('details', {class: 'menu'}, el('summary', {}, who.user),
 			el('div', {}, el('a', {href: '/auth/token'}, 'Personal tokens'), el('a', {href: '/auth/logout'}, 'Sign out')))
 		: [el('a', {href: signInLink()}, 'Sign in'), await registrationLink()])
-	document.getElementById('manage').hidden = !who || !await isPublisher()
+	document.getElementById('manage').hidden = document.getElementById('customers').hidden = !who || !await isPublisher()
 	if (!document.getElementById('manage').hidden) await showRequests()
 }
 

@@ -35,6 +35,11 @@ const byApplication = ({rows}) => [el('h3', {}, 'By application'), table('Usage 
 	[callerName(row), yesterdayOf(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok,
 		el('ul', {}, Object.entries(row.operations).map(([operation, n]) => el('li', {}, el('code', {}, operation), `: ${n.toLocaleString('en')}`)))]).sort((x, y) => y[2] - x[2]))]
 
+function byClient({rows}) {
+	const lines = rows.flatMap(row => Object.entries(row.clients ?? {})).flatMap(([operation, clients]) => Object.entries(clients).map(([name, n]) => [name, el('code', {}, operation), n]))
+	return lines.length > 0 && [el('h3', {}, 'By OpenID client and consumer'), table('Usage by client', ['Client', 'Operation', 'Calls'], lines.sort((x, y) => y[2] - x[2]).slice(0, 100))]
+}
+
 function impactForm(id) {
 	const file = el('input', {type: 'file', required: true})
 	return form(el('label', {}, 'New OpenAPI document', file), 'Compare', async () => {
@@ -67,7 +72,7 @@ export async function managePage(main, id) {
 	show(main, state,
 		el('h2', {}, 'Settings'), settingsForm(id, settings, fill),
 		subscribers,
-		usageView({path, days: DAYS, first: readUsage(path, DAYS), column: 'Application', nameOf: callerName, details: byApplication, request: 'Request', empty: 'No calls in this period.'}),
+		usageView({path, days: DAYS, first: readUsage(path, DAYS), column: 'Application', nameOf: callerName, details: report => [byApplication(report), byClient(report)], request: 'Request', empty: 'No calls in this period.'}),
 		api.operations.length > 0 && [el('h2', {}, 'Before you change it'),
 			soft('See which operations a new document removes, and which applications call them. Base path, parameters and schemas are not compared. Nothing is changed.'), impactForm(id)])
 	return `Manage ${api.title} ${api.version}`

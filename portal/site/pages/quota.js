@@ -1,9 +1,8 @@
-// The quota that remains. A token or API key keeps the plan that it was issued with, so after a change there are two.
+// The quota that remains.
 import {el} from './dom.js'
-import {hasFormerPlan, isLive, isOfConsole} from './key.js'
-import {planNamed, planTitle} from './plans.js'
+import {planNamed} from './plans.js'
 import {quotaText, share} from './usage.js'
-import {DAY_S, moment, now} from './words.js'
+import {now} from './words.js'
 
 // Those that gateways have reported, the latest first. Older totals have only planQuota.
 const seenQuotas = row => [...Object.values(row?.planQuotas ?? {}), row?.planQuota].filter(Boolean).sort((x, y) => (y.time ?? 0) - (x.time ?? 0))
@@ -22,28 +21,10 @@ function currentQuota({count, seconds}, plans, row) {
 	return seen[0] && {...seen[0], limit: count, remaining: Math.max(count - used, 0)}
 }
 
-// Without a limit of the plan, it shows the nearest other limit.
-function planQuota(plan, plans, row) {
+// Without a limit of the plan, it shows the nearest other limit. row: of a usage report, or nothing without calls.
+export function quotaView({api: {plans}, policy}, row) {
+	const plan = planNamed(plans, policy)
 	if (plan?.limit) return meter(currentQuota(plan.limit, plans, row), plan.limit.count)
 	const isOfOtherPlan = plan && seenQuotas(row).some(({limit}) => limit === row.quota?.limit)
 	return row?.quota && !isOfOtherPlan ? quotaText(row.quota) : null
-}
-
-// Whether tokens or keys of the former plan may be in use. keys: of the application.
-export function usesFormerPlan({api, policy, policyChanged, since}, keys, row) {
-	const count = planNamed(api.plans, policy)?.limit?.count
-	return policyChanged > 0 && (policyChanged > now() - DAY_S || keys.some(key => isLive(key) && !isOfConsole(key) && hasFormerPlan(key, {since, policyChanged}))
-		|| seenQuotas(row).some(({limit, time}) => limit !== count && time > now() - DAY_S))
-}
-
-// row: of a usage report, or nothing without calls.
-export function quotaView(subscription, keys, row) {
-	const {api: {plans}, policy, formerPolicy, policyChanged} = subscription
-	const plan = planNamed(plans, policy)
-	if (!usesFormerPlan(subscription, keys, row)) return planQuota(plan, plans, row)
-	const former = planNamed(plans, formerPolicy)
-	const seen = seenQuotas(row).find(({limit}) => limit !== plan?.limit?.count)
-	return [el('div', {class: 'soft'}, `Tokens and keys since ${moment(policyChanged)}:`), el('div', {}, planQuota(plan, plans, row) ?? 'no limit'),
-		el('div', {class: 'soft'}, `Older ones keep ${formerPolicy ? planTitle(plans, formerPolicy) : 'their plan'}:`),
-		el('div', {}, former ? planQuota(former, plans, row) ?? 'no limit' : seen ? meter(seen, seen.limit) : 'not known')]
 }

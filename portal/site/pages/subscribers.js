@@ -22,19 +22,19 @@ function declineButton(question, act) {
 }
 
 // The buttons for a subscription in this state. Moving it to its present plan declines a request.
-export function decisions(plans, {id, name, status, policy, requestedPolicy}, again) {
+export function decisions(plans, {id, name, owner, status, policy, requestedPolicy}, again) {
 	const decide = what => (reason = '') => post(`${what}-subscription`, {subscriptionId: id, reason}).then(again)
 	if (requestedPolicy) {
 		return [button('Approve', () => move(id, requestedPolicy).then(again)), declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, reason => move(id, policy, reason).then(again))]
 	}
-	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name}? Its tokens and API keys for this API are revoked within 5 seconds. Its owner can subscribe with another application, unless new subscriptions wait for approval.`)
+	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name} of ${ownerText(owner)}? Its tokens and API keys for this API are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.`)
 	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), declineButton(`Decline the subscription of ${name}?`, decide('block'))]
 	return button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock'))
 }
 
 const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan.name !== policy) && button('Change plan', () =>
 	choosePlan({heading: `Plan of ${name}`, verb: 'Change plan', plans, current: policy,
-		text: 'The plan applies from the next token or API key. To revoke those with the present plan, block and unblock the subscription.'},
+		text: 'Its keys and tokens get the plan within 5 seconds.'},
 	plan => move(id, plan).then(again)))
 
 // From an item of the publisher's list of subscriptions.

@@ -4,6 +4,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
 #include "portal/token/access.h"
@@ -35,6 +36,11 @@ static void grant_client_credentials(struct txn *t, const struct oauth_client *c
 		.life_s = asked_life_s(t) };
 	struct access_token token;
 
+	if (suspension_of(t, c->app.owner)) {
+		oauth_refuse(t, 400, "unauthorized_client",
+			"the account is suspended: the application's page has the reason");
+		return;
+	}
 	vec_foreach (const struct web_pair *, p, &t->request->form) {
 		if (!str_eq(p->name, "resource") || !*p->value)
 			continue;

@@ -1,28 +1,43 @@
 /* GET /gateway/live: what every gateway asks every two seconds. gateway/core/auth/revoked.h has the
  * format. */
+#include "gateway/core/auth/revoked.h"
+#include "lib/api/name.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
 #include "portal/core/catalog.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/token/access.h"
 #include "portal/token/endpoints.h"
 #include "portal/token/revocation/marks.h"
 
 enum {
-	MAX_BYTES = 2 * MARKS_MAX_BYTES,
-	REFRESH_S = 60, /* marks that expire make the text shorter */
-	ETAG_DIGITS = 32,
+	MAX_BYTES = 4 * 1024 * 1024, /* that gateways accept */
+	REFRESH_S = 60,		     /* marks that expire make the text shorter */
 };
 
 struct live_cache {
 	struct arena *arena;
 	const char *text;
 	const char *etag;
-	uint64_t settings; /* changes of both indexers that the text was made of */
+	uint64_t settings; /* changes of the indexers that the text was made of */
 	uint64_t apis;
+	uint64_t applications;
 	int64_t made_s;
+	struct map plans; /* an application's lines, by the hash of its object: parsing is slow */
+};
+
+struct draft {
+	struct txn *t;
+	struct str text;
+	struct map known_plans; /* of the last list */
 };
 
 static void cache_free(void *arg)
@@ -68,20 +83,109 @@ static void add_apis(struct str *s, const struct vec *entries)
 	}
 }
 
+/* To released images, a suspension is a revocation that is taken back later. */
+static void add_suspended(void *arg, const struct application *app)
+{
+	struct draft *d = arg;
+	struct arena *a = d->t->arena;
+	const char *client = client_id(a, app->id, KEY_PRODUCTION);
+	const size_t start = d->text.len;
+
+	if (!client)
+		return;
+	str_addf(&d->text, "%s suspended\n", revoked_hash(a, client, "", "", ""));
+	for (enum key_type type = 0; type < KEY_TYPES; type++) {
+		str_addf(&d->text, "%s.*\n", client_id(a, app->id, type));
+		if (app->keys[type].revoked_before_s > 0)
+			str_addf(&d->text, "%s.*\n", access_key_id(d->t, app, type));
+	}
+	vec_foreach (const struct long_key *, k, &app->long_keys) {
+		const char *line = arena_printf(a, "%.*s.*\n", (int)strcspn(k->id, "."), k->id);
+
+		if (!strstr(d->text.ptr + start, line))
+			str_add(&d->text, line);
+	}
+}
+
+static void add_plans(struct draft *d, const char *text, size_t n)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct application app;
+	struct err impossible;
+
+	application_decode(a, json_parse(a, text, n, &impossible), &app);
+	vec_foreach (const struct subscription *, s, &app.subscriptions) {
+		const struct entry *e = s->policy_changed_s > 0
+						? catalog_by_id(d->t->portal->catalog, s->api)
+						: NULL;
+		const char *client = client_id(a, app.id, KEY_PRODUCTION);
+
+		if (client && e && e->api.name && name_is_title(s->policy))
+			str_addf(&d->text, "%s %s\n",
+				revoked_hash(a, client,
+					arena_printf(a, "%s/%s", e->api.ns, e->api.name), e->title,
+					e->version),
+				s->policy);
+	}
+}
+
+static bool add_plans_cached(void *arg, const char *text, size_t n)
+{
+	struct draft *d = arg;
+	struct live_cache *c = d->t->portal->live;
+	const size_t start = d->text.len;
+	unsigned char key[SHA256_BYTES];
+
+	if (!memmem(text, n, "policyChanged", strlen("policyChanged")))
+		return true;
+	sha256(text, n, key);
+	if (map_get(&d->known_plans, MAP_KEY(key)))
+		str_add(&d->text, map_get(&d->known_plans, MAP_KEY(key)));
+	else
+		add_plans(d, text, n);
+	if (!d->text.overflow)
+		map_set(c->arena, &c->plans, MAP_KEY(key),
+			arena_dup(c->arena, d->text.ptr + start));
+	return true;
+}
+
+/* Independent of the order of lines, which differs between replicas. Cuts text into pieces. */
+static const char *etag_make(struct arena *a, char *text)
+{
+	static const unsigned char key[SIPHASH_KEY_BYTES];
+	uint64_t sum[2] = { 0 };
+	uint64_t hash[2];
+
+	for (const char *line; (line = strsep(&text, "\n"));) {
+		siphash(key, line, strlen(line), hash);
+		sum[0] += hash[0];
+		sum[1] += hash[1];
+	}
+	return arena_printf(a, "\"%s\"", hex(a, sum, sizeof(sum)));
+}
+
+/* Plans come last, so that they cannot crowd a revocation out. */
 static void make(struct txn *t, struct live_cache *c, const struct vec *revoked)
 {
-	struct str s;
+	struct arena *last = c->arena;
+	struct draft d = { .t = t };
 
-	arena_free(c->arena);
-	c->arena = arena_new();
-	str_init(&s, c->arena, MAX_BYTES);
+	if (c->apis == indexer_changes(t->portal->portal_apis))
+		d.known_plans = c->plans;
+	*c = (struct live_cache){ .arena = arena_new() };
+	str_init(&d.text, t->arena, MAX_BYTES);
 	vec_foreach (const struct mark *, m, revoked)
 		if (m->expires_s == 0 || m->expires_s > t->now_s)
-			str_addf(&s, "%s\n", m->id);
-	add_apis(&s, catalog_entries(t->portal->catalog));
-	c->text = s.ptr;
-	c->etag =
-		arena_printf(c->arena, "\"%.*s\"", ETAG_DIGITS, sha256_hex(c->arena, s.ptr, s.len));
+			str_addf(&d.text, "%s\n", m->id);
+	add_apis(&d.text, catalog_entries(t->portal->catalog));
+	json_foreach (s, suspensions_all(t))
+		applications_each(
+			t->portal->applications, json_get_str(s, "owner"), "", add_suspended, &d);
+	indexer_each(t->portal->applications, NULL, add_plans_cached, &d);
+	arena_free(last);
+	c->text = arena_dup(c->arena, d.text.ptr);
+	c->etag = etag_make(c->arena, d.text.ptr);
+	c->applications = indexer_changes(t->portal->applications);
 	c->settings = indexer_changes(t->portal->settings);
 	c->apis = indexer_changes(t->portal->portal_apis);
 	c->made_s = t->now_s;
@@ -91,6 +195,7 @@ static bool is_current(const struct live_cache *c, const struct txn *t)
 {
 	return c->text && c->settings == indexer_changes(t->portal->settings) &&
 	       c->apis == indexer_changes(t->portal->portal_apis) &&
+	       c->applications == indexer_changes(t->portal->applications) &&
 	       t->now_s < c->made_s + REFRESH_S;
 }
 

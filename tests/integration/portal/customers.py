@@ -1,5 +1,6 @@
 """A customer and a publisher at the portal's pages, in a real Chromium. customers.sh runs it."""
 import base64
+import csv
 import json
 import os
 import pathlib
@@ -12,6 +13,8 @@ ACCESS = "section[@aria-label='Your access']"
 CONSOLE = "section[@aria-label='Console']"
 CUSTOMER = "cleo@example.org"
 REASON = "We open <b>ten</b> shops."
+OVERDUE = "Invoice <b>17</b> is overdue."
+CLAIMS_OF_0_2_0 = {"iss", "sub", "client_id", "consumerKey", "keytype", "application", "subscribedAPIs", "tierInfo", "aud", "iat", "exp", "jti"}
 
 
 def mail(person: Person, to: str, subject: str) -> str:
@@ -28,6 +31,14 @@ def link_in(body: str) -> str:
 
 def call(token: str) -> str:
     return curl("-i", os.environ["GATEWAY"] + "/store/v1/products", "-H", f"Authorization: Bearer {token}")
+
+
+def order_until(person: Person, key: str, status: int) -> str:
+    """Calls with the API key until it gets that status, and returns the response."""
+    def order(_: object) -> str | None:
+        response = curl("-i", "-X", "POST", os.environ["GATEWAY"] + "/store/v1/orders", "-H", f"api_key: {key}")
+        return response if response.split()[1] == str(status) else None
+    return str(person.wait(f"status {status}", order, 0.5))
 
 
 def claims_of(token: str) -> dict:
@@ -90,6 +101,22 @@ def customer_asks_for_more(customer: Person) -> None:
     customer.see("allows one subscription for each owner")
 
 
+def customer_adds_a_key(customer: Person) -> str:
+    customer.driver.get(link_in(mail(customer, CUSTOMER, "100 % of your quota is used")))
+    customer.write("input[placeholder='Where it is used']", "Till 1")
+    customer.click("API key", "option")
+    customer.click("Add a key", "button")
+    customer.driver.execute_script("navigator.clipboard.writeText = text => { window.copied = text }")
+    customer.click("Copy", "div[@class='panel']//button")
+    key = str(customer.wait("the key", lambda driver: driver.execute_script("return window.copied")))
+    assert set(claims_of(key)) == CLAIMS_OF_0_2_0 and claims_of(key)["subscribedAPIs"][0]["subscriptionTier"] == "free"
+    customer.see(f"Till 1 …{key[-4:]}", "td")
+    request_id = re.findall(r"X-Request-ID: (\S+)", order_until(customer, key, 429), re.IGNORECASE)[0]
+    customer.see_in_usage(request_id)
+    assert "POST /orders" in customer.see(request_id, "tr").text
+    return key
+
+
 def publisher_approves(publisher: Person) -> None:
     body = mail(publisher, "ann@example.com", "Online-Store v1: request for the plan Business")
     assert f"> {REASON}" in body and CUSTOMER in body, body
@@ -101,29 +128,72 @@ def publisher_approves(publisher: Person) -> None:
     publisher.see("No subscription waits")
 
 
-def customer_uses_the_larger_plan(customer: Person, former: str) -> None:
+def customer_uses_the_larger_plan(customer: Person, key: str, former: str) -> None:
     customer.driver.get(link_in(mail(customer, CUSTOMER, "the plan Business was approved")))
     customer.see("Business was approved")
-    request_id = re.findall(r"X-Request-ID: (\S+)", refused := call(former), re.IGNORECASE)[0]
-    assert " 429 " in refused
-    customer.see_in_usage(request_id)
-    assert "GET /products" in customer.see(request_id, "tr").text
-    quotas = customer.see("Quota left", "table[@aria-label='Subscriptions']").text
-    assert "Older ones keep Free trial:\n0 of 2" in quotas and "\n19,998 of 20,000" in quotas, quotas
-    customer.click("Get a new token", "button")
-    customer.see("Access token", "dt")
+    customer.see("19,998 of 20,000", "table[@aria-label='Subscriptions']")
+    assert "\nRateLimit-Remaining: 19997" in order_until(customer, key, 200)
+    assert "\nRateLimit-Remaining: 19996" in call(former)
     customer.picture("customer-approved")
     customer.click("Online-Store", "a")
     customer.click("Fill in a new token for 30 days", "button")
     token = re.findall(r"Bearer ([\w.-]+)", customer.see("Bearer ey", "pre").text)[0]
     assert claims_of(token)["exp"] - claims_of(token)["iat"] == 30 * 86400
     response = call(token)
-    assert "\nRateLimit-Limit: 20000" in response and "\nRateLimit-Remaining: 19997" in response, response
+    assert "\nRateLimit-Limit: 20000" in response and "\nRateLimit-Remaining: 19995" in response, response
     customer.picture("customer-overview")
     customer.send("All products", "of 20000 calls are left")
 
 
+def customer_downgrades(customer: Person, key: str) -> None:
+    customer.click("My application", ACCESS + "//a")
+    customer.click("Change plan", "button")
+    customer.click("Free trial", "dialog//label")
+    customer.confirm()
+    assert "\nRateLimit-Limit: 2\n" in order_until(customer, key, 429)
+    customer.see("0 of 2 until", "table[@aria-label='Subscriptions']")
+    customer.click("Delete this application", "button")
+    customer.see("wait a whole period of the quota for the plan Free trial", "dialog")
+    customer.click("Cancel", "button")
+
+
+def publisher_suspends(publisher: Person, customer: Person, key: str, token: str) -> None:
+    publisher.click("Customers", "a")
+    assert "Online-Store v1: Free trial" in publisher.see(CUSTOMER, "tr").text
+    publisher.click("Suspend", "button")
+    publisher.write("dialog textarea", OVERDUE)
+    assert "Suspend cleo?" in publisher.confirm()
+    assert "suspended" in order_until(customer, key, 403) and " 403 " in call(token)
+    publisher.see(OVERDUE, "tr")
+    publisher.picture("customers")
+    assert OVERDUE in mail(customer, CUSTOMER, "is suspended")
+    customer.driver.refresh()
+    customer.see(OVERDUE)
+    customer.picture("customer-suspended")
+
+
+def publisher_resumes(publisher: Person, key: str) -> None:
+    publisher.click("Resume", "button")
+    order_until(publisher, key, 429)
+    mail(publisher, CUSTOMER, "is resumed")
+    publisher.click("Online-Store v1", "a")
+    publisher.click("Change plan", "button")
+    publisher.click("Business", "dialog//label")
+    publisher.confirm()
+    order_until(publisher, key, 200)
+
+
+def publisher_downloads_the_month(publisher: Person) -> None:
+    publisher.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": os.environ["TMP"]})
+    publisher.click("Customers", "a")
+    publisher.click("Download CSV", "a")
+    text = publisher.wait("the file", lambda _: "".join(f.read_text() for f in pathlib.Path(os.environ["TMP"]).glob("usage-*.csv")))
+    rows = {row["plan"]: row for row in csv.DictReader(text.splitlines()) if row["email"] == CUSTOMER}
+    assert set(rows) == {"free", "business"} and rows["free"]["succeeded"] == "2", text
+
+
 def publisher_deprecates(publisher: Person) -> None:
+    publisher.click("Manage", "header//a")
     publisher.click("v1", "li[h2[.='Online-Store']]//a")
     publisher.click("Deprecate", "button")
     assert CUSTOMER in publisher.confirm()
@@ -141,8 +211,13 @@ def main() -> None:
         customer_searches(customer)
         former = customer_reaches_the_limit(customer)
         customer_asks_for_more(customer)
+        key = customer_adds_a_key(customer)
         publisher_approves(publisher)
-        customer_uses_the_larger_plan(customer, former)
+        customer_uses_the_larger_plan(customer, key, former)
+        customer_downgrades(customer, key)
+        publisher_suspends(publisher, customer, key, former)
+        publisher_resumes(publisher, key)
+        publisher_downloads_the_month(publisher)
         publisher_deprecates(publisher)
         for person in (customer, publisher):
             errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and entry["source"] != "network"]

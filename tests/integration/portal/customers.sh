@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# customers.sh: a customer's way from registration to a larger plan, with Keycloak, a mail server, a gateway and a browser: make portal-browser.
+# customers.sh: a customer's way from registration to an invoice, with Keycloak, a mail server, a gateway and a browser: make portal-browser.
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
@@ -32,6 +32,7 @@ objects_create() {
 	k create configmap portal-mail -n wso2 --from-literal="server=smtp://127.0.0.1:$smtp" --from-literal=tls=none --from-literal=from=apis@example.com
 	k create configmap portal-brand -n wso2 --from-literal='color=#b3122f' --from-literal=$'billing.md=# Billing\n\n## Refunds\n\nThey take a week.'
 	k apply -f deploy/controller-configs/default_security_cr.yaml
+	k apply -f deploy/samples/scenario-19/apikey-security.yaml
 	k create configmap store --from-file="$TMP/swagger"
 	k create configmap payroll --from-literal='a.yaml={openapi: 3.0.0, info: {title: Payroll, version: v1}, x-wso2-basePath: /payroll,
 		x-wso2-production-endpoints: {urls: ["http://payroll"]}, paths: {/salaries: {get: {}}}}'
@@ -42,7 +43,7 @@ objects_create() {
 		{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: business},
 		 spec: {type: subscription, description: For shops in production., timeUnit: day, unitTime: 2, requestCount: {limit: 20000}}}
 	END
-	k wait --for=condition=Ready --timeout="${PATIENCE}s" ratelimiting --all
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" ratelimiting,security --all
 	eventually k get configmap portal -n wso2-system
 	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n wso2-system security --all
 	k apply -f - <<-END
@@ -85,6 +86,6 @@ trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 export TMP PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
 
-test_a_customer_registers_and_gets_a_larger_plan() { timeout 900 /usr/bin/python3 -B tests/integration/portal/customers.py; }
+test_a_customer_registers_and_keeps_one_key_through_plans_and_a_suspension() { timeout 900 /usr/bin/python3 -B tests/integration/portal/customers.py; }
 
 run_tests

@@ -104,14 +104,14 @@ def publisher_changes_the_plan(person: Person, client: str) -> None:
     person.check("requests")
     person.click("Approve", "button")
     person.see("No subscription waits")
-    assert statuses(token_get(client), 2) + statuses(before, 1) == [200, 200, 429]
+    person.wait("the larger plan", lambda _: statuses(before, 1) == [200])
 
     person.click("v1", "a")
     person.click("Change plan", "button")
     person.click("starter", "dialog//label")
     person.confirm()
     person.see("starter", "table[@aria-label='Subscribers']")
-    assert statuses(token_get(client), 1) == [429]
+    person.wait("the smaller plan", lambda _: statuses(before, 1) == [429])
 
 
 def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:

@@ -40,7 +40,7 @@ cat >"$TMP/conf.json" <<END
 {"securities": [{"name": "default-security-jwt", "type": "JWT", "issuers": [
 	{"issuer": "$portal/oauth2/token", "audience": "http://org.wso2.apimgt/gateway", "jwksUrl": "$portal/oauth2/jwks"}]},
 	{"name": "till", "type": "apiKey"}], "settings": {},
-	"policies": {"subscriptionPolicies": [{"starter": {"count": 2, "unitTime": 2, "timeUnit": "day"}}, {"business": {"count": 3, "unitTime": 2, "timeUnit": "hour"}}]}}
+	"policies": {"subscriptionPolicies": [{"starter": {"count": 2, "unitTime": 2, "timeUnit": "day"}}, {"business": {"count": 1000, "unitTime": 2, "timeUnit": "day"}}]}}
 END
 "$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.json" --out "$TMP" >"$TMP/compile.log" 2>&1 || { cat "$TMP/compile.log"; exit 1; }
 http=$(free_port) keys=$(curl -sf --max-time "$PATIENCE" "$portal/oauth2/jwks")
@@ -106,8 +106,8 @@ test_api_key_is_accepted_until_it_is_revoked() {
 	eventually has_status 401 "$other"
 }
 
-test_plan_is_enforced_and_a_new_one_applies_to_the_next_key() {
-	local application subscription old new
+test_plan_is_enforced_and_a_new_one_applies_to_the_same_key() {
+	local application subscription key
 	restart_portal
 	start_gateway
 	eventually login
@@ -116,11 +116,11 @@ test_plan_is_enforced_and_a_new_one_applies_to_the_next_key() {
 	eventually has_plans
 	application=$(store POST applications '{"name": "till"}' | jq -r .applicationId)
 	subscription=$(store POST subscriptions '{"applicationId": "'"$application"'", "apiId": "'"$(store GET apis | jq -r '.list[0].id')"'"}' | jq -r .subscriptionId)
-	old=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
+	key=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
+	same '200 200 429' "$(status_of "$key") $(status_of "$key") $(status_of "$key")"
 	store PUT "subscriptions/$subscription" '{"throttlingPolicy": "business"}' >/dev/null
-	new=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
 	k patch portalapi online-store --type=merge -p '{"spec": {"plans": null}}'
-	same '200 200, 200 200, 429 200, 429 429, ' "$(for _ in {1..4}; do printf '%s %s, ' "$(status_of "$old")" "$(status_of "$new")"; done)"
+	eventually has_status 200 "$key"
 }
 
 # Each line of the manual as it is, but for the portal's URL.

@@ -69,11 +69,12 @@ run_gateway_with_plans() {
 	cat >"$TMP/conf.yaml" <<-END
 		settings: {limitHeaders: true}
 		securities: [{name: default-security-jwt, type: JWT, issuers: [{issuer: '$url/oauth2/token',
-		  audience: 'http://org.wso2.apimgt/gateway', jwksUrl: 'http://127.0.0.1:$2/keys'}]}]
+		  audience: 'http://org.wso2.apimgt/gateway', jwksUrl: 'http://127.0.0.1:$2/keys'}]}, {name: petstorekey, type: apiKey}]
 		policies:
 		$(k get configmap policy-configmap -o 'jsonpath={.data.policies\.yaml}' | sed 's/^/  /')
 	END
 	"$bin/toolkit" compile --swagger "$TMP/swagger" --conf "$TMP/conf.yaml" --out "$TMP" >"$TMP/compile.log" 2>&1 || { cat "$TMP/compile.log"; exit 1; }
+	printf '{"type": "apikey", "entries": [{"validateAllowedAPIs": false, "key": "%064d"}]}' 1 >"$TMP/credentials/petstorekey.json"
 	echo gateway >"$TMP/usage/username"
 	echo "$GATEWAY_PASSWORD" >"$TMP/usage/password"
 	run_gateway "$2" GATEWAY_WORKERS=1 PORTAL_ISSUER="$url/oauth2/token" PORTAL_KEYS="$(curl -sk "$url/oauth2/jwks")" \

@@ -2,9 +2,9 @@
 import {el, facts, show} from '../dom.js'
 import {keyPanel} from '../key.js'
 import {hasPlans, planNamed, planSummary} from '../plans.js'
-import {quotaView, usesFormerPlan} from '../quota.js'
+import {quotaView} from '../quota.js'
 import {get, portal} from '../server.js'
-import {planNews} from '../upgrade.js'
+import {planNews, suspensionNews} from '../upgrade.js'
 import {callsOf, readUsage} from '../usage.js'
 import {counted, DAY_S} from '../words.js'
 
@@ -33,18 +33,15 @@ export function accessCard(api, credentials) {
 	const card = el('section', {class: 'card', 'aria-label': 'Your access', hidden: true}, el('div', {class: 'inside'}, key, news, usage))
 	let access = {} // its rows are null without calls, and undefined if the usage is not known
 	let timer
-	let shownNews // a token that it shows must outlast the next refresh
 	let operation
 
 	function showUsage() {
 		const {application, subscription, row, quotaRow} = access
 		const calls = operation ? row?.operations[`${operation.method} ${operation.enforced.path}`] ?? 0 : row ? callsOf(row.calls) : 0
 		show(usage, subscription && facts(['Plan', hasPlans(api.plans) && planSummary(api.plans, subscription.policy, subscription.requestedPolicy)],
-			['Quota left', row !== undefined && quotaView(subscription, application.keys, quotaRow)],
+			['Quota left', row !== undefined && quotaView(subscription, quotaRow)],
 			['Your usage', row !== undefined && `${counted(calls, 'call')} of this ${operation ? 'operation' : 'API'} in ${DAYS} days`]))
-		if (shownNews === JSON.stringify(subscription)) return
-		shownNews = JSON.stringify(subscription)
-		show(news, subscription && planNews(application, subscription, usesFormerPlan(subscription, application.keys, quotaRow)))
+		show(news, subscription && [suspensionNews(application), planNews(subscription)])
 	}
 
 	async function load() {
@@ -52,7 +49,6 @@ export function accessCard(api, credentials) {
 		const found = application && await readAccess(api, application).catch(() => null)
 		if (application !== credentials.application) return
 		access = found ?? {}
-		credentials.follow(access.subscription?.policy)
 		showUsage()
 	}
 
@@ -63,11 +59,7 @@ export function accessCard(api, credentials) {
 	}
 
 	// As it is now: a publisher may have changed the plan while the page was open.
-	async function subscription() {
-		const current = credentials.application && (await readSubscription(api, credentials.application)).subscription
-		credentials.follow(current?.policy)
-		return current
-	}
+	const subscription = async () => credentials.application && (await readSubscription(api, credentials.application)).subscription
 
 	credentials.addEventListener('change', load)
 	keyPanel(api, credentials).catch(error => error.message).then(panel => {

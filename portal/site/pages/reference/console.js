@@ -1,14 +1,13 @@
 // The request of an operation: its samples, and a console. Calls go through the portal, because browsers may not call the gateway from here.
-import {button, failure, form} from '../action.js'
+import {failure, form} from '../action.js'
 import {codeBlock} from '../code.js'
 import {remedy} from '../codes.js'
 import {copyButton, el, lazyDetails, show, tabs} from '../dom.js'
-import {claimsOf} from '../key.js'
 import {planTitle} from '../plans.js'
 import {ask, portal} from '../server.js'
 import {PLAN_LIMIT_REACHED, upgradeView} from '../upgrade.js'
 import {statusMark} from '../words.js'
-import {isJson, list} from './document.js'
+import {isJson} from './document.js'
 import {parseExactly} from './example.js'
 import {bodyField, credentialFields, parameterFields} from './inputs.js'
 import {LANGUAGES} from './samples.js'
@@ -57,25 +56,14 @@ function sourceOf({status, body}, code, request, {mock}) {
 	return mock ? 'The gateway answered with an example of the document' : 'The backend answered'
 }
 
-// What the caller can do about the limit of a plan. A pasted token may have an earlier plan than the subscription.
-function limitView({api, access}, subscription, secrets, renew) {
-	const place = el('div', {})
-	const planOf = secret => list(claimsOf(secret.value).subscribedAPIs).find(claim => claim?.name === api.title && claim.version === api.version)?.subscriptionTier
-	const outdated = secrets.find(secret => planOf(secret) && planOf(secret) !== subscription.policy)
-	const isReady = plan => show(place, el('p', {}, `The console now has ${planTitle(api.plans, plan)}. Send the request again.`))
+// What the caller can do about the limit of a plan.
+function limitView({api, access}, subscription) {
+	const place = el('div', {}, upgradeView(subscription, again))
 	async function again() {
-		const current = await access.subscription()
-		await Promise.all([access.refresh(), renew()])
-		if (current.policy === subscription.policy) show(place, upgradeView(current, again))
-		else isReady(current.policy)
+		const [current] = await Promise.all([access.subscription(), access.refresh()])
+		show(place, current.policy === subscription.policy ? upgradeView(current, again) : el('p', {}, `You now have ${planTitle(api.plans, current.policy)}. Send the request again in 5 seconds.`))
 	}
-	show(place, !outdated ? upgradeView(subscription, again) : [
-		el('p', {}, `These credentials were issued with ${planTitle(api.plans, planOf(outdated))}. Your subscription now has ${planTitle(api.plans, subscription.policy)}.`),
-		button('Use new credentials', () => {
-			outdated.value = ''
-			return renew().then(() => isReady(subscription.policy))
-		})])
-	return {isOutdated: Boolean(outdated), view: place}
+	return place
 }
 
 // limit: of limitView, if the caller has a subscription.
@@ -83,13 +71,12 @@ function responseView(response, request, enforced, limit) {
 	const {status, ms, headers, body} = response
 	const json = parseExactly(body)
 	const code = faultCode(status, json)
-	const isLimit = code === PLAN_LIMIT_REACHED && Boolean(limit)
 	const header = wanted => headers.find(([name]) => name.toLowerCase() === wanted)?.[1]
 	const isBinary = /^(image\/(?!svg)|audio\/|video\/)|octet-stream|pdf|zip/.test(header('content-type') ?? '')
 	return el('div', {class: 'response'},
 		el('p', {}, statusMark(status), ` ${sourceOf(response, code, request, enforced)} in ${ms} ms.`,
 			header('ratelimit-remaining') && ` ${header('ratelimit-remaining')} of ${header('ratelimit-limit')} calls are left.`),
-		code > 0 && !(isLimit && limit.isOutdated) && el('p', {}, remedy(status, code)), isLimit && limit.view,
+		code > 0 && el('p', {}, remedy(status, code)), code === PLAN_LIMIT_REACHED && limit,
 		code === ADDRESS_REFUSED && el('p', {}, '“Try it” calls through the portal. The gateway sees the portal’s address instead of yours, unless the portal is a trusted proxy. The sample may work from your own machine.'),
 		el('div', {'aria-live': 'off'}, codeBlock(isBinary ? `(${header('content-type')})` : json === undefined ? body || '(no body)' : JSON.stringify(json, null, 2))),
 		lazyDetails('Headers', () => codeBlock(headers.map(([name, value]) => `${name}: ${value}`).join('\n'))))
@@ -109,7 +96,7 @@ function consoleView(context, operation, fields, {current, renew}) {
 			const request = current()
 			const response = await send(context.api, request)
 			context.access.refresh()
-			return responseView(response, request, operation.enforced, subscription && limitView(context, subscription, fields.map(field => field.secret).filter(Boolean), renew))
+			return responseView(response, request, operation.enforced, subscription && limitView(context, subscription))
 		}))
 	// Otherwise the result may appear below the window, and the user sends again.
 	new MutationObserver(() => panel.lastChild.firstChild?.scrollIntoView({block: 'nearest'})).observe(panel.lastChild, {childList: true})

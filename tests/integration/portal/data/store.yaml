@@ -21,3 +21,9 @@ paths:
       operationId: listOffers
       responses:
         '200': {description: OK, content: {application/json: {example: [apples]}}}
+  /orders:
+    post:
+      summary: Order something
+      security: [{petstorekey: []}]
+      responses:
+        '200': {description: OK, content: {application/json: {example: {}}}}

@@ -93,7 +93,8 @@ static void blocked_subscription_lets_nothing_through(void **state)
 static void key_of_an_earlier_version_keeps_both_secrets(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct key_secret expected[] = { { 2, 0, 100 + SECRET_GRACE_S }, { 3, 100, 0 } };
+	const struct key_secret expected[] = { { 2, 0, 100 + SECRET_GRACE_S, { 0 } },
+		{ 3, 100, 0, { 0 } } };
 	struct application app;
 
 	(void)state;

@@ -3,6 +3,7 @@
 #include "portal/mail/compose.h"
 #include "portal/mail/ledger.h"
 #include "portal/mail/message.h"
+#include "tests/unit/portal/rest/customers.h"
 #include "tests/unit/portal/rest/scene.h"
 
 #define SERVER "'server':'smtp://mail','from':'apis@example.com'"
@@ -167,9 +168,67 @@ static void subject_adds_no_header_and_no_encoded_word(void **state)
 	assert_string_equal(message_quote(s->a, "a\nb\u2028c"), "> a\n> b c\n");
 }
 
+static size_t compose_quota(struct scene *s, const char *app, const char *api, int percent)
+{
+	json_add(notices,
+		json_format(s->a,
+			"{'kind':'quota','application':%s,'api':%s,'percent':%d,'quota':{'limit':9,'resets':%l}}",
+			app, api, percent, (s->memory.now_ms / 86400000 + 1) * 86400 + 1));
+	return compose(s);
+}
+
+static void long_quota_is_mailed_once_at_each_level_of_a_period(void **state)
+{
+	struct scene *s = *state;
+	const char *api, *app;
+
+	portal_prepare(s);
+	api = put_running(s, "Paid", "v1",
+		",'plans':[{'name':'day','limit':{'count':9,'seconds':86400}},{'name':'less','limit':{'count':9,'seconds':82800}}]");
+	as("pat", ROLE_SUBSCRIBER);
+	app = application_add(s);
+	subscribe(s, app, api, "less");
+	assert_int_equal(compose_quota(s, app, api, 100), 0);
+	app = application_add(s);
+	subscribe(s, app, api, "day");
+	assert_int_equal(compose_quota(s, app, api, 80), 1);
+	assert_int_equal(compose_quota(s, app, api, 80), 0);
+	assert_int_equal(compose_quota(s, app, api, 100), 1);
+	assert_int_equal(compose_quota(s, app, api, 100), 0);
+	s->memory.now_ms += 86400000L;
+	assert_int_equal(compose_quota(s, app, api, 100), 1);
+	assert_int_equal(compose_quota(s, app, api, 80), 0);
+}
+
+static void expiry_is_mailed_once_a_week_before(void **state)
+{
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+	const char *app, *generate;
+
+	as("pat", ROLE_SUBSCRIBER);
+	app = application_add(s);
+	generate = arena_printf(s->a, STORE "/applications/%s/api-keys/PRODUCTION/generate", app);
+	subscribe(s, app, api, "Gold");
+	assert_int_equal(ask(s, "POST", generate, "{'name':7}").status, 400);
+	ask(s, "POST", generate, "{}");
+	ask(s, "POST", generate, "{'validityPeriod':600}");
+	ask(s, "POST", generate, "{'validityPeriod':864000,'name':'till'}");
+	ask(s, "POST", arena_printf(s->a, "/api/portal/v1/applications/%s/keys", app),
+		"{'validityDays':12,'name':'job'}");
+	for (int day = 0; day < 15; day++, s->memory.now_ms += 86400000L) {
+		json_add(notices, json_format(s->a, "{'kind':'expiry'}"));
+		assert_int_equal(compose(s), day == 3 || day == 5);
+		vec_foreach (const struct mail *, m, &mailing.mails)
+			assert_non_null(strstr(m->body, day == 3 ? "- till," : "- job,"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		SCENE_TEST(long_quota_is_mailed_once_at_each_level_of_a_period),
+		SCENE_TEST(expiry_is_mailed_once_a_week_before),
 		SCENE_TEST(request_goes_to_present_publishers_only),
 		SCENE_TEST(accounts_cause_few_mails_a_day),
 		SCENE_TEST(deprecation_is_mailed_once_to_each_owner_and_few_times_a_day),

@@ -130,6 +130,11 @@ static void only_a_verified_address_is_kept(void **state)
 	assert_null(strstr(
 		me(s, session_of(s, "{'email':'a@b.example,c@d.example','email_verified':true}")),
 		"email"));
+	assert_null(strstr(me(s, session_of(s, "{'email':'a@b.example'}")), "email"));
+	configure(s, "'trustEmail':'true'");
+	assert_non_null(strstr(me(s, session_of(s, "{'email':'a@b.example'}")), "email"));
+	assert_null(strstr(
+		me(s, session_of(s, "{'email':'a@b.example','email_verified':false}")), "email"));
 }
 
 static void name_that_changes_hands_is_refused(void **state)

@@ -1,5 +1,6 @@
 /* From events of gateways to totals, and from totals to reports. */
 #include "lib/bus/topology.h"
+#include "portal/usage/month.h"
 #include "portal/usage/total.h"
 #include "tests/unit/portal/rest/scene.h"
 
@@ -204,9 +205,117 @@ static void removed_operation_names_its_callers(void **state)
 	assert_int_equal(upload(s, "POST", impact, "[", 1).status, 400);
 }
 
+#define GET_B "'method':'GET','path':'/b'"
+
+static void operations_name_their_clients_of_30_days(void **state)
+{
+	struct scene *s = *state;
+	const char *path = arena_printf(s->a, "/api/portal/v1/apis/%s/clients", put_both(s));
+
+	store(s, TODAY, "{" KEY ",'application':'till','count':1," GET_B "}");
+	store(s, "2026-11-11T00:00:00Z", "{'application':'old','count':2," GET_B "}");
+	store(s, "2026-11-12T00:00:00Z", "{'application':'job','count':4," GET_B "}");
+	store(s, TODAY,
+		"{'application':'job','count':8," GET_B "},{'application':'','count':16," GET_B
+		"}");
+	assert_json(s, ask(s, "GET", path, NULL).json,
+		"{'operations':[{" GET_B ",'clients':["
+		"{'kind':'application','name':'till','owner':'ann','calls':1},"
+		"{'kind':'client','name':'job','calls':12},{'kind':'others','name':'others','calls':16}]}]}");
+}
+
+static void clients_beyond_their_bound_count_for_the_operation(void **state)
+{
+	struct scene *s = *state;
+	struct vec lines = { .n = 0 };
+	const char *total;
+
+	put_both(s);
+	for (int i = 0; i < 2000; i++)
+		vec_add(s->a, &lines,
+			lines_of(s, 1, TODAY,
+				arena_printf(s->a, "{'application':'%020d','count':1," GET_B "}",
+					i % 1000))
+				->at[0]);
+	total = total_add(s->a, NULL, &lines);
+	assert_true(strlen(total) < 16384);
+	assert_non_null(strstr(total, "0400\":2"));
+	assert_non_null(strstr(total, "\"GET /b\":2000"));
+}
+
+static void usage_does_not_name_an_api_that_is_closed_to_the_caller(void **state)
+{
+	struct scene *s = *state;
+
+	put_both(s);
+	store(s, TODAY, "{" KEY ",'api':'Shop','count':1,'status':403," GET_B "}");
+	as("ann", ROLE_SUBSCRIBER);
+	assert_non_null(strstr(ask(s, "GET", USAGE, NULL).text, "Shop"));
+	as("ann", ROLE_CUSTOMER);
+	assert_json(s, json_get(ask(s, "GET", USAGE, NULL).json, "rows"), "[]");
+	portal_learn(&s->portal, (struct ref){ KIND_PORTAL_API, "shop", "a0" }, NULL);
+	assert_json(s, json_get(ask(s, "GET", USAGE, NULL).json, "rows"), "[]");
+}
+
+static void quota_alerts_at_80_and_100_percent(void **state)
+{
+	static const int steps[][2] = { { 21, 0 }, { 20, 80 }, { 1, 0 }, { 0, 100 }, { 0, 0 } };
+	struct scene *s = *state;
+	const char *total = NULL;
+
+	put_both(s);
+	for (int i = 0; i < (int)ARRAY_LEN(steps); i++) {
+		const struct vec *lines = lines_of(s, i + 1, TODAY,
+			arena_printf(s->a,
+				"{" KEY ",'count':1,'planQuota':{'limit':100,'remaining':%d}}",
+				steps[i][0]));
+
+		assert_int_equal(json_get_int(total_quota_alert(s->a, total, lines), "percent", 0),
+			steps[i][1]);
+		total = total_add(s->a, total, lines);
+	}
+}
+
+static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
+{
+	static const char *const kinds[] = { "'status':200", "'status':404", "'status':502",
+		"'status':429,'fault':900804", "'keyType':'SANDBOX'" };
+	struct scene *s = *state;
+	const char *total = NULL;
+
+	put_both(s);
+	for (int i = 0; i < (int)ARRAY_LEN(kinds); i++) {
+		const struct vec *lines = lines_of(s, i + 1, TODAY,
+			arena_printf(s->a,
+				"{" KEY
+				",'api':'=a,b;+c','version':' -1','plan':'@p','count':%d,%s}",
+				1 << i, kinds[i]));
+
+		total = month_add(s->a, total, lines);
+		assert_null(month_add(s->a, total, lines));
+	}
+	vec_add(s->a, &s->totals, arena_dup(s->a, total));
+	vec_add(s->a, &s->totals, arena_dup(s->a, total)); /* of the owner's second application */
+	vec_add(s->a, &s->totals, arena_dup(s->a, "{\"mark\":\"begin\"}"));
+	vec_add(s->a, &s->totals, arena_dup(s->a, "{\"mark\":\"end\"}"));
+	assert_string_equal(ask(s, "GET", "/api/portal/v1/usage/2026-12.csv", NULL).text,
+		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note\r\n"
+		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,\r\n");
+	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2027-01", NULL).status, 400);
+	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2026-1", NULL).status, 400);
+	assert_false(usage_event_read(s->a, &s->portal,
+		&(struct usage_event){ "shop/a0", "{\"to\":\"" TODAY "\",\"lost\":1}", 1 },
+		s->memory.now_ms / 1000, NULL));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		SCENE_TEST(operations_name_their_clients_of_30_days),
+		SCENE_TEST(clients_beyond_their_bound_count_for_the_operation),
+		SCENE_TEST(usage_does_not_name_an_api_that_is_closed_to_the_caller),
+		SCENE_TEST(quota_alerts_at_80_and_100_percent),
+		SCENE_TEST(month_sums_outcomes_and_keeps_formulas_as_text),
 		SCENE_TEST(report_has_the_latest_errors_with_their_request_ids),
 		SCENE_TEST(errors_are_split_by_their_cause),
 		SCENE_TEST(report_has_the_days_asked_for_and_the_quota),
