@@ -23,7 +23,7 @@ const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', '
 // ---- keys ----
 
 function keyName(key) {
-	const name = key.name ?? (key.kind === 'secret' ? `Secret ${key.id.split('.')[1]}` : 'API key')
+	const name = key.name ?? (key.kind === 'secret' ? `Secret ${key.id.split('.')[1]}` : key.suffix ? 'API key' : `API key with id …${key.id.slice(-4)}`)
 	return key.keyType === 'SANDBOX' ? `${name} (sandbox)` : name
 }
 
