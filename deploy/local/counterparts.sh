@@ -124,7 +124,7 @@ install_keycloak() { # FOLDER
 }
 
 install_from_pypi() { # FOLDER PACKAGE...
-	dpkg-query -W python3-venv >/dev/null 2>&1 || "$here/apt.sh" --gateway python3-venv
+	python3 -c 'import ensurepip' 2>/dev/null || "$here/apt.sh" --gateway python3-venv
 	echo "counterparts: fetching from PyPI: ${*:2}"
 	python3 -m venv "$1"
 	"$1/bin/pip" install -q --disable-pip-version-check "${@:2}"
