@@ -109,6 +109,10 @@ part_run() {
 		stage "Contour" deploy/local/build.sh contour || return
 		scenarios_run exposure
 		;;
+	manual)
+		stage "the site's search in a browser" make docs-search
+		scenarios_run manual
+		;;
 	portal)
 		programs_wait || return
 		stage "the portal in a browser" make portal-browser

@@ -48,6 +48,10 @@ $B/tests/integration/portal/customers.sh.log: | build/tools/keycloak build/tools
 $(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | build/tools/axe build/tools/markdown-it build/tools/generator
 	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) tools/check.sh $@ env APICTL=$B/bin/apictl $*
 
+.PHONY: docs-search
+docs-search: docs ## the search of the manual's site, in Chromium
+	$(Q)tests/site_search.py build/site
+
 .PHONY: versions
 versions: services $B/bin/apictl $B/tests/integration-tests ## the services against the oldest and the newest API server
 	$(Q)tests/integration/operator/versions.sh
