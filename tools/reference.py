@@ -9,7 +9,7 @@ from pathlib import Path
 # The source, a pattern whose groups form a name, and the pages that may list it.
 TABLES = [
     ("toolkit/openapi/extension.c", r'^\t\{ "(x-[^"]+)"', ["openapi", "settings"]),
-    ("lib/plan/reasons.h", r'^#define COND_(?!RECONCILING|STALLED)\w+ "(\w+)"', ["api", "security", "ratelimiting", "targetendpoint"]),
+    ("lib/plan/reasons.h", r'^#define COND_(?!RECONCILING|STALLED)\w+ "(\w+)"', ["api", "messages/conditions"]),
 ]
 
 

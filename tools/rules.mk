@@ -39,7 +39,7 @@ $B/pure.log: tools/pure.sh $(service_obj) $B/libcore.a $B/libgateway.a
 	@tools/check.sh $@ $< $B $(SERVICES)
 $B/messages.log: tools/messages.py $(SOURCES) docs/reference/messages/conditions.md docs/reference/messages/documents.md
 	@tools/check.sh $@ $< --check
-$B/reference.log: tools/reference.py $(SOURCES) $(wildcard docs/reference/*.md)
+$B/reference.log: tools/reference.py $(SOURCES) $(call files,docs/reference)
 	@tools/check.sh $@ $<
 $B/clang-format.log: .clang-format $(SOURCES)
 	@tools/check.sh $@ clang-format --dry-run -Werror $(if $(filter $<,$?),$(SOURCES),$?)
