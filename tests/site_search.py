@@ -17,9 +17,14 @@ ANSWERS = {
 }
 
 
-def results(driver, site, question):
-    driver.get(f"{site}/how-to/portal/install.html")
-    driver.find_element(By.NAME, "q").send_keys(question + "\n")
+def results(driver, question):
+    """The first question comes from the form of another page, and the later ones replace it."""
+    if "/search.html" in driver.current_url:
+        field = driver.find_element(By.ID, "mkdocs-search-query")
+        field.clear()
+        field.send_keys(question)
+    else:
+        driver.find_element(By.NAME, "q").send_keys(question + "\n")
     WebDriverWait(driver, PATIENCE_S).until(lambda _: driver.execute_script("return !!document.getElementById('mkdocs-search-query')?.oninput"))
     return driver.find_element(By.ID, "mkdocs-search-results")
 
@@ -32,11 +37,12 @@ def main():
         options.add_argument(argument)
     options.set_capability("goog:loggingPrefs", {"browser": "SEVERE"})
     with webdriver.Chrome(service=webdriver.chrome.service.Service("/usr/bin/chromedriver"), options=options) as driver:
+        driver.get(f"{site}/how-to/portal/install.html")
         for question, answer in ANSWERS.items():
-            links = [link.get_property("href") for link in results(driver, site, question).find_elements(By.TAG_NAME, "a")[:3]]
+            links = [link.get_property("href") for link in results(driver, question).find_elements(By.TAG_NAME, "a")[:3]]
             assert any(link.startswith(f"{site}/{answer}") for link in links), f"{question}: {answer} is not among {links}"
             print(f'ok - one of the first three results answers "{question}"')
-        assert results(driver, site, "<zqx>").text == "No section has these words."
+        assert results(driver, "<zqx>").text == "No section has these words."
         print("ok - an unknown word finds nothing")
         errors = driver.get_log("browser")
         assert not errors, errors
