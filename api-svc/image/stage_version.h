@@ -9,6 +9,7 @@ struct stage_need;
 
 /* The first version of an image that has each ability. */
 enum {
+	STAGE_VERSION_SUSPENSIONS = 2, /* of version 1, only later images poll the portal */
 	STAGE_VERSION_IN_PLACE = 3,
 	STAGE_VERSION_POLICIES = 3,
 	STAGE_VERSION_DENY = 3, /* and consumers */

@@ -140,6 +140,17 @@ static bool contract_excludes_portal(const struct contract *c, const char *porta
 	return is_secured;
 }
 
+static void image_require(struct inputs *in, int version, const char *otherwise)
+{
+	if (in->image_stage_version > 0 && in->image_stage_version < version)
+		finding_add(&in->findings, FINDING_ADJUSTED,
+			in->rollback ? "spec.rollbackTo" : "spec.image",
+			"%s, because the image is not known to have stageVersion %d; %s", otherwise,
+			version,
+			in->rollback ? "end the rollback"
+				     : "name a newer image, and set spec.imageStageVersion");
+}
+
 void plans_check_credentials(struct inputs *in, const struct contract *contract)
 {
 	const struct json *portal =
@@ -150,11 +161,12 @@ void plans_check_credentials(struct inputs *in, const struct contract *contract)
 		contract_excludes_portal(contract, issuer))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.portal.plans",
 			"has no effect, because the gateway does not accept the portal's keys and tokens; add default-security-jwt to spec.security, or remove the plans");
-	if (in->api.portal.plans.n > 0 && in->image_stage_version > 0 &&
-		in->image_stage_version < STAGE_VERSION_LIVE_PLANS)
-		finding_add(&in->findings, FINDING_ADJUSTED, "spec.portal.plans",
-			"keys and tokens keep the plan that they were issued with, because the image has stageVersion %d; end the rollback, or name an image with spec.imageStageVersion %d",
-			in->image_stage_version, STAGE_VERSION_LIVE_PLANS);
+	if (issuer)
+		image_require(in, STAGE_VERSION_SUSPENSIONS,
+			"the gateway may ignore the portal's suspensions and revocations");
+	if (in->api.portal.plans.n > 0)
+		image_require(in, STAGE_VERSION_LIVE_PLANS,
+			"keys and tokens keep the plan that they were issued with");
 }
 
 /* ---- the PortalAPI ---- */

@@ -16,7 +16,7 @@ void plans_read(struct inputs *in);
 void plans_need(const struct inputs *in, struct needs *n);
 
 /* Adds a finding if the gateway needs credentials, but accepts none of the portal, and if its image
- * cannot follow a change of plan. contract may be NULL. */
+ * cannot follow a suspension or a change of plan. contract may be NULL. */
 void plans_check_credentials(struct inputs *in, const struct contract *contract);
 
 /* Sets plans and policies in the spec of a PortalAPI. is_current: the gateway gets in->policies.
