@@ -73,18 +73,18 @@ static struct vec publisher_addresses(const struct composer *c)
 
 struct subscribers {
 	const struct composer *composer;
-	const char *api;
+	const char *api; /* NULL: any */
 	struct vec addresses;
 };
 
 static void subscriber_add(void *arg, const struct application *app)
 {
 	struct subscribers *all = arg;
-	const struct subscription *s = application_subscription(app, all->api);
 
-	if (s && !str_eq(s->status, "REJECTED"))
-		address_add(all->composer->t->arena, &all->addresses,
-			user_address(all->composer, notice_recipient(app, s)));
+	vec_foreach (const struct subscription *, s, &app->subscriptions)
+		if ((!all->api || str_eq(s->api, all->api)) && !str_eq(s->status, "REJECTED"))
+			address_add(all->composer->t->arena, &all->addresses,
+				user_address(all->composer, notice_recipient(app, s)));
 }
 
 /* ---- texts ---- */
@@ -178,13 +178,17 @@ static void decision_compose(struct composer *c, const struct entry *e, const st
 static void suspension_compose(const struct composer *c, const struct json *notice)
 {
 	const bool is_end = !json_get_str(notice, "reason");
+	const char *owner = json_get_str(notice, "owner");
+	struct subscribers all = { .composer = c };
 
-	user_mail_add(c, json_get_str(notice, "user"),
+	address_add(c->t->arena, &all.addresses, user_address(c, owner));
+	applications_each(c->t->portal->applications, owner, "", subscriber_add, &all);
+	mails_add(c, &all.addresses,
 		is_end ? "Your API access is resumed" : "Your API access is suspended",
 		arena_printf(c->t->arena,
-			"Your keys and tokens %s.\n\n%s/devportal/applications\n%s",
-			is_end ? "work again"
-			       : "are refused until a publisher resumes your account",
+			"The keys and tokens of %s %s.\n\n%s/devportal/applications\n%s",
+			message_inline(c->t->arena, owner),
+			is_end ? "work again" : "are refused until a publisher resumes the account",
 			c->t->portal->url,
 			reason_text(c->t->arena, "The publisher wrote:", notice)));
 }
@@ -252,8 +256,7 @@ static void expiry_compose(void *arg, const struct application *app)
 
 	for (const struct client_key *k = app->keys; k < app->keys + KEY_TYPES; k++)
 		for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
-			if (s->expires_s >
-				c->t->now_s + SECRET_GRACE_S) /* not one that was replaced */
+			if (s->expires_s > c->t->now_s + SECRET_GRACE_S) /* not replaced */
 				expiry_add(c->t, days, s->issued_s, s->expires_s, s->label);
 	vec_foreach (const struct long_key *, k, &app->long_keys)
 		expiry_add(c->t, days, k->issued_s, k->expires_s, k->label);

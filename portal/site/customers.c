@@ -133,8 +133,8 @@ static void suspension_set(struct txn *t, const char *reason)
 		txn_delete(t, live);
 	txn_event(t, reason ? "owner.suspended" : "owner.resumed", owner, data);
 	vec_add(t->arena, &t->notices,
-		json_format(t->arena, "{'kind':%s,'user':%s,'reason':%s}", NOTICE_SUSPENSION, owner,
-			reason));
+		json_format(t->arena, "{'kind':%s,'owner':%s,'reason':%s}", NOTICE_SUSPENSION,
+			owner, reason));
 }
 
 void site_suspend(struct txn *t)

@@ -224,11 +224,29 @@ static void expiry_is_mailed_once_a_week_before(void **state)
 	}
 }
 
+static void suspension_of_a_team_is_mailed_to_those_who_subscribed(void **state)
+{
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+	const char *app;
+
+	as("pat", ROLE_SUBSCRIBER);
+	vec_add(s->a, &scene_caller.groups, arena_dup(s->a, "sales"));
+	app = text_of(
+		ask(s, "POST", STORE "/applications", "{'name':'till','owner':'group:sales'}").json,
+		"applicationId");
+	subscribe(s, app, api, "Gold");
+	json_add(notices,
+		json_format(s->a, "{'kind':'suspension','owner':'group:sales','reason':'late'}"));
+	assert_int_equal(compose(s), 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(long_quota_is_mailed_once_at_each_level_of_a_period),
 		SCENE_TEST(expiry_is_mailed_once_a_week_before),
+		SCENE_TEST(suspension_of_a_team_is_mailed_to_those_who_subscribed),
 		SCENE_TEST(request_goes_to_present_publishers_only),
 		SCENE_TEST(accounts_cause_few_mails_a_day),
 		SCENE_TEST(deprecation_is_mailed_once_to_each_owner_and_few_times_a_day),
