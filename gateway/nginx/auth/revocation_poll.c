@@ -17,7 +17,7 @@ enum {
 	START_RETRY_MS = 250,
 	FIRST_PATIENCE_MS = 2000,
 	LONGEST_PATIENCE_MS = 10 * 1000, /* a busy portal is not asked before it can answer */
-	MAX_BYTES = 4 * 1024 * 1024,	 /* the portal's list has up to 1.8 MB */
+	MAX_BYTES = 4 * 1024 * 1024,	 /* the portal's list has no more */
 	MAX_ETAG = 200,
 	MAX_CAUSE = 200,
 };

@@ -95,7 +95,8 @@ static void add_suspended(void *arg, const struct application *app)
 		return;
 	str_addf(&d->text, "%s suspended\n", revoked_hash(a, client, "", "", ""));
 	for (enum key_type type = 0; type < KEY_TYPES; type++) {
-		str_addf(&d->text, "%s.*\n", client_id(a, app->id, type));
+		if (app->keys[type].exists)
+			str_addf(&d->text, "%s.*\n", client_id(a, app->id, type));
 		if (app->keys[type].revoked_before_s > 0)
 			str_addf(&d->text, "%s.*\n", access_key_id(d->t, app, type));
 	}

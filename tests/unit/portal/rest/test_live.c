@@ -90,6 +90,7 @@ static void suspension_outlasts_the_owners_applications(void **state)
 	assert_int_equal(suspend(s, "{'owner':7,'reason':'late'}"), 400);
 	assert_int_equal(suspend(s, "{'owner':'an','reason':'late'}"), 404);
 	assert_int_equal(suspend(s, "{'owner':'ann','reason':'late'}"), 204);
+	assert_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, ".*")); /* it has no key */
 	assert_non_null(strstr(
 		ask(s, "POST",
 			arena_printf(s->a,
