@@ -75,6 +75,7 @@ void core_set_revoked(struct core *core, const struct revoked *revoked)
 void core_set_live(struct core *core, const struct revoked *live)
 {
 	core->live = live;
+	cache_clear(core->inactive); /* a suspension may have ended */
 }
 
 void core_set_credentials(struct core *core, const struct credentials *credentials)

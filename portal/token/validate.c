@@ -7,6 +7,7 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "portal/core/catalog.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
@@ -128,7 +129,7 @@ static void judge(struct txn *t, const struct soap_question *q, struct soap_answ
 	const struct json *claims = access_token_read(t, q->token, &app, &type);
 	const struct subscribed *s = claims ? find(t, &app, type, claims, q) : NULL;
 
-	if (!s) {
+	if (!s || suspension_of(t, app.owner)) {
 		answer->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
 		return;
 	}

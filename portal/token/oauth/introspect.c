@@ -2,6 +2,7 @@
  */
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
 #include "portal/token/endpoints.h"
@@ -25,7 +26,7 @@ void endpoint_introspect(struct txn *t)
 	claims = access_token_read(t, token, &app, &type);
 	if (t->incomplete)
 		return;
-	if (!claims) {
+	if (!claims || suspension_of(t, app.owner)) {
 		oauth_reply(t, json_format(t->arena, "{'active':false}"));
 		return;
 	}

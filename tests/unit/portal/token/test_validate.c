@@ -77,6 +77,24 @@ static void refusal_names_its_reason(void **state)
 	assert_int_equal(i.token.refused, 900908);
 }
 
+static void suspended_owner_passes_neither_soap_nor_introspection(void **state)
+{
+	struct scene *s = *state;
+	const char *token = get_token(s, "");
+	const char *form = arena_printf(s->a, "token=%s", token);
+
+	assert_true(json_get_bool(
+		scene_post(s, "/oauth2/introspect", "admin:secret", form).json, "active", false));
+	scene_put(s,
+		arena_printf(s->a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-suspension-%.32s',"
+			"'labels':{'app.kubernetes.io/part-of':'apim.wso2.com'}},'data':{'owner':'ann'}}",
+			sha256_hex(s->a, "ann", 3)));
+	assert_int_equal(ask_about(s, token, &get).token.refused, 900908);
+	assert_false(json_get_bool(
+		scene_post(s, "/oauth2/introspect", "admin:secret", form).json, "active", true));
+}
+
 static void scope_of_the_operation_is_looked_at(void **state)
 {
 	struct scene *s = *state;
@@ -111,6 +129,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(gateway_hears_whose_the_token_is),
 		TEST(refusal_names_its_reason),
+		TEST(suspended_owner_passes_neither_soap_nor_introspection),
 		TEST(scope_of_the_operation_is_looked_at),
 		cmocka_unit_test(other_documents_are_no_questions),
 	};

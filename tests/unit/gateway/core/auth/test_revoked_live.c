@@ -139,6 +139,17 @@ static void a_remembered_opaque_token_can_be_revoked(void **state)
 	forwards(&v, "/either");
 }
 
+static void an_opaque_token_is_asked_about_again_after_a_suspension(void **state)
+{
+	struct core *core = a_gateway(*state, served);
+
+	the_portal_says(*state, core, "k1.*");
+	learn(*state, core, "opaque", "{\"active\":false}");
+	the_portal_says(*state, core, "");
+	assert_true(
+		waits_for(shop_get(*state, core, "/store/either", "opaque"), WAIT_INTROSPECTION));
+}
+
 static void a_key_manager_that_names_subscriptions_decides_by_them(void **state)
 {
 	static const struct {
@@ -252,6 +263,7 @@ int main(void)
 		IN_A_SHOP(a_revoked_key_ends_its_tokens_and_no_others),
 		IN_A_SHOP(the_user_s_list_counts_beside_the_portal),
 		IN_A_SHOP(a_remembered_opaque_token_can_be_revoked),
+		IN_A_SHOP(an_opaque_token_is_asked_about_again_after_a_suspension),
 		IN_A_SHOP(a_key_manager_that_names_subscriptions_decides_by_them),
 		IN_A_SHOP(a_revoked_token_is_nothing_to_ask_about),
 		IN_A_SHOP(a_blocked_api_answers_only_calls_that_need_no_token),
