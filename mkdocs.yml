@@ -9,7 +9,6 @@ use_directory_urls: false # the site needs no web server
 theme:
   name: readthedocs
   custom_dir: tools/site
-  sticky_navigation: false # it would scroll the search out of sight
   highlightjs: false # it would come from the internet
 extra_css: [manual.css]
 markdown_extensions: [toc: {permalink: true}]

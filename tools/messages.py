@@ -109,7 +109,7 @@ def check() -> int:
     rows = {page: "\n".join(re.findall(r"^\|.*", Path(page).read_text(encoding="utf-8"), re.M)) for page in (REASONS_PAGE, CODES_PAGE)}
     missing = {(path, name, page) for path in sources([]) for name, page in names_to_document(path) if f"`{name}`" not in rows[page]}
     for path, name, page in sorted(missing):
-        print(f"{path}: {name} is not in {page}: add a row with its cause and what to do", file=sys.stderr)
+        print(f"{path}: {name} is not in {page}: add a row with its cause", file=sys.stderr)
     return 1 if missing else 0
 
 
