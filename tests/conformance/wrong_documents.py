@@ -197,16 +197,18 @@ def learn_proposes_media_types(world, _):
 def learn_proposes_paths_with_their_ids_folded(world, _):
     paths = [f"/tasks/{i}" for i in range(120)] + [
         "/version", "/", "/v1.0/jobs/job-7/runs/0b9e3a52-6f0c-4d7e-9a41-5c2d8e7f1a63", "/blobs/sha256:" + "a1" * 32, "/indexes/films/search",
-        "/indexes/books/search", "/indexes/films", "/files/d/a", "/files/d/e/a/lock", "/v2/library/alpine/tags"]
-    known = {"/indexes/{uid}": {"get": {}}, "/files/{path}": post(parameters=[{"name": "path", "in": "path", "required": True}]),
+        "/indexes/books/search", "/indexes/films", "/files/d/a", "/files/d/e/a/lock", "/v2/library/alpine/tags", "/users/ann/repos",
+        "/files/d%2Fa"]
+    known = {"/indexes/{uid}": {"get": {}}, "/users/{name}": {"get": {}}, "/files/{path}": post(parameters=[{"name": "path", "in": "path", "required": True}]),
              "/files/{path}/lock": {"post": {}}, "/v2/{name}/tags": post(), "/debug": post(**{"x-apim-hidden": True})}
     with api_of(world, known) as api:
         with api.served("report") as gateway:
-            assert set(statuses(gateway, [(path, {}) for path in [*paths, "/debug"]])) == {404, 405}
+            assert set(statuses(gateway, [(path, {}) for path in [*paths, "/debug"]])) == {400, 404, 405}
         text = api.accept_all()
         assert re.findall("calls?: (.*)", text) == [
+            "the path had an encoded slash",
             "POST /tasks/{id}", "/files/{path} with several segments", "POST /indexes/{uid}/search", "/v2/{name} with several segments", "POST /",
-            "POST /blobs/{id}", "POST /indexes/{uid}", "POST /v1.0/jobs/{id}/runs/{id2}", "POST /version"], text
+            "POST /blobs/{id}", "POST /indexes/{uid}", "POST /users/{name}/repos", "POST /v1.0/jobs/{id}/runs/{id2}", "POST /version"], text
         with api.served("enforce") as gateway:
             assert set(statuses(gateway, [(path, {}) for path in paths[119:]])) == {200}
             assert statuses(gateway, [("/files/d/a", 1), ("/files/d/a/lock", 1)]) == [400, 200]

@@ -286,7 +286,7 @@ static void cause_read(
 
 /* ---- lines ---- */
 
-static bool unknown_path_read(struct learner *l, const struct json *line)
+static bool refused_path_read(struct learner *l, const struct json *line, bool needs_slashes)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const char *base = l->model->base_path;
@@ -295,7 +295,12 @@ static bool unknown_path_read(struct learner *l, const struct json *line)
 	if (!str_starts(path, base) || !strchr("/", path[strlen(base)]))
 		return false;
 	path += strlen(base);
-	if (!str_eq(text_get(line, "detail"), "hidden"))
+	if (needs_slashes)
+		note_add(l->a, &l->violations,
+			(struct proposal){ "the path had an encoded slash",
+				.actions = json_format(scratch,
+					"[{'target':'$','update':{'x-apim-encoded-slashes':true}}]") });
+	else if (!str_eq(text_get(line, "detail"), "hidden"))
 		note_add(l->a, &l->paths,
 			unknown_call_propose(
 				scratch, l->model, text_get(line, "method"), *path ? path : "/"));
@@ -308,14 +313,16 @@ bool learner_read(struct learner *l, const struct json *line)
 	const char *reason = text_get(line, "reason");
 	const bool is_of_backend = json_get(line, "upstream_ms") && !json_get(line, "fault");
 	const bool is_success = is_of_backend && status / 100 == 2;
+	const bool needs_slashes = str_eq(reason, "encoded slash in the path") &&
+				   !l->model->contract.allows_encoded_slashes;
 	bool is_ignored = false;
 
 	if (json_get(line, "api") && (!str_eq(text_get(line, "api"), l->model->title) ||
 					     !str_eq(text_get(line, "version"), l->model->version)))
 		return false;
-	if (str_eq(reason, refusals[REFUSAL_NO_PATH].reason) ||
+	if (needs_slashes || str_eq(reason, refusals[REFUSAL_NO_PATH].reason) ||
 		str_eq(reason, refusals[REFUSAL_NO_METHOD].reason))
-		return unknown_path_read(l, line);
+		return refused_path_read(l, line, needs_slashes);
 	if (!json_get(line, "api"))
 		return false;
 	l->n_lines++;

@@ -116,8 +116,7 @@ static struct json *operation_declare(const struct reader *r, const struct model
 
 /* ---- a parameter with several segments ---- */
 
-/* Adds an action for the parameter at that offset of the template. False: it cannot have slashes.
- */
+/* Adds an action for the parameter at that offset. False: it cannot have slashes. */
 static bool parameter_mark(
 	const struct reader *r, const struct model_path *path, size_t offset, struct json *actions)
 {
@@ -141,7 +140,8 @@ static bool parameter_mark(
 
 /* Marks the prefix's last parameter in all paths that begin with it. NULL: the call is more likely
  * one of a further resource below it. */
-static struct json *spanning_declare(const struct reader *r, const struct model *m, struct prefix p)
+static struct json *spanning_declare(
+	const struct reader *r, const struct model *m, enum method method, struct prefix p)
 {
 	const char *stem = arena_dupn(r->a, p.path->template, p.n);
 	const char *name = str_lower(r->a, strrchr(stem, '/'));
@@ -153,10 +153,14 @@ static struct json *spanning_declare(const struct reader *r, const struct model 
 	vec_foreach (const struct model_path *, path, &m->paths) {
 		const size_t offset = p.n - strlen(name);
 
-		if (str_starts(path->template, stem) && path->operations.n > 0 &&
-			parameter_mark(r, path, offset + 1, actions))
-			*(path->template[p.n] ? &fits_tail : &fits_end) |= segments_match_spanning(
-				span_of(path->template + offset), span_of(p.last));
+		if (!str_starts(path->template, stem) || path->operations.n == 0 ||
+			!parameter_mark(r, path, offset + 1, actions) ||
+			!segments_match_spanning(span_of(path->template + offset), span_of(p.last)))
+			continue;
+		vec_foreach (const struct model_operation *, op, &path->operations) {
+			fits_tail |= op->method == method && path->template[p.n];
+			fits_end |= op->method == method && !path->template[p.n];
+		}
 	}
 	fits_end &= json_len(actions) == 1 || strstr(name, "path") || strchr(p.rest, '.');
 	return !str_ends(name, "id}") && (fits_tail || fits_end) ? actions : NULL;
@@ -166,6 +170,7 @@ struct proposal unknown_call_propose(
 	struct arena *a, const struct model *m, const char *method, const char *path)
 {
 	const char *call = arena_dupn(a, path, strlen(path) - (path[1] && str_ends(path, "/")));
+	const char *key = str_lower(a, method);
 	struct prefix best = { m->paths.at[0], 0, call, call, 0 };
 	struct reader r = m->reader;
 	struct json *added, *marks;
@@ -180,14 +185,13 @@ struct proposal unknown_call_propose(
 	}
 	template = template_fold(a, best);
 	text = arena_printf(a, "%.20s %s", method, template);
-	if (model_method_of(&r, str_lower(a, method)) == METHOD_OTHER ||
-		!contract_template_ok(template, &ignored))
+	if (model_method_of(&r, key) == METHOD_OTHER || !contract_template_ok(template, &ignored))
 		return (struct proposal){ .text = text };
-	added = operation_declare(&r, best.path, str_lower(a, method), template);
-	marks = spanning_declare(&r, m, best);
+	added = operation_declare(&r, best.path, key, template);
+	marks = spanning_declare(&r, m, model_method_of(&r, key), best);
 	if (!marks)
 		return (struct proposal){ text, .actions = json_format(a, "[%j]", added) };
-	return (struct proposal){ arena_printf(
-					  a, "%.*s with several segments", (int)best.n, template),
-		marks, "If it is an operation of its own", .alternative = added };
+	text = arena_printf(a, "%.*s with several segments", (int)best.n, template);
+	return (struct proposal){ text, marks, "If it is an operation of its own",
+		.alternative = added };
 }
