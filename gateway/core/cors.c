@@ -102,8 +102,8 @@ void cors_simple(const struct contract_cors *c, const struct core_request *r, st
 	ret->credentials = c->credentials;
 }
 
-/* Origin is missing for images and links, and Sec-Fetch-Site for WebSockets and without TLS.
- * A proxy may have ended TLS, so an https page of the same host always counts. */
+/* Sec-Fetch-Site decides, because a proxy may have changed Host. It is missing for WebSockets and
+ * without TLS. A proxy may also have ended TLS, so an https page of the same host always counts. */
 bool cors_is_same_origin(const struct core_request *r)
 {
 	const struct span site = only(r, "sec-fetch-site"), proto = only(r, "x-forwarded-proto");
@@ -112,8 +112,8 @@ bool cors_is_same_origin(const struct core_request *r)
 	struct span page;
 	size_t n;
 
-	if (site.n > 0 && !span_is(site, "same-origin") && !span_is(site, "none"))
-		return false;
+	if (site.n > 0 && !span_is(site, "none"))
+		return span_is(site, "same-origin");
 	if (!r->header(r->arg, "origin", &page, &n) && !r->header(r->arg, "referer", &page, &n))
 		return true;
 	if (!span_starts_nocase(page, "https://") &&
