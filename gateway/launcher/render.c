@@ -12,7 +12,7 @@
 enum {
 	MAX_CONF = 256 * 1024,
 	UNLIMITED_WORKER_MIB = 128, /* in place of a memory limit */
-	LEAST_BUFFER_KB = 20,	    /* a token of 16 KiB with its header name */
+	LEAST_BUFFER_KB = 34,	    /* a token of 16 KiB, and the headers that follow it */
 };
 
 /* 2 MB of keys are about 16,000 responses. */
@@ -134,7 +134,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 	const char *http = listen_text(a, s, ipv6, s->http_port, c->http_port, "");
 	const char *https = tls_listen_text(a, s, around, c->http2, s->https_port, c->https_port);
 	const char *tokens = tls_listen_text(a, s, around, c->http2, s->token_port, c->token_port);
-	const uint32_t header_kb = MAX(c->max_uri_bytes, c->max_header_bytes) / 1024 + 4;
+	const uint32_t header_kb = (c->max_uri_bytes + c->max_header_bytes) / 1024 + 2;
 	const struct place places[] = {
 		/* nginx' 0 is no limit; a contract's 0 is as good as 1. */
 		{ "BODY_BYTES",

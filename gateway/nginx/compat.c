@@ -126,6 +126,12 @@ void compat_request_body_abandon(ngx_http_request_t *r)
 	r->keepalive = 0;
 }
 
+/* nginx keeps a deadline that is set already. */
+void compat_request_lingering_skip(ngx_http_request_t *r)
+{
+	r->lingering_time = ngx_time();
+}
+
 /* ---- what proxy_pass and grpc_pass send ---- */
 
 void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body)

@@ -40,6 +40,9 @@ ngx_chain_t *compat_request_body_take(ngx_http_request_t *r);
 /* HTTP/1: if reading has failed in mid-body, the rest is dropped and the connection ends. */
 void compat_request_body_abandon(ngx_http_request_t *r);
 
+/* HTTP/1: after the response, a client that still sends loses its connection. */
+void compat_request_lingering_skip(ngx_http_request_t *r);
+
 /* ---- what proxy_pass and grpc_pass send ---- */
 
 void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body);

@@ -26,7 +26,6 @@
 
 enum {
 	MAX_ID = 64,
-	UNCOUNTED_HEAD_BYTES = 16 * 1024,
 };
 
 /* ---- the request's id ---- */
@@ -171,8 +170,7 @@ static ngx_int_t request_set_headers(ngx_http_request_t *r, struct apim *m, stru
 {
 	struct verdict *v = &ctx->verdict;
 
-	/* The backend's request is a second copy. Only admitted callers can use up the budget. */
-	if (ctx->head_bytes > UNCOUNTED_HEAD_BYTES && !body_hold(ctx, 2 * ctx->head_bytes))
+	if (!body_hold_head(ctx))
 		return request_fail(ctx, REFUSAL_UNAVAILABLE);
 	/* Not if the caller's token brings a JWT for the backend itself. */
 	if (m->contract->assertion && v->backend_jwt.n == 0 && v->token.n + v->subject.n > 0 &&

@@ -1,6 +1,7 @@
 """Ordinary calls at the edges of proxying: dead addresses, large heads, gRPC's status, places of credentials, applications behind a base path."""
 import contextlib
 import http.client
+import itertools
 import json
 import socket
 import time
@@ -86,8 +87,9 @@ def calls_spread_over_all_addresses_of_a_name(world, _):
 def a_long_query_and_large_headers_pass_by_default(world, _):
     gateway = serve(world, STAFF + ANY)
     token, path = bearer(world, "staff", filler="x" * 11000), "/a/x?".ljust(8192, "q")
-    for headers in ({"Cookie": "c=" + "c" * 32000}, {f"X-{i}": "h" * 1000 for i in range(32)}):
-        assert headers.items() <= dict(echoed(gateway, "headers", path, token | headers)).items()
+    for headers in ({"Cookie": "c=" + "c" * 32000}, {"X-1": "h" * 20000, "X-2": "h" * 12000}):
+        for order in itertools.permutations((token | headers).items()):
+            assert headers.items() <= dict(echoed(gateway, "headers", path, dict(order))).items()
     assert call(gateway, path + "q", token).status == 414
     for headers in ({"X-Big": "h" * 32768}, {f"X-{i}": "" for i in range(1001)}, {"Connection": "a," * 300}):
         assert call(gateway, "/a/x", token | headers).status == 413
@@ -107,6 +109,29 @@ def large_headers_count_against_the_memory_budget(world, _):
         assert found == [200] * 33 + [503] * 7, "one address gets half of 4 MiB"
         assert (call(gateway, "/a/x").status, call(gateway, "/a/x", large, source="127.0.0.2").status) == (200, 200)
     wait("an empty budget", lambda: gateway.metric("gateway_memory_budget_used_bytes") == 0)
+    return gateway
+
+
+@story
+def a_refused_upload_keeps_large_headers_only_within_the_budget(world, _):
+    gateway = serve(world, STAFF + ANY, environment={"GATEWAY_MEMORY_MIB": "24"})
+    with contextlib.ExitStack() as stack:
+        for _ in range(40):
+            c = stack.enter_context(contextlib.closing(http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)))
+            c.request("POST", "/a/x", headers={"X-Big": "h" * 32000, "Content-Length": "1"})
+            assert c.getresponse().status == 401
+        assert gateway.metric("gateway_memory_budget_used_bytes") // 64000 == 32
+        assert len(gateway.logged("/a/x", 8)) == 8, "only the requests beyond the budget have ended"
+    wait("an empty budget", lambda: gateway.metric("gateway_memory_budget_used_bytes") == 0)
+    return gateway
+
+
+@story
+def an_unfinished_head_is_refused_at_88_kib(world, _):
+    gateway = serve(world, OPEN + ANY)
+    with socket.create_connection(("127.0.0.1", gateway.http), PATIENCE) as s:
+        s.sendall(b"GET / HTTP/1.1\r\n" + (b"X: " + b"h" * 1019 + b"\r\n") * 88)
+        assert s.recv(12) == b"HTTP/1.1 413"
     return gateway
 
 
@@ -262,7 +287,7 @@ def a_cookie_counts_only_from_its_own_origin_or_one_with_credentials(world, _):
     cookie = {"Host": "api.test", "Cookie": "__Host-id=" + bearer(world, "staff")["Authorization"].split()[1]}
     listed, upgrade = {"Origin": "https://app.test", "Sec-Fetch-Site": "cross-site"}, {"Connection": "Upgrade", "Upgrade": "websocket"}
     own = [{}, listed, {"Origin": "http://api.test"}, {"Origin": "https://api.test"}, {"Sec-Fetch-Site": "none"},
-           {"Sec-Fetch-Site": "same-origin", "Referer": "http://api.test/page"}]
+           {"Referer": "http://api.test/page"}, *({"Sec-Fetch-Site": "same-origin", "Origin": o} for o in ("null", "https://before-a-proxy.test"))]
     foreign = [*({"Origin": o} for o in ("null", "", "https://other.test", "http://api.test:81", "http://api.test.other.test")),
                {"Origin": "http://api.test", "X-Forwarded-Proto": "https"}, {"Referer": "http://other.test/api.test"},
                {"Sec-Fetch-Site": "cross-site"}, {"Sec-Fetch-Site": "same-site"}]

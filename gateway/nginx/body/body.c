@@ -72,6 +72,15 @@ bool body_hold(struct ctx *ctx, size_t n)
 	return true;
 }
 
+/* Twice, because the backend's request is a copy. */
+bool body_hold_head(struct ctx *ctx)
+{
+	if (ctx->head_bytes > UNCOUNTED_BYTES && !body_hold(ctx, 2 * ctx->head_bytes))
+		return false;
+	ctx->head_bytes = 0;
+	return true;
+}
+
 static void unhold(struct ctx *ctx, size_t n)
 {
 	share_return(&budget_of(ctx->client)->held, n);

@@ -30,6 +30,9 @@ bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t m
 bool body_hold(struct ctx *ctx, size_t n);
 bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more);
 
+/* body_hold for the request's head, if it is large and not yet counted. */
+bool body_hold_head(struct ctx *ctx);
+
 /* For the request's body: it grows only while its whole rest would fit. So one body can always be
  * completed, and bodies do not all wait for each other halfway. */
 void body_expect(const struct ctx *ctx, struct body_buffer *b, size_t max_bytes);

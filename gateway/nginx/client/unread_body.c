@@ -1,5 +1,6 @@
 #include "gateway/nginx/client/unread_body.h"
 
+#include "gateway/nginx/body/body.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/timeslice.h"
 #include "gateway/nginx/compat.h"
@@ -71,6 +72,8 @@ ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (r->stream)
 		return NGX_OK;
+	if (!body_hold_head(ctx)) /* it stays in memory while the client sends */
+		compat_request_lingering_skip(r);
 	compat_request_body_abandon(r);
 	if (!(r->reading_body || r->discard_body) || pool_find(r->pool, recv_restore))
 		return NGX_OK;

@@ -140,13 +140,13 @@ static void limits_are_in_nginx_terms(void **state)
 {
 	(void)state;
 	contains("client_max_body_size 0;");
-	contains("large_client_header_buffers 4 20k;");
+	contains("large_client_header_buffers 2 34k;");
 	contract.max_body_bytes = 0;
 	contains("client_max_body_size 1;");
 	contract.max_body_bytes = 1000;
 	contract.max_uri_bytes = 100 * 1024;
 	contains("client_max_body_size 1000;");
-	contains("large_client_header_buffers 4 104k;");
+	contains("large_client_header_buffers 2 110k;");
 	contract.max_body_bytes = -1;
 	contract.max_uri_bytes = 4096;
 }
