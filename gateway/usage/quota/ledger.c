@@ -295,6 +295,11 @@ static void oldest_repeat(struct ledger *l, int64_t now_s)
 	}
 }
 
+void ledger_rewind(struct ledger *l)
+{
+	l->cursor = 0;
+}
+
 struct span ledger_take(struct ledger *l, int64_t now_s)
 {
 	struct window_entry *e;

@@ -35,6 +35,9 @@ void ledger_append(struct ledger *l, struct span batch);
 /* Copies the totals of appended batches to the counters. */
 void ledger_merge(struct ledger *l, int64_t now_s);
 
+/* Begins a new pass over the counters, also if the last one did not end. */
+void ledger_rewind(struct ledger *l);
+
 /* After ledger_merge: the next batch to write, valid until the next call. It is empty at the end of
  * each pass over the counters. Its calls count as saved. If the write is lost, a later batch
  * repeats the totals. */

@@ -105,6 +105,7 @@ static bool log_write(struct sync *s, struct err *err)
 
 static bool log_exchange(struct sync *s, struct err *err)
 {
+	ledger_rewind(s->ledger);
 	for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
 		if (!log_read(s, err))
 			return false;
@@ -166,9 +167,9 @@ static void sync_once(struct sync *s)
 	s->memory->is_full = ledger_has_overflowed(s->ledger) || is_refused;
 	result_log(s, ok ? NULL : &err);
 	s->ticks_to_wait = is_connected ? ROUND_TICKS : 1;
-	/* A pass that failed resumes in the middle of the table, so a whole one follows it. */
-	s->rounds_due = ok ? s->rounds_due - 1 : 2;
-	if (!ok && !is_refused)
+	if (ok)
+		s->rounds_due--;
+	else if (!is_refused)
 		s->session = 0;
 	if (s->bus && bus_is_refused(s->bus)) /* the login may have changed */
 		bus_close(s);
@@ -239,8 +240,6 @@ int quotas_sync(const char *key_file)
 		sync_tick(&s, false);
 	} while (pause_ms(TICK_MS));
 	sync_tick(&s, true);
-	if (s.memory->is_stored) /* a second round is due after a failure */
-		sync_tick(&s, true);
 	ledger_free(s.ledger);
 	bus_free(s.bus);
 	return EXIT_SUCCESS;

@@ -49,6 +49,7 @@ static void ledger_release(void *ledger)
 
 static void pod_sync(struct pod *p)
 {
+	ledger_rewind(p->ledger);
 	for (;;) {
 		struct span batch;
 
@@ -111,6 +112,21 @@ static void calls_count_once_after_a_refused_or_lost_write(void **state UNUSED)
 	pod_sync(a);
 	pod_sync(a);
 	assert_int_equal(pod_call(pod_start(), &daily, 1, 0), 965);
+}
+
+static void one_pass_stores_all_calls_after_a_pass_that_failed(void **state UNUSED)
+{
+	struct pod *p = pod_start();
+
+	pod_call(p, &daily, 50, 1);
+	(void)ledger_take(p->ledger, bus.now_s);
+	ledger_undo(p->ledger);
+	for (uint64_t key = 0; key < 50; key++)
+		pod_call(p, &daily, key, 1);
+	pod_sync(p);
+	p = pod_start();
+	for (uint64_t key = 0; key <= 50; key++)
+		assert_int_equal(pod_call(p, &daily, key, 0), 999);
 }
 
 static void idle_counters_outlast_the_batches_of_a_busy_one(void **state UNUSED)
@@ -226,6 +242,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		ON_A_BUS(calls_count_once_after_a_refused_or_lost_write),
+		ON_A_BUS(one_pass_stores_all_calls_after_a_pass_that_failed),
 		ON_A_BUS(idle_counters_outlast_the_batches_of_a_busy_one),
 		ON_A_BUS(only_changed_quotas_are_written),
 		ON_A_BUS(bytes_are_stored),
