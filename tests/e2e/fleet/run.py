@@ -55,7 +55,8 @@ class Fleet:
             if inspects:
                 self.inspect()
             time.sleep(interval_s)
-        print(f"ok - {sentence}\n# {time.monotonic() - began:.0f} s")
+        bus = [sizes.get("nats: working set", 0) for at, sizes in self.samples if at >= began]
+        print(f"ok - {sentence}\n# {time.monotonic() - began:.0f} s" + (f"; the bus has {max(bus):.0f} MiB at most" if bus else ""))
 
     def await_images(self, sentence, replaced=()):
         def missing():
