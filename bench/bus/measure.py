@@ -15,6 +15,7 @@ TMP = pathlib.Path(sys.argv[1])
 PORT, SERVER, SIDECAR, GATEWAYS, NAMESPACES, COUNTERS, SECONDS = map(int, sys.argv[2:])
 STARTS_PER_S = 10
 SETTLE_S = 10
+USAGE_BYTES, FILLER_BYTES = 64 << 20, 32 << 10
 
 
 def login(role: str, i: int) -> dict[str, str]:
@@ -42,15 +43,38 @@ def cpu_s(pid: int) -> float:
     return time.clock_gettime(~pid << 3 | 2)  # the kernel's CPU clock of a process
 
 
-def peak_mib(pid: int) -> int:
-    return int(re.findall(r"VmHWM:\s+(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) // 1024
+def memory_mib(pid: int, field: str) -> int:
+    return int(re.findall(field + r":\s+(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) // 1024
+
+
+def fill_usage() -> None:
+    """Sixty gateways need hours to fill the stream, which then stays full."""
+    user = login("gateway", 0)
+    subprocess.run(["nats", "--no-context", f"--server=localhost:{PORT}", f"--tlsca={TMP}/ca.crt", "--inbox-prefix=_INBOX.gateway",
+                    "request", "--raw", f"--count={USAGE_BYTES // FILLER_BYTES}", "evt.usage.team-0.earlier", "x" * FILLER_BYTES],
+                   env=os.environ | {"NATS_USER": user["username"], "NATS_PASSWORD": user["password"]}, stdout=subprocess.DEVNULL, check=True)
+    assert disk_mib("APIM/streams/USAGE") >= USAGE_BYTES >> 20
+
+
+def disk_mib(folder: str) -> int:
+    return sum(file.stat().st_size for file in TMP.glob(f"bus/jetstream/{folder}/**/*.blk")) >> 20
+
+
+def print_mean(seconds: int) -> None:
+    total = 0
+    for _ in range(seconds):
+        time.sleep(1)
+        total += memory_mib(SERVER, "VmRSS")
+    print(f"NATS had {total / seconds:.0f} MiB in a sixth of the run", flush=True)
 
 
 def main() -> None:
+    fill_usage()
     gateways = [start(i) for i in range(GATEWAYS)]
     before = {pid: cpu_s(pid) for pid in (SERVER, SIDECAR)}
-    time.sleep(SECONDS)
-    usage = [f"{peak_mib(pid)} MiB, {1000 * (cpu_s(pid) - s) / SECONDS:.0f}m" for pid, s in before.items()]
+    for _ in range(6):
+        print_mean(SECONDS // 6)
+    usage = [f"{memory_mib(pid, 'VmHWM')} MiB, {1000 * (cpu_s(pid) - s) / SECONDS:.0f}m" for pid, s in before.items()]
     for gateway in gateways:
         gateway.send_signal(signal.SIGUSR1)
     calls = sum(int(gateway.stdout.readline()) for gateway in gateways if gateway.stdout)
@@ -58,7 +82,7 @@ def main() -> None:
     for gateway in gateways:
         gateway.kill()
     stored = sum(clients.stored_calls(("127.0.0.1", PORT), login("quotas", i), f"api-{i}") for i in range(GATEWAYS))
-    disk = sum(file.stat().st_size for file in TMP.glob("bus/jetstream/QUOTAS/**/*.blk")) >> 20
+    disk = disk_mib("QUOTAS")
     failures = (TMP / "gateways.log").read_text().count("cannot store")
     print("| gateways | namespaces | counters of each | NATS | bus-access | quotas on disk | failed exchanges | lost calls | load |")
     print("|", " | ".join(map(str, [GATEWAYS, NAMESPACES, COUNTERS, *usage, f"{disk} MiB", failures, calls - stored, f"{os.getloadavg()[0]:.0f}"])), "|")
