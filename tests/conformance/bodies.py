@@ -294,7 +294,10 @@ def keeping(world, body=KEPT, **settings):
 
 def numbers(gateway, path, n=3, method="GET", token=None, **headers):
     """What the backend's count was in answers to the same question."""
-    answers = [ask(gateway, method, "/kept" + path, None, token, **headers) for _ in range(n)]
+    answers = []
+    for _ in range(n):
+        gateway.wait_until_idle()
+        answers.append(ask(gateway, method, "/kept" + path, None, token, **headers))
     assert all(a[0] == 200 for a in answers), answers
     return [a[2] for a in answers]
 

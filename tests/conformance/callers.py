@@ -174,14 +174,14 @@ def callers_stay_out_while_a_deny_list_is_missing_or_damaged(world, _):
 def callers_are_denied_by_all_workers_during_a_refused_edit(world, _):
     pod = Pod(world, shop_document(world.backend.port))
     gateway, token = pod.gateway.start(), world.tokens.get("")
-    assert {get(gateway, "/shop/secured", token)[0] for _ in range(10)} == {200}
+    assert gateway.in_each_worker(lambda: get(gateway, "/shop/secured", token)[0] == 200)
     assert pod.refusal(pod.offer(securities=[jwt({"keys": [{"pem": world.tokens.pem}]}) | {"deny": True}]))["reason"] == "CredentialsUnavailable"
     assert pod.refusal(pod.offer(unknown=1))
     text = denying("sub", CLAIMS["sub"])
     gateway.write_credentials("default-security-jwt", text)
     loaded = (f"{gateway.credentials}/default-security-jwt.json", hashlib.sha256(text.encode()).hexdigest()[:16])
     wait("the report", lambda: loaded in pod.report().get("files", {}).items())
-    assert {get(gateway, "/shop/secured", token)[0] for _ in range(10)} == {403}
+    assert gateway.in_each_worker(lambda: get(gateway, "/shop/secured", token)[0] == 403)
     return gateway
 
 

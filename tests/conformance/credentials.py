@@ -24,13 +24,13 @@ def a_changed_password_counts_without_a_restart_or_a_failure(world, _):
     with Load(gateway, "/users/basic", 2, {"Authorization": basic("writer", "p:w")}) as load:
         assert by("admin", "admin") == 200 and by("admin", "fresh") == 401
         gateway.write_credentials("users", users(("admin", "fresh"), ("writer", "p:w")))
-        wait("the new password", lambda: by("admin", "fresh") == 200)
-        wait("the end of the old one", lambda: by("admin", "admin") == 401)
+        gateway.wait_in_each_worker("the new password", lambda: by("admin", "fresh") == 200)
+        assert gateway.in_each_worker(lambda: by("admin", "admin") == 401)
         gateway.write_credentials("users", "{ broken")
-        wait("a message", lambda: 'users.json": ' in gateway.err_path.read_text())
-        assert by("admin", "fresh") == 200
+        wait("a message of each worker", lambda: gateway.err_path.read_text().count('users.json": ') >= 2)
+        assert gateway.in_each_worker(lambda: by("admin", "fresh") == 200)
         gateway.write_credentials("users", users(("writer", "p:w"),))
-        wait("the end of a user", lambda: by("admin", "fresh") == 401)
+        gateway.wait_in_each_worker("the end of a user", lambda: by("admin", "fresh") == 401)
     assert not load.failures, load.failures[:3]
     return gateway
 
@@ -46,7 +46,7 @@ def credentials_that_are_missing_at_the_start_are_an_internal_error_until_they_c
     assert get(gateway, "/users/two", headers={"Authorization": basic("other", "0ther")})[0] == 200
     assert get(gateway, "/users/basic")[0] == 401
     gateway.write_credentials("users", users(("admin", "admin"),))
-    wait("the credentials", lambda: get(gateway, "/users/basic", headers=by_admin)[0] == 200)
+    gateway.wait_in_each_worker("the credentials", lambda: get(gateway, "/users/basic", headers=by_admin)[0] == 200)
     return gateway
 
 
@@ -85,7 +85,7 @@ def another_mac_key_ends_all_api_keys(world, _):
     key = {"X-Pet-Key": ask_for_key(gateway, basic("keeper", "of keys"))[1]}
     assert get(gateway, "/users/key", headers=key)[0] == 200
     gateway.write_credentials("keys", api_keys(False, "77" * 32))
-    wait("the end of the key", lambda: get(gateway, "/users/key", headers=key)[0] == 401)
+    gateway.wait_in_each_worker("the end of the key", lambda: get(gateway, "/users/key", headers=key)[0] == 401)
     return gateway
 
 
@@ -135,6 +135,6 @@ def the_gateways_own_credentials_may_change(world, _):
     world.tls.secret = "fresh"
     assert get(gateway, "/users/opaque", "good-changed")[0] == 500
     gateway.write_credentials("km", key_manager(password="fresh"))
-    wait("the new password", lambda: get(gateway, "/users/opaque", "good-changed")[0] == 200)
+    gateway.wait_in_each_worker("the new password", lambda: get(gateway, "/users/opaque", "good-changed")[0] == 200)
     world.tls.secret = "gateway:secret"
     return gateway

@@ -4,7 +4,7 @@ import json
 
 import algorithms
 from live import Portal, a_token, head, started
-from world import CLAIMS, PATIENCE, api_key, free_port, get, in_parallel, paused, running, wait
+from world import CLAIMS, PATIENCE, api_key, free_port, get, in_parallel, running
 
 PATH = "/store/v1.0.0/products"
 
@@ -33,7 +33,7 @@ def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world
     assert get(gateway, "/users/opaque", "good-one")[0] == 200
     assert get(other, PATH, good)[0] == 200, "a token of another issuer"
     with running(Portal(port, "revoked")):
-        wait("the list", lambda: statuses() == [200, 401, 200])
+        gateway.wait_in_each_worker("the list", lambda: statuses() == [200, 401, 200])
     gateway.stop()
     gateway.start()
     assert statuses() == [200, 401, 200], "a restarted container has its last list"
@@ -45,9 +45,7 @@ def a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call(world,
     with running(Portal(port)) as portal:
         portal.broken = [lambda out: out.write(head("502 Bad Gateway", "Content-Length: 0"))] * 3
         gateway = started(world, port, **portal_variables(world))
-        for other in gateway.workers():
-            with paused(int(other)):
-                assert get(gateway, PATH, token)[0] == 200
+        assert gateway.in_each_worker(lambda: get(gateway, PATH, token)[0] == 200)
     return gateway
 
 

@@ -249,7 +249,7 @@ def a_backend_that_ends_before_its_answer_is_held_completely_is_a_fault(world, _
                                                          b'"description":"Error connecting to the back end"}}'), (how, answer.status, answer.body)
             assert answer.header("x-request-id") and answer.header("set-cookie") is None and answer.header("x-a") is None
     assert curl(gateway, "/h/files/special/ends?length", "--http2") == (500, 101503)
-    logged = gateway.logged("/h/files/special/ends", 7)
+    logged = gateway.logged("/h/files/special/ends", 9)
     assert {(l["fault"], l["reason"]) for l in logged} == {(101503, "backend failed"), (101503, "backend timed out")}, logged
     assert gateway.metric(r"gateway_upstream_errors_total\{kind=\"timeout\"\}") == 2
     c = Connection(gateway.http)

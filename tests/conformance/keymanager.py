@@ -104,9 +104,9 @@ def a_key_vouches_for_the_key_manager_and_may_change(world, _):
         return ask(gateway.tokens)[0]
     assert afresh() == 200
     gateway.write_credentials("pinned", key_manager(public_key(world, "ca.crt")))
-    wait("the other key", lambda: afresh() == 500)
+    gateway.wait_in_each_worker("the other key", lambda: afresh() == 500)
     gateway.write_credentials("pinned", key_manager(public_key(world, "untrusted.crt")))
-    wait("the right key", lambda: afresh() == 200)
+    gateway.wait_in_each_worker("the right key", lambda: afresh() == 200)
     return gateway
 
 

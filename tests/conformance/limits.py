@@ -204,7 +204,7 @@ def limits_go_on_over_a_reload_and_the_death_of_a_worker(world, _):
     for worker in (old := gateway.workers()):
         subprocess.run(["kill", "-KILL", worker], check=True)
     wait("other workers", lambda: (now := gateway.workers()) and not old & now)
-    wait("an answer", gateway.is_healthy)
+    gateway.wait_for_workers()
     n, refusal = passed(gateway, "/store/v1.0.0/files/x", 9)
     assert (n, refusal[1]) == (2, BODY % 900802), n
     gateway.err_path.write_text("")  # nginx tells of its workers' deaths

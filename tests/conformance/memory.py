@@ -14,7 +14,7 @@ import pytest
 import streams
 from edits import OPEN, document, marked
 from pod import Pod
-from world import PATIENCE, in_parallel, paused, running, wait
+from world import PATIENCE, in_parallel, running, wait
 
 MIB = 1 << 20
 API = {"validation": {"requests": "enforce"}, "maxBodySize": "8Mi", "timeoutSeconds": 3600}
@@ -90,7 +90,7 @@ def chunked_bodies_hold_only_the_memory_of_their_size(world, _):
             gateway = started(world, backend, {"validation": {"requests": mode}})
             held = [send(gateway, numbers(1_200_000), "?held", is_chunked=True) for _ in range(8)]
             wait("the bodies at the backend", lambda: len(backend.sizes) == 8)
-            assert gateway.metric(USED) == used
+            wait(f"{used} bytes in use", lambda gateway=gateway, used=used: gateway.metric(USED) == used)
             backend.released.set()
             assert [result(c) for c in held] == [1_200_000] * 8
     return gateway
@@ -179,9 +179,7 @@ def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _):
         assert gateway.metric("gateway_memory_budget_bytes") == 56 * MIB
         while "ending the open calls" not in gateway.err_path.read_text():
             assert pod.n_mounts < 200, "no revision was ended"
-            for other in gateway.workers():
-                with paused(int(other)):
-                    stack.enter_context(streams.Events(gateway, "/shop/stream", events).socket)
+            gateway.in_each_worker(lambda: stack.enter_context(streams.Events(gateway, "/shop/stream", events).socket))
             pod.edit(api=API | marked(str(pod.n_mounts)))
 
         def upload(i):

@@ -22,22 +22,22 @@ def a_revoked_token_is_refused_within_five_seconds(world, _):
 
     def refused(token):
         return curl(gateway, "/store/v1.0.0/products", scheme="http", token=token) == (401, 900901)
-    assert not any(refused(t) for t in (first, second) * 4), "verified and remembered by both workers"
+    assert gateway.in_each_worker(lambda: not refused(first) and not refused(second)), "verified and remembered by both workers"
     (world.folder / "revoked.new").write_text("# out of use\n\n  first  \r\nanother\n")
     (world.folder / "revoked.new").rename(path)
     replaced = datetime.now(timezone.utc)
-    wait("the refusal by all workers", lambda: all(refused(first) for _ in range(8)))
+    gateway.wait_in_each_worker("the refusal", lambda: refused(first))
     # By the gateway's own clock: the client may be slow.
-    let_in = [line["time"] for line in gateway.logged("/store/v1.0.0/products", 16) if line["status"] == 200]
+    let_in = [line["time"] for line in gateway.logged("/store/v1.0.0/products", 6) if line["status"] == 200]
     assert datetime.fromisoformat(let_in[-1]) - replaced < timedelta(seconds=5), let_in
     assert not refused(second)
     path.unlink()
     path.mkdir()
     wait("both workers' word about it", lambda: gateway.err_path.read_text().count("cannot be read") == 2)
-    assert all(refused(first) for _ in range(4)), "a list that cannot be read revokes as before"
+    assert gateway.in_each_worker(lambda: refused(first)), "a list that cannot be read revokes as before"
     path.rmdir()
     path.write_text("second\n")
-    wait("the new list", lambda: all(refused(second) for _ in range(8)) and not any(refused(first) for _ in range(8)))
+    gateway.wait_in_each_worker("the new list", lambda: refused(second) and not refused(first))
     return gateway
 
 

@@ -137,6 +137,7 @@ def a_renewed_key_is_used_within_seconds_and_without_a_failure(world, _):
         wait("the new certificate", lambda: shown() == second)
         third = renew(folder, "third")
         wait("the one after it", lambda: shown() == third)
+        gateway.wait_for_workers()
         broken = folder / "..data" / "tls.crt"
         broken.write_text("none")
         wait("nginx' refusal", lambda: "tls.crt" in gateway.err_path.read_text())

@@ -48,12 +48,20 @@ def running(*servers):
             server.stop()
 
 
+def proc_read(pid, name):
+    """Empty if the process has ended."""
+    try:
+        return Path(f"/proc/{pid}/{name}").read_text()
+    except (FileNotFoundError, ProcessLookupError):
+        return ""
+
+
 @contextlib.contextmanager
 def paused(pid):
     """Waits until the signal has taken effect. Until then, the kernel may wake only this worker for a new connection."""
     os.kill(pid, signal.SIGSTOP)
     try:
-        wait(f"process {pid} to stop", lambda: "State:\tT" in Path(f"/proc/{pid}/status").read_text())
+        wait(f"process {pid} to stop", lambda: "State:\tT" in proc_read(pid, "status"))
         yield
     finally:
         os.kill(pid, signal.SIGCONT)
@@ -303,6 +311,7 @@ class Gateway:
         with open(self.log_path, "ab") as out, open(self.err_path, "ab") as err:
             self.process = subprocess.Popen([self.binary], env=self.environment, stdout=out, stderr=err)
         wait("the gateway's health", self.is_healthy)
+        self.wait_for_workers()
         return self
 
     def run(self, *args):
@@ -316,7 +325,36 @@ class Gateway:
     def workers(self):
         """Process ids, of those that are ending too."""
         master = (self.folder / "run/nginx.pid").read_text().strip()
-        return set(subprocess.run(["pgrep", "-P", master], capture_output=True, text=True, check=False).stdout.split())
+        return set(proc_read(master, f"task/{master}/children").split())
+
+    def wait_for_workers(self):
+        """Until all have started, and none of an earlier configuration accepts connections. Returns their process ids."""
+        def accepting():
+            pids = [pid for pid in self.workers() if proc_read(pid, "cmdline").rstrip("\0 ") == "nginx: worker process"]
+            return len(pids) == int(self.environment["GATEWAY_WORKERS"]) and pids
+        return wait("all workers", accepting)
+
+    def wait_until_idle(self):
+        """A worker counts and caches a response after it has sent it. Meanwhile, another one may serve the next request."""
+        for pid in self.workers():
+            wait(f"worker {pid} to sleep", lambda pid=pid: not re.search(r"State:\t[RD]", proc_read(pid, "status")))
+
+    def in_each_worker(self, probe):
+        """Whether probe() is true whichever worker accepts its connections: each one reloads files on its own.
+
+        The others are paused meanwhile. So no other client may use a rate limit: a paused worker could hold the counters' lock."""
+        self.wait_until_idle()
+        pids = self.wait_for_workers()
+        for pid in pids:
+            with contextlib.ExitStack() as stack:
+                for other in set(pids) - {pid}:
+                    stack.enter_context(paused(int(other)))
+                if not probe():
+                    return False
+        return True
+
+    def wait_in_each_worker(self, what, probe):
+        wait(f"{what} in each worker", lambda: self.in_each_worker(probe))
 
     def stop(self, number=signal.SIGQUIT):
         if self.process and self.process.poll() is None:
@@ -334,12 +372,17 @@ class Gateway:
                 self.process.kill()
 
     def log(self):
-        return [json.loads(line) for line in self.log_path.read_bytes().split(b"\n") if line]
+        is_running = self.process.poll() is None
+        lines = self.log_path.read_bytes().split(b"\n")
+        if is_running:  # a worker may be in the middle of a write
+            lines.pop()
+        return [json.loads(line) for line in lines if line]
 
     def logged(self, path, n=1):
         return wait(f"a log line for {path}", lambda: (found := [l for l in self.log() if l["path"] == path]) and len(found) >= n and found)
 
     def metric(self, pattern):
+        self.wait_until_idle()
         with socket.create_connection((self.address, self.metrics), PATIENCE) as s:
             s.sendall(b"GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
             text = s.makefile("rb").read().decode()

@@ -167,7 +167,7 @@ def report_serves_malformed_schemas_and_checks_the_others(world, _):
             with api.served("report") as gateway:
                 assert set(statuses(gateway, [(path, {"n": "x"}) for path in [*paths, "/good"]])) == {200}
             assert warning in api.check()
-            assert more or "/n: must be" in (api.folder / "access.log").read_text().splitlines()[-1]
+            assert more or re.search('"/a/good".*/n: must be', (api.folder / "access.log").read_text())
 
 
 @story
