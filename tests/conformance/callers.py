@@ -6,7 +6,6 @@ from authorization import Service
 from compiled import compile_documents, document
 from credentials import ask_for_key
 from edits import document as shop_document
-from limits import stay_in_window
 from mcp_tools import ISSUER, MCP, failure, names, rpc, use
 from openapi import bearer, call, expect
 from pod import Pod, jwt
@@ -230,7 +229,6 @@ def callers_that_are_consumers_are_known_by_their_names(world, _):
     with running(Service()) as service:
         gateway = serve(world, service.extension() + hook + ANY, files=files, api=api,
                         policies={"resourcePolicies": [{"each": daily(2, per={"claim": "sub"})}]})
-        stay_in_window()
         headers = dict(seen(call(gateway, "/a/first", {"api_key": "old"})))
         assert {"x-user": "billing", "x-tenant": "red", "x-hook": "billing"}.items() <= headers.items() and "api_key" not in headers, headers
         assert service.inputs[-1]["claims"] == {"sub": "billing", "org": {"tenant": "red"}}

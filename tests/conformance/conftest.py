@@ -10,12 +10,13 @@ import signal
 import tempfile
 import textwrap
 import threading
+import time
 from pathlib import Path
 
 import pytest
 
 from surroundings import World
-from world import Tokens, make_certificates, name_matches
+from world import PATIENCE, Tokens, make_certificates, name_matches, wait
 
 # These files run only with their name as the pattern, or with this word in it.
 ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_clients": "official", "many_edits": "many_edits",
@@ -23,6 +24,7 @@ ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_
 # These start first.
 LONG_FILES = {"hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport", "memory"}
 LONG_TEST_S = 5
+DAY_S = 86400
 FILE_END = "afterwards: no complaints, a log of JSON, no secrets"
 
 
@@ -78,6 +80,12 @@ def world(request, job, keys):
 @pytest.fixture(scope="module")
 def gateway(world):
     return world.gateway().start()
+
+
+@pytest.fixture(autouse=True)
+def same_day():
+    """Limits for a day, a month or a year begin anew at midnight UTC."""
+    wait("midnight", lambda: DAY_S - time.time() % DAY_S > PATIENCE, 2 * PATIENCE)
 
 
 @pytest.fixture

@@ -3,7 +3,6 @@ import json
 import subprocess
 
 from authorization import Service
-from limits import stay_in_window
 from mcp_tools import MCP, failure, use
 from openapi import OPEN, bearer, call, expect
 from traffic import ANY, CACHED, SECURED, daily, say, seen, serve, url
@@ -77,7 +76,6 @@ def guards_and_backend_get_the_same_headers(world, _):
 
 @story
 def guards_validate_and_count_the_headers_that_the_gateway_supplies(world, _):
-    stay_in_window()
     with running(Service()) as service:
         service.allow({"X-Plan": "7"})
         gateway = serve(world, service.extension() + MCP + ENFORCED + """security: [staff: []]
@@ -98,7 +96,6 @@ paths:
 
 @story
 def guards_keep_users_with_long_numeric_ids_apart(world, _):
-    stay_in_window()
     gateway = serve(world, SECURED + CACHED + """x-wso2-throttling-tier: two
 x-apim-headers: {request: {fromClaims: {X-User: sub, X-Groups: org.groups}}}
 paths: {/**: {get: {}}, /x: {get: {x-apim-request-hook: "request.headers['x-hook'] = tostring(request.claims.sub)"}}}""",

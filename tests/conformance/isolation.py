@@ -37,7 +37,6 @@ def callers_of_an_ordinary_issuer_have_their_own_limits(world, _):
     claims = {name: CLAIMS[name] for name in ("iss", "aud", "exp")} | {"scope": "read"}
     tokens = [world.tokens.sign(claims | more) for more in (
         {"sub": "ann", "azp": "shop"}, {"sub": "bob", "azp": "shop"}, {"sub": "ann", "client_id": "till"}, {"sub": "ann"})]
-    limits.stay_in_window()
     for expected in (200, 429):
         assert [get(gateway, "/store/v1.0.0/products/1", token)[0] for token in tokens] == [expected] * 4
         assert [get(gateway, "/users/opaque", f"good-for-{user}")[0] for user in ("ann", "bob")] == [expected] * 2

@@ -2,7 +2,6 @@
 import http.client
 import json
 import ssl
-import time
 
 from backend import Backend
 from world import PATIENCE, get, in_parallel, key_manager, openssl, wait
@@ -43,8 +42,6 @@ def limits_are_those_that_the_key_manager_names(world, _):
     limit = lambda name, count: {"name": name, "count": count, "unitSeconds": 86400, "units": 1, "overQuota": False}
     contract["limits"] = {"resource": [limit("OnePerDay", 1)], "application": [], "subscription": [limit("Tiny", 2), limit("Unauthenticated", 9)]}
     gateway = world.gateway(json.dumps(contract)).start()
-    if time.time() % 86400 > 86340:
-        wait("midnight", lambda: time.time() % 86400 < 60, 120)
     calls = lambda token, n: [get(gateway, "/users/soap/1", token) for _ in range(n)]
     assert [status for status, _ in calls("good-tier.Tiny", 3)] == [200, 200, 429]
     assert [status for status, _ in calls("good-tier.Tiny-free", 3)] == [200, 200, 200]

@@ -1,5 +1,5 @@
-"""Stories about rate limits. Windows are those of the clock: where a story must stay inside one it uses days, and waits if midnight
-is near; the one about a window's end uses a minute, begun by the first story and ended by the last."""
+"""Stories about rate limits. Windows are those of the clock: where a story must stay inside one it uses days, and conftest.py avoids
+midnight; the one about a window's end uses a minute, begun by the first story and ended by the last."""
 import http.client
 import json
 import signal
@@ -37,11 +37,6 @@ def contract(world, tiers, resource, application=(), subscription=(), **settings
                 if operation["id"] in tiers:
                     operation["tier"] = tiers[operation["id"]]
     return json.dumps(c)
-
-
-def stay_in_window(unit_s=DAY, seconds=20):
-    if unit_s - time.time() % unit_s < seconds:
-        wait("the next window", lambda: unit_s - time.time() % unit_s > seconds, seconds + PATIENCE)
 
 
 def in_one_minute(function):
@@ -83,7 +78,6 @@ def a_limit_per_minute_is_reached(world, _):
 
 @story
 def the_refusal_is_the_originals_byte_for_byte(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"getFile": "two", "/backends": "one"}, [limit("two", 2), limit("one", 1)])).start()
     n, (status, body, r) = passed(gateway, "/store/v1.0.0/files/x", 3)
     assert (n, status, body) == (2, 429, BODY % 900802), (n, status, body)
@@ -101,7 +95,6 @@ def the_refusal_is_the_originals_byte_for_byte(world, _):
 
 @story
 def a_refusal_can_be_read_by_the_page_that_asked(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"shopFile": "one"}, [limit("one", 1)])).start()
     n, (status, _body, r) = passed(gateway, "/shop/files/x", 2, Origin="https://shop.example")
     assert (n, status, r.headers["Access-Control-Allow-Origin"]) == (1, 429, "https://shop.example"), (n, status, r.headers)
@@ -111,7 +104,6 @@ def a_refusal_can_be_read_by_the_page_that_asked(world, _):
 
 @story
 def a_refused_request_keeps_its_connection(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"postFile": "one"}, [limit("one", 1)])).start()
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
     for expected in (200, 429, 429):
@@ -124,7 +116,6 @@ def a_refused_request_keeps_its_connection(world, _):
 
 @story
 def a_limit_is_exact_under_load_from_all_sides(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"getFile": "some"}, [limit("some", 500)])).start()
     counts = []
     threads = [threading.Thread(target=lambda: counts.append(passed(gateway, "/store/v1.0.0/files/x", 150)[0])) for _ in range(8)]
@@ -138,7 +129,6 @@ def a_limit_is_exact_under_load_from_all_sides(world, _):
 
 @story
 def tiers_of_application_and_subscription_come_from_the_token(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {}, [], [limit("small", 3)], [limit("silver", 5), limit("soft", 1, over_quota=True)])).start()
 
     def token(application_tier, subscription_tier, user, number):
@@ -161,7 +151,6 @@ def tiers_of_application_and_subscription_come_from_the_token(world, _):
 
 @story
 def open_operations_are_limited_by_address(world, _):
-    stay_in_window()
     text = contract(world, {}, [])
     text = text.replace('"Unauthenticated", "count": 1000000', '"Unauthenticated", "count": 3')
     gateway = world.gateway(text, GATEWAY_TRUSTED_PROXIES="1").start()
@@ -176,7 +165,6 @@ def open_operations_are_limited_by_address(world, _):
 
 @story
 def clients_are_told_how_much_is_left_if_the_contract_says_so(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"getFile": "two"}, [limit("two", 2)], limitHeaders=True)).start()
     told = []
     for _ in range(3):
@@ -192,7 +180,6 @@ def clients_are_told_how_much_is_left_if_the_contract_says_so(world, _):
 
 @story
 def limits_go_on_over_a_reload_and_the_death_of_a_worker(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"getFile": "five"}, [limit("five", 5)])).start()
     assert passed(gateway, "/store/v1.0.0/files/x", 2)[0] == 2
     old = gateway.workers()
@@ -213,7 +200,6 @@ def limits_go_on_over_a_reload_and_the_death_of_a_worker(world, _):
 
 @story
 def a_flood_of_addresses_costs_bounded_memory_and_is_told(world, _):
-    stay_in_window()
     text = contract(world, {"getFile": "busy"}, [limit("busy", 1500)])
     text = text.replace('"Unauthenticated", "count": 1000000, "unitSeconds": 86400', '"Unauthenticated", "count": 3, "unitSeconds": 60')
     gateway = world.gateway(text, GATEWAY_LIMIT_COUNTERS="16", GATEWAY_TRUSTED_PROXIES="1").start()
@@ -230,7 +216,6 @@ def a_flood_of_addresses_costs_bounded_memory_and_is_told(world, _):
 
 @story
 def a_limit_is_for_the_requests_that_it_says(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"getFile": "some", "/backends": "near", "listProducts": "claimed"}, [
         {**limit("some", 1), "header": "x-plan", "headerValue": "free"},
         {**limit("claimed", 1), "claim": "plan", "claimValue": "free"},
@@ -251,7 +236,6 @@ def a_limit_is_for_the_requests_that_it_says(world, _):
 
 @story
 def an_amount_of_data_is_counted_both_ways(world, _):
-    stay_in_window()
     gateway = world.gateway(contract(world, {"postFile": "amount", "getFile": "amount"}, [{**limit("amount", 1000), "bytes": 100000}])).start()
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
 

@@ -6,7 +6,6 @@ import time
 
 from authorization import Service
 from compiled import compile_documents, curl, document
-from limits import stay_in_window
 from openapi import OPEN, bearer, call
 from traffic import CACHED, daily
 from world import PATIENCE, api_key, api_keys, key_manager, running
@@ -260,7 +259,6 @@ def mcp_results_say_what_became_of_the_call(world, _):
 
 @story
 def mcp_calls_pass_limits_authorization_hooks_and_the_cache_once(world, _):
-    stay_in_window()
     hooks = ("x-apim-request-hook: 'request.headers[\"X-Hook\"] = request.method'\n"
              "x-apim-response-hook: |\n  --! body 16 kB\n  if response.body == 'hello world' then response.body = 'hooked world' end\n")
     with running(Service()) as service:

@@ -11,7 +11,7 @@ import streams
 from backend import Backend, Handler
 from callers import consumer, consumers
 from endpoints import call as grpc_call
-from limits import passed, stay_in_window
+from limits import passed
 from mcp_tools import use
 from openapi import OPEN, bearer, call, expect
 from traffic import ANY, CACHED, contract, daily, limited, say, seen, serve, url
@@ -335,7 +335,6 @@ def an_element_of_a_claim_selects_a_backend(world, _):
 
 @story
 def a_list_in_a_claim_gets_the_highest_override_of_its_elements(world, _):
-    stay_in_window()
     text, policies = limited(user=daily(2, per={"claim": "groups"}, overrides=[{"value": "beta", "limit": 4}, {"value": "7", "limit": 1}]))
     gateway = serve(world, text, policies=policies)
     for groups, count in [(["beta", "staff"], 4), ([7, "beta"], 4), (["staff", 7], 1), ("staff,beta", 2)]:

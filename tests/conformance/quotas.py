@@ -9,7 +9,7 @@ import subprocess
 
 import edits
 from bus import Bus, Client
-from limits import DAY, ask, contract, limit, passed, stay_in_window
+from limits import ask, contract, limit, passed
 from pod import Pod
 from replicas import PATH, Replicas, assert_limit, numbers, processes, saturated
 from world import PATIENCE, free_port, running, wait
@@ -65,7 +65,6 @@ class Store(Bus):
 
 def quota(world, count, version="v1.0.0"):
     """A daily one for each value of header X-User, and no other."""
-    stay_in_window(DAY, 120)
     c = json.loads(contract(world, {"getFile": "plan"}, [limit("plan", count) | {"per": "header", "perName": "x-user"}]))
     for tier in c["limits"]["subscription"]:
         tier["unitSeconds"] = 60

@@ -9,7 +9,7 @@ import socket
 import subprocess
 import threading
 
-from limits import DAY, ask, contract, limit, passed, stay_in_window
+from limits import ask, contract, limit, passed
 from world import PATIENCE, free_port, wait
 
 STORIES = []
@@ -143,7 +143,6 @@ def saturated(gateways, **more):
 
 @story
 def three_replicas_let_through_what_one_would(world, _):
-    stay_in_window(DAY, 60)
     tiers = {"getFile": "few", "postFile": "some", "/backends": "many"}
     r = Replicas(world, 3, contract(world, tiers, [limit("few", 7), limit("some", 300), limit("many", 3000)]))
     for path, count in ((PATH, 7), ("/backends/hosts", 3000)):
@@ -154,7 +153,6 @@ def three_replicas_let_through_what_one_would(world, _):
 
 @story
 def the_first_of_a_limit_pass_whichever_replica_they_come_to(world, _):
-    stay_in_window()
     r = Replicas(world, 3, contract(world, {"getFile": "sixty"}, [limit("sixty", 60)], limitHeaders=True))
     answers = [ask(random.choice(r.all), PATH) for _ in range(90)]
     statuses = [a[0] for a in answers]
@@ -168,7 +166,6 @@ def the_first_of_a_limit_pass_whichever_replica_they_come_to(world, _):
 
 @story
 def one_replica_may_use_what_the_others_do_not(world, _):
-    stay_in_window()
     r = Replicas(world, 3, contract(world, {"getFile": "some", "/backends": "more"}, [limit("some", 200), limit("more", 900)]))
     assert_limit(r, saturated(r.all[:1]), 200)
     # Whatever two have in hand when their clients fall silent, the third one gets.
@@ -180,7 +177,6 @@ def one_replica_may_use_what_the_others_do_not(world, _):
 
 @story
 def a_replica_that_comes_shares_the_limit_at_once(world, _):
-    stay_in_window()
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 8000)]))
     first = Clients(r.all)
     wait("a part of the limit to be used", lambda: first.passed > 300)
@@ -195,7 +191,6 @@ def a_replica_that_comes_shares_the_limit_at_once(world, _):
 
 @story
 def a_replica_that_is_killed_takes_along_what_it_had_and_no_more(world, _):
-    stay_in_window()
     r = Replicas(world, 3, contract(world, {"getFile": "some"}, [limit("some", 3000)]))
     victim = r.all[2]
     clients = Clients(r.all, refusals=10 ** 9)
@@ -216,7 +211,6 @@ def a_replica_that_is_killed_takes_along_what_it_had_and_no_more(world, _):
 
 @story
 def a_rolling_update_takes_nothing_along(world, _):
-    stay_in_window()
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 3000)]), GATEWAY_PRE_STOP_SECONDS="5")
     clients = [Clients(r.all, each=1, refusals=10 ** 9)]
     wait("a part of the limit to be used", lambda: clients[0].passed > 300)
@@ -240,7 +234,6 @@ def a_rolling_update_takes_nothing_along(world, _):
 
 @story
 def an_owner_that_is_away_costs_nobody_his_answer(world, _):
-    stay_in_window()
     text = contract(world, {}, []).replace('"Unauthenticated", "count": 1000000', '"Unauthenticated", "count": 30')
     r = Replicas(world, 3, text)
     frozen = r.all[2]
@@ -264,7 +257,6 @@ def an_owner_that_is_away_costs_nobody_his_answer(world, _):
 
 @story
 def a_shared_limit_goes_on_over_reloads_and_deaths_of_workers(world, _):
-    stay_in_window()
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 3000)]))
     clients = Clients(r.all)
     wait("a part of the limit to be used", lambda: clients.passed > 500)
@@ -284,7 +276,6 @@ def a_shared_limit_goes_on_over_reloads_and_deaths_of_workers(world, _):
 
 @story
 def who_does_not_know_the_key_is_not_believed(world, _):
-    stay_in_window()
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 100)]))
     other = world.folder / "other.key.bytes"
     other.write_bytes(os.urandom(32))

@@ -13,7 +13,7 @@ from backend import Backend
 from compiled import compile_documents, curl, document
 from endpoints import GrpcBackend
 from endpoints import call as grpc_call
-from limits import passed, stay_in_window
+from limits import passed
 from openapi import OPEN, bearer, call
 from replicas import Clients, Replicas, alone, assert_limit, saturated
 from world import PATIENCE, basic, key_manager, running, users, wait
@@ -94,7 +94,6 @@ def weights_are_smooth_and_metrics_and_log_name_the_backend(world, _):
 
 @story
 def source_ranges_are_checked_before_credentials_and_limits(world, _):
-    stay_in_window()
     ranges = "x-apim-source-ranges: {allow: [10.0.0.0/8, '2001:db8::/32', 127.0.0.2], deny: [10.9.0.0/16]}\n"
     gateway = serve(world, ranges + "x-wso2-cors: {}\nx-wso2-throttling-tier: two\npaths: {/x: {get: {security: [staff: [], keys: []]}}}",
                     environment={"GATEWAY_TRUSTED_PROXIES": "1"}, policies={"resourcePolicies": [{"two": daily(2)}]})
@@ -295,7 +294,6 @@ def limited(**policies):
 
 @story
 def a_limit_counts_for_each_claim_header_or_address(world, _):
-    stay_in_window()
     text, policies = limited(user=daily(2, per={"claim": "sub"}, overrides=[{"value": "customer-42", "limit": 4}, {"value": "alice", "limit": 1}]),
                              tenant=daily(2, per={"header": "X-Tenant"}),
                              address=daily(2, per={"address": True}, overrides=[{"value": "192.0.2.7", "limit": 3}, {"value": "2001:db8:7::", "limit": 4}]))
@@ -314,7 +312,6 @@ def a_limit_counts_for_each_claim_header_or_address(world, _):
 
 @story
 def a_refusal_logs_its_limit_and_the_key_unless_the_caller_sent_that(world, _):
-    stay_in_window()
     policies = {"user": daily(1, per={"claim": "sub"}), "tenant": daily(1, per={"header": "X-Tenant"}), "key": daily(1, per={"header": "X-Key"})}
     paths = {"/" + name: {"get": {"x-apim-rate-limits": [name]}} for name in policies} | {"/gone": {"get": {"x-wso2-throttling-tier": "gone"}}}
     gateway = serve(world, SECURED + f"paths: {json.dumps(paths)}", api={"rateLimits": ["many"], "headers": {"request": {"fromClaims": {"X-Tenant": "tenant"}}}},
@@ -331,7 +328,6 @@ def a_refusal_logs_its_limit_and_the_key_unless_the_caller_sent_that(world, _):
 
 @story
 def a_flood_of_header_values_stays_in_the_table_and_spares_a_busy_counter(world, _):
-    stay_in_window()
     text, policies = limited(tenant=daily(3, per={"header": "X-Tenant"}))
     gateway = serve(world, text, environment={"GATEWAY_LIMIT_COUNTERS": "16"}, policies=policies)
     assert passed(gateway, "/a/tenant", 4, X_Tenant="busy")[0] == 3
@@ -345,7 +341,6 @@ def a_flood_of_header_values_stays_in_the_table_and_spares_a_busy_counter(world,
 
 @story
 def a_limit_for_each_user_is_exact_over_replicas(world, _):
-    stay_in_window(seconds=60)
     text, policies = limited(user=daily(5, per={"claim": "sub"}, overrides=[{"value": "customer-42", "limit": 60}]))
     r = Replicas(world, 2, contract(world, text.replace(SECURED, "security: [staff: []]\n"), policies=policies))
     for sub, count in [("bob", 5), ("carol", 5), ("customer-42", 60)]:
@@ -368,7 +363,6 @@ def replicas_share_a_limit_per_second(world, _):
 
 @story
 def a_limit_per_claim_counts_anonymous_callers_by_address(world, _):
-    stay_in_window()
     text, policies = limited(status=daily(2, per={"claim": "sub"}, overrides=[{"value": "127.0.0.2", "limit": 9}]))
     gateway = serve(world, text, policies=policies)
     for source in ("127.0.0.1", "127.0.0.2"):
@@ -378,7 +372,6 @@ def a_limit_per_claim_counts_anonymous_callers_by_address(world, _):
 
 @story
 def retry_after_is_that_of_the_reached_limit_that_ends_last(world, _):
-    stay_in_window()
     policies = {"short": daily(1), "long": daily(1, unitTime=3), "unreached": daily(9, unitTime=9)}
     gateway = serve(world, OPEN + ANY, api={"rateLimits": list(policies), "cors": {"allowOrigins": ["https://shop.example"]}},
                     policies={"resourcePolicies": [{name: policy} for name, policy in policies.items()]})
