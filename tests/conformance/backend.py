@@ -98,7 +98,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if "held" in token:
             self.server.release.wait(PATIENCE)
         if "silent" in token:
-            time.sleep(7)
+            self.server.silence.wait(PATIENCE / 2)
         if "broken" in token:
             return self.reply(200, b"<html>", "text/html")
         if "failing" in token:

@@ -124,7 +124,7 @@ def a_slow_key_manager_delays_nobody_else(world, _):
     c.close()
     assert get(gateway, "/users/opaque", "good-slow-and-gone")[0] == 200
     started = time.monotonic()
-    assert get(gateway, "/users/opaque", "good-silent")[0] == 500, "it waited for the answer, which comes after 7 s"
+    assert get(gateway, "/users/opaque", "good-silent")[0] == 500, "it waited for the answer"
     assert 4 < time.monotonic() - started
     return gateway
 

@@ -76,6 +76,13 @@ def manifests(world, name):
     return folder
 
 
+def save(path, text):
+    """In one step, so that --watch never sees an empty file."""
+    fresh = path.parent.with_suffix(".new")
+    fresh.write_text(text)
+    fresh.rename(path)
+
+
 def without_cluster(world):
     gateway = world.gateway("{}")
     for name in [name for name in gateway.environment if name.endswith(("_DIR", "_CONTRACT"))]:
@@ -145,7 +152,7 @@ def a_laptop_knows_consumers_and_follows_a_deny_list(world, _):
     (folder / "securities.yaml").write_text(securities)
     gateway = serve(world, folder, "--watch")
     assert [get(gateway, "/orders/keys", headers={"X-Key": key})[0] for key in ("key", "other")] == [200, 401]
-    (folder / "securities.yaml").write_text(securities.replace(listed, listed + ", deny: [{claim: sub, values: [job]}]"))
+    save(folder / "securities.yaml", securities.replace(listed, listed + ", deny: [{claim: sub, values: [job]}]"))
     wait("the refusal", lambda: get(gateway, "/orders/keys", headers={"X-Key": "key"})[0] == 403)
     assert gateway.stop(signal.SIGQUIT) == 0
 
@@ -201,9 +208,9 @@ def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     thread.start()
     try:
         cached = json.loads(document("/new")) | {"x-wso2-response-cache": {"enabled": True}}  # needs a new gateway
-        (folder / "openapi.json").write_text(json.dumps(cached))
+        save(folder / "openapi.json", json.dumps(cached))
         wait("the new operation", lambda: get(gateway, "/orders/new")[0] == 200)
-        (folder / "securities.yaml").write_text(SECURITIES.replace("wonderland", "looking-glass"))
+        save(folder / "securities.yaml", SECURITIES.replace("wonderland", "looking-glass"))
         wait("the new password", lambda: get(gateway, "/orders/users", headers={"Authorization": basic("alice", "looking-glass")})[0] == 200)
     finally:
         done.set()
@@ -221,13 +228,13 @@ def a_laptop_keeps_counts_and_connections_over_an_edit(world, _):
     gateway = serve(world, folder, "--watch")
     kept = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
     assert [get(gateway, "/orders/limited", connection=kept)[0] for _ in range(3)] == [200, 200, 429]
-    (folder / "openapi.json").write_text(document("/new"))
+    save(folder / "openapi.json", document("/new"))
     printed(gateway, "gateway: serving", 2)
     assert [get(gateway, path, connection=kept)[0] for path in ("/orders/new", "/orders/limited")] == [200, 429]
 
     issuer = {"apiVersion": "wso2.com/v1alpha1", "kind": "Security", "metadata": {"name": "login"},
               "spec": {"type": "JWT", "securityConfig": [{"issuer": f"https://127.0.0.1:{world.refused}", "audience": "orders"}]}}
-    (folder / "api.yaml").write_text(API + "  security: [login]\n---\n" + json.dumps(issuer))
+    save(folder / "api.yaml", API + "  security: [login]\n---\n" + json.dumps(issuer))
     printed(gateway, "the last valid state is served")
     assert "gateway: cannot fetch the keys of the new issuer" in gateway.err_path.read_text(), gateway.err_path.read_text()
     assert get(gateway, "/orders/users", headers=ALICE, connection=kept)[0] == 200
@@ -245,11 +252,11 @@ def a_laptop_keeps_the_last_valid_state(world, _):
              ("securities.yaml", SECURITIES.replace("{name: alice}", "{name: bob}"), 'Secret "alice"')]
     for n, (name, text, message) in enumerate(edits, 1):
         valid = (folder / name).read_text()
-        (folder / name).write_text(text)
+        save(folder / name, text)
         printed(gateway, "the last valid state is served", n)
         assert message in gateway.err_path.read_text(), gateway.err_path.read_text()
         assert [get(gateway, "/orders/users", headers=h)[0] for h in ({}, ALICE)] == [401, 200]
-        (folder / name).write_text(valid)
+        save(folder / name, valid)
         printed(gateway, "gateway: serving", n + 1)
     assert gateway.stop(signal.SIGQUIT) == 0
 
@@ -261,7 +268,7 @@ def a_laptop_waits_for_the_first_valid_state(world, _):
     gateway = launch(world, folder, "--watch")
     printed(gateway, "waiting for an edit")
     assert "ConfigMap orders-openapi" in gateway.err_path.read_text()
-    (folder / "openapi.json").write_text(document())
+    save(folder / "openapi.json", document())
     wait("the gateway's health", gateway.is_healthy)
     assert gateway.stop(signal.SIGQUIT) == 0
 

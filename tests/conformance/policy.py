@@ -4,7 +4,7 @@ import signal
 import subprocess
 
 from authorization import Service
-from laptop import ALICE, SECURITIES, printed, serve
+from laptop import ALICE, SECURITIES, printed, save, serve
 from openapi import bearer, call
 from traffic import seen
 from world import openssl, running, wait
@@ -43,7 +43,7 @@ def story(function):
 
 
 def write(path, kind, metadata, spec):
-    path.write_text(json.dumps({"apiVersion": "wso2.com/v1alpha1", "kind": kind, "metadata": metadata, "spec": spec}))
+    save(path, json.dumps({"apiVersion": "wso2.com/v1alpha1", "kind": kind, "metadata": metadata, "spec": spec}))
 
 
 def write_policy(folder, **more):

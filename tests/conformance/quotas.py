@@ -11,7 +11,7 @@ import edits
 from bus import Bus, Client
 from limits import ask, contract, limit, passed
 from pod import Pod
-from replicas import PATH, Replicas, assert_limit, numbers, processes, saturated
+from replicas import PATH, Replicas, assert_limit, numbers, processes
 from world import PATIENCE, free_port, running, wait
 
 STORIES = []
@@ -122,7 +122,7 @@ def quotas_survive_the_death_of_all_pods(world, _):
         for _ in range(2):
             add_connected(r)
         r.meet()
-        assert_limit(r, saturated(r.all, refusals=20, X_User="alice"), 80)
+        assert_limit(r, r.all, 80, refusals=20, X_User="alice")
         return r.end()
 
 
@@ -130,6 +130,7 @@ def quotas_survive_the_death_of_all_pods(world, _):
 def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):
     with running(Store(world).start()) as store:
         r = Replicas(world, 1, quota(world, 100), **store.environment)
+        wait("the store", lambda: r.all[0].metric("gateway_quota_store_up"))
         assert passed(r.all[0], PATH, 50)[0] == 50
         assert r.all[0].stop() == 0 and store.calls() == 50, "the last pod saves at its end"
         r.forget(r.all[0])

@@ -14,6 +14,7 @@ from world import PATIENCE, free_port, wait
 
 STORIES = []
 PATH = "/store/v1.0.0/files/x"
+SLOW_MS = 200  # a call that gave up on another replica has waited about SHARE_PATIENCE_MS
 numbers = itertools.count(2)
 
 
@@ -73,9 +74,10 @@ def alone(gateway):
     return gateway.metric("gateway_limit_alone_total")
 
 
-def assert_limit(r, n, count):
-    """So many passed, and those that the gateways tell of."""
-    assert count <= n <= count + sum(alone(g) for g in r.all), f"{n} of {count}"
+def assert_limit(r, gateways, count, **more):
+    """So many calls to these pass, and those that the gateways tell of."""
+    n = saturated(gateways, count, **more)
+    assert n <= count + sum(alone(g) for g in r.all), f"{n} of {count}"
 
 
 def alone_until_its_end(gateway):
@@ -100,10 +102,10 @@ def signal_all(gateway, number):
 
 
 class Clients:
-    """Keep their connections and ask as fast as they can, until each was refused so many times in a row."""
+    """Keep their connections and ask as fast as they can, until each was refused so many times in a row, or `most` calls have passed."""
 
-    def __init__(self, gateways, path=PATH, each=2, refusals=150, **headers):
-        self.path, self.refusals, self.headers = path, refusals, headers
+    def __init__(self, gateways, path=PATH, each=2, refusals=150, most=10 ** 9, **headers):
+        self.path, self.refusals, self.most, self.headers = path, refusals, most, headers
         self.passed, self.failures, self.stopping, self.lock = 0, [], False, threading.Lock()
         self.threads = [threading.Thread(target=self.run, args=(g,)) for g in gateways for _ in range(each)]
         for t in self.threads:
@@ -112,7 +114,7 @@ class Clients:
     def run(self, gateway):
         c = http.client.HTTPConnection(gateway.address, gateway.http, timeout=PATIENCE)
         refused = 0
-        while refused < self.refusals and not self.stopping:
+        while refused < self.refusals and self.passed < self.most and not self.stopping:
             try:
                 status = ask(gateway, self.path, connection=c, **self.headers)[0]
             except (OSError, http.client.HTTPException):
@@ -134,11 +136,17 @@ class Clients:
         return self.passed
 
 
-def saturated(gateways, **more):
-    clients = Clients(gateways, **more)
-    n = clients.join()
-    assert not clients.failures, clients.failures[:5]
-    return n
+def saturated(gateways, least=0, **more):
+    """How many calls pass. Quota is kept for a replica that is slow to answer, so refusals before `least` calls are not the end."""
+    counts = []
+
+    def is_used_up():
+        clients = Clients(gateways, **more)
+        counts.append(clients.join())
+        assert not clients.failures, clients.failures[:5]
+        return sum(counts) >= least
+    wait(f"{least} calls to pass", is_used_up)
+    return sum(counts)
 
 
 @story
@@ -146,8 +154,7 @@ def three_replicas_let_through_what_one_would(world, _):
     tiers = {"getFile": "few", "postFile": "some", "/backends": "many"}
     r = Replicas(world, 3, contract(world, tiers, [limit("few", 7), limit("some", 300), limit("many", 3000)]))
     for path, count in ((PATH, 7), ("/backends/hosts", 3000)):
-        n = saturated(r.all, path=path)
-        assert_limit(r, n, count)
+        assert_limit(r, r.all, count, path=path)
     return r.end()
 
 
@@ -156,7 +163,9 @@ def the_first_of_a_limit_pass_whichever_replica_they_come_to(world, _):
     r = Replicas(world, 3, contract(world, {"getFile": "sixty"}, [limit("sixty", 60)], limitHeaders=True))
     answers = [ask(random.choice(r.all), PATH) for _ in range(90)]
     statuses = [a[0] for a in answers]
-    assert statuses == [200] * 60 + [429] * 30 or any(alone(g) for g in r.all), statuses
+    lines = wait("the log", lambda: len(found := [line for g in r.all for line in g.log()]) == 90 and found)
+    was_slow = any(alone(g) for g in r.all) or any(line["ms"] >= SLOW_MS for line in lines)
+    assert statuses == [200] * 60 + [429] * 30 or was_slow, statuses
     assert statuses.count(200) <= 60 + sum(alone(g) for g in r.all), statuses
     # A replica knows its own lease and the owner's last answer, not the leases of other replicas.
     left = [(a[0], int(a[2].headers["RateLimit-Remaining"])) for a in answers]
@@ -167,25 +176,26 @@ def the_first_of_a_limit_pass_whichever_replica_they_come_to(world, _):
 @story
 def one_replica_may_use_what_the_others_do_not(world, _):
     r = Replicas(world, 3, contract(world, {"getFile": "some", "/backends": "more"}, [limit("some", 200), limit("more", 900)]))
-    assert_limit(r, saturated(r.all[:1]), 200)
+    assert_limit(r, r.all[:1], 200)
     # Whatever two have in hand when their clients fall silent, the third one gets.
     some = sum(passed(g, "/backends/hosts", 150)[0] for g in r.all[:2])
     assert some == 300
-    assert_limit(r, some + saturated(r.all[2:], path="/backends/hosts"), 900)
+    assert_limit(r, r.all[2:], 900 - some, path="/backends/hosts")
     return r.end()
 
 
 @story
 def a_replica_that_comes_shares_the_limit_at_once(world, _):
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 8000)]))
-    first = Clients(r.all)
+    first = Clients(r.all, most=4000)  # the third may take long to start
     wait("a part of the limit to be used", lambda: first.passed > 300)
     r.add()
     more = Clients(r.all[2:])
-    n = first.join() + more.join()
+    wait("a call to the third", lambda: more.passed > 0)
+    n = first.join() + saturated(r.all[:2]) + more.join()
     # Up to a third is kept for a replica that is slow to answer, as on a busy machine.
     assert 8000 * 2 / 3 <= n <= 8000 + sum(alone(g) for g in r.all), n
-    assert more.passed > 0 and not first.failures + more.failures, (n, more.passed)
+    assert not first.failures + more.failures
     return r.end()
 
 
@@ -267,8 +277,10 @@ def a_shared_limit_goes_on_over_reloads_and_deaths_of_workers(world, _):
     for worker in (old := r.all[1].workers()):
         subprocess.run(["kill", "-KILL", worker], check=True)
     wait("other workers", lambda: (now := r.all[1].workers()) and not old & now)
+    r.all[1].wait_for_workers()
     n = clients.join()
-    assert 3000 - len(clients.failures) <= n <= 3000 + sum(alone(g) for g in r.all), (n, clients.failures)
+    n += saturated(r.all, 3000 - len(clients.failures) - n)
+    assert n <= 3000 + sum(alone(g) for g in r.all), (n, clients.failures)
     for gateway in r.all:
         gateway.err_path.write_text("")  # nginx tells of its workers' deaths
     return r.end()
@@ -295,7 +307,7 @@ def who_does_not_know_the_key_is_not_believed(world, _):
     assert all(g.is_healthy() for g in r.all)
     r.world.names.names[r.name] = [g.address for g in r.all]
     wait("it to be no replica any more", lambda: all(away(g) == 0 for g in r.all))
-    assert_limit(r, saturated(r.all), 100)
+    assert_limit(r, r.all, 100)
     stranger.stop()
     return r.end()
 

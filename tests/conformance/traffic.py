@@ -15,7 +15,7 @@ from endpoints import GrpcBackend
 from endpoints import call as grpc_call
 from limits import passed
 from openapi import OPEN, bearer, call
-from replicas import Clients, Replicas, alone, assert_limit, saturated
+from replicas import Clients, Replicas, alone, assert_limit
 from world import PATIENCE, basic, key_manager, running, users, wait
 
 STORIES = []
@@ -261,7 +261,8 @@ def timeout_and_retries_of_an_operation_go_before_those_of_the_api(world, _):
         for path, total in [("/a/thrice", 3), ("/a/once", 4)]:
             assert (call(gateway, path).status, flaky.requests) == (503, total), path
         flaky.always, began = "nothing", time.monotonic()
-        assert curl(gateway, "/a/quick") == (500, 101504) and flaky.requests == 5 and time.monotonic() - began >= 1
+        assert curl(gateway, "/a/quick") == (500, 101504) and time.monotonic() - began >= 1
+        wait("one more request at the backend", lambda: flaky.requests == 5)
     return gateway
 
 
@@ -344,7 +345,7 @@ def a_limit_for_each_user_is_exact_over_replicas(world, _):
     text, policies = limited(user=daily(5, per={"claim": "sub"}, overrides=[{"value": "customer-42", "limit": 60}]))
     r = Replicas(world, 2, contract(world, text.replace(SECURED, "security: [staff: []]\n"), policies=policies))
     for sub, count in [("bob", 5), ("carol", 5), ("customer-42", 60)]:
-        assert_limit(r, saturated(r.all, path="/a/user", refusals=30, **bearer(world, "staff", sub=sub)), count)
+        assert_limit(r, r.all, count, path="/a/user", refusals=30, **bearer(world, "staff", sub=sub))
     return r.end()
 
 

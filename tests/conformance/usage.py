@@ -9,7 +9,7 @@ import time
 import mcp_tools
 from bus import Bus
 from compiled import compile_documents, curl, document
-from world import PATIENCE, free_port, running, wait
+from world import PATIENCE, free_port, paused, running, wait
 
 STORIES = []
 SUBJECT = "evt.usage.shop.online_store"
@@ -115,15 +115,14 @@ def a_bus_that_is_away_delays_nobody_and_loses_no_usage(world, _):
     wait("a message", lambda: "gateway-usage: publish failed" in gateway.err_path.read_text())
     call(gateway, "/store/v1.0.0/files/away", n=10)
     bus.start()
-    observer = bus.observe("evt.usage.>")
     with running(bus):
         def told():
             return gateway.metric(r'gateway_usage_requests_total\{result="published"\}')
         wait("all of it on the bus", lambda: told() == 50)
         bus.stop()
         call(gateway, "/store/v1.0.0/files/away", n=7)
-        bus.start()
-        observer = bus.observe("evt.usage.>")
+        with paused(publisher_of(gateway)):  # or it may publish before the observer has subscribed
+            observer = bus.start().observe("evt.usage.>")
         assert number(collect(observer, lambda events: number(events) == 7)) == 7
         assert gateway.metric(r'gateway_usage_requests_total\{result="lost"\}') == 0
     return gateway

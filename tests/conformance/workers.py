@@ -24,12 +24,13 @@ def story(function):
 def hammer(gateway, path, connections, seconds):
     """Each connection asks again as soon as it has its answer. How many passed."""
     request = f"GET {path} HTTP/1.1\r\nHost: x\r\n\r\n".encode()
-    passed, end = 0, time.monotonic() + seconds
+    passed = 0
     with selectors.DefaultSelector() as selector:
         for _ in range(connections):
             s = socket.create_connection((gateway.address, gateway.http), PATIENCE)
             s.sendall(request)
             selector.register(s, selectors.EVENT_READ)
+        end = time.monotonic() + seconds
         while time.monotonic() < end:
             for key, _ in selector.select(1):
                 passed += key.fileobj.recv(65536).startswith(b"HTTP/1.1 200")
