@@ -133,14 +133,15 @@ def failover_without_any_that_works_is_a_fault(world, _):
 def what_a_backend_may_have_done_is_not_asked_for_twice(world, _):
     a, b = Backend(), Backend()
     a.always = 503
-    gateway = start(world, {"url": url(a), "further": [url(b)], "failover": True, "timeoutMs": 20000})
+    gateway = start(world, {"url": url(a), "further": [url(b)], "failover": True},
+                    hasty={"url": url(b), "further": [url(a)], "failover": True, "timeoutMs": 2000})
     assert ask(gateway, method="POST", body="pay") == (503, b"as told")
     assert (a.requests, b.requests) == (1, 0)
     assert port(ask(gateway)) == b.port, "a target that fails is left"
     b.always = "nothing"
     a.always = None
-    assert ask(gateway, method="POST", body="pay") == (500, FAULT)
-    assert (a.requests, b.requests) == (1, 2)
+    assert ask(gateway, "/hasty/x", method="POST", body="pay") == (500, FAULT)
+    wait("one more request, at the silent backend", lambda: (a.requests, b.requests) == (1, 2))
     return gateway
 
 

@@ -3,6 +3,7 @@ import contextlib
 import http.client
 import json
 import re
+import select
 import socket
 import ssl
 from pathlib import Path
@@ -169,12 +170,16 @@ def multipart_bodies_take_turns_with_other_requests(world, _):
     with contextlib.ExitStack() as stack:
         good, *bad = (stack.enter_context(connect(gateway.http, source)) for source in [gateway.client()] + [BAD] * 20)
         assert call(gateway, "/a/accepted").status == 404
+        responses = stack.enter_context(select.epoll())  # lists sockets in the order in which they became readable
+        for s in (*bad, good):
+            responses.register(s, select.EPOLLIN)
         with paused(worker):  # so that one poll finds all requests, the good one last
             for s in bad:
                 s.sendall(head + body)
             good.sendall(b"GET /a/good HTTP/1.1\r\nHost: x\r\n\r\n")
-        assert {line["status"] for line in gateway.logged("/a/x", 20)} == {400} and gateway.logged("/a/good")
-    assert (place := [line["path"] for line in gateway.log()].index("/a/good")) < 10, place
+        assert [s.recv(12, socket.MSG_PEEK) for s in (good, *bad)] == [b"HTTP/1.1 404"] + [b"HTTP/1.1 400"] * 20
+        assert (place := [fd for fd, _ in responses.poll()].index(good.fileno())) < 10, place
+
     field = world.folder / "costly-field"
     field.write_text("%-" * 100000)
     ways = [["--http1.1"], ["--http1.1", "-H", "Transfer-Encoding: chunked"], ["--http2"], ["--http2", "-H", "Content-Length:"]]

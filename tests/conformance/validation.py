@@ -149,6 +149,7 @@ def a_forms_file_is_streamed_and_a_violation_after_it_aborts_the_backends_reques
     wait("the end of the backend's connection", lambda: sink.is_closed)
     assert b"--b--" not in sink.tail and not sink.tail.endswith(b" "), sink.tail
     assert peak_mib(gateway) - before < 16
+    c.close()  # the call is logged when the gateway stops waiting for the rest of its body
     assert gateway.logged(PATH)[0]["violations"] == "/title: must have at most 5 characters"
     return gateway
 
