@@ -23,6 +23,12 @@ def story(function):
     return function
 
 
+def tls_server(certificate, key):
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certificate, key)
+    return context
+
+
 class Portal(http.server.ThreadingHTTPServer):
     """GET /gateway/live as the portal serves it, after the broken responses that it has to give first."""
     daemon_threads = True
@@ -31,11 +37,14 @@ class Portal(http.server.ThreadingHTTPServer):
     def __init__(self, port, *lines, certificate=None, key=None):
         self.lines, self.broken, self.open, self.requests = lines, [], set(), []
         super().__init__(("127.0.0.1", port), Handler)
-        if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(certificate, key)
-            self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
+        self.context = certificate and tls_server(certificate, key)
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def get_request(self):
+        connection, address = super().get_request()
+        if self.context:
+            connection = self.context.wrap_socket(connection, server_side=True, do_handshake_on_connect=False)
+        return connection, address
 
     def handle_error(self, request, client_address):
         pass  # the gateway closed the connection
@@ -244,24 +253,29 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):
     with running(Portal(port, "k1.one", certificate=world.folder / "server.crt", key=world.folder / "server.key")) as portal:
         gateway = world.gateway(PORTAL_LIVE_URL=f"https://tls.test:{port}/gateway/live", PORTAL_CA=(world.folder / "ca.crt").read_text()).start()
         assert refused(gateway, token)
-        before = len(errors(gateway))
+        before, failed = len(errors(gateway)), failures()  # a first request may have timed out
         portal.broken = [answer for answer in BROKEN.values() for _ in range(2)]
+        trusted, last = portal.context, portal.broken.pop()
+
+        def becomes_a_stranger(out):
+            """Without a restart, which the gateway might notice and log."""
+            portal.context = tls_server(world.folder / "untrusted.crt", world.folder / "untrusted.key")
+            last(out)
+        portal.broken.append(becomes_a_stranger)
         served_during_a_fetch = False
-        while failures() < 2 * len(BROKEN):
+        while failures() - failed < 2 * len(BROKEN):
             begun = 2 * len(BROKEN) - len(portal.broken)
             assert refused(gateway, token), errors(gateway)[before:]
-            served_during_a_fetch |= failures() < begun
+            served_during_a_fetch |= failures() - failed < begun
             time.sleep(0.1)
         assert {path for _, path, _ in portal.requests} == {"/gateway/live"}, "a redirect is not followed"
-    with running(Portal(port, certificate=world.folder / "untrusted.crt", key=world.folder / "untrusted.key")) as stranger:
-        since = failures()
-        wait("more failures", lambda: failures() >= since + 3)
-        assert gateway.in_each_worker(lambda: refused(gateway, token)) and not stranger.requests
-    told = [line for line in errors(gateway)[before:] if "connection failed" not in line and "is available again" not in line]
-    for line, cause in zip(told, [*BROKEN, "the server's certificate is not trusted: self-signed certificate"], strict=True):
-        assert f'portal "https://tls.test:{port}/gateway/live": {cause}' in line, (cause, line)
-    assert served_during_a_fetch, "requests wait for the portal"
-    with running(Portal(port, certificate=world.folder / "server.crt", key=world.folder / "server.key")):
+        asked, portal.lines = len(portal.requests), []
+        wait("more failures", lambda: failures() - failed >= 2 * len(BROKEN) + 3)
+        assert gateway.in_each_worker(lambda: refused(gateway, token)) and len(portal.requests) == asked
+        for line, cause in zip(errors(gateway)[before:], [*BROKEN, "the server's certificate is not trusted: self-signed certificate"], strict=True):
+            assert f'portal "https://tls.test:{port}/gateway/live": {cause}' in line, (cause, line)
+        assert served_during_a_fetch, "requests wait for the portal"
+        portal.context = trusted
         gateway.wait_in_each_worker("the portal's list", lambda: not refused(gateway, token))
         wait("the word about it", lambda: "is available again" in errors(gateway)[-1])
     return gateway
