@@ -10,14 +10,6 @@ struct address_state {
 	ngx_msec_t down_until_ms[PROTOCOLS]; /* 0: it has not failed since its last response */
 };
 
-static struct address_state *state_find(const struct addresses *list, const struct address *a)
-{
-	for (size_t i = 0; i < list->n; i++)
-		if (address_eq(&list->at[i], a))
-			return &list->states[i];
-	return NULL;
-}
-
 void addresses_set(
 	struct addresses *list, const struct address *at, size_t n, const struct addresses *known)
 {
@@ -28,11 +20,10 @@ void addresses_set(
 	if (!fresh.at || !fresh.states)
 		abort();
 	for (size_t i = 0; i < fresh.n; i++) {
-		const struct address_state *state = state_find(known, &at[i]);
-
 		fresh.at[i] = at[i];
-		if (state)
-			fresh.states[i] = *state;
+		for (size_t k = 0; k < known->n; k++)
+			if (address_eq(&known->at[k], &at[i]))
+				fresh.states[i] = known->states[k];
 	}
 	addresses_clear(list);
 	*list = fresh;
@@ -80,20 +71,19 @@ const struct address *addresses_pick(
 
 void addresses_worked(struct addresses *list, enum protocol protocol, const struct address *a)
 {
-	struct address_state *state = state_find(list, a);
-
-	if (state)
-		state->down_until_ms[protocol] = 0;
+	for (size_t i = 0; i < list->n; i++)
+		if (address_eq(&list->at[i], a))
+			list->states[i].down_until_ms[protocol] = 0;
 }
 
 bool addresses_failed(struct addresses *list, enum protocol protocol, const struct address *a)
 {
-	struct address_state *state = state_find(list, a);
+	bool has_other = false;
 
-	if (state)
-		state->down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
 	for (size_t i = 0; i < list->n; i++)
-		if (list->states[i].down_until_ms[protocol] <= ngx_current_msec)
-			return true;
-	return false;
+		if (address_eq(&list->at[i], a))
+			list->states[i].down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
+		else
+			has_other |= list->states[i].down_until_ms[protocol] <= ngx_current_msec;
+	return has_other;
 }
