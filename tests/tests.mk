@@ -18,7 +18,7 @@ $(integration_sh): $B/%.log: services $B/bin/apictl
 	@tools/check.sh $@ env APICTL=$B/bin/apictl $*
 $B/tests/integration/deploy/test_kstatus.sh.log $B/tests/integration/operator/test_modes.sh.log: $B/tests/integration-tests
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
-$B/tests/integration/builder-svc/test_proof_pipe.sh.log: gateway
+$B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/apictl/test_top.sh.log $B/tests/integration/deploy/test_alerts.sh.log: gateway
 $B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/toolkit/test_diff.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.

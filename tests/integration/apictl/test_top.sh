@@ -74,6 +74,14 @@ limit of the API   per-tenant   429      1       red (1)        -' top shop --si
 	expect 'shop since TIME, 2 pods: no calls' top shop --since 1s
 }
 
+test_a_grpc_call_counts_by_its_own_status() {
+	api grpc
+	pod grpc grpc-1
+	/usr/bin/python3 -B tests/integration/support/grpc_calls.py "${apictl%/bin/*}" log |
+		while read -r line; do echo "$(date -u +%FT%T.%NZ) $line"; done >"$TMP/grpc-1.mgwgrpc"
+	top grpc --since 1h | grep '^calls: 3   4xx: 1   5xx: 1 '
+}
+
 test_percentiles_are_exact_over_many_calls() {
 	local ms calls=()
 	api busy
