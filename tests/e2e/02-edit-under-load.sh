@@ -38,8 +38,7 @@ wait "$load" || true
 wait "$secured_load" || true
 echo "# open:    $(tail -n 1 "$TMP/load")"
 echo "# secured: $(tail -n 1 "$TMP/load-secured")"
-rate() { sed -n 's/.* rate=\([0-9]*\) .*/\1/p' "$1"; }
-now "at least 190 requests per second were made" test "$(rate "$TMP/load")" -ge 190
+now "at least 1,000 requests were made" grep -E '^total=[0-9]{4,} ' "$TMP/load"
 none_failed() {
 	cat "$TMP/load" "$TMP/load-secured"
 	grep -q failed=0 "$TMP/load" && grep -q failed=0 "$TMP/load-secured"

@@ -7,6 +7,7 @@ backend
 document sound '!/products' | give sound-swagger
 api sound
 within 120 "the API is ready" ready sound
+quietly_within 30 "it answers" request 200 sound /sound/1.0.0/products
 jobs=$(jobs_of sound)
 pods=$(pods_of sound)
 

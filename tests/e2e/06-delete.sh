@@ -10,6 +10,7 @@ for name in going staying; do
 done
 within 120 "one API is ready" ready going
 within 120 "another is ready" ready staying
+quietly_within 30 "it answers" request 200 staying /staying/1.0.0/products
 before="$(pods_of staying) $(rollout_of staying) $(k get service staying -o jsonpath='{.metadata.resourceVersion}') $(jobs_of staying)"
 
 k delete api going --timeout="${PATIENCE}s" >/dev/null
@@ -36,7 +37,7 @@ k get api/staying configmap/staying-swagger -o yaml >"$TMP/backup.yaml"
 k delete api staying --timeout="${PATIENCE}s" >/dev/null
 k apply -f "$TMP/backup.yaml" >/dev/null
 within 60 "an API that was restored from a plain backup is ready" ready staying
-now "and answers" request 200 staying /staying/1.0.0/products
+within 30 "and answers" request 200 staying /staying/1.0.0/products
 
 # The same, each time a moment later.
 for moment in 0 0.3 0.6 1 1.5; do

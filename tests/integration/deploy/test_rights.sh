@@ -27,7 +27,7 @@ build_in() { k patch configmap controller-config -n wso2-system --type=merge -p 
 
 test_1_security_svc_compiles_the_default_security() {
 	eventually condition security default-security-jwt ResolvedRefs True Resolved wso2-system
-	k wait --for=condition=Ready --timeout=5s -n wso2-system security/default-security-jwt
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n wso2-system security/default-security-jwt
 	exists secret -n wso2-system default-security-jwt-security
 }
 
@@ -66,7 +66,7 @@ test_5_api_svc_rolls_out_a_ready_image() {
 	k apply -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: ready}, spec: {definition: {configmapName: ready}, replicas: 1, image: "'"$registry"'/gateways/default.ready:1"}}'
 	eventually condition api ready Built True ImageProvided
 	eventually exists deployment/ready service/ready
-	exists secret/mgw-replicas service/mgw-replicas networkpolicy/ready-mgw
+	eventually exists secret/mgw-replicas service/mgw-replicas networkpolicy/ready-mgw
 	k delete networkpolicy ready-mgw
 	eventually exists networkpolicy ready-mgw
 	# As the Deployment's controller says it.
@@ -107,7 +107,7 @@ test_8a_a_namespace_gets_the_bindings_that_its_objects_need() {
 	k create namespace team
 	basic_security team
 	k wait --for=condition=Ready --timeout="${PATIENCE}s" -n team security/basic
-	has_bindings team 'apim-security-svc apim-watcher'
+	eventually has_bindings team 'apim-security-svc apim-watcher'
 	same "$(k get clusterrole apim-binder -o 'jsonpath={.metadata.uid}')" "$(k get rolebinding apim-watcher -n team -o 'jsonpath={..ownerReferences[0].uid}')"
 	k delete rolebindings --all -n team
 	eventually has_bindings team 'apim-security-svc apim-watcher'

@@ -20,6 +20,7 @@ condition() { # KIND NAME TYPE STATUS REASON
 exists() { k get "$@"; }
 gone() { ! k get "$@"; }
 is() { [[ $(k get "$1" "$2" "${@:5}" -o "jsonpath=$3") == "$4" ]]; }
+has_event() { k get events --field-selector "involvedObject.name=$1,reason=$2" -o name | grep .; }
 policies() { k get configmap policy-configmap -o 'jsonpath={.data.policies\.yaml}'; }
 has_policy() { policies | grep >/dev/null "\"$1\":"; }
 has_no_policy() { ! has_policy "$1"; }
@@ -75,7 +76,7 @@ test_1_a_security_waits_for_its_secret_and_follows_it() {
 	eventually condition security petstore CertificatesValid True CertificateExpiresSoon
 	k delete secret petstore-security
 	eventually exists secret petstore-security
-	eventually exists events --field-selector involvedObject.name=petstore,reason=CertificateExpiresSoon
+	eventually has_event petstore CertificateExpiresSoon
 }
 
 test_2_a_security_that_breaks_keeps_what_was_compiled() {
@@ -159,7 +160,7 @@ test_4_a_short_name_belongs_to_one() {
 	eventually condition ratelimiting five-other Published True NameConflict
 	condition ratelimiting five-req Published True Published
 	same five "$(k get ratelimiting five-req -o 'jsonpath={.status.alias}')"
-	eventually exists events --field-selector involvedObject.name=five-other,reason=NameConflict
+	eventually has_event five-other NameConflict
 	k delete ratelimiting five-req
 	eventually condition ratelimiting five-other Published True Published
 	eventually is ratelimiting five-other '{.status.alias}' five
@@ -175,7 +176,7 @@ test_5_many_limits_at_once_are_all_rendered() {
 	done
 	k delete ratelimitings --all
 	eventually gone configmap policy-configmap
-	gone configmap policy-configmap-keeper
+	eventually gone configmap policy-configmap-keeper
 }
 
 test_5_then_a_change_of_one_limit_is_no_news_to_the_others() {

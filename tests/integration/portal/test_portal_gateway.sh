@@ -47,14 +47,20 @@ http=$(free_port) keys=$(curl -sf --max-time "$PATIENCE" "$portal/oauth2/jwks")
 start_gateway() { run_gateway "$http" GATEWAY_WORKERS=2 PORTAL_LIVE_URL="$portal/gateway/live" PORTAL_ISSUER="$portal/oauth2/token" PORTAL_KEYS="$keys"; }
 has_ended() { ! kill -0 "$1"; }
 stop() {
-	kill "$1" || true
+	kill "$1"
 	eventually has_ended "$1"
 }
-restart_portal() {
-	stop "$portal_pid"
+resume_portal() {
 	start_portal again "127.0.0.1:$port" "http://127.0.0.1:$port"
 	portal=http://127.0.0.1:$port
 }
+# Each test has a portal and a gateway of its own. They have ended before the next test takes their ports.
+begin() {
+	trap 'jobs -rp | xargs -r kill; wait' EXIT
+	resume_portal
+	start_gateway
+}
+stop "$portal_pid"
 
 # The consumer secret of $app, which test_portal_tokens.sh explains.
 hmac() { openssl dgst -sha256 -mac HMAC -macopt "hexkey:$1" -binary; }
@@ -81,7 +87,7 @@ has_status() { for _ in {1..8}; do [[ $(status_of "$2") == "$1" ]] || return 1; 
 
 test_api_key_is_accepted_until_it_is_revoked() {
 	local api early key other
-	start_gateway
+	begin
 	eventually login
 	early=$(store POST "applications/$app/api-keys/PRODUCTION/generate" | jq -r .apikey)
 	api=$(store GET apis | jq -r '.list[0].id')
@@ -99,7 +105,8 @@ test_api_key_is_accepted_until_it_is_revoked() {
 	start_gateway
 	has_status 401 "$key"
 	has_status 200 "$other"
-	restart_portal
+	stop "$portal_pid"
+	resume_portal
 	has_status 401 "$key"
 	store DELETE "subscriptions/$(store GET "subscriptions?applicationId=$app" | jq -r '.list[0].subscriptionId')" >/dev/null
 	status_is 200
@@ -108,8 +115,7 @@ test_api_key_is_accepted_until_it_is_revoked() {
 
 test_plan_is_enforced_and_a_new_one_applies_to_the_same_key() {
 	local application subscription key
-	restart_portal
-	start_gateway
+	begin
 	eventually login
 	k patch portalapi online-store --type=merge -p '{"spec": {"plans": [{"name": "starter"}, {"name": "business"}]}}'
 	has_plans() { store GET throttling-policies/subscription | grep business; }
@@ -125,8 +131,7 @@ test_plan_is_enforced_and_a_new_one_applies_to_the_same_key() {
 
 # Each line of the manual as it is, but for the portal's URL.
 test_walkthrough_of_the_manual_works() {
-	restart_portal
-	start_gateway
+	begin
 	eventually login
 	k apply -f - <<-END
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: online-store, namespace: default}, spec: {replicas: 1, definition: {swaggerConfigmapNames: [store]}}}
@@ -147,8 +152,7 @@ test_walkthrough_of_the_manual_works() {
 
 test_revoked_token_and_blocked_api_are_refused_also_without_the_portal() {
 	local first second
-	restart_portal
-	start_gateway
+	begin
 	first=$(token) second=$(token)
 	eventually has_fault none "$first"
 	has_fault none "$second"
@@ -161,7 +165,7 @@ test_revoked_token_and_blocked_api_are_refused_also_without_the_portal() {
 	eventually grep -q 'portal .* connection failed' "$TMP/gateway.log"
 	has_fault 900907 "$second"
 	has_fault 900901 "$first"
-	restart_portal
+	resume_portal
 	k patch portalapi online-store --type=merge -p '{"spec": {"state": "PUBLISHED"}}'
 	eventually has_fault none "$second"
 	has_fault 900901 "$first"

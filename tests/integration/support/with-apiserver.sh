@@ -79,9 +79,9 @@ start_apiserver() {
 # shellcheck disable=SC2317 # called by wait_until
 api() { curl -sf --max-time 5 --noproxy '*' --cacert "$DIR/ca.crt" -H "Authorization: Bearer $APISERVER_TOKEN" "$APISERVER$1"; }
 
-# readyz comes a moment before the default namespace, which most tests use.
+# readyz comes a moment before the default namespace and its Service, which tests use.
 # shellcheck disable=SC2317
-is_ready() { api /readyz && api /api/v1/namespaces/default; }
+is_ready() { api /readyz && api /api/v1/namespaces/default/services/kubernetes; }
 
 ETCD=http://127.0.0.1:$(free_port)
 peer=http://127.0.0.1:$(free_port)

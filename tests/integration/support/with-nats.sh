@@ -22,10 +22,11 @@ NATS_MONITOR=http://127.0.0.1:$(free_port)
 NATS_PID_FILE=$DIR/nats.pid
 NATS_HOLD_FILE=$DIR/nats.hold
 NATS_STORE=$DIR/store
+# No fsync for each message: on a busy disk one can outlast the timeout of a call. A killed server loses nothing without it.
 cat >"$DIR/nats.conf" <<-END
 	listen: "${NATS_URL#nats://}"
 	http: "${NATS_MONITOR#http://}"
-	jetstream { store_dir: "$NATS_STORE", sync_interval: always }
+	jetstream { store_dir: "$NATS_STORE" }
 END
 
 keep nats "$server" -c "$DIR/nats.conf"

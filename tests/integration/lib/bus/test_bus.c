@@ -191,28 +191,30 @@ static void one_consumer_reads_several_filters_and_nothing_else(void **state)
 {
 	MEMORY(a);
 	BUS(b, "api-svc");
-	struct vec got;
 
 	publishes(*state, "cr.security.shop.jwt", "not ours", NULL);
 	publishes(*state, "cr.api.shop.store", "one", NULL);
 	publishes(*state, "build.request.shop.store", "not ours", NULL);
 	publishes(*state, "build.result.image-ready.shop.store", "two", NULL);
-	got = fetched(b, a, 10, PATIENCE_MS);
-	assert_int_equal(got.n, 2);
-	assert_string_equal(((struct delivery *)got.at[0])->data, "one");
-	assert_string_equal(((struct delivery *)got.at[1])->data, "two");
+	(void)expect(b, a, "one");
+	(void)expect(b, a, "two");
+	assert_null(one(b, a, 100));
 }
 
 static void fetch_takes_no_more_than_it_was_asked_for(void **state)
 {
 	MEMORY(a);
 	BUS(b, "api-svc");
+	size_t n;
 
 	for (int i = 0; i < 5; i++)
 		publishes(*state, arena_printf(a, "cr.api.shop.s%d", i), "x", NULL);
-	assert_int_equal(fetched(b, a, 2, PATIENCE_MS).n, 2);
+	n = fetched(b, a, 2, PATIENCE_MS).n;
+	assert_in_range(n, 1, 2); /* a batch ends early if the server is slow */
 	assert_int_equal(fetched(b, a, 0, 1000).n, 0);
-	assert_int_equal(fetched(b, a, 100, PATIENCE_MS).n, 3);
+	for (int64_t deadline = now_ms() + PATIENCE_MS; n < 5 && now_ms() < deadline;)
+		n += fetched(b, a, 100, PATIENCE_MS).n;
+	assert_int_equal(n, 5);
 }
 
 static void fetch_of_nothing_ends_in_time(void **state)
@@ -340,6 +342,7 @@ static void any_number_of_postponed_messages_does_not_hold_up_new_ones(void **st
 	MEMORY(a);
 	BUS(b, "api-svc");
 	struct err err;
+	size_t largest = 0;
 	int n = 0;
 
 	set_consumer(*state, "\"max_deliver\":-1");
@@ -353,7 +356,9 @@ static void any_number_of_postponed_messages_does_not_hold_up_new_ones(void **st
 		vec_foreach (const struct delivery *, d, &batch)
 			naks(b, d, 3600 * 1000);
 		n += (int)batch.n;
+		largest = batch.n > largest ? batch.n : largest;
 	}
+	assert_int_equal(largest, 64);
 	assert_int_equal(n, POSTPONED);
 	publishes(*state, "cr.api.shop.new", "new", NULL);
 	(void)expect(b, a, "new");
