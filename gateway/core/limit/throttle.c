@@ -373,6 +373,20 @@ static const struct limit *limit_rest(struct arena *a, const struct window_use *
 	return rest;
 }
 
+static bool former_may_exist(const struct core_counters *c, const struct levels *l)
+{
+	bool may_exist = false;
+
+	lock(c);
+	for (size_t i = 0; i < l->n && !may_exist; i++) {
+		const struct window_entry *e = window_find(c->table, &l->uses[i].key);
+
+		may_exist = !e || e->searched != window_table_joins(c->table);
+	}
+	unlock(c);
+	return may_exist;
+}
+
 /* A quota's window that 0.2.0 began keeps its key, under which old pods still count. A pod uses
  * the present key until it learns of that window, so those calls come off the limit. */
 static void former_continue(struct throttle *t, struct levels *l, int64_t now_s)
@@ -388,9 +402,13 @@ static void former_continue(struct throttle *t, struct levels *l, int64_t now_s)
 	for (size_t i = 0; i < l->n; i++) {
 		const struct window_entry *e = window_find(c->table, &former.uses[i].key);
 		struct window_use *u = &l->uses[i];
+		struct window_entry *own = window_find(c->table, &u->key);
 
-		if (!e || e->end_s <= now_s || e == window_find(c->table, &u->key))
+		if (!e || e->end_s <= now_s || e == own) {
+			if (own)
+				own->searched = window_table_joins(c->table);
 			continue;
+		}
 		window_look(c->table, u, 1, now_s);
 		l->carried[i] = u->limit->count - u->left;
 		u->limit = limit_rest(l->a, u);
@@ -505,7 +523,7 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		ret->limit_name = arena_dup(a, l.missing);
 		return false;
 	}
-	if (l.has_former && has_quota(&l))
+	if (l.has_former && has_quota(&l) && former_may_exist(&t->counters, &l))
 		former_continue(t, &l, r->now_s);
 	refused = take(t, &l, r->now_s, true);
 	if (refused < l.n && l.uses[refused].is_lacking) {

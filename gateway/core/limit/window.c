@@ -14,6 +14,7 @@ struct window_table {
 	int64_t latest_ms;
 	uint64_t evicted;
 	uint64_t n_buckets;
+	uint32_t joins;
 	struct window_entry entries[]; /* of the buckets, and of the spare one */
 };
 
@@ -46,6 +47,11 @@ const unsigned char *window_table_secret(const struct window_table *t)
 uint64_t window_table_evicted(const struct window_table *t)
 {
 	return t->evicted;
+}
+
+uint32_t window_table_joins(const struct window_table *t)
+{
+	return t->joins + 1;
 }
 
 int64_t window_now_ms(struct window_table *t, int64_t now_ms)
@@ -162,8 +168,10 @@ struct window_entry *window_open(
 
 	if (!e)
 		e = make_room(t, key, NULL, 0, now_s);
-	if (e->end_s <= now_s)
+	if (e->end_s <= now_s) {
 		*e = (struct window_entry){ .key = *key, .end_s = end_s };
+		t->joins++;
+	}
 	return e;
 }
 

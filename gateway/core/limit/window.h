@@ -104,6 +104,7 @@ struct window_entry {
 	int64_t stored[WINDOW_MEASURES]; /* the store's total of all replicas, living or not */
 	bool is_quota;
 	bool has_fixed_end; /* see period_is_fixed */
+	uint32_t searched;  /* window_table_joins when it had no window under a former key */
 };
 
 static inline int64_t *window_own(struct window_entry *e, enum window_measure m)
@@ -116,6 +117,9 @@ static inline int64_t window_others(const struct window_entry *e, enum window_me
 {
 	return e->stored[m] > e->saved[m] ? e->stored[m] - e->saved[m] : 0;
 }
+
+/* Rises from 1 with each window that came from the store or another replica. */
+uint32_t window_table_joins(const struct window_table *t);
 
 struct window_entry *window_at(struct window_table *t, size_t index);
 size_t window_entries(const struct window_table *t);

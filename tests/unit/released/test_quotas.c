@@ -183,10 +183,11 @@ static void late_batches_check(struct replay *r)
 		counters_init(r);
 		gateway_start(r);
 		(void)call(r, caller, 0);
+		(void)call(r, caller, 0); /* marks the counter as searched */
 		batches_read(r);
 		after = call(r, caller, 0);
 		assert_int_equal(after.count, before.count);
-		assert_int_equal(after.remaining, before.remaining - 1);
+		assert_int_equal(after.remaining, before.remaining - 2);
 	}
 }
 
