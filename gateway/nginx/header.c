@@ -37,11 +37,6 @@ void headers_collect(void *request, struct arena *a, struct pairs *ret)
 				.value = span_of_ngx(&h->value) };
 }
 
-bool header_is(const ngx_table_elt_t *h, const char *name)
-{
-	return span_is_nocase(span_of_ngx(&h->key), name);
-}
-
 struct span header_list(ngx_http_request_t *r, struct arena *a, const char *name)
 {
 	struct span only = span_of("");

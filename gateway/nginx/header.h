@@ -11,7 +11,12 @@ bool header_find(void *request, const char *name, struct span *ret, size_t *ret_
 void headers_collect(void *request, struct arena *a, struct pairs *ret);
 
 struct span header_list(ngx_http_request_t *r, struct arena *a, const char *name); /* all, as one */
-bool header_is(const ngx_table_elt_t *h, const char *name);			   /* in any case */
+
+/* In any case. */
+static inline bool header_is(const ngx_table_elt_t *h, const char *name)
+{
+	return span_is_nocase(span_of_ngx(&h->key), name);
+}
 
 /* False when memory is short. header_add leaves out an empty value. */
 bool header_push(ngx_list_t *list, const char *name, struct span value);

@@ -618,11 +618,13 @@ static bool is_reserved(unsigned char c)
 struct span route_forward(struct arena *a, const struct route *route, struct span query)
 {
 	const struct span rest = route->rest;
-	const char *sent = route->sent;
-	struct span template = span_of(route->path ? route->path->template : ""), own = template;
+	/* Only escapes need these two. */
+	const char *sent = route->sent && memchr(route->sent, '%', rest.n) ? route->sent : NULL;
+	struct span template = span_of(sent && route->path ? route->path->template : "");
+	struct span own = template;
 	static const char digits[] = "0123456789ABCDEF";
 	char *out = arena_alloc(a, 3 * rest.n + query.n + 1);
-	size_t n = 0, n_cut = 0, n_surplus = route->n_surplus;
+	size_t n = 0, segment = 0;
 
 	for (size_t i = 0; i < rest.n; i++) {
 		unsigned char c = (unsigned char)rest.at[i];
@@ -635,12 +637,10 @@ struct span route_forward(struct arena *a, const struct route *route, struct spa
 			n += 3;
 			continue;
 		}
-		if (c == '/' && n_surplus > 0 && n_cut == route->path->spanning) {
-			n_surplus--;
-		} else if (c == '/' && template.n > 0) {
+		if (c == '/' && template.n > 0 &&
+			(++segment <= route->path->spanning ||
+				segment > route->path->spanning + route->n_surplus))
 			own = cut(&template);
-			n_cut++;
-		}
 		/* A character of the template's own segment has one spelling: with another one it
 		 * could be another operation of the backend. */
 		if (escaped && c != '*' && memchr(own.at, c, own.n))

@@ -45,7 +45,7 @@ static bool header_stays(const void *arg, ngx_table_elt_t *h)
 	const struct stripping *s = arg;
 	const struct verdict *v = &s->ctx->verdict;
 
-	if (v->strip_auth && span_is_nocase(span_of_ngx(&h->key), "cookie")) {
+	if (v->strip_auth && header_is(h, "cookie")) {
 		h->value = span_to_ngx(place_strip(
 			s->ctx->arena, s->m->contract, v, KEY_IN_COOKIE, span_of_ngx(&h->value)));
 		if (h->value.len == 0)
