@@ -27,6 +27,7 @@ struct throttle {
 	void *own; /* memory of counters that nobody shares */
 	struct arena *arena;
 	struct span *documents; /* for each API of the contract: its name in keys */
+	struct span **shapes;	/* and its paths without the names of parameters */
 };
 
 /* Part of every counter's key, so that levels never share one. Do not renumber: stored counts
@@ -68,6 +69,15 @@ static const char *document_name(struct arena *a, const struct contract *c, size
 	return c->n_apis > 1 ? api->title : "";
 }
 
+static struct span *shapes_make(struct arena *a, const struct contract_api *api)
+{
+	struct span *shapes = arena_alloc(a, api->n_paths * sizeof(*shapes));
+
+	for (size_t i = 0; i < api->n_paths; i++)
+		shapes[i] = span_of(contract_template_shape(a, api->paths[i].template));
+	return shapes;
+}
+
 struct throttle *throttle_new(const struct contract *c, const struct core_counters *counters)
 {
 	struct throttle *t = calloc(1, sizeof(*t));
@@ -78,8 +88,11 @@ struct throttle *throttle_new(const struct contract *c, const struct core_counte
 	t->contract = c;
 	t->arena = arena_new();
 	t->documents = arena_alloc(t->arena, c->n_apis * sizeof(*t->documents));
-	for (size_t i = 0; i < c->n_apis; i++)
+	t->shapes = arena_alloc(t->arena, c->n_apis * sizeof(struct span *));
+	for (size_t i = 0; i < c->n_apis; i++) {
 		t->documents[i] = span_of(document_name(t->arena, c, i));
+		t->shapes[i] = shapes_make(t->arena, &c->apis[i]);
+	}
 	if (counters) {
 		t->counters = *counters;
 	} else {
@@ -122,13 +135,16 @@ static struct window_key key_hash(const struct throttle *t, struct arena *a, enu
 	return (struct window_key){ hash[0], hash[1] };
 }
 
-/* Without the names of parameters, so that a new name keeps the count. */
+/* Without the names of parameters, so that a new name keeps the count. template is the
+ * verdict's, or empty. */
 static struct span path_text(struct levels *l, const char *template)
 {
+	const struct verdict *v = l->verdict;
+
 	if (l->is_former || !strchr(template, '{'))
 		return span_of(template);
 	l->has_former = true;
-	return span_of(contract_template_shape(l->a, template));
+	return l->throttle->shapes[v->api - l->throttle->contract->apis][v->path - v->api->paths];
 }
 
 /* Two issuers, or two Securities, may give one name to different users. */
