@@ -59,8 +59,9 @@ load_start() { # API PATH HEADER
 	load_run "$@"
 }
 
+# While a replica is silent, each of N passes only its part of the default limit of 500 a minute. An upgrade has up to four.
 load_run() { # API PATH HEADER
-	"$B/tests/e2e/load" --rate=4 --seconds=3600 --connections=2 --header="$3" "https://$(address "$1"):9095$2" >"$TMP/load-$1" 2>&1 &
+	"$B/tests/e2e/load" --rate=2 --seconds=3600 --connections=2 --header="$3" "https://$(address "$1"):9095$2" >"$TMP/load-$1" 2>&1 &
 	loads+=($!)
 	afterwards "kill $!"
 }
