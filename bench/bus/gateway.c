@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "gateway/core/limit/count.h"
@@ -65,10 +66,14 @@ static void usage_publish(struct bus *b, const char *ns, const char *api, size_t
 		(void)fprintf(stderr, "gateway-usage: %s\n", err.msg);
 }
 
-static void *quotas_run(void *key_file)
+/* A process of its own, as in a pod. lib/json is not for two threads. */
+static bool quotas_start(const char *key_file)
 {
-	(void)quotas_sync(key_file);
-	return NULL;
+	const pid_t pid = fork();
+
+	if (pid == 0)
+		_exit(prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 ? quotas_sync(key_file) : EXIT_FAILURE);
+	return pid > 0;
 }
 
 int main(int argc, char **argv)
@@ -79,7 +84,6 @@ int main(int argc, char **argv)
 	struct counter_memory *m = memory_new(a, 2 * counters);
 	size_t calls = 0;
 	struct bus *usage;
-	pthread_t quotas;
 	struct err err;
 	sigset_t end;
 
@@ -87,12 +91,13 @@ int main(int argc, char **argv)
 	(void)sigaddset(&end, SIGUSR1);
 	if (counters == 0 || sigprocmask(SIG_BLOCK, &end, NULL) != 0)
 		return EXIT_FAILURE;
-	usage = login_open(
-		getenv("GATEWAY_QUOTAS_URL"), arena_printf(a, "%s/gateway", argv[1]), NULL, &err);
 	while (calls < counters)
 		call_count(m, calls++);
-	if (!usage || pthread_create(&quotas, NULL, quotas_run,
-			      arena_printf(a, "%s/quotas/key", argv[1])) != 0)
+	if (!quotas_start(arena_printf(a, "%s/quotas/key", argv[1])))
+		return EXIT_FAILURE;
+	usage = login_open(
+		getenv("GATEWAY_QUOTAS_URL"), arena_printf(a, "%s/gateway", argv[1]), NULL, &err);
+	if (!usage)
 		return EXIT_FAILURE;
 	while (sigtimedwait(&end, NULL, &(struct timespec){ .tv_sec = 1 }) < 0) {
 		call_count(m, clock.random(clock.self) % counters);
@@ -100,5 +105,5 @@ int main(int argc, char **argv)
 			usage_publish(usage, argv[2], argv[3], calls);
 	}
 	(void)dprintf(STDOUT_FILENO, "%zu\n", calls);
-	return pthread_join(quotas, NULL);
+	return pause();
 }
