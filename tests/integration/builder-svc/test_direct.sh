@@ -122,7 +122,8 @@ test_5_layers_of_another_registry_are_copied() {
 	configure "{\"mgwRuntimeImg\": \"$other/gateway:none\"}"
 	api copied
 	eventually condition api copied Built False BuildFailed
-	built_message copied | grep "cannot pull the runtime image $other/gateway: .*MANIFEST_UNKNOWN"
+	cause_is_named() { built_message copied | grep "cannot pull the runtime image $other/gateway: .*MANIFEST_UNKNOWN"; }
+	eventually cause_is_named
 	configure "{\"mgwRuntimeImg\": \"$other/gateway:1@$(skopeo inspect --tls-verify=false "docker://$other/gateway:1" | jq -r .Digest)\"}"
 	eventually condition api copied Built True BuildSucceeded
 	unpack copied amd64
