@@ -24,7 +24,7 @@ const struct command commands[] = {
 		.about = "add an API from an OpenAPI document",
 		.more = "Makes a ConfigMap with the document and an API that names it. With several documents,\n"
 			"one gateway serves them all. MODE is privateJet, sidecar, shared or serverless.\n\n"
-			"Where the API portal is installed, everybody who has signed in there sees the API, until\n"
+			"If the API portal is installed, it shows the API to all signed-in users, unless\n"
 			"spec.portal changes that (kubectl explain api.spec.portal).\n\n"
 			"  apictl add api -n online-store --from-file=products_swagger.yaml\n"
 			"  apictl add api online-store -n shop --from-file=swagger.yaml --replicas=2\n"

@@ -305,7 +305,7 @@ spec:
                   minimum: 1
                   description: >-
                     status.image.stageVersion of the API that built spec.image. Needed only if the API has reason ImageTooOld.
-                apiEndPoint: {type: string, description: Accepted without effect; earlier releases wrote it. See status.endpoint.}
+                apiEndPoint: {type: string, description: Deprecated and without effect. See status.endpoint.}
                 ingressHostname: {type: string, description: "Host of the Ingress. Asks for an Ingress, whatever the operator's mode is."}
                 httpRoute:
                   type: object

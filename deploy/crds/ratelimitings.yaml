@@ -53,7 +53,7 @@ spec:
                   type: string
                   pattern: (?i)^(advance|subscription|application)$
                   description: >-
-                    What is counted: advance (calls of an operation), subscription or application. Upper and lower case do not
+                    What is counted: advance (calls of an API or operation), subscription or application. Upper and lower case do not
                     matter.
                 timeUnit:
                   type: string
