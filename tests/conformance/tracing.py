@@ -206,10 +206,9 @@ def the_last_spans_are_sent_before_a_worker_ends(world, _):
 @story
 def spans_and_usage_go_on_over_a_reload(world, _):
     (world.folder / "reload").mkdir()
-    bus, collector = Bus(world.folder / "reload").start(), Collector(world.folder / "otel-reload").start()
-    gateway = publishing(world, bus, OTEL_EXPORTER_OTLP_ENDPOINT=f"http://127.0.0.1:{collector.port}").start()
-    observer = bus.observe("evt.usage.>")
-    with running(collector, bus):
+    with running(Bus(world.folder / "reload").start()) as bus, running(Collector(world.folder / "otel-reload").start()) as collector:
+        gateway = publishing(world, bus, OTEL_EXPORTER_OTLP_ENDPOINT=f"http://127.0.0.1:{collector.port}").start()
+        observer = bus.observe("evt.usage.>")
         for n in range(3):
             for _ in range(5):
                 assert isinstance(call(gateway, f"/store/v1.0.0/files/reload{n}"), dict)
