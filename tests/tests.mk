@@ -53,7 +53,7 @@ docs-search: docs ## the search of the manual's site, in Chromium
 	$(Q)tests/site_search.py build/site
 
 .PHONY: versions
-versions: services $B/bin/apictl $B/tests/integration-tests ## the services against the oldest and the newest API server
+versions: services $B/bin/apictl $B/tests/integration-tests | build/tools/gateway-api ## the services against the oldest and the newest API server
 	$(Q)tests/integration/operator/versions.sh
 
 .PHONY: leaks
