@@ -124,11 +124,14 @@ int64_t pool_left(const struct share *s, const struct pool *p)
 	return left > 0 ? left : 0;
 }
 
-/* One that fell silent before another came is no member to that one. */
-static bool is_absent_to(const struct member *other, const struct member *m)
+/* One that fell silent before another came is no member to that one. Silent means that it missed
+ * a heartbeat: a live member declares its own count, which would then be counted twice. */
+static bool is_absent_to(const struct share *s, const struct member *other, const struct member *m)
 {
+	const bool is_silent = s->now_ms - m->heard_ms > SHARE_BEAT_MS;
+
 	return m->is_used && m != other && !m->is_ending &&
-	       (m->is_away || m->heard_ms < other->since_ms);
+	       (m->is_away || (is_silent && m->heard_ms < other->since_ms));
 }
 
 int64_t pool_absent(const struct share *s, const struct pool *p, size_t to)
@@ -137,7 +140,7 @@ int64_t pool_absent(const struct share *s, const struct pool *p, size_t to)
 	int64_t absent = p->absent;
 
 	for (size_t i = 1; i < SHARE_MEMBERS && absent < p->limit; i++)
-		if (is_absent_to(&members[to], &members[i]))
+		if (is_absent_to(s, &members[to], &members[i]))
 			absent += held_away(s, p, i, 0);
 	return absent < p->limit ? absent : p->limit;
 }

@@ -1,4 +1,5 @@
 /* Shared limits while replicas come, leave and die. */
+#include "gateway/core/replica/member.h"
 #include "tests/support/replicas.h"
 #include "tests/support/unit.h"
 
@@ -180,6 +181,58 @@ static void what_a_replica_had_that_ended_is_known_to_one_that_comes_at_once(voi
 	}
 }
 
+/* Replica 0 learns of the new one after replica 1 has spoken, and is asked before it speaks again. */
+static void a_live_replica_is_not_counted_as_lost_by_a_new_owner(void **state)
+{
+	struct limit l = net_limit(600);
+	unsigned char others[2][ADDRESS_BYTES];
+
+	(void)state;
+	for (uint64_t key = 1; key < 40; key++) {
+		net_begin_again();
+		net_meet(2);
+		assert_int_equal(net_passing(0, 2, &l, key, 200), 200);
+		net_start(2);
+		memcpy(others[0], net.at[0].address, ADDRESS_BYTES);
+		memcpy(others[1], net.at[1].address, ADDRESS_BYTES);
+		assert_true(share_list(
+			&net.at[2].share, (const unsigned char(*)[ADDRESS_BYTES])others, 2));
+		net.at[0].is_cut = true;
+		net_pass_time(100);
+		net.at[0].is_cut = false;
+		while (share_is_guest(&net.at[2].share))
+			net_pass_time(100);
+		assert_true(net_passes(2, &l, key));
+		assert_int_equal(net_passing(0, 3, &l, key, 600), 399);
+	}
+}
+
+static void a_new_owner_learns_the_count_of_a_replica_that_was_just_killed(void **state)
+{
+	struct limit l = net_limit(600);
+	size_t cases = 0;
+
+	(void)state;
+	for (uint64_t key = 1; key < 40; key++) {
+		const struct window_key counter = { key, key * 31 };
+
+		net_begin_again();
+		net_meet(2);
+		assert_int_equal(net_passing(0, 2, &l, key, 600), 600);
+		if (member_owner(&net.at[0].share, &counter) != MEMBER_SELF)
+			continue;
+		net.at[1].is_up = false;
+		net_pass_time(300);
+		net_come(2);
+		net_pass_time(300);
+		if (member_owner(&net.at[2].share, &counter) != MEMBER_SELF)
+			continue;
+		assert_int_equal(net_passing(2, 1, &l, key, 600), 0);
+		cases++;
+	}
+	assert_true(cases > 0);
+}
+
 static void who_has_not_met_the_others_owns_nothing(void **state)
 {
 	(void)state;
@@ -248,6 +301,8 @@ int main(void)
 		ON_A_NETWORK(what_a_replica_had_that_left_is_known_to_an_owner_that_comes),
 		ON_A_NETWORK(all_may_be_replaced_in_one_window),
 		ON_A_NETWORK(what_a_replica_had_that_ended_is_known_to_one_that_comes_at_once),
+		ON_A_NETWORK(a_live_replica_is_not_counted_as_lost_by_a_new_owner),
+		ON_A_NETWORK(a_new_owner_learns_the_count_of_a_replica_that_was_just_killed),
 		ON_A_NETWORK(who_has_not_met_the_others_owns_nothing),
 		ON_A_NETWORK(who_cannot_look_up_the_others_waits_to_be_heard),
 		ON_A_NETWORK(a_replica_that_begins_anew_gets_nothing_twice),
