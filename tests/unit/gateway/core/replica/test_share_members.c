@@ -181,7 +181,7 @@ static void what_a_replica_had_that_ended_is_known_to_one_that_comes_at_once(voi
 	}
 }
 
-/* Replica 0 learns of the new one after replica 1 has spoken, and is asked before it speaks again. */
+/* Replica 0 hears replica 1, then the new one, and is asked before it hears replica 1 again. */
 static void a_live_replica_is_not_counted_as_lost_by_a_new_owner(void **state)
 {
 	struct limit l = net_limit(600);
