@@ -22,7 +22,7 @@ static void configure(struct arena *a, const struct json *object)
 	for (enum conf_object o = 0; o < CONF_OBJECTS; o++)
 		in.objects[o] = object;
 	conf_read(a, &in, &c, &f);
-	if (!c.gateway.limit_memory || !c.metrics || c.max_replicas < 1 || !c.kaniko_image)
+	if (!c.gateway.limit_memory || !c.backend_metrics || c.max_replicas < 1 || !c.kaniko_image)
 		abort();
 	if (!c.ingress.annotations || !c.route.annotations || !c.istio.gateway)
 		abort();
