@@ -210,7 +210,9 @@ test_9_nobody_was_refused_anything() {
 
 install_operator
 {
-	k apply -f "$istio_kinds" -f tests/data/crds/healthcheckpolicies.yaml && k create -f build/tools/gateway-api/ && k wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+	k apply -f "$istio_kinds" -f tests/data/crds/healthcheckpolicies.yaml &&
+		k create --filename=build/tools/gateway-api/gateway.networking.k8s.io_{gateways,httproutes,backendtlspolicies,referencegrants}.yaml &&
+		k wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
 } >>"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }
 start_bus
 for service in watcher api-svc; do start_service "$service"; done
