@@ -124,14 +124,14 @@ int64_t pool_left(const struct share *s, const struct pool *p)
 	return left > 0 ? left : 0;
 }
 
-/* One that fell silent before another came is no member to that one. Silent means that it missed
- * a heartbeat: a live member declares its own count, which would then be counted twice. */
+/* One that fell silent before another came is no member to that one. It must have missed a
+ * heartbeat: a live member declares its own count, which would then be counted twice. */
 static bool is_absent_to(const struct share *s, const struct member *other, const struct member *m)
 {
-	const bool is_silent = s->now_ms - m->heard_ms > SHARE_BEAT_MS;
+	const bool has_missed_beat = s->now_ms - m->heard_ms > SHARE_BEAT_MS;
 
 	return m->is_used && m != other && !m->is_ending &&
-	       (m->is_away || (is_silent && m->heard_ms < other->since_ms));
+	       (m->is_away || (has_missed_beat && m->heard_ms < other->since_ms));
 }
 
 int64_t pool_absent(const struct share *s, const struct pool *p, size_t to)
