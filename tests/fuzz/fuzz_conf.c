@@ -24,6 +24,8 @@ static void configure(struct arena *a, const struct json *object)
 	conf_read(a, &in, &c, &f);
 	if (!c.gateway.limit_memory || !c.backend_metrics || c.max_replicas < 1 || !c.kaniko_image)
 		abort();
+	if (c.cpu_percent > 0 && !c.metrics)
+		abort();
 	if (!c.ingress.annotations || !c.route.annotations || !c.istio.gateway)
 		abort();
 	vec_foreach (const struct conf_mount *, m, &c.mounts)
