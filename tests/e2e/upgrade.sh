@@ -177,5 +177,6 @@ portal_check() {
 	portal /oauth2/revoke -u "$client" -d "token=$TOKEN"
 	within 30 "the token from before the upgrade can be revoked" token_gives 401 "$TOKEN"
 	bus_forward
-	now "the subscriber reads old and new events with its password" subscriber_reads "first.id == $first_event and any(.data.digest == \"$(digest applied)\")"
+	# If a reload of the restarted bus drops the first request of a mirror, NATS repeats it after 40 seconds.
+	within 120 "the subscriber reads old and new events with its password" subscriber_reads "first.id == $first_event and any(.data.digest == \"$(digest applied)\")"
 }
