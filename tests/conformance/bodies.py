@@ -3,6 +3,7 @@ import http.client
 import json
 import select
 import socket
+import subprocess
 import time
 import urllib.parse
 
@@ -117,6 +118,15 @@ def bodies_are_looked_at_after_credentials_and_reach_the_backend_as_they_are(wor
     status, _, text = ask(gateway, "PUT", "/pets/files/a", pieces, Content_Type="application/json")
     assert (status, json.loads(text)["body"]) == (200, 3008), text
     assert ask(gateway, "PUT", "/pets/files/a", None)[0] == 200
+    return gateway
+
+
+@story
+def an_http2_body_without_a_length_is_forwarded_with_one(world, _):
+    gateway = validating(world)
+    seen = json.loads(subprocess.check_output(["curl", "-skf", "--http2", "-T", "-", "-H", "Content-Type: application/json",
+                                               f"https://127.0.0.1:{gateway.https}/pets/files/a"], input=b'{"n": 17}'))
+    assert (dict(seen["headers"]).get("Content-Length"), seen["text"]) == ("9", '{"n": 17}'), seen
     return gateway
 
 

@@ -269,7 +269,8 @@ bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t m
 	return true;
 }
 
-/* For proxy_pass, which takes what was read already, once more for each attempt. */
+/* Hands the complete body to proxy_pass, which sends it again for each attempt. proxy_pass frames
+ * such a body only by its length, which an HTTP/2 client need not have declared. */
 static bool give_back(ngx_http_request_t *r, const struct body_buffer *b)
 {
 	ngx_chain_t *link = ngx_alloc_chain_link(r->pool);
@@ -282,6 +283,8 @@ static bool give_back(ngx_http_request_t *r, const struct body_buffer *b)
 	buf->memory = 1;
 	*link = (ngx_chain_t){ .buf = buf };
 	compat_request_body_set(r, b->n > 0 ? link : NULL);
+	if (b->n > 0 || r->headers_in.chunked)
+		r->headers_in.content_length_n = (off_t)b->n;
 	return true;
 }
 
