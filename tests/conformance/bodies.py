@@ -356,6 +356,20 @@ def an_answer_is_kept_no_longer_than_the_document_says(world, _):
 
 
 @story
+def a_range_of_a_validated_and_cached_response_gets_the_whole_response(world, _):
+    gateway = keeping(world, "x-wso2-response-cache: {enabled: true}" + PETS, validateResponses=True)
+    pet = '{"id": 1, "name": "Rex"}'
+    path = "/kept" + say(body=pet, h=["Cache-Control:max-age=100", "Accept-Ranges:bytes"])
+
+    def is_hit():
+        status, headers, text = ask(gateway, "GET", path, Range="bytes=9-12")
+        assert (status, text) == (200, pet)
+        return "Age" in headers
+    wait("a cached response", is_hit)
+    return gateway
+
+
+@story
 def what_is_not_for_everybody_is_not_kept(world, _):
     gateway = keeping(world)
     for i, headers in enumerate([[], ["Cache-Control:no-store"], ["Cache-Control:private, max-age=100"], ["Cache-Control:no-cache"],

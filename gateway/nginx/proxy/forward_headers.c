@@ -8,6 +8,12 @@
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/telemetry/trace.h"
 
+/* A response that is validated or shown to a hook must arrive complete and uncompressed. */
+static bool response_is_inspected(const struct verdict *v)
+{
+	return v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0);
+}
+
 static bool header_goes_to_backend(
 	const struct apim *m, const struct ctx *ctx, const ngx_table_elt_t *h)
 {
@@ -22,8 +28,7 @@ static bool header_goes_to_backend(
 		return false;
 	if (v->endpoint->username && header_name_is(name, "authorization"))
 		return false;
-	/* A response that is validated, or shown to hooks, has to come whole and as it is. */
-	if (v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0) &&
+	if (response_is_inspected(v) &&
 		header_name_is_listed(name, span_of("accept-encoding,range,if-range")))
 		return false;
 	/* nginx replaces framing only in its usual spelling; PHP reads Content.Encoding alike. */
@@ -88,6 +93,9 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 	const struct stripping s = { m, ctx };
 	ngx_list_t *list = &r->headers_in.headers;
 
+	/* nginx's own range filter reads this pointer, and not the list of headers. */
+	if (r->headers_in.range && response_is_inspected(&ctx->verdict))
+		r->headers_in.range = NULL;
 	return headers_filter(r, header_stays, &s) && header_rules_add(list, &ctx->verdict) &&
 	       secret_headers_set(r, ctx->verdict.endpoint) &&
 	       header_add(list, "Authorization", upstream_login(m, ctx)) &&
