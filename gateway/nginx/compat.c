@@ -379,6 +379,14 @@ time_t compat_cache_stored_at(const ngx_http_request_t *r)
 	return r->cache->date;
 }
 
+bool compat_cache_set_vary(ngx_http_request_t *r, struct span names)
+{
+	if (names.n > NGX_HTTP_CACHE_VARY_LEN)
+		return false;
+	r->cache->vary = span_to_ngx(names);
+	return true;
+}
+
 void compat_cache_restrict(ngx_http_request_t *r, bool may_store, time_t age, time_t latest)
 {
 	ngx_http_cache_t *cache = r->cache;

@@ -103,6 +103,10 @@ void compat_gzip_skip(ngx_http_request_t *r);		   /* as if the client did not ac
 
 time_t compat_cache_stored_at(const ngx_http_request_t *r);
 
+/* Sets the comma-separated request headers by which nginx selects the response that it is about to
+ * store. Returns false if the list is too long for a cache file. */
+bool compat_cache_set_vary(ngx_http_request_t *r, struct span names);
+
 /* Before nginx stores a response of that age: it is fresh until `latest` at most, and never served
  * stale. If it is not stored, it is passed on unbuffered. */
 void compat_cache_restrict(ngx_http_request_t *r, bool may_store, time_t age, time_t latest);

@@ -370,6 +370,19 @@ def a_range_of_a_validated_and_cached_response_gets_the_whole_response(world, _)
 
 
 @story
+def every_name_in_every_vary_line_counts(world, _):
+    gateway = keeping(world)
+
+    def varied(lines):
+        return say(body="{n}", h=["Cache-Control:max-age=100"] + ["Vary:" + line for line in lines])
+    for lines in (["Cookie", "Origin"], ["Origin", "Cookie"], ["Origin,\tCookie"], ["Cookie", ""]):
+        assert is_kept(gateway, varied(lines), Cookie="user=ann") != is_kept(gateway, varied(lines), Cookie="user=bob"), lines
+    for lines in (["Origin, *"], ["*", "Origin"], ["*, *"], ["X-" + "a" * 100, "X-" + "b" * 100]):
+        assert is_never_kept(gateway, varied(lines)), lines
+    return gateway
+
+
+@story
 def what_is_not_for_everybody_is_not_kept(world, _):
     gateway = keeping(world)
     for i, headers in enumerate([[], ["Cache-Control:no-store"], ["Cache-Control:private, max-age=100"], ["Cache-Control:no-cache"],

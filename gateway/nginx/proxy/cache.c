@@ -229,9 +229,29 @@ static ngx_int_t add_age(ngx_http_request_t *r, struct ctx *ctx)
 		       : NGX_ERROR;
 }
 
+/* Makes all Vary lines of the response select its variant (RFC 9111, 4.1). Returns false if no
+ * request can match. nginx recognises only a lone "*", and version 1.22 only the last line. */
+static bool variant_select(ngx_http_request_t *r, struct arena *a)
+{
+	struct str names;
+
+	str_init(&names, a, MAX_KEY);
+	header_foreach (h, &r->headers_out.headers)
+		if (h->hash != 0 && header_is(h, "vary"))
+			for (struct span rest = span_of_ngx(&h->value), name;
+				span_next(&rest, ',', &name);) {
+				if (span_is(name, "*"))
+					return false;
+				str_add(&names, names.len > 0 ? "," : "");
+				str_addn(&names, name.at, name.n);
+			}
+	return compat_cache_set_vary(r, (struct span){ names.ptr, names.len });
+}
+
 static void limit(ngx_http_request_t *r, const struct ctx *ctx)
 {
-	const bool may_store = r->headers_out.content_length_n <= MAX_ANSWER && is_for_all(r, ctx);
+	const bool may_store = r->headers_out.content_length_n <= MAX_ANSWER &&
+			       is_for_all(r, ctx) && variant_select(r, ctx->arena);
 
 	compat_cache_restrict(r, may_store, age_of(response_header(r, "age")),
 		ngx_time() + (time_t)ctx->verdict.api->cache_s);
