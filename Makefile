@@ -18,7 +18,7 @@ Q       := $(if $(V),,@)
 PLUGINS  := kubectl-apim kubectl-add kubectl-update apimcli
 SERVICES := security-svc ratelimit-svc endpoint-svc api-svc builder-svc watcher
 LIBS     := base json yaml x509 api conf msg plan http kube bus svc
-PORTAL   := web core token project people mail rest usage site
+PORTAL   := web core keys token project people mail rest usage site
 
 # What another clone or variant compiled alike is used again. Debug information is relative to the top of the tree.
 COMPILE   = $(CCACHE) $(CC)
@@ -52,6 +52,7 @@ PKG_lib/bus     := $(call pc,libnats)
 PKG_lib/svc     := $(call pc,libmicrohttpd)
 PKG_portal/web  := $(call pc,libmicrohttpd)
 PKG_portal/project := $(call pc,libzip)
+PKG_portal/keys := $(call pc,libcrypto)
 PKG_portal/token := $(call pc,libcrypto expat)
 PKG_gateway/core := $(call pc,libcrypto expat)
 PKG_gateway/hook := $(call pc,lua5.4)
@@ -64,12 +65,12 @@ below   = $(if $(wildcard $1),$(sort $(shell find $(wildcard $1) -name '$2')))
 src     = $(filter-out %/main.c,$(call below,$1,*.c))
 obj     = $(patsubst %.c,$B/obj/%.o,$1)
 lib_obj := $(call obj,$(foreach l,$(LIBS),$(call src,lib/$l))) $B/gen/proto/bus.pb-c.o
-# The toolkit, the gateway's core and what they stand on: no network code is linked into them.
-pure_obj := $(call obj,$(foreach l,base json yaml x509 api,$(call src,lib/$l)) $(foreach d,toolkit gateway/core gateway/hook gateway/schema,$(call src,$d)))
+# The compiler, the gateway's core and what they stand on: no network code is linked into them.
+pure_obj := $(call obj,$(foreach l,base json yaml x509 api,$(call src,lib/$l)) $(foreach d,compiler gateway/core gateway/hook gateway/schema,$(call src,$d)))
 # Manifests without a cluster: the pure parts of three services, and the libraries below them.
-check_obj := $(call obj,$(filter-out %/observe.c %/initial.c %/scrape.c,$(foreach d,laptop/check api-svc security-svc ratelimit-svc,$(call src,$d))))
+check_obj := $(call obj,$(filter-out %/observe.c %/initial.c %/scrape.c,$(foreach d,cli/manifests api-svc security-svc ratelimit-svc,$(call src,$d))))
 decision_obj := $(call obj,$(foreach l,conf msg plan,$(call src,lib/$l))) $B/gen/proto/bus.pb-c.o
-# What the portal decides; portal-svc is the process around it.
+# What the portal decides; portal/server is the process around it.
 portal_obj := $(call obj,$(foreach d,$(PORTAL),$(call src,portal/$d)))
 
 .PHONY: all
@@ -94,18 +95,20 @@ $B/gen/proto/%.pb-c.c $B/gen/proto/%.pb-c.h: proto/%.proto
 $B/gen/proto/%.pb-c.o: $B/gen/proto/%.pb-c.c
 	$(Q)$(COMPILE) $(STD) $(OPT) -g -fPIC $(SANFLAGS) -I$B/gen -c $< -o $@
 
-# A program is main.c plus the rest of its folder; the rest is what its tests link.
+# The program $1 is main.c plus the rest of the folder $2; the rest is what its tests link.
 define program
-$B/bin/$1: $B/obj/$1/main.o $$(call obj,$$(call src,$1)) $B/libcore.a $B/libgateway.a
+$B/bin/$1: $B/obj/$2/main.o $$(call obj,$$(call src,$2)) $B/libcore.a $B/libgateway.a
 	@mkdir -p $$(@D)
 	@echo "  LD   $$@"
 	$$(Q)$$(CC) $$(ALL_LDFLAGS) $$(filter %.o,$$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $$@ $$(LDLIBS)
 endef
-$(foreach p,$(SERVICES) portal-svc bus-access apictl,$(eval $(call program,$p)))
+$(foreach p,$(SERVICES) bus-access,$(eval $(call program,$p,$p)))
+$(eval $(call program,portal-svc,portal/server))
+$(eval $(call program,apictl,cli/apictl))
 $B/bin/portal-svc: $(portal_obj)
 $B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) portal/core/catalog.c portal/core/indexer.c)
 # deploy/dist/apictl.sh builds STATIC_LIBRARIES.
-$B/static/apictl: $(call obj,$(call below,apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)
+$B/static/apictl: $(call obj,$(call below,cli/apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) -static -s $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(STATIC_LIBRARIES) \
@@ -117,14 +120,14 @@ $B/man/apictl.1: $B/bin/apictl
 	@mkdir -p $(@D)
 	$(Q)$< manual >$@
 
-$B/bin/toolkit: $B/obj/toolkit/main.o $(check_obj) $(decision_obj) $B/libgateway.a
+$B/bin/toolkit: $(call obj,$(call below,cli/toolkit,*.c)) $(check_obj) $(decision_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
 
 include gateway/nginx/module.mk
 
-$B/bin/gateway-local: $(call obj,$(wildcard laptop/*.c) gateway/launcher/settings.c) $(check_obj) $(decision_obj) $B/libgateway.a
+$B/bin/gateway-local: $(call obj,$(call below,cli/gateway-local,*.c) gateway/launcher/settings.c) $(check_obj) $(decision_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
@@ -136,8 +139,8 @@ TEST_CFLAGS := -Wno-conversion -Wno-missing-prototypes $(call pc,cmocka)
 UNIT        := $(call below,tests/unit,*.c)
 GOLDEN      := tests/golden/golden.c
 INTEGRATION := $(call below,tests/integration,*.c)
-support_obj := $(call obj,$(wildcard tests/support/*.c))
-service_obj := $(call obj,$(foreach s,$(SERVICES) portal-svc bus-access apictl laptop/check,$(call src,$s))) $(portal_obj)
+support_obj := $(call obj,$(wildcard tests/support/*.c) $(call src,tests/support/gateway))
+service_obj := $(call obj,$(foreach s,$(SERVICES) portal/server bus-access cli/apictl cli/toolkit cli/manifests,$(call src,$s))) $(portal_obj)
 
 # What main is called in a test file; tests/runner.c calls it.
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): ALL_CFLAGS += -Dmain=$(subst .,_,$(subst -,_,$(subst /,_,$<)))
@@ -151,7 +154,7 @@ $B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_
 	$(Q)$(LINK_TEST) -Wl,--export-dynamic-symbol='tests_*',--export-dynamic-symbol=watcher_main \
 		$(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS) -lcmocka
 
-# A log is the result of a check: see tools/check.sh. With T=text only those tests run whose file or name has the text.
+# A log is the result of a check: see hack/check.sh. With T=text only those tests run whose file or name has the text.
 matching = $(if $T,$(shell { printf '%s\n' $1 | grep -F -e '$T'; grep -lE '^static void \w*$T\w*.(void \*\*|$$)' $1; } | sort -u),$1)
 some := $(if $T,.some)
 UNIT_LOGS   := $(patsubst %,$B/%$(some).log,$(call matching,$(UNIT)))
@@ -162,16 +165,16 @@ $(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy
 $(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c)
 $B/tests/unit/docs/test_reference.c.log: $(addprefix docs/reference/,keys.md variables.md commands.md)
 $B/tests/unit/lib/api/test_tables.c.log: docs/reference/fields.md
-$B/tests/unit/toolkit/setting/test_table.c.log: docs/reference/settings.md
+$B/tests/unit/compiler/setting/test_table.c.log: docs/reference/settings.md
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
-	@tools/check.sh $@ $(EMULATOR) $< $* $T
+	@hack/check.sh $@ $(EMULATOR) $< $* $T
 
 .PHONY: unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
 unit: $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
 unit golden:
-	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
+	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
 golden-update: $B/tests/unit-tests ## write what they and the toolkit make of it to tests/golden and docs/reference: review it like code
 	$(Q)for test in $(GOLDEN) $$(grep -l golden_file $(UNIT)); do \
 		GOLDEN_UPDATE=1 $< $$test >$B/golden-update.log || { cat $B/golden-update.log; exit 1; }; done
@@ -186,27 +189,27 @@ docs: | build/tools/mkdocs ## the manual as a site with a search: open build/sit
 
 # ---- rules that programs check ----
 ifneq ($(filter lint check%,$(MAKECMDGOALS)),)
-include tools/rules.mk
+include hack/rules.mk
 endif
 
 # ---- what people call ----
 .PHONY: check lint sanitize test try try-stop demo up down
 check: all $(UNIT_LOGS) $(GOLDEN_LOGS) $(RULE_LOGS) ## what to run every few minutes: unit and golden tests, rules, linters; only for what changed
-	$(Q)$(no_history) awk -f tools/count.awk $(filter %.log,$^)
+	$(Q)$(no_history) awk -f hack/count.awk $(filter %.log,$^)
 lint: $(RULE_LOGS) ## rules and linters alone
-	$(Q)$(no_history) awk -f tools/count.awk $^
+	$(Q)$(no_history) awk -f hack/count.awk $^
 sanitize: ## unit and golden tests with AddressSanitizer and UndefinedBehaviorSanitizer
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined unit golden
 test: ## unit and golden tests, the simulation, real servers, a cluster (FULL=part: see HACKING.md)
 	$(Q)tests/run.sh
 try: ## a first look without a cluster: the gateway with a sample API on this machine (API=FOLDER: with your manifests)
-	$(Q)B=$B deploy/try.sh
+	$(Q)B=$B hack/try.sh
 try-stop: ## stop what make try started
-	$(Q)deploy/try.sh stop
+	$(Q)hack/try.sh stop
 demo: ## a cluster, the operator, a managed API, a secured answer
-	$(Q)deploy/demo.sh
+	$(Q)hack/demo.sh
 up: ## the same up to the running operator, with metrics-server and the NATS CLI
-	$(Q)deploy/up.sh
+	$(Q)hack/up.sh
 down: ## stop the local cluster and leave nothing behind
 	$(Q)deploy/local/down.sh
 
@@ -233,7 +236,7 @@ push: ## build all images and the chart, and push the images to REGISTRY=registr
 
 .PHONY: help clean messages
 messages: ## list every condition, event, error and log line in the sources (IN=paths: only there)
-	$(Q)tools/messages.py $(IN)
+	$(Q)hack/messages.py $(IN)
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 18
 clean: ## remove what make built (not the cluster: make down)

@@ -10,7 +10,7 @@
  * publishes  CloudEvent       evt.deploy.>
  */
 #include "api-svc/reconcile.h"
-#include "api-svc/status/metrics.h"
+#include "api-svc/workload/metrics.h"
 #include "lib/svc/service.h"
 
 static const char *const env[] = { "TOOLKIT_IMAGE", "RUNTIME_IMAGE", "KANIKO_IMAGE", NULL };

@@ -94,7 +94,7 @@ stage_join() {
 stage_ended() { [[ $2 == 0 ]] || exit 1; }
 
 # stage_failures LOG: the first three failed tests, each with its assertion, in at most 24 lines. CI shows only the end of a job.
-# cmocka and tools/check.sh print the reason before the result; scripts indent it below. Of a long reason, both ends are kept.
+# cmocka and hack/check.sh print the reason before the result; scripts indent it below. Of a long reason, both ends are kept.
 stage_failures() {
 	awk '
 		/^\[  FAILED  \] [a-z]|^not ok - / {

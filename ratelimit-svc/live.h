@@ -11,7 +11,7 @@
 #ifndef RATELIMIT_SVC_LIVE_H
 #define RATELIMIT_SVC_LIVE_H
 
-#include "lib/api/ratelimiting.h"
+#include "lib/api/limit/ratelimiting.h"
 #include "lib/base/vec.h"
 
 struct arena;

@@ -64,7 +64,7 @@ counterparts_begin() {
 
 cluster_start() {
 	programs_wait || return
-	has_begun "$cluster" || { stage_cluster && stage_begin "$cluster" job_run deploy/up.sh; }
+	has_begun "$cluster" || { stage_cluster && stage_begin "$cluster" job_run hack/up.sh; }
 	stage_wait "$cluster"
 }
 
@@ -143,21 +143,21 @@ part_run() {
 		programs_wait || return
 		stage "cosign, syft and actionlint" deploy/local/counterparts.sh cosign syft actionlint || return
 		stage "the packages" make dist || return
-		stage "checksums, signatures and components" tests/release/packages.sh
-		stage "a second build" tests/release/reproducible.sh
+		stage "checksums, signatures and components" tests/packaging/packages.sh
+		stage "a second build" tests/packaging/reproducible.sh
 		;;
 	images)
 		programs_wait || return
 		stage "qemu" deploy/local/apt.sh qemu-user-static || return
 		stage "OPA" deploy/local/counterparts.sh opa || return
 		stage "the packages" make dist || return
-		stage "the images for amd64 and arm64" tests/release/images.sh
-		stage "conformance of the shipped gateway" tests/release/conformance.sh
-		stage "unit and golden tests for arm64" tests/release/unit-arm64.sh
+		stage "the images for amd64 and arm64" tests/packaging/images.sh
+		stage "conformance of the shipped gateway" tests/packaging/conformance.sh
+		stage "unit and golden tests for arm64" tests/packaging/unit-arm64.sh
 		;;
 	versions) programs_wait && stage "the oldest and the newest API server" make versions ;;
-	debian13) stage "make try and unit tests on Debian 13" tests/release/debian13.sh ;;
-	container) stage "make in a container" tests/release/container.sh ;;
+	debian13) stage "make try and unit tests on Debian 13" tests/packaging/debian13.sh ;;
+	container) stage "make in a container" tests/packaging/container.sh ;;
 	sanitizers)
 		programs_wait || return
 		stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j"$cores" conformance

@@ -8,18 +8,18 @@ integration_c  := $(patsubst %,$B/%.log,$(call matching,$(call of_part,$(INTEGRA
 integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(call of_part,$(call below,tests/integration,test_*.sh)))))
 .PHONY: integration $(integration_c) $(integration_sh)
 integration: $(integration_sh) $(integration_c) ## tests against a real API server and message bus (T=text: as for unit)
-	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
+	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
 $B/tests/integration/lib/kube/%: servers := apiserver
 $B/tests/integration/lib/bus/%: servers := nats
 $B/tests/integration/watcher/%: servers := apiserver nats
 $(integration_c): $B/%.log: $B/tests/integration-tests
-	@tools/check.sh $@ $(servers:%=tests/integration/support/with-%.sh) $< $* $T
+	@hack/check.sh $@ $(servers:%=tests/integration/support/with-%.sh) $< $* $T
 $(integration_sh): $B/%.log: services $B/bin/apictl
-	@tools/check.sh $@ env APICTL=$B/bin/apictl $*
+	@hack/check.sh $@ env APICTL=$B/bin/apictl $*
 $B/tests/integration/deploy/test_kstatus.sh.log $B/tests/integration/operator/test_modes.sh.log: $B/tests/integration-tests
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
-$B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/apictl/test_top.sh.log $B/tests/integration/deploy/test_alerts.sh.log: gateway
-$B/tests/integration/toolkit/test_pipelines.sh.log $B/tests/integration/toolkit/test_diff.sh.log $B/tests/integration/deploy/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
+$B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/cli/apictl/test_top.sh.log $B/tests/integration/deploy/test_alerts.sh.log: gateway
+$B/tests/integration/cli/toolkit/test_pipelines.sh.log $B/tests/integration/cli/toolkit/test_diff.sh.log $B/tests/integration/hack/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
 build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/mkdocs build/tools/helm build/tools/opa build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
@@ -27,7 +27,7 @@ build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/too
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
 $B/tests/integration/portal/test_portal_mail.sh.log: | build/tools/smtp
 $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools/markdown-it
-$B/tests/integration/toolkit/test_diff.sh.log: | build/tools/validator
+$B/tests/integration/cli/toolkit/test_diff.sh.log: | build/tools/validator
 $B/tests/integration/operator/test_modes.sh.log: | build/tools/gateway-api
 $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
 $B/tests/integration/deploy/test_packages.sh.log $B/tests/integration/deploy/test_manual.sh.log: | build/tools/helm
@@ -43,10 +43,10 @@ sign-in: services | build/tools/keycloak ## people of two realms of Keycloak at 
 portal_browser := $(patsubst %,$B/%.log,$(call matching,$(patsubst %,tests/integration/portal/%.sh,visitor plans clients customers)))
 .PHONY: portal-browser $(portal_browser)
 portal-browser: $(portal_browser) ## the portal in Chromium: visitor, plans and teams, customers, samples and a generated client (T=text)
-	$(Q)awk -f tools/count.awk -v all=1 $^ /dev/null
+	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
 $B/tests/integration/portal/customers.sh.log: | build/tools/keycloak build/tools/smtp
 $(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | build/tools/axe build/tools/markdown-it build/tools/generator
-	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) tools/check.sh $@ env APICTL=$B/bin/apictl $*
+	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) hack/check.sh $@ env APICTL=$B/bin/apictl $*
 
 .PHONY: docs-search
 docs-search: docs ## the search of the manual's site, in Chromium
@@ -60,8 +60,9 @@ versions: services $B/bin/apictl $B/tests/integration-tests | build/tools/gatewa
 leaks: services ## every service under valgrind
 	$(Q)B=$B tests/integration/operator/leaks.sh
 
-# ---- fuzzing: make fuzz T=stream TIME=60; a fuzzer is tests/fuzz/fuzz_<name>.c, its corpus tests/fuzz/corpus/<name>/ ----
-FUZZERS := $(patsubst tests/fuzz/fuzz_%.c,%,$(wildcard tests/fuzz/fuzz_*.c))
+# ---- fuzzing: make fuzz T=stream TIME=60; a fuzzer is tests/fuzz/*/fuzz_<name>.c, its corpus tests/fuzz/corpus/<name>/ ----
+FUZZ_SOURCES := $(wildcard tests/fuzz/*/fuzz_*.c)
+FUZZERS := $(patsubst fuzz_%.c,%,$(notdir $(FUZZ_SOURCES)))
 FUZZ    := $(or $T,$(FUZZERS))
 TIME    ?= 60
 CHANCE  ?= 0
@@ -74,19 +75,20 @@ fuzz-build:
 $(FUZZ:%=fuzz-%): fuzz-%: fuzz-build
 	@mkdir -p $F/corpus/$*
 	$(Q)$F/fuzz_$* -max_total_time=$(TIME) -seed=$(CHANCE) -timeout=20 -rss_limit_mb=2048 -print_final_stats=1 \
-		$(if $(wildcard tests/fuzz/$*.dict),-dict=tests/fuzz/$*.dict) -artifact_prefix=$F/$*- $F/corpus/$* $(wildcard tests/fuzz/corpus/$*)
+		$(addprefix -dict=,$(wildcard tests/fuzz/*/$*.dict)) -artifact_prefix=$F/$*- $F/corpus/$* $(wildcard tests/fuzz/corpus/$*)
 	@echo "ok - fuzzer $* found nothing in $(TIME) s"
 
-$(BUILD)/fuzz_%: $B/obj/tests/fuzz/fuzz_%.o $(service_obj) $B/libcore.a $B/libgateway.a
+$(foreach s,$(FUZZ_SOURCES),$(eval $(BUILD)/$(basename $(notdir $s)): $(call obj,$s)))
+$(FUZZERS:%=$(BUILD)/fuzz_%): $(service_obj) $B/libcore.a $B/libgateway.a
 	$(Q)$(LINK_TEST) -fsanitize=fuzzer $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 
 # Those who compare with somebody else's opinion. libjansson has functions of the same names as lib/json.
 $(BUILD)/fuzz_signature: LDLIBS += -lcjose -ljansson -Wl,--exclude-libs,ALL
 $(BUILD)/fuzz_target: $(NGINX_TREE)/objs/ngx_auto_config.h
-$B/obj/tests/fuzz/fuzz_target.o: TEST_CFLAGS += -Wno-pedantic -Wno-undef $(NGINX_INC)
-$B/obj/tests/fuzz/fuzz_target.o: | $(NGINX_TREE)/objs/ngx_auto_config.h
+$B/obj/tests/fuzz/gateway/fuzz_target.o: TEST_CFLAGS += -Wno-pedantic -Wno-undef $(NGINX_INC)
+$B/obj/tests/fuzz/gateway/fuzz_target.o: | $(NGINX_TREE)/objs/ngx_auto_config.h
 
-# ---- end to end: scenarios on a running cluster with the operator, tests/e2e/NN-name.sh; make e2e E2E=02 for one ----
+# ---- end to end: scenarios on a running cluster with the operator, tests/e2e/*/NN-name.sh; make e2e E2E=02 for one ----
 $B/tests/e2e/load: $B/obj/tests/e2e/load.o $B/libcore.a
 	@mkdir -p $(@D)
 	$(Q)$(LINK_TEST) $^ -o $@ $(LDLIBS) -lpthread

@@ -1,5 +1,5 @@
 /* The part of index.h that no watch event drives: leadership, resyncs and timers. */
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"

@@ -29,4 +29,4 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: tools/vulnerabilities.sh
+      - run: hack/vulnerabilities.sh

@@ -4,7 +4,7 @@
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 

@@ -1,11 +1,11 @@
 #include "api-svc/follow/response.h"
 
+#include "compiler/bundle.h"
+#include "compiler/setting/extension.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "toolkit/bundle.h"
-#include "toolkit/openapi/extension.h"
 
 static const char *setting_remedy(struct arena *a, const char *extension, bool is_root)
 {

@@ -1,6 +1,6 @@
 #include "api-svc/follow/source.h"
 
-#include "api-svc/status/metrics.h"
+#include "api-svc/workload/metrics.h"
 #include "lib/base/arena.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"

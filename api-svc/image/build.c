@@ -2,16 +2,18 @@
 
 #include "api-svc/expose/reach.h"
 #include "api-svc/image/recipe.h"
-#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
-#include "api-svc/inputs/target_endpoints.h"
-#include "api-svc/inputs/variables.h"
+#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/mounts.h"
+#include "api-svc/pod/variables.h"
+#include "api-svc/workload/target_endpoints.h"
+#include "compiler/bundle.h"
+#include "compiler/conf.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/build.h"
 #include "lib/api/dockerfile.h"
@@ -25,8 +27,6 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "toolkit/bundle.h"
-#include "toolkit/conf.h"
 
 enum {
 	QUEUED_S = 60,		/* the end of another build usually comes first */

@@ -28,7 +28,7 @@ struct image {
 struct build {
 	const struct contract *contract; /* NULL: nothing was compiled */
 	const char *documents_sha256;
-	const char *stage; /* see toolkit/bundle.h */
+	const char *stage; /* see compiler/bundle.h */
 	const struct build_recipe *recipe;
 	const char *input_hash;
 	const char *image; /* full name with tag; NULL: no registry is configured */

@@ -1,7 +1,9 @@
 #include "api-svc/inputs/api_policies.h"
 
-#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/stage_version.h"
+#include "compiler/bundle.h"
+#include "compiler/policy/policy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -9,8 +11,6 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "toolkit/bundle.h"
-#include "toolkit/policy/policy.h"
 
 #define STATUS_HASH "policyHash"
 

@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "compiler/toolkit.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/plan/reasons.h"
-#include "toolkit/toolkit.h"
 
 enum {
 	MESSAGE_MAX = 1000

@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 
+#include "compiler/toolkit.h"
 #include "lib/api/api.h"
 #include "lib/api/finding.h"
 #include "lib/api/mode.h"
@@ -16,7 +17,6 @@
 #include "lib/base/attr.h"
 #include "lib/base/vec.h"
 #include "lib/conf/conf.h"
-#include "toolkit/toolkit.h"
 
 struct json;
 struct needs;
@@ -93,7 +93,7 @@ struct inputs {
 
 	int image_stage_version; /* the newest that the image is known to read */
 	bool compiled;
-	struct vec service_calls;		/* of api-svc/status/backend_services.c */
+	struct vec service_calls;		/* of api-svc/inputs/backend_services.c */
 	struct toolkit_diagnostics diagnostics; /* of the compilation */
 
 	struct vec problems; /* struct problem * */

@@ -1,7 +1,7 @@
 #include "api-svc/pod/credentials.h"
 
-#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/deny_lists.h"
 #include "api-svc/pod/pod.h"

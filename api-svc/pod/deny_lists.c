@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
+#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "lib/api/security.h"

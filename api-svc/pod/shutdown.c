@@ -1,8 +1,8 @@
 #include "api-svc/pod/shutdown.h"
 
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/inputs/variables.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/pod/variables.h"
 #include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "compiler/openapi/model.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/limit/period.h"
 #include "gateway/core/mcp/tool.h"
@@ -10,7 +11,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "toolkit/openapi/model.h"
 
 enum {
 	MAX_SUMMARY = 120, /* bytes */

@@ -2,21 +2,21 @@
 
 #include <string.h>
 
-#include "api-svc/image/stage_version.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/pod/stage.h"
+#include "api-svc/inputs/stage_version.h"
+#include "api-svc/stage/stage.h"
+#include "compiler/bundle.h"
 #include "gateway/core/contract/contract.h"
+#include "lib/api/limit/policies.h"
+#include "lib/api/limit/ratelimiting.h"
 #include "lib/api/name.h"
-#include "lib/api/policies.h"
 #include "lib/api/portal.h"
-#include "lib/api/ratelimiting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "toolkit/bundle.h"
 
 #define UNLIMITED "Unlimited"
 

@@ -6,7 +6,7 @@
 #include "api-svc/names.h"
 #include "api-svc/pod/credentials.h"
 #include "api-svc/pod/pod.h"
-#include "api-svc/status/reports.h"
+#include "api-svc/stage/reports.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"

@@ -3,13 +3,13 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/pod/stage.h"
+#include "api-svc/stage/stage.h"
+#include "compiler/bundle.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
-#include "toolkit/bundle.h"
 
 static bool lines_contain(struct arena *a, const char *lines, const char *line)
 {

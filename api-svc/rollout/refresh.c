@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/status/reports.h"
+#include "api-svc/stage/reports.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -6,7 +6,7 @@
 #include "api-svc/rollout/loaded_files.h"
 #include "api-svc/rollout/refresh.h"
 #include "api-svc/rollout/rollout.h"
-#include "api-svc/status/reports.h"
+#include "api-svc/stage/reports.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/pod/workload.h"
-#include "api-svc/status/metrics.h"
+#include "api-svc/workload/metrics.h"
+#include "api-svc/workload/workload.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

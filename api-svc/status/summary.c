@@ -1,7 +1,7 @@
 #include "api-svc/status/summary.h"
 
 #include "gateway/core/contract/contract.h"
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

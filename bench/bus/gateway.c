@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "gateway/core/limit/count.h"
-#include "gateway/nginx/limit/memory.h"
+#include "gateway/shared/memory.h"
 #include "gateway/usage/login.h"
 #include "gateway/usage/quota/sync.h"
 #include "lib/base/arena.h"

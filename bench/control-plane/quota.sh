@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # How many calls a monthly quota of 1,000 allows through 10 edits, 3 rollouts and a deleted pod, with one and three replicas.
-# Calls continue during each step. It needs the operator on the local cluster (deploy/up.sh), and fails beyond 1 %.
+# Calls continue during each step. It needs the operator on the local cluster (hack/up.sh), and fails beyond 1 %.
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../../tests/e2e/lib.sh"
 story "a monthly quota"

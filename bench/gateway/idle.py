@@ -22,8 +22,8 @@ import bench
 import credentials
 
 sys.path.append(str(bench.ROOT / "tests/conformance"))
-from backend import NameServer  # noqa: E402
-from world import wait  # noqa: E402
+from support.backend import NameServer  # noqa: E402
+from support.world import wait  # noqa: E402
 
 CALLS_PER_S = 20
 PROBE_S = 5  # the kubelet's readiness probe

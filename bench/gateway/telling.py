@@ -12,8 +12,8 @@ import urllib.request
 from bench import ROOT, Candidate, commit, free_port, gateway, machine, make_contract, make_tokens, nginx, options_of, row
 
 sys.path.insert(0, str(ROOT / "tests/conformance"))
-from bus import Bus  # noqa: E402
-from tracing import Collector  # noqa: E402
+from support.bus import Bus  # noqa: E402
+from telemetry.tracing import Collector  # noqa: E402
 
 
 def counter(port, name, result):

@@ -13,7 +13,7 @@ here=$(dirname "$(readlink -f "$0")")
 run=$TMP/run front=$(free_port)
 mkdir "$run"
 sed "s|/run/portal|$run|g; s|listen 9443.*|listen 127.0.0.1:$front;|; /listen 8243/d; /ssl_certificate/d; s|limit_conn address 200|limit_conn address 2000|; 1i user root;" \
-	portal-svc/nginx.conf >"$TMP/nginx.conf"
+	portal/server/nginx.conf >"$TMP/nginx.conf"
 setpriv --pdeathsig TERM -- nginx -c "$TMP/nginx.conf" -e stderr &
 nginx_pid=$!
 

@@ -7,6 +7,8 @@
 #include "builder-svc/build/result.h"
 #include "builder-svc/build/state.h"
 #include "builder-svc/registry/append.h"
+#include "compiler/bundle.h"
+#include "compiler/toolkit.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -15,8 +17,6 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-#include "toolkit/bundle.h"
-#include "toolkit/toolkit.h"
 
 static void direct_read(struct build *b)
 {

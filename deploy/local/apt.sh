@@ -2,7 +2,7 @@
 # apt.sh [PACKAGE...]: installs the Debian packages that the project builds, tests and runs with, and those named. Does nothing
 # when all are there, and never removes a package.
 # apt.sh --gateway [PACKAGE...]: the same with only what builds and runs the toolkit and a gateway, but for the headers that
-# deploy/try.sh unpacks.
+# hack/try.sh unpacks.
 set -euo pipefail
 
 gateway=(

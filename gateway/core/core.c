@@ -4,10 +4,10 @@
 
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/claim_rule.h"
-#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/jwt/jwks.h"
+#include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
-#include "gateway/core/auth/token_cache.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"

@@ -1,5 +1,5 @@
 /* A decision under way, for the files that its steps are in. Nobody outside of this folder includes
- * this one (tools/layers.awk): what others may know is in core.h.
+ * this one (hack/layers.awk): what others may know is in core.h.
  *
  * A step returns false when the verdict is final.
  */
@@ -11,8 +11,8 @@
 #include <stdint.h>
 
 #include "gateway/core/auth/apikey.h"
-#include "gateway/core/auth/token.h"
-#include "gateway/core/auth/token_cache.h"
+#include "gateway/core/auth/jwt/token.h"
+#include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/http/route.h"
 #include "gateway/core/verdict.h"
 #include "lib/base/hash.h"

@@ -9,7 +9,7 @@
 #include <ngx_http.h>
 
 #include "gateway/core/core.h"
-#include "gateway/nginx/telemetry/text.h"
+#include "gateway/shared/text.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 

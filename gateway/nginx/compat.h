@@ -1,7 +1,7 @@
 /* Every use of nginx's internals: replaced handlers, and state that belongs to nginx's own modules.
  *
  * nginx promises none of it, so compat.c compiles only with the versions that it was checked with.
- * tools/layers.awk keeps these members of nginx's structs out of other files. */
+ * hack/layers.awk keeps these members of nginx's structs out of other files. */
 #ifndef GATEWAY_NGINX_COMPAT_H
 #define GATEWAY_NGINX_COMPAT_H
 

@@ -9,7 +9,7 @@ NGINX_INC  := $(addprefix -isystem $(NGINX_TREE)/,src/core src/event src/event/m
 	src/event/quic src/http/v3)
 GATEWAY_MODULE := $B/gateway/ngx_http_apim_module.so
 
-module_obj   := $(call obj,$(call src,gateway/nginx))
+module_obj   := $(call obj,$(call src,gateway/nginx gateway/shared))
 launcher_obj := $(call obj,$(wildcard gateway/launcher/*.c))
 
 gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-local $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
@@ -48,7 +48,7 @@ $B/bin/gateway: $(launcher_obj) $B/libgateway.a
 	@echo "  LD   $@"
 	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS)
 # Beside nginx, for usage and stored quotas: the only part of a gateway that knows the bus.
-usage_obj := $(call obj,$(call src,gateway/usage)) $B/obj/gateway/nginx/telemetry/text.o $B/obj/gateway/nginx/limit/memory.o
+usage_obj := $(call obj,$(call src,gateway/usage gateway/shared))
 $B/bin/gateway-usage: $B/obj/gateway/usage/main.o $(usage_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"

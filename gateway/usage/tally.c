@@ -1,6 +1,6 @@
 #include "gateway/usage/tally.h"
 
-#include "gateway/nginx/telemetry/text.h"
+#include "gateway/shared/text.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"

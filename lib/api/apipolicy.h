@@ -1,4 +1,5 @@
-/* spec of kind APIPolicy, decoded. The toolkit checks and applies its settings (toolkit/policy). */
+/* spec of kind APIPolicy, decoded. The toolkit checks and applies its settings (compiler/policy).
+ */
 #ifndef LIB_API_APIPOLICY_H
 #define LIB_API_APIPOLICY_H
 

@@ -61,7 +61,7 @@ enum effect {
 };
 
 /* What the author of an object may do with a field under tenantIsolation (docs/security.md).
- * api-svc/inputs/isolation.c enforces it for the kind API. */
+ * api-svc/validate/isolation.c enforces it for the kind API. */
 enum tenant_rule {
 	TENANTS_REFUSED, /* the object is not accepted if it has the field */
 	TENANTS_CHECKED, /* some values are refused; without a check in isolation.c, all are */

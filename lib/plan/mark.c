@@ -1,7 +1,7 @@
 #include "lib/plan/mark.h"
 
 #include "lib/api/api.h"
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/api/security.h"
 #include "lib/base/str.h"
 

@@ -1,6 +1,6 @@
 #include "portal/core/plans.h"
 
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"

@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-#include "gateway/core/auth/claims.h"
-#include "gateway/core/auth/jwks.h"
-#include "gateway/core/auth/token.h"
+#include "gateway/core/auth/jwt/claims.h"
+#include "gateway/core/auth/jwt/jwks.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

@@ -11,9 +11,9 @@
 #include "lib/plan/reasons.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/keys/seal.h"
 #include "portal/people/local.h"
 #include "portal/people/session.h"
-#include "portal/token/keys/seal.h"
 
 /* ---- the object ---- */
 

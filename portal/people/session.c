@@ -7,12 +7,12 @@
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
+#include "portal/keys/rest.h"
+#include "portal/keys/seal.h"
 #include "portal/people/binding.h"
 #include "portal/people/local.h"
 #include "portal/people/people.h"
 #include "portal/people/person.h"
-#include "portal/token/keys/seal.h"
-#include "portal/token/rest.h"
 
 /* ---- the cookie ---- */
 

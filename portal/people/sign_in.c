@@ -9,6 +9,7 @@
 #include "lib/json/json.h"
 #include "portal/core/email.h"
 #include "portal/core/txn.h"
+#include "portal/keys/seal.h"
 #include "portal/people/binding.h"
 #include "portal/people/local.h"
 #include "portal/people/openid.h"
@@ -17,7 +18,6 @@
 #include "portal/people/personal.h"
 #include "portal/people/provider.h"
 #include "portal/people/session.h"
-#include "portal/token/keys/seal.h"
 
 enum {
 	MAX_URL = 16 * 1024,

@@ -1,4 +1,4 @@
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

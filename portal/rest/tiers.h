@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 
 struct arena;
 struct vec;

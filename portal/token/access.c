@@ -8,12 +8,12 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/keys/keyring.h"
+#include "portal/keys/marks.h"
+#include "portal/keys/seal.h"
 #include "portal/token/claims.h"
 #include "portal/token/client.h"
-#include "portal/token/keys/keyring.h"
-#include "portal/token/keys/seal.h"
 #include "portal/token/revocation/denylist.h"
-#include "portal/token/revocation/marks.h"
 
 enum {
 	/* Header, signature and dots take 600 bytes; base64 makes four bytes of three. */

@@ -8,7 +8,7 @@
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
-#include "portal/token/keys/seal.h"
+#include "portal/keys/seal.h"
 
 static char *secret_of(
 	struct txn *t, const struct application *app, enum key_type type, int64_t generation)

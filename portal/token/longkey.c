@@ -10,11 +10,11 @@
 #include "portal/core/fault.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/keys/keyring.h"
+#include "portal/keys/marks.h"
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
-#include "portal/token/keys/keyring.h"
 #include "portal/token/revocation/denylist.h"
-#include "portal/token/revocation/marks.h"
 
 enum {
 	MAX_CLAIMS = ACCESS_MAX_BYTES / 2,

@@ -15,8 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from surroundings import World
-from world import PATIENCE, Tokens, make_certificates, name_matches, wait
+from support.surroundings import World
+from support.world import PATIENCE, Tokens, make_certificates, name_matches, wait
 
 # These files run only with their name as the pattern, or with this word in it.
 ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_clients": "official", "many_edits": "many_edits",
@@ -157,7 +157,7 @@ def pytest_runtest_logreport(report):
     properties = dict(report.user_properties)
     if report.failed:
         reason = textwrap.indent(f"{report.longreprtext}\nlogs: {properties.get('logs', 'none')}", "    ")
-        print(f"not ok - {name}\n{reason}\n# repeat with CASES={file}", flush=True)
+        print(f"not ok - {name}\n{reason}\n# repeat with CASES={Path(file).name}", flush=True)
     elif report.passed and (report.when == "call" or "afterwards" in properties):
         print(f"ok - {name}", flush=True)
     elif report.skipped:

@@ -1,6 +1,6 @@
 """A test for each dialog of cases/*.case."""
-from dialog import play, read_cases
-from world import HERE
+from support.dialog import play, read_cases
+from support.world import HERE
 
 DIALOGS = [case for path in sorted((HERE / "cases").glob("*.case")) for case in read_cases(path)]
 

@@ -12,10 +12,10 @@ import urllib.request
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from dialog import play
 from dialogs import DIALOGS
-from surroundings import World
-from world import PATIENCE, Tokens, credentials_of, make_certificates, name_matches, says_healthy, wait
+from support.dialog import play
+from support.surroundings import World
+from support.world import PATIENCE, Tokens, credentials_of, make_certificates, name_matches, says_healthy, wait
 
 HOW = """Makes the folder DIR/gateway with what the gateway has to be started with, starts backends, key managers and a name server at ADDRESS,
 waits until URL/health answers, and plays the cases. The folder holds contract.json, credentials, trust, resolv.conf and hosts: where they

@@ -44,7 +44,9 @@ part_of() { sed -n 's/^# full (\(.*\)): .*/\1/p' "$1"; }
 SINCE=$(date -u +%FT%TZ)
 export SINCE
 side_by_side=() alone=() long=()
-for scenario in "$here"/[0-9][0-9]-*.sh; do
+# Scenarios run in the order of their numbers, whatever their folders are.
+mapfile -t scenarios < <(find "$here" -name '[0-9][0-9]-*.sh' -printf '%f\t%p\n' | sort | cut -f2)
+for scenario in "${scenarios[@]}"; do
 	[[ ${scenario##*/} == *$pattern* ]] || continue
 	[[ -n $pattern || $(part_of "$scenario") == "${FULL:-}" ]] || continue
 	if is_marked alone "$scenario"; then

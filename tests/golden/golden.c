@@ -9,6 +9,7 @@
 
 #include "api-svc/reconcile.h"
 #include "builder-svc/reconcile.h"
+#include "cli/manifests/files.h"
 #include "endpoint-svc/endpoint.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -18,10 +19,9 @@
 #include "ratelimit-svc/ratelimit.h"
 #include "security-svc/security.h"
 #include "tests/support/difference.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
-#include "toolkit/cli/files.h"
 
 #define CASES "tests/golden"
 #define SPEC_HASH "apim.wso2.com/spec"

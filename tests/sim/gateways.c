@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "api-svc/pod/pod.h"
-#include "api-svc/pod/stage.h"
-#include "api-svc/pod/workload.h"
-#include "api-svc/status/reports.h"
+#include "api-svc/stage/reports.h"
+#include "api-svc/stage/stage.h"
+#include "api-svc/workload/workload.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -4,7 +4,7 @@
 #include "lib/json/json.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
-#include "portal/token/keys/keyring.h"
+#include "portal/keys/keyring.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
 

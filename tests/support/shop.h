@@ -9,7 +9,7 @@
 #define TESTS_SUPPORT_SHOP_H
 
 #include "gateway/core/core.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 
 enum {
 	NOW = 1700000000

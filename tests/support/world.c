@@ -9,7 +9,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/yaml/yaml.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/store.h"
 
 enum {

@@ -12,8 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/auth/jwks.h"
-#include "gateway/core/auth/token.h"
+#include "gateway/core/auth/jwt/jwks.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 

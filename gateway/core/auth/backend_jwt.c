@@ -4,8 +4,8 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
-#include "gateway/core/auth/token.h"
-#include "gateway/core/auth/token_cache.h"
+#include "gateway/core/auth/jwt/token.h"
+#include "gateway/core/auth/jwt/token_cache.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

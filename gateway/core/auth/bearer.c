@@ -1,10 +1,10 @@
 /* Tokens in the header: those that say themselves what they are, and those that a key manager
  * knows. */
 #include "gateway/core/auth/claim_rule.h"
-#include "gateway/core/auth/claims.h"
 #include "gateway/core/auth/introspection.h"
-#include "gateway/core/auth/jwks.h"
-#include "gateway/core/auth/token_cache.h"
+#include "gateway/core/auth/jwt/claims.h"
+#include "gateway/core/auth/jwt/jwks.h"
+#include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"

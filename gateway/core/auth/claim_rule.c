@@ -1,6 +1,6 @@
 #include "gateway/core/auth/claim_rule.h"
 
-#include "gateway/core/auth/claims.h"
+#include "gateway/core/auth/jwt/claims.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

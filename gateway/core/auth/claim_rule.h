@@ -7,7 +7,7 @@
 #ifndef GATEWAY_CORE_AUTH_CLAIM_RULE_H
 #define GATEWAY_CORE_AUTH_CLAIM_RULE_H
 
-#include "gateway/core/auth/token.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/contract/field.h"
 #include "lib/base/map.h"
 

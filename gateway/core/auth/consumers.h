@@ -6,7 +6,7 @@
 #ifndef GATEWAY_CORE_AUTH_CONSUMERS_H
 #define GATEWAY_CORE_AUTH_CONSUMERS_H
 
-#include "gateway/core/auth/token.h"
+#include "gateway/core/auth/jwt/token.h"
 
 struct loader;
 struct map;

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "gateway/core/auth/token.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 

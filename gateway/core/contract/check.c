@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "gateway/core/auth/claims.h"
-#include "gateway/core/auth/jwks.h"
-#include "gateway/core/auth/signature.h"
+#include "gateway/core/auth/jwt/claims.h"
+#include "gateway/core/auth/jwt/jwks.h"
+#include "gateway/core/auth/jwt/signature.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/finish.h"

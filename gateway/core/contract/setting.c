@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

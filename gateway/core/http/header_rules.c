@@ -1,6 +1,6 @@
 #include "gateway/core/http/header_rules.h"
 
-#include "gateway/core/auth/claims.h"
+#include "gateway/core/auth/jwt/claims.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/http/header.h"
 #include "lib/base/arena.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "gateway/core/auth/claim_rule.h"
-#include "gateway/core/auth/claims.h"
+#include "gateway/core/auth/jwt/claims.h"
 #include "gateway/core/contract/field.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/limit/condition.h"

@@ -1,7 +1,7 @@
 #include "gateway/nginx/auth/jwks.h"
 
-#include "gateway/core/auth/discovery.h"
-#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/jwt/discovery.h"
+#include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "lib/base/str.h"

@@ -4,7 +4,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
-#include "gateway/core/auth/jwks.h"
+#include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"

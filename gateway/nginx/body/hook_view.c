@@ -2,8 +2,8 @@
 
 #include <strings.h>
 
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/place.h"
-#include "gateway/core/auth/token.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
 

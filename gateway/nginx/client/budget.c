@@ -1,6 +1,6 @@
 #include "gateway/nginx/client/budget.h"
 
-#include "gateway/core/auth/token_cache.h"
+#include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/limit/condition.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"

@@ -2,8 +2,8 @@
 
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
-#include "gateway/nginx/limit/memory.h"
 #include "gateway/nginx/limit/replicas.h"
+#include "gateway/shared/memory.h"
 
 enum {
 	DEFAULT_COUNTERS = 65536, /* 5 MiB */

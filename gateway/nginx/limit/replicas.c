@@ -4,8 +4,8 @@
 #include "gateway/core/replica/datagram.h"
 #include "gateway/core/replica/share.h"
 #include "gateway/nginx/fetch/lookup.h"
-#include "gateway/nginx/limit/memory.h"
 #include "gateway/nginx/tick.h"
+#include "gateway/shared/memory.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 

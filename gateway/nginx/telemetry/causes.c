@@ -1,7 +1,7 @@
 #include "gateway/nginx/telemetry/causes.h"
 
-#include "gateway/nginx/telemetry/text.h"
 #include "gateway/schema/violation.h"
+#include "gateway/shared/text.h"
 
 enum {
 	MAX_TEXT = 500,

@@ -12,9 +12,9 @@
 #include "gateway/nginx/telemetry/causes.h"
 #include "gateway/nginx/telemetry/flush.h"
 #include "gateway/nginx/telemetry/metrics.h"
-#include "gateway/nginx/telemetry/text.h"
 #include "gateway/nginx/telemetry/trace.h"
 #include "gateway/nginx/telemetry/usage.h"
+#include "gateway/shared/text.h"
 
 enum {
 	LONGEST_PATH = 1024,

@@ -11,8 +11,8 @@
 #include "gateway/nginx/pod_memory.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/series.h"
-#include "gateway/nginx/telemetry/text.h"
 #include "gateway/nginx/telemetry/usage.h"
+#include "gateway/shared/text.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 

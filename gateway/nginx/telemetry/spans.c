@@ -4,7 +4,7 @@
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/telemetry/metrics.h"
-#include "gateway/nginx/telemetry/text.h"
+#include "gateway/shared/text.h"
 #include "lib/base/str.h"
 #include "lib/base/version.h"
 

@@ -3,7 +3,7 @@
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/telemetry/spans.h"
-#include "gateway/nginx/telemetry/text.h"
+#include "gateway/shared/text.h"
 
 enum {
 	LONGEST_SPANS = 16 * 1024, /* both of a call */

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "gateway/nginx/limit/memory.h"
+#include "gateway/shared/memory.h"
 #include "gateway/usage/login.h"
 #include "gateway/usage/quota/ledger.h"
 #include "lib/base/arena.h"

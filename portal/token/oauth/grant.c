@@ -6,12 +6,12 @@
 #include "lib/json/json.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/keys/rest.h"
 #include "portal/people/people.h"
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
 #include "portal/token/endpoints.h"
 #include "portal/token/oauth/oauth.h"
-#include "portal/token/rest.h"
 
 enum {
 	LIFE_DIGITS = 9,

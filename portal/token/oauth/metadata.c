@@ -4,9 +4,9 @@
 #include "lib/json/json.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/keys/keyring.h"
 #include "portal/token/claims.h"
 #include "portal/token/endpoints.h"
-#include "portal/token/keys/keyring.h"
 
 void endpoint_jwks(struct txn *t)
 {

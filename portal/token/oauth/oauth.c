@@ -8,8 +8,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
+#include "portal/keys/rest.h"
 #include "portal/token/client.h"
-#include "portal/token/rest.h"
 
 enum {
 	DESCRIPTION_MAX = 512,

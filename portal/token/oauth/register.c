@@ -5,9 +5,9 @@
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
 #include "portal/core/txn.h"
+#include "portal/keys/rest.h"
 #include "portal/people/people.h"
 #include "portal/token/endpoints.h"
-#include "portal/token/rest.h"
 
 enum {
 	MAX_NAME = 200,

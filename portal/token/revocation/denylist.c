@@ -9,8 +9,8 @@
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/keys/marks.h"
 #include "portal/token/lifetime.h"
-#include "portal/token/revocation/marks.h"
 
 /* A line has up to 92 bytes and a family's wildcard up to 68, so these fit into MARKS_MAX_BYTES. */
 enum {

@@ -14,9 +14,9 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/keys/marks.h"
 #include "portal/token/access.h"
 #include "portal/token/endpoints.h"
-#include "portal/token/revocation/marks.h"
 
 enum {
 	MAX_BYTES = 4 * 1024 * 1024, /* that gateways accept */

@@ -4,12 +4,12 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
+#include "portal/keys/marks.h"
+#include "portal/keys/rest.h"
 #include "portal/token/access.h"
 #include "portal/token/endpoints.h"
 #include "portal/token/oauth/oauth.h"
-#include "portal/token/rest.h"
 #include "portal/token/revocation/denylist.h"
-#include "portal/token/revocation/marks.h"
 
 static bool revoke(struct txn *t, const struct application *app, const char *id, int64_t expires_s)
 {

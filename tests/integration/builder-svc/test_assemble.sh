@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # test_assemble.sh: the Go tests of builder-svc/assemble. They run here, so that make unit needs no Go.
-exec "$(dirname "$0")/../../../tools/go-check.sh" test
+exec "$(dirname "$0")/../../../hack/go-check.sh" test

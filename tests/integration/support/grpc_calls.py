@@ -5,12 +5,12 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "conformance"))
-from endpoints import call
-from openapi import OPEN
-from proxying import grpc_backend
-from surroundings import World
-from traffic import ANY, serve, url
-from world import PATIENCE, Tokens, make_certificates, running
+from documents.openapi import OPEN
+from proxy.endpoints import call
+from proxy.proxying import grpc_backend
+from proxy.traffic import ANY, serve, url
+from support.surroundings import World
+from support.world import PATIENCE, Tokens, make_certificates, running
 
 with tempfile.TemporaryDirectory() as name:
     folder = Path(name)

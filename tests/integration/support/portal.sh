@@ -31,7 +31,7 @@ start_nginx() {
 	mkdir -p "$1/devportal"
 	ln -sfn "$TREE"/portal/site/pages/* "$1/devportal"
 	ln -sfn "$TREE/build/tools/markdown-it" "$1/devportal/vendor"
-	sed "s|/run/portal|$1|g; s|/usr/share/portal|$1|; s|listen 9443|listen 127.0.0.1:$2|; s|listen 8243|listen 127.0.0.1:$3|; 1i user root;" portal-svc/nginx.conf >"$1/nginx.conf"
+	sed "s|/run/portal|$1|g; s|/usr/share/portal|$1|; s|listen 9443|listen 127.0.0.1:$2|; s|listen 8243|listen 127.0.0.1:$3|; 1i user root;" portal/server/nginx.conf >"$1/nginx.conf"
 	setpriv --pdeathsig TERM -- nginx -c "$1/nginx.conf" -e stderr 2>"$1/nginx.log" &
 	nginx_pid=$!
 }

@@ -1,11 +1,11 @@
 #include "tests/support/released/image.h"
 
+#include "compiler/bundle.h"
+#include "compiler/toolkit.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
-#include "toolkit/bundle.h"
-#include "toolkit/toolkit.h"
 
 const char *released_image_compile(struct arena *a, const char *stem)
 {

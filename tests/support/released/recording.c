@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "cli/manifests/files.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -10,9 +11,8 @@
 #include "lib/plan/world.h"
 #include "tests/sim/controllers.h"
 #include "tests/sim/run.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
-#include "toolkit/cli/files.h"
 
 enum {
 	SEED = 1, /* two builds at a time */

@@ -6,7 +6,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 void user_put(struct sim *s, struct json *body)

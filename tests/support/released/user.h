@@ -2,7 +2,7 @@
 #ifndef TESTS_SUPPORT_RELEASED_USER_H
 #define TESTS_SUPPORT_RELEASED_USER_H
 
-#include "apictl/cli/commands.h"
+#include "cli/apictl/cli/commands.h"
 #include "tests/sim/inside.h"
 
 void user_put(struct sim *s, struct json *body);

@@ -7,7 +7,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
 #include "lib/x509/make.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 

@@ -1,8 +1,8 @@
 /* The pages of the reference that make golden-update writes from the tables of the code. */
 #include <stdlib.h>
 
-#include "apictl/cli/commands.h"
-#include "apictl/cli/help.h"
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cli/help.h"
 #include "gateway/core/contract/setting.h"
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
@@ -11,7 +11,7 @@
 #include "lib/conf/keys.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/golden.h"
 #include "tests/support/unit.h"
 

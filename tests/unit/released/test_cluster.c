@@ -11,7 +11,7 @@
 #include <dirent.h>
 #include <stdlib.h>
 
-#include "apictl/cli/commands.h"
+#include "cli/apictl/cli/commands.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -23,7 +23,7 @@
 #include "lib/yaml/yaml.h"
 #include "tests/sim/inside.h"
 #include "tests/sim/run.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/released/recording.h"
 #include "tests/support/released/user.h"
 #include "tests/support/unit.h"

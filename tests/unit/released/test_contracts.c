@@ -6,15 +6,15 @@
  * decided about the requests below. RECORD=<version> writes the latter. */
 #include <glob.h>
 
+#include "cli/manifests/files.h"
 #include "gateway/core/contract/load.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/released/image.h"
 #include "tests/support/unit.h"
-#include "toolkit/cli/files.h"
 
 /* The token in tests/data is from 2019, the certificate of its issuer is good until 2029. */
 enum {

@@ -15,7 +15,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/released/image.h"
 #include "tests/support/unit.h"
 

@@ -9,7 +9,7 @@
 #include "lib/base/err.h"
 #include "lib/json/json.h"
 #include "lib/svc/options.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 static void recording_check(const char *path)

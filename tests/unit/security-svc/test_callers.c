@@ -6,7 +6,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "security-svc/security.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 

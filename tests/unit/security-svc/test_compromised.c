@@ -11,7 +11,7 @@
 #include "lib/yaml/yaml.h"
 #include "security-svc/compromised.h"
 #include "security-svc/security.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 

@@ -8,7 +8,7 @@
 #include "lib/plan/reasons.h"
 #include "security-svc/observe.h"
 #include "security-svc/security.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 

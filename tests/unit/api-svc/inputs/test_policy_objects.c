@@ -1,13 +1,13 @@
 /* The Securities and RateLimitings that APIPolicies name, as a gateway gets them. */
+#include "compiler/bundle.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
-#include "toolkit/bundle.h"
 
 #define SYSTEM "wso2-system"
 #define JWT(issuer, more)                                                                          \

@@ -1,5 +1,5 @@
 #include "api-svc/reconcile.h"
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"

@@ -6,7 +6,7 @@
 #include "lib/json/json.h"
 #include "lib/x509/cert.h"
 #include "lib/x509/make.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 

@@ -5,7 +5,7 @@
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 

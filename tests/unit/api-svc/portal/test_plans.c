@@ -1,5 +1,5 @@
 /* spec.portal.plans, from the RateLimiting to the gateway's stage and the PortalAPI. */
-#include "lib/api/policies.h"
+#include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"

@@ -1,11 +1,11 @@
-/* What an API says when its gateway does not run. tests/e2e/67-failures.sh has the same on a
- * cluster. */
+/* What an API says when its gateway does not run. tests/e2e/resilience/67-failures.sh has the same
+ * on a cluster. */
 #include "lib/api/build.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 

@@ -1,5 +1,5 @@
 /* Settings and mounted files reach running pods, and the status follows what the pods report. */
-#include "api-svc/status/reports.h"
+#include "api-svc/stage/reports.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"

@@ -4,7 +4,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 

@@ -3,7 +3,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 static const struct json *converted(struct arena *a, struct verdict *v)

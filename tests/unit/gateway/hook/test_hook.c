@@ -2,7 +2,7 @@
 #include "gateway/hook/hook.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "tests/support/hooked.h"
+#include "tests/support/gateway/hooked.h"
 #include "tests/support/unit.h"
 
 /* ---- what scripts see and say ---- */

@@ -1,4 +1,4 @@
-/* Schemas in the form of a contract. tests/unit/toolkit/compile has those of documents. */
+/* Schemas in the form of a contract. tests/unit/compiler/schema has those of documents. */
 #include "gateway/schema/schema.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -4,7 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/support/world.h"
 

@@ -2,7 +2,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/msg/subject.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 static const char *const services[] = { "watcher", "security-svc", "ratelimit-svc", "endpoint-svc",

@@ -13,7 +13,7 @@
 #include "tests/sim/inside.h"
 #include "tests/sim/process.h"
 #include "tests/sim/run.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/golden.h"
 #include "tests/support/unit.h"
 

@@ -2,7 +2,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/x509/chain.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 static char *pem_of_der(struct arena *a)

@@ -4,7 +4,7 @@
 #include "lib/base/err.h"
 #include "lib/x509/make.h"
 #include "lib/x509/pair.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 static void certificate_needs_its_own_key(void **state UNUSED)

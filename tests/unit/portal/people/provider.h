@@ -6,11 +6,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/route.h"
+#include "portal/keys/keygen.h"
+#include "portal/keys/signing.h"
 #include "portal/people/people.h"
 #include "portal/people/session.h"
 #include "portal/people/sign_in.h"
-#include "portal/token/keys/keygen.h"
-#include "portal/token/keys/signing.h"
 #include "tests/unit/portal/people/scene.h"
 
 #define ISSUER "https://id.example/realms/shop"

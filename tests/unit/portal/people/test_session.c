@@ -2,10 +2,10 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/route.h"
+#include "portal/keys/rest.h"
 #include "portal/people/people.h"
 #include "portal/people/person.h"
 #include "portal/people/session.h"
-#include "portal/token/rest.h"
 #include "tests/unit/portal/people/scene.h"
 
 static const struct route_table *const tables[] = { &people_routes };

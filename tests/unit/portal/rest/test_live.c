@@ -1,6 +1,6 @@
 /* Plans and suspensions, from the REST API to the gateway's reader of the list. */
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/revoked.h"
-#include "gateway/core/auth/token.h"
 #include "portal/core/application.h"
 #include "tests/unit/portal/rest/customers.h"
 

@@ -1,4 +1,4 @@
-/* What belongs to somebody else does not exist. Roles: tests/unit/portal-svc/test_rights.c. */
+/* What belongs to somebody else does not exist. Roles: tests/unit/portal/server/test_rights.c. */
 #include "tests/unit/portal/rest/scene.h"
 
 #define ADMIN "/api/am/admin/v0.16"

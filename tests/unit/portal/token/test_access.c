@@ -1,7 +1,7 @@
 /* What access tokens are: read as gateways read them. */
-#include "gateway/core/auth/jwks.h"
-#include "gateway/core/auth/signature.h"
-#include "gateway/core/auth/token.h"
+#include "gateway/core/auth/jwt/jwks.h"
+#include "gateway/core/auth/jwt/signature.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "portal/token/access.h"
 #include "tests/unit/portal/token/scene.h"
 

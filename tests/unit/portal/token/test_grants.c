@@ -1,7 +1,7 @@
 /* POST /oauth2/token. Names of clauses are those of RFC 6749, unless another one is named. */
+#include "portal/keys/rest.h"
 #include "portal/people/people.h"
 #include "portal/token/access.h"
-#include "portal/token/rest.h"
 #include "tests/unit/portal/token/scene.h"
 
 static const char *header(struct answer a, const char *name)

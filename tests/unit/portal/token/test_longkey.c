@@ -1,6 +1,6 @@
 /* Long-lived API keys: what gateways can check of them, and how they end. */
 #include "gateway/core/auth/apikey.h"
-#include "portal/token/keys/signing.h"
+#include "portal/keys/signing.h"
 #include "portal/token/longkey.h"
 #include "tests/unit/portal/token/scene.h"
 

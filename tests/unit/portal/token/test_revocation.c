@@ -1,7 +1,7 @@
 /* Tokens that end before their time, what others are told about tokens, and what gateways are told
  * every two seconds. */
 #include "gateway/core/auth/introspection.h"
-#include "portal/token/revocation/marks.h"
+#include "portal/keys/marks.h"
 #include "portal/token/revocation/revoke.h"
 #include "tests/unit/portal/token/scene.h"
 

@@ -1,7 +1,7 @@
 /* The original's way to ask about tokens, by the words of our gateways. */
 #include "gateway/core/auth/introspection.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/soap.h"
-#include "gateway/core/auth/token.h"
 #include "portal/token/soap.h"
 #include "tests/unit/portal/token/scene.h"
 

@@ -4,7 +4,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 static struct claim_rule rule_of(struct arena *a, const char *name, const char *values)

@@ -3,7 +3,7 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 static size_t both[] = { 0, 1 };

@@ -1,6 +1,6 @@
 #include "gateway/core/auth/introspection.h"
+#include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/soap.h"
-#include "gateway/core/auth/token.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -5,7 +5,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 /* Golden contracts are valid ones. */

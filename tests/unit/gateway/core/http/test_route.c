@@ -1,7 +1,7 @@
 #include "gateway/core/http/reading.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 /* A contract of paths only; operations do not matter here. */

@@ -3,7 +3,7 @@
 #include "gateway/core/limit/window.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 enum {

@@ -4,12 +4,12 @@
 
 #include <stdlib.h>
 
+#include "compiler/toolkit.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
 #include "gateway/core/mcp/result.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "toolkit/toolkit.h"
 
 #define SHOP_ANY "schema: {type: [string, array, object]}"
 #define SHOP_POST "post: {x-apim-tool: {enabled: true}, "

@@ -1,5 +1,5 @@
 #include "gateway/core/mcp/text.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 #include "tests/unit/gateway/core/mcp/shop.h"
 

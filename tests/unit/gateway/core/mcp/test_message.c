@@ -1,6 +1,6 @@
 #include "gateway/core/mcp/message.h"
 #include "lib/base/arena.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 #define META_OF(version)                                                                           \

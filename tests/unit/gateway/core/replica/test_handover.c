@@ -1,6 +1,6 @@
 /* Counts through rollouts, without a store. */
 #include "gateway/core/replica/member.h"
-#include "tests/support/replicas.h"
+#include "tests/support/gateway/replicas.h"
 #include "tests/support/unit.h"
 
 enum {

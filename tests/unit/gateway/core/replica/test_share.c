@@ -1,6 +1,6 @@
 /* Limits that several replicas share, while all are well. */
 #include "gateway/core/limit/count.h"
-#include "tests/support/replicas.h"
+#include "tests/support/gateway/replicas.h"
 #include "tests/support/unit.h"
 
 static void so_many_pass_as_the_limit_says_whoever_is_asked(void **state)

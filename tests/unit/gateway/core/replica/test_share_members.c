@@ -1,6 +1,6 @@
 /* Shared limits while replicas come, leave and die. */
 #include "gateway/core/replica/member.h"
-#include "tests/support/replicas.h"
+#include "tests/support/gateway/replicas.h"
 #include "tests/support/unit.h"
 
 static void a_replica_that_comes_counts_at_once(void **state)

@@ -1,5 +1,5 @@
 /* Shared limits while replicas are not heard. */
-#include "tests/support/replicas.h"
+#include "tests/support/gateway/replicas.h"
 #include "tests/support/unit.h"
 
 static void an_owner_that_is_silent_delays_one_request_and_no_more(void **state)

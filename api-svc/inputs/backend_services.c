@@ -1,0 +1,254 @@
+#include "api-svc/inputs/backend_services.h"
+
+#include <ctype.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/endpoint.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+#define STATUS_HOSTS "backendHosts"
+
+enum {
+	MAX_CALLS = 100, /* further backends are not checked */
+	MAX_PORTS_SHOWN = 10,
+};
+
+struct service_host {
+	struct ref ref;
+	bool may_be_external; /* "orders.shop" has the form of "example.com" */
+};
+
+struct service_call {
+	const char *host;
+	int64_t port;
+	struct service_host service;
+};
+
+/* ---- hosts ---- */
+
+/* NAME, NAME.NAMESPACE, NAME.NAMESPACE.svc or NAME.NAMESPACE.svc.cluster.local. Another domain
+ * after "svc" may be that of another cluster. */
+static bool host_parse(const struct inputs *in, const char *host, struct service_host *ret)
+{
+	const char *name = arena_dupn(in->arena, host, strcspn(host, "."));
+	const char *rest = host + strlen(name);
+	const char *ns = in->ns;
+
+	if (*rest) {
+		ns = arena_dupn(in->arena, rest + 1, strcspn(rest + 1, "."));
+		rest += 1 + strlen(ns);
+	}
+	*ret = (struct service_host){ .ref = { KIND_SERVICE, ns, name },
+		.may_be_external = !*rest && !str_eq(ns, in->ns) };
+	return name_is_service(name) && name_is_label(ns) && !str_eq(host, "localhost") &&
+	       (!*rest || str_eq(rest, ".svc") || str_eq(rest, ".svc.cluster.local") ||
+		       str_eq(rest, ".svc.cluster.local."));
+}
+
+/* The Services of TargetEndpoints have another check. An isolated tenant learns nothing about other
+ * namespaces. */
+static bool service_is_checked(const struct inputs *in, struct ref ref)
+{
+	vec_foreach (const struct backend *, b, &in->backends)
+		if (str_eq(b->ref.ns, ref.ns) && str_eq(b->ref.name, ref.name))
+			return false;
+	return str_eq(ref.ns, in->ns) || !in->conf.tenant_isolation;
+}
+
+static bool service_is_own(const struct inputs *in, struct ref ref)
+{
+	return str_eq(ref.ns, in->ns) && str_eq(ref.name, in->name);
+}
+
+static bool host_is_alias(const struct inputs *in, const char *host)
+{
+	json_foreach (alias, in->conf.host_aliases)
+		json_foreach (name, json_get(alias, "hostnames"))
+			if (str_eq(json_str(name), host))
+				return true;
+	return false;
+}
+
+static void call_add(struct inputs *in, const char *url)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct contract_target target;
+	struct service_call *call;
+	struct err ignored;
+	char *host;
+
+	if (in->service_calls.n == MAX_CALLS ||
+		!contract_target_parse(scratch, url, &target, &ignored))
+		return;
+	vec_foreach (const struct service_call *, known, &in->service_calls)
+		if (str_eq_nocase(known->host, target.host) && known->port == target.port)
+			return;
+	host = arena_dup(in->arena, target.host);
+	for (char *at = host; *at; at++)
+		*at = (char)tolower((unsigned char)*at);
+	call = arena_alloc(in->arena, sizeof(*call));
+	*call = (struct service_call){ .host = host, .port = target.port };
+	if (host_parse(in, host, &call->service) && service_is_checked(in, call->service.ref) &&
+		!host_is_alias(in, host))
+		vec_add(in->arena, &in->service_calls, call);
+}
+
+void backend_services_collect(struct inputs *in, const struct contract *c)
+{
+	if (!in->conf.deploy)
+		return;
+	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
+		e++)
+		for (size_t i = 0; i < e->n_urls && !e->key_manager; i++)
+			if (!endpoint_url_is_drained(e, i))
+				call_add(in, e->urls[i]);
+}
+
+static struct json *hosts_json(const struct inputs *in)
+{
+	struct json *seen = json_object(in->arena);
+	struct json *hosts = json_array(in->arena);
+
+	vec_foreach (const struct service_call *, call, &in->service_calls)
+		json_set_bool(in->arena, seen, call->host, true);
+	json_foreach (host, seen)
+		json_add_str(in->arena, hosts, json_key(host));
+	return json_len(hosts) > 0 ? hosts : NULL;
+}
+
+static const struct json *hosts_stored(const struct inputs *in)
+{
+	return json_path(in->world->root, "status", STATUS_HOSTS, NULL);
+}
+
+void backend_services_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
+{
+	json_set(p->arena, p->status, STATUS_HOSTS, hosts_json(in));
+}
+
+/* ---- Services ---- */
+
+/* For a Service that is missing in another namespace: any one Service there shows that the
+ * namespace exists and may be read. NULL until it has been read. */
+static const struct world_list *namespace_sample(const struct inputs *in, const char *ns)
+{
+	return str_eq(ns, in->ns) ? NULL : world_list(in->world, KIND_SERVICE, ns, NULL);
+}
+
+static void service_need(const struct inputs *in, struct ref ref, struct needs *n)
+{
+	const struct object *service = world_find(in->world, ref.kind, ref.ns, ref.name);
+	const struct world_list *sample = namespace_sample(in, ref.ns);
+
+	/* As a dependency, the watcher would compare it with a version that was never read. */
+	if (sample && sample->is_denied)
+		return;
+	need_optional_input(n, ref);
+	if (service && !service->json && !str_eq(ref.ns, in->ns))
+		need_query(n, &(struct world_list){ .kind = KIND_SERVICE,
+				      .ns = ref.ns,
+				      .limit = 1,
+				      .is_optional = true });
+}
+
+void backend_services_need(const struct inputs *in, struct needs *n)
+{
+	json_foreach (host, hosts_stored(in)) {
+		struct service_host h;
+
+		if (json_str(host) && host_parse(in, json_str(host), &h) &&
+			service_is_checked(in, h.ref) && !service_is_own(in, h.ref))
+			service_need(in, h.ref, n);
+	}
+}
+
+static bool absence_is_certain(const struct inputs *in, const struct service_host *h)
+{
+	const struct world_list *sample = namespace_sample(in, h->ref.ns);
+
+	return !sample || (!sample->is_denied && (sample->items.n > 0 || !h->may_be_external));
+}
+
+static bool port_is_tcp(const struct json *port)
+{
+	const char *protocol = json_get_str(port, "protocol");
+
+	return !protocol || str_eq(protocol, "TCP");
+}
+
+/* The name of a headless or ExternalName Service resolves to addresses where any port may be open.
+ */
+static bool service_has_port(const struct json *spec, int64_t number)
+{
+	json_foreach (port, json_get(spec, "ports"))
+		if (port_is_tcp(port) && json_get_int(port, "port", 0) == number)
+			return true;
+	return str_eq(json_get_str(spec, "clusterIP"), "None") ||
+	       str_eq(json_get_str(spec, "type"), "ExternalName");
+}
+
+static const char *ports_text(struct arena *a, const struct json *spec)
+{
+	const char *text = "";
+	size_t n = 0;
+
+	json_foreach (port, json_get(spec, "ports"))
+		if (port_is_tcp(port) && n++ < MAX_PORTS_SHOWN)
+			text = arena_printf(a, "%s,%s %lld", text, n == 1 ? " only" : "",
+				(long long)json_get_int(port, "port", 0));
+	return n > MAX_PORTS_SHOWN ? arena_printf(a, "%s and others", text) : text;
+}
+
+/* One document may call another through the gateway's own ports. */
+static struct check own_call_check(const struct inputs *in, const struct service_call *call)
+{
+	if (call->port == in->conf.http_port || call->port == in->conf.https_port)
+		return CHECK_NONE;
+	return check_failed(in->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,
+		PATIENCE_ENDLESS,
+		"backend %s:%lld: Service \"%s\" is the gateway's own, because it has the API's name; "
+		"rename the API, such as to \"%s-api\", or the backend's Service",
+		call->host, (long long)call->port, in->name, in->name);
+}
+
+static struct check call_check(const struct inputs *in, const struct service_call *call)
+{
+	const struct ref ref = call->service.ref;
+	const struct object *service = world_find(in->world, ref.kind, ref.ns, ref.name);
+	const struct json *spec = service ? json_get(service->json, "spec") : NULL;
+
+	if (service_is_own(in, ref))
+		return own_call_check(in, call);
+	if (!service || service_has_port(spec, call->port) ||
+		(!service->json && !absence_is_certain(in, &call->service)))
+		return CHECK_NONE;
+	if (!service->json)
+		return check_failed(in->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,
+			PATIENCE_ENDLESS,
+			"backend %s:%lld: Service \"%s\" not found in namespace \"%s\"; create it, or correct the backend's URL",
+			call->host, (long long)call->port, ref.name, ref.ns);
+	return check_failed(in->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,
+		PATIENCE_ENDLESS,
+		"backend %s:%lld: Service \"%s\" has no port %lld%s; correct the backend's URL, or add the port",
+		call->host, (long long)call->port, ref.name, (long long)call->port,
+		ports_text(in->arena, spec));
+}
+
+struct check backend_services_check(const struct inputs *in)
+{
+	const struct json *hosts = hosts_json(in);
+	const bool are_read = hosts ? json_equal(hosts, hosts_stored(in)) : !hosts_stored(in);
+	struct check c = CHECK_NONE;
+
+	vec_foreach (const struct service_call *, call, &in->service_calls)
+		c = check_worse(c, call_check(in, call));
+	return are_read ? c : check_again(c, PLAN_POLL_S);
+}

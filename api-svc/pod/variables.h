@@ -1,0 +1,22 @@
+/* spec.environmentVariables, applied to the contract as the gateway applies them at its start. */
+#ifndef API_SVC_POD_VARIABLES_H
+#define API_SVC_POD_VARIABLES_H
+
+#include <stdbool.h>
+
+struct conf_mount;
+struct contract;
+struct inputs;
+struct json;
+
+/* The entries of a mount that become variables of the gateway; NULL: there are none. */
+const struct json *variables_of_mount(const struct inputs *in, const struct conf_mount *m);
+
+/* Refuses values, of the API or of a mount, with which the gateway would not start. */
+void variables_read(struct inputs *in);
+
+/* Adds a finding for each variable and each Secret of spec.backendSecrets that has no effect.
+ * Returns false, with a problem, if no gateway would start. */
+bool variables_check(struct inputs *in, const struct contract *c);
+
+#endif

@@ -1,0 +1,186 @@
+#include "api-svc/stage/stage.h"
+
+#include <string.h>
+
+#include "api-svc/image/build.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/stage_version.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/pod.h"
+#include "api-svc/stage/reports.h"
+#include "gateway/core/contract/contract.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+#define ANNOTATION_STAGE "apim.wso2.com/stage"
+#define ANNOTATION_DOCUMENTS "apim.wso2.com/documents-sha256"
+#define ANNOTATION_LISTENERS "apim.wso2.com/listeners" /* a change of nginx.conf rolls the pods */
+#define ANNOTATION_OLD_IMAGE "apim.wso2.com/image-needs-rollouts"
+#define ANNOTATION_UNCONFIRMED "apim.wso2.com/replaces-unconfirmed"
+#define STAGE_FOLDER "/etc/gateway/stage"
+
+enum {
+	REVISION_DIGITS = 16,
+	TEMPLATE_DIGITS = 10,
+};
+
+static const char *image_id(const struct image *image)
+{
+	return image->digest ? image->digest : image->ref;
+}
+
+static const char *stage_revision(
+	const struct inputs *in, const struct build *b, const struct image *image)
+{
+	struct arena *a = in->arena;
+	const char *text = arena_printf(a, "%s\n%s", image_id(image), b->stage);
+
+	/* Variables can replace backends. */
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (strstr(e->name, "_endpoint_"))
+			text = arena_printf(a, "%s\n%s=%s", text, e->name, e->value);
+	return arena_dupn(a, sha256_hex(a, text, strlen(text)), REVISION_DIGITS);
+}
+
+/* A former image of this API has the scripts of its time, which the history does not keep. */
+struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image)
+{
+	return (struct stage){ b->stage, stage_revision(in, b, image),
+		in->rollback ? NULL : b->documents_sha256 };
+}
+
+struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
+{
+	const bool is_open = json_path(secret, "data", STAGE_CANDIDATE, NULL) != NULL;
+	struct arena *a = in->arena;
+
+	return (struct stage){
+		data_entry(a, secret, is_open ? STAGE_CANDIDATE : STAGE_ACCEPTED, NULL),
+		data_entry(a, secret, is_open ? STAGE_CANDIDATE_REVISION : STAGE_ACCEPTED_REVISION,
+			NULL),
+		data_entry(a, secret, STAGE_DOCUMENTS, NULL),
+	};
+}
+
+static const struct json *live_template(const struct inputs *in)
+{
+	return json_path(
+		world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name), "spec", "template", NULL);
+}
+
+static void file_add(struct pod *pod, struct json *items, const char *path, const char *annotation,
+	const char *text)
+{
+	struct arena *a = pod->arena;
+
+	json_set_str(a, pod->annotations, annotation, text);
+	json_add(items, json_format(a, "{'path':%s,'fieldRef':{'apiVersion':'v1','fieldPath':%s}}",
+				path, arena_printf(a, "metadata.annotations['%s']", annotation)));
+}
+
+static void template_fill(const struct stage *stage, struct pod *pod)
+{
+	struct json *items = json_array(pod->arena);
+
+	file_add(pod, items, STAGE_ACCEPTED, ANNOTATION_STAGE, stage->text);
+	if (stage->documents_sha256)
+		file_add(
+			pod, items, STAGE_DOCUMENTS, ANNOTATION_DOCUMENTS, stage->documents_sha256);
+	pod_mount(pod,
+		json_format(pod->arena, "{'name':%s,'downwardAPI':{'items':%j}}", POD_STAGE_VOLUME,
+			items),
+		STAGE_FOLDER, NULL);
+	pod_add_variable(pod, "GATEWAY_REVISION", stage->revision);
+}
+
+/* mgwRuntimeImg may name the gateway of an earlier release, and spec.imageStageVersion may be
+ * wrong. Such pods would ignore every edit. */
+static bool image_has_proved_old(const struct inputs *in, const struct image *image)
+{
+	const char *container = names_gateway_container(in->arena, in->name);
+	const struct vec reports = reports_read(in->world);
+
+	vec_foreach (const struct report *, r, &reports) {
+		const char *runs =
+			json_get_str(pod_member(r->pod, "containers", container), "image");
+
+		if (r->is_too_old && runs && str_ends(runs, image_id(image)))
+			return true;
+	}
+	return str_eq(meta_annotation(live_template(in), ANNOTATION_OLD_IMAGE), image_id(image));
+}
+
+bool stage_image_has_proved_old(const struct json *pod)
+{
+	return meta_annotation(pod, ANNOTATION_OLD_IMAGE) != NULL;
+}
+
+/* The name of the last Secret whose candidate needed a rollout; NULL: none did. */
+static const char *unconfirmed_secret(const struct inputs *in)
+{
+	const char *name = stage_live_secret(in);
+	const struct json *secret = world_get(in->world, KIND_SECRET, in->ns, name);
+
+	if (str_eq(meta_annotation(secret, ANNOTATION_CANDIDATE), CANDIDATE_UNCONFIRMED))
+		return name;
+	return meta_annotation(live_template(in), ANNOTATION_UNCONFIRMED);
+}
+
+void stage_fill(
+	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod)
+{
+	const struct stage stage = stage_make(in, b, image);
+	const bool is_old = image_has_proved_old(in, image);
+	struct arena *a = in->arena;
+
+	if (is_old)
+		json_set_str(a, pod->annotations, ANNOTATION_OLD_IMAGE, image_id(image));
+	if (is_old || in->image_stage_version < STAGE_VERSION_IN_PLACE) {
+		template_fill(&stage, pod);
+		return;
+	}
+	json_set_str(a, pod->annotations, ANNOTATION_DOCUMENTS, stage.documents_sha256);
+	json_set_str(a, pod->annotations, ANNOTATION_UNCONFIRMED, unconfirmed_secret(in));
+	json_set_str(
+		a, pod->annotations, ANNOTATION_LISTENERS, contract_listener_text(a, b->contract));
+	pod->stage = json_format(a, "{'name':%s}", POD_STAGE_VOLUME);
+	pod_mount(pod, pod->stage, STAGE_FOLDER, NULL);
+}
+
+const char *stage_name_secret(const struct inputs *in, struct pod *pod)
+{
+	struct arena *a = in->arena;
+	const char *name;
+
+	if (!pod->stage)
+		return NULL;
+	name = names_stage(a, in->name, arena_dupn(a, pod_sha256(pod), TEMPLATE_DIGITS));
+	json_set(a, pod->stage, "secret", json_format(a, "{'secretName':%s}", name));
+	return name;
+}
+
+const char *stage_live_secret(const struct inputs *in)
+{
+	const char *name = pod_stage_secret(live_template(in));
+
+	return name && str_starts(name, names_stage(in->arena, in->name, "")) ? name : NULL;
+}
+
+const char *stage_of_deployment(const struct inputs *in)
+{
+	const char *name = stage_live_secret(in);
+
+	return name ? stage_of_secret(in, world_get(in->world, KIND_SECRET, in->ns, name)).text
+		    : meta_annotation(live_template(in), ANNOTATION_STAGE);
+}
+
+void stage_record(struct plan *p, const char *rolled_out)
+{
+	json_set_str(p->arena, p->status, "revision",
+		rolled_out ? rolled_out
+			   : json_str(json_path(p->world->root, "status", "revision", NULL)));
+}

@@ -1,0 +1,13 @@
+/* The API's own fields, and the operator's configuration. */
+#ifndef API_SVC_VALIDATE_CONFIGURATION_H
+#define API_SVC_VALIDATE_CONFIGURATION_H
+
+struct inputs;
+struct needs;
+struct pod;
+
+void configuration_read(struct inputs *in);
+void configuration_need(const struct inputs *in, struct needs *n);
+void configuration_fill(const struct inputs *in, struct pod *pod);
+
+#endif

@@ -1,0 +1,227 @@
+#include "api-svc/validate/isolation.h"
+
+#include "api-svc/expose/routes.h"
+#include "api-svc/inputs/diagnostics.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/variables.h"
+#include "lib/api/field.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+#define PASSWORD_REMEDY "put it into a Secret and name that in spec.backendSecrets"
+
+/* ---- variables ---- */
+
+/* None of these moves a file, a secret or a check of the gateway. */
+static bool variable_is_allowed(const char *name)
+{
+	static const char *const allowed[] = { "GATEWAY_DRAIN_SECONDS", "GATEWAY_LIMIT_COUNTERS",
+		"GATEWAY_LOG_LEVEL", "GATEWAY_PRE_STOP_SECONDS", "GATEWAY_REVISION_HEADER",
+		"GATEWAY_WORKERS", "OTEL_RESOURCE_ATTRIBUTES", "OTEL_SERVICE_NAME",
+		"OTEL_TRACES_SAMPLER", "OTEL_TRACES_SAMPLER_ARG" };
+
+	for (size_t i = 0; i < ARRAY_LEN(allowed); i++)
+		if (str_eq(name, allowed[i]))
+			return true;
+	return strstr(name, "_endpoint_") || str_ends(name, "_basic_username");
+}
+
+/* Returns why the API may not set it, or NULL. */
+static const char *variable_check(const struct inputs *in, const struct api_env *e)
+{
+	if (str_ends(e->name, "_basic_password"))
+		return "is a password, which role view can read here; " PASSWORD_REMEDY;
+	if (!variable_is_allowed(e->name))
+		return "is not among the variables that an API may set (docs/security.md); remove it";
+	if (str_eq(e->name, "GATEWAY_LOG_LEVEL") && str_starts(e->value, "debug"))
+		return "is debug, at which nginx logs passwords and tokens; use info";
+	if (strstr(e->value, "$("))
+		return "contains \"$(\", which would insert another variable; write the value itself";
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		if (json_get(variables_of_mount(in, m), e->name))
+			return "is set by the operator's mgw-deployment-configs; remove it";
+	return NULL;
+}
+
+static void check_variables(struct inputs *in)
+{
+	vec_foreach (const struct api_env *, e, &in->api.env) {
+		const char *wrong = variable_check(in, e);
+
+		if (wrong)
+			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
+				"tenantIsolation refuses %.100s: it %s", e->name, wrong);
+	}
+}
+
+/* ---- passwords ---- */
+
+/* A document with the right title would get that password for a backend of its choice. */
+static void check_mounted_passwords(struct inputs *in)
+{
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		json_foreach (entry, variables_of_mount(in, m))
+			if (str_ends(json_key(entry), "_basic_password"))
+				inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+					"%s \"%s\" of namespace \"%s\" gives every gateway the password %s, which "
+					"tenantIsolation refuses; ask the operator's administrator to remove the entry, " PASSWORD_REMEDY,
+					kind_info(m->kind)->kind, m->name, m->ns, json_key(entry));
+}
+
+static void check_document_passwords(struct inputs *in)
+{
+	vec_foreach (const struct toolkit_diagnostic *, d, &in->scan.diagnostics.list)
+		if (str_eq(d->code, "PasswordInDocument")) {
+			struct toolkit_diagnostic refusal = *d;
+
+			refusal.message =
+				"tenantIsolation refuses a password in a document; " PASSWORD_REMEDY;
+			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION, "%s",
+				diagnostics_text(in->arena, &refusal));
+		}
+}
+
+/* ---- hosts and ports ---- */
+
+/* ExternalDNS points these names at the gateway's Service. */
+static void check_dns_names(struct inputs *in)
+{
+	json_foreach (annotation, in->api.service_annotations) {
+		const char *key = json_key(annotation);
+		const char *text = json_str(annotation);
+
+		if (!text || !str_starts(key, "external-dns.") || !str_ends(key, "hostname"))
+			continue;
+		for (text += strspn(text, ", "); *text; text += strspn(text, ", ")) {
+			const char *host = arena_dupn(in->arena, text, strcspn(text, ", "));
+
+			if (!conf_host_is_allowed(&in->conf, in->ns, host, "", false))
+				inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+					"spec.service.annotations: namespace \"%s\" may not serve %.253s; ask the "
+					"operator's administrator to add it to allowedHosts in ConfigMap controller-config",
+					in->ns, host);
+			text += strlen(host);
+		}
+	}
+}
+
+/* The gateway would be ready and never answer. */
+static void check_transports(struct inputs *in)
+{
+	for (size_t i = 0; in->scanned && i < in->n_documents; i++) {
+		const struct json *list = json_get(in->documents[i].root, "x-wso2-transports");
+
+		if (json_len(list) == 1 && str_eq(json_str(json_first(list)), "http"))
+			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
+				"ConfigMap \"%s\", x-wso2-transports: has only http, but httpsOnly of ConfigMap "
+				"apim-config closes that port; add https",
+				in->documents[i].name);
+	}
+}
+
+/* ---- what Kubernetes would apply across namespaces ---- */
+
+static bool names_namespaces(const struct json *v)
+{
+	if (json_len(json_get(v, "namespaces")) > 0 || json_get(v, "namespaceSelector"))
+		return true;
+	json_foreach (member, json_is_object(v) || json_is_array(v) ? v : NULL)
+		if (names_namespaces(member))
+			return true;
+	return false;
+}
+
+/* The scheduler keeps other pods away from a pod's anti-affinity, too. */
+static void check_affinity(struct inputs *in)
+{
+	if (names_namespaces(in->api.affinity))
+		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.placement.affinity",
+			"tenantIsolation refuses namespaces and namespaceSelector, which could keep other teams' pods from being scheduled; remove them");
+}
+
+static bool annotation_is_allowed(const struct conf *c, const char *key)
+{
+	vec_foreach (const char *, entry, &c->service_annotations)
+		if (str_ends(entry, "*") ? strncmp(key, entry, strlen(entry) - 1) == 0
+					 : str_eq(key, entry))
+			return true;
+	return false;
+}
+
+/* Load balancers take addresses, certificates and firewall rules from annotations. */
+static void check_annotations(struct inputs *in)
+{
+	json_foreach (annotation, in->api.service_annotations)
+		if (!annotation_is_allowed(&in->conf, json_key(annotation)))
+			inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+				"spec.service.annotations: tenantIsolation refuses %.200s; ask the operator's administrator to add it to "
+				"allowedServiceAnnotations in ConfigMap controller-config",
+				json_key(annotation));
+}
+
+static void check_image(struct inputs *in)
+{
+	if (in->no_credentials)
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+			"spec.image: tenantIsolation refuses %s; ask the operator's administrator to add its "
+			"repository to imagesWithCredentials in ConfigMap controller-config, or remove spec.image",
+			in->api.image);
+}
+
+/* ---- the rows of the API's fields ---- */
+
+/* One for each row with TENANTS_CHECKED. */
+static const struct field_check {
+	const char *field;
+	void (*run)(struct inputs *in);
+} checks[] = {
+	{ "definition.configmapName", check_document_passwords },
+	{ "definition.swaggerConfigmapNames", check_document_passwords },
+	{ "definition.fromService", check_document_passwords },
+	{ "environmentVariables", check_variables },
+	{ "image", check_image },
+	{ "ingressHostname", NULL }, /* expose.c: a refused host must not hold back the gateway */
+	{ "httpRoute.hostnames", NULL }, /* the same */
+	{ "placement.affinity", check_affinity },
+	{ "service.annotations", check_annotations },
+};
+
+static const struct field_check *check_find(const struct spec_field *row)
+{
+	for (size_t i = 0; i < ARRAY_LEN(checks); i++)
+		if (row->tenants == TENANTS_CHECKED && str_eq(checks[i].field, row->field.key))
+			return &checks[i];
+	return NULL;
+}
+
+void isolation_check_fields(struct inputs *in, const struct spec_field *table)
+{
+	const struct json *spec = json_get(in->world->root, "spec");
+
+	for (const struct spec_field *row = table; row->field.key; row++) {
+		const char *path = row->tenants == TENANTS_ALLOWED
+					   ? NULL
+					   : spec_path_if_given(in->arena, spec, row);
+		const struct field_check *check = check_find(row);
+
+		if (path && !check)
+			finding_add(&in->findings, FINDING_INVALID_FIELD, path,
+				"tenantIsolation refuses this field; remove it");
+		else if (path && check->run)
+			check->run(in);
+	}
+}
+
+void isolation_check(struct inputs *in)
+{
+	check_dns_names(in);
+	if (!routes_allow_http(in))
+		check_transports(in);
+	if (!in->conf.tenant_isolation)
+		return;
+	check_mounted_passwords(in);
+	isolation_check_fields(in, api_fields);
+}

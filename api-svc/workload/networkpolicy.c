@@ -1,0 +1,52 @@
+#include "api-svc/workload/networkpolicy.h"
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/workload/workload.h"
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+/* On namespaces whose pods may read metrics. */
+#define LABEL_MONITORING "apim.wso2.com/monitoring"
+
+/* api-svc reads from the same port whether a gateway has its issuers' keys. */
+static struct json *metrics_rule(const struct inputs *in)
+{
+	return json_format(in->arena,
+		"{'ports':[{'protocol':'TCP','port':%d}],'from':["
+		"{'namespaceSelector':{'matchLabels':{'" LABEL_MONITORING "':'true'}}},"
+		"{'namespaceSelector':{'matchLabels':{'kubernetes.io/metadata.name':%s}},"
+		"'podSelector':{'matchLabels':{'app.kubernetes.io/name':'api-svc'}}}]}",
+		GATEWAY_METRICS_PORT, in->world->system_ns);
+}
+
+/* Not the API's own name, which a team may have given to a policy of its own. */
+static const char *policy_name(const struct inputs *in)
+{
+	return arena_printf(in->arena, "%s-mgw", in->name);
+}
+
+static struct json *policy_manifest(const struct inputs *in)
+{
+	const struct json *pods =
+		json_format(in->arena, "{'matchLabels':{'" LABEL_GATEWAY "':%s}}", in->name);
+
+	return json_format(in->arena,
+		"{'apiVersion':'networking.k8s.io/v1','kind':'NetworkPolicy','metadata':{'name':%s},"
+		"'spec':{'podSelector':%j,'policyTypes':['Ingress'],'ingress':["
+		"{'ports':[{'protocol':'TCP','port':%l},{'protocol':'TCP','port':%l}]},%j,"
+		"{'ports':[{'protocol':'UDP'}],'from':[{'podSelector':%j}]}]}}",
+		policy_name(in), pods, in->conf.https_port, in->conf.http_port, metrics_rule(in),
+		pods);
+}
+
+void networkpolicy_apply(struct plan *p, const struct inputs *in)
+{
+	struct child recorded;
+
+	if (in->conf.network_policies && in->conf.deploy)
+		plan_apply(p, policy_manifest(in), 0);
+	else if (world_child(p->world, KIND_NETWORK_POLICY, policy_name(in), &recorded))
+		plan_delete(p, (struct ref){ KIND_NETWORK_POLICY, in->ns, policy_name(in) }, NULL);
+}

@@ -1,0 +1,29 @@
+/* The Kubernetes objects that serve one API: gateway Deployment, Service and autoscaler.
+ *
+ * Pure builders: equal input, equal manifest. Names, ports and labels are those users and scripts
+ * already rely on (Deployment and Service `<api>`, container `mgw<api>`, HPA `<api>-hpa`, label
+ * `app: <api>`, ports 9095 and 9090).
+ */
+#ifndef API_SVC_WORKLOAD_WORKLOAD_H
+#define API_SVC_WORKLOAD_WORKLOAD_H
+
+#include <stdint.h>
+
+#include "lib/api/gateway_pod.h"
+
+struct inputs;
+struct json;
+struct pod;
+
+enum {
+	GATEWAY_METRICS_PORT = 9797,
+};
+
+/* What every gateway's pod has, but for its image. */
+void workload_pod(const struct inputs *in, struct pod *ret);
+
+struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64_t replicas);
+struct json *workload_service(const struct inputs *in);
+struct json *workload_hpa(const struct inputs *in);
+
+#endif

@@ -1,0 +1,493 @@
+#include "cli/apictl/cli/commands.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/version.h"
+
+#define CHANGE_FLAGS "dry-run wait timeout output"
+#define API_FLAGS                                                                                  \
+	"name version namespace from-file backend base-path replicas mode env image hostname "     \
+	"published-version security override strict " CHANGE_FLAGS
+#define ONE_API "environment name version provider"
+
+/* The order is that of --help. Of several rows with the same verb, the first is shown for
+ * `VERB --help`. */
+const struct command commands[] = {
+	{
+		.verb = "add",
+		.noun = "api",
+		.plural = "apis",
+		.run = add_run,
+		.cluster = true,
+		.reports = true,
+		.flags = API_FLAGS " from-service",
+		.arguments = "-n NAME --from-file=FILE",
+		.about = "add an API from an OpenAPI document",
+		.more = "Makes a ConfigMap with the document and an API that names it. With several documents,\n"
+			"one gateway serves them all. MODE is privateJet, sidecar, shared or serverless.\n\n"
+			"If the API portal is installed, it shows the API to all signed-in users, unless\n"
+			"spec.portal changes that (kubectl explain api.spec.portal).\n\n"
+			"  apictl add api -n online-store --from-file=products_swagger.yaml\n"
+			"  apictl add api online-store -n shop --from-file=swagger.yaml --replicas=2\n"
+			"  apictl add api orders --from-service=orders-app --base-path=/orders/v1 \\\n"
+			"      --published-version=v1 --security=keycloak",
+	},
+	{
+		.verb = "update",
+		.noun = "api",
+		.plural = "apis",
+		.run = update_run,
+		.cluster = true,
+		.reports = true,
+		.flags = API_FLAGS,
+		.arguments = "-n NAME --from-file=FILE",
+		.about = "give an API a new document",
+		.more = "Replaces the content of the ConfigMaps that the API names; the gateway follows by a\n"
+			"rolling update. A field without a flag keeps its value; --env replaces all variables.\n"
+			"MODE is privateJet, sidecar, shared or serverless.\n\n"
+			"  apictl update api -n online-store --from-file=products_swagger.yaml",
+	},
+	{
+		.verb = "get",
+		.noun = "api",
+		.plural = "apis",
+		.run = get_run,
+		.cluster = true,
+		.kubectl = true,
+		.flags = "namespace all-namespaces",
+		.takes_words = true,
+		.arguments = "[NAME...]",
+		.about = "list APIs of the cluster",
+		.more = "  apictl get apis\n  apictl get apis -n shop",
+	},
+	{
+		.verb = "status",
+		.run = status_run,
+		.cluster = true,
+		.flags = "name namespace",
+		.required = "name",
+		.arguments = "NAME",
+		.about =
+			"show whether an API is built, deployed and reachable, and what to do next",
+		.more = "Also shows missing throttling tiers, warnings about the document, and whether the portal\n"
+			"blocks calls. The exit status is 1 while a row needs action. Backend URLs are not tested.\n\n"
+			"  apictl status online-store\n  apictl status online-store -n shop",
+	},
+	{
+		.verb = "explain",
+		.run = explain_run,
+		.run_files = explain_files_run,
+		.cluster = true,
+		.kubectl = true,
+		.kubectl_word = true,
+		.flags = "namespace manifests output",
+		.takes_words = true,
+		.arguments = "NAME [METHOD PATH] [-f FOLDER] [-o json]",
+		.about = "show what applies to a call, and where each value comes from",
+		.more = "Without a call, it lists all operations. A folder with one API needs no NAME.\n\n"
+			"  apictl explain orders DELETE /orders/v1/users/7\n  apictl explain -f apis/orders",
+	},
+	{
+		.verb = "top",
+		.run = top_run,
+		.cluster = true,
+		.kubectl = true,
+		.kubectl_nouns = "pod pods po node nodes no",
+		.flags = "name namespace since follow limit output",
+		.required = "name",
+		.arguments = "NAME [--since=TIME] [-o json]",
+		.about = "show the calls, errors, latency and refusals of an API",
+		.more = "Follows the access logs of all pods, and shows the last minute by operation, backend and\n"
+			"caller. With --since it prints that period once, unless --follow is given. Rows with most\n"
+			"errors come first; --limit sets their number for each table. Deleted pods have no log.\n"
+			"After a NAME, -n is the namespace.\n\n"
+			"  apictl top online-store\n  apictl top online-store -n shop --since 10m",
+	},
+	{
+		.verb = "history",
+		.run = history_run,
+		.cluster = true,
+		.flags = "name namespace",
+		.required = "name",
+		.arguments = "NAME",
+		.about = "list the last ten images of an API",
+		.more = "Column DOCUMENT names the ConfigMap that keeps the image's document.\n\n  apictl history online-store",
+	},
+	{
+		.verb = "wait",
+		.run = wait_run,
+		.cluster = true,
+		.reports = true,
+		.flags = "name namespace timeout output strict",
+		.required = "name",
+		.arguments = "NAME [--timeout=DURATION] [--strict] [-o json]",
+		.about = "wait until the last change of an API is rolled out or refused",
+		.more = "Ends at once with the reason and exit status 1 if the change is refused.\n"
+			"While it waits, it prints each new problem on standard error.\n\n"
+			"  apictl wait api/online-store -n shop",
+	},
+	{
+		.verb = "rollback",
+		.run = rollback_run,
+		.cluster = true,
+		.reports = true,
+		.flags = "name namespace to end " CHANGE_FLAGS,
+		.required = "name",
+		.arguments = "NAME [--to=DIGEST | --end]",
+		.about = "run a previous image of an API",
+		.more = "Each call goes one image further back. Edits have no effect until the rollback is ended.\n\n"
+			"  apictl rollback online-store\n  apictl rollback online-store --end",
+	},
+	{
+		.verb = "delete",
+		.noun = "api",
+		.plural = "apis",
+		.run = delete_run,
+		.run_portal = delete_portal_api_run,
+		.cluster = true,
+		.reports = true,
+		.kubectl = true,
+		.flags = "namespace " ONE_API " " CHANGE_FLAGS,
+		.arguments = "-n NAME [-e ENV -v VERSION]",
+		.about = "remove an API and its gateway; with -e, an API of a portal",
+		.more = "  apictl delete api -n online-store\n"
+			"  apictl delete api -n Online-Store -v v1.0.0 -e k8s",
+	},
+	{
+		.verb = "events",
+		.noun = "grant",
+		.run = grant_run,
+		.cluster = true,
+		.flags = "namespaces namespace dry-run",
+		.operand = "NAME",
+		.arguments = "NAME --namespaces=A,B",
+		.about = "let a program read the events of some namespaces",
+		.more = "Applies an EventSubscriber. The operator creates Secret NAME-events with address, user and\n"
+			"password in --namespace. Its default here is the first of --namespaces.\n\n"
+			"  apictl events grant chat --namespaces shop,billing",
+	},
+	{
+		.verb = "events",
+		.noun = "revoke",
+		.run = revoke_run,
+		.cluster = true,
+		.flags = "",
+		.operand = "NAME",
+		.arguments = "NAME",
+		.about = "revoke a program's access to events",
+		.more = "Deletes the EventSubscriber with its connections, consumers and Secret.",
+	},
+	{
+		.verb = "events",
+		.run = events_run,
+		.kubectl = true,
+		.flags = "since follow api output namespace all-namespaces",
+		.arguments = "[--since=TIME] [--follow] [--api=NAME]",
+		.about = "print the events of builds and rollouts",
+		.more = "Without --namespace, it prints those of all namespaces. --since is 1h by default.\n"
+			"-o json prints one CloudEvent per line.\n\n"
+			"With the variables of a subscriber's Secret (NATS_URL, NATS_USER, NATS_PASSWORD, NATS_CA_PEM),\n"
+			"it needs no cluster. Otherwise it runs kubectl port-forward, with an administrator's rights.\n\n"
+			"  apictl events --since 1h --follow --api shop",
+	},
+	{
+		.verb = "check",
+		.run = files_check_run,
+		.local = true,
+		.flags = "format strict",
+		.takes_words = true,
+		.arguments = "FILE|FOLDER|-...",
+		.about = "find what the operator would refuse, without a cluster",
+		.more = "FORMAT is text, json, sarif or github.\n\n  apictl check apis/ --strict",
+	},
+	{
+		.verb = "diff",
+		.run = diff_run,
+		.run_offline = files_diff_run,
+		.cluster = true,
+		.kubectl = true,
+		.kubectl_word = true,
+		.flags = "format strict from-file namespace environment",
+		.takes_words = true,
+		.arguments = "OLD NEW | NAME --from-file=FILE [-e ENV]",
+		.about = "name the changes that break callers",
+		.more = "OLD and NEW are documents, manifests, or folders. FORMAT is text, json, sarif or github.\n"
+			"With NAME, it compares FILE with what that API serves, under the API's settings.\n"
+			"The portal of ENV names the clients that called each broken operation in the last 30 days.",
+	},
+	{
+		.verb = "overlay",
+		.run = files_overlay_run,
+		.local = true,
+		.flags = "",
+		.takes_words = true,
+		.arguments = "DOCUMENT OVERLAY...",
+		.about = "print a document with overlays applied",
+		.more = "",
+	},
+	{
+		.verb = "learn",
+		.run = files_learn_run,
+		.local = true,
+		.flags = "document",
+		.takes_words = true,
+		.arguments = "FOLDER ACCESS_LOG|-...",
+		.about = "print an overlay that admits the violations of calls that succeeded",
+		.more = "",
+	},
+	{
+		.verb = "key",
+		.noun = "new",
+		.run = key_new_run,
+		.local = true,
+		.flags = "output",
+		.arguments = "[-o json]",
+		.about = "print a random API key and its hash",
+		.more = "Give the key to the caller, and put the hash into spec.consumers of a Security of type apiKey.\n"
+			"The hash is safe in git. The key is stored nowhere.",
+	},
+	{
+		.verb = "system",
+		.noun = "init",
+		.run = system_init_run,
+		.cluster = true,
+		.flags = "namespace",
+		.arguments = "",
+		.about = "create the passwords of the operator's message bus",
+		.more = "Makes the Secret apim-bus-credentials in the operator's namespace (SYSTEM_NAMESPACE, or\n"
+			"wso2-system), or what is missing in it. Does nothing when all is there.",
+	},
+	{
+		.verb = "add-env",
+		.run = env_add_run,
+		.local = true,
+		.flags =
+			"environment apim token registration publisher devportal admin api-list app-list ca-cert",
+		.required = "environment",
+		.operand = "ENV",
+		.arguments = "-e ENV --apim=URL",
+		.about = "add an environment: the URLs of a portal",
+		.more = "--apim is enough; the others are for portals whose parts have addresses of their own. Each\n"
+			"may be the base URL or the whole one. Certificates of --ca-cert are trusted from then on.\n\n"
+			"  apictl add-env -e k8s --apim=https://wso2apim:32001",
+	},
+	{
+		.verb = "remove-env",
+		.run = env_remove_run,
+		.local = true,
+		.flags = "environment",
+		.required = "environment",
+		.operand = "ENV",
+		.arguments = "-e ENV",
+		.about = "remove an environment and its credentials",
+		.more = "",
+	},
+	{
+		.verb = "remove",
+		.noun = "env",
+		.run = env_remove_run,
+		.local = true,
+		.flags = "environment",
+		.operand = "ENV",
+		.arguments = "ENV",
+		.about = "the same as remove-env",
+		.more = "",
+	},
+	{
+		.verb = "list",
+		.noun = "envs",
+		.plural = "env",
+		.run = env_list_run,
+		.local = true,
+		.flags = "format",
+		.arguments = "",
+		.about = "list environments",
+		.more = "FORMAT is a template such as '{{.Name}}', 'table {{.Name}}\\t{{.TokenEndpoint}}' or '{{jsonPretty .}}'.",
+	},
+	{
+		.verb = "login",
+		.run = login_run,
+		.flags = "environment username password password-stdin",
+		.operand = "ENV",
+		.arguments = "ENV",
+		.about = "sign in to a portal",
+		.more = "Commands that need a portal ask for the password themselves, if there is a terminal. It is\n"
+			"kept in ~/.wso2apictl/keys.json, which only you can read: use a personal token of the\n"
+			"portal instead of your password.\n\n"
+			"  apictl login k8s -u admin --password-stdin <password.txt",
+	},
+	{
+		.verb = "logout",
+		.run = logout_run,
+		.local = true,
+		.flags = "environment",
+		.operand = "ENV",
+		.arguments = "ENV",
+		.about = "forget the credentials of a portal",
+		.more = "",
+	},
+	{
+		.verb = "init",
+		.run = init_run,
+		.flags = "oas definition force initial-state",
+		.operand = "FOLDER",
+		.arguments = "FOLDER --oas=FILE",
+		.about = "create a project that a portal can import",
+		.more = "Without --oas the API is named after the folder. If ~/.wso2apictl/default_api.yaml exists,\n"
+			"api.yaml begins with its values. Otherwise it has `visibility: public`: the portal shows the\n"
+			"API to people who have not signed in, too, once it is published. `private` shows it to those\n"
+			"who have. For an API that runs on the cluster, its spec.portal counts instead.\n\n"
+			"  apictl init online-store --oas=products_swagger.yaml --initial-state=PUBLISHED",
+	},
+	{
+		.verb = "import-api",
+		.run = import_api_run,
+		.flags = "file environment preserve-provider update params skip-cleanup",
+		.required = "file environment",
+		.arguments = "-f FOLDER -e ENV",
+		.about = "import a project into a portal",
+		.more = "${NAME} in the project's files is replaced by the environment variable, and the values that\n"
+			"api_params.yaml has for ENV replace those of api.yaml.\n\n"
+			"  apictl import-api -f online-store/ -e k8s --update",
+	},
+	{
+		.verb = "export-api",
+		.run = export_api_run,
+		.flags = ONE_API " preserve-status format",
+		.required = "environment name",
+		.arguments = "-n NAME -v VERSION -e ENV",
+		.about = "export an API of a portal as an archive",
+		.more = "FORMAT of the files in it is YAML or JSON.",
+	},
+	{
+		.verb = "export-apis",
+		.run = export_apis_run,
+		.flags = "environment force preserve-status format",
+		.required = "environment",
+		.arguments = "-e ENV",
+		.about = "export all APIs of a portal",
+		.more = "APIs whose archive is there already are left out; with --force they are exported again.\n"
+			"FORMAT of the files in the archives is YAML or JSON.",
+	},
+	{
+		.verb = "list",
+		.noun = "apis",
+		.plural = "api",
+		.run = list_apis_run,
+		.flags = "environment query limit format",
+		.required = "environment",
+		.arguments = "-e ENV",
+		.about = "list APIs of a portal",
+		.more = "FORMAT is a template such as '{{.Name}}', 'table {{.Name}}\\t{{.Version}}' or '{{jsonPretty .}}'.",
+	},
+	{
+		.verb = "change-status",
+		.noun = "api",
+		.run = change_status_run,
+		.flags = "action " ONE_API,
+		.required = "action environment name",
+		.arguments = "-a ACTION -n NAME -v VERSION -e ENV",
+		.about = "publish, block, deprecate or retire an API of a portal",
+		.more = "ACTION is Publish, 'Deploy as a Prototype', 'Demote to Created', 'Demote to Prototyped',\n"
+			"Block, Re-Publish, Deprecate or Retire.",
+	},
+	{
+		.verb = "get-keys",
+		.run = get_keys_run,
+		.flags = ONE_API " attribute",
+		.required = "environment name",
+		.arguments = "-n NAME -v VERSION -e ENV",
+		.about = "print an access token for an API",
+		.more = "Subscribes application default-apictl-app to the API, and makes both if necessary.\n\n"
+			"  TOKEN=$(apictl get-keys -n Online-Store -v v1.0.0 -e k8s)",
+	},
+	{
+		.verb = "list",
+		.noun = "apps",
+		.plural = "app",
+		.run = list_apps_run,
+		.flags = "environment owner limit format",
+		.required = "environment",
+		.arguments = "-e ENV",
+		.about = "list applications of a portal",
+		.more = "FORMAT is a template such as '{{.Name}}', 'table {{.Name}}\\t{{.Owner}}' or '{{jsonPretty .}}'.",
+	},
+	{
+		.verb = "export-app",
+		.run = export_app_run,
+		.flags = "name owner environment with-keys",
+		.required = "environment name owner",
+		.arguments = "-n NAME -o USER -e ENV",
+		.about = "export an application of a portal as an archive",
+		.more = "",
+	},
+	{
+		.verb = "import-app",
+		.run = import_app_run,
+		.flags =
+			"file environment owner preserve-owner skip-subscriptions skip-keys update",
+		.required = "file environment",
+		.arguments = "-f FILE -e ENV",
+		.about = "import an application into a portal",
+		.more = "",
+	},
+	{
+		.verb = "delete",
+		.noun = "app",
+		.plural = "apps",
+		.run = delete_app_run,
+		.flags = "name owner environment",
+		.required = "environment name",
+		.arguments = "-n NAME -e ENV",
+		.about = "delete an application of a portal and revoke its tokens",
+		.more = "",
+	},
+	{
+		.verb = "set",
+		.run = set_run,
+		.local = true,
+		.flags = "mode token-type http-request-timeout export-directory",
+		.takes_words = true,
+		.arguments = "--mode k8s",
+		.about = "change settings of apictl",
+		.more = "With --mode k8s, what apictl does not know goes to kubectl: `apictl get pods`.\n"
+			"--mode default ends that. The commands for APIs work in either mode.",
+	},
+	{
+		.verb = "completion",
+		.run = completion_run,
+		.local = true,
+		.flags = "",
+		.operand = "SHELL",
+		.arguments = "bash|zsh",
+		.about = "print a script that completes apictl's command line",
+		.more = "  source <(apictl completion bash)",
+	},
+	{
+		.verb = "manual",
+		.run = manual_run,
+		.local = true,
+		.flags = "",
+		.arguments = "",
+		.about = "print the manual page",
+		.more = "  apictl manual >apictl.1; man ./apictl.1",
+	},
+	{
+		.verb = "version",
+		.run = version_run,
+		.local = true,
+		.flags = "",
+		.arguments = "",
+		.about = "print the version",
+		.more = "",
+	},
+};
+
+const size_t commands_n = ARRAY_LEN(commands);
+
+bool version_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	(void)args;
+	(void)err;
+	(void)fprintf(cli->out, "apictl %s\n", APIM_VERSION);
+	return true;
+}

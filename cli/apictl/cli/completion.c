@@ -1,0 +1,99 @@
+/* `apictl completion bash|zsh`: a script with the table of commands in it. */
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cli/help.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_LINE = 4096
+};
+
+/* What is completed in the same way by both shells; zsh has a layer for it. */
+static const char head[] =
+	"# Completion of apictl for bash and zsh. Made by `apictl completion`.\n"
+	"_apictl() {\n"
+	"	local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]} words=''\n"
+	"	COMPREPLY=()\n"
+	"	case $before in\n"
+	"	-e | --environment | login | logout | env)\n"
+	"		words=$(apictl list envs --format '{{.Name}}' 2>/dev/null)\n"
+	"		COMPREPLY=($(compgen -W \"$words\" -- \"$word\"))\n"
+	"		return\n"
+	"		;;\n"
+	"	esac\n"
+	"	case \"${COMP_WORDS[1]} ${COMP_WORDS[2]}\" in\n";
+static const char tail[] = "	esac\n"
+			   "	COMPREPLY=($(compgen -W \"$words\" -- \"$word\"))\n"
+			   "}\n"
+			   "complete -o default -F _apictl apictl\n";
+
+static void add_flag(void *arg, const struct flag_row *row)
+{
+	str_addf(arg, " --%s", row->name);
+}
+
+/* Whether an earlier row has the same verb. */
+static bool is_listed(size_t row)
+{
+	for (size_t i = 0; i < row; i++)
+		if (str_eq(commands[i].verb, commands[row].verb))
+			return true;
+	return false;
+}
+
+static const char *verbs(struct arena *a)
+{
+	struct str s;
+
+	str_init(&s, a, MAX_LINE);
+	for (size_t i = 0; i < commands_n; i++)
+		if (!is_listed(i))
+			str_addf(&s, "%s%s", i ? " " : "", commands[i].verb);
+	return s.ptr;
+}
+
+/* `2list) words='envs apis apps' ;;` */
+static void print_nouns(struct cli *cli, const char *verb)
+{
+	struct str nouns;
+
+	str_init(&nouns, cli->arena, MAX_LINE);
+	for (size_t i = 0; i < commands_n; i++)
+		if (commands[i].noun && str_eq(commands[i].verb, verb))
+			str_addf(&nouns, " %s", commands[i].noun);
+	if (nouns.len > 0)
+		(void)fprintf(cli->out, "	2%s) words='%s' ;;\n", verb, nouns.ptr + 1);
+}
+
+static void print_flags(struct cli *cli, const struct command *c)
+{
+	struct str flags;
+
+	str_init(&flags, cli->arena, MAX_LINE);
+	args_each(c->flags, add_flag, &flags);
+	args_each(help_common_flags(c), add_flag, &flags);
+	(void)fprintf(cli->out, "	'%s %s'*) words='%s' ;;\n", c->verb, c->noun ? c->noun : "",
+		flags.ptr + 1);
+}
+
+bool completion_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	const char *shell = args->names.at[0];
+
+	if (!str_eq(shell, "bash") && !str_eq(shell, "zsh"))
+		return cli_misused(cli, err, "\"%s\": expected bash or zsh", shell);
+	if (str_eq(shell, "zsh"))
+		(void)fputs("autoload -U +X compinit && compinit\n"
+			    "autoload -U +X bashcompinit && bashcompinit\n",
+			cli->out);
+	(void)fputs(head, cli->out);
+	for (size_t i = 0; i < commands_n; i++)
+		print_flags(cli, &commands[i]);
+	(void)fprintf(cli->out, "	esac\n	case $COMP_CWORD${COMP_WORDS[1]} in\n");
+	for (size_t i = 0; i < commands_n; i++)
+		if (!is_listed(i))
+			print_nouns(cli, commands[i].verb);
+	(void)fprintf(cli->out, "	1*) words='%s' ;;\n", verbs(cli->arena));
+	(void)fputs(tail, cli->out);
+	return true;
+}

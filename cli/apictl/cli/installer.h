@@ -1,0 +1,9 @@
+/* The original client's commands that install and configure the operator. Helm and kubectl do that
+ * here. */
+#ifndef CLI_APICTL_CLI_INSTALLER_H
+#define CLI_APICTL_CLI_INSTALLER_H
+
+/* Returns the text that names the replacement of `apictl VERB`, or NULL for any other verb. */
+const char *installer_advice(const char *verb);
+
+#endif

@@ -1,0 +1,128 @@
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cluster/document.h"
+#include "cli/apictl/cluster/view.h"
+#include "cli/apictl/portal/lookup.h"
+#include "cli/apictl/portal/session.h"
+#include "cli/manifests/commands.h"
+#include "cli/manifests/compare.h"
+#include "lib/api/api.h"
+#include "lib/base/arena.h"
+#include "lib/base/span.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static const char *api_name(const struct args *args)
+{
+	const char *word = args->names.at[0];
+
+	return str_starts(word, "api/") ? word + strlen("api/") : word;
+}
+
+/* With the documents that the history has for this digest; for NULL, with those of its spec. */
+static const struct json *api_at(struct arena *a, const struct json *api, const char *digest)
+{
+	struct json *copy = json_dup(a, api);
+
+	json_remove(json_sub(a, copy, "spec"), "image");
+	json_set_str(a, json_sub(a, copy, "spec"), "rollbackTo", digest);
+	return copy;
+}
+
+/* Adds the path of each document to `files`, by the ConfigMap that it replaces. */
+static bool documents_replace(
+	struct view *v, const struct vec *paths, struct json *files, struct err *err)
+{
+	struct arena *a = v->cli->arena;
+	const struct cluster c = view_cluster(v);
+	const struct vec names = compare_definitions(&c, ref_of(v->api));
+	struct json *maps = json_object(a);
+	struct vec documents = { 0 };
+
+	if (names.n != paths->n)
+		return err_set(err, ERR_INVALID,
+			"API \"%s\" has %zu document%s; give one --from-file for each, in the order of its spec",
+			ref_of(v->api).name, names.n, names.n == 1 ? "" : "s");
+	if (!document_read_all(a, paths, &documents, err))
+		return false;
+	vec_foreach (const struct document *, d, &documents) {
+		json_set_str(a, files, names.at[d_i], d->path);
+		json_set(a, maps, names.at[d_i],
+			json_format(a, "{%s:%j}", d->is_binary ? "binaryData" : "data",
+				d->entries ? d->entries
+					   : json_format(a, "{%s:%s}", d->key, d->text)));
+	}
+	v->config_maps = maps;
+	return true;
+}
+
+static bool callers_add(struct cli *cli, const struct args *args, const struct vec *broken,
+	struct toolkit_diagnostics *changes, struct err *err)
+{
+	struct portal p;
+	bool ok = true;
+
+	if (!session_open(cli, args, &p, err))
+		return false;
+	vec_foreach (const struct broken_document *, d, broken) {
+		const struct json *api, *usage;
+
+		ok = ok &&
+		     api_find_served(&p, &(struct args){ .name = d->title, .version = d->version },
+			     (struct ref){ KIND_API, cli->ns, api_name(args) }, &api, err) &&
+		     portal_get(&p, SITE,
+			     arena_printf(cli->arena, "/apis/%s/clients", json_get_str(api, "id")),
+			     &usage, err);
+		if (ok)
+			compare_name_callers(cli->arena, d, usage, changes);
+	}
+	portal_close(&p);
+	return ok;
+}
+
+static bool changes_find(struct cli *cli, const struct args *args, struct toolkit_diagnostics *ret,
+	struct vec *ret_broken, struct err *err)
+{
+	const char *digest;
+	struct json *files = json_object(cli->arena);
+	struct view old, fresh;
+	struct cluster before;
+	bool ok;
+
+	if (!view_open(cli, api_name(args), &old, err))
+		return false;
+	fresh = old;
+	fresh.api = api_at(cli->arena, old.api, NULL);
+	digest = json_str(json_path(old.api, "status", "image", "digest", NULL));
+	if (!old.is_served && api_history_find(old.api, digest))
+		old.api = api_at(cli->arena, old.api, digest);
+	before = view_cluster(&old);
+	ok = documents_replace(&fresh, &args->files, files, err) &&
+	     compare_clusters(
+		     &before, view_cluster(&fresh), ref_of(old.api), files, ret, ret_broken, err);
+	if (!old.has_failed && !fresh.has_failed)
+		return ok;
+	*err = old.has_failed ? old.err : fresh.err;
+	return false;
+}
+
+bool diff_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	const struct file_options o = { .format = args->format, .strict = args->strict };
+	struct toolkit_diagnostics changes = { 0 };
+	struct vec broken = { 0 };
+	struct err why;
+	bool ok;
+
+	if (args->names.n != 1 || !format_is_known(&o))
+		return cli_misused(cli, err,
+			"--from-file needs the name of one API; --format is text, json, sarif or github");
+	if (!changes_find(cli, args, &changes, args->environment ? &broken : NULL, err))
+		return false;
+	if (changes.errors > 0 && !args->environment)
+		vec_add(cli->arena, &changes.notes,
+			arena_dup(
+				cli->arena, "with --environment=ENV, a portal names the callers"));
+	ok = broken.n == 0 || callers_add(cli, args, &broken, &changes, &why);
+	cli->status = diagnostics_report(cli->arena, &o, &changes);
+	return ok || err_set(err, ERR_INVALID, "the callers are not known: %.400s", why.msg);
+}

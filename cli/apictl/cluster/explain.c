@@ -1,0 +1,162 @@
+#include "cli/manifests/explain.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cli/table.h"
+#include "cli/apictl/cluster/view.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* [NAME] [METHOD PATH]. The path may be a whole URL. */
+static bool call_parse(
+	struct cli *cli, const struct args *args, struct explain_call *ret, struct err *err)
+{
+	const size_t n = args->names.n;
+	const char *name = n % 2 == 1 ? args->names.at[0] : NULL;
+	const char *target;
+
+	*ret = (struct explain_call){
+		.api = { KIND_API, cli->ns,
+			name && str_starts(name, "api/") ? name + strlen("api/") : name }
+	};
+	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
+		return cli_misused(
+			cli, err, "--output is \"%s\", expected text or json", args->output);
+	if (n > 3 || (!name && args->files.n == 0))
+		return cli_misused(cli, err, "expected NAME, or NAME METHOD PATH");
+	if (n < 2)
+		return true;
+	for (char *c = args->names.at[n - 2]; *c; c++)
+		*c = (char)toupper((unsigned char)*c);
+	ret->method = args->names.at[n - 2];
+	target = args->names.at[n - 1];
+	ret->target = *target != '/' && strstr(target, "://")
+			      ? strchrnul(strstr(target, "://") + strlen("://"), '/')
+			      : target;
+	return *ret->target == '/' ||
+	       cli_misused(cli, err, "\"%s\" is not a path; write one such as /orders/v1/items",
+		       target);
+}
+
+/* ---- printing ---- */
+
+/* Documents must not send control characters to a terminal. */
+static void cell_add(struct arena *a, struct table *t, const char *text)
+{
+	char *cell = arena_dup(a, text);
+
+	for (char *c = cell; *c; c++)
+		*c = iscntrl((unsigned char)*c) ? '?' : *c;
+	table_add(a, t, cell);
+}
+
+static const char *values_of(struct arena *a, const struct json *operation, const char *name)
+{
+	const char *text = NULL;
+
+	json_foreach (line, json_get(operation, "settings"))
+		if (str_eq(json_get_str(line, "name"), name))
+			text = arena_printf(a, "%s%s%s", text ? text : "", text ? "; " : "",
+				json_get_str(line, "value"));
+		else if (str_eq(json_get_str(line, "name"), "hidden") && str_eq(name, "security"))
+			return "hidden";
+	return text ? text : "-";
+}
+
+static void operations_print(struct cli *cli, const struct json *operations)
+{
+	static const char *const columns[][2] = { { "SECURITY", "security" },
+		{ "SCOPES", "scopes" }, { "CLAIMS", "claims" }, { "VALIDATION", "validation" },
+		{ "LIMITS", "rateLimits" } };
+	struct table t = { .columns = 1 + ARRAY_LEN(columns) };
+	struct arena *a = cli->arena;
+
+	table_add(a, &t, "CALL");
+	for (size_t i = 0; i < ARRAY_LEN(columns); i++)
+		table_add(a, &t, columns[i][0]);
+	json_foreach (op, operations) {
+		cell_add(a, &t,
+			arena_printf(
+				a, "%s %s", json_get_str(op, "method"), json_get_str(op, "path")));
+		for (size_t i = 0; i < ARRAY_LEN(columns); i++)
+			cell_add(a, &t, values_of(a, op, columns[i][1]));
+	}
+	table_print(&t, cli->out);
+}
+
+static void call_print(struct cli *cli, const struct json *result)
+{
+	const struct json *answer = json_get(result, "answer");
+	struct table t = { .columns = 3 };
+
+	if (json_get(answer, "status"))
+		(void)fprintf(cli->out, "%d: ", (int)json_get_int(answer, "status", 0));
+	if (answer)
+		cli_print(cli, "%s", json_get_str(answer, "reason"));
+	json_foreach (line, json_get(json_first(json_get(result, "operations")), "settings"))
+		json_foreach (cell, line)
+			cell_add(cli->arena, &t, json_str(cell));
+	table_print(&t, cli->out);
+}
+
+static bool result_print(
+	struct cli *cli, const struct args *args, struct json *result, struct json *notes)
+{
+	if (result && str_eq(args->output, "json")) {
+		json_set(cli->arena, result, "notes", notes);
+		cli_print(cli, "%s", json_pretty(cli->arena, result));
+		return true;
+	}
+	if (result && args->names.n >= 2)
+		call_print(cli, result);
+	else if (result)
+		operations_print(cli, json_get(result, "operations"));
+	(void)fflush(cli->out);
+	json_foreach (note, notes)
+		(void)fprintf(stderr, "note: %s\n", json_str(note));
+	return result != NULL;
+}
+
+bool explain_files_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	struct json *notes = json_array(cli->arena);
+	struct explain_call call;
+
+	return call_parse(cli, args, &call, err) &&
+	       result_print(cli, args, explain_paths(cli->arena, &args->files, &call, notes, err),
+		       notes);
+}
+
+bool explain_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	struct arena *a = cli->arena;
+	struct view v;
+	struct cluster c;
+	struct explain_call call;
+	const char *revision;
+	struct json *result;
+
+	if (!call_parse(cli, args, &call, err) || !view_open(cli, call.api.name, &v, err))
+		return false;
+	revision = json_str(json_path(v.api, "status", "revision", NULL));
+	if (!v.is_served)
+		json_add_str(a, v.notes,
+			arena_printf(a, "%s%s; see apictl status %s -n %s",
+				revision
+					? "this is not rolled out, and the pods may serve the older revision "
+					: "no pod serves this yet",
+				revision ? revision : "", call.api.name, cli->ns));
+	c = view_cluster(&v);
+	result = explain_cluster(&c, &call, v.notes, err);
+	if (v.has_failed) {
+		*err = v.err;
+		return false;
+	}
+	if (result)
+		json_set_bool(a, result, "served", v.is_served);
+	return result_print(cli, args, result, v.notes);
+}

@@ -1,0 +1,307 @@
+#include "cli/apictl/cluster/freshness.h"
+
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cluster/publish.h"
+#include "lib/api/api.h"
+#include "lib/api/finding.h"
+#include "lib/api/limit/policies.h"
+#include "lib/api/security.h"
+#include "lib/api/targetendpoint.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+struct check {
+	struct cli *cli;
+	struct freshness *result;
+	struct err *err;
+};
+
+static void check_note_unseen(struct check *c, struct ref ref)
+{
+	if (c->result->unseen.kind == KIND_NONE)
+		c->result->unseen = ref;
+}
+
+/* After a failed read. */
+static bool check_may_skip(struct check *c, struct ref ref)
+{
+	const bool is_local = str_eq(ref.ns, c->cli->ns);
+
+	if (c->err->code != ERR_DENIED || (is_local && ref.kind == KIND_CONFIG_MAP))
+		return false;
+	c->result->denied[ref.kind] |= is_local;
+	return true;
+}
+
+static bool check_get(struct check *c, struct object *o)
+{
+	return c->cli->kube.get(c->cli->kube.self, c->cli->arena, o, 1, c->err);
+}
+
+static void check_observed(struct check *c, const struct json *object)
+{
+	const struct json *status = json_get(object, "status");
+	const char *labels = json_get_str(status, STATUS_OBSERVED_LABELS);
+
+	if (json_get_int(status, "observedGeneration", 0) < meta_generation(object) ||
+		(labels && !str_eq(labels, labels_version(c->cli->arena, object))))
+		check_note_unseen(c, ref_of(object));
+}
+
+/* Others may add to these objects, so only the loss of one, or of its address, counts. */
+static bool child_is_lost(struct arena *a, const struct object *live, const struct json *child)
+{
+	if (!live->json)
+		return !live->no_kind;
+	return !str_empty(json_get_str(child, "state")) &&
+	       str_empty(child_state(a, live->ref.kind, live->json));
+}
+
+/* A Deployment that was created again has the same version, but no pods yet. */
+static bool deployment_is_as_recorded(
+	struct arena *a, const struct json *live, const struct json *child)
+{
+	return str_eq(child_version(a, KIND_DEPLOYMENT, live), json_get_str(child, "version")) &&
+	       str_eq(child_state(a, KIND_DEPLOYMENT, live), json_get_str(child, "state"));
+}
+
+static int64_t owner_min_replicas(struct arena *a, const struct json *owner)
+{
+	struct target_endpoint te;
+	struct findings ignored;
+
+	if (ref_of(owner).kind == KIND_API)
+		return json_get_int(json_get(owner, "status"), "replicas", 0);
+	findings_init(&ignored, a);
+	target_endpoint_decode(a, owner, &te, &ignored);
+	return te.min_replicas;
+}
+
+/* The loss of some of its pods causes no change event. */
+static void check_replicas(struct check *c, const struct json *owner, const struct json *live)
+{
+	struct arena *a = c->cli->arena;
+	const long long available = json_get_int(json_get(live, "status"), "availableReplicas", 0);
+	const long long minimum = owner_min_replicas(a, owner);
+
+	if (live && available < minimum)
+		c->result->too_few_replicas = arena_printf(a,
+			"%s has %lld of at least %lld pods available; see kubectl describe pod",
+			ref_text(a, ref_of(live)), available, minimum);
+}
+
+/* kubectl rollout restart, scale and delete change a child without an edit of its owner. */
+static bool check_child(struct check *c, const struct json *owner, const struct json *child)
+{
+	struct arena *a = c->cli->arena;
+	const enum kind kind = kind_by_name(json_get_str(child, "kind"));
+	const bool is_route = kind == KIND_INGRESS || kind == KIND_ROUTE ||
+			      kind == KIND_VIRTUAL_SERVICE || kind == KIND_HTTP_ROUTE;
+	struct object o = { .ref = { kind, ref_of(owner).ns, json_get_str(child, "name") } };
+
+	if (kind != KIND_DEPLOYMENT && kind != KIND_SERVICE && !is_route)
+		return true;
+	if (!check_get(c, &o))
+		return is_route ? c->err->code == ERR_DENIED : check_may_skip(c, o.ref);
+	if (kind == KIND_DEPLOYMENT ? !deployment_is_as_recorded(a, o.json, child)
+				    : child_is_lost(a, &o, child))
+		check_note_unseen(c, o.ref);
+	if (kind == KIND_DEPLOYMENT)
+		check_replicas(c, owner, o.json);
+	return true;
+}
+
+static bool check_children(struct check *c, const struct json *owner)
+{
+	json_foreach (child, json_path(owner, "status", "children", NULL))
+		if (!check_child(c, owner, child))
+			return false;
+	return true;
+}
+
+/* The Service of a TargetEndpoint without an image. */
+static bool check_service(struct check *c, const struct json *object)
+{
+	struct object o = { .ref = { KIND_SERVICE, ref_of(object).ns, ref_of(object).name } };
+	struct target_endpoint te;
+	struct findings f;
+
+	findings_init(&f, c->cli->arena);
+	target_endpoint_decode(c->cli->arena, object, &te, &f);
+	if (findings_fatal(&f) || target_endpoint_has_workload(&te) || te.mode == MODE_SIDECAR ||
+		status_condition(object, COND_BACKENDS_READY))
+		return true;
+	if (!check_get(c, &o))
+		return check_may_skip(c, o.ref);
+	if (!target_endpoint_fits_service(&te, o.json))
+		check_note_unseen(c, o.ref);
+	return true;
+}
+
+static struct ref dependency_ref(const struct json *dependency)
+{
+	return (struct ref){ kind_by_name(json_get_str(dependency, "kind")),
+		json_get_str(dependency, "namespace"), json_get_str(dependency, "name") };
+}
+
+/* A pipeline may have no right on the Services of other namespaces. */
+static bool dependency_is_checked(const struct check *c, struct ref ref)
+{
+	if (ref.kind == KIND_SERVICE)
+		return str_eq(ref.ns, c->cli->ns) && !str_eq(ref.name, API_REPLICAS);
+	return ref.kind == KIND_CONFIG_MAP || ref.kind == KIND_SECRET ||
+	       (ref.kind != KIND_API && kind_is_ours(ref.kind));
+}
+
+/* *ret: the object; NULL if it is missing, skipped, or no input that users edit. */
+static bool check_version(struct check *c, const struct json *dependency, const struct json **ret)
+{
+	const char *recorded = json_get_str(dependency, "resourceVersion");
+	struct object o = { .ref = dependency_ref(dependency) };
+
+	*ret = NULL;
+	if (!dependency_is_checked(c, o.ref))
+		return true;
+	if (!check_get(c, &o))
+		return check_may_skip(c, o.ref);
+	if (o.json ? !str_eq(meta_version(o.json), recorded) : !str_empty(recorded))
+		check_note_unseen(c, o.ref);
+	*ret = o.json;
+	return true;
+}
+
+static bool check_rate_limitings(struct check *c)
+{
+	const struct kube_query query = { .kind = KIND_RATE_LIMITING, .ns = c->cli->ns };
+	struct vec all = { 0 };
+
+	if (!c->cli->kube.list(c->cli->kube.self, c->cli->arena, &query, &all, c->err))
+		return check_may_skip(c, (struct ref){ query.kind, query.ns, ALL_NAMES });
+	vec_foreach (const struct object *, o, &all) {
+		check_observed(c, o->json);
+		/* Limits of callers apply to every API of the namespace, and so does one that was
+		 * meant to. */
+		if (!str_eq_nocase(json_str(json_path(o->json, "spec", "type", NULL)), "advance") ||
+			str_eq_nocase(o->ref.name, POLICY_UNAUTHENTICATED))
+			vec_add(c->cli->arena, &c->result->inputs,
+				json_dup(c->cli->arena, o->json));
+	}
+	return true;
+}
+
+static void check_collection(struct check *c, const struct json *dependency, const struct vec *all)
+{
+	const char *version = meta_version(collection_json(c->cli->arena, all));
+
+	if (!str_eq(version ? version : "", json_get_str(dependency, "resourceVersion")))
+		check_note_unseen(c, dependency_ref(dependency));
+}
+
+static bool check_api_policies(struct check *c, const struct json *dependency)
+{
+	struct vec all = { 0 };
+	bool is_known;
+
+	if (!api_policies_list(c->cli, &all, &is_known, c->err))
+		return false;
+	if (is_known)
+		check_collection(c, dependency, &all);
+	return true;
+}
+
+static bool check_endpoints(struct check *c, const struct json *dependency)
+{
+	const struct ref ref = dependency_ref(dependency);
+	const struct kube_query query = { .kind = ref.kind,
+		.ns = ref.ns,
+		.labels = arena_printf(c->cli->arena, LABEL_SERVICE_NAME "=%s", ref.name) };
+	struct vec all = { 0 };
+
+	if (!c->cli->kube.list(c->cli->kube.self, c->cli->arena, &query, &all, c->err))
+		return check_may_skip(c, ref);
+	check_collection(c, dependency, &all);
+	return true;
+}
+
+/* The Security records the version of the Secret that it wrote, so a user without the right to read
+ * Secrets can compare it, too. */
+static bool check_security(struct check *c, const struct json *security, const struct json *secret)
+{
+	const struct json *status = json_get(security, "status");
+	const struct json *ignored;
+
+	check_observed(c, security);
+	json_foreach (child, json_get(status, "children"))
+		if (str_eq(json_get_str(child, "kind"), "Secret") &&
+			str_eq(json_get_str(child, "name"), json_get_str(secret, "name")) &&
+			!str_eq(json_get_str(child, "version"),
+				json_get_str(secret, "resourceVersion")))
+			check_note_unseen(c, ref_of(security));
+	json_foreach (dependency, json_get(status, "dependencies"))
+		if (!check_version(c, dependency, &ignored))
+			return false;
+	vec_add(c->cli->arena, &c->result->inputs, json_dup(c->cli->arena, security));
+	return true;
+}
+
+static bool is_owned_by_security(const struct json *object)
+{
+	json_foreach (owner, json_path(object, "metadata", "ownerReferences", NULL))
+		if (str_eq(json_get_str(owner, "kind"), "Security"))
+			return true;
+	return false;
+}
+
+/* A source is read before its product: a service writes them in the opposite order. */
+static bool check_dependency(struct check *c, const struct json *dependency)
+{
+	struct arena *a = c->cli->arena;
+	const struct ref ref = dependency_ref(dependency);
+	const char *suffix = security_policy_name(a, "");
+	struct object source = { .ref = { KIND_SECURITY, ref.ns, NULL } };
+	const struct json *live = NULL;
+	bool source_is_missing = false;
+
+	if (ref.kind == KIND_ENDPOINT_SLICE)
+		return check_endpoints(c, dependency);
+	if (ref.kind == KIND_API_POLICY)
+		return check_api_policies(c, dependency);
+	if (ref.kind == KIND_CONFIG_MAP && str_eq(ref.name, CALLER_POLICIES_CONFIG_MAP) &&
+		!check_rate_limitings(c))
+		return false;
+	if (ref.kind == KIND_SECRET && str_ends(ref.name, suffix)) {
+		source.ref.name = arena_dupn(a, ref.name, strlen(ref.name) - strlen(suffix));
+		if (check_get(c, &source))
+			source_is_missing = !source.json;
+		else if (!check_may_skip(c, source.ref))
+			return false;
+	}
+	if ((source.json && !check_security(c, source.json, dependency)) ||
+		!check_version(c, dependency, &live))
+		return false;
+	if (source_is_missing && is_owned_by_security(live))
+		check_note_unseen(c, source.ref);
+	if (live && (ref.kind == KIND_TARGET_ENDPOINT || ref.kind == KIND_RATE_LIMITING)) {
+		check_observed(c, live);
+		vec_add(a, &c->result->inputs, json_dup(a, live));
+	}
+	return !live || ref.kind != KIND_TARGET_ENDPOINT ||
+	       (check_children(c, live) && check_service(c, live));
+}
+
+bool freshness_check(
+	struct cli *cli, const struct json *api, struct freshness *ret, struct err *err)
+{
+	struct check c = { cli, ret, err };
+
+	*ret = (struct freshness){ .unseen.kind = KIND_NONE };
+	check_observed(&c, api);
+	json_foreach (dependency, json_path(api, "status", "dependencies", NULL))
+		if (!check_dependency(&c, dependency))
+			return false;
+	return check_children(&c, api);
+}

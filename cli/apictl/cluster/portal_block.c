@@ -1,0 +1,58 @@
+#include "cli/apictl/cluster/portal_block.h"
+
+#include "cli/apictl/cluster/publish.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "portal/core/indexer.h"
+
+/* portal-svc's PORTAL_NAMESPACE, if nobody changed it */
+#define PORTAL_NAMESPACE "wso2"
+
+static const char *text(struct arena *a, const char *s)
+{
+	return s ? arena_dup(a, s) : "";
+}
+
+/* As gateways see it: an API with several documents is blocked if all of them are. */
+static void find(struct arena *a, const struct vec *entries, struct ref api, struct entry *ret)
+{
+	*ret = (struct entry){ .id = NULL };
+	vec_foreach (const struct entry *, e, entries) {
+		if (!e->api.name || !ref_eq(e->api, api))
+			continue;
+		*ret = (struct entry){ .id = NULL };
+		if (e->state != STATE_BLOCKED && e->state != STATE_RETIRED)
+			return;
+		*ret = (struct entry){ .id = text(a, e->id),
+			.title = text(a, e->title),
+			.version = text(a, e->version),
+			.state = e->state };
+	}
+}
+
+/* All namespaces: a state that was changed in the portal stands in the portal's, and which API it
+ * is about depends on the titles of all. */
+bool lock_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err)
+{
+	const struct kube_query all = { .kind = KIND_PORTAL_API, .recent = true };
+	const struct json *listed = NULL;
+	struct vec objects = { 0 };
+	struct indexer *index;
+	struct catalog *catalog;
+
+	*ret = (struct entry){ .id = NULL };
+	if (!publish_get(cli, KIND_PORTAL_API, api.name, &listed, err))
+		return false;
+	if (!listed)
+		return true;
+	if (!cli->kube.list(cli->kube.self, cli->arena, &all, &objects, err))
+		return false;
+	index = indexer_new((struct indexer_options){ .leave_out = "document" });
+	vec_foreach (const struct object *, o, &objects)
+		indexer_put(index, o->json);
+	catalog = catalog_new(index, PORTAL_NAMESPACE);
+	find(cli->arena, catalog_entries(catalog), api, ret);
+	catalog_free(catalog);
+	indexer_free(index);
+	return true;
+}

@@ -1,0 +1,210 @@
+/* status: how far an API is, from what the operator writes into its status and the portal blocks.
+ */
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cli/table.h"
+#include "cli/apictl/cluster/freshness.h"
+#include "cli/apictl/cluster/portal_block.h"
+#include "cli/apictl/cluster/publish.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/conditions.h"
+#include "lib/plan/reasons.h"
+
+/* What a user can do about it: before, "NAME -n NAMESPACE" of the API, after. */
+static const struct step {
+	const char *reason;
+	const char *before;
+	const char *after;
+} steps[] = {
+	{ REASON_INVALID_DEFINITION, "correct the document: apictl update api ",
+		" --from-file=FILE" },
+	{ REASON_BUILD_FAILED, "correct the document: apictl update api ", " --from-file=FILE" },
+	{ REASON_BUILD_PENDING, "wait: kubectl wait --for=condition=Ready api/", "" },
+	{ REASON_BUILD_RUNNING, "wait: kubectl wait --for=condition=Ready api/", "" },
+	{ REASON_PROGRESSING, "wait: kubectl wait --for=condition=Ready api/", "" },
+	{ REASON_NOT_STARTED, "wait: kubectl wait --for=condition=Ready api/", "" },
+	{ REASON_DEFINITION_NOT_FOUND,
+		"create the ConfigMap, or add the API again: apictl add api ",
+		" --override --from-file=FILE" },
+	{ REASON_REGISTRY_DENIED,
+		"correct the registry's password, then wait; see kubectl describe api ", "" },
+	{ REASON_UNAVAILABLE, "see why its pods do not start: kubectl describe pod -l app=", "" },
+	{ REASON_TARGET_ENDPOINT_NOT_READY,
+		"correct the TargetEndpoint whose pods do not start; see kubectl describe api ",
+		"" },
+	{ REASON_SERVICE_NOT_FOUND,
+		"correct the URL or the Service that \"backends\" names; see kubectl describe api ",
+		"" },
+	{ "Rejected", /* lib/svc/reconcile.c: such as an object of the gateway's name */
+		"correct what \"deployed\" names, then wait: kubectl wait --for=condition=Ready api/",
+		"" },
+	{ REASON_POLICY_NOT_FOUND,
+		"create or correct what \"policies\" names, or correct the tier: apictl update api ",
+		" --from-file=FILE" },
+	{ REASON_INVALID_POLICY,
+		"correct the RateLimiting that \"policies\" names; see kubectl describe api ", "" },
+	{ REASON_ADDRESS_PENDING,
+		"call it through a tunnel meanwhile: kubectl port-forward service/", " 9095" },
+	{ REASON_CLUSTER_INTERNAL,
+		"call it from outside through a tunnel: kubectl port-forward service/", " 9095" },
+};
+
+static bool is_true(const struct json *c)
+{
+	return str_eq(json_get_str(c, "status"), "True");
+}
+
+static const char *next_step(struct arena *a, const struct json *c, struct ref api)
+{
+	const struct step *found = &(struct step){ NULL, "see kubectl describe api ", "" };
+
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++)
+		if (str_eq(steps[i].reason, json_get_str(c, "reason")))
+			found = &steps[i];
+	return arena_printf(a, "%s%s -n %s%s", found->before, api.name, api.ns, found->after);
+}
+
+/* The condition that stands in the way; NULL: none. Those that wait for another one come last. */
+static const struct json *obstacle(const struct json *api)
+{
+	const struct json *waiting = NULL;
+
+	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
+		const struct check c = status_check(KIND_API, api, r);
+
+		if (c.state == CHECK_OK ||
+			(r->role != ROLE_REQUIRED && !(r->flags & SHOW_OBSTACLE)))
+			continue;
+		if (!str_eq(c.reason, REASON_BLOCKED))
+			return api_condition(api, c.type);
+		waiting = waiting ? waiting : api_condition(api, c.type);
+	}
+	return waiting;
+}
+
+static void add_row(
+	struct cli *cli, struct table *t, const char *title, const struct json *c, const char *more)
+{
+	table_add(cli->arena, t, title);
+	table_add(cli->arena, t, is_true(c) ? "yes" : "no");
+	table_add(
+		cli->arena, t, is_true(c) && !str_empty(more) ? more : json_get_str(c, "message"));
+}
+
+/* Conditions that are shown only when they report something wrong. */
+static void add_remarks(struct cli *cli, struct table *t, const struct json *api)
+{
+	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
+		const struct json *c = api_condition(api, r->type);
+		const char *more = NULL;
+
+		if (!r->title || status_check(KIND_API, api, r).state != CHECK_FAILED)
+			continue;
+		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) &&
+			!str_eq(json_get_str(c, "reason"), REASON_OBJECTS_IGNORED))
+			more = arena_printf(cli->arena,
+				"%s; to change the document: apictl update api %s -n %s --from-file=FILE",
+				json_get_str(c, "message"), ref_of(api).name, ref_of(api).ns);
+		add_row(cli, t, r->title, c, more);
+	}
+}
+
+/* blocked: what the portal blocks, or id NULL. */
+static void add_portal(
+	struct cli *cli, struct table *t, const struct entry *blocked, const struct err *unknown)
+{
+	if (!blocked->id && !unknown)
+		return;
+	table_add(cli->arena, t, "callable");
+	table_add(cli->arena, t, unknown ? "?" : "no");
+	table_add(cli->arena, t,
+		unknown ? arena_printf(cli->arena, "cannot read its state in the portal: %s",
+				  unknown->msg)
+			: arena_printf(cli->arena,
+				  "its state in the portal is %s: calls get 401 with code 900907",
+				  lifecycle_name(blocked->state)));
+}
+
+static void add_conditions(struct cli *cli, struct table *t, const struct json *api)
+{
+	const struct json *status = json_get(api, "status");
+	const struct json *accepted = api_condition(api, COND_ACCEPTED);
+	const struct json *resolved = api_condition(api, COND_RESOLVED_REFS);
+
+	/* The others wait for these and only name them. */
+	if (accepted && !is_true(accepted))
+		add_row(cli, t, "accepted", accepted, NULL);
+	if (resolved && !is_true(resolved))
+		add_row(cli, t, "resolved", resolved, NULL);
+	add_row(cli, t, "built", api_condition(api, COND_BUILT),
+		json_get_str(json_get(status, "image"), "ref"));
+	add_row(cli, t, "deployed", api_condition(api, COND_PROGRAMMED), NULL);
+	add_row(cli, t, "reachable", api_condition(api, COND_EXPOSED),
+		json_get_str(status, "endpoint"));
+	json_foreach (url, json_get(status, "urls")) {
+		table_add(cli->arena, t, "url");
+		table_add(cli->arena, t, "");
+		table_add(cli->arena, t, json_str(url));
+	}
+	add_remarks(cli, t, api);
+}
+
+/* Whether the operator has seen the last change. */
+static bool is_current(const struct json *api)
+{
+	return json_len(json_path(api, "status", "conditions", NULL)) > 0 &&
+	       json_get_int(json_get(api, "status"), "observedGeneration", 0) >=
+		       json_get_int(json_get(api, "metadata"), "generation", 0);
+}
+
+static bool refuse_unseen(const char *object, struct err *err)
+{
+	return err_set(err, ERR_INVALID,
+		"the operator has not seen the last change of %s yet: try again, or see whether it "
+		"runs: kubectl get pods -n wso2-system",
+		object);
+}
+
+static bool refuse_blocked(const struct entry *e, struct ref api, struct err *err)
+{
+	if (e->state == STATE_BLOCKED)
+		return err_set(err, ERR_INVALID,
+			"api \"%s\" is BLOCKED in the portal; unblock it: apictl change-status api -a "
+			"Re-Publish -n \"%s\" -v \"%s\" -e ENV",
+			api.name, e->title, e->version);
+	return err_set(err, ERR_INVALID,
+		"api \"%s\" is RETIRED in the portal; set spec.portal.state to another state, such as "
+		"DEPRECATED: kubectl edit api %s -n %s",
+		api.name, api.name, api.ns);
+}
+
+bool status_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	const struct json *api = NULL;
+	struct table t = { .columns = 3, .keeps_empty = true };
+	const struct json *c;
+	struct freshness freshness;
+	struct entry blocked;
+	struct err unknown;
+	bool is_known;
+
+	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
+		return false;
+	if (!is_current(api))
+		return refuse_unseen(arena_printf(cli->arena, "api \"%s\"", args->name), err);
+	/* A user who may read only APIs still gets their status. */
+	if (freshness_check(cli, api, &freshness, &unknown) && freshness.unseen.kind != KIND_NONE)
+		return refuse_unseen(ref_text(cli->arena, freshness.unseen), err);
+	c = obstacle(api);
+	is_known = lock_find(cli, ref_of(api), &blocked, &unknown);
+	add_conditions(cli, &t, api);
+	add_portal(cli, &t, &blocked, is_known ? NULL : &unknown);
+	table_print(&t, cli->out);
+	if (c)
+		return err_set(err, ERR_INVALID, "api \"%s\" has %s=%s (%s); %s", args->name,
+			json_get_str(c, "type"), json_get_str(c, "status"),
+			json_get_str(c, "reason"), next_step(cli->arena, c, ref_of(api)));
+	return !blocked.id || refuse_blocked(&blocked, ref_of(api), err);
+}

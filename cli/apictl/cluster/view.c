@@ -1,0 +1,87 @@
+#include "cli/apictl/cluster/view.h"
+
+#include "cli/apictl/cluster/freshness.h"
+#include "cli/apictl/cluster/publish.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+/* No Secret is read. What the user may not read in other namespaces counts as missing. */
+static const struct json *object_fetch(void *arg, struct ref ref)
+{
+	struct view *v = arg;
+	struct cli *cli = v->cli;
+	struct object o = { .ref = ref };
+
+	if (ref_eq(ref, ref_of(v->api)))
+		return v->api;
+	if (ref.kind == KIND_CONFIG_MAP && str_eq(ref.ns, cli->ns) &&
+		json_get(v->config_maps, ref.name))
+		return json_get(v->config_maps, ref.name);
+	if (ref.kind == KIND_API_POLICY)
+		return collection_json(cli->arena, &v->policies);
+	if (v->has_failed || str_eq(ref.name, ALL_NAMES) ||
+		(ref.kind != KIND_CONFIG_MAP && !kind_is_ours(ref.kind)))
+		return NULL;
+	if (cli->kube.get(cli->kube.self, cli->arena, &o, 1, &v->err))
+		return o.json;
+	v->has_failed = v->err.code != ERR_DENIED || str_eq(ref.ns, cli->ns);
+	if (!v->has_failed && str_eq(ref.name, "apim-config"))
+		json_add_str(cli->arena, v->notes,
+			"you may not read ConfigMap apim-config, so the cluster's switches for validation are not applied");
+	return NULL;
+}
+
+static bool policies_fetch(struct view *v, struct err *err)
+{
+	bool is_known;
+
+	if (!api_policies_list(v->cli, &v->policies, &is_known, err))
+		return false;
+	json_foreach (policy, json_path(v->api, "status", "policies", NULL))
+		if (!is_known && json_get(policy, "changes") &&
+			str_eq(json_get_str(policy, "mode"), "enforce"))
+			return err_set(err, ERR_DENIED,
+				"APIPolicy \"%s\" changes this API; ask an administrator for the right to list apipolicies.wso2.com",
+				json_get_str(policy, "name"));
+	return true;
+}
+
+static const char *system_namespace(const struct json *api)
+{
+	json_foreach (read, json_path(api, "status", "dependencies", NULL))
+		if (str_eq(json_get_str(read, "name"), "controller-config") &&
+			json_get_str(read, "namespace"))
+			return json_get_str(read, "namespace");
+	return CLUSTER_SYSTEM_NAMESPACE;
+}
+
+static bool api_is_served(const struct json *api, const struct freshness *f)
+{
+	return f->unseen.kind == KIND_NONE &&
+	       json_get_int(json_get(api, "status"), "observedGeneration", 0) ==
+		       meta_generation(api) &&
+	       str_eq(json_get_str(api_condition(api, COND_READY), "status"), "True");
+}
+
+bool view_open(struct cli *cli, const char *name, struct view *ret, struct err *err)
+{
+	struct freshness fresh = { 0 };
+
+	*ret = (struct view){ .cli = cli, .notes = json_array(cli->arena) };
+	if (!publish_get_api(cli, name, &ret->api, err) || !policies_fetch(ret, err) ||
+		!freshness_check(cli, ret->api, &fresh, err))
+		return false;
+	ret->is_served = api_is_served(ret->api, &fresh);
+	return true;
+}
+
+struct cluster view_cluster(struct view *v)
+{
+	return (struct cluster){ .arena = v->cli->arena,
+		.system_ns = system_namespace(v->api),
+		.fetch = object_fetch,
+		.arg = v };
+}

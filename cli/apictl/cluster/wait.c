@@ -1,0 +1,284 @@
+#include "cli/apictl/cluster/wait.h"
+
+#include "cli/apictl/cli/commands.h"
+#include "cli/apictl/cluster/freshness.h"
+#include "cli/apictl/cluster/publish.h"
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/conditions.h"
+#include "lib/plan/reasons.h"
+
+enum {
+	POLL_MS = 250,
+	DEFAULT_TIMEOUT_S = 600,
+	LASTING_POLLS = 12, /* a problem that ends sooner is part of an ordinary rollout */
+	MAX_PROBLEM = 2048, /* bytes */
+};
+
+/* What one poll has found. */
+struct outcome {
+	const char *state; /* ready, deleted, refused, or timeout while it is none of them */
+	const char *reason;
+	const char *message;
+	const char *problem;	    /* NULL: the wait is for ordinary progress */
+	const struct json *api;	    /* NULL: it is deleted */
+	struct vec warnings;	    /* const struct json *: each has a reason and a message */
+	bool is_warned;		    /* refused only for a warning: the change is live */
+	struct freshness freshness; /* empty unless it was checked */
+};
+
+static const struct json *condition_if(
+	const struct json *object, const char *type, const char *member, const char *value)
+{
+	const struct json *c = api_condition(object, type);
+
+	return str_eq(json_get_str(c, member), value) ? c : NULL;
+}
+
+/* Objects of other namespaces are not the team's to correct. */
+static void outcome_add_warnings(struct arena *a, struct outcome *o, const struct json *object)
+{
+	const struct ref ref = ref_of(object);
+
+	if (!str_eq(ref.ns, ref_of(o->api).ns))
+		return;
+	for (const struct condition_rule *r = condition_rules(ref.kind); r->type; r++) {
+		struct check c = status_check(ref.kind, object, r);
+
+		if (c.state != CHECK_FAILED || !(r->flags & SHOW_WARNING))
+			continue;
+		if (object != o->api)
+			c.message = arena_printf(a, "%s: %s", ref_text(a, ref), c.message);
+		vec_add(a, &o->warnings,
+			json_format(a, "{'reason':%s,'message':%s}", c.reason, c.message));
+	}
+}
+
+/* The condition that only --strict waits for; NULL: none. */
+static const struct json *api_pending(const struct json *api)
+{
+	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++)
+		if ((r->flags & SHOW_PENDING) &&
+			status_check(KIND_API, api, r).state == CHECK_FAILED)
+			return api_condition(api, r->type);
+	return NULL;
+}
+
+static const struct json *api_refusal(const struct json *api, enum wait_goal goal)
+{
+	const struct json *c = condition_if(api, COND_ACCEPTED, "status", "False");
+
+	if (c || (goal == WAIT_ROLLBACK &&
+			 condition_if(api, COND_STALLED, "reason", COND_ROLLED_BACK)))
+		return c;
+	return condition_if(api, COND_STALLED, "status", "True");
+}
+
+static void outcome_set(struct outcome *o, const char *state, const struct json *condition)
+{
+	o->state = state;
+	o->reason = json_get_str(condition, "reason");
+	o->message = json_get_str(condition, "message");
+}
+
+/* The API's conditions count a Security, but lack its cause. They do not count the rollout of a
+ * backend. */
+static void outcome_add_input(struct arena *a, struct outcome *o, const struct json *input)
+{
+	const struct ref ref = ref_of(input);
+	const struct json *stalled = condition_if(input, COND_STALLED, "status", "True");
+	const struct json *awaited = status_awaited(input);
+
+	if (ref.kind == KIND_SECURITY ? !str_eq(o->reason, REASON_SECURITY_NOT_READY)
+				      : str_eq(o->state, "refused"))
+		return;
+	if (stalled)
+		outcome_set(o, "refused", stalled);
+	else if (awaited && ref.kind == KIND_SECURITY)
+		outcome_set(o, o->state, awaited);
+	else if (awaited && ref.kind == KIND_TARGET_ENDPOINT && str_eq(o->state, "ready"))
+		outcome_set(o, "timeout", awaited);
+	else
+		return;
+	o->message = arena_printf(a, "%s: %s", ref_text(a, ref), o->message);
+	if (ref.kind == KIND_SECURITY)
+		o->problem = o->message;
+}
+
+static char *denial_text(struct arena *a, const struct cli *cli, enum kind kind)
+{
+	return arena_printf(a,
+		"you may not read %s in namespace \"%s\", so their edits are not awaited",
+		kind_info(kind)->plural, cli->ns);
+}
+
+/* Many pipelines are meant to have no right to Secrets. */
+static void outcome_add_denials(struct cli *cli, struct outcome *o)
+{
+	for (enum kind kind = KIND_NONE; kind < KIND_COUNT; kind++)
+		if (o->freshness.denied[kind] && kind != KIND_SECRET)
+			vec_add(cli->arena, &o->warnings,
+				json_format(cli->arena, "{'reason':'Forbidden','message':%s}",
+					denial_text(cli->arena, cli, kind)));
+}
+
+static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal, bool is_last,
+	struct outcome *ret, struct err *err)
+{
+	const struct json *api = NULL;
+
+	if (!publish_get_api(cli, name, &api, err))
+		return false;
+	ret->api = api;
+	ret->problem = json_get_str(json_get(api, "status"), "problem");
+	if (api_refusal(api, goal))
+		outcome_set(ret, "refused", api_refusal(api, goal));
+	else if (status_awaited(api))
+		outcome_set(ret, "timeout", status_awaited(api));
+	else
+		outcome_set(ret, "ready", api_condition(api, COND_READY));
+	/* No input can end the wait during a build or a rollout. */
+	if (!is_last && str_eq(ret->state, "timeout") &&
+		condition_if(api, COND_READY, "status", "Unknown"))
+		return true;
+	if (!freshness_check(cli, api, &ret->freshness, err))
+		return false;
+	outcome_add_warnings(cli->arena, ret, api);
+	outcome_add_denials(cli, ret);
+	if (json_get_int(json_get(api, "spec"), "replicas", 1) == 0)
+		vec_add(cli->arena, &ret->warnings,
+			json_format(cli->arena, "{'reason':%s,'message':%s}", REASON_SCALED_TO_ZERO,
+				"spec.replicas is 0, so no gateway is started; set it to 1 or more"));
+	vec_foreach (const struct json *, input, &ret->freshness.inputs) {
+		outcome_add_input(cli->arena, ret, input);
+		outcome_add_warnings(cli->arena, ret, input);
+	}
+	if (str_eq(ret->state, "ready") && ret->freshness.too_few_replicas)
+		outcome_set(ret, "timeout",
+			json_format(cli->arena, "{'reason':%s,'message':%s}",
+				REASON_TOO_FEW_REPLICAS, ret->freshness.too_few_replicas));
+	if (!str_eq(ret->state, "ready"))
+		ret->warnings.n = 0;
+	ret->is_warned = goal == WAIT_STRICT && ret->warnings.n > 0;
+	if (ret->is_warned)
+		outcome_set(ret, "refused", ret->warnings.at[--ret->warnings.n]);
+	if (goal == WAIT_STRICT && str_eq(ret->state, "ready") && api_pending(api))
+		outcome_set(ret, "timeout", api_pending(api));
+	if (!api_condition(api, COND_READY))
+		ret->freshness.unseen = ref_of(api);
+	if (ret->freshness.unseen.kind == KIND_NONE)
+		return true;
+	ret->state = "timeout";
+	ret->reason = "NotReconciled";
+	ret->message = arena_printf(cli->arena,
+		"the operator has not seen the last change of %s; check that it runs",
+		ref_text(cli->arena, ret->freshness.unseen));
+	ret->problem = ret->message;
+	return true;
+}
+
+static bool deletion_poll(struct cli *cli, const char *name, struct outcome *ret, struct err *err)
+{
+	static const enum kind kinds[] = { KIND_SERVICE, KIND_DEPLOYMENT, KIND_API };
+
+	*ret = (struct outcome){ .state = "deleted", .reason = "Deleted", .message = "" };
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
+		const struct json *live = NULL;
+
+		if (!publish_get(cli, kinds[i], name, &live, err))
+			return false;
+		if (live && (kinds[i] == KIND_API || str_eq(meta_label(live, LABEL_OWNER_KIND),
+							     kind_info(KIND_API)->token)))
+			*ret = (struct outcome){ .state = "timeout",
+				.reason = "Terminating",
+				.message = arena_printf(cli->arena,
+					"%s still exists; check its finalizers",
+					ref_text(cli->arena, ref_of(live))) };
+	}
+	return true;
+}
+
+/* a: the arena of cli->report. */
+static void outcome_print(
+	struct cli *cli, struct arena *a, const char *name, const struct outcome *o)
+{
+	static const char *const members[] = { "image", "revision", "endpoint", "urls" };
+
+	if (o->freshness.denied[KIND_SECRET])
+		(void)fprintf(stderr, "note: %s\n", denial_text(a, cli, KIND_SECRET));
+	vec_foreach (const struct json *, warning, &o->warnings)
+		(void)fprintf(stderr, "warning: %s\n", json_get_str(warning, "message"));
+	if (str_eq(o->state, "ready"))
+		cli_print(cli, "api.wso2.com/%s is ready", name);
+	if (!cli->report)
+		return;
+	json_set_str(a, cli->report, "state", o->state);
+	json_set_str(a, cli->report, "reason", o->reason);
+	json_set_str(a, cli->report, "message", o->message);
+	for (size_t i = 0; i < ARRAY_LEN(members); i++)
+		json_set(a, cli->report, members[i],
+			json_dup(a, json_path(o->api, "status", members[i], NULL)));
+}
+
+struct last_problem {
+	char text[MAX_PROBLEM];
+	int64_t polls; /* that found it in a row */
+};
+
+static void problem_print_once(struct last_problem *last, const char *problem)
+{
+	if (!problem)
+		problem = "";
+	if (strncmp(last->text, problem, sizeof(last->text) - 1) != 0) {
+		(void)snprintf(last->text, sizeof(last->text), "%s", problem);
+		last->polls = 0;
+	}
+	if (++last->polls == LASTING_POLLS && *problem)
+		(void)fprintf(stderr, "waiting: %s\n", problem);
+}
+
+bool wait_for(
+	struct cli *cli, const char *name, enum wait_goal goal, int64_t timeout_s, struct err *err)
+{
+	const int64_t seconds = timeout_s < 0 ? DEFAULT_TIMEOUT_S : timeout_s;
+	const time_t end = time(NULL) + seconds;
+	struct last_problem last = { .polls = 0 };
+
+	for (;;) {
+		AUTO(arena_auto) struct arena *a = arena_new(); /* each poll reads the documents */
+		const bool is_last = !cli->pause || time(NULL) >= end;
+		struct cli poll = *cli;
+		struct outcome o = { 0 };
+
+		poll.arena = a;
+		if (goal == WAIT_DELETION ? !deletion_poll(&poll, name, &o, err)
+					  : !rollout_poll(&poll, name, goal, is_last, &o, err))
+			return false;
+		if (str_eq(o.state, "timeout") && !is_last) {
+			problem_print_once(&last, o.problem);
+			cli->pause(POLL_MS);
+			continue;
+		}
+		outcome_print(cli, cli->arena, name, &o);
+		if (str_eq(o.state, "refused"))
+			return err_set(err, ERR_INVALID,
+				"the last change of api \"%s\" %s (%s): %s", name,
+				o.is_warned ? "is rolled out, but has a warning" : "is refused",
+				o.reason, o.message);
+		return !str_eq(o.state, "timeout") ||
+		       err_set(err, ERR_INVALID, "api \"%s\" is not %s after %lld s (%s): %s", name,
+			       goal == WAIT_DELETION ? "deleted" : "ready", (long long)seconds,
+			       o.reason, o.message);
+	}
+}
+
+bool wait_run(struct cli *cli, const struct args *args, struct err *err)
+{
+	const char *name = args->name + (str_starts(args->name, "api/") ? strlen("api/") : 0);
+
+	return api_name_check(name, err) &&
+	       wait_for(cli, name, args->strict ? WAIT_STRICT : WAIT_EDIT, args->timeout, err);
+}

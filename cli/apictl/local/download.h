@@ -1,0 +1,17 @@
+/* A document that the user names by its URL. */
+#ifndef CLI_APICTL_LOCAL_DOWNLOAD_H
+#define CLI_APICTL_LOCAL_DOWNLOAD_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "lib/base/attr.h"
+
+struct arena;
+struct err;
+
+/* Trusts the certificates of trust.h, or with is_insecure any. Returns NULL on failure. */
+const char *download_document(struct arena *a, const char *url, bool is_insecure, size_t max_bytes,
+	size_t *ret_n, struct err *err) MUST_CHECK;
+
+#endif

@@ -1,0 +1,215 @@
+#include "cli/apictl/portal/lookup.h"
+
+#include <ctype.h>
+
+#include "cli/apictl/cli/args.h"
+#include "cli/apictl/cli/cli.h"
+#include "cli/apictl/portal/client.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_PATH = 4096,
+	SHOWN = 4, /* APIs of one name: more do not fit into a message */
+	UUID_CHARACTERS = 36,
+};
+
+/* APIs that fit equally well. */
+struct matches {
+	const struct json *at[SHOWN];
+	size_t n; /* may be more than SHOWN */
+};
+
+static bool names_match(const char *x, const char *y)
+{
+	for (; x && y; x++, y++) {
+		x += strspn(x, "-_ ");
+		y += strspn(y, "-_ ");
+		if (tolower((unsigned char)*x) != tolower((unsigned char)*y))
+			return false;
+		if (!*x)
+			return true;
+	}
+	return false;
+}
+
+static const char *search_path(struct arena *a, const struct args *args)
+{
+	struct str query;
+	struct str path;
+
+	str_init(&query, a, MAX_PATH);
+	str_init(&path, a, MAX_PATH);
+	str_addf(&query, "name:\"%s\"", args->name);
+	if (args->version)
+		str_addf(&query, " version:\"%s\"", args->version);
+	if (args->provider)
+		str_addf(&query, " provider:\"%s\"", args->provider);
+	str_add(&path, "/apis");
+	query_add(&path, "query", query.ptr);
+	return path.ptr;
+}
+
+/* Whether x is meant rather than y. */
+static bool fits_better(const struct args *args, const struct json *x, const struct json *y)
+{
+	const char *version = args->version ? args->version : "1.0.0";
+	bool exact = str_eq(json_get_str(x, "name"), args->name);
+
+	if (exact != str_eq(json_get_str(y, "name"), args->name))
+		return exact;
+	return str_eq(json_get_str(x, "version"), version) &&
+	       !str_eq(json_get_str(y, "version"), version);
+}
+
+static bool not_found(const struct portal *p, const struct args *args, struct err *err)
+{
+	return err_set(err, ERR_NOT_FOUND,
+		"API \"%s\"%s%s is not in portal %s: see 'apictl list apis -e %s'", args->name,
+		args->version ? ", version " : "", args->version ? args->version : "", p->env.name,
+		p->env.name);
+}
+
+static bool is_id(const char *name)
+{
+	return strlen(name) == UUID_CHARACTERS &&
+	       strspn(name, "0123456789abcdefABCDEF-") == UUID_CHARACTERS;
+}
+
+static bool find_by_id(
+	struct portal *p, const struct args *args, const struct json **ret, struct err *err)
+{
+	const struct portal_request q = { .part = PUBLISHER,
+		.method = "GET",
+		.path = arena_printf(p->cli->arena, "/apis/%s", args->name),
+		.accepted = 404 };
+	struct portal_response r;
+
+	if (!portal_ask(p, &q, &r, err))
+		return false;
+	*ret = r.json;
+	return (r.status != 404 && !str_empty(json_get_str(r.json, "id")) &&
+		       (!args->version || str_eq(json_get_str(r.json, "version"), args->version)) &&
+		       (!args->provider ||
+			       str_eq(json_get_str(r.json, "provider"), args->provider))) ||
+	       not_found(p, args, err);
+}
+
+const char *api_address(struct portal *p, const struct json *api)
+{
+	const struct portal_request q = { .part = STORE,
+		.method = "GET",
+		.path = arena_printf(p->cli->arena, "/apis/%s", json_get_str(api, "id")) };
+	struct err ignored = { .code = ERR_NONE };
+	struct portal_response r;
+
+	/* Other portals show only published APIs there. */
+	if (!portal_ask(p, &q, &r, &ignored) || !json_is_array(json_get(r.json, "endpointURLs")))
+		return NULL;
+	json_foreach (place, json_get(r.json, "endpointURLs"))
+		json_foreach (url, json_get(place, "URLs"))
+			if (!str_empty(json_str(url)))
+				return json_str(url);
+	return "";
+}
+
+void api_warn_if_idle(struct portal *p, const struct json *api, const char *file)
+{
+	const char *address = api_address(p, api);
+
+	if (address && !*address)
+		(void)fprintf(stderr,
+			"Warning: no gateway with an address serves %s %s; start one: apictl add api -n NAME "
+			"--from-file=%s\n",
+			json_get_str(api, "name"), json_get_str(api, "version"), file);
+}
+
+static bool several(
+	struct portal *p, const struct args *args, const struct matches *found, struct err *err)
+{
+	struct str list;
+
+	str_init(&list, p->cli->arena, MAX_PATH);
+	for (size_t i = 0; i < found->n && i < SHOWN; i++) {
+		const struct json *api = found->at[i];
+		const char *address = api_address(p, api);
+
+		str_addf(&list, "\n  %s %s of %s%s%s", json_get_str(api, "id"),
+			json_get_str(api, "version"), json_get_str(api, "provider"),
+			str_empty(address) ? "" : ", ", address ? address : "");
+	}
+	return err_set(err, ERR_CONFLICT, "%zu APIs match \"%s\": use -n ID%s%s", found->n,
+		args->name, list.ptr, found->n > SHOWN ? "\n  ..." : "");
+}
+
+bool api_find_served(struct portal *p, const struct args *args, struct ref object,
+	const struct json **ret, struct err *err)
+{
+	struct arena *a = p->cli->arena;
+	const struct json *found;
+
+	if (!portal_get(p, PUBLISHER, search_path(a, args), &found, err))
+		return false;
+	json_foreach (api, json_get(found, "list")) {
+		if (!str_eq(json_get_str(api, "name"), args->name) ||
+			!str_eq(json_get_str(api, "version"), args->version))
+			continue;
+		if (!portal_get(p, SITE, arena_printf(a, "/apis/%s", json_get_str(api, "id")), ret,
+			    err))
+			return false;
+		if (str_eq(json_get_str(*ret, "namespace"), object.ns) &&
+			str_eq(json_get_str(*ret, "object"), object.name))
+			return true;
+	}
+	return not_found(p, args, err);
+}
+
+bool api_find(struct portal *p, const struct args *args, const struct json **ret, struct err *err)
+{
+	struct matches best = { .n = 0 };
+	const struct json *found;
+
+	if (is_id(args->name))
+		return find_by_id(p, args, ret, err);
+	if (!portal_get(p, PUBLISHER, search_path(p->cli->arena, args), &found, err))
+		return false;
+	json_foreach (api, json_get(found, "list")) {
+		/* Servers find parts of versions as well. */
+		if (!names_match(json_get_str(api, "name"), args->name) ||
+			(args->version && !str_eq(json_get_str(api, "version"), args->version)))
+			continue;
+		if (best.n > 0 && fits_better(args, best.at[0], api))
+			continue;
+		if (best.n > 0 && fits_better(args, api, best.at[0]))
+			best.n = 0;
+		if (best.n < SHOWN)
+			best.at[best.n] = api;
+		best.n++;
+	}
+	if (!best.n)
+		return not_found(p, args, err);
+	if (best.n > 1)
+		return several(p, args, &best, err);
+	*ret = best.at[0];
+	return !str_empty(json_get_str(*ret, "id")) || not_found(p, args, err);
+}
+
+bool application_find(struct portal *p, const char *name, const char *owner,
+	const struct json **ret, struct err *err)
+{
+	const struct json *found;
+	struct str path;
+
+	str_init(&path, p->cli->arena, MAX_PATH);
+	str_add(&path, "/applications");
+	query_add(&path, "query", name);
+	*ret = NULL;
+	if (!portal_get(p, STORE, path.ptr, &found, err))
+		return false;
+	json_foreach (app, json_get(found, "list"))
+		if (str_eq(json_get_str(app, "name"), name) &&
+			(!owner || str_eq(json_get_str(app, "owner"), owner)))
+			*ret = app;
+	return true;
+}

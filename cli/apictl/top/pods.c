@@ -1,0 +1,120 @@
+#include "cli/apictl/top/pods.h"
+
+#include "lib/api/gateway_pod.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/kube/logs.h"
+
+struct pod_reader {
+	const char *name;
+	struct kube_log *log;
+	bool reads_previous; /* the current container's log comes next */
+	bool is_listed;
+};
+
+/* Its status. NULL: it has never started. */
+static const struct json *gateway_container(const struct json *pod)
+{
+	const char *name = NULL;
+
+	json_foreach (c, json_path(pod, "spec", "containers", NULL))
+		if (str_starts(json_get_str(c, "name"), GATEWAY_CONTAINER_PREFIX))
+			name = json_get_str(c, "name");
+	json_foreach (c, json_path(pod, "status", "containerStatuses", NULL))
+		if (str_eq(json_get_str(c, "name"), name) &&
+			(json_path(c, "state", "running", NULL) ||
+				json_path(c, "state", "terminated", NULL) ||
+				json_path(c, "lastState", "terminated", NULL)))
+			return c;
+	return NULL;
+}
+
+static void reader_begin(const struct pods *p, const struct pod_reader *r)
+{
+	const enum kube_log_part current = p->follows ? KUBE_LOG_FOLLOW : KUBE_LOG_CURRENT;
+
+	kube_log_read(r->log, r->reads_previous ? KUBE_LOG_PREVIOUS : current, p->since_s);
+}
+
+static void pod_read(struct pods *p, const struct object *pod, const struct json *container)
+{
+	struct arena *a = p->cli->arena;
+	struct pod_reader *r;
+
+	vec_foreach (struct pod_reader *, known, &p->list)
+		if (str_eq(known->name, pod->ref.name)) {
+			known->is_listed = true;
+			if (!kube_log_is_reading(known->log))
+				reader_begin(p, known);
+			return;
+		}
+	r = arena_alloc(a, sizeof(*r));
+	r->name = arena_dup(a, pod->ref.name);
+	r->log = kube_logs_add(p->logs, pod->ref, json_get_str(container, "name"));
+	r->reads_previous = json_path(container, "lastState", "terminated", NULL) != NULL;
+	r->is_listed = true;
+	vec_add(a, &p->list, r);
+	reader_begin(p, r);
+}
+
+/* Pods that were evicted or have finished stay listed, but their nodes need not keep their logs. */
+static bool pod_has_ended(const struct json *pod)
+{
+	const char *phase = json_str(json_path(pod, "status", "phase", NULL));
+
+	return str_eq(phase, "Failed") || str_eq(phase, "Succeeded");
+}
+
+bool pods_refresh(struct pods *p, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct kube_query query = { .kind = KIND_POD,
+		.ns = p->cli->ns,
+		.labels = arena_printf(a, LABEL_GATEWAY "=%s", p->api) };
+	struct vec found = { 0 };
+	size_t kept = 0;
+
+	if (!p->cli->kube.list(p->cli->kube.self, a, &query, &found, err))
+		return false;
+	vec_foreach (const struct object *, pod, &found)
+		if (!pod_has_ended(pod->json) && gateway_container(pod->json))
+			pod_read(p, pod, gateway_container(pod->json));
+	vec_foreach (struct pod_reader *, r, &p->list) {
+		if (r->is_listed)
+			p->list.at[kept++] = r;
+		else
+			kube_log_stop(r->log);
+		r->is_listed = false;
+	}
+	p->list.n = kept;
+	return true;
+}
+
+bool pods_turn(struct pods *p, int timeout_ms)
+{
+	bool is_any_reading = false;
+
+	kube_logs_turn(p->logs, timeout_ms);
+	vec_foreach (struct pod_reader *, r, &p->list) {
+		if (r->reads_previous && !kube_log_is_reading(r->log)) {
+			r->reads_previous = false;
+			reader_begin(p, r);
+		}
+		is_any_reading |= kube_log_is_reading(r->log);
+	}
+	return is_any_reading;
+}
+
+size_t pods_failed(const struct pods *p, struct err *err)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct pod_reader *, r, &p->list)
+		if (kube_log_error(r->log) && n++ == 0) {
+			*err = *kube_log_error(r->log);
+			(void)err_wrap(err, "the log of pod \"%s\" cannot be read", r->name);
+		}
+	return n;
+}

@@ -1,0 +1,238 @@
+#include "cli/apictl/top/summary.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/apictl/top/calls.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* A call, as one group sees it. */
+struct entry {
+	struct call_key key;
+	int status; /* 0, unless each status has its own row */
+	int64_t ms;
+	const struct logged_call *call;
+};
+
+struct row {
+	struct entry *entries; /* by ms */
+	size_t n;
+	int64_t client_errors;
+	int64_t server_errors;
+	int64_t total_ms;
+};
+
+static int texts_compare(const char *x, const char *y)
+{
+	return strcmp(x ? x : "", y ? y : "");
+}
+
+static int numbers_compare(int64_t x, int64_t y)
+{
+	return (x > y) - (x < y);
+}
+
+static int keys_compare(const struct entry *x, const struct entry *y)
+{
+	int order = texts_compare(x->key.name, y->key.name);
+
+	order = order ? order : texts_compare(x->key.qualifier, y->key.qualifier);
+	return order ? order : numbers_compare(x->status, y->status);
+}
+
+static int entries_compare(const void *first, const void *second)
+{
+	const struct entry *x = first, *y = second;
+	const int order = keys_compare(x, y);
+
+	return order ? order : numbers_compare(x->ms, y->ms);
+}
+
+static int refused_compare(const void *first, const void *second)
+{
+	const struct entry *x = first, *y = second;
+
+	return texts_compare(x->call->refused, y->call->refused);
+}
+
+static int durations_compare(const struct row *x, const struct row *y)
+{
+	int order = numbers_compare(y->total_ms, x->total_ms);
+
+	order = order ? order : numbers_compare((int64_t)y->n, (int64_t)x->n);
+	return order ? order : keys_compare(x->entries, y->entries);
+}
+
+static int by_errors(const void *first, const void *second)
+{
+	const struct row *x = first, *y = second;
+	const int order = numbers_compare(
+		y->client_errors + y->server_errors, x->client_errors + x->server_errors);
+
+	return order ? order : durations_compare(x, y);
+}
+
+/* Nearly every operation has some 4xx. They must not hide a slow one. */
+static int by_server_errors(const void *first, const void *second)
+{
+	const struct row *x = first, *y = second;
+	const int order = numbers_compare(y->server_errors, x->server_errors);
+
+	return order ? order : durations_compare(x, y);
+}
+
+/* The row of the first of n sorted entries. */
+static struct row row_take(struct entry *entries, size_t n)
+{
+	struct row r = { .entries = entries };
+
+	for (; r.n < n && keys_compare(entries, &entries[r.n]) == 0; r.n++) {
+		const struct entry *e = &entries[r.n];
+
+		r.client_errors += e->call->status / 100 == 4;
+		r.server_errors += e->call->status / 100 == 5;
+		r.total_ms += e->ms > 0 ? e->ms : 0;
+	}
+	return r;
+}
+
+/* Percentiles by nearest rank. */
+static void row_add_numbers(struct arena *a, const struct row *r, struct json *to)
+{
+	static const struct {
+		const char *key;
+		size_t percent;
+	} percentiles[] = { { "p50Ms", 50 }, { "p95Ms", 95 }, { "p99Ms", 99 }, { "maxMs", 100 } };
+	size_t first = 0;
+
+	json_set_int(a, to, "status4xx", r->client_errors);
+	json_set_int(a, to, "status5xx", r->server_errors);
+	while (first < r->n && r->entries[first].ms < 0)
+		first++;
+	for (size_t i = 0; first < r->n && i < ARRAY_LEN(percentiles); i++) {
+		const size_t rank = ((r->n - first) * percentiles[i].percent + 99) / 100;
+
+		json_set_int(a, to, percentiles[i].key, r->entries[first + rank - 1].ms);
+	}
+}
+
+static const struct logged_call *row_last_call(const struct row *r)
+{
+	const struct logged_call *last = r->entries[0].call;
+
+	for (size_t i = 1; i < r->n; i++)
+		if (r->entries[i].call->time_s > last->time_s)
+			last = r->entries[i].call;
+	return last;
+}
+
+static void row_add_refusal(struct arena *a, const struct row *r, struct json *to)
+{
+	const char *refused = NULL;
+	int64_t most = 0, run = 0;
+
+	qsort(r->entries, r->n, sizeof(*r->entries), refused_compare);
+	for (size_t i = 0; i < r->n; i++) {
+		const bool is_same =
+			i > 0 && refused_compare(&r->entries[i - 1], &r->entries[i]) == 0;
+
+		run = is_same ? run + 1 : 1;
+		if (run > most) {
+			most = run;
+			refused = r->entries[i].call->refused;
+		}
+	}
+	json_set_int(a, to, "status", r->entries[0].status);
+	json_set_str(a, to, "mostRefused", refused);
+	json_set_int(a, to, "mostRefusedCalls", most);
+	json_set_str(a, to, "lastDetail", row_last_call(r)->detail);
+}
+
+static void row_add_last_time(struct arena *a, const struct row *r, struct json *to)
+{
+	json_set_str(a, to, "last", clock_rfc3339(a, row_last_call(r)->time_s * 1000));
+}
+
+static const struct group {
+	const char *list;
+	const char *name;
+	const char *qualifier;
+	void (*add)(struct arena *a, const struct row *r, struct json *to);
+	int (*compare)(const void *first, const void *second);
+} groups[CALL_GROUPS] = {
+	[BY_OPERATION] = { "operations", "operation", "api", row_add_numbers, by_server_errors },
+	[BY_BACKEND] = { "backends", "backend", NULL, row_add_numbers, by_server_errors },
+	[BY_CALLER] = { "callers", "caller", "application", row_add_numbers, by_errors },
+	[BY_REFUSAL] = { "refusals", "reason", "limit", row_add_refusal, by_errors },
+	[BY_EJECTION] = { "ejections", "backend", NULL, row_add_last_time, by_errors },
+};
+
+static struct json *row_json(struct arena *a, const struct group *g, const struct row *r)
+{
+	struct json *to = json_object(a);
+
+	json_set_str(a, to, g->name, r->entries[0].key.name);
+	if (g->qualifier)
+		json_set_str(a, to, g->qualifier, r->entries[0].key.qualifier);
+	json_set_int(a, to, "calls", (int64_t)r->n);
+	g->add(a, r, to);
+	return to;
+}
+
+static struct json *group_json(struct arena *a, const struct vec *calls, enum call_group by)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct entry *entries = arena_alloc(scratch, (calls->n + 1) * sizeof(*entries));
+	struct row *rows = arena_alloc(scratch, (calls->n + 1) * sizeof(*rows));
+	struct json *list = json_array(a);
+	size_t n = 0, n_rows = 0;
+
+	vec_foreach (const struct logged_call *, c, calls)
+		if (c->keys[by].name)
+			entries[n++] =
+				(struct entry){ c->keys[by], by == BY_REFUSAL ? c->status : 0,
+					by == BY_BACKEND ? c->upstream_ms : c->ms, c };
+	qsort(entries, n, sizeof(*entries), entries_compare);
+	for (size_t i = 0; i < n; i += rows[n_rows++].n)
+		rows[n_rows] = row_take(entries + i, n - i);
+	qsort(rows, n_rows, sizeof(*rows), groups[by].compare);
+	for (size_t i = 0; i < n_rows; i++)
+		json_add(list, row_json(a, &groups[by], &rows[i]));
+	return list;
+}
+
+static struct json *total_json(struct arena *a, const struct vec *calls)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct entry *entries = arena_alloc(scratch, (calls->n + 1) * sizeof(*entries));
+	struct json *to = json_format(a, "{'calls':%l}", (int64_t)calls->n);
+	int64_t first_s = INT64_MAX;
+	struct row all;
+	size_t n = 0;
+
+	vec_foreach (const struct logged_call *, c, calls) {
+		entries[n++] = (struct entry){ .ms = c->ms, .call = c };
+		first_s = c->time_s < first_s ? c->time_s : first_s;
+	}
+	qsort(entries, n, sizeof(*entries), entries_compare);
+	all = row_take(entries, n);
+	row_add_numbers(a, &all, to);
+	if (n > 0) {
+		json_set_str(a, to, "first", clock_rfc3339(a, first_s * 1000));
+		row_add_last_time(a, &all, to);
+	}
+	return to;
+}
+
+struct json *summary_of(struct arena *a, const struct vec *calls)
+{
+	struct json *summary = json_object(a);
+
+	json_set(a, summary, "total", total_json(a, calls));
+	for (enum call_group by = 0; by < CALL_GROUPS; by++)
+		json_set(a, summary, groups[by].list, group_json(a, calls, by));
+	return summary;
+}

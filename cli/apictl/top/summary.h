@@ -1,0 +1,14 @@
+/* Sums up calls, as the object that `apictl top -o json` prints. Pure. */
+#ifndef CLI_APICTL_TOP_SUMMARY_H
+#define CLI_APICTL_TOP_SUMMARY_H
+
+struct arena;
+struct json;
+struct vec;
+
+/* calls: struct logged_call *. The object has "total", and a list of rows for each call_group.
+ * Rows with more errors come first, and then those whose calls took more time in total.
+ * For operations and backends, only 5xx count as errors. */
+struct json *summary_of(struct arena *a, const struct vec *calls);
+
+#endif

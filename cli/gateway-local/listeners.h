@@ -1,0 +1,36 @@
+/* The listening sockets of --watch. Each nginx inherits them, so no connection is refused while one
+ * replaces another. */
+#ifndef CLI_GATEWAY_LOCAL_LISTENERS_H
+#define CLI_GATEWAY_LOCAL_LISTENERS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "lib/base/attr.h"
+
+struct arena;
+struct err;
+
+enum {
+	LISTENERS_MAX = 64,
+};
+
+struct listeners {
+	struct listener {
+		unsigned int port;
+		int fd;
+	} at[LISTENERS_MAX];
+	size_t n;
+};
+
+/* Listens on these ports, and on no others; 0 is no port. address NULL: on all addresses. */
+bool listeners_set(struct listeners *l, const char *address, const unsigned int *ports, size_t n,
+	struct err *err) MUST_CHECK;
+
+/* A socket of that port, or -1. */
+int listeners_find(const struct listeners *l, unsigned int port);
+
+/* The value of nginx's variable NGINX. */
+char *listeners_text(struct arena *a, const struct listeners *l);
+
+#endif

@@ -1,0 +1,18 @@
+/* What a kubelet does for the gateway's container: its volumes and variables. */
+#ifndef CLI_GATEWAY_LOCAL_POD_H
+#define CLI_GATEWAY_LOCAL_POD_H
+
+#include <stdbool.h>
+
+#include "lib/base/attr.h"
+
+struct cluster;
+struct err;
+struct json;
+struct pod;
+
+/* Writes what the pod has in /etc/gateway to dir, and adds its variables to the object env. */
+bool pod_unpack(const struct cluster *c, const char *ns, const struct pod *pod, const char *dir,
+	struct json *env, struct err *err) MUST_CHECK;
+
+#endif

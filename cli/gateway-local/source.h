@@ -1,0 +1,27 @@
+/* The user's files, compiled to a directory that the launcher serves.
+ *
+ * Kubernetes manifests go through the services' own functions. Documents without any manifest go
+ * through toolkit build, with the files of GATEWAY_CONF and GATEWAY_POLICY.
+ */
+#ifndef CLI_GATEWAY_LOCAL_SOURCE_H
+#define CLI_GATEWAY_LOCAL_SOURCE_H
+
+struct arena;
+struct json;
+
+struct source {
+	const char *path;    /* a folder or one file */
+	const char *api;     /* the name of the API to serve; NULL: there must be only one */
+	const char *toolkit; /* the program */
+	const char *
+		key_seed; /* what API keys are signed with, unless the manifests have that Secret */
+};
+
+/* Another text after each edit of a file that source_compile reads. */
+const char *source_version(struct arena *a, const struct source *s);
+
+/* Writes contract.json and the mounted files to dir, and the gateway's variables to the object env.
+ * Prints errors and warnings, and returns an exit status. */
+int source_compile(struct arena *a, const struct source *s, const char *dir, struct json *env);
+
+#endif

@@ -1,0 +1,239 @@
+#include "cli/manifests/apis.h"
+
+#include <string.h>
+
+#include "api-svc/image/build.h"
+#include "api-svc/inputs/diagnostics.h"
+#include "api-svc/inputs/inputs.h"
+#include "cli/manifests/configmaps.h"
+#include "cli/manifests/declared.h"
+#include "cli/manifests/parts.h"
+#include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/setting.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+/* No key that is derived from it leaves the process. */
+#define KEY_SEED "0000000000000000000000000000000000000000000000000000000000000000"
+
+/* One API while it is checked. */
+struct checked {
+	struct reader r;
+	struct place place;
+	struct inputs in;
+	struct json *notes;
+};
+
+struct vec files_sort(struct arena *a, const struct vec *files, struct vec *manifests,
+	struct toolkit_diagnostics *ret)
+{
+	struct vec plain = { 0 };
+
+	vec_foreach (struct toolkit_document *, file, files)
+		if (!manifests_add(a, file, manifests))
+			vec_add(a, &plain, file);
+	plain = documents_assemble(a, "", &plain, REACH_NEARBY);
+	return configmaps_generate(a, &plain, manifests, ret);
+}
+
+/* ---- resolving ---- */
+
+static const struct cluster *cluster_for(struct manifest_set *set, const char *ns)
+{
+	struct cluster *c = map_get(&set->clusters, span_of(ns));
+
+	if (c)
+		return c;
+	c = arena_alloc(set->a, sizeof(*c));
+	*c = cluster_of_manifests(set->a, set->manifests, ns, KEY_SEED);
+	map_set(set->a, &set->clusters, span_of(ns), c);
+	vec_foreach (const char *, problem, &c->problems)
+		if (set->notes)
+			json_set_bool(set->a, set->notes, problem, true);
+	return c;
+}
+
+static bool problem_is_of_documents(const struct inputs *in, const struct problem *p)
+{
+	return !in->scanned && (str_eq(p->reason, REASON_INVALID_DEFINITION) ||
+				       str_eq(p->reason, REASON_AMBIGUOUS_DEFINITION));
+}
+
+const struct cluster *api_resolve(struct manifest_set *set, const struct manifest *api,
+	struct inputs *ret, struct toolkit_diagnostics *d)
+{
+	struct reader r = { .a = set->a, .diagnostics = d, .document = api->file };
+	const struct cluster *c = cluster_for(set, ref_of(api->object).ns);
+
+	cluster_read_api(c, cluster_ref(api->object), ret);
+	manifests_check_configmaps(&r, set->manifests, ref_of(api->object).ns, &ret->api);
+	vec_foreach (const struct problem *, p, &ret->problems)
+		if (problem_is_of_documents(ret, p))
+			reader_refuse(&r, "InvalidDocument", manifest_place(set->a, api), "%s",
+				p->message);
+	return c;
+}
+
+/* ---- checking ---- */
+
+static struct place field_place(const struct checked *k, const char *path)
+{
+	return (struct place){ .path = arena_printf(k->r.a, "%s, %s", k->place.path, path) };
+}
+
+/* The gateway reads the login of an endpoint if it reads the endpoint's first URL. */
+static bool variable_is_read(struct arena *a, const struct toolkit_names *urls, const char *name)
+{
+	if (str_ends(name, "_basic_username") || str_ends(name, "_basic_password"))
+		name = arena_printf(a, "%.*s_endpoint_0",
+			(int)(strlen(name) - strlen("_basic_username")), name);
+	return toolkit_names_contain(urls, name);
+}
+
+/* api-svc checks these against a contract, which needs all objects. */
+static void variables_check_endpoints(struct checked *k, const struct toolkit_inputs *in)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct toolkit_names urls = toolkit_url_variables(scratch, in);
+	const struct place p = field_place(k, "spec.environmentVariables");
+
+	vec_foreach (const struct api_env *, e, &k->in.api.env) {
+		const bool is_read = variable_is_read(scratch, &urls, e->name);
+		const char *expected =
+			is_read ? endpoint_variable_expected(scratch, e->name, e->value) : NULL;
+
+		if (expected && !strstr(e->value, "$("))
+			reader_refuse(&k->r, "InvalidObject", p,
+				"the value of %.100s is not valid, expected %s", e->name, expected);
+		else if (!is_read && setting_looks_like_endpoint(e->name))
+			reader_warn(&k->r, "FieldIgnored", p,
+				"%.100s matches no endpoint of the documents; its name changes with their title and version",
+				e->name);
+	}
+}
+
+static void diagnostics_add(
+	struct reader *r, const struct toolkit_diagnostics *more, bool with_warnings)
+{
+	vec_foreach (struct toolkit_diagnostic *, d, &more->list) {
+		if (!*d->document)
+			d->document = r->document;
+		if (with_warnings || d->severity == TOOLKIT_ERROR)
+			vec_add(r->a, &r->diagnostics->list, d);
+	}
+	r->diagnostics->errors += more->errors;
+	r->diagnostics->warnings += with_warnings ? more->warnings : 0;
+}
+
+/* Returns the number of errors. An API with an image of its own is not compiled. */
+static size_t documents_check(struct checked *k, const struct cluster *c, bool has_image)
+{
+	const struct toolkit_inputs in = declared_inputs(c, &k->in);
+	struct toolkit_scan scan;
+
+	if (k->in.api.env.n > 0)
+		variables_check_endpoints(k, &in);
+	(has_image ? toolkit_scan : toolkit_check_inputs)(k->r.a, &in, &scan);
+	diagnostics_add(&k->r, &scan.diagnostics, true);
+	changes_note(k->r.a, k->place.path, &k->in.scan.changes, k->r.diagnostics);
+	return scan.diagnostics.errors;
+}
+
+static void note_add(struct checked *k, const char *text)
+{
+	if (k->notes)
+		json_set_bool(k->r.a, k->notes, arena_printf(k->r.a, "%s: %s", k->place.path, text),
+			true);
+}
+
+static bool conf_is_given(const struct inputs *in)
+{
+	return world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns,
+		       conf_object_name(CONF_CONTROLLER)) != NULL;
+}
+
+/* Otherwise the cluster may have what is missing. A Secret in a repository is often encrypted. */
+static bool problem_is_certain(const struct inputs *in, const struct problem *p)
+{
+	return p->kind == PROBLEM_INVALID || str_eq(p->reason, REASON_INVALID_POLICY) ||
+	       str_eq(p->reason, REASON_INVALID_API_POLICY) ||
+	       str_eq(p->reason, REASON_SIDECAR_CONFLICT) ||
+	       (str_eq(p->reason, REASON_REF_NOT_PERMITTED) && conf_is_given(in));
+}
+
+static void problem_report(struct checked *k, const struct problem *p)
+{
+	const struct inputs *in = &k->in;
+
+	/* These are reported with their lines. Every cluster has the default Security. */
+	if (problem_is_of_documents(in, p) || str_eq(p->reason, REASON_DEFINITION_NOT_FOUND) ||
+		str_eq(p->message, diagnostics_errors(k->r.a, &in->scan.diagnostics)) ||
+		(str_eq(p->reason, REASON_SECURITY_NOT_FOUND) &&
+			strstr(p->message, DEFAULT_SECURITY)))
+		return;
+	if (str_eq(p->reason, REASON_INTERCEPTOR))
+		reader_refuse(&k->r, "InterceptorNotSupported", k->place, "%s", p->message);
+	else if (!problem_is_certain(in, p))
+		note_add(k, p->message);
+	else if (strstr(p->message, "spec.definition.hooks"))
+		reader_refuse(&k->r, "InvalidHook", k->place, "%s", p->message);
+	else
+		reader_refuse(&k->r, "InvalidObject", k->place, "%s", p->message);
+}
+
+static void findings_check(struct checked *k)
+{
+	vec_foreach (const struct finding *, f, &k->in.findings.all)
+		if (str_eq(f->path, "spec.placement.tolerations") && !conf_is_given(&k->in))
+			note_add(k, f->message);
+		else if (finding_is_fatal(f->kind))
+			reader_refuse(
+				&k->r, "InvalidObject", field_place(k, f->path), "%s", f->message);
+		else if (str_eq(f->path, "spec.mode"))
+			reader_warn(
+				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
+}
+
+static void api_check(
+	struct manifest_set *set, const struct manifest *m, struct toolkit_diagnostics *ret)
+{
+	struct checked k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
+		.place = manifest_place(set->a, m),
+		.notes = set->notes };
+	const bool has_image = !str_empty(json_str(json_path(m->object, "spec", "image", NULL)));
+	const struct cluster *c = api_resolve(set, m, &k.in, ret);
+	const bool is_valid =
+		k.in.scanned && documents_check(&k, c, has_image) == 0 && inputs_are_valid(&k.in);
+
+	/* The compiler's further warnings depend on objects that only the cluster may have. */
+	if (is_valid && set->notes && !has_image)
+		build_compile(&k.in, &(struct build){ 0 });
+	diagnostics_add(&k.r, &k.in.diagnostics, false);
+	findings_check(&k);
+	if (k.in.api.from_service && k.in.n_documents == 0)
+		note_add(&k,
+			"its settings are not checked; save the service's document beside the manifest");
+	vec_foreach (const struct problem *, p, &k.in.problems)
+		if (k.in.diagnostics.errors == 0)
+			problem_report(&k, p);
+}
+
+size_t apis_check(struct arena *a, const struct vec *manifests, bool with_objects,
+	struct toolkit_diagnostics *ret)
+{
+	struct manifest_set set = { a, manifests, .notes = with_objects ? json_object(a) : NULL };
+	size_t n = 0;
+
+	vec_foreach (const struct manifest *, m, manifests)
+		if (manifest_is_api(m)) {
+			api_check(&set, m, ret);
+			n++;
+		}
+	json_foreach (note, set.notes)
+		vec_add(a, &ret->notes, arena_printf(a, "note: %s", json_key(note)));
+	return n;
+}

@@ -1,0 +1,244 @@
+#include "cli/manifests/cluster.h"
+
+#include <string.h>
+#include <time.h>
+
+#include "api-svc/inputs/definitions.h"
+#include "api-svc/reconcile.h"
+#include "cli/manifests/manifest.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+#include "ratelimit-svc/ratelimit.h"
+#include "security-svc/security.h"
+
+#define DEFAULT_NAMESPACE "default"
+
+/* The services whose output api-svc reads. */
+static const struct service {
+	enum kind kind;
+	void (*needs)(const struct world *w, struct needs *n);
+	bool (*reconcile)(const struct world *w, struct plan *p, struct err *err);
+} services[] = {
+	{ KIND_SECURITY, security_needs, security_reconcile },
+	{ KIND_RATE_LIMITING, ratelimit_needs, ratelimit_reconcile },
+};
+
+static void string_data_encode(struct arena *a, struct json *secret)
+{
+	json_foreach (entry, json_get(secret, "stringData"))
+		if (json_key(entry) && json_is_str(entry))
+			json_set_str(a, json_sub(a, secret, "data"), json_key(entry),
+				base64_encode(a, json_str(entry), strlen(json_str(entry))));
+}
+
+/* As kubectl apply: ns is for an object that names none. */
+static void cluster_apply(struct cluster *c, const struct json *manifest, const char *ns)
+{
+	struct arena *a = c->arena;
+	const struct ref ref = ref_of(manifest);
+	struct object *o = arena_alloc(a, sizeof(*o));
+	struct json *json;
+
+	if (ref.kind == KIND_NONE || !ref.name)
+		return;
+	/* Documents are large, and each namespace has a cluster. */
+	if (ref.kind == KIND_CONFIG_MAP && ref.ns) {
+		*o = (struct object){ .ref = ref, .json = manifest };
+		vec_add(a, &c->objects, o);
+		return;
+	}
+	json = json_dup(a, manifest);
+	json_remove(json, "status");
+	if (ref.kind == KIND_API_POLICY)
+		json_set_str(
+			a, json_sub(a, json, "metadata"), "namespace", CLUSTER_SYSTEM_NAMESPACE);
+	else if (!ref.ns)
+		json_set_str(a, json_sub(a, json, "metadata"), "namespace", ns);
+	if (ref.kind == KIND_SECRET)
+		string_data_encode(a, json);
+	*o = (struct object){ .ref = ref_of(json), .json = json };
+	vec_add(a, &c->objects, o);
+}
+
+const struct json *cluster_get(const struct cluster *c, struct ref ref)
+{
+	const struct json *last = NULL;
+
+	if (c->fetch)
+		return c->fetch(c->arg, ref);
+	vec_foreach (const struct object *, o, &c->objects)
+		if (ref_eq(o->ref, ref))
+			last = o->json;
+	return last;
+}
+
+/* ns NULL: of all namespaces. */
+static struct vec cluster_list(const struct cluster *c, enum kind kind, const char *ns)
+{
+	struct vec items = { 0 };
+
+	vec_foreach (struct object *, o, &c->objects)
+		if (o->ref.kind == kind && (!ns || str_eq(o->ref.ns, ns)) &&
+			cluster_get(c, o->ref) == o->json)
+			vec_add(c->arena, &items, o);
+	return items;
+}
+
+static void world_add_objects(const struct cluster *c, struct world *w, const struct needs *n)
+{
+	vec_foreach (const struct need *, need, &n->refs) {
+		const struct ref ref = need->ref;
+		const bool is_list = str_eq(ref.name, ALL_NAMES) && !c->fetch;
+		const struct vec all =
+			is_list ? cluster_list(c, ref.kind, ref.ns) : (struct vec){ 0 };
+		struct object *o;
+
+		if (ref_eq(ref, w->root_ref) || world_find(w, ref.kind, ref.ns, ref.name))
+			continue;
+		o = arena_alloc(c->arena, sizeof(*o));
+		o->ref = ref;
+		o->json = is_list ? collection_json(c->arena, &all) : cluster_get(c, ref);
+		vec_add(c->arena, &w->objects, o);
+	}
+}
+
+/* Selectors ask for pods, routes and other objects that only a running operator has. */
+static void world_add_lists(const struct cluster *c, struct world *w, const struct needs *n)
+{
+	vec_foreach (struct world_list *, l, &n->lists) {
+		if (world_list(w, l->kind, l->ns, l->selector))
+			continue;
+		if (!l->selector)
+			l->items = cluster_list(c, l->kind, l->ns);
+		vec_add(c->arena, &w->lists, l);
+	}
+}
+
+static struct plan *plan_begin(const struct cluster *c, struct ref root,
+	void (*needs)(const struct world *w, struct needs *n))
+{
+	struct world *w = arena_alloc(c->arena, sizeof(*w));
+	size_t known;
+
+	*w = (struct world){ .arena = c->arena,
+		.context = arena_alloc(c->arena, sizeof(*w->context)),
+		.root_ref = root,
+		.root = cluster_get(c, root),
+		.env = c->env,
+		.system_ns = c->system_ns,
+		.now_s = time(NULL),
+		.attempt = 1 };
+	w->context->arena = c->arena;
+	do {
+		struct needs n = { .arena = c->arena };
+
+		known = w->objects.n + w->lists.n;
+		needs(w, &n);
+		world_add_objects(c, w, &n);
+		world_add_lists(c, w, &n);
+	} while (w->objects.n + w->lists.n > known);
+	return plan_new(c->arena, w);
+}
+
+static void plan_carry_out(struct cluster *c, const struct plan *p)
+{
+	const struct ref root = p->world->root_ref;
+
+	vec_foreach (const struct plan_apply *, apply, &p->applies)
+		if (!(apply->flags & PLAN_FOREIGN))
+			cluster_apply(c, apply->body, root.ns);
+	json_foreach (condition, json_get(plan_status_json(p, NULL, NULL), "conditions"))
+		if (str_eq(json_get_str(condition, "status"), "False") &&
+			!str_eq(json_get_str(condition, "type"), COND_READY))
+			vec_add(c->arena, &c->problems,
+				arena_printf(c->arena, "%s %s: %s", kind_info(root.kind)->kind,
+					root.name, json_get_str(condition, "message")));
+}
+
+static void service_run(struct cluster *c, const struct service *s)
+{
+	const struct vec roots = cluster_list(c, s->kind, NULL);
+	struct err err;
+
+	vec_foreach (const struct object *, root, &roots) {
+		struct plan *p = plan_begin(c, root->ref, s->needs);
+
+		if (s->reconcile(p->world, p, &err))
+			plan_carry_out(c, p);
+		else
+			vec_add(c->arena, &c->problems,
+				arena_printf(c->arena, "%s: %s", ref_text(c->arena, root->ref),
+					err.msg));
+	}
+}
+
+struct ref cluster_ref(const struct json *manifest)
+{
+	const struct ref ref = ref_of(manifest);
+
+	return (struct ref){ ref.kind, ref.ns ? ref.ns : DEFAULT_NAMESPACE, ref.name };
+}
+
+static void manifest_apply(struct cluster *c, const struct json *manifest, const char *ns)
+{
+	struct arena *a = c->arena;
+	const enum kind kind = ref_of(manifest).kind;
+	struct json *copy =
+		kind == KIND_API || (kind == KIND_API_POLICY && !ns) ? json_dup(a, manifest) : NULL;
+
+	/* An API is compiled from its documents, even if it names an image. */
+	if (json_is_object(json_get(copy, "spec"))) {
+		json_remove(json_sub(a, copy, "spec"), "image");
+		json_remove(json_sub(a, copy, "spec"), "imageStageVersion");
+		json_remove(json_sub(a, copy, "spec"), "rollbackTo");
+		json_remove(json_sub(a, copy, "spec"), "namespaces");
+	}
+	cluster_apply(c, copy ? copy : manifest, ns ? ns : DEFAULT_NAMESPACE);
+}
+
+struct cluster cluster_of_manifests(
+	struct arena *a, const struct vec *manifests, const char *ns, const char *key_seed)
+{
+	struct json *env = json_object(a);
+	struct cluster c = { .arena = a, .system_ns = CLUSTER_SYSTEM_NAMESPACE, .env = env };
+
+	cluster_apply(&c,
+		json_format(a,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'stringData':{'key':%s}}",
+			SECURITY_KEYS_SECRET, key_seed),
+		c.system_ns);
+	vec_foreach (const struct manifest *, m, manifests) {
+		const struct ref ref = ref_of(m->object);
+		const bool is_own = !ref.ns || str_eq(ref.ns, ns ? ns : DEFAULT_NAMESPACE);
+		const bool is_private = ref.kind == KIND_API || ref.kind == KIND_SECURITY ||
+					ref.kind == KIND_RATE_LIMITING;
+
+		if (is_own && ref.kind == KIND_CONFIG_MAP && ref.name)
+			json_set_str(a, json_sub(a, env, ENV_FILES), ref.name, m->file);
+		if (is_own || !is_private || str_eq(ref.ns, c.system_ns))
+			manifest_apply(&c, m->object, ns);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(services); i++)
+		service_run(&c, &services[i]);
+	return c;
+}
+
+void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret)
+{
+	api_inputs_read(plan_begin(c, api, api_needs)->world, ret);
+}
+
+void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)
+{
+	struct plan *p = plan_begin(c, api, api_needs);
+
+	api_preview(p->world, p, ret);
+	plan_carry_out(c, p);
+}

@@ -1,0 +1,195 @@
+#include "cli/manifests/commands.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/manifests/apis.h"
+#include "cli/manifests/compare.h"
+#include "cli/manifests/files.h"
+#include "cli/manifests/logs.h"
+#include "cli/manifests/overlay_files.h"
+#include "cli/manifests/report.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+
+int exit_status_of(const struct err *err)
+{
+	return err->code == ERR_INVALID || err->code == ERR_LIMIT ? EXIT_WRONG : EXIT_FILES;
+}
+
+static int fail(const struct file_options *o, const struct err *err)
+{
+	(void)fprintf(stderr, "%s: %s\n", o->program, err->msg);
+	return exit_status_of(err);
+}
+
+static int misuse(const struct file_options *o, const char *what)
+{
+	(void)fprintf(stderr, "%s: %s; see %s --help\n", o->program, what, o->program);
+	return EXIT_USAGE;
+}
+
+static bool format_is_text(const struct file_options *o)
+{
+	return !o->format || str_eq(o->format, "text");
+}
+
+static void print_names(const char *what, const struct toolkit_names *names)
+{
+	for (size_t i = 0; i < names->n; i++)
+		(void)printf(
+			"%s%s%s", i ? ", " : what, names->at[i], i + 1 == names->n ? "\n" : "");
+}
+
+bool format_is_known(const struct file_options *o)
+{
+	return format_is_text(o) || str_eq(o->format, "json") || str_eq(o->format, "sarif") ||
+	       str_eq(o->format, "github");
+}
+
+int diagnostics_report(
+	struct arena *a, const struct file_options *o, const struct toolkit_diagnostics *list)
+{
+	if (format_is_text(o))
+		report_print(a, list);
+	else if (str_eq(o->format, "github"))
+		vec_foreach (const struct toolkit_diagnostic *, d, &list->list)
+			(void)puts(report_github(a, d));
+	else
+		(void)puts(
+			str_eq(o->format, "json") ? report_json(a, list) : report_sarif(a, list));
+	return list->errors > 0 || (o->strict && list->warnings > 0) ? EXIT_WRONG : EXIT_SUCCESS;
+}
+
+static void broken_links_warn(struct arena *a, const char *folder, struct toolkit_diagnostics *ret)
+{
+	const struct vec links = broken_links_find(a, folder);
+
+	vec_foreach (const char *, name, &links) {
+		struct reader r = {
+			.a = a, .diagnostics = ret, .document = path_join(a, folder, name)
+		};
+
+		reader_warn(&r, "NotChecked", (struct place){ .path = "" },
+			"is a symbolic link without a target; correct or remove it");
+	}
+}
+
+static void scan_print(const struct toolkit_scan *scan)
+{
+	for (size_t i = 0; i < scan->n_documents; i++)
+		(void)printf("%s: %s %s at %s/\n", scan->documents[i].document,
+			scan->documents[i].title, scan->documents[i].version,
+			scan->documents[i].base_path ? scan->documents[i].base_path : "?");
+	print_names("needs Security: ", &scan->securities);
+	print_names("the default Security can replace: ", &scan->optional);
+	print_names("names schemes: ", &scan->schemes);
+	if (scan->needs_default_security)
+		(void)printf("needs the default Security\n");
+	print_names("needs TargetEndpoint: ", &scan->endpoints);
+	print_names("names throttling tier: ", &scan->tiers);
+}
+
+static int files_check(struct arena *a, const struct file_options *o, const struct vec *files)
+{
+	struct toolkit_diagnostics unused = { 0 };
+	struct toolkit_inputs in;
+	struct vec manifests = { 0 };
+	const struct vec plain = files_sort(a, files, &manifests, &unused);
+	const struct json *policies;
+	struct toolkit_scan scan;
+	size_t apis;
+	int status;
+
+	in = overlay_files_apply(a, &plain);
+	if (in.n_documents > TOOLKIT_MAX_DOCUMENTS)
+		return misuse(o, "check accepts at most 1000 documents");
+	policies = manifests_policies(a, &manifests);
+	toolkit_check_inputs(a,
+		&(struct toolkit_inputs){ .documents = in.documents,
+			.n_documents = in.n_documents,
+			.fields = policies },
+		&scan);
+	changes_note(a, "the documents", &scan.changes, &scan.diagnostics);
+	vec_foreach (struct toolkit_diagnostic *, d, &unused.list)
+		vec_add(a, &scan.diagnostics.list, d);
+	scan.diagnostics.warnings += unused.warnings;
+	manifests_check(a, &manifests, TOOLKIT_WARNING, &scan.diagnostics);
+	apis = apis_check(a, &manifests, true, &scan.diagnostics);
+	for (size_t i = 0; i < o->n_paths; i++)
+		broken_links_warn(a, o->paths[i], &scan.diagnostics);
+	status = diagnostics_report(a, o, &scan.diagnostics);
+	if (format_is_text(o))
+		scan_print(&scan);
+	if (format_is_text(o) && apis > 0)
+		(void)printf("APIs in manifests: %zu\n", apis);
+	if (files->n > 0 && in.n_documents + apis == 0 && !policies && status == EXIT_SUCCESS)
+		return fail(o, &(struct err){ .code = ERR_INVALID,
+				       .msg = "found no OpenAPI document and no API" });
+	return status;
+}
+
+int command_check(struct arena *a, const struct file_options *o)
+{
+	struct vec files = { 0 };
+	int unread = 0, status;
+	struct err err;
+
+	if (o->n_paths == 0 || !format_is_known(o))
+		return misuse(
+			o, "check needs files or folders; --format is text, json, sarif or github");
+	for (size_t i = 0; i < o->n_paths; i++)
+		if (!path_files_read(a, o->paths[i], &files, &err))
+			unread = fail(o, &err);
+	status = files_check(a, o, &files);
+	return unread ? unread : status;
+}
+
+int command_diff(struct arena *a, const struct file_options *o)
+{
+	struct vec before = { 0 }, after = { 0 };
+	struct toolkit_diagnostics changes = { 0 };
+	struct err err;
+
+	if (o->n_paths != 2 || !format_is_known(o))
+		return misuse(o,
+			"diff needs two files or folders; --format is text, json, sarif or github");
+	if (!path_files_read(a, o->paths[0], &before, &err) ||
+		!path_files_read(a, o->paths[1], &after, &err))
+		return fail(o, &err);
+	compare_files(a, &before, &after, &changes);
+	return diagnostics_report(a, o, &changes);
+}
+
+int command_overlay(struct arena *a, const struct file_options *o)
+{
+	struct toolkit_diagnostics diagnostics = { 0 };
+	struct vec files = { 0 };
+	const char *text;
+	struct err err;
+
+	if (o->n_paths < 2 || path_is_folder(o->paths[0]))
+		return misuse(o, "overlay needs the file of a document, and at least one overlay");
+	for (size_t i = 0; i < o->n_paths; i++)
+		if (!path_files_read(a, o->paths[i], &files, &err))
+			return fail(o, &err);
+	text = overlay_files_render(a, &files, &diagnostics);
+	report_print(a, &diagnostics);
+	(void)fputs(text ? text : "", stdout);
+	return text ? EXIT_SUCCESS : EXIT_WRONG;
+}
+
+int command_learn(struct arena *a, const struct file_options *o)
+{
+	const char *text;
+	struct err err;
+
+	if (o->n_paths < 2)
+		return misuse(o, "learn needs the folder of an API, and at least one access log");
+	text = logs_learn(a, o->paths, o->document, &err);
+	if (!text)
+		return fail(o, &err);
+	(void)fputs(text, stdout);
+	return EXIT_SUCCESS;
+}

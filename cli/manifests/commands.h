@@ -1,0 +1,44 @@
+/* The commands on files that toolkit and apictl share. Each prints its result, and returns an exit
+ * status. */
+#ifndef CLI_MANIFESTS_COMMANDS_H
+#define CLI_MANIFESTS_COMMANDS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct arena;
+struct err;
+struct toolkit_diagnostics;
+
+enum {
+	EXIT_WRONG = 1, /* the inputs are wrong */
+	EXIT_USAGE = 2,
+	EXIT_FILES = 3, /* something could not be read, written or reached */
+};
+
+/* Wrong content is the user's, a missing file the caller's. */
+int exit_status_of(const struct err *err);
+
+struct file_options {
+	const char *program; /* for messages */
+	char *const *paths;  /* ends with NULL */
+	size_t n_paths;
+	const char *format; /* NULL: text */
+	bool strict;
+	const char *document;
+};
+
+bool format_is_known(const struct file_options *o);
+
+/* Returns the exit status. */
+int diagnostics_report(
+	struct arena *a, const struct file_options *o, const struct toolkit_diagnostics *list);
+
+typedef int files_command_fn(struct arena *a, const struct file_options *o);
+
+files_command_fn command_check;
+files_command_fn command_diff;
+files_command_fn command_overlay;
+files_command_fn command_learn;
+
+#endif

@@ -1,0 +1,149 @@
+#include "cli/manifests/compare.h"
+
+#include "api-svc/inputs/definitions.h"
+#include "api-svc/inputs/inputs.h"
+#include "cli/manifests/declared.h"
+#include "cli/manifests/versions.h"
+#include "compiler/openapi/model.h"
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static const struct version *successor_find(const struct version *old, const struct vec *versions)
+{
+	vec_foreach (const struct version *, v, versions)
+		if (str_eq(v->ref.name, old->ref.name) && str_eq(v->ref.ns, old->ref.ns))
+			return v;
+	return NULL;
+}
+
+static void versions_compare(struct arena *a, const struct version *old,
+	const struct version *fresh, struct toolkit_diagnostics *ret)
+{
+	struct toolkit_diagnostics found = { 0 };
+
+	toolkit_diff(a, &old->inputs, &fresh->inputs, &found, NULL);
+	vec_foreach (struct toolkit_diagnostic *, d, &found.list) {
+		if (!*d->document)
+			d->document = fresh->file;
+		vec_add(a, &ret->list, d);
+	}
+	ret->errors += found.errors;
+	ret->warnings += found.warnings;
+}
+
+void compare_files(struct arena *a, const struct vec *before, const struct vec *after,
+	struct toolkit_diagnostics *ret)
+{
+	const struct vec olds = versions_find(a, before, ret), news = versions_find(a, after, ret);
+
+	if (olds.n == 0 || news.n == 0)
+		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
+			"NotCompared", (struct place){ .path = "" },
+			"one side has no OpenAPI document and no API; check both paths");
+	if (ret->errors > 0)
+		return;
+	vec_foreach (const struct version *, old, &olds) {
+		const struct version *fresh =
+			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);
+		struct reader r = { .a = a, .diagnostics = ret, .document = old->file };
+
+		if (fresh)
+			versions_compare(a, old, fresh, ret);
+		else if (old->ref.name)
+			reader_refuse(&r, "OperationRemoved",
+				(struct place){ .path = arena_printf(a, "API %s", old->ref.name) },
+				"was removed, with all of its operations");
+		else
+			reader_refuse(&r, "NotCompared", (struct place){ .path = "" },
+				"has no API, and the new files have several; compare one API at a time");
+	}
+}
+
+/* ---- with a cluster ---- */
+
+struct vec compare_definitions(const struct cluster *c, struct ref api)
+{
+	struct inputs in;
+
+	cluster_read_api(c, api, &in);
+	return in.api.definitions;
+}
+
+static bool side_read(
+	const struct cluster *c, struct ref api, struct toolkit_inputs *ret, struct err *err)
+{
+	struct inputs in;
+
+	cluster_read_api(c, api, &in);
+	if (declared_error(&in) || !in.scanned)
+		return err_set(err, ERR_INVALID, "API %s: %s", api.name,
+			str_empty(declared_error(&in)) ? "it has no document yet"
+						       : declared_error(&in));
+	*ret = declared_inputs(c, &in);
+	return true;
+}
+
+bool compare_clusters(const struct cluster *before, struct cluster after, struct ref api,
+	const struct json *files, struct toolkit_diagnostics *ret, struct vec *ret_broken,
+	struct err *err)
+{
+	struct toolkit_inputs old, fresh;
+
+	after.env = json_format(after.arena, "{%s:%j}", ENV_FILES, files);
+	if (!side_read(before, api, &old, err) || !side_read(&after, api, &fresh, err))
+		return false;
+	toolkit_diff(after.arena, &old, &fresh, ret, ret_broken);
+	return true;
+}
+
+/* Calls by client. An operation whose parameter was renamed has several entries. */
+static const struct json *callers_sum(
+	struct arena *a, const struct model_operation *op, const struct json *usage)
+{
+	const char *shape = contract_template_shape(a, op->template);
+	struct json *sums = json_object(a);
+
+	json_foreach (called, json_get(usage, "operations")) {
+		if (!str_eq(json_get_str(called, "method"), method_name(op->method)) ||
+			!str_eq(contract_template_shape(
+					a, span_of(json_get_str(called, "path")).at),
+				shape))
+			continue;
+		json_foreach (client, json_get(called, "clients")) {
+			const char *owner = span_of(json_get_str(client, "owner")).at;
+			const char *name =
+				arena_printf(a, "%s%s%s", span_of(json_get_str(client, "name")).at,
+					*owner ? " of " : "", owner);
+
+			json_set_int(a, sums, name,
+				json_get_int(sums, name, 0) + json_get_int(client, "calls", 0));
+		}
+	}
+	return sums;
+}
+
+void compare_name_callers(struct arena *a, const struct broken_document *broken,
+	const struct json *usage, struct toolkit_diagnostics *ret)
+{
+	struct reader r = { .a = a, .diagnostics = ret, .document = "" };
+
+	vec_foreach (const struct model_operation *, op, &broken->operations) {
+		const char *call = arena_printf(a, "%s %s", method_name(op->method), op->template);
+		const struct json *sums = callers_sum(a, op, usage);
+
+		json_foreach (sum, sums)
+			reader_refuse(&r, "CallerBroken",
+				(struct place){ .path = arena_printf(a, "%s, called by %s", call,
+							json_key(sum)) },
+				"%s call%s in the last 30 days", json_text(a, sum),
+				json_get_int(sums, json_key(sum), 0) == 1 ? "" : "s");
+		if (!json_first(sums))
+			vec_add(a, &ret->notes,
+				arena_printf(a,
+					"the portal knows of no call of %s in the last 30 days",
+					call));
+	}
+}

@@ -1,0 +1,144 @@
+#include "cli/manifests/declared.h"
+
+#include "api-svc/image/build.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
+#include "compiler/compile/defaults.h"
+#include "compiler/compile/requirement.h"
+#include "lib/api/apipolicy.h"
+#include "lib/api/limit/policies.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+#define NO_URL "https://unknown.invalid"
+
+static void security_add(struct arena *a, struct toolkit_security s, struct toolkit_inputs *to)
+{
+	struct toolkit_security *all = arena_alloc(a, (to->n_securities + 1) * sizeof(*all));
+
+	for (size_t i = 0; i < to->n_securities; i++)
+		all[i] = to->securities[i];
+	all[to->n_securities++] = s;
+	to->securities = all;
+}
+
+static void security_declare(const struct cluster *c, const struct inputs *in, const char *name,
+	struct toolkit_inputs *to)
+{
+	const struct json *object = cluster_get(
+		c, api_policy_object(name)
+			   ? (struct ref){ KIND_SECURITY, c->system_ns, api_policy_object(name) }
+			   : (struct ref){ KIND_SECURITY, in->ns, name });
+	struct toolkit_security ret = { .name = name, .endpoint = NO_URL };
+	struct toolkit_issuer *issuers;
+	struct security s = { 0 };
+	struct findings ignored;
+
+	if (!object && str_eq(name, DEFAULT_SECURITY))
+		object = cluster_get(c, (struct ref){ KIND_SECURITY, c->system_ns, name });
+	if (!object || security_find(to, name))
+		return;
+	findings_init(&ignored, in->arena);
+	security_decode(in->arena, object, &s, &ignored);
+	ret.type = security_type_name(s.type);
+	ret.has_consumers = s.consumers.valid != NULL;
+	ret.issuers = issuers = arena_alloc(in->arena, (s.entries.n + 1) * sizeof(*issuers));
+	vec_foreach (const struct security_entry *, e, &s.entries)
+		if (s.type == SECURITY_JWT)
+			issuers[ret.n_issuers++] =
+				(struct toolkit_issuer){ .issuer = e->issuer ? e->issuer : NO_URL,
+					.audience = securities_audience(in, name, e->audience),
+					.jwks_url = NO_URL,
+					.claims = e->claims };
+	/* The default Security may trust only the portal. */
+	if (s.type == SECURITY_JWT && ret.n_issuers == 0)
+		issuers[ret.n_issuers++] = (struct toolkit_issuer){ .issuer = NO_URL };
+	security_add(in->arena, ret, to);
+}
+
+const char *declared_error(const struct inputs *in)
+{
+	vec_foreach (const struct problem *, p, &in->problems)
+		if (!in->scanned || str_eq(p->reason, REASON_INVALID_API_POLICY))
+			return p->message;
+	return in->scanned ? NULL : findings_fatal_text(&in->findings);
+}
+
+struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inputs *in)
+{
+	struct toolkit_inputs ret = build_inputs(in);
+
+	ret.n_documents = in->scanned ? ret.n_documents : 0;
+	ret.fields = in->api.settings;
+	ret.fields = defaults_settle(in->arena, &ret, &(struct vec){ 0 });
+	ret.n_securities = 0;
+	for (size_t i = 0; i < in->scan.securities.n; i++)
+		security_declare(c, in, in->scan.securities.at[i], &ret);
+	for (size_t i = 0; i < in->scan.schemes.n; i++)
+		security_declare(c, in, in->scan.schemes.at[i], &ret);
+	security_declare(c, in, ret.settings.default_security, &ret);
+	vec_foreach (const char *, map, &in->api.hooks)
+		if (!world_get(in->world, KIND_CONFIG_MAP, in->ns, map)) {
+			ret.scripts = NULL;
+			ret.n_scripts = 0;
+		}
+	return ret;
+}
+
+static void security_complete(
+	struct arena *a, const char *name, struct toolkit_inputs *to, struct json *missing)
+{
+	static const struct toolkit_issuer issuer = { .issuer = NO_URL };
+
+	if (security_find(to, name))
+		return;
+	security_add(a,
+		(struct toolkit_security){ name, security_type_name(SECURITY_JWT),
+			.issuers = &issuer, .n_issuers = 1 },
+		to);
+	json_add_str(a, missing, arena_printf(a, "Security %s", name));
+}
+
+void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struct json *missing)
+{
+	struct arena *a = in->arena;
+	const struct toolkit_scan *scan = &in->scan;
+	struct toolkit_endpoint_ref *endpoints =
+		arena_alloc(a, (scan->endpoints.n + 1) * sizeof(*endpoints));
+	struct policies *limits = arena_alloc(a, sizeof(*limits));
+
+	for (size_t i = 0; i < scan->securities.n; i++)
+		if (!toolkit_names_contain(&scan->optional, scan->securities.at[i]))
+			security_complete(a, scan->securities.at[i], to, missing);
+	if (scan->needs_default_security || scan->optional.n > 0)
+		security_complete(a, to->settings.default_security, to, missing);
+	for (size_t i = 0; i < scan->endpoints.n; i++) {
+		const char *name = scan->endpoints.at[i];
+		size_t k = 0;
+
+		while (k < in->n_endpoints && !str_eq(in->endpoints[k].name, name))
+			k++;
+		endpoints[i] = (struct toolkit_endpoint_ref){ name,
+			k < in->n_endpoints ? in->endpoints[k].url
+					    : arena_printf(a, "http://%s", name) };
+		if (k == in->n_endpoints)
+			json_add_str(a, missing, arena_printf(a, "TargetEndpoint %s", name));
+	}
+	to->endpoints = endpoints;
+	to->n_endpoints = scan->endpoints.n;
+	policies_complete(a, in->policies, limits);
+	for (size_t i = 0; i < scan->tiers.n; i++) {
+		const char *name = scan->tiers.at[i];
+
+		if (policies_get(limits, POLICY_RESOURCE, name))
+			continue;
+		policies_put(a, limits, POLICY_RESOURCE,
+			&(struct policy){ name, 1, 1, .time_unit = "min" });
+		json_add_str(a, missing, arena_printf(a, "RateLimiting %s", name));
+	}
+	to->policies = limits;
+}

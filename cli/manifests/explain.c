@@ -1,0 +1,112 @@
+#include "cli/manifests/explain.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "cli/manifests/apis.h"
+#include "cli/manifests/declared.h"
+#include "cli/manifests/folder.h"
+#include "cli/manifests/report.h"
+#include "compiler/explain/explain.h"
+#include "lib/api/limit/policies.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static const char *variable_get(const void *api, const char *name)
+{
+	vec_foreach (const struct api_env *, e, &((const struct api *)api)->env)
+		if (str_eq(e->name, name) && !strstr(e->value, "$("))
+			return e->value;
+	return NULL;
+}
+
+/* What somebody wrote, and what does not apply. */
+static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct json *notes)
+{
+	vec_foreach (const struct toolkit_change *, change, &scan->changes)
+		if (change->is_skipped != change->is_report)
+			json_add_str(a, notes,
+				arena_printf(a, "APIPolicy %s%s %s", change->policy,
+					change->is_report ? " only reports:" : ",", change->text));
+	vec_foreach (const struct toolkit_diagnostic *, d, &scan->diagnostics.list)
+		if (str_eq(d->code, "GuardDropped"))
+			json_add_str(a, notes, toolkit_diagnostic_text(a, d));
+}
+
+static struct json *inputs_explain(const struct cluster *c, const struct inputs *in,
+	const struct explain_call *call, struct json *notes, struct err *err)
+{
+	struct arena *a = c->arena;
+	struct toolkit_inputs declared = declared_inputs(c, in);
+	struct toolkit_diagnostics diagnostics = { 0 };
+	struct json *missing = json_array(a), *answer;
+	struct policies limits;
+
+	if (declared_error(in)) {
+		err_set(err, ERR_INVALID, "API %s: %s", in->name, declared_error(in));
+		return NULL;
+	}
+	policies_complete(a, in->policies, &limits);
+	declared_complete(in, &declared, missing);
+	json_foreach (object, missing)
+		json_add_str(a, notes,
+			arena_printf(a,
+				"%s is missing, not valid or not readable, so only its name is shown",
+				json_str(object)));
+	scan_note(a, &in->scan, notes);
+	answer = toolkit_explain(a, &declared,
+		&(struct explain_question){
+			call->method, call->target, &limits, { variable_get, &in->api } },
+		&diagnostics);
+	if (!answer) {
+		report_print(a, &diagnostics);
+		err_set(err, ERR_INVALID, "API %s is not valid; correct the errors above",
+			in->name);
+	}
+	return answer;
+}
+
+struct json *explain_cluster(const struct cluster *c, const struct explain_call *call,
+	struct json *notes, struct err *err)
+{
+	struct inputs in;
+
+	cluster_read_api(c, call->api, &in);
+	return inputs_explain(c, &in, call, notes, err);
+}
+
+struct json *explain_paths(struct arena *a, const struct vec *paths,
+	const struct explain_call *call, struct json *notes, struct err *err)
+{
+	struct toolkit_diagnostics diagnostics = { 0 };
+	struct vec manifests = { 0 };
+	struct manifest_set set = { a, .manifests = &manifests };
+	const struct manifest *api;
+	const struct cluster *c;
+	const char *names;
+	struct inputs in;
+
+	if (call->method && !call->api.name &&
+		method_parse(call->method, strlen(call->method)) == METHOD_OTHER) {
+		err_set(err, ERR_INVALID, "the call has no method; write one such as GET %.300s",
+			call->target);
+		return NULL;
+	}
+	if (!manifests_read(a, paths, &manifests, &diagnostics, err))
+		return NULL;
+	api = manifests_choose_api(a, &manifests, call->api, &names);
+	if (!api) {
+		err_set(err, ERR_INVALID, "name exactly one API of the files; they have %.300s",
+			names ? names : "none");
+		return NULL;
+	}
+	manifests_check(a, &manifests, TOOLKIT_ERROR, &diagnostics);
+	c = api_resolve(&set, api, &in, &diagnostics);
+	report_print(a, &diagnostics);
+	if (diagnostics.errors == 0)
+		return inputs_explain(c, &in, call, notes, err);
+	err_set(err, ERR_INVALID, "the files are not valid; correct the errors above");
+	return NULL;
+}

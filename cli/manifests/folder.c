@@ -1,0 +1,95 @@
+#include "cli/manifests/folder.h"
+
+#include <string.h>
+
+#include "cli/manifests/configmaps.h"
+#include "cli/manifests/files.h"
+#include "cli/manifests/manifest.h"
+#include "cli/manifests/overlay_files.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+
+/* A broken manifest or document must not pass for a file that is not needed. Without manifests,
+ * toolkit build reports the documents. */
+static bool file_parse(
+	struct arena *a, struct toolkit_document *file, bool has_manifests, struct err *err)
+{
+	struct err of_all;
+
+	if (str_ends(file->name, ".lua") || (!has_manifests && !strstr(file->text, "apiVersion")) ||
+		toolkit_parse(a, file, err))
+		return true;
+	if (!yaml_parse_all(a, file->text, file->n, &of_all))
+		*err = of_all;
+	return err_wrap(err, "%s", file->name);
+}
+
+/* The documents with their other files, and the scripts. */
+static struct vec files_assemble(struct arena *a, const struct vec *files)
+{
+	struct vec texts = { 0 };
+	struct vec all;
+
+	vec_foreach (struct toolkit_document *, file, files)
+		if (!str_ends(file->name, ".lua"))
+			vec_add(a, &texts, file);
+	all = documents_assemble(a, "", &texts, REACH_NEARBY);
+	vec_foreach (struct toolkit_document *, file, files)
+		if (str_ends(file->name, ".lua"))
+			vec_add(a, &all, file);
+	return all;
+}
+
+static void api_add_default(struct arena *a, const struct vec *files, struct vec *manifests)
+{
+	struct manifest *api = arena_alloc(a, sizeof(*api));
+	struct json *names = json_array(a);
+	struct json *overlays = json_array(a);
+
+	vec_foreach (const struct manifest *, m, manifests)
+		if (ref_of(m->object).kind == KIND_API)
+			return;
+	vec_foreach (struct toolkit_document *, file, files)
+		if (file_is_openapi(a, file))
+			json_add_str(a, names, configmap_name_of(a, file->name));
+		else if (file_is_overlay(a, file))
+			json_add_str(a, overlays, configmap_name_of(a, file->name));
+	*api = (struct manifest){ "",
+		json_format(a,
+			"{'apiVersion':%s,'kind':'API','metadata':{'name':'local'},"
+			"'spec':{'replicas':1,'definition':{'swaggerConfigmapNames':%j,'overlays':%j}}}",
+			kind_info(KIND_API)->api_version, names, overlays) };
+	if (json_len(names) > 0)
+		vec_add(a, manifests, api);
+}
+
+bool manifests_read(struct arena *a, const struct vec *paths, struct vec *manifests,
+	struct toolkit_diagnostics *ret, struct err *err)
+{
+	struct vec files = { 0 };
+
+	vec_foreach (const char *, given, paths) {
+		const struct vec below = paths_list(a, given);
+
+		vec_foreach (const char *, path, &below) {
+			struct toolkit_document *file = arena_alloc(a, sizeof(*file));
+
+			if (!document_file_read(a, path, file, err))
+				return false;
+			if (!manifests_add(a, file, manifests))
+				vec_add(a, &files, file);
+		}
+	}
+	vec_foreach (struct toolkit_document *, file, &files)
+		if (!file_parse(a, file, manifests->n > 0, err))
+			return false;
+	if (manifests->n == 0)
+		return true;
+	files = files_assemble(a, &files);
+	api_add_default(a, &files, manifests);
+	(void)configmaps_generate(a, &files, manifests, ret);
+	return true;
+}

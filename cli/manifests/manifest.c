@@ -1,0 +1,236 @@
+#include "cli/manifests/manifest.h"
+
+#include "cli/manifests/manifest_spec.h"
+#include "compiler/openapi/reader.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/policy/policy.h"
+#include "lib/api/api.h"
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+
+static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
+{
+	json_foreach (object, list) {
+		struct manifest *m = arena_alloc(a, sizeof(*m));
+
+		*m = (struct manifest){ file, object };
+		vec_add(a, to, m);
+		objects_add(a, file, json_get(object, "items"), to);
+	}
+}
+
+bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests)
+{
+	struct err ignored;
+	const struct json *all = yaml_parse_all(a, file->text, file->n, &ignored);
+
+	if (!json_get(json_first(all), "apiVersion") || !json_get(json_first(all), "kind"))
+		return false;
+	objects_add(a, file->name, all, manifests);
+	return true;
+}
+
+static const char *manifest_meta(const struct manifest *m, const char *key)
+{
+	return json_get_str(json_get(m->object, "metadata"), key);
+}
+
+static bool manifest_is(
+	const struct manifest *m, const char *kind, const char *name, const char *ns)
+{
+	return str_eq(json_get_str(m->object, "kind"), kind) &&
+	       str_eq(manifest_meta(m, "name"), name) && str_eq(manifest_meta(m, "namespace"), ns);
+}
+
+bool manifest_is_api(const struct manifest *m)
+{
+	return ref_of(m->object).kind == KIND_API && manifest_meta(m, "name") &&
+	       str_eq(json_get_str(m->object, "apiVersion"), kind_info(KIND_API)->api_version);
+}
+
+struct place manifest_place(struct arena *a, const struct manifest *m)
+{
+	const char *kind = json_get_str(m->object, "kind");
+	const char *name = manifest_meta(m, "name");
+
+	return (struct place){ .path = arena_printf(a, "%.64s %.253s", kind ? kind : "object",
+				       name ? name : "without a name"),
+		.at = m->object };
+}
+
+/* ---- APIPolicies ---- */
+
+const struct json *manifests_policies(struct arena *a, const struct vec *manifests)
+{
+	struct vec selected = { 0 };
+
+	vec_foreach (const struct manifest *, m, manifests)
+		if (ref_of(m->object).kind == KIND_API_POLICY)
+			policy_select(a, m->object, NULL, &selected);
+	return policy_add_to_fields(a, NULL, &selected);
+}
+
+void changes_note(struct arena *a, const char *subject, const struct vec *changes,
+	struct toolkit_diagnostics *ret)
+{
+	vec_foreach (const struct toolkit_change *, c, changes)
+		vec_add(a, &ret->notes,
+			arena_printf(a, "note: APIPolicy %s %s %s: %s", c->policy,
+				c->is_skipped  ? "yields to"
+				: c->is_report ? "would change"
+					       : "changes",
+				subject, c->text));
+}
+
+/* ---- an API and its ConfigMaps ---- */
+
+static bool configmaps_are_equal(const struct json *x, const struct json *y)
+{
+	static const char *const keys[] = { "data", "binaryData" };
+
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		if (json_get(x, keys[i]) != json_get(y, keys[i]) &&
+			!json_equal(json_get(x, keys[i]), json_get(y, keys[i])))
+			return false;
+	return true;
+}
+
+static void configmap_check(
+	struct reader *r, const struct vec *manifests, struct ref map, const char *file)
+{
+	const struct place p = { .path = arena_printf(r->a, "ConfigMap %s", map.name) };
+	const struct manifest *found = NULL;
+	const char *elsewhere = NULL;
+
+	vec_foreach (const struct manifest *, m, manifests) {
+		const char *ns = manifest_meta(m, "namespace");
+
+		if (manifest_is(m, "ConfigMap", map.name, ns))
+			elsewhere = ns ? ns : "";
+		if (!manifest_is(m, "ConfigMap", map.name, map.ns))
+			continue;
+		if (found && !configmaps_are_equal(found->object, m->object))
+			reader_warn(r, "DuplicateName", p,
+				"is among the manifests twice with different data, and only the last is checked; rename or remove one of them");
+		found = m;
+	}
+	if (found || !file)
+		return;
+	if (elsewhere)
+		reader_refuse(r, "DefinitionNotFound", p,
+			"has metadata.namespace \"%.63s\", but its API has \"%.63s\"; give both the same",
+			elsewhere, map.ns ? map.ns : "");
+	else
+		reader_refuse(r, "DefinitionNotFound", p,
+			"is not among the manifests; add it or %s, or correct the name", file);
+}
+
+void manifests_check_configmaps(
+	struct reader *r, const struct vec *manifests, const char *ns, const struct api *api)
+{
+	vec_foreach (const char *, name, &api->overlays)
+		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name },
+			arena_printf(r->a, "the overlay %s.yaml", name));
+	vec_foreach (const char *, name, &api->definitions)
+		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name },
+			api->from_service ? NULL : "its document");
+	vec_foreach (const char *, name, &api->hooks)
+		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name }, NULL);
+}
+
+const struct manifest *manifests_choose_api(
+	struct arena *a, const struct vec *manifests, struct ref wanted, const char **ret_names)
+{
+	const struct manifest *found = NULL;
+	size_t n = 0;
+
+	*ret_names = NULL;
+	vec_foreach (const struct manifest *, m, manifests) {
+		const struct ref ref = ref_of(m->object);
+
+		if (ref.kind != KIND_API || !ref.name)
+			continue;
+		*ret_names =
+			*ret_names ? arena_printf(a, "%s, %s", *ret_names, ref.name) : ref.name;
+		if ((!wanted.name || str_eq(wanted.name, ref.name)) &&
+			(!wanted.ns || !ref.ns || str_eq(wanted.ns, ref.ns))) {
+			found = m;
+			n++;
+		}
+	}
+	return n == 1 ? found : NULL;
+}
+
+/* ---- all objects ---- */
+
+/* The operator's kind that the object has, or probably should have; else KIND_NONE. */
+static enum kind kind_meant(struct arena *a, const char *version, const char *kind)
+{
+	const char *slash = strchr(version, '/');
+
+	if (slash && !word_is_close(arena_dupn(a, version, (size_t)(slash - version)), "wso2.com"))
+		return KIND_NONE;
+	for (enum kind k = KIND_API; kind_is_ours(k); k++)
+		if (word_is_close(kind, kind_info(k)->kind))
+			return k;
+	return word_is_close(kind, kind_info(KIND_API_POLICY)->kind) ? KIND_API_POLICY : KIND_NONE;
+}
+
+/* KIND_NONE: not an object of the operator. */
+static enum kind manifest_kind(struct reader *r, const struct manifest *m)
+{
+	const char *version = json_get_str(m->object, "apiVersion");
+	const char *kind = json_get_str(m->object, "kind");
+	const enum kind meant = version ? kind_meant(r->a, version, kind) : KIND_NONE;
+	const struct kind_info *info = kind_info(meant);
+
+	if (!version || !kind)
+		reader_warn(r, "NotChecked", manifest_place(r->a, m),
+			"lacks apiVersion or kind, and is not checked; add them, or move an OpenAPI document to a file of its own");
+	else if (str_eq(version, info->api_version) && str_eq(kind, info->kind))
+		return meant;
+	else if (meant != KIND_NONE)
+		reader_warn(r, "NotChecked", manifest_place(r->a, m),
+			"the operator does not read this kind of %.64s; write apiVersion: %s and kind: %s",
+			version, info->api_version, info->kind);
+	return KIND_NONE;
+}
+
+/* kubectl applies both without a warning. */
+static void duplicate_check(struct reader *r, const struct vec *manifests, const struct manifest *m)
+{
+	for (size_t i = 0; manifests->at[i] != m; i++) {
+		const struct manifest *earlier = manifests->at[i];
+
+		if (manifest_is(earlier, json_get_str(m->object, "kind"), manifest_meta(m, "name"),
+			    manifest_meta(m, "namespace")) &&
+			!json_equal(
+				json_get(earlier->object, "spec"), json_get(m->object, "spec"))) {
+			reader_warn(r, "DuplicateName", manifest_place(r->a, m),
+				"is in %s, too, with another spec, and only the last one applies; rename or remove one of them",
+				earlier->file);
+			return;
+		}
+	}
+}
+
+void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_severity unknown,
+	struct toolkit_diagnostics *ret)
+{
+	vec_foreach (const struct manifest *, m, manifests) {
+		struct reader r = { .a = a, .diagnostics = ret, .document = m->file };
+		const enum kind kind = manifest_kind(&r, m);
+
+		if (kind == KIND_NONE)
+			continue;
+		spec_check(&r, manifest_place(a, m), kind, unknown);
+		duplicate_check(&r, manifests, m);
+		if (kind == KIND_API && !manifest_is_api(m))
+			reader_warn(&r, "NotChecked", manifest_place(a, m),
+				"is not checked with its documents; add metadata.name");
+	}
+}

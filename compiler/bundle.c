@@ -1,0 +1,355 @@
+#include "compiler/bundle.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "compiler/conf.h"
+#include "compiler/toolkit.h"
+#include "lib/api/limit/policies.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/gzip.h"
+#include "lib/base/hash.h"
+#include "lib/base/span.h"
+#include "lib/base/str.h"
+#include "lib/yaml/yaml.h"
+
+#define GZIP_IN_BASE64 "H4sI"
+
+enum {
+	STAGE_MAX_PLAIN = 16 * 1024,
+};
+
+struct writer {
+	struct str out;
+	const struct yaml_lines *lines;
+	bool has_query; /* OpenAPI 3.2 */
+};
+
+static bool word_is_among(const char *word, const char *const *words)
+{
+	for (; *words; words++)
+		if (str_eq(word, *words))
+			return true;
+	return false;
+}
+
+/* Below such a key every member and its order may matter. In doubt a member counts as data: that
+ * costs a needless build at most. */
+static bool key_holds_data(const char *parent, const char *key)
+{
+	static const char *const keys[] = { "example", "examples", "enum", "const", "scopes",
+		"mapping", NULL };
+
+	return word_is_among(key, keys) || (str_starts(key, "x-") && !str_eq(key, "x-apim-tool")) ||
+	       (str_eq(key, "default") && !str_eq(parent, "responses"));
+}
+
+/* depth 0: a member of the document itself. */
+static bool member_is_prose(
+	const struct writer *w, const char *parent, int depth, const struct json *m)
+{
+	static const char *const methods[] = { "get", "put", "post", "delete", "options", "head",
+		"patch", "trace", NULL };
+	const char *key = json_key(m);
+
+	if (depth == 1 && str_eq(parent, "info"))
+		return !str_eq(key, "title") && !str_eq(key, "version") && !str_starts(key, "x-");
+	if (depth == 0 || (depth == 3 && (word_is_among(parent, methods) ||
+						 (w->has_query && str_eq(parent, "query")))))
+		if (str_eq(key, "tags") || str_eq(key, "externalDocs"))
+			return depth == 0 || json_is_array(m) || json_get_str(m, "url");
+	return json_is_str(m) && (str_eq(key, "description") || str_eq(key, "summary"));
+}
+
+/* Escapes what JSON does, and what YAML refuses or takes for a line break. text is UTF-8. */
+static void string_write(struct str *out, const char *text)
+{
+	str_addc(out, '"');
+	for (const unsigned char *c = (const unsigned char *)text; *c; c++) {
+		if (*c < 0x20 || *c == 0x7f) {
+			str_addf(out, "\\u%04x", *c);
+		} else if (*c == '"' || *c == '\\') {
+			str_addf(out, "\\%c", *c);
+		} else if (c[0] == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0) {
+			str_addf(out, "\\u%04x", *++c);
+		} else if (c[0] == 0xe2 && c[1] == 0x80 && (c[2] == 0xa8 || c[2] == 0xa9)) {
+			str_add(out, c[2] == 0xa8 ? "\\u2028" : "\\u2029");
+			c += 2;
+		} else if (c[0] == 0xef && c[1] == 0xbf && c[2] >= 0xbe) {
+			str_add(out, c[2] == 0xbe ? "\\ufffe" : "\\uffff");
+			c += 2;
+		} else {
+			str_addc(out, (char)*c);
+		}
+	}
+	str_addc(out, '"');
+}
+
+static int members_compare(const void *x, const void *y)
+{
+	return strcmp(
+		json_key(*(const struct json *const *)x), json_key(*(const struct json *const *)y));
+}
+
+static void value_write(
+	struct writer *w, const struct json *v, const char *key, int depth, bool is_data);
+
+static void object_write(
+	struct writer *w, const struct json *v, const char *key, int depth, bool is_data)
+{
+	struct vec members = { 0 };
+	size_t n = 0;
+
+	json_foreach (m, v)
+		if (is_data || !member_is_prose(w, key, depth, m))
+			vec_add(w->out.arena, &members, (void *)(uintptr_t)m);
+	if (!is_data && members.n > 1)
+		qsort(members.at, members.n, sizeof(void *), members_compare);
+	str_addc(&w->out, '{');
+	vec_foreach (const struct json *, m, &members) {
+		str_add(&w->out, n++ > 0 ? "," : "");
+		string_write(&w->out, json_key(m));
+		str_addc(&w->out, ':');
+		value_write(
+			w, m, json_key(m), depth + 1, is_data || key_holds_data(key, json_key(m)));
+	}
+	str_addc(&w->out, '}');
+}
+
+/* `version: 1.10` is meant as a text, and would end as 1.1: a scalar keeps its spelling. */
+static void value_write(
+	struct writer *w, const struct json *v, const char *key, int depth, bool is_data)
+{
+	if (json_is_object(v)) {
+		object_write(w, v, key, depth, is_data);
+	} else if (json_is_array(v)) {
+		str_addc(&w->out, '[');
+		json_foreach (m, v) {
+			value_write(w, m, "", depth + 1, is_data);
+			str_add(&w->out, json_next(m) ? "," : "");
+		}
+		str_addc(&w->out, ']');
+	} else if (json_is_str(v)) {
+		string_write(&w->out, json_str(v));
+	} else {
+		const char *written = json_is_null(v) ? "null" : yaml_written(w->lines, v);
+
+		str_add(&w->out, written ? written : json_text(w->out.arena, v));
+	}
+}
+
+static char *document_write(
+	struct arena *a, struct toolkit_document d, bool is_whole, struct err *err)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct writer w;
+
+	if (!toolkit_parse(scratch, &d, err))
+		return NULL;
+	w.lines = d.lines;
+	w.has_query = str_starts(span_of(json_get_str(d.root, "openapi")).at, "3.2");
+	str_init(&w.out, scratch, TOOLKIT_MAX_DOCUMENT_BYTES);
+	value_write(&w, d.root, "", 0, is_whole);
+	return str_ok(&w.out, "the document as JSON", err) ? arena_dup(a, w.out.ptr) : NULL;
+}
+
+char *document_text(struct arena *a, const struct toolkit_document *d, struct err *err)
+{
+	return document_write(a, *d, true, err);
+}
+
+static int lines_compare(const void *x, const void *y)
+{
+	return strcmp(*(char *const *)x, *(char *const *)y);
+}
+
+char *bundle_text(struct arena *a, const struct toolkit_inputs *in, struct err *err)
+{
+	char **lines = arena_alloc(a, (in->n_documents + 1) * sizeof(*lines));
+	struct json *scripts = json_object(a);
+	struct str out;
+
+	for (size_t i = 0; i < in->n_scripts; i++)
+		json_set_str(a, scripts, in->scripts[i].name, in->scripts[i].text);
+	for (size_t i = 0; i < in->n_documents; i++) {
+		lines[i] = document_write(a, in->documents[i], false, err);
+		if (!lines[i]) {
+			err_wrap(err, "%s", in->documents[i].name);
+			return NULL;
+		}
+	}
+	qsort(lines, in->n_documents, sizeof(*lines), lines_compare);
+	str_init(&out, a, BUNDLE_MAX_BYTES);
+	str_addf(&out, "%s\n", json_canonical(a, scripts));
+	for (size_t i = 0; i < in->n_documents; i++)
+		str_addf(&out, "%s\n", lines[i]);
+	return str_ok(&out, "the documents of one gateway", err) ? out.ptr : NULL;
+}
+
+static bool scripts_parse(
+	struct arena *a, const char *line, struct toolkit_inputs *ret, struct err *err)
+{
+	const struct json *scripts = json_parse(a, line, strcspn(line, "\n"), err);
+	struct toolkit_document *list = arena_alloc(a, (json_len(scripts) + 1) * sizeof(*list));
+	bool ok = json_is_object(scripts);
+
+	ret->scripts = list;
+	ret->n_scripts = 0;
+	json_foreach (m, scripts) {
+		ok = ok && json_is_str(m);
+		if (ok)
+			list[ret->n_scripts++] = (struct toolkit_document){
+				.name = json_key(m), .text = json_str(m), .n = strlen(json_str(m))
+			};
+	}
+	return ok || err_set(err, ERR_INVALID, "line 1 is not an object of scripts");
+}
+
+bool bundle_read(struct arena *a, const char *text, struct toolkit_inputs *ret, struct err *err)
+{
+	struct toolkit_document *list = arena_alloc(a, TOOLKIT_MAX_DOCUMENTS * sizeof(*list));
+	size_t n = 0;
+
+	if (!scripts_parse(a, text, ret, err))
+		return false;
+	for (const char *end = strchr(text, '\n'); end && end[1]; end = strchr(end + 1, '\n')) {
+		if (n == TOOLKIT_MAX_DOCUMENTS)
+			return err_set(err, ERR_LIMIT, "more than %zu documents", n);
+		list[n] = (struct toolkit_document){ .name = arena_printf(a, "document %zu", n + 1),
+			.text = end + 1,
+			.n = strcspn(end + 1, "\n") };
+		n++;
+	}
+	ret->documents = list;
+	ret->n_documents = n;
+	return n > 0 || err_set(err, ERR_INVALID, "no document follows line 1");
+}
+
+const char *stage_text(struct arena *a, const struct toolkit_inputs *in)
+{
+	struct json *conf = toolkit_conf_json(a, in);
+	const char *text;
+	size_t n;
+
+	json_remove(conf, "scripts");
+	text = json_text(a, conf);
+	n = strlen(text);
+	if (n <= STAGE_MAX_PLAIN)
+		return text;
+	text = gzip_pack(a, text, n, &n);
+	return base64_encode(a, text, n);
+}
+
+const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in)
+{
+	static const struct {
+		const char *key;
+		const char *advice;
+	} parts[] = {
+		{ "certificates",
+			"its certificates: remove some from spec.definition.endpointCertificates, or mount them at /etc/gateway/trust" },
+		{ FIELD_DESCRIPTIONS,
+			"the descriptions of its tools: shorten them, or disable tools in spec.operations" },
+		{ "api", "its fields: remove rules from spec.operations, or shorten their lists" },
+		{ "securities", "its Securities: replace their certificates by jwksURL" },
+		{ "policies", "its RateLimitings: remove some, or their overrides" },
+	};
+	struct json *conf = toolkit_conf_json(a, in);
+	size_t largest = 0;
+	size_t most = 0;
+
+	json_set(
+		a, conf, FIELD_DESCRIPTIONS, json_dup(a, json_get(in->fields, FIELD_DESCRIPTIONS)));
+	json_remove(json_sub(a, conf, "api"), FIELD_DESCRIPTIONS);
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
+		const struct json *part = json_get(conf, parts[i].key);
+		const char *text = part ? json_text(a, part) : "";
+		size_t n;
+
+		(void)gzip_pack(a, text, strlen(text), &n);
+		largest = n > most ? i : largest;
+		most = n > most ? n : most;
+	}
+	return parts[largest].advice;
+}
+
+static bool security_needs_discovery(const struct toolkit_security *s)
+{
+	for (size_t i = 0; i < s->n_issuers; i++)
+		if (toolkit_issuer_uses_discovery(&s->issuers[i]))
+			return true;
+	return false;
+}
+
+static const char *setting_of_version_2(struct arena *a, const struct toolkit_inputs *in)
+{
+	if (json_first(in->fields) && !str_eq(json_key(json_first(in->fields)), FIELD_DESCRIPTIONS))
+		return arena_printf(a, "spec.%s", json_key(json_first(in->fields)));
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (security_needs_discovery(&in->securities[i]))
+			return arena_printf(
+				a, "OpenID discovery of Security \"%s\"", in->securities[i].name);
+	for (size_t list = 0; in->policies && list < POLICY_LISTS; list++)
+		vec_foreach (const struct policy *, p, &in->policies->lists[list])
+			if (p->per != POLICY_PER_NOTHING)
+				return arena_printf(a, "spec.per of RateLimiting \"%s\"", p->name);
+	return NULL;
+}
+
+/* NULL: it has none. */
+static const char *security_field_of_version_3(const struct toolkit_security *s)
+{
+	for (size_t i = 0; i < s->n_issuers; i++) {
+		if (s->issuers[i].claims)
+			return "claims";
+		if (s->issuers[i].scope_prefix)
+			return "scopePrefix";
+	}
+	if (s->has_deny)
+		return "spec.deny";
+	return s->has_consumers ? "spec.consumers" : NULL;
+}
+
+static const char *setting_of_version_3(
+	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
+{
+	if (json_get(in->fields, FIELD_API_POLICIES))
+		vec_foreach (const struct toolkit_change *, c, &scan->changes)
+			if (!c->is_report)
+				return arena_printf(a, "APIPolicy \"%s\"", c->policy);
+	for (size_t list = 0; in->policies && list < POLICY_LISTS; list++)
+		vec_foreach (const struct policy *, p, &in->policies->lists[list])
+			if (policy_unit_s(p) == 1)
+				return arena_printf(
+					a, "timeUnit sec of RateLimiting \"%s\"", p->name);
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (security_field_of_version_3(&in->securities[i]))
+			return arena_printf(a, "%s of Security \"%s\"",
+				security_field_of_version_3(&in->securities[i]),
+				in->securities[i].name);
+	return NULL;
+}
+
+struct stage_need stage_need_of(
+	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
+{
+	struct stage_need need = { 1, NULL };
+
+	stage_need_raise(&need, 2, setting_of_version_2(a, in));
+	stage_need_raise(&need, 3, setting_of_version_3(a, in, scan));
+	stage_need_raise(&need, scan->need.version, scan->need.setting);
+	return need;
+}
+
+bool stage_read(
+	struct arena *a, const char *text, size_t n, struct toolkit_inputs *ret, struct err *err)
+{
+	if (str_starts(text, GZIP_IN_BASE64)) {
+		text = base64_decode(a, text, n, &n);
+		if (!text)
+			return err_set(err, ERR_INVALID, "is not valid base64");
+	}
+	return gzip_unpack(a, &text, &n, STAGE_MAX_BYTES, err) &&
+	       toolkit_conf_read(a, text, n, ret, err);
+}

@@ -1,0 +1,52 @@
+/* The two halves of a gateway's inputs (ADR 48).
+ *
+ * The bundle is the one file that an API's image adds: its documents and scripts. The stage is what
+ * differs between namespaces: issuers, limits, backends and settings. A gateway compiles both at
+ * its start.
+ *
+ * A bundle's first line is an object of scripts by name. Each further line is a document as
+ * compact JSON, except that numbers and booleans keep their YAML spelling. Formatting, comments,
+ * descriptions, and the order of keys and documents do not change a bundle.
+ */
+#ifndef COMPILER_BUNDLE_H
+#define COMPILER_BUNDLE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "compiler/toolkit.h"
+#include "lib/base/attr.h"
+#include "lib/json/json.h"
+
+struct arena;
+struct err;
+
+enum {
+	BUNDLE_MAX_BYTES = JSON_MAX_TEXT,
+	STAGE_MAX_BYTES = 4 * 1024 * 1024,
+};
+
+/* NULL: a document cannot be parsed, or the result is too large. */
+char *bundle_text(struct arena *a, const struct toolkit_inputs *in, struct err *err) MUST_CHECK;
+
+/* A merged document as one file, with its descriptions. It has the same bundle as the document. */
+char *document_text(struct arena *a, const struct toolkit_document *d, struct err *err) MUST_CHECK;
+
+/* Sets documents and scripts of *ret. They point into text. */
+bool bundle_read(
+	struct arena *a, const char *text, struct toolkit_inputs *ret, struct err *err) MUST_CHECK;
+
+/* The file of compiler/conf.h without scripts: compact JSON, or gzip in base64 if that is long. */
+const char *stage_text(struct arena *a, const struct toolkit_inputs *in);
+
+/* What takes most of the stage when it is packed, and how to make that smaller. */
+const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in);
+
+struct stage_need stage_need_of(
+	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan);
+
+/* Reads the text of stage_text, or any other file of compiler/conf.h. */
+bool stage_read(struct arena *a, const char *text, size_t n, struct toolkit_inputs *ret,
+	struct err *err) MUST_CHECK;
+
+#endif

@@ -1,0 +1,14 @@
+/* Builds the contract. toolkit.h declares toolkit_compile. */
+#ifndef COMPILER_COMPILE_COMPILE_H
+#define COMPILER_COMPILE_COMPILE_H
+
+#include "compiler/openapi/model.h"
+
+/* Reports conflicts between the documents (struct model *), and operations without an endpoint.
+ * `whole` receives the diagnostics that belong to no document. */
+void compile_check_models(struct reader *whole, const struct vec *models);
+
+/* What is wrong with the fields of an API, given all of its documents. */
+void compile_check_fields(struct reader *whole, const struct vec *models);
+
+#endif

@@ -1,0 +1,138 @@
+#include "compiler/compile/defaults.h"
+
+#include "compiler/compile/body.h"
+#include "compiler/compile/compile.h"
+#include "compiler/document/openapi.h"
+#include "compiler/setting/headers.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* A default that is a map. No other value can conflict with an API. */
+struct candidate {
+	const struct json *policy;
+	struct json *defaults; /* of that policy */
+	const char *field;
+	struct json *value;
+};
+
+static void skip_record(
+	struct arena *a, const struct json *policy, const char *text, struct vec *skipped)
+{
+	struct toolkit_change *c = arena_alloc(a, sizeof(*c));
+
+	*c = (struct toolkit_change){ json_get_str(policy, "name"),
+		json_get_bool(policy, "report", false), text, true };
+	vec_add(a, skipped, c);
+}
+
+/* member: of `validation`, whose switch in the cluster is on. */
+static void switch_prefer(
+	struct arena *a, struct json *policy, const char *member, struct vec *skipped)
+{
+	const char *mode = json_str(json_path(policy, "defaults", "validation", member, NULL));
+	struct json *defaults = json_sub(a, policy, "defaults");
+
+	if (!mode || str_eq(mode, "enforce"))
+		return;
+	skip_record(a, policy,
+		arena_printf(a,
+			"validation.%s: the default %s does not apply, because the cluster validates %s",
+			member, mode, member),
+		skipped);
+	json_remove(json_sub(a, defaults, "validation"), member);
+	if (!json_first(json_get(defaults, "validation")))
+		json_remove(defaults, "validation");
+}
+
+static void candidates_add(struct arena *a, struct json *policy, struct vec *to)
+{
+	json_foreach (v, json_get(policy, "defaults")) {
+		struct candidate *c = arena_alloc(a, sizeof(*c));
+
+		*c = (struct candidate){ policy, json_sub(a, policy, "defaults"),
+			arena_dup(a, json_key(v)), json_dup(a, v) };
+		if (json_is_object(v))
+			vec_add(a, to, c);
+	}
+}
+
+/* The first error of the documents with these fields; NULL: none. */
+static const char *trial_error(
+	struct arena *a, const struct toolkit_inputs *in, const struct json *fields)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct toolkit_diagnostics found = { 0 };
+	struct reader whole = { .a = scratch, .diagnostics = &found, .document = "" };
+	struct vec models = { 0 };
+
+	for (size_t i = 0; i < in->n_documents && i < TOOLKIT_MAX_DOCUMENTS; i++) {
+		struct model *m = openapi_read(scratch, &in->documents[i], fields, &found);
+
+		if (!m)
+			continue;
+		headers_check_jwt(m, in->settings.jwt_header);
+		vec_add(scratch, &models, m);
+	}
+	compile_check_models(&whole, &models);
+	(void)bodies_read(scratch, &in->settings, &models);
+	vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
+		if (d->severity == TOOLKIT_ERROR)
+			return toolkit_diagnostic_text(a, d);
+	return NULL;
+}
+
+/* Puts the candidates back one by one, the strongest first. */
+static void conflicts_remove(struct arena *a, const struct toolkit_inputs *in,
+	const struct json *fields, const struct vec *candidates, struct vec *skipped)
+{
+	bool is_valid_alone;
+
+	vec_foreach (const struct candidate *, c, candidates)
+		json_remove(c->defaults, c->field);
+	is_valid_alone = !trial_error(a, in, fields);
+	for (size_t i = candidates->n; i-- > 0;) {
+		const struct candidate *c = candidates->at[i];
+		const char *error;
+
+		json_set(a, c->defaults, c->field, c->value);
+		error = is_valid_alone ? trial_error(a, in, fields) : NULL;
+		if (!error)
+			continue;
+		json_remove(c->defaults, c->field);
+		skip_record(a, c->policy,
+			arena_printf(a,
+				"%s: the default does not apply, because the API would be invalid: %.400s",
+				c->field, error),
+			skipped);
+	}
+}
+
+const struct json *defaults_settle(
+	struct arena *a, const struct toolkit_inputs *in, struct vec *skipped)
+{
+	struct vec candidates = { 0 };
+	struct json *fields, *policies;
+
+	if (!json_get(in->fields, FIELD_API_POLICIES))
+		return in->fields;
+	fields = json_dup(a, in->fields);
+	policies = json_array(a);
+	json_set(a, fields, FIELD_API_POLICIES, policies);
+	json_foreach (given, json_get(in->fields, FIELD_API_POLICIES)) {
+		struct json *policy = json_dup(a, given);
+
+		json_add(policies, policy);
+		if (!json_is_object(json_get(policy, "defaults")))
+			continue;
+		if (in->settings.validate_requests)
+			switch_prefer(a, policy, "requests", skipped);
+		if (in->settings.validate_responses)
+			switch_prefer(a, policy, "responses", skipped);
+		if (!json_get_bool(policy, "report", false))
+			candidates_add(a, policy, &candidates);
+	}
+	if (candidates.n > 0 && trial_error(a, in, fields))
+		conflicts_remove(a, in, fields, &candidates, skipped);
+	return fields;
+}

@@ -1,0 +1,406 @@
+#include "compiler/compile/requirement.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "compiler/openapi/spelling.h"
+#include "compiler/setting/security.h"
+#include "lib/api/apipolicy.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+/* ---- names ---- */
+
+const char *scheme_object_name(struct arena *a, const char *name)
+{
+	char *mapped = arena_alloc(a, strlen(name) + 1);
+	size_t n = 0;
+
+	if (name_is_subdomain(name))
+		return name;
+	for (; *name && n < 200; name++)
+		if (isalnum((unsigned char)*name))
+			mapped[n++] = (char)tolower((unsigned char)*name);
+		else if (n > 0 && mapped[n - 1] != '-')
+			mapped[n++] = '-';
+	if (n > 0 && mapped[n - 1] == '-')
+		mapped[n - 1] = '\0';
+	return n > 0 ? mapped : "scheme";
+}
+
+/* The type of Security for a scheme that takes no token; else NULL. */
+static const char *scheme_security_type(const struct model_name *n)
+{
+	if (str_eq(n->scheme, "apiKey"))
+		return "apiKey";
+	return n->scheme && str_eq_nocase(n->scheme, "basic") ? "basic" : NULL;
+}
+
+/* No object can have such a name, so the author did not mean a Security. The default Security may
+ * take other credentials than the scheme describes. */
+static bool scheme_may_get_stand_in(const struct model_name *n)
+{
+	return (!n->scheme || scheme_security_type(n)) && !n->is_of_policy &&
+	       !name_is_subdomain(n->name);
+}
+
+bool scheme_may_use_default(const struct model_name *n)
+{
+	static const char *const with_tokens[] = { "oauth2", "openIdConnect", "bearer", "jwt" };
+
+	for (size_t i = 0; n->scheme && i < ARRAY_LEN(with_tokens); i++)
+		if (str_eq_nocase(n->scheme, with_tokens[i]))
+			return true;
+	return scheme_may_get_stand_in(n);
+}
+
+const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name)
+{
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (str_eq(in->securities[i].name, name))
+			return &in->securities[i];
+	return NULL;
+}
+
+bool security_is_key(const struct toolkit_security *s)
+{
+	return s && str_eq_nocase(s->type, scheme_type_name(SCHEME_API_KEY));
+}
+
+bool security_has_consumers(const struct toolkit_security *s)
+{
+	return security_is_key(s) && s->has_consumers;
+}
+
+/* Only the keys of consumers have scopes. */
+static bool security_lacks_scopes(const struct toolkit_security *s)
+{
+	return security_is_key(s) && !s->has_consumers;
+}
+
+static const char *scheme_remedy(struct arena *a, const struct model_name *n)
+{
+	const char *name = scheme_object_name(a, n->name);
+
+	return arena_printf(a,
+		"create a Security \"%s\": {apiVersion: wso2.com/v1alpha1, kind: Security, metadata: "
+		"{name: %s}, spec: {type: %s, securityConfig: [{credentials: %s-user}]}}, and that "
+		"Secret with a username and a password",
+		name, name, scheme_security_type(n), name);
+}
+
+/* One message for a scheme, however many operations name it. */
+static struct place scheme_place(struct reader *r, const struct model_name *n)
+{
+	const struct place p = place_get(r, security_schemes_place(r), n->name);
+
+	return p.at && !n->place.is_field ? p : n->place;
+}
+
+static void name_refuse(struct reader *r, const struct model_name *n)
+{
+	if (scheme_security_type(n))
+		reader_refuse(r, "SecurityNotFound", scheme_place(r, n),
+			"\"%.100s\" is of type %s; %s", n->name, scheme_security_type(n),
+			scheme_remedy(r->a, n));
+	else
+		reader_refuse(r, "SecurityNotFound", scheme_place(r, n),
+			"there is no Security \"%s\"; create it or correct the name",
+			scheme_object_name(r->a, n->name));
+}
+
+static void token_scheme_warn(struct reader *r, const struct model_name *n)
+{
+	/* API Manager exports this name, and it states the intention. */
+	if (!str_eq(n->name, "default"))
+		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+			"there is no Security \"%s\", so tokens of the default Security are accepted; "
+			"create that Security, or rename the scheme to \"default\" to confirm this",
+			scheme_object_name(r->a, n->name));
+}
+
+static void stand_in_warn(struct reader *r, const struct model_name *n)
+{
+	if (n->scheme)
+		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+			"this scheme has no Security, so callers need another listed scheme or a token of the "
+			"default Security; to accept %s, %s",
+			str_eq(n->scheme, "apiKey") ? "API keys" : "passwords",
+			scheme_remedy(r->a, n));
+	else if (!reader_has_reported_at(r, "DefaultSecurityUsed", n->name))
+		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
+			"is neither a declared scheme nor a Security, so callers need another listed scheme or a "
+			"token of the default Security; create Security \"%s\", or correct the name",
+			scheme_object_name(r->a, n->name));
+}
+
+/* Swagger 2 has no bearer scheme: authors declare an API key in header Authorization instead. */
+static void type_mismatch_warn(struct reader *r, const struct model_name *n)
+{
+	const char *declared = scheme_security_type(n);
+	const char *type = n->security->type;
+	const bool takes_tokens = !security_is_key(n->security) && !str_eq_nocase(type, "basic");
+
+	if (!n->scheme || (n->place_name && str_eq_nocase(n->place_name, "Authorization")))
+		return;
+	if (declared ? !str_eq_nocase(declared, type) : scheme_may_use_default(n) && !takes_tokens)
+		reader_warn(r, "SecurityTypeDiffers", scheme_place(r, n),
+			"is declared as %.32s, but Security \"%s\" is of type %s and decides which credentials are accepted; "
+			"change one of the types",
+			n->scheme, n->security->name, type);
+}
+
+static void key_scopes_warn(struct reader *r, const struct model_name *n)
+{
+	if (str_eq(n->scheme, "apiKey") && n->scopes.n > 0 && !n->place.is_field &&
+		!reader_has_reported_at(r, "ScopeDropped", n->name))
+		reader_warn(r, "ScopeDropped", n->place,
+			"issued API keys have no scopes, so these are not checked; "
+			"declare spec.consumers in the scheme's Security, or remove the scopes");
+}
+
+static const struct toolkit_security *security_of_name(
+	struct arena *a, const struct toolkit_inputs *in, const struct model_name *n)
+{
+	const struct toolkit_security *s = security_find(in, n->name);
+
+	return s || n->is_of_policy ? s : security_find(in, scheme_object_name(a, n->name));
+}
+
+static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
+{
+	n->security = security_of_name(r->a, in, n);
+	if (n->security)
+		type_mismatch_warn(r, n);
+	if (security_lacks_scopes(n->security))
+		key_scopes_warn(r, n);
+	if (!n->security && scheme_may_use_default(n)) {
+		n->security = security_find(in, in->settings.default_security);
+		n->stands_in = scheme_may_get_stand_in(n);
+		if (n->security && !n->stands_in && !api_policy_object(n->security->name))
+			token_scheme_warn(r, n);
+	}
+	if (n->security && n->stands_in)
+		stand_in_warn(r, n);
+	else if (!n->security && scheme_may_use_default(n) && !n->stands_in)
+		reader_refuse(r, "SecurityNotFound", n->place,
+			"needs the default Security \"%.100s\", which does not exist",
+			in->settings.default_security);
+	else if (!n->security)
+		name_refuse(r, n);
+}
+
+static bool names_share_header(const struct model_name *x, const struct model_name *y)
+{
+	return x != y && x->entry == y->entry && x->security && y->security &&
+	       !security_is_key(x->security) && !security_is_key(y->security);
+}
+
+static void shared_header_warn(
+	struct reader *r, const struct model_name *x, const struct model_name *y)
+{
+	if (!reader_has_reported(r, "SchemesShareHeader"))
+		reader_warn(r, "SchemesShareHeader", x->place,
+			"uses the same header as \"%.100s\", so either one suffices; "
+			"write them as two entries",
+			y->name);
+}
+
+static bool name_is_declared_without_key(const struct model_name *n)
+{
+	return n->scheme && !word_is_close(n->scheme, "apiKey");
+}
+
+void requirements_check(
+	struct reader *r, const struct toolkit_inputs *in, const struct model_security *s)
+{
+	if (s->names.n > CONTRACT_MAX_REQUIREMENTS)
+		return; /* reported by security_of */
+	vec_foreach (const struct model_name *, n, &s->names)
+		if (!security_has_consumers(security_of_name(r->a, in, n)))
+			key_scopes_warn(r, n);
+	vec_foreach (const struct model_name *, x, &s->names)
+		vec_foreach (const struct model_name *, y, &s->names)
+			if (x != y && x->entry == y->entry && name_is_declared_without_key(x) &&
+				name_is_declared_without_key(y))
+				shared_header_warn(r, x, y);
+}
+
+/* Such an entry would let any token of the default Security around what the others require. */
+static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
+{
+	struct vec kept = { 0 };
+
+	vec_foreach (struct model_name *, x, &s->names) {
+		bool is_kept = false;
+
+		vec_foreach (const struct model_name *, y, &s->names)
+			is_kept |= x->entry == y->entry && !y->stands_in;
+		s->has_stand_in |= x->stands_in;
+		if (is_kept)
+			vec_add(a, &kept, x);
+	}
+	if (kept.n > 0)
+		s->names = kept;
+}
+
+/* An issued key has no scopes, so an entry with nothing else would be a way around them. */
+static void entries_of_keys_drop(struct reader *r, struct model_security *s)
+{
+	const struct model_operation *op = s->scoped_operation;
+	struct vec kept = { 0 };
+
+	vec_foreach (struct model_name *, x, &s->names) {
+		bool is_kept = false;
+
+		vec_foreach (const struct model_name *, y, &s->names)
+			is_kept |= x->entry == y->entry && !security_lacks_scopes(y->security);
+		if (is_kept)
+			vec_add(r->a, &kept, x);
+	}
+	/* The scopes of a rule are meant for these Securities. */
+	if (kept.n > 0 && kept.n < s->names.n && !op->required_scopes &&
+		!reader_has_reported(r, "KeysLackScopes"))
+		reader_warn(r, "KeysLackScopes", s->place,
+			"names API keys, which have no scopes, so operations with scopes refuse them, such as %s %.200s; "
+			"give those a rule with scopes: [] to admit keys, or with their scopes to confirm it",
+			method_name(op->method), op->template);
+	if (kept.n > 0)
+		s->names = kept;
+	else if (s->names.n > 0)
+		reader_refuse(r, "SecurityNotUsable", s->place,
+			"names only API keys, which have no scopes, but %s %.200s needs scopes; "
+			"declare spec.consumers in the Security, add a Security for tokens, or give the operation a rule with scopes: []",
+			method_name(op->method), op->template);
+}
+
+void requirements_resolve(
+	struct reader *r, const struct toolkit_inputs *in, struct model_security *s)
+{
+	if (s->names.n > CONTRACT_MAX_REQUIREMENTS)
+		return; /* reported by security_of */
+	vec_foreach (struct model_name *, n, &s->names)
+		name_resolve(r, in, n);
+	entries_of_stand_ins_drop(r->a, s);
+	if (s->scoped_operation)
+		entries_of_keys_drop(r, s);
+	vec_foreach (const struct model_name *, x, &s->names)
+		vec_foreach (const struct model_name *, y, &s->names) {
+			if (!names_share_header(x, y))
+				continue;
+			/* A token of the default Security would replace y's. */
+			if (x->stands_in && x->security != y->security)
+				name_refuse(r, x);
+			else if (!x->stands_in && !y->stands_in)
+				shared_header_warn(r, x, y);
+		}
+}
+
+/* ---- entries ---- */
+
+struct entry {
+	size_t keys;
+	size_t others;
+};
+
+static struct entry entry_of(const struct model_security *s, size_t number)
+{
+	struct entry e = { 0 };
+
+	vec_foreach (const struct model_name *, n, &s->names)
+		if (n->entry == number)
+			*(security_is_key(n->security) ? &e.keys : &e.others) += 1;
+	return e;
+}
+
+static bool name_has_scope(const struct model_name *n, const char *scope)
+{
+	vec_foreach (const char *, own, &n->scopes)
+		if (str_eq(own, scope))
+			return true;
+	return false;
+}
+
+/* Beside a token, a key needs only the scopes that the document lists for it. */
+static bool key_needs_scope(
+	const struct model_operation *op, const struct model_name *n, const char *scope)
+{
+	if (!n->security->has_consumers)
+		return false;
+	if (op->scopes != &op->security->scopes)
+		return entry_of(op->security, n->entry).others == 0;
+	return name_has_scope(n, scope);
+}
+
+/* A scheme without scopes needs those of the schemes that share its header and entry. Otherwise it
+ * would be a way around them. */
+static bool name_needs_scope(
+	const struct model_operation *op, const struct model_name *n, const char *scope)
+{
+	if (op->scopes != &op->security->scopes) /* x-scope */
+		return true;
+	if (n->scopes.n > 0)
+		return name_has_scope(n, scope);
+	vec_foreach (const struct model_name *, other, &op->security->names)
+		if (names_share_header(n, other) && name_has_scope(other, scope))
+			return true;
+	return false;
+}
+
+static struct contract_words scopes_needed(
+	struct arena *a, const struct model_operation *op, const struct model_name *n)
+{
+	struct contract_words scopes = { arena_alloc(a, (op->scopes->n + 1) * sizeof(char *)), 0 };
+
+	vec_foreach (const char *, scope, op->scopes)
+		if ((security_is_key(n->security) ? key_needs_scope : name_needs_scope)(
+			    op, n, scope))
+			scopes.at[scopes.n++] = scope;
+	return scopes;
+}
+
+static int by_entry(const void *x, const void *y)
+{
+	const struct model_name *a = *(const struct model_name *const *)x;
+	const struct model_name *b = *(const struct model_name *const *)y;
+
+	return a->entry != b->entry ? (a->entry > b->entry) - (a->entry < b->entry)
+				    : strcmp(a->name, b->name);
+}
+
+void requirements_put(struct arena *a, const struct contract_issuer *issuers,
+	const struct contract_scheme *schemes, const struct model_operation *op,
+	struct contract_operation *to)
+{
+	const struct vec *names = &op->security->names;
+
+	qsort(names->at, names->n, sizeof(void *), by_entry);
+	to->requirements = arena_alloc(a, names->n * sizeof(*to->requirements));
+	to->key_too = to->has_derived_requirements = true;
+	/* Twice through the names: entries with nothing but keys come last. */
+	for (size_t i = 0; i < 2 * names->n; i++) {
+		const struct model_name *n = names->at[i < names->n ? i : i - names->n];
+		const struct entry e = entry_of(op->security, n->entry);
+		struct contract_requirement r = { .entry = (uint32_t)n->entry };
+
+		if ((e.others > 0) != (i < names->n))
+			continue;
+		/* The issuers of one Security stand together. */
+		for (size_t k = 0; k < to->n_issuers; k++)
+			if (str_eq(issuers[to->issuers[k]].security, n->security->name) &&
+				r.n_issuers++ == 0)
+				r.issuers = &to->issuers[k];
+		for (size_t k = 0; k < to->n_schemes; k++)
+			if (str_eq(schemes[to->schemes[k]].security, n->security->name) &&
+				r.n_schemes++ == 0)
+				r.schemes = &to->schemes[k];
+		r.scopes = scopes_needed(a, op, n);
+		to->requirements[to->n_requirements++] = r;
+		to->key_too &= e.keys > 0 && e.others > 0;
+		/* The loader derives the same only for alternatives with equal scopes. */
+		to->has_derived_requirements &= security_is_key(n->security)
+							? e.keys + e.others == 1 && r.scopes.n == 0
+							: r.scopes.n == op->scopes->n;
+	}
+}

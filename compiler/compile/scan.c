@@ -1,0 +1,197 @@
+#include "compiler/compile/body.h"
+#include "compiler/compile/compile.h"
+#include "compiler/compile/defaults.h"
+#include "compiler/compile/requirement.h"
+#include "compiler/compile/scripts.h"
+#include "compiler/document/openapi.h"
+#include "compiler/mcp/descriptions.h"
+#include "compiler/openapi/model.h"
+#include "compiler/policy/apply.h"
+#include "compiler/setting/mcp.h"
+#include "compiler/setting/rule.h"
+#include "gateway/core/contract/endpoint.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+/* Names as they are found, with repetitions. */
+struct found {
+	struct vec securities;
+	struct vec schemes;
+	struct vec optional;
+	struct vec endpoints;
+	struct vec tiers;
+	struct vec rate_limits;
+};
+
+static void add(struct arena *a, struct vec *list, const char *name)
+{
+	/* Neighbours mostly name the same things. */
+	if (list->n == 0 || !str_eq(list->at[list->n - 1], name))
+		vec_add(a, list, arena_dup(a, name));
+}
+
+static void add_operation(struct arena *a, const struct model_operation *op, struct found *f,
+	struct toolkit_scan *ret)
+{
+	if (op->tier.name && !str_eq(op->tier.name, "Unlimited"))
+		add(a, &f->tiers, op->tier.name);
+	if (!op->secured)
+		return;
+	if (!op->security || op->security->names.n == 0) {
+		ret->needs_default_security = true;
+		return;
+	}
+	vec_foreach (const struct model_name *, n, &op->security->names) {
+		const char *name = n->is_of_policy ? n->name : scheme_object_name(a, n->name);
+
+		add(a, n->scheme ? &f->schemes : &f->securities, name);
+		if (scheme_may_use_default(n) && n->scheme)
+			ret->needs_default_security = true;
+		else if (scheme_may_use_default(n))
+			add(a, &f->optional, name);
+	}
+}
+
+static int by_text(const void *x, const void *y)
+{
+	return strcmp(*(const char *const *)x, *(const char *const *)y);
+}
+
+static struct toolkit_names names(struct arena *a, const struct vec *list)
+{
+	const char **sorted = arena_alloc(a, (list->n + 1) * sizeof(*sorted));
+	size_t n = 0;
+
+	for (size_t i = 0; i < list->n; i++)
+		sorted[i] = list->at[i];
+	if (list->n > 1)
+		qsort(sorted, list->n, sizeof(*sorted), by_text);
+	for (size_t i = 0; i < list->n; i++)
+		if (n == 0 || !str_eq(sorted[n - 1], sorted[i]))
+			sorted[n++] = sorted[i];
+	return (struct toolkit_names){ .at = sorted, .n = n };
+}
+
+bool toolkit_names_contain(const struct toolkit_names *list, const char *name)
+{
+	return list->n > 0 && bsearch(&name, list->at, list->n, sizeof(*list->at), by_text);
+}
+
+static void add_model(
+	struct arena *a, const struct model *m, struct found *f, struct toolkit_scan *ret)
+{
+	ret->documents[ret->n_documents++] = (struct toolkit_scanned){
+		.document = m->reader.document,
+		.title = m->title,
+		.version = m->info_version,
+		.published_version = m->version,
+		.mode = m->mode,
+		.base_path = m->base_path,
+		.mcp_path = m->mcp ? m->mcp->path : NULL,
+		.hidden = m->hidden,
+	};
+	stage_need_raise(&ret->need, m->need.version, m->need.setting);
+	ret->has_interceptors = ret->has_interceptors || m->has_interceptors;
+	if (m->contract.transport.client_cert != CLIENT_CERT_NONE)
+		ret->asks_for_client_certificates = true;
+	if (m->tier.name && !str_eq(m->tier.name, "Unlimited"))
+		add(a, &f->tiers, m->tier.name);
+	vec_foreach (const struct model_tier *, t, &m->rate_limits) {
+		add(a, &f->tiers, t->name);
+		add(a, &f->rate_limits, t->name);
+	}
+	vec_foreach (const struct model_target *, t, &m->targets)
+		if (t->name)
+			add(a, &f->endpoints, t->name);
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			add_operation(a, op, f, ret);
+}
+
+static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
+{
+	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
+	const size_t n = in->n_documents;
+	struct vec models = { 0 }, skipped = { 0 };
+	const struct json *fields = defaults_settle(a, in, &skipped);
+	struct found f = { 0 };
+
+	*ret = (struct toolkit_scan){ 0 };
+	ret->documents = arena_alloc(a, (n + 1) * sizeof(*ret->documents));
+	for (size_t i = 0; i < n && i < TOOLKIT_MAX_DOCUMENTS; i++) {
+		struct model *m = openapi_read(a, &in->documents[i], fields, &ret->diagnostics);
+
+		if (!m)
+			continue;
+		add_model(a, m, &f, ret);
+		vec_add(a, &models, m);
+	}
+	compile_check_fields(&whole, &models);
+	if (models.n > 0 && (ret->needs_default_security || f.optional.n > 0))
+		ret->default_security = policy_apply_default_security(models.at[0]);
+	ret->fields = descriptions_export(
+		&whole, policy_export(a, rules_resolve(a, fields, &models), &models, ret), &models);
+	vec_foreach (struct toolkit_change *, c, &skipped)
+		vec_add(a, &ret->changes, c);
+	ret->securities = names(a, &f.securities);
+	ret->schemes = names(a, &f.schemes);
+	ret->optional = names(a, &f.optional);
+	ret->endpoints = names(a, &f.endpoints);
+	ret->tiers = names(a, &f.tiers);
+	ret->rate_limits = names(a, &f.rate_limits);
+	return models;
+}
+
+void toolkit_scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
+{
+	(void)scan(a, in, ret);
+}
+
+void toolkit_check_inputs(
+	struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
+{
+	struct reader whole = { .a = a, .diagnostics = &ret->diagnostics, .document = "" };
+	struct vec models = scan(a, in, ret);
+
+	compile_check_models(&whole, &models);
+	scripts_check(&whole, &models, in);
+	(void)bodies_read(a, &(struct toolkit_settings){ 0 }, &models);
+	vec_foreach (struct model *, m, &models) {
+		const struct vec lists = model_security_lists(a, m, true);
+
+		vec_foreach (const struct model_security *, s, &lists)
+			requirements_check(&m->reader, in, s);
+	}
+}
+
+void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,
+	struct toolkit_scan *ret)
+{
+	toolkit_check_inputs(
+		a, &(struct toolkit_inputs){ .documents = documents, .n_documents = n }, ret);
+}
+
+static void url_variables_add(struct arena *a, const struct model_endpoint *e, struct vec *to)
+{
+	for (size_t i = 0; e && e->contract.name && i < e->targets.n; i++) {
+		char *name = arena_printf(a, "%s_endpoint_%zu", e->contract.name, i);
+
+		vec_add(a, to, name);
+		vec_add(a, to, endpoint_variable_for_shells(a, name));
+	}
+}
+
+struct toolkit_names toolkit_url_variables(struct arena *a, const struct toolkit_inputs *in)
+{
+	struct toolkit_scan ignored;
+	const struct vec models = scan(a, in, &ignored);
+	struct vec all = { 0 };
+
+	vec_foreach (const struct model *, m, &models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations) {
+				url_variables_add(a, op->production, &all);
+				url_variables_add(a, op->sandbox, &all);
+			}
+	return names(a, &all);
+}

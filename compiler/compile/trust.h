@@ -1,0 +1,10 @@
+/* The authorities that the certificates of backends may chain to. */
+#ifndef COMPILER_COMPILE_TRUST_H
+#define COMPILER_COMPILE_TRUST_H
+
+#include "compiler/openapi/reader.h"
+
+/* Returns PEM texts, sorted, each once. Reports a certificate that cannot be read. */
+const char **trust_read(struct reader *whole, const struct toolkit_inputs *in, size_t *ret_n);
+
+#endif

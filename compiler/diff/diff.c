@@ -1,0 +1,402 @@
+#include "compiler/diff/diff.h"
+
+#include <string.h>
+
+#include "compiler/diff/message.h"
+#include "compiler/diff/path.h"
+#include "compiler/diff/schema.h"
+#include "compiler/diff/security.h"
+#include "compiler/diff/tools.h"
+#include "compiler/diff/traffic.h"
+#include "compiler/document/openapi.h"
+#include "compiler/setting/extension.h"
+#include "compiler/setting/rule.h"
+#include "gateway/core/cors.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* ---- operations ---- */
+
+static void backends_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	if (old->is_mocked && (fresh->is_mocked || fresh->production))
+		return;
+	if (fresh->is_mocked)
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"is mocked now: examples answer instead of the backend");
+	else if ((old->production || old->is_mocked) && !fresh->production)
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"has no production backend any more");
+	else if (old->sandbox && !fresh->sandbox)
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"has no sandbox backend any more");
+}
+
+/* old and fresh are NULL at the root. */
+static void settings_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	const struct vec names = extensions_with_diff_warning(d->a);
+
+	vec_foreach (const char *, name, &names) {
+		const struct setting_row *row = setting_row_get(d->old_model, name);
+		const struct place x = setting_source(d->old_model, old, row);
+		const struct place y = setting_source(d->fresh_model, fresh, row);
+
+		if (!diff_values_are_equal(d, setting_own_value(d->old_model, old, row),
+			    setting_own_value(d->fresh_model, fresh, row)))
+			reader_warn(d->fresh, "BehaviorChanged", x.is_field && !y.at ? x : y,
+				"changed; check that callers can cope with it");
+	}
+}
+
+static void operations_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	diff_security(d, old, fresh);
+	backends_compare(d, old, fresh);
+	diff_body_size(d, old, fresh);
+	settings_compare(d, old, fresh);
+	if (d->old->swagger2 == d->fresh->swagger2)
+		diff_messages(d, old, fresh);
+}
+
+static const struct model_operation *path_operation(
+	const struct model_path *path, enum method method)
+{
+	vec_foreach (const struct model_operation *, op, &path->operations)
+		if (op->method == method)
+			return op;
+	return NULL;
+}
+
+/* Paths of one shape are joined, so there is at most one. */
+static const struct model_path *path_find(
+	const struct model *m, const struct vec *shapes, const char *shape)
+{
+	vec_foreach (const char *, other, shapes)
+		if (str_eq(other, shape))
+			return m->paths.at[other_i];
+	return NULL;
+}
+
+/* Until a path has its own, GET answers for HEAD, and the gateway answers OPTIONS for everybody. */
+static void implied_compare(
+	struct diff *d, const struct model_path *old, const struct model_path *fresh)
+{
+	const struct model_operation *head = path_operation(fresh, METHOD_HEAD);
+	const struct model_operation *options = path_operation(fresh, METHOD_OPTIONS);
+	const struct model_operation *get = path_operation(old, METHOD_GET);
+
+	if (d->only)
+		return;
+	if (head && get && !path_operation(old, METHOD_HEAD))
+		diff_security(d, get, head);
+	if (options && !path_operation(old, METHOD_OPTIONS))
+		diff_security(d, &(struct model_operation){ .secured = false }, options);
+}
+
+static void takeover_compare(struct diff *d, const struct model_path *old,
+	const struct model_operation *op, const struct model_operation *now)
+{
+	const struct toolkit_diagnostics *found = d->fresh->diagnostics;
+	const size_t before = found->errors + found->warnings;
+
+	operations_compare(d, op, now);
+	if (found->errors + found->warnings > before)
+		reader_warn(d->fresh, "PathShadowed", now->place,
+			"takes calls from %.200s, so it is compared with that operation",
+			old->template);
+}
+
+/* The first matching path decides, also if it lacks the method. */
+static void shadow_compare(
+	struct diff *d, const struct model_path *old, const struct model_path *added)
+{
+	bool takes_calls = false;
+
+	vec_foreach (const struct model_operation *, op, &old->operations) {
+		const struct model_operation *now = path_operation(added, op->method);
+
+		if ((d->only && op != d->only) ||
+			!template_takes_calls(d->old, added->template, old->template, op))
+			continue;
+		takes_calls = true;
+		if (now)
+			takeover_compare(d, old, op, now);
+		else
+			reader_refuse(d->fresh, "OperationRemoved", added->place,
+				"hides %s %.200s: calls that match both paths get %d",
+				method_name(op->method), old->template,
+				added->operations.n == 0 || added->hidden & op->method ? 404 : 405);
+	}
+	if (takes_calls)
+		implied_compare(d, old, added);
+}
+
+/* fresh: NULL if the path was removed. */
+static void paths_compare(
+	struct diff *d, const struct model_path *old, const struct model_path *fresh)
+{
+	if (fresh)
+		implied_compare(d, old, fresh);
+	vec_foreach (const struct model_operation *, op, &old->operations) {
+		const struct model_operation *now =
+			fresh ? path_operation(fresh, op->method) : NULL;
+
+		if (d->only && op != d->only)
+			continue;
+		if (now && old->spanning && old->spanning != fresh->spanning)
+			reader_refuse(d->fresh, "OperationRemoved", now->place,
+				"has lost " EXTENSION_MULTI_SEGMENT
+				", so it takes no values with a slash");
+		if (now)
+			operations_compare(d, op, now);
+		else
+			reader_refuse(d->old, "OperationRemoved", op->place, "%s",
+				fresh && fresh->hidden & ~fresh->removed & op->method
+					? "is hidden now"
+					: "was removed");
+	}
+	for (size_t i = 0; fresh && i < fresh->operations.n; i++) {
+		const struct model_operation *op = fresh->operations.at[i];
+
+		if (old->hidden & op->method)
+			reader_warn(d->fresh, "OperationOpened", op->place,
+				"is not hidden any more; check that callers may see it");
+	}
+}
+
+static struct vec paths_added(struct arena *a, const struct model *old, const struct model *fresh)
+{
+	struct json *known = json_object(a);
+	struct vec added = { 0 };
+
+	vec_foreach (const struct model_path *, path, &old->paths)
+		json_set_bool(a, known, contract_template_shape(a, path->template), true);
+	vec_foreach (struct model_path *, path, &fresh->paths)
+		if (!json_get(known, contract_template_shape(a, path->template)))
+			vec_add(a, &added, path);
+	return added;
+}
+
+static bool words_contain(const struct contract_words *all, const char *word)
+{
+	for (size_t i = 0; i < all->n; i++)
+		if (str_eq(all->at[i], "*") || str_eq_nocase(all->at[i], word))
+			return true;
+	return false;
+}
+
+static bool words_are_kept(const struct contract_words *old, const struct contract_words *fresh)
+{
+	for (size_t i = 0; i < old->n; i++)
+		if (!words_contain(fresh, old->at[i]))
+			return false;
+	return true;
+}
+
+/* A wildcard that matches one origin of another wildcard matches all of them. */
+static bool origin_is_kept(struct arena *a, const char *old, const struct contract_words *fresh)
+{
+	char *example = arena_dup(a, old);
+
+	if (cors_origin_is_wildcard(old))
+		*strchr(example, '*') = '_';
+	for (size_t i = 0; i < fresh->n; i++)
+		if (cors_wildcard_matches(fresh->at[i], span_of(example)))
+			return true;
+	return words_contain(fresh, old);
+}
+
+static bool cors_is_kept(
+	struct arena *a, const struct contract_cors *old, const struct contract_cors *fresh)
+{
+	for (size_t i = 0; old && fresh && i < old->origins.n; i++)
+		if (!origin_is_kept(a, old->origins.at[i], &fresh->origins))
+			return false;
+	return !old || (fresh && words_are_kept(&old->methods, &fresh->methods) &&
+			       words_are_kept(&old->headers, &fresh->headers) &&
+			       (fresh->credentials || !old->credentials));
+}
+
+static void roots_compare(struct diff *d, const struct model *old, struct model *fresh)
+{
+	const struct place root = { .path = "", .at = d->fresh->root };
+	const struct place cors = setting_place(d->fresh_model, NULL, "x-wso2-cors");
+	const struct contract_api *x = &old->contract, *y = &fresh->contract;
+
+	settings_compare(d, NULL, NULL);
+	if (d->old->swagger2 != d->fresh->swagger2)
+		reader_refuse(d->fresh, "NotCompared", root,
+			"parameters and bodies of Swagger 2 cannot be compared with those of OpenAPI 3; convert the old document first");
+	if (!str_eq(old->base_path, fresh->base_path))
+		reader_refuse(d->fresh, "BasePathChanged",
+			fresh->base_path_place.is_field ? fresh->base_path_place : root,
+			"the base path changed from %s/ to %s/", old->base_path, fresh->base_path);
+	if (!str_eq(old->title, fresh->title) || !str_eq(old->version, fresh->version))
+		reader_warn(d->fresh, "IdentityChanged", place_get(d->fresh, root, "info"),
+			"title or version changed; subscriptions and endpoint variables that name the former ones no longer match%s",
+			str_eq(old->version, fresh->version)
+				? ""
+				: arena_printf(d->fresh->a,
+					  "; to keep them, set spec.publishedVersion of the API to \"%.60s\"",
+					  old->version));
+	if (!cors_is_kept(d->fresh->a, x->cors, y->cors))
+		reader_refuse(d->fresh, "CorsNarrowed", cors,
+			"browsers lose an origin, a method, a header or their credentials");
+	if (y->cors && !x->cors)
+		reader_warn(d->fresh, "BehaviorChanged", cors,
+			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
+	if (!str_eq(x->auth_header, y->auth_header))
+		reader_refuse(d->fresh, "SecurityChanged",
+			setting_place(fresh, NULL, "x-wso2-auth-header"),
+			"callers must now send credentials in another header");
+	else if (x->auth_scheme && !str_eq_nocase(x->auth_scheme, "bearer") &&
+		 !(y->auth_scheme && str_eq_nocase(x->auth_scheme, y->auth_scheme)))
+		reader_refuse(d->fresh, "SecurityChanged",
+			setting_place(fresh, NULL, "x-wso2-auth-header"),
+			"tokens with the scheme \"%s\" get 401 now", x->auth_scheme);
+	else if (x->auth_scheme && !y->auth_scheme)
+		reader_warn(d->fresh, "BehaviorChanged",
+			setting_place(fresh, NULL, "x-wso2-auth-header"),
+			"API keys after Bearer get 401 now; keep authHeader if callers send them so");
+	if ((x->token_cookie && !str_eq(x->token_cookie, y->token_cookie)) ||
+		(x->token_query && !str_eq(x->token_query, y->token_query)))
+		reader_refuse(d->fresh, "SecurityChanged",
+			setting_place(fresh, NULL, "x-apim-token-from"),
+			"tokens in the former cookie or query parameter get 401 now");
+	if (y->transport.client_cert == CLIENT_CERT_MANDATORY &&
+		x->transport.client_cert != CLIENT_CERT_MANDATORY)
+		reader_refuse(d->fresh, "SecurityChanged",
+			place_get(d->fresh, root, "x-wso2-mutual-ssl"),
+			"callers now need a client certificate");
+	if (x->transport.client_cert == CLIENT_CERT_MANDATORY &&
+		y->transport.client_cert != CLIENT_CERT_MANDATORY)
+		reader_warn(d->fresh, "OperationOpened",
+			place_get(d->fresh, root, "x-wso2-mutual-ssl"),
+			"callers need no client certificate any more; check that they may call without one");
+	if (y->transport.only != TRANSPORT_BOTH && y->transport.only != x->transport.only)
+		reader_refuse(d->fresh, "TransportRemoved",
+			place_get(d->fresh, root, "x-wso2-transports"),
+			"the API is no longer served over one of http and https");
+}
+
+static void calls_compare(struct diff *d, const struct model_path *old,
+	const struct model_path *fresh, const struct vec *added)
+{
+	const char *template =
+		old->spanning && contract_template_takes_rest(old->template, old->spanning)
+			? arena_printf(d->a, "%s/*", old->template)
+			: old->template;
+
+	vec_foreach (const struct model_path *, other, added)
+		if (template_shadows(other->template, template))
+			shadow_compare(d, old, other);
+	paths_compare(d, old, fresh);
+}
+
+/* A shared schema is reported once, so each operation is compared anew. */
+static bool operation_breaks(struct diff d, const struct model_operation *op,
+	const struct model_path *old, const struct model_path *fresh, const struct vec *added)
+{
+	struct toolkit_diagnostics *all = d.old->diagnostics, own = { 0 };
+
+	d.only = op;
+	d.compared = NULL;
+	d.old->diagnostics = d.fresh->diagnostics = &own;
+	calls_compare(&d, old, fresh, added);
+	d.old->diagnostics = d.fresh->diagnostics = all;
+	diff_release(&d);
+	return own.errors > 0;
+}
+
+static void models_compare(
+	struct diff d, struct model *old, struct model *fresh, struct vec *ret_broken)
+{
+	struct arena *a = d.a;
+	struct vec shapes = { 0 }, added;
+	const size_t errors = old->reader.diagnostics->errors;
+	struct broken_document *broken = arena_alloc(a, sizeof(*broken));
+	bool breaks_all;
+
+	d.old = &old->reader;
+	d.fresh = &fresh->reader;
+	d.old_model = old;
+	d.fresh_model = fresh;
+	roots_compare(&d, old, fresh);
+	diff_traffic(&d, old, fresh);
+	diff_schemes(&d, old);
+	breaks_all = old->reader.diagnostics->errors > errors;
+	diff_tools(&d, old, fresh);
+	added = paths_added(a, old, fresh);
+	vec_foreach (const struct model_path *, path, &fresh->paths)
+		vec_add(a, &shapes, contract_template_shape(a, path->template));
+	vec_foreach (const struct model_path *, path, &old->paths) {
+		const struct model_path *now =
+			path_find(fresh, &shapes, contract_template_shape(a, path->template));
+
+		calls_compare(&d, path, now, &added);
+		vec_foreach (struct model_operation *, op, &path->operations)
+			if (ret_broken &&
+				(breaks_all || operation_breaks(d, op, path, now, &added)))
+				vec_add(a, &broken->operations, op);
+	}
+	broken->title = old->title;
+	broken->version = old->version;
+	if (broken->operations.n > 0)
+		vec_add(a, ret_broken, broken);
+	diff_release(&d);
+}
+
+static struct vec models_read(
+	struct arena *a, const struct toolkit_inputs *in, struct toolkit_diagnostics *ret)
+{
+	struct vec models = { 0 };
+
+	for (size_t i = 0; i < in->n_documents; i++) {
+		struct model *m = openapi_read(a, &in->documents[i], in->fields, ret);
+
+		if (m)
+			vec_add(a, &models, m);
+	}
+	if (ret->errors == 0)
+		rules_check_matches(&models);
+	return models;
+}
+
+/* The document with the same base path, else the one with the same title. */
+static struct model *successor_find(const struct model *old, const struct vec *models)
+{
+	vec_foreach (struct model *, m, models)
+		if (str_eq(m->base_path, old->base_path))
+			return m;
+	vec_foreach (struct model *, m, models)
+		if (str_eq(m->title, old->title))
+			return m;
+	return NULL;
+}
+
+void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
+	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret, struct vec *ret_broken)
+{
+	const struct vec olds = models_read(a, before, ret), news = models_read(a, after, ret);
+	const struct diff d = { .a = a, .before = before, .after = after };
+
+	if (ret->errors > 0)
+		return;
+	*ret = (struct toolkit_diagnostics){ 0 }; /* warnings are for `check` */
+	vec_foreach (struct model *, old, &olds) {
+		struct model *fresh =
+			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);
+
+		if (fresh)
+			models_compare(d, old, fresh, ret_broken);
+		else
+			reader_refuse(&old->reader, "OperationRemoved",
+				(struct place){ .path = "" },
+				"was removed, with all operations below %s/", old->base_path);
+	}
+}

@@ -1,0 +1,20 @@
+/* Which changes between two versions of an API break its callers. */
+#ifndef COMPILER_DIFF_DIFF_H
+#define COMPILER_DIFF_DIFF_H
+
+#include "compiler/toolkit.h"
+
+struct broken_document {
+	const char *title;
+	const char *version;
+	struct vec operations; /* struct model_operation *: the old ones that have an error */
+};
+
+/* A change that breaks only some callers is a warning. An unreadable version is an error. Reads
+ * documents and fields of the inputs, and names and types of their Securities. ret_broken, unless
+ * NULL, gets a struct broken_document * for each old document with such operations. */
+void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
+	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret,
+	struct vec *ret_broken);
+
+#endif

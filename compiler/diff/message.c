@@ -1,0 +1,277 @@
+#include "compiler/diff/message.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+#include "compiler/openapi/parameter.h"
+#include "compiler/openapi/reference.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* ---- request bodies and responses ---- */
+
+static void media_compare(struct diff *d, const struct json *old, struct place now, bool is_request)
+{
+	if (!diff_values_are_equal(d, json_get(old, "encoding"), json_get(now.at, "encoding")))
+		reader_refuse(d->fresh, "EncodingChanged", place_get(d->fresh, now, "encoding"),
+			"changed");
+	diff_schemas(d, json_get(old, "schema"), place_get(d->fresh, now, "schema"), is_request);
+}
+
+/* The most specific media type applies, so a new one takes over from a range that has it. */
+static void contents_compare(
+	struct diff *d, const struct json *old, struct place p, bool is_request)
+{
+	json_foreach (media, json_is_object(old) ? old : NULL) {
+		const struct place now = place_get(d->fresh, p, json_key(media));
+
+		if (now.at)
+			media_compare(d, media, now, is_request);
+		else
+			reader_refuse(d->fresh, "MediaTypeRemoved", now, "was removed");
+		json_foreach (added, json_is_object(p.at) ? p.at : NULL)
+			if (!json_get(old, json_key(added)) &&
+				fnmatch(json_key(media), json_key(added), 0) == 0)
+				media_compare(d, media, place_get(d->fresh, p, json_key(added)),
+					is_request);
+	}
+}
+
+/* Of a request body or a response. */
+static void payloads_compare(
+	struct diff *d, const struct json *old, struct place p, bool is_request)
+{
+	old = reference_followed(d->a, d->old->root, old);
+	p.at = reference_followed(d->a, d->fresh->root, p.at);
+	if (is_request && json_get_bool(p.at, "required", false) &&
+		!json_get_bool(old, "required", false))
+		reader_refuse(d->fresh, "NowRequired", p, "is now required");
+	if (!old || !p.at)
+		return;
+	diff_schemas(d, json_get(old, "schema"), place_get(d->fresh, p, "schema"), is_request);
+	contents_compare(
+		d, json_get(old, "content"), place_get(d->fresh, p, "content"), is_request);
+}
+
+/* ---- parameters ---- */
+
+/* Also for headers of responses. p names the new one in diagnostics. */
+static void parameter_values_compare(struct diff *d, const struct model_parameter *old,
+	const struct model_parameter *fresh, struct place p, bool is_request)
+{
+	p.at = fresh->place.at;
+	/* The collectionFormat of Swagger 2 is compared with the schema, where it may be nested. */
+	if (!d->fresh->swagger2 && (old->style != fresh->style || old->explode != fresh->explode ||
+					   !old->content.at != !fresh->content.at))
+		reader_refuse(
+			d->fresh, "EncodingChanged", p, "has another style, explode or content");
+	if (is_request && fresh->required && !old->required)
+		reader_refuse(d->fresh, "NowRequired", p, "is now required");
+	if (!is_request && old->required && !fresh->required)
+		reader_refuse(d->fresh, "PropertyRemoved", p, "may now be missing");
+	diff_schemas(d, old->schema.at,
+		fresh->schema.at == p.at ? p : place_get(d->fresh, p, "schema"), is_request);
+	contents_compare(d, old->content.at, place_get(d->fresh, p, "content"), is_request);
+}
+
+/* Callers see where a path's parameter stands, not its name. */
+static size_t parameter_position(
+	struct arena *a, const struct model_operation *op, const char *name)
+{
+	const char *end = strstr(op->place.path, arena_printf(a, "{%s}", name));
+	size_t position = 0;
+
+	for (const char *c = op->place.path; end && c <= end; c++)
+		position += *c == '/' || *c == '{';
+	return position;
+}
+
+/* The same for parameters that callers cannot tell apart. */
+static const char *parameter_key(
+	struct arena *a, const struct model_operation *op, enum parameter_in in, const char *name)
+{
+	if (in == PARAMETER_IN_PATH)
+		name = arena_printf(a, "%zu", parameter_position(a, op, name));
+	else if (in == PARAMETER_IN_HEADER)
+		name = str_lower(a, name);
+	return arena_printf(a, "%d %s", (int)in, in == PARAMETER_IN_BODY ? "" : name);
+}
+
+static const struct model_parameter *parameter_find(
+	struct arena *a, const struct model_operation *op, const char *key)
+{
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		if (str_eq(parameter_key(a, op, p->in, p->name), key))
+			return p;
+	return NULL;
+}
+
+static struct place parameter_place(struct diff *d, const struct model_operation *fresh,
+	const char *name, const struct json *at)
+{
+	return (struct place){ .path = arena_printf(
+				       d->a, "%s.parameters.%s", fresh->place.path, name),
+		.at = at,
+		.around = fresh->place.at };
+}
+
+static void kept_parameter_compare(struct diff *d, const struct model_operation *old,
+	const struct model_parameter *before, const struct model_parameter *now, struct place p)
+{
+	if ((before->allows_empty && !now->allows_empty) ||
+		(before->allows_reserved && !now->allows_reserved))
+		reader_refuse(d->fresh, "EncodingChanged", p,
+			"has lost allowEmptyValue or allowReserved");
+	else if (now->in == PARAMETER_IN_PATH && !str_eq(before->name, now->name) &&
+		 parameter_position(d->a, old, now->name) > 0)
+		reader_warn(d->fresh, "BehaviorChanged", p, "stands at another place in the path");
+	parameter_values_compare(d, before, now, p, true);
+}
+
+static void added_parameter_compare(
+	struct diff *d, const struct model_parameter *added, struct place p)
+{
+	const struct model_parameter undeclared = parameter_undeclared(d->old, added->name);
+
+	if (added->in == PARAMETER_IN_PATH)
+		parameter_values_compare(d, &undeclared, added, p, true);
+	else if (added->required)
+		reader_refuse(d->fresh, "NowRequired", p, "is now required");
+}
+
+static void parameters_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	vec_foreach (const struct model_parameter *, before, &old->parameters) {
+		const struct model_parameter *now = parameter_find(
+			d->a, fresh, parameter_key(d->a, old, before->in, before->name));
+
+		if (before->in == PARAMETER_UNKNOWN)
+			continue;
+		if (now)
+			kept_parameter_compare(d, old, before, now,
+				parameter_place(d, fresh, now->name, now->place.at));
+		else if (before->in != PARAMETER_IN_PATH)
+			reader_warn(d->fresh, "BehaviorChanged",
+				parameter_place(d, fresh, before->name, NULL),
+				"was removed; callers may still send it");
+	}
+	vec_foreach (const struct model_parameter *, now, &fresh->parameters)
+		if (now->in != PARAMETER_UNKNOWN &&
+			!parameter_find(d->a, old, parameter_key(d->a, fresh, now->in, now->name)))
+			added_parameter_compare(
+				d, now, parameter_place(d, fresh, now->name, now->place.at));
+}
+
+bool path_parameter_may_be(
+	struct reader *r, const struct model_operation *op, const char *name, const char *text)
+{
+	const struct model_parameter *p =
+		parameter_find(r->a, op, parameter_key(r->a, op, PARAMETER_IN_PATH, name));
+	const struct vec parts = parts_of(r, p ? p->schema.at : NULL);
+	const char *type = json_str(parts_get(&parts, "type", NULL));
+	const struct json *values = parts_values(r->a, &parts);
+
+	if (str_eq(type, "integer") || str_eq(type, "number"))
+		return text[strspn(text, "0123456789+-.eE")] == '\0';
+	if (str_eq(json_str(parts_get(&parts, "format", NULL)), "uuid"))
+		return strlen(text) == strlen("00000000-0000-0000-0000-000000000000");
+	return !values || !str_eq(type, "string") || diff_list_has(values, json_string(r->a, text));
+}
+
+/* ---- responses ---- */
+
+static void headers_compare(struct diff *d, const struct json *old, struct place headers)
+{
+	json_foreach (header, json_is_object(old) ? old : NULL) {
+		const struct model_parameter before =
+			parameter_of_header(d->old, (struct place){ .path = "", .at = header });
+		struct place now = place_get(d->fresh, headers, json_key(header));
+		struct model_parameter after;
+
+		json_foreach (v, json_is_object(headers.at) ? headers.at : NULL)
+			if (str_eq_nocase(json_key(v), json_key(header)))
+				now.at = v;
+		if (!now.at) {
+			reader_refuse(d->fresh, "PropertyRemoved", now, "was removed");
+			continue;
+		}
+		after = parameter_of_header(d->fresh, now);
+		if (before.place.at && after.place.at)
+			parameter_values_compare(d, &before, &after, now, false);
+	}
+}
+
+/* The response that describes a status: its own, that of its range, or for an error the default. */
+static const struct json *response_find(const struct json *responses, const char *status)
+{
+	const char range[] = { status[0], 'X', 'X', '\0' };
+
+	if (json_get(responses, status))
+		return json_get(responses, status);
+	if (json_get(responses, range))
+		return json_get(responses, range);
+	return status[0] == '4' || status[0] == '5' ? json_get(responses, "default") : NULL;
+}
+
+/* Without a successful response, the default describes that, too. */
+static const struct json *former_response_find(const struct json *responses, const char *status)
+{
+	const struct json *found = response_find(responses, status);
+
+	json_foreach (v, json_is_object(responses) ? responses : NULL)
+		if (json_key(v)[0] == '2')
+			return found;
+	return found || status[0] != '2' ? found : json_get(responses, "default");
+}
+
+static void response_compare(
+	struct diff *d, const struct json *old, struct place responses, const char *status)
+{
+	const struct json *before =
+		reference_followed(d->a, d->old->root, former_response_find(old, status));
+	struct place now = place_get(d->fresh, responses, status);
+
+	now.at = response_find(responses.at, status);
+	if (!now.at && (status[0] == '2' || status[0] == '3'))
+		reader_refuse(d->fresh, "ResponseRemoved", now, "was removed");
+	now.at = reference_followed(d->a, d->fresh->root, now.at);
+	payloads_compare(d, before, now, false);
+	if (now.at)
+		headers_compare(
+			d, json_get(before, "headers"), place_get(d->fresh, now, "headers"));
+}
+
+static void responses_compare(struct diff *d, const struct json *old, struct place responses)
+{
+	json_foreach (v, json_is_object(old) ? old : NULL)
+		response_compare(d, old, responses, json_key(v));
+	json_foreach (v, json_is_object(responses.at) ? responses.at : NULL)
+		if (!json_get(old, json_key(v)))
+			response_compare(d, old, responses, json_key(v));
+}
+
+/* Of Swagger 2. Without a list, the type is JSON. */
+static void media_lists_compare(struct diff *d, const struct json *before, struct place now)
+{
+	const struct json *implied = json_format(d->a, "['application/json']");
+
+	json_foreach (type, before ? before : implied)
+		if (!diff_list_has(now.at ? now.at : implied, type))
+			reader_refuse(d->fresh, "MediaTypeRemoved", now, "no longer has %.100s",
+				json_text(d->a, type));
+}
+
+void diff_messages(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	parameters_compare(d, old, fresh);
+	if (old->request_body.at && !fresh->request_body.at)
+		reader_warn(d->fresh, "BehaviorChanged", fresh->request_body,
+			"was removed; callers may still send it");
+	payloads_compare(d, old->request_body.at, fresh->request_body, true);
+	responses_compare(d, old->responses.at, fresh->responses);
+	media_lists_compare(d, old->consumes.at, fresh->consumes);
+	media_lists_compare(d, old->produces.at, fresh->produces);
+}

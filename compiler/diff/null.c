@@ -1,0 +1,144 @@
+#include "compiler/diff/null.h"
+
+#include "compiler/openapi/reference.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_STEPS = 500, /* schemas may include themselves */
+};
+
+static const char *const lists[] = { "anyOf", "oneOf" };
+
+bool schema_is_null(const struct json *schema)
+{
+	const struct json *values = json_get(schema, "enum");
+
+	return str_eq(json_get_str(schema, "type"), "null") ||
+	       json_is_null(json_get(schema, "const")) ||
+	       (json_len(values) == 1 && json_is_null(json_first(values)));
+}
+
+/* In rising strength: of several schemas for one value, the strongest decides. */
+enum nullness {
+	NULL_UNSTATED,
+	NULL_ALLOWED,
+	NULL_REFUSED,
+};
+
+static enum nullness nullness_join(enum nullness x, enum nullness y)
+{
+	return x > y ? x : y;
+}
+
+static enum nullness keyword_nullness(const struct json *value, const struct json *null)
+{
+	if (!value)
+		return NULL_UNSTATED;
+	return diff_list_has(value, null) ? NULL_ALLOWED : NULL_REFUSED;
+}
+
+static enum nullness schema_nullness(struct reader *r, const struct json *s, int *steps);
+
+static enum nullness alternatives_nullness(struct reader *r, const struct json *list, int *steps)
+{
+	enum nullness all = list ? NULL_REFUSED : NULL_UNSTATED;
+
+	json_foreach (v, list) {
+		const enum nullness own = schema_nullness(r, v, steps);
+
+		if (own != NULL_REFUSED && all != NULL_ALLOWED)
+			all = own;
+	}
+	return all;
+}
+
+static enum nullness schema_nullness(struct reader *r, const struct json *s, int *steps)
+{
+	const char *ref = json_get_str(s, "$ref");
+	enum nullness all;
+
+	if (part_is_nullable(s))
+		return NULL_ALLOWED;
+	all = nullness_join(keyword_nullness(json_get(s, "type"), json_string(r->a, "null")),
+		keyword_nullness(part_values(r->a, s), json_null(r->a)));
+	if (all == NULL_REFUSED || schema_is_false(s) || --*steps < 0)
+		return NULL_REFUSED;
+	if (ref)
+		all = nullness_join(
+			all, schema_nullness(r, reference_target(r->a, r->root, ref), steps));
+	json_foreach (v, json_get(s, "allOf")) {
+		if (part_is_nullable(v) && !json_get(v, "type"))
+			return NULL_ALLOWED; /* people mean it for the other parts */
+		all = nullness_join(all, schema_nullness(r, v, steps));
+	}
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		all = nullness_join(all, alternatives_nullness(r, json_get(s, lists[i]), steps));
+	return all;
+}
+
+static enum nullness parts_nullness(struct reader *r, const struct vec *parts)
+{
+	enum nullness all = NULL_UNSTATED;
+
+	vec_foreach (const struct json *, part, parts) {
+		const enum nullness own = schema_nullness(r, part, &(int){ MAX_STEPS });
+
+		/* The part that includes all others has judged them. */
+		if (parts_of(r, part).n == parts->n)
+			return own;
+		all = nullness_join(all, own);
+	}
+	return all;
+}
+
+void nulls_compare(const struct comparison *c)
+{
+	struct reader *old = c->d->old, *fresh = c->d->fresh;
+	enum nullness taken;
+
+	if (parts_nullness(c->is_request ? old : fresh, SENDER(c)) != NULL_ALLOWED)
+		return;
+	taken = parts_nullness(c->is_request ? fresh : old, RECEIVER(c));
+	if (taken == NULL_REFUSED ||
+		(taken == NULL_UNSTATED && json_len(parts_types(c->d->a, RECEIVER(c))) > 0))
+		reader_refuse(fresh, "TypeChanged", c->place, "%s",
+			c->is_request ? "no longer accepts null" : "may now be null");
+}
+
+/* The first list with an alternative for null, and the number of its part. */
+static const struct json *null_list_find(const struct vec *parts, size_t *ret)
+{
+	for (*ret = 0; *ret < parts->n; ++*ret)
+		for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+			json_foreach (v, json_get(parts->at[*ret], lists[i]))
+				if (schema_is_null(v))
+					return json_get(parts->at[*ret], lists[i]);
+	return NULL;
+}
+
+static struct vec parts_unwrap(struct reader *r, const struct vec *parts, const struct vec *others)
+{
+	size_t at, unused;
+	const struct json *list = null_list_find(parts, &at);
+	struct json *rest;
+	struct vec plain;
+
+	if (json_len(list) != 2 || null_list_find(others, &unused))
+		return *parts;
+	rest = json_dup(r->a, parts->at[at]);
+	json_remove(rest, json_key(list));
+	plain = parts_of(r, json_at(list, schema_is_null(json_first(list))));
+	vec_foreach (void *, part, parts)
+		vec_add(r->a, &plain, part_i == at ? rest : part);
+	return plain;
+}
+
+struct comparison comparison_without_null(const struct comparison *c)
+{
+	struct comparison plain = *c;
+
+	plain.old = parts_unwrap(c->d->old, &c->old, &c->fresh);
+	plain.fresh = parts_unwrap(c->d->fresh, &c->fresh, &c->old);
+	return plain;
+}

@@ -1,0 +1,341 @@
+#include "compiler/diff/parts.h"
+
+#include <search.h>
+#include <string.h>
+
+#include "compiler/openapi/reference.h"
+#include "compiler/openapi/spelling.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_DEPTH = 100,
+	MAX_PARTS = 100,
+};
+
+/* ---- visited pairs ---- */
+
+struct visit {
+	unsigned char id[SHA256_BYTES];
+};
+
+static int by_visit(const void *x, const void *y)
+{
+	return memcmp(x, y, sizeof(struct visit));
+}
+
+static void visit_leave(void *visit)
+{
+	(void)visit; /* it is the arena's */
+}
+
+static bool visit_is_first(struct arena *a, void **tree, const void *const *ids, size_t n)
+{
+	struct visit visit, *kept;
+
+	sha256(ids, n * sizeof(*ids), visit.id);
+	if (tfind(&visit, tree, by_visit))
+		return false;
+	kept = arena_alloc(a, sizeof(*kept));
+	*kept = visit;
+	return tsearch(kept, tree, by_visit) != NULL;
+}
+
+void diff_release(struct diff *d)
+{
+	tdestroy(d->compared, visit_leave);
+}
+
+/* ---- keywords ---- */
+
+bool keyword_is_annotation(const char *keyword)
+{
+	static const char *const words[] = { "$anchor", "$comment", "$defs", "$id", "$ref",
+		"$schema", "definitions", "deprecated", "description", "example", "examples",
+		"externalDocs", "summary", "title" };
+
+	return !keyword || str_starts(keyword, "x-") ||
+	       word_is_among(keyword, words, ARRAY_LEN(words));
+}
+
+bool schema_is_false(const struct json *schema)
+{
+	return json_is_bool(schema) && !json_is_true(schema);
+}
+
+bool diff_list_has(const struct json *list, const struct json *wanted)
+{
+	json_foreach (v, list)
+		if (json_equal(v, wanted))
+			return true;
+	return json_equal(list, wanted);
+}
+
+/* A property may be named "title", but its value is then a schema. */
+static bool member_counts(const struct json *v)
+{
+	return !keyword_is_annotation(json_key(v)) || json_is_object(v);
+}
+
+static bool schema_has_constraint(const struct json *schema)
+{
+	json_foreach (v, schema)
+		if (!keyword_is_annotation(json_key(v)))
+			return true;
+	return false;
+}
+
+/* Follows `$ref` as far as no other keyword stands beside it. NULL: no object. */
+static const struct json *schema_followed(struct reader *r, const struct json *v)
+{
+	if (!reference_followed(r->a, r->root, v))
+		return NULL;
+	while (json_get_str(v, "$ref") && !schema_has_constraint(v))
+		v = reference_target(r->a, r->root, json_get_str(v, "$ref"));
+	return v;
+}
+
+static const struct json *schema_target(struct reader *r, const struct json *v)
+{
+	const char *ref = json_get_str(v, "$ref");
+
+	return ref ? reference_target(r->a, r->root, ref) : NULL;
+}
+
+struct schemas {
+	const struct json *old;
+	const struct json *fresh;
+	int depth;
+};
+
+struct equality {
+	const struct diff *d;
+	void *seen;
+	/* Of struct schemas. Targets of `$ref` come last: subtypes share a large parent, and differ
+	 * in their own members. */
+	struct vec targets;
+};
+
+static bool objects_are_equal(struct equality *e, struct schemas p);
+
+static bool values_are_equal(
+	struct equality *e, const struct json *x, const struct json *y, int depth)
+{
+	const struct schemas p = { schema_followed(e->d->old, x), schema_followed(e->d->fresh, y),
+		depth };
+
+	if (json_is_array(x) && json_is_array(y) && json_len(x) == json_len(y)) {
+		y = json_first(y);
+		json_foreach (v, x) {
+			if (!values_are_equal(e, v, y, depth))
+				return false;
+			y = json_next(y);
+		}
+		return true;
+	}
+	if (!p.old || !p.fresh || depth > MAX_DEPTH)
+		return x == y || json_equal(x, y);
+	if (!visit_is_first(e->d->a, &e->seen, (const void *[]){ p.old, p.fresh }, 2))
+		return true;
+	if (p.old == x)
+		return objects_are_equal(e, p);
+	vec_add(e->d->a, &e->targets, memcpy(arena_alloc(e->d->a, sizeof(p)), &p, sizeof(p)));
+	return true;
+}
+
+static bool objects_are_equal(struct equality *e, struct schemas p)
+{
+	json_foreach (v, p.fresh)
+		if (member_counts(v) && !json_get(p.old, json_key(v)))
+			return false;
+	json_foreach (v, p.old)
+		if (member_counts(v) &&
+			!values_are_equal(e, v, json_get(p.fresh, json_key(v)), p.depth + 1))
+			return false;
+	return values_are_equal(e, schema_target(e->d->old, p.old),
+		schema_target(e->d->fresh, p.fresh), p.depth + 1);
+}
+
+bool diff_values_are_equal(const struct diff *d, const struct json *old, const struct json *fresh)
+{
+	struct equality e = { .d = d };
+	bool are_equal = values_are_equal(&e, old, fresh, 0);
+
+	for (size_t i = 0; are_equal && i < e.targets.n; i++)
+		are_equal = objects_are_equal(&e, *(const struct schemas *)e.targets.at[i]);
+	tdestroy(e.seen, visit_leave);
+	return are_equal;
+}
+
+/* ---- parts ---- */
+
+static void parts_add(struct reader *r, struct vec *parts, const struct json *schema, int depth)
+{
+	const struct json *own = schema_is_false(schema) ? schema : schema_followed(r, schema);
+	const char *ref = json_get_str(schema, "$ref");
+
+	if (ref && !own)
+		reader_warn(r, "NotCompared", (struct place){ .path = ref, .at = schema },
+			"is not in this document; bundle the document into one file");
+	if (!own || parts->n >= MAX_PARTS || depth > MAX_DEPTH)
+		return;
+	/* OpenAPI 3.1 allows keywords beside $ref. */
+	parts_add(r, parts, schema_target(r, own), depth + 1);
+	if (parts->n < MAX_PARTS)
+		vec_add(r->a, parts, (void *)(uintptr_t)own);
+	json_foreach (part, json_get(own, "allOf"))
+		parts_add(r, parts, part, depth + 1);
+}
+
+struct vec parts_of(struct reader *r, const struct json *schema)
+{
+	struct vec parts = { 0 };
+
+	parts_add(r, &parts, schema, 0);
+	return parts;
+}
+
+const struct json *parts_get(const struct vec *parts, const char *keyword, const char *name)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (json_path(part, keyword, name, NULL))
+			return json_path(part, keyword, name, NULL);
+	return NULL;
+}
+
+bool parts_have_flag(const struct vec *parts, const char *keyword)
+{
+	return json_is_true(parts_get(parts, keyword, NULL));
+}
+
+struct vec parts_below(
+	struct reader *r, const struct vec *parts, const char *keyword, const char *name)
+{
+	struct vec below = { 0 };
+
+	vec_foreach (const struct json *, part, parts)
+		parts_add(r, &below, json_path(part, keyword, name, NULL), 0);
+	return below;
+}
+
+bool parts_allow_nothing(const struct vec *parts)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (schema_is_false(part))
+			return true;
+	return false;
+}
+
+size_t parts_closed(const struct vec *parts)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct json *, part, parts)
+		n += schema_is_false(json_get(part, "additionalProperties"));
+	return n;
+}
+
+bool part_is_nullable(const struct json *part)
+{
+	return json_is_true(json_get(part, "nullable")) ||
+	       json_is_true(json_get(part, "x-nullable"));
+}
+
+static bool part_allows_type(struct arena *a, const struct json *part, const char *name)
+{
+	const struct json *type = json_get(part, "type");
+
+	return !type || diff_list_has(type, json_string(a, name)) ||
+	       (str_eq(name, "integer") && diff_list_has(type, json_string(a, "number"))) ||
+	       (str_eq(name, "null") && part_is_nullable(part));
+}
+
+/* People write nullable beside the allOf or $ref that it is meant for. */
+static bool parts_allow_type(struct arena *a, const struct vec *parts, const char *name)
+{
+	bool all = true;
+
+	vec_foreach (const struct json *, part, parts) {
+		if (str_eq(name, "null") && part_is_nullable(part) &&
+			(!json_get(part, "type") || json_get(part, "allOf") ||
+				json_get(part, "$ref")))
+			return true;
+		all = all && part_allows_type(a, part, name);
+	}
+	return all;
+}
+
+/* The types that all parts allow; "none" if they contradict each other. */
+static struct json *types_in_common(struct arena *a, const struct vec *parts)
+{
+	struct json *types = json_array(a);
+
+	vec_foreach (const struct json *, part, parts) {
+		const struct json *type = json_get(part, "type");
+
+		json_foreach (v, json_is_str(type) ? json_format(a, "[%j]", type) : type)
+			if (json_str(v) && !diff_list_has(types, v) &&
+				parts_allow_type(a, parts, json_str(v)))
+				json_add_str(a, types, json_str(v));
+	}
+	if (json_len(types) == 0)
+		json_add_str(a, types, "none");
+	return types;
+}
+
+struct json *parts_types(struct arena *a, const struct vec *parts)
+{
+	const bool is_typed = parts_get(parts, "type", NULL) != NULL;
+	struct json *types = is_typed ? types_in_common(a, parts) : json_array(a);
+
+	if (!is_typed && parts_get(parts, "properties", NULL))
+		json_add_str(a, types, "object");
+	else if (!is_typed && parts_get(parts, "items", NULL))
+		json_add_str(a, types, "array");
+	if (json_len(types) > 0 &&
+		(parts_have_flag(parts, "nullable") || parts_have_flag(parts, "x-nullable")) &&
+		parts_allow_type(a, parts, "null"))
+		json_add_str(a, types, "null");
+	return types;
+}
+
+bool parts_require(const struct vec *parts, const struct json *name)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (diff_list_has(json_get(part, "required"), name))
+			return true;
+	return false;
+}
+
+const struct json *parts_values(struct arena *a, const struct vec *parts)
+{
+	const struct json *one = parts_get(parts, "const", NULL);
+
+	return one ? json_format(a, "[%j]", one) : parts_get(parts, "enum", NULL);
+}
+
+const struct json *part_values(struct arena *a, const struct json *part)
+{
+	return parts_values(
+		a, &(struct vec){ .at = (void *[]){ (void *)(uintptr_t)part }, .n = 1 });
+}
+
+const struct json *parts_first(const struct vec *parts)
+{
+	return parts->n > 0 ? parts->at[0] : NULL;
+}
+
+bool comparison_is_new(const struct comparison *c)
+{
+	const void *ids[2 * MAX_PARTS + 1];
+	size_t n = 0;
+
+	vec_foreach (const struct json *, part, &c->old)
+		ids[n++] = part;
+	ids[n++] = c->is_request ? c->d : NULL;
+	vec_foreach (const struct json *, part, &c->fresh)
+		ids[n++] = part;
+	return c->depth <= MAX_DEPTH && visit_is_first(c->d->a, &c->d->compared, ids, n);
+}

@@ -1,0 +1,457 @@
+#include "compiler/diff/schema.h"
+
+#include "compiler/diff/null.h"
+#include "compiler/diff/variant.h"
+#include "compiler/openapi/spelling.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static comparison_fn comparison_run;
+
+static const char *const bounds[] = { "maximum", "maxLength", "maxItems", "maxProperties",
+	"minimum", "minLength", "minItems", "minProperties" };
+
+/* The last four belong to a parameter of Swagger 2, which is its own schema. */
+static bool keyword_has_rule(const char *keyword)
+{
+	static const char *const words[] = { "additionalProperties", "allOf", "anyOf",
+		"contentEncoding", "contentMediaType", "default", "discriminator", "enum", "items",
+		"nullable", "oneOf", "properties", "readOnly", "required", "type", "writeOnly",
+		"xml", "allowEmptyValue", "collectionFormat", "in", "name" };
+
+	return word_is_among(keyword, words, ARRAY_LEN(words)) ||
+	       word_is_among(keyword, bounds, ARRAY_LEN(bounds));
+}
+
+/* ---- types and values ---- */
+
+/* Without a type, those of its values. */
+static const struct json *sender_types(const struct comparison *c)
+{
+	struct json *types = parts_types(c->d->a, SENDER(c));
+	int64_t n;
+
+	json_foreach (v, json_first(types) ? NULL : parts_values(c->d->a, SENDER(c)))
+		json_add_str(c->d->a, types, json_int(v, &n) ? "integer" : json_type_name(v));
+	return types;
+}
+
+static void types_compare(const struct comparison *c)
+{
+	struct arena *a = c->d->a;
+	const struct json *sent = sender_types(c), *taken = parts_types(a, RECEIVER(c));
+	const struct json *old = parts_types(a, &c->old);
+	bool fit = json_len(sent) > 0;
+
+	json_foreach (type, sent)
+		fit = fit && (diff_list_has(taken, type) || str_eq(json_str(type), "null") ||
+				     (str_eq(json_str(type), "integer") &&
+					     diff_list_has(taken, json_string(a, "number"))));
+	if (!fit && json_len(taken) > 0)
+		reader_refuse(c->d->fresh, "TypeChanged", c->place,
+			"changed its type, which was %s",
+			json_len(old) == 0
+				? "any"
+				: json_text(a, json_len(old) > 1 ? old : json_first(old)));
+}
+
+/* Most callers cope with a response that has more values, so that is only a warning. */
+static void values_report(const struct comparison *c, const char *narrowed, const char *widened)
+{
+	if (c->is_request)
+		reader_refuse(c->d->fresh, "ValuesNarrowed", c->place, "%s", narrowed);
+	else
+		reader_warn(c->d->fresh, "ValuesWidened", c->place, "%s", widened);
+}
+
+/* For "minimum" or "maximum". Before OpenAPI 3.1, the exclusive keyword is a flag of that one. */
+static bool exclusive_bound_get(const struct json *part, const char *keyword, double *ret)
+{
+	const struct json *v = json_get(
+		part, str_eq(keyword, "minimum") ? "exclusiveMinimum" : "exclusiveMaximum");
+
+	return str_ends(keyword, "imum") &&
+	       json_num(json_is_true(v) ? json_get(part, keyword) : v, ret);
+}
+
+static bool parts_keep_bound(
+	const struct vec *parts, const char *keyword, double bound, bool is_exclusive)
+{
+	const double sign = str_starts(keyword, "max") ? -1 : 1;
+	double own;
+
+	vec_foreach (const struct json *, part, parts)
+		if ((json_num(json_get(part, keyword), &own) &&
+			    (is_exclusive ? sign * own > sign * bound
+					  : sign * own >= sign * bound)) ||
+			(exclusive_bound_get(part, keyword, &own) && sign * own >= sign * bound))
+			return true;
+	return bound <= 0 && str_starts(keyword, "min") && !str_eq(keyword, "minimum");
+}
+
+static void bounds_compare(const struct comparison *c, const struct json *receiver)
+{
+	struct arena *a = c->d->a;
+	double bound;
+
+	for (const char *const *keyword = bounds; keyword < bounds + ARRAY_LEN(bounds); keyword++)
+		if (json_num(json_get(receiver, *keyword), &bound) &&
+			!parts_keep_bound(SENDER(c), *keyword, bound, false))
+			values_report(c, arena_printf(a, "has a tighter %s: %g", *keyword, bound),
+				arena_printf(a, "no longer keeps %s %g", *keyword, bound));
+}
+
+static bool parts_allow(const struct vec *parts, const struct json *value)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (json_get(part, "enum") && !diff_list_has(json_get(part, "enum"), value))
+			return false;
+	return true;
+}
+
+static void enums_compare(const struct comparison *c)
+{
+	const struct json *sent = parts_values(c->d->a, SENDER(c));
+	struct arena *a = c->d->a;
+
+	if (!sent && parts_get(RECEIVER(c), "enum", NULL))
+		values_report(c, "now accepts only the values of its enum", "lost its enum");
+	json_foreach (v, sent)
+		if (!json_is_null(v) && parts_allow(SENDER(c), v) && !parts_allow(RECEIVER(c), v))
+			values_report(c,
+				arena_printf(a, "no longer accepts %.100s", json_text(a, v)),
+				arena_printf(a, "may now be %.100s", json_text(a, v)));
+}
+
+static void defaults_compare(const struct comparison *c)
+{
+	const struct json *old = parts_get(&c->old, "default", NULL);
+
+	if (c->is_request && old && !json_equal(old, parts_get(&c->fresh, "default", NULL)))
+		reader_warn(c->d->fresh, "BehaviorChanged", c->place,
+			"no longer has the default %.100s", json_text(c->d->a, old));
+}
+
+static const char *parts_encoded_format(const struct vec *parts)
+{
+	const char *format = json_str(parts_get(parts, "format", NULL));
+
+	return str_eq(format, "byte") || str_eq(format, "binary") ? format : NULL;
+}
+
+static const char *parts_collection_format(const struct vec *parts)
+{
+	const char *format = json_str(parts_get(parts, "collectionFormat", NULL));
+
+	return format ? format : "csv";
+}
+
+/* The keyword by which the two write a value differently; NULL: none. Unlike a constraint, it must
+ * neither come nor go. */
+static const char *encodings_differ(const struct comparison *c)
+{
+	static const char *const keywords[] = { "xml", "contentEncoding", "contentMediaType" };
+
+	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
+		if (!diff_values_are_equal(c->d, parts_get(&c->old, keywords[i], NULL),
+			    parts_get(&c->fresh, keywords[i], NULL)))
+			return keywords[i];
+	if (!str_eq(parts_encoded_format(&c->old), parts_encoded_format(&c->fresh)))
+		return "format";
+	return str_eq(parts_collection_format(&c->old), parts_collection_format(&c->fresh))
+		       ? NULL
+		       : "collectionFormat";
+}
+
+static void encodings_compare(const struct comparison *c)
+{
+	const char *keyword = encodings_differ(c);
+
+	if (keyword)
+		reader_refuse(c->d->fresh, "EncodingChanged", c->place, "has another %s", keyword);
+}
+
+static bool sender_has_only(const struct comparison *c, const struct json *value)
+{
+	const struct json *sent = parts_values(c->d->a, SENDER(c));
+
+	json_foreach (v, sent)
+		if (!json_is_null(v) && !json_equal(v, value))
+			return false;
+	return sent != NULL;
+}
+
+static bool sender_has_constraint(
+	const struct comparison *c, const struct json *receiver, const struct json *constraint)
+{
+	const char *inclusive = str_ends(json_key(constraint), "Minimum") ? "minimum" : "maximum";
+	double bound;
+
+	if (str_eq(json_key(constraint), "const") && sender_has_only(c, constraint))
+		return true;
+	if (str_starts(json_key(constraint), "exclusiveM") &&
+		(!exclusive_bound_get(receiver, inclusive, &bound) ||
+			parts_keep_bound(SENDER(c), inclusive, bound, true)))
+		return true;
+	vec_foreach (const struct json *, part, SENDER(c)) {
+		const struct json *own = json_get(part, json_key(constraint));
+
+		if (c->is_request ? diff_values_are_equal(c->d, own, constraint)
+				  : diff_values_are_equal(c->d, constraint, own))
+			return true;
+	}
+	return schema_is_false(constraint) && str_eq(json_key(constraint), "uniqueItems");
+}
+
+static void constraint_report(const struct comparison *c, const char *keyword)
+{
+	reader_refuse(c->d->fresh, "ConstraintChanged", c->place,
+		c->is_request ? "has a new or changed %s, which requests of today may not meet"
+			      : "has lost or changed its %s, which callers may rely on",
+		keyword);
+}
+
+static void others_compare(const struct comparison *c, const struct json *receiver)
+{
+	json_foreach (v, receiver)
+		if (!keyword_is_annotation(json_key(v)) && !keyword_has_rule(json_key(v)) &&
+			!sender_has_constraint(c, receiver, v))
+			constraint_report(c, json_key(v));
+}
+
+static bool part_restricts(const struct json *part, const char *keyword)
+{
+	const struct json *rule = json_get(part, keyword);
+
+	return schema_is_false(rule) || json_len(rule) > 0;
+}
+
+static bool parts_restrict(const struct vec *parts, const char *keyword)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (part_restricts(part, keyword))
+			return true;
+	return false;
+}
+
+/* These keywords of an outer schema also apply to what its alternatives do not declare. */
+static bool receiver_restricts(const struct comparison *c, const char *unevaluated)
+{
+	return c && (parts_restrict(RECEIVER(c), unevaluated) ||
+			    receiver_restricts(c->outer, unevaluated));
+}
+
+/* Some keywords exempt members from the rule for the rest. The receiver has to exempt them, too. */
+static void exemptions_compare(const struct comparison *c)
+{
+	static const char *const rows[][3] = {
+		{ "patternProperties", "additionalProperties", "unevaluatedProperties" },
+		{ "additionalProperties", "unevaluatedProperties", "unevaluatedProperties" },
+		{ "prefixItems", "items", "unevaluatedItems" },
+		{ "items", "unevaluatedItems", "unevaluatedItems" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct json *sent = parts_get(SENDER(c), rows[i][0], NULL);
+
+		if (sent && !schema_is_false(sent) && !parts_get(RECEIVER(c), rows[i][0], NULL) &&
+			(parts_restrict(RECEIVER(c), rows[i][1]) ||
+				receiver_restricts(c, rows[i][2])))
+			reader_refuse(c->d->fresh, "ConstraintChanged", c->place,
+				"has %s %s, so %s applies to other values",
+				c->is_request ? "lost its" : "new", rows[i][0], rows[i][1]);
+	}
+}
+
+/* ---- schemas inside schemas ---- */
+
+static struct comparison comparison_below(
+	const struct comparison *c, const char *keyword, const char *name)
+{
+	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name ? name : keyword),
+		parts_below(c->d->old, &c->old, keyword, name),
+		parts_below(c->d->fresh, &c->fresh, keyword, name), c->is_request, c->depth + 1,
+		NULL };
+
+	below.place.at = parts_first(&below.fresh);
+	return below;
+}
+
+/* A request has no readOnly property, and a response no writeOnly one. */
+static bool property_is_left_out(const struct comparison *c, const struct vec *parts)
+{
+	return parts_have_flag(parts, c->is_request ? "readOnly" : "writeOnly");
+}
+
+/* additionalProperties looks only at the properties beside it, not at those of other parts. */
+static bool parts_reject(const struct vec *parts, const char *name)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (schema_is_false(json_get(part, "additionalProperties")) &&
+			!json_path(part, "properties", name, NULL))
+			return true;
+	return false;
+}
+
+static void property_compare(const struct comparison *c, const char *name)
+{
+	const struct comparison property = comparison_below(c, "properties", name);
+
+	if (property_is_left_out(c, &property.old))
+		return;
+	if (c->is_request && parts_reject(&c->fresh, name) && !parts_reject(&c->old, name))
+		reader_refuse(c->d->fresh, "PropertyRemoved", property.place,
+			"is refused by additionalProperties: false, which knows only the properties beside it");
+	else if (parts_get(&c->fresh, "properties", name) &&
+		 !property_is_left_out(c, &property.fresh))
+		comparison_run(&property);
+	else if (!c->is_request)
+		reader_refuse(c->d->fresh, "PropertyRemoved", property.place, "was removed");
+	else
+		reader_warn(c->d->fresh, "BehaviorChanged", property.place,
+			"was removed; callers may still send it");
+}
+
+static void former_rule_compare(struct comparison property, struct vec rule)
+{
+	property.old = rule;
+	if (json_len(parts_first(&rule)) > 0)
+		comparison_run(&property);
+}
+
+static bool vec_holds(const struct vec *all, const void *item)
+{
+	vec_foreach (const void *, have, all)
+		if (have == item)
+			return true;
+	return false;
+}
+
+/* Each list once: an alternative may include the schema that lists it. A subtype has no rules from
+ * its siblings. */
+static void alternatives_rules_compare(
+	const struct comparison *property, const struct vec *old, const char *name)
+{
+	struct reader *r = property->d->old;
+	struct vec lists = parts_lists(r->a, old);
+
+	for (size_t i = 0; i < lists.n; i++)
+		json_foreach (alternative, parts_are_alternative(r, old, lists.at[i])
+						   ? NULL
+						   : (const struct json *)lists.at[i]) {
+			const struct vec parts = parts_of(r, alternative);
+			const struct vec nested = parts_lists(r->a, &parts);
+
+			former_rule_compare(*property, parts_below(r, &parts, "properties", name));
+			vec_foreach (void *, list, &nested)
+				if (!vec_holds(&lists, list))
+					vec_add(r->a, &lists, list);
+		}
+}
+
+static void former_rules_compare(
+	const struct comparison *property, const struct vec *old, const char *name)
+{
+	struct reader *r = property->d->old;
+
+	former_rule_compare(*property, parts_below(r, old, "properties", name));
+	former_rule_compare(*property, parts_below(r, old, "additionalProperties", NULL));
+	vec_foreach (const struct json *, part, old)
+		json_foreach (rule, json_get(part, "patternProperties"))
+			former_rule_compare(*property, parts_of(r, rule));
+}
+
+/* The old schema had a rule for this name if it described a map, or if a schema around it or one of
+ * its alternatives declared the name. Patterns are not evaluated. */
+static void added_property_compare(const struct comparison *c, const char *name)
+{
+	const struct comparison property = comparison_below(c, "properties", name);
+
+	if (property.old.n > 0 || property_is_left_out(c, &property.fresh))
+		return;
+	if (!c->is_request &&
+		(parts_closed(&c->old) > 0 || receiver_restricts(c, "unevaluatedProperties")))
+		reader_warn(c->d->fresh, "ValuesWidened", property.place,
+			"is new, but the old schema promised no other properties");
+	for (const struct comparison *at = c; at; at = c->is_request ? at->outer : NULL)
+		former_rules_compare(&property, &at->old, name);
+	if (c->is_request)
+		alternatives_rules_compare(&property, &c->old, name);
+}
+
+static void required_compare(const struct comparison *c, const struct json *name)
+{
+	const struct comparison property = comparison_below(c, "properties", json_str(name));
+
+	if (!property_is_left_out(c, RECEIVER(&property)) &&
+		(!parts_require(SENDER(c), name) || property_is_left_out(c, SENDER(&property))))
+		reader_refuse(c->d->fresh, c->is_request ? "NowRequired" : "PropertyRemoved",
+			property.place, "%s",
+			c->is_request ? "is now required" : "may now be missing");
+}
+
+static void members_compare(const struct comparison *c)
+{
+	const struct comparison items = comparison_below(c, "items", NULL);
+	const struct comparison more = comparison_below(c, "additionalProperties", NULL);
+
+	if (parts_closed(RECEIVER(c)) > parts_closed(SENDER(c)))
+		values_report(c, "no longer accepts other properties than its own",
+			"may now have other properties than its own");
+	vec_foreach (const struct json *, part, &c->old)
+		json_foreach (property, json_get(part, "properties"))
+			if (json_key(property))
+				property_compare(c, json_key(property));
+	vec_foreach (const struct json *, part, &c->fresh)
+		json_foreach (property, json_get(part, "properties"))
+			if (json_key(property))
+				added_property_compare(c, json_key(property));
+	vec_foreach (const struct json *, part, RECEIVER(c))
+		json_foreach (name, json_get(part, "required"))
+			if (json_str(name))
+				required_compare(c, name);
+	comparison_run(&items);
+	if (parts_closed(RECEIVER(c)) == 0)
+		comparison_run(&more);
+}
+
+static void keywords_compare(const struct comparison *c)
+{
+	if (!variants_compare(c, comparison_run))
+		return;
+	if (parts_allow_nothing(RECEIVER(c)))
+		values_report(c, "no longer accepts any value", "may now have a value");
+	types_compare(c);
+	encodings_compare(c);
+	enums_compare(c);
+	defaults_compare(c);
+	members_compare(c);
+	exemptions_compare(c);
+	vec_foreach (const struct json *, part, RECEIVER(c)) {
+		bounds_compare(c, part);
+		others_compare(c, part);
+	}
+}
+
+static void comparison_run(const struct comparison *c)
+{
+	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)))
+		return;
+	if (comparison_is_new(c)) {
+		const struct comparison plain = comparison_without_null(c);
+
+		keywords_compare(&plain);
+	}
+	if (!c->outer) /* any alternative may have the null */
+		nulls_compare(c);
+}
+
+void diff_schemas(struct diff *d, const struct json *old, struct place fresh, bool is_request)
+{
+	struct comparison c = { d, fresh, parts_of(d->old, old), parts_of(d->fresh, fresh.at),
+		.is_request = is_request };
+
+	c.place.at = parts_first(&c.fresh);
+	comparison_run(&c);
+}

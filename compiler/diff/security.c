@@ -1,0 +1,180 @@
+#include "compiler/diff/security.h"
+
+#include "compiler/compile/requirement.h"
+#include "compiler/setting/security.h"
+#include "gateway/core/auth/claim_rule.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static const struct toolkit_security *security_named(
+	struct arena *a, const struct toolkit_inputs *in, const struct model_name *n)
+{
+	return security_find(in, scheme_object_name(a, n->name));
+}
+
+static bool name_is_kept(struct diff *d, const struct model_name *x, const struct model_name *y)
+{
+	const struct toolkit_security *old = security_named(d->a, d->before, x);
+	const struct toolkit_security *fresh = security_named(d->a, d->after, y);
+	const bool place_is_kept = x->in == y->in && str_eq(x->place_name, y->place_name);
+
+	if (old && fresh && !str_eq(old->type, fresh->type))
+		return false;
+	if (!d->old_model->securities && !d->fresh_model->securities)
+		return str_eq(x->scheme, y->scheme) && place_is_kept;
+	/* Each name of spec.security has the place of the document's key, whatever its type is. */
+	return place_is_kept || (fresh ? !security_is_key(fresh) : !x->place_name);
+}
+
+static bool names_are_kept(
+	struct diff *d, const struct model_security *old, const struct model_security *fresh)
+{
+	vec_foreach (const struct model_name *, x, &old->names)
+		vec_foreach (const struct model_name *, y, &fresh->names)
+			if (str_eq(x->name, y->name) && !name_is_kept(d, x, y))
+				return false;
+	return true;
+}
+
+/* The `security` that applies, as a document would have it: [{name: [scope]}]. */
+static const struct json *entries_of(struct arena *a, const struct model_operation *op)
+{
+	struct json *list = json_array(a), *entry = NULL;
+	size_t number = 0;
+
+	if (!op->security)
+		return NULL;
+	vec_foreach (const struct model_name *, n, &op->security->names) {
+		if (n->entry != number) {
+			number = n->entry;
+			entry = json_object(a);
+			json_add(list, entry);
+		}
+		json_set(a, entry, n->name,
+			op->required_scopes ? json_array(a) : json_of_texts(a, &n->scopes));
+	}
+	return list;
+}
+
+/* The scopes that replace those of `security`, as text. */
+static const char *own_scopes(struct arena *a, const struct model_operation *op)
+{
+	return op->required_scopes || json_get(op->place.at, "x-scope")
+		       ? json_text(a, json_of_texts(a, op->scopes))
+		       : "[]";
+}
+
+static const struct json *listed_types(const struct reader *r, const struct model_operation *op)
+{
+	static const char key[] = "x-wso2-application-security";
+	const bool is_own = json_get(op->place.at, key) || json_get(op->place.at, "security");
+
+	return json_path(is_own ? op->place.at : r->root, key, "security-types", NULL);
+}
+
+static const char *type_normalize(const struct json *type)
+{
+	return str_eq(json_str(type), "jwt") ? "oauth2" : json_str(type);
+}
+
+/* A list has to name the types of all Securities, so a type that it loses is no longer accepted. */
+static bool types_are_kept(const struct json *old, const struct json *fresh)
+{
+	json_foreach (x, json_len(fresh) > 0 ? old : NULL) {
+		bool is_listed = false;
+
+		json_foreach (y, fresh)
+			is_listed |= str_eq(type_normalize(x), type_normalize(y));
+		if (!is_listed)
+			return false;
+	}
+	return true;
+}
+
+/* Each former entry has to be there still. */
+static bool security_is_kept(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	const struct json *before = entries_of(d->a, old), *after = entries_of(d->a, fresh);
+
+	if (!old->secured)
+		return false;
+	json_foreach (entry, before)
+		if (!diff_list_has(after, entry))
+			return false;
+	if (before && after && !names_are_kept(d, old->security, fresh->security))
+		return false;
+	if (!d->fresh_model->securities &&
+		!types_are_kept(listed_types(d->old, old), listed_types(d->fresh, fresh)))
+		return false;
+	return (fresh->optional || !old->optional) &&
+	       (json_len(before) > 0 || json_len(after) == 0) &&
+	       str_eq(own_scopes(d->a, old), own_scopes(d->a, fresh)) &&
+	       (old->contract.all_scopes || !fresh->contract.all_scopes || fresh->scopes->n < 2);
+}
+
+/* A scheme of Swagger 2 is its own flow. */
+static bool flow_is_kept(const struct json *old, const struct json *fresh)
+{
+	static const char *const keys[] = { "flow", "authorizationUrl", "tokenUrl", "refreshUrl",
+		"openIdConnectUrl" };
+
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		if (json_get(old, keys[i]) &&
+			!json_equal(json_get(old, keys[i]), json_get(fresh, keys[i])))
+			return false;
+	return fresh != NULL;
+}
+
+static void flows_compare(struct diff *d, const char *name)
+{
+	const struct json *old = security_scheme_declared(d->old, name).at;
+	const struct place fresh = security_scheme_declared(d->fresh, name);
+
+	if (!old || !fresh.at || d->old->swagger2 != d->fresh->swagger2)
+		return;
+	if (!flow_is_kept(old, fresh.at))
+		reader_refuse(
+			d->fresh, "SecurityChanged", fresh, "has another flow or URL for tokens");
+	json_foreach (flow, json_get(old, "flows"))
+		if (json_key(flow) &&
+			!flow_is_kept(flow, json_path(fresh.at, "flows", json_key(flow), NULL)))
+			reader_refuse(d->fresh, "SecurityChanged", fresh,
+				"has lost or changed flows.%.64s, by which callers get tokens",
+				json_key(flow));
+}
+
+/* Once for each scheme that an operation names. */
+void diff_schemes(struct diff *d, const struct model *old)
+{
+	struct json *used = json_object(d->a);
+
+	vec_foreach (const struct model_path *, path, &old->paths)
+		vec_foreach (const struct model_operation *, op, &path->operations)
+			json_foreach (entry, op->security ? op->security->place.at : NULL)
+				json_foreach (scheme, json_is_object(entry) ? entry : NULL)
+					json_set_bool(d->a, used, json_key(scheme), true);
+	json_foreach (scheme, used)
+		flows_compare(d, json_key(scheme));
+}
+
+void diff_security(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	if (fresh->secured && !security_is_kept(d, old, fresh))
+		reader_refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
+			old->secured ? "other credentials or scopes"
+				     : "credentials now, but needed none before");
+	else if (!claim_rules_imply(&old->contract.claims, &fresh->contract.claims))
+		reader_refuse(d->fresh, "SecurityChanged", fresh->place,
+			"needs another claim, or accepts fewer of a claim's values");
+	else if (old->secured && !fresh->secured)
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"needs no credentials any more; check that everybody may call it");
+	else if (fresh->optional && !old->optional)
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"a client certificate is enough now; check that its holders may call it");
+	else if (!claim_rules_imply(&fresh->contract.claims, &old->contract.claims))
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"accepts callers with other claims now; check that they may call it");
+}

@@ -1,0 +1,13 @@
+/* The rules of `toolkit diff` for credentials and scopes. */
+#ifndef COMPILER_DIFF_SECURITY_H
+#define COMPILER_DIFF_SECURITY_H
+
+#include "compiler/diff/parts.h"
+
+void diff_security(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
+
+/* The flows and token URLs of the schemes that the old operations name. */
+void diff_schemes(struct diff *d, const struct model *old);
+
+#endif

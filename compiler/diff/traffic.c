@@ -1,0 +1,37 @@
+#include "compiler/diff/traffic.h"
+
+#include "compiler/setting/extension.h"
+#include "gateway/core/http/source_ranges.h"
+
+void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
+{
+	const struct contract_api *x = &old->contract, *y = &fresh->contract;
+	const struct place ranges = setting_place(fresh, NULL, "x-apim-source-ranges");
+
+	if (!source_ranges_contain(y->source_ranges, x->source_ranges))
+		reader_refuse(d->fresh, "SourceRangesNarrowed", ranges,
+			"some addresses that could call the API get 403 now");
+	if (!source_ranges_contain(x->source_ranges, y->source_ranges))
+		reader_warn(d->fresh, "OperationOpened", ranges,
+			"more addresses can call the API; check that they may");
+	if (x->errors != y->errors)
+		reader_refuse(d->fresh, "ErrorFormatChanged",
+			setting_place(fresh, NULL, "x-apim-errors"),
+			"the gateway's errors have other bodies, and failures of backends other statuses");
+	for (const struct setting_row *row = old->settings; row < old->settings + old->n_settings;
+		row++)
+		if (row->if_turned_off && setting_is_on(old, row) && !setting_is_on(fresh, row))
+			reader_refuse(d->fresh, "ValuesNarrowed", setting_source(fresh, NULL, row),
+				"%s", row->if_turned_off);
+}
+
+void diff_body_size(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	const int64_t before = old->contract.max_body_bytes, now = fresh->contract.max_body_bytes;
+	const bool has_no_body = fresh->method == METHOD_GET || fresh->method == METHOD_HEAD;
+
+	if (now > 0 && (before == 0 || now < before) && !has_no_body)
+		reader_refuse(d->fresh, "ValuesNarrowed", fresh->place,
+			"request bodies of more than %lld bytes get 413 now", (long long)now);
+}

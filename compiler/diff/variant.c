@@ -1,0 +1,291 @@
+#include "compiler/diff/variant.h"
+
+#include <string.h>
+
+#include "compiler/diff/null.h"
+#include "compiler/openapi/reference.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static void variant_compare(const struct comparison *c, comparison_fn *compare, const char *name,
+	const struct json *sent, const struct json *taken)
+{
+	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name),
+		parts_of(c->d->old, c->is_request ? sent : taken),
+		parts_of(c->d->fresh, c->is_request ? taken : sent), c->is_request, c->depth + 1,
+		c };
+
+	below.place.at = parts_first(&below.fresh);
+	if (taken)
+		compare(&below);
+	else
+		reader_refuse(c->d->fresh, "TypeChanged", below.place, "%s",
+			c->is_request ? "lost an alternative" : "has a new alternative");
+}
+
+static const struct json *parts_alternatives(const struct vec *parts)
+{
+	const struct json *list = parts_get(parts, "oneOf", NULL);
+
+	return list ? list : parts_get(parts, "anyOf", NULL);
+}
+
+/* ---- discriminators ---- */
+
+/* A subtype includes its parent's discriminator, but does not stand for its siblings. */
+static const struct json *parts_parent(const struct vec *parts)
+{
+	const struct json *last = parts->n > 0 ? parts->at[parts->n - 1] : NULL;
+
+	if (json_get(parts_first(parts), "discriminator"))
+		return parts_first(parts);
+	return json_get(last, "discriminator") ? last : NULL;
+}
+
+static const char *parent_property(const struct json *parent)
+{
+	const struct json *d = json_get(parent, "discriminator");
+
+	return json_is_str(d) ? json_str(d) : json_get_str(d, "propertyName");
+}
+
+static bool schema_is_subtype(
+	struct reader *r, const struct json *schema, const struct json *parent)
+{
+	const struct json *listed = json_get(parent, json_get(parent, "oneOf") ? "oneOf" : "anyOf");
+	struct vec parts = { 0 };
+
+	json_foreach (v, listed)
+		if (reference_followed(r->a, r->root, v) == schema)
+			return true;
+	if (!listed && schema != parent && json_get(schema, "allOf"))
+		parts = parts_of(r, schema);
+	vec_foreach (const struct json *, part, &parts)
+		if (part == parent)
+			return true;
+	return false;
+}
+
+/* From each value of the discriminator to a `$ref`. A subtype without a mapping has its name. */
+static const struct json *subtypes_of(struct reader *r, const struct json *parent)
+{
+	const char *prefix = r->swagger2 ? "#/definitions/" : "#/components/schemas/";
+	const struct json *all = r->swagger2 ? json_get(r->root, "definitions")
+					     : json_path(r->root, "components", "schemas", NULL);
+	struct json *subtypes = json_object(r->a);
+
+	json_foreach (v, json_path(parent, "discriminator", "mapping", NULL))
+		if (json_key(v) && json_str(v))
+			json_set(r->a, subtypes, json_key(v),
+				json_format(r->a, "{'$ref':%s}",
+					arena_printf(r->a, "%s%s",
+						strchr(json_str(v), '/') ? "" : prefix,
+						json_str(v))));
+	json_foreach (v, json_is_object(all) ? all : NULL) {
+		struct json *ref;
+
+		if (!schema_is_subtype(r, v, parent))
+			continue;
+		ref = json_format(
+			r->a, "{'$ref':%s}", arena_printf(r->a, "%s%s", prefix, json_key(v)));
+		if (!diff_list_has(subtypes, ref))
+			json_set(r->a, subtypes, json_key(v), ref);
+	}
+	return subtypes;
+}
+
+/* Returns the number of subtypes that the sender has. */
+static size_t subtypes_compare(const struct comparison *c, comparison_fn *compare)
+{
+	const struct json *old = parts_parent(&c->old), *fresh = parts_parent(&c->fresh);
+	const struct json *before, *after;
+
+	if (parts_parent(RECEIVER(c)) && !str_eq(parent_property(old), parent_property(fresh)))
+		reader_refuse(
+			c->d->fresh, "ConstraintChanged", c->place, "has another discriminator");
+	if (!old || !fresh)
+		return 0;
+	before = subtypes_of(c->d->old, old);
+	after = subtypes_of(c->d->fresh, fresh);
+	json_foreach (sent, c->is_request ? before : after)
+		variant_compare(c, compare, json_key(sent), sent,
+			json_get(c->is_request ? after : before, json_key(sent)));
+	return json_len(c->is_request ? before : after);
+}
+
+/* ---- oneOf: a value must not match two alternatives ---- */
+
+static bool lists_are_disjoint(const struct json *x, const struct json *y)
+{
+	json_foreach (v, x)
+		if (diff_list_has(y, v))
+			return false;
+	return json_len(x) > 0 && json_len(y) > 0;
+}
+
+static bool values_are_disjoint(struct arena *a, const struct vec *x, const struct vec *y)
+{
+	struct json *types = parts_types(a, x);
+
+	if (diff_list_has(types, json_string(a, "number")) ||
+		diff_list_has(types, json_string(a, "integer"))) {
+		json_add_str(a, types, "number");
+		json_add_str(a, types, "integer");
+	}
+	return lists_are_disjoint(types, parts_types(a, y)) ||
+	       lists_are_disjoint(parts_values(a, x), parts_values(a, y));
+}
+
+static bool schemas_are_disjoint(struct reader *r, const struct json *one, const struct json *other)
+{
+	const struct vec x = parts_of(r, one), y = parts_of(r, other);
+
+	vec_foreach (const struct json *, part, &x)
+		json_foreach (name, json_get(part, "required")) {
+			const struct vec in_x = parts_below(r, &x, "properties", json_str(name));
+			const struct vec in_y = parts_below(r, &y, "properties", json_str(name));
+
+			if (json_str(name) && values_are_disjoint(r->a, &in_x, &in_y))
+				return true;
+		}
+	return values_are_disjoint(r->a, &x, &y);
+}
+
+static const struct json *old_equal_to(
+	const struct diff *d, const struct json *old_list, const struct json *fresh)
+{
+	json_foreach (v, old_list)
+		if (diff_values_are_equal(d, v, fresh))
+			return v;
+	return NULL;
+}
+
+/* A second alternative of the same shape is new, too. */
+static bool alternative_is_kept(const struct diff *d, const struct json *old,
+	const struct json *fresh, const struct json *one)
+{
+	const struct json *former = old_equal_to(d, old, one);
+	long more = 0;
+
+	json_foreach (v, former ? fresh : NULL)
+		more += diff_values_are_equal(d, former, v);
+	json_foreach (v, old)
+		more -= diff_values_are_equal(d, v, one);
+	return former && more <= 0;
+}
+
+static void overlaps_check(
+	const struct comparison *c, const struct json *old, const struct json *fresh)
+{
+	json_foreach (changed, fresh)
+		json_foreach (other, alternative_is_kept(c->d, old, fresh, changed) ? NULL : fresh)
+			if (other != changed && !schemas_are_disjoint(c->d->fresh, changed, other))
+				reader_warn(c->d->fresh, "NotCompared",
+					place_get(c->d->fresh, c->place, "oneOf"),
+					"has a new or changed alternative that may overlap with another; check that no request matches two");
+}
+
+/* ---- alternatives ---- */
+
+/* The same `$ref`, else the same content, else the same position. */
+static const struct json *alternative_find(
+	const struct comparison *c, const struct json *taken, const struct json *one, size_t i)
+{
+	json_foreach (v, taken)
+		if (json_equal(v, one))
+			return v;
+	json_foreach (v, taken)
+		if (c->is_request ? diff_values_are_equal(c->d, one, v)
+				  : diff_values_are_equal(c->d, v, one))
+			return v;
+	i += schema_is_null(json_first(taken));
+	return diff_list_has(parts_alternatives(SENDER(c)), json_at(taken, i)) ? NULL
+									       : json_at(taken, i);
+}
+
+static void alternatives_compare(const struct comparison *c, comparison_fn *compare,
+	const struct json *sent, const struct json *taken)
+{
+	struct comparison lists = { .d = c->d };
+	size_t i = 0;
+
+	json_foreach (one, sent)
+		if (!schema_is_null(one))
+			variant_compare(c, compare, json_key(taken), one,
+				alternative_find(c, taken, one, i++));
+	if (!c->is_request || !str_eq(json_key(taken), "oneOf"))
+		return;
+	/* Each subtype includes the list of its parent. */
+	vec_add(c->d->a, &lists.old, (void *)(uintptr_t)sent);
+	vec_add(c->d->a, &lists.fresh, (void *)(uintptr_t)taken);
+	if (comparison_is_new(&lists))
+		overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, taken);
+}
+
+struct vec parts_lists(struct arena *a, const struct vec *parts)
+{
+	static const char *const keywords[] = { "oneOf", "anyOf" };
+	struct vec lists = { 0 };
+
+	vec_foreach (const struct json *, part, parts)
+		for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
+			if (json_is_array(json_get(part, keywords[i])))
+				vec_add(a, &lists, (void *)(uintptr_t)json_get(part, keywords[i]));
+	return lists;
+}
+
+bool parts_are_alternative(struct reader *r, const struct vec *parts, const struct json *list)
+{
+	json_foreach (v, list)
+		vec_foreach (const struct json *, part, parts)
+			if (reference_followed(r->a, r->root, v) == part)
+				return true;
+	return false;
+}
+
+/* A subtype includes its parent's list, which an outer comparison is going through. */
+static bool lists_are_in_progress(
+	const struct comparison *c, const struct json *sent, const struct json *taken)
+{
+	return c && ((parts_alternatives(SENDER(c)) == sent &&
+			     parts_alternatives(RECEIVER(c)) == taken) ||
+			    lists_are_in_progress(c->outer, sent, taken));
+}
+
+/* A request's schema has become one of several alternatives. */
+static bool schema_is_wrapped(const struct comparison *c, const struct json *taken)
+{
+	const struct json *old = json_format(c->d->a, "[%j]", parts_first(&c->old));
+
+	json_foreach (
+		v, c->is_request && c->fresh.n == 1 && json_len(c->fresh.at[0]) == 1 ? taken : NULL)
+		if (old_equal_to(c->d, old, v)) {
+			if (str_eq(json_key(taken), "oneOf"))
+				overlaps_check(c, old, taken);
+			return true;
+		}
+	return false;
+}
+
+bool variants_compare(const struct comparison *c, comparison_fn *compare)
+{
+	const struct vec sent = parts_lists(c->d->a, SENDER(c));
+	const struct vec taken = parts_lists(c->d->a, RECEIVER(c));
+	const size_t n_old = c->is_request ? sent.n : taken.n, n_fresh = sent.n + taken.n - n_old;
+	const size_t n_subtypes = subtypes_compare(c, compare);
+
+	if (n_old == 0 && n_fresh > 0) {
+		if (!schema_is_wrapped(c, parts_alternatives(&c->fresh)))
+			reader_refuse(c->d->fresh, "TypeChanged", c->place, "has alternatives now");
+		return false;
+	}
+	if (taken.n > sent.n)
+		reader_refuse(c->d->fresh, "ConstraintChanged", c->place, "has %s oneOf or anyOf",
+			c->is_request ? "another" : "lost a");
+	for (size_t i = 0; i < sent.n && i < taken.n; i++)
+		if ((n_subtypes < json_len(sent.at[i]) || sent.n > 1) &&
+			!lists_are_in_progress(c->outer, sent.at[i], taken.at[i]))
+			alternatives_compare(c, compare, sent.at[i], taken.at[i]);
+	return true;
+}

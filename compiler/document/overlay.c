@@ -1,0 +1,274 @@
+#include "compiler/document/overlay.h"
+
+#include <stdlib.h>
+
+#include "compiler/document/openapi.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/overlay/action.h"
+#include "compiler/overlay/jsonpath.h"
+#include "compiler/overlay/removed.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/span.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/lines.h"
+
+enum {
+	MAX_STEPS = 30 * 1000 * 1000,
+	MAX_BYTES = 64 * 1024 * 1024, /* of parsed overlays and changed documents */
+	STEPS_PER_ACTION = 500,
+};
+
+struct application {
+	struct arena *a;
+	struct toolkit_diagnostics diagnostics;
+	struct overlay_budget budget;
+	const struct toolkit_document *documents;
+	const struct vec *names;
+	struct draft *drafts; /* parallel to documents; without a root until an action applies */
+};
+
+/* ---- ConfigMaps ---- */
+
+static int names_compare(const void *x, const void *y)
+{
+	const struct toolkit_document *const *p = x;
+	const struct toolkit_document *const *q = y;
+
+	return strcmp((*p)->name, (*q)->name);
+}
+
+bool overlays_add(struct arena *a, const struct json *configmap, const char *name,
+	struct vec *overlays, struct err *err)
+{
+	const size_t before = overlays->n;
+
+	for (int is_binary = 0; is_binary < 2; is_binary++)
+		json_foreach (v, json_get(configmap, is_binary ? "binaryData" : "data")) {
+			struct toolkit_document *d = arena_alloc(a, sizeof(*d));
+			const struct span text = span_of(json_str(v));
+			const char *key = span_of(json_key(v)).at;
+
+			d->name = arena_printf(a, "%s/%s", name, key);
+			d->n = text.n;
+			d->text = is_binary ? base64_decode(a, text.at, text.n, &d->n)
+					    : arena_dup(a, text.at);
+			if (!d->text)
+				return err_set(err, ERR_INVALID,
+					"entry \"%.253s\" is not valid base64", key);
+			vec_add(a, overlays, d);
+		}
+	if (overlays->n == before)
+		return err_set(
+			err, ERR_INVALID, "has no entry, expected one that holds an overlay");
+	qsort(overlays->at + before, overlays->n - before, sizeof(void *), names_compare);
+	return true;
+}
+
+/* ---- reading ---- */
+
+/* A misspelt field may have been meant to remove or protect an operation. */
+static bool fields_are_known(struct reader *r, struct place p, const char *const *known, size_t n)
+{
+	const char *list = known[0];
+
+	if (!json_is_object(p.at))
+		return reader_refuse(
+			r, "InvalidOverlay", p, "%s, expected an object", json_type_name(p.at));
+	json_foreach (v, p.at) {
+		if (word_is_among(json_key(v), known, n) || key_is_extension(json_key(v)))
+			continue;
+		for (size_t i = 1; i < n; i++)
+			list = arena_printf(r->a, "%s, %s", list, known[i]);
+		return reader_refuse(r, "InvalidOverlay", place_member(r, p, v),
+			"unknown field, expected one of %s", list);
+	}
+	return true;
+}
+
+static bool path_read(
+	struct arena *a, struct reader *r, struct place p, const struct jsonpath **ret)
+{
+	struct err err;
+
+	if (!json_is_str(p.at))
+		return reader_refuse(r, "InvalidOverlay", p,
+			"%s, expected a JSONPath such as $.paths['/pets'].get",
+			json_type_name(p.at));
+	*ret = jsonpath_parse(a, json_str(p.at), &err);
+	return *ret || reader_refuse(r, "InvalidOverlay", p, "is not valid JSONPath: %s", err.msg);
+}
+
+static bool version_is(struct reader *r, const char *minor)
+{
+	const char *text = span_of(reader_text(r, json_get(r->root, "overlay"))).at;
+
+	return str_starts(text, minor) && (!text[strlen(minor)] || text[strlen(minor)] == '.');
+}
+
+static bool action_read(
+	struct arena *a, struct reader *r, struct place p, struct overlay_action *ret)
+{
+	static const char *const known[] = { "target", "description", "update", "copy", "remove" };
+	const struct place removal = place_get(r, p, "remove");
+	const struct place copy = place_get(r, p, "copy");
+
+	*ret = (struct overlay_action){ .overlay = r,
+		.place = p,
+		.update = place_get(r, p, "update"),
+		.removes = json_is_true(removal.at),
+		.may_change_kind = version_is(r, "1.0") };
+	if (!fields_are_known(r, p, known, ARRAY_LEN(known)))
+		return false;
+	if (removal.at && !json_is_bool(removal.at))
+		return reader_refuse(r, "InvalidOverlay", removal, "%s, expected true or false",
+			json_type_name(removal.at));
+	if (copy.at && ret->update.at)
+		return reader_refuse(
+			r, "InvalidOverlay", p, "has both update and copy; write two actions");
+	if (!removal.at && !copy.at && !ret->update.at)
+		reader_warn(r, "OverlayUnused", p, "changes nothing; add update, copy or remove");
+	return path_read(a, r, place_get(r, p, "target"), &ret->target) &&
+	       (!copy.at || path_read(a, r, copy, &ret->copy));
+}
+
+/* "specs/orders.yaml" names the file orders.yaml, the ConfigMap orders, or else shop-orders. */
+static bool extended_find(
+	const struct application *k, struct reader *r, struct place p, size_t *ret)
+{
+	const char *file = basename(span_of(json_str(p.at)).at);
+	const char *suffix = arena_printf(r->a, "-%.*s", (int)strcspn(file, "."), file);
+
+	for (int is_exact = 1; is_exact >= 0; is_exact--) {
+		size_t n = 0;
+
+		for (size_t i = 0; i < k->names->n; i++) {
+			const char *name = basename((const char *)k->names->at[i]);
+
+			if (is_exact ? str_eq(name, file) || str_eq(name, suffix + 1)
+				     : str_ends(name, suffix)) {
+				*ret = i;
+				n++;
+			}
+		}
+		if (n == 1)
+			return true;
+	}
+	return reader_refuse(r, "InvalidOverlay", p,
+		"\"%.100s\" does not name exactly one of the API's documents; write a name such as \"%.253s\"",
+		file, basename((const char *)k->names->at[0]));
+}
+
+/* ---- applying ---- */
+
+static bool budget_check(const struct application *k, struct reader *r, struct place p)
+{
+	if (k->budget.steps < 0)
+		return reader_refuse(r, "LimitExceeded", p,
+			"the overlays take more than %d steps; write fewer targets with \"..\" and filters",
+			MAX_STEPS);
+	return k->budget.bytes >= 0 ||
+	       reader_refuse(r, "LimitExceeded", p,
+		       "with the overlays, the documents take more than %d MiB or have more than %d levels; add less, or split the API",
+		       MAX_BYTES >> 20, JSON_MAX_DEPTH);
+}
+
+/* only: the number of a document, or SIZE_MAX for all. False: the budget is exhausted. */
+static bool action_run(struct application *k, struct reader *r, struct place p, size_t only)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct overlay_action action;
+	size_t n = 0;
+
+	k->budget.steps -= STEPS_PER_ACTION;
+	/* After an error, later targets would miss what the failed action adds. */
+	if (!action_read(scratch, r, p, &action) || k->diagnostics.errors > 0)
+		return budget_check(k, r, p);
+	for (size_t i = 0; i < k->names->n; i++) {
+		if (only != SIZE_MAX && only != i)
+			continue;
+		if (!k->drafts[i].root)
+			draft_init(&k->drafts[i], k->a, &k->documents[i], &k->budget);
+		n += action_apply(&action, &k->drafts[i]);
+		if (!budget_check(k, r, p))
+			return false;
+	}
+	if (n == 0)
+		reader_warn(r, "OverlayUnused", place_get(r, p, "target"),
+			"%.200s selects nothing; correct it, or remove the action",
+			json_get_str(p.at, "target"));
+	return true;
+}
+
+static bool overlay_run(struct application *k, struct reader *r)
+{
+	static const char *const known[] = { "overlay", "info", "extends", "actions", "$schema" };
+	const struct place root = { .path = "", .at = r->root };
+	const struct place actions = place_get(r, root, "actions");
+	const struct place extends = place_get(r, root, "extends");
+	size_t only = SIZE_MAX;
+	size_t i = 0;
+
+	if (!version_is(r, "1.0") && !version_is(r, "1.1"))
+		return reader_refuse(r, "InvalidOverlay", place_get(r, root, "overlay"),
+			"is missing or not supported, expected 1.0.0 or 1.1.0");
+	if (!budget_check(k, r, root) || !fields_are_known(r, root, known, ARRAY_LEN(known)))
+		return false;
+	if (!json_is_array(actions.at) && !json_is_null(actions.at)) /* all may be comments */
+		return reader_refuse(r, "InvalidOverlay", actions, "%s, expected a list",
+			json_type_name(actions.at));
+	if (extends.at && k->names->n > 1 && !extended_find(k, r, extends, &only))
+		return false;
+	json_foreach (v, actions.at)
+		if (!action_run(k, r, place_element(r, actions, i++, v), only))
+			return false;
+	return true;
+}
+
+static bool documents_parse(struct arena *a, struct toolkit_document *documents, size_t n)
+{
+	struct err ignored;
+
+	for (size_t i = 0; i < n; i++)
+		if (!toolkit_parse(a, &documents[i], &ignored) ||
+			!json_is_object(documents[i].root))
+			return false;
+	return n > 0;
+}
+
+void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
+	const struct vec *names)
+{
+	struct application k = {
+		.a = a, .budget = { MAX_STEPS, MAX_BYTES }, .documents = documents, .names = names
+	};
+
+	if (overlays->n == 0 || !documents_parse(a, documents, names->n))
+		return;
+	k.drafts = arena_alloc(a, names->n * sizeof(*k.drafts));
+	vec_foreach (struct toolkit_document *, overlay, overlays) {
+		struct reader r = {
+			.a = a, .diagnostics = &k.diagnostics, .document = overlay->name
+		};
+		const size_t before = arena_used(a);
+		const bool is_parsed = openapi_parse(&r, overlay);
+
+		k.budget.bytes -= (int64_t)(arena_used(a) - before);
+		if (!is_parsed || !overlay_run(&k, &r))
+			break;
+	}
+	for (size_t i = 0; i < names->n && k.diagnostics.errors == 0; i++)
+		if (k.drafts[i].root) {
+			removed_record(&k.drafts[i], documents[i].root);
+			yaml_lines_finish(k.drafts[i].lines);
+			documents[i].root = k.drafts[i].root;
+			documents[i].lines = k.drafts[i].lines;
+		}
+	vec_foreach (struct toolkit_diagnostic *, d, &k.diagnostics.list) {
+		d->file = d->document;
+		vec_add(a, d->severity == TOOLKIT_ERROR ? &documents->errors : &documents->warnings,
+			d);
+	}
+}

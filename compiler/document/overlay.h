@@ -1,0 +1,21 @@
+/* Documents of the OpenAPI Overlay Specification 1.0 and 1.1 (ADR 102).
+ *
+ * They are applied before anything else reads a document. Each value keeps its file and line.
+ */
+#ifndef COMPILER_DOCUMENT_OVERLAY_H
+#define COMPILER_DOCUMENT_OVERLAY_H
+
+#include "compiler/toolkit.h"
+
+/* Appends the entries of a ConfigMap to a list of struct toolkit_document, in the order of their
+ * keys. Each is called "NAME/KEY". The message continues the ConfigMap's name. */
+bool overlays_add(struct arena *a, const struct json *configmap, const char *name,
+	struct vec *overlays, struct err *err) MUST_CHECK;
+
+/* Replaces the trees of an API's documents, but not their texts. `names` has a const char * for
+ * each document, by which `extends` finds it: that of its ConfigMap or file. The first document
+ * gets the errors and warnings. Does nothing if a document cannot be parsed. */
+void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
+	const struct vec *names);
+
+#endif

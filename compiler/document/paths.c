@@ -1,0 +1,449 @@
+#include "compiler/document/paths.h"
+
+#include "compiler/document/join.h"
+#include "compiler/lint/misplaced.h"
+#include "compiler/lint/security_warning.h"
+#include "compiler/openapi/endpoint.h"
+#include "compiler/openapi/mock.h"
+#include "compiler/openapi/model.h"
+#include "compiler/openapi/parameter.h"
+#include "compiler/openapi/reference.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/openapi/transport.h"
+#include "compiler/policy/apply.h"
+#include "compiler/setting/backends.h"
+#include "compiler/setting/extension.h"
+#include "compiler/setting/rule.h"
+#include "compiler/setting/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_REF_ITEMS = 1000, /* paths that are references: each is read in full */
+};
+
+/* What operations inherit. */
+struct root {
+	struct place place;
+	struct model_security *security;
+	struct model_endpoint *production;
+	struct model_endpoint *sandbox;
+	bool has_backends; /* x-apim-backends: no other production backend is read */
+	size_t operations;
+	size_t references;
+	size_t parameters;
+};
+
+/* A path item, with its `$ref` followed. */
+struct item {
+	struct place place;
+	struct vec parameters; /* struct model_parameter * */
+	struct model_path *path;
+};
+
+/* ---- operations ---- */
+
+static bool key_has_last_slash(const char *key)
+{
+	const size_t n = strcspn(key, "#?");
+
+	return n > 1 && key[n - 1] == '/';
+}
+
+/* Operation before path item, an extension before servers. */
+static struct model_endpoint *own_production(
+	struct model *m, struct place item, const struct model_operation *op, const char *owner)
+{
+	struct reader *r = &m->reader;
+	struct model_endpoint *e = endpoint_of_extension(r, m, op->place, KEY_PRODUCTION, owner);
+
+	if (!e && json_get(op->place.at, "servers"))
+		e = endpoint_of_servers(r, m, op->place, owner);
+	if (!e && json_get(item.at, "servers"))
+		e = endpoint_of_servers(r, m, item, owner);
+	return e;
+}
+
+static void choose_endpoints(struct reader *r, struct model *m, struct place item,
+	const struct root *root, struct model_operation *op)
+{
+	const char *owner = endpoint_owner_name(r->a, m, op->id);
+
+	if (!root->has_backends)
+		op->production = own_production(m, item, op, owner);
+	if (!op->production)
+		op->production = root->production;
+	op->sandbox = endpoint_of_extension(r, m, op->place, KEY_SANDBOX, owner);
+	if (!op->sandbox)
+		op->sandbox = root->sandbox;
+}
+
+/* Marks the segments whose parameter is written as ";name=value". */
+static void matrix_mark(struct reader *r, const struct model_operation *op, struct model_path *path)
+{
+	vec_foreach (const struct model_parameter *, p, &op->parameters) {
+		uint32_t bit = 1;
+		const char *at;
+
+		if (p->in != PARAMETER_IN_PATH || p->style != STYLE_MATRIX)
+			continue;
+		at = strstr(path->template, arena_printf(r->a, "{%s}", p->name));
+		for (const char *c = path->template + 1; at && c < at; c++)
+			bit <<= *c == '/';
+		path->matrix |= at ? bit : 0;
+	}
+}
+
+static void spanning_mark(struct model *m, const struct vec *parameters, struct model_path *path)
+{
+	struct reader *r = &m->reader;
+
+	vec_foreach (const struct model_parameter *, p, parameters) {
+		const struct place mark = place_get(r, p->place, EXTENSION_MULTI_SEGMENT);
+		const char *at;
+		uint32_t segment;
+
+		if (!mark.at || (json_is_bool(mark.at) && !json_is_true(mark.at)))
+			continue;
+		at = strstr(path->template, arena_printf(r->a, "{%s}", p->name));
+		segment = at ? contract_template_segment(path->template, at) : 0;
+		if (!json_is_bool(mark.at))
+			reader_refuse(r, "InvalidSetting", mark, "is %.60s, expected true or false",
+				json_text(r->a, mark.at));
+		else if (p->in != PARAMETER_IN_PATH || !at)
+			reader_refuse(r, "InvalidSetting", mark,
+				"\"%.100s\" is no parameter in the path %.200s; remove the extension",
+				p->name, path->template);
+		else if (str_ends(path->template, "/*") ||
+			 (path->spanning && path->spanning != segment))
+			reader_refuse(r, "InvalidSetting", mark,
+				"another part of %.200s takes several segments, too; keep one of them",
+				path->template);
+		else
+			path->spanning = segment;
+		stage_need_raise(&m->need, 4, EXTENSION_MULTI_SEGMENT);
+	}
+}
+
+static struct place own_or_roots(
+	struct reader *r, struct place own, struct place root, const char *key)
+{
+	return place_get(r, json_get(own.at, key) ? own : root, key);
+}
+
+/* Its names, and what callers send and receive. */
+static void interface_read(
+	struct reader *r, struct root *root, const struct item *item, struct model_operation *op)
+{
+	op->id = op->operation_id;
+	if (str_empty(op->id) || strlen(op->id) > 256)
+		op->id = arena_printf(r->a, "%s %s", method_name(op->method), op->template);
+	op->parameters = parameters_read(r, op->place, &item->parameters, &root->parameters);
+	op->request_body = place_get(r, op->place, "requestBody");
+	op->responses = place_get(r, op->place, "responses");
+	op->consumes = own_or_roots(r, op->place, root->place, "consumes");
+	op->produces = own_or_roots(r, op->place, root->place, "produces");
+	matrix_mark(r, op, item->path);
+}
+
+/* A misspelt `security` would leave the operation with the root's. */
+static void operation_check_fields(struct reader *r, struct place p)
+{
+	static const char *const known[] = { "tags", "summary", "description", "externalDocs",
+		"operationId", "parameters", "requestBody", "responses", "callbacks", "deprecated",
+		"security", "servers", "consumes", "produces", "schemes" };
+
+	fields_check_extensible(r, p, known, ARRAY_LEN(known));
+	misplaced_check_below(r, p);
+}
+
+static void read_operation(struct reader *r, struct model *m, struct root *root,
+	const struct item *item, struct place p, enum method method)
+{
+	struct model_operation *op = arena_alloc(r->a, sizeof(*op));
+
+	if (!json_is_object(p.at)) {
+		reader_refuse(r, "InvalidDocument", p, "%s, expected an operation (an object)",
+			json_type_name(p.at));
+		return;
+	}
+	if (json_get(p.at, "$ref")) {
+		reader_refuse(r, "InvalidDocument", place_get(r, p, "$ref"),
+			"an operation cannot be a $ref; put the $ref on the path item instead");
+		return;
+	}
+	if (++root->operations > CONTRACT_MAX_OPERATIONS) {
+		reader_refuse(r, "LimitExceeded", root->place,
+			"more than %d operations; split the API", CONTRACT_MAX_OPERATIONS);
+		return;
+	}
+	op->place = p = place_settle(r, p);
+	op->method = method;
+	op->template = item->path->template;
+	op->has_last_slash = key_has_last_slash(json_key(item->path->place.at));
+	op->operation_id = json_get_str(p.at, "operationId");
+	op->tags = json_get(p.at, "tags");
+	rules_match(m, op);
+	op->secured = security_is_required(m, op) || policy_closes(m, op);
+	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
+	op->security = security_of(r, p);
+	if (!op->security)
+		op->security = root->security;
+	op->scopes = security_scopes_of(r, p, op->security);
+	interface_read(r, root, item, op);
+	spanning_mark(m, &op->parameters, item->path);
+	endpoint_check_servers(r, p);
+	op->tier = extension_tier_of(r, m, p);
+	op->hooks = extension_hooks_of(r, p);
+	op->item = item->place;
+	op->is_mocked = mock_is_asked(r, root->place, p);
+	if (op->is_mocked)
+		mock_read_examples(r, op);
+	else
+		choose_endpoints(r, m, item->place, root, op);
+	security_check_types(r, p);
+	op->contract = m->inherited;
+	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
+	policy_apply_to_operation(m, op);
+	security_warning_check(m, op);
+	operation_check_fields(r, p);
+	vec_add(r->a, &item->path->operations, op);
+}
+
+static void check_other(struct reader *r, struct place p)
+{
+	static const char *const known[] = { "summary", "description", "servers", "parameters",
+		"$ref" };
+	const char *key = json_key(p.at);
+
+	if (word_is_among(key, known, ARRAY_LEN(known)) || key_is_extension(key) ||
+		misplaced_warn(r, p))
+		return;
+	if (str_eq(key, "trace"))
+		reader_warn(r, "NotSupported", p,
+			"the gateway does not route TRACE; remove this operation");
+	else if (str_eq(key, "query"))
+		reader_warn(r, "UnknownField", p, "is ignored; QUERY needs \"openapi: 3.2.0\"");
+	else if (str_eq(key, "additionalOperations"))
+		reader_warn(r, "NotSupported", p,
+			"the gateway does not route other methods than OpenAPI's own; remove these operations");
+	else
+		reader_warn(
+			r, "UnknownField", p, "is not an HTTP method, ignored; check its spelling");
+}
+
+/* ---- path items ---- */
+
+/* What stands beside a reference would be lost without a word. */
+static void check_beside(struct reader *r, struct place p)
+{
+	json_foreach (v, p.at) {
+		const char *key = json_key(v);
+
+		if (model_method_of(r, key) != METHOD_OTHER || str_starts(key, "x-") ||
+			str_eq(key, "servers"))
+			reader_refuse(r, "InvalidDocument", place_member(r, p, v),
+				"is not allowed next to \"$ref\"; move it into the referenced path item");
+		else
+			check_other(r, place_member(r, p, v));
+	}
+}
+
+static bool follow(struct reader *r, struct root *root, struct place *p)
+{
+	const char *ref = json_get_str(p->at, "$ref");
+	struct place place = place_get(r, *p, "$ref");
+
+	if (!ref)
+		return true;
+	if (++root->references > MAX_REF_ITEMS)
+		return reader_refuse(r, "LimitExceeded", root->place,
+			"more than %d paths are a $ref; write some of them inline", MAX_REF_ITEMS);
+	check_beside(r, *p);
+	p->around = p->at;
+	p->at = reference_followed(r->a, r->root, p->at);
+	if (p->at)
+		return true;
+	return reader_refuse(r, "InvalidDocument", place,
+		"\"%.100s\" does not refer to a path item of this document; %s", ref,
+		reference_remedy(r->a, ref));
+}
+
+char *model_path_template(struct arena *a, const char *key)
+{
+	/* Publishers add a fragment or a query to describe one operation several times. */
+	char *template = model_path_decode(a, arena_dupn(a, key, strcspn(key, "#?")));
+	const size_t n = template ? strlen(template) : 0;
+
+	/* A slash at the end is ignored when matching, and two stars mean the same as one. */
+	if (n > 1 && (template[n - 1] == '/' || str_ends(template, "/**")))
+		template[n - 1] = '\0';
+	return template;
+}
+
+static bool read_template(struct reader *r, struct place p, const char *key, struct model_path *ret)
+{
+	const char *template = model_path_template(r->a, key);
+	struct err err = { .msg = "invalid percent-encoding, or an encoded slash" };
+
+	if (strchr(key, '?') && !reader_has_reported(r, "QueryInPath"))
+		reader_warn(r, "QueryInPath", p,
+			"the query string is ignored in routing; declare it as query parameters");
+	if (strstr(key, "/:"))
+		reader_warn(r, "NotSupported", p,
+			"\":name\" is matched literally; write a parameter as {name}");
+	ret->ending = key_has_last_slash(key) ? PATH_ENDS_IN_SLASH : PATH_ENDS_BARE;
+	if (!template || !contract_template_ok(template, &err))
+		return reader_refuse(r, "InvalidTemplate", p, "%s", err.msg);
+	ret->template = template;
+	return true;
+}
+
+static void read_item(struct reader *r, struct model *m, struct root *root, struct place p)
+{
+	struct model_path *path = arena_alloc(r->a, sizeof(*path));
+	struct item item = { .path = path };
+
+	if (!read_template(r, p, json_key(p.at), path))
+		return;
+	path->place = p = place_settle(r, p);
+	if (!json_is_object(p.at)) {
+		reader_refuse(r, "InvalidDocument", p, "%s, expected a path item (an object)",
+			json_type_name(p.at));
+		return;
+	}
+	item.place = p;
+	if (!follow(r, root, &item.place))
+		return;
+	item.parameters = parameters_read(r, item.place, &(struct vec){ 0 }, &root->parameters);
+	json_foreach (v, item.place.at) {
+		enum method method = model_method_of(r, json_key(v));
+
+		if (method == METHOD_OTHER)
+			check_other(r, place_member(r, item.place, v));
+		else
+			read_operation(r, m, root, &item, place_member(r, item.place, v), method);
+	}
+	extensions_read(m, NULL, item.place, EXTENSION_AT_PATH);
+	endpoint_check_servers(r, item.place);
+	misplaced_check_below(r, item.place);
+	if (path->operations.n == 0)
+		return;
+	vec_add(r->a, &m->paths, path);
+}
+
+/* ---- all ---- */
+
+struct named {
+	struct model_operation *op;
+	const struct model_path *path;
+};
+
+static int by_id(const void *x, const void *y)
+{
+	const struct named *a = x;
+	const struct named *b = y;
+	int order = strcmp(a->op->id, b->op->id);
+
+	return order ? order : strcmp(a->op->place.path, b->op->place.path);
+}
+
+static struct named *sorted_by_id(struct reader *r, const struct model *m, size_t *ret_n)
+{
+	struct named *all;
+	size_t n = 0;
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		n += p->operations.n;
+	all = arena_alloc(r->a, (n + 1) * sizeof(*all));
+	n = 0;
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (struct model_operation *, op, &p->operations)
+			all[n++] = (struct named){ op, p };
+	if (n > 1)
+		qsort(all, n, sizeof(*all), by_id);
+	*ret_n = n;
+	return all;
+}
+
+/* Operations are told apart by their ids in metrics and logs. What stands in for an id could be
+ * another's id as well: then nothing helps. */
+static void make_ids_unique(struct reader *r, const struct model *m)
+{
+	size_t n;
+	struct named *all = sorted_by_id(r, m, &n);
+
+	for (size_t i = n; i-- > 1;) {
+		struct model_operation *op = all[i].op;
+
+		if (!str_eq(all[i - 1].op->id, op->id))
+			continue;
+		reader_warn(r, "DuplicateOperationId", place_get(r, op->place, "operationId"),
+			"\"%.100s\" is also the operationId of another operation and is ignored here; make it unique",
+			op->id);
+		op->id =
+			arena_printf(r->a, "%s %s", method_name(op->method), all[i].path->template);
+	}
+	all = sorted_by_id(r, m, &n);
+	for (size_t i = 1; i < n; i++)
+		if (str_eq(all[i - 1].op->id, all[i].op->id))
+			reader_refuse(r, "InvalidDocument",
+				place_get(r, all[i].op->place, "operationId"),
+				"\"%.100s\" is used twice; make it unique", all[i].op->id);
+}
+
+static int by_template(const void *x, const void *y)
+{
+	const struct model_path *const *a = x;
+	const struct model_path *const *b = y;
+
+	return strcmp((*a)->template, (*b)->template);
+}
+
+static bool has_paths(struct reader *r, struct place paths)
+{
+	if (!json_is_object(paths.at))
+		return reader_refuse(r, "NoPaths", paths,
+			"%s, expected an object with at least one path",
+			paths.at ? json_type_name(paths.at) : "missing");
+	json_foreach (v, paths.at)
+		if (!str_starts(json_key(v), "x-"))
+			return true;
+	return reader_refuse(r, "NoPaths", paths, "empty, expected at least one path");
+}
+
+void paths_read(struct reader *r, struct model *m, struct place root)
+{
+	struct place paths = place_get(r, root, "paths");
+	struct root inherited = { .place = root };
+	const char *owner = endpoint_owner_name(r->a, m, NULL);
+	size_t errors = r->diagnostics->errors;
+
+	endpoint_check_servers(r, root);
+	inherited.security = security_of(r, root);
+	inherited.has_backends = backends_are_given(m);
+	if (inherited.has_backends)
+		inherited.production = m->backends;
+	else if (json_get(root.at, "x-wso2-production-endpoints"))
+		inherited.production = endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
+	else
+		inherited.production = endpoint_of_servers(r, m, root, owner);
+	inherited.sandbox = endpoint_of_extension(r, m, root, KEY_SANDBOX, owner);
+	if (!has_paths(r, paths))
+		return;
+	json_foreach (v, paths.at)
+		if (!str_starts(json_key(v), "x-"))
+			read_item(r, m, &inherited, place_member(r, paths, v));
+		else
+			(void)misplaced_warn(r, place_member(r, paths, v));
+	if (m->paths.n == 0 && r->diagnostics->errors == errors)
+		reader_refuse(
+			r, "NoPaths", paths, "no path has an operation; add one, such as get");
+	if (m->paths.n > 1)
+		qsort(m->paths.at, m->paths.n, sizeof(void *), by_template);
+	join_paths(r, m);
+	if (r->diagnostics->errors == errors)
+		make_ids_unique(r, m);
+}

@@ -1,0 +1,173 @@
+#include "compiler/explain/explain.h"
+
+#include <string.h>
+
+#include "compiler/document/openapi.h"
+#include "compiler/explain/lines.h"
+#include "gateway/core/contract/load.h"
+#include "gateway/core/core.h"
+#include "gateway/core/http/route.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* A call after routing. */
+struct call {
+	enum method method;
+	struct route route;
+	struct verdict verdict;
+	const char *forward;
+};
+
+static bool header_is_absent(
+	void *arg UNUSED, const char *name UNUSED, struct span *ret UNUSED, size_t *ret_n)
+{
+	*ret_n = 0;
+	return false;
+}
+
+/* As from an address that may call, on a listener that has the API. */
+static void call_route(
+	struct arena *a, struct contract *c, const struct explain_question *q, struct call *ret)
+{
+	struct core *core = core_new(c, NULL);
+	struct target target;
+	const char *why;
+
+	ret->method = method_parse(q->method, strlen(q->method));
+	for (size_t i = 0; i < c->n_apis; i++) {
+		c->apis[i].source_ranges = NULL;
+		c->apis[i].transport.only = TRANSPORT_BOTH;
+	}
+	core_decide(core, a,
+		&(struct core_request){ ret->method, span_of(q->method), span_of(q->target),
+			.header = header_is_absent, .client = span_of(""), .is_tls = true },
+		&ret->verdict);
+	core_free(core);
+	if (!target_read(a, span_of(q->target), &target, &why))
+		return;
+	route_find(route_table_new(a, c), &target, &ret->route);
+	if (ret->route.path)
+		ret->forward = route_forward(a, &ret->route, target.query).at;
+}
+
+static bool call_is_hidden(const struct call *call)
+{
+	return call->verdict.refusal == REFUSAL_NO_PATH && call->route.path;
+}
+
+static const char *refusal_text(
+	struct arena *a, const struct contract *c, const struct call *call, bool is_removed)
+{
+	const struct verdict *v = &call->verdict;
+	const char *text = "no such base path; the API is at";
+
+	if (call_is_hidden(call))
+		return arena_printf(a, "%s is %s", call->route.path->template,
+			is_removed ? "removed by an overlay" : "hidden");
+	if (v->refusal == REFUSAL_NO_PATH)
+		return arena_printf(a, "no path of the document matches %.*s",
+			(int)call->route.rest.n, call->route.rest.at);
+	if (v->refusal == REFUSAL_NO_METHOD && v->path)
+		return arena_printf(
+			a, "%s has only %.*s", v->path->template, (int)v->allow.n, v->allow.at);
+	if (v->refusal != REFUSAL_NO_BASE_PATH)
+		return v->refusal == REFUSAL_BAD_PATH || v->refusal == REFUSAL_TARGET_TOO_LONG
+			       ? v->reason
+			       : NULL;
+	for (size_t i = 0; i < c->n_apis; i++)
+		text = arena_printf(a, "%s %s/", text, c->apis[i].base_path);
+	return text;
+}
+
+static void operation_add(struct explained x, const struct model_operation *op,
+	const struct contract_operation *compiled, struct json *to)
+{
+	struct arena *a = x.m->reader.a;
+	struct json *entry = json_format(a, "{'method':%s,'path':%s}", method_name(op->method),
+		arena_printf(a, "%s%s", x.m->base_path, op->template));
+
+	x.op = op;
+	x.compiled = compiled;
+	x.forward = x.forward ? x.forward : op->template;
+	json_set(a, entry, "settings", explained_lines(&x));
+	json_add(to, entry);
+}
+
+/* A contract has paths and operations in the order of its model. call NULL: all of them. */
+static void model_explain(struct explained x, const struct call *call, struct json *to)
+{
+	vec_foreach (const struct model_path *, p, &x.m->paths) {
+		const struct contract_path *path = &x.api->paths[p_i];
+
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (!call || call->verdict.operation == &path->operations[op_i])
+				operation_add(x, op, &path->operations[op_i], to);
+		vec_foreach (const struct model_operation *, op, &p->hidden_operations)
+			if (!call || (call_is_hidden(call) && call->route.path == path &&
+					     call->method == op->method))
+				operation_add(x, op, NULL, to);
+	}
+}
+
+static struct contract *contract_make(struct arena *a, const struct toolkit_inputs *in,
+	const struct environment *variables, struct toolkit_diagnostics *ret)
+{
+	struct contract *c = toolkit_compile(a, in, ret);
+	const char *text;
+	struct err err;
+
+	if (!c)
+		return NULL;
+	text = toolkit_contract_text(a, c);
+	c = contract_load(a, text, strlen(text), &err);
+	if (c && contract_override(a, c, variables, &err))
+		return c;
+	/* The rest of the message may quote a password. */
+	reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
+		"InvalidObject", (struct place){ .path = "spec.environmentVariables" },
+		"the value of %.*s is not valid; correct or remove it", (int)strcspn(err.msg, ":"),
+		err.msg);
+	return NULL;
+}
+
+struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
+	const struct explain_question *q, struct toolkit_diagnostics *ret)
+{
+	struct contract *c = contract_make(a, in, &q->variables, ret);
+	struct json *answer = json_object(a), *operations = json_array(a);
+	struct toolkit_diagnostics repeated = { 0 };
+	struct call call = { 0 };
+	bool is_removed = false;
+
+	if (!c)
+		return NULL;
+	if (q->method)
+		call_route(a, c, q, &call);
+	for (size_t i = 0; i < in->n_documents; i++) {
+		struct explained x = { .m = openapi_read(
+					       a, &in->documents[i], in->fields, &repeated),
+			.settings = &in->settings,
+			.limits = q->limits,
+			.contract = c,
+			.api = c->apis,
+			.forward = call.forward };
+
+		while (!str_eq(x.api->base_path, x.m->base_path))
+			x.api++;
+		model_explain(x, q->method ? &call : NULL, operations);
+		vec_foreach (const struct model_path *, p, &x.m->paths)
+			if (call.route.path == &x.api->paths[p_i])
+				is_removed = p->removed == p->hidden || p->removed & call.method;
+	}
+	json_set(a, answer, "operations", operations);
+	if (q->method && !call.verdict.operation) {
+		const char *why = refusal_text(a, c, &call, is_removed);
+
+		json_set(a, answer, "answer",
+			why ? json_format(a, "{'status':%d,'reason':%s}", call.verdict.status, why)
+			    : json_format(a, "{'reason':'the gateway answers this call itself'}"));
+	}
+	return answer;
+}

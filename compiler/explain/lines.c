@@ -1,0 +1,377 @@
+#include "compiler/explain/lines.h"
+
+#include "compiler/openapi/spelling.h"
+#include "compiler/policy/apply.h"
+#include "compiler/setting/security.h"
+#include "gateway/core/auth/claim_rule.h"
+#include "lib/api/apipolicy.h"
+#include "lib/api/limit/policies.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/lines.h"
+
+struct writer {
+	struct arena *a;
+	const struct explained *x;
+	struct reader *r;
+	struct place root;
+	struct json *lines;
+};
+
+static void line_add(
+	const struct writer *w, const char *name, const char *value, const char *source)
+{
+	json_add(w->lines,
+		json_format(w->a, "{'name':%s,'value':%s,'source':%s}", name, value, source));
+}
+
+static const char *joined(
+	struct arena *a, const char *head, const char *separator, const char *more)
+{
+	return *head ? arena_printf(a, "%s%s%s", head, separator, more) : more;
+}
+
+static const char *words_text(struct arena *a, struct contract_words words, const char *separator)
+{
+	const char *text = "";
+
+	for (size_t i = 0; i < words.n; i++)
+		text = joined(a, text, separator, words.at[i]);
+	return text;
+}
+
+static const char *value_text(struct arena *a, const struct json *v)
+{
+	const char *text = "";
+
+	json_foreach (element, json_is_array(v) ? v : NULL)
+		text = joined(a, text, ", ", value_text(a, element));
+	if (json_is_str(v))
+		text = json_str(v);
+	return *text ? text : json_text(a, v);
+}
+
+/* ---- sources ---- */
+
+static const char *place_text(const struct writer *w, struct place p)
+{
+	const char *file = yaml_source(w->r->lines, p.at);
+
+	if (p.is_field)
+		return place_settle(w->r, p).path;
+	return arena_printf(
+		w->a, "%s:%zu", file ? file : w->r->document, yaml_line(w->r->lines, p.at));
+}
+
+static const char *origin_text(const struct writer *w, const struct setting_origin *o)
+{
+	if (o->policy)
+		return arena_printf(w->a, "APIPolicy %s, %s", o->policy,
+			o->is_default ? "default" : "override");
+	if (o->rule)
+		return arena_printf(w->a, "%s, %s", o->rule->place.path,
+			value_text(w->a, json_get(o->rule->place.at, "match")));
+	return place_text(w, o->place);
+}
+
+/* The strongest source of a setting at one level. */
+static const char *source_or(const struct writer *w, const struct model_operation *op,
+	const char *extension, const char *otherwise)
+{
+	const struct vec origins =
+		setting_merge(w->x->m, op, setting_row_get(w->x->m, extension)).origins;
+
+	return origins.n > 0 ? origin_text(w, origins.at[0]) : otherwise;
+}
+
+/* The source shows that an object is a policy's. */
+static const char *object_name(const char *name)
+{
+	return api_policy_object(name) ? api_policy_object(name) : name;
+}
+
+/* ---- access ---- */
+
+static const char *issuer_text(struct arena *a, const struct contract_issuer *issuer)
+{
+	const char *text = object_name(issuer->security);
+
+	if (issuer->audience)
+		text = joined(a, text, ", audience ", issuer->audience);
+	for (size_t i = 0; i < issuer->claims.n; i++)
+		text = arena_printf(a, "%s, %s %s", text, issuer->claims.at[i].name,
+			words_text(a, issuer->claims.at[i].values, "|"));
+	return text;
+}
+
+static const char *security_text(const struct writer *w)
+{
+	const struct contract_operation *op = w->x->compiled;
+	const struct contract *c = w->x->contract;
+	const char *text = "";
+
+	for (size_t i = 0; i < op->n_requirements; i++) {
+		const struct contract_requirement *r = &op->requirements[i];
+		const bool is_also =
+			i > 0 && r->entry == r[-1].entry && (r->is_key || r[-1].is_key);
+		const char *one = "";
+
+		for (size_t k = 0; k < r->n_issuers; k++)
+			one = joined(
+				w->a, one, " or ", issuer_text(w->a, &c->issuers[r->issuers[k]]));
+		for (size_t k = 0; k < r->n_schemes; k++)
+			if (r->is_key == (c->schemes[r->schemes[k]].type == SCHEME_API_KEY))
+				one = joined(w->a, one, " or ", c->schemes[r->schemes[k]].security);
+		if (!*one)
+			continue;
+		if (r->scopes.n < op->n_scopes)
+			one = arena_printf(w->a, "%s (scopes: %s)", one,
+				r->scopes.n > 0 ? words_text(w->a, r->scopes, ", ") : "none");
+		text = joined(w->a, text, is_also ? " and " : " or ", one);
+	}
+	return op->optional ? joined(w->a, text, " or ", "a client certificate") : text;
+}
+
+static struct place nearest(const struct writer *w, const char *own, const char *inherited)
+{
+	const struct place p = place_get(
+		w->r, w->x->op->place, json_get(w->x->op->place.at, own) ? own : inherited);
+
+	return p.at ? p : place_get(w->r, w->root, inherited);
+}
+
+static void access_add(const struct writer *w)
+{
+	static const char open[] = "x-wso2-disable-security";
+	const struct contract_operation *compiled = w->x->compiled;
+	const struct model_operation *op = w->x->op;
+	const char *source =
+		op->security ? place_text(w, op->security->place) : "the default Security";
+
+	if (!op->secured) {
+		line_add(w, "security", "open",
+			source_or(w, op, open, place_text(w, nearest(w, "x-auth-type", open))));
+		return;
+	}
+	for (size_t i = 0; policy_of_default_security(w->x->m) && i < compiled->n_issuers; i++)
+		if (api_policy_object(w->x->contract->issuers[compiled->issuers[i]].security))
+			source = arena_printf(
+				w->a, "APIPolicy %s, default", policy_of_default_security(w->x->m));
+	line_add(w, "security", security_text(w), source_or(w, NULL, "x-apim-security", source));
+	if (!security_is_required(w->x->m, op))
+		line_add(w, "open", "false",
+			arena_printf(
+				w->a, "APIPolicy %s, openOperations", policy_closer(w->x->m, op)));
+	if (compiled->n_scopes > 0)
+		line_add(w, "scopes",
+			words_text(w->a,
+				(struct contract_words){ compiled->scopes, compiled->n_scopes },
+				compiled->all_scopes ? " and " : " or "),
+			source_or(w, op, "x-apim-scopes",
+				place_text(w, nearest(w, "x-scope", "security"))));
+}
+
+/* ---- limits ---- */
+
+static const char *limit_text(const struct writer *w, enum policy_list list, const char *name)
+{
+	const struct policy *p = policies_get(w->x->limits, list, name);
+	const char *text, *unit;
+
+	name = object_name(name);
+	if (!p)
+		return name;
+	unit = str_eq(p->time_unit, "min")   ? "minute"
+	       : str_eq(p->time_unit, "sec") ? "second"
+					     : p->time_unit;
+	text = p->unit_time == 1
+		       ? arena_printf(w->a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
+		       : arena_printf(w->a, "in %lld %ss", (long long)p->unit_time, unit);
+	if (p->per == POLICY_PER_CLAIM && !w->x->op->secured)
+		text = joined(w->a, text, " by ", "address");
+	else if (p->per != POLICY_PER_NOTHING)
+		text = joined(w->a, text, " by ", p->per_name ? p->per_name : "address");
+	return arena_printf(w->a, "%s, %lld %s%s%s", name, (long long)p->count, text,
+		p->header || p->claim || p->address_first || p->n_overrides > 0
+			? ", with conditions"
+			: "",
+		p->over_quota ? ", only counted" : "");
+}
+
+static void tiers_add(const struct writer *w)
+{
+	const struct model_tier *tier = w->x->m->tier.name ? &w->x->m->tier : &w->x->op->tier;
+	const bool secured = w->x->op->secured;
+
+	if (tier->name)
+		line_add(w, "rateLimits", limit_text(w, POLICY_RESOURCE, tier->name),
+			place_text(w, tier->place));
+	if (!w->x->api->replaces_default_limits)
+		line_add(w, "rateLimits",
+			joined(w->a,
+				limit_text(w, POLICY_SUBSCRIPTION,
+					secured ? POLICY_DEFAULT : POLICY_UNAUTHENTICATED),
+				" by ", secured ? "caller" : "address"),
+			secured ? "built in, unless the caller has a plan" : "built in");
+}
+
+/* ---- settings ---- */
+
+static bool value_has(const struct json *value, const struct json *part)
+{
+	json_foreach (element, json_is_array(value) ? value : NULL)
+		if (json_equal(element, part))
+			return true;
+	return value && json_equal(value, part);
+}
+
+/* The same member of the value and of all its sources. */
+static struct merged member_of(
+	struct arena *a, const struct merged *whole, const struct json *member)
+{
+	struct merged part = { .value = member };
+
+	vec_foreach (const struct setting_origin *, o, &whole->origins) {
+		struct setting_origin *copy = arena_alloc(a, sizeof(*copy));
+
+		*copy = *o;
+		copy->value = json_get(o->value, json_key(member));
+		if (!o->place.is_field && json_get(o->place.at, json_key(member)))
+			copy->place.at = json_get(o->place.at, json_key(member));
+		vec_add(a, &part.origins, copy);
+	}
+	return part;
+}
+
+/* A line for each part of the value that has one source. except: what the operation has instead. */
+static void parts_add(const struct writer *w, const char *field, const char *path, struct merged v,
+	const struct json *except)
+{
+	const bool is_limit = str_eq(field, "rateLimits");
+
+	if (json_is_object(v.value) && (*path || json_first(v.value))) {
+		json_foreach (member, v.value)
+			parts_add(w, field, joined(w->a, path, ".", json_key(member)),
+				member_of(w->a, &v, member), json_get(except, json_key(member)));
+		return;
+	}
+	if (!v.value || except)
+		return;
+	vec_foreach (const struct setting_origin *, o, &v.origins)
+		if (value_has(o->value, v.value) && !(is_limit && json_first(v.value))) {
+			const char *text = value_text(w->a, v.value);
+
+			line_add(w, field,
+				is_limit ? limit_text(w, POLICY_RESOURCE, text)
+					 : joined(w->a, path, ": ", text),
+				origin_text(w, o));
+			return;
+		}
+	json_foreach (element, v.value)
+		parts_add(w, field, path, (struct merged){ element, v.origins }, NULL);
+}
+
+static void setting_add(const struct writer *w, const struct setting_row *row)
+{
+	static const char *const elsewhere[] = { "basePath", "publishedVersion", "security", "open",
+		"scopes", "hidden", "backends" };
+	const struct contract_operation *op = w->x->compiled;
+	struct merged own = { 0 };
+
+	/* A default yields to the timeout and retries of a backend. */
+	if (word_is_among(row->field, elsewhere, ARRAY_LEN(elsewhere)) ||
+		(str_eq(row->field, "timeoutSeconds") && op->timeout_ms == 0) ||
+		(str_eq(row->field, "retries") && op->attempts == 0))
+		return;
+	if (row->levels & 1U << EXTENSION_AT_OPERATION)
+		own = setting_merge(w->x->m, w->x->op, row);
+	if (row->levels & 1U << EXTENSION_AT_ROOT)
+		parts_add(w, row->field, "", setting_merge(w->x->m, NULL, row),
+			row->merge == MERGE_ADDS ? NULL : own.value);
+	parts_add(w, row->field, "", own, NULL);
+	if (str_eq(row->field, "rateLimits"))
+		tiers_add(w);
+}
+
+/* What has no field. */
+static void others_add(const struct writer *w)
+{
+	static const char *const of_root[] = { "x-wso2-mutual-ssl", "x-wso2-transports",
+		"x-wso2-response-cache" };
+	const struct explained *x = w->x;
+	const struct contract_validation modes = validation_of(&x->m->contract, &x->op->contract);
+	const struct model_script *hooks[] = { x->m->hooks.request, x->op->hooks.request,
+		x->op->hooks.response, x->m->hooks.response };
+
+	if (x->settings->validate_requests && modes.requests == VALIDATION_COMPATIBLE)
+		line_add(w, "validation", "requests: on", "apim-config, enableRequestValidation");
+	if (x->settings->validate_responses && modes.responses == VALIDATION_COMPATIBLE)
+		line_add(w, "validation", "responses: on", "apim-config, enableResponseValidation");
+	for (size_t i = 0; i < ARRAY_LEN(hooks); i++)
+		if (hooks[i])
+			line_add(w, "hook", i < 2 ? "request" : "response",
+				place_text(w, hooks[i]->place));
+	for (size_t i = 0; i < ARRAY_LEN(of_root); i++) {
+		const struct place p = place_get(w->r, w->root, of_root[i]);
+
+		if (p.at)
+			line_add(w, of_root[i], value_text(w->a, p.at), place_text(w, p));
+	}
+}
+
+static void backends_add(const struct writer *w)
+{
+	const struct contract *c = w->x->contract;
+	const struct contract_endpoint *e;
+	const char *source;
+
+	if (!w->x->op->production) {
+		line_add(w, "backend",
+			w->x->op->is_mocked ? "the document's examples" : "only a sandbox",
+			place_text(w, w->x->op->place));
+		return;
+	}
+	e = &c->endpoints[w->x->compiled->endpoint];
+	source = place_text(w, w->x->op->production->place);
+	if (e->timeout_ms > 0 && w->x->compiled->timeout_ms == 0)
+		line_add(w, "timeoutSeconds", arena_printf(w->a, "%g", e->timeout_ms / 1000.0),
+			source);
+	if (e->retries > 0 && w->x->compiled->attempts == 0)
+		line_add(w, "retries", arena_printf(w->a, "%u", e->retries), source);
+	for (size_t i = 0; i < e->n_urls; i++) {
+		const struct contract_target *t = &c->targets[e->targets[i]];
+		const struct model_target *written = w->x->op->production->targets.at[i];
+		const char *text = arena_printf(w->a, "%s://%s%s%s", t->tls ? "https" : "http",
+			t->authority, t->path, w->x->forward);
+
+		if (e->n_weights > 1)
+			text = arena_printf(w->a, "%s, weight %u", text, e->weights[i]);
+		for (size_t k = 0; k < e->n_whens; k++)
+			if (e->whens[k].url == i)
+				text = joined(w->a, text, ", for the header ", e->whens[k].header);
+		line_add(w, "backend", text,
+			written->url && !str_eq(written->url, e->urls[i])
+				? "spec.environmentVariables"
+				: source);
+	}
+}
+
+struct json *explained_lines(const struct explained *x)
+{
+	struct reader *r = &x->m->reader;
+	const struct writer w = { r->a, x, r, { .path = "", .at = r->root }, json_array(r->a) };
+
+	line_add(&w, "operation", x->op->id, place_text(&w, x->op->place));
+	if (!x->compiled) {
+		line_add(&w, "hidden", "true", source_or(&w, x->op, "x-apim-hidden", ""));
+		return w.lines;
+	}
+	access_add(&w);
+	for (size_t i = 0; i < x->m->n_settings; i++)
+		if (x->m->settings[i].field)
+			setting_add(&w, &x->m->settings[i]);
+	others_add(&w);
+	backends_add(&w);
+	return w.lines;
+}

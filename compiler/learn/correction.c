@@ -1,0 +1,334 @@
+#include "compiler/learn/correction.h"
+
+#include <stdlib.h>
+
+#include "compiler/learn/locate.h"
+#include "compiler/schema/schema.h"
+#include "gateway/core/validate/body.h"
+#include "gateway/schema/schema.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+struct writer {
+	struct arena *a;
+	const struct resources *all;
+	struct json *actions;
+	const char *description; /* of the current correction */
+};
+
+/* The change of one schema that admits more values. */
+struct widening {
+	const struct json *schema;
+	unsigned int values;
+	struct json *update;
+	struct json *moved; /* the keywords that become the first alternative of an anyOf */
+	struct vec removed; /* const char * */
+};
+
+/* ---- sets of values ---- */
+
+/* By bit. */
+static const char *const value_names[] = { "string", "number", "integer", "boolean", "object",
+	"array", "null", "empty" };
+
+unsigned int values_named(const char *got)
+{
+	for (size_t i = 0; i < ARRAY_LEN(value_names); i++)
+		if (str_eq(got, value_names[i]))
+			return 1U << i;
+	return 0;
+}
+
+/* As a gateway has it. NULL: it is malformed. */
+static const struct schema *schema_compile(struct reader *r, const struct json *schema)
+{
+	struct schema_set *set = schema_set_new(r->a);
+	struct schemas *all = schemas_new(r->a);
+	struct place p = { .path = "", .at = schema };
+	struct contract_schema *list;
+	struct vec places = { 0 };
+	size_t number, n;
+	struct err err;
+
+	vec_add(r->a, &places, &p);
+	number = schemas_add(all, r, &places, true);
+	(void)schemas_finish(all, false);
+	list = schemas_list(all, &n);
+	for (size_t i = 0; i < n; i++) {
+		list[i].compiled = schema_set_add(
+			set, json_parse(r->a, list[i].text, strlen(list[i].text), &err), &err);
+		if (!list[i].compiled)
+			return NULL;
+	}
+	return schema_set_link(set, &n, &err) ? list[number].compiled : NULL;
+}
+
+static bool schema_admits(struct arena *a, const struct schema *s, struct value v)
+{
+	return schema_validate(a, s, &v, &(struct schema_options){ 0 }, NULL) == SCHEMA_VALID;
+}
+
+unsigned int values_refused(const struct reader *r, const struct json *schema, unsigned int values)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct toolkit_diagnostics ignored = { 0 };
+	struct reader own = *r;
+	const struct schema *s;
+
+	own.a = a;
+	own.diagnostics = &ignored;
+	s = schema_compile(&own, schema);
+	if (!s)
+		return values;
+	if (schema_admits(a, s, value_null()))
+		values &= ~(unsigned int)VALUE_NULL;
+	if (schema_admits(a, s, (struct value){ .text = "", .type = VALUE_STRING }))
+		values &= ~(unsigned int)VALUES_EMPTY_STRING;
+	return values & (~schema_types(s) | VALUE_NULL);
+}
+
+/* Without those that others include: alternatives of a oneOf must not overlap. */
+static unsigned int values_distinct(unsigned int values)
+{
+	return values & ~(unsigned int)((values & VALUE_NUMBER ? VALUE_INTEGER : 0) |
+					(values & VALUE_STRING ? VALUES_EMPTY_STRING : 0));
+}
+
+static struct json *alternatives_add(struct arena *a, struct json *list, unsigned int values)
+{
+	for (size_t i = 0; i < ARRAY_LEN(value_names); i++) {
+		const unsigned int bit = values & 1U << i;
+
+		if (bit == VALUES_EMPTY_STRING)
+			json_add(list, json_format(a, "{'type':'string','maxLength':0}"));
+		else if (bit == VALUE_ARRAY)
+			json_add(list, json_format(a, "{'type':'array','items':{}}"));
+		else if (bit)
+			json_add(list, json_format(a, "{'type':%s}", value_names[i]));
+	}
+	return list;
+}
+
+/* ---- actions ---- */
+
+static void action_add(struct writer *w, const char *target, const char *verb, const struct json *v)
+{
+	struct json *action = json_format(w->a, "{'target':%s}", target);
+
+	json_set_str(w->a, action, "description", w->description);
+	json_set(w->a, action, verb, json_dup(w->a, v));
+	json_add(w->actions, action);
+}
+
+static void removal_add(struct writer *w, const char *path, const char *below)
+{
+	action_add(w, arena_printf(w->a, "%s%s", path, below), "remove", json_boolean(w->a, true));
+}
+
+/* ---- more values ---- */
+
+static void keyword_move(struct arena *a, struct widening *k, const char *keyword)
+{
+	if (!json_get(k->schema, keyword))
+		return;
+	json_set(a, k->moved, keyword, json_dup(a, json_get(k->schema, keyword)));
+	vec_add(a, &k->removed, arena_dup(a, keyword));
+}
+
+static void type_widen(struct writer *w, struct widening *k)
+{
+	const struct json *type = json_get(k->schema, "type");
+	struct json *list = json_array(w->a);
+	unsigned int types = values_named(json_str(type));
+	unsigned int added;
+
+	json_foreach (v, type)
+		types |= values_named(json_str(v));
+	added = values_distinct(types | k->values) & ~types;
+	if (!type || added == 0)
+		return;
+	/* OpenAPI 3.0 has no lists of types. */
+	if (!w->all->is_2020 && !w->all->r->swagger2) {
+		keyword_move(w->a, k, "type");
+		return;
+	}
+	if (json_is_str(type)) {
+		json_add_str(w->a, list, json_str(type));
+		vec_add(w->a, &k->removed, arena_dup(w->a, "type"));
+	}
+	for (size_t i = 0; i < ARRAY_LEN(value_names); i++)
+		if (added & 1U << i)
+			json_add_str(w->a, list,
+				1U << i == VALUES_EMPTY_STRING ? "string" : value_names[i]);
+	json_set(w->a, k->update, "type", list);
+	if (added & VALUES_EMPTY_STRING)
+		json_set_int(w->a, k->update, "maxLength", 0);
+}
+
+static void enum_widen(struct arena *a, struct widening *k)
+{
+	struct json *list = json_array(a);
+
+	if (k->values & VALUE_NULL)
+		json_add(list, json_null(a));
+	if (k->values & VALUES_EMPTY_STRING)
+		json_add_str(a, list, "");
+	if (k->values & ~(unsigned int)(VALUE_NULL | VALUES_EMPTY_STRING))
+		keyword_move(a, k, "enum");
+	else if (json_get(k->schema, "enum"))
+		json_set(a, k->update, "enum", list);
+}
+
+static void string_widen(struct arena *a, struct widening *k)
+{
+	keyword_move(a, k, "format");
+	keyword_move(a, k, "pattern");
+	keyword_move(a, k, "minLength");
+	if (json_get_int(k->moved, "minLength", 0) <= 1)
+		json_remove(k->moved, "minLength");
+}
+
+/* Keywords about one type, such as `properties`, do not refuse the others and stay in place. */
+static void keywords_widen(struct writer *w, struct widening *k)
+{
+	static const char *const lists[] = { "anyOf", "oneOf" };
+	struct arena *a = w->a;
+	bool has_alternatives = false;
+	struct json *any;
+
+	type_widen(w, k);
+	enum_widen(a, k);
+	keyword_move(a, k, "const");
+	if (k->values & VALUES_EMPTY_STRING)
+		string_widen(a, k);
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		if (json_get(k->schema, lists[i])) {
+			json_set(a, k->update, lists[i],
+				alternatives_add(a, json_array(a), k->values));
+			has_alternatives = true;
+		}
+	if (!json_first(k->moved))
+		return;
+	any = alternatives_add(a, json_format(a, "[%j]", k->moved), k->values);
+	if (has_alternatives)
+		json_set(a, k->update, "allOf", json_format(a, "[{'anyOf':%j}]", any));
+	else
+		json_set(a, k->update, "anyOf", any);
+}
+
+static void values_admit(
+	struct writer *w, const char *path, const struct json *schema, unsigned int values)
+{
+	struct arena *a = w->a;
+	struct widening k = { .schema = schema,
+		.values = values_distinct(values),
+		.update = json_object(a),
+		.moved = json_object(a) };
+	size_t i = 0;
+
+	if (values == 0)
+		return;
+	if ((values & VALUE_NULL) && !w->all->is_2020) {
+		json_set_bool(a, k.update, w->all->r->swagger2 ? "x-nullable" : "nullable", true);
+		k.values &= ~(unsigned int)VALUE_NULL;
+	}
+	keyword_move(a, &k, "$ref");
+	if (k.values)
+		keywords_widen(w, &k);
+	else if (json_first(k.moved)) /* before 3.1, keywords beside $ref are ignored */
+		json_set(a, k.update, "allOf", json_format(a, "[%j]", k.moved));
+	json_foreach (v, k.values ? json_get(schema, "allOf") : NULL)
+		values_admit(w, arena_printf(a, "%s.allOf[%zu]", path, i++), v,
+			values_refused(w->all->r, v, k.values));
+	vec_foreach (const char *, keyword, &k.removed)
+		removal_add(
+			w, path, *keyword == '$' ? "['$ref']" : arena_printf(a, ".%s", keyword));
+	if (json_first(k.update))
+		action_add(w, path, "update", k.update);
+}
+
+/* ---- corrections ---- */
+
+static const char *reason_describe(struct arena *a, const struct correction *c)
+{
+	static const char *const words[] = { "a string", "a number", "an integer", "a boolean",
+		"an object", "an array", "null", "an empty string" };
+	const char *text = NULL;
+
+	if (c->kind == CORRECTION_ANY_OF)
+		return "matched several alternatives";
+	for (size_t i = 0; i < ARRAY_LEN(words); i++)
+		if (c->values & 1U << i)
+			text = text ? arena_printf(a, "%s or %s", text, words[i]) : words[i];
+	return text ? arena_printf(a, "had %s", text) : "lacked it";
+}
+
+/* n_removed: the members that have left this `required`, with this one. */
+static void correction_write(struct writer *w, const struct correction *c, size_t n_removed)
+{
+	struct arena *a = w->a;
+
+	if (c->n_calls > 0) /* a proposal is counted by its comment */
+		w->description = arena_printf(a, "%zu call%s %s in the %s", c->n_calls,
+			c->n_calls == 1 ? "" : "s", reason_describe(a, c),
+			!c->in_response ? "request"
+			: c->in_request ? "request or response"
+					: "response");
+	switch (c->kind) {
+	case CORRECTION_VALUES:
+		values_admit(w, c->path, c->at, c->values);
+		break;
+	case CORRECTION_OPTIONAL_MEMBER:
+		removal_add(w, c->path,
+			arena_printf(a, ".required[?@ == %s]", site_quote(a, c->member)));
+		/* Before 3.1, the list must not be empty. */
+		if (!w->all->is_2020 && n_removed == json_len(json_get(c->at, "required")))
+			removal_add(w, c->path, ".required");
+		break;
+	case CORRECTION_ANY_OF:
+		action_add(w, c->path, "update", json_format(a, "{'anyOf':[]}"));
+		action_add(w, arena_printf(a, "%s.anyOf", c->path), "copy",
+			json_string(a, arena_printf(a, "%s.oneOf", c->path)));
+		removal_add(w, c->path, ".oneOf");
+		break;
+	case CORRECTION_OPTIONAL:
+		action_add(w, c->path, "update", json_format(a, "{'required':false}"));
+		break;
+	case CORRECTION_EMPTY_PARAMETER:
+		action_add(w, c->path, "update", json_format(a, "{'allowEmptyValue':true}"));
+		break;
+	}
+}
+
+/* A place comes after those below it, because its correction may move them. */
+static int corrections_compare(const void *x, const void *y)
+{
+	const struct correction *p = *(const struct correction *const *)x;
+	const struct correction *q = *(const struct correction *const *)y;
+
+	if (p->at == q->at)
+		return p->kind != q->kind ? (int)p->kind - (int)q->kind
+					  : strcmp(p->member, q->member);
+	if (str_starts(p->path, q->path) || str_starts(q->path, p->path))
+		return strcmp(q->path, p->path);
+	return strcmp(p->path, q->path);
+}
+
+struct json *corrections_write(const struct resources *all, struct vec *corrections)
+{
+	struct writer w = { .a = all->r->a, .all = all, .actions = json_array(all->r->a) };
+	const struct json *before = NULL;
+	size_t n_removed = 0;
+
+	if (corrections->n > 1)
+		qsort(corrections->at, corrections->n, sizeof(void *), corrections_compare);
+	vec_foreach (const struct correction *, c, corrections) {
+		n_removed =
+			(c->at == before ? n_removed : 0) + (c->kind == CORRECTION_OPTIONAL_MEMBER);
+		before = c->at;
+		correction_write(&w, c, n_removed);
+	}
+	return w.actions;
+}

@@ -1,0 +1,368 @@
+#include "compiler/learn/learn.h"
+
+#include <stdlib.h>
+
+#include "compiler/bundle.h"
+#include "compiler/learn/correction.h"
+#include "compiler/learn/unknown_call.h"
+#include "compiler/openapi/spelling.h"
+#include "gateway/core/refusal.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+
+enum {
+	MAX_NOTES = 10 * 1000, /* of each list: callers can invent any number of names and paths */
+	MAX_SHOWN_NOTES = 1000,
+};
+
+/* A comment of the overlay. */
+struct note {
+	struct proposal proposal;
+	size_t n_calls;
+};
+
+struct notes {
+	struct map by_text;
+	struct vec list;
+};
+
+/* What one cause of one operation leads to. Neither: the document admits it already. */
+struct lesson {
+	struct correction *correction;
+	struct proposal note;
+};
+
+struct learner {
+	struct arena *a;
+	struct model *model;
+	struct resources *resources;
+	struct map operations; /* by id */
+	struct map lessons;    /* by operation, status and cause */
+	struct map by_place;   /* struct correction * */
+	struct vec corrections;
+	struct notes violations;
+	struct notes paths;
+	struct notes rules;
+	struct map written; /* the proposed actions, by their text */
+	size_t n_lines;
+	size_t n_calls;	  /* that the backend answered with 2xx */
+	size_t n_ignored; /* others with violations that are not used */
+};
+
+struct learner *learner_new(struct model *m)
+{
+	struct learner *l = arena_alloc(m->reader.a, sizeof(*l));
+
+	*l = (struct learner){
+		.a = m->reader.a, .model = m, .resources = resources_index(&m->reader)
+	};
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (struct model_operation *, op, &p->operations)
+			map_set(l->a, &l->operations, span_of(op->id), op);
+	return l;
+}
+
+/* ---- comments ---- */
+
+static void note_add(struct arena *a, struct notes *to, struct proposal p)
+{
+	struct note *n = map_get(&to->by_text, span_of(p.text));
+
+	if (!n && to->list.n < MAX_NOTES) {
+		n = arena_alloc(a, sizeof(*n));
+		n->proposal = (struct proposal){ arena_dup(a, p.text), json_dup(a, p.actions),
+			p.otherwise, json_dup(a, p.alternative), p.is_rule };
+		map_set(a, &to->by_text, span_of(p.text), n);
+		vec_add(a, &to->list, n);
+	}
+	if (n)
+		n->n_calls++;
+}
+
+static int notes_compare(const void *x, const void *y)
+{
+	const struct note *p = *(const struct note *const *)x;
+	const struct note *q = *(const struct note *const *)y;
+
+	if (p->n_calls != q->n_calls)
+		return p->n_calls > q->n_calls ? -1 : 1;
+	return strcmp(p->proposal.text, q->proposal.text);
+}
+
+/* YAML also ends a line at U+0085 and U+2028, which document_text escapes. */
+static const char *line_of(struct arena *a, const struct json *v)
+{
+	struct err ignored;
+
+	return span_of(document_text(a, &(struct toolkit_document){ .root = v }, &ignored)).at;
+}
+
+/* All but actions has "##", and so stays a comment if one "#" is removed from each line. */
+static void note_write(struct learner *l, struct str *s, const struct note *n)
+{
+	const struct proposal *p = &n->proposal;
+
+	str_addf(s, "##   %zu call%s: ", n->n_calls, n->n_calls == 1 ? "" : "s");
+	for (const unsigned char *c = (const unsigned char *)p->text; *c; c++)
+		str_addf(s, *c < ' ' || *c > '~' ? "\\x%02x" : "%c", *c);
+	str_addc(s, '\n');
+	json_foreach (action, p->actions) {
+		const char *line = line_of(l->a, action);
+		const struct span key = span_of(line);
+
+		if (!map_get(&l->written, key))
+			str_addf(s, "#- %s\n", line);
+		map_set(l->a, &l->written, key, l);
+	}
+	if (p->otherwise)
+		str_addf(s, "##   %s:\n##- %s\n", p->otherwise, line_of(l->a, p->alternative));
+}
+
+static void notes_write(struct learner *l, struct str *s, const char *heading, struct vec *notes)
+{
+	if (notes->n == 0)
+		return;
+	qsort(notes->at, notes->n, sizeof(void *), notes_compare);
+	str_addf(s, "\n## %s\n", heading);
+	for (size_t i = 0; i < notes->n && i < MAX_SHOWN_NOTES; i++)
+		note_write(l, s, notes->at[i]);
+	if (notes->n > MAX_SHOWN_NOTES)
+		str_add(s, "##   and more\n");
+}
+
+/* ---- causes ---- */
+
+static const char *text_get(const struct json *object, const char *key)
+{
+	return span_of(json_get_str(object, key)).at;
+}
+
+/* The values that a correction of this keyword would admit; 0: the log does not tell which. */
+static unsigned int cause_values(const struct json *cause)
+{
+	static const char *const of_values[] = { "enum", "format", "pattern", "minLength", "anyOf",
+		"oneOf" };
+	const char *keyword = text_get(cause, "keyword");
+	const unsigned int got = values_named(text_get(cause, "got"));
+
+	if (word_is_among(keyword, of_values, ARRAY_LEN(of_values)))
+		return got & (VALUE_NULL | VALUES_EMPTY_STRING);
+	return str_eq(keyword, "type") ? got : 0;
+}
+
+/* False: there is no correction. Without ret->at, none is needed. */
+static bool absence_correct(const struct site *s, const char *member, struct correction *ret)
+{
+	const struct model_parameter *p = s->parameter;
+	const struct json *whole = p ? p->place.at : s->body;
+
+	if (member && !(p && p->in == PARAMETER_IN_FORM)) {
+		json_foreach (v, json_get(s->schema, "required"))
+			if (str_eq(json_str(v), member))
+				*ret = (struct correction){ .kind = CORRECTION_OPTIONAL_MEMBER,
+					.at = s->schema,
+					.member = json_str(v) };
+		return s->schema != NULL;
+	}
+	ret->kind = CORRECTION_OPTIONAL;
+	ret->at = json_get_bool(whole, "required", false) ? whole : NULL;
+	return whole != NULL;
+}
+
+/* The same for any cause. */
+static bool cause_correct(const struct learner *l, const struct site *s, const struct json *cause,
+	struct correction *ret)
+{
+	const struct model_parameter *p = s->parameter;
+	const char *keyword = text_get(cause, "keyword");
+
+	if (str_eq(keyword, "required"))
+		return absence_correct(s, json_get_str(cause, "member"), ret);
+	if (str_eq(keyword, "oneOf") && str_eq(text_get(cause, "got"), "several")) {
+		ret->kind = CORRECTION_ANY_OF;
+		ret->at = json_get(s->schema, "oneOf") ? s->schema : NULL;
+		return !ret->at != !json_get(s->schema, "anyOf");
+	}
+	ret->values = cause_values(cause);
+	if (!s->use || ret->values == 0)
+		return false;
+	if (p && p->in != PARAMETER_IN_PATH && ret->values == VALUES_EMPTY_STRING) {
+		ret->kind = CORRECTION_EMPTY_PARAMETER;
+		ret->at = p->allows_empty ? NULL : p->place.at;
+	} else if (values_refused(&l->model->reader, s->use, ret->values)) {
+		ret->at = s->use;
+	}
+	return true;
+}
+
+static struct correction *correction_merge(struct learner *l, struct correction c)
+{
+	const struct span key =
+		span_of(arena_printf(l->a, "%p %d %s", (const void *)c.at, (int)c.kind, c.member));
+	struct correction *known = map_get(&l->by_place, key);
+
+	if (!known) {
+		c.path = site_path(l->a, l->model->reader.root, c.at);
+		known = memcpy(arena_alloc(l->a, sizeof(c)), &c, sizeof(c));
+		map_set(l->a, &l->by_place, key, known);
+		vec_add(l->a, &l->corrections, known);
+	}
+	known->values |= c.values;
+	return known;
+}
+
+static const char *cause_describe(const struct learner *l, const char *operation,
+	const struct site *s, const struct json *cause)
+{
+	const bool is_request = json_get(cause, "request");
+	const char *member = json_get_str(cause, "member");
+	const char *place = s->schema
+				    ? site_path(l->a, l->model->reader.root, s->schema)
+				    : arena_printf(l->a, "%.200s, %.200s%.400s", operation,
+					      text_get(cause, is_request ? "request" : "response"),
+					      text_get(cause, "schema"));
+
+	return arena_printf(l->a, "the %s violated %.40s at %s%s%.200s",
+		is_request ? "request" : "response", text_get(cause, "keyword"), place,
+		member ? ", with the member " : "", member ? site_quote(l->a, member) : "");
+}
+
+static struct lesson *lesson_new(
+	struct learner *l, const char *operation, int status, const struct json *cause)
+{
+	const struct model_operation *op = map_get(&l->operations, span_of(operation));
+	const struct site s = op ? site_find(l->resources, op, status, cause) : (struct site){ 0 };
+	struct lesson *lesson = arena_alloc(l->a, sizeof(*lesson));
+	struct correction c = { .member = "" };
+	const bool is_known = cause_correct(l, &s, cause, &c);
+	/* These often carry credentials. */
+	const bool needs_review = s.parameter && (s.parameter->in == PARAMETER_IN_HEADER ||
+							 s.parameter->in == PARAMETER_IN_COOKIE);
+
+	if (is_known && (!c.at || !needs_review)) {
+		lesson->correction = c.at ? correction_merge(l, c) : NULL;
+		return lesson;
+	}
+	lesson->note = (struct proposal){ cause_describe(l, operation, &s, cause),
+		.actions = json_array(l->a) };
+	if (is_known) {
+		c.path = site_path(l->a, l->model->reader.root, c.at);
+		lesson->note.actions = corrections_write(
+			l->resources, &(struct vec){ .at = (void *[]){ &c }, .n = 1 });
+	} else if (op) {
+		proposal_admit(&l->model->reader, op, &s, cause, &lesson->note);
+	}
+	return lesson;
+}
+
+static void cause_read(
+	struct learner *l, const char *operation, int status, const struct json *cause)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct span key = span_of(
+		arena_printf(scratch, "%s %d %s", operation, status, json_text(scratch, cause)));
+	struct lesson *lesson = map_get(&l->lessons, key);
+	struct correction *c;
+
+	if (!lesson && l->violations.list.n + l->rules.list.n >= MAX_NOTES &&
+		!json_get(cause, "got") && !str_eq(text_get(cause, "keyword"), "required"))
+		return;
+	if (!lesson) {
+		lesson = lesson_new(l, operation, status, cause);
+		map_set(l->a, &l->lessons, key, lesson);
+	}
+	if (lesson->note.text)
+		note_add(l->a, lesson->note.is_rule ? &l->rules : &l->violations, lesson->note);
+	c = lesson->correction;
+	if (!c)
+		return;
+	c->n_calls += c->last_call != l->n_lines;
+	c->last_call = l->n_lines;
+	*(json_get(cause, "request") ? &c->in_request : &c->in_response) = true;
+}
+
+/* ---- lines ---- */
+
+static bool refused_path_read(struct learner *l, const struct json *line, bool needs_slashes)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const char *base = l->model->base_path;
+	const char *path = text_get(line, "path");
+
+	if (!str_starts(path, base) || !strchr("/", path[strlen(base)]))
+		return false;
+	path += strlen(base);
+	if (needs_slashes)
+		note_add(l->a, &l->violations,
+			(struct proposal){ "the path had an encoded slash",
+				.actions = json_format(scratch,
+					"[{'target':'$','update':{'x-apim-encoded-slashes':true}}]") });
+	else if (!str_eq(text_get(line, "detail"), "hidden"))
+		note_add(l->a, &l->paths,
+			unknown_call_propose(
+				scratch, l->model, text_get(line, "method"), *path ? path : "/"));
+	return true;
+}
+
+bool learner_read(struct learner *l, const struct json *line)
+{
+	const int64_t status = json_get_int(line, "status", 0);
+	const char *reason = text_get(line, "reason");
+	const bool is_of_backend = json_get(line, "upstream_ms") && !json_get(line, "fault");
+	const bool is_success = is_of_backend && status / 100 == 2;
+	const bool needs_slashes = str_eq(reason, "encoded slash in the path") &&
+				   !l->model->contract.allows_encoded_slashes;
+	bool is_ignored = false;
+
+	if (json_get(line, "api") && (!str_eq(text_get(line, "api"), l->model->title) ||
+					     !str_eq(text_get(line, "version"), l->model->version)))
+		return false;
+	if (needs_slashes || str_eq(reason, refusals[REFUSAL_NO_PATH].reason) ||
+		str_eq(reason, refusals[REFUSAL_NO_METHOD].reason))
+		return refused_path_read(l, line, needs_slashes);
+	if (!json_get(line, "api"))
+		return false;
+	l->n_lines++;
+	l->n_calls += is_success;
+	if (is_success && !json_get(line, "causes") &&
+		(json_get(line, "violations") || json_get(line, "response_violations")))
+		note_add(l->a, &l->violations,
+			(struct proposal){
+				.text = "the log has no causes; the gateway's image must be of version 0.2.0 or later" });
+	json_foreach (cause, json_get(line, "causes"))
+		if (json_get(cause, "request") ? is_success : is_of_backend)
+			cause_read(l, text_get(line, "operation"), (int)status, cause);
+		else
+			is_ignored = true;
+	l->n_ignored += is_ignored;
+	return true;
+}
+
+const char *learner_overlay(struct learner *l, const char *extends)
+{
+	struct json *overlay =
+		json_format(l->a, "{'overlay':'1.1.0','info':{'title':%s,'version':'1'}}",
+			arena_printf(l->a, "Corrections to %s", l->model->title));
+	const struct json *actions = corrections_write(l->resources, &l->corrections);
+	struct str s;
+
+	json_set_str(l->a, overlay, "extends", extends);
+	str_init(&s, l->a, JSON_MAX_TEXT);
+	str_addf(&s,
+		"## Review each action: any caller can send what a lax backend accepts.\n"
+		"## Calls that the backend answered with 2xx: %zu. Other calls with violations, not used: %zu.\n%s",
+		l->n_calls, l->n_ignored, yaml_text(l->a, overlay));
+	str_addf(&s, "actions:\n%s", json_first(actions) ? yaml_text(l->a, actions) : "");
+	notes_write(l, &s, "Not admitted. Correct the sender, or remove the # before the action:",
+		&l->violations.list);
+	notes_write(l, &s,
+		"Not in the document. Remove the # if the backend serves it; a new operation has no scopes of its own:",
+		&l->paths.list);
+	notes_write(l, &s,
+		"Not for this file. Append these rules, without the #, to spec.operations of the API:",
+		&l->rules.list);
+	return s.ptr;
+}

@@ -1,0 +1,231 @@
+#include "compiler/learn/locate.h"
+
+#include <ctype.h>
+
+#include "compiler/openapi/reference.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/schema/lower.h"
+#include "gateway/core/validate/media.h"
+#include "gateway/schema/schema.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* ---- the parts of an operation ---- */
+
+static const struct json *followed(const struct reader *r, const struct json *v)
+{
+	return reference_followed(r->a, r->root, v);
+}
+
+/* place: "query seats" */
+static const struct model_parameter *parameter_find(
+	struct arena *a, const struct model_operation *op, const char *place)
+{
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		if (p->in != PARAMETER_UNKNOWN &&
+			str_eq(place, arena_printf(a, "%s %s", parameter_in_names[p->in], p->name)))
+			return p;
+	return NULL;
+}
+
+const struct json *site_request(const struct reader *r, const struct model_operation *op)
+{
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		if (r->swagger2 && p->in == PARAMETER_IN_BODY)
+			return p->place.at;
+	return followed(r, op->request_body.at);
+}
+
+static const struct json *response_find(
+	const struct reader *r, const struct model_operation *op, int status)
+{
+	const int wanted[] = { status, status / 100, 0 };
+	uint16_t own;
+
+	for (size_t i = 0; i < ARRAY_LEN(wanted); i++)
+		json_foreach (v, op->responses.at)
+			if (json_key(v) && model_status_parse(json_key(v), &own) &&
+				own == wanted[i])
+				return followed(r, v);
+	return NULL;
+}
+
+static const struct json *body_schema(
+	const struct reader *r, const struct json *body, const char *type)
+{
+	json_foreach (v, json_get(body, "content"))
+		if (span_is_nocase(media_essence(span_of(json_key(v))), type) &&
+			json_get(followed(r, v), "schema"))
+			return json_get(followed(r, v), "schema");
+	/* A type of x-apim-json-types has the schema of JSON. */
+	json_foreach (v, strchr(type, '/') ? json_get(body, "content") : NULL)
+		if (media_format_of(media_essence(span_of(json_key(v)))) == MEDIA_JSON)
+			return json_get(followed(r, v), "schema");
+	return strchr(type, '/') ? json_get(body, "schema") : NULL;
+}
+
+/* ---- schemas ---- */
+
+/* A JSON pointer that is no part of a URI. */
+static struct vec steps_split(struct arena *a, const char *pointer)
+{
+	struct str s;
+
+	str_init(&s, a, 3 * strlen(pointer) + 1);
+	for (; *pointer; pointer++)
+		str_addn(&s, *pointer == '%' ? "%25" : pointer, *pointer == '%' ? 3 : 1);
+	return reference_tokens(a, s.ptr);
+}
+
+static struct located ref_follow(struct resources *all, struct located s)
+{
+	const char *ref = json_get_str(s.place.at, "$ref");
+	struct located target;
+
+	return ref && resources_resolve(all, s.resource, ref, &target) ? target
+								       : (struct located){ 0 };
+}
+
+/* A contract has no schema that only refers to another. */
+static struct located aliases_skip(struct resources *all, struct located s)
+{
+	for (int i = 0; i < SCHEMA_MAX_CHAIN && schema_has_only_ref(all, s); i++)
+		s = ref_follow(all, s);
+	return s;
+}
+
+static struct located subtype_find(struct resources *all, struct located s, const char *value)
+{
+	struct discriminator_table table;
+
+	if (discriminator_read(all, &(struct subtypes){ 0 }, s, &table))
+		vec_foreach (const struct selection *, one, &table.selections)
+			if (str_eq(one->value, value))
+				return one->schema;
+	return (struct located){ 0 };
+}
+
+/* name is NULL for a keyword with one schema. */
+static struct located step_take(
+	struct resources *all, struct located s, const char *keyword, const char *name)
+{
+	const struct json *v = json_get(s.place.at, keyword);
+
+	if (str_eq(keyword, "$ref"))
+		return ref_follow(all, s);
+	if (str_eq(keyword, "discriminator"))
+		return subtype_find(all, s, name);
+	v = name ? reference_child(v, name) : keyword_has_schema(keyword) ? v : NULL;
+	return resources_locate(all, s.resource, (struct place){ .path = "", .at = v });
+}
+
+static void steps_follow(
+	struct resources *all, const struct json *root, struct vec steps, struct site *ret)
+{
+	static const char *const in_place[] = { "$ref", "allOf", "anyOf", "oneOf" };
+	struct located s = resources_locate(all, NULL, (struct place){ .path = "", .at = root });
+	const struct json *use = root;
+
+	s = aliases_skip(all, s);
+	for (size_t i = 0; i < steps.n && s.place.at;) {
+		const char *keyword = steps.at[i++];
+		const bool has_name =
+			i < steps.n && !str_eq(keyword, "items") &&
+			(keyword_has_schemas(keyword) || str_eq(keyword, "discriminator"));
+
+		s = step_take(all, s, keyword, has_name ? steps.at[i++] : NULL);
+		if (!word_is_among(keyword, in_place, ARRAY_LEN(in_place))) {
+			use = s.place.at;
+			ret->parameter = NULL;
+		}
+		s = aliases_skip(all, s);
+	}
+	if (json_is_object(s.place.at)) {
+		ret->schema = s.place.at;
+		ret->use = use;
+	}
+}
+
+/* In Swagger 2, the fields of a form are parameters. Takes the steps to the field. */
+static const struct model_parameter *form_field_find(
+	struct arena *a, const struct model_operation *op, const char *name, struct vec *steps)
+{
+	if (steps->n >= 2) {
+		name = steps->at[1];
+		*steps = (struct vec){ .at = steps->at + 2, .n = steps->n - 2 };
+	}
+	return name ? parameter_find(a, op, arena_printf(a, "formData %s", name)) : NULL;
+}
+
+struct site site_find(struct resources *all, const struct model_operation *op, int status,
+	const struct json *cause)
+{
+	const struct reader *r = all->r;
+	const char *request = json_get_str(cause, "request");
+	const char *part = request ? request : span_of(json_get_str(cause, "response")).at;
+	const char *location = json_get_str(cause, "schema");
+	const struct json *body = request ? site_request(r, op) : response_find(r, op, status);
+	const struct model_parameter *p = parameter_find(r->a, op, request);
+	struct vec steps = steps_split(r->a, span_of(location).at);
+	const struct json *root = body_schema(r, body, part);
+	struct site site = { .body = str_eq(request, "body") ? body : NULL };
+
+	if (request && !p && !body)
+		p = form_field_find(r->a, op, json_get_str(cause, "member"), &steps);
+	if (p)
+		root = p->content.at ? json_get(followed(r, json_first(p->content.at)), "schema")
+				     : p->schema.at;
+	site.parameter = p;
+	if (root && location)
+		steps_follow(all, root, steps, &site);
+	return site;
+}
+
+/* ---- JSONPath ---- */
+
+const char *site_quote(struct arena *a, const char *text)
+{
+	const char *json = json_text(a, json_string(a, text));
+
+	return strpbrk(json, "\\'") ? json : arena_printf(a, "'%s'", text);
+}
+
+static bool name_is_plain(const char *name)
+{
+	for (const char *c = name; *c; c++)
+		if (!isalnum((unsigned char)*c) && *c != '_')
+			return false;
+	return *name && !isdigit((unsigned char)*name);
+}
+
+/* NULL: v is not below `from`. */
+static const char *segments_find(struct arena *a, const struct json *from, const struct json *v)
+{
+	size_t i = 0;
+
+	if (from == v)
+		return "";
+	json_foreach (m, from) {
+		const char *rest = segments_find(a, m, v);
+
+		/* A generator may change the order of parameters. */
+		if (rest && json_is_array(from) && json_get_str(m, "name") && json_get_str(m, "in"))
+			return arena_printf(a, "[?@.name == %s && @.in == %s]%s",
+				site_quote(a, json_get_str(m, "name")),
+				site_quote(a, json_get_str(m, "in")), rest);
+		if (rest && json_is_array(from))
+			return arena_printf(a, "[%zu]%s", i, rest);
+		if (rest && name_is_plain(json_key(m)))
+			return arena_printf(a, ".%s%s", json_key(m), rest);
+		if (rest)
+			return arena_printf(a, "[%s]%s", site_quote(a, json_key(m)), rest);
+		i++;
+	}
+	return NULL;
+}
+
+const char *site_path(struct arena *a, const struct json *root, const struct json *v)
+{
+	return arena_printf(a, "$%s", span_of(segments_find(a, root, v)).at);
+}

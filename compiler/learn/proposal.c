@@ -1,0 +1,109 @@
+#include "compiler/learn/proposal.h"
+
+#include "compiler/openapi/reference.h"
+#include "gateway/core/validate/body.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+struct json *proposal_update(
+	const struct reader *r, const struct json *at, const struct json *update)
+{
+	return json_format(r->a, "{'target':%s,'update':%j}", site_path(r->a, r->root, at), update);
+}
+
+static struct json *type_declare(const struct reader *r, const struct model_operation *op,
+	const char *type, const struct json *schema)
+{
+	struct json *list = json_array(r->a);
+
+	if (!r->swagger2)
+		return proposal_update(r, site_request(r, op),
+			json_format(r->a,
+				schema ? "{'content':{%s:{'schema':%j}}}" : "{'content':{%s:{}}}",
+				type, schema));
+	if (!json_get(op->place.at, "consumes"))
+		list = json_is_array(op->consumes.at) ? json_dup(r->a, op->consumes.at)
+						      : json_format(r->a, "['application/json']");
+	json_add_str(r->a, list, type);
+	return proposal_update(r, op->place.at, json_format(r->a, "{'consumes':%j}", list));
+}
+
+/* Unless they are given a type, fetch() labels JSON as text/plain, and curl as a form. */
+static void type_propose(const struct reader *r, const struct model_operation *op, const char *type,
+	struct proposal *to)
+{
+	const enum media_format format = media_format_of(span_of(type));
+	const struct json *body = site_request(r, op);
+	const struct json *schema = json_get(body, "schema");
+	struct json *declared;
+
+	json_foreach (v, json_get(body, "content"))
+		if (media_format_of(media_essence(span_of(json_key(v)))) == MEDIA_JSON)
+			schema = json_get(v, "schema");
+	declared = type_declare(r, op, type, format == MEDIA_OTHER ? NULL : schema);
+	to->text = arena_printf(r->a, "%s, with the type %s", to->text, type);
+	if (!schema ||
+		(format != MEDIA_JSON && format != MEDIA_FORM && !str_eq(type, "text/plain"))) {
+		json_add(to->actions, declared);
+		return;
+	}
+	json_add(to->actions, proposal_update(r, op->place.at,
+				      json_format(r->a, "{%s:[%s]}", EXTENSION_JSON_TYPES, type)));
+	to->otherwise = format == MEDIA_JSON ? NULL : "If these bodies are not JSON";
+	to->alternative = declared;
+}
+
+/* NULL: the schema lacks the keyword. */
+static struct json *keyword_lift(
+	const struct reader *r, const struct json *schema, const char *keyword, const char *member)
+{
+	bool is_leaf = true;
+
+	if (schema && member && str_ends(keyword, "Properties") &&
+		span_is_printable(span_of(member)))
+		return proposal_update(
+			r, schema, json_format(r->a, "{'properties':{%s:{}}}", member));
+	if (member && str_ends(keyword, "Only"))
+		schema = json_path(schema, "properties", member, NULL);
+	if (str_eq(keyword, "enum") && !json_get(schema, keyword))
+		keyword = "const";
+	if (!json_get(schema, keyword))
+		schema = reference_followed(r->a, r->root, schema);
+	if (!json_get(schema, keyword))
+		return NULL;
+	json_foreach (v, schema)
+		is_leaf &= !keyword_has_schema(json_key(v)) && !keyword_has_schemas(json_key(v));
+	/* An earlier action may have moved the keyword into an alternative. */
+	return json_format(r->a, "{'target':%s,'remove':true}",
+		arena_printf(r->a, "%s%s%s", site_path(r->a, r->root, schema), is_leaf ? ".." : ".",
+			keyword));
+}
+
+void proposal_admit(const struct reader *r, const struct model_operation *op, const struct site *s,
+	const struct json *cause, struct proposal *to)
+{
+	const char *keyword = span_of(json_get_str(cause, "keyword")).at;
+	const char *got = span_of(json_get_str(cause, "got")).at;
+	struct json *lifted = keyword_lift(r, s->schema, keyword, json_get_str(cause, "member"));
+
+	if (lifted) {
+		json_add(to->actions, lifted);
+	} else if (str_eq(keyword, "content") && body_type_ok(got) && !strchr(got, '*')) {
+		type_propose(r, op, got, to);
+	} else if (str_eq(got, "large")) {
+		to->text = arena_printf(r->a, "%s, which is too large to be validated", to->text);
+		to->is_rule = true;
+		json_add(to->actions,
+			json_format(r->a, "{'match':%s,'maxBodySize':%s}", op->id,
+				arena_printf(r->a, "%dMi", BODY_MAX_LARGE_BYTES >> 20)));
+	} else {
+		to->text = arena_printf(r->a, "%s%s; this exempts the whole operation", to->text,
+			str_eq(keyword, "end") ? ", which did not end" : "");
+		to->is_rule = true;
+		json_add(to->actions, json_format(r->a, "{'match':%s,'validation':%j}", op->id,
+					      json_format(r->a, json_get(cause, "request")
+									? "{'requests':'report'}"
+									: "{'responses':'none'}")));
+	}
+}

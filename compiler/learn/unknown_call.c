@@ -1,0 +1,197 @@
+#include "compiler/learn/unknown_call.h"
+
+#include <ctype.h>
+
+#include "gateway/core/http/segment.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MIN_ID_DIGITS = 4,  /* "sha256" is a word */
+	MIN_RANDOM_ID = 16, /* characters, with at least two digits */
+};
+
+/* The beginning of a call that a path of the document matches. */
+struct prefix {
+	const struct model_path *path;
+	size_t n;	  /* bytes of its template */
+	const char *last; /* the call from the last matched segment on */
+	const char *rest; /* and behind that segment */
+	size_t score;
+};
+
+static struct span segment_first(const char *path)
+{
+	return (struct span){ path + 1, strcspn(path + 1, "/") };
+}
+
+/* The order of the scores is: a whole match, more segments, more literal ones. */
+static struct prefix prefix_match(const struct model_path *path, const char *call)
+{
+	struct prefix p = { path, 0, call, call, 0 };
+
+	for (uint32_t i = 1; path->template[p.n] && *p.rest; i++) {
+		const char *tail = path->template + p.n;
+		const struct span own = segment_first(tail), value = segment_first(p.rest);
+		const bool takes_all =
+			span_is(own, "*") ||
+			(i == path->spanning &&
+				segments_match_spanning(span_of(tail), span_of(p.rest)));
+
+		if (!takes_all && !segment_matches(own, value))
+			break;
+		p.last = p.rest;
+		p.n += takes_all ? strlen(tail) : own.n + 1;
+		p.rest += takes_all ? strlen(p.rest) : value.n + 1;
+		p.score += CONTRACT_MAX_SEGMENTS +
+			   (takes_all ? contract_template_segment(tail, strchr(tail, '\0')) - 1
+				      : !segment_has_parameter(own));
+	}
+	p.score += !path->template[p.n] && !*p.rest ? UINT16_MAX : 0;
+	return p;
+}
+
+/* ---- a new operation ---- */
+
+/* "17", "job-17", a UUID, a digest, or what cannot stand in a template. Not "v1.0". */
+static bool segment_is_id(struct span s)
+{
+	const bool is_version = s.n > 1 && *s.at == 'v' && isdigit((unsigned char)s.at[1]);
+	size_t n_digits = 0;
+
+	for (const char *c = s.at; c < s.at + s.n; c++) {
+		const size_t n = strspn(c, "0123456789");
+
+		if (!isalnum((unsigned char)*c) && !strchr("-._~:$", *c))
+			return true;
+		if (n > 0 && !is_version && !isalnum((unsigned char)c[-1]) &&
+			!isalnum((unsigned char)c[n]))
+			return true;
+		n_digits += n > 0;
+	}
+	return n_digits >= (s.n < MIN_RANDOM_ID ? MIN_ID_DIGITS : 2);
+}
+
+static const char *template_fold(struct arena *a, struct prefix p)
+{
+	const char *template = arena_dupn(a, p.path->template, p.n);
+
+	for (const char *c = p.rest; *c; c += segment_first(c).n + 1) {
+		const struct span s = segment_first(c);
+		const char *name = "{id}";
+
+		for (int i = 2; strstr(template, name); i++)
+			name = arena_printf(a, "{id%d}", i);
+		template = arena_printf(
+			a, "%s/%s", template, segment_is_id(s) ? name : arena_dupn(a, s.at, s.n));
+	}
+	return template;
+}
+
+static struct json *parameter_declare(const struct reader *r, const char *brace)
+{
+	return json_format(r->a, "{'name':%s,'in':'path','required':true,%s:%j}",
+		arena_dupn(r->a, brace + 1, strcspn(brace + 1, "}")),
+		r->swagger2 ? "type" : "schema",
+		json_format(r->a, r->swagger2 ? "'string'" : "{'type':'string'}"));
+}
+
+static struct json *operation_declare(const struct reader *r, const struct model_path *near,
+	const char *key, const char *template)
+{
+	struct json *op = json_format(r->a, "{'responses':{'default':{'description':'any'}}}");
+	struct json *parameters = json_array(r->a);
+
+	for (const char *c = strchr(template, '{'); c; c = strchr(c + 1, '{'))
+		json_add(parameters, parameter_declare(r, c));
+	json_set(r->a, op, "parameters", json_first(parameters) ? parameters : NULL);
+	if (str_eq(template, near->template) && near->operations.n > 0)
+		return proposal_update(r,
+			((const struct model_operation *)near->operations.at[0])->item.at,
+			json_format(r->a, "{%s:%j}", key, op));
+	return json_format(r->a, "{'target':'$.paths','update':{%s:{%s:%j}}}", template, key, op);
+}
+
+/* ---- a parameter with several segments ---- */
+
+/* Adds an action for the parameter at that offset. False: it cannot have slashes. */
+static bool parameter_mark(
+	const struct reader *r, const struct model_path *path, size_t offset, struct json *actions)
+{
+	const struct model_operation *op = path->operations.at[0];
+	struct json *declared = parameter_declare(r, path->template + offset);
+
+	if (path->spanning || str_ends(path->template, "/*"))
+		return false;
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		if (p->in == PARAMETER_IN_PATH && str_eq(p->name, json_get_str(declared, "name"))) {
+			json_add(actions,
+				proposal_update(r, p->place.at,
+					json_format(r->a, "{%s:true}", EXTENSION_MULTI_SEGMENT)));
+			return !str_eq(json_get_str(p->schema.at, "type"), "integer");
+		}
+	json_set_bool(r->a, declared, EXTENSION_MULTI_SEGMENT, true);
+	json_add(actions, proposal_update(r, op->item.at,
+				  json_format(r->a, "{'parameters':[%j]}", declared)));
+	return true;
+}
+
+/* Marks the prefix's last parameter in all paths that begin with it. NULL: the call is more likely
+ * one of a further resource below it. */
+static struct json *spanning_declare(
+	const struct reader *r, const struct model *m, enum method method, struct prefix p)
+{
+	const char *stem = arena_dupn(r->a, p.path->template, p.n);
+	const char *name = str_lower(r->a, strrchr(stem, '/'));
+	struct json *actions = json_array(r->a);
+	bool fits_tail = false, fits_end = false;
+
+	if (!*p.rest || !name || !str_starts(name, "/{"))
+		return NULL;
+	vec_foreach (const struct model_path *, path, &m->paths) {
+		const size_t offset = p.n - strlen(name);
+
+		if (!str_starts(path->template, stem) || path->operations.n == 0 ||
+			!parameter_mark(r, path, offset + 1, actions) ||
+			!segments_match_spanning(span_of(path->template + offset), span_of(p.last)))
+			continue;
+		vec_foreach (const struct model_operation *, op, &path->operations) {
+			fits_tail |= op->method == method && path->template[p.n];
+			fits_end |= op->method == method && !path->template[p.n];
+		}
+	}
+	fits_end &= json_len(actions) == 1 || strstr(name, "path") || strchr(p.rest, '.');
+	return !str_ends(name, "id}") && (fits_tail || fits_end) ? actions : NULL;
+}
+
+struct proposal unknown_call_propose(
+	struct arena *a, const struct model *m, const char *method, const char *path)
+{
+	const char *call = arena_dupn(a, path, strlen(path) - (path[1] && str_ends(path, "/")));
+	const char *key = str_lower(a, method);
+	struct prefix best = { m->paths.at[0], 0, call, call, 0 };
+	struct reader r = m->reader;
+	struct json *added, *marks;
+	const char *template, *text;
+	struct err ignored;
+
+	r.a = a;
+	vec_foreach (const struct model_path *, other, &m->paths) {
+		const struct prefix p = prefix_match(other, call);
+
+		best = p.score > best.score ? p : best;
+	}
+	template = template_fold(a, best);
+	text = arena_printf(a, "%.20s %s", method, template);
+	if (model_method_of(&r, key) == METHOD_OTHER || !contract_template_ok(template, &ignored))
+		return (struct proposal){ .text = text };
+	added = operation_declare(&r, best.path, key, template);
+	marks = spanning_declare(&r, m, model_method_of(&r, key), best);
+	if (!marks)
+		return (struct proposal){ text, .actions = json_format(a, "[%j]", added) };
+	text = arena_printf(a, "%.*s with several segments", (int)best.n, template);
+	return (struct proposal){ text, marks, "If it is an operation of its own",
+		.alternative = added };
+}

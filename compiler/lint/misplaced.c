@@ -1,0 +1,74 @@
+#include "compiler/lint/misplaced.h"
+
+#include "compiler/openapi/model.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/setting/extension.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static bool member_is_setting(const struct json *v)
+{
+	if (str_eq(json_key(v), "security"))
+		return json_is_array(v);
+	if (str_eq(json_key(v), EXTENSION_MULTI_SEGMENT))
+		return false;
+	/* A parameter or an API key may be named like an extension. */
+	return json_key(v) && extension_is_ours(json_key(v)) && !json_get(v, "in");
+}
+
+/* These contain names and data of the API's author, or operations, which paths.c checks. */
+static bool member_is_opaque(const struct reader *r, const struct json *v)
+{
+	static const char *const keys[] = { "schema", "schemas", "$defs", "definitions", "example",
+		"examples", "headers", "links", "scopes", "security", "callbacks", "webhooks",
+		"pathItems", "paths" };
+	const char *key = json_key(v);
+
+	return key && (key_is_extension(key) || model_method_of(r, key) != METHOD_OTHER ||
+			      word_is_among(key, keys, ARRAY_LEN(keys)));
+}
+
+/* Spares the walk a path for each value of a large document. */
+static bool value_hides_setting(const struct reader *r, const struct json *v)
+{
+	if (member_is_opaque(r, v))
+		return false;
+	json_foreach (child, v)
+		if (member_is_setting(child) || value_hides_setting(r, child))
+			return true;
+	return false;
+}
+
+bool misplaced_warn(struct reader *r, struct place p)
+{
+	const char *key = json_key(p.at);
+
+	if (!member_is_setting(p.at))
+		return false;
+	if (!reader_has_reported_at(r, "ExtensionIgnored", key))
+		reader_warn(r, "ExtensionIgnored", p,
+			"is ignored here; check its indentation, and move it to the %s",
+			extension_levels(key));
+	return true;
+}
+
+static void children_check(struct reader *r, struct place p, bool is_read)
+{
+	size_t i = 0;
+
+	json_foreach (v, p.at) {
+		if (!is_read && member_is_setting(v))
+			(void)misplaced_warn(r, place_member(r, p, v));
+		else if (value_hides_setting(r, v))
+			children_check(r,
+				place_settle(r, json_is_array(p.at) ? place_element(r, p, i, v)
+								    : place_member(r, p, v)),
+				false);
+		i++;
+	}
+}
+
+void misplaced_check_below(struct reader *r, struct place p)
+{
+	children_check(r, p, true);
+}

@@ -1,0 +1,13 @@
+/* Settings that are indented too deeply, and so stand where nothing reads them. */
+#ifndef COMPILER_LINT_MISPLACED_H
+#define COMPILER_LINT_MISPLACED_H
+
+#include "compiler/openapi/reader.h"
+
+/* Warns and returns true if the member is a setting. */
+bool misplaced_warn(struct reader *r, struct place p);
+
+/* Warns of settings inside the members of the root, a path item or an operation. */
+void misplaced_check_below(struct reader *r, struct place p);
+
+#endif

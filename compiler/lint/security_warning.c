@@ -1,0 +1,206 @@
+#include "compiler/lint/security_warning.h"
+
+#include "compiler/openapi/model.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/setting/rule.h"
+#include "compiler/setting/security.h"
+#include "compiler/setting/setting.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_COMPARED_SCHEMES = 64, /* each is compared with every name of every operation */
+};
+
+/* ---- operations ---- */
+
+/* API Manager exports the scheme "default" for open operations, too. */
+static bool security_is_deliberate(const struct model_security *s)
+{
+	vec_foreach (const struct model_name *, n, &s->names)
+		if (str_eq(n->name, "default"))
+			return false;
+	return s->names.n > 0;
+}
+
+static void opened_by_root_warn(struct reader *r, struct place p)
+{
+	reader_warn(r, "SecurityNotUsable", p,
+		"is ignored, and the operation is open, because the root has x-wso2-disable-security: true; "
+		"add x-wso2-disable-security: false to the operation");
+}
+
+static void open_operation_check(struct reader *r, const struct model_operation *op)
+{
+	const struct place type = place_get(r, op->place, "x-auth-type");
+	const struct place scope = place_get(r, op->place, "x-scope");
+	const struct place other = scope.at ? scope : type;
+
+	if (str_eq(json_str(type.at), "None")) {
+		if (model_security_is_own(op) && security_is_deliberate(op->security) &&
+			!reader_has_reported_at(r, "SecurityNotUsable", type.key))
+			reader_warn(r, "SecurityNotUsable", type,
+				"None opens the operation, so its `security` is ignored; remove one of them");
+	} else if (json_len(json_get(op->place.at, "security")) > 0) {
+		opened_by_root_warn(r, place_get(r, op->place, "security"));
+	} else if (other.at &&
+		   !str_eq_nocase(
+			   reader_text(r, other.at) ? reader_text(r, other.at) : "", "None") &&
+		   !reader_has_reported_at(r, "SecurityNotUsable", other.key)) {
+		opened_by_root_warn(r, other);
+	}
+}
+
+static void auth_type_check(struct reader *r, const struct model_operation *op)
+{
+	const struct place p = place_get(r, op->place, "x-auth-type");
+	const char *type = json_str(p.at);
+
+	if (word_is_close(type, "None") && !str_eq(type, "None") &&
+		!reader_has_reported_at(r, "UnknownValue", p.key))
+		reader_warn(r, "UnknownValue", p, "\"%s\" does not open the operation; write None",
+			type);
+}
+
+/* To replace the scopes of the root is the purpose of x-scope. */
+static void scope_check(struct reader *r, const struct model_operation *op)
+{
+	const struct place p = place_get(r, op->place, "x-scope");
+
+	if (!json_is_str(p.at) || !op->security || !model_security_is_own(op))
+		return;
+	vec_foreach (const char *, scope, &op->security->scopes)
+		if (!str_eq(scope, json_str(p.at)) &&
+			!reader_has_reported_at(r, "ScopeDropped", p.key))
+			reader_warn(r, "ScopeDropped", p,
+				"replaces the scopes of `security`, so \"%.100s\" is ignored; remove one of them",
+				scope);
+}
+
+static void list_check(struct reader *r, const struct model_operation *op)
+{
+	const struct model_security *s = op->security;
+
+	if (!s || !json_is_array(s->place.at))
+		return;
+	if (s->names.n == 0 || s->has_empty_entry)
+		reader_warn(r, "SecurityNotUsable", s->place,
+			"%s; x-wso2-disable-security: true opens an operation",
+			s->names.n == 0 ? "names no security, so the default Security applies"
+					: "{} does not make credentials optional");
+}
+
+static void any_scope_check(struct reader *r, const struct model_operation *op)
+{
+	const struct model_security *s = op->security;
+
+	if (json_get(op->place.at, "x-wso2-scopes") || json_get(r->root, "x-wso2-scopes") ||
+		json_get(op->place.at, "x-scope"))
+		return;
+	vec_foreach (const struct model_name *, n, &s->names)
+		if (n->scopes.n > 1 && !reader_has_reported(r, "AnyScopeSuffices"))
+			reader_warn(r, "AnyScopeSuffices", n->place,
+				"any one of the listed scopes is enough; add x-wso2-scopes: all to require all, or "
+				"x-wso2-scopes: any to confirm this");
+}
+
+void security_warning_check(struct model *m, const struct model_operation *op)
+{
+	struct reader *r = &m->reader;
+
+	if (!op->secured) {
+		if (!setting_place(m, op, "x-wso2-disable-security").at)
+			open_operation_check(r, op);
+		return;
+	}
+	if (!m->securities)
+		list_check(r, op);
+	if (op->security && !op->required_scopes)
+		any_scope_check(r, op);
+	scope_check(r, op);
+	auth_type_check(r, op);
+}
+
+/* ---- schemes ---- */
+
+static void key_scheme_check(struct reader *r, const struct model_name *n)
+{
+	static const char *const places[] = { "header", "query", "cookie" };
+	const struct place scheme = security_scheme_declared(r, n->name);
+	const struct place in = place_get(r, scheme, "in");
+
+	if (in.at && !word_is_among(json_str(in.at), places, ARRAY_LEN(places)))
+		reader_warn(r, "UnknownValue", in,
+			"is ignored, so the key is read from a header; write header, query or cookie");
+	if (str_empty(n->place_name))
+		reader_warn(r, "UnknownValue", place_get(r, scheme, "name"),
+			"is missing, so the key is read from the header api_key; name the header, query parameter or cookie");
+	else if (security_key_header_is_invalid(n))
+		reader_warn(r, "UnknownValue", place_get(r, scheme, "name"),
+			"\"%.100s\" is not a valid header name; write one such as X-API-Key",
+			n->place_name);
+}
+
+static void scheme_check(struct reader *r, const struct model_name *n)
+{
+	if (str_eq(n->scheme, "apiKey"))
+		key_scheme_check(r, n);
+	else if (word_is_close(n->scheme, "apiKey"))
+		reader_warn(r, "UnknownValue",
+			place_get(r, security_scheme_declared(r, n->name), "type"),
+			"\"%s\" is not a type, so \"in\" and \"name\" are ignored; write apiKey",
+			n->scheme);
+}
+
+/* An undeclared name is the usual way to name a Security, unless a similar scheme is left over. */
+static void unused_scheme_check(struct reader *r, const char *scheme, const struct vec *lists)
+{
+	const struct model_name *similar = NULL;
+
+	vec_foreach (const struct model_security *, s, lists)
+		vec_foreach (const struct model_name *, n, &s->names) {
+			if (str_eq(n->name, scheme))
+				return;
+			if (!similar && !n->scheme && word_is_close(n->name, scheme))
+				similar = n;
+		}
+	if (similar)
+		reader_warn(r, "SchemeNotDeclared", similar->place,
+			"is not a declared scheme, and the scheme \"%.100s\" is not used; give both the same name",
+			scheme);
+}
+
+/* ---- the document ---- */
+
+static const struct model_security *root_list_find(const struct reader *r, const struct vec *lists)
+{
+	const struct json *root_list = json_get(r->root, "security");
+
+	vec_foreach (const struct model_security *, s, lists)
+		if (s->place.at == root_list)
+			return s;
+	return NULL;
+}
+
+void security_warning_check_document(struct reader *r, const struct model *m)
+{
+	const struct vec open = model_security_lists(r->a, m, false);
+	const struct model_security *ignored = root_list_find(r, &open);
+	struct vec lists = model_security_lists(r->a, m, true);
+	size_t compared = 0;
+
+	if (ignored && security_is_deliberate(ignored) && !root_list_find(r, &lists) &&
+		!rules_open_all(m))
+		reader_warn(r, "SecurityNotUsable", ignored->place,
+			"secures no operation, because x-wso2-disable-security or x-auth-type opens each one that inherits it; "
+			"remove one of them");
+	vec_foreach (const struct model_security *, s, &lists)
+		vec_foreach (const struct model_name *, n, &s->names)
+			scheme_check(r, n);
+	vec_foreach (void *, s, &open)
+		vec_add(r->a, &lists, s);
+	json_foreach (scheme, security_schemes_place(r).at)
+		if (json_key(scheme) && compared++ < MAX_COMPARED_SCHEMES)
+			unused_scheme_check(r, json_key(scheme), &lists);
+}

@@ -1,0 +1,20 @@
+/* The descriptions of tools, on their way from the documents to a gateway (ADR 88).
+ *
+ * A bundle has no descriptions, so they travel in the stage, as one of the API's fields:
+ * {"/base/path": {"instructions": "…", "tools": {"name": …}}}. A tool's entry is its definition
+ * without any other value than descriptions.
+ */
+#ifndef COMPILER_MCP_DESCRIPTIONS_H
+#define COMPILER_MCP_DESCRIPTIONS_H
+
+#include "compiler/openapi/model.h"
+
+/* Adds that field to `fields`, which may be NULL, if a model has tools. Returns the fields. */
+struct json *descriptions_export(
+	struct reader *whole, struct json *fields, const struct vec *models);
+
+/* Puts those of m->fields into the model's tools. A description without a place is ignored: the
+ * image of a rollback has other documents. */
+void descriptions_import(struct model *m);
+
+#endif

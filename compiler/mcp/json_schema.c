@@ -1,0 +1,522 @@
+#include "compiler/mcp/json_schema.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "compiler/openapi/spelling.h"
+#include "gateway/schema/value.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_INLINE_DEPTH = 12, /* a deeper reference stays one */
+	MAX_DEPTH = 30,	       /* a deeper schema allows all: two levels of JSON each */
+	MAX_TYPE_STEPS = 200,
+	MAX_SEARCH_STEPS = 5000, /* of one export, through compositions */
+};
+
+/* By the bits of enum value_type. */
+static const char *const type_names[] = { "string", "number", "integer", "boolean", "object",
+	"array", "null" };
+
+struct target {
+	struct located schema;
+	const char *ref;
+	const char *name; /* in $defs; NULL: it is not there */
+	size_t uses;
+	bool is_parent; /* it is written without its alternatives */
+};
+
+struct export
+{
+	struct arena *a;
+	struct resources *all;
+	bool is_response;
+	bool asserts;
+	int steps;
+	struct located whole;	 /* the outermost schema of the value that is being written */
+	struct map by_reference; /* struct target *, by the address of the schema with the $ref */
+	struct map targets;	 /* by the address of the schema */
+	struct map names;
+	struct vec uncounted; /* struct target * */
+	struct vec defined;   /* struct target * */
+	size_t size;
+};
+
+struct export *export_new(struct arena *a, struct resources *all, enum export_kind kind)
+{
+	struct export *e = arena_alloc(a, sizeof(*e));
+
+	*e = (struct export){ .a = a,
+		.all = all,
+		.is_response = kind != EXPORT_REQUEST,
+		.asserts = kind != EXPORT_RESPONSE,
+		.steps = MAX_SEARCH_STEPS };
+	return e;
+}
+
+size_t export_size(const struct export *e)
+{
+	return e->size;
+}
+
+static struct located child_locate(
+	const struct resources *all, struct located around, const struct json *v)
+{
+	return resources_locate(all, around.resource, (struct place){ .path = "", .at = v });
+}
+
+static bool reference_resolve(struct resources *all, struct located s, struct located *ret)
+{
+	const char *ref = json_get_str(s.place.at, "$ref");
+
+	return ref && resources_resolve(all, s.resource, ref, ret);
+}
+
+/* ---- keywords ---- */
+
+enum keyword_kind {
+	KEYWORD_DROPPED,
+	KEYWORD_VALUE,
+	KEYWORD_SCHEMA,
+	KEYWORD_SCHEMAS,
+};
+
+static enum keyword_kind keyword_kind(const struct export *e, const struct json *member)
+{
+	static const char *const of_shape[] = { "enum", "const" };
+	static const char *const of_limits[] = { "default", "deprecated", "format", "pattern",
+		"minLength", "maxLength", "minimum", "maximum", "multipleOf", "minItems",
+		"maxItems", "uniqueItems", "minProperties", "maxProperties" };
+	static const char *const lists[] = { "allOf", "anyOf", "oneOf", "prefixItems" };
+	const char *key = json_key(member);
+
+	if (str_eq(key, "description"))
+		return json_is_str(member) ? KEYWORD_VALUE : KEYWORD_DROPPED;
+	if (e->asserts && word_is_among(key, of_shape, ARRAY_LEN(of_shape)))
+		return !str_eq(key, "enum") || json_is_array(member) ? KEYWORD_VALUE
+								     : KEYWORD_DROPPED;
+	if (word_is_among(key, of_limits, ARRAY_LEN(of_limits)))
+		return e->is_response ? KEYWORD_DROPPED : KEYWORD_VALUE;
+	if (word_is_among(key, lists, ARRAY_LEN(lists)))
+		return json_is_array(member) && json_first(member) ? KEYWORD_SCHEMAS
+								   : KEYWORD_DROPPED;
+	if (str_eq(key, "properties") || (e->asserts && str_eq(key, "patternProperties")))
+		return json_is_object(member) ? KEYWORD_SCHEMAS : KEYWORD_DROPPED;
+	if (str_eq(key, "items") || str_eq(key, "additionalProperties"))
+		return json_is_object(member) || (json_is_bool(member) && !e->is_response)
+			       ? KEYWORD_SCHEMA
+			       : KEYWORD_DROPPED;
+	return KEYWORD_DROPPED;
+}
+
+/* It belongs only to the other direction. */
+static bool property_is_omitted(const struct export *e, struct located s)
+{
+	const char *flag = e->is_response ? "writeOnly" : "readOnly";
+	struct located target;
+
+	return json_get_bool(s.place.at, flag, false) ||
+	       (reference_resolve(e->all, s, &target) &&
+		       json_get_bool(target.place.at, flag, false));
+}
+
+/* One schema may require a member that another one of its allOf declares. */
+static bool member_is_omitted(struct export *e, struct located s, const char *name, int depth)
+{
+	const struct json *property = json_path(s.place.at, "properties", name, NULL);
+	struct located target;
+
+	if (property && property_is_omitted(e, child_locate(e->all, s, property)))
+		return true;
+	json_foreach (v, depth < MAX_DEPTH ? json_get(s.place.at, "allOf") : NULL) {
+		if (--e->steps < 0)
+			return e->is_response;
+		if (member_is_omitted(e, child_locate(e->all, s, v), name, depth + 1))
+			return true;
+	}
+	return depth < MAX_DEPTH && reference_resolve(e->all, s, &target) &&
+	       member_is_omitted(e, target, name, depth + 1);
+}
+
+static int keys_compare(const void *x, const void *y)
+{
+	return strcmp(
+		json_key(*(const struct json *const *)x), json_key(*(const struct json *const *)y));
+}
+
+static struct vec members_sorted(struct arena *a, const struct json *v)
+{
+	struct vec list = { 0 };
+
+	json_foreach (m, v)
+		vec_add(a, &list, (void *)(uintptr_t)m);
+	if (json_is_object(v) && list.n > 1)
+		qsort((void *)list.at, list.n, sizeof(void *), keys_compare);
+	return list;
+}
+
+/* ---- counting ---- */
+
+/* Whether s, which is or lies below `parent`, applies `reference` to its own value. True in doubt.
+ */
+static bool reference_is_below(struct export *e, struct located s, const struct json *parent,
+	const struct json *reference, int depth)
+{
+	static const char *const lists[] = { "allOf", "anyOf", "oneOf" };
+	struct located target;
+
+	if (s.place.at == reference || --e->steps < 0 || depth > MAX_DEPTH)
+		return true;
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_foreach (v, json_get(s.place.at, lists[i]))
+			if (reference_is_below(
+				    e, child_locate(e->all, s, v), parent, reference, depth + 1))
+				return true;
+	return reference_resolve(e->all, s, &target) && target.place.at != parent &&
+	       reference_is_below(e, target, parent, reference, depth + 1);
+}
+
+/* A subtype gets its parent without the alternatives: clients would follow that cycle for ever. */
+static struct target *target_of(struct export *e, struct located s)
+{
+	const uintptr_t reference = (uintptr_t)s.place.at;
+	struct target *t = map_get(&e->by_reference, MAP_KEY(reference));
+	struct located found;
+	uintptr_t key;
+	bool is_parent;
+
+	if (t || !reference_resolve(e->all, s, &found))
+		return t;
+	is_parent = !json_key(s.place.at) && json_get(found.place.at, "discriminator") &&
+		    reference_is_below(e, found, found.place.at, s.place.at, 0);
+	key = (uintptr_t)found.place.at + is_parent;
+	t = map_get(&e->targets, MAP_KEY(key));
+	if (!t) {
+		t = arena_alloc(e->a, sizeof(*t));
+		*t = (struct target){ .schema = found,
+			.ref = json_get_str(s.place.at, "$ref"),
+			.is_parent = is_parent };
+		map_set(e->a, &e->targets, MAP_KEY(key), t);
+	}
+	map_set(e->a, &e->by_reference, MAP_KEY(reference), t);
+	return t;
+}
+
+static void schema_count(struct export *e, struct located s)
+{
+	struct target *t;
+
+	if (++e->size > EXPORT_MAX_SCHEMAS || !json_is_object(s.place.at))
+		return;
+	t = target_of(e, s);
+	if (t && t->uses++ == 0)
+		vec_add(e->a, &e->uncounted, t);
+	json_foreach (m, s.place.at) {
+		const enum keyword_kind kind = keyword_kind(e, m);
+
+		if (kind == KEYWORD_SCHEMA)
+			schema_count(e, child_locate(e->all, s, m));
+		json_foreach (v, kind == KEYWORD_SCHEMAS ? m : NULL)
+			if (!json_is_object(m) ||
+				!property_is_omitted(e, child_locate(e->all, s, v)))
+				schema_count(e, child_locate(e->all, s, v));
+	}
+}
+
+void export_count(struct export *e, struct place schema)
+{
+	if (schema.at)
+		schema_count(e, resources_locate(e->all, NULL, schema));
+	while (e->uncounted.n > 0)
+		schema_count(e, ((struct target *)e->uncounted.at[--e->uncounted.n])->schema);
+}
+
+/* ---- writing ---- */
+
+static struct json *schema_write(struct export *e, struct located s, bool is_parent, int depth);
+
+/* The schema of another value than the one around it. */
+static struct json *part_write(struct export *e, struct located s, int depth)
+{
+	const struct located around = e->whole;
+	struct json *to;
+
+	e->whole = s;
+	to = schema_write(e, s, false, depth);
+	e->whole = around;
+	return to;
+}
+
+static const char *target_define(struct export *e, struct target *t)
+{
+	const char *slash = strrchr(t->ref, '/');
+	char *stem;
+
+	if (t->name)
+		return t->name;
+	stem = arena_printf(e->a, "%.60s", slash && slash[1] ? slash + 1 : "schema");
+	for (char *c = stem; *c; c++)
+		*c = (char)(isalnum((unsigned char)*c) ? *c : '_');
+	t->name = stem;
+	for (int i = 2; map_get(&e->names, span_of(t->name)); i++)
+		t->name = arena_printf(e->a, "%s%d", stem, i);
+	map_set(e->a, &e->names, span_of(t->name), t);
+	vec_add(e->a, &e->defined, t);
+	return t->name;
+}
+
+static unsigned int type_bit(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_LEN(type_names); i++)
+		if (str_eq(name, type_names[i]))
+			return 1U << i;
+	return 0;
+}
+
+static unsigned int types_named(const struct json *type)
+{
+	unsigned int types = type_bit(json_str(type));
+
+	json_foreach (v, type)
+		types |= type_bit(json_str(v));
+	return types;
+}
+
+static void types_write(struct arena *a, unsigned int types, struct json *to)
+{
+	struct json *list = json_array(a);
+
+	for (size_t i = 0; i < ARRAY_LEN(type_names); i++)
+		if (types & 1U << i)
+			json_add_str(a, list, type_names[i]);
+	if (json_first(list))
+		json_set(a, to, "type", json_len(list) > 1 ? list : json_dup(a, json_first(list)));
+}
+
+/* Model APIs refuse a tool with an array whose `items` is no object. */
+static void items_ensure(struct arena *a, struct json *schema)
+{
+	const struct json *items = json_get(schema, "items");
+	bool is_array = str_eq(json_get_str(schema, "type"), "array");
+
+	json_foreach (v, json_get(schema, "type"))
+		is_array |= str_eq(json_str(v), "array");
+	if (json_is_bool(items) && !json_is_true(items) && !json_get(schema, "maxItems"))
+		json_set_int(
+			a, schema, "maxItems", (int64_t)json_len(json_get(schema, "prefixItems")));
+	if (is_array)
+		(void)json_sub(a, schema, "items");
+}
+
+/* Before OpenAPI 3.1, the exclusive keyword is a flag of the other. */
+static void bound_write(struct export *e, const struct json *from, struct json *to,
+	const char *inclusive, const char *exclusive)
+{
+	const struct json *v = json_get(from, exclusive);
+
+	if (json_is_true(v)) {
+		v = json_get(from, inclusive);
+		json_remove(to, inclusive);
+	}
+	if (json_is_num(v))
+		json_set(e->a, to, exclusive, json_dup(e->a, v));
+}
+
+static void required_write(struct export *e, struct located s, struct json *to)
+{
+	struct json *list = json_array(e->a);
+	struct map listed = { 0 };
+
+	json_foreach (name, json_get(s.place.at, "required")) {
+		const char *text = json_str(name);
+
+		if (!text || map_get(&listed, span_of(text)) || member_is_omitted(e, s, text, 0) ||
+			member_is_omitted(e, e->whole, text, 0))
+			continue;
+		map_set(e->a, &listed, span_of(text), list);
+		json_add_str(e->a, list, text);
+	}
+	if (json_first(list))
+		json_set(e->a, to, "required", list);
+}
+
+static struct json *schemas_write(
+	struct export *e, struct located s, const struct json *all, int depth)
+{
+	const struct vec members = members_sorted(e->a, all);
+	struct json *to = json_is_array(all) ? json_array(e->a) : json_object(e->a);
+
+	vec_foreach (const struct json *, v, &members) {
+		const struct located child = child_locate(e->all, s, v);
+
+		if (str_eq(json_key(all), "prefixItems"))
+			json_add(to, part_write(e, child, depth + 1));
+		else if (json_is_array(all))
+			json_add(to, schema_write(e, child, false, depth + 1));
+		else if (!property_is_omitted(e, child))
+			json_append(e->a, to, json_key(v), part_write(e, child, depth + 1));
+	}
+	return to;
+}
+
+/* A discriminator may select one of several alternatives that all fit, so oneOf is too strict. */
+static void keywords_write(
+	struct export *e, struct located s, bool is_parent, struct json *to, int depth)
+{
+	const struct vec members = members_sorted(e->a, s.place.at);
+
+	vec_foreach (const struct json *, m, &members) {
+		const enum keyword_kind kind = keyword_kind(e, m);
+		const char *key = str_eq(json_key(m), "oneOf") ? "anyOf" : json_key(m);
+
+		if (kind == KEYWORD_VALUE)
+			json_set(e->a, to, key, json_dup(e->a, m));
+		else if (kind == KEYWORD_SCHEMA)
+			json_set(e->a, to, key,
+				json_is_bool(m)
+					? json_dup(e->a, m)
+					: part_write(e, child_locate(e->all, s, m), depth + 1));
+		else if (kind == KEYWORD_SCHEMAS && !(is_parent && str_eq(key, "anyOf")))
+			json_set(e->a, to, key, schemas_write(e, s, m, depth));
+	}
+	if (!e->asserts)
+		return;
+	types_write(e->a, types_named(json_get(s.place.at, "type")), to);
+	required_write(e, s, to);
+	if (e->is_response)
+		return;
+	items_ensure(e->a, to);
+	bound_write(e, s.place.at, to, "minimum", "exclusiveMinimum");
+	bound_write(e, s.place.at, to, "maximum", "exclusiveMaximum");
+	if (json_get(s.place.at, "example"))
+		json_set(e->a, to, "examples",
+			json_format(e->a, "[%j]", json_get(s.place.at, "example")));
+	else if (json_is_array(json_get(s.place.at, "examples")))
+		json_set(e->a, to, "examples", json_dup(e->a, json_get(s.place.at, "examples")));
+}
+
+static bool keyword_only_describes(const char *key)
+{
+	static const char *const keys[] = { "description", "default", "deprecated", "examples" };
+
+	return word_is_among(key, keys, ARRAY_LEN(keys));
+}
+
+/* `own` has the keywords beside the reference. */
+static struct json *reference_write(struct export *e, struct target *t, struct json *own, int depth)
+{
+	bool is_inline = t->uses == 1 && depth <= MAX_INLINE_DEPTH;
+	struct json *to;
+
+	json_foreach (m, own)
+		is_inline &= keyword_only_describes(json_key(m));
+	if (!is_inline) {
+		json_set_str(
+			e->a, own, "$ref", arena_printf(e->a, "#/$defs/%s", target_define(e, t)));
+		return own;
+	}
+	to = schema_write(e, t->schema, t->is_parent, depth + 1);
+	json_foreach (m, own)
+		json_set(e->a, to, json_key(m), json_dup(e->a, m));
+	return to;
+}
+
+static struct json *null_allow(struct export *e, struct json *schema)
+{
+	const char *type = json_get_str(schema, "type");
+	bool is_plain = type && !str_eq(type, "null");
+
+	json_foreach (m, schema)
+		is_plain &= !str_ends(json_key(m), "Of") && !str_eq(json_key(m), "$ref") &&
+			    !str_eq(json_key(m), "enum") && !str_eq(json_key(m), "const");
+	if (!is_plain)
+		return json_format(e->a, "{'anyOf':[%j,{'type':'null'}]}", schema);
+	json_set(e->a, schema, "type", json_format(e->a, "[%s,'null']", type));
+	return schema;
+}
+
+static struct json *schema_write(struct export *e, struct located s, bool is_parent, int depth)
+{
+	const struct json *from = s.place.at;
+	struct json *to = json_object(e->a);
+	struct target *t;
+
+	if (e->asserts && json_is_bool(from) && !json_is_true(from))
+		return json_format(e->a, "{'not':{}}");
+	if (!json_is_object(from) || depth > MAX_DEPTH)
+		return to;
+	keywords_write(e, s, is_parent, to, depth);
+	t = target_of(e, s);
+	if (t)
+		to = reference_write(e, t, to, depth);
+	return e->asserts && (json_get_bool(from, "nullable", false) ||
+				     json_get_bool(from, "x-nullable", false))
+		       ? null_allow(e, to)
+		       : to;
+}
+
+struct json *export_write(struct export *e, struct place schema)
+{
+	return schema.at ? part_write(e, resources_locate(e->all, NULL, schema), 0)
+			 : json_object(e->a);
+}
+
+struct json *export_write_argument(struct export *e, struct place schema, bool is_body)
+{
+	const unsigned int types = export_types(e->all, schema);
+	struct json *to = export_write(e, schema);
+
+	if (!json_get(to, "type") && (is_body || (types & (VALUE_OBJECT | VALUE_ARRAY)))) {
+		/* A body that is null is left out, and more clients understand a single type. */
+		types_write(e->a, is_body ? types & ~(unsigned int)VALUE_NULL : types, to);
+		items_ensure(e->a, to);
+	}
+	return to;
+}
+
+void export_finish(struct export *e, struct json *root)
+{
+	vec_foreach (const struct target *, t, &e->defined) {
+		e->whole = t->schema;
+		json_append(e->a, json_sub(e->a, root, "$defs"), t->name,
+			schema_write(e, t->schema, t->is_parent, 0));
+	}
+}
+
+/* ---- types ---- */
+
+static unsigned int types_collect(struct resources *all, struct located s, int *steps)
+{
+	static const char *const lists[] = { "allOf", "anyOf", "oneOf" };
+	const struct json *type = json_get(s.place.at, "type");
+	unsigned int types = types_named(type);
+	struct located target;
+
+	if (json_get_bool(s.place.at, "nullable", false) ||
+		json_get_bool(s.place.at, "x-nullable", false))
+		types |= VALUE_NULL;
+	if (type || --*steps < 0)
+		return types;
+	types |= type_bit(json_type_name(json_get(s.place.at, "const")));
+	json_foreach (v, json_get(s.place.at, "enum"))
+		types |= type_bit(json_type_name(v));
+	if (json_get(s.place.at, "properties") || json_get(s.place.at, "additionalProperties"))
+		types |= VALUE_OBJECT;
+	if (json_get(s.place.at, "items"))
+		types |= VALUE_ARRAY;
+	if (reference_resolve(all, s, &target))
+		types |= types_collect(all, target, steps);
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_foreach (v, json_get(s.place.at, lists[i]))
+			types |= types_collect(all, child_locate(all, s, v), steps);
+	return types;
+}
+
+unsigned int export_types(struct resources *all, struct place schema)
+{
+	int steps = MAX_TYPE_STEPS;
+
+	return schema.at ? types_collect(all, resources_locate(all, NULL, schema), &steps) : 0;
+}

@@ -1,0 +1,17 @@
+/* The tools of a document: which operations they are, their checks, and their part of a contract.
+ */
+#ifndef COMPILER_MCP_TOOLS_H
+#define COMPILER_MCP_TOOLS_H
+
+#include "compiler/openapi/model.h"
+
+/* After the paths, and after hidden operations are removed. Sets the tools of m->mcp. */
+void tools_read(struct model *m);
+
+/* Refuses a path or a base path that the endpoint would hide. */
+void tools_check_path(struct model *m, const struct vec *models);
+
+/* Sets api->mcp. Leaves out each argument whose place is reserved in that contract. */
+void tools_put(struct model *m, const struct contract *c, struct contract_api *api);
+
+#endif

@@ -1,0 +1,43 @@
+/* Backends: x-wso2-production-endpoints, x-wso2-sandbox-endpoints, x-wso2-endpoints and `servers`.
+ */
+#ifndef COMPILER_OPENAPI_ENDPOINT_H
+#define COMPILER_OPENAPI_ENDPOINT_H
+
+#include "compiler/openapi/model.h"
+
+enum key_type {
+	KEY_PRODUCTION,
+	KEY_SANDBOX
+};
+
+/* The name of an endpoint in environment variables, unless it has its own: "Store_v1", or
+ * "Store_v1_listProducts". operation is NULL for the root. */
+char *endpoint_owner_name(struct arena *a, const struct model *m, const char *operation);
+
+/* These return NULL if the place has no usable endpoint. */
+struct model_endpoint *endpoint_of_extension(
+	struct reader *r, struct model *m, struct place p, enum key_type type, const char *owner);
+struct model_endpoint *endpoint_of_servers(
+	struct reader *r, struct model *m, struct place p, const char *owner);
+
+/* The root's production endpoint, without targets yet. */
+struct model_endpoint *endpoint_of_root(struct reader *r, struct model *m, struct place p);
+
+/* A URL, or the name of a TargetEndpoint. Returns NULL after reporting an invalid one. */
+struct model_target *endpoint_target_of(
+	struct reader *r, struct model *m, struct place p, const char *text);
+
+/* Reads x-wso2-endpoints, also the entries that no operation uses. */
+void endpoint_read_named(struct reader *r, struct model *m, struct place root);
+
+/* Reports passwords in the URLs of `servers`, also of unused ones. */
+void endpoint_check_servers(struct reader *r, struct place p);
+
+/* The URL of servers[0] with its variables filled in, or that of the root in Swagger 2. Returns
+ * NULL if there is none, or after reporting an invalid one. */
+const char *endpoint_server_url(struct reader *r, struct place p);
+
+/* "https://host:1/a/b" → "/a/b"; "/" if it has none. The URL may be relative. */
+const char *endpoint_url_path(struct arena *a, const char *url);
+
+#endif

@@ -1,0 +1,94 @@
+#include "compiler/openapi/model.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static const struct {
+	const char *key;
+	enum method method;
+} methods[] = {
+	{ "get", METHOD_GET },
+	{ "head", METHOD_HEAD },
+	{ "post", METHOD_POST },
+	{ "put", METHOD_PUT },
+	{ "delete", METHOD_DELETE },
+	{ "patch", METHOD_PATCH },
+	{ "options", METHOD_OPTIONS },
+	{ "query", METHOD_QUERY },
+};
+
+enum method model_method_of(const struct reader *r, const char *key)
+{
+	if (!r->has_query && str_eq(key, "query"))
+		return METHOD_OTHER;
+	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
+		if (str_eq(methods[i].key, key))
+			return methods[i].method;
+	return METHOD_OTHER;
+}
+
+char *model_path_decode(struct arena *a, const char *text)
+{
+	char *out = arena_alloc(a, strlen(text) + 1);
+	size_t n = 0;
+
+	for (; *text; text++) {
+		char digits[3] = { 0 };
+
+		if (*text != '%') {
+			out[n++] = *text;
+			continue;
+		}
+		if (!isxdigit((unsigned char)text[1]) || !isxdigit((unsigned char)text[2]))
+			return NULL;
+		memcpy(digits, text + 1, 2);
+		out[n] = (char)strtoul(digits, NULL, 16);
+		if (out[n] == '\0' || out[n] == '/')
+			return NULL;
+		n++;
+		text += 2;
+	}
+	return out;
+}
+
+bool model_status_parse(const char *key, uint16_t *ret)
+{
+	bool is_range = key[0] >= '1' && key[0] <= '5' && strcasecmp(key + 1, "XX") == 0;
+
+	*ret = 0;
+	if (str_eq(key, "default"))
+		return true;
+	if (is_range)
+		*ret = (uint16_t)(key[0] - '0');
+	else if (strlen(key) == 3 && strspn(key, "0123456789") == 3 && key[0] >= '1' &&
+		 key[0] <= '5')
+		*ret = (uint16_t)strtoul(key, NULL, 10);
+	return *ret > 0;
+}
+
+bool model_security_is_own(const struct model_operation *op)
+{
+	return op->security && (op->security->is_copy || json_get(op->place.at, "security"));
+}
+
+struct vec model_security_lists(struct arena *a, const struct model *m, bool secured)
+{
+	struct vec lists = { 0 };
+	bool has_inherited = false;
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations) {
+			if (!op->security || op->secured != secured ||
+				(has_inherited && !model_security_is_own(op)))
+				continue;
+			has_inherited |= !model_security_is_own(op);
+			vec_add(a, &lists, op->security);
+		}
+	return lists;
+}

@@ -1,0 +1,210 @@
+/* One OpenAPI document as the compiler sees it. Versions, spellings and inheritance are resolved.
+ * Names of Securities, TargetEndpoints, tiers and scripts are not.
+ *
+ * openapi_read (openapi.h) builds a model. The compiler, the scan and the diff use it.
+ */
+#ifndef COMPILER_OPENAPI_MODEL_H
+#define COMPILER_OPENAPI_MODEL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "compiler/openapi/reader.h"
+#include "gateway/core/contract/contract.h"
+#include "gateway/core/validate/parameter.h"
+#include "lib/base/vec.h"
+
+#define EXTENSION_MULTI_SEGMENT "x-apim-multi-segment" /* of a parameter */
+#define EXTENSION_JSON_TYPES "x-apim-json-types"
+
+struct model_mcp;
+struct model_operation;
+struct operation_bodies;
+struct setting_row;
+
+/* One place of a backend as the document names it. */
+struct model_target {
+	struct place place;
+	const char *url;  /* an absolute URL, or NULL: */
+	const char *name; /* a TargetEndpoint */
+};
+
+/* A backend, with all that the contract says of it but the URLs of TargetEndpoints. */
+struct model_endpoint {
+	struct place place;
+	struct vec targets;		   /* struct model_target *, at least one */
+	struct contract_endpoint contract; /* without urls */
+	bool is_used;			   /* compile.c: by an operation */
+	size_t number;			   /* compile.c: in the contract, when it is used */
+};
+
+/* One entry of a `security` list. */
+struct model_name {
+	struct place place;
+	const char *name;
+	const char *scheme; /* type of the document's own scheme of that name: "oauth2", "basic",
+			       "apiKey", …; NULL: none */
+	size_t entry;	    /* of the list: names of one entry belong together */
+	enum key_place in;  /* an apiKey's place, as the document says it */
+	struct vec scopes;  /* const char *, sorted, each once */
+	const struct toolkit_security *security; /* requirement.c: what the name refers to */
+	bool is_of_policy; /* the name has API_POLICY_PREFIX, and no team wrote it */
+	bool stands_in;	   /* that is the default Security, for lack of one of the scheme's type */
+	const char *place_name; /* NULL: it does not say */
+};
+
+/* A `security` list: the union of its entries. */
+struct model_security {
+	struct place place;
+	bool has_empty_entry;
+	bool has_stand_in; /* see model_name; also if its entry was dropped */
+	bool is_copy;	   /* setting/access.c made it for one operation */
+	/* The operation whose scopes apply to all names, so that an API key alone is not enough. */
+	const struct model_operation *scoped_operation;
+	struct vec names;  /* struct model_name * */
+	struct vec scopes; /* const char *, sorted, each once */
+	const struct accepted
+		*accepted; /* compile.c: what the names came to; NULL: not looked up yet */
+};
+
+/* A throttling tier as a document names it. */
+struct model_tier {
+	const char *name; /* NULL: none */
+	struct place place;
+};
+
+/* A script as a document has it. */
+struct model_script {
+	struct place place;
+	const char *text;			/* scripts.c: its name until it is looked up */
+	const struct contract_script *contract; /* scripts.c: what became of it */
+};
+
+struct model_hooks {
+	struct model_script *request; /* NULL: none */
+	struct model_script *response;
+};
+
+/* A parameter in the terms of OpenAPI 3, with the defaults filled in. */
+struct model_parameter {
+	struct place place; /* the target of its `$ref`; without a target, the `$ref` itself */
+	const char *name;   /* "" if it has none */
+	enum parameter_in in;
+	enum parameter_style style; /* in Swagger 2, from collectionFormat */
+	bool explode;
+	bool required; /* always true in the path */
+	bool allows_empty;
+	bool allows_reserved;
+	struct place schema;  /* in Swagger 2 the parameter itself, unless it is the body */
+	struct place content; /* a media type with a schema; replaces style, explode and schema */
+};
+
+/* One rule of spec.operations, for one document. */
+struct model_rule {
+	struct place place;
+	/* The forms of its `match`; NULL: another form. */
+	const char *operation_id;
+	const char *shape; /* "GET /items/{}" */
+	const char *tag;
+	bool is_for_all;	     /* "*" */
+	const struct json *resolved; /* a list: "GET /items/{id}" */
+	struct vec operations;	     /* struct model_operation *: those that it matches */
+};
+
+struct model_operation {
+	struct place place;
+	enum method method;
+	const char *template; /* decoded; a joined operation keeps its own names of parameters */
+	const char *id;	      /* unique: operation_id, or else "GET /path" */
+	const char *operation_id;  /* as written; NULL: none */
+	const struct json *tags;   /* a list; NULL: none. A bundle has no tags */
+	struct vec parameters;	   /* struct model_parameter *: its own, then those of its path item
+				      that it does not override */
+	struct place request_body; /* may be a `$ref` */
+	struct place responses;
+	struct place consumes; /* Swagger 2: its own list, or else the root's */
+	struct place produces;
+	struct vec rules;		   /* struct model_rule *: those that match, in order */
+	const struct vec *required_scopes; /* x-apim-scopes; NULL: none */
+	bool has_last_slash;		   /* in the document; template lacks it */
+	bool is_hidden;
+	bool secured;
+	bool optional;			   /* a client certificate is enough */
+	struct model_security *security;   /* NULL or without names: the default Security */
+	const struct vec *scopes;	   /* const char * */
+	struct model_endpoint *production; /* NULL: none */
+	struct model_endpoint *sandbox;
+	struct model_tier tier; /* none if the root has one */
+	struct model_hooks hooks;
+	struct place item;		    /* the path item around it */
+	struct contract_operation contract; /* what extension.c reads */
+	struct vec twins;		    /* struct model_operation *: joined with this one */
+	bool is_mocked;
+	struct vec examples; /* struct contract_example *: they answer instead of an endpoint */
+	struct operation_bodies *bodies; /* body.c; NULL: not validated */
+};
+
+struct model_path {
+	struct place place;
+	const char *template;	      /* decoded */
+	uint32_t ending;	      /* enum path_ending */
+	uint32_t matrix;	      /* as in the contract */
+	uint32_t spanning;	      /* the same */
+	struct vec operations;	      /* struct model_operation *, by method; without hidden ones */
+	uint32_t hidden;	      /* as in the contract */
+	uint32_t removed;	      /* those of them that an overlay has removed */
+	struct vec hidden_operations; /* struct model_operation *: the others */
+};
+
+struct model {
+	struct reader reader;
+	const struct setting_row *settings; /* the table of extension.c */
+	size_t n_settings;
+	struct place fields; /* of the API */
+	struct vec rules;    /* struct model_rule * */
+	struct vec policies; /* of policy/apply.c, the weakest first */
+	struct vec changes;  /* struct toolkit_change * */
+	struct stage_need need;
+	struct stage_need policy_need;		 /* if the stage has the policies */
+	const struct model_security *securities; /* x-apim-security; NULL: none */
+	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
+	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */
+	struct model_mcp *mcp;			 /* NULL: the API has no tools */
+	const char *title;
+	const char *version; /* the published one */
+	const char *info_version;
+	const char *mode;
+	const char *base_path;	      /* decoded; NULL: wrong */
+	struct place base_path_place; /* x-wso2-basePath, servers, basePath, or the root */
+	struct model_tier tier;
+	struct model_hooks hooks;
+	struct contract_api contract;	     /* what extension.c reads */
+	struct contract_operation inherited; /* what operations begin with */
+	bool has_interceptors;
+	bool has_default_limits; /* rateLimits is from the defaults of a policy */
+	struct vec rate_limits;	 /* struct model_tier *: of the root and of all operations */
+	struct vec hidden;    /* const struct json *: hidden operations, and paths with no others */
+	struct vec paths;     /* struct model_path *, by template */
+	struct vec targets;   /* struct model_target *: every one the document names, used or not */
+	struct vec endpoints; /* struct model_endpoint * */
+};
+
+/* The method for a key of a path item; METHOD_OTHER if the key names no operation. */
+enum method model_method_of(const struct reader *r, const char *key);
+
+/* "%20" → " ". Returns NULL for an invalid escape, "%00" or "%2F". */
+char *model_path_decode(struct arena *a, const char *text);
+
+/* The template that a key of `paths` stands for. NULL: as for model_path_decode. */
+char *model_path_template(struct arena *a, const char *key);
+
+/* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
+bool model_status_parse(const char *key, uint16_t *ret);
+
+/* struct model_security *, each once: those of the secured operations, or of the open ones. */
+struct vec model_security_lists(struct arena *a, const struct model *m, bool secured);
+
+/* The operation has a `security` of its own, and does not inherit the root's. */
+bool model_security_is_own(const struct model_operation *op);
+
+#endif

@@ -1,0 +1,21 @@
+/* Parameters of operations, and headers of responses, which have the same form. */
+#ifndef COMPILER_OPENAPI_PARAMETER_H
+#define COMPILER_OPENAPI_PARAMETER_H
+
+#include "compiler/openapi/model.h"
+
+/* Returns struct model_parameter *: the `parameters` of owner, a path item or an operation, then
+ * those of `inherited` that they do not override. *total counts the parameters of the document,
+ * which are limited. */
+struct vec parameters_read(
+	struct reader *r, struct place owner, const struct vec *inherited, size_t *total);
+
+/* A style of another location counts as the default of this one. */
+enum parameter_style parameter_style_resolve(const struct model_parameter *p);
+
+struct model_parameter parameter_of_header(struct reader *r, struct place header);
+
+/* What a path's parameter is if the document does not declare it: any text. */
+struct model_parameter parameter_undeclared(struct reader *r, const char *name);
+
+#endif

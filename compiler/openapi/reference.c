@@ -1,0 +1,148 @@
+#include "compiler/openapi/reference.h"
+
+#include <ctype.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/map.h"
+#include "lib/base/str.h"
+#include "lib/base/vec.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_REFS = 10, /* one behind the other */
+};
+
+/* "%7B" → "{": a pointer is the fragment of a URI. */
+static char *uri_decoded(struct arena *a, const char *text)
+{
+	char *out = arena_alloc(a, strlen(text) + 1);
+	size_t n = 0;
+
+	for (; *text; text++) {
+		char digits[3] = { 0 };
+
+		out[n] = *text;
+		if (*text == '%' && isxdigit((unsigned char)text[1]) &&
+			isxdigit((unsigned char)text[2])) {
+			memcpy(digits, text + 1, 2);
+			out[n] = (char)strtoul(digits, NULL, 16);
+			text += 2;
+		}
+		n++;
+	}
+	return out;
+}
+
+/* "~1" → "/", "~0" → "~" (RFC 6901). */
+static char *pointer_token(struct arena *a, const char *at, size_t n)
+{
+	char *out = arena_alloc(a, n + 1);
+	size_t k = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		if (at[i] == '~' && i + 1 < n && (at[i + 1] == '0' || at[i + 1] == '1'))
+			out[k++] = at[++i] == '1' ? '/' : '~';
+		else
+			out[k++] = at[i];
+	}
+	return out;
+}
+
+const struct json *reference_child(const struct json *v, const char *token)
+{
+	size_t n = strlen(token);
+
+	if (!json_is_array(v))
+		return json_get(v, token);
+	if (n == 0 || n > 6 || strspn(token, "0123456789") != n)
+		return NULL;
+	return json_at(v, (size_t)strtoul(token, NULL, 10));
+}
+
+/* json_get is linear, and a document may have thousands of components. */
+const struct json *reference_member(
+	struct arena *a, struct map *index, const struct json *v, const char *token)
+{
+	const uintptr_t address = (uintptr_t)v;
+	struct map *members = map_get(index, MAP_KEY(address));
+
+	if (!json_is_object(v))
+		return reference_child(v, token);
+	if (!members) {
+		members = arena_alloc(a, sizeof(*members));
+		json_foreach (m, v)
+			map_set(a, members, span_of(json_key(m)), (void *)(uintptr_t)m);
+		map_set(a, index, MAP_KEY(address), members);
+	}
+	return map_get(members, span_of(token));
+}
+
+struct vec reference_tokens(struct arena *a, const char *fragment)
+{
+	struct vec tokens = { 0 };
+
+	for (const char *at = uri_decoded(a, fragment); *at;) {
+		size_t n = strcspn(++at, "/");
+
+		vec_add(a, &tokens, pointer_token(a, at, n));
+		at += n;
+	}
+	return tokens;
+}
+
+const struct json *reference_target(struct arena *a, const struct json *root, const char *ref)
+{
+	const struct json *v = root;
+	struct vec tokens;
+
+	if (!str_starts(ref, "#/"))
+		return NULL;
+	tokens = reference_tokens(a, ref + 1);
+	vec_foreach (const char *, token, &tokens)
+		v = reference_child(v, token);
+	return v;
+}
+
+const struct json *reference_followed(
+	struct arena *a, const struct json *root, const struct json *v)
+{
+	for (int i = 0; json_is_object(v); i++) {
+		const char *ref = json_get_str(v, "$ref");
+
+		if (!ref)
+			return v;
+		v = i < MAX_REFS ? reference_target(a, root, ref) : NULL;
+	}
+	return NULL;
+}
+
+const char *reference_to_member(struct arena *a, const char *object, const char *name)
+{
+	struct str s;
+
+	str_init(&s, a, strlen(object) + 3 * strlen(name) + 2);
+	str_addf(&s, "%s/", object);
+	for (; *name; name++)
+		if (*name == '~' || *name == '/' || *name == '%')
+			str_add(&s, *name == '~' ? "~0" : *name == '/' ? "~1" : "%25");
+		else
+			str_addc(&s, *name);
+	return s.ptr;
+}
+
+const char *reference_file(struct arena *a, const char *ref)
+{
+	if (ref[strcspn(ref, ":/#")] == ':' || str_starts(ref, "//"))
+		return NULL;
+	return uri_decoded(a, arena_dupn(a, ref, strcspn(ref, "#")));
+}
+
+const char *reference_remedy(struct arena *a, const char *ref)
+{
+	const char *file = reference_file(a, ref);
+
+	if (!file)
+		return "a URL is never fetched; save the file beside the document, and refer to that";
+	return *file ? "there is no such file; put it beside the document, or into its ConfigMap"
+		     : "correct the $ref";
+}

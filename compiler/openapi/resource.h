@@ -1,0 +1,52 @@
+/* Where the $ref of a schema leads: JSON pointers, and in OpenAPI 3.1 also $id and anchors.
+ *
+ * Nothing is fetched: a URI is only the name of a schema in the document. Documents often repeat an
+ * $id or an anchor, so one in the same component is preferred.
+ */
+#ifndef COMPILER_OPENAPI_RESOURCE_H
+#define COMPILER_OPENAPI_RESOURCE_H
+
+#include "compiler/openapi/reader.h"
+#include "lib/base/map.h"
+#include "lib/base/vec.h"
+
+/* A schema with an $id, a schema that is inside no other, or the document. */
+struct resource {
+	const char *uri;
+	const struct json *root;    /* of JSON pointers */
+	const struct json *top;	    /* the outermost schema around it */
+	struct map anchors;	    /* struct located *, by name */
+	struct vec dynamic_anchors; /* struct located * */
+};
+
+/* A schema, and the resource that its references are relative to. */
+struct located {
+	struct place place;
+	const struct resource *resource;
+};
+
+/* The resources of one document. */
+struct resources {
+	struct reader *r;
+	bool is_2020; /* the dialect of OpenAPI 3.1 */
+	struct resource document;
+	struct map by_schema; /* struct resource *, by the address of the schema that begins it */
+	struct map by_uri;
+	struct map members; /* const struct json *: of the objects that pointers led through */
+};
+
+/* The value of the keyword is one schema; is a list or a map of schemas. */
+bool keyword_has_schema(const char *keyword);
+bool keyword_has_schemas(const char *keyword);
+
+struct resources *resources_index(struct reader *r);
+
+/* The schema at p, which is inside `around`; NULL: inside no other schema. */
+struct located resources_locate(
+	const struct resources *all, const struct resource *around, struct place p);
+
+/* False: the document has no such value. */
+bool resources_resolve(
+	struct resources *all, const struct resource *from, const char *ref, struct located *ret);
+
+#endif

@@ -1,0 +1,79 @@
+#include "compiler/openapi/spelling.h"
+
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	LONG_WORD = 12, /* shorter ones differ from unrelated words by two edits */
+	STEM = 8,	/* longer than a vendor's prefix such as "x-wso2-" */
+};
+
+bool word_is_among(const char *word, const char *const *words, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (str_eq(words[i], word))
+			return true;
+	return false;
+}
+
+static bool letter_eq(char x, char y)
+{
+	return tolower((unsigned char)x) == tolower((unsigned char)y);
+}
+
+/* An edit adds, removes or replaces a letter, or swaps two. */
+static bool words_are_within(const char *x, const char *y, int edits)
+{
+	for (; *x && letter_eq(*x, *y); x++)
+		y++;
+	if (!*x && !*y)
+		return true;
+	if (edits-- == 0)
+		return false;
+	if (!*x || !*y)
+		return words_are_within(x + !!*x, y + !!*y, edits);
+	return words_are_within(x + 1, y, edits) || words_are_within(x, y + 1, edits) ||
+	       words_are_within(x + 1, y + 1, edits) ||
+	       (letter_eq(x[0], y[1]) && letter_eq(x[1], y[0]) &&
+		       words_are_within(x + 2, y + 2, edits));
+}
+
+bool word_is_close(const char *word, const char *known)
+{
+	if (!word)
+		return false;
+	if (strlen(known) < LONG_WORD)
+		return words_are_within(word, known, 1);
+	return words_are_within(word, known, strncasecmp(word, known, STEM) == 0 ? 3 : 2);
+}
+
+bool key_is_extension(const char *key)
+{
+	return str_starts(key, "x-") || str_starts(key, "X-");
+}
+
+void field_warn_unknown(struct reader *r, struct place p)
+{
+	if (p.is_field)
+		reader_refuse(r, "UnknownField", p, "unknown field; check its spelling");
+	else
+		reader_warn(r, "UnknownField", p, "unknown field, ignored; check its spelling");
+}
+
+void fields_check(struct reader *r, struct place p, const char *const *known, size_t n)
+{
+	json_foreach (v, p.at)
+		if (json_is_object(p.at) && !word_is_among(json_key(v), known, n))
+			field_warn_unknown(r, place_member(r, p, v));
+}
+
+void fields_check_extensible(struct reader *r, struct place p, const char *const *known, size_t n)
+{
+	json_foreach (v, p.at)
+		if (!key_is_extension(json_key(v)) && !word_is_among(json_key(v), known, n))
+			field_warn_unknown(r, place_member(r, p, v));
+}

@@ -1,0 +1,16 @@
+/* The backend still has an operation that an overlay removes, so no neighbour may take its calls.
+ * The changed document lists such operations in x-apim-removed, and the gateway hides them. */
+#ifndef COMPILER_OVERLAY_REMOVED_H
+#define COMPILER_OVERLAY_REMOVED_H
+
+#include "compiler/openapi/model.h"
+
+struct draft;
+
+/* After all actions. Leaves out a path whose calls go to a path that the overlays have added. */
+void removed_record(struct draft *d, const struct json *original);
+
+/* After access_apply. */
+void removed_hide(struct model *m);
+
+#endif

@@ -1,0 +1,308 @@
+/* Evaluates a JSONPath depth first, so that only its result takes memory. */
+#include "compiler/overlay/query.h"
+#include "gateway/schema/pattern.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/map.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_DEPTH = 3 * JSON_MAX_DEPTH, /* of the recursion: a filter may begin at the root again */
+	BYTES_PER_STEP = 16,
+	STEPS_PER_RESULT = 40,
+	STEPS_PER_PATTERN = 10 * 1000,
+};
+
+struct walk {
+	struct arena *a;
+	const struct json *root;
+	int64_t steps;
+	int depth;
+	struct map patterns; /* by text */
+	struct pattern_memory memory;
+};
+
+struct matches {
+	size_t n;
+	const struct json *last;
+	struct vec *nodes; /* NULL: not wanted */
+};
+
+/* A number, else any other value, else nothing. */
+struct operand {
+	bool is_number;
+	double number;
+	const struct json *value;
+};
+
+static void segment_apply(struct walk *w, const struct query_segment *s, struct jsonpath_node at,
+	struct matches *ret);
+
+static bool steps_spend(struct walk *w, size_t n)
+{
+	w->steps -= (int64_t)n;
+	return w->steps >= 0;
+}
+
+static int texts_compare(struct walk *w, const char *x, const char *y)
+{
+	(void)steps_spend(w, 1 + strlen(x) / BYTES_PER_STEP);
+	return strcmp(x, y);
+}
+
+static const struct json *member_find(struct walk *w, const struct json *object, const char *name)
+{
+	json_foreach (m, json_is_object(object) ? object : NULL)
+		if (w->steps < 0 || texts_compare(w, name, json_key(m)) == 0)
+			return m;
+	return NULL;
+}
+
+static size_t children_count(struct walk *w, const struct json *v)
+{
+	const size_t n = json_len(v);
+
+	(void)steps_spend(w, 1 + n);
+	return n;
+}
+
+/* ---- filters ---- */
+
+static struct matches query_run(struct walk *w, const struct expression *e, const struct json *at)
+{
+	struct matches found = { 0 };
+
+	segment_apply(w, e->query->first,
+		(struct jsonpath_node){ .value = e->query->is_relative ? at : w->root }, &found);
+	return found;
+}
+
+static struct operand operand_of(const struct json *v)
+{
+	struct operand o = { .value = v };
+
+	o.is_number = json_num(v, &o.number);
+	return o;
+}
+
+static struct operand operand_of_count(size_t n)
+{
+	return (struct operand){ .is_number = true, .number = (double)n };
+}
+
+static struct operand length_of(struct walk *w, const struct json *v)
+{
+	size_t n = 0;
+
+	if (json_is_object(v) || json_is_array(v))
+		return operand_of_count(children_count(w, v));
+	if (!json_is_str(v))
+		return operand_of(NULL);
+	for (const char *c = json_str(v); *c; c++)
+		n += ((unsigned char)*c & 0xc0) != 0x80;
+	(void)steps_spend(w, n / 4);
+	return operand_of_count(n);
+}
+
+static struct operand operand_get(struct walk *w, const struct expression *e, const struct json *at)
+{
+	struct matches found;
+
+	if (e->kind == EXPRESSION_LITERAL)
+		return operand_of(e->literal);
+	if (e->kind == EXPRESSION_LENGTH)
+		return length_of(w, operand_get(w, e->operands.at[0], at).value);
+	found = query_run(w, e->kind == EXPRESSION_QUERY ? e : e->operands.at[0], at);
+	return e->kind == EXPRESSION_COUNT ? operand_of_count(found.n)
+					   : operand_of(found.n == 1 ? found.last : NULL);
+}
+
+static enum order order_of(double x, double y)
+{
+	return x < y ? ORDER_LESS : x > y ? ORDER_GREATER : ORDER_EQUAL;
+}
+
+/* json_equal has no bound on its time. */
+static enum order operands_compare(struct walk *w, struct operand x, struct operand y)
+{
+	const struct json *next = json_first(y.value);
+
+	if (x.is_number || y.is_number)
+		return x.is_number && y.is_number ? order_of(x.number, y.number) : ORDER_NONE;
+	if (json_is_str(x.value) && json_is_str(y.value))
+		return order_of(texts_compare(w, json_str(x.value), json_str(y.value)), 0);
+	if (!str_eq(json_type_name(x.value), json_type_name(y.value)) ||
+		json_is_true(x.value) != json_is_true(y.value) ||
+		children_count(w, x.value) != children_count(w, y.value))
+		return ORDER_NONE;
+	json_foreach (m, x.value) {
+		const struct json *other =
+			json_is_array(x.value) ? next : member_find(w, y.value, json_key(m));
+
+		if (w->steps < 0 ||
+			operands_compare(w, operand_of(m), operand_of(other)) != ORDER_EQUAL)
+			return ORDER_NONE;
+		next = json_next(next);
+	}
+	return ORDER_EQUAL;
+}
+
+/* In RFC 9485, "." also matches U+2028 and U+2029. */
+static const char *pattern_translate(struct arena *a, const char *text, bool is_whole)
+{
+	bool in_class = false;
+	struct str s;
+
+	str_init(&s, a, 8 * strlen(text) + 8);
+	for (const char *c = text; *c; c++) {
+		in_class = *c == '[' || (in_class && *c != ']');
+		if (*c == '\\' && c[1])
+			str_addn(&s, c++, 2);
+		else if (*c == '.' && !in_class)
+			str_add(&s, "[^\\n\\r]");
+		else
+			str_addc(&s, *c);
+	}
+	return is_whole ? arena_printf(a, "^(?:%s)$", s.ptr) : s.ptr;
+}
+
+/* NULL: it is invalid, and so matches nothing. */
+static const struct pattern *pattern_get(struct walk *w, const char *text, bool is_whole)
+{
+	const struct pattern **both = map_get(&w->patterns, span_of(text));
+	struct err ignored;
+
+	(void)steps_spend(w, strlen(text) / 4);
+	if (both)
+		return both[is_whole];
+	if (!steps_spend(w, STEPS_PER_PATTERN + 100 * strlen(text)))
+		return NULL;
+	both = arena_alloc(w->a, 2 * sizeof(const struct pattern *));
+	map_set(w->a, &w->patterns, span_of(text), both);
+	for (int i = 0; i < 2; i++) {
+		both[i] = pattern_compile(w->a, pattern_translate(w->a, text, i), &ignored);
+		(void)steps_spend(w, both[i] ? pattern_bytes(both[i]) : 0);
+	}
+	return both[is_whole];
+}
+
+static bool relation_holds(struct walk *w, const struct expression *e, const struct json *at)
+{
+	const struct operand x = operand_get(w, e->operands.at[0], at);
+	const struct operand y = operand_get(w, e->operands.at[1], at);
+	const struct pattern *p;
+
+	if (e->kind == EXPRESSION_COMPARISON)
+		return e->orders & operands_compare(w, x, y);
+	if (!json_is_str(x.value) || !json_is_str(y.value))
+		return false;
+	p = pattern_get(w, json_str(y.value), e->kind == EXPRESSION_MATCH);
+	return p && pattern_matches(p, span_of(json_str(x.value)), true, &w->memory, &w->steps);
+}
+
+static bool filter_holds(struct walk *w, const struct expression *e, const struct json *at)
+{
+	const bool is_or = e->kind == EXPRESSION_OR;
+
+	if (!steps_spend(w, 1))
+		return false;
+	if (e->kind == EXPRESSION_QUERY)
+		return query_run(w, e, at).n > 0;
+	if (e->kind == EXPRESSION_NOT)
+		return !filter_holds(w, e->operands.at[0], at);
+	if (!is_or && e->kind != EXPRESSION_AND)
+		return relation_holds(w, e, at);
+	vec_foreach (const struct expression *, operand, &e->operands)
+		if (filter_holds(w, operand, at) == is_or)
+			return is_or;
+	return !is_or;
+}
+
+/* ---- segments ---- */
+
+static struct jsonpath_node node_below(struct jsonpath_node parent, const struct json *v)
+{
+	return (struct jsonpath_node){ v, parent.value, parent.depth + 1 };
+}
+
+/* A slice that runs backwards ends before the first element. */
+static int64_t bound_clamp(int64_t i, int64_t n, int64_t step)
+{
+	const int64_t least = step < 0 ? -1 : 0;
+
+	i += i < 0 ? n : 0;
+	return i < least ? least : i > n + least ? n + least : i;
+}
+
+static void elements_select(struct walk *w, const struct selector *s,
+	const struct query_segment *rest, struct jsonpath_node at, struct matches *ret)
+{
+	const int64_t n = (int64_t)children_count(w, at.value);
+	const bool is_index = s->kind == SELECTOR_INDEX;
+	const int64_t start = bound_clamp(s->start, n, s->step);
+	const int64_t end = is_index ? start + 1 : bound_clamp(s->end, n, s->step);
+
+	if (s->step == 0 || (is_index && s->start < -n))
+		return;
+	for (int64_t i = start; (s->step > 0 ? i < end : i > end) && steps_spend(w, (size_t)i / 2);
+		i += s->step)
+		segment_apply(w, rest, node_below(at, json_at(at.value, (size_t)i)), ret);
+}
+
+static void selector_apply(struct walk *w, const struct selector *s,
+	const struct query_segment *rest, struct jsonpath_node at, struct matches *ret)
+{
+	switch (s->kind) {
+	case SELECTOR_NAME:
+		segment_apply(w, rest, node_below(at, member_find(w, at.value, s->name)), ret);
+		break;
+	case SELECTOR_INDEX:
+	case SELECTOR_SLICE:
+		if (json_is_array(at.value))
+			elements_select(w, s, rest, at, ret);
+		break;
+	case SELECTOR_WILDCARD:
+	case SELECTOR_FILTER:
+		json_foreach (v, at.value)
+			if (!s->filter || filter_holds(w, s->filter, v))
+				segment_apply(w, rest, node_below(at, v), ret);
+		break;
+	}
+}
+
+static void segment_apply(
+	struct walk *w, const struct query_segment *s, struct jsonpath_node at, struct matches *ret)
+{
+	if (w->depth == MAX_DEPTH)
+		w->steps = -1;
+	if (!at.value || !steps_spend(w, 1))
+		return;
+	if (!s) {
+		ret->n++;
+		ret->last = at.value;
+		if (ret->nodes && steps_spend(w, STEPS_PER_RESULT))
+			vec_add(w->a, ret->nodes,
+				memcpy(arena_alloc(w->a, sizeof(at)), &at, sizeof(at)));
+		return;
+	}
+	w->depth++;
+	for (size_t i = 0; i < s->selectors.n && steps_spend(w, 1); i++)
+		selector_apply(w, s->selectors.at[i], s->next, at, ret);
+	json_foreach (v, s->is_descendant ? at.value : NULL)
+		segment_apply(w, s, node_below(at, v), ret);
+	w->depth--;
+}
+
+struct vec jsonpath_select(
+	struct arena *a, const struct jsonpath *path, const struct json *root, int64_t *steps)
+{
+	struct walk w = { .a = a, .root = root, .steps = *steps };
+	struct vec nodes = { 0 };
+
+	segment_apply(&w, path->first, (struct jsonpath_node){ .value = root },
+		&(struct matches){ .nodes = &nodes });
+	pattern_memory_fini(&w.memory);
+	*steps = w.steps;
+	return nodes;
+}

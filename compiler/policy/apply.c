@@ -1,0 +1,532 @@
+#include "compiler/policy/apply.h"
+
+#include <strings.h>
+
+#include "compiler/openapi/cors.h"
+#include "compiler/setting/merge.h"
+#include "compiler/setting/rule.h"
+#include "compiler/setting/setting.h"
+#include "gateway/core/http/header_rules.h"
+#include "lib/api/apipolicy.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+#define IS_OVERRIDDEN "APIPolicy \"%.253s\" overrides this (%s); remove it, or ask an administrator"
+
+enum {
+	MAX_COMPARED_CHANGES = 256, /* for repetitions among documents */
+};
+
+struct model_policy {
+	const char *name;
+	bool is_report;
+	const struct json *defaults;
+	const struct json *overrides;
+	const char *default_security; /* it is not merged, because a scheme may have its own */
+	bool limits_open;
+	struct vec open; /* const char *: "GET /items/{}" */
+};
+
+static struct json *names_prefix(struct model *m, const struct json *settings)
+{
+	struct arena *a = m->reader.a;
+	struct json *copy = json_is_object(settings) ? json_dup(a, settings) : json_object(a);
+
+	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings;
+		row++) {
+		if (!(row->levels & SETTING_NAMES_OBJECTS) || !json_get(settings, row->field))
+			continue;
+		const struct vec names = json_texts(a, json_get(settings, row->field));
+
+		vec_foreach (const char *, name, &names)
+			names.at[name_i] = arena_printf(a, API_POLICY_PREFIX "%s", name);
+		json_set(a, copy, row->field, json_of_texts(a, &names));
+	}
+	return copy;
+}
+
+static void policies_attach(struct model *m)
+{
+	struct arena *a = m->reader.a;
+
+	json_foreach (v, json_get(m->fields.at, FIELD_API_POLICIES)) {
+		struct model_policy *p = arena_alloc(a, sizeof(*p));
+		struct json *defaults = names_prefix(m, json_get(v, "defaults"));
+
+		p->name = json_get_str(v, "name") ? json_get_str(v, "name") : "";
+		p->is_report = json_get_bool(v, "report", false);
+		p->default_security = json_str(json_first(json_get(defaults, "security")));
+		json_remove(defaults, "security");
+		p->defaults = defaults;
+		p->overrides = names_prefix(m, json_get(v, "overrides"));
+		p->limits_open = json_get(v, "openOperations") != NULL;
+		json_foreach (route, json_get(v, "openOperations"))
+			if (json_is_str(route))
+				vec_add(a, &p->open, rule_route_shape(a, json_str(route)));
+		vec_add(a, &m->policies, p);
+	}
+}
+
+/* Steps through the policies in force, from the strongest. *i begins as their number.
+ * trial: a policy in mode report that counts as enforced, or NULL. */
+static const struct model_policy *policy_next(
+	const struct model *m, const struct model_policy *trial, size_t *i)
+{
+	while (*i > 0) {
+		const struct model_policy *p = m->policies.at[--*i];
+
+		if (!p->is_report || p == trial)
+			return p;
+	}
+	return NULL;
+}
+
+/* The strongest that overrides the field; NULL: none. */
+static const struct model_policy *overrider(
+	const struct model *m, const struct model_policy *trial, const char *field)
+{
+	const struct model_policy *p;
+
+	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));)
+		if (json_get(p->overrides, field))
+			break;
+	return p;
+}
+
+static void change_add(struct model *m, const struct model_policy *p, const char *text)
+{
+	struct toolkit_change *c = arena_alloc(m->reader.a, sizeof(*c));
+
+	*c = (struct toolkit_change){ p->name, p->is_report, .text = text };
+	vec_add(m->reader.a, &m->changes, c);
+}
+
+/* One setting of the root or of an operation, while policies are applied to it. */
+struct subject {
+	struct model *m;
+	const struct model_operation *op; /* NULL: the root */
+	const struct setting_row *row;
+	const char *path;    /* in the text of a change; NULL: none is recorded */
+	struct place source; /* the API's own */
+};
+
+static void changes_add(const struct subject *s, const struct model_policy *p,
+	const struct json *before, const struct json *after)
+{
+	struct vec differences = { 0 };
+
+	policy_differences(s->m->reader.a, s->path, before, after, &differences);
+	vec_foreach (const struct policy_difference *, d, &differences) {
+		change_add(s->m, p, d->text);
+		if (d->is_loss && !p->is_report)
+			reader_warn(&s->m->reader, "OverriddenByPolicy", s->source, IS_OVERRIDDEN,
+				p->name, d->text);
+	}
+}
+
+/* ---- merging ---- */
+
+/* A document may write a header's value as a number. */
+static struct json *scalars_as_text(struct reader *r, const struct json *v)
+{
+	struct json *copy;
+
+	if (!json_is_object(v))
+		return reader_text(r, v) ? json_string(r->a, reader_text(r, v)) : json_dup(r->a, v);
+	copy = json_object(r->a);
+	json_foreach (member, v)
+		json_append(r->a, copy, json_key(member), scalars_as_text(r, member));
+	return copy;
+}
+
+static const struct json *origin_as_field(const struct subject *s, const struct setting_origin *o)
+{
+	if (!o->value || o->place.is_field)
+		return o->value;
+	if (str_eq(s->row->field, "cors"))
+		return cors_as_field(&s->m->reader, o->place);
+	return str_eq(s->row->field, "headers") ? scalars_as_text(&s->m->reader, o->value)
+						: o->value;
+}
+
+/* Rules for responses apply after CORS, and would undo it. */
+static const struct json *headers_without_cors(struct arena *a, const struct json *headers)
+{
+	const struct json *rules = json_get(headers, "response");
+	const struct vec names = policy_header_names(a, rules);
+	struct json *copy = json_dup(a, headers);
+	struct vec dropped = { 0 };
+
+	vec_foreach (char *, name, &names)
+		if (strncasecmp(name, "access-control-allow-", strlen("access-control-allow-")) ==
+			0)
+			vec_add(a, &dropped, name);
+	if (dropped.n > 0)
+		json_set(a, copy, "response", policy_headers_without(a, rules, &dropped));
+	return copy;
+}
+
+static void step(const struct subject *s, const struct model_policy *p, const struct json *after,
+	struct merged *ret)
+{
+	if (s->path)
+		changes_add(s, p, ret->value, after);
+	ret->value = after;
+}
+
+/* Returns the policy's value, which may be NULL. */
+static const struct json *origin_add(
+	const struct subject *s, const struct model_policy *p, bool is_default, struct merged *ret)
+{
+	const struct json *value = json_get(is_default ? p->defaults : p->overrides, s->row->field);
+	struct setting_origin *o;
+
+	if (!value)
+		return NULL;
+	o = arena_alloc(s->m->reader.a, sizeof(*o));
+	*o = (struct setting_origin){ .value = value, .policy = p->name, .is_default = is_default };
+	vec_add(s->m->reader.a, &ret->origins, o);
+	return value;
+}
+
+static void overrides_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	const struct model_policy *p = overrider(s->m, trial, "cors");
+	const struct json *own, *overrides = NULL;
+	const char *field = s->row->field;
+	struct arena *a = s->m->reader.a;
+
+	if (p && ret->value && str_eq(field, "headers"))
+		step(s, p, headers_without_cors(a, ret->value), ret);
+	own = ret->value;
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
+		overrides = policy_merge(a, field, origin_add(s, p, false, ret), overrides);
+		step(s, p, policy_merge(a, field, own, overrides), ret);
+	}
+}
+
+static void defaults_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	struct arena *a = s->m->reader.a;
+	const struct model_policy *p;
+
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
+		const struct json *by_key =
+			policy_merge(a, s->row->field, origin_add(s, p, true, ret), ret->value);
+
+		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT)
+			step(s, p, by_key, ret);
+		else if (s->path &&
+			 !json_equal(by_key, ret->value)) /* as older gateways merge it */
+			stage_need_raise(&s->m->policy_need, 4,
+				arena_printf(a, "%s beside the default of APIPolicy \"%.253s\"",
+					s->row->field, p->name));
+	}
+}
+
+/* The API's list or else the strongest default, and besides that the strongest override. */
+static void lists_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	const struct model_policy *adding = overrider(s->m, trial, s->row->field), *p;
+	const struct json *added = adding ? origin_add(s, adding, false, ret) : NULL;
+
+	for (size_t i = s->m->policies.n; !ret->value && (p = policy_next(s->m, trial, &i));) {
+		step(s, p, origin_add(s, p, true, ret), ret);
+		if (s->path)
+			s->m->has_default_limits = json_first(ret->value) != NULL;
+	}
+	if (adding && json_first(added))
+		step(s, adding, policy_merge(s->m->reader.a, s->row->field, ret->value, added),
+			ret);
+}
+
+/* From the strongest source to the weakest, so that no step undoes a change that is recorded. */
+static struct merged subject_merge(const struct subject *s, const struct model_policy *trial)
+{
+	const struct vec own = setting_origins(s->m, s->op, s->row);
+	struct arena *a = s->m->reader.a;
+	struct merged ret = { 0 };
+
+	vec_foreach (struct setting_origin *, o, &own) {
+		o->value = origin_as_field(s, o);
+		ret.value = policy_merge(a, s->row->field, o->value, ret.value);
+	}
+	if (s->row->merge != MERGE_ADDS && (!s->op || ret.value))
+		overrides_merge(s, trial, &ret);
+	vec_foreach (struct setting_origin *, o, &own)
+		vec_add(a, &ret.origins, o);
+	if (!s->op)
+		(s->row->merge == MERGE_ADDS ? lists_merge : defaults_merge)(s, trial, &ret);
+	return ret;
+}
+
+struct merged setting_merge(
+	struct model *m, const struct model_operation *op, const struct setting_row *row)
+{
+	return subject_merge(&(struct subject){ m, op, .row = row }, NULL);
+}
+
+/* Each part of the value was read before, so only an error of the combination is news. */
+static void value_read(struct model *m, struct model_operation *op, const struct setting_row *row,
+	const struct json *value)
+{
+	const bool is_valid_so_far = m->reader.diagnostics->errors == 0;
+	struct toolkit_diagnostics found = { 0 };
+	struct reader r = m->reader;
+
+	r.diagnostics = &found;
+	r.is_after_policies = true;
+	if (row->levels & SETTING_NAMES_OBJECTS)
+		stage_need_raise(&m->need, 4, arena_printf(r.a, "%s of an APIPolicy", row->field));
+	/* A document's unknown members must stay warnings. origin_as_field has removed those of
+	 * CORS. */
+	setting_read(row, &(struct setting){ &r, m, op,
+				  { .path = arena_printf(r.a, "spec.%s", row->field),
+					  .at = value,
+					  .is_field = str_eq(row->field, "cors") } });
+	vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
+		if (is_valid_so_far && d->severity == TOOLKIT_ERROR)
+			reader_refuse(&m->reader, "PolicyConflict",
+				(struct place){ .path = d->path, .is_field = true },
+				"is not valid together with the APIPolicies: %s", d->message);
+}
+
+static void setting_govern(struct model *m, struct model_operation *op,
+	const struct setting_row *row, const char *path)
+{
+	const struct subject s = { m, op, row, path, setting_source(m, op, row) };
+	const struct subject silent = { m, op, .row = row };
+	const size_t before = m->changes.n;
+	const struct json *value = subject_merge(&s, NULL).value;
+
+	if (m->changes.n > before)
+		value_read(m, op, row, value);
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (p->is_report)
+			changes_add(&s, p, value, subject_merge(&silent, p).value);
+}
+
+void policy_apply_to_root(struct model *m)
+{
+	policies_attach(m);
+	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
+		if (m->settings[i].levels & SETTING_IN_POLICY)
+			setting_govern(m, NULL, &m->settings[i], m->settings[i].field);
+}
+
+/* ---- operations ---- */
+
+static const char *route_text(struct model *m, const struct model_operation *op)
+{
+	return arena_printf(m->reader.a, "%s %.200s", method_name(op->method), op->template);
+}
+
+/* The strongest with openOperations, unless it lists the shape; else NULL. */
+static const struct model_policy *closer(
+	const struct model *m, const struct model_policy *trial, const char *shape)
+{
+	const struct model_policy *p;
+
+	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));) {
+		vec_foreach (const char *, open, &p->open)
+			if (str_eq(open, shape))
+				return NULL;
+		if (p->limits_open)
+			break;
+	}
+	return p;
+}
+
+static const char *route_shape(struct arena *a, const struct model_operation *op)
+{
+	return arena_printf(
+		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
+}
+
+const char *policy_closer(const struct model *m, const struct model_operation *op)
+{
+	const struct model_policy *p = closer(m, NULL, route_shape(m->reader.a, op));
+
+	return p ? p->name : NULL;
+}
+
+bool policy_closes(struct model *m, const struct model_operation *op)
+{
+	struct arena *a = m->reader.a;
+
+	if (m->policies.n == 0)
+		return false;
+	const char *shape = route_shape(a, op);
+	const struct model_policy *closing = closer(m, NULL, shape);
+	const struct place source = setting_place(m, op, "x-wso2-disable-security");
+
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (p == closing || (p->is_report && !closer(m, p, shape) != !closing))
+			change_add(m, p,
+				arena_printf(a, "%s: %s", route_text(m, op),
+					closing && p != closing ? "open" : "needs credentials"));
+	if (closing)
+		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
+			"%s needs credentials, because openOperations of APIPolicy \"%.253s\" does not list it; secure the operation, or ask an administrator",
+			route_text(m, op), closing->name);
+	return closing != NULL;
+}
+
+/* A backend's own timeout and retries are the document's, and so stronger than a default. */
+static void default_yield(
+	struct model *m, struct model_operation *op, const struct setting_row *row)
+{
+	const struct contract_endpoint *e = op->production ? &op->production->contract : NULL;
+
+	if (!e || setting_source(m, NULL, row).at)
+		return;
+	if (str_eq(row->field, "timeoutSeconds") && e->timeout_ms > 0)
+		op->contract.timeout_ms = 0;
+	if (str_eq(row->field, "retries") && e->retries > 0)
+		op->contract.attempts = 0;
+}
+
+static void operation_govern(
+	struct model *m, struct model_operation *op, const struct setting_row *row)
+{
+	if (setting_source(m, op, row).at)
+		setting_govern(m, op, row,
+			arena_printf(m->reader.a, "%s, %s", route_text(m, op), row->field));
+	else if (!overrider(m, NULL, row->field))
+		default_yield(m, op, row);
+}
+
+void policy_apply_to_operation(struct model *m, struct model_operation *op)
+{
+	const unsigned int wanted = SETTING_IN_POLICY | 1U << EXTENSION_AT_OPERATION;
+
+	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
+		if ((m->settings[i].levels & wanted) == wanted)
+			operation_govern(m, op, &m->settings[i]);
+	if (overrider(m, NULL, "security"))
+		op->optional = false; /* a client certificate would be another way in */
+}
+
+/* ---- the default Security ---- */
+
+static const struct model_policy *security_giver(
+	const struct model *m, const struct model_policy *trial)
+{
+	const struct model_policy *p;
+
+	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));)
+		if (p->default_security)
+			break;
+	return p;
+}
+
+const char *policy_of_default_security(const struct model *m)
+{
+	const struct model_policy *p = security_giver(m, NULL);
+
+	return p ? p->name : NULL;
+}
+
+const char *policy_apply_default_security(struct model *m)
+{
+	const struct model_policy *giver = security_giver(m, NULL);
+
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (security_giver(m, p) == p)
+			change_add(m, p,
+				arena_printf(m->reader.a,
+					"security: %s instead of the operator's default Security",
+					p->default_security));
+	return giver ? giver->default_security : NULL;
+}
+
+/* ---- hooks ---- */
+
+static bool has_request_hook(const struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->hooks.request)
+				return true;
+	return m->hooks.request != NULL;
+}
+
+static struct vec request_headers_of(struct arena *a, const struct json *headers)
+{
+	return policy_header_names(a, json_get(headers, "request"));
+}
+
+void policy_lock_headers(struct model *m)
+{
+	struct header_rules *rules = m->contract.request_headers;
+	const bool has_own_service =
+		m->contract.authorization && !overrider(m, NULL, "authorization");
+	const struct json *overrides = NULL;
+	struct arena *a = m->reader.a;
+	struct vec names;
+
+	if (m->policies.n == 0 || (!has_own_service && !has_request_hook(m)))
+		return;
+	vec_foreach (const struct model_policy *, p, &m->policies) {
+		const struct json *headers = json_get(p->overrides, "headers");
+
+		names = request_headers_of(a, headers);
+		vec_foreach (const char *, name, &names)
+			change_add(m, p,
+				arena_printf(a, "%s cannot change the request header %.128s",
+					has_own_service ? "hooks and the authorization service"
+							: "hooks",
+					name));
+		if (!p->is_report)
+			overrides = policy_merge(a, "headers", overrides, headers);
+	}
+	names = request_headers_of(a, overrides);
+	if (!rules || names.n == 0)
+		return;
+	rules->locks_service = has_own_service;
+	rules->locked.at = arena_alloc(a, names.n * sizeof(*rules->locked.at));
+	vec_foreach (const char *, name, &names)
+		rules->locked.at[rules->locked.n++] = name;
+}
+
+/* ---- for the stage ---- */
+
+static bool changes_contain(const struct vec *changes, const struct toolkit_change *c)
+{
+	for (size_t i = 0; i < changes->n && i < MAX_COMPARED_CHANGES; i++) {
+		const struct toolkit_change *other = changes->at[i];
+
+		if (str_eq(other->text, c->text) && str_eq(other->policy, c->policy))
+			return true;
+	}
+	return false;
+}
+
+struct json *policy_export(
+	struct arena *a, struct json *fields, const struct vec *models, struct toolkit_scan *ret)
+{
+	struct json *enforced = json_array(a);
+	bool is_changed = false;
+
+	if (!json_get(fields, FIELD_API_POLICIES))
+		return fields;
+	vec_foreach (const struct model *, m, models)
+		vec_foreach (struct toolkit_change *, c, &m->changes) {
+			is_changed |= !c->is_report;
+			if (!changes_contain(&ret->changes, c))
+				vec_add(a, &ret->changes, c);
+		}
+	vec_foreach (const struct model *, m, models)
+		if (is_changed)
+			stage_need_raise(
+				&ret->need, m->policy_need.version, m->policy_need.setting);
+	json_foreach (p, json_get(fields, FIELD_API_POLICIES))
+		if (!json_get_bool(p, "report", false))
+			json_add(enforced, json_dup(a, p));
+	json_set(a, fields, FIELD_API_POLICIES, is_changed ? enforced : NULL);
+	return json_first(fields) ? fields : NULL;
+}

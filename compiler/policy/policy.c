@@ -1,0 +1,170 @@
+#include "compiler/policy/policy.h"
+
+#include <string.h>
+
+#include "compiler/setting/extension.h"
+#include "compiler/setting/rule.h"
+#include "lib/api/finding.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_NAMES = 512, /* bytes of the list of all settings */
+};
+
+/* ---- checking ---- */
+
+static const struct setting_row *row_find(const struct model *m, const char *field)
+{
+	for (size_t i = 0; i < m->n_settings; i++)
+		if (m->settings[i].levels & SETTING_IN_POLICY &&
+			str_eq(m->settings[i].field, field))
+			return &m->settings[i];
+	return NULL;
+}
+
+static const char *rows_text(struct arena *a, const struct model *m)
+{
+	struct str names;
+
+	str_init(&names, a, MAX_NAMES);
+	for (size_t i = 0; i < m->n_settings; i++)
+		if (m->settings[i].levels & SETTING_IN_POLICY)
+			str_addf(&names, "%s%s", names.len > 0 ? ", " : "", m->settings[i].field);
+	return names.ptr;
+}
+
+static void names_check(struct reader *r, struct place list)
+{
+	size_t i = 0;
+
+	json_foreach (v, list.at) {
+		const struct place at = place_element(r, list, i++, v);
+
+		if (json_is_str(v) && !name_is_label(json_str(v)))
+			reader_refuse(r, "InvalidSetting", at,
+				"is \"%.64s\", expected the name of an object in the operator's namespace, of up to 63 lower-case letters, digits and \"-\"",
+				json_str(v));
+	}
+}
+
+static void settings_check(struct reader *r, struct place p)
+{
+	struct model unused = { .reader = *r };
+
+	extensions_attach(&unused);
+	json_foreach (v, p.at) {
+		const struct setting_row *row = row_find(&unused, json_key(v));
+
+		if (row && row->levels & SETTING_NAMES_OBJECTS)
+			names_check(r, place_member(r, p, v));
+		if (row)
+			setting_read(
+				row, &(struct setting){ r, &unused, NULL, place_member(r, p, v) });
+		else
+			reader_refuse(r, "InvalidSetting", place_member(r, p, v),
+				"is not a setting of policies; remove it, or write one of %s",
+				rows_text(r->a, &unused));
+	}
+}
+
+/* The author of a document chooses its operationIds and tags, so those cannot grant anything. */
+static void open_operations_check(struct reader *r, struct place p)
+{
+	size_t i = 0;
+
+	if (json_len(p.at) > RULES_MAX)
+		reader_refuse(r, "LimitExceeded", p, "has %zu entries, the limit is %d",
+			json_len(p.at), RULES_MAX);
+	json_foreach (v, p.at) {
+		const struct place at = place_element(r, p, i++, v);
+
+		if (!json_is_str(v) || !rule_route_shape(r->a, json_str(v)))
+			reader_refuse(r, "InvalidSetting", at,
+				"is %.100s, expected a method and a path without the base path, such as \"GET /status\"",
+				json_text(r->a, v));
+	}
+}
+
+static struct place field_place(
+	struct arena *a, const char *spec, const char *key, const struct json *value)
+{
+	return (struct place){
+		.path = arena_printf(a, "%s.%s", spec, key), .at = value, .is_field = true
+	};
+}
+
+void policy_check(struct reader *r, const char *spec, const struct api_policy *policy)
+{
+	settings_check(r, field_place(r->a, spec, "defaults", policy->defaults));
+	settings_check(r, field_place(r->a, spec, "overrides", policy->overrides));
+	if (json_len(json_get(policy->defaults, "security")) > 1)
+		reader_refuse(r, "InvalidSecurity",
+			field_place(r->a, spec, "defaults.security", NULL),
+			"takes the place of the default Security, so it has one name; list all issuers in that Security");
+	open_operations_check(
+		r, field_place(r->a, spec, "openOperations", policy->open_operations));
+}
+
+/* ---- selecting ---- */
+
+static const char *policy_error(const struct api_policy *policy, const struct findings *f)
+{
+	struct toolkit_diagnostics found = { 0 };
+	struct reader r = { .a = f->arena, .diagnostics = &found, .document = "" };
+
+	if (findings_fatal(f))
+		return findings_fatal_text(f);
+	policy_check(&r, "spec", policy);
+	vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
+		if (d->severity == TOOLKIT_ERROR)
+			return toolkit_diagnostic_text(r.a, d);
+	return NULL;
+}
+
+static int names_compare(const void *x, const void *y)
+{
+	return strcmp((*(const struct selected_policy *const *)x)->spec.name,
+		(*(const struct selected_policy *const *)y)->spec.name);
+}
+
+void policy_select(struct arena *a, const struct json *object, const char *ns, struct vec *list)
+{
+	struct selected_policy *p = arena_alloc(a, sizeof(*p));
+	struct findings f;
+
+	findings_init(&f, a);
+	api_policy_decode(a, object, &p->spec, &f);
+	if (!api_policy_selects(&p->spec, ns))
+		return;
+	p->error = policy_error(&p->spec, &f);
+	vec_foreach (struct selected_policy *, earlier, list)
+		if (str_eq(earlier->spec.name, p->spec.name)) {
+			*earlier = *p;
+			return;
+		}
+	vec_add(a, list, p);
+	qsort(list->at, list->n, sizeof(void *), names_compare);
+}
+
+const struct json *policy_add_to_fields(
+	struct arena *a, const struct json *fields, const struct vec *list)
+{
+	struct json *policies = json_array(a);
+	struct json *all;
+
+	vec_foreach (const struct selected_policy *, p, list)
+		if (!p->error)
+			json_add(policies,
+				json_prune(json_format(a,
+					"{'name':%s,'report':%b,'defaults':%j,'overrides':%j,'openOperations':%j}",
+					p->spec.name, p->spec.is_report, p->spec.defaults,
+					p->spec.overrides, p->spec.open_operations)));
+	if (!json_first(policies))
+		return fields;
+	all = fields ? json_dup(a, fields) : json_object(a);
+	json_set(a, all, FIELD_API_POLICIES, policies);
+	return all;
+}

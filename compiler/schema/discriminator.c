@@ -1,0 +1,345 @@
+#include "compiler/schema/discriminator.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_SUBTYPES = 50 * 1000, /* of all discriminators of a document */
+	MAX_VISITS = 100,	  /* of schemas, in the search for a candidate's enum */
+	MAX_PARENT_VISITS = 12,
+};
+
+/* The higher rank wins if two candidates have the same value. */
+enum rank {
+	RANK_ENUM = 1,
+	RANK_NAME,
+	RANK_MAPPING,
+};
+
+struct candidate {
+	struct located schema;
+	const struct json *component; /* the target of its $ref, or itself; NULL: neither */
+	bool is_mapped;
+};
+
+struct reading {
+	struct resources *all;
+	struct arena *a;
+	struct discriminator_table *table;
+	struct vec candidates;	 /* struct candidate * */
+	struct map by_component; /* the same */
+	struct map by_value;	 /* struct selection * */
+};
+
+static struct located part_of(struct resources *all, struct located whole, struct place p)
+{
+	return resources_locate(all, whole.resource, p);
+}
+
+static bool ref_follow(struct resources *all, struct located from, struct located *ret)
+{
+	const char *ref = json_get_str(from.place.at, "$ref");
+
+	return ref && resources_resolve(all, from.resource, ref, ret);
+}
+
+/* ---- candidates ---- */
+
+static struct candidate *candidate_find(const struct reading *d, const struct json *component)
+{
+	const uintptr_t address = (uintptr_t)component;
+
+	return map_get(&d->by_component, MAP_KEY(address));
+}
+
+static void candidate_add(struct reading *d, struct located schema, const struct json *component)
+{
+	const uintptr_t address = (uintptr_t)component;
+	struct candidate *c;
+
+	if (component && candidate_find(d, component))
+		return;
+	c = arena_alloc(d->a, sizeof(*c));
+	*c = (struct candidate){ .schema = schema, .component = component };
+	vec_add(d->a, &d->candidates, c);
+	map_set(d->a, &d->by_component, MAP_KEY(address), c);
+}
+
+static void alternatives_add(struct reading *d, struct located schema, struct place list)
+{
+	size_t i = 0;
+
+	json_foreach (v, list.at) {
+		const struct located one =
+			part_of(d->all, schema, place_element(d->all->r, list, i++, v));
+		const char *type = json_get_str(v, "type");
+		struct located target;
+
+		if (!type || str_eq(type, "object"))
+			candidate_add(
+				d, one, ref_follow(d->all, one, &target) ? target.place.at : NULL);
+	}
+}
+
+static struct place components_place(struct reader *r)
+{
+	const struct place root = { .path = "", .at = r->root };
+
+	return r->swagger2 ? place_get(r, root, "definitions")
+			   : place_get(r, place_get(r, root, "components"), "schemas");
+}
+
+static void subtype_add(struct resources *all, struct subtypes *s, struct located child,
+	const struct json *conjunct)
+{
+	struct arena *a = all->r->a;
+	struct located parent = { { .path = "", .at = conjunct }, child.resource };
+	struct vec *children;
+	uintptr_t address;
+
+	if (!ref_follow(all, parent, &parent))
+		return;
+	address = (uintptr_t)parent.place.at;
+	children = map_get(&s->by_parent, MAP_KEY(address));
+	if (!children) {
+		children = arena_alloc(a, sizeof(*children));
+		map_set(a, &s->by_parent, MAP_KEY(address), children);
+	}
+	vec_add(a, children, memcpy(arena_alloc(a, sizeof(child)), &child, sizeof(child)));
+}
+
+static void subtypes_index(struct resources *all, struct subtypes *s)
+{
+	const struct place components = place_settle(all->r, components_place(all->r));
+
+	s->is_indexed = true;
+	if (!json_is_object(components.at))
+		return;
+	json_foreach (v, components.at)
+		json_foreach (conjunct, json_get(v, "allOf"))
+			subtype_add(all, s,
+				resources_locate(all, NULL, place_member(all->r, components, v)),
+				conjunct);
+}
+
+/* False: there are too many. */
+static bool descendants_add(struct reading *d, struct subtypes *s, struct located schema)
+{
+	if (!s->is_indexed)
+		subtypes_index(d->all, s);
+	candidate_add(d, schema, schema.place.at);
+	for (size_t i = 0; i < d->candidates.n; i++) {
+		const uintptr_t address =
+			(uintptr_t)((const struct candidate *)d->candidates.at[i])->component;
+		const struct vec *children = map_get(&s->by_parent, MAP_KEY(address));
+
+		for (size_t k = 0; children && k < children->n; k++) {
+			const struct located *child = children->at[k];
+
+			if (++s->n_visited > MAX_SUBTYPES)
+				return false;
+			candidate_add(d, *child, child->place.at);
+		}
+	}
+	return true;
+}
+
+static bool subtypes_warn(struct reader *r, struct place schema)
+{
+	if (!reader_has_reported_at(r, "InvalidSchema", "discriminator"))
+		reader_warn(r, "InvalidSchema", place_get(r, schema, "discriminator"),
+			"is ignored: the document's discriminators have more than %d subtypes",
+			MAX_SUBTYPES);
+	return false;
+}
+
+/* ---- values ---- */
+
+static void selection_add(struct reading *d, const char *value, struct located schema, int rank)
+{
+	struct selection *s = map_get(&d->by_value, span_of(value));
+
+	if (!s) {
+		s = arena_alloc(d->a, sizeof(*s));
+		map_set(d->a, &d->by_value, span_of(value), s);
+		vec_add(d->a, &d->table->selections, s);
+	}
+	if (rank > s->rank)
+		*s = (struct selection){ value, schema, rank };
+	else if (rank == s->rank)
+		s->schema.place.at = NULL;
+}
+
+static bool mapping_resolve(
+	struct reading *d, struct located schema, const char *text, struct located *ret)
+{
+	const char *prefix = d->all->r->swagger2 ? "#/definitions" : "#/components/schemas";
+
+	return text && (resources_resolve(d->all, schema.resource, text, ret) ||
+			       resources_resolve(d->all, &d->all->document,
+				       arena_printf(d->a, "%s/%s", prefix, text), ret));
+}
+
+/* The schema that a value of `mapping` names. Its place.at is NULL if it selects none. */
+static struct located mapping_target(
+	struct reading *d, struct located schema, struct place p, bool has_alternatives)
+{
+	struct located target = { 0 };
+	struct candidate *c;
+
+	if (!mapping_resolve(d, schema, json_str(p.at), &target)) {
+		reader_warn(d->all->r, "UnresolvedReference", p,
+			"there is no such schema; add it or correct the mapping");
+		return (struct located){ 0 };
+	}
+	c = candidate_find(d, target.place.at);
+	if (!c) /* a discriminator never adds an alternative */
+		return has_alternatives ? (struct located){ 0 } : target;
+	c->is_mapped = true;
+	return c->schema;
+}
+
+static void mapping_add(struct reading *d, struct located schema, bool has_alternatives)
+{
+	struct reader *r = d->all->r;
+	const struct place discriminator = place_get(r, schema.place, "discriminator");
+	const struct place mapping = place_get(r, discriminator, "mapping");
+	const struct place otherwise = place_get(r, discriminator, "defaultMapping");
+
+	if (otherwise.at)
+		d->table->otherwise = mapping_target(d, schema, otherwise, has_alternatives);
+	json_foreach (m, json_is_object(mapping.at) ? mapping.at : NULL)
+		selection_add(d, json_key(m),
+			mapping_target(d, schema, place_member(r, mapping, m), has_alternatives),
+			RANK_MAPPING);
+}
+
+struct enum_search {
+	const struct json *shortest; /* an enum, or a const */
+	int visits;
+};
+
+/* Searches the schema of the property, or with property NULL the schema itself. */
+static void enum_find(
+	struct resources *all, struct located at, const char *property, struct enum_search *s)
+{
+	const struct json *v = at.place.at;
+	const struct json *own =
+		json_get_str(v, "const") ? json_get(v, "const") : json_get(v, "enum");
+	struct located part = at;
+
+	if (!v || s->visits++ > MAX_VISITS)
+		return;
+	if (!property && own && (!s->shortest || json_len(own) < json_len(s->shortest)))
+		s->shortest = own;
+	part.place.at = property ? json_path(v, "properties", property, NULL) : NULL;
+	enum_find(all, part, NULL, s);
+	json_foreach (conjunct, json_get(v, "allOf")) {
+		part.place.at = conjunct;
+		enum_find(all, part, property, s);
+	}
+	if (ref_follow(all, at, &part))
+		enum_find(all, part, property, s);
+}
+
+/* False: no value selects the candidate. */
+static bool candidate_values_add(struct reading *d, const struct candidate *c)
+{
+	const char *name = c->component ? json_key(c->component) : NULL;
+	struct enum_search s = { 0 };
+
+	enum_find(d->all, c->schema, d->table->property, &s);
+	if (json_str(s.shortest))
+		selection_add(d, json_str(s.shortest), c->schema, RANK_NAME);
+	json_foreach (v, s.shortest)
+		if (json_str(v))
+			selection_add(d, json_str(v), c->schema,
+				str_eq(json_str(v), name) ? RANK_NAME : RANK_ENUM);
+	if (!s.shortest && name && !c->is_mapped)
+		selection_add(d, name, c->schema, RANK_NAME);
+	return s.shortest || name || c->is_mapped;
+}
+
+static int selections_compare(const void *x, const void *y)
+{
+	const struct selection *const *p = x;
+	const struct selection *const *q = y;
+
+	return strcmp((*p)->value, (*q)->value);
+}
+
+/* The schema with a discriminator that s is or extends. Its place.at is NULL if there is none. */
+static struct located parent_find(struct resources *all, struct located s, int *visits)
+{
+	struct located found = { 0 };
+	struct located part = s;
+
+	if (json_get(s.place.at, "discriminator"))
+		return s;
+	if (++*visits > MAX_PARENT_VISITS)
+		return found;
+	if (ref_follow(all, s, &part))
+		return parent_find(all, part, visits);
+	for (const struct json *v = json_first(json_get(s.place.at, "allOf"));
+		v && !found.place.at && *visits <= MAX_PARENT_VISITS; v = json_next(v))
+		found = parent_find(
+			all, part_of(all, s, (struct place){ .path = "", .at = v }), visits);
+	return found;
+}
+
+/* The parent that all alternatives of the oneOf share, as springdoc writes it, or else s. */
+static struct located owner_find(struct resources *all, struct located s)
+{
+	struct located owner = s;
+
+	json_foreach (
+		v, json_get(s.place.at, "discriminator") ? NULL : json_get(s.place.at, "oneOf")) {
+		const struct located parent = parent_find(
+			all, part_of(all, s, (struct place){ .path = "", .at = v }), &(int){ 0 });
+
+		if (!parent.place.at ||
+			(owner.place.at != s.place.at && owner.place.at != parent.place.at))
+			return s;
+		owner = parent;
+	}
+	return owner;
+}
+
+bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct located schema,
+	struct discriminator_table *ret)
+{
+	const struct located owner = owner_find(all, schema);
+	const struct json *v = json_get(owner.place.at, "discriminator");
+	struct reading d = { .all = all, .a = all->r->a, .table = ret };
+	const struct json *one = json_get(schema.place.at, "oneOf");
+	const struct json *any = json_get(schema.place.at, "anyOf");
+
+	*ret = (struct discriminator_table){
+		.property = json_is_str(v) ? json_str(v) : json_get_str(v, "propertyName"),
+	};
+	if (!ret->property || (one && any))
+		return false;
+	if (owner.place.at != schema.place.at) {
+		subtypes->n_visited += json_len(json_get(v, "mapping"));
+		if (subtypes->n_visited > MAX_SUBTYPES)
+			return subtypes_warn(all->r, owner.place);
+	}
+	if (one || any)
+		alternatives_add(
+			&d, schema, place_get(all->r, schema.place, one ? "oneOf" : "anyOf"));
+	else if (!descendants_add(&d, subtypes, schema))
+		return subtypes_warn(all->r, schema.place);
+	mapping_add(&d, owner, one || any);
+	/* The document may not know the backend's values: for others, the oneOf decides. */
+	if (owner.place.at != schema.place.at)
+		ret->otherwise = schema;
+	if (!one && !any && d.candidates.n == 1 && ret->selections.n == 0)
+		return false;
+	vec_foreach (const struct candidate *, c, &d.candidates)
+		if (!candidate_values_add(&d, c))
+			return false;
+	if (ret->selections.n > 1)
+		qsort(ret->selections.at, ret->selections.n, sizeof(void *), selections_compare);
+	return ret->selections.n > 0;
+}

@@ -1,0 +1,55 @@
+/* The translation of one schema of a document into the form of a contract, for schema.c.
+ *
+ * A reference becomes the number of an entry. schema.c translates that entry later.
+ */
+#ifndef COMPILER_SCHEMA_LOWER_H
+#define COMPILER_SCHEMA_LOWER_H
+
+#include "compiler/openapi/resource.h"
+#include "compiler/schema/discriminator.h"
+#include "compiler/schema/keyword.h"
+
+struct schema_document {
+	struct resources *resources;
+	struct subtypes subtypes;
+};
+
+struct schema_entry {
+	size_t number;
+	struct schema_document *document;
+	struct located schema;
+	const char *text; /* NULL: not compiled yet */
+	bool is_needed;	  /* not only by a discriminator */
+};
+
+struct schemas {
+	struct arena *a;
+	struct vec entries;   /* struct schema_entry * */
+	struct vec needed;    /* the same, in the order in which they became needed */
+	struct map by_schema; /* the same, by address */
+	struct map by_text;   /* the same, only those of schemas_add */
+	struct map documents; /* struct schema_document *, by the address of the reader */
+	struct map patterns;
+};
+
+/* The translation of one entry. */
+struct lowering {
+	struct schemas *all;
+	struct schema_document *document;
+	struct keyword_reader k;
+};
+
+struct json *schema_lower(struct lowering *l, struct located s);
+bool schema_has_only_ref(const struct resources *resources, struct located s);
+
+/* For each schema through which a validation can enter a resource. */
+void schema_anchors_put(struct lowering *l, const struct resource *resource, struct json *o);
+
+struct schema_entry *schema_entry_new(struct lowering *l, struct located s);
+struct schema_entry *schema_entry_find(const struct schemas *all, struct located s); /* or NULL */
+void schema_entry_remember(struct schemas *all, struct located s, struct schema_entry *e);
+
+/* Finds or makes the entry of s, or of the schema that s only refers to. */
+struct schema_entry *schema_entry_get(struct lowering *l, struct located s, bool is_needed);
+
+#endif

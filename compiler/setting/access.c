@@ -1,0 +1,206 @@
+#include "compiler/setting/access.h"
+
+#include "compiler/setting/rule.h"
+#include "compiler/setting/security.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_SECURITIES = 16,
+};
+
+/* The document's only scheme of type apiKey has the place where callers send keys. */
+static void key_place_read(struct reader *r, struct model_name *ret)
+{
+	struct model_name key = { 0 };
+	size_t n = 0;
+
+	json_foreach (scheme, security_schemes_place(r).at) {
+		struct model_name declared = { 0 };
+
+		if (json_key(scheme))
+			security_scheme_read(
+				security_scheme_declared(r, json_key(scheme)).at, &declared);
+		if (str_eq(declared.scheme, "apiKey") && n++ == 0)
+			key = declared;
+	}
+	ret->in = n == 1 ? key.in : KEY_IN_HEADER;
+	ret->place_name = n == 1 ? key.place_name : NULL;
+}
+
+void access_read_securities(const struct setting *s)
+{
+	struct model_security *list = arena_alloc(s->r->a, sizeof(*list));
+	size_t i = 0;
+
+	list->place = s->p;
+	s->m->securities = list;
+	if (!json_is_array(s->p.at) || json_len(s->p.at) == 0 ||
+		json_len(s->p.at) > MAX_SECURITIES) {
+		reader_refuse(s->r, "InvalidSecurity", s->p,
+			"expected the names of 1 to %d Securities; to open an operation, give it a rule with open: true",
+			MAX_SECURITIES);
+		return;
+	}
+	json_foreach (v, s->p.at) {
+		struct model_name *n = arena_alloc(s->r->a, sizeof(*n));
+
+		n->place = place_element(s->r, s->p, i++, v);
+		n->name = json_str(v);
+		n->is_of_policy = s->r->is_after_policies;
+		key_place_read(s->r, n);
+		if (n->name && (n->is_of_policy || name_is_subdomain(n->name)))
+			vec_add(s->r->a, &list->names, n);
+		else
+			reader_refuse(s->r, "InvalidSecurity", n->place,
+				"is not the name of a Security, expected lower-case letters, digits, \"-\" and \".\"");
+	}
+}
+
+void access_read_scopes(const struct setting *s)
+{
+	struct vec *scopes = arena_alloc(s->r->a, sizeof(*scopes));
+
+	security_scopes_read(s->r, s->p, scopes);
+	s->op->required_scopes = scopes;
+	if (!s->op->secured && scopes->n > 0)
+		reader_warn(s->r, "ScopeDropped", s->p,
+			"are not checked for %s %.200s, which is open; set open: false in a later rule, or match fewer operations",
+			method_name(s->op->method), s->op->template);
+}
+
+void access_read_hidden(const struct setting *s)
+{
+	if (!json_is_bool(s->p.at))
+		reader_refuse(s->r, "InvalidSecurity", s->p, "%s, expected true or false",
+			json_type_name(s->p.at));
+	s->op->is_hidden = json_is_true(s->p.at);
+}
+
+/* ---- operations ---- */
+
+static void names_add(struct arena *a, struct model_security *to, const struct vec *names,
+	const struct vec *scopes)
+{
+	vec_foreach (const struct model_name *, from, names) {
+		struct model_name *n = arena_alloc(a, sizeof(*n));
+
+		*n = *from;
+		if (scopes) {
+			n->scopes = *scopes;
+			n->entry = to->names.n + 1;
+		}
+		vec_add(a, &to->names, n);
+	}
+}
+
+static struct vec entry_scopes(struct arena *a, const struct model_security *s, size_t entry)
+{
+	struct vec scopes = { 0 };
+
+	vec_foreach (const struct model_name *, n, &s->names)
+		if (n->entry == entry)
+			vec_foreach (void *, scope, &n->scopes)
+				vec_add(a, &scopes, scope);
+	return scopes;
+}
+
+/* Each Security is an alternative for each entry of the document that has scopes. An entry without
+ * scopes belongs to a replaced scheme, and would be a way around the others. */
+static void securities_put(
+	struct model *m, const struct model_security *own, struct model_security *to)
+{
+	struct arena *a = m->reader.a;
+	const struct vec *names = &m->securities->names;
+
+	to->place = m->securities->place;
+	for (size_t i = 1; own && i <= json_len(own->place.at); i++) {
+		const struct vec scopes = entry_scopes(a, own, i);
+
+		if (scopes.n > 0 && to->names.n <= CONTRACT_MAX_REQUIREMENTS)
+			names_add(a, to, names, &scopes);
+	}
+	if (to->names.n == 0)
+		names_add(a, to, names, &(struct vec){ 0 });
+	if (to->names.n > CONTRACT_MAX_REQUIREMENTS)
+		reader_refuse(&m->reader, "LimitExceeded", to->place,
+			"makes more than %d alternatives with the scopes of the document; name fewer Securities",
+			CONTRACT_MAX_REQUIREMENTS);
+}
+
+static void operation_apply(struct model *m, struct model_operation *op)
+{
+	const struct model_security *own = op->security;
+	struct model_security *s = arena_alloc(m->reader.a, sizeof(*s));
+
+	if (op->required_scopes) {
+		op->scopes = op->required_scopes;
+		op->contract.all_scopes = true;
+	}
+	if (m->securities) {
+		securities_put(m, own && op->scopes == &own->scopes ? own : NULL, s);
+	} else if (own) {
+		s->place = own->place;
+		names_add(m->reader.a, s, &own->names, NULL);
+	} else {
+		return;
+	}
+	if (own && op->scopes == &own->scopes) {
+		s->scopes = own->scopes;
+		op->scopes = &s->scopes;
+	}
+	s->is_copy = true;
+	s->scoped_operation = op->scopes->n > 0 ? op : NULL;
+	op->security = s;
+}
+
+static void hidden_add(struct model *m, const struct json *v)
+{
+	vec_add(m->reader.a, &m->hidden, (void *)(uintptr_t)v);
+}
+
+static void path_hide_operations(struct model *m, struct model_path *p)
+{
+	size_t kept = 0;
+
+	vec_foreach (struct model_operation *, op, &p->operations) {
+		if (!op->is_hidden) {
+			p->operations.at[kept++] = op;
+			continue;
+		}
+		p->hidden |= op->method;
+		vec_add(m->reader.a, &p->hidden_operations, op);
+		hidden_add(m, op->place.at);
+		vec_foreach (const struct model_operation *, twin, &op->twins)
+			hidden_add(m, twin->place.at);
+	}
+	p->operations.n = kept;
+	if (kept == 0)
+		hidden_add(m, p->place.at);
+}
+
+/* The API would look protected. */
+static void securities_check_use(struct model *m)
+{
+	if (!m->securities || !rules_open_all(m))
+		return;
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->secured)
+				return;
+	reader_warn(&m->reader, "SecurityNotUsable", m->securities->place,
+		"secures no operation, because the rule for \"*\" opens all; remove one of them, or add rules with open: false");
+}
+
+void access_apply(struct model *m)
+{
+	securities_check_use(m);
+	vec_foreach (struct model_path *, p, &m->paths) {
+		path_hide_operations(m, p);
+		vec_foreach (struct model_operation *, op, &p->operations)
+			if (op->secured && (m->securities || op->required_scopes))
+				operation_apply(m, op);
+	}
+}

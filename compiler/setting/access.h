@@ -1,0 +1,14 @@
+/* Who may call an operation, apart from the document's own `security`. */
+#ifndef COMPILER_SETTING_ACCESS_H
+#define COMPILER_SETTING_ACCESS_H
+
+#include "compiler/setting/setting.h"
+
+void access_read_securities(const struct setting *s); /* x-apim-security */
+void access_read_scopes(const struct setting *s);     /* x-apim-scopes */
+void access_read_hidden(const struct setting *s);     /* x-apim-hidden */
+
+/* Takes hidden operations out of the model, and sets `security` and scopes of the others. */
+void access_apply(struct model *m);
+
+#endif

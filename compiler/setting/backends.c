@@ -1,0 +1,171 @@
+#include "compiler/setting/backends.h"
+
+#include "compiler/openapi/endpoint.h"
+#include "compiler/setting/value.h"
+#include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	DEFAULT_FAILURES = 5,
+	DEFAULT_EJECTION_S = 30,
+};
+
+static struct model_target *target_read(const struct setting *s, struct place entry)
+{
+	const struct place url = place_get(s->r, entry, "url");
+	const struct place name = place_get(s->r, entry, "targetEndpoint");
+	const struct place p = url.at ? url : name;
+	const char *text = json_str(p.at);
+
+	if (!url.at == !name.at)
+		reader_refuse(s->r, "InvalidEndpoint", entry, "has %s; write one of them",
+			url.at ? "both url and targetEndpoint" : "neither url nor targetEndpoint");
+	else if (text && !strstr(text, "://") == !url.at)
+		return endpoint_target_of(s->r, s->m, p, text);
+	else if (url.at)
+		reader_refuse(s->r, "InvalidEndpoint", p,
+			"is not a URL with a scheme; write one such as http://orders:8000");
+	else
+		reader_refuse(s->r, "InvalidEndpoint", p,
+			"is not the name of a TargetEndpoint; write a URL as url instead");
+	return NULL;
+}
+
+/* Where the document says that its server has the operations. With WSO2's extension, that server is
+ * a gateway. Errors in `servers` do not count here. */
+static const char *server_path(const struct setting *s)
+{
+	struct toolkit_diagnostics ignored = { 0 };
+	struct reader r = *s->r;
+	const char *url;
+
+	r.diagnostics = &ignored;
+	url = r.swagger2 ? json_get_str(r.root, "basePath")
+			 : endpoint_server_url(&r, (struct place){ .path = "", .at = r.root });
+	return url && !json_get(r.root, "x-wso2-production-endpoints") ? endpoint_url_path(r.a, url)
+								       : "/";
+}
+
+static void path_check(const struct setting *s, const struct model_target *t)
+{
+	const char *path = server_path(s);
+	const char *authority = t->url ? strstr(t->url, "://") : NULL;
+
+	if (authority && !strchr(authority + strlen("://"), '/') && !str_eq(path, "/"))
+		reader_warn(s->r, "BackendPathMissing", t->place,
+			"has no path, so the backend gets calls without the document's %.200s; "
+			"write %.200s%.200s, or end the URL with \"/\" if that is right",
+			path, t->url, path);
+}
+
+static const char *when_header_read(struct reader *r, struct place p)
+{
+	const struct span name = span_of(json_str(p.at));
+
+	if (name.n > HEADER_RULES_MAX_NAME || !header_name_is_valid(name))
+		value_refuse(r, p, "a header name such as X-Canary");
+	return str_lower(r->a, name.at);
+}
+
+/* It may be a secret, so it is not quoted. */
+static const char *when_value_read(struct reader *r, struct place p)
+{
+	const char *value = reader_text(r, p.at);
+	const char *why = value ? header_rule_value_error(value) : "is not a string; write one";
+
+	if (!why && !header_value_is_exact(span_of(value)))
+		why = "is empty, or begins or ends with a blank; remove the blanks, or the field for any value";
+	if (p.at && why)
+		reader_refuse(r, "InvalidSetting", p, "%s", why);
+	return value;
+}
+
+/* For the backend that was added last. */
+static void when_read(const struct setting *s, struct place p, struct model_endpoint *e)
+{
+	static const char *const known[] = { "header", "value", NULL };
+	struct contract_endpoint *c = &e->contract;
+	struct contract_when w = { .url = (uint32_t)e->targets.n - 1 };
+
+	if (!value_is_object(s->r, p, known))
+		return;
+	w.header = when_header_read(s->r, place_get(s->r, p, "header"));
+	w.value = when_value_read(s->r, place_get(s->r, p, "value"));
+	for (const struct contract_when *x = c->whens; x < c->whens + c->n_whens; x++)
+		if (*w.header && str_eq(x->header, w.header) &&
+			(!x->value || str_eq(x->value, w.value)))
+			reader_refuse(s->r, "InvalidEndpoint", p,
+				"never applies, because the earlier backend [%u] gets these calls; give each its own value",
+				x->url);
+	c->whens[c->n_whens++] = w;
+	stage_need_raise(&s->m->need, 3, place_settle(s->r, p).path);
+}
+
+void backends_read(const struct setting *s)
+{
+	static const char *const known[] = { "url", "targetEndpoint", "weight", "when", NULL };
+	struct model_endpoint *e;
+	bool is_any_used = false;
+	size_t i = 0;
+
+	if (!value_is_list(s->r, s->p, CONTRACT_MAX_TARGETS, "[{url: \"http://orders:8000\"}]"))
+		return;
+	e = endpoint_of_root(s->r, s->m, s->p);
+	e->contract.weights =
+		arena_alloc(s->r->a, json_len(s->p.at) * sizeof(*e->contract.weights));
+	e->contract.whens = arena_alloc(s->r->a, json_len(s->p.at) * sizeof(*e->contract.whens));
+	json_foreach (v, s->p.at) {
+		const struct place entry = place_element(s->r, s->p, i++, v);
+		const struct place weight = place_get(s->r, entry, "weight");
+		const struct place when = place_get(s->r, entry, "when");
+		const uint32_t default_weight = when.at ? 0 : 1;
+		struct model_target *t =
+			value_is_object(s->r, entry, known) ? target_read(s, entry) : NULL;
+
+		is_any_used |= !t || json_get_int(v, "weight", default_weight) != 0;
+		if (!t)
+			continue;
+		vec_add(s->r->a, &e->targets, t);
+		path_check(s, t);
+		e->contract.weights[e->contract.n_weights++] =
+			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT)
+				  : default_weight;
+		when_read(s, when, e);
+	}
+	if (!is_any_used)
+		reader_refuse(s->r, "InvalidEndpoint", s->p,
+			"all weights are 0; give at least one backend a higher weight");
+	if (e->targets.n > 0)
+		s->m->backends = e;
+}
+
+void backends_read_ejection(const struct setting *s)
+{
+	static const char *const known[] = { "failures", "seconds", NULL };
+	const struct place failures = place_get(s->r, s->p, "failures");
+	const struct place seconds = place_get(s->r, s->p, "seconds");
+	struct contract_ejection *e = arena_alloc(s->r->a, sizeof(*e));
+
+	if (!value_is_object(s->r, s->p, known))
+		return;
+	e->failures = failures.at ? value_integer(s->r, failures, 1, CONTRACT_MAX_FAILURES)
+				  : DEFAULT_FAILURES;
+	e->seconds = seconds.at ? value_integer(s->r, seconds, 1, CONTRACT_MAX_EJECTION_S)
+				: DEFAULT_EJECTION_S;
+	s->m->ejection = e;
+}
+
+void backends_apply_ejection(struct model *m)
+{
+	vec_foreach (struct model_endpoint *, e, &m->endpoints)
+		if (e->targets.n > 1)
+			e->contract.ejection = m->ejection;
+}
+
+bool backends_are_given(struct model *m)
+{
+	return setting_place(m, NULL, "x-apim-backends").at != NULL;
+}

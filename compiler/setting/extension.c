@@ -1,0 +1,323 @@
+#include "compiler/setting/extension.h"
+
+#include <strings.h>
+
+#include "compiler/openapi/cors.h"
+#include "compiler/openapi/model.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/setting/access.h"
+#include "compiler/setting/auth_header.h"
+#include "compiler/setting/authorization.h"
+#include "compiler/setting/backends.h"
+#include "compiler/setting/claims.h"
+#include "compiler/setting/headers.h"
+#include "compiler/setting/mcp.h"
+#include "compiler/setting/rate_limits.h"
+#include "compiler/setting/traffic.h"
+#include "compiler/setting/validation.h"
+#include "gateway/core/cors.h"
+#include "lib/api/mode.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	ROOT = 1 << EXTENSION_AT_ROOT,
+	OPERATION = 1 << EXTENSION_AT_OPERATION,
+	POLICY = SETTING_IN_POLICY,
+	OBJECTS = SETTING_NAMES_OBJECTS,
+	GUARDS = SETTING_HAS_GUARDS,
+};
+
+static void interceptor_refuse(const struct setting *f)
+{
+	f->m->has_interceptors = true;
+	reader_refuse(f->r, "InterceptorNotSupported", f->p,
+		"Ballerina and Java interceptors cannot run here; write the same in Lua as %s instead",
+		str_eq(json_key(f->p.at), "x-wso2-request-interceptor") ? "x-apim-request-hook"
+									: "x-apim-response-hook");
+}
+
+static void tier_check(const struct setting *f)
+{
+	if (!reader_text(f->r, f->p.at))
+		reader_refuse(f->r, "InvalidDocument", f->p, "%s, expected the name of a policy",
+			json_type_name(f->p.at));
+	else if (str_eq(json_str(f->p.at), "") &&
+		 !reader_has_reported_at(f->r, "PolicyNotFound", f->p.key))
+		reader_warn(f->r, "PolicyNotFound", f->p,
+			"is empty; write the name of a RateLimiting, or Unlimited");
+}
+
+/* A warning, because the operator reads the mode only of an API's only document. */
+static void mode_check(const struct setting *f)
+{
+	if (!json_is_str(f->p.at) || mode_parse(json_str(f->p.at)) == MODE_UNKNOWN)
+		reader_warn(f->r, "UnknownValue", f->p,
+			"is not a mode; write privateJet, sidecar, shared or serverless");
+}
+
+/* Scripts of prototypes: code from a document is not run here. */
+static void script_warn(const struct setting *f)
+{
+	reader_warn(f->r, "NotSupported", f->p,
+		"mock scripts are not supported; add examples and set x-wso2-endpoint-implementation-type: MOCKED_OAS");
+}
+
+static void cache_read(const struct setting *f)
+{
+	static const char *const known[] = { "enabled", "cacheTimeoutInSeconds" };
+	struct place seconds = place_get(f->r, f->p, "cacheTimeoutInSeconds");
+	const struct json *enabled = json_get(f->p.at, "enabled");
+	int64_t n = 900;
+
+	if (!json_is_object(f->p.at) || (enabled && !json_is_bool(enabled)))
+		reader_refuse(f->r, "InvalidDocument", f->p,
+			"expected {enabled: true, cacheTimeoutInSeconds: 900}");
+	else if (!enabled)
+		reader_warn(f->r, "UnknownValue", place_get(f->r, f->p, "enabled"),
+			"is missing, so nothing is cached; write true or false");
+	fields_check(f->r, f->p, known, ARRAY_LEN(known));
+	if (!json_is_true(enabled))
+		return;
+	if (seconds.at && (!json_int(seconds.at, &n) || n < 1 || n > CONTRACT_MAX_CACHE_SECONDS))
+		reader_refuse(f->r, "InvalidDocument", seconds, "expected seconds from 1 to %d",
+			CONTRACT_MAX_CACHE_SECONDS);
+	f->m->contract.cache_s = (uint32_t)n;
+}
+
+static void cors_read(const struct setting *f)
+{
+	struct contract_cors *cors = cors_of(f->r, f->p);
+
+	f->m->contract.cors = cors;
+	for (size_t i = 0; cors && i < cors->origins.n; i++)
+		if (cors_origin_is_wildcard(cors->origins.at[i]))
+			stage_need_raise(&f->m->need, 3,
+				arena_printf(f->r->a, "the CORS origin \"%.100s\"",
+					cors->origins.at[i]));
+}
+
+static void scopes_read(const struct setting *f)
+{
+	const char *word = json_str(f->p.at);
+
+	if (!str_eq(word, "all") && !str_eq(word, "any"))
+		reader_refuse(f->r, "InvalidSecurity", f->p, "expected all or any");
+	(f->op ? &f->op->contract : &f->m->inherited)->all_scopes = str_eq(word, "all");
+}
+
+#define FLAG(member) .flag = offsetof(struct contract_api, member)
+
+/* Those without a reader depend on each other and are read with their subject, or have no meaning
+ * for the gateway. */
+/* clang-format off */
+static const struct setting_row extensions[] = {
+	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, .since = 1, .read = scopes_read },
+	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, .since = 2, .field = "basePath" },
+	{ "x-apim-published-version", ROOT, DIFF_COMPARES, .since = 2, .field = "publishedVersion" },
+	{ "x-apim-security", ROOT | POLICY | OBJECTS, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities },
+	{ "x-apim-scopes", OPERATION | GUARDS, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes },
+	{ "x-apim-claims", OPERATION | GUARDS, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
+	{ "x-apim-backends", ROOT, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read },
+	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
+	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting },
+	{ "x-apim-source-ranges", ROOT | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges },
+	{ "x-apim-headers", ROOT | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read },
+	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, .since = 2, .field = "compression", FLAG(compresses) },
+	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "errors", .read = traffic_read_errors },
+	{ "x-apim-encoded-slashes", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "encodedSlashes", FLAG(allows_encoded_slashes),
+	  .if_turned_off = "path parameters with an encoded slash get 400 now" },
+	{ "x-apim-encoded-semicolons", ROOT | POLICY, DIFF_COMPARES, .since = 3, .field = "encodedSemicolons", FLAG(allows_encoded_semicolons),
+	  .if_turned_off = "path parameters with an encoded semicolon get 400 now" },
+	{ "x-apim-preserve-host", ROOT, DIFF_WARNS, .since = 4, .field = "preserveHost", FLAG(preserves_host) },
+	{ "x-apim-rewrite-cookie-paths", ROOT, DIFF_WARNS, .since = 4, .field = "rewriteCookiePaths", FLAG(rewrites_cookie_paths) },
+	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout },
+	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, .since = 2, .field = "retries", .read = traffic_read_retries },
+	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size },
+	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden },
+	{ "x-apim-removed", ROOT, DIFF_COMPARES, .since = 4 },
+	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS | GUARDS, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS },
+	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "mcp", .read = mcp_read_setting },
+	{ "x-apim-tool", OPERATION, DIFF_COMPARES, .since = 2, .field = "tool", .merge = MERGE_MEMBERS },
+	{ "x-wso2-mode", ROOT, DIFF_IGNORES, .since = 1, .read = mode_check },
+	{ "x-wso2-owner", ROOT, DIFF_IGNORES, .since = 1 },
+	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, .since = 3, .field = "authHeader", .read = auth_header_read },
+	{ "x-apim-token-from", ROOT, DIFF_COMPARES, .since = 4, .field = "tokenFrom", .read = auth_header_read_token_from },
+	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, .since = 1 },
+	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "open" },
+	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-auth-type", OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-scope", OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-throttling-tier", ROOT | OPERATION, DIFF_WARNS, .since = 1, .read = tier_check },
+	{ "x-throttling-tier", OPERATION, DIFF_WARNS, .since = 1, .read = tier_check },
+	{ "x-wso2-request-interceptor", ROOT | OPERATION, DIFF_IGNORES, .since = 1, .read = interceptor_refuse },
+	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, .since = 1, .read = interceptor_refuse },
+	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
+	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
+	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS },
+	{ "x-apim-json-types", OPERATION, DIFF_WARNS, .since = 4, .read = validation_check_json_types },
+	{ "x-wso2-cors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT },
+	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, .since = 1, .read = cache_read },
+	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
+	{ "x-mediation-script", OPERATION, DIFF_IGNORES, .since = 1, .read = script_warn },
+	{ "x-wso2-transports", ROOT, DIFF_COMPARES, .since = 1 },
+	{ "x-wso2-mutual-ssl", ROOT, DIFF_COMPARES, .since = 1 },
+};
+/* clang-format on */
+
+static const struct setting_row *extension_find(
+	const char *name, bool (*matches)(const char *, const char *))
+{
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
+		if (matches(name, extensions[i].name))
+			return &extensions[i];
+	return NULL;
+}
+
+void extensions_attach(struct model *m)
+{
+	m->settings = extensions;
+	m->n_settings = ARRAY_LEN(extensions);
+}
+
+static bool name_has_our_prefix(const char *name)
+{
+	return strncasecmp(name, "x-wso2-", 7) == 0 || strncasecmp(name, "x-apim-", 7) == 0;
+}
+
+bool extension_is_ours(const char *name)
+{
+	return key_is_extension(name) &&
+	       (name_has_our_prefix(name) || extension_find(name, str_eq));
+}
+
+const char *extension_levels(const char *name)
+{
+	const struct setting_row *e = extension_find(name, str_eq);
+
+	if (!e || (e->levels & ROOT && e->levels & OPERATION))
+		return "root or the operation";
+	return e->levels & ROOT ? "root" : "operation";
+}
+
+static void extension_warn_unknown(struct reader *r, struct place p)
+{
+	const char *name = json_key(p.at);
+	const struct setting_row *meant = extension_find(name, word_is_close);
+
+	if ((!meant && !name_has_our_prefix(name)) ||
+		reader_has_reported_at(r, "UnknownExtension", name))
+		return;
+	if (meant)
+		reader_warn(r, "UnknownExtension", p,
+			"unknown extension, ignored; did you mean %s?", meant->name);
+	else
+		reader_warn(
+			r, "UnknownExtension", p, "unknown extension, ignored; check its spelling");
+}
+
+static void extension_read(const struct setting *f, enum extension_level level)
+{
+	const struct setting_row *e = extension_find(json_key(f->p.at), str_eq);
+
+	if (!e)
+		extension_warn_unknown(f->r, f->p);
+	else if (!(e->levels & 1U << level))
+		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
+			extension_levels(e->name));
+	else if (setting_source(f->m, f->op, e).at == f->p.at)
+		setting_read(e, f);
+}
+
+void extensions_read(
+	struct model *m, struct model_operation *op, struct place p, enum extension_level level)
+{
+	json_foreach (v, p.at)
+		if (key_is_extension(json_key(v)))
+			extension_read(&(struct setting){ &m->reader, m, op,
+					       place_member(&m->reader, p, v) },
+				level);
+	if (level != EXTENSION_AT_PATH)
+		settings_read_fields(m, op);
+}
+
+bool extensions_are_equal(const struct json *x, const struct json *y)
+{
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++) {
+		const struct json *a = json_get(x, extensions[i].name);
+		const struct json *b = json_get(y, extensions[i].name);
+
+		if (a != b && !json_equal(a, b))
+			return false;
+	}
+	return true;
+}
+
+struct vec extensions_with_diff_warning(struct arena *a)
+{
+	struct vec names = { 0 };
+
+	for (size_t i = 0; i < ARRAY_LEN(extensions); i++)
+		if (extensions[i].diff == DIFF_WARNS)
+			vec_add(a, &names, arena_dup(a, extensions[i].name));
+	return names;
+}
+
+static void tiers_compare(struct reader *r, struct place operation)
+{
+	const char *used = reader_text(r, json_get(operation.at, "x-throttling-tier"));
+	const struct place p = place_get(r, operation, "x-wso2-throttling-tier");
+
+	if (used && p.at && !str_eq(used, reader_text(r, p.at)) &&
+		!reader_has_reported_at(r, "TierDropped", p.key))
+		reader_warn(r, "TierDropped", p,
+			"is ignored, because the operation has x-throttling-tier \"%.100s\"; remove one of them",
+			used);
+}
+
+struct model_tier extension_tier_of(struct reader *r, const struct model *m, struct place p)
+{
+	static const char *const names[] = { "x-throttling-tier", "x-wso2-throttling-tier" };
+
+	if (m && !m->tier.name)
+		tiers_compare(r, p);
+	for (size_t i = !m; i < ARRAY_LEN(names); i++) {
+		const char *name = reader_text(r, json_get(p.at, names[i]));
+
+		if (!name)
+			continue;
+		if (!m || !m->tier.name)
+			return (struct model_tier){ name, place_get(r, p, names[i]) };
+		reader_warn(r, "TierDropped", place_get(r, p, names[i]),
+			"is ignored, because the throttling tier at the root applies to the whole API; remove one of them");
+		break;
+	}
+	return (struct model_tier){ 0 };
+}
+
+static struct model_script *script_of(struct reader *r, struct place p, const char *key)
+{
+	struct place at = place_get(r, p, key);
+	struct model_script *s;
+
+	if (!at.at)
+		return NULL;
+	if (!json_is_str(at.at) || str_empty(json_str(at.at))) {
+		reader_refuse(r, "InvalidHook", at,
+			"expected a Lua script, or the name of one such as \"tenant.lua\"");
+		return NULL;
+	}
+	s = arena_alloc(r->a, sizeof(*s));
+	s->place = at;
+	s->text = json_str(at.at);
+	return s;
+}
+
+struct model_hooks extension_hooks_of(struct reader *r, struct place p)
+{
+	return (struct model_hooks){ script_of(r, p, "x-apim-request-hook"),
+		script_of(r, p, "x-apim-response-hook") };
+}

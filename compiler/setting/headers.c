@@ -1,0 +1,189 @@
+#include "compiler/setting/headers.h"
+
+#include "compiler/setting/value.h"
+#include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_CLAIM_NAME = 1024,
+};
+
+static void name_check(
+	struct reader *r, struct place p, const char *name, enum header_action action)
+{
+	const char *why = header_rule_name_error(name, action);
+
+	if (why)
+		reader_refuse(r, "InvalidSetting", p, "\"%.60s\" %s", name, why);
+}
+
+static bool list_names(const struct answer_header *list, size_t n, const char *name)
+{
+	for (size_t i = 0; i < n; i++)
+		if (header_names_match(span_of(list[i].name), span_of(name)))
+			return true;
+	return false;
+}
+
+static bool rules_set(const struct header_rules *rules, const char *name)
+{
+	return list_names(rules->set, rules->n_set, name) ||
+	       list_names(rules->from_claims, rules->n_from_claims, name);
+}
+
+/* Returns room for the map's entries, or NULL. A value may be a secret, so none is quoted. */
+static struct answer_header *map_begin(struct reader *r, struct place p, const char *example)
+{
+	if (!p.at)
+		return NULL;
+	if (!json_is_object(p.at))
+		reader_refuse(r, "InvalidSetting", p, "%s, expected a map such as %s",
+			json_type_name(p.at), example);
+	else if (json_len(p.at) > HEADER_RULES_MAX)
+		reader_refuse(r, "LimitExceeded", p, "has %zu headers, the limit is %d",
+			json_len(p.at), HEADER_RULES_MAX);
+	else
+		return arena_alloc(r->a, (json_len(p.at) + 1) * sizeof(struct answer_header));
+	return NULL;
+}
+
+static const char *key_read(struct reader *r, struct place p, const struct header_rules *rules,
+	enum header_action action)
+{
+	const char *name = json_key(p.at);
+
+	name_check(r, p, name, action);
+	if (rules_set(rules, name))
+		reader_refuse(r, "InvalidSetting", p,
+			"names a header that is already set; remove one of the entries");
+	return name;
+}
+
+static bool name_suggests_secret(const char *name)
+{
+	static const char *const words[] = { "api-key", "api_key", "apikey", "password", "secret",
+		"token", "cookie" };
+
+	for (size_t i = 0; i < ARRAY_LEN(words); i++)
+		if (strcasestr(name, words[i]))
+			return true;
+	return false;
+}
+
+static void set_read(
+	struct reader *r, struct place p, enum header_action action, struct header_rules *rules)
+{
+	rules->set = map_begin(r, p, "{X-Team: shop}");
+	if (!rules->set)
+		return;
+	json_foreach (v, p.at) {
+		const struct place at = place_member(r, p, v);
+		const char *name = key_read(r, at, rules, action);
+		const char *value = reader_text(r, v);
+		const char *why =
+			value ? header_rule_value_error(value) : "is not a string; write one";
+
+		if (why)
+			reader_refuse(r, "InvalidSetting", at, "its value %s", why);
+		else if (action == HEADER_SET_IN_REQUEST && name_suggests_secret(name))
+			reader_warn(r, "PasswordInDocument", at,
+				"looks like a secret, and all who can read the API, its pods or its image can read it; use a Secret of spec.backendSecrets with the entries header and value");
+		rules->set[rules->n_set++] = (struct answer_header){ name, value };
+	}
+}
+
+static void claims_read(struct reader *r, struct place p, struct header_rules *rules)
+{
+	rules->from_claims = map_begin(r, p, "{X-User: sub}");
+	if (!rules->from_claims)
+		return;
+	json_foreach (v, p.at) {
+		const struct place at = place_member(r, p, v);
+		const char *name = key_read(r, at, rules, HEADER_SET_IN_REQUEST);
+
+		if (str_empty(json_str(v)) || strlen(json_str(v)) > MAX_CLAIM_NAME)
+			value_refuse(r, at, "the name of a claim, such as sub");
+		rules->from_claims[rules->n_from_claims++] =
+			(struct answer_header){ name, json_str(v) };
+	}
+}
+
+static void remove_read(
+	struct reader *r, struct place p, enum header_action action, struct contract_words *ret)
+{
+	size_t i = 0;
+
+	if (json_is_array(p.at) && json_len(p.at) == 0)
+		return;
+	if (!value_is_list(r, p, HEADER_RULES_MAX, "[Cookie]"))
+		return;
+	ret->at = arena_alloc(r->a, json_len(p.at) * sizeof(*ret->at));
+	json_foreach (v, p.at) {
+		const struct place at = place_element(r, p, i++, v);
+
+		if (!json_is_str(v)) {
+			value_refuse(r, at, "a header name");
+			continue;
+		}
+		name_check(r, at, json_str(v), action);
+		ret->at[ret->n++] = json_str(v);
+	}
+}
+
+static int headers_compare(const void *x, const void *y)
+{
+	return strcmp(
+		((const struct answer_header *)x)->name, ((const struct answer_header *)y)->name);
+}
+
+/* Sorted, because Kubernetes does not keep the order of a map. NULL if there is no rule. */
+static struct header_rules *rules_read(struct reader *r, struct place p, bool is_request)
+{
+	static const char *const of_request[] = { "set", "fromClaims", "remove", NULL };
+	static const char *const of_response[] = { "set", "remove", NULL };
+	struct header_rules *rules = arena_alloc(r->a, sizeof(*rules));
+
+	if (!value_is_object(r, p, is_request ? of_request : of_response))
+		return NULL;
+	set_read(r, place_get(r, p, "set"),
+		is_request ? HEADER_SET_IN_REQUEST : HEADER_CHANGE_IN_RESPONSE, rules);
+	if (is_request)
+		claims_read(r, place_get(r, p, "fromClaims"), rules);
+	remove_read(r, place_get(r, p, "remove"),
+		is_request ? HEADER_REMOVE_FROM_REQUEST : HEADER_CHANGE_IN_RESPONSE,
+		&rules->remove);
+	if (rules->n_set > 1)
+		qsort(rules->set, rules->n_set, sizeof(*rules->set), headers_compare);
+	if (rules->n_from_claims > 1)
+		qsort(rules->from_claims, rules->n_from_claims, sizeof(*rules->from_claims),
+			headers_compare);
+	return rules->n_set + rules->n_from_claims + rules->remove.n > 0 ? rules : NULL;
+}
+
+void headers_read(const struct setting *s)
+{
+	static const char *const known[] = { "request", "response", NULL };
+
+	if (!value_is_object(s->r, s->p, known))
+		return;
+	s->m->contract.request_headers = rules_read(s->r, place_get(s->r, s->p, "request"), true);
+	s->m->contract.response_headers =
+		rules_read(s->r, place_get(s->r, s->p, "response"), false);
+	if (s->m->contract.request_headers &&
+		rules_set(s->m->contract.request_headers, "X-Forwarded-Prefix"))
+		stage_need_raise(&s->m->need, 3, "a rule for the header X-Forwarded-Prefix");
+}
+
+void headers_check_jwt(struct model *m, const char *jwt_header)
+{
+	const struct header_rules *rules = m->contract.request_headers;
+
+	if (rules && rules_set(rules, jwt_header))
+		reader_refuse(&m->reader, "InvalidSetting",
+			place_get(&m->reader, setting_place(m, NULL, "x-apim-headers"), "request"),
+			"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
+			jwt_header);
+}

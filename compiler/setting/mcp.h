@@ -1,0 +1,31 @@
+/* The settings `mcp` of an API and `tool` of an operation. */
+#ifndef COMPILER_SETTING_MCP_H
+#define COMPILER_SETTING_MCP_H
+
+#include "compiler/setting/setting.h"
+
+struct model_mcp {
+	struct place place;
+	const char *path; /* below the base path */
+	bool has_output_schemas;
+	uint32_t max_result_bytes;
+	uint32_t token_budget;
+	const char *instructions; /* NULL: none */
+	struct vec tools;	  /* struct model_tool *, by name: see mcp/definition.h */
+};
+
+/* Each member comes from the last source that has it; its value is NULL if none has. */
+struct tool_setting {
+	struct place enabled;
+	struct place name;
+	struct place description;
+};
+
+void mcp_read_setting(const struct setting *s);
+
+/* After the paths: checks `tool` of all rules. */
+void tool_rules_check(struct model *m);
+
+struct tool_setting tool_setting_read(struct model *m, const struct model_operation *op);
+
+#endif

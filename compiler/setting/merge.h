@@ -1,0 +1,35 @@
+/* Two values of one setting as one, and what differs between two. Values have the form of fields.
+ */
+#ifndef COMPILER_SETTING_MERGE_H
+#define COMPILER_SETTING_MERGE_H
+
+#include <stdbool.h>
+
+#include "lib/base/vec.h"
+
+struct arena;
+struct json;
+
+/* Maps merge by key, and the lists `remove`, `deny` and `rateLimits` are joined. Any other value of
+ * strong replaces that of weak. A header's name is one key for `set`, `fromClaims` and `remove`, in
+ * any spelling. Either value may be NULL. */
+const struct json *policy_merge(
+	struct arena *a, const char *field, const struct json *weak, const struct json *strong);
+
+/* const char *: the headers that `headers.request` or `headers.response` names. */
+struct vec policy_header_names(struct arena *a, const struct json *rules);
+
+/* A copy of `headers.request` or `headers.response` without the rules for these names. */
+struct json *policy_headers_without(
+	struct arena *a, const struct json *rules, const struct vec *names);
+
+struct policy_difference {
+	const char *text; /* "validation.requests: enforce instead of none" */
+	bool is_loss;	  /* a part of the earlier value is replaced or dropped */
+};
+
+/* Adds a struct policy_difference for each innermost member that differs. */
+void policy_differences(struct arena *a, const char *path, const struct json *before,
+	const struct json *after, struct vec *ret);
+
+#endif

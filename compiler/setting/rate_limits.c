@@ -1,0 +1,50 @@
+#include "compiler/setting/rate_limits.h"
+
+#include "lib/api/apipolicy.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static bool tiers_contain(const struct tiers *list, const char *name)
+{
+	for (size_t i = 0; i < list->n; i++)
+		if (str_eq(list->at[i].name, name))
+			return true;
+	return false;
+}
+
+static void name_read(const struct setting *s, struct place p, struct tiers *list)
+{
+	struct model_tier *named = arena_alloc(s->r->a, sizeof(*named));
+	const char *name = json_str(p.at);
+
+	if (str_empty(name) || strlen(name) > CONTRACT_MAX_TEXT ||
+		(api_policy_object(name) && !s->r->is_after_policies)) {
+		reader_refuse(s->r, "InvalidRateLimit", p, "expected the name of a RateLimiting");
+		return;
+	}
+	if (str_eq(name, "Unlimited") || tiers_contain(list, name))
+		return;
+	*named = (struct model_tier){ name, p };
+	vec_add(s->r->a, &s->m->rate_limits, named);
+	list->at[list->n++].name = name;
+}
+
+void rate_limits_read(const struct setting *s)
+{
+	struct tiers *list = s->op ? &s->op->contract.rate_limits : &s->m->contract.rate_limits;
+	const size_t most = s->r->is_after_policies ? LIMITS_MAX_OF_API : LIMITS_MAX_LISTED;
+	size_t i = 0;
+
+	if (!json_is_array(s->p.at) || json_len(s->p.at) > most) {
+		reader_refuse(s->r, "InvalidRateLimit", s->p,
+			"expected a list with the names of at most %d RateLimitings",
+			LIMITS_MAX_LISTED);
+		return;
+	}
+	if (!s->op && !s->r->is_after_policies)
+		s->m->contract.replaces_default_limits = true;
+	*list = (struct tiers){ .at = arena_alloc(s->r->a, most * sizeof(*list->at)) };
+	json_foreach (v, s->p.at)
+		name_read(s, place_element(s->r, s->p, i++, v), list);
+}

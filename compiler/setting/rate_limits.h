@@ -1,0 +1,10 @@
+/* x-apim-rate-limits: the names of RateLimitings for an API or an operation. */
+#ifndef COMPILER_SETTING_RATE_LIMITS_H
+#define COMPILER_SETTING_RATE_LIMITS_H
+
+#include "compiler/setting/setting.h"
+
+/* Writes the names into the contract's struct, and adds them to m->rate_limits. */
+void rate_limits_read(const struct setting *s);
+
+#endif

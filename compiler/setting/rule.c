@@ -1,0 +1,315 @@
+#include "compiler/setting/rule.h"
+
+#include <string.h>
+
+#include "compiler/openapi/spelling.h"
+#include "compiler/setting/setting.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+#define TAG_PREFIX "tag:"
+#define MATCH_ALL "*"
+
+/* ---- reading ---- */
+
+char *rule_route_shape(struct arena *a, const char *text)
+{
+	const size_t n = strcspn(text, " ");
+	char *path;
+
+	if (method_parse(text, n) == METHOD_OTHER || !str_starts(text + n, " /"))
+		return NULL;
+	path = model_path_decode(a, text + n + 1);
+	if (!path)
+		return NULL;
+	if (path[1] && str_ends(path, "/"))
+		path[strlen(path) - 1] = '\0';
+	return arena_printf(a, "%.*s %s", (int)n, text, contract_template_shape(a, path));
+}
+
+static bool match_read(struct model *m, struct model_rule *rule)
+{
+	struct reader *r = &m->reader;
+	const struct place match = place_get(r, rule->place, "match");
+	const char *text = json_str(match.at);
+
+	if (json_is_object(match.at)) {
+		rule->resolved = m->base_path ? json_get(match.at, m->base_path) : NULL;
+		return true;
+	}
+	if (str_empty(text))
+		return reader_refuse(r, "InvalidRule", match,
+			"is missing; write an operationId, \"GET /path\", \"tag:NAME\" or \"*\"");
+	if (str_eq(text, MATCH_ALL)) {
+		rule->is_for_all = true;
+		stage_need_raise(
+			&m->need, 3, arena_printf(r->a, "%s \"*\"", place_settle(r, match).path));
+		return true;
+	}
+	if (str_starts(text, TAG_PREFIX)) {
+		rule->tag = text + strlen(TAG_PREFIX);
+		return true;
+	}
+	rule->operation_id = text;
+	rule->shape = rule_route_shape(r->a, text);
+	return true;
+}
+
+/* `tool` and `validation` apply member by member. */
+static bool value_replaces(const struct json *later, const struct json *earlier)
+{
+	if (!json_is_object(later))
+		return earlier && !json_equal(later, earlier);
+	json_foreach (member, later)
+		if (value_replaces(member, json_get(earlier, json_key(member))))
+			return true;
+	return false;
+}
+
+/* Those who expect the most specific rule to win would leave an operation open. */
+static void order_check(struct model *m, const struct model_rule *all)
+{
+	vec_foreach (const struct model_rule *, rule, &m->rules)
+		json_foreach (v, all->place.at)
+			if (!str_eq(json_key(v), "match") &&
+				value_replaces(v, json_get(rule->place.at, json_key(v))))
+				reader_warn(&m->reader, "InvalidRule",
+					place_get(&m->reader, rule->place, json_key(v)),
+					"is replaced by a later rule for \"*\"; move that rule to the top");
+}
+
+static void settings_check(struct model *m, const struct model_rule *rule)
+{
+	struct reader *r = &m->reader;
+	const struct place open = place_get(r, rule->place, "open");
+
+	json_foreach (v, rule->place.at)
+		if (!str_eq(json_key(v), "match") &&
+			!setting_has_field(m, json_key(v), EXTENSION_AT_OPERATION))
+			reader_refuse(r, "InvalidRule", place_member(r, rule->place, v),
+				"is not a setting of operations; check its spelling with kubectl explain api.spec.operations");
+	if (json_len(rule->place.at) < 2)
+		reader_warn(r, "InvalidRule", rule->place,
+			"has no setting, and so no effect; add one such as scopes, or remove the rule");
+	if (json_is_true(open.at) && rule->tag)
+		reader_refuse(r, "InvalidRule", open,
+			"cannot be used with a tag, because a new operation with that tag would be open, too; "
+			"write one rule for each operation, or match \"*\" to open all");
+	if (json_is_true(open.at) && json_len(json_get(rule->place.at, "scopes")) > 0)
+		reader_refuse(r, "InvalidRule", open,
+			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
+	if (rule->is_for_all)
+		order_check(m, rule);
+}
+
+void rules_read(struct model *m)
+{
+	struct reader *r = &m->reader;
+	const struct place list = place_get(r, m->fields, "operations");
+	size_t i = 0;
+
+	if (list.at && (!json_is_array(list.at) || json_len(list.at) > RULES_MAX)) {
+		reader_refuse(
+			r, "InvalidRule", list, "expected a list of at most %d rules", RULES_MAX);
+		return;
+	}
+	json_foreach (v, list.at) {
+		struct model_rule *rule = arena_alloc(r->a, sizeof(*rule));
+
+		rule->place = place_element(r, list, i++, v);
+		vec_add(r->a, &m->rules, rule);
+		if (!json_is_object(v))
+			reader_refuse(r, "InvalidRule", rule->place,
+				"%s, expected a rule such as {match: GET /status, open: true}",
+				json_type_name(v));
+		else if (match_read(m, rule))
+			settings_check(m, rule);
+	}
+}
+
+bool rules_open_all(const struct model *m)
+{
+	vec_foreach (const struct model_rule *, rule, &m->rules)
+		if (rule->is_for_all && json_is_true(json_get(rule->place.at, "open")))
+			return true;
+	return false;
+}
+
+/* ---- matching ---- */
+
+static const char *route_of(struct arena *a, enum method method, const char *template)
+{
+	return arena_printf(a, "%s %s", method_name(method), template);
+}
+
+static bool list_has(const struct json *list, const char *text)
+{
+	json_foreach (v, list)
+		if (text && str_eq(json_str(v), text))
+			return true;
+	return false;
+}
+
+static void rule_add_operation(
+	struct reader *r, struct model_rule *rule, struct model_operation *op)
+{
+	const struct model_operation *first = rule->operations.n ? rule->operations.at[0] : op;
+
+	if (first != op && !rule->shape && rule->operation_id &&
+		json_is_true(json_get(rule->place.at, "open")))
+		reader_refuse(r, "InvalidRule", place_get(r, rule->place, "match"),
+			"\"%.100s\" is the operationId of several operations; write \"%s %.200s\" to open only that one",
+			rule->operation_id, method_name(first->method), first->template);
+	vec_add(r->a, &rule->operations, op);
+	vec_add(r->a, &op->rules, rule);
+}
+
+void rules_match(struct model *m, struct model_operation *op)
+{
+	struct arena *a = m->reader.a;
+
+	if (m->rules.n == 0)
+		return;
+	const char *route = route_of(a, op->method, op->template);
+	const char *shape = route_of(a, op->method, contract_template_shape(a, op->template));
+
+	vec_foreach (struct model_rule *, rule, &m->rules)
+		if (rule->is_for_all || list_has(rule->resolved, route) ||
+			list_has(op->tags, rule->tag) ||
+			(rule->shape ? str_eq(rule->shape, shape)
+				     : op->operation_id &&
+						str_eq(rule->operation_id, op->operation_id)))
+			rule_add_operation(&m->reader, rule, op);
+}
+
+static const struct json *rules_value(const struct model_operation *op, const char *key)
+{
+	const struct json *value = NULL;
+
+	vec_foreach (const struct model_rule *, rule, &op->rules)
+		if (json_get(rule->place.at, key))
+			value = json_get(rule->place.at, key);
+	return value;
+}
+
+static bool rules_are_kept(const struct model_operation *x, const struct model_operation *y)
+{
+	vec_foreach (const struct model_rule *, rule, &x->rules)
+		json_foreach (v, rule->place.at) {
+			const struct json *other = rules_value(y, json_key(v));
+
+			if (!str_eq(json_key(v), "match") &&
+				!(other && json_equal(rules_value(x, json_key(v)), other)))
+				return false;
+		}
+	return true;
+}
+
+bool rules_are_equal(const struct model_operation *x, const struct model_operation *y)
+{
+	return rules_are_kept(x, y) && rules_are_kept(y, x);
+}
+
+/* ---- all documents ---- */
+
+static const char *operation_suggestion(
+	struct arena *a, const struct model *m, const struct model_operation *op, const char *match)
+{
+	const char *route = route_of(a, op->method, op->template);
+
+	json_foreach (tag, op->tags)
+		if (json_is_str(tag)) {
+			const char *text = arena_printf(a, TAG_PREFIX "%s", json_str(tag));
+
+			if (word_is_close(match, text) || str_eq(match, json_str(tag)))
+				return text;
+		}
+	/* FastAPI appends path and method to a function's name. */
+	if (op->operation_id &&
+		(word_is_close(match, op->operation_id) || str_starts(op->operation_id, match)))
+		return op->operation_id;
+	if (word_is_close(match, route) || str_eq(match, op->template) ||
+		str_eq(match, arena_printf(a, "%s %s%s", method_name(op->method),
+				      m->base_path ? m->base_path : "", op->template)))
+		return route;
+	return NULL;
+}
+
+static const char *match_remedy(struct arena *a, const struct vec *models, const char *match)
+{
+	vec_foreach (const struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations) {
+				const char *meant = operation_suggestion(a, m, op, match);
+
+				if (meant)
+					return arena_printf(a, "did you mean \"%.200s\"?", meant);
+			}
+	return "write an operationId, \"GET /path\" without the base path, \"tag:NAME\" or \"*\", or remove the rule";
+}
+
+void rules_check_matches(const struct vec *models)
+{
+	struct model *first = models->n > 0 ? models->at[0] : NULL;
+	const char *remedy = NULL;
+
+	for (size_t i = 0; first && i < first->rules.n; i++) {
+		const struct model_rule *rule = first->rules.at[i];
+		const struct place match = place_get(&first->reader, rule->place, "match");
+		size_t n = 0;
+
+		vec_foreach (const struct model *, m, models)
+			n += ((const struct model_rule *)m->rules.at[i])->operations.n;
+		if (n > 0 || str_empty(json_str(match.at)))
+			continue;
+		/* A suggestion costs a pass over all operations, so only the first rule gets one.
+		 */
+		remedy = remedy ? "correct or remove the rule"
+				: match_remedy(first->reader.a, models, json_str(match.at));
+		reader_refuse(&first->reader, "OperationNotFound", match,
+			"\"%.200s\" matches no operation; %s", json_str(match.at), remedy);
+	}
+}
+
+static int routes_compare(const void *x, const void *y)
+{
+	return strcmp(*(const char *const *)x, *(const char *const *)y);
+}
+
+/* Sorted, so that the order of a document's paths causes no rollout. */
+static struct json *match_resolve(struct arena *a, const struct vec *models, size_t i)
+{
+	struct json *match = json_object(a);
+
+	vec_foreach (const struct model *, m, models) {
+		const struct model_rule *rule = m->rules.at[i];
+		struct vec routes = { 0 };
+
+		vec_foreach (const struct model_operation *, op, &rule->operations)
+			vec_add(a, &routes, arena_dup(a, route_of(a, op->method, op->template)));
+		if (routes.n == 0 || !m->base_path)
+			continue;
+		qsort(routes.at, routes.n, sizeof(void *), routes_compare);
+		json_set(a, match, m->base_path, json_of_texts(a, &routes));
+	}
+	return match;
+}
+
+struct json *rules_resolve(struct arena *a, const struct json *fields, const struct vec *models)
+{
+	const struct model *first = models->n > 0 ? models->at[0] : NULL;
+	struct json *resolved = json_dup(a, fields), *rules = json_array(a);
+
+	if (!first || first->rules.n == 0)
+		return resolved;
+	vec_foreach (const struct model_rule *, rule, &first->rules) {
+		struct json *copy = json_dup(a, rule->place.at);
+
+		if (json_is_object(copy) && !rule->is_for_all)
+			json_set(a, copy, "match", match_resolve(a, models, rule_i));
+		json_add(rules, copy);
+	}
+	json_set(a, resolved, "operations", rules);
+	return resolved;
+}

@@ -1,0 +1,31 @@
+/* `security`, the declared schemes, and the extensions that open an operation. */
+#ifndef COMPILER_SETTING_SECURITY_H
+#define COMPILER_SETTING_SECURITY_H
+
+#include "compiler/openapi/model.h"
+
+/* Returns NULL if the place has no `security`. */
+struct model_security *security_of(struct reader *r, struct place p);
+
+bool security_is_required(struct model *m, const struct model_operation *op);
+
+/* Sets scheme, in and place_name from a declared scheme, which may be NULL. */
+void security_scheme_read(const struct json *scheme, struct model_name *ret);
+
+/* Adds a list of scopes to *ret: sorted, each once. */
+void security_scopes_read(struct reader *r, struct place p, struct vec *ret);
+
+/* const char *: x-scope, or else the scopes of s, which may be NULL. */
+const struct vec *security_scopes_of(
+	struct reader *r, struct place operation, const struct model_security *s);
+
+/* components.securitySchemes or securityDefinitions; one scheme of it, with its $ref followed. */
+struct place security_schemes_place(struct reader *r);
+struct place security_scheme_declared(struct reader *r, const char *name);
+
+bool security_key_header_is_invalid(const struct model_name *n);
+
+/* Checks x-wso2-application-security. */
+void security_check_types(struct reader *r, struct place p);
+
+#endif

@@ -1,0 +1,179 @@
+#include "compiler/setting/setting.h"
+
+#include <stdlib.h>
+
+#include "compiler/setting/merge.h"
+#include "compiler/setting/value.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+void setting_read(const struct setting_row *row, const struct setting *s)
+{
+	if (row->since > s->m->need.version && (s->p.is_field || str_starts(row->name, "x-apim-")))
+		stage_need_raise(&s->m->need, row->since,
+			s->p.is_field ? place_settle(s->r, s->p).path : row->name);
+	if (row->flag > 0)
+		*(bool *)((char *)&s->m->contract + row->flag) = value_flag(s->r, s->p);
+	else if (row->read)
+		row->read(s);
+}
+
+bool setting_is_on(const struct model *m, const struct setting_row *row)
+{
+	return *(const bool *)((const char *)&m->contract + row->flag);
+}
+
+/* ---- the API's own sources ---- */
+
+static const struct json *value_left(struct arena *a, const struct setting_row *row,
+	const struct json *weak, const struct json *strong)
+{
+	struct json *rest;
+
+	if (!strong)
+		return weak;
+	if (row->merge != MERGE_MEMBERS || !json_is_object(weak) || !json_is_object(strong))
+		return NULL;
+	rest = json_dup(a, weak);
+	json_foreach (member, strong)
+		json_remove(rest, json_key(member));
+	if (!json_first(rest))
+		return NULL;
+	return json_len(rest) == json_len(weak) ? weak : rest; /* a copy has no lines */
+}
+
+static void origin_add(struct arena *a, const struct setting_row *row, struct setting_origin weak,
+	struct vec *origins)
+{
+	struct setting_origin *o;
+
+	if (!weak.place.at)
+		return;
+	o = arena_alloc(a, sizeof(*o));
+	*o = weak;
+	vec_foreach (const struct setting_origin *, strong, origins)
+		o->value = value_left(a, row, o->value, strong->value);
+	vec_add(a, origins, o);
+}
+
+static struct place extension_place(
+	struct reader *r, const struct model_operation *op, const struct setting_row *row)
+{
+	return place_get(
+		r, op ? op->place : (struct place){ .path = "", .at = r->root }, row->name);
+}
+
+struct vec setting_origins(
+	struct model *m, const struct model_operation *op, const struct setting_row *row)
+{
+	struct reader *r = &m->reader;
+	const struct place field =
+		row->field ? place_get(r, m->fields, row->field) : (struct place){ 0 };
+	const struct place own = extension_place(r, op, row);
+	const bool adds = op && row->merge == MERGE_ADDS;
+	struct vec origins = { 0 };
+
+	for (size_t i = op && row->field ? op->rules.n : 0; i-- > 0;) {
+		const struct model_rule *rule = op->rules.at[i];
+		const struct place p = place_get(r, rule->place, row->field);
+
+		origin_add(r->a, row, (struct setting_origin){ p, p.at, .rule = rule }, &origins);
+	}
+	if (!op)
+		origin_add(
+			r->a, row, (struct setting_origin){ field, .value = field.at }, &origins);
+	origin_add(r->a, row,
+		(struct setting_origin){
+			own, .value = value_left(r->a, row, own.at, adds ? NULL : field.at) },
+		&origins);
+	return origins;
+}
+
+const struct json *setting_own_value(
+	struct model *m, const struct model_operation *op, const struct setting_row *row)
+{
+	const struct vec origins = setting_origins(m, op, row);
+	const struct json *value = NULL;
+
+	vec_foreach (const struct setting_origin *, o, &origins)
+		value = policy_merge(m->reader.a, row->field, o->value, value);
+	return value;
+}
+
+struct place setting_source(
+	struct model *m, const struct model_operation *op, const struct setting_row *row)
+{
+	struct place p = extension_place(&m->reader, op, row);
+	struct vec origins = { 0 };
+
+	/* Most calls find only the extension, and take no memory. */
+	if (row->field && (json_get(m->fields.at, row->field) || (op && op->rules.n > 0)))
+		origins = setting_origins(m, op, row);
+	if (origins.n > 0) {
+		const struct setting_origin *first = origins.at[0];
+
+		p = first->place;
+		p.at = first->value;
+	}
+	return p;
+}
+
+const struct setting_row *setting_row_get(const struct model *m, const char *name)
+{
+	for (size_t i = 0; i < m->n_settings; i++)
+		if (str_eq(m->settings[i].name, name))
+			return &m->settings[i];
+	abort();
+}
+
+struct place setting_place(struct model *m, const struct model_operation *op, const char *name)
+{
+	return setting_source(m, op, setting_row_get(m, name));
+}
+
+bool setting_has_field(const struct model *m, const char *field, enum extension_level level)
+{
+	for (size_t i = 0; i < m->n_settings; i++)
+		if (str_eq(m->settings[i].field, field) && m->settings[i].levels & 1U << level)
+			return true;
+	return false;
+}
+
+static void origins_read(struct model *m, struct model_operation *op, const struct setting_row *row)
+{
+	const struct vec origins = setting_origins(m, op, row);
+	const bool is_merged = row->merge == MERGE_MEMBERS && row->read &&
+			       (origins.n > 1 || json_get(m->fields.at, row->field));
+
+	vec_foreach (const struct setting_origin *, o, &origins) {
+		struct place p = o->place;
+
+		p.at = o->value;
+		if (!p.at || (!p.is_field && !is_merged))
+			continue;
+		setting_read(row, &(struct setting){ &m->reader, m, op, p });
+		/* Older gateways drop the extension's members. */
+		if (!p.is_field)
+			stage_need_raise(&m->need, 4,
+				arena_printf(m->reader.a, "%s beside the field %s", row->name,
+					row->field));
+	}
+}
+
+void settings_read_fields(struct model *m, struct model_operation *op)
+{
+	const enum extension_level level = op ? EXTENSION_AT_OPERATION : EXTENSION_AT_ROOT;
+	struct reader *r = &m->reader;
+
+	for (size_t i = 0; m->fields.at && i < m->n_settings; i++)
+		if (m->settings[i].field && m->settings[i].levels & 1U << level)
+			origins_read(m, op, &m->settings[i]);
+	json_foreach (v, op ? NULL : m->fields.at)
+		if (!str_eq(json_key(v), "operations") &&
+			!str_eq(json_key(v), FIELD_DESCRIPTIONS) &&
+			!str_eq(json_key(v), FIELD_API_POLICIES) &&
+			!setting_has_field(m, json_key(v), level))
+			reader_refuse(r, "UnknownField", place_member(r, m->fields, v),
+				"is not a setting of the gateway; check its spelling, or remove it");
+}

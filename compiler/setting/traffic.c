@@ -1,0 +1,149 @@
+#include "compiler/setting/traffic.h"
+
+#include <stdlib.h>
+
+#include "compiler/setting/value.h"
+#include "gateway/core/http/source_ranges.h"
+#include "gateway/core/validate/content.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	MAX_TIMEOUT_S = 24 * 3600,
+	MAX_SIZE_DIGITS = 16,
+};
+#define MAX_BODY_BYTES (INT64_C(1) << 50)
+
+/* ---- for the whole API ---- */
+
+/* An empty `allow` is refused: a template that yields none must not open the API. */
+static void range_list_read(struct reader *r, struct place p, struct contract_words *ret)
+{
+	size_t i = 0;
+
+	if (!value_is_list(r, p, SOURCE_RANGES_MAX, "[10.0.0.0/8]"))
+		return;
+	ret->at = arena_alloc(r->a, json_len(p.at) * sizeof(*ret->at));
+	json_foreach (v, p.at) {
+		const struct place at = place_element(r, p, i++, v);
+		struct err err;
+
+		if (!json_is_str(v))
+			value_refuse(r, at, "an address range such as 10.0.0.0/8");
+		else if (!source_range_check(json_str(v), &err))
+			reader_refuse(r, "InvalidSetting", at, "%s", err.msg);
+		else
+			ret->at[ret->n++] = json_str(v);
+	}
+}
+
+void traffic_read_source_ranges(const struct setting *s)
+{
+	static const char *const known[] = { "allow", "deny", NULL };
+	struct source_ranges *ranges = arena_alloc(s->r->a, sizeof(*ranges));
+	const struct place deny = place_get(s->r, s->p, "deny");
+	struct err err;
+
+	if (!value_is_object(s->r, s->p, known))
+		return;
+	/* The API server drops `allow: null`. */
+	if (json_len(s->p.at) == 0)
+		reader_refuse(s->r, "InvalidSetting", s->p,
+			"has neither allow nor deny; add one of them, or remove it");
+	range_list_read(s->r, place_get(s->r, s->p, "allow"), &ranges->allow.texts);
+	if (!json_is_array(deny.at) || json_len(deny.at) > 0)
+		range_list_read(s->r, deny, &ranges->deny.texts);
+	if (!source_ranges_index(s->r->a, ranges, &err))
+		reader_refuse(s->r, "InvalidSetting", s->p, "%s", err.msg);
+	else if (ranges->allow.texts.n + ranges->deny.texts.n > 0)
+		s->m->contract.source_ranges = ranges;
+}
+
+void traffic_read_errors(const struct setting *s)
+{
+	if (str_eq(json_str(s->p.at), "problem"))
+		s->m->contract.errors = ERRORS_PROBLEM;
+	else if (str_eq(json_str(s->p.at), "wso2"))
+		s->m->contract.errors = ERRORS_WSO2;
+	else
+		value_refuse(s->r, s->p, "problem or wso2");
+}
+
+/* ---- for each operation ---- */
+
+static struct contract_operation *operation_of(const struct setting *s)
+{
+	return s->op ? &s->op->contract : &s->m->inherited;
+}
+
+void traffic_read_timeout(const struct setting *s)
+{
+	operation_of(s)->timeout_ms = 1000 * value_integer(s->r, s->p, 1, MAX_TIMEOUT_S);
+}
+
+void traffic_read_retries(const struct setting *s)
+{
+	operation_of(s)->attempts = 1 + value_integer(s->r, s->p, 0, CONTRACT_MAX_RETRIES);
+}
+
+/* Whole numbers with Kubernetes' suffixes. 0 for anything else, such as nginx's "10m", which
+ * Kubernetes reads as a hundredth of a byte. */
+static int64_t size_parse(const char *text)
+{
+	static const struct {
+		const char *suffix;
+		int64_t bytes;
+	} units[] = { { "", 1 }, { "k", 1000 }, { "M", 1000000 }, { "G", 1000000000 },
+		{ "Ki", 1 << 10 }, { "Mi", 1 << 20 }, { "Gi", 1 << 30 } };
+	const size_t digits = strspn(text, "0123456789");
+	const int64_t n = digits <= MAX_SIZE_DIGITS ? strtoll(text, NULL, 10) : 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(units); i++)
+		if (str_eq(text + digits, units[i].suffix) && n <= MAX_BODY_BYTES / units[i].bytes)
+			return n * units[i].bytes;
+	return 0;
+}
+
+void traffic_read_body_size(const struct setting *s)
+{
+	int64_t bytes = 0;
+
+	if (!json_int(s->p.at, &bytes) && json_is_str(s->p.at))
+		bytes = size_parse(json_str(s->p.at));
+	if (bytes > 0 && bytes <= MAX_BODY_BYTES)
+		operation_of(s)->max_body_bytes = bytes;
+	else
+		value_refuse(s->r, s->p,
+			"a number of bytes above 0, or a whole number with k, M, G, Ki, Mi or Gi, such as 10Mi");
+}
+
+static struct place body_size_place(struct model *m, const struct model_operation *op)
+{
+	static const char name[] = "x-apim-max-body-size";
+	const struct place own = setting_place(m, op, name);
+
+	return own.at ? own : setting_place(m, NULL, name);
+}
+
+void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes)
+{
+	vec_foreach (const struct model_path *, path, &m->paths)
+		vec_foreach (const struct model_operation *, op, &path->operations)
+			if (gateway_bytes >= 0 && op->contract.max_body_bytes > gateway_bytes)
+				reader_warn(&m->reader, "BodySizeCapped", body_size_place(m, op),
+					"is above the setting maxBodyBytes of %lld, which still applies; lower it, or raise that setting",
+					(long long)gateway_bytes);
+}
+
+void traffic_check_validated_size(struct model *m, const struct model_operation *op)
+{
+	_Static_assert(BODY_MAX_LARGE_BYTES == 8 << 20, "the message names the limit");
+	if (op->contract.max_body_bytes > BODY_MAX_LARGE_BYTES &&
+		validation_of(&m->contract, &op->contract).requests != VALIDATION_REPORT)
+		reader_warn(&m->reader, "BodySizeCapped", body_size_place(m, op),
+			"is above 8Mi, the largest body that is validated, so %s %.200s refuses a larger one; "
+			"lower it, or give the operation validation: {requests: report}",
+			method_name(op->method), op->template);
+}

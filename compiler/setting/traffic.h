@@ -1,0 +1,22 @@
+/* Settings about who may call, and about how requests and responses travel. Each function but the
+ * last is the reader of a row in setting/extension.c. */
+#ifndef COMPILER_SETTING_TRAFFIC_H
+#define COMPILER_SETTING_TRAFFIC_H
+
+#include "compiler/setting/setting.h"
+
+void traffic_read_source_ranges(const struct setting *s);
+void traffic_read_errors(const struct setting *s);
+
+/* For the root or an operation. */
+void traffic_read_timeout(const struct setting *s);
+void traffic_read_retries(const struct setting *s);
+void traffic_read_body_size(const struct setting *s);
+
+/* Warns of sizes above the gateway's own limit, which still applies. It is -1 if there is none. */
+void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes);
+
+/* For an operation whose JSON or URL-encoded body has a schema. */
+void traffic_check_validated_size(struct model *m, const struct model_operation *op);
+
+#endif

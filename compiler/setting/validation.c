@@ -1,0 +1,48 @@
+#include "compiler/setting/validation.h"
+
+#include "compiler/openapi/model.h"
+#include "compiler/openapi/spelling.h"
+#include "compiler/setting/value.h"
+#include "gateway/core/validate/body.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static void level_read(const struct setting *f, struct place p, enum validation_level *ret)
+{
+	if (str_eq(json_str(p.at), "none"))
+		*ret = VALIDATION_NONE;
+	else if (str_eq(json_str(p.at), "report"))
+		*ret = VALIDATION_REPORT;
+	else if (str_eq(json_str(p.at), "enforce"))
+		*ret = VALIDATION_ENFORCE;
+	else if (p.at)
+		reader_refuse(f->r, "InvalidDocument", p, "is %.60s: use none, report or enforce",
+			json_text(f->r->a, p.at));
+}
+
+void validation_read(const struct setting *f)
+{
+	static const char *const known[] = { "requests", "responses" };
+	struct contract_validation *to =
+		f->op ? &f->op->contract.validation : &f->m->contract.validation;
+
+	if (!json_is_object(f->p.at))
+		reader_refuse(f->r, "InvalidDocument", f->p,
+			"expected {requests: enforce, responses: report}");
+	fields_check(f->r, f->p, known, ARRAY_LEN(known));
+	level_read(f, place_get(f->r, f->p, "requests"), &to->requests);
+	level_read(f, place_get(f->r, f->p, "responses"), &to->responses);
+	if (f->op)
+		stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
+}
+
+void validation_check_json_types(const struct setting *f)
+{
+	bool ok = json_is_array(f->p.at);
+
+	json_foreach (v, f->p.at)
+		ok = ok && json_is_str(v) && body_type_ok(json_str(v));
+	if (!ok)
+		value_refuse(
+			f->r, f->p, "a list of media types in lower case, such as [text/plain]");
+}

@@ -1,0 +1,10 @@
+/* The modes of validation. compile/body.c resolves them against the cluster's switches. */
+#ifndef COMPILER_SETTING_VALIDATION_H
+#define COMPILER_SETTING_VALIDATION_H
+
+#include "compiler/setting/setting.h"
+
+void validation_read(const struct setting *f); /* x-apim-validation */
+void validation_check_json_types(const struct setting *f);
+
+#endif

@@ -1,0 +1,63 @@
+#include "compiler/setting/value.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+bool value_refuse(struct reader *r, struct place p, const char *expected)
+{
+	return reader_refuse(r, "InvalidSetting", p, "is %.60s, expected %s",
+		p.at ? json_text(r->a, p.at) : "missing", expected);
+}
+
+bool value_is_object(struct reader *r, struct place p, const char *const *known)
+{
+	struct str names;
+
+	if (!p.at)
+		return false;
+	str_init(&names, r->a, 256);
+	for (const char *const *k = known; *k; k++)
+		str_addf(&names, "%s%s", k == known ? "" : k[1] ? ", " : " or ", *k);
+	if (!json_is_object(p.at))
+		return value_refuse(r, p, arena_printf(r->a, "an object with %s", names.ptr));
+	json_foreach (v, p.at) {
+		const char *const *k = known;
+
+		while (*k && !str_eq(*k, json_key(v)))
+			k++;
+		if (!*k)
+			reader_refuse(r, "InvalidSetting", place_member(r, p, v),
+				"unknown field; write %s", names.ptr);
+	}
+	return true;
+}
+
+bool value_is_list(struct reader *r, struct place p, size_t max, const char *example)
+{
+	if (!p.at)
+		return false;
+	if (!json_is_array(p.at))
+		return value_refuse(r, p, arena_printf(r->a, "a list such as %s", example));
+	if (json_len(p.at) == 0)
+		return reader_refuse(r, "InvalidSetting", p,
+			"is empty; remove it, or write a list such as %s", example);
+	return json_len(p.at) <= max ||
+	       reader_refuse(r, "LimitExceeded", p, "has %zu entries, the limit is %zu",
+		       json_len(p.at), max);
+}
+
+bool value_flag(struct reader *r, struct place p)
+{
+	return json_is_bool(p.at) ? json_is_true(p.at) : value_refuse(r, p, "true or false");
+}
+
+uint32_t value_integer(struct reader *r, struct place p, uint32_t min, uint32_t max)
+{
+	int64_t n;
+
+	if (json_int(p.at, &n) && n >= min && n <= max)
+		return (uint32_t)n;
+	value_refuse(r, p, arena_printf(r->a, "an integer from %u to %u", min, max));
+	return min;
+}

@@ -1,0 +1,30 @@
+/* The claims that limits and headers use, as texts.
+ *
+ * They are taken from a token once and are cached with it, so that a request parses no JSON.
+ *
+ * A list becomes its elements between commas. A value that is no string is written as JSON, and so
+ * is an element that has a comma or a quote. A caller with a password or an issued API key has only
+ * `sub`.
+ */
+#ifndef GATEWAY_CORE_AUTH_JWT_CLAIMS_H
+#define GATEWAY_CORE_AUTH_JWT_CLAIMS_H
+
+#include "gateway/core/auth/jwt/token.h"
+
+struct loader;
+
+/* The one way to name a claim: a member of the token, or else a path such as "realm_access.roles".
+ * Each step of a path may have dots itself. NULL: absent. *ret_is_hidden, which may be NULL, is set
+ * if the token may have the claim in a form that cannot be followed. */
+const struct json *claim_find(const struct json *claims, const char *name, bool *ret_is_hidden);
+
+/* Adds the name to one of the contract's lists of claims. */
+bool claims_register(struct loader *l, struct contract_words *names, const char *name) MUST_CHECK;
+
+/* Fills t->claims from t->payload. */
+void claims_select(struct arena *a, const struct contract *c, struct token *t);
+
+/* Empty if t is NULL, or if the claim is absent, null or empty. Points into t. */
+struct span claim_text(const struct token *t, const char *name);
+
+#endif

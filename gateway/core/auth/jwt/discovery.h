@@ -1,0 +1,19 @@
+/* OpenID Connect Discovery 1.0: where an issuer publishes its keys. Pure; the module fetches. */
+#ifndef GATEWAY_CORE_AUTH_JWT_DISCOVERY_H
+#define GATEWAY_CORE_AUTH_JWT_DISCOVERY_H
+
+#include "lib/base/attr.h"
+#include "lib/base/span.h"
+
+struct arena;
+struct err;
+
+/* The URL of the issuer's configuration. NULL: the issuer is not a URL that can have one. */
+const char *discovery_url(struct arena *a, const char *issuer, struct err *err) MUST_CHECK;
+
+/* jwks_uri of that configuration, valid for jwks_url_parse. The configuration must name the same
+ * issuer, and an https issuer must publish its keys by https. err is safe for a log. */
+const char *discovery_read(
+	struct arena *a, const char *issuer, struct span configuration, struct err *err) MUST_CHECK;
+
+#endif

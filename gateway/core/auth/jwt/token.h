@@ -1,0 +1,126 @@
+/* JSON Web Tokens (RFC 7519).
+ *
+ * The algorithm comes from the key: the header's "alg" must be one of those the key may be used
+ * with (signature.h). Three parts of base64url, padding allowed, strict JSON, no "crit". The
+ * signature covers the bytes as sent.
+ */
+#ifndef GATEWAY_CORE_AUTH_JWT_TOKEN_H
+#define GATEWAY_CORE_AUTH_JWT_TOKEN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "gateway/core/auth/jwt/signature.h"
+#include "gateway/core/verdict.h"
+
+struct arena;
+struct json;
+
+enum {
+	TOKEN_MAX_BYTES = 16 * 1024
+};
+
+/* Several texts in one block, each with its NUL: "a\0b\0". */
+struct texts {
+	const char *at;
+	size_t bytes;
+};
+
+bool texts_have(struct texts list, const char *text);
+
+/* What a token says. Texts are "" when absent. */
+struct token {
+	const char *id;	    /* jti */
+	const char *client; /* that it was issued to, if a key manager says so */
+	const char *issuer;
+	const char *backend_jwt; /* for the backend; printable characters only */
+	struct texts audience;
+	const char *subject;
+	const char *application;    /* name, else id */
+	const char *application_id; /* without has_application: the OAuth client's id */
+	const char *application_tier;
+	const char *api_tier;	    /* of the API that is called, unless its document names one */
+	const char *scope;	    /* words between blanks; from a text or a list of words */
+	struct texts subscribed;    /* name, version, tier, gateway, name, … */
+	struct texts introspected;  /* all claims as JSON: the key manager's, or a consumer's */
+	struct texts claims;	    /* name, value, name, …: see claims.h */
+	struct texts values;	    /* of the claims that rules name: see claim_rule.h */
+	const struct json *payload; /* all claims, or NULL. The token cache does not keep them */
+	bool has_application; /* all users of the application share its subscription's limit */
+	bool is_consumer;
+	bool has_exp;
+	bool has_nbf;
+	int64_t exp;
+	int64_t nbf;
+	bool sandbox;
+	bool over_quota;	 /* the limit of its subscription refuses nothing */
+	bool needs_subscription; /* its key manager named the APIs that it is subscribed to */
+	bool is_judged; /* whoever vouches for it looked at the operation, scopes included */
+	int refused;	/* the fault that a key manager named; 0: it named none */
+	const struct contract_key *signer; /* verified the signature; NULL: nobody yet */
+};
+
+/* Says nothing; for callers that are known in another way. */
+struct token token_empty(void);
+
+/* A token cut and decoded, not verified. */
+struct token_parts {
+	struct span signed_bytes; /* header.payload as sent */
+	struct span signature;	  /* decoded */
+	enum signature_alg alg;
+	const char *kid; /* NULL: none */
+	struct token token;
+};
+
+/* Two claims as a token keeps them: a text or a list of texts, and a list of APIs. Whatever is
+ * something else is left out. */
+struct texts token_audience(struct arena *a, const struct json *aud);
+struct texts token_subscribed(struct arena *a, const struct json *apis);
+
+/* Words between blanks, from scope (RFC 8693), scp and roles (Entra ID); each a text or a list. */
+const char *token_scopes(struct arena *a, const struct json *claims);
+
+/* A NumericDate, without its fraction. False: the claim is something else. */
+bool token_read_time(const struct json *claims, const char *name, bool *ret_has, int64_t *ret);
+
+/* Sets id, name and tier from the claim `application`, which may be NULL. Without an id there, the
+ * application is the OAuth client that the claims name. */
+void token_read_application(struct arena *a, const struct json *claims,
+	const struct json *application, struct token *t);
+
+/* What backends are told becomes a header: "" for a text that could not be one. */
+const char *token_backend_jwt(const char *text);
+
+enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts *ret);
+
+/* All claims of a token that has been verified; NULL when it is none. */
+const struct json *token_payload(struct arena *a, struct span verified);
+struct span token_payload_text(struct arena *a, struct span verified); /* the same as JSON */
+
+/* All claims of the caller's JWT, or those of a consumer; NULL for other callers. */
+const struct json *verdict_claims(struct arena *a, const struct verdict *v);
+
+bool token_signed_by(const struct token_parts *p, const struct contract_key *k);
+
+/* REFUSAL_NONE if the claims satisfy the issuer at this time. The signature is not
+ * looked at. */
+enum refusal_id token_claims(
+	const struct token *t, const struct contract_issuer *s, int64_t skew_s, int64_t now_s);
+
+bool key_is_current(const struct contract_key *k, int64_t now_s);
+bool token_has_scope(const struct token *t, const char *const *scopes, size_t n);
+
+/* An entry of subscribedAPIs may name the API object whose gateway it is for, since two namespaces
+ * may have an API of the same title and version. Either may be unknown: NULL or "". */
+bool subscription_is_for(const char *gateway, const char *object);
+
+/* object: the contract's. */
+bool token_is_subscribed(
+	const struct token *t, const char *name, const char *version, const char *object);
+
+/* Of the subscription to that API; "" when there is none, or it says nothing. */
+const char *token_subscription_tier(
+	const struct token *t, const char *name, const char *version, const char *object);
+
+#endif

@@ -1,0 +1,51 @@
+/* The memory with the table of counters, which the workers share with gateway-quotas.
+ *
+ * That process cannot reach a zone of nginx or its lock. So the launcher creates a memfd, which
+ * both inherit. A gateway that stores no quotas has this memory in its zone.
+ */
+#ifndef GATEWAY_SHARED_MEMORY_H
+#define GATEWAY_SHARED_MEMORY_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+
+#include "gateway/core/limit/window.h"
+
+/* Whether the contract has a quota. */
+enum counter_quotas {
+	COUNTER_QUOTAS_UNKNOWN,
+	COUNTER_QUOTAS_NONE,
+	COUNTER_QUOTAS_SOME,
+};
+
+struct counter_memory {
+	pthread_mutex_t mutex; /* robust: a process may die while it holds it */
+	atomic_bool is_initialized;
+	_Atomic enum counter_quotas quotas;
+	bool is_changed;       /* since gateway-quotas last looked; under the lock */
+	atomic_bool is_loaded; /* the stored quotas are in the table, or there is no store */
+	atomic_bool
+		is_stored;   /* the last exchange with the store has succeeded, or none is needed */
+	atomic_bool is_full; /* it has left counters out */
+	uint64_t table[];
+};
+
+size_t counter_memory_bytes(size_t entries);
+
+/* For zeroed memory. A second call only replaces the secret. */
+void counter_memory_init(
+	struct counter_memory *m, size_t entries, const unsigned char secret[WINDOW_SECRET_BYTES]);
+
+/* The launcher's memfd, or -1. */
+int counter_memory_fd(void);
+
+/* Maps all of it until the process ends. NULL if it is still empty, or on failure. */
+struct counter_memory *counter_memory_map(int fd);
+
+struct window_table *counter_memory_table(struct counter_memory *m);
+
+/* For struct core_counters. */
+void counter_memory_lock(void *memory);
+void counter_memory_unlock(void *memory);
+
+#endif

@@ -1,9 +1,0 @@
-/* Everything that the portal answers: the tables of its parts. */
-#ifndef PORTAL_SVC_ROUTES_H
-#define PORTAL_SVC_ROUTES_H
-
-struct router;
-
-extern const struct router portal_router;
-
-#endif

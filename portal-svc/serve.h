@@ -1,7 +1,0 @@
-/* The process: watches → portal, requests → desk, events → bus, in one loop. */
-#ifndef PORTAL_SVC_SERVE_H
-#define PORTAL_SVC_SERVE_H
-
-int portal_main(int argc, char **argv);
-
-#endif

@@ -1,0 +1,243 @@
+#include "portal/keys/marks.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "portal/core/fault.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+
+enum {
+	OWNER_BYTES = 9, /* too many to choose a name with the hash of another */
+};
+
+/* Entries of the ConfigMap. Each line is "<id> <value> <end>[ <owner>]": one text is cheap for the
+ * API server, which keeps an owner for each entry. */
+static const char *const entries[MARK_TYPES] = { "revoked", "grants" };
+
+struct marks_cache {
+	struct arena *arena;
+	const char *version; /* of the ConfigMap; NULL: there was none */
+	uint64_t changes;    /* of the indexer, when the version was compared */
+	struct vec marks[MARK_TYPES];
+};
+
+static void cache_free(void *arg)
+{
+	struct marks_cache *c = arg;
+
+	arena_free(c->arena);
+}
+
+static struct marks_cache *cache_of(struct portal *p)
+{
+	if (!p->marks) {
+		p->marks = arena_alloc(p->arena, sizeof(*p->marks));
+		arena_defer(p->arena, cache_free, p->marks);
+	}
+	return p->marks;
+}
+
+static struct ref map_ref(const struct txn *t)
+{
+	return (struct ref){ KIND_CONFIG_MAP, t->portal->ns, MARKS_CONFIG_MAP };
+}
+
+const char *marks_owner(struct arena *a, const char *user)
+{
+	unsigned char sum[SHA256_BYTES];
+
+	sha256(user, strlen(user), sum);
+	return base64url_encode(a, sum, OWNER_BYTES);
+}
+
+/* ---- reading ---- */
+
+/* One line; false: it is damaged, and left out. */
+static bool read_mark(char *line, struct mark *ret)
+{
+	char *value = strchr(line, ' ');
+	char *end;
+
+	if (!value)
+		return false;
+	*value++ = '\0';
+	*ret = (struct mark){ .id = line, .value = strtoll(value, &end, 10) };
+	if (end == value || *end != ' ')
+		return false;
+	ret->expires_s = strtoll(end, &end, 10);
+	ret->owner = *end == ' ' ? end + 1 : NULL;
+	return true;
+}
+
+static int by_id(const void *x, const void *y)
+{
+	return strcmp((*(const struct mark *const *)x)->id, (*(const struct mark *const *)y)->id);
+}
+
+void marks_sort(struct vec *marks)
+{
+	if (marks->n > 0)
+		qsort(marks->at, marks->n, sizeof(void *), by_id);
+}
+
+static struct vec read_marks(struct arena *a, const char *text, int64_t now_s)
+{
+	struct vec marks = { .n = 0 };
+	char *rest = arena_dup(a, text ? text : "");
+	char *line;
+
+	while ((line = strsep(&rest, "\n"))) {
+		struct mark m;
+
+		if (!read_mark(line, &m) || (m.expires_s > 0 && m.expires_s <= now_s))
+			continue;
+		vec_add(a, &marks, memcpy(arena_alloc(a, sizeof(m)), &m, sizeof(m)));
+	}
+	marks_sort(&marks);
+	return marks;
+}
+
+static void read_map(struct marks_cache *c, const struct json *map, int64_t now_s)
+{
+	arena_free(c->arena);
+	c->arena = arena_new();
+	c->version = arena_dup(c->arena, meta_version(map));
+	for (int type = 0; type < MARK_TYPES; type++)
+		c->marks[type] = read_marks(
+			c->arena, json_get_str(json_get(map, "data"), entries[type]), now_s);
+}
+
+static struct json *map_of(struct txn *t, const struct json *data)
+{
+	return json_format(t->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
+		"'labels':{%s:%s}},'data':%j}",
+		t->portal->ns, MARKS_CONFIG_MAP, LABEL_PART_OF, PART_OF, data);
+}
+
+/* What this transaction writes already; NULL: nothing. */
+static struct json *noted(const struct txn *t)
+{
+	vec_foreach (const struct txn_change *, change, &t->changes)
+		if (ref_eq(change->ref, map_ref(t)))
+			return change->body;
+	return NULL;
+}
+
+static const struct marks_cache *marks_of(struct txn *t)
+{
+	struct marks_cache *c = cache_of(t->portal);
+	const struct indexer *settings = t->portal->settings;
+	const struct json *map;
+
+	if (c->version && c->changes == indexer_changes(settings))
+		return c;
+	map = indexer_get(settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);
+	if (!map && !txn_get(t, map_ref(t), &map))
+		return NULL;
+	if (!map && !noted(t))
+		txn_create(t, map_of(t, json_object(t->arena)));
+	c->changes = indexer_changes(settings);
+	if (!map || !str_eq(c->version, meta_version(map)))
+		read_map(c, map, t->now_s);
+	return c;
+}
+
+const struct vec *marks_all(struct txn *t, enum mark_type type)
+{
+	const struct marks_cache *c = marks_of(t);
+
+	return c ? &c->marks[type] : NULL;
+}
+
+bool marks_get(struct txn *t, enum mark_type type, const char *id, int64_t *ret)
+{
+	const struct marks_cache *c = marks_of(t);
+	const struct mark wanted = { .id = id };
+	const struct mark *key = &wanted;
+	struct mark *const *found;
+
+	if (!c)
+		return false;
+	found = c->marks[type].n == 0
+			? NULL
+			: bsearch(&key, c->marks[type].at, c->marks[type].n, sizeof(void *), by_id);
+	*ret = found ? (*found)->value : 0;
+	return true;
+}
+
+bool marks_revoked(struct txn *t, const char *jti, bool *ret)
+{
+	int64_t value;
+
+	if (!marks_get(t, MARK_REVOKED, jti, &value))
+		return false;
+	for (const char *dot = strchr(jti, '.'); dot && value == 0; dot = strchr(dot + 1, '.'))
+		if (!marks_get(t, MARK_REVOKED,
+			    arena_printf(t->arena, "%.*s.*", (int)(dot - jti), jti), &value))
+			return false;
+	*ret = value != 0;
+	return true;
+}
+
+/* ---- writing ---- */
+
+static struct json *body_to_write(struct txn *t)
+{
+	const struct json *map;
+	struct json *body;
+
+	if (!marks_of(t))
+		return NULL;
+	body = noted(t);
+	if (body)
+		return body;
+	map = indexer_get(t->portal->settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);
+	if (!map && !txn_get(t, map_ref(t), &map))
+		return NULL;
+	body = map_of(t, json_get(map, "data"));
+	txn_update(t, map, body);
+	return body;
+}
+
+bool marks_copy(struct txn *t, enum mark_type type, struct vec *ret)
+{
+	const struct json *body = body_to_write(t);
+
+	*ret = read_marks(t->arena, json_get_str(json_get(body, "data"), entries[type]), t->now_s);
+	return body != NULL;
+}
+
+bool marks_write(struct txn *t, enum mark_type type, const struct vec *marks)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct json *body = body_to_write(t);
+	struct json *data;
+	const char *other;
+	struct str text;
+
+	if (!body)
+		return false;
+	data = json_sub(t->arena, body, "data");
+	other = json_get_str(data, entries[type == MARK_REVOKED ? MARK_GRANT : MARK_REVOKED]);
+	str_init(&text, scratch, MARKS_MAX_BYTES - (other ? strnlen(other, MARKS_MAX_BYTES) : 0));
+	vec_foreach (const struct mark *, m, marks)
+		str_addf(&text, "%s %lld %lld%s%s\n", m->id, (long long)m->value,
+			(long long)m->expires_s, m->owner ? " " : "", m->owner ? m->owner : "");
+	if (text.overflow) {
+		fault_reply(t, 503,
+			"ConfigMap %s/%s is full of revoked tokens: try again when some have expired",
+			t->portal->ns, MARKS_CONFIG_MAP);
+		return false;
+	}
+	json_set_str(t->arena, data, entries[type], text.ptr);
+	return true;
+}

@@ -1,0 +1,252 @@
+#include "portal/keys/rest.h"
+
+#include <openssl/crypto.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/txn.h"
+#include "portal/keys/marks.h"
+#include "portal/keys/seal.h"
+
+#define CLIENT_PREFIX "R_"
+
+enum {
+	MAX_USER_MARKS = 500,
+	ROLE_BASE = ROLE_SUBSCRIBER - 1, /* tokens have 1 for a subscriber, and 0 for a customer */
+};
+
+/* ---- clients ---- */
+
+/* 28 characters [A-Za-z0-9_] that end in "a", as clients of the original know them. */
+char *rest_client_id(struct txn *t, const char *user, const char *name)
+{
+	char *mac = seal_mac(
+		t, "REST client", arena_printf(t->arena, "%zu %s %s", strlen(user), user, name));
+
+	if (!mac)
+		return NULL;
+	for (char *c = mac; *c; c++)
+		*c = *c == '-' ? '_' : *c;
+	return arena_printf(t->arena, CLIENT_PREFIX "%.*sa",
+		KEY_ID_CHARACTERS - (int)sizeof(CLIENT_PREFIX), mac);
+}
+
+char *rest_client_secret(struct txn *t, const char *id)
+{
+	return seal_mac(t, "REST client secret", id);
+}
+
+bool rest_client_is_valid(struct txn *t, const char *id, const char *secret)
+{
+	const char *expected = str_starts(id, CLIENT_PREFIX) && strlen(id) == KEY_ID_CHARACTERS
+				       ? rest_client_secret(t, id)
+				       : NULL;
+
+	return expected && strlen(secret) == SEAL_MAC_CHARACTERS &&
+	       CRYPTO_memcmp(expected, secret, SEAL_MAC_CHARACTERS) == 0;
+}
+
+/* ---- scopes ---- */
+
+static bool has_word(const char *list, const char *word, size_t n)
+{
+	for (const char *p = list; *p; p += strcspn(p, " "), p += *p == ' ')
+		if (strcspn(p, " ") == n && memcmp(p, word, n) == 0)
+			return true;
+	return false;
+}
+
+/* Those of the REST API; without any the token opens what needs no scope. */
+static const char *granted_scope(struct arena *a, const char *asked)
+{
+	char *rest = arena_dup(a, asked ? asked : "");
+	struct str s;
+	char *word;
+
+	str_init(&s, a, strlen(rest) + sizeof("default"));
+	while ((word = strsep(&rest, " ")))
+		if (str_starts(word, "apim:") && !has_word(s.ptr, word, strlen(word)))
+			str_addf(&s, "%s%s", s.len > 0 ? " " : "", word);
+	return s.len > 0 ? s.ptr : "default";
+}
+
+static bool is_part_of(const char *scope, const char *whole)
+{
+	for (const char *p = scope; *p; p += strcspn(p, " "), p += *p == ' ')
+		if (!has_word(whole, p, strcspn(p, " ")))
+			return false;
+	return true;
+}
+
+/* ---- marks of grants ---- */
+
+/* The value of this mark is a time: the user's grants that expire until then have ended. */
+static const char *cutoff_id(struct txn *t, const char *owner)
+{
+	return arena_printf(t->arena, "user:%s", owner);
+}
+
+/* *ret: the serial of the last refresh token that was used, or MARK_ENDED. */
+static bool grant_get_mark(struct txn *t, const struct json *grant, int64_t *ret)
+{
+	const char *owner = marks_owner(t->arena, json_get_str(grant, "user"));
+	int64_t cutoff_s;
+
+	if (!marks_get(t, MARK_GRANT, cutoff_id(t, owner), &cutoff_s) ||
+		!marks_get(t, MARK_GRANT, json_get_str(grant, "grant"), ret))
+		return false;
+	if (json_get_int(grant, "end", 0) <= cutoff_s)
+		*ret = MARK_ENDED;
+	return true;
+}
+
+static int by_expiry(const void *x, const void *y)
+{
+	const struct mark *const *a = x;
+	const struct mark *const *b = y;
+
+	return ((*a)->expires_s > (*b)->expires_s) - ((*a)->expires_s < (*b)->expires_s);
+}
+
+/* Ends the older half of one user's grants. The cutoff takes the place of their marks, and of an
+ * earlier cutoff, which expires before all of them. */
+static void grants_halve(struct txn *t, struct vec *own)
+{
+	struct mark *cutoff;
+	size_t kept = 0;
+
+	qsort(own->at, own->n, sizeof(*own->at), by_expiry);
+	cutoff = own->at[own->n / 2];
+	cutoff->id = cutoff_id(t, cutoff->owner);
+	cutoff->value = cutoff->expires_s;
+	vec_foreach (struct mark *, m, own)
+		if (m == cutoff || m->expires_s > cutoff->expires_s)
+			own->at[kept++] = m;
+	own->n = kept;
+}
+
+static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t value)
+{
+	struct mark added = { json_get_str(grant, "grant"), value, json_get_int(grant, "end", 0),
+		marks_owner(t->arena, json_get_str(grant, "user")) };
+	struct vec others = { .n = 0 };
+	struct vec own = { .n = 0 };
+	struct vec all;
+	int64_t before;
+
+	if (!grant_get_mark(t, grant, &before))
+		return false;
+	if (before == MARK_ENDED)
+		return true;
+	if (!marks_copy(t, MARK_GRANT, &all))
+		return false;
+	vec_foreach (struct mark *, m, &all)
+		if (!str_eq(m->id, added.id))
+			vec_add(t->arena, str_eq(m->owner, added.owner) ? &own : &others, m);
+	vec_add(t->arena, &own, &added);
+	if (own.n > MAX_USER_MARKS)
+		grants_halve(t, &own);
+	vec_foreach (struct mark *, m, &own)
+		vec_add(t->arena, &others, m);
+	return marks_write(t, MARK_GRANT, &others);
+}
+
+/* ---- tokens ---- */
+
+static int64_t least(int64_t x, int64_t y)
+{
+	return x < y ? x : y;
+}
+
+/* grant: what a refresh token has: user, role, groups, scope, client, grant (its id), serial, end.
+ */
+static bool issue(struct txn *t, const struct json *grant, const char *scope, int64_t life_s,
+	struct rest_tokens *ret)
+{
+	struct json *access = json_dup(t->arena, grant);
+	const int64_t end_s = json_get_int(grant, "end", 0);
+
+	json_remove(access, "serial");
+	json_set_str(t->arena, access, "scope", scope);
+	ret->scope = scope;
+	ret->expires_in_s = least(life_s > 0 ? life_s : REST_TOKEN_LIFE_S, end_s - t->now_s);
+	ret->access = seal_text(t, SEAL_REST_TOKEN, access, t->now_s + ret->expires_in_s);
+	ret->refresh = seal_text(t, SEAL_REFRESH_TOKEN, grant, end_s);
+	return ret->access && ret->refresh;
+}
+
+bool rest_grant(struct txn *t, const char *client, const struct caller *caller, const char *scope,
+	int64_t life_s, struct rest_tokens *ret)
+{
+	struct json *grant;
+
+	scope = granted_scope(t->arena, scope);
+	grant = json_format(t->arena,
+		"{'user':%s,'role':%d,'groups':%j,'scope':%s,'client':%s,'grant':%s,'serial':1,'end':%l}",
+		caller->user, (int)caller->role - ROLE_BASE,
+		json_of_texts(t->arena, &caller->groups), scope, client, txn_uuid(t),
+		t->now_s + REST_GRANT_LIFE_S);
+	return issue(t, grant, scope, life_s, ret);
+}
+
+enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *token,
+	const char *scope, int64_t life_s, struct rest_tokens *ret)
+{
+	const struct json *old = seal_open(t, SEAL_REFRESH_TOKEN, token);
+	const char *granted = json_get_str(old, "scope");
+	const int64_t serial = json_get_int(old, "serial", 0);
+	struct json *grant;
+	int64_t used;
+
+	if (t->incomplete)
+		return REFRESH_LATER;
+	if (!old || !str_eq(json_get_str(old, "client"), client))
+		return REFRESH_INVALID;
+	if (!grant_get_mark(t, old, &used))
+		return REFRESH_LATER;
+	if (serial <= used) {
+		/* Two have it: the client and a thief. Nobody knows which one asks now. */
+		if (!grant_set_mark(t, old, MARK_ENDED))
+			return REFRESH_LATER;
+		return REFRESH_INVALID;
+	}
+	if (scope && !is_part_of(scope, granted))
+		return REFRESH_SCOPE;
+	if (!grant_set_mark(t, old, serial))
+		return REFRESH_LATER;
+	grant = json_dup(t->arena, old);
+	json_set_int(t->arena, grant, "serial", serial + 1);
+	return issue(t, grant, scope ? scope : granted, life_s, ret) ? REFRESH_OK : REFRESH_LATER;
+}
+
+bool rest_token_read(struct txn *t, const char *text, struct caller *ret)
+{
+	const struct json *token = seal_open(t, SEAL_REST_TOKEN, text);
+	int64_t used;
+
+	if (!token || !grant_get_mark(t, token, &used) || used == MARK_ENDED)
+		return false;
+	*ret = (struct caller){ .user = json_get_str(token, "user"),
+		.groups = json_texts(t->arena, json_get(token, "groups")),
+		.role = (enum role)(ROLE_BASE + json_get_int(token, "role", 0)),
+		.scope = json_get_str(token, "scope") };
+	return true;
+}
+
+enum rest_revocation rest_revoke(struct txn *t, const char *client, const char *token)
+{
+	const struct json *grant = seal_open(t, SEAL_REFRESH_TOKEN, token);
+
+	grant = grant ? grant : seal_open(t, SEAL_REST_TOKEN, token);
+	if (t->incomplete)
+		return REVOKE_LATER;
+	if (!grant)
+		return REVOKE_UNKNOWN;
+	if (!str_eq(json_get_str(grant, "client"), client))
+		return REVOKE_NOT_CLIENTS;
+	return grant_set_mark(t, grant, MARK_ENDED) ? REVOKE_DONE : REVOKE_LATER;
+}

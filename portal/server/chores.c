@@ -1,0 +1,186 @@
+#include "portal/server/chores.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+#include "gateway/core/contract/contract.h"
+#include "lib/api/access/bus.h"
+#include "lib/api/object.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/x509/cert.h"
+#include "lib/x509/make.h"
+#include "portal/core/fault.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/keys/keyring.h"
+
+#define SERVICE "wso2apim"
+#define ANNOTATION_NAMES "apim.wso2.com/names"
+
+static void done(struct txn *t)
+{
+	t->response.status = 204;
+}
+
+/* ---- certificates ---- */
+
+static const char *encoded(struct arena *a, const char *text)
+{
+	return base64_encode(a, text, strlen(text));
+}
+
+static const char *service_names(const struct txn *t)
+{
+	const char *ns = t->portal->ns;
+
+	return arena_printf(t->arena,
+		"DNS:" SERVICE ",DNS:" SERVICE ".%s,DNS:" SERVICE ".%s.svc,DNS:" SERVICE
+		".%s.svc.cluster.local,DNS:localhost,IP:127.0.0.1",
+		ns, ns, ns);
+}
+
+/* With the host of the portal's URL. */
+static const char *public_names(const struct txn *t)
+{
+	const char *names = service_names(t);
+	struct contract_target url;
+	struct in6_addr address;
+	const char *entry;
+	struct err err;
+
+	if (!contract_target_parse(t->arena, t->portal->url, &url, &err))
+		return names;
+	if (url.host[0] == '[')
+		url.host = arena_dupn(t->arena, url.host + 1, strlen(url.host) - 2);
+	const int family = strchr(url.host, ':') ? AF_INET6 : AF_INET;
+
+	entry = arena_printf(t->arena, "%s:%s,",
+		inet_pton(family, url.host, &address) == 1 ? "IP" : "DNS", url.host);
+	return strstr(arena_printf(t->arena, "%s,", names), entry)
+		       ? names
+		       : arena_printf(t->arena, "%s%s", entry, names);
+}
+
+/* The annotation outlasts a kubectl apply of the administrator's own certificate. */
+static bool was_made_for_other_names(struct txn *t, const struct json *live, const char *names)
+{
+	const char *made_for = meta_annotation(live, ANNOTATION_NAMES);
+	const char *pem = data_entry(t->arena, live, "tls.crt", NULL);
+	struct cert cert;
+	struct err err;
+
+	return made_for && !str_eq(made_for, names) && pem &&
+	       str_eq(pem, data_entry(t->arena, live, "ca.crt", NULL)) &&
+	       cert_read(t->arena, pem, strlen(pem), &cert, &err) &&
+	       str_eq(cert.subject, "CN=" SERVICE);
+}
+
+static void object_write(struct txn *t, const struct json *live, struct json *wanted)
+{
+	if (!live)
+		txn_create(t, wanted);
+	else if (!json_equal(json_get(live, "data"), json_get(wanted, "data")))
+		txn_update(t, live, wanted);
+}
+
+static void certificate_ensure(struct txn *t, const char *secret, const char *names)
+{
+	const struct json *live;
+	char *certificate;
+	char *key;
+	struct err err;
+
+	if (!txn_get(t, (struct ref){ KIND_SECRET, t->portal->ns, secret }, &live) ||
+		(live && !was_made_for_other_names(t, live, names)))
+		return;
+	if (!cert_make(t->arena, SERVICE, names, &certificate, &key, &err)) {
+		fault_reply(t, 500, "%s", err.msg);
+		return;
+	}
+	object_write(t, live,
+		json_format(t->arena,
+			"{'apiVersion':'v1','kind':'Secret','type':'kubernetes.io/tls',"
+			"'metadata':{'namespace':%s,'name':%s,'labels':{'" LABEL_PART_OF
+			"':'" PART_OF "'},'annotations':{'" ANNOTATION_NAMES "':%s}},"
+			"'data':{'tls.crt':%s,'tls.key':%s,'ca.crt':%s}}",
+			t->portal->ns, secret, names, encoded(t->arena, certificate),
+			encoded(t->arena, key), encoded(t->arena, certificate)));
+}
+
+void chore_tls(struct txn *t)
+{
+	done(t);
+	certificate_ensure(t, TLS_SECRET, public_names(t));
+	certificate_ensure(t, GATEWAYS_TLS_SECRET, service_names(t));
+}
+
+const char *chore_tls_entry(struct txn *t, const char *secret, const char *key)
+{
+	const struct json *live;
+
+	return txn_get(t, (struct ref){ KIND_SECRET, t->portal->ns, secret }, &live)
+		       ? data_entry(t->arena, live, key, NULL)
+		       : NULL;
+}
+
+/* ---- gateways ---- */
+
+static struct json *announcement(struct txn *t, const char *ca, const char *jwks)
+{
+	const char *inside =
+		arena_printf(t->arena, "https://" SERVICE ".%s.svc:9443", t->portal->ns);
+
+	return json_format(t->arena,
+		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
+		"'labels':{'" LABEL_PART_OF "':'" PART_OF "'}},'data':{'issuer':%s,'audience':%s,"
+		"'jwksURL':%s,'liveURL':%s,'jwks':%s,'ca.crt':%s}}",
+		t->portal->system_ns, ANNOUNCEMENT,
+		arena_printf(t->arena, "%s/oauth2/token", t->portal->url),
+		"http://org.wso2.apimgt/gateway", arena_printf(t->arena, "%s/oauth2/jwks", inside),
+		arena_printf(t->arena, "%s/gateway/live", inside), jwks, ca);
+}
+
+void chore_announce(struct txn *t)
+{
+	const struct ref ref = { KIND_CONFIG_MAP, t->portal->system_ns, ANNOUNCEMENT };
+	const struct json *live;
+	const char *ca = chore_tls_entry(t, GATEWAYS_TLS_SECRET, "tls.crt");
+	const struct keyring *keys = keyring_get(t);
+	const struct ref ca_ref = { KIND_CONFIG_MAP, t->portal->ns, CA_CONFIG_MAP };
+	const struct json *live_ca;
+
+	if (!keys || !txn_get(t, ref, &live) || !txn_get(t, ca_ref, &live_ca) || t->incomplete)
+		return;
+	if (!ca) {
+		fault_reply(t, 503, "waiting for Secret " GATEWAYS_TLS_SECRET);
+		return;
+	}
+	done(t);
+	object_write(t, live, announcement(t, ca, keys->jwks));
+	object_write(t, live_ca,
+		json_format(t->arena,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
+			"'labels':{'" LABEL_PART_OF "':'" PART_OF "'}},'data':{'ca.crt':%s}}",
+			ca_ref.ns, ca_ref.name, ca));
+}
+
+/* ---- the message bus ---- */
+
+const char *chore_bus_entry(struct txn *t, const char *key)
+{
+	const struct ref ref = { KIND_SECRET, t->portal->system_ns, BUS_PORTAL_SECRET };
+	const struct json *live;
+
+	return txn_get(t, ref, &live) ? data_entry(t->arena, live, key, NULL) : NULL;
+}
+
+void chore_bus(struct txn *t)
+{
+	(void)chore_bus_entry(t, "password");
+	done(t);
+}

@@ -1,0 +1,177 @@
+#include "portal/server/fetch.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/http/http.h"
+
+enum {
+	TIMEOUT_MS = 5000,
+	MAX_BODY = 256 * 1024,
+	KEPT = 4, /* responses */
+	US_PER_MS = 1000,
+	US_PER_S = 1000 * US_PER_MS,
+};
+
+struct kept {
+	struct arena *arena; /* NULL: free */
+	const char *url;
+	const char *ca;
+	const char *body;
+	size_t n;
+	int64_t since_us;
+};
+
+struct fetcher {
+	struct clock_ops clock;
+	size_t under_way;			      /* to the provider */
+	const char *console_users[FETCH_MAX_CONSOLE]; /* of the calls in progress; NULL: free */
+	struct kept kept[KEPT];
+	size_t next; /* to be replaced */
+};
+
+struct fetcher *fetcher_new(struct clock_ops clock)
+{
+	struct fetcher *x = calloc(1, sizeof(*x));
+
+	if (!x)
+		abort();
+	x->clock = clock;
+	return x;
+}
+
+void fetcher_free(struct fetcher *x)
+{
+	if (!x)
+		return;
+	for (struct kept *k = x->kept; k < x->kept + KEPT; k++)
+		arena_free(k->arena);
+	free(x);
+}
+
+/* ---- responses that serve again ---- */
+
+static bool find(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
+{
+	const int64_t now_us = x->clock.monotonic_us(x->clock.self);
+
+	for (const struct kept *k = x->kept; k < x->kept + KEPT; k++) {
+		if (!k->arena || !str_eq(k->url, f->url) || !str_eq(k->ca, f->ca) ||
+			now_us - k->since_us > (int64_t)f->max_age_s * US_PER_S)
+			continue;
+		f->status = 200;
+		f->body = arena_dupn(a, k->body, k->n);
+		f->body_n = k->n;
+		return true;
+	}
+	return false;
+}
+
+static void keep(struct fetcher *x, const struct txn_fetch *f)
+{
+	struct kept *k = &x->kept[x->next];
+
+	x->next = (x->next + 1) % KEPT;
+	arena_free(k->arena);
+	k->arena = arena_new();
+	k->url = arena_dup(k->arena, f->url);
+	k->ca = arena_dup(k->arena, f->ca);
+	k->body = arena_dupn(k->arena, f->body, f->body_n);
+	k->n = f->body_n;
+	k->since_us = x->clock.monotonic_us(x->clock.self);
+}
+
+/* ---- requests ---- */
+
+static void fail(struct txn_fetch *f, const char *why)
+{
+	f->status = 0;
+	f->body = why;
+	f->body_n = strlen(why);
+}
+
+static void ask(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
+{
+	const struct http_options options = { .agent = "portal-svc",
+		.timeout_ms = TIMEOUT_MS,
+		.max_body = MAX_BODY,
+		.ca = f->ca,
+		.insecure = f->any_certificate,
+		.gives_way = true };
+	const int64_t since_us = x->clock.monotonic_us(x->clock.self);
+	const char *headers[] = { "Accept: application/json", NULL, NULL };
+	const struct http_request q = { .whom = f->url,
+		.url = f->url,
+		.method = f->method,
+		.head = str_eq(f->method, "HEAD"),
+		.plain_http = f->plain_http,
+		.headers = f->headers ? f->headers : headers,
+		.body = f->form,
+		.body_n = f->form_n };
+	AUTO(http_auto) struct http *http = http_new(&options);
+	struct http_response r;
+	struct err err;
+
+	if (f->authorization)
+		headers[1] = arena_printf(a, "Authorization: %s", f->authorization);
+	if (!http) {
+		fail(f, "cannot initialize libcurl");
+	} else if (!http_ask(a, http, &q, &r, &err)) {
+		fail(f, arena_dup(a, err.msg));
+	} else {
+		f->status = (int)r.status;
+		f->body = r.body.ptr;
+		f->body_n = r.body.len;
+		f->lines = r.headers;
+	}
+	f->took_ms = (int)((x->clock.monotonic_us(x->clock.self) - since_us) / US_PER_MS);
+}
+
+static void console_call(struct fetcher *x, struct arena *a, struct txn_fetch *f)
+{
+	const char **slot = NULL;
+	size_t own = 0;
+
+	for (size_t i = 0; i < FETCH_MAX_CONSOLE; i++) {
+		own += str_eq(x->console_users[i], f->console_user);
+		if (!x->console_users[i])
+			slot = &x->console_users[i];
+	}
+	if (!slot || own >= FETCH_MAX_CONSOLE_USER) {
+		fail(f, "too many calls from the portal's pages at the same time: try again");
+		return;
+	}
+	*slot = f->console_user;
+	ask(x, a, f);
+	*slot = NULL;
+}
+
+static void fetch(void *self, struct arena *a, struct txn_fetch *f)
+{
+	struct fetcher *x = self;
+	const bool may_serve_again = f->max_age_s > 0 && !f->form && !f->authorization;
+
+	if (f->console_user) {
+		console_call(x, a, f);
+		return;
+	}
+	if (may_serve_again && find(x, a, f))
+		return;
+	if (x->under_way >= FETCH_MAX) {
+		fail(f, "too many requests to other servers at the same time: try again");
+		return;
+	}
+	x->under_way++;
+	ask(x, a, f);
+	x->under_way--;
+	if (may_serve_again && f->status == 200)
+		keep(x, f);
+}
+
+struct fetch_ops fetch_ops(struct fetcher *x)
+{
+	return (struct fetch_ops){ x, fetch };
+}

@@ -1,0 +1,24 @@
+/* Collects the notices of requests, runs mail_compose in a fiber, and fills the outbox. */
+#ifndef PORTAL_SERVER_MAILER_H
+#define PORTAL_SERVER_MAILER_H
+
+#include <stdbool.h>
+
+#include "lib/base/clock.h"
+#include "lib/kube/ops.h"
+
+struct json;
+struct mailer;
+struct outbox;
+struct portal;
+
+struct mailer *mailer_new(
+	struct portal *portal, struct kube_ops kube, struct clock_ops clock, struct outbox *outbox);
+void mailer_free(struct mailer *m); /* accepts NULL */
+
+void mailer_add(struct mailer *m, const struct json *notice);
+
+/* may_begin: the watches have listed everything. Returns whether it waits for the API server. */
+bool mailer_turn(struct mailer *m, bool may_begin);
+
+#endif

@@ -1,0 +1,13 @@
+/* portal-svc: where people find APIs, subscribe to them and get keys and tokens.
+ *
+ * consumes   CloudEvent       evt.usage.>
+ * consumes   UsageTotal       totals.>
+ * publishes  CloudEvent       evt.portal.>
+ * publishes  UsageTotal       totals.>
+ */
+#include "portal/server/serve.h"
+
+int main(int argc, char **argv)
+{
+	return portal_main(argc, argv);
+}

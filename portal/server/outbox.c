@@ -1,0 +1,225 @@
+#include "portal/server/outbox.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/queue.h>
+#include <unistd.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/http/smtp.h"
+#include "lib/svc/log.h"
+#include "portal/mail/settings.h"
+
+enum {
+	TIMEOUT_MS = 10 * 60 * 1000, /* RFC 5321, 4.5.3.2.6: giving up earlier duplicates mail */
+	LAST_MAIL_MS = 10000,	     /* with the last requests, less than the pod's grace period */
+	MAX_PAUSE_S = 300,
+};
+
+struct waiting {
+	STAILQ_ENTRY(waiting) next;
+	char *to;
+	char *message;
+	int64_t since_s;
+};
+
+STAILQ_HEAD(waiting_list, waiting);
+
+/* Belongs to the thread until is_done. */
+struct batch {
+	struct arena *arena; /* NULL: there is no thread */
+	struct smtp_options server;
+	const char *from;
+	struct waiting_list mails; /* at the end: those to try again */
+	uint64_t sent;
+	uint64_t refused;
+	struct err refusal; /* the last one of each */
+	struct err failure;
+};
+
+struct outbox {
+	struct waiting_list mails;
+	struct outbox_counts counts;
+	int64_t pause_s; /* 0: the last batch had no failure */
+	int64_t due_s;
+	pthread_t thread;
+	struct batch batch;
+	atomic_bool is_done;
+	atomic_bool is_stopping;
+};
+
+static void waiting_free(struct waiting *w)
+{
+	free(w->to);
+	free(w->message);
+	free(w);
+}
+
+static struct waiting *waiting_take(struct waiting_list *list)
+{
+	struct waiting *w = STAILQ_FIRST(list);
+
+	if (w)
+		STAILQ_REMOVE_HEAD(list, next);
+	return w;
+}
+
+/* ---- the thread ---- */
+
+static void batch_send(struct outbox *o)
+{
+	struct batch *b = &o->batch;
+	AUTO(smtp_auto) struct smtp *smtp = smtp_new(&b->server);
+	struct waiting_list later = STAILQ_HEAD_INITIALIZER(later);
+	struct waiting *w;
+	struct err err;
+
+	while (b->failure.code != ERR_UNAVAILABLE && !o->is_stopping &&
+		(w = waiting_take(&b->mails))) {
+		if (smtp_send(smtp, b->from, w->to, w->message, &err)) {
+			b->sent++;
+			waiting_free(w);
+		} else if (err.code == ERR_INVALID) {
+			b->refused++;
+			b->refusal = err;
+			waiting_free(w);
+		} else {
+			b->failure = err;
+			STAILQ_INSERT_TAIL(&later, w, next);
+		}
+	}
+	STAILQ_CONCAT(&b->mails, &later);
+}
+
+static void *thread_run(void *arg)
+{
+	struct outbox *o = arg;
+
+	batch_send(o);
+	o->is_done = true;
+	return NULL;
+}
+
+/* ---- the main thread ---- */
+
+struct outbox *outbox_new(void)
+{
+	struct outbox *o = calloc(1, sizeof(*o));
+
+	if (!o)
+		abort();
+	STAILQ_INIT(&o->mails);
+	return o;
+}
+
+static void batch_end(struct outbox *o, int64_t now_s)
+{
+	struct batch *b = &o->batch;
+
+	pthread_join(o->thread, NULL);
+	o->counts.waiting -= b->sent + b->refused;
+	o->counts.sent += b->sent;
+	o->counts.dropped += b->refused;
+	if (b->refused > 0)
+		log_error("mail refused", kv_int("mails", (int64_t)b->refused),
+			kv_str("err", b->refusal.msg));
+	if (b->failure.code != ERR_NONE)
+		log_error("mail not sent, will retry", kv_str("server", b->server.url),
+			kv_str("err", b->failure.msg));
+	o->pause_s = b->failure.code == ERR_NONE ? 0 : MIN(2 * o->pause_s + 1, MAX_PAUSE_S);
+	o->due_s = now_s + o->pause_s;
+	STAILQ_CONCAT(&b->mails, &o->mails);
+	STAILQ_CONCAT(&o->mails, &b->mails);
+	arena_free(b->arena);
+	b->arena = NULL;
+}
+
+void outbox_free(struct outbox *o)
+{
+	struct waiting *w;
+
+	if (!o)
+		return;
+	o->is_stopping = true;
+	for (int ms = 0; ms < LAST_MAIL_MS && o->batch.arena && !o->is_done; ms += 10)
+		(void)usleep(10 * 1000);
+	(void)outbox_turn(o, 0);
+	if (o->counts.waiting > 0)
+		log_error("mail lost at shutdown", kv_int("mails", (int64_t)o->counts.waiting));
+	if (o->batch.arena)
+		return; /* the thread uses it until the process ends */
+	while ((w = waiting_take(&o->mails)))
+		waiting_free(w);
+	free(o);
+}
+
+void outbox_add(struct outbox *o, const char *to, const char *message, int64_t now_s)
+{
+	struct waiting *w;
+
+	if (o->counts.waiting >= OUTBOX_MAX) {
+		o->counts.dropped++;
+		return;
+	}
+	w = malloc(sizeof(*w));
+	if (!w)
+		abort();
+	*w = (struct waiting){ .to = strdup(to), .message = strdup(message), .since_s = now_s };
+	if (!w->to || !w->message)
+		abort();
+	STAILQ_INSERT_TAIL(&o->mails, w, next);
+	o->counts.waiting++;
+}
+
+bool outbox_turn(struct outbox *o, int64_t now_s)
+{
+	if (o->batch.arena && o->is_done)
+		batch_end(o, now_s);
+	return !o->batch.arena && !STAILQ_EMPTY(&o->mails) && now_s >= o->due_s;
+}
+
+static void batch_fill(struct outbox *o, int64_t since_s)
+{
+	struct waiting *w;
+
+	STAILQ_INIT(&o->batch.mails);
+	while ((w = waiting_take(&o->mails))) {
+		if (w->since_s >= since_s) {
+			STAILQ_INSERT_TAIL(&o->batch.mails, w, next);
+			continue;
+		}
+		o->counts.waiting--;
+		o->counts.dropped++;
+		waiting_free(w);
+	}
+}
+
+void outbox_send(struct outbox *o, const struct mail_settings *settings, int64_t now_s)
+{
+	struct arena *a;
+
+	if (!outbox_turn(o, now_s))
+		return;
+	a = arena_new();
+	o->batch = (struct batch){ .arena = a,
+		.from = arena_dup(a, settings->from),
+		.server = { .url = arena_dup(a, settings->server),
+			.without_tls = settings->without_tls,
+			.ca = arena_dup(a, settings->ca),
+			.user = arena_dup(a, settings->user),
+			.password = arena_dup(a, settings->password),
+			.timeout_ms = TIMEOUT_MS } };
+	batch_fill(o, now_s - OUTBOX_KEEP_S);
+	o->is_done = false;
+	if (pthread_create(&o->thread, NULL, thread_run, o) != 0)
+		abort(); /* out of memory */
+}
+
+const struct outbox_counts *outbox_counts(const struct outbox *o)
+{
+	return &o->counts;
+}

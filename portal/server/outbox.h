@@ -1,0 +1,41 @@
+/* Mails that wait for the SMTP server. A thread sends them, so a slow server delays nothing else.
+ *
+ * All functions are for the main thread. The mails are in memory only (ADR 108).
+ */
+#ifndef PORTAL_SERVER_OUTBOX_H
+#define PORTAL_SERVER_OUTBOX_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct mail_settings;
+struct outbox;
+
+enum {
+	OUTBOX_MAX = 20000, /* further mails are dropped */
+	OUTBOX_KEEP_S = 24 * 3600,
+};
+
+struct outbox_counts {
+	uint64_t waiting;
+	uint64_t sent;
+	uint64_t dropped; /* refused, too old, or too many */
+};
+
+struct outbox *outbox_new(void);
+
+/* At the end of the process: waits some seconds for the mail that is being sent. Accepts NULL. */
+void outbox_free(struct outbox *o);
+
+void outbox_add(struct outbox *o, const char *to, const char *message, int64_t now_s);
+
+/* Takes the result of a thread that has ended. Returns whether it is time for outbox_send. */
+bool outbox_turn(struct outbox *o, int64_t now_s);
+
+/* Starts the thread, if mails wait and no pause after a failure lasts. Copies the settings. */
+void outbox_send(struct outbox *o, const struct mail_settings *settings, int64_t now_s);
+
+const struct outbox_counts *outbox_counts(const struct outbox *o);
+
+#endif

@@ -1,0 +1,389 @@
+#include "portal/server/serve.h"
+
+#include <malloc.h>
+#include <stdlib.h>
+
+#include "lib/api/access/bus.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/base/version.h"
+#include "lib/bus/bus.h"
+#include "lib/kube/kube.h"
+#include "lib/plan/reasons.h"
+#include "lib/svc/log.h"
+#include "lib/svc/options.h"
+#include "lib/svc/probe.h"
+#include "lib/svc/signals.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/route.h"
+#include "portal/people/people.h"
+#include "portal/rest/record.h"
+#include "portal/server/chores.h"
+#include "portal/server/desk.h"
+#include "portal/server/events.h"
+#include "portal/server/fetch.h"
+#include "portal/server/mailer.h"
+#include "portal/server/outbox.h"
+#include "portal/server/routes.h"
+#include "portal/server/tls.h"
+#include "portal/server/totals.h"
+#include "portal/token/chore.h"
+#include "portal/web/server.h"
+
+enum {
+	CALL_MS = 5000,
+	TURN_MS = 1000,
+	BUSY_MS = 5, /* while requests wait for the API server */
+	FIGURES_EVERY_US = 5 * 1000 * 1000,
+	LAST_REQUESTS_US = 8 * 1000 * 1000, /* after SIGTERM; Kubernetes waits longer */
+	METRICS_MAX = 64 * 1024,
+	WATCHES = 5,
+	MINUTE_S = 60,
+};
+
+struct serving {
+	struct options options;
+	struct clock_ops clock;
+	struct probe *probe;
+	struct kube *kube;
+	struct kube_watch *watch;
+	struct watch_spec specs[WATCHES];
+	struct bus *bus;
+	unsigned char bus_login[SHA256_BYTES]; /* of the password and CA in use */
+	struct portal portal;
+	struct events *events;
+	struct outbox *outbox;
+	struct mailer *mailer;
+	struct fetcher *fetcher;
+	struct totals *totals;
+	struct desk *desk;
+	struct web_server *server;
+	int64_t figures_us;
+};
+
+static int64_t now_us(const struct serving *s)
+{
+	return s->clock.monotonic_us(s->clock.self);
+}
+
+/* ---- watches → portal ---- */
+
+static void on_event(void *arg, size_t watch, enum watch_event event, const struct json *json,
+	const char *version)
+{
+	struct serving *s = arg;
+	struct indexer *x = portal_indexer(&s->portal, s->specs[watch].kind);
+
+	(void)version;
+	switch (event) {
+	case WATCH_UPSERT:
+		portal_learn(&s->portal, ref_of(json), json);
+		break;
+	case WATCH_DELETE:
+		portal_learn(&s->portal, ref_of(json), NULL);
+		break;
+	case WATCH_RELIST:
+		indexer_list_begins(x);
+		break;
+	case WATCH_SYNCED:
+		indexer_list_ends(x);
+		break;
+	}
+}
+
+static void watch_all(struct serving *s)
+{
+	const char *ns = s->options.portal_namespace;
+	static const char ours[] = LABEL_PART_OF "=" PART_OF;
+
+	s->specs[0] = (struct watch_spec){ .kind = KIND_PORTAL_APPLICATION, .ns = ns };
+	s->specs[1] = (struct watch_spec){ .kind = KIND_PORTAL_API };
+	s->specs[2] = (struct watch_spec){ .kind = KIND_API };
+	s->specs[3] = (struct watch_spec){ .kind = KIND_CONFIG_MAP, .ns = ns, .selector = ours };
+	s->specs[4] = (struct watch_spec){ .kind = KIND_SECRET, .ns = ns, .selector = ours };
+	s->watch = kube_watch_new(s->kube, s->specs, WATCHES, on_event, s);
+}
+
+/* ---- health ---- */
+
+static void add_request(void *arg, const char *verb, int code, uint64_t n)
+{
+	str_addf(arg, "rest_client_requests_total{method=\"%s\",code=\"%d\"} %llu\n", verb, code,
+		(unsigned long long)n);
+}
+
+static void add(struct str *text, const char *name, uint64_t n)
+{
+	str_addf(text, "apim_portal_%s %llu\n", name, (unsigned long long)n);
+}
+
+static void publish_figures(struct serving *s)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct str text;
+
+	if (now_us(s) < s->figures_us)
+		return;
+	s->figures_us = now_us(s) + FIGURES_EVERY_US;
+	malloc_trim(0);
+	str_init(&text, a, METRICS_MAX);
+	str_addf(&text, "apim_build_info{service=\"portal-svc\",version=\"%s\"} 1\n", APIM_VERSION);
+	add(&text, "applications", indexer_count(s->portal.applications));
+	add(&text, "apis", indexer_count(s->portal.portal_apis));
+	add(&text, "requests_total", desk_figures(s->desk)->requests);
+	add(&text, "requests_failed_total", desk_figures(s->desk)->failed);
+	add(&text, "events_waiting", events_waiting(s->events));
+	add(&text, "events_dropped_total", events_dropped(s->events));
+	add(&text, "mails_waiting", outbox_counts(s->outbox)->waiting);
+	add(&text, "mails_sent_total", outbox_counts(s->outbox)->sent);
+	add(&text, "mails_dropped_total", outbox_counts(s->outbox)->dropped);
+	add(&text, "usage_failures_total", totals_failures(s->totals));
+	kube_stats(s->kube, add_request, &text);
+	probe_metrics(s->probe, text.ptr, text.len);
+}
+
+/* The bus is needed for events and usage only: without it the portal stays ready. */
+static void publish_health(struct serving *s)
+{
+	const char *trouble = kube_watch_error(s->watch);
+
+	probe_alive(s->probe);
+	if (kube_watch_synced(s->watch))
+		probe_ready(s->probe, true, NULL);
+	else
+		probe_ready(s->probe, false,
+			trouble ? trouble : "waiting for the initial lists from the API server");
+}
+
+/* ---- the message bus ---- */
+
+/* The options go before what the portal's Secret has. */
+static struct bus_options bus_options_of(
+	const struct options *o, const char *password, const char *ca)
+{
+	return (struct bus_options){ .url = o->nats_url,
+		.user = o->nats_user ? o->nats_user : "portal-svc",
+		.password = o->nats_password ? o->nats_password : password,
+		.name = "portal-svc",
+		.ca_file = o->nats_ca,
+		.ca_pem = o->nats_ca_pem ? o->nats_ca_pem : ca };
+}
+
+static bool open_bus(struct serving *s, struct err *err)
+{
+	const struct bus_options bus = bus_options_of(&s->options, NULL, NULL);
+
+	s->bus = bus_new(&bus, err);
+	return s->bus != NULL;
+}
+
+/* Chores have no request to answer: what they found is used here. */
+static void use_bus_login(void *arg, struct txn *t)
+{
+	struct serving *s = arg;
+	const struct bus_options bus = bus_options_of(
+		&s->options, chore_bus_entry(t, "password"), chore_bus_entry(t, BUS_CA));
+	unsigned char login[SHA256_BYTES];
+	const char *text;
+	struct err err;
+
+	if (!bus.password)
+		return;
+	text = arena_printf(t->arena, "%s %s", bus.password, bus.ca_pem ? bus.ca_pem : "");
+	sha256(text, strlen(text), login);
+	if (memcmp(login, s->bus_login, sizeof(login)) == 0)
+		return;
+	memcpy(s->bus_login, login, sizeof(login));
+	if (!bus_reconnect(s->bus, &bus, &err))
+		log_error("Secret " BUS_PORTAL_SECRET " is invalid", kv_str("err", err.msg));
+}
+
+static void use_certificate(
+	const struct serving *s, struct txn *t, const char *secret, const char *file)
+{
+	struct err err;
+
+	if (!tls_write(s->options.portal_listen, file, chore_tls_entry(t, secret, "tls.crt"),
+		    chore_tls_entry(t, secret, "tls.key"), &err))
+		log_error("invalid certificate, keeping the last valid one",
+			kv_str("secret", secret), kv_str("err", err.msg));
+}
+
+static void use_certificates(void *arg, struct txn *t)
+{
+	const struct serving *s = arg;
+
+	use_certificate(s, t, GATEWAYS_TLS_SECRET, "gateways");
+	use_certificate(s, t, TLS_SECRET, "tls");
+	if (!tls_is_written(s->options.portal_listen, "tls"))
+		use_certificate(s, t, GATEWAYS_TLS_SECRET, "tls");
+}
+
+static void publish_events(struct serving *s)
+{
+	const struct bus_ops bus = bus_ops(s->bus);
+
+	events_publish(s->events, &bus, now_us(s));
+}
+
+static void set_chores(struct serving *s)
+{
+	const struct chore chores[] = {
+		{ "certificates", MINUTE_S, chore_tls, use_certificates, s },
+		{ "announcement", MINUTE_S, chore_announce, NULL, NULL },
+		{ "administrator password", MINUTE_S, people_chore, NULL, NULL },
+		{ "token signing keys", MINUTE_S, token_chore, NULL, NULL },
+		{ "API lifecycle states", MINUTE_S, record_chore, NULL, NULL },
+		{ "message bus credentials", MINUTE_S, chore_bus, use_bus_login, s },
+	};
+
+	desk_set_chores(s->desk, chores, ARRAY_LEN(chores));
+}
+
+/* ---- the loop ---- */
+
+static void turn(struct serving *s)
+{
+	/* Usage of APIs and applications that are not listed yet would be dropped. */
+	const bool is_adding =
+		totals_turn(s->totals, kube_watch_synced(s->watch) && bus_connected(s->bus));
+	const bool is_composing = mailer_turn(s->mailer, kube_watch_synced(s->watch));
+	const bool busy = desk_turn(s->desk) > 0 || is_adding || is_composing;
+	const int wait_ms = web_server_wait_ms(s->server, busy ? BUSY_MS : TURN_MS);
+	struct err err;
+
+	if (busy)
+		kube_turn(s->kube, wait_ms);
+	if (!kube_watch_run(s->watch, busy ? 0 : wait_ms, &err))
+		log_error("watch loop failed", kv_str("err", err.msg));
+	web_server_run(s->server);
+	if (events_waiting(s->events) > 0 && bus_connected(s->bus))
+		publish_events(s);
+	publish_health(s);
+	publish_figures(s);
+}
+
+/* Requests that have begun are answered; new connections go to other replicas. */
+static void finish(struct serving *s)
+{
+	const int64_t end_us = now_us(s) + LAST_REQUESTS_US;
+
+	while ((desk_turn(s->desk) > 0 || totals_turn(s->totals, false) ||
+		       mailer_turn(s->mailer, false)) &&
+		now_us(s) < end_us)
+		kube_turn(s->kube, BUSY_MS);
+	desk_abandon(s->desk);
+	web_server_run(s->server);
+}
+
+/* ---- beginning and end ---- */
+
+static bool open_probe(struct serving *s, struct err *err)
+{
+	char *end;
+	long port = strtol(s->options.listen_port, &end, 10);
+
+	if (end == s->options.listen_port || *end || port < -1 || port > 65535)
+		return err_set(err, ERR_INVALID,
+			"listen-port: \"%s\" is not a number from -1 to 65535",
+			s->options.listen_port);
+	if (port >= 0)
+		s->probe = probe_new((int)port, err);
+	return port < 0 || s->probe;
+}
+
+static bool open_server(struct serving *s, struct err *err)
+{
+	struct web_handler handler;
+	int fd = web_listen(s->options.portal_listen, err);
+
+	if (fd < 0)
+		return false;
+	s->events = events_new();
+	s->outbox = outbox_new();
+	s->mailer = mailer_new(&s->portal, kube_ops(s->kube), s->clock, s->outbox);
+	s->fetcher = fetcher_new(s->clock);
+	s->totals = totals_new(s->bus, &s->portal, s->mailer, s->clock);
+	s->desk = desk_new(&(struct desk_options){ .portal = &s->portal,
+		.router = &portal_router,
+		.kube = kube_ops(s->kube),
+		.events = s->events,
+		.mailer = s->mailer,
+		.clock = s->clock,
+		.usage = totals_ops(s->totals),
+		.fetch = fetch_ops(s->fetcher) });
+	handler = (struct web_handler){ s->desk, desk_max_body, desk_handle };
+	s->server = web_server_new(fd, &handler, err);
+	if (s->server)
+		kube_listen(s->kube, web_server_fd(s->server));
+	return s->server != NULL;
+}
+
+static bool open_all(struct serving *s, struct err *err)
+{
+	const struct options *o = &s->options;
+	struct kube_options kube = {
+		.kubeconfig = o->kubeconfig, .user_agent = "portal-svc", .timeout_ms = CALL_MS
+	};
+
+	portal_init(&s->portal, o->portal_namespace, o->system_namespace, o->portal_url);
+	if (!open_probe(s, err) || !(s->kube = kube_new(&kube, err)) || !open_bus(s, err) ||
+		!open_server(s, err))
+		return false;
+	set_chores(s);
+	watch_all(s);
+	return true;
+}
+
+static void close_all(struct serving *s)
+{
+	web_server_free(s->server);
+	desk_free(s->desk);
+	mailer_free(s->mailer);
+	outbox_free(s->outbox);
+	totals_free(s->totals);
+	fetcher_free(s->fetcher);
+	events_free(s->events);
+	kube_watch_free(s->watch);
+	bus_free(s->bus);
+	kube_free(s->kube);
+	portal_fini(&s->portal);
+	probe_free(s->probe);
+}
+
+int portal_main(int argc, char **argv)
+{
+	struct serving s = { .clock = clock_real() };
+	enum log_level level = LOG_INFO;
+	enum options_result parsed = options_parse("portal-svc",
+		"lists APIs, keeps applications and their keys, issues tokens", argc, argv,
+		&s.options);
+	struct err err;
+	bool ok;
+
+	if (parsed != OPTIONS_RUN)
+		return parsed == OPTIONS_EXIT_OK ? 0 : 2;
+	if (!log_level_parse(s.options.log_level, &level)) {
+		(void)fprintf(stderr,
+			"portal-svc: log-level: \"%s\" is not valid, expected error, info or debug\n",
+			s.options.log_level);
+		return 2;
+	}
+	log_open("portal-svc", level);
+	signals_setup();
+	ok = open_all(&s, &err);
+	if (ok)
+		log_info("started", kv_str("listen", s.options.portal_listen),
+			kv_str("api_server", kube_server(s.kube)));
+	else
+		log_error("cannot start", kv_str("err", err.msg));
+	while (ok && !signals_stop_requested())
+		turn(&s);
+	if (s.server)
+		finish(&s);
+	close_all(&s);
+	return ok ? 0 : 1;
+}

@@ -1,0 +1,389 @@
+#include "portal/server/totals.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/fiber.h"
+#include "lib/base/str.h"
+#include "lib/bus/store.h"
+#include "lib/bus/topology.h"
+#include "lib/json/json.h"
+#include "lib/svc/log.h"
+#include "portal/mail/notice.h"
+#include "portal/server/mailer.h"
+#include "portal/usage/month.h"
+#include "portal/usage/total.h"
+
+#define CURSOR_SUBJECT "totals.cursor"
+#define POSITIONS_OF_A_STREAM INT64_C(1000000000000)
+
+enum {
+	LEASE_S = 20,
+	LATE_EVENTS_S = 60, /* a month ends this much later */
+	MIN_PAUSE_US = 2 * 1000 * 1000,
+	MAX_PAUSE_US = 15 * 1000 * 1000,
+	PAUSE_PER_WORK =
+		10, /* each total is a write to the bus's disk: many make the pause longer */
+	ROUND_BYTES = 2 * 1024 * 1024, /* of events */
+	REPORT_BYTES = 16 * 1024 * 1024,
+	MAX_READERS = 2,  /* at a time, for the sake of memory */
+	MAX_WAITING = 16, /* more would take the places of requests for tokens */
+};
+
+struct totals {
+	struct bus *bus;
+	struct portal *portal;
+	struct mailer *mailer;
+	struct clock_ops clock;
+	int64_t id; /* of this replica */
+	struct fiber *fiber;
+	bool is_running;
+	bool is_failing; /* and it was logged */
+	uint64_t failures;
+	int64_t due_us;
+	size_t readers;
+	size_t waiting;
+};
+
+struct totals *totals_new(
+	struct bus *bus, struct portal *portal, struct mailer *mailer, struct clock_ops clock)
+{
+	struct totals *x = calloc(1, sizeof(*x));
+
+	if (!x)
+		abort();
+	*x = (struct totals){ .bus = bus,
+		.portal = portal,
+		.mailer = mailer,
+		.clock = clock,
+		.id = (uint32_t)clock.random(clock.self),
+		.fiber = fiber_new() };
+	return x;
+}
+
+void totals_free(struct totals *x)
+{
+	if (!x)
+		return;
+	if (x->is_running)
+		fiber_drop(x->fiber);
+	fiber_free(x->fiber);
+	free(x);
+}
+
+uint64_t totals_failures(const struct totals *x)
+{
+	return x->failures;
+}
+
+static int64_t now_s(const struct totals *x)
+{
+	return x->clock.now_ms(x->clock.self) / 1000;
+}
+
+/* ---- the cursor: how far USAGE is added up, and which replica holds the lease ---- */
+
+struct cursor {
+	struct bus_record record;
+	int64_t after; /* a sequence number of USAGE */
+	int64_t base;  /* plus a sequence number is a position; grows when USAGE is created anew */
+	int64_t holder;
+	int64_t until_s;
+	const char *month; /* that has not ended; NULL: months were not counted so far */
+};
+
+static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, struct err *err)
+{
+	struct vec subjects = { .n = 0 };
+	struct vec found = { .n = 0 };
+	const struct json *json;
+	struct err ignored;
+
+	vec_add(a, &subjects, arena_dup(a, CURSOR_SUBJECT));
+	if (!bus_read_last(x->bus, a, BUS_STREAM_TOTALS, &subjects, &found, err))
+		return false;
+	ret->record = found.n > 0 ? *(struct bus_record *)found.at[0]
+				  : (struct bus_record){ .subject = CURSOR_SUBJECT, .text = "{}" };
+	json = json_parse(a, ret->record.text, strlen(ret->record.text), &ignored);
+	ret->after = json_get_int(json, "after", 0);
+	ret->base = json_get_int(json, "base", 0);
+	ret->holder = json_get_int(json, "holder", -1);
+	ret->until_s = json_get_int(json, "until", 0);
+	ret->month = json_get_str(json, "month");
+	return true;
+}
+
+static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	struct vec one = { .n = 0 };
+
+	c->holder = x->id;
+	c->until_s = now_s(x) + LEASE_S;
+	c->record.text = json_text(
+		a, json_format(a, "{'after':%l,'base':%l,'holder':%l,'until':%l,'month':%s}",
+			   c->after, c->base, c->holder, c->until_s, c->month));
+	vec_add(a, &one, &c->record);
+	return bus_write(x->bus, &one, err);
+}
+
+static bool cursor_hold(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	return (c->holder == x->id && c->until_s > now_s(x) + LEASE_S / 2) ||
+	       cursor_write(x, a, c, err);
+}
+
+/* A conflict means that the month has this mark already. */
+static bool mark_write(
+	struct totals *x, struct arena *a, const char *month, const char *mark, struct err *err)
+{
+	const char *day = clock_date(a, now_s(x));
+	struct bus_record r = { .subject =
+					arena_printf(a, MONTH_PREFIX "%s.%s.%s", month, mark, day),
+		.text = json_text(a, json_format(a, "{'mark':%s,'day':%s}", mark, day)) };
+
+	return bus_write_one(x->bus, &r, err) || err->code == ERR_CONFLICT;
+}
+
+static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	const char *month = month_of(a, now_s(x));
+
+	if (!c->month)
+		c->month = month;
+	return mark_write(x, a, c->month, MONTH_GAP, err) &&
+	       mark_write(x, a, month, MONTH_GAP, err);
+}
+
+/* Call it when all events are added up. */
+static bool cursor_follow_month(
+	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	const char *ended = c->month;
+
+	c->month = month_of(a, now_s(x) - LATE_EVENTS_S);
+	return !ended || strcmp(c->month, ended) <= 0 ||
+	       (mark_write(x, a, ended, MONTH_END, err) &&
+		       mark_write(x, a, c->month, MONTH_BEGIN, err) && cursor_write(x, a, c, err));
+}
+
+static bool cursor_follow_new_stream(
+	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	int64_t last;
+
+	if (!bus_last_sequence(x->bus, BUS_STREAM_USAGE, &last, err))
+		return false;
+	if (last >= c->after)
+		return true;
+	c->base += POSITIONS_OF_A_STREAM;
+	c->after = 0;
+	return cursor_mark_gap(x, a, c, err) && cursor_write(x, a, c, err);
+}
+
+/* ---- adding up ---- */
+
+static int line_compare(const void *x, const void *y)
+{
+	const struct usage_line *a = *(const struct usage_line *const *)x;
+	const struct usage_line *b = *(const struct usage_line *const *)y;
+	const int order = strcmp(a->subject, b->subject);
+
+	return order ? order : (a->position > b->position) - (a->position < b->position);
+}
+
+static struct bus_record *record_of(struct arena *a, const struct vec *stored, const char *subject)
+{
+	struct bus_record *fresh;
+
+	vec_foreach (struct bus_record *, r, stored)
+		if (str_eq(r->subject, subject))
+			return r;
+	fresh = arena_alloc(a, sizeof(*fresh));
+	fresh->subject = subject;
+	return fresh;
+}
+
+static const char *day_add(
+	struct totals *x, struct arena *a, const char *stored, const struct vec *lines)
+{
+	struct json *alert = total_quota_alert(a, stored, lines);
+
+	if (alert) {
+		json_set_str(a, alert, "kind", NOTICE_QUOTA);
+		mailer_add(x->mailer, alert);
+	}
+	return total_add(a, stored, lines);
+}
+
+/* The lines from *next on, of up to BUS_MAX_BATCH subjects. */
+static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct vec *groups = arena_alloc(a, BUS_MAX_BATCH * sizeof(*groups));
+	struct vec subjects = { .n = 0 };
+	struct vec stored = { .n = 0 };
+	struct vec changed = { .n = 0 };
+
+	for (; *next < lines->n; ++*next) {
+		struct usage_line *l = lines->at[*next];
+
+		if (subjects.n == 0 || !str_eq(l->subject, subjects.at[subjects.n - 1])) {
+			if (subjects.n == BUS_MAX_BATCH)
+				break;
+			vec_add(a, &subjects, arena_dup(a, l->subject));
+		}
+		vec_add(a, &groups[subjects.n - 1], l);
+	}
+	if (!bus_read_last(x->bus, a, BUS_STREAM_TOTALS, &subjects, &stored, err))
+		return false;
+	for (size_t i = 0; i < subjects.n; i++) {
+		struct bus_record *r = record_of(a, &stored, subjects.at[i]);
+
+		r->text = str_starts(r->subject, MONTH_PREFIX) ? month_add(a, r->text, &groups[i])
+							       : day_add(x, a, r->text, &groups[i]);
+		if (r->text)
+			vec_add(a, &changed, r);
+	}
+	return bus_write(x->bus, &changed, err);
+}
+
+/* The bus limits a gateway to the subjects of its namespace, but does not check headers. */
+static bool is_from_its_namespace(struct arena *a, const struct bus_record *event)
+{
+	const char *api = event->ce_subject;
+
+	return api && str_starts(event->subject,
+			      arena_printf(a, "evt.usage.%.*s.", (int)strcspn(api, "/"), api));
+}
+
+static bool add_events(struct totals *x, bool *ret_more, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct bus_range range = {
+		.stream = BUS_STREAM_USAGE, .filter = "evt.usage.>", .max_bytes = ROUND_BYTES
+	};
+	struct vec events = { .n = 0 };
+	struct vec lines = { .n = 0 };
+	struct cursor c;
+	int64_t last;
+	bool is_whole;
+
+	if (!cursor_read(x, a, &c, err))
+		return false;
+	if (c.holder != x->id && now_s(x) < c.until_s)
+		return true;
+	range.after = c.after;
+	if (!bus_read(x->bus, a, &range, &events, ret_more, err))
+		return false;
+	if (events.n == 0)
+		return cursor_follow_new_stream(x, a, &c, err) &&
+		       cursor_follow_month(x, a, &c, err);
+	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
+	is_whole = c.month && last - c.after == (int64_t)events.n;
+	vec_foreach (const struct bus_record *, e, &events)
+		if (is_from_its_namespace(a, e))
+			is_whole &= usage_event_read(a, x->portal,
+				&(struct usage_event){
+					e->ce_subject, e->text, c.base + e->sequence },
+				now_s(x), &lines);
+	if (!is_whole && !cursor_mark_gap(x, a, &c, err))
+		return false;
+	month_lines_add(a, &lines);
+	if (lines.n > 0)
+		qsort(lines.at, lines.n, sizeof(void *), line_compare);
+	for (size_t next = 0; next < lines.n;)
+		if (!cursor_hold(x, a, &c, err) || !add_batch(x, &lines, &next, err))
+			return false;
+	c.after = last;
+	return cursor_write(x, a, &c, err) && (*ret_more || cursor_follow_month(x, a, &c, err));
+}
+
+static void run_round(void *arg)
+{
+	struct totals *x = arg;
+	const int64_t since_us = x->clock.monotonic_us(x->clock.self);
+	struct err err;
+	bool more = false;
+	const bool ok = add_events(x, &more, &err);
+	const bool failed = !ok && err.code != ERR_CONFLICT; /* another replica took the lease */
+	const int64_t now_us = x->clock.monotonic_us(x->clock.self);
+	const int64_t pause_us = MIN_PAUSE_US + (now_us - since_us) * PAUSE_PER_WORK;
+
+	if (failed && !x->is_failing)
+		log_error("usage aggregation failed, will retry", kv_str("err", err.msg));
+	x->is_failing = failed;
+	x->failures += failed;
+	if (!ok || !more)
+		x->due_us = now_us + (pause_us < MAX_PAUSE_US ? pause_us : MAX_PAUSE_US);
+}
+
+bool totals_turn(struct totals *x, bool may_begin)
+{
+	if (x->is_running)
+		x->is_running = fiber_resume(x->fiber);
+	if (!x->is_running && may_begin && x->clock.monotonic_us(x->clock.self) >= x->due_us)
+		x->is_running = fiber_start(x->fiber, run_round, x);
+	return x->is_running;
+}
+
+/* ---- reading ---- */
+
+static int record_compare(const void *x, const void *y)
+{
+	const struct bus_record *a = *(const struct bus_record *const *)x;
+	const struct bus_record *b = *(const struct bus_record *const *)y;
+	const int order = strcmp(a->subject, b->subject);
+
+	return order ? order : (a->sequence < b->sequence) - (a->sequence > b->sequence);
+}
+
+/* Returns the failure, or NULL. */
+static const char *read_texts(struct totals *x, struct arena *a, struct txn_totals *wanted)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct bus_range range = { .stream = BUS_STREAM_TOTALS,
+		.filter = wanted->filter,
+		.since_s = wanted->since_s,
+		.max_bytes = REPORT_BYTES };
+	struct vec records = { .n = 0 };
+	const char *last = NULL;
+	struct err err;
+	bool more;
+
+	if (!bus_read(x->bus, scratch, &range, &records, &more, &err))
+		return arena_printf(a,
+			"usage cannot be read now (%s): try again later; API calls are not affected",
+			err.msg);
+	if (more)
+		return "there is too much usage for one report: choose fewer days";
+	if (records.n > 0)
+		qsort(records.at, records.n, sizeof(void *), record_compare);
+	/* A total that was written during the read is there twice. */
+	vec_foreach (const struct bus_record *, r, &records) {
+		if (!str_eq(r->subject, last))
+			vec_add(a, &wanted->texts, arena_dup(a, r->text));
+		last = r->subject;
+	}
+	return NULL;
+}
+
+static void read_in_turn(void *self, struct arena *a, struct txn_totals *wanted)
+{
+	struct totals *x = self;
+
+	if (x->waiting == MAX_WAITING) {
+		wanted->failure = "too many usage reports at the same time: try again";
+		return;
+	}
+	x->waiting++;
+	while (x->readers == MAX_READERS)
+		fiber_wait();
+	x->waiting--;
+	x->readers++;
+	wanted->failure = read_texts(x, a, wanted);
+	x->readers--;
+}
+
+struct totals_ops totals_ops(struct totals *x)
+{
+	return (struct totals_ops){ x, read_in_turn };
+}

@@ -1,0 +1,11 @@
+#include "portal/token/chore.h"
+
+#include "portal/core/txn.h"
+#include "portal/keys/keyring.h"
+#include "portal/keys/marks.h"
+
+void token_chore(struct txn *t)
+{
+	if (marks_all(t, MARK_REVOKED))
+		keyring_keep(t);
+}

@@ -1,0 +1,1 @@
+"""The effect of documents, fields and policies, and validation against schemas."""

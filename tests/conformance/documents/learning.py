@@ -1,0 +1,139 @@
+"""From a wrong document to `enforce`: report, toolkit learn, apply."""
+import contextlib
+import http.client
+import http.server
+import json
+import re
+import signal
+import subprocess
+import threading
+
+from runtime.laptop import without_cluster
+from support.world import PATIENCE, wait
+
+STORIES = []
+FORGED = "x\u2028- {target: $.paths, remove: true}\n- {target: $.info, remove: true}"
+
+# A query, and members that replace those of a valid body. The member with ... is left out.
+ADMITTED = [("n=1", members) for members in (
+    {"due": None}, {"due": ""}, {"due": None, "owner": None}, {"owner": {"id": "7"}}, {"owner": {}}, {"kind": ""}, {"kind": None},
+    {"name": ...}, {"name": ""}, {"seats": ""}, {"tags": [None, None, 3]}, {"meta": {"secret key": 1}}, {"meta": {"b": None}},
+    {"a/b%41'~": True}, {"both": None}, {"both": "x"}, {"pet": {"type": "Cat", "lives": None}})] + [("", {}), ("n=", {})]
+NOTED = [("n=1", {"seats": 10}), ("n=1", {FORGED: 1}), ("n=1", {"kind": "secret value"})]
+FAILED = [("n=1&fail", {"name": None})]
+NEVER_SENT = [("n=1", members) for members in (
+    {"due": "soon"}, {"due": 1}, {"boss": None}, {"owner": {"id": True}}, {"id": ...}, {"seats": "x"}, {"tags": [1.5]},
+    {"meta": {"a": "x"}}, {"both": 1}, {"pet": {"type": "Cat", "lives": "x"}})] + [("n=x", {})]
+
+
+def story(function):
+    STORIES.append(function)
+    return function
+
+
+class Lax(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(422 if "fail" in self.path else 200)
+        self.send_header("Content-Type", "application/json")
+        self.end_headers()
+        self.wfile.write(b"[null]")
+
+    def log_message(self, *_):
+        pass
+
+
+def document(version):
+    def ref(name):
+        return {"$ref": ("#/definitions/" if version == "2.0" else "#/components/schemas/") + name}
+    text, integer = {"type": "string"}, {"type": "integer"}
+    schemas = {
+        "User": {"type": "object", "required": ["id"], "properties": {"id": integer}},
+        "Pet": {"type": "object", "discriminator": "type" if version == "2.0" else {"propertyName": "type"}},
+        "Cat": {"allOf": [ref("Pet"), {"properties": {"lives": integer}}]},
+        "Order": {"type": "object", "required": ["id", "name"], "additionalProperties": False, "properties": {
+            "id": integer, "name": text | {"minLength": 1}, "due": text | {"format": "date"}, "owner": ref("User"), "boss": ref("User"),
+            "kind": text | {"enum": ["a"]}, "seats": integer | {"maximum": 9}, "tags": {"type": "array", "items": text}, "a/b%41'~": text,
+            "meta": {"additionalProperties": {"oneOf": [integer, {"type": "number"}]}}, "both": {"allOf": [ref("User")]}, "pet": ref("Pet")}}}
+    n, body, result = {"name": "n", "in": "query", "required": True}, {"schema": ref("Order")}, {"schema": {"items": ref("User")}}
+    if version == "2.0":
+        root = {"swagger": version, "definitions": schemas}
+        post = {"parameters": [n | integer, {"name": "b", "in": "body"} | body], "responses": {"200": result}}
+    else:
+        root = {"openapi": version, "components": {"schemas": schemas}}
+        post = {"parameters": [n | {"schema": integer}], "requestBody": {"content": {"application/json": body}},
+                "responses": {"2XX": {"content": {"application/json": result}}}}
+    return root | {"info": {"title": "Orders", "version": "1"}, "x-wso2-disable-security": True, "paths": {"/orders": {"post": post}}}
+
+
+@contextlib.contextmanager
+def served(world, folder, spec, mode, overlays):
+    """Writes the API, and serves the folder. Its access log is access.log."""
+    spec = spec | {"definition": {"configmapName": "openapi", "overlays": overlays}, "validation": {"requests": mode, "responses": mode}}
+    (folder / "api.json").write_text(json.dumps({"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": "a"}, "spec": spec}))
+    gateway = without_cluster(world)
+    with open(gateway.err_path, "ab") as err, open(folder / "access.log", "wb") as log:
+        gateway.process = subprocess.Popen([gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err)
+    try:
+        wait("the gateway's health", gateway.is_healthy)
+        yield gateway
+    finally:
+        gateway.stop(signal.SIGQUIT)
+
+
+def learn(world, folder, name):
+    with open(folder / f"{name}.yaml", "wb") as out:
+        subprocess.run([world.build / "bin/toolkit", "learn", folder, folder / "access.log"], stdout=out, check=True)
+    return (folder / f"{name}.yaml").read_text()
+
+
+def send(port, method, target, body=None, kind="application/json"):
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)) as connection:
+        connection.request(method, target, None if body is None else json.dumps(body), {"Content-Type": kind})
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+
+
+def orders_get(gateway, calls, status):
+    for query, members in calls:
+        body = {key: value for key, value in ({"id": 1, "name": "a"} | members).items() if value is not ...}
+        found = send(gateway.http, "POST", f"/shop/orders?{query}", body)
+        assert found[0] == status, (query, members, found)
+
+
+def three_steps(world, version, spec):
+    folder = world.folder / f"learning-{version}"
+    folder.mkdir()
+    (folder / "openapi.json").write_text(json.dumps(document(version)))
+    with served(world, folder, spec, "report", []) as gateway:
+        orders_get(gateway, ADMITTED + NOTED, 200)
+        orders_get(gateway, FAILED, 422)
+        assert send(gateway.http, "GET", "/shop/events")[0] == 404
+    log = (folder / "access.log").read_text()
+    assert "secret value" not in log
+    overlay = learn(world, folder, "learned")
+    assert overlay.isascii() and "secret" not in overlay, overlay
+    for text in ("3 calls had null or an empty string in the request", "22 calls had null in the response", "not used: 1.",
+                 "#   1 call: GET /events", "#   1 call: the request violated maximum at $.", "violated additionalProperties"):
+        assert text in overlay, (text, overlay)
+    with served(world, folder, spec, "enforce", ["learned"]) as gateway:
+        orders_get(gateway, ADMITTED, 200)
+        orders_get(gateway, NOTED + FAILED + NEVER_SENT, 400)
+    assert "selects nothing" not in gateway.err_path.read_text()
+    (folder / "access.log").write_text("nginx: started\n[pod/a] " + log.replace("\n", "\r\n[pod/a] "))
+    assert "\n- " not in (again := learn(world, folder, "again")), again
+    (folder / "learned.yaml").write_text(re.sub("(?m)^#", "", overlay))
+    with served(world, folder, spec, "enforce", ["learned"]) as gateway:
+        orders_get(gateway, ADMITTED + NOTED, 200)
+        orders_get(gateway, FAILED + NEVER_SENT, 400)
+
+
+@story
+def a_learned_overlay_admits_what_succeeded_and_nothing_else(world, _):
+    with http.server.HTTPServer(("127.0.0.1", 0), Lax) as backend:
+        threading.Thread(target=backend.serve_forever, daemon=True).start()
+        try:
+            for version in ("2.0", "3.0.3", "3.1.0"):
+                three_steps(world, version, {"basePath": "/shop", "backends": [{"url": f"http://127.0.0.1:{backend.server_port}"}]})
+        finally:
+            backend.shutdown()

@@ -1,0 +1,315 @@
+"""What real applications need from a manifest: exceptions, large bodies, credentials for backends, and remedies."""
+import contextlib
+import gzip
+import http.client
+import json
+import signal
+import socket
+import ssl
+import subprocess
+import tempfile
+import urllib.parse
+from pathlib import Path
+
+from runtime.laptop import without_cluster
+from support.backend import Backend
+from support.pod import Pod
+from support.world import PATIENCE, get, openssl, running, wait
+
+STORIES = []
+MIB = 1024 * 1024
+OPEN = {"match": "*", "open": True}
+VECTOR = {"content": {"application/json": {"schema": {"type": "object", "properties": {"v": {"type": "array", "items": {"type": "number"}}}}},
+                      "application/x-www-form-urlencoded": {"schema": {"type": "object", "properties": {"n": {"type": "integer"}}}}}}
+LIST = {"200": {"description": "a list", "content": {"application/json": {"schema": {"type": "array", "items": {"type": "integer"}}}}}}
+DOCUMENT = {
+    "openapi": "3.0.3", "info": {"title": "Notes", "version": "1"}, "security": [{"own": []}],
+    "components": {"securitySchemes": {"own": {"type": "http", "scheme": "bearer"}}},
+    "paths": {path: {method: {"operationId": name, "summary": name, **members}} for path, method, name, members in (
+        ("/add", "post", "add", {"requestBody": VECTOR}),
+        ("/put", "post", "put", {"requestBody": VECTOR}),
+        ("/count", "get", "count", {"parameters": [{"name": "n", "in": "query", "schema": {"type": "integer"}}]}),
+        ("/mcp", "get", "servers", {}),
+        ("/health/db", "get", "database", {}),
+        ("/notes/{name}", "get", "note", {}),
+        ("/notes/secret", "get", "secret", {}),
+        ("/files/special/say", "get", "say", {"responses": LIST}),
+        ("/files/special/ends", "get", "watch", {"responses": LIST}))}}
+
+
+def story(function):
+    STORIES.append(function)
+    return function
+
+
+def fields(world, **members):
+    return {"basePath": "/", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}], "operations": [OPEN]} | members
+
+
+@contextlib.contextmanager
+def serving(world, **members):
+    pod = Pod(world, DOCUMENT, {"version": 3, "api": fields(world, **members)}, GATEWAY_WORKERS="1")
+    pod.gateway.start()
+    try:
+        yield pod
+    finally:
+        pod.gateway.stop()
+
+
+def connect(gateway, source="127.0.0.1"):
+    return http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE, source_address=(source, 0))
+
+
+def post(gateway, path, body, headers=None, source="127.0.0.1"):
+    """A list is sent in chunks."""
+    with contextlib.closing(connect(gateway, source)) as c:
+        with contextlib.suppress(ConnectionError):  # the refusal may come first
+            c.request("POST", path, body, {"Content-Type": "application/json"} | (headers or {}))
+        response = c.getresponse()
+        return response.status, response.read().decode()
+
+
+def seen(gateway, path, headers=None):
+    """The headers that the backend got, as sorted pairs."""
+    status, body = get(gateway, path, headers=headers)
+    assert status == 200, (status, body)
+    return sorted((name.lower(), value) for name, value in json.loads(body)["headers"])
+
+
+def say(**query):
+    return "/files/special/say?" + urllib.parse.urlencode(query)
+
+
+def vector(size, last=b"1"):
+    return (b'{"v":[' + b"0.12345678," * (size // 11 - 2) + last + b"]}").ljust(size)
+
+
+@story
+def a_rule_for_all_operations_leaves_the_sign_in_to_the_backend(world, _):
+    with serving(world, operations=[OPEN, {"match": "secret", "open": False}], security=["default-security-jwt"]) as pod:
+        assert ("authorization", "token own") in seen(pod.gateway, "/count", {"Authorization": "token own"})
+        assert get(pod.gateway, "/notes/secret")[0] == 401
+        pod.edit(api=fields(world, operations=[], security=["default-security-jwt"]))
+        assert get(pod.gateway, "/count")[0] == 401
+
+
+@story
+def one_operation_has_its_own_modes_of_validation(world, _):
+    def statuses():
+        return [post(gateway, "/add", '{"v": 1}')[0], post(gateway, "/put", '{"v": 1}')[0], get(gateway, "/count?n=x")[0], get(gateway, say(body="{}"))[0]]
+    both = {"requests": "enforce", "responses": "enforce"}
+    with serving(world, validation=both) as pod:
+        gateway = pod.gateway
+        assert statuses() == [400, 400, 400, 500]
+        assert "must be an array" in gateway.logged("/files/special/say")[0]["response_violations"]
+        pod.edit(api=fields(world, validation=both, operations=[
+            OPEN, {"match": "add", "validation": {"requests": "report"}}, {"match": "add", "validation": {"responses": "none"}},
+            {"match": "count", "validation": {"requests": "none"}}, {"match": "say", "validation": {"requests": "none"}}]))
+        assert statuses() == [200, 400, 200, 500]
+        assert "violations" in gateway.logged("/add", 2)[1] and "violations" not in gateway.logged("/count", 2)[1]
+        pod.edit(api=fields(world, operations=[OPEN] + [{"match": name, "validation": both} for name in ("add", "count", "say")]))
+        assert statuses() == [400, 200, 400, 500]
+
+
+@story
+def an_endless_response_has_a_reason_and_a_remedy(world, _):
+    with running(Backend()) as backend:
+        members = {"backends": [{"url": f"http://127.0.0.1:{backend.port}"}], "validation": {"responses": "enforce"}}
+        with serving(world, **members) as pod:
+            def leaves_a_held_response():
+                before = backend.requests
+                with contextlib.closing(connect(pod.gateway)) as c:
+                    c.request("GET", "/files/special/ends?stalls")
+                    wait("the backend's request", lambda: backend.requests > before)
+                return "client left a held response" in [line.get("reason") for line in pod.gateway.log()]
+            wait("the reason in the log", leaves_a_held_response)  # a client may also leave before the backend's headers
+            pod.edit(api=fields(world, **members, operations=[OPEN, {"match": "watch", "validation": {"responses": "none"}}]))
+            with contextlib.closing(connect(pod.gateway)) as c:
+                c.request("GET", "/files/special/ends?stalls")
+                assert c.getresponse().read(7) == b'{"half"'
+
+
+@story
+def a_validated_body_may_be_as_large_as_max_body_size(world, _):
+    def rules(**add):
+        return {"validation": {"requests": "enforce"}, "operations": [OPEN, {"match": "add", **add}]}
+    with serving(world, **rules(maxBodySize="3Mi")) as pod:
+        gateway = pod.gateway
+        for body in (vector(3 * MIB), [vector(2 * MIB), b" " * MIB]):
+            status, text = post(gateway, "/add", body)
+            assert (status, json.loads(text)["body"]) == (200, 3 * MIB), text
+        assert "must be a number" in post(gateway, "/add", vector(3 * MIB, b"null"))[1]
+        form = {"Content-Type": "application/x-www-form-urlencoded"}
+        assert [post(gateway, "/add", b"text=" + b"a" * 2 * MIB + n, form)[0] for n in (b"&n=1", b"&n=x")] == [200, 400]
+        assert post(gateway, "/add", gzip.compress(vector(MIB + 1)), {"Content-Encoding": "gzip"})[0] == 413
+        assert [post(gateway, path, b"", {"Content-Length": str(size + 1)})[0] for path, size in (("/add", 3 * MIB), ("/put", MIB))] == [413, 413]
+
+        pod.edit(api=fields(world, **rules(maxBodySize="20Mi")))
+        assert post(gateway, "/add", vector(8 * MIB))[0] == 200
+        assert "at most 8388608 bytes" in post(gateway, "/add", b"", {"Content-Length": str(8 * MIB + 1)})[1]
+        assert "more than a million values" in post(gateway, "/add", b'{"v":[' + b"0," * MIB + b"0]}")[1]
+
+        pod.edit(api=fields(world, **rules(maxBodySize="20Mi", validation={"requests": "report"})))
+        for n, (size, violation) in enumerate(((2 * MIB, "must be a number"), (9 * MIB, "at most 8388608 bytes"))):
+            assert post(gateway, "/add/", vector(size, b"null"))[0] == 200
+            assert violation in gateway.logged("/add/", n + 1)[n]["violations"]
+
+
+@story
+def large_bodies_of_clients_that_leave_are_freed(world, _):
+    body = vector(8 * MIB)
+    head = f"POST /add HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n".encode()
+    with serving(world, validation={"requests": "enforce"}, maxBodySize="8Mi") as pod, contextlib.ExitStack() as uploads:
+        def upload(bytes_sent):
+            s = uploads.enter_context(socket.create_connection(("127.0.0.1", pod.gateway.http), PATIENCE))
+            with contextlib.suppress(ConnectionError):
+                s.sendall(head + body[:bytes_sent])
+            return s
+        upload(len(body) - 1).close()
+        for _ in range(3):  # these may end while the thread has their body
+            upload(len(body)).close()
+        wait("the end of all uploads", lambda: len(pod.gateway.log()) == 4)
+        wait("an empty budget", lambda: pod.gateway.metric("gateway_memory_budget_used_bytes") == 0)
+
+
+@story
+def callers_send_their_token_where_auth_header_says(world, _):
+    token = world.tokens.get("")
+
+    def statuses(name):
+        return [get(pod.gateway, "/count", headers={name: value})[0] for value in (f"Bearer {token}", f"Token {token}", token, f"token x{token}")]
+
+    def secured(**members):
+        return {"operations": [], "security": ["default-security-jwt"]} | members
+    with serving(world, **secured()) as pod:
+        assert statuses("Authorization") == [200, 401, 401, 401]
+        pod.edit(api=fields(world, **secured(authHeader={"scheme": "token"})))
+        assert statuses("Authorization") == [200, 200, 401, 401]
+        pod.edit(api=fields(world, **secured(authHeader={"name": "X-Token", "scheme": ""})))
+        assert statuses("Authorization") == [401] * 4 and statuses("X-Token") == [200, 401, 200, 401]
+        headers = dict(seen(pod.gateway, "/count", {"X-Token": token, "Authorization": "token own"}))
+        assert headers["authorization"] == "token own" and "x-token" not in headers, headers
+
+
+@story
+def tools_have_their_own_path_and_only_those_that_are_named(world, _):
+    def rpc(method, **params):
+        status, text = post(pod.gateway, "/agents/tools", json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params}))
+        assert status == 200, text
+        return json.loads(text)["result"]
+    mcp = {"enabled": True, "path": "/agents/tools"}
+    rules = [OPEN | {"tool": {"enabled": False}}, {"match": "say", "tool": {"enabled": True}}, {"match": "servers", "tool": {"enabled": True}}]
+    with serving(world, mcp=mcp, operations=rules) as pod:
+        assert [(tool["name"], "outputSchema" in tool) for tool in rpc("tools/list")["tools"]] == [("say", True), ("servers", False)]
+        assert rpc("tools/call", name="servers", arguments={})["structuredContent"]["target"] == "/mcp"
+        assert json.loads(get(pod.gateway, "/mcp")[1])["target"] == "/mcp"
+        pod.edit(api=fields(world, mcp=mcp | {"outputSchemas": False}, operations=rules))
+        assert ["outputSchema" in tool for tool in rpc("tools/list")["tools"]] == [False, False]
+        pod.edit(api=fields(world, mcp=mcp, operations=[], security=["default-security-jwt"]))
+        status, text = get(pod.gateway, "/.well-known/oauth-protected-resource/agents/tools")
+        assert (status, json.loads(text)["resource"]) == (200, f"http://127.0.0.1:{pod.gateway.http}/agents/tools"), text
+
+
+@story
+def a_refused_path_names_the_setting_that_admits_it(world, _):
+    with serving(world) as pod:
+        for path, setting in (("/notes/a%2Fb", "encodedSlashes"), ("/notes/a%3Bb", "encodedSemicolons"), ("/notes/a;b", "encodedSemicolons")):
+            status, text = get(pod.gateway, path)
+            assert status == 400 and setting in text.decode(), text
+        pod.edit(api=fields(world, encodedSemicolons=True, operations=[OPEN, {"match": "secret", "hidden": True}]))
+        assert json.loads(get(pod.gateway, "/notes/a%3bb")[1])["target"] == "/notes/a%3Bb"
+        assert [get(pod.gateway, f"/notes/{name}")[0] for name in ("a;b", "secret%3Bb", "..%3Bb")] == [400] * 3
+
+
+@story
+def a_documented_path_below_health_reaches_the_backend(world, _):
+    with serving(world) as pod:
+        assert json.loads(get(pod.gateway, "/health/db")[1])["target"] == "/health/db"
+        assert [json.loads(get(pod.gateway, path)[1]) for path in ("/health", "/health/other")] == [{"status": "healthy"}] * 2
+
+
+@story
+def links_of_the_backend_lead_to_the_gateway(world, _):
+    own = f"http://127.0.0.1:{world.backend.port}"
+    link = '<{}/count?n=2>; rel="next"; title="\\"<%s/count>", <{}/notes/a,b>; rel="last", <%s/unknown>; rel="help"' % (own, own)
+    with serving(world, basePath="/n", headers={"request": {"set": {"X-Forwarded-Prefix": "/n"}}}) as pod, contextlib.closing(connect(pod.gateway)) as c:
+        c.request("GET", "/n" + say(h="Link:" + link.format(own, own)))
+        assert c.getresponse().getheader("Link") == link.format("/n", "/n")
+        assert [value for name, value in seen(pod.gateway, "/n/count", {"X-Forwarded-Prefix": "/x"}) if name == "x-forwarded-prefix"] == ["/n"]
+
+
+# ---- backendSecrets, on a laptop ----
+
+def secret(name, backends, entries):
+    return {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": {"api": "notes", "backends": backends} | entries}
+
+
+@contextlib.contextmanager
+def laptop(world, document, spec, secrets, others=()):
+    """At its end, no file of the gateway may have the value of a Secret."""
+    folder = Path(tempfile.mkdtemp(dir=world.folder))
+    spec = {"definition": {"configmapName": "openapi"}, "basePath": "/", "operations": [OPEN], "backendSecrets": [s["metadata"]["name"] for s in secrets]} | spec
+    (folder / "openapi.json").write_text(json.dumps(document))
+    for i, manifest in enumerate([{"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": "notes"}, "spec": spec}, *secrets, *others]):
+        (folder / f"{i}.json").write_text(json.dumps(manifest))
+    subprocess.run([world.build / "bin/toolkit", "check", folder], check=True, capture_output=True)
+    gateway = without_cluster(world)
+    with open(gateway.err_path, "ab") as err, open(gateway.log_path, "ab") as log:
+        gateway.process = subprocess.Popen([gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err)
+    try:
+        wait("the gateway's health", gateway.is_healthy)
+        yield gateway
+        child = subprocess.check_output(["pgrep", "-P", str(gateway.process.pid)], text=True).split()[0]
+        compiled = Path(Path(f"/proc/{child}/cmdline").read_text().split("\0")[1])
+        written = [path.read_bytes() for root in (gateway.folder, compiled) for path in root.rglob("*") if path.is_file()]
+        assert any(b'"endpoints"' in text for text in written), "the contract is not among the files"
+    finally:
+        gateway.stop(signal.SIGQUIT)
+    values = [s["stringData"][key][-80:] for s in secrets for key in ("value", "tls.key") if key in s["stringData"]]
+    assert not [value for value in values for text in (*written, gateway.log_path.read_bytes(), gateway.err_path.read_bytes()) if value.strip().encode() in text]
+
+
+def with_other_backend(url):
+    """The operation `other` has that backend."""
+    return DOCUMENT | {"paths": DOCUMENT["paths"] | {"/other": {"get": {"servers": [{"url": url}]}}}}
+
+
+@story
+def a_secrets_header_reaches_only_its_backend(world, _):
+    own, other = f"http://127.0.0.1:{world.backend.port}", f"http://localhost:{world.backend.port}"
+    document = with_other_backend(other) | {"servers": [{"url": own}],
+                                            "x-apim-request-hook": 'request.headers["X-Read"] = request.headers["X-Api-Key"] or "nothing"'}
+    secrets = [secret("old", own, {"username": "u", "password": "p"}), secret("token", own, {"header": "Authorization", "value": "token sesame-1\n"}),
+               secret("key", own, {"header": "X-Api-Key", "value": "sesame-2"})]
+    sent = {"Authorization": "mine", "X_Api_Key": "mine"}
+    with laptop(world, document, {"headers": {"request": {"set": {"x-api-key": "of a rule"}}}}, secrets) as gateway:
+        found = [pair for pair in seen(gateway, "/count", sent) if pair[0] in ("authorization", "x-api-key", "x_api_key", "x-read")]
+        assert found == [("authorization", "token sesame-1"), ("x-api-key", "sesame-2"), ("x-read", "nothing")], found
+        assert "sesame" not in str(seen(gateway, "/other", sent))
+
+
+def certificate_issue(folder, name, issuer, extension):
+    (folder / "ext").write_text(extension)
+    request = openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}", "-keyout", folder / f"{name}.key")
+    text = openssl("x509", "-req", "-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key", "-set_serial", "1", "-days", "2", "-extfile", folder / "ext", data=request)
+    (folder / f"{name}.crt").write_bytes(text)
+    return text.decode()
+
+
+@story
+def a_secrets_client_certificate_reaches_only_its_backend(world, _):
+    folder = Path(tempfile.mkdtemp(dir=world.folder))
+    intermediate = certificate_issue(folder, "intermediate", world.folder / "ca", "basicConstraints=CA:TRUE")
+    leaf = certificate_issue(folder, "gateway", folder / "intermediate", "extendedKeyUsage=clientAuth")
+    with running(*[Backend(world.folder / "server.crt", world.folder / "server.key") for _ in range(2)]) as backends:
+        for backend in backends:
+            backend.context.load_verify_locations(world.folder / "ca.crt")
+            backend.context.verify_mode = ssl.CERT_REQUIRED
+        own, other = (f"https://tls.test:{backend.port}" for backend in backends)
+        trust = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "ca"}, "stringData": {"certificate.crt": (world.folder / "ca.crt").read_text()}}
+        secrets = [secret("client", own, {"tls.crt": leaf + intermediate, "tls.key": (folder / "gateway.key").read_text()})]
+        spec = {"definition": {"configmapName": "openapi", "endpointCertificates": ["ca"]}}
+        with laptop(world, with_other_backend(other) | {"servers": [{"url": own}]}, spec, secrets, [trust]) as gateway:
+            assert [get(gateway, path)[0] for path in ("/count", "/other", "/count")] == [200, 500, 200]
+            backends[1].context.verify_mode = ssl.CERT_NONE
+            assert get(gateway, "/other")[0] == 200

@@ -1,0 +1,1 @@
+"""Slow, numerous and hostile clients, and the limits on memory."""

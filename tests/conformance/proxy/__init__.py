@@ -1,0 +1,1 @@
+"""Forwarding to backends: connections, TLS, traffic rules and hooks."""

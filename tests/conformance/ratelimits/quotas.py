@@ -1,0 +1,208 @@
+"""Counts outlive their pods: by the handover, and in the store on the bus."""
+import base64
+import contextlib
+import http.client
+import json
+import os
+import signal
+import subprocess
+
+from ratelimits.limits import ask, contract, limit, passed
+from ratelimits.replicas import PATH, Replicas, assert_limit, numbers, processes
+from runtime import edits
+from support.bus import Bus, Client
+from support.pod import Pod
+from support.world import PATIENCE, free_port, running, wait
+
+STORIES = []
+RECORD_BYTES = 34
+
+
+def story(function):
+    STORIES.append(function)
+    return function
+
+
+class Store(Bus):
+    """A plain stream, which takes the same requests as bus-access. test_quotas.sh tests that program."""
+
+    def __init__(self, world):
+        super().__init__(world.folder / f"store{next(numbers)}")
+        conf = self.folder / "nats.conf"
+        conf.write_text(conf.read_text().replace("accounts {", "accounts {\nshop {jetstream: enabled, users: [{user: shop, password: shop}]}"))
+        for name in ("username", "password"):
+            (self.folder / name).write_text("shop")
+        (self.folder / "key").write_bytes(os.urandom(32))
+        self.environment = {"GATEWAY_QUOTAS_URL": self.url, "GATEWAY_REPLICAS_KEY": str(self.folder / "key")}
+
+    def api(self, subject, question):
+        client = Client(self.port, "shop", "_INBOX.test")
+        with client.socket:
+            return client.ask(f"$JS.API.STREAM.{subject}.QUOTAS", question)
+
+    def start(self):
+        super().start()
+        self.api("CREATE", {"name": "QUOTAS", "subjects": ["quotas.>"], "allow_direct": True, "max_msgs_per_subject": 32, "max_msg_size": 16384})
+        return self
+
+    def gateways(self):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.monitoring_port, timeout=PATIENCE)) as connection:
+            connection.request("GET", "/connz")
+            return [c for c in json.load(connection.getresponse())["connections"] if c.get("name") == "gateway"]
+
+    def batches(self):
+        state = self.api("INFO", {})["state"]
+        found = []
+        for sequence in range(state["first_seq"], state["last_seq"] + 1):
+            with contextlib.suppress(AssertionError):  # dropped meanwhile
+                found.append(base64.b64decode(self.api("MSG.GET", {"seq": sequence})["message"]["data"]))
+        return found
+
+    def calls(self):
+        totals = {batch[i:i + 16]: int.from_bytes(batch[i + 22:i + 28], "big") for batch in self.batches() for i in range(4, len(batch), RECORD_BYTES)}
+        return sum(totals.values())
+
+
+def quota(world, count, version="v1.0.0"):
+    """A daily one for each value of header X-User, and no other."""
+    c = json.loads(contract(world, {"getFile": "plan"}, [limit("plan", count) | {"per": "header", "perName": "x-user"}]))
+    for tier in c["limits"]["subscription"]:
+        tier["unitSeconds"] = 60
+    for api in c["apis"]:
+        api["version"] = version
+    return json.dumps(c)
+
+
+def users_passed(gateway, users):
+    connection = http.client.HTTPConnection(gateway.address, gateway.http, timeout=PATIENCE)
+    return sum(ask(gateway, PATH, connection=connection, X_User=f"user-{i}")[0] == 200 for i in users)
+
+
+def kill(r):
+    for gateway in list(r.all):
+        children = subprocess.run(["pgrep", "-P", str(gateway.process.pid)], capture_output=True, text=True, check=True).stdout.split()
+        for pid in [*map(int, children), *processes(gateway)]:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        gateway.process.wait(PATIENCE)
+        r.forget(gateway)
+
+
+def add_connected(r):
+    """A busy machine may need more time than a starting gateway gives the bus."""
+    gateway = r.add()
+    wait("the store", lambda: gateway.metric("gateway_quota_store_up"))
+    return gateway
+
+
+@story
+def a_single_pod_hands_its_quotas_to_the_next_version(world, _):
+    r = Replicas(world, 1, quota(world, 1))
+    old = r.all[0]
+    assert users_passed(old, range(300)) == 300
+    r.text = quota(world, 2, version="v1.1.0")
+    new = r.add()
+    r.meet()
+    assert old.stop(signal.SIGTERM) == 0 and not old.findings(), old.findings()
+    assert passed(new, PATH, 3, X_User="another")[0] == 2, "DNS still lists the old pod"
+    r.forget(old)
+    r.meet()
+    assert [users_passed(new, range(300)) for _ in range(2)] == [300, 0]
+    return new
+
+
+@story
+def quotas_survive_the_death_of_all_pods(world, _):
+    with running(Store(world).start()) as store:
+        r = Replicas(world, 3, quota(world, 200), **store.environment)
+        assert sum(passed(g, PATH, 40, X_User="alice")[0] for g in r.all) == 120
+        wait("the counts in the store", lambda: store.calls() == 120)
+        assert not any(b"alice" in batch for batch in store.batches())
+        kill(r)
+        for _ in range(2):
+            add_connected(r)
+        r.meet()
+        assert_limit(r, r.all, 80, refusals=20, X_User="alice")
+        return r.end()
+
+
+@story
+def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):
+    with running(Store(world).start()) as store:
+        r = Replicas(world, 1, quota(world, 100), **store.environment)
+        wait("the store", lambda: r.all[0].metric("gateway_quota_store_up"))
+        assert passed(r.all[0], PATH, 50)[0] == 50
+        assert r.all[0].stop() == 0 and store.calls() == 50, "the last pod saves at its end"
+        r.forget(r.all[0])
+        store.stop()
+        old = r.add()
+        assert passed(old, PATH, 30)[0] == 30 and old.metric("gateway_quota_store_up") == 0
+        new = r.add()
+        r.meet()
+        old.stop()
+        r.forget(old)
+        wait("a message", lambda: "gateway-quotas: cannot store counts" in new.err_path.read_text())
+        store.start()
+        wait("the sum in the store", lambda: store.calls() == 80)
+        assert passed(new, PATH, 30)[0] == 20
+        store.api("DELETE", {})
+        store.stop()
+        store.start()
+        wait("the counts in a bus that had lost them", lambda: store.calls() == 100)
+        return new
+
+
+@story
+def ten_thousand_quotas_survive_a_kill(world, _):
+    with running(Store(world).start()) as store:
+        c = json.loads(quota(world, 1))
+        names = [f"plan{i}" for i in range(4)]  # five counters for each call
+        c["limits"]["resource"] += [c["limits"]["resource"][0] | {"name": name} for name in names]
+        for api in c["apis"]:
+            api["rateLimits"] = names
+        r = Replicas(world, 1, json.dumps(c), **store.environment)
+        assert users_passed(r.all[0], range(2000)) == 2000
+        wait("the counts in the store", lambda: store.calls() == 10000)
+        kill(r)
+        assert users_passed(add_connected(r), range(0, 2100, 10)) == 10
+        return r.end()
+
+
+@story
+def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
+    with running(Store(world).start()) as store:
+        pod = Pod(world, edits.document(world.backend.port), **store.environment,
+                  GATEWAY_REPLICAS="alone", GATEWAY_REPLICAS_ADDRESS="127.0.0.1", GATEWAY_REPLICAS_PORT=str(free_port()))
+        gateway = pod.gateway.start()
+        wait("gateway-quotas", lambda: gateway.metric("gateway_quota_store_up"))
+        assert not store.gateways()
+        pod.edit(api={"rateLimits": ["quota"]}, policies=edits.quota(5))
+        wait("a connection", store.gateways)
+        assert passed(gateway, "/shop/open", 7)[0] == 5
+        pod.edit(api={"rateLimits": ["quota"], "publishedVersion": "2"}, policies=edits.quota(8))
+        assert passed(gateway, "/shop/open", 7)[0] == 3
+        gateway.stop()
+        gateway.start()
+        wait("the store", lambda: gateway.metric("gateway_quota_store_up"))
+        assert passed(gateway, "/shop/open", 1)[0] == 0
+        pod.edit(api={"rateLimits": []})
+        wait("the end of the connection", lambda: not store.gateways())
+        return gateway
+
+
+@story
+def an_idle_pod_reads_the_store_only_after_another_has_written(world, _):
+    with running(Store(world).start()) as store:
+        r = Replicas(world, 1, quota(world, 10), **store.environment)
+        idle = r.all[0]
+        wait("the store", lambda: idle.metric("gateway_quota_store_up"))
+        assert passed(idle, PATH, 1)[0] == 1
+        wait("its write", lambda: store.calls() == 1)
+        wait("a connection without messages", lambda: int(store.gateways()[0]["idle"].rstrip("s")) > 4)
+        sent = store.gateways()[0]["in_msgs"]
+        batch = store.batches()[-1]
+        other = Client(store.port, "shop", "")
+        other.say(f"PUB {store.api('MSG.GET', {'seq': 1})['message']['subject']} {len(batch)}", batch[:26] + (8).to_bytes(6, "big") + batch[32:])
+        wait("two reads", lambda: store.gateways()[0]["in_msgs"] == sent + 2)
+        assert passed(idle, PATH, 5)[0] == 2
+        return r.end()

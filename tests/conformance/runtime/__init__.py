@@ -1,0 +1,1 @@
+"""Starting, reconfiguring and stopping a gateway."""

@@ -1,0 +1,309 @@
+"""The manifests of a cluster, served by `gateway FOLDER`."""
+import hashlib
+import http.client
+import json
+import pathlib
+import signal
+import socket
+import subprocess
+import threading
+
+from auth.credentials import ask_for_key
+from auth.jwks import Issuer, token
+from support import algorithms
+from support.backend import Backend
+from support.world import PATIENCE, basic, get, running, says_healthy, wait
+
+STORIES = []
+
+API = """\
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: orders, namespace: shop}
+spec:
+  replicas: 1
+  definition: {swaggerConfigmapNames: [orders-openapi]}
+"""
+SECURITIES = """\
+# an empty document, as Helm prints them
+---
+apiVersion: wso2.com/v1alpha1
+kind: Security
+metadata: {name: users}
+spec: {type: basic, securityConfig: [{credentials: alice}]}
+---
+apiVersion: wso2.com/v1alpha1
+kind: Security
+metadata: {name: keys}
+spec: {type: apiKey, securityConfig: [{credentials: alice, validateAllowedAPIs: false}]}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: alice}
+stringData: {username: alice, password: wonderland}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: two}
+spec: {type: advance, timeUnit: hour, unitTime: 1, requestCount: {limit: 2}}
+"""
+ALICE = {"Authorization": basic("alice", "wonderland")}
+
+
+def story(function):
+    STORIES.append(function)
+    return function
+
+
+def document(*open_paths):
+    paths = {path: {"get": {"x-wso2-disable-security": True}} for path in ("/open", *open_paths)}
+    return json.dumps({
+        "openapi": "3.0.0", "info": {"title": "Orders", "version": "1"}, "x-wso2-basePath": "/orders",
+        "x-wso2-production-endpoints": {"urls": ["http://orders.shop:8000/v2"]},
+        "components": {"securitySchemes": {"users": {"type": "http", "scheme": "basic"},
+                                           "keys": {"type": "apiKey", "in": "header", "name": "X-Key"}}},
+        "paths": paths | {"/users": {"get": {"security": [{"users": []}]}},
+                          "/keys": {"get": {"security": [{"keys": []}]}},
+                          "/limited": {"get": {"x-wso2-disable-security": True, "x-wso2-throttling-tier": "two"}}}}, indent=1)
+
+
+def manifests(world, name):
+    folder = world.folder / f"laptop-{name}"
+    folder.mkdir()
+    (folder / "api.yaml").write_text(API)
+    (folder / "securities.yaml").write_text(SECURITIES)
+    (folder / "openapi.json").write_text(document())
+    return folder
+
+
+def save(path, text):
+    """In one step, so that --watch never sees an empty file."""
+    fresh = path.parent.with_suffix(".new")
+    fresh.write_text(text)
+    fresh.rename(path)
+
+
+def without_cluster(world):
+    gateway = world.gateway("{}")
+    for name in [name for name in gateway.environment if name.endswith(("_DIR", "_CONTRACT"))]:
+        del gateway.environment[name]
+    return gateway
+
+
+def launch(world, folder, *flags):
+    gateway = without_cluster(world)
+    with open(gateway.err_path, "ab") as err:
+        gateway.process = subprocess.Popen([gateway.binary, folder, "--backend", f"orders=http://127.0.0.1:{world.backend.port}", *flags],
+                                           env=gateway.environment, stdout=subprocess.DEVNULL, stderr=err)
+    return gateway
+
+
+def serve(world, folder, *flags):
+    gateway = launch(world, folder, *flags)
+    wait("the gateway's health", gateway.is_healthy)
+    return gateway
+
+
+def printed(gateway, text, times=1):
+    wait(f"the message {text}", lambda: gateway.err_path.read_text().count(text) >= times)
+
+
+@story
+def the_example_of_the_readme_needs_only_a_service_and_an_issuer(world, _):
+    example = pathlib.Path("README.md").read_text().split("```yaml\n")[1].split("```")[0]
+    folder = world.folder / "readme"
+    folder.mkdir()
+    (folder / "openapi.json").write_text(json.dumps({"openapi": "3.1.0", "info": {"title": "FastAPI", "version": "0.1.0"}, "paths": {
+        "/items/{id}": {"get": {"parameters": [{"name": "id", "in": "path", "required": True, "schema": {"type": "integer"}}]}}}}))
+    with running(Issuer()) as issuer:
+        name = f"http://127.0.0.1:{issuer.port}"
+        issuer.configuration = {"issuer": name, "jwks_uri": name + "/certs"}
+        issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="k")]
+        for theirs, ours in ("https://login.example/realms/shop", name), ("http://orders-app:8000", "http://orders.shop:8000"):
+            assert theirs in example
+            example = example.replace(theirs, ours)
+        (folder / "orders.yaml").write_text(example)
+        subprocess.run([world.build / "bin/toolkit", "check", "--strict", folder], check=True)
+        gateway = serve(world, folder)
+        calls = ("7", "orders"), ("seven", "orders"), ("7", "other")
+        assert [get(gateway, f"/orders/v1/items/{item}", headers={"Authorization": "Bearer " + token(world, "P-256", "ES256", "k", iss=name, aud=audience)})[0]
+                for item, audience in calls] == [200, 400, 401]
+        gateway.stop()
+
+
+@story
+def a_laptop_serves_the_manifests_of_a_cluster(world, _):
+    gateway = serve(world, manifests(world, "served"))
+    status, body = get(gateway, "/orders/open")
+    assert (status, json.loads(body)["target"]) == (200, "/v2/open"), body
+    assert [get(gateway, "/orders/users", headers=h)[0] for h in ({}, {"Authorization": basic("alice", "x")}, ALICE)] == [401, 401, 200]
+    status, key = ask_for_key(gateway, ALICE["Authorization"])
+    assert (status, get(gateway, "/orders/keys", headers={"X-Key": key})[0]) == (200, 200)
+    assert 429 in [get(gateway, "/orders/limited")[0] for _ in range(5)]
+    printed(gateway, f"serving Orders 1 at https://127.0.0.1:{gateway.https}/orders")
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def a_laptop_knows_consumers_and_follows_a_deny_list(world, _):
+    folder = manifests(world, "callers")
+    listed = f"consumers: [{{name: job, keySha256: [{hashlib.sha256(b'key').hexdigest()}]}}]"
+    securities = SECURITIES.replace("securityConfig: [{credentials: alice, validateAllowedAPIs: false}]", listed)
+    (folder / "securities.yaml").write_text(securities)
+    gateway = serve(world, folder, "--watch")
+    assert [get(gateway, "/orders/keys", headers={"X-Key": key})[0] for key in ("key", "other")] == [200, 401]
+    save(folder / "securities.yaml", securities.replace(listed, listed + ", deny: [{claim: sub, values: [job]}]"))
+    wait("the refusal", lambda: get(gateway, "/orders/keys", headers={"X-Key": "key"})[0] == 403)
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def a_laptop_serves_a_document_in_several_files(world, _):
+    folder = manifests(world, "split")
+    root = json.loads(document())
+    root["paths"]["/split"] = {"$ref": "paths/split.yaml"}
+    (folder / "openapi.json").write_text(json.dumps(root | {"x-apim-validation": {"requests": "enforce"}}))
+    (folder / "paths").mkdir()
+    (folder / "paths/split.yaml").write_text("get: {x-wso2-disable-security: true, parameters: [{name: n, in: query, schema: {$ref: ../n.yaml}}]}")
+    (folder / "n.yaml").write_text("type: integer")
+    gateway = serve(world, folder)
+    assert [get(gateway, f"/orders/split?n={n}")[0] for n in ("1", "x")] == [200, 400]
+    assert gateway.stop(signal.SIGQUIT) == 0
+    (folder / "n.yaml").write_text("\ntype: int")
+    done = subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and "n.yaml:2: " in done.stderr, done
+
+
+@story
+def a_laptop_applies_the_overlays_of_its_folder(world, _):
+    folder = manifests(world, "overlaid")
+    (folder / "api.yaml").write_text(API.replace("[orders-openapi]", "[orders-openapi], overlays: [routes]"))
+    (folder / "routes.yaml").write_text("""\
+overlay: 1.1.0
+actions:
+  - {target: $.paths, update: {/files/*: {get: {x-wso2-disable-security: true}}}}
+  - {target: "$.paths['/open']", remove: true}
+""")
+    for _ in ("with an API", "without one"):
+        gateway = serve(world, folder)
+        assert [get(gateway, f"/orders/{path}")[0] for path in ("files/a/b", "open")] == [200, 404]
+        assert gateway.stop(signal.SIGQUIT) == 0
+        (folder / "api.yaml").unlink(missing_ok=True)
+
+
+@story
+def a_laptop_applies_edits_and_refuses_no_connection(world, _):
+    folder = manifests(world, "edited")
+    gateway = serve(world, folder, "--watch")
+    key = ask_for_key(gateway, ALICE["Authorization"])[1]
+    done, refused = threading.Event(), []
+
+    def connect():
+        while not done.wait(0.002):
+            try:
+                socket.create_connection(("127.0.0.1", gateway.http), PATIENCE).close()
+            except OSError as error:
+                refused.append(error)
+    thread = threading.Thread(target=connect)
+    thread.start()
+    try:
+        cached = json.loads(document("/new")) | {"x-wso2-response-cache": {"enabled": True}}  # needs a new gateway
+        save(folder / "openapi.json", json.dumps(cached))
+        wait("the new operation", lambda: get(gateway, "/orders/new")[0] == 200)
+        save(folder / "securities.yaml", SECURITIES.replace("wonderland", "looking-glass"))
+        wait("the new password", lambda: get(gateway, "/orders/users", headers={"Authorization": basic("alice", "looking-glass")})[0] == 200)
+    finally:
+        done.set()
+        thread.join()
+    assert not refused, refused
+    assert get(gateway, "/orders/keys", headers={"X-Key": key})[0] == 200
+    assert gateway.stop(signal.SIGINT) == 0
+    assert not says_healthy("127.0.0.1", gateway.http)
+
+
+@story
+def a_laptop_keeps_counts_and_connections_over_an_edit(world, _):
+    folder = manifests(world, "in-place")
+    (folder / "securities.yaml").write_text(SECURITIES.replace("hour", "year"))
+    gateway = serve(world, folder, "--watch")
+    kept = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
+    assert [get(gateway, "/orders/limited", connection=kept)[0] for _ in range(3)] == [200, 200, 429]
+    save(folder / "openapi.json", document("/new"))
+    printed(gateway, "gateway: serving", 2)
+    assert [get(gateway, path, connection=kept)[0] for path in ("/orders/new", "/orders/limited")] == [200, 429]
+
+    issuer = {"apiVersion": "wso2.com/v1alpha1", "kind": "Security", "metadata": {"name": "login"},
+              "spec": {"type": "JWT", "securityConfig": [{"issuer": f"https://127.0.0.1:{world.refused}", "audience": "orders"}]}}
+    save(folder / "api.yaml", API + "  security: [login]\n---\n" + json.dumps(issuer))
+    printed(gateway, "the last valid state is served")
+    assert "gateway: cannot fetch the keys of the new issuer" in gateway.err_path.read_text(), gateway.err_path.read_text()
+    assert get(gateway, "/orders/users", headers=ALICE, connection=kept)[0] == 200
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def a_laptop_keeps_the_last_valid_state(world, _):
+    folder = manifests(world, "broken")
+    gateway = serve(world, folder, "--watch")
+    edits = [("api.yaml", API + "  mode: [", "api.yaml: line"),
+             ("securities.yaml", SECURITIES + "  x: [", "securities.yaml: line"),
+             ("openapi.json", document()[:-9], "openapi.json: line"),
+             ("securities.yaml", SECURITIES.replace("hour", "fortnight"), "fortnight"),
+             ("securities.yaml", SECURITIES.replace("{name: alice}", "{name: bob}"), 'Secret "alice"')]
+    for n, (name, text, message) in enumerate(edits, 1):
+        valid = (folder / name).read_text()
+        save(folder / name, text)
+        printed(gateway, "the last valid state is served", n)
+        assert message in gateway.err_path.read_text(), gateway.err_path.read_text()
+        assert [get(gateway, "/orders/users", headers=h)[0] for h in ({}, ALICE)] == [401, 200]
+        save(folder / name, valid)
+        printed(gateway, "gateway: serving", n + 1)
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def a_laptop_waits_for_the_first_valid_state(world, _):
+    folder = manifests(world, "late")
+    (folder / "openapi.json").unlink()
+    gateway = launch(world, folder, "--watch")
+    printed(gateway, "waiting for an edit")
+    assert "ConfigMap orders-openapi" in gateway.err_path.read_text()
+    save(folder / "openapi.json", document())
+    wait("the gateway's health", gateway.is_healthy)
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def a_laptop_serves_documents_with_securities_and_no_api(world, _):
+    folder = manifests(world, "plain")
+    (folder / "api.yaml").unlink()
+    with running(Backend()) as other:
+        gateway = serve(world, folder, "--backend", f"http://127.0.0.1:{other.port}/other")
+        status, body = get(gateway, "/orders/users", headers=ALICE)
+        assert (status, json.loads(body)["target"]) == (200, "/other/users"), body
+        assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@story
+def a_laptop_refuses_a_misspelt_field_of_which_toolkit_check_warns(world, _):
+    folder = manifests(world, "misspelt")
+    (folder / "api.yaml").write_text(API + "  ratelimits: [two]")
+    done = without_cluster(world).run("--check", folder)
+    assert done.returncode == 1 and "spec.ratelimits: unknown field; did you mean rateLimits?" in done.stderr, done
+    done = subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, text=True, check=False)
+    assert done.returncode == 0 and "ignored; did you mean rateLimits?" in done.stderr, done
+
+
+@story
+def a_laptop_names_what_is_wrong_with_its_flags(world, _):
+    folder = manifests(world, "flags")
+    gateway = without_cluster(world)
+    assert gateway.run("--check", folder).returncode == 0
+    assert subprocess.run([world.build / "bin/toolkit", "check", folder], capture_output=True, check=False).returncode == 0
+    (folder / "second.yaml").write_text(API.replace("name: orders,", "name: second,"))
+    for flags, status, message in (((), 1, "choose one of orders, second with --api"),
+                                   (("--api", "second", "--backend", "localhost:8000"), 1, "expected a URL"),
+                                   (("--api", "second", "--backend", "ordres=http://localhost"), 1, "the backends are: orders.shop:8000"),
+                                   (("--wacht",), 2, "--wacht")):
+        done = gateway.run(folder, *flags)
+        assert done.returncode == status and message in done.stderr, done

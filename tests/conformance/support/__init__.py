@@ -1,0 +1,1 @@
+"""The gateways, backends and clients that the tests share."""

@@ -1,0 +1,146 @@
+#!/usr/bin/env bash
+# test_explain.sh: apictl explain, for files and for the same objects in a real API server.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../../support/shell.sh"
+
+apictl=$(readlink -f "${APICTL:-build/release/bin/apictl}")
+k() { kubectl "$@"; }
+explain() { "$apictl" explain "$@" 2>&1 | sed -E "s,${TMP}[^#]*#,,; s/   +/ | /g"; }
+of_files() { explain -f "$TMP/api" "$@"; }
+edited() { sed "$1" "$TMP/api/objects.yaml" | explain -f - -f "$TMP/api/orders.yaml" -f "$TMP/api/fixes.yaml" DELETE /orders/users/7; }
+says() { [[ $("${@:2}") == *"$1"* ]] || same "$1" "$("${@:2}")"; }
+
+mkdir "$TMP/api"
+cat >"$TMP/api/orders.yaml" <<'END'
+openapi: 3.0.0
+info: {title: Orders, version: v1}
+x-apim-validation: {responses: report}
+x-apim-timeout-seconds: 5
+paths:
+  /status: {get: {x-wso2-disable-security: true}}
+  /debug: {get: {x-auth-type: None}}
+  /users/{id}: {delete: {operationId: delete_user, tags: [admin], security: [login: [write]]}}
+  /users/audit: {get: {}}
+  /users/export: {get: {}}
+END
+cat >"$TMP/api/fixes.yaml" <<'END'
+overlay: 1.1.0
+actions:
+  - {target: "$.paths['/users/export']", remove: true}
+  - {target: $..delete, update: {x-apim-timeout-seconds: 9}}
+END
+cat >"$TMP/api/objects.yaml" <<'END'
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: orders}
+spec:
+  definition: {configmapName: orders, overlays: [fixes]}
+  basePath: /orders
+  backends: [{url: "http://app:8000/v2"}]
+  security: [staff]
+  sourceRanges: {deny: [10.1.0.0/16]}
+  operations:
+    - {match: GET /users/audit, hidden: true}
+    - {match: "tag:admin", claims: {realm_access.roles: [admin]}, rateLimits: [writes]}
+---
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: staff}, spec: {type: JWT, securityConfig: [{issuer: i, audience: orders, certificate: absent}]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: writes},
+ spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 10}, per: {claim: sub}}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: APIPolicy, metadata: {name: company},
+ spec: {defaults: {errors: problem}, overrides: {sourceRanges: {deny: [10.2.0.0/16]}}, openOperations: [GET /status]}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: apim-config, namespace: wso2-system}, data: {enableRequestValidation: "true"}}
+END
+deletion='operation | delete_user | orders:8
+security | staff, audience orders | spec.security
+scopes | write | orders:8
+claims | realm_access.roles: admin | spec.operations[1], tag:admin
+sourceRanges | deny: 10.1.0.0/16 | spec.sourceRanges
+sourceRanges | deny: 10.2.0.0/16 | APIPolicy company, override
+errors | problem | APIPolicy company, default
+timeoutSeconds | 9 | fixes/fixes.yaml:4
+rateLimits | writes, 10 a minute by sub | spec.operations[1], tag:admin
+rateLimits | Default, 500 a minute by caller | built in, unless the caller has a plan
+validation | responses: report | orders:3
+validation | requests: on | apim-config, enableRequestValidation
+backend | http://app:8000/v2/users/7?a=b | spec.backends'
+
+test_each_value_has_its_source() {
+	expect "$deletion" of_files delete 'https://shop.example/orders/users/7?a=b'
+	says 'security | open | orders:6' of_files HEAD /orders/status
+	says 'open | false | APIPolicy company, openOperations' of_files orders GET /orders/debug
+}
+
+test_the_objects_of_a_policy_are_those_of_the_operators_namespace() {
+	# shellcheck disable=SC2016 # the backticks are Markdown fences
+	sed -n '/^## 5/,$p' docs/how-to/set-rules-for-all-teams.md | sed -n '/^```yaml/,/^```$/{/```/!p}' >"$TMP/company.yaml"
+	says 'security | company-login, audience default/orders | APIPolicy company-login, override' of_files -f "$TMP/company.yaml" GET /orders/debug
+	says 'rateLimits | per-user, 100 a minute by sub | APIPolicy company-login, default
+validation' of_files -f "$TMP/company.yaml" GET /orders/debug
+	says 'per-user, 100 a minute by address' of_files -f "$TMP/company.yaml" GET /orders/status
+}
+
+test_what_is_written_and_does_not_apply_is_a_note() {
+	says 'note: APIPolicy company only reports: errors' edited 's/{defaults:/{mode: report, defaults:/'
+	says '"realm_access.roles" does not apply' edited '/tag:admin/a\    - {match: delete_user, claims: {tenant: [a]}}'
+}
+
+test_a_call_without_an_operation_gets_the_reason() {
+	expect '404: no such base path; the API is at /orders/' of_files GET /users/7
+	expect '404: no path of the document matches /user/7' of_files GET /orders/user/7
+	expect '404: /users/export is removed by an overlay' of_files GET /orders/users/export
+	says 'hidden | true | spec.operations[0], GET /users/audit' of_files GET /orders/users/audit
+	expect '405: /users/{id} has only DELETE, OPTIONS' of_files GET /orders/users/7
+	expect '400: dot segment in the path' of_files GET /orders/../x
+	expect 'the gateway answers this call itself' of_files GET /health
+}
+
+test_without_a_call_all_operations_are_listed() {
+	says 'GET /orders/users/audit | hidden | - | -' of_files
+	same '/orders/debug /orders/status /orders/users/audit /orders/users/{id}' "$("$apictl" explain -f "$TMP/api" -o json | jq -r '.operations[].path' | xargs)"
+}
+
+test_missing_objects_are_notes_and_wrong_input_is_an_error() {
+	says 'rateLimits | other | spec.operations[1]' edited 's/\[writes/[other/'
+	says 'security | staff | spec.security' edited 's/type: JWT.*/type: apiKey, consumers: []}}/'
+	says 'note: Security other is missing' edited 's/\[staff/[other/'
+	says 'note: TargetEndpoint app is missing' edited 's/url: .*"/targetEndpoint: app/'
+	says 'matches no operation' edited 's/tag:admin/tag:other/'
+	says 'they have orders' of_files other
+	says '"GET" is not a path' of_files orders GET
+	says 'the call has no method' of_files orders /orders/status
+	says 'expected text or json' of_files -o yaml
+}
+
+test_a_cluster_gives_the_same_and_says_what_its_pods_serve() {
+	status() { k patch api orders --subresource=status --type=merge -p "status: $1"; }
+	k create namespace wso2-system
+	k create -f deploy/crds
+	eventually k apply -f "$TMP/api/objects.yaml"
+	k create configmap orders --from-file "$TMP/api/orders.yaml"
+	k create configmap fixes --from-file "$TMP/api/fixes.yaml"
+	says 'note: no pod serves this yet' explain orders
+	status '{observedGeneration: 1, revision: abc, policies: [{name: company, mode: enforce, changes: ["errors: problem"]}],
+  summary: {security: staff, openOperations: 1, validation: cluster, limits: writes}, image: {builtBy: 0.3.0},
+  conditions: [{type: Ready, status: "True", reason: Ready, observedGeneration: 1, lastTransitionTime: "2026-01-01T00:00:00Z"}]}'
+	k get apis -o wide | grep -E 'staff +1 +cluster +writes +0.3.0'
+	expect "$deletion" explain api/orders DELETE '/orders/users/7?a=b'
+	k patch api orders --type=merge -p 'spec: {retries: 1}'
+	says 'the pods may serve the older revision abc' explain orders
+
+	k apply -f deploy/team/roles.yaml
+	k create serviceaccount author
+	k create rolebinding author --role=apim-author --serviceaccount=default:author
+	k config view --raw -o json | jq --arg token "$(k create token author)" '.users[0].user = {$token}' >"$TMP/author"
+	eventually says 'the right to list apipolicies' explain orders --kubeconfig "$TMP/author"
+	k create clusterrole reader --verb=list --resource=apipolicies.wso2.com
+	k create clusterrolebinding reader --clusterrole=reader --serviceaccount=default:author
+	eventually says 'you may not read ConfigMap apim-config' explain orders --kubeconfig "$TMP/author"
+	says 'staff, audience orders' explain orders --kubeconfig "$TMP/author"
+}
+
+run_tests "$@"

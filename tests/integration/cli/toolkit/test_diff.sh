@@ -1,0 +1,338 @@
+#!/usr/bin/env bash
+# test_diff.sh: which changes toolkit diff calls breaking.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/cli/toolkit/lib.sh
+. "$(dirname "$0")/lib.sh"
+schema_changes=("$PWD/build/tools/validator/bin/python" "$PWD/tests/integration/cli/toolkit/schema_changes.py")
+
+# Each line of the input is a sed script for old.yaml, "|", and the codes that toolkit diff reports.
+edits_have_codes() {
+	local edit codes
+	while IFS='|' read -r edit codes; do
+		sed "$edit" old.yaml >new.yaml
+		fails cmp -s old.yaml new.yaml
+		same "$edit [$codes]" "$edit $(toolkit diff old.yaml new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done
+}
+
+test_each_breaking_change_has_its_code() {
+	local edit codes
+	repository
+	cat apis/store.yaml - <<<'x-wso2-cors: {}' >cors.yaml
+	fails_with 1 'browsers lose an origin' toolkit diff cors.yaml apis/store.yaml
+	sed '/^paths:/q' apis/store.yaml >head.yaml
+	cat head.yaml - <<<'  /m: {get: {x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}}}' >mock.yaml
+	sed s/MOCKED_OAS/ENDPOINT/ mock.yaml | toolkit diff mock.yaml - --strict
+	sed 's/MOCKED_OAS/ENDPOINT/; s/-production-/-sandbox-/' mock.yaml >new.yaml
+	fails_with 1 'has no production backend' toolkit diff mock.yaml new.yaml
+	cat head.yaml - <<<'  /*: {get: {x-wso2-disable-security: true}}' >open.yaml
+	cat open.yaml - <<<'  /more: {get: {x-wso2-disable-security: true}}' | toolkit diff open.yaml -
+	cat open.yaml - <<<'  /more: {get: {}}' >new.yaml
+	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
+	sed 's/{get:/{head: {}, get:/' open.yaml >new.yaml
+	fails_with 1 'needs credentials now' toolkit diff open.yaml new.yaml
+	cat head.yaml - <<<'  /go/{id}: {get: {responses: {302: {}}}}' >go.yaml
+	sed s/302/404/ go.yaml >new.yaml
+	fails_with 1 'responses.302: was removed' toolkit diff go.yaml new.yaml
+	sed 's/get: {/&parameters: [{name: id, in: path, required: true, schema: {type: integer}}], /' go.yaml >new.yaml
+	fails_with 1 'changed its type' toolkit diff go.yaml new.yaml
+	sed s/integer/string/ new.yaml | toolkit diff go.yaml - --strict
+	cat head.yaml - <<<'  /{name}.json: {get: {}}' >part.yaml
+	cat part.yaml - <<<'  /report-{id}: {get: {x-wso2-disable-security: true}}' >new.yaml
+	fails_with 1 'needs no credentials any more' toolkit diff part.yaml new.yaml --strict
+	cat part.yaml - <<<'  /a.json: {get: {}, head: {x-wso2-disable-security: true}}' >new.yaml
+	fails_with 1 'needs no credentials any more' toolkit diff part.yaml new.yaml --strict
+	sed 's,/\*:,/more/*:,' open.yaml >rest.yaml
+	cat rest.yaml - <<<'  /more: {post: {}}' >new.yaml
+	fails_with 1 'hides GET /more/*' toolkit diff rest.yaml new.yaml
+	printf 'x-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}\n' | cat apis/store.yaml - >either.yaml
+	sed 's/optional: true/optional: false/' either.yaml >new.yaml
+	fails_with 1 'needs other credentials' toolkit diff either.yaml new.yaml
+	fails_with 1 'a client certificate is enough now' toolkit diff new.yaml either.yaml --strict
+	sed 's,securitySchemes: {,&staff: {type: oauth2\, flows: {password: {tokenUrl: "https://a/t"}}}\, ,' apis/store.yaml >flows.yaml
+	sed 's/flows: {/&implicit: {}, /' flows.yaml | toolkit diff flows.yaml - --strict
+	sed 's/password:/implicit:/' flows.yaml >new.yaml
+	fails_with 1 'has lost or changed flows.password' toolkit diff flows.yaml new.yaml
+	sed 's,//a/t,//b/t,' flows.yaml >new.yaml
+	fails_with 1 'has lost or changed flows.password' toolkit diff flows.yaml new.yaml
+	cat open.yaml - <<<'x-wso2-mutual-ssl: mandatory' >mutual.yaml
+	fails_with 1 'no client certificate any more' toolkit diff mutual.yaml open.yaml --strict
+	sed s/mandatory/optional/ mutual.yaml >new.yaml
+	fails_with 1 'no client certificate any more' toolkit diff mutual.yaml new.yaml --strict
+	while IFS='|' read -r edit codes; do
+		sed "$edit" apis/store.yaml >new.yaml
+		fails cmp -s apis/store.yaml new.yaml
+		same "$edit [$codes]" "$edit $(toolkit diff apis/store.yaml new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done <<'END'
+s/\bid\b/number/|
+s/safe/safe, slow/; s/maxLength: 9/maxLength: 10/|
+s/count:/note: {}, count:/; s/staff:/other: [], staff:/|
+s,/store,/shop,|BasePathChanged
+s/security: true/security: false/|SecurityChanged
+s/write/admin/|SecurityChanged
+s/security: .key: .../x-wso2-disable-security: true/|OperationOpened
+s/in: query/&, required: true/|NowRequired
+s/allOf/required: [count], &/|NowRequired
+s/, safe//|ValuesNarrowed
+s/maxLength: 9/maxLength: 8/|ValuesNarrowed
+s/integer/string/|TypeChanged
+s/count/amount/|BehaviorChanged,PropertyRemoved
+s/integer/&, nullable: true/|TypeChanged
+s/integer/&, multipleOf: 5/|ConstraintChanged
+s/integer/&, writeOnly: true/|PropertyRemoved
+s/integer/&, description: more, example: 1/|
+s/maxLength: 9/&, pattern: ^f/|ConstraintChanged
+s/maxLength: 9/&, type: string/|
+s/maxLength: 9/&, type: integer/|TypeChanged
+s/default: 20/default: 10/|BehaviorChanged
+s/name: mode/name: speed/|BehaviorChanged
+s/in: query/&, explode: false/|EncodingChanged
+s/in: query/&, style: form/|
+s/\bid\b/number/; s/in: path/&, schema: {type: integer}/|TypeChanged
+s/open, paid/&, lost/|ValuesWidened
+s/Location/Link/|PropertyRemoved
+s/, {type: boolean}//|TypeChanged
+s/{type: boolean}/&, {type: array}/|
+s/{type: boolean}/{type: boolean, const: true}/|ConstraintChanged
+s/name: X-Key/name: X-Other/|SecurityChanged
+s/    put:/&\n      x-wso2-throttling-tier: gold/|BehaviorChanged
+s,#/components/schemas/Order.}}}}}$,other.yaml'}}}}},|NotCompared,PropertyRemoved,TypeChanged
+s/text.json/text\/xml/|MediaTypeRemoved
+s/200/201/|ResponseRemoved
+s/202: {/302: {}, &/|
+s,^paths:,&\n  /orders/new: {post: {}},|OperationRemoved
+s,^paths:,&\n  /{x}/new: {get: {}}\n  /orders/{y}/z: {get: {}},|
+s/    delete:/    options: {}\n&/|SecurityChanged
+s/allOf/additionalProperties: false, &/|PropertyRemoved,ValuesNarrowed
+s/version: v1/version: v2/|IdentityChanged
+$ax-wso2-cors: {}|BehaviorChanged
+$ax-wso2-response-cache: {enabled: true}|BehaviorChanged
+$ax-apim-request-hook: tenant.lua|BehaviorChanged
+$ax-wso2-owner: team|
+s/x-wso2-production-endpoints/x-wso2-sandbox-endpoints/|BackendRemoved
+s/delete: {/&x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {204: {}}, /|BackendRemoved
+$ax-wso2-transports: [https]|TransportRemoved
+END
+}
+
+# The schemas of one line are equal. Each differs from the first of the line before it, as a request or as a response.
+test_the_spellings_of_generators_are_no_change() {
+	local group x y before=
+	repository
+	with() { sed "s|count: {type: integer}|count: $1|; s|NULL|{type: 'null'}|; s|PET|{\$ref: '#/components/schemas/Pet'}|
+\$a\    Pet: {type: object, properties: {age: {type: integer}}}" apis/store.yaml >"$2"; }
+	while IFS='|' read -ra group; do
+		for x in "${group[@]}"; do
+			with "$x" old.yaml
+			for y in "${group[@]}"; do
+				with "$y" new.yaml
+				same "$x $y " "$x $y $(toolkit diff old.yaml new.yaml 2>&1)"
+			done
+			with "${before:-PET}" new.yaml
+			fails toolkit diff old.yaml new.yaml --strict
+			fails toolkit diff new.yaml old.yaml --strict
+		done
+		before=${group[0]}
+	done <<'END'
+{allOf: [PET], nullable: true}|{oneOf: [NULL, PET]}|{anyOf: [PET, NULL], title: x}
+{type: string, maxLength: 9}
+{type: string, maxLength: 9, nullable: true}|{type: [string, "null"], maxLength: 9}|{anyOf: [{type: string, maxLength: 9}, NULL]}
+{anyOf: [{type: string, maxLength: 8}, NULL]}
+{anyOf: [{type: string}, PET]}
+{anyOf: [{type: string}, PET], nullable: true}|{anyOf: [NULL, {type: string}, PET]}|{anyOf: [{type: string, nullable: true}, PET]}
+{const: a}|{enum: [a]}|{type: string, const: a, enum: [a]}
+{type: string, enum: [a, null], nullable: true}|{anyOf: [{const: a}, NULL]}|{enum: [a, null]}
+{type: number, minimum: 0}|{type: number, minimum: 0, exclusiveMinimum: false}
+{type: number, minimum: 0, exclusiveMinimum: true}|{type: number, exclusiveMinimum: 0}
+{type: number, maximum: 5, exclusiveMaximum: true}|{type: number, exclusiveMaximum: 5}
+{type: number, exclusiveMaximum: 4}
+END
+}
+
+test_a_parameter_with_several_segments_is_compared() {
+	repository
+	sed 's/in: path/&, x-apim-multi-segment: true/' apis/store.yaml >old.yaml
+	toolkit diff apis/store.yaml old.yaml --strict
+	edits_have_codes <<'END'
+s/segment: true/segment: false/|OperationRemoved
+s,^paths:,&\n  /orders/a/b: {post: {}},|OperationRemoved
+END
+}
+
+test_everyday_rules_are_compared() {
+	repository
+	sed '/^paths:/q' apis/store.yaml | cat - /dev/fd/3 3<<'END' >old.yaml
+  /x: {get: {}, post: {}}
+x-apim-backends: [{url: "http://a", weight: 9}, {url: "http://b"}]
+x-apim-source-ranges: {allow: [10.0.0.0/8], deny: [10.9.0.0/16]}
+x-apim-headers: {response: {set: {X-Team: shop}}}
+x-apim-compression: true
+x-apim-errors: problem
+x-apim-encoded-slashes: true
+x-apim-timeout-seconds: 30
+x-apim-retries: 1
+x-apim-max-body-size: 2Mi
+END
+	edits_have_codes <<'END'
+s/weight: 9/weight: 0/;/compression/d;/retries/d;s/2Mi/3M/|
+s,10.0.0.0/8,10.128.0.0/9\, 10.0.0.0/9,|
+s,10.9.0.0/16,10.8.0.0/15,|SourceRangesNarrowed
+/source-ranges/d|OperationOpened
+s,10.9.0.0,10.8.0.0,|OperationOpened,SourceRangesNarrowed
+s/X-Team: shop/X-Team: sales/|BehaviorChanged
+s/seconds: 30/seconds: 3/|BehaviorChanged
+/x-apim-errors/d|ErrorFormatChanged
+/encoded-slashes/d|ValuesNarrowed
+s/post: {}/post: {x-apim-max-body-size: 2M}/|ValuesNarrowed
+END
+}
+
+test_subtypes_alternatives_and_new_paths_are_compared() {
+	repository
+	sed '/^paths:/q' apis/store.yaml | cat - /dev/fd/3 3<<'END' >old.yaml
+  /pets/{id}/{part}:
+    parameters: [{name: id, in: path, schema: {type: integer}}, {name: part, in: path, allowReserved: true}]
+    put:
+      requestBody:
+        content:
+          a/pet: {schema: {$ref: '#/components/schemas/Pet'}}
+          a/closed: {schema: {additionalProperties: false, properties: {age: {}}}}
+          a/pay: {schema: {oneOf: [{properties: {iban: {}}, required: [iban]}, {properties: {card: {}}, required: [card]}]}}
+          a/word: {schema: {anyOf: [{const: x, title: X}, {const: y, title: Y}]}}
+          a/one: {schema: {type: boolean}}
+          a/map: {schema: {type: object, additionalProperties: {type: array}}}
+          a/open: {schema: {type: object, additionalProperties: true}}
+          a/keys: {schema: {type: object, patternProperties: {^x: {type: array}}}}
+      responses: {400: {content: {a/error: {schema: {type: object}}}}, 200: {content: {a/out: {schema: {type: object, additionalProperties: {maxItems: 1}}}, a/shut: {schema: {type: object, additionalProperties: false}}}}}
+components:
+  schemas:
+    Pet: {discriminator: {propertyName: kind}}
+    Cat: {allOf: [$ref: '#/components/schemas/Pet', properties: {lives: {type: number}}]}
+END
+	edits_have_codes <<'END'
+s/type: number/type: string/|TypeChanged
+s/Cat:/Kitten:/|TypeChanged
+s/Cat:/Kitten:/; s/propertyName: kind/&, mapping: {Cat: Kitten}/|
+/Cat:/{p; s/Cat/Dog/}|
+s/propertyName: kind/propertyName: type/|ConstraintChanged
+s/properties: {age: {}}/allOf: [&]/|PropertyRemoved
+s/properties: {age: {}}/&, allOf: [additionalProperties: false]/|PropertyRemoved,ValuesNarrowed
+s/, required: .iban.//|NotCompared
+s/oneOf: ./&{type: string}, /|
+s/oneOf: ./&{properties: {card: {}}, required: [card]}, /|NotCompared
+s/{type: number}/{allOf: [&, {type: integer}]}/|TypeChanged
+s/{type: number}/{allOf: [&, {type: string}]}/|TypeChanged
+s/{type: number}/{allOf: [&, {type: [number, string]}]}/|
+s/{type: number}/{type: number, nullable: true, allOf: [&]}/|
+s/{const: x, title: X}, {const: y, title: Y}/{const: y}, {const: x}/|
+s/{type: boolean}/{oneOf: [&, {type: array}]}/|
+s/{type: boolean}/{oneOf: [{type: string}, {type: array}]}/|TypeChanged
+/a.map:/s/additionalProperties/properties: {x: {type: integer}}, &/|TypeChanged
+/a.map:/s/additionalProperties/properties: {x: {type: array, maxItems: 1}}, &/|ValuesNarrowed
+/a.map:/s/additionalProperties/properties: {x: {type: array}}, &/|
+/a.open:/s/additionalProperties/properties: {x: {type: integer}}, &/|
+/a.keys:/s/patternProperties/properties: {x: {type: array, maxItems: 1}}, &/|ValuesNarrowed
+s/additionalProperties: {maxItems/properties: {x: {maxItems: 2}}, &/|ValuesWidened
+s/additionalProperties: false}/properties: {x: {}}, &/|ValuesWidened
+s/400/4XX/|
+/400/{s/400/default/; s/type: object/type: string/}|TypeChanged
+s/, allowReserved: true//|EncodingChanged
+s,^paths:,&\n  /pets/search/{part}: {get: {}},|
+s,^paths:,&\n  /pets/7/{part}: {get: {}},|OperationRemoved
+s,^paths:,&\n  /pets/7/{part}: {put: {}},|BehaviorChanged,PathShadowed,ResponseRemoved
+END
+}
+
+test_subtypes_that_include_their_parent_are_compared_apart() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	jq -n 'def ref: {"$ref": "#/components/schemas/\(.)"};
+		{openapi: "3.0.3", info: {title: "S", version: "v1"}, "x-wso2-basePath": "/s", "x-wso2-production-endpoints": "http://b",
+		paths: {"/p": {post: {requestBody: {content: {"a/b": {schema: ("Pet" | ref)}}}}}},
+		components: {schemas: ({Pet: {oneOf: [range(100) | "S\(.)" | ref]}} + ([range(100) | {"S\(.)": {allOf: [("Pet" | ref),
+			{required: ["kind"], properties: {kind: {enum: [.]}, "p\(.)": {type: "string"}}}]}}] | add))}}' >old.json
+	changed() { jq ".components.schemas.S99.allOf[1].properties.$1 = {type: \"integer\"}" old.json >new.json; }
+	changed p1
+	toolkit diff old.json new.json --strict
+	changed p99
+	{ toolkit diff old.json new.json --format json || true; } >found.json
+	jq -e '[.diagnostics[] | [.code, (.path | endswith("schema.oneOf.p99") and length < 99)]] == [["TypeChanged", true]]' found.json
+}
+
+test_encodings_and_fallbacks_are_compared() {
+	local file edit codes
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >2.yaml <<'END'
+{swagger: '2.0', info: {title: S, version: v1}, basePath: /s, x-wso2-production-endpoints: 'http://b', produces: [text/csv],
+ paths: {/p: {post: {parameters: [{name: m, in: query, type: array, items: {type: array, collectionFormat: pipes}}],
+  responses: {200: {headers: {X-L: {type: array, collectionFormat: tsv}}}}}}}}
+END
+	cat >3.yaml <<'END'
+{openapi: 3.0.3, info: {title: S, version: v1}, x-wso2-basePath: /s, x-wso2-production-endpoints: 'http://b',
+ paths: {/p: {post: {requestBody: {content: {text/*: {schema: {xml: {name: a}}}}},
+  responses: {default: {headers: {X-L: {explode: false}}, content: {a/b: {schema: {type: string}}}}}}}}}
+END
+	while IFS='|' read -r file edit codes; do
+		sed "$edit" "$file.yaml" >new.yaml
+		fails cmp -s "$file.yaml" new.yaml
+		same "$edit [$codes]" "$edit $(toolkit diff "$file.yaml" new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done <<'END'
+2|s/pipes/ssv/|EncodingChanged
+2|s/tsv/csv/|EncodingChanged
+2|s/type: array, items/collectionFormat: csv, &/|
+2|s/produces: .text.csv.,//|MediaTypeRemoved
+2|s/produces/consumes: [text\/xml], &/|MediaTypeRemoved
+2|s/produces/consumes: [application\/json], &/|
+3|s/explode: false/explode: true/|EncodingChanged
+3|s/explode: false/style: simple/|
+3|s/xml: {name: a}//|EncodingChanged
+3|s/type: string/&, format: byte/|EncodingChanged
+3|s/type: string/&, format: date/|
+3|s/text.\*:/text\/xml: {schema: {xml: {name: a}, maxLength: 1}}, &/|ValuesNarrowed
+3|s/default:/200: {headers: {X-L: {}}, content: {a\/b: {schema: {type: integer}}}}, &/|TypeChanged
+END
+}
+
+test_a_silent_diff_agrees_with_a_validator() {
+	"${schema_changes[@]}" toolkit "${SCHEMA_SEEDS:-150}"
+}
+
+test_diff_reads_the_fields_of_an_api() {
+	local edit text
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated old
+	for edit in 's/0.4.17/0.5.0/' 's/HTTPBearer/bearer/g' 's/\[staff\]/[partner, staff]/' 's/orders:8000/other/' 's|/audit|/log|' 's|//shop.example|//*.example|'; do
+		generated new "$edit"
+		toolkit diff old new --strict
+	done
+	while IFS='|' read -r edit text; do
+		generated new "$edit"
+		fails_with 1 "$text" toolkit diff old new --strict
+	done <<'END'
+s,/orders/v1,/orders/v2,|new/api.yaml: spec.basePath: the base path changed
+s/Version: v1/Version: v2/|title or version changed
+s/Version: v1/Version: v2/|set spec.publishedVersion of the API to "v1"
+s/\[staff\]/[partner]/|paths./orders.post: needs other credentials
+s/type: basic/type: apiKey/|paths./orders.post: needs other credentials
+s/orders.write/orders.admin/|paths./orders.post: needs other credentials
+s/open: true/open: false/|paths./status.get: needs credentials now
+s/open: true/hidden: true/|paths./status.get: is hidden now
+s/hidden: true/hidden: false/|paths./audit.get: is not hidden any more
+s/shop.example/other.example/|spec.cors: browsers lose an origin
+/rateLimits/d|spec.rateLimits: changed
+END
+	sed 's/name: orders}/name: second}/' old/api.yaml >old/second.yaml
+	generated new
+	fails_with 1 'API second: was removed' toolkit diff old new
+}
+
+test_diff_compares_security_types() {
+	repository
+	cat apis/store.yaml - <<<'  /typed: {get: {security: [staff: []], x-wso2-application-security: {security-types: [oauth2]}}}' |
+		sed '/^components/,/Order:/d' >old.yaml
+	sed s/oauth2/jwt/ old.yaml | toolkit diff old.yaml -
+	sed s/oauth2/basic_auth/ old.yaml >new.yaml
+	fails_with 1 'paths./typed.get: needs other credentials' toolkit diff old.yaml new.yaml
+}
+
+run_tests "$@"

@@ -1,0 +1,313 @@
+#!/usr/bin/env bash
+# test_pipelines.sh: toolkit check, and the commands of docs/pipelines.md.
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/cli/toolkit/lib.sh
+. "$(dirname "$0")/lib.sh"
+page=$PWD/docs/pipelines.md
+
+# shellcheck disable=SC2016 # the backticks are Markdown fences
+documented() { TMPDIR=$TMP bash -eo pipefail -c "$(sed -n '/^```sh/,/^```$/{/```/!p}' "$page" | sed -n "$1p")"; }
+
+test_the_documented_commands_pass_and_fail() {
+	repository
+	git update-ref refs/remotes/origin/main HEAD
+	documented 1,3
+	echo 'x-wso2-typo: 1' >>apis/store.yaml
+	fails_with 1 'apis/store.yaml:23: warning' documented 1
+	sed -i '/delete:/d' apis/store.yaml
+	git -c user.name=test -c user.email=test@example.com commit -qam second
+	fails_with 1 'delete: was removed' documented 3
+	echo 'x-apim-request-hook: if (' >>apis/store.yaml
+	fails documented 2
+	same 'warning UnknownExtension error InvalidHook' "$(jq -r '.runs[0].results[] | .level, .ruleId' toolkit.sarif | xargs)"
+	fails_with 1 '::warning file=apis/store.yaml,line=22,title=UnknownExtension::' toolkit check apis --format github
+}
+
+test_the_documented_diff_passes_a_rise_of_the_version() {
+	repository
+	sed 's/replicas: 1/publishedVersion: v1/' api.yaml >apis/api.yaml
+	git add . && git -c user.name=test -c user.email=test@example.com commit -qm second
+	sed -i 's/version: v1/version: 1.1.0/' apis/store.yaml
+	TARGET=HEAD documented 3
+}
+
+test_documents_with_one_base_path_are_refused_and_help_is_no_file() {
+	repository
+	cp apis/store.yaml apis/twin.yaml
+	fails_with 1 /store toolkit check apis/store.yaml apis/twin.yaml
+	fails_with 0 'toolkit diff OLD NEW' toolkit check --help
+}
+
+test_a_base_path_that_hides_an_operation_of_another_document_warns() {
+	local base
+	repository
+	at() { echo "{openapi: 3.0.0, info: {title: '$1', version: v1}, x-wso2-basePath: $1, x-wso2-production-endpoints: 'http://b', paths: {$2: {get: {}}}}"; }
+	at /v1 /products/top >first.yaml
+	for base in /v1/products /v1/products/top; do
+		at "$base" /a >second.yaml
+		fails_with 1 "calls below $base/ go to second.yaml" toolkit check first.yaml second.yaml --strict
+		fails_with 1 "calls below $base/ go to second.yaml" toolkit check second.yaml first.yaml --strict
+	done
+	at /v1/product /a >second.yaml
+	toolkit check first.yaml second.yaml --strict
+}
+
+test_what_is_missing_hides_nothing() {
+	repository
+	fails_with 3 'ConfigMap store: is not among' toolkit check deleted.yaml api.yaml
+	echo '{apiVersion: v1, kind: Pod}' >pod.yaml
+	fails_with 1 'found no OpenAPI document' toolkit check pod.yaml
+}
+
+# edits_warn: each line of the input is a sed script for the document, "|", and the codes of its warnings.
+edits_warn() {
+	local edit codes
+	repository
+	while IFS='|' read -r edit codes; do
+		sed "$edit" apis/store.yaml >new.yaml
+		fails cmp -s apis/store.yaml new.yaml
+		same "$edit 0 [$codes]" "$edit $(toolkit check new.yaml --format json | jq -j '.errors, " ", [.diagnostics[].code]' -c | tr -d '"')"
+	done
+}
+
+test_misspelt_and_misplaced_settings_warn() {
+	edits_warn <<'END'
+$aSecurity: [staff: []]|UnknownField
+$awso2-mutual-ssl: mandatory|UnknownField
+$abasePath: /other|UnknownField
+$aX-WSO2-Mutual-SSL: mandatory|UnknownExtension
+$ax-wso-transports: [https]|UnknownExtension
+$ax-ws02-throttling-tier: gold|UnknownExtension
+s/^    [pg][ue]t:/&\n      x-scopes: [admin]/;s/delete: {/&x-scopes: [admin], /|UnknownExtension
+s/delete: {/&X-Scope: admin, x-throttle-tier: gold, /|UnknownExtension,UnknownExtension
+$ax-ms-endpoints: 1\nx-aws-cors: 1\nX-Logo: 1\nx-scopes-bindings: 1\ntags: []|
+s/version: v1/&, x-wso2-mutual-ssl: mandatory/|ExtensionIgnored
+s/^components:/&\n  security: [staff: []]/|ExtensionIgnored
+s/securitySchemes: {/&security: [staff: []], /|ExtensionIgnored
+s/^paths:/&\n  x-wso2-mutual-ssl: mandatory/|ExtensionIgnored
+s/responses: {/&security: [staff: []], /|ExtensionIgnored
+s/200: {/&x-apim-request-hook: a.lua, /|ExtensionIgnored
+s/in: path/&, x-scope: admin/|ExtensionIgnored
+s,^paths:,&\n  /b: {$ref: '#/paths/~1search'\, security: [staff: []]},|ExtensionIgnored
+s/count:/security: {enum: [a]}, x-wso2-id: {}, &/; s/Location/x-wso2-id/|
+s/^components:/&\n  parameters: {x-scope: {name: x-scope, in: header}}/|
+END
+}
+
+test_security_without_effect_warns() {
+	edits_warn <<'END'
+s/delete: {.*/delete: {x-scope: admin}/;/ security: /d;$ax-wso2-disable-security: true|SecurityNotUsable
+s/security: \[.*/x-auth-type: Application/;$ax-wso2-disable-security: true|SecurityNotUsable
+s/security: \[.*/x-auth-type: None/;$ax-wso2-disable-security: true|
+s/^    put:/&\n      x-auth-type: None/|SecurityNotUsable
+s/^    put:/&\n      x-auth-type: None/;s/staff: \[write\]/default: [], api_key: []/|
+s/^    put:/&\n      x-auth-type: none/|UnknownValue
+/ security: /d;$asecurity: [staff: []]\nx-wso2-disable-security: true|SecurityNotUsable
+/ security: /d;$asecurity: [default: []]\nx-wso2-disable-security: true|
+/ security: /d;$asecurity: [staff: []]|
+s/staff: \[write\]/{a: [], b: []}/;s/securitySchemes: {/&a: {type: oauth2}, b: {type: http, scheme: basic}, /|SchemesShareHeader
+s/staff: \[write\]/{a: [], key: []}/;s/securitySchemes: {/&a: {type: oauth2}, /|
+s/^    put:/&\n      x-scope: read/|ScopeDropped
+s/^    put:/&\n      x-scope: write/|
+s/key: \[\]/key: [admin]/|ScopeDropped
+s/in: header/in: Query/|UnknownValue
+s/type: apiKey/type: apikey/|UnknownValue
+s/name: X-Key/nam: X-Key/|UnknownValue
+s/name: X-Key/name: API Key/|UnknownValue
+s/in: header, name: X-Key/in: query, name: API Key/|
+s/securitySchemes: {/&staf: {type: oauth2}, /|SchemeNotDeclared
+s/staff: \[write\]/keys: []/|
+$ax-wso2-application-security: {optinal: true}|UnknownField
+END
+}
+
+test_scopes_of_a_key_warn_unless_its_security_has_consumers() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >api.yaml <<'END'
+{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: s}, spec: {definition: {configmapName: s}}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: s}
+data:
+  s.yaml: |
+    {openapi: 3.0.0, info: {title: S, version: v1}, x-wso2-basePath: /s, x-wso2-production-endpoints: 'http://b',
+     components: {securitySchemes: {key: {type: apiKey, in: header, name: X-Key}}}, paths: {/p: {get: {security: [key: [admin]]}}}}
+END
+	codes() { # MEMBERS
+		echo "{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: key}, spec: {type: apiKey$1}}" >key.yaml
+		toolkit check api.yaml key.yaml --format json | jq -c '[.diagnostics[].code]'
+	}
+	same '["ScopeDropped"]' "$(codes '')"
+	same '[]' "$(codes ', consumers: []')"
+}
+
+test_values_without_effect_warn() {
+	edits_warn <<'END'
+s/delete: {/&x-throttling-tier: Unlimited, x-wso2-throttling-tier: gold, /|TierDropped
+s/delete: {/&x-throttling-tier: gold, x-wso2-throttling-tier: gold, /|
+s/delete: {/&x-wso2-throttling-tier: "", /|PolicyNotFound
+$ax-wso2-response-cache: {cacheTimeoutInSeconds: 5}|UnknownValue
+$ax-wso2-response-cache: {enabled: true, cacheTimeoutSeconds: 5}|UnknownField
+$ax-wso2-response-cache: {enabled: false, cacheTimeoutInSeconds: 5}|
+$ax-wso2-cors: {accessControlAllowMethods: [GET], access-control-allow-methods: [PUT]}|DuplicateName
+$ax-wso2-endpoints: [e: {urls: ['http://one']}, e: {urls: ['http://two']}]|DuplicateName
+$aservers: [url: 'http://u:sesame@unused']|PasswordInDocument
+$aservers: [{url: 'http://{login}@unused', variables: {login: {default: 'u:sesame'}}}]|PasswordInDocument
+s/delete: {/&x-wso2-production-endpoints: 'http:\/\/c', servers: [url: 'http:\/\/u:sesame@unused'], /|PasswordInDocument
+$aservers: [url: 'http://unused:8080/a:b@c', url: 'http://{undeclared}', 7]|
+$ax-wso2-mode: sidcar|UnknownValue
+$ax-wso2-mode: [sidecar]|UnknownValue
+$ax-wso2-mode: Sidecar|
+END
+}
+
+test_a_script_that_no_document_names_warns() {
+	repository
+	sed -i '/security: \[/s/.*/      x-wso2-disable-security: true/' apis/store.yaml
+	echo 'return' >apis/tenant.lua
+	fails_with 0 'warning: tenant.lua: never runs' toolkit build apis out
+	echo 'x-apim-request-hook: tenant.lua' >>apis/store.yaml
+	same '' "$(toolkit build apis out 2>&1 >/dev/null)"
+}
+
+test_manifests_are_checked_as_the_operator_reads_them() {
+	local edit codes
+	repository
+	cat api.yaml - >all.yaml <<'END'
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: store}, data: {a.yaml: "{openapi: 3.0.0, info: {title: T, version: v1},
+  x-wso2-basePath: /t, x-wso2-production-endpoints: 'http://b', paths: {/a: {get: {}}}}"}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: hooks}, data: {a.lua: return}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: s}, spec: {type: basic, securityConfig: [credentials: c]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: r}, spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 1}}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: TargetEndpoint, metadata: {name: t}, spec: {applicationProtocol: http, ports: [{name: p, port: 80, targetPort: 80}], deploy: {name: t, dockerImage: t}}}
+END
+	toolkit check all.yaml --strict
+	while IFS='|' read -r edit codes; do
+		sed "$edit" all.yaml >new.yaml
+		fails cmp -s all.yaml new.yaml
+		same "$edit [$codes]" "$edit $(toolkit check new.yaml --format json | jq -c '[.diagnostics[].code] | unique' | tr -d '"')"
+	done <<'END'
+s/configmapName: store/swaggerConfigMapNames: [store]/|InvalidObject,UnknownField
+s/configmapName: store/swaggerConfigmapNames: store/|InvalidObject
+s/configmapName: store/swaggerConfigmapNames: []/|InvalidObject
+s/configmapName: store/&, swaggerConfigmapNames: [store]/|FieldIgnored
+s/configmapName: store/&, interceptors: {java: [j]}/|InterceptorNotSupported
+s/paths:/x-wso2-mode: sidcar, &/|InvalidObject,UnknownValue
+s/type: basic/type: JTW/|InvalidObject
+s,type: basic.*c.,type: JWT\, securityConfig: [{issuer: i\, jwksURL: "https://idp:port/keys"}],|InvalidObject
+s/credentials: c/{&, audiense: a}/|UnknownField
+s/timeUnit: min/timeUnit: often/|InvalidObject
+s/replicas: 1/&, environmentVariables: ['T_v1_prod_endpoint_0=http:\/\/c', GATEWAY_WORKERS=2]/|
+s/replicas: 1/&, environmentVariables: ['T_v1_prod_endpoint_1=http:\/\/c']/|FieldIgnored
+s/replicas: 1/&, environmentVariables: ['T_V1_PROD_ENDPOINT_0=http:\/\/c']/|FieldIgnored
+s/replicas: 1/&, image: 'i:1', environmentVariables: ['T_v2_prod_endpoint_0=http:\/\/c']/|FieldIgnored
+s/replicas: 1/&, environmentVariables: ['a_b_prod_endpoint_0=http:\/\/c']/;s/x-wso2-production-endpoints: /x-wso2-endpoints: [a-b: {urls: [t]}], &/;s/'http:..b'/'#\/x-wso2-endpoints\/a-b'/|
+s/replicas: 1/&, environmentVariables: [GATEWAY_WORKERS=two]/|InvalidObject
+s/replicas: 1/&, environmentVariables: [GATEWAY_BIND=everywhere]/|InvalidObject
+s/replicas: 1/&, environmentVariables: [GATEWAY_REPLICAS=peers]/|InvalidObject
+s/replicas: 1/&, environmentVariables: [T_v1_prod_endpoint_0=backend]/|InvalidObject
+s/replicas: 1/&, environmentVariables: ['T_v1_prod_basic_username=a:b']/|InvalidObject
+s/name: r}, spec: {type: advance/name: default-v2}, spec: {type: subscription/|FieldIgnored
+s/name: r}, spec: {type: advance/name: default}, spec: {type: subscription/|
+s/name: r}/name: default-v2}/|
+s/name: r}/name: default}/|
+s/name: r}/name: unauthenticated}/|FieldIgnored
+s/name: r}, spec: {type: advance/name: default}, spec: {type: application/|FieldIgnored
+s/port: 80/port: 80000/|InvalidObject
+s/replicas: 1/replicas: 3, autoscaling: {maxReplicas: 2}/|InvalidObject
+s/dockerImage: t/&, minReplicas: 3, maxReplicas: 2/|FieldIgnored
+s/dockerImage: t/&, minReplicas: -2/|FieldIgnored
+s/dockerImage: t/&, minReplicas: 0/|FieldIgnored
+s/dockerImage: t/&, count: -1/|FieldIgnored
+s/dockerImage: t/&, maxReplicas: -3/|FieldIgnored
+s/v1alpha1, kind: Security/v1alpha2, kind: Security/|NotChecked
+s/kind: API/kind: Api/|NotChecked
+0,/name: store/s//name: 1store.x/|InvalidObject
+/kind: Security/{p;s/^/---\n/}|
+/kind: Security/{p;s/credentials: c/credentials: d/;s/^/---\n/}|DuplicateName
+/kind: Security/{p;s/credentials: c/credentials: d/;s/name: s/&, namespace: other/;s/^/---\n/}|
+$a---\n{apiVersion: apigateway.example/v1, kind: API}|
+$a---\nopenapi: 3.0.0|NotChecked
+$a---\na: [|NotYaml
+$a---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: store}, data: {a.yaml: "a: ["}}|DuplicateName,NotYaml
+s/paths:/x-apim-request-hook: a.lua, &/|HookNotFound
+s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks]/|
+s/paths:/x-apim-request-hook: b.lua, &/;s/configmapName: store/&, hooks: [hooks]/|HookNotFound
+s/paths:/x-apim-request-hook: b.lua, &/;s/configmapName: store/&, hooks: [hooks, elsewhere]/|
+s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks]/;s/return/if (/|InvalidHook
+s/configmapName: store/&, hooks: [hooks]/|HookNotUsed
+s/configmapName: store/&, hooks: [hooks]/;s/a.lua: return/a.txt: return/|InvalidHook
+s/paths:/x-apim-request-hook: a.lua, &/;s/configmapName: store/&, hooks: [hooks, more]/;/name: hooks/{p;s/name: hooks/name: more/;s/^/---\n/}|InvalidHook
+END
+}
+
+test_a_configmap_of_another_namespace_is_named() {
+	repository
+	kubectl create configmap store -n shop --from-file=apis/store.yaml --dry-run=client -o yaml >map.yaml
+	fails_with 1 'ConfigMap store: has metadata.namespace "shop", but its API has ""' toolkit check api.yaml map.yaml
+}
+
+test_a_link_without_a_target_warns() {
+	repository
+	ln -s gone apis/notes.txt
+	toolkit check apis --strict
+	ln -s gone.yaml apis/shop.yaml
+	fails_with 1 'apis/shop.yaml: warning: is a symbolic link without a target' toolkit check apis --strict
+}
+
+test_check_reads_the_fields_of_an_api() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	generated api
+	toolkit check api --strict
+	generated api 's/operationId: status/operationId: status_get/'
+	fails_with 1 'api/api.yaml: spec.operations[0].match: "status" matches no operation; did you mean "status_get"?' toolkit check api
+	generated api 's|^  rateLimits.*|  sourceRanges: {allow: [10.0.0.0/33]}|'
+	fails_with 1 'api/api.yaml: spec.sourceRanges.allow[0]: ' toolkit check api
+}
+
+test_check_refuses_what_the_operator_refuses_and_notes_what_is_missing() {
+	local program
+	cd "$(mktemp -d -p "$TMP")" || return
+	limit() { echo "{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: $1}, spec: {type: $2, timeUnit: min, unitTime: 1, requestCount: {limit: 1}}}" >api/limit.yaml; }
+	generated api 's/^  basePath.*/&\n  placement: {tolerations: [key: edge]}/'
+	for program in toolkit apictl; do
+		limit per-usr advance
+		fails_with 0 'note: API orders: rateLimits names "per-user", which has no policy' "$program" check api --strict
+		limit per-user application
+		fails_with 1 'is not of type advance' "$program" check api
+		fails_with 3 "$program: " "$program" check gone.yaml
+		fails_with 2 'learn needs the folder' "$program" learn api
+	done
+	limit per-user advance
+	generated api 's/type: basic/type: apiKey/'
+	echo '{apiVersion: v1, kind: Secret, metadata: {name: alice}, stringData: {username: a, password: b}}' >api/secret.yaml
+	fails_with 1 'names only API keys, which have no scopes' apictl check api
+}
+
+test_all_commands_apply_overlays() {
+	repository
+	cp -r apis old
+	printf '\xef\xbb\xbfoverlay: 1.1.0\r\nactions:\r\n- {target: $..delete, remove: true}\r\n' >apis/fixes.yaml
+	fails_with 1 'delete: was removed' toolkit diff old apis
+	toolkit overlay apis/store.yaml apis/fixes.yaml >printed.yaml
+	apictl overlay apis/store.yaml apis/fixes.yaml | cmp - printed.yaml
+	toolkit bundle --swagger apis --out applied
+	toolkit bundle --swagger printed.yaml --out printed
+	cmp applied/documents.jsonl printed/documents.jsonl
+	fails_with 1 'name the document first' toolkit overlay apis/fixes.yaml apis/store.yaml
+	echo '- {target: $.gone, remove: true}' >>apis/fixes.yaml
+	fails_with 1 'fixes.yaml:4: warning: ' toolkit check apis --strict
+	echo '{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: a}, spec: {definition: {configmapName: store}}}' >apis/api.yaml
+	fails_with 1 'no API uses this overlay' toolkit check apis --strict
+	sed -i 's/store/store, overlays: [fixes]/' apis/api.yaml
+	fails_with 1 'delete: was removed' toolkit diff old apis
+}
+
+run_tests "$@"

@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# test_rules.sh: which files make check looks at (hack/rules.mk), in a small repository of its own.
+# shellcheck disable=SC2016,SC2317 # the fault is not to be expanded; tests are called by name
+set -uo pipefail
+APISERVER=none # no server is needed
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+unset MAKEFLAGS MAKELEVEL
+
+repository() {
+	mkdir "$TMP/$1" && cd "$TMP/$1"
+	git init -q
+	(cd "$TREE" && tar c Makefile .clang-format hack tests/tests.mk gateway/nginx/module.mk) | tar x
+	printf '/build/\n/hack/\n' >.gitignore
+	mkdir -p lib/base deploy
+	echo 'int a;' >lib/base/a.h
+	printf '#!/bin/bash\necho "%s"\n' one >deploy/one.sh
+	git add .
+}
+
+test_a_fault_in_a_file_that_git_does_not_know_is_found() {
+	repository new
+	make -s check-shell check-format
+	printf '#!/bin/bash\necho $1\n' >deploy/new.sh
+	echo 'int  b;' >lib/base/b.h
+	fails make -s check-shell >"$TMP/out"
+	grep -x 'not ok - shellcheck/deploy/new.sh: exit status 1' "$TMP/out"
+	fails make -s check-format >"$TMP/out"
+	grep -F 'lib/base/b.h:1:' "$TMP/out"
+}
+
+test_only_what_changed_is_checked_again() {
+	repository changed
+	printf '#!/bin/bash\n# shellcheck source=deploy/one.sh\n. deploy/one.sh\n' >deploy/user.sh
+	printf '#!/bin/bash\necho two\n' >deploy/two.sh
+	make -s check-shell
+	touch deploy/one.sh
+	same "deploy/one.sh deploy/user.sh" "$(make -n check-shell | grep -o 'shellcheck -x.*' | sed 's/.* //' | sort | xargs)"
+}
+
+test_a_reason_or_code_that_the_manual_lacks_is_found() {
+	repository reasons
+	mkdir -p docs/reference/messages compiler
+	echo '#define REASON_A "ByMacro"' >lib/base/a.h
+	echo 'plan_event(p, "Warning", "ByCall", "%s is gone", "Secret");' >lib/base/a.c
+	echo 'reader_warn(r, "OfCompiler", p, "is ignored");' >compiler/a.c
+	echo 'Only a row counts: `ByMacro`' | tee docs/reference/messages/conditions.md >docs/reference/messages/documents.md
+	fails make -s check-messages >"$TMP/out"
+	same 'ByCall ByMacro OfCompiler' "$(sed -n 's/.*: \(\w*\) is not in docs.*/\1/p' "$TMP/out" | xargs)"
+	echo '| `ByMacro`, `ByCall` | cause | remedy |' >docs/reference/messages/conditions.md
+	echo '| `OfCompiler` | cause | remedy |' >docs/reference/messages/documents.md
+	make -s check-messages
+}
+
+run_tests

@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# test_run.sh: how make test runs its stages and ends (tests/run.sh), in a tree whose tests and cluster are one-line scripts.
+# shellcheck disable=SC2016,SC2317 # the scripts expand their variables; tests are called by name
+set -uo pipefail
+APISERVER=none # no server is needed
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+unset MAKEFLAGS MAKELEVEL FULL T E2E LANES
+export CLUSTER_LOCK=$TMP/cluster TEST_JOBS=3
+
+script_write() { mkdir -p "${1%/*}" && printf '#!/bin/bash\n%s\n' "$2" >"$1" && chmod +x "$1"; }
+
+tree_make() {
+	local file
+	cd "$(mktemp -d -p "$TMP")"
+	tar c -C "$TREE" tests/{run.sh,jobs.sh,poll.sh,summary.awk,e2e/run.sh} deploy/stage.sh hack/{check.sh,count.awk} | tar x
+	for file in deploy/local/{preflight,env,apt,build,counterparts}.sh hack/up.sh tests/e2e/schemas.sh; do script_write "$file" :; done
+	for file in tests/{unit,golden,conformance,sim,integration,e2e}/0{1,2}-a.sh; do
+		script_write "$file" 'echo 1 >>load; sleep 0.2; echo -1 >>load; echo "ok - $0"'
+	done
+	cat >Makefile <<-'END'
+		all:
+		e2e: ; @tests/e2e/run.sh $(E2E)
+		build/release/%.log: % ; @hack/check.sh $@ $<
+		logs = $(patsubst %,build/release/%.log,$(or $T,$(wildcard tests/$@/*)))
+		.SECONDEXPANSION:
+		unit golden conformance sim integration: $$(logs) ; @awk -f hack/count.awk -v all=1 $^
+	END
+}
+
+failures() { fails tests/run.sh >out 2>&1 && sed '1,/^Failed:/d' out; }
+
+test_all_stages_share_the_budget() {
+	tree_make
+	same '12 passed, 0 failed' "$(TEST_JOBS=1 tests/run.sh | tail -n 1)"
+	same 1 "$(awk '(now += $1) > most { most = now } END { print most }' load)"
+}
+
+test_stages_run_side_by_side() {
+	tree_make
+	script_write tests/e2e/01-a.sh '. tests/poll.sh; touch one; poll $PATIENCE /dev/null test -e other'
+	script_write tests/integration/01-a.sh '. tests/poll.sh; touch other; poll $PATIENCE /dev/null test -e one'
+	tests/run.sh
+}
+
+test_a_run_ends_with_each_failure_and_its_command() {
+	tree_make
+	script_write tests/unit/01-a.sh 'printf "%s\n" "[       OK ] adds" "[  FAILED  ] "{sums,"1 test(s), listed below:",sums}; exit 1'
+	script_write tests/integration/01-a.sh 'echo "not ok - twin"; exit 1'
+	cp tests/integration/0{1,2}-a.sh
+	script_write tests/e2e/02-a.sh 'exit 3'
+	same '  sums
+      make -j1 unit T=tests/unit/01-a.sh
+  twin
+      make -j2 integration PART=every-change T=tests/integration/01-a.sh
+  twin
+      make -j2 integration PART=every-change T=tests/integration/02-a.sh
+  02-a ended with status 3
+      make e2e FULL= E2E=02-a
+
+9 passed, 4 failed' "$(failures)"
+}
+
+test_without_a_cluster_all_but_the_scenarios_run() {
+	tree_make
+	script_write hack/up.sh false
+	same '  stage "cluster and operator"; stages that need it did not run
+      hack/up.sh
+
+10 passed, 1 failed' "$(failures)"
+}
+
+test_without_a_build_no_test_runs() {
+	tree_make
+	echo 'all: ; false' >>Makefile
+	same '0 passed, 1 failed' "$(failures | tail -n 1)"
+}
+
+test_a_part_runs_only_its_scenarios() {
+	tree_make
+	echo '# full (fleet): why' >>tests/e2e/01-a.sh
+	same '1 passed, 0 failed' "$(FULL=fleet tests/run.sh | tail -n 1)"
+}
+
+test_one_variable_scales_the_deadlines() {
+	PATIENCE_SCALE=3 expect '360 360 600' bash -c '. tests/poll.sh; echo $PATIENCE $(patience_for 10) $(patience_for 200)'
+	PATIENCE_SCALE=1.5 expect_failure 2 'PATIENCE_SCALE is "1.5": use a number from 1 to 99' bash tests/poll.sh
+}
+
+test_a_check_by_jq_fails_without_input() {
+	fails jq -e . /dev/null
+	fails jq --arg a b -re . /dev/null
+	fails jq -e . <<<false
+	expect true jq -e . <<<true
+	jq . /dev/null
+}
+
+run_tests

@@ -1,0 +1,150 @@
+/* What the fields of an API report, and which image they need. */
+#include "compiler/bundle.h"
+#include "compiler/diff/diff.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "tests/support/gateway/gateway.h"
+#include "tests/support/unit.h"
+
+#define OPEN "{'match':'*','open':true}"
+#define SERVER "servers: [{url: 'http://t/api/v2'}]"
+
+static struct toolkit_inputs inputs_of(struct arena *a, const char *root, const char *fields)
+{
+	struct toolkit_document *d = arena_alloc(a, sizeof(*d));
+
+	d->name = "doc";
+	d->text = arena_printf(a,
+		"openapi: 3.0.0\ninfo: {title: T, version: v1}\n%s\nsecurity: [{own: []}]\npaths:\n"
+		"  /mcp: {get: {operationId: list, summary: List}}\n"
+		"  /files: {put: {requestBody: {content: {image/png: {}}}}}\n"
+		"  /add: {post: {operationId: add, requestBody: {content: {application/json: {schema: {type: object}}}}}}",
+		root);
+	d->n = strlen(d->text);
+	return (struct toolkit_inputs){ .documents = d,
+		.n_documents = 1,
+		.settings = toolkit_settings_default(),
+		.fields = json_format(a, fields) };
+}
+
+/* expected NULL: there is none. */
+static void assert_one_diagnostic(struct arena *a, const struct toolkit_diagnostics *found,
+	const char *expected, const char *row)
+{
+	const char *text = found->list.n > 0 ? toolkit_diagnostic_text(a, found->list.at[0]) : "";
+
+	if (found->list.n != (expected != NULL) || (expected && !strstr(text, expected)))
+		fail_msg("%s: %zu, the first: %s", row, found->list.n, text);
+}
+
+static void each_refusal_and_warning_names_its_remedy(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "{'operations':[" OPEN "]}", NULL },
+		{ "{'operations':[" OPEN ",{'match':'add','open':false}],'security':['s']}", NULL },
+		{ "{'operations':[" OPEN "],'security':['s']}", "add rules with open: false" },
+		{ "{'operations':[{'match':'add','open':false}," OPEN "]}",
+			"move that rule to the top" },
+		{ "{'operations':[{'match':'add','validation':{'requests':'none'}},{'match':'*','validation':{'responses':'none'}}]}",
+			NULL },
+		{ "{'operations':[{'match':'*','tool':{'enabled':true}}]}",
+			"one rule for each operation" },
+		{ "{'operations':[{'match':'add','validation':{'requests':'off'}}]}",
+			"use none, report or enforce" },
+		{ "{'validation':{'requests':'enforce'},'maxBodySize':'8Mi'}", NULL },
+		{ "{'validation':{'requests':'report'},'maxBodySize':'9Mi'}", NULL },
+		{ "{'validation':{'requests':'enforce'},'maxBodySize':'9Mi'}",
+			"POST /add refuses a larger one" },
+		{ "{'mcp':{'enabled':true}}", "set mcp.path" },
+		{ "{'mcp':{'enabled':true,'path':'/tools','outputSchemas':false}}", NULL },
+		{ "{'mcp':{'enabled':false,'path':'tools'}}", "a path such as /tools" },
+		{ "{'mcp':{'enabled':false,'path':'/a/../{b}'}}", "a path such as /tools" },
+		{ "{'mcp':{'enabled':false,'path':'/'}}", "a path such as /tools" },
+		{ "{'mcp':{'enabled':true,'path':'/health/a'},'basePath':'/'}",
+			"choose another path" },
+		{ "{'authHeader':{'name':'X-Token','scheme':''}}", NULL },
+		{ "{'tokenFrom':{'cookie':'__Host-id','query':'token'}}", NULL },
+		{ "{'tokenFrom':{'cookie':'a=b'}}", "a name such as access_token" },
+		{ "{'tokenFrom':{'query':''}}", "a name such as access_token" },
+		{ "{'authHeader':{'name':'Host'}}", "choose a name such as" },
+		{ "{'authHeader':{'scheme':'a b'}}", "one word such as token" },
+		{ "{'authHeader':{'scheme':'basic'}}", "needs no setting" },
+		{ "{'backends':[{'url':'http://b'}]}", "write http://b/api/v2," },
+		{ "{'backends':[{'url':'http://b/'},{'url':'http://b/v3'}]}", NULL },
+		{ "{'headers':{'request':{'set':{'Authorization':'token a'}}}}",
+			"entries header and value" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct toolkit_inputs in = inputs_of(*state, SERVER, rows[i][0]);
+		struct toolkit_scan scan;
+
+		toolkit_check_inputs(*state, &in, &scan);
+		assert_one_diagnostic(*state, &scan.diagnostics, rows[i][1], rows[i][0]);
+	}
+}
+
+static void a_setting_that_released_images_lack_needs_version_3(void **state)
+{
+	static const char *const rows[][3] = {
+		{ SERVER, "{'operations':[" OPEN "]}", "spec.operations[0].match \"*\"" },
+		{ SERVER, "{'operations':[{'match':'add','validation':{'requests':'enforce'}}]}",
+			"spec.operations[0].validation" },
+		{ SERVER, "{'mcp':{'enabled':false,'path':'/tools'}}", "spec.mcp.path" },
+		{ SERVER, "{'mcp':{'enabled':false,'outputSchemas':false}}",
+			"spec.mcp.outputSchemas" },
+		{ SERVER, "{'authHeader':{'name':'X-Token'}}", "spec.authHeader" },
+		{ SERVER, "{'encodedSemicolons':true}", "spec.encodedSemicolons" },
+		{ SERVER, "{'headers':{'request':{'set':{'X-Forwarded-Prefix':'/a'}}}}",
+			"a rule for the header X-Forwarded-Prefix" },
+		{ SERVER "\nx-wso2-auth-header: {scheme: token}", "{}", "x-wso2-auth-header" },
+		{ SERVER "\nx-wso2-auth-header: X-Token", "{}", NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct toolkit_inputs in = inputs_of(*state, rows[i][0], rows[i][1]);
+		struct toolkit_scan scan;
+		struct stage_need need;
+
+		toolkit_scan(*state, &in, &scan);
+		need = stage_need_of(*state, &in, &scan);
+		if (need.version != (rows[i][2] ? 3 : 1) || !str_eq(need.setting, rows[i][2]))
+			fail_msg("row %zu: %d for %s", i, need.version, need.setting);
+	}
+}
+
+static void diff_reports_the_settings_that_lock_callers_out(void **state)
+{
+	static const char *const rows[][3] = {
+		{ "{}", "{'authHeader':{'scheme':'token'}}", NULL },
+		{ "{}", "{'tokenFrom':{'query':'token'}}", NULL },
+		{ "{'tokenFrom':{'query':'token'}}", "{'tokenFrom':{'cookie':'token'}}",
+			"get 401 now" },
+		{ "{'authHeader':{'scheme':'token'}}", "{}", "get 401 now" },
+		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
+		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
+		{ "{'mcp':{'enabled':true,'path':'/a'}}", "{'mcp':{'enabled':true,'path':'/b'}}",
+			"moved from /a to /b" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct toolkit_inputs old = inputs_of(*state, SERVER, rows[i][0]);
+		const struct toolkit_inputs fresh = inputs_of(*state, SERVER, rows[i][1]);
+		struct toolkit_diagnostics found = { 0 };
+
+		toolkit_diff(*state, &old, &fresh, &found, NULL);
+		assert_one_diagnostic(*state, &found, rows[i][2], rows[i][1]);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_ARENA(each_refusal_and_warning_names_its_remedy),
+		WITH_ARENA(a_setting_that_released_images_lack_needs_version_3),
+		WITH_ARENA(diff_reports_the_settings_that_lock_callers_out),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,232 @@
+/* The table of settings and the API's CRD: what is generated from them, and that they agree. */
+#include "compiler/conf.h"
+#include "compiler/setting/extension.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+#include "tests/support/gateway/gateway.h"
+#include "tests/support/golden.h"
+#include "tests/support/unit.h"
+
+#define API_CRD "deploy/crds/apis.yaml"
+
+enum {
+	SPEC_INDENT = 16,
+	MANY = 20000, /* more entries than any list may have */
+};
+
+static struct model table;
+
+#define rows_foreach(row)                                                                          \
+	for (const struct setting_row *row = table.settings;                                       \
+		(row) < table.settings + table.n_settings; (row)++)
+
+static const struct json *spec_properties(struct arena *a)
+{
+	const char *text = test_file(a, API_CRD, NULL);
+	struct err err;
+	const struct json *crd = yaml_parse(a, text, strlen(text), NULL, &err);
+
+	return json_path(json_first(json_path(crd, "spec", "versions", NULL)), "schema",
+		"openAPIV3Schema", "properties", "spec", "properties", NULL);
+}
+
+static const struct json *rule_properties(const struct json *spec)
+{
+	return json_path(spec, "operations", "items", "properties", NULL);
+}
+
+/* The file up to the end of the mark. */
+static struct str head_of(struct arena *a, const char *path, const char *mark)
+{
+	const char *text = test_file(a, path, NULL);
+	struct str s;
+
+	assert_non_null(strstr(text, mark));
+	str_init(&s, a, JSON_MAX_TEXT);
+	str_addn(&s, text, (size_t)(strstr(text, mark) - text) + strlen(mark));
+	return s;
+}
+
+static void schema_copy(struct str *to, const char *crd, const char *field)
+{
+	const char *line = strstr(crd, arena_printf(to->arena, "\n%*s%s:", SPEC_INDENT, "", field));
+
+	assert_non_null(line);
+	do {
+		const int n = (int)strcspn(++line, "\n");
+
+		str_addf(to, "    %.*s\n", n, line);
+		line += n;
+	} while (strspn(line + 1, " ") > SPEC_INDENT);
+}
+
+static void the_crd_of_policies_has_the_schemas_of_the_api(void **state)
+{
+	static const char path[] = "deploy/crds/apipolicies.yaml";
+	struct str s = head_of(*state, path, "&settings\n");
+
+	rows_foreach(row)
+	{
+		if (row->levels & SETTING_IN_POLICY)
+			schema_copy(&s, test_file(*state, API_CRD, NULL), row->field);
+	}
+	str_add(&s, strstr(test_file(*state, path, NULL), "                overrides:"));
+	golden_file(*state, path, s.ptr);
+}
+
+/* ---- the manual ---- */
+
+static void values_add(struct str *s, const struct json *schema)
+{
+	const char *type = json_get_str(schema, "type");
+	const int64_t most =
+		json_get_int(schema, "maxItems", json_get_int(schema, "maxProperties", 0));
+
+	json_foreach (word, json_get(schema, "enum"))
+		str_addf(s, "`%s`%s", json_str(word), json_next(word) ? ", " : "");
+	if (json_get(schema, "maximum"))
+		str_addf(s, "%d to %d", (int)json_get_int(schema, "minimum", 0),
+			(int)json_get_int(schema, "maximum", 0));
+	else if (!json_get(schema, "enum"))
+		str_add(s, type ? type : "quantity");
+	if (most > 0)
+		str_addf(s, " of %d to %d", (int)json_get_int(schema, "minItems", 0), (int)most);
+}
+
+static void members_add(struct str *s, const char *path, const struct json *schema)
+{
+	const struct json *items = json_get(schema, "items");
+
+	str_addf(s, "| `%s` | ", path);
+	values_add(s, schema);
+	str_add(s, " | ");
+	for (const char *c = json_get_str(schema, "description"); *c; c++)
+		str_addf(s, *c == '*' ? "\\%c" : "%c", *c);
+	str_add(s, " |\n");
+	json_foreach (member, json_get(items ? items : schema, "properties"))
+		members_add(s,
+			arena_printf(
+				s->arena, "%s%s.%s", path, items ? "[]" : "", json_key(member)),
+			member);
+}
+
+static void the_manual_has_each_setting(void **state)
+{
+	static const char path[] = "docs/reference/settings.md";
+	static const char *const merges[] = { [MERGE_REPLACES] = "replaces",
+		[MERGE_WHOLE_DEFAULT] = "whole default",
+		[MERGE_MEMBERS] = "by member",
+		[MERGE_ADDS] = "adds" };
+	const struct json *spec = spec_properties(*state);
+	struct str s = head_of(*state, path, "\n## All settings\n\n");
+
+	str_add(&s,
+		"| Field | Extension | API | Rule | Policy | Merge | `stageVersion` |\n|---|---|---|---|---|---|---|\n");
+	rows_foreach(row)
+	{
+		assert_in_range(row->since, row->field ? 2 : 1, STAGE_VERSION);
+		if (row->field)
+			str_addf(&s, "| `%s` | `%s` | %s | %s | %s | %s | %d |\n", row->field,
+				row->name, json_get(spec, row->field) ? "yes" : "",
+				json_get(rule_properties(spec), row->field) ? "yes" : "",
+				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge],
+				row->since);
+	}
+	str_add(&s, "\n## Values\n\n| Field of `spec` | Values | Meaning |\n|---|---|---|\n");
+	json_foreach (schema, spec)
+		if (setting_has_field(&table, json_key(schema), EXTENSION_AT_ROOT) ||
+			str_eq(json_key(schema), "operations"))
+			members_add(&s, json_key(schema), schema);
+	golden_file(*state, path, s.ptr);
+}
+
+/* ---- bounds ---- */
+
+/* A member of the fields, with the YAML around its value. */
+struct slot {
+	const char *path, *before, *after;
+};
+
+/* n: the value of an integer, or the length of a list. */
+static bool compiler_refuses(struct arena *a, struct slot at, bool is_list, int64_t n)
+{
+	static const char text[] =
+		"{openapi: 3.0.0, info: {title: T, version: v1}, paths: {/a: {get: {}}}}";
+	const struct toolkit_document d = { .name = "doc", .text = text, .n = strlen(text) };
+	struct toolkit_inputs in = { .documents = &d, .n_documents = 1 };
+	struct toolkit_scan scan;
+	struct err err;
+	struct str s;
+
+	str_init(&s, a, JSON_MAX_TEXT);
+	str_addf(&s, "%s%s", at.before, is_list ? "[" : arena_printf(a, "%lld", (long long)n));
+	for (int64_t i = 0; is_list && i < n; i++)
+		str_add(&s, "10.0.0.0/8, ");
+	str_addf(&s, "%s%s", is_list ? "]" : "", at.after);
+	in.fields = yaml_parse(a, s.ptr, s.len, NULL, &err);
+	assert_non_null(in.fields);
+	toolkit_scan(a, &in, &scan);
+	vec_foreach (const struct toolkit_diagnostic *, x, &scan.diagnostics.list)
+		if (x->severity == TOOLKIT_ERROR && str_eq(x->path, at.path))
+			return true;
+	return false;
+}
+
+static void bounds_compare(struct arena *a, struct slot at, const struct json *schema, bool is_list)
+{
+	const int64_t least = json_get_int(schema, is_list ? "minItems" : "minimum", 0);
+	const int64_t most =
+		json_get_int(schema, is_list ? "maxItems" : "maximum", is_list ? MANY : INT32_MAX);
+
+	if (compiler_refuses(a, at, is_list, least) || compiler_refuses(a, at, is_list, most) ||
+		(least > 0 && !compiler_refuses(a, at, is_list, least - 1)) ||
+		(most != MANY && !compiler_refuses(a, at, is_list, most + 1)))
+		fail_msg("%s has other bounds in " API_CRD " than in its reader", at.path);
+}
+
+static const char *required_members(const char *path)
+{
+	if (str_eq(path, "spec.backends[0]"))
+		return "url: 'http://b', ";
+	return str_eq(path, "spec.operations[0]") ? "match: '*', " : "";
+}
+
+static void member_compare(struct arena *a, struct slot around, const struct json *schema)
+{
+	const struct json *items = json_get(schema, "items");
+	struct slot at = { arena_printf(a, "%s.%s", around.path, json_key(schema)),
+		arena_printf(a, "%s{%s%s: ", around.before, required_members(around.path),
+			json_key(schema)),
+		arena_printf(a, "}%s", around.after) };
+
+	if (items || str_eq(json_get_str(schema, "type"), "integer"))
+		bounds_compare(a, at, schema, items != NULL);
+	if (items)
+		at = (struct slot){ arena_printf(a, "%s[0]", at.path),
+			arena_printf(a, "%s[", at.before), arena_printf(a, "]%s", at.after) };
+	json_foreach (member, json_get(items ? items : schema, "properties"))
+		member_compare(a, at, member);
+}
+
+static void the_crd_has_the_bounds_of_the_readers(void **state)
+{
+	json_foreach (schema, spec_properties(*state))
+		if (setting_has_field(&table, json_key(schema), EXTENSION_AT_ROOT) ||
+			str_eq(json_key(schema), "operations"))
+			member_compare(*state, (struct slot){ "spec", "", "" }, schema);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_ARENA(the_crd_of_policies_has_the_schemas_of_the_api),
+		WITH_ARENA(the_manual_has_each_setting),
+		WITH_ARENA(the_crd_has_the_bounds_of_the_readers),
+	};
+
+	extensions_attach(&table);
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
