@@ -82,14 +82,6 @@ const char *kind_in_manifests(enum kind kind)
 	return kind == KIND_KNATIVE_SERVICE ? "Service" : kind_info(kind)->kind;
 }
 
-enum kind kind_by_token(const char *token)
-{
-	for (enum kind k = KIND_API; k < KIND_COUNT; k++)
-		if (kinds[k].token && str_eq(kinds[k].token, token))
-			return k;
-	return KIND_NONE;
-}
-
 bool kind_is_ours(enum kind kind)
 {
 	return kind >= KIND_API && kind <= KIND_RATE_LIMITING;

@@ -61,8 +61,7 @@ struct kind_info {
 const struct kind_info *kind_info(enum kind kind);
 
 /* KIND_NONE when unknown. */
-enum kind kind_by_name(const char *kind);   /* "ConfigMap" */
-enum kind kind_by_token(const char *token); /* "ratelimiting" */
+enum kind kind_by_name(const char *kind); /* "ConfigMap" */
 
 /* In manifests a KnativeService is a Service, and a KubernetesGateway a Gateway: of other groups.
  */

@@ -135,14 +135,6 @@ void probe_free(struct probe *p)
 	free(p);
 }
 
-int probe_port(const struct probe *p)
-{
-	const union MHD_DaemonInfo *info =
-		MHD_get_daemon_info(p->daemon, MHD_DAEMON_INFO_BIND_PORT);
-
-	return info ? info->port : 0;
-}
-
 void probe_alive(struct probe *p)
 {
 	if (p)

@@ -15,10 +15,9 @@
 struct err;
 struct probe;
 
-/* port 0: any free one (probe_port tells). NULL on failure. */
+/* port 0: any free one. NULL on failure. */
 struct probe *probe_new(int port, struct err *err) MUST_CHECK;
 void probe_free(struct probe *p); /* accepts NULL */
-int probe_port(const struct probe *p);
 
 /* Called by the loop once per turn; all three accept a NULL probe. */
 void probe_alive(struct probe *p);

@@ -51,11 +51,6 @@ size_t share_members_away(const struct share *s)
 	return s->memory->n_away;
 }
 
-const unsigned char *share_address(const struct share *s)
-{
-	return s->memory->members[MEMBER_SELF].address;
-}
-
 bool share_is_met(const struct share *s)
 {
 	return s->memory->is_met;

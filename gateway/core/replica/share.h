@@ -112,7 +112,6 @@ struct share_memory *share_memory_init(void *memory, size_t counters, uint64_t i
 /* ---- members: number 0 is this replica ---- */
 
 uint64_t share_id(const struct share *s);
-const unsigned char *share_address(const struct share *s);
 size_t share_members(const struct share *s); /* with those that are away */
 size_t share_members_away(const struct share *s);
 
