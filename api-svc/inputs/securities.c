@@ -284,10 +284,7 @@ static const struct json *bound_schemes(const struct inputs *in)
 /* A scheme that once had its own Security never falls back to the default. */
 static bool scheme_is_bound(const struct inputs *in, const char *name)
 {
-	json_foreach (bound, bound_schemes(in))
-		if (str_eq(json_str(bound), name))
-			return true;
-	return false;
+	return json_has_str(bound_schemes(in), name);
 }
 
 static void schemes_bind(

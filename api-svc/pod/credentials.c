@@ -9,6 +9,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/base/vec.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
@@ -50,14 +51,6 @@ static struct vec wanted(const struct inputs *in)
 		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
 			vec_add(in->arena, &ret, (void *)(uintptr_t)in->securities[i].name);
 	return ret;
-}
-
-static bool contains(const struct vec *names, const char *name)
-{
-	vec_foreach (const char *, have, names)
-		if (str_eq(have, name))
-			return true;
-	return false;
 }
 
 void credentials_need(const struct inputs *in, struct needs *n)
@@ -102,7 +95,7 @@ void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	vec_foreach (const char *, security, &used)
 		copy(p, in, security);
 	vec_foreach (const char *, security, &copies) {
-		if (contains(&used, security))
+		if (vec_has_str(&used, security))
 			continue;
 		if (rolled_out)
 			plan_delete(p,

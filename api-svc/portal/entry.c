@@ -27,17 +27,9 @@ struct entry {
 	const struct contract_api *api; /* what the contract has of the document; NULL: nothing */
 };
 
-static bool has_text(const struct json *list, const char *text)
-{
-	json_foreach (v, list)
-		if (str_eq(json_str(v), text))
-			return true;
-	return false;
-}
-
 static void add_once(struct arena *a, struct json *list, const char *text)
 {
-	if (!has_text(list, text))
+	if (!json_has_str(list, text))
 		json_add_str(a, list, text);
 }
 

@@ -316,10 +316,7 @@ static struct entry entry_of(const struct model_security *s, size_t number)
 
 static bool name_has_scope(const struct model_name *n, const char *scope)
 {
-	vec_foreach (const char *, own, &n->scopes)
-		if (str_eq(own, scope))
-			return true;
-	return false;
+	return vec_has_str(&n->scopes, scope);
 }
 
 /* Beside a token, a key needs only the scopes that the document lists for it. */

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "compiler/openapi/reference.h"
-#include "compiler/openapi/spelling.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -57,7 +56,7 @@ bool keyword_is_annotation(const char *keyword)
 		"externalDocs", "summary", "title" };
 
 	return !keyword || str_starts(keyword, "x-") ||
-	       word_is_among(keyword, words, ARRAY_LEN(words));
+	       str_is_among(keyword, words, ARRAY_LEN(words));
 }
 
 bool schema_is_false(const struct json *schema)

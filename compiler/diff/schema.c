@@ -2,7 +2,6 @@
 
 #include "compiler/diff/null.h"
 #include "compiler/diff/variant.h"
-#include "compiler/openapi/spelling.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -20,8 +19,8 @@ static bool keyword_has_rule(const char *keyword)
 		"nullable", "oneOf", "properties", "readOnly", "required", "type", "writeOnly",
 		"xml", "allowEmptyValue", "collectionFormat", "in", "name" };
 
-	return word_is_among(keyword, words, ARRAY_LEN(words)) ||
-	       word_is_among(keyword, bounds, ARRAY_LEN(bounds));
+	return str_is_among(keyword, words, ARRAY_LEN(words)) ||
+	       str_is_among(keyword, bounds, ARRAY_LEN(bounds));
 }
 
 /* ---- types and values ---- */

@@ -259,7 +259,7 @@ static void root_check_fields(struct reader *r, struct place root)
 	fields_check_extensible(r, root, known, ARRAY_LEN(known));
 	json_foreach (v, root.at)
 		if (r->swagger2 ? str_eq(json_key(v), "servers")
-				: word_is_among(json_key(v), of_swagger2, ARRAY_LEN(of_swagger2)))
+				: str_is_among(json_key(v), of_swagger2, ARRAY_LEN(of_swagger2)))
 			reader_warn(r, "UnknownField", place_member(r, root, v),
 				"is a field of %s, ignored; use %s",
 				r->swagger2 ? "OpenAPI 3" : "Swagger 2",

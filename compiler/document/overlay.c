@@ -78,7 +78,7 @@ static bool fields_are_known(struct reader *r, struct place p, const char *const
 		return reader_refuse(
 			r, "InvalidOverlay", p, "%s, expected an object", json_type_name(p.at));
 	json_foreach (v, p.at) {
-		if (word_is_among(json_key(v), known, n) || key_is_extension(json_key(v)))
+		if (str_is_among(json_key(v), known, n) || key_is_extension(json_key(v)))
 			continue;
 		for (size_t i = 1; i < n; i++)
 			list = arena_printf(r->a, "%s, %s", list, known[i]);

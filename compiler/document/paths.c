@@ -218,7 +218,7 @@ static void check_other(struct reader *r, struct place p)
 		"$ref" };
 	const char *key = json_key(p.at);
 
-	if (word_is_among(key, known, ARRAY_LEN(known)) || key_is_extension(key) ||
+	if (str_is_among(key, known, ARRAY_LEN(known)) || key_is_extension(key) ||
 		misplaced_warn(r, p))
 		return;
 	if (str_eq(key, "trace"))

@@ -1,6 +1,5 @@
 #include "compiler/explain/lines.h"
 
-#include "compiler/openapi/spelling.h"
 #include "compiler/policy/apply.h"
 #include "compiler/setting/security.h"
 #include "gateway/core/auth/claim_rule.h"
@@ -280,7 +279,7 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	struct merged own = { 0 };
 
 	/* A default yields to the timeout and retries of a backend. */
-	if (word_is_among(row->field, elsewhere, ARRAY_LEN(elsewhere)) ||
+	if (str_is_among(row->field, elsewhere, ARRAY_LEN(elsewhere)) ||
 		(str_eq(row->field, "timeoutSeconds") && op->timeout_ms == 0) ||
 		(str_eq(row->field, "retries") && op->attempts == 0))
 		return;

@@ -5,7 +5,6 @@
 #include "compiler/bundle.h"
 #include "compiler/learn/correction.h"
 #include "compiler/learn/unknown_call.h"
-#include "compiler/openapi/spelling.h"
 #include "gateway/core/refusal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -148,7 +147,7 @@ static unsigned int cause_values(const struct json *cause)
 	const char *keyword = text_get(cause, "keyword");
 	const unsigned int got = values_named(text_get(cause, "got"));
 
-	if (word_is_among(keyword, of_values, ARRAY_LEN(of_values)))
+	if (str_is_among(keyword, of_values, ARRAY_LEN(of_values)))
 		return got & (VALUE_NULL | VALUES_EMPTY_STRING);
 	return str_eq(keyword, "type") ? got : 0;
 }

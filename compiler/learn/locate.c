@@ -3,7 +3,6 @@
 #include <ctype.h>
 
 #include "compiler/openapi/reference.h"
-#include "compiler/openapi/spelling.h"
 #include "compiler/schema/lower.h"
 #include "gateway/core/validate/media.h"
 #include "gateway/schema/schema.h"
@@ -135,7 +134,7 @@ static void steps_follow(
 			(keyword_has_schemas(keyword) || str_eq(keyword, "discriminator"));
 
 		s = step_take(all, s, keyword, has_name ? steps.at[i++] : NULL);
-		if (!word_is_among(keyword, in_place, ARRAY_LEN(in_place))) {
+		if (!str_is_among(keyword, in_place, ARRAY_LEN(in_place))) {
 			use = s.place.at;
 			ret->parameter = NULL;
 		}

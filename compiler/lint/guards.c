@@ -7,15 +7,8 @@
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"
+#include "lib/base/vec.h"
 #include "lib/json/json.h"
-
-static bool texts_contain(const struct vec *texts, const char *text)
-{
-	vec_foreach (const char *, other, texts)
-		if (str_eq(other, text))
-			return true;
-	return false;
-}
 
 /* One of needed that had lacks; NULL: none. Without needs_all, any one of them is enough. */
 static const char *text_lacking(const struct vec *needed, bool needs_all, const struct vec *had)
@@ -23,7 +16,7 @@ static const char *text_lacking(const struct vec *needed, bool needs_all, const 
 	const char *lacking = NULL;
 
 	vec_foreach (const char *, text, needed)
-		if (!texts_contain(had, text))
+		if (!vec_has_str(had, text))
 			lacking = lacking ? lacking : text;
 		else if (!needs_all)
 			return NULL;

@@ -25,7 +25,7 @@ static bool member_is_opaque(const struct reader *r, const struct json *v)
 	const char *key = json_key(v);
 
 	return key && (key_is_extension(key) || model_method_of(r, key) != METHOD_OTHER ||
-			      word_is_among(key, keys, ARRAY_LEN(keys)));
+			      str_is_among(key, keys, ARRAY_LEN(keys)));
 }
 
 /* Spares the walk a path for each value of a large document. */

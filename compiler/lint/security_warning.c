@@ -130,7 +130,7 @@ static void key_scheme_check(struct reader *r, const struct model_name *n)
 	const struct place scheme = security_scheme_declared(r, n->name);
 	const struct place in = place_get(r, scheme, "in");
 
-	if (in.at && !word_is_among(json_str(in.at), places, ARRAY_LEN(places)))
+	if (in.at && !str_is_among(json_str(in.at), places, ARRAY_LEN(places)))
 		reader_warn(r, "UnknownValue", in,
 			"is ignored, so the key is read from a header; write header, query or cookie");
 	if (str_empty(n->place_name))

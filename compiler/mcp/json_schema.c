@@ -3,7 +3,6 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "compiler/openapi/spelling.h"
 #include "gateway/schema/value.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -94,12 +93,12 @@ static enum keyword_kind keyword_kind(const struct export *e, const struct json 
 
 	if (str_eq(key, "description"))
 		return json_is_str(member) ? KEYWORD_VALUE : KEYWORD_DROPPED;
-	if (e->asserts && word_is_among(key, of_shape, ARRAY_LEN(of_shape)))
+	if (e->asserts && str_is_among(key, of_shape, ARRAY_LEN(of_shape)))
 		return !str_eq(key, "enum") || json_is_array(member) ? KEYWORD_VALUE
 								     : KEYWORD_DROPPED;
-	if (word_is_among(key, of_limits, ARRAY_LEN(of_limits)))
+	if (str_is_among(key, of_limits, ARRAY_LEN(of_limits)))
 		return e->is_response ? KEYWORD_DROPPED : KEYWORD_VALUE;
-	if (word_is_among(key, lists, ARRAY_LEN(lists)))
+	if (str_is_among(key, lists, ARRAY_LEN(lists)))
 		return json_is_array(member) && json_first(member) ? KEYWORD_SCHEMAS
 								   : KEYWORD_DROPPED;
 	if (str_eq(key, "properties") || (e->asserts && str_eq(key, "patternProperties")))
@@ -401,7 +400,7 @@ static bool keyword_only_describes(const char *key)
 {
 	static const char *const keys[] = { "description", "default", "deprecated", "examples" };
 
-	return word_is_among(key, keys, ARRAY_LEN(keys));
+	return str_is_among(key, keys, ARRAY_LEN(keys));
 }
 
 /* `own` has the keywords beside the reference. */

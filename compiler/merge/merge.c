@@ -5,7 +5,6 @@
 #include "compiler/document/openapi.h"
 #include "compiler/openapi/reference.h"
 #include "compiler/openapi/resource.h"
-#include "compiler/openapi/spelling.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/map.h"
@@ -351,11 +350,11 @@ static enum kind field_kind(const char *key)
 
 	if (str_eq(key, "schema") || str_eq(key, "itemSchema"))
 		return KIND_SCHEMA;
-	if (word_is_among(key, schemas, ARRAY_LEN(schemas)))
+	if (str_is_among(key, schemas, ARRAY_LEN(schemas)))
 		return KIND_SCHEMAS;
-	if (word_is_among(key, names, ARRAY_LEN(names)))
+	if (str_is_among(key, names, ARRAY_LEN(names)))
 		return KIND_NAMES;
-	return word_is_among(key, data, ARRAY_LEN(data)) ? KIND_DATA : KIND_FIELDS;
+	return str_is_among(key, data, ARRAY_LEN(data)) ? KIND_DATA : KIND_FIELDS;
 }
 
 static enum kind keyword_kind(const char *key)

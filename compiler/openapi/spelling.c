@@ -12,14 +12,6 @@ enum {
 	STEM = 8,	/* longer than a vendor's prefix such as "x-wso2-" */
 };
 
-bool word_is_among(const char *word, const char *const *words, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (str_eq(words[i], word))
-			return true;
-	return false;
-}
-
 static bool letter_eq(char x, char y)
 {
 	return tolower((unsigned char)x) == tolower((unsigned char)y);
@@ -67,13 +59,13 @@ void field_warn_unknown(struct reader *r, struct place p)
 void fields_check(struct reader *r, struct place p, const char *const *known, size_t n)
 {
 	json_foreach (v, p.at)
-		if (json_is_object(p.at) && !word_is_among(json_key(v), known, n))
+		if (json_is_object(p.at) && !str_is_among(json_key(v), known, n))
 			field_warn_unknown(r, place_member(r, p, v));
 }
 
 void fields_check_extensible(struct reader *r, struct place p, const char *const *known, size_t n)
 {
 	json_foreach (v, p.at)
-		if (!key_is_extension(json_key(v)) && !word_is_among(json_key(v), known, n))
+		if (!key_is_extension(json_key(v)) && !str_is_among(json_key(v), known, n))
 			field_warn_unknown(r, place_member(r, p, v));
 }

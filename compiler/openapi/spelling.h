@@ -4,8 +4,6 @@
 
 #include "compiler/openapi/reader.h"
 
-bool word_is_among(const char *word, const char *const *words, size_t n);
-
 /* Equal but for case and a slip of the keyboard. Accepts NULL as word. */
 bool word_is_close(const char *word, const char *known);
 

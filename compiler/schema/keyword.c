@@ -85,10 +85,7 @@ static bool type_is_known(const struct json *v)
 	static const char *const types[] = { "string", "number", "integer", "boolean", "object",
 		"array", "null" };
 
-	for (size_t i = 0; i < ARRAY_LEN(types); i++)
-		if (str_eq(json_str(v), types[i]))
-			return true;
-	return false;
+	return str_is_among(json_str(v), types, ARRAY_LEN(types));
 }
 
 struct json *keyword_type(struct keyword_reader *k, struct place p)

@@ -6,6 +6,7 @@
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/base/vec.h"
 #include "lib/json/json.h"
 
 enum {
@@ -108,19 +109,11 @@ const struct resources api_resource_paths = { "spec.resources.requests.cpu",
 	"spec.resources.requests.memory", "spec.resources.limits.cpu",
 	"spec.resources.limits.memory" };
 
-static bool vec_has(const struct vec *v, const char *text)
-{
-	vec_foreach (const char *, have, v)
-		if (str_eq(have, text))
-			return true;
-	return false;
-}
-
 static void decode_definitions(struct arena *a, const struct json *definition,
 	const struct written *w, struct api *ret, struct findings *f)
 {
 	vec_foreach (char *, name, &w->configmaps) {
-		if (!vec_has(&ret->definitions, name))
+		if (!vec_has_str(&ret->definitions, name))
 			vec_add(a, &ret->definitions, name);
 	}
 	if (json_len(json_get(definition, "swaggerConfigmapNames")) == 0) {

@@ -16,20 +16,12 @@ bool apictl_created(const struct json *config_map)
 	return str_eq(meta_annotation(config_map, ANNOTATION_CREATED_BY), APICTL);
 }
 
-static bool list_has(const struct json *list, const char *text)
-{
-	json_foreach (entry, list)
-		if (str_eq(json_str(entry), text))
-			return true;
-	return false;
-}
-
 bool apictl_api_names(const struct json *api, const char *config_map)
 {
 	const struct json *definition = json_path(api, "spec", "definition", NULL);
 
 	return str_eq(json_get_str(definition, "configmapName"), config_map) ||
-	       list_has(json_get(definition, "swaggerConfigmapNames"), config_map) ||
-	       list_has(json_get(definition, "overlays"), config_map) ||
-	       list_has(json_get(definition, "hooks"), config_map);
+	       json_has_str(json_get(definition, "swaggerConfigmapNames"), config_map) ||
+	       json_has_str(json_get(definition, "overlays"), config_map) ||
+	       json_has_str(json_get(definition, "hooks"), config_map);
 }

@@ -119,6 +119,14 @@ bool str_eq_nocase(const char *a, const char *b)
 	return a == b || (a && b && strcasecmp(a, b) == 0);
 }
 
+bool str_is_among(const char *text, const char *const *list, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (str_eq(list[i], text))
+			return true;
+	return false;
+}
+
 char *str_lower(struct arena *a, const char *text)
 {
 	char *copy = arena_dup(a, text);

@@ -41,6 +41,7 @@ MUST_CHECK bool str_ok(const struct str *s, const char *what, struct err *err);
 
 bool str_eq(const char *a, const char *b); /* NULL equals only NULL */
 bool str_eq_nocase(const char *a, const char *b);
+bool str_is_among(const char *text, const char *const *list, size_t n);
 char *str_lower(struct arena *a, const char *text); /* a copy; NULL stays NULL */
 bool str_starts(const char *text, const char *prefix);
 bool str_ends(const char *text, const char *suffix);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 
 void vec_add(struct arena *a, struct vec *v, void *item)
 {
@@ -16,4 +17,12 @@ void vec_add(struct arena *a, struct vec *v, void *item)
 		v->cap = cap;
 	}
 	v->at[v->n++] = item;
+}
+
+bool vec_has_str(const struct vec *v, const char *text)
+{
+	vec_foreach (const char *, item, v)
+		if (str_eq(item, text))
+			return true;
+	return false;
 }

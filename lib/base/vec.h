@@ -2,6 +2,7 @@
 #ifndef LIB_BASE_VEC_H
 #define LIB_BASE_VEC_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct arena;
@@ -13,6 +14,9 @@ struct vec {
 };
 
 void vec_add(struct arena *a, struct vec *v, void *item);
+
+/* Reports whether a vector of strings contains the text. */
+bool vec_has_str(const struct vec *v, const char *text);
 
 /* vec_foreach (struct object *, o, &plan->applies) { … } */
 #define vec_foreach(type, var, v)                                                                  \

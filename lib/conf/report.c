@@ -84,10 +84,7 @@ static void add_kept(struct arena *a, struct json *report, const struct conf_inp
 
 static bool gives_all_images_credentials(const struct conf *c)
 {
-	vec_foreach (const char *, repository, &c->registry.images_with_credentials)
-		if (str_eq(repository, "*"))
-			return true;
-	return false;
+	return vec_has_str(&c->registry.images_with_credentials, "*");
 }
 
 /* Keys that an upgrade leaves weaker than a new installation has them, and a public registry. */

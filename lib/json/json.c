@@ -4,6 +4,7 @@
 #include <stdarg.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 #include "lib/json/node.h"
 
 const struct json *json_get(const struct json *object, const char *key)
@@ -167,4 +168,12 @@ const struct json *json_next(const struct json *member)
 bool json_equal(const struct json *x, const struct json *y)
 {
 	return cJSON_Compare(raw_const(x), raw_const(y), 1);
+}
+
+bool json_has_str(const struct json *array, const char *text)
+{
+	json_foreach (element, array)
+		if (str_eq(json_str(element), text))
+			return true;
+	return false;
 }

@@ -67,6 +67,9 @@ const struct json *json_next(const struct json *member);
 
 #define json_foreach(var, v) for (const struct json *var = json_first(v); var; var = json_next(var))
 
+/* Reports whether one of the elements is this string. */
+bool json_has_str(const struct json *array, const char *text);
+
 bool json_equal(const struct json *x, const struct json *y); /* ignores the order of members */
 
 /* ---- building: children are moved into the parent and must not stand anywhere else ---- */

@@ -8,14 +8,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-static bool one_of(const char *text, const char *const *words, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (strcmp(text, words[i]) == 0)
-			return true;
-	return false;
-}
-
 static bool all_in(const char *text, const char *digits)
 {
 	return *text && text[strspn(text, digits)] == '\0';
@@ -80,11 +72,11 @@ struct json *scalar_resolve(struct arena *a, const char *text)
 	static const char *const yes[] = { "true", "True", "TRUE" };
 	static const char *const no[] = { "false", "False", "FALSE" };
 
-	if (one_of(text, null, ARRAY_LEN(null)))
+	if (str_is_among(text, null, ARRAY_LEN(null)))
 		return json_null(a);
-	if (one_of(text, yes, ARRAY_LEN(yes)))
+	if (str_is_among(text, yes, ARRAY_LEN(yes)))
 		return json_boolean(a, true);
-	if (one_of(text, no, ARRAY_LEN(no)))
+	if (str_is_among(text, no, ARRAY_LEN(no)))
 		return json_boolean(a, false);
 	return number(a, text);
 }

@@ -4,6 +4,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/base/vec.h"
 #include "lib/json/json.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
@@ -26,20 +27,12 @@ const char *owner_group(const char *owner)
 	return owner && str_starts(owner, GROUP_PREFIX) ? owner + strlen(GROUP_PREFIX) : NULL;
 }
 
-static bool texts_contain(const struct vec *texts, const char *text)
-{
-	vec_foreach (const char *, other, texts)
-		if (str_eq(other, text))
-			return true;
-	return false;
-}
-
 bool owner_includes(const char *owner, const struct caller *c)
 {
 	const char *group = owner_group(owner);
 
 	if (group)
-		return c->user && c->role != ROLE_CUSTOMER && texts_contain(&c->groups, group);
+		return c->user && c->role != ROLE_CUSTOMER && vec_has_str(&c->groups, group);
 	return c->user && str_eq(owner, c->user);
 }
 
@@ -52,7 +45,7 @@ struct vec owners_of_caller(struct arena *a, const struct caller *c)
 	vec_foreach (const char *, group, &c->groups) {
 		const char *owner = owner_of_group(a, group);
 
-		if (owner_includes(owner, c) && !texts_contain(&owners, owner))
+		if (owner_includes(owner, c) && !vec_has_str(&owners, owner))
 			vec_add(a, &owners, arena_dup(a, owner));
 	}
 	return owners;

@@ -65,14 +65,6 @@ static const char *browser(struct txn *t)
 	return known && strlen(known) == strlen(fresh) ? known : fresh;
 }
 
-static bool has(const struct json *list, const char *text)
-{
-	json_foreach (v, list)
-		if (str_eq(json_str(v), text))
-			return true;
-	return false;
-}
-
 static void go(struct txn *t, const struct provider *p, const struct json *metadata,
 	const char *own, const char *to, bool is_registration)
 {
@@ -95,11 +87,12 @@ static void go(struct txn *t, const struct provider *p, const struct json *metad
 	add(&url, "redirect_uri", arena_printf(t->arena, "%s/auth/callback", own));
 	/* Where there is a scope for groups, the claim comes with it only. */
 	add(&url, "scope",
-		has(json_get(metadata, "scopes_supported"), "groups")
+		json_has_str(json_get(metadata, "scopes_supported"), "groups")
 			? "openid profile email groups"
 			: "openid profile email");
 	/* Initiating User Registration 1.0. Other providers link to it from their sign-in page. */
-	if (is_registration && has(json_get(metadata, "prompt_values_supported"), "create"))
+	if (is_registration &&
+		json_has_str(json_get(metadata, "prompt_values_supported"), "create"))
 		add(&url, "prompt", "create");
 	add(&url, "state", state);
 	add(&url, "nonce", nonce_of(t, state));

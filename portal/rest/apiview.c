@@ -64,14 +64,6 @@ static const char *auth_type(const struct json *document, const struct json *o)
 	return type && !str_eq(type, OPEN) ? type : "Application & Application User";
 }
 
-static bool has_text(const struct json *list, const char *text)
-{
-	json_foreach (item, list)
-		if (str_eq(json_str(item), text))
-			return true;
-	return false;
-}
-
 /* Any one of them suffices. */
 static struct json *scopes_of(struct arena *a, const struct json *document, const struct json *o)
 {
@@ -85,7 +77,7 @@ static struct json *scopes_of(struct arena *a, const struct json *document, cons
 	json_foreach (entry, json_get(json_get(o, "security") ? o : document, "security"))
 		json_foreach (scheme, entry)
 			json_foreach (word, scheme)
-				if (json_str(word) && !has_text(list, json_str(word)))
+				if (json_str(word) && !json_has_str(list, json_str(word)))
 					json_add_str(a, list, json_str(word));
 	return list;
 }

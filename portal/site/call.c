@@ -34,10 +34,7 @@ static bool is_method(const char *method)
 	static const char *const methods[] = { "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE",
 		"OPTIONS", "QUERY" };
 
-	for (size_t i = 0; i < ARRAY_LEN(methods); i++)
-		if (str_eq(method, methods[i]))
-			return true;
-	return false;
+	return str_is_among(method, methods, ARRAY_LEN(methods));
 }
 
 /* libcurl resolves "..", which would reach other documents of the same gateway. */

@@ -20,21 +20,13 @@ bool field_bad(struct loader *l, const char *key, const char *expected)
 	return err_set(l->err, ERR_INVALID, "%s: expected %s", key, expected);
 }
 
-static bool is_named(const char *key, const char *const *names, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (str_eq(key, names[i]))
-			return true;
-	return false;
-}
-
 bool field_object(struct loader *l, const struct json *v, const char *const *names, size_t n)
 {
 	if (!json_is_object(v))
 		return err_set(
 			l->err, ERR_INVALID, "expected an object, found %s", json_type_name(v));
 	json_foreach (m, v)
-		if (!is_named(json_key(m), names, n))
+		if (!str_is_among(json_key(m), names, n))
 			return err_set(l->err, ERR_INVALID, "%.100s: unknown field", json_key(m));
 	return true;
 }

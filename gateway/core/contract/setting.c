@@ -41,10 +41,7 @@ static bool log_level_is_valid(const struct setting_variable *s UNUSED, const ch
 	static const char *const levels[] = { "debug", "info", "notice", "warn", "error", "crit",
 		"alert", "emerg" };
 
-	for (size_t i = 0; i < ARRAY_LEN(levels); i++)
-		if (str_eq(text, levels[i]))
-			return true;
-	return false;
+	return str_is_among(text, levels, ARRAY_LEN(levels));
 }
 
 static bool address_is_valid(const struct setting_variable *s UNUSED, const char *text)

@@ -105,10 +105,7 @@ static void visit_queue(struct walk *w, const struct json *schema, struct visit 
 
 static bool is_required(const struct json *schema, const char *name)
 {
-	json_foreach (required, json_get(schema, "required"))
-		if (str_eq(json_str(required), name))
-			return true;
-	return false;
+	return json_has_str(json_get(schema, "required"), name);
 }
 
 static void properties_add(struct walk *w, enum outline_part part, const struct visit *v)

@@ -70,14 +70,6 @@ static const char *const extensions[] = { "x-auth-type", "x-code-samples", "x-co
 	"x-example", "x-examples", "x-logo", "x-nullable", "x-scope", "x-scopes-bindings",
 	"x-tagGroups", "x-throttling-tier", "x-wso2-disable-security", "x-wso2-throttling-tier" };
 
-static bool is_one_of(const char *key, const char *const *list, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (str_eq(key, list[i]))
-			return true;
-	return false;
-}
-
 static enum members members_of(const char *field)
 {
 	for (size_t i = 0; i < ARRAY_LEN(values); i++)
@@ -94,8 +86,8 @@ static bool is_kept(const char *key, enum members members)
 		return !str_starts(key, "x-");
 	if (members != FIELDS)
 		return true;
-	return str_starts(key, "x-") ? is_one_of(key, extensions, ARRAY_LEN(extensions))
-				     : !is_one_of(key, dropped, ARRAY_LEN(dropped));
+	return str_starts(key, "x-") ? str_is_among(key, extensions, ARRAY_LEN(extensions))
+				     : !str_is_among(key, dropped, ARRAY_LEN(dropped));
 }
 
 static struct json *published(struct arena *a, const struct json *v, enum members members)
