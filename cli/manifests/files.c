@@ -25,12 +25,6 @@ static bool failed(struct err *err, const char *path)
 		strerrordesc_np(errno));
 }
 
-static void close_folder(DIR **d)
-{
-	if (*d)
-		(void)closedir(*d);
-}
-
 bool file_write(struct arena *a, const char *path, const char *text, size_t n, struct err *err)
 {
 	const char *fresh = arena_printf(a, "%s.new", path);
@@ -75,7 +69,7 @@ static bool walk(struct arena *a, const char *folder, const char *below, int dep
 	struct listing *l, struct err *err)
 {
 	const char *path = *below ? arena_printf(a, "%s/%s", folder, below) : folder;
-	AUTO(close_folder) DIR *d = opendir(path);
+	AUTO(dir_auto) DIR *d = opendir(path);
 	const struct dirent *e;
 
 	if (!d)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/file.h"
 
 enum {
 	MOST_UNLIMITED = 4
@@ -27,16 +28,10 @@ unsigned int cpu_parse_max(const char *text)
 	return cpu_of_quota(quota, period);
 }
 
-static void close_file(FILE **f)
-{
-	if (*f)
-		(void)fclose(*f);
-}
-
 static bool read_line(const char *root, const char *name, char *to, size_t size)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	AUTO(close_file) FILE *f = fopen(arena_printf(a, "%s/%s", root, name), "rbe");
+	AUTO(file_auto) FILE *f = fopen(arena_printf(a, "%s/%s", root, name), "rbe");
 
 	return f && fgets(to, (int)size, f);
 }
@@ -75,7 +70,7 @@ unsigned int cpu_workers(const char *root)
 /* The path behind a marker such as ":memory:", or "". */
 static const char *path_find(struct arena *a, const char *membership, const char *marker)
 {
-	AUTO(close_file) FILE *f = fopen(membership, "rbe");
+	AUTO(file_auto) FILE *f = fopen(membership, "rbe");
 	char line[PATH_MAX];
 
 	while (f && fgets(line, sizeof(line), f)) {

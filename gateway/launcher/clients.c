@@ -16,12 +16,6 @@ enum {
 	MAX_BYTES = 1024 * 1024
 };
 
-static void close_dir(DIR **d)
-{
-	if (*d)
-		(void)closedir(*d);
-}
-
 static bool is_certificate(const char *name)
 {
 	static const char letters[] =
@@ -33,7 +27,7 @@ static bool is_certificate(const char *name)
 
 const char *const *certificate_files(struct arena *a, const char *dir, const char *first)
 {
-	AUTO(close_dir) DIR *d = opendir(dir);
+	AUTO(dir_auto) DIR *d = opendir(dir);
 	struct vec files = { 0 };
 	const struct dirent *e;
 

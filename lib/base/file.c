@@ -22,7 +22,13 @@ static bool failed(struct err *err, const char *path)
 		strerrordesc_np(errno));
 }
 
-static void close_file(FILE **f)
+void dir_auto(DIR **d)
+{
+	if (*d)
+		(void)closedir(*d);
+}
+
+void file_auto(FILE **f)
 {
 	if (*f)
 		(void)fclose(*f);
@@ -31,7 +37,7 @@ static void close_file(FILE **f)
 char *file_read(struct arena *a, const char *path, size_t max_bytes, size_t *ret_n, struct err *err)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new(); /* of a text that grows */
-	AUTO(close_file) FILE *f = fopen(path, "rbe");
+	AUTO(file_auto) FILE *f = fopen(path, "rbe");
 	char chunk[16 * 1024];
 	struct str s;
 	size_t n;

@@ -2,14 +2,20 @@
 #ifndef LIB_BASE_FILE_H
 #define LIB_BASE_FILE_H
 
+#include <dirent.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include "lib/base/attr.h"
 
 struct arena;
 struct err;
+
+/* With AUTO(...), these close a file or a directory at the end of its scope. */
+void file_auto(FILE **f);
+void dir_auto(DIR **d);
 
 /* Refuses files beyond max_bytes. The text is NUL-terminated behind its *ret_n bytes. */
 char *file_read(struct arena *a, const char *path, size_t max_bytes, size_t *ret_n,

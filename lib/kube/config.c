@@ -4,20 +4,15 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/file.h"
 
 enum {
 	MAX_FILE = 1024 * 1024
 };
 
-static void close_file(FILE **f)
-{
-	if (*f)
-		fclose(*f);
-}
-
 char *config_read_file(struct arena *a, const char *path, size_t *ret_n, struct err *err)
 {
-	AUTO(close_file) FILE *f = fopen(path, "re");
+	AUTO(file_auto) FILE *f = fopen(path, "re");
 	char *text;
 	size_t n;
 

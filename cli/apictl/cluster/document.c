@@ -9,6 +9,7 @@
 #include "cli/manifests/files.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/file.h"
 #include "lib/base/gzip.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"

@@ -9,19 +9,8 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/file.h"
 #include "lib/base/str.h"
-
-void file_auto(FILE **f)
-{
-	if (*f)
-		(void)fclose(*f);
-}
-
-void dir_auto(DIR **d)
-{
-	if (*d)
-		(void)closedir(*d);
-}
 
 static bool refuse(const char *path, struct err *err)
 {

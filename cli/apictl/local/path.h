@@ -2,10 +2,8 @@
 #ifndef CLI_APICTL_LOCAL_PATH_H
 #define CLI_APICTL_LOCAL_PATH_H
 
-#include <dirent.h>
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdio.h>
 
 #include "lib/base/attr.h"
 
@@ -15,10 +13,6 @@ struct err;
 enum {
 	PATH_MAX_BYTES = 64 * 1024 * 1024
 };
-
-/* For AUTO(...). */
-void file_auto(FILE **f);
-void dir_auto(DIR **d);
 
 bool path_exists(const char *path);
 

@@ -6,6 +6,7 @@
 #include "cli/apictl/local/path.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/file.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 

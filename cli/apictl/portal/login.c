@@ -9,6 +9,7 @@
 #include "cli/apictl/portal/client.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/file.h"
 #include "lib/base/str.h"
 
 enum {

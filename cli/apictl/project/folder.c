@@ -10,6 +10,7 @@
 #include "cli/apictl/project/variables.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/file.h"
 #include "lib/base/str.h"
 #include "portal/project/archive.h"
 
