@@ -102,6 +102,20 @@ void str_add_url(struct str *s, const char *text)
 	}
 }
 
+void str_add_xml(struct str *s, const char *text, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		unsigned char c = (unsigned char)text[i];
+
+		if (c < ' ')
+			str_addc(s, ' ');
+		else if (strchr("<>&\"'", c))
+			str_addf(s, "&#%u;", c);
+		else
+			str_addc(s, text[i]);
+	}
+}
+
 bool str_ok(const struct str *s, const char *what, struct err *err)
 {
 	if (!s->overflow)

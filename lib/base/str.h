@@ -36,6 +36,10 @@ void str_addf(struct str *s, const char *fmt, ...) PRINTF_LIKE(2, 3);
  * unreserved). */
 void str_add_url(struct str *s, const char *text);
 
+/* Appends text escaped for XML. Control characters become spaces, because XML cannot represent most
+ * of them. */
+void str_add_xml(struct str *s, const char *text, size_t n);
+
 /* ERR_LIMIT naming `what` when something did not fit. */
 MUST_CHECK bool str_ok(const struct str *s, const char *what, struct err *err);
 

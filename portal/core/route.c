@@ -265,15 +265,6 @@ static const char *template(struct arena *a, const char *path)
 	return s.ptr;
 }
 
-static const char *lower(struct arena *a, const char *text)
-{
-	char *copy = arena_dup(a, text);
-
-	for (char *c = copy; *c; c++)
-		*c = (char)(*c >= 'A' && *c <= 'Z' ? *c - 'A' + 'a' : *c);
-	return copy;
-}
-
 static struct json *operation(struct arena *a, const struct route *x)
 {
 	static const char *const types[] = { [BODY_JSON] = "application/json",
@@ -309,6 +300,6 @@ struct json *router_openapi(const struct router *r, struct arena *a, const char 
 			x < r->tables[i]->at + r->tables[i]->n; x++)
 			if (x->summary)
 				json_set(a, json_sub(a, paths, template(a, x->path)),
-					lower(a, x->method), operation(a, x));
+					str_lower(a, x->method), operation(a, x));
 	return document;
 }

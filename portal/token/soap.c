@@ -105,22 +105,10 @@ bool soap_question_read(struct arena *a, const char *text, size_t n, struct soap
 
 /* ---- the answer ---- */
 
-/* XML has no way to write most control characters. */
-static void add_escaped(struct str *s, const char *text)
-{
-	for (; *text; text++)
-		if ((unsigned char)*text < ' ')
-			str_addc(s, ' ');
-		else if (strchr("<>&\"'", *text))
-			str_addf(s, "&#%d;", *text);
-		else
-			str_addc(s, *text);
-}
-
 static void add(struct str *s, const char *name, const char *text)
 {
 	str_addf(s, "<x:%s>", name);
-	add_escaped(s, text);
+	str_add_xml(s, text, strlen(text));
 	str_addf(s, "</x:%s>", name);
 }
 

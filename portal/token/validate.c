@@ -85,15 +85,6 @@ static bool scope_suffices(
 	return !needs_one;
 }
 
-static const char *lower(struct arena *a, const char *text)
-{
-	char *copy = arena_dup(a, text);
-
-	for (char *c = copy; *c; c++)
-		*c = (char)(*c >= 'A' && *c <= 'Z' ? *c - 'A' + 'a' : *c);
-	return copy;
-}
-
 /* False also if the document has to be read first. */
 static bool may_use(
 	struct txn *t, const struct entry *e, const struct soap_question *q, const char *scope)
@@ -110,7 +101,7 @@ static bool may_use(
 	text = published_unpack(t->arena, json_get_str(json_get(object, "spec"), "document"));
 	document = text ? yaml_parse(t->arena, text, strlen(text), NULL, &ignored) : NULL;
 	return scope_suffices(document,
-		json_path(document, "paths", q->path, lower(t->arena, q->method), NULL), scope);
+		json_path(document, "paths", q->path, str_lower(t->arena, q->method), NULL), scope);
 }
 
 /* ---- the answer ---- */

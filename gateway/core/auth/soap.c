@@ -18,25 +18,10 @@ enum {
 
 /* ---- the question ---- */
 
-/* XML has no way to write most control characters. */
-static void add_escaped(struct str *s, const char *text, size_t n)
-{
-	for (size_t i = 0; i < n; i++) {
-		unsigned char c = (unsigned char)text[i];
-
-		if (c < ' ')
-			str_addc(s, ' ');
-		else if (strchr("<>&\"'", c))
-			str_addf(s, "&#%u;", c);
-		else
-			str_addc(s, text[i]);
-	}
-}
-
 static void add_element(struct str *s, const char *name, const char *text, size_t n)
 {
 	str_addf(s, "<xsd:%s>", name);
-	add_escaped(s, text, n);
+	str_add_xml(s, text, n);
 	str_addf(s, "</xsd:%s>", name);
 }
 

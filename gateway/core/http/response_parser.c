@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 
 enum {
@@ -51,15 +52,6 @@ static int status_of(struct span line)
 	return status;
 }
 
-static struct span trimmed(struct span s)
-{
-	while (s.n > 0 && (*s.at == ' ' || *s.at == '\t'))
-		s = rest_of(s, 1);
-	while (s.n > 0 && (s.at[s.n - 1] == ' ' || s.at[s.n - 1] == '\t'))
-		s.n--;
-	return s;
-}
-
 bool answer_header(const struct answer *answer, const char *name, struct span *ret)
 {
 	struct span rest = answer->headers;
@@ -69,7 +61,7 @@ bool answer_header(const struct answer *answer, const char *name, struct span *r
 	while (next_line(&rest, &line)) {
 		if (line.n <= n || line.at[n] != ':' || strncasecmp(line.at, name, n) != 0)
 			continue;
-		*ret = trimmed(rest_of(line, n + 1));
+		*ret = span_trim(rest_of(line, n + 1));
 		return true;
 	}
 	return false;
@@ -128,7 +120,7 @@ static enum answer_state walk_chunks(struct span rest, struct str *to, struct sp
 
 		if (extension)
 			line.n = (size_t)(extension - line.at);
-		if (!read_number(trimmed(line), 16, &n))
+		if (!read_number(span_trim(line), 16, &n))
 			return ANSWER_BROKEN;
 		*ret_trailer = rest;
 		if (n == 0)

@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 
 enum {
@@ -141,11 +142,9 @@ static bool read_sampler(
 
 static char *trimmed(struct arena *a, const char *at, size_t n)
 {
-	for (; n > 0 && (*at == ' ' || *at == '\t'); n--)
-		at++;
-	while (n > 0 && (at[n - 1] == ' ' || at[n - 1] == '\t'))
-		n--;
-	return arena_dupn(a, at, n);
+	const struct span s = span_trim((struct span){ at, n });
+
+	return arena_dupn(a, s.at, s.n);
 }
 
 /* In place: it only becomes shorter. */
