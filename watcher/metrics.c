@@ -29,12 +29,6 @@ static void add(struct str *s, const char *name, uint64_t n)
 	str_addf(s, "apim_watcher_%s %llu\n", name, (unsigned long long)n);
 }
 
-static void add_request(void *arg, const char *verb, int code, uint64_t n)
-{
-	str_addf(arg, "rest_client_requests_total{method=\"%s\",code=\"%d\"} %llu\n", verb, code,
-		(unsigned long long)n);
-}
-
 static void add_latency(struct str *s, const struct metrics *f)
 {
 	static const char name[] = "apim_watcher_wake_latency_seconds";
@@ -76,6 +70,6 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	add(&s, "comparisons_total", f->comparisons);
 	add(&s, "bus_sessions_total", bus_session(b));
 	add_latency(&s, f);
-	kube_stats(k, add_request, &s);
+	kube_metrics_add(k, &s);
 	probe_metrics(p, s.ptr, s.len);
 }

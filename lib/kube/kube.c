@@ -2,6 +2,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/str.h"
 #include "lib/kube/call.h"
 #include "lib/kube/client.h"
 #include "lib/kube/kubeconfig.h"
@@ -96,4 +97,15 @@ bool kube_ping(struct kube *k, struct err *err)
 	ok = c.status == 403 || call_ok(&c, err);
 	calls_free(&c, 1);
 	return ok || err_wrap(err, "ping");
+}
+
+static void add_request(void *arg, const char *verb, int code, uint64_t n)
+{
+	str_addf(arg, "rest_client_requests_total{method=\"%s\",code=\"%d\"} %llu\n", verb, code,
+		(unsigned long long)n);
+}
+
+void kube_metrics_add(const struct kube *k, struct str *text)
+{
+	kube_stats(k, add_request, text);
 }

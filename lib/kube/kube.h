@@ -15,6 +15,7 @@
 struct feed;
 struct kube;
 struct kube_watch;
+struct str;
 
 /* Where the API server is and who we are there. Order: the file named by `kubeconfig`, $KUBECONFIG,
  * the pod's service account (its token is read again when the file changes, at least every minute),
@@ -47,6 +48,9 @@ const char *kube_default_namespace(
  * above zero. */
 void kube_stats(const struct kube *k, void (*fn)(void *, const char *verb, int code, uint64_t n),
 	void *arg);
+
+/* Appends those counts as the Prometheus metric rest_client_requests_total. */
+void kube_metrics_add(const struct kube *k, struct str *text);
 
 /* For calls made in fibers (lib/base/fiber.h), which wait instead of turning the wire themselves:
  * moves bytes for at most timeout_ms, and returns as soon as something has happened. Accepts NULL.

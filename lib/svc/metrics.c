@@ -20,12 +20,6 @@ static void add_count(
 	str_addf(s, "%s{%s=\"%s\"} %llu\n", name, label, value, (unsigned long long)n);
 }
 
-static void add_request(void *arg, const char *verb, int code, uint64_t n)
-{
-	str_addf(arg, "rest_client_requests_total{method=\"%s\",code=\"%d\"} %llu\n", verb, code,
-		(unsigned long long)n);
-}
-
 void metrics_publish(struct probe *p, struct arena *a, const struct runtime *rt,
 	const struct kube *k, struct bus *b)
 {
@@ -49,6 +43,6 @@ void metrics_publish(struct probe *p, struct arena *a, const struct runtime *rt,
 		str_addf(&s, "workqueue_depth %llu\n", (unsigned long long)pending);
 		str_addf(&s, "apim_in_flight %llu\n", (unsigned long long)in_flight);
 	}
-	kube_stats(k, add_request, &s);
+	kube_metrics_add(k, &s);
 	probe_metrics(p, s.ptr, s.len);
 }

@@ -109,12 +109,6 @@ static void watch_all(struct serving *s)
 
 /* ---- health ---- */
 
-static void add_request(void *arg, const char *verb, int code, uint64_t n)
-{
-	str_addf(arg, "rest_client_requests_total{method=\"%s\",code=\"%d\"} %llu\n", verb, code,
-		(unsigned long long)n);
-}
-
 static void add(struct str *text, const char *name, uint64_t n)
 {
 	str_addf(text, "apim_portal_%s %llu\n", name, (unsigned long long)n);
@@ -141,7 +135,7 @@ static void publish_figures(struct serving *s)
 	add(&text, "mails_sent_total", outbox_counts(s->outbox)->sent);
 	add(&text, "mails_dropped_total", outbox_counts(s->outbox)->dropped);
 	add(&text, "usage_failures_total", totals_failures(s->totals));
-	kube_stats(s->kube, add_request, &text);
+	kube_metrics_add(s->kube, &text);
 	probe_metrics(s->probe, text.ptr, text.len);
 }
 
