@@ -1,4 +1,4 @@
-/* spec of kind APIPolicy, decoded. The toolkit checks and applies its settings (compiler/policy).
+/* Decodes the spec of an APIPolicy. The compiler checks and applies its settings (compiler/policy).
  */
 #ifndef LIB_API_APIPOLICY_H
 #define LIB_API_APIPOLICY_H
@@ -15,15 +15,17 @@ struct json;
  * names have this prefix. No object's name has "_", so a team's object cannot take their place. */
 #define API_POLICY_PREFIX "policy_"
 
-/* The name without that prefix; NULL: it has none. */
+/* Returns the name without API_POLICY_PREFIX, or NULL if it does not have that prefix. */
 const char *api_policy_object(const char *name);
 
 struct api_policy {
 	const char *name;
-	struct vec namespaces; /* const char *, each with at most one "*"; empty: all */
-	bool is_report;	       /* mode: report */
+	/* Patterns (const char *) with at most one "*" each. An empty list selects all
+	 * namespaces. */
+	struct vec namespaces;
+	bool is_report; /* mode: report */
 
-	/* NULL: absent. */
+	/* Each of these is NULL if the field is absent. */
 	const struct json *defaults;
 	const struct json *overrides;
 	const struct json *open_operations;
@@ -32,7 +34,8 @@ struct api_policy {
 void api_policy_decode(
 	struct arena *a, const struct json *object, struct api_policy *ret, struct findings *f);
 
-/* ns NULL, as in a manifest without a namespace: every policy selects it. */
+/* Returns whether the policy applies to the namespace. ns is NULL for a manifest without a
+ * namespace, which every policy selects. */
 bool api_policy_selects(const struct api_policy *policy, const char *ns);
 
 #endif

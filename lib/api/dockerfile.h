@@ -13,14 +13,14 @@ struct build_recipe;
 #define DOCKERFILE_KEY "Dockerfile" /* in ConfigMap <api>-dockerfile */
 #define BUNDLE_IN_CONTEXT "documents.jsonl"
 
-/* Labels must need no escaping. */
+/* Returns the Dockerfile. The recipe's labels must not need escaping. */
 char *dockerfile_text(struct arena *a, const struct build_recipe *r);
 
-/* The beginning of that text, which depends on the two images only. */
+/* Returns the beginning of the Dockerfile, which depends only on the two images. */
 char *dockerfile_head(struct arena *a, const struct build_recipe *r);
 
-/* A Dockerfile for a bundle that is already made, and is BUNDLE_IN_CONTEXT of the build context.
- * It has no labels, since a team can edit those. It is no part of the input hash. */
+/* Returns a Dockerfile that only copies a finished bundle, BUNDLE_IN_CONTEXT, from the build
+ * context. It has no labels, since a team can edit those, and it is not part of the input hash. */
 char *dockerfile_last_stage(struct arena *a, const struct build_recipe *r);
 
 #endif

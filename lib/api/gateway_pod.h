@@ -1,11 +1,12 @@
-/* How the pods of an API's gateway, and the gateway's container in them, are found. */
+/* The names that identify the pods of an API's gateway, and the gateway's container in them. */
 #ifndef LIB_API_GATEWAY_POD_H
 #define LIB_API_GATEWAY_POD_H
 
-/* Its value is the API's name. Beside `app: <api>`, which pods of other people may have, too. */
+/* The value of this label is the API's name. The pods also have `app: <api>`, but unrelated pods
+ * may use that label too. */
 #define LABEL_GATEWAY "apim.wso2.com/gateway"
 
-/* The container follows those of sidecar backends. */
+/* The start of the container's name. The container is listed after any sidecar backends. */
 #define GATEWAY_CONTAINER_PREFIX "mgw"
 
 #endif

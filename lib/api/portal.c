@@ -27,7 +27,7 @@ bool portal_trust_read(
 
 	if (!t.issuer)
 		return err_set(err, ERR_INVALID, "issuer: is missing, expected the issuer's name");
-	if (!t.audience) /* tokens for others would open every API */
+	if (!t.audience) /* without it, tokens meant for other services would open every API */
 		return err_set(err, ERR_INVALID,
 			"audience: is missing, expected the audience of the portal's tokens");
 	if (!t.jwks_url || !security_is_url(t.jwks_url))

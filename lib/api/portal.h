@@ -20,12 +20,13 @@ struct portal_trust {
 	const char *issuer;
 	const char *audience;
 	const char *jwks_url; /* where the portal publishes its keys */
-	const char *live_url; /* what is revoked or blocked at present; NULL: nowhere */
-	const char *jwks;     /* these keys at present, the one that signs first; NULL: not told */
-	const char *ca;	      /* PEM: the authority of both; NULL: one that every system trusts */
+	const char *live_url; /* where it lists revoked and blocked callers; may be NULL */
+	const char *jwks;     /* the current keys, with the signing key first; may be NULL */
+	const char *ca;	      /* the CA of both URLs in PEM, or NULL to use the system's CAs */
 };
 
-/* ERR_INVALID names the entry. Strings live in the arena. */
+/* Decodes the ConfigMap, copying its strings into the arena. Fails with ERR_INVALID and a message
+ * that names the entry. */
 bool portal_trust_read(struct arena *a, const struct json *config_map, struct portal_trust *ret,
 	struct err *err) MUST_CHECK;
 

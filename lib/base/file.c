@@ -13,10 +13,10 @@
 #include "lib/base/str.h"
 
 enum {
-	MAX_FILE = 64 * 1024, /* a longer one is always rewritten */
+	MAX_FILE = 64 * 1024, /* file_replace rewrites a longer file even if it is unchanged */
 };
 
-static bool failed(struct err *err, const char *path)
+static bool errno_fail(struct err *err, const char *path)
 {
 	return err_set(err, errno == ENOENT ? ERR_NOT_FOUND : ERR_UNAVAILABLE, "%s: %s", path,
 		strerrordesc_np(errno));
@@ -36,21 +36,21 @@ void file_auto(FILE **f)
 
 char *file_read(struct arena *a, const char *path, size_t max_bytes, size_t *ret_n, struct err *err)
 {
-	AUTO(arena_auto) struct arena *tmp = arena_new(); /* of a text that grows */
+	AUTO(arena_auto) struct arena *tmp = arena_new(); /* holds the buffer while it grows */
 	AUTO(file_auto) FILE *f = fopen(path, "rbe");
 	char chunk[16 * 1024];
 	struct str s;
 	size_t n;
 
 	if (!f) {
-		failed(err, path);
+		errno_fail(err, path);
 		return NULL;
 	}
 	str_init(&s, tmp, max_bytes);
 	while (!s.overflow && (n = fread(chunk, 1, sizeof(chunk), f)) > 0)
 		str_addn(&s, chunk, n);
 	if (ferror(f)) {
-		failed(err, path);
+		errno_fail(err, path);
 		return NULL;
 	}
 	if (!str_ok(&s, path, err))
@@ -75,7 +75,8 @@ int folders_watch(const char *const *folders, size_t n)
 {
 	const int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 
-	/* Not IN_CREATE: a new file is still empty. The kubelet ends each update with a removal. */
+	/* IN_CREATE is left out, because a new file is still empty. The kubelet ends each update
+	 * with a removal. */
 	for (size_t i = 0; fd >= 0 && i < n; i++)
 		(void)inotify_add_watch(fd, folders[i], IN_CLOSE_WRITE | IN_MOVED_TO | IN_DELETE);
 	return fd;
@@ -89,7 +90,7 @@ void folders_watch_drain(int fd)
 		continue;
 }
 
-static bool is_same(const char *path, const char *text, size_t n)
+static bool file_has_content(const char *path, const char *text, size_t n)
 {
 	char now[MAX_FILE];
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -107,7 +108,7 @@ bool file_replace(struct arena *a, const char *path, const char *text, struct er
 	bool ok;
 	int fd;
 
-	if (is_same(path, text, n))
+	if (file_has_content(path, text, n))
 		return true;
 	(void)unlink(fresh);
 	fd = open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);

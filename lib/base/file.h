@@ -1,4 +1,4 @@
-/* Small files as a whole. */
+/* Reads, replaces and watches small files. */
 #ifndef LIB_BASE_FILE_H
 #define LIB_BASE_FILE_H
 
@@ -17,15 +17,17 @@ struct err;
 void file_auto(FILE **f);
 void dir_auto(DIR **d);
 
-/* Refuses files beyond max_bytes. The text is NUL-terminated behind its *ret_n bytes. */
+/* Reads a whole file, and appends a NUL that *ret_n does not count. Returns NULL on an error, or if
+ * the file is larger than max_bytes. */
 char *file_read(struct arena *a, const char *path, size_t max_bytes, size_t *ret_n,
 	struct err *err) MUST_CHECK;
 
-/* Atomic: a reader sees the old file or the new one. Only the owner can read it. */
+/* Replaces a file atomically, so that a reader sees either the old or the new content. Only the
+ * owner can read the new file. */
 bool file_replace(struct arena *a, const char *path, const char *text, struct err *err) MUST_CHECK;
 
-/* Kubernetes replaces mounted files, other programs write into them. All zero for a missing file.
- */
+/* Identifies a version of a file, whether it is replaced, as Kubernetes does with mounted files, or
+ * written in place. All fields are zero for a missing file. */
 struct file_version {
 	uint64_t inode;
 	int64_t size;
@@ -33,15 +35,15 @@ struct file_version {
 	int64_t modified_ns;
 };
 
-/* Compares the file with *seen, and updates that. */
+/* Returns whether the file's version differs from *seen, and updates *seen. */
 bool file_has_changed(const char *path, struct file_version *seen);
 
-/* A descriptor that becomes readable when a file in one of the folders is written, replaced or
- * removed. It is a hint: a missing folder is left out, and the result is -1 if the kernel's limit
- * is reached. So the caller also looks from time to time. */
+/* Returns an inotify descriptor that becomes readable when a file in one of the folders is written,
+ * replaced or removed. The caller must also poll, because a missing folder is skipped, and the
+ * result is -1 if the kernel's limit is reached. */
 int folders_watch(const char *const *folders, size_t n);
 
-/* Reads all that is pending. */
+/* Discards the pending events. */
 void folders_watch_drain(int fd);
 
 #endif

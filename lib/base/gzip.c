@@ -8,7 +8,7 @@
 #include "lib/base/err.h"
 
 enum {
-	GZIP_WINDOW = 16 + MAX_WBITS, /* 16 selects the format */
+	GZIP_WINDOW = 16 + MAX_WBITS, /* adding 16 selects the gzip format */
 };
 
 bool gzip_is_packed(const char *bytes, size_t n)

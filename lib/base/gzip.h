@@ -1,4 +1,4 @@
-/* gzip (RFC 1952) in memory, by zlib. */
+/* Compresses and decompresses gzip (RFC 1952) in memory, using zlib. */
 #ifndef LIB_BASE_GZIP_H
 #define LIB_BASE_GZIP_H
 
@@ -10,11 +10,11 @@ struct err;
 
 bool gzip_is_packed(const char *bytes, size_t n);
 
-/* Equal texts give equal bytes. */
+/* Compresses a text. The same text always gives the same bytes. */
 const char *gzip_pack(struct arena *a, const char *text, size_t n, size_t *ret_n);
 
-/* Replaces *bytes and *n by the content, which ends with a NUL. Bytes that are not gzip stay as
- * they are. ERR_LIMIT: the content has more than max bytes. */
+/* Decompresses *bytes, and replaces *bytes and *n with the NUL-terminated result. Input that is not
+ * gzip is left unchanged. Fails with ERR_LIMIT if the result exceeds max bytes. */
 bool gzip_unpack(struct arena *a, const char **bytes, size_t *n, size_t max, struct err *err);
 
 #endif

@@ -6,7 +6,7 @@
 
 struct map_slot {
 	struct span key;
-	void *value; /* NULL: the slot is free */
+	void *value; /* NULL if the slot is free */
 };
 
 /* FNV-1a. Its low bits mix poorly, so the high ones are folded in. */

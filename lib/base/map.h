@@ -1,4 +1,4 @@
-/* A hash table from bytes to pointers, in an arena. Zero-initialised is empty.
+/* A hash table from bytes to pointers, in an arena. A zeroed struct is an empty map.
  *
  * The hash has no secret key, so the keys must not come from anonymous clients.
  */
@@ -17,9 +17,9 @@ struct map {
 	size_t cap;
 };
 
-void *map_get(const struct map *m, struct span key); /* NULL: absent */
+void *map_get(const struct map *m, struct span key); /* returns NULL if the key is absent */
 
-/* Copies the key, and replaces its value if it has one. value is not NULL. */
+/* Adds a copy of the key, or replaces its value if it is present. `value` must not be NULL. */
 void map_set(struct arena *a, struct map *m, struct span key, void *value);
 
 /* The bytes of a variable, as a key. */

@@ -1,3 +1,4 @@
+/* SipHash-2-4 with a 128-bit result. */
 #include <endian.h>
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* Bytes that belong to somebody else and need no terminating NUL. */
+/* A view of bytes that are owned elsewhere, and need not end with a NUL. */
 #ifndef LIB_BASE_SPAN_H
 #define LIB_BASE_SPAN_H
 
@@ -12,7 +12,8 @@ struct span {
 	size_t n;
 };
 
-/* NULL is empty. These functions are inline, so that the length of a literal costs nothing. */
+/* Returns the span of a string, or an empty span for NULL. These functions are inline, so that the
+ * length of a literal costs nothing. */
 static inline struct span span_of(const char *text)
 {
 	return text ? (struct span){ text, strlen(text) } : (struct span){ "", 0 };
@@ -35,18 +36,19 @@ static inline bool span_is_nocase(struct span s, const char *text)
 	return s.n == strlen(text) && span_starts_nocase(s, text);
 }
 
-/* Empty if i is beyond the end. */
+/* Returns the bytes from index i on, or an empty span if i is beyond the end. */
 static inline struct span span_from(struct span s, size_t i)
 {
 	return i < s.n ? (struct span){ s.at + i, s.n - i } : span_of("");
 }
 
-bool span_is_printable(struct span s); /* ASCII without blanks */
+bool span_is_printable(struct span s); /* only printable ASCII, and no spaces */
 
-struct span span_trim(struct span s);		/* of blanks and tabs */
+struct span span_trim(struct span s);		/* removes spaces and tabs at both ends */
 struct span span_before(struct span s, char c); /* all of s if c is not in it */
 
-/* Takes the next item of a list, trimmed. False at its end. */
+/* Moves the next item of a list from *rest to *ret, and trims it. Returns false at the end of the
+ * list. */
 bool span_next(struct span *rest, char separator, struct span *ret);
 
 #endif

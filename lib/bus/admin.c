@@ -21,7 +21,7 @@ bool bus_reload(struct bus *b, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	char id[MAX_SERVER_ID] = "";
-	const struct json *answer;
+	const struct json *reply;
 	int64_t code;
 
 	if (!link_up(b, err))
@@ -30,12 +30,13 @@ bool bus_reload(struct bus *b, struct err *err)
 	/* The service imports of a new account work only after a second reload (NATS 2.15). */
 	for (int i = 0; i < 2; i++)
 		if (!link_ask_api(b, a, arena_printf(a, "$SYS.REQ.SERVER.%s.RELOAD", id), "",
-			    &answer, &code, err))
+			    &reply, &code, err))
 			return false;
 	return true;
 }
 
-/* Not by lib/json alone, which writes the nanoseconds of max_age with an exponent. */
+/* Returns the mirror's configuration. Part of it is formatted by hand, because lib/json would write
+ * the nanoseconds of max_age with an exponent. */
 static const char *mirror_config(
 	struct arena *a, const struct json *filters, const char *deliver, int replicas)
 {
@@ -83,7 +84,8 @@ bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *de
 	       mirror_is_connected(json_get(info, "mirror"), err);
 }
 
-/* bus-access bounds its size. With a bound here, NATS would use blocks of 8 MB instead of 4. */
+/* The stream has no size limit, since bus-access enforces one. With a limit here, NATS would use
+ * blocks of 8 MB instead of 4 MB. */
 bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -107,34 +109,34 @@ bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err)
 bool bus_any_subject(
 	struct bus *b, struct arena *a, const char *stream, const char **ret, struct err *err)
 {
-	const struct json *answer = NULL;
+	const struct json *reply = NULL;
 	int64_t code;
 
 	if (!link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.MSG.GET.%s", stream),
-		    "{\"seq\":1,\"next_by_subj\":\">\"}", &answer, &code, err) &&
+		    "{\"seq\":1,\"next_by_subj\":\">\"}", &reply, &code, err) &&
 		code != STREAM_UNKNOWN && code != NO_MESSAGE)
 		return false;
-	*ret = json_get_str(json_get(answer, "message"), "subject");
+	*ret = json_get_str(json_get(reply, "message"), "subject");
 	return true;
 }
 
 bool bus_purge(struct bus *b, const char *stream, const char *filter, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct json *answer;
+	const struct json *reply;
 	int64_t code;
 
 	return link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.PURGE.%s", stream),
-		json_text(a, json_format(a, "{'filter':%s}", filter)), &answer, &code, err);
+		json_text(a, json_format(a, "{'filter':%s}", filter)), &reply, &code, err);
 }
 
 bool bus_delete_stream(struct bus *b, const char *name, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct json *answer;
+	const struct json *reply;
 	int64_t code;
 
-	return link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.DELETE.%s", name), "", &answer,
+	return link_ask_api(b, a, arena_printf(a, "$JS.API.STREAM.DELETE.%s", name), "", &reply,
 		       &code, err) ||
 	       code == STREAM_UNKNOWN;
 }

@@ -7,25 +7,27 @@
 /* A subscriber's account imports the operator's JetStream API under this prefix. */
 #define BUS_ORIGIN_API "origin"
 
-/* Makes the server read its configuration again. For a user of the system account. */
+/* Makes the NATS server reload its configuration. The user must belong to the system account. */
 bool bus_reload(struct bus *b, struct err *err) MUST_CHECK;
 
-/* Makes stream EVT of the user's account a mirror of the operator's, with the subjects in the list
- * `filters`. `deliver` is the imported prefix on which events arrive. The server cannot change
- * filters, so a stream with others is replaced. ERR_UNAVAILABLE until the mirror is connected. */
+/* Makes the stream EVT of the user's account a mirror of the operator's stream, limited to the
+ * subjects in `filters`. `deliver` is the imported prefix on which events arrive. The server cannot
+ * change filters, so a stream with different filters is replaced. Fails with ERR_UNAVAILABLE until
+ * the mirror is connected. */
 bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *deliver, int replicas,
 	struct err *err) MUST_CHECK;
 
 /* Creates or updates stream QUOTAS of the user's account. */
 bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err) MUST_CHECK;
 
-/* The subject of the oldest message; NULL if the stream is empty or does not exist. */
+/* Sets *ret to the subject of the oldest message, or to NULL if the stream is empty or does not
+ * exist. */
 bool bus_any_subject(struct bus *b, struct arena *a, const char *stream, const char **ret,
 	struct err *err) MUST_CHECK;
 
 bool bus_purge(struct bus *b, const char *stream, const char *filter, struct err *err) MUST_CHECK;
 
-/* With its consumers. */
+/* Deletes a stream and its consumers. A missing stream is not an error. */
 bool bus_delete_stream(struct bus *b, const char *name, struct err *err) MUST_CHECK;
 
 #endif

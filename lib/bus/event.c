@@ -1,3 +1,4 @@
+/* Reads CloudEvents from the event stream, and converts them to their JSON format. */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

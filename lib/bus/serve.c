@@ -70,7 +70,8 @@ struct bus_range bus_request_range(struct arena *a, const struct bus_request *r)
 		.after = first > 0 ? first - 1 : 0 };
 }
 
-/* headers: names and values in turn, and then NULL. */
+/* Sends a reply. `headers` is NULL, or a list of alternating names and values that ends with
+ * NULL. */
 static void reply_send(struct bus *b, const struct bus_request *r, const char *data, size_t n,
 	const char *const *headers)
 {

@@ -16,14 +16,14 @@ enum {
 	MAX_RECORDS = 50000, /* cnats queues 65,536 messages of a subscription */
 };
 
-/* Requests with an inbox of their own, so that fibers do not take each other's replies. */
+/* A group of requests with its own inbox, so that fibers do not take each other's replies. */
 struct exchange {
 	struct bus *bus;
 	struct arena *arena;
-	const char *inbox;   /* the number of a request follows */
+	const char *inbox;   /* a prefix, to which each request appends its number */
 	const char *subject; /* of the last request */
 	natsSubscription *replies;
-	natsMsg *reply; /* the last one */
+	natsMsg *reply; /* the latest reply */
 };
 
 static void exchange_end(struct exchange *x)
@@ -88,7 +88,8 @@ static int64_t reply_number(const struct exchange *x, const char *name)
 	return text ? strtoll(text, NULL, 10) : 0;
 }
 
-/* The server appends its header to those of the publisher, who may have sent one of this name. */
+/* Returns the record's sequence number. Only the last header of that name is the server's: the
+ * publisher may have sent one too. */
 static int64_t reply_sequence(const struct exchange *x)
 {
 	const char **values = NULL;
@@ -115,7 +116,7 @@ static enum err_code error_code_of(int64_t code)
 	return code == LINK_ACCOUNT_FULL ? ERR_LIMIT : ERR_UNAVAILABLE;
 }
 
-/* The next reply of the JetStream API; NULL after a timeout or an error. */
+/* Returns the next reply of the JetStream API, or NULL after a timeout or an error. */
 static const struct json *exchange_next_json(struct exchange *x, struct err *err)
 {
 	const char *text = exchange_next(x, err) ? reply_text(x, x->arena) : NULL;
@@ -131,7 +132,8 @@ static const struct json *exchange_next_json(struct exchange *x, struct err *err
 
 /* ---- reading ---- */
 
-/* Records have a sequence number. A reply without one ends them: 204 after some, 404 for none. */
+/* Sends a direct get and collects its records. A reply without a sequence number ends the batch,
+ * with status 204, or 404 if there were no records. */
 static bool get_direct(struct bus *b, struct arena *a, const struct bus_range *range,
 	const struct json *request, struct vec *ret, bool *ret_more, struct err *err)
 {

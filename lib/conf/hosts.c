@@ -1,4 +1,5 @@
-/* Key allowedHosts: the hosts, and the paths of a host, that each namespace may serve. */
+/* The configuration key allowedHosts lists the hosts, and the paths of a host, that each namespace
+ * may serve. */
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -8,7 +9,7 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 
-/* "api.example", "*.shop.example" or "api.example/shop" */
+/* Accepts entries such as "api.example", "*.shop.example" and "api.example/shop". */
 static bool entry_is_valid(struct arena *a, const char *entry)
 {
 	if (!entry || str_ends(entry, "/"))
@@ -18,7 +19,7 @@ static bool entry_is_valid(struct arena *a, const char *entry)
 	return name_is_subdomain(arena_dupn(a, entry, strcspn(entry, "/")));
 }
 
-/* Returns what is wrong, or NULL. */
+/* Validates the mapping. Returns an error message, or NULL if it is valid. */
 static const char *hosts_check(struct arena *a, const struct json *hosts)
 {
 	if (!json_is_object(hosts))

@@ -1,4 +1,4 @@
-/* A key that is missing or not valid keeps its last valid value. */
+/* Keeps the last valid value of a configuration key that has become missing or invalid. */
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -6,27 +6,28 @@
 #include "lib/conf/read.h"
 #include "lib/json/json.h"
 
-/* Every text is a value of such a key, "default" too: an empty one stands for the default.
- * deploy/dist/chart.sh has the same list. */
-static bool is_free(enum conf_type type)
+/* Returns whether keys of this type take free text. For them "default" is an ordinary value, and
+ * the empty string selects the default. deploy/dist/chart.sh has the same list. */
+static bool is_free_text(enum conf_type type)
 {
 	return type == CONF_TEXT || type == CONF_NAME || type == CONF_HOST || type == CONF_READ;
 }
 
 bool conf_is_default(enum conf_type type, const char *text)
 {
-	return !is_free(type) && type != CONF_MODE && str_eq_nocase(text, "default");
+	return !is_free_text(type) && type != CONF_MODE && str_eq_nocase(text, "default");
 }
 
 static bool is_missing(const struct json *object, const struct conf_key *k)
 {
 	const char *text = json_str(json_path(object, "data", k->key, NULL));
 
-	return !text || (!*text && !is_free(k->type));
+	return !text || (!*text && !is_free_text(k->type));
 }
 
-/* NULL: the value was not refused. A list's entry ("….mgwSecrets[2]") refuses the whole list. */
-static const struct finding *refusal(const struct findings *found, const char *path)
+/* Returns the finding that rejects the key's value, or NULL if the value was accepted. A finding
+ * about one entry ("….mgwSecrets[2]") rejects the whole list. */
+static const struct finding *refusal_find(const struct findings *found, const char *path)
 {
 	size_t n = strlen(path);
 
@@ -37,8 +38,8 @@ static const struct finding *refusal(const struct findings *found, const char *p
 	return NULL;
 }
 
-/* A value of several lines is not repeated. */
-static const char *value(struct arena *a, const char *text)
+/* Quotes a value for a message. Returns "" if the value is long or has several lines. */
+static const char *value_quote(struct arena *a, const char *text)
 {
 	return strchr(text, '\n') || strlen(text) > 100 ? "" : arena_printf(a, " \"%s\"", text);
 }
@@ -47,7 +48,7 @@ static void note_missing(struct conf_read *r, const char *path, const char *text
 {
 	finding_add(r->findings, FINDING_INVALID_FIELD, path,
 		"is missing; the last valid value%s stays in force until the key is set",
-		value(r->arena, text));
+		value_quote(r->arena, text));
 }
 
 static void note_invalid(
@@ -58,7 +59,7 @@ static void note_invalid(
 	finding_add(r->findings, FINDING_INVALID_FIELD, path,
 		"%.*s; the last valid value%s stays in force",
 		(int)(end ? end - x->message : (ptrdiff_t)strlen(x->message)), x->message,
-		value(r->arena, text));
+		value_quote(r->arena, text));
 }
 
 static void note_object(struct conf_read *r, enum conf_object o)
@@ -68,7 +69,8 @@ static void note_object(struct conf_read *r, enum conf_object o)
 		"(to return to the defaults, delete ConfigMap " CONF_STATUS ")");
 }
 
-/* found NULL: keeps what is missing, otherwise what it refuses. */
+/* Restores the last valid values in one ConfigMap of `in`, and returns whether it restored any. If
+ * `found` is NULL, it restores the missing keys, and otherwise those that the findings reject. */
 static bool keep_object(struct conf_read *r, struct conf_input *in, enum conf_object o,
 	const struct findings *found)
 {
@@ -83,7 +85,7 @@ static bool keep_object(struct conf_read *r, struct conf_input *in, enum conf_ob
 			strlen(path) > prefix && str_starts(path, conf_object_name(o))
 				? conf_key_find(conf_object_name(o), path + prefix)
 				: NULL;
-		const struct finding *x = found ? refusal(found, path) : NULL;
+		const struct finding *x = found ? refusal_find(found, path) : NULL;
 
 		if (!k || str_empty(text) || (found ? !x : !is_missing(object, k)) ||
 			str_eq(text, json_str(json_path(object, "data", k->key, NULL))))
@@ -115,14 +117,14 @@ static bool chart_renders(const struct conf_input *in, enum conf_object o)
 	return names && strstr(names, conf_object_name(o));
 }
 
-/* The record has an entry with the ConfigMap's name, since the chart changes its list before it
- * deletes the ConfigMap. */
+/* Returns whether the chart rendered this ConfigMap earlier. That is recorded with the kept values,
+ * because the chart changes its list before it deletes the ConfigMap. */
 static bool chart_has_rendered(const struct conf_input *in, enum conf_object o)
 {
 	return json_get(in->kept[o], conf_object_name(o)) != NULL;
 }
 
-/* A ConfigMap that a rollback of the chart has deleted is not missing. */
+/* A ConfigMap that a rollback of the chart has deleted does not count as missing. */
 void conf_keep_missing(struct conf_read *r, struct conf_input *in)
 {
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++) {
@@ -141,7 +143,8 @@ bool conf_keep_invalid(struct conf_read *r, struct conf_input *in, const struct 
 	return kept;
 }
 
-/* When not every finding was kept, nobody knows which values are valid: nothing new is recorded. */
+/* If the list of findings was truncated, it is unknown which values are valid, so no new value is
+ * recorded. */
 void conf_add_valid(struct arena *a, const struct conf_input *used, const struct findings *found,
 	enum conf_object o, struct json *ret)
 {
@@ -156,7 +159,7 @@ void conf_add_valid(struct arena *a, const struct conf_input *used, const struct
 			continue;
 		path = arena_printf(a, "%s.%s", k->object, k->key);
 		text = json_str(json_path(used->objects[o], "data", k->key, NULL));
-		if (found->left_out > 0 || refusal(found, path))
+		if (found->left_out > 0 || refusal_find(found, path))
 			text = json_get_str(used->kept[o], path);
 		if (!str_empty(text) && !conf_is_default(k->type, text))
 			json_set_str(a, ret, path, text);

@@ -27,7 +27,7 @@ static bool annotation_is_valid(const struct json *entry)
 	       !str_starts(json_key(entry), "apim.wso2.com/");
 }
 
-/* A label's value has the form of a key without a prefix. */
+/* Checks a label's key and value. A value has the same syntax as a key without a prefix. */
 static bool selector_is_valid(const struct json *entry)
 {
 	const char *value = json_str(entry);
@@ -56,7 +56,7 @@ static bool name_is_valid(const struct json *value)
 
 static const struct member {
 	const char *key;
-	const char *parent; /* in a pod template; NULL: in its containers */
+	const char *parent; /* its parent in the pod template, or NULL for a field of a container */
 	bool (*is_valid)(const struct json *value);
 	bool (*entry_is_valid)(const struct json *entry);
 	const char *expected;

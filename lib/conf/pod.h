@@ -6,8 +6,9 @@ struct arena;
 struct conf_pod;
 struct json;
 
-/* Adds the settings to a pod template, {"metadata":…,"spec":…}, and their variables to the named
- * container. A label, variable or field that the template has stays. settings may be NULL. */
+/* Adds the settings to a pod template, {"metadata":…,"spec":…}, and their environment variables to
+ * the named container. Labels, variables and fields that the template already has take precedence.
+ * `settings` may be NULL. */
 void conf_pod_apply_to(struct arena *a, const struct conf_pod *settings, struct json *template,
 	const char *container);
 

@@ -18,9 +18,9 @@ enum {
 
 struct http {
 	CURL *curl;
-	CURLM *multi; /* keeps the connections of requests that give way */
+	CURLM *multi; /* keeps the connections of requests that yield */
 	struct http_options options;
-	char trouble[CURL_ERROR_SIZE];
+	char error_text[CURL_ERROR_SIZE];
 };
 
 struct http *http_new(const struct http_options *o)
@@ -129,14 +129,14 @@ static curl_mime *form_with_file(CURL *c, const struct http_request *q)
 	return form;
 }
 
-static void prepare(struct http *h, const struct http_request *q, struct http_response *r)
+static void request_prepare(struct http *h, const struct http_request *q, struct http_response *r)
 {
 	const long half_ms = h->options.timeout_ms / 2;
 	CURL *c = h->curl;
 
 	curl_easy_reset(c);
-	h->trouble[0] = '\0';
-	curl_easy_setopt(c, CURLOPT_ERRORBUFFER, h->trouble);
+	h->error_text[0] = '\0';
+	curl_easy_setopt(c, CURLOPT_ERRORBUFFER, h->error_text);
 	curl_easy_setopt(c, CURLOPT_URL, q->url);
 	curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, q->plain_http ? "http,https" : "https");
 	curl_easy_setopt(c, CURLOPT_NOBODY, q->head ? 1L : 0L);
@@ -155,12 +155,13 @@ static void prepare(struct http *h, const struct http_request *q, struct http_re
 	set_body(c, q);
 }
 
-static bool explain(const struct http *h, const struct http_request *q, CURLcode code,
+static bool failure_explain(const struct http *h, const struct http_request *q, CURLcode code,
 	struct http_response *r, struct err *err)
 {
-	/* Of other troubles libcurl tells how many milliseconds they took: no text for a status. */
-	const char *why = code == CURLE_PEER_FAILED_VERIFICATION && h->trouble[0]
-				  ? h->trouble
+	/* For other errors, libcurl's detailed text includes the elapsed time, which would change
+	 * an object's status at every attempt. */
+	const char *why = code == CURLE_PEER_FAILED_VERIFICATION && h->error_text[0]
+				  ? h->error_text
 				  : curl_easy_strerror(code);
 
 	r->is_untrusted = code == CURLE_PEER_FAILED_VERIFICATION;
@@ -171,8 +172,8 @@ static bool explain(const struct http *h, const struct http_request *q, CURLcode
 		"%s cannot be reached: %s", q->whom, why);
 }
 
-/* curl_easy_perform, step by step. */
-static CURLcode perform_in_turns(struct http *h)
+/* Works like curl_easy_perform, but yields to other fibers once block_ms have passed. */
+static CURLcode perform_yielding(struct http *h)
 {
 	const int64_t block_until_us =
 		clock_real().monotonic_us(NULL) + h->options.block_ms * 1000L;
@@ -209,16 +210,16 @@ bool http_ask(struct arena *a, struct http *h, const struct http_request *q,
 	*ret = (struct http_response){ 0 };
 	str_init(&ret->body, a, MAX(h->options.max_body, q->expected_bytes));
 	str_reserve(&ret->body, q->expected_bytes);
-	prepare(h, q, ret);
+	request_prepare(h, q, ret);
 	if (form)
 		curl_easy_setopt(h->curl, CURLOPT_MIMEPOST, form);
 	for (const char *const *header = q->headers; header && *header; header++)
 		headers = curl_slist_append(headers, *header);
 	curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, headers);
-	code = h->options.gives_way && fiber_inside() ? perform_in_turns(h)
+	code = h->options.gives_way && fiber_inside() ? perform_yielding(h)
 						      : curl_easy_perform(h->curl);
 	if (code != CURLE_OK)
-		return explain(h, q, code, ret, err);
+		return failure_explain(h, q, code, ret, err);
 	curl_easy_getinfo(h->curl, CURLINFO_RESPONSE_CODE, &ret->status);
 	return true;
 }

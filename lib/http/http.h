@@ -1,6 +1,5 @@
-/* HTTP requests by libcurl: one at a time, on connections that a client keeps. Redirects are not
- * followed, and responses are bounded.
- */
+/* An HTTP client on libcurl. It sends one request at a time and reuses its connections. It follows
+ * no redirects, and limits the size of responses. */
 #ifndef LIB_HTTP_HTTP_H
 #define LIB_HTTP_HTTP_H
 
@@ -15,33 +14,34 @@ struct arena;
 struct err;
 struct http;
 
-/* Texts are borrowed as long as the client lives. */
+/* The strings are not copied, so they must outlive the client. */
 struct http_options {
 	const char *agent; /* User-Agent */
-	int timeout_ms;	   /* of a whole request; connecting may take half of it, or 2 s */
-	size_t max_body;   /* of a response */
-	const char *ca;	   /* PEM: trusted beside the system's certificates; NULL: none */
+	int timeout_ms;	   /* for a whole request; connecting gets half, but at least 2 s */
+	size_t max_body;   /* the maximum size of a response's body */
+	const char *ca;	   /* PEM certificates to trust besides the system's, or NULL */
 	bool insecure;	   /* accepts any certificate */
-	bool gives_way;	   /* in a fiber others have their turn meanwhile (lib/base/fiber.h) */
-	int block_ms; /* and only after so long: a fiber that gave way is resumed with a delay */
+	bool gives_way;	   /* inside a fiber, yield while waiting (lib/base/fiber.h) */
+	int block_ms;	   /* block this long before yielding, since resuming takes time */
 };
 
 struct http_request {
-	const char *whom; /* for messages: "registry reg.example:5000" */
+	const char *whom; /* the server's name in messages: "registry reg.example:5000" */
 	const char *url;
-	const char *method; /* NULL: POST with a body or a file, else GET */
+	const char *method; /* defaults to POST with a body or a file, and to GET otherwise */
 	bool head;
-	bool plain_http;	    /* may go without TLS */
+	bool plain_http;	    /* allows a URL without TLS */
 	const char *const *headers; /* "Name: value", ended by NULL */
-	const char *body;	    /* NULL: none */
-	size_t body_n;		    /* 0: the body is text */
-	int timeout_ms;		    /* 0: that of the options */
-	size_t expected_bytes;	    /* of the response's body; it may exceed max_body */
-	/* A file as the part "file" of multipart/form-data, instead of a body; NULL: none. */
+	const char *body;	    /* may be NULL */
+	size_t body_n;		    /* if 0, the body is a NUL-terminated string */
+	int timeout_ms;		    /* if 0, the client's timeout applies */
+	size_t expected_bytes;	    /* the size of the response's body, which may exceed max_body */
+	/* An optional file to send instead of a body, as the part "file" of multipart/form-data. */
 	const char *file_name;
 	const void *file;
 	size_t file_n;
-	/* Signature Version 4, "aws:amz:<region>:<service>", with this key; NULL: not signed. */
+	/* If sigv4 is set, to "aws:amz:<region>:<service>", the request is signed with this key by
+	 * AWS Signature Version 4. */
 	const char *sigv4;
 	const char *key_id;
 	const char *key;
@@ -50,19 +50,20 @@ struct http_request {
 struct http_response {
 	long status;
 	struct str body;
-	struct vec headers; /* char *, lines as they came; see http_header */
-	bool is_untrusted;  /* no response: the server's certificate was refused */
+	struct vec headers; /* the raw lines (char *); see http_header */
+	bool is_untrusted;  /* the request failed because of the server's certificate */
 };
 
-/* NULL: libcurl does not start. */
+/* Creates a client. Returns NULL if libcurl cannot be initialised. */
 struct http *http_new(const struct http_options *o);
 void http_auto(struct http **h);
 
-/* ERR_TIMEOUT, ERR_UNAVAILABLE: there was no response, or a larger one than max_body. */
+/* Sends a request and waits for the response. Fails with ERR_TIMEOUT or ERR_UNAVAILABLE if there is
+ * no response, or if its body is too large. An error status is not a failure. */
 bool http_ask(struct arena *a, struct http *h, const struct http_request *q,
 	struct http_response *ret, struct err *err) MUST_CHECK;
 
-/* A header's value; those of several headers of this name are joined by commas. NULL: none. */
+/* Returns a header's value, or NULL if it is absent. Repeated headers are joined with commas. */
 const char *http_header(const struct http_response *r, const char *name);
 
 #endif

@@ -18,9 +18,9 @@ enum {
 
 struct smtp {
 	CURL *curl;
-	const char *unsent; /* of the current message */
+	const char *unsent; /* the rest of the current message */
 	char error[CURL_ERROR_SIZE];
-	char refusal[MAX_REFUSAL]; /* the server's, of the current message */
+	char refusal[MAX_REFUSAL]; /* the server's error replies to the current message */
 };
 
 static size_t message_read(char *to, size_t size, size_t n, void *arg)
@@ -63,7 +63,7 @@ struct smtp *smtp_new(const struct smtp_options *o)
 	curl_easy_setopt(c, CURLOPT_PASSWORD, o->password);
 	curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)o->timeout_ms);
-	/* Only this one also limits the wait for the reply to QUIT. */
+	/* Only this timeout also limits the wait for the reply to QUIT. */
 	curl_easy_setopt(c, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)o->timeout_ms / MS_PER_S);
 	curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
 	curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, reply_read);
@@ -82,8 +82,8 @@ void smtp_auto(struct smtp **s)
 	free(*s);
 }
 
-/* libcurl reports a refused MAIL, RCPT or DATA as a send error, and a refused text as a weird
- * reply. 5.4.5 is Gmail's daily limit. */
+/* Maps a failure to an error code of smtp_send. libcurl reports a refused MAIL, RCPT or DATA as a
+ * send error, and a refused text as a weird reply. 5.4.5 is Gmail's daily limit. */
 static enum err_code failure_code(CURLcode code, long reply, const char *text)
 {
 	if ((code != CURLE_SEND_ERROR && code != CURLE_WEIRD_SERVER_REPLY) || reply < 400 ||

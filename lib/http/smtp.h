@@ -1,6 +1,7 @@
-/* Sends mail by libcurl's SMTP, on one connection.
+/* Sends mail over a single SMTP connection, using libcurl.
  *
- * Calls block, also in a fiber: libcurl waits for the server's last reply even in a multi handle.
+ * Calls block even in a fiber, because libcurl waits for the server's last reply even in a multi
+ * handle.
  */
 #ifndef LIB_HTTP_SMTP_H
 #define LIB_HTTP_SMTP_H
@@ -12,22 +13,22 @@
 struct err;
 struct smtp;
 
-/* Texts are borrowed as long as the client lives. */
+/* The strings are not copied, so they must outlive the client. */
 struct smtp_options {
 	const char *url; /* smtps://, or smtp://, which requires STARTTLS */
 	bool without_tls;
-	const char *ca;	  /* PEM: trusted beside the system's certificates; NULL: none */
-	const char *user; /* NULL: no authentication */
+	const char *ca;	  /* PEM certificates to trust besides the system's, or NULL */
+	const char *user; /* NULL disables authentication */
 	const char *password;
-	int timeout_ms; /* of one mail */
+	int timeout_ms; /* for each mail */
 };
 
 struct smtp *smtp_new(const struct smtp_options *o);
 void smtp_auto(struct smtp **s);
 
-/* message: headers and body, with CRLF.
- * ERR_INVALID: the server refused this mail for good. ERR_LIMIT: it asks to send this mail later.
- * ERR_UNAVAILABLE: it takes no mail now. */
+/* Sends one mail. `message` contains the headers and the body, with CRLF line endings. Fails with
+ * ERR_INVALID if the server rejects this mail permanently, with ERR_LIMIT if it defers this mail,
+ * and with ERR_UNAVAILABLE if it accepts no mail at present. */
 bool smtp_send(struct smtp *s, const char *from, const char *to, const char *message,
 	struct err *err) MUST_CHECK;
 

@@ -10,8 +10,8 @@ enum {
 	MAX_CA_BUNDLE = 4 * 1024 * 1024,
 };
 
-/* libcurl reads a blob instead of the system's bundle, and our images have no other certificates.
- */
+/* A blob replaces the system's CA bundle in libcurl, and our images have no other certificate
+ * store, so the blob must include that bundle. */
 void trust_add(CURL *curl, const char *ca)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

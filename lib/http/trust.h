@@ -4,7 +4,7 @@
 
 #include <curl/curl.h>
 
-/* ca: PEM, trusted beside the system's certificates. */
+/* Makes the handle trust the PEM certificates in `ca`, in addition to the system's. */
 void trust_add(CURL *curl, const char *ca);
 
 #endif

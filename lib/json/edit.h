@@ -1,5 +1,5 @@
-/* Changes to a value by its address, in constant time. `child` is a member or element of `parent`.
- */
+/* Removes or replaces a JSON value in constant time, given a pointer to it. `child` must be a
+ * member or element of `parent`. */
 #ifndef LIB_JSON_EDIT_H
 #define LIB_JSON_EDIT_H
 
@@ -7,7 +7,7 @@ struct json;
 
 void json_detach(struct json *parent, struct json *child);
 
-/* `fresh` takes the position and the key of `child`. */
+/* Replaces `child` with `fresh`, which takes over its position and its key. */
 void json_replace(struct json *parent, struct json *child, struct json *fresh);
 
 #endif

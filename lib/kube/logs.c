@@ -29,12 +29,12 @@ struct kube_log {
 	struct kube_logs *all;
 	struct ref pod;
 	const char *container;
-	struct exchange *exchange; /* NULL: it is not reading */
+	struct exchange *exchange; /* NULL unless a read is in progress */
 	struct lines lines;
 	struct err err;
-	/* The timestamps of a node have one width, so they are compared as texts. */
+	/* A node's timestamps have a fixed width, so they can be compared as strings. */
 	char last[STAMP_BYTES];
-	char delivered[STAMP_BYTES]; /* the last of earlier reads */
+	char delivered[STAMP_BYTES]; /* the last timestamp that earlier reads delivered */
 };
 
 struct kube_logs *kube_logs_new(struct kube *k, stream_fn *fn, void *arg)
@@ -69,7 +69,8 @@ struct kube_log *kube_logs_add(struct kube_logs *all, struct ref pod, const char
 	return log;
 }
 
-/* The kubelet reports a log that it cannot read in a line without a timestamp, with status 200. */
+/* Fails for a line without a timestamp. The kubelet sends such a line, with status 200, when it
+ * cannot read a log. */
 static bool line_check(struct span line, struct err *err)
 {
 	return line.n == 0 || (line.at[0] >= '0' && line.at[0] <= '9') ||
@@ -124,7 +125,7 @@ void kube_log_stop(struct kube_log *log)
 	lines_free(&log->lines);
 }
 
-/* False ends the read. */
+/* Delivers the lines that have arrived. Returns false if the read has ended or failed. */
 static bool log_take(struct kube_log *log)
 {
 	struct exchange *x = log->exchange;

@@ -1,7 +1,7 @@
-/* The logs of containers, line by line, any number at once.
+/* Reads the logs of many containers concurrently, line by line.
  *
- * A log remembers the node's timestamp of its last line. A later read continues there, also in the
- * next container after a restart, and delivers no line twice.
+ * A log remembers the node's timestamp of its last line. A later read continues from there, even
+ * after the container has restarted, and delivers no line twice.
  */
 #ifndef LIB_KUBE_LOGS_H
 #define LIB_KUBE_LOGS_H
@@ -21,22 +21,24 @@ enum kube_log_part {
 	KUBE_LOG_FOLLOW, /* the current one, until the container or the connection ends */
 };
 
-/* fn gets the lines of all logs. Its error ends that read. */
+/* Creates an empty set of logs. fn receives the lines of all of them; if it fails, the read of that
+ * log ends. */
 struct kube_logs *kube_logs_new(struct kube *k, stream_fn *fn, void *arg);
-void kube_logs_free(struct kube_logs *all); /* with its logs; accepts NULL */
+void kube_logs_free(struct kube_logs *all); /* frees its logs too; accepts NULL */
 
-/* Reads nothing yet. Copies the texts. */
+/* Adds a container's log to the set, without starting to read. The strings are copied. */
 struct kube_log *kube_logs_add(struct kube_logs *all, struct ref pod, const char *container);
 
-/* Moves the reads for at most timeout_ms, and returns as soon as something has arrived. */
+/* Processes the running reads for at most timeout_ms, and returns as soon as data has arrived. */
 void kube_logs_turn(struct kube_logs *all, int timeout_ms);
 
-/* Begins a read of the lines from since_s on. The log must not be reading. */
+/* Starts reading the lines from since_s on. No other read of this log may be in progress. */
 void kube_log_read(struct kube_log *log, enum kube_log_part part, int64_t since_s);
 void kube_log_stop(struct kube_log *log);
 bool kube_log_is_reading(const struct kube_log *log);
 
-/* Why the last read failed, until a later one gets a response. NULL: it did not. */
+/* Returns the error of the last read, or NULL if it did not fail. The error is cleared when a later
+ * read gets a response. */
 const struct err *kube_log_error(const struct kube_log *log);
 
 #endif

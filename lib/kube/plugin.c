@@ -80,7 +80,8 @@ static bool set_arguments(struct plugin *p, const char *command, struct err *err
 
 /* ---- the process ---- */
 
-/* Returns an errno. Standard input that is no terminal may be a document for the command. */
+/* Starts the plugin, and returns 0 or an errno. Only an interactive plugin inherits standard input,
+ * which may otherwise carry a document for our own command. */
 static int process_start(const struct plugin *p, int output, pid_t *ret)
 {
 	posix_spawn_file_actions_t actions;

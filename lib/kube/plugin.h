@@ -13,8 +13,9 @@ struct err;
 struct json;
 struct kube_config;
 
-/* Sets token or client certificate of `config`, which has the cluster's settings already. The
- * plugin has the terminal and no deadline, because it may ask a person to sign in. */
+/* Runs the plugin, and stores its token or client certificate in `config`, which must already
+ * contain the cluster's settings. The plugin gets the terminal and has no timeout, because it may
+ * ask the user to sign in. */
 bool plugin_run(struct arena *a, const char *command, const struct json *exec,
 	const struct json *cluster, struct kube_config *config, struct err *err) MUST_CHECK;
 

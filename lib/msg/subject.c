@@ -51,7 +51,8 @@ static bool subject_is_work(const struct subject_info *s)
 	return s->type <= MSG_BUILD_FAILED;
 }
 
-/* The number of tokens of subject after prefix; 0 if it is not below prefix. */
+/* Returns the number of tokens that follow the prefix, or 0 if the subject does not have that
+ * prefix. */
 static size_t tokens_after(const char *subject, const char *prefix)
 {
 	size_t n = 0;

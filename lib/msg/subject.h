@@ -43,30 +43,31 @@ enum subject {
 struct subject_info {
 	const char *prefix; /* in stream WORK, ".<namespace>.<name>" follows */
 	enum msg_type type;
-	const char *consumer;	   /* NULL: only subscribers outside the operator */
+	const char *consumer;	   /* NULL if only outside subscribers consume it */
 	const char *publishers[2]; /* the second may be NULL */
 };
 
 const struct subject_info *subject_info(enum subject s);
 
-/* "ResourceChanged", "ImageReady", "CloudEvent" */
+/* Returns the name of the type, such as "ResourceChanged" or "ImageReady". */
 const char *msg_type_name(enum msg_type type);
 
-/* The type of a message of stream WORK. An unknown subject carries a ResourceChanged, whose fields
- * a later release gives to any new message. */
+/* Returns the type of the messages on a subject of the stream WORK. An unknown subject is read as
+ * ResourceChanged, because any message that a later release adds must have its fields. */
 enum msg_type subject_msg_type(const char *subject);
 
-/* const char *: the services that have a consumer of stream WORK. */
+/* Returns the names (const char *) of the services that consume the stream WORK. */
 struct vec subject_consumers(struct arena *a);
 
-/* const char *: that consumer's filters, such as "cr.api.>". They do not overlap, as NATS requires.
- */
+/* Returns the consumer's filters (const char *), such as "cr.api.>". They do not overlap, as NATS
+ * requires. */
 struct vec subject_filters(struct arena *a, const char *consumer);
 
-/* A Kubernetes name as one token: "." becomes "_", which no name contains. */
+/* Converts a Kubernetes name to a single token of a subject: "." becomes "_", which no name
+ * contains. */
 char *subject_token(struct arena *a, const char *name);
 
-/* "<prefix>.<ns>.<name>" */
+/* Returns "<prefix>.<ns>.<name>". */
 char *subject_for(struct arena *a, const char *prefix, const char *ns, const char *name);
 
 #endif

@@ -1,6 +1,5 @@
-/* The result of one check of an object (ADR 57). plan_check takes it, and plan_readiness sums all
- * of them up.
- */
+/* The result of one check of an object (ADR 57). plan_check adds it to a plan, and plan_readiness
+ * derives the object's state from all results. */
 #ifndef LIB_PLAN_CHECK_H
 #define LIB_PLAN_CHECK_H
 
@@ -17,21 +16,22 @@ enum check_state {
 	CHECK_FAILED,
 };
 
-/* How long a failed check leaves its object Reconciling before it is Stalled. */
+/* The grace period of a failed check, in seconds. The object is Reconciling during that time, and
+ * Stalled afterwards. */
 enum patience {
-	PATIENCE_NONE = 0,	      /* only a change by the user helps */
-	PATIENCE_PRUNE = 15,	      /* tools prune an object in the way after they have applied */
-	PATIENCE_LATE = 300,	      /* a missing object may be applied a little later */
-	PATIENCE_ENDLESS = INT32_MAX, /* for what the operator or Kubernetes retries */
+	PATIENCE_NONE = 0,   /* only a change by the user helps */
+	PATIENCE_PRUNE = 15, /* deployment tools prune a conflicting object after applying */
+	PATIENCE_LATE = 300, /* a missing object may be applied a little later */
+	PATIENCE_ENDLESS = INT32_MAX, /* the operator or Kubernetes keeps retrying */
 };
 
 struct check {
-	const char *type; /* of its condition; NULL: there is no result */
+	const char *type; /* the type of its condition, or NULL if there is no result */
 	enum check_state state;
 	const char *reason;
 	const char *message;
 	enum patience patience;
-	int64_t recheck_s; /* for a change that the watcher does not see; 0: none */
+	int64_t recheck_s; /* if not 0, polls for a change that the watcher cannot see */
 };
 
 #define CHECK_NONE ((struct check){ .type = NULL })
@@ -43,14 +43,16 @@ struct check check_progressing(struct arena *a, const char *type, const char *re
 struct check check_failed(struct arena *a, const char *type, const char *reason,
 	enum patience patience, const char *fmt, ...) PRINTF_LIKE(5, 6);
 
-/* It cannot be made until the condition `other` is True. */
+/* Returns the result of a check that cannot run until the condition `other` is True. */
 struct check check_blocked(struct arena *a, const char *type, const char *other);
 
-/* c, to be repeated after that time at the latest. A time that is not positive is ignored. */
+/* Returns c with a recheck after at most after_s seconds. A delay that is not positive is
+ * ignored. */
 struct check check_again(struct check c, int64_t after_s);
 
-/* The worse state, then the shorter patience, then x. It has the earlier recheck of both. So an
- * advisory result with PATIENCE_ENDLESS hides no other failure of its condition. */
+/* Returns the worse of two results, with the earlier of their rechecks. If the states are equal,
+ * the shorter grace period is worse, so that an advisory result with PATIENCE_ENDLESS hides no
+ * other failure of its condition. In a tie, x is returned. */
 struct check check_worse(struct check x, struct check y);
 
 #endif

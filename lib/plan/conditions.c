@@ -41,12 +41,13 @@ static const struct condition_rule api[] = {
 	  .flags = SHOW_PROBLEM, .failed_status = "True" },
 	{ COND_ROLLED_BACK, .role = ROLE_ADVISORY, .flags = SHOW_PROBLEM, .failed_status = "True",
 	  .title = "rolled back" },
-	/* It fails only beside a required check. */
+	/* This check fails only together with a required one. */
 	{ COND_POLICY_APPLIED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .title = "APIPolicy" },
-	/* A name that is no Service may still resolve, through a search domain of the nodes. */
+	/* A name that matches no Service may still resolve, through a search domain of the
+	 * nodes. */
 	{ COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_OBSTACLE, .title = "backends" },
-	/* No warning: pipelines with --strict may rely on the default. */
+	/* This is not a warning, because pipelines with --strict may rely on the default. */
 	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
 	  .failed_status = "True", .title = "default security" },
 	/* A canary of the service may last for days. */
@@ -101,7 +102,7 @@ static const struct condition_rule rate_limiting[] = {
 	{ .type = NULL },
 };
 
-/* Its one check is Ready itself. */
+/* The only check of an EventSubscriber is Ready itself. */
 static const struct condition_rule event_subscriber[] = {
 	{ COND_READY, .role = ROLE_REQUIRED },
 	{ .type = NULL },

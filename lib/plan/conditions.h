@@ -11,26 +11,27 @@
 
 struct json;
 
-/* A check without a condition of its own: callers get the present edit and nothing older. */
+/* A check without a condition of its own. It is ok once all calls are served by the current edit,
+ * and none by an older one. */
 #define CHECK_LIVE "Live"
 
 enum condition_role {
 	ROLE_REQUIRED,	/* part of Ready */
-	ROLE_DEGRADING, /* sets Reconciling or Stalled beside Ready */
-	ROLE_ADVISORY,	/* changes none of the three */
+	ROLE_DEGRADING, /* sets Reconciling or Stalled, but leaves Ready alone */
+	ROLE_ADVISORY,	/* affects neither Ready, Reconciling nor Stalled */
 };
 
-/* When a failed check is a Warning Event. */
+/* Decides when a failed check emits a Warning Event. */
 enum condition_event {
 	EVENT_NEVER,
 	EVENT_ON_REASON,  /* its status or reason has changed */
 	EVENT_ON_MESSAGE, /* its message has changed */
-	EVENT_ON_STALLED, /* it stalls the object; a short failure is usual */
+	EVENT_ON_STALLED, /* it stalls the object; for checks that often fail briefly */
 };
 
-/* Where a failed check shows. */
+/* Decides where a failed check is shown. */
 enum condition_flags {
-	SHOW_PROBLEM = 1 << 0,	/* in status.problem, as each does that is not advisory */
+	SHOW_PROBLEM = 1 << 0,	/* in status.problem; implied unless it is advisory */
 	SHOW_WARNING = 1 << 1,	/* apictl wait prints it, and fails with --strict */
 	SHOW_PENDING = 1 << 2,	/* apictl wait --strict waits for it */
 	SHOW_OBSTACLE = 1 << 3, /* apictl status fails, as it does for each required check */
@@ -38,34 +39,36 @@ enum condition_flags {
 
 struct condition_rule {
 	const char *type;   /* NULL ends a table */
-	const char *reason; /* NULL: each reason that has no rule of its own */
+	const char *reason; /* NULL matches any reason without a rule of its own */
 	enum condition_role role;
 	enum condition_event event;
 	unsigned int flags;
-	const char *failed_status; /* the condition's status if the check failed; NULL: "False" */
-	const char *title;	   /* of its row in apictl status, if it failed; NULL: none */
+	const char *failed_status; /* the condition's status on failure; "False" if NULL */
+	const char *title;	   /* the title of a failure's row in apictl status, or NULL */
 };
 
-/* The kind's table, most important first. It is empty for a kind that is not the operator's. */
+/* Returns the kind's rules, the most important first. The table is empty for a kind that is not the
+ * operator's. */
 const struct condition_rule *condition_rules(enum kind kind);
 
-/* NULL: the kind has no such condition. */
+/* Returns the rule for a condition and reason, or NULL if the kind has no such condition. */
 const struct condition_rule *condition_rule(enum kind kind, const char *type, const char *reason);
 
-/* "True", "False" or "Unknown". */
+/* Returns "True", "False" or "Unknown". */
 const char *condition_status(const struct condition_rule *rule, enum check_state state);
 
 /* ---- a stored status ---- */
 
-/* The object's condition to which that rule applies, as a check without patience. Its type is NULL
- * if there is none. */
+/* Converts the stored condition to which the rule applies into a check, without a grace period.
+ * Returns CHECK_NONE if the object has no such condition. */
 struct check status_check(
 	enum kind kind, const struct json *object, const struct condition_rule *rule);
 
-/* Ready if it is not True, else Reconciling if it is True, else NULL. */
+/* Returns the condition that the object is waiting for: Ready if it is not True, otherwise
+ * Reconciling if it is True, and otherwise NULL. */
 const struct json *status_awaited(const struct json *object);
 
-/* The operator has nothing left to do: the object is Ready and not Reconciling. */
+/* Returns whether the operator has nothing left to do: the object is Ready and not Reconciling. */
 bool status_is_settled(const struct json *object);
 
 #endif

@@ -31,8 +31,8 @@ static bool deployment_lacks_pods(const struct world *w)
 	return str_eq(state, "Progressing") || str_eq(state, "Stuck");
 }
 
-/* Of the newest ReplicaSet, which condition Progressing names: `ReplicaSet "store-5d9f7b" is
- * progressing.` NULL: not known yet. */
+/* Returns the pod-template-hash of the newest ReplicaSet, or NULL if it is not known yet. It is
+ * taken from the condition Progressing: `ReplicaSet "store-5d9f7b" is progressing.` */
 static const char *new_template_hash(const struct world *w)
 {
 	const struct json *d = live_deployment(w);
@@ -77,8 +77,9 @@ const struct world_list *deployment_all_pods(const struct world *w)
 
 /* ---- pods of the previous rollout ---- */
 
-/* A Deployment's status does not count terminating pods. The root's status shows whether an earlier
- * reconcile saw them stop. A new Deployment may follow one that was just deleted. */
+/* Returns whether old pods may still be terminating. A Deployment's status does not count
+ * terminating pods. The root's status shows whether an earlier reconcile saw them stop. A new
+ * Deployment may follow one that was just deleted. */
 static bool deployment_may_drain(const struct world *w)
 {
 	const struct json *d = live_deployment(w);
@@ -94,7 +95,8 @@ static bool deployment_may_drain(const struct world *w)
 	       !str_eq(recorded.version, child_version(w->arena, KIND_DEPLOYMENT, d));
 }
 
-/* The template's last container takes the requests. A gateway's sidecars outlive it. */
+/* Describes the pods to drain. Only the template's last container counts: it serves the requests,
+ * and a gateway's sidecars outlive it. */
 static struct drain deployment_drain(const struct world *w)
 {
 	struct drain d = { .selector = pods_selector(w), .template_hash = new_template_hash(w) };
@@ -115,7 +117,7 @@ struct check deployment_drain_check(const struct world *w, int awaited_s)
 
 /* ---- pods that do not start ---- */
 
-/* A pod that is not ready, one that has failed if there is one; NULL: none. */
+/* Returns a new pod that is not ready, preferring one that has failed, or NULL if there is none. */
 static const struct json *unready_pod(const struct world *w)
 {
 	const struct world_list *pods =
@@ -174,8 +176,8 @@ struct failure deployment_failure(const struct world *w)
 		w->arena, unready_pod(w), world_list(w, KIND_EVENT, w->root_ref.ns, NULL));
 }
 
-/* After an undo, the controller observes the new generation a moment before it removes the former
- * rollout's ProgressDeadlineExceeded. */
+/* Returns whether ProgressDeadlineExceeded is left over from the previous rollout. After an undo,
+ * the controller observes the new generation a moment before it removes that reason. */
 static bool deadline_is_stale(const struct world *w)
 {
 	const struct json *progress = status_condition(live_deployment(w), "Progressing");
@@ -224,8 +226,8 @@ static struct check live_rollout_check(const struct world *w, const struct rollo
 	return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING, "%s", m->starting);
 }
 
-/* The watcher does not see pods. Nor does it see a change of the spec that turns out to be none,
- * such as 100m written as 0.1. */
+/* This check polls, because the watcher does not see pods. Nor does it get an event if a change of
+ * the spec has no effect, as when 100m is written as 0.1. */
 struct check deployment_check(
 	const struct world *w, bool is_changing, const struct rollout_messages *m)
 {

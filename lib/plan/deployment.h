@@ -1,4 +1,5 @@
-/* The rollout of the root's Deployment, a gateway or a backend. It has the root's name. */
+/* Checks the rollout of a gateway's or a backend's Deployment. The Deployment has the same name as
+ * the root, the object that is being reconciled. */
 #ifndef LIB_PLAN_DEPLOYMENT_H
 #define LIB_PLAN_DEPLOYMENT_H
 
@@ -12,12 +13,13 @@ struct plan;
 struct world;
 struct world_list;
 
-/* Asks for its pods and their Events while it is not available, and at the end of a rollout. */
+/* Requests the Deployment's pods and their Events while it is unavailable, and its pods at the end
+ * of a rollout. */
 void deployment_need_pods(const struct world *w, struct needs *n);
 
 void deployment_need_all_pods(const struct world *w, struct needs *n);
 
-/* NULL: they were not listed. */
+/* Returns the Deployment's pods, or NULL if they were not listed. */
 const struct world_list *deployment_all_pods(const struct world *w);
 
 struct failure deployment_failure(const struct world *w);
@@ -30,15 +32,17 @@ struct rollout_messages {
 	const char *stuck;
 };
 
-/* Programmed. is_changing: the plan creates the Deployment or changes its spec. */
+/* Checks the condition Programmed. is_changing means that the plan creates the Deployment or
+ * changes its spec. */
 struct check deployment_check(
 	const struct world *w, bool is_changing, const struct rollout_messages *m);
 
-/* Draining, while deleted pods of the Deployment still answer. awaited_s: see struct drain. */
+/* Reports Draining while deleted pods of the Deployment still serve requests. For awaited_s, see
+ * struct drain. */
 struct check deployment_drain_check(const struct world *w, int awaited_s);
 
-/* ReplicasAvailable fails while a rolled-out Deployment has fewer pods than the minimum. The
- * autoscaler adds them some seconds after the minimum is raised. */
+/* Checks ReplicasAvailable, which fails while a rolled-out Deployment has fewer pods than the
+ * minimum. The autoscaler adds them some seconds after the minimum is raised. */
 struct check deployment_replicas_check(const struct world *w, int64_t minimum);
 
 /* Makes the ReplicaSet try again if its pods are refused. Call it after the Deployment is in the

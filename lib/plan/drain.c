@@ -22,7 +22,8 @@ static bool container_runs(const struct json *pod, const char *name)
 	return false;
 }
 
-/* The end of its grace period. False: it is not deleted. */
+/* Reads the time at which the pod's grace period ends. Returns false if the pod is not being
+ * deleted. */
 static bool pod_deadline(const struct json *pod, int64_t *ret_s)
 {
 	return clock_parse(json_str(json_path(pod, "metadata", "deletionTimestamp", NULL)), ret_s);
@@ -33,8 +34,9 @@ static int64_t pod_grace_s(const struct json *pod)
 	return json_get_int(json_get(pod, "metadata"), "deletionGracePeriodSeconds", 0);
 }
 
-/* A pod of a lost node stays for ever, so none counts beyond its grace period. Knative's pods have
- * the labels of the Deployment that they replace. */
+/* Returns whether the pod is on its way out but still runs. No pod counts beyond its grace period,
+ * because the pods of a lost node never disappear. Knative's pods are skipped: they have the labels
+ * of the Deployment that they replace. */
 static bool pod_is_draining(const struct world *w, const struct drain *d, const struct json *pod)
 {
 	int64_t deadline_s;

@@ -1,4 +1,5 @@
-/* Old pods that still answer after a rollout, or after their Deployment was deleted. */
+/* Detects old pods that still serve requests after a rollout, or after their Deployment was
+ * deleted. */
 #ifndef LIB_PLAN_DRAIN_H
 #define LIB_PLAN_DRAIN_H
 
@@ -8,19 +9,23 @@
 
 struct world;
 
-/* The pods of one workload in the root's namespace. The world has their list, or none drains. */
+/* The pods of one workload in the root's namespace. If the world has no list of them, none counts
+ * as draining. */
 struct drain {
 	const char *selector;
-	const char *container;	   /* that takes the requests; NULL: each */
-	const char *template_hash; /* of the pods that stay */
-	bool is_removed;	   /* no pod stays, even if it is not deleted yet */
-	int awaited_s; /* after its deletion, a pod counts so long at most; 0: its grace period */
+	const char *container;	   /* the container that serves requests, or NULL for any */
+	const char *template_hash; /* identifies the new pods */
+	bool is_removed;	   /* the workload is removed, so even undeleted pods count */
+	/* The maximum time to wait for a pod after its deletion. With 0, its grace period
+	 * applies. */
+	int awaited_s;
 };
 
-/* Progressing with reason Draining while an old pod's container runs. */
+/* Returns a progressing check with the reason Draining while an old pod's container runs, and
+ * CHECK_NONE otherwise. */
 struct check drain_check(const struct world *w, const struct drain *d);
 
-/* kube-proxy may still send new connections to a pod of an older template. */
+/* Returns whether kube-proxy may still send new connections to a pod of an older template. */
 bool drain_is_routed(const struct world *w, const struct drain *d);
 
 #endif

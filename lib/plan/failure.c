@@ -49,7 +49,7 @@ const char *failure_tail(struct arena *a, const char *text)
 	return arena_dupn(a, from, (size_t)(text + n - from));
 }
 
-/* What follows the marker; all of it without one. */
+/* Returns the text after the marker, or the whole text if it has no marker. */
 static const char *text_after(const char *text, const char *marker)
 {
 	const char *at = strstr(text, marker);

@@ -1,5 +1,5 @@
-/* Why Kubernetes does not accept an object or run a pod: its own words, then a remedy. Gateways,
- * backends and builds all report through this. */
+/* Explains why Kubernetes rejects an object or cannot run a pod. Each message quotes Kubernetes and
+ * adds a remedy. Gateways, backends and builds all use these functions. */
 #ifndef LIB_PLAN_FAILURE_H
 #define LIB_PLAN_FAILURE_H
 
@@ -10,32 +10,34 @@ struct json;
 struct world_list;
 
 struct failure {
-	const char *reason; /* NULL: nothing has failed */
+	const char *reason; /* NULL if nothing has failed */
 	const char *message;
-	const char *container; /* that has failed; NULL: the pod as a whole */
-	int exit_code;	       /* of that container's last run; 0: it has not ended */
+	const char *container; /* the failed container, or NULL if the whole pod failed */
+	int exit_code;	       /* from that container's last run, or 0 if it has not exited */
 };
 
-/* The text is about an admission webhook that gave no answer. */
+/* Returns whether the error text is about an admission webhook that could not be called. */
 bool failure_is_webhooks(const char *text);
 
-/* text: the API server's answer to a write, with or without our own words before it. */
+/* Explains a rejected write. `text` is the API server's error message, to which we may have added a
+ * prefix. */
 const char *failure_of_refusal(struct arena *a, const char *text);
 
-/* The same for a pod of that Job or ReplicaSet, without the name that changes at each attempt. */
+/* Explains a rejected pod of the Job or ReplicaSet `owner`. The generated suffix of the pod's name
+ * is removed, since it changes at each attempt. */
 const char *failure_of_refused_pod(struct arena *a, const char *text, const char *owner);
 
-/* events: the Warnings about this pod, or NULL. */
+/* Explains why a pod does not run. `events` lists the Warnings about the pod, and may be NULL. */
 struct failure failure_of_pod(
 	struct arena *a, const struct json *pod, const struct world_list *events);
 
-/* The message of the latest Event. Returns NULL if there are no Events. */
+/* Returns the message of the latest Event, or NULL if there are no Events. */
 const char *failure_last_event(const struct world_list *events);
 
-/* Without colours and other control characters but line breaks. */
+/* Returns the text without colour codes and control characters. Line breaks are kept. */
 char *failure_plain(struct arena *a, const char *text);
 
-/* Whole lines from the end, at most a kilobyte. */
+/* Returns the last whole lines of the text, up to a kilobyte. */
 const char *failure_tail(struct arena *a, const char *text);
 
 #endif

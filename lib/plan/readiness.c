@@ -15,11 +15,11 @@ enum {
 
 /* The check that gives Reconciling or Stalled its reason. */
 struct cause {
-	const struct check *check; /* NULL: there is neither */
+	const struct check *check; /* NULL if the object is neither Reconciling nor Stalled */
 	bool is_stalled;
 };
 
-/* The plan's check to which that rule applies; NULL: there is none, or it is ok. */
+/* Returns the plan's check to which the rule applies, or NULL if there is none or it is ok. */
 static const struct check *rule_finding(const struct plan *p, const struct condition_rule *rule)
 {
 	const struct check *c = plan_check_get(p, rule->type);
@@ -35,9 +35,10 @@ static const struct condition_rule *plan_rules(const struct plan *p)
 	return condition_rules(p->world->root_ref.kind);
 }
 
-/* ---- patience ---- */
+/* ---- grace periods ---- */
 
-/* Now, unless the stored condition has that status already. */
+/* Returns the time since which the stored condition has had this status, or the current time if its
+ * status is different. */
 static int64_t condition_since_s(const struct world *w, const char *type, const char *status)
 {
 	const struct json *stored = status_condition(w->root, type);
@@ -49,9 +50,10 @@ static int64_t condition_since_s(const struct world *w, const char *type, const 
 		       : w->now_s;
 }
 
-/* The time is counted from the stored conditions, so a restart does not reset it. An edit of a
- * Stalled object does: it makes the object Reconciling anew. */
-static int64_t patience_left_s(const struct world *w, const struct check *c)
+/* Returns the seconds until a failed check stalls the object. They are counted from the stored
+ * conditions, so a restart does not reset them. Editing a Stalled object does, and makes it
+ * Reconciling again. */
+static int64_t grace_left_s(const struct world *w, const struct check *c)
 {
 	const struct json *stalled = status_condition(w->root, COND_STALLED);
 	const int64_t failed_s = condition_since_s(w, c->type, "False");
@@ -63,26 +65,28 @@ static int64_t patience_left_s(const struct world *w, const struct check *c)
 	return (failed_s > reconciling_s ? failed_s : reconciling_s) + c->patience - w->now_s;
 }
 
-/* Requeues for the end of its patience. */
+/* Returns whether the check has failed for longer than its grace period. If that period is still
+ * running, requeues the object for its end. */
 static bool check_stalls(struct plan *p, const struct check *c)
 {
 	int64_t left_s;
 
 	if (c->state != CHECK_FAILED || c->patience == PATIENCE_ENDLESS)
 		return false;
-	left_s = c->patience == PATIENCE_NONE ? 0 : patience_left_s(p->world, c);
+	left_s = c->patience == PATIENCE_NONE ? 0 : grace_left_s(p->world, c);
 	plan_revisit(p, left_s);
 	return left_s <= 0;
 }
 
 /* ---- Ready, Reconciling and Stalled ---- */
 
-/* Required checks are steps in order, and a step under way may mend a later one that has failed:
- * the image that is being built may replace the one that crashes. */
+/* Finds the required check that keeps the object from being Ready. These checks are ordered steps.
+ * A failed step does not stall the object while an earlier one is in progress: the image that is
+ * being built may replace the one that crashes. */
 static struct cause required_cause(struct plan *p)
 {
 	const struct check *first = NULL;
-	bool may_mend = false;
+	bool may_recover = false;
 
 	if (p->refusal)
 		return (struct cause){ p->refusal, check_stalls(p, p->refusal) };
@@ -92,14 +96,15 @@ static struct cause required_cause(struct plan *p)
 		if (!c)
 			continue;
 		if (c->state == CHECK_FAILED)
-			return (struct cause){ c, !may_mend && check_stalls(p, c) };
-		may_mend = may_mend || !str_eq(c->reason, REASON_BLOCKED);
+			return (struct cause){ c, !may_recover && check_stalls(p, c) };
+		may_recover = may_recover || !str_eq(c->reason, REASON_BLOCKED);
 		first = first ? first : c;
 	}
 	return (struct cause){ first, false };
 }
 
-/* Degrading checks are independent of each other. */
+/* Finds the first degrading check that stalls the object, or else the first that is not ok. These
+ * checks are independent of each other. */
 static struct cause degrading_cause(struct plan *p)
 {
 	const struct check *first = NULL;
@@ -150,7 +155,8 @@ static const struct check *problem_find(const struct plan *p, struct cause cause
 	return NULL;
 }
 
-/* The cause stands first, and the remedy last. */
+/* Shortens a long message by cutting out its middle, since the cause comes first and the remedy
+ * last. */
 static char *without_middle(struct arena *a, const char *text)
 {
 	const size_t n = strlen(text);
@@ -183,7 +189,7 @@ void plan_problem(struct plan *p, const char *reason, const char *text)
 			json_format(a, "{'reason':%s,'message':'the problem has ended'}", before));
 }
 
-/* `kubectl get` shows it in a column. */
+/* Sets status.problem to a single line, because `kubectl get` shows it in a column. */
 static void problem_set(struct plan *p, const struct check *c)
 {
 	char *text = c ? without_middle(p->arena, c->message) : NULL;

@@ -1,4 +1,4 @@
-/* From the checks of a plan to the state of its object (ADR 57). */
+/* Derives the state of an object from the checks in its plan (ADR 57). */
 #ifndef LIB_PLAN_READINESS_H
 #define LIB_PLAN_READINESS_H
 
@@ -12,8 +12,8 @@ struct plan;
  * longer than its patience, and else Reconciling. It is never both. */
 void plan_readiness(struct plan *p);
 
-/* Sets status.problem; both are NULL if there is none. An API also gets status.problemReason, and a
- * CloudEvent when that changes. plan_readiness calls it. */
+/* Sets status.problem; `reason` and `text` are NULL if there is no problem. An API also gets
+ * status.problemReason, and a CloudEvent when that changes. plan_readiness calls it. */
 void plan_problem(struct plan *p, const char *reason, const char *text);
 
 #endif

@@ -9,7 +9,7 @@ struct json;
  * generation. An HTTPRoute keeps entries of former parents, which do not count. */
 const struct json *route_status_condition(const struct json *object);
 
-/* "Accepted", the reason of the refusal, or "" without a report. */
+/* Returns "Accepted", the reason for the refusal, or "" if no controller has reported yet. */
 const char *route_status_state(const struct json *object);
 
 #endif

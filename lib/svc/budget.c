@@ -9,8 +9,8 @@ enum {
 	/* A parsed document takes some twenty times its size until the reconcile ends. */
 	LANE_PARSED = 1024 * 1024,
 	LANE_READ = 6 * 1024 * 1024,
-	FULL_LANES = 3,	      /* the limit of all lanes together */
-	UNREAD = 1024 * 1024, /* the most that a ConfigMap holds */
+	FULL_LANES = 3,	      /* all lanes together may hold this many times a lane's limit */
+	UNREAD = 1024 * 1024, /* reserved before a read: the maximum size of a ConfigMap */
 };
 
 static size_t text_bytes(const struct json *texts)
@@ -33,7 +33,7 @@ static size_t document_bytes(const struct world *w)
 	return n;
 }
 
-/* One member of struct budget, at its three levels. */
+/* One counter of struct budget at its three levels: this reconcile, its lane, and all lanes. */
 struct account {
 	size_t *own;
 	size_t *lane;
@@ -60,7 +60,8 @@ static void account_set(struct account x, size_t bytes)
 	*x.own = bytes;
 }
 
-/* A reconcile that exceeds a lane's limit runs alone in its lane. */
+/* Returns whether the bytes fit into the limits. A reconcile that needs more than a lane's limit
+ * fits if it is alone in its lane. */
 static bool account_has_room(struct account x, size_t bytes)
 {
 	if (bytes > x.lane_max)
@@ -92,7 +93,8 @@ void budget_wait_to_parse(struct runtime *rt, const struct world *w)
 
 	if (!rt->lane_budget)
 		return;
-	/* A large one has parsed its documents already: it must not let others in meanwhile. */
+	/* Reserve again only if the size has more than doubled. Waiting releases the reservation,
+	 * which would admit other reconciles while this one still holds parsed documents. */
 	if (bytes > 2 * rt->budget.parsed) {
 		account_set(account_read(rt), bytes < UNREAD ? bytes : UNREAD);
 		account_take(rt, account_parsed(rt), bytes);

@@ -1,5 +1,6 @@
-/* Identity and trace context of CloudEvents. Services keep no state, so the object's last events
- * are read from the stream: they show a repetition, and the previous event of a change. */
+/* Publishes CloudEvents, with an id and a trace context. Services keep no state, so the object's
+ * last events are read from the stream, to detect a duplicate and to link each event to the
+ * previous one of the same change. */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -17,11 +18,14 @@ enum {
 };
 
 struct history {
-	const struct json *last;	  /* about the object */
-	const struct json *last_of_group; /* of the same pair, or else with the same first word */
+	const struct json *last; /* the last event about the object */
+	/* The last event of the same group: a pair such as api.accepted and api.rejected, or else
+	 * all events with the same first word. */
+	const struct json *last_of_group;
 };
 
-/* Replaces *last by the object's last event of that kind, if that is a later one. */
+/* Reads the object's last event that matches `what`, and stores it in *last if it is newer. Returns
+ * false if the read fails. */
 static bool last_read(
 	struct runtime *rt, const struct plan *p, const char *what, const struct json **last)
 {
@@ -29,7 +33,7 @@ static bool last_read(
 	const struct ref root = p->world->root_ref;
 	const char *filter = subject_for(a, arena_printf(a, "evt.%s", what), root.ns, root.name);
 	const struct json *found;
-	struct err ignored; /* the event is more important than its link */
+	struct err ignored; /* publishing the event matters more than linking it */
 
 	if (!rt->bus.last_event(rt->bus.self, a, filter, &found, &ignored))
 		return false;
@@ -61,7 +65,8 @@ static bool history_read(
 static bool event_is_repeated(
 	const struct plan *p, const struct plan_message *m, const struct history *h)
 {
-	/* These end a change. After any later event, the same again ends another one. */
+	/* A final event ends a change. If any other event has followed it, an equal event ends a
+	 * new change and is not a duplicate. */
 	const bool is_final = str_ends(m->ce_type, ".deploy.ready") || !p->world->root;
 	const struct json *before = is_final ? h->last : h->last_of_group;
 	const struct json *data = json_get(before, "data");
@@ -78,7 +83,8 @@ static bool event_is_repeated(
 	return true;
 }
 
-/* Replicas that decide from the same version of the object make the same id. */
+/* Computes the event's id. Replicas that reconcile the same version of the object get the same
+ * id. */
 static const char *event_id(
 	const struct plan *p, const struct plan_message *m, const struct history *h)
 {
@@ -90,7 +96,7 @@ static const char *event_id(
 	return arena_dupn(p->arena, json_sha256(p->arena, identity), ID_DIGITS);
 }
 
-/* Each event is a span of the change's trace. Its span id is the beginning of its own id. */
+/* Makes the event a span of the change's trace. Its span id is the beginning of its own id. */
 static void set_trace(const struct plan *p, const struct history *h, struct bus_message *ret)
 {
 	const char *trace = arena_printf(p->arena, "%.*s", TRACE_PREFIX, p->traceparent);
@@ -121,7 +127,8 @@ bool runtime_cloud_event(
 
 	if (is_known && event_is_repeated(p, m, &h))
 		return true;
-	/* Without any event of the object, this one has expired with the others. */
+	/* If the object has no events at all, this one is not missing: it has expired with the
+	 * others. */
 	if (m->if_missing && (!is_known || !h.last))
 		return true;
 	message.id = message.ce_id = event_id(p, m, &h);

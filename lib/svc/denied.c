@@ -49,7 +49,8 @@ const char *denied_commands(const struct world *w)
 	return str_empty(text.ptr) ? NULL : text.ptr;
 }
 
-/* Nothing was read, so all that the status has beside these conditions stays. */
+/* Returns a status with the reason Forbidden. No input could be read, so the rest of the stored
+ * status is kept. */
 static struct json *denied_status(struct plan *p, const char *message)
 {
 	const struct json *before = json_get(p->world->root, "status");

@@ -1,6 +1,6 @@
-/* A service has rights in a namespace only by a RoleBinding there (docs/rights.md). The watcher
- * creates it before it publishes a msg. If it may not, msg.moved names the RoleBinding.
- */
+/* Handles missing RBAC permissions. A service has permissions in a namespace only through a
+ * RoleBinding there (docs/rights.md), which the watcher creates before it publishes a message. If
+ * the watcher is not allowed to, it lists the RoleBinding in msg.moved. */
 #ifndef LIB_SVC_DENIED_H
 #define LIB_SVC_DENIED_H
 
@@ -10,21 +10,22 @@ struct err;
 struct runtime;
 struct world;
 
-/* The API server's authorizer refused the call, not an admission rule or the authentication. */
+/* Returns whether RBAC refused the call, as opposed to admission control or authentication. */
 bool denied_by_role(const struct err *err);
 
-/* The same, so early that the API server may not know a new RoleBinding yet. */
+/* Returns whether RBAC refused one of the first attempts, when the API server may not have seen a
+ * new RoleBinding yet. */
 bool denied_is_recent(const struct err *err, unsigned int attempt);
 
-/* The same, for a root that is deleted. RoleBindings are deleted with their namespace, or some time
- * after its last object, so another attempt does not help. */
+/* Returns whether RBAC refused a call for an object that is deleted. RoleBindings are deleted with
+ * their namespace, or some time after its last object, so another attempt does not help. */
 bool denied_after_deletion(const struct world *w, const struct err *err);
 
-/* The commands that create the RoleBindings which the message names; NULL if it names none. */
+/* Returns the commands that create the RoleBindings in msg.moved, or NULL if it lists none. */
 const char *denied_commands(const struct world *w);
 
-/* Writes a failed read to the status, if rights are its cause. True: the status has the time of
- * the next attempt. */
+/* Reports a failed read in the object's status, if missing permissions caused it. Returns true if
+ * it wrote the status, which then also schedules the next attempt. */
 bool denied_show(struct runtime *rt, const struct world *w, const struct err *denial);
 
 #endif

@@ -1,8 +1,8 @@
-/* Times without the message bus: one error line for each, however often the loop asks.
+/* Tracks outages of the message bus, and logs one error per outage however often the loop retries.
  *
- * A service knows the bus' password from its environment, which is read when its container starts.
- * If the bus refuses the password for OUTAGE_REFUSED_MS, the Secret has a newer one: the process
- * has to end, and the kubelet starts it with that.
+ * A service reads the bus password from its environment, which is set when its container starts. If
+ * the bus refuses that password for OUTAGE_REFUSED_MS, the Secret must contain a newer one. The
+ * process then exits, so that the kubelet restarts it with the new password.
  */
 #ifndef LIB_SVC_OUTAGE_H
 #define LIB_SVC_OUTAGE_H
@@ -17,19 +17,19 @@ struct outage {
 	bool logged;
 	bool refused;
 	int64_t since_us;
-	int64_t refused_us; /* since when, if refused */
+	int64_t refused_us; /* when the refusals began */
 };
 
 enum {
-	OUTAGE_LOG_MS = 1000, /* a reconnect that takes less is not worth a line */
+	OUTAGE_LOG_MS = 1000, /* a shorter outage is not logged */
 	OUTAGE_REFUSED_MS = 10 * 1000,
 };
 
-/* The bus did not answer, for this reason; refused: it does not accept the password. False: end the
- * process. */
+/* Records a failed attempt to reach the bus. `refused` means that the bus rejected the password.
+ * Returns false if the process should exit. */
 MUST_CHECK bool outage_goes_on(struct outage *o, const char *why, bool refused, int64_t now_us);
 
-/* The bus has answered. */
+/* Records that the bus is reachable. */
 void outage_ends(struct outage *o, int64_t now_us);
 
 #endif

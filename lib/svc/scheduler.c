@@ -21,19 +21,20 @@ enum {
 	/* The bus has no descriptor to wait for, so it is polled while reconciles run. */
 	POLL_MS = 20,
 	FETCH_RETRY_MS = 500,
-	STUCK_MS = 250, /* a lane that has started no reconcile for so long */
-	/* Another replica may reconcile the deletion of a slow object. */
+	STUCK_MS = 250, /* a lane is stuck if it has started no reconcile for this long */
+	/* Slow objects are forgotten in the end, because another replica may handle their
+	 * deletion. */
 	FORGET_SLOW_MS = 10 * 60 * 1000,
 };
 
 struct lane {
 	size_t running;
-	size_t overdue;	     /* of these, how many are slow by now; only for a serial service */
+	size_t overdue;	     /* running reconciles that have become slow (serial services only) */
 	int64_t advanced_ms; /* when it was created or last started a reconcile */
 	struct budget budget;
 };
 
-/* A namespace, while it has roots. */
+/* A namespace. It exists as long as a struct root refers to it. */
 struct tenant {
 	UT_hash_handle hh;
 	struct lane normal;
@@ -62,7 +63,7 @@ struct task {
 	struct msg msg;
 	struct runtime rt;
 	struct log_context log;
-	struct fiber *fiber; /* NULL: it waits to start */
+	struct fiber *fiber; /* NULL until the task starts */
 };
 
 struct scheduler {
@@ -196,7 +197,8 @@ static void task_end(struct scheduler *s, struct task *t)
 	task_free(s, t);
 }
 
-/* The log has one context, so each task keeps its own while it waits. */
+/* Runs when a task has yielded or finished. Saves the task's log context, since the logger has only
+ * one. */
 static void task_yielded(struct scheduler *s, struct task *t, bool is_waiting)
 {
 	t->log = log_context_get();
@@ -258,8 +260,8 @@ static struct task *waiting_find(const struct scheduler *s, const struct task *l
 	return NULL;
 }
 
-/* The newer message keeps the older one's place. An ack of a redelivered message would count for
- * both deliveries. */
+/* Puts the newer task in the older one's place in the queue, and acknowledges the older message. A
+ * redelivered message is not acknowledged, because that would count for both deliveries. */
 static void waiting_replace(struct scheduler *s, struct task *older, struct task *newer)
 {
 	const struct delivery *d = &older->delivery;
@@ -302,9 +304,10 @@ bool scheduler_is_idle(const struct scheduler *s)
 	return !s->waiting && !s->running;
 }
 
-/* While a backlog advances, further messages are left to other replicas. Behind a lane that is
- * stuck, they may be of other namespaces. So they may behind a serial namespace, whose messages
- * would only conflict in another replica. */
+/* Returns whether there is a backlog that is making progress, in which case further messages are
+ * left to other replicas. Tasks in a stuck lane do not count, since the next messages may be for
+ * other namespaces. A service that is serial per namespace accepts a longer backlog for the same
+ * reason, and because its messages would only cause conflicts in another replica. */
 static bool backlog_advances(const struct scheduler *s, int64_t now)
 {
 	const size_t allowed = s->rt->service->serial == SERIAL_IN_NAMESPACE ? SCHEDULER_FIBERS : 0;
@@ -353,7 +356,8 @@ static void lanes_count_overdue(struct scheduler *s)
 		root_lane(t->root)->overdue += task_is_slow(s, t);
 }
 
-/* SERIAL_IN_CLUSTER waits for a reconcile unless its lane is known to be slow. */
+/* Returns whether a SERIAL_IN_CLUSTER service must wait for a running reconcile. It does not wait
+ * for one whose lane is known to be slow. */
 static bool cluster_must_wait(const struct scheduler *s)
 {
 	for (const struct task *t = s->running; t; t = t->next)
@@ -371,7 +375,7 @@ static bool lane_has_room(const struct service *service, const struct root *x)
 	return lane->running < (x->is_slow ? SCHEDULER_SLOW_LANE : SCHEDULER_LANE);
 }
 
-/* The oldest task of the emptiest lane; NULL: none may start. */
+/* Returns the oldest task of the least busy lane, or NULL if no task may start. */
 static struct task *waiting_next(struct scheduler *s)
 {
 	const struct service *service = s->rt->service;

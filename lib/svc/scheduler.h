@@ -23,28 +23,29 @@ enum {
 	SCHEDULER_SLOW_MS = 2000,
 };
 
-/* Returns when a call of a reconcile may have ended, or after timeout_ms. */
+/* A callback that blocks until the I/O of a reconcile may have completed, or for timeout_ms. */
 struct scheduler_wait {
 	void (*wait)(void *arg, int timeout_ms);
 	void *arg;
 };
 
-/* Borrows rt. Reconciles run with copies of it, and their counts are added to it. */
+/* Creates a scheduler that borrows rt. Reconciles run with copies of rt, and their counts are added
+ * to it. */
 struct scheduler *scheduler_new(struct runtime *rt, struct scheduler_wait wait);
 
 /* Abandons unfinished reconciles and their messages, as a crash would. Accepts NULL. */
 void scheduler_free(struct scheduler *s);
 
-/* No reconcile runs or waits. */
+/* Returns true if no reconcile is running or waiting. */
 bool scheduler_is_idle(const struct scheduler *s);
 
-/* The caller should call scheduler_fetch before the next step. */
+/* Returns whether the caller should call scheduler_fetch before the next step. */
 bool scheduler_fetch_is_due(const struct scheduler *s);
 
 /* Adds the next messages of the bus. Only an idle scheduler waits for them, up to timeout_ms. */
 bool scheduler_fetch(struct scheduler *s, int timeout_ms, struct err *err) MUST_CHECK;
 
-/* Copies the message. It replaces a waiting one of the same subject. */
+/* Queues a copy of the message, which replaces any waiting message with the same subject. */
 void scheduler_add(struct scheduler *s, const struct delivery *d);
 
 /* Resumes and starts reconciles, and waits briefly if none has made progress. After a stop signal,

@@ -70,7 +70,8 @@ static bool set_name(X509_NAME *name, const char *common_name)
 		       (const unsigned char *)common_name, -1, -1, 0) == 1;
 }
 
-static bool fill(X509 *x, EVP_PKEY *key, const char *common_name, time_t now_s, int days)
+static bool certificate_fill(
+	X509 *x, EVP_PKEY *key, const char *common_name, time_t now_s, int days)
 {
 	return X509_set_version(x, X509_VERSION_3) == 1 && set_serial(x) &&
 	       X509_time_adj_ex(X509_getm_notBefore(x), 0, -DAY_S, &now_s) &&
@@ -78,7 +79,7 @@ static bool fill(X509 *x, EVP_PKEY *key, const char *common_name, time_t now_s, 
 	       set_name(X509_get_subject_name(x), common_name) && X509_set_pubkey(x, key) == 1;
 }
 
-static bool sign(X509 *x, X509 *issuer, EVP_PKEY *issuer_key)
+static bool certificate_sign(X509 *x, X509 *issuer, EVP_PKEY *issuer_key)
 {
 	return X509_set_issuer_name(x, X509_get_subject_name(issuer)) == 1 &&
 	       X509_sign(x, issuer_key, EVP_sha256()) > 0;
@@ -109,8 +110,8 @@ bool cert_make(struct arena *a, const char *common_name, const char *names, char
 	AUTO(free_bio) BIO *certificate_pem = BIO_new(BIO_s_mem());
 
 	if (!key || !x || !key_pem || !certificate_pem ||
-		!fill(x, key, common_name, time(NULL), LIFE_DAYS) ||
-		!make_server(x, names, false) || !sign(x, x, key) ||
+		!certificate_fill(x, key, common_name, time(NULL), LIFE_DAYS) ||
+		!make_server(x, names, false) || !certificate_sign(x, x, key) ||
 		PEM_write_bio_PrivateKey(key_pem, key, NULL, NULL, 0, NULL, NULL) != 1 ||
 		PEM_write_bio_X509(certificate_pem, x) != 1)
 		return err_set(err, ERR_BUG, "cannot generate a key and certificate");
@@ -119,7 +120,8 @@ bool cert_make(struct arena *a, const char *common_name, const char *names, char
 	return true;
 }
 
-/* An ECPrivateKey of RFC 5915 on P-256, for which OpenSSL computes the public key. */
+/* Derives the authority's key. The seed is wrapped in an ECPrivateKey (RFC 5915) on P-256, for
+ * which OpenSSL computes the public key. */
 static EVP_PKEY *authority_key(const struct authority *ca)
 {
 	static const unsigned char head[] = { 0x30, 0x31, 0x02, 0x01, 0x01, 0x04, 0x20 };
@@ -167,12 +169,12 @@ bool authority_issue(struct arena *a, const struct authority *ca, const char *ho
 
 	*ret = (struct issued){ NULL, NULL, NULL };
 	if (root_key && key && root && x &&
-		fill(root, root_key, ca->common_name, now_s, LIFE_DAYS) && make_authority(root) &&
-		sign(root, root, root_key) &&
-		fill(x, key, arena_printf(a, "%.64s", host), now_s, days) &&
+		certificate_fill(root, root_key, ca->common_name, now_s, LIFE_DAYS) &&
+		make_authority(root) && certificate_sign(root, root, root_key) &&
+		certificate_fill(x, key, arena_printf(a, "%.64s", host), now_s, days) &&
 		make_server(x, arena_printf(a, "DNS:%s", host), ca->is_for_peers) &&
 		add_issued_extension(x, root, NID_authority_key_identifier, "keyid:always") &&
-		sign(x, root, root_key))
+		certificate_sign(x, root, root_key))
 		*ret = (struct issued){ certificate_text(a, x), key_text(a, key),
 			certificate_text(a, root) };
 	if (!ret->certificate || !ret->key || !ret->authority)

@@ -10,8 +10,8 @@
 struct arena;
 struct err;
 
-/* P-256, valid for ten years from yesterday. names: "DNS:localhost,IP:127.0.0.1". Both results are
- * PEM. */
+/* Generates a P-256 key and a self-signed certificate, both in PEM. The certificate is valid from
+ * yesterday for ten years. `names` has the form "DNS:localhost,IP:127.0.0.1". */
 bool cert_make(struct arena *a, const char *common_name, const char *names, char **ret_certificate,
 	char **ret_key, struct err *err) MUST_CHECK;
 
@@ -19,26 +19,27 @@ enum {
 	AUTHORITY_SEED_BYTES = 32,
 };
 
-/* A certificate authority whose P-256 key follows from a secret, so that nothing is stored. */
+/* A certificate authority whose P-256 key is derived from a secret, so that nothing is stored. */
 struct authority {
 	const char *common_name;
 	bool is_for_peers; /* its certificates also identify clients */
 	unsigned char seed[AUTHORITY_SEED_BYTES];
 };
 
-/* All PEM. Every certificate of an authority verifies all that the authority has issued. */
+/* A certificate, its key and the CA's certificate, all in PEM. The CA's key never changes, so any
+ * of its CA certificates verifies everything that it has issued. */
 struct issued {
 	const char *certificate;
 	const char *key;
 	const char *authority;
 };
 
-/* A new P-256 key and a certificate for the host, valid from a day before now_s. */
+/* Issues a new P-256 key and a certificate for the host, valid from a day before now_s. */
 bool authority_issue(struct arena *a, const struct authority *ca, const char *host, int64_t now_s,
 	int days, struct issued *ret, struct err *err) MUST_CHECK;
 
-/* The authority has signed both certificates, and the key and the host fit. Dates are not checked.
- */
+/* Returns whether the authority signed both certificates, and the server's certificate matches the
+ * key and the host. Dates are not checked. */
 bool authority_has_issued(const struct authority *ca, const char *host, const struct issued *x);
 
 #endif

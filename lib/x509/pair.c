@@ -38,7 +38,8 @@ bool pair_is_valid(const char *certificate, const char *key, struct err *err)
 	return ok;
 }
 
-/* OpenSSL ignores the signature of a self-signed certificate. */
+/* Returns whether the key and the signature reach SECURITY_BITS. Like OpenSSL, it ignores the
+ * signature of a self-signed certificate. */
 static bool certificate_is_strong(X509 *x)
 {
 	const EVP_PKEY *key = X509_get0_pubkey(x);

@@ -1,4 +1,4 @@
-/* Where the values of a parsed text were written. */
+/* Maps parsed values to their lines in the source text. */
 #ifndef LIB_YAML_LINES_H
 #define LIB_YAML_LINES_H
 
@@ -8,19 +8,21 @@ struct arena;
 struct json;
 struct yaml_lines;
 
-/* Line (from 1) where v stands in the text it was parsed from; 0 if unknown. */
+/* Returns the line of v in its source text, counted from 1, or 0 if it is unknown. */
 size_t yaml_line(const struct yaml_lines *lines, const struct json *v);
 
-/* How a plain scalar that is not a string was written ("1.10", "0x1F", "True"); NULL for everything
- * else. For places where people forget quotes: `version: 1.10`. */
+/* Returns the original spelling of a plain scalar that is not a string ("1.10", "0x1F", "True"), or
+ * NULL for any other value. It helps where people forget quotes: `version: 1.10`. */
 const char *yaml_written(const struct yaml_lines *lines, const struct json *v);
 
-/* The lines of a tree that is copied together from several texts: add each copy with the name of
- * its text, then finish. The names and the originals' arena must outlive the lines. */
+/* These build the lines of a tree that is assembled from several texts. Add each copied value with
+ * the name of its source, and then call yaml_lines_finish. The names and the arena of the originals
+ * must outlive the lines. */
 struct yaml_lines *yaml_lines_new(struct arena *a);
 void yaml_lines_add(struct yaml_lines *lines, const struct json *copy, const char *source,
 	const struct yaml_lines *from, const struct json *original);
 void yaml_lines_finish(struct yaml_lines *lines);
-const char *yaml_source(const struct yaml_lines *lines, const struct json *v); /* NULL: none */
+/* Returns the name of v's source as given to yaml_lines_add, or NULL if it has none. */
+const char *yaml_source(const struct yaml_lines *lines, const struct json *v);
 
 #endif

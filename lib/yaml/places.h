@@ -1,4 +1,4 @@
-/* Where values were written, for the files of this folder. */
+/* The table behind lines.h. Internal to lib/yaml. */
 #ifndef LIB_YAML_PLACES_H
 #define LIB_YAML_PLACES_H
 
@@ -10,15 +10,15 @@
 struct arena;
 struct json;
 
-/* Where one value stands, and for plain scalars that are not strings how it was written. */
+/* The position of one value and, for a plain scalar that is not a string, its spelling. */
 struct place {
 	const struct json *value;
 	union {
 		const char *written;
-		const struct json *original; /* if line is 0: an alias has copied this */
+		const struct json *original; /* if line is 0, the value that an alias copied */
 	};
 	uint32_t line;
-	uint32_t source; /* from 1, in yaml_lines.sources; 0: none */
+	uint32_t source; /* an index into yaml_lines.sources, counted from 1; 0 if there is none */
 };
 
 struct yaml_lines {

@@ -13,7 +13,7 @@ static bool all_in(const char *text, const char *digits)
 	return *text && text[strspn(text, digits)] == '\0';
 }
 
-static struct json *integer(struct arena *a, const char *digits, int base, bool negative)
+static struct json *integer_parse(struct arena *a, const char *digits, int base, bool negative)
 {
 	const uint64_t exact = UINT64_C(1) << 53; /* beyond it a double skips integers */
 	unsigned long long n;
@@ -47,7 +47,7 @@ static bool is_float(const char *p)
 	return *p == '\0';
 }
 
-static struct json *number(struct arena *a, const char *text)
+static struct json *number_parse(struct arena *a, const char *text)
 {
 	const char *digits = text + (*text == '+' || *text == '-');
 	double d;
@@ -55,11 +55,11 @@ static struct json *number(struct arena *a, const char *text)
 	if (all_in(digits, "0123456789") && *text != '+' && *digits != '0' && strlen(digits) > 15)
 		return json_long_integer(a, text);
 	if (all_in(digits, "0123456789"))
-		return integer(a, digits, 10, *text == '-');
+		return integer_parse(a, digits, 10, *text == '-');
 	if (str_starts(text, "0x") && all_in(text + 2, "0123456789abcdefABCDEF"))
-		return integer(a, text + 2, 16, false);
+		return integer_parse(a, text + 2, 16, false);
 	if (str_starts(text, "0o") && all_in(text + 2, "01234567"))
-		return integer(a, text + 2, 8, false);
+		return integer_parse(a, text + 2, 8, false);
 	if (!is_float(text))
 		return NULL;
 	d = strtod(text, NULL);
@@ -78,5 +78,5 @@ struct json *scalar_resolve(struct arena *a, const char *text)
 		return json_boolean(a, true);
 	if (str_is_among(text, no, ARRAY_LEN(no)))
 		return json_boolean(a, false);
-	return number(a, text);
+	return number_parse(a, text);
 }

@@ -2,7 +2,8 @@
 
 #include "lib/base/err.h"
 
-/* An error of the encoding has an offset instead of a mark. */
+/* Converts a byte offset to a line and column. libyaml reports only an offset for encoding
+ * errors. */
 static yaml_mark_t mark_at(struct span text, size_t offset)
 {
 	yaml_mark_t mark = { 0 };

@@ -1,4 +1,4 @@
-/* libyaml's errors, with their usual cause and its remedy. Internal to lib/yaml. */
+/* Explains libyaml's errors with their usual cause and its remedy. Internal to lib/yaml. */
 #ifndef LIB_YAML_SYNTAX_H
 #define LIB_YAML_SYNTAX_H
 
@@ -8,7 +8,8 @@
 
 struct err;
 
-/* Returns false. The message begins with line and column. */
+/* Sets err from the parser's error, and returns false. The message begins with the line and
+ * column. */
 bool syntax_explain(const yaml_parser_t *parser, struct span text, struct err *err);
 
 #endif

@@ -10,7 +10,8 @@
 
 enum {
 	INDENT = 2,
-	MAX_BLOCKS = 20, /* deeper, indentation would take more room than the text */
+	/* Deeper levels use flow style, since indentation would take more room than the text. */
+	MAX_BLOCKS = 20,
 };
 
 struct writer {
@@ -20,7 +21,7 @@ struct writer {
 	const struct yaml_lines *lines;
 };
 
-static int append(void *arg, unsigned char *bytes, size_t n)
+static int output_append(void *arg, unsigned char *bytes, size_t n)
 {
 	struct writer *w = arg;
 
@@ -28,14 +29,16 @@ static int append(void *arg, unsigned char *bytes, size_t n)
 	return !w->text.overflow;
 }
 
-/* Events are made from values in memory and written to memory: nothing can fail but allocation. */
+/* Emits an event. It aborts on failure, because only an allocation can fail when writing to
+ * memory. */
 static void emit(struct writer *w, yaml_event_t *e, int made)
 {
 	if (!made || !yaml_emitter_emit(&w->emitter, e))
 		abort();
 }
 
-/* A number, date or word that some version of YAML takes for something else than text. */
+/* Returns whether some version of YAML would read the unquoted text as a number, a date, a boolean
+ * or another special value. */
 static bool is_ambiguous(const char *text)
 {
 	static const char *const words[] = { "", "~", "null", "true", "false", "yes", "no", "on",
@@ -48,7 +51,7 @@ static bool is_ambiguous(const char *text)
 	       text[strspn(text, "0123456789abcdefABCDEFxXoO+-._: tTzZinINF")] == '\0';
 }
 
-static void scalar(struct writer *w, const char *text, yaml_scalar_style_t style)
+static void scalar_emit(struct writer *w, const char *text, yaml_scalar_style_t style)
 {
 	unsigned char *bytes = (unsigned char *)arena_dup(w->arena, text);
 	yaml_event_t e;
@@ -58,30 +61,30 @@ static void scalar(struct writer *w, const char *text, yaml_scalar_style_t style
 			&e, NULL, NULL, bytes, (int)strlen(text), 1, 1, style));
 }
 
-static void string(struct writer *w, const char *text)
+static void string_emit(struct writer *w, const char *text)
 {
 	if (strchr(text, '\n'))
-		scalar(w, text, YAML_LITERAL_SCALAR_STYLE);
+		scalar_emit(w, text, YAML_LITERAL_SCALAR_STYLE);
 	else
-		scalar(w, text,
+		scalar_emit(w, text,
 			is_ambiguous(text) ? YAML_DOUBLE_QUOTED_SCALAR_STYLE
 					   : YAML_PLAIN_SCALAR_STYLE);
 }
 
-static void value(struct writer *w, const struct json *v, int depth)
+static void value_emit(struct writer *w, const struct json *v, int depth)
 {
 	const bool is_map = json_is_object(v);
 	const bool is_block = depth < MAX_BLOCKS;
 	yaml_event_t e;
 
 	if (json_is_str(v)) {
-		string(w, json_str(v));
+		string_emit(w, json_str(v));
 		return;
 	}
 	if (!is_map && !json_is_array(v)) {
 		const char *written = json_is_num(v) ? yaml_written(w->lines, v) : NULL;
 
-		scalar(w, written ? written : json_text(w->arena, v), YAML_PLAIN_SCALAR_STYLE);
+		scalar_emit(w, written ? written : json_text(w->arena, v), YAML_PLAIN_SCALAR_STYLE);
 		return;
 	}
 	emit(w, &e,
@@ -91,8 +94,8 @@ static void value(struct writer *w, const struct json *v, int depth)
 				 is_block ? YAML_BLOCK_SEQUENCE_STYLE : YAML_FLOW_SEQUENCE_STYLE));
 	json_foreach (item, v) {
 		if (is_map)
-			string(w, json_key(item));
-		value(w, item, depth + 1);
+			string_emit(w, json_key(item));
+		value_emit(w, item, depth + 1);
 	}
 	emit(w, &e,
 		is_map ? yaml_mapping_end_event_initialize(&e)
@@ -112,13 +115,13 @@ char *yaml_text_as_written(struct arena *a, const struct json *v, const struct y
 	str_init(&w.text, a, JSON_MAX_TEXT);
 	if (!yaml_emitter_initialize(&w.emitter))
 		abort();
-	yaml_emitter_set_output(&w.emitter, append, &w);
+	yaml_emitter_set_output(&w.emitter, output_append, &w);
 	yaml_emitter_set_unicode(&w.emitter, 1);
 	yaml_emitter_set_width(&w.emitter, -1);
 	yaml_emitter_set_indent(&w.emitter, INDENT);
 	emit(&w, &e, yaml_stream_start_event_initialize(&e, YAML_UTF8_ENCODING));
 	emit(&w, &e, yaml_document_start_event_initialize(&e, NULL, NULL, NULL, 1));
-	value(&w, v, 0);
+	value_emit(&w, v, 0);
 	emit(&w, &e, yaml_document_end_event_initialize(&e, 1));
 	emit(&w, &e, yaml_stream_end_event_initialize(&e));
 	yaml_emitter_delete(&w.emitter);

@@ -6,12 +6,12 @@
 
 struct arena;
 
-#define BINDING_PREFIX "apim-" /* and the account: the name of the RoleBinding */
+#define BINDING_PREFIX "apim-" /* a RoleBinding is named this prefix plus the account */
 
-/* The name of the ClusterRole that is bound. */
+/* Returns the name of the ClusterRole that the account is bound to. */
 char *binding_role(struct arena *a, const char *account);
 
-/* What an administrator types to create the RoleBinding in ns. */
+/* Returns the kubectl command with which an administrator creates the RoleBinding in ns. */
 char *binding_command(struct arena *a, const char *system_ns, const char *account, const char *ns);
 
 #endif

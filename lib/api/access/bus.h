@@ -5,13 +5,15 @@
 /* The passwords of the users in deploy/bus/nats.conf. `apictl system init` creates it. */
 #define BUS_SECRET "apim-bus-credentials"
 
-/* The portal runs in another namespace and may read only this one, with its own password. */
+/* The portal's own password. The portal runs in another namespace and may read only this Secret. */
 #define BUS_PORTAL_SECRET "apim-bus-portal"
 
-/* An entry of both: the CA certificate. Empty if the server does not require TLS. */
+/* The entry of both Secrets that holds the CA certificate. It is empty if the server does not
+ * require TLS. */
 #define BUS_CA "ca.crt"
 
-/* On a BUS_SECRET that no release without TLS created: the default for the setting `tls`. */
+/* An annotation of BUS_SECRET with the default for the setting `tls`. It is absent if a release
+ * without TLS created the Secret. */
 #define BUS_ANNOTATION_TLS "apim.wso2.com/default-tls"
 
 /* An entry of BUS_SECRET that bus-access writes: the key from which the password of each
@@ -20,13 +22,15 @@
 
 struct arena;
 
-/* A password or key in hexadecimal digits, which does not reveal `key`. */
+/* Derives a password or key for `purpose` with HMAC-SHA-256. The result is hexadecimal, and does
+ * not reveal `key`. */
 char *bus_derive(struct arena *a, const char *key, const char *purpose);
 
-/* The user of a namespace's gateways, and the purpose of its password. */
+/* Returns the NATS user of a namespace's gateways. The name is also the `purpose` from which its
+ * password is derived. */
 char *bus_gateway_user(struct arena *a, const char *ns);
 
-/* The same for their stored quotas. */
+/* Returns the NATS user with which those gateways store their quotas. */
 char *bus_quota_user(struct arena *a, const char *ns);
 
 #endif

@@ -13,16 +13,17 @@ struct arena;
 struct json;
 
 enum {
-	CLAIMS_MAX_NAMES = 16,	 /* of one rule */
-	CLAIMS_MAX_VALUES = 100, /* of one of its claims */
+	CLAIMS_MAX_NAMES = 16,	 /* claims in one rule */
+	CLAIMS_MAX_VALUES = 100, /* values of one claim */
 	CLAIMS_MAX_TEXT = 1024,	 /* bytes of a name or a value */
 };
 
-/* Each returns what is wrong, in words that follow the path; NULL if nothing is. */
+/* These validate a rule, or the values of one claim. They return an error message that is meant to
+ * follow the field's path, or NULL if the input is valid. */
 const char *claims_error(struct arena *a, const struct json *claims);
 const char *claim_values_error(struct arena *a, const struct json *list, size_t max);
 
-/* const char *: the values of the list, without those that are not valid. */
+/* Returns the valid values of the list as strings (const char *). */
 struct vec claim_values_texts(struct arena *a, const struct json *list);
 
 #endif

@@ -32,12 +32,12 @@ const struct field consumer_fields[] = {
 
 struct decoder {
 	struct findings *f;
-	const char *path;  /* of the entry in hand */
-	struct map names;  /* the path of the entry that has each */
-	struct map hashes; /* the same */
+	const char *path;  /* the path of the current entry */
+	struct map names;  /* maps each name to the path of its entry */
+	struct map hashes; /* maps each hash to the path of its entry */
 };
 
-/* Logs and headers carry it unchanged. */
+/* Accepts only names that need no escaping in logs and headers. */
 static bool consumer_name_is_valid(const char *name)
 {
 	static const char letters[] =
@@ -46,7 +46,8 @@ static bool consumer_name_is_valid(const char *name)
 	return *name && strlen(name) <= MAX_NAME && name[strspn(name, letters)] == '\0';
 }
 
-/* Returns the path of an earlier entry with the text, or NULL. */
+/* Records that the current entry uses the text. Returns the path of an earlier entry that uses it,
+ * or NULL. */
 static const char *text_claim(const struct decoder *d, struct map *taken, const char *text)
 {
 	const char *earlier = map_get(taken, span_of(text));
@@ -71,7 +72,8 @@ static void name_check(struct decoder *d, const char *name)
 			name, earlier);
 }
 
-/* A wrong value may be the key itself, so no message quotes it. */
+/* Checks the hash of a key. No message quotes the value, because a user may have entered the key
+ * itself by mistake. */
 static void hash_check(struct decoder *d, const char *path, const char *hash)
 {
 	const char *earlier = text_claim(d, &d->hashes, hash);
@@ -167,7 +169,7 @@ static void entry_decode(struct decoder *d, const struct json *v, struct consume
 				e.scopes.n > 0 ? json_of_texts(a, &e.scopes) : NULL, e.claims)));
 }
 
-/* Of a list that is refused as a whole. */
+/* Returns the result for a list that is refused as a whole: all its keys are invalid. */
 static struct consumers consumers_all_invalid(struct arena *a, const struct json *written)
 {
 	struct consumers ret = { .valid = json_array(a) };
@@ -184,7 +186,8 @@ struct consumers consumers_decode(struct findings *f, const struct json *spec)
 	struct decoder d = { .f = f };
 	size_t i = 0, bytes;
 
-	/* `consumers:` without its last entry is null, and must not admit other keys instead. */
+	/* Removing the last entry in YAML leaves `consumers: null`. That must count as an empty
+	 * list, since an absent field would admit other keys. */
 	if (!written)
 		return ret;
 	ret.valid = json_array(f->arena);

@@ -14,8 +14,8 @@ enum {
 extern const struct field consumer_fields[4];
 
 struct consumers {
-	struct json *valid; /* [{name, keySha256, scopes, claims}]; NULL: the field is absent */
-	struct vec invalid; /* const char *: each key of the other entries, as consumer_key_id */
+	struct json *valid; /* [{name, keySha256, scopes, claims}], or NULL without the field */
+	struct vec invalid; /* the consumer_key_id (const char *) of each key in an invalid entry */
 };
 
 char *consumer_key_id(struct arena *a, const char *name, const char *hash);

@@ -11,11 +11,11 @@ enum {
 
 extern const struct field deny_fields[2];
 
-/* Returns [{claim, values}] with each claim once and its values as strings; NULL: nobody is denied.
- * What is not valid is a finding and is left out. */
+/* Decodes spec.deny into [{claim, values}], with each claim once and its values as strings. Returns
+ * NULL if nobody is denied. Invalid parts are reported as findings and left out. */
 struct json *deny_decode(struct findings *f, const struct json *spec);
 
-/* The callers of either of two such lists. Each may be NULL, and so may the result. */
+/* Returns the union of two decoded lists. Either may be NULL, and so may the result. */
 struct json *deny_union(struct arena *a, const struct json *x, const struct json *y);
 
 #endif

@@ -6,7 +6,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* An extension that nobody here knows may have a password: only these are shown. */
+/* Returns whether a member may be published. Extensions need to be on an allowlist, because an
+ * unknown one could contain a password. */
 static bool is_shown(const char *key)
 {
 	static const char *const shown[] = { "x-auth-type", "x-scope", "x-throttling-tier",
@@ -22,8 +23,9 @@ static bool is_shown(const char *key)
 	return !str_starts(key, "x-");
 }
 
-/* The members that are shown; down to depth, of members too. */
-static struct json *shown(struct arena *a, const struct json *v, int depth)
+/* Copies an object without the members that must not be published. Nested objects are filtered too,
+ * `depth` levels down. */
+static struct json *filtered_copy(struct arena *a, const struct json *v, int depth)
 {
 	struct json *copy;
 
@@ -33,19 +35,19 @@ static struct json *shown(struct arena *a, const struct json *v, int depth)
 	json_foreach (item, v)
 		if (is_shown(json_key(item)))
 			json_append(a, copy, json_key(item),
-				depth > 0 ? shown(a, item, depth - 1) : json_dup(a, item));
+				depth > 0 ? filtered_copy(a, item, depth - 1) : json_dup(a, item));
 	return copy;
 }
 
 struct json *openapi_published(struct arena *a, const struct json *document, const char *base_path)
 {
-	struct json *copy = shown(a, document, 0);
+	struct json *copy = filtered_copy(a, document, 0);
 	const struct json *members = json_get(document, "paths");
 	struct json *paths = json_object(a);
 
 	if (json_is_object(members))
 		json_foreach (item, members)
-			json_append(a, paths, json_key(item), shown(a, item, 1));
+			json_append(a, paths, json_key(item), filtered_copy(a, item, 1));
 	json_set(a, copy, "paths", paths);
 	if (json_get(document, "swagger"))
 		json_set_str(a, copy, "basePath", base_path);

@@ -6,9 +6,9 @@
 struct arena;
 struct json;
 
-/* A copy of the document (Swagger 2 or OpenAPI 3) without what only the gateway needs: addresses
- * and credentials of backends, scripts. Of the extensions of root, paths and operations it has
- * those that callers need to know. It is served at base_path. */
+/* Returns a copy of the document (Swagger 2 or OpenAPI 3) that is safe to publish, with base_path
+ * as its address. Backend addresses, credentials and scripts are removed. The root, the paths and
+ * the operations keep only the extensions that callers need. */
 struct json *openapi_published(struct arena *a, const struct json *document, const char *base_path);
 
 #endif

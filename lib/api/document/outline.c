@@ -8,12 +8,12 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_REFERENCES = 8, /* in a chain */
-	MAX_DEPTH = 3,	    /* of nested objects */
-	MAX_SCHEMAS = 100,  /* that one body visits */
+	MAX_REFERENCES = 8, /* length of a chain of $ref */
+	MAX_DEPTH = 3,	    /* levels of nested objects */
+	MAX_SCHEMAS = 100,  /* schemas visited per body */
 };
 
-/* RFC 6901: "~1" is a slash, "~0" a tilde. */
+/* Unescapes a segment of a JSON pointer in place (RFC 6901): "~1" is a slash, and "~0" a tilde. */
 static char *segment_unescape(char *segment)
 {
 	char *to = segment;
@@ -27,7 +27,8 @@ static char *segment_unescape(char *segment)
 	return segment;
 }
 
-static const struct json *resolve(struct arena *a, const struct json *root, const struct json *v)
+static const struct json *ref_resolve(
+	struct arena *a, const struct json *root, const struct json *v)
 {
 	for (int i = 0; i < MAX_REFERENCES; i++) {
 		const char *pointer = json_get_str(v, "$ref");
@@ -44,7 +45,7 @@ static const struct json *resolve(struct arena *a, const struct json *root, cons
 
 const struct json *outline_path_item(struct arena *a, const struct json *root, const char *path)
 {
-	return resolve(a, root, json_path(root, "paths", path, NULL));
+	return ref_resolve(a, root, json_path(root, "paths", path, NULL));
 }
 
 const struct json *outline_operation(
@@ -84,6 +85,7 @@ static struct outline_field *field_add(
 	return f;
 }
 
+/* Queues a schema if it can contain further fields, and the limits allow it. */
 static void visit_queue(struct walk *w, const struct json *schema, struct visit place)
 {
 	static const char *const nested[] = { "$ref", "properties", "items", "allOf", "oneOf",
@@ -97,7 +99,7 @@ static void visit_queue(struct walk *w, const struct json *schema, struct visit 
 			continue;
 		v = arena_alloc(w->arena, sizeof(*v));
 		*v = place;
-		v->schema = resolve(w->arena, w->root, schema);
+		v->schema = ref_resolve(w->arena, w->root, schema);
 		vec_add(w->arena, &w->queue, v);
 		return;
 	}
@@ -113,7 +115,7 @@ static void properties_add(struct walk *w, enum outline_part part, const struct 
 	const char *hidden = part == OUTLINE_REQUEST ? "readOnly" : "writeOnly";
 
 	json_foreach (property, json_get(v->schema, "properties")) {
-		const struct json *schema = resolve(w->arena, w->root, property);
+		const struct json *schema = ref_resolve(w->arena, w->root, property);
 		struct outline_field *f;
 
 		if (!json_key(property) || json_get_bool(schema, hidden, false))
@@ -140,7 +142,7 @@ static void variants_queue(struct walk *w, const struct visit *v, const char *ke
 	json_foreach (schema, list)
 		n_values += !str_eq(json_get_str(schema, "type"), "null");
 	json_foreach (schema, list) {
-		const char *name = json_get_str(resolve(w->arena, w->root, schema), "title");
+		const char *name = json_get_str(ref_resolve(w->arena, w->root, schema), "title");
 		const char *pointer = json_get_str(schema, "$ref");
 
 		i++;
@@ -156,11 +158,12 @@ static void variants_queue(struct walk *w, const struct visit *v, const char *ke
 	}
 }
 
-/* Breadth first, so that the limits cut off the deepest fields. */
+/* Adds the fields of a body. The walk is breadth-first, so that the limits cut off the deepest
+ * fields. */
 static void body_add(struct walk *w, enum outline_part part, const struct json *body)
 {
 	const struct json *media =
-		resolve(w->arena, w->root, json_first(json_get(body, "content")));
+		ref_resolve(w->arena, w->root, json_first(json_get(body, "content")));
 
 	w->queue = (struct vec){ .n = 0 };
 	visit_queue(w, json_get(media ? media : body, "schema"), (struct visit){ .prefix = "" });
@@ -176,14 +179,15 @@ static void body_add(struct walk *w, enum outline_part part, const struct json *
 	}
 }
 
-/* Returns the body parameter of Swagger 2; NULL: none. */
+/* Adds the parameters of a path item or an operation. A Swagger 2 body parameter is returned
+ * instead of being added; without one, the result is NULL. */
 static const struct json *parameters_add(struct walk *w, const struct json *owner)
 {
 	const struct json *body = NULL;
 
 	json_foreach (item, json_get(owner, "parameters")) {
-		const struct json *p = resolve(w->arena, w->root, item);
-		const struct json *schema = resolve(w->arena, w->root, json_get(p, "schema"));
+		const struct json *p = ref_resolve(w->arena, w->root, item);
+		const struct json *schema = ref_resolve(w->arena, w->root, json_get(p, "schema"));
 		struct outline_field *f;
 
 		if (str_eq(json_get_str(p, "in"), "body")) {
@@ -211,10 +215,10 @@ struct vec outline_fields(
 	(void)parameters_add(&w, outline_path_item(a, root, path));
 	body = parameters_add(&w, operation);
 	body_add(&w, OUTLINE_REQUEST,
-		body ? body : resolve(a, root, json_get(operation, "requestBody")));
+		body ? body : ref_resolve(a, root, json_get(operation, "requestBody")));
 	json_foreach (response, json_get(operation, "responses"))
 		if (json_key(response) && *json_key(response) == '2') {
-			body_add(&w, OUTLINE_RESPONSE, resolve(a, root, response));
+			body_add(&w, OUTLINE_RESPONSE, ref_resolve(a, root, response));
 			break;
 		}
 	return w.fields;

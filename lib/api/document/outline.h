@@ -1,4 +1,5 @@
-/* The fields of an operation as a flat list: for the portal's search and its Markdown. */
+/* Flattens the fields of an operation into a list, for the portal's search and its Markdown
+ * pages. */
 #ifndef LIB_API_DOCUMENT_OUTLINE_H
 #define LIB_API_DOCUMENT_OUTLINE_H
 
@@ -12,29 +13,30 @@ struct json;
 enum outline_part {
 	OUTLINE_PARAMETER,
 	OUTLINE_REQUEST,
-	OUTLINE_RESPONSE, /* the first with a status 2xx */
+	OUTLINE_RESPONSE, /* the first response with a 2xx status */
 };
 
 struct outline_field {
 	enum outline_part part;
 	const char *name;	 /* "cvc" */
-	const char *path;	 /* "source.cvc"; of a parameter, its name */
-	const char *in;		 /* of a parameter: "query"; otherwise NULL */
-	const char *type;	 /* NULL: not declared */
-	const char *description; /* NULL: none */
-	const char *variant;	 /* the member of oneOf or anyOf that has it: "Card"; NULL: none */
+	const char *path;	 /* "source.cvc", or the name of a parameter */
+	const char *in;		 /* a parameter's location, such as "query"; otherwise NULL */
+	const char *type;	 /* NULL if it is not declared */
+	const char *description; /* may be NULL */
+	const char *variant;	 /* its alternative of oneOf or anyOf, such as "Card", or NULL */
 	const struct json *schema;
 	bool required;
 };
 
-/* With its `$ref` followed. NULL: the document has no such path. */
+/* Returns the path item, following its `$ref`, or NULL if the document has no such path. */
 const struct json *outline_path_item(struct arena *a, const struct json *root, const char *path);
 
-/* root: OpenAPI 3 or Swagger 2. NULL: the document has no such operation. */
+/* Returns an operation of an OpenAPI 3 or Swagger 2 document, or NULL if it does not exist. */
 const struct json *outline_operation(
 	struct arena *a, const struct json *root, const char *method, const char *path);
 
-/* struct outline_field *, by part. Large and recursive schemas are cut off. */
+/* Returns the operation's fields (struct outline_field *), ordered by part. Large and recursive
+ * schemas are truncated. */
 struct vec outline_fields(
 	struct arena *a, const struct json *root, const char *method, const char *path);
 

@@ -9,23 +9,23 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-#define GZIP_IN_BASE64 "H4sI" /* its first three bytes */
+#define GZIP_IN_BASE64 "H4sI" /* the first three bytes of a gzip file, in base64 */
 
 enum {
-	MAX_UNPACKED = 16 * 1024 * 1024, /* 10 MiB of YAML are more as JSON */
+	MAX_UNPACKED = 16 * 1024 * 1024, /* 10 MiB of YAML grow when converted to JSON */
 };
 
-/* What the members of an object are. */
+/* The kind of keys that an object has, which decides how it is filtered. */
 enum members {
-	FIELDS,	  /* of the specification, and extensions */
-	NAMES,	  /* given by the document; each has an object with fields */
+	FIELDS,	  /* fields of the OpenAPI specification, and extensions */
+	NAMES,	  /* names that the author chose; each value has FIELDS */
 	PATHS,	  /* names that begin with a slash, and extensions */
-	CODES,	  /* of responses, and extensions */
-	CALLBACK, /* names of objects whose members are names again */
-	DATA,	  /* whatever the author wrote */
+	CODES,	  /* status codes of responses, and extensions */
+	CALLBACK, /* names of callbacks; each value has NAMES */
+	DATA,	  /* arbitrary data, which is copied unchanged */
 };
 
-/* Fields whose value is no object with fields. */
+/* The fields whose values have another kind of keys than FIELDS. */
 static const struct {
 	const char *field;
 	enum members members;
@@ -60,11 +60,12 @@ static const struct {
 	{ "enum", DATA },
 };
 
-/* Where backends are, and operations that the gateway does not route. */
+/* These fields are removed: they contain backend addresses, or operations that the gateway does not
+ * route. */
 static const char *const dropped[] = { "servers", "server", "host", "schemes", "basePath",
 	"additionalOperations" };
 
-/* For readers and their tools. */
+/* These extensions are kept, because they are meant for readers and their tools. */
 static const char *const extensions[] = { "x-auth-type", "x-code-samples", "x-codeSamples",
 	"x-deprecated", "x-displayName", "x-enum-descriptions", "x-enum-varnames", "x-enumNames",
 	"x-example", "x-examples", "x-logo", "x-nullable", "x-scope", "x-scopes-bindings",
@@ -90,7 +91,7 @@ static bool is_kept(const char *key, enum members members)
 				     : !str_is_among(key, dropped, ARRAY_LEN(dropped));
 }
 
-static struct json *published(struct arena *a, const struct json *v, enum members members)
+static struct json *filtered_copy(struct arena *a, const struct json *v, enum members members)
 {
 	struct json *copy;
 
@@ -98,8 +99,8 @@ static struct json *published(struct arena *a, const struct json *v, enum member
 		return json_dup(a, v);
 	if (json_is_array(v)) {
 		copy = json_array(a);
-		json_foreach (item, v) /* of objects with fields: parameters, allOf */
-			json_add(copy, published(a, item, FIELDS));
+		json_foreach (item, v) /* such as `parameters` or allOf */
+			json_add(copy, filtered_copy(a, item, FIELDS));
 		return copy;
 	}
 	copy = json_object(a);
@@ -112,14 +113,14 @@ static struct json *published(struct arena *a, const struct json *v, enum member
 			inside = members_of(json_key(m));
 		else if (members == CALLBACK)
 			inside = NAMES;
-		json_append(a, copy, json_key(m), published(a, m, inside));
+		json_append(a, copy, json_key(m), filtered_copy(a, m, inside));
 	}
 	return copy;
 }
 
 struct json *published_document(struct arena *a, const struct json *root, const char *context)
 {
-	struct json *copy = published(a, root, FIELDS);
+	struct json *copy = filtered_copy(a, root, FIELDS);
 	const char *path = str_empty(context) ? "/" : context;
 
 	if (json_get(root, "swagger"))

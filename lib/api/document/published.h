@@ -1,8 +1,8 @@
-/* An OpenAPI document as readers of the portal get it.
+/* Prepares an OpenAPI document for the readers of the portal.
  *
- * What a gateway needs to reach a backend is taken away: servers, and all extensions but those that
- * are known to be for readers. Names that a document gives itself (a property "x-id", a header
- * "x-total") are no extensions and stay, as do examples.
+ * Everything that a gateway needs to reach a backend is removed: the servers, and all extensions
+ * except those known to be meant for readers. Names that the author chose, such as a property
+ * "x-id" or a header "x-total", are not extensions and are kept, as are examples.
  */
 #ifndef LIB_API_DOCUMENT_PUBLISHED_H
 #define LIB_API_DOCUMENT_PUBLISHED_H
@@ -10,14 +10,16 @@
 struct arena;
 struct json;
 
-/* root: OpenAPI 3 or Swagger 2. context: the base path at the gateway, which becomes the only
- * server. */
+/* Returns the published copy of an OpenAPI 3 or Swagger 2 document. `context` is the base path at
+ * the gateway, which becomes the only server. */
 struct json *published_document(struct arena *a, const struct json *root, const char *context);
 
-/* spec.document of a PortalAPI is JSON. A large one is that text in gzip and base64. */
+/* Compresses a JSON text with gzip and encodes it in base64. spec.document of a PortalAPI has this
+ * form if the document is large, and is plain JSON otherwise. */
 const char *published_pack(struct arena *a, const char *text);
 
-/* The JSON text of either form. NULL: stored is NULL or damaged. */
+/* Returns the JSON text of a stored document in either form, or NULL if `stored` is NULL or
+ * damaged. */
 const char *published_unpack(struct arena *a, const char *stored);
 
 #endif

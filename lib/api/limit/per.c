@@ -56,8 +56,8 @@ static void subject_read(
 			w.header);
 }
 
-/* The same text for all addresses that share a counter: those of an IPv6 /64. NULL if the text is
- * no address. */
+/* Returns a key that is the same for all addresses that share a counter, such as those of one IPv6
+ * /64. Returns NULL if the text is not an IP address. */
 static const char *address_counter(struct arena *a, const char *text)
 {
 	char buffer[INET6_ADDRSTRLEN];
@@ -74,7 +74,8 @@ static const char *address_counter(struct arena *a, const char *text)
 	return arena_dup(a, inet_ntop(AF_INET6, &address, buffer, sizeof(buffer)));
 }
 
-/* counters: those of the earlier overrides, as keys. */
+/* Checks the value of an override. The keys of `counters` are the counters of the earlier
+ * overrides, and this one is added to them. */
 static void value_check(struct findings *f, const char *path, const struct policy *p,
 	const char *value, struct json *counters)
 {

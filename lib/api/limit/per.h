@@ -1,4 +1,4 @@
-/* A counter for each caller, as objects of kind RateLimiting and policies.yaml write it.
+/* The fields of a RateLimiting or of policies.yaml that give each caller its own counter:
  *
  *   per: {claim: sub}                  or {header: X-Tenant}, or {address: true}
  *   overrides: [{value: customer-42, limit: 1000}]
@@ -13,10 +13,10 @@
 void per_read(struct findings *f, const char *path, const struct json *from, enum policy_list list,
 	struct policy *ret);
 
-/* The same, into an object. */
+/* Writes the members "per" and "overrides" into an object. */
 void per_put(struct arena *a, const struct policy *p, struct json *to);
 
-/* Parts of the table of kind RateLimiting. */
+/* The field table of RateLimiting includes these. */
 extern const struct field per_fields[3];
 extern const struct field override_fields[2];
 

@@ -7,9 +7,9 @@
 #include <stdint.h>
 
 enum policy_list {
-	POLICY_RESOURCE,     /* type advance: of an operation */
-	POLICY_APPLICATION,  /* of an application */
-	POLICY_SUBSCRIPTION, /* of an application's subscription to an API */
+	POLICY_RESOURCE,     /* limits an operation (type: advance) */
+	POLICY_APPLICATION,  /* limits an application */
+	POLICY_SUBSCRIPTION, /* limits an application's subscription to an API */
 	POLICY_LISTS,
 };
 
@@ -27,24 +27,24 @@ struct policy_override {
 
 struct policy {
 	const char *name;
-	int64_t count;	       /* requests … */
-	int64_t unit_time;     /* … in so many … */
-	const char *time_unit; /* … of "sec", "min", "hour", "day", "week", "month", "year" */
-	bool over_quota;       /* counted, but not refused when the limit is reached */
+	int64_t count;	       /* the number of requests per window */
+	int64_t unit_time;     /* the length of the window, in time_unit */
+	const char *time_unit; /* "sec", "min", "hour", "day", "week", "month" or "year" */
+	bool over_quota;       /* requests above the limit are counted, but not refused */
 
-	/* lib/api/limit/conditions.h */
-	int64_t bytes;		   /* … and so many of them; 0: any amount */
-	const char *header;	   /* only requests with this header; NULL: all */
-	const char *header_value;  /* NULL: any */
-	const char *address_first; /* only from these addresses; NULL: all */
+	/* The conditions (lib/api/limit/conditions.h). NULL matches every request. */
+	int64_t bytes;	    /* the number of bytes per window, or 0 for no limit */
+	const char *header; /* the request must have this header */
+	const char *header_value;
+	const char *address_first; /* the client's address must be in this range */
 	const char *address_last;
-	bool address_not;	 /* only from other ones */
-	const char *claim;	 /* only callers whose token has this claim; NULL: all */
-	const char *claim_value; /* NULL: any */
+	bool address_not;  /* the address must be outside the range instead */
+	const char *claim; /* the caller's token must have this claim */
+	const char *claim_value;
 
-	/* lib/api/limit/per.h */
+	/* Separate counters for each caller (lib/api/limit/per.h). */
 	enum policy_per per;
-	const char *per_name; /* of the claim or the header */
+	const char *per_name; /* the name of the claim or header */
 	struct policy_override *overrides;
 	size_t n_overrides;
 };
