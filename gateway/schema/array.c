@@ -1,4 +1,4 @@
-/* The keywords about arrays. */
+/* Evaluates the keywords that apply to arrays. */
 #include "gateway/schema/evaluate.h"
 
 enum {
@@ -69,7 +69,7 @@ static bool items_check(struct evaluation *e, const struct frame *f)
 	bool ok = true;
 
 	for (size_t i = 0; i < n; i++)
-		if (!goes_on(e, &ok,
+		if (!should_continue(e, &ok,
 			    part_check(
 				    e, f, i < r->prefix.n ? r->prefix.at[i] : r->rest, i, "items")))
 			break;
@@ -82,8 +82,9 @@ bool array_check(struct evaluation *e, const struct frame *f)
 	const struct array_rules *r = f->schema->array;
 	bool ok = true;
 
-	return goes_on(e, &ok, range_check(e, f, r->length, f->value->n, keywords, "item")) &&
-	       goes_on(e, &ok, items_check(e, f)) &&
-	       goes_on(e, &ok, !r->contains || contains_check(e, f)) &&
-	       goes_on(e, &ok, !r->is_unique || unique_check(e, f)) && ok;
+	return should_continue(
+		       e, &ok, range_check(e, f, r->length, f->value->n, keywords, "item")) &&
+	       should_continue(e, &ok, items_check(e, f)) &&
+	       should_continue(e, &ok, !r->contains || contains_check(e, f)) &&
+	       should_continue(e, &ok, !r->is_unique || unique_check(e, f)) && ok;
 }

@@ -1,5 +1,5 @@
-/* The place of a violation in its schema. It is derived from the frames, so a contract needs no
- * places, and a valid value costs nothing. */
+/* Finds the location of a violation in its schema. The location is derived from the stack of
+ * frames, so a contract need not store locations, and a valid value costs nothing. */
 #include "gateway/schema/evaluate.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -11,7 +11,8 @@ enum {
 	MAX_MEMBER = 100,
 };
 
-/* RFC 6901. The name is the document's. */
+/* Appends "/keyword/name", escaped as a JSON pointer (RFC 6901). The name comes from the OpenAPI
+ * document, never from the client. */
 static void named_step_add(struct str *s, const char *keyword, const struct value *name)
 {
 	str_addf(s, "/%s/", keyword);
@@ -22,8 +23,8 @@ static void named_step_add(struct str *s, const char *keyword, const struct valu
 			str_addc(s, name->text[i]);
 }
 
-/* One step down, from a schema to `to`. The functions return false if the keyword has no such
- * schema. */
+/* The search for the keyword that leads from a schema to its subschema `to`. Each *_try function
+ * appends the keyword to `location` if it finds `to` there, and returns false otherwise. */
 struct step {
 	struct evaluation *e;
 	struct str *location;

@@ -4,14 +4,15 @@
 
 __extension__ typedef unsigned __int128 uint128_t;
 
-#define MAX_EXPONENT INT64_C(100000000000000000) /* greater ones are read as about this */
+/* Reading an exponent stops once it has reached this value, so that it cannot overflow. */
+#define MAX_EXPONENT INT64_C(100000000000000000)
 
 static bool is_digit(char c)
 {
 	return c >= '0' && c <= '9';
 }
 
-/* False if there is no digit. */
+/* Advances *i past a run of digits. Returns false if there is no digit. */
 static bool digits_skip(struct span text, size_t *i)
 {
 	const size_t from = *i;
@@ -44,7 +45,7 @@ bool decimal_is_valid(struct span text)
 	return digits_skip(text, &i) && i == text.n;
 }
 
-/* at is behind the "e". */
+/* Parses an exponent. `at` points just after the "e". */
 static int64_t exponent_read(const char *at, const char *end)
 {
 	const bool is_negative = *at == '-';
@@ -120,7 +121,8 @@ bool decimal_is_integer(const struct decimal *x)
 
 bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor)
 {
-	/* A divisor below 2^120 has fewer factors 2 and 5, so further zeros change nothing. */
+	/* A divisor below 2^120 has fewer than 120 factors of 2 or 5, so further trailing zeros
+	 * cannot change the result. */
 	const int64_t max_zeros = 120;
 	int64_t zeros = (x->exponent - (int64_t)x->n) - (divisor->exponent - (int64_t)divisor->n);
 	const char *at = divisor->digits;

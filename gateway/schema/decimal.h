@@ -16,22 +16,23 @@ enum {
 
 /* sign × 0.digits × 10^exponent */
 struct decimal {
-	const char *digits; /* from the first that is not 0; a "." may stand between them */
-	size_t n;	    /* up to the last that is not 0, without the "." */
+	const char *digits; /* starts at the first nonzero digit, and may contain a "." */
+	size_t n; /* the number of digits up to the last nonzero one, not counting the "." */
 	int64_t exponent;
 	int sign; /* -1, 0, 1 */
 };
 
-bool decimal_is_valid(struct span text); /* a number of RFC 8259 */
+bool decimal_is_valid(struct span text); /* by the grammar of RFC 8259 */
 struct decimal decimal_of(struct span valid);
 
 int decimal_compare(const struct decimal *x, const struct decimal *y);
 bool decimal_is_integer(const struct decimal *x);
 
-/* divisor is above 0 and has at most DECIMAL_MAX_DIVISOR_DIGITS digits. */
+/* Returns whether x is an exact multiple of the divisor, which must be positive and have at most
+ * DECIMAL_MAX_DIVISOR_DIGITS digits. */
 bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor);
 
-uint64_t decimal_hash(const struct decimal *x); /* equal for equal numbers */
+uint64_t decimal_hash(const struct decimal *x); /* equal numbers have equal hashes */
 double decimal_round(const struct decimal *x);
 
 #endif

@@ -1,4 +1,4 @@
-/* Violations in words. */
+/* Writes the messages of violations. */
 #include <stdarg.h>
 
 #include "gateway/schema/evaluate.h"
@@ -6,23 +6,24 @@
 #include "lib/base/str.h"
 
 enum {
-	MAX_NAME = 64, /* in a place: the client may have chosen it */
+	MAX_NAME = 64, /* names are truncated, because the client may choose them */
 	MAX_PLACE = 400,
 	MAX_TEXT = 600,
 	MAX_CHOICES = 200,
 	STEPS_PER_VIOLATION = 1000, /* bounds the memory that repeated violations take */
 };
 
-static size_t utf8_prefix(const char *text, size_t n, size_t most)
+static size_t utf8_prefix(const char *text, size_t n, size_t max)
 {
-	if (n <= most)
+	if (n <= max)
 		return n;
-	while (most > 0 && ((unsigned char)text[most] & 0xc0) == 0x80)
-		most--;
-	return most;
+	while (max > 0 && ((unsigned char)text[max] & 0xc0) == 0x80)
+		max--;
+	return max;
 }
 
-/* RFC 6901 */
+/* Appends a member's name to a JSON pointer (RFC 6901). Truncates a long name, and replaces control
+ * characters. */
 static void token_add(struct str *s, const struct value *name)
 {
 	const size_t n = utf8_prefix(name->text, name->n, MAX_NAME);
@@ -79,7 +80,7 @@ const char *frame_place(const struct evaluation *e, const struct frame *f)
 	return place_begin(e, f).ptr;
 }
 
-/* Inside propertyNames. */
+/* Returns whether the frame validates a member's name, as propertyNames does. */
 static bool frame_is_name(const struct frame *f)
 {
 	while (f->up && f->up->value == f->value)

@@ -13,7 +13,7 @@ enum {
 #define CALLOUT "(?C)"
 #define DIGITS "0123456789"
 
-/* WhiteSpace and LineTerminator of ECMA-262, and all other characters. */
+/* SPACES is WhiteSpace and LineTerminator of ECMA-262. NOT_SPACES is its complement. */
 #define SPACES                                                                                     \
 	"\\t-\\r \\xa0\\x{1680}\\x{2000}-\\x{200a}\\x{2028}\\x{2029}\\x{202f}\\x{205f}\\x{3000}"   \
 	"\\x{feff}"
@@ -79,7 +79,7 @@ static void copy_through(struct translation *t, const char *last)
 
 /* ---- escapes ---- */
 
-/* The code unit of "\uXXXX", or -1. */
+/* Returns the UTF-16 code unit of the escape "\uXXXX", or -1 if there is no such escape. */
 static int unit_at(const char *at)
 {
 	int unit = 0;
@@ -162,7 +162,7 @@ static bool is_class_escape(const char *at)
 	return at[0] == '\\' && is_among(at[1], "dDsSwWpP");
 }
 
-/* "[:alpha:]" */
+/* Returns whether a POSIX class such as "[:alpha:]" starts at `at`. */
 static bool is_posix_class(const char *at)
 {
 	if (!str_starts(at, "[:"))
@@ -201,7 +201,7 @@ static void class_translate(struct translation *t)
 
 /* ---- groups and quantifiers ---- */
 
-/* The length of the quantifier at this place, or 0. */
+/* Returns the length of the quantifier that starts at `at`, or 0 if there is none. */
 static size_t quantifier_length(const char *at)
 {
 	size_t n = 1;
@@ -219,11 +219,11 @@ static size_t quantifier_length(const char *at)
 static void quantifier_translate(struct translation *t)
 {
 	const size_t n = quantifier_length(t->at);
-	const size_t least = n > 1 ? strtoul(t->at + 1, NULL, 10) : 0;
+	const size_t min = n > 1 ? strtoul(t->at + 1, NULL, 10) : 0;
 	const bool is_fixed = n > 1 && !memchr(t->at, ',', n);
 
-	if (least > t->cost.longest_run)
-		t->cost.longest_run = least;
+	if (min > t->cost.longest_run)
+		t->cost.longest_run = min;
 	copy(t, n + is_among(t->at[n], "?+"));
 	if (!is_fixed)
 		str_add(&t->out, CALLOUT);

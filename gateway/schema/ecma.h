@@ -16,14 +16,15 @@ enum ecma_flag {
 	ECMA_COMPACT = 1 << 1,	 /* counted groups become subroutines, which PCRE2 does not copy */
 };
 
-/* Work that a search can do between two callouts without moving. */
+/* Describes how much work a match can do between two callouts without advancing in the text. */
 struct ecma_cost {
 	size_t longest_run; /* the greatest m of a quantifier {m} or {m,n} */
 	bool has_back_reference;
 };
 
-/* The result has a callout at its start, after each "|" and after each quantifier that is not
- * fixed. Errors of syntax are left to PCRE2. */
+/* Returns the pattern in the syntax of PCRE2. To let the caller count steps, the result has a
+ * callout at its start, after each "|" and after each quantifier with a variable count. Syntax
+ * errors are left for PCRE2 to report. */
 const char *ecma_translate(
 	struct arena *a, const char *text, unsigned int flags, struct ecma_cost *ret_cost);
 

@@ -1,4 +1,4 @@
-/* The entry of a validation, and the keywords about scalars. */
+/* The entry point of validation, and the keywords that apply to scalars. */
 #include "gateway/schema/evaluate.h"
 
 #include <math.h>
@@ -6,8 +6,8 @@
 #include "gateway/schema/format.h"
 
 enum {
-	MAX_DEPTH = 1000,     /* schemas inside each other: bounds the stack */
-	MAX_SCANNED_ENUM = 8, /* longer ones are searched by hash */
+	MAX_DEPTH = 1000,     /* limits the nesting of schemas, to protect the stack */
+	MAX_SCANNED_ENUM = 8, /* longer enums are searched by hash */
 	STEPS_PER_ROUNDING = 25,
 };
 
@@ -88,7 +88,8 @@ static bool bound_holds(const struct bound *b, const struct decimal *x)
 	return decimal_is_multiple(x, &b->number);
 }
 
-/* In floating point, 0.30000000000000004 is a multiple of 0.1. */
+/* Returns whether lenient validation accepts a number that misses the bound. It allows for
+ * rounding: in floating point, 0.30000000000000004 is a multiple of 0.1. */
 static bool bound_is_tolerated(struct evaluation *e, const struct bound *b, const struct decimal *x)
 {
 	double times;
@@ -127,7 +128,7 @@ static bool length_check(struct evaluation *e, const struct frame *f, struct ran
 	const struct value *v = f->value;
 	size_t n = v->n;
 
-	/* A character has one to four bytes. */
+	/* A character has one to four bytes, so the byte count often decides without decoding. */
 	if (n <= r.max && (v->is_plain ? n : (n + 3) / 4) >= r.min)
 		return true;
 	e->steps -= v->n / 8;
@@ -155,7 +156,7 @@ static bool string_check(struct evaluation *e, const struct frame *f)
 	const struct string_rules *r = f->schema->string;
 	bool ok = length_check(e, f, r->length);
 
-	/* An author limits the length also to protect the pattern. */
+	/* Skip the pattern, because authors also use maxLength to limit the cost of matching. */
 	if (f->value->n > r->length.max && !ok)
 		return false;
 	if (r->format && !format_holds(e, r->format, value_span(f->value)))
@@ -167,7 +168,8 @@ static bool string_check(struct evaluation *e, const struct frame *f)
 
 /* ---- schemas ---- */
 
-/* In floating point, 0.10000000000000001 is 0.1. */
+/* Returns whether the enum contains the number after both are rounded to doubles, so that
+ * 0.10000000000000001 equals 0.1. */
 static bool enum_has_rounded(
 	struct evaluation *e, const struct enum_rules *r, const struct value *v)
 {
@@ -228,7 +230,7 @@ bool schema_check(struct evaluation *e, const struct frame *up, const struct sch
 		return true;
 	if (s->logic && s->logic->is_ref_only_if_lenient && s->logic->ref && !e->is_strict)
 		return schema_check(e, &f, s->logic->ref, v, seen);
-	/* After a wrong type or value, the other keywords would only repeat that. */
+	/* After a wrong type or enum value, the other keywords would only report the same error. */
 	if (s->enums && !enums_check(e, &f))
 		return false;
 	if (!(s->types & v->type) && !type_is_among(v, s->types))

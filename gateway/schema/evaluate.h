@@ -1,7 +1,7 @@
-/* One validation in progress, for the files of this folder.
+/* The state of a validation in progress. This header is private to its folder.
  *
- * The check functions return whether the value is valid. While violations are wanted they go on
- * after a failure; otherwise they return at the first.
+ * The check functions return whether the value is valid. While violations are being collected, they
+ * continue after a failure; otherwise they return at the first one.
  */
 #ifndef GATEWAY_SCHEMA_EVALUATE_H
 #define GATEWAY_SCHEMA_EVALUATE_H
@@ -10,14 +10,17 @@
 #include "gateway/schema/pattern.h"
 
 struct evaluation {
-	int64_t steps; /* below 0: the value is invalid, whatever the checks return */
+	/* The remaining budget. Below 0, the value is invalid whatever the checks return. */
+	int64_t steps;
 	int depth;
-	uint8_t hidden; /* enum access: the members that this direction does not have */
+	/* An enum access: readOnly members are hidden in requests, and writeOnly members in
+	 * responses. */
+	uint8_t hidden;
 	bool is_strict;
-	bool is_condition; /* inside `not` or `if`, where `required` asks and does not demand */
+	bool is_condition; /* inside `not` or `if`, where `required` only tests for presence */
 	bool is_summary;   /* only the first violation of an alternative is wanted */
-	size_t n_excused;  /* required members that were missing, and hidden */
-	struct violations *violations; /* NULL: none are wanted */
+	size_t n_excused;  /* counts the required members that were missing but hidden */
+	struct violations *violations; /* NULL if violations are not collected */
 	size_t max_violations;
 	struct arena *a;
 	const char *place;
@@ -25,28 +28,31 @@ struct evaluation {
 	struct pattern_memory patterns;
 };
 
-/* A schema applied to a value. The value is that of the frame above, or a part of it. */
+/* A schema applied to a value. The value is that of the parent frame `up`, or one of its items or
+ * members. */
 struct frame {
 	const struct frame *up;
 	const struct schema *schema;
 	const struct value *value;
 
-	/* A bit for each item or member that was evaluated. NULL: no keyword asks. */
+	/* Has a bit for each item or member that was evaluated. It is NULL unless unevaluatedItems
+	 * or unevaluatedProperties needs it. */
 	uint64_t *seen;
 };
 
 bool schema_check(struct evaluation *e, const struct frame *up, const struct schema *s,
 	const struct value *v, uint64_t *seen);
 
-/* The same without violations. */
+/* Works like schema_check, but records no violations. */
 bool schema_matches(struct evaluation *e, const struct frame *up, const struct schema *s,
 	const struct value *v, uint64_t *seen);
 
-/* Applies s to one item or member of the frame's value. `keyword` is the rule if s is `false`. */
+/* Applies s to item or member i of the frame's value. If s is the schema `false`, the violation is
+ * reported under `keyword`. */
 bool part_check(struct evaluation *e, const struct frame *f, const struct schema *s, size_t i,
 	const char *keyword);
 
-/* The keywords of the frame's schema that are about the type of its value. */
+/* Checks those keywords of the frame's schema that are specific to the type of its value. */
 bool assertions_check(struct evaluation *e, const struct frame *f);
 
 bool range_check(struct evaluation *e, const struct frame *f, struct range r, size_t n,
@@ -64,8 +70,8 @@ static inline bool violations_are_wanted(const struct evaluation *e)
 	return e->violations && e->violations->n < e->max_violations && e->steps >= 0;
 }
 
-/* Notes the result of a check in *ok. False: further checks would change nothing. */
-static inline bool goes_on(const struct evaluation *e, bool *ok, bool result)
+/* Records the result of a check in *ok. Returns false if further checks would change nothing. */
+static inline bool should_continue(const struct evaluation *e, bool *ok, bool result)
 {
 	*ok &= result;
 	return result || violations_are_wanted(e);
@@ -85,18 +91,18 @@ bool violate(struct evaluation *e, const struct frame *f, const struct value *na
 bool violate_type(struct evaluation *e, const struct frame *f, unsigned int types);
 bool violate_several(struct evaluation *e, const struct frame *f, size_t n_alternatives);
 
-/* As violate, with the text `before` followed by the names: "a" or "b". */
+/* Works like violate. The message is `before`, followed by the names in the form "a" or "b". */
 bool violate_choice(struct evaluation *e, const struct frame *f, const struct value *name,
 	const char *rule, const char *before, const struct named_list *names);
 
-/* cause.c; name is as for violate. */
+/* Returns the cause of a violation (cause.c). `name` has the same meaning as for violate. */
 struct violation_cause cause_find(
 	struct evaluation *e, const struct frame *f, const struct value *name);
 
-/* The place of the frame's value, in the arena. */
+/* Returns the location of the frame's value, as e->place followed by a JSON pointer. */
 const char *frame_place(const struct evaluation *e, const struct frame *f);
 
-/* The number of the item or member that f is of the frame above. */
+/* Returns the index of the frame's value among the items or members of its parent. */
 size_t frame_index(const struct frame *f);
 
 #endif

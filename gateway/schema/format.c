@@ -54,8 +54,8 @@ static bool digits_take(struct span *s)
 	return bytes_take(s, n);
 }
 
-/* Exactly n digits. */
-static inline bool number_take(struct span *s, size_t n, int least, int most, int *ret)
+/* Consumes exactly n digits, whose value must be between min and max. */
+static inline bool number_take(struct span *s, size_t n, int min, int max, int *ret)
 {
 	*ret = 0;
 	if (s->n < n)
@@ -65,7 +65,7 @@ static inline bool number_take(struct span *s, size_t n, int least, int most, in
 			return false;
 		*ret = *ret * 10 + (s->at[i] - '0');
 	}
-	return *ret >= least && *ret <= most && bytes_take(s, n);
+	return *ret >= min && *ret <= max && bytes_take(s, n);
 }
 
 /* ---- dates and times: RFC 3339, section 5.6 and appendix A ---- */
@@ -139,8 +139,8 @@ static bool is_like_date_time(struct span s)
 	return date_take(&s, false) && char_take(&s, "Tt ") && time_check(s, false);
 }
 
-/* Numbers with units in this order. As in ISO 8601, which libraries follow, a unit may be left out
- * and seconds may have a fraction. */
+/* Consumes numbers that are each followed by one of `units`, in that order. As in ISO 8601, which
+ * libraries follow, a unit may be omitted and seconds may have a fraction. */
 static bool units_take(struct span *s, const char *units)
 {
 	const size_t before = s->n;
@@ -193,7 +193,7 @@ static bool is_ipv6(struct span s)
 	return is_address(s, AF_INET6);
 }
 
-/* RFC 1123, section 2.1 */
+/* Checks a host name (RFC 1123, section 2.1). */
 static bool is_hostname(struct span s)
 {
 	size_t label = 0;
@@ -234,7 +234,7 @@ static bool local_part_take(struct span *s)
 	return true;
 }
 
-/* Mailbox of RFC 5321, section 4.1.2 */
+/* Checks an email address against the rule Mailbox of RFC 5321, section 4.1.2. */
 static bool is_email(struct span s)
 {
 	if (!local_part_take(&s) || !char_take(&s, "@"))
@@ -248,7 +248,7 @@ static bool is_email(struct span s)
 
 /* ---- URIs: RFC 3986; with characters beyond ASCII, RFC 3987 ---- */
 
-/* Takes unreserved, percent-encoded and sub-delims characters, and those of `more`. */
+/* Consumes unreserved, percent-encoded and sub-delims characters, and those in `more`. */
 static void uri_part_take(struct span *s, const char *more, bool is_iri)
 {
 	while (s->n > 0) {
@@ -342,7 +342,7 @@ static bool is_uuid(struct span s)
 
 	if (s.n != 36)
 		return false;
-	/* Without branches, which random digits would mispredict. */
+	/* These loops avoid branches, which the CPU would mispredict on random digits. */
 	for (size_t i = 0; i < 32; i++)
 		n_hex += ((unsigned char)(s.at[i] - '0') < 10) |
 			 ((unsigned char)((s.at[i] | 0x20) - 'a') < 6);

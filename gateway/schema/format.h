@@ -10,7 +10,8 @@ struct string_format {
 	const char *name;
 	const char *expected; /* for messages: "a date such as 2024-12-31" */
 	bool (*is_valid)(struct span text);
-	bool (*is_tolerated)(struct span text); /* by a check that is not strict; NULL: all texts */
+	/* The check for lenient validation. If it is NULL, any text is accepted. */
+	bool (*is_tolerated)(struct span text);
 };
 
 struct number_format {
@@ -20,7 +21,7 @@ struct number_format {
 	bool is_strict_only;
 };
 
-/* NULL: no such format for that type. */
+/* These return the format with that name, or NULL if the type has no such format. */
 const struct string_format *string_format_find(const char *name);
 const struct number_format *number_format_find(const char *name);
 

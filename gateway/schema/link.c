@@ -1,20 +1,23 @@
-/* What follows from a schema together with those that it applies to the same value. */
+/* Links the loaded schemas: rejects cycles, and propagates types, readOnly and writeOnly through
+ * $ref, allOf, anyOf and oneOf. Also looks up the schemas of members and items through these
+ * keywords. */
 #include "gateway/schema/node.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 
 enum {
-	MAX_SEARCH_STEPS = 1000, /* for the schema of a member or an item */
+	MAX_SEARCH_STEPS = 1000, /* limits the search for the schema of a member or item */
 };
 
 struct linking {
 	struct err *err;
-	size_t entry; /* of the error */
+	size_t entry; /* the entry of the set in which the error was found */
 };
 
 static bool schema_link(struct linking *l, struct schema *s, int depth);
 
-/* Links a schema that s applies to the same value. part may be NULL. */
+/* Links a subschema that applies to the same value as its parent, and raises *longest to the length
+ * of its chain. `part` may be NULL. */
 static bool part_link(struct linking *l, struct schema *part, int depth, int *longest)
 {
 	if (!part)
@@ -33,8 +36,9 @@ static bool list_link(struct linking *l, const struct schema_list *list, int dep
 	return true;
 }
 
-/* The alternatives of a discriminator often extend the schema that has it. The evaluator ends that
- * cycle, so they are not followed here. */
+/* Links the subschemas of $ref, not, if, allOf, anyOf and oneOf. The alternatives of a
+ * discriminator are skipped: they often extend the schema that contains it, and the evaluator
+ * breaks that cycle. */
 static bool logic_link(struct linking *l, const struct logic_rules *r, int depth, int *longest)
 {
 	struct schema *const parts[] = { r->ref, r->negated, r->condition, r->then, r->otherwise };
@@ -47,13 +51,15 @@ static bool logic_link(struct linking *l, const struct logic_rules *r, int depth
 					    list_link(l, &r->one, depth, longest)));
 }
 
+/* Merges into s the types and access of a schema that must also match ($ref or allOf). */
 static void conjunct_inherit(struct schema *s, const struct schema *part)
 {
 	s->all_types &= part->all_types;
 	s->access |= part->access;
 }
 
-/* A schema is read-only if all its alternatives are, except the one for null. */
+/* Restricts s to the types that its alternatives allow. s becomes readOnly or writeOnly if all
+ * alternatives are, ignoring any that allows only null. */
 static void alternatives_inherit(struct schema *s, const struct schema_list *list)
 {
 	uint8_t access = ACCESS_READ_ONLY | ACCESS_WRITE_ONLY;
@@ -105,6 +111,9 @@ static bool chain_refuse(struct linking *l, const struct schema *s)
 		"more than %d schemas apply to one value, each inside the other", SCHEMA_MAX_CHAIN);
 }
 
+/* Links s and its subschemas by depth-first search. s->chain is 0 before the visit and -1 during
+ * it, which reveals cycles. Afterwards it is the length of the longest chain of schemas that apply
+ * to the same value. */
 static bool schema_link(struct linking *l, struct schema *s, int depth)
 {
 	int longest = 0;
@@ -130,11 +139,12 @@ static bool schema_link(struct linking *l, struct schema *s, int depth)
 	return true;
 }
 
-/* Lets the evaluator skip the search for readOnly and writeOnly for most missing members. */
+/* Marks each property whose name is readOnly or writeOnly anywhere in the set. When an unmarked
+ * member is missing, the evaluator can skip the search for these keywords. */
 static void names_mark(const struct schema_set *set)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	struct map marked = { 0 }; /* by name: the first property that has any access */
+	struct map marked = { 0 }; /* maps a name to its first readOnly or writeOnly property */
 
 	vec_foreach (const struct schema *, s, &set->nodes)
 		for (size_t i = 0; s->object && i < s->object->properties.n; i++) {
@@ -173,21 +183,22 @@ bool schema_set_link(struct schema_set *set, size_t *ret_entry, struct err *err)
 	return true;
 }
 
-/* ---- parts ---- */
+/* ---- schemas of members and items ---- */
 
 unsigned int schema_types(const struct schema *s)
 {
 	return s->all_types;
 }
 
-/* A member if name is not NULL, else an item. */
+/* Identifies an object's member by name or, if name is NULL, an array's item by index. */
 struct part {
 	const struct value *name;
 	size_t index;
-	bool is_undeclared; /* a member that no `properties` has */
+	bool is_undeclared; /* the member is not listed under `properties` */
 };
 
-/* Patterns are not matched here: any of them may describe the member. */
+/* Returns a schema for members that `properties` does not list. Patterns are not matched here: the
+ * first one is assumed to apply. */
 static const struct schema *undeclared_find(const struct object_rules *r)
 {
 	return r->patterns.n > 0 ? r->patterns.at[0].schema : r->additional;
@@ -207,6 +218,8 @@ static const struct schema *own_part_find(const struct schema *s, struct part p)
 	return property ? property->schema : NULL;
 }
 
+/* Returns the first schema for the member or item in s, or in the schemas that s combines. Returns
+ * NULL if there is none. */
 static const struct schema *part_find(
 	const struct schema *s, struct part p, int depth, int64_t *steps)
 {
@@ -258,7 +271,7 @@ const struct schema *schema_item(const struct schema *s, size_t index)
 /* ---- names of members ---- */
 
 struct name_search {
-	struct arena *a; /* NULL: no names are collected */
+	struct arena *a; /* NULL if only has_rules is wanted */
 	struct vec names;
 	bool has_rules;
 	int64_t steps;

@@ -1,3 +1,5 @@
+/* Loads schemas from the JSON of a contract into the structs of node.h, driven by a table of
+ * keywords. */
 #include "gateway/schema/format.h"
 #include "gateway/schema/node.h"
 #include "gateway/schema/pattern.h"
@@ -7,14 +9,14 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_ENUM_TEXT = 200, /* in a message */
+	MAX_ENUM_TEXT = 200, /* limits the list of values in a message */
 };
 
 struct loading {
 	struct schema_set *set;
 	struct arena *a;
 	struct err *err;
-	struct map definitions;	   /* of the entry: struct schema * by name */
+	struct map definitions;	   /* maps the current entry's definitions to struct schema * */
 	const struct json *parent; /* the schema whose keyword is being loaded */
 };
 
@@ -45,6 +47,8 @@ static struct schema *node_new(struct schema_set *set)
 	return s;
 }
 
+/* Returns the schema of entry i. For a forward reference, it creates a node that is filled
+ * later. */
 static struct schema *entry_get(struct schema_set *set, size_t i)
 {
 	while (set->entries.n <= i)
@@ -104,7 +108,7 @@ static bool names_read(struct loading *l, const struct json *v, struct named_lis
 	return true;
 }
 
-/* An object of schemas. A member may also be null, or a list of names. */
+/* Reads an object whose members are schemas. A member may also be null, or a list of names. */
 static bool map_read(struct loading *l, const struct json *v, struct named_list *ret)
 {
 	if (!json_is_object(v))
@@ -133,20 +137,22 @@ static bool schema_map_read(struct loading *l, const struct json *v, struct name
 	return true;
 }
 
-/* Joins required to properties, so that one lookup for each member serves both. */
+/* Builds one hash table (with linear probing) from `properties` and `required`, so that a single
+ * lookup per member serves both keywords. */
 static bool properties_index(struct loading *l, const struct json *required, struct object_rules *o)
 {
 	const struct named_list declared = o->properties;
-	const size_t most = declared.n + json_len(required);
+	const size_t capacity = declared.n + json_len(required);
 	struct named_list names = { 0 };
 
 	if (!names_read(l, required, &names))
 		return err_wrap(l->err, "required");
-	while (o->table_mask < 2 * most)
+	while (o->table_mask < 2 * capacity)
 		o->table_mask = 2 * o->table_mask + 1;
 	o->table = arena_alloc(l->a, (o->table_mask + 1) * sizeof(struct named *));
-	o->properties = (struct named_list){ arena_alloc(l->a, most * sizeof(struct named)), 0 };
-	for (size_t i = 0; i < most; i++) {
+	o->properties =
+		(struct named_list){ arena_alloc(l->a, capacity * sizeof(struct named)), 0 };
+	for (size_t i = 0; i < capacity; i++) {
 		const struct named *from =
 			i < declared.n ? &declared.at[i] : &names.at[i - declared.n];
 		const struct named *known = property_find(o, &from->name);
@@ -176,6 +182,7 @@ enum group {
 	LOGIC,
 };
 
+/* Returns the struct that stores a group of keywords, allocating it on first use. */
 static void *group_get(struct loading *l, struct schema *s, enum group g)
 {
 	const struct range any = { 0, SIZE_MAX };
@@ -196,7 +203,7 @@ static void *group_get(struct loading *l, struct schema *s, enum group g)
 	return (void *[]){ s, s->string, s->array, s->object, s->logic }[g];
 }
 
-/* ---- keywords: `to` is the member that the table names ---- */
+/* ---- loaders of keywords: `to` points to the field that the table of keywords names ---- */
 
 static bool schema_load(struct loading *l, const struct json *v, void *to)
 {
@@ -359,7 +366,7 @@ int hashed_values_compare(const void *x, const void *y)
 	return (p->hash > q->hash) - (p->hash < q->hash);
 }
 
-/* texts: const char *, each a value as JSON. */
+/* Lists the allowed values for a message. `texts` holds each value as a string of JSON. */
 static const char *enum_describe(struct arena *a, const struct vec *texts)
 {
 	struct str s;
@@ -375,7 +382,8 @@ static const char *enum_describe(struct arena *a, const struct vec *texts)
 	return s.ptr;
 }
 
-/* enum, const, and enumJson, whose values are JSON texts: lib/json would round their numbers. */
+/* Loads enum, const or enumJson. The values of enumJson are strings of JSON, because lib/json would
+ * round their numbers. */
 static bool enum_load(struct loading *l, const struct json *v, void *to)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -408,7 +416,8 @@ static bool enum_load(struct loading *l, const struct json *v, void *to)
 	return true;
 }
 
-/* As in draft 7: one schema for all items, or a list for the first ones. */
+/* Loads `items` as draft 7 defines it: one schema for all items, or a list of schemas for the first
+ * items. */
 static bool items_load(struct loading *l, const struct json *v, void *to)
 {
 	struct array_rules *array = to;
@@ -429,7 +438,7 @@ static bool discriminator_load(struct loading *l, const struct json *v, void *to
 	       (!otherwise || schema_load(l, otherwise, &d->otherwise));
 }
 
-/* The keyword is read together with another one. */
+/* Skips a keyword that is read together with another one. */
 static bool nothing_load(struct loading *l UNUSED, const struct json *v UNUSED, void *to UNUSED)
 {
 	return true;
@@ -446,7 +455,7 @@ static bool required_load(struct loading *l, const struct json *v, void *to UNUS
 #define IN_OBJECT(member) OBJECT, offsetof(struct object_rules, member)
 #define IN_LOGIC(member) LOGIC, offsetof(struct logic_rules, member)
 
-/* Sorted by name. */
+/* This table must be sorted by name, for bsearch. */
 static const struct keyword {
 	const char *name;
 	bool (*load)(struct loading *l, const struct json *v, void *to);

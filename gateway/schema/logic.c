@@ -1,39 +1,41 @@
-/* The keywords that apply other schemas to the same value. */
+/* Evaluates the keywords that apply other schemas to the same value: $ref, allOf, anyOf, oneOf,
+ * not, if, discriminator and the unevaluated keywords. */
 #include "gateway/schema/evaluate.h"
 #include "lib/base/str.h"
 
 enum {
-	MAX_SUMMARIZED = 4, /* alternatives in one violation */
+	MAX_SUMMARIZED = 4, /* alternatives that one violation describes */
 	MAX_SUMMARY = 4096,
 };
 
 /* ---- evaluated items and members ---- */
 
 struct seen {
-	uint64_t *bits; /* NULL: not needed */
+	uint64_t *bits; /* one bit for each item or member */
 	size_t n_words;
-	uint64_t few;
+	uint64_t inline_word;
 };
 
 static void seen_init(struct evaluation *e, struct seen *s, const struct value *v)
 {
 	*s = (struct seen){ .n_words = v->n / 64 + 1 };
 	e->steps -= (int64_t)(s->n_words / 4);
-	s->bits = s->n_words == 1 ? &s->few : calloc(s->n_words, sizeof(*s->bits));
+	s->bits = s->n_words == 1 ? &s->inline_word : calloc(s->n_words, sizeof(*s->bits));
 	if (!s->bits)
 		abort();
 }
 
-/* Adds the bits to `to`, unless that is NULL. */
+/* Merges the bits into `to`, unless that is NULL, and frees them. */
 static void seen_fini(struct seen *s, uint64_t *to)
 {
 	for (size_t i = 0; to && i < s->n_words; i++)
 		to[i] |= s->bits[i];
-	if (s->bits != &s->few)
+	if (s->bits != &s->inline_word)
 		free(s->bits);
 }
 
-/* Tries a schema that may fail. What it evaluated counts only if it matches. */
+/* Tries a schema that is allowed to fail. The items or members that it evaluated are marked as seen
+ * only if it matches. */
 static bool branch_matches(struct evaluation *e, const struct frame *f, const struct schema *s)
 {
 	struct seen seen;
@@ -54,7 +56,8 @@ static bool in_place_check(struct evaluation *e, const struct frame *f, const st
 
 /* ---- why no alternative matches ---- */
 
-/* Whether the value has a member that the schema fixes to another constant, such as its kind. */
+/* Returns whether the value has a member that the schema fixes to another constant, such as its
+ * kind. */
 static bool tag_differs(struct evaluation *e, const struct schema *s, const struct value *v)
 {
 	for (size_t i = 0; v->type == VALUE_OBJECT && i < v->n && e->steps >= 0; i++) {
@@ -70,7 +73,7 @@ static bool tag_differs(struct evaluation *e, const struct schema *s, const stru
 /* The alternatives that the sender may have meant. */
 struct candidates {
 	const struct schema *at[MAX_SUMMARIZED];
-	size_t n; /* may be greater */
+	size_t n; /* may exceed MAX_SUMMARIZED */
 };
 
 static struct candidates candidates_find(
@@ -89,7 +92,8 @@ static struct candidates candidates_find(
 	return c;
 }
 
-/* "(1) /card is required (2) /iban is required" */
+/* Returns the first violation of each candidate, as in ": /card is required; or /iban is
+ * required". */
 static const char *candidates_summarize(
 	struct evaluation *e, const struct frame *f, const struct candidates *c)
 {
@@ -117,6 +121,8 @@ static const char *candidates_summarize(
 	return s.ptr;
 }
 
+/* Reports that no alternative matches, and returns false. If only one alternative is plausible, its
+ * own violations are reported, since they are more helpful. */
 static bool alternatives_refuse(struct evaluation *e, const struct frame *f,
 	const struct schema_list *list, const char *rule)
 {
@@ -177,12 +183,13 @@ static bool alternatives_check(struct evaluation *e, const struct frame *f)
 {
 	bool ok = true;
 
-	return goes_on(e, &ok, any_of_check(e, f)) && one_of_check(e, f) && ok;
+	return should_continue(e, &ok, any_of_check(e, f)) && one_of_check(e, f) && ok;
 }
 
 /* ---- discriminators ---- */
 
-/* True if a subtype led here: it extends the schema with the discriminator. */
+/* Returns true if the evaluation came here from a subtype that extends the schema with the
+ * discriminator. Choosing the subtype again would never end. */
 static bool subtype_is_chosen(struct evaluation *e, const struct frame *f)
 {
 	const struct named_list *mapping = &f->schema->logic->discriminator->mapping;
@@ -237,7 +244,8 @@ static bool discriminator_check(struct evaluation *e, const struct frame *f)
 		is_tolerated = alternatives_check(e, f);
 		e->violations = violations;
 	}
-	/* If the subtype matches, the alternatives may be ambiguous without it. */
+	/* Lenient validation tries the subtype too, because it may match where the alternatives
+	 * alone are ambiguous. */
 	return is_tolerated || subtype_check(e, f);
 }
 
@@ -277,7 +285,8 @@ static bool if_check(struct evaluation *e, const struct frame *f)
 	       in_place_check(e, f, condition_holds(e, f, r->condition) ? r->then : r->otherwise);
 }
 
-/* The outermost resource with that dynamic anchor wins. */
+/* Resolves $dynamicRef to the outermost resource that has its dynamic anchor. Returns NULL if the
+ * schema has no $dynamicRef. */
 static const struct schema *dynamic_target(struct evaluation *e, const struct frame *f)
 {
 	const struct named_list *reference = &f->schema->logic->dynamic;
@@ -295,23 +304,23 @@ static const struct schema *dynamic_target(struct evaluation *e, const struct fr
 	return target;
 }
 
-/* ---- all of them ---- */
+/* ---- all keywords together ---- */
 
 static bool applicators_check(struct evaluation *e, const struct frame *f)
 {
 	const struct logic_rules *r = f->schema->logic;
 	bool ok = true;
 
-	if (!goes_on(e, &ok, in_place_check(e, f, r->ref)))
+	if (!should_continue(e, &ok, in_place_check(e, f, r->ref)))
 		return false;
 	for (size_t i = 0; i < r->all.n; i++)
-		if (!goes_on(e, &ok, in_place_check(e, f, r->all.at[i])))
+		if (!should_continue(e, &ok, in_place_check(e, f, r->all.at[i])))
 			return false;
-	return goes_on(e, &ok, assertions_check(e, f)) &&
-	       goes_on(e, &ok, in_place_check(e, f, dynamic_target(e, f))) &&
-	       goes_on(e, &ok,
+	return should_continue(e, &ok, assertions_check(e, f)) &&
+	       should_continue(e, &ok, in_place_check(e, f, dynamic_target(e, f))) &&
+	       should_continue(e, &ok,
 		       r->discriminator ? discriminator_check(e, f) : alternatives_check(e, f)) &&
-	       goes_on(e, &ok, not_check(e, f)) && if_check(e, f) && ok;
+	       should_continue(e, &ok, not_check(e, f)) && if_check(e, f) && ok;
 }
 
 static bool unevaluated_check(struct evaluation *e, const struct frame *outer,
@@ -330,7 +339,7 @@ static bool unevaluated_check(struct evaluation *e, const struct frame *outer,
 	e->steps -= f.value->n / 8;
 	for (size_t i = 0; is_known && i < f.value->n; i++)
 		if (!(seen.bits[i / 64] >> i % 64 & 1) &&
-			!goes_on(e, &ok, part_check(e, &f, s, i, keyword)))
+			!should_continue(e, &ok, part_check(e, &f, s, i, keyword)))
 			break;
 	seen_fini(&seen, outer->seen);
 	return ok;

@@ -1,6 +1,5 @@
-/* A schema in memory, for the files of this folder. Keywords are grouped by the type that they
- * apply to, and a group is absent if the schema has none of them.
- */
+/* The representation of a schema in memory, private to this folder. Keywords are grouped by the
+ * type that they apply to, and a group is absent if the schema has none of them. */
 #ifndef GATEWAY_SCHEMA_NODE_H
 #define GATEWAY_SCHEMA_NODE_H
 
@@ -24,11 +23,11 @@ struct hashed_value {
 	const struct value *value;
 };
 
-/* enum and const */
+/* The values that `enum` or `const` allows. */
 struct enum_rules {
 	struct value list;
 	struct hashed_value *by_hash;
-	const char *text; /* of the list, for messages */
+	const char *text; /* the list as messages show it */
 	struct enum_rules *next;
 };
 
@@ -70,14 +69,15 @@ struct array_rules {
 	bool is_unique;
 };
 
-/* A name with what a keyword has for it. */
+/* One entry of a keyword that maps names to schemas, such as `properties`. */
 struct named {
 	struct value name;
 	struct schema *schema;	       /* may be NULL */
-	const struct pattern *pattern; /* of patternProperties */
-	struct named_list *required;   /* of dependencies */
-	bool is_required;	       /* of properties */
-	uint8_t access;		       /* of properties: what any property of this name has */
+	const struct pattern *pattern; /* only in patternProperties */
+	struct named_list *required;   /* only in dependencies */
+	bool is_required;	       /* only in properties */
+	/* Only in properties: the combined access of all properties with this name in the set. */
+	uint8_t access;
 };
 
 struct named_list {
@@ -87,8 +87,8 @@ struct named_list {
 
 struct object_rules {
 	struct range size;
-	struct named_list properties; /* also the names that are only required */
-	const struct named **table;   /* the same by hash, with linear probing */
+	struct named_list properties; /* includes names that only `required` lists */
+	const struct named **table;   /* a hash table of properties, with linear probing */
 	size_t table_mask;
 	size_t n_required;
 	struct named_list patterns;
@@ -100,7 +100,8 @@ struct object_rules {
 struct discriminator {
 	struct value property;
 	struct named_list mapping; /* a value without a schema is allowed, and selects none */
-	struct schema *otherwise;  /* for other values, or none; may be NULL */
+	/* Applies if the tag is missing or not in the mapping. May be NULL. */
+	struct schema *otherwise;
 };
 
 /* Keywords that apply other schemas to the same value, or depend on those. */
@@ -125,8 +126,8 @@ struct schema {
 	uint8_t types;
 	bool is_nullable;  /* null is valid, whatever the other keywords are */
 	bool is_file;	   /* a string is the bytes of a file */
-	uint8_t access;	   /* after linking, through all compositions */
-	uint8_t all_types; /* after linking: types, through all compositions */
+	uint8_t access;	   /* enum access; linking adds that of the combined schemas */
+	uint8_t all_types; /* `types`, narrowed by linking to what the combined schemas allow */
 	int8_t chain; /* for linking: 0 not visited, -1 being visited, else the longest chain */
 	uint32_t entry;
 	struct enum_rules *enums;
@@ -141,13 +142,13 @@ struct schema_set {
 	struct arena *a;
 	struct vec entries; /* struct schema *; NULL until an entry is loaded or referred to */
 	size_t n_loaded;
-	struct vec nodes;    /* struct schema *: all */
-	struct map patterns; /* by text */
+	struct vec nodes;    /* every struct schema of the set */
+	struct map patterns; /* compiled patterns by their text */
 	size_t pattern_bytes;
-	size_t max_mib; /* 0: no limit */
+	size_t max_mib; /* 0 means no limit */
 };
 
-/* NULL: neither properties nor required has the name. */
+/* Returns the property with that name, or NULL if neither `properties` nor `required` lists it. */
 static inline const struct named *property_find(
 	const struct object_rules *o, const struct value *name)
 {
@@ -159,13 +160,14 @@ static inline const struct named *property_find(
 	return o->table[i & o->table_mask];
 }
 
-/* "string" for VALUE_STRING. */
+/* Returns the name of a single type, such as "string" for VALUE_STRING. */
 const char *type_name(unsigned int type);
 
-/* Orders struct hashed_value. */
+/* Compares two struct hashed_value by hash, for qsort. */
 int hashed_values_compare(const void *x, const void *y);
 
-/* As schema_member; name has its hash. */
+/* Works like schema_member, but finds only members that `properties` lists. name->hash must be
+ * set. */
 const struct schema *schema_member_find(
 	const struct schema *s, const struct value *name, int64_t *steps);
 

@@ -1,11 +1,11 @@
-/* The keywords about objects. */
+/* Evaluates the keywords that apply to objects. */
 #include "gateway/schema/evaluate.h"
 
 /* ---- readOnly and writeOnly ---- */
 
-/* The way from a value down to a member. */
+/* The path from a value down to a nested member, as a linked list. */
 struct path {
-	const struct value *name; /* NULL: an item */
+	const struct value *name; /* NULL for an item of an array */
 	size_t index;
 	const struct path *next;
 };
@@ -41,7 +41,7 @@ static const struct schema *path_step(const struct schema *s, const struct path 
 	return property ? property->schema : NULL;
 }
 
-/* Whether s or a schema that it is composed of hides the member at the end of the path. */
+/* Returns whether s or a schema that it is composed of hides the member at the end of the path. */
 static bool path_is_hidden(
 	struct evaluation *e, const struct schema *s, const struct path *p, int depth)
 {
@@ -65,7 +65,8 @@ static bool path_is_hidden(
 					     path_is_hidden_in_all(e, &r->one, p, depth)));
 }
 
-/* One schema may require a member that another one declares, beside it or around it. */
+/* Returns whether the schema of this frame or of any enclosing frame hides the member. One schema
+ * may require a member that another one declares as readOnly or writeOnly. */
 static bool member_is_hidden(struct evaluation *e, const struct frame *f, const struct path *p)
 {
 	struct path longer = { .next = p };
@@ -84,6 +85,8 @@ static bool member_is_hidden(struct evaluation *e, const struct frame *f, const 
 	return member_is_hidden(e, f->up, &longer);
 }
 
+/* Returns whether a required member may be missing, because it is readOnly in a request or
+ * writeOnly in a response. */
 static bool absence_is_excused(struct evaluation *e, const struct frame *f, const struct named *p)
 {
 	if (!(p->access & e->hidden))
@@ -106,7 +109,8 @@ static bool required_check(struct evaluation *e, const struct frame *f)
 	for (const struct named *p = list->at; p < list->at + list->n; p++)
 		if (p->is_required && !value_get(f->value, &p->name, &e->steps) &&
 			!absence_is_excused(e, f, p) &&
-			!goes_on(e, &ok, violate(e, f, &p->name, "required", "is required")))
+			!should_continue(
+				e, &ok, violate(e, f, &p->name, "required", "is required")))
 			break;
 	return ok;
 }
@@ -129,7 +133,7 @@ static bool additional_check(struct evaluation *e, const struct frame *f, size_t
 	const struct object_rules *r = f->schema->object;
 	const struct value *name = &f->value->members[i].name;
 
-	/* The allowed names are listed once, not for each of twenty members. */
+	/* List the allowed names only in the first violation, to keep the message short. */
 	if (r->additional->types != 0 || r->patterns.n > 0 || r->properties.n == 0 ||
 		!violations_are_wanted(e) || e->violations->n > 0)
 		return part_check(e, f, r->additional, i, "additionalProperties");
@@ -138,7 +142,7 @@ static bool additional_check(struct evaluation *e, const struct frame *f, size_t
 		e, f, name, "additionalProperties", "is not allowed: use ", &r->properties);
 }
 
-/* All keywords but `properties`. */
+/* Checks member i against propertyNames, patternProperties and additionalProperties. */
 static bool other_keywords_check(
 	struct evaluation *e, const struct frame *f, size_t i, bool is_declared)
 {
@@ -168,10 +172,10 @@ static bool members_check(struct evaluation *e, const struct frame *f)
 
 		e->steps--;
 		n_required += p && p->is_required;
-		if (s && !goes_on(e, &ok, property_check(e, f, s, i)))
+		if (s && !should_continue(e, &ok, property_check(e, f, s, i)))
 			return false;
 		if ((has_name_keywords || (!s && r->additional)) &&
-			!goes_on(e, &ok, other_keywords_check(e, f, i, s != NULL)))
+			!should_continue(e, &ok, other_keywords_check(e, f, i, s != NULL)))
 			return false;
 	}
 	return (n_required == r->n_required || required_check(e, f)) && ok;
@@ -198,16 +202,17 @@ bool object_check(struct evaluation *e, const struct frame *f)
 	const struct object_rules *r = f->schema->object;
 	bool ok = true;
 
-	if (!goes_on(e, &ok, range_check(e, f, r->size, f->value->n, keywords, "member")) ||
-		!goes_on(e, &ok, members_check(e, f)))
+	if (!should_continue(e, &ok, range_check(e, f, r->size, f->value->n, keywords, "member")) ||
+		!should_continue(e, &ok, members_check(e, f)))
 		return false;
 	for (size_t i = 0; i < r->dependencies.n && e->steps >= 0; i++)
-		if (!goes_on(e, &ok, dependency_check(e, f, &r->dependencies.at[i])))
+		if (!should_continue(e, &ok, dependency_check(e, f, &r->dependencies.at[i])))
 			break;
 	return ok;
 }
 
-/* A further pair with the same name may still change an array or an object. */
+/* Checks the scalar members of an object that is not yet complete. Arrays and objects are skipped,
+ * because a later form field with the same name may still change them. */
 bool partial_check(struct evaluation *e, const struct frame *f)
 {
 	const struct object_rules *r = f->schema->object;

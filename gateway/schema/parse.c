@@ -1,4 +1,6 @@
-/* One allocation holds the values and a copy of the text. NUL bytes behind the copy end every scan,
+/* A recursive descent parser for JSON.
+ *
+ * One allocation holds the values and a copy of the text. NUL bytes after the copy end every scan,
  * so no loop checks for the end. The parts of open containers are stacked at the bottom of the
  * values; a container that closes moves its parts to the top.
  */
@@ -12,23 +14,23 @@
 
 enum {
 	PADDING = 16,
-	RESERVE = VALUE_MAX_DEPTH +
-		  4,		    /* values: one member, and the containers that close after it */
+	/* The free slots needed for one member and for the containers that close after it. */
+	RESERVE = VALUE_MAX_DEPTH + 4,
 	MAX_FILTERED_MEMBERS = 128, /* larger objects are sorted to find duplicates */
 };
 
 #define EACH_BYTE(c) (UINT64_C(0x0101010101010101) * (c))
 
 struct parser {
-	struct value *open;   /* the next free place of the stack */
+	struct value *open;   /* the next free slot of the stack */
 	struct value *closed; /* the lowest of the moved values */
-	ptrdiff_t reserve;    /* 0 if the text is too short to fill the room */
+	ptrdiff_t reserve;    /* 0 if the text is too short to use up the slots */
 	const char *error_at;
 	const char *error;
-	bool is_json; /* the error is a limit of ours */
+	bool is_json; /* the syntax is valid, but the text breaks one of our limits */
 };
 
-/* The functions that read return the place behind what they read, or NULL. */
+/* Each *_read function returns the position after the text that it read, or NULL on an error. */
 static char *value_read(struct parser *p, char *at, int depth);
 
 static char *fail(struct parser *p, const char *at, const char *error)
@@ -64,7 +66,7 @@ static inline char *plain_skip(char *at)
 	}
 }
 
-/* The code unit of "\uXXXX", or -1. */
+/* Returns the UTF-16 code unit of the escape "\uXXXX", or -1 if there is no such escape. */
 static int32_t unit_read(const char *at)
 {
 	int32_t unit = 0;
@@ -115,7 +117,8 @@ static char *escape_read(struct parser *p, char *at, char **out)
 	return at + 6;
 }
 
-/* Decodes in place: no escape is shorter than its character. */
+/* Decodes the rest of a string in place, which is safe because no escape is shorter than the
+ * character that it encodes. */
 static char *string_decode(struct parser *p, char *at, struct value *v)
 {
 	char *out = at;
@@ -205,10 +208,12 @@ static int names_compare(const void *x, const void *y, void *parts)
 	return p->n != q->n ? (p->n > q->n) - (p->n < q->n) : memcmp(p->text, q->text, p->n);
 }
 
-/* Both return the text of a duplicate name, or NULL. Names stand at the even places of parts. */
+/* Returns the text of a duplicate member name, or NULL if there is none. In `parts`, names and
+ * values alternate. */
 static const char *duplicate_find_sorted(const struct value *parts, size_t n)
 {
-	uint32_t *names = malloc(n * sizeof(*names)); /* their places: a quarter of the memory */
+	/* Sort indexes, which need a quarter of the memory of the values. */
+	uint32_t *names = malloc(n * sizeof(*names));
 	void *all = (void *)(uintptr_t)parts;
 	const char *found = NULL;
 
@@ -224,6 +229,7 @@ static const char *duplicate_find_sorted(const struct value *parts, size_t n)
 	return found;
 }
 
+/* Works like duplicate_find_sorted, but uses a Bloom filter for small objects. */
 static const char *duplicate_find(const struct value *parts, size_t n)
 {
 	uint64_t filter[8] = { 0 };
@@ -348,7 +354,7 @@ bool value_parse(struct arena *a, struct span text, struct value *ret, struct er
 {
 	/* Each value but the last takes two bytes at least, counting its separator or brackets. */
 	const bool may_overflow = text.n / 2 + 2 > VALUE_MAX_COUNT;
-	const size_t most = may_overflow ? VALUE_MAX_COUNT + RESERVE : text.n / 2 + 2;
+	const size_t capacity = may_overflow ? VALUE_MAX_COUNT + RESERVE : text.n / 2 + 2;
 	struct value *values;
 	struct parser p;
 	char *copy;
@@ -356,19 +362,20 @@ bool value_parse(struct arena *a, struct span text, struct value *ret, struct er
 
 	if (text.n > VALUE_MAX_TEXT)
 		return err_set(err, ERR_LIMIT, "is larger than %d bytes", VALUE_MAX_TEXT);
-	/* Not from the arena, which would clear it: most of it is never touched. */
-	values = malloc(most * sizeof(*values) + text.n + PADDING);
+	/* Use malloc, because the arena would zero the memory, and most of it is never touched. */
+	values = malloc(capacity * sizeof(*values) + text.n + PADDING);
 	if (!values)
 		abort();
 	arena_defer(a, free, values);
 	p = (struct parser){
-		.open = values, .closed = values + most, .reserve = may_overflow ? RESERVE : 0
+		.open = values, .closed = values + capacity, .reserve = may_overflow ? RESERVE : 0
 	};
-	copy = (char *)(values + most);
+	copy = (char *)(values + capacity);
 	memcpy(copy, text.n > 0 ? text.at : "", text.n);
 	memset(copy + text.n, 0, PADDING);
 
-	at = copy + (memcmp(copy, "\xef\xbb\xbf", 3) == 0 ? 3 : 0); /* RFC 8259, section 8.1 */
+	/* Skip a byte order mark (RFC 8259, section 8.1). */
+	at = copy + (memcmp(copy, "\xef\xbb\xbf", 3) == 0 ? 3 : 0);
 	at = part_read(&p, space_skip(at), -1);
 	if (at && at != copy + text.n)
 		at = fail(&p, at, "text after the value");

@@ -27,7 +27,7 @@ struct program {
 struct pattern {
 	const char *text;
 	struct program ecma;
-	struct program perl; /* without code if it is the same */
+	struct program perl; /* compiled only if it differs from `ecma` */
 };
 
 struct search {
@@ -41,7 +41,7 @@ static void code_free(void *code)
 	pcre2_code_free(code);
 }
 
-/* Returns 0 or the error code of PCRE2. */
+/* Compiles a translated pattern. Returns 0 or the error code of PCRE2. */
 static int code_compile(struct arena *a, const char *source, struct program *ret)
 {
 	const uint32_t options = PCRE2_UTF | PCRE2_DOLLAR_ENDONLY | PCRE2_MATCH_UNSET_BACKREF |
@@ -141,7 +141,8 @@ static void memory_init(struct pattern_memory *m)
 	pcre2_set_heap_limit(m->context, MAX_STACK_BYTES / 1024);
 }
 
-/* Most searches fit into the 32 kB that PCRE2 takes from the thread's stack. */
+/* Allocates a large JIT stack. Returns false if there is one already, or if the allocation fails.
+ * Most searches fit into the 32 kB that PCRE2 takes from the thread's stack. */
 static bool memory_grow(struct pattern_memory *m)
 {
 	if (m->stack)

@@ -16,7 +16,7 @@ struct arena;
 struct err;
 struct pattern;
 
-/* The memory of searches, for one thread. Zero-initialised is ready. */
+/* The working memory for the searches of one thread. A zeroed struct is ready for use. */
 struct pattern_memory {
 	void *data;
 	void *context;
@@ -25,15 +25,16 @@ struct pattern_memory {
 
 void pattern_memory_fini(struct pattern_memory *m);
 
-/* Lives as long as the arena. */
+/* Compiles a pattern, which lives as long as the arena. Returns NULL on an error. */
 const struct pattern *pattern_compile(
 	struct arena *a, const char *text, struct err *err) MUST_CHECK;
 const char *pattern_text(const struct pattern *p);
-size_t pattern_bytes(const struct pattern *p); /* of its code, which is outside the arena */
+/* Returns the size of the compiled code, which is allocated outside the arena. */
+size_t pattern_bytes(const struct pattern *p);
 
-/* Searches UTF-8 text, and subtracts the work from *steps. They end below 0 if the search ran out
- * of steps or memory. A search that is not strict also accepts Perl's reading of ".", \s and "[]".
- */
+/* Returns whether the pattern occurs in the UTF-8 text, and subtracts the work from *steps. *steps
+ * becomes negative if the search runs out of steps or memory. Unless is_strict is set, a match with
+ * Perl's meaning of ".", \s and "[]" is accepted too. */
 bool pattern_matches(const struct pattern *p, struct span text, bool is_strict,
 	struct pattern_memory *m, int64_t *steps);
 

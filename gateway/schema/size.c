@@ -1,4 +1,5 @@
-/* Schemas that a string satisfies by its size alone, so that a file need not be kept. */
+/* Recognizes schemas that restrict only the size of a string, so that an uploaded file can be
+ * validated without being kept in memory. */
 #include "gateway/schema/node.h"
 
 enum {
@@ -20,6 +21,8 @@ static bool size_find_in_any(const struct schema_list *list, struct schema_size 
 	return list->n == 0;
 }
 
+/* Narrows *size to the lengths that s allows. Returns false if s allows no string, or also
+ * restricts its content. */
 static bool size_find(const struct schema *s, struct schema_size *size, int *visits)
 {
 	const struct string_rules *string = s->string;

@@ -24,7 +24,8 @@ enum {
 	VALUE_MAX_COUNT = 1000 * 1000, /* values and names of members in one text */
 };
 
-/* Bits, so that a set of types is a mask. A value never has the type VALUE_INTEGER. */
+/* The types are bits, so that a set of types is a mask. Only schemas use VALUE_INTEGER: a value
+ * never has that type. */
 enum value_type {
 	VALUE_STRING = 1 << 0,
 	VALUE_NUMBER = 1 << 1,
@@ -38,14 +39,14 @@ enum value_type {
 
 struct value {
 	union {
-		const char *text; /* of a string or a number; not terminated */
+		const char *text; /* a string or a number, without a terminating NUL */
 		const struct value *items;
 		const struct value_member *members;
 	};
-	uint32_t n; /* bytes, items or members; 1 for true */
+	uint32_t n; /* the number of bytes, items or members; for a boolean, 1 or 0 */
 	uint8_t type;
 	bool is_plain; /* known to be ASCII, or a number without fraction and exponent */
-	uint16_t hash; /* of a member's name */
+	uint16_t hash; /* set only if the value is a member's name */
 };
 
 struct value_member {
@@ -55,28 +56,30 @@ struct value_member {
 
 /* Reads JSON as RFC 8259 defines it. Duplicate members are refused, because a backend may read the
  * other one. An escaped surrogate without its partner becomes U+FFFD. The value takes at most nine
- * times the size of the text, and at most 16 MB more than the text, in the arena. The message of
- * err continues the name of the text: "is not valid JSON: …". */
+ * times the size of the text, and at most 16 MB more than the text, in the arena. The error message
+ * is meant to follow the name of the text, as in "is not valid JSON: …". */
 bool value_parse(struct arena *a, struct span text, struct value *ret, struct err *err) MUST_CHECK;
 
 /* ---- building ---- */
 
 struct value value_null(void);
 struct value value_boolean(bool b);
-bool value_number(struct span text, struct value *ret) MUST_CHECK; /* false: no JSON number */
-bool value_string(struct span text, struct value *ret) MUST_CHECK; /* false: not UTF-8 */
+/* These fail unless the text is a JSON number, or valid UTF-8. */
+bool value_number(struct span text, struct value *ret) MUST_CHECK;
+bool value_string(struct span text, struct value *ret) MUST_CHECK;
 struct value value_array(const struct value *items, size_t n);
 
-/* The names are strings, and differ. Sets their hashes. */
+/* Makes an object and sets the hashes of its names, which must be distinct strings. */
 struct value value_object(struct value_member *members, size_t n);
 
 /* ---- reading: the functions subtract their work from *steps ---- */
 
-/* 1 equals 1.0, and the order of members does not count. False also when the steps run out. */
+/* Returns whether two values are equal: 1 equals 1.0, and the order of members is ignored. Returns
+ * false if the steps run out. */
 bool value_equal(const struct value *x, const struct value *y, int64_t *steps);
-uint64_t value_hash(const struct value *v, int64_t *steps); /* equal for equal values */
+uint64_t value_hash(const struct value *v, int64_t *steps); /* equal values have equal hashes */
 
-/* NULL if absent. name has its hash. */
+/* Returns the member with that name, or NULL if it is absent. name->hash must be set. */
 const struct value *value_get(const struct value *object, const struct value *name, int64_t *steps);
 
 static inline struct span value_span(const struct value *v)
@@ -84,7 +87,8 @@ static inline struct span value_span(const struct value *v)
 	return (struct span){ v->text, v->n };
 }
 
-/* Reads only both ends of the name: a collision costs one comparison. */
+/* Hashes a member's name. It reads only the two ends of the name, since a collision costs just one
+ * comparison. */
 static inline uint16_t value_name_hash(const char *at, size_t n)
 {
 	uint64_t head = 0;
