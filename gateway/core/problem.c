@@ -6,7 +6,7 @@
 static const struct backend_problem {
 	enum refusal_id refusal;
 	int status;
-	const char *detail; /* NULL: the fault's description */
+	const char *detail; /* if NULL, the fault's description is used */
 } backend_problems[] = {
 	{ REFUSAL_BACKEND_NOT_RESOLVED, 502, NULL },
 	{ REFUSAL_BACKEND_FAILED, 502, NULL },
@@ -17,7 +17,7 @@ static const struct backend_problem {
 	{ REFUSAL_ENDPOINT_TIMEOUT, 504, "Connection timed out" },
 };
 
-/* The type "about:blank" requires the status phrase as the title. */
+/* Returns the status phrase, which the problem type "about:blank" requires as its title. */
 static const char *status_phrase(int status)
 {
 	static const struct {
@@ -47,7 +47,7 @@ void problem_convert(struct arena *a, struct verdict *v)
 		return;
 	if (!detail)
 		detail = arena_dupn(a, v->body.at, v->body.n);
-	if (row->body) /* its code's description is about another refusal */
+	if (row->body) /* the description of its fault code is about another refusal */
 		detail = row->reason;
 	for (size_t i = 0; i < ARRAY_LEN(backend_problems); i++) {
 		const struct backend_problem *p = &backend_problems[i];

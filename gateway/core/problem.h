@@ -5,7 +5,7 @@
 #include "gateway/core/verdict.h"
 
 /* Replaces the body and type of a refusal. A backend's failure also gets 502, 503 or 504 in place
- * of 500. A verdict that is no refusal stays as it is. */
+ * of 500. Other verdicts are left unchanged. */
 void problem_convert(struct arena *a, struct verdict *v);
 
 #endif

@@ -1,4 +1,5 @@
-/* Redirects, links and cookies have the backend's own name and path, which clients cannot reach. */
+/* Rewrites the URLs in a backend's redirects, links and cookies. They contain the backend's own
+ * host and path, which clients cannot reach. */
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
@@ -19,7 +20,8 @@ static bool url_skip(struct span *url, const char *prefix)
 	return true;
 }
 
-/* With either scheme: backends take it from X-Forwarded-Proto. */
+/* Cuts off the target's origin. Either scheme is accepted, because backends take it from
+ * X-Forwarded-Proto. */
 static bool url_skip_origin(struct arena *a, struct span *url, const struct contract_target *t)
 {
 	(void)(url_skip(url, "http:") || url_skip(url, "https:"));
@@ -68,7 +70,8 @@ static struct span location_map(
 	return location;
 }
 
-/* With `preserveHost`, the backend names the caller's host. "https" stays: it may ask for TLS. */
+/* With `preserveHost`, the backend's URL names the caller's host. An https origin is then kept,
+ * because the backend may be redirecting to TLS. */
 struct span core_redirect(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span location)
 {
@@ -111,8 +114,8 @@ struct span core_redirect_links(
 	return s.overflow ? links : (struct span){ s.ptr, s.len };
 }
 
-/* A cookie for the backend's whole path, or for more, is one for the whole API. NULL: it is for
- * another path. */
+/* Maps a cookie's path to the gateway's. A cookie that covers the backend's whole path covers the
+ * whole API. Returns NULL if the cookie is for an unrelated path. */
 static const char *cookie_path_map(
 	struct arena *a, struct span path, const char *inner, const char *base)
 {

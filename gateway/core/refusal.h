@@ -1,7 +1,8 @@
 /* Every cause for which the gateway responds with an error of its own.
  *
- * Code decides by the enum. The table in refusal.c has what clients and the log see of each cause,
- * and fault.h turns a row into a response. */
+ * Code refers to a cause by its enum. The table in refusal.c defines how each cause appears to
+ * clients and in the log, and fault.h turns a row into a response.
+ */
 #ifndef GATEWAY_CORE_REFUSAL_H
 #define GATEWAY_CORE_REFUSAL_H
 

@@ -19,44 +19,45 @@ struct window_use;
 
 struct core_request {
 	enum method method;
-	struct span method_name; /* as sent, for texts */
+	struct span method_name; /* as the client sent it, for messages */
 	struct span target;	 /* raw request target: path and query, not decoded */
-	/* value of a request header by lower-case name; false if absent. More than one occurrence:
-	 * *ret_n > 1 */
+	/* Looks up a request header by its lower-case name, and returns false if it is absent.
+	 * *ret_n is greater than 1 if it is repeated. */
 	bool (*header)(void *arg, const char *name, struct span *ret, size_t *ret_n);
-	/* All headers, with names in lower case. May be NULL. */
+	/* Lists all headers, with names in lower case. May be NULL. */
 	void (*headers)(void *arg, struct arena *a, struct pairs *ret);
-	/* True: the result of the wait is in *w. NULL: there are no budgets, key fetches or
-	 * replicas, and bodies are validated in place. */
+	/* Returns true if the result of the wait is available, and stores it in *w. If this
+	 * callback is NULL, there are no budgets, key fetches or replicas, and bodies are validated
+	 * inline. */
 	bool (*poll)(void *arg, struct wait *w);
 	void *arg;
-	struct span client; /* its address: see address_of_client */
+	struct span client; /* the client's IP address; see address_of_client */
 	bool is_tls;
-	bool is_for_key_manager; /* came to the listener that has nothing else: see relay.c */
-	bool client_is_verified; /* showed a certificate that one of ours vouches for */
+	bool is_for_key_manager; /* it arrived on the key manager's listener; see relay.c */
+	bool client_is_verified; /* the client's certificate is signed by a trusted CA */
 	int64_t now_s;
-	int64_t content_length;	 /* -1: not declared */
-	bool is_stream;		 /* a call of gRPC: hooks see nothing of its body */
-	int64_t body_length;	 /* as announced; -1: a body of unknown length follows */
-	const struct span *body; /* after WAIT_BODY: all of it; NULL before */
-	struct span early_body;	 /* all of an unread body, if it came with the headers */
+	int64_t content_length;	 /* -1 if it is not declared */
+	bool is_stream;		 /* a gRPC call, whose body hooks cannot see */
+	int64_t body_length;	 /* the announced length, or -1 for a body of unknown length */
+	const struct span *body; /* the whole body after WAIT_BODY, and NULL before */
+	struct span early_body;	 /* the whole unread body, if it arrived with the headers */
 
-	struct mcp_exchange *mcp; /* of the last verdict about this request */
+	struct mcp_exchange *mcp; /* from the previous verdict about this request */
 };
 
-/* What every answer to a request says about origins; see cors.h. */
+/* The CORS headers of every response to a request; see cors.h. */
 struct cors {
-	bool is_on;	    /* the backend's own headers about origins are left out */
-	struct span origin; /* empty: none of the headers below */
+	bool is_on;	    /* the backend's own CORS headers are removed */
+	struct span origin; /* if it is empty, no CORS headers are sent */
 	bool credentials;
-	struct span methods; /* of a preflight's answer; empty: none */
+	struct span methods; /* empty unless the request is a preflight */
 	struct span headers;
 };
 
 enum verdict_kind {
 	VERDICT_FORWARD,   /* to the backend */
 	VERDICT_RELAY,	   /* to the key manager, as it is */
-	VERDICT_ANSWER,	   /* status and body below */
+	VERDICT_ANSWER,	   /* the gateway responds, with verdict.status and verdict.body */
 	VERDICT_HEALTH,	   /* /health */
 	VERDICT_WAIT,	   /* decide again when the result of verdict.wait is there */
 	VERDICT_TOOL_CALL, /* replace the request by verdict.mcp->call, and decide again */
@@ -64,7 +65,7 @@ enum verdict_kind {
 
 /* The state of a rate limit after a call. */
 struct verdict_limit {
-	int64_t count; /* 0: none */
+	int64_t count; /* 0 if no limit applies */
 	int64_t remaining;
 	int64_t reset_s; /* until the window ends */
 };
@@ -81,31 +82,33 @@ struct verdict {
 	int status;
 	const char *content_type;
 	struct span body;
-	struct span allow;		     /* Allow header; empty: none */
+	struct span allow;		     /* the Allow header, if it is not empty */
 	const struct answer_header *headers; /* of an example, or challenges */
 	size_t n_headers;
-	int fault_code;		 /* 900901 …; 0: none. For logs and metrics */
+	int fault_code;		 /* such as 900901, or 0; for logs and metrics */
 	enum refusal_id refusal; /* REFUSAL_NONE for an example or a preflight */
-	const char *reason;	 /* the refusal's, or a more exact one; only for people */
-	const char *detail;	 /* the values that led to it, only for the log; NULL: none */
-	const char *description; /* of a fault; NULL: the body is its text */
+	const char *reason;	 /* the refusal's reason or a more exact one, for people to read */
+	const char *detail;	 /* the offending values, only for the log; may be NULL */
+	const char *description; /* the fault's description; if NULL, the body serves as one */
 
 	/* VERDICT_FORWARD, VERDICT_RELAY; the latter has no operation */
 	const struct contract_endpoint *endpoint;
-	const struct contract_when *when; /* of the endpoint; NULL: its weights decide */
+	/* The endpoint's matching rule, or NULL to use its weights. */
+	const struct contract_when *when;
 	struct span forward; /* request target below the target's own path, query kept as sent */
-	struct span host;    /* the caller's, for the backend; empty: it gets its own */
-	bool is_base_path;   /* the client sent no more than that: the "/" of forward is ours */
+	struct span host;    /* the caller's Host to forward; if empty, the backend's own is sent */
+	bool is_base_path;   /* the client sent only the base path, and we added the "/" */
 	bool strip_auth;     /* remove the credentials header */
-	const struct span *claim_values; /* by api->request_headers->from_claims; NULL: none */
+	/* Parallel to api->request_headers->from_claims, or NULL. */
+	const struct span *claim_values;
 
-	struct cors cors; /* of any kind */
+	struct cors cors; /* for every kind of verdict */
 
 	struct wait wait; /* VERDICT_WAIT */
 
-	struct mcp_exchange *mcp; /* of any kind; NULL: the request is for no MCP endpoint */
+	struct mcp_exchange *mcp; /* NULL unless the request is for an MCP endpoint */
 
-	/* what is known, for logs and metrics (NULL/0 when not) */
+	/* For logs and metrics. Fields that are not known are NULL or 0. */
 	const struct contract_api *api;
 	const struct contract_path *path;
 	const struct contract_operation *operation;
@@ -113,28 +116,27 @@ struct verdict {
 	struct span subject;	 /* claim sub, or the user's name */
 	struct span application; /* its name or id; else the OAuth client's id */
 	struct span application_id;
-	struct span key_id; /* see usage_key_id; also of a genuine token that was refused */
-	struct span
-		token; /* a JWT that was verified, in the request; empty: none. Shown to nobody */
-	struct span consumer;			   /* the claims of a caller that is one, as JSON */
+	struct span key_id;   /* see usage_key_id; set even if a genuine token was refused */
+	struct span token;    /* the request's verified JWT, or empty; it must never be shown */
+	struct span consumer; /* the caller's claims as JSON, if it is a declared consumer */
 	struct violations violations;		   /* of the request against the document */
-	bool is_only_reported;			   /* it has some, and passed */
-	const struct authorization *authorization; /* NULL: no service was asked */
+	bool is_only_reported;			   /* the request passed despite its violations */
+	const struct authorization *authorization; /* NULL if no service was asked */
 	bool sandbox;
-	struct verdict_limit limit;	 /* the one that the client meets first */
-	struct verdict_limit plan_limit; /* that of the caller's subscription */
-	const char *plan;		 /* of a caller with a key_id; NULL: none */
-	const char *limit_name;		 /* that refused the call, or that does not exist */
-	const char *limit_key; /* the value of its `per`; NULL: none, or it may be a secret */
+	struct verdict_limit limit;	 /* the limit that the client will reach first */
+	struct verdict_limit plan_limit; /* the limit of the caller's subscription */
+	const char *plan;		 /* the plan of a caller with a key_id, or NULL */
+	const char *limit_name; /* the limit that refused the call, or that does not exist */
+	const char *limit_key;	/* its `per` value; NULL if there is none or it may be a secret */
 	const struct window_use *charged; /* limits on bytes: for core_charge */
 	size_t n_charged;
-	struct span
-		backend_jwt;   /* what the token says about its user to backends; empty: nothing */
-	bool has_wrong_header; /* a login failed, though an API key may have let the caller in */
-	bool token_cached;     /* signature was not verified again */
+	struct span backend_jwt; /* the JWT that describes the caller to the backend, or empty */
+	bool has_wrong_header;	 /* a login failed, though an API key may have let the caller in */
+	bool token_cached;	 /* signature was not verified again */
 };
 
-/* True: the result is in *w. False: *v has become VERDICT_WAIT. */
+/* Polls for the result of a wait. Returns true if it is available in *w. Otherwise it sets *v to
+ * VERDICT_WAIT and returns false. */
 bool verdict_await(const struct core_request *r, struct wait *w, struct verdict *v);
 
 #endif

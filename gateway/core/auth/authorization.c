@@ -39,7 +39,8 @@ bool authorization_finish(struct loader *l, void *object)
 
 /* ---- the request ---- */
 
-/* Routing ignores one slash at the end, so a policy must not see it either. */
+/* Returns the path for the service's input. Routing ignores a trailing slash, so a policy must not
+ * see it either. */
 static const char *path_text(struct arena *a, struct span path)
 {
 	struct str s;
@@ -69,7 +70,7 @@ struct span authorization_request(struct arena *a, const struct authorization_in
 
 /* ---- the response ---- */
 
-/* Why the service cannot set the header; NULL if it can. */
+/* Returns why the service must not set this header, or NULL if it may. */
 static const char *header_error(
 	struct arena *a, const struct contract *c, const struct json *header)
 {
@@ -141,7 +142,8 @@ struct authorization authorization_read(
 
 /* ---- the step ---- */
 
-/* A copy: the token cache may drop the token while the request waits. */
+/* Returns the caller's claims as JSON. They are copied, because the cache may evict the token while
+ * the request waits. */
 static struct span claims_of(const struct decision *d)
 {
 	const struct token *t = d->token;

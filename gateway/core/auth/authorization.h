@@ -16,18 +16,18 @@ struct loader;
 enum {
 	AUTHORIZATION_DEFAULT_MS = 1000,
 	AUTHORIZATION_MAX_MS = 60 * 1000,
-	AUTHORIZATION_MAX_HEADERS = 64,	     /* that the service gets, or sets */
+	AUTHORIZATION_MAX_HEADERS = 64,	     /* sent to the service, or set by it */
 	AUTHORIZATION_MAX_BYTES = 64 * 1024, /* of a response */
 };
 
 struct contract_authorization {
 	const char *url;
 	uint32_t timeout_ms;
-	struct contract_words headers; /* of the request, in lower case */
+	struct contract_words headers; /* the request headers to send, in lower case */
 	struct contract_target target; /* filled by the loader */
 };
 
-/* Why the service cannot get this header, with the remedy; NULL if it can. */
+/* Returns why this header must not be sent to the service, with a remedy, or NULL if it may be. */
 const char *authorization_header_error(const char *name);
 
 bool authorization_finish(struct loader *l, void *object);
@@ -56,10 +56,11 @@ struct authorization {
 	/* They replace the request's headers of these names. An empty value only removes. */
 	struct answer_header *headers;
 	size_t n_headers;
-	uint64_t ms; /* that the call took */
+	uint64_t ms; /* the duration of the call */
 };
 
-/* A result that is undefined is a failure: the URL may be misspelt. */
+/* Parses the service's response. An undefined result is a failure rather than a denial, because the
+ * URL may be misspelt. */
 struct authorization authorization_read(
 	struct arena *a, const struct contract *c, int status, struct span body);
 

@@ -70,7 +70,8 @@ void claim_values_add(struct str *values, const struct token *t, const char *nam
 	}
 }
 
-/* The text after the claim's name; NULL: it was not selected. */
+/* Returns the position of the claim's values, or NULL if the claim was not extracted from the
+ * token. */
 static const char *values_find(struct texts values, const char *name)
 {
 	for (size_t at = 0; at < values.bytes;) {
@@ -143,7 +144,8 @@ const struct claim_rule *claim_rules_find_unmet(
 	return NULL;
 }
 
-/* Without the loader's sets, so that the toolkit can ask, too. */
+/* Returns whether each value of `had` is also a value of `needed`. It avoids rule->set, which only
+ * the loader fills, so that the compiler can call it too. */
 static bool rule_implies(const struct claim_rule *had, const struct claim_rule *needed)
 {
 	if (!str_eq(had->name, needed->name))

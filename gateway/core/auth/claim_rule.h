@@ -1,4 +1,5 @@
-/* A claim and some values, as issuers, operations and deny lists have them.
+/* Rules that compare a token's claim with a list of values. Issuers, operations and deny lists use
+ * them.
  *
  * A claim matches if it is one of the values, or a list with such an element. Integers and booleans
  * are compared as text. The values of the claims that rules name are taken from a token once and
@@ -20,42 +21,44 @@ enum {
 struct claim_rule {
 	const char *name; /* see claim_find */
 	struct contract_words values;
-	struct map set; /* filled by the loader: the values */
+	struct map set; /* the values as a set, filled by the loader */
 };
 
-/* {"claim": …, "values": […]}. In a contract, it adds the name to contract.rule_claims. */
+/* The rule's JSON form, {"claim": …, "values": […]}. Loading it in a contract adds the name to
+ * contract.rule_claims. */
 extern const struct form claim_rule_form;
 
 enum claim_match {
-	CLAIM_DIFFERS, /* also if it is absent or null */
+	CLAIM_DIFFERS, /* includes a claim that is absent or null */
 	CLAIM_MATCHES,
 	CLAIM_UNREADABLE, /* an object, a fraction, a list with one of them, or not selected */
 };
 
-/* Appends the claim of t->payload to what becomes t->values. */
+/* Appends a claim of t->payload to `values`, from which the caller makes t->values. */
 void claim_values_add(struct str *values, const struct token *t, const char *name);
 bool claim_values_have(struct texts values, const char *name);
 
-/* For limits and backends, which pass over unreadable elements. The claim must be among
- * contract.rule_claims, and t may be NULL. The first returns the value after `before`, or the first
- * one for NULL; NULL: no more. For the second, a NULL value is any. */
+/* Returns the claim's value after `before`, or its first value if `before` is NULL. Returns NULL at
+ * the end. Unreadable elements are skipped. The claim must be in contract.rule_claims, and t may be
+ * NULL. */
 const char *claim_value_next(const struct token *t, const char *name, const char *before);
+/* Returns whether the claim has this value or, if `value` is NULL, any value. */
 bool claim_has(const struct token *t, const char *name, const char *value);
 
 enum claim_match claim_rule_match(const struct claim_rule *rule, const struct token *t);
 
-/* The first rule that t does not match; NULL: none. */
+/* Returns the first rule that t does not match, or NULL if it matches all. */
 const struct claim_rule *claim_rules_find_unmet(
 	const struct claim_rules *rules, const struct token *t);
 
-/* A token that meets `had` also meets `needed`. */
+/* Returns whether every token that meets `had` also meets `needed`. */
 bool claim_rules_imply(const struct claim_rules *had, const struct claim_rules *needed);
 
-/* For the log: claim azp is "cli", expected "shop" or "kiosk". */
+/* Describes a mismatch for the log: claim azp is "cli", expected "shop" or "kiosk". */
 const char *claim_rule_explain(
 	struct arena *a, const struct claim_rule *rule, const struct token *t);
 
-/* The same for any values. */
+/* Works like claim_rule_explain, for any found and expected values. */
 const char *claim_mismatch_text(struct arena *a, const char *name, struct texts found,
 	const struct contract_words *expected);
 

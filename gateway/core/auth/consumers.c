@@ -15,7 +15,7 @@ enum {
 
 struct consumer {
 	const char *name;
-	const char *scopes; /* words between blanks */
+	const char *scopes; /* separated by spaces */
 	const char *claims; /* a JSON object, with `sub` and `scope` */
 };
 

@@ -13,8 +13,9 @@ struct map;
 
 bool consumers_read(struct loader *l, const struct json *root, struct map *ret) MUST_CHECK;
 
-/* The key's consumer as a token, whose `sub` and application are the consumer's name. It points
- * into the consumers. */
+/* Looks up an API key, and describes its consumer as a token whose `sub` and application are the
+ * consumer's name. The token points into `consumers`. Returns REFUSAL_UNKNOWN_KEY if no consumer
+ * has the key. */
 enum refusal_id consumer_find(
 	struct arena *a, const struct map *consumers, struct span key, struct token *ret);
 

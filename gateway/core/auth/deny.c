@@ -1,4 +1,5 @@
-/* The deny lists of Securities. They come from files, and change while tokens are cached. */
+/* Applies the deny lists of Securities. The lists come from mounted files, and can change while
+ * tokens are cached. */
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/decision.h"
@@ -6,8 +7,7 @@
 #include "lib/base/str.h"
 
 enum {
-	MAX_VALUES_BYTES =
-		256 * 1024, /* of one token; beyond that, none of its claims is readable */
+	MAX_VALUES_BYTES = 256 * 1024, /* a token with more has no readable claims */
 };
 
 static size_t sets_count(const struct core *core)
@@ -40,7 +40,8 @@ void deny_lists_update(struct core *core)
 			siphash((const unsigned char *)names, deny->at[k].name,
 				strlen(deny->at[k].name), names);
 	}
-	/* A cached token has only the claims that were named when it was verified. */
+	/* A cached token has only the claims that rules named when it was verified, so the caches
+	 * are cleared when the hash of those names changes. */
 	if (memcmp(names, core->denied_claims, sizeof(names)) != 0) {
 		cache_clear(core->cache);
 		cache_clear(core->active);
@@ -69,7 +70,8 @@ void token_select_values(struct arena *a, const struct core *core, struct token 
 	t->values = (struct texts){ values.ptr, values.overflow ? 0 : values.len };
 }
 
-/* The log's `user` of an opaque token is its username, and people copy that into `sub`. */
+/* Matches a deny rule. For an opaque token, `sub` also matches the username, because that is what
+ * the log shows as `user`, and people copy it from there. */
 static enum claim_match rule_match(
 	const struct decision *d, const struct claim_rule *rule, const struct token *t)
 {

@@ -4,7 +4,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 
-/* As backends read it: "+" is a blank; a broken "%" stands for itself. */
+/* Percent-decodes as backends do: "+" is a space, and an invalid "%" is kept. */
 static struct span decoded(struct arena *a, struct span s)
 {
 	char *out = arena_alloc(a, s.n + 1);

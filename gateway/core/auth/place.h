@@ -1,26 +1,27 @@
-/* Credentials in the query and in cookies: API keys, and tokens where `tokenFrom` says. */
+/* Finds and removes credentials in the query and in cookies: API keys, and the tokens that
+ * `tokenFrom` places there. */
 #ifndef GATEWAY_CORE_AUTH_PLACE_H
 #define GATEWAY_CORE_AUTH_PLACE_H
 
 #include "gateway/core/contract/stricter.h"
 #include "gateway/core/verdict.h"
 
-/* Value of a parameter of the query, decoded; false: it is not there. */
+/* Finds a query parameter and decodes its value. Returns false if it is absent. */
 bool query_find(struct arena *a, struct span query, const char *name, struct span *ret);
 
-/* The query without that parameter; with its "?", or empty. */
+/* Returns the query without that parameter. The result begins with "?", or is empty. */
 struct span query_without(struct arena *a, struct span query, const char *name);
 
-/* In the value of a Cookie header. A key's name matches in any case. A token's must be exact, or
- * "__host-" would get around what browsers guarantee for "__Host-". */
+/* Finds a cookie in the value of a Cookie header. The name of an API key matches in any case. A
+ * token needs is_exact, or "__host-" would bypass what browsers guarantee for "__Host-". */
 bool cookie_find(struct span cookies, const char *name, bool is_exact, struct span *ret);
 
-/* The names of an operation's credentials in the query, or in cookies. *at begins as 0. NULL: no
- * more. */
+/* Iterates over the names of an operation's credentials in the query or in cookies. *at must start
+ * at 0. Returns NULL at the end. */
 const char *place_name_next(
 	const struct contract *c, struct api_operation o, enum key_place in, size_t *at);
 
-/* A query, or the value of a Cookie header, without them. */
+/* Removes the operation's credentials from a query, or from the value of a Cookie header. */
 struct span place_strip(struct arena *a, const struct contract *c, const struct verdict *v,
 	enum key_place in, struct span text);
 

@@ -1,4 +1,4 @@
-/* What variables change in a contract when a gateway starts: see endpoint.h. */
+/* Applies environment variables to a contract when a gateway starts; see endpoint.h. */
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/contract/login.h"
@@ -7,8 +7,9 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 
-/* "my-shop_prod_endpoint_0", or the same without what shells refuse: "my_shop_prod_endpoint_0". */
-static const char *looked_up(struct arena *a, const struct environment *env, const char *name,
+/* Returns the value of an endpoint's variable, such as "my-shop_prod_endpoint_0". If that is not
+ * set, it tries the spelling that shells accept, "my_shop_prod_endpoint_0". */
+static const char *variable_lookup(struct arena *a, const struct environment *env, const char *name,
 	const char *what, const char **ret_variable)
 {
 	char *variable = arena_printf(a, "%s_%s", name, what);
@@ -53,7 +54,7 @@ static bool override_urls(struct arena *a, struct contract_endpoint *e,
 	for (size_t i = 0; i < e->n_urls; i++) {
 		const char *what = arena_printf(a, "endpoint_%zu", i);
 		const char *variable;
-		const char *url = looked_up(a, env, e->name, what, &variable);
+		const char *url = variable_lookup(a, env, e->name, what, &variable);
 		struct contract_target parsed;
 
 		if (!url)
@@ -70,8 +71,8 @@ static bool override_login(struct arena *a, struct contract_endpoint *e,
 {
 	const char *user_from;
 	const char *password_from;
-	const char *user = looked_up(a, env, e->name, "basic_username", &user_from);
-	const char *password = looked_up(a, env, e->name, "basic_password", &password_from);
+	const char *user = variable_lookup(a, env, e->name, "basic_username", &user_from);
+	const char *password = variable_lookup(a, env, e->name, "basic_password", &password_from);
 	struct loader l = { .a = a, .err = err };
 
 	if (user && !login_ok(&l, user_from, user, ":"))
@@ -118,5 +119,5 @@ bool contract_override(
 			return false;
 	}
 	return read_key_limit(c, env, err) && endpoints_link(a, c, err) &&
-	       logins_give(a, c, env, err);
+	       logins_assign(a, c, env, err);
 }

@@ -1,5 +1,5 @@
-/* The rules that concern several fields of an object in the contract. Each runs when its object has
- * been read, by a row of format.c. */
+/* The rules that concern several fields of an object in the contract. The tables in format.c call
+ * each function once its object has been read. */
 #ifndef GATEWAY_CORE_CONTRACT_FINISH_H
 #define GATEWAY_CORE_CONTRACT_FINISH_H
 
@@ -26,10 +26,11 @@ bool request_headers_finish(struct loader *l, void *object);  /* header_rules.c 
 bool response_headers_finish(struct loader *l, void *object); /* header_rules.c */
 
 bool body_schema_read(struct loader *l, const struct json *v, void *schema);
-bool body_schemas_link(struct loader *l); /* after the last */
+bool body_schemas_link(struct loader *l); /* call it after the last schema has been read */
 struct json *body_schema_write(struct arena *a, const void *schema);
 
-/* A user name or password, which may be NULL, has no control character and none of `refused`. */
+/* Checks that a user name or password, which may be NULL, has no control character and none of
+ * `refused`. */
 bool login_ok(struct loader *l, const char *key, const char *text, const char *refused);
 
 #endif

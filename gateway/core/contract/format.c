@@ -113,7 +113,7 @@ _Static_assert(offsetof(struct tier, name) == 0, "a tier is read as a text");
 
 /* clang-format off */
 /* NOLINTBEGIN(bugprone-macro-parentheses,bugprone-sizeof-expression): arguments name members */
-/* OF is the struct that the rows are about. */
+/* Each table defines OF as the struct that its rows describe. */
 #define ONE(member) .offset = offsetof(OF, member), .size = sizeof(((OF *)0)->member)
 #define LIST(member, count, limit) .offset = offsetof(OF, member), \
 	.size = sizeof(*((OF *)0)->member), .most = (limit), .count_offset = offsetof(OF, count)

@@ -6,7 +6,8 @@ static const char *on_off(bool is_on)
 	return is_on ? "on" : "off";
 }
 
-/* A contract of the compiler lacks the members that the loader derives. */
+/* The two flags are computed here, because a contract that comes straight from the compiler lacks
+ * the members that the loader derives. */
 const char *contract_listener_text(struct arena *a, const struct contract *c)
 {
 	bool asks_for_certificates = false;

@@ -55,7 +55,7 @@ struct contract *contract_load_sharing(struct arena *a, const char *text, size_t
 
 	if (shared)
 		l.shared = *shared = shared_join(a, *shared, json_get(root, "schemas"));
-	/* Before the fields, which may be others in another version. */
+	/* Check the version first, because another version may have other fields. */
 	if (root && json_get_int(root, "version", 0) != CONTRACT_VERSION)
 		err_set(err, ERR_INVALID, "version: expected %d", CONTRACT_VERSION);
 	else if (root && form_read(&l, &contract_form, root, c))

@@ -9,7 +9,7 @@
 #include "lib/x509/pair.h"
 
 enum {
-	MAX_PEM = 64 * 1024, /* Linux allows a variable twice that */
+	MAX_PEM = 64 * 1024, /* half of Linux's limit for one environment variable */
 };
 
 const char *const login_entry_names[LOGIN_ENTRIES] = { "backends", "username", "password", "header",
@@ -49,7 +49,7 @@ static bool read_backends(struct arena *a, const char *text, struct vec *ret)
 	return ret->n > 0;
 }
 
-/* `first` and the entry after it belong together. */
+/* Checks that `first` and the entry after it are either both present or both absent. */
 static bool pair_is_complete(const char *const *texts, enum login_entry first, struct err *err)
 {
 	const bool has_first = texts[first] != NULL;
@@ -164,7 +164,7 @@ bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span n
 	return false;
 }
 
-static void login_give(
+static void login_assign(
 	struct arena *a, struct login *l, struct contract *c, struct contract_endpoint *e)
 {
 	struct vec kept = { 0 };
@@ -183,7 +183,7 @@ static void login_give(
 		c->targets[e->targets[i]].client = l;
 }
 
-bool logins_give(
+bool logins_assign(
 	struct arena *a, struct contract *c, const struct environment *env, struct err *err)
 {
 	for (size_t n = 0; env->get(env->self, login_variable(a, n, "backends")); n++) {
@@ -197,7 +197,7 @@ bool logins_give(
 			return err_wrap(err, "%s", login_variable(a, n, "*"));
 		for (size_t i = 0; i < c->n_endpoints; i++)
 			if (login_is_for(a, l, &c->endpoints[i]))
-				login_give(a, l, c, &c->endpoints[i]);
+				login_assign(a, l, c, &c->endpoints[i]);
 	}
 	return true;
 }

@@ -1,15 +1,15 @@
 /* Credentials for backends, and the only backends that may get them (ADR 56).
  *
  * A login has a password, a header or a client certificate, or several of them. It comes from the
- * environment, and is never part of a contract's file. From 0 on:
+ * environment, and is never part of a contract's file. Logins are numbered from 0:
  *
  *   GATEWAY_LOGIN_0_backends         "https://a.example, https://b.example:8443"
  *   GATEWAY_LOGIN_0_username, GATEWAY_LOGIN_0_password
  *   GATEWAY_LOGIN_0_header, GATEWAY_LOGIN_0_value
  *   GATEWAY_LOGIN_0_tls_crt, GATEWAY_LOGIN_0_tls_key
  *
- * An endpoint gets all logins that are for it. Of two with the same header, or with a certificate
- * each, it gets that part of the later one.
+ * An endpoint gets every login that lists its backends. If two of them set the same header, or both
+ * have a certificate, the later one wins for that part.
  */
 #ifndef GATEWAY_CORE_CONTRACT_LOGIN_H
 #define GATEWAY_CORE_CONTRACT_LOGIN_H
@@ -31,7 +31,7 @@ enum login_entry {
 	LOGIN_ENTRIES,
 };
 
-/* As a Secret names them. */
+/* The keys of these entries in a Secret. */
 extern const char *const login_entry_names[LOGIN_ENTRIES];
 
 /* Both members of a pair are NULL, or neither is. */
@@ -44,25 +44,27 @@ struct login {
 
 char *login_variable(struct arena *a, size_t number, const char *entry_name);
 
-/* An entry may be NULL and may end with a line break. err begins with the entry's name and quotes
- * no value. */
+/* Validates the entries and fills in a login. An entry may be NULL and may end with a line break.
+ * err begins with the entry's name and quotes no value. */
 bool login_read(struct arena *a, const char *const entries[LOGIN_ENTRIES], struct login *ret,
 	struct err *err) MUST_CHECK;
 
-/* Scheme, host and port of every URL of the endpoint are those of one of the login's backends. */
+/* Returns whether the login applies to the endpoint: each of the endpoint's URLs must match one of
+ * the login's backends in scheme, host and port. */
 bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e);
 
-/* It sets that header, in any spelling that backends take for it. */
+/* Returns whether the login sets this header, in any spelling that backends treat as the same. */
 bool login_sets_header(const struct login *l, struct span name);
 
-/* An endpoint cannot get all parts of both. */
+/* Returns whether both logins set the same header, or both have a certificate. */
 bool logins_overlap(const struct login *x, const struct login *y);
 
-/* One of the endpoint's header_logins has that header. */
+/* Returns whether one of the endpoint's header_logins has that header. */
 bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span name);
 
-/* Call it after the URLs are final and linked. */
-bool logins_give(struct arena *a, struct contract *c, const struct environment *env,
+/* Reads the logins from the environment, and assigns them to their endpoints. Call it after the
+ * URLs are final and linked. */
+bool logins_assign(struct arena *a, struct contract *c, const struct environment *env,
 	struct err *err) MUST_CHECK;
 
 #endif

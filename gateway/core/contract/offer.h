@@ -15,15 +15,15 @@ struct err;
 
 struct offered {
 	const char *name;
-	const char *contract; /* a path that no other revision has had; NULL: nothing is offered */
-	const char *error;    /* why that file could not be made; NULL: it was */
+	const char *contract; /* a path unique to this revision, or NULL if nothing is offered */
+	const char *error;    /* why the contract could not be compiled, or NULL */
 };
 
 struct offer {
 	struct offered accepted;
 	struct offered candidate;
-	const char
-		*new_issuers; /* one on each line: the gateway needs their keys to become ready */
+	/* Issuers, one per line, whose keys the gateway needs before it becomes ready. */
+	const char *new_issuers;
 };
 
 bool offer_write(const char *run_dir, const struct offer *o, struct err *err) MUST_CHECK;

@@ -33,7 +33,7 @@ static bool number_is_valid(const struct setting_variable *s, const char *text)
 {
 	const unsigned long n = strtoul(text, NULL, 10);
 
-	return *text && digits_are_valid(s, text) && n >= s->least && n <= s->most;
+	return *text && digits_are_valid(s, text) && n >= s->min && n <= s->max;
 }
 
 static bool log_level_is_valid(const struct setting_variable *s UNUSED, const char *text)
@@ -72,15 +72,15 @@ static bool url_is_valid(const struct setting_variable *s UNUSED, const char *te
 }
 
 /* clang-format off */
-#define NUMBER(name, otherwise_, least_, most_, meaning_) \
-	{ (name), number_is_valid, "a number from " #least_ " to " #most_, (meaning_), \
-	  #otherwise_, .otherwise = (otherwise_), .least = (least_), .most = (most_) }
-#define FLAG(name, meaning_) { (name), number_is_valid, "0 or 1", (meaning_), "0", .most = 1 }
-#define PATH(name, otherwise_, meaning_) \
-	{ (name), text_is_valid, "only letters, digits and /._-", (meaning_), (otherwise_), \
+#define NUMBER(name, default_, min_, max_, meaning_) \
+	{ (name), number_is_valid, "a number from " #min_ " to " #max_, (meaning_), \
+	  #default_, .default_number = (default_), .min = (min_), .max = (max_) }
+#define FLAG(name, meaning_) { (name), number_is_valid, "0 or 1", (meaning_), "0", .max = 1 }
+#define PATH(name, default_, meaning_) \
+	{ (name), text_is_valid, "only letters, digits and /._-", (meaning_), (default_), \
 	  .characters = PATH_CHARACTERS }
-#define OTHER(name, otherwise_, check, text, meaning_) \
-	{ (name), (check), (text), (meaning_), .default_text = (otherwise_) }
+#define OTHER(name, default_, check, text, meaning_) \
+	{ (name), (check), (text), (meaning_), .default_text = (default_) }
 
 const struct setting_variable setting_variables[] = {
 	NUMBER("GATEWAY_WORKERS", 0, 0, 256,
@@ -193,7 +193,7 @@ bool setting_read_number(const char *variable, const char *text, unsigned int *r
 
 	if (!s || s->is_valid != number_is_valid)
 		return err_set(err, ERR_INVALID, "%s: is not a number of the gateway", variable);
-	*ret = text ? (unsigned int)strtoul(text, NULL, 10) : s->otherwise;
+	*ret = text ? (unsigned int)strtoul(text, NULL, 10) : s->default_number;
 	return !text || setting_check(variable, text, err);
 }
 

@@ -30,6 +30,8 @@ static size_t words_count_among(const struct contract_words *some, const struct 
 	return n;
 }
 
+/* Returns whether every token that satisfies `had` also satisfies `needed`. The flags mean that all
+ * scopes of that list are required, rather than any one. */
 static bool scopes_imply(const struct contract_words *had, bool has_all,
 	const struct contract_words *needed, bool needs_all)
 {
@@ -41,7 +43,8 @@ static bool scopes_imply(const struct contract_words *had, bool has_all,
 	       (!needs_all || needed->n == 1);
 }
 
-/* The entry's requirement of that API key; for SIZE_MAX, of other credentials. NULL: none. */
+/* Finds the requirement for an API key's scheme in one entry of `security` or, if key is SIZE_MAX,
+ * the requirement for other credentials. Returns NULL if there is none. */
 static const struct contract_requirement *entry_find(
 	const struct contract_operation *op, uint32_t entry, size_t key)
 {
@@ -54,14 +57,16 @@ static const struct contract_requirement *entry_find(
 	return NULL;
 }
 
-/* A key beside other credentials admits nobody by itself. */
+/* Returns whether the requirement can admit a caller. An API key cannot if its entry also requires
+ * other credentials. */
 static bool requirement_admits(
 	const struct contract_operation *op, const struct contract_requirement *r)
 {
 	return !r->is_key || !entry_find(op, r->entry, SIZE_MAX);
 }
 
-/* Each includes the API keys of its entry. */
+/* Returns whether every caller that meets p also meets q, each taken together with the API keys of
+ * its entry. */
 static bool requirement_implies(const struct contract_operation *ours,
 	const struct contract_requirement *p, const struct contract_operation *theirs,
 	const struct contract_requirement *q)
@@ -112,7 +117,7 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 	if (api != ours.api &&
 		(api->source_ranges || api->transport.only != TRANSPORT_BOTH ||
 			api->transport.client_cert == CLIENT_CERT_MANDATORY ||
-			theirs.operation->secured)) /* it has its own subscriptions */
+			theirs.operation->secured)) /* another API has its own subscriptions */
 		return true;
 	return security_is_stricter(theirs.operation, ours.operation);
 }
@@ -132,7 +137,8 @@ static bool validation_is_enforced(struct api_operation o)
 	       (o.operation->request && level != VALIDATION_REPORT);
 }
 
-/* The service and the API's request hook may decide by the operation. Limits have own counters. */
+/* An authorization service or an API's request hook always counts as stricter, because it may
+ * decide by the operation. So does an operation's rate limit, which has its own counter. */
 bool checks_are_stricter(struct api_operation theirs, struct api_operation ours)
 {
 	const struct contract_operation *x = theirs.operation, *y = ours.operation;

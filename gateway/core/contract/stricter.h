@@ -1,4 +1,5 @@
-/* Whether a request that passes the rules of `ours` may fail those of `theirs`. */
+/* Compares the rules of two operations. `theirs` is stricter than `ours` if a request that passes
+ * `ours` may fail `theirs`. http/reading.h uses this to detect paths that bypass a rule. */
 #ifndef GATEWAY_CORE_CONTRACT_STRICTER_H
 #define GATEWAY_CORE_CONTRACT_STRICTER_H
 
@@ -9,10 +10,10 @@ struct api_operation {
 	const struct contract_operation *operation;
 };
 
-/* Credentials, scopes, claims, client certificates and source ranges. */
+/* Compares credentials, scopes, claims, client certificates and source ranges. */
 bool access_is_stricter(struct api_operation theirs, struct api_operation ours);
 
-/* The authorization service, hooks, rate limits, validation and the body's size. */
+/* Compares the authorization service, hooks, rate limits, validation and the body's size. */
 bool checks_are_stricter(struct api_operation theirs, struct api_operation ours);
 
 #endif

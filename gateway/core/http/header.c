@@ -114,8 +114,8 @@ bool header_value_is_exact(struct span value)
 	return value.n > 0 && value.at[0] != ' ' && value.at[value.n - 1] != ' ';
 }
 
-/* Thousandths of a range's weight. */
-static int weight(struct span parameters)
+/* Returns the q parameter of a media range, in thousandths. */
+static int range_weight(struct span parameters)
 {
 	struct span item;
 
@@ -136,7 +136,7 @@ static int weight(struct span parameters)
 	return 1000;
 }
 
-/* RFC 9110, 12.5.1: the most specific range that names the type has the word. */
+/* The most specific range that matches the type decides (RFC 9110, section 12.5.1). */
 int accept_weight(struct span accept, const char *type)
 {
 	size_t own = strcspn(type, ";");
@@ -162,7 +162,7 @@ int accept_weight(struct span accept, const char *type)
 			s = 2;
 		if (s > specific) {
 			specific = s;
-			ret = weight(rest);
+			ret = range_weight(rest);
 		}
 	}
 	return ret;
@@ -172,7 +172,7 @@ bool accept_names(struct span accept, const char *type)
 {
 	for (struct span range; span_next(&accept, ',', &range);)
 		if (span_is_nocase(span_trim(span_before(range, ';')), type))
-			return weight(range) > 0;
+			return range_weight(range) > 0;
 	return false;
 }
 

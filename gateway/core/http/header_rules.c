@@ -14,14 +14,15 @@ static bool name_is(struct span name, const char *other)
 	return header_names_match(name, span_of(other));
 }
 
-/* Caches rely on the Vary of CORS and compression. Tracing sets traceparent. */
+/* Returns whether the gateway reserves the header. That includes Vary, which CORS and compression
+ * set for caches, and traceparent, which tracing sets. */
 static bool name_is_reserved(struct span name, enum header_action action)
 {
 	if (header_is_denied(name, HEADER_BY_HOOK | HEADER_BY_EXAMPLE))
 		return true;
 	if (action == HEADER_CHANGE_IN_RESPONSE)
 		return name_is(name, "vary");
-	/* The gateway drops the caller's, and has none of its own. */
+	/* A rule may set this one: the gateway drops the caller's value and sets none itself. */
 	if (action == HEADER_SET_IN_REQUEST && name_is(name, "x-forwarded-prefix"))
 		return false;
 	return header_is_denied(name, HEADER_BY_CLIENT) ||
@@ -62,7 +63,8 @@ static bool name_add(
 	return !why || err_set(l->err, ERR_INVALID, "\"%.128s\" %s", name, why);
 }
 
-/* A backend's `when` on the header compares the claim's elements. */
+/* Registers the claim behind a header. If a backend's `when` tests that header, the claim's
+ * separate elements are needed too. */
 static bool claim_header_register(struct loader *l, const struct answer_header *h)
 {
 	struct contract *c = l->c;
@@ -151,7 +153,7 @@ struct span *header_rules_claims(
 	for (size_t i = 0; i < rules->n_from_claims; i++) {
 		const struct span value = claim_text(t, rules->from_claims[i].value);
 
-		/* A copy: the token cache may drop t while the request waits. */
+		/* Copy the value, because the token cache may evict t while the request waits. */
 		values[i] = header_value_is_exact(value)
 				    ? (struct span){ arena_dupn(a, value.at, value.n), value.n }
 				    : span_of("");

@@ -30,22 +30,23 @@ struct header_rules {
 	size_t n_names;
 };
 
-/* Why a rule cannot have this name or value, with the remedy; NULL if it can. */
+/* These return why a rule cannot use this name or value, with a remedy, or NULL if it can. */
 const char *header_rule_name_error(const char *name, enum header_action action);
 const char *header_rule_value_error(const char *value);
 
-/* The message loses its own header of this name, in any spelling that backends take for it. */
+/* Returns whether the rules replace or remove a header of this name, in any spelling that backends
+ * treat as the same. */
 bool header_rules_replace(const struct header_rules *rules, struct span name);
 
-/* rules may be NULL. */
+/* Returns whether an APIPolicy has locked this header. `rules` may be NULL. */
 bool header_rules_lock(const struct header_rules *rules, const char *name);
 
-/* One value for each entry of from_claims, in the arena. A value is empty if the claim is missing,
- * or if a header cannot carry it unchanged. t may be NULL. */
+/* Returns one value for each entry of from_claims, in the arena. A value is empty if the claim is
+ * missing, or if a header cannot carry it unchanged. t may be NULL. */
 struct span *header_rules_claims(
 	struct arena *a, const struct header_rules *rules, const struct token *t);
 
-/* For loaded rules of responses. NULL equals only NULL. */
+/* Compares two loaded sets of response rules. NULL equals only NULL. */
 bool header_rules_eq(const struct header_rules *x, const struct header_rules *y);
 
 #endif

@@ -11,10 +11,12 @@ struct https_proxy {
 	const char *no_proxy;
 };
 
-/* NULL if url is NULL or empty. no_proxy may be NULL. Both are copied. */
+/* Parses and copies the two variables. Returns NULL if url is NULL or empty. no_proxy may be
+ * NULL. */
 const struct https_proxy *https_proxy_parse(struct arena *a, const char *url, const char *no_proxy);
 
-/* Never for plain HTTP, loopback, and names of the cluster. p may be NULL. */
+/* Returns whether the target is reached through the proxy. Plain HTTP, loopback and names inside
+ * the cluster never are. p may be NULL. */
 bool https_proxy_applies(const struct https_proxy *p, const struct contract_target *to);
 
 #endif

@@ -4,7 +4,8 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
-/* The request as the gateway reads it. */
+/* The request as the gateway has routed it. A rival is another route that a backend might choose
+ * for the same request. A rival with stricter rules would be bypassed. */
 struct reading {
 	struct arena *a;
 	const struct route_table *table;
@@ -40,7 +41,8 @@ static bool route_is_stricter(const struct reading *r, const struct route *other
 	       (!only_access && checks_are_stricter(theirs, ours));
 }
 
-/* In any letter case, with and without a suffix. `exact` is the route of the path as it is. */
+/* Returns whether the path, in any letter case and with or without its suffix, matches a rival for
+ * which `accepts` is true. `exact` is the route of the unchanged path. */
 static bool spelling_has_rival(const struct reading *r, const struct route *exact, struct span path,
 	bool (*accepts)(const void *arg, const struct route *rival), const void *arg)
 {
@@ -62,7 +64,8 @@ static bool rival_has_path(const void *path, const struct route *rival)
 	return rival->path == path;
 }
 
-/* Not if the document itself has that spelling, as in "/export.{format}" beside "/export". */
+/* Returns whether the rival has stricter rules. It does not count if the document itself declares
+ * the ambiguous spelling, as with "/export.{format}" beside "/export". */
 static bool rival_is_bypassed(const void *reading, const struct route *rival)
 {
 	const struct reading *r = reading;
@@ -94,7 +97,8 @@ static bool rest_is_bypassed(const void *reading, const struct route *rival)
 	       !spelling_has_rival(r, rival, r->path, rival_takes_rest, r);
 }
 
-/* With another ending than the document's, a strict backend goes on to the nearest "*". */
+/* Returns whether a trailing slash that differs from the document's bypasses a rule. A strict
+ * backend then falls through to the nearest wildcard path. */
 static bool ending_bypasses(const struct reading *r)
 {
 	const uint32_t written = r->route->path->ending;
@@ -105,7 +109,7 @@ static bool ending_bypasses(const struct reading *r)
 		       r, &(struct route){ .api = r->route->api }, r->path, rest_is_bypassed, r);
 }
 
-/* Servlets drop ";…" and empty segments before they route. */
+/* Returns the path as a servlet container routes it, without ";…" and empty segments. */
 static struct target target_of_servlet(struct arena *a, struct span left)
 {
 	char *path = arena_alloc(a, left.n + 1);
@@ -124,6 +128,8 @@ static struct target target_of_servlet(struct arena *a, struct span left)
 	return (struct target){ .path = { path, n } };
 }
 
+/* Returns whether a backend that reads the request as `path` could reach another API, or an
+ * operation with stricter rules. */
 static bool reading_bypasses(const struct reading *r, struct span path, bool only_access)
 {
 	const struct target bare = target_of_servlet(r->a, path);

@@ -1,9 +1,9 @@
-/* The other ways in which backends read a path (ADR 97).
+/* Guards against backends that interpret a path differently from the gateway (ADR 97):
  *
  * - Express and ASP.NET Core ignore letter case.
  * - Rails and older Spring drop a suffix, such as ".json".
  * - FastAPI decodes "%2f" before it splits. Only an API that allows "%2f" forwards it.
- * - Go and FastAPI mind the last slash.
+ * - Go and FastAPI treat a trailing slash as significant.
  * - Servlets drop ";…". Only a parameter of style matrix may have it.
  *
  * A request is refused if such a reading leads to an operation with stricter rules.
@@ -13,11 +13,11 @@
 
 #include "gateway/core/http/route.h"
 
-/* Why the target is a bad request; else NULL. */
+/* Returns why the target must be refused as a bad request, or NULL if it is acceptable. */
 const char *route_refusal(struct arena *a, const struct route_table *table,
 	const struct route *route, const struct target *t, enum method method);
 
-/* For the response to a refused target of an API: the setting that would admit it. NULL: there is
+/* Returns a hint that names the API setting that would admit a refused target, or NULL if there is
  * none. */
 const char *route_refusal_remedy(const struct route *route, const struct target *t);
 

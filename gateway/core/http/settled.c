@@ -26,7 +26,8 @@ static struct pair pair_unless_empty(struct span name, struct span value)
 	return (struct pair){ .name = name, .value = value.n > 0 ? value : (struct span){ 0 } };
 }
 
-/* The service's headers come first: they replace those of rules. */
+/* Returns supplied header number i. Those of the authorization service come first, because they
+ * override those of rules. */
 static struct pair supplied_at(const struct verdict *v, size_t i)
 {
 	const struct header_rules *rules = v->api->request_headers;

@@ -1,7 +1,8 @@
-/* The request with the headers that the gateway supplies: by rules, from claims, and from the
- * authorization service. Every guard after authentication reads this one (ADR 97).
+/* A view of the request that includes the headers that the gateway supplies from rules, claims and
+ * the authorization service. Every check after authentication reads this view (ADR 97).
  *
- * It is a view, because a decision is repeated after a wait and needs the caller's headers again.
+ * The request itself is not changed, because a decision is repeated after a wait and then needs the
+ * caller's headers again.
  */
 #ifndef GATEWAY_CORE_HTTP_SETTLED_H
 #define GATEWAY_CORE_HTTP_SETTLED_H
@@ -10,15 +11,16 @@
 
 struct token;
 
-/* Sets v->claim_values. The result points to r and v, and follows v->authorization. t may be NULL.
- */
+/* Creates the view, and sets v->claim_values. The view points to r and v, so it reflects a later
+ * change of v->authorization. t may be NULL. */
 const struct core_request *request_settle(
 	struct arena *a, const struct core_request *r, const struct token *t, struct verdict *v);
 
-/* True: the caller's header of this name does not count. ret->at is NULL if none replaces it. */
+/* Returns whether the gateway supplies this header, so that the caller's is ignored. *ret is then
+ * the new value, or has a NULL `at` if the header is only removed. */
 bool header_is_supplied(const struct verdict *v, struct span name, struct span *ret);
 
-/* The name of the claim that supplies the header; NULL: none does. */
+/* Returns the name of the claim that supplies the header, or NULL if none does. */
 const char *header_claim(const struct verdict *v, struct span name);
 
 #endif

@@ -14,7 +14,7 @@ enum {
 	MAPPED_BITS = 96, /* of ::ffff:0:0, before an IPv4 address */
 };
 
-/* Addresses are ordered by these members, in this order. */
+/* An IP address. Addresses are ordered by these members, in this order. */
 struct point {
 	bool is_ipv6;
 	uint64_t high;
@@ -47,7 +47,7 @@ static bool point_parse(struct span text, struct point *ret)
 
 /* ---- texts ---- */
 
-/* The bits of one half that a prefix leaves free. */
+/* Returns the mask of the host bits in one 64-bit half of an address. */
 static uint64_t host_mask(long prefix)
 {
 	if (prefix <= 0)
@@ -55,7 +55,7 @@ static uint64_t host_mask(long prefix)
 	return prefix < 64 ? UINT64_MAX >> prefix : 0;
 }
 
-/* -1 unless the text is a number of up to three digits. */
+/* Parses a prefix length. Returns -1 unless the text is a number of up to three digits. */
 static long prefix_parse(const char *text)
 {
 	const size_t n = strspn(text, "0123456789");
@@ -63,7 +63,8 @@ static long prefix_parse(const char *text)
 	return n > 0 && n <= 3 && text[n] == '\0' ? strtol(text, NULL, 10) : -1;
 }
 
-/* "10.1.2.3/8" may be meant as a network or as a host, so it is not rounded. */
+/* Reports a range with host bits. "10.1.2.3/8" could mean a network or a host, so it is not
+ * silently rounded. */
 static bool host_bits_refuse(const char *text, const struct point *network, struct err *err)
 {
 	const uint64_t halves[] = { htobe64(network->high), htobe64(network->low) };
@@ -107,7 +108,7 @@ bool source_range_check(const char *text, struct err *err)
 
 /* ---- lists ---- */
 
-/* Of two ranges with one start, the wider one is first. */
+/* Orders ranges by their start. With equal starts, the wider one comes first. */
 static int ranges_compare(const void *x, const void *y)
 {
 	const struct range *a = x, *b = y;
@@ -175,13 +176,14 @@ bool source_ranges_admit(const struct source_ranges *s, struct span address)
 
 /* ---- comparison ---- */
 
+/* Returns whether `inner` admits the address but `outer` does not. */
 static bool point_is_lost(
 	const struct source_ranges *outer, const struct source_ranges *inner, struct point p)
 {
 	return point_passes(inner, &p) && !point_passes(outer, &p);
 }
 
-/* After the last address of a family comes its first. */
+/* Returns the next address, wrapping around within its family. */
 static struct point point_next(struct point p)
 {
 	if (!p.is_ipv6)
@@ -200,8 +202,8 @@ static bool list_borders_loss(const struct source_ranges *outer, const struct so
 	return false;
 }
 
-/* A run of lost addresses begins at the start of a family, at the start of a range, or after the
- * end of a range. */
+/* Only the boundaries need testing, because a run of lost addresses begins at the start of a
+ * family, at the start of a range, or after the end of a range. */
 bool source_ranges_contain(const struct source_ranges *outer, const struct source_ranges *inner)
 {
 	const struct source_ranges *const both[] = { outer, inner };

@@ -25,16 +25,17 @@ struct source_ranges {
 	struct range_list deny;
 };
 
-/* err quotes the text and has the remedy. */
+/* Validates one range. The error quotes the text and suggests a remedy. */
 bool source_range_check(const char *text, struct err *err) MUST_CHECK;
 
-/* Makes the texts ready for the two functions below. */
+/* Parses and sorts the ranges, as the two functions below require. */
 bool source_ranges_index(struct arena *a, struct source_ranges *s, struct err *err) MUST_CHECK;
 
-/* A text that is no address does not pass. */
+/* Returns whether the address may call the API. An invalid address may not. */
 bool source_ranges_admit(const struct source_ranges *s, struct span address);
 
-/* Every address that passes `inner` also passes `outer`. NULL lets every address pass. */
+/* Returns whether every address that passes `inner` also passes `outer`. NULL lets every address
+ * pass. */
 bool source_ranges_contain(const struct source_ranges *outer, const struct source_ranges *inner);
 
 #endif

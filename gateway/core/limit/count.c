@@ -31,7 +31,8 @@ size_t window_take(struct window_table *t, struct share *share, struct window_us
 			return i;
 		}
 	}
-	/* Only now: the share may have made or evicted counters. */
+	/* Look up the entries only now, because share_has_room may have created or evicted
+	 * counters. */
 	window_ensure(t, uses, n, now_s, e);
 	for (size_t i = 0; i < n; i++) {
 		uses[i].count = ++e[i]->count;

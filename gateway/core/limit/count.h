@@ -6,13 +6,13 @@
 
 struct share;
 
-/* Counts one request everywhere or nowhere: n when it was counted, else the index of the first use
- * whose limit is reached, or is_lacking. n is at most WINDOW_USES. share NULL: nobody else counts
- * for these limits. */
+/* Counts one request against all n limits (at most WINDOW_USES), or against none. Returns n if it
+ * was counted. Otherwise it returns the index of the first use that has reached its limit, or that
+ * has to wait for another replica (is_lacking). `share` is NULL if the limits are not shared. */
 size_t window_take(struct window_table *t, struct share *share, struct window_use *uses, size_t n,
 	int64_t now_s);
 
-/* Adds to what the requests of the counters moved, in the window that runs now. */
+/* Adds transferred bytes to the current window of each counter. */
 void window_charge(struct window_table *t, struct share *share, const struct window_use *uses,
 	size_t n, int64_t bytes, int64_t now_s);
 

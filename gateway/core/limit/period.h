@@ -1,6 +1,6 @@
-/* Where the windows of a limit end, in UTC.
+/* Computes when the windows of a limit end, in UTC.
  *
- * A contract has a unit as seconds. A unit of 7, 30 or 365 days stands for the calendar's week,
+ * A contract stores a unit in seconds. A unit of 7, 30 or 365 days stands for the calendar's week,
  * month or year; a period of 30 days is 30 units of one day. Gateways up to 0.2.0 took these
  * seconds literally, so a running window of such a limit may end on any day.
  */
@@ -9,16 +9,17 @@
 
 #include "gateway/core/contract/limits.h"
 
-/* The length of a period of months or years; 0 for other units. */
+/* Returns the period's length in months, or 0 if its unit is neither months nor years. */
 int64_t period_months(const struct limit *l);
 
-/* Of a window that begins with the unit of now_s. */
+/* Returns the end of a window that begins with the unit (minute, day, …) that contains now_s. */
 int64_t period_end_s(const struct limit *l, int64_t now_s);
 
-/* No window is longer. */
+/* Returns an upper bound for the length of a window. */
 int64_t period_longest_s(const struct limit *l);
 
-/* Every running window ends at period_end_s. Otherwise its counter has the end. */
+/* Returns whether the end of the current window follows from the clock alone, as period_end_s. If
+ * not, it must be read from the counter. */
 bool period_is_fixed(const struct limit *l);
 
 #endif

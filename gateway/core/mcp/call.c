@@ -23,7 +23,7 @@ struct encoder {
 	const struct contract_api *api;
 	const struct mcp_tool *tool;
 	struct violations *violations;
-	const struct mcp_argument *argument; /* that is being written */
+	const struct mcp_argument *argument; /* the argument that is being encoded */
 	struct str *out;
 	const char *separator; /* before the next pair */
 	size_t n_nested;
@@ -71,7 +71,8 @@ static void text_add(struct encoder *e, struct span text)
 	}
 }
 
-/* 5.0 and 1e2 are integers in JSON Schema, but not for the parser of a parameter. */
+/* Writes an integer such as 5.0 or 1e2 as plain digits. JSON Schema accepts these spellings, but
+ * the parser of a parameter does not. */
 static struct span number_text(struct arena *a, struct span written)
 {
 	const struct decimal d = decimal_of(written);
@@ -102,7 +103,8 @@ static struct span scalar_text(struct encoder *e, const struct value *v)
 	return span_of("");
 }
 
-/* Backends decode before they split, so no escape protects a delimiter. */
+/* Appends one item of a delimited list. An item that contains the delimiter is refused: backends
+ * decode before they split, so escaping would not help. */
 static void item_add(struct encoder *e, struct span text, char delimiter)
 {
 	if (text.n > 0 && memchr(text.at, delimiter, text.n))
@@ -119,7 +121,7 @@ static void delimiter_add(struct encoder *e, char delimiter)
 		text_add(e, (struct span){ &delimiter, 1 });
 }
 
-/* A scalar, or the parts of a list or an object with a delimiter between them. */
+/* Appends a scalar, or the parts of a list or an object with a delimiter between them. */
 static void joined_add(struct encoder *e, const struct value *v, char delimiter, char equals)
 {
 	if (v->type != VALUE_ARRAY && v->type != VALUE_OBJECT) {
@@ -140,6 +142,7 @@ static void joined_add(struct encoder *e, const struct value *v, char delimiter,
 	}
 }
 
+/* Appends a value in the argument's style, without its name. */
 static void unnamed_add(struct encoder *e, const struct value *v)
 {
 	const enum parameter_style style = e->argument->style;
@@ -177,8 +180,8 @@ static void pair_begin(struct encoder *e, struct span name)
 	str_addc(e->out, '=');
 }
 
-/* The members of an exploded object stand beside the other parameters, under names that the caller
- * chooses. */
+/* Returns whether the name belongs to another parameter or is reserved. The members of an exploded
+ * object become parameters whose names the caller chooses, so they could override those. */
 static bool name_is_taken(const struct encoder *e, struct span name)
 {
 	const enum parameter_in in =
@@ -195,7 +198,7 @@ static bool name_is_taken(const struct encoder *e, struct span name)
 	return mcp_place_is_reserved(e->contract, e->api, in, name);
 }
 
-/* name=1&name=2 for a list, and name[key]=1 for an object. */
+/* Appends name=1&name=2 for a list, and name[key]=1 for an object. */
 static void nested_add(struct encoder *e, struct span name, const struct value *v)
 {
 	e->out->overflow |= ++e->n_nested > MAX_NESTED_VALUES;
@@ -231,7 +234,8 @@ static void nested_add(struct encoder *e, struct span name, const struct value *
 
 static void pairs_add(struct encoder *e, const struct value *v);
 
-/* A member of a form with an `encoding` is written as a parameter of that style. */
+/* Appends a member of an exploded object. In a form body, a member with an `encoding` is written
+ * like a parameter of that style. */
 static void member_add(struct encoder *e, struct span name, const struct value *v)
 {
 	const struct mcp_argument *whole = e->argument;
@@ -334,7 +338,7 @@ static void path_add(struct encoder *e, const struct value *const *values)
 		str_addc(e->out, '/');
 }
 
-/* All arguments of one place that consists of pairs. */
+/* Appends all arguments of one location as name=value pairs. */
 static void place_add(struct encoder *e, enum parameter_in in, const struct value *const *values)
 {
 	for (size_t i = 0; i < e->tool->n_arguments; i++) {
@@ -409,13 +413,14 @@ static void unknown_refuse(struct encoder *e, struct span key)
 {
 	const char *shown = arena_dupn(e->a, key.at, key.n < MAX_SHOWN_KEY ? key.n : MAX_SHOWN_KEY);
 
-	/* The log shows violations, so one has no other text of the client than a plain name. */
+	/* Violations are logged, so the client's key is quoted only if it is a plain name. */
 	violations_add(e->a, e->violations,
 		(struct violation){ mcp_name_is_valid(shown) ? shown : "arguments",
 			"additionalProperties", "is not an argument of this tool" });
 }
 
-/* One for each argument of the tool. Models send null for an argument that they leave out. */
+/* Returns the value of each of the tool's arguments, or NULL where it is absent. JSON null counts
+ * as absent, because models send it for arguments that they omit. */
 static const struct value **values_find(struct encoder *e, const struct value *arguments)
 {
 	const struct mcp_tool *t = e->tool;
@@ -460,7 +465,8 @@ static struct span part_end(struct encoder *e)
 	return (struct span){ s->ptr, s->len };
 }
 
-/* The limits of any request. They are violations here, so that the model can act on them. */
+/* Checks the size limits that apply to any request. Exceeding one is reported as a violation, so
+ * that the model can react. */
 static void sizes_check(struct encoder *e, const struct mcp_call *call)
 {
 	size_t n = call->cookies.n;

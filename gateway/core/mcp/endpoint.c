@@ -21,7 +21,8 @@ static bool route_is_endpoint(const struct route *r)
 
 /* ---- the HTTP request ---- */
 
-/* A name that an attacker has rebound is its own origin, too. Only loopback names cannot be. */
+/* Returns whether the Origin equals the Host and is a loopback name. Equality alone is not enough,
+ * because it also holds after DNS rebinding. */
 static bool origin_is_own_loopback(const struct decision *d, struct span origin)
 {
 	static const char *const names[] = { "localhost", "127.0.0.1", "[::1]" };
@@ -112,6 +113,8 @@ static enum mcp_access access_of(enum refusal_id refusal)
 	return refusals[refusal].rank == RANK_FORBIDDEN ? MCP_ACCESS_FORBIDDEN : MCP_ACCESS_REFUSED;
 }
 
+/* Records the result of checking the caller against one tool. It keeps the first verdict that
+ * identifies the caller, or else the refusal with the highest rank. */
 static void listing_add(struct decision *d, const struct mcp_tool *tool)
 {
 	struct mcp_listing *l = &d->mcp->listing;
@@ -132,7 +135,8 @@ static void listing_add(struct decision *d, const struct mcp_tool *tool)
 	l->best = memcpy(arena_alloc(d->a, sizeof(*v)), v, sizeof(*v));
 }
 
-/* Checks the caller as a call of each tool would. False: it waits. */
+/* Checks the caller's access to each tool, resuming after the last one checked. Unless needs_all is
+ * set, it stops once the caller is identified. Returns false if it has to wait. */
 static bool listing_advance(struct decision *d, bool needs_all)
 {
 	const struct contract_mcp *mcp = d->mcp->api->mcp;
@@ -143,7 +147,8 @@ static bool listing_advance(struct decision *d, bool needs_all)
 	for (; l->n_checked < mcp->n_tools && (needs_all || !l->is_known); l->n_checked++) {
 		const struct mcp_tool *tool = &mcp->tools[l->n_checked];
 
-		/* No cache keeps invalid credentials, so they are checked only once. */
+		/* Invalid credentials are not cached, so reuse the refusal of a tool that takes the
+		 * same ones. */
 		if (l->access[tool->login] == MCP_ACCESS_REFUSED) {
 			l->access[l->n_checked] = MCP_ACCESS_REFUSED;
 			continue;
@@ -156,7 +161,7 @@ static bool listing_advance(struct decision *d, bool needs_all)
 	return true;
 }
 
-/* The caller has valid credentials for a tool, or all tools are open. */
+/* Returns whether the caller has valid credentials for a tool, or all tools are open. */
 static bool caller_may_list(struct decision *d)
 {
 	const struct mcp_listing *l = &d->mcp->listing;
@@ -172,15 +177,17 @@ static bool caller_may_list(struct decision *d)
 	} else if (l->best) {
 		*v = *l->best;
 	}
-	/* The list shows whether a guess was right, so it costs the client's budget. */
+	/* The list reveals whether guessed credentials were right, so a failed login is charged to
+	 * the client's budget. */
 	v->has_wrong_header = l->has_failed_login;
 	return l->is_known || !l->best;
 }
 
 /* ---- tool calls ---- */
 
-/* An argument such as ".." or "me" could lead to another operation. */
-static bool target_is_tools(struct decision *d, struct violations *ret)
+/* Returns whether the encoded request is routed to the tool's own operation. An argument such as
+ * ".." or "me" could lead to another one. */
+static bool target_reaches_tool(struct decision *d, struct violations *ret)
 {
 	const struct mcp_exchange *x = d->mcp;
 	const struct route_table *table = d->core->routes;
@@ -211,12 +218,13 @@ static void tool_call(struct decision *d)
 	struct verdict *v = d->verdict;
 	struct violations violations = { 0 };
 
-	/* Encoding is costly, and violations name the tool's arguments. */
+	/* Authorize first, because encoding is costly and violations reveal the tool's
+	 * arguments. */
 	if (!caller_may_use(d, x->tool))
 		return;
 	if (mcp_call_make(d->a, d->core->contract, x->api, x->tool, x->message.arguments,
 		    d->target.query, &x->call, &violations) &&
-		target_is_tools(d, &violations)) {
+		target_reaches_tool(d, &violations)) {
 		v->kind = VERDICT_TOOL_CALL;
 		x->is_called = true;
 		return;
@@ -275,7 +283,8 @@ void mcp_conclude(struct decision *d)
 
 	if (v->operation && mcp_refusal_is_challenge(v->refusal))
 		mcp_challenge_add(d, d->mcp->tool != NULL);
-	/* Another message is no call of the operation whose credentials it has needed. */
+	/* Other messages only borrow an operation to check credentials, and must not count as its
+	 * calls. */
 	if (!d->mcp->tool) {
 		v->path = NULL;
 		v->operation = NULL;

@@ -1,7 +1,8 @@
 /* The MCP endpoint of an API, as a step of a decision (ADR 87).
  *
- * It responds to every message but a valid tool call. That one becomes VERDICT_TOOL_CALL: the
- * caller of the core replaces the request by the operation's, and decides again.
+ * The endpoint responds to every message itself, except a valid tool call. That yields
+ * VERDICT_TOOL_CALL: the caller of the core replaces the request with one for the tool's operation,
+ * and decides again.
  */
 #ifndef GATEWAY_CORE_MCP_ENDPOINT_H
 #define GATEWAY_CORE_MCP_ENDPOINT_H
@@ -10,10 +11,11 @@
 
 struct decision;
 
-/* True: the request is for an endpoint or its metadata, and the verdict is final. */
+/* Handles a request for an MCP endpoint or its metadata, sets the verdict and returns true. Returns
+ * false for any other request. */
 bool mcp_handle(struct decision *d);
 
-/* After the last step of a request that has an exchange. */
+/* Completes the verdict of an MCP request. Call it after the last step of the decision. */
 void mcp_conclude(struct decision *d);
 
 #endif

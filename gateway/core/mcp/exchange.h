@@ -1,4 +1,5 @@
-/* One request to an API's MCP endpoint. It lasts through all decisions about that request. */
+/* The state of one request to an API's MCP endpoint. It is kept when the request waits and is
+ * decided again. */
 #ifndef GATEWAY_CORE_MCP_EXCHANGE_H
 #define GATEWAY_CORE_MCP_EXCHANGE_H
 
@@ -17,8 +18,9 @@ enum mcp_access {
 struct mcp_listing {
 	enum mcp_access *access; /* one for each tool */
 	size_t n_checked;
-	struct verdict *best; /* has the caller, or else the refusal with the highest rank */
-	bool is_known;	      /* the caller's credentials are valid for a secured tool */
+	/* The verdict that identifies the caller, or the top-ranked refusal. */
+	struct verdict *best;
+	bool is_known; /* the caller's credentials are valid for a secured tool */
 	bool has_failed_login;
 };
 
@@ -27,7 +29,7 @@ struct mcp_exchange {
 	struct mcp_message message;
 	bool has_message;
 	struct mcp_listing listing;
-	const struct mcp_tool *tool; /* NULL: the message calls none */
+	const struct mcp_tool *tool; /* NULL unless the message calls a tool */
 	struct mcp_call call;	     /* after VERDICT_TOOL_CALL */
 	bool is_called;		     /* the request has become that call */
 };

@@ -34,7 +34,8 @@ enum mcp_method {
 	MCP_CALL,
 };
 
-/* `at` is NULL if a header is absent. A repeated header is empty, and so matches nothing. */
+/* The MCP headers of a request. `at` is NULL if a header is absent. A repeated header is passed as
+ * empty, so that it matches nothing. */
 struct mcp_headers {
 	struct span version;
 	struct span method;
@@ -42,25 +43,26 @@ struct mcp_headers {
 };
 
 struct mcp_error {
-	int code; /* 0: none */
+	int code; /* 0 if there is no error */
 	const char *text;
 };
 
 struct mcp_message {
-	const struct value *id; /* NULL: none was readable */
+	const struct value *id; /* NULL if it is absent or invalid */
 	enum mcp_method method;
 	bool is_legacy;
 	struct span version;	       /* the client's; for `initialize`, the one agreed on */
-	struct span tool;	       /* MCP_CALL */
-	const struct value *arguments; /* an object; NULL: none */
+	struct span tool;	       /* the tool's name, for MCP_CALL */
+	const struct value *arguments; /* an object, or NULL */
 	struct mcp_error error;
 };
 
-/* False: ret->error has the reason. *ret points into the arena. */
+/* Parses and checks a message, allocating in the arena. On failure, ret->error contains the
+ * reason. */
 bool mcp_message_read(struct arena *a, const struct mcp_headers *headers, struct span body,
 	struct mcp_message *ret) MUST_CHECK;
 
-/* NULL if absent, or if v is no object. */
+/* Returns the member with that name, or NULL if it is absent or v is not an object. */
 const struct value *mcp_member(const struct value *v, const char *name);
 
 #endif

@@ -34,7 +34,8 @@ static struct span header_first(const struct decision *d, const char *name)
 	return span_trim(span_before(list, ','));
 }
 
-/* As the client sees it. The forwarded headers need no trust: only their sender gets the URL. */
+/* Returns the endpoint's URL as the client sees it, with `prefix` before the path. Forged
+ * X-Forwarded headers are harmless here, because only their sender receives the URL. */
 static const char *url_of(
 	const struct decision *d, const struct contract_api *api, const char *prefix)
 {
@@ -65,7 +66,8 @@ static void word_add(struct arena *a, struct json *list, struct map *listed, con
 	map_set(a, listed, span_of(word), list);
 }
 
-/* Clients take the first. An issuer with discovery is known to publish its endpoints. */
+/* Lists the authorization servers. Clients use the first one, so issuers with discovery come first:
+ * they are known to publish their endpoints. */
 static struct json *servers_of(const struct decision *d, const struct contract_api *api)
 {
 	struct json *list = json_array(d->a);
@@ -86,7 +88,8 @@ static struct json *servers_of(const struct decision *d, const struct contract_a
 	return list;
 }
 
-/* The scope as a client asks that server for it. Entra ID puts only the short name into tokens. */
+/* Returns the name under which a client must request the scope from that server. Entra ID expects a
+ * prefix, although its tokens contain only the short name. */
 static const char *scope_at_server(const struct decision *d, const struct contract_operation *op,
 	struct span server, const char *scope)
 {
@@ -170,7 +173,8 @@ bool mcp_metadata_handle(struct decision *d)
 
 /* ---- challenges ---- */
 
-/* A caller with a token returns to that token's issuer. */
+/* Appends the challenge's scope parameter. For a caller with a token, the scopes are named as that
+ * token's issuer expects them. */
 static void scopes_add(const struct decision *d, const struct json *servers, struct str *s)
 {
 	const struct verdict *v = d->verdict;

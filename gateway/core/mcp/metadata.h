@@ -1,4 +1,4 @@
-/* How an MCP client finds out where to sign in: RFC 9728. */
+/* Protected resource metadata (RFC 9728), from which an MCP client learns where to sign in. */
 #ifndef GATEWAY_CORE_MCP_METADATA_H
 #define GATEWAY_CORE_MCP_METADATA_H
 
@@ -6,11 +6,12 @@
 
 struct decision;
 
-/* True: the request asks for the metadata of an API, and the verdict is final. */
+/* Handles a request for an API's metadata, sets the verdict and returns true. Returns false for any
+ * other request. */
 bool mcp_metadata_handle(struct decision *d);
 
-/* Completes WWW-Authenticate of a refusal: with the metadata's URL, and the operation's scopes if
- * the request is a tool call. */
+/* Adds the metadata's URL to the WWW-Authenticate header of a refusal. With names_scopes, which is
+ * set for tool calls, it adds the operation's scopes too. */
 void mcp_challenge_add(struct decision *d, bool names_scopes);
 
 #endif

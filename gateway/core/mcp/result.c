@@ -120,7 +120,8 @@ static const char *refusal_text(enum refusal_id refusal)
 	return f->description && !row->body ? f->description : f->message;
 }
 
-/* The codes of faults lie outside of the range that JSON-RPC reserves. */
+/* Writes a JSON-RPC error, and returns the HTTP status. A refusal uses its fault code, which is
+ * outside the range that JSON-RPC reserves. */
 static int error_write(struct arena *a, const struct mcp_exchange *x, const struct mcp_outcome *o,
 	struct span *ret)
 {
@@ -141,7 +142,7 @@ static int error_write(struct arena *a, const struct mcp_exchange *x, const stru
 	}
 	str_add(&s, "}}");
 	*ret = (struct span){ s.ptr, s.len };
-	/* Older clients read no error from another status, and take 404 for a lost session. */
+	/* Older clients read errors only from a 200 response, and take 404 for a lost session. */
 	return x->message.is_legacy &&
 			       (e.code == MCP_METHOD_NOT_FOUND || e.code == MCP_INVALID_PARAMS)
 		       ? 200
@@ -150,7 +151,8 @@ static int error_write(struct arena *a, const struct mcp_exchange *x, const stru
 
 /* ---- failed calls ---- */
 
-/* Validation names a place in the request: "query seats", or a pointer into the body. */
+/* Appends a violation's place, translated from the request ("query seats", or a pointer into the
+ * body) to the key of the tool's argument. */
 static void place_add(struct str *s, const struct mcp_tool *tool, const char *place)
 {
 	for (size_t i = 0; i < tool->n_arguments; i++) {
@@ -279,7 +281,7 @@ static void text_add(struct str *s, struct span text)
 	str_add(s, "}]");
 }
 
-/* False: a result cannot carry the body. */
+/* Appends the body as the result's content. Returns false if a result cannot represent it. */
 static bool content_add(struct str *s, const struct mcp_tool *tool, const struct mcp_outcome *o)
 {
 	const bool has_bom = o->body.n >= 3 && memcmp(o->body.at, "\xef\xbb\xbf", 3) == 0;

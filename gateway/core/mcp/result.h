@@ -15,7 +15,7 @@ enum mcp_body {
 /* The response that a REST client would have got. */
 struct mcp_outcome {
 	int status;
-	enum refusal_id refusal; /* REFUSAL_NONE: it is a backend's, or an example */
+	enum refusal_id refusal; /* REFUSAL_NONE for a backend's response or an example */
 	const struct violations *violations;
 	struct span type;
 	struct span retry_after;
@@ -24,15 +24,17 @@ struct mcp_outcome {
 	enum mcp_body state;
 };
 
-/* For any method but tools/call. tools/list has the tools that x->listing allows. */
+/* Returns the response to any method except tools/call. tools/list contains only the tools that
+ * x->listing allows. */
 struct span mcp_result_of_method(struct arena *a, const struct mcp_exchange *x);
 
-/* For a tool call, or a refusal of any message. Returns the HTTP status. Failures that a model can
- * act on are results with isError. Those that its client must act on keep their status. */
+/* Writes the response to a tool call or to a refused message, and returns its HTTP status. A
+ * failure that the model can act on becomes a result with isError. One that the MCP client must act
+ * on keeps its status. */
 int mcp_result_of_outcome(struct arena *a, const struct mcp_exchange *x,
 	const struct mcp_outcome *o, struct span *ret);
 
-/* The client must sign in, or ask for more scopes. */
+/* Returns whether the client must sign in, or ask for more scopes. */
 bool mcp_refusal_is_challenge(enum refusal_id refusal);
 
 #endif

@@ -5,7 +5,8 @@ enum {
 	LONGEST_ESCAPE = 6,
 };
 
-/* In blocks, because a call for each run between two quotes costs more than the copy. */
+/* The text is escaped into a local buffer, because calling str_addn for each run between two
+ * escapes would cost more than the extra copy. */
 void str_add_quoted(struct str *s, struct span utf8)
 {
 	char block[BLOCK];

@@ -1,4 +1,4 @@
-/* JSON text from values. Numbers keep all of their digits. */
+/* Writes values as JSON text. Numbers keep all of their digits. */
 #ifndef GATEWAY_CORE_MCP_TEXT_H
 #define GATEWAY_CORE_MCP_TEXT_H
 

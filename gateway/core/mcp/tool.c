@@ -28,7 +28,7 @@ static int name_compare(const void *key, const void *tool)
 	return order ? order : (name->n > own.n) - (name->n < own.n);
 }
 
-/* It stands in URLs, routes and challenges as it is. */
+/* The path must be safe to use unescaped in URLs, routes and challenges. */
 bool mcp_path_is_valid(const char *path)
 {
 	static const char letters[] =
@@ -116,6 +116,7 @@ static bool indices_eq(const size_t *x, size_t n_x, const size_t *y, size_t n_y)
 	return n_x == n_y && (n_x == 0 || memcmp(x, y, n_x * sizeof(*x)) == 0);
 }
 
+/* Returns whether two operations accept the same credentials, ignoring scopes. */
 static bool logins_eq(const struct contract_operation *x, const struct contract_operation *y)
 {
 	if (x->n_requirements != y->n_requirements || x->optional != y->optional)
@@ -172,7 +173,7 @@ static bool tool_finish(struct loader *l, const struct contract_api *api, const 
 
 bool mcp_finish(struct loader *l, struct contract_api *api)
 {
-	struct map paths = { 0 }; /* by the ids of their operations */
+	struct map paths = { 0 }; /* maps an operation's id to its path */
 
 	l->c->serves_mcp = true;
 	for (struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)

@@ -22,8 +22,8 @@ struct mcp_argument {
 	const char *key;
 	const char *name; /* of the parameter */
 	enum parameter_in in;
-	enum parameter_style
-		style; /* of a body: STYLE_JSON, STYLE_FORM, or STYLE_SIMPLE for text */
+	/* For a body, this is STYLE_JSON, STYLE_FORM, or STYLE_SIMPLE for plain text. */
+	enum parameter_style style;
 	bool explode;
 	bool required;
 	bool takes_list;
@@ -31,19 +31,21 @@ struct mcp_argument {
 };
 
 enum mcp_output {
-	MCP_OUTPUT_ANY,	    /* there is no output schema */
-	MCP_OUTPUT_OBJECT,  /* the response is the structured content */
-	MCP_OUTPUT_WRAPPED, /* it is its member `result`: older clients accept only objects */
+	MCP_OUTPUT_ANY,	   /* there is no output schema */
+	MCP_OUTPUT_OBJECT, /* the response is the structured content */
+	/* The response is wrapped in the member `result`, because older clients accept only
+	 * objects. */
+	MCP_OUTPUT_WRAPPED,
 };
 
 struct mcp_tool {
 	const char *name;
-	const char *operation_id;	     /* contract_operation.id */
-	const char *template;		     /* with the names of its own parameters */
-	const char *definition;		     /* its entry in tools/list, as JSON */
-	const char *body_type;		     /* NULL: it sends no body */
-	const char *accept;		     /* NULL: any type */
-	bool has_last_slash;		     /* after the template */
+	const char *operation_id; /* contract_operation.id */
+	const char *template;	  /* the path, with the operation's own parameter names */
+	const char *definition;	  /* its entry in tools/list, as JSON */
+	const char *body_type;	  /* NULL if the tool sends no body */
+	const char *accept;	  /* NULL accepts any media type */
+	bool has_last_slash;	  /* append a slash to the template */
 	struct contract_encoding *encodings; /* of the members of a form */
 	size_t n_encodings;
 	enum mcp_output output;
@@ -57,8 +59,8 @@ struct mcp_tool {
 };
 
 struct contract_mcp {
-	const char *path;	  /* below the base path; NULL: the default. See mcp_path */
-	const char *instructions; /* NULL: none */
+	const char *path;	  /* below the base path, or NULL for the default; see mcp_path */
+	const char *instructions; /* may be NULL */
 	uint32_t max_result_bytes;
 	struct mcp_tool *tools; /* sorted by name */
 	size_t n_tools;
@@ -69,11 +71,13 @@ bool mcp_path_is_valid(const char *path);
 const char *mcp_path(const struct contract_mcp *mcp);
 const struct mcp_tool *mcp_tool_find(const struct contract_mcp *mcp, struct span name);
 
-/* The place belongs to a credential, to HTTP, to MCP or to the gateway. No argument may have it. */
+/* Returns whether a parameter name is reserved for a credential, HTTP, MCP or the gateway. No
+ * argument may set such a parameter. */
 bool mcp_place_is_reserved(const struct contract *c, const struct contract_api *api,
 	enum parameter_in in, struct span name);
 
-/* For the loader, after the API's paths. */
+/* Checks the API's tools and links them to its operations. The loader calls it after reading the
+ * API's paths. */
 bool mcp_finish(struct loader *l, struct contract_api *api) MUST_CHECK;
 
 #endif

@@ -1,7 +1,8 @@
-/* A replica that ends moves its counts to the others.
+/* Moves the counts of a terminating replica to the other replicas (see README.md).
  *
- * The heir adds a count to its own, so each must arrive exactly once. A count leaves the table for
- * one of HANDOVER_SLOTS, and is sent until it is acknowledged. The heir remembers the last sequence
+ * The replica that receives a count, its heir, adds it to its own, so each count must arrive
+ * exactly once. A count is therefore moved from the table into one of HANDOVER_SLOTS slots, and is
+ * resent until it is acknowledged. The heir detects duplicates by remembering the last sequence
  * number of each slot.
  */
 #include "gateway/core/replica/member.h"
@@ -16,7 +17,8 @@ static int64_t wire_clamp(int64_t n)
 	return n < WINDOW_MAX_AMOUNT ? n : WINDOW_MAX_AMOUNT;
 }
 
-/* NULL: the window has ended. */
+/* Adds the item's count to this replica's counter. Returns the counter, or NULL if its window has
+ * ended. */
 static struct window_entry *count_add(struct share *s, const struct share_item *item)
 {
 	const enum window_measure m = item->kind == SHARE_MOVE_CALLS ? WINDOW_CALLS : WINDOW_BYTES;
@@ -39,7 +41,8 @@ static void slot_send(struct share *s, struct handover_slot *slot)
 		slot->sent_ms = s->now_ms;
 }
 
-/* With the next count of the table, if there is one and an heir for it. */
+/* Moves the next count that has an heir from the table into the slot, and sends it. If no such
+ * count is left, the slot remains free, which is marked by the heir MEMBER_SELF. */
 static void slot_fill(struct share *s, size_t index)
 {
 	struct handover *h = &s->memory->handover;
@@ -76,7 +79,8 @@ static void slot_fill(struct share *s, size_t index)
 	}
 }
 
-/* The count returns to the table, for another heir or for the store. */
+/* Frees the slot and returns its count to the table, from where it can go to another heir or to the
+ * quota store. */
 static void slot_cancel(struct share *s, struct handover_slot *slot)
 {
 	(void)count_add(s, &slot->item);

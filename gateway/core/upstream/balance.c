@@ -1,7 +1,7 @@
 #include "gateway/core/upstream/balance.h"
 
 enum {
-	DOWN_MS = 5000, /* a target that failed is left out for so long */
+	DOWN_MS = 5000, /* how long a failed target is skipped */
 };
 
 void balance_init(struct balance *b, const struct contract_endpoint *e)
@@ -41,22 +41,22 @@ static size_t pick_in_order(struct balance *b, uint32_t excluded, int64_t now_ms
 	return SIZE_MAX;
 }
 
-/* Each candidate earns its weight, and the richest pays for all. */
+/* Picks a target by smooth weighted round robin, as nginx does. */
 static size_t pick_by_weight(struct balance *b, uint32_t excluded, int64_t now_ms)
 {
 	size_t best = SIZE_MAX;
-	int64_t earned = 0;
+	int64_t total_weight = 0;
 
 	for (size_t i = 0; i < b->n; i++) {
 		if (b->weights[i] == 0 || !target_is_candidate(b, excluded, i, now_ms))
 			continue;
 		b->credits[i] += b->weights[i];
-		earned += b->weights[i];
+		total_weight += b->weights[i];
 		if (best == SIZE_MAX || b->credits[i] > b->credits[best])
 			best = i;
 	}
 	if (best != SIZE_MAX)
-		b->credits[best] -= earned;
+		b->credits[best] -= total_weight;
 	return best;
 }
 
@@ -70,7 +70,7 @@ size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms)
 {
 	const size_t i = pick(b, excluded, now_ms);
 
-	/* At the end of time no target is down. */
+	/* If all targets are down, try them anyway: at INT64_MAX, every down time has expired. */
 	return i != SIZE_MAX ? i : pick(b, excluded, INT64_MAX);
 }
 

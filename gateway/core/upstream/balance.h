@@ -1,4 +1,5 @@
-/* Which of an endpoint's targets gets the next request. Pure; one for each endpoint and worker.
+/* Load balancing: chooses which of an endpoint's targets gets the next request. Each worker has one
+ * balancer per endpoint. It does no I/O.
  *
  * - Round robin begins with the first target.
  * - Failover begins with the target that worked last.
@@ -14,20 +15,20 @@
 struct balance {
 	size_t n;
 	bool failover;
-	size_t turn;			       /* round robin: next; failover: the one that works */
-	const uint32_t *weights;	       /* NULL: none */
-	int64_t credits[CONTRACT_MAX_TARGETS]; /* with weights: the highest is next */
-	int64_t down_until_ms[CONTRACT_MAX_TARGETS]; /* 0: did not fail */
+	size_t turn;		 /* the next target of round robin, or the active one of failover */
+	const uint32_t *weights; /* NULL if the targets have no weights */
+	int64_t credits[CONTRACT_MAX_TARGETS]; /* the current weights; the highest is picked */
+	int64_t down_until_ms[CONTRACT_MAX_TARGETS]; /* 0 unless the target has failed */
 };
 
-/* Keeps a pointer to the endpoint's weights. */
+/* Initialises a balancer, which keeps a pointer to the endpoint's weights. */
 void balance_init(struct balance *b, const struct contract_endpoint *e);
 
-/* From the same targets in an earlier revision. */
+/* Copies the state of an earlier revision's balancer for the same targets. */
 void balance_inherit(struct balance *b, const struct balance *old);
 
-/* The target to try, as an index into the endpoint's targets; SIZE_MAX if none is left. excluded
- * has a bit for each target that must not be picked. */
+/* Returns the index of the target to try, or SIZE_MAX if none is left. `excluded` has a bit for
+ * each target that must not be picked. */
 size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms);
 
 void balance_worked(struct balance *b, size_t target);

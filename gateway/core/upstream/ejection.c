@@ -8,9 +8,9 @@
 struct ejection {
 	const struct contract_endpoint *endpoint;
 	struct contract_breaker rule;
-	size_t most_out;
-	size_t n_out;
-	/* Failures in a row. An ejected target counts from its ejection. */
+	size_t max_ejected;
+	size_t n_ejected;
+	/* Each target's consecutive failures. The count restarts when a target is ejected. */
 	uint32_t failures[CONTRACT_MAX_TARGETS];
 	struct breaker breakers[]; /* one for each target */
 };
@@ -29,13 +29,14 @@ struct ejection *ejection_new(struct arena *a, const struct contract_endpoint *e
 	for (size_t i = 0; i < endpoint->n_urls; i++) {
 		breaker_init(&e->breakers[i], &e->rule);
 		n_shares += endpoint_url_has_share(endpoint, i);
-		e->failures[i] = endpoint_url_has_share(endpoint, i); /* until it has succeeded */
+		/* A target starts with one failure, since it has not yet shown that it works. */
+		e->failures[i] = endpoint_url_has_share(endpoint, i);
 	}
-	e->most_out = n_shares / 2;
+	e->max_ejected = n_shares / 2;
 	return e;
 }
 
-static bool target_is_out(const struct ejection *e, size_t target)
+static bool target_is_ejected(const struct ejection *e, size_t target)
 {
 	return e->breakers[target].state != BREAKER_CLOSED;
 }
@@ -44,11 +45,11 @@ void ejection_inherit(struct ejection *e, const struct ejection *old)
 {
 	for (size_t i = 0; i < e->endpoint->n_urls; i++) {
 		if (!endpoint_url_has_share(e->endpoint, i) ||
-			(target_is_out(old, i) && e->n_out == e->most_out))
+			(target_is_ejected(old, i) && e->n_ejected == e->max_ejected))
 			continue;
 		breaker_inherit(&e->breakers[i], &old->breakers[i]);
 		e->failures[i] = old->failures[i];
-		e->n_out += target_is_out(e, i);
+		e->n_ejected += target_is_ejected(e, i);
 	}
 }
 
@@ -57,10 +58,10 @@ uint32_t ejection_skipped(const struct ejection *e, int64_t now_ms)
 	uint32_t skipped = 0;
 	uint32_t worst = 0;
 
-	for (size_t i = 0; e->n_out > 0 && i < e->endpoint->n_urls; i++)
-		if (!target_is_out(e, i))
+	for (size_t i = 0; e->n_ejected > 0 && i < e->endpoint->n_urls; i++)
+		if (!target_is_ejected(e, i))
 			worst = MAX(worst, e->failures[i]);
-	for (size_t i = 0; e->n_out > 0 && i < e->endpoint->n_urls; i++)
+	for (size_t i = 0; e->n_ejected > 0 && i < e->endpoint->n_urls; i++)
 		if (breaker_refuses(&e->breakers[i], now_ms) &&
 			worst <= MIN(e->failures[i], e->rule.in_a_row))
 			skipped |= UINT32_C(1) << i;
@@ -69,7 +70,7 @@ uint32_t ejection_skipped(const struct ejection *e, int64_t now_ms)
 
 int64_t ejection_until_ms(const struct ejection *e, size_t target)
 {
-	return target_is_out(e, target) ? e->breakers[target].opened_ms + e->rule.reset_ms : 0;
+	return target_is_ejected(e, target) ? e->breakers[target].opened_ms + e->rule.reset_ms : 0;
 }
 
 bool ejection_attempt(struct ejection *e, size_t target, int64_t now_ms)
@@ -77,25 +78,25 @@ bool ejection_attempt(struct ejection *e, size_t target, int64_t now_ms)
 	bool is_due;
 
 	(void)breaker_allows(&e->breakers[target], now_ms, &is_due);
-	return target_is_out(e, target);
+	return target_is_ejected(e, target);
 }
 
 enum ejection_change ejection_count(struct ejection *e, size_t target, enum breaker_outcome outcome,
 	bool is_trial, int64_t now_ms)
 {
-	const bool was_out = target_is_out(e, target);
+	const bool was_ejected = target_is_ejected(e, target);
 
-	if (outcome != BREAKER_NOTHING && (is_trial || !was_out))
+	if (outcome != BREAKER_NOTHING && (is_trial || !was_ejected))
 		e->failures[target] = outcome == BREAKER_FAILURE ? e->failures[target] + 1 : 0;
-	/* A trial before its time can end the ejection, but does not renew it. */
+	/* An early trial can end the ejection, but does not renew it. */
 	is_trial &= outcome == BREAKER_SUCCESS || e->breakers[target].state == BREAKER_TRYING;
-	if (!was_out && outcome == BREAKER_FAILURE && e->n_out == e->most_out)
+	if (!was_ejected && outcome == BREAKER_FAILURE && e->n_ejected == e->max_ejected)
 		return EJECTION_UNCHANGED;
 	breaker_tell(&e->breakers[target], outcome, is_trial, now_ms);
-	if (target_is_out(e, target) == was_out)
-		return was_out && is_trial && outcome == BREAKER_FAILURE ? EJECTION_RENEWED
-									 : EJECTION_UNCHANGED;
+	if (target_is_ejected(e, target) == was_ejected)
+		return was_ejected && is_trial && outcome == BREAKER_FAILURE ? EJECTION_RENEWED
+									     : EJECTION_UNCHANGED;
 	e->failures[target] = 0;
-	e->n_out = was_out ? e->n_out - 1 : e->n_out + 1;
-	return was_out ? EJECTION_ENDED : EJECTION_BEGUN;
+	e->n_ejected = was_ejected ? e->n_ejected - 1 : e->n_ejected + 1;
+	return was_ejected ? EJECTION_ENDED : EJECTION_BEGUN;
 }

@@ -52,6 +52,8 @@ static struct body_result result_copy(
 
 /* ---- formats: the result is in the arena a, which outlives the value in scratch ---- */
 
+/* Validates strictly first. At VALIDATION_COMPATIBLE, a body is refused only if it fails the
+ * lenient validation too. */
 static struct body_result json_validate(
 	struct arena *a, struct arena *scratch, const struct body_check *check, struct span body)
 {
@@ -148,7 +150,8 @@ static struct body_result coded_validate(
 		if (err.code == ERR_LIMIT)
 			return body_result_too_large(a, check, SIZE_MAX);
 	}
-	/* Released gateways ignored this header in a request. Some clients send a charset in it. */
+	/* Released gateways ignored Content-Encoding in a request. Some clients send a charset in
+	 * it. */
 	if (level == VALIDATION_COMPATIBLE && !check->is_response &&
 		plain_validate(a, scratch, check, body).refusal == REFUSAL_NONE)
 		level = VALIDATION_REPORT;

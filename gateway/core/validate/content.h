@@ -12,9 +12,9 @@
 struct multipart_status;
 
 enum {
-	/* That are validated, after decompression and without files. */
+	/* The largest body that is validated, measured after decompression and without files. */
 	BODY_MAX_BYTES = 1024 * 1024,
-	/* The same for a body whose operation allows more. */
+	/* The upper limit for an operation that allows larger bodies. */
 	BODY_MAX_LARGE_BYTES = 8 * 1024 * 1024,
 };
 
@@ -27,8 +27,8 @@ enum body_coding {
 enum body_coding body_coding_of(struct span content_encoding);
 
 struct body_check {
-	const struct contract_media *media; /* NULL: the document does not name the type */
-	const struct schema *schema;	    /* NULL: the body is not validated */
+	const struct contract_media *media; /* NULL if the document does not list the type */
+	const struct schema *schema;	    /* NULL if the body is not validated */
 	struct span type;		    /* its Content-Type */
 	enum media_format format;
 	enum body_coding coding;
@@ -36,26 +36,27 @@ struct body_check {
 	bool is_response;
 	bool is_streamed;  /* it is validated on its way to the backend */
 	bool is_partial;   /* further fields of the form may follow */
-	int64_t max_steps; /* 0: all that a body may take */
-	size_t max_bytes;  /* those who read the body apply it */
+	int64_t max_steps; /* 0 selects the default, SCHEMA_MAX_STEPS */
+	size_t max_bytes;  /* enforced by the code that reads the body */
 };
 
 struct body_result {
 	struct violations violations;
-	enum refusal_id refusal; /* REFUSAL_NONE: the violations are only reported */
+	enum refusal_id refusal; /* REFUSAL_NONE if the violations are only reported */
 	bool is_too_costly;	 /* the steps ran out */
 };
 
 struct body_result body_validate(struct arena *a, const struct body_check *check, struct span body);
 
-/* Whether maxBodySize raises max_bytes. Not if the body is compressed: a small one would cost as
- * much as a large one. The fields of a multipart form are copied several times. */
+/* Returns whether maxBodySize may raise max_bytes. It may not for a compressed body, where a small
+ * request would cost as much as a large one, nor for a multipart form, whose fields are copied
+ * several times. */
 static inline bool body_limit_can_rise(const struct body_check *check)
 {
 	return check->schema && check->coding == CODING_NONE && check->format != MEDIA_MULTIPART;
 }
 
-/* Results without a validation. */
+/* These build the result for a body that fails before it reaches its schema. */
 struct body_result body_result_of(
 	struct arena *a, enum validation_level level, enum refusal_id refusal, struct violation v);
 struct body_result body_result_too_large(

@@ -44,7 +44,7 @@ static bool value_is_valid(struct decoder *d, const struct schema *s, const stru
 	return !s || schema_validate(d->a, s, v, &options, NULL) == SCHEMA_VALID;
 }
 
-/* Most texts have one reading, which is not validated here. */
+/* Validation is put off until a second reading arrives, because most texts have only one. */
 void readings_add(struct decoder *d, struct readings *r, struct value v)
 {
 	if (r->n == 1)
@@ -78,7 +78,8 @@ static bool text_decode(
 		       decoder_fail(d, "must have two hex digits after each %"));
 }
 
-/* "05" is usual for a month. "1e3" is no integer, because a backend's parser may stop at the e. */
+/* Parses a number. Leading zeros are allowed, as in the month "05". "1e3" does not count as an
+ * integer, because a backend's parser may stop at the e. */
 static bool number_read(struct span text, unsigned int types, struct value *ret)
 {
 	while (text.n > 1 && text.at[0] == '0' && text.at[1] >= '0' && text.at[1] <= '9')
@@ -91,7 +92,8 @@ static bool number_read(struct span text, unsigned int types, struct value *ret)
 	return ret->is_plain || (types & VALUE_NUMBER);
 }
 
-/* A backend that expects a string takes "" and "null" for strings. */
+/* Parses a number, a boolean or null, as far as `types` allows. If strings are allowed, "" and
+ * "null" are not null, since a backend would read them as strings. */
 static bool literal_read(struct span text, unsigned int types, struct value *ret)
 {
 	if ((types & (VALUE_NUMBER | VALUE_INTEGER)) && number_read(text, types, ret))

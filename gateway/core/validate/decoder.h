@@ -1,8 +1,8 @@
-/* From text to the value that a schema expects: "5" is a number if the schema has numbers.
+/* Converts text to the value that a schema expects: "5" is a number if the schema has numbers.
  *
  * A text may have several readings, such as "5" for a schema with numbers and strings. The first
- * that satisfies the schema is taken, or else the first. So decoding does not replace validating.
- * A NULL schema reads strings.
+ * that satisfies the schema is chosen. If none does, the first reading is returned, so the result
+ * must still be validated. With a NULL schema, every text is a string.
  */
 #ifndef GATEWAY_CORE_VALIDATE_DECODER_H
 #define GATEWAY_CORE_VALIDATE_DECODER_H
@@ -23,23 +23,24 @@ struct decoder {
 	enum escaping escaping;
 	const char *place; /* of violations: "query seats", or "" for a body */
 	struct violations *violations;
-	const char *problem; /* why the last function failed; NULL: it is among the violations */
+	const char *problem; /* why the last call failed, or NULL if that is already a violation */
 };
 
 /* Sets the problem, and returns false. */
 bool decoder_fail(struct decoder *d, const char *problem);
 
-/* Makes the problem a violation at that place. */
+/* Records the pending problem as a violation at that place. */
 void decoder_report(struct decoder *d, const char *place);
 
-/* Subtracts work from the steps. False: they ran out. */
+/* Subtracts work from the remaining steps. Returns false if they have run out. */
 bool decoder_spend(struct decoder *d, size_t steps) MUST_CHECK;
 
 /* Adds the violations of the value at that place. */
 void decoder_validate(
 	struct decoder *d, const struct schema *s, const struct value *v, const char *place);
 
-/* The types that a text is read as. For a schema without `type`, its other keywords decide. */
+/* Returns the types that a text is read as. For a schema without `type`, its other keywords
+ * decide. */
 unsigned int shapes_of(const struct schema *s);
 
 /* The readings of one text so far. */
@@ -52,14 +53,14 @@ struct readings {
 
 void readings_add(struct decoder *d, struct readings *r, struct value v);
 
-/* The texts are as they were sent. */
+/* These decode a text that is still escaped as it was sent. */
 bool scalar_decode(struct decoder *d, struct span text, const struct schema *s, struct value *ret);
 bool json_decode(struct decoder *d, struct span text, struct value *ret);
 
-/* An item or a member, or a field of a multipart body: a scalar, or else JSON. */
+/* Decodes an item, a member or a field of a multipart body, as a scalar or as JSON. */
 bool part_decode(struct decoder *d, struct span text, const struct schema *s, struct value *ret);
 
-/* A scalar, the items "3,4", or the members "x,3,y,4"; with has_equals, "x=3,y=4". */
+/* Decodes a scalar, the items "3,4", or the members "x,3,y,4"; with has_equals, "x=3,y=4". */
 bool list_decode(struct decoder *d, struct span text, char delimiter, bool has_equals,
 	const struct schema *s, struct value *ret);
 

@@ -24,7 +24,8 @@ enum media_format media_format_of(struct span essence)
 	return span_is_nocase(essence, "multipart/form-data") ? MEDIA_MULTIPART : MEDIA_OTHER;
 }
 
-/* 4 the type itself, 3 a range with a suffix such as *+json, 2 all subtypes, 1 all types. */
+/* The score is 4 for the type itself, 3 for a range with a suffix such as *+json, 2 for all
+ * subtypes, and 1 for all types. */
 int media_fit(struct span range, struct span essence)
 {
 	const struct span head = span_before(range, '*');
@@ -42,7 +43,7 @@ int media_fit(struct span range, struct span essence)
 
 /* ---- parameters ---- */
 
-/* Takes a value and the ";" behind it. */
+/* Consumes a token or a quoted string, and the ";" after it. */
 static bool value_take(struct span *rest, struct span *ret)
 {
 	size_t end = 1;

@@ -18,13 +18,13 @@ struct contract_encoding {
 	enum parameter_style style;
 	bool explode;
 	bool allows_empty;
-	const char *types; /* of a file: "image/png, image/gif"; NULL: any */
+	const char *types; /* a file's allowed types, "image/png, image/gif"; NULL allows any */
 };
 
 struct contract_media {
 	const char *type; /* lower case, without parameters; may be a range */
-	size_t schema;	  /* index into contract.schemas; SIZE_MAX: not validated */
-	bool is_json;	  /* whatever its type is */
+	size_t schema;	  /* an index into contract.schemas, or SIZE_MAX if it is not validated */
+	bool is_json;	  /* parse the body as JSON, whatever its type is */
 	struct contract_encoding *encodings;
 	size_t n_encodings;
 };
@@ -36,24 +36,25 @@ enum media_format {
 	MEDIA_MULTIPART,
 };
 
-/* "Application/JSON; charset=utf-8" → "Application/JSON" */
+/* Strips the parameters: "Application/JSON; charset=utf-8" becomes "Application/JSON". */
 struct span media_essence(struct span type);
 enum media_format media_format_of(struct span essence);
 
-/* Higher for a more specific range; 0: it does not include the type. */
+/* Returns how specifically the range matches the type (higher is more specific), or 0 if it does
+ * not match. */
 int media_fit(struct span range, struct span essence);
 
 enum media_parameter {
 	MEDIA_PARAMETER_ABSENT,
 	MEDIA_PARAMETER_FOUND,
 	MEDIA_PARAMETER_AMBIGUOUS, /* repeated, in the form of RFC 2231, or with a backslash */
-	MEDIA_PARAMETER_MALFORMED, /* the list is */
+	MEDIA_PARAMETER_MALFORMED, /* the list of parameters cannot be parsed */
 };
 
-/* Also reads Content-Disposition. *ret is the value without its quotes. */
+/* Finds a parameter in a Content-Type or Content-Disposition. *ret is its value without quotes. */
 enum media_parameter media_parameter_find(struct span header, const char *name, struct span *ret);
 
-/* False: the type names a charset in which a backend would read other characters than ASCII. */
+/* Returns whether the type has no charset, or one that is known to be compatible with ASCII. */
 bool media_charset_is_ascii(struct span type);
 
 #endif

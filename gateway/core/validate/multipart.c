@@ -15,7 +15,7 @@ enum {
 
 enum state {
 	STATE_PREAMBLE,
-	STATE_BOUNDARY, /* the rest of its line */
+	STATE_BOUNDARY, /* in the rest of a boundary's line */
 	STATE_HEADERS,
 	STATE_FIELD,
 	STATE_FILE,
@@ -33,7 +33,7 @@ enum part_header {
 /* The search for "--boundary" at the start of a line. */
 struct scanner {
 	struct span delimiter;
-	size_t matched; /* bytes of it */
+	size_t matched; /* bytes of the delimiter matched so far */
 	char last[2];	/* the bytes before the current piece */
 	bool follows_crlf;
 };
@@ -53,7 +53,7 @@ struct multipart {
 
 	/* The current part. */
 	struct str name;
-	struct span meant; /* that name as the document spells it */
+	struct span declared_name; /* that name as the document spells it */
 	struct str type;
 	unsigned int headers; /* enum part_header */
 	struct schema_size limits;
@@ -136,11 +136,12 @@ static bool name_is_spelt_as(struct span name, struct span declared)
 	       memcmp(name.at, declared.at, declared.n) == 0;
 }
 
-/* "Pics[]" is "pics[]", unless the document has "Pics", too. A name with an encoding wins. */
-static struct span name_settle(const struct multipart *m)
+/* Returns the part's name as the document spells it: "Pics[]" becomes "pics[]", unless the document
+ * declares "Pics" too. A name that has an encoding is preferred. */
+static struct span name_normalize(const struct multipart *m)
 {
 	const struct span sent = span_of_str(&m->name);
-	struct span meant = sent;
+	struct span declared_name = sent;
 	struct span keys;
 
 	for (size_t i = 0; i < m->members.n + m->media->n_encodings; i++) {
@@ -152,13 +153,14 @@ static struct span name_settle(const struct multipart *m)
 			continue;
 		if (name_is_spelt_as(sent, declared))
 			return sent;
-		meant = span_of(arena_printf(
+		declared_name = span_of(arena_printf(
 			m->a, "%.*s%.*s", (int)declared.n, declared.at, (int)keys.n, keys.at));
 	}
-	return meant;
+	return declared_name;
 }
 
-/* For "files", "files[]" and "user[photo]". NULL: the schema does not describe the part. */
+/* Returns the schema for a part named like "files", "files[]" or "user[photo]", or NULL if there is
+ * none. */
 static const struct schema *part_schema(const struct multipart *m, struct span rest)
 {
 	const struct schema *s = schema_member(m->schema, rest);
@@ -172,15 +174,16 @@ static const struct schema *part_schema(const struct multipart *m, struct span r
 										 : s;
 }
 
-/* The type of "pics" is that of "pics[0]", but an object's is not that of "user[photo]". */
+/* Returns whether the encoding's content types apply to the current part. Those of "pics" apply to
+ * "pics[0]", but those of the object "user" do not apply to "user[photo]". */
 static bool encoding_applies(const struct multipart *m, const struct contract_encoding *e)
 {
 	const struct schema *s;
 
-	if (!e->types || !name_is_spelt_as(m->meant, span_of(e->name)))
+	if (!e->types || !name_is_spelt_as(m->declared_name, span_of(e->name)))
 		return false;
 	s = part_schema(m, span_of(e->name));
-	return span_is(m->meant, e->name) || !s || schema_types(s) & VALUE_STRING;
+	return span_is(m->declared_name, e->name) || !s || schema_types(s) & VALUE_STRING;
 }
 
 static void file_check_type(struct multipart *m)
@@ -208,8 +211,8 @@ static void part_begin(struct multipart *m)
 	const struct schema *s;
 	bool is_file;
 
-	m->meant = name_settle(m);
-	s = part_schema(m, m->meant);
+	m->declared_name = name_normalize(m);
+	s = part_schema(m, m->declared_name);
 	m->limits = (struct schema_size){ .max = SIZE_MAX };
 	is_file = (!s || schema_types(s) == 0 || schema_limits_only_size(s, &m->limits)) &&
 		  (m->limits.is_file || (m->headers & HAS_FILENAME));
@@ -236,7 +239,8 @@ static void file_check_max(struct multipart *m, size_t size)
 			arena_printf(m->a, "must have at most %zu bytes", m->limits.max));
 }
 
-/* The placeholder has a length that the schema allows. */
+/* Checks a complete file, and writes its placeholder to the form, with a length that the schema
+ * allows. */
 static void file_end(struct multipart *m, size_t size)
 {
 	const size_t wanted =
@@ -254,7 +258,8 @@ static void file_end(struct multipart *m, size_t size)
 		str_addc(&m->form, (char)('a' + number % 10));
 }
 
-/* The content ends with the delimiter. The line break before that may be the headers' own. */
+/* Finishes a part, removing the delimiter and the line break that were read as its content. In an
+ * empty part, that line break may be the one that ended the headers. */
 static void part_end(struct multipart *m)
 {
 	const size_t size = m->size - m->scanner.delimiter.n;
@@ -277,7 +282,8 @@ static char byte_before(const struct scanner *s, struct span piece, size_t i, si
 	return (char)(i >= distance ? piece.at[i - distance] : s->last[2 + i - distance]);
 }
 
-/* Returns the bytes up to the end of the next delimiter, or all. */
+/* Scans for the next delimiter. Returns the number of bytes up to its end, or piece.n if none ends
+ * in this piece. */
 static size_t scanner_run(struct scanner *s, struct span piece)
 {
 	size_t i = 0;
@@ -386,7 +392,7 @@ static void headers_begin(struct multipart *m, struct span padding)
 	state_enter(m, STATE_HEADERS);
 }
 
-/* m->line ends with LF. */
+/* Handles a complete line in m->line, which ends with LF. */
 static void line_end(struct multipart *m)
 {
 	struct span line = span_of_str(&m->line);
@@ -427,7 +433,8 @@ static size_t line_read(struct multipart *m, struct span piece)
 
 /* ---- the body ---- */
 
-/* PHP takes the first "boundary" in the header, wherever it stands, and ends it at "," or ";". */
+/* Finds the boundary, and refuses one that PHP would read differently. PHP takes the first
+ * "boundary" anywhere in the header, and ends its value at "," or ";". */
 static bool boundary_find(struct span type, struct span *ret)
 {
 	size_t n_words = 0;

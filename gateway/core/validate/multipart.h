@@ -20,17 +20,17 @@ enum {
 
 struct multipart_status {
 	struct span form;	  /* the parts that are complete; later pieces do not change it */
-	bool has_file;		  /* one has begun */
+	bool has_file;		  /* a file part has begun */
 	bool is_complete;	  /* the closing boundary was read */
-	bool is_too_large;	  /* the form is; this is a failure */
+	bool is_too_large;	  /* the failure is that the form exceeds max_bytes */
 	struct violation failure; /* its text is NULL until the body fails, which is final */
 };
 
-/* type is the Content-Type. The form gets at most max_bytes. */
+/* Creates a reader. `type` is the Content-Type, and max_bytes limits the resulting form. */
 struct multipart *multipart_new(struct arena *a, struct span type,
 	const struct contract_media *media, const struct schema *schema, size_t max_bytes);
 
-/* The status lives as long as the reader. */
+/* Reads the next piece of the body. The returned status lives as long as the reader. */
 const struct multipart_status *multipart_read(struct multipart *m, struct span piece, bool is_last);
 
 #endif

@@ -21,7 +21,8 @@ static struct span latin1_convert(struct arena *a, struct span text)
 	return (struct span){ out, n };
 }
 
-/* False: a "%" was copied, because it begins no escape. */
+/* Decodes %XX, and turns `blank` into a space. An invalid "%" is copied, and makes it return
+ * false. */
 static bool percent_decode(struct arena *a, struct span text, char blank, struct span *ret)
 {
 	bool ok = true;
@@ -81,6 +82,7 @@ static struct pair pair_parse(struct arena *a, struct span text, enum escaping e
 	return p;
 }
 
+/* Adds the extra pairs that a backend would see if it also split a form at ";". */
 static void shadows_add(struct arena *a, struct span text, struct pairs *to)
 {
 	struct span piece = span_before(text, ';');
@@ -98,14 +100,14 @@ static void shadows_add(struct arena *a, struct span text, struct pairs *to)
 bool pairs_parse(struct arena *a, struct span text, enum escaping escaping, struct pairs *ret)
 {
 	const char separator = escaping == ESCAPING_FORM ? '&' : ';';
-	size_t most = 1;
+	size_t capacity = 1;
 
 	*ret = (struct pairs){ 0 };
 	for (size_t i = 0; i < text.n; i++)
-		most += text.at[i] == separator || text.at[i] == ';';
-	if (most > PAIRS_MAX)
+		capacity += text.at[i] == separator || text.at[i] == ';';
+	if (capacity > PAIRS_MAX)
 		return false;
-	ret->at = arena_alloc(a, most * sizeof(*ret->at));
+	ret->at = arena_alloc(a, capacity * sizeof(*ret->at));
 	while (text.n > 0) {
 		const struct span piece = span_before(text, separator);
 

@@ -16,7 +16,7 @@ enum {
 
 enum escaping {
 	ESCAPING_NONE,
-	ESCAPING_HEADER, /* blanks at the ends do not count; other bytes than UTF-8 are Latin-1 */
+	ESCAPING_HEADER, /* the value is trimmed, and read as Latin-1 unless it is UTF-8 */
 	ESCAPING_PATH,	 /* %XX */
 	ESCAPING_FORM,	 /* also "+" for a blank */
 	ESCAPING_COOKIE, /* %XX, and any other "%" stands for itself */
@@ -25,7 +25,7 @@ enum escaping {
 struct pair {
 	struct span name;  /* decoded */
 	struct span value; /* as sent */
-	bool is_shadow;	   /* behind a ";" in a form, where only some backends begin a new pair */
+	bool is_shadow;	   /* follows a ";" in a form, where only some backends start a new pair */
 	bool is_claimed;   /* the document declares this name */
 	bool is_used;	   /* it has become part of a value */
 };
@@ -35,16 +35,18 @@ struct pairs {
 	size_t n;
 };
 
-/* Splits a form at "&", and cookies or matrix parameters at ";". False: more than PAIRS_MAX. */
+/* Splits a form at "&", and cookies or matrix parameters at ";". Fails if there are more than
+ * PAIRS_MAX pairs. */
 bool pairs_parse(
 	struct arena *a, struct span text, enum escaping escaping, struct pairs *ret) MUST_CHECK;
 
-/* False: a "%" without two hex digits. *ret is the text itself if it has nothing to decode. */
+/* Decodes the text's escapes. Fails for a "%" without two hex digits, except in a cookie. If there
+ * is nothing to decode, *ret points into the text. */
 bool text_unescape(
 	struct arena *a, struct span text, enum escaping escaping, struct span *ret) MUST_CHECK;
 
-/* Whether some backend reads `sent` as the name `declared`, perhaps followed by keys in brackets,
- * which *ret_keys receives. ASP.NET ignores case, and PHP and CGI replace punctuation. */
+/* Returns whether some backend reads `sent` as the name `declared`, perhaps followed by keys in
+ * brackets, which *ret_keys receives. ASP.NET ignores case, and PHP and CGI replace punctuation. */
 bool name_may_mean(struct span sent, struct span declared, struct span *ret_keys);
 
 #endif

@@ -51,7 +51,7 @@ struct attempt {
 	const struct decision *decision;
 	struct decoder decoder;
 	struct pairs pairs[PARAMETER_IN_COUNT];
-	unsigned int parsed; /* a bit for each of these */
+	unsigned int parsed; /* a bit for each entry of `pairs` that is filled */
 	bool is_greedy;	     /* how segments with several parameters are split */
 	bool has_shared_segment;
 };
@@ -79,7 +79,8 @@ static struct span cookies_join(struct arena *a, struct pairs headers)
 	return (struct span){ s.ptr, s.len };
 }
 
-/* An object that takes all undeclared pairs must not take an API key or a token. */
+/* Marks the pairs that carry an API key or a token, so that an object that collects all undeclared
+ * pairs does not take them. */
 static void keys_claim(struct attempt *t, enum key_place in, struct pairs pairs)
 {
 	const struct decision *d = t->decision;
@@ -128,7 +129,8 @@ static struct span path_capture(struct attempt *t, const struct contract_paramet
 	return c.sent;
 }
 
-/* p is NULL if the document does not declare it. */
+/* Returns whether the text is a valid value for p, which is NULL if the document does not declare
+ * it. */
 static bool part_is_valid(struct decoder *d, const struct contract_parameter *p, struct span text)
 {
 	const struct schema_options options = { .steps = &d->steps };
@@ -139,7 +141,7 @@ static bool part_is_valid(struct decoder *d, const struct contract_parameter *p,
 		       schema_validate(d->a, p->field.schema, &v, &options, NULL) == SCHEMA_VALID);
 }
 
-/* Whether some split of the text gives each of the n parameters a valid value. */
+/* Returns whether some split of the text gives each of the n parameters a valid value. */
 static bool parts_are_valid(struct decoder *d, const struct contract_parameter *const *parts,
 	size_t n, struct span text)
 {
@@ -152,7 +154,8 @@ static bool parts_are_valid(struct decoder *d, const struct contract_parameter *
 	return false;
 }
 
-/* The first of the adjacent parameters in the list validates them all. */
+/* Validates parameters that share a slot, as in "{id}{suffix}". The call for the first of them
+ * validates all, and the other calls do nothing. */
 static void adjacent_validate(struct attempt *t, const struct contract_parameter *p,
 	const struct contract_parameter *first, const struct contract_parameter *end)
 {
@@ -214,7 +217,8 @@ static enum field_state parameter_decode(
 	return field_decode(d, t->pairs[p->in], &p->field, ret);
 }
 
-/* Nothing is sent for an exploded object without members, such as springdoc's Pageable. */
+/* Returns whether an absent parameter is a valid empty object. Clients send nothing for an exploded
+ * object without members, such as springdoc's Pageable. */
 static bool absence_is_value(struct decoder *d, const struct contract_parameter *p)
 {
 	const struct schema_options options = { .steps = &d->steps };

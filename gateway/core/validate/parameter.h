@@ -27,11 +27,11 @@ enum parameter_in {
 	PARAMETER_IN_HEADER,
 	PARAMETER_IN_COOKIE,
 	PARAMETER_IN_FORM, /* Swagger 2; not in a contract */
-	PARAMETER_IN_BODY, /* the same */
+	PARAMETER_IN_BODY, /* Swagger 2; not in a contract */
 	PARAMETER_IN_COUNT,
 };
 
-/* As in a document; NULL for PARAMETER_UNKNOWN. */
+/* The values of `in` as a document spells them. The entry of PARAMETER_UNKNOWN is NULL. */
 extern const char *const parameter_in_names[PARAMETER_IN_COUNT];
 
 struct contract_parameter {
@@ -41,14 +41,14 @@ struct contract_parameter {
 	bool explode;
 	bool required;
 	bool allows_empty;
-	size_t schema;	  /* index into contract.schemas; SIZE_MAX: any text */
-	uint32_t segment; /* in the path: the number of the template's segment, */
-	uint32_t slot;	  /* and of the parameter in that segment */
-	uint32_t n_parts; /* adjacent parameters, as in "{id}{suffix}", share a slot; else 0 */
+	size_t schema;	  /* an index into contract.schemas, or SIZE_MAX to accept any text */
+	uint32_t segment; /* for a path parameter, its segment of the template */
+	uint32_t slot;	  /* its position within that segment */
+	uint32_t n_parts; /* how many parameters share the slot, as in "{id}{suffix}", or 0 */
 	uint32_t part;
 
-	/* Joined operations have different parameters, and a request satisfies those of one. The
-	 * parameters of a variant stand together. */
+	/* When operations are merged, each one's parameters form a variant, and a request must
+	 * satisfy one variant. The parameters of a variant are adjacent in the list. */
 	uint32_t variant;
 
 	/* filled by the loader */
@@ -58,7 +58,8 @@ struct contract_parameter {
 
 bool parameter_finish(struct loader *l, void *object);
 
-/* A step of a decision, after that of the body. Only VALIDATION_ENFORCE refuses a request. */
+/* Validates the request's parameters. This step of a decision follows that of the body. Only
+ * VALIDATION_ENFORCE refuses a request. */
 bool parameters_are_admitted(struct decision *d);
 
 #endif

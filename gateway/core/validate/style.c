@@ -24,7 +24,7 @@ const char *const style_names[STYLE_COUNT] = {
 	[STYLE_JSON] = "json",
 };
 
-/* The pairs of one value, in a list. */
+/* One of the name=value pairs that make up a value, in a linked list. */
 struct occurrence {
 	struct span keys; /* the rest of the name: "[b][c]" */
 	struct span value;
@@ -60,7 +60,8 @@ static bool items_decode(
 	return true;
 }
 
-/* "id=3&id=4". is_part: an object may be written as JSON. */
+/* Decodes a name that may be repeated, as in "id=3&id=4". With is_part, an object may be written as
+ * JSON. */
 static bool repeated_decode(struct decoder *d, const struct occurrence *o, const struct schema *s,
 	bool is_part, struct value *ret)
 {
@@ -85,7 +86,8 @@ static bool repeated_decode(struct decoder *d, const struct occurrence *o, const
 	return r.n > 0;
 }
 
-/* "b" of "[b][c]". Its `at` is NULL if the text does not begin with a key. */
+/* Returns the first key, "b" for "[b][c]". Its `at` is NULL if the text does not begin with a
+ * key. */
 static struct span key_first(struct span keys)
 {
 	const struct span key = span_before(span_from(keys, 1), ']');
@@ -129,16 +131,16 @@ static bool tree_decode(struct decoder *d, struct occurrence *o, const struct sc
 static bool children_decode(struct decoder *d, struct occurrence *o, const struct schema *s,
 	bool is_array, int depth, struct value *ret)
 {
-	const size_t most = occurrences_count(o);
-	struct value_member *members = arena_alloc(d->a, most * sizeof(*members));
-	struct value *items = arena_alloc(d->a, most * sizeof(*items));
+	const size_t n_occurrences = occurrences_count(o);
+	struct value_member *members = arena_alloc(d->a, n_occurrences * sizeof(*members));
+	struct value *items = arena_alloc(d->a, n_occurrences * sizeof(*items));
 	size_t n = 0;
 
 	for (; o; n++) {
 		const struct span key = key_first(o->keys);
 		const struct schema *part = NULL;
 
-		if (!decoder_spend(d, is_array && key.n == 0 ? 1 : most - n))
+		if (!decoder_spend(d, is_array && key.n == 0 ? 1 : n_occurrences - n))
 			return false;
 		if (!value_string(key, &members[n].name))
 			return decoder_fail(d, "must be UTF-8");
@@ -152,7 +154,7 @@ static bool children_decode(struct decoder *d, struct occurrence *o, const struc
 	return true;
 }
 
-/* "near[row]=4&near[tags][]=a" */
+/* Decodes pairs with keys in brackets, such as "near[row]=4&near[tags][]=a", into nested values. */
 static bool tree_decode(struct decoder *d, struct occurrence *o, const struct schema *s, int depth,
 	struct value *ret)
 {
@@ -226,7 +228,7 @@ static char delimiter_of(enum parameter_style style)
 	return style == STYLE_PIPE_DELIMITED ? '|' : ',';
 }
 
-/* RFC 9110, section 5.3: several lines of a header are one list. */
+/* Joins the lines of a repeated header into one list (RFC 9110, section 5.3). */
 static void lines_join(struct arena *a, struct occurrence *o)
 {
 	struct str s;
@@ -275,7 +277,7 @@ static enum field_state named_decode(
 
 /* ---- objects whose members are pairs: "x=3&y=4" ---- */
 
-/* An object in the making. */
+/* An exploded object that is being decoded. Its members are spread over separate pairs. */
 struct spread {
 	struct pairs pairs;
 	const struct schema *schema;
@@ -287,7 +289,7 @@ struct spread {
 	bool is_malformed;
 };
 
-/* Whether the field's members may stand among the pairs. */
+/* Returns whether the field is an object whose members may be sent as separate pairs. */
 static bool field_is_spread(const struct style_field *f)
 {
 	return f->schema && (f->explode || f->style == STYLE_UNKNOWN) && f->style != STYLE_SIMPLE &&
@@ -345,7 +347,8 @@ static void member_add(struct decoder *d, struct spread *o, const struct style_f
 	o->is_malformed |= state == FIELD_MALFORMED;
 }
 
-/* A member that the schema does not name, with all pairs from `first` on that have its name. */
+/* Adds a member that the schema does not name, decoded from all pairs from `first` on that have its
+ * name. */
 static bool other_member_add(struct decoder *d, struct spread *o, struct pair *first)
 {
 	const struct span name = span_before(first->name, '[');
@@ -371,8 +374,8 @@ static bool other_member_add(struct decoder *d, struct spread *o, struct pair *f
 		       d, list, o->schema ? schema_member(o->schema, name) : NULL, 1, &m->value);
 }
 
-/* Other parameters may follow in a query. So an object takes undeclared pairs only if its schema
- * describes further members, or names none. */
+/* Returns whether an undeclared pair belongs to the object. A query may contain unrelated
+ * parameters, so it does only if the schema describes additional members, or names none. */
 static bool pair_is_other_member(const struct spread *o, const struct pair *p, bool takes_others)
 {
 	const struct schema *s;
@@ -405,7 +408,8 @@ static enum field_state spread_decode(
 
 /* ---- fields ---- */
 
-/* The members of a form's object compete with the form's own fields. */
+/* Returns the pairs that no field has claimed. A form's own fields take precedence over the members
+ * of its objects. */
 static struct pairs pairs_unclaimed(struct arena *a, struct pairs all)
 {
 	struct pairs free = { arena_alloc(a, all.n * sizeof(*all.at)), 0 };
@@ -461,7 +465,8 @@ static bool matrix_decode(
 						 (int)f->name.n, f->name.at));
 }
 
-/* OpenAPI 3.0.3 separates the items of a label by dots, and RFC 6570 only with explode. */
+/* Decodes the style `label`. Without explode, OpenAPI 3.0.3 separates items with dots and RFC 6570
+ * with commas, so both are accepted. */
 static bool label_decode(
 	struct decoder *d, struct span text, const struct style_field *f, struct value *ret)
 {

@@ -9,8 +9,9 @@
 #include "gateway/core/validate/decoder.h"
 
 enum parameter_style {
-	STYLE_UNKNOWN, /* a form's field without a style: as `form` with explode, deepObject or JSON
-			*/
+	/* A form field without a style. It is read as `form` with explode, as deepObject or as
+	 * JSON. */
+	STYLE_UNKNOWN,
 	STYLE_SIMPLE,
 	STYLE_FORM,
 	STYLE_MATRIX,
@@ -24,7 +25,7 @@ enum parameter_style {
 	STYLE_COUNT,
 };
 
-/* As in a contract; NULL for STYLE_UNKNOWN. */
+/* The names of the styles in a contract. The entry of STYLE_UNKNOWN is NULL. */
 extern const char *const style_names[STYLE_COUNT];
 
 struct style_field {
@@ -32,14 +33,14 @@ struct style_field {
 	enum parameter_style style;
 	bool explode;
 	bool allows_empty;	     /* "name=" is valid, whatever the schema is */
-	const struct schema *schema; /* NULL: any text */
+	const struct schema *schema; /* NULL accepts any text */
 };
 
 enum field_state {
 	FIELD_ABSENT,
 	FIELD_FOUND,
 	FIELD_MISSPELT,	 /* it has a value, but only some backends see it */
-	FIELD_EMPTY,	 /* by allows_empty; it has no value */
+	FIELD_EMPTY,	 /* it is empty, which allows_empty permits */
 	FIELD_MALFORMED, /* see decoder.problem */
 };
 
@@ -49,12 +50,12 @@ void field_claim(struct decoder *d, struct pairs pairs, const struct style_field
 enum field_state field_decode(
 	struct decoder *d, struct pairs pairs, const struct style_field *f, struct value *ret);
 
-/* The same for the text of a path's parameter. */
+/* Decodes the text of a path parameter. */
 bool segment_decode(
 	struct decoder *d, struct span text, const struct style_field *f, struct value *ret);
 
-/* A whole URL-encoded form as an object. encodings are the fields that have a style; their schemas
- * are taken from s. False: the violations of d have the reason. */
+/* Decodes a whole URL-encoded form into an object. `encodings` lists the fields that have a style;
+ * their schemas are taken from s. On failure, the reason is in d->violations. */
 bool form_decode(struct decoder *d, struct span text, const struct schema *s,
 	const struct style_field *encodings, size_t n_encodings, struct value *ret) MUST_CHECK;
 

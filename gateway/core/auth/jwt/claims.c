@@ -32,8 +32,9 @@ static const struct json *member_find(const struct json *object, struct span key
 	return NULL;
 }
 
-/* The whole name goes first: many claims are URLs, which have dots. Each value of the token is
- * visited at most once, and JSON_MAX_DEPTH bounds the recursion. */
+/* Follows a dotted path. The whole name is tried first, because many claims are URLs, which contain
+ * dots. Each value of the token is visited at most once, and JSON_MAX_DEPTH bounds the
+ * recursion. */
 static const struct json *path_follow(const struct json *v, const char *name, bool *is_hidden)
 {
 	const struct json *found = json_get(v, name);
@@ -60,7 +61,7 @@ const struct json *claim_find(const struct json *claims, const char *name, bool 
 	return found;
 }
 
-/* NULL if it is too long. */
+/* Formats a claim's value. Returns NULL if the text would be too long. */
 static const char *value_text(struct arena *a, const struct json *v)
 {
 	struct str s;

@@ -2,9 +2,9 @@
  *
  * They are taken from a token once and are cached with it, so that a request parses no JSON.
  *
- * A list becomes its elements between commas. A value that is no string is written as JSON, and so
- * is an element that has a comma or a quote. A caller with a password or an issued API key has only
- * `sub`.
+ * The elements of a list are joined with commas. A value that is not a string is written as JSON,
+ * and so is an element that has a comma or a quote. A caller with a password or an issued API key
+ * has only `sub`.
  */
 #ifndef GATEWAY_CORE_AUTH_JWT_CLAIMS_H
 #define GATEWAY_CORE_AUTH_JWT_CLAIMS_H
@@ -13,9 +13,9 @@
 
 struct loader;
 
-/* The one way to name a claim: a member of the token, or else a path such as "realm_access.roles".
- * Each step of a path may have dots itself. NULL: absent. *ret_is_hidden, which may be NULL, is set
- * if the token may have the claim in a form that cannot be followed. */
+/* Finds a claim by its name, or else by a path such as "realm_access.roles", whose steps may
+ * contain dots themselves. Returns NULL if it is absent. The optional *ret_is_hidden is set if the
+ * token may contain the claim in a form that cannot be followed. */
 const struct json *claim_find(const struct json *claims, const char *name, bool *ret_is_hidden);
 
 /* Adds the name to one of the contract's lists of claims. */
@@ -24,7 +24,8 @@ bool claims_register(struct loader *l, struct contract_words *names, const char 
 /* Fills t->claims from t->payload. */
 void claims_select(struct arena *a, const struct contract *c, struct token *t);
 
-/* Empty if t is NULL, or if the claim is absent, null or empty. Points into t. */
+/* Returns the claim's text, which points into t. It is empty if t is NULL, or if the claim is
+ * absent, null or empty. */
 struct span claim_text(const struct token *t, const char *name);
 
 #endif

@@ -18,7 +18,8 @@ const char *discovery_url(struct arena *a, const char *issuer, struct err *err)
 		str_ends(issuer, "/") ? "" : "/");
 }
 
-/* Messages quote it, so it must not have a line break. */
+/* Returns a member's text, or NULL unless it is printable. Messages quote it, so it must not
+ * contain a line break. */
 static const char *member_url(const struct json *configuration, const char *name)
 {
 	const char *text = json_get_str(configuration, name);

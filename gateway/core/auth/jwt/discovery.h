@@ -8,11 +8,13 @@
 struct arena;
 struct err;
 
-/* The URL of the issuer's configuration. NULL: the issuer is not a URL that can have one. */
+/* Returns the URL of the issuer's OpenID configuration, or NULL if the issuer is not a valid HTTP
+ * or HTTPS URL. */
 const char *discovery_url(struct arena *a, const char *issuer, struct err *err) MUST_CHECK;
 
-/* jwks_uri of that configuration, valid for jwks_url_parse. The configuration must name the same
- * issuer, and an https issuer must publish its keys by https. err is safe for a log. */
+/* Returns the configuration's jwks_uri, which jwks_url_parse will accept, or NULL on an error. The
+ * configuration must name the same issuer, and an https issuer must publish its keys by https. err
+ * is safe for a log. */
 const char *discovery_read(
 	struct arena *a, const char *issuer, struct span configuration, struct err *err) MUST_CHECK;
 
