@@ -11,12 +11,12 @@ struct arena;
 struct json;
 
 enum {
-	HOOK_MAX_HEADERS = 64,		/* that one request or response may have changed */
+	HOOK_MAX_HEADERS = 64,		/* changed headers per request or response */
 	HOOK_MAX_NAME = 128,		/* bytes of a header's name */
 	HOOK_MAX_VALUE = 8 * 1024,	/* bytes of a header's value, and of a query */
-	HOOK_MAX_VALUES = 16,		/* of one header */
-	HOOK_MAX_BODY = 64 * 1024,	/* of an answer */
-	HOOK_STEPS_PER_MS = 100 * 1000, /* what Lua does in about a millisecond */
+	HOOK_MAX_VALUES = 16,		/* values of one header */
+	HOOK_MAX_BODY = 64 * 1024,	/* bytes of a response that a script sends itself */
+	HOOK_STEPS_PER_MS = 100 * 1000, /* Lua runs about this many steps per millisecond */
 };
 
 enum hook_phase {
@@ -24,12 +24,12 @@ enum hook_phase {
 	HOOK_RESPONSE,
 };
 
-/* What a script sees. Texts that are empty are nil to it. */
+/* The data that a script can read. An empty string appears as nil in Lua. */
 struct hook_view {
 	struct span method;
 	struct span path; /* as the client sent it, without the query */
 	struct span query;
-	struct span client; /* its address */
+	struct span client; /* the client's IP address */
 	struct span id;
 	struct span api;
 	struct span version;
@@ -39,23 +39,25 @@ struct hook_view {
 	bool sandbox;
 	int status; /* of the response */
 
-	/* Of the request, or of the response: one that the run's phase is about. */
+	/* The body of the request or of the response, depending on the phase. */
 	struct span body;
-	size_t most_body;	 /* bytes of one that a script puts in its place */
-	const char *body_hidden; /* why scripts cannot read it; NULL: they can */
-	const char *body_fixed;	 /* why they cannot replace it; NULL: they can */
+	size_t most_body;	 /* the maximum size of a replacement body */
+	const char *body_hidden; /* why scripts cannot read the body, or NULL if they can */
+	const char *body_fixed;	 /* why scripts cannot replace the body, or NULL if they can */
 
-	/* By lower-case name, the first value; false when there is none, and for credentials. */
+	/* These look up the first value of a header by its lower-case name. They return false if
+	 * the header is absent or contains credentials. */
 	bool (*header)(void *arg, const char *name, struct span *ret);
 	bool (*response_header)(void *arg, const char *name, struct span *ret);
-	/* Of a verified token; NULL: there is none. Asked for when a script wants to know. */
+	/* Returns the claims of the verified token, or NULL if there is none. It is called only
+	 * when a script reads them. */
 	const struct json *(*claims)(void *arg);
-	/* Nobody but the gateway sets these. */
+	/* Returns whether only the gateway may set this header. */
 	bool (*is_reserved)(void *arg, const char *name);
 	void *arg;
 };
 
-/* A header with other values, or with none: removed. */
+/* The new values of a header. A header without values is removed. */
 struct hook_header {
 	const char *name; /* as the script wrote it */
 	const char *lower;
@@ -63,7 +65,7 @@ struct hook_header {
 	size_t n;
 };
 
-/* What scripts want, one after the other: a second one sees what the first one changed. */
+/* The changes that scripts have made so far. Each script sees the changes of those before it. */
 struct hook_changes {
 	struct hook_header *headers[HOOK_MAX_HEADERS]; /* of the request, or of the response */
 	size_t n_headers;
@@ -71,11 +73,11 @@ struct hook_changes {
 	struct span query;
 	bool has_body;
 	struct span body;
-	int status; /* of the response; 0: as it was */
+	int status; /* the new status of the response, or 0 if it is unchanged */
 
-	/* The request is answered by the gateway, and goes no further. */
+	/* A response that the gateway sends itself, instead of forwarding the request. */
 	struct {
-		int status; /* 0: it is not */
+		int status; /* 0 if the request is forwarded */
 		struct span body;
 		struct hook_header *headers[HOOK_MAX_HEADERS];
 		size_t n_headers;

@@ -14,7 +14,8 @@ enum {
 	MAX_TEXT = 1024 * 1024,
 };
 
-/* By name, inode, size and time: Kubernetes replaces files, others write into them. */
+/* Appends the file's name, inode, size and modification time, which reveal both a replaced file and
+ * one written in place. Returns whether the file is readable. */
 static bool add_file(struct str *s, const char *path)
 {
 	struct stat st;

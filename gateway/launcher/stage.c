@@ -17,7 +17,7 @@
 
 enum {
 	POLL_MS = 1000,
-	RETRY_MS = 15 * 1000, /* of a failed compilation: memory or disk may have been short */
+	RETRY_MS = 15 * 1000, /* a compilation may have failed for lack of memory or disk */
 	MAX_NAME = 64,
 };
 
@@ -34,7 +34,7 @@ enum stage_file {
 static const char *const file_names[STAGE_FILES] = { "conf", "revision", "candidate",
 	"candidate.revision", "documents.sha256", "new-issuers" };
 
-/* The files at one moment. NULL: missing or empty. */
+/* The contents of all files at one moment. A missing or empty file is NULL. */
 struct snapshot {
 	const char *texts[STAGE_FILES];
 };
@@ -42,7 +42,7 @@ struct snapshot {
 struct compiled {
 	struct arena *arena;
 	const char *inputs_sha256;
-	const char *dir; /* NULL: the run folder, whose contract nginx reads again at a reload */
+	const char *dir; /* NULL for the run folder, whose contract nginx rereads at a reload */
 	struct offered offered;
 };
 
@@ -51,9 +51,9 @@ struct stage {
 	struct file_version versions[STAGE_FILES];
 	const char *revisions_dir;
 	struct compiled *accepted;
-	struct compiled *candidate; /* NULL: none */
+	struct compiled *candidate; /* may be NULL */
 	uint64_t n_compiled;
-	int64_t retry_ms; /* 0: nothing has failed */
+	int64_t retry_ms; /* when to retry, or 0 if nothing has failed */
 };
 
 /* ---- the files ---- */
@@ -67,7 +67,8 @@ static bool files_have_changed(struct stage *g)
 	return has_changed;
 }
 
-/* The kubelet may replace all files between two reads. */
+/* Reads a consistent set of files. It starts over if the kubelet replaces them between two
+ * reads. */
 static struct snapshot snapshot_take(struct arena *a, struct stage *g)
 {
 	struct snapshot now;
@@ -110,7 +111,7 @@ static const char *inputs_sha256(struct arena *a, const struct inputs *in)
 	return sha256_hex(a, text, strlen(text));
 }
 
-/* It becomes the value of a header. */
+/* Checks a revision's name, which must be safe as the value of a header. */
 static bool name_check(const char *name, struct err *err)
 {
 	static const char letters[] =
@@ -122,7 +123,8 @@ static bool name_check(const char *name, struct err *err)
 		       name, MAX_NAME);
 }
 
-/* *ret_err is set if the result has an error. */
+/* Compiles a contract into dir. On failure, it sets both offered.error of the result and
+ * *ret_err. */
 static struct compiled *compiled_new(
 	const struct settings *s, const struct inputs *in, const char *dir, struct err *ret_err)
 {
@@ -150,7 +152,8 @@ static void compiled_free(struct compiled *c)
 	arena_free(c->arena);
 }
 
-/* A candidate that becomes the accepted stage keeps its contract, so workers have nothing to do. */
+/* Returns the contract for these inputs, and compiles it only if it is new. A candidate that
+ * becomes the accepted stage keeps its contract, so workers have nothing to do. */
 static struct compiled *compiled_ensure(const struct settings *s, const struct inputs *in)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
@@ -170,7 +173,8 @@ static struct compiled *compiled_ensure(const struct settings *s, const struct i
 
 /* ---- offering ---- */
 
-/* False: something has failed. */
+/* Compiles the accepted stage and the candidate, and writes the offer. Returns false if any step
+ * has failed. */
 static bool stage_offer(const struct settings *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

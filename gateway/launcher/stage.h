@@ -1,5 +1,6 @@
-/* The mounted stage: compiles the image's documents with it, at the start and after each change,
- * and offers the contracts to the workers. gateway/nginx/README.md lists its files. */
+/* Applies the stage: the API's settings, which are mounted into the pod. At the start and after
+ * each change, the launcher compiles the image's documents with the stage, and offers the resulting
+ * contracts to the workers. gateway/nginx/README.md lists the stage's files. */
 #ifndef GATEWAY_LAUNCHER_STAGE_H
 #define GATEWAY_LAUNCHER_STAGE_H
 
@@ -10,10 +11,12 @@ struct settings;
 /* Compiles the accepted stage, and calls run with settings for it. Returns an exit status. */
 int stage_compile_and_run(struct settings *s, int (*run)(struct settings *s));
 
-/* Before nginx starts: replaces the offer of an earlier gateway in the run folder. */
+/* Writes the first offer, replacing any that an earlier gateway left in the run folder. Call it
+ * before nginx starts. */
 void stage_start(const struct settings *s);
 
-/* Compiles and offers what has changed. Returns when to call it again; -1: never. */
+/* Compiles and offers the stage if it has changed. Returns the time of the next poll, or -1 if
+ * there is nothing to poll. */
 int64_t stage_poll(const struct settings *s, int64_t now_ms);
 
 #endif

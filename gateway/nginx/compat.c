@@ -195,7 +195,8 @@ static struct upstream_handlers *handlers_of(const ngx_http_request_t *r)
 	return ctx_state(ctx_get(r), FEATURE_COMPAT, sizeof(struct upstream_handlers), NULL);
 }
 
-/* nginx before 1.29 takes a 1xx for the final response. True: it was one, and is dropped. */
+/* Drops an interim (1xx) response, and returns whether there was one. nginx before 1.29 would take
+ * it for the final response. */
 static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *h)
 {
 	ngx_http_upstream_t *u = r->upstream;
@@ -217,8 +218,9 @@ static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *
 	return h->reinit_request(r) == NGX_OK;
 }
 
-/* Only after the status line, whose parser has pointers of its own. Complete headers have been
- * copied. The cache and its pipe rely on the configured size. */
+/* Enlarges the buffer for the response's headers. Call it only after the status line, whose parser
+ * keeps pointers of its own. Headers that are complete have been copied already. Caching and
+ * buffering are turned off, because they rely on the configured size. */
 static void head_buffer_grow(ngx_http_request_t *r, size_t bytes)
 {
 	ngx_buf_t *b = &r->upstream->buffer;
@@ -237,7 +239,8 @@ static void head_buffer_grow(ngx_http_request_t *r, size_t bytes)
 	r->upstream->cacheable = r->upstream->buffering = 0;
 }
 
-/* The proxy module replaces process_header after the status line, and again for a new attempt. */
+/* Wraps process_header. The wrapper reinstalls itself, because the proxy module replaces that
+ * handler after the status line, and again for a new attempt. */
 static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 {
 	struct upstream_handlers *h = handlers_of(r);
@@ -355,7 +358,7 @@ bool compat_http09_undo(ngx_http_request_t *r, ngx_uint_t version)
 
 void compat_server_header_hide(ngx_http_request_t *r)
 {
-	static ngx_table_elt_t none; /* hash 0: not sent */
+	static ngx_table_elt_t none; /* a header with hash 0 is not sent */
 
 	if (!r->headers_out.server)
 		r->headers_out.server = &none;

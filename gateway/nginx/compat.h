@@ -19,28 +19,32 @@ void compat_ticket_rotation_stop(SSL_CTX *tls);
 /* Replaces the handler with which nginx waits for a handshake or the next request. Returns it. */
 ngx_event_handler_pt compat_read_handler_swap(ngx_connection_t *c, ngx_event_handler_pt handler);
 
-ngx_connection_t *compat_client_connection(const ngx_http_request_t *r); /* not a stream's */
+/* Returns the client's real connection, not the fake one of an HTTP/2 stream. */
+ngx_connection_t *compat_client_connection(const ngx_http_request_t *r);
 bool compat_connection_is_idle(const ngx_connection_t *c, bool is_http2);
 void compat_http2_end_after_next_request(ngx_connection_t *c); /* with GOAWAY */
 
 /* ---- requests ---- */
 
-/* For a response with status 400. */
+/* Returns whether nginx's status 400 was caused by headers that are too large. */
 bool compat_headers_were_too_large(const ngx_http_request_t *r);
 
-/* The client gets no "100 Continue". False: it does not wait for one. */
+/* Keeps nginx from sending "100 Continue". Returns false if the client is not waiting for it. */
 bool compat_continue_suppress(ngx_http_request_t *r);
 
-/* An unread body of HTTP/1, if all of it has arrived with the headers. Otherwise it is empty. */
+/* Returns an unread HTTP/1 body if all of it arrived with the headers, and otherwise an empty
+ * span. */
 struct span compat_request_body_peek(const ngx_http_request_t *r);
 
-/* While a body is read unbuffered: removes the buffers that have arrived, and returns them. */
+/* Removes and returns the buffers that have arrived while a body is read unbuffered. */
 ngx_chain_t *compat_request_body_take(ngx_http_request_t *r);
 
-/* HTTP/1: if reading has failed in mid-body, the rest is dropped and the connection ends. */
+/* Makes nginx discard the rest of an HTTP/1 body and then close the connection, if reading has
+ * failed midway. */
 void compat_request_body_abandon(ngx_http_request_t *r);
 
-/* HTTP/1: after the response, a client that still sends loses its connection. */
+/* Makes nginx close an HTTP/1 connection after the response, even if the client is still
+ * sending. */
 void compat_request_lingering_skip(ngx_http_request_t *r);
 
 /* ---- what proxy_pass and grpc_pass send ---- */
@@ -48,38 +52,46 @@ void compat_request_lingering_skip(ngx_http_request_t *r);
 void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body);
 void compat_request_target_set(ngx_http_request_t *r, struct span target);
 
-/* Makes it another request, whose body has been read. The client's conditions and ranges end. */
+/* Replaces the method and target of a request whose body has been read, and drops the client's
+ * conditions and ranges. */
 void compat_request_line_set(ngx_http_request_t *r, enum method method, struct span target);
 
-/* A backend that switches protocols anyway is not followed. */
+/* Keeps nginx from upgrading the connection, even if the backend switches protocols. */
 void compat_request_upgrade_drop(ngx_http_request_t *r);
 
-/* From outside its own events. Closes its connection, or resets its HTTP/2 stream. */
+/* Closes the request's connection, or resets its HTTP/2 stream. Call it from outside the request's
+ * own event handlers. */
 void compat_request_terminate(ngx_http_request_t *r);
 
 /* ---- upstream ---- */
 
-/* From the balancer's init. Interim responses (1xx) are dropped. `accepts` sees each final header;
- * false makes nginx try the next peer, or respond with 502. When a head has filled its buffer,
- * `grows` gets that size and returns a larger one, or 0. Such a response is not cached. */
+/* Intercepts the backend's response headers. Call it when the balancer initialises the peer.
+ *
+ * Interim responses (1xx) are dropped. `accepts` sees each final header; if it returns false, nginx
+ * tries the next peer or responds with 502. When a header has filled its buffer, `grows` gets that
+ * size and returns a larger one, or 0. Such a response is not cached.
+ */
 void compat_upstream_intercept(ngx_http_request_t *r, bool (*accepts)(ngx_http_request_t *r),
 	size_t (*grows)(ngx_http_request_t *r, size_t bytes));
 
-/* A copy of the location's timeouts and retry conditions, for this request alone. */
+/* Gives the request its own copy of the location's timeouts and retry conditions, and returns
+ * it. */
 ngx_http_upstream_conf_t *compat_upstream_conf_copy(ngx_http_request_t *r, struct arena *a);
 
-/* Before an attempt. The first overrides the scheme of proxy_pass. The second evaluates target and
- * headers again. */
+/* Overrides the scheme of proxy_pass for the next attempt. */
 void compat_upstream_tls_set(ngx_http_request_t *r, bool is_tls);
+/* Evaluates the target and the headers again for the next attempt. */
 bool compat_upstream_request_rebuild(ngx_http_request_t *r);
 
-/* In a body filter: the buffers are the end of the backend's body, and their memory stays. */
+/* Returns whether the buffers in a body filter are the end of the backend's body, so that nginx
+ * will not overwrite them. */
 bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r);
 
-/* No buffer of nginx refers to the request's body any more. */
+/* Returns whether the request's body has been sent, so that no buffer of nginx refers to it. */
 bool compat_upstream_has_sent_body(const ngx_http_request_t *r);
 
-/* In a body filter: nginx reads no more of an unbuffered response, and closes its connection. */
+/* Makes nginx stop reading an unbuffered response and close its connection. Call it from a body
+ * filter. */
 void compat_upstream_abandon(ngx_http_request_t *r);
 
 /* `ended` is called when nginx has finalized the upstream. If the header was held back, it may call
@@ -91,11 +103,12 @@ void compat_upstream_header_unsend(ngx_http_request_t *r);
 
 /* ---- responses, in a header filter ---- */
 
-/* nginx takes a backend's bytes that are not HTTP for HTTP/0.9, and changes the request's version.
- * True: it did, and the version is restored. */
+/* nginx takes a backend's response that is not HTTP for HTTP/0.9, and changes the request's
+ * version. This restores the version, and returns whether it had changed. */
 bool compat_http09_undo(ngx_http_request_t *r, ngx_uint_t version);
 
-void compat_server_header_hide(ngx_http_request_t *r);	   /* nginx's own; a backend's passes */
+/* Hides nginx's own Server header, but not a backend's. */
+void compat_server_header_hide(ngx_http_request_t *r);
 void compat_location_keep_relative(ngx_http_request_t *r); /* nginx would add the pod's port */
 void compat_gzip_skip(ngx_http_request_t *r);		   /* as if the client did not accept it */
 
@@ -107,8 +120,8 @@ time_t compat_cache_stored_at(const ngx_http_request_t *r);
  * store. Returns false if the list is too long for a cache file. */
 bool compat_cache_set_vary(ngx_http_request_t *r, struct span names);
 
-/* Before nginx stores a response of that age: it is fresh until `latest` at most, and never served
- * stale. If it is not stored, it is passed on unbuffered. */
+/* Restricts how nginx caches a response of the given age: it expires at `latest` or earlier, and is
+ * never served stale. A response that is not stored is passed on unbuffered. */
 void compat_cache_restrict(ngx_http_request_t *r, bool may_store, time_t age, time_t latest);
 
 #endif

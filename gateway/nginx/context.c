@@ -4,7 +4,8 @@ enum {
 	SPARE_ARENAS = 64,
 };
 
-/* Arenas of finished requests, emptied, for the next ones. A worker has one thread. */
+/* The emptied arenas of finished requests, kept for reuse. Only the event loop uses them, so they
+ * need no lock. */
 static struct arena *spare[SPARE_ARENAS];
 static size_t n_spare;
 
@@ -13,7 +14,7 @@ static struct arena *arena_take(void)
 	return n_spare > 0 ? spare[--n_spare] : arena_new();
 }
 
-static void arena_give(struct arena *a)
+static void arena_recycle(struct arena *a)
 {
 	if (a && n_spare < SPARE_ARENAS) {
 		arena_reset(a);
@@ -29,14 +30,14 @@ void contexts_stop(struct apim *m UNUSED)
 		arena_free(spare[--n_spare]);
 }
 
-static void release(void *data)
+static void ctx_release(void *data)
 {
 	struct ctx *ctx = data;
 
 	if (ctx->is_waiting) {
 		ngx_queue_remove(&ctx->waiting); /* a macro of several statements */
 	}
-	arena_give(ctx->arena);
+	arena_recycle(ctx->arena);
 	ngx_queue_remove(&ctx->of_revision);
 }
 
@@ -44,8 +45,9 @@ struct ctx *ctx_get(const ngx_http_request_t *r)
 {
 	struct ctx *ctx = ngx_http_get_module_ctx(r, ngx_http_apim_module);
 
-	/* A named location or an error in a filter empties the place; the clean-up stays. */
-	return ctx || !r->pool ? ctx : pool_find(r->pool, release);
+	/* nginx clears module contexts for a named location or after an error in a filter, but the
+	 * pool's cleanup handler still points to ours. */
+	return ctx || !r->pool ? ctx : pool_find(r->pool, ctx_release);
 }
 
 struct ctx *ctx_ensure(ngx_http_request_t *r)
@@ -63,7 +65,7 @@ struct ctx *ctx_ensure(ngx_http_request_t *r)
 	ctx->apim = apim_root_of(r)->current;
 	ngx_queue_insert_tail(&ctx->apim->requests, &ctx->of_revision);
 	ctx->arena = arena_take();
-	cleanup->handler = release;
+	cleanup->handler = ctx_release;
 	cleanup->data = ctx;
 	ngx_http_set_ctx(r, ctx, ngx_http_apim_module);
 	return ctx;
@@ -111,7 +113,7 @@ void request_resume(void *waiting)
 
 void request_resume_all(ngx_queue_t *queue)
 {
-	ngx_queue_t resumed; /* apart, since a request may wait again */
+	ngx_queue_t resumed; /* a separate queue, since a request may wait again */
 
 	if (ngx_queue_empty(queue))
 		return;
@@ -122,7 +124,7 @@ void request_resume_all(ngx_queue_t *queue)
 		request_resume(ngx_queue_data(ngx_queue_head(&resumed), struct ctx, waiting));
 }
 
-/* splitmix64: ids have to differ, not to be secret. */
+/* The generator is splitmix64. Ids must be distinct, but need not be secret. */
 uint64_t request_random(void)
 {
 	static uint64_t state;

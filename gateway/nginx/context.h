@@ -13,31 +13,31 @@ struct ctx {
 
 	/* The request, as request.c finds it. */
 	struct span id;		   /* X-Request-ID; empty if nginx refused the request itself */
-	struct span client;	   /* its address */
+	struct span client;	   /* the client's IP address */
 	struct span forwarded_for; /* as it came; only if the contract has a response cache */
 	ngx_uint_t http_version;   /* of the client */
-	size_t head_bytes;	   /* in memory */
+	size_t head_bytes;	   /* the memory that the request line and headers take */
 	bool is_websocket;
 	bool is_grpc;
-	bool has_gzip_etag; /* in a condition; see compression.c */
+	bool has_gzip_etag; /* in If-Match or If-None-Match; see compression.c */
 
 	/* Results of its steps. */
 	struct verdict verdict;
-	struct mcp_exchange *mcp; /* NULL: the request is for no MCP endpoint */
+	struct mcp_exchange *mcp; /* NULL unless the request is for an MCP endpoint */
 	struct span body;	  /* when is_read */
 	bool is_read;
 	struct span hooked;		      /* a hash of what hooks send to the backend */
-	const struct contract_target *target; /* that is being tried */
-	ngx_str_t sent_target; /* the client's: r->unparsed_uri is the backend's then */
+	const struct contract_target *target; /* the backend that is being tried */
+	ngx_str_t sent_target; /* the client's target, once r->unparsed_uri holds the backend's */
 
 	/* What the response was, for log and metrics. */
 	enum refusal_id refusal;
 	int fault;
-	ngx_uint_t operation_status; /* before it became a result of MCP or gRPC; 0: it did not */
+	ngx_uint_t operation_status; /* the status before conversion to MCP or gRPC, or 0 */
 	const char *reason;
 	struct violations response_violations; /* that were only reported */
-	const char *ejected; /* the URL of a backend that it has caused to be ejected */
-	bool is_quiet;	     /* health and metrics */
+	const char *ejected; /* the URL of a backend that this request got ejected */
+	bool is_quiet;	     /* a request for health or metrics */
 
 	/* Where request.c and response.c are in their steps. */
 	size_t step;
@@ -53,11 +53,12 @@ struct ctx {
 	bool has_limit_headers;
 };
 
-struct ctx *ctx_get(const ngx_http_request_t *r); /* NULL when there is none */
-struct ctx *ctx_ensure(ngx_http_request_t *r);	  /* NULL when memory is short */
+struct ctx *ctx_get(const ngx_http_request_t *r); /* returns NULL if there is none yet */
+struct ctx *ctx_ensure(ngx_http_request_t *r);	  /* returns NULL if out of memory */
 void contexts_stop(struct apim *m);
 
-/* The request's revision. Do not keep the pointer beyond the request: keep its root. */
+/* Returns the revision that serves the request. It may be freed after the request, so keep only a
+ * pointer to its root. */
 static inline struct apim *apim_of(const ngx_http_request_t *r)
 {
 	const struct ctx *ctx = ngx_http_get_module_ctx(r, ngx_http_apim_module);
@@ -67,8 +68,8 @@ static inline struct apim *apim_of(const ngx_http_request_t *r)
 	return ctx ? ctx->apim : apim_root_of(r)->current;
 }
 
-/* A feature's state for this request. The first call makes it, zeroed. `end` is optional, and is
- * called with the ctx when the request has ended. */
+/* ctx_state returns a feature's state for this request. Its first call allocates and zeroes that
+ * state. `end` is optional, and is called with the ctx when the request has ended. */
 void *ctx_state_new(struct ctx *ctx, enum feature feature, size_t size, void (*end)(void *ctx));
 static inline void *ctx_state(
 	struct ctx *ctx, enum feature feature, size_t size, void (*end)(void *ctx))
@@ -77,8 +78,9 @@ static inline void *ctx_state(
 				      : ctx_state_new(ctx, feature, size, end);
 }
 
-/* The API whose error format and headers the response has; NULL: none. A request that matches no
- * API gets those that all APIs have in common. The key manager's endpoints and /health get none. */
+/* Returns the API whose error format and headers apply to the response, or NULL. A request that
+ * matches no API gets those that all APIs have in common. The key manager's endpoints and /health
+ * get none. */
 static inline const struct contract_api *ctx_response_api(const struct ctx *ctx)
 {
 	if (ctx->verdict.api)
@@ -89,11 +91,11 @@ static inline const struct contract_api *ctx_response_api(const struct ctx *ctx)
 }
 
 struct span request_target(const ngx_http_request_t *r);   /* as the client sent it */
-uint64_t request_upstream_ms(const ngx_http_request_t *r); /* all tries of the backend together */
-uint64_t request_random(void);				   /* differs, and is no secret */
+uint64_t request_upstream_ms(const ngx_http_request_t *r); /* the total of all attempts */
+uint64_t request_random(void);				   /* not suitable for secrets */
 
-/* The request pauses, in a queue or in none. When it is resumed it repeats its step. That may end
- * it, and other requests too. */
+/* Pauses the request, and adds it to `queue` unless that is NULL. Resuming it repeats its current
+ * step, which may finish this request and others too. */
 void request_wait(struct ctx *ctx, ngx_queue_t *queue);
 void request_resume(void *waiting);
 void request_resume_all(ngx_queue_t *queue);

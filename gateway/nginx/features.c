@@ -71,7 +71,8 @@ static const struct {
 	[FEATURE_USAGE] = { .configure = usage_configure, .stop = usage_stop },
 };
 
-/* The features with state for each revision. All others have the root's slot there. */
+/* The features that have separate state for each revision. For all others, a revision shares the
+ * root's state. */
 static const struct {
 	bool (*load)(struct apim *m, struct err *err);
 	void (*replace)(struct apim *m, struct apim *old);

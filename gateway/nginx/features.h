@@ -4,20 +4,22 @@
 
 #include "gateway/nginx/apim.h"
 
-/* In the master, at each start and reload, and for `nginx -t`. A failure has been logged. */
+/* Configures all features in the master process, at each start and reload and for `nginx -t`.
+ * Failures are logged. */
 bool features_configure(ngx_conf_t *cf, struct apim *m);
 
-/* In each worker, for the root. */
+/* These start and stop the features in each worker. m is the root. */
 bool features_start(struct apim *m, ngx_cycle_t *cycle);
 void features_stop(struct apim *m);
 
-/* For each revision. What a feature has loaded ends with the revision's arena. */
+/* Loads the features' state for a revision. The state is freed with the revision's arena. */
 bool features_load(struct apim *m, struct err *err);
 
-/* Just before m gets the new requests. The old revision must still finish its own. */
+/* Carries state over from the old revision, just before m starts to get new requests. The old
+ * revision must still be able to finish its own. */
 void features_replace(struct apim *m, struct apim *old);
 
-/* Before that, valid requests could be refused. */
+/* Returns whether all features are ready. Until then, valid requests could be refused. */
 bool features_are_ready(const struct apim *m);
 
 #endif

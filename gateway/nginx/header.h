@@ -1,43 +1,45 @@
-/* Which request headers reach the backend. */
+/* Finds, adds and filters the headers of a request. */
 #ifndef GATEWAY_NGINX_HEADER_H
 #define GATEWAY_NGINX_HEADER_H
 
 #include "gateway/core/http/header.h"
 #include "gateway/nginx/context.h"
 
-/* Value of the first header of that lower-case name; *ret_n counts all of them. */
+/* Finds the first header with this lower-case name, and counts all of them in *ret_n. */
 bool header_find(void *request, const char *name, struct span *ret, size_t *ret_n);
 
 void headers_collect(void *request, struct arena *a, struct pairs *ret);
 
-struct span header_list(ngx_http_request_t *r, struct arena *a, const char *name); /* all, as one */
+/* Returns the values of all headers with this name, joined into one list. */
+struct span header_list(ngx_http_request_t *r, struct arena *a, const char *name);
 
-/* In any case. */
+/* Compares a header's name, ignoring case. */
 static inline bool header_is(const ngx_table_elt_t *h, const char *name)
 {
 	return span_is_nocase(span_of_ngx(&h->key), name);
 }
 
-/* False when memory is short. header_add leaves out an empty value. */
+/* These append a header, and return false if out of memory. header_add skips an empty value. */
 bool header_push(ngx_list_t *list, const char *name, struct span value);
 bool header_add(ngx_list_t *list, const char *name, struct span value);
 bool headers_filter(
 	ngx_http_request_t *r, bool (*stays)(const void *arg, ngx_table_elt_t *h), const void *arg);
 
-/* Those that Connection names (RFC 9110, 7.6.1). */
+/* Removes the headers that Connection names (RFC 9110, section 7.6.1). */
 bool headers_drop_hop_by_hop(ngx_http_request_t *r, struct arena *a);
 
-/* All headers that a backend might take for this lower-case name become one of that name. */
+/* Merges all headers that a backend might take for this lower-case name into one header of that
+ * name. */
 bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name);
 
-/* Asked for as RFC 6455, section 4.1, says. */
+/* Returns whether the request is a WebSocket handshake (RFC 6455, section 4.1). */
 bool header_asks_for_websocket(ngx_http_request_t *r, struct arena *a);
 
-/* Whether the client's headers are within the contract's bound; credentials are not counted.
- * *ret_bytes is the memory of the whole head. */
+/* Returns whether the client's headers are within the contract's bound; credentials are not
+ * counted. *ret_bytes is the memory of the whole head. */
 bool headers_fit(ngx_http_request_t *r, const struct apim *m, size_t *ret_bytes);
 
-/* Names are compared as backends do: in any case, and with "_" for "-". */
+/* Compares names as backends do, ignoring case and treating "_" like "-". */
 static inline bool header_name_is(struct span name, const char *other)
 {
 	return name.n == strlen(other) && header_names_match(name, span_of(other));
@@ -47,7 +49,7 @@ bool header_name_is_listed(struct span name, struct span list);
 bool header_name_is_api_key(
 	struct span name, const struct apim *m, const struct contract_operation *op);
 
-/* Nobody but the gateway says it to backends; it proves who somebody is. */
+/* Returns whether only the gateway may send this header, because backends trust it. */
 bool header_is_reserved(const struct apim *m, struct span name);
 bool header_is_credential(const struct apim *m, const struct verdict *v, struct span name);
 

@@ -1,4 +1,4 @@
-/* /health, on every listener. */
+/* Serves /health on every listener. */
 #ifndef GATEWAY_NGINX_HEALTH_H
 #define GATEWAY_NGINX_HEALTH_H
 

@@ -16,7 +16,7 @@ static struct {
 } * used;
 static int used_fd; /* also for locks, which the kernel releases when a worker dies */
 
-/* Of this worker. */
+/* The state of this worker. */
 static size_t budget;
 static size_t n_workers;
 static size_t retired;
@@ -49,7 +49,7 @@ bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle)
 	budget = ((limit_mib - BASE_MIB) << 20) / 2;
 	n_workers = (size_t)core->worker_processes;
 	validation_slot = (off_t)(ngx_worker % ngx_max(limit_mib / LIMIT_MIB_PER_VALIDATION, 1));
-	pod_memory_stop(m); /* a worker that crashed had the same process slot */
+	pod_memory_stop(m); /* release what a crashed worker in this process slot had reserved */
 	return true;
 }
 
@@ -87,7 +87,8 @@ bool pod_memory_take(size_t n, size_t spare)
 	return true;
 }
 
-/* glibc keeps freed memory, which another worker could not use. */
+/* After a large drop the heap is trimmed, because glibc would keep the freed memory from the other
+ * workers. */
 void pod_memory_return(size_t n)
 {
 	const size_t own = used->by_process[ngx_process_slot] -= n;
@@ -104,8 +105,8 @@ size_t pod_memory_retired_max(void)
 	return budget / 2 / n_workers;
 }
 
-/* They exist already, so they may overdraw the budget. One huge revision must not stop all bodies.
- */
+/* These revisions exist already, so they may overdraw the budget. The amount is capped, so that one
+ * huge revision cannot block all bodies. */
 void pod_memory_retired_set(size_t n)
 {
 	n = ngx_min(n, pod_memory_retired_max());

@@ -15,16 +15,17 @@ void pod_memory_stop(struct apim *m);
 size_t pod_memory_budget(void);
 size_t pod_memory_used(void);
 
-/* Takes n bytes, if `spare` bytes remain free afterwards. */
+/* Reserves n bytes. Fails unless `spare` bytes would remain free. */
 bool pod_memory_take(size_t n, size_t spare);
-void pod_memory_return(size_t n); /* after they were freed */
+void pod_memory_return(size_t n); /* call it after freeing the bytes */
 
-/* The bytes that this worker's replaced revisions may take, and those that they take now. */
+/* Returns how many bytes this worker's replaced revisions may use. */
 size_t pod_memory_retired_max(void);
+/* Records how many bytes they use now. */
 void pod_memory_retired_set(size_t n);
 
-/* Around a large validation, in its thread. The pod runs one for each 128 MiB of its limit, and the
- * others block. */
+/* The validation thread holds this lock during a large validation. The pod runs one such validation
+ * per 128 MiB of its limit, and further ones block. */
 void pod_memory_validation_lock(void);
 void pod_memory_validation_unlock(void);
 

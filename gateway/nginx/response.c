@@ -20,14 +20,14 @@ static ngx_http_output_body_filter_pt next_body;
 
 /* ---- steps ---- */
 
-/* nginx would pass on a backend's bytes that are not HTTP. */
+/* Responds with 502 if the backend's response is not HTTP. nginx would pass it on. */
 static ngx_int_t http09_refuse(ngx_http_request_t *r, struct ctx *ctx)
 {
 	return ctx->target && compat_http09_undo(r, ctx->http_version) ? NGX_HTTP_BAD_GATEWAY
 								       : NGX_OK;
 }
 
-/* The cause of an error that nginx has raised. */
+/* Returns the cause of an error that nginx has raised. */
 static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	static const enum refusal_id by_status[] = { REFUSAL_NOT_FOUND, REFUSAL_METHOD_NOT_ALLOWED,
@@ -56,7 +56,7 @@ static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ct
 	return status < 500 ? REFUSAL_MALFORMED_REQUEST : REFUSAL_INTERNAL_ERROR;
 }
 
-/* nginx would answer its own errors with HTML. */
+/* Replaces nginx's HTML error pages with the gateway's faults. */
 static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 {
 	struct verdict *v;
@@ -138,7 +138,7 @@ static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *c
 	return span_of(r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ? "Retry-After" : "");
 }
 
-/* The gateway's headers replace the backend's: browsers refuse two. */
+/* Adds the CORS headers. They replace the backend's, because browsers reject duplicates. */
 static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct cors *c = &ctx->verdict.cors;
@@ -160,7 +160,8 @@ static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 	return ok ? NGX_OK : NGX_ERROR;
 }
 
-/* RFC 9745 and 8594. A backend's own header is about one resource, and so more exact. */
+/* Adds Deprecation (RFC 9745) and Sunset (RFC 8594). A backend's own header is kept, because it
+ * describes one resource and is more exact. */
 static ngx_int_t deprecation_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct contract_api *api = ctx->verdict.api;
@@ -180,7 +181,8 @@ static ngx_int_t deprecation_add(ngx_http_request_t *r, struct ctx *ctx)
 	return response_header_add(r, "Sunset", span_of(text)) ? NGX_OK : NGX_ERROR;
 }
 
-/* After the cache and the hooks, which see the backend's own headers. */
+/* Applies the API's rules for response headers. It runs after the cache and the hooks, which see
+ * the backend's own headers. */
 static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct contract_api *api = ctx_response_api(ctx);
@@ -197,7 +199,8 @@ static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
-/* The body of /health stays as it is: load balancers compare it. */
+/* Adds X-Apim-Revision. /health reports the revision only in this header, because load balancers
+ * compare its body. */
 static ngx_int_t revision_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct apim *m = apim_of(r);
@@ -214,20 +217,22 @@ static ngx_int_t server_hide(ngx_http_request_t *r, struct ctx *ctx UNUSED)
 	return NGX_OK;
 }
 
-/* While the gateway drains or a worker finishes, clients shall come back elsewhere. */
+/* Turns off keep-alive while the gateway drains or the worker exits, so that clients reconnect
+ * elsewhere. */
 static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 {
 	(void)ctx;
 	if (ngx_exiting || apim_is_draining(apim_of(r)))
 		r->keepalive = 0;
-	/* HTTP/2: the next request on the connection makes nginx say GOAWAY. Before a reload nobody
-	 * is sent away, only to come back to the old workers: drain.c does that when they end. */
+	/* On HTTP/2, the connection's next request triggers a GOAWAY. That is skipped before a
+	 * reload, when clients would only reconnect to the old workers; drain.c sends it when those
+	 * exit. */
 	if (r->stream && (ngx_exiting || apim_is_ending(apim_of(r))))
 		compat_http2_end_after_next_request(compat_client_connection(r));
 	return NGX_OK;
 }
 
-/* For a response that was held: the remaining steps, and all of its body. */
+/* Runs the remaining steps of a response that was held, and sends its whole body. */
 static ngx_int_t response_release(ngx_http_request_t *r, struct ctx *ctx, struct span body);
 
 static ngx_int_t buffer_begin(ngx_http_request_t *r, struct ctx *ctx)
@@ -240,7 +245,8 @@ enum scope {
 	BACKENDS, /* responses of backends, cached ones too */
 };
 
-/* A step returns NGX_OK to go on. A status comes back as an error and begins at the top. */
+/* A step returns NGX_OK to continue. If it returns an HTTP status, nginx makes an error response,
+ * which goes through the steps from the top. */
 static const struct {
 	ngx_int_t (*run)(ngx_http_request_t *r, struct ctx *ctx);
 	enum scope scope;
@@ -298,8 +304,8 @@ static ngx_int_t response_header_filter(ngx_http_request_t *r)
 
 /* ---- bodies ---- */
 
-/* nginx passes on a backend's last bytes, and then the end of the stream in a packet of its own.
- * They wait here for that end. Their memory stays, since nothing more is read into it. */
+/* Holds back a backend's last bytes until the end of the stream, which nginx would otherwise send
+ * in a separate packet. The bytes need no copy, since nothing more is read into their buffer. */
 static ngx_int_t tail_keep(struct ctx *ctx, ngx_chain_t *in)
 {
 	ngx_pool_t *pool = ctx->request->pool;
@@ -330,7 +336,7 @@ static ngx_int_t body_stream(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t
 		in = ctx->tail;
 		ctx->tail = NULL;
 	}
-	/* OpenSSL writes each record by itself. */
+	/* Cork the socket, because OpenSSL writes each TLS record separately. */
 	is_corked = client_is_tls(r) && ngx_buf_size(in->buf) > NGX_SSL_BUFSIZE &&
 		    ngx_tcp_nopush(r->connection->fd) == 0;
 	rc = next_body(r, in);

@@ -13,7 +13,7 @@ ngx_table_elt_t *response_header(const ngx_http_request_t *r, const char *name)
 	return NULL;
 }
 
-/* As nginx adds its own: nothing looks up these names, so they need no hash. */
+/* Nothing looks up response headers by hash, so any nonzero hash will do, as in nginx itself. */
 bool response_header_push(ngx_http_request_t *r, const char *name, struct span value)
 {
 	ngx_table_elt_t *h = ngx_list_push(&r->headers_out.headers);
@@ -25,7 +25,7 @@ bool response_header_push(ngx_http_request_t *r, const char *name, struct span v
 	return h != NULL;
 }
 
-/* nginx remembers where some headers are, and would send those all the same. */
+/* nginx keeps pointers to some headers, and would still send them unless those are cleared too. */
 void response_header_remove(ngx_http_headers_out_t *out, ngx_table_elt_t *h)
 {
 	h->hash = 0;
@@ -53,7 +53,7 @@ bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 
 	if (api && api->errors == ERRORS_PROBLEM && !ctx->is_grpc)
 		problem_convert(ctx->arena, v);
-	else if (r->headers_in.headers.part.elts) /* not before the request line is read */
+	else if (r->headers_in.headers.part.elts) /* the list exists only after the request line */
 		fault_negotiate(ctx->arena, header_list(r, ctx->arena, "accept"), v);
 	ctx->refusal = v->refusal;
 	ctx->fault = v->fault_code;

@@ -1,5 +1,5 @@
-/* What nginx.conf asks the module for: where proxy_pass goes, and what it says there. All are empty
- * before a decision. */
+/* The $apim_* variables that nginx.conf uses to forward a request, such as the Host of its backend
+ * and its cache key. They are all empty until the request has been decided. */
 #ifndef GATEWAY_NGINX_VARIABLE_H
 #define GATEWAY_NGINX_VARIABLE_H
 

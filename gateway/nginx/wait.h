@@ -4,11 +4,11 @@
 
 #include "gateway/nginx/context.h"
 
-/* For core_request.poll. */
+/* Implements core_request.poll. */
 bool wait_poll(void *request, struct wait *w);
 
-/* After VERDICT_WAIT. Returns what a step of request.c returns. The step is repeated when the
- * result is there. */
+/* Starts the wait of a VERDICT_WAIT. A step of request.c returns the result, and is repeated when
+ * the wait is over. */
 ngx_int_t wait_begin(struct ctx *ctx, const struct wait *w);
 
 #endif

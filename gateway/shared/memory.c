@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 enum {
-	SPINS = 100, /* the lock is held for less time than a sleep takes */
+	SPINS = 100, /* spin first, since the lock is held for less time than a sleep takes */
 };
 
 size_t counter_memory_bytes(size_t entries)

@@ -24,27 +24,28 @@ struct counter_memory {
 	_Atomic enum counter_quotas quotas;
 	bool is_changed;       /* since gateway-quotas last looked; under the lock */
 	atomic_bool is_loaded; /* the stored quotas are in the table, or there is no store */
-	atomic_bool
-		is_stored;   /* the last exchange with the store has succeeded, or none is needed */
-	atomic_bool is_full; /* it has left counters out */
+	/* Whether the last exchange with the store has succeeded, or none is needed. */
+	atomic_bool is_stored;
+	atomic_bool is_full; /* some counters did not fit into the store */
 	uint64_t table[];
 };
 
 size_t counter_memory_bytes(size_t entries);
 
-/* For zeroed memory. A second call only replaces the secret. */
+/* Initialises zeroed memory. A second call only replaces the secret. */
 void counter_memory_init(
 	struct counter_memory *m, size_t entries, const unsigned char secret[WINDOW_SECRET_BYTES]);
 
-/* The launcher's memfd, or -1. */
+/* Returns the launcher's memfd, or -1 if there is none. */
 int counter_memory_fd(void);
 
-/* Maps all of it until the process ends. NULL if it is still empty, or on failure. */
+/* Maps the whole memfd for the life of the process. Returns NULL if it is still empty, or on
+ * failure. */
 struct counter_memory *counter_memory_map(int fd);
 
 struct window_table *counter_memory_table(struct counter_memory *m);
 
-/* For struct core_counters. */
+/* These are the lock and unlock callbacks of struct core_counters. */
 void counter_memory_lock(void *memory);
 void counter_memory_unlock(void *memory);
 

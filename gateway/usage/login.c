@@ -10,7 +10,7 @@ enum {
 	MAX_FILE = 1024 * 1024,
 };
 
-/* Without the line's end that editors leave; NULL: there is no such file. */
+/* Returns the first line of a file without its line ending, or NULL if the file cannot be read. */
 static const char *word_read(struct arena *a, const char *folder, const char *name)
 {
 	struct err ignored;

@@ -4,8 +4,8 @@
 
 #include "lib/bus/bus.h"
 
-/* bus_new with the folder's files username, password and, for TLS, ca.crt. They can change, so call
- * it again after ERR_DENIED. subject: as in bus_options. */
+/* Calls bus_new with the credentials in the folder's files username, password and, for TLS, ca.crt.
+ * These files can change, so call it again after ERR_DENIED. For `subject`, see bus_options. */
 struct bus *login_open(
 	const char *url, const char *folder, const char *subject, struct err *err) MUST_CHECK;
 

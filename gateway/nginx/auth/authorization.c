@@ -13,15 +13,15 @@ enum {
 	LOG_EVERY_S = 10, /* while a service fails, each request would log the same line */
 };
 
-/* A worker has one for each API. */
+/* A worker's state for the authorization service of one API. */
 struct service {
 	time_t quiet_until_s;
 };
 
-/* Of a request. */
+/* One request's call to the authorization service. */
 struct inquiry {
-	struct span claims; /* that the result is for */
-	struct fetch *call; /* NULL: the result is there */
+	struct span claims; /* the claims that were sent */
+	struct fetch *call; /* NULL once the result has arrived */
 	ngx_msec_t started_ms;
 	struct authorization result;
 };
@@ -46,8 +46,8 @@ static void inquiry_cancel(void *ctx)
 
 /* ---- the request ---- */
 
-/* NULL: there is none. Credentials stay hidden, as from hooks: a token may be valid for other
- * teams' APIs, too. */
+/* Returns a header's value for the service, or NULL if it is absent. Credentials are hidden, as
+ * they are from hooks, because a token may be valid for other teams' APIs too. */
 static const char *header_text(const struct ctx *ctx, const char *name)
 {
 	const struct apim *m = apim_of(ctx->request);
@@ -113,7 +113,8 @@ static void inquiry_on_response(void *arg, const struct answer *response, const 
 	request_resume(ctx);
 }
 
-/* A repeated decision may find another caller: a token has expired, and an API key is valid. */
+/* The result is used only if the claims are unchanged. A repeated decision may identify another
+ * caller, for example if a token has expired and an API key is valid. */
 bool authorization_poll(struct ctx *ctx, struct wait *w)
 {
 	const struct inquiry *q = inquiry_of(ctx);
@@ -145,8 +146,8 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 		.arg = ctx,
 	};
 
-	/* Backends read repeated and misspelt headers differently, so they get what was approved.
-	 */
+	/* Backends differ in how they read repeated and misspelt headers. Join them, so that the
+	 * backend gets exactly what the service approves. */
 	for (size_t i = 0; i < service->headers.n; i++)
 		if (!headers_join(ctx->request, ctx->arena, service->headers.at[i]))
 			return NGX_HTTP_INTERNAL_SERVER_ERROR;
@@ -157,7 +158,7 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 	return NGX_AGAIN;
 }
 
-static bool header_stays(const void *authorization, ngx_table_elt_t *h)
+static bool header_is_kept(const void *authorization, ngx_table_elt_t *h)
 {
 	const struct authorization *result = authorization;
 
@@ -171,7 +172,7 @@ bool authorization_set_headers(struct ctx *ctx)
 {
 	const struct authorization *result = ctx->verdict.authorization;
 	ngx_http_request_t *r = ctx->request;
-	bool ok = result->n_headers == 0 || headers_filter(r, header_stays, result);
+	bool ok = result->n_headers == 0 || headers_filter(r, header_is_kept, result);
 
 	for (size_t i = 0; ok && i < result->n_headers; i++)
 		ok = header_add(&r->headers_in.headers, result->headers[i].name,

@@ -6,11 +6,11 @@
 
 bool authorization_load(struct apim *m, struct err *err);
 
-/* WAIT_AUTHORIZATION. */
+/* These implement WAIT_AUTHORIZATION. */
 bool authorization_poll(struct ctx *ctx, struct wait *w);
 ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w);
 
-/* Applies the headers of verdict.authorization to the request. False when memory is short. */
+/* Applies the headers of verdict.authorization to the request. Returns false if out of memory. */
 bool authorization_set_headers(struct ctx *ctx);
 
 #endif

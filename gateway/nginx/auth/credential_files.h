@@ -14,7 +14,8 @@ void credential_files_replace(struct apim *m, struct apim *old);
 /* Reads the files that have changed. */
 void credential_files_poll(struct apim *root);
 
-/* Fails if a file that the current revision does not need has never been valid. */
+/* Fails if m needs a file that the current revision does not, and that file has never been
+ * valid. */
 bool credential_files_check_added(const struct apim *m, struct err *err);
 
 /* Adds the revision's loaded files to two objects: the labels of schemes by name, and the hashes

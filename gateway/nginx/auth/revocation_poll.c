@@ -13,11 +13,12 @@
 #include "lib/base/str.h"
 
 enum {
-	START_MS = 10 * 1000, /* for which a gateway without a list is not ready */
+	START_MS = 10 * 1000, /* how long a gateway without a list delays its readiness */
 	START_RETRY_MS = 250,
-	FIRST_PATIENCE_MS = 2000,
-	LONGEST_PATIENCE_MS = 10 * 1000, /* a busy portal is not asked before it can answer */
-	MAX_BYTES = 4 * 1024 * 1024,	 /* the portal's list has no more */
+	FIRST_TIMEOUT_MS = 2000,
+	/* Failures double the timeout, to give a busy portal time. */
+	MAX_TIMEOUT_MS = 10 * 1000,
+	MAX_BYTES = 4 * 1024 * 1024, /* the maximum size of the portal's list */
 	MAX_ETAG = 200,
 	MAX_CAUSE = 200,
 };
@@ -26,18 +27,19 @@ struct live {
 	const char *url;
 	struct contract_target at;
 	const char *path;
-	X509_STORE *trust; /* NULL: what backends' certificates may lead to */
-	const char *file;  /* where the text is kept */
+	X509_STORE *trust; /* if NULL, the CAs of backends are used */
+	const char *file;  /* where the list is stored */
 
-	/* of the worker that asks */
+	/* Only the worker that polls uses the rest. */
 	struct apim *apim;
 	struct fetch *call; /* in progress */
 	ngx_event_t timer;
-	ngx_msec_t patience_ms;
+	ngx_msec_t timeout_ms;
 	ngx_msec_t started_ms;
-	char etag[MAX_ETAG + 1]; /* of the list in the file; "": no list yet */
-	struct stat written;	 /* that file: a worker of another configuration may replace it */
-	char cause[MAX_CAUSE];	 /* of the last failure, which is logged once; "": it answers */
+	char etag[MAX_ETAG + 1]; /* of the list in the file; empty if there is none yet */
+	/* The file as it was written. A worker of another configuration may replace it. */
+	struct stat written;
+	char cause[MAX_CAUSE]; /* the last failure, to log it only once; empty after a success */
 };
 
 static struct live *live_of(const struct apim *m)
@@ -47,7 +49,7 @@ static struct live *live_of(const struct apim *m)
 
 /* ---- configuration ---- */
 
-static const char *variable(const char *name)
+static const char *variable_get(const char *name)
 {
 	const char *text = getenv(name);
 
@@ -59,11 +61,11 @@ static void free_trust(void *store)
 	X509_STORE_free(store);
 }
 
-/* The portal's mistake must not keep gateways from starting: with a PORTAL_CA that cannot be read
- * they trust no portal. */
+/* Loads PORTAL_CA. If it is invalid, no certificate is trusted: a mistake of the portal must not
+ * keep gateways from starting. */
 static void set_trust(ngx_conf_t *cf, const struct apim *m, struct live *l)
 {
-	const char *ca = variable("PORTAL_CA");
+	const char *ca = variable_get("PORTAL_CA");
 
 	if (!ca)
 		return;
@@ -73,14 +75,14 @@ static void set_trust(ngx_conf_t *cf, const struct apim *m, struct live *l)
 			NGX_LOG_ERR, cf, 0, "PORTAL_CA contains no valid PEM certificate");
 		l->trust = X509_STORE_new();
 		if (!l->trust)
-			abort(); /* as arenas do */
+			abort(); /* out of memory */
 	}
 	arena_defer(m->arena, free_trust, l->trust);
 }
 
 bool revocation_poll_configure(ngx_conf_t *cf, struct apim *m)
 {
-	const char *url = variable("PORTAL_LIVE_URL");
+	const char *url = variable_get("PORTAL_LIVE_URL");
 	struct live *l;
 	struct err err;
 
@@ -121,7 +123,8 @@ static bool write_all(int fd, struct span text)
 	return true;
 }
 
-/* Under a name of its own first: workers of two configurations may write at the same time. */
+/* Replaces the file atomically. The temporary name contains the pid, because workers of two
+ * configurations may write at the same time. */
 static bool write_list(struct live *l, struct span text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -137,7 +140,7 @@ static bool write_list(struct live *l, struct span text)
 	return false;
 }
 
-static bool is_in_place(const struct live *l)
+static bool file_is_unchanged(const struct live *l)
 {
 	struct stat st;
 
@@ -170,7 +173,8 @@ static bool is_plain_text(const struct answer *answer)
 	       (type.n == n || type.at[n] == ';' || type.at[n] == ' ');
 }
 
-/* Other servers' texts must not replace the list: theirs rarely have an ETag. */
+/* Checks that the response looks like the portal's list, so that a page from another server cannot
+ * replace it. Such pages rarely have an ETag. */
 static bool check_list(const struct answer *answer, struct span *etag, struct err *err)
 {
 	struct span length;
@@ -188,7 +192,7 @@ static bool check_list(const struct answer *answer, struct span *etag, struct er
 	return true;
 }
 
-static bool take(struct live *l, const struct answer *answer, struct err *err)
+static bool list_store(struct live *l, const struct answer *answer, struct err *err)
 {
 	struct span etag = { "", 0 };
 
@@ -214,7 +218,7 @@ static bool list_exists(const struct live *l)
 static void note_success(struct live *l)
 {
 	metrics_live(l->apim)->answered_s = (ngx_atomic_t)ngx_time();
-	l->patience_ms = FIRST_PATIENCE_MS;
+	l->timeout_ms = FIRST_TIMEOUT_MS;
 	if (l->cause[0])
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
 			"portal \"%s\" is available again: its revocation list is up to date",
@@ -225,7 +229,7 @@ static void note_success(struct live *l)
 static void note_failure(struct live *l, const char *cause)
 {
 	(void)ngx_atomic_fetch_add(&metrics_live(l->apim)->failures, 1);
-	l->patience_ms = ngx_min(2 * l->patience_ms, LONGEST_PATIENCE_MS);
+	l->timeout_ms = ngx_min(2 * l->timeout_ms, MAX_TIMEOUT_MS);
 	if (strncmp(l->cause, cause, MAX_CAUSE - 1) == 0)
 		return;
 	(void)snprintf(l->cause, MAX_CAUSE, "%s", cause);
@@ -235,7 +239,7 @@ static void note_failure(struct live *l, const char *cause)
 			: "its tokens and API keys get 503 until its revocation list is fetched");
 }
 
-static void on_answer(void *arg, const struct answer *answer, const char *why)
+static void on_response(void *arg, const struct answer *answer, const char *why)
 {
 	struct live *l = arg;
 	struct err err;
@@ -243,7 +247,7 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 	l->call = NULL;
 	if (!answer)
 		note_failure(l, why);
-	else if (!take(l, answer, &err))
+	else if (!list_store(l, answer, &err))
 		note_failure(l, err.msg);
 	else
 		note_success(l);
@@ -253,7 +257,7 @@ static void on_answer(void *arg, const struct answer *answer, const char *why)
 	tick_schedule(&l->timer, revocation_poll_is_tried(l->apim) ? TICK_IDLE_MS : START_RETRY_MS);
 }
 
-static void ask(struct live *l)
+static void list_fetch(struct live *l)
 {
 	char headers[MAX_ETAG + 64] = "Accept: text/plain\r\n";
 	struct fetch_request call = {
@@ -263,8 +267,8 @@ static void ask(struct live *l)
 		.headers = headers,
 		.is_optional = true,
 		.max_bytes = MAX_BYTES,
-		.timeout_ms = l->patience_ms,
-		.done = on_answer,
+		.timeout_ms = l->timeout_ms,
+		.done = on_response,
 		.arg = l,
 	};
 
@@ -272,7 +276,7 @@ static void ask(struct live *l)
 		call.timeout_ms = ngx_min(call.timeout_ms,
 			START_MS + START_RETRY_MS -
 				ngx_min(ngx_current_msec - l->started_ms, START_MS));
-	if (!is_in_place(l))
+	if (!file_is_unchanged(l))
 		l->etag[0] = '\0';
 	if (l->etag[0])
 		(void)snprintf(headers, sizeof(headers),
@@ -283,13 +287,13 @@ static void ask(struct live *l)
 static void on_timer(ngx_event_t *ev)
 {
 	if (!ngx_exiting)
-		ask(ev->data);
+		list_fetch(ev->data);
 }
 
 /* ---- workers ---- */
 
-/* The text of an earlier run is as old as its file. */
-static time_t last_answer(const struct live *l)
+/* Returns when the list of an earlier run was written, or the current time if there is none. */
+static time_t last_response_s(const struct live *l)
 {
 	struct stat st;
 
@@ -305,11 +309,11 @@ bool revocation_poll_start(struct apim *m, ngx_cycle_t *cycle)
 	l->apim = m;
 	l->started_ms = ngx_current_msec;
 	if (metrics_live(m)->answered_s == 0)
-		metrics_live(m)->answered_s = (ngx_atomic_t)last_answer(l);
-	l->patience_ms = FIRST_PATIENCE_MS;
+		metrics_live(m)->answered_s = (ngx_atomic_t)last_response_s(l);
+	l->timeout_ms = FIRST_TIMEOUT_MS;
 	l->timer =
 		(ngx_event_t){ .handler = on_timer, .data = l, .log = cycle->log, .cancelable = 1 };
-	ask(l);
+	list_fetch(l);
 	return true;
 }
 

@@ -1,5 +1,5 @@
-/* A request's body as a whole, in memory, before the request is decided: for operations whose
- * bodies are validated, or whose hooks ask for them. All others are streamed. */
+/* Holds bodies in memory. A request's body is read in full before the decision if it is validated
+ * or a hook needs it. All other bodies are streamed. */
 #ifndef GATEWAY_NGINX_BODY_BODY_H
 #define GATEWAY_NGINX_BODY_BODY_H
 
@@ -13,28 +13,29 @@ struct body_buffer {
 	u_char *at;
 	size_t n;
 	size_t room;
-	struct body_block *block; /* NULL: it is empty, or the bytes are a hook's */
-	size_t final_bytes;	  /* the most that a request's body can grow to; 0: a response */
+	struct body_block *block; /* NULL if it is empty, or if a hook supplied the bytes */
+	size_t final_bytes;	  /* the maximum size of a request's body; 0 for a response */
 };
 
-/* In the access phase, for WAIT_BODY: reads all of the body, then the request goes on with
- * ctx->body. Reading pauses while memory is short, and ends with 503 if that lasts too long. */
+/* Implements WAIT_BODY: reads the whole body into ctx->body, and resumes the request. Reading
+ * pauses while memory is short, and ends with 503 if that lasts too long. */
 ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
 
-/* Takes what a chain holds, up to `most` bytes in all; false: *ret_status says why not. */
+/* Appends a chain's bytes to the buffer, up to `most` bytes in total. On failure, *ret_status is
+ * the HTTP status to respond with. */
 bool body_take(struct ctx *ctx, struct body_buffer *b, ngx_chain_t *in, size_t most,
 	ngx_uint_t *ret_status);
 
-/* Both return false if the client, or the pod, holds too much. The first counts bytes that are
- * kept elsewhere until the request ends. */
+/* body_hold accounts for n bytes that are kept elsewhere until the request ends, and body_append
+ * adds bytes to a buffer. Both fail if the client or the pod holds too much memory. */
 bool body_hold(struct ctx *ctx, size_t n);
 bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more);
 
-/* body_hold for the request's head, if it is large and not yet counted. */
+/* Calls body_hold for the request line and headers, if they are large and not yet counted. */
 bool body_hold_head(struct ctx *ctx);
 
-/* For the request's body: it grows only while its whole rest would fit. So one body can always be
- * completed, and bodies do not all wait for each other halfway. */
+/* Declares how large a request's body can become. The buffer then grows only while all of the rest
+ * would fit, so that half-read bodies cannot deadlock waiting for memory. */
 void body_expect(const struct ctx *ctx, struct body_buffer *b, size_t max_bytes);
 
 /* Frees the bytes before the request ends. No validation may be using them. */
@@ -43,15 +44,17 @@ void body_drop(struct body_buffer *b);
 /* A step of the response: frees the request's body, which cannot be sent again. */
 ngx_int_t body_drop_sent(ngx_http_request_t *r, struct ctx *ctx);
 
-/* NULL unless these bytes are the request's body as it was read. */
+/* Returns the block that holds these bytes, or NULL unless they are the request's body as it was
+ * read. */
 struct body_block *body_block_of(const struct ctx *ctx, struct span bytes);
 
 /* Keeps a complete body as long as the arena, which may outlive the request. */
 void body_block_share(struct body_block *block, struct arena *a);
 
-/* Other bytes, which live as long as the request. false: more than may be held. */
+/* Replaces the buffer's content with bytes that live as long as the request. Fails if that would
+ * hold too much memory. */
 bool body_replace(struct ctx *ctx, struct body_buffer *b, struct span by);
-/* The same for a request's body that was read: the backend gets it. */
+/* Replaces a request's body that has been read, so that the backend gets the new one. */
 bool body_change(ngx_http_request_t *r, struct ctx *ctx, struct span by);
 
 #endif

@@ -5,8 +5,9 @@
 #include "gateway/nginx/send.h"
 #include "lib/base/str.h"
 
-/* nginx turns the strong "v7" into W/"v7", which satisfies no If-Match. A backend's own weak tag
- * must come back as it is. So a tag that the gateway weakens gets this end, and is restored. */
+/* When nginx compresses, it turns the strong ETag "v7" into W/"v7", which satisfies no If-Match.
+ * The gateway marks such tags with this suffix, so that it can restore them and leave a backend's
+ * own weak tags unchanged. */
 #define MARK "-apim-gzip\""
 
 enum {
@@ -32,7 +33,8 @@ static struct span etags_restore(struct arena *a, struct span list)
 	return (struct span){ s.ptr, s.len };
 }
 
-/* Not If-Range: a range of the backend's bytes does not continue compressed ones. */
+/* If-Range is left alone, because a range of uncompressed bytes cannot continue a compressed
+ * download. */
 void compression_restore_etags(ngx_http_request_t *r, struct ctx *ctx)
 {
 	ngx_table_elt_t *const conditions[] = { r->headers_in.if_match,
@@ -48,7 +50,8 @@ void compression_restore_etags(ngx_http_request_t *r, struct ctx *ctx)
 	}
 }
 
-/* A 304 repeats the tag that the client has. */
+/* Returns whether gzip will compress the response. A 304 counts as compressed if the client's ETag
+ * was, because it must repeat that tag. */
 static bool response_is_gzipped(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const ngx_http_headers_out_t *out = &r->headers_out;
@@ -79,7 +82,8 @@ static bool response_lists(const ngx_http_request_t *r, const char *header, cons
 	return false;
 }
 
-/* A 304 has no type, and repeats the Vary of the response that it confirms. */
+/* Returns whether the response may be compressed. A 304 has no type, but must repeat the Vary of
+ * the response that it confirms. */
 static bool response_is_compressible(const ngx_http_request_t *r, const struct ctx *ctx)
 {
 	if (!ctx->verdict.api || !ctx->verdict.api->compresses || ctx->is_grpc)

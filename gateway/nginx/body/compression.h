@@ -7,10 +7,11 @@
 
 #include "gateway/nginx/context.h"
 
-/* A step of response.c. It adds Vary, or keeps the filter away. */
+/* A step of response.c. It adds Vary, or disables gzip for this response. */
 ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx);
 
-/* In the request's conditions, the ETags of compressed responses become the backend's again. */
+/* Converts the ETags of compressed responses in If-Match and If-None-Match back to the
+ * backend's. */
 void compression_restore_etags(ngx_http_request_t *r, struct ctx *ctx);
 
 #endif

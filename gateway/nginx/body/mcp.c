@@ -18,12 +18,13 @@ static ngx_http_output_body_filter_pt next_body;
 
 /* ---- the request ---- */
 
-static bool header_stays(const void *call, ngx_table_elt_t *h)
+static bool header_is_kept(const void *call, ngx_table_elt_t *h)
 {
 	return !mcp_call_drops_header(call, span_of_ngx(&h->key));
 }
 
-/* Backends expect one Cookie header. The client's cookies come first, and may have an API key. */
+/* Appends the tool's cookies to the Cookie header, of which backends expect only one. The client's
+ * cookies come first, and may have an API key. */
 static bool cookies_add(ngx_http_request_t *r, struct ctx *ctx, struct span cookies)
 {
 	header_foreach (h, &r->headers_in.headers)
@@ -40,7 +41,7 @@ static bool request_replace(ngx_http_request_t *r, struct ctx *ctx)
 	const struct mcp_call *call = &ctx->mcp->call;
 	const enum method method = ctx->mcp->tool->operation->method;
 
-	if (!headers_filter(r, header_stays, call) || !body_change(r, ctx, call->body))
+	if (!headers_filter(r, header_is_kept, call) || !body_change(r, ctx, call->body))
 		return false;
 	for (size_t i = 0; i < call->n_headers; i++)
 		if (!header_push(&r->headers_in.headers, call->headers[i].name,
@@ -52,7 +53,8 @@ static bool request_replace(ngx_http_request_t *r, struct ctx *ctx)
 	return call->cookies.n == 0 || cookies_add(r, ctx, call->cookies);
 }
 
-/* A list of tools is large, and a client may read it slowly. */
+/* The gateway's own response counts against the memory budget, because a list of tools is large and
+ * a client may read it slowly. */
 bool mcp_verdict_apply(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct verdict *v = &ctx->verdict;
@@ -69,7 +71,8 @@ static struct result *result_of(const struct ctx *ctx)
 	return ctx->features[FEATURE_MCP];
 }
 
-/* The client would take these for statements about the endpoint, or about the result. */
+/* Removes the operation's headers that the client would wrongly apply to the MCP response. Location
+ * and Retry-After are copied into the outcome. */
 static void headers_take(ngx_http_request_t *r, struct mcp_outcome *o)
 {
 	static const char names[] =
@@ -116,7 +119,8 @@ static ngx_int_t result_send(ngx_http_request_t *r, struct ctx *ctx, enum mcp_bo
 	return response_send_body(r, next_header(r), text, next_body);
 }
 
-/* nginx takes the header for sent, and would only cut the connection. */
+/* Sends an error result if the backend fails in the middle of its body. nginx believes that the
+ * header was sent, and would only close the connection. */
 static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 {
 	struct ctx *ctx = ctx_get(r);

@@ -5,10 +5,12 @@
 
 #include "gateway/nginx/context.h"
 
-/* Before response_init, so that these filters see what a REST client would get. */
+/* Installs the filters. Call it before response_init, so that they see what a REST client would
+ * get. */
 void mcp_init(void);
 
-/* After each decision with an exchange. Carries out VERDICT_TOOL_CALL. False: memory is short. */
+/* Applies the verdict about an MCP request, replacing the request for VERDICT_TOOL_CALL. Call it
+ * after each decision. Returns false if out of memory. */
 bool mcp_verdict_apply(ngx_http_request_t *r, struct ctx *ctx);
 
 #endif

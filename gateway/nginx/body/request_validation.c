@@ -7,20 +7,20 @@
 #include "gateway/nginx/client/timeslice.h"
 
 enum {
-	MAX_PIECE_BYTES = 8 * 1024, /* the costliest takes about one time slice */
+	MAX_PIECE_BYTES = 8 * 1024, /* the costliest piece takes about one time slice */
 };
 
 struct request_validation {
 	struct validation validation;
 
-	/* Of a streamed body. */
-	struct multipart *reader; /* NULL: the body is copied */
+	/* The rest is used only for a streamed body. */
+	struct multipart *reader; /* NULL if the body is copied instead */
 	struct body_buffer copy;
 	uint64_t spent_ns; /* on the event loop, for earlier pieces */
 	ngx_chain_t *held; /* buffers that wait for a slice, or for the result */
 	ngx_chain_t **held_end;
-	ngx_chain_t *unread; /* within held */
-	size_t offset;	     /* in its first buffer */
+	ngx_chain_t *unread; /* the first link of `held` that is not fully read */
+	size_t offset;	     /* the position in that link's buffer */
 	struct timeslice slice;
 	bool has_early_result; /* for the fields before the first file */
 	bool is_complete;
@@ -40,19 +40,21 @@ static void stream_resume(void *arg)
 	ngx_post_event(read, &ngx_posted_events);
 }
 
-/* A client that leaves, or that gets an early response, has not sent an invalid body. */
+/* Refunds the budget when the request ends without a refusal. A client that disconnects or gets an
+ * early response has not sent an invalid body. */
 static void stream_end(void *ctx)
 {
 	budget_finish(ctx, BUDGET_VALIDATION, 0);
 }
 
-/* A refusal costs one unit, and one more for each millisecond. */
+/* Charges the client for a refusal: one unit, plus one for each millisecond spent. */
 static void stream_charge(const struct request_validation *s)
 {
 	budget_finish(s->validation.ctx, BUDGET_VALIDATION, 1 + (int64_t)(s->spent_ns / 1000000));
 }
 
-/* Returns NGX_OK, or the status of the refusal, which response.c turns into the fault. */
+/* Records the result in the verdict. Returns NGX_OK, or the status of the refusal, which response.c
+ * turns into the fault. */
 static ngx_int_t stream_conclude(struct request_validation *s, struct body_result result)
 {
 	struct ctx *ctx = s->validation.ctx;
@@ -71,7 +73,8 @@ static ngx_int_t stream_conclude(struct request_validation *s, struct body_resul
 	return refusals[result.refusal].status;
 }
 
-/* The mode `report` refuses nothing, so the body passes unchecked. */
+/* Gives up for lack of memory, with 503. In the mode `report`, which refuses nothing, the body
+ * passes unchecked. */
 static ngx_int_t stream_lacks_memory(struct request_validation *s)
 {
 	s->is_concluded = s->is_abandoned = true;
@@ -96,7 +99,8 @@ static ngx_int_t piece_copy(struct request_validation *s, struct span piece, boo
 	return NGX_OK;
 }
 
-/* Spares the client the upload if a field before the first file is invalid. */
+/* Validates the fields before the first file, which spares the client the upload if one is
+ * invalid. */
 static ngx_int_t fields_check_early(struct request_validation *s, struct span form)
 {
 	struct body_check check = s->validation.check;
@@ -128,7 +132,8 @@ static ngx_int_t piece_parse(struct request_validation *s, struct span piece, bo
 		       : NGX_OK;
 }
 
-/* The reader also sees what follows the closing boundary. */
+/* Processes the next piece of the held buffers. That includes any bytes after a multipart body's
+ * closing boundary. */
 static ngx_int_t piece_read(struct request_validation *s)
 {
 	const uint64_t before_ns = budget_cpu_ns();
@@ -147,7 +152,8 @@ static ngx_int_t piece_read(struct request_validation *s)
 	return rc;
 }
 
-/* nginx reads no further from the client while its buffer is held. */
+/* Appends buffers to the held chain. nginx reads no more from the client while its buffer is
+ * held. */
 static bool pieces_hold(struct request_validation *s, ngx_pool_t *pool, ngx_chain_t *in)
 {
 	if (!s->held)
@@ -218,7 +224,7 @@ static void stream_begin(struct request_validation *s)
 		return;
 	s->reader = multipart_new(
 		v->ctx->arena, check->type, check->media, check->schema, BODY_MAX_BYTES);
-	check->format = MEDIA_FORM; /* as the reader writes it */
+	check->format = MEDIA_FORM; /* the reader converts the parts to a form */
 }
 
 /* ---- the wait ---- */

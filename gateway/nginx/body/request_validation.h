@@ -7,7 +7,7 @@
 
 #include "gateway/nginx/context.h"
 
-/* WAIT_VALIDATION. For a streamed body it only prepares the filter. */
+/* Implements WAIT_VALIDATION. For a streamed body it only prepares the filter. */
 bool request_validation_poll(struct ctx *ctx, struct wait *w);
 
 void request_validation_init(void); /* installs the filter */

@@ -13,10 +13,10 @@ enum {
 	MAX_JOB_MS = 60 * 1000,
 };
 
-/* The thread touches nothing but this. It shares or copies the body: the request may end meanwhile.
- */
+/* The running job, which is the only data that the thread touches. It shares or copies the body,
+ * because the request may end meanwhile. */
 static struct {
-	struct arena *arena; /* NULL: the thread is idle */
+	struct arena *arena; /* NULL while the thread is idle */
 	struct apim *apim;   /* held for its schemas */
 	struct body_check check;
 	struct span body;
@@ -32,7 +32,8 @@ static void busy_on_timeout(ngx_event_t *ev UNUSED)
 {
 }
 
-/* A worker that shuts down waits for timers, but not for threads. */
+/* The timer `busy` runs during a job, because an exiting worker waits for timers, but not for
+ * threads. */
 static ngx_connection_t no_connection = { .fd = (ngx_socket_t)-1 }; /* for nginx's debug log */
 static ngx_event_t busy = { .handler = busy_on_timeout, .data = &no_connection };
 
@@ -56,7 +57,8 @@ static void validation_dequeue(void *validation)
 	v->queue.next = NULL;
 }
 
-/* A refused request costs one unit, and one more for each millisecond. */
+/* Finishes a validation and settles its budget. A refused request costs one unit, plus one for each
+ * millisecond. */
 static void validation_end(struct validation *v, ngx_msec_t ms)
 {
 	v->is_done = true;
@@ -64,7 +66,8 @@ static void validation_end(struct validation *v, ngx_msec_t ms)
 		budget_finish(v->ctx, BUDGET_VALIDATION, v->result.refusal ? 1 + (int64_t)ms : 0);
 }
 
-/* The parsed body is freed here: for a large one that takes milliseconds. */
+/* Validates the job's body. The parsed value is freed in the thread too, since that can take
+ * milliseconds. */
 static void job_validate(void)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -112,25 +115,26 @@ static struct span span_copy(struct arena *a, struct span s)
 	return (struct span){ arena_dupn(a, s.n > 0 ? s.at : "", s.n), s.n };
 }
 
+/* If the thread is idle, starts a validation of the client whose last turn was longest ago. */
 static void job_start(void)
 {
 	static ngx_thread_task_t task = { .handler = job_run, .event.handler = job_on_done };
 	static uint64_t turns;
-	struct budget *least = NULL;
+	struct budget *next_client = NULL;
 
 	if (job.arena)
 		return;
 	for (ngx_queue_t *q = waiting.next; q != &waiting; q = q->next) {
 		struct validation *v = ngx_queue_data(q, struct validation, queue);
 
-		if (!least || v->budget->validation_turn < least->validation_turn) {
-			least = v->budget;
+		if (!next_client || v->budget->validation_turn < next_client->validation_turn) {
+			next_client = v->budget;
 			served = v;
 		}
 	}
-	if (!least)
+	if (!next_client)
 		return;
-	least->validation_turn = ++turns;
+	next_client->validation_turn = ++turns;
 	job.arena = arena_new();
 	job.apim = served->ctx->apim;
 	job.apim->n_holds++;
@@ -145,7 +149,8 @@ static void job_start(void)
 		abort(); /* its queue has room for one task */
 }
 
-/* Some schemas make small bodies costly, and so does compression. */
+/* Steps are limited and gzip is excluded, because a schema or compression can make even a small
+ * body costly. */
 bool validation_try_in_place(
 	struct arena *a, struct body_check check, struct span body, struct body_result *ret)
 {

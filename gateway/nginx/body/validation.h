@@ -1,5 +1,5 @@
-/* Where a validation runs (ADR 46): a small one in place, any other in the worker's one thread. The
- * thread serves the clients in turn. */
+/* Runs validations (ADR 46): small ones inline on the event loop, and all others in the worker's
+ * single validation thread, which serves clients in turn. */
 #ifndef GATEWAY_NGINX_BODY_VALIDATION_H
 #define GATEWAY_NGINX_BODY_VALIDATION_H
 
@@ -8,14 +8,15 @@
 
 struct body_block;
 
-/* It lives in the request's arena. The caller sets the first five members, and zeroes the rest. */
+/* One validation. It lives in the request's arena. The caller sets the first five members, and
+ * zeroes the rest. */
 struct validation {
 	struct ctx *ctx;
 	struct body_check check;
 	struct span body;
-	struct body_block *block; /* that has the body; NULL: the thread needs a copy */
-	void (*resume)(
-		void *ctx); /* the thread has finished; not called if the request has ended */
+	struct body_block *block; /* holds the body; if NULL, the thread gets a copy */
+	/* Called when the thread has finished, unless the request has ended in the meantime. */
+	void (*resume)(void *ctx);
 
 	struct body_result result;
 	bool is_done;
@@ -25,10 +26,11 @@ struct validation {
 
 bool validation_configure(ngx_conf_t *cf, struct apim *m);
 
-/* Starts it, once. True: the result is there. */
+/* Starts the validation unless it has already started. Returns true once the result is
+ * available. */
 bool validation_run(struct validation *v);
 
-/* False: the body is too large or costly for the event loop. */
+/* Validates a body inline. Returns false if it is too large or too costly for the event loop. */
 bool validation_try_in_place(
 	struct arena *a, struct body_check check, struct span body, struct body_result *ret);
 

@@ -6,9 +6,9 @@
 #include "gateway/nginx/telemetry/metrics.h"
 
 enum {
-	SLOTS = 16384,		     /* addresses that fall into one share its budget */
-	MAX_WAITING = 1024,	     /* for one bucket: they hold connections */
-	SAVED_US = 10 * 1000 * 1000, /* a full bucket holds the budget of this time */
+	SLOTS = 16384,		     /* addresses that hash to the same slot share a budget */
+	MAX_WAITING = 1024,	     /* per bucket, since waiting claims hold connections */
+	SAVED_US = 10 * 1000 * 1000, /* the burst size: an empty bucket fills in this time */
 	MAX_WAIT_US = 5 * 1000 * 1000,
 	TICK_MS = 10,
 };
@@ -22,7 +22,7 @@ static const int64_t per_second[BUDGET_KINDS] = {
 };
 
 static struct budget budgets[SLOTS];
-static ngx_queue_t claims = { &claims, &claims }; /* that wait, oldest first */
+static ngx_queue_t claims = { &claims, &claims }; /* waiting claims, oldest first */
 
 struct budget *budget_of(struct span address)
 {
@@ -71,7 +71,8 @@ void budget_cancel(struct budget_claim *c)
 	c->bucket->n_waiting--;
 }
 
-/* A request that goes on may end others, so each claim is taken from the head. */
+/* Retries each waiting claim. A resumed request may end others and remove their claims, so the loop
+ * always takes the head of the queue, up to a sentinel. */
 static void claims_on_tick(ngx_event_t *ev)
 {
 	static ngx_queue_t end;

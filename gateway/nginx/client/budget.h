@@ -1,6 +1,7 @@
-/* What one client address may cost a worker (ADR 46): a token bucket for each expensive step. The
- * step is paid before it runs and refunded if it succeeds, so only failures use up a budget. A
- * client without budget waits its turn, and is denied after some seconds. */
+/* Limits the work that one client address can cause in a worker (ADR 46), with a token bucket for
+ * each expensive step. The step is paid before it runs and refunded if it succeeds, so only
+ * failures use up a budget. A client without budget waits its turn, and is denied after some
+ * seconds. */
 #ifndef GATEWAY_NGINX_CLIENT_BUDGET_H
 #define GATEWAY_NGINX_CLIENT_BUDGET_H
 
@@ -14,8 +15,8 @@ struct budget {
 	} buckets[BUDGET_KINDS];
 	size_t uploaded;	  /* body.c: bytes of request bodies */
 	size_t held;		  /* body.c: all other bytes */
-	uint64_t validation_turn; /* validation.c: its last one */
-	uint64_t last_slice;	  /* timeslice.c */
+	uint64_t validation_turn; /* validation.c: when this client was last served */
+	uint64_t last_slice;	  /* timeslice.c: when it last got a slice */
 };
 
 enum claim_state {
@@ -26,34 +27,36 @@ enum claim_state {
 	CLAIM_SETTLED,
 };
 
-/* One payment; zeroed at first. */
+/* One payment from a bucket. It must start out zeroed. */
 struct budget_claim {
 	enum claim_state state;
 	struct bucket *bucket;
 	int64_t price_us;
 	int64_t deadline_us;
 	ngx_queue_t queue;
-	void (*resume)(void *arg); /* the caller's: the wait is over */
+	void (*resume)(void *arg); /* set by the caller; called when the wait is over */
 	void *arg;
 };
 
-/* An IPv6 network of 64 bits counts as one address. */
+/* Returns the budget of an address. An IPv6 /64 counts as one address. */
 struct budget *budget_of(struct span address);
 
-/* True: the step may run. Pays only once for a claim. */
+/* Pays for a step, at most once per claim. Returns true if the step may run. Otherwise the claim is
+ * waiting or denied. */
 bool budget_claim(
 	const struct apim *m, struct span address, enum budget_kind kind, struct budget_claim *c);
 
-/* A paid step took longer than usual: it costs so many times its price more. */
+/* Charges a paid claim `units` times its price in addition, for a step that took longer than
+ * usual. */
 void budget_raise(struct budget_claim *c, int64_t units);
-uint64_t budget_cpu_ns(void); /* of this thread */
+uint64_t budget_cpu_ns(void); /* the CPU time of the calling thread */
 
-/* The final cost of a paid claim, in units of its price: 0 refunds it. */
+/* Sets the final cost of a paid claim, as a multiple of its price. 0 refunds it. */
 void budget_settle(struct budget_claim *c, int64_t units);
 void budget_cancel(struct budget_claim *c);
 
-/* The same for a request, which has one claim of each kind. After false, budget_wait pauses the
- * request, or refuses it if it has waited too long. */
+/* These manage the claims of a request, which has one of each kind. If budget_spend returns false,
+ * call budget_wait, which keeps the request paused or refuses it if the claim was denied. */
 bool budget_spend(struct ctx *ctx, enum budget_kind kind);
 ngx_int_t budget_wait(struct ctx *ctx, const struct wait *w);
 void budget_finish(struct ctx *ctx, enum budget_kind kind, int64_t units);

@@ -4,7 +4,7 @@
 
 enum budget_kind {
 	BUDGET_HANDSHAKE,
-	BUDGET_LOGIN, /* credentials that no cache knows */
+	BUDGET_LOGIN, /* checking credentials that are not cached */
 	BUDGET_VALIDATION,
 	BUDGET_REFUSAL, /* any 4xx of the gateway's own */
 	BUDGET_HOOK,

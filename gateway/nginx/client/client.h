@@ -1,6 +1,8 @@
-/* A client's connection: its address, its handshake, and what TLS found out. Its certificate is
- * asked for, never insisted on: an API that needs none is served all the same, and one that does
- * answers as the contract says. */
+/* A client's connection: its address, its TLS handshake and its certificate.
+ *
+ * The handshake requests a client certificate but never requires one. An API that needs none is
+ * served regardless, and one that needs it refuses the request as its contract specifies.
+ */
 #ifndef GATEWAY_NGINX_CLIENT_CLIENT_H
 #define GATEWAY_NGINX_CLIENT_CLIENT_H
 
@@ -9,7 +11,7 @@
 bool client_start(struct apim *m, ngx_cycle_t *cycle);
 struct span client_address(ngx_http_request_t *r, struct arena *a);
 
-/* A request was let in, so its connection's handshake was not wasted. */
+/* Refunds the budget for the connection's handshake, once one of its requests has been admitted. */
 void client_refund_handshake(const ngx_http_request_t *r);
 
 bool client_is_tls(const ngx_http_request_t *r);

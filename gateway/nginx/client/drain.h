@@ -1,14 +1,13 @@
-/* A reload closes no connection under a client's hands.
+/* Keeps a reload from closing a connection that a client is about to use.
  *
- * Told to finish, an nginx worker closes its idle connections at once, and a client that sends its
- * next request just then sees it fail. (Over HTTP/2 there is a GOAWAY that says which requests may
- * be sent again, and clients that do not.) Here such a connection is spared for a few seconds: the
- * request in flight is answered and ends the connection (response.c says so in the answer; over
- * HTTP/2 a GOAWAY goes before it); without one it is closed then. When the launcher drains, clients
- * had that time already.
+ * An exiting nginx worker closes its idle connections at once, so a request that is sent just then
+ * fails. HTTP/2 has GOAWAY for this, but not all clients retry. Here such a connection is kept for
+ * a few seconds. A request that arrives in that time is served, and its response ends the
+ * connection (see response.c). Otherwise the connection is then closed. No such delay is needed
+ * when the launcher drains, because clients have already had that time.
  *
- * nginx has no hook for this: an event that runs right after it made a connection idle puts our
- * read handler before nginx' own.
+ * nginx has no hook for this. An event that runs right after a connection becomes idle puts our
+ * read handler in front of nginx's.
  */
 #ifndef GATEWAY_NGINX_CLIENT_DRAIN_H
 #define GATEWAY_NGINX_CLIENT_DRAIN_H

@@ -8,7 +8,7 @@ enum {
 };
 
 static ngx_queue_t waiting = { &waiting, &waiting };
-static struct timeslice *holder; /* has waited for the current slice */
+static struct timeslice *holder; /* the waiter that was granted the current slice */
 static uint64_t spent_ns;
 
 static void slice_begin(ngx_event_t *ev);
@@ -36,6 +36,7 @@ static void timeslice_leave(void *timeslice)
 	t->queue.next = NULL;
 }
 
+/* Grants a new slice to the waiting client whose last slice was longest ago. */
 static void slice_begin(ngx_event_t *ev)
 {
 	static uint64_t slices;

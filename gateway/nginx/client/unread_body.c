@@ -30,7 +30,8 @@ static ssize_t recv_in_slices(ngx_connection_t *c, u_char *buffer, size_t size)
 	return n;
 }
 
-/* Pausing has hidden data of the socket, which may be the next request. */
+/* Restores nginx's recv. The socket is marked as readable, because pausing may have hidden data
+ * such as the next request. */
 static void recv_restore(void *unread)
 {
 	struct unread_body *u = unread;
@@ -58,13 +59,14 @@ static void reading_resume(void *arg)
 	ngx_post_event(c->read, &ngx_posted_events);
 }
 
-/* Posted, because nginx sets c->recv anew when it ends TLS after the response. */
+/* Starts slicing. It runs as a posted event, because nginx resets c->recv when it shuts down TLS
+ * after the response. */
 static void slicing_begin(ngx_event_t *ev)
 {
 	reading_resume(ev->data);
 }
 
-/* HTTP/2 resets the stream instead. */
+/* This is needed only for HTTP/1. With HTTP/2, nginx resets the stream. */
 ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx)
 {
 	ngx_pool_cleanup_t *cleanup;
@@ -72,7 +74,7 @@ ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (r->stream)
 		return NGX_OK;
-	if (!body_hold_head(ctx)) /* it stays in memory while the client sends */
+	if (!body_hold_head(ctx)) /* the headers remain in memory while the client sends */
 		compat_request_lingering_skip(r);
 	compat_request_body_abandon(r);
 	if (!(r->reading_body || r->discard_body) || pool_find(r->pool, recv_restore))

@@ -78,7 +78,8 @@ static void on_handshake(ngx_connection_t *peer)
 		connector_succeed(c);
 		return;
 	}
-	/* A session has the certificate of its first handshake, and some servers fail on one. */
+	/* Retry this address without the session. A session keeps the certificate of its first
+	 * handshake, and some servers fail when offered one. */
 	if (c->session) {
 		c->session = NULL;
 		c->n_tried--;
@@ -86,8 +87,9 @@ static void on_handshake(ngx_connection_t *peer)
 	address_failed(c, why);
 }
 
-/* OpenSSL checks the certificate during the handshake, which goes on whatever the result is:
- * connection_distrust reads it before anything is sent, and can name the reason. */
+/* Sets up SNI and verification. OpenSSL checks the certificate during the handshake, which goes on
+ * whatever the result is: connection_distrust reads it before anything is sent, and can name the
+ * reason. */
 static bool set_checks(const struct connector *c, SSL *ssl)
 {
 	X509_STORE *trust = c->to.trust ? c->to.trust : trust_default_store(c->apim);
@@ -124,7 +126,8 @@ static void start_tls(struct connector *c, ngx_connection_t *peer)
 
 /* ---- a tunnel through a proxy ---- */
 
-/* Nothing follows the response, because the client speaks first in TLS. */
+/* Reads the proxy's response to CONNECT. No bytes can follow it, because in TLS the client sends
+ * first. */
 static void tunnel_on_event(ngx_event_t *ev)
 {
 	ngx_connection_t *peer = ev->data;
@@ -157,7 +160,7 @@ static void tunnel_open(struct connector *c, ngx_connection_t *peer)
 
 	str_init(&c->proxy_response, c->arena, MAX_PROXY_RESPONSE);
 	peer->read->handler = peer->write->handler = tunnel_on_event;
-	/* The buffer of a new socket takes all of it. */
+	/* A new socket's buffer has room for the whole request. */
 	if (peer->send(peer, (u_char *)request, strlen(request)) == (ssize_t)strlen(request))
 		tunnel_on_event(peer->read);
 	else
@@ -174,7 +177,7 @@ static const char *no_connection(const struct connector *c, ngx_err_t code)
 	return arena_printf(c->arena, "connection failed: %.*s", (int)n, (const char *)text);
 }
 
-/* 0: it is connected. */
+/* Returns the socket's pending error, or 0 if it is connected. */
 static ngx_err_t error_of(const ngx_connection_t *peer)
 {
 	int code = 0;
@@ -223,9 +226,9 @@ static void address_try_next(struct connector *c)
 	peer->data = c;
 	peer->pool = ngx_create_pool(POOL_BYTES, ngx_cycle->log);
 	if (!peer->pool)
-		abort(); /* as arenas do */
+		abort(); /* out of memory */
 	(void)ngx_tcp_nodelay(peer);
-	peer->read->handler = on_connected; /* a refusal may come as either */
+	peer->read->handler = on_connected; /* a refusal may arrive as a read or a write event */
 	peer->write->handler = on_connected;
 	if (rc == NGX_OK)
 		on_connected(peer->write);

@@ -15,8 +15,8 @@ struct connection_to {
 	const struct contract_target *target; /* scheme, host and port */
 	EVP_PKEY *const *keys;
 	size_t n_keys;
-	X509_STORE *trust;		 /* NULL: the CAs of backends */
-	const struct https_proxy *proxy; /* NULL: connect directly */
+	X509_STORE *trust;		 /* if NULL, the CAs of backends are used */
+	const struct https_proxy *proxy; /* NULL for a direct connection */
 };
 
 struct connector {
@@ -24,10 +24,10 @@ struct connector {
 	const struct apim *apim;
 	struct arena *arena;
 	struct connection_to to;
-	SSL_SESSION *session; /* to resume; optional. Set to NULL if the handshake fails with it */
+	SSL_SESSION *session; /* an optional session to resume; cleared if that handshake fails */
 
-	/* Called once, maybe before connector_start returns. Either the connection is the callee's,
-	 * or `why` has the cause for a log. */
+	/* Called once, possibly before connector_start returns. On success it takes ownership of
+	 * the connection. On failure c is NULL, and `why` is the cause, for a log. */
 	void (*done)(void *arg, ngx_connection_t *c, const char *why);
 	void *arg;
 
@@ -41,9 +41,9 @@ struct connector {
 };
 
 void connector_start(struct connector *c);
-void connector_cancel(struct connector *c); /* also if it is zeroed, or done */
+void connector_cancel(struct connector *c); /* safe if c is zeroed or has finished */
 
-/* Why the server of an open connection is not the one that `to` trusts; NULL: it is. */
+/* Returns why the server of an open connection is not trusted under `to`, or NULL if it is. */
 const char *connection_distrust(
 	struct arena *a, const ngx_connection_t *c, const struct connection_to *to);
 

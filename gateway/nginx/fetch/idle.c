@@ -7,7 +7,7 @@ enum {
 
 /* Lives in the connection's memory pool. */
 struct idle {
-	ngx_queue_t queue; /* first, so that a link is its struct */
+	ngx_queue_t queue; /* must be first, because links are cast to this struct */
 	ngx_connection_t *connection;
 	struct idle_pool *pool;
 	struct remote remote;
@@ -81,12 +81,12 @@ static bool connection_is_reusable(ngx_connection_t *c)
 	       ngx_handle_read_event(c->read, 0) == NGX_OK;
 }
 
-/* Only its address counts: pool_find finds the struct by it. */
+/* Does nothing. Its address is the key by which pool_find finds the struct idle. */
 static void idle_on_cleanup(void *idle UNUSED)
 {
 }
 
-/* Made once for each connection. NULL: memory is short. */
+/* Returns the connection's struct idle, creating it on first use, or NULL if out of memory. */
 static struct idle *idle_of(
 	ngx_connection_t *c, struct idle_pool *pool, const struct remote *remote)
 {

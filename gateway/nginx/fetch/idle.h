@@ -21,15 +21,16 @@ struct remote {
 
 void idle_init(struct idle_pool *pool, ngx_msec_t timeout_ms);
 
-/* c has its own memory pool, and has completed a response. False: it cannot be kept, and stays the
- * caller's. remote is optional. */
+/* Adds a connection that has completed a response, and that has its own memory pool. Returns false
+ * if it cannot be reused, in which case the caller still owns it. `remote` is optional. */
 bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *remote);
 
-/* NULL: there is none. The caller sets its data and handlers. With a remote, only a connection to
- * its address is taken, and its text is filled. */
+/* Takes an idle connection, or returns NULL if there is none. The caller sets its data and
+ * handlers. If `remote` is given, the connection must lead to its address, and its text is filled
+ * in. */
 ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *remote);
 
-/* Closes the connections to all other addresses. With n 0, closes all. */
+/* Closes the connections whose address is not in the list. An empty list closes all. */
 void idle_prune(struct idle_pool *pool, const struct address *addresses, size_t n);
 
 /* Closes a connection to a server, and frees its memory pool. Accepts NULL. */

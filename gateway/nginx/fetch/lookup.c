@@ -11,7 +11,7 @@ enum {
 struct lookup_config {
 	struct resolv resolv;
 	const char *hosts_text;
-	ngx_resolver_t *resolver; /* NULL: no name server */
+	ngx_resolver_t *resolver; /* NULL if there is no name server */
 };
 
 static void name_ask(struct lookup *l);
@@ -115,7 +115,8 @@ static void name_ask(struct lookup *l)
 		l->running->handler = name_on_answer;
 		l->running->data = l;
 		l->running->timeout = l->timeout_ms;
-		if (ngx_resolve_name(l->running) == NGX_OK) /* else it is freed */
+		/* On failure, nginx frees the context. */
+		if (ngx_resolve_name(l->running) == NGX_OK)
 			return;
 	}
 	l->running = NULL;

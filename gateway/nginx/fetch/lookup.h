@@ -1,5 +1,5 @@
-/* The addresses of a host: a literal, the hosts file, or DNS name by name through the search list.
- */
+/* Resolves a host: as an IP literal, from the hosts file, or by DNS, trying each name of the search
+ * list. */
 #ifndef GATEWAY_NGINX_FETCH_LOOKUP_H
 #define GATEWAY_NGINX_FETCH_LOOKUP_H
 
@@ -23,7 +23,8 @@ struct lookup_result {
 };
 
 struct lookup {
-	/* The caller's. done may be called before lookup_start returns, and may free the lookup. */
+	/* The caller sets these. `done` may be called before lookup_start returns, and may free the
+	 * lookup. */
 	void (*done)(void *arg, const struct lookup_result *result);
 	void *arg;
 	ngx_msec_t timeout_ms; /* for each name */
@@ -33,7 +34,7 @@ struct lookup {
 	bool is_literal;
 	const char **known;
 	const char **names;
-	size_t asked; /* the name that answered last is asked first */
+	size_t asked; /* an index into names; the last successful one is tried first */
 	ngx_int_t failure;
 	ngx_resolver_t *resolver;
 	ngx_resolver_ctx_t *running;

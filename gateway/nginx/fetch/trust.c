@@ -46,7 +46,7 @@ X509_STORE *trust_store_new(const char *pem)
 {
 	X509_STORE *store = X509_STORE_new();
 
-	/* A certificate that is trusted itself need not be an authority's. */
+	/* Allow a trusted certificate that is not a root CA. */
 	if (store && store_add(store, pem) &&
 		sk_X509_OBJECT_num(X509_STORE_get0_objects(store)) > 0 &&
 		X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN) == 1)
@@ -178,7 +178,7 @@ bool trust_load(struct apim *m, struct err *err)
 	return trust_make(m, ngx_cycle->log, err);
 }
 
-/* NULL: the key manager's credentials are not loaded yet. */
+/* Returns the credentials of the target's key manager, or NULL if they are not loaded yet. */
 static const struct credential_set *credentials_of(
 	const struct apim *m, const struct contract_target *t)
 {
@@ -188,7 +188,7 @@ static const struct credential_set *credentials_of(
 	return all && all->sets[i].is_loaded ? &all->sets[i] : NULL;
 }
 
-/* Keys vouch instead of authorities. */
+/* An OpenSSL verify callback that checks the certificate against pinned keys instead of CAs. */
 static int chain_is_by_key(int preverified, X509_STORE_CTX *chain)
 {
 	SSL *ssl = X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx());
@@ -220,7 +220,7 @@ bool trust_expect_target(
 	SSL_set_verify(ssl, SSL_VERIFY_PEER, set && set->n_keys > 0 ? chain_is_by_key : NULL);
 	if (t->key_manager)
 		return set && (set->n_keys > 0 || trust_expect_name(ssl, host));
-	/* A certificate that is trusted itself need not be an authority's. */
+	/* Allow a trusted certificate that is not a root CA. */
 	(void)X509_VERIFY_PARAM_set_flags(SSL_get0_param(ssl), X509_V_FLAG_PARTIAL_CHAIN);
 	return !m->contract->verify_hostname || trust_expect_name(ssl, host);
 }

@@ -1,6 +1,8 @@
-/* The counters of rate limits: one zone for all workers, kept over a reload.
+/* The counters of rate limits, in one shared memory zone that all workers use and that survives a
+ * reload.
  *
- * The lock (memory.h) is held for a few memory accesses: keys are made before. */
+ * The lock (memory.h) is held only for a few memory accesses, because keys are computed beforehand.
+ */
 #ifndef GATEWAY_NGINX_LIMIT_COUNTERS_H
 #define GATEWAY_NGINX_LIMIT_COUNTERS_H
 
@@ -12,9 +14,9 @@ struct core_counters counters_of(struct apim *m);
 const unsigned char *counters_secret(const struct apim *m); /* the same in all replicas */
 uint64_t counters_evicted(const struct apim *m);
 
-/* The stored quotas are loaded, or the bus has had its time. */
+/* Returns whether the stored quotas have been loaded, or the wait for the bus has timed out. */
 bool counters_are_loaded(const struct apim *m);
-bool counters_are_stored(const struct apim *m); /* the bus is in reach */
+bool counters_are_stored(const struct apim *m); /* the bus is reachable */
 bool counters_overflow_store(const struct apim *m);
 
 /* gateway-quotas connects when a revision with a quota is loaded, and disconnects when one without
@@ -22,10 +24,10 @@ bool counters_overflow_store(const struct apim *m);
 void counters_load(struct apim *m);
 void counters_replace(struct apim *m, struct apim *old);
 
-/* Logs, once a minute, when counters had to make room. */
+/* Logs a warning, at most once a minute, if counters have been evicted. */
 void counters_complain(ngx_http_request_t *r, const struct apim *m);
 
-/* The request has ended. */
+/* Charges the bytes of a finished request to its limits. */
 void counters_charge(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx);
 
 #endif

@@ -6,8 +6,10 @@ enum {
 };
 
 struct address_state {
-	uint64_t turn; /* its last one. An index would not do: name servers shuffle their lists */
-	ngx_msec_t down_until_ms[PROTOCOLS]; /* 0: it has not failed since its last response */
+	/* When it was last picked. A rotating index would not work, because name servers shuffle
+	 * their lists. */
+	uint64_t turn;
+	ngx_msec_t down_until_ms[PROTOCOLS]; /* 0 unless it has failed since its last response */
 };
 
 void addresses_set(
@@ -36,7 +38,8 @@ void addresses_clear(struct addresses *list)
 	*list = (struct addresses){ 0 };
 }
 
-/* The lowest is the best. A whole family may be unreachable, so a retry prefers the other. */
+/* Ranks an address; lower is better. A retry prefers the other IP family, because a whole family
+ * may be unreachable. */
 static int address_rank(
 	const struct address *a, ngx_msec_t down_until_ms, const struct address *before)
 {
@@ -64,7 +67,7 @@ const struct address *addresses_pick(
 		}
 	}
 	best->turn = ++turns;
-	if (best->down_until_ms[protocol] != 0) /* only one call finds out whether it is back */
+	if (best->down_until_ms[protocol] != 0) /* let only one call test if it has recovered */
 		best->down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
 	return &list->at[best - list->states];
 }

@@ -5,7 +5,8 @@
 
 #include "gateway/nginx/fetch/lookup.h"
 
-/* The client chooses it, and the backend may not speak it. */
+/* Failures are tracked per protocol, because a client can choose one that the backend does not
+ * support. */
 enum protocol {
 	PROTOCOL_HTTP,
 	PROTOCOL_WEBSOCKET,
@@ -13,7 +14,7 @@ enum protocol {
 	PROTOCOLS,
 };
 
-/* Zeroed, it is empty. */
+/* A zeroed struct is an empty list. */
 struct addresses {
 	struct address *at;
 	struct address_state *states; /* parallel to `at` */
@@ -25,13 +26,14 @@ void addresses_set(
 	struct addresses *list, const struct address *at, size_t n, const struct addresses *known);
 void addresses_clear(struct addresses *list);
 
-/* The list is not empty. `before` is the address of the request's last attempt, or zeroed. */
+/* Picks the next address from a list, which must not be empty. `before` is the address of the
+ * request's previous attempt, or zeroed. */
 const struct address *addresses_pick(
 	struct addresses *list, enum protocol protocol, const struct address *before);
 
 void addresses_worked(struct addresses *list, enum protocol protocol, const struct address *a);
 
-/* Returns whether an address is left that is not skipped. */
+/* Marks an address as failed. Returns whether another address is still usable. */
 bool addresses_failed(struct addresses *list, enum protocol protocol, const struct address *a);
 
 #endif

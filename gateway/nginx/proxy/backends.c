@@ -48,7 +48,7 @@ struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 		struct backend *b = &upstreams_of(m)->backends[e->targets[i]];
 
 		if (v->when ? i != v->when->url : !endpoint_url_has_share(e, i))
-			continue; /* its name may be gone */
+			continue; /* an unused backend's name may no longer exist */
 		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
 			lookup_start(&b->lookup);
 		is_any_known |= b->addresses.n > 0;
@@ -152,7 +152,8 @@ static void endpoints_inherit(const struct apim *m, const struct apim *old)
 	}
 }
 
-/* For the targets that this worker has out. */
+/* Publishes this worker's ejected targets in the metrics, or clears them if the revision no longer
+ * serves. */
 static void ejections_publish(const struct apim *m, bool is_serving)
 {
 	for (size_t i = 0; i < m->contract->n_endpoints; i++) {

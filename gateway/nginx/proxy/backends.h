@@ -32,8 +32,8 @@ struct endpoint {
 struct backend {
 	struct lookup lookup;
 	struct addresses addresses;
-	ngx_msec_t lookup_at; /* the next one is due */
-	bool has_failed;      /* the last one */
+	ngx_msec_t lookup_at; /* when the next lookup is due */
+	bool has_failed;      /* the last lookup has failed */
 	ngx_queue_t waiting;  /* requests that need the first addresses */
 	struct idle_pool idle, idle_grpc;
 	struct client_certificate *certificate; /* optional */
@@ -51,11 +51,13 @@ static inline struct upstreams *upstreams_of(const struct apim *m)
 
 bool backends_load(struct apim *m, struct err *err);
 
-/* Addresses, failures and breakers carry over. Connections do not: the trust may have changed. */
+/* Copies addresses, failures and breakers from the old revision. Connections are not reused,
+ * because the trusted CAs may have changed. */
 void backends_replace(struct apim *m, struct apim *old);
 
 /* Starts the lookups that are due. Returns a backend to wait for: one whose first lookup is under
- * way, or one that failed before if no other has an address. */
+ * way, or one that failed before if no other has an address. Returns NULL if the request need not
+ * wait. */
 struct backend *backends_refresh(struct apim *m, const struct verdict *v);
 
 /* Writes the change of a target's ejection to the log and the metrics. */

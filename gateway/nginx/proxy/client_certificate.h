@@ -7,10 +7,11 @@
 struct client_certificate;
 struct login;
 
-/* It lives as long as the arena. NULL: the login's certificate or key cannot be read. */
+/* Loads the login's certificate and key, which live as long as the arena. Returns NULL if either
+ * cannot be read. */
 struct client_certificate *client_certificate_load(struct arena *a, const struct login *l);
 
-/* Before the handshake. */
+/* Sets the certificate on a connection, before its handshake. */
 bool client_certificate_use(const struct client_certificate *c, SSL *ssl);
 
 #endif

@@ -31,7 +31,8 @@ static bool header_goes_to_backend(
 	if (response_is_inspected(v) &&
 		header_name_is_listed(name, span_of("accept-encoding,range,if-range")))
 		return false;
-	/* nginx replaces framing only in its usual spelling; PHP reads Content.Encoding alike. */
+	/* nginx replaces framing headers only in their usual spelling, but PHP reads
+	 * Content.Encoding as Content-Encoding. */
 	if (!header_name_is_usual(name) &&
 		(!header_name_is_valid(name) ||
 			header_is_denied(name, HEADER_BY_HOOK | HEADER_BY_EXAMPLE)))
@@ -45,7 +46,7 @@ struct stripping {
 	const struct ctx *ctx;
 };
 
-static bool header_stays(const void *arg, ngx_table_elt_t *h)
+static bool header_is_kept(const void *arg, ngx_table_elt_t *h)
 {
 	const struct stripping *s = arg;
 	const struct verdict *v = &s->ctx->verdict;
@@ -77,7 +78,7 @@ static bool header_is_no_secret(const void *endpoint, ngx_table_elt_t *h)
 	return !endpoint_has_secret_header(endpoint, span_of_ngx(&h->key));
 }
 
-/* They replace the caller's, and those of rules. */
+/* Adds the headers from the backend's Secrets. They replace the caller's, and those of rules. */
 static bool secret_headers_set(ngx_http_request_t *r, const struct contract_endpoint *e)
 {
 	if (e->header_logins.n > 0 && !headers_filter(r, header_is_no_secret, e))
@@ -96,7 +97,7 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 	/* nginx's own range filter reads this pointer, and not the list of headers. */
 	if (r->headers_in.range && response_is_inspected(&ctx->verdict))
 		r->headers_in.range = NULL;
-	return headers_filter(r, header_stays, &s) && header_rules_add(list, &ctx->verdict) &&
+	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
 	       secret_headers_set(r, ctx->verdict.endpoint) &&
 	       header_add(list, "Authorization", upstream_login(m, ctx)) &&
 	       header_add(list, m->contract->jwt_header, ctx->verdict.backend_jwt) &&

@@ -4,8 +4,8 @@
 
 #include "gateway/nginx/context.h"
 
-/* Removes what the backend must not get: credentials, X-JWT-Assertion, what only a gateway may say.
- */
+/* Prepares the request's headers for the backend. Removes credentials and reserved headers such as
+ * X-JWT-Assertion, and adds the gateway's own. */
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx);
 
 #endif

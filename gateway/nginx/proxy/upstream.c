@@ -12,11 +12,12 @@
 #include "lib/base/str.h"
 
 enum {
-	MIN_TRIES = 2, /* of a single target: its addresses */
+	MIN_TRIES = 2, /* attempts at the addresses of a single target */
 	MAX_TRIES = 3,
 	MAX_HEAD_BYTES = 64 * 1024, /* of a response */
 	CONNECT_MS = 5000,
-	SEARCH_MS = MAX_TRIES * CONNECT_MS, /* for an address that accepts the connection */
+	/* The time to find an address that accepts a connection. */
+	SEARCH_MS = MAX_TRIES * CONNECT_MS,
 };
 
 struct peer {
@@ -24,15 +25,15 @@ struct peer {
 	struct apim *apim;
 	const struct contract_endpoint *contract;
 	struct health *health;
-	struct ejection *ejection; /* NULL if a `when` chose the target, too */
+	struct ejection *ejection; /* NULL without ejection, or if a `when` chose the target */
 	struct backend *backend;
-	size_t target;	      /* among the endpoint's */
+	size_t target;	      /* an index into the endpoint's targets */
 	uint32_t retries;     /* the operation's, or else the endpoint's */
-	uint32_t tried;	      /* a bit for each */
+	uint32_t tried;	      /* a bit for each target */
 	bool needs_next;      /* the next attempt takes another target */
 	bool is_bad;	      /* the response counts as a failure */
 	bool is_trial;	      /* of a half-open circuit */
-	bool awaits_count;    /* the ejection has not had the outcome of this attempt */
+	bool awaits_count;    /* this attempt has not yet been passed to ejection_count */
 	bool is_target_trial; /* of an ejected target */
 	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
 	struct remote remote;
@@ -57,7 +58,7 @@ static void target_set(struct peer *p, size_t i)
 	p->backend = &upstreams_of(p->apim)->backends[p->contract->targets[i]];
 	ctx->target = t;
 	if (*t->path) {
-		/* No slash that neither the client nor the URL has. */
+		/* Do not add a trailing slash that neither the client nor the backend's URL has. */
 		path = span_from(path, ctx->verdict.is_base_path && !str_ends(t->url, "/"));
 		path = span_of(arena_printf(ctx->arena, "%s%.*s", t->path, (int)path.n, path.at));
 	}
@@ -141,7 +142,7 @@ void upstream_count_error(const struct ctx *ctx, enum upstream_error error)
 		metrics_upstream_error(peer_of(ctx)->apim, error);
 }
 
-/* When the request has ended. */
+/* Reports the outcome of a finished request to the circuit breaker. */
 static void breaker_count(void *peer)
 {
 	const struct peer *p = peer;
@@ -169,7 +170,7 @@ static bool peer_take_next(struct peer *p)
 	const struct backend *before = p->backend;
 
 	if (!target_pick(p)) {
-		p->tried = 0; /* once more round */
+		p->tried = 0; /* all targets were tried, so start over */
 		(void)target_pick(p);
 	}
 	return p->backend == before || compat_upstream_request_rebuild(r);
@@ -205,8 +206,9 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	return pc->cached ? NGX_DONE : NGX_OK;
 }
 
-/* A backend may give up on a body that comes too slowly or is too large for it, and on a call whose
- * deadline has passed. A backend that stops reading has failed. */
+/* Returns whether the client may have caused the attempt's outcome. A backend may give up on a body
+ * that comes too slowly or is too large for it, and on a call whose deadline has passed. A backend
+ * that stops reading has failed. */
 static bool attempt_is_inconclusive(const struct ctx *ctx, const ngx_connection_t *c)
 {
 	const ngx_http_request_t *r = ctx->request;
@@ -218,7 +220,7 @@ static bool attempt_is_inconclusive(const struct ctx *ctx, const ngx_connection_
 	       (ctx->is_grpc && grpc_deadline_has_passed(ctx->request));
 }
 
-static void ejection_tell(struct peer *p, enum breaker_outcome outcome)
+static void ejection_record(struct peer *p, enum breaker_outcome outcome)
 {
 	const enum ejection_change change = ejection_count(
 		p->ejection, p->target, outcome, p->is_target_trial, (int64_t)ngx_current_msec);
@@ -240,7 +242,8 @@ static enum breaker_outcome response_outcome(const struct ctx *ctx, ngx_uint_t s
 		       : BREAKER_FAILURE;
 }
 
-/* Each attempt counts, so that a retry does not hide a failing backend. */
+/* Records an attempt for ejection and metrics. Each attempt counts, so that a retry does not hide a
+ * failing backend. */
 static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_uint_t state)
 {
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
@@ -252,13 +255,14 @@ static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_u
 	if (status != 0 && p->ctx->is_grpc)
 		status = grpc_http_status(p->ctx, status);
 	if (p->awaits_count)
-		ejection_tell(p, counts ? response_outcome(p->ctx, status) : BREAKER_NOTHING);
+		ejection_record(p, counts ? response_outcome(p->ctx, status) : BREAKER_NOTHING);
 	if (counts)
 		metrics_backend(p->apim, p->ctx->target, status, ngx_current_msec - u->start_time);
 }
 
-/* While its name has another address, the target has not failed. A connection that was not accepted
- * is then tried there, unless the operation has its own number of attempts. */
+/* Marks the attempt's address as failed. The target itself fails only when it has no other address.
+ * A connection that was not accepted is retried at another address, unless the operation sets its
+ * own number of attempts. */
 static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 {
 	const struct verdict *v = &p->ctx->verdict;
@@ -272,7 +276,7 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 	if (p->ctx->request->upstream->request_sent)
 		return;
 	if (p->awaits_count)
-		ejection_tell(p, BREAKER_NOTHING);
+		ejection_record(p, BREAKER_NOTHING);
 	if ((v->operation && v->operation->attempts > 0) ||
 		ngx_current_msec - pc->start_time >= SEARCH_MS)
 		return;
@@ -290,7 +294,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	trace_backend_ends(p->ctx);
 	pc->tries -= pc->tries > 0;
 	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
-	/* The backend may still be at work, so only endpoints that ask for it try again. */
+	/* The backend may still be processing the request, so retry only if that is configured. */
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
 	if (!p->is_bad && !(state & NGX_PEER_FAILED)) {
@@ -330,7 +334,8 @@ static void peer_save_session(ngx_peer_connection_t *pc, void *data)
 	(void)data;
 }
 
-/* False: the next target is tried, or the client gets 502 if there is none. */
+/* Returns whether the response goes to the client. If not, nginx tries the next target, or responds
+ * with 502 if there is none. */
 static bool response_is_accepted(ngx_http_request_t *r)
 {
 	struct peer *p = peer_of(ctx_get(r));
@@ -338,9 +343,10 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	const struct contract_endpoint *c = p->contract;
 
 	addresses_worked(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
-	/* Now, because a stream may last for hours. But gRPC has its status at the end. */
+	/* Count the outcome now, because a stream may last for hours. gRPC has to wait, since its
+	 * status comes at the end. */
 	if (p->awaits_count && !p->ctx->is_grpc)
-		ejection_tell(p, response_outcome(p->ctx, status));
+		ejection_record(p, response_outcome(p->ctx, status));
 	p->is_bad = (c->failover && status >= 501 && status <= 504) ||
 		    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
 	if (!p->is_bad || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
@@ -349,7 +355,8 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	return r->upstream->peer.tries <= 1 && !c->failover;
 }
 
-/* nginx keeps a head three times: as it came, parsed, and as the client gets it. */
+/* Returns a larger size for the buffer of response headers, or 0 if it cannot grow. It reserves
+ * three times that size, because nginx keeps the headers as received, as parsed and as sent. */
 static size_t head_grow(ngx_http_request_t *r, size_t bytes)
 {
 	const size_t larger = ngx_min(4 * bytes, MAX_HEAD_BYTES);

@@ -16,25 +16,25 @@
 
 enum {
 	WAIT_MS = 50,	/* while a revision waits for keys */
-	LOOK_MS = 1000, /* without a watch, or while there are several revisions */
+	POLL_MS = 1000, /* without a watch, or while there are several revisions */
 };
 
-/* In shared memory, so it outlives workers and reloads. */
+/* The progress of all workers. It is in shared memory, so it outlives workers and reloads. */
 struct progress {
 	ngx_atomic_t has_started;
 	ngx_atomic_t passed; /* hash of the path of the last candidate that a worker has taken */
 	ngx_atomic_t served[NGX_MAX_PROCESSES]; /* by worker: hash of served_json */
 };
 
-/* An offered revision in this worker. */
+/* This worker's attempt to load and serve an offered revision. */
 struct trial {
 	struct offered offered;
 	struct apim *loaded; /* held while it waits for keys or credentials */
-	const char *reason;  /* of its refusal; NULL: none */
+	const char *reason;  /* why it was refused, or NULL */
 	struct err err;
 };
 
-/* A worker has one thread. */
+/* This worker's state. Only the event loop uses it. */
 static struct {
 	ngx_event_t timer;
 	ngx_connection_t *watch; /* NULL if inotify is not available */
@@ -77,7 +77,8 @@ static void trial_refuse(struct trial *t, const char *reason)
 	t->reason = reason;
 }
 
-/* A failure is final for this offer. */
+/* Loads the revision if necessary, and returns whether it is loaded. A failure is not retried until
+ * the next offer. */
 static bool trial_load(struct apim *root, struct trial *t)
 {
 	if (t->loaded || t->reason || !t->offered.contract)
@@ -105,7 +106,8 @@ static bool trial_is_served(const struct apim *root, const struct trial *t)
 	return str_eq(t->offered.contract, root->current->contract_path);
 }
 
-/* One worker's success counts for all, so that they never settle on different revisions. */
+/* Returns whether any worker has accepted the candidate. One worker's success counts for all, so
+ * that they never settle on different revisions. */
 static bool candidate_has_passed(const struct apim *root)
 {
 	const char *path = follower.candidate.offered.contract;
@@ -123,7 +125,8 @@ static void candidate_check(const struct apim *root, struct trial *t)
 		progress_of(root)->passed = text_hash(t->offered.contract);
 }
 
-/* False: it waits for a first attempt to fetch keys. */
+/* Loads, checks and serves a revision, as far as possible. Returns false while it waits for the
+ * first attempt to fetch its issuers' keys. */
 static bool trial_run(struct apim *root, struct trial *t)
 {
 	const bool is_candidate = t == &follower.candidate;
@@ -183,7 +186,7 @@ static bool new_issuers_check(const struct apim *root, struct err *err)
 	       jwks_check_listed(root->current, follower.new_issuers, err);
 }
 
-/* NULL: nothing is refused. */
+/* Describes the refused revision for the report. Returns NULL if none is refused. */
 static struct json *refused_json(struct arena *a, const struct apim *root)
 {
 	static const char form[] = "{'revision':%s,'reason':%s,'message':%s}";
@@ -231,7 +234,8 @@ static void offer_poll(void)
 		return;
 	a = arena_new();
 	if (!offer_read(a, follower.path, &offer, &err)) {
-		follower.version = (struct file_version){ 0 }; /* descriptors may be short */
+		/* Retry at the next poll, since the worker may only be out of file descriptors. */
+		follower.version = (struct file_version){ 0 };
 		arena_free(a);
 		return;
 	}
@@ -265,7 +269,7 @@ static void follow_on_timer(ngx_event_t *ev)
 	if (!is_settled)
 		tick_schedule(ev, WAIT_MS);
 	else
-		tick_schedule(ev, follower.watch && !root->next->next ? TICK_IDLE_MS : LOOK_MS);
+		tick_schedule(ev, follower.watch && !root->next->next ? TICK_IDLE_MS : POLL_MS);
 }
 
 static void follow_on_change(ngx_event_t *ev)
@@ -305,7 +309,8 @@ static void watch_start(const struct apim *root)
 		watch_stop();
 }
 
-/* After a reload or a crash, the contract of nginx.conf may be out of date. */
+/* The offer is tried first, because after a reload or a crash the contract in nginx.conf may be out
+ * of date. */
 bool follow_start(struct apim *root)
 {
 	struct trial first = { .offered.contract = root->contract_path };

@@ -7,11 +7,13 @@
 
 bool follow_configure(ngx_conf_t *cf, struct apim *root);
 
-/* After features_start. The worker has a current revision from now on. A failure is logged. */
+/* Loads the worker's first revision and starts following. Call it after features_start. Failures
+ * are logged. */
 bool follow_start(struct apim *root);
 void follow_stop(struct apim *root);
 
-/* The gateway has taken or refused the candidate of its start, and has the keys of new issuers. */
+/* Returns whether the gateway has accepted or refused the candidate that it started with, and has
+ * the keys of new issuers. */
 bool follow_has_started(const struct apim *root);
 
 ngx_int_t follow_report_handler(ngx_http_request_t *r); /* GET /stage */

@@ -76,7 +76,8 @@ static bool contract_read(struct apim *m, const char *path, struct err *err)
 	return contract_override(m->arena, m->contract, &environment, err);
 }
 
-/* The JSON of a contract is ten times its text, and glibc would keep that memory. */
+/* Returns freed memory to the kernel. A parsed contract takes ten times the size of its text, and
+ * glibc would keep that memory. */
 static void memory_trim(void)
 {
 	(void)malloc_trim(0);
@@ -153,7 +154,8 @@ void revision_serve(struct apim *m)
 	m->root->has_changes = true;
 }
 
-/* The end of a request may end others, or may take until a later event. */
+/* Terminates the revision's open requests. It works from a separate queue, because ending one
+ * request may end others, or may complete only in a later event. */
 static void requests_terminate(struct apim *m)
 {
 	ngx_queue_t left;
@@ -176,7 +178,8 @@ static void requests_terminate(struct apim *m)
 	}
 }
 
-/* Otherwise the kernel would end all calls. The latest replaced revision stays at any size. */
+/* Terminates the requests of the oldest replaced revisions if these use too much memory, before the
+ * OOM killer would end all calls. The latest replaced revision is kept whatever its size. */
 static void retired_limit(const struct apim *root)
 {
 	const struct contract_shared *counted = root->current->shared;

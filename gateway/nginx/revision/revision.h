@@ -4,21 +4,22 @@
 
 #include "gateway/nginx/apim.h"
 
-/* In the master: loads the contract of nginx.conf. */
+/* Loads the contract that nginx.conf names, in the master process. */
 bool revision_root_load(struct apim *root, struct err *err);
 
-/* Runs all checks of a start. The caller has one hold. name NULL: that of nginx.conf.
- * ERR_CONFLICT: the contract needs another nginx.conf. */
+/* Loads a revision with all the checks of a start, and gives the caller one hold (a reference) on
+ * it. If `name` is NULL, the one in nginx.conf is used. Returns NULL on failure, with ERR_CONFLICT
+ * if the contract needs a different nginx.conf. */
 struct apim *revision_load(struct apim *root, const char *path, const char *name, struct err *err);
 
-/* New requests get this revision. Takes over the caller's hold. */
+/* Makes this the revision for new requests, and takes over the caller's hold. */
 void revision_serve(struct apim *m);
 
 /* Frees the revisions without requests and holds. If replaced revisions take too much memory, it
  * ends the requests of the oldest. Call it from a timer, where no revision is in use. */
 void revisions_sweep(struct apim *root);
 
-/* When the worker exits. */
+/* Frees all revisions when the worker exits. */
 void revisions_free(struct apim *root);
 
 #endif

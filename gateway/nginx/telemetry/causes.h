@@ -4,7 +4,7 @@
 
 struct violations;
 
-/* Writes the key with its comma, and each different cause that fits before `end`. Returns the new
+/* Writes the key with its comma, and each distinct cause that fits before `end`. Returns the new
  * `at`. */
 char *causes_write(char *at, const char *end, const struct violations *of_request,
 	const struct violations *of_response);

@@ -18,7 +18,7 @@ static u_char *add_request_to(u_char *at, size_t n, ngx_http_request_t *r, ngx_h
 	return at;
 }
 
-/* nginx would show the request line as it came, with its query. */
+/* nginx's own handler would log the whole request line, whose query may contain credentials. */
 u_char *error_log_describe(ngx_log_t *log, u_char *buf, size_t n)
 {
 	const ngx_http_log_ctx_t *of = log->data;

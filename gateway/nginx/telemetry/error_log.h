@@ -1,4 +1,4 @@
-/* What nginx's own messages say about a request. */
+/* Describes a request in nginx's own error messages. */
 #ifndef GATEWAY_NGINX_TELEMETRY_ERROR_LOG_H
 #define GATEWAY_NGINX_TELEMETRY_ERROR_LOG_H
 

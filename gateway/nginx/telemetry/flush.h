@@ -1,10 +1,11 @@
-/* What is gathered is written together, soon: at once by a worker that ends. */
+/* Delays writes briefly, so that they can be batched. An exiting worker writes at once. */
 #ifndef GATEWAY_NGINX_TELEMETRY_FLUSH_H
 #define GATEWAY_NGINX_TELEMETRY_FLUSH_H
 
 #include "gateway/nginx/context.h"
 
-/* Of static storage; write sends what was gathered, which may be nothing. */
+/* This struct must have static storage. `write` sends the buffered data, of which there may be
+ * none. */
 struct flush {
 	ngx_event_t event;
 	void (*write)(void);

@@ -1,10 +1,10 @@
-/* The access log: one JSON object per request on standard output, whatever the request's bytes
- * were.
+/* The access log: one JSON object per request on standard output, valid whatever bytes the request
+ * contains.
  *
- * The path is logged without its query; tokens and headers never are. Lines are gathered and
- * written together, at most PIPE_BUF bytes at a time, so that the lines of several workers never
- * mix; none waits longer than flush.c lets it. Lines that a full pipe does not take are lost and
- * counted: requests go on.
+ * The path is logged without its query, and tokens and headers are never logged. Lines are buffered
+ * briefly (flush.h) and written at most PIPE_BUF bytes at a time, so that the lines of several
+ * workers never mix. If the pipe is full, lines are dropped and counted, so that requests are not
+ * blocked.
  */
 #ifndef GATEWAY_NGINX_TELEMETRY_LOG_H
 #define GATEWAY_NGINX_TELEMETRY_LOG_H
@@ -13,6 +13,6 @@
 
 ngx_int_t log_request(ngx_http_request_t *r);
 void log_stop(struct apim *m);
-void log_open(void); /* before workers start: no write to a full pipe waits */
+void log_open(void); /* makes writes to a pipe non-blocking; call it before workers start */
 
 #endif

@@ -1,7 +1,8 @@
 /* Counters in shared memory, written by all workers, read by whichever answers /metrics.
  *
- * Labels are bounded: operations come from the contract, never from a request. All counters go on
- * over edits and reloads. */
+ * Labels are bounded: operations come from the contract, never from a request. All counters survive
+ * edits and reloads.
+ */
 #ifndef GATEWAY_NGINX_TELEMETRY_METRICS_H
 #define GATEWAY_NGINX_TELEMETRY_METRICS_H
 
@@ -33,10 +34,11 @@ struct live_numbers *metrics_live(const struct apim *m);
 bool metrics_configure(ngx_conf_t *cf, struct apim *m);
 void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, uint64_t ms);
 void metrics_upstream_error(struct apim *m, enum upstream_error e);
-/* One attempt at a backend of a metered endpoint. status 0: there was no response. */
+/* Counts one attempt at a backend of a metered endpoint. `status` is 0 if there was no response. */
 void metrics_backend(
 	const struct apim *m, const struct contract_target *t, ngx_uint_t status, uint64_t ms);
-/* target: index into the contract's. until_ms 0: an edit has ended the ejection. */
+/* These record an ejection. `target` is an index into contract.targets, and until_ms is 0 if an
+ * edit has ended the ejection. */
 void metrics_ejection(const struct apim *m, size_t target);
 void metrics_ejected_until(const struct apim *m, size_t target, int64_t until_ms);
 void metrics_over_budget(const struct apim *m, enum budget_kind kind);

@@ -6,7 +6,7 @@ enum {
 	MAX_ROWS = 4 * CONTRACT_MAX_OPERATIONS, /* unused ones take no memory */
 };
 
-/* In the zone. Rows are never removed. */
+/* The table in shared memory. Rows are never removed. */
 struct table {
 	size_t n;
 	struct table_row {
@@ -46,7 +46,8 @@ bool series_configure(ngx_conf_t *cf, struct apim *m)
 	return zone != NULL;
 }
 
-/* With a full table, the revision counts by itself. */
+/* Finds or adds the counters with this name. If the table is full, it returns counters that are
+ * private to the revision. */
 static union series *series_ensure(struct search *s, const char *name)
 {
 	static const unsigned char no_secret[SIPHASH_KEY_BYTES];

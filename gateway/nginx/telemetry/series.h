@@ -18,14 +18,15 @@ union series {
 		ngx_atomic_t responses[2]; /* from the cache, from the backend */
 	} api;
 	struct {
-		ngx_atomic_t attempts[1 + STATUS_CLASSES]; /* the first: without a response */
+		/* Index 0 counts those without a response. */
+		ngx_atomic_t attempts[1 + STATUS_CLASSES];
 		ngx_atomic_t ms;
 		ngx_atomic_t ejections;
 		ngx_atomic_t ejected_until_ms; /* by ngx_current_msec, in any worker */
 	} backend;
 };
 
-/* Of a revision, parallel to the lists of its contract. */
+/* A revision's counters, in arrays parallel to the lists of its contract. */
 struct series_index {
 	union series **operations; /* the last is for requests without an operation */
 	union series **apis;

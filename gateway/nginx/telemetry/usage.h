@@ -1,5 +1,6 @@
-/* Who used which operation, told to gateway-usage over a socket of datagrams. Nothing waits: what
- * cannot be sent is counted, and the next datagram says how many requests are missing. */
+/* Reports who called which operation to gateway-usage, over a datagram socket. Sending never
+ * blocks: requests that cannot be reported are counted, and the next datagram carries that
+ * count. */
 #ifndef GATEWAY_NGINX_TELEMETRY_USAGE_H
 #define GATEWAY_NGINX_TELEMETRY_USAGE_H
 
@@ -7,10 +8,11 @@
 
 bool usage_configure(ngx_conf_t *cf, struct apim *m);
 
-/* A request has ended. */
+/* Reports a finished request. */
 void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ngx_uint_t status,
 	uint64_t ms);
 void usage_stop(struct apim *m);
-const struct usage_counts *usage_counts_of(const struct apim *m); /* NULL: usage is not published */
+/* NULL if usage is not published. */
+const struct usage_counts *usage_counts_of(const struct apim *m);
 
 #endif

@@ -10,7 +10,7 @@ enum {
 	MAGIC_BYTES = 4,
 	NUMBER_BYTES = 6,
 	RECORD_BYTES = 16 + (1 + WINDOW_MEASURES) * NUMBER_BYTES,
-	HEADER_BYTES = 256, /* of the message, which count against its limit */
+	HEADER_BYTES = 256, /* the headers of a message count against its size limit */
 	BATCH_RECORDS = (BUS_QUOTA_BATCH_BYTES - HEADER_BYTES - MAGIC_BYTES) / RECORD_BYTES,
 	INDEX_SLOTS = 2 * BUS_QUOTA_BATCHES * BATCH_RECORDS,
 	ENTRIES_PER_LOCK = 128,
@@ -32,16 +32,16 @@ struct batch {
 
 struct ledger {
 	struct core_counters counters;
-	struct batch log[BUS_QUOTA_BATCHES]; /* a ring */
+	struct batch log[BUS_QUOTA_BATCHES]; /* a ring buffer */
 	size_t oldest;
 	const struct record *index[INDEX_SLOTS]; /* the last record of each key */
-	size_t n_live;				 /* of these, in a window that still runs */
-	size_t n_addresses;			 /* of the live ones */
+	size_t n_live;				 /* indexed records whose window has not ended */
+	size_t n_addresses;			 /* live records that count an IP address */
 	int64_t index_expires_s;
 	size_t cursor; /* in the table of counters */
 	bool has_overflowed;
 
-	/* of the last ledger_take */
+	/* The result of the last ledger_take, kept for ledger_undo. */
 	struct batch taken;
 	int64_t added[BATCH_RECORDS][WINDOW_MEASURES];
 	size_t taken_from;
@@ -131,7 +131,8 @@ void ledger_append(struct ledger *l, struct span batch)
 	l->index_expires_s = 0;
 }
 
-/* Keys are hashes already, and at least half of the slots are free. */
+/* Finds the key's slot by linear probing. Keys are hashes already, and at least half of the slots
+ * are free. */
 static const struct record **index_slot(struct ledger *l, const struct window_key *key)
 {
 	size_t i = key->a % INDEX_SLOTS;
@@ -149,7 +150,8 @@ static const struct record *record_find(
 	return r && r->end_s > now_s ? r : NULL;
 }
 
-/* Of a window that still runs. The caller holds the lock. */
+/* Merges a record into its counter. The record's window must not have ended, and the caller must
+ * hold the lock. */
 static struct window_entry *record_merge(struct ledger *l, const struct record *r, int64_t now_s)
 {
 	struct window_entry *e = window_join(l->counters.table, &r->key, r->end_s, now_s);
@@ -167,7 +169,8 @@ static void live_add(struct ledger *l, const struct window_key *key)
 	l->n_addresses += window_key_is_address(key);
 }
 
-/* Newer batches are in the index already. */
+/* Indexes a batch and, if it is new, merges it into the counters. Newer batches must be indexed
+ * first. */
 static void batch_index(struct ledger *l, struct batch *b, int64_t now_s)
 {
 	for (const struct record *r = b->records; r < b->records + b->n; r++) {
@@ -212,7 +215,8 @@ static int64_t entry_unsaved(struct window_entry *e, enum window_measure m)
 	return unsaved < room ? unsaved : room;
 }
 
-/* Also if the log has lost a total. r may be NULL. */
+/* Returns whether the counter must be written, because it has unsaved calls, the log has lost its
+ * total, or its window has changed. r is its record, or NULL. */
 static bool entry_is_ahead(struct window_entry *e, const struct record *r)
 {
 	for (enum window_measure m = 0; m < WINDOW_MEASURES; m++)
@@ -248,7 +252,7 @@ static bool log_has_room(const struct ledger *l, const struct window_key *key)
 }
 
 /* Advances the cursor to the next counter that is to be written, and returns it with the lock held.
- * NULL at the end of the table. */
+ * At the end of the table, it releases the lock and returns NULL. */
 static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
 {
 	const struct core_counters *c = &l->counters;
@@ -277,6 +281,8 @@ static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
 	return NULL;
 }
 
+/* Copies into the new batch the live totals that would be lost with the oldest batch. If the log is
+ * over its limit, the totals of IP addresses are dropped. */
 static void oldest_repeat(struct ledger *l, int64_t now_s)
 {
 	const struct batch *b = &l->log[l->oldest];

@@ -1,15 +1,15 @@
-/* An API's stored quotas, and their exchange with a pod's counters. No I/O.
+/* Synchronises a pod's counters with the stored quotas of its API. It does no I/O.
  *
- * The store is a log of batches that all pods of the API append to. A batch has the totals that
- * changed. A pod appends only behind the last batch that it has read, so it can add its own calls
- * to a total. The bus keeps the last BUS_QUOTA_BATCHES, so each batch repeats the totals that only
- * the oldest one has.
+ * The store is a log of batches, to which all pods of the API append. A batch contains the totals
+ * that changed. A pod can append only directly after the last batch that it has read, so it can
+ * safely add its own calls to a total. The bus keeps only the last BUS_QUOTA_BATCHES, so each new
+ * batch repeats the totals that appear only in the oldest one.
  *
- * A full log has room for other counters as long as it has those of addresses: it stops repeating
- * as many of these.
+ * When the log is full, the counters of IP addresses are evicted to make room for others: they are
+ * no longer repeated.
  *
- * A batch is "APQ1" and records: the key (16 bytes), then the window's end, calls and bytes (6
- * bytes each). Numbers are big-endian.
+ * A batch is "APQ1" followed by records: the key (16 bytes), then the window's end, calls and bytes
+ * (6 bytes each). Numbers are big-endian.
  */
 #ifndef GATEWAY_USAGE_QUOTA_LEDGER_H
 #define GATEWAY_USAGE_QUOTA_LEDGER_H
@@ -22,31 +22,33 @@ enum {
 	LEDGER_MAX_COUNTERS = 13000, /* the rest of the log is room for changes */
 };
 
-/* The counters need a lock, which the ledger holds for microseconds at a time. */
+/* Creates a ledger for the counters. They must have a lock, which the ledger holds for microseconds
+ * at a time. */
 struct ledger *ledger_new(const struct core_counters *counters);
 void ledger_free(struct ledger *l);
 
 /* Forgets all batches, before the log is read again from its beginning. */
 void ledger_clear(struct ledger *l);
 
-/* The next batch of the log, also one of this pod. A malformed one counts as empty. */
+/* Appends the next batch of the log, whichever pod wrote it. A malformed batch counts as empty. */
 void ledger_append(struct ledger *l, struct span batch);
 
 /* Copies the totals of appended batches to the counters. */
 void ledger_merge(struct ledger *l, int64_t now_s);
 
-/* Begins a new pass over the counters, also if the last one did not end. */
+/* Begins a new pass over the counters, even if the last one is unfinished. */
 void ledger_rewind(struct ledger *l);
 
-/* After ledger_merge: the next batch to write, valid until the next call. It is empty at the end of
- * each pass over the counters. Its calls count as saved. If the write is lost, a later batch
- * repeats the totals. */
+/* Returns the next batch to write, or an empty span at the end of a pass over the counters. Call
+ * ledger_merge first. The batch is valid until the next call, and its calls count as saved from now
+ * on. If the write is lost, a later batch repeats the totals. */
 struct span ledger_take(struct ledger *l, int64_t now_s);
 
-/* The bus has refused that batch, because another pod was first. */
+/* Reverts the last ledger_take after the bus has rejected its batch, for example because another
+ * pod wrote first. */
 void ledger_undo(struct ledger *l);
 
-/* A counter has found no room since the last call. */
+/* Returns whether a counter has not fit into the log since the last call. */
 bool ledger_has_overflowed(struct ledger *l);
 
 #endif

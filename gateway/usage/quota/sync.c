@@ -17,10 +17,11 @@
 
 enum {
 	TICK_MS = 1000,
-	ROUND_TICKS = 3, /* between two exchanges: all gateways share the writes of one disk */
+	/* Ticks between two exchanges, which are spaced out because all gateways share one disk. */
+	ROUND_TICKS = 3,
 	START_POLL_MS = 10,
 	CONNECT_MS = 500,
-	MAX_CONFLICTS = 64, /* in a round */
+	MAX_CONFLICTS = 64, /* per exchange */
 	WARNING_INTERVAL_S = 60,
 };
 
@@ -30,8 +31,8 @@ struct sync {
 	const char *subject;
 	struct counter_memory *memory;
 	struct ledger *ledger;
-	struct bus *bus;      /* NULL: to be opened */
-	unsigned int session; /* in which the ledger was read; 0: it has to be read again */
+	struct bus *bus;      /* NULL until it is opened */
+	unsigned int session; /* the bus session in which the log was read; 0 forces a reread */
 	int64_t sequence;     /* of the last batch */
 	int rounds_due;
 	int ticks_to_wait;
@@ -46,7 +47,7 @@ static int64_t now_s(void)
 	return clock.now_ms(clock.self) / 1000;
 }
 
-/* False: SIGTERM has arrived. */
+/* Sleeps for ms milliseconds. Returns false if SIGTERM arrives. */
 static bool pause_ms(long ms)
 {
 	const struct timespec timeout = { ms / 1000, ms % 1000 * 1000000 };
@@ -186,7 +187,7 @@ static bool counters_take_change(struct counter_memory *m)
 	return is_changed;
 }
 
-/* Sends nothing to the bus. */
+/* Returns whether an exchange is needed, without sending anything to the bus. */
 static bool sync_is_due(struct sync *s)
 {
 	const bool is_current =
@@ -225,7 +226,7 @@ int quotas_sync(const char *key_file)
 		.folder = dirname(arena_dup(a, key_file)),
 		.subject = arena_printf(a, BUS_QUOTA_PREFIX "%s", getenv("GATEWAY_REPLICAS")) };
 
-	/* nginx creates the table, and loads the contract. */
+	/* Wait until nginx has created the table and loaded the contract. */
 	while (!s.memory || s.memory->quotas == COUNTER_QUOTAS_UNKNOWN) {
 		if (!pause_ms(START_POLL_MS))
 			return EXIT_SUCCESS;

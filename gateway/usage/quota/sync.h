@@ -1,7 +1,8 @@
-/* gateway-quotas: exchanges the pod's counters with the bus (ledger.h).
+/* The process gateway-quotas, which exchanges the pod's counters with the bus (ledger.h).
  *
- * It has a connection only while the contract has a quota. It uses it only after a call, after a
- * write of another replica, and after a reconnect. */
+ * It is connected only while the contract has a quota, and uses the connection only after a call, a
+ * write by another replica, or a reconnect.
+ */
 #ifndef GATEWAY_USAGE_QUOTA_SYNC_H
 #define GATEWAY_USAGE_QUOTA_SYNC_H
 
