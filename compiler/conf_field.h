@@ -1,4 +1,4 @@
-/* The members of an object of micro-gw.conf as a table, for reading and writing alike. */
+/* Reads and writes the objects of micro-gw.conf from tables of their members. */
 #ifndef COMPILER_CONF_FIELD_H
 #define COMPILER_CONF_FIELD_H
 
@@ -33,7 +33,7 @@ struct conf {
 /* Fails with "path.key: expected what". */
 bool conf_expected(struct conf *c, const char *path, const char *key, const char *what);
 
-/* Unknown members are errors. */
+/* Reads an object into the struct at ret. Unknown members are errors. */
 bool conf_fields_read(struct conf *c, const char *path, const struct json *o,
 	const struct field *fields, size_t n, void *ret);
 struct json *conf_fields_write(

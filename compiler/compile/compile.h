@@ -8,7 +8,7 @@
  * `whole` receives the diagnostics that belong to no document. */
 void compile_check_models(struct reader *whole, const struct vec *models);
 
-/* What is wrong with the fields of an API, given all of its documents. */
+/* Checks the fields of an API against all of its documents. */
 void compile_check_fields(struct reader *whole, const struct vec *models);
 
 #endif

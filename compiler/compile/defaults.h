@@ -5,7 +5,7 @@
 
 #include "compiler/toolkit.h"
 
-/* in->fields without those defaults. Adds a struct toolkit_change to *skipped for each. */
+/* Returns in->fields without those defaults. Adds a struct toolkit_change to *skipped for each. */
 const struct json *defaults_settle(
 	struct arena *a, const struct toolkit_inputs *in, struct vec *skipped);
 

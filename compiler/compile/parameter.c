@@ -22,18 +22,24 @@ static void problem_report(const struct compilation *k, struct place p, const ch
 		reader_warn(k->r, "InvalidParameter", p, "%s", text);
 }
 
-/* OpenAPI ignores the first three. The gateway sets the last. */
+/* Returns whether a header is exempt from validation. OpenAPI ignores the first three, and the
+ * gateway sets the last. */
 static bool header_is_ignored(const struct compilation *k, const char *name)
 {
 	return str_eq_nocase(name, "Accept") || str_eq_nocase(name, "Content-Type") ||
 	       str_eq_nocase(name, "Authorization") || str_eq_nocase(name, k->jwt_header);
 }
 
-/* False: the template lacks the parameter, or has too many side by side. */
+/* Locates a path parameter in the template. `segment` is the index of its path segment, and `slot`
+ * that of its run of adjacent parameters in the segment. In a run of several, it is number `part`
+ * of `n_parts`. For c in "/files/{a}.{b}{c}", segment, slot and part are all 1.
+ *
+ * Returns false if the template lacks the parameter or the run is too long.
+ */
 static bool position_find(struct arena *a, const char *template, struct contract_parameter *p)
 {
 	const char *at = strstr(template, arena_printf(a, "{%s}", p->name));
-	uint32_t n_behind = 0;
+	uint32_t n_after = 0;
 
 	if (!at)
 		return false;
@@ -44,12 +50,13 @@ static bool position_find(struct arena *a, const char *template, struct contract
 			p->part = c[1] == '{' ? p->part + 1 : 0;
 	}
 	for (const char *end = strchr(at, '}'); end && end[1] == '{'; end = strchr(end + 1, '}'))
-		n_behind++;
-	p->n_parts = p->part + n_behind > 0 ? p->part + n_behind + 1 : 0;
+		n_after++;
+	p->n_parts = p->part + n_after > 0 ? p->part + n_after + 1 : 0;
 	return p->n_parts <= PARAMETERS_MAX_ADJACENT;
 }
 
-/* Returns the schema, which is absent for a media type that the gateway cannot read. */
+/* Sets the style of a parameter with `content`. Returns its schema, which is absent for a media
+ * type that the gateway cannot read. */
 static struct place content_read(
 	struct reader *r, const struct model_parameter *from, struct contract_parameter *to)
 {
@@ -68,7 +75,8 @@ static struct place content_read(
 	return place_get(r, media, "schema");
 }
 
-/* Swagger 2 can give a list in a list a collectionFormat of its own. */
+/* Returns whether the gateway can validate the schema. Files are excluded, and so are Swagger 2's
+ * nested lists, which may have their own collectionFormat. */
 static bool schema_is_validated(struct reader *r, struct place schema)
 {
 	return schema.at && !schema_is_file(r, schema.at) &&
@@ -76,7 +84,7 @@ static bool schema_is_validated(struct reader *r, struct place schema)
 		       str_eq(json_get_str(json_get(schema.at, "items"), "type"), "array"));
 }
 
-/* False: the gateway does not check it. */
+/* Compiles one parameter. Returns false if the gateway does not check it. */
 static bool parameter_compile(const struct compilation *k, const struct model_operation *op,
 	const struct model_parameter *from, struct contract_parameter *to)
 {
@@ -115,19 +123,21 @@ static bool parameter_compile(const struct compilation *k, const struct model_op
 	return true;
 }
 
+/* Each joined operation (document/join.h) is a variant with its own parameters. If one variant has
+ * none to check, it accepts every call, so no checks are kept. */
 void parameters_compile(struct schemas *schemas, const struct toolkit_settings *settings,
 	struct model *m, struct model_operation *op)
 {
 	const struct compilation k = { &m->reader, schemas, settings->jwt_header,
 		validation_of(&m->contract, &op->contract).requests == VALIDATION_ENFORCE };
-	size_t most = op->parameters.n;
+	size_t max = op->parameters.n;
 	struct contract_parameter *list;
 	bool accepts_all = false;
 	size_t n = 0;
 
 	vec_foreach (const struct model_operation *, twin, &op->twins)
-		most += twin->parameters.n;
-	list = arena_alloc(k.r->a, (most + 1) * sizeof(*list));
+		max += twin->parameters.n;
+	list = arena_alloc(k.r->a, (max + 1) * sizeof(*list));
 	for (size_t i = 0; i <= op->twins.n; i++) {
 		const struct model_operation *one = i == 0 ? op : op->twins.at[i - 1];
 		const size_t before = n;

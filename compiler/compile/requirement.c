@@ -29,7 +29,7 @@ const char *scheme_object_name(struct arena *a, const char *name)
 	return n > 0 ? mapped : "scheme";
 }
 
-/* The type of Security for a scheme that takes no token; else NULL. */
+/* Returns the Security type of an apiKey or basic scheme, and NULL for other schemes. */
 static const char *scheme_security_type(const struct model_name *n)
 {
 	if (str_eq(n->scheme, "apiKey"))
@@ -37,8 +37,9 @@ static const char *scheme_security_type(const struct model_name *n)
 	return n->scheme && str_eq_nocase(n->scheme, "basic") ? "basic" : NULL;
 }
 
-/* No object can have such a name, so the author did not mean a Security. The default Security may
- * take other credentials than the scheme describes. */
+/* Returns whether the default Security may stand in for the scheme, although it may take other
+ * credentials. That requires a name that no object can have, by which the author cannot have meant
+ * a Security. */
 static bool scheme_may_get_stand_in(const struct model_name *n)
 {
 	return (!n->scheme || scheme_security_type(n)) && !n->is_of_policy &&
@@ -73,7 +74,7 @@ bool security_has_consumers(const struct toolkit_security *s)
 	return security_is_key(s) && s->has_consumers;
 }
 
-/* Only the keys of consumers have scopes. */
+/* Returns whether the Security accepts issued API keys. Only the keys of consumers have scopes. */
 static bool security_lacks_scopes(const struct toolkit_security *s)
 {
 	return security_is_key(s) && !s->has_consumers;
@@ -90,7 +91,8 @@ static const char *scheme_remedy(struct arena *a, const struct model_name *n)
 		name, name, scheme_security_type(n), name);
 }
 
-/* One message for a scheme, however many operations name it. */
+/* Returns the scheme's declaration if there is one, so that it is reported once rather than for
+ * each operation. */
 static struct place scheme_place(struct reader *r, const struct model_name *n)
 {
 	const struct place p = place_get(r, security_schemes_place(r), n->name);
@@ -112,7 +114,7 @@ static void name_refuse(struct reader *r, const struct model_name *n)
 
 static void token_scheme_warn(struct reader *r, const struct model_name *n)
 {
-	/* API Manager exports this name, and it states the intention. */
+	/* WSO2 API Manager exports the name "default", which shows that this is intended. */
 	if (!str_eq(n->name, "default"))
 		reader_warn(r, "DefaultSecurityUsed", scheme_place(r, n),
 			"there is no Security \"%s\", so tokens of the default Security are accepted; "
@@ -135,7 +137,8 @@ static void stand_in_warn(struct reader *r, const struct model_name *n)
 			scheme_object_name(r->a, n->name));
 }
 
-/* Swagger 2 has no bearer scheme: authors declare an API key in header Authorization instead. */
+/* Warns if the scheme and its Security differ in type. An API key in Authorization is exempt,
+ * because that is how Swagger 2 declares bearer tokens. */
 static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 {
 	const char *declared = scheme_security_type(n);
@@ -227,7 +230,8 @@ void requirements_check(
 				shared_header_warn(r, x, y);
 }
 
-/* Such an entry would let any token of the default Security around what the others require. */
+/* Drops the entries that have only stand-ins, unless no others exist. They would let any token of
+ * the default Security bypass the other entries. */
 static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
 {
 	struct vec kept = { 0 };
@@ -245,7 +249,8 @@ static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
 		s->names = kept;
 }
 
-/* An issued key has no scopes, so an entry with nothing else would be a way around them. */
+/* Drops the entries that have only issued keys. Such keys have no scopes, and so would bypass the
+ * operation's. */
 static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 {
 	const struct model_operation *op = s->scoped_operation;
@@ -259,7 +264,7 @@ static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 		if (is_kept)
 			vec_add(r->a, &kept, x);
 	}
-	/* The scopes of a rule are meant for these Securities. */
+	/* Do not warn if a rule sets the scopes, because that is deliberate. */
 	if (kept.n > 0 && kept.n < s->names.n && !op->required_scopes &&
 		!reader_has_reported(r, "KeysLackScopes"))
 		reader_warn(r, "KeysLackScopes", s->place,
@@ -319,7 +324,8 @@ static bool name_has_scope(const struct model_name *n, const char *scope)
 	return vec_has_str(&n->scopes, scope);
 }
 
-/* Beside a token, a key needs only the scopes that the document lists for it. */
+/* Returns whether an API key needs the scope. Together with a token, a key needs only the scopes
+ * that the document lists for it. */
 static bool key_needs_scope(
 	const struct model_operation *op, const struct model_name *n, const char *scope)
 {
@@ -330,8 +336,8 @@ static bool key_needs_scope(
 	return name_has_scope(n, scope);
 }
 
-/* A scheme without scopes needs those of the schemes that share its header and entry. Otherwise it
- * would be a way around them. */
+/* Returns whether a scheme needs the scope. A scheme without scopes needs those of the schemes that
+ * share its header and entry. Otherwise it would be a way around them. */
 static bool name_needs_scope(
 	const struct model_operation *op, const struct model_name *n, const char *scope)
 {
@@ -375,7 +381,7 @@ void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 	qsort(names->at, names->n, sizeof(void *), by_entry);
 	to->requirements = arena_alloc(a, names->n * sizeof(*to->requirements));
 	to->key_too = to->has_derived_requirements = true;
-	/* Twice through the names: entries with nothing but keys come last. */
+	/* Make two passes over the names, so that entries with only keys come last. */
 	for (size_t i = 0; i < 2 * names->n; i++) {
 		const struct model_name *n = names->at[i < names->n ? i : i - names->n];
 		const struct entry e = entry_of(op->security, n->entry);
@@ -383,7 +389,7 @@ void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 
 		if ((e.others > 0) != (i < names->n))
 			continue;
-		/* The issuers of one Security stand together. */
+		/* The issuers of one Security are adjacent. */
 		for (size_t k = 0; k < to->n_issuers; k++)
 			if (str_eq(issuers[to->issuers[k]].security, n->security->name) &&
 				r.n_issuers++ == 0)
@@ -395,7 +401,8 @@ void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 		r.scopes = scopes_needed(a, op, n);
 		to->requirements[to->n_requirements++] = r;
 		to->key_too &= e.keys > 0 && e.others > 0;
-		/* The loader derives the same only for alternatives with equal scopes. */
+		/* The loader can derive the requirements only for alternatives with equal
+		 * scopes. */
 		to->has_derived_requirements &= security_is_key(n->security)
 							? e.keys + e.others == 1 && r.scopes.n == 0
 							: r.scopes.n == op->scopes->n;

@@ -4,25 +4,27 @@
 
 #include "compiler/openapi/model.h"
 
-/* The name of the scheme's Kubernetes object: itself, or "api-key" for "api_key". */
+/* Returns the name of the scheme's Security. Invalid names are mapped, so "api_key" becomes
+ * "api-key". */
 const char *scheme_object_name(struct arena *a, const char *name);
 
-/* Whether the default Security applies while there is no such object. */
+/* Returns whether the default Security applies while there is no such object. */
 bool scheme_may_use_default(const struct model_name *n);
 
 const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name);
 bool security_is_key(const struct toolkit_security *s);	       /* accepts NULL */
-bool security_has_consumers(const struct toolkit_security *s); /* the same */
+bool security_has_consumers(const struct toolkit_security *s); /* accepts NULL */
 
 /* Sets `security` of each name, or reports why there is none. */
 void requirements_resolve(
 	struct reader *r, const struct toolkit_inputs *in, struct model_security *s);
 
-/* The warnings of requirements_resolve that need no Security to exist. */
+/* Reports only the warnings of requirements_resolve that need no Security to exist. */
 void requirements_check(
 	struct reader *r, const struct toolkit_inputs *in, const struct model_security *s);
 
-/* `to` has its issuers and schemes, which are indices into these two lists. */
+/* Writes the operation's requirements into `to`, whose issuers and schemes must already be set as
+ * indices into the two lists. */
 void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 	const struct contract_scheme *schemes, const struct model_operation *op,
 	struct contract_operation *to);

@@ -9,10 +9,10 @@
 struct contract_scripts scripts_compile(
 	struct reader *whole, const struct vec *models, const struct toolkit_inputs *in);
 
-/* Only the diagnostics of that. If in->scripts is NULL, names are not looked up. */
+/* Reports the diagnostics of scripts_compile. If in->scripts is NULL, names are not looked up. */
 void scripts_check(struct reader *whole, const struct vec *models, const struct toolkit_inputs *in);
 
-/* The hooks for the contract, after scripts_compile. */
+/* Returns the hooks for the contract. Call it after scripts_compile. */
 struct contract_hooks scripts_placed(const struct model_hooks *h);
 
 #endif

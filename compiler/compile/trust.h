@@ -4,7 +4,7 @@
 
 #include "compiler/openapi/reader.h"
 
-/* Returns PEM texts, sorted, each once. Reports a certificate that cannot be read. */
+/* Returns sorted PEM texts without duplicates. Reports a certificate that cannot be read. */
 const char **trust_read(struct reader *whole, const struct toolkit_inputs *in, size_t *ret_n);
 
 #endif

@@ -4,11 +4,11 @@
 
 #include "compiler/diff/schema.h"
 
-/* Both documents are Swagger 2, or both are OpenAPI 3. */
+/* Compares two operations. Both documents must be Swagger 2, or both OpenAPI 3. */
 void diff_messages(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 
-/* False if the type, format or enum of the parameter rules the text out. */
+/* Returns false if the type, format or enum of the parameter rules the text out. */
 bool path_parameter_may_be(
 	struct reader *r, const struct model_operation *op, const char *name, const char *text);
 

@@ -19,7 +19,7 @@ bool schema_is_null(const struct json *schema)
 	       (json_len(values) == 1 && json_is_null(json_first(values)));
 }
 
-/* In rising strength: of several schemas for one value, the strongest decides. */
+/* If several schemas apply to one value, the highest of these decides. */
 enum nullness {
 	NULL_UNSTATED,
 	NULL_ALLOWED,
@@ -69,7 +69,7 @@ static enum nullness schema_nullness(struct reader *r, const struct json *s, int
 			all, schema_nullness(r, reference_target(r->a, r->root, ref), steps));
 	json_foreach (v, json_get(s, "allOf")) {
 		if (part_is_nullable(v) && !json_get(v, "type"))
-			return NULL_ALLOWED; /* people mean it for the other parts */
+			return NULL_ALLOWED; /* authors mean it to apply to the other parts */
 		all = nullness_join(all, schema_nullness(r, v, steps));
 	}
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
@@ -84,7 +84,7 @@ static enum nullness parts_nullness(struct reader *r, const struct vec *parts)
 	vec_foreach (const struct json *, part, parts) {
 		const enum nullness own = schema_nullness(r, part, &(int){ MAX_STEPS });
 
-		/* The part that includes all others has judged them. */
+		/* A part that includes all the others has already accounted for them. */
 		if (parts_of(r, part).n == parts->n)
 			return own;
 		all = nullness_join(all, own);
@@ -106,7 +106,8 @@ void nulls_compare(const struct comparison *c)
 			c->is_request ? "no longer accepts null" : "may now be null");
 }
 
-/* The first list with an alternative for null, and the number of its part. */
+/* Finds the first anyOf or oneOf with an alternative for null, and sets *ret to its part's
+ * index. */
 static const struct json *null_list_find(const struct vec *parts, size_t *ret)
 {
 	for (*ret = 0; *ret < parts->n; ++*ret)

@@ -7,7 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
-/* Empty at the end of the template. */
+/* Returns the next segment and advances *template. The segment is empty at the end. */
 static struct span segment_take(const char **template)
 {
 	const char *start = *template + (**template == '/');
@@ -17,7 +17,8 @@ static struct span segment_take(const char **template)
 	return segment;
 }
 
-/* Parameters take any text, so only the texts before the first and after the last have to agree. */
+/* Returns whether two segments with parameters can match the same text. Parameters match anything,
+ * so only the literal prefixes and suffixes have to agree. */
 static bool patterns_overlap(struct span x, struct span y)
 {
 	for (size_t i = 0; x.at[i] != '{' && y.at[i] != '{'; i++)
@@ -36,7 +37,7 @@ static bool segments_overlap(struct span x, struct span y)
 	return segment_has_parameter(x) ? patterns_overlap(x, y) : segment_matches(y, x);
 }
 
-/* Below 0: the gateway tries x first. */
+/* Returns a negative number if the gateway tries x before y. */
 static int segments_order(struct span x, struct span y)
 {
 	const int order = segment_has_parameter(x) - segment_has_parameter(y);

@@ -4,10 +4,11 @@
 
 #include "compiler/diff/parts.h"
 
-/* Some URL matches both templates, and the gateway prefers `added` for it. */
+/* Returns whether some URL matches both templates, and the gateway prefers `added` for it. */
 bool template_shadows(const char *added, const char *old);
 
-/* Whether each fixed segment of `added` is a valid value of the old path's parameter there. */
+/* Returns whether each fixed segment of `added` is a valid value of the old path's parameter
+ * there. */
 bool template_takes_calls(
 	struct reader *r, const char *added, const char *old, const struct model_operation *op);
 

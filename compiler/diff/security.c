@@ -22,7 +22,7 @@ static bool name_is_kept(struct diff *d, const struct model_name *x, const struc
 		return false;
 	if (!d->old_model->securities && !d->fresh_model->securities)
 		return str_eq(x->scheme, y->scheme) && place_is_kept;
-	/* Each name of spec.security has the place of the document's key, whatever its type is. */
+	/* Every name in spec.security has the API key's location, but it matters only for keys. */
 	return place_is_kept || (fresh ? !security_is_key(fresh) : !x->place_name);
 }
 
@@ -36,7 +36,7 @@ static bool names_are_kept(
 	return true;
 }
 
-/* The `security` that applies, as a document would have it: [{name: [scope]}]. */
+/* Returns the effective `security` in OpenAPI's form: [{name: [scope]}]. */
 static const struct json *entries_of(struct arena *a, const struct model_operation *op)
 {
 	struct json *list = json_array(a), *entry = NULL;
@@ -56,7 +56,7 @@ static const struct json *entries_of(struct arena *a, const struct model_operati
 	return list;
 }
 
-/* The scopes that replace those of `security`, as text. */
+/* Returns the scopes that replace those of `security`, as text. */
 static const char *own_scopes(struct arena *a, const struct model_operation *op)
 {
 	return op->required_scopes || json_get(op->place.at, "x-scope")
@@ -77,7 +77,8 @@ static const char *type_normalize(const struct json *type)
 	return str_eq(json_str(type), "jwt") ? "oauth2" : json_str(type);
 }
 
-/* A list has to name the types of all Securities, so a type that it loses is no longer accepted. */
+/* Returns whether security-types still has all its types. The list must name the type of every
+ * Security, so a removed type is no longer accepted. */
 static bool types_are_kept(const struct json *old, const struct json *fresh)
 {
 	json_foreach (x, json_len(fresh) > 0 ? old : NULL) {
@@ -91,7 +92,7 @@ static bool types_are_kept(const struct json *old, const struct json *fresh)
 	return true;
 }
 
-/* Each former entry has to be there still. */
+/* Returns whether all credentials that the old operation accepted still work. */
 static bool security_is_kept(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
@@ -113,7 +114,7 @@ static bool security_is_kept(
 	       (old->contract.all_scopes || !fresh->contract.all_scopes || fresh->scopes->n < 2);
 }
 
-/* A scheme of Swagger 2 is its own flow. */
+/* Returns whether an OAuth flow still has its URLs. In Swagger 2 the scheme itself is the flow. */
 static bool flow_is_kept(const struct json *old, const struct json *fresh)
 {
 	static const char *const keys[] = { "flow", "authorizationUrl", "tokenUrl", "refreshUrl",
@@ -144,7 +145,6 @@ static void flows_compare(struct diff *d, const char *name)
 				json_key(flow));
 }
 
-/* Once for each scheme that an operation names. */
 void diff_schemes(struct diff *d, const struct model *old)
 {
 	struct json *used = json_object(d->a);

@@ -7,7 +7,7 @@
 void diff_security(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 
-/* The flows and token URLs of the schemes that the old operations name. */
+/* Compares the flows and token URLs of the schemes that the old operations name. */
 void diff_schemes(struct diff *d, const struct model *old);
 
 #endif

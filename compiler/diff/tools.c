@@ -33,7 +33,8 @@ static void missing_report(struct diff *d, const struct model_tool *old, const s
 		old->contract.name);
 }
 
-/* Other rules compare the schemas, and find new required parameters. */
+/* Compares a tool's operation, argument names and result form. Other rules compare the schemas, and
+ * find new required parameters. */
 static void tools_compare(
 	struct diff *d, const struct model_tool *old, const struct model_tool *fresh)
 {

@@ -1,4 +1,4 @@
-/* Changes that break a tool although its operation still works for other callers. */
+/* Finds the changes that break an MCP tool although its operation still works for other callers. */
 #ifndef COMPILER_DIFF_TOOLS_H
 #define COMPILER_DIFF_TOOLS_H
 

@@ -4,16 +4,17 @@
 
 #include "compiler/diff/parts.h"
 
-/* The oneOf and anyOf of all parts. Those of two schemas are paired in this order. */
+/* Returns the oneOf and anyOf lists of all parts. The lists of two schemas are paired in this
+ * order. */
 struct vec parts_lists(struct arena *a, const struct vec *parts);
 
-/* The schema is itself one of the list's alternatives. */
+/* Returns whether the schema is itself one of the list's alternatives. */
 bool parts_are_alternative(struct reader *r, const struct vec *parts, const struct json *list);
 
 typedef void comparison_fn(const struct comparison *c);
 
 /* Calls `compare` for each pair of alternatives. Returns false if only the new schema has
- * alternatives: its other keywords are then no measure of the change. */
+ * alternatives, in which case comparing its other keywords is meaningless. */
 bool variants_compare(const struct comparison *c, comparison_fn *compare);
 
 #endif

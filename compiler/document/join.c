@@ -38,7 +38,7 @@ static bool members_are_equal(struct place x, struct place y, const char *key)
 	       json_equal(json_get(x.at, key), json_get(y.at, key));
 }
 
-/* What the gateway would have to do differently; else NULL. */
+/* Names the setting in which two operations differ for the gateway, or returns NULL. */
 static const char *operations_difference(
 	const struct model_operation *x, const struct model_operation *y)
 {

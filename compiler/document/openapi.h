@@ -4,11 +4,12 @@
 
 #include "compiler/openapi/model.h"
 
-/* As toolkit_parse, with the errors as diagnostics. Sets the root and the lines of r. */
+/* Works like toolkit_parse, but reports errors as diagnostics. Sets the root and the lines of r. */
 bool openapi_parse(struct reader *r, struct toolkit_document *d);
 
-/* Returns NULL if the text is no OpenAPI document. Otherwise the model has all that could be read,
- * and the diagnostics have the errors. fields: see toolkit_inputs; may be NULL. */
+/* Reads a document into a model, or returns NULL if it is not an OpenAPI document. After errors,
+ * which go to the diagnostics, the model has all that could be read. `fields` is described in
+ * struct toolkit_inputs, and may be NULL. */
 struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	const struct json *fields, struct toolkit_diagnostics *diagnostics);
 

@@ -8,13 +8,13 @@
 #include "compiler/toolkit.h"
 
 /* Appends the entries of a ConfigMap to a list of struct toolkit_document, in the order of their
- * keys. Each is called "NAME/KEY". The message continues the ConfigMap's name. */
+ * keys. Each is called "NAME/KEY". Error messages are worded to follow the ConfigMap's name. */
 bool overlays_add(struct arena *a, const struct json *configmap, const char *name,
 	struct vec *overlays, struct err *err) MUST_CHECK;
 
-/* Replaces the trees of an API's documents, but not their texts. `names` has a const char * for
- * each document, by which `extends` finds it: that of its ConfigMap or file. The first document
- * gets the errors and warnings. Does nothing if a document cannot be parsed. */
+/* Applies the overlays. This replaces the trees of an API's documents, but not their texts. `names`
+ * has a const char * for each document, by which `extends` finds it: that of its ConfigMap or file.
+ * The first document gets the errors and warnings. Does nothing if a document cannot be parsed. */
 void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
 	const struct vec *names);
 

@@ -1,5 +1,5 @@
-/* What applies to a call. The gateway's core routes it, and the compiler's merge has the sources.
- */
+/* Explains which settings apply to a call. The gateway's core routes the call, and the compiler's
+ * merge records the source of each setting. */
 #ifndef COMPILER_EXPLAIN_EXPLAIN_H
 #define COMPILER_EXPLAIN_EXPLAIN_H
 
@@ -7,14 +7,15 @@
 #include "gateway/core/contract/endpoint.h"
 
 struct explain_question {
-	const char *method; /* NULL: about all operations */
+	const char *method; /* NULL asks about all operations */
 	const char *target;
-	const struct policies *limits; /* those of the inputs that are no placeholders */
+	const struct policies *limits; /* the inputs' rate limits, without placeholders */
 	struct environment variables;
 };
 
-/* {operations: [{method, path, settings: see lines.h}]}. If the gateway answers the call itself,
- * also {answer: {status, reason}}. NULL: *ret has errors. */
+/* Returns {operations: [{method, path, settings}]}, with the settings of lines.h. If the gateway
+ * responds to the call itself, the result also has {answer: {status, reason}}. Returns NULL if it
+ * has added errors to *ret. */
 struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 	const struct explain_question *q, struct toolkit_diagnostics *ret);
 

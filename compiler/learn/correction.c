@@ -29,7 +29,7 @@ struct widening {
 
 /* ---- sets of values ---- */
 
-/* By bit. */
+/* The index of a name is the position of its bit. */
 static const char *const value_names[] = { "string", "number", "integer", "boolean", "object",
 	"array", "null", "empty" };
 
@@ -41,7 +41,7 @@ unsigned int values_named(const char *got)
 	return 0;
 }
 
-/* As a gateway has it. NULL: it is malformed. */
+/* Compiles a schema as a gateway would. Returns NULL if it is malformed. */
 static const struct schema *schema_compile(struct reader *r, const struct json *schema)
 {
 	struct schema_set *set = schema_set_new(r->a);
@@ -89,7 +89,7 @@ unsigned int values_refused(const struct reader *r, const struct json *schema, u
 	return values & (~schema_types(s) | VALUE_NULL);
 }
 
-/* Without those that others include: alternatives of a oneOf must not overlap. */
+/* Removes the values that others include, because the alternatives of a oneOf must not overlap. */
 static unsigned int values_distinct(unsigned int values)
 {
 	return values & ~(unsigned int)((values & VALUE_NUMBER ? VALUE_INTEGER : 0) |
@@ -127,7 +127,7 @@ static void removal_add(struct writer *w, const char *path, const char *below)
 	action_add(w, arena_printf(w->a, "%s%s", path, below), "remove", json_boolean(w->a, true));
 }
 
-/* ---- more values ---- */
+/* ---- widening a schema ---- */
 
 static void keyword_move(struct arena *a, struct widening *k, const char *keyword)
 {
@@ -190,7 +190,8 @@ static void string_widen(struct arena *a, struct widening *k)
 		json_remove(k->moved, "minLength");
 }
 
-/* Keywords about one type, such as `properties`, do not refuse the others and stay in place. */
+/* Widens or moves each keyword that refuses the new values. Keywords about one type, such as
+ * `properties`, do not refuse the others and stay in place. */
 static void keywords_widen(struct writer *w, struct widening *k)
 {
 	static const char *const lists[] = { "anyOf", "oneOf" };
@@ -265,12 +266,13 @@ static const char *reason_describe(struct arena *a, const struct correction *c)
 	return text ? arena_printf(a, "had %s", text) : "lacked it";
 }
 
-/* n_removed: the members that have left this `required`, with this one. */
+/* Writes the actions of one correction. n_removed counts the members that have been removed from
+ * this `required`, including this one. */
 static void correction_write(struct writer *w, const struct correction *c, size_t n_removed)
 {
 	struct arena *a = w->a;
 
-	if (c->n_calls > 0) /* a proposal is counted by its comment */
+	if (c->n_calls > 0) /* a proposal has its count in its comment instead */
 		w->description = arena_printf(a, "%zu call%s %s in the %s", c->n_calls,
 			c->n_calls == 1 ? "" : "s", reason_describe(a, c),
 			!c->in_response ? "request"
@@ -302,7 +304,7 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 	}
 }
 
-/* A place comes after those below it, because its correction may move them. */
+/* Sorts a place after those below it, because its correction may move them. */
 static int corrections_compare(const void *x, const void *y)
 {
 	const struct correction *p = *(const struct correction *const *)x;

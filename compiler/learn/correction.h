@@ -1,21 +1,21 @@
-/* One change of a document, and the actions that make it. */
+/* A correction is one change of a document. This file turns corrections into overlay actions. */
 #ifndef COMPILER_LEARN_CORRECTION_H
 #define COMPILER_LEARN_CORRECTION_H
 
 #include "compiler/openapi/resource.h"
 #include "gateway/schema/value.h"
 
-/* A set of values is a mask of enum value_type and of this. */
+/* A set of values is a bit mask of enum value_type, extended by this bit. */
 enum {
 	VALUES_EMPTY_STRING = VALUE_ANY + 1,
 };
 
-/* In the order in which they apply to one place. */
+/* Several corrections of one place are applied in this order. */
 enum correction_kind {
 	CORRECTION_VALUES,	    /* a schema admits more values */
-	CORRECTION_OPTIONAL_MEMBER, /* a name leaves `required` */
+	CORRECTION_OPTIONAL_MEMBER, /* a name is removed from `required` */
 	CORRECTION_ANY_OF,	    /* oneOf becomes anyOf */
-	CORRECTION_OPTIONAL,	    /* a parameter or body */
+	CORRECTION_OPTIONAL,	    /* a parameter or body becomes optional */
 	CORRECTION_EMPTY_PARAMETER,
 };
 
@@ -23,7 +23,7 @@ struct correction {
 	enum correction_kind kind;
 	const struct json *at;
 	const char *path;
-	const char *member; /* "" for other kinds */
+	const char *member; /* the name for CORRECTION_OPTIONAL_MEMBER, and otherwise "" */
 	unsigned int values;
 	size_t n_calls;
 	size_t last_call;
@@ -31,12 +31,13 @@ struct correction {
 	bool in_response;
 };
 
-unsigned int values_named(const char *got); /* 0: unknown */
+/* Returns the bit for a name in the log, such as "null", or 0 if it is unknown. */
+unsigned int values_named(const char *got);
 
-/* Those of the values that the schema refuses. */
+/* Returns the subset of the values that the schema refuses. */
 unsigned int values_refused(const struct reader *r, const struct json *schema, unsigned int values);
 
-/* The list `actions` of an overlay. Sorts the struct correction *. */
+/* Sorts the corrections (struct correction *) and returns them as the `actions` of an overlay. */
 struct json *corrections_write(const struct resources *all, struct vec *corrections);
 
 #endif

@@ -28,7 +28,8 @@ struct notes {
 	struct vec list;
 };
 
-/* What one cause of one operation leads to. Neither: the document admits it already. */
+/* The result for one cause of a violation: a correction, a note, or neither if the document already
+ * admits the value. */
 struct lesson {
 	struct correction *correction;
 	struct proposal note;
@@ -47,8 +48,8 @@ struct learner {
 	struct notes rules;
 	struct map written; /* the proposed actions, by their text */
 	size_t n_lines;
-	size_t n_calls;	  /* that the backend answered with 2xx */
-	size_t n_ignored; /* others with violations that are not used */
+	size_t n_calls;	  /* calls that the backend answered with 2xx */
+	size_t n_ignored; /* other calls, whose violations were ignored */
 };
 
 struct learner *learner_new(struct model *m)
@@ -91,7 +92,8 @@ static int notes_compare(const void *x, const void *y)
 	return strcmp(p->proposal.text, q->proposal.text);
 }
 
-/* YAML also ends a line at U+0085 and U+2028, which document_text escapes. */
+/* Serializes a value on one line. YAML also ends a line at U+0085 and U+2028, which document_text
+ * escapes. */
 static const char *line_of(struct arena *a, const struct json *v)
 {
 	struct err ignored;
@@ -99,7 +101,8 @@ static const char *line_of(struct arena *a, const struct json *v)
 	return span_of(document_text(a, &(struct toolkit_document){ .root = v }, &ignored)).at;
 }
 
-/* All but actions has "##", and so stays a comment if one "#" is removed from each line. */
+/* Writes a note. Its actions begin with "#" and its text with "##", so removing one "#" from each
+ * line enables only the actions. */
 static void note_write(struct learner *l, struct str *s, const struct note *n)
 {
 	const struct proposal *p = &n->proposal;
@@ -139,7 +142,7 @@ static const char *text_get(const struct json *object, const char *key)
 	return span_of(json_get_str(object, key)).at;
 }
 
-/* The values that a correction of this keyword would admit; 0: the log does not tell which. */
+/* Returns the values that a correction would admit, or 0 if the log does not identify them. */
 static unsigned int cause_values(const struct json *cause)
 {
 	static const char *const of_values[] = { "enum", "format", "pattern", "minLength", "anyOf",
@@ -152,7 +155,7 @@ static unsigned int cause_values(const struct json *cause)
 	return str_eq(keyword, "type") ? got : 0;
 }
 
-/* False: there is no correction. Without ret->at, none is needed. */
+/* Implements cause_correct for a missing member, parameter or body. */
 static bool absence_correct(const struct site *s, const char *member, struct correction *ret)
 {
 	const struct model_parameter *p = s->parameter;
@@ -171,7 +174,8 @@ static bool absence_correct(const struct site *s, const char *member, struct cor
 	return whole != NULL;
 }
 
-/* The same for any cause. */
+/* Finds the correction for a cause. Returns false if none is known, and leaves ret->at NULL if none
+ * is needed. */
 static bool cause_correct(const struct learner *l, const struct site *s, const struct json *cause,
 	struct correction *ret)
 {
@@ -237,7 +241,7 @@ static struct lesson *lesson_new(
 	struct lesson *lesson = arena_alloc(l->a, sizeof(*lesson));
 	struct correction c = { .member = "" };
 	const bool is_known = cause_correct(l, &s, cause, &c);
-	/* These often carry credentials. */
+	/* Headers and cookies often carry credentials. */
 	const bool needs_review = s.parameter && (s.parameter->in == PARAMETER_IN_HEADER ||
 							 s.parameter->in == PARAMETER_IN_COOKIE);
 

@@ -1,6 +1,7 @@
 /* Proposes an overlay that admits the violations in an access log (ADR 102).
  *
- * Callers choose much of a log's text. It reaches only comments, and cannot end one.
+ * The API's callers control much of a log's text, so that text is written only into comments, and
+ * is escaped there.
  */
 #ifndef COMPILER_LEARN_LEARN_H
 #define COMPILER_LEARN_LEARN_H
@@ -11,10 +12,11 @@ struct learner;
 
 struct learner *learner_new(struct model *m); /* in the model's arena */
 
-/* False: the line is not about this document. Keeps no pointer into the line. */
+/* Reads one log line, without keeping a pointer into it. Returns false if the line is not about
+ * this document. */
 bool learner_read(struct learner *l, const struct json *line);
 
-/* The overlay as YAML. extends may be NULL. */
+/* Returns the overlay as YAML. `extends` may be NULL. */
 const char *learner_overlay(struct learner *l, const char *extends);
 
 #endif

@@ -17,7 +17,7 @@ static const struct json *followed(const struct reader *r, const struct json *v)
 	return reference_followed(r->a, r->root, v);
 }
 
-/* place: "query seats" */
+/* Finds a parameter by the log's name for it, such as "query seats". */
 static const struct model_parameter *parameter_find(
 	struct arena *a, const struct model_operation *op, const char *place)
 {
@@ -57,7 +57,7 @@ static const struct json *body_schema(
 		if (span_is_nocase(media_essence(span_of(json_key(v))), type) &&
 			json_get(followed(r, v), "schema"))
 			return json_get(followed(r, v), "schema");
-	/* A type of x-apim-json-types has the schema of JSON. */
+	/* A type in x-apim-json-types uses the schema of the JSON media type. */
 	json_foreach (v, strchr(type, '/') ? json_get(body, "content") : NULL)
 		if (media_format_of(media_essence(span_of(json_key(v)))) == MEDIA_JSON)
 			return json_get(followed(r, v), "schema");
@@ -66,7 +66,7 @@ static const struct json *body_schema(
 
 /* ---- schemas ---- */
 
-/* A JSON pointer that is no part of a URI. */
+/* Splits a JSON pointer that is not percent-encoded. */
 static struct vec steps_split(struct arena *a, const char *pointer)
 {
 	struct str s;
@@ -86,7 +86,7 @@ static struct located ref_follow(struct resources *all, struct located s)
 								       : (struct located){ 0 };
 }
 
-/* A contract has no schema that only refers to another. */
+/* Skips schemas that have only a $ref, because contracts leave them out. */
 static struct located aliases_skip(struct resources *all, struct located s)
 {
 	for (int i = 0; i < SCHEMA_MAX_CHAIN && schema_has_only_ref(all, s); i++)
@@ -105,7 +105,7 @@ static struct located subtype_find(struct resources *all, struct located s, cons
 	return (struct located){ 0 };
 }
 
-/* name is NULL for a keyword with one schema. */
+/* Descends to the subschema at keyword.name. `name` is NULL for a keyword with a single schema. */
 static struct located step_take(
 	struct resources *all, struct located s, const char *keyword, const char *name)
 {
@@ -146,7 +146,7 @@ static void steps_follow(
 	}
 }
 
-/* In Swagger 2, the fields of a form are parameters. Takes the steps to the field. */
+/* Finds a form field, which is a parameter in Swagger 2, and removes the steps that lead to it. */
 static const struct model_parameter *form_field_find(
 	struct arena *a, const struct model_operation *op, const char *name, struct vec *steps)
 {
@@ -198,7 +198,7 @@ static bool name_is_plain(const char *name)
 	return *name && !isdigit((unsigned char)*name);
 }
 
-/* NULL: v is not below `from`. */
+/* Returns the JSONPath segments from `from` to v, or NULL if v is not below it. */
 static const char *segments_find(struct arena *a, const struct json *from, const struct json *v)
 {
 	size_t i = 0;
@@ -208,7 +208,7 @@ static const char *segments_find(struct arena *a, const struct json *from, const
 	json_foreach (m, from) {
 		const char *rest = segments_find(a, m, v);
 
-		/* A generator may change the order of parameters. */
+		/* Select parameters by name, because a generator may change their order. */
 		if (rest && json_is_array(from) && json_get_str(m, "name") && json_get_str(m, "in"))
 			return arena_printf(a, "[?@.name == %s && @.in == %s]%s",
 				site_quote(a, json_get_str(m, "name")),

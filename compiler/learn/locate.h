@@ -1,4 +1,4 @@
-/* From a cause in the access log (gateway/schema/violation.h) to its place in the document. */
+/* Maps a cause in the access log (gateway/schema/violation.h) to its place in the document. */
 #ifndef COMPILER_LEARN_LOCATE_H
 #define COMPILER_LEARN_LOCATE_H
 
@@ -7,25 +7,25 @@
 
 /* Each member is NULL if the document has no such place. */
 struct site {
-	const struct model_parameter *parameter; /* if the cause is about all of its value */
-	const struct json *body;		 /* the object with `required`, likewise */
-	const struct json *schema;		 /* that has the keyword */
+	const struct model_parameter *parameter; /* set if the cause is about its whole value */
+	const struct json *body;   /* the request body, if the cause is about all of it */
+	const struct json *schema; /* the schema with the violated keyword */
 
-	/* The outermost schema of the same value. A change here spares the other users of a
-	 * component. */
+	/* The outermost schema of the same value. A change here does not affect the other users of
+	 * a component. */
 	const struct json *use;
 };
 
 struct site site_find(struct resources *all, const struct model_operation *op, int status,
 	const struct json *cause);
 
-/* The requestBody, or the body parameter of Swagger 2. NULL: none. */
+/* Returns the requestBody or Swagger 2's body parameter, or NULL if there is none. */
 const struct json *site_request(const struct reader *r, const struct model_operation *op);
 
-/* The JSONPath of a value of the document. */
+/* Returns the JSONPath of a value of the document. */
 const char *site_path(struct arena *a, const struct json *root, const struct json *v);
 
-/* A string literal of JSONPath. */
+/* Quotes a text as a JSONPath string literal. */
 const char *site_quote(struct arena *a, const char *text);
 
 #endif

@@ -29,7 +29,8 @@ static struct json *type_declare(const struct reader *r, const struct model_oper
 	return proposal_update(r, op->place.at, json_format(r->a, "{'consumes':%j}", list));
 }
 
-/* Unless they are given a type, fetch() labels JSON as text/plain, and curl as a form. */
+/* Proposes to admit a media type. It may be mislabelled JSON, because by default fetch() sends
+ * text/plain and curl sends the type of a form. */
 static void type_propose(const struct reader *r, const struct model_operation *op, const char *type,
 	struct proposal *to)
 {
@@ -54,7 +55,8 @@ static void type_propose(const struct reader *r, const struct model_operation *o
 	to->alternative = declared;
 }
 
-/* NULL: the schema lacks the keyword. */
+/* Returns an action that declares the member or removes the violated keyword. Returns NULL if the
+ * schema lacks the keyword. */
 static struct json *keyword_lift(
 	const struct reader *r, const struct json *schema, const char *keyword, const char *member)
 {

@@ -7,16 +7,16 @@
 struct proposal {
 	const char *text;
 	struct json *actions;  /* a list, which may be empty */
-	const char *otherwise; /* when the alternative is right instead; NULL: there is none */
+	const char *otherwise; /* describes when to use the alternative; NULL if there is none */
 	const struct json *alternative; /* one action */
 	bool is_rule;			/* the actions are rules for spec.operations */
 };
 
-/* An action that updates this value of the document. */
+/* Returns an action that updates this value of the document. */
 struct json *proposal_update(
 	const struct reader *r, const struct json *at, const struct json *update);
 
-/* Adds the narrowest action that admits the cause, and continues the text. */
+/* Adds the narrowest action that admits the cause, and appends details to the proposal's text. */
 void proposal_admit(const struct reader *r, const struct model_operation *op, const struct site *s,
 	const struct json *cause, struct proposal *to);
 

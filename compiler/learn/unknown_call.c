@@ -9,16 +9,16 @@
 #include "lib/json/json.h"
 
 enum {
-	MIN_ID_DIGITS = 4,  /* "sha256" is a word */
-	MIN_RANDOM_ID = 16, /* characters, with at least two digits */
+	MIN_ID_DIGITS = 4,  /* so that "sha256" is not taken for an id */
+	MIN_RANDOM_ID = 16, /* in a segment of this length, two digits are enough */
 };
 
 /* The beginning of a call that a path of the document matches. */
 struct prefix {
 	const struct model_path *path;
-	size_t n;	  /* bytes of its template */
+	size_t n;	  /* the matched bytes of the path's template */
 	const char *last; /* the call from the last matched segment on */
-	const char *rest; /* and behind that segment */
+	const char *rest; /* the call after that segment */
 	size_t score;
 };
 
@@ -27,7 +27,8 @@ static struct span segment_first(const char *path)
 	return (struct span){ path + 1, strcspn(path + 1, "/") };
 }
 
-/* The order of the scores is: a whole match, more segments, more literal ones. */
+/* Matches as much of the call as possible. A complete match scores highest, then one with more
+ * segments, then one with more literal segments. */
 static struct prefix prefix_match(const struct model_path *path, const char *call)
 {
 	struct prefix p = { path, 0, call, call, 0 };
@@ -55,7 +56,8 @@ static struct prefix prefix_match(const struct model_path *path, const char *cal
 
 /* ---- a new operation ---- */
 
-/* "17", "job-17", a UUID, a digest, or what cannot stand in a template. Not "v1.0". */
+/* Guesses whether a segment is an id, such as "17", "job-17", a UUID, a digest, or text that a
+ * template cannot contain. "v1.0" is not. */
 static bool segment_is_id(struct span s)
 {
 	const bool is_version = s.n > 1 && *s.at == 'v' && isdigit((unsigned char)s.at[1]);
@@ -74,6 +76,8 @@ static bool segment_is_id(struct span s)
 	return n_digits >= (s.n < MIN_RANDOM_ID ? MIN_ID_DIGITS : 2);
 }
 
+/* Appends the call's remaining segments to the matched template, with parameters in place of
+ * ids. */
 static const char *template_fold(struct arena *a, struct prefix p)
 {
 	const char *template = arena_dupn(a, p.path->template, p.n);
@@ -116,7 +120,8 @@ static struct json *operation_declare(const struct reader *r, const struct model
 
 /* ---- a parameter with several segments ---- */
 
-/* Adds an action for the parameter at that offset. False: it cannot have slashes. */
+/* Adds an action that lets the parameter at that offset span segments. Returns false if the
+ * parameter cannot contain slashes. */
 static bool parameter_mark(
 	const struct reader *r, const struct model_path *path, size_t offset, struct json *actions)
 {
@@ -138,8 +143,8 @@ static bool parameter_mark(
 	return true;
 }
 
-/* Marks the prefix's last parameter in all paths that begin with it. NULL: the call is more likely
- * one of a further resource below it. */
+/* Returns actions that mark the prefix's last parameter as multi-segment in all paths with that
+ * prefix. Returns NULL if the call is more likely meant for a subresource. */
 static struct json *spanning_declare(
 	const struct reader *r, const struct model *m, enum method method, struct prefix p)
 {

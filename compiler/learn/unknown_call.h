@@ -4,7 +4,8 @@
 
 #include "compiler/learn/proposal.h"
 
-/* path is below the base path, and begins with "/". Calls that differ only in ids get one text. */
+/* Proposes a new operation or a multi-segment parameter for a call. `path` is relative to the base
+ * path, and begins with "/". Calls that differ only in ids get the same text. */
 struct proposal unknown_call_propose(
 	struct arena *a, const struct model *m, const char *method, const char *path);
 

@@ -10,7 +10,8 @@
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
 
-/* One of needed that had lacks; NULL: none. Without needs_all, any one of them is enough. */
+/* Returns a needed text that is missing from `had`, or NULL. Unless needs_all is set, any one of
+ * the needed texts is enough. */
 static const char *text_lacking(const struct vec *needed, bool needs_all, const struct vec *had)
 {
 	const char *lacking = NULL;
@@ -32,7 +33,8 @@ static const char *entry_lacking(struct arena *a, const struct json *needed, con
 
 /* ---- sources ---- */
 
-/* The number of operations that a source is written for. A document's extension counts as one. */
+/* Returns the number of operations that a source is written for. A document's extension counts as
+ * one. */
 static size_t origin_width(const struct setting_origin *o)
 {
 	if (o->rule && !o->rule->is_for_all)
@@ -72,12 +74,12 @@ static void origins_compare(struct reader *r, const char *field, const struct se
 				member_lacking(
 					r->a, field, v, json_get(strong->value, json_key(v))),
 				strong->place);
-	else if (origin_width(strong) > origin_width(weak)) /* else it is a deliberate exception */
+	else if (origin_width(strong) > origin_width(weak)) /* otherwise it is deliberate */
 		loss_warn(r, weak->place, entry_lacking(r->a, weak->place.at, strong->value),
 			strong->place);
 }
 
-/* The scopes of the operation's own `security` or x-scope. */
+/* Warns if a broader source replaces the scopes of the operation's own `security` or x-scope. */
 static void declared_scopes_compare(
 	struct reader *r, const struct model_operation *op, const struct setting_origin *strong)
 {
@@ -97,7 +99,7 @@ static void setting_check(
 
 	vec_foreach (const struct setting_origin *, o, &origins) {
 		if (!json_first(o->place.at))
-			return; /* an empty value names all weaker guards */
+			return; /* an empty value drops all weaker guards on purpose */
 		if (o_i > 0)
 			origins_compare(&m->reader, row->field, o, origins.at[0]);
 	}
@@ -168,7 +170,7 @@ static const char *guard_lacking(
 	const char *limit = entry_lacking(m->reader.a, setting_own_value(m, sibling, limits),
 		setting_own_value(m, wild, limits));
 	const char *access = sibling->secured ? access_lacking(m, sibling, wild) : NULL;
-	const int64_t most = sibling->contract.max_body_bytes, own = wild->contract.max_body_bytes;
+	const int64_t max = sibling->contract.max_body_bytes, own = wild->contract.max_body_bytes;
 
 	if (sibling->is_hidden)
 		return "the setting hidden";
@@ -176,7 +178,7 @@ static const char *guard_lacking(
 		return access;
 	if (limit)
 		return arena_printf(m->reader.a, "the limit \"%.100s\"", limit);
-	if (most > 0 && (own == 0 || own > most))
+	if (max > 0 && (own == 0 || own > max))
 		return "the maxBodySize";
 	return body_is_enforced(m, sibling) && !body_is_enforced(m, wild) ? "the body validation"
 									  : NULL;

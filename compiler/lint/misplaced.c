@@ -16,7 +16,8 @@ static bool member_is_setting(const struct json *v)
 	return json_key(v) && extension_is_ours(json_key(v)) && !json_get(v, "in");
 }
 
-/* These contain names and data of the API's author, or operations, which paths.c checks. */
+/* Returns whether to skip a member. Such members contain the author's own names and data, or
+ * operations, which paths.c checks. */
 static bool member_is_opaque(const struct reader *r, const struct json *v)
 {
 	static const char *const keys[] = { "schema", "schemas", "$defs", "definitions", "example",
@@ -28,7 +29,8 @@ static bool member_is_opaque(const struct reader *r, const struct json *v)
 			      str_is_among(key, keys, ARRAY_LEN(keys)));
 }
 
-/* Spares the walk a path for each value of a large document. */
+/* Returns whether a setting is nested in the value. Checking this first avoids building a path for
+ * every value of a large document. */
 static bool value_hides_setting(const struct reader *r, const struct json *v)
 {
 	if (member_is_opaque(r, v))

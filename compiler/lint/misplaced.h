@@ -1,4 +1,4 @@
-/* Settings that are indented too deeply, and so stand where nothing reads them. */
+/* Warns of settings that are ignored because they are indented too deeply. */
 #ifndef COMPILER_LINT_MISPLACED_H
 #define COMPILER_LINT_MISPLACED_H
 

@@ -15,7 +15,8 @@ enum {
 
 /* ---- operations ---- */
 
-/* API Manager exports the scheme "default" for open operations, too. */
+/* Returns whether the author chose this security. WSO2 API Manager exports the scheme "default" for
+ * open operations, too. */
 static bool security_is_deliberate(const struct model_security *s)
 {
 	vec_foreach (const struct model_name *, n, &s->names)
@@ -63,7 +64,8 @@ static void auth_type_check(struct reader *r, const struct model_operation *op)
 			type);
 }
 
-/* To replace the scopes of the root is the purpose of x-scope. */
+/* Warns if x-scope replaces the operation's own scopes. Replacing those of the root is its
+ * purpose. */
 static void scope_check(struct reader *r, const struct model_operation *op)
 {
 	const struct place p = place_get(r, op->place, "x-scope");
@@ -153,7 +155,8 @@ static void scheme_check(struct reader *r, const struct model_name *n)
 			n->scheme);
 }
 
-/* An undeclared name is the usual way to name a Security, unless a similar scheme is left over. */
+/* Warns of an undeclared name that resembles an unused scheme. Other undeclared names are the usual
+ * way to refer to a Security. */
 static void unused_scheme_check(struct reader *r, const char *scheme, const struct vec *lists)
 {
 	const struct model_name *similar = NULL;

@@ -1,4 +1,4 @@
-/* Security settings that are valid, but do not have the effect that they suggest. */
+/* Warns of security settings that are valid, but do not have the effect that they suggest. */
 #ifndef COMPILER_LINT_SECURITY_WARNING_H
 #define COMPILER_LINT_SECURITY_WARNING_H
 

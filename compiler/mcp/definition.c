@@ -34,14 +34,14 @@ struct maker {
 	const char *why;
 };
 
-/* "page[size]" → "page_size". */
-static char *name_make_plain(struct arena *a, const char *text, size_t most)
+/* Replaces the characters that clients refuse in a name, so "page[size]" becomes "page_size". */
+static char *name_make_plain(struct arena *a, const char *text, size_t max)
 {
-	char *name = arena_alloc(a, most + 1);
+	char *name = arena_alloc(a, max + 1);
 	bool has_gap = false;
 	size_t n = 0;
 
-	for (const char *c = text; *c && n + has_gap < most; c++) {
+	for (const char *c = text; *c && n + has_gap < max; c++) {
 		if (!isalnum((unsigned char)*c) && !strchr("_.-", *c)) {
 			has_gap = n > 0;
 			continue;
@@ -79,13 +79,14 @@ static const char *description_of(struct arena *a, const struct model_operation 
 /* ---- media types ---- */
 
 struct media {
-	const char *type; /* NULL: no media type suits a tool */
+	const char *type; /* NULL if no media type suits a tool */
 	struct place schema;
 	enum parameter_style style;
 	int rank;
 };
 
-/* The better of the two, whatever their order is. */
+/* Replaces *best if this media type ranks higher. Ties are broken by name, so the document's order
+ * does not matter. */
 static void media_consider(
 	struct reader *r, const char *key, struct place schema, struct media *best)
 {
@@ -129,7 +130,7 @@ static struct media media_of_content(struct reader *r, struct place content)
 	return best;
 }
 
-/* Swagger 2 lists the types apart from the schema. */
+/* Chooses a media type in Swagger 2, which lists the types separately from the schema. */
 static struct media media_of_list(struct reader *r, const struct json *types, struct place schema)
 {
 	struct media best = { 0 };
@@ -263,7 +264,8 @@ static void inputs_read(struct maker *k)
 	encodings_read(k, place_get(k->r, body, "content"));
 }
 
-/* The body and the path keep their names, so that a new optional parameter renames neither. */
+/* Gives each argument a unique key. The body and the path choose first, so that a new optional
+ * parameter renames neither. */
 static void keys_choose(struct maker *k)
 {
 	static const enum parameter_in order[] = { PARAMETER_IN_BODY, PARAMETER_IN_PATH,
@@ -333,7 +335,8 @@ static struct media media_of_response(struct maker *k, struct place response)
 		       : (struct media){ 0 };
 }
 
-/* Lines of JSON, or text with another schema. An argument often chooses them, and not Accept. */
+/* Returns whether the response may also be JSON lines, or text with another schema. Backends often
+ * select these by an argument rather than by Accept. */
 static bool response_has_other_form(
 	const struct maker *k, const struct json *response, const struct json *schema)
 {
@@ -351,7 +354,8 @@ static bool response_has_other_form(
 	return false;
 }
 
-/* The schema that all successful responses have; absent if they differ, or one is not JSON. */
+/* Returns the schema that all successful responses share. It is absent if they differ or one is not
+ * JSON. */
 static struct place success_schema(struct maker *k)
 {
 	struct place schema = { .path = "" };
@@ -367,7 +371,7 @@ static struct place success_schema(struct maker *k)
 			continue;
 		m = media_of_response(k, response);
 		is_common &= !response_has_other_form(k, response.at, m.schema.at);
-		/* A range often stands for text or files. */
+		/* Ranks above 3 are concrete JSON types. A range often means text or files. */
 		is_common &= m.rank > 3 && m.schema.at &&
 			     (!schema.at || (json_get(schema.at, "$ref") &&
 						    str_eq(json_get_str(schema.at, "$ref"),
@@ -380,7 +384,8 @@ static struct place success_schema(struct maker *k)
 	return schema;
 }
 
-/* A large schema would cost more tokens than it saves. */
+/* Returns the tool's outputSchema, or NULL if it has no type or is too large to be worth its
+ * tokens. */
 static struct json *output_schema_make(struct maker *k, struct place schema, bool is_enforced)
 {
 	struct arena *a = k->r->a;
@@ -405,7 +410,7 @@ static struct json *hints_make(struct arena *a, enum method method)
 {
 	const bool is_safe = method & (METHOD_GET | METHOD_QUERY | METHOD_OPTIONS);
 
-	/* POST may do anything. */
+	/* Every unsafe method counts as destructive, because even POST may do anything. */
 	return json_format(a, "{'readOnlyHint':%b,'destructiveHint':%b,'idempotentHint':%b}",
 		is_safe, !is_safe, is_safe || method == METHOD_PUT || method == METHOD_DELETE);
 }

@@ -1,4 +1,4 @@
-/* One operation as a tool: its arguments, and its entry in tools/list. */
+/* Turns one operation into an MCP tool, with its arguments and its entry in tools/list. */
 #ifndef COMPILER_MCP_DEFINITION_H
 #define COMPILER_MCP_DEFINITION_H
 
@@ -13,8 +13,8 @@ struct model_tool {
 	struct json *definition;  /* it has no description if nothing describes the operation */
 };
 
-/* name and description may be NULL: they come from the operation then. Returns NULL if the
- * operation cannot be a tool; *ret_why then continues "cannot be a tool, because ". */
+/* Builds the tool. If name or description is NULL, it is taken from the operation. Returns NULL if
+ * the operation cannot be a tool; *ret_why then continues "cannot be a tool, because ". */
 struct model_tool *definition_make(const struct model *m, struct resources *all,
 	const struct model_operation *op, const char *name, const char *description,
 	const char **ret_why);

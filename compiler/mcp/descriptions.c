@@ -12,7 +12,8 @@ enum {
 	MAX_BYTES = 2 * 1024 * 1024, /* half of a stage, before it is packed */
 };
 
-/* NULL: v has no description. The items of a list become members with their index as the key. */
+/* Copies only the descriptions in v, or returns NULL if it has none. The items of a list become
+ * members with their index as the key. */
 static struct json *descriptions_of(struct arena *a, const struct json *v)
 {
 	struct json *found = NULL;

@@ -2,7 +2,7 @@
  *
  * A bundle has no descriptions, so they travel in the stage, as one of the API's fields:
  * {"/base/path": {"instructions": "…", "tools": {"name": …}}}. A tool's entry is its definition
- * without any other value than descriptions.
+ * with everything but the descriptions removed.
  */
 #ifndef COMPILER_MCP_DESCRIPTIONS_H
 #define COMPILER_MCP_DESCRIPTIONS_H
@@ -13,8 +13,8 @@
 struct json *descriptions_export(
 	struct reader *whole, struct json *fields, const struct vec *models);
 
-/* Puts those of m->fields into the model's tools. A description without a place is ignored: the
- * image of a rollback has other documents. */
+/* Copies the descriptions from m->fields into the model's tools. Descriptions that match nothing
+ * are ignored, because the image of a rollback has other documents. */
 void descriptions_import(struct model *m);
 
 #endif

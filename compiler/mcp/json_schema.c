@@ -9,20 +9,20 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_INLINE_DEPTH = 12, /* a deeper reference stays one */
-	MAX_DEPTH = 30,	       /* a deeper schema allows all: two levels of JSON each */
+	MAX_INLINE_DEPTH = 12, /* deeper references are not inlined */
+	MAX_DEPTH = 30,	       /* deeper schemas become {}, because each takes two levels of JSON */
 	MAX_TYPE_STEPS = 200,
-	MAX_SEARCH_STEPS = 5000, /* of one export, through compositions */
+	MAX_SEARCH_STEPS = 5000, /* limits the searches through compositions in one export */
 };
 
-/* By the bits of enum value_type. */
+/* The index of a name is the position of its bit in enum value_type. */
 static const char *const type_names[] = { "string", "number", "integer", "boolean", "object",
 	"array", "null" };
 
 struct target {
 	struct located schema;
 	const char *ref;
-	const char *name; /* in $defs; NULL: it is not there */
+	const char *name; /* its key in $defs, or NULL if it is not there */
 	size_t uses;
 	bool is_parent; /* it is written without its alternatives */
 };
@@ -110,7 +110,7 @@ static enum keyword_kind keyword_kind(const struct export *e, const struct json 
 	return KEYWORD_DROPPED;
 }
 
-/* It belongs only to the other direction. */
+/* Returns whether the property is readOnly in a request, or writeOnly in a response. */
 static bool property_is_omitted(const struct export *e, struct located s)
 {
 	const char *flag = e->is_response ? "writeOnly" : "readOnly";
@@ -121,7 +121,8 @@ static bool property_is_omitted(const struct export *e, struct located s)
 		       json_get_bool(target.place.at, flag, false));
 }
 
-/* One schema may require a member that another one of its allOf declares. */
+/* Applies property_is_omitted to a name in `required`, which another part of an allOf may
+ * declare. */
 static bool member_is_omitted(struct export *e, struct located s, const char *name, int depth)
 {
 	const struct json *property = json_path(s.place.at, "properties", name, NULL);
@@ -158,8 +159,8 @@ static struct vec members_sorted(struct arena *a, const struct json *v)
 
 /* ---- counting ---- */
 
-/* Whether s, which is or lies below `parent`, applies `reference` to its own value. True in doubt.
- */
+/* Returns whether `reference` can be reached from s through compositions and references, without
+ * passing `parent` again. Returns true if the search is cut short. */
 static bool reference_is_below(struct export *e, struct located s, const struct json *parent,
 	const struct json *reference, int depth)
 {
@@ -177,7 +178,8 @@ static bool reference_is_below(struct export *e, struct located s, const struct 
 	       reference_is_below(e, target, parent, reference, depth + 1);
 }
 
-/* A subtype gets its parent without the alternatives: clients would follow that cycle for ever. */
+/* Returns the target of the schema's $ref, or NULL. A subtype gets its parent without the
+ * alternatives: clients would follow that cycle for ever. */
 static struct target *target_of(struct export *e, struct located s)
 {
 	const uintptr_t reference = (uintptr_t)s.place.at;
@@ -236,7 +238,7 @@ void export_count(struct export *e, struct place schema)
 
 static struct json *schema_write(struct export *e, struct located s, bool is_parent, int depth);
 
-/* The schema of another value than the one around it. */
+/* Writes the schema of a separate value, such as a property or an item. */
 static struct json *part_write(struct export *e, struct located s, int depth)
 {
 	const struct located around = e->whole;
@@ -294,7 +296,7 @@ static void types_write(struct arena *a, unsigned int types, struct json *to)
 		json_set(a, to, "type", json_len(list) > 1 ? list : json_dup(a, json_first(list)));
 }
 
-/* Model APIs refuse a tool with an array whose `items` is no object. */
+/* Gives an array schema an object as `items`, because model APIs otherwise refuse the tool. */
 static void items_ensure(struct arena *a, struct json *schema)
 {
 	const struct json *items = json_get(schema, "items");
@@ -309,7 +311,7 @@ static void items_ensure(struct arena *a, struct json *schema)
 		(void)json_sub(a, schema, "items");
 }
 
-/* Before OpenAPI 3.1, the exclusive keyword is a flag of the other. */
+/* Writes an exclusive bound as a number. Before OpenAPI 3.1 it is a flag on the inclusive bound. */
 static void bound_write(struct export *e, const struct json *from, struct json *to,
 	const char *inclusive, const char *exclusive)
 {
@@ -360,7 +362,8 @@ static struct json *schemas_write(
 	return to;
 }
 
-/* A discriminator may select one of several alternatives that all fit, so oneOf is too strict. */
+/* Writes a schema's keywords. oneOf becomes anyOf, because a discriminator may select one of
+ * several alternatives that all fit. */
 static void keywords_write(
 	struct export *e, struct located s, bool is_parent, struct json *to, int depth)
 {
@@ -403,7 +406,7 @@ static bool keyword_only_describes(const char *key)
 	return str_is_among(key, keys, ARRAY_LEN(keys));
 }
 
-/* `own` has the keywords beside the reference. */
+/* Inlines the target, or refers to it in $defs. `own` has the keywords beside the reference. */
 static struct json *reference_write(struct export *e, struct target *t, struct json *own, int depth)
 {
 	bool is_inline = t->uses == 1 && depth <= MAX_INLINE_DEPTH;

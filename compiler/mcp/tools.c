@@ -19,7 +19,7 @@ enum {
 
 /* ---- checks ---- */
 
-/* "get_Order" → "getorder": what is left of a name for a reader in a hurry. */
+/* Drops case and punctuation to detect similar names, so "get_Order" becomes "getorder". */
 static const char *name_skeleton(struct arena *a, const char *name)
 {
 	char *skeleton = arena_alloc(a, strlen(name) + 1);
@@ -67,7 +67,7 @@ static void list_check(struct model *m)
 {
 	struct reader *r = &m->reader;
 	const struct model_tool *largest = NULL;
-	size_t most = 0;
+	size_t largest_n = 0;
 	size_t all = 0;
 
 	vec_foreach (const struct model_tool *, t, &m->mcp->tools) {
@@ -77,8 +77,8 @@ static void list_check(struct model *m)
 			reader_warn(r, "ToolDescription", t->op->place,
 				"agents cannot know what the tool \"%s\" does; add a summary or a description, or set tool.description",
 				t->contract.name);
-		largest = n > most ? t : largest;
-		most = n > most ? n : most;
+		largest = n > largest_n ? t : largest;
+		largest_n = n > largest_n ? n : largest_n;
 		all += n;
 	}
 	if (!largest)
@@ -87,13 +87,13 @@ static void list_check(struct model *m)
 	else if (all > MCP_MAX_LIST_BYTES || m->mcp->tools.n > MCP_MAX_TOOLS)
 		reader_refuse(r, "LimitExceeded", m->mcp->place,
 			"the list of tools exceeds %d tools or %d bytes, and the largest is \"%s\" with %zu bytes; disable tools in spec.operations",
-			MCP_MAX_TOOLS, MCP_MAX_LIST_BYTES, largest->contract.name, most);
+			MCP_MAX_TOOLS, MCP_MAX_LIST_BYTES, largest->contract.name, largest_n);
 	else if (all / BYTES_PER_TOKEN > m->mcp->token_budget)
 		reader_warn(r, "ToolBudget", m->mcp->place,
 			"%zu tools take about %zu tokens of an agent's context, and the largest is \"%s\" with %zu; "
 			"disable tools in spec.operations, or raise tokenBudget from %u",
 			m->mcp->tools.n, all / BYTES_PER_TOKEN, largest->contract.name,
-			most / BYTES_PER_TOKEN, m->mcp->token_budget);
+			largest_n / BYTES_PER_TOKEN, m->mcp->token_budget);
 }
 
 static bool path_is_within(const char *path, const char *base)
@@ -126,7 +126,7 @@ void tools_check_path(struct model *m, const struct vec *models)
 
 /* ---- reading ---- */
 
-/* Returns the size of the new tool. */
+/* Adds the operation's tool if it is enabled, and returns the size of its definition or 0. */
 static size_t tool_read(struct model *m, struct resources *all, const struct model_operation *op)
 {
 	const struct tool_setting s = tool_setting_read(m, op);

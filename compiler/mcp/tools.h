@@ -1,11 +1,10 @@
-/* The tools of a document: which operations they are, their checks, and their part of a contract.
- */
+/* Selects and checks the MCP tools of a document, and writes them into the contract. */
 #ifndef COMPILER_MCP_TOOLS_H
 #define COMPILER_MCP_TOOLS_H
 
 #include "compiler/openapi/model.h"
 
-/* After the paths, and after hidden operations are removed. Sets the tools of m->mcp. */
+/* Sets the tools of m->mcp. Call it after the paths are read and hidden operations are removed. */
 void tools_read(struct model *m);
 
 /* Refuses a path or a base path that the endpoint would hide. */

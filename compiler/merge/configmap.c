@@ -10,19 +10,19 @@
 
 enum {
 	MAX_MEMORY = 64 * 1024 * 1024, /* beyond it no further entry is parsed */
-	MAX_ROOTS = 16,		       /* that are tried */
+	MAX_ROOTS = 16,		       /* the number of candidate roots that are tried */
 };
 
 struct entry {
 	const char *key;
-	const char *path; /* by which it was found first */
+	const char *path; /* the path by which a $ref first reached it */
 	struct toolkit_document file;
 };
 
 struct entries {
 	struct arena *a;
 	struct vec all;	   /* struct entry * */
-	struct map by_key; /* the same */
+	struct map by_key; /* struct entry * */
 	struct entry *root;
 	const char *syntax_error; /* of the first entry that is meant as YAML or JSON */
 };
@@ -85,7 +85,8 @@ static bool entries_read(
 	return true;
 }
 
-/* A file of shared components often has "openapi" too, but no paths. */
+/* Collects the candidates for the root, and prefers those with paths. A file of shared components
+ * often has "openapi" too, but no paths. */
 static bool roots_find(const struct entries *all, struct vec *ret, struct err *err)
 {
 	struct vec with_version = { 0 };
@@ -106,7 +107,7 @@ static bool roots_find(const struct entries *all, struct vec *ret, struct err *e
 		       all->all.n);
 }
 
-/* NULL: one of the other roots is no part of this document. */
+/* Merges the document with this root. Returns NULL unless it includes all other candidates. */
 static const struct toolkit_document *root_merge(
 	struct entries *all, struct entry *root, const struct vec *roots)
 {

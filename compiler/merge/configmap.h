@@ -8,9 +8,9 @@
 
 #include "compiler/toolkit.h"
 
-/* Diagnostics name an entry as `prefix` and its key. The result is in the arena, with its texts.
- * ERR_CONFLICT: there is no root, or none that refers to all others. The message continues the
- * ConfigMap's name. */
+/* Merges the entries into one document, which is copied to the arena with its texts. Diagnostics
+ * name an entry by `prefix` and its key. Fails with ERR_CONFLICT if there is no root, or no root
+ * that refers to all other candidates. Error messages are worded to follow the ConfigMap's name. */
 bool configmap_merge(struct arena *a, const struct json *configmap, const char *prefix,
 	struct toolkit_document *ret, struct err *err) MUST_CHECK;
 

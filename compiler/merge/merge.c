@@ -14,8 +14,8 @@
 
 enum {
 	MAX_PATH = 1024,
-	MAX_GENERATIONS = 8,		/* of subtypes */
-	MAX_SEARCHED = 5 * 1000 * 1000, /* values, for all subtypes */
+	MAX_GENERATIONS = 8,		/* the depth of inheritance that is searched */
+	MAX_SEARCHED = 5 * 1000 * 1000, /* values that all searches for subtypes may visit */
 	SEARCHED_PER_REFERENCE = 50,
 };
 
@@ -42,8 +42,8 @@ struct merge {
 	struct map files;      /* struct file *, by path */
 	struct map members;    /* for reference_member */
 	struct map components; /* struct component *, by the address of a schema */
-	struct map names;      /* the same, by name */
-	struct vec added;      /* the same: those that the root does not declare */
+	struct map names;      /* struct component *, by name */
+	struct vec added;      /* struct component *, those that the root does not declare */
 	struct yaml_lines *lines;
 	struct vec parts;
 	struct toolkit_diagnostics errors;
@@ -60,7 +60,7 @@ char *path_resolve(struct arena *a, const char *base, const char *relative)
 	const char *slash = strrchr(base, '/');
 	struct span rest = span_of(
 		arena_printf(a, "%.*s%s", slash ? (int)(slash - base) + 1 : 0, base, relative));
-	size_t fixed = rest.at[0] == '/'; /* the root folder, and leading ".." */
+	size_t fixed = rest.at[0] == '/'; /* the length of the leading "/" and ".." segments */
 	struct str s;
 
 	str_init(&s, a, rest.n + 2);
@@ -135,7 +135,7 @@ static void file_read_in(struct merge *m, struct file *f, struct node ref)
 	vec_add(m->a, &m->parts, part);
 }
 
-/* The file that the string `ref` names. NULL: it is a URL, or the file is missing. */
+/* Returns the file that the string `ref` names, or NULL for a URL or a missing file. */
 static const struct file *file_find(struct merge *m, struct node ref)
 {
 	const char *name = reference_file(m->a, json_str(ref.v));
@@ -171,8 +171,9 @@ static bool fragment_is_anchor(const char *fragment)
 	return *fragment != '\0' && *fragment != '/';
 }
 
-/* The target in another file than the root; for an anchor, all of that file. Without one, v is
- * NULL. Authors also write "#/components/…" in other files, and mean the root's. */
+/* Resolves a reference into a file other than the root. The target of an anchor is its whole file.
+ * If there is no such target, v is NULL. That is no error for "#/components/…", by which authors
+ * also mean the root's components. */
 static struct node target_find(struct merge *m, struct node ref)
 {
 	struct node target = { json_is_str(ref.v) ? file_find(m, ref) : NULL, NULL };
@@ -242,7 +243,8 @@ static struct component *component_new(struct merge *m, const char *name, struct
 	return c;
 }
 
-/* With "Pet: {$ref: pet.yaml}", that file is the component Pet. */
+/* Registers the root's own components. With "Pet: {$ref: pet.yaml}", that file is the component
+ * Pet. */
 static void components_declare(struct merge *m)
 {
 	const struct node root = { m->root, m->root->document->root };
@@ -264,7 +266,8 @@ static void components_declare(struct merge *m)
 		}
 }
 
-/* A discriminator selects by this name: the schema's key, or else that of its file. */
+/* Chooses a unique name from the schema's key, or else from its file's name. The name matters
+ * because discriminators select by it. */
 static const char *component_name(struct merge *m, struct node schema)
 {
 	const char *file = basename(schema.file->path);
@@ -282,7 +285,7 @@ static const char *component_name(struct merge *m, struct node schema)
 			return arena_printf(m->a, "%s_%zu", name, i);
 }
 
-/* What `ref` becomes in the one document. */
+/* Returns the reference for the merged document, and makes its target a component if necessary. */
 static const char *reference_rewrite(struct merge *m, struct node ref, struct node target)
 {
 	struct component *c;
@@ -300,8 +303,8 @@ static const char *reference_rewrite(struct merge *m, struct node ref, struct no
 		m->a, merge_is_swagger2(m) ? "#/definitions" : "#/components/schemas", c->name);
 }
 
-/* A discriminator selects the schemas that extend its own, although nothing refers to them.
- * Searches the parent's file from v down. */
+/* Imports the schemas that extend the parent, searching its file from v downwards. A discriminator
+ * selects them although nothing refers to them. */
 static void subtypes_import(
 	struct merge *m, struct node parent, const struct json *v, int generation)
 {
@@ -327,7 +330,7 @@ static void subtypes_import(
 
 /* ---- copying ---- */
 
-/* What a value is. */
+/* The role of a value in the document, which decides how its references are treated. */
 enum kind {
 	KIND_FIELDS, /* an object of the specification, or a list of them */
 	KIND_NAMES,  /* those objects, by names that the author chose */
@@ -368,7 +371,7 @@ static enum kind keyword_kind(const char *key)
 	return str_eq(key, "discriminator") ? KIND_DISCRIMINATOR : KIND_DATA;
 }
 
-/* key is NULL for an element of a list. */
+/* Returns the kind of a child value. `key` is NULL for an element of a list. */
 static enum kind kind_below(enum kind kind, const char *key)
 {
 	switch (kind) {
@@ -393,7 +396,8 @@ static enum kind kind_below(enum kind kind, const char *key)
 	return KIND_DATA;
 }
 
-/* A few files that refer to each other would fill any memory. */
+/* Enforces the limits on size and depth. Without them, a few files that refer to each other could
+ * exhaust the memory. */
 static bool copy_fits(struct merge *m, struct node n, int depth)
 {
 	const bool is_deep = depth >= JSON_MAX_DEPTH;
@@ -412,7 +416,7 @@ static bool copy_fits(struct merge *m, struct node n, int depth)
 
 static struct json *value_copy(struct merge *m, struct node n, enum kind kind, int depth);
 
-/* Fields beside the `$ref` replace those of its target. */
+/* Copies the target of a reference. Fields beside the `$ref` replace those of its target. */
 static struct json *target_copy(
 	struct merge *m, struct node n, struct node target, enum kind kind, int depth)
 {
@@ -421,7 +425,7 @@ static struct json *target_copy(
 	json_foreach (v, json_is_object(copy) ? n.v : NULL) {
 		if (str_eq(json_key(v), "$ref"))
 			continue;
-		m->n_bytes += json_len(copy) / 8; /* the search costs time */
+		m->n_bytes += json_len(copy) / 8; /* charges for the linear search in json_set */
 		json_set(m->a, copy, json_key(v),
 			value_copy(m, (struct node){ n.file, v }, kind_below(kind, json_key(v)),
 				depth + 1));
@@ -495,7 +499,7 @@ static struct json *tree_copy(struct merge *m)
 	schemas = merge_is_swagger2(m)
 			  ? json_sub(m->a, tree, "definitions")
 			  : json_sub(m->a, json_sub(m->a, tree, "components"), "schemas");
-	/* The list grows meanwhile. */
+	/* Copying a component may append further ones to the list. */
 	for (size_t i = 0; i < m->added.n; i++) {
 		const struct component *c = m->added.at[i];
 

@@ -1,4 +1,4 @@
-/* A document that is split over several files, as one tree.
+/* Merges a document that is split over several files into one tree.
  *
  * A schema of another file becomes a component, so it exists once and may be recursive. Any other
  * value is copied to the place of its `$ref`. Each value keeps its file and line. A `$ref` to a URL
@@ -10,25 +10,27 @@
 #include "compiler/toolkit.h"
 
 struct file_finder {
-	/* path is relative to the root's folder. NULL: there is no such file, or *ret_problem says
-	 * why it cannot be used. One file always gives the same pointer. */
+	/* Finds a file by its path relative to the root's folder, and always returns the same
+	 * pointer for one file. Returns NULL if it is missing or, with a reason in *ret_problem,
+	 * unusable. */
 	struct toolkit_document *(*find)(void *arg, const char *path, const char **ret_problem);
 	void *arg;
 };
 
-/* root is parsed, and has the name file_name in its folder. Returns root itself if it refers to no
- * other file. */
+/* Merges the files that the parsed root refers to. file_name is the root's name in its folder.
+ * Returns the root itself if it refers to no other file. */
 struct toolkit_document *document_merge(struct arena *a, struct toolkit_document *root,
 	const char *file_name, const struct file_finder *finder);
 
-/* `relative` in the folder of the file `base`, without "." and inner ".." segments. */
+/* Resolves `relative` against the folder of the file `base`, and removes "." and inner ".."
+ * segments. */
 char *path_resolve(struct arena *a, const char *base, const char *relative);
 
-/* The key of a file in a ConfigMap, which has no folders: "schemas/pet.yaml" is "schemas_pet.yaml".
- */
+/* Returns the key of a file in a ConfigMap, which has no folders: "schemas/pet.yaml" is
+ * "schemas_pet.yaml". */
 char *path_as_key(struct arena *a, const char *path);
 
-/* The parsed file has "openapi" or "swagger". */
+/* Returns whether the parsed file has "openapi" or "swagger". */
 bool file_has_version(const struct toolkit_document *file);
 
 #endif

@@ -1,4 +1,4 @@
-/* x-wso2-cors. */
+/* Reads the extension x-wso2-cors. */
 #ifndef COMPILER_OPENAPI_CORS_H
 #define COMPILER_OPENAPI_CORS_H
 
@@ -7,7 +7,7 @@
 /* Returns NULL if CORS is absent or off, or after reporting an error. */
 struct contract_cors *cors_of(struct reader *r, struct place p);
 
-/* x-wso2-cors with the names of spec.cors; false if it is disabled. */
+/* Converts x-wso2-cors to the form of spec.cors. The result is JSON false if CORS is disabled. */
 struct json *cors_as_field(struct reader *r, struct place p);
 
 #endif

@@ -10,34 +10,34 @@ enum key_type {
 	KEY_SANDBOX
 };
 
-/* The name of an endpoint in environment variables, unless it has its own: "Store_v1", or
- * "Store_v1_listProducts". operation is NULL for the root. */
+/* Returns an endpoint's default name in environment variables, such as "Store_v1" or
+ * "Store_v1_listProducts". `operation` is NULL for the root. */
 char *endpoint_owner_name(struct arena *a, const struct model *m, const char *operation);
 
-/* These return NULL if the place has no usable endpoint. */
+/* These functions read an endpoint, and return NULL if the place has no usable endpoint. */
 struct model_endpoint *endpoint_of_extension(
 	struct reader *r, struct model *m, struct place p, enum key_type type, const char *owner);
 struct model_endpoint *endpoint_of_servers(
 	struct reader *r, struct model *m, struct place p, const char *owner);
 
-/* The root's production endpoint, without targets yet. */
+/* Creates the root's production endpoint, without targets yet. */
 struct model_endpoint *endpoint_of_root(struct reader *r, struct model *m, struct place p);
 
-/* A URL, or the name of a TargetEndpoint. Returns NULL after reporting an invalid one. */
+/* Parses a URL or the name of a TargetEndpoint. Returns NULL after reporting an invalid one. */
 struct model_target *endpoint_target_of(
 	struct reader *r, struct model *m, struct place p, const char *text);
 
-/* Reads x-wso2-endpoints, also the entries that no operation uses. */
+/* Reads x-wso2-endpoints, including the entries that no operation uses. */
 void endpoint_read_named(struct reader *r, struct model *m, struct place root);
 
-/* Reports passwords in the URLs of `servers`, also of unused ones. */
+/* Reports passwords in the URLs of `servers`, including unused ones. */
 void endpoint_check_servers(struct reader *r, struct place p);
 
-/* The URL of servers[0] with its variables filled in, or that of the root in Swagger 2. Returns
- * NULL if there is none, or after reporting an invalid one. */
+/* Returns the URL of servers[0] with its variables filled in, or that of the root in Swagger 2.
+ * Returns NULL if there is none, or after reporting an invalid one. */
 const char *endpoint_server_url(struct reader *r, struct place p);
 
-/* "https://host:1/a/b" → "/a/b"; "/" if it has none. The URL may be relative. */
+/* Returns the path of an absolute or relative URL, or "/" if it has none. */
 const char *endpoint_url_path(struct arena *a, const char *url);
 
 #endif

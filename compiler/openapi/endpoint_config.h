@@ -1,4 +1,4 @@
-/* securityConfig and advanceEndpointConfig of an endpoint. */
+/* Reads the securityConfig and advanceEndpointConfig of an endpoint. */
 #ifndef COMPILER_OPENAPI_ENDPOINT_CONFIG_H
 #define COMPILER_OPENAPI_ENDPOINT_CONFIG_H
 

@@ -1,5 +1,5 @@
-/* x-wso2-endpoint-implementation-type: MOCKED_OAS. The gateway responds with the examples of the
- * document, without a backend. */
+/* With `x-wso2-endpoint-implementation-type: MOCKED_OAS`, the gateway responds with the examples of
+ * the document, without a backend. */
 #ifndef COMPILER_OPENAPI_MOCK_H
 #define COMPILER_OPENAPI_MOCK_H
 

@@ -12,7 +12,7 @@ enum {
 static const struct {
 	enum parameter_style style;
 	const char *name;
-	const char *collection_format; /* the same in Swagger 2 */
+	const char *collection_format; /* the equivalent in Swagger 2 */
 } styles[] = {
 	{ STYLE_SIMPLE, "simple", NULL },
 	{ STYLE_FORM, "form", "multi" },
@@ -48,7 +48,7 @@ static enum parameter_style style_of(const char *name, const char *format, enum 
 	return STYLE_UNKNOWN;
 }
 
-/* p has no `$ref` left to follow. */
+/* Reads a parameter whose `$ref` has already been resolved. */
 static struct model_parameter parameter_read(
 	struct reader *r, struct place p, const char *name, enum parameter_in in)
 {

@@ -10,12 +10,12 @@
 struct vec parameters_read(
 	struct reader *r, struct place owner, const struct vec *inherited, size_t *total);
 
-/* A style of another location counts as the default of this one. */
+/* Returns the parameter's style, or the default of its location if the style is not valid there. */
 enum parameter_style parameter_style_resolve(const struct model_parameter *p);
 
 struct model_parameter parameter_of_header(struct reader *r, struct place header);
 
-/* What a path's parameter is if the document does not declare it: any text. */
+/* Returns the implicit declaration of a path parameter, which accepts any string. */
 struct model_parameter parameter_undeclared(struct reader *r, const char *name);
 
 #endif

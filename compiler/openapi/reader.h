@@ -24,36 +24,36 @@ struct reader {
 	const struct yaml_lines *lines;
 	bool swagger2;
 	bool only_warns;	/* errors count as warnings */
-	bool is_after_policies; /* it reads a merged value, which may name the objects of policies
-				 */
-	bool has_query;		/* OpenAPI 3.2 */
+	bool is_after_policies; /* the value is merged, so it may name objects of APIPolicies */
+	bool has_query;		/* the document is OpenAPI 3.2, which has the QUERY method */
 };
 
 struct place {
 	const char *path;
 	const char *key;	   /* the last step, unless it is part of path already */
-	const struct json *at;	   /* NULL: absent */
+	const struct json *at;	   /* the value, or NULL if it is absent */
 	const struct json *around; /* gives the line when the value is absent */
 	bool is_field;		   /* in the API object, not in a document */
 };
 
-/* Add an error or a warning. The same code at the same path is kept once. reader_refuse returns
- * false. */
+/* These functions add an error or a warning. The same code at the same path is kept once.
+ * reader_refuse returns false. */
 bool reader_refuse(struct reader *r, const char *code, struct place p, const char *fmt, ...)
 	PRINTF_LIKE(4, 5);
 void reader_warn(struct reader *r, const char *code, struct place p, const char *fmt, ...)
 	PRINTF_LIKE(4, 5);
 
-/* For warnings that would otherwise be repeated at each operation of a document. The second looks
- * only at paths that end with the key. */
+/* These functions return whether a code has been reported, so that a warning is not repeated for
+ * every operation. The second considers only paths that end with the key. */
 bool reader_has_reported(const struct reader *r, const char *code);
 bool reader_has_reported_at(const struct reader *r, const char *code, const char *key);
 
-/* A string, or a number or boolean as it was written (`version: 1.10`). Otherwise NULL. */
+/* Returns a string's text, or a number or boolean as it was written (`version: 1.10`). Returns NULL
+ * for other values. */
 const char *reader_text(struct reader *r, const struct json *v);
 
-/* A place one step below p: by its key, as a member that json_foreach found, or as element i of a
- * list. */
+/* These functions return the place one step below p: by its key, as a member that json_foreach
+ * found, or as element i of a list. */
 struct place place_get(struct reader *r, struct place p, const char *key);
 struct place place_member(struct reader *r, struct place p, const struct json *v);
 struct place place_element(struct reader *r, struct place p, size_t i, const struct json *v);

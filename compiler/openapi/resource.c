@@ -11,7 +11,7 @@
 
 /* ---- URIs: RFC 3986, section 5.2 ---- */
 
-/* With the colon; 0: there is none. */
+/* Returns the length of the scheme with its colon, or 0 if there is none. */
 static size_t scheme_length(const char *uri)
 {
 	const size_t n = strcspn(uri, ":/?#");
@@ -19,7 +19,7 @@ static size_t scheme_length(const char *uri)
 	return isalpha((unsigned char)*uri) && uri[n] == ':' ? n + 1 : 0;
 }
 
-/* Of scheme and authority. */
+/* Returns the length of the scheme and the authority. */
 static size_t origin_length(const char *uri)
 {
 	const size_t n = scheme_length(uri);
@@ -47,7 +47,7 @@ static const char *dot_segments_remove(struct arena *a, const char *uri)
 	return s.ptr;
 }
 
-/* Without the fragment. */
+/* Resolves a reference against a base URI, and drops its fragment. */
 static const char *uri_resolve(struct arena *a, const char *base, const char *ref)
 {
 	const int n = (int)strcspn(ref, "#");
@@ -68,7 +68,7 @@ static const char *uri_resolve(struct arena *a, const char *base, const char *re
 
 /* ---- the index ---- */
 
-/* A key for a name that belongs to one value. */
+/* Builds a map key from a value's address and a name. */
 static struct span key_within(struct arena *a, const struct json *owner, const char *name)
 {
 	const uintptr_t address = (uintptr_t)owner;
@@ -237,7 +237,8 @@ static bool fragment_follow(
 	return anchor != NULL;
 }
 
-/* A generator's schema that was pasted into the document refers to its own $defs. */
+/* Follows a pointer from the outermost schema, because a generated schema that was pasted into the
+ * document refers to its own $defs. */
 static bool definition_follow(struct resources *all, const struct resource *from,
 	const char *pointer, struct located *ret)
 {

@@ -1,4 +1,4 @@
-/* Where the $ref of a schema leads: JSON pointers, and in OpenAPI 3.1 also $id and anchors.
+/* Resolves the $ref of a schema: JSON pointers, and in OpenAPI 3.1 also $id and anchors.
  *
  * Nothing is fetched: a URI is only the name of a schema in the document. Documents often repeat an
  * $id or an anchor, so one in the same component is preferred.
@@ -10,10 +10,10 @@
 #include "lib/base/map.h"
 #include "lib/base/vec.h"
 
-/* A schema with an $id, a schema that is inside no other, or the document. */
+/* A schema resource is a schema with an $id, an outermost schema, or the document. */
 struct resource {
 	const char *uri;
-	const struct json *root;    /* of JSON pointers */
+	const struct json *root;    /* where JSON pointers start */
 	const struct json *top;	    /* the outermost schema around it */
 	struct map anchors;	    /* struct located *, by name */
 	struct vec dynamic_anchors; /* struct located * */
@@ -32,20 +32,21 @@ struct resources {
 	struct resource document;
 	struct map by_schema; /* struct resource *, by the address of the schema that begins it */
 	struct map by_uri;
-	struct map members; /* const struct json *: of the objects that pointers led through */
+	struct map members; /* the index for reference_member */
 };
 
-/* The value of the keyword is one schema; is a list or a map of schemas. */
+/* These functions return whether the keyword's value is one schema, or a list or map of schemas. */
 bool keyword_has_schema(const char *keyword);
 bool keyword_has_schemas(const char *keyword);
 
 struct resources *resources_index(struct reader *r);
 
-/* The schema at p, which is inside `around`; NULL: inside no other schema. */
+/* Pairs the schema at p with its resource. `around` is the enclosing resource, or NULL for an
+ * outermost schema. */
 struct located resources_locate(
 	const struct resources *all, const struct resource *around, struct place p);
 
-/* False: the document has no such value. */
+/* Resolves a reference relative to `from`. Returns false if the document has no such value. */
 bool resources_resolve(
 	struct resources *all, const struct resource *from, const char *ref, struct located *ret);
 

@@ -8,8 +8,9 @@
 #include "lib/json/json.h"
 
 enum {
-	LONG_WORD = 12, /* shorter ones differ from unrelated words by two edits */
-	STEM = 8,	/* longer than a vendor's prefix such as "x-wso2-" */
+	LONG_WORD = 12, /* shorter words allow one edit, because two lead to unrelated words */
+	/* A common prefix of this length allows a third edit. It is longer than "x-wso2-". */
+	STEM = 8,
 };
 
 static bool letter_eq(char x, char y)
@@ -17,7 +18,8 @@ static bool letter_eq(char x, char y)
 	return tolower((unsigned char)x) == tolower((unsigned char)y);
 }
 
-/* An edit adds, removes or replaces a letter, or swaps two. */
+/* Returns whether the Damerau-Levenshtein distance is at most `edits`. An edit adds, removes or
+ * replaces a letter, or swaps two. */
 static bool words_are_within(const char *x, const char *y, int edits)
 {
 	for (; *x && letter_eq(*x, *y); x++)

@@ -1,21 +1,21 @@
-/* Names that the compiler does not know, and those that were probably meant. */
+/* Detects unknown and misspelt names. */
 #ifndef COMPILER_OPENAPI_SPELLING_H
 #define COMPILER_OPENAPI_SPELLING_H
 
 #include "compiler/openapi/reader.h"
 
-/* Equal but for case and a slip of the keyboard. Accepts NULL as word. */
+/* Returns whether the words are equal except for case and typos. `word` may be NULL. */
 bool word_is_close(const char *word, const char *known);
 
 bool key_is_extension(const char *key); /* "x-…" or "X-…" */
 
-/* In a field of the API it is an error, as it is for kubectl. */
+/* Warns of an unknown field. In the API object it is an error, as it is for kubectl. */
 void field_warn_unknown(struct reader *r, struct place p);
 
-/* Warns of each other member of the object. */
+/* Reports each member of the object that is not in `known`. */
 void fields_check(struct reader *r, struct place p, const char *const *known, size_t n);
 
-/* The same for an object of OpenAPI, which may have extensions. */
+/* Works like fields_check, but allows extensions, as OpenAPI's objects do. */
 void fields_check_extensible(struct reader *r, struct place p, const char *const *known, size_t n);
 
 #endif

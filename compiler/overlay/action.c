@@ -12,9 +12,9 @@ enum {
 	STEPS_PER_SORTED_LINE = 2,
 };
 
-/* Where added values come from. */
+/* The source of copied values, which keep their file and line for diagnostics. */
 struct origin {
-	const char *file; /* NULL: the lines have it */
+	const char *file; /* if NULL, each value's file is taken from `lines` */
 	const struct yaml_lines *lines;
 };
 
@@ -24,7 +24,7 @@ struct change {
 	struct origin origin;
 };
 
-/* Selected values belong to the draft. */
+/* Casts away the const of a selected value, which is safe because it belongs to the draft. */
 static struct json *writable(const struct json *v)
 {
 	return (struct json *)(uintptr_t)v;
@@ -40,6 +40,8 @@ static bool value_is_scalar(const struct json *v)
 	return !json_is_object(v) && !json_is_array(v);
 }
 
+/* Makes a deep copy for the draft and charges it to the budget. Excessive depth exhausts the
+ * budget. */
 static struct json *value_copy(struct draft *d, struct origin from, const struct json *v, int depth)
 {
 	struct json *copy = json_is_object(v)  ? json_object(d->a)
@@ -88,6 +90,8 @@ static void value_replace(const struct change *c, struct jsonpath_node to, const
 		value_copy(c->draft, c->origin, v, to.depth));
 }
 
+/* Merges the member v into an object. The steps that it charges pay for the linear search of the
+ * key. */
 static bool member_merge(const struct change *c, struct jsonpath_node object, const struct json *v)
 {
 	const struct jsonpath_node to = { json_get(object.value, json_key(v)), object.value,
@@ -109,6 +113,9 @@ static bool member_merge(const struct change *c, struct jsonpath_node object, co
 	return true;
 }
 
+/* Merges v into a target as the Overlay Specification defines: arrays are appended to, objects are
+ * merged recursively, and scalars are replaced. Returns false on an error or an exhausted
+ * budget. */
 static bool value_merge(const struct change *c, struct jsonpath_node to, const struct json *v)
 {
 	const bool is_list = json_is_array(v);
@@ -130,7 +137,8 @@ static bool value_merge(const struct change *c, struct jsonpath_node to, const s
 	return budget_is_left(c->draft);
 }
 
-/* A copy of its own, because the targets may lie inside it. NULL: there is not exactly one. */
+/* Returns a snapshot of the value that `copy` selects, because the targets may lie inside the
+ * original. Returns NULL unless exactly one value is selected. */
 static const struct json *source_find(struct arena *scratch, struct change *c)
 {
 	struct draft *d = c->draft;
@@ -159,7 +167,8 @@ static const struct json *source_find(struct arena *scratch, struct change *c)
 
 /* ---- actions ---- */
 
-/* Each once, and the deepest first: a change may replace the values below its target. */
+/* Removes duplicate targets and puts the deepest first, because a change may replace the values
+ * below its target. */
 static struct vec targets_order(struct arena *a, const struct vec *nodes)
 {
 	struct vec levels[JSON_MAX_DEPTH + 1] = { 0 };

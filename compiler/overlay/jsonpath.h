@@ -14,16 +14,16 @@ struct jsonpath;
 
 struct jsonpath_node {
 	const struct json *value;
-	const struct json *parent; /* NULL: the value is the root */
+	const struct json *parent; /* NULL if the value is the root */
 	int depth;
 };
 
-/* NULL on failure; err has the column. */
+/* Parses a query. Returns NULL on an error, whose message has the column. */
 const struct jsonpath *jsonpath_parse(
 	struct arena *a, const char *text, struct err *err) MUST_CHECK;
 
-/* struct jsonpath_node *; a value may occur several times. Subtracts its work and memory from
- * *steps. If they end below 0, the list is incomplete. */
+/* Returns the selected nodes (struct jsonpath_node *), possibly with duplicates. The work and
+ * memory are charged to *steps, and the list is incomplete if that becomes negative. */
 struct vec jsonpath_select(
 	struct arena *a, const struct jsonpath *path, const struct json *root, int64_t *steps);
 

@@ -1,4 +1,5 @@
-/* The grammar of RFC 9535, and the types of its functions. */
+/* A recursive descent parser for JSONPath (RFC 9535), which also checks the types of function
+ * arguments. */
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,7 +51,7 @@ static bool text_take(struct parser *p, const char *text)
 	return is_there;
 }
 
-/* With the blanks around it. */
+/* Consumes the text if it comes next, and the whitespace around it. */
 static bool token_take(struct parser *p, const char *text)
 {
 	bool is_there;
@@ -61,7 +62,8 @@ static bool token_take(struct parser *p, const char *text)
 	return is_there;
 }
 
-/* Apart from its quotes it is a string of JSON, whose parser reads the escapes. */
+/* Parses a string literal by rewriting it as a JSON string, from which it differs only in its
+ * quotes. */
 static bool string_parse(struct parser *p, const struct json **ret)
 {
 	const char quote = *p->at;
@@ -95,7 +97,7 @@ static bool number_begins(const struct parser *p)
 	return *p->at == '-' || isdigit((unsigned char)*p->at);
 }
 
-/* Leaves *ret as it is if no number follows. */
+/* Parses an optional integer. *ret is unchanged if there is none. */
 static bool integer_parse(struct parser *p, int64_t *ret)
 {
 	char *end;
@@ -191,7 +193,7 @@ static bool operand_parse(struct parser *p, struct expression *ret)
 	return literal_parse(p, &ret->literal);
 }
 
-/* 0: none follows. */
+/* Consumes a comparison operator and returns its mask of enum order, or 0 if none follows. */
 static unsigned int comparison_take(struct parser *p)
 {
 	static const struct {

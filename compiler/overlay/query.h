@@ -22,7 +22,7 @@ enum expression_kind {
 	EXPRESSION_COMPARISON,
 };
 
-/* Bits: a comparison is the set of the orders for which it holds. */
+/* A comparison operator is the mask of the orders for which it is true. */
 enum order {
 	ORDER_LESS = 1 << 0,
 	ORDER_EQUAL = 1 << 1,

@@ -26,10 +26,10 @@ struct walk {
 struct matches {
 	size_t n;
 	const struct json *last;
-	struct vec *nodes; /* NULL: not wanted */
+	struct vec *nodes; /* NULL if the nodes are only counted */
 };
 
-/* A number, else any other value, else nothing. */
+/* A number, another JSON value, or "Nothing" of RFC 9535 if neither is set. */
 struct operand {
 	bool is_number;
 	double number;
@@ -123,7 +123,7 @@ static enum order order_of(double x, double y)
 	return x < y ? ORDER_LESS : x > y ? ORDER_GREATER : ORDER_EQUAL;
 }
 
-/* json_equal has no bound on its time. */
+/* Compares two operands within the budget of steps, which json_equal would not respect. */
 static enum order operands_compare(struct walk *w, struct operand x, struct operand y)
 {
 	const struct json *next = json_first(y.value);
@@ -148,7 +148,8 @@ static enum order operands_compare(struct walk *w, struct operand x, struct oper
 	return ORDER_EQUAL;
 }
 
-/* In RFC 9485, "." also matches U+2028 and U+2029. */
+/* Translates a pattern of RFC 9485 to ECMA-262. In the former, "." also matches U+2028 and
+ * U+2029. */
 static const char *pattern_translate(struct arena *a, const char *text, bool is_whole)
 {
 	bool in_class = false;
@@ -167,7 +168,7 @@ static const char *pattern_translate(struct arena *a, const char *text, bool is_
 	return is_whole ? arena_printf(a, "^(?:%s)$", s.ptr) : s.ptr;
 }
 
-/* NULL: it is invalid, and so matches nothing. */
+/* Compiles and caches a pattern. Returns NULL for an invalid one, which matches nothing. */
 static const struct pattern *pattern_get(struct walk *w, const char *text, bool is_whole)
 {
 	const struct pattern **both = map_get(&w->patterns, span_of(text));
@@ -226,13 +227,14 @@ static struct jsonpath_node node_below(struct jsonpath_node parent, const struct
 	return (struct jsonpath_node){ v, parent.value, parent.depth + 1 };
 }
 
-/* A slice that runs backwards ends before the first element. */
+/* Normalizes a slice's bound for an array of n elements. A slice that runs backwards ends before
+ * the first element. */
 static int64_t bound_clamp(int64_t i, int64_t n, int64_t step)
 {
-	const int64_t least = step < 0 ? -1 : 0;
+	const int64_t min = step < 0 ? -1 : 0;
 
 	i += i < 0 ? n : 0;
-	return i < least ? least : i > n + least ? n + least : i;
+	return i < min ? min : i > n + min ? n + min : i;
 }
 
 static void elements_select(struct walk *w, const struct selector *s,

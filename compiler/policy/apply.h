@@ -10,39 +10,43 @@
 #include "compiler/setting/setting.h"
 
 struct merged {
-	const struct json *value; /* in the form of a field; NULL: no source has one */
+	const struct json *value; /* in the form of a field, or NULL if no source has a value */
 	/* struct setting_origin *, the strongest first. A part of the value is from the first that
 	 * has that part. */
 	struct vec origins;
 };
 
-/* A setting with a field, from all its sources, as the compiler has read it. op NULL: at the root.
- * An operation inherits what its value lacks. */
+/* Merges a setting from all its sources, for an operation or, if op is NULL, for the root. The
+ * setting must have a field. An operation inherits whatever its own value lacks. */
 struct merged setting_merge(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
-/* After the root's own settings are read. Sets m->policies from m->fields. */
+/* Reads m->policies from m->fields and applies them to the root. Call it after the root's own
+ * settings are read. */
 void policy_apply_to_root(struct model *m);
 
-/* For an operation that its own sources open. Needs its method, template and rules. */
+/* Returns whether a policy requires credentials for an operation that the API opens, and records
+ * that change. The operation's method, template and rules must be set. */
 bool policy_closes(struct model *m, const struct model_operation *op);
 
-/* The name of the policy that does so; NULL: none. */
+/* Returns the name of the policy that closes the operation, or NULL. */
 const char *policy_closer(const struct model *m, const struct model_operation *op);
 
-/* After the operation's own settings and its backends are read. */
+/* Applies the policies to an operation whose own settings and backends have been read. */
 void policy_apply_to_operation(struct model *m, struct model_operation *op);
 
-/* After all operations are read: keeps hooks and the API's own authorization service from changing
- * the request headers that overrides name. */
+/* Keeps hooks and the API's own authorization service from changing the request headers that
+ * overrides name. Call it after all operations are read. */
 void policy_lock_headers(struct model *m);
 
-/* For an API that may need the default Security: the one that a policy names instead, or NULL. */
+/* Returns the Security that a policy names in place of the default Security, or NULL, and records
+ * that change. Call it only for an API that may need the default. */
 const char *policy_apply_default_security(struct model *m);
-const char *policy_of_default_security(const struct model *m); /* that policy's name */
+/* Returns the name of that policy, or NULL. */
+const char *policy_of_default_security(const struct model *m);
 
-/* Sets ret->changes. Leaves in fields what a gateway needs: the enforced policies, if they change
- * anything. Returns NULL if no field remains. */
+/* Sets ret->changes. Keeps only the enforced policies in `fields`, and none if they change nothing.
+ * Returns NULL if no field remains. */
 struct json *policy_export(
 	struct arena *a, struct json *fields, const struct vec *models, struct toolkit_scan *ret);
 

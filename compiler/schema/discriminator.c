@@ -19,7 +19,7 @@ enum rank {
 
 struct candidate {
 	struct located schema;
-	const struct json *component; /* the target of its $ref, or itself; NULL: neither */
+	const struct json *component; /* the component that it refers to or is, or NULL */
 	bool is_mapped;
 };
 
@@ -28,7 +28,7 @@ struct reading {
 	struct arena *a;
 	struct discriminator_table *table;
 	struct vec candidates;	 /* struct candidate * */
-	struct map by_component; /* the same */
+	struct map by_component; /* struct candidate * */
 	struct map by_value;	 /* struct selection * */
 };
 
@@ -123,7 +123,7 @@ static void subtypes_index(struct resources *all, struct subtypes *s)
 				conjunct);
 }
 
-/* False: there are too many. */
+/* Adds the schema and all its subtypes as candidates. Returns false if there are too many. */
 static bool descendants_add(struct reading *d, struct subtypes *s, struct located schema)
 {
 	if (!s->is_indexed)
@@ -181,7 +181,7 @@ static bool mapping_resolve(
 				       arena_printf(d->a, "%s/%s", prefix, text), ret));
 }
 
-/* The schema that a value of `mapping` names. Its place.at is NULL if it selects none. */
+/* Returns the schema that a value of `mapping` names. Its place.at is NULL if it selects none. */
 static struct located mapping_target(
 	struct reading *d, struct located schema, struct place p, bool has_alternatives)
 {
@@ -220,7 +220,8 @@ struct enum_search {
 	int visits;
 };
 
-/* Searches the schema of the property, or with property NULL the schema itself. */
+/* Searches for the shortest enum or const of the property, or of the schema itself if `property` is
+ * NULL. */
 static void enum_find(
 	struct resources *all, struct located at, const char *property, struct enum_search *s)
 {
@@ -243,7 +244,7 @@ static void enum_find(
 		enum_find(all, part, property, s);
 }
 
-/* False: no value selects the candidate. */
+/* Adds the values that select the candidate. Returns false if there are none. */
 static bool candidate_values_add(struct reading *d, const struct candidate *c)
 {
 	const char *name = c->component ? json_key(c->component) : NULL;
@@ -269,7 +270,8 @@ static int selections_compare(const void *x, const void *y)
 	return strcmp((*p)->value, (*q)->value);
 }
 
-/* The schema with a discriminator that s is or extends. Its place.at is NULL if there is none. */
+/* Returns the schema with a discriminator that s is or extends. Its place.at is NULL if there is
+ * none. */
 static struct located parent_find(struct resources *all, struct located s, int *visits)
 {
 	struct located found = { 0 };
@@ -288,7 +290,8 @@ static struct located parent_find(struct resources *all, struct located s, int *
 	return found;
 }
 
-/* The parent that all alternatives of the oneOf share, as springdoc writes it, or else s. */
+/* Returns the schema whose discriminator applies: the parent that all alternatives of the oneOf
+ * share, as springdoc generates it, or else s. */
 static struct located owner_find(struct resources *all, struct located s)
 {
 	struct located owner = s;
@@ -331,7 +334,7 @@ bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct
 	else if (!descendants_add(&d, subtypes, schema))
 		return subtypes_warn(all->r, schema.place);
 	mapping_add(&d, owner, one || any);
-	/* The document may not know the backend's values: for others, the oneOf decides. */
+	/* The backend may use values that the document lacks. For those, the oneOf decides. */
 	if (owner.place.at != schema.place.at)
 		ret->otherwise = schema;
 	if (!one && !any && d.candidates.n == 1 && ret->selections.n == 0)

@@ -35,7 +35,7 @@ static struct contract_encoding encoding_read(struct reader *r, struct place p)
 	const char *types = json_get_str(p.at, "contentType");
 	const enum parameter_style style = style_read(r, p);
 
-	/* That is the default for files, and clients send the file's own type instead. */
+	/* octet-stream is the default for files, and clients send the file's own type instead. */
 	if (str_empty(types) || strstr(types, "application/octet-stream"))
 		types = NULL;
 	return (struct contract_encoding){ .name = json_key(p.at),
@@ -79,7 +79,7 @@ void form_read_parameters(struct schemas *all, struct reader *r, const struct mo
 		json_set(a, properties, p->name,
 			json_format(a, "{'$ref':%l}",
 				(int64_t)schemas_add(all, r, &places, only_warns)));
-		/* An empty value leaves no member. */
+		/* An empty value yields no member, so such a field cannot be required. */
 		if (p->required && !p->allows_empty)
 			json_add_str(a, required, p->name);
 		ret->encodings[ret->n_encodings++] = (struct contract_encoding){ .name = p->name,

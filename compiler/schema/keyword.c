@@ -34,7 +34,8 @@ static struct json *expected(struct keyword_reader *k, struct place p, const cha
 
 /* ---- numbers ---- */
 
-/* With all digits that the author wrote; lib/json keeps only those of a double. */
+/* Returns a number with all the digits that the author wrote. lib/json keeps only those of a
+ * double. */
 static const char *number_text(struct keyword_reader *k, const struct json *v)
 {
 	const char *written = yaml_written(k->r->lines, v);
@@ -153,7 +154,8 @@ static struct json *names_read(struct keyword_reader *k, struct place p)
 	return ok ? json_dup(k->a, p.at) : expected(k, p, "a list of names, each a string");
 }
 
-/* `required: true` belongs to parameters and to draft 3, and is common in schemas. */
+/* Reads a list of names. `required: true` is ignored: it belongs to parameters and to draft 3, but
+ * is a common mistake in schemas. */
 struct json *keyword_required(struct keyword_reader *k, struct place p)
 {
 	return json_is_array(p.at) ? names_read(k, p) : NULL;

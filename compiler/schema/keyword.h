@@ -1,4 +1,4 @@
-/* The keywords of a schema whose values are no schemas, checked and in the form of a contract. */
+/* Validates the schema keywords that contain no subschemas, and converts them for the contract. */
 #ifndef COMPILER_SCHEMA_KEYWORD_H
 #define COMPILER_SCHEMA_KEYWORD_H
 
@@ -8,7 +8,7 @@
 struct keyword_reader {
 	struct reader *r;
 	struct arena *a;      /* for the results */
-	struct map *patterns; /* those that have compiled, in r->a */
+	struct map *patterns; /* the patterns that are known to be valid, in r->a */
 	bool only_warns;      /* an invalid keyword is left out with a warning */
 };
 
@@ -16,7 +16,8 @@ struct keyword_reader {
 struct json *keyword_refuse(struct keyword_reader *k, struct place p, const char *fmt, ...)
 	PRINTF_LIKE(3, 4);
 
-/* Each returns the value for the contract. NULL: the keyword has no effect, or is invalid. */
+/* Each of these functions returns the value for the contract, or NULL if the keyword is invalid or
+ * has no effect. */
 struct json *keyword_type(struct keyword_reader *k, struct place p);
 struct json *keyword_count(struct keyword_reader *k, struct place p);
 struct json *keyword_number(struct keyword_reader *k, struct place p);
@@ -31,7 +32,7 @@ struct json *keyword_enum(struct keyword_reader *k, struct place p); /* as enumJ
 struct json *keyword_const(struct keyword_reader *k, struct place p);
 struct json *keyword_recursive_ref(struct keyword_reader *k, struct place p);
 
-/* Reports at p if the text is no regular expression. */
+/* Returns whether the text is a valid regular expression, and reports it at p if it is not. */
 bool keyword_pattern_is_valid(struct keyword_reader *k, struct place p, const char *text);
 
 #endif

@@ -31,7 +31,8 @@ bool schema_has_only_ref(const struct resources *resources, struct located s)
 	return s.resource->dynamic_anchors.n == 0;
 }
 
-/* Ends early at a cycle or a missing target. Compiling that schema reports it. */
+/* Follows schemas that have only a $ref. Stops at a cycle or a missing target, which is reported
+ * when that schema is compiled. */
 static struct located aliases_follow(struct resources *resources, struct located s)
 {
 	struct located next;
@@ -116,7 +117,8 @@ static struct json *ref_lower(struct lowering *l, struct located s, struct place
 	return json_number(l->k.a, (double)schema_entry_get(l, target, true)->number);
 }
 
-/* A target without that dynamic anchor makes it a plain reference: no resource has the name "". */
+/* Translates $dynamicRef. If the target lacks that dynamic anchor, the name "" makes it a plain
+ * reference, because no anchor has that name. */
 static struct json *dynamic_ref_lower(struct lowering *l, struct located s, struct place p)
 {
 	struct json *o = json_object(l->k.a);
@@ -215,7 +217,7 @@ static struct json *list_lower(struct lowering *l, struct located s, struct plac
 	return tuple_lower(l, s, p);
 }
 
-/* Draft 4 writes a tuple as a list of items. */
+/* Translates `items`, which in draft 4 may also be a list that describes a tuple. */
 static struct json *items_lower(struct lowering *l, struct located s, struct place p)
 {
 	return json_is_array(p.at) && !json_get(s.place.at, "prefixItems") ? tuple_lower(l, s, p)
@@ -261,7 +263,8 @@ static struct json *patterns_lower(struct lowering *l, struct located s, struct 
 	return ok ? map : NULL;
 }
 
-/* Before 3.1, exclusiveMinimum is a flag beside minimum. */
+/* Translates minimum or maximum, unless a flag such as exclusiveMinimum (before 3.1) makes it
+ * exclusive. */
 static struct json *bound_lower(struct lowering *l, struct located s, struct place p)
 {
 	const char *flag =
@@ -282,12 +285,12 @@ static struct json *exclusive_lower(struct lowering *l, struct located s, struct
 
 /* ---- schemas ---- */
 
-/* Sorted by name. Each row has one of the functions. */
+/* The table is sorted by name for bsearch. Each row has either `lower` or `read`. */
 static const struct keyword {
 	const char *name;
 	struct json *(*lower)(struct lowering *l, struct located s, struct place p);
 	struct json *(*read)(struct keyword_reader *k, struct place p);
-	const char *target; /* its name in a contract; NULL: the same */
+	const char *target; /* its name in a contract, if that differs */
 } keywords[] = {
 	{ "$dynamicRef", .lower = dynamic_ref_lower },
 	{ "$recursiveRef", .read = keyword_recursive_ref },
@@ -353,7 +356,8 @@ static bool keyword_has_effect(const char *name)
 	return keyword_find(name) != NULL;
 }
 
-/* Two keywords of a document may be the same one in a contract. */
+/* Sets a keyword. Two keywords of a document may have one name in a contract, and the second then
+ * goes into an allOf. */
 static void keyword_put(struct arena *a, struct json *o, const char *name, struct json *value)
 {
 	struct json *all;
@@ -388,7 +392,7 @@ static void keyword_lower(struct lowering *l, struct located s, const struct key
 		keyword_put(l->k.a, o, name, value);
 }
 
-/* Swagger 2, OpenAPI 3.0 and 3.1 each have their own way. */
+/* Recognises a file in the notations of Swagger 2, OpenAPI 3.0 and OpenAPI 3.1. */
 static bool schema_describes_file(const struct json *s)
 {
 	return str_eq(json_get_str(s, "type"), "file") ||
@@ -415,7 +419,8 @@ struct json *schema_lower(struct lowering *l, struct located s)
 
 		if (k && (!has_only_ref || k->lower == ref_lower))
 			present[k - keywords] = m;
-		if (!has_only_ref && str_eq(json_key(m), "oneOf")) /* it may inherit one */
+		/* The alternatives of a oneOf may inherit a discriminator. */
+		if (!has_only_ref && str_eq(json_key(m), "oneOf"))
 			present[keyword_find("discriminator") - keywords] = m;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)

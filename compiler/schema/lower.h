@@ -18,8 +18,8 @@ struct schema_entry {
 	size_t number;
 	struct schema_document *document;
 	struct located schema;
-	const char *text; /* NULL: not compiled yet */
-	bool is_needed;	  /* not only by a discriminator */
+	const char *text; /* NULL until the entry is compiled */
+	bool is_needed;	  /* something other than a discriminator refers to it */
 };
 
 struct schemas {
@@ -42,7 +42,8 @@ struct lowering {
 struct json *schema_lower(struct lowering *l, struct located s);
 bool schema_has_only_ref(const struct resources *resources, struct located s);
 
-/* For each schema through which a validation can enter a resource. */
+/* Adds the resource's dynamic anchors to o. Call it for each schema through which a validation can
+ * enter the resource. */
 void schema_anchors_put(struct lowering *l, const struct resource *resource, struct json *o);
 
 struct schema_entry *schema_entry_new(struct lowering *l, struct located s);

@@ -11,7 +11,8 @@ enum {
 	MAX_SECURITIES = 16,
 };
 
-/* The document's only scheme of type apiKey has the place where callers send keys. */
+/* Sets where callers send API keys: as the document declares if it has exactly one apiKey scheme,
+ * and otherwise in the default header. */
 static void key_place_read(struct reader *r, struct model_name *ret)
 {
 	struct model_name key = { 0 };
@@ -107,8 +108,8 @@ static struct vec entry_scopes(struct arena *a, const struct model_security *s, 
 	return scopes;
 }
 
-/* Each Security is an alternative for each entry of the document that has scopes. An entry without
- * scopes belongs to a replaced scheme, and would be a way around the others. */
+/* Makes each Security an alternative for each entry of the document that has scopes. An entry
+ * without scopes belongs to a replaced scheme, and would be a way around the others. */
 static void securities_put(
 	struct model *m, const struct model_security *own, struct model_security *to)
 {
@@ -181,7 +182,7 @@ static void path_hide_operations(struct model *m, struct model_path *p)
 		hidden_add(m, p->place.at);
 }
 
-/* The API would look protected. */
+/* Warns if the API names Securities but opens all operations, because it would look protected. */
 static void securities_check_use(struct model *m)
 {
 	if (!m->securities || !rules_open_all(m))

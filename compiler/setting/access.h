@@ -1,4 +1,4 @@
-/* Who may call an operation, apart from the document's own `security`. */
+/* The settings that decide who may call an operation, apart from the document's own `security`. */
 #ifndef COMPILER_SETTING_ACCESS_H
 #define COMPILER_SETTING_ACCESS_H
 

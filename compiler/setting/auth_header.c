@@ -22,7 +22,7 @@ static const char *name_read(struct reader *r, struct place p)
 	return name;
 }
 
-/* A scheme has the syntax of a header's name (RFC 9110, 11.1). */
+/* Reads an authentication scheme, which has the syntax of a header's name (RFC 9110, 11.1). */
 static const char *scheme_read(struct reader *r, struct place p)
 {
 	const char *scheme = json_str(p.at);

@@ -4,10 +4,10 @@
 
 #include "compiler/setting/setting.h"
 
-/* The value is {name, scheme}. The extension may also be a name alone. */
+/* Reads authHeader, which is {name, scheme}. The extension may also be a name alone. */
 void auth_header_read(const struct setting *s);
 
-/* The value is {cookie, query}. */
+/* Reads tokenFrom, which is {cookie, query}. */
 void auth_header_read_token_from(const struct setting *s);
 
 #endif

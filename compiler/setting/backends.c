@@ -34,8 +34,8 @@ static struct model_target *target_read(const struct setting *s, struct place en
 	return NULL;
 }
 
-/* Where the document says that its server has the operations. With WSO2's extension, that server is
- * a gateway. Errors in `servers` do not count here. */
+/* Returns the path of the document's server, ignoring errors in `servers`. With
+ * x-wso2-production-endpoints that server is a gateway, so the result is "/". */
 static const char *server_path(const struct setting *s)
 {
 	struct toolkit_diagnostics ignored = { 0 };
@@ -70,7 +70,7 @@ static const char *when_header_read(struct reader *r, struct place p)
 	return str_lower(r->a, name.at);
 }
 
-/* It may be a secret, so it is not quoted. */
+/* Reads when.value. Errors do not quote it, because it may be a secret. */
 static const char *when_value_read(struct reader *r, struct place p)
 {
 	const char *value = reader_text(r, p.at);
@@ -83,7 +83,7 @@ static const char *when_value_read(struct reader *r, struct place p)
 	return value;
 }
 
-/* For the backend that was added last. */
+/* Reads the `when` of the backend that was added last. */
 static void when_read(const struct setting *s, struct place p, struct model_endpoint *e)
 {
 	static const char *const known[] = { "header", "value", NULL };

@@ -6,11 +6,12 @@
 
 void backends_read(const struct setting *s);
 
-/* x-apim-ejection. Once all endpoints are read, it applies to each that has several targets. */
+/* Reads x-apim-ejection. Once all endpoints are read, backends_apply_ejection applies it to each
+ * one that has several targets. */
 void backends_read_ejection(const struct setting *s);
 void backends_apply_ejection(struct model *m);
 
-/* True also if they are invalid, and m->backends is NULL. */
+/* Returns whether the setting is present, even if it is invalid and m->backends is NULL. */
 bool backends_are_given(struct model *m);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "compiler/setting/setting.h"
 
-/* Gives the model the table, before anything is read. */
+/* Attaches the table to the model. Call it before anything is read. */
 void extensions_attach(struct model *m);
 
 /* Reads the settings of p, and warns of unknown and misplaced extensions. op is NULL unless p is an
@@ -14,16 +14,17 @@ void extensions_read(
 
 bool extension_is_ours(const char *name);
 
-/* For messages: "root or the operation". */
+/* Describes where an extension is allowed, such as "root or the operation". */
 const char *extension_levels(const char *name);
 
-/* Two operations have the same values for all extensions of the table. */
+/* Returns whether two operations have the same values for all extensions of the table. */
 bool extensions_are_equal(const struct json *x, const struct json *y);
 
-/* const char *: the names of those for which `toolkit diff` warns of any change. */
+/* Returns the names (const char *) of the extensions for which `toolkit diff` warns of any
+ * change. */
 struct vec extensions_with_diff_warning(struct arena *a);
 
-/* m is NULL if p is the root. */
+/* Reads the throttling tier of an operation, or of the root, for which m is NULL. */
 struct model_tier extension_tier_of(struct reader *r, const struct model *m, struct place p);
 struct model_hooks extension_hooks_of(struct reader *r, struct place p);
 

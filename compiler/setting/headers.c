@@ -34,7 +34,8 @@ static bool rules_set(const struct header_rules *rules, const char *name)
 	       list_names(rules->from_claims, rules->n_from_claims, name);
 }
 
-/* Returns room for the map's entries, or NULL. A value may be a secret, so none is quoted. */
+/* Validates a map and allocates an array for its entries, or returns NULL. Errors quote no value,
+ * because it may be a secret. */
 static struct answer_header *map_begin(struct reader *r, struct place p, const char *example)
 {
 	if (!p.at)
@@ -139,7 +140,8 @@ static int headers_compare(const void *x, const void *y)
 		((const struct answer_header *)x)->name, ((const struct answer_header *)y)->name);
 }
 
-/* Sorted, because Kubernetes does not keep the order of a map. NULL if there is no rule. */
+/* Reads the rules of one direction, or returns NULL if there are none. They are sorted, because
+ * Kubernetes does not keep the order of a map. */
 static struct header_rules *rules_read(struct reader *r, struct place p, bool is_request)
 {
 	static const char *const of_request[] = { "set", "fromClaims", "remove", NULL };

@@ -6,7 +6,7 @@
 
 void headers_read(const struct setting *s);
 
-/* The header of backend JWTs is reserved, too. Its name is a setting of the gateway. */
+/* Refuses a rule that sets the header of backend JWTs, whose name is a setting of the gateway. */
 void headers_check_jwt(struct model *m, const char *jwt_header);
 
 #endif

@@ -7,7 +7,8 @@
 #include "lib/json/json.h"
 
 enum {
-	DEFAULT_RESULT_BYTES = 100 * 1024, /* about 25,000 tokens, where clients begin to cut */
+	/* About 25,000 tokens, where clients begin to truncate. */
+	DEFAULT_RESULT_BYTES = 100 * 1024,
 	DEFAULT_TOKEN_BUDGET = 10000,
 };
 
@@ -117,7 +118,8 @@ static void source_apply(struct reader *r, struct place p, struct tool_setting *
 		to->description = t.description;
 }
 
-/* By member, so that a rule with only a description enables no tool that another has disabled. */
+/* Merges the sources member by member, so that a rule with only a description enables no tool that
+ * another has disabled. */
 struct tool_setting tool_setting_read(struct model *m, const struct model_operation *op)
 {
 	struct reader *r = &m->reader;

@@ -10,7 +10,7 @@ struct model_mcp {
 	bool has_output_schemas;
 	uint32_t max_result_bytes;
 	uint32_t token_budget;
-	const char *instructions; /* NULL: none */
+	const char *instructions; /* may be NULL */
 	struct vec tools;	  /* struct model_tool *, by name: see mcp/definition.h */
 };
 
@@ -23,7 +23,7 @@ struct tool_setting {
 
 void mcp_read_setting(const struct setting *s);
 
-/* After the paths: checks `tool` of all rules. */
+/* Checks `tool` in all rules. Call it after the paths are read. */
 void tool_rules_check(struct model *m);
 
 struct tool_setting tool_setting_read(struct model *m, const struct model_operation *op);

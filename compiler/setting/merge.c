@@ -59,7 +59,8 @@ struct json *policy_headers_without(
 
 /* ---- merging ---- */
 
-/* A policy's list must not take away a protection that an API has added. */
+/* Returns whether the lists are joined rather than replaced. A policy's list must not take away a
+ * protection that an API has added. */
 static bool lists_are_joined(const char *key, const struct json *x, const struct json *y)
 {
 	return (str_eq(key, "remove") || str_eq(key, "deny") || str_eq(key, "rateLimits")) &&

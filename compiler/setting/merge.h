@@ -1,5 +1,4 @@
-/* Two values of one setting as one, and what differs between two. Values have the form of fields.
- */
+/* Merges and compares two values of a setting. The values have the form of the API's fields. */
 #ifndef COMPILER_SETTING_MERGE_H
 #define COMPILER_SETTING_MERGE_H
 
@@ -10,16 +9,16 @@
 struct arena;
 struct json;
 
-/* Maps merge by key, and the lists `remove`, `deny` and `rateLimits` are joined. Any other value of
- * strong replaces that of weak. A header's name is one key for `set`, `fromClaims` and `remove`, in
- * any spelling. Either value may be NULL. */
+/* Merges two values. Maps merge by key, and the lists `remove`, `deny` and `rateLimits` are joined.
+ * Any other value of strong replaces that of weak. A header's name is one key for `set`,
+ * `fromClaims` and `remove`, in any spelling. Either value may be NULL. */
 const struct json *policy_merge(
 	struct arena *a, const char *field, const struct json *weak, const struct json *strong);
 
-/* const char *: the headers that `headers.request` or `headers.response` names. */
+/* Returns the headers (const char *) that `headers.request` or `headers.response` names. */
 struct vec policy_header_names(struct arena *a, const struct json *rules);
 
-/* A copy of `headers.request` or `headers.response` without the rules for these names. */
+/* Returns a copy of `headers.request` or `headers.response` without the rules for these names. */
 struct json *policy_headers_without(
 	struct arena *a, const struct json *rules, const struct vec *names);
 

@@ -33,10 +33,10 @@ static void name_read(const struct setting *s, struct place p, struct tiers *lis
 void rate_limits_read(const struct setting *s)
 {
 	struct tiers *list = s->op ? &s->op->contract.rate_limits : &s->m->contract.rate_limits;
-	const size_t most = s->r->is_after_policies ? LIMITS_MAX_OF_API : LIMITS_MAX_LISTED;
+	const size_t max = s->r->is_after_policies ? LIMITS_MAX_OF_API : LIMITS_MAX_LISTED;
 	size_t i = 0;
 
-	if (!json_is_array(s->p.at) || json_len(s->p.at) > most) {
+	if (!json_is_array(s->p.at) || json_len(s->p.at) > max) {
 		reader_refuse(s->r, "InvalidRateLimit", s->p,
 			"expected a list with the names of at most %d RateLimitings",
 			LIMITS_MAX_LISTED);
@@ -44,7 +44,7 @@ void rate_limits_read(const struct setting *s)
 	}
 	if (!s->op && !s->r->is_after_policies)
 		s->m->contract.replaces_default_limits = true;
-	*list = (struct tiers){ .at = arena_alloc(s->r->a, most * sizeof(*list->at)) };
+	*list = (struct tiers){ .at = arena_alloc(s->r->a, max * sizeof(*list->at)) };
 	json_foreach (v, s->p.at)
 		name_read(s, place_element(s->r, s->p, i++, v), list);
 }

@@ -12,15 +12,17 @@ bool security_is_required(struct model *m, const struct model_operation *op);
 /* Sets scheme, in and place_name from a declared scheme, which may be NULL. */
 void security_scheme_read(const struct json *scheme, struct model_name *ret);
 
-/* Adds a list of scopes to *ret: sorted, each once. */
+/* Adds a list of scopes to *ret, which is kept sorted and free of duplicates. */
 void security_scopes_read(struct reader *r, struct place p, struct vec *ret);
 
-/* const char *: x-scope, or else the scopes of s, which may be NULL. */
+/* Returns the operation's scopes (const char *): its x-scope, or else those of s, which may be
+ * NULL. */
 const struct vec *security_scopes_of(
 	struct reader *r, struct place operation, const struct model_security *s);
 
-/* components.securitySchemes or securityDefinitions; one scheme of it, with its $ref followed. */
+/* Returns components.securitySchemes, or securityDefinitions in Swagger 2. */
 struct place security_schemes_place(struct reader *r);
+/* Returns the declaration of one scheme, with its $ref resolved. */
 struct place security_scheme_declared(struct reader *r, const char *name);
 
 bool security_key_header_is_invalid(const struct model_name *n);

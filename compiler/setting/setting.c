@@ -26,6 +26,7 @@ bool setting_is_on(const struct model *m, const struct setting_row *row)
 
 /* ---- the API's own sources ---- */
 
+/* Returns the part of the weak value that the strong one does not replace, or NULL. */
 static const struct json *value_left(struct arena *a, const struct setting_row *row,
 	const struct json *weak, const struct json *strong)
 {
@@ -40,7 +41,8 @@ static const struct json *value_left(struct arena *a, const struct setting_row *
 		json_remove(rest, json_key(member));
 	if (!json_first(rest))
 		return NULL;
-	return json_len(rest) == json_len(weak) ? weak : rest; /* a copy has no lines */
+	/* Prefer the original, because a copy has no line numbers. */
+	return json_len(rest) == json_len(weak) ? weak : rest;
 }
 
 static void origin_add(struct arena *a, const struct setting_row *row, struct setting_origin weak,
@@ -107,7 +109,7 @@ struct place setting_source(
 	struct place p = extension_place(&m->reader, op, row);
 	struct vec origins = { 0 };
 
-	/* Most calls find only the extension, and take no memory. */
+	/* Avoid allocating in the common case, in which only the extension can apply. */
 	if (row->field && (json_get(m->fields.at, row->field) || (op && op->rules.n > 0)))
 		origins = setting_origins(m, op, row);
 	if (origins.n > 0) {

@@ -22,17 +22,18 @@ enum {
 	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
 	 * counts. */
 	SETTING_IN_POLICY = 1 << 4,
-	/* The value is a list of objects: see API_POLICY_PREFIX. */
+	/* The value is a list of object names. See API_POLICY_PREFIX. */
 	SETTING_NAMES_OBJECTS = 1 << 5,
 };
 
-/* What two sources of a setting give. */
+/* How two sources of a setting are combined. */
 enum merge_rule {
-	MERGE_REPLACES,	     /* the stronger one's value, but a policy's map merges by key */
+	MERGE_REPLACES,	     /* the stronger value wins, but a policy's map merges by key */
 	MERGE_WHOLE_DEFAULT, /* the same, but a default applies whole or not at all */
 	MERGE_MEMBERS,	     /* for each member, the value of the strongest source that has it */
-	MERGE_ADDS, /* as MERGE_REPLACES, but the lists of an operation and of an override add to
-		       the API's */
+	/* Like MERGE_REPLACES, but the lists of an operation and of an override are added to the
+	 * API's list. */
+	MERGE_ADDS,
 };
 
 /* What `toolkit diff` does with a changed value. */
@@ -42,7 +43,8 @@ enum diff_rule {
 	DIFF_IGNORES,  /* callers notice nothing */
 };
 
-/* The source that applies. Its reader writes into m->contract, m->inherited or op->contract. */
+/* The argument of a setting's reader, with the source that applies. The reader writes into
+ * m->contract, m->inherited or op->contract. */
 struct setting {
 	struct reader *r;
 	struct model *m;
@@ -54,54 +56,56 @@ struct setting_row {
 	const char *name;    /* of the extension */
 	unsigned int levels; /* a bit for each enum extension_level, and SETTING_* */
 	enum diff_rule diff;
-	/* The first version of a stage that has the field, and an extension x-apim-…. A reader
-	 * raises m->need for a member that came later. */
+	/* The first stage version that supports the field, and the extension if it is x-apim-…. A
+	 * reader raises m->need for a member that was added later. */
 	int since;
 	void (*read)(const struct setting *s);
-	const char *field; /* below spec, or in a rule of spec.operations; NULL: none */
+	const char *field; /* the key in spec or in a rule of spec.operations, or NULL */
 	enum merge_rule merge;
 	size_t flag; /* instead of a reader: the offset of a bool in struct contract_api */
-	const char *if_turned_off; /* of a flag: what breaks for callers; NULL: nothing */
+	/* Describes what breaks for callers if the flag is turned off, or NULL. */
+	const char *if_turned_off;
 };
 
-/* Runs the row's reader, and raises the model's need. */
+/* Runs the row's reader, and raises the stage version that the model needs. */
 void setting_read(const struct setting_row *row, const struct setting *s);
 
-/* For a row with a flag. */
+/* Returns the value of a row's flag. */
 bool setting_is_on(const struct model *m, const struct setting_row *row);
 
 struct setting_origin {
 	struct place place;
-	const struct json *value; /* what the API's stronger sources leave of it; NULL: nothing */
-	const struct model_rule *rule; /* NULL: it is no rule */
-	const char *policy;	       /* its name; NULL: the source is the API's own */
-	bool is_default;	       /* of that policy, and no override */
+	/* The part that the API's stronger sources do not replace, or NULL. */
+	const struct json *value;
+	const struct model_rule *rule; /* NULL unless the source is a rule */
+	const char *policy; /* the policy's name, or NULL for one of the API's own sources */
+	bool is_default;    /* the value is the policy's default rather than its override */
 };
 
-/* struct setting_origin *, the strongest first: the API's own sources at the root (op is NULL) or
- * at an operation. */
+/* Returns the API's own sources (struct setting_origin *) for an operation or, if op is NULL, for
+ * the root. The strongest comes first. */
 struct vec setting_origins(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
-/* What is left of them, as one value. NULL: nothing. */
+/* Returns the merged value of those sources, or NULL if there is none. */
 const struct json *setting_own_value(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
-/* By the name of an extension of the table. */
+/* Returns the row of an extension, which must be in the table. */
 const struct setting_row *setting_row_get(const struct model *m, const char *name);
 
-/* The strongest source at the root (op is NULL) or at an operation. Its value is NULL if that level
- * has none. */
+/* Returns the strongest source at the root (op is NULL) or at an operation. Its value is NULL if
+ * that level has none. */
 struct place setting_source(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
-/* The same by the name of an extension of the table. */
+/* Works like setting_source, but takes the name of an extension. */
 struct place setting_place(struct model *m, const struct model_operation *op, const char *name);
 
 bool setting_has_field(const struct model *m, const char *field, enum extension_level level);
 
-/* Calls the readers of the API's fields (op is NULL), or of the operation's rules, and for what
- * those leave of an extension. */
+/* Calls the readers of the API's fields (op is NULL), or of the operation's rules. Also reads the
+ * members of an extension that these do not replace. */
 void settings_read_fields(struct model *m, struct model_operation *op);
 
 #endif

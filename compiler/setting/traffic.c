@@ -18,7 +18,8 @@ enum {
 
 /* ---- for the whole API ---- */
 
-/* An empty `allow` is refused: a template that yields none must not open the API. */
+/* Reads a list of ranges. An empty list is refused, so that a template that yields no ranges cannot
+ * open the API. */
 static void range_list_read(struct reader *r, struct place p, struct contract_words *ret)
 {
 	size_t i = 0;
@@ -48,7 +49,7 @@ void traffic_read_source_ranges(const struct setting *s)
 
 	if (!value_is_object(s->r, s->p, known))
 		return;
-	/* The API server drops `allow: null`. */
+	/* The API server drops `allow: null`, which leaves an empty object. */
 	if (json_len(s->p.at) == 0)
 		reader_refuse(s->r, "InvalidSetting", s->p,
 			"has neither allow nor deny; add one of them, or remove it");
@@ -88,8 +89,8 @@ void traffic_read_retries(const struct setting *s)
 	operation_of(s)->attempts = 1 + value_integer(s->r, s->p, 0, CONTRACT_MAX_RETRIES);
 }
 
-/* Whole numbers with Kubernetes' suffixes. 0 for anything else, such as nginx's "10m", which
- * Kubernetes reads as a hundredth of a byte. */
+/* Parses a whole number with one of Kubernetes' suffixes. Returns 0 for anything else, such as
+ * nginx's "10m", which Kubernetes reads as a hundredth of a byte. */
 static int64_t size_parse(const char *text)
 {
 	static const struct {

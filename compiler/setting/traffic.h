@@ -1,5 +1,5 @@
-/* Settings about who may call, and about how requests and responses travel. Each function but the
- * last is the reader of a row in setting/extension.c. */
+/* Settings about who may call, and about how requests and responses travel. Each traffic_read
+ * function is the reader of a row in setting/extension.c. */
 #ifndef COMPILER_SETTING_TRAFFIC_H
 #define COMPILER_SETTING_TRAFFIC_H
 
@@ -8,15 +8,17 @@
 void traffic_read_source_ranges(const struct setting *s);
 void traffic_read_errors(const struct setting *s);
 
-/* For the root or an operation. */
+/* These settings apply to the root or to an operation. */
 void traffic_read_timeout(const struct setting *s);
 void traffic_read_retries(const struct setting *s);
 void traffic_read_body_size(const struct setting *s);
 
-/* Warns of sizes above the gateway's own limit, which still applies. It is -1 if there is none. */
+/* Warns of sizes above the gateway's own limit, which still applies. gateway_bytes is -1 if there
+ * is none. */
 void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes);
 
-/* For an operation whose JSON or URL-encoded body has a schema. */
+/* Warns of a size above the largest body that can be validated. Call it for an operation whose JSON
+ * or URL-encoded body has a schema. */
 void traffic_check_validated_size(struct model *m, const struct model_operation *op);
 
 #endif

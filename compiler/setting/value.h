@@ -4,16 +4,17 @@
 
 #include "compiler/openapi/reader.h"
 
-/* An object with no other members than `known`, which ends with NULL. A misspelt member is an
- * error, because it might have protected something. An absent value is false without a report. */
+/* Checks for an object, and reports members that are not in the NULL-terminated list `known`. A
+ * misspelt member is an error, because it might have protected something. Returns false without a
+ * report if the value is absent. */
 bool value_is_object(struct reader *r, struct place p, const char *const *known);
 
-/* A list of 1 to max entries. An absent value is false without a report. */
+/* Checks for a list of 1 to max entries. Returns false without a report if the value is absent. */
 bool value_is_list(struct reader *r, struct place p, size_t max, const char *example);
 
 bool value_flag(struct reader *r, struct place p);
 
-/* Returns min after a report. */
+/* Reads an integer in the range, or reports an error and returns min. */
 uint32_t value_integer(struct reader *r, struct place p, uint32_t min, uint32_t max);
 
 /* Reports "is VALUE, expected …". Returns false. */
